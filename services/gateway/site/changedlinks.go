@@ -12,8 +12,8 @@ import (
 // docs/operations.md explains how to exclude it.
 
 // originalAddress returns the original address of a changed link, or "" if it was not changed.
-func originalAddress(u *url.URL) string {
-	to := &url.URL{Path: strings.TrimRight(u.Path, "/"), RawQuery: u.RawQuery}
+func originalAddress(uRL *url.URL) string {
+	to := &url.URL{Path: strings.TrimRight(uRL.Path, "/"), RawQuery: uRL.RawQuery}
 	for _, mark := range []string{"#", "%23"} { // encoded once or twice
 		if path, secret, found := strings.Cut(to.Path, mark); found && strings.TrimRight(path, "/") == "/enter" {
 			to.Path, to.Fragment = "/enter", secret
@@ -21,7 +21,7 @@ func originalAddress(u *url.URL) string {
 		}
 	}
 
-	if to.Path == "" || to.Path == u.Path {
+	if to.Path == "" || to.Path == uRL.Path {
 		return ""
 	}
 

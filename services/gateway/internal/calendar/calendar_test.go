@@ -61,22 +61,22 @@ func TestCalendarFileParses(t *testing.T) {
 	t.Parallel()
 
 	const title = "Terzo incontro; «è così», dice Ada\\Bruno – una riga che è abbastanza lunga per andare a capo due volte, perché ha più di centocinquanta ottetti in UTF-8, e più"
-	c, err := ics.ParseCalendar(bytes.NewReader(appointment(t, title, 41)))
+	calendar, err := ics.ParseCalendar(bytes.NewReader(appointment(t, title, 41)))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	if len(c.Events()) != 1 {
-		t.Fatalf("%d events", len(c.Events()))
+	if len(calendar.Events()) != 1 {
+		t.Fatalf("%d events", len(calendar.Events()))
 	}
 
-	e := c.Events()[0]
+	event := calendar.Events()[0]
 	for property, want := range map[ics.ComponentProperty]string{
 		ics.ComponentPropertyUniqueId: "csm-orari:2026-03-05@dsm-esempio.tavolo", ics.ComponentPropertySequence: "41",
 		ics.ComponentPropertyDtStart: "20260305T150000Z", ics.ComponentPropertyDtEnd: "20260305T170000Z",
 		ics.ComponentPropertySummary: title, ics.ComponentPropertyLocation: "Sala grande, via Roma 1",
 	} {
-		p := e.GetProperty(property)
+		p := event.GetProperty(property)
 		if p == nil {
 			t.Errorf("%s is missing", property)
 			continue
@@ -91,7 +91,7 @@ func TestCalendarFileParses(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if later.Events()[0].Id() != e.Id() {
+	if later.Events()[0].Id() != event.Id() {
 		t.Error("the same session has another UID later")
 	}
 }
@@ -125,26 +125,18 @@ func TestCalendarFileFollowsRFC5545(t *testing.T) {
 		}
 	}
 
-	for _, must := range []string{
+	doctest.WantTexts(t, "calendar", text,
 		"BEGIN:VCALENDAR\r\n", "VERSION:2.0\r\n", "PRODID:", "DTSTAMP:20260301T080000Z\r\n", "END:VCALENDAR\r\n",
-	} {
-		if !strings.Contains(text, must) {
-			t.Errorf("%q is missing", must)
-		}
-	}
+	)
 }
 
 func TestEmptyCalendarContainsATimeZone(t *testing.T) {
 	t.Parallel()
 	text := string(Public("it", "", nil, time.Now()))
-	for _, must := range []string{
+	doctest.WantTexts(t, "calendar", text,
 		"BEGIN:VTIMEZONE\r\nTZID:Etc/UTC\r\n", "BEGIN:STANDARD\r\n", "DTSTART:19700101T000000\r\n", "TZOFFSETFROM:+0000\r\n",
 		"TZOFFSETTO:+0000\r\n", "END:VTIMEZONE\r\n",
-	} {
-		if !strings.Contains(text, must) {
-			t.Errorf("%q is missing in %q", must, text)
-		}
-	}
+	)
 }
 
 func TestCalendar_NeedsADate(t *testing.T) {
@@ -153,9 +145,9 @@ func TestCalendar_NeedsADate(t *testing.T) {
 		t.Error("it is")
 	}
 
-	in := doctest.Session(t)
-	in.Session.StartsAt = timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
-	if _, ok := Calendar("w", in, "http://x/", time.Now()); !ok {
+	view := doctest.Session(t)
+	view.Session.StartsAt = timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
+	if _, ok := Calendar("w", view, "http://x/", time.Now()); !ok {
 		t.Error("with one it is not")
 	}
 }

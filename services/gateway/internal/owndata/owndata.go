@@ -59,57 +59,57 @@ var ownDataPage = template.Must(template.ParseFS(templates, "owndata.html"))
 
 // HTML writes the data as a single file without external resources.
 func (d Data) HTML(w io.Writer, lang string) error {
-	l := doc.Locale(lang)
-	since := func(what string, at time.Time) ownLine {
-		return ownLine{Summary: l.Say("page/own-data-since", "what", what, "when", l.Day(at))}
+	loc := doc.Locale(lang)
+	since := func(what string, instant time.Time) ownLine {
+		return ownLine{Summary: loc.Say("page/own-data-since", "what", what, "when", loc.Day(instant))}
 	}
 
-	name := ownLine{Summary: l.Say("page/own-data-name") + ": " + d.Account.GetName()}
-	who := ownPart{Title: l.Say("page/own-data-account"), Lines: []ownLine{name}}
+	name := ownLine{Summary: loc.Say("page/own-data-name") + ": " + d.Account.GetName()}
+	who := ownPart{Title: loc.Say("page/own-data-account"), Lines: []ownLine{name}}
 
-	devices := ownPart{Title: l.Say("page/own-data-devices")}
-	for _, x := range d.Devices {
-		devices.Lines = append(devices.Lines, since(x.Kind, x.Since.AsTime()))
+	devices := ownPart{Title: loc.Say("page/own-data-devices")}
+	for _, device := range d.Devices {
+		devices.Lines = append(devices.Lines, since(device.Kind, device.Since.AsTime()))
 	}
 
-	news := ownPart{Title: l.Say("page/own-data-news")}
-	for _, x := range d.News {
-		news.Lines = append(news.Lines, since(cmp.Or(x.Mail, l.Say("page/own-data-browser")), x.Since.AsTime()))
+	news := ownPart{Title: loc.Say("page/own-data-news")}
+	for _, way := range d.News {
+		news.Lines = append(news.Lines, since(cmp.Or(way.Mail, loc.Say("page/own-data-browser")), way.Since.AsTime()))
 	}
 
 	parts := []ownPart{who, devices, news}
 	for _, s := range d.Seats {
 		part := ownPart{Title: s.Record.Title}
 		for i, e := range s.Record.Entries {
-			part.Lines = append(part.Lines, ownEntry(l, e, s.Files[i]))
+			part.Lines = append(part.Lines, ownEntry(loc, e, s.Files[i]))
 		}
 		parts = append(parts, part)
 	}
 
 	return ownDataPage.Execute(w, map[string]any{
-		"Lang": lang, "Title": l.Say("page/own-data"), "Made": l.Say("page/own-data-made", "when", l.Day(d.MadeAt)),
-		"Parts": parts, "None": l.Say("page/own-data-none"),
+		"Lang": lang, "Title": loc.Say("page/own-data"), "Made": loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt)),
+		"Parts": parts, "None": loc.Say("page/own-data-none"),
 	})
 }
 
-func ownEntry(l doc.Locale, e *apiv1.OfOneEntry, file File) ownLine {
-	says := []string{l.Moment(e.At) + ": " + l.Say("event/"+e.Event)}
-	says = append(says, choiceLabels(l, e)...)
-	if e.Kind != "initiative" && e.Title != "" {
-		says = append(says, l.Say("page/own-data-in", "title", e.Title))
+func ownEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) ownLine {
+	parts := []string{loc.Moment(entry.At) + ": " + loc.Say("event/"+entry.Event)}
+	parts = append(parts, choiceLabels(loc, entry)...)
+	if entry.Kind != "initiative" && entry.Title != "" {
+		parts = append(parts, loc.Say("page/own-data-in", "title", entry.Title))
 	}
 
-	line := ownLine{Summary: strings.Join(says, ", ")}
-	for _, t := range e.Texts {
+	line := ownLine{Summary: strings.Join(parts, ", ")}
+	for _, text := range entry.Texts {
 		switch {
-		case t.Text == "":
-			t.Text = l.Say("page/own-data-gone")
-		case t.Field == "degree":
-			t.Text = l.ScaleDegree(t.Text)
-		case t.Field == "none":
-			t.Text = l.Say("page/ask-none")
+		case text.Text == "":
+			text.Text = loc.Say("page/own-data-gone")
+		case text.Field == "degree":
+			text.Text = loc.ScaleDegree(text.Text)
+		case text.Field == "none":
+			text.Text = loc.Say("page/ask-none")
 		}
-		line.Texts = append(line.Texts, t.Text)
+		line.Texts = append(line.Texts, text.Text)
 	}
 
 	if file.Type != "" {
@@ -117,7 +117,7 @@ func ownEntry(l doc.Locale, e *apiv1.OfOneEntry, file File) ownLine {
 		url := template.URL("data:" + file.Type + ";base64," + base64.StdEncoding.EncodeToString(file.Content))
 		switch {
 		case len(file.Content) == 0:
-			line.Texts = append(line.Texts, l.Say("page/own-data-large"))
+			line.Texts = append(line.Texts, loc.Say("page/own-data-large"))
 		case strings.HasPrefix(file.Type, "image/"):
 			line.Image = url
 		default:
@@ -129,25 +129,25 @@ func ownEntry(l doc.Locale, e *apiv1.OfOneEntry, file File) ownLine {
 }
 
 // choiceLabels returns the choices in an entry, such as a vote, a kind of contribution or a consent.
-func choiceLabels(l doc.Locale, e *apiv1.OfOneEntry) (all []string) {
+func choiceLabels(loc doc.Locale, e *apiv1.OfOneEntry) (labels []string) {
 	f := (&eventv1.Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact").Fields().ByName(protoreflect.Name(e.Event))
 	if f == nil {
 		return nil
 	}
 
-	m := (&eventv1.Event{}).ProtoReflect().Mutable(f).Message()
-	if protojson.Unmarshal([]byte(e.Facts), m.Interface()) != nil {
+	message := (&eventv1.Event{}).ProtoReflect().Mutable(f).Message()
+	if protojson.Unmarshal([]byte(e.Facts), message.Interface()) != nil {
 		return nil
 	}
 
-	fields := m.Descriptor().Fields()
+	fields := message.Descriptor().Fields()
 	for i := range fields.Len() {
-		if f := fields.Get(i); f.Enum() != nil && !f.IsList() && m.Has(f) {
-			if said := l.EnumLabel(f.Enum(), m.Get(f).Enum()); said != "" {
-				all = append(all, said)
+		if f := fields.Get(i); f.Enum() != nil && !f.IsList() && message.Has(f) {
+			if label := loc.EnumLabel(f.Enum(), message.Get(f).Enum()); label != "" {
+				labels = append(labels, label)
 			}
 		}
 	}
 
-	return all
+	return labels
 }

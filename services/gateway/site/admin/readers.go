@@ -36,37 +36,37 @@ type Reader struct {
 }
 
 // readersPage builds the page.
-func readersPage(l doc.Locale, in ReadersInput) doc.Document {
-	document := doc.Document{Kind: l.Say("page/readers"), Title: doc.OwnWords(export.DepartmentName(in.Workspace))}
-	document.Blocks = []doc.Block{l.Paragraph("page/readers-what")}
-	for i, r := range in.Readers {
+func readersPage(loc doc.Locale, input ReadersInput) doc.Document {
+	document := doc.Document{Kind: loc.Say("page/readers"), Title: doc.OwnWords(export.DepartmentName(input.Workspace))}
+	document.Blocks = []doc.Block{loc.Paragraph("page/readers-what")}
+	for i, r := range input.Readers {
 		status := "page/readers-may"
 		if !r.HasAccess {
 			status = "page/readers-may-not"
 		}
-		accesses := l.BulletsOr(in.linesByDay(l, r.Opened), "page/readers-nothing")
+		accesses := loc.BulletsOr(input.linesByDay(loc, r.Opened), "page/readers-nothing")
 		document.Blocks = append(
-			document.Blocks, doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(r.Name), l.Note(status), accesses),
+			document.Blocks, doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(r.Name), loc.Note(status), accesses),
 		)
 	}
 
-	if len(in.Readers) == 0 {
-		document.Blocks = append(document.Blocks, l.Empty("page/readers-none"))
+	if len(input.Readers) == 0 {
+		document.Blocks = append(document.Blocks, loc.Empty("page/readers-none"))
 	}
 
-	document.Blocks = append(document.Blocks, l.Note("page/readers-kept"))
+	document.Blocks = append(document.Blocks, loc.Note("page/readers-kept"))
 	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 
 // linesByDay describes accesses in one line for each day.
-func (in ReadersInput) linesByDay(l doc.Locale, accesses []*peoplev1.Opened) (lines []doc.Line) {
+func (in ReadersInput) linesByDay(loc doc.Locale, accesses []*peoplev1.Opened) (lines []doc.Line) {
 	var line doc.Line
 	for i, access := range accesses {
 		if line == nil {
-			line = append(doc.Strong(l.FormatDay(access.Day)+": "), in.describe(l, access)...)
+			line = append(doc.Strong(loc.FormatDay(access.Day)+": "), in.describe(loc, access)...)
 		} else {
-			line = line.Add("; ", in.describe(l, access)...)
+			line = line.Add("; ", in.describe(loc, access)...)
 		}
 
 		if lastOfDay := i+1 == len(accesses) || accesses[i+1].Day != access.Day; lastOfDay {
@@ -79,29 +79,29 @@ func (in ReadersInput) linesByDay(l doc.Locale, accesses []*peoplev1.Opened) (li
 }
 
 // describe describes what was opened.
-func (in ReadersInput) describe(l doc.Locale, o *peoplev1.Opened) doc.Line {
-	i, page := in.Initiatives[o.Initiative], "/w/"+in.Workspace.GetId()
+func (in ReadersInput) describe(loc doc.Locale, opened *peoplev1.Opened) doc.Line {
+	group, page := in.Initiatives[opened.Initiative], "/w/"+in.Workspace.GetId()
 	title, href := "", ""
-	switch o.Kind {
+	switch opened.Kind {
 	case access.LogGroup:
-		title = i.GetInitiative().GetTitle()
+		title = group.GetInitiative().GetTitle()
 	case access.LogMeeting:
-		if at := slices.IndexFunc(i.GetSessions(), func(s *apiv1.SessionSummary) bool { return s.Id == o.About }); at >= 0 {
-			s := i.Sessions[at]
+		if index := slices.IndexFunc(group.GetSessions(), func(s *apiv1.SessionSummary) bool { return s.Id == opened.About }); index >= 0 {
+			s := group.Sessions[index]
 			title, href = s.Title, page+"/s/"+s.Id+"/minutes"
 			if title == "" {
-				title = l.Date(doc.SessionStart(s))
+				title = loc.Date(doc.SessionStart(s))
 			}
 		}
 	case access.LogDecision:
-		if at := slices.IndexFunc(i.GetDecisions(), func(d *apiv1.DecisionSummary) bool { return d.Id == o.About }); at >= 0 {
-			title, href = i.Decisions[at].Question, page+"/d/"+o.About+"/page"
+		if index := slices.IndexFunc(group.GetDecisions(), func(d *apiv1.DecisionSummary) bool { return d.Id == opened.About }); index >= 0 {
+			title, href = group.Decisions[index].Question, page+"/d/"+opened.About+"/page"
 		}
 	case access.LogFile:
-		title = o.About
+		title = opened.About
 	}
 
-	line := l.Plain(accessTexts[o.Kind])
+	line := loc.Plain(accessTexts[opened.Kind])
 	if title != "" {
 		line = append(line, doc.Piece{Text: " "}, doc.Piece{Text: title, Verbatim: href == "", Href: href})
 	}

@@ -15,34 +15,34 @@ import (
 
 // recordPage builds the page about the record of a department: its size, where it went on from a copy and why, and how to
 // check it.
-func recordPage(l doc.Locale, w *apiv1.WorkspaceView, s *history.Standing) doc.Document {
-	document := doc.Document{Kind: l.Say("page/record"), Title: doc.OwnWords(export.DepartmentName(w))}
-	document.Blocks = []doc.Block{l.Paragraph("page/record-size", "n", doc.Itoa(s.Size))}
+func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, s *history.Standing) doc.Document {
+	document := doc.Document{Kind: loc.Say("page/record"), Title: doc.OwnWords(export.DepartmentName(department))}
+	document.Blocks = []doc.Block{loc.Paragraph("page/record-size", "n", doc.Itoa(s.Size))}
 
 	var lines []doc.Line
-	for _, r := range s.Restores {
-		day := l.Date(timestamppb.New(r.At))
+	for _, restored := range s.Restores {
+		day := loc.Date(timestamppb.New(restored.At))
 		line := doc.Plain(
-			l.Say("page/record-copied", "entry", doc.Itoa(r.Sequence), "when", day, "kept", doc.Itoa(r.Kept)) + " ",
+			loc.Say("page/record-copied", "entry", doc.Itoa(restored.Sequence), "when", day, "kept", doc.Itoa(restored.Kept)) + " ",
 		)
-		if r.Explanation == "" {
-			line = line.Add(l.Say("page/record-unexplained"))
+		if restored.Explanation == "" {
+			line = line.Add(loc.Say("page/record-unexplained"))
 		} else {
-			why := catalogue.Sentence("restore_explanation/"+r.Explanation, string(l), nil)
-			line = append(line, doc.Strong(l.Say("page/record-explained")+" "+why)...)
+			explanation := catalogue.Sentence("restore_explanation/"+restored.Explanation, string(loc), nil)
+			line = append(line, doc.Strong(loc.Say("page/record-explained")+" "+explanation)...)
 		}
 		lines = append(lines, line)
 	}
 
 	if len(lines) == 0 {
-		document.Blocks = append(document.Blocks, l.Note("page/record-whole"))
+		document.Blocks = append(document.Blocks, loc.Note("page/record-whole"))
 	} else {
 		document.Blocks = append(document.Blocks, doc.Bullets(lines))
 	}
 
-	document.Blocks = append(document.Blocks, l.Section("check", "page/record-check",
-		l.Paragraph("page/record-how"),
-		doc.Paragraph(doc.Line{l.Link("page/record-file", "/v1/workspaces/"+w.GetId()+"/export/history.txt")})))
+	document.Blocks = append(document.Blocks, loc.Section("check", "page/record-check",
+		loc.Paragraph("page/record-how"),
+		doc.Paragraph(doc.Line{loc.Link("page/record-file", "/v1/workspaces/"+department.GetId()+"/export/history.txt")})))
 	doc.SetLevels(document.Blocks, 2)
 
 	return document

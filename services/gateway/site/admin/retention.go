@@ -64,42 +64,42 @@ func dataCode(data eventv1.PersonalData) string {
 }
 
 // dataPage builds the page.
-func dataPage(l doc.Locale, in DataInput) doc.Document {
+func dataPage(loc doc.Locale, input DataInput) doc.Document {
 	document := doc.Document{
-		Kind: l.Say("page/data"), Title: doc.OwnWords(export.DepartmentName(in.Workspace)),
-		Blocks: []doc.Block{l.Paragraph("page/data-what")},
+		Kind: loc.Say("page/data"), Title: doc.OwnWords(export.DepartmentName(input.Workspace)),
+		Blocks: []doc.Block{loc.Paragraph("page/data-what")},
 	}
 
-	for _, r := range in.Retention.GetRules() {
-		blocks := []doc.Block{doc.Paragraph(doc.Plain(retentionText(l, r)))}
-		if r.Basis != "" {
-			blocks = append(blocks, doc.Facts(l.FactLines("page/data-basis", []doc.Line{doc.OwnWords(r.Basis)})))
+	for _, rule := range input.Retention.GetRules() {
+		blocks := []doc.Block{doc.Paragraph(doc.Plain(retentionText(loc, rule)))}
+		if rule.Basis != "" {
+			blocks = append(blocks, doc.Facts(loc.FactLines("page/data-basis", []doc.Line{doc.OwnWords(rule.Basis)})))
 		}
-		if r.Gone > 0 {
-			blocks = append(blocks, l.Note("page/data-gone", "n", doc.Itoa(r.Gone), "when", l.Date(r.GoneAt)))
+		if rule.Gone > 0 {
+			blocks = append(blocks, loc.Note("page/data-gone", "n", doc.Itoa(rule.Gone), "when", loc.Date(rule.GoneAt)))
 		}
 
-		if in.CanChange {
-			line := doc.Plain(l.Say("page/data-change") + " ")
+		if input.CanChange {
+			line := doc.Plain(loc.Say("page/data-change") + " ")
 			for _, months := range retentionMonths {
-				if months != r.Months {
-					address := "/w/" + in.Workspace.GetId() + "/data/" + dataCode(r.Data) + "/" + doc.Itoa(months)
-					line = append(line, doc.Piece{Text: monthsText(l, months), Href: address}, doc.Piece{Text: " · "})
+				if months != rule.Months {
+					address := "/w/" + input.Workspace.GetId() + "/data/" + dataCode(rule.Data) + "/" + doc.Itoa(months)
+					line = append(line, doc.Piece{Text: monthsText(loc, months), Href: address}, doc.Piece{Text: " · "})
 				}
 			}
 			blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
 		}
 
-		document.Blocks = append(document.Blocks, doc.NewSection(dataCode(r.Data), doc.Plain(l.Label(r.Data)), blocks...))
+		document.Blocks = append(document.Blocks, doc.NewSection(dataCode(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...))
 	}
 
 	link := func(key, page string) doc.Block {
-		return doc.Paragraph(doc.Line{l.Link(key, "/w/"+in.Workspace.GetId()+page)})
+		return doc.Paragraph(doc.Line{loc.Link(key, "/w/"+input.Workspace.GetId()+page)})
 	}
 	document.Blocks = append(document.Blocks,
-		in.smallCells(l), l.Section("looked", "page/looked", in.administratorAccesses(l)...),
+		input.smallCells(loc), loc.Section("looked", "page/looked", input.administratorAccesses(loc)...),
 		link("page/record-link", "/record"))
-	if in.CanChange {
+	if input.CanChange {
 		document.Blocks = append(document.Blocks, link("page/rights", "/rights"), link("page/tokens-link", "/tokens"))
 	}
 
@@ -119,110 +119,110 @@ func (in DataInput) Undecided() (codes []string) {
 }
 
 // suggestedRetentionPage builds the page with a button that accepts the suggested periods of all undecided kinds of data.
-func suggestedRetentionPage(l doc.Locale, reader forms.Reader, in DataInput) forms.Page {
-	document := dataPage(l, in)
+func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput) forms.Page {
+	document := dataPage(loc, input)
 	page := forms.Page{
-		Kind: document.Kind, Title: export.DepartmentName(in.Workspace), Problem: reader.Problem, Blocks: document.Blocks[:1],
+		Kind: document.Kind, Title: export.DepartmentName(input.Workspace), Problem: reader.Problem, Blocks: document.Blocks[:1],
 		After: document.Blocks[1:],
 	}
 
-	undecided, suggested := in.Undecided(), workspace.Suggested()
+	undecided, suggested := input.Undecided(), workspace.Suggested()
 	if len(undecided) == 0 {
 		return page
 	}
 
 	var periods []string
-	for _, r := range in.Retention.GetRules() {
+	for _, r := range input.Retention.GetRules() {
 		if slices.Contains(undecided, dataCode(r.Data)) {
-			periods = append(periods, l.Label(r.Data)+": "+monthsText(l, suggested.For(r.Data)))
+			periods = append(periods, loc.Label(r.Data)+": "+monthsText(loc, suggested.For(r.Data)))
 		}
 	}
 
-	f := reader.Form(l, actRetainSuggested, strings.Join(undecided, " "), "", "")
-	f.Explanation = l.Say("page/data-suggested-what", "periods", strings.Join(periods, "; "), "basis", suggested.Basis)
+	f := reader.Form(loc, actRetainSuggested, strings.Join(undecided, " "), "", "")
+	f.Explanation = loc.Say("page/data-suggested-what", "periods", strings.Join(periods, "; "), "basis", suggested.Basis)
 	page.Forms = []forms.Form{f}
 
 	return page
 }
 
-func (in DataInput) administratorAccesses(l doc.Locale) []doc.Block {
+func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
 	var lines []doc.Line
 	titles := ReadersInput{Workspace: in.Workspace, Initiatives: in.Initiatives}
-	for _, x := range in.Accesses {
-		who := doc.Piece{Text: x.Name, Verbatim: true}
-		if x.Name == "" {
-			who = doc.Piece{Text: l.Say("page/looked-somebody")}
+	for _, administratorAccess := range in.Accesses {
+		who := doc.Piece{Text: administratorAccess.Name, Verbatim: true}
+		if administratorAccess.Name == "" {
+			who = doc.Piece{Text: loc.Say("page/looked-somebody")}
 		}
-		line := append(doc.Line{who, {Text: ", " + l.Moment(x.At) + ": "}}, titles.describe(l, x.Opened)...)
-		if title := in.Initiatives[x.Initiative].GetInitiative().GetTitle(); title != "" && x.Kind != access.LogGroup {
+		line := append(doc.Line{who, {Text: ", " + loc.Moment(administratorAccess.At) + ": "}}, titles.describe(loc, administratorAccess.Opened)...)
+		if title := in.Initiatives[administratorAccess.Initiative].GetInitiative().GetTitle(); title != "" && administratorAccess.Kind != access.LogGroup {
 			line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: title, Verbatim: true})
 		}
 		lines = append(lines, line)
 	}
 
 	return []doc.Block{
-		l.Paragraph("page/looked-what"), l.BulletsOr(lines, "page/looked-none"),
-		l.Note("page/looked-kept"), l.Note("page/looked-shell"),
+		loc.Paragraph("page/looked-what"), loc.BulletsOr(lines, "page/looked-none"),
+		loc.Note("page/looked-kept"), loc.Note("page/looked-shell"),
 	}
 }
 
 // retentionText describes a retention period and what it deletes next.
-func retentionText(l doc.Locale, r *apiv1.RetentionRule) string {
+func retentionText(loc doc.Locale, r *apiv1.RetentionRule) string {
 	if r.GetMonths() == 0 {
-		return l.Say("page/data-kept")
+		return loc.Say("page/data-kept")
 	}
-	return l.Say("page/data-goes", "time", monthsText(l, r.Months)) + " " + firstDeletion(l, r)
+	return loc.Say("page/data-goes", "time", monthsText(loc, r.Months)) + " " + firstDeletion(loc, r)
 }
 
 // firstDeletion describes how much a period affects on its first day. People are notified on that day, and forgotten a
 // month later unless they return.
-func firstDeletion(l doc.Locale, r *apiv1.RetentionRule) string {
-	when := l.Date(r.GetBeginsAt())
+func firstDeletion(loc doc.Locale, rule *apiv1.RetentionRule) string {
+	when := loc.Date(rule.GetBeginsAt())
 	switch {
-	case r.GetDue() == 0:
-		return l.Say("page/data-due-none", "when", when)
-	case r.Data == eventv1.PersonalData_PERSONAL_DATA_PEOPLE:
-		return l.Say("page/data-due-people", "n", doc.Itoa(r.Due), "when", when)
+	case rule.GetDue() == 0:
+		return loc.Say("page/data-due-none", "when", when)
+	case rule.Data == eventv1.PersonalData_PERSONAL_DATA_PEOPLE:
+		return loc.Say("page/data-due-people", "n", doc.Itoa(rule.Due), "when", when)
 	}
 
-	return l.Say("page/data-due", "n", doc.Itoa(r.Due), "when", when)
+	return loc.Say("page/data-due", "n", doc.Itoa(rule.Due), "when", when)
 }
 
 // monthsText formats a number of months.
-func monthsText(l doc.Locale, months uint32) string {
+func monthsText(loc doc.Locale, months uint32) string {
 	switch {
 	case months == 0:
-		return l.Say("page/data-no-end")
+		return loc.Say("page/data-no-end")
 	case months%12 == 0:
-		return l.Say("page/data-years", "n", doc.Itoa(months/12))
+		return loc.Say("page/data-years", "n", doc.Itoa(months/12))
 	}
-	return l.Say("page/data-months", "n", doc.Itoa(months))
+	return loc.Say("page/data-months", "n", doc.Itoa(months))
 }
 
 // retentionPage builds the page that sets a period and shows its effect.
 func retentionPage(
-	l doc.Locale, in forms.Reader, view *apiv1.RetentionView, data eventv1.PersonalData, months uint32,
+	loc doc.Locale, reader forms.Reader, view *apiv1.RetentionView, data eventv1.PersonalData, months uint32,
 ) forms.Page {
 	page := forms.Page{
-		Kind: l.Say("page/data"), Title: l.Label(data), Problem: in.Problem,
-		Links: doc.Line{l.Link("page/data-all", "/w/"+in.Workspace+"/data")},
+		Kind: loc.Say("page/data"), Title: loc.Label(data), Problem: reader.Problem,
+		Links: doc.Line{loc.Link("page/data-all", "/w/"+reader.Workspace+"/data")},
 	}
 
-	if at := slices.IndexFunc(view.GetRules(), func(r *apiv1.RetentionRule) bool { return r.Data == data }); at >= 0 {
-		page.Notes = append(page.Notes, l.Say("page/data-now")+" "+retentionText(l, view.Rules[at]))
-		if view.Rules[at].Months == months {
+	if index := slices.IndexFunc(view.GetRules(), func(r *apiv1.RetentionRule) bool { return r.Data == data }); index >= 0 {
+		page.Notes = append(page.Notes, loc.Say("page/data-now")+" "+retentionText(loc, view.Rules[index]))
+		if view.Rules[index].Months == months {
 			return page
 		}
 	}
 
-	f := in.Form(l, actRetain, dataCode(data)+" "+doc.Itoa(months), "", "", "time", monthsText(l, months))
+	form := reader.Form(loc, actRetain, dataCode(data)+" "+doc.Itoa(months), "", "", "time", monthsText(loc, months))
 	if months == 0 {
-		f.Explanation = l.Say("page/data-no-more")
+		form.Explanation = loc.Say("page/data-no-more")
 	} else {
-		effect := l.Say(retentionEffects[data], "time", monthsText(l, months))
-		f.Explanation = effect + " " + firstDeletion(l, view.GetTried()) + " " + l.Say("page/data-told")
+		effect := loc.Say(retentionEffects[data], "time", monthsText(loc, months))
+		form.Explanation = effect + " " + firstDeletion(loc, view.GetTried()) + " " + loc.Say("page/data-told")
 	}
 
-	page.Forms = []forms.Form{f}
+	page.Forms = []forms.Form{form}
 	return page
 }

@@ -86,55 +86,55 @@ type RightLine struct {
 }
 
 // rightsPage builds the page.
-func rightsPage(l doc.Locale, in RightsInput) Rights {
+func rightsPage(loc doc.Locale, input RightsInput) Rights {
 	page := Rights{
-		RightsInput: in, Title: export.DepartmentName(in.Workspace),
-		LastDay: in.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly),
+		RightsInput: input, Title: export.DepartmentName(input.Workspace),
+		LastDay: input.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly),
 	}
 
-	if in.Link != "" {
-		page.Code = []doc.Block{l.Copyable("link", in.Link)}
+	if input.Link != "" {
+		page.Code = []doc.Block{loc.Copyable("link", input.Link)}
 	}
 
 	soon := 0
 	groups := map[string][]RightLine{}
-	for _, r := range in.Rights {
-		kind := rightKinds[r.Grant]
-		if r.Initiative != "" {
+	for _, right := range input.Rights {
+		kind := rightKinds[right.Grant]
+		if right.Initiative != "" {
 			kind = "groups"
 		}
-		if left := r.EndsAt.AsTime().Sub(in.Now); r.EndsAt != nil && left > 0 && left <= endsSoon {
+		if left := right.EndsAt.AsTime().Sub(input.Now); right.EndsAt != nil && left > 0 && left <= endsSoon {
 			soon++
 		}
-		groups[kind] = append(groups[kind], in.person(l, r))
+		groups[kind] = append(groups[kind], input.person(loc, right))
 	}
 
-	for _, t := range in.Tokens {
-		if t.WithdrawnAt == nil && t.ExpiresAt.AsTime().After(in.Now) {
-			groups["programs"] = append(groups["programs"], in.program(l, t))
+	for _, t := range input.Tokens {
+		if t.WithdrawnAt == nil && t.ExpiresAt.AsTime().After(input.Now) {
+			groups["programs"] = append(groups["programs"], input.program(loc, t))
 		}
 	}
 
-	for _, i := range in.Invitations {
+	for _, i := range input.Invitations {
 		groups["invitations"] = append(groups["invitations"], RightLine{
-			Name: l.Say(rightTitle(rightKinds[i.Grant])), Act: actRevoke, Button: l.Say("page/right-revoke"), Subject: i.Id,
+			Name: loc.Say(rightTitle(rightKinds[i.Grant])), Act: actRevoke, Button: loc.Say("page/right-revoke"), Subject: i.Id,
 			Facts: []string{
-				l.Say("page/token-until", "when", l.Date(i.ExpiresAt)), l.Say("page/right-came", "n", doc.Itoa(i.Used)),
+				loc.Say("page/token-until", "when", loc.Date(i.ExpiresAt)), loc.Say("page/right-came", "n", doc.Itoa(i.Used)),
 			},
 		})
 	}
 
 	if soon > 0 {
-		page.Reminder = l.Say("page/rights-soon", "n", doc.Itoa(soon))
+		page.Reminder = loc.Say("page/rights-soon", "n", doc.Itoa(soon))
 	}
 
-	for _, of := range rightGroups {
-		if len(groups[of.id]) == 0 && of.omitEmpty {
+	for _, group := range rightGroups {
+		if len(groups[group.id]) == 0 && group.omitEmpty {
 			continue
 		}
-		g := RightGroup{ID: of.id, Title: l.Say(of.title), Lines: groups[of.id]}
-		if of.explanation != "" && len(g.Lines) > 0 {
-			g.Explanation = l.Say(of.explanation)
+		g := RightGroup{ID: group.id, Title: loc.Say(group.title), Lines: groups[group.id]}
+		if group.explanation != "" && len(g.Lines) > 0 {
+			g.Explanation = loc.Say(group.explanation)
 		}
 		page.Groups = append(page.Groups, g)
 	}
@@ -168,58 +168,58 @@ func rightTitle(id string) string {
 	return rightGroups[slices.IndexFunc(rightGroups, func(g rightGroup) bool { return g.id == id })].title
 }
 
-func (in RightsInput) person(l doc.Locale, r *apiv1.RightView) RightLine {
-	line := RightLine{Name: r.Name, Act: actWithdrawRight, Button: l.Say("page/token-withdraw"), Subject: r.Account}
-	used := l.Say("page/right-unknown")
-	if r.UsedOn != "" {
-		used = l.Say("page/token-used", "when", l.FormatDay(r.UsedOn))
+func (in RightsInput) person(loc doc.Locale, right *apiv1.RightView) RightLine {
+	line := RightLine{Name: right.Name, Act: actWithdrawRight, Button: loc.Say("page/token-withdraw"), Subject: right.Account}
+	used := loc.Say("page/right-unknown")
+	if right.UsedOn != "" {
+		used = loc.Say("page/token-used", "when", loc.FormatDay(right.UsedOn))
 	}
 
-	if r.Initiative != "" {
-		line.Group, line.Subject, line.Facts = r.Initiative, r.Account+" "+r.Initiative, []string{used}
+	if right.Initiative != "" {
+		line.Group, line.Subject, line.Facts = right.Initiative, right.Account+" "+right.Initiative, []string{used}
 		for _, i := range in.Workspace.GetInitiatives() {
-			if i.Id == r.Initiative {
+			if i.Id == right.Initiative {
 				line.Group = i.Title
 			}
 		}
 		return line
 	}
 
-	if r.Everywhere {
-		line.Act, line.Facts, line.Note = "", []string{used}, l.Say("page/right-everywhere")
+	if right.Everywhere {
+		line.Act, line.Facts, line.Note = "", []string{used}, loc.Say("page/right-everywhere")
 		return line
 	}
 
-	until, left := l.Say("page/right-endless"), r.EndsAt.AsTime().Sub(in.Now)
-	if r.EndsAt != nil {
-		until = l.Say("page/token-until", "when", l.Date(r.EndsAt))
+	until, left := loc.Say("page/right-endless"), right.EndsAt.AsTime().Sub(in.Now)
+	if right.EndsAt != nil {
+		until = loc.Say("page/token-until", "when", loc.Date(right.EndsAt))
 	}
 
 	line.Facts = []string{until, used}
 	switch {
-	case r.EndsAt != nil && left <= 0:
-		line.Note = l.Say("page/right-kept")
-	case r.EndsAt != nil && r.Account == in.Me:
-		line.Note = l.Say("page/right-own")
-	case r.EndsAt != nil && left <= endsSoon:
-		line.Note = l.Say("page/right-soon")
+	case right.EndsAt != nil && left <= 0:
+		line.Note = loc.Say("page/right-kept")
+	case right.EndsAt != nil && right.Account == in.Me:
+		line.Note = loc.Say("page/right-own")
+	case right.EndsAt != nil && left <= endsSoon:
+		line.Note = loc.Say("page/right-soon")
 	}
 
-	if r.Account != in.Me {
+	if right.Account != in.Me {
 		line.LastDay = in.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly)
 	}
 
 	return line
 }
 
-func (in RightsInput) program(l doc.Locale, t *apiv1.TokenView) RightLine {
-	used := l.Say("page/token-unused")
-	if t.UsedAt != nil {
-		used = l.Say("page/token-used", "when", l.Date(t.UsedAt))
+func (in RightsInput) program(loc doc.Locale, token *apiv1.TokenView) RightLine {
+	used := loc.Say("page/token-unused")
+	if token.UsedAt != nil {
+		used = loc.Say("page/token-used", "when", loc.Date(token.UsedAt))
 	}
 
 	return RightLine{
-		Name: t.Name, Act: actWithdrawToken, Button: l.Say("page/token-withdraw"), Subject: t.Id,
-		Facts: []string{l.Label(t.Right) + ".", l.Say("page/token-until", "when", l.Date(t.ExpiresAt)), used},
+		Name: token.Name, Act: actWithdrawToken, Button: loc.Say("page/token-withdraw"), Subject: token.Id,
+		Facts: []string{loc.Label(token.Right) + ".", loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt)), used},
 	}
 }

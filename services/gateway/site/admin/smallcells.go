@@ -24,40 +24,40 @@ func smallCellThreshold(w *apiv1.WorkspaceView) uint32 {
 	return cmp.Or(w.GetSmallCells(), disclosure.People)
 }
 
-func (in DataInput) smallCells(l doc.Locale) doc.Block {
+func (in DataInput) smallCells(loc doc.Locale) doc.Block {
 	current := smallCellThreshold(in.Workspace)
-	blocks := []doc.Block{l.Paragraph("page/small-what", "n", doc.Itoa(current))}
+	blocks := []doc.Block{loc.Paragraph("page/small-what", "n", doc.Itoa(current))}
 	if in.CanChange {
-		line := doc.Plain(l.Say("page/small-change") + " ")
+		line := doc.Plain(loc.Say("page/small-change") + " ")
 		for threshold := uint32(disclosure.ThresholdLeast); threshold <= disclosure.ThresholdMost; threshold++ {
 			if threshold != current {
 				address := "/w/" + in.Workspace.GetId() + "/data/" + actSmallCells + "/" + doc.Itoa(threshold)
 				line = append(
-					line, doc.Piece{Text: l.Say("page/small-people", "n", doc.Itoa(threshold)), Href: address}, doc.Piece{Text: " · "},
+					line, doc.Piece{Text: loc.Say("page/small-people", "n", doc.Itoa(threshold)), Href: address}, doc.Piece{Text: " · "},
 				)
 			}
 		}
 		blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
 	}
 
-	return l.Section(actSmallCells, "page/small", blocks...)
+	return loc.Section(actSmallCells, "page/small", blocks...)
 }
 
 // smallCellsPage builds the page that sets the threshold and says to which groups it will apply.
-func smallCellsPage(l doc.Locale, in forms.Reader, of *apiv1.WorkspaceView, threshold uint32) forms.Page {
-	current := smallCellThreshold(of)
-	page := forms.Page{Kind: l.Say("page/data"), Title: l.Say("page/small"), Problem: in.Problem,
-		Links: doc.Line{l.Link("page/data-all", "/w/"+in.Workspace+"/data")},
-		Notes: []string{l.Say("page/small-what", "n", doc.Itoa(current))}}
+func smallCellsPage(loc doc.Locale, reader forms.Reader, department *apiv1.WorkspaceView, threshold uint32) forms.Page {
+	current := smallCellThreshold(department)
+	page := forms.Page{Kind: loc.Say("page/data"), Title: loc.Say("page/small"), Problem: reader.Problem,
+		Links: doc.Line{loc.Link("page/data-all", "/w/"+reader.Workspace+"/data")},
+		Notes: []string{loc.Say("page/small-what", "n", doc.Itoa(current))}}
 
 	if threshold == current {
 		return page
 	}
 
-	f := in.Form(l, actSmallCells, doc.Itoa(threshold), "", "", "n", doc.Itoa(threshold))
-	f.Explanation = l.Say("page/small-higher")
+	f := reader.Form(loc, actSmallCells, doc.Itoa(threshold), "", "", "n", doc.Itoa(threshold))
+	f.Explanation = loc.Say("page/small-higher")
 	if threshold < current {
-		f.Explanation = l.Say("page/small-lower")
+		f.Explanation = loc.Say("page/small-lower")
 	}
 
 	page.Forms = []forms.Form{f}

@@ -15,33 +15,33 @@ import (
 // The page for the operator: first what needs attention, with instructions.
 
 // statusPage builds the page.
-func statusPage(l doc.Locale, s upkeep.State) doc.Document {
+func statusPage(loc doc.Locale, s upkeep.State) doc.Document {
 	document := doc.Document{
-		Kind: "Tavolo", Title: l.Plain("page/status"), Blocks: []doc.Block{l.Note("page/status-what")},
+		Kind: "Tavolo", Title: loc.Plain("page/status"), Blocks: []doc.Block{loc.Note("page/status-what")},
 	}
 	var todo []doc.Block
 	var rest []doc.Fact
 
 	for _, m := range s.Matters() {
-		of, says := l.Say(topicTitles[m.Of]), statusText(l, m)
+		topic, text := loc.Say(topicTitles[m.Of]), statusText(loc, m)
 		if m.Todo {
 			todo = append(
 				todo,
-				doc.NewSection("status-"+m.Of, doc.Plain(of), doc.Block{
-					Para: &doc.Para{Line: emphasizeCommands(says), Class: "notice"},
+				doc.NewSection("status-"+m.Of, doc.Plain(topic), doc.Block{
+					Para: &doc.Para{Line: emphasizeCommands(text), Class: "notice"},
 				}),
 			)
 		} else {
-			rest = append(rest, doc.Fact{Name: of, Values: []doc.Line{emphasizeCommands(says)}})
+			rest = append(rest, doc.Fact{Name: topic, Values: []doc.Line{emphasizeCommands(text)}})
 		}
 	}
 
 	if len(todo) > 0 {
 		document.Blocks = append(document.Blocks,
-			doc.NewSection("todo", l.Plain("page/status-todo", "n", doc.Itoa(len(todo))), todo...),
-			l.Section("rest", "page/status-rest", doc.Facts(rest...)))
+			doc.NewSection("todo", loc.Plain("page/status-todo", "n", doc.Itoa(len(todo))), todo...),
+			loc.Section("rest", "page/status-rest", doc.Facts(rest...)))
 	} else {
-		document.Blocks = append(document.Blocks, l.Section("rest", "page/status-fine", doc.Facts(rest...)))
+		document.Blocks = append(document.Blocks, loc.Section("rest", "page/status-fine", doc.Facts(rest...)))
 	}
 
 	doc.SetLevels(document.Blocks, 2)
@@ -49,28 +49,28 @@ func statusPage(l doc.Locale, s upkeep.State) doc.Document {
 }
 
 // statusTodo returns only what needs attention, in one sentence each.
-func statusTodo(l doc.Locale, s upkeep.State) []string {
-	all := []string{}
+func statusTodo(loc doc.Locale, s upkeep.State) []string {
+	sentences := []string{}
 	for _, m := range s.Todo() {
-		all = append(all, doc.PlainText(emphasizeCommands(statusText(l, m))))
+		sentences = append(sentences, doc.PlainText(emphasizeCommands(statusText(loc, m))))
 	}
-	return all
+	return sentences
 }
 
 // emphasizeCommands emphasizes commands to type, which the sentences mark with backquotes for terminals.
-func emphasizeCommands(says string) (line doc.Line) {
-	for i, part := range strings.Split(says, "`") {
+func emphasizeCommands(text string) (line doc.Line) {
+	for i, part := range strings.Split(text, "`") {
 		line = append(line, doc.Piece{Text: part, Strong: i%2 == 1})
 	}
 	return line
 }
 
-func statusText(l doc.Locale, m upkeep.Matter) string {
+func statusText(loc doc.Locale, m upkeep.Matter) string {
 	args := maps.Clone(m.Says.Args)
 	if day := args["day"]; day != "" {
-		args["day"] = l.FormatDay(day)
+		args["day"] = loc.FormatDay(day)
 	}
-	return catalogue.Pages.Sentence(m.Says.Code, string(l), args)
+	return catalogue.Pages.Sentence(m.Says.Code, string(loc), args)
 }
 
 var topicTitles = map[string]string{

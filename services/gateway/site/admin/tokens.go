@@ -35,83 +35,83 @@ var tokenOffers = []tokenOffer{
 
 // tokensPage lists the tokens and offers to create and withdraw them. made is a new one, nil if there is none.
 func tokensPage(
-	l doc.Locale, in forms.Reader, w *apiv1.WorkspaceView, all []*apiv1.TokenView, made *apiv1.CreateTokenResponse,
+	loc doc.Locale, reader forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView, response *apiv1.CreateTokenResponse,
 	now time.Time,
 ) forms.Page {
 	page := forms.Page{
-		Kind: l.Say("page/tokens"), Title: doc.PlainText(doc.OwnWords(export.DepartmentName(w))), Problem: in.Problem,
-		Notes: []string{l.Say("page/tokens-what")},
+		Kind: loc.Say("page/tokens"), Title: doc.PlainText(doc.OwnWords(export.DepartmentName(department))), Problem: reader.Problem,
+		Notes: []string{loc.Say("page/tokens-what")},
 	}
 
 	var groups []forms.Option
 	titles := map[string]string{}
-	for _, i := range w.GetInitiatives() {
+	for _, i := range department.GetInitiatives() {
 		groups = append(groups, forms.Option{Value: i.Id, Text: i.Title})
 		titles[i.Id] = i.Title
 	}
 
-	if made != nil {
-		page.Blocks = append(page.Blocks, l.Notice("page/token-once", "name", made.Token.Name),
-			l.Copyable("token", made.Secret))
+	if response != nil {
+		page.Blocks = append(page.Blocks, loc.Notice("page/token-once", "name", response.Token.Name),
+			loc.Copyable("token", response.Secret))
 	}
 
 	var lines []doc.Line
-	for _, t := range all {
-		line := doc.Strong(t.Name).Add(": " + l.Label(t.Right))
-		if t.Initiative != "" {
-			line = line.Add(" («" + titles[t.Initiative] + "»)")
+	for _, token := range tokens {
+		line := doc.Strong(token.Name).Add(": " + loc.Label(token.Right))
+		if token.Initiative != "" {
+			line = line.Add(" («" + titles[token.Initiative] + "»)")
 		}
 
-		used := l.Say("page/token-unused")
-		if t.UsedAt != nil {
-			used = l.Say("page/token-used", "when", l.Date(t.UsedAt))
+		used := loc.Say("page/token-unused")
+		if token.UsedAt != nil {
+			used = loc.Say("page/token-used", "when", loc.Date(token.UsedAt))
 		}
 
 		switch {
-		case t.WithdrawnAt != nil:
-			used += " " + l.Say("page/token-withdrawn", "when", l.Date(t.WithdrawnAt))
-		case !t.ExpiresAt.AsTime().After(now):
-			used += " " + l.Say("page/token-expired", "when", l.Date(t.ExpiresAt))
+		case token.WithdrawnAt != nil:
+			used += " " + loc.Say("page/token-withdrawn", "when", loc.Date(token.WithdrawnAt))
+		case !token.ExpiresAt.AsTime().After(now):
+			used += " " + loc.Say("page/token-expired", "when", loc.Date(token.ExpiresAt))
 		default:
-			used += " " + l.Say("page/token-until", "when", l.Date(t.ExpiresAt))
+			used += " " + loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
 			page.Forms = append(page.Forms, forms.Form{
-				Title: t.Name, Explanation: l.Say("page/token-withdraw-what"), Button: l.Say("page/token-withdraw"),
-				Command: in.NewCommandID(), Act: doWithdrawFromList, Subject: t.Id,
+				Title: token.Name, Explanation: loc.Say("page/token-withdraw-what"), Button: loc.Say("page/token-withdraw"),
+				Command: reader.NewCommandID(), Act: doWithdrawFromList, Subject: token.Id,
 			})
 		}
 
 		lines = append(lines, line.Add(". "+used))
 	}
 
-	page.Blocks = append(page.Blocks, l.BulletsOr(lines, "page/tokens-none"))
-	page.Forms = append(newTokenForms(l, in, groups, made == nil, now), page.Forms...)
+	page.Blocks = append(page.Blocks, loc.BulletsOr(lines, "page/tokens-none"))
+	page.Forms = append(newTokenForms(loc, reader, groups, response == nil, now), page.Forms...)
 	return page
 }
 
 // newTokenForms returns a form for each right. With keepInput, the last form keeps what the administrator typed.
 func newTokenForms(
-	l doc.Locale, in forms.Reader, groups []forms.Option, keepInput bool, now time.Time,
+	loc doc.Locale, reader forms.Reader, groups []forms.Option, keepInput bool, now time.Time,
 ) (offers []forms.Form) {
-	for _, r := range tokenOffers {
+	for _, offer := range tokenOffers {
 		form := forms.Form{
-			Title: l.Say("page/token-new") + " " + l.Label(r.Right), Button: l.Say("page/token-create"),
-			Command: in.NewCommandID(), Act: r.Act,
-			Text: &forms.Field{Label: l.Say("page/token-name"), Hint: l.Say("page/token-name-hint"), Required: true},
+			Title: loc.Say("page/token-new") + " " + loc.Label(offer.Right), Button: loc.Say("page/token-create"),
+			Command: reader.NewCommandID(), Act: offer.Act,
+			Text: &forms.Field{Label: loc.Say("page/token-name"), Hint: loc.Say("page/token-name-hint"), Required: true},
 			Time: &forms.Field{
-				Label: l.Say("page/token-last"), Value: now.AddDate(1, 0, 0).In(doc.Rome).Format(forms.MomentLayout),
+				Label: loc.Say("page/token-last"), Value: now.AddDate(1, 0, 0).In(doc.Rome).Format(forms.MomentLayout),
 				Required: true,
 			},
 		}
 
-		if r.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
+		if offer.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
 			if len(groups) == 0 {
 				continue
 			}
-			form.Choice = &forms.ChoiceField{Label: l.Say("page/token-group"), Options: groups}
+			form.Choice = &forms.ChoiceField{Label: loc.Say("page/token-group"), Options: groups}
 		}
 
-		if in.Last.Act == r.Act && keepInput {
-			form.Text.Value, form.Time.Value = in.Last.Text, in.Last.Time
+		if reader.Last.Act == offer.Act && keepInput {
+			form.Text.Value, form.Time.Value = reader.Last.Text, reader.Last.Time
 		}
 
 		offers = append(offers, form)

@@ -130,31 +130,31 @@ type Participation struct {
 	ConsensusClaimed bool
 }
 
-func (p Participation) facts(l doc.Locale, who string) []doc.Block {
+func (p Participation) facts(loc doc.Locale, who string) []doc.Block {
 	voted := doc.Itoa(p.Voted)
 	if p.VotedUnknown {
-		voted = l.Say("page/coding-voted-unknown")
+		voted = loc.Say("page/coding-voted-unknown")
 	}
 
-	all := []doc.Fact{
-		l.Fact("page/coding-with-vote", doc.Itoa(p.WithVote)),
-		l.Fact("page/coding-weight", l.Say("page/coding-weight-of", "n", doc.Itoa(p.Weight), "all", doc.Itoa(p.AllWeight))),
-		l.Fact("page/coding-voted", voted),
-		l.Fact("page/coding-proxy", doc.Itoa(p.ByProxy)),
-		l.Fact("page/coding-proxy-outside", doc.Itoa(p.ProxyOutside)),
-		l.Fact("page/coding-recused", doc.Itoa(p.Recused)),
-		l.Fact("page/coding-present", doc.Itoa(p.Present)),
-		l.Fact("page/coding-asked", doc.Itoa(p.Asked)),
-		l.Fact("page/coding-advised", doc.Itoa(p.Advised)),
-		l.Fact("page/coding-informed", doc.Itoa(p.Informed)),
-		l.Fact("page/coding-spoke", doc.Itoa(p.Spoke)),
-		l.Fact("page/coding-spoke-without-vote", doc.Itoa(p.SpokeWithoutVote)),
-		l.Fact("page/coding-undeclared", doc.Itoa(p.Undeclared)),
+	facts := []doc.Fact{
+		loc.Fact("page/coding-with-vote", doc.Itoa(p.WithVote)),
+		loc.Fact("page/coding-weight", loc.Say("page/coding-weight-of", "n", doc.Itoa(p.Weight), "all", doc.Itoa(p.AllWeight))),
+		loc.Fact("page/coding-voted", voted),
+		loc.Fact("page/coding-proxy", doc.Itoa(p.ByProxy)),
+		loc.Fact("page/coding-proxy-outside", doc.Itoa(p.ProxyOutside)),
+		loc.Fact("page/coding-recused", doc.Itoa(p.Recused)),
+		loc.Fact("page/coding-present", doc.Itoa(p.Present)),
+		loc.Fact("page/coding-asked", doc.Itoa(p.Asked)),
+		loc.Fact("page/coding-advised", doc.Itoa(p.Advised)),
+		loc.Fact("page/coding-informed", doc.Itoa(p.Informed)),
+		loc.Fact("page/coding-spoke", doc.Itoa(p.Spoke)),
+		loc.Fact("page/coding-spoke-without-vote", doc.Itoa(p.SpokeWithoutVote)),
+		loc.Fact("page/coding-undeclared", doc.Itoa(p.Undeclared)),
 	}
 
-	blocks := []doc.Block{doc.Note(l.Users(who) + "."), doc.Facts(all...)}
+	blocks := []doc.Block{doc.Note(loc.Users(who) + "."), doc.Facts(facts...)}
 	if p.ConsensusClaimed {
-		blocks = append(blocks, l.Note("page/coding-consensus-claimed"))
+		blocks = append(blocks, loc.Note("page/coding-consensus-claimed"))
 	}
 
 	return blocks

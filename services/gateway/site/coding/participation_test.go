@@ -19,7 +19,7 @@ func TestPartaking_CountsEveryFactOfTheRoleRules(t *testing.T) {
 		return &eventv1.Proxy{To: who, Constituency: constituency}
 	}
 
-	d := &apiv1.DecisionView{
+	decision := &apiv1.DecisionView{
 		Electors: []*eventv1.Elector{
 			{Participant: "u1", Constituency: "user", Standing: vote, Weight: 1, Proxy: to("p1", "professional")},
 			{Participant: "u2", Constituency: "user", Standing: vote, Weight: 1, Proxy: to("u1", "user")},
@@ -41,16 +41,16 @@ func TestPartaking_CountsEveryFactOfTheRoleRules(t *testing.T) {
 		WithVote: 2, Voted: 1, Recused: 1, Weight: 2, AllWeight: 10, ByProxy: 2, ProxyOutside: 1,
 		Spoke: 2, SpokeWithoutVote: 1, Undeclared: 1,
 	}
-	if got := countParticipation(d, roll, spoke, evidence.Strict); got != want {
+	if got := countParticipation(decision, roll, spoke, evidence.Strict); got != want {
 		t.Errorf("strict\n got %+v\nwant %+v", got, want)
 	}
 
 	want.WithVote, want.Weight, want.Present, want.Spoke, want.SpokeWithoutVote = 3, 3, 1, 3, 2
-	if got := countParticipation(d, roll, spoke, evidence.Broad); got != want {
+	if got := countParticipation(decision, roll, spoke, evidence.Broad); got != want {
 		t.Errorf("broad\n got %+v\nwant %+v", got, want)
 	}
 
-	claimed := &apiv1.DecisionView{Electors: d.Electors, StatedOutcome: eventv1.Outcome_OUTCOME_ADOPTED}
+	claimed := &apiv1.DecisionView{Electors: decision.Electors, StatedOutcome: eventv1.Outcome_OUTCOME_ADOPTED}
 	if got := countParticipation(claimed, nil, nil, evidence.Strict); !got.ConsensusClaimed || got.VotedUnknown {
 		t.Errorf("a claimed consensus: %+v", got)
 	}

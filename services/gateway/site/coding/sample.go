@@ -103,113 +103,113 @@ var roleExplanations = map[string]string{
 }
 
 // startPage builds the page that draws a sample and lists the reader's earlier ones.
-func startPage(l doc.Locale, workspace, name, problem string, own []OwnSample) Coding {
-	c := Coding{
-		Document: doc.Document{Kind: l.Say("page/coding"), Title: doc.OwnWords(name)}, Problem: problem,
+func startPage(loc doc.Locale, workspace, name, problem string, own []OwnSample) Coding {
+	page := Coding{
+		Document: doc.Document{Kind: loc.Say("page/coding"), Title: doc.OwnWords(name)}, Problem: problem,
 		Begin: &BeginForm{defaultSampleSize, maxSampleSize},
 	}
-	c.Blocks = []doc.Block{l.Paragraph("page/coding-what"), l.Paragraph("page/coding-blind"), l.Note("page/coding-yours")}
+	page.Blocks = []doc.Block{loc.Paragraph("page/coding-what"), loc.Paragraph("page/coding-blind"), loc.Note("page/coding-yours")}
 
 	var lines []doc.Line
 	for _, o := range own {
-		says := l.Say("page/coding-so-far", "done", doc.Itoa(o.Done), "n", doc.Itoa(o.N))
+		progress := loc.Say("page/coding-so-far", "done", doc.Itoa(o.Done), "n", doc.Itoa(o.N))
 		if o.FinishedAt != nil {
-			says = l.Say("page/coding-finished-on", "day", l.Date(o.FinishedAt))
+			progress = loc.Say("page/coding-finished-on", "day", loc.Date(o.FinishedAt))
 		}
-		title := l.Say("page/coding-of-day", "day", l.Date(o.BegunAt), "n", doc.Itoa(o.N))
-		lines = append(lines, doc.Line{{Text: title, Href: "/w/" + workspace + "/coding?" + o.Query}, {Text: " – " + says}})
+		title := loc.Say("page/coding-of-day", "day", loc.Date(o.BegunAt), "n", doc.Itoa(o.N))
+		lines = append(lines, doc.Line{{Text: title, Href: "/w/" + workspace + "/coding?" + o.Query}, {Text: " – " + progress}})
 	}
 
 	if len(lines) > 0 {
-		c.Blocks = append(c.Blocks, l.Section("own", "page/coding-own", doc.Bullets(lines)))
+		page.Blocks = append(page.Blocks, loc.Section("own", "page/coding-own", doc.Bullets(lines)))
 	}
 
-	doc.SetLevels(c.Blocks, 2)
-	return c
+	doc.SetLevels(page.Blocks, 2)
+	return page
 }
 
 // describe describes how the sample was drawn, in enough detail to repeat it.
-func (s Sample) describe(l doc.Locale) []doc.Block {
-	period := l.DayRange(s.From, s.To)
+func (s Sample) describe(loc doc.Locale) []doc.Block {
+	period := loc.DayRange(s.From, s.To)
 	return []doc.Block{doc.Facts(
-		l.Fact("page/report-whose", l.Users(s.Users)),
-		l.Fact(
-			"page/coding-sample", l.Say("page/coding-drawn", "n", doc.Itoa(len(s.Decisions)), "all", doc.Itoa(s.Population)),
+		loc.Fact("page/report-whose", loc.Users(s.Users)),
+		loc.Fact(
+			"page/coding-sample", loc.Say("page/coding-drawn", "n", doc.Itoa(len(s.Decisions)), "all", doc.Itoa(s.Population)),
 		),
-		l.Fact("page/report-period", period),
-		l.Fact("page/report-known-at", l.Moment(s.KnownAt)),
-		l.Fact("page/coding-seed", s.Seed),
-	), l.Note("page/coding-again")}
+		loc.Fact("page/report-period", period),
+		loc.Fact("page/report-known-at", loc.Moment(s.KnownAt)),
+		loc.Fact("page/coding-seed", s.Seed),
+	), loc.Note("page/coding-again")}
 }
 
 // decisionPage builds the page for judging a decision. at is its index in the sample.
 func decisionPage(
-	l doc.Locale, s Sample, at int, in decisions.Input, did Participation, sent ManualJudgement, problem string,
+	loc doc.Locale, sample Sample, index int, input decisions.Input, participation Participation, sent ManualJudgement, problem string,
 ) Coding {
-	d := in.Decision
-	p := doc.NewGroupPeople(l, in.Initiative.GetParticipants())
-	x := decisions.Builder{People: p, Decision: d}
-	c := Coding{
+	decision := input.Decision
+	p := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
+	text := decisions.Builder{People: p, Decision: decision}
+	page := Coding{
 		Document: doc.Document{
-			Kind:  l.Say("page/coding-at", "n", doc.Itoa(at+1), "all", doc.Itoa(len(s.Decisions))),
-			Title: doc.OwnWords(d.Question),
+			Kind:  loc.Say("page/coding-at", "n", doc.Itoa(index+1), "all", doc.Itoa(len(sample.Decisions))),
+			Title: doc.OwnWords(decision.Question),
 		},
 		Problem: problem,
 	}
 
-	if d.Question == "" {
-		c.Title = l.Plain("page/decision")
+	if decision.Question == "" {
+		page.Title = loc.Plain("page/decision")
 	}
 
-	unnamed := x
+	unnamed := text
 	unnamed.Anonymous = true // warnings without the texts, which are about persons
-	c.Blocks = append(unnamed.DisputeWarnings(),
+	page.Blocks = append(unnamed.DisputeWarnings(),
 		doc.Facts(
-			l.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(in.Initiative.GetInitiative().GetTitle()))),
-			l.FactLines("page/session", doc.OptionalLine(decisions.SessionLine(l, d.Id, in))), l.Fact("page/state", x.State()),
+			loc.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(input.Initiative.GetInitiative().GetTitle()))),
+			loc.FactLines("page/session", doc.OptionalLine(decisions.SessionLine(loc, decision.Id, input))), loc.Fact("page/state", text.State()),
 		),
-		l.Section("outcome", "page/outcome", x.Outcome()...),
-		l.Section("charter", "page/charter", x.Charter()),
+		loc.Section("outcome", "page/outcome", text.Outcome()...),
+		loc.Section("charter", "page/charter", text.Charter()),
 		// Without the list of people, which has no sides for evaluators.
-		l.Section("electorate", "page/electorate", x.Electorate()[0]),
-		l.Section("did", "page/coding-did", did.facts(l, s.Users)...),
-		l.Section("follow-up", "page/follow-up", x.Acts()...),
+		loc.Section("electorate", "page/electorate", text.Electorate()[0]),
+		loc.Section("did", "page/coding-did", participation.facts(loc, sample.Users)...),
+		loc.Section("follow-up", "page/follow-up", text.Acts()...),
 	)
 
-	j := &JudgeForm{Question: l.Say("page/coding-asks"), Decision: d.Id, Role: sent.Role, Reason: sent.Reason}
+	j := &JudgeForm{Question: loc.Say("page/coding-asks"), Decision: decision.Id, Role: sent.Role, Reason: sent.Reason}
 	for _, code := range doc.RoleOrder {
-		j.Roles = append(j.Roles, RoleOption{code, l.Say("role/" + code), l.Say(roleExplanations[code])})
+		j.Roles = append(j.Roles, RoleOption{code, loc.Say("role/" + code), loc.Say(roleExplanations[code])})
 	}
 
-	c.Judge = j
+	page.Judge = j
 
 	var lines []doc.Line
 	done := 0
-	for _, one := range s.Decisions {
-		line := doc.Line{{Text: questionOrID(one), Href: "/w/" + s.Workspace + "/coding?" + s.Query + "&decision=" + one.ID}}
-		if own := one.Judgements[0]; own.Role != "" {
+	for _, decision := range sample.Decisions {
+		line := doc.Line{{Text: questionOrID(decision), Href: "/w/" + sample.Workspace + "/coding?" + sample.Query + "&decision=" + decision.ID}}
+		if own := decision.Judgements[0]; own.Role != "" {
 			done++
-			line = line.Add(" – " + judgedRole(l, own.Role))
+			line = line.Add(" – " + judgedRole(loc, own.Role))
 		}
 		lines = append(lines, line)
 	}
 
-	c.Rest = []doc.Block{{Fold: &doc.Fold{
-		Title: l.Say("page/coding-all"), Open: done == len(s.Decisions),
-		Blocks: append([]doc.Block{doc.Numbered(lines)}, s.describe(l)...),
+	page.Rest = []doc.Block{{Fold: &doc.Fold{
+		Title: loc.Say("page/coding-all"), Open: done == len(sample.Decisions),
+		Blocks: append([]doc.Block{doc.Numbered(lines)}, sample.describe(loc)...),
 	}}}
-	c.Finish = done == len(s.Decisions)
-	doc.SetLevels(c.Blocks, 2)
+	page.Finish = done == len(sample.Decisions)
+	doc.SetLevels(page.Blocks, 2)
 
-	return c
+	return page
 }
 
 // judgedRole returns the name of a chosen role.
-func judgedRole(l doc.Locale, role string) string {
+func judgedRole(loc doc.Locale, role string) string {
 	if role == notJudged {
-		return l.Say("page/coding-left-out")
+		return loc.Say("page/coding-left-out")
 	}
-	return l.Say("role/" + role)
+	return loc.Say("role/" + role)
 }
 
 func questionOrID(d SampledDecision) string {
@@ -223,21 +223,21 @@ func questionOrID(d SampledDecision) string {
 const tavoloJudge = -1
 
 // roleBy returns the role that a judge chose.
-func (d SampledDecision) roleBy(of int) string {
-	if of != tavoloJudge {
-		return d.Judgements[of].Role
+func (d SampledDecision) roleBy(judge int) string {
+	if judge != tavoloJudge {
+		return d.Judgements[judge].Role
 	}
 	return d.Tavolo.GetRole()
 }
 
 // judgedByBoth reports whether each of two judges judged the decision.
-func (d SampledDecision) judgedByBoth(one, other int) bool {
-	return d.roleBy(one) != notJudged && d.roleBy(other) != notJudged
+func (d SampledDecision) judgedByBoth(first, other int) bool {
+	return d.roleBy(first) != notJudged && d.roleBy(other) != notJudged
 }
 
 // Agreement returns the agreement between two judges of the sample. Rows and columns of the
 // table are in the order of RoleOrder.
-func (s Sample) Agreement(one, other int) (evidence.Agreement, [][]int) {
+func (s Sample) Agreement(first, other int) (evidence.Agreement, [][]int) {
 	table := make([][]int, len(doc.RoleOrder))
 	place := map[string]int{}
 	for i, code := range doc.RoleOrder {
@@ -246,52 +246,52 @@ func (s Sample) Agreement(one, other int) (evidence.Agreement, [][]int) {
 	}
 
 	for _, d := range s.Decisions {
-		if !d.judgedByBoth(one, other) {
+		if !d.judgedByBoth(first, other) {
 			continue
 		}
-		table[place[d.roleBy(one)]][place[d.roleBy(other)]]++
+		table[place[d.roleBy(first)]][place[d.roleBy(other)]]++
 	}
 
 	return evidence.Agree(table), table
 }
 
 // resultPage builds the page with the agreement between the evaluators and Tavolo, and every difference.
-func resultPage(l doc.Locale, s Sample, name string) Coding {
-	c := Coding{Document: doc.Document{Kind: l.Say("page/coding-result"), Title: doc.OwnWords(name)}}
-	c.Actions = doc.Line{
-		l.Link("page/coding-as-csv", "/v1/workspaces/"+s.Workspace+"/coding.csv?"+s.Query),
-		l.Link("page/coding-another", "/w/"+s.Workspace+"/coding"),
+func resultPage(loc doc.Locale, sample Sample, name string) Coding {
+	page := Coding{Document: doc.Document{Kind: loc.Say("page/coding-result"), Title: doc.OwnWords(name)}}
+	page.Actions = doc.Line{
+		loc.Link("page/coding-as-csv", "/v1/workspaces/"+sample.Workspace+"/coding.csv?"+sample.Query),
+		loc.Link("page/coding-another", "/w/"+sample.Workspace+"/coding"),
 	}
-	c.Blocks = append(c.Blocks, l.Section("tavolo", "page/coding-with-tavolo", s.compare(l, 0, tavoloJudge)...))
+	page.Blocks = append(page.Blocks, loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, 0, tavoloJudge)...))
 
 	hands := 0
-	if len(s.Decisions) > 0 {
-		hands = len(s.Decisions[0].Judgements)
+	if len(sample.Decisions) > 0 {
+		hands = len(sample.Decisions[0].Judgements)
 	}
 
 	for k := 1; k < hands; k++ {
-		title := l.Say("page/coding-with-other", "n", doc.Itoa(k+1))
-		c.Blocks = append(c.Blocks, doc.NewSection("other-"+doc.Itoa(k), doc.Plain(title), s.compare(l, 0, k)...))
+		title := loc.Say("page/coding-with-other", "n", doc.Itoa(k+1))
+		page.Blocks = append(page.Blocks, doc.NewSection("other-"+doc.Itoa(k), doc.Plain(title), sample.compare(loc, 0, k)...))
 	}
 
-	c.Blocks = append(
-		c.Blocks, l.Section("sample", "page/coding-sample", s.describe(l)...),
-		l.Section("method", "page/report-method", l.Paragraph("page/coding-method")),
+	page.Blocks = append(
+		page.Blocks, loc.Section("sample", "page/coding-sample", sample.describe(loc)...),
+		loc.Section("method", "page/report-method", loc.Paragraph("page/coding-method")),
 	)
-	doc.SetLevels(c.Blocks, 2)
+	doc.SetLevels(page.Blocks, 2)
 
-	return c
+	return page
 }
 
 // judgeName returns the name of a judge: Tavolo, the reader or another evaluator.
-func judgeName(l doc.Locale, k int) string {
+func judgeName(loc doc.Locale, k int) string {
 	switch k {
 	case tavoloJudge:
 		return "Tavolo"
 	case 0:
-		return l.Say("page/coding-you")
+		return loc.Say("page/coding-you")
 	}
-	return l.Say("page/coding-other", "n", doc.Itoa(k+1))
+	return loc.Say("page/coding-other", "n", doc.Itoa(k+1))
 }
 
 // wideInterval is the width of kappa's interval above which the sample is too small to tell moderate from good
@@ -299,35 +299,35 @@ func judgeName(l doc.Locale, k int) string {
 const wideInterval = 0.4
 
 // compare shows how well two judges agree, and each decision on which they differ.
-func (s Sample) compare(l doc.Locale, one, other int) []doc.Block {
-	a, table := s.Agreement(one, other)
-	same := l.Say("page/coding-same", "same", doc.Itoa(a.Same), "n", doc.Itoa(a.Cases))
-	kappa := l.Say("page/coding-no-kappa")
+func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
+	agreement, table := s.Agreement(first, other)
+	same := loc.Say("page/coding-same", "same", doc.Itoa(agreement.Same), "n", doc.Itoa(agreement.Cases))
+	kappa := loc.Say("page/coding-no-kappa")
 	switch {
-	case a.Cases == 0:
-		return []doc.Block{l.Empty("page/coding-none-shared")}
-	case a.Defined:
-		kappa = l.Say(
-			"page/coding-kappa", "kappa", l.Hundredths(a.Kappa), "low", l.Hundredths(a.Low), "high", l.Hundredths(a.High),
+	case agreement.Cases == 0:
+		return []doc.Block{loc.Empty("page/coding-none-shared")}
+	case agreement.Defined:
+		kappa = loc.Say(
+			"page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa), "low", loc.Hundredths(agreement.Low), "high", loc.Hundredths(agreement.High),
 		)
-		if a.Low <= 0 {
-			kappa += " " + l.Say("page/coding-perhaps-chance")
-		} else if a.High-a.Low > wideInterval {
-			kappa += " " + l.Say("page/coding-few")
+		if agreement.Low <= 0 {
+			kappa += " " + loc.Say("page/coding-perhaps-chance")
+		} else if agreement.High-agreement.Low > wideInterval {
+			kappa += " " + loc.Say("page/coding-few")
 		}
 	}
 
 	blocks := []doc.Block{doc.Paragraph(doc.Strong(same).Add(" " + kappa))}
 	t := &doc.Table{
-		Caption: l.Say("page/coding-crossed", "one", judgeName(l, one), "other", judgeName(l, other)),
-		Columns: []string{judgeName(l, one)},
+		Caption: loc.Say("page/coding-crossed", "one", judgeName(loc, first), "other", judgeName(loc, other)),
+		Columns: []string{judgeName(loc, first)},
 	}
 	for _, code := range doc.RoleOrder {
-		t.Columns = append(t.Columns, judgeName(l, other)+": "+strings.ToLower(l.Say("role/"+code)))
+		t.Columns = append(t.Columns, judgeName(loc, other)+": "+strings.ToLower(loc.Say("role/"+code)))
 	}
 
 	for i, code := range doc.RoleOrder {
-		row := []doc.Line{l.Plain("role/" + code)}
+		row := []doc.Line{loc.Plain("role/" + code)}
 		for j := range doc.RoleOrder {
 			row = append(row, doc.Plain(doc.Itoa(table[i][j])))
 		}
@@ -337,39 +337,39 @@ func (s Sample) compare(l doc.Locale, one, other int) []doc.Block {
 	blocks = append(blocks, doc.Block{Table: t})
 
 	different := &doc.Table{
-		Caption: l.Say("page/coding-differences"),
-		Columns: []string{l.Say("page/decision"), judgeName(l, one), judgeName(l, other)},
+		Caption: loc.Say("page/coding-differences"),
+		Columns: []string{loc.Say("page/decision"), judgeName(loc, first), judgeName(loc, other)},
 	}
 	for _, d := range s.Decisions {
-		if d.judgedByBoth(one, other) && d.roleBy(one) != d.roleBy(other) {
+		if d.judgedByBoth(first, other) && d.roleBy(first) != d.roleBy(other) {
 			different.Rows = append(different.Rows, []doc.Line{
-				{{Text: questionOrID(d), Href: "/w/" + s.Workspace + "/d/" + d.ID + "/page"}}, d.judgementLine(l, one),
-				d.judgementLine(l, other),
+				{{Text: questionOrID(d), Href: "/w/" + s.Workspace + "/d/" + d.ID + "/page"}}, d.judgementLine(loc, first),
+				d.judgementLine(loc, other),
 			})
 		}
 	}
 
 	if len(different.Rows) == 0 {
-		return append(blocks, l.Empty("page/coding-no-difference"))
+		return append(blocks, loc.Empty("page/coding-no-difference"))
 	}
 
 	return append(blocks, doc.Block{Table: different})
 }
 
 // judgementLine returns a judgement with its reason.
-func (d SampledDecision) judgementLine(l doc.Locale, of int) doc.Line {
-	line := doc.Strong(l.Say("role/" + d.roleBy(of)))
-	if of != tavoloJudge {
-		return line.Add(". ", doc.OwnWords(d.Judgements[of].Reason)...)
+func (d SampledDecision) judgementLine(loc doc.Locale, judge int) doc.Line {
+	line := doc.Strong(loc.Say("role/" + d.roleBy(judge)))
+	if judge != tavoloJudge {
+		return line.Add(". ", doc.OwnWords(d.Judgements[judge].Reason)...)
 	}
-	return line.Add(". " + l.Say("reason/"+d.Tavolo.GetReason()))
+	return line.Add(". " + loc.Say("reason/"+d.Tavolo.GetReason()))
 }
 
 // sampleTable returns a finished sample as a table, with a row for each decision and judge. It contains the
 // reasons of the evaluators, but no words of the group.
-func sampleTable(s Sample) *export.Table {
+func sampleTable(sample Sample) *export.Table {
 
-	t := export.NewTable("coding", []export.Column{
+	table := export.NewTable("coding", []export.Column{
 		{Name: "decision"},
 		{Name: "rater", Kind: export.Integer},
 		{Name: "role", Kind: export.Code, Values: doc.RoleValues()},
@@ -377,16 +377,16 @@ func sampleTable(s Sample) *export.Table {
 		{Name: "rule", Kind: export.Integer},
 	})
 
-	for _, d := range s.Decisions {
-		t.Rows = append(t.Rows, []any{d.ID, 0, d.Tavolo.GetRole(), d.Tavolo.GetReason(), int(d.Tavolo.GetRule())})
+	for _, d := range sample.Decisions {
+		table.Rows = append(table.Rows, []any{d.ID, 0, d.Tavolo.GetRole(), d.Tavolo.GetReason(), int(d.Tavolo.GetRule())})
 		for k, h := range d.Judgements {
 			var role any
 			if h.Role != notJudged {
 				role = h.Role
 			}
-			t.Rows = append(t.Rows, []any{d.ID, k + 1, role, h.Reason, nil})
+			table.Rows = append(table.Rows, []any{d.ID, k + 1, role, h.Reason, nil})
 		}
 	}
 
-	return t
+	return table
 }

@@ -82,72 +82,72 @@ type DisputedText struct {
 }
 
 // themesPage begins a page with what all of them have.
-func themesPage(l doc.Locale, in ThemeSource) Themes {
-	page := Themes{Kind: l.Say("page/themes"), Title: in.Title}
-	if in.Recorded != nil {
-		for _, t := range in.Recorded.Themes {
-			page.Recorded = append(page.Recorded, t.Text+": "+l.Say("page/themes-texts", "n", doc.Itoa(t.Texts)))
+func themesPage(loc doc.Locale, source ThemeSource) Themes {
+	page := Themes{Kind: loc.Say("page/themes"), Title: source.Title}
+	if source.Recorded != nil {
+		for _, t := range source.Recorded.Themes {
+			page.Recorded = append(page.Recorded, t.Text+": "+loc.Say("page/themes-texts", "n", doc.Itoa(t.Texts)))
 		}
-		if in.QuestionnaireAddress != "" {
-			page.Links = append(page.Links, doc.Link{l.Say("page/themes-ask"), in.QuestionnaireAddress})
+		if source.QuestionnaireAddress != "" {
+			page.Links = append(page.Links, doc.Link{loc.Say("page/themes-ask"), source.QuestionnaireAddress})
 		}
 	}
 
-	if len(in.Texts) > 0 {
-		page.Links = append(page.Links, doc.Link{l.Say("page/themes-file"), in.File})
+	if len(source.Texts) > 0 {
+		page.Links = append(page.Links, doc.Link{loc.Say("page/themes-file"), source.File})
 	}
 
 	return page
 }
 
 // assignThemesPage builds the page with the form for a text. at is its index, or -1 for the first one without a theme.
-func assignThemesPage(l doc.Locale, in ThemeSource, own *peoplev1.Coding, at int, typed string) Themes {
-	page := themesPage(l, in)
+func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, index int, typed string) Themes {
+	page := themesPage(loc, source)
 	switch {
-	case len(in.Texts) == 0:
-		page.Notes = []string{l.Say("page/themes-none")}
+	case len(source.Texts) == 0:
+		page.Notes = []string{loc.Say("page/themes-none")}
 		return page
-	case len(in.Texts) > maxThemedTexts:
-		page.Notes = []string{l.Say("page/themes-too-many", "most", doc.Itoa(maxThemedTexts))}
+	case len(source.Texts) > maxThemedTexts:
+		page.Notes = []string{loc.Say("page/themes-too-many", "most", doc.Itoa(maxThemedTexts))}
 		return page
 	}
 
 	themes, counts := assignedThemes(own), map[string]int{}
 	missing := -1
-	for i, text := range in.Texts {
+	for i, text := range source.Texts {
 		theme, done := themes[text.ID]
 		if !done && missing < 0 {
 			missing = i
 		}
 
-		says := cmp.Or(theme, l.Say("page/themes-leave"))
+		text := cmp.Or(theme, loc.Say("page/themes-leave"))
 		if !done {
-			says = l.Say("page/themes-missing")
+			text = loc.Say("page/themes-missing")
 		}
 		if theme != "" {
 			counts[theme]++
 		}
 
 		page.Texts = append(page.Texts, doc.Link{
-			l.Say("page/themes-text", "n", doc.Itoa(i+1)) + ": " + says, in.Path + "?text=" + doc.Itoa(i+1),
+			loc.Say("page/themes-text", "n", doc.Itoa(i+1)) + ": " + text, source.Path + "?text=" + doc.Itoa(i+1),
 		})
 	}
 
 	page.Finish = missing < 0
-	if at < 0 && page.Finish {
+	if index < 0 && page.Finish {
 		return page
 	}
-	if at < 0 || at >= len(in.Texts) {
-		at = max(missing, 0)
+	if index < 0 || index >= len(source.Texts) {
+		index = max(missing, 0)
 	}
 	if len(themes) == 0 {
-		page.Notes = []string{l.Say("page/themes-what")}
+		page.Notes = []string{loc.Say("page/themes-what")}
 	}
 
-	text := in.Texts[at]
+	text := source.Texts[index]
 	page.Assign = &ThemeForm{
 		ID: text.ID, Text: text.Text, Typed: typed,
-		Position: l.Say("page/ask-place", "n", doc.Itoa(at+1), "all", doc.Itoa(len(in.Texts))),
+		Position: loc.Say("page/ask-place", "n", doc.Itoa(index+1), "all", doc.Itoa(len(source.Texts))),
 	}
 
 	for _, name := range sortedThemes(counts) {
@@ -185,9 +185,9 @@ func (in ThemeSource) Missing(own *peoplev1.Coding) bool {
 }
 
 // waitingPage builds the page for a person who finished first.
-func waitingPage(l doc.Locale, base string, in ThemeSource) Themes {
-	page := themesPage(l, in)
-	page.Notes, page.Address = []string{l.Say("page/themes-waiting")}, base+in.Path
+func waitingPage(loc doc.Locale, base string, source ThemeSource) Themes {
+	page := themesPage(loc, source)
+	page.Notes, page.Address = []string{loc.Say("page/themes-waiting")}, base+source.Path
 	return page
 }
 
@@ -215,39 +215,39 @@ func (in ThemeSource) Compare(both []*peoplev1.Coding, alike []string) evidence.
 func discussedField(id string) string { return "theme-" + id }
 
 // discussedThemes returns the themes that a form gives to the disputed texts. whole is false if one is missing.
-func discussedThemes(c evidence.ThemeComparison, form url.Values) (themes map[string]int, whole bool) {
-	themes, whole = map[string]int{}, true
-	for _, t := range c.Texts {
-		if !t.Differs() {
+func discussedThemes(c evidence.ThemeComparison, form url.Values) (themes map[string]int, complete bool) {
+	themes, complete = map[string]int{}, true
+	for _, text := range c.Texts {
+		if !text.Differs() {
 			continue
 		}
-		theme, err := strconv.Atoi(strings.Join(form[discussedField(t.ID)], ""))
-		if err != nil || theme != -1 && theme != t.One && theme != t.Other {
-			themes[t.ID], whole = -1, false
+		theme, err := strconv.Atoi(strings.Join(form[discussedField(text.ID)], ""))
+		if err != nil || theme != -1 && theme != text.One && theme != text.Other {
+			themes[text.ID], complete = -1, false
 			continue
 		}
-		themes[t.ID] = theme
+		themes[text.ID] = theme
 	}
 
-	return themes, whole
+	return themes, complete
 }
 
 // recordedThemesPage builds the page with the recorded list.
-func recordedThemesPage(l doc.Locale, in ThemeSource, records bool) Themes {
-	page := themesPage(l, in)
-	a := in.Recorded.GetAgreement()
-	says := l.Say("page/themes-before") + " " +
-		l.Say("page/themes-same", "same", doc.Itoa(a.GetSame()), "n", doc.Itoa(a.GetTexts()))
+func recordedThemesPage(loc doc.Locale, source ThemeSource, records bool) Themes {
+	page := themesPage(loc, source)
+	a := source.Recorded.GetAgreement()
+	text := loc.Say("page/themes-before") + " " +
+		loc.Say("page/themes-same", "same", doc.Itoa(a.GetSame()), "n", doc.Itoa(a.GetTexts()))
 
 	if a.GetKappa() != "" {
-		says += " " + l.Say(
-			"page/coding-kappa", "kappa", l.Decimals(a.Kappa), "low", l.Decimals(a.Low), "high", l.Decimals(a.High),
+		text += " " + loc.Say(
+			"page/coding-kappa", "kappa", loc.Decimals(a.Kappa), "low", loc.Decimals(a.Low), "high", loc.Decimals(a.High),
 		)
 	}
 
-	page.Notes = []string{says}
+	page.Notes = []string{text}
 	if records {
-		page.Links = append(page.Links, doc.Link{l.Say("page/themes-change"), in.Path + "?change=yes"})
+		page.Links = append(page.Links, doc.Link{loc.Say("page/themes-change"), source.Path + "?change=yes"})
 	}
 
 	return page
@@ -255,81 +255,81 @@ func recordedThemesPage(l doc.Locale, in ThemeSource, records bool) Themes {
 
 // comparisonPage builds the page on which two people compare their themes, and record one list if records is true.
 func comparisonPage(
-	l doc.Locale, in ThemeSource, c evidence.ThemeComparison, alike []string, form url.Values, records bool,
+	loc doc.Locale, source ThemeSource, comparison evidence.ThemeComparison, alike []string, form url.Values, records bool,
 ) Themes {
-	page := themesPage(l, in)
+	page := themesPage(loc, source)
 	page.Merged, page.CanRecord = alike, records
 	page.Notes = append(
-		page.Notes, l.Say("page/themes-same", "same", doc.Itoa(c.Same), "n", doc.Itoa(c.Cases)), kappaNote(l, c.Agreement),
+		page.Notes, loc.Say("page/themes-same", "same", doc.Itoa(comparison.Same), "n", doc.Itoa(comparison.Cases)), kappaNote(loc, comparison.Agreement),
 	)
 
 	text := map[string]string{}
-	for _, t := range in.Texts {
+	for _, t := range source.Texts {
 		text[t.ID] = t.Text
 	}
 
 	name := func(theme int) string {
 		if theme < 0 {
-			return l.Say("page/themes-leave")
+			return loc.Say("page/themes-leave")
 		}
-		return c.Themes[theme]
+		return comparison.Themes[theme]
 	}
 
 	offered := map[string]bool{}
-	for _, t := range c.Texts {
-		if !t.Differs() {
+	for _, themedText := range comparison.Texts {
+		if !themedText.Differs() {
 			continue
 		}
 
-		one := DisputedText{Field: discussedField(t.ID), Text: text[t.ID]}
-		chosen := strings.Join(form[one.Field], "")
-		options := []int{t.One, t.Other}
-		if t.One >= 0 && t.Other >= 0 {
+		disputedText := DisputedText{Field: discussedField(themedText.ID), Text: text[themedText.ID]}
+		chosen := strings.Join(form[disputedText.Field], "")
+		options := []int{themedText.One, themedText.Other}
+		if themedText.One >= 0 && themedText.Other >= 0 {
 			options = append(options, -1)
-			if pair := doc.Itoa(min(t.One, t.Other)) + "-" + doc.Itoa(max(t.One, t.Other)); !offered[pair] {
+			if pair := doc.Itoa(min(themedText.One, themedText.Other)) + "-" + doc.Itoa(max(themedText.One, themedText.Other)); !offered[pair] {
 				offered[pair] = true
-				page.Alike = append(page.Alike, forms.Option{Value: pair, Text: name(t.One) + " = " + name(t.Other)})
+				page.Alike = append(page.Alike, forms.Option{Value: pair, Text: name(themedText.One) + " = " + name(themedText.Other)})
 			}
 		}
 
 		for _, theme := range options {
 			value := doc.Itoa(theme)
-			one.Options = append(one.Options, forms.Option{Value: value, Text: name(theme), Chosen: chosen == value})
+			disputedText.Options = append(disputedText.Options, forms.Option{Value: value, Text: name(theme), Chosen: chosen == value})
 		}
 
-		page.Discuss = append(page.Discuss, one)
+		page.Discuss = append(page.Discuss, disputedText)
 	}
 
-	for _, t := range c.Count(map[string]int{}) {
-		page.Agreed = append(page.Agreed, t.Theme+": "+l.Say("page/themes-texts", "n", doc.Itoa(t.Texts)))
+	for _, t := range comparison.Count(map[string]int{}) {
+		page.Agreed = append(page.Agreed, t.Theme+": "+loc.Say("page/themes-texts", "n", doc.Itoa(t.Texts)))
 	}
 
 	return page
 }
 
 // kappaNote states Cohen's kappa with its interval, and warns if there are too few texts for it.
-func kappaNote(l doc.Locale, a evidence.Agreement) string {
-	if !a.Defined {
-		return l.Say("page/themes-no-kappa")
+func kappaNote(loc doc.Locale, agreement evidence.Agreement) string {
+	if !agreement.Defined {
+		return loc.Say("page/themes-no-kappa")
 	}
 
-	text := l.Say(
-		"page/coding-kappa", "kappa", l.Hundredths(a.Kappa), "low", l.Hundredths(a.Low), "high", l.Hundredths(a.High),
+	text := loc.Say(
+		"page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa), "low", loc.Hundredths(agreement.Low), "high", loc.Hundredths(agreement.High),
 	)
-	if a.High-a.Low > wideInterval {
-		text += " " + l.Say("page/themes-few")
+	if agreement.High-agreement.Low > wideInterval {
+		text += " " + loc.Say("page/themes-few")
 	}
 	return text
 }
 
 // coderAgreement returns how well two people agreed, as the record states it.
 func coderAgreement(a evidence.Agreement) *eventv1.CoderAgreement {
-	out := &eventv1.CoderAgreement{Texts: uint32(a.Cases), Same: uint32(a.Same)}
+	agreement := &eventv1.CoderAgreement{Texts: uint32(a.Cases), Same: uint32(a.Same)}
 	if a.Defined {
-		two := func(v float64) string { return strconv.FormatFloat(v, 'f', 2, 64) }
-		out.Kappa, out.Low, out.High = two(a.Kappa), two(a.Low), two(a.High)
+		twoDecimals := func(v float64) string { return strconv.FormatFloat(v, 'f', 2, 64) }
+		agreement.Kappa, agreement.Low, agreement.High = twoDecimals(a.Kappa), twoDecimals(a.Low), twoDecimals(a.High)
 	}
-	return out
+	return agreement
 }
 
 // numberedTexts returns texts as a file for programs such as QualCoder: each after its number, in a paragraph.

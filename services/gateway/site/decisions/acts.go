@@ -47,64 +47,64 @@ var (
 )
 
 // actsPage builds the page with the acts on a decision.
-func actsPage(l doc.Locale, in forms.Reader, d *apiv1.DecisionView, home *apiv1.InitiativeView) forms.Page {
-	p := doc.NewGroupPeople(l, home.GetParticipants())
+func actsPage(loc doc.Locale, reader forms.Reader, decision *apiv1.DecisionView, group *apiv1.InitiativeView) forms.Page {
+	people := doc.NewGroupPeople(loc, group.GetParticipants())
 	page := forms.Page{
-		Kind: l.Say("page/change-decision"), Title: d.Question, Problem: in.Problem,
-		Links: doc.Line{l.Link("page/to-decision", "/w/"+in.Workspace+"/d/"+d.Id+"/page")},
+		Kind: loc.Say("page/change-decision"), Title: decision.Question, Problem: reader.Problem,
+		Links: doc.Line{loc.Link("page/to-decision", "/w/"+reader.Workspace+"/d/"+decision.Id+"/page")},
 	}
 
 	add := func(do, who, about, value string, pairs ...string) {
-		page.Forms = append(page.Forms, in.Form(l, do, who, about, value, pairs...))
+		page.Forms = append(page.Forms, reader.Form(loc, do, who, about, value, pairs...))
 	}
 
-	switch d.Phase {
+	switch decision.Phase {
 	case apiv1.DecisionPhase_DECISION_PHASE_POSED:
-		if in.Leads {
-			add(actReword, "", "", d.Question)
+		if reader.Leads {
+			add(actReword, "", "", decision.Question)
 			add(actThrowAway, "", "", "")
 		}
 	case apiv1.DecisionPhase_DECISION_PHASE_OPEN:
-		if in.Leads {
+		if reader.Leads {
 			add(actCancel, "", "", "")
 		}
 	}
 
 	own := false
-	for _, x := range d.OpenDisputes {
-		says := doc.PlainText(p.Quote(x.By, x.Text))
+	for _, dispute := range decision.OpenDisputes {
+		text := doc.PlainText(people.Quote(dispute.By, dispute.Text))
 		switch {
-		case in.Me != "" && x.By == in.Me:
+		case reader.Me != "" && dispute.By == reader.Me:
 			own = true
-			if x.ProposedAt != nil && !x.Declined {
-				add(actAgree, "", doc.PlainText(p.Quote(x.ProposedBy, x.Proposal)), "")
+			if dispute.ProposedAt != nil && !dispute.Declined {
+				add(actAgree, "", doc.PlainText(people.Quote(dispute.ProposedBy, dispute.Proposal)), "")
 				add(actDecline, "", "", "")
 			}
-			add(actTakeBack, "", says, "")
-		case in.Facilitates:
-			add(actSettle, x.By, says, "", "who", p.Name(x.By))
+			add(actTakeBack, "", text, "")
+		case reader.Facilitates:
+			add(actSettle, dispute.By, text, "", "who", people.Name(dispute.By))
 		}
 
-		if asksToConfirm(in, x) {
-			c := Builder{People: p, Decision: d}
-			pairs := []string{"who", p.Name(x.By), "choice", c.ballotText(x.Ballot.Choice, x.Ballot.Selection)}
-			add(actConfirm, x.By, c.claimText(x), "", pairs...)
-			add(actDeny, x.By, "", "", pairs...)
+		if asksToConfirm(reader, dispute) {
+			c := Builder{People: people, Decision: decision}
+			pairs := []string{"who", people.Name(dispute.By), "choice", c.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection)}
+			add(actConfirm, dispute.By, c.claimText(dispute), "", pairs...)
+			add(actDeny, dispute.By, "", "", pairs...)
 		}
 	}
 
-	if in.Me != "" && !own && d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		for _, b := range d.Ballots {
+	if reader.Me != "" && !own && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+		for _, b := range decision.Ballots {
 			for _, value := range choiceValues {
-				if b.Participant == in.Me && b.Choice != eventv1.Choice_CHOICE_UNSPECIFIED && b.Choice != choices[value] {
-					add(actClaim, value, "", "", "choice", choiceName(l, d, choices[value]), "counted", choiceName(l, d, b.Choice))
+				if b.Participant == reader.Me && b.Choice != eventv1.Choice_CHOICE_UNSPECIFIED && b.Choice != choices[value] {
+					add(actClaim, value, "", "", "choice", choiceName(loc, decision, choices[value]), "counted", choiceName(loc, decision, b.Choice))
 				}
 			}
 		}
 		add(actContest, "", "", "")
 	}
 
-	return page.NoteIfEmpty(l)
+	return page.NoteIfEmpty(loc)
 }
 
 // asksToConfirm reports whether the reader may confirm or deny another voter's claim that their ballot was miscounted.

@@ -106,141 +106,141 @@ var choices = map[string]eventv1.Choice{
 }
 
 // ballotPage builds the page of a ballot.
-func ballotPage(l doc.Locale, in BallotInput) Ballot {
-	d := in.Decision
-	p := doc.NewGroupPeople(l, in.Initiative.GetParticipants())
+func ballotPage(loc doc.Locale, input BallotInput) Ballot {
+	decision := input.Decision
+	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
 
-	b := Ballot{
-		Question: Heading(d), Proposal: d.Proposal, DecisionAddress: "/w/" + in.Workspace + "/d/" + d.Id + "/page",
-		Problem: in.Problem,
+	ballot := Ballot{
+		Question: Heading(decision), Proposal: decision.Proposal, DecisionAddress: "/w/" + input.Workspace + "/d/" + decision.Id + "/page",
+		Problem: input.Problem,
 	}
-	if b.Proposal == b.Question {
-		b.Proposal = ""
-	}
-
-	for _, block := range (Builder{People: p, Decision: d}).repeatNotes() {
-		b.Changes = append(b.Changes, block.Para.Line)
+	if ballot.Proposal == ballot.Question {
+		ballot.Proposal = ""
 	}
 
-	for _, own := range in.Own {
-		if own.Decision == d.Id {
-			slip := newSlip(p, in, own)
-			slip.Index = len(b.Slips)
-			b.Slips = append(b.Slips, slip)
+	for _, block := range (Builder{People: people, Decision: decision}).repeatNotes() {
+		ballot.Changes = append(ballot.Changes, block.Para.Line)
+	}
+
+	for _, own := range input.Own {
+		if own.Decision == decision.Id {
+			slip := newSlip(people, input, own)
+			slip.Index = len(ballot.Slips)
+			ballot.Slips = append(ballot.Slips, slip)
 		}
 	}
 
 	switch {
-	case d.Stopped:
-		b.Deadline = l.Say("page/stopped")
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
-		b.Deadline, b.Repeat = cancellationText(l, d), repeatLink(l, in.Workspace, in.RepeatID)
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && d.ClosesAt != nil:
-		b.Deadline = l.Say("page/ballot-until", "when", l.Moment(d.ClosesAt))
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
-		b.Deadline = l.Say("page/ballot-until-close")
+	case decision.Stopped:
+		ballot.Deadline = loc.Say("page/stopped")
+	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
+		ballot.Deadline, ballot.Repeat = cancellationText(loc, decision), repeatLink(loc, input.Workspace, input.RepeatID)
+	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && decision.ClosesAt != nil:
+		ballot.Deadline = loc.Say("page/ballot-until", "when", loc.Moment(decision.ClosesAt))
+	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
+		ballot.Deadline = loc.Say("page/ballot-until-close")
 	}
 
-	return b
+	return ballot
 }
 
 // newSlip builds the slip for one of the reader's ballots.
-func newSlip(p doc.People, in BallotInput, own *apiv1.OwnBallot) Slip {
-	d := in.Decision
-	s := Slip{Participant: own.Participant}
-	s.Status, s.Open = slipStatus(p.Locale, d, own)
+func newSlip(people doc.People, input BallotInput, own *apiv1.OwnBallot) Slip {
+	decision := input.Decision
+	slip := Slip{Participant: own.Participant}
+	slip.Status, slip.Open = slipStatus(people.Locale, decision, own)
 
 	title, button := "page/my-ballot", "page/vote"
-	switch byProxy := own.Participant != in.Me; {
+	switch byProxy := own.Participant != input.Me; {
 	case byProxy && hasBallot(own):
 		title, button = "page/proxy-ballot", "page/change-vote-for"
 	case byProxy:
 		title, button = "page/proxy-ballot", "page/vote-for"
 	case own.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED:
 		button = "page/confirm-vote"
-		s.Status += " " + p.Say("page/entered-for-you", "who", p.Name(own.EnteredBy))
+		slip.Status += " " + people.Say("page/entered-for-you", "who", people.Name(own.EnteredBy))
 	case hasBallot(own):
 		button = "page/change-vote"
 	}
-	s.Title = p.Say(title, "who", p.Name(own.Participant))
-	s.Button = p.Say(button, "who", p.Name(own.Participant))
+	slip.Title = people.Say(title, "who", people.Name(own.Participant))
+	slip.Button = people.Say(button, "who", people.Name(own.Participant))
 
-	if !s.Open {
-		return s
+	if !slip.Open {
+		return slip
 	}
-	s.Command = in.NewCommandID()
-	s.Notes = voterNotes(p.Locale, d)
+	slip.Command = input.NewCommandID()
+	slip.Notes = voterNotes(people.Locale, decision)
 
-	if len(d.Options) > 0 {
-		s.Options = shuffle(slipOptions(p.Locale, d, own.Selection), d.Id+" "+own.Participant)
-		s.Several = d.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_ONE
-		return s
+	if len(decision.Options) > 0 {
+		slip.Options = shuffle(slipOptions(people.Locale, decision, own.Selection), decision.Id+" "+own.Participant)
+		slip.Several = decision.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_ONE
+		return slip
 	}
 
-	s.Consent, s.Round = asksConsent(d), d.ConsentRound
+	slip.Consent, slip.Round = asksConsent(decision), decision.ConsentRound
 	for _, value := range choiceValues {
-		c := Choice{Value: value, Text: choiceName(p.Locale, d, choices[value]), Chosen: own.Choice == choices[value]}
-		if s.Consent {
-			c.Hint = p.Say("page/means-" + value)
+		c := Choice{Value: value, Text: choiceName(people.Locale, decision, choices[value]), Chosen: own.Choice == choices[value]}
+		if slip.Consent {
+			c.Hint = people.Say("page/means-" + value)
 		}
-		s.Choices = append(s.Choices, c)
+		slip.Choices = append(slip.Choices, c)
 	}
 
-	return s
+	return slip
 }
 
 // slipStatus says what is recorded of a ballot, and reports whether it can be cast on this page now.
-func slipStatus(l doc.Locale, d *apiv1.DecisionView, own *apiv1.OwnBallot) (status string, open bool) {
-	blind := d.GetBox().GetBlind()
+func slipStatus(loc doc.Locale, decision *apiv1.DecisionView, own *apiv1.OwnBallot) (status string, open bool) {
+	blind := decision.GetBox().GetBlind()
 
 	switch {
 	case own.PaperTaken:
-		return l.Say("page/paper-taken"), false
-	case d.Reworded: // the recorded ballot is about the earlier text
-		return l.Say("page/reworded"), false
+		return loc.Say("page/paper-taken"), false
+	case decision.Reworded: // the recorded ballot is about the earlier text
+		return loc.Say("page/reworded"), false
 	case own.Open && blind != nil && !blind.Unlocked:
-		return l.Say("page/box-locked"), false
+		return loc.Say("page/box-locked"), false
 	case own.Receipt != "": // a secret ballot is never shown
-		return l.Say("page/in-box"), own.Open
+		return loc.Say("page/in-box"), own.Open
 	case own.Selection != nil:
-		return l.Say("page/recorded-is", "choice", selectionText(l, d, own.Selection)), own.Open
+		return loc.Say("page/recorded-is", "choice", selectionText(loc, decision, own.Selection)), own.Open
 	case hasBallot(own):
-		return l.Say("page/recorded-is", "choice", choiceName(l, d, own.Choice)), own.Open
+		return loc.Say("page/recorded-is", "choice", choiceName(loc, decision, own.Choice)), own.Open
 	case own.Open:
-		return l.Say("page/not-cast-yet"), true
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED: // the views no longer have its ballots
-		return l.Say("page/cancelled"), false
-	case d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED, d.Stopped:
-		return l.Say("page/not-cast-late"), false
+		return loc.Say("page/not-cast-yet"), true
+	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED: // the views no longer have its ballots
+		return loc.Say("page/cancelled"), false
+	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED, decision.Stopped:
+		return loc.Say("page/not-cast-late"), false
 	}
 
-	return l.Say("page/not-open-yet"), false
+	return loc.Say("page/not-open-yet"), false
 }
 
 // voterNotes returns the explanations for voters.
-func voterNotes(l doc.Locale, d *apiv1.DecisionView) (all []string) {
-	rule := d.Charter.GetRule()
+func voterNotes(loc doc.Locale, decision *apiv1.DecisionView) (notes []string) {
+	rule := decision.Charter.GetRule()
 	switch {
-	case len(d.Options) == 0:
+	case len(decision.Options) == 0:
 	case rule.GetMethod() == eventv1.Method_METHOD_APPROVAL:
-		all = append(all, l.Say("page/mark-all"))
+		notes = append(notes, loc.Say("page/mark-all"))
 	case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
-		all = append(all, l.Say("page/mark-dots", "n", doc.Itoa(rule.Dots), "most", doc.Itoa(rule.Most)))
+		notes = append(notes, loc.Say("page/mark-dots", "n", doc.Itoa(rule.Dots), "most", doc.Itoa(rule.Most)))
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
-		all = append(all, l.Say("page/mark-order"))
+		notes = append(notes, loc.Say("page/mark-order"))
 	}
 
-	if asksConsent(d) {
-		all = append(all, l.Say("page/objection-who-sees"))
+	if asksConsent(decision) {
+		notes = append(notes, loc.Say("page/objection-who-sees"))
 	}
-	if d.Charter.GetBoxed() {
-		all = append(all, l.Say("page/secret-who-sees"), l.Say("page/secret-limit"))
+	if decision.Charter.GetBoxed() {
+		notes = append(notes, loc.Say("page/secret-who-sees"), loc.Say("page/secret-limit"))
 	}
-	if len(d.Comparable) > 0 {
-		all = append(all, l.Say("page/comparable"))
+	if len(decision.Comparable) > 0 {
+		notes = append(notes, loc.Say("page/comparable"))
 	}
 
-	return all
+	return notes
 }
 
 func hasBallot(own *apiv1.OwnBallot) bool {
@@ -262,82 +262,82 @@ func parseConsentRound(field string) uint32 {
 // unsentBallot builds the page for a ballot that could not be processed for the moment. It keeps the choice and the
 // command id, so that sending the ballot again counts once. It uses only the form, because services may be
 // unavailable. ok is false if the form is invalid.
-func unsentBallot(l doc.Locale, workspace, decision string, sent SentBallot) (b Ballot, ok bool) {
+func unsentBallot(loc doc.Locale, workspace, decision string, sent SentBallot) (b Ballot, ok bool) {
 	_, chosen := choices[sent.Choice]
-	if _, whole := forms.CommandID(sent.Command, sent.Participant, sent.Choice); !chosen || !whole {
+	if _, valid := forms.CommandID(sent.Command, sent.Participant, sent.Choice); !chosen || !valid {
 		return b, false
 	}
 
-	d := &apiv1.DecisionView{Id: decision}
+	view := &apiv1.DecisionView{Id: decision}
 	if sent.Consent != "" {
-		d.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
+		view.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
 	}
 
-	s := Slip{
-		Participant: sent.Participant, Open: true, Title: l.Say("page/not-sent-choice"), Command: sent.Command,
-		Consent: sent.Consent != "", Round: parseConsentRound(sent.Consent), Button: l.Say("page/send-again"),
-		Notes: voterNotes(l, d),
+	slip := Slip{
+		Participant: sent.Participant, Open: true, Title: loc.Say("page/not-sent-choice"), Command: sent.Command,
+		Consent: sent.Consent != "", Round: parseConsentRound(sent.Consent), Button: loc.Say("page/send-again"),
+		Notes: voterNotes(loc, view),
 	}
 
 	for _, value := range choiceValues {
-		s.Choices = append(s.Choices, Choice{
-			Value: value, Text: choiceName(l, d, choices[value]), Chosen: value == sent.Choice,
+		slip.Choices = append(slip.Choices, Choice{
+			Value: value, Text: choiceName(loc, view, choices[value]), Chosen: value == sent.Choice,
 		})
 	}
 
 	return Ballot{
-		Question: l.Say("page/not-sent"), DecisionAddress: "/w/" + workspace + "/d/" + decision + "/page",
-		Problem: l.Say("page/not-sent-what"), Slips: []Slip{s},
+		Question: loc.Say("page/not-sent"), DecisionAddress: "/w/" + workspace + "/d/" + decision + "/page",
+		Problem: loc.Say("page/not-sent-what"), Slips: []Slip{slip},
 	}, true
 }
 
 // recordedPage builds the page that shows the recorded ballot after voting.
-func recordedPage(l doc.Locale, in BallotInput) doc.Document {
-	d := in.Decision
-	p := doc.NewGroupPeople(l, in.Initiative.GetParticipants())
-	document := doc.Document{Kind: l.Say("page/ballot-page"), Title: l.Plain("page/recorded"), Renews: true}
-	f := []doc.Fact{l.FactLines("page/question", doc.OptionalLine(doc.OwnWords(Heading(d))))}
+func recordedPage(loc doc.Locale, input BallotInput) doc.Document {
+	decision := input.Decision
+	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
+	document := doc.Document{Kind: loc.Say("page/ballot-page"), Title: loc.Plain("page/recorded"), Renews: true}
+	facts := []doc.Fact{loc.FactLines("page/question", doc.OptionalLine(doc.OwnWords(Heading(decision))))}
 
-	if d.Proposal != "" && d.Proposal != Heading(d) {
-		f = append(f, l.FactLines("page/proposal", doc.OptionalLine(doc.OwnWords(d.Proposal))))
+	if decision.Proposal != "" && decision.Proposal != Heading(decision) {
+		facts = append(facts, loc.FactLines("page/proposal", doc.OptionalLine(doc.OwnWords(decision.Proposal))))
 	}
 
-	page := "/w/" + in.Workspace + "/d/" + d.Id
-	if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
-		document.Title = doc.Plain(cancellationText(l, d))
-		document.Blocks = []doc.Block{doc.Facts(f...)}
-		document.Actions = append(repeatLink(l, in.Workspace, in.RepeatID), l.Link("page/to-decision", page+"/page"))
+	page := "/w/" + input.Workspace + "/d/" + decision.Id
+	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
+		document.Title = doc.Plain(cancellationText(loc, decision))
+		document.Blocks = []doc.Block{doc.Facts(facts...)}
+		document.Actions = append(repeatLink(loc, input.Workspace, input.RepeatID), loc.Link("page/to-decision", page+"/page"))
 		return document
 	}
 
 	open, recorded := false, false
-	for _, own := range in.Own {
-		if own.Decision == d.Id {
-			s := newSlip(p, BallotInput{Decision: d, Me: in.Me, NewCommandID: func() string { return "" }}, own)
-			f = append(f, doc.Fact{Name: s.Title, Values: doc.OptionalLine(doc.Plain(s.Status))})
+	for _, own := range input.Own {
+		if own.Decision == decision.Id {
+			s := newSlip(people, BallotInput{Decision: decision, Me: input.Me, NewCommandID: func() string { return "" }}, own)
+			facts = append(facts, doc.Fact{Name: s.Title, Values: doc.OptionalLine(doc.Plain(s.Status))})
 			open = open || own.Open
 			recorded = recorded || hasBallot(own)
 		}
 	}
 
-	document.Blocks = append(document.Blocks, doc.Facts(f...))
+	document.Blocks = append(document.Blocks, doc.Facts(facts...))
 	if !recorded { // the reader opened the address without voting
-		document.Title = l.Plain("page/nothing-recorded")
+		document.Title = loc.Plain("page/nothing-recorded")
 	}
 
-	if in.Now != nil {
-		document.Blocks = append(document.Blocks, l.Note("page/recorded-now", "time", doc.FormatClock(in.Now)))
-		document.Actions = append(document.Actions, l.Link("page/look-again", page+"/ballot/recorded"))
+	if input.Now != nil {
+		document.Blocks = append(document.Blocks, loc.Note("page/recorded-now", "time", doc.FormatClock(input.Now)))
+		document.Actions = append(document.Actions, loc.Link("page/look-again", page+"/ballot/recorded"))
 	}
 
 	switch {
 	case open && recorded:
-		document.Blocks = append(document.Blocks, l.Paragraph("page/may-change"))
-		document.Actions = append(document.Actions, l.Link("page/change-vote", page+"/ballot"))
+		document.Blocks = append(document.Blocks, loc.Paragraph("page/may-change"))
+		document.Actions = append(document.Actions, loc.Link("page/change-vote", page+"/ballot"))
 	case open:
-		document.Actions = append(document.Actions, l.Link("page/vote", page+"/ballot"))
+		document.Actions = append(document.Actions, loc.Link("page/vote", page+"/ballot"))
 	}
 
-	document.Actions = append(document.Actions, l.Link("page/to-decision", page+"/page"))
+	document.Actions = append(document.Actions, loc.Link("page/to-decision", page+"/page"))
 	return document
 }

@@ -24,13 +24,13 @@ func ballot(d *apiv1.DecisionView, own ...*apiv1.OwnBallot) BallotInput {
 func TestBallotNamesChoicesByTheRule(t *testing.T) {
 	t.Parallel()
 
-	d := &apiv1.DecisionView{
+	decision := &apiv1.DecisionView{
 		Id: "i:s:d", Question: "Si?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN,
 		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}},
 	}
 	b := ballotPage(
 		"it",
-		ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true}, &apiv1.OwnBallot{
+		ballot(decision, &apiv1.OwnBallot{Participant: "a", Open: true}, &apiv1.OwnBallot{
 			Participant: "b", Open: true, Choice: eventv1.Choice_CHOICE_AGAINST,
 		}),
 	)
@@ -42,13 +42,13 @@ func TestBallotNamesChoicesByTheRule(t *testing.T) {
 		t.Errorf("the slip of the proxy: %+v", b.Slips[1])
 	}
 
-	d.Charter.Rule.Method = eventv1.Method_METHOD_MAJORITY
-	if b := ballotPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true})); b.Slips[0].Choices[0].Text != "For" || b.Slips[0].Choices[0].Hint != "" {
+	decision.Charter.Rule.Method = eventv1.Method_METHOD_MAJORITY
+	if b := ballotPage("en", ballot(decision, &apiv1.OwnBallot{Participant: "a", Open: true})); b.Slips[0].Choices[0].Text != "For" || b.Slips[0].Choices[0].Hint != "" {
 		t.Errorf("%+v", b.Slips[0])
 	}
 
-	d.Phase = apiv1.DecisionPhase_DECISION_PHASE_CLOSED
-	if b := ballotPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a"})); b.Slips[0].Open ||
+	decision.Phase = apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+	if b := ballotPage("en", ballot(decision, &apiv1.OwnBallot{Participant: "a"})); b.Slips[0].Open ||
 		b.Slips[0].Status != "Voting is closed and this vote was not cast." {
 		t.Errorf("%+v", b.Slips[0])
 	}
@@ -58,17 +58,17 @@ func TestRecordedPageDistinguishesMissingBallots(t *testing.T) {
 	t.Parallel()
 	d := &apiv1.DecisionView{Id: "i:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
 	none := recordedPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true}))
-	one := recordedPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR}))
-	if none.Title[0].Text != "No vote is recorded" || one.Title[0].Text != "The vote is recorded" {
-		t.Error(none.Title, one.Title)
+	document := recordedPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR}))
+	if none.Title[0].Text != "No vote is recorded" || document.Title[0].Text != "The vote is recorded" {
+		t.Error(none.Title, document.Title)
 	}
 }
 
 func TestRecordedPageShowsItsTime(t *testing.T) {
 	t.Parallel()
 	d := &apiv1.DecisionView{Id: "i:s:d", Question: "Una panca?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
-	in := ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR})
-	in.Now = &timestamppb.Timestamp{Seconds: 1772726400}
-	page := doctest.HTML(t, "it", recordedPage("it", in))
+	input := ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR})
+	input.Now = &timestamppb.Timestamp{Seconds: 1772726400}
+	page := doctest.HTML(t, "it", recordedPage("it", input))
 	doctest.WantTexts(t, "the page", page, "Così è alle 17:00.", "Guarda come sta adesso", "data-renews", "/pages.js")
 }

@@ -13,60 +13,60 @@ import (
 // A description of the charter of a decision, and what followed the decision.
 
 // Charter describes what was fixed before the vote.
-func (c Builder) Charter() doc.Block {
-	charter, rule := c.Decision.Charter, c.Decision.Charter.GetRule()
+func (b Builder) Charter() doc.Block {
+	charter, rule := b.Decision.Charter, b.Decision.Charter.GetRule()
 	if rule == nil {
-		return c.Empty("page/no-rule")
+		return b.Empty("page/no-rule")
 	}
 
-	ballots := c.Say("page/ballots-open")
+	ballots := b.Say("page/ballots-open")
 	if charter.Secret {
-		ballots = c.Say("page/ballots-secret")
+		ballots = b.Say("page/ballots-secret")
 	}
 
 	var codes []doc.Line
-	if !c.Anonymous {
-		for _, given := range describeCodes(c.People, c.Decision) {
+	if !b.Anonymous {
+		for _, given := range describeCodes(b.People, b.Decision) {
 			codes = append(codes, doc.Plain(given))
 		}
 	}
 
 	compares := ""
-	if len(c.Decision.Comparable) > 0 {
-		compares = c.Say("page/comparable")
+	if len(b.Decision.Comparable) > 0 {
+		compares = b.Say("page/comparable")
 	}
 
-	ratification := c.Label(charter.Ratification)
+	ratification := b.Label(charter.Ratification)
 	if ratification == "" {
-		ratification = c.Say("ratification/none")
+		ratification = b.Say("ratification/none")
 	}
 
 	return doc.Facts(
-		c.Fact("page/method", c.Label(rule.Method)),
-		c.FactLines("page/options", c.options()),
-		c.FactLines("page/conditions", c.optionConditions(rule)),
-		c.FactLines("page/standing-rule", c.standingRuleSource()),
-		c.Fact("page/who-votes", c.Label(charter.GetElectorate().GetRule())),
-		c.Fact("page/holder", c.optionalName(rule.Holder)),
-		c.FactLines("page/threshold", c.thresholds(rule)),
-		c.FactLines("page/conditions", c.furtherConditions(rule)),
-		c.FactLines("page/quorum", c.requiredQuorum(rule)),
-		c.Fact("page/tie", c.tie(rule)),
-		c.FactLines("page/ratification", []doc.Line{c.ratification(ratification)}),
-		c.Fact("page/precommitted", c.optionalName(charter.PrecommittedBy)),
-		c.Fact("page/ballots", ballots),
-		c.Fact("page/comparable-name", compares),
-		c.FactLines("page/codes", codes),
-		c.Fact("page/role-promised", c.Label(charter.RolePromised)),
-		c.Fact("page/role-asked", c.Label(charter.RoleAsked)),
-		c.Fact("page/implementer", c.optionalName(charter.Implementer)),
-		c.Fact("page/due", c.FormatDay(charter.Due)),
+		b.Fact("page/method", b.Label(rule.Method)),
+		b.FactLines("page/options", b.options()),
+		b.FactLines("page/conditions", b.optionConditions(rule)),
+		b.FactLines("page/standing-rule", b.standingRuleSource()),
+		b.Fact("page/who-votes", b.Label(charter.GetElectorate().GetRule())),
+		b.Fact("page/holder", b.optionalName(rule.Holder)),
+		b.FactLines("page/threshold", b.thresholds(rule)),
+		b.FactLines("page/conditions", b.furtherConditions(rule)),
+		b.FactLines("page/quorum", b.requiredQuorum(rule)),
+		b.Fact("page/tie", b.tie(rule)),
+		b.FactLines("page/ratification", []doc.Line{b.ratification(ratification)}),
+		b.Fact("page/precommitted", b.optionalName(charter.PrecommittedBy)),
+		b.Fact("page/ballots", ballots),
+		b.Fact("page/comparable-name", compares),
+		b.FactLines("page/codes", codes),
+		b.Fact("page/role-promised", b.Label(charter.RolePromised)),
+		b.Fact("page/role-asked", b.Label(charter.RoleAsked)),
+		b.Fact("page/implementer", b.optionalName(charter.Implementer)),
+		b.Fact("page/due", b.FormatDay(charter.Due)),
 	)
 }
 
 // standingRuleSource returns the source of the standing rule that the decision follows.
-func (c Builder) standingRuleSource() []doc.Line {
-	source := c.Quote("", c.Decision.GetStandingRule().GetSource())
+func (b Builder) standingRuleSource() []doc.Line {
+	source := b.Quote("", b.Decision.GetStandingRule().GetSource())
 	if source == nil {
 		return nil
 	}
@@ -75,19 +75,19 @@ func (c Builder) standingRuleSource() []doc.Line {
 
 // ratification returns the type of ratification and the ratifier as written in the charter. A public page omits the
 // ratifier, who may be a person.
-func (c Builder) ratification(kind string) doc.Line {
-	if who := c.Quote("", c.Decision.Ratifier); who != nil {
+func (b Builder) ratification(kind string) doc.Line {
+	if who := b.Quote("", b.Decision.Ratifier); who != nil {
 		return append(doc.Plain(kind+": "), who...)
 	}
 	return doc.Plain(kind)
 }
 
 // optionalName returns the name of a participant, or "" for no participant.
-func (c Builder) optionalName(id string) string {
+func (b Builder) optionalName(id string) string {
 	if id == "" {
 		return ""
 	}
-	return c.Name(id)
+	return b.Name(id)
 }
 
 // usesThreshold reports whether the rule counts votes against a threshold.
@@ -96,54 +96,54 @@ func usesThreshold(rule *eventv1.Rule) bool {
 	return rule.Method == eventv1.Method_METHOD_MAJORITY || rule.Method == eventv1.Method_METHOD_CONSTITUENCIES
 }
 
-func (c Builder) thresholds(rule *eventv1.Rule) (lines []doc.Line) {
+func (b Builder) thresholds(rule *eventv1.Rule) (lines []doc.Line) {
 	for _, each := range rule.Constituencies {
 		lines = append(
-			lines, doc.Plain(c.Constituencies(each.Of)+": "+ruletext.Threshold(string(c.Locale), each.Threshold, each.Base)),
+			lines, doc.Plain(b.Constituencies(each.Of)+": "+ruletext.Threshold(string(b.Locale), each.Threshold, each.Base)),
 		)
 	}
 
 	byConstituency := rule.Method == eventv1.Method_METHOD_CONSTITUENCIES
 	if rule.Method == eventv1.Method_METHOD_MAJORITY || byConstituency && rule.Threshold != nil {
-		lines = append(lines, doc.Plain(ruletext.Threshold(string(c.Locale), rule.Threshold, rule.Base)))
+		lines = append(lines, doc.Plain(ruletext.Threshold(string(b.Locale), rule.Threshold, rule.Base)))
 	}
 
 	return lines
 }
 
 // furtherConditions describes the conditions in addition to the threshold.
-func (c Builder) furtherConditions(rule *eventv1.Rule) []doc.Line {
+func (b Builder) furtherConditions(rule *eventv1.Rule) []doc.Line {
 	return plainLines(ruletext.Conditions(
-		string(c.Locale), c.Names(rule.Veto), c.Names(rule.RequiresFor), rule.MinMembersFor,
+		string(b.Locale), b.Names(rule.Veto), b.Names(rule.RequiresFor), rule.MinMembersFor,
 	))
 }
 
 // requiredQuorum describes the quorum of this call, and that of a possible second call.
-func (c Builder) requiredQuorum(rule *eventv1.Rule) (lines []doc.Line) {
+func (b Builder) requiredQuorum(rule *eventv1.Rule) (lines []doc.Line) {
 	if rule.Call == decision.SecondCall {
-		lines = append(lines, doc.Plain(c.Say("outcome_reason/second_call")+"."))
+		lines = append(lines, doc.Plain(b.Say("outcome_reason/second_call")+"."))
 	}
 
-	lines = append(lines, c.quorumLines(rule.Quorum)...)
+	lines = append(lines, b.quorumLines(rule.Quorum)...)
 	if len(lines) == 0 || rule.SecondCall == nil {
-		return c.addRequiredAttendance(rule, lines)
+		return b.addRequiredAttendance(rule, lines)
 	}
 
-	lines = append(c.addRequiredAttendance(rule, lines), c.Plain("page/second-call"))
+	lines = append(b.addRequiredAttendance(rule, lines), b.Plain("page/second-call"))
 	if after := rule.SecondCall.AfterMinutes; after > 0 {
-		lines = append(lines, c.Plain("page/second-call-after", "n", doc.Itoa(after)))
+		lines = append(lines, b.Plain("page/second-call-after", "n", doc.Itoa(after)))
 	}
 
-	second := c.quorumLines(rule.SecondCall.Quorum)
+	second := b.quorumLines(rule.SecondCall.Quorum)
 	if len(second) == 0 {
-		second = []doc.Line{c.Plain("page/quorum-none-now")}
+		second = []doc.Line{b.Plain("page/quorum-none-now")}
 	}
 
 	return append(lines, second...)
 }
 
-func (c Builder) quorumLines(q *eventv1.Quorum) []doc.Line {
-	return plainLines(ruletext.Quorum(string(c.Locale), q, c.Constituency))
+func (b Builder) quorumLines(q *eventv1.Quorum) []doc.Line {
+	return plainLines(ruletext.Quorum(string(b.Locale), q, b.Constituency))
 }
 
 func plainLines(sentences []string) (lines []doc.Line) {
@@ -154,24 +154,24 @@ func plainLines(sentences []string) (lines []doc.Line) {
 }
 
 // addRequiredAttendance adds the attendance that each constituency needs, or says that no number is needed.
-func (c Builder) addRequiredAttendance(rule *eventv1.Rule, lines []doc.Line) []doc.Line {
+func (b Builder) addRequiredAttendance(rule *eventv1.Rule, lines []doc.Line) []doc.Line {
 	for _, each := range rule.Constituencies {
 		if each.MinPresent > 0 && len(each.Of) > 0 {
-			lines = append(lines, doc.Plain(ruletext.Present(string(c.Locale), c.Constituency(each.Of[0]), each.MinPresent)))
+			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), b.Constituency(each.Of[0]), each.MinPresent)))
 		}
 	}
 
 	if len(lines) > 0 {
 		return lines
 	}
-	if c.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		return []doc.Line{c.Plain("page/quorum-none")}
+	if b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+		return []doc.Line{b.Plain("page/quorum-none")}
 	}
 
-	return []doc.Line{c.Plain("page/quorum-none-now")}
+	return []doc.Line{b.Plain("page/quorum-none-now")}
 }
 
-func (c Builder) tie(rule *eventv1.Rule) string {
+func (b Builder) tie(rule *eventv1.Rule) string {
 	if !usesThreshold(rule) {
 		return ""
 	}
@@ -181,26 +181,26 @@ func (c Builder) tie(rule *eventv1.Rule) string {
 		tie = eventv1.Tie_TIE_STATUS_QUO
 	}
 
-	says := c.Label(tie)
-	if tie == eventv1.Tie_TIE_CHAIR && rule.Chair != "" && !c.Anonymous {
-		says += " (" + c.Name(rule.Chair) + ")"
+	text := b.Label(tie)
+	if tie == eventv1.Tie_TIE_CHAIR && rule.Chair != "" && !b.Anonymous {
+		text += " (" + b.Name(rule.Chair) + ")"
 	}
 
-	return says
+	return text
 }
 
 // Acts lists what followed the decision, in chronological order.
-func (c Builder) Acts() []doc.Block {
+func (b Builder) Acts() []doc.Block {
 	var items []doc.Line
-	for _, a := range c.Decision.Acts {
-		if c.Anonymous && slices.Contains(objectionActs, a.Act.GetKind()) {
+	for _, a := range b.Decision.Acts {
+		if b.Anonymous && slices.Contains(objectionActs, a.Act.GetKind()) {
 			continue
 		}
-		items = append(items, c.act(a))
+		items = append(items, b.act(a))
 	}
 
 	if len(items) == 0 {
-		return []doc.Block{c.Empty("page/no-acts")}
+		return []doc.Block{b.Empty("page/no-acts")}
 	}
 
 	return []doc.Block{doc.Bullets(items)}
@@ -212,69 +212,69 @@ var objectionActs = []eventv1.ActKind{eventv1.ActKind_ACT_KIND_OBJECTION_RAISED,
 	eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED,
 	eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN, eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED}
 
-func (c Builder) act(a *apiv1.ActView) doc.Line {
-	act := a.Act
-	l := doc.Line{}
-	if a.At != nil {
-		l = l.Add(c.Date(a.At) + ": ")
+func (b Builder) act(view *apiv1.ActView) doc.Line {
+	act := view.Act
+	line := doc.Line{}
+	if view.At != nil {
+		line = line.Add(b.Date(view.At) + ": ")
 	}
 
-	l = append(l, doc.Piece{Text: c.Label(act.GetKind()) + ".", Strong: true})
-	add := func(text string) { l = l.Add(" " + text) }
-	if !c.Anonymous {
+	line = append(line, doc.Piece{Text: b.Label(act.GetKind()) + ".", Strong: true})
+	add := func(text string) { line = line.Add(" " + text) }
+	if !b.Anonymous {
 		if act.GetBy() != "" {
-			add(c.Say("page/act-by", "who", c.Name(act.By)))
+			add(b.Say("page/act-by", "who", b.Name(act.By)))
 		}
 		if act.GetObjector() != "" {
-			add(c.Say("page/act-objector", "who", c.Name(act.Objector)))
+			add(b.Say("page/act-objector", "who", b.Name(act.Objector)))
 		}
 		if act.GetOwner() != "" {
-			add(c.Say("page/act-owner", "who", c.Name(act.Owner)))
+			add(b.Say("page/act-owner", "who", b.Name(act.Owner)))
 		}
 	}
 
 	if act.GetByElectorate() {
-		add(c.Say("page/by-electorate"))
+		add(b.Say("page/by-electorate"))
 	}
 
 	switch kind := act.GetKind(); {
 	case kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && act.SameAsOutcome:
-		add(c.Say("page/act-same"))
+		add(b.Say("page/act-same"))
 	case kind == eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		add(c.Say("page/act-other"))
+		add(b.Say("page/act-other"))
 	case kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED && act.AllowedByRule:
-		add(c.Say("page/act-allowed"))
+		add(b.Say("page/act-allowed"))
 	case kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		add(c.Say("page/act-not-allowed"))
+		add(b.Say("page/act-not-allowed"))
 	}
 
 	if act.GetDue() != "" {
-		add(c.Say("page/act-due", "day", c.FormatDay(act.Due)))
+		add(b.Say("page/act-due", "day", b.FormatDay(act.Due)))
 	}
 
-	whose := act.GetBy()
+	author := act.GetBy()
 	if act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
-		whose = act.GetObjector() // a proxy holder or a facilitator may have entered it
+		author = act.GetObjector() // a proxy holder or a facilitator may have entered it
 	}
-	if words := c.Quote(whose, a.Reason); words != nil {
-		l = l.Add(" "+c.Say("page/because")+" ", words...)
+	if words := b.Quote(author, view.Reason); words != nil {
+		line = line.Add(" "+b.Say("page/because")+" ", words...)
 	}
 
-	return l
+	return line
 }
 
 // describeCodes describes each code that was given: to whom, by whom and when.
-func describeCodes(p doc.People, d *apiv1.DecisionView) (all []string) {
-	for _, c := range d.PaperCodes {
-		key, by := "page/code-given", p.Name(c.GivenBy)
-		if c.GivenBy == "" {
-			by = p.Say("page/code-by-operator")
+func describeCodes(people doc.People, d *apiv1.DecisionView) (descriptions []string) {
+	for _, code := range d.PaperCodes {
+		key, by := "page/code-given", people.Name(code.GivenBy)
+		if code.GivenBy == "" {
+			by = people.Say("page/code-by-operator")
 		}
-		if c.Ended {
+		if code.Ended {
 			key = "page/code-ended"
 		}
-		all = append(all, p.Say(key, "who", p.Name(c.Participant), "by", by, "when", p.Moment(c.At)))
+		descriptions = append(descriptions, people.Say(key, "who", people.Name(code.Participant), "by", by, "when", people.Moment(code.At)))
 	}
 
-	return all
+	return descriptions
 }

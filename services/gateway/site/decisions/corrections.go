@@ -13,43 +13,43 @@ import (
 // neither, because the texts may name people.
 
 // recordCorrections returns a section with the old and the new values of each correction.
-func (c Builder) recordCorrections() (all []doc.Block) {
-	if c.Anonymous || len(c.Decision.RecordCorrections) == 0 {
+func (b Builder) recordCorrections() (blocks []doc.Block) {
+	if b.Anonymous || len(b.Decision.RecordCorrections) == 0 {
 		return nil
 	}
 
-	for _, x := range c.Decision.RecordCorrections {
-		by := c.Say("page/correction-operator")
+	for _, correction := range b.Decision.RecordCorrections {
+		by := b.Say("page/correction-operator")
 		switch {
-		case x.By != "":
-			by = c.Name(x.By)
-		case x.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
-			by = c.Say("page/correction-import")
+		case correction.By != "":
+			by = b.Name(correction.By)
+		case correction.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
+			by = b.Say("page/correction-import")
 		}
 
-		l := doc.Plain(c.Say("page/correction-when", "when", c.Moment(x.RecordedAt), "by", by) + " ")
-		reason := c.Quote(x.By, x.Reason)
+		line := doc.Plain(b.Say("page/correction-when", "when", b.Moment(correction.RecordedAt), "by", by) + " ")
+		reason := b.Quote(correction.By, correction.Reason)
 		if reason == nil {
-			reason = c.Plain("page/inquiry-gone")
+			reason = b.Plain("page/inquiry-gone")
 		}
 
-		if x.WithoutReason {
-			l = l.Add(c.Say("page/correction-no-reason"))
+		if correction.WithoutReason {
+			line = line.Add(b.Say("page/correction-no-reason"))
 		} else {
-			l = l.Add(c.Say("page/correction-why")+" ", reason...)
+			line = line.Add(b.Say("page/correction-why")+" ", reason...)
 		}
 
-		all = append(all, doc.Paragraph(l))
-		if t := c.correctedFields(x); len(t.Rows) > 0 {
-			all = append(all, doc.Block{Table: t})
+		blocks = append(blocks, doc.Paragraph(line))
+		if t := b.correctedFields(correction); len(t.Rows) > 0 {
+			blocks = append(blocks, doc.Block{Table: t})
 		}
 	}
 
-	return []doc.Block{c.Section("corrections", "page/corrections", all...)}
+	return []doc.Block{b.Section("corrections", "page/corrections", blocks...)}
 }
 
-func (c Builder) correctedFields(x *apiv1.CorrectionView) *doc.Table {
-	t := c.Table("page/correction-what", "page/correction-field", "page/correction-before", "page/correction-after")
+func (b Builder) correctedFields(correction *apiv1.CorrectionView) *doc.Table {
+	table := b.Table("page/correction-what", "page/correction-field", "page/correction-before", "page/correction-after")
 
 	add := func(key string, changed bool, before, after doc.Line) {
 		for _, value := range []*doc.Line{&before, &after} {
@@ -58,41 +58,41 @@ func (c Builder) correctedFields(x *apiv1.CorrectionView) *doc.Table {
 			}
 		}
 		if changed {
-			t.Rows = append(t.Rows, []doc.Line{c.Plain(key), before, after})
+			table.Rows = append(table.Rows, []doc.Line{b.Plain(key), before, after})
 		}
 	}
 
 	add(
-		"page/correction-question", x.QuestionBefore != x.QuestionAfter, doc.OwnWords(x.QuestionBefore),
-		doc.OwnWords(x.QuestionAfter),
+		"page/correction-question", correction.QuestionBefore != correction.QuestionAfter, doc.OwnWords(correction.QuestionBefore),
+		doc.OwnWords(correction.QuestionAfter),
 	)
 	add(
-		"page/outcome", x.OutcomeBefore != x.OutcomeAfter, doc.Plain(c.Label(x.OutcomeBefore)),
-		doc.Plain(c.Label(x.OutcomeAfter)),
+		"page/outcome", correction.OutcomeBefore != correction.OutcomeAfter, doc.Plain(b.Label(correction.OutcomeBefore)),
+		doc.Plain(b.Label(correction.OutcomeAfter)),
 	)
-	add("page/votes", x.TallyBefore != nil || x.TallyAfter != nil, doc.Plain(c.tallyText(x.TallyBefore)),
-		doc.Plain(c.tallyText(x.TallyAfter)))
-	add("page/charter", x.RuleChanged, doc.Plain(c.ruleText(x.RuleBefore)), doc.Plain(c.ruleText(x.RuleAfter)))
-	add("page/ratification", x.RatificationBefore != x.RatificationAfter, doc.Plain(c.Label(x.RatificationBefore)),
-		doc.Plain(c.Label(x.RatificationAfter)))
-	add("page/precommitted", x.PrecommittedBefore != x.PrecommittedAfter, doc.Plain(c.optionalName(x.PrecommittedBefore)),
-		doc.Plain(c.optionalName(x.PrecommittedAfter)))
+	add("page/votes", correction.TallyBefore != nil || correction.TallyAfter != nil, doc.Plain(b.tallyText(correction.TallyBefore)),
+		doc.Plain(b.tallyText(correction.TallyAfter)))
+	add("page/charter", correction.RuleChanged, doc.Plain(b.ruleText(correction.RuleBefore)), doc.Plain(b.ruleText(correction.RuleAfter)))
+	add("page/ratification", correction.RatificationBefore != correction.RatificationAfter, doc.Plain(b.Label(correction.RatificationBefore)),
+		doc.Plain(b.Label(correction.RatificationAfter)))
+	add("page/precommitted", correction.PrecommittedBefore != correction.PrecommittedAfter, doc.Plain(b.optionalName(correction.PrecommittedBefore)),
+		doc.Plain(b.optionalName(correction.PrecommittedAfter)))
 
-	return t
+	return table
 }
 
 // ruleText describes a rule in one paragraph.
-func (c Builder) ruleText(rule *eventv1.Rule) string {
+func (b Builder) ruleText(rule *eventv1.Rule) string {
 	if rule == nil {
 		return ""
 	}
 
-	sentences := []string{c.Label(rule.Method)}
+	sentences := []string{b.Label(rule.Method)}
 	if rule.Holder != "" {
-		sentences = append(sentences, c.Name(rule.Holder))
+		sentences = append(sentences, b.Name(rule.Holder))
 	}
 
-	for _, l := range slices.Concat(c.thresholds(rule), c.furtherConditions(rule), c.quorumLines(rule.Quorum)) {
+	for _, l := range slices.Concat(b.thresholds(rule), b.furtherConditions(rule), b.quorumLines(rule.Quorum)) {
 		for _, piece := range l {
 			sentences = append(sentences, strings.TrimSuffix(piece.Text, "."))
 		}
@@ -102,29 +102,29 @@ func (c Builder) ruleText(rule *eventv1.Rule) string {
 }
 
 // inquiries returns a section with the questions about the record.
-func (c Builder) inquiries() []doc.Block {
-	if c.Anonymous || len(c.Decision.Inquiries) == 0 {
+func (b Builder) inquiries() []doc.Block {
+	if b.Anonymous || len(b.Decision.Inquiries) == 0 {
 		return nil
 	}
 
-	var all []doc.Block
+	var blocks []doc.Block
 
 	text := func(label, text string) doc.Block {
 		l := doc.Plain(label + ": ")
 		if text == "" {
-			return doc.Paragraph(l.Add(c.Say("page/inquiry-gone")))
+			return doc.Paragraph(l.Add(b.Say("page/inquiry-gone")))
 		}
 		return doc.Paragraph(append(l, doc.OwnWords(text)...))
 	}
 
-	for _, q := range c.Decision.Inquiries {
-		all = append(all, text(c.Say("page/inquiry-asked", "day", c.Date(q.AskedAt)), q.Text))
+	for _, q := range b.Decision.Inquiries {
+		blocks = append(blocks, text(b.Say("page/inquiry-asked", "day", b.Date(q.AskedAt)), q.Text))
 		if q.AnsweredAt == nil {
-			all = append(all, c.Note("page/inquiry-waits"))
+			blocks = append(blocks, b.Note("page/inquiry-waits"))
 		} else {
-			all = append(all, text(c.Say("page/inquiry-answer", "day", c.Date(q.AnsweredAt)), q.Answer))
+			blocks = append(blocks, text(b.Say("page/inquiry-answer", "day", b.Date(q.AnsweredAt)), q.Answer))
 		}
 	}
 
-	return []doc.Block{c.Section("inquiries", "page/inquiries", all...)}
+	return []doc.Block{b.Section("inquiries", "page/inquiries", blocks...)}
 }

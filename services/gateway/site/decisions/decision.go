@@ -31,63 +31,63 @@ type Input struct {
 }
 
 // Decision builds the page of a decision.
-func Decision(l doc.Locale, in Input) doc.Document {
-	d := in.Decision
-	p := doc.NewGroupPeople(l, in.Initiative.GetParticipants())
-	p.Anonymous = in.Public
-	c := Builder{People: p, Decision: d, Roles: in.Roles}
+func Decision(loc doc.Locale, input Input) doc.Document {
+	decision := input.Decision
+	p := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
+	p.Anonymous = input.Public
+	text := Builder{People: p, Decision: decision, Roles: input.Roles}
 
-	if in.Public {
-		c.Roles = access.PublicRoles(d, in.Roles)
+	if input.Public {
+		text.Roles = access.PublicRoles(decision, input.Roles)
 	}
 
-	document := doc.Document{Kind: l.Say("page/decision"), Title: doc.OwnWords(d.Question)}
-	if !in.Public {
-		document.Title = doc.OwnWords(Heading(d))
+	document := doc.Document{Kind: loc.Say("page/decision"), Title: doc.OwnWords(decision.Question)}
+	if !input.Public {
+		document.Title = doc.OwnWords(Heading(decision))
 	}
-	if d.Question == "" {
-		document.Title = l.Plain("page/decision")
+	if decision.Question == "" {
+		document.Title = loc.Plain("page/decision")
 	}
 
 	document.Blocks = append(document.Blocks, doc.Facts(
-		l.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(in.Initiative.GetInitiative().GetTitle()))),
-		l.FactLines("page/session", doc.OptionalLine(SessionLine(l, d.Id, in))),
-		l.Fact("page/state", c.State()),
+		loc.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(input.Initiative.GetInitiative().GetTitle()))),
+		loc.FactLines("page/session", doc.OptionalLine(SessionLine(loc, decision.Id, input))),
+		loc.Fact("page/state", text.State()),
 	))
 
-	if in.Public {
-		document.Blocks = append(document.Blocks, l.Note("page/public-what"))
+	if input.Public {
+		document.Blocks = append(document.Blocks, loc.Note("page/public-what"))
 	}
 
-	document.Blocks = append(document.Blocks, c.DisputeWarnings()...)
-	if d.Proposal != "" && !in.Public {
-		document.Blocks = append(document.Blocks, c.Proposal("proposal"))
+	document.Blocks = append(document.Blocks, text.DisputeWarnings()...)
+	if decision.Proposal != "" && !input.Public {
+		document.Blocks = append(document.Blocks, text.Proposal("proposal"))
 	}
 
-	document.Blocks = append(document.Blocks, l.Section("outcome", "page/outcome", c.Outcome()...))
-	document.Blocks = append(document.Blocks, c.sources(in.Workspace)...)
+	document.Blocks = append(document.Blocks, loc.Section("outcome", "page/outcome", text.Outcome()...))
+	document.Blocks = append(document.Blocks, text.sources(input.Workspace)...)
 	document.Blocks = append(document.Blocks,
-		l.Section("charter", "page/charter", c.Charter()),
-		l.Section("electorate", "page/electorate", c.Electorate()...),
-		l.Section("roles", "page/roles", c.GroupRoles(in.Me)...),
-		l.Section("follow-up", "page/follow-up", c.Acts()...),
+		loc.Section("charter", "page/charter", text.Charter()),
+		loc.Section("electorate", "page/electorate", text.Electorate()...),
+		loc.Section("roles", "page/roles", text.GroupRoles(input.Me)...),
+		loc.Section("follow-up", "page/follow-up", text.Acts()...),
 	)
 
-	document.Blocks = slices.Concat(document.Blocks, c.recordCorrections(), c.inquiries())
+	document.Blocks = slices.Concat(document.Blocks, text.recordCorrections(), text.inquiries())
 
-	page := "/w/" + in.Workspace + "/d/" + d.Id
-	if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && in.Me != "" && !in.Public {
-		document.Actions = append(document.Actions, l.Link("page/to-ballot", page+"/ballot"))
+	page := "/w/" + input.Workspace + "/d/" + decision.Id
+	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && input.Me != "" && !input.Public {
+		document.Actions = append(document.Actions, loc.Link("page/to-ballot", page+"/ballot"))
 	}
 
-	document.Actions = append(document.Actions, repeatLink(l, in.Workspace, in.RepeatID)...)
-	if in.CanAct && !in.Public {
-		document.Actions = append(document.Actions, l.Link("page/to-change", page+"/change"))
+	document.Actions = append(document.Actions, repeatLink(loc, input.Workspace, input.RepeatID)...)
+	if input.CanAct && !input.Public {
+		document.Actions = append(document.Actions, loc.Link("page/to-change", page+"/change"))
 	}
 
-	if !in.Public {
+	if !input.Public {
 		document.Actions = append(
-			document.Actions, l.Link("page/to-minutes", "/w/"+in.Workspace+"/s/"+doc.SessionOf(d.Id)+"/minutes"),
+			document.Actions, loc.Link("page/to-minutes", "/w/"+input.Workspace+"/s/"+doc.SessionOf(decision.Id)+"/minutes"),
 		)
 	}
 
@@ -97,21 +97,21 @@ func Decision(l doc.Locale, in Input) doc.Document {
 
 // SessionLine returns the title and date of the session. A public page shows
 // only the date, because a title may name a person.
-func SessionLine(l doc.Locale, decision string, in Input) doc.Line {
-	for _, s := range in.Initiative.GetSessions() {
-		if s.Id != doc.SessionOf(decision) {
+func SessionLine(loc doc.Locale, decision string, input Input) doc.Line {
+	for _, session := range input.Initiative.GetSessions() {
+		if session.Id != doc.SessionOf(decision) {
 			continue
 		}
 
-		when := doc.SessionStart(s)
+		when := doc.SessionStart(session)
 		switch {
-		case in.Public || s.Title == "":
-			return doc.Plain(l.Date(when))
+		case input.Public || session.Title == "":
+			return doc.Plain(loc.Date(when))
 		case when == nil:
-			return doc.OwnWords(s.Title)
+			return doc.OwnWords(session.Title)
 		}
 
-		return doc.OwnWords(s.Title).Add(" – " + l.Date(when))
+		return doc.OwnWords(session.Title).Add(" – " + loc.Date(when))
 	}
 
 	return nil
@@ -125,8 +125,8 @@ type Builder struct {
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.
-func (c Builder) Proposal(id string) doc.Block {
-	return c.Section(
-		id, "page/proposal", append([]doc.Block{doc.Paragraph(doc.OwnWords(c.Decision.Proposal))}, c.repeatNotes()...)...,
+func (b Builder) Proposal(id string) doc.Block {
+	return b.Section(
+		id, "page/proposal", append([]doc.Block{doc.Paragraph(doc.OwnWords(b.Decision.Proposal))}, b.repeatNotes()...)...,
 	)
 }

@@ -22,38 +22,34 @@ func recordedDecision(t *testing.T) Input {
 func TestDecisionMatchesTheGoldenFile(t *testing.T) {
 	t.Parallel()
 	doctest.Golden(t, "decision.it.html.golden", doctest.HTML(t, "it", Decision("it", recordedDecision(t))))
-	in := recordedDecision(t)
-	in.Public = true
-	doctest.Golden(t, "public.it.html.golden", doctest.HTML(t, "it", Decision("it", in)))
+	input := recordedDecision(t)
+	input.Public = true
+	doctest.Golden(t, "public.it.html.golden", doctest.HTML(t, "it", Decision("it", input)))
 }
 
 // A public page contains nothing of a person: no name, no short id, no participant id, no words.
 func TestPublicPageNamesNobody(t *testing.T) {
 	t.Parallel()
 
-	in := recordedDecision(t)
-	in.Public = true
-	in.Decision.Charter.Rule.Chair, in.Decision.Charter.Rule.Veto = "pseudonym-of-dir", []string{"pseudonym-of-u2"}
-	in.Decision.Charter.Rule.Tie, in.Decision.Charter.Implementer = eventv1.Tie_TIE_CHAIR, "pseudonym-of-p1"
-	in.Decision.Contested, in.Decision.ContestedBy, in.Decision.Contest = true, "pseudonym-of-u3", "Parole contestate"
-	in.Decision.Disputes = []*apiv1.DisputeView{{
+	input := recordedDecision(t)
+	input.Public = true
+	input.Decision.Charter.Rule.Chair, input.Decision.Charter.Rule.Veto = "pseudonym-of-dir", []string{"pseudonym-of-u2"}
+	input.Decision.Charter.Rule.Tie, input.Decision.Charter.Implementer = eventv1.Tie_TIE_CHAIR, "pseudonym-of-p1"
+	input.Decision.Contested, input.Decision.ContestedBy, input.Decision.Contest = true, "pseudonym-of-u3", "Parole contestate"
+	input.Decision.Disputes = []*apiv1.DisputeView{{
 		By: "pseudonym-of-u2", Text: "Parole di prima", SettledBy: "pseudonym-of-p1", How: "Chiarito insieme",
 	}}
-	in.Decision.Acts[0].Reason = "Un motivo con parole"
-	in.Decision.Charter.Ratification, in.Decision.Ratifier = eventv1.Ratification_RATIFICATION_MERIT, "La dottoressa Neri"
+	input.Decision.Acts[0].Reason = "Un motivo con parole"
+	input.Decision.Charter.Ratification, input.Decision.Ratifier = eventv1.Ratification_RATIFICATION_MERIT, "La dottoressa Neri"
 	within := doctest.HTML(
-		t, "it", Decision("it", Input{Workspace: in.Workspace, Initiative: in.Initiative, Decision: in.Decision}),
+		t, "it", Decision("it", Input{Workspace: input.Workspace, Initiative: input.Initiative, Decision: input.Decision}),
 	)
 
-	for _, words := range []string{"La dottoressa Neri", "Parole di prima", "Chiarito insieme"} {
-		if !strings.Contains(within, words) {
-			t.Errorf("who belongs to the group does not read %q", words)
-		}
-	}
+	doctest.WantTexts(t, "page", within, "La dottoressa Neri", "Parole di prima", "Chiarito insieme")
 
 	for _, lang := range doctest.Locales() {
-		page := doctest.HTML(t, lang, Decision(lang, in))
-		for _, p := range in.Initiative.Participants {
+		page := doctest.HTML(t, lang, Decision(lang, input))
+		for _, p := range input.Initiative.Participants {
 			for _, who := range []string{p.Name, p.Ref, p.Participant} {
 				if who != "" && strings.Contains(page, ">"+who) || p.Name != "" && strings.Contains(page, p.Name) ||
 					strings.Contains(page, p.Participant) {
@@ -62,13 +58,9 @@ func TestPublicPageNamesNobody(t *testing.T) {
 			}
 		}
 
-		for _, words := range []string{
+		doctest.WantNoTexts(t, string(lang), page,
 			"Parole contestate", "Parole di prima", "Chiarito insieme", "Un motivo", "Neri", "dalle 9 alle 12", "Terzo incontro",
-		} {
-			if strings.Contains(page, words) {
-				t.Errorf("%s: %q is on the page", lang, words)
-			}
-		}
+		)
 
 		if !strings.Contains(page, "Aprire il Centro diurno il sabato mattina") ||
 			!strings.Contains(page, lang.Say("page/users-strict")) {
@@ -80,9 +72,9 @@ func TestPublicPageNamesNobody(t *testing.T) {
 // During a vote the page hides how others voted, even if the response contains it.
 func TestBallotsAreHiddenBeforeTheClose(t *testing.T) {
 	t.Parallel()
-	in := recordedDecision(t)
-	in.Decision.Phase = apiv1.DecisionPhase_DECISION_PHASE_OPEN
-	page := doctest.HTML(t, "it", Decision("it", in))
+	input := recordedDecision(t)
+	input.Decision.Phase = apiv1.DecisionPhase_DECISION_PHASE_OPEN
+	page := doctest.HTML(t, "it", Decision("it", input))
 	if strings.Contains(page, "A favore") || !strings.Contains(page, "Ha votato") ||
 		!strings.Contains(page, `href="/w/dsm-esempio/d/csm-orari:2026-03-05:apertura/ballot"`) {
 		t.Error("a choice shows, or who has voted does not, or the way to the ballot is missing")
@@ -96,10 +88,10 @@ func TestRuleUsesThePresentTenseUntilTheClose(t *testing.T) {
 		apiv1.DecisionPhase_DECISION_PHASE_POSED: {true, false}, apiv1.DecisionPhase_DECISION_PHASE_OPEN: {true, false},
 		apiv1.DecisionPhase_DECISION_PHASE_CLOSED: {false, true},
 	} {
-		in := recordedDecision(t)
-		in.Decision.Phase, in.Decision.Count = phase, nil
-		in.Decision.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
-		page := doctest.HTML(t, "it", Decision("it", in))
+		input := recordedDecision(t)
+		input.Decision.Phase, input.Decision.Count = phase, nil
+		input.Decision.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
+		page := doctest.HTML(t, "it", Decision("it", input))
 		if got := [2]bool{strings.Contains(page, now), strings.Contains(page, was)}; got != want {
 			t.Errorf("%v: in the present, in the past: %v, want %v", phase, got, want)
 		}
@@ -110,26 +102,26 @@ func TestRuleUsesThePresentTenseUntilTheClose(t *testing.T) {
 func TestMinutesSayHowEachBallotCameIn(t *testing.T) {
 	t.Parallel()
 
-	in := recordedDecision(t)
-	in.Decision = proto.CloneOf(in.Decision)
-	in.Decision.Phase, in.Decision.Charter, in.Decision.Advice = apiv1.DecisionPhase_DECISION_PHASE_CLOSED, nil, nil
-	in.Decision.Electors, in.Decision.Ballots = nil, nil
+	input := recordedDecision(t)
+	input.Decision = proto.CloneOf(input.Decision)
+	input.Decision.Phase, input.Decision.Charter, input.Decision.Advice = apiv1.DecisionPhase_DECISION_PHASE_CLOSED, nil, nil
+	input.Decision.Electors, input.Decision.Ballots = nil, nil
 
-	for i, b := range []*eventv1.BallotCast{
+	for i, ballot := range []*eventv1.BallotCast{
 		{Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_OWN}, {Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_CONFIRMED},
-		{Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED, EnteredBy: in.Initiative.Participants[0].Participant},
+		{Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED, EnteredBy: input.Initiative.Participants[0].Participant},
 	} {
-		b.Participant, b.Choice = in.Initiative.Participants[i].Participant, eventv1.Choice_CHOICE_FOR
-		in.Decision.Electors = append(in.Decision.Electors, &eventv1.Elector{
-			Participant: b.Participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
+		ballot.Participant, ballot.Choice = input.Initiative.Participants[i].Participant, eventv1.Choice_CHOICE_FOR
+		input.Decision.Electors = append(input.Decision.Electors, &eventv1.Elector{
+			Participant: ballot.Participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
 		})
-		in.Decision.Ballots = append(in.Decision.Ballots, b)
+		input.Decision.Ballots = append(input.Decision.Ballots, ballot)
 	}
 
-	page := doctest.HTML(t, "it", Decision("it", in))
+	page := doctest.HTML(t, "it", Decision("it", input))
 	for _, want := range []string{
 		catalogue.Pages.Say("it", "ballot_origin/own"), catalogue.Pages.Say("it", "ballot_origin/confirmed"),
-		"Scritto da " + in.Initiative.Participants[0].Name,
+		"Scritto da " + input.Initiative.Participants[0].Name,
 	} {
 		if want == "" || !strings.Contains(page, want) {
 			t.Errorf("%q is not on the page", want)
@@ -139,12 +131,12 @@ func TestMinutesSayHowEachBallotCameIn(t *testing.T) {
 
 func TestDecision_ExplainsAMissingResult(t *testing.T) {
 	t.Parallel()
-	in := recordedDecision(t)
-	in.Decision.Outcome, in.Decision.Undecided = eventv1.Outcome_OUTCOME_NO_DECISION, "lot_awaited"
-	in.Roles = []*apiv1.Judgement{{Who: "users:strict", Role: "other", Reason: "no_decision"}}
+	input := recordedDecision(t)
+	input.Decision.Outcome, input.Decision.Undecided = eventv1.Outcome_OUTCOME_NO_DECISION, "lot_awaited"
+	input.Roles = []*apiv1.Judgement{{Who: "users:strict", Role: "other", Reason: "no_decision"}}
 
-	said := doctest.Markdown(t, Decision("en", in))
-	if n := strings.Count(said, "A tie: the lot has not been drawn yet."); n != 2 {
+	text := doctest.Markdown(t, Decision("en", input))
+	if n := strings.Count(text, "A tie: the lot has not been drawn yet."); n != 2 {
 		t.Errorf("the reason stands %d times on the page, want it with the result and with the role", n)
 	}
 }

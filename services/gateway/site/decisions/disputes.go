@@ -7,64 +7,64 @@ import (
 )
 
 // DisputeWarnings returns what a reader must know first: disputes and corrections.
-func (c Builder) DisputeWarnings() (all []doc.Block) {
-	if c.Decision.Contested {
-		open := c.Decision.OpenDisputes
-		if len(open) == 0 && c.Decision.ContestedBy != "" {
-			open = []*apiv1.OpenDisputeView{{By: c.Decision.ContestedBy, Text: c.Decision.Contest}}
+func (b Builder) DisputeWarnings() (blocks []doc.Block) {
+	if b.Decision.Contested {
+		open := b.Decision.OpenDisputes
+		if len(open) == 0 && b.Decision.ContestedBy != "" {
+			open = []*apiv1.OpenDisputeView{{By: b.Decision.ContestedBy, Text: b.Decision.Contest}}
 		}
 
-		l := c.Plain("page/contested")
-		for _, x := range open {
-			if !c.Anonymous { // the texts are about persons
-				l = l.Add(" ", c.dispute(x)...)
+		l := b.Plain("page/contested")
+		for _, dispute := range open {
+			if !b.Anonymous { // the texts are about persons
+				l = l.Add(" ", b.dispute(dispute)...)
 			}
 		}
 
-		all = append(all, doc.Block{Para: &doc.Para{Line: l, Class: "notice"}})
+		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: l, Class: "notice"}})
 	}
 
-	all = append(all, c.correctedBallots()...)
-	for _, x := range c.Decision.Disputes {
-		if c.Anonymous {
+	blocks = append(blocks, b.correctedBallots()...)
+	for _, dispute := range b.Decision.Disputes {
+		if b.Anonymous {
 			break // the texts are about persons
 		}
 
-		l := append(doc.Plain(c.Say("page/was-contested", "who", c.Name(x.By))+" "), c.Quote(x.By, x.Text)...)
-		if x.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
-			l = l.Add(" "+c.Say("page/was-settled")+" ", c.Quote(x.SettledBy, x.How)...)
+		line := append(doc.Plain(b.Say("page/was-contested", "who", b.Name(dispute.By))+" "), b.Quote(dispute.By, dispute.Text)...)
+		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
+			line = line.Add(" "+b.Say("page/was-settled")+" ", b.Quote(dispute.SettledBy, dispute.How)...)
 		}
-		if how := c.Label(x.End); how != "" {
-			l = l.Add(" (" + how + ")")
+		if ending := b.Label(dispute.End); ending != "" {
+			line = line.Add(" (" + ending + ")")
 		}
 
-		all = append(all, doc.Block{Para: &doc.Para{Line: l, Class: "note"}})
+		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: line, Class: "note"}})
 	}
 
-	if c.Decision.Corrections > 0 {
-		all = append(all, c.Note("page/corrected", "n", doc.Itoa(c.Decision.Corrections)))
+	if b.Decision.Corrections > 0 {
+		blocks = append(blocks, b.Note("page/corrected", "n", doc.Itoa(b.Decision.Corrections)))
 	}
 
-	return all
+	return blocks
 }
 
 // dispute describes an objection to the minutes and the proposed settlement.
-func (c Builder) dispute(x *apiv1.OpenDisputeView) doc.Line {
-	l := append(doc.Plain(c.Say("page/contested-by", "who", c.Name(x.By))+" "), c.Quote(x.By, x.Text)...)
-	if x.Ballot != nil {
-		l = append(doc.Plain(c.claimText(x)+" "), c.Quote(x.By, x.Text)...)
+func (b Builder) dispute(dispute *apiv1.OpenDisputeView) doc.Line {
+	line := append(doc.Plain(b.Say("page/contested-by", "who", b.Name(dispute.By))+" "), b.Quote(dispute.By, dispute.Text)...)
+	if dispute.Ballot != nil {
+		line = append(doc.Plain(b.claimText(dispute)+" "), b.Quote(dispute.By, dispute.Text)...)
 	}
-	if x.ProposedAt == nil {
-		return l
+	if dispute.ProposedAt == nil {
+		return line
 	}
 
-	l = l.Add(" "+c.Say("page/dispute-proposed")+" ", c.Quote(x.ProposedBy, x.Proposal)...)
+	line = line.Add(" "+b.Say("page/dispute-proposed")+" ", b.Quote(dispute.ProposedBy, dispute.Proposal)...)
 	switch {
-	case x.Declined:
-		l = l.Add(" "+c.Say("page/dispute-declined", "who", c.Name(x.By))+" ", c.Quote(x.By, x.Answer)...)
-	case x.LapsesAt != nil:
-		l = l.Add(" " + c.Say("page/dispute-lapses", "day", c.Date(x.LapsesAt)))
+	case dispute.Declined:
+		line = line.Add(" "+b.Say("page/dispute-declined", "who", b.Name(dispute.By))+" ", b.Quote(dispute.By, dispute.Answer)...)
+	case dispute.LapsesAt != nil:
+		line = line.Add(" " + b.Say("page/dispute-lapses", "day", b.Date(dispute.LapsesAt)))
 	}
 
-	return l
+	return line
 }

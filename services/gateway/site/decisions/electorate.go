@@ -8,19 +8,19 @@ import (
 )
 
 // Electorate returns the number of voters for each side and, unless the page is public, the list of electors.
-func (c Builder) Electorate() []doc.Block {
-	voters := export.Voters(c.Decision)
-	if len(export.Electors(c.Decision)) == 0 {
-		return []doc.Block{c.Empty("page/no-electorate")}
+func (b Builder) Electorate() []doc.Block {
+	voters := export.Voters(b.Decision)
+	if len(export.Electors(b.Decision)) == 0 {
+		return []doc.Block{b.Empty("page/no-electorate")}
 	}
 
-	t := c.Table("page/electorate-caption", "page/constituency", "page/with-vote")
-	if !c.Anonymous {
-		for _, s := range MergeSmall(c.Decision.Sides) {
-			t.Rows = append(t.Rows, []doc.Line{doc.Plain(c.Constituencies(s.Codes)), doc.Plain(doc.Itoa(s.People))})
+	table := b.Table("page/electorate-caption", "page/constituency", "page/with-vote")
+	if !b.Anonymous {
+		for _, s := range MergeSmall(b.Decision.Sides) {
+			table.Rows = append(table.Rows, []doc.Line{doc.Plain(b.Constituencies(s.Codes)), doc.Plain(doc.Itoa(s.People))})
 		}
-		t.Rows = append(t.Rows, []doc.Line{doc.Strong(c.Say("page/total")), doc.Strong(doc.Itoa(len(voters)))})
-		return []doc.Block{{Table: t}, {Table: c.ballots()}}
+		table.Rows = append(table.Rows, []doc.Line{doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(len(voters)))})
+		return []doc.Block{{Table: table}, {Table: b.ballots()}}
 	}
 
 	var codes []string
@@ -32,25 +32,25 @@ func (c Builder) Electorate() []doc.Block {
 		heads[e.Constituency]++
 	}
 
-	told, withheld := c.figures(), false
-	shown := func(count int, known bool) string {
-		if !known {
+	figures, withheld := b.figures(), false
+	format := func(count int, disclosed bool) string {
+		if !disclosed {
 			withheld = true
-			return c.Say("page/withheld")
+			return b.Say("page/withheld")
 		}
 		return doc.Itoa(count)
 	}
 
 	for _, code := range codes {
-		size, known := told.Sizes[code]
-		t.Rows = append(t.Rows, []doc.Line{doc.Plain(c.Constituency(code)), doc.Plain(shown(size, known))})
+		size, disclosed := figures.Sizes[code]
+		table.Rows = append(table.Rows, []doc.Line{doc.Plain(b.Constituency(code)), doc.Plain(format(size, disclosed))})
 	}
 
-	total := shown(len(voters), told.Voters != nil)
-	t.Rows = append(t.Rows, []doc.Line{doc.Strong(c.Say("page/total")), doc.Strong(total)})
-	blocks := []doc.Block{{Table: t}}
+	total := format(len(voters), figures.Voters != nil)
+	table.Rows = append(table.Rows, []doc.Line{doc.Strong(b.Say("page/total")), doc.Strong(total)})
+	blocks := []doc.Block{{Table: table}}
 	if withheld {
-		blocks = append(blocks, c.Note("page/withheld-why"))
+		blocks = append(blocks, b.Note("page/withheld-why"))
 	}
 
 	return blocks
@@ -58,75 +58,75 @@ func (c Builder) Electorate() []doc.Block {
 
 // ballots lists the electors, with their votes once the vote is closed. The ballots of a cancelled vote are void, and
 // the table does not say who cast one.
-func (c Builder) ballots() *doc.Table {
-	t := c.Table("page/electors-caption", "page/who", "page/standing", "page/ballot")
-	if c.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
-		t.Columns = t.Columns[:2]
+func (b Builder) ballots() *doc.Table {
+	table := b.Table("page/electors-caption", "page/who", "page/standing", "page/ballot")
+	if b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
+		table.Columns = table.Columns[:2]
 	}
 
-	for _, e := range export.Electors(c.Decision) {
-		row := []doc.Line{doc.Plain(c.Name(e.Participant)), doc.Plain(c.entitlement(e)), doc.Plain(c.ballot(e))}
-		t.Rows = append(t.Rows, row[:len(t.Columns)])
+	for _, e := range export.Electors(b.Decision) {
+		row := []doc.Line{doc.Plain(b.Name(e.Participant)), doc.Plain(b.entitlement(e)), doc.Plain(b.ballot(e))}
+		table.Rows = append(table.Rows, row[:len(table.Columns)])
 	}
 
-	return t
+	return table
 }
 
-func (c Builder) entitlement(e *eventv1.Elector) string {
-	if e.Recused {
-		return c.Say("page/recused")
+func (b Builder) entitlement(elector *eventv1.Elector) string {
+	if elector.Recused {
+		return b.Say("page/recused")
 	}
 
-	says := c.Label(e.Standing)
-	if says == "" {
-		says = c.Say("standing/none")
+	text := b.Label(elector.Standing)
+	if text == "" {
+		text = b.Say("standing/none")
 	}
-	if e.Proxy.GetTo() != "" {
-		says += ". " + c.Say("page/proxy-to", "who", c.Name(e.Proxy.To))
+	if elector.Proxy.GetTo() != "" {
+		text += ". " + b.Say("page/proxy-to", "who", b.Name(elector.Proxy.To))
 	}
-	if e.Weight > 1 {
-		says += ". " + c.Say("page/weight", "n", doc.Itoa(e.Weight))
+	if elector.Weight > 1 {
+		text += ". " + b.Say("page/weight", "n", doc.Itoa(elector.Weight))
 	}
 
-	return says
+	return text
 }
 
-func (c Builder) ballot(e *eventv1.Elector) string {
-	for _, a := range c.Decision.Advice {
-		if a.Participant == e.Participant {
-			if a.Selection != nil {
-				return c.Say("page/advice", "choice", selectionText(c.Locale, c.Decision, a.Selection))
+func (b Builder) ballot(elector *eventv1.Elector) string {
+	for _, given := range b.Decision.Advice {
+		if given.Participant == elector.Participant {
+			if given.Selection != nil {
+				return b.Say("page/advice", "choice", selectionText(b.Locale, b.Decision, given.Selection))
 			}
-			if a.Advice == eventv1.Choice_CHOICE_UNSPECIFIED { // the content of the advice stays within the group
-				return c.Say("page/advice-given")
+			if given.Advice == eventv1.Choice_CHOICE_UNSPECIFIED { // the content of the advice stays within the group
+				return b.Say("page/advice-given")
 			}
-			return c.Say("page/advice", "choice", c.Label(a.Advice))
+			return b.Say("page/advice", "choice", b.Label(given.Advice))
 		}
 	}
 
-	for _, b := range c.Decision.Ballots {
-		says := choiceName(c.Locale, c.Decision, b.Choice)
-		if b.Selection != nil {
-			says = selectionText(c.Locale, c.Decision, b.Selection)
+	for _, ballot := range b.Decision.Ballots {
+		text := choiceName(b.Locale, b.Decision, ballot.Choice)
+		if ballot.Selection != nil {
+			text = selectionText(b.Locale, b.Decision, ballot.Selection)
 		}
 
 		switch {
-		case b.Participant != e.Participant:
-		case c.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN,
-			b.Selection == nil && b.Choice == eventv1.Choice_CHOICE_UNSPECIFIED:
-			return c.Say("page/has-voted")
-		case b.EnteredBy != "":
-			return says + ". " + c.Say("page/entered-by", "who", c.Name(b.EnteredBy))
-		case b.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED:
-			return says + ". " + c.Label(b.Origin) + "."
+		case ballot.Participant != elector.Participant:
+		case b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN,
+			ballot.Selection == nil && ballot.Choice == eventv1.Choice_CHOICE_UNSPECIFIED:
+			return b.Say("page/has-voted")
+		case ballot.EnteredBy != "":
+			return text + ". " + b.Say("page/entered-by", "who", b.Name(ballot.EnteredBy))
+		case ballot.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED:
+			return text + ". " + b.Label(ballot.Origin) + "."
 		default:
-			return says
+			return text
 		}
 	}
 
-	if c.Decision.Charter.GetSecret() {
-		return c.Say("page/secret")
+	if b.Decision.Charter.GetSecret() {
+		return b.Say("page/secret")
 	}
 
-	return c.Say("page/no-ballot")
+	return b.Say("page/no-ballot")
 }

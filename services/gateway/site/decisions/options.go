@@ -36,54 +36,54 @@ type Mark struct {
 	Chosen      bool
 }
 
-func optionTitle(l doc.Locale, o *apiv1.OptionView) string {
+func optionTitle(loc doc.Locale, o *apiv1.OptionView) string {
 	if o.Id == noneOfThese {
-		return l.Say("page/none-of-these")
+		return loc.Say("page/none-of-these")
 	}
 	return cmp.Or(o.Title, o.Id)
 }
 
 // selectionText describes a selection as text, in the order of the slip or, for a ranking, by rank.
-func selectionText(l doc.Locale, d *apiv1.DecisionView, x *eventv1.Selection) string {
+func selectionText(loc doc.Locale, d *apiv1.DecisionView, selection *eventv1.Selection) string {
 	method := d.Charter.GetRule().GetMethod()
 
 	title := func(id string) string {
 		for _, o := range d.Options {
 			if o.Id == id {
-				return optionTitle(l, o)
+				return optionTitle(loc, o)
 			}
 		}
 		return id
 	}
 
-	marks := slices.Clone(x.GetMarks())
+	marks := slices.Clone(selection.GetMarks())
 	if method == eventv1.Method_METHOD_RANKED {
 		slices.SortStableFunc(marks, func(a, b *eventv1.Mark) int { return cmp.Compare(a.Number, b.Number) })
 	}
 
-	var says []string
+	var text []string
 	for _, m := range marks {
 		switch method {
 		case eventv1.Method_METHOD_RANKED:
-			says = append(says, l.Say("page/placed", "n", doc.Itoa(m.Number), "what", title(m.Option)))
+			text = append(text, loc.Say("page/placed", "n", doc.Itoa(m.Number), "what", title(m.Option)))
 		case eventv1.Method_METHOD_DOTS:
-			says = append(says, l.Say("page/dotted", "n", doc.Itoa(m.Number), "what", title(m.Option)))
+			text = append(text, loc.Say("page/dotted", "n", doc.Itoa(m.Number), "what", title(m.Option)))
 		default:
-			says = append(says, title(m.Option))
+			text = append(text, title(m.Option))
 		}
 	}
 
-	return strings.Join(says, ", ")
+	return strings.Join(text, ", ")
 }
 
 // slipOptions returns the options of a slip.
-func slipOptions(l doc.Locale, d *apiv1.DecisionView, own *eventv1.Selection) (all []SlipOption) {
-	rule := d.Charter.GetRule()
-	for _, o := range d.Options {
-		line := SlipOption{ID: o.Id, Text: optionTitle(l, o)}
+func slipOptions(loc doc.Locale, decision *apiv1.DecisionView, own *eventv1.Selection) (options []SlipOption) {
+	rule := decision.Charter.GetRule()
+	for _, option := range decision.Options {
+		line := SlipOption{ID: option.Id, Text: optionTitle(loc, option)}
 		number := uint32(0)
 		for _, m := range own.GetMarks() {
-			if m.Option == o.Id {
+			if m.Option == option.Id {
 				line.Chosen, number = true, m.Number
 			}
 		}
@@ -91,8 +91,8 @@ func slipOptions(l doc.Locale, d *apiv1.DecisionView, own *eventv1.Selection) (a
 		most := uint32(0)
 		switch {
 		case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
-			most = uint32(len(d.Options))
-		case rule.GetMethod() == eventv1.Method_METHOD_DOTS && o.Id == noneOfThese:
+			most = uint32(len(decision.Options))
+		case rule.GetMethod() == eventv1.Method_METHOD_DOTS && option.Id == noneOfThese:
 			continue // giving no dots would mean the same, and an empty slip counts as a mistake
 		case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
 			most = rule.Most
@@ -106,15 +106,15 @@ func slipOptions(l doc.Locale, d *apiv1.DecisionView, own *eventv1.Selection) (a
 			line.Marks = append(line.Marks, mark)
 		}
 
-		all = append(all, line)
+		options = append(options, line)
 	}
 
-	return all
+	return options
 }
 
 // shuffle sorts the options of a slip in a stable pseudorandom order, so that no option benefits from being
 // first. "None of these" stays last.
-func shuffle(all []SlipOption, slip string) []SlipOption {
+func shuffle(options []SlipOption, slip string) []SlipOption {
 	place := func(o SlipOption) string {
 		if o.ID == noneOfThese {
 			return "last" // sorts after all hexadecimal digits
@@ -123,74 +123,74 @@ func shuffle(all []SlipOption, slip string) []SlipOption {
 		return hex.EncodeToString(sum[:])
 	}
 
-	slices.SortFunc(all, func(a, b SlipOption) int { return cmp.Compare(place(a), place(b)) })
-	return all
+	slices.SortFunc(options, func(a, b SlipOption) int { return cmp.Compare(place(a), place(b)) })
+	return options
 }
 
 // parseSelection parses the selection in a form, and encodes it as a word for
 // CommandID. It returns nil if no option was selected.
-func parseSelection(d *apiv1.DecisionView, form url.Values) (x *eventv1.Selection, word string) {
-	for _, o := range d.Options {
-		number, _ := strconv.ParseUint(form.Get("mark-"+o.Id), 10, 16)
-		if slices.Contains(form["option"], o.Id) {
+func parseSelection(d *apiv1.DecisionView, form url.Values) (selection *eventv1.Selection, word string) {
+	for _, option := range d.Options {
+		number, _ := strconv.ParseUint(form.Get("mark-"+option.Id), 10, 16)
+		if slices.Contains(form["option"], option.Id) {
 			number = 1
 		}
 		if number == 0 {
 			continue
 		}
-		if x == nil {
-			x = &eventv1.Selection{}
+		if selection == nil {
+			selection = &eventv1.Selection{}
 		}
 
-		x.Marks = append(x.Marks, &eventv1.Mark{Option: o.Id, Number: uint32(number)})
-		word += o.Id + "=" + strconv.FormatUint(number, 10) + " "
+		selection.Marks = append(selection.Marks, &eventv1.Mark{Option: option.Id, Number: uint32(number)})
+		word += option.Id + "=" + strconv.FormatUint(number, 10) + " "
 	}
 
-	return x, word
+	return selection, word
 }
 
 // Result describes the outcome: the chosen options, with their votes if
 // these are disclosed, or the outcome of the proposal.
-func (c Builder) Result() (l doc.Line) {
-	won := slices.DeleteFunc(sortByPlace(c.Decision.Options), func(o *apiv1.OptionView) bool { return o.Place == 0 })
-	for i, o := range won {
+func (b Builder) Result() (line doc.Line) {
+	won := slices.DeleteFunc(sortByPlace(b.Decision.Options), func(o *apiv1.OptionView) bool { return o.Place == 0 })
+	for i, option := range won {
 		switch {
 		case i > 0 && i == len(won)-1:
-			l = l.Add(" " + c.Say("page/and") + " ")
+			line = line.Add(" " + b.Say("page/and") + " ")
 		case i > 0:
-			l = l.Add(", ")
+			line = line.Add(", ")
 		}
 
-		l = append(l, doc.Piece{Text: optionTitle(c.Locale, o), Strong: true, Verbatim: true})
-		if c.Anonymous || c.withholdingReason() != "" {
+		line = append(line, doc.Piece{Text: optionTitle(b.Locale, option), Strong: true, Verbatim: true})
+		if b.Anonymous || b.withholdingReason() != "" {
 			continue
 		}
 
-		switch c.Decision.Charter.GetRule().GetMethod() {
+		switch b.Decision.Charter.GetRule().GetMethod() {
 		case eventv1.Method_METHOD_RANKED: // pairwise comparisons yield no single number
 		case eventv1.Method_METHOD_DOTS:
-			l = l.Add(" (" + c.Say("page/with-dots", "n", doc.Itoa(o.Votes)) + ")")
+			line = line.Add(" (" + b.Say("page/with-dots", "n", doc.Itoa(option.Votes)) + ")")
 		default:
-			l = l.Add(" (" + c.Say("page/with-votes", "n", doc.Itoa(o.Votes)) + ")")
+			line = line.Add(" (" + b.Say("page/with-votes", "n", doc.Itoa(option.Votes)) + ")")
 		}
 	}
 
 	switch {
 	case len(won) > 0:
-		return l
-	case len(c.Decision.Options) > 0 && c.Decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
-		return doc.Strong(c.Say("page/chosen-nothing"))
+		return line
+	case len(b.Decision.Options) > 0 && b.Decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
+		return doc.Strong(b.Say("page/chosen-nothing"))
 	}
 
-	return doc.Strong(c.Label(c.Decision.Outcome))
+	return doc.Strong(b.Label(b.Decision.Outcome))
 }
 
 // TiedOptions names the tied options that leave the vote undecided; nil if there are none.
-func (c Builder) TiedOptions() doc.Line {
+func (b Builder) TiedOptions() doc.Line {
 	var tied []string
-	for _, o := range c.Decision.Options {
+	for _, o := range b.Decision.Options {
 		if o.Tied {
-			tied = append(tied, optionTitle(c.Locale, o))
+			tied = append(tied, optionTitle(b.Locale, o))
 		}
 	}
 
@@ -198,141 +198,141 @@ func (c Builder) TiedOptions() doc.Line {
 		return nil
 	}
 
-	return append(doc.Plain(c.Say("page/level")+" "), doc.OwnWords(c.List(tied))...)
+	return append(doc.Plain(b.Say("page/level")+" "), doc.OwnWords(b.List(tied))...)
 }
 
 // withholdingReason returns why the figures of a vote are withheld: the vote was secret, or the reader is an evaluator.
 // It returns "" if they are disclosed.
-func (c Builder) withholdingReason() string {
-	if c.Decision.CountsWithheld {
-		return c.Say("page/counts-withheld")
+func (b Builder) withholdingReason() string {
+	if b.Decision.CountsWithheld {
+		return b.Say("page/counts-withheld")
 	}
-	if telling := c.Decision.GetBox().GetTelling(); telling != eventv1.Telling_TELLING_TOTALS {
-		return c.Label(telling)
+	if telling := b.Decision.GetBox().GetTelling(); telling != eventv1.Telling_TELLING_TOTALS {
+		return b.Label(telling)
 	}
 	return ""
 }
 
 // optionResults explains the result among options: ties, the lot, and the votes of each option.
-func (c Builder) optionResults() (all []doc.Block) {
-	if l := c.TiedOptions(); l != nil {
-		all = append(all, doc.Paragraph(l))
+func (b Builder) optionResults() (blocks []doc.Block) {
+	if l := b.TiedOptions(); l != nil {
+		blocks = append(blocks, doc.Paragraph(l))
 	}
 
-	all = append(all, c.lot()...)
-	if c.Anonymous || c.withholdingReason() != "" {
-		return all
+	blocks = append(blocks, b.lot()...)
+	if b.Anonymous || b.withholdingReason() != "" {
+		return blocks
 	}
 
-	rule := c.Decision.Charter.GetRule()
+	rule := b.Decision.Charter.GetRule()
 	inRounds := rule.GetPlaces() > 1 || rule.GetCounting() == eventv1.Counting_COUNTING_IRV ||
 		rule.GetCounting() == eventv1.Counting_COUNTING_STV
-	how := "page/option-votes"
+	heading := "page/option-votes"
 	switch {
 	case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
-		how = "page/option-dots"
+		heading = "page/option-dots"
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED && inRounds:
-		how = "page/option-rounds"
+		heading = "page/option-rounds"
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
-		how = "page/option-order"
+		heading = "page/option-order"
 	}
 
-	voted := slices.ContainsFunc(c.Decision.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
-	advised := slices.ContainsFunc(c.Decision.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
-	t := c.Table("page/options-caption", "page/option")
+	voted := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
+	advised := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
+	table := b.Table("page/options-caption", "page/option")
 	if voted || !advised { // no votes are possible if the group gave only advice
-		t.Columns = append(t.Columns, c.Say(how))
+		table.Columns = append(table.Columns, b.Say(heading))
 	}
 	if advised {
-		t.Columns = append(t.Columns, c.Say("page/option-advised"))
+		table.Columns = append(table.Columns, b.Say("page/option-advised"))
 	}
 
-	for _, o := range c.Decision.Options {
-		title := doc.OwnWords(optionTitle(c.Locale, o))
-		if o.Place > 0 {
-			title = title.Add(" – " + c.Say("page/option-won"))
+	for _, option := range b.Decision.Options {
+		title := doc.OwnWords(optionTitle(b.Locale, option))
+		if option.Place > 0 {
+			title = title.Add(" – " + b.Say("page/option-won"))
 		}
 
 		row := []doc.Line{title}
 		if voted || !advised {
-			row = append(row, doc.Plain(doc.Itoa(o.Votes)))
+			row = append(row, doc.Plain(doc.Itoa(option.Votes)))
 		}
 		if advised {
-			row = append(row, doc.Plain(doc.Itoa(o.Advised)))
+			row = append(row, doc.Plain(doc.Itoa(option.Advised)))
 		}
 
-		t.Rows = append(t.Rows, row)
+		table.Rows = append(table.Rows, row)
 	}
 
-	return append(all, doc.Block{Table: t})
+	return append(blocks, doc.Block{Table: table})
 }
 
 // lot explains a lot that was drawn, so that readers can draw again.
-func (c Builder) lot() (all []doc.Block) {
-	lot := c.Decision.Lot
+func (b Builder) lot() (blocks []doc.Block) {
+	lot := b.Decision.Lot
 	if len(lot.GetAmong()) == 0 {
 		return nil
 	}
 
 	seed := "page/lot-seed"
-	if len(c.Decision.Options) == 0 {
-		all = append(all, c.Paragraph("page/lot-yes-no"))
+	if len(b.Decision.Options) == 0 {
+		blocks = append(blocks, b.Paragraph("page/lot-yes-no"))
 		seed = "page/lot-seed-yes-no"
 	} else {
 		var level []string
-		for _, o := range c.Decision.Options {
+		for _, o := range b.Decision.Options {
 			if slices.Contains(lot.Among, o.Id) {
-				level = append(level, optionTitle(c.Locale, o))
+				level = append(level, optionTitle(b.Locale, o))
 			}
 		}
-		all = append(all, doc.Paragraph(append(doc.Plain(c.Say("page/lot-among")+" "), doc.OwnWords(c.List(level))...)))
+		blocks = append(blocks, doc.Paragraph(append(doc.Plain(b.Say("page/lot-among")+" "), doc.OwnWords(b.List(level))...)))
 	}
 
 	if lot.Seed != "" {
-		all = append(all, c.Paragraph(seed, "seed", lot.Seed, "hash", lot.Hash))
+		blocks = append(blocks, b.Paragraph(seed, "seed", lot.Seed, "hash", lot.Hash))
 	}
 
-	return all
+	return blocks
 }
 
-func sortByPlace(all []*apiv1.OptionView) []*apiv1.OptionView {
-	return slices.SortedStableFunc(slices.Values(all), func(a, b *apiv1.OptionView) int {
+func sortByPlace(options []*apiv1.OptionView) []*apiv1.OptionView {
+	return slices.SortedStableFunc(slices.Values(options), func(a, b *apiv1.OptionView) int {
 		return cmp.Compare(a.Place, b.Place)
 	})
 }
 
 // options lists the options of the decision.
-func (c Builder) options() []doc.Line {
+func (b Builder) options() []doc.Line {
 	var lines []doc.Line
-	for _, o := range c.Decision.Options {
+	for _, o := range b.Decision.Options {
 		if o.Id != noneOfThese {
-			lines = append(lines, doc.OwnWords(optionTitle(c.Locale, o)))
+			lines = append(lines, doc.OwnWords(optionTitle(b.Locale, o)))
 		}
 	}
 	return lines
 }
 
 // optionConditions describes the conditions of a rule for several options.
-func (c Builder) optionConditions(rule *eventv1.Rule) (lines []doc.Line) {
+func (b Builder) optionConditions(rule *eventv1.Rule) (lines []doc.Line) {
 	if len(rule.Requires) > 0 {
-		lines = append(lines, c.Plain("page/requires-side", "who", c.Constituencies(rule.Requires)))
+		lines = append(lines, b.Plain("page/requires-side", "who", b.Constituencies(rule.Requires)))
 	}
 
 	if f := rule.MinSupport; f != nil {
-		lines = append(lines, c.Plain("page/min-support", "share", doc.Itoa(f.Numerator)+"/"+doc.Itoa(f.Denominator)))
+		lines = append(lines, b.Plain("page/min-support", "share", doc.Itoa(f.Numerator)+"/"+doc.Itoa(f.Denominator)))
 	}
 	if rule.Dots > 0 {
-		lines = append(lines, c.Plain("page/dots", "n", doc.Itoa(rule.Dots), "most", doc.Itoa(rule.Most)))
+		lines = append(lines, b.Plain("page/dots", "n", doc.Itoa(rule.Dots), "most", doc.Itoa(rule.Most)))
 	}
 	if rule.Places > 1 {
-		lines = append(lines, c.Plain("page/places", "n", doc.Itoa(rule.Places)))
+		lines = append(lines, b.Plain("page/places", "n", doc.Itoa(rule.Places)))
 	}
-	if hash := c.Decision.GetLot().GetHash(); hash != "" {
-		lines = append(lines, c.Plain("page/lot-hash", "hash", hash))
+	if hash := b.Decision.GetLot().GetHash(); hash != "" {
+		lines = append(lines, b.Plain("page/lot-hash", "hash", hash))
 	}
 
-	if says := c.Label(rule.Counting); says != "" {
-		lines = append(lines, doc.Plain(says+"."))
+	if text := b.Label(rule.Counting); text != "" {
+		lines = append(lines, doc.Plain(text+"."))
 	}
 
 	return lines

@@ -35,28 +35,28 @@ func (p Paper) Render(w io.Writer, frame doc.Frame) error {
 }
 
 // codeEntryPage builds the page that asks for a code.
-func codeEntryPage(l doc.Locale, code, problem string) Paper {
-	return Paper{Kind: l.Say("page/ballot-page"), Title: l.Say("page/paper-ask"), Code: code, Problem: problem}
+func codeEntryPage(loc doc.Locale, code, problem string) Paper {
+	return Paper{Kind: loc.Say("page/ballot-page"), Title: loc.Say("page/paper-ask"), Code: code, Problem: problem}
 }
 
 // paperSlipPage builds the page with the slip of a valid code.
-func paperSlipPage(l doc.Locale, code string, in BallotInput) Paper {
-	d := in.Decision
-	in.Own = []*apiv1.OwnBallot{{Decision: d.Id, Participant: in.Me, Open: true}}
-	b := ballotPage(l, in)
+func paperSlipPage(loc doc.Locale, code string, input BallotInput) Paper {
+	decision := input.Decision
+	input.Own = []*apiv1.OwnBallot{{Decision: decision.Id, Participant: input.Me, Open: true}}
+	b := ballotPage(loc, input)
 	slip := b.Slips[0]
-	slip.Title = l.Say("page/paper-slip", "who", doc.NewGroupPeople(l, in.Initiative.GetParticipants()).Name(in.Me))
-	slip.Status = l.Say("page/paper-alone")
+	slip.Title = loc.Say("page/paper-slip", "who", doc.NewGroupPeople(loc, input.Initiative.GetParticipants()).Name(input.Me))
+	slip.Status = loc.Say("page/paper-alone")
 
 	return Paper{
-		Kind: l.Say("page/ballot-page"), Title: d.Question, Problem: in.Problem, Code: code, Vote: in.Workspace + " " + d.Id,
+		Kind: loc.Say("page/ballot-page"), Title: decision.Question, Problem: input.Problem, Code: code, Vote: input.Workspace + " " + decision.Id,
 		Slip: &slip, Proposal: b.Proposal, Deadline: b.Deadline,
 	}
 }
 
 // receiptPage builds the page with the receipt.
-func receiptPage(l doc.Locale, receipt string) Paper {
-	return Paper{Kind: l.Say("page/ballot-page"), Title: l.Say("page/paper-done"), Receipt: receiptCode(receipt)}
+func receiptPage(loc doc.Locale, receipt string) Paper {
+	return Paper{Kind: loc.Say("page/ballot-page"), Title: loc.Say("page/paper-done"), Receipt: receiptCode(receipt)}
 }
 
 // receiptCode formats a receipt for comparison by eye: its first sixteen
@@ -108,51 +108,51 @@ type CodesInput struct {
 }
 
 // codesPage builds the page.
-func codesPage(l doc.Locale, in CodesInput) Codes {
-	d := in.Decision
-	p := doc.NewGroupPeople(l, in.Initiative.GetParticipants())
-	page := "/w/" + in.Workspace + "/d/" + d.Id
-	c := Codes{
-		Title: d.Question, Problem: in.Problem, Links: doc.Line{l.Link("page/to-decision", page+"/page")},
-		Command: in.NewCommandID(), Address: in.Address,
+func codesPage(loc doc.Locale, input CodesInput) Codes {
+	decision := input.Decision
+	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
+	page := "/w/" + input.Workspace + "/d/" + decision.Id
+	codes := Codes{
+		Title: decision.Question, Problem: input.Problem, Links: doc.Line{loc.Link("page/to-decision", page+"/page")},
+		Command: input.NewCommandID(), Address: input.Address,
 	}
 
-	has := map[string]bool{}
-	for _, given := range d.PaperCodes {
+	hasCode := map[string]bool{}
+	for _, given := range decision.PaperCodes {
 		if !given.Ended {
-			has[given.Participant] = true
+			hasCode[given.Participant] = true
 		}
 	}
 
-	c.Given = describeCodes(p, d)
+	codes.Given = describeCodes(people, decision)
 
-	accepting := d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !d.Stopped
-	c.CanCreate = in.Leads && d.Charter.GetBoxed() && (accepting || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED)
-	for _, who := range codeRecipients(in) {
-		c.People = append(c.People, CodeFor{Participant: who, Name: p.Name(who), HasCode: has[who]})
-		if code := in.NewCodes[who]; code != "" {
-			c.Slips = append(c.Slips, CodeSlip{Name: p.Name(who), Code: doc.GroupByFour(code)})
+	accepting := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !decision.Stopped
+	codes.CanCreate = input.Leads && decision.Charter.GetBoxed() && (accepting || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED)
+	for _, who := range codeRecipients(input) {
+		codes.People = append(codes.People, CodeFor{Participant: who, Name: people.Name(who), HasCode: hasCode[who]})
+		if code := input.NewCodes[who]; code != "" {
+			codes.Slips = append(codes.Slips, CodeSlip{Name: people.Name(who), Code: doc.GroupByFour(code)})
 		}
 	}
 
-	return c
+	return codes
 }
 
 // codeRecipients returns who can get a code: the voters or, before the electorate is known, the members of the group.
-func codeRecipients(in CodesInput) (all []string) {
-	electors := in.Decision.Electors
-	if in.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED {
-		electors = in.Decision.PlannedElectors
+func codeRecipients(input CodesInput) (recipients []string) {
+	electors := input.Decision.Electors
+	if input.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED {
+		electors = input.Decision.PlannedElectors
 	}
 
-	for _, v := range in.Initiative.GetParticipants() {
+	for _, v := range input.Initiative.GetParticipants() {
 		votes := func(e *eventv1.Elector) bool {
 			return e.Participant == v.Participant && decision.Binding(e.Standing) && !e.Recused
 		}
 		if v.Body == "" && len(electors) == 0 || slices.ContainsFunc(electors, votes) {
-			all = append(all, v.Participant)
+			recipients = append(recipients, v.Participant)
 		}
 	}
 
-	return all
+	return recipients
 }

@@ -14,12 +14,12 @@ import (
 
 // figures returns the counts that this page may show: all of them within the group, and on a public page only
 // those that package disclosure permits. Feeds and open data publish the same ones.
-func (c Builder) figures() disclosure.Figures {
-	if c.Anonymous {
-		return export.Figures(c.Decision)
+func (b Builder) figures() disclosure.Figures {
+	if b.Anonymous {
+		return export.Figures(b.Decision)
 	}
 
-	count, voters := export.Count(c.Decision), 0
+	count, voters := export.Count(b.Decision), 0
 	for _, size := range count.Voters {
 		voters += size
 	}
@@ -30,56 +30,56 @@ func (c Builder) figures() disclosure.Figures {
 }
 
 // isSmall reports whether n people are too few for a published figure.
-func (c Builder) isSmall(n int) bool {
-	return n > 0 && n < export.Thresholds(c.Decision).Current()
+func (b Builder) isSmall(n int) bool {
+	return n > 0 && n < export.Thresholds(b.Decision).Current()
 }
 
 // showsCondition reports whether the numbers of a condition may be shown. k is its index: first come the thresholds,
 // then the required number of members in favour, then the people whose vote the rule requires.
-func (c Builder) showsCondition(k int, x *apiv1.ConditionView) bool {
-	if !c.Anonymous {
+func (b Builder) showsCondition(index int, condition *apiv1.ConditionView) bool {
+	if !b.Anonymous {
 		return true
 	}
 
-	figures := c.figures()
+	figures := b.figures()
 	size, hasTally := figures.Voters, figures.Tally != nil
-	if len(x.Of) > 0 {
+	if len(condition.Of) > 0 {
 		sum := 0
-		for _, code := range x.Of {
+		for _, code := range condition.Of {
 			sum += figures.Sizes[code]
 		}
 		size, hasTally = &sum, figures.Parts != nil
 	}
 
-	rule := c.Decision.Charter.GetRule()
+	rule := b.Decision.Charter.GetRule()
 	thresholds := access.Thresholds(rule)
-	namesPeople := k > thresholds || k == thresholds && rule.GetMinMembersFor() == 0
+	namesPeople := index > thresholds || index == thresholds && rule.GetMinMembersFor() == 0
 	switch {
 	case !hasTally || namesPeople:
 		return false
-	case uint64(x.Base) == x.For+x.Against && k < thresholds: // the votes cast, which are disclosed
+	case uint64(condition.Base) == condition.For+condition.Against && index < thresholds: // the votes cast, which are disclosed
 		return true
 	}
 
-	return size != nil && !c.isSmall(*size-int(x.Base))
+	return size != nil && !b.isSmall(*size-int(condition.Base))
 }
 
 // showsPresence reports whether the number of people present may be shown. size
 // is the size of their group, or nil if it is withheld.
-func (c Builder) showsPresence(there uint32, size *int) bool {
-	return !c.Anonymous || size != nil && !c.isSmall(int(there)) && !c.isSmall(*size-int(there))
+func (b Builder) showsPresence(present uint32, size *int) bool {
+	return !b.Anonymous || size != nil && !b.isSmall(int(present)) && !b.isSmall(*size-int(present))
 }
 
 // totalSize returns the total size of constituencies whose codes are joined by "+"; nil if one of them is withheld.
-func (c Builder) totalSize(joined string) *int {
-	told, n := c.figures(), 0
+func (b Builder) totalSize(joined string) *int {
+	figures, total := b.figures(), 0
 	for _, code := range strings.Split(joined, "+") {
-		size, known := told.Sizes[code]
-		if !known {
+		size, disclosed := figures.Sizes[code]
+		if !disclosed {
 			return nil
 		}
-		n += size
+		total += size
 	}
 
-	return &n
+	return &total
 }

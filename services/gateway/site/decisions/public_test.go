@@ -18,37 +18,37 @@ import (
 
 // voted returns a closed majority vote with these numbers for each constituency: for, against, abstained, absent.
 func voted(by map[string][4]int) *apiv1.DecisionView {
-	d := &apiv1.DecisionView{
+	decision := &apiv1.DecisionView{
 		Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Tally: &eventv1.Tally{},
 		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}},
 	}
 	for _, code := range slices.Sorted(maps.Keys(by)) {
-		for how, n := range by[code] {
+		for choice, n := range by[code] {
 			for range n {
-				who := fmt.Sprint("p", len(d.Electors))
-				d.Electors = append(d.Electors, &eventv1.Elector{
+				who := fmt.Sprint("p", len(decision.Electors))
+				decision.Electors = append(decision.Electors, &eventv1.Elector{
 					Participant: who, Constituency: code, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1,
-					Present: how < 3,
+					Present: choice < 3,
 				})
-				if how < 3 {
-					d.Ballots = append(d.Ballots, &eventv1.BallotCast{
+				if choice < 3 {
+					decision.Ballots = append(decision.Ballots, &eventv1.BallotCast{
 						Participant: who,
 						Choice: []eventv1.Choice{
 							eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN,
-						}[how],
+						}[choice],
 					})
-					*[]*uint64{&d.Tally.For, &d.Tally.Against, &d.Tally.Abstain}[how]++
+					*[]*uint64{&decision.Tally.For, &decision.Tally.Against, &decision.Tally.Abstain}[choice]++
 				}
 			}
 		}
 	}
 
-	d.Count = &apiv1.CountView{QuorumNeeded: 1, QuorumPresent: uint32(len(d.Ballots)), Quorate: true,
+	decision.Count = &apiv1.CountView{QuorumNeeded: 1, QuorumPresent: uint32(len(decision.Ballots)), Quorate: true,
 		Conditions: []*apiv1.ConditionView{{
-			For: d.Tally.For, Against: d.Tally.Against, Abstain: d.Tally.Abstain, Base: d.Tally.For + d.Tally.Against, Needed: 1,
+			For: decision.Tally.For, Against: decision.Tally.Against, Abstain: decision.Tally.Abstain, Base: decision.Tally.For + decision.Tally.Against, Needed: 1,
 			Passed: true,
 		}}}
-	return d
+	return decision
 }
 
 // publicText returns the public page of a decision as text.
@@ -118,12 +118,12 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 		}
 
 		d := voted(by)
-		told := disclosure.Vote{Voters: sizes, All: export.Count(d).All, Parts: export.Count(d).Parts}.Figures(disclosure.People)
+		figures := disclosure.Vote{Voters: sizes, All: export.Count(d).All, Parts: export.Count(d).Parts}.Figures(disclosure.People)
 
 		got := Builder{People: doc.People{Anonymous: true}, Decision: d}.figures()
-		if !maps.Equal(got.Sizes, told.Sizes) || (got.Tally == nil) != (told.Tally == nil) ||
-			(got.Voters == nil) != (told.Voters == nil) || !maps.Equal(got.Parts, told.Parts) {
-			t.Fatalf("%v: the page tells %+v, the feeds %+v", by, got, told)
+		if !maps.Equal(got.Sizes, figures.Sizes) || (got.Tally == nil) != (figures.Tally == nil) ||
+			(got.Voters == nil) != (figures.Voters == nil) || !maps.Equal(got.Parts, figures.Parts) {
+			t.Fatalf("%v: the page tells %+v, the feeds %+v", by, got, figures)
 		}
 
 		total := 0

@@ -14,9 +14,9 @@ import (
 // began with a changed text, a counted ballot was corrected, or the vote was cancelled.
 
 // repeatNotes explains why there is a new round of voting, and what changed in the text.
-func (c Builder) repeatNotes() (all []doc.Block) {
-	again := c.Decision.AskedAgain
-	if again == nil || c.Anonymous {
+func (b Builder) repeatNotes() (blocks []doc.Block) {
+	again := b.Decision.AskedAgain
+	if again == nil || b.Anonymous {
 		return nil
 	}
 
@@ -25,98 +25,98 @@ func (c Builder) repeatNotes() (all []doc.Block) {
 		title = "page/again-changed"
 	}
 
-	all = append(all, c.Notice(title))
+	blocks = append(blocks, b.Notice(title))
 	for _, o := range again.Objections {
-		l := c.Plain("page/again-because", "who", c.Name(o.By))
-		if why := c.Quote(o.By, o.Reason); why != nil {
-			l = l.Add(" ", why...)
+		l := b.Plain("page/again-because", "who", b.Name(o.By))
+		if line := b.Quote(o.By, o.Reason); line != nil {
+			l = l.Add(" ", line...)
 		}
-		all = append(all, doc.Paragraph(l))
+		blocks = append(blocks, doc.Paragraph(l))
 	}
 
 	if again.Removed != "" {
-		all = append(all, doc.Paragraph(append(doc.Plain(c.Say("page/again-before")+" "), doc.OwnWords(again.Removed)...)))
+		blocks = append(blocks, doc.Paragraph(append(doc.Plain(b.Say("page/again-before")+" "), doc.OwnWords(again.Removed)...)))
 	}
 	if again.Added != "" {
-		all = append(all, doc.Paragraph(append(doc.Plain(c.Say("page/again-now")+" "), doc.OwnWords(again.Added)...)))
+		blocks = append(blocks, doc.Paragraph(append(doc.Plain(b.Say("page/again-now")+" "), doc.OwnWords(again.Added)...)))
 	}
 
-	return all
+	return blocks
 }
 
 // correctedBallots lists the corrected ballots with both counts. A public page mentions only that there was a
 // correction.
-func (c Builder) correctedBallots() (all []doc.Block) {
-	for _, x := range c.Decision.CorrectedBallots {
-		if c.Anonymous {
-			all = append(all, c.Note("page/ballot-corrected", "day", c.Date(x.At)))
+func (b Builder) correctedBallots() (blocks []doc.Block) {
+	for _, ballot := range b.Decision.CorrectedBallots {
+		if b.Anonymous {
+			blocks = append(blocks, b.Note("page/ballot-corrected", "day", b.Date(ballot.At)))
 			continue
 		}
 
-		text := c.Say("page/ballot-corrected", "day", c.Date(x.At)) + " " + c.Say("page/ballot-corrected-what",
-			"who", c.Name(x.Participant),
-			"choice", c.ballotText(x.Choice, x.Selection), "counted", c.ballotText(x.Counted, x.CountedSelection))
-		before := c.countText(x.OutcomeBefore, x.TallyBefore, x.WinnersBefore)
-		all = append(all, doc.Notice(text),
-			c.Paragraph("page/ballot-corrected-now", "what", c.countText(x.Outcome, x.Tally, x.Winners)),
-			c.Paragraph("page/ballot-corrected-before", "what", before),
-			c.Note("page/ballot-corrected-agreed", "who", c.Names(x.Agreed)))
+		text := b.Say("page/ballot-corrected", "day", b.Date(ballot.At)) + " " + b.Say("page/ballot-corrected-what",
+			"who", b.Name(ballot.Participant),
+			"choice", b.ballotText(ballot.Choice, ballot.Selection), "counted", b.ballotText(ballot.Counted, ballot.CountedSelection))
+		before := b.countText(ballot.OutcomeBefore, ballot.TallyBefore, ballot.WinnersBefore)
+		blocks = append(blocks, doc.Notice(text),
+			b.Paragraph("page/ballot-corrected-now", "what", b.countText(ballot.Outcome, ballot.Tally, ballot.Winners)),
+			b.Paragraph("page/ballot-corrected-before", "what", before),
+			b.Note("page/ballot-corrected-agreed", "who", b.Names(ballot.Agreed)))
 	}
 
-	return all
+	return blocks
 }
 
 // ballotText describes the choice or selection of a ballot.
-func (c Builder) ballotText(x eventv1.Choice, s *eventv1.Selection) string {
+func (b Builder) ballotText(choice eventv1.Choice, s *eventv1.Selection) string {
 	if s != nil {
-		return selectionText(c.Locale, c.Decision, s)
+		return selectionText(b.Locale, b.Decision, s)
 	}
-	return choiceName(c.Locale, c.Decision, x)
+	return choiceName(b.Locale, b.Decision, choice)
 }
 
 // countText describes an outcome and its totals.
-func (c Builder) countText(o eventv1.Outcome, t *eventv1.Tally, winners []string) string {
-	text := c.Label(o)
+func (b Builder) countText(o eventv1.Outcome, tally *eventv1.Tally, winners []string) string {
+	text := b.Label(o)
 	if len(winners) > 0 {
 		marks := &eventv1.Selection{}
 		for i, id := range winners {
 			marks.Marks = append(marks.Marks, &eventv1.Mark{Option: id, Number: uint32(i + 1)})
 		}
-		text += ": " + selectionText(c.Locale, c.Decision, marks)
+		text += ": " + selectionText(b.Locale, b.Decision, marks)
 	}
 
-	if t != nil {
-		text += ". " + c.tallyText(t)
+	if tally != nil {
+		text += ". " + b.tallyText(tally)
 	}
 
 	return text
 }
 
 // claimText describes the correction that a voter requests.
-func (c Builder) claimText(x *apiv1.OpenDisputeView) string {
-	return c.Say(
-		"page/claim-says", "who", c.Name(x.By), "choice", c.ballotText(x.Ballot.Choice, x.Ballot.Selection),
-		"counted", c.ballotText(x.Ballot.Counted, x.Ballot.CountedSelection),
+func (b Builder) claimText(dispute *apiv1.OpenDisputeView) string {
+	return b.Say(
+		"page/claim-says", "who", b.Name(dispute.By), "choice", b.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection),
+		"counted", b.ballotText(dispute.Ballot.Counted, dispute.Ballot.CountedSelection),
 	)
 }
 
 // cancellationText returns that a vote was cancelled, and why.
-func cancellationText(l doc.Locale, d *apiv1.DecisionView) string {
+func cancellationText(loc doc.Locale, d *apiv1.DecisionView) string {
 	switch {
 	case d.KeyLost:
-		return l.Say("page/cancelled-key-lost")
+		return loc.Say("page/cancelled-key-lost")
 	case d.CancelledBecause != "":
-		return l.Say("page/cancelled-why", "reason", d.CancelledBecause)
+		return loc.Say("page/cancelled-why", "reason", d.CancelledBecause)
 	}
-	return l.Say("page/cancelled")
+	return loc.Say("page/cancelled")
 }
 
 // repeatLink links to the open vote that repeats a cancelled one; nil if the reader has no vote in it.
-func repeatLink(l doc.Locale, workspace, again string) doc.Line {
+func repeatLink(loc doc.Locale, workspace, again string) doc.Line {
 	if again == "" {
 		return nil
 	}
-	return doc.Line{l.Link("page/vote-again", "/w/"+workspace+"/d/"+again+"/ballot")}
+	return doc.Line{loc.Link("page/vote-again", "/w/"+workspace+"/d/"+again+"/ballot")}
 }
 
 // maxHeadingLength is the maximum length, in characters, of a proposal that replaces the question as heading.
@@ -124,28 +124,28 @@ const maxHeadingLength = 160
 
 // Heading returns the heading of a decision: its question, or the proposal if it
 // was amended after the vote opened and fits on a line.
-func Heading(d *apiv1.DecisionView) string {
-	a := d.Amendments
-	replaced := len(a) > 0 && d.OpenedAt != nil && a[0].At.AsTime().After(d.OpenedAt.AsTime())
+func Heading(decision *apiv1.DecisionView) string {
+	a := decision.Amendments
+	replaced := len(a) > 0 && decision.OpenedAt != nil && a[0].At.AsTime().After(decision.OpenedAt.AsTime())
 
-	line := d.Proposal != "" && !strings.Contains(d.Proposal, "\n") &&
-		utf8.RuneCountInString(d.Proposal) <= maxHeadingLength
+	line := decision.Proposal != "" && !strings.Contains(decision.Proposal, "\n") &&
+		utf8.RuneCountInString(decision.Proposal) <= maxHeadingLength
 	if replaced && line {
-		return d.Proposal
+		return decision.Proposal
 	}
 
-	return d.Question
+	return decision.Question
 }
 
 // choiceName returns the name of a choice under the rule of the decision.
-func choiceName(l doc.Locale, d *apiv1.DecisionView, x eventv1.Choice) string {
+func choiceName(loc doc.Locale, d *apiv1.DecisionView, choice eventv1.Choice) string {
 	if asksConsent(d) {
-		return l.Say(map[eventv1.Choice]string{
+		return loc.Say(map[eventv1.Choice]string{
 			eventv1.Choice_CHOICE_FOR: "page/consent", eventv1.Choice_CHOICE_AGAINST: "page/objection",
 			eventv1.Choice_CHOICE_ABSTAIN: "page/stand-aside",
-		}[x])
+		}[choice])
 	}
-	return l.Label(x)
+	return loc.Label(choice)
 }
 
 // asksConsent reports whether the rule asks for objections instead of votes.

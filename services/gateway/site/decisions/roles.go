@@ -11,30 +11,30 @@ import (
 )
 
 // GroupRoles returns the role of each group and of the reader, with reasons.
-func (c Builder) GroupRoles(me string) []doc.Block {
+func (b Builder) GroupRoles(me string) []doc.Block {
 	var rows [][]doc.Line
-	for _, j := range sortJudgements(c.Roles) {
+	for _, j := range sortJudgements(b.Roles) {
 		switch {
 		case j.Participant == "":
-			rows = append(rows, c.judgement(doc.Plain(c.Subject(j)), j))
+			rows = append(rows, b.judgement(doc.Plain(b.Subject(j)), j))
 		case j.Participant == me && me != "":
-			rows = append(rows, c.judgement(doc.Strong(c.Say("page/me", "who", c.Name(me))), j))
+			rows = append(rows, b.judgement(doc.Strong(b.Say("page/me", "who", b.Name(me))), j))
 		}
 	}
 
 	if len(rows) == 0 {
-		return []doc.Block{c.Empty("page/no-roles-yet")}
+		return []doc.Block{b.Empty("page/no-roles-yet")}
 	}
 
-	return []doc.Block{c.Note("page/users-what"), c.roleTable(c.Say("page/roles-caption"), rows)}
+	return []doc.Block{b.Note("page/users-what"), b.roleTable(b.Say("page/roles-caption"), rows)}
 }
 
 // PersonRoles returns the role of each person, with reasons.
-func (c Builder) PersonRoles() []doc.Block {
+func (b Builder) PersonRoles() []doc.Block {
 	var rows [][]doc.Line
-	for _, j := range sortJudgements(c.Roles) {
+	for _, j := range sortJudgements(b.Roles) {
 		if j.Participant != "" {
-			rows = append(rows, c.judgement(doc.Plain(c.Subject(j)), j))
+			rows = append(rows, b.judgement(doc.Plain(b.Subject(j)), j))
 		}
 	}
 
@@ -42,36 +42,36 @@ func (c Builder) PersonRoles() []doc.Block {
 		return nil
 	}
 
-	return []doc.Block{c.roleTable(c.Say("page/person-roles-caption"), rows)}
+	return []doc.Block{b.roleTable(b.Say("page/person-roles-caption"), rows)}
 }
 
-func (c Builder) roleTable(caption string, rows [][]doc.Line) doc.Block {
+func (b Builder) roleTable(caption string, rows [][]doc.Line) doc.Block {
 	return doc.Block{
 		Table: &doc.Table{
-			Caption: caption, Columns: []string{c.Say("page/who"), c.Say("page/role"), c.Say("page/reason")}, Rows: rows,
+			Caption: caption, Columns: []string{b.Say("page/who"), b.Say("page/role"), b.Say("page/reason")}, Rows: rows,
 		},
 	}
 }
 
-func (c Builder) judgement(who doc.Line, j *apiv1.Judgement) []doc.Line {
-	why := c.Say("reason/" + j.Reason)
-	if j.Reason == "no_decision" && c.Decision.GetUndecided() != "" {
-		why += " " + OutcomeReason(c.Locale, c.Decision) + "."
+func (b Builder) judgement(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
+	reason := b.Say("reason/" + judgement.Reason)
+	if judgement.Reason == "no_decision" && b.Decision.GetUndecided() != "" {
+		reason += " " + OutcomeReason(b.Locale, b.Decision) + "."
 	}
 
-	for _, f := range role.Observations(j.Flags, j.CanStop) {
-		why += " " + c.Say("flag/"+f)
+	for _, f := range role.Observations(judgement.Flags, judgement.CanStop) {
+		reason += " " + b.Say("flag/"+f)
 	}
 
-	if j.RoleAtDecision != "" && j.RoleAtDecision != j.Role {
-		why += " " + c.Say("why/at-decision", "role", strings.ToLower(c.Say("role/"+j.RoleAtDecision)))
+	if judgement.RoleAtDecision != "" && judgement.RoleAtDecision != judgement.Role {
+		reason += " " + b.Say("why/at-decision", "role", strings.ToLower(b.Say("role/"+judgement.RoleAtDecision)))
 	}
 
-	return []doc.Line{who, c.RoleName(j.Role), doc.Plain(why)}
+	return []doc.Line{who, b.RoleName(judgement.Role), doc.Plain(reason)}
 }
 
 // sortJudgements sorts judgements: users:strict, users:broad, constituencies, persons.
-func sortJudgements(all []*apiv1.Judgement) []*apiv1.Judgement {
+func sortJudgements(judgements []*apiv1.Judgement) []*apiv1.Judgement {
 	place := func(j *apiv1.Judgement) int {
 		switch {
 		case j.Who == evidence.Strict:
@@ -84,7 +84,7 @@ func sortJudgements(all []*apiv1.Judgement) []*apiv1.Judgement {
 		return 3
 	}
 
-	sorted := slices.Clone(all)
+	sorted := slices.Clone(judgements)
 	slices.SortStableFunc(sorted, func(a, b *apiv1.Judgement) int { return place(a) - place(b) })
 	return sorted
 }

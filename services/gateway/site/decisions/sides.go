@@ -19,9 +19,9 @@ type side struct {
 
 // MergeSmall merges small sides; if the result is still small, it merges that with the smallest other side. A single
 // side stays unchanged, because there is no other.
-func MergeSmall(all []*apiv1.SideView) (sides []side) {
+func MergeSmall(views []*apiv1.SideView) (sides []side) {
 	small := side{}
-	for _, s := range all {
+	for _, s := range views {
 		if s.People <= identifyingSize {
 			small.Codes = append(small.Codes, s.Constituency)
 			small.People += s.People

@@ -35,11 +35,11 @@ func TestASideOfOneOrTwoPeopleStandsWithAnother(t *testing.T) {
 		{map[string]uint32{"user": 2}, []string{"user"}, "[{[user] 2}]"},
 		{nil, nil, "[]"},
 	} {
-		var all []*apiv1.SideView
+		var sides []*apiv1.SideView
 		for _, code := range c.order {
-			all = append(all, &apiv1.SideView{Constituency: code, People: c.sides[code]})
+			sides = append(sides, &apiv1.SideView{Constituency: code, People: c.sides[code]})
 		}
-		if got := fmt.Sprint(MergeSmall(all)); got != c.want {
+		if got := fmt.Sprint(MergeSmall(sides)); got != c.want {
 			t.Errorf("%v: %s, want %s", c.sides, got, c.want)
 		}
 	}

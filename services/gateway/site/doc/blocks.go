@@ -68,9 +68,9 @@ func (l Locale) Copyable(id, text string) Block {
 }
 
 // Problem builds the page for a refusal.
-func Problem(l Locale, sentence string) Document {
+func Problem(loc Locale, sentence string) Document {
 	return Document{
-		Kind: "Tavolo", Title: l.Plain("page/problem"),
-		Blocks: []Block{Notice(sentence), Paragraph(Line{l.Link("page/to-start", "/")})},
+		Kind: "Tavolo", Title: loc.Plain("page/problem"),
+		Blocks: []Block{Notice(sentence), Paragraph(Line{loc.Link("page/to-start", "/")})},
 	}
 }

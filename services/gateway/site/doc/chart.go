@@ -34,7 +34,7 @@ func NewBar(name string, parts ...Part) Bar {
 		sum += p.Value
 	}
 
-	b := Bar{Name: name}
+	bar := Bar{Name: name}
 	position, cumulated := 0, 0
 	for _, p := range parts {
 		if p.Value == 0 {
@@ -43,8 +43,8 @@ func NewBar(name string, parts ...Part) Bar {
 		cumulated += p.Value
 		p.From, p.Width = position, barWidth*cumulated/sum-position
 		position += p.Width
-		b.Parts = append(b.Parts, p)
+		bar.Parts = append(bar.Parts, p)
 	}
 
-	return b
+	return bar
 }

@@ -151,9 +151,9 @@ func NewSection(id string, title Line, blocks ...Block) Block {
 }
 
 // Facts omits facts without a value.
-func Facts(all ...Fact) Block {
+func Facts(facts ...Fact) Block {
 	var stated []Fact
-	for _, f := range all {
+	for _, f := range facts {
 		if len(f.Values) > 0 {
 			stated = append(stated, f)
 		}
@@ -162,14 +162,14 @@ func Facts(all ...Fact) Block {
 }
 
 // SetLevels sets the levels of the headings, starting at the given level.
-func SetLevels(blocks []Block, at int) {
+func SetLevels(blocks []Block, level int) {
 	for _, b := range blocks {
 		if b.Section != nil {
-			b.Section.Level = min(at, 6)
-			SetLevels(b.Section.Blocks, at+1)
+			b.Section.Level = min(level, 6)
+			SetLevels(b.Section.Blocks, level+1)
 		}
 		if b.Fold != nil {
-			SetLevels(b.Fold.Blocks, at)
+			SetLevels(b.Fold.Blocks, level)
 		}
 	}
 }
@@ -191,41 +191,41 @@ func absoluteLinks(base string, blocks []Block) []Block {
 		return l
 	}
 
-	lines := func(all []Line) (out []Line) {
-		for _, l := range all {
-			out = append(out, line(l))
+	lines := func(lines []Line) (texts []Line) {
+		for _, l := range lines {
+			texts = append(texts, line(l))
 		}
-		return out
+		return texts
 	}
 
 	blocks = slices.Clone(blocks)
 	for i := range blocks {
-		b := &blocks[i]
+		block := &blocks[i]
 		switch {
-		case b.Section != nil:
-			s := *b.Section
-			s.Blocks, b.Section = absoluteLinks(base, s.Blocks), &s
-		case b.Fold != nil:
-			f := *b.Fold
-			f.Blocks, b.Fold = absoluteLinks(base, f.Blocks), &f
-		case b.Para != nil:
-			p := *b.Para
-			p.Line, b.Para = line(p.Line), &p
-		case b.List != nil:
-			l := *b.List
-			l.Items, b.List = lines(l.Items), &l
-		case b.Table != nil:
-			t := *b.Table
+		case block.Section != nil:
+			s := *block.Section
+			s.Blocks, block.Section = absoluteLinks(base, s.Blocks), &s
+		case block.Fold != nil:
+			f := *block.Fold
+			f.Blocks, block.Fold = absoluteLinks(base, f.Blocks), &f
+		case block.Para != nil:
+			p := *block.Para
+			p.Line, block.Para = line(p.Line), &p
+		case block.List != nil:
+			l := *block.List
+			l.Items, block.List = lines(l.Items), &l
+		case block.Table != nil:
+			t := *block.Table
 			t.Rows = slices.Clone(t.Rows)
 			for n := range t.Rows {
 				t.Rows[n] = lines(t.Rows[n])
 			}
-			b.Table = &t
+			block.Table = &t
 		}
 
-		b.Facts = slices.Clone(b.Facts)
-		for n := range b.Facts {
-			b.Facts[n].Values = lines(b.Facts[n].Values)
+		block.Facts = slices.Clone(block.Facts)
+		for n := range block.Facts {
+			block.Facts[n].Values = lines(block.Facts[n].Values)
 		}
 	}
 

@@ -18,15 +18,15 @@ type docx struct {
 }
 
 // DOCX writes a document as a Word file.
-func DOCX(w io.Writer, l Locale, d Document) error {
-	x := &docx{}
-	x.paragraph("Title", d.Title, "")
-	x.paragraph("Subtitle", Plain(d.Kind), "")
-	x.blocks(d.Blocks)
+func DOCX(w io.Writer, loc Locale, document Document) error {
+	file := &docx{}
+	file.paragraph("Title", document.Title, "")
+	file.paragraph("Subtitle", Plain(document.Kind), "")
+	file.blocks(document.Blocks)
 
-	language, country := officeLanguage(l)
+	language, country := officeLanguage(loc)
 	var relations, numbers strings.Builder
-	for i, address := range x.links {
+	for i, address := range file.links {
 		fmt.Fprintf(
 			&relations,
 			`<Relationship Id="link%d" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/hyperlink" Target="%s" TargetMode="External"/>`,
@@ -34,14 +34,14 @@ func DOCX(w io.Writer, l Locale, d Document) error {
 		)
 	}
 
-	for i := range x.lists {
+	for i := range file.lists {
 		fmt.Fprintf(
 			&numbers,
 			`<w:num w:numId="%d"><w:abstractNumId w:val="1"/><w:lvlOverride w:ilvl="0"><w:startOverride w:val="1"/></w:lvlOverride></w:num>`, i+2,
 		)
 	}
 
-	for i := range x.pictures {
+	for i := range file.pictures {
 		fmt.Fprintf(
 			&relations,
 			`<Relationship Id="picture%d" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/image" Target="media/picture%d.png"/>`, i+1, i+1,
@@ -59,7 +59,7 @@ func DOCX(w io.Writer, l Locale, d Document) error {
 			`<Relationship Id="core" Type="http://schemas.openxmlformats.org/package/2006/relationships/metadata/core-properties" Target="docProps/core.xml"/></Relationships>`},
 		{
 			"docProps/core.xml",
-			XMLHead + `<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/core-properties" xmlns:dc="http://purl.org/dc/elements/1.1/"><dc:title>` + EscapeXML(PlainText(d.Title)) + `</dc:title><dc:language>` + language + "-" + country + `</dc:language></cp:coreProperties>`,
+			XMLHead + `<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/core-properties" xmlns:dc="http://purl.org/dc/elements/1.1/"><dc:title>` + EscapeXML(PlainText(document.Title)) + `</dc:title><dc:language>` + language + "-" + country + `</dc:language></cp:coreProperties>`,
 		},
 		{"word/_rels/document.xml.rels", XMLHead +
 			`<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="styles" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/styles" Target="styles.xml"/>` +
@@ -71,11 +71,11 @@ func DOCX(w io.Writer, l Locale, d Document) error {
 		},
 		{"word/styles.xml", XMLHead + docxStyles(language+"-"+country)},
 		{"word/document.xml", XMLHead + `<w:document ` + wordSpace +
-			` xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships"><w:body>` + x.String() +
+			` xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships"><w:body>` + file.String() +
 			`<w:sectPr><w:pgSz w:w="11906" w:h="16838"/><w:pgMar w:top="1134" w:right="1134" w:bottom="1134" w:left="1134" w:header="567" w:footer="567" w:gutter="0"/></w:sectPr></w:body></w:document>`},
 	}
 
-	for i, picture := range x.pictures {
+	for i, picture := range file.pictures {
 		entries = append(entries, ZipEntry{fmt.Sprintf("word/media/picture%d.png", i+1), picture})
 	}
 
@@ -93,16 +93,16 @@ func wordList(id int, format, sign string) string {
 // docxStyles defines styles with Word's built-in names. Font sizes are in
 // half-points, distances in twentieths of a point.
 func docxStyles(language string) string {
-	var b strings.Builder
+	var text strings.Builder
 	fmt.Fprintf(
-		&b,
+		&text,
 		`<w:styles %s><w:docDefaults><w:rPrDefault><w:rPr><w:rFonts w:ascii="Calibri" w:hAnsi="Calibri" w:cs="Calibri"/><w:sz w:val="22"/><w:l w:val="%s"/></w:rPr></w:rPrDefault><w:pPrDefault><w:pPr><w:spacing w:after="120" w:line="276" w:lineRule="auto"/></w:pPr></w:pPrDefault></w:docDefaults>`, wordSpace, language,
 	)
-	b.WriteString(`<w:style w:type="paragraph" w:default="1" w:styleId="Normal"><w:name w:val="Normal"/></w:style>`)
+	text.WriteString(`<w:style w:type="paragraph" w:default="1" w:styleId="Normal"><w:name w:val="Normal"/></w:style>`)
 
 	style := func(id, name, paragraph, run string) {
 		fmt.Fprintf(
-			&b,
+			&text,
 			`<w:style w:type="paragraph" w:styleId="%s"><w:name w:val="%s"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/><w:pPr>%s</w:pPr><w:rPr>%s</w:rPr></w:style>`, id, name, paragraph, run,
 		)
 	}
@@ -120,9 +120,9 @@ func docxStyles(language string) string {
 
 	style("Caption", "caption", `<w:keepNext/>`, `<w:i/>`)
 	style("Notice", "Notice", `<w:pBdr><w:left w:val="single" w:sz="18" w:space="8" w:color="A66300"/></w:pBdr>`, ``)
-	b.WriteString(`</w:styles>`)
+	text.WriteString(`</w:styles>`)
 
-	return b.String()
+	return text.String()
 }
 
 // paragraph writes a paragraph; more is added to its properties.
@@ -137,19 +137,19 @@ func (x *docx) paragraph(style string, l Line, more string) {
 }
 
 func (x *docx) line(l Line) {
-	for _, p := range l {
+	for _, piece := range l {
 		properties := ""
-		if p.Strong {
+		if piece.Strong {
 			properties = `<w:b/>`
 		}
 
-		if p.Href != "" && strings.Contains(p.Href, "://") {
-			x.links = append(x.links, p.Href)
+		if piece.Href != "" && strings.Contains(piece.Href, "://") {
+			x.links = append(x.links, piece.Href)
 			fmt.Fprintf(x, `<w:hyperlink r:id="link%d">`, len(x.links))
 			properties += `<w:color w:val="004D99"/><w:u w:val="single"/>`
 		}
 
-		for i, words := range splitLines(p.isolated()) {
+		for i, words := range splitLines(piece.isolated()) {
 			x.WriteString(`<w:r><w:rPr>` + properties + `</w:rPr>`)
 			if i > 0 {
 				x.WriteString(`<w:br/>`)
@@ -157,41 +157,41 @@ func (x *docx) line(l Line) {
 			x.WriteString(`<w:t xml:space="preserve">` + EscapeXML(words) + `</w:t></w:r>`)
 		}
 
-		if p.Href != "" && strings.Contains(p.Href, "://") {
+		if piece.Href != "" && strings.Contains(piece.Href, "://") {
 			x.WriteString(`</w:hyperlink>`)
 		}
 	}
 }
 
 func (x *docx) blocks(blocks []Block) {
-	for _, b := range blocks {
+	for _, block := range blocks {
 		switch {
-		case b.Section != nil:
-			x.paragraph("Heading"+strconv.Itoa(b.Section.Level-1), b.Section.Title, "")
-			x.blocks(b.Section.Blocks)
-		case b.Fold != nil:
-			x.paragraph("Subtitle", Plain(b.Fold.Title), `<w:pageBreakBefore/>`)
-			x.blocks(b.Fold.Blocks)
-		case b.Para != nil:
-			x.paragraph(map[string]string{"notice": "Notice"}[b.Para.Class], b.Para.Line, "")
-		case b.List != nil:
+		case block.Section != nil:
+			x.paragraph("Heading"+strconv.Itoa(block.Section.Level-1), block.Section.Title, "")
+			x.blocks(block.Section.Blocks)
+		case block.Fold != nil:
+			x.paragraph("Subtitle", Plain(block.Fold.Title), `<w:pageBreakBefore/>`)
+			x.blocks(block.Fold.Blocks)
+		case block.Para != nil:
+			x.paragraph(map[string]string{"notice": "Notice"}[block.Para.Class], block.Para.Line, "")
+		case block.List != nil:
 			number := 1
-			if b.List.Numbered {
+			if block.List.Numbered {
 				x.lists++
 				number = x.lists + 1
 			}
-			for _, l := range b.List.Items {
+			for _, l := range block.List.Items {
 				x.paragraph("", l, fmt.Sprintf(`<w:numPr><w:ilvl w:val="0"/><w:numId w:val="%d"/></w:numPr>`, number))
 			}
-		case b.Table != nil:
-			x.table(b.Table)
-		case b.Chart != nil:
-			x.chart(b.Chart)
-		case b.Code != nil:
-			x.paragraph("", Plain(b.Code.Text), "")
+		case block.Table != nil:
+			x.table(block.Table)
+		case block.Chart != nil:
+			x.chart(block.Chart)
+		case block.Code != nil:
+			x.paragraph("", Plain(block.Code.Text), "")
 		}
 
-		for _, f := range b.Facts {
+		for _, f := range block.Facts {
 			for i, l := range f.Values {
 				if i == 0 {
 					l = append(Line{{Text: f.Name + ": ", Strong: true}}, l...)
@@ -207,33 +207,33 @@ func (x *docx) blocks(blocks []Block) {
 const emuPerPixel = 4320
 
 // picture writes an inline picture with an alternative text.
-func (x *docx) picture(width int, says string, parts ...Part) {
+func (x *docx) picture(width int, description string, parts ...Part) {
 	x.pictures = append(x.pictures, string(drawBar(width, parts...)))
 	n, size := len(x.pictures), fmt.Sprintf(`cx="%d" cy="%d"`, width*emuPerPixel, barHeight*emuPerPixel)
 	fmt.Fprintf(x, `<w:r><w:drawing><wp:inline xmlns:wp="http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing" distT="0" distB="0" distL="0" distR="0"><wp:extent %s/><wp:docPr id="%d" name="%d" descr="%s"/>`+
 		`<a:graphic xmlns:a="http://schemas.openxmlformats.org/drawingml/2006/main"><a:graphicData uri="http://schemas.openxmlformats.org/drawingml/2006/picture"><pic:pic xmlns:pic="http://schemas.openxmlformats.org/drawingml/2006/picture">`+
 		`<pic:nvPicPr><pic:cNvPr id="%d" name="%d"/><pic:cNvPicPr/></pic:nvPicPr><pic:blipFill><a:blip r:embed="picture%d"/><a:stretch><a:fillRect/></a:stretch></pic:blipFill>`+
 		`<pic:spPr><a:xfrm><a:off x="0" y="0"/><a:ext %s/></a:xfrm><a:prstGeom prst="rect"><a:avLst/></a:prstGeom></pic:spPr></pic:pic></a:graphicData></a:graphic></wp:inline></w:drawing></w:r>`,
-		size, n, n, EscapeXML(says), n, n, n, size)
+		size, n, n, EscapeXML(description), n, n, n, size)
 }
 
 // chart writes the bars with their names, one below the other, and the key.
-func (x *docx) chart(c *Chart) {
-	for _, b := range c.Bars {
-		var says []string
-		for _, p := range b.Parts {
-			says = append(says, p.Name+" "+strconv.Itoa(p.Value))
+func (x *docx) chart(chart *Chart) {
+	for _, bar := range chart.Bars {
+		var description []string
+		for _, p := range bar.Parts {
+			description = append(description, p.Name+" "+strconv.Itoa(p.Value))
 		}
 		x.WriteString(`<w:p><w:pPr><w:keepNext/><w:spacing w:after="40"/></w:pPr>`)
-		x.picture(barWidth, strings.Join(says, ", "), b.Parts...)
-		if b.Name != "" {
-			x.line(Plain("  " + b.Name))
+		x.picture(barWidth, strings.Join(description, ", "), bar.Parts...)
+		if bar.Name != "" {
+			x.line(Plain("  " + bar.Name))
 		}
 		x.WriteString(`</w:p>`)
 	}
 
 	x.WriteString(`<w:p><w:pPr/>`)
-	for _, p := range c.Key {
+	for _, p := range chart.Key {
 		p.From, p.Width = 0, barHeight
 		x.picture(barHeight, p.Name, p)
 		x.line(Plain(" " + p.Name + "   "))
@@ -242,9 +242,9 @@ func (x *docx) chart(c *Chart) {
 	x.WriteString(`</w:p>`)
 }
 
-func (x *docx) table(t *Table) {
-	if t.Caption != "" {
-		x.paragraph("Caption", Plain(t.Caption), "")
+func (x *docx) table(table *Table) {
+	if table.Caption != "" {
+		x.paragraph("Caption", Plain(table.Caption), "")
 	}
 
 	x.WriteString(`<w:tbl><w:tblPr><w:tblW w:w="5000" w:type="pct"/><w:tblBorders>`)
@@ -255,8 +255,8 @@ func (x *docx) table(t *Table) {
 	x.WriteString(
 		`</w:tblBorders><w:tblCellMar><w:left w:w="85" w:type="dxa"/><w:right w:w="85" w:type="dxa"/></w:tblCellMar><w:tblLook w:firstRow="1" w:firstColumn="1"/></w:tblPr><w:tblGrid>`,
 	)
-	for range t.Columns {
-		fmt.Fprintf(x, `<w:gridCol w:w="%d"/>`, 9638/max(1, len(t.Columns)))
+	for range table.Columns {
+		fmt.Fprintf(x, `<w:gridCol w:w="%d"/>`, 9638/max(1, len(table.Columns)))
 	}
 
 	x.WriteString(`</w:tblGrid>`)
@@ -272,12 +272,12 @@ func (x *docx) table(t *Table) {
 	}
 
 	var heads []Line
-	for _, c := range t.Columns {
+	for _, c := range table.Columns {
 		heads = append(heads, Strong(c))
 	}
 
 	row(`<w:tblHeader/>`, heads)
-	for _, cells := range t.Rows {
+	for _, cells := range table.Rows {
 		row("", cells)
 	}
 

@@ -108,27 +108,27 @@ type language struct {
 }
 
 // Languages returns links to the page in every language.
-func (f Frame) Languages() (all []language) {
+func (f Frame) Languages() (languages []language) {
 	for _, code := range catalogue.Languages() {
 		q := f.Here.Query()
 		q.Set("lang", code)
-		all = append(all, language{
+		languages = append(languages, language{
 			code, Locale(code).Say("page/language"), f.Here.EscapedPath() + "?" + q.Encode(), code == string(f.Lang),
 		})
 	}
 
-	return all
+	return languages
 }
 
 // PlainText returns a line without formatting.
 func PlainText(l Line) string {
-	var b strings.Builder
+	var text strings.Builder
 	for _, p := range l {
 		if p.Verbatim {
 			p.Text = typed.Own(p.Text)
 		}
-		b.WriteString(p.Text)
+		text.WriteString(p.Text)
 	}
 
-	return b.String()
+	return text.String()
 }

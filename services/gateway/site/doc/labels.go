@@ -22,18 +22,18 @@ type listedDecision interface {
 
 // ListedOutcome returns the outcome for a list: the chosen options or the outcome
 // of the proposal. It is empty before the result.
-func (l Locale) ListedOutcome(d listedDecision) Line {
+func (l Locale) ListedOutcome(decision listedDecision) Line {
 	titles := func(ids, called []string) Line { return OwnWords(l.List(apiv1.Titles(ids, called))) }
 	switch {
-	case len(d.GetWinners()) > 0:
-		return titles(d.GetWinners(), d.GetWinnerTitles())
-	case len(d.GetTied()) > 0:
-		return append(Plain(l.Say("page/level")+" "), titles(d.GetTied(), d.GetTiedTitles())...)
-	case d.GetOptions() > 0 && d.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
+	case len(decision.GetWinners()) > 0:
+		return titles(decision.GetWinners(), decision.GetWinnerTitles())
+	case len(decision.GetTied()) > 0:
+		return append(Plain(l.Say("page/level")+" "), titles(decision.GetTied(), decision.GetTiedTitles())...)
+	case decision.GetOptions() > 0 && decision.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
 		return l.Plain("page/chosen-nothing")
 	}
 
-	return Plain(l.Label(d.GetOutcome()))
+	return Plain(l.Label(decision.GetOutcome()))
 }
 
 // wordsGone maps the reason why words are missing to its text.

@@ -22,59 +22,59 @@ func Markdown(w io.Writer, d Document) error {
 	return err
 }
 
-func markdownBlocks(b *bytes.Buffer, blocks []Block) {
-	for _, x := range blocks {
+func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
+	for _, block := range blocks {
 		switch {
-		case x.Section != nil:
-			fmt.Fprintf(b, "\n%s %s\n", strings.Repeat("#", x.Section.Level), markdownHeading(x.Section.Title))
-			markdownBlocks(b, x.Section.Blocks)
-		case x.Fold != nil:
-			fmt.Fprintf(b, "\n---\n\n*%s*\n", escapeMarkdown(x.Fold.Title))
-			markdownBlocks(b, x.Fold.Blocks)
-		case x.Para != nil && x.Para.Class == "notice":
-			fmt.Fprintf(b, "\n> %s\n", multiline(x.Para.Line, "> "))
-		case x.Para != nil:
-			fmt.Fprintf(b, "\n%s\n", multiline(x.Para.Line, ""))
-		case x.List != nil:
-			b.WriteByte('\n')
-			for i, l := range x.List.Items {
+		case block.Section != nil:
+			fmt.Fprintf(buffer, "\n%s %s\n", strings.Repeat("#", block.Section.Level), markdownHeading(block.Section.Title))
+			markdownBlocks(buffer, block.Section.Blocks)
+		case block.Fold != nil:
+			fmt.Fprintf(buffer, "\n---\n\n*%s*\n", escapeMarkdown(block.Fold.Title))
+			markdownBlocks(buffer, block.Fold.Blocks)
+		case block.Para != nil && block.Para.Class == "notice":
+			fmt.Fprintf(buffer, "\n> %s\n", multiline(block.Para.Line, "> "))
+		case block.Para != nil:
+			fmt.Fprintf(buffer, "\n%s\n", multiline(block.Para.Line, ""))
+		case block.List != nil:
+			buffer.WriteByte('\n')
+			for i, l := range block.List.Items {
 				mark := "-"
-				if x.List.Numbered {
+				if block.List.Numbered {
 					mark = fmt.Sprintf("%d.", i+1)
 				}
-				fmt.Fprintf(b, "%s %s\n", mark, multiline(l, strings.Repeat(" ", len(mark)+1)))
+				fmt.Fprintf(buffer, "%s %s\n", mark, multiline(l, strings.Repeat(" ", len(mark)+1)))
 			}
-		case x.Table != nil:
-			markdownTable(b, x.Table)
-		case len(x.Facts) > 0:
-			b.WriteByte('\n')
-			for _, f := range x.Facts {
+		case block.Table != nil:
+			markdownTable(buffer, block.Table)
+		case len(block.Facts) > 0:
+			buffer.WriteByte('\n')
+			for _, f := range block.Facts {
 				if len(f.Values) == 1 {
-					fmt.Fprintf(b, "- **%s**: %s\n", escapeMarkdown(f.Name), multiline(f.Values[0], "  "))
+					fmt.Fprintf(buffer, "- **%s**: %s\n", escapeMarkdown(f.Name), multiline(f.Values[0], "  "))
 					continue
 				}
-				fmt.Fprintf(b, "- **%s**:\n", escapeMarkdown(f.Name))
+				fmt.Fprintf(buffer, "- **%s**:\n", escapeMarkdown(f.Name))
 				for _, l := range f.Values {
-					fmt.Fprintf(b, "  - %s\n", multiline(l, "    "))
+					fmt.Fprintf(buffer, "  - %s\n", multiline(l, "    "))
 				}
 			}
 		}
 	}
 }
 
-func markdownTable(b *bytes.Buffer, t *Table) {
-	fmt.Fprintf(b, "\n%s\n\n|", escapeMarkdown(t.Caption))
+func markdownTable(buffer *bytes.Buffer, t *Table) {
+	fmt.Fprintf(buffer, "\n%s\n\n|", escapeMarkdown(t.Caption))
 	for _, c := range t.Columns {
-		fmt.Fprintf(b, " %s |", oneLine(escapeMarkdown(c)))
+		fmt.Fprintf(buffer, " %s |", oneLine(escapeMarkdown(c)))
 	}
 
-	b.WriteString("\n|" + strings.Repeat(" --- |", len(t.Columns)) + "\n")
+	buffer.WriteString("\n|" + strings.Repeat(" --- |", len(t.Columns)) + "\n")
 	for _, row := range t.Rows {
-		b.WriteByte('|')
+		buffer.WriteByte('|')
 		for _, cell := range row {
-			fmt.Fprintf(b, " %s |", oneLine(markdownLine(cell)))
+			fmt.Fprintf(buffer, " %s |", oneLine(markdownLine(cell)))
 		}
-		b.WriteByte('\n')
+		buffer.WriteByte('\n')
 	}
 }
 
@@ -95,19 +95,19 @@ func oneLine(text string) string { return strings.ReplaceAll(text, "\n", " ") }
 
 // markdownLine writes a text; lines or oneLine convert the line breaks in it.
 func markdownLine(l Line) string {
-	var b strings.Builder
+	var text strings.Builder
 	for _, p := range l {
 		switch {
 		case p.Strong && strings.TrimSpace(p.Text) != "":
-			b.WriteString("**" + escapeMarkdown(p.Text) + "**")
+			text.WriteString("**" + escapeMarkdown(p.Text) + "**")
 		case p.Verbatim:
-			b.WriteString(typed.Own(escapeMarkdown(p.Text)))
+			text.WriteString(typed.Own(escapeMarkdown(p.Text)))
 		default:
-			b.WriteString(escapeMarkdown(p.Text))
+			text.WriteString(escapeMarkdown(p.Text))
 		}
 	}
 
-	return strings.TrimSpace(b.String())
+	return strings.TrimSpace(text.String())
 }
 
 // markdownSigns contains the characters with a meaning in Markdown.
@@ -123,31 +123,31 @@ var (
 
 // escapeMarkdown writes a text so that no line of it starts a Markdown block, such as a list or a heading.
 func escapeMarkdown(text string) string {
-	var b strings.Builder
+	var builder strings.Builder
 	for i, line := range strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' }) {
 		if i > 0 {
 			if line = strings.TrimLeft(line, " \t"); line == "" {
 				continue
 			}
-			b.WriteByte('\n')
+			builder.WriteByte('\n')
 		}
 
 		if m := numbering.FindStringSubmatch(line); m != nil {
-			b.WriteString(m[1] + "\\" + m[2])
+			builder.WriteString(m[1] + "\\" + m[2])
 			line = line[len(m[0]):]
 		}
 
-		at := 0
+		written := 0
 		for _, place := range webAddress.FindAllStringIndex(line, -1) {
-			escapeSigns(&b, line[at:place[0]], at == 0)
-			b.WriteString("<" + strings.ReplaceAll(line[place[0]:place[1]], "|", "%7C") + ">")
-			at = place[1]
+			escapeSigns(&builder, line[written:place[0]], written == 0)
+			builder.WriteString("<" + strings.ReplaceAll(line[place[0]:place[1]], "|", "%7C") + ">")
+			written = place[1]
 		}
 
-		escapeSigns(&b, line[at:], at == 0)
+		escapeSigns(&builder, line[written:], written == 0)
 	}
 
-	return b.String()
+	return builder.String()
 }
 
 func escapeSigns(b *strings.Builder, text string, first bool) {

@@ -43,11 +43,11 @@ func TestMarkdownInputRendersUnchanged(t *testing.T) {
 		"<b>mesi</b> | tre":      "<b>mesi</b> | tre",
 		"mario_rossi@asl.it":     "mario_rossi@asl.it",
 	} {
-		said := doc.Line{{Text: text, Verbatim: true}}
+		line := doc.Line{{Text: text, Verbatim: true}}
 		page := rendered(doc.Document{Title: doc.Line{{Text: "x"}}, Kind: "x", Blocks: []doc.Block{
-			{List: &doc.List{Numbered: true, Items: []doc.Line{said, {{Text: text, Strong: true}, {Text: " (x)"}}}}},
-			{Para: &doc.Para{Line: said}},
-			{Table: &doc.Table{Caption: "x", Columns: []string{"x"}, Rows: [][]doc.Line{{said}}}},
+			{List: &doc.List{Numbered: true, Items: []doc.Line{line, {{Text: text, Strong: true}, {Text: " (x)"}}}}},
+			{Para: &doc.Para{Line: line}},
+			{Table: &doc.Table{Caption: "x", Columns: []string{"x"}, Rows: [][]doc.Line{{line}}}},
 		}})
 		page = strings.ReplaceAll(page, "<br>\n", "\n")
 		plain := stdhtml.UnescapeString(tags.ReplaceAllString(page, ""))

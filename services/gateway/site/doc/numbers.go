@@ -35,9 +35,9 @@ func Itoa[T uint32 | uint64 | int](v T) string { return strconv.FormatUint(uint6
 
 // GroupByFour inserts a space after every four characters.
 func GroupByFour(code string) string {
-	var all []string
+	var groups []string
 	for part := range slices.Chunk([]byte(code), 4) {
-		all = append(all, string(part))
+		groups = append(groups, string(part))
 	}
-	return strings.Join(all, " ")
+	return strings.Join(groups, " ")
 }

@@ -15,12 +15,12 @@ const ODFNamespaces = `xmlns:office="urn:oasis:names:tc:opendocument:xmlns:offic
 const odtKind = "application/vnd.oasis.opendocument.text"
 
 // ODT writes a document as a LibreOffice file.
-func ODT(w io.Writer, l Locale, d Document) error {
-	x := &odt{}
-	x.paragraph("Title", d.Title)
-	x.paragraph("Subtitle", Plain(d.Kind))
-	x.blocks(d.Blocks)
-	language, country := officeLanguage(l)
+func ODT(w io.Writer, loc Locale, document Document) error {
+	file := &odt{}
+	file.paragraph("Title", document.Title)
+	file.paragraph("Subtitle", Plain(document.Kind))
+	file.blocks(document.Blocks)
+	language, country := officeLanguage(loc)
 
 	return WriteZip(w, []ZipEntry{
 		{"mimetype", odtKind},
@@ -29,7 +29,7 @@ func ODT(w io.Writer, l Locale, d Document) error {
 			`<manifest:file-entry manifest:full-path="content.xml" manifest:media-type="text/xml"/><manifest:file-entry manifest:full-path="styles.xml" manifest:media-type="text/xml"/><manifest:file-entry manifest:full-path="meta.xml" manifest:media-type="text/xml"/></manifest:manifest>`},
 		{
 			"meta.xml",
-			XMLHead + `<office:document-meta ` + ODFNamespaces + `><office:meta><dc:title>` + EscapeXML(PlainText(d.Title)) +
+			XMLHead + `<office:document-meta ` + ODFNamespaces + `><office:meta><dc:title>` + EscapeXML(PlainText(document.Title)) +
 				`</dc:title><dc:language>` + language + "-" + country + `</dc:language></office:meta></office:document-meta>`,
 		},
 		{"styles.xml", XMLHead + odtStyles(language, country)},
@@ -41,7 +41,7 @@ func ODT(w io.Writer, l Locale, d Document) error {
 			odtList(
 				"Numbers", `<text:list-level-style-number text:level="1" style:num-format="1" style:num-suffix=".">`, "number",
 			) +
-			`</office:automatic-styles><office:body><office:text>` + x.String() +
+			`</office:automatic-styles><office:body><office:text>` + file.String() +
 			`</office:text></office:body></office:document-content>`},
 	})
 }
@@ -52,15 +52,15 @@ func odtList(name, level, kind string) string {
 }
 
 func odtStyles(language, country string) string {
-	var b strings.Builder
+	var text strings.Builder
 	fmt.Fprintf(
-		&b,
+		&text,
 		`<office:document-styles %s><office:styles><style:default-style style:family="paragraph"><style:paragraph-properties fo:margin-bottom="0.2cm"/><style:text-properties fo:font-family="Calibri, Carlito, Arial, sans-serif" fo:font-size="11pt" fo:language="%s" fo:country="%s"/></style:default-style>`, ODFNamespaces, language, country,
 	)
 
 	style := func(name, paragraph, run string) {
 		fmt.Fprintf(
-			&b,
+			&text,
 			`<style:style style:name="%s" style:family="paragraph"><style:paragraph-properties %s/><style:text-properties %s/></style:style>`, name, paragraph, run,
 		)
 	}
@@ -78,10 +78,10 @@ func odtStyles(language, country string) string {
 
 	style("Caption", `fo:keep-with-next="always"`, `fo:font-style="italic"`)
 	style("Notice", `fo:border-left="2pt solid #a66300" fo:padding-left="0.3cm"`, "")
-	b.WriteString(`</office:styles><office:automatic-styles><style:page-layout style:name="A4"><style:page-layout-properties fo:page-width="21cm" fo:page-height="29.7cm" fo:margin="2cm"/></style:page-layout></office:automatic-styles>` +
+	text.WriteString(`</office:styles><office:automatic-styles><style:page-layout style:name="A4"><style:page-layout-properties fo:page-width="21cm" fo:page-height="29.7cm" fo:margin="2cm"/></style:page-layout></office:automatic-styles>` +
 		`<office:master-styles><style:master-page style:name="Standard" style:page-layout-name="A4"/></office:master-styles></office:document-styles>`)
 
-	return b.String()
+	return text.String()
 }
 
 // odt is a document under construction.
@@ -94,17 +94,17 @@ func (x *odt) paragraph(style string, l Line) {
 }
 
 func (x *odt) line(l Line) {
-	for _, p := range l {
+	for _, piece := range l {
 		open, close := "", ""
-		if p.Strong {
+		if piece.Strong {
 			open, close = `<text:span text:style-name="Strong">`, `</text:span>`
 		}
-		if strings.Contains(p.Href, "://") {
-			open, close = open+`<text:a xlink:type="simple" xlink:href="`+EscapeXML(p.Href)+`">`, `</text:a>`+close
+		if strings.Contains(piece.Href, "://") {
+			open, close = open+`<text:a xlink:type="simple" xlink:href="`+EscapeXML(piece.Href)+`">`, `</text:a>`+close
 		}
 
 		x.WriteString(open)
-		for i, words := range splitLines(p.isolated()) {
+		for i, words := range splitLines(piece.isolated()) {
 			if i > 0 {
 				x.WriteString(`<text:line-break/>`)
 			}
@@ -117,54 +117,54 @@ func (x *odt) line(l Line) {
 
 // encodeSpaces encodes spaces, because OpenDocument drops those at the ends and merges repeated ones.
 func encodeSpaces(words string) string {
-	var b strings.Builder
+	var text strings.Builder
 	for i, part := range strings.Split(EscapeXML(words), " ") {
 		if i > 0 {
-			b.WriteString(`<text:s/>`)
+			text.WriteString(`<text:s/>`)
 		}
-		b.WriteString(part)
+		text.WriteString(part)
 	}
 
-	return b.String()
+	return text.String()
 }
 
 func (x *odt) blocks(blocks []Block) {
-	for _, b := range blocks {
+	for _, block := range blocks {
 		switch {
-		case b.Section != nil:
-			level := b.Section.Level - 1
+		case block.Section != nil:
+			level := block.Section.Level - 1
 			fmt.Fprintf(x, `<text:h text:style-name="Heading_20_%d" text:outline-level="%d">`, level, level)
-			x.line(b.Section.Title)
+			x.line(block.Section.Title)
 			x.WriteString(`</text:h>`)
-			x.blocks(b.Section.Blocks)
-		case b.Fold != nil:
-			x.paragraph("Rest", Plain(b.Fold.Title))
-			x.blocks(b.Fold.Blocks)
-		case b.Para != nil && b.Para.Class == "notice":
-			x.paragraph("Notice", b.Para.Line)
-		case b.Para != nil:
-			x.paragraph("Standard", b.Para.Line)
-		case b.List != nil:
+			x.blocks(block.Section.Blocks)
+		case block.Fold != nil:
+			x.paragraph("Rest", Plain(block.Fold.Title))
+			x.blocks(block.Fold.Blocks)
+		case block.Para != nil && block.Para.Class == "notice":
+			x.paragraph("Notice", block.Para.Line)
+		case block.Para != nil:
+			x.paragraph("Standard", block.Para.Line)
+		case block.List != nil:
 			style := "Bullets"
-			if b.List.Numbered {
+			if block.List.Numbered {
 				style = "Numbers"
 			}
 
 			x.WriteString(`<text:list text:style-name="` + style + `">`)
-			for _, l := range b.List.Items {
+			for _, l := range block.List.Items {
 				x.WriteString(`<text:list-item>`)
 				x.paragraph("Standard", l)
 				x.WriteString(`</text:list-item>`)
 			}
 
 			x.WriteString(`</text:list>`)
-		case b.Table != nil:
-			x.table(b.Table)
-		case b.Code != nil:
-			x.paragraph("Standard", Plain(b.Code.Text))
+		case block.Table != nil:
+			x.table(block.Table)
+		case block.Code != nil:
+			x.paragraph("Standard", Plain(block.Code.Text))
 		}
 
-		for _, f := range b.Facts {
+		for _, f := range block.Facts {
 			for i, l := range f.Values {
 				if i == 0 {
 					l = append(Line{{Text: f.Name + ": ", Strong: true}}, l...)
@@ -175,12 +175,12 @@ func (x *odt) blocks(blocks []Block) {
 	}
 }
 
-func (x *odt) table(t *Table) {
-	if t.Caption != "" {
-		x.paragraph("Caption", Plain(t.Caption))
+func (x *odt) table(table *Table) {
+	if table.Caption != "" {
+		x.paragraph("Caption", Plain(table.Caption))
 	}
 
-	fmt.Fprintf(x, `<table:table><table:table-column table:number-columns-repeated="%d"/>`, max(1, len(t.Columns)))
+	fmt.Fprintf(x, `<table:table><table:table-column table:number-columns-repeated="%d"/>`, max(1, len(table.Columns)))
 
 	row := func(cells []Line) {
 		x.WriteString(`<table:table-row>`)
@@ -193,7 +193,7 @@ func (x *odt) table(t *Table) {
 	}
 
 	var heads []Line
-	for _, c := range t.Columns {
+	for _, c := range table.Columns {
 		heads = append(heads, Strong(c))
 	}
 
@@ -201,7 +201,7 @@ func (x *odt) table(t *Table) {
 	row(heads)
 	x.WriteString(`</table:table-header-rows>`)
 
-	for _, cells := range t.Rows {
+	for _, cells := range table.Rows {
 		row(cells)
 	}
 

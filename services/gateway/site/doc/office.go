@@ -20,24 +20,24 @@ type ZipEntry struct{ Name, Content string }
 // WriteZip writes the entries in order. The entry mimetype of an OpenDocument file must be stored uncompressed, so
 // that programs find it at a fixed offset.
 func WriteZip(w io.Writer, entries []ZipEntry) error {
-	z := zip.NewWriter(w)
-	for _, e := range entries {
+	archive := zip.NewWriter(w)
+	for _, entry := range entries {
 		method := zip.Deflate
-		if e.Name == "mimetype" {
+		if entry.Name == "mimetype" {
 			method = zip.Store
 		}
 
-		f, err := z.CreateHeader(&zip.FileHeader{Name: e.Name, Method: method})
+		f, err := archive.CreateHeader(&zip.FileHeader{Name: entry.Name, Method: method})
 		if err != nil {
 			return err
 		}
 
-		if _, err := io.WriteString(f, e.Content); err != nil {
+		if _, err := io.WriteString(f, entry.Content); err != nil {
 			return err
 		}
 	}
 
-	return z.Close()
+	return archive.Close()
 }
 
 const XMLHead = `<?xml version="1.0" encoding="UTF-8" standalone="yes"?>` + "\n"
@@ -59,8 +59,8 @@ func (p Piece) isolated() string {
 }
 
 // officeLanguage returns the language for spell checking.
-func officeLanguage(l Locale) (language, country string) {
-	if l == "en" {
+func officeLanguage(loc Locale) (language, country string) {
+	if loc == "en" {
 		return "en", "GB"
 	}
 	return "it", "IT"
@@ -74,7 +74,7 @@ func splitLines(text string) []string {
 // Format is a file format for documents.
 type Format struct {
 	ContentType string
-	Write       func(w io.Writer, l Locale, document Document) error
+	Write       func(w io.Writer, loc Locale, document Document) error
 }
 
 // Formats has the formats by their file extension.

@@ -27,47 +27,47 @@ type People struct {
 }
 
 // NewPeople returns the names for a page that may leave the group.
-func NewPeople(l Locale, all []*apiv1.ParticipantView) People {
-	p := People{Locale: l, ByID: map[string]*apiv1.ParticipantView{}}
-	for _, v := range all {
+func NewPeople(loc Locale, participants []*apiv1.ParticipantView) People {
+	p := People{Locale: loc, ByID: map[string]*apiv1.ParticipantView{}}
+	for _, v := range participants {
 		p.ByID[v.Participant] = v
 	}
 	return p
 }
 
 // NewGroupPeople is like NewPeople, for a page that only the group reads.
-func NewGroupPeople(l Locale, all []*apiv1.ParticipantView) People {
-	p := NewPeople(l, all)
+func NewGroupPeople(loc Locale, participants []*apiv1.ParticipantView) People {
+	p := NewPeople(loc, participants)
 	p.withinGroup = true
 	return p
 }
 
 // Name returns the name of a participant as this page may show it.
 func (p People) Name(id string) string {
-	v := p.ByID[id]
+	participant := p.ByID[id]
 	switch {
-	case !p.Anonymous && v.GetForgotten():
+	case !p.Anonymous && participant.GetForgotten():
 		return p.Say("page/forgotten")
-	case p.Anonymous || v == nil || v.Name == "" && v.Ref == "":
+	case p.Anonymous || participant == nil || participant.Name == "" && participant.Ref == "":
 		return p.Say("page/somebody")
-	case v.Name == "" || p.Unnamed || p.refusedConsent(v, initiative.NameInMinutes):
-		return typed.Own(v.Ref)
+	case participant.Name == "" || p.Unnamed || p.refusedConsent(participant, initiative.NameInMinutes):
+		return typed.Own(participant.Ref)
 	}
 
-	if v.Namesake > 0 { // the same number as in the client
-		return typed.Own(v.Name) + " (" + Itoa(v.Namesake) + ")"
+	if participant.Namesake > 0 { // the same number as in the client
+		return typed.Own(participant.Name) + " (" + Itoa(participant.Namesake) + ")"
 	}
 
-	return typed.Own(v.Name)
+	return typed.Own(participant.Name)
 }
 
 // Names lists the names of participants.
 func (p People) Names(ids []string) string {
-	var all []string
+	var names []string
 	for _, id := range ids {
-		all = append(all, p.Name(id))
+		names = append(names, p.Name(id))
 	}
-	return p.List(all)
+	return p.List(names)
 }
 
 // Quote returns a participant's words, or a note that they are
@@ -91,16 +91,16 @@ func (p People) refusedConsent(v *apiv1.ParticipantView, code string) bool {
 }
 
 // Subject returns the name of the person or group that a judgement is about.
-func (p People) Subject(j *apiv1.Judgement) string {
-	of, group := strings.CutPrefix(j.Who, "constituency:")
+func (p People) Subject(judgement *apiv1.Judgement) string {
+	constituency, isGroup := strings.CutPrefix(judgement.Who, "constituency:")
 	switch {
-	case j.Participant != "":
-		return p.Name(j.Participant)
-	case j.Who == evidence.Strict, j.Who == evidence.Broad:
-		return p.Users(j.Who)
-	case group:
-		return p.Constituency(of)
+	case judgement.Participant != "":
+		return p.Name(judgement.Participant)
+	case judgement.Who == evidence.Strict, judgement.Who == evidence.Broad:
+		return p.Users(judgement.Who)
+	case isGroup:
+		return p.Constituency(constituency)
 	}
 
-	return j.Who
+	return judgement.Who
 }

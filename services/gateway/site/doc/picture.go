@@ -30,21 +30,21 @@ var chartStyles = map[string]struct {
 
 // drawBar returns a PNG image of parts side by side, width pixels wide.
 func drawBar(width int, parts ...Part) []byte {
-	m := image.NewPaletted(image.Rect(0, 0, width, barHeight), color.Palette{color.White})
+	picture := image.NewPaletted(image.Rect(0, 0, width, barHeight), color.Palette{color.White})
 	for _, p := range parts {
-		look := chartStyles[p.Style]
-		at := uint8(len(m.Palette))
-		m.Palette = append(m.Palette, look.colour)
+		style := chartStyles[p.Style]
+		colourIndex := uint8(len(picture.Palette))
+		picture.Palette = append(picture.Palette, style.colour)
 		for x := p.From; x < min(p.From+p.Width, width); x++ {
 			for y := range barHeight {
-				if look.white != nil && !look.white(x, y) {
-					m.SetColorIndex(x, y, at)
+				if style.white != nil && !style.white(x, y) {
+					picture.SetColorIndex(x, y, colourIndex)
 				}
 			}
 		}
 	}
 
 	var b bytes.Buffer
-	_ = png.Encode(&b, m) // writing to a buffer cannot fail
+	_ = png.Encode(&b, picture) // writing to a buffer cannot fail
 	return b.Bytes()
 }

@@ -19,27 +19,27 @@ func Text(w io.Writer, d Document) error {
 	return err
 }
 
-func textBlocks(b *strings.Builder, blocks []Block) {
-	for _, x := range blocks {
+func textBlocks(text *strings.Builder, blocks []Block) {
+	for _, block := range blocks {
 		switch {
-		case x.Section != nil:
-			fmt.Fprintf(b, "\n%s\n", textLine(x.Section.Title))
-			textBlocks(b, x.Section.Blocks)
-		case x.Fold != nil:
-			fmt.Fprintf(b, "\n%s\n", typed.Line(x.Fold.Title))
-			textBlocks(b, x.Fold.Blocks)
-		case x.Para != nil:
-			fmt.Fprintf(b, "\n%s\n", textLine(x.Para.Line))
-		case x.List != nil:
-			for i, l := range x.List.Items {
+		case block.Section != nil:
+			fmt.Fprintf(text, "\n%s\n", textLine(block.Section.Title))
+			textBlocks(text, block.Section.Blocks)
+		case block.Fold != nil:
+			fmt.Fprintf(text, "\n%s\n", typed.Line(block.Fold.Title))
+			textBlocks(text, block.Fold.Blocks)
+		case block.Para != nil:
+			fmt.Fprintf(text, "\n%s\n", textLine(block.Para.Line))
+		case block.List != nil:
+			for i, l := range block.List.Items {
 				mark := "-"
-				if x.List.Numbered {
+				if block.List.Numbered {
 					mark = fmt.Sprintf("%d.", i+1)
 				}
-				fmt.Fprintf(b, "  %s %s\n", mark, textLine(l))
+				fmt.Fprintf(text, "  %s %s\n", mark, textLine(l))
 			}
-		case x.Table != nil:
-			textTable(b, x.Table)
+		case block.Table != nil:
+			textTable(text, block.Table)
 		}
 	}
 }

@@ -11,11 +11,11 @@ import (
 
 // Rome is the time zone of the sessions.
 var Rome = func() *time.Location {
-	at, err := time.LoadLocation("Europe/Rome")
+	location, err := time.LoadLocation("Europe/Rome")
 	if err != nil {
 		panic("site: " + err.Error()) // the time zones are embedded
 	}
-	return at
+	return location
 }()
 
 // Day formats a date in full.
@@ -24,22 +24,24 @@ func (l Locale) Day(t time.Time) string {
 }
 
 // Date formats the date of an instant in Italy; "" for nil.
-func (l Locale) Date(at *timestamppb.Timestamp) string {
-	if at == nil {
+func (l Locale) Date(instant *timestamppb.Timestamp) string {
+	if instant == nil {
 		return ""
 	}
-	return l.Day(at.AsTime().In(Rome))
+	return l.Day(instant.AsTime().In(Rome))
 }
 
 // Moment formats date and time of an instant in Italy; "" for nil.
-func (l Locale) Moment(at *timestamppb.Timestamp) string {
-	if at == nil {
+func (l Locale) Moment(instant *timestamppb.Timestamp) string {
+	if instant == nil {
 		return ""
 	}
-	return l.Say("page/moment", "day", l.Date(at), "time", FormatClock(at))
+	return l.Say("page/moment", "day", l.Date(instant), "time", FormatClock(instant))
 }
 
-func FormatClock(at *timestamppb.Timestamp) string { return at.AsTime().In(Rome).Format("15:04") }
+func FormatClock(instant *timestamppb.Timestamp) string {
+	return instant.AsTime().In(Rome).Format("15:04")
+}
 
 // FormatDay formats a date (yyyy-mm-dd) or an instant (RFC 3339), and returns other texts unchanged.
 func (l Locale) FormatDay(s string) string {
@@ -69,15 +71,15 @@ func (l Locale) DayRange(first, last string) string {
 
 // Duration formats seconds as minutes and seconds.
 func (l Locale) Duration(seconds uint32) string {
-	m, s := l.Say("page/minutes-n", "n", Itoa(seconds/60)), l.Say("page/seconds-n", "n", Itoa(seconds%60))
+	minutesText, secondsText := l.Say("page/minutes-n", "n", Itoa(seconds/60)), l.Say("page/seconds-n", "n", Itoa(seconds%60))
 	switch {
 	case seconds < 60:
-		return s
+		return secondsText
 	case seconds%60 == 0:
-		return m
+		return minutesText
 	}
 
-	return m + " " + s
+	return minutesText + " " + secondsText
 }
 
 // SessionStart returns when a session began or is planned to begin; nil if neither is known.

@@ -86,8 +86,8 @@ func (f Submitted) ID() (id string, ok bool) {
 // Instant parses the date and time of the form in the time zone of the sessions.
 func (f Submitted) Instant() (*timestamppb.Timestamp, bool) {
 	for _, layout := range []string{MomentLayout, "2006-01-02 15:04"} {
-		if at, err := time.ParseInLocation(layout, f.Time, doc.Rome); err == nil {
-			return timestamppb.New(at), true
+		if instant, err := time.ParseInLocation(layout, f.Time, doc.Rome); err == nil {
+			return timestamppb.New(instant), true
 		}
 	}
 	return nil, false
@@ -119,13 +119,13 @@ func DeclareAct(name string, texts ActTexts) string {
 }
 
 // Missing returns the problem of an incomplete form, or "".
-func (f Submitted) Missing(l doc.Locale) string {
-	look := actTexts[f.Act]
-	if _, ok := f.Instant(); look.TimeLabel != "" && !ok {
-		return l.Say("page/lacks-when")
+func (f Submitted) Missing(loc doc.Locale) string {
+	texts := actTexts[f.Act]
+	if _, ok := f.Instant(); texts.TimeLabel != "" && !ok {
+		return loc.Say("page/lacks-when")
 	}
-	if look.IfEmpty != "" && f.Text == "" {
-		return l.Say(look.IfEmpty)
+	if texts.IfEmpty != "" && f.Text == "" {
+		return loc.Say(texts.IfEmpty)
 	}
 
 	return ""
@@ -150,65 +150,65 @@ type Reader struct {
 
 // Form builds a form. value is the initial text, and pairs are the arguments of the title. If this form was
 // refused, its last input replaces value.
-func (a Reader) Form(l doc.Locale, do, who, about, value string, pairs ...string) Form {
-	look := actTexts[do]
-	f := Form{
-		Title: l.Say(look.Title, pairs...), Quote: about, Button: l.Say(look.Button, pairs...), Act: do, Subject: who,
-		Command: a.NewCommandID(),
+func (r Reader) Form(loc doc.Locale, do, who, about, value string, pairs ...string) Form {
+	texts := actTexts[do]
+	form := Form{
+		Title: loc.Say(texts.Title, pairs...), Quote: about, Button: loc.Say(texts.Button, pairs...), Act: do, Subject: who,
+		Command: r.NewCommandID(),
 	}
-	if look.Explanation != "" {
-		f.Explanation = l.Say(look.Explanation)
-	}
-
-	again := a.Problem != "" && a.Last.Act == do && a.Last.Subject == who
-	if again && a.Last.Command != "" {
-		f.Command = a.Last.Command
+	if texts.Explanation != "" {
+		form.Explanation = loc.Say(texts.Explanation)
 	}
 
-	if look.TimeLabel != "" {
-		f.Time = &Field{Label: l.Say(look.TimeLabel), Value: value, Required: true}
+	again := r.Problem != "" && r.Last.Act == do && r.Last.Subject == who
+	if again && r.Last.Command != "" {
+		form.Command = r.Last.Command
+	}
+
+	if texts.TimeLabel != "" {
+		form.Time = &Field{Label: loc.Say(texts.TimeLabel), Value: value, Required: true}
 		if again {
-			f.Time.Value = a.Last.Time
+			form.Time.Value = r.Last.Time
 		}
 	}
 
-	if look.TextLabel != "" {
-		f.Text = &Field{Label: l.Say(look.TextLabel), Value: value, Required: look.IfEmpty != ""}
-		if look.TextHint != "" {
-			f.Text.Hint = l.Say(look.TextHint)
+	if texts.TextLabel != "" {
+		form.Text = &Field{Label: loc.Say(texts.TextLabel), Value: value, Required: texts.IfEmpty != ""}
+		if texts.TextHint != "" {
+			form.Text.Hint = loc.Say(texts.TextHint)
 		}
 		if again {
-			f.Text.Value = a.Last.Text
+			form.Text.Value = r.Last.Text
 		}
 	}
 
-	return f
+	return form
 }
 
 // Unsent builds the page for a form that could not be processed for the moment. It keeps the input and the command
 // id, so that sending the form again counts once. It uses only the form, because services may be unavailable. ok
 // is false if the form is invalid.
-func Unsent(l doc.Locale, back string, sent Submitted) (page Page, ok bool) {
-	if _, whole := sent.ID(); !whole || actTexts[sent.Act].Title == "" {
+func Unsent(loc doc.Locale, back string, sent Submitted) (page Page, ok bool) {
+	if _, valid := sent.ID(); !valid || actTexts[sent.Act].Title == "" {
 		return page, false
 	}
 
 	reader := Reader{Problem: "again", Last: sent, NewCommandID: func() string { return sent.Command }}
-	f := reader.Form(l, sent.Act, sent.Subject, "", "")
-	f.Button = l.Say("page/send-again")
+	f := reader.Form(loc, sent.Act, sent.Subject, "", "")
+	f.Button = loc.Say("page/send-again")
 
 	return Page{
-		Kind: "Tavolo", Title: l.Say("page/unsent"), Links: doc.Line{l.Link("page/unsent-back", back)},
-		Problem: l.Say("page/unsent-what"), Forms: []Form{f},
+		Kind: "Tavolo", Title: loc.Say("page/unsent"), Links: doc.Line{loc.Link("page/unsent-back", back)},
+		Problem: loc.Say("page/unsent-what"), Forms: []Form{f},
 	}, true
 }
 
 // NoteIfEmpty adds a note if the page has no form.
-func (a Page) NoteIfEmpty(l doc.Locale) Page {
-	if len(a.Forms) == 0 {
-		a.Notes = append(a.Notes, l.Say("page/nothing-to-do"))
+func (p Page) NoteIfEmpty(loc doc.Locale) Page {
+	if len(p.Forms) == 0 {
+		p.Notes = append(p.Notes, loc.Say("page/nothing-to-do"))
 	}
-	return a
+	return p
 }
 
 // Option is an option of a form, or a hidden field.
@@ -237,6 +237,6 @@ func (f Submitted) LastDay() (*timestamppb.Timestamp, bool) {
 }
 
 // MinutesLink returns the link from a page with forms to the minutes of its session.
-func MinutesLink(l doc.Locale, workspace, session string) doc.Line {
-	return doc.Line{l.Link("page/minutes", "/w/"+workspace+"/s/"+session+"/minutes")}
+func MinutesLink(loc doc.Locale, workspace, session string) doc.Line {
+	return doc.Line{loc.Link("page/minutes", "/w/"+workspace+"/s/"+session+"/minutes")}
 }

@@ -6,13 +6,13 @@ func TestAFormSentTwiceIsOneCommand(t *testing.T) {
 	t.Parallel()
 
 	const form = "01980000-0000-7000-8000-000000000000"
-	one, ok := CommandID(form, "a", "for")
+	first, ok := CommandID(form, "a", "for")
 	again, _ := CommandID(form, "a", "for")
 	other, _ := CommandID(form, "a", "against")
 
 	proxy, _ := CommandID(form, "b", "for")
-	if !ok || one != again || one == other || one == proxy || one[:19] != form[:19] {
-		t.Error(one, again, other, proxy)
+	if !ok || first != again || first == other || first == proxy || first[:19] != form[:19] {
+		t.Error(first, again, other, proxy)
 	}
 
 	for _, bad := range []string{"", "01980000-0000-4000-8000-000000000000", "01980000000070008000000000000000", "x"} {

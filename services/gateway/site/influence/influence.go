@@ -73,16 +73,16 @@ func parseAnswers(form url.Values) *commandv1.SubmitInfluence {
 }
 
 // questionPage builds the page with the next question. done is true after the last one.
-func questionPage(l doc.Locale, title string, form url.Values) (page Influence, done bool) {
+func questionPage(loc doc.Locale, title string, form url.Values) (page Influence, done bool) {
 	answers := parseAnswers(form)
-	page = Influence{Kind: l.Say("page/influence"), Title: title, Notes: []string{l.Say("page/influence-who-reads")}}
+	page = Influence{Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-who-reads")}}
 
-	options := func(e protoreflect.Enum) (all []forms.Option) {
+	options := func(e protoreflect.Enum) (options []forms.Option) {
 		values := e.Descriptor().Values()
 		for i := 1; i < values.Len(); i++ {
-			all = append(all, forms.Option{Value: doc.Itoa(i), Text: l.EnumLabel(e.Descriptor(), protoreflect.EnumNumber(i))})
+			options = append(options, forms.Option{Value: doc.Itoa(i), Text: loc.EnumLabel(e.Descriptor(), protoreflect.EnumNumber(i))})
 		}
-		return all
+		return options
 	}
 
 	for _, name := range []string{"role", "extent", "same"} {
@@ -93,14 +93,14 @@ func questionPage(l doc.Locale, title string, form url.Values) (page Influence, 
 
 	switch {
 	case answers.Role == 0:
-		page.Question, page.Field, page.Options = l.Say("page/influence-role"), "role", options(answers.Role)
+		page.Question, page.Field, page.Options = loc.Say("page/influence-role"), "role", options(answers.Role)
 	case answers.Extent == 0:
-		page.Question, page.Field = l.Say("page/influence-extent"), "extent"
+		page.Question, page.Field = loc.Say("page/influence-extent"), "extent"
 		for i := range highestExtent {
-			page.Options = append(page.Options, forms.Option{Value: doc.Itoa(i + 1), Text: l.Say(extentDegrees[i])})
+			page.Options = append(page.Options, forms.Option{Value: doc.Itoa(i + 1), Text: loc.Say(extentDegrees[i])})
 		}
 	case answers.Same == 0:
-		page.Question, page.Field, page.Options = l.Say("page/influence-same"), "same", options(answers.Same)
+		page.Question, page.Field, page.Options = loc.Say("page/influence-same"), "same", options(answers.Same)
 	default:
 		return page, true
 	}
@@ -115,14 +115,14 @@ var extentDegrees = [highestExtent]string{
 }
 
 // thanksPage builds the page after the third answer: the role that the record proves.
-func thanksPage(l doc.Locale, workspace, title string, of *apiv1.MeetingInfluence) Influence {
-	page := Influence{Kind: l.Say("page/influence"), Title: title, Notes: []string{
-		l.Say("page/influence-thanks"), l.Say("page/influence-record") + " " + l.Say("role/"+of.Role) + ".",
+func thanksPage(loc doc.Locale, workspace, title string, influence *apiv1.MeetingInfluence) Influence {
+	page := Influence{Kind: loc.Say("page/influence"), Title: title, Notes: []string{
+		loc.Say("page/influence-thanks"), loc.Say("page/influence-record") + " " + loc.Say("role/"+influence.Role) + ".",
 	}}
 
-	for _, id := range of.Decisions {
+	for _, id := range influence.Decisions {
 		page.Links = append(page.Links, doc.Link{
-			l.Say("page/influence-why"), "/w/" + url.PathEscape(workspace) + "/d/" + url.PathEscape(id) + "/page",
+			loc.Say("page/influence-why"), "/w/" + url.PathEscape(workspace) + "/d/" + url.PathEscape(id) + "/page",
 		})
 	}
 
@@ -130,39 +130,39 @@ func thanksPage(l doc.Locale, workspace, title string, of *apiv1.MeetingInfluenc
 }
 
 // resultsPage builds the page of a department.
-func resultsPage(l doc.Locale, name string, periods []*apiv1.InfluencePeriodView, begins bool) Influence {
-	page := Influence{Kind: l.Say("page/influence"), Title: name, Notes: []string{l.Say("page/influence-what")}}
+func resultsPage(loc doc.Locale, name string, periods []*apiv1.InfluencePeriodView, mayBegin bool) Influence {
+	page := Influence{Kind: loc.Say("page/influence"), Title: name, Notes: []string{loc.Say("page/influence-what")}}
 	open := false
 	for _, p := range periods {
-		line := Period{Title: l.Say(
-			"page/influence-period", "from", l.Day(p.OpenedAt.AsTime()), "to", l.Day(p.ClosesAt.AsTime()),
+		line := Period{Title: loc.Say(
+			"page/influence-period", "from", loc.Day(p.OpenedAt.AsTime()), "to", loc.Day(p.ClosesAt.AsTime()),
 		)}
-		switch r := p.Result; {
-		case r == nil:
-			line.Summary = l.Say("page/influence-open")
+		switch closed := p.Result; {
+		case closed == nil:
+			line.Summary = loc.Say("page/influence-open")
 			open = true
-		case len(r.Results) == 0:
-			line.Summary = l.Say("page/influence-too-few", "n", doc.Itoa(r.People))
+		case len(closed.Results) == 0:
+			line.Summary = loc.Say("page/influence-too-few", "n", doc.Itoa(closed.People))
 		default:
-			line.Summary = l.Say("page/influence-people", "n", doc.Itoa(r.People))
-			for _, c := range r.Results {
-				line.Constituencies = append(line.Constituencies, influenceLine(l, c))
+			line.Summary = loc.Say("page/influence-people", "n", doc.Itoa(closed.People))
+			for _, c := range closed.Results {
+				line.Constituencies = append(line.Constituencies, influenceLine(loc, c))
 			}
 		}
 
 		page.Periods = append(page.Periods, line)
 	}
 
-	if begins && !open {
+	if mayBegin && !open {
 		page.Months = periodMonths
 	}
 
 	return page
 }
 
-func influenceLine(l doc.Locale, c *eventv1.InfluenceResult) Line {
-	line := Line{Title: l.Constituency(c.Constituency) + " (" + doc.Itoa(c.People) + ")"}
-	if gap, ok := influence.Gap(c.Roles); ok {
+func influenceLine(loc doc.Locale, result *eventv1.InfluenceResult) Line {
+	line := Line{Title: loc.Constituency(result.Constituency) + " (" + doc.Itoa(result.People) + ")"}
+	if gap, ok := influence.Gap(result.Roles); ok {
 		key := "page/influence-equal"
 		switch {
 		case gap > 0:
@@ -171,34 +171,34 @@ func influenceLine(l doc.Locale, c *eventv1.InfluenceResult) Line {
 			key = "page/influence-less"
 		}
 
-		counts := l.Say(
-			"page/influence-counts", "higher", doc.Itoa(c.Roles.Higher), "equal", doc.Itoa(c.Roles.Equal),
-			"lower", doc.Itoa(c.Roles.Lower),
+		counts := loc.Say(
+			"page/influence-counts", "higher", doc.Itoa(result.Roles.Higher), "equal", doc.Itoa(result.Roles.Equal),
+			"lower", doc.Itoa(result.Roles.Lower),
 		)
-		line.Notes = append(line.Notes, l.Say(key), counts+" "+l.Say("page/influence-gap", "gap", signedGap(l, gap)))
+		line.Notes = append(line.Notes, loc.Say(key), counts+" "+loc.Say("page/influence-gap", "gap", signedGap(loc, gap)))
 	}
 
-	if c.Extent > 0 {
-		line.Notes = append(line.Notes, l.Say("page/influence-extent")+" "+l.Say(extentDegrees[int(c.Extent)-1]))
+	if result.Extent > 0 {
+		line.Notes = append(line.Notes, loc.Say("page/influence-extent")+" "+loc.Say(extentDegrees[int(result.Extent)-1]))
 	}
 
-	if s := c.Same; s != nil {
-		counts := l.Say(
+	if s := result.Same; s != nil {
+		counts := loc.Say(
 			"page/influence-same-counts", "yes", doc.Itoa(s.Yes), "no", doc.Itoa(s.No), "unknown", doc.Itoa(s.DoNotKnow),
 		)
-		line.Notes = append(line.Notes, l.Say("page/influence-same")+" "+counts)
+		line.Notes = append(line.Notes, loc.Say("page/influence-same")+" "+counts)
 	}
 
 	if len(line.Notes) == 0 {
-		line.Notes = []string{l.Say("page/influence-alike")}
+		line.Notes = []string{loc.Say("page/influence-alike")}
 	}
 
 	return line
 }
 
 // signedGap writes a gap with two decimals and its sign.
-func signedGap(l doc.Locale, gap float64) string {
-	sign, point := "", l.InLanguage(",", ".")
+func signedGap(loc doc.Locale, gap float64) string {
+	sign, point := "", loc.InLanguage(",", ".")
 	if gap > 0 {
 		sign = "+"
 	} else if gap < 0 {

@@ -31,58 +31,58 @@ var (
 
 // organisationsPage builds the page with the organisations of a group and their delegates. Facilitators change the
 // delegates of the selected one; "" selects none.
-func organisationsPage(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, of string) forms.Page {
-	t := newTextPage(l, in, group, nil, group.GetInitiative().GetTitle())
+func organisationsPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, selected string) forms.Page {
+	builder := newTextPage(loc, reader, group, nil, group.GetInitiative().GetTitle())
 	id := group.GetInitiative().GetId()
-	here := doc.InitiativeAddress(in.Workspace, id, "/organisations")
-	t.page.Kind = t.Say("page/text-bodies")
-	t.link("page/ask-to-group", doc.InitiativeAddress(in.Workspace, id, ""))
-	t.link("page/texts", doc.InitiativeAddress(in.Workspace, id, "/texts"))
-	t.page.Notes = []string{t.Say("page/text-bodies-what")}
+	here := doc.InitiativeAddress(reader.Workspace, id, "/organisations")
+	builder.page.Kind = builder.Say("page/text-bodies")
+	builder.link("page/ask-to-group", doc.InitiativeAddress(reader.Workspace, id, ""))
+	builder.link("page/texts", doc.InitiativeAddress(reader.Workspace, id, "/texts"))
+	builder.page.Notes = []string{builder.Say("page/text-bodies-what")}
 
 	var lines []doc.Line
-	for _, p := range group.GetParticipants() {
-		if p.Body == "" && p.Delegation == nil || p.Forgotten {
+	for _, participant := range group.GetParticipants() {
+		if participant.Body == "" && participant.Delegation == nil || participant.Forgotten {
 			continue
 		}
 
-		name := doc.Piece{Text: t.Name(p.Participant), Strong: true}
-		if in.Facilitates {
-			name = doc.Piece{Text: name.Text, Href: here + "?of=" + url.QueryEscape(p.Participant)}
+		name := doc.Piece{Text: builder.Name(participant.Participant), Strong: true}
+		if reader.Facilitates {
+			name = doc.Piece{Text: name.Text, Href: here + "?of=" + url.QueryEscape(participant.Participant)}
 		}
 
-		delegates := t.Names(p.GetDelegation().GetDelegates())
+		delegates := builder.Names(participant.GetDelegation().GetDelegates())
 		if delegates == "" {
-			delegates = t.Say("page/text-no-delegate")
+			delegates = builder.Say("page/text-no-delegate")
 		}
 
-		if seats := p.GetDelegation().GetSeats(); seats > 0 {
-			taken := doc.Itoa(len(p.Delegation.Delegates))
-			delegates += " (" + t.Say("page/text-seats-taken", "n", taken, "seats", doc.Itoa(seats)) + ")"
+		if seats := participant.GetDelegation().GetSeats(); seats > 0 {
+			taken := doc.Itoa(len(participant.Delegation.Delegates))
+			delegates += " (" + builder.Say("page/text-seats-taken", "n", taken, "seats", doc.Itoa(seats)) + ")"
 		}
 
 		lines = append(lines, doc.Line{name, {Text: ": " + delegates}})
-		if in.Facilitates && p.Participant == of {
-			t.offerDelegates(p)
+		if reader.Facilitates && participant.Participant == selected {
+			builder.offerDelegates(participant)
 		}
 	}
 
 	if len(lines) == 0 {
-		t.show(t.Empty("page/text-no-bodies"))
+		builder.show(builder.Empty("page/text-no-bodies"))
 	} else {
-		t.show(doc.Bullets(lines))
+		builder.show(doc.Bullets(lines))
 	}
 
-	if in.Facilitates { // among few delegates, the numbers would tell the others who uses the services
-		t.showBalance()
+	if reader.Facilitates { // among few delegates, the numbers would tell the others who uses the services
+		builder.showBalance()
 	}
 
-	t.showPlenaries()
-	if in.Facilitates && of == "" {
-		t.offer(actAddBody, "", "")
+	builder.showPlenaries()
+	if reader.Facilitates && selected == "" {
+		builder.offer(actAddBody, "", "")
 	}
 
-	return t.build()
+	return builder.build()
 }
 
 // plannedExperts is the number of experts for each professional that conferences plan.
@@ -142,8 +142,8 @@ func groupsAddress(workspace, session string) string {
 func (t *textPage) showPlenaries() {
 	var lines []doc.Line
 	for _, s := range t.group.GetSessions() {
-		going := s.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
-		if going && s.GetPartOf() == "" {
+		notOver := s.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
+		if notOver && s.GetPartOf() == "" {
 			lines = append(lines, doc.Line{{Text: s.Title, Href: groupsAddress(t.reader.Workspace, s.Id)}})
 		}
 	}

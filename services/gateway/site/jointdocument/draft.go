@@ -76,11 +76,11 @@ type textPage struct {
 }
 
 func newTextPage(
-	l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView, title string,
+	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView, title string,
 ) *textPage {
 	return &textPage{
-		People: doc.NewGroupPeople(l, group.GetParticipants()), reader: in, group: group, document: d,
-		page: forms.Page{Kind: l.Say("page/text"), Title: title, Problem: in.Problem},
+		People: doc.NewGroupPeople(loc, group.GetParticipants()), reader: reader, group: group, document: d,
+		page: forms.Page{Kind: loc.Say("page/text"), Title: title, Problem: reader.Problem},
 	}
 }
 
@@ -101,38 +101,38 @@ func (t *textPage) build() forms.Page {
 }
 
 // listPage builds the list of a group's joint documents.
-func listPage(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, all []*apiv1.JointDocumentView) forms.Page {
-	t := newTextPage(l, in, group, nil, group.GetInitiative().GetTitle())
+func listPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, documents []*apiv1.JointDocumentView) forms.Page {
+	builder := newTextPage(loc, reader, group, nil, group.GetInitiative().GetTitle())
 	id := group.GetInitiative().GetId()
-	t.page.Kind = t.Say("page/texts")
-	t.link("page/ask-to-group", doc.InitiativeAddress(in.Workspace, id, ""))
-	t.link("page/text-bodies", doc.InitiativeAddress(in.Workspace, id, "/organisations"))
-	t.page.Notes = []string{t.Say("page/texts-what")}
+	builder.page.Kind = builder.Say("page/texts")
+	builder.link("page/ask-to-group", doc.InitiativeAddress(reader.Workspace, id, ""))
+	builder.link("page/text-bodies", doc.InitiativeAddress(reader.Workspace, id, "/organisations"))
+	builder.page.Notes = []string{builder.Say("page/texts-what")}
 
-	if len(all) == 0 {
-		t.show(t.Empty("page/texts-none"))
+	if len(documents) == 0 {
+		builder.show(builder.Empty("page/texts-none"))
 	}
 
 	var lines []doc.Line
-	for _, d := range all {
+	for _, d := range documents {
 		last := uint32(len(d.Versions))
-		line := doc.Line{{Text: d.Title, Href: textAddress(in.Workspace, d.Id, last)}, {Text: " – "}}
+		line := doc.Line{{Text: d.Title, Href: textAddress(reader.Workspace, d.Id, last)}, {Text: " – "}}
 		if last == 0 {
-			line = line.Add(t.Say("page/text-draft"))
+			line = line.Add(builder.Say("page/text-draft"))
 		} else {
-			line = line.Add(t.Say("page/text-version", "n", doc.Itoa(last)) + ", " + t.endorsementCount(d.Versions[last-1]))
+			line = line.Add(builder.Say("page/text-version", "n", doc.Itoa(last)) + ", " + builder.endorsementCount(d.Versions[last-1]))
 		}
 		lines = append(lines, line)
 	}
 
 	if len(lines) > 0 {
-		t.show(doc.Bullets(lines))
+		builder.show(doc.Bullets(lines))
 	}
-	if in.Facilitates {
-		t.offer(actBeginText, "", "")
+	if reader.Facilitates {
+		builder.offer(actBeginText, "", "")
 	}
 
-	return t.build()
+	return builder.build()
 }
 
 // endorsementCount returns how many organisations endorse a version.
@@ -147,40 +147,40 @@ func (t *textPage) endorsementCount(v *apiv1.VersionView) string {
 }
 
 // draftPage builds the page of a draft.
-func draftPage(l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView) forms.Page {
-	t := newTextPage(l, in, group, d, d.Title)
-	t.links()
-	last := uint32(len(d.Versions))
-	t.page.Notes = []string{t.Say("page/text-draft-what")}
+func draftPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView) forms.Page {
+	builder := newTextPage(loc, reader, group, document, document.Title)
+	builder.links()
+	last := uint32(len(document.Versions))
+	builder.page.Notes = []string{builder.Say("page/text-draft-what")}
 
-	if last > 0 && d.Changed {
-		t.page.Notes = append(t.page.Notes, t.Say("page/text-changed-since", "n", doc.Itoa(last)))
+	if last > 0 && document.Changed {
+		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-changed-since", "n", doc.Itoa(last)))
 	}
 
-	ready := len(d.Passages) > 0
-	for i, p := range d.Passages {
+	ready := len(document.Passages) > 0
+	for i, p := range document.Passages {
 		ready = ready && !p.Disputed && len(p.Texts) == 1
 		change := doc.Piece{
-			Text: t.Say("page/text-change", "n", doc.Itoa(i+1)), Href: passageAddress(in.Workspace, d.Id, p.Passage),
+			Text: builder.Say("page/text-change", "n", doc.Itoa(i+1)), Href: passageAddress(reader.Workspace, document.Id, p.Passage),
 		}
-		t.passage(i, p, append(t.draftPassage(p), doc.Block{Link: &change}))
+		builder.passage(i, p, append(builder.draftPassage(p), doc.Block{Link: &change}))
 	}
 
-	if in.Me != "" {
-		t.offer(actAddPassage, "", "")
+	if reader.Me != "" {
+		builder.offer(actAddPassage, "", "")
 	}
-	if in.Me != "" && len(undecidedPassages(d)) > 0 {
-		t.offer(actTableText, "", "")
+	if reader.Me != "" && len(undecidedPassages(document)) > 0 {
+		builder.offer(actTableText, "", "")
 	}
 
 	switch {
-	case in.Facilitates && ready:
-		t.offer(actPublishText, doc.Itoa(d.Change), "", "n", doc.Itoa(last+1))
-	case in.Facilitates && len(d.Passages) > 0:
-		t.show(t.Notice("page/text-not-ready"))
+	case reader.Facilitates && ready:
+		builder.offer(actPublishText, doc.Itoa(document.Change), "", "n", doc.Itoa(last+1))
+	case reader.Facilitates && len(document.Passages) > 0:
+		builder.show(builder.Notice("page/text-not-ready"))
 	}
 
-	return t.build()
+	return builder.build()
 }
 
 // undecidedPassages returns the numbers of the passages that the group has neither decided on nor brought to a meeting.
@@ -219,11 +219,11 @@ func (t *textPage) passage(place int, p *apiv1.PassageView, blocks []doc.Block) 
 }
 
 // texts returns the texts of a passage, with a note if there are several.
-func (t *textPage) texts(all []*apiv1.PassageText) (blocks []doc.Block) {
-	if len(all) > 1 {
+func (t *textPage) texts(texts []*apiv1.PassageText) (blocks []doc.Block) {
+	if len(texts) > 1 {
 		blocks = append(blocks, t.Notice("page/text-several"))
 	}
-	for _, text := range all {
+	for _, text := range texts {
 		blocks = append(blocks, t.wording(text))
 	}
 	return blocks
@@ -266,44 +266,44 @@ func (t *textPage) draftPassage(p *apiv1.PassageView) []doc.Block {
 
 // passagePage builds the page of a passage of the draft, with its forms.
 func passagePage(
-	l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView, passage uint32,
+	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, passage uint32,
 ) forms.Page {
-	t := newTextPage(l, in, group, d, d.Title)
-	t.link("page/text-back", textAddress(in.Workspace, d.Id, 0)+"#p"+doc.Itoa(passage))
+	builder := newTextPage(loc, reader, group, document, document.Title)
+	builder.link("page/text-back", textAddress(reader.Workspace, document.Id, 0)+"#p"+doc.Itoa(passage))
 
-	place := slices.IndexFunc(d.Passages, func(p *apiv1.PassageView) bool { return p.Passage == passage })
+	place := slices.IndexFunc(document.Passages, func(p *apiv1.PassageView) bool { return p.Passage == passage })
 	if place < 0 {
-		t.page.Notes = []string{t.Say("page/text-gone")}
-		return t.build()
+		builder.page.Notes = []string{builder.Say("page/text-gone")}
+		return builder.build()
 	}
 
-	p := d.Passages[place]
-	t.passage(place, p, t.draftPassage(p))
+	view := document.Passages[place]
+	builder.passage(place, view, builder.draftPassage(view))
 
-	if in.Me == "" {
-		return t.build()
+	if reader.Me == "" {
+		return builder.build()
 	}
 
-	read := formatTextNumbers(p)
-	if in.Problem != "" && in.Last.Act == actWritePassage { // keeps what the author typed, and which texts they had read
-		read = in.Last.Subject
+	read := formatTextNumbers(view)
+	if reader.Problem != "" && reader.Last.Act == actWritePassage { // keeps what the author typed, and which texts they had read
+		read = reader.Last.Subject
 	}
 
-	t.offer(actWritePassage, read, p.Texts[len(p.Texts)-1].Text)
+	builder.offer(actWritePassage, read, view.Texts[len(view.Texts)-1].Text)
 
-	own := slices.IndexFunc(p.Items, func(i *apiv1.PassageItem) bool {
-		return i.By == in.Me && i.Disputes && !i.Withdrawn && p.Disputed
+	own := slices.IndexFunc(view.Items, func(i *apiv1.PassageItem) bool {
+		return i.By == reader.Me && i.Disputes && !i.Withdrawn && view.Disputed
 	})
 
 	if own >= 0 {
-		t.offer(actEndDispute, p.Items[own].Item, "")
+		builder.offer(actEndDispute, view.Items[own].Item, "")
 	} else {
-		t.offer(actDispute, doc.Itoa(place+1), "")
+		builder.offer(actDispute, doc.Itoa(place+1), "")
 	}
 
-	t.offer(actInsertPassage, "", "")
-	t.offer(actRemovePassage, read, "")
-	return t.build()
+	builder.offer(actInsertPassage, "", "")
+	builder.offer(actRemovePassage, read, "")
+	return builder.build()
 }
 
 // formatTextNumbers returns the numbers of the texts that a reader of the page sees, for its forms.

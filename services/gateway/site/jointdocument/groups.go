@@ -29,64 +29,64 @@ var (
 
 // workingGroupsPage builds the page of a plenary's working groups. item is the agenda item for their reports, or "".
 func workingGroupsPage(
-	l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, plenary *apiv1.SessionSummary,
-	all []*apiv1.WorkingGroupView, item string,
+	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, plenary *apiv1.SessionSummary,
+	groups []*apiv1.WorkingGroupView, item string,
 ) forms.Page {
-	t := newTextPage(l, in, group, nil, plenary.GetTitle())
-	t.page.Kind = t.Say("page/groups")
-	t.link("page/groups-plenary", "/w/"+in.Workspace+"/s/"+plenary.GetId())
-	t.page.Notes = []string{t.Say("page/groups-what")}
-	over := plenary.GetClosedAt() != nil || plenary.GetCalledOffAt() != nil
-	choice := &forms.ChoiceField{Label: t.Say("page/groups-group")}
+	builder := newTextPage(loc, reader, group, nil, plenary.GetTitle())
+	builder.page.Kind = builder.Say("page/groups")
+	builder.link("page/groups-plenary", "/w/"+reader.Workspace+"/s/"+plenary.GetId())
+	builder.page.Notes = []string{builder.Say("page/groups-what")}
+	isOver := plenary.GetClosedAt() != nil || plenary.GetCalledOffAt() != nil
+	choice := &forms.ChoiceField{Label: builder.Say("page/groups-group")}
 
-	for i, g := range all {
-		blocks := []doc.Block{t.Paragraph(
-			"page/groups-people", "n", doc.Itoa(len(g.Participants)), "who", t.Names(g.Participants),
+	for i, group := range groups {
+		blocks := []doc.Block{builder.Paragraph(
+			"page/groups-people", "n", doc.Itoa(len(group.Participants)), "who", builder.Names(group.Participants),
 		)}
-		if slices.Contains(g.Participants, in.Me) && in.Me != "" {
-			blocks = append([]doc.Block{doc.Paragraph(doc.Strong(t.Say("page/groups-yours")))}, blocks...)
+		if slices.Contains(group.Participants, reader.Me) && reader.Me != "" {
+			blocks = append([]doc.Block{doc.Paragraph(doc.Strong(builder.Say("page/groups-yours")))}, blocks...)
 		} else {
-			choice.Options = append(choice.Options, forms.Option{Value: g.Session.Id, Text: g.Session.Title})
+			choice.Options = append(choice.Options, forms.Option{Value: group.Session.Id, Text: group.Session.Title})
 		}
 
-		if g.Speaker == "" {
+		if group.Speaker == "" {
 			blocks = append(
-				blocks, doc.Paragraph(doc.Line{t.Link("page/groups-speaker-none", "/w/"+in.Workspace+"/s/"+g.Session.Id+"/lead")}),
+				blocks, doc.Paragraph(doc.Line{builder.Link("page/groups-speaker-none", "/w/"+reader.Workspace+"/s/"+group.Session.Id+"/lead")}),
 			)
 		} else {
-			blocks = append(blocks, t.Paragraph("page/groups-speaker", "who", t.Name(g.Speaker)))
+			blocks = append(blocks, builder.Paragraph("page/groups-speaker", "who", builder.Name(group.Speaker)))
 		}
 
-		if g.Report != "" {
-			blocks = append(blocks, doc.Paragraph(doc.OwnWords(g.Report)))
+		if group.Report != "" {
+			blocks = append(blocks, doc.Paragraph(doc.OwnWords(group.Report)))
 		}
 
-		title := doc.Line{{Text: g.Session.Title, Href: "/w/" + in.Workspace + "/s/" + g.Session.Id}}
-		t.show(doc.NewSection("g"+doc.Itoa(i+1), title, blocks...))
+		title := doc.Line{{Text: group.Session.Title, Href: "/w/" + reader.Workspace + "/s/" + group.Session.Id}}
+		builder.show(doc.NewSection("g"+doc.Itoa(i+1), title, blocks...))
 
-		if in.Me != "" && g.Speaker == in.Me && item != "" && !over {
-			t.offer(actReport, g.Session.Id, g.Report, "group", g.Session.Title)
+		if reader.Me != "" && group.Speaker == reader.Me && item != "" && !isOver {
+			builder.offer(actReport, group.Session.Id, group.Report, "group", group.Session.Title)
 		}
 	}
 
-	if len(all) == 0 {
-		t.show(t.Empty("page/groups-none"))
+	if len(groups) == 0 {
+		builder.show(builder.Empty("page/groups-none"))
 	}
-	if over {
-		return t.build()
-	}
-
-	if in.Me != "" && len(choice.Options) > 0 {
-		t.offer(actChooseGroup, "", "")
-		t.page.Forms[len(t.page.Forms)-1].Choice = choice
+	if isOver {
+		return builder.build()
 	}
 
-	if in.Facilitates {
-		if len(all) > 0 {
-			t.offer(actDealOut, "", "")
+	if reader.Me != "" && len(choice.Options) > 0 {
+		builder.offer(actChooseGroup, "", "")
+		builder.page.Forms[len(builder.page.Forms)-1].Choice = choice
+	}
+
+	if reader.Facilitates {
+		if len(groups) > 0 {
+			builder.offer(actDealOut, "", "")
 		}
-		t.offer(actAddGroup, "", "")
+		builder.offer(actAddGroup, "", "")
 	}
 
-	return t.build()
+	return builder.build()
 }

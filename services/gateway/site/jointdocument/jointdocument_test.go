@@ -8,6 +8,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/forms"
 )
 
@@ -34,23 +35,19 @@ func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 
 	read := func(facilitates bool) string {
 		t.Helper()
-		in := forms.Reader{Workspace: "w", Facilitates: facilitates, NewCommandID: func() string { return "id" }}
-		page, err := json.Marshal(organisationsPage("en", in, group, ""))
+		reader := forms.Reader{Workspace: "w", Facilitates: facilitates, NewCommandID: func() string { return "id" }}
+		page, err := json.Marshal(organisationsPage("en", reader, group, ""))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return string(page)
 	}
 
-	for _, want := range []string{
+	doctest.WantTexts(t, "page", read(true),
 		"seats taken: 120 of 122", "Seats still free: 2.",
 		"Experts: 89. Professionals: 31. Experts for each professional: 2.87.",
 		"Experts missing to have three: 4.", "instead of a professional: 1.",
-	} {
-		if !strings.Contains(read(true), want) {
-			t.Errorf("the page lacks %q", want)
-		}
-	}
+	)
 
 	if strings.Contains(read(false), "Experts:") {
 		t.Error("participants read how many delegates use the services")

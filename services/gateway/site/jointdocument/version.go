@@ -20,72 +20,72 @@ var changeTexts = map[apiv1.PassageChange]string{
 // versionPage builds the page of a published version. base is the address of this server, for the citation, and since
 // the version that it is compared with, or 0.
 func versionPage(
-	l doc.Locale, in forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView, base string, since uint32,
+	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, base string, since uint32,
 ) forms.Page {
-	t := newTextPage(l, in, group, d, d.Title)
-	v, last := d.Versions[d.Version-1], uint32(len(d.Versions))
-	of := t.Say("page/text-version-of", "n", doc.Itoa(d.Version), "day", t.Date(v.At))
-	t.page.Kind += " – " + of
-	t.links()
-	here := textAddress(in.Workspace, d.Id, d.Version)
+	builder := newTextPage(loc, reader, group, document, document.Title)
+	version, last := document.Versions[document.Version-1], uint32(len(document.Versions))
+	versionName := builder.Say("page/text-version-of", "n", doc.Itoa(document.Version), "day", builder.Date(version.At))
+	builder.page.Kind += " – " + versionName
+	builder.links()
+	here := textAddress(reader.Workspace, document.Id, document.Version)
 
-	if since == 0 && d.Version > 1 {
-		t.link("page/text-compare", here+"?since="+doc.Itoa(d.Version-1), "n", doc.Itoa(d.Version-1))
+	if since == 0 && document.Version > 1 {
+		builder.link("page/text-compare", here+"?since="+doc.Itoa(document.Version-1), "n", doc.Itoa(document.Version-1))
 	}
-	if d.Source != "" {
-		t.page.Notes = append(t.page.Notes, t.Say("page/text-source", "source", d.Source))
+	if document.Source != "" {
+		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-source", "source", document.Source))
 	}
-	if last > d.Version {
-		t.page.Notes = append(t.page.Notes, t.Say("page/text-newer", "n", doc.Itoa(last)))
+	if last > document.Version {
+		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-newer", "n", doc.Itoa(last)))
 	}
 	if since > 0 {
-		t.page.Notes = append(t.page.Notes, t.Say("page/text-compared", "n", doc.Itoa(since)))
+		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-compared", "n", doc.Itoa(since)))
 	}
 
 	place := 0
-	for _, p := range d.Passages {
+	for _, passage := range document.Passages {
 		var blocks []doc.Block
-		if key := changeTexts[p.Change]; key != "" {
-			blocks = append(blocks, doc.Paragraph(doc.Strong(t.Say(key))))
+		if key := changeTexts[passage.Change]; key != "" {
+			blocks = append(blocks, doc.Paragraph(doc.Strong(builder.Say(key))))
 		}
 
-		if p.Before != nil {
-			blocks = append(blocks, t.Paragraph("page/text-before"), t.wording(p.Before))
-			if len(p.Texts) > 0 {
-				blocks = append(blocks, t.Paragraph("page/text-now"))
+		if passage.Before != nil {
+			blocks = append(blocks, builder.Paragraph("page/text-before"), builder.wording(passage.Before))
+			if len(passage.Texts) > 0 {
+				blocks = append(blocks, builder.Paragraph("page/text-now"))
 			}
 		}
 
-		if len(p.Texts) == 0 {
-			t.show(t.Section("p"+doc.Itoa(p.Passage), "page/text-removed-title", blocks...))
+		if len(passage.Texts) == 0 {
+			builder.show(builder.Section("p"+doc.Itoa(passage.Passage), "page/text-removed-title", blocks...))
 			continue
 		}
 
-		t.passage(place, p, append(append(blocks, t.texts(p.Texts)...), t.status(p)))
+		builder.passage(place, passage, append(append(blocks, builder.texts(passage.Texts)...), builder.status(passage)))
 		place++
 	}
 
-	t.endorsements(v, v.Version == last)
-	t.show(t.Section("cite", "page/text-cite", doc.Paragraph(doc.Line{
-		{Text: d.Title, Verbatim: true}, {Text: ", " + of + ". "}, {Text: base + here, Href: here},
+	builder.endorsements(version, version.Version == last)
+	builder.show(builder.Section("cite", "page/text-cite", doc.Paragraph(doc.Line{
+		{Text: document.Title, Verbatim: true}, {Text: ", " + versionName + ". "}, {Text: base + here, Href: here},
 	})))
 
-	return t.build()
+	return builder.build()
 }
 
 // endorsements shows the answers of the organisations, and offers a delegate to answer for their own.
-func (t *textPage) endorsements(v *apiv1.VersionView, latest bool) {
+func (t *textPage) endorsements(version *apiv1.VersionView, latest bool) {
 	answers, lines := map[string]eventv1.Endorsement{}, []doc.Line{}
-	for _, e := range v.Endorsements {
+	for _, e := range version.Endorsements {
 		answers[e.Organisation] = e.Endorsement
-		says := t.Label(e.Endorsement) + ", " + t.Date(e.At)
+		answer := t.Label(e.Endorsement) + ", " + t.Date(e.At)
 		if e.By != "" && e.By != e.Organisation {
-			says = t.Say("page/text-endorsed-by", "says", says, "who", t.Name(e.By))
+			answer = t.Say("page/text-endorsed-by", "says", answer, "who", t.Name(e.By))
 		}
-		lines = append(lines, doc.Line{{Text: t.Name(e.Organisation), Strong: true}, {Text: ": " + says}})
+		lines = append(lines, doc.Line{{Text: t.Name(e.Organisation), Strong: true}, {Text: ": " + answer}})
 	}
 
-	blocks := []doc.Block{doc.Paragraph(doc.Plain(t.endorsementCount(v)))}
+	blocks := []doc.Block{doc.Paragraph(doc.Plain(t.endorsementCount(version)))}
 	if len(lines) > 0 {
 		blocks = append(blocks, doc.Bullets(lines))
 	}
@@ -107,21 +107,21 @@ func (t *textPage) endorsements(v *apiv1.VersionView, latest bool) {
 
 // offerEndorsements offers a delegate to answer for their organisation. Only the latest version accepts new answers.
 func (t *textPage) offerEndorsements(answers map[string]eventv1.Endorsement, latest bool) {
-	for _, p := range t.group.GetParticipants() {
-		isDelegate := slices.Contains(p.GetDelegation().GetDelegates(), t.reader.Me)
-		isOrganisation := p.Participant == t.reader.Me && p.Body != ""
+	for _, participant := range t.group.GetParticipants() {
+		isDelegate := slices.Contains(participant.GetDelegation().GetDelegates(), t.reader.Me)
+		isOrganisation := participant.Participant == t.reader.Me && participant.Body != ""
 		if t.reader.Me == "" || !isDelegate && !isOrganisation {
 			continue
 		}
 
-		who := t.Name(p.Participant)
-		switch answers[p.Participant] {
+		who := t.Name(participant.Participant)
+		switch answers[participant.Participant] {
 		case eventv1.Endorsement_ENDORSEMENT_YES, eventv1.Endorsement_ENDORSEMENT_NO:
-			t.offer(actTakeAnswerBack, p.Participant, "", "who", who)
+			t.offer(actTakeAnswerBack, participant.Participant, "", "who", who)
 		default:
 			if latest {
-				t.offer(actEndorse, p.Participant, "", "who", who)
-				t.offer(actNotEndorse, p.Participant, "", "who", who)
+				t.offer(actEndorse, participant.Participant, "", "who", who)
+				t.offer(actNotEndorse, participant.Participant, "", "who", who)
 			}
 		}
 	}

@@ -32,35 +32,35 @@ var (
 )
 
 // changePage builds the page with the leader's acts on a session that does not go as announced.
-func changePage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
-	of := s.GetSession()
+func changePage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+	session := view.GetSession()
 	page := forms.Page{
-		Kind: l.Say("page/change-session"), Title: of.GetTitle(), Problem: in.Problem,
-		Links: forms.MinutesLink(l, in.Workspace, of.GetId()),
+		Kind: loc.Say("page/change-session"), Title: session.GetTitle(), Problem: reader.Problem,
+		Links: forms.MinutesLink(loc, reader.Workspace, session.GetId()),
 	}
-	add := func(do, value string) { page.Forms = append(page.Forms, in.Form(l, do, "", "", value)) }
+	add := func(do, value string) { page.Forms = append(page.Forms, reader.Form(loc, do, "", "", value)) }
 
-	voted := slices.ContainsFunc(s.GetItems(), func(i *apiv1.ItemView) bool {
+	voted := slices.ContainsFunc(view.GetItems(), func(i *apiv1.ItemView) bool {
 		return slices.ContainsFunc(i.Decisions, func(d *apiv1.DecisionView) bool { return d.OpenedAt != nil })
 	})
 
-	switch phase := of.GetPhase(); {
-	case phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && in.Facilitates:
+	switch phase := session.GetPhase(); {
+	case phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && reader.Facilitates:
 		when := ""
-		if of.StartsAt != nil {
-			when = of.StartsAt.AsTime().In(doc.Rome).Format(forms.MomentLayout)
+		if session.StartsAt != nil {
+			when = session.StartsAt.AsTime().In(doc.Rome).Format(forms.MomentLayout)
 		}
 		add(actMove, when)
 		add(actCallOff, "")
-	case phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && in.Facilitates:
+	case phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && reader.Facilitates:
 		add(actAnnounce, "")
-	case phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED && in.Facilitates:
+	case phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED && reader.Facilitates:
 		add(actReopen, "")
-	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && in.Leads && !voted:
+	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && reader.Leads && !voted:
 		add(actNotBegun, "")
 	}
 
-	return page.NoteIfEmpty(l)
+	return page.NoteIfEmpty(loc)
 }
 
 // loadSessionActs offers to move a session, call it off, reopen it or undo its opening.

@@ -31,40 +31,40 @@ var (
 
 // contributionsPage builds the page with the acts on contributions that the reader made or typed for another person;
 // administrators of the data see all contributions.
-func contributionsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
-	p := doc.NewGroupPeople(l, s.GetSeats())
+func contributionsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+	people := doc.NewGroupPeople(loc, view.GetSeats())
 	page := forms.Page{
-		Kind: l.Say("page/my-words"), Title: s.GetSession().GetTitle(), Problem: in.Problem,
-		Links: forms.MinutesLink(l, in.Workspace, s.GetSession().GetId()),
+		Kind: loc.Say("page/my-words"), Title: view.GetSession().GetTitle(), Problem: reader.Problem,
+		Links: forms.MinutesLink(loc, reader.Workspace, view.GetSession().GetId()),
 	}
 
-	for _, i := range s.GetItems() {
-		for _, c := range i.Contributions {
-			mine := in.Me != "" && c.By == in.Me
-			typed := in.Me != "" && c.EnteredBy == in.Me && !mine
-			hasWords := c.Text != "" || c.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN ||
-				c.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD
-			who := i.Id + " " + doc.Itoa(c.Number)
-			title := []string{"item", i.Title, "n", doc.Itoa(c.Number)}
+	for _, i := range view.GetItems() {
+		for _, contribution := range i.Contributions {
+			mine := reader.Me != "" && contribution.By == reader.Me
+			typed := reader.Me != "" && contribution.EnteredBy == reader.Me && !mine
+			hasWords := contribution.Text != "" || contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN ||
+				contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD
+			who := i.Id + " " + doc.Itoa(contribution.Number)
+			title := []string{"item", i.Title, "n", doc.Itoa(contribution.Number)}
 
-			if in.AdministersData && !mine && hasWords {
-				page.Forms = append(page.Forms, in.Form(l, actForgetWords, who, c.Text, "", title...))
+			if reader.AdministersData && !mine && hasWords {
+				page.Forms = append(page.Forms, reader.Form(loc, actForgetWords, who, contribution.Text, "", title...))
 			}
-			if !mine && (!typed || len(s.ApprovedBy) > 0) {
+			if !mine && (!typed || len(view.ApprovedBy) > 0) {
 				continue
 			}
 
-			if c.Text != "" {
-				f := in.Form(l, actCorrect, who, "", c.Text, title...)
+			if contribution.Text != "" {
+				f := reader.Form(loc, actCorrect, who, "", contribution.Text, title...)
 				if typed {
-					f.Explanation = l.Say("page/do-correct-typing", "who", p.Name(c.By))
+					f.Explanation = loc.Say("page/do-correct-typing", "who", people.Name(contribution.By))
 				}
 				page.Forms = append(page.Forms, f)
 			}
 
 			if mine && hasWords {
-				f := in.Form(l, actWithdraw, who, c.HiddenReason, "", title...)
-				if missing := p.MissingWords(c.WordsGone); missing != "" {
+				f := reader.Form(loc, actWithdraw, who, contribution.HiddenReason, "", title...)
+				if missing := people.MissingWords(contribution.WordsGone); missing != "" {
 					f.Explanation = missing + " " + f.Explanation
 				}
 				page.Forms = append(page.Forms, f)
@@ -72,7 +72,7 @@ func contributionsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) form
 		}
 	}
 
-	return page.NoteIfEmpty(l)
+	return page.NoteIfEmpty(loc)
 }
 
 // loadContributionActs offers to correct, redact or withdraw contributions.

@@ -82,90 +82,92 @@ type DatesDay struct {
 }
 
 // datesPage builds the page for a valid link.
-func datesPage(l doc.Locale, in DatesInput) Dates {
-	s, d := in.Response.GetSession(), in.Response.GetDates()
+func datesPage(loc doc.Locale, input DatesInput) Dates {
+	session, dates := input.Response.GetSession(), input.Response.GetDates()
 	page := Dates{
-		Kind: l.Say("page/dates"), Title: s.GetTitle(), Problem: in.Problem, Own: in.Own != nil, Shared: in.Shared,
+		Kind: loc.Say("page/dates"), Title: session.GetTitle(), Problem: input.Problem, Own: input.Own != nil, Shared: input.Shared,
 	}
-	if s.GetPlace() != "" {
-		page.Facts = append(page.Facts, s.Place)
+	if session.GetPlace() != "" {
+		page.Facts = append(page.Facts, session.Place)
 	}
-	if s.GetMinutes() > 0 {
-		page.Facts = append(page.Facts, l.Say("page/minutes-n", "n", doc.Itoa(s.Minutes)))
+	if session.GetMinutes() > 0 {
+		page.Facts = append(page.Facts, loc.Say("page/minutes-n", "n", doc.Itoa(session.Minutes)))
 	}
 
 	switch {
-	case s.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
-		page.Status = l.Say("page/dates-called-off")
+	case session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
+		page.Status = loc.Say("page/dates-called-off")
 		return page
-	case d.GetChosen() != nil:
-		page.Status = l.Say("page/dates-chosen", "day", startText(l, s.GetStartsAt(), in.Now))
+	case dates.GetChosen() != nil:
+		page.Status = loc.Say("page/dates-chosen", "day", startText(loc, session.GetStartsAt(), input.Now))
 		return page
-	case !d.GetOpen():
-		page.Status = l.Say("page/dates-over")
+	case !dates.GetOpen():
+		page.Status = loc.Say("page/dates-over")
 		return page
 	}
 
-	page.Open, page.AsksName = true, in.Own == nil
-	page.Command, page.Name = in.Command, in.Name
-	page.Button = l.Say("page/dates-send")
+	page.Open, page.AsksName = true, input.Own == nil
+	page.Command, page.Name = input.Command, input.Name
+	page.Button = loc.Say("page/dates-send")
 	switch {
-	case in.Own != nil:
-		page.Status, page.Button = l.Say("page/dates-yours", "who", in.Own.Name), l.Say("page/dates-change")
-	case in.JustRecorded && in.Shared:
-		page.Status = l.Say("page/dates-next")
-	case in.JustRecorded:
-		page.Status = l.Say("page/dates-gone")
+	case input.Own != nil:
+		page.Status, page.Button = loc.Say("page/dates-yours", "who", input.Own.Name), loc.Say("page/dates-change")
+	case input.JustRecorded && input.Shared:
+		page.Status = loc.Say("page/dates-next")
+	case input.JustRecorded:
+		page.Status = loc.Say("page/dates-gone")
 	}
 
-	can := dateValues(in.Own.GetCan())
-	page.None = in.Own != nil && len(can) == 0
-	if in.Refused != nil {
-		can, page.None, page.Name = in.Refused.Days, in.Refused.None, in.Refused.Name
+	can := dateValues(input.Own.GetCan())
+	page.None = input.Own != nil && len(can) == 0
+	if input.Refused != nil {
+		can, page.None, page.Name = input.Refused.Days, input.Refused.None, input.Refused.Name
 	}
-	if in.SameName != "" {
-		page.Problem, page.SameButton = l.Say("page/dates-same", "who", in.SameName), l.Say("page/dates-same-yes")
+	if input.SameName != "" {
+		page.Problem, page.SameButton = loc.Say("page/dates-same", "who", input.SameName), loc.Say("page/dates-same-yes")
 	}
 
-	for _, day := range d.Dates {
-		if day.StartsAt.AsTime().Before(in.Now) {
+	for _, day := range dates.Dates {
+		if day.StartsAt.AsTime().Before(input.Now) {
 			continue
 		}
-		one := DatesDay{Value: dateValue(day.StartsAt), Text: startText(l, day.StartsAt, in.Now)}
-		one.Chosen = slices.Contains(can, one.Value)
+		datesDay := DatesDay{Value: dateValue(day.StartsAt), Text: startText(loc, day.StartsAt, input.Now)}
+		datesDay.Chosen = slices.Contains(can, datesDay.Value)
 		if day.Asked > 0 {
-			one.Available = l.Say("page/dates-can", "can", doc.Itoa(day.Can), "asked", doc.Itoa(day.Asked))
+			datesDay.Available = loc.Say("page/dates-can", "can", doc.Itoa(day.Can), "asked", doc.Itoa(day.Asked))
 		}
-		page.Days = append(page.Days, one)
+		page.Days = append(page.Days, datesDay)
 	}
 
 	return page
 }
 
 // dateValue returns the value of a day in a form: the instant in UTC, which is independent of time zones.
-func dateValue(at *timestamppb.Timestamp) string { return at.AsTime().UTC().Format(time.RFC3339) }
+func dateValue(instant *timestamppb.Timestamp) string {
+	return instant.AsTime().UTC().Format(time.RFC3339)
+}
 
-func dateValues(all []*timestamppb.Timestamp) (values []string) {
-	for _, at := range all {
-		values = append(values, dateValue(at))
+func dateValues(instants []*timestamppb.Timestamp) (values []string) {
+	for _, instant := range instants {
+		values = append(values, dateValue(instant))
 	}
 	return values
 }
 
 // startText formats the start of a session: the weekday first, and the year only if it is not the current one.
-func startText(l doc.Locale, at *timestamppb.Timestamp, now time.Time) string {
-	if at == nil {
+func startText(loc doc.Locale, instant *timestamppb.Timestamp, now time.Time) string {
+	if instant == nil {
 		return ""
 	}
 
-	t := at.AsTime().In(doc.Rome)
-	day := l.Day(t)
+	t := instant.AsTime().In(doc.Rome)
+	day := loc.Day(t)
 	if t.Year() == now.In(doc.Rome).Year() {
 		day = strings.TrimSuffix(day, " "+doc.Itoa(t.Year()))
 	}
 
-	return l.Say(
-		"page/dates-day", "weekday", l.Say("page/weekday-"+doc.Itoa(int(t.Weekday()))), "day", day,
-		"time", doc.FormatClock(at),
+	return loc.Say(
+		"page/dates-day", "weekday", loc.Say("page/weekday-"+doc.Itoa(int(t.Weekday()))), "day", day,
+		"time", doc.FormatClock(instant),
 	)
 }

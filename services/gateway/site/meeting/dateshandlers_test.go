@@ -34,9 +34,9 @@ func openPoll(t *testing.T) *datePoll {
 	}}
 
 	for _, days := range []int{300, 301} {
-		at := timestamppb.New(time.Now().AddDate(0, 0, days).Truncate(time.Hour))
-		poll.view.Dates.Dates = append(poll.view.Dates.Dates, &apiv1.DateView{StartsAt: at})
-		poll.days = append(poll.days, at.AsTime().Format(time.RFC3339))
+		instant := timestamppb.New(time.Now().AddDate(0, 0, days).Truncate(time.Hour))
+		poll.view.Dates.Dates = append(poll.view.Dates.Dates, &apiv1.DateView{StartsAt: instant})
+		poll.days = append(poll.days, instant.AsTime().Format(time.RFC3339))
 	}
 
 	Respond(poll.Server, query.Dates, func(q *apiv1.DatesRequest) (*apiv1.DatesResponse, error) {
@@ -49,16 +49,16 @@ func openPoll(t *testing.T) *datePoll {
 	Return(poll.Server, query.GetInitiative, &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{{Participant: "ada-p", Name: "Ada"}}})
 
 	poll.Ledger = func(b *commandv1.CommandBatch) (*commandv1.Receipt, error) {
-		d := poll.view.Dates
-		if a := b.Commands[0].GetAnswerDates(); a != nil {
-			for _, was := range d.Answers {
-				if was.Answer == a.Answer {
-					was.Can = a.Can
+		dates := poll.view.Dates
+		if answerDates := b.Commands[0].GetAnswerDates(); answerDates != nil {
+			for _, was := range dates.Answers {
+				if was.Answer == answerDates.Answer {
+					was.Can = answerDates.Can
 					return &commandv1.Receipt{Sequence: 1}, nil
 				}
 			}
 			words := LastRequest(poll.Server, peoplecall.Seal).Words
-			d.Answers = append(d.Answers, &apiv1.DatesAnswerView{Answer: a.Answer, Name: words[0].Text, Can: a.Can})
+			dates.Answers = append(dates.Answers, &apiv1.DatesAnswerView{Answer: answerDates.Answer, Name: words[0].Text, Can: answerDates.Can})
 		}
 
 		return &commandv1.Receipt{Sequence: 1}, nil
@@ -95,12 +95,12 @@ func (d *device) submit(form url.Values) Response {
 }
 
 func (d *device) storeCookie(set string) {
-	one, _, _ := strings.Cut(set, ";")
+	pair, _, _ := strings.Cut(set, ";")
 	if len(d.cookie) == 0 {
-		d.cookie = []string{"Cookie", one}
+		d.cookie = []string{"Cookie", pair}
 		return
 	}
-	d.cookie[1] += "; " + one
+	d.cookie[1] += "; " + pair
 }
 
 // wantDays checks how many days each answer has.

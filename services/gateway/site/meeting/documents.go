@@ -44,49 +44,49 @@ var (
 )
 
 // documentsPage builds the page with the reader's acts on the documents of a session.
-func documentsPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
-	id := s.GetSession().GetId()
+func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+	id := view.GetSession().GetId()
 	page := forms.Page{
-		Kind: l.Say("page/documents"), Title: s.GetSession().GetTitle(), Problem: in.Problem,
-		Links: forms.MinutesLink(l, in.Workspace, id),
+		Kind: loc.Say("page/documents"), Title: view.GetSession().GetTitle(), Problem: reader.Problem,
+		Links: forms.MinutesLink(loc, reader.Workspace, id),
 	}
 
-	if in.Me != "" || in.Facilitates {
-		f := in.Form(l, actAddDocument, "", "", "")
+	if reader.Me != "" || reader.Facilitates {
+		f := reader.Form(loc, actAddDocument, "", "", "")
 		f.File = &forms.Field{
-			Label: l.Say("page/document-file"),
-			Hint:  l.Say("page/document-file-hint", "most", strconv.Itoa(session.DocumentBytesMost>>20)),
+			Label: loc.Say("page/document-file"),
+			Hint:  loc.Say("page/document-file-hint", "most", strconv.Itoa(session.DocumentBytesMost>>20)),
 		}
-		f.Accepts, f.Action = documentTypes, "/w/"+in.Workspace+"/s/"+id+"/documents/add"
+		f.Accepts, f.Action = documentTypes, "/w/"+reader.Workspace+"/s/"+id+"/documents/add"
 		page.Forms = append(page.Forms, f)
 	}
 
-	for _, d := range s.GetDocuments() {
-		if d.Gone == apiv1.WordsGone_WORDS_GONE_WITHDRAWN || d.Gone == apiv1.WordsGone_WORDS_GONE_FORGOTTEN {
+	for _, document := range view.GetDocuments() {
+		if document.Gone == apiv1.WordsGone_WORDS_GONE_WITHDRAWN || document.Gone == apiv1.WordsGone_WORDS_GONE_FORGOTTEN {
 			continue
 		}
 
-		number := doc.Itoa(d.Number)
-		if d.Gone == apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
-			page.Links = append(page.Links, doc.Piece{Text: d.Title, Href: doc.DocumentAddress(in.Workspace, id, d.Number)})
+		number := doc.Itoa(document.Number)
+		if document.Gone == apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
+			page.Links = append(page.Links, doc.Piece{Text: document.Title, Href: doc.DocumentAddress(reader.Workspace, id, document.Number)})
 		}
-		if in.Me != "" && d.By == in.Me || in.Facilitates && d.By == "" {
-			page.Forms = append(page.Forms, in.Form(l, actWithdrawDocument, number, d.Title, "", "n", number))
+		if reader.Me != "" && document.By == reader.Me || reader.Facilitates && document.By == "" {
+			page.Forms = append(page.Forms, reader.Form(loc, actWithdrawDocument, number, document.Title, "", "n", number))
 		}
-		if in.AdministersData && d.By != in.Me {
-			page.Forms = append(page.Forms, in.Form(l, actForgetDocument, number, d.Title, "", "n", number))
+		if reader.AdministersData && document.By != reader.Me {
+			page.Forms = append(page.Forms, reader.Form(loc, actForgetDocument, number, document.Title, "", "n", number))
 		}
 
 		switch {
-		case !in.Facilitates:
-		case d.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN:
-			page.Forms = append(page.Forms, in.Form(l, actShowDocument, number, d.HiddenReason, "", "n", number))
+		case !reader.Facilitates:
+		case document.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN:
+			page.Forms = append(page.Forms, reader.Form(loc, actShowDocument, number, document.HiddenReason, "", "n", number))
 		default:
-			page.Forms = append(page.Forms, in.Form(l, actHideDocument, number, d.Title, "", "n", number))
+			page.Forms = append(page.Forms, reader.Form(loc, actHideDocument, number, document.Title, "", "n", number))
 		}
 	}
 
-	return page.NoteIfEmpty(l)
+	return page.NoteIfEmpty(loc)
 }
 
 // loadDocumentActs offers to withdraw, redact or hide a document.

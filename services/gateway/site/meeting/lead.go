@@ -22,70 +22,70 @@ const (
 )
 
 // leadPage builds the page.
-func leadPage(l doc.Locale, in forms.Reader, s *apiv1.SessionView) forms.Page {
-	p := doc.NewGroupPeople(l, s.GetSeats())
+func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+	people := doc.NewGroupPeople(loc, view.GetSeats())
 	page := forms.Page{
-		Kind: l.Say("page/lead"), Title: s.GetSession().GetTitle(),
-		Links: forms.MinutesLink(l, in.Workspace, s.GetSession().GetId()), Problem: in.Problem,
-		Notes: []string{l.Say("page/lead-usual")},
+		Kind: loc.Say("page/lead"), Title: view.GetSession().GetTitle(),
+		Links: forms.MinutesLink(loc, reader.Workspace, view.GetSession().GetId()), Problem: reader.Problem,
+		Notes: []string{loc.Say("page/lead-usual")},
 	}
 
-	leader := s.GetLead().GetParticipant()
+	leader := view.GetLead().GetParticipant()
 	if leader != "" {
-		page.Notes = []string{l.Say("page/lead-is", "who", p.Name(leader))}
+		page.Notes = []string{loc.Say("page/lead-is", "who", people.Name(leader))}
 	}
 
-	phase := s.GetSession().GetPhase()
+	phase := view.GetSession().GetPhase()
 	if phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED || phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		return page
 	}
 
-	form := func(do, who, says, button string) {
+	form := func(do, who, explanation, button string) {
 		page.Forms = append(page.Forms, forms.Form{
-			Explanation: says, Button: button, Command: in.NewCommandID(), Act: do, Subject: who,
+			Explanation: explanation, Button: button, Command: reader.NewCommandID(), Act: do, Subject: who,
 		})
 	}
 
 	present := func(id string) bool {
-		return slices.ContainsFunc(s.GetSeats(), func(x *apiv1.ParticipantView) bool {
-			return x.Participant == id && x.Present
+		return slices.ContainsFunc(view.GetSeats(), func(participant *apiv1.ParticipantView) bool {
+			return participant.Participant == id && participant.Present
 		})
 	}
 
-	leads := in.Me != "" && leader == in.Me
-	asks := s.GetLead().GetAsks()
-	own := slices.ContainsFunc(asks, func(a *apiv1.LeadAsk) bool { return a.Participant == in.Me })
+	leads := reader.Me != "" && leader == reader.Me
+	asks := view.GetLead().GetAsks()
+	own := slices.ContainsFunc(asks, func(a *apiv1.LeadAsk) bool { return a.Participant == reader.Me })
 
-	for _, a := range asks {
-		says := l.Say(
-			"page/lead-asks", "who", p.Name(a.Participant), "agreed", doc.Itoa(len(a.Agreed)), "needed", doc.Itoa(a.Needed),
+	for _, ask := range asks {
+		explanation := loc.Say(
+			"page/lead-asks", "who", people.Name(ask.Participant), "agreed", doc.Itoa(len(ask.Agreed)), "needed", doc.Itoa(ask.Needed),
 		)
 		switch {
-		case in.Facilitates:
-			form(actHandOver, "", says, l.Say("page/lead-here"))
-		case slices.Contains(a.Agreed, in.Me):
-			form(actAgreeToLead, "", says, l.Say("page/lead-back"))
-		case slices.Contains(a.Among, in.Me):
-			form(actAgreeToLead, a.Participant, says, l.Say("page/lead-agree"))
+		case reader.Facilitates:
+			form(actHandOver, "", explanation, loc.Say("page/lead-here"))
+		case slices.Contains(ask.Agreed, reader.Me):
+			form(actAgreeToLead, "", explanation, loc.Say("page/lead-back"))
+		case slices.Contains(ask.Among, reader.Me):
+			form(actAgreeToLead, ask.Participant, explanation, loc.Say("page/lead-agree"))
 		}
 	}
 
-	if (in.Facilitates || leads) && leader != "" && len(asks) == 0 {
-		form(actHandOver, "", "", l.Say("page/lead-give-back"))
+	if (reader.Facilitates || leads) && leader != "" && len(asks) == 0 {
+		form(actHandOver, "", "", loc.Say("page/lead-give-back"))
 	}
 
-	if in.Facilitates || leads {
-		for _, seat := range s.GetSeats() {
-			if seat.Present && seat.Participant != in.Me && seat.Participant != leader {
-				form(actHandOver, seat.Participant, "", l.Say("page/lead-to", "who", p.Name(seat.Participant)))
+	if reader.Facilitates || leads {
+		for _, seat := range view.GetSeats() {
+			if seat.Present && seat.Participant != reader.Me && seat.Participant != leader {
+				form(actHandOver, seat.Participant, "", loc.Say("page/lead-to", "who", people.Name(seat.Participant)))
 			}
 		}
-	} else if present(in.Me) && !own {
+	} else if present(reader.Me) && !own {
 		what := "page/lead-ask-what"
-		if s.GetSession().GetPartOf() != "" {
+		if view.GetSession().GetPartOf() != "" {
 			what = "page/groups-lead-what"
 		}
-		form(actAskToLead, in.Me, l.Say(what), l.Say("page/lead-ask"))
+		form(actAskToLead, reader.Me, loc.Say(what), loc.Say("page/lead-ask"))
 	}
 
 	return page

@@ -22,26 +22,26 @@ type OwnMeeting struct {
 }
 
 // ownWordsPage builds the list of these sessions by group, with links to withdraw the reader's own words.
-func ownWordsPage(l doc.Locale, groups []string, meetings map[string][]OwnMeeting) doc.Document {
+func ownWordsPage(loc doc.Locale, groups []string, meetings map[string][]OwnMeeting) doc.Document {
 	document := doc.Document{
-		Kind: "Tavolo", Title: l.Plain("page/own-words"), Blocks: []doc.Block{l.Paragraph("page/own-words-what")},
+		Kind: "Tavolo", Title: loc.Plain("page/own-words"), Blocks: []doc.Block{loc.Paragraph("page/own-words-what")},
 	}
 	for i, group := range groups {
 		var lines []doc.Line
-		for _, m := range meetings[group] {
-			page := "/w/" + m.Workspace + "/s/" + m.Session
-			line := doc.Line{{Text: m.Title, Verbatim: true}, {Text: ": "}}
-			if m.Title == "" {
-				line[0] = doc.Piece{Text: l.Say("page/session")}
+		for _, meeting := range meetings[group] {
+			page := "/w/" + meeting.Workspace + "/s/" + meeting.Session
+			line := doc.Line{{Text: meeting.Title, Verbatim: true}, {Text: ": "}}
+			if meeting.Title == "" {
+				line[0] = doc.Piece{Text: loc.Say("page/session")}
 			}
-			if m.HasWords {
-				line = append(line, l.Link("page/own-words-said", page+"/words"))
+			if meeting.HasWords {
+				line = append(line, loc.Link("page/own-words-said", page+"/words"))
 			}
-			if m.HasWords && m.HasDocuments {
+			if meeting.HasWords && meeting.HasDocuments {
 				line = line.Add(", ")
 			}
-			if m.HasDocuments {
-				line = append(line, l.Link("page/own-words-added", page+"/documents"))
+			if meeting.HasDocuments {
+				line = append(line, loc.Link("page/own-words-added", page+"/documents"))
 			}
 
 			lines = append(lines, line)
@@ -55,7 +55,7 @@ func ownWordsPage(l doc.Locale, groups []string, meetings map[string][]OwnMeetin
 	}
 
 	if len(document.Blocks) == 1 {
-		document.Blocks = append(document.Blocks, l.Empty("page/own-words-none"))
+		document.Blocks = append(document.Blocks, loc.Empty("page/own-words-none"))
 	}
 
 	doc.SetLevels(document.Blocks, 2)

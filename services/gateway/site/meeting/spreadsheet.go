@@ -14,11 +14,11 @@ import (
 
 // templateRows returns the cells. A column without votes is ignored on
 // import, so the last heading contains an explanation.
-func templateRows(l doc.Locale) [][]string {
-	if l != catalogue.English {
-		l = catalogue.Italian
+func templateRows(loc doc.Locale) [][]string {
+	if loc != catalogue.English {
+		loc = catalogue.Italian
 	}
-	heading := func(name string) string { return catalogue.Exports.Say(string(l), "template/"+name) }
+	heading := func(name string) string { return catalogue.Exports.Say(string(loc), "template/"+name) }
 
 	return [][]string{
 		{heading("meeting"), ""}, {heading("day"), ""}, {heading("place"), ""}, {},
@@ -35,7 +35,7 @@ const (
 // spreadsheetFormats maps a file extension to the format of the table.
 var spreadsheetFormats = map[string]struct {
 	Kind  string
-	Write func(w io.Writer, l doc.Locale) error
+	Write func(w io.Writer, loc doc.Locale) error
 }{
 	"csv":  {"text/csv; charset=utf-8", templateCSV},
 	"ods":  {odsKind, templateODS},
@@ -43,18 +43,18 @@ var spreadsheetFormats = map[string]struct {
 }
 
 // templateCSV writes the format that Excel expects in Italy: semicolons and a UTF-8 byte order mark.
-func templateCSV(w io.Writer, l doc.Locale) error {
+func templateCSV(w io.Writer, loc doc.Locale) error {
 	text := "\ufeff"
-	for _, row := range templateRows(l) {
+	for _, row := range templateRows(loc) {
 		text += strings.Join(row, ";") + "\r\n"
 	}
 	_, err := io.WriteString(w, text)
 	return err
 }
 
-func templateODS(w io.Writer, l doc.Locale) error {
+func templateODS(w io.Writer, loc doc.Locale) error {
 	var cells strings.Builder
-	for _, row := range templateRows(l) {
+	for _, row := range templateRows(loc) {
 		cells.WriteString("<table:table-row>")
 		for _, c := range row {
 			cells.WriteString(
@@ -78,11 +78,11 @@ func templateODS(w io.Writer, l doc.Locale) error {
 	})
 }
 
-func templateXLSX(w io.Writer, l doc.Locale) error {
+func templateXLSX(w io.Writer, loc doc.Locale) error {
 	const main = `xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"`
 	const office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 	var cells strings.Builder
-	for i, row := range templateRows(l) {
+	for i, row := range templateRows(loc) {
 		fmt.Fprintf(&cells, `<row r="%d">`, i+1)
 		for c, text := range row {
 			if text != "" {

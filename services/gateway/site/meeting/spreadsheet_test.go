@@ -24,21 +24,21 @@ func TestTemplateIsReadByPackageDraft(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			d, err := draft.Read("tavolo."+end, empty.Bytes())
-			if err != nil || d.Title != nil || d.Day != nil || len(d.People) > 0 || len(d.Items) > 0 {
-				t.Errorf("%s in %s, empty: %v, %v", end, lang, d, err)
+			response, err := draft.Read("tavolo."+end, empty.Bytes())
+			if err != nil || response.Title != nil || response.Day != nil || len(response.People) > 0 || len(response.Items) > 0 {
+				t.Errorf("%s in %s, empty: %v, %v", end, lang, response, err)
 				continue
 			}
 
-			filled := strings.Split(d.Text, "\n")
+			filled := strings.Split(response.Text, "\n")
 			filled[1] += "\t05/03/2026"
 			filled[2] += "\t" + words[0]
 			filled = append(filled, "Ada Riva\t"+words[1]+"\t"+words[2], "Bruno Sasso\t\t"+words[3])
 
-			d, err = draft.Text(strings.Join(filled, "\n"))
-			if err != nil || d.Day.GetValue() != "2026-03-05" || d.Place.GetValue() != words[0] || len(d.People) != 2 ||
-				d.People[0].Constituency != "user" || !d.People[1].Absent || len(d.Items) != 1 {
-				t.Errorf("%s in %s, filled in: %v, %v", end, lang, d, err)
+			response, err = draft.Text(strings.Join(filled, "\n"))
+			if err != nil || response.Day.GetValue() != "2026-03-05" || response.Place.GetValue() != words[0] || len(response.People) != 2 ||
+				response.People[0].Constituency != "user" || !response.People[1].Absent || len(response.Items) != 1 {
+				t.Errorf("%s in %s, filled in: %v, %v", end, lang, response, err)
 			}
 		}
 	}

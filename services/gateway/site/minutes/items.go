@@ -10,110 +10,110 @@ import (
 )
 
 // item returns the contributions and decisions on an agenda item.
-func (m builder) item(i *apiv1.ItemView) (all []doc.Block) {
-	all = m.sources(i)
-	for _, a := range i.Attachments {
+func (b builder) item(item *apiv1.ItemView) (blocks []doc.Block) {
+	blocks = b.sources(item)
+	for _, a := range item.Attachments {
 		link := doc.Line{{Text: a.Title, Verbatim: true}, {Text: " – "}, {Text: a.Url, Verbatim: true}}
-		all = append(all, doc.Paragraph(m.Plain("page/attachment").Add(" ", link...)))
+		blocks = append(blocks, doc.Paragraph(b.Plain("page/attachment").Add(" ", link...)))
 	}
 
 	var lines []doc.Line
-	for _, c := range i.Contributions {
-		lines = append(lines, m.contribution(c, i.Contributions))
+	for _, c := range item.Contributions {
+		lines = append(lines, b.contribution(c, item.Contributions))
 	}
 
 	if len(lines) > 0 {
-		all = append(all, doc.Numbered(lines))
+		blocks = append(blocks, doc.Numbered(lines))
 	} else {
-		all = append(all, m.Empty("page/nothing-said"))
+		blocks = append(blocks, b.Empty("page/nothing-said"))
 	}
 
-	for _, d := range i.Decisions {
-		all = append(all, m.decision(d))
+	for _, d := range item.Decisions {
+		blocks = append(blocks, b.decision(d))
 	}
 
-	return all
+	return blocks
 }
 
-func (m builder) contribution(c *apiv1.ContributionView, all []*apiv1.ContributionView) doc.Line {
-	l := doc.Strong(m.Name(c.By))
-	about := m.Label(c.Kind)
-	if c.Seconds > 0 {
-		about = m.Say("page/kind-and-time", "kind", about, "time", m.Duration(c.Seconds))
+func (b builder) contribution(contribution *apiv1.ContributionView, contributions []*apiv1.ContributionView) doc.Line {
+	line := doc.Strong(b.Name(contribution.By))
+	about := b.Label(contribution.Kind)
+	if contribution.Seconds > 0 {
+		about = b.Say("page/kind-and-time", "kind", about, "time", b.Duration(contribution.Seconds))
 	}
 
-	l = l.Add(" (" + about + "): ")
-	if missing := m.MissingWords(c.WordsGone); missing != "" {
-		l = l.Add(missing)
-	} else if words := m.Quote(c.By, c.Text); words != nil {
-		l = append(l, words...)
+	line = line.Add(" (" + about + "): ")
+	if missing := b.MissingWords(contribution.WordsGone); missing != "" {
+		line = line.Add(missing)
+	} else if words := b.Quote(contribution.By, contribution.Text); words != nil {
+		line = append(line, words...)
 	} else {
-		l = l.Add(m.Say("page/no-words"))
+		line = line.Add(b.Say("page/no-words"))
 	}
 
-	for _, to := range all {
-		if c.Answers > 0 && to.Number == c.Answers {
-			text := m.Say("page/answers", "n", doc.Itoa(to.Number), "who", m.Name(to.By))
-			if reply := m.Label(c.Reply); reply != "" {
+	for _, to := range contributions {
+		if contribution.Answers > 0 && to.Number == contribution.Answers {
+			text := b.Say("page/answers", "n", doc.Itoa(to.Number), "who", b.Name(to.By))
+			if reply := b.Label(contribution.Reply); reply != "" {
 				text += " " + reply + "."
 			}
-			l = l.Add(" " + text)
+			line = line.Add(" " + text)
 		}
 	}
 
-	if c.Amends > 0 {
-		l = l.Add(" " + m.Say("page/amends", "n", doc.Itoa(c.Amends)))
+	if contribution.Amends > 0 {
+		line = line.Add(" " + b.Say("page/amends", "n", doc.Itoa(contribution.Amends)))
 	}
-	if c.TakesUp > 0 {
-		l = l.Add(" " + m.Say("page/takes-up", "n", doc.Itoa(c.TakesUp)))
+	if contribution.TakesUp > 0 {
+		line = line.Add(" " + b.Say("page/takes-up", "n", doc.Itoa(contribution.TakesUp)))
 	}
-	if c.EnteredBy != "" && c.EnteredBy != c.By {
-		l = l.Add(" " + m.Say("page/entered-by", "who", m.Name(c.EnteredBy)))
+	if contribution.EnteredBy != "" && contribution.EnteredBy != contribution.By {
+		line = line.Add(" " + b.Say("page/entered-by", "who", b.Name(contribution.EnteredBy)))
 	}
-	if c.Corrections > 0 {
-		l = l.Add(" " + m.Say("page/words-corrected", "when", m.Moment(c.CorrectedAt)))
+	if contribution.Corrections > 0 {
+		line = line.Add(" " + b.Say("page/words-corrected", "when", b.Moment(contribution.CorrectedAt)))
 	}
 
-	return l
+	return line
 }
 
 // decision returns everything about a decision, as on its own page, and the role of each person.
-func (m builder) decision(d *apiv1.DecisionView) doc.Block {
-	c := decisions.Builder{People: m.People, Decision: d}
-	for _, r := range m.input.Roles {
-		if r.Initiative+":"+r.Session+":"+r.Id == d.Id {
-			c.Roles = r.Roles
+func (b builder) decision(decision *apiv1.DecisionView) doc.Block {
+	text := decisions.Builder{People: b.People, Decision: decision}
+	for _, r := range b.input.Roles {
+		if r.Initiative+":"+r.Session+":"+r.Id == decision.Id {
+			text.Roles = r.Roles
 		}
 	}
 
-	id := "decision-" + strings.TrimPrefix(d.Id, doc.SessionOf(d.Id)+":")
-	title := append(doc.Plain(m.Say("page/decision")+": "), doc.OwnWords(decisions.Heading(d))...)
+	id := "decision-" + strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
+	title := append(doc.Plain(b.Say("page/decision")+": "), doc.OwnWords(decisions.Heading(decision))...)
 	blocks := slices.Concat(
-		[]doc.Block{doc.Facts(m.Fact("page/state", c.State()))}, c.DisputeWarnings(), m.unclearOpeningNote(d),
+		[]doc.Block{doc.Facts(b.Fact("page/state", text.State()))}, text.DisputeWarnings(), b.unclearOpeningNote(decision),
 	)
-	if d.Proposal != "" {
-		blocks = append(blocks, c.Proposal(id+"-proposal"))
+	if decision.Proposal != "" {
+		blocks = append(blocks, text.Proposal(id+"-proposal"))
 	}
 
-	for _, a := range d.Amendments {
-		text := m.Say("page/amended", "when", m.Moment(a.At))
+	for _, a := range decision.Amendments {
+		text := b.Say("page/amended", "when", b.Moment(a.At))
 		if a.TakesUp > 0 {
-			text += " " + m.Say("page/takes-up", "n", doc.Itoa(a.TakesUp))
+			text += " " + b.Say("page/takes-up", "n", doc.Itoa(a.TakesUp))
 		}
 		if a.Objector != "" {
-			text += " " + m.Say("page/act-objector", "who", m.Name(a.Objector))
+			text += " " + b.Say("page/act-objector", "who", b.Name(a.Objector))
 		}
 		blocks = append(blocks, doc.Note(text))
 	}
 
 	blocks = append(blocks,
-		m.Section(id+"-outcome", "page/outcome", c.Outcome()...),
-		m.Section(id+"-charter", "page/charter", c.Charter()),
-		m.Section(id+"-electorate", "page/electorate", m.shortenTables(id+"-electorate", c.Electorate()...)...),
-		m.Section(
-			id+"-roles", "page/roles", m.shortenTables(id+"-roles", append(c.GroupRoles(""), c.PersonRoles()...)...)...,
+		b.Section(id+"-outcome", "page/outcome", text.Outcome()...),
+		b.Section(id+"-charter", "page/charter", text.Charter()),
+		b.Section(id+"-electorate", "page/electorate", b.shortenTables(id+"-electorate", text.Electorate()...)...),
+		b.Section(
+			id+"-roles", "page/roles", b.shortenTables(id+"-roles", append(text.GroupRoles(""), text.PersonRoles()...)...)...,
 		),
-		m.Section(id+"-follow-up", "page/follow-up", c.Acts()...),
+		b.Section(id+"-follow-up", "page/follow-up", text.Acts()...),
 	)
 
 	return doc.NewSection(id, title, blocks...)

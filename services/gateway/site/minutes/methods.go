@@ -11,13 +11,13 @@ import (
 // minutes. None of them is a vote. Of check-in and check-out rounds the minutes mention only that they took place.
 
 // forms lists the methods in order; nil if there are none.
-func (m builder) forms() []doc.Block {
+func (b builder) forms() []doc.Block {
 	var lines []doc.Line
-	for _, f := range m.input.Session.GetForms() {
-		text := doc.FormatClock(f.At) + ". " + m.form(f)
-		for _, i := range m.input.Session.GetItems() {
+	for _, f := range b.input.Session.GetForms() {
+		text := doc.FormatClock(f.At) + ". " + b.form(f)
+		for _, i := range b.input.Session.GetItems() {
 			if i.Id == f.Item && f.Item != "" {
-				text += " " + m.Say("page/form-on", "title", i.Title)
+				text += " " + b.Say("page/form-on", "title", i.Title)
 			}
 		}
 		lines = append(lines, doc.Plain(text))
@@ -27,45 +27,45 @@ func (m builder) forms() []doc.Block {
 		return nil
 	}
 
-	return []doc.Block{m.Section("forms", "page/forms", doc.Bullets(lines))}
+	return []doc.Block{b.Section("forms", "page/forms", doc.Bullets(lines))}
 }
 
-func (m builder) form(f *apiv1.FormView) string {
-	switch f.Kind {
+func (b builder) form(form *apiv1.FormView) string {
+	switch form.Kind {
 	case "round":
-		return m.Say("page/form-round", "spoke", doc.Itoa(f.Spoke), "passed", doc.Itoa(f.Passed))
+		return b.Say("page/form-round", "spoke", doc.Itoa(form.Spoke), "passed", doc.Itoa(form.Passed))
 	case "writing":
-		return m.Say("page/form-writing", "n", doc.Itoa(f.Notes))
+		return b.Say("page/form-writing", "n", doc.Itoa(form.Notes))
 	case "thumbs":
-		return m.Say("page/form-thumbs", "up", doc.Itoa(f.Up), "between", doc.Itoa(f.Between), "down", doc.Itoa(f.Down))
+		return b.Say("page/form-thumbs", "up", doc.Itoa(form.Up), "between", doc.Itoa(form.Between), "down", doc.Itoa(form.Down))
 	case "break":
-		if f.Until != nil {
-			return m.Say("page/form-break", "until", doc.FormatClock(f.Until))
+		if form.Until != nil {
+			return b.Say("page/form-break", "until", doc.FormatClock(form.Until))
 		}
-		return m.Say("page/form-break-on")
+		return b.Say("page/form-break-on")
 	case "check_in":
-		return m.Say("page/form-arriving")
+		return b.Say("page/form-arriving")
 	case "check_out":
-		return m.Say("page/form-leaving")
+		return b.Say("page/form-leaving")
 	}
 
-	return m.Say("page/form-unclear")
+	return b.Say("page/form-unclear")
 }
 
 // unclearOpeningNote returns a note if the vote was opened while a participant was waiting for an explanation.
-func (m builder) unclearOpeningNote(d *apiv1.DecisionView) []doc.Block {
-	if d.OpenedAt == nil {
+func (b builder) unclearOpeningNote(decision *apiv1.DecisionView) []doc.Block {
+	if decision.OpenedAt == nil {
 		return nil
 	}
 
-	opened := d.OpenedAt.AsTime()
+	opened := decision.OpenedAt.AsTime()
 	waitedAtOpening := func(f *apiv1.FormView) bool {
 		unanswered := f.Until == nil || f.Until.AsTime().After(opened)
-		return f.Kind == "unclear" && f.Item == d.Item && !f.At.AsTime().After(opened) && unanswered
+		return f.Kind == "unclear" && f.Item == decision.Item && !f.At.AsTime().After(opened) && unanswered
 	}
-	if !slices.ContainsFunc(m.input.Session.GetForms(), waitedAtOpening) {
+	if !slices.ContainsFunc(b.input.Session.GetForms(), waitedAtOpening) {
 		return nil
 	}
 
-	return []doc.Block{m.Note("page/opened-unclear")}
+	return []doc.Block{b.Note("page/opened-unclear")}
 }

@@ -42,49 +42,49 @@ type Input struct {
 const maxShortRows = 50
 
 // buildMinutes builds the minutes of a session.
-func buildMinutes(l doc.Locale, in Input) doc.Document {
-	s := in.Session.GetSession()
-	p := doc.NewPeople(l, in.Initiative.GetParticipants())
-	p.Unnamed = in.Initiative.GetMinutesWithoutNames()
-	m := builder{People: p, input: in}
+func buildMinutes(loc doc.Locale, input Input) doc.Document {
+	session := input.Session.GetSession()
+	p := doc.NewPeople(loc, input.Initiative.GetParticipants())
+	p.Unnamed = input.Initiative.GetMinutesWithoutNames()
+	builder := builder{People: p, input: input}
 	document := doc.Document{
-		Kind: l.Say("page/minutes"), Title: doc.OwnWords(s.GetTitle()), Actions: append(m.downloads(), m.acts()...),
+		Kind: loc.Say("page/minutes"), Title: doc.OwnWords(session.GetTitle()), Actions: append(builder.downloads(), builder.acts()...),
 	}
-	if s.GetTitle() == "" {
-		document.Title = l.Plain("page/session")
+	if session.GetTitle() == "" {
+		document.Title = loc.Plain("page/session")
 	}
 
-	document.Blocks = append(document.Blocks, m.head())
-	switch s.GetPhase() {
+	document.Blocks = append(document.Blocks, builder.head())
+	switch session.GetPhase() {
 	case apiv1.SessionPhase_SESSION_PHASE_PREPARED:
-		document.Blocks = append(document.Blocks, l.Notice("page/session-prepared"))
+		document.Blocks = append(document.Blocks, loc.Notice("page/session-prepared"))
 	case apiv1.SessionPhase_SESSION_PHASE_OPEN:
-		document.Blocks = append(document.Blocks, l.Notice("page/session-open"))
+		document.Blocks = append(document.Blocks, loc.Notice("page/session-open"))
 	case apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
-		document.Blocks = append(document.Blocks, l.Notice("page/session-called-off"))
-		if why := s.GetCalledOffBecause(); why != "" {
-			document.Blocks = append(document.Blocks, doc.Paragraph(doc.OwnWords(why)))
+		document.Blocks = append(document.Blocks, loc.Notice("page/session-called-off"))
+		if reason := session.GetCalledOffBecause(); reason != "" {
+			document.Blocks = append(document.Blocks, doc.Paragraph(doc.OwnWords(reason)))
 		}
 	}
 
-	if moved := s.GetMovedFrom(); len(moved) > 0 && s.GetOpenedAt() == nil {
-		document.Blocks = append(document.Blocks, l.Note("page/session-moved", "when", l.Moment(moved[len(moved)-1])))
+	if moved := session.GetMovedFrom(); len(moved) > 0 && session.GetOpenedAt() == nil {
+		document.Blocks = append(document.Blocks, loc.Note("page/session-moved", "when", loc.Moment(moved[len(moved)-1])))
 	}
 
-	phase := s.GetPhase()
+	phase := session.GetPhase()
 	if phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
-		document.Blocks = slices.Concat(document.Blocks, m.tasks(), m.details())
+		document.Blocks = slices.Concat(document.Blocks, builder.tasks(), builder.details())
 	} else {
-		title := l.Say("page/minutes-rest")
+		title := loc.Say("page/minutes-rest")
 		details := &doc.Fold{
-			Title: title, Blocks: m.details(), Open: in.Whole || phase == apiv1.SessionPhase_SESSION_PHASE_OPEN,
-			Unprinted: l.Say("page/minutes-unprinted", "what", title),
+			Title: title, Blocks: builder.details(), Open: input.Whole || phase == apiv1.SessionPhase_SESSION_PHASE_OPEN,
+			Unprinted: loc.Say("page/minutes-unprinted", "what", title),
 		}
-		document.Blocks = slices.Concat(document.Blocks, m.summary(), []doc.Block{{Fold: details}})
+		document.Blocks = slices.Concat(document.Blocks, builder.summary(), []doc.Block{{Fold: details}})
 	}
 
-	if in.Checkpoint != nil && s.GetClosedAt() != nil {
-		document.Blocks = append(document.Blocks, m.checkpoint())
+	if input.Checkpoint != nil && session.GetClosedAt() != nil {
+		document.Blocks = append(document.Blocks, builder.checkpoint())
 	}
 
 	doc.SetLevels(document.Blocks, 2)
@@ -92,72 +92,72 @@ func buildMinutes(l doc.Locale, in Input) doc.Document {
 }
 
 // details returns everything that follows the summary: people, agenda, each item, documents and the approval.
-func (m builder) details() []doc.Block {
+func (b builder) details() []doc.Block {
 	blocks := []doc.Block{
-		m.Section("people", "page/people", m.attendance()...), m.Section("agenda", "page/agenda", m.agenda()...),
+		b.Section("people", "page/people", b.attendance()...), b.Section("agenda", "page/agenda", b.agenda()...),
 	}
-	for i, item := range m.input.Session.GetItems() {
+	for i, item := range b.input.Session.GetItems() {
 		title := append(doc.Plain(doc.Itoa(i+1)+". "), doc.OwnWords(item.Title)...)
-		blocks = append(blocks, doc.NewSection("item-"+doc.Itoa(i+1), title, m.item(item)...))
+		blocks = append(blocks, doc.NewSection("item-"+doc.Itoa(i+1), title, b.item(item)...))
 	}
 
-	blocks = slices.Concat(blocks, m.forms(), m.documents())
-	if table := m.speakingTime(); table != nil {
-		blocks = append(blocks, m.Section("talk", "page/talk", m.shortenTables("talk", doc.Block{Table: table})...))
+	blocks = slices.Concat(blocks, b.forms(), b.documents())
+	if table := b.speakingTime(); table != nil {
+		blocks = append(blocks, b.Section("talk", "page/talk", b.shortenTables("talk", doc.Block{Table: table})...))
 	}
 
-	return append(blocks, m.Section("approval", "page/approval", m.approval()...))
+	return append(blocks, b.Section("approval", "page/approval", b.approval()...))
 }
 
 // checkpoint returns the section with the signed state of the record.
-func (m builder) checkpoint() doc.Block {
-	text := m.Copyable("checkpoint-text", m.input.Checkpoint.Text)
-	return m.Section("checkpoint", "page/checkpoint",
-		m.Paragraph("page/checkpoint-why"),
-		doc.Paragraph(doc.Line{m.Link("page/record-link", "/w/"+m.input.Workspace+"/record")}),
-		doc.Block{Picture: &doc.Picture{Drawn: template.URL(m.input.Checkpoint.QR), Alt: m.Say("page/checkpoint-picture")}},
-		doc.Block{Fold: &doc.Fold{Title: m.Say("page/checkpoint-text"), Blocks: []doc.Block{text}}},
+func (b builder) checkpoint() doc.Block {
+	text := b.Copyable("checkpoint-text", b.input.Checkpoint.Text)
+	return b.Section("checkpoint", "page/checkpoint",
+		b.Paragraph("page/checkpoint-why"),
+		doc.Paragraph(doc.Line{b.Link("page/record-link", "/w/"+b.input.Workspace+"/record")}),
+		doc.Block{Picture: &doc.Picture{Drawn: template.URL(b.input.Checkpoint.QR), Alt: b.Say("page/checkpoint-picture")}},
+		doc.Block{Fold: &doc.Fold{Title: b.Say("page/checkpoint-text"), Blocks: []doc.Block{text}}},
 	)
 }
 
 // downloads returns the links to the minutes as files.
-func (m builder) downloads() doc.Line {
-	session := m.input.Session.GetSession()
-	file := "/v1/workspaces/" + m.input.Workspace + "/sessions/" + session.GetId() + "/minutes."
-	query := "?lang=" + string(m.Locale)
+func (b builder) downloads() doc.Line {
+	session := b.input.Session.GetSession()
+	file := "/v1/workspaces/" + b.input.Workspace + "/sessions/" + session.GetId() + "/minutes."
+	query := "?lang=" + string(b.Locale)
 
 	links := doc.Line{
-		m.Link("page/as-docx", file+"docx"+query), m.Link("page/as-odt", file+"odt"+query),
-		m.Link("page/as-markdown", file+"md"+query),
+		b.Link("page/as-docx", file+"docx"+query), b.Link("page/as-odt", file+"odt"+query),
+		b.Link("page/as-markdown", file+"md"+query),
 	}
 	if session.GetPhase() != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
-		links = append(links, m.Link("page/as-json", file+"json"))
+		links = append(links, b.Link("page/as-json", file+"json"))
 	}
 
 	return links
 }
 
 // acts returns links to what the reader may do with the session.
-func (m builder) acts() (links doc.Line) {
-	r, s := m.input.Reader, m.input.Session.GetSession()
-	page := "/w/" + m.input.Workspace + "/s/" + s.GetId()
+func (b builder) acts() (links doc.Line) {
+	reader, session := b.input.Reader, b.input.Session.GetSession()
+	page := "/w/" + b.input.Workspace + "/s/" + session.GetId()
 
 	mine := func(c *apiv1.ContributionView) bool {
-		return r.AdministersData || r.Me != "" && (c.By == r.Me || c.EnteredBy == r.Me)
+		return reader.AdministersData || reader.Me != "" && (c.By == reader.Me || c.EnteredBy == reader.Me)
 	}
 	hasOwnWords := func(item *apiv1.ItemView) bool { return slices.ContainsFunc(item.Contributions, mine) }
-	if slices.ContainsFunc(m.input.Session.GetItems(), hasOwnWords) {
-		links = append(links, m.Link("page/to-words", page+"/words"))
+	if slices.ContainsFunc(b.input.Session.GetItems(), hasOwnWords) {
+		links = append(links, b.Link("page/to-words", page+"/words"))
 	}
-	over := s.GetClosedAt() != nil || s.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
-	if !over && (r.Me != "" || r.Facilitates) {
-		links = append(links, m.Link("page/to-lead", page+"/lead"))
+	isOver := session.GetClosedAt() != nil || session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
+	if !isOver && (reader.Me != "" || reader.Facilitates) {
+		links = append(links, b.Link("page/to-lead", page+"/lead"))
 	}
-	if r.Me != "" || r.Facilitates {
-		links = append(links, m.Link("page/to-documents", page+"/documents"))
+	if reader.Me != "" || reader.Facilitates {
+		links = append(links, b.Link("page/to-documents", page+"/documents"))
 	}
-	if r.Leads {
-		links = append(links, m.Link("page/to-change-session", page+"/change"))
+	if reader.Leads {
+		links = append(links, b.Link("page/to-change-session", page+"/change"))
 	}
 
 	return links
@@ -169,43 +169,43 @@ type builder struct {
 	input Input
 }
 
-func (m builder) head() doc.Block {
-	s := m.input.Session.GetSession()
-	when := m.Moment(s.GetStartsAt())
-	if s.GetOpenedAt() != nil {
-		when = m.Moment(s.OpenedAt)
+func (b builder) head() doc.Block {
+	session := b.input.Session.GetSession()
+	when := b.Moment(session.GetStartsAt())
+	if session.GetOpenedAt() != nil {
+		when = b.Moment(session.OpenedAt)
 	}
 
-	if s.GetClosedAt() != nil {
-		when = m.Say("page/from-to", "from", when, "to", doc.FormatClock(s.ClosedAt))
-		if m.Date(s.OpenedAt) != m.Date(s.ClosedAt) {
-			when = m.Say("page/from-to", "from", m.Moment(s.OpenedAt), "to", m.Moment(s.ClosedAt))
+	if session.GetClosedAt() != nil {
+		when = b.Say("page/from-to", "from", when, "to", doc.FormatClock(session.ClosedAt))
+		if b.Date(session.OpenedAt) != b.Date(session.ClosedAt) {
+			when = b.Say("page/from-to", "from", b.Moment(session.OpenedAt), "to", b.Moment(session.ClosedAt))
 		}
 	}
 
-	var all []doc.Fact
-	if m.input.Department != "" {
-		all = append(all, m.FactLines("page/of-department", []doc.Line{doc.OwnWords(m.input.Department)}))
+	var facts []doc.Fact
+	if b.input.Department != "" {
+		facts = append(facts, b.FactLines("page/of-department", []doc.Line{doc.OwnWords(b.input.Department)}))
 	}
 
-	if s.GetClosedAt() != nil {
-		came, approved := doc.Itoa(m.attendeeCount()), doc.Itoa(len(m.input.Session.GetApprovedBy()))
-		all = append(all,
-			m.Fact("page/came", came),
-			m.Fact("page/approval", m.Say("page/approved-n", "n", approved, "all", came)))
+	if session.GetClosedAt() != nil {
+		came, approved := doc.Itoa(b.attendeeCount()), doc.Itoa(len(b.input.Session.GetApprovedBy()))
+		facts = append(facts,
+			b.Fact("page/came", came),
+			b.Fact("page/approval", b.Say("page/approved-n", "n", approved, "all", came)))
 	}
 
-	return doc.Facts(append(all,
-		m.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(m.input.Initiative.GetInitiative().GetTitle()))),
-		m.Fact("page/session-kind", m.Label(s.GetKind())),
-		m.Fact("page/when", when),
-		m.FactLines("page/where", doc.OptionalLine(doc.OwnWords(s.GetPlace()))),
+	return doc.Facts(append(facts,
+		b.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(b.input.Initiative.GetInitiative().GetTitle()))),
+		b.Fact("page/session-kind", b.Label(session.GetKind())),
+		b.Fact("page/when", when),
+		b.FactLines("page/where", doc.OptionalLine(doc.OwnWords(session.GetPlace()))),
 	)...)
 }
 
 // attendeeCount counts the people who attended, because absent people cannot approve minutes.
-func (m builder) attendeeCount() (n int) {
-	for _, s := range m.input.Session.GetSeats() {
+func (b builder) attendeeCount() (n int) {
+	for _, s := range b.input.Session.GetSeats() {
 		if !s.Absent {
 			n++
 		}
@@ -214,45 +214,45 @@ func (m builder) attendeeCount() (n int) {
 }
 
 // attendance returns who attended, and the number of people for each side.
-func (m builder) attendance() []doc.Block {
-	seats := m.input.Session.GetSeats()
+func (b builder) attendance() []doc.Block {
+	seats := b.input.Session.GetSeats()
 	if len(seats) == 0 {
-		return []doc.Block{m.Empty("page/nobody-yet")}
+		return []doc.Block{b.Empty("page/nobody-yet")}
 	}
 
 	var lines []doc.Line
 	for _, s := range seats {
-		lines = append(lines, m.seat(s))
+		lines = append(lines, b.seat(s))
 	}
 
-	f := []doc.Fact{{Name: sideCount(m.Say("page/who"), m.attendeeCount()), Values: lines}}
+	facts := []doc.Fact{{Name: sideCount(b.Say("page/who"), b.attendeeCount()), Values: lines}}
 	var sides []doc.Line
-	for _, s := range decisions.MergeSmall(m.input.Session.GetSides()) {
-		sides = append(sides, doc.Plain(sideCount(m.Constituencies(s.Codes), int(s.People))))
+	for _, s := range decisions.MergeSmall(b.input.Session.GetSides()) {
+		sides = append(sides, doc.Plain(sideCount(b.Constituencies(s.Codes), int(s.People))))
 	}
 
 	if len(sides) > 0 {
-		f = append(f, m.FactLines("page/constituency", sides))
+		facts = append(facts, b.FactLines("page/constituency", sides))
 	}
 
-	return append([]doc.Block{doc.Facts(f...)}, m.leadChanges()...)
+	return append([]doc.Block{doc.Facts(facts...)}, b.leadChanges()...)
 }
 
 // leadChanges lists the changes of the session's lead, because they can be disputed later.
-func (m builder) leadChanges() []doc.Block {
+func (b builder) leadChanges() []doc.Block {
 	var lines []doc.Line
-	for _, c := range m.input.Session.GetLead().GetChanges() {
-		who, at := m.Name(c.Participant), doc.FormatClock(c.At)
+	for _, change := range b.input.Session.GetLead().GetChanges() {
+		who, clock := b.Name(change.Participant), doc.FormatClock(change.At)
 		switch {
-		case c.Participant == "":
-			lines = append(lines, m.Plain("page/led-usual", "at", at))
-		case c.Agreed > 0:
+		case change.Participant == "":
+			lines = append(lines, b.Plain("page/led-usual", "at", clock))
+		case change.Agreed > 0:
 			lines = append(
 				lines,
-				m.Plain("page/led-agreed", "at", at, "who", who, "agreed", doc.Itoa(c.Agreed), "present", doc.Itoa(c.Present)),
+				b.Plain("page/led-agreed", "at", clock, "who", who, "agreed", doc.Itoa(change.Agreed), "present", doc.Itoa(change.Present)),
 			)
 		default:
-			lines = append(lines, m.Plain("page/led-handed", "at", at, "who", who))
+			lines = append(lines, b.Plain("page/led-handed", "at", clock, "who", who))
 		}
 	}
 
@@ -263,37 +263,37 @@ func (m builder) leadChanges() []doc.Block {
 	return []doc.Block{doc.Bullets(lines)}
 }
 
-func (m builder) seat(s *apiv1.ParticipantView) doc.Line {
-	l := doc.Plain(m.Name(s.Participant))
-	for _, o := range s.Offices {
-		l = l.Add(". " + m.Label(o))
+func (b builder) seat(participant *apiv1.ParticipantView) doc.Line {
+	line := doc.Plain(b.Name(participant.Participant))
+	for _, o := range participant.Offices {
+		line = line.Add(". " + b.Label(o))
 	}
 
 	switch {
-	case s.Absent:
-		l = l.Add(". " + m.Say("page/is-away"))
-	case !s.Present && m.input.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_OPEN:
-		l = l.Add(". " + m.Say("page/has-left"))
+	case participant.Absent:
+		line = line.Add(". " + b.Say("page/is-away"))
+	case !participant.Present && b.input.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_OPEN:
+		line = line.Add(". " + b.Say("page/has-left"))
 	}
 
-	return l
+	return line
 }
 
-func (m builder) agenda() []doc.Block {
+func (b builder) agenda() []doc.Block {
 	var items []doc.Line
-	for _, i := range m.input.Session.GetItems() {
+	for _, i := range b.input.Session.GetItems() {
 		l := doc.OwnWords(i.Title)
 		if i.ProposedBy != "" {
-			l = l.Add(" – " + m.Say("page/proposed-by", "who", m.Name(i.ProposedBy)))
+			l = l.Add(" – " + b.Say("page/proposed-by", "who", b.Name(i.ProposedBy)))
 		}
 		if i.Minutes > 0 {
-			l = l.Add(" – " + m.Say("page/estimated", "time", m.Say("page/minutes-n", "n", doc.Itoa(i.Minutes))))
+			l = l.Add(" – " + b.Say("page/estimated", "time", b.Say("page/minutes-n", "n", doc.Itoa(i.Minutes))))
 		}
 		items = append(items, l)
 	}
 
 	if len(items) == 0 {
-		return []doc.Block{m.Empty("page/no-agenda")}
+		return []doc.Block{b.Empty("page/no-agenda")}
 	}
 
 	return []doc.Block{doc.Numbered(items)}
@@ -315,17 +315,17 @@ func (m builder) shortenTables(part string, blocks ...doc.Block) []doc.Block {
 }
 
 // speakingTime returns the speaking time by person and by side; nil if none was measured.
-func (m builder) speakingTime() *doc.Table {
-	t := m.Table("page/talk-caption", "page/who", "page/time", "page/contributions")
+func (b builder) speakingTime() *doc.Table {
+	table := b.Table("page/talk-caption", "page/who", "page/time", "page/contributions")
 	measured := false
-	for _, x := range m.input.Session.GetTalk() {
-		measured = measured || x.Seconds > 0
-		who := m.Subject(&apiv1.Judgement{Who: x.Who})
-		if m.ByID[x.Who] != nil {
-			who = m.Name(x.Who)
+	for _, time := range b.input.Session.GetTalk() {
+		measured = measured || time.Seconds > 0
+		who := b.Subject(&apiv1.Judgement{Who: time.Who})
+		if b.ByID[time.Who] != nil {
+			who = b.Name(time.Who)
 		}
-		t.Rows = append(t.Rows, []doc.Line{
-			doc.Plain(who), doc.Plain(m.Duration(x.Seconds)), doc.Plain(doc.Itoa(x.Contributions)),
+		table.Rows = append(table.Rows, []doc.Line{
+			doc.Plain(who), doc.Plain(b.Duration(time.Seconds)), doc.Plain(doc.Itoa(time.Contributions)),
 		})
 	}
 
@@ -333,22 +333,22 @@ func (m builder) speakingTime() *doc.Table {
 		return nil
 	}
 
-	return t
+	return table
 }
 
 // approval returns who approved the minutes, and which decisions are contested.
-func (m builder) approval() (all []doc.Block) {
-	by := m.input.Session.GetApprovedBy()
+func (b builder) approval() (blocks []doc.Block) {
+	by := b.input.Session.GetApprovedBy()
 	if len(by) == 0 {
-		all = append(all, m.Empty("page/not-approved"))
+		blocks = append(blocks, b.Empty("page/not-approved"))
 	} else {
-		all = append(
-			all, m.Paragraph("page/approved-by", "n", doc.Itoa(len(by)), "all", doc.Itoa(m.attendeeCount()), "who", m.Names(by)),
+		blocks = append(
+			blocks, b.Paragraph("page/approved-by", "n", doc.Itoa(len(by)), "all", doc.Itoa(b.attendeeCount()), "who", b.Names(by)),
 		)
 	}
 
 	var contested []doc.Line
-	for _, i := range m.input.Session.GetItems() {
+	for _, i := range b.input.Session.GetItems() {
 		for _, d := range i.Decisions {
 			if d.Contested {
 				contested = append(contested, doc.OwnWords(decisions.Heading(d)))
@@ -357,51 +357,51 @@ func (m builder) approval() (all []doc.Block) {
 	}
 
 	if len(contested) > 0 {
-		all = append(all, m.Notice("page/contested-list"), doc.Bullets(contested))
+		blocks = append(blocks, b.Notice("page/contested-list"), doc.Bullets(contested))
 	}
 
-	return append(all, m.Note("page/up-to", "sequence", doc.Itoa(m.input.Session.GetSequence())))
+	return append(blocks, b.Note("page/up-to", "sequence", doc.Itoa(b.input.Session.GetSequence())))
 }
 
 // megabytes formats a size in MB, at least 0.1.
-func megabytes(l doc.Locale, bytes uint32) string {
-	return l.Say("page/document-size", "mb", l.Decimals(fmt.Sprintf("%.1f", max(0.1, float64(bytes)/(1<<20)))))
+func megabytes(loc doc.Locale, bytes uint32) string {
+	return loc.Say("page/document-size", "mb", loc.Decimals(fmt.Sprintf("%.1f", max(0.1, float64(bytes)/(1<<20)))))
 }
 
 // documents returns the section with the documents of the session; nil if there are none.
-func (m builder) documents() []doc.Block {
+func (b builder) documents() []doc.Block {
 	var blocks []doc.Block
-	for _, d := range m.input.Session.GetDocuments() {
-		who := m.Name(d.By)
-		switch d.Gone {
+	for _, document := range b.input.Session.GetDocuments() {
+		who := b.Name(document.By)
+		switch document.Gone {
 		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN, apiv1.WordsGone_WORDS_GONE_FORGOTTEN: // a withdrawal needs no explanation
 			continue
 		case apiv1.WordsGone_WORDS_GONE_HIDDEN:
-			blocks = append(blocks, m.Note("page/document-hidden", "who", who))
+			blocks = append(blocks, b.Note("page/document-hidden", "who", who))
 			continue
 		}
 
-		href := doc.DocumentAddress(m.input.Workspace, m.input.Session.GetSession().GetId(), d.Number)
-		line := doc.Line{{Text: d.Title, Verbatim: true}, {
-			Text: " – " + m.Label(d.Kind) + ", " + megabytes(m.Locale, d.Bytes),
+		href := doc.DocumentAddress(b.input.Workspace, b.input.Session.GetSession().GetId(), document.Number)
+		line := doc.Line{{Text: document.Title, Verbatim: true}, {
+			Text: " – " + b.Label(document.Kind) + ", " + megabytes(b.Locale, document.Bytes),
 		}}
-		if d.By != "" {
-			line = line.Add(" – " + m.Say("page/document-by", "who", who))
+		if document.By != "" {
+			line = line.Add(" – " + b.Say("page/document-by", "who", who))
 		}
 
 		blocks = append(blocks, doc.Paragraph(line))
-		if d.Kind != eventv1.DocumentKind_DOCUMENT_KIND_PDF {
-			blocks = append(blocks, doc.Block{Picture: &doc.Picture{Src: href, Alt: d.Title}})
+		if document.Kind != eventv1.DocumentKind_DOCUMENT_KIND_PDF {
+			blocks = append(blocks, doc.Block{Picture: &doc.Picture{Src: href, Alt: document.Title}})
 		}
 
-		blocks = append(blocks, doc.Block{Link: &doc.Piece{Text: m.Say("page/document-get"), Href: href}})
+		blocks = append(blocks, doc.Block{Link: &doc.Piece{Text: b.Say("page/document-get"), Href: href}})
 	}
 
 	if blocks == nil {
 		return nil
 	}
 
-	return []doc.Block{m.Section("documents", "page/documents", blocks...)}
+	return []doc.Block{b.Section("documents", "page/documents", blocks...)}
 }
 
 // sideCount returns the number of people present for a side.

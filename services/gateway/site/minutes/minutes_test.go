@@ -34,20 +34,16 @@ func TestMinutesMatchTheGoldenFile(t *testing.T) {
 func TestMinutesUseShortIDsForUnnamedPeople(t *testing.T) {
 	t.Parallel()
 
-	said := doctest.Markdown(t, buildMinutes("it", demoInput(t)))
-	for _, name := range []string{"Bruno", "pseudonym-of"} {
-		if strings.Contains(said, name) {
-			t.Errorf("%s is in the minutes", name)
-		}
-	}
+	text := doctest.Markdown(t, buildMinutes("it", demoInput(t)))
+	doctest.WantNoTexts(t, "page", text, "Bruno", "pseudonym-of")
 
-	if !strings.Contains(said, "**u2** (Affermazione") || !strings.Contains(said, "Ada") {
+	if !strings.Contains(text, "**u2** (Affermazione") || !strings.Contains(text, "Ada") {
 		t.Error("the short id of u2 or the name of u1 is missing")
 	}
 
-	in := demoInput(t)
-	in.Initiative.MinutesWithoutNames = true
-	if strings.Contains(doctest.Markdown(t, buildMinutes("it", in)), "Ada") {
+	input := demoInput(t)
+	input.Initiative.MinutesWithoutNames = true
+	if strings.Contains(doctest.Markdown(t, buildMinutes("it", input)), "Ada") {
 		t.Error("Ada is named although the group chose minutes without names")
 	}
 }
@@ -55,8 +51,8 @@ func TestMinutesUseShortIDsForUnnamedPeople(t *testing.T) {
 func TestMinutesOmitWordsWithoutConsent(t *testing.T) {
 	t.Parallel()
 	for _, lang := range doctest.Locales() {
-		said := doctest.HTML(t, lang, buildMinutes(lang, demoInput(t)))
-		if strings.Contains(said, "non devono comparire") || !strings.Contains(said, lang.Say("page/words-withheld")) {
+		text := doctest.HTML(t, lang, buildMinutes(lang, demoInput(t)))
+		if strings.Contains(text, "non devono comparire") || !strings.Contains(text, lang.Say("page/words-withheld")) {
 			t.Errorf("%s: the words of somebody who refused are there, or nothing says that they are not", lang)
 		}
 	}
@@ -64,8 +60,8 @@ func TestMinutesOmitWordsWithoutConsent(t *testing.T) {
 
 func TestInputIsEscapedInHTML(t *testing.T) {
 	t.Parallel()
-	in := demoInput(t)
-	page, file := doctest.HTML(t, "it", buildMinutes("it", in)), doctest.Markdown(t, buildMinutes("it", in))
+	input := demoInput(t)
+	page, file := doctest.HTML(t, "it", buildMinutes("it", input)), doctest.Markdown(t, buildMinutes("it", input))
 	if strings.Contains(page, "<b>mesi") || !strings.Contains(page, "&lt;b&gt;mesi") {
 		t.Error("markup of a contribution is markup of the page")
 	}
@@ -79,14 +75,14 @@ func TestInputIsEscapedInHTML(t *testing.T) {
 func TestRightToLeftNamesAreIsolated(t *testing.T) {
 	t.Parallel()
 
-	m := demoInput(t)
+	input := demoInput(t)
 	const name, words = "סרה\u202e", "שלום."
-	for _, p := range append(slices.Clone(m.Session.Seats), m.Initiative.Participants...) {
+	for _, p := range append(slices.Clone(input.Session.Seats), input.Initiative.Participants...) {
 		p.Name, p.Consents = name, nil
 	}
 
-	m.Session.Session.Title, m.Initiative.Initiative.Title = words, words
-	for _, i := range m.Session.Items {
+	input.Session.Session.Title, input.Initiative.Initiative.Title = words, words
+	for _, i := range input.Session.Items {
 		i.Title = words
 		for _, c := range i.Contributions {
 			c.Text = words
@@ -97,7 +93,7 @@ func TestRightToLeftNamesAreIsolated(t *testing.T) {
 	}
 
 	for _, lang := range doctest.Locales() {
-		document := buildMinutes(lang, m)
+		document := buildMinutes(lang, input)
 		for form, page := range map[string]string{
 			"HTML": doctest.HTML(t, lang, document), "Markdown": doctest.Markdown(t, document),
 		} {
@@ -123,9 +119,9 @@ func TestRightToLeftNamesAreIsolated(t *testing.T) {
 
 func TestMinutesOfAnOpenSessionSaySo(t *testing.T) {
 	t.Parallel()
-	in := demoInput(t)
-	in.Session.Session.Phase = apiv1.SessionPhase_SESSION_PHASE_OPEN
-	if !strings.Contains(doctest.HTML(t, "en", buildMinutes("en", in)), "these minutes grow") {
+	input := demoInput(t)
+	input.Session.Session.Phase = apiv1.SessionPhase_SESSION_PHASE_OPEN
+	if !strings.Contains(doctest.HTML(t, "en", buildMinutes("en", input)), "these minutes grow") {
 		t.Error("nothing says so")
 	}
 }
@@ -154,11 +150,11 @@ func TestHeadingLevelsIncreaseByOne(t *testing.T) {
 func TestMinutesShortenLargeTables(t *testing.T) {
 	t.Parallel()
 
-	in := demoInput(t)
-	d := in.Session.Items[0].Decisions[0]
+	input := demoInput(t)
+	d := input.Session.Items[0].Decisions[0]
 	for i := range 300 {
 		who := fmt.Sprint("p-", i)
-		in.Initiative.Participants = append(in.Initiative.Participants, &apiv1.ParticipantView{
+		input.Initiative.Participants = append(input.Initiative.Participants, &apiv1.ParticipantView{
 			Participant: who, Name: fmt.Sprint("Persona ", i),
 		})
 		d.Electors = append(d.Electors, &eventv1.Elector{
@@ -167,10 +163,10 @@ func TestMinutesShortenLargeTables(t *testing.T) {
 	}
 
 	for _, short := range []bool{false, true} {
-		in.Short = short
-		page := doctest.HTML(t, "it", buildMinutes("it", in))
-		if has := strings.Contains(page, "Persona 299"); has == short {
-			t.Errorf("short %v: somebody is there: %v", short, has)
+		input.Short = short
+		page := doctest.HTML(t, "it", buildMinutes("it", input))
+		if listed := strings.Contains(page, "Persona 299"); listed == short {
+			t.Errorf("short %v: somebody is there: %v", short, listed)
 		}
 		if way := strings.Contains(page, `href="?all&amp;lang=it#decision-`) &&
 			strings.Contains(page, ">tutte le 3"); way != short {
@@ -199,23 +195,23 @@ func TestMinutesApprovalCountsOnlyAttendees(t *testing.T) {
 
 func TestPagesContainNoTextKeys(t *testing.T) {
 	t.Parallel()
-	in := demoInput(t)
+	input := demoInput(t)
 	decision := decisions.Input{
-		Decision: in.Session.Items[0].Decisions[0], Initiative: in.Initiative, Roles: in.Roles[0].Roles,
+		Decision: input.Session.Items[0].Decisions[0], Initiative: input.Initiative, Roles: input.Roles[0].Roles,
 		Me: "pseudonym-of-u1",
 	}
 
 	for _, lang := range doctest.Locales() {
-		page := doctest.HTML(t, lang, buildMinutes(lang, in)) + doctest.HTML(t, lang, decisions.Decision(lang, decision))
+		page := doctest.HTML(t, lang, buildMinutes(lang, input)) + doctest.HTML(t, lang, decisions.Decision(lang, decision))
 		doctest.WantNoTexts(t, string(lang), page, "page/", "reason/", "flag/", "…", "{{", "UNSPECIFIED")
 	}
 }
 
 func TestMinutesExplainARepeatedQuestion(t *testing.T) {
 	t.Parallel()
-	in := demoInput(t)
-	in.Session.Items[0].Decisions[0].AskedAgain = &apiv1.AskedAgainView{
+	input := demoInput(t)
+	input.Session.Items[0].Decisions[0].AskedAgain = &apiv1.AskedAgainView{
 		Before: "Alle sei?", Removed: "sei?", Added: "due?",
 	}
-	doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutes("it", in)), "Il testo è cambiato", "sei?", "due?")
+	doctest.WantTexts(t, "minutes", doctest.Markdown(t, buildMinutes("it", input)), "Il testo è cambiato", "sei?", "due?")
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -21,9 +22,9 @@ func parts(t *testing.T, data []byte, document string) (words string, names []st
 		t.Fatal(err)
 	}
 
-	for _, f := range z.File {
-		names = append(names, f.Name)
-		r, err := f.Open()
+	for _, file := range z.File {
+		names = append(names, file.Name)
+		r, err := file.Open()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -33,7 +34,7 @@ func parts(t *testing.T, data []byte, document string) (words string, names []st
 			t.Fatal(err)
 		}
 
-		if f.Name == "mimetype" {
+		if file.Name == "mimetype" {
 			continue
 		}
 
@@ -45,12 +46,12 @@ func parts(t *testing.T, data []byte, document string) (words string, names []st
 			}
 
 			if err != nil {
-				t.Fatalf("%s: %v", f.Name, err)
+				t.Fatalf("%s: %v", file.Name, err)
 			}
 
 			switch x := token.(type) {
 			case xml.CharData:
-				if f.Name == document {
+				if file.Name == document {
 					words += string(x)
 				}
 			case xml.StartElement:
@@ -68,9 +69,9 @@ func parts(t *testing.T, data []byte, document string) (words string, names []st
 func TestOfficeFilesEqualTheMarkdownMinutes(t *testing.T) {
 	t.Parallel()
 
-	in := demoInput(t)
-	in.Session.Items[0].Title = `<w:p>&"Bilancio"` + "\x01\nseconda riga  due spazi"
-	d := buildMinutes("it", in)
+	input := demoInput(t)
+	input.Session.Items[0].Title = `<w:p>&"Bilancio"` + "\x01\nseconda riga  due spazi"
+	d := buildMinutes("it", input)
 	for name, write := range map[string]func(io.Writer, doc.Locale, doc.Document) error{
 		"word/document.xml": doc.DOCX, "content.xml": doc.ODT,
 	} {
@@ -80,13 +81,9 @@ func TestOfficeFilesEqualTheMarkdownMinutes(t *testing.T) {
 		}
 
 		got, names := parts(t, b.Bytes(), name)
-		for _, want := range []string{
+		doctest.WantTexts(t, name, strings.ReplaceAll(got, "  ", " "),
 			"Che cosa abbiamo deciso", `<w:p>&"Bilancio"`, "due spazi", "Prossimo incontro", "Quale ruolo hanno avuto i gruppi",
-		} {
-			if !strings.Contains(strings.ReplaceAll(got, "  ", " "), want) {
-				t.Errorf("%s does not say %q", name, want)
-			}
-		}
+		)
 
 		if name == "content.xml" && names[0] != "mimetype" {
 			t.Errorf("an OpenDocument file begins with its kind, not with %s", names[0])

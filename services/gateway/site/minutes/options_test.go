@@ -78,28 +78,28 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 			"Opzione"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			in := demoInput(t)
-			d := in.Session.Items[0].Decisions[0]
-			id := d.Id
-			proto.Reset(d)
-			proto.Merge(d, c.d)
+			input := demoInput(t)
+			decision := input.Session.Items[0].Decisions[0]
+			id := decision.Id
+			proto.Reset(decision)
+			proto.Merge(decision, c.d)
 
-			d.Id, d.Question, d.Phase = id, "Quando?", apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+			decision.Id, decision.Question, decision.Phase = id, "Quando?", apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 			if c.d.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_MAJORITY {
 				for i, title := range []string{"Sabato", "Domenica", ""} {
-					d.Options = append(d.Options, &apiv1.OptionView{
+					decision.Options = append(decision.Options, &apiv1.OptionView{
 						Id: []string{"a", "b", "none"}[i], Title: title, Place: c.place[i], Votes: c.votes[i], Tied: c.tied && i < 2,
 					})
 				}
 			}
 
 			if name == "advice" {
-				d.Options[0].Advised, d.Options[1].Advised = 2, 1
+				decision.Options[0].Advised, decision.Options[1].Advised = 2, 1
 			}
 
-			in.Session.Items, in.Roles = in.Session.Items[:1], nil
-			in.Session.Items[0].Decisions = in.Session.Items[0].Decisions[:1]
-			page := doctest.Markdown(t, buildMinutes("it", in))
+			input.Session.Items, input.Roles = input.Session.Items[:1], nil
+			input.Session.Items[0].Decisions = input.Session.Items[0].Decisions[:1]
+			page := doctest.Markdown(t, buildMinutes("it", input))
 			for _, want := range c.says {
 				if !strings.Contains(page, want) {
 					t.Errorf("it lacks %q:\n%s", want, page)
@@ -107,7 +107,7 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 			}
 
 			if won := `<span class="text"><strong>Sabato</strong></span>`; c.place[0] > 0 &&
-				!strings.Contains(doctest.HTML(t, "it", buildMinutes("it", in)), won) {
+				!strings.Contains(doctest.HTML(t, "it", buildMinutes("it", input)), won) {
 				t.Error("what was chosen does not stand out on the page")
 			}
 			if strings.Contains(page, c.never) {

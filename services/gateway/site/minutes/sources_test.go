@@ -21,8 +21,8 @@ func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 		return &apiv1.OptionResult{Title: title, People: people}
 	}
 
-	in := demoInput(t)
-	item := in.Session.Items[0]
+	input := demoInput(t)
+	item := input.Session.Items[0]
 
 	question := func(text string, answered uint32, options ...*apiv1.OptionResult) *apiv1.QuestionView {
 		return &apiv1.QuestionView{
@@ -41,47 +41,43 @@ func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 		Reply: &apiv1.ReplyView{Reply: eventv1.AnswerReply_ANSWER_REPLY_PARTLY, Text: "Apriamo da maggio"},
 	}
 
-	end := in.Session.Session.ClosedAt.AsTime()
+	end := input.Session.Session.ClosedAt.AsTime()
 	source.ClosesAt, source.Reply.At = timestamppb.New(end.Add(-time.Hour)), timestamppb.New(end.Add(-time.Minute))
-	in.Sources = []*apiv1.QuestionnaireView{source}
-	said := doctest.Markdown(t, buildMinutes("it", in))
+	input.Sources = []*apiv1.QuestionnaireView{source}
+	text := doctest.Markdown(t, buildMinutes("it", input))
 
-	for _, want := range []string{
+	doctest.WantTexts(t, "page", text,
 		"Quando? – Più scelta: Mattina (8 su 14)", "Dove? – Più scelta: Qui\n", "Con chi? – Hanno risposto meno di 5",
 		"Ne facciamo una parte. Apriamo da maggio",
-	} {
-		if !strings.Contains(said, want) {
-			t.Errorf("the minutes lack %q:\n%s", want, said)
-		}
-	}
+	)
 
 	source.Reply.At = timestamppb.New(end.Add(time.Minute))
-	if said := doctest.Markdown(t, buildMinutes("it", in)); strings.Contains(said, "Apriamo da maggio") {
+	if text := doctest.Markdown(t, buildMinutes("it", input)); strings.Contains(text, "Apriamo da maggio") {
 		t.Error("a later reply changes the minutes")
 	}
 
 	source.ClosesAt = source.Reply.At
-	if said := doctest.Markdown(t, buildMinutes("it", in)); strings.Contains(said, "Domande sugli orari") {
+	if text := doctest.Markdown(t, buildMinutes("it", input)); strings.Contains(text, "Domande sugli orari") {
 		t.Error("a later result changes the minutes")
 	}
 
 	source.ClosesAt = timestamppb.New(end.Add(-time.Hour))
 	source.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 
-	if said := doctest.Markdown(t, buildMinutes("it", in)); strings.Contains(said, "Mattina") {
+	if text := doctest.Markdown(t, buildMinutes("it", input)); strings.Contains(text, "Mattina") {
 		t.Error("the minutes show answers before the close")
 	}
 
 	source.Item = "csm:another"
-	if said := doctest.Markdown(t, buildMinutes("it", in)); strings.Contains(said, "Domande sugli orari") {
+	if text := doctest.Markdown(t, buildMinutes("it", input)); strings.Contains(text, "Domande sugli orari") {
 		t.Error("the questions appear on another item")
 	}
 
 	item.Sources = []*apiv1.ItemSource{{Questionnaire: source.Id}, {
 		Session: "csm:f1", FocusGroup: true, Title: "I familiari",
 	}}
-	said = doctest.Markdown(t, buildMinutes("it", in))
-	if !strings.Contains(said, "Domande sugli orari") || !strings.Contains(said, "I familiari") {
-		t.Errorf("the minutes lack sources that were linked to the item:\n%s", said)
+	text = doctest.Markdown(t, buildMinutes("it", input))
+	if !strings.Contains(text, "Domande sugli orari") || !strings.Contains(text, "I familiari") {
+		t.Errorf("the minutes lack sources that were linked to the item:\n%s", text)
 	}
 }

@@ -14,13 +14,13 @@ import (
 // The summary on the first page of the minutes: decisions, tasks with their
 // due dates, open questions, and the next session.
 
-func (m builder) summary() []doc.Block {
-	blocks := []doc.Block{m.Section("decided", "page/decided", m.decisions()...)}
-	blocks = append(blocks, m.tasks()...)
-	if open := m.openQuestions(); len(open) > 0 {
-		blocks = append(blocks, m.Section("open", "page/stays-open", doc.Bullets(open)))
+func (b builder) summary() []doc.Block {
+	blocks := []doc.Block{b.Section("decided", "page/decided", b.decisions()...)}
+	blocks = append(blocks, b.tasks()...)
+	if open := b.openQuestions(); len(open) > 0 {
+		blocks = append(blocks, b.Section("open", "page/stays-open", doc.Bullets(open)))
 	}
-	return append(blocks, m.Section("next", "page/next-session", m.next()))
+	return append(blocks, b.Section("next", "page/next-session", b.next()))
 }
 
 // hasResult reports whether a decision is closed with a result.
@@ -29,18 +29,18 @@ func hasResult(d *apiv1.DecisionView) bool {
 }
 
 // decisions lists each decision with its result and the role of users.
-func (m builder) decisions() []doc.Block {
+func (b builder) decisions() []doc.Block {
 	var lines []doc.Line
-	for _, i := range m.input.Session.GetItems() {
-		for _, d := range i.Decisions {
-			if !hasResult(d) {
+	for _, i := range b.input.Session.GetItems() {
+		for _, decision := range i.Decisions {
+			if !hasResult(decision) {
 				continue
 			}
 
-			l := decisionSubject(d).Add(" – ", decisions.Builder{People: m.People, Decision: d}.Result()...).Add(".")
-			if d.Contested { // the role is withheld until the dispute is settled
-				l = l.Add(" " + m.Say("page/contested"))
-			} else if role := m.usersRole(d); role != "" {
+			l := decisionSubject(decision).Add(" – ", decisions.Builder{People: b.People, Decision: decision}.Result()...).Add(".")
+			if decision.Contested { // the role is withheld until the dispute is settled
+				l = l.Add(" " + b.Say("page/contested"))
+			} else if role := b.usersRole(decision); role != "" {
 				l = l.Add(" " + role)
 			}
 
@@ -49,7 +49,7 @@ func (m builder) decisions() []doc.Block {
 	}
 
 	if len(lines) == 0 {
-		return []doc.Block{m.Empty("page/nothing-decided")}
+		return []doc.Block{b.Empty("page/nothing-decided")}
 	}
 
 	return []doc.Block{doc.Bullets(lines)}
@@ -69,14 +69,14 @@ var usersRoles = map[string]string{
 	"other": "page/users-role-other",
 }
 
-func (m builder) usersRole(d *apiv1.DecisionView) string {
-	for _, r := range m.input.Roles {
+func (b builder) usersRole(d *apiv1.DecisionView) string {
+	for _, r := range b.input.Roles {
 		if r.Initiative+":"+r.Session+":"+r.Id != d.Id {
 			continue
 		}
 		for _, j := range r.Roles {
 			if j.Who == evidence.Strict {
-				return m.Say(usersRoles[j.Role])
+				return b.Say(usersRoles[j.Role])
 			}
 		}
 	}
@@ -85,88 +85,88 @@ func (m builder) usersRole(d *apiv1.DecisionView) string {
 }
 
 // tasks lists who does what by when. Before a session, these are the open tasks of earlier sessions.
-func (m builder) tasks() []doc.Block {
+func (b builder) tasks() []doc.Block {
 	var lines []doc.Line
-	for _, t := range m.input.Session.GetTasks() {
-		if t.End == eventv1.TaskEnd_TASK_END_DROPPED || t.Text == "" {
+	for _, task := range b.input.Session.GetTasks() {
+		if task.End == eventv1.TaskEnd_TASK_END_DROPPED || task.Text == "" {
 			continue
 		}
 
-		who := m.Say("page/task-nobody")
-		if t.Participant != "" {
-			who = m.taskOwner(t.Participant)
+		who := b.Say("page/task-nobody")
+		if task.Participant != "" {
+			who = b.taskOwner(task.Participant)
 		}
 
-		l := append(doc.Strong(who), doc.Piece{Text: ": "}, doc.Piece{Text: t.Text, Verbatim: true})
-		if t.Due != "" {
-			l = l.Add(" – " + m.Say("page/task-due", "day", m.FormatDay(t.Due)))
+		line := append(doc.Strong(who), doc.Piece{Text: ": "}, doc.Piece{Text: task.Text, Verbatim: true})
+		if task.Due != "" {
+			line = line.Add(" – " + b.Say("page/task-due", "day", b.FormatDay(task.Due)))
 		}
-		if t.End == eventv1.TaskEnd_TASK_END_DONE {
-			l = l.Add(" – " + m.Label(t.End))
+		if task.End == eventv1.TaskEnd_TASK_END_DONE {
+			line = line.Add(" – " + b.Label(task.End))
 		}
 
-		lines = append(lines, l)
+		lines = append(lines, line)
 	}
 
 	switch {
 	case len(lines) > 0:
-		return []doc.Block{m.Section("tasks", "page/tasks", doc.Bullets(lines))}
-	case m.input.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_PREPARED:
+		return []doc.Block{b.Section("tasks", "page/tasks", doc.Bullets(lines))}
+	case b.input.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_PREPARED:
 		return nil
 	}
 
-	return []doc.Block{m.Section("tasks", "page/tasks", m.Empty("page/no-tasks"))}
+	return []doc.Block{b.Section("tasks", "page/tasks", b.Empty("page/no-tasks"))}
 }
 
 // taskOwner returns the name of a task's owner, or a few words if the minutes do not name the person. A short id would
 // not look like a person.
-func (m builder) taskOwner(id string) string {
-	if v := m.ByID[id]; v != nil && !v.Forgotten && v.Ref != "" && m.Name(id) == typed.Own(v.Ref) {
-		return m.Say("page/unnamed")
+func (b builder) taskOwner(id string) string {
+	if v := b.ByID[id]; v != nil && !v.Forgotten && v.Ref != "" && b.Name(id) == typed.Own(v.Ref) {
+		return b.Say("page/unnamed")
 	}
-	return m.Name(id)
+	return b.Name(id)
 }
 
 // emptyItemText describes an agenda item without contributions and decisions. The minutes
 // call it "not reached" only if the session is closed and recorded its progress
 // through the agenda. Otherwise people may have discussed the item without notes.
-func (m builder) emptyItemText(i *apiv1.ItemView) string {
-	reached := func(x *apiv1.ItemView) bool { return x.ReachedAt != nil }
-	switch s := m.input.Session; {
+func (b builder) emptyItemText(i *apiv1.ItemView) string {
+	reached := func(item *apiv1.ItemView) bool { return item.ReachedAt != nil }
+	switch s := b.input.Session; {
 	case reached(i):
-		return m.Say("page/reached", "time", doc.FormatClock(i.ReachedAt))
+		return b.Say("page/reached", "time", doc.FormatClock(i.ReachedAt))
 	case s.GetSession().GetClosedAt() != nil && slices.ContainsFunc(s.GetItems(), reached):
-		return m.Say("page/not-reached")
+		return b.Say("page/not-reached")
 	}
 
-	return m.Say("page/nothing-written")
+	return b.Say("page/nothing-written")
 }
 
 // openQuestions lists questions without a result, and items without contributions and decisions.
-func (m builder) openQuestions() (lines []doc.Line) {
-	for _, i := range m.input.Session.GetItems() {
+func (b builder) openQuestions() (lines []doc.Line) {
+	for _, i := range b.input.Session.GetItems() {
 		empty := len(i.Decisions) == 0 && len(i.Contributions) == 0 && i.EarlierContributions == 0
 		if empty && i.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
-			lines = append(lines, doc.OwnWords(i.Title).Add(" – "+m.emptyItemText(i)))
+			lines = append(lines, doc.OwnWords(i.Title).Add(" – "+b.emptyItemText(i)))
 		}
 
-		for _, d := range i.Decisions {
-			repeated := slices.ContainsFunc(i.Decisions, func(other *apiv1.DecisionView) bool { return other.Repeats == d.Id })
-			if hasResult(d) || repeated || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
+		for _, decision := range i.Decisions {
+			repeated := slices.ContainsFunc(i.Decisions, func(other *apiv1.DecisionView) bool { return other.Repeats == decision.Id })
+			if hasResult(decision) || repeated || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
 				continue
 			}
 
-			c := decisions.Builder{People: m.People, Decision: d}
-			why := c.State()
-			if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-				why = m.Label(d.Outcome) + "."
-				if reason := decisions.OutcomeReason(m.Locale, d); reason != "" {
+			text := decisions.Builder{People: b.People, Decision: decision}
+			why := text.State()
+			if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+				why = b.Label(decision.Outcome) + "."
+				if reason := decisions.OutcomeReason(b.Locale, decision); reason != "" {
 					why += " " + reason + "."
 				}
 			}
 
-			l := decisionSubject(d).Add(" – " + why)
-			if level := c.TiedOptions(); level != nil {
+			l := decisionSubject(decision).Add(" – " + why)
+			if level := text.TiedOptions(); level != nil {
 				l = l.Add(" ", level...).Add(".")
 			}
 
@@ -178,10 +178,10 @@ func (m builder) openQuestions() (lines []doc.Line) {
 }
 
 // next returns the next planned session after this one.
-func (m builder) next() doc.Block {
-	here := doc.SessionStart(m.input.Session.GetSession())
+func (b builder) next() doc.Block {
+	here := doc.SessionStart(b.input.Session.GetSession())
 	var next *apiv1.SessionSummary
-	for _, s := range m.input.Initiative.GetSessions() {
+	for _, s := range b.input.Initiative.GetSessions() {
 		later := s.StartsAt != nil && (here == nil || s.StartsAt.AsTime().After(here.AsTime()))
 		if !later || s.Forgotten || s.Phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
 			continue
@@ -192,10 +192,10 @@ func (m builder) next() doc.Block {
 	}
 
 	if next == nil {
-		return m.Empty("page/no-next-session")
+		return b.Empty("page/no-next-session")
 	}
 
-	l := doc.Strong(m.Moment(next.StartsAt))
+	l := doc.Strong(b.Moment(next.StartsAt))
 	for _, text := range []string{next.Title, next.Place} {
 		if text != "" {
 			l = append(l, doc.Piece{Text: " – "}, doc.Piece{Text: text, Verbatim: true})

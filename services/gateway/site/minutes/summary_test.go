@@ -15,22 +15,18 @@ import (
 func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 	t.Parallel()
 
-	in := demoInput(t)
+	input := demoInput(t)
 	reached := timestamppb.New(time.Date(2026, 3, 5, 9, 5, 0, 0, time.UTC))
-	in.Session.Items = []*apiv1.ItemView{{Title: "Sala", ReachedAt: reached}, {Title: "Orto"}}
-	said := doctest.Markdown(t, buildMinutes("en", in))
+	input.Session.Items = []*apiv1.ItemView{{Title: "Sala", ReachedAt: reached}, {Title: "Orto"}}
+	text := doctest.Markdown(t, buildMinutes("en", input))
 
-	for _, want := range []string{
+	doctest.WantTexts(t, "page", text,
 		"Sala – the meeting came to it at 10:05. No words are written down.", "Orto – the meeting did not come to it.",
-	} {
-		if !strings.Contains(said, want) {
-			t.Errorf("the minutes do not say %q", want)
-		}
-	}
+	)
 
-	in.Session.Items[0].ReachedAt = nil // the session did not record its current item
-	if said = doctest.Markdown(t, buildMinutes("en", in)); strings.Contains(said, "did not come to it") ||
-		!strings.Contains(said, "Orto – nothing is written down about it.") {
+	input.Session.Items[0].ReachedAt = nil // the session did not record its current item
+	if text = doctest.Markdown(t, buildMinutes("en", input)); strings.Contains(text, "did not come to it") ||
+		!strings.Contains(text, "Orto – nothing is written down about it.") {
 		t.Error("the minutes say more than the record")
 	}
 }
@@ -38,18 +34,14 @@ func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 func TestMinutes_NameTheTaskOwner(t *testing.T) {
 	t.Parallel()
 
-	in := demoInput(t)
-	in.Session.Tasks = []*apiv1.TaskView{
+	input := demoInput(t)
+	input.Session.Tasks = []*apiv1.TaskView{
 		{Text: "Telefonare", Participant: "pseudonym-of-u1"}, {Text: "Scrivere", Participant: "pseudonym-of-u2"},
 		{Text: "Aprire"},
 	}
-	said := doctest.Markdown(t, buildMinutes("en", in))
+	text := doctest.Markdown(t, buildMinutes("en", input))
 
-	for _, want := range []string{
+	doctest.WantTexts(t, "page", text,
 		"**Ada**: Telefonare", "**A person who is not named here**: Scrivere", "**Somebody is needed**: Aprire",
-	} {
-		if !strings.Contains(said, want) {
-			t.Errorf("the minutes do not say %q", want)
-		}
-	}
+	)
 }

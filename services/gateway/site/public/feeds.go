@@ -15,21 +15,21 @@ import (
 
 // feedsPage builds the page. base is the address of this server, and readers
 // that of its NATS, or "" if it is not accessible.
-func feedsPage(l doc.Locale, base, readers string) doc.Document {
+func feedsPage(loc doc.Locale, base, readers string) doc.Document {
 	document := doc.Document{
-		Kind: "Tavolo", Title: l.Plain("page/feeds"),
+		Kind: "Tavolo", Title: loc.Plain("page/feeds"),
 		Actions: doc.Line{
-			l.Link("page/open-public", "/public"), l.Link("page/feeds-sample-atom", "/feeds/sample.atom"),
-			l.Link("page/feeds-sample-json", "/feeds/sample.json"),
+			loc.Link("page/open-public", "/public"), loc.Link("page/feeds-sample-atom", "/feeds/sample.atom"),
+			loc.Link("page/feeds-sample-json", "/feeds/sample.json"),
 		},
 	}
 
-	copied := l.Copyable
+	copied := loc.Copyable
 	curl := func(id, path, more string) doc.Block {
 		return copied(id, "curl "+more+"-H \"Authorization: Bearer $TOKEN\" \""+base+path+"\"")
 	}
 
-	paragraph := l.Paragraph
+	paragraph := loc.Paragraph
 	overNATS := []doc.Block{paragraph("page/feeds-nats-closed")}
 	if readers != "" { // any user name works, except those of services
 		// --password= allows tokens that begin with a dash. A request lasts
@@ -49,24 +49,24 @@ func feedsPage(l doc.Locale, base, readers string) doc.Document {
 	document.Feed = "/public/feed.atom"
 	document.Blocks = []doc.Block{
 		paragraph("page/feeds-what"),
-		l.Section(
+		loc.Section(
 			"ways", "page/feeds-ways",
-			append([]doc.Block{paragraph("page/feeds-free")}, publicFeedLinks(l, base, "/public")...)...,
+			append([]doc.Block{paragraph("page/feeds-free")}, publicFeedLinks(loc, base, "/public")...)...,
 		),
-		l.Section("code", "page/feeds-code", paragraph("page/feeds-code-why"),
-			doc.Numbered(l.Lines("page/feeds-step-1", "page/feeds-step-2", "page/feeds-step-3")),
-			doc.Paragraph(doc.Line{l.Link("page/feeds-code-give", "/following")})),
-		l.Section(
+		loc.Section("code", "page/feeds-code", paragraph("page/feeds-code-why"),
+			doc.Numbered(loc.Lines("page/feeds-step-1", "page/feeds-step-2", "page/feeds-step-3")),
+			doc.Paragraph(doc.Line{loc.Link("page/feeds-code-give", "/following")})),
+		loc.Section(
 			"reader", "page/feeds-reader-code", paragraph("page/feeds-reader-how"), copied("atom", base+"/v1/feeds/atom"),
 			copied("json", base+"/v1/feeds/json"), paragraph("page/feeds-basic"),
 		),
-		l.Section(
+		loc.Section(
 			"program", "page/feeds-program",
 			append([]doc.Block{copied("token", "TOKEN=..."), paragraph("page/feeds-token")}, program...)...,
 		),
-		l.Section(
+		loc.Section(
 			"promises", "page/feeds-promises",
-			doc.Bullets(l.Lines(
+			doc.Bullets(loc.Lines(
 				"page/feeds-promise-order", "page/feeds-promise-id", "page/feeds-promise-again", "page/feeds-promise-people",
 				"page/feeds-promise-recall",
 			)),
@@ -78,17 +78,17 @@ func feedsPage(l doc.Locale, base, readers string) doc.Document {
 }
 
 // publicFeedLinks returns the three ways to follow public data without a token, with the addresses below path.
-func publicFeedLinks(l doc.Locale, base, path string) []doc.Block {
+func publicFeedLinks(loc doc.Locale, base, path string) []doc.Block {
 	return []doc.Block{
-		l.Section(
-			"news", "page/feeds-reader", l.Paragraph("page/feeds-reader-free"),
-			l.Copyable("public-atom", base+path+"/feed.atom"),
+		loc.Section(
+			"news", "page/feeds-reader", loc.Paragraph("page/feeds-reader-free"),
+			loc.Copyable("public-atom", base+path+"/feed.atom"),
 		),
-		l.Section(
-			"calendar", "page/feeds-calendar", l.Paragraph("page/feeds-calendar-free"),
-			l.Copyable("public-ics", base+path+"/calendar.ics"),
+		loc.Section(
+			"calendar", "page/feeds-calendar", loc.Paragraph("page/feeds-calendar-free"),
+			loc.Copyable("public-ics", base+path+"/calendar.ics"),
 		),
-		l.Section("mail", "page/feeds-mail", l.Paragraph("page/feeds-mail-how")),
+		loc.Section("mail", "page/feeds-mail", loc.Paragraph("page/feeds-mail-how")),
 	}
 }
 

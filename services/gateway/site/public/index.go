@@ -19,61 +19,61 @@ import (
 // indexPage lists what can be read without JavaScript: the minutes of every session and the page of every decision, by
 // initiative. With titlesOnly set, it lists only the initiatives, each with a link to its own index.
 func indexPage(
-	l doc.Locale, workspaces []*apiv1.WorkspaceView, initiatives map[string][]*apiv1.InitiativeView, names bool,
+	loc doc.Locale, workspaces []*apiv1.WorkspaceView, initiatives map[string][]*apiv1.InitiativeView, names bool,
 ) doc.Document {
-	document := doc.Document{Kind: "Tavolo", Title: l.Plain("page/index")}
-	for _, w := range workspaces {
+	document := doc.Document{Kind: "Tavolo", Title: loc.Plain("page/index")}
+	for _, department := range workspaces {
 		var blocks []doc.Block
-		for _, i := range initiatives[w.Id] {
-			id := w.Id + "-" + i.GetInitiative().GetId()
-			blocks = append(blocks, doc.NewSection(id, doc.OwnWords(i.GetInitiative().GetTitle()), index(l, w.Id, i)...))
+		for _, i := range initiatives[department.Id] {
+			id := department.Id + "-" + i.GetInitiative().GetId()
+			blocks = append(blocks, doc.NewSection(id, doc.OwnWords(i.GetInitiative().GetTitle()), index(loc, department.Id, i)...))
 		}
 
-		if names && len(w.Initiatives) > 0 {
+		if names && len(department.Initiatives) > 0 {
 			var lines []doc.Line
-			for _, i := range w.Initiatives {
-				query := url.Values{"workspace": {w.Id}, "initiative": {i.Id}}
+			for _, i := range department.Initiatives {
+				query := url.Values{"workspace": {department.Id}, "initiative": {i.Id}}
 				lines = append(lines, doc.Line{{Text: i.Title, Verbatim: true, Href: "/pages?" + query.Encode()}})
 			}
 			blocks = append(blocks, doc.Bullets(lines))
 		}
 
 		if len(blocks) == 0 {
-			blocks = []doc.Block{l.Empty("page/index-empty")}
+			blocks = []doc.Block{loc.Empty("page/index-empty")}
 		}
 
-		document.Blocks = append(document.Blocks, doc.NewSection(w.Id, doc.OwnWords(export.DepartmentName(w)), blocks...))
+		document.Blocks = append(document.Blocks, doc.NewSection(department.Id, doc.OwnWords(export.DepartmentName(department)), blocks...))
 	}
 
 	if len(document.Blocks) == 0 {
-		document.Blocks = []doc.Block{l.Empty("page/index-empty")}
+		document.Blocks = []doc.Block{loc.Empty("page/index-empty")}
 	}
 
 	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 
-func index(l doc.Locale, workspace string, i *apiv1.InitiativeView) (blocks []doc.Block) {
+func index(loc doc.Locale, workspace string, group *apiv1.InitiativeView) (blocks []doc.Block) {
 	var sessions, decisions []doc.Line
-	for _, s := range i.Sessions {
+	for _, s := range group.Sessions {
 		sessions = append(sessions, doc.Line{{
-			Text: typed.Own(s.Title) + " – " + l.Date(doc.SessionStart(s)), Href: "/w/" + workspace + "/s/" + s.Id + "/minutes",
+			Text: typed.Own(s.Title) + " – " + loc.Date(doc.SessionStart(s)), Href: "/w/" + workspace + "/s/" + s.Id + "/minutes",
 		}})
 	}
 
-	for _, d := range i.Decisions {
+	for _, d := range group.Decisions {
 		line := doc.Line{{Text: cmp.Or(typed.Own(d.Question), d.Id), Href: "/w/" + workspace + "/d/" + d.Id + "/page"}}
 		if d.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-			line = line.Add(" – ", l.ListedOutcome(d)...)
+			line = line.Add(" – ", loc.ListedOutcome(d)...)
 		}
 		decisions = append(decisions, line)
 	}
 
 	if len(sessions) > 0 {
-		blocks = append(blocks, doc.Paragraph(doc.Strong(l.Say("page/index-sessions"))), doc.Bullets(sessions))
+		blocks = append(blocks, doc.Paragraph(doc.Strong(loc.Say("page/index-sessions"))), doc.Bullets(sessions))
 	}
 	if len(decisions) > 0 {
-		blocks = append(blocks, doc.Paragraph(doc.Strong(l.Say("page/index-decisions"))), doc.Bullets(decisions))
+		blocks = append(blocks, doc.Paragraph(doc.Strong(loc.Say("page/index-decisions"))), doc.Bullets(decisions))
 	}
 
 	return blocks

@@ -8,6 +8,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -15,7 +16,7 @@ import (
 func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
 	t.Parallel()
 
-	all := []*apiv1.WorkspaceView{{
+	departments := []*apiv1.WorkspaceView{{
 		Id: "dsm", Name: "Vallechiara",
 		Initiatives: []*apiv1.InitiativeSummary{{Id: "orari", Title: "Gli orari"}, {
 			Id: "pranzo", Title: "Il pranzo <insieme>",
@@ -23,13 +24,13 @@ func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
 	}}
 	views := map[string][]*apiv1.InitiativeView{
 		"dsm": {{
-			Initiative: all[0].Initiatives[0], Decisions: []*apiv1.DecisionSummary{{Id: "orari:s:d", Question: "Di sabato?"}},
+			Initiative: departments[0].Initiatives[0], Decisions: []*apiv1.DecisionSummary{{Id: "orari:s:d", Question: "Di sabato?"}},
 		}},
 	}
 
 	page := func(names bool) string {
 		var b bytes.Buffer
-		if err := indexPage("it", all, views, names).Render(&b, doc.Frame{
+		if err := indexPage("it", departments, views, names).Render(&b, doc.Frame{
 			Lang: "it", Here: &url.URL{Path: "/pages"},
 		}); err != nil {
 			t.Fatal(err)
@@ -53,7 +54,7 @@ func TestListsNameTheChosenOption(t *testing.T) {
 	t.Parallel()
 
 	adopted, closed := eventv1.Outcome_OUTCOME_ADOPTED, apiv1.DecisionPhase_DECISION_PHASE_CLOSED
-	in := &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Gli orari"}, Decisions: []*apiv1.DecisionSummary{
+	group := &apiv1.InitiativeView{Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Gli orari"}, Decisions: []*apiv1.DecisionSummary{
 		{
 			Id: "orari:s:d1", Question: "Quando?", Phase: closed, Outcome: adopted, Options: 3, Winners: []string{"sab", "dom"},
 			WinnerTitles: []string{"Di <sabato>", ""},
@@ -67,27 +68,23 @@ func TestListsNameTheChosenOption(t *testing.T) {
 	}}
 
 	department := &apiv1.WorkspaceView{
-		Id: "dsm", Name: "Vallechiara", Initiatives: []*apiv1.InitiativeSummary{in.Initiative},
+		Id: "dsm", Name: "Vallechiara", Initiatives: []*apiv1.InitiativeSummary{group.Initiative},
 	}
 	for name, document := range map[string]doc.Document{
-		"public": decisionsPage("it", "https://example.org", department, []*apiv1.InitiativeView{in}),
-		"index":  indexPage("it", []*apiv1.WorkspaceView{department}, map[string][]*apiv1.InitiativeView{"dsm": {in}}, false),
+		"public": decisionsPage("it", "https://example.org", department, []*apiv1.InitiativeView{group}),
+		"index":  indexPage("it", []*apiv1.WorkspaceView{department}, map[string][]*apiv1.InitiativeView{"dsm": {group}}, false),
 	} {
-		var b bytes.Buffer
-		if err := document.Render(&b, doc.Frame{Lang: "it", Here: &url.URL{Path: "/pages"}}); err != nil {
+		var buffer bytes.Buffer
+		if err := document.Render(&buffer, doc.Frame{Lang: "it", Here: &url.URL{Path: "/pages"}}); err != nil {
 			t.Fatal(err)
 		}
 
-		for _, says := range []string{
+		doctest.WantTexts(t, name, buffer.String(),
 			`Di &lt;sabato&gt; e dom`, `Sono in parità: `, `Qui e Là`, `Nessuna di queste opzioni è stata scelta`, `Approvata`,
-		} {
-			if !strings.Contains(b.String(), says) {
-				t.Errorf("%s does not say %q: %s", name, says, b.String())
-			}
-		}
+		)
 
-		if strings.Count(b.String(), "Approvata") != 1 || strings.Contains(b.String(), "Respinta") {
-			t.Errorf("%s calls a choice adopted or rejected: %s", name, b.String())
+		if strings.Count(buffer.String(), "Approvata") != 1 || strings.Contains(buffer.String(), "Respinta") {
+			t.Errorf("%s calls a choice adopted or rejected: %s", name, buffer.String())
 		}
 	}
 }

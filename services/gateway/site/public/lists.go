@@ -17,20 +17,20 @@ import (
 // decisions, their data, and the ways to follow them.
 
 // departmentsPage lists the departments with public decisions. The given initiatives must be public.
-func departmentsPage(l doc.Locale, departments []*apiv1.WorkspaceView) doc.Document {
+func departmentsPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Document {
 	document := doc.Document{
-		Kind: "Tavolo", Title: l.Plain("page/open-public"), Actions: doc.Line{l.Link("page/feeds", "/feeds")},
+		Kind: "Tavolo", Title: loc.Plain("page/open-public"), Actions: doc.Line{loc.Link("page/feeds", "/feeds")},
 	}
 	document.Feed = "/public/feed.atom"
-	document.Blocks = []doc.Block{l.Paragraph("page/open-public-what")}
+	document.Blocks = []doc.Block{loc.Paragraph("page/open-public-what")}
 
 	var lines []doc.Line
 	for _, d := range departments {
 		name := doc.Line{{Text: departmentName(d), Verbatim: d.Name != "", Href: "/public/" + d.Id}}
-		lines = append(lines, name.Add(" – "+l.Say("page/open-public-groups", "n", doc.Itoa(len(d.Initiatives)))))
+		lines = append(lines, name.Add(" – "+loc.Say("page/open-public-groups", "n", doc.Itoa(len(d.Initiatives)))))
 	}
 
-	document.Blocks = append(document.Blocks, l.BulletsOr(lines, "page/open-public-nothing"))
+	document.Blocks = append(document.Blocks, loc.BulletsOr(lines, "page/open-public-nothing"))
 
 	return document
 }
@@ -38,44 +38,44 @@ func departmentsPage(l doc.Locale, departments []*apiv1.WorkspaceView) doc.Docum
 // decisionsPage lists the decisions of a department's public initiatives, the latest first, and the ways to follow
 // them. base is the address of this server.
 func decisionsPage(
-	l doc.Locale, base string, d *apiv1.WorkspaceView, initiatives []*apiv1.InitiativeView,
+	loc doc.Locale, base string, department *apiv1.WorkspaceView, initiatives []*apiv1.InitiativeView,
 ) doc.Document {
-	document := doc.Document{Kind: l.Say("page/open-public"), Title: doc.OwnWords(departmentName(d)), Actions: doc.Line{
-		{Text: l.Say("page/open-public-all"), Href: "/public"}, l.Link("page/feeds", "#follow"),
-		{Text: l.Say("page/feeds-program"), Href: "/feeds"},
+	document := doc.Document{Kind: loc.Say("page/open-public"), Title: doc.OwnWords(departmentName(department)), Actions: doc.Line{
+		{Text: loc.Say("page/open-public-all"), Href: "/public"}, loc.Link("page/feeds", "#follow"),
+		{Text: loc.Say("page/feeds-program"), Href: "/feeds"},
 	}}
-	data := "/open-data/" + d.Id + "/download"
+	data := "/open-data/" + department.Id + "/download"
 
-	for _, i := range initiatives {
+	for _, group := range initiatives {
 		var lines []doc.Line
-		closed := slices.DeleteFunc(slices.Clone(i.Decisions), func(x *apiv1.DecisionSummary) bool {
-			return x.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+		closed := slices.DeleteFunc(slices.Clone(group.Decisions), func(summary *apiv1.DecisionSummary) bool {
+			return summary.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 		})
 		slices.SortStableFunc(closed, func(a, b *apiv1.DecisionSummary) int {
 			return b.ClosedAt.AsTime().Compare(a.ClosedAt.AsTime())
 		})
 
-		for _, x := range closed {
-			text := cmp.Or(typed.Own(x.Question), x.Id)
+		for _, summary := range closed {
+			text := cmp.Or(typed.Own(summary.Question), summary.Id)
 			line := append(
-				doc.Line{{Text: text, Href: "/w/" + d.Id + "/d/" + x.Id + "/page"}, {Text: " – "}}, l.ListedOutcome(x)...,
+				doc.Line{{Text: text, Href: "/w/" + department.Id + "/d/" + summary.Id + "/page"}, {Text: " – "}}, loc.ListedOutcome(summary)...,
 			)
-			lines = append(lines, line.Add(", "+l.Date(x.ClosedAt)))
+			lines = append(lines, line.Add(", "+loc.Date(summary.ClosedAt)))
 		}
 
-		list := l.BulletsOr(lines, "page/report-no-decisions")
+		list := loc.BulletsOr(lines, "page/report-no-decisions")
 		document.Blocks = append(
-			document.Blocks, doc.NewSection(i.GetInitiative().GetId(), doc.OwnWords(i.GetInitiative().GetTitle()), list),
+			document.Blocks, doc.NewSection(group.GetInitiative().GetId(), doc.OwnWords(group.GetInitiative().GetTitle()), list),
 		)
 	}
 
-	document.Feed = "/public/" + d.Id + "/feed.atom"
-	downloads := []doc.Line{{l.Link("page/open-public-data-zip", data)}, {l.Link(
+	document.Feed = "/public/" + department.Id + "/feed.atom"
+	downloads := []doc.Line{{loc.Link("page/open-public-data-zip", data)}, {loc.Link(
 		"page/open-public-data-votes", data+"?format=popolo",
 	)}}
 	document.Blocks = append(document.Blocks,
-		l.Section("follow", "page/feeds", publicFeedLinks(l, base, "/public/"+d.Id)...),
-		l.Section("data", "page/open-public-data", l.Paragraph("page/open-public-data-what"), doc.Bullets(downloads)))
+		loc.Section("follow", "page/feeds", publicFeedLinks(loc, base, "/public/"+department.Id)...),
+		loc.Section("data", "page/open-public-data", loc.Paragraph("page/open-public-data-what"), doc.Bullets(downloads)))
 	doc.SetLevels(document.Blocks, 2)
 
 	return document

@@ -20,20 +20,20 @@ const (
 )
 
 // newsPage builds the page behind a link in a notice. It does not reveal the recipient.
-func newsPage(l doc.Locale, known, confirmed, stopped bool) forms.Page {
-	page := forms.Page{Kind: "Tavolo", Title: l.Say("page/news")}
-	add := func(do, button string) { page.Forms = append(page.Forms, forms.Form{Act: do, Button: l.Say(button)}) }
+func newsPage(loc doc.Locale, linkValid, confirmed, stopped bool) forms.Page {
+	page := forms.Page{Kind: "Tavolo", Title: loc.Say("page/news")}
+	add := func(do, button string) { page.Forms = append(page.Forms, forms.Form{Act: do, Button: loc.Say(button)}) }
 	switch {
 	case stopped:
-		page.Notes = []string{l.Say("page/news-stopped")}
-	case !known:
-		page.Notes = []string{l.Say("page/news-gone")}
+		page.Notes = []string{loc.Say("page/news-stopped")}
+	case !linkValid:
+		page.Notes = []string{loc.Say("page/news-gone")}
 	case !confirmed:
-		page.Notes = []string{l.Say("page/news-confirm")}
+		page.Notes = []string{loc.Say("page/news-confirm")}
 		add(actConfirmNews, "page/news-confirm-yes")
 		add(actStopNews, "page/news-confirm-no")
 	default:
-		page.Notes = []string{l.Say("page/news-on")}
+		page.Notes = []string{loc.Say("page/news-on")}
 		add(actStopNews, "page/news-stop-yes")
 	}
 

@@ -42,25 +42,25 @@ func offersCodes(q *apiv1.QuestionnaireView) bool {
 
 // answerCodesPage builds the page. codes has the new codes by respondent; without them, it asks for whom to print.
 func answerCodesPage(
-	l doc.Locale, workspace string, q *apiv1.QuestionnaireView, participants []*apiv1.ParticipantView,
+	loc doc.Locale, workspace string, view *apiv1.QuestionnaireView, participants []*apiv1.ParticipantView,
 	codes map[string]string,
 ) Page {
-	page := Page{Kind: l.Say("page/ask-paper"), Title: q.Title, Sheet: &CodeSheet{}}
-	page.Links = []doc.Link{{l.Say("page/ask-back-to"), doc.QuestionnaireAddress(workspace, q.Id)}}
-	people := doc.NewGroupPeople(l, participants)
+	page := Page{Kind: loc.Say("page/ask-paper"), Title: view.Title, Sheet: &CodeSheet{}}
+	page.Links = []doc.Link{{loc.Say("page/ask-back-to"), doc.QuestionnaireAddress(workspace, view.Id)}}
+	people := doc.NewGroupPeople(loc, participants)
 
 	add := func(respondent, name string, preselected bool) {
 		option := forms.Option{Value: respondent, Text: name, Chosen: preselected && len(codes) == 0}
 		page.Sheet.People = append(page.Sheet.People, option)
 		if code := codes[respondent]; code != "" {
 			page.Sheet.Slips = append(page.Sheet.Slips, AnswerSlip{
-				Name: name, Code: doc.GroupByFour(code), Questions: slipQuestions(l.Easy(), q),
+				Name: name, Code: doc.GroupByFour(code), Questions: slipQuestions(loc.Easy(), view),
 			})
 		}
 	}
 
-	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	if len(q.Recipients) == 0 {
+	named := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	if len(view.Recipients) == 0 {
 		for _, p := range participants {
 			if !p.Forgotten && p.MergedInto == "" {
 				add(p.Participant, people.Name(p.Participant), false)
@@ -68,12 +68,12 @@ func answerCodesPage(
 		}
 	}
 
-	for _, r := range q.Recipients {
+	for _, r := range view.Recipients {
 		switch {
 		case r.Organisation != "":
 			add(r.Respondent, r.Organisation, !r.HasCode)
 		case r.Respondent[0] == '#':
-			add(r.Respondent, l.Say("page/ask-person", "n", r.Respondent[1:]), !r.HasCode)
+			add(r.Respondent, loc.Say("page/ask-person", "n", r.Respondent[1:]), !r.HasCode)
 		case !named:
 			add(r.Respondent, people.Name(r.Respondent), false)
 		}
@@ -85,22 +85,22 @@ func answerCodesPage(
 // writingLines is the number of lines for a text.
 const writingLines = 4
 
-func slipQuestions(l doc.Locale, q *apiv1.QuestionnaireView) (all []SlipQuestion) {
-	for _, x := range q.Questions {
-		one := SlipQuestion{Text: x.Text}
-		for _, o := range x.Options {
-			one.Options = append(one.Options, OptionText(l, x.Kind, o))
+func slipQuestions(loc doc.Locale, q *apiv1.QuestionnaireView) (questions []SlipQuestion) {
+	for _, question := range q.Questions {
+		slipQuestion := SlipQuestion{Text: question.Text}
+		for _, o := range question.Options {
+			slipQuestion.Options = append(slipQuestion.Options, OptionText(loc, question.Kind, o))
 		}
 
-		switch x.Kind {
+		switch question.Kind {
 		case eventv1.QuestionKind_QUESTION_KIND_TEXT:
-			one.Lines = make([]int, writingLines)
+			slipQuestion.Lines = make([]int, writingLines)
 		case eventv1.QuestionKind_QUESTION_KIND_NUMBER:
-			one.Lines = make([]int, 1)
+			slipQuestion.Lines = make([]int, 1)
 		}
 
-		all = append(all, one)
+		questions = append(questions, slipQuestion)
 	}
 
-	return all
+	return questions
 }

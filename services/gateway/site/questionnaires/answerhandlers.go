@@ -67,27 +67,27 @@ func showQuestions(r *site.Request) error {
 }
 
 // thanksPage builds the page after the answers were sent or withdrawn.
-func (p *respondent) thanksPage(l doc.Locale, answers url.Values) Page {
-	status := l.Say("page/ask-thanks")
+func (p *respondent) thanksPage(loc doc.Locale, answers url.Values) Page {
+	status := loc.Say("page/ask-thanks")
 	if !p.done {
-		status = l.Say("page/ask-withdrawn")
+		status = loc.Say("page/ask-withdrawn")
 	}
 	page := Page{
-		Kind: l.Say("page/ask"), Title: p.view.Title, Thanks: true, Code: p.code,
-		Notes:       []string{status, l.Say("page/ask-later", "when", l.Moment(p.view.ClosesAt))},
+		Kind: loc.Say("page/ask"), Title: p.view.Title, Thanks: true, Code: p.code,
+		Notes:       []string{status, loc.Say("page/ask-later", "when", loc.Moment(p.view.ClosesAt))},
 		OffersOther: p.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK,
 	}
 
 	if p.named() && p.done {
 		if _, page.Missing = firstMissing(p.view, answers); page.Missing > 0 {
-			page.Notes = append(page.Notes, l.Say("page/ask-stopped"))
+			page.Notes = append(page.Notes, loc.Say("page/ask-stopped"))
 		}
 	}
 	if p.seated || p.code != "" {
-		page.WarnOfRestore(l, p.view)
+		page.WarnOfRestore(loc, p.view)
 	}
 	if p.seated {
-		page.LinkToSession(l, p.workspace, p.view)
+		page.LinkToSession(loc, p.workspace, p.view)
 	}
 
 	return page

@@ -17,38 +17,38 @@ import (
 // The pages with which people answer a questionnaire.
 
 // questionPage builds the page for one question. given are the answers so far, as fields of the form.
-func questionPage(l doc.Locale, q *apiv1.QuestionnaireView, at int, given url.Values) Page {
-	x := q.Questions[at]
+func questionPage(loc doc.Locale, view *apiv1.QuestionnaireView, index int, given url.Values) Page {
+	question := view.Questions[index]
 	if given == nil {
 		given = url.Values{}
 	}
 
-	page := Page{Kind: l.Say("page/ask"), Title: q.Title, Notes: privacyNotes(l, q, at)}
+	page := Page{Kind: loc.Say("page/ask"), Title: view.Title, Notes: privacyNotes(loc, view, index)}
 	page.Question = &QuestionForm{
-		Index: at, Last: nextQuestion(q, at, given) == len(q.Questions),
-		Code: x.Code, Text: x.Text, Typed: given.Get(x.Code), MaxLength: questionnaire.MostCharacters,
-		Position: l.Say("page/ask-place", "n", doc.Itoa(at+1), "all", doc.Itoa(len(q.Questions))),
-		FreeText: x.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT,
-		Several:  x.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
-		Number:   x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER,
-		Note:     x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE,
+		Index: index, Last: nextQuestion(view, index, given) == len(view.Questions),
+		Code: question.Code, Text: question.Text, Typed: given.Get(question.Code), MaxLength: questionnaire.MostCharacters,
+		Position: loc.Say("page/ask-place", "n", doc.Itoa(index+1), "all", doc.Itoa(len(view.Questions))),
+		FreeText: question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT,
+		Several:  question.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
+		Number:   question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER,
+		Note:     question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE,
 		// Answers without names cannot be read again, so they cannot be continued.
-		CanStop: q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && len(q.Questions) > 1,
+		CanStop: view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && len(view.Questions) > 1,
 	}
 
-	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
-		page.Question.Limits = l.Say("page/ask-limits")
+	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
+		page.Question.Limits = loc.Say("page/ask-limits")
 	}
 
-	for _, o := range x.Options {
+	for _, o := range question.Options {
 		page.Question.Options = append(page.Question.Options, forms.Option{
-			Value: o.Code, Text: OptionText(l, x.Kind, o), Chosen: slices.Contains(given[x.Code], o.Code),
+			Value: o.Code, Text: OptionText(loc, question.Kind, o), Chosen: slices.Contains(given[question.Code], o.Code),
 		})
 	}
 
-	for _, other := range q.Questions {
+	for _, other := range view.Questions {
 		for _, value := range given[other.Code] {
-			if other != x {
+			if other != question {
 				page.Carried = append(page.Carried, forms.Option{Name: other.Code, Value: value})
 			}
 		}
@@ -58,27 +58,27 @@ func questionPage(l doc.Locale, q *apiv1.QuestionnaireView, at int, given url.Va
 }
 
 // privacyNotes tells a respondent who will read their answer to a question, and with what it will be compared.
-func privacyNotes(l doc.Locale, q *apiv1.QuestionnaireView, index int) (notes []string) {
+func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (notes []string) {
 	switch {
-	case q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
-		notes = append(notes, l.Say("page/ask-with-name"))
-	case q.Questions[index].Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT: // readers see more than totals
-		notes = append(notes, l.Say("page/ask-text-without-name"))
+	case view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
+		notes = append(notes, loc.Say("page/ask-with-name"))
+	case view.Questions[index].Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT: // readers see more than totals
+		notes = append(notes, loc.Say("page/ask-text-without-name"))
 	default:
-		notes = append(notes, l.Say("page/ask-without-name"))
-		if !asksOrganisations(q) { // their counts need no protection
-			notes = append(notes, l.Say("page/ask-hidden-result", "fewest", doc.Itoa(disclosure.People)))
+		notes = append(notes, loc.Say("page/ask-without-name"))
+		if !asksOrganisations(view) { // their counts need no protection
+			notes = append(notes, loc.Say("page/ask-hidden-result", "fewest", doc.Itoa(disclosure.People)))
 		}
 	}
 
-	if q.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS {
-		notes = append(notes, l.Say("page/ask-rows-read"))
+	if view.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS {
+		notes = append(notes, loc.Say("page/ask-rows-read"))
 	}
 
-	if index == 0 && asksOrganisations(q) && roleQuestion(q) != nil {
-		notes = append(notes, l.Say("page/ask-compares"))
-		if q.EvidencedRoles {
-			notes = append(notes, l.Say("page/ask-adds-role"))
+	if index == 0 && asksOrganisations(view) && roleQuestion(view) != nil {
+		notes = append(notes, loc.Say("page/ask-compares"))
+		if view.EvidencedRoles {
+			notes = append(notes, loc.Say("page/ask-adds-role"))
 		}
 	}
 
@@ -87,27 +87,27 @@ func privacyNotes(l doc.Locale, q *apiv1.QuestionnaireView, index int) (notes []
 
 // WarnOfRestore tells a respondent not to answer twice after a restore. The device of a respondent without a seat and
 // without a code finds its answers again, and needs no warning.
-func (p *Page) WarnOfRestore(l doc.Locale, q *apiv1.QuestionnaireView) {
+func (p *Page) WarnOfRestore(loc doc.Locale, q *apiv1.QuestionnaireView) {
 	if q.BoxReplacedAt != nil {
-		l := l
-		p.Notes = append(p.Notes, l.Say("page/ask-restored", "when", l.Moment(q.BoxReplacedAt)))
+		loc := loc
+		p.Notes = append(p.Notes, loc.Say("page/ask-restored", "when", loc.Moment(q.BoxReplacedAt)))
 	}
 }
 
 // firstMissing returns the index of the first question that the respondent is asked and has not answered, and the
 // number of all such questions. Without any, it returns 0, 0.
-func firstMissing(q *apiv1.QuestionnaireView, given url.Values) (at, missing int) {
-	for i, x := range q.Questions {
-		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[x.Code]) > 0 || !isAsked(x, given) {
+func firstMissing(q *apiv1.QuestionnaireView, given url.Values) (index, missing int) {
+	for i, question := range q.Questions {
+		if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[question.Code]) > 0 || !isAsked(question, given) {
 			continue
 		}
 		if missing == 0 {
-			at = i
+			index = i
 		}
 		missing++
 	}
 
-	return at, missing
+	return index, missing
 }
 
 // answerFields returns the answers of a respondent as fields of the form.
@@ -128,65 +128,65 @@ func answerFields(answers []*commandv1.SecretAnswer) url.Values {
 }
 
 // Continue says for which organisation a respondent answers, and how many questions are missing since they stopped.
-func (p *Page) Continue(l doc.Locale, q *apiv1.QuestionnaireView, given url.Values, of string) {
-	if of != "" {
-		p.Notes = append([]string{l.Say("page/ask-answer-for", "name", of)}, p.Notes...)
+func (p *Page) Continue(loc doc.Locale, q *apiv1.QuestionnaireView, given url.Values, organisation string) {
+	if organisation != "" {
+		p.Notes = append([]string{loc.Say("page/ask-answer-for", "name", organisation)}, p.Notes...)
 	}
 	if _, missing := firstMissing(q, given); len(given) > 0 && missing > 0 {
-		p.Notes = append(p.Notes, l.Say("page/ask-continues", "n", doc.Itoa(missing)))
+		p.Notes = append(p.Notes, loc.Say("page/ask-continues", "n", doc.Itoa(missing)))
 	}
 }
 
 // notAskedPage builds the page for a participant whom the questionnaire does not ask, or not yet.
-func notAskedPage(l doc.Locale, q *apiv1.QuestionnaireView) Page {
+func notAskedPage(loc doc.Locale, q *apiv1.QuestionnaireView) Page {
 	key := "page/ask-not-listed"
 	if q.Session != "" {
 		key = "page/ask-not-here"
 	}
-	return Page{Kind: l.Say("page/ask"), Title: q.Title, Notes: []string{l.Say(key)}}
+	return Page{Kind: loc.Say("page/ask"), Title: q.Title, Notes: []string{loc.Say(key)}}
 }
 
 // isAsked reports whether a respondent who chose the options in a form is asked a question.
-func isAsked(x *apiv1.QuestionView, given url.Values) bool {
-	return x.AskedIf == "" || slices.ContainsFunc(given[x.AskedIf], func(code string) bool {
-		return slices.Contains(x.AnyOf, code)
+func isAsked(question *apiv1.QuestionView, given url.Values) bool {
+	return question.AskedIf == "" || slices.ContainsFunc(given[question.AskedIf], func(code string) bool {
+		return slices.Contains(question.AnyOf, code)
 	})
 }
 
 // nextQuestion returns the index of the next question that the respondent is asked, or the number of questions.
-func nextQuestion(q *apiv1.QuestionnaireView, at int, given url.Values) int {
-	for at++; at < len(q.Questions) && !isAsked(q.Questions[at], given); at++ {
+func nextQuestion(q *apiv1.QuestionnaireView, index int, given url.Values) int {
+	for index++; index < len(q.Questions) && !isAsked(q.Questions[index], given); index++ {
 	}
-	return at
+	return index
 }
 
 // previousQuestion returns the index of the previous question that the respondent is asked, or -1.
-func previousQuestion(q *apiv1.QuestionnaireView, at int, given url.Values) int {
-	for at--; at >= 0 && !isAsked(q.Questions[at], given); at-- {
+func previousQuestion(q *apiv1.QuestionnaireView, index int, given url.Values) int {
+	for index--; index >= 0 && !isAsked(q.Questions[index], given); index-- {
 	}
-	return at
+	return index
 }
 
 // answerProblem says what is wrong with the answer to a question, or returns "".
-func answerProblem(l doc.Locale, x *apiv1.QuestionView, given url.Values) string {
-	said := strings.TrimSpace(strings.Join(given[x.Code], ""))
-	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE {
+func answerProblem(loc doc.Locale, question *apiv1.QuestionView, given url.Values) string {
+	answer := strings.TrimSpace(strings.Join(given[question.Code], ""))
+	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE {
 		return ""
 	}
-	if said == "" {
-		return l.Say("page/ask-lacks")
+	if answer == "" {
+		return loc.Say("page/ask-lacks")
 	}
-	if _, ok := doc.ParseNumber(said); x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER && !ok {
-		return l.Say("page/ask-lacks-number")
+	if _, ok := doc.ParseNumber(answer); question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER && !ok {
+		return loc.Say("page/ask-lacks-number")
 	}
 
 	return ""
 }
 
 // codePage builds the page that asks for a code.
-func codePage(l doc.Locale, code, problem string) Page {
+func codePage(loc doc.Locale, code, problem string) Page {
 	return Page{
-		Kind: l.Say("page/ask"), Title: l.Say("page/ask-with-a-code"), AsksCode: true, Code: code, Problem: problem,
+		Kind: loc.Say("page/ask"), Title: loc.Say("page/ask-with-a-code"), AsksCode: true, Code: code, Problem: problem,
 	}
 }
 

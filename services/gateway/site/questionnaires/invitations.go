@@ -21,15 +21,15 @@ import (
 // the addresses.
 
 // readList reads the organisations of a form. The rows of an uploaded table replace the pasted lines.
-func readList(l doc.Locale, form url.Values, file []byte) (list []questionnaire.Listed, problems []string) {
+func readList(loc doc.Locale, form url.Values, file []byte) (list []questionnaire.Listed, problems []string) {
 	if file != nil {
 		rows, err := draft.Rows(file)
 		if err != nil {
-			return nil, []string{l.Say("page/list-file")}
+			return nil, []string{loc.Say("page/list-file")}
 		}
 		form.Set("organisations", joinRows(rows))
 	}
-	return readOrganisations(l, form.Get("organisations"))
+	return readOrganisations(loc, form.Get("organisations"))
 }
 
 func hasAddresses(list []questionnaire.Listed) bool {

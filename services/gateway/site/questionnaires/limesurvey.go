@@ -25,14 +25,14 @@ import (
 
 // limeSurveyFiles returns a ZIP file with the answers, tables, codebook and questions of a survey in all formats, and
 // a text that lists the questions that Tavolo could not read.
-func limeSurveyFiles(l doc.Locale, s *limesurvey.Survey, at time.Time) ([]byte, error) {
-	s, err := answeredOnly(s)
+func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, instant time.Time) ([]byte, error) {
+	survey, err := answeredOnly(survey)
 	if err != nil {
 		return nil, err
 	}
 
-	q, rows := limeSurveyView(s)
-	answers, err := limeSurveyAnswers(q, s, rows)
+	q, rows := limeSurveyView(survey)
+	answers, err := limeSurveyAnswers(q, survey, rows)
 	if err != nil {
 		return nil, err
 	}
@@ -44,10 +44,10 @@ func limeSurveyFiles(l doc.Locale, s *limesurvey.Survey, at time.Time) ([]byte, 
 	var file bytes.Buffer
 	archive := zip.NewWriter(&file)
 	create := func(name string) (io.Writer, error) {
-		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: at})
+		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: instant})
 	}
 
-	labels := l.InLanguage(export.Italian, export.English)
+	labels := loc.InLanguage(export.Italian, export.English)
 
 	for _, name := range fileNames {
 		if err := tables[name].Check(); err != nil {
@@ -57,7 +57,7 @@ func limeSurveyFiles(l doc.Locale, s *limesurvey.Survey, at time.Time) ([]byte, 
 		for _, end := range fileExtensions {
 			w, err := create(name + "." + end)
 			if err == nil {
-				err = tableFormats[end].write(w, tables[name], labels, at)
+				err = tableFormats[end].write(w, tables[name], labels, instant)
 			}
 			if err != nil {
 				return nil, fmt.Errorf("write %s.%s: %w", name, end, err)
@@ -65,8 +65,8 @@ func limeSurveyFiles(l doc.Locale, s *limesurvey.Survey, at time.Time) ([]byte, 
 		}
 	}
 
-	if missing := missingQuestions(l, s); missing != "" {
-		w, err := create(l.Say("page/ask-import-missing") + ".txt")
+	if missing := missingQuestions(loc, survey); missing != "" {
+		w, err := create(loc.Say("page/ask-import-missing") + ".txt")
 		if err == nil {
 			_, err = io.WriteString(w, missing)
 		}
@@ -81,10 +81,10 @@ func limeSurveyFiles(l doc.Locale, s *limesurvey.Survey, at time.Time) ([]byte, 
 
 // missingQuestions lists the questions of a kind that Tavolo does not have. Conditions need no check, because the file
 // says who was asked.
-func missingQuestions(l doc.Locale, s *limesurvey.Survey) (text string) {
+func missingQuestions(loc doc.Locale, s *limesurvey.Survey) (text string) {
 	for _, note := range s.Notes {
 		if note.Reason == limesurvey.UnknownType {
-			text += l.Say("page/ask-import-type", "n", doc.Itoa(note.At), "question", note.Question, "what", note.Detail) +
+			text += loc.Say("page/ask-import-type", "n", doc.Itoa(note.At), "question", note.Question, "what", note.Detail) +
 				"\r\n"
 		}
 	}
@@ -92,34 +92,34 @@ func missingQuestions(l doc.Locale, s *limesurvey.Survey) (text string) {
 }
 
 // limeSurveyView returns a survey as the files of Tavolo need it, and its answers.
-func limeSurveyView(s *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionnaire.Row) {
-	q := &apiv1.QuestionnaireView{
-		Title: s.Title, Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, // the tables then say how many were not asked
+func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionnaire.Row) {
+	questionnaireView := &apiv1.QuestionnaireView{
+		Title: survey.Title, Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, // the tables then say how many were not asked
 		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED,
 	}
 
-	rows := make([]questionnaire.Row, len(s.Rows))
+	rows := make([]questionnaire.Row, len(survey.Rows))
 	for i := range rows {
 		rows[i] = questionnaire.Row{Answers: map[string]questionnaire.Given{}, Shown: map[string]bool{}}
 	}
 
-	for at, x := range s.Questions {
+	for index, question := range survey.Questions {
 		view := &apiv1.QuestionView{
-			Code: "q" + doc.Itoa(at+1), Kind: limeKinds[x.Kind], Text: cmp.Or(x.Text, x.Code),
+			Code: "q" + doc.Itoa(index+1), Kind: limeKinds[question.Kind], Text: cmp.Or(question.Text, question.Code),
 			Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS,
 		}
-		codes := optionCodes(s, &x)
+		codes := optionCodes(survey, &question)
 
 		for i, code := range codes {
 			title := code
-			if i < len(x.Options) {
-				title = cmp.Or(x.Options[i].Text, code)
+			if i < len(question.Options) {
+				title = cmp.Or(question.Options[i].Text, code)
 			}
 			view.Options = append(view.Options, &apiv1.OptionResult{Code: doc.Itoa(i + 1), Title: title})
 		}
 
-		for i, answers := range s.Rows {
-			answer, shown := answers[x.Code]
+		for i, answers := range survey.Rows {
+			answer, shown := answers[question.Code]
 			rows[i].Shown[view.Code] = shown
 
 			if answer.Empty() {
@@ -141,23 +141,23 @@ func limeSurveyView(s *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionn
 			rows[i].Answers[view.Code] = given
 		}
 
-		addLimeCondition(view, s, &x)
+		addLimeCondition(view, survey, &question)
 		markPublished(view)
-		q.Questions = append(q.Questions, view)
+		questionnaireView.Questions = append(questionnaireView.Questions, view)
 	}
 
-	return q, rows
+	return questionnaireView, rows
 }
 
 // optionCodes returns the codes of a question's options, and then those that only the answers have, because the option
 // was deleted later.
-func optionCodes(s *limesurvey.Survey, x *limesurvey.Question) (codes []string) {
-	for _, o := range x.Options {
+func optionCodes(s *limesurvey.Survey, question *limesurvey.Question) (codes []string) {
+	for _, o := range question.Options {
 		codes = append(codes, o.Code)
 	}
 
 	for _, answers := range s.Rows {
-		for _, code := range answers[x.Code].Options {
+		for _, code := range answers[question.Code].Options {
 			if !slices.Contains(codes, code) {
 				codes = append(codes, code)
 			}
@@ -167,15 +167,15 @@ func optionCodes(s *limesurvey.Survey, x *limesurvey.Question) (codes []string) 
 	return codes
 }
 
-func addLimeCondition(view *apiv1.QuestionView, s *limesurvey.Survey, x *limesurvey.Question) {
-	of := slices.IndexFunc(s.Questions, func(q limesurvey.Question) bool { return x.AskedIf != "" && q.Code == x.AskedIf })
-	if of < 0 {
+func addLimeCondition(view *apiv1.QuestionView, s *limesurvey.Survey, question *limesurvey.Question) {
+	parent := slices.IndexFunc(s.Questions, func(q limesurvey.Question) bool { return question.AskedIf != "" && q.Code == question.AskedIf })
+	if parent < 0 {
 		return
 	}
 
-	view.AskedIf = "q" + doc.Itoa(of+1)
-	for i, o := range s.Questions[of].Options {
-		if slices.Contains(x.AnyOf, o.Code) {
+	view.AskedIf = "q" + doc.Itoa(parent+1)
+	for i, o := range s.Questions[parent].Options {
+		if slices.Contains(question.AnyOf, o.Code) {
 			view.AnyOf = append(view.AnyOf, doc.Itoa(i+1))
 		}
 	}
@@ -198,9 +198,9 @@ func markPublished(view *apiv1.QuestionView) {
 
 // limeSurveyAnswers returns the file of answers. A column is decimal if one of its numbers is.
 func limeSurveyAnswers(
-	q *apiv1.QuestionnaireView, s *limesurvey.Survey, rows []questionnaire.Row,
+	view *apiv1.QuestionnaireView, survey *limesurvey.Survey, rows []questionnaire.Row,
 ) (*export.Table, error) {
-	questions := domainQuestions(q)
+	questions := domainQuestions(view)
 	var heading []string
 	for _, c := range questionnaire.Columns(questions) {
 		heading = append(heading, c.Name())
@@ -211,69 +211,69 @@ func limeSurveyAnswers(
 		return nil, err
 	}
 
-	t, err := answersTable(q, lines.String())
+	table, err := answersTable(view, lines.String())
 	if err != nil {
 		return nil, err
 	}
 
-	for at, x := range s.Questions {
-		column := slices.Index(heading, "q"+doc.Itoa(at+1))
-		if x.Kind != limesurvey.Number || column < 0 {
+	for index, question := range survey.Questions {
+		column := slices.Index(heading, "q"+doc.Itoa(index+1))
+		if question.Kind != limesurvey.Number || column < 0 {
 			continue
 		}
 
-		whole := !slices.ContainsFunc(s.Rows, func(r limesurvey.Row) bool {
-			number := r[x.Code].Number
+		integers := !slices.ContainsFunc(survey.Rows, func(r limesurvey.Row) bool {
+			number := r[question.Code].Number
 			return number != nil && (*number != math.Trunc(*number) || math.Abs(*number) > math.MaxInt32)
 		})
 
-		if !whole {
-			t.Columns[column].Kind = export.Decimal
+		if !integers {
+			table.Columns[column].Kind = export.Decimal
 		}
 
-		for i, r := range s.Rows {
-			number := r[x.Code].Number
-			switch missing, _ := t.Rows[i][column].(int); {
-			case whole && number != nil:
-				t.Rows[i][column] = int(*number)
-			case !whole && number != nil:
-				t.Rows[i][column] = *number
-			case !whole:
-				t.Rows[i][column] = float64(missing)
+		for i, r := range survey.Rows {
+			number := r[question.Code].Number
+			switch missing, _ := table.Rows[i][column].(int); {
+			case integers && number != nil:
+				table.Rows[i][column] = int(*number)
+			case !integers && number != nil:
+				table.Rows[i][column] = *number
+			case !integers:
+				table.Rows[i][column] = float64(missing)
 			}
 		}
 	}
 
-	return t, nil
+	return table, nil
 }
 
 // answeredOnly returns the survey without the responses that have no answer. It refuses a survey without answers, and
 // numbers that mean a missing value in files.
 func answeredOnly(s *limesurvey.Survey) (*limesurvey.Survey, error) {
-	c := *s
-	c.Rows = nil
+	survey := *s
+	survey.Rows = nil
 	for _, r := range s.Rows {
 		empty := true
 		for _, a := range r {
 			empty = empty && a.Empty()
 		}
 		if !empty {
-			c.Rows = append(c.Rows, r)
+			survey.Rows = append(survey.Rows, r)
 		}
 	}
 
-	if len(c.Rows) == 0 {
+	if len(survey.Rows) == 0 {
 		return nil, decider.Refuse("limesurvey/no-answers")
 	}
 
-	for _, x := range c.Questions {
-		for _, r := range c.Rows {
-			number := r[x.Code].Number
+	for _, question := range survey.Questions {
+		for _, r := range survey.Rows {
+			number := r[question.Code].Number
 			if number != nil && (*number == questionnaire.NotAsked || *number == questionnaire.NotAnswered) {
-				return nil, decider.Refuse("limesurvey/reserved-number", "question", x.Code, "found", doc.Itoa(int(*number)))
+				return nil, decider.Refuse("limesurvey/reserved-number", "question", question.Code, "found", doc.Itoa(int(*number)))
 			}
 		}
 	}
 
-	return &c, nil
+	return &survey, nil
 }

@@ -30,7 +30,7 @@ var questionKinds = []eventv1.QuestionKind{
 var openDays = []int{1, 3, 7, 14, 30, 45, 60, 120}
 
 // newPage builds the form for a new questionnaire from its fields.
-func newPage(l doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
+func newPage(loc doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
 	inMeeting := currentSession(group, "") != ""
 	if form.Get("who") == "present" && !inMeeting {
 		form.Del("who")
@@ -38,10 +38,10 @@ func newPage(l doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
 
 	draft := &NewQuestionnaire{
 		Title: form.Get("title"), Repeats: form.Get("repeats"), Session: form.Get("session"), Outside: form.Get("people"),
-		Organisations: form.Get("organisations"), Questions: draftQuestions(l, form),
+		Organisations: form.Get("organisations"), Questions: draftQuestions(loc, form),
 		ListOpen: form.Get("who") == "listed", MoreOpen: form.Get("rows") == "yes" || form.Get("breakdown") > "0",
 	}
-	draft.addTerms(l, form, inMeeting)
+	draft.addTerms(loc, form, inMeeting)
 
 	for _, item := range group.GetItems() {
 		if item.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || item.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
@@ -51,7 +51,7 @@ func newPage(l doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
 		}
 	}
 
-	people := doc.NewGroupPeople(l, group.GetParticipants())
+	people := doc.NewGroupPeople(loc, group.GetParticipants())
 	for _, p := range group.GetParticipants() {
 		if !p.Forgotten && p.MergedInto == "" {
 			draft.People = append(draft.People, forms.Option{
@@ -60,11 +60,11 @@ func newPage(l doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
 		}
 	}
 
-	return Page{Kind: l.Say("page/ask-new"), Title: group.GetInitiative().GetTitle(), New: draft}
+	return Page{Kind: loc.Say("page/ask-new"), Title: group.GetInitiative().GetTitle(), New: draft}
 }
 
 // draftQuestions returns the questions of the form, and an empty one if the facilitator asked for another.
-func draftQuestions(l doc.Locale, form url.Values) (questions []NewQuestion) {
+func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
 	count := max(1, len(form["text"]))
 	if form.Get("do") == "more" && count < questionnaire.MostQuestions {
 		count++
@@ -79,24 +79,24 @@ func draftQuestions(l doc.Locale, form url.Values) (questions []NewQuestion) {
 
 	for i := range count {
 		question := NewQuestion{
-			N: i + 1, Position: l.Say("page/ask-number", "n", doc.Itoa(i+1)), Text: value("text", i),
+			N: i + 1, Position: loc.Say("page/ask-number", "n", doc.Itoa(i+1)), Text: value("text", i),
 			Options:   value("options", i),
 			Condition: value("condition", i),
 		}
 		if i >= len(form["options"]) { // those of the most frequent question, which then needs no typing
-			question.Options = l.Say("page/ask-options-usual")
+			question.Options = loc.Say("page/ask-options-usual")
 		}
 		if dependsOn, _ := parseCondition(question.Condition); dependsOn > 0 {
-			question.OnlyIf = l.Say("page/ask-only-if", "n", doc.Itoa(dependsOn))
+			question.OnlyIf = loc.Say("page/ask-only-if", "n", doc.Itoa(dependsOn))
 		}
 		if form.Has("same") {
-			question.Same = sameOptions(l, value("same", i))
+			question.Same = sameOptions(loc, value("same", i))
 		}
 
 		for _, kind := range questionKinds {
 			code := doc.Itoa(int(kind))
 			question.Kinds = append(question.Kinds, forms.Option{
-				Value: code, Text: l.Label(kind), Chosen: value("kind", i) == code,
+				Value: code, Text: loc.Label(kind), Chosen: value("kind", i) == code,
 			})
 		}
 
@@ -107,49 +107,49 @@ func draftQuestions(l doc.Locale, form url.Values) (questions []NewQuestion) {
 }
 
 // addTerms adds the choices about names, respondents, duration and what is released.
-func (d *NewQuestionnaire) addTerms(l doc.Locale, form url.Values, inMeeting bool) {
+func (d *NewQuestionnaire) addTerms(loc doc.Locale, form url.Values, inMeeting bool) {
 	term := func(name, key, defaultValue string, options ...forms.Option) NewTerm {
 		for i, option := range options {
 			options[i].Chosen = form.Get(name) == option.Value || !form.Has(name) && option.Value == defaultValue
 		}
-		return NewTerm{Name: name, Text: l.Say(key), Options: options}
+		return NewTerm{Name: name, Text: loc.Say(key), Options: options}
 	}
 	explained := func(value, text, key string) forms.Option {
-		return forms.Option{Value: value, Text: text, Hint: l.Say(key)}
+		return forms.Option{Value: value, Text: text, Hint: loc.Say(key)}
 	}
 
-	respondents := []forms.Option{{Value: "group", Text: l.Label(eventv1.Respondents_RESPONDENTS_GROUP)}}
+	respondents := []forms.Option{{Value: "group", Text: loc.Label(eventv1.Respondents_RESPONDENTS_GROUP)}}
 	if inMeeting {
 		respondents = append(respondents, forms.Option{
-			Value: "present", Text: l.Label(eventv1.Respondents_RESPONDENTS_PRESENT),
+			Value: "present", Text: loc.Label(eventv1.Respondents_RESPONDENTS_PRESENT),
 		})
 	}
 	respondents = append(respondents,
-		explained("listed", l.Label(eventv1.Respondents_RESPONDENTS_LISTED), "page/ask-who-listed-means"),
-		explained("link", l.Label(eventv1.Respondents_RESPONDENTS_LINK), "page/ask-who-link-means"))
+		explained("listed", loc.Label(eventv1.Respondents_RESPONDENTS_LISTED), "page/ask-who-listed-means"),
+		explained("link", loc.Label(eventv1.Respondents_RESPONDENTS_LINK), "page/ask-who-link-means"))
 
 	var durations []forms.Option
 	for _, days := range openDays {
 		durations = append(durations, forms.Option{
-			Value: doc.Itoa(days), Text: l.Say("page/ask-days-n", "n", doc.Itoa(days)),
+			Value: doc.Itoa(days), Text: loc.Say("page/ask-days-n", "n", doc.Itoa(days)),
 		})
 	}
 
 	d.Terms = []NewTerm{
 		term("names", "page/ask-names", "no",
-			explained("no", l.Say("page/ask-names-no"), "page/ask-names-no-means"),
-			explained("yes", l.Say("page/ask-names-yes"), "page/ask-names-yes-means")),
+			explained("no", loc.Say("page/ask-names-no"), "page/ask-names-no-means"),
+			explained("yes", loc.Say("page/ask-names-yes"), "page/ask-names-yes-means")),
 		term("who", "page/ask-who", "group", respondents...),
 		term("days", "page/ask-days", "7", durations...),
 	}
 	d.More = []NewTerm{
 		term("breakdown", "page/ask-breakdown", "0",
-			forms.Option{Value: "0", Text: l.Say("page/ask-breakdown-none")},
-			explained("1", l.Say("page/ask-breakdown-first"), "page/ask-breakdown-first-means"),
-			explained("2", l.Say("page/ask-breakdown-only"), "page/ask-breakdown-only-means")),
+			forms.Option{Value: "0", Text: loc.Say("page/ask-breakdown-none")},
+			explained("1", loc.Say("page/ask-breakdown-first"), "page/ask-breakdown-first-means"),
+			explained("2", loc.Say("page/ask-breakdown-only"), "page/ask-breakdown-only-means")),
 		term("rows", "page/ask-rows", "no",
-			forms.Option{Value: "no", Text: l.Say("page/ask-rows-no")},
-			explained("yes", l.Say("page/ask-rows-yes"), "page/ask-rows-yes-means")),
+			forms.Option{Value: "no", Text: loc.Say("page/ask-rows-no")},
+			explained("yes", loc.Say("page/ask-rows-yes"), "page/ask-rows-yes-means")),
 	}
 }
 
@@ -176,14 +176,14 @@ var respondentsField = map[eventv1.Respondents]string{
 }
 
 // repeatForm returns the form that puts the questions of a questionnaire again, with the same terms.
-func repeatForm(q *apiv1.QuestionnaireView) url.Values {
+func repeatForm(view *apiv1.QuestionnaireView) url.Values {
 	form := url.Values{
-		"title": {q.Title}, "repeats": {q.Id}, "session": {q.Session}, "item": {q.Item},
-		"who":       {respondentsField[q.Respondents]},
-		"breakdown": {doc.Itoa(int(q.Breakdown))}, "names": {"no"}, "rows": {"no"},
+		"title": {view.Title}, "repeats": {view.Id}, "session": {view.Session}, "item": {view.Item},
+		"who":       {respondentsField[view.Respondents]},
+		"breakdown": {doc.Itoa(int(view.Breakdown))}, "names": {"no"}, "rows": {"no"},
 	}
 
-	switch q.Anonymity {
+	switch view.Anonymity {
 	case eventv1.Anonymity_ANONYMITY_NAMED:
 		form.Set("names", "yes")
 	case eventv1.Anonymity_ANONYMITY_ANONYMOUS:
@@ -191,7 +191,7 @@ func repeatForm(q *apiv1.QuestionnaireView) url.Values {
 	}
 
 	outside := 0
-	for _, r := range q.Recipients {
+	for _, r := range view.Recipients {
 		switch {
 		case !questionnaire.IsOutside(r.Respondent):
 			form.Add("recipient", r.Respondent)
@@ -204,27 +204,27 @@ func repeatForm(q *apiv1.QuestionnaireView) url.Values {
 		form.Set("people", doc.Itoa(outside))
 	}
 
-	sameAs := slices.ContainsFunc(q.Questions, func(x *apiv1.QuestionView) bool { return x.SameAs != "" })
-	for _, x := range q.Questions {
+	sameAs := slices.ContainsFunc(view.Questions, func(question *apiv1.QuestionView) bool { return question.SameAs != "" })
+	for _, question := range view.Questions {
 		var options []string
-		for _, o := range x.Options {
+		for _, o := range question.Options {
 			if o.Title != "" {
 				options = append(options, o.Title)
 			}
 		}
 
-		form.Add("text", x.Text)
-		form.Add("kind", doc.Itoa(int(x.Kind)))
+		form.Add("text", question.Text)
+		form.Add("kind", doc.Itoa(int(question.Kind)))
 		form.Add("options", strings.Join(options, "\n"))
 
 		condition := ""
-		if at := slices.IndexFunc(q.Questions, func(of *apiv1.QuestionView) bool { return of.Code == x.AskedIf }); at >= 0 {
-			condition = doc.Itoa(at+1) + ":" + strings.Join(x.AnyOf, ",")
+		if index := slices.IndexFunc(view.Questions, func(other *apiv1.QuestionView) bool { return other.Code == question.AskedIf }); index >= 0 {
+			condition = doc.Itoa(index+1) + ":" + strings.Join(question.AnyOf, ",")
 		}
 
 		form.Add("condition", condition)
 		if sameAs {
-			form.Add("same", x.SameAs)
+			form.Add("same", question.SameAs)
 		}
 	}
 
@@ -242,9 +242,9 @@ const (
 // openingWarnings says what the group should know before it opens a questionnaire: how much it asks of people,
 // and who could be recognized. There are none for most questionnaires.
 func openingWarnings(
-	l doc.Locale, c *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, earlier []*apiv1.QuestionnaireView,
+	loc doc.Locale, command *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, earlier []*apiv1.QuestionnaireView,
 	now time.Time,
-) (says []string) {
+) (warnings []string) {
 	recent := 0
 	for _, q := range earlier {
 		cancelled := q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
@@ -254,16 +254,16 @@ func openingWarnings(
 		}
 	}
 
-	if len(c.Questions) > manyQuestions {
-		minutes := (len(c.Questions) + questionsPerMinute - 1) / questionsPerMinute
-		says = append(says, l.Say("page/ask-burden", "n", doc.Itoa(len(c.Questions)), "minutes", doc.Itoa(minutes)))
+	if len(command.Questions) > manyQuestions {
+		minutes := (len(command.Questions) + questionsPerMinute - 1) / questionsPerMinute
+		warnings = append(warnings, loc.Say("page/ask-burden", "n", doc.Itoa(len(command.Questions)), "minutes", doc.Itoa(minutes)))
 	}
 
-	if recent >= askedOften && c.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
-		says = append(says, l.Say("page/ask-often", "n", doc.Itoa(recent)))
+	if recent >= askedOften && command.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
+		warnings = append(warnings, loc.Say("page/ask-often", "n", doc.Itoa(recent)))
 	}
-	if c.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED || c.Respondents != eventv1.Respondents_RESPONDENTS_GROUP {
-		return says
+	if command.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED || command.Respondents != eventv1.Respondents_RESPONDENTS_GROUP {
+		return warnings
 	}
 
 	people, sides := 0, map[string]int{}
@@ -274,26 +274,26 @@ func openingWarnings(
 		}
 	}
 
-	writes := slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
+	writes := slices.ContainsFunc(command.Questions, func(q *commandv1.NewQuestion) bool {
 		return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
 	})
 
 	if writes && people < 2*disclosure.People {
-		says = append(says, l.Say("page/ask-recognized", "n", doc.Itoa(people)))
+		warnings = append(warnings, loc.Say("page/ask-recognized", "n", doc.Itoa(people)))
 	}
 
 	var small []string
 	for _, side := range group.GetSides() {
 		if sides[side.Constituency] > 0 && sides[side.Constituency] < disclosure.People {
-			small = append(small, l.Constituency(side.Constituency))
+			small = append(small, loc.Constituency(side.Constituency))
 		}
 	}
 
-	if c.Breakdown != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED && len(small) > 0 {
-		says = append(says, l.Say("page/ask-small", "who", strings.Join(small, ", ")))
+	if command.Breakdown != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED && len(small) > 0 {
+		warnings = append(warnings, loc.Say("page/ask-small", "who", strings.Join(small, ", ")))
 	}
 
-	return says
+	return warnings
 }
 
 // NewQuestionnaire is the form for a new questionnaire.

@@ -28,28 +28,28 @@ var listFaults = map[questionnaire.ListFault]string{
 
 // readOrganisations reads a pasted list, one organisation a line. It returns either all organisations or the problems
 // of the list.
-func readOrganisations(l doc.Locale, text string) (all []questionnaire.Listed, says []string) {
-	all, problems := questionnaire.ReadList(splitList(text))
+func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed, messages []string) {
+	list, problems := questionnaire.ReadList(splitList(text))
 	for _, p := range problems[:min(len(problems), maxProblems)] {
-		says = append(says, l.Say(listFaults[p.Fault], "row", doc.Itoa(p.Row+1), "name", p.Name, "found", p.Found))
+		messages = append(messages, loc.Say(listFaults[p.Fault], "row", doc.Itoa(p.Row+1), "name", p.Name, "found", p.Found))
 	}
 
 	if more := len(problems) - maxProblems; more > 0 {
-		says = append(says, l.Say("page/list-more", "n", doc.Itoa(more)))
+		messages = append(messages, loc.Say("page/list-more", "n", doc.Itoa(more)))
 	}
-	if len(all) > questionnaire.MostRecipients {
-		says = append(says, l.Say("page/list-long", "n", doc.Itoa(len(all)), "most", doc.Itoa(questionnaire.MostRecipients)))
+	if len(list) > questionnaire.MostRecipients {
+		messages = append(messages, loc.Say("page/list-long", "n", doc.Itoa(len(list)), "most", doc.Itoa(questionnaire.MostRecipients)))
 	}
-	if len(says) > 0 {
-		return nil, says
+	if len(messages) > 0 {
+		return nil, messages
 	}
 
-	return all, nil
+	return list, nil
 }
 
 // sharedAddresses warns of organisations with the same address. One person can answer for two, but often a row was
 // copied.
-func sharedAddresses(l doc.Locale, list []questionnaire.Listed) (says []string) {
+func sharedAddresses(loc doc.Locale, list []questionnaire.Listed) (messages []string) {
 	names := map[string][]string{}
 	for _, o := range list {
 		address := strings.ToLower(o.Address)
@@ -58,11 +58,11 @@ func sharedAddresses(l doc.Locale, list []questionnaire.Listed) (says []string) 
 
 	for _, address := range slices.Sorted(maps.Keys(names)) {
 		if address != "" && len(names[address]) > 1 {
-			says = append(says, l.Say("page/list-same-address", "names", strings.Join(names[address], ", ")))
+			messages = append(messages, loc.Say("page/list-same-address", "names", strings.Join(names[address], ", ")))
 		}
 	}
 
-	return says
+	return messages
 }
 
 // splitList splits pasted lines at tabs or semicolons, and at commas only if they separate addresses or headings. A

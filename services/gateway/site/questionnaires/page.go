@@ -71,24 +71,24 @@ type SourceForm struct{ Items, Sessions []forms.Option }
 
 // newSourceForm returns that form, or nil without a focus group that is over or without an item.
 func newSourceForm(group *apiv1.InitiativeView) *SourceForm {
-	f := &SourceForm{}
+	form := &SourceForm{}
 	for _, s := range group.GetSessions() {
 		if s.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP && s.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
-			f.Sessions = append(f.Sessions, forms.Option{Value: s.Id, Text: s.Title})
+			form.Sessions = append(form.Sessions, forms.Option{Value: s.Id, Text: s.Title})
 		}
 	}
 
 	for _, i := range group.GetItems() {
 		if i.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || i.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
-			f.Items = append(f.Items, forms.Option{Value: i.Id, Text: i.Title})
+			form.Items = append(form.Items, forms.Option{Value: i.Id, Text: i.Title})
 		}
 	}
 
-	if len(f.Items) == 0 || len(f.Sessions) == 0 {
+	if len(form.Items) == 0 || len(form.Sessions) == 0 {
 		return nil
 	}
 
-	return f
+	return form
 }
 
 // ListEntry is a questionnaire in the list.
@@ -101,21 +101,21 @@ type ListEntry struct {
 
 // listPage builds the list of a group's questionnaires.
 func listPage(
-	l doc.Locale, workspace, initiative, title string, all []*apiv1.QuestionnaireView, runs bool,
+	loc doc.Locale, workspace, initiative, title string, views []*apiv1.QuestionnaireView, facilitator bool,
 ) Page {
 	here := doc.InitiativeAddress(workspace, initiative, "")
-	page := Page{Kind: l.Say("page/ask"), Title: title, Notes: []string{l.Say("page/ask-or-vote")}}
-	page.Links = append(page.Links, doc.Link{l.Say("page/ask-to-group"), here})
+	page := Page{Kind: loc.Say("page/ask"), Title: title, Notes: []string{loc.Say("page/ask-or-vote")}}
+	page.Links = append(page.Links, doc.Link{loc.Say("page/ask-to-group"), here})
 
-	if runs {
-		page.Links = append(page.Links, doc.Link{l.Say("page/ask-new"), here + "/questions/new"})
+	if facilitator {
+		page.Links = append(page.Links, doc.Link{loc.Say("page/ask-new"), here + "/questions/new"})
 	}
-	if len(all) == 0 {
-		page.Notes = append(page.Notes, l.Say("page/ask-nothing"))
+	if len(views) == 0 {
+		page.Notes = append(page.Notes, loc.Say("page/ask-nothing"))
 	}
 
-	for _, q := range all {
-		line := ListEntry{Title: q.Title, Href: doc.QuestionnaireAddress(workspace, q.Id), Notes: StateNotes(l, q)}
+	for _, q := range views {
+		line := ListEntry{Title: q.Title, Href: doc.QuestionnaireAddress(workspace, q.Id), Notes: StateNotes(loc, q)}
 		if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !q.ForEvaluators {
 			line.Answer = answerAddress(workspace, q)
 		}
@@ -135,43 +135,43 @@ func answerAddress(workspace string, q *apiv1.QuestionnaireView) string {
 }
 
 // LinkToSession adds a link back to the meeting whose participants are asked.
-func (p *Page) LinkToSession(l doc.Locale, workspace string, q *apiv1.QuestionnaireView) {
+func (p *Page) LinkToSession(loc doc.Locale, workspace string, q *apiv1.QuestionnaireView) {
 	if q.Session != "" {
-		p.Links = append(p.Links, doc.Link{l.Say("page/to-session"), doc.SessionAddress(workspace, q.Session)})
+		p.Links = append(p.Links, doc.Link{loc.Say("page/to-session"), doc.SessionAddress(workspace, q.Session)})
 	}
 }
 
 // StateNotes says when a questionnaire closes, how many people answered, and whether the group owes a reply.
-func StateNotes(l doc.Locale, q *apiv1.QuestionnaireView) (says []string) {
-	switch q.Phase {
+func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) {
+	switch view.Phase {
 	case apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED:
-		if q.KeyLost {
-			return []string{l.Say("page/ask-key-lost")}
+		if view.KeyLost {
+			return []string{loc.Say("page/ask-key-lost")}
 		}
-		return []string{l.Say("page/ask-cancelled"), q.CancelledBecause}
+		return []string{loc.Say("page/ask-cancelled"), view.CancelledBecause}
 	case apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN:
-		says = append(says, l.Say("page/ask-until", "when", l.Moment(q.ClosesAt)))
-		if q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
-			return says
+		notes = append(notes, loc.Say("page/ask-until", "when", loc.Moment(view.ClosesAt)))
+		if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+			return notes
 		}
 	default:
-		says = append(says, l.Say("page/ask-closed", "when", l.Moment(q.ClosesAt)))
+		notes = append(notes, loc.Say("page/ask-closed", "when", loc.Moment(view.ClosesAt)))
 	}
 
-	if q.Asked > 0 {
-		says = append(says, l.Say("page/ask-answered-of", "n", doc.Itoa(q.Answered), "asked", doc.Itoa(q.Asked)))
+	if view.Asked > 0 {
+		notes = append(notes, loc.Say("page/ask-answered-of", "n", doc.Itoa(view.Answered), "asked", doc.Itoa(view.Asked)))
 	} else {
-		says = append(says, l.Say("page/ask-answered", "n", doc.Itoa(q.Answered)))
+		notes = append(notes, loc.Say("page/ask-answered", "n", doc.Itoa(view.Answered)))
 	}
 
-	if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED && q.Reply == nil {
-		says = append(says, l.Say("page/ask-reply-due"))
+	if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED && view.Reply == nil {
+		notes = append(notes, loc.Say("page/ask-reply-due"))
 	}
-	if q.WithCode > 0 {
-		says = append(says, l.Say("page/ask-with-code", "n", doc.Itoa(q.WithCode)))
+	if view.WithCode > 0 {
+		notes = append(notes, loc.Say("page/ask-with-code", "n", doc.Itoa(view.WithCode)))
 	}
 
-	return says
+	return notes
 }
 
 func showList(r *site.Request) error {

@@ -36,36 +36,36 @@ type WaitingOrganisation struct {
 
 // surveyProgress returns the progress of a survey, or nil if people are asked. mail is the state of the invitations;
 // nil for readers who may not see addresses.
-func surveyProgress(l doc.Locale, q *apiv1.QuestionnaireView, mail *peoplev1.InviteOrganisationsResponse) *Progress {
-	if !asksOrganisations(q) {
+func surveyProgress(loc doc.Locale, view *apiv1.QuestionnaireView, mail *peoplev1.InviteOrganisationsResponse) *Progress {
+	if !asksOrganisations(view) {
 		return nil
 	}
 
-	p := &Progress{}
+	progress := &Progress{}
 	var units []questionnaire.Unit
-	for _, r := range q.Recipients {
+	for _, r := range view.Recipients {
 		units = append(units, questionnaire.Unit{
 			Area: r.Region, Answered: r.Answered, WithoutTerritory: r.WithoutTerritory, Residents: uint64(r.Residents),
 		})
 		if !r.Answered {
-			p.Waiting = append(p.Waiting, waitingOrganisation(l, r, mail))
+			progress.Waiting = append(progress.Waiting, waitingOrganisation(loc, r, mail))
 		}
 	}
 
-	line := func(lines *[]ProgressLine, title string, in func(questionnaire.Unit) bool) {
-		c := questionnaire.CoverageOf(units, in)
-		one := ProgressLine{Area: title, Answered: shareWithPercent(l, uint64(c.Answered), uint64(c.Listed))}
+	line := func(lines *[]ProgressLine, title string, inArea func(questionnaire.Unit) bool) {
+		c := questionnaire.CoverageOf(units, inArea)
+		line := ProgressLine{Area: title, Answered: shareWithPercent(loc, uint64(c.Answered), uint64(c.Listed))}
 		if c.Residents > 0 {
-			one.Covered = shareWithPercent(l, c.Covered, c.Residents)
+			line.Covered = shareWithPercent(loc, c.Covered, c.Residents)
 		}
 		if c.Listed > 0 {
-			*lines = append(*lines, one)
+			*lines = append(*lines, line)
 		}
 	}
 
-	line(&p.Areas, l.Say("page/ask-everywhere"), func(questionnaire.Unit) bool { return true })
+	line(&progress.Areas, loc.Say("page/ask-everywhere"), func(questionnaire.Unit) bool { return true })
 	for _, area := range surveyAreas.Areas {
-		line(&p.Areas, l.InLanguage(area.It, area.En), func(u questionnaire.Unit) bool {
+		line(&progress.Areas, loc.InLanguage(area.It, area.En), func(u questionnaire.Unit) bool {
 			return regionArea(u.Area) == area.Code
 		})
 	}
@@ -79,62 +79,62 @@ func surveyProgress(l doc.Locale, q *apiv1.QuestionnaireView, mail *peoplev1.Inv
 
 	slices.Sort(regions)
 	for _, region := range regions {
-		line(&p.Regions, region, func(u questionnaire.Unit) bool { return u.Area == region })
+		line(&progress.Regions, region, func(u questionnaire.Unit) bool { return u.Area == region })
 	}
 
-	p.Open = q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
-	if p.Open {
-		p.Reminders = reminderNote(l, q, len(mail.GetOrganisations()) > 0)
+	progress.Open = view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
+	if progress.Open {
+		progress.Reminders = reminderNote(loc, view, len(mail.GetOrganisations()) > 0)
 	}
 
-	return p
+	return progress
 }
 
 // reminderNote says on which days Tavolo sends reminders by e-mail, or else on which a person should.
-func reminderNote(l doc.Locale, q *apiv1.QuestionnaireView, byMail bool) string {
+func reminderNote(loc doc.Locale, q *apiv1.QuestionnaireView, byMail bool) string {
 	var days []string
 	for _, day := range questionnaire.Reminders(q.OpenedAt.AsTime(), q.ClosesAt.AsTime()) {
-		days = append(days, l.Day(day))
+		days = append(days, loc.Day(day))
 	}
 
 	switch {
 	case len(days) == 0:
 		return ""
 	case byMail:
-		return l.Say("page/ask-reminders-sent", "days", strings.Join(days, ", "))
+		return loc.Say("page/ask-reminders-sent", "days", strings.Join(days, ", "))
 	}
-	return l.Say("page/ask-reminders", "days", strings.Join(days, ", "))
+	return loc.Say("page/ask-reminders", "days", strings.Join(days, ", "))
 }
 
 // waitingOrganisation returns an organisation that has not answered.
 func waitingOrganisation(
-	l doc.Locale, r *apiv1.RecipientView, mail *peoplev1.InviteOrganisationsResponse,
+	loc doc.Locale, recipient *apiv1.RecipientView, mail *peoplev1.InviteOrganisationsResponse,
 ) WaitingOrganisation {
-	w := WaitingOrganisation{Name: r.Organisation}
+	organisation := WaitingOrganisation{Name: recipient.Organisation}
 	if mail == nil || !mail.Mail {
-		return w
+		return organisation
 	}
 
 	i := slices.IndexFunc(mail.Organisations, func(o *peoplev1.OrganisationMail) bool {
-		return o.Respondent == r.Respondent
+		return o.Respondent == recipient.Respondent
 	})
 	if i < 0 {
-		w.Mail = l.Say("page/mail-none")
-		return w
+		organisation.Mail = loc.Say("page/mail-none")
+		return organisation
 	}
 
-	switch o := mail.Organisations[i]; {
-	case o.Wrong:
-		w.Mail, w.Wrong = l.Say("page/mail-wrong", "address", o.Address), true
-	case o.Address == "":
-		w.Mail = l.Say("page/mail-stopped")
-	case o.Sent == 0:
-		w.Mail = l.Say("page/mail-soon", "address", o.Address)
+	switch mail := mail.Organisations[i]; {
+	case mail.Wrong:
+		organisation.Mail, organisation.Wrong = loc.Say("page/mail-wrong", "address", mail.Address), true
+	case mail.Address == "":
+		organisation.Mail = loc.Say("page/mail-stopped")
+	case mail.Sent == 0:
+		organisation.Mail = loc.Say("page/mail-soon", "address", mail.Address)
 	default:
-		w.Mail = l.Say("page/mail-sent", "address", o.Address)
+		organisation.Mail = loc.Say("page/mail-sent", "address", mail.Address)
 	}
 
-	return w
+	return organisation
 }
 
 // surveyAreas are the five areas in which the survey of 2025 reported its response rate.
@@ -154,22 +154,22 @@ func regionArea(region string) string {
 }
 
 // shareWithPercent writes a part of a whole with its percentage.
-func shareWithPercent(l doc.Locale, part, whole uint64) string {
-	return l.Say("page/ask-people", "n", groupThousands(l, part), "all", groupThousands(l, whole)) + " (" +
-		formatTenths(l, questionnaire.Percent(int(part), int(whole))) + " %)"
+func shareWithPercent(loc doc.Locale, part, total uint64) string {
+	return loc.Say("page/ask-people", "n", groupThousands(loc, part), "all", groupThousands(loc, total)) + " (" +
+		formatTenths(loc, questionnaire.Percent(int(part), int(total))) + " %)"
 }
 
 // groupThousands writes a number with separators between thousands, from 10,000 on.
-func groupThousands(l doc.Locale, number uint64) string {
+func groupThousands(loc doc.Locale, number uint64) string {
 	const fewest, digits = 10_000, 3
-	text, separator := doc.Itoa(number), l.InLanguage(".", ",")
-	for at := len(text) - digits; number >= fewest && at > 0; at -= digits {
-		text = text[:at] + separator + text[at:]
+	text, separator := doc.Itoa(number), loc.InLanguage(".", ",")
+	for index := len(text) - digits; number >= fewest && index > 0; index -= digits {
+		text = text[:index] + separator + text[index:]
 	}
 	return text
 }
 
 // formatTenths writes a percentage that is given in tenths, without its sign.
-func formatTenths(l doc.Locale, tenths int) string {
-	return l.Decimals(questionnaire.FormatPercent(tenths))
+func formatTenths(loc doc.Locale, tenths int) string {
+	return loc.Decimals(questionnaire.FormatPercent(tenths))
 }

@@ -32,21 +32,21 @@ type OptionCount struct {
 }
 
 // statementsToKeep returns the rated statements, with those chosen on which the group agrees.
-func statementsToKeep(q *apiv1.QuestionnaireView) (all []forms.Option) {
-	for _, x := range q.Questions {
-		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
-			all = append(all, forms.Option{Value: x.Code, Text: x.Text, Chosen: isAgreed(x)})
+func statementsToKeep(q *apiv1.QuestionnaireView) (options []forms.Option) {
+	for _, question := range q.Questions {
+		if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
+			options = append(options, forms.Option{Value: question.Code, Text: question.Text, Chosen: isAgreed(question)})
 		}
 	}
-	return all
+	return options
 }
 
 // isAgreed reports whether the released result shows that the group agrees with a statement.
-func isAgreed(x *apiv1.QuestionView) bool {
+func isAgreed(question *apiv1.QuestionView) bool {
 	var counts []int
-	for i, o := range x.Options {
+	for i, o := range question.Options {
 		if o.AlmostAll { // the two highest degrees
-			return i >= len(x.Options)-2
+			return i >= len(question.Options)-2
 		}
 		counts = append(counts, int(o.People))
 	}
@@ -55,36 +55,36 @@ func isAgreed(x *apiv1.QuestionView) bool {
 }
 
 // resultPage builds the page of a questionnaire: its state, and after the close the result and the reply.
-func resultPage(l doc.Locale, q *apiv1.QuestionnaireView, people []*apiv1.ParticipantView) Page {
-	page := Page{Kind: l.Say("page/ask"), Title: q.Title, Notes: StateNotes(l, q)}
-	open := q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
-	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	organisations := asksOrganisations(q)
+func resultPage(loc doc.Locale, view *apiv1.QuestionnaireView, people []*apiv1.ParticipantView) Page {
+	page := Page{Kind: loc.Say("page/ask"), Title: view.Title, Notes: StateNotes(loc, view)}
+	open := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
+	named := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	organisations := asksOrganisations(view)
 
-	if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || open && (!named || organisations) {
+	if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || open && (!named || organisations) {
 		return page
 	}
-	if q.ForEvaluators {
-		page.Notes = append(page.Notes, l.Say("page/ask-for-evaluators"))
+	if view.ForEvaluators {
+		page.Notes = append(page.Notes, loc.Say("page/ask-for-evaluators"))
 	}
 
-	group := doc.NewGroupPeople(l, people)
-	for _, x := range q.Questions {
-		page.Results = append(page.Results, questionResult(group, q, x))
+	group := doc.NewGroupPeople(loc, people)
+	for _, question := range view.Questions {
+		page.Results = append(page.Results, questionResult(group, view, question))
 	}
 
-	if organisations && !(q.ForEvaluators && named) {
-		addTables(l, q, page.Results)
+	if organisations && !(view.ForEvaluators && named) {
+		addTables(loc, view, page.Results)
 		if named {
-			complete := shareWithPercent(l, uint64(completeRespondents(q)), uint64(len(q.Recipients)))
-			page.Notes = append(page.Notes, l.Say("page/ask-complete", "share", complete))
+			complete := shareWithPercent(loc, uint64(completeRespondents(view)), uint64(len(view.Recipients)))
+			page.Notes = append(page.Notes, loc.Say("page/ask-complete", "share", complete))
 		}
 	}
 
-	if r := q.Reply; r != nil {
-		page.Reply = []string{l.Label(r.Reply), r.Text}
+	if r := view.Reply; r != nil {
+		page.Reply = []string{loc.Label(r.Reply), r.Text}
 		if r.Due != "" {
-			page.Reply = append(page.Reply, l.Say("page/ask-reply-by", "day", l.FormatDay(r.Due)))
+			page.Reply = append(page.Reply, loc.Say("page/ask-reply-by", "day", loc.FormatDay(r.Due)))
 		}
 	}
 
@@ -92,46 +92,46 @@ func resultPage(l doc.Locale, q *apiv1.QuestionnaireView, people []*apiv1.Partic
 }
 
 // questionResult returns what was released of the answers to one question.
-func questionResult(group doc.People, q *apiv1.QuestionnaireView, x *apiv1.QuestionView) QuestionResult {
-	result := QuestionResult{Text: x.Text, Constituencies: constituencyResults(group.Locale, x)}
-	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
-		result.Status = statementStatus(group.Locale, x)
+func questionResult(group doc.People, view *apiv1.QuestionnaireView, question *apiv1.QuestionView) QuestionResult {
+	result := QuestionResult{Text: question.Text, Constituencies: constituencyResults(group.Locale, question)}
+	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
+		result.Status = statementStatus(group.Locale, question)
 	}
 
 	switch {
-	case x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE:
-	case q.ForEvaluators && q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
-	case x.Answered == 0 && len(x.Constituencies) > 0: // constituencies instead of the total
-	case x.Telling == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:
+	case question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE:
+	case view.ForEvaluators && view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
+	case question.Answered == 0 && len(question.Constituencies) > 0: // constituencies instead of the total
+	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:
 		result.Summary = group.Say("page/ask-too-few")
-	case x.Answered == 0:
+	case question.Answered == 0:
 		result.Summary = group.Say("page/ask-no-answers")
-	case x.Telling == eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL:
-		for _, o := range x.Options {
+	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL:
+		for _, o := range question.Options {
 			if o.AlmostAll {
-				result.Summary = group.Say("page/ask-almost", "what", OptionText(group.Locale, x.Kind, o))
+				result.Summary = group.Say("page/ask-almost", "what", OptionText(group.Locale, question.Kind, o))
 			}
 		}
 	default:
-		result.addAnswers(group, q, x)
+		result.addAnswers(group, view, question)
 	}
 
 	return result
 }
 
 // addAnswers adds the counts, numbers and texts of a question whose answers were released in full.
-func (r *QuestionResult) addAnswers(group doc.People, q *apiv1.QuestionnaireView, x *apiv1.QuestionView) {
-	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-		r.Summary = numberResult(group.Locale, x)
-	} else if len(x.Options) == 0 && len(x.Texts) == 0 { // the texts are deleted, or not for this reader
-		r.Summary = group.Say("page/ask-answered", "n", doc.Itoa(x.Answered))
+func (r *QuestionResult) addAnswers(group doc.People, view *apiv1.QuestionnaireView, question *apiv1.QuestionView) {
+	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
+		r.Summary = numberResult(group.Locale, question)
+	} else if len(question.Options) == 0 && len(question.Texts) == 0 { // the texts are deleted, or not for this reader
+		r.Summary = group.Say("page/ask-answered", "n", doc.Itoa(question.Answered))
 	}
 
-	for _, o := range x.Options {
+	for _, o := range question.Options {
 		count := OptionCount{
-			Text: OptionText(group.Locale, x.Kind, o), People: o.People, Total: x.Answered,
-			Names: respondentNames(group, q, o.ChosenBy...),
-			Count: group.Say("page/ask-people", "n", doc.Itoa(o.People), "all", doc.Itoa(x.Answered)),
+			Text: OptionText(group.Locale, question.Kind, o), People: o.People, Total: question.Answered,
+			Names: respondentNames(group, view, o.ChosenBy...),
+			Count: group.Say("page/ask-people", "n", doc.Itoa(o.People), "all", doc.Itoa(question.Answered)),
 		}
 		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
 			count.Count, count.Total = group.Label(o.Bound), 0
@@ -139,12 +139,12 @@ func (r *QuestionResult) addAnswers(group doc.People, q *apiv1.QuestionnaireView
 		r.Options = append(r.Options, count)
 	}
 
-	r.Texts = slices.Clone(x.Texts)
-	for _, number := range x.Numbers {
+	r.Texts = slices.Clone(question.Texts)
+	for _, number := range question.Numbers {
 		r.Texts = append(r.Texts, doc.Itoa(number))
 	}
-	for i, author := range x.Authors {
-		r.Texts[i] = respondentNames(group, q, author) + ": " + r.Texts[i]
+	for i, author := range question.Authors {
+		r.Texts[i] = respondentNames(group, view, author) + ": " + r.Texts[i]
 	}
 }
 
@@ -168,64 +168,64 @@ func respondentNames(group doc.People, q *apiv1.QuestionnaireView, respondents .
 // without a name, and proposes an agenda item.
 func (p *Page) OfferToFacilitator(q *apiv1.QuestionnaireView) {
 	p.Topics = []forms.Option{{Text: q.Title}}
-	for i, x := range q.Questions {
-		if x.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE && x.Text != q.Title {
-			p.Topics = append(p.Topics, forms.Option{Value: x.Code, Text: x.Text})
+	for i, question := range q.Questions {
+		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE && question.Text != q.Title {
+			p.Topics = append(p.Topics, forms.Option{Value: question.Code, Text: question.Text})
 		}
-		for j, number := range x.TextNumbers {
-			text := forms.Option{Value: x.Code + "-" + doc.Itoa(number), Text: x.Texts[j]}
+		for j, number := range question.TextNumbers {
+			text := forms.Option{Value: question.Code + "-" + doc.Itoa(number), Text: question.Texts[j]}
 			p.Results[i].Deletable = append(p.Results[i].Deletable, text)
 		}
 	}
 }
 
 // replyOptions returns the choices for the group's reply.
-func replyOptions(l doc.Locale) (all []forms.Option) {
+func replyOptions(loc doc.Locale) (options []forms.Option) {
 	for _, reply := range []eventv1.AnswerReply{
 		eventv1.AnswerReply_ANSWER_REPLY_YES, eventv1.AnswerReply_ANSWER_REPLY_PARTLY, eventv1.AnswerReply_ANSWER_REPLY_NO,
 	} {
-		all = append(all, forms.Option{Value: doc.Itoa(int(reply)), Text: l.Label(reply)})
+		options = append(options, forms.Option{Value: doc.Itoa(int(reply)), Text: loc.Label(reply)})
 	}
-	return all
+	return options
 }
 
 // numberResult says what the middle answer was and, of many answers, where the middle half lies.
-func numberResult(l doc.Locale, x *apiv1.QuestionView) string {
-	says := l.Say("page/ask-median", "n", l.Decimal(x.Median))
-	if x.LowerQuartile != x.UpperQuartile {
-		says += " " + l.Say("page/ask-quartiles", "low", l.Decimal(x.LowerQuartile), "high", l.Decimal(x.UpperQuartile))
+func numberResult(loc doc.Locale, question *apiv1.QuestionView) string {
+	text := loc.Say("page/ask-median", "n", loc.Decimal(question.Median))
+	if question.LowerQuartile != question.UpperQuartile {
+		text += " " + loc.Say("page/ask-quartiles", "low", loc.Decimal(question.LowerQuartile), "high", loc.Decimal(question.UpperQuartile))
 	}
-	return says
+	return text
 }
 
 // constituencyResults returns a line for each constituency that can be released.
-func constituencyResults(l doc.Locale, x *apiv1.QuestionView) (lines []string) {
-	for _, c := range x.Constituencies {
+func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []string) {
+	for _, result := range question.Constituencies {
 		var parts []string
-		for i, o := range c.Counts {
+		for i, o := range result.Counts {
 			switch {
-			case i >= len(x.Options):
+			case i >= len(question.Options):
 			case o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED:
-				parts = append(parts, OptionText(l, x.Kind, x.Options[i])+" ("+l.Label(o.Bound)+")")
+				parts = append(parts, OptionText(loc, question.Kind, question.Options[i])+" ("+loc.Label(o.Bound)+")")
 			case o.People > 0:
-				parts = append(parts, OptionText(l, x.Kind, x.Options[i])+" "+doc.Itoa(o.People))
+				parts = append(parts, OptionText(loc, question.Kind, question.Options[i])+" "+doc.Itoa(o.People))
 			}
 		}
 
-		if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-			parts = append(parts, l.Say("page/ask-median", "n", l.Decimal(c.Median)))
+		if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
+			parts = append(parts, loc.Say("page/ask-median", "n", loc.Decimal(result.Median)))
 		}
 
-		lines = append(lines, l.Constituency(c.Constituency)+" ("+doc.Itoa(c.Answered)+"): "+strings.Join(parts, ", "))
+		lines = append(lines, loc.Constituency(result.Constituency)+" ("+doc.Itoa(result.Answered)+"): "+strings.Join(parts, ", "))
 	}
 
 	return lines
 }
 
 // statementStatus says whether a group agrees with a statement, and whether constituencies see it differently.
-func statementStatus(l doc.Locale, x *apiv1.QuestionView) string {
+func statementStatus(loc doc.Locale, question *apiv1.QuestionView) string {
 	var counts []int
-	for _, o := range x.Options {
+	for _, o := range question.Options {
 		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED || o.AlmostAll {
 			return ""
 
@@ -234,7 +234,7 @@ func statementStatus(l doc.Locale, x *apiv1.QuestionView) string {
 	}
 
 	var byConstituency [][]int
-	for _, c := range x.Constituencies {
+	for _, c := range question.Constituencies {
 		var degrees []int
 		for _, o := range c.Counts {
 			if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
@@ -245,47 +245,47 @@ func statementStatus(l doc.Locale, x *apiv1.QuestionView) string {
 		byConstituency = append(byConstituency, degrees)
 	}
 
-	says := ""
+	text := ""
 	switch questionnaire.StatusOf(counts) {
 	case questionnaire.Agreed:
-		says = l.Say("page/ask-agreed")
+		text = loc.Say("page/ask-agreed")
 	case questionnaire.Refused:
-		says = l.Say("page/ask-refused")
+		text = loc.Say("page/ask-refused")
 	case questionnaire.Undecided:
-		says = l.Say("page/ask-undecided")
+		text = loc.Say("page/ask-undecided")
 	}
 
 	if questionnaire.ConstituenciesDiffer(byConstituency) {
-		says = strings.TrimSpace(says + " " + l.Say("page/ask-differ"))
+		text = strings.TrimSpace(text + " " + loc.Say("page/ask-differ"))
 	}
 
-	return says
+	return text
 }
 
 // withoutNames removes from a result who answered what, for readers outside the group.
-func withoutNames(q *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
-	if q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
-		return q
+func withoutNames(view *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
+	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+		return view
 	}
 
-	q.Recipients = nil
-	for _, x := range q.Questions {
-		x.Texts, x.Authors, x.Numbers = nil, nil, nil
-		for _, o := range x.Options {
+	view.Recipients = nil
+	for _, question := range view.Questions {
+		question.Texts, question.Authors, question.Numbers = nil, nil, nil
+		for _, o := range question.Options {
 			o.ChosenBy = nil
 		}
 	}
 
-	return q
+	return view
 }
 
 // OptionText returns the text of an option. Degrees of a scale and "none of these" have words of their own.
-func OptionText(l doc.Locale, kind eventv1.QuestionKind, o *apiv1.OptionResult) string {
+func OptionText(loc doc.Locale, kind eventv1.QuestionKind, o *apiv1.OptionResult) string {
 	switch {
 	case kind == eventv1.QuestionKind_QUESTION_KIND_SCALE:
-		return l.ScaleDegree(o.Code)
+		return loc.ScaleDegree(o.Code)
 	case o.Code == questionnaire.NoneOfThese:
-		return l.Say("page/ask-none")
+		return loc.Say("page/ask-none")
 	}
 	return o.Title
 }

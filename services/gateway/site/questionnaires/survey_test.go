@@ -55,51 +55,51 @@ func departments() *apiv1.QuestionnaireView {
 func TestSurvey_ProgressAndTables(t *testing.T) {
 	t.Parallel()
 
-	q := departments()
-	p := surveyProgress("it", q, nil)
-	if len(p.Areas) != 2 || len(p.Regions) != 2 || p.Areas[0].Answered != "2 su 3 (66,7 %)" ||
-		p.Areas[0].Covered != "300 su 400 (75,0 %)" ||
-		p.Areas[1].Area != "Centro" || !slices.Equal(p.Waiting, []WaitingOrganisation{{Name: "DSM B"}}) {
-		t.Errorf("progress %+v", p)
+	view := departments()
+	progress := surveyProgress("it", view, nil)
+	if len(progress.Areas) != 2 || len(progress.Regions) != 2 || progress.Areas[0].Answered != "2 su 3 (66,7 %)" ||
+		progress.Areas[0].Covered != "300 su 400 (75,0 %)" ||
+		progress.Areas[1].Area != "Centro" || !slices.Equal(progress.Waiting, []WaitingOrganisation{{Name: "DSM B"}}) {
+		t.Errorf("progress %+v", progress)
 	}
 
-	results := resultPage("it", q, nil).Results
+	results := resultPage("it", view, nil).Results
 	if results[1].Summary != "Base: 1. Non chiesto: 1. Senza risposta: 0." ||
 		results[0].Options[0].Count != "1 su 2 (50,0 %)" {
 		t.Errorf("results %+v", results)
 	}
 
-	q.Phase, q.OpenedAt = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, timestamppb.New(time.Date(
+	view.Phase, view.OpenedAt = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, timestamppb.New(time.Date(
 		2025, 1, 15, 9, 0, 0, 0, time.UTC,
 	))
-	q.ClosesAt = timestamppb.New(time.Date(2025, 2, 28, 9, 0, 0, 0, time.UTC))
+	view.ClosesAt = timestamppb.New(time.Date(2025, 2, 28, 9, 0, 0, 0, time.UTC))
 	mail := &peoplev1.InviteOrganisationsResponse{Mail: true, Organisations: []*peoplev1.OrganisationMail{
 		{Respondent: "#2", Address: "b@example.it", Sent: 1, Wrong: true},
 	}}
 
-	p = surveyProgress("it", q, mail)
-	if !p.Waiting[0].Wrong || !strings.Contains(p.Waiting[0].Mail, "Indirizzo sbagliato: b@example.it") ||
-		!strings.Contains(p.Reminders, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025") {
-		t.Errorf("%+v", p)
+	progress = surveyProgress("it", view, mail)
+	if !progress.Waiting[0].Wrong || !strings.Contains(progress.Waiting[0].Mail, "Indirizzo sbagliato: b@example.it") ||
+		!strings.Contains(progress.Reminders, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025") {
+		t.Errorf("%+v", progress)
 	}
 }
 
 // Of three departments, one answers everything, one skips a question, and one does not answer.
 func TestSurvey_CountsCompleteAnswers(t *testing.T) {
 	t.Parallel()
-	q := departments()
-	q.Questions = q.Questions[:2]
-	if says := resultPage("it", q, nil).Notes; !slices.Contains(
-		says, "Hanno risposto a tutte le domande: 2 su 3 (66,7 %).",
+	view := departments()
+	view.Questions = view.Questions[:2]
+	if notes := resultPage("it", view, nil).Notes; !slices.Contains(
+		notes, "Hanno risposto a tutte le domande: 2 su 3 (66,7 %).",
 	) {
-		t.Errorf("a question that was not asked counts as skipped: %q", says)
+		t.Errorf("a question that was not asked counts as skipped: %q", notes)
 	}
 
-	q.Questions[1].AskedIf = ""
-	if says := resultPage("it", q, nil).Notes; !slices.Contains(
-		says, "Hanno risposto a tutte le domande: 1 su 3 (33,3 %).",
+	view.Questions[1].AskedIf = ""
+	if notes := resultPage("it", view, nil).Notes; !slices.Contains(
+		notes, "Hanno risposto a tutte le domande: 1 su 3 (33,3 %).",
 	) {
-		t.Errorf("%q", says)
+		t.Errorf("%q", notes)
 	}
 }
 
@@ -107,10 +107,10 @@ func TestSurvey_CountsCompleteAnswers(t *testing.T) {
 func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 	t.Parallel()
 
-	q := departments()
-	q.Questions[0].SameAs, q.Questions[0].Options[0].SameAs = "role", "decisive"
-	q.Questions[1].Options[0].People, q.Questions[1].Options[1].People = 0, 1
-	results := resultPage("it", q, nil).Results
+	view := departments()
+	view.Questions[0].SameAs, view.Questions[0].Options[0].SameAs = "role", "decisive"
+	view.Questions[1].Options[0].People, view.Questions[1].Options[1].People = 0, 1
+	results := resultPage("it", view, nil).Results
 
 	role, several := results[0].Table, results[1].Table
 	if want := []string{"1", "50,0", "4 su 61 (6,6 %)"}; !role.Named || !slices.Equal(role.Rows[0].Cells, want) ||
@@ -121,20 +121,20 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 		t.Errorf("estimates %q and %q", role.Estimates, several.Estimates)
 	}
 
-	q.Recipients[0].Department, q.Recipients[2].Department = "dsm-a", "dsm-c"
-	compared := compareRoles("it", q, map[string]string{"dsm-a": "consultative"})
+	view.Recipients[0].Department, view.Recipients[2].Department = "dsm-a", "dsm-c"
+	compared := compareRoles("it", view, map[string]string{"dsm-a": "consultative"})
 	if row := compared.Rows[0]; !strings.HasPrefix(compared.Summary, "1 dipartimento") || row.Text != "Sì" ||
 		strings.Count(strings.Join(row.Cells, ""), "1") != 1 {
 		t.Errorf("%+v", compared)
 	}
 
 	for i, role := range []string{"none", "none", "consultative", "consultative"} { // without names
-		q.Roles = append(q.Roles, &eventv1.RoleCount{
+		view.Roles = append(view.Roles, &eventv1.RoleCount{
 			Option: []string{"1", "2"}[i%2], Evidenced: role, Departments: uint32(i + 2),
 		})
 	}
 
-	released := releasedRoles("it", q)
+	released := releasedRoles("it", view)
 	if !slices.Equal(released.Rows[0].Cells, []string{"4", "2"}) ||
 		!slices.Equal(released.Rows[1].Cells, []string{"5", "3"}) ||
 		len(released.Columns) != 3 {
@@ -172,9 +172,9 @@ func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 		t.Errorf("without evidenced roles: %+v", roles)
 	}
 
-	whole, err := answersTable(departments(), "constituency,q1,q2_1,q2_0,q3\nuser,2,-8,-8,7\n")
-	if err != nil || len(whole.Columns) != 5 || whole.Rows[0][4] != 7 {
-		t.Errorf("%v: %+v", err, whole)
+	withConstituency, err := answersTable(departments(), "constituency,q1,q2_1,q2_0,q3\nuser,2,-8,-8,7\n")
+	if err != nil || len(withConstituency.Columns) != 5 || withConstituency.Rows[0][4] != 7 {
+		t.Errorf("%v: %+v", err, withConstituency)
 	}
 }
 
@@ -190,11 +190,11 @@ func TestSurvey_QuestionsOfLimeSurvey(t *testing.T) {
 	if !slices.Equal(form["condition"], []string{"", "1:2"}) || form["options"][0] != "Sì\nNo" {
 		t.Errorf("the form is %v", form)
 	}
-	if of, anyOf := parseCondition("1:2,3"); of != 1 || !slices.Equal(anyOf, []uint32{2, 3}) {
-		t.Errorf("the condition is %d %v", of, anyOf)
+	if question, anyOf := parseCondition("1:2,3"); question != 1 || !slices.Equal(anyOf, []uint32{2, 3}) {
+		t.Errorf("the condition is %d %v", question, anyOf)
 	}
 
-	if of, _ := parseCondition("x:2"); of != 0 {
+	if question, _ := parseCondition("x:2"); question != 0 {
 		t.Error("a wrong condition is accepted")
 	}
 }
@@ -206,10 +206,10 @@ func TestOrganisations_FromPastedLines(t *testing.T) {
 		"DSM A, Perugia; Umbria; 234.414\n\nOspedale; Lazio\n", "DSM A, Perugia\tUmbria\t234414\nOspedale\tLazio",
 		"nome,e-mail,regione,residenti\n\"DSM A, Perugia\",,Umbria,234414\nOspedale,o@example.it,Lazio,",
 	} {
-		all, problems := readOrganisations("it", text)
-		if len(all) != 2 || all[0].Name != "DSM A, Perugia" || all[0].Residents != 234414 || all[0].Region != "Umbria" ||
-			all[0].WithoutTerritory || !all[1].WithoutTerritory {
-			t.Errorf("%q: %v, %q", text, all, problems)
+		list, problems := readOrganisations("it", text)
+		if len(list) != 2 || list[0].Name != "DSM A, Perugia" || list[0].Residents != 234414 || list[0].Region != "Umbria" ||
+			list[0].WithoutTerritory || !list[1].WithoutTerritory {
+			t.Errorf("%q: %v, %q", text, list, problems)
 		}
 	}
 
@@ -263,14 +263,14 @@ func TestSurvey_PublishedQuestions(t *testing.T) {
 func TestSurvey_Files(t *testing.T) {
 	t.Parallel()
 
-	q := departments()
-	q.Questions[0].SameAs, q.Questions[0].Options[0].SameAs = "role", "decisive"
+	view := departments()
+	view.Questions[0].SameAs, view.Questions[0].Options[0].SameAs = "role", "decisive"
 	for name, want := range map[string]string{
 		"tables":    "q1,Avete pari?,Sì,1,2,50,0,0,50,50,4,61\r\n",
 		"codebook":  "q2_1,Dove?: Centro,-8,Non chiesto\r\n",
 		"questions": "q2,several,Dove?,1,Centro,q1,1,\r\n",
 	} {
-		table := tableBuilders[name](q)
+		table := tableBuilders[name](view)
 		var file, other bytes.Buffer
 		if err := errors.Join(table.Check(), (export.CSV{}).Write(&file, table)); err != nil ||
 			!strings.Contains(file.String(), want) {
@@ -285,8 +285,8 @@ func TestSurvey_Files(t *testing.T) {
 		}
 	}
 
-	q.Questions[0].Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
-	if row := tableBuilders["tables"](q).Rows[0]; row[3] != any(export.Suppressed{}) {
+	view.Questions[0].Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
+	if row := tableBuilders["tables"](view).Rows[0]; row[3] != any(export.Suppressed{}) {
 		t.Errorf("a hidden count is in the file: %v", row)
 	}
 }

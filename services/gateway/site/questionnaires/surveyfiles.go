@@ -21,24 +21,24 @@ import (
 // The files of a survey: answers, tables, codebook and questions.
 
 // domainQuestions returns the questions of a view with their options, as the rules read them.
-func domainQuestions(q *apiv1.QuestionnaireView) (all []questionnaire.Question) {
-	for _, x := range q.Questions {
-		one := questionnaire.Question{Code: x.Code, Kind: x.Kind, AskedIf: x.AskedIf, AnyOf: x.AnyOf}
-		for _, o := range x.Options {
-			one.Options = append(one.Options, questionnaire.Option{Code: o.Code})
+func domainQuestions(q *apiv1.QuestionnaireView) (questions []questionnaire.Question) {
+	for _, question := range q.Questions {
+		converted := questionnaire.Question{Code: question.Code, Kind: question.Kind, AskedIf: question.AskedIf, AnyOf: question.AnyOf}
+		for _, o := range question.Options {
+			converted.Options = append(converted.Options, questionnaire.Option{Code: o.Code})
 		}
-		all = append(all, one)
+		questions = append(questions, converted)
 	}
 
-	return all
+	return questions
 }
 
 // namedRows returns the whole answers of a questionnaire with names, one row for each respondent.
-func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondents []string) {
+func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondents []string) {
 	by := map[string]questionnaire.Row{}
 	set := func(respondent, question string, given func(questionnaire.Given) questionnaire.Given) {
-		row, known := by[respondent]
-		if !known {
+		row, found := by[respondent]
+		if !found {
 			row = questionnaire.Row{Answers: map[string]questionnaire.Given{}}
 			by[respondent] = row
 			respondents = append(respondents, respondent)
@@ -46,19 +46,19 @@ func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondent
 		row.Answers[question] = given(row.Answers[question])
 	}
 
-	for _, x := range q.Questions {
-		for _, o := range x.Options {
+	for _, question := range view.Questions {
+		for _, o := range question.Options {
 			for _, respondent := range o.ChosenBy {
-				set(respondent, x.Code, func(g questionnaire.Given) questionnaire.Given {
+				set(respondent, question.Code, func(g questionnaire.Given) questionnaire.Given {
 					g.Options = append(g.Options, o.Code)
 					return g
 				})
 			}
 		}
 
-		for i := range x.Numbers {
-			set(x.Authors[i], x.Code, func(questionnaire.Given) questionnaire.Given {
-				return questionnaire.Given{Number: &x.Numbers[i]}
+		for i := range question.Numbers {
+			set(question.Authors[i], question.Code, func(questionnaire.Given) questionnaire.Given {
+				return questionnaire.Given{Number: &question.Numbers[i]}
 			})
 		}
 	}
@@ -72,50 +72,50 @@ func namedRows(q *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondent
 
 // answersTable returns the answers for files, one row for each respondent. rows is the table of whole answers without
 // names (CSV), or "" if the answers have names.
-func answersTable(q *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
-	questions := domainQuestions(q)
-	t := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers")}
+func answersTable(view *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
+	questions := domainQuestions(view)
+	table := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers")}
 	var lines [][]string
 	var respondents []string
 
 	if rows != "" {
-		all, err := csv.NewReader(strings.NewReader(rows)).ReadAll()
+		records, err := csv.NewReader(strings.NewReader(rows)).ReadAll()
 		if err != nil {
 			return nil, fmt.Errorf("parse answers: %w", err)
 		}
 
-		for _, name := range all[0][:len(all[0])-len(questionnaire.Columns(questions))] {
+		for _, name := range records[0][:len(records[0])-len(questionnaire.Columns(questions))] {
 			column := export.Column{Name: name, Labels: export.LabelsFor("column/constituency")}
 			if name == evidencedColumn {
 				column = evidencedRoleColumn()
 			}
-			t.Columns = append(t.Columns, column)
+			table.Columns = append(table.Columns, column)
 		}
 
-		lines = all[1:]
+		lines = records[1:]
 	} else {
 		var answers []questionnaire.Row
-		answers, respondents = namedRows(q)
+		answers, respondents = namedRows(view)
 		lines = answerLines(questions, answers)
 	}
 
 	for _, c := range questionnaire.Columns(questions) {
-		t.Columns = append(t.Columns, answerColumn(q, c))
+		table.Columns = append(table.Columns, answerColumn(view, c))
 	}
 
 	for _, line := range lines {
-		row, err := parseRow(t.Columns, line)
+		row, err := parseRow(table.Columns, line)
 		if err != nil {
 			return nil, err
 		}
-		t.Rows = append(t.Rows, row)
+		table.Rows = append(table.Rows, row)
 	}
 
-	if respondents != nil && asksOrganisations(q) {
-		addRegions(t, q, respondents)
+	if respondents != nil && asksOrganisations(view) {
+		addRegions(table, view, respondents)
 	}
 
-	return t, t.Check()
+	return table, table.Check()
 }
 
 // parseRow converts the cells of a line to the kinds of their columns.
@@ -158,71 +158,71 @@ func evidencedRoleColumn() export.Column {
 
 // removeEvidencedRoles removes their column from the answers, for readers who may not evaluate all departments. The
 // rows are sorted again, because their order would reveal the roles.
-func removeEvidencedRoles(t *export.Table) {
-	at := slices.IndexFunc(t.Columns, func(c export.Column) bool { return c.Name == evidencedColumn })
-	if at < 0 {
+func removeEvidencedRoles(table *export.Table) {
+	index := slices.IndexFunc(table.Columns, func(c export.Column) bool { return c.Name == evidencedColumn })
+	if index < 0 {
 		return
 	}
 
-	t.Columns = slices.Delete(t.Columns, at, at+1)
-	for i := range t.Rows {
-		t.Rows[i] = slices.Delete(t.Rows[i], at, at+1)
+	table.Columns = slices.Delete(table.Columns, index, index+1)
+	for i := range table.Rows {
+		table.Rows[i] = slices.Delete(table.Rows[i], index, index+1)
 	}
 
-	slices.SortFunc(t.Rows, func(a, b []any) int { return cmp.Compare(fmt.Sprint(a...), fmt.Sprint(b...)) })
+	slices.SortFunc(table.Rows, func(a, b []any) int { return cmp.Compare(fmt.Sprint(a...), fmt.Sprint(b...)) })
 }
 
 // addRegions adds the region of each organisation, because estimates by area need it.
-func addRegions(t *export.Table, q *apiv1.QuestionnaireView, respondents []string) {
+func addRegions(table *export.Table, view *apiv1.QuestionnaireView, respondents []string) {
 	column := export.Column{Name: "region", Labels: export.LabelsFor("column/region"), Kind: export.Code}
 	for _, r := range territory.Regions() {
 		column.Values = append(column.Values, export.Value{Code: r.Code, Labels: export.Labels{It: r.It, En: r.En}})
 	}
 
-	t.Columns = append(t.Columns, column)
+	table.Columns = append(table.Columns, column)
 	for i, respondent := range respondents {
 		var code any
-		for _, r := range q.Recipients {
-			if region, known := territory.Find(r.Region); r.Respondent == respondent && known {
+		for _, r := range view.Recipients {
+			if region, found := territory.Find(r.Region); r.Respondent == respondent && found {
 				code = region.Code
 			}
 		}
-		t.Rows[i] = append(t.Rows[i], code)
+		table.Rows[i] = append(table.Rows[i], code)
 	}
 }
 
 // answerColumn describes a column. Missing values have labels.
-func answerColumn(q *apiv1.QuestionnaireView, c questionnaire.Column) export.Column {
-	x := q.Questions[slices.IndexFunc(q.Questions, func(x *apiv1.QuestionView) bool { return x.Code == c.Question })]
+func answerColumn(q *apiv1.QuestionnaireView, source questionnaire.Column) export.Column {
+	question := q.Questions[slices.IndexFunc(q.Questions, func(question *apiv1.QuestionView) bool { return question.Code == source.Question })]
 	column := export.Column{
-		Name: c.Name(), Labels: export.Labels{It: x.Text, En: x.Text}, Kind: export.Code, Numeric: true,
+		Name: source.Name(), Labels: export.Labels{It: question.Text, En: question.Text}, Kind: export.Code, Numeric: true,
 	}
 
-	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
+	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 		column.Kind = export.Integer
 	}
 
-	value := func(code string, label func(l doc.Locale) string) {
+	value := func(code string, label func(loc doc.Locale) string) {
 		column.Values = append(column.Values, export.Value{Code: code, Labels: export.Labels{
 			It: label("it"), En: label("en"),
 		}})
 	}
 
-	value(strconv.Itoa(questionnaire.NotAsked), func(l doc.Locale) string { return l.Say("page/ask-not-asked") })
-	value(strconv.Itoa(questionnaire.NotAnswered), func(l doc.Locale) string { return l.Say("page/ask-not-answered") })
+	value(strconv.Itoa(questionnaire.NotAsked), func(loc doc.Locale) string { return loc.Say("page/ask-not-asked") })
+	value(strconv.Itoa(questionnaire.NotAnswered), func(loc doc.Locale) string { return loc.Say("page/ask-not-answered") })
 
-	for _, o := range x.Options {
-		if c.Option == "" {
-			value(o.Code, func(l doc.Locale) string { return OptionText(l, x.Kind, o) })
-		} else if o.Code == c.Option {
-			column.It = x.Text + ": " + OptionText(doc.Locale("it"), x.Kind, o)
-			column.En = x.Text + ": " + OptionText(doc.Locale("en"), x.Kind, o)
+	for _, o := range question.Options {
+		if source.Option == "" {
+			value(o.Code, func(loc doc.Locale) string { return OptionText(loc, question.Kind, o) })
+		} else if o.Code == source.Option {
+			column.It = question.Text + ": " + OptionText(doc.Locale("it"), question.Kind, o)
+			column.En = question.Text + ": " + OptionText(doc.Locale("en"), question.Kind, o)
 		}
 	}
 
-	if c.Option != "" {
-		value("0", func(l doc.Locale) string { return l.Say("page/ask-not-chosen") })
-		value("1", func(l doc.Locale) string { return l.Say("page/ask-chosen") })
+	if source.Option != "" {
+		value("0", func(loc doc.Locale) string { return loc.Say("page/ask-not-chosen") })
+		value("1", func(loc doc.Locale) string { return loc.Say("page/ask-chosen") })
 	}
 
 	return column
@@ -246,20 +246,20 @@ type FileLinks struct {
 }
 
 // downloadLinks returns the files that a reader can download. answers reports whether the answers are among them.
-func downloadLinks(l doc.Locale, workspace, id string, answers bool) (all []FileLinks) {
+func downloadLinks(loc doc.Locale, workspace, id string, answers bool) (linkss []FileLinks) {
 	for _, name := range fileNames {
 		if name == "answers" && !answers {
 			continue
 		}
-		f := FileLinks{Text: l.Say(surveyFileTexts[name])}
+		f := FileLinks{Text: loc.Say(surveyFileTexts[name])}
 		for _, end := range fileExtensions {
 			address := (&url.URL{Path: "/v1/workspaces/" + workspace + "/questionnaires/" + id + "/" + name + "." + end})
 			f.Links = append(f.Links, doc.Link{Text: "." + end, Href: address.EscapedPath()})
 		}
-		all = append(all, f)
+		linkss = append(linkss, f)
 	}
 
-	return all
+	return linkss
 }
 
 // tableBuilders are the files apart from the answers, by name.
@@ -273,8 +273,8 @@ var tableBuilders = map[string]func(q *apiv1.QuestionnaireView) *export.Table{
 
 // tablesFile returns a row for each option, with the published figure of 2025 if there is one. Counts that the release
 // hides stay hidden. rows are the whole answers with names.
-func tablesFile(q *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Table {
-	t := export.NewTable("tables", []export.Column{
+func tablesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Table {
+	table := export.NewTable("tables", []export.Column{
 		{Name: "question"}, {Name: "text"},
 		{Name: "option"},
 		{Name: "n", Kind: export.Integer}, {Name: "base", Kind: export.Integer},
@@ -287,45 +287,45 @@ func tablesFile(q *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Ta
 		{Name: "published_base", Kind: export.Integer},
 	})
 
-	percent := func(part, whole int) any {
-		if whole == 0 {
+	percent := func(part, total int) any {
+		if total == 0 {
 			return nil
 		}
-		return float64(questionnaire.Percent(part, whole)) / 10
+		return float64(questionnaire.Percent(part, total)) / 10
 	}
 
-	tables := questionnaire.Tables(domainQuestions(q), rows)
-	for _, x := range q.Questions {
-		index := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == x.Code })
-		for _, o := range x.Options {
-			base, people := int(x.Answered), int(o.People)
+	tables := questionnaire.Tables(domainQuestions(view), rows)
+	for _, question := range view.Questions {
+		index := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == question.Code })
+		for _, option := range question.Options {
+			base, people := int(question.Answered), int(option.People)
 			var count, share any = people, percent(people, base)
 			var notAsked, notAnswered, lowest, highest, publishedCount, publishedBase any
 
-			if x.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS || o.Bound != 0 {
+			if question.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS || option.Bound != 0 {
 				count, share = export.Suppressed{}, export.Suppressed{}
-			} else if q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && index >= 0 {
+			} else if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && index >= 0 {
 				silent := tables[index].NotAnswered
 				notAsked, notAnswered = tables[index].NotAsked, silent
 				lowest, highest = percent(people, base+silent), percent(people+silent, base+silent)
 			}
-			if published, ok := survey2025.Published(x.SameAs, o.SameAs); ok {
+			if published, ok := survey2025.Published(question.SameAs, option.SameAs); ok {
 				publishedCount, publishedBase = published.N, published.Base
 			}
 
-			t.Rows = append(t.Rows, []any{
-				x.Code, x.Text, OptionText(doc.Locale("it"), x.Kind, o), count, base, share,
+			table.Rows = append(table.Rows, []any{
+				question.Code, question.Text, OptionText(doc.Locale("it"), question.Kind, option), count, base, share,
 				notAsked, notAnswered, lowest, highest, publishedCount, publishedBase,
 			})
 		}
 	}
 
-	return t
+	return table
 }
 
 // codebookFile returns a row for each value of each column of the file of answers.
 func codebookFile(q *apiv1.QuestionnaireView) *export.Table {
-	t := export.NewTable("codebook", []export.Column{
+	table := export.NewTable("codebook", []export.Column{
 		{Name: "variable"}, {Name: "label"},
 		{Name: "value", Kind: export.Integer}, {Name: "value_label"},
 	})
@@ -334,15 +334,15 @@ func codebookFile(q *apiv1.QuestionnaireView) *export.Table {
 		column := answerColumn(q, c)
 		for _, v := range column.Values {
 			code, _ := strconv.Atoi(v.Code) // all codes of answers are numbers
-			t.Rows = append(t.Rows, []any{column.Name, column.It, code, v.It})
+			table.Rows = append(table.Rows, []any{column.Name, column.It, code, v.It})
 		}
 	}
 
-	return t
+	return table
 }
 
 // questionsFile returns a row for each option, and one for each question without options.
-func questionsFile(q *apiv1.QuestionnaireView) *export.Table {
+func questionsFile(view *apiv1.QuestionnaireView) *export.Table {
 	kind := export.Column{Name: "kind", Kind: export.Code}
 
 	code := func(k eventv1.QuestionKind) string {
@@ -355,7 +355,7 @@ func questionsFile(q *apiv1.QuestionnaireView) *export.Table {
 		}})
 	}
 
-	t := export.NewTable("questions", []export.Column{
+	table := export.NewTable("questions", []export.Column{
 		{Name: "question"}, kind,
 		{Name: "text"}, {Name: "option"},
 		{Name: "option_text"},
@@ -364,21 +364,21 @@ func questionsFile(q *apiv1.QuestionnaireView) *export.Table {
 		{Name: "same_as"},
 	})
 
-	for _, x := range q.Questions {
+	for _, question := range view.Questions {
 		row := func(option, text string) {
-			t.Rows = append(t.Rows, []any{
-				x.Code, code(x.Kind), x.Text, option, text, x.AskedIf, strings.Join(x.AnyOf, " "), x.SameAs,
+			table.Rows = append(table.Rows, []any{
+				question.Code, code(question.Kind), question.Text, option, text, question.AskedIf, strings.Join(question.AnyOf, " "), question.SameAs,
 			})
 		}
 
-		for _, o := range x.Options {
-			row(o.Code, OptionText(doc.Locale("it"), x.Kind, o))
+		for _, o := range question.Options {
+			row(o.Code, OptionText(doc.Locale("it"), question.Kind, o))
 		}
 
-		if len(x.Options) == 0 {
+		if len(question.Options) == 0 {
 			row("", "")
 		}
 	}
 
-	return t
+	return table
 }

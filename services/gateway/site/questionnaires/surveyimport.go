@@ -25,32 +25,32 @@ var limeKinds = map[limesurvey.Kind]eventv1.QuestionKind{
 }
 
 // importedForm returns the form for a new questionnaire with the questions of a survey.
-func importedForm(s *limesurvey.Survey) url.Values {
-	form := url.Values{"title": {s.Title}}
-	for _, q := range s.Questions {
+func importedForm(survey *limesurvey.Survey) url.Values {
+	form := url.Values{"title": {survey.Title}}
+	for _, question := range survey.Questions {
 		var options []string
-		for _, o := range q.Options {
+		for _, o := range question.Options {
 			options = append(options, cmp.Or(o.Text, o.Code))
 		}
 
 		condition, same := "", ""
-		if published, ok := survey2025.Match(q.Text); ok {
+		if published, ok := survey2025.Match(question.Text); ok {
 			same = published.Code
 		}
 
-		at := slices.IndexFunc(s.Questions, func(other limesurvey.Question) bool { return other.Code == q.AskedIf })
-		if at >= 0 && q.AskedIf != "" {
+		index := slices.IndexFunc(survey.Questions, func(other limesurvey.Question) bool { return other.Code == question.AskedIf })
+		if index >= 0 && question.AskedIf != "" {
 			var numbers []int
-			for _, code := range q.AnyOf {
-				numbers = append(numbers, 1+slices.IndexFunc(s.Questions[at].Options, func(o limesurvey.Option) bool {
+			for _, code := range question.AnyOf {
+				numbers = append(numbers, 1+slices.IndexFunc(survey.Questions[index].Options, func(o limesurvey.Option) bool {
 					return o.Code == code
 				}))
 			}
-			condition = formatCondition(at+1, numbers)
+			condition = formatCondition(index+1, numbers)
 		}
 
-		form.Add("text", cmp.Or(q.Text, q.Code))
-		form.Add("kind", doc.Itoa(int(limeKinds[q.Kind])))
+		form.Add("text", cmp.Or(question.Text, question.Code))
+		form.Add("kind", doc.Itoa(int(limeKinds[question.Kind])))
 		form.Add("options", strings.Join(options, "\n"))
 		form.Add("condition", condition)
 		form.Add("same", same)
@@ -60,9 +60,9 @@ func importedForm(s *limesurvey.Survey) url.Values {
 }
 
 // importNotes says what a person must check after an import.
-func importNotes(l doc.Locale, s *limesurvey.Survey) (says []string) {
+func importNotes(loc doc.Locale, s *limesurvey.Survey) (notes []string) {
 	if len(s.Rows) > 0 {
-		says = append(says, l.Say("page/ask-import-answers", "n", doc.Itoa(len(s.Rows))))
+		notes = append(notes, loc.Say("page/ask-import-answers", "n", doc.Itoa(len(s.Rows))))
 	}
 
 	for _, note := range s.Notes {
@@ -70,25 +70,25 @@ func importNotes(l doc.Locale, s *limesurvey.Survey) (says []string) {
 		if note.Reason == limesurvey.UnknownCondition {
 			key = "page/ask-import-condition"
 		}
-		says = append(says, l.Say(key, "n", doc.Itoa(note.At), "question", note.Question, "what", note.Detail))
+		notes = append(notes, loc.Say(key, "n", doc.Itoa(note.At), "question", note.Question, "what", note.Detail))
 	}
 
-	return says
+	return notes
 }
 
 // formatCondition writes on which options of which question another one depends, both counted from 1: "2:1,3".
 func formatCondition(question int, options []int) string {
-	var all []string
+	var numbers []string
 	for _, o := range options {
-		all = append(all, doc.Itoa(o))
+		numbers = append(numbers, doc.Itoa(o))
 	}
-	return doc.Itoa(question) + ":" + strings.Join(all, ",")
+	return doc.Itoa(question) + ":" + strings.Join(numbers, ",")
 }
 
 // parseCondition reads what Condition wrote. It returns 0 for anything else.
 func parseCondition(text string) (question uint32, options []uint32) {
-	of, list, _ := strings.Cut(text, ":")
-	number, err := strconv.ParseUint(of, 10, 32)
+	digits, list, _ := strings.Cut(text, ":")
+	number, err := strconv.ParseUint(digits, 10, 32)
 	if err != nil {
 		return 0, nil
 	}
@@ -105,31 +105,31 @@ func parseCondition(text string) (question uint32, options []uint32) {
 }
 
 // publishedForm returns the form for a new survey with the published questions of 2025.
-func publishedForm(l doc.Locale) url.Values {
-	all := survey2025.Questions()
-	form := url.Values{"title": {l.Say("page/ask-2025")}, "names": {"yes"}, "who": {"listed"}, "days": {"45"}}
-	for _, q := range all {
+func publishedForm(loc doc.Locale) url.Values {
+	questions := survey2025.Questions()
+	form := url.Values{"title": {loc.Say("page/ask-2025")}, "names": {"yes"}, "who": {"listed"}, "days": {"45"}}
+	for _, question := range questions {
 		var options []string
-		for _, o := range q.Options {
-			options = append(options, l.InLanguage(o.It, o.En))
+		for _, o := range question.Options {
+			options = append(options, loc.InLanguage(o.It, o.En))
 		}
 
 		kind, condition := eventv1.QuestionKind_QUESTION_KIND_ONE, ""
-		if q.Kind == "several" {
+		if question.Kind == "several" {
 			kind = eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 		}
 
-		if of := slices.IndexFunc(all, func(x survey2025.Question) bool { return x.Code == q.AskedIf.Question }); of >= 0 {
+		if parent := slices.IndexFunc(questions, func(x survey2025.Question) bool { return x.Code == question.AskedIf.Question }); parent >= 0 {
 			var numbers []int
-			for _, code := range q.AskedIf.AnyOf {
-				numbers = append(numbers, 1+slices.IndexFunc(all[of].Options, func(o survey2025.Option) bool {
+			for _, code := range question.AskedIf.AnyOf {
+				numbers = append(numbers, 1+slices.IndexFunc(questions[parent].Options, func(o survey2025.Option) bool {
 					return o.Code == code
 				}))
 			}
-			condition = formatCondition(of+1, numbers)
+			condition = formatCondition(parent+1, numbers)
 		}
 
-		form.Add("text", l.InLanguage(q.It, q.En))
+		form.Add("text", loc.InLanguage(question.It, question.En))
 		form.Add("kind", doc.Itoa(int(kind)))
 		form.Add("options", strings.Join(options, "\n"))
 		form.Add("condition", condition)
@@ -139,27 +139,27 @@ func publishedForm(l doc.Locale) url.Values {
 }
 
 // sameOptions are the questions of 2025 to choose from, because an imported question can have another wording.
-func sameOptions(l doc.Locale, chosen string) []forms.Option {
-	all := []forms.Option{{Text: l.Say("page/ask-same-none")}}
+func sameOptions(loc doc.Locale, chosen string) []forms.Option {
+	options := []forms.Option{{Text: loc.Say("page/ask-same-none")}}
 	for _, q := range survey2025.Questions() {
-		all = append(all, forms.Option{Value: q.Code, Text: l.InLanguage(q.It, q.En), Chosen: q.Code == chosen})
+		options = append(options, forms.Option{Value: q.Code, Text: loc.InLanguage(q.It, q.En), Chosen: q.Code == chosen})
 	}
-	return all
+	return options
 }
 
 // matchPublished says which question of 2025 a new question repeats: the one that the form names, or the one with the same
 // wording.
-func matchPublished(q *commandv1.NewQuestion, named []string) {
-	same, ok := survey2025.Match(q.Text.GetClear())
+func matchPublished(question *commandv1.NewQuestion, named []string) {
+	same, ok := survey2025.Match(question.Text.GetClear())
 	if len(named) > 0 {
 		same, ok = survey2025.Find(named[0])
 	}
-	if !ok || len(q.Options) == 0 {
+	if !ok || len(question.Options) == 0 {
 		return
 	}
 
 	var texts []string
-	for _, o := range q.Options {
+	for _, o := range question.Options {
 		texts = append(texts, o.Title.GetClear())
 	}
 
@@ -168,8 +168,8 @@ func matchPublished(q *commandv1.NewQuestion, named []string) {
 		return
 	}
 
-	q.SameAs = same.Code
+	question.SameAs = same.Code
 	for i, code := range codes {
-		q.Options[i].SameAs = code
+		question.Options[i].SameAs = code
 	}
 }

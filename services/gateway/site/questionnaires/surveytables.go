@@ -39,28 +39,28 @@ type SurveyRow struct {
 }
 
 // addTables adds the tables of a closed survey to its results.
-func addTables(l doc.Locale, q *apiv1.QuestionnaireView, results []QuestionResult) {
-	rows, _ := namedRows(q)
-	tables := questionnaire.Tables(domainQuestions(q), rows)
-	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	for i, x := range q.Questions {
-		if len(x.Options) == 0 || results[i].Options == nil {
+func addTables(loc doc.Locale, view *apiv1.QuestionnaireView, results []QuestionResult) {
+	rows, _ := namedRows(view)
+	tables := questionnaire.Tables(domainQuestions(view), rows)
+	named := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	for i, question := range view.Questions {
+		if len(question.Options) == 0 || results[i].Options == nil {
 			continue
 		}
 
-		base := int(x.Answered)
-		at := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == x.Code })
-		if named && at >= 0 {
-			t := tables[at]
-			results[i].Summary = l.Say(
+		base := int(question.Answered)
+		index := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == question.Code })
+		if named && index >= 0 {
+			t := tables[index]
+			results[i].Summary = loc.Say(
 				"page/ask-base", "n", doc.Itoa(t.Base), "unasked", doc.Itoa(t.NotAsked), "unanswered", doc.Itoa(t.NotAnswered),
 			)
 		}
 
-		results[i].Table = surveyTable(l, q, x, base)
+		results[i].Table = surveyTable(loc, view, question, base)
 		results[i].Table.Named = named && base > 0
-		for j, o := range x.Options {
-			results[i].Options[j].Count = shareWithPercent(l, uint64(o.People), uint64(base))
+		for j, o := range question.Options {
+			results[i].Options[j].Count = shareWithPercent(loc, uint64(o.People), uint64(base))
 		}
 	}
 }
@@ -68,19 +68,19 @@ func addTables(l doc.Locale, q *apiv1.QuestionnaireView, results []QuestionResul
 // completeRespondents returns how many respondents with names answered every question that they were asked.
 func completeRespondents(q *apiv1.QuestionnaireView) (complete int) {
 	questions := domainQuestions(q)
-	for _, r := range q.Recipients {
-		chosen, all := map[string][]string{}, r.Answered
-		for i, x := range q.Questions {
-			for _, o := range x.Options {
-				if slices.Contains(o.ChosenBy, r.Respondent) {
-					chosen[x.Code] = append(chosen[x.Code], o.Code)
+	for _, recipient := range q.Recipients {
+		chosen, answeredAll := map[string][]string{}, recipient.Answered
+		for i, question := range q.Questions {
+			for _, o := range question.Options {
+				if slices.Contains(o.ChosenBy, recipient.Respondent) {
+					chosen[question.Code] = append(chosen[question.Code], o.Code)
 				}
 			}
-			answered := len(chosen[x.Code]) > 0 || slices.Contains(x.Authors, r.Respondent)
-			all = all && (answered || x.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || !questions[i].IsAsked(chosen))
+			answered := len(chosen[question.Code]) > 0 || slices.Contains(question.Authors, recipient.Respondent)
+			answeredAll = answeredAll && (answered || question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || !questions[i].IsAsked(chosen))
 		}
 
-		if all {
+		if answeredAll {
 			complete++
 		}
 	}
@@ -88,44 +88,44 @@ func completeRespondents(q *apiv1.QuestionnaireView) (complete int) {
 	return complete
 }
 
-func surveyTable(l doc.Locale, q *apiv1.QuestionnaireView, x *apiv1.QuestionView, base int) *SurveyTable {
-	t := &SurveyTable{Columns: []string{l.Say("page/ask-option"), "n", "%"}}
-	if x.SameAs != "" {
-		t.Columns = append(t.Columns, l.Say("page/ask-published"))
+func surveyTable(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView, base int) *SurveyTable {
+	table := &SurveyTable{Columns: []string{loc.Say("page/ask-option"), "n", "%"}}
+	if question.SameAs != "" {
+		table.Columns = append(table.Columns, loc.Say("page/ask-published"))
 	}
 
-	for _, o := range x.Options {
+	for _, option := range question.Options {
 		row := SurveyRow{
-			Text: OptionText(l, x.Kind, o), people: int(o.People), Tenths: questionnaire.Percent(int(o.People), base),
+			Text: OptionText(loc, question.Kind, option), people: int(option.People), Tenths: questionnaire.Percent(int(option.People), base),
 		}
-		row.Cells = []string{doc.Itoa(row.people), formatTenths(l, row.Tenths)}
+		row.Cells = []string{doc.Itoa(row.people), formatTenths(loc, row.Tenths)}
 
-		if x.SameAs != "" {
+		if question.SameAs != "" {
 			cell := "–"
-			if f, ok := survey2025.Published(x.SameAs, o.SameAs); ok {
-				cell = shareWithPercent(l, uint64(f.N), uint64(f.Base))
+			if f, ok := survey2025.Published(question.SameAs, option.SameAs); ok {
+				cell = shareWithPercent(loc, uint64(f.N), uint64(f.Base))
 			}
 			row.Cells = append(row.Cells, cell)
 		}
 
-		t.Rows = append(t.Rows, row)
-		if estimate := estimate(l, q, x, o); estimate != "" {
-			t.Estimates = append(t.Estimates, row.Text+": "+estimate)
+		table.Rows = append(table.Rows, row)
+		if estimate := estimate(loc, view, question, option); estimate != "" {
+			table.Estimates = append(table.Estimates, row.Text+": "+estimate)
 		}
 	}
 
-	t.EstimatesTitle = l.Say("page/ask-estimate", "n", doc.Itoa(len(q.Recipients)))
-	if x.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL {
-		slices.SortStableFunc(t.Rows, func(a, b SurveyRow) int { return cmp.Compare(b.people, a.people) })
+	table.EstimatesTitle = loc.Say("page/ask-estimate", "n", doc.Itoa(len(view.Recipients)))
+	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL {
+		slices.SortStableFunc(table.Rows, func(a, b SurveyRow) int { return cmp.Compare(b.people, a.people) })
 	}
 
-	return t
+	return table
 }
 
 // estimate returns which share of all organisations would choose an option, estimated by areas. It returns "" if all
 // answered, if the answers have no names, and if not all were asked, because it is unknown how many would be.
-func estimate(l doc.Locale, q *apiv1.QuestionnaireView, x *apiv1.QuestionView, o *apiv1.OptionResult) string {
-	if q.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED || x.AskedIf != "" || int(x.Answered) >= len(q.Recipients) {
+func estimate(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView, option *apiv1.OptionResult) string {
+	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED || question.AskedIf != "" || int(question.Answered) >= len(view.Recipients) {
 		return ""
 	}
 
@@ -136,14 +136,14 @@ func estimate(l doc.Locale, q *apiv1.QuestionnaireView, x *apiv1.QuestionView, o
 
 	areas = append(areas, "") // without a region
 	strata := make([]questionnaire.Stratum, len(areas))
-	for _, r := range q.Recipients {
+	for _, r := range view.Recipients {
 		s := &strata[slices.Index(areas, regionArea(r.Region))]
 		s.Asked++
 		chose := func(option *apiv1.OptionResult) bool { return slices.Contains(option.ChosenBy, r.Respondent) }
-		if slices.ContainsFunc(x.Options, chose) {
+		if slices.ContainsFunc(question.Options, chose) {
 			s.Answered++
 		}
-		if chose(o) {
+		if chose(option) {
 			s.Chose++
 		}
 	}
@@ -154,8 +154,8 @@ func estimate(l doc.Locale, q *apiv1.QuestionnaireView, x *apiv1.QuestionView, o
 		return ""
 	}
 
-	percent := func(share float64) string { return formatTenths(l, int(math.Floor(share*1000+0.5))) }
-	return l.Say("page/ask-estimated", "percent", percent(share), "low", percent(low), "high", percent(high))
+	percent := func(share float64) string { return formatTenths(loc, int(math.Floor(share*1000+0.5))) }
+	return loc.Say("page/ask-estimated", "percent", percent(share), "low", percent(low), "high", percent(high))
 }
 
 // RolesCompared is the table of declared by evidenced roles, for departments that use this Tavolo.
@@ -166,9 +166,9 @@ type RolesCompared struct {
 
 // roleQuestion returns the question about the role of users, as in the survey of 2025, or nil.
 func roleQuestion(q *apiv1.QuestionnaireView) *apiv1.QuestionView {
-	for _, x := range q.Questions {
-		if x.SameAs == "role" {
-			return x
+	for _, question := range q.Questions {
+		if question.SameAs == "role" {
+			return question
 		}
 	}
 	return nil
@@ -176,8 +176,8 @@ func roleQuestion(q *apiv1.QuestionnaireView) *apiv1.QuestionView {
 
 // comparedDepartments returns the departments whose declared role can be compared with the evidenced one.
 func comparedDepartments(q *apiv1.QuestionnaireView) (workspaces []string) {
-	x := roleQuestion(q)
-	if x == nil || q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
+	question := roleQuestion(q)
+	if question == nil || q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 		return nil
 	}
 
@@ -198,72 +198,72 @@ func yearBefore(closed time.Time) *apiv1.EvidencePeriod {
 }
 
 // releasedRoles builds the table from what the close released of answers without names, or returns nil.
-func releasedRoles(l doc.Locale, q *apiv1.QuestionnaireView) *RolesCompared {
-	x := roleQuestion(q)
-	if x == nil || len(q.Roles) == 0 {
+func releasedRoles(loc doc.Locale, view *apiv1.QuestionnaireView) *RolesCompared {
+	question := roleQuestion(view)
+	if question == nil || len(view.Roles) == 0 {
 		return nil
 	}
 
-	t := &RolesCompared{Summary: l.Say("page/ask-compared-without-names")}
-	t.Columns = []string{l.Say("page/ask-declared")}
+	compared := &RolesCompared{Summary: loc.Say("page/ask-compared-without-names")}
+	compared.Columns = []string{loc.Say("page/ask-declared")}
 
 	count := func(option, evidenced string) int {
-		return slices.IndexFunc(q.Roles, func(c *eventv1.RoleCount) bool {
+		return slices.IndexFunc(view.Roles, func(c *eventv1.RoleCount) bool {
 			return c.Option == option && c.Evidenced == evidenced
 		})
 	}
 
 	for _, role := range doc.RoleOrder {
-		if count(x.Options[0].Code, role) >= 0 {
-			t.Columns = append(t.Columns, l.Say("page/ask-record-says", "role", l.Say("role/"+role)))
+		if count(question.Options[0].Code, role) >= 0 {
+			compared.Columns = append(compared.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
 		}
 	}
 
-	for _, o := range x.Options {
-		row := SurveyRow{Text: OptionText(l, x.Kind, o)}
+	for _, o := range question.Options {
+		row := SurveyRow{Text: OptionText(loc, question.Kind, o)}
 		for _, role := range doc.RoleOrder {
-			if at := count(o.Code, role); at >= 0 {
-				row.Cells = append(row.Cells, doc.Itoa(q.Roles[at].Departments))
+			if index := count(o.Code, role); index >= 0 {
+				row.Cells = append(row.Cells, doc.Itoa(view.Roles[index].Departments))
 			}
 		}
-		t.Rows = append(t.Rows, row)
+		compared.Rows = append(compared.Rows, row)
 	}
 
-	return t
+	return compared
 }
 
 // compareRoles builds the table. evidenced has the role of users that the record of a department proves.
-func compareRoles(l doc.Locale, q *apiv1.QuestionnaireView, evidenced map[string]string) *RolesCompared {
-	x, departments := roleQuestion(q), 0
-	t := &RolesCompared{}
-	t.Columns = []string{l.Say("page/ask-declared")}
+func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, evidenced map[string]string) *RolesCompared {
+	question, departments := roleQuestion(view), 0
+	compared := &RolesCompared{}
+	compared.Columns = []string{loc.Say("page/ask-declared")}
 	for _, role := range doc.RoleOrder {
-		t.Columns = append(t.Columns, l.Say("page/ask-record-says", "role", l.Say("role/"+role)))
+		compared.Columns = append(compared.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
 	}
 
-	for _, o := range x.Options {
+	for _, option := range question.Options {
 		counts := make([]int, len(doc.RoleOrder))
-		for _, r := range q.Recipients {
+		for _, r := range view.Recipients {
 			role := evidenced[r.Department]
-			if at := slices.Index(doc.RoleOrder, role); r.Department != "" && at >= 0 &&
-				slices.Contains(o.ChosenBy, r.Respondent) {
-				counts[at]++
+			if index := slices.Index(doc.RoleOrder, role); r.Department != "" && index >= 0 &&
+				slices.Contains(option.ChosenBy, r.Respondent) {
+				counts[index]++
 				departments++
 			}
 		}
 
-		row := SurveyRow{Text: OptionText(l, x.Kind, o)}
+		row := SurveyRow{Text: OptionText(loc, question.Kind, option)}
 		for _, count := range counts {
 			row.Cells = append(row.Cells, doc.Itoa(count))
 		}
 
-		t.Rows = append(t.Rows, row)
+		compared.Rows = append(compared.Rows, row)
 	}
 
 	if departments == 0 {
 		return nil
 	}
 
-	t.Summary = l.Say("page/ask-compared", "n", doc.Itoa(departments))
-	return t
+	compared.Summary = loc.Say("page/ask-compared", "n", doc.Itoa(departments))
+	return compared
 }

@@ -10,31 +10,31 @@ import (
 )
 
 // themeLinks returns links to the pages on which people find themes in the answers to a questionnaire.
-func themeLinks(l doc.Locale, workspace string, q *apiv1.QuestionnaireView) (all []doc.Link) {
-	for _, x := range q.Questions {
-		if len(x.Texts) > 0 && x.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT {
-			all = append(all, doc.Link{
-				l.Say("page/themes-find") + " " + typed.Own(x.Text),
-				doc.QuestionnaireAddress(workspace, q.Id) + "/themes/" + url.PathEscape(x.Code),
+func themeLinks(loc doc.Locale, workspace string, q *apiv1.QuestionnaireView) (links []doc.Link) {
+	for _, question := range q.Questions {
+		if len(question.Texts) > 0 && question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT {
+			links = append(links, doc.Link{
+				loc.Say("page/themes-find") + " " + typed.Own(question.Text),
+				doc.QuestionnaireAddress(workspace, q.Id) + "/themes/" + url.PathEscape(question.Code),
 			})
 		}
 	}
 
-	return all
+	return links
 }
 
 // focusGroupThemeLinks returns links to the same pages for the focus groups that are over.
-func focusGroupThemeLinks(l doc.Locale, workspace string, group *apiv1.InitiativeView) (all []doc.Link) {
+func focusGroupThemeLinks(loc doc.Locale, workspace string, group *apiv1.InitiativeView) (links []doc.Link) {
 	for _, s := range group.GetSessions() {
 		if s.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP && s.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
-			all = append(all, doc.Link{
-				l.Say("page/themes-find") + " " + typed.Own(s.Title),
+			links = append(links, doc.Link{
+				loc.Say("page/themes-find") + " " + typed.Own(s.Title),
 				(&url.URL{Path: "/w/" + workspace + "/s/" + s.Id + "/themes"}).EscapedPath(),
 			})
 		}
 	}
 
-	return all
+	return links
 }
 
 // themesForm returns the form for a new questionnaire that asks how much people agree with each theme.

@@ -138,14 +138,14 @@ func limeSurvey2025(t *testing.T) string {
 
 	var questions, parts, options string
 	responses := make([]string, len(lines)-1)
-	for i, q := range survey2025.Questions() {
+	for i, published := range survey2025.Questions() {
 		kind, code := "L", fmt.Sprint("Q", i)
-		if q.Kind == "several" {
+		if published.Kind == "several" {
 			kind = "M"
 		}
 
-		questions += question(i, 0, kind, code, q.It)
-		for j, o := range q.Options {
+		questions += question(i, 0, kind, code, published.It)
+		for j, o := range published.Options {
 			if kind == "M" {
 				parts += question(1000+100*i+j, i, "T", fmt.Sprint("S", j), o.It)
 			} else {
@@ -155,15 +155,15 @@ func limeSurvey2025(t *testing.T) string {
 
 		for n, line := range lines[1:] {
 			cell := func(question string) []string { return strings.Fields(line[slices.Index(lines[0], question)]) }
-			if of := q.AskedIf; of.Question != "" && !slices.ContainsFunc(cell(of.Question), func(given string) bool {
-				return slices.Contains(of.AnyOf, given)
+			if condition := published.AskedIf; condition.Question != "" && !slices.ContainsFunc(cell(condition.Question), func(given string) bool {
+				return slices.Contains(condition.AnyOf, given)
 			}) {
 				continue // not shown: the element is missing
 			}
 
 			chosen := ""
-			for j, o := range q.Options {
-				switch given := slices.Contains(cell(q.Code), o.Code); {
+			for j, o := range published.Options {
+				switch given := slices.Contains(cell(published.Code), o.Code); {
 				case kind == "M" && given:
 					responses[n] += fmt.Sprintf("<%s_S%d>Y</%s_S%d>", code, j, code, j)
 				case kind == "M":

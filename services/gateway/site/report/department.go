@@ -43,28 +43,28 @@ type Input struct {
 }
 
 // departmentReport builds the report.
-func departmentReport(l doc.Locale, in Input) doc.Document {
-	r := report{l, in}
-	document := doc.Document{Kind: r.kind("page/report"), Title: doc.OwnWords(export.DepartmentName(in.Workspace))}
-	document.Blocks = append(document.Blocks, r.replacementNotices()...)
+func departmentReport(loc doc.Locale, input Input) doc.Document {
+	builder := report{loc, input}
+	document := doc.Document{Kind: builder.kind("page/report"), Title: doc.OwnWords(export.DepartmentName(input.Workspace))}
+	document.Blocks = append(document.Blocks, builder.replacementNotices()...)
 
 	document.Blocks = append(document.Blocks,
-		r.Section("role", "page/report-role", r.role()...),
-		r.actionsSection(countByKind(in.Findings), func(code string) string {
-			return "/w/" + in.Workspace.GetId() + "/report" + in.Query + "#finding-" + code
+		builder.Section("role", "page/report-role", builder.role()...),
+		builder.actionsSection(countByKind(input.Findings), func(code string) string {
+			return "/w/" + input.Workspace.GetId() + "/report" + input.Query + "#finding-" + code
 		}),
-		r.Section("trend", "page/report-trend", r.trend()...),
-		r.Section("strength", "page/report-strength", r.strength()...),
-		r.Section("findings", "page/report-findings", r.findings()...),
-		r.Section("decisions", "page/report-decisions", r.decisions()...),
-		r.Section("method", "page/report-method", r.method()...),
+		builder.Section("trend", "page/report-trend", builder.trend()...),
+		builder.Section("strength", "page/report-strength", builder.strength()...),
+		builder.Section("findings", "page/report-findings", builder.findings()...),
+		builder.Section("decisions", "page/report-decisions", builder.decisions()...),
+		builder.Section("method", "page/report-method", builder.method()...),
 	)
 
-	files := "/v1/workspaces/" + in.Workspace.GetId() + "/export/"
+	files := "/v1/workspaces/" + input.Workspace.GetId() + "/export/"
 	document.Actions = doc.Line{
-		r.Link("page/as-docx", "/v1/workspaces/"+in.Workspace.GetId()+"/report.docx"+in.Query),
-		r.Link("page/report-as-xlsx", files+"tavolo.xlsx"+in.Query),
-		r.Link("page/report-as-zip", files+"tavolo-data.zip"+in.Query),
+		builder.Link("page/as-docx", "/v1/workspaces/"+input.Workspace.GetId()+"/report.docx"+input.Query),
+		builder.Link("page/report-as-xlsx", files+"tavolo.xlsx"+input.Query),
+		builder.Link("page/report-as-zip", files+"tavolo-data.zip"+input.Query),
 	}
 	doc.SetLevels(document.Blocks, 2)
 
@@ -78,59 +78,59 @@ func (r report) kind(what string) string {
 }
 
 // replacementNotices lists on the first page which rules and votes were replaced after a vote.
-func (r report) replacementNotices() (all []doc.Block) {
-	for _, f := range r.input.Findings {
-		x := f.Replacement
-		if x == nil || len(f.Decisions) == 0 {
+func (r report) replacementNotices() (blocks []doc.Block) {
+	for _, finding := range r.input.Findings {
+		replacement := finding.Replacement
+		if replacement == nil || len(finding.Decisions) == 0 {
 			continue
 		}
 
 		by := r.Say("page/report-replaced-operator")
 		switch {
-		case x.By > 0:
-			by = r.Say("page/report-replaced-person", "n", doc.Itoa(x.By))
-		case x.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
+		case replacement.By > 0:
+			by = r.Say("page/report-replaced-person", "n", doc.Itoa(replacement.By))
+		case replacement.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
 			by = r.Say("page/report-replaced-import")
 		}
 
 		reason := r.Say("page/report-replaced-no-reason")
 		switch {
-		case x.Reason != "":
-			reason = r.Say("page/report-replaced-why", "reason", x.Reason)
-		case !x.WithoutReason:
+		case replacement.Reason != "":
+			reason = r.Say("page/report-replaced-why", "reason", replacement.Reason)
+		case !replacement.WithoutReason:
 			reason = r.Say("page/report-replaced-why", "reason", r.Say("page/inquiry-gone"))
 		}
 
-		for _, c := range x.Roles {
+		for _, c := range replacement.Roles {
 			if c.Who == r.input.Who {
-				all = append(all, r.Notice("page/report-replaced", "question", r.question(f.Decisions[0]),
+				blocks = append(blocks, r.Notice("page/report-replaced", "question", r.question(finding.Decisions[0]),
 					"before", r.Say("role/"+c.Before), "after", r.Say("role/"+c.After),
-					"when", r.Moment(x.RecordedAt), "by", by, "reason", reason))
+					"when", r.Moment(replacement.RecordedAt), "by", by, "reason", reason))
 			}
 		}
 	}
 
-	return all
+	return blocks
 }
 
 // filterText describes the filter; "" if there is none.
 func (r report) filterText() string {
-	c := r.input.Filter
-	if c == nil {
+	request := r.input.Filter
+	if request == nil {
 		return ""
 	}
 
 	var parts []string
-	if c.Initiative != "" {
-		parts = append(parts, c.Initiative)
+	if request.Initiative != "" {
+		parts = append(parts, request.Initiative)
 		for _, i := range r.input.Workspace.GetInitiatives() {
-			if i.Id == c.Initiative && i.Title != "" {
+			if i.Id == request.Initiative && i.Title != "" {
 				parts[0] = i.Title
 			}
 		}
 	}
 
-	for _, e := range []protoreflect.Enum{c.Scope, c.Area, c.Stage, c.Kind} {
+	for _, e := range []protoreflect.Enum{request.Scope, request.Area, request.Stage, request.Kind} {
 		if e.Number() != 0 {
 			parts = append(parts, r.Label(e))
 		}
@@ -147,11 +147,11 @@ type report struct {
 
 func (r report) period() string { return r.DayRange(r.input.From, r.input.To) }
 
-func (r report) parts(row *apiv1.LedgerRow) (all []doc.Part) {
+func (r report) parts(row *apiv1.LedgerRow) (parts []doc.Part) {
 	for _, code := range doc.RoleOrder {
-		all = append(all, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(row.GetDistribution()[code])})
+		parts = append(parts, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(row.GetDistribution()[code])})
 	}
-	return all
+	return parts
 }
 
 func (r report) chart(bars ...doc.Bar) doc.Block {
@@ -160,28 +160,28 @@ func (r report) chart(bars ...doc.Bar) doc.Block {
 
 // role begins the report: one sentence, the bar and its counts. Everything else about it is in roleDetails.
 func (r report) role() []doc.Block {
-	d := r.input.Department
+	row := r.input.Department
 	first := r.Notice("page/report-too-few")
-	if !d.GetTooFew() {
-		first = doc.Paragraph(doc.Line{{Text: r.Say(medianTexts[cmp.Or(d.GetRole(), "other")]), Strong: true}})
+	if !row.GetTooFew() {
+		first = doc.Paragraph(doc.Line{{Text: r.Say(medianTexts[cmp.Or(row.GetRole(), "other")]), Strong: true}})
 	}
 
 	blocks := []doc.Block{first}
-	if d.GetIncluded() > 0 {
-		counted := r.chart(doc.NewBar("", r.parts(d)...))
-		counted.Chart.Key = r.parts(d)
+	if row.GetIncluded() > 0 {
+		counted := r.chart(doc.NewBar("", r.parts(row)...))
+		counted.Chart.Key = r.parts(row)
 		for i, p := range counted.Chart.Key {
 			counted.Chart.Key[i].Name = p.Name + ": " + doc.Itoa(p.Value)
 		}
 		blocks = append(blocks, counted)
 	}
 
-	if d.GetMissing() > 0 && d.GetLowest() != "" {
+	if row.GetMissing() > 0 && row.GetLowest() != "" {
 		blocks = append(
 			blocks,
 			r.Notice(
-				"page/report-missing", "n", doc.Itoa(d.Missing), "lowest", r.Say("role/"+d.Lowest),
-				"highest", r.Say("role/"+d.Highest),
+				"page/report-missing", "n", doc.Itoa(row.Missing), "lowest", r.Say("role/"+row.Lowest),
+				"highest", r.Say("role/"+row.Highest),
 			),
 		)
 	}
@@ -192,37 +192,37 @@ func (r report) role() []doc.Block {
 // roleDetails returns what the role is based on: the shares with their intervals, the best and the worst decision, the
 // excluded decisions, and the other definition of users.
 func (r report) roleDetails() []doc.Block {
-	d := r.input.Department
-	basis := r.Say("page/report-stands-on", "n", doc.Itoa(d.GetIncluded()))
-	if !d.GetTooFew() {
-		basis = strings.TrimSpace(r.frequentRolesText(d) + " " + basis)
+	ledgerRow := r.input.Department
+	basis := r.Say("page/report-stands-on", "n", doc.Itoa(ledgerRow.GetIncluded()))
+	if !ledgerRow.GetTooFew() {
+		basis = strings.TrimSpace(r.frequentRolesText(ledgerRow) + " " + basis)
 	}
 
 	blocks := []doc.Block{doc.Paragraph(doc.Plain(basis))}
-	if d.GetIncluded() > 0 {
-		t := r.Table("page/report-role-caption", "page/role", "page/report-n", "page/report-percent", "page/report-interval")
-		if d.GetMissing() > 0 {
-			t.Columns = append(t.Columns, r.Say("page/report-possible"))
+	if ledgerRow.GetIncluded() > 0 {
+		table := r.Table("page/report-role-caption", "page/role", "page/report-n", "page/report-percent", "page/report-interval")
+		if ledgerRow.GetMissing() > 0 {
+			table.Columns = append(table.Columns, r.Say("page/report-possible"))
 		}
 
-		for _, s := range d.GetShares() {
+		for _, s := range ledgerRow.GetShares() {
 			row := []doc.Line{
 				r.RoleName(s.Role), doc.Plain(doc.Itoa(s.GetShare().GetN())), doc.Plain(r.percent(s.GetShare())),
 				doc.Plain(r.interval(s.GetInterval())),
 			}
-			if d.GetMissing() > 0 {
+			if ledgerRow.GetMissing() > 0 {
 				row = append(row, doc.Plain(r.interval(s.GetPossible())))
 			}
-			t.Rows = append(t.Rows, row)
+			table.Rows = append(table.Rows, row)
 		}
 
-		blocks = append(blocks, doc.Block{Table: t}, doc.Facts(
-			r.FactLines("page/report-best", r.extremeRole(d.GetBest(), d.GetBestDecision())),
-			r.FactLines("page/report-worst", r.extremeRole(d.GetWorst(), d.GetWorstDecision())),
+		blocks = append(blocks, doc.Block{Table: table}, doc.Facts(
+			r.FactLines("page/report-best", r.extremeRole(ledgerRow.GetBest(), ledgerRow.GetBestDecision())),
+			r.FactLines("page/report-worst", r.extremeRole(ledgerRow.GetWorst(), ledgerRow.GetWorstDecision())),
 		))
 	}
 
-	blocks = append(blocks, r.exclusions(d)...)
+	blocks = append(blocks, r.exclusions(ledgerRow)...)
 	return append(blocks, r.Note("page/report-other-view",
 		"view", r.Users(otherUsers(r.input.Who)), "role", r.medianRole(r.input.Other),
 		"n", doc.Itoa(r.input.Other.GetIncluded())))
@@ -322,36 +322,36 @@ func (r report) trend() []doc.Block {
 		return []doc.Block{r.Empty("page/report-no-decisions")}
 	}
 
-	t := r.Table("page/report-trend-caption", "page/report-quarter", "page/report-n")
+	table := r.Table("page/report-trend-caption", "page/report-quarter", "page/report-n")
 	for _, code := range doc.RoleOrder {
-		t.Columns = append(t.Columns, r.Say("role/"+code))
+		table.Columns = append(table.Columns, r.Say("role/"+code))
 	}
 
-	t.Columns = append(t.Columns, r.Say("page/report-median-short"))
+	table.Columns = append(table.Columns, r.Say("page/report-median-short"))
 	var bars []doc.Bar
-	for _, q := range r.input.Quarters {
-		name := r.quarter(q.Key)
-		bars = append(bars, doc.NewBar(name, r.parts(q)...))
-		row := []doc.Line{doc.Plain(name), doc.Plain(doc.Itoa(q.Included))}
+	for _, ledgerRow := range r.input.Quarters {
+		name := r.quarter(ledgerRow.Key)
+		bars = append(bars, doc.NewBar(name, r.parts(ledgerRow)...))
+		row := []doc.Line{doc.Plain(name), doc.Plain(doc.Itoa(ledgerRow.Included))}
 		for _, code := range doc.RoleOrder {
-			row = append(row, doc.Plain(doc.Itoa(q.Distribution[code])))
+			row = append(row, doc.Plain(doc.Itoa(ledgerRow.Distribution[code])))
 		}
 
-		median := r.medianRole(q)
-		if q.TooFew {
+		median := r.medianRole(ledgerRow)
+		if ledgerRow.TooFew {
 			median = "–"
 		}
 
-		t.Rows = append(t.Rows, append(row, doc.Plain(median)))
+		table.Rows = append(table.Rows, append(row, doc.Plain(median)))
 	}
 
-	return []doc.Block{r.chart(bars...), {Table: t}, r.Note("page/report-trend-what")}
+	return []doc.Block{r.chart(bars...), {Table: table}, r.Note("page/report-trend-what")}
 }
 
 // quarter formats a key such as dsm/2026-Q1.
 func (r report) quarter(key string) string {
-	_, at, _ := strings.Cut(key, "/")
-	year, number, _ := strings.Cut(at, "-Q")
+	_, quarter, _ := strings.Cut(key, "/")
+	year, number, _ := strings.Cut(quarter, "-Q")
 	return r.Say("page/report-quarter-of", "n", number, "year", year)
 }
 
@@ -386,16 +386,16 @@ func (r report) findings() []doc.Block {
 
 // findingLine returns the date of a finding and its decisions or initiative.
 func (r report) findingLine(f *apiv1.FindingView) doc.Line {
-	l := doc.Plain(r.Date(f.At))
+	line := doc.Plain(r.Date(f.At))
 	for _, d := range f.Decisions {
-		l = append(l, doc.Piece{Text: " – "}, doc.Piece{Text: r.question(d), Href: r.href(d)})
+		line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: r.question(d), Href: r.href(d)})
 	}
 
 	if len(f.Decisions) == 0 {
-		l = l.Add(" – " + r.Say("page/report-in-initiative", "initiative", f.Initiative))
+		line = line.Add(" – " + r.Say("page/report-in-initiative", "initiative", f.Initiative))
 	}
 
-	return l
+	return line
 }
 
 func (r report) decisions() []doc.Block {
@@ -403,43 +403,43 @@ func (r report) decisions() []doc.Block {
 		return []doc.Block{r.Empty("page/report-no-decisions")}
 	}
 
-	t := r.Table(
+	table := r.Table(
 		"page/report-decisions-caption", "page/decision", "page/report-closed", "page/outcome", "page/role", "page/why",
 	)
 	for _, d := range r.input.Decisions {
 		id := d.Initiative + ":" + d.Session + ":" + d.Id
 		row := []doc.Line{{{Text: r.question(id), Href: r.href(id)}}, doc.Plain(r.Date(d.ClosedAt)), r.ListedOutcome(d)}
-		var j *apiv1.Judgement
-		for _, x := range d.Roles {
-			if x.Who == r.input.Who {
-				j = x
+		var judgement *apiv1.Judgement
+		for _, candidate := range d.Roles {
+			if candidate.Who == r.input.Who {
+				judgement = candidate
 			}
 		}
 
-		if j == nil {
+		if judgement == nil {
 			row = append(row, doc.Plain("–"), r.Plain("page/report-no-users"))
 		} else {
-			row = append(row, r.RoleName(j.Role), r.Plain("reason/"+j.Reason))
+			row = append(row, r.RoleName(judgement.Role), r.Plain("reason/"+judgement.Reason))
 		}
 
-		t.Rows = append(t.Rows, row)
+		table.Rows = append(table.Rows, row)
 	}
 
-	return []doc.Block{{Table: t}}
+	return []doc.Block{{Table: table}}
 }
 
 func (r report) method() []doc.Block { return append(r.roleDetails(), r.methodNotes()...) }
 
 // methodNotes says how the figures come about and which part of the record they cover.
 func (r report) methodNotes() []doc.Block {
-	in := r.input
+	input := r.input
 	lines := r.Lines(
 		"page/report-method-role", "page/report-method-median", "page/report-method-interval", "page/report-method-limits",
 	)
 	return []doc.Block{doc.Bullets(lines), doc.Facts(
-		r.Fact("page/report-region", in.Workspace.GetRegion()), r.Fact("page/report-period", r.period()),
-		r.Fact("page/report-only", r.filterText()), r.Fact("page/report-whose", r.Users(in.Who)),
-		r.Fact("page/report-as-of", r.Moment(in.AsOf)), r.Fact("page/report-known-at", r.Moment(in.KnownAt)),
-		r.Fact("page/report-rules", in.Rules),
+		r.Fact("page/report-region", input.Workspace.GetRegion()), r.Fact("page/report-period", r.period()),
+		r.Fact("page/report-only", r.filterText()), r.Fact("page/report-whose", r.Users(input.Who)),
+		r.Fact("page/report-as-of", r.Moment(input.AsOf)), r.Fact("page/report-known-at", r.Moment(input.KnownAt)),
+		r.Fact("page/report-rules", input.Rules),
 	)}
 }

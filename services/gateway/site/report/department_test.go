@@ -22,8 +22,8 @@ import (
 
 var march = timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
 
-func shareOf(n, of uint32, percent string) *apiv1.TableShare {
-	return &apiv1.TableShare{N: n, Of: of, Percent: percent}
+func shareOf(n, total uint32, percent string) *apiv1.TableShare {
+	return &apiv1.TableShare{N: n, Of: total, Percent: percent}
 }
 
 // sampleReport returns the data of a department with three decisions: two consultative, one decisive.
@@ -64,10 +64,10 @@ func sampleReport() Input {
 	}
 }
 
-func reportIn(t *testing.T, lang doc.Locale, in Input) string {
+func reportIn(t *testing.T, lang doc.Locale, input Input) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := departmentReport(lang, in).Render(&b, doc.Frame{Lang: lang, Here: &url.URL{Path: "/w/dsm/report"}}); err != nil {
+	if err := departmentReport(lang, input).Render(&b, doc.Frame{Lang: lang, Here: &url.URL{Path: "/w/dsm/report"}}); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -75,11 +75,11 @@ func reportIn(t *testing.T, lang doc.Locale, in Input) string {
 
 func TestReportShowsChangedTextsAndMedianMargin(t *testing.T) {
 	t.Parallel()
-	in := sampleReport()
-	in.Figures.MedianMargin, in.Figures.WithMargin, in.Figures.Changed = 2, 3, shareOf(1, 2, "50.0")
-	whole := reportIn(t, "en", in)
-	in.Figures.MedianMargin = 1.5
-	half := reportIn(t, "en", in)
+	input := sampleReport()
+	input.Figures.MedianMargin, input.Figures.WithMargin, input.Figures.Changed = 2, 3, shareOf(1, 2, "50.0")
+	whole := reportIn(t, "en", input)
+	input.Figures.MedianMargin = 1.5
+	half := reportIn(t, "en", input)
 
 	for html, wants := range map[string][]string{
 		whole: {"Texts changed", "1 of 2 (50.0%)", ">2, over 3 decisions"}, half: {">1.5, over 3 decisions"},
@@ -97,20 +97,12 @@ func TestReportShowsItsBasisAndLinksDecisions(t *testing.T) {
 
 	for _, lang := range doctest.Locales() {
 		html := reportIn(t, lang, sampleReport())
-		for _, want := range []string{
+		doctest.WantTexts(t, string(lang), html,
 			"DSM &lt;di prova&gt;", "Aprire &lt;il sabato&gt;?", `href="/w/dsm/d/csm:s:d1/page"`,
 			`href="/w/dsm/d/csm:s:d2/page"`, "roles/1", "/v1/workspaces/dsm/export/tavolo.xlsx?from=2026-01-01",
-		} {
-			if !strings.Contains(html, want) {
-				t.Errorf("%s: %q is missing", lang, want)
-			}
-		}
+		)
 
-		for _, wrong := range []string{"style=", "<script", "{{", "%!"} {
-			if strings.Contains(html, wrong) {
-				t.Errorf("%s: %q is on the page", lang, wrong)
-			}
-		}
+		doctest.WantNoTexts(t, string(lang), html, "style=", "<script", "{{", "%!")
 
 		if found := regexp.MustCompile(`>(page|role|reason|finding)/[a-z-]+<`).FindString(html); found != "" {
 			t.Errorf("%s: no words for %s", lang, found)
@@ -118,13 +110,9 @@ func TestReportShowsItsBasisAndLinksDecisions(t *testing.T) {
 	}
 
 	it := reportIn(t, "it", sampleReport())
-	for _, want := range []string{
+	doctest.WantTexts(t, "page", it,
 		"33,3%", "6,1–79,2%", "1° trimestre 2026", "Servono 5 decisioni di questo tipo. Ce ne sono 2.", "62, in 2 decisioni",
-	} {
-		if !strings.Contains(it, want) {
-			t.Errorf("%q is missing", want)
-		}
-	}
+	)
 
 	if !strings.Contains(reportIn(t, "en", sampleReport()), "33.3%") {
 		t.Error("an English number has a point")
@@ -151,26 +139,22 @@ func TestReportChartMatchesItsTable(t *testing.T) {
 func TestReportHeadlineStatesMedianAndMostFrequentRole(t *testing.T) {
 	t.Parallel()
 
-	in := sampleReport()
-	d := in.Department
-	d.Included, d.Distribution, d.Frequent = 6, map[string]uint32{
+	input := sampleReport()
+	row := input.Department
+	row.Included, row.Distribution, row.Frequent = 6, map[string]uint32{
 		"none": 3, "consultative": 1, "decisive": 2,
 	}, []string{"none"}
-	d.Missing, d.Lowest, d.Highest = 1, "none", "consultative"
-	d.Shares[0].Possible = &apiv1.TableInterval{Low: "28.6", High: "42.9"}
-	html := reportIn(t, "it", in)
+	row.Missing, row.Lowest, row.Highest = 1, "none", "consultative"
+	row.Shares[0].Possible = &apiv1.TableInterval{Low: "28.6", High: "42.9"}
+	html := reportIn(t, "it", input)
 
-	for _, want := range []string{
+	doctest.WantTexts(t, "page", html,
 		"Almeno consultivo in metà delle decisioni o più.", "Più spesso: Nessuno, in 3 decisioni su 6.", "Manca 1 decisione",
 		"da «Nessuno» a «Consultivo»", "28,6–42,9%",
-	} {
-		if !strings.Contains(html, want) {
-			t.Errorf("%q is missing", want)
-		}
-	}
+	)
 
-	d.Distribution, d.Frequent = map[string]uint32{"none": 3, "decisive": 3}, []string{"decisive", "none"}
-	if html := reportIn(t, "en", in); !strings.Contains(html, "Decisive, None, each in 3 of 6 decisions") {
+	row.Distribution, row.Frequent = map[string]uint32{"none": 3, "decisive": 3}, []string{"decisive", "none"}
+	if html := reportIn(t, "en", input); !strings.Contains(html, "Decisive, None, each in 3 of 6 decisions") {
 		t.Error("two roles were equally frequent")
 	}
 }
@@ -178,16 +162,16 @@ func TestReportHeadlineStatesMedianAndMostFrequentRole(t *testing.T) {
 func TestReportBeginsWithSentenceBarAndCounts(t *testing.T) {
 	t.Parallel()
 	html := reportIn(t, "it", sampleReport())
-	at := strings.Index(html, "<main")
+	position := strings.Index(html, "<main")
 	for _, next := range []string{"Dal 1 gennaio 2026", "DSM &lt;di prova&gt;",
 		"Almeno consultivo in metà delle decisioni o più.",
 		`class="role-decisive" x=`, "Decisionale: 1", "Consultivo: 2", "<table", "Come si arriva a queste cifre",
 		"Umbria", "roles/1"} {
-		found := strings.Index(html[at:], next)
+		found := strings.Index(html[position:], next)
 		if found < 0 {
 			t.Fatalf("%q does not follow in this order", next)
 		}
-		at += found
+		position += found
 	}
 }
 
@@ -197,14 +181,10 @@ func TestReportWithoutDecisionsSaysSo(t *testing.T) {
 		Workspace: &apiv1.WorkspaceView{Id: "dsm"}, Department: &apiv1.LedgerRow{Role: "other", TooFew: true},
 		Who: "users:strict",
 	})
-	for _, want := range []string{
+	doctest.WantTexts(t, "page", html,
 		"Le decisioni sono meno di tre", "In questo periodo non ci sono decisioni.", "Nulla da segnalare",
 		"Tutto il registro",
-	} {
-		if !strings.Contains(html, want) {
-			t.Errorf("%q is missing", want)
-		}
-	}
+	)
 
 	if strings.Contains(html, "<rect class=\"role-decisive\" x=") {
 		t.Error("a picture of nothing")
@@ -221,14 +201,14 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 	}
 	quarter := proto.CloneOf(row)
 	quarter.Key = "dsm/2026-Q1"
-	in := Input{
+	input := Input{
 		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM"}, Who: "users:strict", Department: row, Other: row,
 		Quarters:  []*apiv1.LedgerRow{quarter},
 		Decisions: []*apiv1.DecisionRoles{{Initiative: "orari", Session: "s", Id: "d", Question: "Apriamo il sabato?"}},
 	}
 
 	var b bytes.Buffer
-	if err := doc.DOCX(&b, "it", departmentReport("it", in).From("https://tavolo.example.org")); err != nil {
+	if err := doc.DOCX(&b, "it", departmentReport("it", input).From("https://tavolo.example.org")); err != nil {
 		t.Fatal(err)
 	}
 
@@ -239,8 +219,8 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 
 	pictures := 0
 	read := map[string]string{}
-	for _, f := range z.File {
-		r, err := f.Open()
+	for _, file := range z.File {
+		r, err := file.Open()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -250,9 +230,9 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if read[f.Name] = string(data); strings.HasSuffix(f.Name, ".png") {
+		if read[file.Name] = string(data); strings.HasSuffix(file.Name, ".png") {
 			if _, err := png.Decode(bytes.NewReader(data)); err != nil {
-				t.Errorf("%s: %v", f.Name, err)
+				t.Errorf("%s: %v", file.Name, err)
 			}
 			pictures++
 		}

@@ -19,22 +19,22 @@ type findingKind struct {
 
 // commonFindings returns the kinds of findings that most departments share; among equals those found most often, then
 // the weightiest, which the counts list first.
-func commonFindings(counts []*apiv1.FindingCount) (all []findingKind) {
+func commonFindings(counts []*apiv1.FindingCount) (kinds []findingKind) {
 	for _, c := range counts {
-		i := slices.IndexFunc(all, func(a findingKind) bool { return a.code == c.Code })
+		i := slices.IndexFunc(kinds, func(a findingKind) bool { return a.code == c.Code })
 		if i < 0 {
-			i = len(all)
-			all = append(all, findingKind{code: c.Code})
+			i = len(kinds)
+			kinds = append(kinds, findingKind{code: c.Code})
 		}
-		all[i].count += c.N
-		all[i].departments++
+		kinds[i].count += c.N
+		kinds[i].departments++
 	}
 
-	slices.SortStableFunc(all, func(a, b findingKind) int {
+	slices.SortStableFunc(kinds, func(a, b findingKind) int {
 		return cmp.Or(cmp.Compare(b.departments, a.departments), cmp.Compare(b.count, a.count))
 	})
 
-	return all[:min(maxActions, len(all))]
+	return kinds[:min(maxActions, len(kinds))]
 }
 
 // actionsSection lists what the first page asks its readers to do, each with a link to its evidence.
@@ -59,15 +59,15 @@ func (r report) actionsSection(counts []*apiv1.FindingCount, href func(code stri
 }
 
 // countByKind counts the findings of one department by kind.
-func countByKind(found []*apiv1.FindingView) (all []*apiv1.FindingCount) {
+func countByKind(found []*apiv1.FindingView) (counts []*apiv1.FindingCount) {
 	for _, f := range found {
-		i := slices.IndexFunc(all, func(c *apiv1.FindingCount) bool { return c.Code == f.Code })
+		i := slices.IndexFunc(counts, func(c *apiv1.FindingCount) bool { return c.Code == f.Code })
 		if i < 0 {
-			i = len(all)
-			all = append(all, &apiv1.FindingCount{Workspace: f.Workspace, Code: f.Code})
+			i = len(counts)
+			counts = append(counts, &apiv1.FindingCount{Workspace: f.Workspace, Code: f.Code})
 		}
-		all[i].N++
+		counts[i].N++
 	}
 
-	return all
+	return counts
 }

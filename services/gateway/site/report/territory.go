@@ -44,26 +44,26 @@ type territoryReport struct {
 }
 
 // buildTerritoryReport builds the report of a territory.
-func buildTerritoryReport(l doc.Locale, in TerritoryInput) doc.Document {
-	r := territoryReport{report{l, in.Input}, in}
-	document := doc.Document{Kind: r.kind("page/territory-report"), Title: doc.Plain(in.Name)}
-	document.Blocks = append([]doc.Block{r.headline()}, r.receivedDepartments()...)
+func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
+	builder := territoryReport{report{loc, input.Input}, input}
+	document := doc.Document{Kind: builder.kind("page/territory-report"), Title: doc.Plain(input.Name)}
+	document.Blocks = append([]doc.Block{builder.headline()}, builder.receivedDepartments()...)
 	document.Blocks = append(document.Blocks,
-		r.surveySection(),
-		r.actionsSection(in.Counts, func(code string) string { return r.pageAddress("findings", nil) + "#finding-" + code }),
-		doc.Block{Fold: &doc.Fold{Title: r.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
-			r.Section("shares", "page/territory-shares", r.shares()...),
-			r.Section("departments", "page/territory-departments", r.departments()...),
-			r.Section("strength", "page/report-strength", r.strength()...),
-			r.Section("findings", "page/report-findings", r.findings()...),
-			r.Section("method", "page/report-method", r.method()...),
+		builder.surveySection(),
+		builder.actionsSection(input.Counts, func(code string) string { return builder.pageAddress("findings", nil) + "#finding-" + code }),
+		doc.Block{Fold: &doc.Fold{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
+			builder.Section("shares", "page/territory-shares", builder.shares()...),
+			builder.Section("departments", "page/territory-departments", builder.departments()...),
+			builder.Section("strength", "page/report-strength", builder.strength()...),
+			builder.Section("findings", "page/report-findings", builder.findings()...),
+			builder.Section("method", "page/report-method", builder.method()...),
 		}}},
 	)
 
-	query := "?" + strings.TrimPrefix(in.Query, "?")
-	document.Actions = doc.Line{r.Link("page/as-docx", "/v1/report.docx"+query),
-		{Text: r.Say("page/report-as-xlsx"), Href: "/v1/export/tavolo.xlsx" + query},
-		{Text: r.Say("page/report-as-zip"), Href: "/v1/export/tavolo-data.zip" + query}}
+	query := "?" + strings.TrimPrefix(input.Query, "?")
+	document.Actions = doc.Line{builder.Link("page/as-docx", "/v1/report.docx"+query),
+		{Text: builder.Say("page/report-as-xlsx"), Href: "/v1/export/tavolo.xlsx" + query},
+		{Text: builder.Say("page/report-as-zip"), Href: "/v1/export/tavolo-data.zip" + query}}
 	doc.SetLevels(document.Blocks, 2)
 
 	return document
@@ -75,21 +75,21 @@ func (r territoryReport) pageAddress(page string, more map[string]string) string
 }
 
 func (r territoryReport) addressIn(place, page string, more map[string]string) string {
-	q, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
+	form, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
 	for _, other := range []string{"place", "departments", "lang"} {
-		q.Del(other)
+		form.Del(other)
 	}
 
 	for name, value := range more {
-		q.Set(name, value)
+		form.Set(name, value)
 	}
 
-	at := strings.TrimSuffix("/territory/"+place, "/") + "/" + page
-	if len(q) > 0 {
-		at += "?" + q.Encode()
+	address := strings.TrimSuffix("/territory/"+place, "/") + "/" + page
+	if len(form) > 0 {
+		address += "?" + form.Encode()
 	}
 
-	return at
+	return address
 }
 
 // territoryMedians maps the median role of departments to the sentence that explains it.
@@ -114,11 +114,11 @@ func (r territoryReport) surveySection() doc.Block {
 
 // survey shows the departments of the record beside those of the survey, and whether the difference can be chance.
 func (r territoryReport) survey() []doc.Block {
-	in := func(of func(*apiv1.Table3Row) *apiv1.TableShare) (parts []doc.Part) {
+	partsOf := func(share func(*apiv1.Table3Row) *apiv1.TableShare) (parts []doc.Part) {
 		for _, code := range doc.RoleOrder {
 			for _, row := range r.input.Table3.GetRows() {
 				if row.Item == "role" && row.Option == code {
-					parts = append(parts, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(of(row).GetN())})
+					parts = append(parts, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(share(row).GetN())})
 				}
 			}
 		}
@@ -126,59 +126,59 @@ func (r territoryReport) survey() []doc.Block {
 	}
 
 	record, published := r.Say("page/territory-record"), r.Say("page/territory-published")
-	t := &doc.Table{Caption: r.Say("page/territory-survey-caption"), Columns: []string{
+	table := &doc.Table{Caption: r.Say("page/territory-survey-caption"), Columns: []string{
 		r.Say("page/role"), record, published, r.Say("page/territory-chance"),
 	}}
 
-	known := false
+	hasEvidence := false
 	for _, code := range doc.RoleOrder {
 		for _, row := range r.input.Table3.GetRows() {
 			if row.Item != "role" || row.Option != code {
 				continue
 			}
-			known = known || row.GetEvidenced().GetOf() > 0
-			t.Rows = append(t.Rows, []doc.Line{
+			hasEvidence = hasEvidence || row.GetEvidenced().GetOf() > 0
+			table.Rows = append(table.Rows, []doc.Line{
 				r.RoleName(code), doc.Plain(r.shareText(row.Evidenced)), doc.Plain(r.shareText(row.Published)),
 				doc.Plain(r.chanceText(row.Difference)),
 			})
 		}
 	}
 
-	if !known {
+	if !hasEvidence {
 		return []doc.Block{r.Empty("page/territory-no-planning")}
 	}
 
 	bars := r.chart(
-		doc.NewBar(record, in((*apiv1.Table3Row).GetEvidenced)...),
-		doc.NewBar(published, in((*apiv1.Table3Row).GetPublished)...),
+		doc.NewBar(record, partsOf((*apiv1.Table3Row).GetEvidenced)...),
+		doc.NewBar(published, partsOf((*apiv1.Table3Row).GetPublished)...),
 	)
-	return []doc.Block{bars, {Table: t}, r.Note("page/territory-chance-how")}
+	return []doc.Block{bars, {Table: table}, r.Note("page/territory-chance-how")}
 }
 
 // receivedDepartments lists the departments of other machines that count, and says how many do not.
 func (r territoryReport) receivedDepartments() (blocks []doc.Block) {
-	if all := r.input.Received; len(all) > 0 {
+	if departments := r.input.Received; len(departments) > 0 {
 		var lines []doc.Line
-		for _, d := range all {
-			name := d.Name
-			if d.Region != "" {
-				name += " (" + d.Region + ")"
+		for _, department := range departments {
+			name := department.Name
+			if department.Region != "" {
+				name += " (" + department.Region + ")"
 			}
 
 			role := r.Say("page/territory-few")
-			if d.Role != "" {
-				role = r.Say("role/" + d.Role)
+			if department.Role != "" {
+				role = r.Say("role/" + department.Role)
 			}
 
-			line := r.Say("page/territory-received-one", "name", name, "role", role, "day", r.Date(d.AsOf))
-			if d.Rules != r.input.Rules {
-				line += " (" + d.Rules + ")"
+			line := r.Say("page/territory-received-one", "name", name, "role", role, "day", r.Date(department.AsOf))
+			if department.Rules != r.input.Rules {
+				line += " (" + department.Rules + ")"
 			}
 
 			lines = append(lines, doc.Plain(line))
 		}
 
-		title := r.Say("page/territory-received", "n", doc.Itoa(uint32(len(all))))
+		title := r.Say("page/territory-received", "n", doc.Itoa(uint32(len(departments))))
 		blocks = append(blocks, doc.Block{Fold: &doc.Fold{
 			Title: title, Unprinted: title,
 			Blocks: []doc.Block{r.Paragraph("page/territory-received-what"), doc.Bullets(lines)},
@@ -192,19 +192,19 @@ func (r territoryReport) receivedDepartments() (blocks []doc.Block) {
 	return blocks
 }
 
-func (r territoryReport) chanceText(d *apiv1.ShareDifference) string {
-	if d == nil {
+func (r territoryReport) chanceText(difference *apiv1.ShareDifference) string {
+	if difference == nil {
 		return "–"
 	}
 
 	verdict := "page/territory-no-chance"
-	if d.CanBeChance {
+	if difference.CanBeChance {
 		verdict = "page/territory-can-be-chance"
 	}
 
 	return r.Say(
-		verdict, "points", r.signedPoints(d.Points), "low", r.signedPoints(d.Interval.GetLow()),
-		"high", r.signedPoints(d.Interval.GetHigh()),
+		verdict, "points", r.signedPoints(difference.Points), "low", r.signedPoints(difference.Interval.GetLow()),
+		"high", r.signedPoints(difference.Interval.GetHigh()),
 	)
 }
 
@@ -221,9 +221,9 @@ func (r report) signedPoints(points string) string {
 
 // shares is the table of shares by region, area and quarter; each number leads to its decisions.
 func (r territoryReport) shares() []doc.Block {
-	t := r.Table("page/territory-shares-caption", "page/territory-group", "page/report-n")
+	table := r.Table("page/territory-shares-caption", "page/territory-group", "page/report-n")
 	for _, code := range doc.RoleOrder {
-		t.Columns = append(t.Columns, r.Say("role/"+code))
+		table.Columns = append(table.Columns, r.Say("role/"+code))
 	}
 
 	for _, g := range r.input.Shares {
@@ -235,10 +235,10 @@ func (r territoryReport) shares() []doc.Block {
 			count := r.count(s.GetShare().GetN(), r.decisionsAddress(g, s.Role), " ("+r.percent(s.Share)+")")
 			row = append(row, count.Add(", "+r.interval(s.Interval)))
 		}
-		t.Rows = append(t.Rows, row)
+		table.Rows = append(table.Rows, row)
 	}
 
-	return []doc.Block{{Table: t}, r.Note("page/territory-shares-how")}
+	return []doc.Block{{Table: table}, r.Note("page/territory-shares-how")}
 }
 
 // count is a number that leads to what it counts.
@@ -249,42 +249,42 @@ func (r territoryReport) count(count uint32, href, more string) doc.Line {
 	return doc.Line{{Text: doc.Itoa(count) + more, Href: href}}
 }
 
-func (r territoryReport) groupName(g *apiv1.ShareGroup) string {
-	switch g.By {
+func (r territoryReport) groupName(group *apiv1.ShareGroup) string {
+	switch group.By {
 	case "region":
-		return r.region(g.Key)
+		return r.region(group.Key)
 	case "area":
-		if name := r.Label(eventv1.Area(eventv1.Area_value[g.Key])); name != "" {
+		if name := r.Label(eventv1.Area(eventv1.Area_value[group.Key])); name != "" {
 			return name
 		}
-		return cmp.Or(r.Label(eventv1.Scope(eventv1.Scope_value[g.Key])), r.Say("page/territory-no-area"))
+		return cmp.Or(r.Label(eventv1.Scope(eventv1.Scope_value[group.Key])), r.Say("page/territory-no-area"))
 	case "quarter":
-		return r.quarter("/" + g.Key)
+		return r.quarter("/" + group.Key)
 	}
 
 	return r.Say("page/territory-all")
 }
 
 func (r report) region(code string) string {
-	found, known := territory.Find(code)
-	if !known {
+	found, ok := territory.Find(code)
+	if !ok {
 		return r.Say("page/territory-region-unknown")
 	}
 	return r.InLanguage(found.It, found.En)
 }
 
 // decisionsAddress returns the address of the decisions of a group with one role.
-func (r territoryReport) decisionsAddress(g *apiv1.ShareGroup, role string) string {
+func (r territoryReport) decisionsAddress(group *apiv1.ShareGroup, role string) string {
 	more := map[string]string{"role": role}
 	switch {
-	case g.By == "region":
-		return r.addressIn("region/"+g.Key, "ledger", more)
-	case g.By == "area" && strings.HasPrefix(g.Key, "SCOPE_"):
-		more["scope"] = g.Key
-	case g.By == "area" && g.Key != "unknown":
-		more["area"] = g.Key
-	case g.By == "quarter":
-		more["from"], more["to"] = quarterDays(g.Key)
+	case group.By == "region":
+		return r.addressIn("region/"+group.Key, "ledger", more)
+	case group.By == "area" && strings.HasPrefix(group.Key, "SCOPE_"):
+		more["scope"] = group.Key
+	case group.By == "area" && group.Key != "unknown":
+		more["area"] = group.Key
+	case group.By == "quarter":
+		more["from"], more["to"] = quarterDays(group.Key)
 		more["from"] = max(more["from"], r.input.From)
 		if r.input.To != "" {
 			more["to"] = min(more["to"], r.input.To)
@@ -305,13 +305,13 @@ func quarterDays(key string) (from, to string) {
 
 // departments lists the departments by name, each with its role, its decisions and its own report.
 func (r territoryReport) departments() []doc.Block {
-	t := r.Table(
+	table := r.Table(
 		"page/territory-departments-caption", "page/territory-department", "page/report-region", "page/report-median-short",
 		"page/report-n",
 	)
 
 	for _, code := range doc.RoleOrder {
-		t.Columns = append(t.Columns, r.Say("role/"+code))
+		table.Columns = append(table.Columns, r.Say("role/"+code))
 	}
 
 	q, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
@@ -326,32 +326,32 @@ func (r territoryReport) departments() []doc.Block {
 	byName := func(a, b *apiv1.WorkspaceView) int {
 		return cmp.Compare(export.DepartmentName(a), export.DepartmentName(b))
 	}
-	for _, w := range slices.SortedFunc(slices.Values(r.input.Departments), byName) {
-		i := slices.IndexFunc(r.input.Rows, func(row *apiv1.LedgerRow) bool { return row.Key == w.Id })
+	for _, department := range slices.SortedFunc(slices.Values(r.input.Departments), byName) {
+		i := slices.IndexFunc(r.input.Rows, func(row *apiv1.LedgerRow) bool { return row.Key == department.Id })
 		if i < 0 {
 			continue
 		}
 
-		d := r.input.Rows[i]
-		role := r.RoleName(cmp.Or(d.Role, "other"))
-		if d.TooFew {
+		ledgerRow := r.input.Rows[i]
+		role := r.RoleName(cmp.Or(ledgerRow.Role, "other"))
+		if ledgerRow.TooFew {
 			role = r.Plain("page/territory-few")
 		}
 
 		row := []doc.Line{
-			{{Text: export.DepartmentName(w), Verbatim: true, Href: "/w/" + url.PathEscape(w.Id) + "/report" + query}},
-			doc.Plain(w.Region),
-			role, doc.Plain(doc.Itoa(d.Included)),
+			{{Text: export.DepartmentName(department), Verbatim: true, Href: "/w/" + url.PathEscape(department.Id) + "/report" + query}},
+			doc.Plain(department.Region),
+			role, doc.Plain(doc.Itoa(ledgerRow.Included)),
 		}
 
 		for _, code := range doc.RoleOrder {
-			row = append(row, doc.Plain(doc.Itoa(d.Distribution[code])))
+			row = append(row, doc.Plain(doc.Itoa(ledgerRow.Distribution[code])))
 		}
 
-		t.Rows = append(t.Rows, row)
+		table.Rows = append(table.Rows, row)
 	}
 
-	return []doc.Block{{Table: t}}
+	return []doc.Block{{Table: table}}
 }
 
 // findings counts each kind of finding and the departments that have it.
@@ -360,7 +360,7 @@ func (r territoryReport) findings() []doc.Block {
 		return []doc.Block{r.Empty("page/report-no-findings")}
 	}
 
-	t := r.Table(
+	table := r.Table(
 		"page/territory-findings-caption", "page/territory-finding", "page/territory-times", "page/territory-departments",
 	)
 
@@ -375,14 +375,14 @@ func (r territoryReport) findings() []doc.Block {
 	}
 
 	for _, code := range codes {
-		t.Rows = append(t.Rows, []doc.Line{
+		table.Rows = append(table.Rows, []doc.Line{
 			{{Text: r.Say("finding/" + code), Href: r.pageAddress("findings", nil) + "#finding-" + code}},
 			doc.Plain(doc.Itoa(times[code])),
 			doc.Plain(doc.Itoa(where[code])),
 		})
 	}
 
-	return []doc.Block{r.Paragraph("page/report-findings-what"), {Table: t}}
+	return []doc.Block{r.Paragraph("page/report-findings-what"), {Table: table}}
 }
 
 // method says how the figures come about, and what they leave out.

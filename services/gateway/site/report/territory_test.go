@@ -16,12 +16,12 @@ import (
 
 // sampleTerritory returns the data of a region with two departments of the same name.
 func sampleTerritory() TerritoryInput {
-	one := sampleReport()
-	one.Department = &apiv1.LedgerRow{
+	input := sampleReport()
+	input.Department = &apiv1.LedgerRow{
 		Role: "consultative", Included: 2, Distribution: map[string]uint32{"decisive": 1, "consultative": 1},
 		Excluded: map[string]uint32{"too_few": 1},
 	}
-	one.Query, one.From = "?from=2026-02-01&place=region%2F10", "2026-02-01"
+	input.Query, input.From = "?from=2026-02-01&place=region%2F10", "2026-02-01"
 
 	row := func(option string, n, published uint32, d *apiv1.ShareDifference) *apiv1.Table3Row {
 		return &apiv1.Table3Row{
@@ -39,7 +39,7 @@ func sampleTerritory() TerritoryInput {
 	}
 
 	return TerritoryInput{
-		Input: one, Place: "region/10", Name: "Umbria", Counts: counts,
+		Input: input, Place: "region/10", Name: "Umbria", Counts: counts,
 		Departments: []*apiv1.WorkspaceView{{Id: "a", Name: "DSM", Apart: "Perugia", Region: "Umbria"}, {
 			Id: "b", Name: "DSM", Apart: "Terni", Region: "Umbria",
 		}},
@@ -112,15 +112,11 @@ func TestTerritoryReport_InEachLanguageAndAsWordFile(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		for _, want := range []string{
+		doctest.WantTexts(t, string(lang), html.String(),
 			"DSM (Perugia)", `href="/w/b/report?from=2026-02-01"`, `/v1/report.docx?from=2026-02-01&amp;place=region%2F10`,
 			`href="/territory/region/10/ledger?area=AREA_STAFF_TRAINING&amp;from=2026-02-01&amp;role=decisive"`,
 			`href="/territory/region/10/ledger?from=2026-02-01&amp;role=decisive&amp;to=2026-03-31"`,
-		} {
-			if !strings.Contains(html.String(), want) {
-				t.Errorf("%s: %s is missing", lang, want)
-			}
-		}
+		)
 
 		if strings.Contains(html.String(), "page/") {
 			t.Errorf("%s: a text is missing", lang)
@@ -149,10 +145,10 @@ func TestTerritoryReport_InEachLanguageAndAsWordFile(t *testing.T) {
 func TestEveryFindingSaysWhatToDo(t *testing.T) {
 	t.Parallel()
 	for _, code := range evidence.Codes {
-		in := sampleTerritory()
-		in.Counts = []*apiv1.FindingCount{{Workspace: "a", Code: string(code), N: 1}}
+		input := sampleTerritory()
+		input.Counts = []*apiv1.FindingCount{{Workspace: "a", Code: string(code), N: 1}}
 		for _, lang := range doctest.Locales() {
-			act := buildTerritoryReport(lang, in).Blocks[2].Section.Blocks[0].List.Items[0][0].Text
+			act := buildTerritoryReport(lang, input).Blocks[2].Section.Blocks[0].List.Items[0][0].Text
 			if strings.Contains(act, string(code)) {
 				t.Errorf("%s: nothing to do about %s", lang, code)
 			}
