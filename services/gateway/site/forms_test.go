@@ -55,7 +55,11 @@ func TestActsWithoutJavaScript(t *testing.T) {
 		return []*apiv1.OpenDisputeView{d}
 	}
 
-	contributions := []*apiv1.ContributionView{{Number: 1, By: "me", Text: "Mie"}, {Number: 2, By: "other", Text: "Altrui"}, {Number: 3, By: "other", Text: "Battute da me", EnteredBy: "me"}, {Number: 4, By: "me", WordsGone: apiv1.WordsGone_WORDS_GONE_WITHDRAWN}}
+	contributions := []*apiv1.ContributionView{
+		{Number: 1, By: "me", Text: "Mie"}, {Number: 2, By: "other", Text: "Altrui"},
+		{Number: 3, By: "other", Text: "Battute da me", EnteredBy: "me"},
+		{Number: 4, By: "me", WordsGone: apiv1.WordsGone_WORDS_GONE_WITHDRAWN},
+	}
 	const change, meeting, mine = "/w/dsm/d/orari:s:d/change", "/w/dsm/s/orari:s/change", "/w/dsm/s/orari:s/words"
 	for name, c := range map[string]struct {
 		page     string
@@ -66,31 +70,85 @@ func TestActsWithoutJavaScript(t *testing.T) {
 		as, send, text     string
 		want               string
 	}{
-		"a question that was begun": {page: change, decision: &apiv1.DecisionView{Phase: posed, Question: "Q", Item: "orari:i"}, elio: []string{"reword", "throw-away"}, giulia: []string{"reword", "throw-away"},
-			as: "elio", send: "reword", text: "Aprire il sabato?", want: `pose_decision:{workspace:"dsm" decision:"orari:s:d" item:"orari:i" question:{sealed} reword:true}`},
-		"thrown away":  {page: change, decision: &apiv1.DecisionView{Phase: posed}, elio: []string{"reword", "throw-away"}, giulia: []string{"reword", "throw-away"}, as: "elio", send: "throw-away", want: `strike_decision:{workspace:"dsm" decision:"orari:s:d"}`},
-		"an open vote": {page: change, decision: &apiv1.DecisionView{Phase: open}, elio: []string{"cancel"}, giulia: []string{"cancel"}, as: "elio", send: "cancel", text: "Per errore", want: `cancel_voting:{workspace:"dsm" decision:"orari:s:d" reason:{sealed}}`},
-		"a closed one": {page: change, decision: &apiv1.DecisionView{Phase: closed}, anna: []string{"contest"}, elio: []string{"contest"}, giulia: []string{"contest"},
-			as: "anna", send: "contest", text: "Non ho votato", want: `contest_minutes:{workspace:"dsm" decision:"orari:s:d" by:"me" text:{sealed}}`},
-		"a dispute": {page: change, decision: &apiv1.DecisionView{Phase: closed, OpenDisputes: dispute("me", false)}, anna: []string{"take-back"}, elio: []string{"contest"}, giulia: []string{"settle me", "contest"},
-			as: "giulia", send: "settle me", text: "Si corregge", want: `settle_dispute:{workspace:"dsm" decision:"orari:s:d" by:"giulia" text:{sealed} contested_by:"me"}`},
-		"a proposal": {page: change, decision: &apiv1.DecisionView{Phase: closed, OpenDisputes: dispute("me", true)}, anna: []string{"agree", "decline", "take-back"}, elio: []string{"contest"}, giulia: []string{"settle me", "contest"},
-			as: "anna", send: "agree", want: `answer_settlement:{workspace:"dsm" decision:"orari:s:d" by:"me" agreed:true}`},
-		"a proposal that is not enough": {page: change, decision: &apiv1.DecisionView{Phase: closed, OpenDisputes: dispute("me", true)}, anna: []string{"agree", "decline", "take-back"}, elio: []string{"contest"}, giulia: []string{"settle me", "contest"},
-			as: "anna", send: "decline", text: "Manca il mio voto", want: `answer_settlement:{workspace:"dsm" decision:"orari:s:d" by:"me" text:{sealed}}`},
-		"a dispute taken back": {page: change, decision: &apiv1.DecisionView{Phase: closed, OpenDisputes: dispute("me", false)}, anna: []string{"take-back"}, elio: []string{"contest"}, giulia: []string{"settle me", "contest"},
-			as: "anna", send: "take-back", want: `withdraw_dispute:{workspace:"dsm" decision:"orari:s:d" by:"me"}`},
-		"a meeting to come": {page: meeting, session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Phase: apiv1.SessionPhase_SESSION_PHASE_PREPARED, Title: "Lunedì", Minutes: 90}}, giulia: []string{"move", "call-off"},
-			as: "giulia", send: "move", want: `describe_session:{workspace:"dsm" session:"orari:s" title:{sealed} starts_at:{seconds:1772730000} minutes:90}`},
-		"one that is called off": {page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_PREPARED), giulia: []string{"move", "call-off"}, as: "giulia", send: "call-off", want: `call_off_session:{workspace:"dsm" session:"orari:s"}`},
-		"announced again":        {page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF), giulia: []string{"announce"}, as: "giulia", send: "announce", want: `reopen_session:{workspace:"dsm" session:"orari:s"}`},
-		"closed by mistake":      {page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_CLOSED), giulia: []string{"reopen"}, as: "giulia", send: "reopen", want: `reopen_session:{workspace:"dsm" session:"orari:s"}`},
-		"begun by mistake": {page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_OPEN), elio: []string{"not-begun"}, giulia: []string{"not-begun"},
-			as: "elio", send: "not-begun", want: `take_back_opening:{workspace:"dsm" session:"orari:s"}`},
-		"own words": {page: mine, session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s"}, Items: []*apiv1.ItemView{{Id: "orari:i", Title: "Sabato", Contributions: contributions}}}, anna: []string{"correct orari:i 1", "withdraw orari:i 1", "correct orari:i 3"},
-			as: "anna", send: "correct orari:i 1", text: "Meglio", want: `word_contribution:{workspace:"dsm" item:"orari:i" session:"orari:s" number:1 by:"me" text:{sealed}}`},
-		"words taken back": {page: mine, session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s"}, ApprovedBy: []string{"giulia"}, Items: []*apiv1.ItemView{{Id: "orari:i", Title: "Sabato", Contributions: contributions}}}, anna: []string{"correct orari:i 1", "withdraw orari:i 1"},
-			as: "anna", send: "withdraw orari:i 1", want: `withdraw_contribution:{workspace:"dsm" item:"orari:i" session:"orari:s" number:1 by:"me"}`},
+		"a question that was begun": {
+			page: change, decision: &apiv1.DecisionView{Phase: posed, Question: "Q", Item: "orari:i"},
+			elio: []string{"reword", "throw-away"}, giulia: []string{"reword", "throw-away"},
+			as: "elio", send: "reword", text: "Aprire il sabato?",
+			want: `pose_decision:{workspace:"dsm" decision:"orari:s:d" item:"orari:i" question:{sealed} reword:true}`,
+		},
+		"thrown away": {
+			page: change, decision: &apiv1.DecisionView{Phase: posed}, elio: []string{"reword", "throw-away"},
+			giulia: []string{"reword", "throw-away"}, as: "elio", send: "throw-away",
+			want: `strike_decision:{workspace:"dsm" decision:"orari:s:d"}`,
+		},
+		"an open vote": {
+			page: change, decision: &apiv1.DecisionView{Phase: open}, elio: []string{"cancel"}, giulia: []string{"cancel"},
+			as: "elio", send: "cancel", text: "Per errore",
+			want: `cancel_voting:{workspace:"dsm" decision:"orari:s:d" reason:{sealed}}`,
+		},
+		"a closed one": {
+			page: change, decision: &apiv1.DecisionView{Phase: closed}, anna: []string{"contest"}, elio: []string{"contest"},
+			giulia: []string{"contest"},
+			as:     "anna", send: "contest", text: "Non ho votato",
+			want: `contest_minutes:{workspace:"dsm" decision:"orari:s:d" by:"me" text:{sealed}}`,
+		},
+		"a dispute": {
+			page: change, decision: &apiv1.DecisionView{Phase: closed, OpenDisputes: dispute("me", false)},
+			anna: []string{"take-back"}, elio: []string{"contest"}, giulia: []string{"settle me", "contest"},
+			as: "giulia", send: "settle me", text: "Si corregge",
+			want: `settle_dispute:{workspace:"dsm" decision:"orari:s:d" by:"giulia" text:{sealed} contested_by:"me"}`,
+		},
+		"a proposal": {
+			page: change, decision: &apiv1.DecisionView{Phase: closed, OpenDisputes: dispute("me", true)},
+			anna: []string{"agree", "decline", "take-back"}, elio: []string{"contest"}, giulia: []string{"settle me", "contest"},
+			as: "anna", send: "agree", want: `answer_settlement:{workspace:"dsm" decision:"orari:s:d" by:"me" agreed:true}`,
+		},
+		"a proposal that is not enough": {
+			page: change, decision: &apiv1.DecisionView{Phase: closed, OpenDisputes: dispute("me", true)},
+			anna: []string{"agree", "decline", "take-back"}, elio: []string{"contest"}, giulia: []string{"settle me", "contest"},
+			as: "anna", send: "decline", text: "Manca il mio voto",
+			want: `answer_settlement:{workspace:"dsm" decision:"orari:s:d" by:"me" text:{sealed}}`,
+		},
+		"a dispute taken back": {
+			page: change, decision: &apiv1.DecisionView{Phase: closed, OpenDisputes: dispute("me", false)},
+			anna: []string{"take-back"}, elio: []string{"contest"}, giulia: []string{"settle me", "contest"},
+			as: "anna", send: "take-back", want: `withdraw_dispute:{workspace:"dsm" decision:"orari:s:d" by:"me"}`,
+		},
+		"a meeting to come": {
+			page:    meeting,
+			session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Phase: apiv1.SessionPhase_SESSION_PHASE_PREPARED, Title: "Lunedì", Minutes: 90}}, giulia: []string{"move", "call-off"},
+			as: "giulia", send: "move",
+			want: `describe_session:{workspace:"dsm" session:"orari:s" title:{sealed} starts_at:{seconds:1772730000} minutes:90}`,
+		},
+		"one that is called off": {
+			page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_PREPARED), giulia: []string{"move", "call-off"},
+			as: "giulia", send: "call-off", want: `call_off_session:{workspace:"dsm" session:"orari:s"}`,
+		},
+		"announced again": {
+			page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF), giulia: []string{"announce"},
+			as: "giulia", send: "announce", want: `reopen_session:{workspace:"dsm" session:"orari:s"}`,
+		},
+		"closed by mistake": {
+			page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_CLOSED), giulia: []string{"reopen"}, as: "giulia",
+			send: "reopen", want: `reopen_session:{workspace:"dsm" session:"orari:s"}`,
+		},
+		"begun by mistake": {
+			page: meeting, session: inPhase(apiv1.SessionPhase_SESSION_PHASE_OPEN), elio: []string{"not-begun"},
+			giulia: []string{"not-begun"},
+			as:     "elio", send: "not-begun", want: `take_back_opening:{workspace:"dsm" session:"orari:s"}`,
+		},
+		"own words": {
+			page:    mine,
+			session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s"}, Items: []*apiv1.ItemView{{Id: "orari:i", Title: "Sabato", Contributions: contributions}}}, anna: []string{"correct orari:i 1", "withdraw orari:i 1", "correct orari:i 3"},
+			as: "anna", send: "correct orari:i 1", text: "Meglio",
+			want: `word_contribution:{workspace:"dsm" item:"orari:i" session:"orari:s" number:1 by:"me" text:{sealed}}`,
+		},
+		"words taken back": {
+			page:    mine,
+			session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s"}, ApprovedBy: []string{"giulia"}, Items: []*apiv1.ItemView{{Id: "orari:i", Title: "Sabato", Contributions: contributions}}}, anna: []string{"correct orari:i 1", "withdraw orari:i 1"},
+			as: "anna", send: "withdraw orari:i 1",
+			want: `withdraw_contribution:{workspace:"dsm" item:"orari:i" session:"orari:s" number:1 by:"me"}`,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			server := StartVoting(t)
@@ -108,7 +166,10 @@ func TestActsWithoutJavaScript(t *testing.T) {
 				Return(server, query.GetSession, c.session)
 			}
 
-			people := map[string][]string{"anna": server.SignIn("anna", Member(TakePart, "me")), "elio": server.SignIn("elio", Member(TakePart, "elio")), "giulia": server.SignIn("giulia", Member(Facilitate, "giulia"))}
+			people := map[string][]string{
+				"anna": server.SignIn("anna", Member(TakePart, "me")), "elio": server.SignIn("elio", Member(TakePart, "elio")),
+				"giulia": server.SignIn("giulia", Member(Facilitate, "giulia")),
+			}
 			id := ""
 			for who, want := range map[string][]string{"anna": c.anna, "elio": c.elio, "giulia": c.giulia} {
 				got, ids := offeredActs(server.Get(c.page, people[who]...).WantOK().Body)
@@ -155,7 +216,9 @@ func TestRefusedFormKeepsItsInput(t *testing.T) {
 	server := StartVoting(t)
 	Return(server, query.LedSessions, &apiv1.LeadsResponse{})
 
-	Return(server, query.GetDecision, &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED})
+	Return(server, query.GetDecision, &apiv1.DecisionView{
+		Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED,
+	})
 
 	const page = "/w/dsm/d/orari:s:d/change"
 	_, ids := offeredActs(server.Get(page, Ada...).Body)
@@ -170,7 +233,9 @@ func TestRefusedFormKeepsItsInput(t *testing.T) {
 		"bus/unavailable":            {http.StatusServiceUnavailable, "Invia di nuovo"},
 	} {
 		server.RefuseCommands(code)
-		server.Submit(page, form, Ada...).For(code).WantStatus(want.status).WantBody(want.text, input, ids["contest"], `role="alert"`)
+		server.Submit(page, form, Ada...).For(code).WantStatus(want.status).WantBody(
+			want.text, input, ids["contest"], `role="alert"`,
+		)
 	}
 
 	server.Ledger = nil

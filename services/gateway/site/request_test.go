@@ -26,7 +26,9 @@ func TestPageLanguage_PrefersQueryThenCookieThenBrowser(t *testing.T) {
 
 	read("").WantHeader("Content-Language", "it")
 	read("", "Accept-Language", "en").WantHeader("Content-Language", "en")
-	read("", "Accept-Language", "en", "Cookie", "tavolo-language=it-x-facile").WantHeader("Content-Language", "it-x-facile")
+	read("", "Accept-Language", "en", "Cookie", "tavolo-language=it-x-facile").WantHeader(
+		"Content-Language", "it-x-facile",
+	)
 	read("?lang=xx").WantHeader("Content-Language", "it").WantHeader("Set-Cookie", "")
 
 	page := read("?lang=en", "Cookie", "tavolo-language=it").WantHeader("Content-Language", "en").WantBody(`<html lang="en">`)

@@ -132,7 +132,9 @@ func Tasks(lang, workspace, participant, address string, group *apiv1.Initiative
 			continue
 		}
 
-		event := calendar.AddEvent(group.GetInitiative().GetId() + ":task:" + doc.Itoa(task.Number) + "@" + workspace + ".tavolo")
+		event := calendar.AddEvent(
+			group.GetInitiative().GetId() + ":task:" + doc.Itoa(task.Number) + "@" + workspace + ".tavolo",
+		)
 		event.SetDtStampTime(now)
 		event.SetSequence(int(group.Sequence))
 

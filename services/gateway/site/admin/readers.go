@@ -86,7 +86,9 @@ func (in ReadersInput) describe(loc doc.Locale, opened *peoplev1.Opened) doc.Lin
 	case access.LogGroup:
 		title = group.GetInitiative().GetTitle()
 	case access.LogMeeting:
-		if index := slices.IndexFunc(group.GetSessions(), func(s *apiv1.SessionSummary) bool { return s.Id == opened.About }); index >= 0 {
+		if index := slices.IndexFunc(group.GetSessions(), func(s *apiv1.SessionSummary) bool {
+			return s.Id == opened.About
+		}); index >= 0 {
 			s := group.Sessions[index]
 			title, href = s.Title, page+"/s/"+s.Id+"/minutes"
 			if title == "" {
@@ -94,7 +96,9 @@ func (in ReadersInput) describe(loc doc.Locale, opened *peoplev1.Opened) doc.Lin
 			}
 		}
 	case access.LogDecision:
-		if index := slices.IndexFunc(group.GetDecisions(), func(d *apiv1.DecisionSummary) bool { return d.Id == opened.About }); index >= 0 {
+		if index := slices.IndexFunc(group.GetDecisions(), func(d *apiv1.DecisionSummary) bool {
+			return d.Id == opened.About
+		}); index >= 0 {
 			title, href = group.Decisions[index].Question, page+"/d/"+opened.About+"/page"
 		}
 	case access.LogFile:

@@ -13,8 +13,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// recordPage builds the page about the record of a department: its size, where it went on from a copy and why, and how to
-// check it.
+// recordPage builds the page about the record of a department: its size, where it went on from a copy and why, and how
+// to check it.
 func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, s *history.Standing) doc.Document {
 	document := doc.Document{Kind: loc.Say("page/record"), Title: doc.OwnWords(export.DepartmentName(department))}
 	document.Blocks = []doc.Block{loc.Paragraph("page/record-size", "n", doc.Itoa(s.Size))}
@@ -23,7 +23,8 @@ func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, s *history.Stan
 	for _, restored := range s.Restores {
 		day := loc.Date(timestamppb.New(restored.At))
 		line := doc.Plain(
-			loc.Say("page/record-copied", "entry", doc.Itoa(restored.Sequence), "when", day, "kept", doc.Itoa(restored.Kept)) + " ",
+			loc.Say("page/record-copied", "entry", doc.Itoa(restored.Sequence), "when", day, "kept", doc.Itoa(restored.Kept)) +
+				" ",
 		)
 		if restored.Explanation == "" {
 			line = line.Add(loc.Say("page/record-unexplained"))

@@ -90,7 +90,9 @@ func dataPage(loc doc.Locale, input DataInput) doc.Document {
 			blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
 		}
 
-		document.Blocks = append(document.Blocks, doc.NewSection(dataCode(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...))
+		document.Blocks = append(
+			document.Blocks, doc.NewSection(dataCode(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...),
+		)
 	}
 
 	link := func(key, page string) doc.Block {
@@ -118,12 +120,14 @@ func (in DataInput) Undecided() (codes []string) {
 	return codes
 }
 
-// suggestedRetentionPage builds the page with a button that accepts the suggested periods of all undecided kinds of data.
+// suggestedRetentionPage builds the page with a button that accepts the suggested periods of all undecided kinds of
+// data.
 func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput) forms.Page {
 	document := dataPage(loc, input)
 	page := forms.Page{
-		Kind: document.Kind, Title: export.DepartmentName(input.Workspace), Problem: reader.Problem, Blocks: document.Blocks[:1],
-		After: document.Blocks[1:],
+		Kind: document.Kind, Title: export.DepartmentName(input.Workspace), Problem: reader.Problem,
+		Blocks: document.Blocks[:1],
+		After:  document.Blocks[1:],
 	}
 
 	undecided, suggested := input.Undecided(), workspace.Suggested()
@@ -153,8 +157,12 @@ func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
 		if administratorAccess.Name == "" {
 			who = doc.Piece{Text: loc.Say("page/looked-somebody")}
 		}
-		line := append(doc.Line{who, {Text: ", " + loc.Moment(administratorAccess.At) + ": "}}, titles.describe(loc, administratorAccess.Opened)...)
-		if title := in.Initiatives[administratorAccess.Initiative].GetInitiative().GetTitle(); title != "" && administratorAccess.Kind != access.LogGroup {
+		line := append(
+			doc.Line{who, {Text: ", " + loc.Moment(administratorAccess.At) + ": "}},
+			titles.describe(loc, administratorAccess.Opened)...,
+		)
+		if title := in.Initiatives[administratorAccess.Initiative].GetInitiative().GetTitle(); title != "" &&
+			administratorAccess.Kind != access.LogGroup {
 			line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: title, Verbatim: true})
 		}
 		lines = append(lines, line)
@@ -208,7 +216,9 @@ func retentionPage(
 		Links: doc.Line{loc.Link("page/data-all", "/w/"+reader.Workspace+"/data")},
 	}
 
-	if index := slices.IndexFunc(view.GetRules(), func(r *apiv1.RetentionRule) bool { return r.Data == data }); index >= 0 {
+	if index := slices.IndexFunc(view.GetRules(), func(r *apiv1.RetentionRule) bool {
+		return r.Data == data
+	}); index >= 0 {
 		page.Notes = append(page.Notes, loc.Say("page/data-now")+" "+retentionText(loc, view.Rules[index]))
 		if view.Rules[index].Months == months {
 			return page

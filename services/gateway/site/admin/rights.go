@@ -169,7 +169,9 @@ func rightTitle(id string) string {
 }
 
 func (in RightsInput) person(loc doc.Locale, right *apiv1.RightView) RightLine {
-	line := RightLine{Name: right.Name, Act: actWithdrawRight, Button: loc.Say("page/token-withdraw"), Subject: right.Account}
+	line := RightLine{
+		Name: right.Name, Act: actWithdrawRight, Button: loc.Say("page/token-withdraw"), Subject: right.Account,
+	}
 	used := loc.Say("page/right-unknown")
 	if right.UsedOn != "" {
 		used = loc.Say("page/token-used", "when", loc.FormatDay(right.UsedOn))

@@ -33,7 +33,8 @@ func (in DataInput) smallCells(loc doc.Locale) doc.Block {
 			if threshold != current {
 				address := "/w/" + in.Workspace.GetId() + "/data/" + actSmallCells + "/" + doc.Itoa(threshold)
 				line = append(
-					line, doc.Piece{Text: loc.Say("page/small-people", "n", doc.Itoa(threshold)), Href: address}, doc.Piece{Text: " · "},
+					line, doc.Piece{Text: loc.Say("page/small-people", "n", doc.Itoa(threshold)), Href: address},
+					doc.Piece{Text: " · "},
 				)
 			}
 		}

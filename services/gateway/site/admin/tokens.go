@@ -35,12 +35,14 @@ var tokenOffers = []tokenOffer{
 
 // tokensPage lists the tokens and offers to create and withdraw them. made is a new one, nil if there is none.
 func tokensPage(
-	loc doc.Locale, reader forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView, response *apiv1.CreateTokenResponse,
+	loc doc.Locale, reader forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView,
+	response *apiv1.CreateTokenResponse,
 	now time.Time,
 ) forms.Page {
 	page := forms.Page{
-		Kind: loc.Say("page/tokens"), Title: doc.PlainText(doc.OwnWords(export.DepartmentName(department))), Problem: reader.Problem,
-		Notes: []string{loc.Say("page/tokens-what")},
+		Kind: loc.Say("page/tokens"), Title: doc.PlainText(doc.OwnWords(export.DepartmentName(department))),
+		Problem: reader.Problem,
+		Notes:   []string{loc.Say("page/tokens-what")},
 	}
 
 	var groups []forms.Option

@@ -108,7 +108,9 @@ func startPage(loc doc.Locale, workspace, name, problem string, own []OwnSample)
 		Document: doc.Document{Kind: loc.Say("page/coding"), Title: doc.OwnWords(name)}, Problem: problem,
 		Begin: &BeginForm{defaultSampleSize, maxSampleSize},
 	}
-	page.Blocks = []doc.Block{loc.Paragraph("page/coding-what"), loc.Paragraph("page/coding-blind"), loc.Note("page/coding-yours")}
+	page.Blocks = []doc.Block{
+		loc.Paragraph("page/coding-what"), loc.Paragraph("page/coding-blind"), loc.Note("page/coding-yours"),
+	}
 
 	var lines []doc.Line
 	for _, o := range own {
@@ -117,7 +119,9 @@ func startPage(loc doc.Locale, workspace, name, problem string, own []OwnSample)
 			progress = loc.Say("page/coding-finished-on", "day", loc.Date(o.FinishedAt))
 		}
 		title := loc.Say("page/coding-of-day", "day", loc.Date(o.BegunAt), "n", doc.Itoa(o.N))
-		lines = append(lines, doc.Line{{Text: title, Href: "/w/" + workspace + "/coding?" + o.Query}, {Text: " – " + progress}})
+		lines = append(lines, doc.Line{
+			{Text: title, Href: "/w/" + workspace + "/coding?" + o.Query}, {Text: " – " + progress},
+		})
 	}
 
 	if len(lines) > 0 {
@@ -144,7 +148,8 @@ func (s Sample) describe(loc doc.Locale) []doc.Block {
 
 // decisionPage builds the page for judging a decision. at is its index in the sample.
 func decisionPage(
-	loc doc.Locale, sample Sample, index int, input decisions.Input, participation Participation, sent ManualJudgement, problem string,
+	loc doc.Locale, sample Sample, index int, input decisions.Input, participation Participation, sent ManualJudgement,
+	problem string,
 ) Coding {
 	decision := input.Decision
 	p := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
@@ -166,7 +171,8 @@ func decisionPage(
 	page.Blocks = append(unnamed.DisputeWarnings(),
 		doc.Facts(
 			loc.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(input.Initiative.GetInitiative().GetTitle()))),
-			loc.FactLines("page/session", doc.OptionalLine(decisions.SessionLine(loc, decision.Id, input))), loc.Fact("page/state", text.State()),
+			loc.FactLines("page/session", doc.OptionalLine(decisions.SessionLine(loc, decision.Id, input))),
+			loc.Fact("page/state", text.State()),
 		),
 		loc.Section("outcome", "page/outcome", text.Outcome()...),
 		loc.Section("charter", "page/charter", text.Charter()),
@@ -186,7 +192,10 @@ func decisionPage(
 	var lines []doc.Line
 	done := 0
 	for _, decision := range sample.Decisions {
-		line := doc.Line{{Text: questionOrID(decision), Href: "/w/" + sample.Workspace + "/coding?" + sample.Query + "&decision=" + decision.ID}}
+		line := doc.Line{{
+			Text: questionOrID(decision),
+			Href: "/w/" + sample.Workspace + "/coding?" + sample.Query + "&decision=" + decision.ID,
+		}}
 		if own := decision.Judgements[0]; own.Role != "" {
 			done++
 			line = line.Add(" – " + judgedRole(loc, own.Role))
@@ -262,7 +271,9 @@ func resultPage(loc doc.Locale, sample Sample, name string) Coding {
 		loc.Link("page/coding-as-csv", "/v1/workspaces/"+sample.Workspace+"/coding.csv?"+sample.Query),
 		loc.Link("page/coding-another", "/w/"+sample.Workspace+"/coding"),
 	}
-	page.Blocks = append(page.Blocks, loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, 0, tavoloJudge)...))
+	page.Blocks = append(
+		page.Blocks, loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, 0, tavoloJudge)...),
+	)
 
 	hands := 0
 	if len(sample.Decisions) > 0 {
@@ -271,7 +282,9 @@ func resultPage(loc doc.Locale, sample Sample, name string) Coding {
 
 	for k := 1; k < hands; k++ {
 		title := loc.Say("page/coding-with-other", "n", doc.Itoa(k+1))
-		page.Blocks = append(page.Blocks, doc.NewSection("other-"+doc.Itoa(k), doc.Plain(title), sample.compare(loc, 0, k)...))
+		page.Blocks = append(
+			page.Blocks, doc.NewSection("other-"+doc.Itoa(k), doc.Plain(title), sample.compare(loc, 0, k)...),
+		)
 	}
 
 	page.Blocks = append(
@@ -308,7 +321,8 @@ func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
 		return []doc.Block{loc.Empty("page/coding-none-shared")}
 	case agreement.Defined:
 		kappa = loc.Say(
-			"page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa), "low", loc.Hundredths(agreement.Low), "high", loc.Hundredths(agreement.High),
+			"page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa), "low", loc.Hundredths(agreement.Low),
+			"high", loc.Hundredths(agreement.High),
 		)
 		if agreement.Low <= 0 {
 			kappa += " " + loc.Say("page/coding-perhaps-chance")

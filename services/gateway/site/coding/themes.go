@@ -260,7 +260,8 @@ func comparisonPage(
 	page := themesPage(loc, source)
 	page.Merged, page.CanRecord = alike, records
 	page.Notes = append(
-		page.Notes, loc.Say("page/themes-same", "same", doc.Itoa(comparison.Same), "n", doc.Itoa(comparison.Cases)), kappaNote(loc, comparison.Agreement),
+		page.Notes, loc.Say("page/themes-same", "same", doc.Itoa(comparison.Same), "n", doc.Itoa(comparison.Cases)),
+		kappaNote(loc, comparison.Agreement),
 	)
 
 	text := map[string]string{}
@@ -286,15 +287,20 @@ func comparisonPage(
 		options := []int{themedText.One, themedText.Other}
 		if themedText.One >= 0 && themedText.Other >= 0 {
 			options = append(options, -1)
-			if pair := doc.Itoa(min(themedText.One, themedText.Other)) + "-" + doc.Itoa(max(themedText.One, themedText.Other)); !offered[pair] {
+			if pair := doc.Itoa(min(themedText.One, themedText.Other)) + "-" +
+				doc.Itoa(max(themedText.One, themedText.Other)); !offered[pair] {
 				offered[pair] = true
-				page.Alike = append(page.Alike, forms.Option{Value: pair, Text: name(themedText.One) + " = " + name(themedText.Other)})
+				page.Alike = append(page.Alike, forms.Option{
+					Value: pair, Text: name(themedText.One) + " = " + name(themedText.Other),
+				})
 			}
 		}
 
 		for _, theme := range options {
 			value := doc.Itoa(theme)
-			disputedText.Options = append(disputedText.Options, forms.Option{Value: value, Text: name(theme), Chosen: chosen == value})
+			disputedText.Options = append(disputedText.Options, forms.Option{
+				Value: value, Text: name(theme), Chosen: chosen == value,
+			})
 		}
 
 		page.Discuss = append(page.Discuss, disputedText)
@@ -314,7 +320,8 @@ func kappaNote(loc doc.Locale, agreement evidence.Agreement) string {
 	}
 
 	text := loc.Say(
-		"page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa), "low", loc.Hundredths(agreement.Low), "high", loc.Hundredths(agreement.High),
+		"page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa), "low", loc.Hundredths(agreement.Low),
+		"high", loc.Hundredths(agreement.High),
 	)
 	if agreement.High-agreement.Low > wideInterval {
 		text += " " + loc.Say("page/themes-few")

@@ -47,7 +47,9 @@ var (
 )
 
 // actsPage builds the page with the acts on a decision.
-func actsPage(loc doc.Locale, reader forms.Reader, decision *apiv1.DecisionView, group *apiv1.InitiativeView) forms.Page {
+func actsPage(
+	loc doc.Locale, reader forms.Reader, decision *apiv1.DecisionView, group *apiv1.InitiativeView,
+) forms.Page {
 	people := doc.NewGroupPeople(loc, group.GetParticipants())
 	page := forms.Page{
 		Kind: loc.Say("page/change-decision"), Title: decision.Question, Problem: reader.Problem,
@@ -87,7 +89,9 @@ func actsPage(loc doc.Locale, reader forms.Reader, decision *apiv1.DecisionView,
 
 		if asksToConfirm(reader, dispute) {
 			c := Builder{People: people, Decision: decision}
-			pairs := []string{"who", people.Name(dispute.By), "choice", c.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection)}
+			pairs := []string{
+				"who", people.Name(dispute.By), "choice", c.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection),
+			}
 			add(actConfirm, dispute.By, c.claimText(dispute), "", pairs...)
 			add(actDeny, dispute.By, "", "", pairs...)
 		}
@@ -97,7 +101,10 @@ func actsPage(loc doc.Locale, reader forms.Reader, decision *apiv1.DecisionView,
 		for _, b := range decision.Ballots {
 			for _, value := range choiceValues {
 				if b.Participant == reader.Me && b.Choice != eventv1.Choice_CHOICE_UNSPECIFIED && b.Choice != choices[value] {
-					add(actClaim, value, "", "", "choice", choiceName(loc, decision, choices[value]), "counted", choiceName(loc, decision, b.Choice))
+					add(
+						actClaim, value, "", "", "choice", choiceName(loc, decision, choices[value]),
+						"counted", choiceName(loc, decision, b.Choice),
+					)
 				}
 			}
 		}

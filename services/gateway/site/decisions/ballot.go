@@ -111,8 +111,9 @@ func ballotPage(loc doc.Locale, input BallotInput) Ballot {
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
 
 	ballot := Ballot{
-		Question: Heading(decision), Proposal: decision.Proposal, DecisionAddress: "/w/" + input.Workspace + "/d/" + decision.Id + "/page",
-		Problem: input.Problem,
+		Question: Heading(decision), Proposal: decision.Proposal,
+		DecisionAddress: "/w/" + input.Workspace + "/d/" + decision.Id + "/page",
+		Problem:         input.Problem,
 	}
 	if ballot.Proposal == ballot.Question {
 		ballot.Proposal = ""
@@ -179,7 +180,9 @@ func newSlip(people doc.People, input BallotInput, own *apiv1.OwnBallot) Slip {
 
 	slip.Consent, slip.Round = asksConsent(decision), decision.ConsentRound
 	for _, value := range choiceValues {
-		c := Choice{Value: value, Text: choiceName(people.Locale, decision, choices[value]), Chosen: own.Choice == choices[value]}
+		c := Choice{
+			Value: value, Text: choiceName(people.Locale, decision, choices[value]), Chosen: own.Choice == choices[value],
+		}
 		if slip.Consent {
 			c.Hint = people.Say("page/means-" + value)
 		}
@@ -306,7 +309,9 @@ func recordedPage(loc doc.Locale, input BallotInput) doc.Document {
 	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		document.Title = doc.Plain(cancellationText(loc, decision))
 		document.Blocks = []doc.Block{doc.Facts(facts...)}
-		document.Actions = append(repeatLink(loc, input.Workspace, input.RepeatID), loc.Link("page/to-decision", page+"/page"))
+		document.Actions = append(
+			repeatLink(loc, input.Workspace, input.RepeatID), loc.Link("page/to-decision", page+"/page"),
+		)
 		return document
 	}
 

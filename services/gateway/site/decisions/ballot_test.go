@@ -58,7 +58,9 @@ func TestRecordedPageDistinguishesMissingBallots(t *testing.T) {
 	t.Parallel()
 	d := &apiv1.DecisionView{Id: "i:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
 	none := recordedPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true}))
-	document := recordedPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR}))
+	document := recordedPage(
+		"en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR}),
+	)
 	if none.Title[0].Text != "No vote is recorded" || document.Title[0].Text != "The vote is recorded" {
 		t.Error(none.Title, document.Title)
 	}

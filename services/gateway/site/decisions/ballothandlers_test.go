@@ -34,7 +34,10 @@ func TestSlipWarnsThatObjectionsAppearAtOnce(t *testing.T) {
 			body := server.Get(BallotPage+"?lang="+lang, Ada...).Body
 			note, confirm := strings.Index(body, note), strings.Index(body, `type="submit"`)
 			if (note >= 0) != want || confirm < 0 || want && note > confirm {
-				t.Errorf("%s in %s: the note stands at %d, the button at %d; want a note before the button: %v", method, lang, note, confirm, want)
+				t.Errorf(
+					"%s in %s: the note stands at %d, the button at %d; want a note before the button: %v", method, lang, note,
+					confirm, want,
+				)
 			}
 		}
 	}
@@ -92,7 +95,11 @@ func TestConfirmationShowsTheRecordedBallot(t *testing.T) {
 	t.Parallel()
 	server := StartVoting(t)
 
-	Return(server, query.GetOwnBallots, &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{{Decision: "orari:s:d", Participant: "p-ada", Choice: eventv1.Choice_CHOICE_AGAINST, Open: true}}})
+	Return(server, query.GetOwnBallots, &apiv1.GetOwnBallotsResponse{
+		Ballots: []*apiv1.OwnBallot{{
+			Decision: "orari:s:d", Participant: "p-ada", Choice: eventv1.Choice_CHOICE_AGAINST, Open: true,
+		}},
+	})
 
 	server.Get(BallotPage+"/recorded?at=7&lang=en", Ada...).WantOK().WantBody("Recorded: Against.")
 	if got := LastRequest(server, query.GetOwnBallots).GetAtLeastSequence(); got != 7 {
@@ -125,7 +132,9 @@ func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
 	post(valid.Encode(), Ada, "Content-Type", FormType, "Origin", "https://evil.example", "Sec-Fetch-Site", "cross-site").
 		WantStatus(http.StatusForbidden)
 	post(valid.Encode(), Ada, "Content-Type", FormType).For("no origin").WantStatus(http.StatusForbidden)
-	post(`{}`, Ada, "Content-Type", "application/json", "Origin", server.URL("")).WantStatus(http.StatusUnsupportedMediaType)
+	post(`{}`, Ada, "Content-Type", "application/json", "Origin", server.URL("")).WantStatus(
+		http.StatusUnsupportedMediaType,
+	)
 	post(valid.Encode(), Anonymous, "Content-Type", FormType).WantStatus(http.StatusUnauthorized)
 	castWith("more", strings.Repeat("x", 5000)).WantStatus(http.StatusRequestEntityTooLarge)
 	castWith("choice", "").WantStatus(http.StatusUnprocessableEntity)
@@ -146,15 +155,19 @@ func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
 		status     int
 	}{
 		"the ledger fails": {
-			func(server *Server) { server.RefuseCommands("eventlog/unknown-outcome") }, restoreLedger, http.StatusInternalServerError,
+			func(server *Server) { server.RefuseCommands("eventlog/unknown-outcome") }, restoreLedger,
+			http.StatusInternalServerError,
 		},
 		"the disk is full": {
-			func(server *Server) { server.RefuseCommands("eventlog/storage", "reason", "full") }, restoreLedger, http.StatusServiceUnavailable,
+			func(server *Server) { server.RefuseCommands("eventlog/storage", "reason", "full") }, restoreLedger,
+			http.StatusServiceUnavailable,
 		},
 		"the views are away": {func(server *Server) {
 			Refuse(server, query.GetDecision, "bus/unavailable", "service", "views")
 		}, func(server *Server) {
-			Return(server, query.GetDecision, &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN})
+			Return(server, query.GetDecision, &apiv1.DecisionView{
+				Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN,
+			})
 		}, http.StatusServiceUnavailable},
 	} {
 		server := StartVoting(t)

@@ -273,7 +273,9 @@ func describeCodes(people doc.People, d *apiv1.DecisionView) (descriptions []str
 		if code.Ended {
 			key = "page/code-ended"
 		}
-		descriptions = append(descriptions, people.Say(key, "who", people.Name(code.Participant), "by", by, "when", people.Moment(code.At)))
+		descriptions = append(
+			descriptions, people.Say(key, "who", people.Name(code.Participant), "by", by, "when", people.Moment(code.At)),
+		)
 	}
 
 	return descriptions

@@ -63,19 +63,26 @@ func (b Builder) correctedFields(correction *apiv1.CorrectionView) *doc.Table {
 	}
 
 	add(
-		"page/correction-question", correction.QuestionBefore != correction.QuestionAfter, doc.OwnWords(correction.QuestionBefore),
+		"page/correction-question", correction.QuestionBefore != correction.QuestionAfter,
+		doc.OwnWords(correction.QuestionBefore),
 		doc.OwnWords(correction.QuestionAfter),
 	)
 	add(
 		"page/outcome", correction.OutcomeBefore != correction.OutcomeAfter, doc.Plain(b.Label(correction.OutcomeBefore)),
 		doc.Plain(b.Label(correction.OutcomeAfter)),
 	)
-	add("page/votes", correction.TallyBefore != nil || correction.TallyAfter != nil, doc.Plain(b.tallyText(correction.TallyBefore)),
+	add("page/votes", correction.TallyBefore != nil || correction.TallyAfter != nil,
+		doc.Plain(b.tallyText(correction.TallyBefore)),
 		doc.Plain(b.tallyText(correction.TallyAfter)))
-	add("page/charter", correction.RuleChanged, doc.Plain(b.ruleText(correction.RuleBefore)), doc.Plain(b.ruleText(correction.RuleAfter)))
-	add("page/ratification", correction.RatificationBefore != correction.RatificationAfter, doc.Plain(b.Label(correction.RatificationBefore)),
+	add(
+		"page/charter", correction.RuleChanged, doc.Plain(b.ruleText(correction.RuleBefore)),
+		doc.Plain(b.ruleText(correction.RuleAfter)),
+	)
+	add("page/ratification", correction.RatificationBefore != correction.RatificationAfter,
+		doc.Plain(b.Label(correction.RatificationBefore)),
 		doc.Plain(b.Label(correction.RatificationAfter)))
-	add("page/precommitted", correction.PrecommittedBefore != correction.PrecommittedAfter, doc.Plain(b.optionalName(correction.PrecommittedBefore)),
+	add("page/precommitted", correction.PrecommittedBefore != correction.PrecommittedAfter,
+		doc.Plain(b.optionalName(correction.PrecommittedBefore)),
 		doc.Plain(b.optionalName(correction.PrecommittedAfter)))
 
 	return table

@@ -32,7 +32,10 @@ func TestAnonymousReadersSeePublicDecisionsWithoutPersons(t *testing.T) {
 	page := server.Get(DecisionPage, Anonymous...).WantOK().WantBody("Aprire il sabato")
 	page.WantBodyWithout("Ada", "Bruno", "p-ada", "p-bruno", "u1", BallotPage)
 
-	for _, path := range []string{BallotPage, "/w/dsm/s/orari:s/minutes", "/v1/workspaces/dsm/sessions/orari:s/minutes.md", "/v1/workspaces/dsm/sessions/orari:s/minutes.json", "/v1/workspaces/dsm/sessions/orari:s.ics", "/pages"} {
+	for _, path := range []string{
+		BallotPage, "/w/dsm/s/orari:s/minutes", "/v1/workspaces/dsm/sessions/orari:s/minutes.md",
+		"/v1/workspaces/dsm/sessions/orari:s/minutes.json", "/v1/workspaces/dsm/sessions/orari:s.ics", "/pages",
+	} {
 		server.Get(path, Anonymous...).WantStatus(http.StatusUnauthorized)
 	}
 }

@@ -30,7 +30,9 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 			break // the texts are about persons
 		}
 
-		line := append(doc.Plain(b.Say("page/was-contested", "who", b.Name(dispute.By))+" "), b.Quote(dispute.By, dispute.Text)...)
+		line := append(
+			doc.Plain(b.Say("page/was-contested", "who", b.Name(dispute.By))+" "), b.Quote(dispute.By, dispute.Text)...,
+		)
 		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
 			line = line.Add(" "+b.Say("page/was-settled")+" ", b.Quote(dispute.SettledBy, dispute.How)...)
 		}
@@ -50,7 +52,9 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 
 // dispute describes an objection to the minutes and the proposed settlement.
 func (b Builder) dispute(dispute *apiv1.OpenDisputeView) doc.Line {
-	line := append(doc.Plain(b.Say("page/contested-by", "who", b.Name(dispute.By))+" "), b.Quote(dispute.By, dispute.Text)...)
+	line := append(
+		doc.Plain(b.Say("page/contested-by", "who", b.Name(dispute.By))+" "), b.Quote(dispute.By, dispute.Text)...,
+	)
 	if dispute.Ballot != nil {
 		line = append(doc.Plain(b.claimText(dispute)+" "), b.Quote(dispute.By, dispute.Text)...)
 	}
@@ -61,7 +65,9 @@ func (b Builder) dispute(dispute *apiv1.OpenDisputeView) doc.Line {
 	line = line.Add(" "+b.Say("page/dispute-proposed")+" ", b.Quote(dispute.ProposedBy, dispute.Proposal)...)
 	switch {
 	case dispute.Declined:
-		line = line.Add(" "+b.Say("page/dispute-declined", "who", b.Name(dispute.By))+" ", b.Quote(dispute.By, dispute.Answer)...)
+		line = line.Add(
+			" "+b.Say("page/dispute-declined", "who", b.Name(dispute.By))+" ", b.Quote(dispute.By, dispute.Answer)...,
+		)
 	case dispute.LapsesAt != nil:
 		line = line.Add(" " + b.Say("page/dispute-lapses", "day", b.Date(dispute.LapsesAt)))
 	}

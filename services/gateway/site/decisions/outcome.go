@@ -48,7 +48,9 @@ func (c Builder) Outcome() (blocks []doc.Block) {
 	}
 
 	if count := decision.Count; count != nil {
-		facts = append(facts, c.FactLines("page/quorum", c.quorum(count)), c.FactLines("page/thresholds", c.conditions(count)))
+		facts = append(
+			facts, c.FactLines("page/quorum", c.quorum(count)), c.FactLines("page/thresholds", c.conditions(count)),
+		)
 		if count.Tie {
 			facts = append(facts, c.Fact("page/tie", c.Say("page/tie-was")))
 		}
@@ -121,7 +123,10 @@ func (b Builder) conditions(count *apiv1.CountView) (lines []doc.Line) {
 		lines = append(
 			lines,
 			doc.Plain(
-				text+b.Say("page/threshold-was", "for", doc.Itoa(condition.For), "base", doc.Itoa(condition.Base), "needed", doc.Itoa(condition.Needed))+
+				text+b.Say(
+					"page/threshold-was", "for", doc.Itoa(condition.For), "base", doc.Itoa(condition.Base),
+					"needed", doc.Itoa(condition.Needed),
+				)+
 					" "+passed,
 			),
 		)

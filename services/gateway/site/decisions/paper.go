@@ -45,11 +45,14 @@ func paperSlipPage(loc doc.Locale, code string, input BallotInput) Paper {
 	input.Own = []*apiv1.OwnBallot{{Decision: decision.Id, Participant: input.Me, Open: true}}
 	b := ballotPage(loc, input)
 	slip := b.Slips[0]
-	slip.Title = loc.Say("page/paper-slip", "who", doc.NewGroupPeople(loc, input.Initiative.GetParticipants()).Name(input.Me))
+	slip.Title = loc.Say(
+		"page/paper-slip", "who", doc.NewGroupPeople(loc, input.Initiative.GetParticipants()).Name(input.Me),
+	)
 	slip.Status = loc.Say("page/paper-alone")
 
 	return Paper{
-		Kind: loc.Say("page/ballot-page"), Title: decision.Question, Problem: input.Problem, Code: code, Vote: input.Workspace + " " + decision.Id,
+		Kind: loc.Say("page/ballot-page"), Title: decision.Question, Problem: input.Problem, Code: code,
+		Vote: input.Workspace + " " + decision.Id,
 		Slip: &slip, Proposal: b.Proposal, Deadline: b.Deadline,
 	}
 }
@@ -127,7 +130,8 @@ func codesPage(loc doc.Locale, input CodesInput) Codes {
 	codes.Given = describeCodes(people, decision)
 
 	accepting := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !decision.Stopped
-	codes.CanCreate = input.Leads && decision.Charter.GetBoxed() && (accepting || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED)
+	codes.CanCreate = input.Leads && decision.Charter.GetBoxed() &&
+		(accepting || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED)
 	for _, who := range codeRecipients(input) {
 		codes.People = append(codes.People, CodeFor{Participant: who, Name: people.Name(who), HasCode: hasCode[who]})
 		if code := input.NewCodes[who]; code != "" {

@@ -57,7 +57,8 @@ func (b Builder) showsCondition(index int, condition *apiv1.ConditionView) bool 
 	switch {
 	case !hasTally || namesPeople:
 		return false
-	case uint64(condition.Base) == condition.For+condition.Against && index < thresholds: // the votes cast, which are disclosed
+	case uint64(condition.Base) == condition.For+condition.Against &&
+		index < thresholds: // the votes cast, which are disclosed
 		return true
 	}
 

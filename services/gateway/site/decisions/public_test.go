@@ -45,7 +45,8 @@ func voted(by map[string][4]int) *apiv1.DecisionView {
 
 	decision.Count = &apiv1.CountView{QuorumNeeded: 1, QuorumPresent: uint32(len(decision.Ballots)), Quorate: true,
 		Conditions: []*apiv1.ConditionView{{
-			For: decision.Tally.For, Against: decision.Tally.Against, Abstain: decision.Tally.Abstain, Base: decision.Tally.For + decision.Tally.Against, Needed: 1,
+			For: decision.Tally.For, Against: decision.Tally.Against, Abstain: decision.Tally.Abstain,
+			Base: decision.Tally.For + decision.Tally.Against, Needed: 1,
 			Passed: true,
 		}}}
 	return decision

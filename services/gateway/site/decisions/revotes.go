@@ -35,7 +35,9 @@ func (b Builder) repeatNotes() (blocks []doc.Block) {
 	}
 
 	if again.Removed != "" {
-		blocks = append(blocks, doc.Paragraph(append(doc.Plain(b.Say("page/again-before")+" "), doc.OwnWords(again.Removed)...)))
+		blocks = append(
+			blocks, doc.Paragraph(append(doc.Plain(b.Say("page/again-before")+" "), doc.OwnWords(again.Removed)...)),
+		)
 	}
 	if again.Added != "" {
 		blocks = append(blocks, doc.Paragraph(append(doc.Plain(b.Say("page/again-now")+" "), doc.OwnWords(again.Added)...)))
@@ -55,7 +57,8 @@ func (b Builder) correctedBallots() (blocks []doc.Block) {
 
 		text := b.Say("page/ballot-corrected", "day", b.Date(ballot.At)) + " " + b.Say("page/ballot-corrected-what",
 			"who", b.Name(ballot.Participant),
-			"choice", b.ballotText(ballot.Choice, ballot.Selection), "counted", b.ballotText(ballot.Counted, ballot.CountedSelection))
+			"choice", b.ballotText(ballot.Choice, ballot.Selection),
+			"counted", b.ballotText(ballot.Counted, ballot.CountedSelection))
 		before := b.countText(ballot.OutcomeBefore, ballot.TallyBefore, ballot.WinnersBefore)
 		blocks = append(blocks, doc.Notice(text),
 			b.Paragraph("page/ballot-corrected-now", "what", b.countText(ballot.Outcome, ballot.Tally, ballot.Winners)),

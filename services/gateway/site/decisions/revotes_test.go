@@ -50,7 +50,8 @@ func TestCancelledVoteExplainsWhyAndLinksRepeat(t *testing.T) {
 		if strings.Contains(decision, "Nessun voto") {
 			t.Error("the decision says that nobody voted")
 		}
-		if can := strings.Contains(decision, "Puoi votare di nuovo"); can != (again != "") || (len(ballot.Repeat) > 0) != can {
+		if can := strings.Contains(decision, "Puoi votare di nuovo"); can != (again != "") ||
+			(len(ballot.Repeat) > 0) != can {
 			t.Errorf("with %q as the next vote it says that one can vote again: %v", again, can)
 		}
 	}

@@ -29,7 +29,8 @@ func ODT(w io.Writer, loc Locale, document Document) error {
 			`<manifest:file-entry manifest:full-path="content.xml" manifest:media-type="text/xml"/><manifest:file-entry manifest:full-path="styles.xml" manifest:media-type="text/xml"/><manifest:file-entry manifest:full-path="meta.xml" manifest:media-type="text/xml"/></manifest:manifest>`},
 		{
 			"meta.xml",
-			XMLHead + `<office:document-meta ` + ODFNamespaces + `><office:meta><dc:title>` + EscapeXML(PlainText(document.Title)) +
+			XMLHead + `<office:document-meta ` + ODFNamespaces + `><office:meta><dc:title>` +
+				EscapeXML(PlainText(document.Title)) +
 				`</dc:title><dc:language>` + language + "-" + country + `</dc:language></office:meta></office:document-meta>`,
 		},
 		{"styles.xml", XMLHead + odtStyles(language, country)},

@@ -71,7 +71,9 @@ func (l Locale) DayRange(first, last string) string {
 
 // Duration formats seconds as minutes and seconds.
 func (l Locale) Duration(seconds uint32) string {
-	minutesText, secondsText := l.Say("page/minutes-n", "n", Itoa(seconds/60)), l.Say("page/seconds-n", "n", Itoa(seconds%60))
+	minutesText, secondsText := l.Say("page/minutes-n", "n", Itoa(seconds/60)), l.Say(
+		"page/seconds-n", "n", Itoa(seconds%60),
+	)
 	switch {
 	case seconds < 60:
 		return secondsText

@@ -80,7 +80,9 @@ func questionPage(loc doc.Locale, title string, form url.Values) (page Influence
 	options := func(e protoreflect.Enum) (options []forms.Option) {
 		values := e.Descriptor().Values()
 		for i := 1; i < values.Len(); i++ {
-			options = append(options, forms.Option{Value: doc.Itoa(i), Text: loc.EnumLabel(e.Descriptor(), protoreflect.EnumNumber(i))})
+			options = append(options, forms.Option{
+				Value: doc.Itoa(i), Text: loc.EnumLabel(e.Descriptor(), protoreflect.EnumNumber(i)),
+			})
 		}
 		return options
 	}

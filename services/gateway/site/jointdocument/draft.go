@@ -101,7 +101,9 @@ func (t *textPage) build() forms.Page {
 }
 
 // listPage builds the list of a group's joint documents.
-func listPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, documents []*apiv1.JointDocumentView) forms.Page {
+func listPage(
+	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, documents []*apiv1.JointDocumentView,
+) forms.Page {
 	builder := newTextPage(loc, reader, group, nil, group.GetInitiative().GetTitle())
 	id := group.GetInitiative().GetId()
 	builder.page.Kind = builder.Say("page/texts")
@@ -120,7 +122,9 @@ func listPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, 
 		if last == 0 {
 			line = line.Add(builder.Say("page/text-draft"))
 		} else {
-			line = line.Add(builder.Say("page/text-version", "n", doc.Itoa(last)) + ", " + builder.endorsementCount(d.Versions[last-1]))
+			line = line.Add(
+				builder.Say("page/text-version", "n", doc.Itoa(last)) + ", " + builder.endorsementCount(d.Versions[last-1]),
+			)
 		}
 		lines = append(lines, line)
 	}
@@ -147,7 +151,9 @@ func (t *textPage) endorsementCount(v *apiv1.VersionView) string {
 }
 
 // draftPage builds the page of a draft.
-func draftPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView) forms.Page {
+func draftPage(
+	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView,
+) forms.Page {
 	builder := newTextPage(loc, reader, group, document, document.Title)
 	builder.links()
 	last := uint32(len(document.Versions))
@@ -161,7 +167,8 @@ func draftPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView,
 	for i, p := range document.Passages {
 		ready = ready && !p.Disputed && len(p.Texts) == 1
 		change := doc.Piece{
-			Text: builder.Say("page/text-change", "n", doc.Itoa(i+1)), Href: passageAddress(reader.Workspace, document.Id, p.Passage),
+			Text: builder.Say("page/text-change", "n", doc.Itoa(i+1)),
+			Href: passageAddress(reader.Workspace, document.Id, p.Passage),
 		}
 		builder.passage(i, p, append(builder.draftPassage(p), doc.Block{Link: &change}))
 	}

@@ -51,7 +51,10 @@ func workingGroupsPage(
 
 		if group.Speaker == "" {
 			blocks = append(
-				blocks, doc.Paragraph(doc.Line{builder.Link("page/groups-speaker-none", "/w/"+reader.Workspace+"/s/"+group.Session.Id+"/lead")}),
+				blocks,
+				doc.Paragraph(doc.Line{builder.Link(
+					"page/groups-speaker-none", "/w/"+reader.Workspace+"/s/"+group.Session.Id+"/lead",
+				)}),
 			)
 		} else {
 			blocks = append(blocks, builder.Paragraph("page/groups-speaker", "who", builder.Name(group.Speaker)))

@@ -20,7 +20,8 @@ var changeTexts = map[apiv1.PassageChange]string{
 // versionPage builds the page of a published version. base is the address of this server, for the citation, and since
 // the version that it is compared with, or 0.
 func versionPage(
-	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, base string, since uint32,
+	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, base string,
+	since uint32,
 ) forms.Page {
 	builder := newTextPage(loc, reader, group, document, document.Title)
 	version, last := document.Versions[document.Version-1], uint32(len(document.Versions))

@@ -85,7 +85,8 @@ type DatesDay struct {
 func datesPage(loc doc.Locale, input DatesInput) Dates {
 	session, dates := input.Response.GetSession(), input.Response.GetDates()
 	page := Dates{
-		Kind: loc.Say("page/dates"), Title: session.GetTitle(), Problem: input.Problem, Own: input.Own != nil, Shared: input.Shared,
+		Kind: loc.Say("page/dates"), Title: session.GetTitle(), Problem: input.Problem, Own: input.Own != nil,
+		Shared: input.Shared,
 	}
 	if session.GetPlace() != "" {
 		page.Facts = append(page.Facts, session.Place)

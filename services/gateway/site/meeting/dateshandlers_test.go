@@ -46,7 +46,9 @@ func openPoll(t *testing.T) *datePoll {
 		return poll.view, nil
 	})
 
-	Return(poll.Server, query.GetInitiative, &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{{Participant: "ada-p", Name: "Ada"}}})
+	Return(poll.Server, query.GetInitiative, &apiv1.InitiativeView{
+		Participants: []*apiv1.ParticipantView{{Participant: "ada-p", Name: "Ada"}},
+	})
 
 	poll.Ledger = func(b *commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		dates := poll.view.Dates
@@ -58,7 +60,9 @@ func openPoll(t *testing.T) *datePoll {
 				}
 			}
 			words := LastRequest(poll.Server, peoplecall.Seal).Words
-			dates.Answers = append(dates.Answers, &apiv1.DatesAnswerView{Answer: answerDates.Answer, Name: words[0].Text, Can: answerDates.Can})
+			dates.Answers = append(dates.Answers, &apiv1.DatesAnswerView{
+				Answer: answerDates.Answer, Name: words[0].Text, Can: answerDates.Can,
+			})
 		}
 
 		return &commandv1.Receipt{Sequence: 1}, nil
@@ -118,7 +122,10 @@ func (poll *datePoll) wantDays(want ...int) {
 func TestDates_InvalidLinksAreNotFound(t *testing.T) {
 	t.Parallel()
 	poll := openPoll(t)
-	for _, address := range []string{datesLink[:len(datesLink)-1], datesLink + "x", "/when/dsm/orari:other/0123456789abcdefghijkl", "/when/dsm/orari:s/%20"} {
+	for _, address := range []string{
+		datesLink[:len(datesLink)-1], datesLink + "x", "/when/dsm/orari:other/0123456789abcdefghijkl",
+		"/when/dsm/orari:s/%20",
+	} {
 		poll.Get(address, Anonymous...).WantRefusal(http.StatusNotFound, "gateway/dates-link").WantBodyWithout("Gruppo")
 	}
 
@@ -170,7 +177,9 @@ func TestDates_SharedDeviceProtectsOtherAnswers(t *testing.T) {
 func TestDates_ParticipantHasOneAnswerOnAllDevices(t *testing.T) {
 	t.Parallel()
 	poll := openPoll(t)
-	seat := &apiv1.Membership{Workspace: "dsm", Initiative: "orari", Grant: apiv1.Grant_GRANT_TAKE_PART, Participant: "ada-p"}
+	seat := &apiv1.Membership{
+		Workspace: "dsm", Initiative: "orari", Grant: apiv1.Grant_GRANT_TAKE_PART, Participant: "ada-p",
+	}
 
 	phone, laptop := &device{poll, poll.SignIn("phone", seat)}, &device{poll, poll.SignIn("laptop", seat)}
 	poll.Get(datesLink, phone.cookie...).WantBody(`value="Ada"`)
@@ -210,7 +219,9 @@ func TestDates_UseItalianTimeAcrossClockChanges(t *testing.T) {
 	year := time.Now().Year() + 1
 	sunday := time.Date(year, 3, 31, 8, 0, 0, 0, time.UTC)
 	sunday = sunday.AddDate(0, 0, -int(sunday.Weekday())) // the last Sunday in March, when summer time begins
-	poll.view.Dates.Dates = []*apiv1.DateView{{StartsAt: timestamppb.New(sunday.AddDate(0, 0, -1))}, {StartsAt: timestamppb.New(sunday)}}
+	poll.view.Dates.Dates = []*apiv1.DateView{
+		{StartsAt: timestamppb.New(sunday.AddDate(0, 0, -1))}, {StartsAt: timestamppb.New(sunday)},
+	}
 
 	poll.Get(datesLink, append([]string{"Accept-Language", "it"}, Anonymous...)...).WantBody("alle 09:00", "alle 10:00")
 }

@@ -68,7 +68,9 @@ func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView)
 
 		number := doc.Itoa(document.Number)
 		if document.Gone == apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
-			page.Links = append(page.Links, doc.Piece{Text: document.Title, Href: doc.DocumentAddress(reader.Workspace, id, document.Number)})
+			page.Links = append(page.Links, doc.Piece{
+				Text: document.Title, Href: doc.DocumentAddress(reader.Workspace, id, document.Number),
+			})
 		}
 		if reader.Me != "" && document.By == reader.Me || reader.Facilitates && document.By == "" {
 			page.Forms = append(page.Forms, reader.Form(loc, actWithdrawDocument, number, document.Title, "", "n", number))

@@ -58,7 +58,8 @@ func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) form
 
 	for _, ask := range asks {
 		explanation := loc.Say(
-			"page/lead-asks", "who", people.Name(ask.Participant), "agreed", doc.Itoa(len(ask.Agreed)), "needed", doc.Itoa(ask.Needed),
+			"page/lead-asks", "who", people.Name(ask.Participant), "agreed", doc.Itoa(len(ask.Agreed)),
+			"needed", doc.Itoa(ask.Needed),
 		)
 		switch {
 		case reader.Facilitates:

@@ -27,8 +27,13 @@ func TestLeadFormsWithoutJavaScript(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	view := &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Lunedì", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN},
-		Seats: []*apiv1.ParticipantView{{Participant: "giulia", Name: "Giulia", Present: true}, {Participant: "me", Name: "Anna", Namesake: 2, Present: true}, {Participant: "gone", Name: "Elio"}}}
+	view := &apiv1.SessionView{Session: &apiv1.SessionSummary{
+		Id: "orari:s", Title: "Lunedì", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN,
+	},
+		Seats: []*apiv1.ParticipantView{
+			{Participant: "giulia", Name: "Giulia", Present: true},
+			{Participant: "me", Name: "Anna", Namesake: 2, Present: true}, {Participant: "gone", Name: "Elio"},
+		}}
 	Respond(server, query.GetSession, func(*apiv1.GetSessionRequest) (*apiv1.SessionView, error) { return view, nil })
 	Return(server, peoplecall.ListGrants, &apiv1.ListGrantsResponse{})
 	anna, giulia := server.SignIn("anna", Member(TakePart, "me")), server.SignIn("giulia", Member(Facilitate, "giulia"))
@@ -52,14 +57,17 @@ func TestLeadFormsWithoutJavaScript(t *testing.T) {
 		return nil
 	}
 
-	if got := press("Passa la guida a Anna (2)", giulia).GetHandOverLead(); got.GetParticipant() != "me" || got.Session != "orari:s" {
+	if got := press("Passa la guida a Anna (2)", giulia).GetHandOverLead(); got.GetParticipant() != "me" ||
+		got.Session != "orari:s" {
 		t.Errorf("handing over: got %v, want the lead of orari:s for me", got)
 	}
 	if got := press("Chiedi di guidare l&#39;incontro", anna).GetAskToLead(); got.GetParticipant() != "me" {
 		t.Errorf("asking to lead: got %v, want a request by me", got)
 	}
 
-	view.Lead = &apiv1.LeadView{Asks: []*apiv1.LeadAsk{{Participant: "gone", Among: []string{"me", "gone"}, Agreed: []string{"gone"}, Needed: 2}}}
+	view.Lead = &apiv1.LeadView{
+		Asks: []*apiv1.LeadAsk{{Participant: "gone", Among: []string{"me", "gone"}, Agreed: []string{"gone"}, Needed: 2}},
+	}
 	if got := press("Sono d&#39;accordo", anna).GetAgreeToLead(); got.GetParticipant() != "me" || got.With != "gone" {
 		t.Errorf("agreeing: got %v, want me to agree with gone", got)
 	}

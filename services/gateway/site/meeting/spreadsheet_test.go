@@ -25,7 +25,8 @@ func TestTemplateIsReadByPackageDraft(t *testing.T) {
 			}
 
 			response, err := draft.Read("tavolo."+end, empty.Bytes())
-			if err != nil || response.Title != nil || response.Day != nil || len(response.People) > 0 || len(response.Items) > 0 {
+			if err != nil || response.Title != nil || response.Day != nil || len(response.People) > 0 ||
+				len(response.Items) > 0 {
 				t.Errorf("%s in %s, empty: %v, %v", end, lang, response, err)
 				continue
 			}
@@ -36,7 +37,8 @@ func TestTemplateIsReadByPackageDraft(t *testing.T) {
 			filled = append(filled, "Ada Riva\t"+words[1]+"\t"+words[2], "Bruno Sasso\t\t"+words[3])
 
 			response, err = draft.Text(strings.Join(filled, "\n"))
-			if err != nil || response.Day.GetValue() != "2026-03-05" || response.Place.GetValue() != words[0] || len(response.People) != 2 ||
+			if err != nil || response.Day.GetValue() != "2026-03-05" || response.Place.GetValue() != words[0] ||
+				len(response.People) != 2 ||
 				response.People[0].Constituency != "user" || !response.People[1].Absent || len(response.Items) != 1 {
 				t.Errorf("%s in %s, filled in: %v, %v", end, lang, response, err)
 			}

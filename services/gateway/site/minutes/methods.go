@@ -37,7 +37,9 @@ func (b builder) form(form *apiv1.FormView) string {
 	case "writing":
 		return b.Say("page/form-writing", "n", doc.Itoa(form.Notes))
 	case "thumbs":
-		return b.Say("page/form-thumbs", "up", doc.Itoa(form.Up), "between", doc.Itoa(form.Between), "down", doc.Itoa(form.Down))
+		return b.Say(
+			"page/form-thumbs", "up", doc.Itoa(form.Up), "between", doc.Itoa(form.Between), "down", doc.Itoa(form.Down),
+		)
 	case "break":
 		if form.Until != nil {
 			return b.Say("page/form-break", "until", doc.FormatClock(form.Until))

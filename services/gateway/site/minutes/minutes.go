@@ -48,7 +48,8 @@ func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	p.Unnamed = input.Initiative.GetMinutesWithoutNames()
 	builder := builder{People: p, input: input}
 	document := doc.Document{
-		Kind: loc.Say("page/minutes"), Title: doc.OwnWords(session.GetTitle()), Actions: append(builder.downloads(), builder.acts()...),
+		Kind: loc.Say("page/minutes"), Title: doc.OwnWords(session.GetTitle()),
+		Actions: append(builder.downloads(), builder.acts()...),
 	}
 	if session.GetTitle() == "" {
 		document.Title = loc.Plain("page/session")
@@ -249,7 +250,9 @@ func (b builder) leadChanges() []doc.Block {
 		case change.Agreed > 0:
 			lines = append(
 				lines,
-				b.Plain("page/led-agreed", "at", clock, "who", who, "agreed", doc.Itoa(change.Agreed), "present", doc.Itoa(change.Present)),
+				b.Plain(
+					"page/led-agreed", "at", clock, "who", who, "agreed", doc.Itoa(change.Agreed), "present", doc.Itoa(change.Present),
+				),
 			)
 		default:
 			lines = append(lines, b.Plain("page/led-handed", "at", clock, "who", who))
@@ -343,7 +346,8 @@ func (b builder) approval() (blocks []doc.Block) {
 		blocks = append(blocks, b.Empty("page/not-approved"))
 	} else {
 		blocks = append(
-			blocks, b.Paragraph("page/approved-by", "n", doc.Itoa(len(by)), "all", doc.Itoa(b.attendeeCount()), "who", b.Names(by)),
+			blocks,
+			b.Paragraph("page/approved-by", "n", doc.Itoa(len(by)), "all", doc.Itoa(b.attendeeCount()), "who", b.Names(by)),
 		)
 	}
 

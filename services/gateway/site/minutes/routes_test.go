@@ -17,9 +17,14 @@ func TestMinutesRespectConsentsHiddenFromTheReader(t *testing.T) {
 	t.Parallel()
 
 	server := StartVoting(t)
-	Return(server, query.GetSession, &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Terzo", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN}, Items: []*apiv1.ItemView{
-		{Id: "orari:i", Title: "Sabato", Contributions: []*apiv1.ContributionView{{Number: 1, By: "p-bruno", Text: "Parole di troppo"}}},
-	}})
+	Return(server,
+		query.GetSession,
+		&apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Title: "Terzo", Phase: apiv1.SessionPhase_SESSION_PHASE_OPEN}, Items: []*apiv1.ItemView{
+			{
+				Id: "orari:i", Title: "Sabato",
+				Contributions: []*apiv1.ContributionView{{Number: 1, By: "p-bruno", Text: "Parole di troppo"}},
+			},
+		}})
 
 	const file = "/v1/workspaces/dsm/sessions/orari:s/minutes.md"
 	for _, path := range []string{"/w/dsm/s/orari:s/minutes", file} {

@@ -59,7 +59,9 @@ func (b builder) sources(item *apiv1.ItemView) (blocks []doc.Block) {
 		case source.FocusGroup:
 			blocks = append(
 				blocks,
-				doc.Paragraph(append(line, decisions.SourceName(b.Locale, source, decisions.SourceAddress(b.input.Workspace, source))...)),
+				doc.Paragraph(append(
+					line, decisions.SourceName(b.Locale, source, decisions.SourceAddress(b.input.Workspace, source))...,
+				)),
 			)
 		}
 	}

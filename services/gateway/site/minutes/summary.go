@@ -37,7 +37,9 @@ func (b builder) decisions() []doc.Block {
 				continue
 			}
 
-			l := decisionSubject(decision).Add(" – ", decisions.Builder{People: b.People, Decision: decision}.Result()...).Add(".")
+			l := decisionSubject(decision).Add(
+				" – ", decisions.Builder{People: b.People, Decision: decision}.Result()...,
+			).Add(".")
 			if decision.Contested { // the role is withheld until the dispute is settled
 				l = l.Add(" " + b.Say("page/contested"))
 			} else if role := b.usersRole(decision); role != "" {
@@ -151,7 +153,9 @@ func (b builder) openQuestions() (lines []doc.Line) {
 		}
 
 		for _, decision := range i.Decisions {
-			repeated := slices.ContainsFunc(i.Decisions, func(other *apiv1.DecisionView) bool { return other.Repeats == decision.Id })
+			repeated := slices.ContainsFunc(i.Decisions, func(other *apiv1.DecisionView) bool {
+				return other.Repeats == decision.Id
+			})
 			if hasResult(decision) || repeated || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
 				continue
 			}

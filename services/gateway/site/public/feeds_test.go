@@ -26,7 +26,9 @@ func TestFeedsPageIsPublic(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	for lang, title := range map[string]string{"it": "Seguire le decisioni", "en": "Follow the decisions", "it-x-facile": "Segui le decisioni"} {
+	for lang, title := range map[string]string{
+		"it": "Seguire le decisioni", "en": "Follow the decisions", "it-x-facile": "Segui le decisioni",
+	} {
 		page := server.Get("/feeds?lang="+lang, Anonymous...).WantOK()
 		page.WantBody(title, `<html lang="`+lang+`">`, "curl -N -H", server.URL("/v1/feeds/atom"))
 		page.WantBodyWithout("{{", "…", "page/", "onclick", "<script>", "style=")
@@ -50,12 +52,16 @@ func TestFeedsPageIsPublic(t *testing.T) {
 	script := server.Get("/pages.js", Anonymous...).WantOK()
 	script.WantHeader("Content-Type", "text/javascript; charset=utf-8").WantBodyWithout("innerHTML")
 
-	atom := server.Get("/feeds/sample.atom", Anonymous...).WantHeader("Content-Type", "application/atom+xml; charset=utf-8")
+	atom := server.Get("/feeds/sample.atom", Anonymous...).WantHeader(
+		"Content-Type", "application/atom+xml; charset=utf-8",
+	)
 	if err := xml.Unmarshal([]byte(atom.Body), &struct{ XMLName xml.Name }{}); err != nil {
 		t.Errorf("parse the Atom sample: got %v, want valid XML", err)
 	}
 
-	feed := server.Get("/feeds/sample.json", Anonymous...).WantHeader("Content-Type", "application/feed+json; charset=utf-8")
+	feed := server.Get("/feeds/sample.json", Anonymous...).WantHeader(
+		"Content-Type", "application/feed+json; charset=utf-8",
+	)
 	if got, want := feed.JSON()["version"], "https://jsonfeed.org/version/1.1"; got != want {
 		t.Errorf("version of the JSON sample = %v, want %s", got, want)
 	}
@@ -78,7 +84,9 @@ func TestFeedsPage_ShowsOnlyReachableNATSAddresses(t *testing.T) {
 			host = []string{"Host", "tavolo.example.it"}
 		}
 
-		for lang, closed := range map[string]string{"it": "Qui NATS non è aperto.", "en": "NATS is not open here.", "it-x-facile": "Qui NATS non c&#39;è."} {
+		for lang, closed := range map[string]string{
+			"it": "Qui NATS non è aperto.", "en": "NATS is not open here.", "it-x-facile": "Qui NATS non c&#39;è.",
+		} {
 			page := server.Get("/feeds?lang="+lang, append(host, Anonymous...)...).For(c.readers).WantOK()
 			if c.want == "" {
 				page.WantBody(closed).WantBodyWithout("nats --server")

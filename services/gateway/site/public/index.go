@@ -26,7 +26,9 @@ func indexPage(
 		var blocks []doc.Block
 		for _, i := range initiatives[department.Id] {
 			id := department.Id + "-" + i.GetInitiative().GetId()
-			blocks = append(blocks, doc.NewSection(id, doc.OwnWords(i.GetInitiative().GetTitle()), index(loc, department.Id, i)...))
+			blocks = append(
+				blocks, doc.NewSection(id, doc.OwnWords(i.GetInitiative().GetTitle()), index(loc, department.Id, i)...),
+			)
 		}
 
 		if names && len(department.Initiatives) > 0 {
@@ -42,7 +44,9 @@ func indexPage(
 			blocks = []doc.Block{loc.Empty("page/index-empty")}
 		}
 
-		document.Blocks = append(document.Blocks, doc.NewSection(department.Id, doc.OwnWords(export.DepartmentName(department)), blocks...))
+		document.Blocks = append(
+			document.Blocks, doc.NewSection(department.Id, doc.OwnWords(export.DepartmentName(department)), blocks...),
+		)
 	}
 
 	if len(document.Blocks) == 0 {
@@ -57,7 +61,8 @@ func index(loc doc.Locale, workspace string, group *apiv1.InitiativeView) (block
 	var sessions, decisions []doc.Line
 	for _, s := range group.Sessions {
 		sessions = append(sessions, doc.Line{{
-			Text: typed.Own(s.Title) + " – " + loc.Date(doc.SessionStart(s)), Href: "/w/" + workspace + "/s/" + s.Id + "/minutes",
+			Text: typed.Own(s.Title) + " – " + loc.Date(doc.SessionStart(s)),
+			Href: "/w/" + workspace + "/s/" + s.Id + "/minutes",
 		}})
 	}
 

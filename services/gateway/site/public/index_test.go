@@ -24,7 +24,8 @@ func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
 	}}
 	views := map[string][]*apiv1.InitiativeView{
 		"dsm": {{
-			Initiative: departments[0].Initiatives[0], Decisions: []*apiv1.DecisionSummary{{Id: "orari:s:d", Question: "Di sabato?"}},
+			Initiative: departments[0].Initiatives[0],
+			Decisions:  []*apiv1.DecisionSummary{{Id: "orari:s:d", Question: "Di sabato?"}},
 		}},
 	}
 
@@ -72,7 +73,9 @@ func TestListsNameTheChosenOption(t *testing.T) {
 	}
 	for name, document := range map[string]doc.Document{
 		"public": decisionsPage("it", "https://example.org", department, []*apiv1.InitiativeView{group}),
-		"index":  indexPage("it", []*apiv1.WorkspaceView{department}, map[string][]*apiv1.InitiativeView{"dsm": {group}}, false),
+		"index": indexPage(
+			"it", []*apiv1.WorkspaceView{department}, map[string][]*apiv1.InitiativeView{"dsm": {group}}, false,
+		),
 	} {
 		var buffer bytes.Buffer
 		if err := document.Render(&buffer, doc.Frame{Lang: "it", Here: &url.URL{Path: "/pages"}}); err != nil {

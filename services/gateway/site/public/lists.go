@@ -40,10 +40,11 @@ func departmentsPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Doc
 func decisionsPage(
 	loc doc.Locale, base string, department *apiv1.WorkspaceView, initiatives []*apiv1.InitiativeView,
 ) doc.Document {
-	document := doc.Document{Kind: loc.Say("page/open-public"), Title: doc.OwnWords(departmentName(department)), Actions: doc.Line{
-		{Text: loc.Say("page/open-public-all"), Href: "/public"}, loc.Link("page/feeds", "#follow"),
-		{Text: loc.Say("page/feeds-program"), Href: "/feeds"},
-	}}
+	document := doc.Document{Kind: loc.Say("page/open-public"),
+		Title: doc.OwnWords(departmentName(department)), Actions: doc.Line{
+			{Text: loc.Say("page/open-public-all"), Href: "/public"}, loc.Link("page/feeds", "#follow"),
+			{Text: loc.Say("page/feeds-program"), Href: "/feeds"},
+		}}
 	data := "/open-data/" + department.Id + "/download"
 
 	for _, group := range initiatives {
@@ -58,7 +59,8 @@ func decisionsPage(
 		for _, summary := range closed {
 			text := cmp.Or(typed.Own(summary.Question), summary.Id)
 			line := append(
-				doc.Line{{Text: text, Href: "/w/" + department.Id + "/d/" + summary.Id + "/page"}, {Text: " – "}}, loc.ListedOutcome(summary)...,
+				doc.Line{{Text: text, Href: "/w/" + department.Id + "/d/" + summary.Id + "/page"}, {Text: " – "}},
+				loc.ListedOutcome(summary)...,
 			)
 			lines = append(lines, line.Add(", "+loc.Date(summary.ClosedAt)))
 		}

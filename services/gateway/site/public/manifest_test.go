@@ -37,7 +37,8 @@ func TestManifest_SignsInOnlyOnIOS(t *testing.T) {
 			t.Fatalf("%s: got %s (%v), want a manifest with the name Tavolo", name, response.Body, err)
 		}
 
-		if signsIn := strings.HasPrefix(manifest.Start, "/enter#icon-"); signsIn != c.personal || !signsIn && manifest.Start != "/" {
+		if signsIn := strings.HasPrefix(manifest.Start, "/enter#icon-"); signsIn != c.personal ||
+			!signsIn && manifest.Start != "/" {
 			t.Errorf("%s: the icon opens %s, want a link that signs in: %v", name, manifest.Start, c.personal)
 		}
 		server.Get(manifest.Icons[0].Src, Anonymous...).WantHeader("Content-Type", "image/png")

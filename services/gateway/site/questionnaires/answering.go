@@ -98,7 +98,8 @@ func (p *Page) WarnOfRestore(loc doc.Locale, q *apiv1.QuestionnaireView) {
 // number of all such questions. Without any, it returns 0, 0.
 func firstMissing(q *apiv1.QuestionnaireView, given url.Values) (index, missing int) {
 	for i, question := range q.Questions {
-		if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[question.Code]) > 0 || !isAsked(question, given) {
+		if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[question.Code]) > 0 ||
+			!isAsked(question, given) {
 			continue
 		}
 		if missing == 0 {

@@ -168,7 +168,9 @@ func optionCodes(s *limesurvey.Survey, question *limesurvey.Question) (codes []s
 }
 
 func addLimeCondition(view *apiv1.QuestionView, s *limesurvey.Survey, question *limesurvey.Question) {
-	parent := slices.IndexFunc(s.Questions, func(q limesurvey.Question) bool { return question.AskedIf != "" && q.Code == question.AskedIf })
+	parent := slices.IndexFunc(s.Questions, func(q limesurvey.Question) bool {
+		return question.AskedIf != "" && q.Code == question.AskedIf
+	})
 	if parent < 0 {
 		return
 	}

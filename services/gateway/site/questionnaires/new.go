@@ -218,7 +218,9 @@ func repeatForm(view *apiv1.QuestionnaireView) url.Values {
 		form.Add("options", strings.Join(options, "\n"))
 
 		condition := ""
-		if index := slices.IndexFunc(view.Questions, func(other *apiv1.QuestionView) bool { return other.Code == question.AskedIf }); index >= 0 {
+		if index := slices.IndexFunc(view.Questions, func(other *apiv1.QuestionView) bool {
+			return other.Code == question.AskedIf
+		}); index >= 0 {
 			condition = doc.Itoa(index+1) + ":" + strings.Join(question.AnyOf, ",")
 		}
 
@@ -256,13 +258,16 @@ func openingWarnings(
 
 	if len(command.Questions) > manyQuestions {
 		minutes := (len(command.Questions) + questionsPerMinute - 1) / questionsPerMinute
-		warnings = append(warnings, loc.Say("page/ask-burden", "n", doc.Itoa(len(command.Questions)), "minutes", doc.Itoa(minutes)))
+		warnings = append(
+			warnings, loc.Say("page/ask-burden", "n", doc.Itoa(len(command.Questions)), "minutes", doc.Itoa(minutes)),
+		)
 	}
 
 	if recent >= askedOften && command.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
 		warnings = append(warnings, loc.Say("page/ask-often", "n", doc.Itoa(recent)))
 	}
-	if command.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED || command.Respondents != eventv1.Respondents_RESPONDENTS_GROUP {
+	if command.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED ||
+		command.Respondents != eventv1.Respondents_RESPONDENTS_GROUP {
 		return warnings
 	}
 

@@ -153,7 +153,9 @@ func loadWarnings(
 		return nil, err
 	}
 
-	warnings := append(openingWarnings(r.Locale(), command, group, earlier, time.Now()), sharedAddresses(r.Locale(), list)...)
+	warnings := append(
+		openingWarnings(r.Locale(), command, group, earlier, time.Now()), sharedAddresses(r.Locale(), list)...,
+	)
 	if !invitations.Mail && hasAddresses(list) {
 		warnings = append(warnings, r.Say("page/mail-unavailable"))
 	}

@@ -38,7 +38,9 @@ func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed
 		messages = append(messages, loc.Say("page/list-more", "n", doc.Itoa(more)))
 	}
 	if len(list) > questionnaire.MostRecipients {
-		messages = append(messages, loc.Say("page/list-long", "n", doc.Itoa(len(list)), "most", doc.Itoa(questionnaire.MostRecipients)))
+		messages = append(
+			messages, loc.Say("page/list-long", "n", doc.Itoa(len(list)), "most", doc.Itoa(questionnaire.MostRecipients)),
+		)
 	}
 	if len(messages) > 0 {
 		return nil, messages

@@ -36,7 +36,9 @@ type WaitingOrganisation struct {
 
 // surveyProgress returns the progress of a survey, or nil if people are asked. mail is the state of the invitations;
 // nil for readers who may not see addresses.
-func surveyProgress(loc doc.Locale, view *apiv1.QuestionnaireView, mail *peoplev1.InviteOrganisationsResponse) *Progress {
+func surveyProgress(
+	loc doc.Locale, view *apiv1.QuestionnaireView, mail *peoplev1.InviteOrganisationsResponse,
+) *Progress {
 	if !asksOrganisations(view) {
 		return nil
 	}

@@ -193,7 +193,9 @@ func replyOptions(loc doc.Locale) (options []forms.Option) {
 func numberResult(loc doc.Locale, question *apiv1.QuestionView) string {
 	text := loc.Say("page/ask-median", "n", loc.Decimal(question.Median))
 	if question.LowerQuartile != question.UpperQuartile {
-		text += " " + loc.Say("page/ask-quartiles", "low", loc.Decimal(question.LowerQuartile), "high", loc.Decimal(question.UpperQuartile))
+		text += " " + loc.Say(
+			"page/ask-quartiles", "low", loc.Decimal(question.LowerQuartile), "high", loc.Decimal(question.UpperQuartile),
+		)
 	}
 	return text
 }
@@ -216,7 +218,9 @@ func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []
 			parts = append(parts, loc.Say("page/ask-median", "n", loc.Decimal(result.Median)))
 		}
 
-		lines = append(lines, loc.Constituency(result.Constituency)+" ("+doc.Itoa(result.Answered)+"): "+strings.Join(parts, ", "))
+		lines = append(
+			lines, loc.Constituency(result.Constituency)+" ("+doc.Itoa(result.Answered)+"): "+strings.Join(parts, ", "),
+		)
 	}
 
 	return lines

@@ -23,7 +23,9 @@ import (
 // domainQuestions returns the questions of a view with their options, as the rules read them.
 func domainQuestions(q *apiv1.QuestionnaireView) (questions []questionnaire.Question) {
 	for _, question := range q.Questions {
-		converted := questionnaire.Question{Code: question.Code, Kind: question.Kind, AskedIf: question.AskedIf, AnyOf: question.AnyOf}
+		converted := questionnaire.Question{
+			Code: question.Code, Kind: question.Kind, AskedIf: question.AskedIf, AnyOf: question.AnyOf,
+		}
 		for _, o := range question.Options {
 			converted.Options = append(converted.Options, questionnaire.Option{Code: o.Code})
 		}
@@ -193,7 +195,9 @@ func addRegions(table *export.Table, view *apiv1.QuestionnaireView, respondents 
 
 // answerColumn describes a column. Missing values have labels.
 func answerColumn(q *apiv1.QuestionnaireView, source questionnaire.Column) export.Column {
-	question := q.Questions[slices.IndexFunc(q.Questions, func(question *apiv1.QuestionView) bool { return question.Code == source.Question })]
+	question := q.Questions[slices.IndexFunc(q.Questions, func(question *apiv1.QuestionView) bool {
+		return question.Code == source.Question
+	})]
 	column := export.Column{
 		Name: source.Name(), Labels: export.Labels{It: question.Text, En: question.Text}, Kind: export.Code, Numeric: true,
 	}
@@ -367,7 +371,8 @@ func questionsFile(view *apiv1.QuestionnaireView) *export.Table {
 	for _, question := range view.Questions {
 		row := func(option, text string) {
 			table.Rows = append(table.Rows, []any{
-				question.Code, code(question.Kind), question.Text, option, text, question.AskedIf, strings.Join(question.AnyOf, " "), question.SameAs,
+				question.Code, code(question.Kind), question.Text, option, text, question.AskedIf,
+				strings.Join(question.AnyOf, " "), question.SameAs,
 			})
 		}
 

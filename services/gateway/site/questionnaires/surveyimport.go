@@ -38,7 +38,9 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 			same = published.Code
 		}
 
-		index := slices.IndexFunc(survey.Questions, func(other limesurvey.Question) bool { return other.Code == question.AskedIf })
+		index := slices.IndexFunc(survey.Questions, func(other limesurvey.Question) bool {
+			return other.Code == question.AskedIf
+		})
 		if index >= 0 && question.AskedIf != "" {
 			var numbers []int
 			for _, code := range question.AnyOf {
@@ -119,7 +121,9 @@ func publishedForm(loc doc.Locale) url.Values {
 			kind = eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 		}
 
-		if parent := slices.IndexFunc(questions, func(x survey2025.Question) bool { return x.Code == question.AskedIf.Question }); parent >= 0 {
+		if parent := slices.IndexFunc(questions, func(x survey2025.Question) bool {
+			return x.Code == question.AskedIf.Question
+		}); parent >= 0 {
 			var numbers []int
 			for _, code := range question.AskedIf.AnyOf {
 				numbers = append(numbers, 1+slices.IndexFunc(questions[parent].Options, func(o survey2025.Option) bool {
@@ -147,8 +151,8 @@ func sameOptions(loc doc.Locale, chosen string) []forms.Option {
 	return options
 }
 
-// matchPublished says which question of 2025 a new question repeats: the one that the form names, or the one with the same
-// wording.
+// matchPublished says which question of 2025 a new question repeats: the one that the form names, or the one with the
+// same wording.
 func matchPublished(question *commandv1.NewQuestion, named []string) {
 	same, ok := survey2025.Match(question.Text.GetClear())
 	if len(named) > 0 {

@@ -77,7 +77,8 @@ func completeRespondents(q *apiv1.QuestionnaireView) (complete int) {
 				}
 			}
 			answered := len(chosen[question.Code]) > 0 || slices.Contains(question.Authors, recipient.Respondent)
-			answeredAll = answeredAll && (answered || question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || !questions[i].IsAsked(chosen))
+			answeredAll = answeredAll && (answered || question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE ||
+				!questions[i].IsAsked(chosen))
 		}
 
 		if answeredAll {
@@ -96,7 +97,8 @@ func surveyTable(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.
 
 	for _, option := range question.Options {
 		row := SurveyRow{
-			Text: OptionText(loc, question.Kind, option), people: int(option.People), Tenths: questionnaire.Percent(int(option.People), base),
+			Text: OptionText(loc, question.Kind, option), people: int(option.People),
+			Tenths: questionnaire.Percent(int(option.People), base),
 		}
 		row.Cells = []string{doc.Itoa(row.people), formatTenths(loc, row.Tenths)}
 
@@ -124,8 +126,11 @@ func surveyTable(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.
 
 // estimate returns which share of all organisations would choose an option, estimated by areas. It returns "" if all
 // answered, if the answers have no names, and if not all were asked, because it is unknown how many would be.
-func estimate(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView, option *apiv1.OptionResult) string {
-	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED || question.AskedIf != "" || int(question.Answered) >= len(view.Recipients) {
+func estimate(
+	loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView, option *apiv1.OptionResult,
+) string {
+	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED || question.AskedIf != "" ||
+		int(question.Answered) >= len(view.Recipients) {
 		return ""
 	}
 

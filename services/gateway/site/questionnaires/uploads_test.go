@@ -47,13 +47,15 @@ func upload(server *Server, path, name, content string, fields ...string) Respon
 		append(facilitator, "Content-Type", w.FormDataContentType())...)
 }
 
-// A research team uploads its list of organisations as an Excel workbook, as people keep it: notes on the first sheet, and
-// on the second one a title, formatted numbers and a total.
+// A research team uploads its list of organisations as an Excel workbook, as people keep it: notes on the first sheet,
+// and on the second one a title, formatted numbers and a total.
 func TestListOfOrganisations_FromExcel(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	Return(server, query.ListQuestionnaires, &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{{}}})
+	Return(server, query.ListQuestionnaires, &apiv1.ListQuestionnairesResponse{
+		Questionnaires: []*apiv1.QuestionnaireView{{}},
+	})
 
 	book := excelize.NewFile()
 	thousands, err := book.NewStyle(&excelize.Style{NumFmt: 3}) // #,##0
@@ -93,7 +95,9 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 		"do", "open", "command", command, "days", "45", "names", "yes", "text", "Che ruolo hanno gli utenti?", "kind", "3",
 		"options", "",
 	}
-	upload(server, "new", "lista.xlsx", file.String(), fields...).For("shared address").WantBody("DSM Bari, Ospedale, sede 2")
+	upload(server, "new", "lista.xlsx", file.String(), fields...).For("shared address").WantBody(
+		"DSM Bari, Ospedale, sede 2",
+	)
 	upload(server, "new", "lista.xlsx", file.String(), append(fields, "warned", "yes")...).WantOK()
 
 	var listed []string
@@ -105,11 +109,14 @@ func TestListOfOrganisations_FromExcel(t *testing.T) {
 		t.Errorf("the survey asks %q, want %q", listed, want)
 	}
 
-	upload(server, "new", "lista.xlsx", file.String()[:2000], "do", "read").For("damaged").WantStatus(http.StatusUnprocessableEntity)
+	upload(server, "new", "lista.xlsx", file.String()[:2000], "do", "read").For("damaged").WantStatus(
+		http.StatusUnprocessableEntity,
+	)
 }
 
-// limeSurvey2025 is the survey of 2025 as an archive of LimeSurvey, with the 61 invented answers that have its published
-// figures. It also has a number, a question of an unknown kind, a response without answers, and a list of participants.
+// limeSurvey2025 is the survey of 2025 as an archive of LimeSurvey, with the 61 invented answers that have its
+// published figures. It also has a number, a question of an unknown kind, a response without answers, and a list of
+// participants.
 func limeSurvey2025(t *testing.T) string {
 	t.Helper()
 
@@ -155,9 +162,10 @@ func limeSurvey2025(t *testing.T) string {
 
 		for n, line := range lines[1:] {
 			cell := func(question string) []string { return strings.Fields(line[slices.Index(lines[0], question)]) }
-			if condition := published.AskedIf; condition.Question != "" && !slices.ContainsFunc(cell(condition.Question), func(given string) bool {
-				return slices.Contains(condition.AnyOf, given)
-			}) {
+			if condition := published.AskedIf; condition.Question != "" &&
+				!slices.ContainsFunc(cell(condition.Question), func(given string) bool {
+					return slices.Contains(condition.AnyOf, given)
+				}) {
 				continue // not shown: the element is missing
 			}
 
@@ -187,11 +195,13 @@ func limeSurvey2025(t *testing.T) string {
 	archive := zip.NewWriter(&file)
 
 	for name, content := range map[string]string{
-		"survey_7.lss": "<surveys><rows>" + row("sid", 7, "language", "it") + "</rows></surveys><questions><rows>" + questions +
+		"survey_7.lss": "<surveys><rows>" + row("sid", 7, "language", "it") + "</rows></surveys><questions><rows>" +
+			questions +
 			"</rows></questions><subquestions><rows>" + parts + "</rows></subquestions><answers><rows>" + options +
 			"</rows></answers>",
-		"survey_7_responses.lsr": "<responses><rows><row>" + strings.Join(responses, "</row><row>") + "</row></rows></responses>",
-		"survey_7_tokens.lst":    "not XML",
+		"survey_7_responses.lsr": "<responses><rows><row>" + strings.Join(responses, "</row><row>") +
+			"</row></rows></responses>",
+		"survey_7_tokens.lst": "not XML",
 	} {
 		w, err := archive.Create(name)
 		if err == nil {
@@ -262,5 +272,7 @@ func TestLimeSurveyArchive_BecomesTablesAndFiles(t *testing.T) {
 	}
 
 	without := "<document><questions><rows><row><qid>1</qid><type>N</type><title>a</title></row></rows></questions></document>"
-	upload(server, "import", "survey.lss", without, "do", "files").For("no answers").WantStatus(http.StatusUnprocessableEntity)
+	upload(server, "import", "survey.lss", without, "do", "files").For("no answers").WantStatus(
+		http.StatusUnprocessableEntity,
+	)
 }

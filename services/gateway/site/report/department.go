@@ -45,7 +45,9 @@ type Input struct {
 // departmentReport builds the report.
 func departmentReport(loc doc.Locale, input Input) doc.Document {
 	builder := report{loc, input}
-	document := doc.Document{Kind: builder.kind("page/report"), Title: doc.OwnWords(export.DepartmentName(input.Workspace))}
+	document := doc.Document{
+		Kind: builder.kind("page/report"), Title: doc.OwnWords(export.DepartmentName(input.Workspace)),
+	}
 	document.Blocks = append(document.Blocks, builder.replacementNotices()...)
 
 	document.Blocks = append(document.Blocks,
@@ -200,7 +202,9 @@ func (r report) roleDetails() []doc.Block {
 
 	blocks := []doc.Block{doc.Paragraph(doc.Plain(basis))}
 	if ledgerRow.GetIncluded() > 0 {
-		table := r.Table("page/report-role-caption", "page/role", "page/report-n", "page/report-percent", "page/report-interval")
+		table := r.Table(
+			"page/report-role-caption", "page/role", "page/report-n", "page/report-percent", "page/report-interval",
+		)
 		if ledgerRow.GetMissing() > 0 {
 			table.Columns = append(table.Columns, r.Say("page/report-possible"))
 		}

@@ -67,7 +67,9 @@ func sampleReport() Input {
 func reportIn(t *testing.T, lang doc.Locale, input Input) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := departmentReport(lang, input).Render(&b, doc.Frame{Lang: lang, Here: &url.URL{Path: "/w/dsm/report"}}); err != nil {
+	if err := departmentReport(lang, input).Render(&b, doc.Frame{
+		Lang: lang, Here: &url.URL{Path: "/w/dsm/report"},
+	}); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()

@@ -181,7 +181,8 @@ func loadTerritory(r *site.Request) (doc.Document, string, error) {
 	}
 
 	input.Name = r.Locale().InLanguage(place.It, place.En)
-	return buildTerritoryReport(r.Locale(), input), "tavolo-" + strings.ReplaceAll(strings.ToLower(place.En), " ", "-"), nil
+	return buildTerritoryReport(r.Locale(), input), "tavolo-" +
+		strings.ReplaceAll(strings.ToLower(place.En), " ", "-"), nil
 }
 
 // loadEvidence queries the figures and findings of the territory's departments.

@@ -52,7 +52,9 @@ func (r report) strength() []doc.Block {
 		return r.number(value, digits)
 	}
 
-	pivotal, margin := r.shareText(figures.GetPivotal()), overDecisions(figures.GetMedianMargin(), -1, figures.GetWithMargin())
+	pivotal, margin := r.shareText(figures.GetPivotal()), overDecisions(
+		figures.GetMedianMargin(), -1, figures.GetWithMargin(),
+	)
 	if figures.GetBallotsWithheld() {
 		pivotal = r.Say("page/strength-withheld")
 		margin = pivotal
@@ -60,19 +62,29 @@ func (r report) strength() []doc.Block {
 
 	table := r.Table("page/strength-caption", "page/strength-measure", "page/strength-value", "page/strength-what")
 	table.Rows = [][]doc.Line{
-		r.measure("page/strength-power", "page/strength-power-means", overDecisions(figures.GetMedianPower()*100, 0, figures.GetWithPower())),
+		r.measure(
+			"page/strength-power", "page/strength-power-means",
+			overDecisions(figures.GetMedianPower()*100, 0, figures.GetWithPower()),
+		),
 		r.measure("page/strength-pivotal", "page/strength-pivotal-means", pivotal),
 		r.measure("page/strength-margin", "page/strength-margin-means", margin),
 		r.measure("page/strength-conditional", "page/strength-conditional-means", conditional),
 		r.measure("page/strength-agenda", "page/strength-agenda-means", r.shareText(figures.GetAgenda())),
 		r.measure("page/strength-refused", "page/strength-refused-means", r.shareText(figures.GetRefused())),
 		r.measure("page/strength-voice", "page/strength-voice-means", voice),
-		r.measure("page/strength-gini", "page/strength-gini-means", valueOrNone(figures.GetGini(), 2, figures.GetSeconds().GetOf())),
+		r.measure(
+			"page/strength-gini", "page/strength-gini-means", valueOrNone(figures.GetGini(), 2, figures.GetSeconds().GetOf()),
+		),
 		r.measure("page/strength-answered", "page/strength-answered-means", r.shareText(figures.GetAnswered())),
-		r.measure("page/strength-days", "page/strength-days-means", valueOrNone(figures.GetMedianDays(), 1, figures.GetAnswered().GetN())),
+		r.measure(
+			"page/strength-days", "page/strength-days-means",
+			valueOrNone(figures.GetMedianDays(), 1, figures.GetAnswered().GetN()),
+		),
 		r.measure("page/strength-changed", "page/strength-changed-means", r.shareText(figures.GetChanged())),
 		r.measure("page/strength-implemented", "page/strength-implemented-means", r.shareText(figures.GetImplemented())),
-		r.measure("page/strength-delay", "page/strength-delay-means", valueOrNone(figures.GetMedianDelay(), 1, figures.GetWithDate())),
+		r.measure(
+			"page/strength-delay", "page/strength-delay-means", valueOrNone(figures.GetMedianDelay(), 1, figures.GetWithDate()),
+		),
 	}
 
 	return []doc.Block{r.Paragraph("page/strength-intro"), {Table: table}}

@@ -50,7 +50,9 @@ func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 	document.Blocks = append([]doc.Block{builder.headline()}, builder.receivedDepartments()...)
 	document.Blocks = append(document.Blocks,
 		builder.surveySection(),
-		builder.actionsSection(input.Counts, func(code string) string { return builder.pageAddress("findings", nil) + "#finding-" + code }),
+		builder.actionsSection(input.Counts, func(code string) string {
+			return builder.pageAddress("findings", nil) + "#finding-" + code
+		}),
 		doc.Block{Fold: &doc.Fold{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
 			builder.Section("shares", "page/territory-shares", builder.shares()...),
 			builder.Section("departments", "page/territory-departments", builder.departments()...),
@@ -339,7 +341,10 @@ func (r territoryReport) departments() []doc.Block {
 		}
 
 		row := []doc.Line{
-			{{Text: export.DepartmentName(department), Verbatim: true, Href: "/w/" + url.PathEscape(department.Id) + "/report" + query}},
+			{{
+				Text: export.DepartmentName(department), Verbatim: true,
+				Href: "/w/" + url.PathEscape(department.Id) + "/report" + query,
+			}},
 			doc.Plain(department.Region),
 			role, doc.Plain(doc.Itoa(ledgerRow.Included)),
 		}
