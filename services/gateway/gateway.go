@@ -12,12 +12,12 @@
 // GET  /v1/…/export/ /open-data/…/download   files for other programs (files/exports.go, files/opendata.go)
 // /                                          the web client, passed in Options.Web
 //
-// A request passes the edge (limits, headers, origin) and the policy (authorization), and becomes one
-// NATS request: a command goes to cmd.<workspace> with its texts encrypted, a query to query.<name>.
+// A request passes the edge (limits, headers, origin) and the pipeline (rpc/pipeline.go), and becomes one
+// NATS request: a command goes to the ledger with its texts encrypted, a query to the views.
 // No state of this package must survive a restart: it consists of the sockets and their documents,
 // the counters of wrong codes, and short-lived caches for open data and public meetings.
 //
-// The cookie of a device or the operator's token identifies the caller (access/request.go). A
+// The cookie of a device or the operator's token identifies the caller (access/authenticate.go). A
 // caller without either may only look up an invitation and redeem it. Without a public
 // address the gateway listens on the loopback interface only.
 //
@@ -27,21 +27,17 @@ package gateway
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"net/http"
-	"net/url"
 	"runtime"
 	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/documents"
 	"tavolo/pkg/history"
 	"tavolo/pkg/releases"
@@ -146,7 +142,6 @@ type Gateway struct {
 	edge     *edge.Edge
 	guard    *access.Guard
 	replies  *reply.Replies
-	public   *url.URL // nil without a public address
 	api      *rpc.API
 	site     *site.Site
 	files    *files.Files
@@ -163,146 +158,121 @@ const readyTimeout = 4 * time.Second
 //
 // Refusals: gateway/loopback-only (Listen is reachable by others, but PublicURL is empty), gateway/public-url,
 // gateway/listen (invalid or in use), gateway/certificate, gateway/trusted-proxy.
-func Start(o Options) (*Gateway, error) {
-	if o.Conn == nil || o.Sentence == nil {
+func Start(options Options) (*Gateway, error) {
+	if options.Conn == nil || options.Sentence == nil {
 		return nil, errors.New("gateway: Conn and Sentence are needed")
 	}
-	if o.Logger == nil {
-		o.Logger = slog.Default()
-	}
-	l := *cmp.Or(o.Limits, &DefaultLimits)
-	if o.MaxPages > 0 {
-		l.Live.Sockets = o.MaxPages
+
+	options.Logger = cmp.Or(options.Logger, slog.Default())
+	limits := *cmp.Or(options.Limits, &DefaultLimits)
+	if options.MaxPages > 0 {
+		limits.Live.Sockets = options.MaxPages
 	}
 
-	g := &Gateway{options: o}
-	g.replies = &reply.Replies{Sentence: o.Sentence, Logger: o.Logger, Refused: func(r *http.Request, err error) {
-		g.edge.LogProxyFault(r, err)
-	}}
+	g := &Gateway{options: options}
+	if err := g.buildAPI(limits.Edge); err != nil {
+		return nil, err
+	}
+
+	var err error
+	if g.listener, err = listen(options, g.guard.Public); err != nil {
+		return nil, err
+	}
 
 	g.ctx, g.cancel = context.WithCancel(context.Background())
+	if err := g.startServing(limits); err != nil {
+		g.cancel()
+		if g.hub != nil {
+			g.hub.Close(context.Background())
+		}
+		return nil, errors.Join(err, g.listener.Close())
+	}
+
+	return g, nil
+}
+
+// buildAPI checks the options and the contract, and builds the parts that start nothing.
+func (g *Gateway) buildAPI(limits edge.Limits) error {
+	options := g.options
 	methods, err := rpc.Methods()
 	if err != nil {
-		return nil, err
-	}
-	if g.public, err = access.ParsePublicURL(o.PublicURL); err != nil {
-		return nil, err
+		return err
 	}
 
-	proxies, err := access.ParseProxies(o.TrustedProxies)
+	public, err := access.ParsePublicURL(options.PublicURL)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
-	certificate, err := readCertificate(o)
+	proxies, err := access.ParseProxies(options.TrustedProxies)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
-	if g.listener, err = listen(o.Listen, g.public != nil); err != nil {
-		return nil, err
-	}
-	if certificate != nil {
-		g.listener = tls.NewListener(g.listener, certificate)
-	}
-	if g.public != nil && g.public.Scheme == "http" && !access.IsLoopback(g.public.Hostname()) {
-		o.Logger.Warn("gateway: the public address is not encrypted: whoever is on the way can read names, words and votes, and take over a device; use https")
-	}
-
+	g.replies = &reply.Replies{Sentence: options.Sentence, Logger: options.Logger}
 	g.guard = &access.Guard{
-		Conn: o.Conn, Logger: o.Logger, Replies: g.replies, Methods: map[string]*access.Method{}, OperatorToken: o.OperatorToken,
-		Public: g.public, Proxies: proxies,
+		Conn: options.Conn, Logger: options.Logger, Replies: g.replies, OperatorToken: options.OperatorToken,
+		Methods: map[string]*access.Method{}, Public: public, Proxies: proxies,
 	}
 	for _, method := range methods {
 		g.guard.Methods[method.Procedure] = method.Method
 	}
 
 	g.edge = edge.New(edge.Config{
-		Limits: l.Edge, Replies: g.replies, Guard: g.guard, Logger: o.Logger, Public: g.public, Client: o.Client,
+		Limits: limits, Replies: g.replies, Guard: g.guard, Logger: options.Logger, Public: public, Client: options.Client,
 	})
-	g.guard.Identified = g.edge.NoteDevice
+	g.replies.Refused, g.guard.Identified = g.edge.LogProxyFault, g.edge.NoteDevice
 
-	g.api = rpc.New(rpc.Config{Conn: o.Conn, Logger: o.Logger, Limits: l.Edge, Replies: g.replies, Guard: g.guard,
-		Edge: g.edge, Methods: methods,
-		Version: o.Version, Import: o.Import, Read: o.Read, BlindVotes: o.BlindVotes})
-	if g.hub, err = live.New(live.Config{
-		Conn: o.Conn, Logger: o.Logger, Limits: l.Live, Replies: g.replies, Guard: g.guard,
-		Public: g.public, API: g.api,
-	}); err != nil {
-		return nil, errors.Join(err, g.listener.Close())
+	g.api = rpc.New(rpc.Config{
+		Conn: options.Conn, Logger: options.Logger, Limits: limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
+		Methods: methods, Version: options.Version, Import: options.Import, Read: options.Read,
+		BlindVotes: options.BlindVotes,
+	})
+
+	return nil
+}
+
+// startServing starts live documents, files and pages, and then accepts requests.
+func (g *Gateway) startServing(limits Limits) (err error) {
+	options := g.options
+	g.hub, err = live.New(live.Config{
+		Conn: options.Conn, Logger: options.Logger, Limits: limits.Live, Replies: g.replies, Guard: g.guard, API: g.api,
+		Public: g.guard.Public,
+	})
+	if err != nil {
+		return err
 	}
-
 	g.guard.Sockets, g.api.SetFreshness = g.hub, g.hub.SetFreshness
-	if g.files, err = files.New(files.Config{Ctx: g.ctx, Conn: o.Conn, Logger: o.Logger, Replies: g.replies,
-		Guard: g.guard, Edge: g.edge, API: g.api,
-		Documents: o.Documents, Releases: o.Releases, Checkpoint: o.Checkpoint,
-		History: o.History}, l.Edge.Addresses); err != nil {
-		g.hub.Close(context.Background())
-		return nil, errors.Join(err, g.listener.Close())
-	}
 
+	g.files, err = files.New(files.Config{
+		Ctx: g.ctx, Conn: options.Conn, Logger: options.Logger, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
+		Documents: options.Documents, Releases: options.Releases, Checkpoint: options.Checkpoint, History: options.History,
+	})
+	if err != nil {
+		return err
+	}
 	g.api.RemoveWithdrawnFiles = g.files.RemoveWithdrawnDocuments
 
 	g.site = &site.Site{
-		Conn: o.Conn, Limits: l.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api, Files: g.files,
-		Style: o.Style, ReadersURL: o.ReadersURL, Web: g.web, ServerState: g.stateFor,
+		Conn: options.Conn, Limits: limits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
+		Files: g.files, Style: options.Style, ReadersURL: options.ReadersURL, Web: g.web, ServerState: g.stateFor,
 		CodeKey: []byte(access.NewSecret(access.TokenBytes)),
 	}
 
-	handler, err := g.handler()
+	handler, err := g.newHandler()
 	if err != nil {
-		g.hub.Close(context.Background())
-		return nil, errors.Join(err, g.listener.Close())
+		return err
 	}
 
 	g.server = g.edge.Server(handler)
 	g.serving.Go(func() {
 		if err := g.server.Serve(g.listener); !errors.Is(err, http.ErrServerClosed) {
-			g.options.Logger.Error("gateway: stopped listening", "error", err)
+			options.Logger.Error("gateway: stopped listening", "error", err)
 		}
 	})
-
 	g.serving.Go(g.files.RemoveAllWithdrawnDocuments)
-	return g, nil
-}
 
-// listen opens the listener. Without a public address it accepts only loopback addresses.
-func listen(address string, public bool) (net.Listener, error) {
-	host, _, err := net.SplitHostPort(address)
-	if err != nil {
-		return nil, fmt.Errorf("%w: listen wants host:port, for example 127.0.0.1:8080", decider.Refuse("gateway/listen", "address", address))
-	}
-
-	if !public && !access.IsLoopback(host) {
-		return nil, fmt.Errorf("%w: without a public address the gateway listens on 127.0.0.1, [::1] or localhost only",
-			decider.Refuse("gateway/loopback-only", "address", address))
-	}
-
-	l, err := net.Listen("tcp", address)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", decider.Refuse("gateway/listen", "address", address), err)
-	}
-
-	// Localhost may resolve to another address.
-	if at, ok := l.Addr().(*net.TCPAddr); !public && (!ok || !at.IP.IsLoopback()) {
-		return nil, errors.Join(decider.Refuse("gateway/loopback-only", "address", address), l.Close())
-	}
-
-	return l, nil
-}
-
-// readCertificate returns the TLS configuration, or nil without a certificate.
-func readCertificate(o Options) (*tls.Config, error) {
-	if o.TLSCert == "" && o.TLSKey == "" {
-		return nil, nil
-	}
-
-	pair, err := tls.LoadX509KeyPair(o.TLSCert, o.TLSKey)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", decider.Refuse("gateway/certificate"), err)
-	}
-
-	return &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12, NextProtos: []string{"http/1.1"}}, nil
+	return nil
 }
 
 // Addr returns the listening address, host:port.
@@ -331,22 +301,22 @@ func (g *Gateway) Stop(ctx context.Context) error {
 	return err
 }
 
-// handler registers all routes and wraps them with the edge.
-func (g *Gateway) handler() (http.Handler, error) {
+// newHandler registers all routes and wraps them with the edge.
+func (g *Gateway) newHandler() (http.Handler, error) {
 	mux := http.NewServeMux()
-	for _, m := range g.api.Methods {
-		mux.Handle(m.Procedure, g.edge.Limited(g.guard.Authenticated(g.api.Handler(m))))
+	for _, method := range g.api.Methods {
+		mux.Handle(method.Procedure, g.edge.Limited(g.guard.Authenticated(g.api.Handler(method))))
 	}
 
-	for _, a := range rpc.Aliases {
-		h, err := g.api.Alias(a)
+	for _, alias := range rpc.Aliases {
+		handler, err := g.api.Alias(alias)
 		if err != nil {
 			return nil, err
 		}
-		if a == rpc.SessionAlias {
-			h = g.files.CalendarOr(h)
+		if alias == rpc.SessionAlias {
+			handler = g.files.CalendarOr(handler)
 		}
-		mux.Handle("GET "+a.Path, g.edge.Limited(g.guard.Authenticated(h)))
+		mux.Handle("GET "+alias.Path, g.edge.Limited(g.guard.Authenticated(handler)))
 	}
 
 	g.site.Register(mux, PageRoutes(g.options.Documents != nil))
@@ -354,8 +324,8 @@ func (g *Gateway) handler() (http.Handler, error) {
 	g.upkeepRoutes(mux)
 	g.feedRoutes(mux)
 
-	for path, h := range g.api.Reference() {
-		mux.Handle("GET "+path, g.edge.Limited(h))
+	for path, handler := range g.api.Reference() {
+		mux.Handle("GET "+path, g.edge.Limited(handler))
 	}
 
 	mux.Handle("GET /v1/live", g.guard.Authenticated(http.HandlerFunc(g.hub.ServeHTTP)))
@@ -364,9 +334,7 @@ func (g *Gateway) handler() (http.Handler, error) {
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
 		reply.WriteJSON(w, http.StatusOK, map[string]string{"status": "ok"})
 	})
-
 	mux.Handle("GET /readyz", g.edge.Limited(http.HandlerFunc(g.ready)))
-
 	mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) {
 		reply.WriteJSON(w, http.StatusOK, map[string]string{"version": g.options.Version, "go": runtime.Version()})
 	})

@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"context"
-	"crypto/subtle"
 	"net/http"
 	"strings"
 	"time"
@@ -29,31 +28,31 @@ import (
 // Requests from the local machine need the token too, because behind a proxy all requests come from there.
 
 func (g *Gateway) upkeepRoutes(mux *http.ServeMux) {
-	figures := upkeep.Metrics(func() upkeep.State { return g.state(context.Background()) })
+	metrics := upkeep.Metrics(func() upkeep.State { return g.state(context.Background()) })
 	mux.Handle("GET /metrics", g.edge.Limited(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-		given, own := access.HashSecret(token), access.HashSecret(g.options.MetricsToken)
+
 		switch {
 		case g.options.Upkeep == nil || g.options.MetricsToken == "":
 			g.notFound(w, r)
-		case subtle.ConstantTimeCompare(given, own) != 1:
+		case !access.SameSecret(token, g.options.MetricsToken):
 			g.replies.Refuse(w, r, decider.Refuse("account/token-unknown"))
 		default:
-			figures.ServeHTTP(w, r)
+			metrics.ServeHTTP(w, r)
 		}
 	})))
 }
 
 // stateFor returns the state to an administrator of all workspaces.
-func (g *Gateway) stateFor(r *http.Request) (s upkeep.State, err error) {
-	c := access.CallerFrom(r.Context())
+func (g *Gateway) stateFor(r *http.Request) (none upkeep.State, err error) {
+	caller := access.CallerFrom(r.Context())
 	switch {
 	case g.options.Upkeep == nil:
-		return s, decider.Refuse("gateway/not-found")
-	case !c.Authenticated():
-		return s, decider.Refuse("account/signed-out")
-	case c.GrantIn(access.InitiativeRef{}) < apiv1.Grant_GRANT_ADMINISTER:
-		return s, decider.Refuse("gateway/not-permitted", "method", "Status")
+		return none, decider.Refuse("gateway/not-found")
+	case !caller.Authenticated():
+		return none, decider.Refuse("account/signed-out")
+	case !caller.AdministersWorkspace(""):
+		return none, decider.Refuse("gateway/not-permitted", "method", "Status")
 	}
 
 	return g.state(r.Context()), nil
@@ -64,33 +63,33 @@ func (g *Gateway) state(ctx context.Context) upkeep.State {
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), readyTimeout)
 	defer cancel()
 
-	s := g.options.Upkeep()
-	s.Pages = g.hub.Usage()
+	state := g.options.Upkeep()
+	state.Pages = g.hub.Usage()
 
-	standing, err := g.viewProgress(ctx)
+	progress, err := g.viewProgress(ctx)
 	if err != nil {
-		s.Refused = g.replies.RefusalFor(ctx, err) // takes precedence, because without views nothing can be read
+		state.Refused = g.replies.RefusalFor(ctx, err) // takes precedence, because without views nothing can be read
 	}
 
-	for _, one := range standing.GetStandings() {
-		s.ClockBehind = max(s.ClockBehind, time.Duration(one.ClockBehindSeconds)*time.Second)
-		if one.CurrentUntil != nil {
-			s.ViewsBehind = max(s.ViewsBehind, s.At.Sub(one.CurrentUntil.AsTime()), time.Second)
+	for _, workspace := range progress.GetStandings() {
+		state.ClockBehind = max(state.ClockBehind, time.Duration(workspace.ClockBehindSeconds)*time.Second)
+		if workspace.CurrentUntil != nil {
+			state.ViewsBehind = max(state.ViewsBehind, state.At.Sub(workspace.CurrentUntil.AsTime()), time.Second)
 		}
 	}
 
-	if err := g.checkLedger(ctx); err != nil && s.Refused == nil {
-		s.Refused = g.replies.RefusalFor(ctx, err)
+	if err := g.checkLedger(ctx); err != nil && state.Refused == nil {
+		state.Refused = g.replies.RefusalFor(ctx, err)
 	}
 
-	return s
+	return state
 }
 
-// viewProgress queries the progress of the views; records checks that the ledger can write.
 func (g *Gateway) viewProgress(ctx context.Context) (*apiv1.StandingResponse, error) {
 	return bus.Call(ctx, g.options.Conn, query.Progress, &apiv1.StandingRequest{})
 }
 
+// checkLedger checks that the ledger can write.
 func (g *Gateway) checkLedger(ctx context.Context) error {
 	_, err := bus.Call(ctx, g.options.Conn, ledgercall.Trial, &commandv1.CommandBatch{Trial: true})
 	return err
@@ -102,7 +101,7 @@ func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(r.Context(), uuid.Must(uuid.NewV7()).String()), readyTimeout)
 	defer cancel()
 
-	standing, err := g.viewProgress(ctx)
+	progress, err := g.viewProgress(ctx)
 	if err != nil {
 		g.replies.Refuse(w, r, err)
 		return
@@ -113,26 +112,25 @@ func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	answer, lang := map[string]string{"status": "ready"}, reply.Language(r.Header)
+	response, lang := map[string]string{"status": "ready"}, reply.Language(r.Header)
 	if g.options.Warn != nil {
 		if err := g.options.Warn(); err != nil {
-			answer["warning"] = g.replies.SentenceFor(g.replies.RefusalFor(r.Context(), err), lang)
+			response["warning"] = g.replies.SentenceFor(g.replies.RefusalFor(r.Context(), err), lang)
 		}
 	}
 
-	for _, s := range standing.Standings {
-		if s.Unverified != "" || s.CurrentUntil != nil {
+	for _, workspace := range progress.Standings {
+		if workspace.Unverified != "" || workspace.CurrentUntil != nil {
 			g.replies.Refuse(w, r, decider.Refuse("gateway/views-behind"))
 			return
 		}
-		if s.ClockBehindSeconds > 0 { // everything works, but the operator should set the clock
-			answer["warning"] = strings.TrimSpace(answer["warning"] + " " + g.replies.SentenceFor(
-				decider.Refuse("gateway/clock-behind"), lang,
-			))
+		if workspace.ClockBehindSeconds > 0 { // everything works, but the operator should set the clock
+			sentence := g.replies.SentenceFor(decider.Refuse("gateway/clock-behind"), lang)
+			response["warning"] = strings.TrimSpace(response["warning"] + " " + sentence)
 		}
 	}
 
-	reply.WriteJSON(w, http.StatusOK, answer)
+	reply.WriteJSON(w, http.StatusOK, response)
 }
 
 func (g *Gateway) notFound(w http.ResponseWriter, r *http.Request) {

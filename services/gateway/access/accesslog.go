@@ -8,14 +8,15 @@ import (
 	"sync"
 	"time"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// Log of accesses. What evaluators open is listed for the groups concerned, at
-// /w/{workspace}/readers: who, on which day, what. What administrators open in groups that they do
-// not belong to is listed at /w/{workspace}/data (site/admin). The people service stores both.
+// The access log. What evaluators open is listed for the groups concerned, at /w/{workspace}/readers: who, on which
+// day, what. What administrators open in groups that they do not belong to is listed at /w/{workspace}/data. The people
+// service stores both.
 
 // Kinds of entry in the access log.
 const (
@@ -32,12 +33,9 @@ const (
 
 // ReadsAsAdministrator reports whether the caller reads an initiative only as
 // administrator of the workspace, without belonging to the group.
-func (c Caller) ReadsAsAdministrator(h InitiativeRef) bool {
-	return c.Account != "" && h.Initiative != "" &&
-		c.GrantIn(InitiativeRef{Workspace: h.Workspace}) > apiv1.Grant_GRANT_READ &&
-		!slices.ContainsFunc(c.Memberships, func(m *apiv1.Membership) bool {
-			return m.Workspace == h.Workspace && m.Initiative == h.Initiative
-		})
+func (c Caller) ReadsAsAdministrator(target InitiativeRef) bool {
+	return c.Account != "" && target.Initiative != "" && c.MembershipIn(target) == nil &&
+		c.GrantIn(InitiativeRef{Workspace: target.Workspace}) > apiv1.Grant_GRANT_READ
 }
 
 // accessLog remembers what was logged today, so that each access is logged once.
@@ -47,32 +45,34 @@ type accessLog struct {
 	logged map[string]bool
 }
 
-// maxLoggedAccesses limits the entries in memory. Beyond this limit openings clears
+// maxLoggedAccesses limits the entries in memory. Beyond this limit the log clears
 // them. The same accesses are then logged again, which has no effect.
 const maxLoggedAccesses = 50_000
 
 // notLogged returns the accesses that were not logged today.
-func (o *accessLog) notLogged(account string, all []*peoplev1.Opened) []*peoplev1.Opened {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if today := time.Now().UTC().Format(time.DateOnly); o.day != today || len(o.logged) > maxLoggedAccesses {
-		o.day, o.logged = today, map[string]bool{}
+func (l *accessLog) notLogged(account string, entries []*peoplev1.Opened) []*peoplev1.Opened {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	if today := time.Now().UTC().Format(time.DateOnly); l.day != today || len(l.logged) > maxLoggedAccesses {
+		l.day, l.logged = today, map[string]bool{}
 	}
-	return slices.DeleteFunc(all, func(x *peoplev1.Opened) bool { return o.logged[accessKey(account, x)] })
+
+	return slices.DeleteFunc(entries, func(entry *peoplev1.Opened) bool { return l.logged[accessKey(account, entry)] })
 }
 
-func (o *accessLog) markLogged(account string, all []*peoplev1.Opened) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for _, x := range all {
-		o.logged[accessKey(account, x)] = true
+func (l *accessLog) markLogged(account string, entries []*peoplev1.Opened) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, entry := range entries {
+		l.logged[accessKey(account, entry)] = true
 	}
 }
 
-func accessKey(account string, x *peoplev1.Opened) string {
-	return strings.Join(
-		[]string{account, x.Workspace, x.Initiative, x.Kind, x.About, strconv.FormatBool(x.Administers)}, "\n",
-	)
+func accessKey(account string, entry *peoplev1.Opened) string {
+	return strings.Join([]string{
+		account, entry.Workspace, entry.Initiative, entry.Kind, entry.About, strconv.FormatBool(entry.Administers),
+	}, "\n")
 }
 
 // LogRead logs the request of an evaluator, and that of an administrator about people in a group that is not theirs.
@@ -113,17 +113,18 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 
 // LogAccess sends accesses to the people service. If that fails, the reader still gets the
 // response and the next access is logged again, because a full disk must not block reading.
-func (g *Guard) LogAccess(ctx context.Context, c Caller, all ...*peoplev1.Opened) {
-	if all = g.accessLog.notLogged(c.Account, all); len(all) == 0 {
+func (g *Guard) LogAccess(ctx context.Context, caller Caller, entries ...*peoplev1.Opened) {
+	if entries = g.accessLog.notLogged(caller.Account, entries); len(entries) == 0 {
 		return
 	}
 
-	if err := bus.Request(
-		ctx, g.Conn, "people.opened", &peoplev1.OpenedRequest{Account: c.Account, Opened: all}, &peoplev1.OpenedResponse{},
-	); err != nil {
-		g.Logger.Warn("gateway: what an evaluator or administrator opened is not noted", "error", err)
+	_, err := bus.Call(ctx, g.Conn, peoplecall.RecordAccess, &peoplev1.OpenedRequest{
+		Account: caller.Account, Opened: entries,
+	})
+	if err != nil {
+		g.Logger.Warn("gateway: failed to write the access log", "error", err)
 		return
 	}
 
-	g.accessLog.markLogged(c.Account, all)
+	g.accessLog.markLogged(caller.Account, entries)
 }

@@ -6,14 +6,11 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/base64"
-	"net"
 	"net/http"
-	"net/netip"
-	"net/url"
-	"slices"
 	"strings"
 	"time"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -56,14 +53,14 @@ const (
 type visitKey struct{}
 
 // NewContext returns a context that carries what is known about a request.
-func NewContext(ctx context.Context, v *RequestContext) context.Context {
-	return context.WithValue(ctx, visitKey{}, v)
+func NewContext(ctx context.Context, visit *RequestContext) context.Context {
+	return context.WithValue(ctx, visitKey{}, visit)
 }
 
 // FromContext returns the visit of a request, or an anonymous one if the context did not pass the edge.
 func FromContext(ctx context.Context) *RequestContext {
-	if v, ok := ctx.Value(visitKey{}).(*RequestContext); ok {
-		return v
+	if visit, ok := ctx.Value(visitKey{}).(*RequestContext); ok {
+		return visit
 	}
 	return &RequestContext{}
 }
@@ -73,24 +70,27 @@ func CallerFrom(ctx context.Context) Caller { return FromContext(ctx).Caller }
 
 // NewRequestContext records where a request comes from and the address it was sent to.
 func (g *Guard) NewRequestContext(r *http.Request) *RequestContext {
-	v := &RequestContext{Remote: g.remoteOf(r), Kind: deviceKind(r.Header.Get("User-Agent"))}
-	v.Secure = r.TLS != nil || g.Public != nil && g.Public.Scheme == "https" && Hostname(r.Host) == g.Public.Hostname()
-	v.Base = "http://" + r.Host
-	if v.Secure {
-		v.Base = "https://" + r.Host
-	}
-	if g.Public != nil {
-		v.Base = strings.TrimRight(g.Public.String(), "/")
-	}
-	if cookie, err := r.Cookie(v.cookieName(cookieDevice)); err == nil {
-		v.UnverifiedToken = cookie.Value
+	visit := &RequestContext{Remote: g.clientAddress(r), Kind: deviceKind(r.Header.Get("User-Agent"))}
+	behindTLSProxy := g.Public != nil && g.Public.Scheme == "https" && Hostname(r.Host) == g.Public.Hostname()
+	visit.Secure = r.TLS != nil || behindTLSProxy
+
+	switch {
+	case g.Public != nil:
+		visit.Base = strings.TrimRight(g.Public.String(), "/")
+	case visit.Secure:
+		visit.Base = "https://" + r.Host
+	default:
+		visit.Base = "http://" + r.Host
 	}
 
-	if cookie, err := r.Cookie(v.cookieName(cookieLogin)); err == nil {
-		v.LoginSecret = cookie.Value
+	if cookie, err := r.Cookie(visit.cookieName(cookieDevice)); err == nil {
+		visit.UnverifiedToken = cookie.Value
+	}
+	if cookie, err := r.Cookie(visit.cookieName(cookieLogin)); err == nil {
+		visit.LoginSecret = cookie.Value
 	}
 
-	return v
+	return visit
 }
 
 // NamesSender reports whether a request has a device's cookie, a token or the id of an account, valid or not.
@@ -102,8 +102,8 @@ func NamesSender(r *http.Request) bool {
 // Authenticated authenticates the caller before next runs.
 func (g *Guard) Authenticated(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		v := FromContext(r.Context())
-		if err := g.Authenticate(r, v); err != nil {
+		visit := FromContext(r.Context())
+		if err := g.Authenticate(r, visit); err != nil {
 			g.Replies.Refuse(w, r, err)
 			return
 		}
@@ -116,25 +116,13 @@ func (g *Guard) Authenticated(next http.Handler) http.Handler {
 //
 // Refusals: account/token-unknown; gateway/cross-origin, for a change with a
 // cookie that names no page of origin; account/other-person.
-func (g *Guard) Authenticate(r *http.Request, v *RequestContext) error {
+func (g *Guard) Authenticate(r *http.Request, visit *RequestContext) (err error) {
 	if authorization := r.Header.Get("Authorization"); authorization != "" {
-		token, bearer := strings.CutPrefix(authorization, "Bearer ")
-		if bearer && strings.HasPrefix(token, ProgramPrefix) {
-			var err error
-			v.Caller, err = g.authenticateProgram(r, HashSecret(token))
-			return err
-		}
-
-		given, own := HashSecret(token), HashSecret(g.OperatorToken)
-		if !bearer || g.OperatorToken == "" || subtle.ConstantTimeCompare(given, own) != 1 {
-			return decider.Refuse("account/token-unknown")
-		}
-
-		v.Caller = Caller{Operator: true}
-		return nil
+		visit.Caller, err = g.authenticateToken(r, authorization)
+		return err
 	}
 
-	if v.UnverifiedToken == "" {
+	if visit.UnverifiedToken == "" {
 		return nil
 	}
 	if r.Method != http.MethodGet && r.Method != http.MethodHead && r.Header.Get("Origin") == "" &&
@@ -142,16 +130,29 @@ func (g *Guard) Authenticate(r *http.Request, v *RequestContext) error {
 		return decider.Refuse("gateway/cross-origin")
 	}
 
-	v.Token = v.UnverifiedToken
-	var err error
-	if v.Caller, err = g.cachedCaller(r.Context(), v.Token, g.causedByPerson(r)); err != nil {
+	visit.Token = visit.UnverifiedToken
+
+	if visit.Caller, err = g.cachedCaller(r.Context(), visit.Token, g.causedByPerson(r)); err != nil {
 		return err
 	}
 	if g.Identified != nil {
-		g.Identified(v.Token, v.Device != "")
+		g.Identified(visit.Token, visit.Device != "")
 	}
 
-	return v.ForPerson(r.Header.Get(headerPerson))
+	return visit.ForPerson(r.Header.Get(headerPerson))
+}
+
+// authenticateToken authenticates the operator or a program by the header Authorization.
+func (g *Guard) authenticateToken(r *http.Request, authorization string) (Caller, error) {
+	token, isBearer := strings.CutPrefix(authorization, "Bearer ")
+	if isBearer && strings.HasPrefix(token, ProgramPrefix) {
+		return g.authenticateProgram(r, HashSecret(token))
+	}
+	if !isBearer || g.OperatorToken == "" || !SameSecret(token, g.OperatorToken) {
+		return Caller{}, decider.Refuse("account/token-unknown")
+	}
+
+	return Caller{Operator: true}, nil
 }
 
 // causedByPerson reports whether a person caused the request, as opposed to a page that refreshes itself.
@@ -166,15 +167,15 @@ func (g *Guard) CallerForToken(ctx context.Context, token string) (Caller, error
 	return caller, err
 }
 
-// cachedCaller returns the caller of a device token. acts reports that a person is active on the device.
-func (g *Guard) cachedCaller(ctx context.Context, token string, acts bool) (Caller, error) {
+// cachedCaller returns the caller of a device token. active reports that a person is active on the device.
+func (g *Guard) cachedCaller(ctx context.Context, token string, active bool) (Caller, error) {
 	hash, now := sha256.Sum256([]byte(token)), time.Now()
-	caller, known, changes := g.callers.get(hash, now)
-	if known {
+	caller, cached, changes := g.callers.get(hash, now)
+	if cached {
 		return caller, nil
 	}
 
-	caller, personal, err := g.identify(ctx, hash[:], acts)
+	caller, personal, err := g.identify(ctx, hash[:], active)
 	if err == nil && personal {
 		g.callers.put(hash, caller, now, changes)
 	}
@@ -183,18 +184,16 @@ func (g *Guard) cachedCaller(ctx context.Context, token string, acts bool) (Call
 }
 
 // identify queries the people service for the caller of a device. personal reports that only one person uses it.
-func (g *Guard) identify(ctx context.Context, token []byte, acts bool) (caller Caller, personal bool, err error) {
-	var who peoplev1.IdentifyResponse
-	if err := bus.Request(
-		ctx, g.Conn, "people.identify", &peoplev1.IdentifyRequest{Token: token, Acts: acts}, &who,
-	); err != nil {
+func (g *Guard) identify(ctx context.Context, token []byte, active bool) (caller Caller, personal bool, err error) {
+	identity, err := bus.Call(ctx, g.Conn, peoplecall.Identify, &peoplev1.IdentifyRequest{Token: token, Acts: active})
+	if err != nil {
 		return Caller{}, false, err
 	}
 
 	return Caller{
-		Device: who.Device, Account: who.Account, Administers: who.Administers, Memberships: who.Memberships,
-		RecentlyConfirmed: who.LetIn,
-	}, who.Personal, nil
+		Device: identity.Device, Account: identity.Account, Administers: identity.Administers,
+		Memberships: identity.Memberships, RecentlyConfirmed: identity.LetIn,
+	}, identity.Personal, nil
 }
 
 func (v *RequestContext) cookieName(name string) string {
@@ -216,8 +215,8 @@ func (v *RequestContext) TokenHash() []byte {
 // follow a link from a mail, and no other site can send the cookie with a change.
 func (v *RequestContext) SetToken(token string) {
 	v.Cookie = &http.Cookie{
-		Name: v.cookieName(cookieDevice), Value: token, Path: "/", HttpOnly: true, Secure: v.Secure, SameSite: http.SameSiteLaxMode,
-		MaxAge: int(cookieLifetime / time.Second),
+		Name: v.cookieName(cookieDevice), Value: token, Path: "/", HttpOnly: true, Secure: v.Secure,
+		SameSite: http.SameSiteLaxMode, MaxAge: int(cookieLifetime / time.Second),
 	}
 	if token == "" {
 		v.Cookie.MaxAge = -1
@@ -238,124 +237,29 @@ func HashSecret(secret string) []byte {
 	return sum[:]
 }
 
+// SameSecret compares two secrets in constant time.
+func SameSecret(a, b string) bool {
+	return subtle.ConstantTimeCompare(HashSecret(a), HashSecret(b)) == 1
+}
+
 // NewSecret returns random bytes, encoded for a cookie or a link.
 func NewSecret(bytes int) string {
-	b := make([]byte, bytes)
-	rand.Read(b) // never fails: the program ends if the system has no randomness
-	return base64.RawURLEncoding.EncodeToString(b)
+	secret := make([]byte, bytes)
+	rand.Read(secret) // never fails: the program ends if the system has no randomness
+	return base64.RawURLEncoding.EncodeToString(secret)
 }
 
 // deviceKind returns the type of device for a User-Agent. It helps people
 // tell their devices apart and has no other effect.
 func deviceKind(userAgent string) string {
-	switch has := func(s string) bool { return strings.Contains(userAgent, s) }; {
-	case has("iPad"), has("Tablet"), has("Android") && !has("Mobile"):
+	switch contains := func(s string) bool { return strings.Contains(userAgent, s) }; {
+	case contains("iPad"), contains("Tablet"), contains("Android") && !contains("Mobile"):
 		return "tablet"
-	case has("Mobi"), has("iPhone"):
+	case contains("Mobi"), contains("iPhone"):
 		return "phone"
-	case has("Mozilla/"):
+	case contains("Mozilla/"):
 		return "computer"
 	}
 
 	return "program"
-}
-
-// remoteOf returns the client's address: that of the connection or, behind trusted proxies, the last address in
-// X-Forwarded-For that is not a trusted proxy. The client could have forged the earlier ones.
-func (g *Guard) remoteOf(r *http.Request) string {
-	remote, ok := ParseAddress(r.RemoteAddr)
-	if !ok || !g.isTrustedProxy(remote) {
-		return r.RemoteAddr
-	}
-
-	hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
-	for _, hop := range slices.Backward(hops) {
-		before, ok := ParseAddress(strings.TrimSpace(hop))
-		if !ok {
-			break
-		}
-		if remote = before; !g.isTrustedProxy(remote) {
-			break
-		}
-	}
-
-	return remote.String()
-}
-
-func (g *Guard) isTrustedProxy(address netip.Addr) bool {
-	return slices.ContainsFunc(g.Proxies, func(p netip.Prefix) bool { return p.Contains(address) })
-}
-
-// ParseAddress parses an IP address with or without a port.
-func ParseAddress(s string) (netip.Addr, bool) {
-	a, err := netip.ParseAddr(strings.Trim(s, "[]"))
-	if err != nil {
-		p, err := netip.ParseAddrPort(s)
-		if err != nil {
-			return netip.Addr{}, false
-		}
-		a = p.Addr()
-	}
-
-	return a.Unmap().WithZone(""), true
-}
-
-// ParseProxies parses addresses and networks. Refusal: gateway/trusted-proxy.
-func ParseProxies(all []string) (proxies []netip.Prefix, err error) {
-	for _, s := range all {
-		p, err := netip.ParsePrefix(s)
-		if a, ok := ParseAddress(s); err != nil && ok {
-			p, err = a.Prefix(a.BitLen())
-		}
-		if err != nil {
-			return nil, decider.Refuse("gateway/trusted-proxy")
-		}
-		proxies = append(proxies, p.Masked())
-	}
-
-	return proxies, nil
-}
-
-// Hostname removes port and brackets from a host.
-func Hostname(host string) string {
-	if h, _, err := net.SplitHostPort(host); err == nil {
-		host = h
-	}
-	return strings.ToLower(strings.Trim(host, "[]"))
-}
-
-// ParsePublicURL parses the public address. Refusal: gateway/public-url.
-func ParsePublicURL(address string) (*url.URL, error) {
-	if address == "" {
-		return nil, nil
-	}
-
-	u, err := url.Parse(address)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || strings.Trim(u.Path, "/") != "" ||
-		u.RawQuery != "" || u.Fragment != "" || u.User != nil {
-		return nil, decider.Refuse("gateway/public-url")
-	}
-
-	u.Host, u.Path = strings.ToLower(u.Host), ""
-	return u, nil
-}
-
-// BrowserOrigin returns the origin of a URL as a browser sends it: without the default port.
-func BrowserOrigin(u *url.URL) string {
-	if u.Scheme == "https" && u.Port() == "443" || u.Scheme == "http" && u.Port() == "80" {
-		return u.Scheme + "://" + u.Host[:len(u.Host)-len(u.Port())-1]
-	}
-	return u.Scheme + "://" + u.Host
-}
-
-// IsOwnHost reports whether the host of a request is this machine or the public address.
-func (g *Guard) IsOwnHost(host string) bool {
-	host = Hostname(host)
-	return IsLoopback(host) || g.Public != nil && host == g.Public.Hostname()
-}
-
-// IsLoopback reports whether a host, without port or brackets, is a loopback address.
-func IsLoopback(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
 }

@@ -10,7 +10,7 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// InitiativeRef identifies an initiative, or a workspace if initiative is empty.
+// InitiativeRef identifies an initiative, or a workspace if Initiative is empty.
 type InitiativeRef struct{ Workspace, Initiative string }
 
 // Caller is the authenticated sender of a request. The zero value is an anonymous one.
@@ -42,48 +42,44 @@ type Audience struct {
 // Authenticated reports whether the caller is authenticated.
 func (c Caller) Authenticated() bool { return c.Operator || c.Account != "" || c.Program != "" }
 
-// GrantIn returns the caller's grant in an initiative, or in the whole workspace if h names no initiative.
-func (c Caller) GrantIn(h InitiativeRef) (most apiv1.Grant) {
+// GrantIn returns the caller's grant in an initiative, or in the whole workspace if the target is one.
+func (c Caller) GrantIn(target InitiativeRef) (highest apiv1.Grant) {
 	if c.Operator || c.Administers {
 		return apiv1.Grant_GRANT_ADMINISTER
 	}
 
 	for _, m := range c.Memberships {
-		if m.Workspace == h.Workspace && (m.Initiative == "" || m.Initiative == h.Initiative) {
-			most = max(most, m.Grant)
+		if m.Workspace == target.Workspace && (m.Initiative == "" || m.Initiative == target.Initiative) {
+			highest = max(highest, m.Grant)
 		}
 	}
 
-	return most
+	return highest
 }
 
 // highestGrant returns the caller's highest grant anywhere.
-func (c Caller) highestGrant() (most apiv1.Grant) {
+func (c Caller) highestGrant() (highest apiv1.Grant) {
 	for _, m := range c.Memberships {
-		most = max(most, m.Grant)
+		highest = max(highest, m.Grant)
 	}
-	return max(most, c.GrantIn(InitiativeRef{}))
+	return max(highest, c.GrantIn(InitiativeRef{}))
 }
 
 // ParticipantIn returns the caller's participant id in an initiative, or "" without a seat.
-func (c Caller) ParticipantIn(h InitiativeRef) string {
-	for _, m := range c.Memberships {
-		if m.Workspace == h.Workspace && m.Initiative == h.Initiative && h.Initiative != "" {
-			return m.Participant
-		}
-	}
-	return ""
+func (c Caller) ParticipantIn(target InitiativeRef) string {
+	return c.MembershipIn(target).GetParticipant()
 }
 
 // Equal reports whether two callers have the same account, device and rights.
-func (c Caller) Equal(o Caller) bool {
-	return c.Operator == o.Operator && c.Program == o.Program && c.Device == o.Device && c.Account == o.Account && c.Administers == o.Administers &&
-		slices.EqualFunc(c.Memberships, o.Memberships, func(a, b *apiv1.Membership) bool { return proto.Equal(a, b) })
+func (c Caller) Equal(other Caller) bool {
+	return c.Operator == other.Operator && c.Program == other.Program && c.Device == other.Device &&
+		c.Account == other.Account && c.Administers == other.Administers &&
+		slices.EqualFunc(c.Memberships, other.Memberships, func(a, b *apiv1.Membership) bool { return proto.Equal(a, b) })
 }
 
 // Facilitates reports whether the caller facilitates an initiative.
-func (c Caller) Facilitates(h InitiativeRef) bool {
-	return c.GrantIn(h) >= apiv1.Grant_GRANT_FACILITATE
+func (c Caller) Facilitates(target InitiativeRef) bool {
+	return c.GrantIn(target) >= apiv1.Grant_GRANT_FACILITATE
 }
 
 // AdministersWorkspace reports whether the caller administers a whole workspace.
@@ -92,45 +88,42 @@ func (c Caller) AdministersWorkspace(workspace string) bool {
 }
 
 // Audience returns what the caller may see of an initiative.
-func (c Caller) Audience(h InitiativeRef) Audience { return Audience{c.Facilitates(h), c.Evaluates(h)} }
+func (c Caller) Audience(target InitiativeRef) Audience {
+	return Audience{c.Facilitates(target), c.Evaluates(target)}
+}
 
 // Actor returns the caller as the ledger records it.
-func (c Caller) Actor(h InitiativeRef) *eventv1.Actor {
+func (c Caller) Actor(target InitiativeRef) *eventv1.Actor {
 	switch {
 	case c.Operator:
 		return &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR}
 	case c.Program != "":
 		return &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: c.Program}
-	case c.Facilitates(h):
-		return &eventv1.Actor{Participant: c.ParticipantIn(h), Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	case c.Facilitates(target):
+		return &eventv1.Actor{Participant: c.ParticipantIn(target), Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	}
 
-	return &eventv1.Actor{Participant: c.ParticipantIn(h), Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	return &eventv1.Actor{Participant: c.ParticipantIn(target), Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 }
 
 // ManagesScope reports whether the caller facilitates every initiative of a scope. A scope without initiatives covers
 // everything and needs an administrator or the operator.
-func (c Caller) ManagesScope(s *feedv1.FeedScope) bool {
-	if len(s.GetPlaces()) == 0 {
+func (c Caller) ManagesScope(scope *feedv1.FeedScope) bool {
+	if len(scope.GetPlaces()) == 0 {
 		return c.Operator || c.Administers
 	}
-	return !slices.ContainsFunc(s.Places, func(p *feedv1.FeedPlace) bool {
+	return !slices.ContainsFunc(scope.Places, func(p *feedv1.FeedPlace) bool {
 		return !c.Facilitates(InitiativeRef{p.Workspace, p.Initiative})
 	})
 }
 
 // SecondIn returns the pseudonym with which this sign-in joined, if it was merged into another participant, or "".
-func (c Caller) SecondIn(h InitiativeRef) string {
-	if m := c.MembershipIn(h); m != nil {
-		return m.Second
-	}
-	return ""
-}
+func (c Caller) SecondIn(target InitiativeRef) string { return c.MembershipIn(target).GetSecond() }
 
 // MembershipIn returns the caller's membership in an initiative, or nil.
-func (c Caller) MembershipIn(h InitiativeRef) *apiv1.Membership {
+func (c Caller) MembershipIn(target InitiativeRef) *apiv1.Membership {
 	for _, m := range c.Memberships {
-		if m.Workspace == h.Workspace && m.Initiative == h.Initiative && h.Initiative != "" {
+		if m.Workspace == target.Workspace && m.Initiative == target.Initiative && target.Initiative != "" {
 			return m
 		}
 	}
@@ -139,16 +132,6 @@ func (c Caller) MembershipIn(h InitiativeRef) *apiv1.Membership {
 
 // Evaluates reports whether the caller reads an initiative as an evaluator. For a query about the whole department
 // that is every caller with read access only.
-func (c Caller) Evaluates(h InitiativeRef) bool {
-	if c.GrantIn(h) != apiv1.Grant_GRANT_READ {
-		return false
-	}
-
-	for _, m := range c.Memberships {
-		if m.Workspace == h.Workspace && m.Initiative != "" && m.Initiative == h.Initiative {
-			return false
-		}
-	}
-
-	return true
+func (c Caller) Evaluates(target InitiativeRef) bool {
+	return c.GrantIn(target) == apiv1.Grant_GRANT_READ && c.MembershipIn(target) == nil
 }

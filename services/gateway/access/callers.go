@@ -12,7 +12,7 @@ import (
 type callerCache struct {
 	mu      sync.RWMutex
 	byToken map[[sha256.Size]byte]cachedCaller // by the hash of the device's token
-	changes uint64                             // how often the callers were forgotten
+	changes uint64                             // how often the cache was cleared
 }
 
 type cachedCaller struct {
@@ -27,14 +27,14 @@ const (
 )
 
 // get returns the caller of a token, and the number of changes so far, which put needs.
-func (c *callerCache) get(token [sha256.Size]byte, now time.Time) (caller Caller, known bool, changes uint64) {
+func (c *callerCache) get(token [sha256.Size]byte, now time.Time) (caller Caller, fresh bool, changes uint64) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	cached := c.byToken[token]
 	return cached.caller, now.Before(cached.until), c.changes
 }
 
-// put remembers a caller, unless a sign-in or permission changed since the number of changes was read.
+// put caches a caller, unless a sign-in or permission changed since the number of changes was read.
 func (c *callerCache) put(token [sha256.Size]byte, caller Caller, now time.Time, changes uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

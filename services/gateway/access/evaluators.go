@@ -36,14 +36,15 @@ func persona(number uint32) string {
 // every other text field, including those added to the API later.
 var evaluatorFields = func() map[protoreflect.FullName]bool {
 	fields := map[protoreflect.FullName]bool{}
-	for of, names := range map[string]string{
+	for message, names := range map[string]string{
 		"InitiativeSummary": "id title", "SessionSummary": "id title place", "ItemView": "id title proposed_by reason",
 		"WordingView": "title", "StandingRuleView": "source",
 		"ParticipantView":  "participant body",
 		"ContributionView": "by",
 		"DecisionView":     "id item question proposal ratifier repeats arrived contested_by undecided",
-		"DecisionSummary":  "id item question winners tied winner_titles tied_titles awaited implementer due contested_by answer_awaited",
-		"DisputeView":      "by settled_by", "OpenDisputeView": "by proposed_by", "SideView": "constituency",
+		"DecisionSummary": "id item question winners tied winner_titles tied_titles awaited implementer due " +
+			"contested_by answer_awaited",
+		"DisputeView": "by settled_by", "OpenDisputeView": "by proposed_by", "SideView": "constituency",
 		"QuorumView": "constituency", "QuorumNowView": "constituency", "ConditionView": "of",
 		"InquiryView": "text answer", "CorrectionView": "by reason question_before question_after",
 		"UnloggedView": "by text taken_on", // people who report a decision are informed that evaluators read it
@@ -53,7 +54,7 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 		"ItemSource": "questionnaire title", // not the session, whose minutes are the group's
 	} {
 		for _, name := range strings.Fields(names) {
-			fields[protoreflect.FullName(APIPackage+"."+of+"."+name)] = true
+			fields[protoreflect.FullName(APIPackage+"."+message+"."+name)] = true
 		}
 	}
 
@@ -61,29 +62,29 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 }()
 
 // clearContributions clears the text of contributions and sets the reason.
-func clearContributions(all []*apiv1.ContributionView) {
-	for _, c := range all {
+func clearContributions(contributions []*apiv1.ContributionView) {
+	for _, c := range contributions {
 		if c.Text != "" || c.TextLeftOut {
 			c.Text, c.TextLeftOut, c.WordsGone = "", false, apiv1.WordsGone_WORDS_GONE_OF_GROUP
 		}
 	}
 }
 
-// clearHiddenText clears every text field of the API that told does not list. Events contain only ids and codes,
+// clearHiddenText clears every text field of the API that evaluatorFields does not list. Events contain only ids and codes,
 // because their texts are encrypted.
-func clearHiddenText(m protoreflect.Message) {
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+func clearHiddenText(message protoreflect.Message) {
+	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch {
-		case f.IsMap():
-		case f.Message() != nil && f.IsList():
-			for i := range v.List().Len() {
-				clearHiddenText(v.List().Get(i).Message())
+		case field.IsMap():
+		case field.Message() != nil && field.IsList():
+			for i := range value.List().Len() {
+				clearHiddenText(value.List().Get(i).Message())
 			}
-		case f.Message() != nil:
-			clearHiddenText(v.Message())
-		case f.Kind() == protoreflect.StringKind && strings.HasPrefix(string(f.FullName()), APIPackage+".") &&
-			!evaluatorFields[f.FullName()]:
-			m.Clear(f)
+		case field.Message() != nil:
+			clearHiddenText(value.Message())
+		case field.Kind() == protoreflect.StringKind && strings.HasPrefix(string(field.FullName()), APIPackage+".") &&
+			!evaluatorFields[field.FullName()]:
+			message.Clear(field)
 		}
 
 		return true
@@ -92,48 +93,50 @@ func clearHiddenText(m protoreflect.Message) {
 
 // hidePerson removes what identifies a participant and keeps their number and what they did in the session. A body is
 // not a person and keeps its name.
-func (r Reader) hidePerson(p *apiv1.ParticipantView) {
-	p.Ref, p.Namesake, p.Consents, p.EmployedByDepartment = persona(p.Number), 0, nil, false
+func hidePerson(person *apiv1.ParticipantView) {
+	person.Ref, person.Namesake, person.Consents, person.EmployedByDepartment = persona(person.Number), 0, nil, false
 }
 
 // hideVotes removes how participants voted and advised, and the counts from which a ballot could follow (figures.md,
 // "What evaluators read"). That they voted or advised stays.
-func (r Reader) hideVotes(d *apiv1.DecisionView) {
-	WithholdCounts(d)
-	if d.Box != nil {
-		d.Box.Blind = nil // evaluators cannot read the papers
+func hideVotes(decision *apiv1.DecisionView) {
+	WithholdCounts(decision)
+	if decision.Box != nil {
+		decision.Box.Blind = nil // evaluators cannot read the papers
 	}
 
-	for _, b := range d.Ballots {
-		b.Choice, b.Selection, b.EnteredBy = eventv1.Choice_CHOICE_UNSPECIFIED, nil, ""
+	for _, ballot := range decision.Ballots {
+		ballot.Choice, ballot.Selection, ballot.EnteredBy = eventv1.Choice_CHOICE_UNSPECIFIED, nil, ""
 	}
 
-	for _, a := range d.Advice {
-		a.Advice, a.Selection = eventv1.Choice_CHOICE_UNSPECIFIED, nil
+	for _, advice := range decision.Advice {
+		advice.Advice, advice.Selection = eventv1.Choice_CHOICE_UNSPECIFIED, nil
 	}
 
-	d.Acts = slices.DeleteFunc(d.Acts, func(a *apiv1.ActView) bool { return isObjection(a.Act.GetKind()) })
-	for _, a := range d.Acts {
-		if a.Act != nil {
-			a.Act.Objector = ""
+	decision.Acts = slices.DeleteFunc(decision.Acts, func(act *apiv1.ActView) bool {
+		return isObjection(act.Act.GetKind())
+	})
+	for _, act := range decision.Acts {
+		if act.Act != nil {
+			act.Act.Objector = ""
 		}
 	}
 
-	if again := d.AskedAgain; again != nil {
-		again.Objections = nil
+	if repetition := decision.AskedAgain; repetition != nil {
+		repetition.Objections = nil
 	}
 
-	for _, e := range slices.Concat(d.Electors, d.PlannedElectors) {
-		e.Mandate = ""
+	for _, elector := range slices.Concat(decision.Electors, decision.PlannedElectors) {
+		elector.Mandate = ""
 	}
 }
 
 // removeClaims removes how people voted before and after a counted
 // ballot was corrected. The dispute and its end stay.
-func removeClaims(d *apiv1.DecisionView) {
-	d.CorrectedBallots = nil
-	for _, x := range d.OpenDisputes {
-		x.Ballot = nil
+func removeClaims(decision *apiv1.DecisionView) {
+	decision.CorrectedBallots = nil
+	for _, dispute := range decision.OpenDisputes {
+		dispute.Ballot = nil
 	}
 }
 
@@ -145,38 +148,42 @@ func isObjection(kind eventv1.ActKind) bool {
 
 // WithholdCounts removes the counts from which a single vote could follow. How often each of several options was chosen
 // stays within the group, as in the feeds.
-func WithholdCounts(d *apiv1.DecisionView) {
-	told := export.Count(d).ForEvaluators(export.Thresholds(d).Current())
+func WithholdCounts(decision *apiv1.DecisionView) {
+	disclosed := export.Count(decision).ForEvaluators(export.Thresholds(decision).Current())
 
 	// A very long session omits the electorate, and without it the weights of the votes are unknown.
+	if len(decision.Electors) == 0 || len(decision.CorrectedBallots) > 0 {
+		disclosed = disclosure.Counts{}
+	}
+
 	// If a ballot was corrected, the totals before and after the correction would reveal it.
-	for _, c := range d.RecordCorrections {
-		c.TallyBefore, c.TallyAfter = nil, nil
+	for _, correction := range decision.RecordCorrections {
+		correction.TallyBefore, correction.TallyAfter = nil, nil
 	}
 
-	if len(d.Electors) == 0 || len(d.CorrectedBallots) > 0 {
-		told = disclosure.Counts{}
+	if !disclosed.Total {
+		choseOptions := len(decision.Options) > 0 && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+		hasVotes := decision.Tally.GetFor()+decision.Tally.GetAgainst()+decision.Tally.GetAbstain() > 0
+		decision.CountsWithheld, decision.Tally = choseOptions || hasVotes, nil
 	}
 
-	if !told.Total {
-		chosen := len(d.Options) > 0 && d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
-		d.CountsWithheld, d.Tally = chosen || d.Tally.GetFor()+d.Tally.GetAgainst()+d.Tally.GetAbstain() > 0, nil
+	for _, option := range decision.Options {
+		option.Votes, option.Advised = 0, 0
 	}
 
-	for _, o := range d.Options {
-		o.Votes, o.Advised = 0, 0
-	}
-
-	if d.Count == nil {
+	if decision.Count == nil {
 		return
 	}
 
 	// The conditions after the thresholds name people whose vote the rule requires.
-	thresholds := Thresholds(d.Charter.GetRule())
-	d.Count.Conditions = d.Count.Conditions[:min(thresholds, len(d.Count.Conditions))]
+	thresholds := Thresholds(decision.Charter.GetRule())
+	decision.Count.Conditions = decision.Count.Conditions[:min(thresholds, len(decision.Count.Conditions))]
 
-	d.Count.Conditions = slices.DeleteFunc(d.Count.Conditions, func(c *apiv1.ConditionView) bool {
-		return len(c.Of) == 0 && !told.Total || len(c.Of) > 0 && !told.Sides
+	decision.Count.Conditions = slices.DeleteFunc(decision.Count.Conditions, func(c *apiv1.ConditionView) bool {
+		if isPerSide := len(c.Of) > 0; isPerSide {
+			return !disclosed.Sides
+		}
+		return !disclosed.Total
 	})
 }
 
@@ -203,11 +210,11 @@ func disclosedReason(reason string) string {
 
 // withoutPersons removes the roles of persons if an objection was dismissed: the
 // objector's role differs from that of those who agreed.
-func withoutPersons(all []*apiv1.Judgement) []*apiv1.Judgement {
-	if !slices.ContainsFunc(all, isDismissedObjector) {
-		return all
+func withoutPersons(roles []*apiv1.Judgement) []*apiv1.Judgement {
+	if !slices.ContainsFunc(roles, isDismissedObjector) {
+		return roles
 	}
-	return slices.DeleteFunc(all, func(j *apiv1.Judgement) bool { return j.Participant != "" })
+	return slices.DeleteFunc(roles, func(j *apiv1.Judgement) bool { return j.Participant != "" })
 }
 
 func isDismissedObjector(j *apiv1.Judgement) bool {
@@ -216,13 +223,13 @@ func isDismissedObjector(j *apiv1.Judgement) bool {
 
 // limitStrength removes the figures that depend on votes and keeps those from the rule, speaking time and advice. For a
 // person it also removes the power of a single vote, which reveals the side they sit for.
-func limitStrength(s *apiv1.Strength, ofPerson bool) {
-	if s == nil {
+func limitStrength(strength *apiv1.Strength, isPerson bool) {
+	if strength == nil {
 		return
 	}
-	s.Margin, s.Success = 0, ""
-	if ofPerson {
-		s.Prevent, s.Initiate = "", ""
+	strength.Margin, strength.Success = 0, ""
+	if isPerson {
+		strength.Prevent, strength.Initiate = "", ""
 	}
 }
 
@@ -248,12 +255,12 @@ func RestrictTrends(_ *Reader, req *apiv1.ListTrendsRequest) {
 	req.Period = evaluatorPeriod(req.Period)
 }
 
-func evaluatorPeriod(p *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
-	if p == nil {
-		p = &apiv1.EvidencePeriod{}
+func evaluatorPeriod(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
+	if period == nil {
+		period = &apiv1.EvidencePeriod{}
 	}
-	p.ForEvaluators = true
-	return p
+	period.ForEvaluators = true
+	return period
 }
 
 // keepPerson keeps the roles of one person, given by participant id or by persona.

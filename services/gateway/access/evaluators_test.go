@@ -14,23 +14,23 @@ import (
 )
 
 // fill sets every string of a message to the name of its field, and adds an element to every list.
-func fill(m protoreflect.Message, depth int) {
-	fields := m.Descriptor().Fields()
+func fill(message protoreflect.Message, depth int) {
+	fields := message.Descriptor().Fields()
 	for i := range fields.Len() {
-		f := fields.Get(i)
-		text := protoreflect.ValueOfString("words in " + string(f.Name()))
+		field := fields.Get(i)
+		text := protoreflect.ValueOfString("words in " + string(field.Name()))
 		switch {
-		case f.IsMap() || f.ContainingOneof() != nil && f.Message() != nil:
-		case f.IsList() && f.Message() != nil && depth > 0:
-			line := m.Mutable(f).List().AppendMutable().Message()
+		case field.IsMap() || field.ContainingOneof() != nil && field.Message() != nil:
+		case field.IsList() && field.Message() != nil && depth > 0:
+			line := message.Mutable(field).List().AppendMutable().Message()
 			fill(line, depth-1)
-		case f.IsList() && f.Kind() == protoreflect.StringKind:
-			m.Mutable(f).List().Append(text)
-		case f.IsList():
-		case f.Message() != nil && depth > 0:
-			fill(m.Mutable(f).Message(), depth-1)
-		case f.Kind() == protoreflect.StringKind:
-			m.Set(f, text)
+		case field.IsList() && field.Kind() == protoreflect.StringKind:
+			message.Mutable(field).List().Append(text)
+		case field.IsList():
+		case field.Message() != nil && depth > 0:
+			fill(message.Mutable(field).Message(), depth-1)
+		case field.Kind() == protoreflect.StringKind:
+			message.Set(field, text)
 		}
 	}
 }
@@ -62,27 +62,27 @@ func TestEvaluatorsReadNoNamesWordsOrVotes(t *testing.T) {
 	decision.Inquiries, decision.RecordCorrections = nil, nil
 
 	for _, response := range responses {
-		read := protojson.Format(response)
+		visible := protojson.Format(response)
 		for _, field := range forbidden {
-			if strings.Contains(read, `"words in `+field+`"`) {
+			if strings.Contains(visible, `"words in `+field+`"`) {
 				t.Errorf("%T: evaluator reads the field %s, want it cleared", response, field)
 			}
 		}
 
-		if _, lists := response.(*apiv1.ListContributionsResponse); !lists && !strings.Contains(read, "words in title") &&
-			!strings.Contains(read, "words in question") {
+		if _, lists := response.(*apiv1.ListContributionsResponse); !lists && !strings.Contains(visible, "words in title") &&
+			!strings.Contains(visible, "words in question") {
 			t.Errorf("%T: evaluator reads no title and no question, want one of them", response)
 		}
 	}
 
-	d := &apiv1.DecisionView{
+	vote := &apiv1.DecisionView{
 		Ballots: []*eventv1.BallotCast{{Participant: "a", Choice: eventv1.Choice_CHOICE_AGAINST}},
 		Advice:  []*eventv1.AdviceGiven{{Participant: "b", Advice: eventv1.Choice_CHOICE_FOR}},
 	}
-	evaluator.RedactDecision(d)
+	evaluator.RedactDecision(vote)
 
-	if d.Ballots[0].Participant != "a" || d.Ballots[0].Choice != 0 || d.Advice[0].Advice != 0 {
-		t.Errorf("evaluator reads %v, want who voted but not how", d)
+	if vote.Ballots[0].Participant != "a" || vote.Ballots[0].Choice != 0 || vote.Advice[0].Advice != 0 {
+		t.Errorf("evaluator reads %v, want who voted but not how", vote)
 	}
 }
 
@@ -150,22 +150,24 @@ func TestPersonaNumbersAreOnlyForEvaluators(t *testing.T) {
 		}}
 	}
 
-	s, l := seats(), roles()
-	evaluator.RedactSession(s)
-	evaluator.RedactRoleLedger(l)
+	session, ledger := seats(), roles()
+	evaluator.RedactSession(session)
+	evaluator.RedactRoleLedger(ledger)
 
-	if j := l.Rows[0].Roles.Roles; s.Seats[0].Ref != "persona 7" || s.Seats[0].Name != "" || j[0].Who != "persona 7" ||
-		j[0].Role != "decisive" || fmt.Sprint(j[0].Flags) != "[weak]" || j[1].Who != "users:strict" {
-		t.Errorf("evaluator reads %v and %v, want persona 7 without a name", s, l)
+	judgements := ledger.Rows[0].Roles.Roles
+	if session.Seats[0].Ref != "persona 7" || session.Seats[0].Name != "" ||
+		judgements[0].Who != "persona 7" || judgements[0].Role != "decisive" ||
+		fmt.Sprint(judgements[0].Flags) != "[weak]" || judgements[1].Who != "users:strict" {
+		t.Errorf("evaluator reads %v and %v, want persona 7 without a name", session, ledger)
 	}
 
-	s, l = seats(), roles()
-	member.RedactSession(s)
-	member.RedactRoleLedger(l)
+	session, ledger = seats(), roles()
+	member.RedactSession(session)
+	member.RedactRoleLedger(ledger)
 
-	if s.Seats[0].Name != "Ada" || s.Seats[0].Number != 0 || l.Rows[0].Roles.Roles[0].Number != 0 ||
-		l.Rows[0].Roles.Roles[0].Who != "a" {
-		t.Errorf("member reads %v and %v, want the name and no number", s, l)
+	if session.Seats[0].Name != "Ada" || session.Seats[0].Number != 0 || ledger.Rows[0].Roles.Roles[0].Number != 0 ||
+		ledger.Rows[0].Roles.Roles[0].Who != "a" {
+		t.Errorf("member reads %v and %v, want the name and no number", session, ledger)
 	}
 }
 
@@ -173,14 +175,14 @@ func TestMembersOfAGroupAreNotEvaluators(t *testing.T) {
 	t.Parallel()
 
 	read := apiv1.Grant_GRANT_READ
-	c := Caller{Account: "a", Memberships: []*apiv1.Membership{{Workspace: "dsm", Grant: read}, {
+	caller := Caller{Account: "a", Memberships: []*apiv1.Membership{{Workspace: "dsm", Grant: read}, {
 		Workspace: "dsm", Initiative: "csm", Grant: read,
 	}}}
 
 	for target, evaluates := range map[InitiativeRef]bool{
 		{"dsm", "csm"}: false, {"dsm", "other"}: true, {"dsm", ""}: true, {"elsewhere", "csm"}: false,
 	} {
-		if got := c.Evaluates(target); got != evaluates {
+		if got := caller.Evaluates(target); got != evaluates {
 			t.Errorf("Evaluates(%v) = %v, want %v", target, got, evaluates)
 		}
 	}

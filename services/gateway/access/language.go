@@ -18,8 +18,8 @@ const languageCookieSeconds = 365 * 24 * 60 * 60
 // PageLanguage returns the language of a page. It stores the value of
 // ?lang= in the cookie that the web client also uses.
 func PageLanguage(w http.ResponseWriter, r *http.Request) string {
-	known := catalogue.Languages()
-	if chosen := r.URL.Query().Get("lang"); slices.Contains(known, chosen) {
+	languages := catalogue.Languages()
+	if chosen := r.URL.Query().Get("lang"); slices.Contains(languages, chosen) {
 		http.SetCookie(w, &http.Cookie{
 			Name: LanguageCookie, Value: chosen, Path: "/", MaxAge: languageCookieSeconds, SameSite: http.SameSiteLaxMode,
 			Secure: FromContext(r.Context()).Secure,
@@ -27,8 +27,8 @@ func PageLanguage(w http.ResponseWriter, r *http.Request) string {
 		return chosen
 	}
 
-	if kept, err := r.Cookie(LanguageCookie); err == nil && slices.Contains(known, kept.Value) {
-		return kept.Value
+	if cookie, err := r.Cookie(LanguageCookie); err == nil && slices.Contains(languages, cookie.Value) {
+		return cookie.Value
 	}
 
 	return reply.Language(r.Header)

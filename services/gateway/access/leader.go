@@ -86,11 +86,11 @@ type recentLeaders struct {
 
 type leaderKey struct {
 	account string
-	home    InitiativeRef
+	target  InitiativeRef
 }
 
 // note records that an account leads now, and removes expired entries.
-func (l *recentLeaders) note(account string, h InitiativeRef, now time.Time) {
+func (l *recentLeaders) note(account string, target InitiativeRef, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -98,20 +98,20 @@ func (l *recentLeaders) note(account string, h InitiativeRef, now time.Time) {
 		l.lastCommand = map[leaderKey]time.Time{}
 	}
 
-	for k, at := range l.lastCommand {
-		if now.Sub(at) > leaderPresence {
-			delete(l.lastCommand, k)
+	for key, last := range l.lastCommand {
+		if now.Sub(last) > leaderPresence {
+			delete(l.lastCommand, key)
 		}
 	}
 
-	l.lastCommand[leaderKey{account, h}] = now
+	l.lastCommand[leaderKey{account, target}] = now
 }
 
-func (l *recentLeaders) recently(account string, h InitiativeRef, now time.Time) bool {
+func (l *recentLeaders) recently(account string, target InitiativeRef, now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	at, ok := l.lastCommand[leaderKey{account, h}]
-	return ok && now.Sub(at) <= leaderPresence
+	last, ok := l.lastCommand[leaderKey{account, target}]
+	return ok && now.Sub(last) <= leaderPresence
 }
 
 // NoteLeader records a command that needs the rights of a leader.

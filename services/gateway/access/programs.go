@@ -34,16 +34,17 @@ func (g *Guard) IdentifyProgram(ctx context.Context, hash []byte) (*apiv1.TokenV
 
 // authenticateProgram authenticates a program for a method that its token allows. Refusal: token/not-allowed.
 func (g *Guard) authenticateProgram(r *http.Request, hash []byte) (Caller, error) {
-	t, err := g.IdentifyProgram(r.Context(), hash)
+	token, err := g.IdentifyProgram(r.Context(), hash)
 	if err != nil {
 		return Caller{}, err
 	}
 
-	if method := g.Methods[r.URL.Path]; method == nil || method.Token == 0 || method.Token != t.Right {
+	method := g.Methods[r.URL.Path]
+	if method == nil || method.Token == apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED || method.Token != token.Right {
 		return Caller{}, decider.Refuse("token/not-allowed")
 	}
 
-	return Caller{Program: t.Id, Memberships: []*apiv1.Membership{{
-		Workspace: t.Workspace, Initiative: t.Initiative, Grant: programGrants[t.Right],
+	return Caller{Program: token.Id, Memberships: []*apiv1.Membership{{
+		Workspace: token.Workspace, Initiative: token.Initiative, Grant: programGrants[token.Right],
 	}}}, nil
 }

@@ -21,33 +21,34 @@ func Thresholds(rule *eventv1.Rule) int {
 	return len(rule.Constituencies)
 }
 
-// PublicRoles keeps the roles of groups that cannot identify a person: users from two
-// people, because their role is the purpose of publication, and constituencies from the threshold for small counts on.
-// It removes the flags, because some reveal how a group voted.
-func PublicRoles(d *apiv1.DecisionView, roles []*apiv1.Judgement) (shown []*apiv1.Judgement) {
-	for _, j := range roles {
-		if j.Participant != "" {
-			continue
+// PublicRoles keeps the roles of groups that cannot identify a person: users from two people, because their role is the
+// purpose of publication, and constituencies from the threshold for small counts on. It removes the flags, because some
+// reveal how a group voted.
+func PublicRoles(decision *apiv1.DecisionView, roles []*apiv1.Judgement) (public []*apiv1.Judgement) {
+	for _, role := range roles {
+		minSize := 2
+		if strings.HasPrefix(role.Who, "constituency:") {
+			minSize = export.Thresholds(decision).Current()
 		}
 
-		least := export.Thresholds(d).Current()
-		of, one := strings.CutPrefix(j.Who, "constituency:")
-		size := 0
-		for _, e := range d.Electors {
-			user := e.Constituency == "user" && !e.EmployedByDepartment
-			broad := slices.Contains([]string{"user", "family", "psw"}, e.Constituency)
-			if one && e.Constituency == of || j.Who == evidence.Strict && user || j.Who == evidence.Broad && broad {
-				size++
-			}
-		}
-
-		if !one {
-			least = 2
-		}
-		if size >= least {
-			shown = append(shown, &apiv1.Judgement{Who: j.Who, Role: j.Role, Rule: j.Rule, Reason: j.Reason})
+		if role.Participant == "" && groupSize(decision.Electors, role.Who) >= minSize {
+			public = append(public, &apiv1.Judgement{Who: role.Who, Role: role.Role, Rule: role.Rule, Reason: role.Reason})
 		}
 	}
 
-	return shown
+	return public
+}
+
+// groupSize counts the electors who belong to the group of a role.
+func groupSize(electors []*eventv1.Elector, group string) (size int) {
+	for _, elector := range electors {
+		isUser := elector.Constituency == "user" && !elector.EmployedByDepartment
+		isBroadUser := slices.Contains([]string{"user", "family", "psw"}, elector.Constituency)
+		if group == "constituency:"+elector.Constituency ||
+			group == evidence.Strict && isUser || group == evidence.Broad && isBroadUser {
+			size++
+		}
+	}
+
+	return size
 }

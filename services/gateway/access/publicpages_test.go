@@ -12,28 +12,28 @@ import (
 func TestPublicRoles_OmitSmallGroups(t *testing.T) {
 	t.Parallel()
 
-	d := &apiv1.DecisionView{}
-	for _, of := range []string{
+	decision := &apiv1.DecisionView{}
+	for _, side := range []string{
 		"user", "family", "director", "professional", "professional", "professional", "professional", "professional",
 	} {
-		d.Electors = append(d.Electors, &eventv1.Elector{Constituency: of})
+		decision.Electors = append(decision.Electors, &eventv1.Elector{Constituency: side})
 	}
 
-	var all []*apiv1.Judgement
+	var roles []*apiv1.Judgement
 	for _, who := range []string{evidence.Strict, evidence.Broad, "constituency:director", "constituency:professional"} {
-		all = append(all, &apiv1.Judgement{Who: who, Role: "none", Flags: []string{"outvoted"}})
+		roles = append(roles, &apiv1.Judgement{Who: who, Role: "none", Flags: []string{"outvoted"}})
 	}
 
-	all = append(all, &apiv1.Judgement{Who: "p1", Participant: "x"})
+	roles = append(roles, &apiv1.Judgement{Who: "p1", Participant: "x"})
 	var shown []string
-	for _, j := range PublicRoles(d, all) {
-		shown = append(shown, j.Who)
-		if len(j.Flags) > 0 {
-			t.Error("a flag can tell how a group voted")
+	for _, role := range PublicRoles(decision, roles) {
+		shown = append(shown, role.Who)
+		if len(role.Flags) > 0 {
+			t.Errorf("flags of %s = %v, want none", role.Who, role.Flags)
 		}
 	}
 
-	if !slices.Equal(shown, []string{evidence.Broad, "constituency:professional"}) {
-		t.Error(shown)
+	if want := []string{evidence.Broad, "constituency:professional"}; !slices.Equal(shown, want) {
+		t.Errorf("public roles = %v, want %v", shown, want)
 	}
 }

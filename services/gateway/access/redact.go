@@ -14,7 +14,7 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// Removes from a response what its reader may not see. The side that a person sits for is health data:
+// Redaction removes from a response what its reader may not see. The side that a person sits for is health data:
 // that person, facilitators and the operator read it, others only with the person's consent. All
 // members read how many people sit for each side. If a person does not want their name shown, others
 // read the short id. Redacted words never reach the gateway, because the views do not decrypt them.
@@ -47,7 +47,7 @@ func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
 		clearHiddenText(view.ProtoReflect())
 	}
 
-	r.people(view.Participants)
+	r.redactPeople(view.Participants)
 }
 
 // RedactSession redacts the seats, the floor, the speaking times and the agenda with its decisions.
@@ -61,8 +61,8 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 		clearHiddenText(view.ProtoReflect())
 	}
 
-	r.people(view.Seats)
-	r.floor(view.Floor)
+	r.redactPeople(view.Seats)
+	r.redactFloor(view.Floor)
 	view.Talk = r.Talk(view)
 
 	for _, document := range view.Documents {
@@ -75,9 +75,9 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 	}
 
 	for _, item := range view.Items {
-		r.contributions(item.Contributions)
+		r.redactHiddenReasons(item.Contributions)
 		for _, decision := range item.Decisions {
-			r.decision(decision)
+			r.redactVoters(decision)
 		}
 	}
 }
@@ -109,7 +109,7 @@ func (r Reader) RedactContributions(list *apiv1.ListContributionsResponse) {
 		clearHiddenText(list.ProtoReflect())
 	}
 
-	r.contributions(list.Contributions)
+	r.redactHiddenReasons(list.Contributions)
 }
 
 // RedactDecision removes the sides of the electors, and for evaluators also words and votes.
@@ -118,20 +118,20 @@ func (r Reader) RedactDecision(view *apiv1.DecisionView) {
 		clearHiddenText(view.ProtoReflect())
 	}
 
-	r.decision(view)
+	r.redactVoters(view)
 }
 
 // RedactOwnBallots removes the sides of the people whose proxy the reader holds.
 func (r Reader) RedactOwnBallots(ballots *apiv1.GetOwnBallotsResponse) {
 	for _, lines := range ballots.Lines {
-		r.electors(lines.Electors)
+		r.redactElectors(lines.Electors)
 	}
 }
 
 // RedactRoles removes what reveals a person's side or vote.
 func (r Reader) RedactRoles(list *apiv1.ListRolesResponse) {
 	for _, decision := range list.Decisions {
-		r.roles(decision)
+		r.redactDecisionRoles(decision)
 	}
 
 	if r.onlyPerson != "" {
@@ -142,7 +142,7 @@ func (r Reader) RedactRoles(list *apiv1.ListRolesResponse) {
 // RedactRoleLedger is like RedactRoles, for the rows of the role ledger.
 func (r Reader) RedactRoleLedger(ledger *apiv1.ListRoleLedgerResponse) {
 	for _, row := range ledger.Rows {
-		r.roles(row.Roles)
+		r.redactDecisionRoles(row.Roles)
 	}
 }
 
@@ -164,9 +164,10 @@ func (r Reader) RedactEvents(list *apiv1.ListEventsResponse) {
 
 // EvaluatesAll reports whether the caller may read what the records of all departments on the list of a survey prove.
 // Otherwise, a facilitator could list departments, answer for them, and read their roles from the result.
-func EvaluatesAll(c Caller, q *apiv1.QuestionnaireView) bool {
-	return !slices.ContainsFunc(q.Recipients, func(x *apiv1.RecipientView) bool {
-		return x.Department != "" && c.GrantIn(InitiativeRef{Workspace: x.Department}) < apiv1.Grant_GRANT_READ
+func EvaluatesAll(caller Caller, survey *apiv1.QuestionnaireView) bool {
+	return !slices.ContainsFunc(survey.Recipients, func(recipient *apiv1.RecipientView) bool {
+		department := InitiativeRef{Workspace: recipient.Department}
+		return recipient.Department != "" && caller.GrantIn(department) < apiv1.Grant_GRANT_READ
 	})
 }
 
@@ -175,41 +176,41 @@ func (r Reader) maySee(participant string) bool {
 	return r.Facilitates || r.participant != "" && participant == r.participant
 }
 
-func (r Reader) people(all []*apiv1.ParticipantView) {
-	for _, p := range all {
+func (r Reader) redactPeople(participants []*apiv1.ParticipantView) {
+	for _, person := range participants {
 		if r.Evaluates {
-			r.hidePerson(p)
+			hidePerson(person)
 			continue
 		}
 
-		p.Number = 0
+		person.Number = 0
 		if !r.Facilitates {
-			p.Alike = nil
+			person.Alike = nil
 		}
-		if r.maySee(p.Participant) {
+		if r.maySee(person.Participant) {
 			continue
 		}
 
-		p.ForgottenBecause = ""
-		if !HasConsent(p.Consents, initiative.CapacityBesideName, true) {
-			p.Constituency, p.EmployedByDepartment, p.Body, p.SpeaksFor = "", false, "", nil
+		person.ForgottenBecause = ""
+		if !HasConsent(person.Consents, initiative.CapacityBesideName, true) {
+			person.Constituency, person.EmployedByDepartment, person.Body, person.SpeaksFor = "", false, "", nil
 		}
 
 		// Without an answer yet, the name is shown here but not in minutes.
-		if HasConsent(p.Consents, initiative.NameInMinutes, false) {
-			p.Name = ""
+		if HasConsent(person.Consents, initiative.NameInMinutes, false) {
+			person.Name = ""
 		}
-		if p.Name != "" {
-			p.Ref = "" // ids from minutes often begin with the side, as in u4, and a name makes them unnecessary
+		if person.Name != "" {
+			person.Ref = "" // ids from minutes often begin with the side, as in u4; a name makes them unnecessary
 		}
 
-		p.Consents = nil
+		person.Consents = nil
 	}
 }
 
 // HasConsent reports whether a person gave or refused a consent themselves.
-func HasConsent(all []*eventv1.ConsentStated, code string, given bool) bool {
-	return slices.ContainsFunc(all, func(c *eventv1.ConsentStated) bool {
+func HasConsent(consents []*eventv1.ConsentStated, code string, given bool) bool {
+	return slices.ContainsFunc(consents, func(c *eventv1.ConsentStated) bool {
 		return c.Consent == code && c.Given == given && !c.Unasked
 	})
 }
@@ -217,116 +218,119 @@ func HasConsent(all []*eventv1.ConsentStated, code string, given bool) bool {
 // Talk limits the speaking times. All members see who speaks how long, so exact totals per side
 // would reveal who sits for which. Totals per side are rounded to minutes, and all are removed if
 // a side has too few people, because a single missing total could be computed from the others.
-func (r Reader) Talk(v *apiv1.SessionView) []*apiv1.TalkTime {
-	all, threshold := v.Talk, cmp.Or(v.SmallCells, disclosure.People)
-	side := func(t *apiv1.TalkTime) bool { return strings.HasPrefix(t.Who, "constituency:") }
+func (r Reader) Talk(view *apiv1.SessionView) []*apiv1.TalkTime {
+	times, threshold := view.Talk, cmp.Or(view.SmallCells, disclosure.People)
+	isSide := func(talk *apiv1.TalkTime) bool { return strings.HasPrefix(talk.Who, "constituency:") }
 	switch {
 	case r.Facilitates:
-		return all
-	case slices.ContainsFunc(all, func(t *apiv1.TalkTime) bool { return side(t) && t.People < threshold }):
-		return slices.DeleteFunc(all, side)
+		return times
+	case slices.ContainsFunc(times, func(t *apiv1.TalkTime) bool { return isSide(t) && t.People < threshold }):
+		return slices.DeleteFunc(times, isSide)
 	}
 
-	for _, t := range all {
-		if side(t) {
-			t.Seconds, t.Contributions = (t.Seconds+30)/60*60, 0
+	for _, talk := range times {
+		if isSide(talk) {
+			talk.Seconds, talk.Contributions = (talk.Seconds+30)/60*60, 0
 		}
 	}
 
-	return all
+	return times
 }
 
-// floor removes the reason "perspective heard less" for suggesting a speaker, because it reveals their side.
-func (r Reader) floor(f *apiv1.FloorView) {
-	if !r.Facilitates && f.GetSuggestedBecause() == "perspective_heard_less" {
-		f.SuggestedBecause = ""
+// redactFloor removes the reason "perspective heard less" for suggesting a speaker, because it reveals their side.
+func (r Reader) redactFloor(floor *apiv1.FloorView) {
+	if !r.Facilitates && floor.GetSuggestedBecause() == "perspective_heard_less" {
+		floor.SuggestedBecause = ""
 	}
 }
 
-// contributions removes the reason for hiding words, except for their speaker and facilitators.
-func (r Reader) contributions(all []*apiv1.ContributionView) {
-	for _, c := range all {
-		if !r.maySee(c.By) {
-			c.HiddenReason = ""
+// redactHiddenReasons removes the reason for hiding words, except for their speaker and facilitators.
+func (r Reader) redactHiddenReasons(contributions []*apiv1.ContributionView) {
+	for _, contribution := range contributions {
+		if !r.maySee(contribution.By) {
+			contribution.HiddenReason = ""
 		}
 	}
 }
 
-func (r Reader) decision(d *apiv1.DecisionView) {
+func (r Reader) redactVoters(decision *apiv1.DecisionView) {
 	if r.Evaluates {
-		r.hideVotes(d)
-		removeClaims(d)
+		hideVotes(decision)
+		removeClaims(decision)
 	}
 
-	r.electors(slices.Concat(d.Electors, d.PlannedElectors))
-	for _, q := range d.QuorumsNow {
-		if q.Constituency != "" && !r.Facilitates { // the number falls when a person leaves, which reveals their side
-			q.Present = nil
+	r.redactElectors(slices.Concat(decision.Electors, decision.PlannedElectors))
+	for _, quorum := range decision.QuorumsNow {
+		// The number falls when a person leaves, which reveals their side.
+		if quorum.Constituency != "" && !r.Facilitates {
+			quorum.Present = nil
 		}
 	}
 }
 
-func (r Reader) electors(all []*eventv1.Elector) {
-	for _, e := range all {
-		if !r.maySee(e.Participant) {
-			e.Constituency, e.EmployedByDepartment, e.SpeaksFor = "", false, nil
+func (r Reader) redactElectors(electors []*eventv1.Elector) {
+	for _, elector := range electors {
+		if !r.maySee(elector.Participant) {
+			elector.Constituency, elector.EmployedByDepartment, elector.SpeaksFor = "", false, nil
 		}
-		if p := e.Proxy; p != nil && !r.maySee(p.To) {
-			p.Constituency = ""
+		if proxy := elector.Proxy; proxy != nil && !r.maySee(proxy.To) {
+			proxy.Constituency = ""
 		}
 	}
 }
 
-func (r Reader) roles(d *apiv1.DecisionRoles) {
-	if d == nil {
+func (r Reader) redactDecisionRoles(decision *apiv1.DecisionRoles) {
+	if decision == nil {
 		return
 	}
 	if r.Evaluates {
-		d.Roles = withoutPersons(d.Roles)
+		decision.Roles = withoutPersons(decision.Roles)
 	}
 
-	for _, j := range d.Roles {
-		r.judgement(j)
+	for _, judgement := range decision.Roles {
+		r.redactJudgement(judgement)
 	}
 }
 
 // RedactWhy is like RedactRoles, for one role with its obstacles.
-func (r Reader) RedactWhy(v *apiv1.WhyResponse) {
-	if ofPerson := v.Judgement.GetParticipant() != ""; r.Evaluates {
-		limitStrength(v.Strength, ofPerson)
-		if ofPerson {
-			v.Obstacles = slices.DeleteFunc(v.Obstacles, func(o *apiv1.Obstacle) bool {
-				return o.Reason == string(role.ObjectionDismissed)
+func (r Reader) RedactWhy(why *apiv1.WhyResponse) {
+	if r.Evaluates {
+		aboutPerson := why.Judgement.GetParticipant() != ""
+		limitStrength(why.Strength, aboutPerson)
+		if aboutPerson {
+			why.Obstacles = slices.DeleteFunc(why.Obstacles, func(obstacle *apiv1.Obstacle) bool {
+				return obstacle.Reason == string(role.ObjectionDismissed)
 			})
-			for _, o := range v.Obstacles {
-				o.Reason = disclosedReason(o.Reason)
+			for _, obstacle := range why.Obstacles {
+				obstacle.Reason = disclosedReason(obstacle.Reason)
 			}
 		}
 	}
 
-	r.judgement(v.Judgement)
+	r.redactJudgement(why.Judgement)
 }
 
-// judgement removes from a role what reveals a person's side. The flag dual_capacity says that a user also works
+// redactJudgement removes from a role what reveals a person's side. The flag dual_capacity says that a user also works
 // for the department. Where sides vote separately, people of the same side have the same power. A short id from
 // minutes often begins with the side.
-func (r Reader) judgement(j *apiv1.Judgement) {
-	if r.Evaluates && j != nil {
-		removeBallotTraces(j)
+func (r Reader) redactJudgement(judgement *apiv1.Judgement) {
+	if judgement == nil {
+		return
+	}
+	if r.Evaluates {
+		removeBallotTraces(judgement)
 	}
 
-	if j.GetParticipant() != "" && !r.maySee(j.Participant) {
-		j.Flags = slices.DeleteFunc(j.Flags, func(f string) bool { return f == "dual_capacity" })
-		j.Who, j.Power, j.Shapley, j.Pivotal = j.Participant, "", "", ""
+	if judgement.GetParticipant() != "" && !r.maySee(judgement.Participant) {
+		judgement.Flags = slices.DeleteFunc(judgement.Flags, func(flag string) bool { return flag == "dual_capacity" })
+		judgement.Who, judgement.Power, judgement.Shapley, judgement.Pivotal = judgement.Participant, "", "", ""
 		if r.Evaluates {
-			j.Who, j.Reason = persona(j.Number), disclosedReason(j.Reason)
+			judgement.Who, judgement.Reason = persona(judgement.Number), disclosedReason(judgement.Reason)
 			return
 		}
 	}
 
-	if j != nil {
-		j.Number = 0
-	}
+	judgement.Number = 0
 }
 
 // RedactSubscriptions removes the subscriptions that the reader does not manage.

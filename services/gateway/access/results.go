@@ -13,76 +13,76 @@ import (
 // small counts of people hidden as in every other table (docs/rules/asking.md).
 
 // restrictResult removes from a questionnaire what evaluators may not read.
-func restrictResult(q *apiv1.QuestionnaireView) {
-	threshold := int(cmp.Or(q.SmallCells, disclosure.People))
-	organisations := len(q.Recipients) > 0 &&
-		!slices.ContainsFunc(q.Recipients, func(r *apiv1.RecipientView) bool { return r.Organisation == "" })
-	if organisations {
+func restrictResult(questionnaire *apiv1.QuestionnaireView) {
+	threshold := int(cmp.Or(questionnaire.SmallCells, disclosure.People))
+	onlyOrganisations := len(questionnaire.Recipients) > 0 && !slices.ContainsFunc(questionnaire.Recipients, isPerson)
+	if onlyOrganisations {
 		threshold = 0
 	} else {
-		q.Recipients = nil
+		questionnaire.Recipients = nil
 	}
 
-	q.ForEvaluators, q.Link, q.CancelledBecause, q.AskedBy, q.WithCode = true, "", "", nil, 0
-	for _, x := range q.Questions {
-		x.Texts, x.TextNumbers, x.Authors, x.Numbers, x.Themes = nil, nil, nil, nil, nil
+	questionnaire.ForEvaluators = true
+	questionnaire.Link, questionnaire.CancelledBecause, questionnaire.AskedBy, questionnaire.WithCode = "", "", nil, 0
+
+	for _, question := range questionnaire.Questions {
+		question.Texts, question.TextNumbers, question.Authors, question.Numbers, question.Themes = nil, nil, nil, nil, nil
 		switch {
-		case q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED: // counts change when a respondent withdraws
-			withholdResult(x, eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED)
-		case x.Answered == 0: // constituencies instead of the total, or no result
-			protectConstituencies(x, threshold)
-		case int(x.Answered) < threshold:
-			withholdResult(x, eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW)
+		case questionnaire.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED: // counts change when a respondent withdraws
+			withholdResult(question, eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED)
+		case question.Answered == 0: // constituencies instead of the total, or no result
+			protectConstituencies(question, threshold)
+		case int(question.Answered) < threshold:
+			withholdResult(question, eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW)
 		default:
-			x.Constituencies = nil // hidden counts would follow from the total and the other constituencies
-			protectTotal(x, threshold)
+			question.Constituencies = nil // hidden counts would follow from the total and the other constituencies
+			protectTotal(question, threshold)
 		}
 	}
 }
 
-func withholdResult(x *apiv1.QuestionView, telling eventv1.AnswerTelling) {
-	x.Telling, x.Answered, x.Median, x.LowerQuartile, x.UpperQuartile, x.Constituencies = telling, 0, 0, 0, 0, nil
-	for _, o := range x.Options {
-		o.People, o.Bound, o.AlmostAll, o.ChosenBy = 0, 0, false, nil
+func withholdResult(question *apiv1.QuestionView, telling eventv1.AnswerTelling) {
+	question.Telling, question.Answered, question.Constituencies = telling, 0, nil
+	question.Median, question.LowerQuartile, question.UpperQuartile = 0, 0, 0
+	for _, option := range question.Options {
+		option.People, option.Bound, option.AlmostAll, option.ChosenBy = 0, 0, false, nil
 	}
 }
 
-func protectTotal(x *apiv1.QuestionView, threshold int) {
-	if x.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS {
+func protectTotal(question *apiv1.QuestionView, threshold int) {
+	if question.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS {
 		return
 	}
 
 	var counts []int
-	for _, o := range x.Options {
-		counts = append(counts, int(o.People))
+	for _, option := range question.Options {
+		counts = append(counts, int(option.People))
 	}
 
-	for i, hidden := range hiddenCounts(x.Kind, counts, int(x.Answered), threshold) {
-		if o := x.Options[i]; hidden && o.Bound == eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
-			o.People, o.Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
+	for i, hidden := range hiddenCounts(question.Kind, counts, int(question.Answered), threshold) {
+		if option := question.Options[i]; hidden && option.Bound == eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
+			option.People, option.Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
 		}
 	}
 }
 
-func protectConstituencies(x *apiv1.QuestionView, threshold int) {
-	released := len(x.Constituencies) > 0
-
-	x.Constituencies = slices.DeleteFunc(x.Constituencies, func(c *eventv1.ConstituencyResult) bool {
+func protectConstituencies(question *apiv1.QuestionView, threshold int) {
+	released := len(question.Constituencies) > 0
+	question.Constituencies = slices.DeleteFunc(question.Constituencies, func(c *eventv1.ConstituencyResult) bool {
 		return int(c.Answered) < threshold
 	})
-
-	if released && len(x.Constituencies) == 0 {
-		x.Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
+	if released && len(question.Constituencies) == 0 {
+		question.Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
 	}
 
-	for _, c := range x.Constituencies {
+	for _, side := range question.Constituencies {
 		var counts []int
-		for _, o := range c.Counts {
-			counts = append(counts, int(o.People))
+		for _, count := range side.Counts {
+			counts = append(counts, int(count.People))
 		}
-		for i, hidden := range hiddenCounts(x.Kind, counts, int(c.Answered), threshold) {
+		for i, hidden := range hiddenCounts(question.Kind, counts, int(side.Answered), threshold) {
 			if hidden {
-				c.Counts[i].People, c.Counts[i].Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
+				side.Counts[i].People, side.Counts[i].Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
 			}
 		}
 	}

@@ -11,15 +11,15 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func readAsEvaluator(q *apiv1.QuestionnaireView) {
-	evaluator.RedactQuestionnaires(&apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{q}})
+func readAsEvaluator(questionnaire *apiv1.QuestionnaireView) {
+	evaluator.RedactQuestionnaires(&apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{questionnaire}})
 }
 
 func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {
 	t.Parallel()
 
 	const one, several = eventv1.QuestionKind_QUESTION_KIND_ONE, eventv1.QuestionKind_QUESTION_KIND_SEVERAL
-	for _, c := range []struct {
+	for _, test := range []struct {
 		kind                eventv1.QuestionKind
 		answered, threshold uint32
 		organisation        string
@@ -33,25 +33,28 @@ func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {
 		{several, 20, 0, "", []uint32{18, 10, 3}, "– 10 –"},
 		{one, 12, 0, "DSM Bari", []uint32{11, 1}, "11 1"},
 	} {
-		x := &apiv1.QuestionView{Kind: c.kind, Answered: c.answered, Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS}
-		for _, people := range c.counts {
-			x.Options = append(x.Options, &apiv1.OptionResult{People: people})
+		question := &apiv1.QuestionView{
+			Kind: test.kind, Answered: test.answered, Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS,
+		}
+		for _, people := range test.counts {
+			question.Options = append(question.Options, &apiv1.OptionResult{People: people})
 		}
 
 		readAsEvaluator(&apiv1.QuestionnaireView{
-			SmallCells: c.threshold, Questions: []*apiv1.QuestionView{x},
-			Recipients: []*apiv1.RecipientView{{Organisation: c.organisation}},
+			SmallCells: test.threshold, Questions: []*apiv1.QuestionView{question},
+			Recipients: []*apiv1.RecipientView{{Organisation: test.organisation}},
 		})
 
 		var got []string
-		for _, o := range x.Options {
-			if got = append(got, fmt.Sprint(o.People)); o.Bound == eventv1.CountBound_COUNT_BOUND_HIDDEN && o.People == 0 {
+		for _, option := range question.Options {
+			got = append(got, fmt.Sprint(option.People))
+			if option.Bound == eventv1.CountBound_COUNT_BOUND_HIDDEN && option.People == 0 {
 				got[len(got)-1] = "–"
 			}
 		}
 
-		if strings.Join(got, " ") != c.want {
-			t.Errorf("evaluator reads the counts %v as %v, want %s", c.counts, got, c.want)
+		if strings.Join(got, " ") != test.want {
+			t.Errorf("evaluator reads the counts %v as %v, want %s", test.counts, got, test.want)
 		}
 	}
 }
@@ -60,25 +63,27 @@ func TestEvaluatorsReadNoTextsOrAnswersWithNames(t *testing.T) {
 	t.Parallel()
 
 	for _, anonymity := range []eventv1.Anonymity{eventv1.Anonymity_ANONYMITY_NAMED, eventv1.Anonymity_ANONYMITY_TOTALS} {
-		q := &apiv1.QuestionnaireView{}
-		fill(q.ProtoReflect(), 3)
-		q.Anonymity, q.Phase, q.Recipients[0].Organisation = anonymity, apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, ""
+		questionnaire := &apiv1.QuestionnaireView{}
+		fill(questionnaire.ProtoReflect(), 3)
+		questionnaire.Anonymity, questionnaire.Phase = anonymity, apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
+		questionnaire.Recipients[0].Organisation = ""
 
-		x := q.Questions[0]
-		if x.Answered, x.Options[0].People = 77, 77; anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
-			x.Options[0].ChosenBy = nil
+		question := questionnaire.Questions[0]
+		question.Answered, question.Options[0].People = 77, 77
+		if anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+			question.Options[0].ChosenBy = nil
 		}
 
-		readAsEvaluator(q)
-		read := protojson.Format(q)
+		readAsEvaluator(questionnaire)
+		visible := protojson.Format(questionnaire)
 		for _, field := range []string{"texts", "authors", "chosen_by", "respondent", "link", "cancelled_because"} {
-			if strings.Contains(read, `"words in `+field+`"`) {
+			if strings.Contains(visible, `"words in `+field+`"`) {
 				t.Errorf("%v: evaluator reads the field %s, want it cleared", anonymity, field)
 			}
 		}
 
-		if strings.Contains(read, "77") == (anonymity == eventv1.Anonymity_ANONYMITY_NAMED) {
-			t.Errorf("%v: evaluator reads %s, want the count 77 only of answers without names", anonymity, read)
+		if strings.Contains(visible, "77") == (anonymity == eventv1.Anonymity_ANONYMITY_NAMED) {
+			t.Errorf("%v: evaluator reads %s, want the count 77 only of answers without names", anonymity, visible)
 		}
 	}
 }

@@ -23,45 +23,46 @@ type rightUses struct {
 
 type rightUse struct {
 	account string
-	of      InitiativeRef
+	right   InitiativeRef
 }
 
 // first reports whether a right is used for the first time on this day.
-func (u *rightUses) first(x rightUse, day string) bool {
+func (u *rightUses) first(use rightUse, day string) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
 	if u.day != day {
 		u.day, u.noted = day, map[rightUse]bool{}
 	}
-	if u.noted[x] {
+	if u.noted[use] {
 		return false
 	}
 
-	u.noted[x] = true
+	u.noted[use] = true
 	return true
 }
 
-func (u *rightUses) forget(x rightUse) {
+func (u *rightUses) forget(use rightUse) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	delete(u.noted, x)
+	delete(u.noted, use)
 }
 
-// rightFor returns the right with which the caller acts in h: in a whole workspace, or as facilitator of an initiative.
+// rightFor returns the right with which the caller acts: in a whole workspace, or as facilitator of an initiative.
 // ok is false for participants, programs and strangers.
-func (c Caller) rightFor(h InitiativeRef) (right InitiativeRef, ok bool) {
-	if c.Account == "" || h.Workspace == "" {
+func (c Caller) rightFor(target InitiativeRef) (right InitiativeRef, ok bool) {
+	if c.Account == "" || target.Workspace == "" {
 		return right, false
 	}
 	if c.Administers {
-		return InitiativeRef{Workspace: h.Workspace}, true
+		return InitiativeRef{Workspace: target.Workspace}, true
 	}
 
 	var used *apiv1.Membership
 	for _, m := range c.Memberships {
-		covers := m.Workspace == h.Workspace && (m.Initiative == "" || m.Initiative == h.Initiative)
-		if covers && (used == nil || m.Grant > used.Grant || m.Grant == used.Grant && m.Initiative != "") {
+		covers := m.Workspace == target.Workspace && (m.Initiative == "" || m.Initiative == target.Initiative)
+		isBetter := used == nil || m.Grant > used.Grant || m.Grant == used.Grant && m.Initiative != ""
+		if covers && isBetter {
 			used = m
 		}
 	}

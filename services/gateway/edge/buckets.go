@@ -18,9 +18,9 @@ type Buckets struct {
 }
 
 // NewBuckets returns limits for each address. It tracks at most the given number of addresses.
-func NewBuckets(perSecond float64, burst, most int) *Buckets {
+func NewBuckets(perSecond float64, burst, maxAddresses int) *Buckets {
 	return &Buckets{
-		perSecond: rate.Limit(perSecond), burst: burst, maxAddresses: most, limiters: map[string]*rate.Limiter{},
+		perSecond: rate.Limit(perSecond), burst: burst, maxAddresses: maxAddresses, limiters: map[string]*rate.Limiter{},
 	}
 }
 
@@ -39,23 +39,23 @@ func (b *Buckets) limiter(remote string) *rate.Limiter {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	l := b.limiters[host]
-	if l == nil {
+	limiter := b.limiters[host]
+	if limiter == nil {
 		if len(b.limiters) >= b.maxAddresses {
 			b.evict()
 		}
-		l = rate.NewLimiter(b.perSecond, b.burst)
-		b.limiters[host] = l
+		limiter = rate.NewLimiter(b.perSecond, b.burst)
+		b.limiters[host] = limiter
 	}
 
-	return l
+	return limiter
 }
 
-// evict evicts addresses with a full bucket, since a new one would be
-// equal. If none is full it evicts all, to limit memory.
+// evict removes addresses with a full bucket, since a new one would be
+// equal. If none is full it removes all, to limit memory.
 func (b *Buckets) evict() {
-	for host, l := range b.limiters {
-		if l.Tokens() >= float64(b.burst) {
+	for host, limiter := range b.limiters {
+		if limiter.Tokens() >= float64(b.burst) {
 			delete(b.limiters, host)
 		}
 	}

@@ -8,20 +8,22 @@ import (
 func TestTrackedAddressesAreLimited(t *testing.T) {
 	t.Parallel()
 
-	b := NewBuckets(0.001, 2, 100)
+	buckets := NewBuckets(0.001, 2, 100)
 	for i := range 1000 {
-		if !b.Allow(fmt.Sprintf("192.0.2.%d:%d", i, i)) {
-			t.Fatalf("a new address is refused")
+		if !buckets.Allow(fmt.Sprintf("192.0.2.%d:%d", i, i)) {
+			t.Fatalf("Allow of new address %d = false, want true", i)
 		}
-		if len(b.limiters) > 100 {
-			t.Fatalf("%d addresses are remembered", len(b.limiters))
+		if len(buckets.limiters) > 100 {
+			t.Fatalf("%d addresses are tracked, want at most 100", len(buckets.limiters))
 		}
 	}
 
-	if !b.Allow("198.51.100.1:1") || !b.Allow("198.51.100.1:2") || b.Allow("198.51.100.1:3") {
-		t.Error("one address has two tokens, whatever its ports")
+	for port, want := range []bool{true, true, false} {
+		if got := buckets.Allow(fmt.Sprint("198.51.100.1:", port)); got != want {
+			t.Errorf("Allow number %d of one address = %v, want %v", port+1, got, want)
+		}
 	}
-	if !b.Allow("no address") {
-		t.Error("an address without a port has a bucket too")
+	if !buckets.Allow("no address") {
+		t.Error("Allow of an address without a port = false, want true")
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 
 	"tavolo/pkg/decider"
@@ -19,15 +18,6 @@ import (
 // A device is known once the people service has confirmed its token.
 // This affects only the rate limit: every request is authenticated anew.
 
-// deviceLimits holds the limits of recently active devices.
-type deviceLimits struct {
-	perSecond rate.Limit
-	burst     int
-	asks      int
-	atOnce    int
-	byToken   *lru.Cache[string, *deviceLimit] // by the device's token
-}
-
 // deviceLimit holds the limits of one device.
 type deviceLimit struct {
 	requests *rate.Limiter // all requests
@@ -35,48 +25,36 @@ type deviceLimit struct {
 	slots    chan struct{} // a slot for each request in progress
 }
 
-func newShares(l Limits) *deviceLimits {
-	c, err := lru.New[string, *deviceLimit](l.Addresses)
-	if err != nil {
-		panic("gateway: " + err.Error()) // only if the size is not positive
-	}
-
-	return &deviceLimits{
-		perSecond: rate.Limit(l.DevicePerSecond), burst: l.DeviceBurst, asks: l.DeviceQueryBurst, atOnce: l.DeviceConcurrency,
-		byToken: c,
-	}
-}
-
-// find returns the limits of a known device, or nil.
-func (s *deviceLimits) find(token string) *deviceLimit {
+// findDevice returns the limits of a known device, or nil.
+func (e *Edge) findDevice(token string) *deviceLimit {
 	if token == "" {
 		return nil
 	}
-	one, _ := s.byToken.Get(token)
-	return one
+	device, _ := e.devices.Get(token)
+	return device
 }
 
-// note records whether a token belongs to a device.
-func (s *deviceLimits) note(token string, device bool) {
+// NoteDevice records whether a token belongs to a device, which then has its own limits.
+func (e *Edge) NoteDevice(token string, isDevice bool) {
+	perSecond := rate.Limit(e.Limits.DevicePerSecond)
 	switch {
-	case !device:
-		s.byToken.Remove(token)
-	case !s.byToken.Contains(token):
-		s.byToken.ContainsOrAdd(token, &deviceLimit{
-			rate.NewLimiter(s.perSecond, s.burst), rate.NewLimiter(s.perSecond, s.asks), make(chan struct{}, s.atOnce),
+	case !isDevice:
+		e.devices.Remove(token)
+	case !e.devices.Contains(token):
+		e.devices.ContainsOrAdd(token, &deviceLimit{
+			requests: rate.NewLimiter(perSecond, e.Limits.DeviceBurst),
+			queries:  rate.NewLimiter(perSecond, e.Limits.DeviceQueryBurst),
+			slots:    make(chan struct{}, e.Limits.DeviceConcurrency),
 		})
 	}
 }
 
-// NoteDevice records whether a token belongs to a device, which then has its own limits.
-func (e *Edge) NoteDevice(token string, device bool) { e.deviceLimits.note(token, device) }
-
 // withinRate applies the rate limit of the request's device or address.
-func (e *Edge) withinRate(v *access.RequestContext) bool {
-	if own := e.deviceLimits.find(v.UnverifiedToken); own != nil {
-		return own.requests.Allow()
+func (e *Edge) withinRate(visit *access.RequestContext) bool {
+	if device := e.findDevice(visit.UnverifiedToken); device != nil {
+		return device.requests.Allow()
 	}
-	return e.buckets.Allow(v.Remote)
+	return e.buckets.Allow(visit.Remote)
 }
 
 // requestQueue limits the requests in progress and those that wait for a slot.
@@ -88,46 +66,45 @@ type requestQueue struct {
 }
 
 // enter waits for a slot. It returns false if too many requests wait or the time runs out.
-func (l *requestQueue) enter(ctx context.Context) bool {
-	defer l.waiting.Add(-1)
-	return l.waiting.Add(1) <= l.maxWaiting && waitFor(ctx, l.slots, l.timeout)
+func (q *requestQueue) enter(ctx context.Context) bool {
+	defer q.waiting.Add(-1)
+	return q.waiting.Add(1) <= q.maxWaiting && waitFor(ctx, q.slots, q.timeout)
 }
 
-func waitFor(ctx context.Context, places chan struct{}, within time.Duration) bool {
+func waitFor(ctx context.Context, slots chan struct{}, timeout time.Duration) bool {
 	select {
-	case places <- struct{}{}:
+	case slots <- struct{}{}:
 		return true
 	default:
 	}
 
-	late := time.NewTimer(within)
-	defer late.Stop()
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
 
 	select {
-	case places <- struct{}{}:
+	case slots <- struct{}{}:
 		return true
-	case <-late.C:
+	case <-timer.C:
 	case <-ctx.Done():
 	}
 
 	return false
 }
 
-// enter reserves a slot of the device and one of the gateway; leave
-// releases both. asks is false for requests for files.
-func (e *Edge) enter(ctx context.Context, asks bool) (leave func(), err error) {
-	own := e.deviceLimits.find(access.FromContext(ctx).UnverifiedToken)
-	if own == nil {
-		own = &deviceLimit{queries: rate.NewLimiter(rate.Inf, 0), slots: make(chan struct{}, 1)} // counted by its address
+// enter reserves a slot of the device and one of the gateway. isQuery is false for requests for files.
+func (e *Edge) enter(ctx context.Context, isQuery bool) (release func(), err error) {
+	device := e.findDevice(access.FromContext(ctx).UnverifiedToken)
+	if device == nil { // the request counts by its address
+		device = &deviceLimit{queries: rate.NewLimiter(rate.Inf, 0), slots: make(chan struct{}, 1)}
 	}
-	if asks && !own.queries.Allow() || !waitFor(ctx, own.slots, e.Limits.DeviceWaitTimeout) {
+	if isQuery && !device.queries.Allow() || !waitFor(ctx, device.slots, e.Limits.DeviceWaitTimeout) {
 		return nil, decider.Refuse("gateway/too-fast")
 	}
 
 	if !e.queue.enter(ctx) {
-		<-own.slots
+		<-device.slots
 		return nil, decider.Refuse("gateway/busy")
 	}
 
-	return func() { <-e.queue.slots; <-own.slots }, nil
+	return func() { <-e.queue.slots; <-device.slots }, nil
 }

@@ -25,33 +25,32 @@ type proxyFaults struct {
 
 // LogProxyFault logs a refusal that a proxy or --public-url can cause, and ignores others.
 func (e *Edge) LogProxyFault(r *http.Request, err error) {
-	a := &e.proxyFaults
 	code := decider.CodeOf(err)
-	cause, remedy := e.proxyFault(r, code)
-	if cause == "" {
-		return
+	if cause, remedy := e.proxyFault(r, code); cause != "" && e.proxyFaults.isDue(cause) {
+		e.Logger.Warn("gateway: requests are refused by where they come from",
+			"code", code, "cause", cause, "remedy", remedy)
 	}
+}
 
-	a.mu.Lock()
-	last, before := a.lastLogged[cause]
-	quiet := before && time.Since(last) < proxyFaultInterval
-	if !quiet {
-		a.lastLogged[cause] = time.Now()
+// isDue reports whether a cause may be logged now, and assumes that it is.
+func (p *proxyFaults) isDue(cause string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if time.Since(p.lastLogged[cause]) < proxyFaultInterval {
+		return false
 	}
+	p.lastLogged[cause] = time.Now()
 
-	a.mu.Unlock()
-
-	if !quiet {
-		e.Logger.Warn("gateway: requests are refused by where they come from", "code", code, "cause", cause, "remedy", remedy)
-	}
+	return true
 }
 
 // proxyFault returns why a request did not look as if it came from one of Tavolo's own pages, and the remedy; cause
 // is empty for any other refusal.
 func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
-	own := "--public-url"
+	publicURL := "--public-url"
 	if e.Public != nil {
-		own = e.Public.String()
+		publicURL = e.Public.String()
 	}
 
 	origin, err := url.Parse(r.Header.Get("Origin"))
@@ -59,26 +58,36 @@ func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
 		origin = &url.URL{}
 	}
 
-	page, asked := access.Hostname(origin.Host), access.Hostname(r.Host)
+	pageHost, requestHost := access.Hostname(origin.Host), access.Hostname(r.Host)
 	switch {
 	case code == "gateway/not-a-socket" && r.Header.Get("Sec-Websocket-Key") != "":
-		return "a live line came without the header Upgrade", "have the proxy pass on WebSockets (nginx: proxy_http_version 1.1, Upgrade and Connection as in the manual)"
+		return "a WebSocket request came without the header Upgrade",
+			"have the proxy pass on WebSockets (nginx: proxy_http_version 1.1, Upgrade and Connection as in the manual)"
 	case code == "gateway/wrong-host" && e.Public == nil:
-		return "requests are addressed to another machine than this one", "start Tavolo with --public-url and the address that people type"
+		return "requests are addressed to another machine than this one",
+			"start Tavolo with --public-url and the address that people type"
 	case code == "gateway/wrong-host":
-		return "requests are addressed to another host than that of --public-url", "open Tavolo at " + own + ", or start it with the address that people type"
+		return "requests are addressed to another host than that of --public-url",
+			"open Tavolo at " + publicURL + ", or start it with the address that people type"
 	case code != "gateway/cross-origin":
 		return "", ""
-	case page == "":
-		return "a browser's request does not say which page it comes from", "have the proxy pass on the headers Origin and Sec-Fetch-Site"
-	case page == asked && origin.Port() != hostPort(r.Host):
-		return "the header Host has another port than the page", "have the proxy pass on Host with its port (nginx: proxy_set_header Host $http_host), and name the port in --public-url"
-	case page == asked:
-		return "the page was opened over " + origin.Scheme + " and Tavolo does not know it", "start Tavolo with --public-url and the address that people type, with its beginning"
-	case access.IsLoopback(asked):
-		return "the header Host names this machine and not the page's host", "have the proxy pass on Host (nginx: proxy_set_header Host $http_host), and start Tavolo with --public-url"
+	case pageHost == "":
+		return "a browser's request does not say which page it comes from",
+			"have the proxy pass on the headers Origin and Sec-Fetch-Site"
+	case pageHost == requestHost && origin.Port() != hostPort(r.Host):
+		return "the header Host has another port than the page",
+			"have the proxy pass on Host with its port (nginx: proxy_set_header Host $http_host), " +
+				"and name the port in --public-url"
+	case pageHost == requestHost:
+		return "the page was opened over " + origin.Scheme + " and Tavolo does not know it",
+			"start Tavolo with --public-url and the address that people type, including its scheme"
+	case access.IsLoopback(requestHost):
+		return "the header Host names this machine and not the page's host",
+			"have the proxy pass on Host (nginx: proxy_set_header Host $http_host), " +
+				"and start Tavolo with --public-url"
 	default:
-		return "a page of another address asked", "open Tavolo at " + own
+		return "a page of another address sent the request",
+			"open Tavolo at " + publicURL
 	}
 }
 

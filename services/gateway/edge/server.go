@@ -2,21 +2,17 @@ package edge
 
 import (
 	"bufio"
-	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"log"
 	"maps"
-	"mime"
 	"net"
 	"net/http"
 	"runtime/debug"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -73,7 +69,8 @@ const (
 )
 
 // contentSecurity allows what the web client needs from this origin, and no inline script or style.
-const contentSecurity = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; connect-src 'self'; manifest-src 'self'; " +
+const contentSecurity = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; " +
+	"font-src 'self'; connect-src 'self'; manifest-src 'self'; " +
 	"form-action 'self'; base-uri 'none'; object-src 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'"
 
 // securityHeaders are set on every response. The value slices are shared, so a
@@ -98,33 +95,44 @@ const strictTransport = "max-age=31536000"
 // Edge checks and limits requests.
 type Edge struct {
 	Config
-	queue        requestQueue
-	deviceLimits *deviceLimits
-	buckets      *Buckets
-	origin       *http.CrossOriginProtection
-	proxyFaults  proxyFaults
+	queue       requestQueue
+	devices     *lru.Cache[string, *deviceLimit] // recently active devices, by token
+	buckets     *Buckets
+	origin      *http.CrossOriginProtection
+	proxyFaults proxyFaults
 }
 
 // New returns an edge.
-func New(c Config) *Edge {
+func New(config Config) *Edge {
 	origin := http.NewCrossOriginProtection()
-	if c.Public != nil { // trusts the public origin even if a proxy drops the port from Host
-		if err := origin.AddTrustedOrigin(access.BrowserOrigin(c.Public)); err != nil {
-			panic("gateway: " + err.Error()) // unreachable: access.ParsePublicURL returns only valid origins
+	if config.Public != nil { // trusts the public origin even if a proxy drops the port from Host
+		if err := origin.AddTrustedOrigin(access.BrowserOrigin(config.Public)); err != nil {
+			panic("gateway: trust public origin: " + err.Error()) // unreachable: the URL was parsed
 		}
 	}
 
-	return &Edge{Config: c,
+	limits := config.Limits
+	devices, err := lru.New[string, *deviceLimit](limits.Addresses)
+	if err != nil {
+		panic("gateway: create device limits: " + err.Error()) // only if the size is not positive
+	}
+
+	return &Edge{
+		Config: config,
 		queue: requestQueue{
-			slots: make(chan struct{}, c.Limits.InFlight), maxWaiting: int64(c.Limits.Waiting), timeout: c.Limits.WaitTimeout,
-		}, deviceLimits: newShares(c.Limits), origin: origin, proxyFaults: proxyFaults{lastLogged: map[string]time.Time{}},
-		buckets: NewBuckets(c.Limits.PerSecond, c.Limits.Burst, c.Limits.Addresses)}
+			slots: make(chan struct{}, limits.InFlight), maxWaiting: int64(limits.Waiting), timeout: limits.WaitTimeout,
+		},
+		devices:     devices,
+		buckets:     NewBuckets(limits.PerSecond, limits.Burst, limits.Addresses),
+		origin:      origin,
+		proxyFaults: proxyFaults{lastLogged: map[string]time.Time{}},
+	}
 }
 
 // Server returns the HTTP server for a handler.
-func (e *Edge) Server(h http.Handler) *http.Server {
+func (e *Edge) Server(handler http.Handler) *http.Server {
 	return &http.Server{
-		Handler:           h,
+		Handler:           handler,
 		ReadHeaderTimeout: e.Limits.HeaderTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    headerBytes,
@@ -144,15 +152,15 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 			w.Header().Set(headerClient, e.Client)
 		}
 
-		v := e.Guard.NewRequestContext(r)
-		if v.Secure {
+		visit := e.Guard.NewRequestContext(r)
+		if visit.Secure {
 			w.Header().Set("Strict-Transport-Security", strictTransport)
 		}
 
 		correlation := uuid.Must(uuid.NewV7()).String()
 		w.Header().Set(reply.HeaderCorrelation, correlation)
-		r = r.WithContext(access.NewContext(bus.WithCorrelation(r.Context(), correlation), v))
-		defer e.recovered(w, r)
+		r = r.WithContext(access.NewContext(bus.WithCorrelation(r.Context(), correlation), visit))
+		defer e.recoverPanic(w, r)
 
 		if r.ContentLength != 0 { // limits the time for reading or discarding the body
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(e.Limits.BodyTimeout))
@@ -187,19 +195,19 @@ func (e *Edge) admit(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// recovered answers after a panic of a handler. It logs only the type and
+// recoverPanic answers after a panic of a handler. It logs only the type and
 // the stack, because the text may quote the request.
-func (e *Edge) recovered(w *responseWriter, r *http.Request) {
-	p := recover()
-	if p == nil {
+func (e *Edge) recoverPanic(w *responseWriter, r *http.Request) {
+	cause := recover()
+	if cause == nil {
 		return
 	}
-	if p == http.ErrAbortHandler {
-		panic(p)
+	if cause == http.ErrAbortHandler {
+		panic(cause)
 	}
 
 	e.Logger.Error(
-		"gateway: handler panicked", "correlation", bus.Correlation(r.Context()), "panic", fmt.Sprintf("%T", p),
+		"gateway: handler panicked", "correlation", bus.Correlation(r.Context()), "panic", fmt.Sprintf("%T", cause),
 		"stack", string(debug.Stack()),
 	)
 
@@ -213,98 +221,30 @@ func (e *Edge) recovered(w *responseWriter, r *http.Request) {
 // Limited limits how many requests next handles at once; further requests queue without using it.
 func (e *Edge) Limited(next http.Handler) http.Handler { return e.LimitedOr(e.Replies.Refuse, next) }
 
-// LimitedOr is like busy, but calls refuse to write a refusal.
+// LimitedOr is like Limited, but calls refuse to write a refusal.
 func (e *Edge) LimitedOr(refuse func(http.ResponseWriter, *http.Request, error), next http.Handler) http.Handler {
 	return e.withSlot(refuse, true, next)
 }
 
-// Files is like busy, for the client's files. They do not count
+// Files is like Limited, for the client's files. They do not count
 // as queries of the device, because a page loads forty of them.
 func (e *Edge) Files(next http.Handler) http.Handler {
 	return e.withSlot(e.Replies.Refuse, false, next)
 }
 
 func (e *Edge) withSlot(
-	refuse func(http.ResponseWriter, *http.Request, error), asks bool, next http.Handler,
+	refuse func(http.ResponseWriter, *http.Request, error), isQuery bool, next http.Handler,
 ) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		leave, err := e.enter(r.Context(), asks)
+		release, err := e.enter(r.Context(), isQuery)
 		if err != nil {
 			w.Header().Set("Retry-After", "1")
 			refuse(w, r, err)
 			return
 		}
-		defer leave()
+		defer release()
 		next.ServeHTTP(w, r)
 	})
-}
-
-// Body checks method and content type and reads the body within its limits, before Connect parses it.
-func (e *Edge) Body(allowGet bool, limit int, timeout time.Duration, next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch {
-		case r.Method == http.MethodGet && allowGet:
-			next.ServeHTTP(w, r)
-			return
-		case r.Method != http.MethodPost:
-			w.Header().Set("Allow", http.MethodPost)
-			e.Replies.Refuse(w, r, decider.Refuse("gateway/method-not-allowed"))
-			return
-		case !acceptedType(r.Header.Get("Content-Type")):
-			e.Replies.Refuse(w, r, decider.Refuse("gateway/content-type"))
-			return
-		}
-
-		data, err := e.Read(w, r, int64(limit), timeout)
-		if err != nil {
-			w.Header().Set("Connection", "close") // do not wait for the rest of the body
-			e.Replies.Refuse(w, r, err)
-			return
-		}
-
-		r.Body = io.NopCloser(bytes.NewReader(data))
-		next.ServeHTTP(w, r)
-	})
-}
-
-// Read reads a body within limits of size and time. Refusals: gateway/too-large, gateway/too-slow.
-func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, within time.Duration) ([]byte, error) {
-	if r.ContentLength > limit {
-		return nil, tooLarge(r.ContentLength, limit)
-	}
-	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(within)); err != nil {
-		return nil, err
-	}
-
-	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
-	var beyond *http.MaxBytesError
-	switch {
-	case errors.As(err, &beyond):
-		return nil, tooLarge(limit+1, limit) // a chunked body has no length
-	case err != nil: // too slow, cut off or malformed
-		return nil, decider.Refuse("gateway/too-slow")
-	}
-
-	return data, nil // net/http removes the deadline at the end of the body
-}
-
-// tooLarge refuses a body of size bytes.
-func tooLarge(size, limit int64) error {
-	return decider.Refuse(
-		"gateway/too-large", "bytes", fmt.Sprint(limit), "most", fmt.Sprint(limit>>10), "size",
-		fmt.Sprint((size+1<<10-1)>>10),
-	)
-}
-
-// acceptedType reports whether the API accepts a content type. Connect also supports gRPC, which Tavolo does not serve.
-func acceptedType(contentType string) bool {
-	if contentType == "application/json" { // sent by the web client
-		return true
-	}
-	kind, params, err := mime.ParseMediaType(contentType)
-	charset := strings.ToLower(params["charset"])
-	return err == nil && (kind == "application/json" && slices.Contains([]string{"", "utf-8"}, charset) ||
-		kind == "application/proto")
 }
 
 // responseWriter records whether the response has begun, and sets the write deadline when it begins.
@@ -314,28 +254,28 @@ type responseWriter struct {
 }
 
 // WriteHeader sends the status and starts the write deadline.
-func (a *responseWriter) WriteHeader(status int) {
-	if !a.begun {
-		a.begun = true
+func (w *responseWriter) WriteHeader(status int) {
+	if !w.begun {
+		w.begun = true
 		// Fails only for writers without deadlines, in tests.
-		_ = http.NewResponseController(a.ResponseWriter).SetWriteDeadline(time.Now().Add(responseTimeout))
+		_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(responseTimeout))
 	}
-	a.ResponseWriter.WriteHeader(status)
+	w.ResponseWriter.WriteHeader(status)
 }
 
 // Write sends the status first if that has not happened.
-func (a *responseWriter) Write(p []byte) (int, error) {
-	if !a.begun {
-		a.WriteHeader(http.StatusOK)
+func (w *responseWriter) Write(p []byte) (int, error) {
+	if !w.begun {
+		w.WriteHeader(http.StatusOK)
 	}
-	return a.ResponseWriter.Write(p)
+	return w.ResponseWriter.Write(p)
 }
 
 // Hijack takes over the connection for a WebSocket.
-func (a *responseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	a.begun = true
-	return http.NewResponseController(a.ResponseWriter).Hijack()
+func (w *responseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	w.begun = true
+	return http.NewResponseController(w.ResponseWriter).Hijack()
 }
 
 // Unwrap supports http.ResponseController.
-func (a *responseWriter) Unwrap() http.ResponseWriter { return a.ResponseWriter }
+func (w *responseWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }

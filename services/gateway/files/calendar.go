@@ -18,16 +18,18 @@ import (
 // /v1/workspaces/{workspace}/sessions/{id}.ics. Ids contain no dot.
 const calendarSuffix = ".ics"
 
+const typeCalendar = "text/calendar; charset=utf-8"
+
 // CalendarOr serves the calendar file of a session and passes other requests to
 // next, because both addresses match the same pattern.
 func (fl *Files) CalendarOr(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		id, calendar := strings.CutSuffix(r.PathValue("session"), calendarSuffix)
-		if !calendar {
+		id, isCalendar := strings.CutSuffix(r.PathValue("session"), calendarSuffix)
+		if !isCalendar {
 			next.ServeHTTP(w, r)
 			return
 		}
-		if err := fl.calendar(w, r, r.PathValue("workspace"), id); err != nil {
+		if err := fl.serveCalendar(w, r, r.PathValue("workspace"), id); err != nil {
 			fl.Replies.Refuse(w, r, err)
 		}
 	})
@@ -35,49 +37,50 @@ func (fl *Files) CalendarOr(next http.Handler) http.Handler {
 
 // OwnTasks serves the reader's tasks in an initiative as a calendar file.
 func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
-	h := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
-	c := access.CallerFrom(r.Context())
-	v, err := rpc.GetInitiative.Call(r.Context(), fl.API, &apiv1.GetInitiativeRequest{
-		Workspace: h.Workspace, Initiative: h.Initiative,
+	target := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
+	participant := access.CallerFrom(r.Context()).ParticipantIn(target)
+	group, err := rpc.GetInitiative.Call(r.Context(), fl.API, &apiv1.GetInitiativeRequest{
+		Workspace: target.Workspace, Initiative: target.Initiative,
 	})
 	if err != nil {
 		return err
 	}
 
-	address := access.FromContext(r.Context()).Base + (&url.URL{
-		Path: "/w/" + h.Workspace + "/i/" + h.Initiative,
-	}).EscapedPath()
-	reply.SetAttachment(w, h.Initiative, "ics")
-	reply.WriteBytes(
-		w, http.StatusOK, "text/calendar; charset=utf-8",
-		calendar.Tasks(access.PageLanguage(w, r), h.Workspace, c.ParticipantIn(h), address, v, time.Now()),
-	)
+	address := pageURL(r, "/w/"+target.Workspace+"/i/"+target.Initiative)
+	data := calendar.Tasks(access.PageLanguage(w, r), target.Workspace, participant, address, group, time.Now())
+
+	reply.SetAttachment(w, target.Initiative, "ics")
+	reply.WriteBytes(w, http.StatusOK, typeCalendar, data)
 
 	return nil
 }
 
-// calendar serves a session as a calendar file.
+// serveCalendar serves a session as a calendar file.
 //
 // Refusal: gateway/no-day (no day is fixed for the session).
-func (fl *Files) calendar(w http.ResponseWriter, r *http.Request, workspace, id string) error {
-	v, err := rpc.GetSession.Call(r.Context(), fl.API, &apiv1.GetSessionRequest{
+func (fl *Files) serveCalendar(w http.ResponseWriter, r *http.Request, workspace, id string) error {
+	view, err := rpc.GetSession.Call(r.Context(), fl.API, &apiv1.GetSessionRequest{
 		Workspace: workspace, Session: id,
 	})
 	if err != nil {
 		return err
 	}
 
-	address := access.FromContext(r.Context()).Base + (&url.URL{Path: "/w/" + workspace + "/s/" + id}).EscapedPath()
-	if s := v.GetSession(); s.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
-		s.Title = calendar.CalledOffTitle(access.PageLanguage(w, r), s.Title)
+	address := pageURL(r, "/w/"+workspace+"/s/"+id)
+	if session := view.GetSession(); session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
+		session.Title = calendar.CalledOffTitle(access.PageLanguage(w, r), session.Title)
 	}
 
-	data, ok := calendar.Calendar(workspace, v, address, time.Now())
+	data, ok := calendar.Calendar(workspace, view, address, time.Now())
 	if !ok {
 		return decider.Refuse("gateway/no-day")
 	}
 
 	reply.SetAttachment(w, id, "ics")
-	reply.WriteBytes(w, http.StatusOK, "text/calendar; charset=utf-8", data)
+	reply.WriteBytes(w, http.StatusOK, typeCalendar, data)
 	return nil
+}
+
+func pageURL(r *http.Request, path string) string {
+	return access.FromContext(r.Context()).Base + (&url.URL{Path: path}).EscapedPath()
 }

@@ -33,8 +33,8 @@ import (
 const historyFile = "history.txt"
 
 // CheckpointRoutes registers the routes for checkpoints.
-func (fl *Files) CheckpointRoutes(handle func(pattern string, h func(http.ResponseWriter, *http.Request) error)) {
-	read := newExportQueue(exportsAtOnce, exportsWaiting)
+func (fl *Files) CheckpointRoutes(handle func(pattern string, handler Handler)) {
+	queue := newExportQueue(exportsAtOnce, exportsWaiting)
 
 	handle("GET /v1/workspaces/{workspace}/checkpoint", func(w http.ResponseWriter, r *http.Request) error {
 		if err := fl.requireMember(r); err != nil {
@@ -43,15 +43,15 @@ func (fl *Files) CheckpointRoutes(handle func(pattern string, h func(http.Respon
 
 		since, err := strconv.ParseUint(r.URL.Query().Get("since"), 10, 63)
 		if err != nil && r.URL.Query().Has("since") {
-			return decider.Refuse("gateway/bad-parameter", "parameter", "since")
+			return badParameter("since")
 		}
 
-		standing, err := fl.Checkpoint(r.Context(), r.PathValue("workspace"), since)
+		checkpoint, err := fl.Checkpoint(r.Context(), r.PathValue("workspace"), since)
 		if err != nil {
 			return err
 		}
 
-		reply.WriteJSON(w, http.StatusOK, standing)
+		reply.WriteJSON(w, http.StatusOK, checkpoint)
 		return nil
 	})
 
@@ -60,13 +60,13 @@ func (fl *Files) CheckpointRoutes(handle func(pattern string, h func(http.Respon
 			return err
 		}
 
-		return read.run(w, r, func() error {
-			var b bytes.Buffer
-			if err := fl.History(r.Context(), r.PathValue("workspace"), &b); err != nil {
+		return queue.run(w, r, func() error {
+			var hashes bytes.Buffer
+			if err := fl.History(r.Context(), r.PathValue("workspace"), &hashes); err != nil {
 				return err
 			}
 			reply.SetAttachment(w, r.PathValue("workspace")+"-history", "txt")
-			reply.WriteBytes(w, http.StatusOK, "text/plain; charset=utf-8", b.Bytes())
+			reply.WriteBytes(w, http.StatusOK, "text/plain; charset=utf-8", hashes.Bytes())
 			return nil
 		})
 	})
@@ -83,14 +83,13 @@ func (fl *Files) RecordStanding(r *http.Request) (*history.Standing, error) {
 // requireMember refuses callers who are not members of the department, and
 // every caller if checkpoints are not configured.
 func (fl *Files) requireMember(r *http.Request) error {
-	c, workspace := access.CallerFrom(r.Context()), r.PathValue("workspace")
+	caller, workspace := access.CallerFrom(r.Context()), r.PathValue("workspace")
+	isMember := slices.ContainsFunc(caller.Memberships, func(m *apiv1.Membership) bool { return m.Workspace == workspace })
+
 	switch {
-	case !c.Authenticated():
+	case !caller.Authenticated():
 		return decider.Refuse("account/signed-out")
-	case c.GrantIn(access.InitiativeRef{Workspace: workspace}) < apiv1.Grant_GRANT_READ &&
-		!slices.ContainsFunc(c.Memberships, func(m *apiv1.Membership) bool {
-			return m.Workspace == workspace
-		}):
+	case !isMember && caller.GrantIn(access.InitiativeRef{Workspace: workspace}) < apiv1.Grant_GRANT_READ:
 		return decider.Refuse("gateway/not-permitted", "method", "Checkpoint")
 	case fl.Checkpoint == nil || fl.History == nil:
 		return decider.Refuse("gateway/not-found")
@@ -107,15 +106,15 @@ func (fl *Files) checkpoints(ctx context.Context, workspaces []string) string {
 	}
 
 	text := ""
-	for _, ws := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
-		s, err := fl.Checkpoint(ctx, ws, 0)
+	for _, workspace := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
+		signed, err := fl.Checkpoint(ctx, workspace, 0)
 		if err != nil {
 			return ""
 		}
 		if text == "" {
-			text = s.Key + "\n"
+			text = signed.Key + "\n"
 		}
-		text += "\n" + s.Checkpoint
+		text += "\n" + signed.Checkpoint
 	}
 
 	return text
@@ -129,33 +128,32 @@ type dailyCheckpoints struct {
 	byDepartment map[string]string // checkpoint by department
 }
 
-func (fl *Files) checkpointsOfToday(ctx context.Context, entries []*feedv1.NumberedEntry) string {
+func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.NumberedEntry) string {
 	var workspaces []string
-	for _, e := range entries {
-		workspaces = append(workspaces, e.Entry.Workspace)
+	for _, entry := range entries {
+		workspaces = append(workspaces, entry.Entry.Workspace)
 	}
 
-	d := &fl.dailyCheckpoints
-	d.mu.Lock()
-	defer d.mu.Unlock()
+	cache := &fl.dailyCheckpoints
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
 
-	if today := time.Now().UTC().Format(time.DateOnly); d.day != today {
-		d.day, d.byDepartment = today, map[string]string{}
+	if today := time.Now().UTC().Format(time.DateOnly); cache.day != today {
+		cache.day, cache.byDepartment = today, map[string]string{}
 	}
 
-	key := ""
-	text := ""
-	for _, ws := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
-		if d.byDepartment[ws] == "" {
-			d.byDepartment[ws] = fl.checkpoints(ctx, []string{ws})
+	var key, text string
+	for _, workspace := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
+		if cache.byDepartment[workspace] == "" {
+			cache.byDepartment[workspace] = fl.checkpoints(ctx, []string{workspace})
 		}
 
-		public, signed, _ := strings.Cut(d.byDepartment[ws], "\n\n")
-		if signed == "" || key != "" && public != key { // signing is not available
+		publicKey, signed, _ := strings.Cut(cache.byDepartment[workspace], "\n\n")
+		if signed == "" || key != "" && publicKey != key { // signing is not available
 			return ""
 		}
 		if key == "" {
-			key, text = public, public+"\n"
+			key, text = publicKey, publicKey+"\n"
 		}
 
 		text += "\n" + signed
@@ -171,12 +169,12 @@ func (fl *Files) MinutesCheckpoint(r *http.Request, workspace string) *doc.Check
 		return nil
 	}
 
-	s, err := fl.Checkpoint(r.Context(), workspace, 0)
+	signed, err := fl.Checkpoint(r.Context(), workspace, 0)
 	if err != nil {
 		return nil
 	}
 
-	text := s.Key + "\n\n" + s.Checkpoint
+	text := signed.Key + "\n\n" + signed.Checkpoint
 	picture, err := rpc.DrawQR(text)
 	if err != nil {
 		return nil

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
@@ -49,7 +50,7 @@ const (
 )
 
 // documentTypes maps a kind to its content type and file extension.
-var documentTypes = map[eventv1.DocumentKind][2]string{
+var documentTypes = map[eventv1.DocumentKind]struct{ contentType, extension string }{
 	eventv1.DocumentKind_DOCUMENT_KIND_JPEG: {"image/jpeg", "jpg"},
 	eventv1.DocumentKind_DOCUMENT_KIND_PNG:  {"image/png", "png"},
 	eventv1.DocumentKind_DOCUMENT_KIND_PDF:  {"application/pdf", "pdf"},
@@ -57,58 +58,60 @@ var documentTypes = map[eventv1.DocumentKind][2]string{
 
 // ServeDocument serves the content of a document, with the content type that was detected at the upload.
 func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
-	ws, id := r.PathValue("workspace"), r.PathValue("session")
 	number, err := strconv.ParseUint(r.PathValue("number"), 10, 32)
 	if err != nil || number == 0 {
 		return decider.Refuse("gateway/not-found")
 	}
 
-	if err := fl.API.Permit(r.Context(), &apiv1.GetSessionRequest{Workspace: ws, Session: id}); err != nil {
+	ctx, workspace, sessionID := r.Context(), r.PathValue("workspace"), r.PathValue("session")
+	if err := fl.API.Permit(ctx, &apiv1.GetSessionRequest{Workspace: workspace, Session: sessionID}); err != nil {
 		return err
 	}
 
-	// Pictures of a session show people.
-	if initiative, _, _ := strings.Cut(id, ":"); access.CallerFrom(r.Context()).Evaluates(
-		access.InitiativeRef{Workspace: ws, Initiative: initiative},
-	) {
+	initiative, _, _ := strings.Cut(sessionID, ":")
+	caller, target := access.CallerFrom(ctx), access.InitiativeRef{Workspace: workspace, Initiative: initiative}
+	if caller.Evaluates(target) { // pictures of a session show people
 		return decider.Refuse("evidence/minutes-of-the-group")
 	}
 
-	d, err := rpc.Document.Unredacted(r.Context(), fl.API, &apiv1.DocumentRequest{
-		Workspace: ws, Session: id, Number: uint32(number),
-	})
+	document, err := fl.queryDocument(ctx, workspace, sessionID, uint32(number))
 	if err != nil {
 		return err
 	}
-
-	if d.File == "" {
+	if document.File == "" {
 		return decider.Refuse("session/document-gone")
 	}
 
-	content, err := fl.Documents.Get(ws, id, d.File, d.Key)
+	content, err := fl.Documents.Get(workspace, sessionID, document.File, document.Key)
 	if err != nil {
 		return err
 	}
 
-	if c, h := access.CallerFrom(r.Context()), access.Target(&apiv1.GetSessionRequest{
-		Workspace: ws, Session: id,
-	}); c.ReadsAsAdministrator(h) {
-		fl.Guard.LogAccess(r.Context(), c, &peoplev1.Opened{
-			Workspace: ws, Initiative: h.Initiative, Kind: access.LogDocument, About: id, Administers: true,
+	if caller.ReadsAsAdministrator(target) {
+		fl.Guard.LogAccess(ctx, caller, &peoplev1.Opened{
+			Workspace: workspace, Initiative: initiative, Kind: access.LogDocument, About: sessionID, Administers: true,
 		})
 	}
 
-	form := documentTypes[d.Kind]
-	h := w.Header()
-	h.Set("Content-Security-Policy", documentPolicy)
-	h.Set("Content-Disposition", `attachment; filename="tavolo-`+strconv.FormatUint(number, 10)+"."+form[1]+`"`)
-	reply.WriteBytes(w, http.StatusOK, cmp.Or(form[0], "application/octet-stream"), content)
+	format := documentTypes[document.Kind]
+	w.Header().Set("Content-Security-Policy", documentPolicy)
+	reply.SetAttachment(w, "tavolo-"+strconv.FormatUint(number, 10), format.extension)
+	reply.WriteBytes(w, http.StatusOK, cmp.Or(format.contentType, "application/octet-stream"), content)
 
 	return nil
 }
 
-// sentDocument is an uploaded form.
-type sentDocument struct {
+// queryDocument returns the files of a session, and the file and key of one document unless number is 0.
+func (fl *Files) queryDocument(
+	ctx context.Context, workspace, sessionID string, number uint32,
+) (*apiv1.DocumentResponse, error) {
+	return rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{
+		Workspace: workspace, Session: sessionID, Number: number,
+	})
+}
+
+// documentForm is an uploaded form.
+type documentForm struct {
 	Command, Title string
 	content        []byte
 }
@@ -117,79 +120,83 @@ type sentDocument struct {
 // page can show its fields.
 //
 // Refusals: session/document-too-large, session/document-missing, those of documents.Look and of the session.
-func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1.Receipt, sentDocument, error) {
-	ctx, c, ws, id := r.Context(), access.CallerFrom(r.Context()), r.PathValue("workspace"), r.PathValue("session")
-	add := &commandv1.AddDocument{Workspace: ws, Session: id}
-	h := access.Target(add)
-
-	if !c.Authenticated() {
-		return nil, sentDocument{}, decider.Refuse("account/signed-out")
+func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1.Receipt, documentForm, error) {
+	ctx, caller := r.Context(), access.CallerFrom(r.Context())
+	add := &commandv1.AddDocument{Workspace: r.PathValue("workspace"), Session: r.PathValue("session")}
+	target := access.Target(add)
+	if !caller.Authenticated() {
+		return nil, documentForm{}, decider.Refuse("account/signed-out")
 	}
-	if c.GrantIn(h) < apiv1.Grant_GRANT_TAKE_PART { // before the file is read
-		return nil, sentDocument{}, decider.Refuse("gateway/not-permitted", "method", "AddDocument")
+	if caller.GrantIn(target) < apiv1.Grant_GRANT_TAKE_PART { // before the file is read
+		return nil, documentForm{}, decider.Refuse("gateway/not-permitted", "method", string(proto.MessageName(add).Name()))
 	}
 
-	sent, err := fl.readDocumentForm(w, r)
+	form, err := fl.readDocumentForm(w, r)
 	if err != nil {
-		return nil, sent, err
+		return nil, form, err
 	}
 
-	if len(sent.content) == 0 {
-		return nil, sent, decider.Refuse("session/document-missing")
-	}
-
-	kind, content, err := documents.Look(sent.content)
+	kind, content, err := documents.Look(form.content)
 	if err != nil {
-		return nil, sent, err
+		return nil, form, err
 	}
 
-	sum := sha256.Sum256(sent.content)
-	command, whole := forms.CommandID(sent.Command, "document", sent.Title+"\n"+string(sum[:]))
-	if !whole {
-		return nil, sent, decider.Refuse("gateway/command-id")
+	hash := sha256.Sum256(form.content)
+	id, ok := forms.CommandID(form.Command, "document", form.Title+"\n"+string(hash[:]))
+	if !ok {
+		return nil, form, decider.Refuse("gateway/command-id")
 	}
 
-	add.By, add.Title, add.Kind, add.Bytes = c.ParticipantIn(h), rpc.ClearText(sent.Title), kind, uint32(len(content))
-	cmd := &commandv1.Command{
-		Id: command, Actor: c.Actor(h), Correlation: bus.Correlation(ctx),
+	add.By, add.Title = caller.ParticipantIn(target), rpc.ClearText(form.Title)
+	add.Kind, add.Bytes = kind, uint32(len(content))
+	receipt, err := fl.storeAndRecord(ctx, content, &commandv1.Command{
+		Id: id, Actor: caller.Actor(target), Correlation: bus.Correlation(ctx),
 		Of: &commandv1.Command_AddDocument{AddDocument: add},
-	}
+	})
+
+	return receipt, form, err
+}
+
+// storeAndRecord stores the content of a document and then records its command. It removes the file again unless the
+// record may name it.
+func (fl *Files) storeAndRecord(
+	ctx context.Context, content []byte, cmd *commandv1.Command,
+) (*commandv1.Receipt, error) {
 	if _, _, err := aggregate.Of(cmd); err != nil { // refuses ids that would change the path
-		return nil, sent, err
+		return nil, err
 	}
 
-	file, key, err := fl.Documents.Put(ws, id, content)
+	add := cmd.GetAddDocument()
+	file, key, err := fl.Documents.Put(add.Workspace, add.Session, content)
 	if err != nil {
-		return nil, sent, err
+		return nil, err
 	}
 
 	add.File, add.Key = file, rpc.ClearText(key)
-	receipt, err := fl.API.Send(ctx, ws, cmd)
-	if err != nil && !reply.IsTemporary(fl.Replies.RefusalFor(ctx, err).Code) {
-		return nil, sent, errors.Join(err, fl.Documents.Remove(ws, id, file))
+	receipt, err := fl.API.Send(ctx, add.Workspace, cmd)
+	if err != nil && reply.IsTemporary(fl.Replies.RefusalFor(ctx, err).Code) {
+		return nil, err // the command may have been recorded
 	}
-
-	if err != nil { // the command may have been recorded, so the file stays
-		return nil, sent, err
+	if err != nil {
+		return nil, errors.Join(err, fl.Documents.Remove(add.Workspace, add.Session, file))
 	}
 
 	// A form sent twice is one command, and the record names the file of the first upload.
-	needed, err := rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{Workspace: ws, Session: id})
-	if err == nil && !slices.Contains(needed.Files, file) {
-		err = fl.Documents.Remove(ws, id, file)
-		if err != nil {
-			fl.Logger.Warn("gateway: a file that nobody needs could not be removed", "workspace", ws, "error", err)
+	recorded, err := fl.queryDocument(ctx, add.Workspace, add.Session, 0)
+	if err == nil && !slices.Contains(recorded.Files, file) {
+		if err := fl.Documents.Remove(add.Workspace, add.Session, file); err != nil {
+			fl.Logger.Warn("gateway: failed to remove the file of a repeated upload", "workspace", add.Workspace, "error", err)
 		}
 	}
 
-	return receipt, sent, nil
+	return receipt, nil
 }
 
 // readDocumentForm parses a multipart form.
-func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (sent sentDocument, err error) {
-	kind, params, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
-	if err != nil || kind != "multipart/form-data" {
-		return sent, decider.Refuse("gateway/content-type")
+func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form documentForm, err error) {
+	mediaType, params, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if err != nil || mediaType != "multipart/form-data" {
+		return form, decider.Refuse("gateway/content-type")
 	}
 
 	data, err := fl.Edge.Read(w, r, session.DocumentBytesMost+documentFormBytes, documentTimeout)
@@ -198,10 +205,11 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (sent 
 		if decider.CodeOf(err) == "gateway/too-large" {
 			err = tooLargeDocument(max(r.ContentLength, session.DocumentBytesMost+1))
 		}
-		return sent, err
+		return form, err
 	}
 
-	for parts := multipart.NewReader(bytes.NewReader(data), params["boundary"]); ; {
+	parts := multipart.NewReader(bytes.NewReader(data), params["boundary"])
+	for {
 		part, err := parts.NextPart()
 		if err == io.EOF {
 			break
@@ -213,55 +221,56 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (sent 
 		}
 
 		if err != nil {
-			return sent, decider.Refuse("gateway/unreadable", "encoding", "form")
+			return form, decider.Refuse("gateway/unreadable", "encoding", "form")
 		}
 
 		switch part.FormName() {
 		case access.FieldPerson:
 			if err := access.FromContext(r.Context()).ForPerson(string(value)); err != nil {
-				return sent, err
+				return form, err
 			}
 		case "command":
-			sent.Command = typed.Line(string(value))
+			form.Command = typed.Line(string(value))
 		case "text":
-			sent.Title = typed.Line(string(value))
+			form.Title = typed.Line(string(value))
 		case "file":
-			sent.content = value
+			form.content = value
 		}
 	}
 
-	if len(sent.content) > session.DocumentBytesMost {
-		return sent, tooLargeDocument(int64(len(sent.content)))
+	if len(form.content) == 0 {
+		return form, decider.Refuse("session/document-missing")
+	}
+	if len(form.content) > session.DocumentBytesMost {
+		return form, tooLargeDocument(int64(len(form.content)))
 	}
 
-	return sent, nil
+	return form, nil
 }
 
 func tooLargeDocument(size int64) error {
-	const mega = 1 << 20
+	const megabyte = 1 << 20
 	return decider.Refuse(
-		"session/document-too-large", "most", strconv.Itoa(session.DocumentBytesMost/mega),
-		"size", strconv.FormatInt((size+mega-1)/mega, 10),
+		"session/document-too-large", "most", strconv.Itoa(session.DocumentBytesMost/megabyte),
+		"size", strconv.FormatInt((size+megabyte-1)/megabyte, 10),
 	)
 }
 
 // RemoveWithdrawnDocuments deletes the withdrawn files of a session to free disk space. Their keys are already deleted,
 // so a failure leaks nothing and RemoveAllWithdrawnDocuments tries again.
-func (fl *Files) RemoveWithdrawnDocuments(ctx context.Context, workspace, session string) {
+func (fl *Files) RemoveWithdrawnDocuments(ctx context.Context, workspace, sessionID string) {
 	if fl.Documents == nil {
 		return
 	}
 
-	d, err := rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{Workspace: workspace, Session: session})
-	for _, file := range d.Withdrawn {
-		err = errors.Join(err, fl.Documents.Remove(workspace, session, file))
+	files, err := fl.queryDocument(ctx, workspace, sessionID, 0)
+	for _, file := range files.Withdrawn {
+		err = errors.Join(err, fl.Documents.Remove(workspace, sessionID, file))
 	}
 
 	if err != nil && ctx.Err() == nil {
-		fl.Logger.Warn(
-			"gateway: documents that were withdrawn are still on the disk, without their keys; they are removed later",
-			"workspace", workspace, "error", err,
-		)
+		fl.Logger.Warn("gateway: failed to remove the files of withdrawn documents; their keys are destroyed",
+			"workspace", workspace, "error", err)
 	}
 }
 
@@ -271,23 +280,26 @@ func (fl *Files) RemoveAllWithdrawnDocuments() {
 		return
 	}
 
-	for tick := time.NewTicker(documentCleanupInterval); ; {
-		all, err := fl.Documents.Sessions()
+	tick := time.NewTicker(documentCleanupInterval)
+	defer tick.Stop()
+
+	for {
+		sessionsByWorkspace, err := fl.Documents.Sessions()
 		if err != nil {
-			fl.Logger.Warn("gateway: the documents of meetings could not be listed", "error", err)
+			fl.Logger.Warn("gateway: failed to list the documents of meetings", "error", err)
 		}
 
-		for workspace, sessions := range all {
-			for _, s := range sessions {
+		for workspace, sessions := range sessionsByWorkspace {
+			for _, sessionID := range sessions {
 				if fl.Ctx.Err() == nil {
-					fl.RemoveWithdrawnDocuments(bus.WithCorrelation(fl.Ctx, uuid.Must(uuid.NewV7()).String()), workspace, s)
+					ctx := bus.WithCorrelation(fl.Ctx, uuid.Must(uuid.NewV7()).String())
+					fl.RemoveWithdrawnDocuments(ctx, workspace, sessionID)
 				}
 			}
 		}
 
 		select {
 		case <-fl.Ctx.Done():
-			tick.Stop()
 			return
 		case <-tick.C:
 		}

@@ -26,7 +26,7 @@ type exportSteps struct {
 var progressID = regexp.MustCompile(`^[0-9a-f-]{36}$`)
 
 // follow removes ?progress= from a request and counts its steps until end is called.
-func (p *exportProgress) follow(r *http.Request) (without *http.Request, end func()) {
+func (p *exportProgress) follow(r *http.Request) (stripped *http.Request, end func()) {
 	values := r.URL.Query()
 	id := values.Get("progress")
 	if !progressID.MatchString(id) {
@@ -34,10 +34,10 @@ func (p *exportProgress) follow(r *http.Request) (without *http.Request, end fun
 	}
 
 	values.Del("progress")
-	u := *r.URL
-	u.RawQuery = values.Encode()
+	address := *r.URL
+	address.RawQuery = values.Encode()
 	r = r.WithContext(export.WithProgress(r.Context(), func(done, all int) { p.set(id, exportSteps{done, all}) }))
-	r.URL = &u
+	r.URL = &address
 	p.set(id, exportSteps{})
 
 	return r, func() {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"testing"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -46,14 +45,14 @@ func TestExportProgressCountsAnsweredRequests(t *testing.T) {
 	t.Parallel()
 
 	const id = "0198a7c2-1111-7abc-8def-0123456789ab"
-	p := &exportProgress{}
+	tracker := &exportProgress{}
 
 	progress := func() string {
 		r := httptest.NewRequest(http.MethodGet, "/v1/export/progress/"+id, nil)
 		r.SetPathValue("id", id)
 
 		w := httptest.NewRecorder()
-		if err := p.show(w, r); err != nil {
+		if err := tracker.show(w, r); err != nil {
 			return err.Error()
 		}
 
@@ -66,29 +65,30 @@ func TestExportProgressCountsAnsweredRequests(t *testing.T) {
 	}
 
 	unknown := progress()
-	r, end := p.follow(httptest.NewRequest(http.MethodGet, "/v1/export/findings.csv?place=nation&progress="+id, nil))
+	r, end := tracker.follow(httptest.NewRequest(http.MethodGet, "/v1/export/findings.csv?place=nation&progress="+id, nil))
 	if r.URL.RawQuery != "place=nation" {
-		t.Errorf("the file has the address %s", r.URL)
+		t.Errorf("query of the file = %q, want place=nation", r.URL.RawQuery)
 	}
 
-	ask := stepQueries{progress: progress, seen: make(chan string, 3)}
-	if _, err := export.GatherFor(r.Context(), ask, &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{}}, "findings"); err != nil {
+	queries := stepQueries{progress: progress, seen: make(chan string, 3)}
+	req := &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{}}
+	if _, err := export.GatherFor(r.Context(), queries, req, "findings"); err != nil {
 		t.Fatal(err)
 	}
 
 	end()
-	close(ask.seen)
+	close(queries.seen)
 
-	seen := slices.Collect(func(yield func(string) bool) {
-		for s := range ask.seen {
-			yield(s)
-		}
-	})
+	var seen []string
+	for step := range queries.seen {
+		seen = append(seen, step)
+	}
+
 	// Two requests run at the same time, so the second may begin before or after the first is answered.
 	if len(seen) != 3 || seen[0] != "0 of 2" || seen[1] != "0 of 2" && seen[1] != "1 of 2" || seen[2] != "2 of 2" {
-		t.Errorf("a reader saw %q", seen)
+		t.Errorf("progress = %q, want 0 of 2, then 0 or 1 of 2, then 2 of 2", seen)
 	}
 	if after := progress(); after != unknown || after == "0 of 0" {
-		t.Errorf("after the file: %q, before it: %q", after, unknown)
+		t.Errorf("progress after the file = %q, want %q as before it", after, unknown)
 	}
 }

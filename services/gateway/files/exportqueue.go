@@ -10,36 +10,36 @@ import (
 
 // exportQueue runs a few requests at once, queues a few more and refuses the rest at once, because a waiting request
 // occupies a slot of the whole gateway.
-type exportQueue struct{ slots, queue chan struct{} }
+type exportQueue struct{ slots, waiting chan struct{} }
 
 func newExportQueue(atOnce, waiting int) *exportQueue {
 	return &exportQueue{make(chan struct{}, atOnce), make(chan struct{}, waiting)}
 }
 
-// run runs a function when the lane has a free slot. Refusals: gateway/exports-busy.
-func (l *exportQueue) run(w http.ResponseWriter, r *http.Request, run func() error) error {
+// run runs a function when the queue has a free slot. Refusals: gateway/exports-busy.
+func (q *exportQueue) run(w http.ResponseWriter, r *http.Request, export func() error) error {
 	select {
-	case l.slots <- struct{}{}:
+	case q.slots <- struct{}{}:
 	default:
 		select {
-		case l.queue <- struct{}{}:
+		case q.waiting <- struct{}{}:
 		default:
 			w.Header().Set("Retry-After", exportRetryAfter)
 			return decider.Refuse("gateway/exports-busy")
 		}
 
 		select {
-		case l.slots <- struct{}{}:
-			<-l.queue
+		case q.slots <- struct{}{}:
+			<-q.waiting
 		case <-r.Context().Done():
-			<-l.queue
+			<-q.waiting
 			return r.Context().Err()
 		}
 	}
 
-	defer func() { <-l.slots }()
+	defer func() { <-q.slots }()
 
-	return run()
+	return export()
 }
 
 // exportLanguage returns the language of the labels; easy Italian uses the Italian ones.

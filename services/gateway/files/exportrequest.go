@@ -1,7 +1,9 @@
 package files
 
 import (
+	"cmp"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -17,89 +19,87 @@ import (
 
 // ExportRequest parses the request for a file or a report of a workspace.
 func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
-	p, err := parsePeriod(r)
+	parameters := r.URL.Query()
+	for name, values := range parameters {
+		if !slices.Contains(exportParameters, name) {
+			return nil, unknownParameter(exportParameters)
+		}
+		if len(values) != 1 {
+			return nil, badParameter(name)
+		}
+	}
+
+	period, err := parsePeriod(parameters)
 	if err != nil {
 		return nil, err
 	}
 
-	q, out := r.URL.Query(), &apiv1.ListRoleLedgerRequest{
-		Workspace: r.PathValue("workspace"), Period: p, Initiative: r.URL.Query().Get("initiative"),
-	}
-	for name, x := range map[string]struct {
-		codes map[string]int32
-		set   func(int32)
-	}{
-		"scope": {eventv1.Scope_value, func(n int32) { out.Scope = eventv1.Scope(n) }},
-		"area":  {eventv1.Area_value, func(n int32) { out.Area = eventv1.Area(n) }},
-		"stage": {eventv1.Stage_value, func(n int32) { out.Stage = eventv1.Stage(n) }},
-		"kind":  {eventv1.SessionKind_value, func(n int32) { out.Kind = eventv1.SessionKind(n) }},
-	} {
-		if code := q.Get(name); code != "" {
-			n, known := x.codes[code]
-			if !known {
-				return nil, decider.Refuse("gateway/bad-parameter", "parameter", name)
-			}
-			x.set(n)
+	enum := func(name string, codes map[string]int32) int32 {
+		number, known := codes[parameters.Get(name)]
+		if !known && parameters.Get(name) != "" {
+			err = badParameter(name)
 		}
+		return number
+	}
+	req := &apiv1.ListRoleLedgerRequest{
+		Workspace: r.PathValue("workspace"), Period: period, Initiative: parameters.Get("initiative"),
+		Scope: eventv1.Scope(enum("scope", eventv1.Scope_value)),
+		Area:  eventv1.Area(enum("area", eventv1.Area_value)),
+		Stage: eventv1.Stage(enum("stage", eventv1.Stage_value)),
+		Kind:  eventv1.SessionKind(enum("kind", eventv1.SessionKind_value)),
+	}
+	if err != nil {
+		return nil, err
 	}
 
-	return out, nil
+	return req, nil
+}
+
+// exportParameters lists the parameters that files and reports accept. as_of is the former name of asOf.
+var exportParameters = []string{
+	"from", "to", "asOf", "as_of", "knownAt", "who", "initiative", "scope", "area", "stage", "kind", "lang",
 }
 
 // parsePeriod parses the period of a file or a report: from and to are days in UTC, both included, or instants. The
 // record of a day is read at its last second, as on the command line: what holds from the next midnight is not in it.
-func parsePeriod(r *http.Request) (*apiv1.EvidencePeriod, error) {
-	q := r.URL.Query()
-	for name, values := range q {
-		if !slices.Contains(periodParameters, name) {
-			return nil, decider.Refuse("gateway/unknown-parameter", "known", strings.Join(periodParameters, ", "))
-		}
-		if len(values) != 1 {
-			return nil, decider.Refuse("gateway/bad-parameter", "parameter", name)
-		}
-	}
-
-	p := &apiv1.EvidencePeriod{Who: q.Get("who"), CaughtUp: true}
-
-	last := func(at, end time.Time) *timestamppb.Timestamp {
-		if end.After(at) {
-			end = end.Add(-time.Second)
-		}
-		return timestamppb.New(end)
-	}
-
-	if p.Who == "" {
-		p.Who = evidence.Strict
-	}
-
-	for name, set := range map[string]func(from, end time.Time){
-		"from":    func(from, _ time.Time) { p.From = timestamppb.New(from) },
-		"to":      func(_, end time.Time) { p.To = timestamppb.New(end) },
-		"as_of":   func(at, end time.Time) { p.AsOf = last(at, end) }, // the former name of asOf
-		"asOf":    func(at, end time.Time) { p.AsOf = last(at, end) },
-		"knownAt": func(at, end time.Time) { p.KnownAt = last(at, end) },
-	} {
-		text := q.Get(name)
+func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error) {
+	// instant parses a parameter. A day stands for its midnight plus intoDay.
+	instant := func(name string, intoDay time.Duration) *timestamppb.Timestamp {
+		text := parameters.Get(name)
 		if text == "" {
-			continue
+			return nil
 		}
 
-		at, ok := rpc.ParseInstant(text)
+		parsed, ok := rpc.ParseInstant(text)
 		if !ok {
-			return nil, decider.Refuse("gateway/bad-parameter", "parameter", name)
+			err = badParameter(name)
 		}
-
-		end := at
 		if len(text) == len(time.DateOnly) {
-			end = at.AddDate(0, 0, 1)
+			parsed = parsed.Add(intoDay)
 		}
 
-		set(at, end)
+		return timestamppb.New(parsed)
 	}
 
-	if q.Get("asOf") != "" && q.Get("as_of") != "" && q.Get("asOf") != q.Get("as_of") {
-		return nil, decider.Refuse("gateway/bad-parameter", "parameter", "as_of")
+	const endOfDay, lastSecond = 24 * time.Hour, 24*time.Hour - time.Second
+	period = &apiv1.EvidencePeriod{
+		Who: cmp.Or(parameters.Get("who"), evidence.Strict), CaughtUp: true,
+		From: instant("from", 0), To: instant("to", endOfDay),
+		AsOf: cmp.Or(instant("asOf", lastSecond), instant("as_of", lastSecond)), KnownAt: instant("knownAt", lastSecond),
 	}
 
-	return p, nil
+	asOf, formerAsOf := parameters.Get("asOf"), parameters.Get("as_of")
+	if err == nil && asOf != "" && formerAsOf != "" && asOf != formerAsOf {
+		err = badParameter("as_of")
+	}
+
+	return period, err
+}
+
+func badParameter(name string) error {
+	return decider.Refuse("gateway/bad-parameter", "parameter", name)
+}
+
+func unknownParameter(known []string) error {
+	return decider.Refuse("gateway/unknown-parameter", "known", strings.Join(known, ", "))
 }

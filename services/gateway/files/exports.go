@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"strings"
 
 	"tavolo/pkg/decider"
@@ -36,11 +36,10 @@ import (
 
 // exportFile describes a file that can be downloaded.
 type exportFile struct {
-	// kind is the content type.
-	kind string
+	contentType string
 	// table is the table in the file; "" means all tables.
 	table string
-	write func(w io.Writer, x *exportData) error
+	write func(w io.Writer, data *exportData) error
 }
 
 // exportData is the data for a file.
@@ -52,11 +51,11 @@ type exportData struct {
 }
 
 const (
-	typeXLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
-	TypeCSV  = "text/csv; charset=utf-8"
-	typeSAV  = "application/x-spss-sav"
-	typeZIP  = "application/zip"
-	popolo   = "tavolo-votes.json"
+	typeXLSX  = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+	TypeCSV   = "text/csv; charset=utf-8"
+	typeSAV   = "application/data-spss-sav"
+	typeZIP   = "application/zip"
+	votesFile = "tavolo-votes.json"
 )
 
 // exportTables lists the tables that are also available as single files.
@@ -64,43 +63,43 @@ var exportTables = []string{"roles", "departments", "table3", "findings", "decis
 
 // exportFiles maps file names to files.
 var exportFiles = func() map[string]exportFile {
-	all := map[string]exportFile{
-		"tavolo.xlsx": {typeXLSX, "", func(w io.Writer, x *exportData) error {
-			return export.WriteXLSX(w, x.doc, x.lang, true)
+	files := map[string]exportFile{
+		"tavolo.xlsx": {typeXLSX, "", func(w io.Writer, data *exportData) error {
+			return export.WriteXLSX(w, data.doc, data.lang, true)
 		}},
-		"tavolo-data.zip": {typeZIP, "", func(w io.Writer, x *exportData) error {
-			return export.WritePackage(w, x.doc, x.lang)
+		"tavolo-data.zip": {typeZIP, "", func(w io.Writer, data *exportData) error {
+			return export.WritePackage(w, data.doc, data.lang)
 		}},
-		popolo: {"application/json", "roles", func(w io.Writer, x *exportData) error {
-			return export.WritePopolo(w, x.votes)
+		votesFile: {"application/json", "roles", func(w io.Writer, data *exportData) error {
+			return export.WritePopolo(w, data.votes)
 		}},
 	}
 
-	all["events.xes"] = exportFile{"application/xml", "events", func(w io.Writer, x *exportData) error {
-		return export.WriteXES(w, x.table, x.lang)
+	files["events.xes"] = exportFile{"application/xml", "events", func(w io.Writer, data *exportData) error {
+		return export.WriteXES(w, data.table, data.lang)
 	}}
 
 	for _, table := range exportTables {
-		all[table+".csv"] = exportFile{TypeCSV, table, func(w io.Writer, x *exportData) error {
-			return export.CSV{}.Write(w, x.table)
+		files[table+".csv"] = exportFile{TypeCSV, table, func(w io.Writer, data *exportData) error {
+			return export.CSV{}.Write(w, data.table)
 		}}
-		all[table+"-it.csv"] = exportFile{TypeCSV, table, func(w io.Writer, x *exportData) error {
-			return export.CSV{Spreadsheet: true, Labels: true, Lang: export.Italian}.Write(w, x.table)
+		files[table+"-it.csv"] = exportFile{TypeCSV, table, func(w io.Writer, data *exportData) error {
+			return export.CSV{Spreadsheet: true, Labels: true, Lang: export.Italian}.Write(w, data.table)
 		}}
-		all[table+".sav"] = exportFile{typeSAV, table, func(w io.Writer, x *exportData) error {
-			return export.WriteSAV(w, x.table, x.lang, x.doc.At)
+		files[table+".sav"] = exportFile{typeSAV, table, func(w io.Writer, data *exportData) error {
+			return export.WriteSAV(w, data.table, data.lang, data.doc.At)
 		}}
 	}
 
-	return all
+	return files
 }()
 
 // These limits bound memory: each file holds its tables until it is sent.
 const (
 	// exportsAtOnce and exportsWaiting are for readers of one workspace.
 	exportsAtOnce, exportsWaiting = 4, 8
-	// manyAtOnce is for files of several departments: one with all departments takes 0.3 GB.
-	manyAtOnce = 1
+	// multiDepartmentAtOnce is for files of several departments: one with all departments takes 0.3 GB.
+	multiDepartmentAtOnce = 1
 	// openAtOnce and openWaiting are for open data, which anyone may request,
 	// so that these requests do not block evaluators.
 	openAtOnce, openWaiting = 2, 4
@@ -111,146 +110,131 @@ const (
 )
 
 // ExportRoutes registers the routes for exports, snapshots and open data.
-func (fl *Files) ExportRoutes(handle func(pattern string, h func(http.ResponseWriter, *http.Request) error)) {
-	read := newExportQueue(exportsAtOnce, exportsWaiting)
-	handle("GET /v1/workspaces/{workspace}/export/{file}", func(w http.ResponseWriter, r *http.Request) error {
-		q, err := ExportRequest(r)
-		if err == nil { // authorize before the request waits
-			err = fl.API.Permit(r.Context(), q)
-		}
-		if err != nil {
-			return err
-		}
-		return read.run(w, r, func() error { return fl.exportFile(w, r, q) })
-	})
+func (fl *Files) ExportRoutes(handle func(pattern string, handler Handler)) {
+	single := newExportQueue(exportsAtOnce, exportsWaiting)
+	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(single, ExportRequest, fl.serveExport))
+	handle("GET /v1/workspaces/{workspace}/snapshot", fl.queued(single, ExportRequest, fl.serveDepartmentSnapshot))
 
-	handle("GET /v1/workspaces/{workspace}/snapshot", func(w http.ResponseWriter, r *http.Request) error {
-		q, err := ExportRequest(r)
-		if err == nil {
-			err = fl.API.Permit(r.Context(), q)
-		}
-
-		if err != nil {
-			return err
-		}
-
-		return read.run(w, r, func() error {
-			ws := r.PathValue("workspace")
-			return fl.snapshot(w, r, q, snapshotOf{name: ws, title: ws, table: "decisions",
-				page: "w/" + url.PathEscape(ws) + "/audit",
-				file: "v1/workspaces/" + url.PathEscape(ws) + "/export/decisions.csv"})
-		})
-	})
-
-	many := newExportQueue(manyAtOnce, exportsWaiting)
+	several := newExportQueue(multiDepartmentAtOnce, exportsWaiting)
 	handle("GET /v1/table3/snapshot", func(w http.ResponseWriter, r *http.Request) error {
-		q, place, err := fl.PlaceRequest(r)
+		req, place, err := fl.PlaceRequest(r)
 		if err != nil {
 			return err
 		}
-		return many.run(w, r, func() error {
-			return fl.snapshot(w, r, q, snapshotOf{name: strings.ReplaceAll(cmp.Or(place.Code, nation), "/", "-") + "-table3",
-				title: place.title(exportLanguage(w, r)),
-				table: "table3", page: "table3", file: "v1/export/table3.csv"})
-		})
+		return several.run(w, r, func() error { return fl.servePlaceSnapshot(w, r, req, place) })
 	})
 
+	exportSeveral := fl.queued(several, fl.exportRequestForMany, fl.serveExport)
 	handle("GET /v1/export/progress/{id}", fl.exportProgress.show)
-
 	handle("GET /v1/export/{file}", func(w http.ResponseWriter, r *http.Request) error {
 		r, end := fl.exportProgress.follow(r)
 		defer end()
-		q, err := fl.exportRequestForMany(r)
-		if err == nil {
-			err = fl.API.Permit(r.Context(), q)
-		}
-		if err != nil {
-			return err
-		}
-		return many.run(w, r, func() error { return fl.exportFile(w, r, q) })
+		return exportSeveral(w, r)
 	})
 
-	open := newOpenFiles()
+	cache := newOpenDataCache()
 	handle("GET /open-data/{workspace}/download", func(w http.ResponseWriter, r *http.Request) error {
-		return open.sending.run(w, r, func() error { return fl.openData(w, r, open) })
+		return cache.sending.run(w, r, func() error { return fl.openData(w, r, cache) })
 	})
 }
 
-// exportFile writes and sends one file.
-func (fl *Files) exportFile(w http.ResponseWriter, r *http.Request, q *apiv1.ListRoleLedgerRequest) error {
+// queued returns a handler that parses and authorizes a request before it waits in a queue.
+func (fl *Files) queued(
+	queue *exportQueue, parse func(*http.Request) (*apiv1.ListRoleLedgerRequest, error),
+	serve func(http.ResponseWriter, *http.Request, *apiv1.ListRoleLedgerRequest) error,
+) Handler {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		req, err := parse(r)
+		if err != nil {
+			return err
+		}
+		if err := fl.API.Permit(r.Context(), req); err != nil {
+			return err
+		}
+
+		return queue.run(w, r, func() error { return serve(w, r, req) })
+	}
+}
+
+// serveExport writes and sends one file.
+func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest) error {
 	name := r.PathValue("file")
-	f, known := exportFiles[name]
+	file, known := exportFiles[name]
 	if !known {
 		return decider.Refuse("gateway/not-found")
 	}
 
-	ctx, ask := r.Context(), rpc.Queries{API: fl.API}
-	e, err := export.GatherFor(ctx, ask, q, f.table)
+	ctx, queries := r.Context(), rpc.Queries{API: fl.API}
+	evaluation, err := export.GatherFor(ctx, queries, req, file.table)
 	if err != nil {
 		return err
 	}
 
-	x := &exportData{lang: exportLanguage(w, r)}
-	if name == popolo {
-		if x.votes, err = export.Votes(ctx, ask, e, nil); err != nil {
+	data := &exportData{lang: exportLanguage(w, r)}
+	if name == votesFile {
+		if data.votes, err = export.Votes(ctx, queries, evaluation, nil); err != nil {
 			return err
 		}
 	}
 
-	if err := fl.release(ctx, f, e, x.votes); err != nil {
+	if err := fl.release(ctx, file, evaluation, data.votes); err != nil {
 		return err
 	}
 
-	x.doc = e.DocumentOf(f.table)
-	if f.kind == typeXLSX || f.kind == typeZIP || name == popolo { // the other formats cannot contain it
-		x.doc.Sealed = fl.checkpoints(ctx, selectedDepartments(q))
-		if x.votes != nil {
-			x.votes.Sealed = x.doc.Sealed
+	data.doc = evaluation.DocumentOf(file.table)
+	// The other formats cannot contain checkpoints.
+	if file.contentType == typeXLSX || file.contentType == typeZIP || name == votesFile {
+		data.doc.Sealed = fl.checkpoints(ctx, selectedDepartments(req))
+		if data.votes != nil {
+			data.votes.Sealed = data.doc.Sealed
 		}
 	}
 
-	if f.table != "" {
-		x.table = &x.doc.Tables[0]
+	if file.table != "" {
+		data.table = &data.doc.Tables[0]
 	}
 
-	var b bytes.Buffer
-	if err := f.write(&b, x); err != nil {
-		return err
+	var content bytes.Buffer
+	if err := file.write(&content, data); err != nil {
+		return fmt.Errorf("write %s: %w", name, err)
 	}
 
 	var opened []*peoplev1.Opened
-	c := access.CallerFrom(ctx)
-	for _, h := range access.Targets(q) {
-		if c.Account != "" && c.Evaluates(h) {
-			opened = append(opened, &peoplev1.Opened{Workspace: h.Workspace, Kind: access.LogFile, About: name})
+	caller := access.CallerFrom(ctx)
+	for _, target := range access.Targets(req) {
+		if caller.Account != "" && caller.Evaluates(target) {
+			opened = append(opened, &peoplev1.Opened{Workspace: target.Workspace, Kind: access.LogFile, About: name})
 		}
 	}
 
-	fl.Guard.LogAccess(ctx, c, opened...)
-	stem, end, _ := strings.Cut(cmp.Or(r.PathValue("workspace"), "tavolo-departments")+"-"+name, ".")
-	reply.SetAttachment(w, stem, end)
-	reply.WriteBytes(w, http.StatusOK, f.kind, b.Bytes())
+	fl.Guard.LogAccess(ctx, caller, opened...)
+
+	stem, extension, _ := strings.Cut(cmp.Or(r.PathValue("workspace"), "tavolo-departments")+"-"+name, ".")
+	reply.SetAttachment(w, stem, extension)
+	reply.WriteBytes(w, http.StatusOK, file.contentType, content.Bytes())
 
 	return nil
 }
 
-func selectedDepartments(q *apiv1.ListRoleLedgerRequest) []string {
-	if q.Workspace != "" {
-		return []string{q.Workspace}
+func selectedDepartments(req *apiv1.ListRoleLedgerRequest) []string {
+	if req.Workspace != "" {
+		return []string{req.Workspace}
 	}
-	return q.Period.GetDepartments()
+	return req.Period.GetDepartments()
 }
 
 // release decides which counts of people a file shows, and records them before the file is sent. Files without
 // such a table release nothing.
-func (fl *Files) release(ctx context.Context, f exportFile, e *export.Evaluation, votes *export.Published) error {
+func (fl *Files) release(
+	ctx context.Context, file exportFile, evaluation *export.Evaluation, votes *export.Published,
+) error {
 	switch {
 	case votes != nil && fl.Releases == nil:
 		votes.Withhold()
 	case votes != nil: // a file of votes contains no findings
 		return votes.Release(ctx, fl.Releases)
-	case fl.Releases != nil && (f.table == "" || f.table == "findings"):
-		return e.Release(ctx, fl.Releases)
+	case fl.Releases != nil && (file.table == "" || file.table == "findings"):
+		return evaluation.Release(ctx, fl.Releases)
 	}
 
 	return nil
@@ -259,13 +243,12 @@ func (fl *Files) release(ctx context.Context, f exportFile, e *export.Evaluation
 // exportRequestForMany parses the request for a file of several departments (PlaceRequest). The file of votes exists
 // only for a single department.
 func (fl *Files) exportRequestForMany(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
-	q := r.URL.Query()
-	if strings.Trim(q.Get("departments"), ",") == "" && q.Get("place") == "" || r.PathValue("file") == popolo {
-		return nil, decider.Refuse("gateway/bad-parameter", "parameter", "departments")
+	parameters := r.URL.Query()
+	selectsNothing := strings.Trim(parameters.Get("departments"), ",") == "" && parameters.Get("place") == ""
+	if selectsNothing || r.PathValue("file") == votesFile {
+		return nil, badParameter("departments")
 	}
-	chosen, _, err := fl.placeRequest(r, q.Has("place"))
-	return chosen, err
-}
 
-// periodParameters lists the parameters that files and reports accept.
-var periodParameters = []string{"from", "to", "asOf", "as_of", "knownAt", "who", "initiative", "scope", "area", "stage", "kind", "lang"}
+	req, _, err := fl.placeRequest(r, parameters.Has("place"))
+	return req, err
+}

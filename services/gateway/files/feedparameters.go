@@ -14,8 +14,8 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// network returns the network prefix of the client's address (feed.Network).
-func network(r *http.Request) string {
+// clientNetwork returns the network prefix of the client's address (feed.Network).
+func clientNetwork(r *http.Request) string {
 	address, ok := access.ParseAddress(access.FromContext(r.Context()).Remote)
 	if !ok {
 		return ""
@@ -54,23 +54,23 @@ func feedParameters(r *http.Request, cursor string) (from uint64, limit uint32, 
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	known := []string{cursor, "limit", "lang"}
 	if err != nil {
-		return 0, 0, "", decider.Refuse("gateway/unknown-parameter", "known", strings.Join(known, ", "))
+		return 0, 0, "", unknownParameter(known)
 	}
 
 	limit, lang = defaultPageSize, reply.Language(r.Header)
 	for name, values := range query {
-		n, failed := strconv.ParseUint(values[0], 10, 63)
+		number, parseErr := strconv.ParseUint(values[0], 10, 63)
 		switch {
 		case len(values) != 1 || !slices.Contains(known, name):
-			return 0, 0, "", decider.Refuse("gateway/unknown-parameter", "known", strings.Join(known, ", "))
+			return 0, 0, "", unknownParameter(known)
 		case name == "lang" && slices.Contains(catalogue.Languages(), values[0]):
 			lang = values[0]
-		case name == cursor && failed == nil:
-			from = n
-		case name == "limit" && failed == nil && n > 0:
-			limit = uint32(min(n, maxPageSize))
+		case name == cursor && parseErr == nil:
+			from = number
+		case name == "limit" && parseErr == nil && number > 0:
+			limit = uint32(min(number, maxPageSize))
 		default:
-			return 0, 0, "", decider.Refuse("gateway/bad-parameter", "parameter", name)
+			return 0, 0, "", badParameter(name)
 		}
 	}
 

@@ -12,6 +12,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/internal/calendar"
 	"tavolo/services/gateway/reply"
 )
@@ -41,8 +42,17 @@ const (
 	refusalReportsPerSecond = 1.0 / 60
 )
 
-// FeedReader checks that the request has a token within its rate limit, and passes the token's hash to h.
-func (fl *Files) FeedReader(h func(http.ResponseWriter, *http.Request, []byte) error) http.Handler {
+// afterAllEntries is a cursor with which a request returns the scope of a subscription and no entries.
+const afterAllEntries = 1 << 62
+
+// FeedHandler serves a request with the hash of a subscription's token.
+type FeedHandler = func(w http.ResponseWriter, r *http.Request, token []byte) error
+
+// FeedWriter writes a page of a feed in one format.
+type FeedWriter = func(site feed.Site, lang string, page *feedv1.PullResponse, before, limit uint64) ([]byte, error)
+
+// FeedReader checks that the request has a token within its rate limit, and passes the token's hash to handle.
+func (fl *Files) FeedReader(handle FeedHandler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		token, err := feedToken(r)
 		if err == nil && !fl.feedState.buckets.Allow(hex.EncodeToString(token)) {
@@ -55,7 +65,7 @@ func (fl *Files) FeedReader(h func(http.ResponseWriter, *http.Request, []byte) e
 			r, err = fl.asProgram(r, token)
 		}
 		if err == nil {
-			err = h(w, r, token)
+			err = handle(w, r, token)
 		}
 		if err == nil {
 			return
@@ -77,7 +87,7 @@ func (fl *Files) reportRefused(ctx context.Context, token []byte) {
 	}
 	_, err := bus.Call(ctx, fl.Conn, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: token})
 	if err != nil && ctx.Err() == nil {
-		fl.Logger.Warn("gateway: that a token of the feeds was refused is not noted", "error", err)
+		fl.Logger.Warn("gateway: failed to record refused feed token", "error", err)
 	}
 }
 
@@ -88,7 +98,9 @@ func (fl *Files) FeedEntries(w http.ResponseWriter, r *http.Request, token []byt
 		return err
 	}
 
-	page, err := fl.pull(r.Context(), &feedv1.PullRequest{Token: token, After: after, Limit: limit, Network: network(r)})
+	page, err := fl.pull(r.Context(), &feedv1.PullRequest{
+		Token: token, After: after, Limit: limit, Network: clientNetwork(r),
+	})
 	if err != nil {
 		return err
 	}
@@ -103,34 +115,32 @@ func (fl *Files) FeedEntries(w http.ResponseWriter, r *http.Request, token []byt
 }
 
 // FeedDocument serves the newest entries as a document, or with ?before= older ones.
-func (fl *Files) FeedDocument(
-	contentType string, write func(feed.Site, string, *feedv1.PullResponse, uint64, uint64) ([]byte, error),
-) func(http.ResponseWriter, *http.Request, []byte) error {
+func (fl *Files) FeedDocument(contentType string, write FeedWriter) FeedHandler {
 	return func(w http.ResponseWriter, r *http.Request, token []byte) error {
 		before, limit, lang, err := feedParameters(r, "before")
 		if err != nil {
 			return err
 		}
 
-		from, further := network(r), false
+		network, isLaterPage := clientNetwork(r), false
 		page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
-			q := &feedv1.PullRequest{
-				Token: token, After: before, Limit: limit, NewestFirst: true, Network: from, Uncounted: further,
+			req := &feedv1.PullRequest{
+				Token: token, After: before, Limit: limit, NewestFirst: true, Network: network, Uncounted: isLaterPage,
 			}
-			from, further = "", true
-			return fl.pull(r.Context(), q)
+			network, isLaterPage = "", true
+			return fl.pull(r.Context(), req)
 		})
 		if err != nil {
 			return err
 		}
 
-		s := feedSite(r, page.Authority)
-		s.Of = fl.feedTitle(r.Context(), page.Scope)
+		site := feedSite(r, page.Authority)
+		site.Of = fl.feedTitle(r.Context(), page.Scope)
 		if before == 0 {
-			s.Sealed = fl.checkpointsOfToday(r.Context(), page.Entries)
+			site.Sealed = fl.todaysCheckpoints(r.Context(), page.Entries)
 		}
 
-		data, err := write(s, lang, page, before, linkedLimit(r, limit))
+		data, err := write(site, lang, page, before, linkedLimit(r, limit))
 		if err != nil {
 			return err
 		}
@@ -143,30 +153,27 @@ func (fl *Files) FeedDocument(
 
 // FeedCalendar serves the dates of meetings in the public initiatives of a subscription, without further details.
 func (fl *Files) FeedCalendar(w http.ResponseWriter, r *http.Request, token []byte) error {
-	page, err := fl.pull(r.Context(), &feedv1.PullRequest{Token: token, After: 1 << 62, Limit: 1, Network: network(r)})
+	page, err := fl.pull(r.Context(), &feedv1.PullRequest{
+		Token: token, After: afterAllEntries, Limit: 1, Network: clientNetwork(r),
+	})
 	if err != nil {
 		return err
 	}
 
-	all, err := fl.publicMeetings(r.Context())
+	initiatives, err := fl.publicMeetings(r.Context())
 	if err != nil {
 		return err
 	}
 
 	var meetings []calendar.Meeting
 	scope := &feedv1.FeedScope{Places: page.Scope.GetPlaces(), Areas: page.Scope.GetAreas()}
-	for _, i := range all {
-		if feed.Matches(scope, i.workspace, i.initiative, i.area, 0) {
-			meetings = append(meetings, i.meetings...)
+	for _, initiative := range initiatives {
+		if feed.Matches(scope, initiative.Workspace, initiative.Initiative, initiative.area, 0) {
+			meetings = append(meetings, initiative.meetings...)
 		}
 	}
 
-	reply.WriteWithETag(
-		w, r, "text/calendar; charset=utf-8",
-		calendar.Public(
-			reply.Language(r.Header), fl.feedTitle(r.Context(), page.Scope), meetings, time.Now().UTC().Truncate(24*time.Hour),
-		),
-	)
+	writePublicCalendar(w, r, fl.feedTitle(r.Context(), page.Scope), meetings)
 
 	return nil
 }
@@ -177,9 +184,9 @@ const meetingsTTL = time.Minute
 
 // publicInitiative is what a calendar shows of an initiative.
 type publicInitiative struct {
-	workspace, initiative string
-	area                  int32
-	meetings              []calendar.Meeting
+	access.InitiativeRef
+	area     int32
+	meetings []calendar.Meeting
 }
 
 // FeedKeys serves the public keys of v1a signatures; with a token, those of its subscription.
@@ -195,9 +202,7 @@ func (fl *Files) FeedKeys(w http.ResponseWriter, r *http.Request) {
 }
 
 // FeedSample serves the feed of an invented decision, to try a feed reader without a token.
-func (fl *Files) FeedSample(
-	contentType string, write func(feed.Site, string, *feedv1.PullResponse, uint64, uint64) ([]byte, error),
-) http.HandlerFunc {
+func (fl *Files) FeedSample(contentType string, write FeedWriter) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		data, err := write(feedSite(r, feed.SampleAuthority), reply.Language(r.Header), feed.Sample(), 0, 0)
 		if err != nil {
@@ -209,4 +214,4 @@ func (fl *Files) FeedSample(
 }
 
 // errDisconnected ends a stream whose client has disconnected.
-var errDisconnected = errors.New("gateway: the reader has gone")
+var errDisconnected = errors.New("gateway: the client disconnected")

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"strconv"
 	"sync"
@@ -20,7 +21,6 @@ import (
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/edge"
-	"tavolo/services/gateway/live"
 	"tavolo/services/gateway/reply"
 )
 
@@ -31,22 +31,21 @@ const (
 	// heartbeatInterval is the heartbeat interval of a silent stream, and the
 	// longest time until it notices an invalid token.
 	heartbeatInterval = 15 * time.Second
-	// streamsPerToken and streamsMax limit the open streams.
-	streamsPerToken, streamsMax = 20, 2000
+	// streamsPerToken and maxStreams limit the open streams.
+	streamsPerToken, maxStreams = 20, 2000
 	// streamWriteTimeout limits the time to write one entry.
 	streamWriteTimeout = 10 * time.Second
-	// retryAfter is the delay before a browser reconnects, in milliseconds.
-	retryAfter = 3000
+	// reconnectDelay is the delay before a browser reconnects, in milliseconds.
+	reconnectDelay = 3000
 )
 
 // feedState is the state that all feed requests share.
 type feedState struct {
 	buckets        *edge.Buckets // limits the requests of a token
 	refusalReports *edge.Buckets // limits the refusals reported to the feeds service
-	heartbeat      time.Duration
-	sub            *nats.Subscription
+	subscription   *nats.Subscription
 
-	meetingsMu sync.Mutex // guards met and meetingsAt; see publicMeetings
+	meetingsMu sync.Mutex // guards meetings and meetingsAt; see publicMeetings
 	meetings   []publicInitiative
 	meetingsAt time.Time
 
@@ -57,22 +56,25 @@ type feedState struct {
 	openStreams sync.WaitGroup
 }
 
-func newFeeding(nc *nats.Conn, addresses int) (*feedState, error) {
+func newFeedState(nc *nats.Conn, addresses int) (*feedState, error) {
 	f := &feedState{
 		buckets:        edge.NewBuckets(tokenPerSecond, tokenBurst, addresses),
-		refusalReports: edge.NewBuckets(refusalReportsPerSecond, 1, addresses), heartbeat: heartbeatInterval,
-		changed: make(chan struct{}), streams: map[string]int{},
+		refusalReports: edge.NewBuckets(refusalReportsPerSecond, 1, addresses),
+		changed:        make(chan struct{}), streams: map[string]int{},
 	}
-	var err error
 
-	f.sub, err = nc.Subscribe(announce.FeedEntries, func(*nats.Msg) {
+	var err error
+	f.subscription, err = nc.Subscribe(announce.FeedEntries, func(*nats.Msg) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		close(f.changed)
 		f.changed = make(chan struct{})
 	})
+	if err != nil {
+		return nil, fmt.Errorf("gateway: subscribe to feed entries: %w", err)
+	}
 
-	return f, err
+	return f, nil
 }
 
 // nextChange returns a channel that closes when there are new entries.
@@ -83,12 +85,12 @@ func (f *feedState) nextChange() <-chan struct{} {
 }
 
 // openStream registers a stream of a token. Refusal: feeds/too-many-streams.
-func (f *feedState) openStream(token []byte) (leave func(), err error) {
+func (f *feedState) openStream(token []byte) (release func(), err error) {
 	key := hex.EncodeToString(token)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	if f.streams[key] >= streamsPerToken || f.open >= streamsMax {
+	if f.streams[key] >= streamsPerToken || f.open >= maxStreams {
 		return nil, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(streamsPerToken))
 	}
 
@@ -108,7 +110,7 @@ func (f *feedState) openStream(token []byte) (leave func(), err error) {
 }
 
 // StopListening ends the notifications of new entries. It fails only if the connection is closed.
-func (fl *Files) StopListening() { _ = fl.feedState.sub.Unsubscribe() }
+func (fl *Files) StopListening() { _ = fl.feedState.subscription.Unsubscribe() }
 
 // WaitForStreams returns when all streams have ended.
 func (fl *Files) WaitForStreams() { fl.feedState.openStreams.Wait() }
@@ -130,60 +132,65 @@ func (fl *Files) FeedEvents(w http.ResponseWriter, r *http.Request, token []byte
 
 	if last := r.Header.Get("Last-Event-ID"); last != "" {
 		if after, err = strconv.ParseUint(last, 10, 63); err != nil {
-			return decider.Refuse("gateway/bad-parameter", "parameter", "Last-Event-ID")
+			return badParameter("Last-Event-ID")
 		}
 	}
 
-	leave, err := fl.feedState.openStream(token)
+	release, err := fl.feedState.openStream(token)
 	if err != nil {
 		return err
 	}
-	defer leave()
+	defer release()
 
 	ctx, done := fl.streamContext(r)
 	defer done()
 
-	control, begun := http.NewResponseController(w), false
-	write := func(text string) error {
-		if !begun {
-			begun = true
-			h := w.Header()
-			h.Set("Content-Type", "text/event-stream")
-			h.Set("Cache-Control", "no-store")
-			h.Set("X-Accel-Buffering", "no")
-			w.WriteHeader(http.StatusOK)
-			text = fmt.Sprintf("retry: %d\n\n", retryAfter) + text
-		}
-
-		if err := control.SetWriteDeadline(time.Now().Add(streamWriteTimeout)); err != nil {
-			return err
-		}
-		if _, err := w.Write([]byte(text)); err != nil {
-			return errDisconnected
-		}
-		if control.Flush() != nil {
-			return errDisconnected
-		}
-
-		return nil
-	}
-
-	err = fl.followFeed(ctx, token, network(r), after, func(e *feedv1.NumberedEntry) error {
-		data, err := feed.JSON(e)
+	stream := &eventStream{w: w}
+	sendEntry := func(entry *feedv1.NumberedEntry) error {
+		data, err := feed.JSON(entry)
 		if err != nil {
 			return err
 		}
-		return write("id: " + strconv.FormatUint(e.N, 10) + "\ndata: " + string(data) + "\n\n")
-	}, func() error { return write(":\n\n") })
+		return stream.write("id: " + strconv.FormatUint(entry.N, 10) + "\ndata: " + string(data) + "\n\n")
+	}
 
-	if !begun {
+	err = fl.followFeed(ctx, token, clientNetwork(r), after, sendEntry, func() error { return stream.write(":\n\n") })
+	if !stream.begun {
 		return err
 	}
 
-	if why := fl.streamError(ctx, err); why != nil {
-		if data, err := json.Marshal(streamEnd{why.Code, fl.Replies.SentenceFor(why, reply.Language(r.Header))}); err == nil {
-			_ = write("event: end\ndata: " + string(data) + "\n\n") // the stream ends whether or not this write succeeds
+	if refusal := fl.streamError(ctx, err); refusal != nil {
+		end := streamEnd{refusal.Code, fl.Replies.SentenceFor(refusal, reply.Language(r.Header))}
+		if data, err := json.Marshal(end); err == nil {
+			_ = stream.write("event: end\ndata: " + string(data) + "\n\n") // the stream ends in any case
 		}
+	}
+
+	return nil
+}
+
+// eventStream writes server-sent events. It sends the headers with the first one, so that a refusal is possible before.
+type eventStream struct {
+	w     http.ResponseWriter
+	begun bool
+}
+
+func (s *eventStream) write(text string) error {
+	if !s.begun {
+		s.begun = true
+		s.w.Header().Set("Content-Type", "text/event-stream")
+		s.w.Header().Set("Cache-Control", "no-store")
+		s.w.Header().Set("X-Accel-Buffering", "no")
+		s.w.WriteHeader(http.StatusOK)
+		text = fmt.Sprintf("retry: %d\n\n", reconnectDelay) + text
+	}
+
+	control := http.NewResponseController(s.w)
+	if err := control.SetWriteDeadline(time.Now().Add(streamWriteTimeout)); err != nil {
+		return fmt.Errorf("set write deadline: %w", err)
+	}
+	if _, err := io.WriteString(s.w, text); err != nil || control.Flush() != nil {
+		return errDisconnected
 	}
 
 	return nil
@@ -206,17 +213,19 @@ func (fl *Files) streamError(ctx context.Context, err error) *decider.Refusal {
 // FeedLive serves the entries over a WebSocket. The client first sends its cursor, {"after":"n"}; the server then
 // sends one {"n":…,"entry":{…}} per frame.
 func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) error {
-	leave, err := fl.feedState.openStream(token)
+	release, err := fl.feedState.openStream(token)
 	if err != nil {
 		return err
 	}
-	defer leave()
+	defer release()
 
 	ctx, done := fl.streamContext(r)
 	defer done()
 
 	// Refuse an invalid token while an HTTP response is still possible.
-	probe := &feedv1.PullRequest{Token: token, After: 1 << 62, Limit: 1, Uncounted: true, Network: network(r)}
+	probe := &feedv1.PullRequest{
+		Token: token, After: afterAllEntries, Limit: 1, Uncounted: true, Network: clientNetwork(r),
+	}
 	if _, err := bus.Call(ctx, fl.Conn, feedcall.Pull, probe); err != nil {
 		return err
 	}
@@ -236,18 +245,24 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 	}
 	defer func() { _ = conn.Close() }()
 
+	fl.streamToSocket(ctx, conn, token)
+
+	return nil
+}
+
+// streamToSocket reads the client's cursor and sends the entries after it, until the stream ends.
+func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, token []byte) {
 	// Stops waiting for the cursor when the gateway stops.
 	defer context.AfterFunc(ctx, func() { _ = conn.NetConn().SetReadDeadline(time.Now()) })()
 
 	after, err := readCursor(conn)
 	if err != nil {
 		closeSocket(conn, websocket.CloseUnsupportedData, "gateway/message")
-		return nil
+		return
 	}
 
 	var reading sync.WaitGroup
 	ctx, cancel := context.WithCancel(ctx)
-
 	reading.Go(func() { // handles pongs and the close frame; any other message ends the stream
 		defer cancel()
 		_, _, _ = conn.ReadMessage()
@@ -255,8 +270,8 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 	defer reading.Wait()
 	defer func() { _ = conn.Close() }()
 
-	err = fl.followFeed(ctx, token, "", after, func(e *feedv1.NumberedEntry) error {
-		data, err := feed.JSON(e)
+	err = fl.followFeed(ctx, token, "", after, func(entry *feedv1.NumberedEntry) error {
+		data, err := feed.JSON(entry)
 		if err != nil {
 			return err
 		}
@@ -276,10 +291,8 @@ func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 	case reason != nil:
 		closeSocket(conn, websocket.ClosePolicyViolation, reason.Code)
 	case fl.Ctx.Err() != nil:
-		closeSocket(conn, live.CloseGoingAway, "")
+		closeSocket(conn, websocket.CloseGoingAway, "")
 	}
-
-	return nil
 }
 
 // readCursor reads the only message that a client sends, its cursor.
@@ -292,22 +305,22 @@ func readCursor(conn *websocket.Conn) (after uint64, err error) {
 		return 0, err
 	}
 
-	var wish struct {
+	var message struct {
 		After json.Number `json:"after"`
 	}
-	if err := json.Unmarshal(data, &wish); err != nil {
+	if err := json.Unmarshal(data, &message); err != nil {
 		return 0, err
 	}
 
-	if wish.After != "" {
-		if after, err = strconv.ParseUint(wish.After.String(), 10, 63); err != nil {
+	if message.After != "" {
+		if after, err = strconv.ParseUint(message.After.String(), 10, 63); err != nil {
 			return 0, err
 		}
 	}
 
-	alive := func(string) error { return conn.SetReadDeadline(time.Now().Add(4 * heartbeatInterval)) }
-	conn.SetPongHandler(alive)
-	return after, alive("")
+	extendDeadline := func(string) error { return conn.SetReadDeadline(time.Now().Add(4 * heartbeatInterval)) }
+	conn.SetPongHandler(extendDeadline)
+	return after, extendDeadline("")
 }
 
 func closeSocket(conn *websocket.Conn, code int, reason string) {
@@ -315,21 +328,21 @@ func closeSocket(conn *websocket.Conn, code int, reason string) {
 }
 
 // followFeed sends the entries after a cursor, then new ones, until the client disconnects, the token is revoked
-// or expires, or the gateway stops. It calls idle after each heartbeat without entries. from is the client's
-// network. It queues nothing: the next query follows only after send returns.
+// or expires, or the gateway stops. It calls idle after each heartbeat without entries. network is the client's.
+// It queues nothing: the next query follows only after send returns.
 func (fl *Files) followFeed(
-	ctx context.Context, token []byte, from string, after uint64, send func(*feedv1.NumberedEntry) error,
+	ctx context.Context, token []byte, network string, after uint64, send func(*feedv1.NumberedEntry) error,
 	idle func() error,
 ) error {
-	beat := time.NewTicker(fl.feedState.heartbeat)
-	defer beat.Stop()
+	heartbeat := time.NewTicker(heartbeatInterval)
+	defer heartbeat.Stop()
 
 	for first := true; ; first = false {
-		news := fl.feedState.nextChange() // before the query, so that no entry is missed
+		changed := fl.feedState.nextChange() // before the query, so that no entry is missed
 		page, err := bus.Call(ctx, fl.Conn, feedcall.Pull, &feedv1.PullRequest{
-			Token: token, After: after, Limit: defaultPageSize, Uncounted: !first, Network: from,
+			Token: token, After: after, Limit: defaultPageSize, Uncounted: !first, Network: network,
 		})
-		from = "" // reported only once
+		network = "" // reported only once
 
 		switch {
 		case ctx.Err() != nil:
@@ -337,8 +350,8 @@ func (fl *Files) followFeed(
 		case err != nil && (first || tokenInvalid(err)):
 			return err
 		case err == nil:
-			for _, e := range page.Entries {
-				if err := send(e); err != nil {
+			for _, entry := range page.Entries {
+				if err := send(entry); err != nil {
 					return err
 				}
 			}
@@ -358,8 +371,8 @@ func (fl *Files) followFeed(
 		select {
 		case <-ctx.Done():
 			return errDisconnected
-		case <-news:
-		case <-beat.C:
+		case <-changed:
+		case <-heartbeat.C:
 			if err := idle(); err != nil {
 				return err
 			}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"net/http"
 
 	"github.com/nats-io/nats.go"
 
@@ -46,8 +47,11 @@ type Files struct {
 	exportProgress   exportProgress
 }
 
-// New follows the feeds. addresses limits how many tokens are counted.
-func New(c Config, addresses int) (*Files, error) {
-	state, err := newFeeding(c.Conn, addresses)
-	return &Files{Config: c, feedState: state}, err
+// Handler serves a request, or returns the error with which the gateway refuses it.
+type Handler = func(http.ResponseWriter, *http.Request) error
+
+// New subscribes to new entries of the feeds. StopListening ends that.
+func New(config Config) (*Files, error) {
+	state, err := newFeedState(config.Conn, config.Edge.Limits.Addresses)
+	return &Files{Config: config, feedState: state}, err
 }

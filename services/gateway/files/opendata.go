@@ -37,40 +37,40 @@ const (
 
 // openDataCache caches the files of open data.
 type openDataCache struct {
-	sending, making *exportQueue
-	mu              sync.Mutex
-	files           []openDataFile // the oldest first
+	sending, writing *exportQueue
+	mu               sync.Mutex
+	files            []openDataFile // the oldest first
 }
 
 // openDataFile is a cached file.
 type openDataFile struct {
 	workspace, format, lang string
 	// sequence is the last commit of the workspace when the file was written.
-	sequence uint64
-	made     time.Time
-	// at is the time of the read that the file states.
-	at   *timestamppb.Timestamp
+	sequence  uint64
+	writtenAt time.Time
+	// asOf is the time of the read that the file states.
+	asOf *timestamppb.Timestamp
 	data []byte
 }
 
-func newOpenFiles() *openDataCache {
-	return &openDataCache{sending: newExportQueue(openSending, 0), making: newExportQueue(openAtOnce, openWaiting)}
+func newOpenDataCache() *openDataCache {
+	return &openDataCache{sending: newExportQueue(openSending, 0), writing: newExportQueue(openAtOnce, openWaiting)}
 }
 
 // sameRequest reports whether two files answer the same request.
-func (f *openDataFile) sameRequest(as *openDataFile) bool {
-	return f.workspace == as.workspace && f.format == as.format && f.lang == as.lang
+func (f *openDataFile) sameRequest(other *openDataFile) bool {
+	return f.workspace == other.workspace && f.format == other.format && f.lang == other.lang
 }
 
 // cached returns the cached file if nothing was recorded since. fresh
 // reports whether it is also recent enough to be served.
-func (o *openDataCache) cached(want *openDataFile, now time.Time) (last openDataFile, fresh bool) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+func (c *openDataCache) cached(want *openDataFile, now time.Time) (last openDataFile, fresh bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	for _, f := range o.files {
+	for _, f := range c.files {
 		if f.sameRequest(want) && f.sequence == want.sequence {
-			return f, now.Sub(f.made) < openDataTTL
+			return f, now.Sub(f.writtenAt) < openDataTTL
 		}
 	}
 
@@ -78,15 +78,15 @@ func (o *openDataCache) cached(want *openDataFile, now time.Time) (last openData
 }
 
 // store caches a file in place of the previous one.
-func (o *openDataCache) store(f openDataFile) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
+func (c *openDataCache) store(f openDataFile) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 
-	o.files = append(slices.DeleteFunc(o.files, func(old openDataFile) bool { return old.sameRequest(&f) }), f)
+	c.files = append(slices.DeleteFunc(c.files, func(old openDataFile) bool { return old.sameRequest(&f) }), f)
 	size := 0
-	for i := len(o.files) - 1; i >= 0; i-- {
-		if size += len(o.files[i].data); size > maxOpenDataBytes {
-			o.files = slices.Delete(o.files, 0, i+1)
+	for i := len(c.files) - 1; i >= 0; i-- {
+		if size += len(c.files[i].data); size > maxOpenDataBytes {
+			c.files = slices.Delete(c.files, 0, i+1)
 			return
 		}
 	}
@@ -94,27 +94,28 @@ func (o *openDataCache) store(f openDataFile) {
 
 // openData serves the public data of a department. A department without
 // public data and an unknown one get the same refusal.
-func (fl *Files) openData(w http.ResponseWriter, r *http.Request, o *openDataCache) error {
+func (fl *Files) openData(w http.ResponseWriter, r *http.Request, cache *openDataCache) error {
 	want := openDataFile{workspace: r.PathValue("workspace"), format: r.URL.Query().Get("format")}
-	kind, name := "application/json", want.workspace+"-tavolo-votes"
+	contentType, name, extension := "application/json", want.workspace+"-tavolo-votes", "json"
 	if want.format != "popolo" {
-		kind, name, want.format, want.lang = typeZIP, want.workspace+"-open-data", "zip", exportLanguage(w, r)
+		contentType, name, extension = typeZIP, want.workspace+"-open-data", "zip"
+		want.format, want.lang = "zip", exportLanguage(w, r)
 	}
 
-	of, err := fl.department(r.Context(), want.workspace)
+	department, err := fl.department(r.Context(), want.workspace)
 	if err != nil {
 		return err
 	}
 
-	want.sequence = of.Sequence
-	file, fresh := o.cached(&want, time.Now())
+	want.sequence = department.Sequence
+	file, fresh := cache.cached(&want, time.Now())
 	if !fresh {
-		err := o.making.run(w, r, func() (err error) {
-			if file, fresh = o.cached(&want, time.Now()); fresh { // another request wrote it in the meantime
+		err := cache.writing.run(w, r, func() (err error) {
+			if file, fresh = cache.cached(&want, time.Now()); fresh { // another request wrote it in the meantime
 				return nil
 			}
-			if file, err = fl.writeOpenData(r.Context(), of, want, file); err == nil {
-				o.store(file)
+			if file, err = fl.writeOpenData(r.Context(), department, want, file); err == nil {
+				cache.store(file)
 			}
 			return err
 		})
@@ -123,79 +124,79 @@ func (fl *Files) openData(w http.ResponseWriter, r *http.Request, o *openDataCac
 		}
 	}
 
-	reply.SetAttachment(w, name, map[string]string{"zip": "zip", "popolo": "json"}[want.format])
-	reply.WriteWithETag(w, r, kind, file.data)
+	reply.SetAttachment(w, name, extension)
+	reply.WriteWithETag(w, r, contentType, file.data)
 	return nil
 }
 
-// writeOpenData writes a file. before is the expired file at the same sequence: if only the time of the read differs,
-// writeOpenData returns the same bytes again, so that its ETag stays valid.
+// writeOpenData writes a file. expired is the last file at the same sequence: if only the time of the read
+// differs, writeOpenData returns the same bytes again, so that its ETag stays valid.
 func (fl *Files) writeOpenData(
-	ctx context.Context, of *apiv1.WorkspaceView, f, before openDataFile,
+	ctx context.Context, department *apiv1.WorkspaceView, file, expired openDataFile,
 ) (openDataFile, error) {
-	f.made = time.Now()
-	e, votes, err := fl.publicEvidence(ctx, of)
+	file.writtenAt = time.Now()
+	evaluation, votes, err := fl.publicEvidence(ctx, department)
 	if err != nil {
-		return f, err
+		return file, err
 	}
 
-	if f.format == "popolo" {
+	if file.format == "popolo" {
 		// The file can be requested again after a correction. It then omits the
 		// counts that would reveal too much in comparison with earlier ones.
 		if fl.Releases == nil || votes.Release(ctx, fl.Releases) != nil {
 			votes.Withhold()
 		}
-		var b bytes.Buffer
-		err = export.WritePopolo(&b, votes)
-		f.data = b.Bytes()
-		return f, err
+		var content bytes.Buffer
+		err = export.WritePopolo(&content, votes)
+		file.data = content.Bytes()
+		return file, err
 	}
 
-	read := e.Roles.AsOf
-
-	pack := func(at *timestamppb.Timestamp) ([]byte, error) {
-		var b bytes.Buffer
-		e.Roles.AsOf, f.at = at, at
-		err := export.WritePackage(&b, e.Open(), f.lang)
-		return b.Bytes(), err
+	readAt := evaluation.Roles.AsOf
+	writePackage := func(asOf *timestamppb.Timestamp) ([]byte, error) {
+		var content bytes.Buffer
+		evaluation.Roles.AsOf, file.asOf = asOf, asOf
+		err := export.WritePackage(&content, evaluation.Open(), file.lang)
+		return content.Bytes(), err
 	}
 
-	if before.data != nil {
-		if f.data, err = pack(before.at); err != nil || bytes.Equal(f.data, before.data) {
-			return f, err
+	if expired.data != nil {
+		if file.data, err = writePackage(expired.asOf); err != nil || bytes.Equal(file.data, expired.data) {
+			return file, err
 		}
 	}
 
-	f.data, err = pack(read)
-	return f, err
+	file.data, err = writePackage(readAt)
+	return file, err
 }
 
 // department returns the view of a department. Refusal: gateway/not-found.
 func (fl *Files) department(ctx context.Context, workspace string) (*apiv1.WorkspaceView, error) {
-	all, err := rpc.ListWorkspaces.Unredacted(ctx, fl.API, &apiv1.ListWorkspacesRequest{})
+	workspaces, err := fl.API.Workspaces(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	n := slices.IndexFunc(all.Workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == workspace })
-	if n < 0 {
+	i := slices.IndexFunc(workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == workspace })
+	if i < 0 {
 		return nil, decider.Refuse("gateway/not-found")
 	}
 
-	return all.Workspaces[n], nil
+	return workspaces[i], nil
 }
 
 // publicInitiatives returns the ids of a department's public initiatives.
-func (fl *Files) publicInitiatives(ctx context.Context, of *apiv1.WorkspaceView) (public []string, err error) {
-	for _, i := range of.Initiatives {
+func (fl *Files) publicInitiatives(ctx context.Context, department *apiv1.WorkspaceView) ([]string, error) {
+	var public []string
+	for _, initiative := range department.Initiatives {
 		view, err := rpc.GetInitiative.Unredacted(ctx, fl.API, &apiv1.GetInitiativeRequest{
-			Workspace: of.Id, Initiative: i.Id,
+			Workspace: department.Id, Initiative: initiative.Id,
 		})
 		if err != nil {
 			return nil, err
 		}
 		if view.Public {
-			public = append(public, i.Id)
+			public = append(public, initiative.Id)
 		}
 	}
 
@@ -208,43 +209,44 @@ func (fl *Files) publicInitiatives(ctx context.Context, of *apiv1.WorkspaceView)
 
 // publicEvidence collects what the pages of the public initiatives show.
 func (fl *Files) publicEvidence(
-	ctx context.Context, of *apiv1.WorkspaceView,
+	ctx context.Context, department *apiv1.WorkspaceView,
 ) (*export.Evaluation, *export.Published, error) {
-	initiatives, err := fl.publicInitiatives(ctx, of)
+	initiatives, err := fl.publicInitiatives(ctx, department)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	e := &export.Evaluation{
-		Workspaces: &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{of}}, Roles: &apiv1.ListRolesResponse{},
+	evaluation := &export.Evaluation{
+		Workspaces: &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{department}},
+		Roles:      &apiv1.ListRolesResponse{},
 	}
-	votes := &export.Published{Departments: map[string]string{of.Id: of.Name}}
+	votes := &export.Published{Departments: map[string]string{department.Id: department.Name}}
 
 	for _, initiative := range initiatives {
 		list, err := rpc.ListRoles.Unredacted(ctx, fl.API, &apiv1.ListRolesRequest{
-			Workspace: of.Id, Initiative: initiative,
+			Workspace: department.Id, Initiative: initiative,
 		})
 		if err != nil {
 			return nil, nil, err
 		}
 
-		e.Roles.Rules, e.Roles.AsOf = list.Rules, list.AsOf
-		for _, x := range list.Decisions {
-			id := x.Initiative + ":" + x.Session + ":" + x.Id
+		evaluation.Roles.Rules, evaluation.Roles.AsOf = list.Rules, list.AsOf
+		for _, roles := range list.Decisions {
+			id := roles.Initiative + ":" + roles.Session + ":" + roles.Id
 			view, err := rpc.GetDecision.Unredacted(ctx, fl.API, &apiv1.GetDecisionRequest{
-				Workspace: of.Id, Decision: id,
+				Workspace: department.Id, Decision: id,
 			})
 			if err != nil {
 				return nil, nil, err
 			}
 
-			x.Roles = access.PublicRoles(view, x.Roles)
-			e.Roles.Decisions = append(e.Roles.Decisions, x)
-			v := export.VoteOf(x, view)
-			v.Question = view.Question
-			votes.Votes = append(votes.Votes, v)
+			roles.Roles = access.PublicRoles(view, roles.Roles)
+			evaluation.Roles.Decisions = append(evaluation.Roles.Decisions, roles)
+			vote := export.VoteOf(roles, view)
+			vote.Question = view.Question
+			votes.Votes = append(votes.Votes, vote)
 		}
 	}
 
-	return e, votes, nil
+	return evaluation, votes, nil
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -29,43 +30,42 @@ import (
 const maxOwnFileBytes = 32 << 20
 
 // OwnData serves the file as a page to read, or as JSON.
-func (fl *Files) OwnData(read bool) func(http.ResponseWriter, *http.Request) error {
+func (fl *Files) OwnData(asPage bool) Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		v := access.FromContext(r.Context())
-		if v.Account == "" {
+		visit := access.FromContext(r.Context())
+		if visit.Account == "" {
 			return decider.Refuse("account/signed-out")
 		}
-		if err := v.ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
+		if err := visit.ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
 			return err
 		}
 
-		d, err := fl.collectOwnData(r.Context(), v)
+		data, err := fl.collectOwnData(r.Context(), visit)
 		if err != nil {
 			return err
 		}
 
-		var b bytes.Buffer
-		kind, name := "application/json", "tavolo.json"
-		if read {
-			kind, name = "text/html; charset=utf-8", "tavolo.html"
-			err = d.HTML(&b, access.PageLanguage(w, r))
+		var content bytes.Buffer
+		contentType, extension := "application/json", "json"
+		if asPage {
+			contentType, extension = "text/html; charset=utf-8", "html"
+			err = data.HTML(&content, access.PageLanguage(w, r))
 		} else {
-			err = writeOwnData(&b, d)
+			err = writeOwnData(&content, data)
 		}
-
 		if err != nil {
-			return err
+			return fmt.Errorf("write own data: %w", err)
 		}
 
-		w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
+		reply.SetAttachment(w, "tavolo", extension)
 		w.Header().Set("Cache-Control", "no-store")
-		reply.WriteBytes(w, http.StatusOK, kind, b.Bytes())
+		reply.WriteBytes(w, http.StatusOK, contentType, content.Bytes())
 
 		return nil
 	}
 }
 
-func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (*owndata.Data, error) {
+func (fl *Files) collectOwnData(ctx context.Context, visit *access.RequestContext) (*owndata.Data, error) {
 	me, err := rpc.GetMe.Call(ctx, fl.API, &apiv1.GetMeRequest{})
 	if err != nil {
 		return nil, err
@@ -80,70 +80,77 @@ func (fl *Files) collectOwnData(ctx context.Context, v *access.RequestContext) (
 		return nil, err
 	}
 
-	news, err := rpc.CallPeople(ctx, fl.API, peoplecall.News, &peoplev1.NewsRequest{Account: v.Account, Whole: true})
+	news, err := rpc.CallPeople(ctx, fl.API, peoplecall.News, &peoplev1.NewsRequest{Account: visit.Account, Whole: true})
 	if err != nil {
 		return nil, err
 	}
 
-	d := &owndata.Data{MadeAt: time.Now(), Account: me, Devices: devices.Devices, News: news.Ways}
-	room := maxOwnFileBytes
-	for _, m := range me.Memberships {
-		if m.Participant == "" {
+	data := &owndata.Data{MadeAt: time.Now(), Account: me, Devices: devices.Devices, News: news.Ways}
+	remainingBytes := maxOwnFileBytes
+	for _, membership := range me.Memberships {
+		if membership.Participant == "" {
 			continue
 		}
 
-		s := owndata.Seat{Workspace: m.Workspace, Initiative: m.Initiative, Files: map[int]owndata.File{}}
-		s.Record, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
-			Workspace: m.Workspace, Initiative: m.Initiative, Participant: m.Participant,
-		})
+		seat, err := fl.collectOwnSeat(ctx, membership, &remainingBytes)
 		if err != nil {
 			return nil, err
 		}
-
-		for i, e := range s.Record.Entries {
-			added := &eventv1.DocumentAdded{}
-			if e.Event != "document_added" || protojson.Unmarshal([]byte(e.Facts), added) != nil || added.By != m.Participant ||
-				fl.Documents == nil {
-				continue
-			}
-
-			found, err := rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{
-				Workspace: m.Workspace, Session: e.Id, Number: added.Number,
-			})
-			if err != nil {
-				return nil, err
-			}
-
-			if found.File == "" {
-				continue // withdrawn or hidden
-			}
-
-			file := owndata.File{Type: documentTypes[found.Kind][0]}
-			if int(added.Bytes) <= room {
-				if file.Content, err = fl.Documents.Get(m.Workspace, e.Id, found.File, found.Key); err != nil {
-					return nil, err
-				}
-				room -= len(file.Content)
-			}
-
-			s.Files[i] = file
-		}
-
-		d.Seats = append(d.Seats, s)
+		data.Seats = append(data.Seats, seat)
 	}
 
-	return d, nil
+	return data, nil
+}
+
+// collectOwnSeat returns the record of a seat, with the documents that it added as far as they fit into remainingBytes.
+func (fl *Files) collectOwnSeat(
+	ctx context.Context, membership *apiv1.Membership, remainingBytes *int,
+) (seat owndata.Seat, err error) {
+	seat.Workspace, seat.Initiative, seat.Files = membership.Workspace, membership.Initiative, map[int]owndata.File{}
+	seat.Record, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
+		Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: membership.Participant,
+	})
+	if err != nil || fl.Documents == nil {
+		return seat, err
+	}
+
+	for i, entry := range seat.Record.Entries {
+		added := &eventv1.DocumentAdded{}
+		if entry.Event != "document_added" || protojson.Unmarshal([]byte(entry.Facts), added) != nil ||
+			added.By != membership.Participant {
+			continue
+		}
+
+		document, err := fl.queryDocument(ctx, seat.Workspace, entry.Id, added.Number)
+		if err != nil {
+			return seat, err
+		}
+		if document.File == "" {
+			continue // withdrawn or hidden
+		}
+
+		file := owndata.File{Type: documentTypes[document.Kind].contentType}
+		if int(added.Bytes) <= *remainingBytes {
+			if file.Content, err = fl.Documents.Get(seat.Workspace, entry.Id, document.File, document.Key); err != nil {
+				return seat, err
+			}
+			*remainingBytes -= len(file.Content)
+		}
+		seat.Files[i] = file
+	}
+
+	return seat, nil
 }
 
 // writeOwnData writes the data as JSON, with messages in the format of the API.
-func writeOwnData(b *bytes.Buffer, d *owndata.Data) error {
-	var failed error
-	as := func(m proto.Message) json.RawMessage {
-		data, err := protojson.Marshal(m)
+func writeOwnData(content *bytes.Buffer, data *owndata.Data) error {
+	var encodeErr error
+	encode := func(message proto.Message) json.RawMessage {
+		encoded, err := protojson.Marshal(message)
 		if err != nil {
-			failed = err
+			encodeErr = err
 		}
-		return data
+		return encoded
 	}
 
 	type file struct {
@@ -159,38 +166,39 @@ func writeOwnData(b *bytes.Buffer, d *owndata.Data) error {
 		Files      []file            `json:"files,omitempty"`
 	}
 
-	out := struct {
+	document := struct {
 		MadeAt  time.Time         `json:"madeAt"`
 		Account json.RawMessage   `json:"account"`
 		Devices []json.RawMessage `json:"devices"`
 		Notices []json.RawMessage `json:"notices"`
 		Seats   []seat            `json:"seats"`
-	}{MadeAt: d.MadeAt.UTC(), Account: as(d.Account)}
+	}{MadeAt: data.MadeAt.UTC(), Account: encode(data.Account)}
 
-	for _, x := range d.Devices {
-		out.Devices = append(out.Devices, as(x))
+	for _, message := range data.Devices {
+		document.Devices = append(document.Devices, encode(message))
 	}
 
-	for _, x := range d.News {
-		out.Notices = append(out.Notices, as(x))
+	for _, message := range data.News {
+		document.Notices = append(document.Notices, encode(message))
 	}
 
-	for _, s := range d.Seats {
-		of := seat{Workspace: s.Workspace, Initiative: s.Initiative, Title: s.Record.Title}
-		for i, e := range s.Record.Entries {
-			of.Entries = append(of.Entries, as(e))
-			if f, ok := s.Files[i]; ok {
-				of.Files = append(of.Files, file{i, f.Type, f.Content})
+	for _, ownSeat := range data.Seats {
+		entry := seat{Workspace: ownSeat.Workspace, Initiative: ownSeat.Initiative, Title: ownSeat.Record.Title}
+		for i, fact := range ownSeat.Record.Entries {
+			entry.Entries = append(entry.Entries, encode(fact))
+			if attached, ok := ownSeat.Files[i]; ok {
+				entry.Files = append(entry.Files, file{i, attached.Type, attached.Content})
 			}
 		}
-		out.Seats = append(out.Seats, of)
+		document.Seats = append(document.Seats, entry)
 	}
 
-	if failed != nil {
-		return failed
+	if encodeErr != nil {
+		return encodeErr
 	}
 
-	e := json.NewEncoder(b)
-	e.SetIndent("", " ")
-	return e.Encode(out)
+	encoder := json.NewEncoder(content)
+	encoder.SetIndent("", " ")
+
+	return encoder.Encode(document)
 }

@@ -29,8 +29,8 @@ type Place struct {
 	Regions     []string
 	Departments []*apiv1.WorkspaceView
 
-	// open are the ids of all departments that the caller may read, here and in other territories.
-	open []string
+	// readable are the ids of all departments that the caller may read, here and in other territories.
+	readable []string
 }
 
 // title names the territory with the number of its departments.
@@ -40,9 +40,9 @@ func (p *Place) title(lang string) string {
 }
 
 // NamedPlace returns the country ("") or a region (region/03) with its names, without departments.
-func NamedPlace(code string) (p *Place, known bool) {
-	p, _, known = newPlace(code, nil)
-	return p, known
+func NamedPlace(code string) (place *Place, known bool) {
+	place, _, known = newPlace(code, nil)
+	return place, known
 }
 
 // PlaceRequest parses a request for several departments: ?place= selects a territory, ?departments=a,b only these, and
@@ -51,159 +51,171 @@ func (fl *Files) PlaceRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, *P
 	return fl.placeRequest(r, true)
 }
 
-// placeRequest is PlaceRequest. If located is false, the departments of the request need no territory.
-func (fl *Files) placeRequest(r *http.Request, located bool) (*apiv1.ListRoleLedgerRequest, *Place, error) {
-	u := *r.URL
-	values := u.Query()
-	place := strings.TrimPrefix(values.Get("place"), nation)
-	only := strings.FieldsFunc(values.Get("departments"), func(c rune) bool { return c == ',' })
+// placeRequest is PlaceRequest. If needsPlace is false, the departments of the request need no territory.
+func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRoleLedgerRequest, *Place, error) {
+	address := *r.URL
+	values := address.Query()
+	code := strings.TrimPrefix(values.Get("place"), nation)
+	selected := strings.FieldsFunc(values.Get("departments"), func(c rune) bool { return c == ',' })
+
 	values.Del("place")
 	values.Del("departments")
-	u.RawQuery = values.Encode()
-	one := r.WithContext(r.Context())
-	one.URL = &u
+	address.RawQuery = values.Encode()
+	stripped := r.WithContext(r.Context())
+	stripped.URL = &address
 
-	q, err := ExportRequest(one)
+	req, err := ExportRequest(stripped)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	if len(only) > 0 {
-		q.Period.Departments = only
-		err := fl.API.Permit(r.Context(), q)
-		if err != nil || !located {
-			return q, nil, err
+	if len(selected) > 0 {
+		req.Period.Departments = selected
+		err := fl.API.Permit(r.Context(), req)
+		if err != nil || !needsPlace {
+			return req, nil, err
 		}
-		q.Period.Departments = nil
+		req.Period.Departments = nil
 	}
 
-	p, err := fl.placeOf(r.Context(), place, q.Period)
+	place, err := fl.findPlace(r.Context(), code, req.Period)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	if len(only) > 0 {
-		p.Departments = slices.DeleteFunc(p.Departments, func(w *apiv1.WorkspaceView) bool {
-			return !slices.Contains(only, w.Id)
+	if len(selected) > 0 {
+		place.Departments = slices.DeleteFunc(place.Departments, func(department *apiv1.WorkspaceView) bool {
+			return !slices.Contains(selected, department.Id)
 		})
-		if len(p.Departments) < len(only) {
-			return nil, nil, decider.Refuse("gateway/bad-parameter", "parameter", "departments")
+		if len(place.Departments) < len(selected) {
+			return nil, nil, badParameter("departments")
 		}
 	}
 
-	for _, w := range p.Departments {
-		q.Period.Departments = append(q.Period.Departments, w.Id)
+	for _, department := range place.Departments {
+		req.Period.Departments = append(req.Period.Departments, department.Id)
 	}
 
-	q.Period.Regions, q.Period.OtherMachines = p.Regions, len(only) == 0 && p.hasOtherMachines()
-	if len(p.Departments) == 0 {
-		q.Period.Departments = p.open // none of them lies in these regions
+	req.Period.Regions, req.Period.OtherMachines = place.Regions, len(selected) == 0 && place.hasOtherMachines()
+	if len(place.Departments) == 0 {
+		req.Period.Departments = place.readable // none of them lies in these regions
 	}
 
-	return q, p, nil
+	return req, place, nil
 }
 
 // hasOtherMachines reports whether departments of other machines can lie in the territory. Without regions, a place
 // other than the country has only this machine's departments whose region is unknown.
 func (p *Place) hasOtherMachines() bool { return p.Code == "" || len(p.Regions) > 0 }
 
-// placeOf returns a territory with the departments that belong to it. Refusals: account/signed-out,
+// findPlace returns a territory with the departments that belong to it. Refusals: account/signed-out,
 // gateway/not-permitted, gateway/bad-parameter.
-func (fl *Files) placeOf(ctx context.Context, code string, period *apiv1.EvidencePeriod) (*Place, error) {
-	all, err := rpc.Queries{API: fl.API}.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
+func (fl *Files) findPlace(ctx context.Context, code string, period *apiv1.EvidencePeriod) (*Place, error) {
+	list, err := rpc.Queries{API: fl.API}.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
 		WithPartitions: true, AsOf: export.PlacedAt(period, time.Now()), KnownAt: period.KnownAt})
 	if err != nil {
 		return nil, err
 	}
 
-	p, lies, known := newPlace(code, all.Partitions)
+	place, contains, known := newPlace(code, list.Partitions)
 	if !known {
-		return nil, decider.Refuse("gateway/bad-parameter", "parameter", "place")
+		return nil, badParameter("place")
 	}
 
-	var refused error
-	for _, w := range all.Workspaces {
-		err := fl.API.Permit(ctx, &apiv1.ListRoleLedgerRequest{Workspace: w.Id})
+	var refusal error
+	for _, department := range list.Workspaces {
+		err := fl.API.Permit(ctx, &apiv1.ListRoleLedgerRequest{Workspace: department.Id})
 		if err == nil {
-			p.open = append(p.open, w.Id)
+			place.readable = append(place.readable, department.Id)
 		}
 
 		switch {
-		case !lies(w.RegionCode):
+		case !contains(department.RegionCode):
 		case err != nil:
-			refused = err
+			refusal = err
 		default:
-			p.Departments = append(p.Departments, w)
+			place.Departments = append(place.Departments, department)
 		}
 	}
 
-	if len(p.Departments) == 0 && !fl.onlyOtherMachines(ctx, p) {
-		return nil, cmp.Or(refused, error(decider.Refuse("gateway/not-found")))
+	if len(place.Departments) == 0 && !fl.onlyOtherMachines(ctx, place) {
+		return nil, cmp.Or(refusal, error(decider.Refuse("gateway/not-found")))
 	}
 
-	return p, nil
+	return place, nil
 }
 
 // onlyOtherMachines reports whether a territory without departments of this machine has some of other machines.
-func (fl *Files) onlyOtherMachines(ctx context.Context, p *Place) bool {
-	if !p.hasOtherMachines() {
+func (fl *Files) onlyOtherMachines(ctx context.Context, place *Place) bool {
+	if !place.hasOtherMachines() {
 		return false
 	}
 
-	found, err := rpc.Queries{API: fl.API}.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
+	ledger, err := rpc.Queries{API: fl.API}.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
 		Level:  apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
-		Period: &apiv1.EvidencePeriod{Departments: p.open, Regions: p.Regions, OtherMachines: true},
+		Period: &apiv1.EvidencePeriod{Departments: place.readable, Regions: place.Regions, OtherMachines: true},
 	})
 
-	return err == nil && len(found.Received) > 0
+	return err == nil && len(ledger.Received) > 0
 }
 
-// newPlace names a territory and tells which regions lie in it. known is false if there is none with this code.
-func newPlace(code string, partitions []*apiv1.PartitionView) (p *Place, lies func(region string) bool, known bool) {
+// newPlace names a territory, and contains reports whether a region lies in it. known is false if no territory has this
+// code.
+func newPlace(code string, partitions []*apiv1.PartitionView) (place *Place, contains func(string) bool, known bool) {
 	country := export.LabelsFor("place/country")
-	p = &Place{Code: code, It: country.It, En: country.En}
+	place = &Place{Code: code, It: country.It, En: country.En}
 	if code == "" {
-		return p, func(string) bool { return true }, true
+		return place, func(string) bool { return true }, true
 	}
 
-	list, own, _ := strings.Cut(code, "/")
-	within := func(region string) string { r, _ := territory.Find(region); return r.Within }
-
-	if own == "unknown" {
+	list, id, _ := strings.Cut(code, "/")
+	if id == unknownRegion {
 		unknown := export.LabelsFor("place/unknown")
-		p.It, p.En = unknown.It, unknown.En
+		place.It, place.En, known = unknown.It, unknown.En, true
 	}
 
 	if list == "region" {
-		r, found := territory.Find(own)
-		if found = found && r.Code == own; found {
-			p.It, p.En, p.Regions = r.It, r.En, []string{own}
+		region, found := territory.Find(id)
+		found = found && region.Code == id
+		if found {
+			place.It, place.En, place.Regions = region.It, region.En, []string{id}
 		}
-		return p, func(region string) bool {
-			return cmp.Or(region, "unknown") == own || found && within(region) == own
-		}, found || own == "unknown"
+		contains = func(code string) bool { return cmp.Or(code, unknownRegion) == id || found && parentRegion(code) == id }
+		return place, contains, known || found
 	}
 
-	i := slices.IndexFunc(partitions, func(x *apiv1.PartitionView) bool { return x.List == list })
+	i := slices.IndexFunc(partitions, func(p *apiv1.PartitionView) bool { return p.List == list })
 	if i < 0 {
-		return p, nil, false
+		return place, nil, false
 	}
 
-	areaOf := func(region string) string {
-		for _, a := range partitions[i].Areas {
-			if slices.Contains(a.Regions, region) || within(region) != "" && slices.Contains(a.Regions, within(region)) {
-				return a.Code
-			}
-		}
-		return "unknown"
-	}
-
-	known = own == "unknown"
-	for _, a := range partitions[i].Areas {
-		if a.Code == own {
-			p.It, p.En, p.Regions, known = a.It, a.En, a.Regions, true
+	areas := partitions[i].Areas
+	for _, area := range areas {
+		if area.Code == id {
+			place.It, place.En, place.Regions, known = area.It, area.En, area.Regions, true
 		}
 	}
 
-	return p, func(region string) bool { return areaOf(region) == own }, known
+	return place, func(region string) bool { return findArea(areas, region) == id }, known
+}
+
+// unknownRegion is the code for departments whose region is not recognised.
+const unknownRegion = "unknown"
+
+// parentRegion returns the region that contains an autonomous province, or "".
+func parentRegion(code string) string {
+	region, _ := territory.Find(code)
+	return region.Within
+}
+
+// findArea returns the code of the area in which a region lies.
+func findArea(areas []*apiv1.MacroAreaView, region string) string {
+	parent := parentRegion(region)
+	for _, area := range areas {
+		if slices.Contains(area.Regions, region) || parent != "" && slices.Contains(area.Regions, parent) {
+			return area.Code
+		}
+	}
+
+	return unknownRegion
 }

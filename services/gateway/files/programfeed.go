@@ -26,29 +26,29 @@ func (fl *Files) asProgram(r *http.Request, hash []byte) (*http.Request, error) 
 		return r, err
 	}
 
-	t, err := fl.Guard.IdentifyProgram(r.Context(), hash)
+	program, err := fl.Guard.IdentifyProgram(r.Context(), hash)
 	if err != nil {
 		return r, err
 	}
 
 	feed := strings.TrimPrefix(r.URL.Path, "/v1/feeds/")
-	if t.Right != apiv1.TokenRight_TOKEN_RIGHT_FEEDS || !slices.Contains(access.ProgramFeeds, feed) {
+	if program.Right != apiv1.TokenRight_TOKEN_RIGHT_FEEDS || !slices.Contains(access.ProgramFeeds, feed) {
 		return r, decider.Refuse("token/not-allowed")
 	}
 
-	scope := &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: t.Workspace}}}
+	scope := &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: program.Workspace}}}
 	return r.WithContext(context.WithValue(r.Context(), programScope{}, scope)), nil
 }
 
 // pull reads a page of a subscription, or of the department of a program.
-func (fl *Files) pull(ctx context.Context, q *feedv1.PullRequest) (*feedv1.PullResponse, error) {
+func (fl *Files) pull(ctx context.Context, req *feedv1.PullRequest) (*feedv1.PullResponse, error) {
 	scope, ok := ctx.Value(programScope{}).(*feedv1.FeedScope)
 	if !ok {
-		return bus.Call(ctx, fl.Conn, feedcall.Pull, q)
+		return bus.Call(ctx, fl.Conn, feedcall.Pull, req)
 	}
 
 	page, err := bus.Call(ctx, fl.Conn, feedcall.Entries, &feedv1.EntriesRequest{
-		Scope: scope, After: q.After, Limit: q.Limit, NewestFirst: q.NewestFirst,
+		Scope: scope, After: req.After, Limit: req.Limit, NewestFirst: req.NewestFirst,
 	})
 	page.Scope, page.Subscription = scope, "public/"+scope.Places[0].Workspace
 

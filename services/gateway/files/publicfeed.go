@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -40,8 +39,8 @@ type publicFeeds struct {
 }
 
 type publicFeed struct {
-	data []byte
-	made time.Time
+	data      []byte
+	writtenAt time.Time
 }
 
 // maxPublicFeeds limits the cached pages, in bytes.
@@ -50,7 +49,7 @@ const maxPublicFeeds = 64 << 20
 func (p *publicFeeds) get(key string) []byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if f := p.pages[key]; time.Since(f.made) < openDataTTL {
+	if f := p.pages[key]; time.Since(f.writtenAt) < openDataTTL {
 		return f.data
 	}
 	return nil
@@ -67,44 +66,44 @@ func (p *publicFeeds) store(key string, data []byte) {
 }
 
 // PublicFeedRoutes registers the routes for public feeds and calendars.
-func (fl *Files) PublicFeedRoutes(handle func(pattern string, h func(http.ResponseWriter, *http.Request) error)) {
-	making := newExportQueue(openAtOnce, openWaiting)
+func (fl *Files) PublicFeedRoutes(handle func(pattern string, handler Handler)) {
+	queue := newExportQueue(openAtOnce, openWaiting)
 	for _, base := range []string{"/public/", "/public/{workspace}/"} {
-		handle("GET "+base+"feed.atom", fl.publicFeed(making, "application/atom+xml; charset=utf-8", feed.Atom))
-		handle("GET "+base+"feed.json", fl.publicFeed(making, "application/feed+json; charset=utf-8", feed.JSONFeed))
+		handle("GET "+base+"feed.atom", fl.publicFeed(queue, "application/atom+xml; charset=utf-8", feed.Atom))
+		handle("GET "+base+"feed.json", fl.publicFeed(queue, "application/feed+json; charset=utf-8", feed.JSONFeed))
 		handle("GET "+base+"calendar.ics", fl.publicCalendar)
 	}
 }
 
 // publicDepartment returns the department in the address if it has public initiatives, and an empty view if the
-// address names none. An unknown department and one without public initiatives get the same refusal. public lists
-// the public initiatives of all departments.
-func (fl *Files) publicDepartment(r *http.Request) (of *apiv1.WorkspaceView, public []access.InitiativeRef, err error) {
-	all, err := fl.API.Workspaces(r.Context())
+// address names none. An unknown department and one without public initiatives get the same refusal. It also
+// returns the public initiatives of all departments.
+func (fl *Files) publicDepartment(r *http.Request) (*apiv1.WorkspaceView, []access.InitiativeRef, error) {
+	workspaces, err := fl.API.Workspaces(r.Context())
 	if err != nil {
 		return nil, nil, err
 	}
 
-	public = listPublic(all)
+	public := listPublic(workspaces)
 	id := r.PathValue("workspace")
 	if id == "" {
 		return &apiv1.WorkspaceView{}, public, nil
 	}
 
-	at := slices.IndexFunc(all, func(w *apiv1.WorkspaceView) bool { return w.Id == id })
-	if at < 0 || !slices.ContainsFunc(public, func(h access.InitiativeRef) bool { return h.Workspace == id }) {
+	i := slices.IndexFunc(workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == id })
+	if i < 0 || !slices.ContainsFunc(public, func(ref access.InitiativeRef) bool { return ref.Workspace == id }) {
 		return nil, nil, decider.Refuse("gateway/not-found")
 	}
 
-	return all[at], public, nil
+	return workspaces[i], public, nil
 }
 
 // listPublic returns the public initiatives.
-func listPublic(all []*apiv1.WorkspaceView) (public []access.InitiativeRef) {
-	for _, w := range all {
-		for _, i := range w.Initiatives {
-			if i.Public {
-				public = append(public, access.InitiativeRef{Workspace: w.Id, Initiative: i.Id})
+func listPublic(workspaces []*apiv1.WorkspaceView) (public []access.InitiativeRef) {
+	for _, workspace := range workspaces {
+		for _, initiative := range workspace.Initiatives {
+			if initiative.Public {
+				public = append(public, access.InitiativeRef{Workspace: workspace.Id, Initiative: initiative.Id})
 			}
 		}
 	}
@@ -113,123 +112,129 @@ func listPublic(all []*apiv1.WorkspaceView) (public []access.InitiativeRef) {
 }
 
 // publicFeed serves the newest public decisions, or with ?before= older ones.
-func (fl *Files) publicFeed(
-	making *exportQueue, contentType string,
-	write func(feed.Site, string, *feedv1.PullResponse, uint64, uint64) ([]byte, error),
-) func(http.ResponseWriter, *http.Request) error {
+func (fl *Files) publicFeed(queue *exportQueue, contentType string, write FeedWriter) Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		before, limit, lang, err := feedParameters(r, "before")
 		if err != nil {
 			return err
 		}
 
-		of, public, err := fl.publicDepartment(r)
+		department, public, err := fl.publicDepartment(r)
 		if err != nil {
 			return err
 		}
 
-		key := strings.Join(
-			[]string{
-				access.FromContext(r.Context()).Base, r.URL.Path, lang, strconv.FormatUint(before, 10),
-				strconv.FormatUint(linkedLimit(r, limit), 10), fmt.Sprint(public),
-			},
-			"\n",
-		)
-
+		key := fmt.Sprintln(access.FromContext(r.Context()).Base, r.URL.Path, lang, before, linkedLimit(r, limit), public)
 		data := fl.publicFeeds.get(key)
-		if data == nil {
-			err = making.run(w, r, func() (err error) {
-				if data = fl.publicFeeds.get(key); data != nil { // another request generated it in the meantime
-					return nil
-				}
+		generate := func() error {
+			if data = fl.publicFeeds.get(key); data != nil { // another request generated it in the meantime
+				return nil
+			}
 
-				var scope *feedv1.FeedScope
-				if of.Id != "" {
-					scope = &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: of.Id}}}
-				}
-
-				page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
-					return bus.Call(r.Context(), fl.Conn, feedcall.Entries, &feedv1.EntriesRequest{
-						Scope: scope, After: before, Limit: limit, NewestFirst: true,
-					})
-				})
-				if err != nil {
-					return err
-				}
-
-				page.Subscription = strings.TrimSuffix("public/"+of.Id, "/")
-				s := feedSite(r, page.Authority)
-				s.Path, _, _ = strings.Cut(r.URL.Path, ".")
-
-				s.Home, s.Of = strings.TrimSuffix(s.Path, "/feed"), of.Name
-				if data, err = write(s, lang, page, before, linkedLimit(r, limit)); err == nil {
-					fl.publicFeeds.store(key, data)
-				}
-
+			page, err := fl.publicEntries(r, department.Id, before, limit)
+			if err != nil {
 				return err
-			})
+			}
+
+			site := feedSite(r, page.Authority)
+			site.Path, _, _ = strings.Cut(r.URL.Path, ".")
+			site.Home, site.Of = strings.TrimSuffix(site.Path, "/feed"), department.Name
+			if data, err = write(site, lang, page, before, linkedLimit(r, limit)); err == nil {
+				fl.publicFeeds.store(key, data)
+			}
+
+			return err
 		}
 
-		if err != nil {
-			return err
+		if data == nil {
+			if err := queue.run(w, r, generate); err != nil {
+				return err
+			}
 		}
 
 		w.Header().Set("Content-Language", lang)
 		reply.WriteWithETag(w, r, contentType, data)
+
 		return nil
 	}
 }
 
+// publicEntries returns a page of the public entries of a workspace, or of all for "".
+func (fl *Files) publicEntries(
+	r *http.Request, workspace string, before uint64, limit uint32,
+) (*feedv1.PullResponse, error) {
+	var scope *feedv1.FeedScope
+	if workspace != "" {
+		scope = &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: workspace}}}
+	}
+
+	page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
+		return bus.Call(r.Context(), fl.Conn, feedcall.Entries, &feedv1.EntriesRequest{
+			Scope: scope, After: before, Limit: limit, NewestFirst: true,
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	page.Subscription = strings.TrimSuffix("public/"+workspace, "/")
+
+	return page, nil
+}
+
 // publicCalendar serves the meetings of public initiatives.
 func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
-	of, _, err := fl.publicDepartment(r)
+	department, _, err := fl.publicDepartment(r)
 	if err != nil {
 		return err
 	}
 
-	all, err := fl.publicMeetings(r.Context())
+	initiatives, err := fl.publicMeetings(r.Context())
 	if err != nil {
 		return err
 	}
 
 	var meetings []calendar.Meeting
-	for _, i := range all {
-		if of.Id == "" || i.workspace == of.Id {
-			meetings = append(meetings, i.meetings...)
+	for _, initiative := range initiatives {
+		if department.Id == "" || initiative.Workspace == department.Id {
+			meetings = append(meetings, initiative.meetings...)
 		}
 	}
 
-	reply.WriteWithETag(
-		w, r, "text/calendar; charset=utf-8",
-		calendar.Public(reply.Language(r.Header), of.Name, meetings, time.Now().UTC().Truncate(24*time.Hour)),
-	)
+	writePublicCalendar(w, r, department.Name, meetings)
 
 	return nil
+}
+
+// writePublicCalendar stamps a calendar with the day, so that its ETag stays the same until a meeting changes.
+func writePublicCalendar(w http.ResponseWriter, r *http.Request, title string, meetings []calendar.Meeting) {
+	today := time.Now().UTC().Truncate(24 * time.Hour)
+	reply.WriteWithETag(w, r, typeCalendar, calendar.Public(reply.Language(r.Header), title, meetings, today))
 }
 
 // feedTitle returns the title of a feed: the names of up to three initiatives or departments of its subscription,
 // or "" for more, or for everything.
 func (fl *Files) feedTitle(ctx context.Context, scope *feedv1.FeedScope) string {
-	const named = 3
-	if len(scope.GetPlaces()) == 0 || len(scope.Places) > named {
+	const maxNames = 3
+	if len(scope.GetPlaces()) == 0 || len(scope.Places) > maxNames {
 		return ""
 	}
 
-	all, err := fl.API.Workspaces(ctx)
+	workspaces, err := fl.API.Workspaces(ctx)
 	if err != nil {
 		return "" // the feed works without a title
 	}
 
 	var names []string
-	for _, p := range scope.Places {
-		for _, w := range all {
-			if w.Id != p.Workspace {
+	for _, place := range scope.Places {
+		for _, workspace := range workspaces {
+			if workspace.Id != place.Workspace {
 				continue
 			}
-			name := w.Name
-			for _, i := range w.Initiatives {
-				if i.Id == p.Initiative && i.Public {
-					name = i.Title + " (" + w.Name + ")"
+			name := workspace.Name
+			for _, initiative := range workspace.Initiatives {
+				if initiative.Id == place.Initiative && initiative.Public {
+					name = initiative.Title + " (" + workspace.Name + ")"
 				}
 			}
 			names = append(names, name)
@@ -241,42 +246,46 @@ func (fl *Files) feedTitle(ctx context.Context, scope *feedv1.FeedScope) string 
 
 // publicMeetings returns the meetings of all public initiatives. Concurrent callers wait for the first query.
 func (fl *Files) publicMeetings(ctx context.Context) ([]publicInitiative, error) {
-	all, err := fl.API.Workspaces(ctx)
+	workspaces, err := fl.API.Workspaces(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	f := fl.feedState
-	f.meetingsMu.Lock()
-	defer f.meetingsMu.Unlock()
+	cache := fl.feedState
+	cache.meetingsMu.Lock()
+	defer cache.meetingsMu.Unlock()
 
-	if time.Since(f.meetingsAt) < meetingsTTL {
-		open := listPublic(all)
-		return slices.DeleteFunc(slices.Clone(f.meetings), func(i publicInitiative) bool {
-			return !slices.Contains(open, access.InitiativeRef{Workspace: i.workspace, Initiative: i.initiative})
+	if time.Since(cache.meetingsAt) < meetingsTTL {
+		public := listPublic(workspaces)
+		return slices.DeleteFunc(slices.Clone(cache.meetings), func(i publicInitiative) bool {
+			return !slices.Contains(public, i.InitiativeRef)
 		}), nil
 	}
 
-	asked, met := time.Now(), []publicInitiative(nil)
-	for _, ws := range all {
-		for _, i := range ws.Initiatives {
+	queriedAt := time.Now()
+	var initiatives []publicInitiative
+	for _, workspace := range workspaces {
+		for _, i := range workspace.Initiatives {
 			if !i.Public { // skips most initiatives without a query
 				continue
 			}
 
 			view, err := rpc.GetInitiative.Unredacted(ctx, fl.API, &apiv1.GetInitiativeRequest{
-				Workspace: ws.Id, Initiative: i.Id,
+				Workspace: workspace.Id, Initiative: i.Id,
 			})
 			if err != nil {
 				return nil, err
 			}
 
 			if view.Public {
-				met = append(met, publicInitiative{ws.Id, i.Id, int32(i.Area), calendar.DatedMeetings(ws.Id, view)})
+				initiatives = append(initiatives, publicInitiative{
+					InitiativeRef: access.InitiativeRef{Workspace: workspace.Id, Initiative: i.Id},
+					area:          int32(i.Area), meetings: calendar.DatedMeetings(workspace.Id, view),
+				})
 			}
 		}
 	}
 
-	f.meetings, f.meetingsAt = met, asked
-	return met, nil
+	cache.meetings, cache.meetingsAt = initiatives, queriedAt
+	return initiatives, nil
 }

@@ -11,8 +11,8 @@ import (
 const (
 	// recentPeriod is what the newest page of a feed covers, because many readers never request older pages.
 	recentPeriod = 30 * 24 * time.Hour
-	// recentMost limits that page, of about 3 kB per entry. Readers find the others on the older pages.
-	recentMost = 1000
+	// maxRecentEntries limits that page, of about 3 kB per entry. Readers find the others on the older pages.
+	maxRecentEntries = 1000
 )
 
 // recentEntries returns the requested page of a feed, newest entry first. Unless the request has a limit, the newest
@@ -21,13 +21,14 @@ func recentEntries(
 	r *http.Request, before uint64, pull func(before uint64) (*feedv1.PullResponse, error),
 ) (*feedv1.PullResponse, error) {
 	page, err := pull(before)
-	if err != nil || before > 0 || linkedLimit(r, 1) > 0 {
+	if err != nil || before > 0 || r.URL.Query().Has("limit") {
 		return page, err
 	}
 
 	since := time.Now().Add(-recentPeriod)
-	recent := func(e *feedv1.NumberedEntry) bool { return e.Entry.RecordedAt.AsTime().After(since) }
-	for last := page.Entries; page.More && len(page.Entries) < recentMost && slices.ContainsFunc(last, recent); {
+	isRecent := func(e *feedv1.NumberedEntry) bool { return e.Entry.RecordedAt.AsTime().After(since) }
+	last := page.Entries
+	for page.More && len(page.Entries) < maxRecentEntries && slices.ContainsFunc(last, isRecent) {
 		next, err := pull(last[len(last)-1].N)
 		if err != nil {
 			return nil, err

@@ -1,11 +1,13 @@
 package files
 
 import (
-	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"net/http"
-	"slices"
+	"net/url"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -35,75 +37,103 @@ type snapshot struct {
 	Citation string `json:"citation"`
 }
 
-// snapshotOf is what a snapshot is about. Its page and its file take the same parameters.
-type snapshotOf struct {
+// snapshotSubject is what a snapshot is about. Its page and its file take the same parameters.
+type snapshotSubject struct {
 	// name begins the name of the snapshot; title is that of the department or territory.
 	name, title string
 	page, file  string // addresses without the base and the parameters
 	table       string
 }
 
-// snapshot names the figures that an address selects. Without times in the address it uses the current ones.
-func (fl *Files) snapshot(w http.ResponseWriter, r *http.Request, q *apiv1.ListRoleLedgerRequest, of snapshotOf) error {
-	p := q.Period
-	if now := time.Now().UTC().Truncate(time.Second).Add(time.Second); p.KnownAt == nil || p.KnownAt.AsTime().After(now) {
-		p.KnownAt = timestamppb.New(now) // the views wait for it, so that recent commits are included
-	}
-	if p.AsOf == nil || p.AsOf.AsTime().After(p.KnownAt.AsTime()) {
-		p.AsOf = p.KnownAt
-	}
+func (fl *Files) serveDepartmentSnapshot(
+	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest,
+) error {
+	escaped := url.PathEscape(req.Workspace)
+	return fl.serveSnapshot(w, r, req, snapshotSubject{
+		name: req.Workspace, title: req.Workspace, table: "decisions",
+		page: "w/" + escaped + "/audit", file: "v1/workspaces/" + escaped + "/export/decisions.csv",
+	})
+}
 
-	for _, at := range []*timestamppb.Timestamp{p.AsOf, p.KnownAt} {
-		at.Nanos = 0 // the address has no fractions of a second
-	}
+func (fl *Files) servePlaceSnapshot(
+	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, place *Place,
+) error {
+	return fl.serveSnapshot(w, r, req, snapshotSubject{
+		name: strings.ReplaceAll(cmp.Or(place.Code, nation), "/", "-") + "-table3", title: place.title(exportLanguage(w, r)),
+		table: "table3", page: "table3", file: "v1/export/table3.csv",
+	})
+}
 
-	e, err := export.GatherFor(r.Context(), rpc.Queries{API: fl.API}, q, of.table)
+// serveSnapshot names the figures that an address selects.
+func (fl *Files) serveSnapshot(
+	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, subject snapshotSubject,
+) error {
+	period := req.Period
+	fixTimes(period)
+
+	evaluation, err := export.GatherFor(r.Context(), rpc.Queries{API: fl.API}, req, subject.table)
 	if err != nil {
 		return err
 	}
 
-	var b bytes.Buffer
-	if err := (export.CSV{}).Write(&b, &e.DocumentOf(of.table).Tables[0]); err != nil {
-		return err
+	hash := sha256.New()
+	if err := (export.CSV{}).Write(hash, &evaluation.DocumentOf(subject.table).Tables[0]); err != nil {
+		return fmt.Errorf("hash table %s: %w", subject.table, err)
 	}
 
-	sum := sha256.Sum256(b.Bytes())
-	s := snapshot{
-		SHA256: hex.EncodeToString(sum[:]), AsOf: FormatTime(p.AsOf), KnownAt: FormatTime(p.KnownAt),
-		Rules: e.Departments.Rules,
+	checksum, day := hex.EncodeToString(hash.Sum(nil)), period.KnownAt.AsTime().Format(time.DateOnly)
+	result := snapshot{
+		Name: subject.name + "-" + day + "-" + checksum[:8], SHA256: checksum,
+		AsOf: FormatTime(period.AsOf), KnownAt: FormatTime(period.KnownAt), Rules: evaluation.Departments.Rules,
 	}
-	s.Name = of.name + "-" + p.KnownAt.AsTime().Format(time.DateOnly) + "-" + s.SHA256[:8]
-	with := r.URL.Query()
-	with.Del("lang")
-	with.Del("as_of")
-	with.Set("asOf", s.AsOf)
-	with.Set("knownAt", s.KnownAt)
-	base := access.FromContext(r.Context()).Base + "/"
-	s.File = base + of.file + "?" + with.Encode()
+	result.setAddresses(r, subject)
 
-	if chosen := with.Get("departments"); chosen != "" { // the name that pages of the client use
-		with.Del("departments")
-		with.Set("ws", chosen)
+	title := subject.title
+	for _, department := range evaluation.Workspaces.Workspaces {
+		if department.Id == subject.title && department.Name != "" {
+			title = department.Name
+		}
 	}
+	result.Citation = catalogue.Sentence("evidence/citation", exportLanguage(w, r), map[string]string{
+		"department": title, "day": day, "name": result.Name, "rules": result.Rules, "address": result.Address,
+	})
 
-	if with.Get("place") == nation {
-		with.Del("place")
-	}
-
-	s.Address = base + of.page + "?" + with.Encode()
-	name := of.title
-	if n := slices.IndexFunc(e.Workspaces.Workspaces, func(x *apiv1.WorkspaceView) bool {
-		return x.Id == name && x.Name != ""
-	}); n >= 0 {
-		name = e.Workspaces.Workspaces[n].Name
-	}
-
-	s.Citation = catalogue.Sentence("evidence/citation", exportLanguage(w, r), map[string]string{
-		"department": name, "day": p.KnownAt.AsTime().Format(time.DateOnly), "name": s.Name, "rules": s.Rules,
-		"address": s.Address})
-	reply.WriteJSON(w, http.StatusOK, s)
+	reply.WriteJSON(w, http.StatusOK, result)
 
 	return nil
+}
+
+// fixTimes replaces missing and future times of a period by the current one, and drops fractions of a second, which an
+// address does not have.
+func fixTimes(period *apiv1.EvidencePeriod) {
+	nextSecond := time.Now().UTC().Truncate(time.Second).Add(time.Second)
+	if period.KnownAt == nil || period.KnownAt.AsTime().After(nextSecond) {
+		period.KnownAt = timestamppb.New(nextSecond) // the views wait for it, so that recent commits are included
+	}
+	if period.AsOf == nil || period.AsOf.AsTime().After(period.KnownAt.AsTime()) {
+		period.AsOf = period.KnownAt
+	}
+
+	period.AsOf.Nanos, period.KnownAt.Nanos = 0, 0
+}
+
+// setAddresses sets the addresses of the file and the page, with the parameters of the request and the fixed times.
+func (s *snapshot) setAddresses(r *http.Request, subject snapshotSubject) {
+	base, parameters := access.FromContext(r.Context()).Base+"/", r.URL.Query()
+	parameters.Del("lang")
+	parameters.Del("as_of")
+	parameters.Set("asOf", s.AsOf)
+	parameters.Set("knownAt", s.KnownAt)
+	s.File = base + subject.file + "?" + parameters.Encode()
+
+	if departments := parameters.Get("departments"); departments != "" {
+		parameters.Del("departments")
+		parameters.Set("ws", departments) // the name that pages of the client use
+	}
+	if parameters.Get("place") == nation {
+		parameters.Del("place")
+	}
+	s.Address = base + subject.page + "?" + parameters.Encode()
 }
 
 // FormatTime formats a time as in the addresses of snapshots.

@@ -13,20 +13,20 @@ func TestFrequentChangesWaitLongerInLargeRooms(t *testing.T) {
 		15: 250 * time.Millisecond, 250: 250 * time.Millisecond, 600: 600 * time.Millisecond, 4000: time.Second,
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			room := &topic{
+			document := &topic{
 				hub: &Hub{Config: Config{Limits: DefaultLimits}}, changed: make(chan struct{}, 1),
 				subscribers: map[*socket]struct{}{}, pushed: time.Now(),
 			}
 
 			for range pages {
-				room.subscribers[&socket{}] = struct{}{}
+				document.subscribers[&socket{}] = struct{}{}
 			}
 
-			room.expect(1)
-			room.wakeCalmly()
-			<-room.changed
+			document.expect(1)
+			document.wakeCalmly()
+			<-document.changed
 
-			if got := time.Since(room.pushed); got != want {
+			if got := time.Since(document.pushed); got != want {
 				t.Errorf("%d pages: read after %s, want %s", pages, got, want)
 			}
 		})

@@ -18,12 +18,12 @@ type frame struct {
 func newFrame(message any) *frame {
 	data, err := json.Marshal(message)
 	if err != nil {
-		panic("gateway: " + err.Error()) // unreachable: all messages can be encoded
+		panic("gateway: encode frame: " + err.Error()) // unreachable: all messages can be encoded
 	}
 
 	prepared, err := websocket.NewPreparedMessage(websocket.TextMessage, data)
 	if err != nil {
-		panic("gateway: " + err.Error()) // unreachable: fails only for other message types
+		panic("gateway: prepare frame: " + err.Error()) // unreachable: fails only for other message types
 	}
 
 	return &frame{prepared: prepared, size: len(data)}

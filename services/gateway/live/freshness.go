@@ -13,7 +13,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Freshness of responses, and readiness. Views that stopped or are behind still answer
+// Views that stopped or are behind still answer
 // queries. So the gateway polls their progress and reports when responses are not current:
 // in a header, and on live sockets in a separate message.
 
@@ -39,19 +39,19 @@ type freshnessByWorkspace struct {
 	lastResponse time.Time // time of the last response; zero: none yet
 }
 
-// ofWorkspace returns the freshness of a workspace, or for "" the oldest of all.
-func (a *freshnessByWorkspace) ofWorkspace(workspace string) freshness {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+// get returns the freshness of a workspace, or for "" the oldest of all.
+func (f *freshnessByWorkspace) get(workspace string) freshness {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
 	if workspace != "" {
-		return a.byWorkspace[workspace]
+		return f.byWorkspace[workspace]
 	}
 
 	oldest := freshness{}
-	for _, one := range a.byWorkspace {
-		if !one.currentUntil.IsZero() && (oldest.currentUntil.IsZero() || one.currentUntil.Before(oldest.currentUntil)) {
-			oldest = one
+	for _, entry := range f.byWorkspace {
+		if !entry.currentUntil.IsZero() && (oldest.currentUntil.IsZero() || entry.currentUntil.Before(oldest.currentUntil)) {
+			oldest = entry
 		}
 	}
 
@@ -59,39 +59,39 @@ func (a *freshnessByWorkspace) ofWorkspace(workspace string) freshness {
 }
 
 // update stores a new report and returns the workspaces that changed.
-func (a *freshnessByWorkspace) update(now map[string]freshness) (changed map[string]freshness) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+func (f *freshnessByWorkspace) update(report map[string]freshness) (changed map[string]freshness) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
 	changed = map[string]freshness{}
-	for ws, one := range now {
-		if was := a.byWorkspace[ws]; !was.currentUntil.Equal(one.currentUntil) || was.code != one.code {
-			changed[ws] = one
+	for workspace, entry := range report {
+		if previous := f.byWorkspace[workspace]; !previous.currentUntil.Equal(entry.currentUntil) || previous.code != entry.code {
+			changed[workspace] = entry
 		}
 	}
 
-	a.byWorkspace, a.lastResponse = now, time.Now()
+	f.byWorkspace, f.lastResponse = report, time.Now()
 	return changed
 }
 
 // markSilent records that the views did not respond. After silenceLimit,
 // everything they show counts as old as their last response.
-func (a *freshnessByWorkspace) markSilent(why string) (changed map[string]freshness) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+func (f *freshnessByWorkspace) markSilent(code string) (changed map[string]freshness) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 
 	changed = map[string]freshness{}
-	if a.lastResponse.IsZero() || time.Since(a.lastResponse) < silenceLimit {
+	if f.lastResponse.IsZero() || time.Since(f.lastResponse) < silenceLimit {
 		return changed
 	}
 
-	for ws, one := range a.byWorkspace {
-		if one.currentUntil.IsZero() {
-			changed[ws] = freshness{a.lastResponse, why}
+	for workspace, entry := range f.byWorkspace {
+		if entry.currentUntil.IsZero() {
+			changed[workspace] = freshness{f.lastResponse, code}
 		}
 	}
 
-	maps.Copy(a.byWorkspace, changed)
+	maps.Copy(f.byWorkspace, changed)
 	return changed
 }
 
@@ -102,7 +102,7 @@ func (h *Hub) watchFreshness() {
 
 	for {
 		ctx, cancel := context.WithTimeout(h.ctx, freshnessInterval)
-		answer, err := bus.Call(ctx, h.Conn, query.Progress, &apiv1.StandingRequest{})
+		progress, err := bus.Call(ctx, h.Conn, query.Progress, &apiv1.StandingRequest{})
 		cancel()
 
 		if h.ctx.Err() != nil {
@@ -113,7 +113,7 @@ func (h *Hub) watchFreshness() {
 		if err != nil {
 			changed = h.freshness.markSilent(decider.CodeOf(err))
 		} else {
-			changed = h.freshness.update(freshnessIn(answer))
+			changed = h.freshness.update(parseProgress(progress))
 		}
 
 		h.broadcastFreshness(changed)
@@ -125,17 +125,17 @@ func (h *Hub) watchFreshness() {
 	}
 }
 
-func freshnessIn(answer *apiv1.StandingResponse) map[string]freshness {
-	now := map[string]freshness{}
-	for _, s := range answer.Standings {
-		one := freshness{}
-		if s.CurrentUntil != nil {
-			one = freshness{s.CurrentUntil.AsTime(), s.Unverified}
+func parseProgress(progress *apiv1.StandingResponse) map[string]freshness {
+	report := map[string]freshness{}
+	for _, standing := range progress.Standings {
+		entry := freshness{}
+		if standing.CurrentUntil != nil {
+			entry = freshness{standing.CurrentUntil.AsTime(), standing.Unverified}
 		}
-		now[s.Workspace] = one
+		report[standing.Workspace] = entry
 	}
 
-	return now
+	return report
 }
 
 func (h *Hub) broadcastFreshness(changed map[string]freshness) {
@@ -146,11 +146,11 @@ func (h *Hub) broadcastFreshness(changed map[string]freshness) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	for ws, one := range changed {
-		f := freshnessFrame(ws, one)
+	for workspace, entry := range changed {
+		message := freshnessFrame(workspace, entry)
 		for s := range h.sockets {
-			if s.followsWorkspace(ws) {
-				s.push(f)
+			if s.followsWorkspace(workspace) {
+				s.push(message)
 			}
 		}
 	}
@@ -171,24 +171,24 @@ func (s *socket) followsWorkspace(workspace string) bool {
 }
 
 // freshnessFrame builds the message about freshness; without currentUntil the views are current again.
-func freshnessFrame(workspace string, a freshness) *frame {
+func freshnessFrame(workspace string, state freshness) *frame {
 	type body struct {
 		Workspace    string `json:"workspace"`
 		CurrentUntil string `json:"currentUntil,omitempty"`
 		Code         string `json:"code,omitempty"`
 	}
-	b := body{Workspace: workspace, Code: a.code}
+	content := body{Workspace: workspace, Code: state.code}
 
-	if !a.currentUntil.IsZero() {
-		b.CurrentUntil = a.currentUntil.UTC().Format(time.RFC3339)
+	if !state.currentUntil.IsZero() {
+		content.CurrentUntil = state.currentUntil.UTC().Format(time.RFC3339)
 	}
 
-	return newFrame(map[string]body{"standing": b})
+	return newFrame(map[string]body{"standing": content})
 }
 
 // SetFreshness sets the header with the freshness of a response.
 func (h *Hub) SetFreshness(header http.Header, workspace string) {
-	if a := h.freshness.ofWorkspace(workspace); !a.currentUntil.IsZero() {
-		header.Set(headerCurrentUntil, a.currentUntil.UTC().Format(time.RFC3339))
+	if state := h.freshness.get(workspace); !state.currentUntil.IsZero() {
+		header.Set(headerCurrentUntil, state.currentUntil.UTC().Format(time.RFC3339))
 	}
 }

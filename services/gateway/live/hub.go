@@ -6,15 +6,16 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"runtime/debug"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/announce"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/services/gateway/access"
@@ -27,24 +28,24 @@ import (
 // Lock order: hub, topic, socket.
 type Hub struct {
 	Config
-	ctx           context.Context // canceled by close
+	ctx           context.Context // canceled by Close
 	cancel        context.CancelFunc
 	changes       *nats.Subscription
-	rightsChanges *nats.Subscription
-	states        chan nats.Status
+	accessChanges *nats.Subscription
+	reconnects    chan nats.Status
 	readSlots     chan struct{} // a slot for each document being read
 	freshness     freshnessByWorkspace
 
-	mu           sync.Mutex
-	topics       map[topicKey]*topic
-	byInitiative map[access.InitiativeRef]map[*topic]struct{} // the same topics, by initiative
-	sockets      map[*socket]struct{}
-	reserved     int
-	fullAt       time.Time      // when the log last said that no page can be opened
-	byDevice     map[string]int // sockets by device
-	closed       bool
-	openSockets  sync.WaitGroup // open sockets
-	watching     sync.WaitGroup // goroutines of the hub and of topics
+	mu              sync.Mutex
+	topics          map[topicKey]*topic
+	byInitiative    map[access.InitiativeRef]map[*topic]struct{} // the same topics, by initiative
+	sockets         map[*socket]struct{}
+	reserved        int
+	lastFullWarning time.Time      // when the log last said that no page can be opened
+	byDevice        map[string]int // sockets by device
+	closed          bool
+	openSockets     sync.WaitGroup
+	watching        sync.WaitGroup // goroutines of the hub and of topics
 }
 
 // topicKey identifies a document for one audience and one form of its changes.
@@ -54,44 +55,38 @@ type topicKey struct {
 	lines           bool
 }
 
-// allChanges are the notifications of the views. allRightsChanges are those of the people
-// service: a device was signed out, or the rights of its account changed. They name the device, or none if no live
-// connection has to end.
-const (
-	allChanges       = "changed.>"
-	allRightsChanges = "left.*"
-)
-
-// recheckEvery is the interval at which the hub verifies the account of
+// recheckInterval is the interval at which the hub verifies the account of
 // each socket, because notifications may be lost.
-const recheckEvery = time.Minute
+const recheckInterval = time.Minute
 
 // New subscribes to changes. Close ends it.
-func New(c Config) (*Hub, error) {
-	h := &Hub{Config: c, readSlots: make(chan struct{}, c.Limits.concurrentReads),
+func New(config Config) (*Hub, error) {
+	h := &Hub{
+		Config: config, readSlots: make(chan struct{}, config.Limits.concurrentReads),
 		topics: map[topicKey]*topic{}, byInitiative: map[access.InitiativeRef]map[*topic]struct{}{},
-		sockets: map[*socket]struct{}{}, byDevice: map[string]int{}}
+		sockets: map[*socket]struct{}{}, byDevice: map[string]int{},
+	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 
 	var err error
-	if h.changes, err = h.Conn.Subscribe(allChanges, func(m *nats.Msg) {
+	if h.changes, err = h.Conn.Subscribe(announce.AllChanges, func(m *nats.Msg) {
 		h.changed(m.Subject, m.Data, m.Header.Get(bus.HeaderCalm) != "")
 	}); err != nil {
-		return nil, fmt.Errorf("gateway: subscribe to %s: %w", allChanges, err)
+		return nil, fmt.Errorf("gateway: subscribe to changes: %w", err)
 	}
 
-	if h.rightsChanges, err = h.Conn.Subscribe(allRightsChanges, func(m *nats.Msg) {
+	if h.accessChanges, err = h.Conn.Subscribe(announce.AnyAccessChange, func(m *nats.Msg) {
 		h.Guard.ForgetCallers()
-		h.endDevice(strings.TrimPrefix(m.Subject, "left."))
+		h.endDevice(announce.ParseAccessChanged(m.Subject))
 	}); err != nil {
-		return nil, errors.Join(fmt.Errorf("gateway: subscribe to %s: %w", allRightsChanges, err), h.changes.Unsubscribe())
+		return nil, errors.Join(fmt.Errorf("gateway: subscribe to changes of access: %w", err), h.changes.Unsubscribe())
 	}
 
 	if err := h.Conn.Flush(); err != nil { // from here on no notification is missed
-		return nil, fmt.Errorf("gateway: subscribe to %s: %w", allChanges, err)
+		return nil, fmt.Errorf("gateway: flush subscriptions: %w", err)
 	}
 
-	h.states = h.Conn.StatusChanged(nats.CONNECTED)
+	h.reconnects = h.Conn.StatusChanged(nats.CONNECTED)
 	h.watching.Go(h.watchConnection)
 	h.watching.Go(h.watchFreshness)
 
@@ -101,7 +96,7 @@ func New(c Config) (*Hub, error) {
 // watchConnection reads all topics and verifies all sockets after the NATS
 // connection was interrupted, because notifications were lost.
 func (h *Hub) watchConnection() {
-	recheck := time.NewTicker(recheckEvery)
+	recheck := time.NewTicker(recheckInterval)
 	defer recheck.Stop()
 
 	for {
@@ -110,7 +105,7 @@ func (h *Hub) watchConnection() {
 			return
 		case <-recheck.C:
 			h.recheck()
-		case <-h.states:
+		case <-h.reconnects:
 			h.Guard.ForgetCallers()
 			h.recheck()
 			h.mu.Lock()
@@ -128,7 +123,7 @@ func (h *Hub) endDevice(device string) {
 	defer h.mu.Unlock()
 	for s := range h.sockets {
 		if s.caller.Device == device {
-			s.end(closeLeft, "")
+			s.end(closeAccessChanged, "")
 		}
 	}
 }
@@ -143,19 +138,16 @@ func (h *Hub) recheck() {
 	}
 }
 
-// changed handles a notification of the views. calm reports that only acts changed that many people do at once.
+// changed handles a notification of the views. calm reports that the commit has only acts that many people do at once.
 func (h *Hub) changed(subject string, data []byte, calm bool) {
-	parts := strings.Split(subject, ".")
-	if len(parts) != 3 {
-		return
-	}
-
+	workspace, initiative := announce.ParseChanged(subject)
 	// If unreadable, the document changed up to an unknown sequence.
 	sequence, _ := strconv.ParseUint(string(data), 10, 64)
+
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	for t := range h.byInitiative[access.InitiativeRef{Workspace: parts[1], Initiative: parts[2]}] {
+	for t := range h.byInitiative[access.InitiativeRef{Workspace: workspace, Initiative: initiative}] {
 		t.expect(sequence)
 		if calm && t.key.lines {
 			t.wakeCalmly()
@@ -166,22 +158,22 @@ func (h *Hub) changed(subject string, data []byte, calm bool) {
 }
 
 // reserve reserves a socket for a device. Programs of the operator have no device ("") and only the overall limit.
-// The caller calls leave when the socket has closed.
+// The caller calls release when the socket has closed.
 //
 // Refusals: gateway/stopping, gateway/busy, gateway/too-many-sockets.
-func (h *Hub) reserve(device string) (leave func(), err error) {
-	room := h.Limits
+func (h *Hub) reserve(device string) (release func(), err error) {
+	limits := h.Limits
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
 	switch {
 	case h.closed:
 		return nil, decider.Refuse("gateway/stopping")
-	case device != "" && h.byDevice[device] >= room.PerDevice:
-		return nil, decider.Refuse("gateway/too-many-sockets", "most", strconv.Itoa(room.PerDevice))
-	case h.reserved >= room.Sockets:
-		if time.Since(h.fullAt) > time.Minute {
-			h.fullAt = time.Now()
+	case device != "" && h.byDevice[device] >= limits.PerDevice:
+		return nil, decider.Refuse("gateway/too-many-sockets", "most", strconv.Itoa(limits.PerDevice))
+	case h.reserved >= limits.Sockets:
+		if time.Since(h.lastFullWarning) > time.Minute {
+			h.lastFullWarning = time.Now()
 			h.Logger.Warn("gateway: no further page can be opened; raise --max-pages", "open", h.reserved)
 		}
 		return nil, decider.Refuse("gateway/busy")
@@ -213,7 +205,7 @@ func (h *Hub) Usage() float64 {
 	return math.Floor(float64(h.reserved)/float64(h.Limits.Sockets)*100) / 100
 }
 
-// register registers a socket, so that close can end it.
+// register registers a socket, so that Close can end it.
 func (h *Hub) register(s *socket) {
 	h.mu.Lock()
 	h.sockets[s] = struct{}{}
@@ -243,24 +235,23 @@ func (h *Hub) Close(ctx context.Context) {
 	for s := range h.sockets {
 		s.end(CloseGoingAway, "")
 	}
-
 	h.mu.Unlock()
 
-	_, _ = h.changes.Unsubscribe(), h.rightsChanges.Unsubscribe() // fails only if the connection is closed
+	_, _ = h.changes.Unsubscribe(), h.accessChanges.Unsubscribe() // fails only if the connection is closed
 	h.cancel()
 
-	cut := context.AfterFunc(ctx, func() {
+	stopClosing := context.AfterFunc(ctx, func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		for s := range h.sockets {
 			_ = s.conn.Close()
 		}
 	})
-	defer cut()
+	defer stopClosing()
 
 	h.watching.Wait()
 	h.openSockets.Wait()
-	h.Conn.RemoveStatusListener(h.states)
+	h.Conn.RemoveStatusListener(h.reconnects)
 }
 
 // Counts are the numbers of live documents and of sockets.
@@ -276,41 +267,40 @@ func (h *Hub) Counts() Counts {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	c := Counts{Topics: len(h.topics), Sockets: len(h.sockets)}
+	counts := Counts{Topics: len(h.topics), Sockets: len(h.sockets)}
 	for _, t := range h.topics {
 		t.mu.Lock()
 		if t.stale {
-			c.Stale++
+			counts.Stale++
 		}
 		t.mu.Unlock()
 	}
 
 	for s := range h.sockets {
 		if s.isEnding() {
-			c.Ending++
+			counts.Ending++
 		}
 	}
 
-	return c
+	return counts
 }
 
 // HasOpen reports whether a device of the account shows a session.
 func (h *Hub) HasOpen(account, workspace, session string) bool {
 	h.mu.Lock()
-	sockets := make([]*socket, 0, len(h.sockets))
+	var sockets []*socket
 	for s := range h.sockets {
 		if s.caller.Account == account {
 			sockets = append(sockets, s)
 		}
 	}
-
 	h.mu.Unlock()
 
 	return slices.ContainsFunc(sockets, func(s *socket) bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		for k := range s.topics {
-			if k.workspace == workspace && (k.name == "room:"+session || k.name == "session:"+session) {
+		for key := range s.topics {
+			if key.workspace == workspace && (key.name == "room:"+session || key.name == "session:"+session) {
 				return !s.ending
 			}
 		}
@@ -320,13 +310,13 @@ func (h *Hub) HasOpen(account, workspace, session string) bool {
 
 // subscribe subscribes a socket to a document. since is the last sequence that the client has, or 0.
 func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
-	k, id, initiative, ok := splitTopic(key.name)
+	kind, id, initiative, ok := splitTopic(key.name)
 	if !ok {
 		return nil, decider.Refuse("gateway/topic")
 	}
 
 	// A socket has no request context.
-	if err := h.API.AuthorizeSubscription(context.Background(), s.caller, k.Request(key.workspace, id, 0)); err != nil {
+	if err := h.API.AuthorizeSubscription(context.Background(), s.caller, kind.Request(key.workspace, id, 0)); err != nil {
 		return nil, err
 	}
 
@@ -339,26 +329,50 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 
 	t := h.topics[key]
 	if t == nil {
-		var seats knownSeats
-		t = newTopic(h, key, access.InitiativeRef{Workspace: key.workspace, Initiative: initiative}, k.exactCommit,
-			func(ctx context.Context, atLeast uint64, calm bool) (proto.Message, error) {
-				if calm {
-					ctx = bus.WithKnownSequence(ctx, seats.sequence)
-				}
-				return h.API.ReadFor(ctx, key.audience, k.Request(key.workspace, id, atLeast), func(response proto.Message) {
-					seats.complete(response, calm)
-				})
-			})
-
-		h.topics[key] = t
-		if h.byInitiative[t.home] == nil {
-			h.byInitiative[t.home] = map[*topic]struct{}{}
+		t = &topic{
+			hub: h, key: key, initiative: access.InitiativeRef{Workspace: key.workspace, Initiative: initiative},
+			exactRead: kind.exactCommit, read: h.newReader(key, kind, id), changed: make(chan struct{}, 1),
+			subscribers: map[*socket]struct{}{}, waiting: map[*socket]uint64{}, unusedSince: time.Now(),
 		}
 
-		h.byInitiative[t.home][t] = struct{}{}
+		h.topics[key] = t
+		if h.byInitiative[t.initiative] == nil {
+			h.byInitiative[t.initiative] = map[*topic]struct{}{}
+		}
+		h.byInitiative[t.initiative][t] = struct{}{}
+
 		h.watching.Go(t.run)
 	}
 
 	t.join(s, since)
 	return t, nil
+}
+
+// newReader returns the function that reads a document for the audience of its key.
+func (h *Hub) newReader(key topicKey, kind topicKind, id string) reader {
+	var seats knownSeats
+
+	return func(ctx context.Context, minSequence uint64, calm bool) (proto.Message, error) {
+		if calm {
+			ctx = bus.WithKnownSequence(ctx, seats.sequence)
+		}
+		addSeats := func(response proto.Message) { seats.complete(response, calm) }
+
+		return h.API.ReadFor(ctx, key.audience, kind.Request(key.workspace, id, minSequence), addSeats)
+	}
+}
+
+// runRecovered recovers from a panic in run, so that one document or socket does not end the program. It reports
+// whether run returned normally.
+func (h *Hub) runRecovered(operation string, run func()) (ok bool) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			h.Logger.Error("gateway: panicked",
+				"while", operation, "panic", fmt.Sprintf("%T", cause), "stack", string(debug.Stack()))
+		}
+	}()
+
+	run()
+
+	return true
 }

@@ -41,109 +41,79 @@ type lineChange struct {
 }
 
 // linePatch is like mergePatch, but describes the changes of a list as a lineChange.
-func linePatch(from, to map[string]any) map[string]any {
-	changes := map[string]any{}
-	for name := range from {
-		if _, ok := to[name]; !ok {
-			changes[name] = nil
-		}
+func linePatch(from, to map[string]any) map[string]any { return diffObjects(from, to, lineDiff) }
+
+// lineDiff returns how the value of a field changed.
+func lineDiff(name string, before, after any) (change any, differs bool) {
+	oldList, wasList := before.([]any)
+	newList, isList := after.([]any)
+	if wasList && isList && !sharesMemory(before, after) {
+		return listChange(lineKeys[name], oldList, newList)
 	}
 
-	for name, now := range to {
-		before, ok := from[name]
-		if !ok {
-			changes[name] = now
-			continue
-		}
-		if change, differs := valueChange(name, before, now); differs {
-			changes[name] = change
-		}
-	}
-
-	return changes
-}
-
-func valueChange(name string, before, now any) (change any, differs bool) {
-	if sharesMemory(before, now) {
-		return nil, false
-	}
-
-	switch is := now.(type) {
-	case map[string]any:
-		if was, ok := before.(map[string]any); ok {
-			inner := linePatch(was, is)
-			return inner, len(inner) > 0
-		}
-	case []any:
-		if was, ok := before.([]any); ok {
-			return listChange(lineKeys[name], was, is)
-		}
-	}
-
-	return now, !reflect.DeepEqual(before, now)
+	return diffValues(before, after, linePatch)
 }
 
 // listChange returns the changes of a list whose lines are identified by a field or by themselves.
-func listChange(by string, was, is []any) (change any, differs bool) {
-	old, oldKnown := indexLines(by, was)
-	now, known := indexLines(by, is)
-	if !oldKnown || !known {
-		return is, !reflect.DeepEqual(was, is)
+func listChange(key string, oldList, newList []any) (change any, differs bool) {
+	before, oldUnique := indexLines(key, oldList)
+	after, newUnique := indexLines(key, newList)
+	if !oldUnique || !newUnique {
+		return newList, !reflect.DeepEqual(oldList, newList)
 	}
 
-	c := lineChange{By: by, Patched: map[string]any{}}
-	var stay []string // the remaining old lines in their order
-	for _, id := range old.ids {
-		if _, still := now.at[id]; still {
-			stay = append(stay, id)
+	changes := lineChange{By: key, Patched: map[string]any{}}
+	var remaining []string // in their old order
+	for _, id := range before.ids {
+		if _, remains := after.position[id]; remains {
+			remaining = append(remaining, id)
 		} else {
-			c.Removed = append(c.Removed, id)
+			changes.Removed = append(changes.Removed, id)
 		}
 	}
 
-	put := linesToInsert(stay, now)
-	for i, id := range now.ids {
-		at, was := old.at[id]
+	inserted := linesToInsert(remaining, after)
+	for i, id := range after.ids {
 		switch {
-		case was && !put[id]:
-			if inner, differs := valueChange("", old.lines[at], is[i]); differs {
-				c.Patched[id] = inner
+		case !inserted[id]:
+			if patch, differs := lineDiff("", oldList[before.position[id]], newList[i]); differs {
+				changes.Patched[id] = patch
 			}
-		case i > 0 && put[now.ids[i-1]]:
-			last := &c.Inserted[len(c.Inserted)-1]
-			*last = append(*last, is[i])
-		case i > 0:
-			c.Inserted = append(c.Inserted, []any{now.ids[i-1], is[i]})
+		case i == 0:
+			changes.Inserted = append(changes.Inserted, []any{"", newList[i]})
+		case inserted[after.ids[i-1]]:
+			lastRun := &changes.Inserted[len(changes.Inserted)-1]
+			*lastRun = append(*lastRun, newList[i])
 		default:
-			c.Inserted = append(c.Inserted, []any{"", is[i]})
+			changes.Inserted = append(changes.Inserted, []any{after.ids[i-1], newList[i]})
 		}
 	}
 
 	switch {
-	case len(c.Removed)+len(c.Inserted)+len(c.Patched) == 0:
+	case len(changes.Removed)+len(changes.Inserted)+len(changes.Patched) == 0:
 		return nil, false
-	case len(c.Removed)+len(put) >= len(is):
-		return is, true
+	case len(changes.Removed)+len(inserted) >= len(newList):
+		return newList, true
 	}
 
-	c.Sum = orderChecksum(now.ids)
-	return c, true
+	changes.Sum = orderChecksum(after.ids)
+
+	return changes, true
 }
 
-// lines is a list with an index of its unique lines.
-type lines struct {
-	ids   []string
-	at    map[string]int
-	lines []any
+// lineIndex has the ids of the lines of a list.
+type lineIndex struct {
+	ids      []string
+	position map[string]int
 }
 
 // indexLines indexes the lines of a list; ok is false if their ids are not unique.
-func indexLines(by string, list []any) (l lines, ok bool) {
-	l = lines{at: make(map[string]int, len(list)), lines: list}
+func indexLines(key string, list []any) (index lineIndex, ok bool) {
+	index.position = make(map[string]int, len(list))
 	for i, line := range list {
 		id := line
-		if object, is := line.(map[string]any); is {
-			id = object[by]
+		if object, isObject := line.(map[string]any); isObject {
+			id = object[key]
 		}
 
 		var text string
@@ -154,33 +124,36 @@ func indexLines(by string, list []any) (l lines, ok bool) {
 			text = id.String()
 		}
 
-		if _, twice := l.at[text]; twice || text == "" {
-			return l, false
+		if _, twice := index.position[text]; twice || text == "" {
+			return index, false
 		}
 
-		l.at[text], l.ids = i, append(l.ids, text)
+		index.position[text] = i
+		index.ids = append(index.ids, text)
 	}
 
-	return l, true
+	return index, true
 }
 
 // linesToInsert returns the lines to insert: the new ones, and as few of the others as possible. Lines in the longest
 // subsequence with unchanged order stay in place.
-func linesToInsert(stay []string, now lines) map[string]bool {
-	put := make(map[string]bool)
-	for _, id := range now.ids {
-		put[id] = true
+func linesToInsert(remaining []string, index lineIndex) map[string]bool {
+	inserted := make(map[string]bool)
+	for _, id := range index.ids {
+		inserted[id] = true
 	}
 
 	// Patience sorting: ends holds the smallest end for each length of a
-	// subsequence; before links back through it.
+	// subsequence; predecessor links back through it.
 	var ends []int
-	before := make([]int, len(stay))
-	for i, id := range stay {
-		length, _ := slices.BinarySearchFunc(ends, now.at[id], func(end, at int) int { return now.at[stay[end]] - at })
-		before[i] = -1
+	predecessor := make([]int, len(remaining))
+	for i, id := range remaining {
+		length, _ := slices.BinarySearchFunc(ends, index.position[id], func(end, position int) int {
+			return index.position[remaining[end]] - position
+		})
+		predecessor[i] = -1
 		if length > 0 {
-			before[i] = ends[length-1]
+			predecessor[i] = ends[length-1]
 		}
 		if length == len(ends) {
 			ends = append(ends, i)
@@ -190,12 +163,12 @@ func linesToInsert(stay []string, now lines) map[string]bool {
 	}
 
 	if len(ends) > 0 {
-		for i := ends[len(ends)-1]; i >= 0; i = before[i] {
-			delete(put, stay[i])
+		for i := ends[len(ends)-1]; i >= 0; i = predecessor[i] {
+			delete(inserted, remaining[i])
 		}
 	}
 
-	return put
+	return inserted
 }
 
 // orderChecksum returns a checksum of the lines and their order. Clients compute the same one: over the UTF-16 units of

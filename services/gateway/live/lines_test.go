@@ -14,18 +14,18 @@ import (
 	"pgregory.net/rapid"
 )
 
-// applyLines applies a change like the client. sound is false if a checksum shows a wrong order of lines.
-func applyLines(target, change any) (result any, sound bool) {
+// applyLines applies a change like the client. inOrder is false if a checksum shows a wrong order of lines.
+func applyLines(target, change any) (result any, inOrder bool) {
 	changes, ok := change.(map[string]any)
 	if !ok {
 		return change, true
 	}
-	if list, is := target.([]any); is {
+	if list, isList := target.([]any); isList {
 		return applyToList(list, changes)
 	}
 
 	object, _ := target.(map[string]any)
-	object, sound = maps.Clone(object), true
+	object, inOrder = maps.Clone(object), true
 	if object == nil {
 		object = map[string]any{}
 	}
@@ -36,67 +36,67 @@ func applyLines(target, change any) (result any, sound bool) {
 			continue
 		}
 		inner, ok := applyLines(object[name], change)
-		object[name], sound = inner, sound && ok
+		object[name], inOrder = inner, inOrder && ok
 	}
 
-	return object, sound
+	return object, inOrder
 }
 
-func applyToList(list []any, change map[string]any) (result any, sound bool) {
-	by, _ := change["by"].(string)
+func applyToList(list []any, change map[string]any) (result any, inOrder bool) {
+	key, _ := change["by"].(string)
 	id := func(line any) string {
-		if object, is := line.(map[string]any); is {
-			line = object[by]
+		if object, isObject := line.(map[string]any); isObject {
+			line = object[key]
 		}
 		return fmt.Sprint(line)
 	}
 
-	without := func(id_ string) func(any) bool { return func(line any) bool { return id(line) == id_ } }
+	hasID := func(wanted string) func(any) bool { return func(line any) bool { return id(line) == wanted } }
 	list = slices.Clone(list)
-	gone, _ := change["gone"].([]any)
-	for _, x := range gone {
-		list = slices.DeleteFunc(list, without(fmt.Sprint(x)))
+	removed, _ := change["gone"].([]any)
+	for _, lineID := range removed {
+		list = slices.DeleteFunc(list, hasID(fmt.Sprint(lineID)))
 	}
 
-	put, _ := change["put"].([]any)
-	for _, group := range put {
+	inserted, _ := change["put"].([]any)
+	for _, group := range inserted {
 		after := group.([]any)[0].(string)
 		for _, line := range group.([]any)[1:] {
-			list = slices.DeleteFunc(list, without(id(line)))
-			list = slices.Insert(list, slices.IndexFunc(list, without(after))+1, line)
+			list = slices.DeleteFunc(list, hasID(id(line)))
+			list = slices.Insert(list, slices.IndexFunc(list, hasID(after))+1, line)
 			after = id(line)
 		}
 	}
 
-	sound = true
-	in, _ := change["in"].(map[string]any)
+	inOrder = true
+	patches, _ := change["in"].(map[string]any)
 	ids := []string{}
 	for i, line := range list {
-		if inner, ok := in[id(line)]; ok {
+		if inner, ok := patches[id(line)]; ok {
 			changed, ok := applyLines(line, inner)
-			list[i], sound = changed, sound && ok
+			list[i], inOrder = changed, inOrder && ok
 		}
 		ids = append(ids, id(line))
 	}
 
-	return list, sound && fmt.Sprint(change["sum"]) == fmt.Sprint(orderChecksum(ids))
+	return list, inOrder && fmt.Sprint(change["sum"]) == fmt.Sprint(orderChecksum(ids))
 }
 
 // throughJSON encodes and decodes a value.
-func throughJSON(t *rapid.T, value any) (read any) {
+func throughJSON(t *rapid.T, value any) (decoded any) {
 	data, err := json.Marshal(value)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.UseNumber()
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber()
 
-	if err := d.Decode(&read); err != nil {
+	if err := decoder.Decode(&decoded); err != nil {
 		t.Fatal(err)
 	}
 
-	return read
+	return decoded
 }
 
 // sessionDocuments generates small documents like those of a session: lists of
@@ -106,36 +106,36 @@ func sessionDocuments() *rapid.Generator[any] {
 	number := rapid.IntRange(0, 2)
 
 	return rapid.Custom(func(t *rapid.T) any {
-		lines := func(by string, more func() map[string]any) []any {
+		lines := func(key string, newLine func() map[string]any) []any {
 			list := []any{}
-			for _, id := range texts.Draw(t, by) {
-				line := more()
-				line[by] = id
+			for _, id := range texts.Draw(t, key) {
+				line := newLine()
+				line[key] = id
 				list = append(list, line)
 			}
 			return list
 		}
 
-		m := map[string]any{
+		document := map[string]any{
 			"floor": map[string]any{"hands": texts.Draw(t, "hands")},
 			"seats": lines("participant", func() map[string]any {
 				return map[string]any{"present": rapid.Bool().Draw(t, "present")}
 			}),
 			"items": lines("id", func() map[string]any {
-				said := []any{}
+				contributions := []any{}
 				for n := range number.Draw(t, "said") {
-					said = append(said, map[string]any{"number": n + 1, "text": fmt.Sprint(number.Draw(t, "text"))})
+					contributions = append(contributions, map[string]any{"number": n + 1, "text": fmt.Sprint(number.Draw(t, "text"))})
 				}
-				return map[string]any{"contributions": said}
+				return map[string]any{"contributions": contributions}
 			}),
 			"waiting": rapid.SliceOfN(rapid.Just[any](map[string]any{"kind": "x"}), 0, 2).Draw(t, "waiting"),
 		}
 
 		if rapid.Bool().Draw(t, "paused") {
-			m["paused"] = true
+			document["paused"] = true
 		}
 
-		return throughJSON(t, m)
+		return throughJSON(t, document)
 	})
 }
 
@@ -148,12 +148,12 @@ func TestLinePatch_ProducesTheNewDocument(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		from, to := sessionDocuments().Draw(t, "from"), sessionDocuments().Draw(t, "to")
-		got, sound := applyLines(from, change(t, from, to))
-		if d := cmp.Diff(to, got); d != "" || !sound {
-			t.Fatalf("sound %v (-want +got):\n%s", sound, d)
+		got, inOrder := applyLines(from, change(t, from, to))
+		if d := cmp.Diff(to, got); d != "" || !inOrder {
+			t.Fatalf("document after the change, order matches: %v (-want +got):\n%s", inOrder, d)
 		}
 		if same := change(t, to, to); len(same.(map[string]any)) != 0 {
-			t.Fatalf("a document differs from itself in %v", same)
+			t.Fatalf("change between equal documents = %v, want none", same)
 		}
 	})
 }
@@ -163,13 +163,13 @@ func TestLinePatch_RepeatedChangesAreSafeOrDetected(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		versions := rapid.SliceOfN(sessionDocuments(), 2, 5).Draw(t, "versions")
-		has := versions[rapid.IntRange(0, len(versions)-1).Draw(t, "has")]
-		sound := true
+		document := versions[rapid.IntRange(0, len(versions)-1).Draw(t, "has")]
+		inOrder := true
 		for i := range len(versions) - 1 {
-			has, sound = applyLines(has, change(t, versions[i], versions[i+1]))
+			document, inOrder = applyLines(document, change(t, versions[i], versions[i+1]))
 		}
-		if d := cmp.Diff(versions[len(versions)-1], has); d != "" && sound {
-			t.Fatalf("unnoticed (-want +got):\n%s", d)
+		if d := cmp.Diff(versions[len(versions)-1], document); d != "" && inOrder {
+			t.Fatalf("wrong document with a matching checksum (-want +got):\n%s", d)
 		}
 	})
 }
@@ -179,16 +179,15 @@ func TestLinePatch_SendsOnlyTheNewLine(t *testing.T) {
 
 	var hands, seats []any
 	for i := range 300 {
-		hands, seats = append(hands, fmt.Sprint("p-", i)), append(seats, map[string]any{
-			"participant": fmt.Sprint("p-", i), "present": true,
-		})
+		hands = append(hands, fmt.Sprint("p-", i))
+		seats = append(seats, map[string]any{"participant": fmt.Sprint("p-", i), "present": true})
 	}
 
 	from := map[string]any{"hands": hands[:299], "seats": seats}
-	left := slices.Clone(seats)
-	left[7] = map[string]any{"participant": "p-7", "present": false}
+	changedSeats := slices.Clone(seats)
+	changedSeats[7] = map[string]any{"participant": "p-7", "present": false}
 
-	got, err := json.Marshal(linePatch(from, map[string]any{"hands": hands, "seats": left}))
+	got, err := json.Marshal(linePatch(from, map[string]any{"hands": hands, "seats": changedSeats}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -205,7 +204,7 @@ func TestLinePatch_SendsOnlyTheNewLine(t *testing.T) {
 		orderChecksum(ids(hands)), orderChecksum(ids(seats)),
 	)
 	if string(got) != want {
-		t.Errorf("got %s, want %s", got, want)
+		t.Errorf("linePatch = %s, want %s", got, want)
 	}
 }
 
@@ -236,18 +235,19 @@ func TestLineChangesMatchTheClientsCases(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for i, c := range cases {
-		got, err := json.Marshal(linePatch(c.From, c.To))
+	for i, test := range cases {
+		got, err := json.Marshal(linePatch(test.From, test.To))
 		if err != nil {
 			t.Fatal(err)
 		}
 
 		var want bytes.Buffer
-		if err := json.Compact(&want, c.Change); err != nil {
+		if err := json.Compact(&want, test.Change); err != nil {
 			t.Fatal(err)
 		}
-		if cases[i].Change = got; want.String() != string(got) && !*update {
-			t.Errorf("%s: %s, want %s", c.What, got, &want)
+		cases[i].Change = got
+		if want.String() != string(got) && !*update {
+			t.Errorf("%s: linePatch = %s, want %s", test.What, got, &want)
 		}
 	}
 
@@ -256,8 +256,8 @@ func TestLineChangesMatchTheClientsCases(t *testing.T) {
 	}
 
 	var lines [][]byte
-	for _, c := range cases {
-		line, err := json.Marshal(c)
+	for _, test := range cases {
+		line, err := json.Marshal(test)
 		if err != nil {
 			t.Fatal(err)
 		}

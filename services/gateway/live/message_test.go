@@ -1,7 +1,9 @@
 package live
 
 import (
+	"cmp"
 	"encoding/json"
+	reflect "reflect"
 	"strconv"
 	"testing"
 	"unicode/utf8"
@@ -24,53 +26,31 @@ func FuzzWebSocketFrame(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, data []byte) {
-		subscribe, workspace, topic, since, err := parseMessageParts(data)
-		if err != nil {
-			if decider.CodeOf(err) != "gateway/message" {
-				t.Fatalf("refused as %v", err)
-			}
+		message, since, err := parseClientMessage(data)
+		if err != nil && decider.CodeOf(err) != "gateway/message" {
+			t.Fatalf("parseClientMessage: %v, want the refusal gateway/message", err)
+		}
+
+		target := cmp.Or(message.Subscribe, message.Unsubscribe)
+		if target == nil { // refused, or a ping
 			return
 		}
 
-		for _, id := range []string{workspace, topic} {
+		for _, id := range []string{target.Workspace, target.Topic} {
 			if id == "" || len(id) > 256 || !utf8.ValidString(id) {
-				t.Fatalf("accepted the id %q", id)
+				t.Fatalf("parseClientMessage accepted the id %q, want 1 to 256 bytes of UTF-8", id)
 			}
 		}
 
-		name := "unsubscribe"
-		if subscribe {
-			name = "subscribe"
-		}
-
-		again, err := json.Marshal(map[string]any{name: map[string]string{
-			"workspace": workspace, "topic": topic, "since": strconv.FormatUint(since, 10),
-		}})
+		target.Since = strconv.FormatUint(since, 10)
+		encoded, err := json.Marshal(message)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		s2, w2, t2, since2, err := parseMessageParts(again)
-		if err != nil || s2 != subscribe || w2 != workspace || t2 != topic || since2 != since {
-			t.Fatalf("%s is read again as %v %q %q %d %v", again, s2, w2, t2, since2, err)
+		again, sinceAgain, err := parseClientMessage(encoded)
+		if err != nil || !reflect.DeepEqual(again, message) || sinceAgain != since {
+			t.Fatalf("parseClientMessage(%s) = %+v, %d, %v; want the same message and %d", encoded, again, sinceAgain, err, since)
 		}
 	})
-}
-
-// parseMessageParts returns the parts of a subscription or its end.
-func parseMessageParts(data []byte) (subscribe bool, workspace, topic string, since uint64, err error) {
-	w, since, err := parseClientMessage(data)
-	if err != nil {
-		return false, "", "", 0, err
-	}
-
-	p := w.Subscribe
-	if p == nil {
-		p = w.Unsubscribe
-	}
-	if p == nil { // a ping
-		return false, "", "", 0, decider.Refuse("gateway/message")
-	}
-
-	return w.Subscribe != nil, p.Workspace, p.Topic, since, nil
 }

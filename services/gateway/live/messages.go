@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -51,21 +52,21 @@ type Limits struct {
 	Sockets, PerDevice, subscriptions int
 	// message is the maximum size of a client's message in bytes.
 	message int64
-	// PerSecond and burst limit the frames of one client, including pings and pongs.
+	// PerSecond and Burst limit the frames of one client, including pings and pongs.
 	PerSecond float64
 	Burst     int
 	// queueMessages and queueBytes limit the queue for a slow client.
 	queueMessages, queueBytes int
-	// Ping is the interval of the server's pings; pong is how long a socket may be silent.
+	// Ping is the interval of the server's pings; Silence is how long a socket may be silent.
 	Ping, Silence time.Duration
-	// write limits the time to write a frame; goodbye limits the wait for the reply to a close frame.
+	// write limits the time to write a frame; CloseTimeout limits the wait for the reply to a close frame.
 	write, CloseTimeout time.Duration
 	// Pause is the shortest time between two pushes of a document, so that a burst becomes
 	// one push. CalmPause replaces it for acts that many people do at once, such as voting or
 	// raising hands, if the client receives changes line by line; see calmPause.
 	Pause, CalmPause time.Duration
-	// RetryDelay is the delay before a failed read of a document is retried. look is the interval of reads without a
-	// notification, because notifications may be lost.
+	// RetryDelay is the delay before a failed read of a document is retried. RereadInterval is the interval of reads
+	// without a notification, because notifications may be lost.
 	RetryDelay, RereadInterval time.Duration
 	// IdleLifetime is how long a document without subscribers stays in memory, for
 	// clients that reconnect after a network failure.
@@ -112,13 +113,13 @@ type clientMessage struct {
 }
 
 // fieldsSet counts the fields that are set.
-func (w *clientMessage) fieldsSet() (n int) {
-	for _, is := range []bool{w.Subscribe != nil, w.Unsubscribe != nil, w.Ping != nil} {
-		if is {
-			n++
+func (m *clientMessage) fieldsSet() (count int) {
+	for _, isSet := range []bool{m.Subscribe != nil, m.Unsubscribe != nil, m.Ping != nil} {
+		if isSet {
+			count++
 		}
 	}
-	return n
+	return count
 }
 
 // subscription is the topic of a subscription.
@@ -135,40 +136,36 @@ type subscription struct {
 const maxIDLength = 256
 
 // parseClientMessage parses a message of a client. Refusal: gateway/message.
-func parseClientMessage(data []byte) (w clientMessage, since uint64, err error) {
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
+func parseClientMessage(data []byte) (message clientMessage, since uint64, err error) {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.DisallowUnknownFields()
 
-	if d.Decode(&w) != nil || !errors.Is(d.Decode(&struct{}{}), io.EOF) || w.fieldsSet() != 1 {
+	if decoder.Decode(&message) != nil || !errors.Is(decoder.Decode(&struct{}{}), io.EOF) || message.fieldsSet() != 1 {
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
 	}
-	if w.Ping != nil {
-		return w, 0, nil
+	if message.Ping != nil {
+		return message, 0, nil
 	}
 
-	p := w.Subscribe
-	if p == nil {
-		p = w.Unsubscribe
-	}
-
-	if p.Since != "" {
-		if since, err = strconv.ParseUint(p.Since, 10, 64); err != nil {
+	target := cmp.Or(message.Subscribe, message.Unsubscribe)
+	if target.Since != "" {
+		if since, err = strconv.ParseUint(target.Since, 10, 64); err != nil {
 			return clientMessage{}, 0, decider.Refuse("gateway/message")
 		}
 	}
 
-	if !validID(p.Workspace) || !validID(p.Topic) {
+	if !validID(target.Workspace) || !validID(target.Topic) {
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
 	}
 
-	return w, since, nil
+	return message, since, nil
 }
 
 func validID(id string) bool { return id != "" && len(id) <= maxIDLength && utf8.ValidString(id) }
 
 // topicKind is a type of topic: the query whose response is the document.
 type topicKind struct {
-	Request func(workspace, id string, atLeast uint64) proto.Message
+	Request func(workspace, id string, minSequence uint64) proto.Message
 	// exactCommit reports that the response shows exactly the commit that it
 	// names, so that a single read is consistent.
 	exactCommit bool
@@ -200,9 +197,9 @@ var TopicKinds = map[string]topicKind{
 
 // splitTopic parses a topic such as session:orari:2026-03-05 into its kind, its id, and the initiative in whose
 // notifications its changes appear.
-func splitTopic(name string) (k topicKind, id, initiative string, ok bool) {
-	word, id, _ := strings.Cut(name, ":")
-	k, ok = TopicKinds[word]
+func splitTopic(name string) (kind topicKind, id, initiative string, ok bool) {
+	prefix, id, _ := strings.Cut(name, ":")
+	kind, ok = TopicKinds[prefix]
 	initiative, _, _ = strings.Cut(id, ":")
-	return k, id, initiative, ok && initiative != ""
+	return kind, id, initiative, ok && initiative != ""
 }

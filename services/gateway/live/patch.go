@@ -3,6 +3,7 @@ package live
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"reflect"
 
 	"google.golang.org/protobuf/proto"
@@ -12,20 +13,18 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// Documents and the differences between them.
-
 // document is one version of a topic's document.
 type document struct {
-	answer proto.Message  // as the views returned it
-	value  map[string]any // decoded from its JSON, with json.Number
-	size   int            // approximate size of the JSON in bytes
-	// content is the encoded response without the fields that passing lists.
+	response proto.Message  // as the views returned it
+	value    map[string]any // decoded from its JSON, with json.Number
+	size     int            // approximate size of the JSON in bytes
+	// content is the encoded response without the fields that readTimeFields lists.
 	// Comparing bytes takes a tenth of the time of comparing messages.
 	content []byte
-	// sequence is the sequence in the response, which shows at least that commit and perhaps later ones. exact is
+	// sequence is the sequence in the response, which shows at least that commit and perhaps later ones. hasSequence is
 	// false if the message has no such field.
-	sequence uint64
-	exact    bool
+	sequence    uint64
+	hasSequence bool
 	// sameAs points to the previous document if the content is unchanged.
 	sameAs *document
 	// removedWords counts the words and names that were removed. When it changes, earlier versions contain some that
@@ -38,101 +37,102 @@ var readTimeFields = []protoreflect.Name{"sequence", "as_of"}
 
 // newDocument builds a document from a response of the views. It reuses the previous one, last, if nothing changed,
 // which is the usual case; last may be nil.
-func newDocument(answer proto.Message, last *document) (*document, error) {
-	d := &document{answer: answer, removedWords: countRemovedWords(answer)}
-	m := answer.ProtoReflect()
-	if f := m.Descriptor().Fields().ByName("sequence"); f != nil && f.Kind() == protoreflect.Uint64Kind {
-		d.sequence, d.exact = m.Get(f).Uint(), true
+func newDocument(response proto.Message, last *document) (*document, error) {
+	doc := &document{response: response, removedWords: countRemovedWords(response)}
+	message := response.ProtoReflect()
+	field := message.Descriptor().Fields().ByName("sequence")
+	if field != nil && field.Kind() == protoreflect.Uint64Kind {
+		doc.sequence, doc.hasSequence = message.Get(field).Uint(), true
 	}
 
-	says := proto.Clone(answer)
-	clearReadTimeFields(says.ProtoReflect())
+	stripped := proto.Clone(response)
+	clearReadTimeFields(stripped.ProtoReflect())
 
 	var err error
-	if d.content, err = (proto.MarshalOptions{Deterministic: true}).Marshal(says); err != nil {
+	if doc.content, err = (proto.MarshalOptions{Deterministic: true}).Marshal(stripped); err != nil {
+		return nil, fmt.Errorf("encode document: %w", err)
+	}
+
+	if last != nil && last.sequence <= doc.sequence && bytes.Equal(last.content, doc.content) {
+		doc.sameAs, doc.value, doc.response, doc.size = last, last.value, last.response, last.size
+		return doc, nil
+	}
+
+	var lastMessage protoreflect.Message
+	var lastValue map[string]any
+	if last != nil && last.response.ProtoReflect().Descriptor() == message.Descriptor() {
+		lastMessage, lastValue = last.response.ProtoReflect(), last.value
+	}
+	if doc.value, err = decodeMessage(message, lastMessage, lastValue); err != nil {
 		return nil, err
 	}
 
-	if last != nil && last.sequence <= d.sequence && bytes.Equal(last.content, d.content) {
-		d.sameAs, d.value, d.answer, d.size = last, last.value, last.answer, last.size
-		return d, nil
-	}
-
-	var was protoreflect.Message
-	var value map[string]any
-	if last != nil && last.answer.ProtoReflect().Descriptor() == m.Descriptor() {
-		was, value = last.answer.ProtoReflect(), last.value
-	}
-	if d.value, err = decodeMessage(m, was, value); err != nil {
-		return nil, err
-	}
-
-	if was != nil {
-		d.size = last.size * (len(d.content) + 1) / (len(last.content) + 1)
+	if lastMessage != nil {
+		doc.size = last.size * (len(doc.content) + 1) / (len(last.content) + 1)
 	} else {
-		d.size = len(d.json())
+		doc.size = len(doc.json())
 	}
 
-	return d, nil
+	return doc, nil
 }
 
 // json returns the whole document, for a client that has no version of it.
 func (d *document) json() json.RawMessage {
-	data, err := reply.EncodeJSON(d.answer)
+	data, err := reply.EncodeJSON(d.response)
 	if err != nil {
-		panic("gateway: " + err.Error()) // unreachable: d.value was built from the same message
+		panic("gateway: encode snapshot: " + err.Error()) // unreachable: d.value was built from the same message
 	}
 	return data
 }
 
 // countRemovedWords counts corrections, removed words and people without a name.
-func countRemovedWords(answer proto.Message) (n int) {
+func countRemovedWords(response proto.Message) (count int) {
 	var people []*apiv1.ParticipantView
-	switch v := answer.(type) {
+	switch view := response.(type) {
 	case *apiv1.InitiativeView:
-		people = v.Participants
+		people = view.Participants
 	case *apiv1.SessionView:
-		people = v.Seats
-		for _, i := range v.Items {
-			for _, c := range i.Contributions {
-				n += int(c.Corrections)
-				if c.WordsGone != apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
-					n++
+		people = view.Seats
+		for _, item := range view.Items {
+			for _, contribution := range item.Contributions {
+				count += int(contribution.Corrections)
+				if contribution.WordsGone != apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
+					count++
 				}
 			}
 		}
 	}
 
-	for _, p := range people {
-		if p.Name == "" {
-			n++
+	for _, person := range people {
+		if person.Name == "" {
+			count++
 		}
 	}
 
-	return n
+	return count
 }
 
-// clearReadTimeFields clears the fields that passing lists, in a document and in those that it
+// clearReadTimeFields clears the fields that readTimeFields lists, in a document and in those that it
 // contains: a session contains its decisions. In other messages a sequence is evidence and stays.
-func clearReadTimeFields(m protoreflect.Message) {
-	switch m.Interface().(type) {
+func clearReadTimeFields(message protoreflect.Message) {
+	switch message.Interface().(type) {
 	case *apiv1.InitiativeView, *apiv1.SessionView, *apiv1.DecisionView, *apiv1.ListRolesResponse:
 		for _, name := range readTimeFields {
-			if f := m.Descriptor().Fields().ByName(name); f != nil {
-				m.Clear(f)
+			if field := message.Descriptor().Fields().ByName(name); field != nil {
+				message.Clear(field)
 			}
 		}
 	}
 
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch {
-		case f.Message() == nil || f.IsMap():
-		case f.IsList():
-			for i := range v.List().Len() {
-				clearReadTimeFields(v.List().Get(i).Message())
+		case field.Message() == nil || field.IsMap():
+		case field.IsList():
+			for i := range value.List().Len() {
+				clearReadTimeFields(value.List().Get(i).Message())
 			}
 		default:
-			clearReadTimeFields(v.Message())
+			clearReadTimeFields(value.Message())
 		}
 		return true
 	})
@@ -154,27 +154,43 @@ func (d *document) patchTo(next *document, lines bool) (json.RawMessage, error) 
 // in both, and otherwise the new value. A list is replaced as a whole, as RFC 7386 requires. Objects must not
 // contain null, which a merge patch cannot express; protojson writes none.
 func mergePatch(from, to map[string]any) map[string]any {
+	return diffObjects(from, to, func(_ string, before, after any) (any, bool) {
+		return diffValues(before, after, mergePatch)
+	})
+}
+
+// diffObjects returns null for each removed field, each added field, and what diff returns for the others.
+func diffObjects(from, to map[string]any, diff func(name string, before, after any) (any, bool)) map[string]any {
 	changes := map[string]any{}
 	for name := range from {
-		if _, ok := to[name]; !ok {
+		if _, remains := to[name]; !remains {
 			changes[name] = nil
 		}
 	}
 
-	for name, now := range to {
-		before, ok := from[name]
-		was, object := before.(map[string]any)
-		is, objects := now.(map[string]any)
-		switch {
-		case ok && sharesMemory(before, now):
-		case ok && object && objects:
-			if inner := mergePatch(was, is); len(inner) > 0 {
-				changes[name] = inner
-			}
-		case !ok || !reflect.DeepEqual(before, now):
-			changes[name] = now
+	for name, after := range to {
+		if before, existed := from[name]; !existed {
+			changes[name] = after
+		} else if change, differs := diff(name, before, after); differs {
+			changes[name] = change
 		}
 	}
 
 	return changes
+}
+
+// diffValues returns the patch between two objects, and otherwise the new value.
+func diffValues(before, after any, patch func(from, to map[string]any) map[string]any) (change any, differs bool) {
+	if sharesMemory(before, after) {
+		return nil, false
+	}
+
+	oldObject, wasObject := before.(map[string]any)
+	newObject, isObject := after.(map[string]any)
+	if wasObject && isObject {
+		changes := patch(oldObject, newObject)
+		return changes, len(changes) > 0
+	}
+
+	return after, !reflect.DeepEqual(before, after)
 }

@@ -32,15 +32,15 @@ func apply(target any, patch any) any {
 	return object
 }
 
-func value(depth int) *rapid.Generator[any] {
+func jsonValues(depth int) *rapid.Generator[any] {
 	simple := rapid.OneOf(rapid.StringMatching("[ab]?").AsAny(), rapid.Bool().AsAny(), rapid.IntRange(0, 2).AsAny())
 	if depth == 0 {
 		return simple
 	}
 
 	return rapid.OneOf(
-		simple, rapid.SliceOfN(value(depth-1), 0, 3).AsAny(),
-		rapid.MapOfN(rapid.StringMatching("[a-d]"), value(depth-1), 0, 4).AsAny(),
+		simple, rapid.SliceOfN(jsonValues(depth-1), 0, 3).AsAny(),
+		rapid.MapOfN(rapid.StringMatching("[a-d]"), jsonValues(depth-1), 0, 4).AsAny(),
 	)
 }
 
@@ -48,7 +48,7 @@ func value(depth int) *rapid.Generator[any] {
 func TestMergePatch_ProducesTheNewDocument(t *testing.T) {
 	t.Parallel()
 
-	document := rapid.MapOfN(rapid.StringMatching("[a-d]"), value(3), 0, 4)
+	document := rapid.MapOfN(rapid.StringMatching("[a-d]"), jsonValues(3), 0, 4)
 	rapid.Check(t, func(t *rapid.T) {
 		from, to := document.Draw(t, "from"), document.Draw(t, "to")
 		patch := mergePatch(from, to)
@@ -56,10 +56,10 @@ func TestMergePatch_ProducesTheNewDocument(t *testing.T) {
 			t.Fatalf("applying %v to %v (-want +got):\n%s", patch, from, d)
 		}
 		if same := mergePatch(to, to); len(same) != 0 {
-			t.Fatalf("%v differs from itself in %v", to, same)
+			t.Fatalf("patch from %v to itself = %v, want none", to, same)
 		}
 		if len(patch) == 0 && cmp.Diff(from, to) != "" {
-			t.Fatalf("%v and %v differ in nothing", from, to)
+			t.Fatalf("patch from %v to %v is empty, want a change", from, to)
 		}
 	})
 }
@@ -67,16 +67,16 @@ func TestMergePatch_ProducesTheNewDocument(t *testing.T) {
 // A client that already has a later version must still reach the last one.
 func TestMergePatch_RepeatedPatchesAreHarmless(t *testing.T) {
 	t.Parallel()
-	document := rapid.MapOfN(rapid.StringMatching("[a-c]"), value(2), 0, 3)
+	document := rapid.MapOfN(rapid.StringMatching("[a-c]"), jsonValues(2), 0, 3)
 
 	rapid.Check(t, func(t *rapid.T) {
 		versions := rapid.SliceOfN(document, 2, 5).Draw(t, "versions")
-		has := any(versions[rapid.IntRange(0, len(versions)-1).Draw(t, "has")])
+		current := any(versions[rapid.IntRange(0, len(versions)-1).Draw(t, "has")])
 		for i := range len(versions) - 1 {
-			has = apply(has, any(mergePatch(versions[i], versions[i+1])))
+			current = apply(current, any(mergePatch(versions[i], versions[i+1])))
 		}
-		if d := cmp.Diff(any(versions[len(versions)-1]), has); d != "" {
-			t.Fatalf("(-want +got):\n%s", d)
+		if d := cmp.Diff(any(versions[len(versions)-1]), current); d != "" {
+			t.Fatalf("document after all patches (-want +got):\n%s", d)
 		}
 	})
 }
@@ -96,6 +96,6 @@ func TestMergePatch_ContainsOnlyChanges(t *testing.T) {
 		"seats": []any{"a", "b"}, "session": map[string]any{"phase": "CLOSED"}, "gone": nil, "new": map[string]any{"a": "b"},
 	}
 	if d := cmp.Diff(want, mergePatch(from, to)); d != "" {
-		t.Errorf("(-want +got):\n%s", d)
+		t.Errorf("mergePatch (-want +got):\n%s", d)
 	}
 }

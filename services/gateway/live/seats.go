@@ -7,23 +7,23 @@ import (
 )
 
 // knownSeats are the parts of a session's document that need the name of everyone in the room. Decrypting the names is
-// most of the cost of a read, so the views omit these parts after ballots and raised hands, unless a commit changed them.
+// most of the cost of a read, so the views omit these parts after ballots and raised hands, unless they changed.
 type knownSeats struct {
 	sequence uint64             // of the read that had them; 0 if there are none
 	parts    *apiv1.SessionView // the seats, and the people who may be in the room twice
 }
 
-// complete keeps the seats of a response, or adds the kept ones if the views have omitted them. It ignores other
-// documents than sessions.
+// complete caches the seats of a response, or adds the cached ones if the views have omitted them. It ignores
+// other documents than sessions.
 func (k *knownSeats) complete(response proto.Message, mayOmit bool) {
 	view, ok := response.(*apiv1.SessionView)
 	switch {
 	case !ok:
 	case len(view.Seats) > 0:
 		parts := &apiv1.SessionView{Seats: view.Seats}
-		for _, w := range view.Waiting {
-			if w.Kind == apiv1.WaitingKind_WAITING_KIND_TWICE {
-				parts.Waiting = append(parts.Waiting, w)
+		for _, waiting := range view.Waiting {
+			if waiting.Kind == apiv1.WaitingKind_WAITING_KIND_TWICE {
+				parts.Waiting = append(parts.Waiting, waiting)
 			}
 		}
 		*k = knownSeats{view.Sequence, proto.CloneOf(parts)} // the caller removes what its audience may not see

@@ -22,14 +22,14 @@ import (
 
 // ServeHTTP upgrades a request to a WebSocket and serves it until it closes.
 func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	v := access.FromContext(r.Context())
-	if !v.Authenticated() {
+	visit := access.FromContext(r.Context())
+	if !visit.Authenticated() {
 		h.Replies.Refuse(w, r, decider.Refuse("account/signed-out"))
 		return
 	}
 
 	upgrader := websocket.Upgrader{
-		CheckOrigin: func(r *http.Request) bool { return h.sameOrigin(r, v) },
+		CheckOrigin: func(r *http.Request) bool { return h.sameOrigin(r, visit) },
 		Error: func(w http.ResponseWriter, r *http.Request, status int, _ error) {
 			code := "gateway/not-a-socket"
 			switch status {
@@ -44,52 +44,49 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		HandshakeTimeout:  h.Limits.write,
 	}
 
-	leave, err := h.reserve(v.Device)
+	release, err := h.reserve(visit.Device)
 	if err != nil {
 		h.Replies.Refuse(w, r, err)
 		return
 	}
-
-	defer leave()
+	defer release()
 
 	conn, err := upgrader.Upgrade(w, r, nil)
 	if err != nil {
 		return // the upgrader has already responded
 	}
 
-	newSocket(h, conn, v, reply.Language(r.Header)).serve()
+	client := &socket{
+		hub: h, conn: conn, caller: visit.Caller, token: visit.Token, lang: reply.Language(r.Header),
+		limiter: rate.NewLimiter(rate.Limit(h.Limits.PerSecond), h.Limits.Burst), wake: make(chan struct{}, 1),
+		topics: map[topicKey]*topic{}, lastWritten: map[string]uint64{},
+	}
+	client.serve()
 }
 
 // sameOrigin reports whether a page of this server opens the socket: its origin must match the public address or
 // the address of the request. A client without an Origin is not a browser, and must use the operator's token.
-func (h *Hub) sameOrigin(r *http.Request, v *access.RequestContext) bool {
+func (h *Hub) sameOrigin(r *http.Request, visit *access.RequestContext) bool {
 	if site := r.Header.Get("Sec-Fetch-Site"); site != "" && site != "same-origin" {
 		return false
 	}
 
 	origins := r.Header.Values("Origin")
 	if len(origins) == 0 {
-		return v.Operator
+		return visit.Operator
 	}
 	if h.Public != nil && len(origins) == 1 && strings.EqualFold(origins[0], access.BrowserOrigin(h.Public)) {
 		return true
 	}
 
 	scheme := "http"
-	if v.Secure {
+	if visit.Secure {
 		scheme = "https"
 	}
 
-	u, err := url.Parse(origins[0])
-	return err == nil && len(origins) == 1 && u.Scheme == scheme && strings.EqualFold(u.Host, r.Host) && u.Path == "" &&
-		u.User == nil
-}
-
-func newSocket(h *Hub, conn *websocket.Conn, v *access.RequestContext, lang string) *socket {
-	room := h.Limits
-	return &socket{hub: h, conn: conn, caller: v.Caller, token: v.Token, lang: lang,
-		allowed: rate.NewLimiter(rate.Limit(room.PerSecond), room.Burst),
-		topics:  map[topicKey]*topic{}, wake: make(chan struct{}, 1), lastWritten: map[string]uint64{}}
+	origin, err := url.Parse(origins[0])
+	return err == nil && len(origins) == 1 && origin.Scheme == scheme && strings.EqualFold(origin.Host, r.Host) &&
+		origin.Path == "" && origin.User == nil
 }
 
 // serve handles the socket until the client or the gateway closes it.
@@ -98,10 +95,12 @@ func (s *socket) serve() {
 	defer s.hub.unregister(s)
 
 	s.recheck(s.hub.ctx) // the device may have been signed out after the handshake, before it was registered
+
 	var writing sync.WaitGroup
-	writing.Go(func() { s.hub.runRecovered("a socket was written", s.write) })
-	var parted bool
-	s.hub.runRecovered("a socket was read", func() { parted = s.read() })
+	writing.Go(func() { s.hub.runRecovered("writing to a socket", s.write) })
+
+	var disconnected bool
+	s.hub.runRecovered("reading from a socket", func() { disconnected = s.read() })
 	s.end(0, "")
 
 	for _, t := range s.subscriptions() {
@@ -109,7 +108,7 @@ func (s *socket) serve() {
 	}
 
 	writing.Wait()
-	if !parted {
+	if !disconnected {
 		s.drain()
 	}
 
@@ -118,9 +117,9 @@ func (s *socket) serve() {
 
 // read handles the client's messages until one is invalid or the connection ends. It reports whether the
 // connection has ended: the client closed it or stopped sending.
-func (s *socket) read() (parted bool) {
-	room := s.hub.Limits
-	s.conn.SetReadLimit(room.message)
+func (s *socket) read() (disconnected bool) {
+	limits := s.hub.Limits
+	s.conn.SetReadLimit(limits.message)
 	s.extendDeadline()
 	s.conn.SetPongHandler(func(string) error { return s.countFrame() })
 
@@ -137,22 +136,22 @@ func (s *socket) read() (parted bool) {
 	})
 
 	for {
-		sort, data, err := s.message()
-		var goodbye *websocket.CloseError
-		var broken net.Error
+		messageType, data, err := s.readMessage()
+		var closeErr *websocket.CloseError
+		var netErr net.Error
 		switch {
 		case errors.Is(err, errTooFast):
 			s.end(closeTooFast, "gateway/too-fast")
 			return false
 		case err != nil:
-			return errors.As(err, &goodbye) || errors.As(err, &broken)
-		case int64(len(data)) > room.message:
+			return errors.As(err, &closeErr) || errors.As(err, &netErr)
+		case int64(len(data)) > limits.message:
 			s.end(websocket.CloseMessageTooBig, "")
 			return false
 		case s.countFrame() != nil:
 			s.end(closeTooFast, "gateway/too-fast")
 			return false
-		case sort != websocket.TextMessage:
+		case messageType != websocket.TextMessage:
 			s.end(closeNotText, "")
 			return false
 		case !utf8.Valid(data):
@@ -166,20 +165,20 @@ func (s *socket) read() (parted bool) {
 	}
 }
 
-// message reads a message, up to one byte over the limit. The library limits the bytes on the wire, and a
+// readMessage reads a message, up to one byte over the limit. The library limits the bytes on the wire, and a
 // compressed message can expand a thousandfold.
-func (s *socket) message() (sort int, data []byte, err error) {
-	sort, from, err := s.conn.NextReader()
+func (s *socket) readMessage() (messageType int, data []byte, err error) {
+	messageType, reader, err := s.conn.NextReader()
 	if err != nil {
-		return sort, nil, err
+		return messageType, nil, err
 	}
-	data, err = io.ReadAll(io.LimitReader(from, s.hub.Limits.message+1))
-	return sort, data, err
+	data, err = io.ReadAll(io.LimitReader(reader, s.hub.Limits.message+1))
+	return messageType, data, err
 }
 
 // countFrame applies the rate limit to a frame of the client and extends the read deadline.
 func (s *socket) countFrame() error {
-	if !s.allowed.Allow() {
+	if !s.limiter.Allow() {
 		return errTooFast
 	}
 	s.extendDeadline()
@@ -197,16 +196,16 @@ func (s *socket) extendDeadline() {
 
 // handle handles a message of the client.
 func (s *socket) handle(data []byte) {
-	w, since, err := parseClientMessage(data)
+	message, since, err := parseClientMessage(data)
 	switch {
 	case err != nil:
-		s.sendError(refusal(err), topicKey{})
-	case w.Ping != nil:
+		s.sendError(asRefusal(err), topicKey{})
+	case message.Ping != nil:
 		s.push(pong)
-	case w.Subscribe != nil:
-		s.subscribe(s.key(w.Subscribe), since)
+	case message.Subscribe != nil:
+		s.subscribe(s.key(message.Subscribe), since)
 	default:
-		s.leave(s.key(w.Unsubscribe))
+		s.leave(s.key(message.Unsubscribe))
 	}
 }
 
@@ -220,18 +219,18 @@ func (s *socket) leave(key topicKey) {
 }
 
 // key returns the topic key of a subscription for this client's audience.
-func (s *socket) key(p *subscription) topicKey {
-	_, _, initiative, _ := splitTopic(p.Topic)
-	return topicKey{
-		p.Workspace, p.Topic, s.caller.Audience(access.InitiativeRef{Workspace: p.Workspace, Initiative: initiative}),
-		p.Lines,
-	}
+func (s *socket) key(requested *subscription) topicKey {
+	_, _, initiative, _ := splitTopic(requested.Topic)
+	audience := s.caller.Audience(access.InitiativeRef{Workspace: requested.Workspace, Initiative: initiative})
+	return topicKey{workspace: requested.Workspace, name: requested.Topic, audience: audience, lines: requested.Lines}
 }
 
 func (s *socket) subscribe(key topicKey, since uint64) {
-	// a client gets a document in one form only, so that its changes have one order
-	if other := key; s.followsOtherForm(&other) {
-		s.leave(other)
+	// A client gets a document in one form only, so that its changes have one order.
+	otherForm := key
+	otherForm.lines = !key.lines
+	if s.follows(otherForm) {
+		s.leave(otherForm)
 	}
 
 	if !s.reserve(key) {
@@ -242,30 +241,27 @@ func (s *socket) subscribe(key topicKey, since uint64) {
 	t, err := s.hub.subscribe(s, key, since)
 	if err != nil {
 		s.removeTopic(key)
-		s.sendError(refusal(err), key)
+		s.sendError(asRefusal(err), key)
 		return
 	}
 
-	if a := s.hub.freshness.ofWorkspace(key.workspace); !a.currentUntil.IsZero() {
-		s.push(freshnessFrame(key.workspace, a))
+	if state := s.hub.freshness.get(key.workspace); !state.currentUntil.IsZero() {
+		s.push(freshnessFrame(key.workspace, state))
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if _, still := s.topics[key]; still { // otherwise the read failed and the client got an error
+	if _, subscribed := s.topics[key]; subscribed { // otherwise the read failed and the client got an error
 		s.topics[key] = t
 	}
 }
 
-// followsOtherForm reports whether the client is subscribed to the document in the
-// other form of changes, and sets key to that form.
-func (s *socket) followsOtherForm(key *topicKey) bool {
-	key.lines = !key.lines
+func (s *socket) follows(key topicKey) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, does := s.topics[*key]
-	return does
+	_, subscribed := s.topics[key]
+	return subscribed
 }
 
 // reserve adds an entry for a topic if the client is below its limit.
@@ -288,7 +284,7 @@ func (s *socket) reserve(key topicKey) bool {
 // connection, and the client could lose the close frame.
 func (s *socket) drain() {
 	conn := s.conn.NetConn()
-	if half, ok := conn.(interface{ CloseWrite() error }); !ok || half.CloseWrite() != nil {
+	if halfCloser, ok := conn.(interface{ CloseWrite() error }); !ok || halfCloser.CloseWrite() != nil {
 		return
 	}
 	_ = conn.SetReadDeadline(time.Now().Add(s.hub.Limits.CloseTimeout))

@@ -28,8 +28,8 @@ const (
 	closeNotUTF8   = websocket.CloseInvalidFramePayloadData
 	closeTooFast   = websocket.ClosePolicyViolation // reason gateway/too-fast
 	closeSlow      = 4000                           // reason "resume <topic> <sequence>"
-	// closeLeft: the account of the device or its rights changed, and the client reconnects.
-	closeLeft = 4001
+	// closeAccessChanged: the account of the device or its rights changed, and the client reconnects.
+	closeAccessChanged = 4001
 )
 
 // maxReasonLength is the maximum length of a close frame's reason in bytes.
@@ -45,14 +45,14 @@ type socket struct {
 	caller  access.Caller
 	token   string // of the device; "" for a program
 	lang    string
-	allowed *rate.Limiter
+	limiter *rate.Limiter
 
 	wake chan struct{} // signals a change of the queue or of ending
 
 	mu          sync.Mutex
-	topics      map[topicKey]*topic // subscriptions; nil while hub.join runs
+	topics      map[topicKey]*topic // subscriptions; nil while Hub.subscribe runs
 	queue       []*frame
-	bytes       int
+	queuedBytes int
 	lastWritten map[string]uint64 // the last sequence written, by topic
 	ending      bool
 	slowTopic   string // the topic whose message exceeded the queue
@@ -70,8 +70,8 @@ func (s *socket) recheck(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), s.hub.Limits.write)
 	defer cancel()
 
-	if now, err := s.hub.Guard.CallerForToken(ctx, s.token); err == nil && !now.Equal(s.caller) {
-		s.end(closeLeft, "")
+	if current, err := s.hub.Guard.CallerForToken(ctx, s.token); err == nil && !current.Equal(s.caller) {
+		s.end(closeAccessChanged, "")
 	}
 }
 
@@ -111,32 +111,34 @@ func (s *socket) subscriptions() (topics []*topic) {
 }
 
 // sendError sends an error for a request of the client.
-func (s *socket) sendError(r *decider.Refusal, about topicKey) {
+func (s *socket) sendError(refusal *decider.Refusal, key topicKey) {
 	type body struct {
 		Code      string `json:"code"`
 		Sentence  string `json:"sentence"`
 		Workspace string `json:"workspace,omitempty"`
 		Topic     string `json:"topic,omitempty"`
 	}
-	s.push(newFrame(map[string]body{"error": {r.Code, s.hub.Replies.SentenceFor(r, s.lang), about.workspace, about.name}}))
+
+	sentence := s.hub.Replies.SentenceFor(refusal, s.lang)
+	s.push(newFrame(map[string]body{"error": {refusal.Code, sentence, key.workspace, key.name}}))
 }
 
 // push adds a frame to the queue without blocking. If the queue is full,
 // the client is too slow and the socket closes.
-func (s *socket) push(f *frame) {
-	room := s.hub.Limits
+func (s *socket) push(message *frame) {
+	limits := s.hub.Limits
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	switch {
 	case s.ending:
 		return
-	case len(s.queue) >= room.queueMessages, len(s.queue) > 0 && s.bytes+f.size > room.queueBytes:
-		s.ending, s.code, s.slowTopic = true, closeSlow, f.topic
-		s.queue, s.bytes = nil, 0
+	case len(s.queue) >= limits.queueMessages, len(s.queue) > 0 && s.queuedBytes+message.size > limits.queueBytes:
+		s.ending, s.code, s.slowTopic = true, closeSlow, message.topic
+		s.queue, s.queuedBytes = nil, 0
 	default:
-		s.queue = append(s.queue, f)
-		s.bytes += f.size
+		s.queue = append(s.queue, message)
+		s.queuedBytes += message.size
 	}
 
 	s.signal()
@@ -153,7 +155,7 @@ func (s *socket) end(code int, reason string) {
 	}
 
 	s.ending, s.code, s.reason = true, code, reason
-	s.queue, s.bytes = nil, 0
+	s.queue, s.queuedBytes = nil, 0
 	s.signal()
 }
 
@@ -180,26 +182,26 @@ func (s *socket) write() {
 		}
 
 		for {
-			f, ended := s.next()
+			message, ended := s.next()
 			if ended {
 				s.sendClose()
 				return
 			}
 
-			if f == nil {
+			if message == nil {
 				break
 			}
 
 			_ = s.conn.SetWriteDeadline(s.deadline())
-			s.conn.EnableWriteCompression(f.compressed)
+			s.conn.EnableWriteCompression(message.compressed)
 
-			if s.conn.WritePreparedMessage(f.prepared) != nil {
+			if s.conn.WritePreparedMessage(message.prepared) != nil {
 				s.abort()
 				return
 			}
 
 			s.mu.Lock()
-			s.lastWritten[f.topic] = f.sequence
+			s.lastWritten[message.topic] = message.sequence
 			s.mu.Unlock()
 		}
 	}
@@ -218,7 +220,7 @@ func (s *socket) next() (f *frame, ended bool) {
 
 	f = s.queue[0]
 	s.queue[0], s.queue = nil, s.queue[1:]
-	s.bytes -= f.size
+	s.queuedBytes -= f.size
 
 	return f, false
 }
@@ -234,9 +236,8 @@ func (s *socket) sendClose() {
 	s.mu.Lock()
 	code, reason := s.code, s.reason
 	if code == closeSlow {
-		reason = resume(s.slowTopic, s.lastWritten[s.slowTopic])
+		reason = resumeReason(s.slowTopic, s.lastWritten[s.slowTopic])
 	}
-
 	s.mu.Unlock()
 
 	if code == 0 {
@@ -247,20 +248,20 @@ func (s *socket) sendClose() {
 	_ = s.conn.SetReadDeadline(time.Now().Add(s.hub.Limits.CloseTimeout))
 }
 
-// resume returns the reason for closing a slow socket: the topic whose message did not fit and its last written
+// resumeReason returns the reason for closing a slow socket: the topic whose message did not fit and its last written
 // sequence. If that exceeds a close frame, the client resumes from what it has received.
-func resume(topic string, sequence uint64) string {
+func resumeReason(topic string, sequence uint64) string {
 	if reason := "resume " + topic + " " + strconv.FormatUint(sequence, 10); len(reason) <= maxReasonLength {
 		return reason
 	}
 	return "resume"
 }
 
-// refusal returns the refusal in an error of the hub, which returns no other errors.
-func refusal(err error) *decider.Refusal {
-	var r *decider.Refusal
-	if errors.As(err, &r) {
-		return r
+// asRefusal returns the refusal in an error of the hub, which returns no other errors.
+func asRefusal(err error) *decider.Refusal {
+	var refusal *decider.Refusal
+	if errors.As(err, &refusal) {
+		return refusal
 	}
 	return decider.Refuse(reply.CodeInternal)
 }

@@ -33,13 +33,13 @@ import (
 // session is read in one transaction, so one read is enough.
 
 type topic struct {
-	hub       *Hub
-	key       topicKey
-	home      access.InitiativeRef
-	exactRead bool // one read proves its sequence
-	read      reader
-	changed   chan struct{} // signals that the document may have changed
-	notable   atomic.Bool   // there was another reason than a calm notification to read again
+	hub           *Hub
+	key           topicKey
+	initiative    access.InitiativeRef
+	exactRead     bool // one read proves its sequence
+	read          reader
+	changed       chan struct{} // signals that the document may have changed
+	needsFullRead atomic.Bool   // there was another reason than a calm notification to read again
 
 	mu              sync.Mutex
 	announced       uint64 // the highest sequence in a notification
@@ -51,7 +51,7 @@ type topic struct {
 	snapshot        *frame // doc as a frame, created when first needed
 	stale           bool   // it changed while it had no subscribers
 	reportedFailure bool   // the last read failed, and subscribers were notified
-	regressed       bool   // the last read was older than told
+	regressed       bool   // the last read was older than sequence
 	subscribers     map[*socket]struct{}
 	waiting         map[*socket]uint64 // sockets that wait for the next read, with their last sequence
 	unusedSince     time.Time          // since when there are no subscribers
@@ -60,7 +60,7 @@ type topic struct {
 }
 
 // reader reads a document. calm says that all notifications since the last read were calm.
-type reader func(ctx context.Context, atLeast uint64, calm bool) (proto.Message, error)
+type reader func(ctx context.Context, minSequence uint64, calm bool) (proto.Message, error)
 
 // version is a past version of the document: the range of its proven
 // sequences, and the frame that leads to the next version.
@@ -69,14 +69,9 @@ type version struct {
 	next        *frame
 }
 
-func newTopic(h *Hub, key topicKey, at access.InitiativeRef, once bool, ask reader) *topic {
-	return &topic{hub: h, key: key, home: at, exactRead: once, read: ask, changed: make(chan struct{}, 1),
-		subscribers: map[*socket]struct{}{}, waiting: map[*socket]uint64{}, unusedSince: time.Now()}
-}
-
 // wake schedules a read of the whole document.
 func (t *topic) wake() {
-	t.notable.Store(true)
+	t.needsFullRead.Store(true)
 	t.signal()
 }
 
@@ -88,7 +83,8 @@ func (t *topic) signal() {
 	}
 }
 
-// wakeCalmly schedules a read for when the calm pause has passed since the last push. An earlier read includes the change.
+// wakeCalmly schedules a read for when the calm pause has passed since the last push. An earlier read includes
+// the change.
 func (t *topic) wakeCalmly() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -103,7 +99,8 @@ func (t *topic) wakeCalmly() {
 		time.AfterFunc(wait, func() {
 			t.mu.Lock()
 			defer t.mu.Unlock()
-			if t.calmScheduled = false; t.announced > t.sequence || t.doc != nil && !t.doc.exact {
+			t.calmScheduled = false
+			if t.announced > t.sequence || t.doc != nil && !t.doc.hasSequence {
 				t.signal()
 			}
 		})
@@ -135,7 +132,7 @@ func (t *topic) join(s *socket, since uint64) {
 // unproven reports whether a second read could prove that a client with the sequence
 // since is current, which avoids sending the whole document. The caller holds t.mu.
 func (t *topic) unproven(since uint64) bool {
-	return since > 0 && t.doc.exact && t.from > t.until
+	return since > 0 && t.doc.hasSequence && t.from > t.until
 }
 
 // leave removes a subscriber.
@@ -150,67 +147,69 @@ func (t *topic) leave(s *socket) {
 }
 
 // unused reports whether the topic has no subscribers and, unless
-// evenLately is set, has had none for the linger time.
-func (t *topic) unused(evenLately bool) bool {
+// immediately is set, has had none for IdleLifetime.
+func (t *topic) unused(immediately bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return len(t.subscribers)+len(t.waiting) == 0 && (evenLately || time.Since(t.unusedSince) >= t.hub.Limits.IdleLifetime)
+	expired := time.Since(t.unusedSince) >= t.hub.Limits.IdleLifetime
+	return len(t.subscribers)+len(t.waiting) == 0 && (immediately || expired)
 }
 
 // run reads the document whenever it may have changed, until the topic is removed.
 func (t *topic) run() {
-	room := t.hub.Limits
-	look := time.NewTicker(room.RereadInterval)
-	defer look.Stop()
+	limits := t.hub.Limits
+	reread := time.NewTicker(limits.RereadInterval)
+	defer reread.Stop()
 
 	for {
 		select {
 		case <-t.hub.ctx.Done():
 			return
-		case <-look.C:
+		case <-reread.C:
 			if t.hub.removeIdle(t, false) {
 				return
 			}
-			t.notable.Store(true)
+			t.needsFullRead.Store(true)
 		case <-t.changed:
 		}
 
-		nothing := true
-		if !t.hub.runRecovered("a document was read", func() { nothing = t.refresh() }) {
-			t.failed(decider.Refuse(reply.CodeInternal))
+		empty := true
+		if !t.hub.runRecovered("reading a document", func() { empty = t.refresh() }) {
+			t.mu.Lock()
+			t.fail(decider.Refuse(reply.CodeInternal))
+			t.mu.Unlock()
 		}
-		if nothing && t.hub.removeIdle(t, true) {
+		if empty && t.hub.removeIdle(t, true) {
 			return
 		}
 
 		select { // combines a burst of changes into one push
 		case <-t.hub.ctx.Done():
 			return
-		case <-time.After(room.Pause):
+		case <-time.After(limits.Pause):
 		}
 	}
 }
 
 // refresh reads the document and pushes its changes. It reports whether there is still no document.
-func (t *topic) refresh() (nothing bool) {
+func (t *topic) refresh() (empty bool) {
 	t.mu.Lock()
-	nobody, wanted := len(t.subscribers)+len(t.waiting) == 0, t.announced
-	if nobody {
-		t.stale, nothing = true, t.doc == nil
+	unused, announced := len(t.subscribers)+len(t.waiting) == 0, t.announced
+	if unused {
+		t.stale, empty = true, t.doc == nil
 	}
-
 	t.mu.Unlock()
 
-	if nobody {
-		return nothing
+	if unused {
+		return empty
 	}
 
-	doc, err := t.fetch(wanted, t.last())
+	doc, err := t.fetch(announced, t.last())
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	if err == nil {
-		err = t.accept(doc, wanted)
+		err = t.accept(doc, announced)
 	}
 	if err != nil {
 		t.fail(err)
@@ -226,7 +225,7 @@ func (t *topic) last() *document {
 	return t.doc
 }
 
-func (t *topic) fetch(atLeast uint64, last *document) (*document, error) {
+func (t *topic) fetch(minSequence uint64, last *document) (*document, error) {
 	select {
 	case t.hub.readSlots <- struct{}{}:
 		defer func() { <-t.hub.readSlots }()
@@ -235,24 +234,24 @@ func (t *topic) fetch(atLeast uint64, last *document) (*document, error) {
 	}
 
 	ctx := bus.WithCorrelation(t.hub.ctx, uuid.Must(uuid.NewV7()).String())
-	answer, err := t.read(ctx, atLeast, !t.notable.Swap(false))
+	response, err := t.read(ctx, minSequence, !t.needsFullRead.Swap(false))
 	if err != nil {
-		t.notable.Store(true)
+		t.needsFullRead.Store(true)
 		return nil, err
 	}
 
-	return newDocument(answer, last)
+	return newDocument(response, last)
 }
 
 // accept handles the result of a read: the first, an unchanged, a
 // changed or an older document. The caller holds t.mu.
-func (t *topic) accept(doc *document, wanted uint64) error {
+func (t *topic) accept(doc *document, announced uint64) error {
 	sequence := doc.sequence
-	if !doc.exact {
-		sequence = max(wanted, t.sequence)
+	if !doc.hasSequence {
+		sequence = max(announced, t.sequence)
 	}
 
-	heard := false // this read sent a message to the subscribers
+	pushed := false // this read sent a message to the subscribers
 	first := t.doc == nil
 	switch {
 	case first:
@@ -265,7 +264,7 @@ func (t *topic) accept(doc *document, wanted uint64) error {
 		return nil
 	case sequence < t.sequence:
 		t.reset(doc, sequence)
-		heard = true
+		pushed = true
 		for s := range t.subscribers {
 			t.deliver(s, 0)
 		}
@@ -274,7 +273,8 @@ func (t *topic) accept(doc *document, wanted uint64) error {
 		if err != nil {
 			return err
 		}
-		if heard = patch != nil; heard {
+		if patch != nil {
+			pushed = true
 			t.change(doc, sequence, patch)
 		} else {
 			t.confirm(sequence)
@@ -282,8 +282,8 @@ func (t *topic) accept(doc *document, wanted uint64) error {
 	}
 
 	t.regressed, t.stale = false, false
-	if t.reportedFailure && !heard {
-		t.broadcast(t.message("current", t.sequence, nil))
+	if t.reportedFailure && !pushed {
+		t.broadcast(t.newMessage("current", t.sequence, nil))
 	}
 
 	t.reportedFailure = false
@@ -296,8 +296,8 @@ func (t *topic) accept(doc *document, wanted uint64) error {
 		t.deliver(s, since)
 	}
 
-	if doc.exact && sequence < t.announced {
-		t.retryLater() // views has not reached the announced sequence
+	if doc.hasSequence && sequence < t.announced {
+		t.retryLater() // the views have not reached the announced sequence
 	}
 
 	return nil
@@ -311,32 +311,36 @@ func (t *topic) reset(doc *document, sequence uint64) {
 
 // change pushes the difference to the new version.
 func (t *topic) change(doc *document, sequence uint64, patch json.RawMessage) {
-	what := "patch"
+	kind := "patch"
 	if t.key.lines {
-		what = "change"
+		kind = "change"
 	}
 
-	f := t.message(what, sequence, patch)
-	if doc.removedWords != t.doc.removedWords { // a returning client must not receive removed words in an earlier patch
-		t.past = nil
+	message := t.newMessage(kind, sequence, patch)
+	if doc.removedWords != t.doc.removedWords {
+		t.past = nil // a returning client must not receive removed words in an earlier patch
 	} else {
-		t.past = append(t.past, version{t.from, t.until, f})
+		t.past = append(t.past, version{t.from, t.until, message})
 	}
 
 	t.setCurrent(doc, sequence)
 	t.trimPast()
-	t.broadcast(f)
+	t.broadcast(message)
 	t.pushed = time.Now()
 }
 
 // setCurrent sets the current version and schedules the second read. It schedules none if the document changed without
 // a commit, because that could repeat forever.
 func (t *topic) setCurrent(doc *document, sequence uint64) {
-	if !t.exactRead && doc.exact && sequence > t.sequence {
+	if !t.exactRead && doc.hasSequence && sequence > t.sequence {
 		t.wake()
 	}
-	t.doc, t.sequence, t.snapshot, doc.sameAs = doc, max(t.sequence, sequence), nil, nil
-	if t.from, t.until = 1, 0; t.exactRead {
+
+	doc.sameAs = nil // lets the previous version be collected
+	t.doc, t.sequence, t.snapshot = doc, max(t.sequence, sequence), nil
+
+	t.from, t.until = 1, 0 // no sequence is proven
+	if t.exactRead {
 		t.from, t.until = sequence, sequence
 	}
 }
@@ -375,34 +379,27 @@ func (t *topic) deliver(s *socket, since uint64) {
 // framesSince returns the frames for a client that has seen a sequence. If two ranges contain the sequence
 // (redacting a text is not a commit), the older one counts, because applying a patch twice is harmless.
 func (t *topic) framesSince(since uint64) []*frame {
-	if since > 0 && t.doc.exact {
-		for i, v := range t.past {
-			if v.from <= since && since <= v.until {
+	if since > 0 && t.doc.hasSequence {
+		for i, past := range t.past {
+			if past.from <= since && since <= past.until {
 				var frames []*frame
-				for _, p := range t.past[i:] {
-					frames = append(frames, p.next)
+				for _, later := range t.past[i:] {
+					frames = append(frames, later.next)
 				}
 				return frames
 			}
 		}
 
 		if t.from <= since && since <= t.until {
-			return []*frame{t.message("current", t.sequence, nil)}
+			return []*frame{t.newMessage("current", t.sequence, nil)}
 		}
 	}
 
 	if t.snapshot == nil {
-		t.snapshot = t.message("snapshot", t.sequence, t.doc.json())
+		t.snapshot = t.newMessage("snapshot", t.sequence, t.doc.json())
 	}
 
 	return []*frame{t.snapshot}
-}
-
-// failed locks t.mu and calls fail.
-func (t *topic) failed(err error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.fail(err)
 }
 
 // fail refuses the waiting sockets, and notifies the subscribers once that the
@@ -412,9 +409,9 @@ func (t *topic) fail(err error) {
 		return
 	}
 
-	r := t.hub.Replies.RefusalFor(t.hub.ctx, err)
+	refusal := t.hub.Replies.RefusalFor(t.hub.ctx, err)
 	for s := range t.waiting {
-		s.sendError(r, t.key)
+		s.sendError(refusal, t.key)
 		s.removeTopic(t.key)
 		delete(t.waiting, s)
 	}
@@ -427,7 +424,7 @@ func (t *topic) fail(err error) {
 	if !t.reportedFailure {
 		t.reportedFailure = true
 		for s := range t.subscribers {
-			s.sendError(decider.Refuse("gateway/behind", "cause", r.Code), t.key)
+			s.sendError(decider.Refuse("gateway/behind", "cause", refusal.Code), t.key)
 		}
 	}
 
@@ -443,11 +440,11 @@ func (t *topic) broadcast(f *frame) {
 	}
 }
 
-// message builds a frame about the document. It compresses a long one, except for facilitators,
+// newMessage builds a frame about the document. It compresses a long one, except for facilitators,
 // because the length of compressed data reveals repetitions. Participants can add text to the
 // document, and only facilitators receive which side each person sits for. By typing guesses
 // and measuring a facilitator's traffic, a participant could find out a person's side.
-func (t *topic) message(what string, sequence uint64, data json.RawMessage) *frame {
+func (t *topic) newMessage(kind string, sequence uint64, data json.RawMessage) *frame {
 	type body struct {
 		Workspace string          `json:"workspace"`
 		Topic     string          `json:"topic"`
@@ -455,25 +452,25 @@ func (t *topic) message(what string, sequence uint64, data json.RawMessage) *fra
 		Data      json.RawMessage `json:"data,omitempty"`
 	}
 
-	f := newFrame(map[string]body{what: {t.key.workspace, t.key.name, strconv.FormatUint(sequence, 10), data}})
-	f.topic, f.sequence, f.compressed = t.key.name, sequence, f.size >= reply.CompressFrom && !t.key.audience.Facilitates
-	return f
+	message := newFrame(map[string]body{kind: {t.key.workspace, t.key.name, strconv.FormatUint(sequence, 10), data}})
+	message.topic, message.sequence = t.key.name, sequence
+	message.compressed = message.size >= reply.CompressFrom && !t.key.audience.Facilitates
+	return message
 }
 
 // removeIdle removes a topic without subscribers.
-func (h *Hub) removeIdle(t *topic, evenLately bool) bool {
+func (h *Hub) removeIdle(t *topic, immediately bool) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	if !t.unused(evenLately) {
+	if !t.unused(immediately) {
 		return false
 	}
 
 	delete(h.topics, t.key)
-	delete(h.byInitiative[t.home], t)
-
-	if len(h.byInitiative[t.home]) == 0 {
-		delete(h.byInitiative, t.home)
+	delete(h.byInitiative[t.initiative], t)
+	if len(h.byInitiative[t.initiative]) == 0 {
+		delete(h.byInitiative, t.initiative)
 	}
 
 	return true

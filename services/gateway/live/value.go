@@ -13,22 +13,22 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// Decodes a document to JSON values and reuses those of the previous version. Equal messages share the same map,
+// A document is decoded to JSON values, which reuse those of its previous version. Equal messages share the same map,
 // which is then neither encoded nor compared again. After a new ballot among a thousand, only one line is encoded.
 
-// decodeMessage returns the decoded JSON of a message. was is the previous message
-// and value its decoded JSON; was is nil if there is none.
-func decodeMessage(m, was protoreflect.Message, value map[string]any) (map[string]any, error) {
-	if same, err := sameEncoding(m, was); same || err != nil {
-		return value, err
+// decodeMessage returns the decoded JSON of a message. previous is its last version, or nil, and previousJSON the
+// decoded JSON of that.
+func decodeMessage(message, previous protoreflect.Message, previousJSON map[string]any) (map[string]any, error) {
+	if same, err := sameEncoding(message, previous); same || err != nil {
+		return previousJSON, err
 	}
 
-	shallow := m
-	if was != nil { // its parts are handled one by one
-		shallow = m.New()
-		m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-			if !isObject(f) {
-				shallow.Set(f, v)
+	shallow := message
+	if previous != nil { // its parts are handled one by one
+		shallow = message.New()
+		message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+			if !isObject(field) {
+				shallow.Set(field, value)
 			}
 			return true
 		})
@@ -40,32 +40,31 @@ func decodeMessage(m, was protoreflect.Message, value map[string]any) (map[strin
 	}
 
 	decoded := map[string]any{}
-	numbers := json.NewDecoder(bytes.NewReader(data))
-	numbers.UseNumber()
-
-	if err := numbers.Decode(&decoded); err != nil || was == nil {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber()
+	if err := decoder.Decode(&decoded); err != nil || previous == nil {
 		return decoded, err
 	}
 
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
-		if !isObject(f) {
+	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		if !isObject(field) {
 			return true
 		}
 
-		name := f.JSONName()
-		if f.IsList() {
-			before, _ := value[name].([]any)
-			decoded[name], err = decodeList(lineKeys[name], v.List(), was.Get(f).List(), before)
+		name := field.JSONName()
+		if field.IsList() {
+			before, _ := previousJSON[name].([]any)
+			decoded[name], err = decodeList(lineKeys[name], value.List(), previous.Get(field).List(), before)
 			return err == nil
 		}
 
-		var inner protoreflect.Message
-		before, there := value[name].(map[string]any)
-		if there && was.Has(f) {
-			inner = was.Get(f).Message()
+		var previousPart protoreflect.Message
+		before, existed := previousJSON[name].(map[string]any)
+		if existed && previous.Has(field) {
+			previousPart = previous.Get(field).Message()
 		}
 
-		decoded[name], err = decodeMessage(v.Message(), inner, before)
+		decoded[name], err = decodeMessage(value.Message(), previousPart, before)
 		return err == nil
 	})
 
@@ -73,73 +72,73 @@ func decodeMessage(m, was protoreflect.Message, value map[string]any) (map[strin
 }
 
 // sameEncoding reports whether two messages have the same encoding.
-func sameEncoding(m, was protoreflect.Message) (bool, error) {
-	if was == nil || proto.Size(m.Interface()) != proto.Size(was.Interface()) {
+func sameEncoding(message, previous protoreflect.Message) (bool, error) {
+	if previous == nil || proto.Size(message.Interface()) != proto.Size(previous.Interface()) {
 		return false, nil
 	}
 
-	one := proto.MarshalOptions{Deterministic: true}
-	a, err := one.Marshal(m.Interface())
+	options := proto.MarshalOptions{Deterministic: true}
+	encoded, err := options.Marshal(message.Interface())
 	if err != nil {
 		return false, err
 	}
 
-	b, err := one.Marshal(was.Interface())
-	return bytes.Equal(a, b), err
+	previousEncoded, err := options.Marshal(previous.Interface())
+	return bytes.Equal(encoded, previousEncoded), err
 }
 
 // isObject reports whether a field contains messages that are objects in JSON; timestamps are strings there.
-func isObject(f protoreflect.FieldDescriptor) bool {
-	return f.Message() != nil && !f.IsMap() && !strings.HasPrefix(string(f.Message().FullName()), "google.protobuf.")
+func isObject(field protoreflect.FieldDescriptor) bool {
+	return field.Message() != nil && !field.IsMap() && !strings.HasPrefix(string(field.Message().FullName()), "google.protobuf.")
 }
 
-// decodeList is like decodeMessage, for a list. The parameter by names the field that identifies a line;
-// if it is empty, decodeList matches lines by index. If nothing changed, it returns value itself.
-func decodeList(by string, list, was protoreflect.List, value []any) ([]any, error) {
-	if len(value) != was.Len() {
-		return nil, fmt.Errorf("gateway: a list of %d lines has %d in JSON", was.Len(), len(value))
+// decodeList is like decodeMessage, for a list. The parameter key names the field that identifies a line;
+// if it is empty, decodeList matches lines by index. If nothing changed, it returns previousJSON itself.
+func decodeList(key string, list, previous protoreflect.List, previousJSON []any) ([]any, error) {
+	if len(previousJSON) != previous.Len() {
+		return nil, fmt.Errorf("decode list: it has %d lines, but %d in JSON", previous.Len(), len(previousJSON))
 	}
 
-	at := map[string]int{}
-	for i := 0; by != "" && i < was.Len(); i++ {
-		at[lineKey(by, was.Get(i).Message())] = i
+	position := map[string]int{}
+	for i := 0; key != "" && i < previous.Len(); i++ {
+		position[lineKey(key, previous.Get(i).Message())] = i
 	}
 
-	all, same := make([]any, list.Len()), list.Len() == was.Len()
-	for i := range all {
+	lines, same := make([]any, list.Len()), list.Len() == previous.Len()
+	for i := range lines {
 		line := list.Get(i).Message()
-		j, known := i, i < was.Len()
-		if by != "" {
-			j, known = at[lineKey(by, line)]
+		j, existed := i, i < previous.Len()
+		if key != "" {
+			j, existed = position[lineKey(key, line)]
 		}
 
 		var before protoreflect.Message
 		var decoded map[string]any
-		if known {
-			before = was.Get(j).Message()
-			decoded, _ = value[j].(map[string]any)
+		if existed {
+			before = previous.Get(j).Message()
+			decoded, _ = previousJSON[j].(map[string]any)
 		}
 
-		now, err := decodeMessage(line, before, decoded)
+		lineJSON, err := decodeMessage(line, before, decoded)
 		if err != nil {
 			return nil, err
 		}
 
-		all[i] = now
-		same = same && known && i == j && sameMap(now, decoded)
+		lines[i] = lineJSON
+		same = same && existed && i == j && sameMap(lineJSON, decoded)
 	}
 
 	if same {
-		return value, nil
+		return previousJSON, nil
 	}
 
-	return all, nil
+	return lines, nil
 }
 
 // lineKey returns the field that identifies a line.
-func lineKey(by string, line protoreflect.Message) string {
-	if f := line.Descriptor().Fields().ByJSONName(by); f != nil {
-		return line.Get(f).String()
+func lineKey(key string, line protoreflect.Message) string {
+	if field := line.Descriptor().Fields().ByJSONName(key); field != nil {
+		return line.Get(field).String()
 	}
 	return ""
 }

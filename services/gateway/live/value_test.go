@@ -20,26 +20,28 @@ func TestReusedDocumentValuesEqualFreshOnes(t *testing.T) {
 
 	people := rapid.SliceOfN(rapid.StringMatching("[a-e]"), 0, 5)
 	meeting := rapid.Custom(func(t *rapid.T) *apiv1.SessionView {
-		s := &apiv1.SessionView{Sequence: rapid.Uint64Range(0, 3).Draw(t, "sequence")}
+		session := &apiv1.SessionView{Sequence: rapid.Uint64Range(0, 3).Draw(t, "sequence")}
 		if rapid.Bool().Draw(t, "summary") {
-			s.Session = &apiv1.SessionSummary{Id: "i:s", OpenedAt: &timestamppb.Timestamp{Seconds: 3600}}
+			session.Session = &apiv1.SessionSummary{Id: "i:s", OpenedAt: &timestamppb.Timestamp{Seconds: 3600}}
 		}
 
-		for _, who := range people.Draw(t, "seats") {
-			s.Seats = append(s.Seats, &apiv1.ParticipantView{Participant: who, Present: rapid.Bool().Draw(t, "present")})
+		for _, participant := range people.Draw(t, "seats") {
+			session.Seats = append(session.Seats, &apiv1.ParticipantView{
+				Participant: participant, Present: rapid.Bool().Draw(t, "present"),
+			})
 		}
 
 		for i := range rapid.IntRange(0, 2).Draw(t, "items") {
-			d := &apiv1.DecisionView{Id: "i:s:d", Sequence: s.Sequence}
-			for _, who := range people.Draw(t, "ballots") {
-				d.Ballots = append(d.Ballots, &eventv1.BallotCast{
-					Participant: who, Choice: eventv1.Choice(rapid.IntRange(0, 3).Draw(t, "choice")),
+			decision := &apiv1.DecisionView{Id: "i:s:d", Sequence: session.Sequence}
+			for _, participant := range people.Draw(t, "ballots") {
+				decision.Ballots = append(decision.Ballots, &eventv1.BallotCast{
+					Participant: participant, Choice: eventv1.Choice(rapid.IntRange(0, 3).Draw(t, "choice")),
 				})
 			}
-			s.Items = append(s.Items, &apiv1.ItemView{Id: fmt.Sprint("i:", i), Decisions: []*apiv1.DecisionView{d}})
+			session.Items = append(session.Items, &apiv1.ItemView{Id: fmt.Sprint("i:", i), Decisions: []*apiv1.DecisionView{decision}})
 		}
 
-		return s
+		return session
 	})
 
 	rapid.Check(t, func(t *rapid.T) {
@@ -48,14 +50,14 @@ func TestReusedDocumentValuesEqualFreshOnes(t *testing.T) {
 			return
 		}
 
-		made, anew, err := valueAfter(before, after)
+		reused, fresh, err := valueAfter(before, after)
 		if err != nil {
 			t.Fatal(err)
 		}
 
 		before.Sequence, after.Sequence = 0, 0
-		if diff := cmp.Diff(anew, made); diff != "" && !sameButForSequences(before, after) {
-			t.Errorf("made anew (-) and of the one before (+):\n%s", diff)
+		if diff := cmp.Diff(fresh, reused); diff != "" && !sameButForSequences(before, after) {
+			t.Errorf("values based on the previous document (-want +got):\n%s", diff)
 		}
 	})
 }
@@ -80,68 +82,55 @@ func BenchmarkChange(b *testing.B) {
 	for _, voters := range []int{100, 1000, 10_000} {
 		b.Run(fmt.Sprint(voters), func(b *testing.B) {
 			view := func(voted int) *apiv1.SessionView {
-				d := &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
-				s := &apiv1.SessionView{
+				decision := &apiv1.DecisionView{Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
+				session := &apiv1.SessionView{
 					Session: &apiv1.SessionSummary{Id: "orari:s"},
-					Items:   []*apiv1.ItemView{{Id: "orari:i", Decisions: []*apiv1.DecisionView{d}}}, Sequence: uint64(voted),
+					Items:   []*apiv1.ItemView{{Id: "orari:i", Decisions: []*apiv1.DecisionView{decision}}}, Sequence: uint64(voted),
 				}
 
 				for i := range voters {
-					who := fmt.Sprintf("p-%08x", i)
-					s.Seats = append(s.Seats, &apiv1.ParticipantView{Participant: who, Name: fmt.Sprint("Persona ", i), Present: true})
-					d.Electors = append(d.Electors, &eventv1.Elector{
-						Participant: who, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
+					participant := fmt.Sprintf("p-%08x", i)
+					session.Seats = append(session.Seats, &apiv1.ParticipantView{
+						Participant: participant, Name: fmt.Sprint("Persona ", i), Present: true,
+					})
+					decision.Electors = append(decision.Electors, &eventv1.Elector{
+						Participant: participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
 					})
 					if i < voted {
-						d.Ballots = append(d.Ballots, &eventv1.BallotCast{
-							Participant: who, Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED,
+						decision.Ballots = append(decision.Ballots, &eventv1.BallotCast{
+							Participant: participant, Origin: eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED,
 						})
 					}
 				}
 
-				return s
+				return session
 			}
 
-			before, after := view(voters/2), view(voters/2+1)
-			size := 0
-			b.ResetTimer()
+			before, err := newDocument(view(voters/2), nil)
+			if err != nil {
+				b.Fatal(err)
+			}
 
+			response := view(voters/2 + 1)
+			var patch []byte
 			for b.Loop() {
-				var err error
-				if size, err = patchSize(before, after); err != nil {
+				after, err := newDocument(response, before)
+				if err != nil {
+					b.Fatal(err)
+				}
+				if patch, err = before.patchTo(after, true); err != nil {
 					b.Fatal(err)
 				}
 			}
 
 			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N)/float64(voters), "µs/voter")
-			b.ReportMetric(float64(size), "bytes")
+			b.ReportMetric(float64(len(patch)), "bytes")
 		})
 	}
 }
 
-// patchSize returns the size of the patch between two responses. It decodes the first one only once.
-func patchSize(before, after proto.Message) (size int, err error) {
-	from, known := readBefore[before]
-	if !known {
-		if from, err = newDocument(before, nil); err != nil {
-			return 0, err
-		}
-		readBefore[before] = from
-	}
-
-	to, err := newDocument(after, from)
-	if err != nil {
-		return 0, err
-	}
-
-	change, err := from.patchTo(to, true)
-	return len(change), err
-}
-
-var readBefore = map[proto.Message]*document{}
-
 // valueAfter returns the decoded JSON of after twice: based on before, and from scratch.
-func valueAfter(before, after proto.Message) (made, anew map[string]any, err error) {
+func valueAfter(before, after proto.Message) (reused, fresh map[string]any, err error) {
 	from, err := newDocument(before, nil)
 	if err != nil {
 		return nil, nil, err

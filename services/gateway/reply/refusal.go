@@ -38,15 +38,15 @@ var deniedCodes = []string{
 	"token/expired", "token/not-allowed", "token/withdrawn",
 }
 
-// RefusalFor returns the refusal in an error's chain. For any other error it logs the error and returns an internal one.
+// RefusalFor returns the refusal in an error's chain. It logs any other error and returns an internal one.
 // It also logs refused access, without the person: a log must not show who belongs to a group.
 func (rp *Replies) RefusalFor(ctx context.Context, err error) *decider.Refusal {
-	var r *decider.Refusal
-	if errors.As(err, &r) {
-		if slices.Contains(deniedCodes, r.Code) {
-			rp.Logger.Info("gateway: access refused", "code", r.Code, "correlation", bus.Correlation(ctx))
+	var refusal *decider.Refusal
+	if errors.As(err, &refusal) {
+		if slices.Contains(deniedCodes, refusal.Code) {
+			rp.Logger.Info("gateway: access refused", "code", refusal.Code, "correlation", bus.Correlation(ctx))
 		}
-		return r
+		return refusal
 	}
 
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -58,45 +58,45 @@ func (rp *Replies) RefusalFor(ctx context.Context, err error) *decider.Refusal {
 }
 
 // SentenceFor returns the text of a refusal in a language.
-func (rp *Replies) SentenceFor(r *decider.Refusal, lang string) string {
-	text := r.Code
-	if text == "gateway/unreadable" && r.Args["field"] != "" {
-		text = "gateway/unreadable-field"
+func (rp *Replies) SentenceFor(refusal *decider.Refusal, lang string) string {
+	key := refusal.Code
+	if key == "gateway/unreadable" && refusal.Args["field"] != "" {
+		key = "gateway/unreadable-field"
 	}
-	if s := rp.Sentence(text, lang, r.ArgsIn(lang)); s != "" {
-		return s
+	if sentence := rp.Sentence(key, lang, refusal.ArgsIn(lang)); sentence != "" {
+		return sentence
 	}
 
-	return r.Code
+	return refusal.Code
 }
 
 // ConnectError converts an error to a Connect error.
-func (rp *Replies) ConnectError(ctx context.Context, h http.Header, err error) *connect.Error {
-	r, lang := rp.RefusalFor(ctx, err), Language(h)
-	e := connect.NewError(statusForCode(r.Code).code, errors.New(rp.SentenceFor(r, lang)))
-	e.Meta().Set(HeaderCode, r.Code)
-	e.Meta().Set("Content-Language", lang)
+func (rp *Replies) ConnectError(ctx context.Context, header http.Header, err error) *connect.Error {
+	refusal, lang := rp.RefusalFor(ctx, err), Language(header)
+	result := connect.NewError(statusForCode(refusal.Code).code, errors.New(rp.SentenceFor(refusal, lang)))
+	result.Meta().Set(HeaderCode, refusal.Code)
+	result.Meta().Set("Content-Language", lang)
 
-	if d, err := detail(r); err == nil {
-		e.AddDetail(d)
+	if errorDetail, err := newDetail(refusal); err == nil {
+		result.AddDetail(errorDetail)
 	}
 
-	return e
+	return result
 }
 
-// detail repeats the code and its arguments in the body, for clients that do not see headers.
-func detail(r *decider.Refusal) (*connect.ErrorDetail, error) {
+// newDetail repeats the code and its arguments in the body, for clients that do not see headers.
+func newDetail(refusal *decider.Refusal) (*connect.ErrorDetail, error) {
 	args := map[string]any{}
-	for k, v := range r.Args {
-		args[k] = v
+	for name, value := range refusal.Args {
+		args[name] = value
 	}
 
-	s, err := structpb.NewStruct(map[string]any{"code": r.Code, "args": args})
+	fields, err := structpb.NewStruct(map[string]any{"code": refusal.Code, "args": args})
 	if err != nil {
 		return nil, err
 	}
 
-	return connect.NewErrorDetail(s)
+	return connect.NewErrorDetail(fields)
 }
 
 // Refuse writes a refusal outside Connect, in the same format.
@@ -116,32 +116,33 @@ func (rp *Replies) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 		rp.Refused(r, err)
 	}
 
-	e := rp.ConnectError(r.Context(), r.Header, err)
-	body := wire{Code: e.Code().String(), Message: e.Message()}
-	for _, d := range e.Details() {
-		debug := json.RawMessage(nil)
-		if m, err := d.Value(); err == nil {
-			debug, _ = EncodeJSON(m) // omitted if it cannot be encoded, because value contains the same
+	refusal := rp.ConnectError(r.Context(), r.Header, err)
+	body := wire{Code: refusal.Code().String(), Message: refusal.Message()}
+	for _, detail := range refusal.Details() {
+		var debug json.RawMessage
+		if value, err := detail.Value(); err == nil {
+			debug, _ = EncodeJSON(value) // omitted if it cannot be encoded, because value contains the same
 		}
-		body.Details = append(body.Details, wireDetail{d.Type(), base64.RawStdEncoding.EncodeToString(d.Bytes()), debug})
+		encoded := base64.RawStdEncoding.EncodeToString(detail.Bytes())
+		body.Details = append(body.Details, wireDetail{detail.Type(), encoded, debug})
 	}
 
-	maps.Copy(w.Header(), e.Meta())
-	WriteJSON(w, Status(e.Meta().Get(HeaderCode)), body)
+	maps.Copy(w.Header(), refusal.Meta())
+	WriteJSON(w, Status(refusal.Meta().Get(HeaderCode)), body)
 }
 
 // Language returns the supported language that Accept-Language prefers, the first one if
 // several rank equally, and Italian if none is supported. It ignores the region of a
 // language, except for easy Italian, which only its full tag selects.
-func Language(h http.Header) string {
+func Language(header http.Header) string {
 	languages := catalogue.Languages()
-	best, liking := catalogue.Italian, 0.0
-	for _, item := range strings.Split(h.Get("Accept-Language"), ",") {
+	best, bestQuality := catalogue.Italian, 0.0
+	for _, item := range strings.Split(header.Get("Accept-Language"), ",") {
 		tag, params, _ := strings.Cut(item, ";")
-		q := 1.0
+		quality := 1.0
 		if value, ok := strings.CutPrefix(strings.TrimSpace(params), "q="); ok {
 			var err error
-			if q, err = strconv.ParseFloat(value, 64); err != nil {
+			if quality, err = strconv.ParseFloat(value, 64); err != nil {
 				continue
 			}
 		}
@@ -150,8 +151,8 @@ func Language(h http.Header) string {
 		if !slices.Contains(languages, lang) {
 			lang, _, _ = strings.Cut(lang, "-")
 		}
-		if slices.Contains(languages, lang) && q > liking {
-			best, liking = lang, q
+		if slices.Contains(languages, lang) && quality > bestQuality {
+			best, bestQuality = lang, quality
 		}
 	}
 

@@ -10,8 +10,8 @@ import (
 	"tavolo/pkg/bus"
 )
 
-// Maps stable error codes to Connect codes, so that programs that know only Connect can decide whether to correct
-// a request or to retry. All responses use it: RPCs, addresses below /v1/, pages and files.
+// Stable error codes map to Connect codes, so that programs that know only Connect can decide whether to correct
+// a request or to retry. All responses use them: RPCs, addresses below /v1/, pages and files.
 //
 // unavailable         a service cannot process the request and did nothing: retry
 // deadline_exceeded   it timed out and may have been processed: retry, a command with the same id
@@ -112,27 +112,27 @@ var connectStatuses = map[string]connectStatus{
 }
 
 // internalAreas lists the areas of internal services and storage. A client can only retry after a failure there, so a
-// new code of theirs maps to unknown unless meanings lists it.
+// new code of theirs maps to unknown unless connectStatuses lists it.
 var internalAreas = []string{"bus", "clerk", "eventlog", "people", "projection", "sqlite", "vault"}
 
-// statusForCode looks up a code in meanings, then applies rules for groups of codes. Any other code means that a valid
+// statusForCode looks up a code in connectStatuses, then applies rules for groups of codes. Any other code means that a valid
 // request does not fit the current state.
 func statusForCode(code string) connectStatus {
-	if m, ok := connectStatuses[code]; ok {
-		return m
+	if listed, ok := connectStatuses[code]; ok {
+		return listed
 	}
 
-	area, what, _ := strings.Cut(code, "/")
-	malformed := strings.HasSuffix(what, "malformed")
+	area, name, _ := strings.Cut(code, "/")
+	malformed := strings.HasSuffix(name, "malformed")
 	switch {
-	case what == "conflict":
+	case name == "conflict":
 		return connectStatus{code: connect.CodeAborted}
 	case slices.Contains(internalAreas, area) && !malformed:
 		return connectStatus{code: connect.CodeUnknown}
-	case what == "unknown":
+	case name == "unknown":
 		return connectStatus{code: connect.CodeNotFound}
 	case slices.Contains([]string{"command", "query", "id", "minutes", "gateway"}, area),
-		strings.Contains(what, "-without-"), strings.HasSuffix(what, "-missing"), malformed:
+		strings.Contains(name, "-without-"), strings.HasSuffix(name, "-missing"), malformed:
 		return connectStatus{code: connect.CodeInvalidArgument}
 	default:
 		return connectStatus{code: connect.CodeFailedPrecondition}
@@ -141,10 +141,14 @@ func statusForCode(code string) connectStatus {
 
 // IsTemporary reports whether a refusal is temporary, so that the same request may succeed later.
 func IsTemporary(code string) bool {
-	m := statusForCode(code)
-	return m.status != http.StatusRequestEntityTooLarge && slices.Contains([]connect.Code{connect.CodeUnavailable,
-		connect.CodeDeadlineExceeded, connect.CodeUnknown,
-		connect.CodeAborted, connect.CodeResourceExhausted}, m.code)
+	switch mapped := statusForCode(code); mapped.code {
+	case connect.CodeUnavailable, connect.CodeDeadlineExceeded, connect.CodeUnknown, connect.CodeAborted:
+		return true
+	case connect.CodeResourceExhausted:
+		return mapped.status != http.StatusRequestEntityTooLarge
+	default:
+		return false
+	}
 }
 
 // httpStatus maps a Connect code to the status that the Connect protocol defines.
@@ -164,9 +168,9 @@ var httpStatus = map[connect.Code]int{
 
 // Status returns the HTTP status for a code outside the Connect protocol.
 func Status(code string) int {
-	m := statusForCode(code)
-	if m.status != 0 {
-		return m.status
+	mapped := statusForCode(code)
+	if mapped.status != 0 {
+		return mapped.status
 	}
-	return httpStatus[m.code]
+	return httpStatus[mapped.code]
 }

@@ -1,7 +1,6 @@
 package reply
 
 import (
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,52 +12,60 @@ import (
 // expectedCodes maps a Connect code to the stable codes that it must stand for. For
 // refusals by domain rules, a few examples represent all.
 var expectedCodes = map[string]string{
-	"unavailable": `bus/unavailable eventlog/unavailable eventlog/storage projection/not-yet projection/not-followed projection/stopped projection/not-stored
-		projection/disconnected sqlite/checkpoint-busy gateway/busy gateway/exports-busy evidence/being-prepared gateway/stopping gateway/behind feeds/not-ready
-		eventlog/no-room sqlite/no-room gateway/views-behind`,
+	"unavailable": `bus/unavailable eventlog/unavailable eventlog/storage projection/not-yet
+		projection/not-followed projection/stopped projection/not-stored projection/disconnected
+		sqlite/checkpoint-busy gateway/busy gateway/exports-busy evidence/being-prepared gateway/stopping
+		gateway/behind feeds/not-ready eventlog/no-room sqlite/no-room gateway/views-behind`,
 	"deadline_exceeded": `bus/timeout gateway/too-slow`,
-	"unknown": `bus/internal gateway/internal eventlog/unknown-outcome eventlog/drift eventlog/hole eventlog/version-gap eventlog/unknown-event projection/hole
-		projection/rewritten projection/poisoned projection/position-moved projection/view projection/not-empty people/answer-incomplete people/kek-damaged
-		people/kek-expired people/kek-missing people/kek-wrong people/key-file-open people/keys-missing people/request-unreadable sqlite/damaged sqlite/log-damaged sqlite/open-to-others sqlite/other-schema
-		vault/does-not-open vault/unknown-version clerk/timer-unreadable clerk/timers-drift clerk/timers-unavailable evidence/part-unreadable command/text-in-clear
-		feeds/key-damaged feeds/key-file-open feeds/key-missing`,
+	"unknown": `bus/internal gateway/internal eventlog/unknown-outcome eventlog/drift eventlog/hole
+		eventlog/version-gap eventlog/unknown-event projection/hole projection/rewritten projection/poisoned
+		projection/position-moved projection/view projection/not-empty people/answer-incomplete people/kek-damaged
+		people/kek-expired people/kek-missing people/kek-wrong people/key-file-open people/keys-missing
+		people/request-unreadable sqlite/damaged sqlite/log-damaged sqlite/open-to-others sqlite/other-schema
+		vault/does-not-open vault/unknown-version clerk/timer-unreadable clerk/timers-drift clerk/timers-unavailable
+		evidence/part-unreadable command/text-in-clear feeds/key-damaged feeds/key-file-open feeds/key-missing`,
 	"aborted": `eventlog/conflict`,
-	"resource_exhausted": `bus/too-large gateway/too-large gateway/too-fast gateway/too-many-sockets gateway/too-many-subscriptions account/too-many-tries feeds/too-fast
-		feeds/too-many-streams`,
-	"unauthenticated": `account/signed-out account/token-unknown account/other-person feeds/token-missing feeds/token-unknown`,
-	"permission_denied": `gateway/wrong-host gateway/cross-origin gateway/not-permitted gateway/for-oneself gateway/without-seat account/shut-out account/grant-beyond-own
-		feeds/token-revoked feeds/token-expired session/document-of-another`,
-	"not_found": `gateway/not-found gateway/no-day gateway/dates-link workspace/unknown initiative/unknown session/unknown item/unknown decision/unknown account/invitation-unknown
-		account/person-unknown account/device-unknown feeds/unknown session/document-gone session/document-lost`,
+	"resource_exhausted": `bus/too-large gateway/too-large gateway/too-fast gateway/too-many-sockets
+		gateway/too-many-subscriptions account/too-many-tries feeds/too-fast feeds/too-many-streams`,
+	"unauthenticated": `account/signed-out account/token-unknown account/other-person feeds/token-missing
+		feeds/token-unknown`,
+	"permission_denied": `gateway/wrong-host gateway/cross-origin gateway/not-permitted gateway/for-oneself
+		gateway/without-seat account/shut-out account/grant-beyond-own feeds/token-revoked feeds/token-expired
+		session/document-of-another`,
+	"not_found": `gateway/not-found gateway/no-day gateway/dates-link workspace/unknown initiative/unknown
+		session/unknown item/unknown decision/unknown account/invitation-unknown account/person-unknown
+		account/device-unknown feeds/unknown session/document-gone session/document-lost`,
 	"unimplemented": `gateway/method-not-allowed gateway/no-import`,
-	"invalid_argument": `id/malformed initiative/constituency-malformed decision/act-without-kind item/reason-missing command/empty query/unreadable gateway/command-id
-		gateway/unreadable gateway/content-type gateway/not-a-socket feeds/days-out-of-range feeds/label-too-long feeds/scope-too-large feeds/webhook-url feeds/webhook-address
-		feeds/replay-too-many account/name-missing account/name-too-long account/hours-out-of-range eventlog/malformed eventlog/too-large people/id-malformed people/text-empty
-		people/text-too-long people/too-many-words people/answer-too-large vault/not-text session/document-too-large session/document-kind
-		session/document-damaged`,
-	"failed_precondition": `decision/not-open decision/too-late decision/recused workspace/already-founded session/closed account/invitation-ended eventlog/id-reused
-		eventlog/no-workspace feeds/subscription-ended`,
+	"invalid_argument": `id/malformed initiative/constituency-malformed decision/act-without-kind
+		item/reason-missing command/empty query/unreadable gateway/command-id gateway/unreadable
+		gateway/content-type gateway/not-a-socket feeds/days-out-of-range feeds/label-too-long feeds/scope-too-large
+		feeds/webhook-url feeds/webhook-address feeds/replay-too-many account/name-missing account/name-too-long
+		account/hours-out-of-range eventlog/malformed eventlog/too-large people/id-malformed people/text-empty
+		people/text-too-long people/too-many-words people/answer-too-large vault/not-text session/document-too-large
+		session/document-kind session/document-damaged`,
+	"failed_precondition": `decision/not-open decision/too-late decision/recused workspace/already-founded
+		session/closed account/invitation-ended eventlog/id-reused eventlog/no-workspace feeds/subscription-ended`,
 }
 
 func TestRefusalsMapToConnectCodes(t *testing.T) {
 	t.Parallel()
 
-	known, told := catalogue.Codes("en"), map[string]string{}
+	catalogued, expected := catalogue.Codes("en"), map[string]string{}
 	for want, codes := range expectedCodes {
 		for _, code := range strings.Fields(codes) {
-			told[code] = want
-			if !slices.Contains(known, code) {
-				t.Errorf("%s is no refusal of this program", code)
+			expected[code] = want
+			if !slices.Contains(catalogued, code) {
+				t.Errorf("%s is missing in the catalogue, want only existing codes here", code)
 			}
 			if got := statusForCode(code).code.String(); got != want {
-				t.Errorf("%s means %s, want %s", code, got, want)
+				t.Errorf("statusForCode(%s) = %s, want %s", code, got, want)
 			}
 		}
 	}
 
-	for _, code := range slices.Collect(maps.Keys(connectStatuses)) {
-		if told[code] == "" {
-			t.Errorf("%s stands in the table and not in this test", code)
+	for code := range connectStatuses {
+		if expected[code] == "" {
+			t.Errorf("%s is in connectStatuses, want it also in expectedCodes", code)
 		}
 	}
 }
@@ -68,10 +75,9 @@ func TestRefusalsMapToConnectCodes(t *testing.T) {
 func TestInternalFailuresAllowARetry(t *testing.T) {
 	t.Parallel()
 
-	again := []string{"unavailable", "deadline_exceeded", "unknown", "aborted"}
-	ofTheRequest := strings.Fields(
-		expectedCodes["invalid_argument"] + " " + expectedCodes["failed_precondition"] + " " + expectedCodes["resource_exhausted"],
-	)
+	retryable := []string{"unavailable", "deadline_exceeded", "unknown", "aborted"}
+	requestFaults := strings.Fields(expectedCodes["invalid_argument"] + " " + expectedCodes["failed_precondition"] +
+		" " + expectedCodes["resource_exhausted"])
 	seen := 0
 
 	for _, code := range append(
@@ -79,20 +85,20 @@ func TestInternalFailuresAllowARetry(t *testing.T) {
 	) {
 		area, _, _ := strings.Cut(code, "/")
 		if !slices.Contains([]string{"bus", "clerk", "eventlog", "people", "projection", "sqlite", "vault"}, area) ||
-			slices.Contains(ofTheRequest, code) {
+			slices.Contains(requestFaults, code) {
 			continue
 		}
 		seen++
-		if got := statusForCode(code).code.String(); !slices.Contains(again, got) {
-			t.Errorf("%s means %s to a program, which will not try again", code, got)
+		if got := statusForCode(code).code.String(); !slices.Contains(retryable, got) {
+			t.Errorf("statusForCode(%s) = %s, want one of %v", code, got, retryable)
 		}
 	}
 
 	if seen < 40 {
-		t.Errorf("only %d codes looked at", seen)
+		t.Errorf("checked %d codes, want at least 40", seen)
 	}
 	if got := statusForCode("nonsense").code.String(); got != "failed_precondition" {
-		t.Errorf("a code without an area means %s", got)
+		t.Errorf("statusForCode without an area = %s, want failed_precondition", got)
 	}
 }
 
@@ -106,7 +112,7 @@ func TestLanguageFromAcceptLanguage(t *testing.T) {
 		",;,=": "it", "en ; q=1": "en",
 	} {
 		if got := Language(http.Header{"Accept-Language": {accept}}); got != want {
-			t.Errorf("%q: %s, want %s", accept, got, want)
+			t.Errorf("Language(%q) = %s, want %s", accept, got, want)
 		}
 	}
 }

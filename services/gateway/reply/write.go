@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -14,14 +15,15 @@ import (
 
 // EncodeJSON encodes a message and compacts it, because protojson varies its
 // spaces on purpose and equal messages must be equal bytes.
-func EncodeJSON(m proto.Message) ([]byte, error) {
-	data, err := protojson.MarshalOptions{EmitDefaultValues: true}.Marshal(m)
+func EncodeJSON(message proto.Message) ([]byte, error) {
+	data, err := protojson.MarshalOptions{EmitDefaultValues: true}.Marshal(message)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("encode response: %w", err)
 	}
-	var b bytes.Buffer
-	err = json.Compact(&b, data)
-	return b.Bytes(), err
+
+	var compact bytes.Buffer
+	err = json.Compact(&compact, data)
+	return compact.Bytes(), err
 }
 
 // WriteMessage writes a message as JSON. After an error it has written nothing.
@@ -37,8 +39,8 @@ func WriteMessage(w http.ResponseWriter, message proto.Message) error {
 }
 
 // WriteJSON writes a value as JSON.
-func WriteJSON(w http.ResponseWriter, status int, v any) {
-	data, err := json.Marshal(v)
+func WriteJSON(w http.ResponseWriter, status int, value any) {
+	data, err := json.Marshal(value)
 	if err != nil { // unreachable: callers pass only values that JSON can encode
 		status, data = http.StatusInternalServerError, []byte(`{"code":"internal"}`)
 	}
@@ -56,13 +58,13 @@ func WriteBytes(w http.ResponseWriter, status int, contentType string, data []by
 func WriteWithETag(w http.ResponseWriter, r *http.Request, contentType string, data []byte) {
 	sum := sha256.Sum256(data)
 	tag := `"` + base64.RawURLEncoding.EncodeToString(sum[:16]) + `"`
-	h := w.Header()
-	h.Set("ETag", tag)
-	h.Set("Cache-Control", "private, no-cache")
-	h.Set("Vary", "Authorization, Cookie, Accept-Language")
+	header := w.Header()
+	header.Set("ETag", tag)
+	header.Set("Cache-Control", "private, no-cache")
+	header.Set("Vary", "Authorization, Cookie, Accept-Language")
 
-	for _, known := range strings.Split(r.Header.Get("If-None-Match"), ",") {
-		if known = strings.TrimPrefix(strings.TrimSpace(known), "W/"); known == tag || known == "*" {
+	for _, cached := range strings.Split(r.Header.Get("If-None-Match"), ",") {
+		if cached = strings.TrimPrefix(strings.TrimSpace(cached), "W/"); cached == tag || cached == "*" {
 			w.WriteHeader(http.StatusNotModified)
 			return
 		}
@@ -71,16 +73,15 @@ func WriteWithETag(w http.ResponseWriter, r *http.Request, contentType string, d
 	WriteBytes(w, http.StatusOK, contentType, data)
 }
 
-// SetAttachment makes the browser save a file under the id of the session. It replaces
-// the colons of the id, which file names must not contain.
-func SetAttachment(w http.ResponseWriter, session, end string) {
+// SetAttachment makes the browser save a file under an id. It replaces what file names must not contain.
+func SetAttachment(w http.ResponseWriter, id, extension string) {
 	name := strings.Map(func(r rune) rune {
 		if r == ':' || r == '"' || r == '\\' || r < ' ' || r > '~' {
 			return '-'
 		}
 		return r
-	}, session)
-	w.Header().Set("Content-Disposition", `attachment; filename="`+name+"."+end+`"`)
+	}, id)
+	w.Header().Set("Content-Disposition", `attachment; filename="`+name+"."+extension+`"`)
 }
 
 // CompressFrom is the size in bytes from which responses are compressed;

@@ -13,39 +13,43 @@ func TestInvitationCodesAcceptTypedVariants(t *testing.T) {
 
 	seen := map[string]bool{}
 	for range 1000 {
-		c, err := newCode()
-		if err != nil || len(c) != 6 || strings.ContainsAny(c, "01IOL") || !invitationLookup(c).Code {
-			t.Fatalf("%q %v", c, err)
+		code, err := newCode()
+		if err != nil || len(code) != 6 || strings.ContainsAny(code, "01IOL") || !invitationLookup(code).Code {
+			t.Fatalf("newCode = %q, %v; want six unambiguous characters", code, err)
 		}
-		seen[c] = true
+		seen[code] = true
 	}
 
 	if len(seen) < 990 {
-		t.Errorf("%d different codes of 1000", len(seen))
+		t.Errorf("%d different codes of 1000, want at least 990", len(seen))
 	}
 
-	for typed, code := range map[string]bool{
+	for typed, isCode := range map[string]bool{
 		"abc-d23": true, " ab cd 23 ": true, "ABCD2": false, "ABCD20": false, "htyBjrMVcvIJO08EOyThBw": false, "": false,
 	} {
-		if invitationLookup(typed).Code != code {
-			t.Errorf("%q is taken for a code: %v", typed, !code)
+		if invitationLookup(typed).Code != isCode {
+			t.Errorf("invitationLookup(%q).Code = %v, want %v", typed, !isCode, isCode)
 		}
 	}
 
-	if !bytes.Equal(invitationLookup("abc-d23").Secret, invitationLookup("ABCD23").Secret) ||
-		bytes.Equal(invitationLookup("htyBjrMVcvIJO08EOyThBw").Secret, invitationLookup("HTYBJRMVCVIJO08EOYTHBW").Secret) {
-		t.Error("codes are read in any writing, and secrets as they are")
+	sameHash := func(a, b string) bool { return bytes.Equal(invitationLookup(a).Secret, invitationLookup(b).Secret) }
+	if !sameHash("abc-d23", "ABCD23") {
+		t.Error("two spellings of a code have different hashes, want the same")
+	}
+	if sameHash("htyBjrMVcvIJO08EOyThBw", "HTYBJRMVCVIJO08EOYTHBW") {
+		t.Error("secrets that differ in case have the same hash, want different ones")
 	}
 }
 
 func TestDerivedCommandIDsAreDeterministic(t *testing.T) {
 	t.Parallel()
-	from := uuid.Must(uuid.NewV7())
-	one, again, other := derivedID(from, "a"), derivedID(from, "a"), derivedID(from, "b")
+	base := uuid.Must(uuid.NewV7())
+	first, again, other := derivedID(base, "a"), derivedID(base, "a"), derivedID(base, "b")
 
-	id, err := uuid.Parse(one)
-	if err != nil || id.Version() != 7 || id.Variant() != uuid.RFC4122 || one != again || one == other ||
-		id.Time() != from.Time() {
-		t.Errorf("%s, %s, %s from %s", one, again, other, from)
+	id, err := uuid.Parse(first)
+	if err != nil || id.Version() != 7 || id.Variant() != uuid.RFC4122 || first != again || first == other ||
+		id.Time() != base.Time() {
+		t.Errorf("derivedID for a, a, b = %s, %s, %s; want UUIDv7s with the time of %s, equal for equal purposes",
+			first, again, other, base)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// Encoding and decoding of messages. JSON responses write out zeros, empty lists and
+// JSON responses write out zeros, empty lists and
 // unspecified codes, because a reader with curl cannot know that a missing field means
 // them. Requests are parsed strictly: an unknown field is refused.
 
@@ -65,18 +65,21 @@ func (c jsonCodec) Name() string { return c.name }
 
 // Marshal writes deterministic JSON.
 func (c jsonCodec) Marshal(message any) ([]byte, error) {
-	m, ok := message.(proto.Message)
-	if !ok {
-		return nil, fmt.Errorf("gateway: encode response: unexpected type %T", message)
-	}
-
-	if e, ok := message.(*envelope); ok {
-		if r, ok := e.Message.(*commandv1.Receipt); ok && onlyPosition(r) {
-			return fmt.Appendf(nil, `{"sequence":"%d","commits":%d}`, r.Sequence, r.Commits), nil
+	if response, ok := message.(*envelope); ok {
+		if receipt, ok := response.Message.(*commandv1.Receipt); ok && onlyPosition(receipt) {
+			return fmt.Appendf(nil, `{"sequence":"%d","commits":%d}`, receipt.Sequence, receipt.Commits), nil
 		}
 	}
 
-	return reply.EncodeJSON(m)
+	return encode(message, reply.EncodeJSON)
+}
+
+func encode(response any, marshal func(proto.Message) ([]byte, error)) ([]byte, error) {
+	message, ok := response.(proto.Message)
+	if !ok {
+		return nil, fmt.Errorf("gateway: encode response: unexpected type %T", response)
+	}
+	return marshal(message)
 }
 
 // onlyPosition reports whether a receipt contains only its position in the log. Most receipts do, and a whole meeting
@@ -99,13 +102,7 @@ type binaryCodec struct{}
 func (binaryCodec) Name() string { return "proto" }
 
 // Marshal writes the binary encoding.
-func (binaryCodec) Marshal(message any) ([]byte, error) {
-	m, ok := message.(proto.Message)
-	if !ok {
-		return nil, fmt.Errorf("gateway: encode response: unexpected type %T", message)
-	}
-	return proto.Marshal(m)
-}
+func (binaryCodec) Marshal(message any) ([]byte, error) { return encode(message, proto.Marshal) }
 
 // Unmarshal parses the binary encoding and stores an error in the envelope.
 func (binaryCodec) Unmarshal(data []byte, message any) error {

@@ -17,20 +17,20 @@ func TestReceiptJSONEqualsProtojson(t *testing.T) {
 	receipts := []*commandv1.Receipt{{}, {Sequence: 17, Commits: 1}, {Sequence: math.MaxUint64, Commits: math.MaxUint32}}
 	fields := receipts[0].ProtoReflect().Descriptor().Fields()
 	for i := range fields.Len() { // one more field each, including fields added in the future
-		r := &commandv1.Receipt{Sequence: 3}
-		m := r.ProtoReflect()
-		m.Set(fields.Get(i), m.NewField(fields.Get(i)))
-		receipts = append(receipts, r)
+		receipt := &commandv1.Receipt{Sequence: 3}
+		message := receipt.ProtoReflect()
+		message.Set(fields.Get(i), message.NewField(fields.Get(i)))
+		receipts = append(receipts, receipt)
 	}
 
-	for _, r := range receipts {
-		want, err := reply.EncodeJSON(r)
+	for _, receipt := range receipts {
+		want, err := reply.EncodeJSON(receipt)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := (jsonCodec{}).Marshal(&envelope{Message: proto.CloneOf(r)}); err != nil ||
+		if got, err := (jsonCodec{}).Marshal(&envelope{Message: proto.CloneOf(receipt)}); err != nil ||
 			string(got) != string(want) {
-			t.Errorf("written %s (%v), and it is %s", got, err, want)
+			t.Errorf("Marshal = %s, %v; want %s", got, err, want)
 		}
 	}
 }

@@ -11,10 +11,10 @@ import (
 // Reference returns handlers for the API's own documentation. Each document is
 // generated at its first request, to keep startup short.
 func (api *API) Reference() map[string]http.Handler {
-	once := func(contentType string, write func() ([]byte, error)) http.Handler {
-		written := sync.OnceValues(write)
+	cached := func(contentType string, generate func() ([]byte, error)) http.Handler {
+		document := sync.OnceValues(generate)
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			data, err := written()
+			data, err := document()
 			if err != nil {
 				api.Replies.Refuse(w, r, err)
 				return
@@ -24,11 +24,11 @@ func (api *API) Reference() map[string]http.Handler {
 	}
 
 	return map[string]http.Handler{
-		"/openapi.json":  once("application/json", func() ([]byte, error) { return apidoc.OpenAPI(api.Version, Aliases) }),
-		"/asyncapi.json": once("application/json", func() ([]byte, error) { return apidoc.AsyncAPI(api.Version) }),
-		"/docs": once("text/html; charset=utf-8", func() ([]byte, error) {
+		"/openapi.json":  cached("application/json", func() ([]byte, error) { return apidoc.OpenAPI(api.Version, Aliases) }),
+		"/asyncapi.json": cached("application/json", func() ([]byte, error) { return apidoc.AsyncAPI(api.Version) }),
+		"/docs": cached("text/html; charset=utf-8", func() ([]byte, error) {
 			return apidoc.Page(api.Version, Aliases)
 		}),
-		"/docs.css": once("text/css; charset=utf-8", func() ([]byte, error) { return apidoc.Style(), nil }),
+		"/docs.css": cached("text/css; charset=utf-8", func() ([]byte, error) { return apidoc.Style(), nil }),
 	}
 }

@@ -1,10 +1,7 @@
 // Package web embeds the web client that the build creates from src/ in dist/, and serves it.
 //
-// / /enter /me /w/{workspace}/{i,s,d}/{id} /w/{workspace}/s/{session}/projector
-// /w/{workspace}/i/{id}/past /w/{workspace}/audit /table3 /territory /following
-// serve the page; the client selects the screen
-// /assets/…
-// serves its files, which are named after their content
+// The addresses in the table screens serve the page, in which the client selects the screen. /assets/… serves its
+// files, which are named after their content.
 //
 // Any other path is not found; a browser then also gets the page, which explains this in the reader's language.
 // The API works without the client: if the client was not built, / explains how to build it.
@@ -49,8 +46,8 @@ const notBuilt = `<!doctype html>
 // languageCookie stores the language that a reader chose, for the client and for the pages without JavaScript.
 const languageCookie = "tavolo-language"
 
-// firstLanguage is the language for visitors who have not chosen one.
-const firstLanguage = "it"
+// defaultLanguage is the language for visitors who have not chosen one.
+const defaultLanguage = "it"
 
 const (
 	// cacheForever is for files whose names change with their content.
@@ -63,14 +60,13 @@ const (
 
 // file is a file of the client with its encodings.
 type file struct {
-	kind string
+	contentType string
 	// The functions read the content on demand. Keeping all of it in memory would take 3 MiB, mostly unused.
 	plain, brotli, gzip func() []byte // brotli and gzip are nil or return nil if they are not smaller
 }
 
 type handler struct {
 	files map[string]file // by path below dist
-	pages *http.ServeMux
 }
 
 // Handler serves the embedded client.
@@ -79,7 +75,7 @@ func Handler() http.Handler {
 	if err != nil {
 		panic("web: " + err.Error()) // unreachable: the path is valid
 	}
-	return serve(client)
+	return newHandler(client)
 }
 
 // Style returns the address of the client's style sheet; "" if the program was built without the client.
@@ -109,169 +105,198 @@ func Script() string {
 	return ""
 }
 
-// serve indexes a built client and returns its handler.
-func serve(client fs.FS) http.Handler {
-	h, smaller := &handler{files: map[string]file{}, pages: http.NewServeMux()}, map[string]func() []byte{}
-	err := fs.WalkDir(client, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
+// screens maps the addresses of the client to its screens.
+var screens = map[string]string{
+	"/{$}":                            "home",
+	"/enter":                          "enter",
+	"/me":                             "me",
+	"/w/{workspace}/i/{id}":           "initiative",
+	"/w/{workspace}/i/{id}/past":      "past",
+	"/w/{workspace}/s/{id}":           "session",
+	"/w/{workspace}/s/{id}/projector": "projector",
+	"/w/{workspace}/d/{id}":           "decision",
+	"/w/{workspace}/audit":            "audit",
+	"/w/{workspace}/audit/{page}":     "audit",
+	"/table3":                         "table3",
+	"/territory":                      "territory",
+	"/territory/{place...}":           "territory",
+	"/following":                      "following",
+}
+
+// newHandler returns the handler of a built client.
+func newHandler(client fs.FS) http.Handler {
+	files, err := indexFiles(client)
+	if _, built := files["index.html"]; err != nil || !built {
+		files = map[string]file{"index.html": newFile("index.html", func() []byte { return []byte(notBuilt) })}
+	}
+
+	h, mux := &handler{files}, http.NewServeMux()
+	for address, screen := range screens {
+		mux.HandleFunc("GET "+address, func(w http.ResponseWriter, r *http.Request) {
+			h.servePage(w, r, screen, http.StatusOK)
+		})
+	}
+	mux.HandleFunc("/", h.serveAsset)
+
+	return mux
+}
+
+// indexFiles returns the files of a client by path. A file that ends in .br is the brotli encoding of another one.
+func indexFiles(client fs.FS) (map[string]file, error) {
+	files := map[string]file{}
+	err := fs.WalkDir(client, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
 			return err
 		}
 
-		data := func() []byte {
+		read := func() []byte {
 			data, _ := fs.ReadFile(client, name) // the file is embedded
 			return data
 		}
 
-		if of, packed := strings.CutSuffix(name, ".br"); packed {
-			smaller[of] = data
+		if plainName, isBrotli := strings.CutSuffix(name, ".br"); isBrotli {
+			plain := files[plainName] // WalkDir visited it before, in lexical order
+			plain.brotli = read
+			files[plainName] = plain
 		} else {
-			h.files[name] = pack(name, data)
+			files[name] = newFile(name, read)
 		}
 
 		return nil
 	})
 
-	for name, data := range smaller {
-		f := h.files[name]
-		f.brotli = data
-		h.files[name] = f
-	}
-
-	if _, built := h.files["index.html"]; err != nil || !built {
-		h.files = map[string]file{"index.html": pack("index.html", func() []byte { return []byte(notBuilt) })}
-	}
-
-	for address, screen := range map[string]string{
-		"/{$}": "home", "/enter": "enter", "/me": "me", "/w/{workspace}/i/{id}": "initiative", "/w/{workspace}/i/{id}/past": "past", "/w/{workspace}/s/{id}": "session",
-		"/w/{workspace}/s/{id}/projector": "projector", "/w/{workspace}/d/{id}": "decision",
-		"/w/{workspace}/audit": "audit", "/w/{workspace}/audit/{page}": "audit", "/table3": "table3",
-		"/territory": "territory", "/territory/{place...}": "territory", "/following": "following",
-	} {
-		h.pages.HandleFunc("GET "+address, func(w http.ResponseWriter, r *http.Request) { h.page(w, r, screen, http.StatusOK) })
-	}
-
-	h.pages.HandleFunc("/", h.notPage)
-	return h.pages
+	return files, err
 }
 
-// pack returns a file with a gzip encoding that is computed once, and only
+// newFile returns a file with a gzip encoding that is computed once, and only
 // if it is smaller. Fonts are already compressed.
-func pack(name string, plain func() []byte) file {
-	kinds := map[string]string{".js": "text/javascript; charset=utf-8", ".woff2": "font/woff2", ".svg": "image/svg+xml"}
-	return file{kind: cmp.Or(kinds[path.Ext(name)], mime.TypeByExtension(path.Ext(name))), plain: plain, gzip: sync.OnceValue(func() []byte {
+func newFile(name string, plain func() []byte) file {
+	contentTypes := map[string]string{
+		".js": "text/javascript; charset=utf-8", ".woff2": "font/woff2", ".svg": "image/svg+xml",
+	}
+	compressed := sync.OnceValue(func() []byte {
 		data := plain()
-		if packed := gzipped(data, gzip.BestCompression); len(packed) < len(data) {
-			return packed
+		if encoded := gzipped(data, gzip.BestCompression); len(encoded) < len(data) {
+			return encoded
 		}
 		return nil
-	})}
+	})
+
+	contentType := cmp.Or(contentTypes[path.Ext(name)], mime.TypeByExtension(path.Ext(name)))
+
+	return file{contentType: contentType, plain: plain, gzip: compressed}
 }
 
 func gzipped(data []byte, level int) []byte {
-	var b bytes.Buffer
-	z, _ := gzip.NewWriterLevel(&b, level) // fails only for an invalid level
-	_, _ = z.Write(data)                   // writing to a buffer cannot fail
-	_ = z.Close()
-	return b.Bytes()
+	var buffer bytes.Buffer
+	writer, _ := gzip.NewWriterLevel(&buffer, level) // fails only for an invalid level
+	_, _ = writer.Write(data)                        // writing to a buffer cannot fail
+	_ = writer.Close()
+	return buffer.Bytes()
 }
 
 type responsesKey struct{}
 
 // WithResponses embeds responses of the API in the page for a request, keyed by
 // the path of the method. Caches do not store such a page.
-func WithResponses(r *http.Request, answers map[string]json.RawMessage) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), responsesKey{}, answers))
+func WithResponses(r *http.Request, responses map[string]json.RawMessage) *http.Request {
+	return r.WithContext(context.WithValue(r.Context(), responsesKey{}, responses))
 }
 
 // EmbeddedResponses returns the responses from WithResponses, or nil.
 func EmbeddedResponses(r *http.Request) map[string]json.RawMessage {
-	answers, _ := r.Context().Value(responsesKey{}).(map[string]json.RawMessage)
-	return answers
+	responses, _ := r.Context().Value(responsesKey{}).(map[string]json.RawMessage)
+	return responses
 }
 
-// withAnswers returns the page with embedded responses in a script block that browsers do not execute. Marshal escapes
+// withResponses returns the page with embedded responses in a script block that browsers do not execute. Marshal escapes
 // <, so that the data cannot close the block.
-func (f file) withAnswers(answers map[string]json.RawMessage) (file, error) {
-	data, err := json.Marshal(answers)
+func (f file) withResponses(responses map[string]json.RawMessage) (file, error) {
+	data, err := json.Marshal(responses)
 	if err != nil {
 		return f, err
 	}
 
 	const end = "</body>"
-	at := time.Now().UTC().Format("2006-01-02T15:04:05.000Z") // the client synchronizes its clock with it
-	block := []byte(`<script type="application/json" id="answers" data-at="` + at + `">` + string(data) + "</script>\n" + end)
-	page := bytes.Replace(f.plain(), []byte(end), block, 1)
+	now := time.Now().UTC().Format("2006-01-02T15:04:05.000Z") // the client synchronizes its clock with it
+	block := `<script type="application/json" id="answers" data-at="` + now + `">` + string(data) + "</script>\n"
+	page := bytes.Replace(f.plain(), []byte(end), []byte(block+end), 1)
 
-	return file{kind: f.kind, plain: func() []byte { return page }, gzip: func() []byte { return gzipped(page, gzip.DefaultCompression) }}, nil
+	return file{
+		contentType: f.contentType,
+		plain:       func() []byte { return page },
+		gzip:        func() []byte { return gzipped(page, gzip.DefaultCompression) },
+	}, nil
 }
 
-// page serves the page of a screen. Each screen and language has a page that lists all its files, so that slow
+// servePage serves the page of a screen. Each screen and language has a page that lists all its files, so that slow
 // connections load them in parallel. The client also works with any other page.
-func (h *handler) page(w http.ResponseWriter, r *http.Request, screen string, status int) {
+func (h *handler) servePage(w http.ResponseWriter, r *http.Request, screen string, status int) {
 	w.Header().Set("Cache-Control", revalidate)
 	w.Header().Add("Vary", "Cookie")
-	f := h.screenPage(r, screen)
-	if answers := EmbeddedResponses(r); answers != nil {
-		if own, err := f.withAnswers(answers); err == nil { // otherwise the client requests the data itself
+
+	page := h.screenPage(r, screen)
+	if responses := EmbeddedResponses(r); responses != nil {
+		if private, err := page.withResponses(responses); err == nil { // otherwise the client requests the data itself
 			w.Header().Set("Cache-Control", noStore)
-			f = own
+			page = private
 		}
 	}
 
-	send(w, r, f, status)
+	send(w, r, page, status)
 }
 
 func (h *handler) screenPage(r *http.Request, screen string) file {
-	lang := firstLanguage
-	if kept, err := r.Cookie(languageCookie); err == nil {
-		lang = kept.Value
+	lang := defaultLanguage
+	if cookie, err := r.Cookie(languageCookie); err == nil {
+		lang = cookie.Value
 	}
 
-	for _, name := range []string{screen + "." + lang + ".html", screen + "." + firstLanguage + ".html"} {
-		if f, known := h.files[name]; known {
-			return f
+	for _, name := range []string{screen + "." + lang + ".html", screen + "." + defaultLanguage + ".html"} {
+		if page, found := h.files[name]; found {
+			return page
 		}
 	}
 
 	return h.files["index.html"]
 }
 
-// notPage serves a file of the client. If there is none, a browser gets the page and a program a plain 404.
-func (h *handler) notPage(w http.ResponseWriter, r *http.Request) {
-	name, asset := strings.CutPrefix(r.URL.Path, "/assets/")
-	f, known := h.files["assets/"+name]
-	read := r.Method == http.MethodGet || r.Method == http.MethodHead
+// serveAsset serves a file of the client. If there is none, a browser gets the page and a program a plain 404.
+func (h *handler) serveAsset(w http.ResponseWriter, r *http.Request) {
+	name, isAsset := strings.CutPrefix(r.URL.Path, "/assets/")
+	asset, found := h.files["assets/"+name]
+	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead
 	switch {
-	case asset && known && read:
+	case isAsset && found && isRead:
 		w.Header().Set("Cache-Control", cacheForever)
-		send(w, r, f, http.StatusOK)
-	case !asset && read && strings.Contains(r.Header.Get("Accept"), "text/html"):
-		h.page(w, r, "nowhere", http.StatusNotFound)
+		send(w, r, asset, http.StatusOK)
+	case !isAsset && isRead && strings.Contains(r.Header.Get("Accept"), "text/html"):
+		h.servePage(w, r, "nowhere", http.StatusNotFound)
 	default:
 		http.Error(w, "not found", http.StatusNotFound)
 	}
 }
 
-func send(w http.ResponseWriter, r *http.Request, f file, status int) {
+func send(w http.ResponseWriter, r *http.Request, content file, status int) {
 	w.Header().Add("Vary", "Accept-Encoding")
-	w.Header().Set("Content-Type", f.kind)
+	w.Header().Set("Content-Type", content.contentType)
+
 	var data []byte
 	accepted := r.Header.Get("Accept-Encoding")
-
-	for _, packed := range []struct {
+	for _, encoded := range []struct {
 		encoding string
 		data     func() []byte
-	}{{"br", f.brotli}, {"gzip", f.gzip}} {
-		if packed.data != nil && accepts(accepted, packed.encoding) {
-			if data = packed.data(); data != nil {
-				w.Header().Set("Content-Encoding", packed.encoding)
+	}{{"br", content.brotli}, {"gzip", content.gzip}} {
+		if encoded.data != nil && accepts(accepted, encoded.encoding) {
+			if data = encoded.data(); data != nil {
+				w.Header().Set("Content-Encoding", encoded.encoding)
 				break
 			}
 		}
 	}
 
 	if data == nil {
-		data = f.plain()
+		data = content.plain()
 	}
 
 	w.Header().Set("Content-Length", strconv.Itoa(len(data)))
@@ -287,8 +312,8 @@ func accepts(header, encoding string) bool {
 	for _, item := range strings.Split(header, ",") {
 		name, params, _ := strings.Cut(item, ";")
 		if strings.EqualFold(strings.TrimSpace(name), encoding) {
-			q, err := strconv.ParseFloat(strings.TrimPrefix(strings.TrimSpace(params), "q="), 64)
-			return params == "" || err == nil && q > 0
+			quality, err := strconv.ParseFloat(strings.TrimPrefix(strings.TrimSpace(params), "q="), 64)
+			return params == "" || err == nil && quality > 0
 		}
 	}
 

@@ -23,11 +23,11 @@ var client = fstest.MapFS{
 	"assets/b-ABCD1234.js.br":  {Data: []byte("brotli")},
 }
 
-func get(t *testing.T, h http.Handler, target string, header ...string) (*http.Response, string) {
+func get(t *testing.T, handler http.Handler, target string, header ...string) (*http.Response, string) {
 	t.Helper()
 
-	method, target, spaced := strings.Cut(target, " ")
-	if !spaced {
+	method, target, hasMethod := strings.Cut(target, " ")
+	if !hasMethod {
 		method, target = http.MethodGet, method
 	}
 
@@ -37,14 +37,14 @@ func get(t *testing.T, h http.Handler, target string, header ...string) (*http.R
 	}
 
 	w := httptest.NewRecorder()
-	h.ServeHTTP(w, r)
+	handler.ServeHTTP(w, r)
 	body := io.Reader(w.Body)
 	if w.Header().Get("Content-Encoding") == "gzip" {
-		z, err := gzip.NewReader(body)
+		reader, err := gzip.NewReader(body)
 		if err != nil {
 			t.Fatal(err)
 		}
-		body = z
+		body = reader
 	}
 
 	data, err := io.ReadAll(body)
@@ -58,8 +58,8 @@ func get(t *testing.T, h http.Handler, target string, header ...string) (*http.R
 func TestHandler_ServesTheClientsPaths(t *testing.T) {
 	t.Parallel()
 
-	h := serve(client)
-	for _, c := range []struct {
+	handler := newHandler(client)
+	for _, test := range []struct {
 		target, accept string
 		status         int
 		page           bool
@@ -91,10 +91,11 @@ func TestHandler_ServesTheClientsPaths(t *testing.T) {
 		{"POST /assets/app-ABCD1234.js", "", 404, false, ""},
 		{"HEAD /", "", 200, false, revalidate},
 	} {
-		r, body := get(t, h, c.target, "Accept", c.accept)
-		if r.StatusCode != c.status || strings.Contains(body, "<title>") != c.page || r.Header.Get("Cache-Control") != c.cache {
-			t.Errorf("%s (%s): %d, cache %q, page %v; want %d, %q, %v", c.target, c.accept, r.StatusCode, r.Header.Get("Cache-Control"),
-				strings.Contains(body, "<title>"), c.status, c.cache, c.page)
+		r, body := get(t, handler, test.target, "Accept", test.accept)
+		isPage, cache := strings.Contains(body, "<title>"), r.Header.Get("Cache-Control")
+		if r.StatusCode != test.status || isPage != test.page || cache != test.cache {
+			t.Errorf("%s (%s): %d, cache %q, page %v; want %d, %q, %v",
+				test.target, test.accept, r.StatusCode, cache, isPage, test.status, test.cache, test.page)
 		}
 	}
 }
@@ -102,8 +103,8 @@ func TestHandler_ServesTheClientsPaths(t *testing.T) {
 func TestFilesAreCompressedIfAccepted(t *testing.T) {
 	t.Parallel()
 
-	h := serve(client)
-	for _, c := range []struct{ name, accepts, encoding, kind string }{
+	handler := newHandler(client)
+	for _, test := range []struct{ name, accepts, encoding, kind string }{
 		{"app-ABCD1234.js", "br, gzip", "gzip", "text/javascript; charset=utf-8"},
 		{"app-ABCD1234.js", "gzip;q=0.5", "gzip", "text/javascript; charset=utf-8"},
 		{"app-ABCD1234.js", "gzip;q=0", "", "text/javascript; charset=utf-8"},
@@ -111,22 +112,26 @@ func TestFilesAreCompressedIfAccepted(t *testing.T) {
 		{"f-ABCD1234.woff2", "gzip", "", "font/woff2"},
 		{"icon-ABCD1234.svg", "gzip", "", "image/svg+xml"},
 	} {
-		r, body := get(t, h, "/assets/"+c.name, "Accept-Encoding", c.accepts)
-		if got := r.Header.Get("Content-Encoding"); got != c.encoding || r.Header.Get("Content-Type") != c.kind {
-			t.Errorf("%s (%s): encoding %q, type %q", c.name, c.accepts, got, r.Header.Get("Content-Type"))
+		r, body := get(t, handler, "/assets/"+test.name, "Accept-Encoding", test.accepts)
+		if got := r.Header.Get("Content-Encoding"); got != test.encoding || r.Header.Get("Content-Type") != test.kind {
+			t.Errorf("%s (%s): encoding %q, type %q; want %q, %q",
+				test.name, test.accepts, got, r.Header.Get("Content-Type"), test.encoding, test.kind)
 		}
-		if body != string(client["assets/"+c.name].Data) {
-			t.Errorf("%s (%s): another content", c.name, c.accepts)
+		if body != string(client["assets/"+test.name].Data) {
+			t.Errorf("%s (%s): body %.40q, want the file", test.name, test.accepts, body)
 		}
 	}
 }
 
 func TestBrotliFilesOfTheBuildAreServed(t *testing.T) {
 	t.Parallel()
-	h := serve(client)
-	for accepts, want := range map[string]string{"gzip, deflate, br": "br", "br;q=0, gzip": "gzip", "gzip": "gzip", "": ""} {
-		r, body := get(t, h, "/assets/b-ABCD1234.js", "Accept-Encoding", accepts)
-		if got := r.Header.Get("Content-Encoding"); got != want || (body == "brotli") != (want == "br") || !strings.Contains(strings.Join(r.Header.Values("Vary"), ","), "Accept-Encoding") {
+	handler := newHandler(client)
+	for accepts, want := range map[string]string{
+		"gzip, deflate, br": "br", "br;q=0, gzip": "gzip", "gzip": "gzip", "": "",
+	} {
+		r, body := get(t, handler, "/assets/b-ABCD1234.js", "Accept-Encoding", accepts)
+		if got := r.Header.Get("Content-Encoding"); got != want || (body == "brotli") != (want == "br") ||
+			!strings.Contains(strings.Join(r.Header.Values("Vary"), ","), "Accept-Encoding") {
 			t.Errorf("%q: encoding %q, want %q: %.20s", accepts, got, want, body)
 		}
 	}
@@ -135,15 +140,15 @@ func TestBrotliFilesOfTheBuildAreServed(t *testing.T) {
 func TestPageWithEmbeddedResponsesIsNotCached(t *testing.T) {
 	t.Parallel()
 
-	h := serve(fstest.MapFS{"index.html": {Data: []byte("<body>\n<p>room</p>\n</body>")}})
-	page := func(answers map[string]json.RawMessage, accepts string) *httptest.ResponseRecorder {
+	handler := newHandler(fstest.MapFS{"index.html": {Data: []byte("<body>\n<p>room</p>\n</body>")}})
+	page := func(responses map[string]json.RawMessage, accepts string) *httptest.ResponseRecorder {
 		r := httptest.NewRequest(http.MethodGet, "/w/dsm/s/orari:s", nil)
 		r.Header.Set("Accept-Encoding", accepts)
-		if answers != nil {
-			r = WithResponses(r, answers)
+		if responses != nil {
+			r = WithResponses(r, responses)
 		}
 		w := httptest.NewRecorder()
-		h.ServeHTTP(w, r)
+		handler.ServeHTTP(w, r)
 		return w
 	}
 
@@ -155,55 +160,59 @@ func TestPageWithEmbeddedResponsesIsNotCached(t *testing.T) {
 <p>room</p>
 <script type="application/json" id="answers" data-at="`))
 	if err != nil || time.Since(written) > time.Minute {
-		t.Errorf("the page was written at %v: %v", written, err)
+		t.Errorf("data-at = %v (%v), want the current time", written, err)
 	}
 
-	var back map[string]struct{ Title string }
-	if err := json.Unmarshal([]byte(block), &back); err != nil || !found || back["/Get"].Title != "</script><script>alert(1)</script>&" {
-		t.Errorf("%v: %s", err, w.Body)
+	var decoded map[string]struct{ Title string }
+	if err := json.Unmarshal([]byte(block), &decoded); err != nil || !found ||
+		decoded["/Get"].Title != "</script><script>alert(1)</script>&" {
+		t.Errorf("page %s (%v), want the embedded title unchanged", w.Body, err)
 	}
 	if strings.Count(w.Body.String(), "<script") != 1 || w.Header().Get("Cache-Control") != noStore {
-		t.Errorf("%q: %s", w.Header().Get("Cache-Control"), w.Body)
+		t.Errorf("Cache-Control %q, page %s; want no-store and one script", w.Header().Get("Cache-Control"), w.Body)
 	}
-	if packed := page(map[string]json.RawMessage{}, "gzip"); packed.Header().Get("Content-Encoding") != "gzip" ||
-		packed.Header().Get("Cache-Control") != noStore {
-		t.Errorf("packed: %v", packed.Header())
+	if compressed := page(map[string]json.RawMessage{}, "gzip"); compressed.Header().Get("Content-Encoding") != "gzip" ||
+		compressed.Header().Get("Cache-Control") != noStore {
+		t.Errorf("headers %v, want gzip and no-store", compressed.Header())
 	}
 	if plain := page(nil, ""); plain.Body.String() != "<body>\n<p>room</p>\n</body>" ||
 		plain.Header().Get("Cache-Control") != revalidate {
-		t.Errorf("what one person was given is kept: %v %s", plain.Header(), plain.Body)
+		t.Errorf("next page: %v %s, want one without responses", plain.Header(), plain.Body)
 	}
 }
 
 func TestMissingClientShowsBuildInstructions(t *testing.T) {
 	t.Parallel()
-	r, body := get(t, serve(fstest.MapFS{".keep": {}}), "/")
-	if r.StatusCode != 200 || !strings.Contains(body, "task client") || r.Header.Get("Content-Type") != "text/html; charset=utf-8" {
-		t.Errorf("%d %s: %s", r.StatusCode, r.Header.Get("Content-Type"), body)
+	r, body := get(t, newHandler(fstest.MapFS{".keep": {}}), "/")
+	if r.StatusCode != 200 || !strings.Contains(body, "task client") ||
+		r.Header.Get("Content-Type") != "text/html; charset=utf-8" {
+		t.Errorf("got %d %s: %s, want an HTML page that names task client",
+			r.StatusCode, r.Header.Get("Content-Type"), body)
 	}
 	if strings.Contains(body, "<script") || strings.Contains(body, "style") {
-		t.Error("the page would break the content security policy")
+		t.Errorf("page %s, want no script and no style, which the content security policy forbids", body)
 	}
 }
 
 func TestScreenPageFollowsTheLanguageCookie(t *testing.T) {
 	t.Parallel()
 
-	h := serve(fstest.MapFS{
+	handler := newHandler(fstest.MapFS{
 		"index.html":      {Data: []byte("any")},
 		"session.it.html": {Data: []byte("session it")},
 		"session.en.html": {Data: []byte("session en")},
 	})
 
-	for _, c := range []struct{ target, cookie, want string }{
+	for _, test := range []struct{ target, cookie, want string }{
 		{"/w/dsm/s/orari:2026-03-05", "", "session it"},
 		{"/w/dsm/s/orari:2026-03-05", languageCookie + "=en", "session en"},
 		{"/w/dsm/s/orari:2026-03-05", languageCookie + "=../index", "session it"},
 		{"/me", languageCookie + "=en", "any"},
 	} {
-		r, body := get(t, h, c.target, "Cookie", c.cookie)
-		if body != c.want || !strings.Contains(strings.Join(r.Header.Values("Vary"), ","), "Cookie") {
-			t.Errorf("%s with %q: %q, Vary %v", c.target, c.cookie, body, r.Header.Values("Vary"))
+		r, body := get(t, handler, test.target, "Cookie", test.cookie)
+		if body != test.want || !strings.Contains(strings.Join(r.Header.Values("Vary"), ","), "Cookie") {
+			t.Errorf("%s with %q: %q, Vary %v; want %q, Vary Cookie",
+				test.target, test.cookie, body, r.Header.Values("Vary"), test.want)
 		}
 	}
 }

@@ -1,0 +1,112 @@
+package access
+
+import (
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+
+	"tavolo/pkg/decider"
+)
+
+// clientAddress returns the client's address: that of the connection or, behind trusted proxies, the last address in
+// X-Forwarded-For that is not a trusted proxy. The client could have forged the earlier ones.
+func (g *Guard) clientAddress(r *http.Request) string {
+	remote, ok := ParseAddress(r.RemoteAddr)
+	if !ok || !g.isTrustedProxy(remote) {
+		return r.RemoteAddr
+	}
+
+	hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
+	for _, hop := range slices.Backward(hops) {
+		previous, ok := ParseAddress(strings.TrimSpace(hop))
+		if !ok {
+			break
+		}
+		if remote = previous; !g.isTrustedProxy(remote) {
+			break
+		}
+	}
+
+	return remote.String()
+}
+
+func (g *Guard) isTrustedProxy(address netip.Addr) bool {
+	return slices.ContainsFunc(g.Proxies, func(p netip.Prefix) bool { return p.Contains(address) })
+}
+
+// ParseAddress parses an IP address with or without a port.
+func ParseAddress(text string) (netip.Addr, bool) {
+	address, err := netip.ParseAddr(strings.Trim(text, "[]"))
+	if err != nil {
+		withPort, err := netip.ParseAddrPort(text)
+		if err != nil {
+			return netip.Addr{}, false
+		}
+		address = withPort.Addr()
+	}
+
+	return address.Unmap().WithZone(""), true
+}
+
+// ParseProxies parses addresses and networks. Refusal: gateway/trusted-proxy.
+func ParseProxies(texts []string) (proxies []netip.Prefix, err error) {
+	for _, text := range texts {
+		prefix, err := netip.ParsePrefix(text)
+		if address, ok := ParseAddress(text); err != nil && ok {
+			prefix, err = address.Prefix(address.BitLen())
+		}
+		if err != nil {
+			return nil, decider.Refuse("gateway/trusted-proxy")
+		}
+		proxies = append(proxies, prefix.Masked())
+	}
+
+	return proxies, nil
+}
+
+// Hostname removes port and brackets from a host.
+func Hostname(host string) string {
+	if h, _, err := net.SplitHostPort(host); err == nil {
+		host = h
+	}
+	return strings.ToLower(strings.Trim(host, "[]"))
+}
+
+// ParsePublicURL parses the public address. Refusal: gateway/public-url.
+func ParsePublicURL(address string) (*url.URL, error) {
+	if address == "" {
+		return nil, nil
+	}
+
+	public, err := url.Parse(address)
+	if err != nil || public.Scheme != "http" && public.Scheme != "https" || public.Hostname() == "" ||
+		strings.Trim(public.Path, "/") != "" || public.RawQuery != "" || public.Fragment != "" || public.User != nil {
+		return nil, decider.Refuse("gateway/public-url")
+	}
+
+	public.Host, public.Path = strings.ToLower(public.Host), ""
+	return public, nil
+}
+
+// BrowserOrigin returns the origin of a URL as a browser sends it: without the default port.
+func BrowserOrigin(u *url.URL) string {
+	if u.Scheme == "https" && u.Port() == "443" || u.Scheme == "http" && u.Port() == "80" {
+		return u.Scheme + "://" + u.Host[:len(u.Host)-len(u.Port())-1]
+	}
+	return u.Scheme + "://" + u.Host
+}
+
+// IsOwnHost reports whether the host of a request is this machine or the public address.
+func (g *Guard) IsOwnHost(host string) bool {
+	host = Hostname(host)
+	return IsLoopback(host) || g.Public != nil && host == g.Public.Hostname()
+}
+
+// IsLoopback reports whether a host, without port or brackets, is a loopback address.
+func IsLoopback(host string) bool {
+	ip := net.ParseIP(host)
+	return host == "localhost" || ip != nil && ip.IsLoopback()
+}

@@ -1,0 +1,82 @@
+package edge
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"tavolo/pkg/decider"
+)
+
+// Body checks method and content type and reads the body within its limits, before Connect parses it.
+func (e *Edge) Body(allowGet bool, limit int, timeout time.Duration, next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.Method == http.MethodGet && allowGet:
+			next.ServeHTTP(w, r)
+			return
+		case r.Method != http.MethodPost:
+			w.Header().Set("Allow", http.MethodPost)
+			e.Replies.Refuse(w, r, decider.Refuse("gateway/method-not-allowed"))
+			return
+		case !acceptedType(r.Header.Get("Content-Type")):
+			e.Replies.Refuse(w, r, decider.Refuse("gateway/content-type"))
+			return
+		}
+
+		data, err := e.Read(w, r, int64(limit), timeout)
+		if err != nil {
+			w.Header().Set("Connection", "close") // do not wait for the rest of the body
+			e.Replies.Refuse(w, r, err)
+			return
+		}
+
+		r.Body = io.NopCloser(bytes.NewReader(data))
+		next.ServeHTTP(w, r)
+	})
+}
+
+// Read reads a body within limits of size and time. Refusals: gateway/too-large, gateway/too-slow.
+func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, timeout time.Duration) ([]byte, error) {
+	if r.ContentLength > limit {
+		return nil, tooLarge(r.ContentLength, limit)
+	}
+	if err := http.NewResponseController(w).SetReadDeadline(time.Now().Add(timeout)); err != nil {
+		return nil, fmt.Errorf("set read deadline: %w", err)
+	}
+
+	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
+	var tooLargeErr *http.MaxBytesError
+	switch {
+	case errors.As(err, &tooLargeErr):
+		return nil, tooLarge(limit+1, limit) // a chunked body has no length
+	case err != nil: // too slow, cut off or malformed
+		return nil, decider.Refuse("gateway/too-slow")
+	}
+
+	return data, nil // net/http removes the deadline at the end of the body
+}
+
+// tooLarge refuses a body of size bytes.
+func tooLarge(size, limit int64) error {
+	const kib = 1 << 10
+	return decider.Refuse("gateway/too-large",
+		"bytes", fmt.Sprint(limit), "most", fmt.Sprint(limit/kib), "size", fmt.Sprint((size+kib-1)/kib))
+}
+
+// acceptedType reports whether the API accepts a content type. Connect also supports gRPC, which Tavolo does not serve.
+func acceptedType(contentType string) bool {
+	if contentType == "application/json" { // sent by the web client
+		return true
+	}
+	kind, params, err := mime.ParseMediaType(contentType)
+	charset := strings.ToLower(params["charset"])
+	return err == nil && (kind == "application/json" && slices.Contains([]string{"", "utf-8"}, charset) ||
+		kind == "application/proto")
+}

@@ -1,0 +1,67 @@
+package gateway
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+
+	"tavolo/pkg/decider"
+	"tavolo/services/gateway/access"
+)
+
+// listen opens the listener, with TLS if the options name a certificate. public is nil without a public address.
+func listen(options Options, public *url.URL) (net.Listener, error) {
+	var certificates []tls.Certificate
+	if options.TLSCert != "" || options.TLSKey != "" {
+		certificate, err := tls.LoadX509KeyPair(options.TLSCert, options.TLSKey)
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", decider.Refuse("gateway/certificate"), err)
+		}
+		certificates = append(certificates, certificate)
+	}
+
+	listener, err := listenTCP(options.Listen, public == nil)
+	if err != nil {
+		return nil, err
+	}
+
+	if public != nil && public.Scheme == "http" && !access.IsLoopback(public.Hostname()) {
+		options.Logger.Warn("gateway: the public address is not encrypted: " +
+			"others on the network can read names, words and votes, and take over a device; use https")
+	}
+	if certificates == nil {
+		return listener, nil
+	}
+
+	return tls.NewListener(listener, &tls.Config{
+		Certificates: certificates, MinVersion: tls.VersionTLS12, NextProtos: []string{"http/1.1"},
+	}), nil
+}
+
+func listenTCP(address string, loopbackOnly bool) (net.Listener, error) {
+	cannotListen := decider.Refuse("gateway/listen", "address", address)
+	notLoopback := decider.Refuse("gateway/loopback-only", "address", address)
+
+	host, _, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, fmt.Errorf("%w: listen wants host:port, for example 127.0.0.1:8080", cannotListen)
+	}
+	if loopbackOnly && !access.IsLoopback(host) {
+		return nil, fmt.Errorf("%w: without a public address the gateway listens on 127.0.0.1, [::1] or localhost only",
+			notLoopback)
+	}
+
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", cannotListen, err)
+	}
+
+	// Localhost may resolve to another address.
+	if bound, ok := listener.Addr().(*net.TCPAddr); loopbackOnly && (!ok || !bound.IP.IsLoopback()) {
+		return nil, errors.Join(notLoopback, listener.Close())
+	}
+
+	return listener, nil
+}
