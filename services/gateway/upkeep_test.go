@@ -2,68 +2,111 @@ package gateway_test
 
 import (
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/upkeep"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	peoplev1 "tavolo/proto/tavolo/people/v1"
+	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/gateway"
+	. "tavolo/services/gateway/internal/gatewaytest"
 )
+
+func setProgress(server *Server, progress *apiv1.Standing) {
+	Return(server, query.Progress, &apiv1.StandingResponse{Standings: []*apiv1.Standing{progress}})
+}
+
+// clockBehind is the progress of views that are current on a machine whose clock is an hour behind.
+var clockBehind = &apiv1.Standing{Workspace: "dsm", Sequence: 8, ClockBehindSeconds: 3600}
+
+func TestStaleViewsAreReportedToReaders(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	server.SetSession("uno", 7)
+	socket := server.Dial()
+	socket.Subscribe(SessionTopic)
+	socket.Expect("snapshot", SessionTopic, "7", "")
+
+	setProgress(server, &apiv1.Standing{
+		Workspace: "dsm", Sequence: 7, Unverified: "projection/not-stored",
+		CurrentUntil: timestamppb.New(time.Date(2026, 5, 4, 10, 0, 0, 0, time.UTC)),
+	})
+	socket.Expect("standing", "", "", "")
+
+	const session, currentUntil = "/v1/workspaces/dsm/sessions/orari:s", "Tavolo-Current-Until"
+	server.Get(session).WantHeader(currentUntil, "2026-05-04T10:00:00Z")
+	server.Post(api.SessionServiceGetSessionProcedure, `{"workspace":"dsm","session":"orari:s"}`).
+		WantHeader(currentUntil, "2026-05-04T10:00:00Z")
+	server.Get("/readyz").WantRefusal(http.StatusServiceUnavailable, "gateway/views-behind").WantBodyWithout("dsm")
+
+	later := server.Dial()
+	later.Subscribe(SessionTopic)
+	if got := later.Next(); got.Kind != "standing" && got.Kind != "snapshot" {
+		t.Errorf("first message to a later subscriber = %v, want standing or snapshot", got)
+	}
+
+	setProgress(server, clockBehind)
+	socket.Expect("standing", "", "", "")
+	server.Get(session).WantHeader(currentUntil, "")
+	server.Get("/readyz").WantOK().WantBody("gateway/clock-behind")
+
+	server.RefuseCommands("eventlog/no-room")
+	server.Get("/readyz").WantRefusal(http.StatusServiceUnavailable, "eventlog/no-room")
+}
+
+func TestReadyzFailsWhileViewsAreUnavailable(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	Refuse(server, query.Progress, "bus/unavailable", "service", "views")
+
+	server.Get("/readyz").WantRefusal(http.StatusServiceUnavailable, "bus/unavailable")
+	server.Get("/livez").WantOK()
+}
+
+// Tavolo works while a disk is filling up, but /readyz warns the operator.
+func TestReadyzReportsWarningsWhileHealthy(t *testing.T) {
+	t.Parallel()
+
+	diskLow := func() error { return decider.Refuse("folder/disk-low", "megabytes", "900") }
+	server := StartWith(t, gateway.Options{Warn: diskLow})
+	setProgress(server, clockBehind)
+
+	server.Get("/readyz").WantOK().WantBody("folder/disk-low", "gateway/clock-behind")
+}
 
 // Only administrators of all workspaces read the state of the server. The metrics token gives access to the
 // metrics and nothing else.
 func TestOnlyServerAdministratorsReadTheStatus(t *testing.T) {
 	t.Parallel()
 
-	const watching = "a-token-that-reads-figures"
-	h := openWith(t, gateway.Options{MetricsToken: watching, Upkeep: func() upkeep.State { return upkeep.State{At: time.Now()} }})
-	h.setProgress(&apiv1.Standing{Workspace: "dsm", Sequence: 8, ClockBehindSeconds: 3600})
-	h.devices["of-ada"] = &peoplev1.IdentifyResponse{
-		Device: "d1", Account: "ada",
-		Memberships: []*apiv1.Membership{{Workspace: "dsm", Grant: apiv1.Grant_GRANT_ADMINISTER}},
-	}
-	h.devices["of-root"] = &peoplev1.IdentifyResponse{Device: "d2", Account: "root", Administers: true}
+	const token = "a-token-that-reads-figures"
+	server := StartWith(t, gateway.Options{
+		MetricsToken: token, Upkeep: func() upkeep.State { return upkeep.State{At: time.Now()} },
+	})
+	setProgress(server, clockBehind)
 
-	for _, c := range []struct {
-		path, header, value string
-		status              int
-		has                 string
-	}{
-		{"/status", "Authorization", "Bearer " + operator, http.StatusOK, "L&#39;orologio di questo computer è sbagliato"},
-		{"/status", "Authorization", "Bearer " + watching, http.StatusUnauthorized, ""},
-		{"/status", "Cookie", "tavolo-device=of-root", http.StatusOK, ""},
-		// A department's administrator does not run the server.
-		{"/status", "Cookie", "tavolo-device=of-ada", http.StatusForbidden, ""},
-		{"/status", "Authorization", "", http.StatusUnauthorized, ""},
-		{"/v1/status", "Authorization", "Bearer " + operator, http.StatusOK, `"todo":["L'orologio`},
-		{"/v1/status", "Authorization", "", http.StatusUnauthorized, ""},
-		{"/metrics", "Authorization", "Bearer " + watching, http.StatusOK, "tavolo_clock_behind_seconds 3600"},
-		{"/metrics", "Authorization", "Bearer " + operator, http.StatusUnauthorized, ""},
-		{"/metrics", "Authorization", "", http.StatusUnauthorized, ""},
-		{"/v1/workspaces", "Authorization", "Bearer " + watching, http.StatusUnauthorized, ""},
+	monitor := []string{"Authorization", "Bearer " + token}
+	departmentAdmin, serverAdmin := server.SignIn("ada", Member(Administer, "", "")), server.SignIn("root")
+	server.Devices["root"].Administers = true
+
+	server.Get("/status").WantOK().WantBody("L&#39;orologio di questo computer è sbagliato")
+	server.Get("/status", serverAdmin...).WantOK()
+	server.Get("/v1/status").WantOK().WantBody(`"todo":["L'orologio`)
+	server.Get("/metrics", monitor...).WantOK().WantBody("tavolo_clock_behind_seconds 3600")
+
+	server.Get("/status", departmentAdmin...).WantStatus(http.StatusForbidden).WantBodyWithout("tavolo_")
+	for _, response := range []Response{
+		server.Get("/status", monitor...), server.Get("/status", Anonymous...), server.Get("/v1/status", Anonymous...),
+		server.Get("/metrics"), server.Get("/metrics", Anonymous...), server.Get("/v1/workspaces", monitor...),
 	} {
-		r := h.do(http.MethodGet, c.path, "", c.header, c.value)
-		if r.status != c.status || !strings.Contains(r.body, c.has) || c.status != http.StatusOK && strings.Contains(r.body, "tavolo_") {
-			t.Errorf("%s with %s %s: %d %.400s", c.path, c.header, c.value, r.status, r.body)
-		}
+		response.WantStatus(http.StatusUnauthorized).WantBodyWithout("tavolo_")
 	}
 
-	if r := open(t).do(http.MethodGet, "/metrics", "", "Authorization", "Bearer "); r.status != http.StatusNotFound {
-		t.Errorf("without a token of its own: %d", r.status)
-	}
-}
-
-// Only the operator can list and sign out another person's devices, for example a stolen phone.
-func TestOnlyTheOperatorListsOtherPeoplesDevices(t *testing.T) {
-	t.Parallel()
-	h := open(t)
-	ada := h.signIn("ada", &apiv1.Membership{Workspace: "dsm", Grant: apiv1.Grant_GRANT_ADMINISTER})
-	for _, method := range []string{"ListDevices", "SignOut"} {
-		path := "/tavolo.api.v1.AccountService/" + method
-		if r := h.do(http.MethodPost, path, `{"account":"account-bruno"}`, append([]string{"Content-Type", "application/json"}, ada...)...); r.status != http.StatusForbidden {
-			t.Errorf("%s: %d %s", method, r.status, r.body)
-		}
-	}
+	Start(t).Get("/metrics", "Authorization", "Bearer ").For("without a metrics token").WantStatus(http.StatusNotFound)
 }

@@ -1,0 +1,414 @@
+package access_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"go.uber.org/goleak"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"pgregory.net/rapid"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/initiative"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	api "tavolo/proto/tavolo/api/v1/apiv1connect"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/rpc"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// The fields with which a request names its subject.
+const (
+	inGroup         = `"workspace":"dsm","initiative":"orari"`
+	inSession       = `"workspace":"dsm","session":"orari:s"`
+	inItem          = `"workspace":"dsm","item":"orari:i"`
+	inSessionItem   = inSession + `,"item":"orari:i"`
+	inDecision      = `"workspace":"dsm","decision":"orari:s:d"`
+	inQuestionnaire = `"workspace":"dsm","questionnaire":"orari:q"`
+	inDocument      = `"workspace":"dsm","jointdocument":"orari:t"`
+)
+
+const forOneself, notPermitted = "gateway/for-oneself", "gateway/not-permitted"
+
+// post sends the fields as one JSON object.
+func post(server *Server, procedure, fields string, browser []string) Response {
+	server.T.Helper()
+	return server.Post(procedure, "{"+fields+"}", browser...)
+}
+
+// speakerCommands has the fields of commands for GRANT_TAKE_PART, with %s for the speaker.
+var speakerCommands = map[string]string{
+	api.InitiativeServiceDeclareCapacityProcedure: inGroup + `,"participant":"%s"`,
+	api.InitiativeServiceNameParticipantProcedure: inGroup + `,"participant":"%s","name":{"clear":"A"}`,
+	api.InitiativeServiceTakeTaskProcedure:        inGroup + `,"participant":"%s","text":{"clear":"T"}`,
+
+	api.InitiativeServiceReportUnloggedDecisionProcedure: inGroup + `,"by":"%s","text":{"clear":"T"}`,
+	api.InitiativeServiceStateConsentsProcedure: inGroup +
+		`,"participant":"me","consents":[{"participant":"%s","consent":"research"}]`,
+
+	api.SessionServiceSeatParticipantsProcedure:   inSession + `,"seats":[{"participant":"me"},{"participant":"%s"}]`,
+	api.SessionServiceUnseatParticipantProcedure:  inSession + `,"participant":"%s"`,
+	api.SessionServiceApproveMinutesProcedure:     inSession + `,"participant":"%s"`,
+	api.SessionServiceAnswerCircleProcedure:       inSession + `,"participant":"%s","passed":true`,
+	api.SessionServiceChooseWorkingGroupProcedure: inSession + `,"participant":"%s"`,
+
+	api.ItemServiceProposeItemProcedure:          inItem + `,"title":{"clear":"T"},"proposedBy":"%s"`,
+	api.ItemServiceRecordContributionsProcedure:  inSessionItem + `,"contributions":[{"by":"%s","enteredBy":"forged"}]`,
+	api.ItemServiceRaiseHandProcedure:            inSessionItem + `,"participant":"%s"`,
+	api.ItemServiceLowerHandProcedure:            inSessionItem + `,"participant":"%s"`,
+	api.ItemServiceReturnFloorProcedure:          inSessionItem + `,"participant":"%s","enteredBy":"forged"`,
+	api.ItemServiceWordContributionProcedure:     inSessionItem + `,"number":1,"by":"%s","enteredBy":"forged"`,
+	api.ItemServiceWithdrawContributionProcedure: inSessionItem + `,"number":1,"by":"%s"`,
+	api.ItemServiceLinkAttachmentProcedure: inItem +
+		`,"title":{"clear":"T"},"url":{"clear":"https://a.example"},"by":"%s"`,
+
+	api.DecisionServiceCastSecretBallotProcedure:  inDecision + `,"participant":"%s","choice":"CHOICE_FOR"`,
+	api.DecisionServiceTakeBallotPaperProcedure:   inDecision + `,"participant":"%s"`,
+	api.DecisionServiceGiveProxyProcedure:         inDecision + `,"participant":"%s","to":"else"`,
+	api.DecisionServiceTakeBackProxyProcedure:     inDecision + `,"participant":"%s"`,
+	api.DecisionServiceAnswerBallotClaimProcedure: inDecision + `,"by":"%s","claimedBy":"else"`,
+	api.DecisionServiceGiveAdviceProcedure:        inDecision + `,"advice":[{"participant":"%s"}]`,
+	api.DecisionServiceRecordActProcedure:         inDecision + `,"act":{"kind":"ACT_KIND_IMPLEMENTED","by":"%s"}`,
+	api.DecisionServiceContestMinutesProcedure:    inDecision + `,"by":"%s","text":{"clear":"No"}`,
+	api.DecisionServiceCastBallotsProcedure: inDecision +
+		`,"ballots":[{"participant":"%s","choice":"CHOICE_FOR","enteredBy":"forged"}]`,
+
+	api.QuestionnaireServiceSubmitAnswersProcedure:       inQuestionnaire + `,"respondent":"%s"`,
+	api.QuestionnaireServiceSubmitSecretAnswersProcedure: inQuestionnaire + `,"respondent":"%s"`,
+	api.QuestionnaireServiceSubmitInfluenceProcedure:     inSession + `,"participant":"%s","role":"PERCEIVED_ROLE_NONE"`,
+
+	api.JointDocumentServiceWritePassageProcedure:     inDocument + `,"by":"%s"`,
+	api.JointDocumentServiceRemovePassageProcedure:    inDocument + `,"by":"%s"`,
+	api.JointDocumentServiceTablePassageProcedure:     inDocument + `,"by":"%s"`,
+	api.JointDocumentServiceStateEndorsementProcedure: inDocument + `,"by":"%s"`,
+}
+
+// personalCommands are those of speakerCommands that not even a facilitator sends for another person, with the refusal.
+var personalCommands = map[string]string{
+	api.ItemServiceWithdrawContributionProcedure:         "gateway/words-of-speaker",
+	api.DecisionServiceAnswerBallotClaimProcedure:        "decision/claim-not-yours-to-answer",
+	api.DecisionServiceCastSecretBallotProcedure:         forOneself,
+	api.DecisionServiceGiveProxyProcedure:                forOneself,
+	api.DecisionServiceTakeBackProxyProcedure:            forOneself,
+	api.DecisionServiceTakeBallotPaperProcedure:          forOneself,
+	api.QuestionnaireServiceSubmitAnswersProcedure:       forOneself,
+	api.QuestionnaireServiceSubmitSecretAnswersProcedure: forOneself,
+	api.QuestionnaireServiceSubmitInfluenceProcedure:     forOneself,
+	api.JointDocumentServiceStateEndorsementProcedure:    forOneself,
+}
+
+func TestEveryMethodWithASpeakerIsTested(t *testing.T) {
+	t.Parallel()
+
+	methods, err := rpc.Methods()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	testedElsewhere := []string{
+		api.SessionServiceCallTutorProcedure, api.SessionServiceAskToLeadProcedure, api.SessionServiceAgreeToLeadProcedure,
+		api.InitiativeServiceGetTutoringProcedure, api.InitiativeServiceChooseTutorProcedure,
+		api.EvidenceServiceGetSignalsProcedure, api.DecisionServiceGetOwnBallotsProcedure,
+		api.DecisionServiceAnswerSettlementProcedure, api.DecisionServiceWithdrawDisputeProcedure,
+	}
+	withoutSpeaker := []string{
+		api.QuestionnaireServiceGetMeetingInfluenceProcedure, api.JointDocumentServiceListJointDocumentsProcedure,
+		api.SessionServiceListWorkingGroupsProcedure, api.SessionServicePauseSessionProcedure,
+		api.SessionServiceAskClarityProcedure, api.SessionServiceWriteNoteProcedure,
+		api.SessionServiceWithdrawDocumentProcedure, api.ItemServiceWithdrawItemProcedure,
+		api.InitiativeServiceEndTaskProcedure, api.DecisionServiceGetBallotPapersProcedure,
+	}
+	for _, method := range methods {
+		exempt := slices.Contains(testedElsewhere, method.Procedure) || slices.Contains(withoutSpeaker, method.Procedure)
+		if method.Grant == TakePart && !exempt && speakerCommands[method.Procedure] == "" {
+			t.Errorf("participants may call %s, want it in speakerCommands", method.Procedure)
+		}
+	}
+}
+
+// Facilitators may enter what others said, and the record shows who typed it.
+func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	Return(server, query.GetSession, &apiv1.SessionView{Seats: []*apiv1.ParticipantView{
+		{Participant: "me", Present: true, Offices: []eventv1.Office{eventv1.Office_OFFICE_CHAIR}},
+	}})
+
+	anna, giulia := server.SignIn("anna", Member(TakePart, "me")), server.SignIn("giulia", Member(Facilitate, "giulia"))
+	seatedElsewhere := server.SignIn("stranger", Member(TakePart, ""), Member(TakePart, "me", "altro"))
+	reader := server.SignIn("reader", Member(Read, "me"))
+	byAnna := &eventv1.Actor{Participant: "me", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	byGiulia := &eventv1.Actor{Participant: "giulia", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+
+	for procedure, fields := range speakerCommands {
+		refusal := cmp.Or(personalCommands[procedure], forOneself)
+		for _, test := range []struct {
+			browser       []string
+			speaker, code string
+			actor         *eventv1.Actor
+			typist        string
+		}{
+			{browser: anna, speaker: "me", actor: byAnna},
+			{browser: anna, speaker: "other", code: refusal},
+			{browser: anna, speaker: "", code: refusal},
+			{browser: giulia, speaker: "giulia", actor: byGiulia},
+			{browser: giulia, speaker: "other", code: personalCommands[procedure], actor: byGiulia, typist: "giulia"},
+			{browser: seatedElsewhere, speaker: "me", code: refusal},
+			{browser: reader, speaker: "me", code: notPermitted},
+			{browser: Anonymous, speaker: "me", code: "account/signed-out"},
+		} {
+			before := len(server.Recorded())
+			post(server, procedure, fmt.Sprintf(fields, test.speaker), test.browser).WantCode(test.code)
+			if test.code != "" {
+				server.WantCommands(before)
+				continue
+			}
+
+			cmd := server.WantCommands(before + 1)[before]
+			if !proto.Equal(cmd.Actor, test.actor) {
+				t.Errorf("%s: actor = %v, want %v", procedure, cmd.Actor, test.actor)
+			}
+			if got := enteredBy(cmd.ProtoReflect()); strings.Contains(fields, "forged") && got != test.typist {
+				t.Errorf("%s by %v: entered_by = %q, want %q", procedure, cmd.Actor, got, test.typist)
+			}
+		}
+	}
+}
+
+// enteredBy returns the typist, wherever the command contains it.
+func enteredBy(message protoreflect.Message) (typist string) {
+	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
+		switch {
+		case field.Name() == "entered_by":
+			typist = value.String()
+		case field.IsList() && field.Message() != nil:
+			for i := range value.List().Len() {
+				typist += enteredBy(value.List().Get(i).Message())
+			}
+		case field.Message() != nil && !field.IsMap():
+			typist += enteredBy(value.Message())
+		}
+		return true
+	})
+
+	return typist
+}
+
+// The secretary may enter what others say while present in the session, and nothing else for them.
+func TestPresentSecretaryMayWriteForOthers(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	anna := server.SignIn("anna", Member(TakePart, "me"))
+	secretary, chair := []eventv1.Office{eventv1.Office_OFFICE_SECRETARY}, []eventv1.Office{eventv1.Office_OFFICE_CHAIR}
+	for _, test := range []struct {
+		procedure string
+		present   bool
+		offices   []eventv1.Office
+		code      string
+	}{
+		{api.ItemServiceRecordContributionsProcedure, true, secretary, ""},
+		{api.ItemServiceReturnFloorProcedure, true, secretary, ""},
+		{api.ItemServiceWordContributionProcedure, true, secretary, ""},
+		{api.ItemServiceRaiseHandProcedure, true, secretary, forOneself},
+		{api.ItemServiceRecordContributionsProcedure, false, secretary, forOneself},
+		{api.ItemServiceRecordContributionsProcedure, true, chair, forOneself},
+	} {
+		Return(server, query.GetSession, &apiv1.SessionView{Seats: []*apiv1.ParticipantView{
+			{Participant: "other", Present: true, Offices: secretary},
+			{Participant: "me", Present: test.present, Offices: test.offices},
+		}})
+		post(server, test.procedure, fmt.Sprintf(speakerCommands[test.procedure], "other"), anna).
+			For(fmt.Sprint(test.offices, " present ", test.present)).WantCode(test.code)
+	}
+
+	for _, cmd := range server.WantCommands(3) {
+		if got := enteredBy(cmd.ProtoReflect()); got != "me" {
+			t.Errorf("entered_by of %v = %q, want me", cmd, got)
+		}
+	}
+	for _, req := range Requests(server, query.GetSession) {
+		if req.Session != "orari:s" {
+			t.Errorf("the gateway queried the session %q, want orari:s", req.Session)
+		}
+	}
+}
+
+func TestOnlyTheHolderCastsAProxy(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	Return(server, query.GetDecision, &apiv1.DecisionView{Electors: []*eventv1.Elector{
+		{Participant: "absent", Proxy: &eventv1.Proxy{To: "me"}}, {Participant: "other", Proxy: &eventv1.Proxy{To: "third"}},
+	}})
+
+	anna := server.SignIn("anna", Member(TakePart, "me"))
+	for voter, code := range map[string]string{"absent": "", "other": forOneself, "unknown": forOneself} {
+		ballots := `,"ballots":[{"participant":"me"},{"participant":"` + voter + `","enteredBy":"forged"}]`
+		post(server, api.DecisionServiceCastBallotsProcedure, inDecision+ballots, anna).WantCode(code)
+	}
+
+	if got := server.WantCommands(1)[0].GetCastBallots().Ballots[1]; got.Participant != "absent" || got.EnteredBy != "" {
+		t.Errorf("proxy ballot = %v, want that of absent without a typist", got)
+	}
+}
+
+func TestParticipantsActOnlyOnTheirOwnItems(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	Return(server, query.GetInitiative, &apiv1.InitiativeView{Items: []*apiv1.ItemView{
+		{Id: "orari:mine", ProposedBy: "me"}, {Id: "orari:other", ProposedBy: "other"}, {Id: "orari:nobody"},
+	}})
+	Return(server, query.GetDecision, &apiv1.DecisionView{Electors: []*eventv1.Elector{
+		{Participant: "away", Proxy: &eventv1.Proxy{To: "me"}}, {Participant: "other"},
+	}})
+	seats := map[string][]*apiv1.ParticipantView{
+		"orari:s":      {{Participant: "me", Present: true}},
+		"orari:left":   {{Participant: "me"}},
+		"orari:absent": {{Participant: "me", Absent: true}},
+	}
+	Respond(server, query.GetSession, func(req *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
+		return &apiv1.SessionView{Seats: seats[req.Session]}, nil
+	})
+
+	item := func(id string) string { return `"workspace":"dsm","item":"orari:` + id + `"` }
+	session := func(id string) string { return `"workspace":"dsm","session":"orari:` + id + `"` }
+	objection := func(kind, objector string) string {
+		return inDecision + `,"act":{"kind":"ACT_KIND_OBJECTION_` + kind + `","by":"me","objector":"` + objector + `"}`
+	}
+	link := func(address string) string { return inItem + `,"by":"me","url":{"clear":"` + address + `"}` }
+	const me, notAtSession, notYours = `,"participant":"me"`, "gateway/not-at-session", "decision/not-your-dispute"
+	const chair = `,"seats":[{"participant":"me","offices":["OFFICE_CHAIR"]}]`
+
+	anna, giulia := server.SignIn("anna", Member(TakePart, "me")), server.SignIn("giulia", Member(Facilitate, "giulia"))
+	for _, test := range []struct{ procedure, fields, forAnna, forGiulia string }{
+		{api.SessionServiceSeatParticipantsProcedure, inSession + chair, notPermitted, ""},
+		{api.ItemServiceWithdrawItemProcedure, item("mine"), "", ""},
+		{api.ItemServiceWithdrawItemProcedure, item("other"), forOneself, ""},
+		{api.ItemServiceWithdrawItemProcedure, item("nobody"), forOneself, ""},
+		{api.DecisionServiceRecordActProcedure, objection("RAISED", "me"), "", ""},
+		{api.DecisionServiceRecordActProcedure, objection("WITHDRAWN", "other"), forOneself, ""},
+		{api.DecisionServiceRecordActProcedure, objection("RAISED", "away"), "", ""},
+		{api.SessionServiceAskClarityProcedure, inSession, "", ""},
+		{api.SessionServiceAskClarityProcedure, session("elsewhere"), notAtSession, ""},
+		{api.SessionServicePauseSessionProcedure, inSession, "", ""},
+		{api.SessionServicePauseSessionProcedure, session("left"), "", ""},
+		{api.SessionServicePauseSessionProcedure, session("absent"), notAtSession, ""},
+		{api.SessionServicePauseSessionProcedure, session("elsewhere"), notAtSession, ""},
+		{api.DecisionServiceGetOwnBallotsProcedure, inSession + me, "", forOneself},
+		{api.DecisionServiceGetOwnBallotsProcedure, inSession + `,"participant":"giulia"`, forOneself, ""},
+		{api.EvidenceServiceGetSignalsProcedure, inGroup + me, "", forOneself},
+		{api.EvidenceServiceGetSignalsProcedure, inGroup + `,"participant":"giulia"`, forOneself, ""},
+		{api.InitiativeServiceChooseTutorProcedure, inGroup + me + `,"tutor":"giulia"`, "", forOneself},
+		{api.InitiativeServiceChooseTutorProcedure, inGroup + `,"participant":"giulia","tutor":"me"`, forOneself, ""},
+		{api.InitiativeServiceChooseTutorProcedure, inGroup + `,"tutor":"me"`, forOneself, forOneself},
+		{api.InitiativeServiceGetTutoringProcedure, inGroup + me, "", forOneself},
+		{api.InitiativeServiceGetTutoringProcedure, inGroup + `,"participant":"giulia"`, forOneself, ""},
+		{api.DecisionServiceAnswerSettlementProcedure, inDecision + `,"by":"me","agreed":true`, "", notYours},
+		{api.DecisionServiceWithdrawDisputeProcedure, inDecision + `,"by":"me"`, "", notYours},
+		{api.ItemServiceLinkAttachmentProcedure, link("javascript:alert(1)"), "command/url", "command/url"},
+		{api.ItemServiceLinkAttachmentProcedure, link("file:///etc/passwd"), "command/url", "command/url"},
+		{api.ItemServiceLinkAttachmentProcedure, inItem + `,"by":"me"`, "command/url", "command/url"},
+	} {
+		post(server, test.procedure, test.fields, anna).WantCode(test.forAnna)
+		post(server, test.procedure, test.fields, giulia).WantCode(test.forGiulia)
+	}
+
+	seatless := server.SignIn("seatless", Member(TakePart, ""))
+	post(server, api.ItemServiceWithdrawItemProcedure, item("nobody"), seatless).WantCode(forOneself)
+}
+
+// Only the person concerned and the tutor they chose last may read signals: no facilitator, no administrator, and
+// no program of the operator.
+func TestGetSignals_AllowsOnlyThePersonAndTutor(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	people := []string{"u1", "u2", "p1", "dir"}
+	anyID := rapid.SampledFrom(append([]string{"", "stranger"}, people...))
+	readers := map[string][]string{
+		"u1":        server.SignIn("u1", Member(TakePart, "u1")),
+		"u2":        server.SignIn("u2", Member(TakePart, "u2")),
+		"p1":        server.SignIn("p1", Member(Facilitate, "p1")),
+		"dir":       server.SignIn("dir", Member(Administer, "dir")),
+		"admin":     server.SignIn("admin", Member(Administer, "", "")),
+		"elsewhere": server.SignIn("elsewhere", Member(TakePart, "u1", "altro"), Member(TakePart, "")),
+		"operator":  nil,
+	}
+
+	rapid.Check(t, func(t *rapid.T) {
+		state, tutors := newInitiative(people), map[string]string{}
+		for range rapid.IntRange(0, 8).Draw(t, "choices") {
+			person, tutor := rapid.SampledFrom(people).Draw(t, "person"), anyID.Draw(t, "tutor")
+			choice := &commandv1.Command_ChooseTutor{ChooseTutor: &commandv1.ChooseTutor{Participant: person, Tutor: tutor}}
+			events, err := initiative.Decide(state, &commandv1.Command{Of: choice}, time.Unix(0, 0))
+			if invalid := tutor == person || tutor == "stranger"; invalid != (err != nil) {
+				t.Fatalf("%s chooses %q: error %v, want a refusal: %v", person, tutor, err, invalid)
+			}
+			if err == nil {
+				tutors[person] = tutor
+			}
+			for _, event := range events {
+				initiative.Evolve(state, decider.Fact{Event: event})
+			}
+		}
+
+		Respond(server, query.GetTutoring, func(req *apiv1.GetTutoringRequest) (*apiv1.GetTutoringResponse, error) {
+			if !req.CaughtUp || req.Workspace != "dsm" || req.Initiative != "orari" {
+				return nil, decider.Refuse("initiative/unknown")
+			}
+			return &apiv1.GetTutoringResponse{ChosenBy: state.ChosenBy(req.Participant)}, nil
+		})
+
+		subject := anyID.Draw(t, "subject")
+		for reader, browser := range readers {
+			want := forOneself
+			if reader == subject || reader == tutors[subject] {
+				want = ""
+			}
+			got := post(server, api.EvidenceServiceGetSignalsProcedure, inGroup+`,"participant":"`+subject+`"`, browser)
+			if got.Code() != want {
+				t.Fatalf("%s reads the signals of %q with the tutors %v: got %v, want %q", reader, subject, tutors, got, want)
+			}
+		}
+	})
+}
+
+func newInitiative(participants []string) *initiative.State {
+	state := &initiative.State{}
+	initiative.Evolve(state, decider.Fact{Event: eventv1.NewEvent(nil, &eventv1.InitiativeOpened{})})
+	for _, id := range participants {
+		initiative.Evolve(state, decider.Fact{Event: eventv1.NewEvent(nil, &eventv1.ParticipantEnrolled{Participant: id})})
+	}
+	return state
+}
+
+// Programs of the operator can neither read what is personal nor choose for a person.
+func TestOperatorProgramsCannotActAsAPerson(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	for _, test := range []struct{ procedure, fields, code string }{
+		{api.EvidenceServiceGetSignalsProcedure, inGroup + `,"participant":"me"`, forOneself},
+		{api.InitiativeServiceGetTutoringProcedure, inGroup + `,"participant":"me"`, forOneself},
+		{api.InitiativeServiceChooseTutorProcedure, inGroup + `,"participant":"me","tutor":"giulia"`, forOneself},
+		{api.DecisionServiceGetOwnBallotsProcedure, inSession + `,"participant":"me"`, forOneself},
+		{api.DecisionServiceAnswerSettlementProcedure, inDecision + `,"by":"me","agreed":true`, "decision/not-your-dispute"},
+		{api.DecisionServiceWithdrawDisputeProcedure, inDecision + `,"by":"me"`, "decision/not-your-dispute"},
+	} {
+		post(server, test.procedure, test.fields, nil).WantCode(test.code)
+	}
+
+	server.WantCommands(0)
+}

@@ -1,0 +1,134 @@
+package gateway_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"tavolo/internal/call/query"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	api "tavolo/proto/tavolo/api/v1/apiv1connect"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway"
+	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/web"
+)
+
+func TestClientIsServedWithoutThePeopleService(t *testing.T) {
+	t.Parallel()
+
+	server := StartWith(t, gateway.Options{Web: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})})
+	giulia := server.SignIn("giulia", Member(Facilitate, "g"))
+	server.StopPeople()
+
+	server.Post(api.SessionServiceOpenSessionProcedure, `{"workspace":"dsm","session":"orari:s"}`, giulia...).
+		WantRefusal(http.StatusServiceUnavailable, "bus/unavailable")
+	for _, path := range []string{"/", "/enter", "/livez", "/docs", "/openapi.json"} {
+		server.Get(path, giulia...).WantOK()
+	}
+}
+
+// startWithEchoingClient starts a server whose client responds with the responses that its page would embed.
+func startWithEchoingClient(t *testing.T) *Server {
+	return StartWith(t, gateway.Options{Web: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		encoder := json.NewEncoder(w)
+		encoder.SetEscapeHTML(false)
+		_ = encoder.Encode(web.EmbeddedResponses(r))
+	})})
+}
+
+// The embedded responses equal those of the API byte for byte. A reader without access gets none.
+func TestSessionPage_EmbedsTheAPIResponses(t *testing.T) {
+	t.Parallel()
+
+	server := startWithEchoingClient(t)
+	Return(server, query.GetSession, &apiv1.SessionView{
+		Sequence: 7, Session: &apiv1.SessionSummary{Id: "orari:s", Title: "</script>"},
+		Seats: []*apiv1.ParticipantView{
+			{Participant: "b", Name: "Bruna", Consents: []*eventv1.ConsentStated{{Consent: "research", Given: true}}},
+		},
+	})
+
+	const me, session = api.AccountServiceGetMeProcedure, api.SessionServiceGetSessionProcedure
+	requests := map[string]string{me: `{}`, session: `{"workspace":"dsm","session":"orari:s"}`}
+	for _, test := range []struct{ browser, procedures []string }{
+		{server.SignIn("anna", Member(TakePart, "a")), []string{me, session}},
+		{server.SignIn("giulia", Member(Facilitate, "g")), []string{me, session}},
+		{server.SignIn("carla", Member(Facilitate, "c", "altro")), []string{me}},
+		{Anonymous, nil},
+		{[]string{"Cookie", "tavolo-device=unknown"}, nil},
+	} {
+		want := map[string]json.RawMessage{}
+		for _, procedure := range test.procedures {
+			want[procedure] = []byte(server.Post(procedure, requests[procedure], test.browser...).Body)
+		}
+
+		for _, path := range []string{"/w/dsm/s/orari:s", "/w/dsm/s/orari:s/projector"} {
+			var got map[string]json.RawMessage
+			if err := json.Unmarshal([]byte(server.Get(path, test.browser...).WantOK().Body), &got); err != nil {
+				t.Fatal(err)
+			}
+			if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
+				t.Errorf("responses in %s for %v (-want +got):\n%s", path, test.browser, diff)
+			}
+		}
+	}
+}
+
+func TestSessionPage_WorksWithoutEmbeddedResponses(t *testing.T) {
+	t.Parallel()
+
+	server := startWithEchoingClient(t)
+	anna := server.SignIn("anna", Member(TakePart, "a"))
+	server.StopPeople()
+
+	if got := server.Get("/w/dsm/s/orari:s", anna...).WantOK().JSON(); len(got) > 0 {
+		t.Errorf("embedded responses = %v, want none", got)
+	}
+}
+
+// A link that a mail program changed must redirect to the client's address, with the secret after the #.
+func TestLinksChangedByMailProgramsAreRedirected(t *testing.T) {
+	t.Parallel()
+
+	var served bool
+	server := StartWith(t, gateway.Options{Web: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { served = true })})
+	for path, want := range map[string]string{
+		"/enter%23aB3-_x":              "/enter#aB3-_x", // Outlook's Safe Links
+		"/enter%2523aB3-_x":            "/enter#aB3-_x",
+		"/enter/%23aB3-_x/":            "/enter#aB3-_x",
+		"/enter%23back-aB3?back=%2Fme": "/enter?back=%2Fme#back-aB3",
+		"/enter%23a%0d%0aSet-Cookie:b": "/enter#a%0D%0ASet-Cookie:b",
+		"/enter/":                      "/enter", // the browser keeps its own fragment
+		"/enter/?back=%2Fme":           "/enter?back=%2Fme",
+		"/w/dsm/i/orari/":              "/w/dsm/i/orari",
+		"/enter":                       "",
+		"/enter%23":                    "/enter",
+		"/entering%23a":                "",
+		"/w/dsm/i/a%23b":               "",
+		"/":                            "",
+	} {
+		served = false
+		response := httptest.NewRecorder()
+		server.Gateway.Handler().ServeHTTP(response, httptest.NewRequest(http.MethodGet, server.URL(path), nil))
+
+		header := response.Header()
+		if got := header.Get("Location"); got != want || served != (want == "") {
+			t.Errorf("%s: redirect to %q, client served: %v; want %q, or the client for none", path, got, served, want)
+		}
+
+		leavesNoTrace := header.Get("Cache-Control") == "no-store" && header.Get("Referrer-Policy") == "no-referrer"
+		if want != "" && (response.Code != http.StatusFound || !leavesNoTrace) {
+			t.Errorf("%s: got %d %v, want 302 with no-store and no-referrer", path, response.Code, header)
+		}
+	}
+
+	if strings.Contains(server.Log.String(), "aB3") {
+		t.Errorf("log = %q, want it without the secret", server.Log)
+	}
+}

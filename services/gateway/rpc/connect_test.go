@@ -1,0 +1,336 @@
+package rpc_test
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"connectrpc.com/connect"
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/decider"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	api "tavolo/proto/tavolo/api/v1/apiv1connect"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	"tavolo/services/gateway"
+	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/rpc"
+)
+
+// TestEveryMethodReachesItsService calls every RPC of the API in binary.
+func TestEveryMethodReachesItsService(t *testing.T) {
+	t.Parallel()
+
+	var imports, reads, calls int
+	server := StartWith(t, gateway.Options{
+		Read: func(context.Context, *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {
+			reads++
+			return &apiv1.ReadDocumentResponse{}, nil
+		},
+		Import: func(_ context.Context, req *apiv1.ImportMinutesRequest, _ rpc.ImportPermit) (*commandv1.Receipt, error) {
+			imports++
+			if req.Name != "a.yaml" || string(req.File) != "format: x" {
+				t.Errorf("imported %v, want the name and the file of the request", req)
+			}
+			return &commandv1.Receipt{Sequence: 9}, nil
+		},
+	})
+	server.Sequence = 7
+
+	methods, err := rpc.Methods()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, method := range methods {
+		// The tests of services/tavolo call the others with the real services.
+		if service := method.Descriptor.Parent().FullName(); service != api.AccountServiceName &&
+			service != api.FeedServiceName {
+			calls++
+			callInBinary(t, server, method)
+		}
+	}
+
+	const preparingQueries = 3 // of AskToLead, SetStandingRule and PublishVersion
+	commands, queries := server.Recorded(), server.QueryCount()-preparingQueries
+	if len(commands)+queries+imports+reads != calls || imports != 1 || reads != 1 || calls < 130 {
+		t.Errorf("%d calls became %d commands, %d queries, %d imports and %d reads; want one for each call",
+			calls, len(commands), queries, imports, reads)
+	}
+
+	for _, cmd := range commands {
+		if cmd.Of == nil {
+			t.Errorf("command %v is empty, want its request", cmd)
+		}
+	}
+}
+
+func callInBinary(t *testing.T, server *Server, method *rpc.Method) {
+	t.Helper()
+
+	values := map[string]string{
+		"workspace": "dsm", "initiative": "orari", "session": "orari:s", "item": "orari:i", "decision": "orari:s:d",
+		"questionnaire": "orari:q", "jointdocument": "orari:t", "name": "a.yaml",
+	}
+	headers := []string{"Content-Type", "application/proto"}
+	if method.Speaker != nil && method.Speaker.InPerson { // programs of the operator may not call it
+		headers = append(headers, server.SignIn("me", Member(TakePart, "me"))...)
+		values[method.Speaker.Fields[0]] = "me"
+	}
+
+	req := newMessage(t, method.Descriptor.Input())
+	for name, value := range values {
+		field := req.Descriptor().Fields().ByName(protoreflect.Name(name))
+		if field != nil && field.Kind() == protoreflect.StringKind {
+			req.Set(field, protoreflect.ValueOfString(value))
+		}
+	}
+	if field := req.Descriptor().Fields().ByName("file"); field != nil {
+		req.Set(field, protoreflect.ValueOfBytes([]byte("format: x")))
+	}
+	if link, ok := req.Interface().(*commandv1.LinkAttachment); ok {
+		link.Url = rpc.ClearText("https://www.example.it/a.pdf")
+	}
+
+	data, err := proto.Marshal(req.Interface())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	body := server.Do(http.MethodPost, method.Procedure, string(data), headers...).WantOK().Body
+	response := newMessage(t, method.Descriptor.Output()).Interface()
+	if err := proto.Unmarshal([]byte(body), response); err != nil {
+		t.Errorf("%s: decode response %q: %v", method.Procedure, body, err)
+	}
+	if receipt, ok := response.(*commandv1.Receipt); ok && receipt.Sequence < 8 {
+		t.Errorf("%s: receipt %v, want the ledger's sequence", method.Procedure, receipt)
+	}
+}
+
+func newMessage(t *testing.T, descriptor protoreflect.MessageDescriptor) protoreflect.Message {
+	t.Helper()
+	messageType, err := protoregistry.GlobalTypes.FindMessageByName(descriptor.FullName())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return messageType.New()
+}
+
+// operatorClient is an HTTP client with the operator's token.
+type operatorClient struct{}
+
+func (operatorClient) Do(r *http.Request) (*http.Response, error) {
+	r.Header.Set("Authorization", "Bearer "+OperatorToken)
+	return http.DefaultClient.Do(r)
+}
+
+func TestGeneratedClientWorksWithGETAndBothEncodings(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	Respond(server, query.Why, func(req *apiv1.WhyRequest) (*apiv1.WhyResponse, error) {
+		return &apiv1.WhyResponse{RuleSays: "about " + req.Who}, nil
+	})
+
+	for name, options := range map[string][]connect.ClientOption{
+		"binary":     nil,
+		"json":       {connect.WithProtoJSON()},
+		"get":        {connect.WithHTTPGet()},
+		"json get":   {connect.WithHTTPGet(), connect.WithProtoJSON()},
+		"compressed": {connect.WithSendGzip()},
+	} {
+		client := api.NewRoleServiceClient(operatorClient{}, server.URL(""), options...)
+		response, err := client.Why(t.Context(), &apiv1.WhyRequest{Workspace: "dsm", Who: "u1"})
+		if err != nil || response.RuleSays != "about u1" {
+			t.Errorf("%s: Why = %v, %v; want a response about u1", name, response, err)
+		}
+	}
+
+	Refuse(server, query.Why, "decision/unknown", "decision", "orari:s:d")
+	_, err := api.NewRoleServiceClient(operatorClient{}, server.URL("")).Why(t.Context(), &apiv1.WhyRequest{})
+
+	const want = "not_found: it: decision/unknown decision=orari:s:d"
+	var refusal *connect.Error
+	if !errors.As(err, &refusal) || err.Error() != want || refusal.Meta().Get("Tavolo-Code") != "decision/unknown" {
+		t.Errorf("Why: error %v, want %s with its code in the header", err, want)
+	}
+}
+
+func TestJSONResponsesAreCompleteAndDeterministic(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	server.SetSession("", 5)
+	for _, response := range []Response{
+		server.Post(api.SessionServiceGetSessionProcedure, sessionBody),
+		server.Get(api.SessionServiceGetSessionProcedure + "?encoding=json&message=" + url.QueryEscape(sessionBody)),
+		server.Get("/v1/workspaces/dsm/sessions/orari:s"),
+	} {
+		response.WantOK().WantHeader("Content-Type", "application/json")
+		if diff := cmp.Diff(SessionJSON("", 5), response.Body); diff != "" {
+			t.Errorf("session (-want +got):\n%s", diff)
+		}
+	}
+}
+
+// A refusal has the same status in an RPC, below /v1/ and on a page.
+func TestRefusalsHaveACodeAndASentence(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	for _, test := range []struct {
+		refusal     *decider.Refusal
+		connectCode string
+		status      int
+	}{
+		{decider.Refuse("decision/unknown", "decision", "orari:s:d"), "not_found", 404},
+		{decider.Refuse("decision/not-open"), "failed_precondition", 400},
+		{decider.Refuse("eventlog/conflict"), "aborted", 409},
+		{decider.Refuse("id/malformed", "kind", "session"), "invalid_argument", 400},
+		{decider.Refuse("bus/timeout", "service", "views"), "deadline_exceeded", 504},
+		{decider.Refuse("bus/internal", "service", "views"), "unknown", 500},
+		{decider.Refuse("bus/unavailable", "service", "views"), "unavailable", 503},
+		{decider.Refuse("projection/not-yet"), "unavailable", 503},
+		{decider.Refuse("eventlog/storage"), "unavailable", 503},
+	} {
+		Respond(server, query.GetDecision, func(*apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
+			return nil, test.refusal
+		})
+		server.Get("/w/dsm/d/orari:s:d/page").WantRefusal(test.status, test.refusal.Code)
+
+		for lang, accepted := range map[string]string{"it": "", "en": "en-GB,it;q=0.5"} {
+			for _, response := range []Response{
+				server.Post(api.DecisionServiceGetDecisionProcedure, `{"workspace":"dsm"}`, "Accept-Language", accepted),
+				server.Get("/v1/workspaces/dsm/decisions/orari:s:d", "Accept-Language", accepted),
+			} {
+				response.WantRefusal(test.status, test.refusal.Code).
+					WantHeader("Content-Language", lang).WantHeader("Content-Type", "application/json")
+
+				sentence := Sentence(test.refusal.Code, lang, test.refusal.Args)
+				if body := response.JSON(); body["code"] != test.connectCode || body["message"] != sentence {
+					t.Errorf("refusal = %v, want the code %s and the message %q", body, test.connectCode, sentence)
+				}
+			}
+		}
+	}
+}
+
+func TestRequestsAreParsedStrictly(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	wantRefusal := func(response Response, code, sentence string) {
+		t.Helper()
+		response.WantRefusal(http.StatusBadRequest, code).WantBodyWithout("Rossi")
+		if got := response.JSON()["message"]; got != "it: "+sentence {
+			t.Errorf("sentence = %q, want %q", got, "it: "+sentence)
+		}
+	}
+
+	// If the sentence names the field, the code stays the same.
+	const unreadable = "gateway/unreadable"
+	for body, details := range map[string]string{
+		"{\n \"workspace\":\"dsm\", \"sesion\":\"x\"}": "-field column=21 encoding=json field=sesion line=2",
+		`{"atLeastSequence":99999999999999999999999}`:  "-field column=20 encoding=json field=atLeastSequence line=1",
+		`{"Ada Rossi":"x"}`:                            " column=2 encoding=json line=1",
+		`{"workspace":"a","workspace":"b"}`:            " column=18 encoding=json line=1",
+		`workspace=a`:                                  " column=1 encoding=json line=1",
+		``:                                             " column=1 encoding=json line=1",
+		`{"workspace":"\ud800"}`:                       " encoding=json",
+		"{\"workspace\":\"\xff\"}":                     " column=14 encoding=json line=1",
+	} {
+		wantRefusal(server.Post(api.SessionServiceGetSessionProcedure, body), unreadable, unreadable+details)
+	}
+
+	deeplyNested := strings.Repeat(`{"steps":[{"correctDecision":`, 2000)
+	server.Post(api.DecisionServiceCorrectDecisionProcedure, deeplyNested).WantRefusal(http.StatusBadRequest, unreadable)
+	server.Post(openSession, `{"workspace":"dsm","sesion":"x"}`).WantRefusal(http.StatusBadRequest, unreadable)
+
+	valid, err := proto.Marshal(&commandv1.OpenSession{Workspace: "dsm", Session: "orari:s"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const undefinedField = "\x7a\x03Ada" // number 15
+	postBinary := func(body string) Response {
+		return server.Do(http.MethodPost, openSession, body, "Content-Type", "application/proto")
+	}
+	wantRefusal(postBinary("\xff\xff"), unreadable, unreadable+" encoding=proto")
+	wantRefusal(postBinary(string(valid)+undefinedField), "command/unknown-field", "command/unknown-field in=OpenSession")
+
+	server.WantCommands(0)
+}
+
+func TestImportIsRefusedUnlessConfigured(t *testing.T) {
+	t.Parallel()
+	Start(t).Post(api.MinutesServiceImportMinutesProcedure, `{"name":"a","file":""}`).
+		WantRefusal(http.StatusNotImplemented, "gateway/no-import")
+}
+
+func TestInternalErrorsAreLoggedButNotReturned(t *testing.T) {
+	t.Parallel()
+
+	server := StartWith(t, gateway.Options{
+		Import: func(_ context.Context, req *apiv1.ImportMinutesRequest, _ rpc.ImportPermit) (*commandv1.Receipt, error) {
+			if req.Name == "panic" {
+				panic("secret words of Ada")
+			}
+			return nil, errors.New("secret words of Ada")
+		},
+	})
+
+	for _, failure := range []string{"panic", "error"} {
+		response := server.Post(api.MinutesServiceImportMinutesProcedure, `{"name":"`+failure+`"}`).
+			WantRefusal(http.StatusInternalServerError, "gateway/internal").WantBodyWithout("Ada", "goroutine")
+		if id := response.Header.Get("Tavolo-Correlation"); !strings.Contains(server.Log.String(), id) {
+			t.Errorf("log after the %s = %s, want the correlation %s", failure, server.Log, id)
+		}
+	}
+
+	if line, _, _ := strings.Cut(server.Log.String(), "\n"); strings.Contains(line, "Ada") {
+		t.Errorf("log of the panic = %s, want it without the panic's text", line)
+	}
+}
+
+// An assembly of two thousand: its charter, its opening, and the voting power of each member.
+func TestElectorateOfTwoThousandIsAccepted(t *testing.T) {
+	t.Parallel()
+
+	const elector = `{"participant":"019a1b2c-3d4e-7f50-8a1b-2c3d4e5f6071","constituency":"association-of-families",` +
+		`"standing":"STANDING_BINDING_VOTE","weight":"1","present":true,"employedByDepartment":false}`
+	const decision = `"workspace":"dsm","decision":"csm:s:d",`
+	electors := `"electors":[` + strings.Repeat(elector+",", 1999) + elector + `]`
+
+	server := Start(t)
+	server.Post(api.RoleServicePowerProcedure, `{"rule":{},`+electors+`}`).WantOK()
+	server.Post(api.DecisionServiceWriteCharterProcedure, `{`+decision+`"charter":{},`+electors+`}`).WantOK()
+	server.Post(api.DecisionServiceOpenVotingProcedure, `{`+decision+electors+`}`).WantOK()
+	server.Post(api.DecisionServiceOpenVotingProcedure, `{`+electors+strings.Repeat(" ", 1<<20)+`}`).
+		WantStatus(http.StatusRequestEntityTooLarge).WantBody("most=1024", "size=1")
+}
+
+// Services exchange shared figures only once, and the gateway copies them to each voter for other clients.
+func TestPower_ExpandsSharedFiguresByDefault(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	Return(server, query.Power, &apiv1.PowerResponse{Seats: []*apiv1.SeatPower{
+		{Who: "a", Voters: 1, Power: "1/2", Prevent: "1"}, {Who: "b", Voters: 1, SameAs: 1},
+	}})
+
+	server.Post(api.RoleServicePowerProcedure, `{}`).
+		WantBody(`"who":"b","voters":1,"power":"1/2"`).WantBodyWithout(`"sameAs":1`)
+	server.Post(api.RoleServicePowerProcedure, `{"once":true}`).WantBody(`"who":"b","voters":1,"power":""`, `"sameAs":1`)
+
+	for _, req := range Requests(server, query.Power) {
+		if !req.Once {
+			t.Errorf("request to the views = {%v}, want once", req)
+		}
+	}
+}
