@@ -53,7 +53,7 @@ type exportData struct {
 const (
 	typeXLSX  = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 	TypeCSV   = "text/csv; charset=utf-8"
-	typeSAV   = "application/data-spss-sav"
+	typeSAV   = "application/x-spss-sav"
 	typeZIP   = "application/zip"
 	votesFile = "tavolo-votes.json"
 )
