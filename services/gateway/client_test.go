@@ -97,7 +97,8 @@ func TestLinksChangedByMailProgramsAreRedirected(t *testing.T) {
 	t.Parallel()
 
 	var served bool
-	server := StartWith(t, gateway.Options{Web: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { served = true })})
+	client := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { served = true })
+	server := StartWith(t, gateway.Options{Web: client})
 	for path, want := range map[string]string{
 		"/enter%23aB3-_x":              "/enter#aB3-_x", // Outlook's Safe Links
 		"/enter%2523aB3-_x":            "/enter#aB3-_x",

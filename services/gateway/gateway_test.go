@@ -78,7 +78,8 @@ func TestPublicURLAdmitsItsHost(t *testing.T) {
 		server.Get("/v1/workspaces", "Host", host, "Cookie", cookie).
 			WantStatus(status).WantHeader("Strict-Transport-Security", "max-age=31536000")
 	}
-	for scheme, status := range map[string]int{"https://": http.StatusSwitchingProtocols, "http://": http.StatusForbidden} {
+	statuses := map[string]int{"https://": http.StatusSwitchingProtocols, "http://": http.StatusForbidden}
+	for scheme, status := range statuses {
 		server.Handshake("Host", host, "Origin", scheme+host, "Cookie", "__Host-tavolo-device=giulia").WantStatus(status)
 	}
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"tavolo/pkg/feed"
+	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/admin"
@@ -58,13 +59,12 @@ func (g *Gateway) addDocument(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (g *Gateway) feedRoutes(mux *http.ServeMux) {
-	handle := func(path string, h func(http.ResponseWriter, *http.Request, []byte) error) http.Handler {
-		next := g.files.FeedReader(h)
+	handle := func(path string, handler files.FeedHandler) {
+		next := g.files.FeedReader(handler)
 		if path != "events" && path != "live" { // a stream must not occupy a slot
 			next = g.edge.Limited(next)
 		}
 		mux.Handle("GET /v1/feeds/"+path, next)
-		return next
 	}
 
 	handle("entries", g.files.FeedEntries)

@@ -70,8 +70,8 @@ func clearContributions(contributions []*apiv1.ContributionView) {
 	}
 }
 
-// clearHiddenText clears every text field of the API that evaluatorFields does not list. Events contain only ids and codes,
-// because their texts are encrypted.
+// clearHiddenText clears every text field of the API that evaluatorFields does not list. Events contain only ids and
+// codes, because their texts are encrypted.
 func clearHiddenText(message protoreflect.Message) {
 	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch {
@@ -223,12 +223,12 @@ func isDismissedObjector(j *apiv1.Judgement) bool {
 
 // limitStrength removes the figures that depend on votes and keeps those from the rule, speaking time and advice. For a
 // person it also removes the power of a single vote, which reveals the side they sit for.
-func limitStrength(strength *apiv1.Strength, isPerson bool) {
+func limitStrength(strength *apiv1.Strength, aboutPerson bool) {
 	if strength == nil {
 		return
 	}
 	strength.Margin, strength.Success = 0, ""
-	if isPerson {
+	if aboutPerson {
 		strength.Prevent, strength.Initiate = "", ""
 	}
 }

@@ -12,7 +12,8 @@ import (
 )
 
 func readAsEvaluator(questionnaire *apiv1.QuestionnaireView) {
-	evaluator.RedactQuestionnaires(&apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{questionnaire}})
+	list := &apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{questionnaire}}
+	evaluator.RedactQuestionnaires(list)
 }
 
 func TestEvaluatorsReadNoSmallCountsOfAnswers(t *testing.T) {

@@ -63,8 +63,10 @@ func TestEdge_TrustsPublicOriginBehindProxies(t *testing.T) {
 		{public, name + ":8443", "null", refused},
 	} {
 		server := StartWith(t, gateway.Options{PublicURL: test.publicURL})
-		server.Post(openSession, sessionBody, "Host", test.host, "Origin", test.origin).For(test.publicURL).WantCode(test.code)
-		server.Handshake("Host", test.host, "Origin", test.origin).For(test.publicURL).WantCode(test.code)
+		server.Post(openSession, sessionBody, "Host", test.host, "Origin", test.origin).
+			For(test.publicURL).WantCode(test.code)
+		server.Handshake("Host", test.host, "Origin", test.origin).
+			For(test.publicURL).WantCode(test.code)
 	}
 }
 

@@ -150,7 +150,8 @@ func TestPhotosAreEncryptedAndServedToReaders(t *testing.T) {
 			WantHeader("X-Content-Type-Options", "nosniff").
 			WantHeader("Cache-Control", "no-store").
 			WantHeader("Content-Disposition", `attachment; filename="tavolo-1.jpg"`).
-			WantHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox; frame-ancestors 'none'").
+			WantHeader("Content-Security-Policy",
+				"default-src 'none'; style-src 'unsafe-inline'; sandbox; frame-ancestors 'none'").
 			WantHeader("Cross-Origin-Resource-Policy", "same-origin")
 		if response.Body != picture {
 			t.Errorf("document = %.80q, want the photo", response.Body)
@@ -178,7 +179,8 @@ func TestWithdrawnDocumentsAreDeletedFromDisk(t *testing.T) {
 	anna, giulia := server.SignIn("anna", Member(TakePart, "me")), server.SignIn("giulia", Member(Facilitate, "giulia"))
 	server.upload(uploadPath, commandID, photo(t), anna).WantOK()
 
-	const withdraw, body = api.SessionServiceWithdrawDocumentProcedure, `{"workspace":"dsm","session":"orari:s","number":1}`
+	const withdraw = api.SessionServiceWithdrawDocumentProcedure
+	const body = `{"workspace":"dsm","session":"orari:s","number":1}`
 	server.Post(withdraw, body, giulia...).WantCode("session/document-of-another")
 	server.wantFiles(1)
 
@@ -237,7 +239,8 @@ func TestAPhotoWithoutJavaScript(t *testing.T) {
 		`action="/w/dsm/s/orari:s/documents/add"`, `enctype="multipart/form-data"`, `type="file"`, "al massimo di 8 MB",
 		"Togli il documento 1",
 	)
-	formFields := regexp.MustCompile(`(?s)name="command" value="([^"]*)".*?name="do" value="([^"]*)".*?name="who" value="([^"]*)"`)
+	formFields := regexp.MustCompile(
+		`(?s)name="command" value="([^"]*)".*?name="do" value="([^"]*)".*?name="who" value="([^"]*)"`)
 	forms := formFields.FindAllStringSubmatch(page.Body, -1)
 	i := slices.IndexFunc(forms, func(fields []string) bool { return fields[2] == "document-withdraw" })
 	if i < 0 {

@@ -78,7 +78,8 @@ func TestExports_QueryTheRequestedPeriod(t *testing.T) {
 	download(server, "roles.csv?from=2026-01-01&to=2026-03-31&who=users:broad").WantOK()
 
 	ledger := Requests(server, query.ListRoleLedger)[0]
-	got := []string{ledger.Workspace, ledger.Period.Who, files.FormatTime(ledger.Period.From), files.FormatTime(ledger.Period.To)}
+	period := ledger.Period
+	got := []string{ledger.Workspace, period.Who, files.FormatTime(period.From), files.FormatTime(period.To)}
 	if want := []string{"dsm", "users:broad", "2026-01-01T00:00:00Z", "2026-04-01T00:00:00Z"}; !slices.Equal(got, want) {
 		t.Errorf("workspace, group and period of the query = %v, want %v", got, want)
 	}

@@ -111,7 +111,7 @@ func (p *Place) hasOtherMachines() bool { return p.Code == "" || len(p.Regions) 
 // findPlace returns a territory with the departments that belong to it. Refusals: account/signed-out,
 // gateway/not-permitted, gateway/bad-parameter.
 func (fl *Files) findPlace(ctx context.Context, code string, period *apiv1.EvidencePeriod) (*Place, error) {
-	list, err := rpc.Queries{API: fl.API}.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
+	list, err := rpc.ListWorkspaces.Call(ctx, fl.API, &apiv1.ListWorkspacesRequest{
 		WithPartitions: true, AsOf: export.PlacedAt(period, time.Now()), KnownAt: period.KnownAt})
 	if err != nil {
 		return nil, err
@@ -151,7 +151,7 @@ func (fl *Files) onlyOtherMachines(ctx context.Context, place *Place) bool {
 		return false
 	}
 
-	ledger, err := rpc.Queries{API: fl.API}.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
+	ledger, err := rpc.ListRoleLedger.Call(ctx, fl.API, &apiv1.ListRoleLedgerRequest{
 		Level:  apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 		Period: &apiv1.EvidencePeriod{Departments: place.readable, Regions: place.Regions, OtherMachines: true},
 	})

@@ -26,8 +26,8 @@ func TestSessionCalendarFile(t *testing.T) {
 	starts := timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
 	phase := apiv1.SessionPhase_SESSION_PHASE_PREPARED
 
-	Respond(server, query.GetSession, func(q *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
-		session := &apiv1.SessionSummary{Id: q.Session, Title: "Terzo", StartsAt: starts, Minutes: 90, Phase: phase}
+	Respond(server, query.GetSession, func(req *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
+		session := &apiv1.SessionSummary{Id: req.Session, Title: "Terzo", StartsAt: starts, Minutes: 90, Phase: phase}
 		return &apiv1.SessionView{Session: session, Sequence: 3}, nil
 	})
 
@@ -51,34 +51,44 @@ func TestCalendarsShareOneQueryPerInitiative(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	scopes := map[string]*feedv1.FeedScope{"all": nil, "altro": {Places: []*feedv1.FeedPlace{{Workspace: "dsm", Initiative: "altro"}}}}
+	scopes := map[string]*feedv1.FeedScope{
+		"all":   nil,
+		"altro": {Places: []*feedv1.FeedPlace{{Workspace: "dsm", Initiative: "altro"}}},
+	}
 
-	Respond(server, feedcall.Pull, func(q *feedv1.PullRequest) (*feedv1.PullResponse, error) {
+	Respond(server, feedcall.Pull, func(req *feedv1.PullRequest) (*feedv1.PullResponse, error) {
 		for token, scope := range scopes {
-			if sum := sha256.Sum256([]byte(token)); string(sum[:]) == string(q.Token) {
+			if sum := sha256.Sum256([]byte(token)); string(sum[:]) == string(req.Token) {
 				return &feedv1.PullResponse{Scope: scope}, nil
 			}
 		}
 		return nil, decider.Refuse("feeds/token-unknown")
 	})
 
-	Return(server, query.ListWorkspaces, &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: "dsm", Initiatives: []*apiv1.InitiativeSummary{{Id: "orari", Public: true}, {Id: "altro", Public: true}, {Id: "chiuso", Public: true}, {Id: "privato"}}}}})
+	Return(server, query.ListWorkspaces, &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{
+		Id: "dsm",
+		Initiatives: []*apiv1.InitiativeSummary{
+			{Id: "orari", Public: true}, {Id: "altro", Public: true}, {Id: "chiuso", Public: true}, {Id: "privato"},
+		},
+	}}})
 
-	Respond(server, query.GetInitiative, func(m *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error) {
-		id := m.Initiative
-		return &apiv1.InitiativeView{Public: id != "chiuso", Sessions: []*apiv1.SessionSummary{{Id: id + ":s", StartsAt: timestamppb.New(time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC))}}}, nil
+	Respond(server, query.GetInitiative, func(req *apiv1.GetInitiativeRequest) (*apiv1.InitiativeView, error) {
+		id := req.Initiative
+		starts := timestamppb.New(time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC))
+		sessions := []*apiv1.SessionSummary{{Id: id + ":s", StartsAt: starts}}
+		return &apiv1.InitiativeView{Public: id != "chiuso", Sessions: sessions}, nil
 	})
 
 	for range 3 {
 		for token, want := range map[string]string{"all": "altro orari", "altro": "altro"} {
-			r := server.Get("/v1/feeds/calendar.ics", "Authorization", "Bearer "+token)
+			calendar := server.Get("/v1/feeds/calendar.ics", "Authorization", "Bearer "+token).WantOK()
 			var got []string
-			for _, uid := range regexp.MustCompile(`UID:(\w+):s@dsm`).FindAllStringSubmatch(r.Body, -1) {
+			for _, uid := range regexp.MustCompile(`UID:(\w+):s@dsm`).FindAllStringSubmatch(calendar.Body, -1) {
 				got = append(got, uid[1])
 			}
 			slices.Sort(got)
-			if r.Status != http.StatusOK || strings.Join(got, " ") != want {
-				t.Errorf("token %s: status %d with the meetings of %v, want 200 with those of %s", token, r.Status, got, want)
+			if strings.Join(got, " ") != want {
+				t.Errorf("token %s: got the sessions of %v, want those of %s", token, got, want)
 			}
 		}
 	}
@@ -94,7 +104,8 @@ func TestFeedReadersGetUnavailableWithoutTheService(t *testing.T) {
 	server := Start(t)
 	server.StopFeeds()
 
-	for _, path := range []string{"/v1/feeds/entries", "/v1/feeds/atom", "/v1/feeds/json", "/v1/feeds/events", "/v1/feeds/live", "/v1/feeds/calendar.ics", "/v1/feeds/keys"} {
-		server.Get(path, "Authorization", "Bearer some-token").WantRefusal(http.StatusServiceUnavailable, "bus/unavailable")
+	for _, path := range []string{"entries", "atom", "json", "events", "live", "calendar.ics", "keys"} {
+		server.Get("/v1/feeds/"+path, "Authorization", "Bearer some-token").
+			WantRefusal(http.StatusServiceUnavailable, "bus/unavailable")
 	}
 }

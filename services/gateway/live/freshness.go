@@ -65,7 +65,8 @@ func (f *freshnessByWorkspace) update(report map[string]freshness) (changed map[
 
 	changed = map[string]freshness{}
 	for workspace, entry := range report {
-		if previous := f.byWorkspace[workspace]; !previous.currentUntil.Equal(entry.currentUntil) || previous.code != entry.code {
+		previous := f.byWorkspace[workspace]
+		if !previous.currentUntil.Equal(entry.currentUntil) || previous.code != entry.code {
 			changed[workspace] = entry
 		}
 	}

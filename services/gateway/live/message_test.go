@@ -50,7 +50,8 @@ func FuzzWebSocketFrame(f *testing.F) {
 
 		again, sinceAgain, err := parseClientMessage(encoded)
 		if err != nil || !reflect.DeepEqual(again, message) || sinceAgain != since {
-			t.Fatalf("parseClientMessage(%s) = %+v, %d, %v; want the same message and %d", encoded, again, sinceAgain, err, since)
+			t.Fatalf("parseClientMessage(%s) = %+v, %d, %v; want the same message and %d",
+				encoded, again, sinceAgain, err, since)
 		}
 	})
 }

@@ -134,7 +134,8 @@ func TestInvalidMessagesKeepTheSocketOpen(t *testing.T) {
 		strings.Repeat(`{"subscribe":`, 1000),
 	} {
 		socket.Send(message)
-		if got := socket.Next(); got.Kind != "error" || got.Code != "gateway/message" || got.Sentence != "en: gateway/message" {
+		got := socket.Next()
+		if got.Kind != "error" || got.Code != "gateway/message" || got.Sentence != "en: gateway/message" {
 			t.Errorf("%.60s: got %v, want gateway/message in English", message, got)
 		}
 	}

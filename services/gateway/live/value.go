@@ -89,7 +89,8 @@ func sameEncoding(message, previous protoreflect.Message) (bool, error) {
 
 // isObject reports whether a field contains messages that are objects in JSON; timestamps are strings there.
 func isObject(field protoreflect.FieldDescriptor) bool {
-	return field.Message() != nil && !field.IsMap() && !strings.HasPrefix(string(field.Message().FullName()), "google.protobuf.")
+	return field.Message() != nil && !field.IsMap() &&
+		!strings.HasPrefix(string(field.Message().FullName()), "google.protobuf.")
 }
 
 // decodeList is like decodeMessage, for a list. The parameter key names the field that identifies a line;

@@ -38,7 +38,8 @@ func TestReusedDocumentValuesEqualFreshOnes(t *testing.T) {
 					Participant: participant, Choice: eventv1.Choice(rapid.IntRange(0, 3).Draw(t, "choice")),
 				})
 			}
-			session.Items = append(session.Items, &apiv1.ItemView{Id: fmt.Sprint("i:", i), Decisions: []*apiv1.DecisionView{decision}})
+			item := &apiv1.ItemView{Id: fmt.Sprint("i:", i), Decisions: []*apiv1.DecisionView{decision}}
+			session.Items = append(session.Items, item)
 		}
 
 		return session

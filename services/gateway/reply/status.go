@@ -115,8 +115,8 @@ var connectStatuses = map[string]connectStatus{
 // new code of theirs maps to unknown unless connectStatuses lists it.
 var internalAreas = []string{"bus", "clerk", "eventlog", "people", "projection", "sqlite", "vault"}
 
-// statusForCode looks up a code in connectStatuses, then applies rules for groups of codes. Any other code means that a valid
-// request does not fit the current state.
+// statusForCode looks up a code in connectStatuses, then applies rules for groups of codes. Any other code means that a
+// valid request does not fit the current state.
 func statusForCode(code string) connectStatus {
 	if listed, ok := connectStatuses[code]; ok {
 		return listed

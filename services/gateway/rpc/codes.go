@@ -99,7 +99,8 @@ func CallWithCode[Req, Resp proto.Message](
 	}
 
 	code := decider.CodeOf(err)
-	if strings.HasPrefix(code, "account/invitation-") || code == "account/words-unknown" || code == "ballots/code-unknown" {
+	if strings.HasPrefix(code, "account/invitation-") || code == "account/words-unknown" ||
+		code == "ballots/code-unknown" {
 		limits.byAddress.Allow(remote)
 		limits.total.Allow()
 	}

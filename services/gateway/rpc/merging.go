@@ -166,7 +166,9 @@ func (api *API) confirmSeat(
 // leader who confirmed the person, or nil if the person proved their identity. Where there is no earlier seat, or the
 // merge fails, the new seat leaves the session. Failures are only logged: the facilitator still sees that the two names
 // are similar, and can remove the seat.
-func (api *API) mergeLeftBehind(ctx context.Context, confirmer *eventv1.Actor, earlier, leftBehind []*apiv1.Membership) {
+func (api *API) mergeLeftBehind(
+	ctx context.Context, confirmer *eventv1.Actor, earlier, leftBehind []*apiv1.Membership,
+) {
 	for _, seat := range leftBehind {
 		if seat.Initiative == "" || seat.Participant == "" || seat.Second != "" {
 			continue // no seat, or already merged

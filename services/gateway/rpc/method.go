@@ -85,7 +85,7 @@ type Query[Req, Resp proto.Message] struct {
 type InternalQuery[Req, Resp proto.Message] struct{ method call.Method[Req, Resp] }
 
 // Unredacted returns the whole response of the views, without authorization and without an entry in the access log. Use
-// it only for public pages, for readers who were already authorized, or for data that a page respects but does not show.
+// it only for public pages, for readers who are already authorized, or for data that a page uses but does not show.
 func (q InternalQuery[Req, Resp]) Unredacted(ctx context.Context, api *API, req Req) (Resp, error) {
 	return bus.Call(ctx, api.Conn, q.method, req)
 }

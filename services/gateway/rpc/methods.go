@@ -61,8 +61,10 @@ var (
 	OwnAnswers        = internal(query.OwnAnswers)        // the respondent's own seat, device or code
 	PersonalRecord    = internal(query.PersonalRecord)    // it is about the caller's own seats
 	LedSessions       = internal(query.LedSessions)       // it is about the caller's own seat
-	Document          = internal(query.Document)          // the grant of GetSession but not for evaluators, or the caller's own upload
 	QuestionnaireRows = internal(query.QuestionnaireRows) // the grant of ListRoleLedger in the whole department
+
+	// The grant of GetSession but not for evaluators, or the caller's own upload.
+	Document = internal(query.Document)
 )
 
 // Commands of workspaces and initiatives.

@@ -209,8 +209,8 @@ func EmbeddedResponses(r *http.Request) map[string]json.RawMessage {
 	return responses
 }
 
-// withResponses returns the page with embedded responses in a script block that browsers do not execute. Marshal escapes
-// <, so that the data cannot close the block.
+// withResponses returns the page with embedded responses in a script block that browsers do not execute. Marshal
+// escapes <, so that the data cannot close the block.
 func (f file) withResponses(responses map[string]json.RawMessage) (file, error) {
 	data, err := json.Marshal(responses)
 	if err != nil {

@@ -18,7 +18,8 @@ const FormType = "application/x-www-form-urlencoded"
 // Submit sends a form like a browser on one of the server's pages, and follows the redirect.
 func (s *Server) Submit(path string, form url.Values, headers ...string) Response {
 	s.T.Helper()
-	return s.Do(http.MethodPost, path, form.Encode(), append([]string{"Content-Type", FormType, "Origin", s.URL("")}, headers...)...)
+	headers = append([]string{"Content-Type", FormType, "Origin", s.URL("")}, headers...)
+	return s.Do(http.MethodPost, path, form.Encode(), headers...)
 }
 
 var commandField = regexp.MustCompile(`name="command" value="([^"]+)"`)
