@@ -5,68 +5,38 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"tavolo/services/views/internal/viewstest"
 )
 
 func TestWarmUpWaitsBrieflyForQueries(t *testing.T) {
 	t.Parallel()
 
 	synctest.Test(t, func(t *testing.T) {
-		var a queryCounter
-		began := time.Now()
-
-		waited := func() time.Duration {
-			from := time.Now()
-			a.waitForIdle(t.Context(), maxWarmUpDelay)
-			return time.Since(from)
+		var counter queryCounter
+		checkWait := func(when string, want time.Duration) {
+			synctest.Wait()
+			start := time.Now()
+			counter.waitForIdle(t.Context(), maxWarmUpDelay)
+			viewstest.Equal(t, "wait "+when, time.Since(start), want)
 		}
-
-		if d := waited(); d != 0 {
-			t.Errorf("nobody asks: waited %s", d)
-		}
-
-		ask := func(takes time.Duration) {
-			_, _ = a.during(func(context.Context, []byte) ([]byte, error) {
-				time.Sleep(takes)
+		runQuery := func(duration time.Duration) {
+			_, _ = counter.wrap(func(context.Context, []byte) ([]byte, error) {
+				time.Sleep(duration)
 				return nil, nil
 			})(t.Context(), nil)
 		}
 
-		go ask(10 * time.Millisecond)
-		go ask(30 * time.Millisecond)
-		synctest.Wait()
+		checkWait("without queries", 0)
 
-		if d := waited(); d != 30*time.Millisecond {
-			t.Errorf("two questions: waited %s, not for the longer one", d)
-		}
+		go runQuery(10 * time.Millisecond)
+		go runQuery(30 * time.Millisecond)
+		checkWait("for two queries", 30*time.Millisecond)
 
-		go ask(time.Hour)
-		synctest.Wait()
-
-		if d := waited(); d != maxWarmUpDelay {
-			t.Errorf("a question without end: waited %s", d)
-		}
+		go runQuery(time.Hour)
+		checkWait("for a very long query", maxWarmUpDelay)
 
 		time.Sleep(time.Hour)
-		synctest.Wait()
-
-		if d := waited(); d != 0 || time.Since(began) < time.Hour {
-			t.Errorf("all answered: waited %s", d)
-		}
+		checkWait("after all queries", 0)
 	})
-}
-
-func TestWarmUpCachesEveryReading(t *testing.T) {
-	t.Parallel()
-	h := departments(t)
-	if _, err := h.views.ready(context.Background(), "", 0, true); err != nil {
-		t.Fatal(err)
-	}
-
-	h.views.warmUp.Wait() // the warm-up of the start, which found no workspaces
-	h.views.readings.Purge()
-	h.views.warm()
-
-	if n := h.views.readings.Len(); n != 4 {
-		t.Errorf("%d readings of 4 departments with an initiative each", n)
-	}
 }

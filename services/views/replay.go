@@ -1,7 +1,6 @@
 package views
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -12,6 +11,8 @@ import (
 
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/projection"
+	"tavolo/services/views/internal/projector"
+	"tavolo/services/views/internal/tables"
 )
 
 // ReplayReport says whether the current tables equal a fresh replay of the log.
@@ -38,11 +39,11 @@ func Replay(ctx context.Context, nc *nats.Conn, dir string) (ReplayReport, error
 		return report, err
 	}
 
-	temp, err := os.MkdirTemp("", "tavolo-replay-")
+	tempDir, err := os.MkdirTemp("", "tavolo-replay-")
 	if err != nil {
-		return report, err
+		return report, fmt.Errorf("views: create folder for replay: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(temp) }()
+	defer func() { _ = os.RemoveAll(tempDir) }()
 
 	workspaces, err := log.Workspaces(ctx)
 	if err != nil {
@@ -50,91 +51,71 @@ func Replay(ctx context.Context, nc *nats.Conn, dir string) (ReplayReport, error
 	}
 
 	report.Equal = true
-	for _, ws := range workspaces {
-		last, err := log.Last(ctx, ws)
+	for _, workspaceID := range workspaces {
+		commits, err := Rebuild(ctx, nc, tempDir, workspaceID)
 		if err != nil {
 			return report, err
 		}
 
-		difference, err := replayOne(ctx, nc, log, ws, dir, temp)
-		if err != nil {
+		live, liveErr := dump(dir, workspaceID)
+		fresh, freshErr := dump(tempDir, workspaceID)
+		if err := errors.Join(liveErr, freshErr); err != nil {
 			return report, err
 		}
 
+		difference := firstDifference(live, fresh)
 		if difference != "" && report.Equal {
-			report.Equal, report.Difference = false, ws+", "+difference
+			report.Equal, report.Difference = false, workspaceID+", "+difference
 		}
 
-		report.Workspaces = append(report.Workspaces, ReplayedWorkspace{ws, last})
-		report.Commits += last
+		report.Workspaces = append(report.Workspaces, ReplayedWorkspace{workspaceID, commits})
+		report.Commits += commits
 	}
 
 	return report, nil
 }
 
-// replayOne returns where the tables of a workspace differ from a fresh replay, or "" if they are equal.
-func replayOne(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws, dir, temp string) (string, error) {
-	fresh, err := openDB(temp, ws)
+func dump(dir, workspaceID string) ([]byte, error) {
+	db, err := tables.Open(dir, workspaceID)
 	if err != nil {
-		return "", err
-	}
-	defer func() { _ = fresh.Close() }()
-
-	if err := projection.Rebuild(ctx, nc, log, ws, fresh, viewOf(newProjector())); err != nil {
-		return "", err
+		return nil, err
 	}
 
-	live, err := openDB(dir, ws)
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = live.Close() }()
-
-	var a, b bytes.Buffer
-	if err := errors.Join(live.Dump(&a), fresh.Dump(&b)); err != nil {
-		return "", err
-	}
-
-	return firstDifference(a.Bytes(), b.Bytes()), nil
+	var text bytes.Buffer
+	err = errors.Join(db.Dump(&text), db.Close())
+	return text.Bytes(), err
 }
 
+// firstDifference locates the first line in which two dumps differ, or returns "".
 func firstDifference(a, b []byte) string {
-	x, y := bufio.NewScanner(bytes.NewReader(a)), bufio.NewScanner(bytes.NewReader(b))
-	const lineMax = 64 << 20
-	x.Buffer(nil, lineMax)
-	y.Buffer(nil, lineMax)
-
-	for n := 1; ; n++ {
-		more, other := x.Scan(), y.Scan()
-		if !more && !other {
-			return ""
-		}
-		if more != other || x.Text() != y.Text() {
-			return fmt.Sprintf("line %d of the dump", n)
-		}
+	if bytes.Equal(a, b) {
+		return ""
 	}
+
+	equal := 0
+	for equal < min(len(a), len(b)) && a[equal] == b[equal] {
+		equal++
+	}
+
+	return fmt.Sprintf("line %d of the dump", 1+bytes.Count(a[:equal], []byte("\n")))
 }
 
-// Rebuild folds a workspace's log into new tables in dir, which must be empty. It returns the number of commits.
-func Rebuild(ctx context.Context, nc *nats.Conn, dir, ws string) (uint64, error) {
+// Rebuild folds a workspace's log into new tables in dir, which must not have them yet. It returns the number of commits.
+func Rebuild(ctx context.Context, nc *nats.Conn, dir, workspaceID string) (uint64, error) {
 	log, err := eventlog.New(nc)
 	if err != nil {
 		return 0, err
 	}
 
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return 0, err
-	}
-
-	db, err := openDB(dir, ws)
+	db, err := tables.Open(dir, workspaceID)
 	if err != nil {
 		return 0, err
 	}
 
-	n, err := log.Last(ctx, ws)
+	commits, err := log.Last(ctx, workspaceID)
 	if err == nil {
-		err = projection.Rebuild(ctx, nc, log, ws, db, viewOf(newProjector()))
+		err = projection.Rebuild(ctx, nc, log, workspaceID, db, projector.New().View())
 	}
 
-	return n, errors.Join(err, db.Close())
+	return commits, errors.Join(err, db.Close())
 }

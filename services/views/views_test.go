@@ -1,22 +1,50 @@
 package views
 
 import (
-	"context"
 	"database/sql"
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
+	"tavolo/internal/call"
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
+	"tavolo/services/views/internal/viewstest"
 )
+
+var features = []viewstest.Feature{func(s *store.Store) []bus.Endpoint { return route(s).endpoints }}
+
+func TestStartFailsIfAQueryHasNoHandler(t *testing.T) {
+	t.Parallel()
+
+	views, err := Follow(t.Context(), viewstest.New(t).Options(t.TempDir()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = views.Stop() }()
+
+	incomplete := route(views.store)
+	incomplete.endpoints = slices.DeleteFunc(incomplete.endpoints, func(e bus.Endpoint) bool {
+		return e.Method.Subject == query.Lot.Subject
+	})
+	viewstest.Equal(t, "error without a handler", fmt.Sprint(views.serve(t.Context(), incomplete)), "views: "+query.Lot.Subject+" has no handler")
+	viewstest.Equal(t, "error with all handlers", views.Serve(t.Context()), nil)
+}
 
 // After an upgrade with other tables, or with a damaged file, the views show the same data as before.
 func TestTablesOfOtherVersionsAreRebuilt(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	want := h.session()
+	server := viewstest.Meeting(t, features...)
+	want := server.Session()
 	for name, spoil := range map[string]func(path string) error{
 		"another schema": func(path string) error {
 			db, err := sqlite.Open(path, sqlite.Options{Schema: "CREATE TABLE aggregate (id INTEGER PRIMARY KEY, kind TEXT, key TEXT) STRICT;"})
@@ -24,18 +52,14 @@ func TestTablesOfOtherVersionsAreRebuilt(t *testing.T) {
 				return err
 			}
 
-			err = db.Write(context.Background(), func(tx *sql.Tx) error {
+			err = db.Write(t.Context(), func(tx *sql.Tx) error {
 				_, err := tx.Exec(`INSERT INTO aggregate VALUES (1, 'session', 'csm:s1')`)
 				return err
 			})
-			if err != nil {
-				return err
-			}
-
-			return db.Close()
+			return errors.Join(err, db.Close())
 		},
 		"another fold": func(path string) error {
-			db, err := sqlite.Open(path, sqlite.Options{Schema: schema + "CREATE VIEW fold AS SELECT 0 AS version;"})
+			db, err := sqlite.Open(path, sqlite.Options{Schema: tables.Schema + "CREATE VIEW fold AS SELECT 0 AS version;"})
 			if err != nil {
 				return err
 			}
@@ -48,14 +72,47 @@ func TestTablesOfOtherVersionsAreRebuilt(t *testing.T) {
 			t.Fatal(name, err)
 		}
 
-		v := h.another(dir)
-		got, err := v.getSession(context.Background(), &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: h.seq})
-		if err != nil || len(got.Seats) != len(want.Seats) || len(got.Items) != len(want.Items) || got.Sequence != want.Sequence {
-			t.Errorf("%s: %v, %v; want %v", name, got, err, want)
-		}
-
-		if err := v.Stop(); err != nil {
-			t.Errorf("%s: %v", name, err)
-		}
+		server.OpenStore(dir)
+		viewstest.Equal(t, "session after a start with "+name, server.Session(), want)
 	}
+}
+
+// A query that requires a workspace but names none is refused.
+func TestQueryWithoutWorkspaceIsRefused(t *testing.T) {
+	t.Parallel()
+
+	server := viewstest.New(t, features...)
+	for _, method := range []call.Description{
+		query.GetInitiative.Description, query.GetSession.Description, query.GetDecision.Description, query.Why.Description,
+		query.ListContributions.Description, query.ExportMinutes.Description, query.FeedEntries.Description,
+	} {
+		_, err := server.Send(method, method.Request.New().Interface())
+		viewstest.Equal(t, "refusal of "+method.Subject, decider.CodeOf(err), "workspace/unknown")
+	}
+
+	recorded := viewstest.Call(server, query.Recorded, &apiv1.RecordedRequest{CaughtUp: true})
+	viewstest.Equal(t, "sequence that an import compares with", recorded.Sequence, 0)
+}
+
+func TestFacetsAreTheSameAfterARebuild(t *testing.T) {
+	t.Parallel()
+
+	server := viewstest.Departments(t)
+	var facets int
+	if err := server.CatchUp("dsm-b").DB.QueryRowContext(t.Context(), `SELECT count(*) FROM facet`).Scan(&facets); err != nil {
+		t.Fatal(err)
+	}
+	viewstest.Equal(t, "facets of an initiative with one session", facets, 2)
+
+	rebuiltDir := t.TempDir()
+	if _, err := Rebuild(t.Context(), server.Store.Reader, rebuiltDir, "dsm-b"); err != nil {
+		t.Fatal(err)
+	}
+
+	live, liveErr := dump(server.Store.Dir, "dsm-b")
+	rebuilt, rebuiltErr := dump(rebuiltDir, "dsm-b")
+	if err := errors.Join(liveErr, rebuiltErr); err != nil {
+		t.Fatal(err)
+	}
+	viewstest.Equal(t, "first difference after a rebuild", firstDifference(live, rebuilt), "")
 }

@@ -112,7 +112,7 @@ test("A moment in an address is read as it is, and a day means all of it", () =>
 });
 
 test("The map shows the departments of every region, each once", () => {
-  // As the views compute them: services/views/evidence_ledger_test.go.
+  // As the views compute them: services/views/internal/evaluation/ledger_test.go.
   const rows = [{ key: "08", role: "decisive", included: 2 }, { key: "09", role: "consultative", included: 1 }, { key: "20", role: "other" }];
   const shown = (of: typeof rows) => tilesOf(of).filter((tile) => tile.known).map((tile) => [tile.code, tile.role, tile.n]);
   assert.deepEqual(shown(rows), [["08", "decisive", 2], ["09", "consultative", 1], ["20", "other", 0]]);

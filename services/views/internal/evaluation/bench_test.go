@@ -1,26 +1,28 @@
-package views
+package evaluation
 
 import (
-	"context"
 	"database/sql"
 	"fmt"
 	"testing"
+	"time"
 
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
 // BenchmarkRoleLedger reads the ledger of a workspace with 20,000 decisions, written directly into the tables.
 func BenchmarkRoleLedger(b *testing.B) {
-	db, err := openDB(b.TempDir(), "dsm")
+	db, err := tables.Open(b.TempDir(), "dsm")
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
 
 	const decisions = 20_000
-	err = db.Write(context.Background(), func(tx *sql.Tx) error {
+	err = db.Write(b.Context(), func(tx *sql.Tx) error {
 		for n := range decisions {
 			if _, err := tx.Exec(`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq, rules, posed_at, opened_at, question_commit, summary) VALUES (?, 'csm', ?, ?, 1, ?, 1, 0, ?, ?, 0, 0, ?, 'roles/1', 0, 0, '', x'')`,
 				n, fmt.Sprintf("csm:s%d", n/3), fmt.Sprint("d", n), int(decision.Closed), n+1, n+1, n); err != nil {
@@ -36,16 +38,15 @@ func BenchmarkRoleLedger(b *testing.B) {
 		b.Fatal(err)
 	}
 
-	v := &Views{stores: map[string]*workspaceStore{"dsm": {db: db}}}
-	s := &evidenceQuery{ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, who: evidence.Strict}
-	s.asOf = s.asOf.AddDate(3000, 0, 0)
+	dsm := department{Workspace: &store.Workspace{ID: "dsm", DB: db.Read()}}
+	s := &selection{ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, who: evidence.Strict, asOf: time.Now()}
 	for b.Loop() {
-		lines, err := v.ledgerOf(context.Background(), s, department{workspace: "dsm"})
+		lines, err := s.ledgerLines(b.Context(), dsm)
 		if err != nil || len(lines) != decisions {
-			b.Fatalf("%d lines, %v", len(lines), err)
+			b.Fatalf("got %d lines and error %v, want %d lines", len(lines), err, decisions)
 		}
 		if a := evidence.Over("dsm", lines, 0); a.Included != decisions {
-			b.Fatalf("%d included", a.Included)
+			b.Fatalf("got %d included decisions, want %d", a.Included, decisions)
 		}
 	}
 }

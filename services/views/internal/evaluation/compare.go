@@ -1,8 +1,10 @@
-package views
+package evaluation
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strconv"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -11,173 +13,180 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/store"
 )
 
-// comparedRoles are in the order of the answer.
-var comparedRoles = []role.Role{role.Decisive, role.Consultative, role.None, role.Other}
+// maxPairs is the maximum number of pairs of shares in one request.
+const maxPairs = 100
 
-// compareRoles answers CompareRoles.
-func (v *Views) compareRoles(ctx context.Context, q *apiv1.CompareRolesRequest) (*apiv1.CompareRolesResponse, error) {
-	if q.First == nil || q.Second == nil {
+func compareShares(_ context.Context, req *apiv1.CompareSharesRequest) (*apiv1.CompareSharesResponse, error) {
+	if len(req.Pairs) > maxPairs {
+		return nil, decider.Refuse("evidence/too-many-pairs", "most", strconv.Itoa(maxPairs), "found",
+			strconv.Itoa(len(req.Pairs)))
+	}
+
+	resp := &apiv1.CompareSharesResponse{}
+	for _, pair := range req.Pairs {
+		first := evidence.Share{Part: int(pair.First.GetN()), Whole: int(pair.First.GetOf())}
+		second := evidence.Share{Part: int(pair.Second.GetN()), Whole: int(pair.Second.GetOf())}
+		if first.Part > first.Whole || second.Part > second.Whole {
+			return nil, decider.Refuse("evidence/share-above-whole")
+		}
+
+		difference, defined := first.Less(second)
+		resp.Differences = append(resp.Differences, differenceMessage(difference, first, second, defined))
+	}
+
+	return resp, nil
+}
+
+func (q *Queries) compareRoles(
+	ctx context.Context, reader *store.Reader, req *apiv1.CompareRolesRequest,
+) (*apiv1.CompareRolesResponse, error) {
+	if req.First == nil || req.Second == nil {
 		return nil, decider.Refuse("command/malformed")
 	}
 
-	first, err := v.newEvidenceQuery(ctx, q.First)
+	first, err := q.newSelection(ctx, reader, req.First)
 	if err != nil {
 		return nil, err
 	}
 
-	second, err := v.newEvidenceQuery(ctx, q.Second)
+	second, err := q.newSelection(ctx, reader, req.Second)
 	if err != nil {
 		return nil, err
 	}
-
-	second.asOf = first.asOf
-	if q.Second.Period.GetAsOf() != nil {
-		second.asOf = q.Second.Period.AsOf.AsTime()
+	if req.Second.Period.GetAsOf() == nil {
+		second.asOf = first.asOf
 	}
 
-	out := &apiv1.CompareRolesResponse{AsOf: timestamppb.New(first.asOf), KnownAt: v.knownAt()}
-	if sameDecisions(q.First, q.Second) {
-		return out, v.comparePaired(ctx, first, second, out)
+	resp := &apiv1.CompareRolesResponse{AsOf: timestamppb.New(first.asOf), KnownAt: reader.KnownAt()}
+	if differOnlyInGroup(req.First, req.Second) {
+		return resp, comparePaired(ctx, first, second, resp)
 	}
 
-	others := slices.DeleteFunc(slices.Clone(second.departments), func(d department) bool {
-		return slices.ContainsFunc(first.departments, func(x department) bool { return x.workspace == d.workspace })
-	})
-
-	if len(others) > 0 || len(second.departments) > len(first.departments) {
-		second.departments = others
-	}
-
-	out.Departments = uint32(len(second.departments))
-	one, err := v.rolesByDepartment(ctx, first)
-	if err != nil {
-		return nil, err
-	}
-
-	other, err := v.rolesByDepartment(ctx, second)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, r := range comparedRoles {
-		a, b := sharesOf(one, r), sharesOf(other, r)
-		d, method, ok := evidence.Apart(a, b)
-		x, _, _ := evidence.Clustered(a)
-		y, _, _ := evidence.Clustered(b)
-		out.Differences, out.Method = append(out.Differences, differenceOf(d, x, y, ok)), method
-	}
-
-	return out, nil
+	return resp, compareIndependent(ctx, first, second, resp)
 }
 
-// sameDecisions reports whether two questions differ in whose roles they ask for, and in nothing else.
-func sameDecisions(a, b *apiv1.ListRoleLedgerRequest) bool {
-	if a.Period.GetWho() == b.Period.GetWho() {
+// differOnlyInGroup reports whether two requests differ in whose roles they ask for, and in nothing else.
+func differOnlyInGroup(a, b *apiv1.ListRoleLedgerRequest) bool {
+	if a.Period == nil || a.Period.Who == b.Period.GetWho() {
 		return false
 	}
 
-	other := proto.CloneOf(b)
-	if other.Period == nil {
-		other.Period = &apiv1.EvidencePeriod{}
+	b = proto.CloneOf(b)
+	b.Period = cmp.Or(b.Period, &apiv1.EvidencePeriod{})
+	b.Period.Who = a.Period.Who
+	return proto.Equal(a, b)
+}
+
+// compareIndependent compares different decisions. If the second selection has further departments, it leaves out
+// those of the first, so that a department is compared with the rest of its region.
+func compareIndependent(ctx context.Context, first, second *selection, resp *apiv1.CompareRolesResponse) error {
+	others := slices.DeleteFunc(slices.Clone(second.departments), func(d department) bool {
+		return slices.ContainsFunc(first.departments, func(own department) bool { return own.ID == d.ID })
+	})
+	if len(others) > 0 {
+		second.departments = others
 	}
 
-	other.Period.Who = a.Period.GetWho()
-	return a.Period != nil && proto.Equal(a, other)
-}
-
-func (v *Views) rolesByDepartment(ctx context.Context, s *evidenceQuery) ([]map[role.Role]int, error) {
-	return forEachDepartment(s.departments, func(d department) (map[role.Role]int, error) {
-		found, err := v.aggregates(ctx, s, d, evidence.ByWorkspace, 1, false)
-		if err != nil || len(found.aggregates) == 0 {
-			return nil, err
-		}
-		return found.aggregates[0].Distribution, nil
-	})
-}
-
-func sharesOf(departments []map[role.Role]int, r role.Role) []evidence.Share {
-	all := make([]evidence.Share, len(departments))
-	for i, d := range departments {
-		all[i].Part = d[r]
-		for _, n := range d {
-			all[i].Whole += n
-		}
-	}
-
-	return all
-}
-
-// comparePaired compares two judgements of the decisions that count in both.
-func (v *Views) comparePaired(
-	ctx context.Context, first, second *evidenceQuery, out *apiv1.CompareRolesResponse,
-) error {
-	pairs, err := forEachDepartment(first.departments, func(d department) (map[[2]role.Role]int, error) {
-		one, err := v.ledgerOf(ctx, first, d)
-		if err != nil {
-			return nil, err
-		}
-
-		other, err := v.ledgerOf(ctx, second, d)
-		if err != nil {
-			return nil, err
-		}
-
-		was, both := map[string]role.Role{}, map[[2]role.Role]int{}
-		for _, l := range one {
-			if !l.Reason.Excludes() {
-				was[l.Decision] = l.Role
-			}
-		}
-
-		for _, l := range other {
-			if r, counts := was[l.Decision]; counts && !l.Reason.Excludes() {
-				both[[2]role.Role{r, l.Role}]++
-			}
-		}
-
-		return both, nil
-	})
-	if err != nil {
+	firstRoles, firstErr := mapDepartments(ctx, first, first.distribution)
+	secondRoles, secondErr := mapDepartments(ctx, second, second.distribution)
+	if err := cmp.Or(firstErr, secondErr); err != nil {
 		return err
 	}
 
-	out.Departments = uint32(len(second.departments))
-	for _, r := range comparedRoles {
-		counted := make([]evidence.Pairs, len(pairs))
-		for i, both := range pairs {
-			for roles, n := range both {
-				p := &counted[i]
-				switch {
-				case roles[0] == r && roles[1] == r:
-					p.Both += n
-				case roles[0] == r:
-					p.First += n
-				case roles[1] == r:
-					p.Second += n
-				default:
-					p.Neither += n
-				}
-			}
-		}
+	resp.Departments = uint32(len(second.departments))
+	for _, r := range roleOrder {
+		firstShares, secondShares := roleShares(firstRoles, r), roleShares(secondRoles, r)
+		difference, method, defined := evidence.Apart(firstShares, secondShares)
+		firstSum, _, _ := evidence.Clustered(firstShares)
+		secondSum, _, _ := evidence.Clustered(secondShares)
 
-		d, a, b, method, ok := evidence.PairedApart(counted)
-		out.Differences, out.Method = append(out.Differences, differenceOf(d, a, b, ok)), method
+		resp.Method = method
+		resp.Differences = append(resp.Differences, differenceMessage(difference, firstSum, secondSum, defined))
 	}
 
 	return nil
 }
 
-func differenceOf(d evidence.Difference, first, second evidence.Share, ok bool) *apiv1.ShareDifference {
-	x := &apiv1.ShareDifference{Interval: &apiv1.TableInterval{
-		Low: evidence.InPoints(d.Low), High: evidence.InPoints(d.High),
-	}, CanBeChance: d.CanBeChance(),
-		First: shareOf(first), Second: shareOf(second)}
-
-	if ok {
-		x.Points = evidence.InPoints(d.By)
+// distribution counts the decisions of a department by role.
+func (s *selection) distribution(ctx context.Context, d department) (map[role.Role]int, error) {
+	result, err := s.aggregate(ctx, d, aggregation{level: evidence.ByWorkspace, minDecisions: 1})
+	if err != nil || len(result.totals) == 0 {
+		return nil, err
 	}
 
-	return x
+	return result.totals[0].Distribution, nil
+}
+
+// roleShares returns the share of one role in each distribution.
+func roleShares(distributions []map[role.Role]int, r role.Role) []evidence.Share {
+	shares := make([]evidence.Share, len(distributions))
+	for i, distribution := range distributions {
+		shares[i].Part = distribution[r]
+		for _, n := range distribution {
+			shares[i].Whole += n
+		}
+	}
+
+	return shares
+}
+
+// rolePair is the roles of two groups in one decision.
+type rolePair struct{ first, second role.Role }
+
+// comparePaired compares two groups in the decisions that count for both.
+func comparePaired(ctx context.Context, first, second *selection, resp *apiv1.CompareRolesResponse) error {
+	departments, err := mapDepartments(ctx, first, func(ctx context.Context, d department) (map[rolePair]int, error) {
+		firstLines, firstErr := first.ledgerLines(ctx, d)
+		secondLines, secondErr := second.ledgerLines(ctx, d)
+		return countRolePairs(firstLines, secondLines), cmp.Or(firstErr, secondErr)
+	})
+	if err != nil {
+		return err
+	}
+
+	resp.Departments = uint32(len(second.departments))
+	for _, r := range roleOrder {
+		pairs := make([]evidence.Pairs, len(departments))
+		for i, counts := range departments {
+			for pair, n := range counts {
+				switch {
+				case pair.first == r && pair.second == r:
+					pairs[i].Both += n
+				case pair.first == r:
+					pairs[i].First += n
+				case pair.second == r:
+					pairs[i].Second += n
+				default:
+					pairs[i].Neither += n
+				}
+			}
+		}
+
+		difference, firstSum, secondSum, method, defined := evidence.PairedApart(pairs)
+		resp.Method = method
+		resp.Differences = append(resp.Differences, differenceMessage(difference, firstSum, secondSum, defined))
+	}
+
+	return nil
+}
+
+func countRolePairs(firstLines, secondLines []evidence.Line) map[rolePair]int {
+	firstRoles := map[string]role.Role{}
+	for _, line := range firstLines {
+		if !line.Reason.Excludes() {
+			firstRoles[line.Decision] = line.Role
+		}
+	}
+
+	counts := map[rolePair]int{}
+	for _, line := range secondLines {
+		if firstRole, counted := firstRoles[line.Decision]; counted && !line.Reason.Excludes() {
+			counts[rolePair{firstRole, line.Role}]++
+		}
+	}
+
+	return counts
 }

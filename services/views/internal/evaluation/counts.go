@@ -1,626 +1,417 @@
-package views
+package evaluation
 
 import (
 	"cmp"
 	"context"
-	"database/sql"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
-// Counts of the role ledger, updated in the transaction that writes each decision. With them, a median over a
-// million decisions reads one row for each month instead of each decision.
-
-// ledgerContent is the ledger's content for one decision. The zero value is a decision without rows.
-type ledgerContent struct {
-	initiative string
-	closedAt   int64
-	kind       int32
-	groups     map[string]groupRole
-}
-
-// groupRole is the role of one group with its reason.
-type groupRole struct {
-	role   role.Role
-	reason role.Reason
-}
-
-func groupsOf(judgements []role.Judgement) map[string]groupRole {
-	groups := map[string]groupRole{}
-	for _, j := range judgements {
-		if role.IsGroup(j.Who) {
-			groups[j.Who] = groupRole{j.Role, j.Reason}
-		}
-	}
-	return groups
-}
-
-// storedContent reads the ledger's content for a decision before the decision and its roles are written again.
-func storedContent(ctx context.Context, tx *sql.Tx, id int64) (ledgerContent, error) {
-	p := ledgerContent{groups: map[string]groupRole{}}
-	var stored []byte
-	err := tx.QueryRowContext(ctx, `SELECT d.initiative, d.closed_at, d.kind, j.roles FROM decision d JOIN judged j ON j.decision = d.aggregate WHERE d.aggregate = ?`, id).Scan(&p.initiative, &p.closedAt, &p.kind, &stored)
-	if errors.Is(err, sql.ErrNoRows) {
-		return p, nil
-	}
-
-	judged := &apiv1.DecisionRoles{}
-	if err = errors.Join(err, proto.Unmarshal(stored, judged)); err != nil {
-		return p, err
-	}
-
-	for _, j := range judged.Roles {
-		if role.IsGroup(j.Who) {
-			p.groups[j.Who] = groupRole{role.Role(j.Role), role.Reason(j.Reason)}
-		}
-	}
-
-	return p, nil
-}
-
-// tallyLine is the key of a row of counts.
-type tallyLine struct {
-	who, initiative string
-	month           int64
-	kind            int32
-	groupRole
-}
-
-type changes map[tallyLine]int64
-
-func (c changes) add(who string, p ledgerContent, s groupRole, n int64) {
-	for _, initiative := range []string{p.initiative, allInitiatives} {
-		c[tallyLine{who, initiative, monthNumber(p.closedAt), p.kind, s}] += n
-	}
-}
-
-func (c changes) write(ctx context.Context, tx *sql.Tx) error {
-	for l, n := range c {
-		if n == 0 {
-			continue
-		}
-
-		at := []any{l.who, l.initiative, l.month, l.kind, string(l.role), string(l.reason)}
-		if _, err := tx.ExecContext(ctx, `INSERT INTO tally (who, initiative, month, kind, role, reason, n) VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET n = n + excluded.n`, append(at, n)...); err != nil {
-			return err
-		}
-		if n > 0 {
-			continue
-		}
-		if _, err := tx.ExecContext(ctx, `DELETE FROM tally WHERE who = ? AND initiative = ? AND month = ? AND kind = ? AND role = ? AND reason = ? AND n = 0`, at...); err != nil {
-			return err
-		}
-	}
-
-	return nil
-}
-
-// updateLedger updates the ledger from the old to the new content of a decision, and adds the difference to the counts.
-// Most commits change nothing here.
-func updateLedger(ctx context.Context, tx *sql.Tx, id int64, was, now ledgerContent, c changes) error {
-	moved := was.initiative != now.initiative || was.closedAt != now.closedAt || was.kind != now.kind
-	for _, who := range slices.Sorted(maps.Keys(was.groups)) {
-		s := was.groups[who]
-		if still, there := now.groups[who]; there && still == s && !moved {
-			continue
-		}
-		if _, err := tx.ExecContext(ctx, `DELETE FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?`, who, was.closedAt, id); err != nil {
-			return err
-		}
-		c.add(who, was, s, -1)
-	}
-
-	var rows []any
-	for _, who := range slices.Sorted(maps.Keys(now.groups)) {
-		s := now.groups[who]
-		if before, there := was.groups[who]; there && before == s && !moved {
-			continue
-		}
-		rows = append(rows, who, now.closedAt, id, now.initiative, now.kind, string(s.role), string(s.reason))
-		c.add(who, now, s, 1)
-	}
-
-	if rows == nil {
-		return nil
-	}
-
-	const row = "(?, ?, ?, ?, ?, ?, ?)"
-	_, err := tx.ExecContext(ctx, `INSERT INTO ledger (who, closed_at, decision, initiative, kind, role, reason) VALUES `+row+strings.Repeat(", "+row, len(rows)/7-1), rows...)
-	return err
-}
-
-// allInitiatives is the initiative of the rows that count a whole workspace. Most requests select no initiative and
-// need no sum.
-const allInitiatives = ""
-
-// monthNumber returns the number of the month in UTC.
-func monthNumber(milli int64) int64 {
-	at := time.UnixMilli(milli).UTC()
-	return int64(at.Year())*12 + int64(at.Month()) - 1
-}
-
-// monthStart returns the first millisecond of a month.
-func monthStart(month int64) int64 {
-	return time.Date(int(month/12), time.Month(month%12+1), 1, 0, 0, 0, 0, time.UTC).UnixMilli()
-}
-
-// countQuery selects the part of a department's ledger that the counts can answer.
+// countQuery selects the part of a department's ledger that the counts (table tally) can answer.
 type countQuery struct {
+	ws          *store.Workspace
 	who         string
 	initiatives []string // all that match the filter
 	filtered    bool     // true if others do not match
-	kind        int32
+	sessionKind int32
 	from, to    int64 // from is inclusive, to exclusive; unix ms
 }
 
 // farFuture is later than any closing time.
 const farFuture = int64(1) << 60
 
-// countQueryFor converts a request to a selection of counts. It returns false if they cannot answer: they cover only
+// countQuery converts the selection for one department. It returns nil if the counts cannot answer: they cover only
 // the current state, and no single sessions.
-func (v *Views) countQueryFor(ctx context.Context, s *evidenceQuery, d department) (countQuery, bool, error) {
-	st := countQuery{who: s.who, kind: int32(s.Kind), to: farFuture}
+func (s *selection) countQuery(ctx context.Context, d department) (*countQuery, error) {
 	if s.Session != "" || s.WithDecisions {
-		return st, false, nil
+		return nil, nil
 	}
 
-	f, err := cached(v, d.workspace, "count facts "+s.who, func() (countFacts, error) {
-		return v.countFacts(ctx, d.workspace, s.who)
-	})
+	extent, err := readLedgerExtent(ctx, d.Workspace, s.who)
 	if err != nil {
-		return st, false, err
+		return nil, err
 	}
 
-	asOf, last := s.asOf.UnixMilli(), f.lastClosed
-	if f.lastChanged > asOf {
+	asOf := s.asOf.UnixMilli()
+	if extent.lastEvent > asOf {
 		// The query names the index, because SQLite has no statistics on how few rows are later than asOf.
-		var changed bool
-		if err := v.read(d.workspace).QueryRowContext(ctx, `SELECT EXISTS (SELECT 1 FROM decision INDEXED BY decision_by_last
-			WHERE last_at > ?1 AND closed_at <= ?1 AND closed_at > 0)`, asOf).Scan(&changed); err != nil || changed {
-			return st, false, err
+		query := tables.SQL("find decisions changed later", `SELECT EXISTS (SELECT 1 FROM decision
+			INDEXED BY decision_by_last WHERE last_at > ?1 AND closed_at <= ?1 AND closed_at > 0)`, asOf)
+		var changedLater bool
+		if err := query.Scan(ctx, d.DB, &changedLater); err != nil || changedLater {
+			return nil, err
 		}
 	}
 
-	for _, i := range f.initiatives {
-		matches := func(asked, is int32) bool { return asked == 0 || asked == is }
-		if (s.Initiative == "" || s.Initiative == i.id) && matches(int32(s.Scope), i.scope) &&
-			matches(int32(s.Area), i.area) && matches(int32(s.Stage), i.stage) {
-			st.initiatives = append(st.initiatives, i.id)
+	c := &countQuery{ws: d.Workspace, who: s.who, sessionKind: int32(s.Kind), to: asOf + 1}
+	for _, group := range extent.initiatives {
+		if matches(s.Initiative, group.id) && matches(s.Scope, group.scope) && matches(s.Area, group.area) &&
+			matches(s.Stage, group.stage) {
+			c.initiatives = append(c.initiatives, group.id)
 		} else {
-			st.filtered = true
+			c.filtered = true
 		}
 	}
 
-	if last > asOf {
-		st.to = asOf + 1
-	}
 	if !s.from.IsZero() {
-		st.from = s.from.UnixMilli()
+		c.from = s.from.UnixMilli()
 	}
 	if !s.to.IsZero() {
-		st.to = min(st.to, s.to.UnixMilli())
+		c.to = min(c.to, s.to.UnixMilli())
 	}
-	if st.to > last {
-		st.to = farFuture
+	if c.to > extent.lastClosed {
+		c.to = farFuture
 	}
 
-	return st, true, nil
+	return c, nil
 }
 
-// countFacts is what countQueryFor needs to know about a department.
-type countFacts struct {
+// matches reports whether a value passes a filter. The zero filter passes all.
+func matches[T comparable](filter, value T) bool {
+	var zero T
+	return filter == zero || filter == value
+}
+
+// ledgerExtent is what a department's ledger covers.
+type ledgerExtent struct {
 	initiatives []initiativeFacets
-	// lastChanged is the latest event that the stored roles of closed decisions use, and lastClosed the latest decision
+	// lastEvent is the latest event that the stored roles of closed decisions use, and lastClosed the latest decision
 	// of the ledger; both in unix ms.
-	lastChanged, lastClosed int64
+	lastEvent, lastClosed int64
 }
 
 type initiativeFacets struct {
-	id                 string
-	scope, area, stage int32
+	id    string
+	scope eventv1.Scope
+	area  eventv1.Area
+	stage eventv1.Stage
 }
 
-func (v *Views) countFacts(ctx context.Context, ws, who string) (f countFacts, err error) {
-	rows, err := v.read(ws).QueryContext(ctx, `SELECT key, scope, area, stage,
-		coalesce((SELECT last_at FROM decision INDEXED BY decision_by_last WHERE closed_at > 0 ORDER BY last_at DESC LIMIT 1), 0),
-		coalesce((SELECT max(closed_at) FROM ledger WHERE who = ?), 0)
-		FROM facet WHERE kind = 0 AND key = initiative ORDER BY key`, who)
-	if err != nil {
-		return f, err
-	}
-	defer func() { _ = rows.Close() }()
-
-	for rows.Next() {
-		var i initiativeFacets
-		if err := rows.Scan(&i.id, &i.scope, &i.area, &i.stage, &f.lastChanged, &f.lastClosed); err != nil {
-			return f, err
-		}
-		f.initiatives = append(f.initiatives, i)
-	}
-
-	return f, rows.Err()
+func readLedgerExtent(ctx context.Context, ws *store.Workspace, who string) (ledgerExtent, error) {
+	return store.Cached(ws, "ledger extent "+who, func() (extent ledgerExtent, err error) {
+		query := tables.SQL("read extent of ledger", `SELECT key, scope, area, stage,
+			coalesce((SELECT last_at FROM decision INDEXED BY decision_by_last
+				WHERE closed_at > 0 ORDER BY last_at DESC LIMIT 1), 0),
+			coalesce((SELECT max(closed_at) FROM ledger WHERE who = ?), 0)
+			FROM facet WHERE kind = 0 AND key = initiative ORDER BY key`, who)
+		var row initiativeFacets
+		initiatives, err := tables.Select(ctx, ws.DB, query, &row, &row.id, &row.scope, &row.area, &row.stage,
+			&extent.lastEvent, &extent.lastClosed)
+		extent.initiatives = initiatives
+		return extent, err
+	})
 }
 
 // grouping selects the columns that group the counts, besides role and reason. Fewer columns read faster.
 type grouping struct{ initiative, month bool }
 
-// counted is a number of decisions, with initiative and month if they are grouped by these.
-type counted struct {
+// roleCount is a number of decisions, with initiative and month if they are grouped by these.
+type roleCount struct {
 	initiative string
 	month      int64
 	evidence.Tally
 }
 
-// count reads whole months from the counts, and partial months from the ledger rows.
-func (v *Views) count(ctx context.Context, ws string, st countQuery, apart grouping) ([]counted, error) {
-	if len(st.initiatives) == 0 || st.from >= st.to {
+// count reads whole months from the counts, and the partial months at both ends from the ledger rows.
+func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, error) {
+	if len(c.initiatives) == 0 || c.from >= c.to {
 		return nil, nil
 	}
 
-	first, after := int64(0), farFuture
-	if st.from > 0 {
-		if first = monthNumber(st.from); monthStart(first) < st.from {
-			first++
+	firstMonth, endMonth := int64(0), farFuture // of the whole months; endMonth is exclusive
+	var partialMonths [][2]int64
+	if c.from > 0 {
+		firstMonth = tables.MonthNumber(c.from-1) + 1
+		partialMonths = append(partialMonths, [2]int64{c.from, min(c.to, tables.MonthStart(firstMonth))})
+	}
+	if c.to < farFuture {
+		endMonth = max(tables.MonthNumber(c.to), firstMonth)
+		partialMonths = append(partialMonths, [2]int64{max(c.from, tables.MonthStart(endMonth)), c.to})
+	}
+
+	initiativeColumn, monthColumn, tallyRows := "''", "0", "initiative <> ''"
+	if groupBy.initiative {
+		initiativeColumn = "initiative"
+	} else if !c.filtered {
+		tallyRows = "initiative = ''" // the rows that count all initiatives together
+	}
+	if groupBy.month {
+		monthColumn = "month"
+	}
+
+	counts, err := c.sum(ctx, `SELECT `+initiativeColumn+`, `+monthColumn+`, role, reason, sum(n) FROM tally
+		WHERE who = ? AND `+tallyRows+` AND month >= ? AND month < ?`, c.who, firstMonth, endMonth)
+
+	for _, partial := range partialMonths {
+		if from, to := partial[0], partial[1]; from < to && err == nil {
+			var more []roleCount
+			more, err = c.sum(ctx, `SELECT `+initiativeColumn+`, ?, role, reason, count(*) FROM ledger
+				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, tables.MonthNumber(from), c.who, from, to)
+			counts = slices.Concat(counts, more) // append would change the cached slice
 		}
 	}
 
-	if st.to < farFuture {
-		after = max(monthNumber(st.to), first)
-	}
+	return counts, err
+}
 
-	initiative, month, rows := "''", "0", " AND initiative <> ''"
-	if apart.initiative {
-		initiative = "initiative"
-	} else if !st.filtered {
-		rows = " AND initiative = ''"
-	}
+// sum completes a query for the columns of roleCount with the filter and the grouping, and runs it.
+func (c *countQuery) sum(ctx context.Context, query string, args ...any) ([]roleCount, error) {
+	filter, filterArgs := c.filter()
+	query, args = query+filter+" GROUP BY 1, 2, 3, 4", append(args, filterArgs...)
 
-	if apart.month {
-		month = "month"
-	}
+	return store.Cached(c.ws, query+fmt.Sprint(args...), func() ([]roleCount, error) {
+		var row roleCount
+		return tables.Select(ctx, c.ws.DB, tables.SQL("count roles", query, args...), &row, &row.initiative, &row.month,
+			&row.Role, &row.Reason, &row.N)
+	})
+}
 
-	all, err := v.sums(ctx, ws, st, `SELECT `+initiative+`, `+month+`, role, reason, sum(n) FROM tally WHERE who = ?`+rows+` AND month >= ? AND month < ?`, st.who, first, after)
-	if err != nil {
-		return nil, err
-	}
-
-	edge := func(from, to int64) error {
-		if from >= to {
-			return nil
-		}
-		more, err := v.sums(
-			ctx, ws, st,
-			`SELECT `+initiative+`, ?, role, reason, count(*) FROM ledger WHERE who = ? AND closed_at >= ? AND closed_at < ?`,
-			monthNumber(from), st.who, from, to,
-		)
-		all = slices.Concat(all, more) // sums are shared
-		return err
-	}
-
-	if st.from > 0 {
-		if err := edge(st.from, min(st.to, monthStart(first))); err != nil {
-			return nil, err
+// filter returns the SQL conditions for initiatives and kind of session, each with a leading AND.
+func (c *countQuery) filter() (conditions string, args []any) {
+	if c.filtered {
+		conditions = " AND initiative IN (" + tables.Repeat("?", len(c.initiatives)) + ")"
+		for _, id := range c.initiatives {
+			args = append(args, id)
 		}
 	}
-
-	if st.to < farFuture {
-		err = edge(max(st.from, monthStart(after)), st.to)
+	if c.sessionKind != 0 {
+		conditions, args = conditions+" AND kind = ?", append(args, c.sessionKind)
 	}
 
-	return all, err
+	return conditions, args
 }
 
-func (v *Views) sums(ctx context.Context, ws string, st countQuery, query string, args ...any) ([]counted, error) {
-	more, plus := st.among()
-	query, args = query+more+" GROUP BY 1, 2, 3, 4", append(args, plus...)
-	return cached(v, ws, query+fmt.Sprint(args...), func() ([]counted, error) { return v.countRows(ctx, ws, query, args) })
+func (c roleCount) quarter() string {
+	return evidence.Quarter(time.UnixMilli(tables.MonthStart(c.month)).UTC())
 }
 
-func (v *Views) countRows(ctx context.Context, ws, query string, args []any) ([]counted, error) {
-	rows, err := v.read(ws).QueryContext(ctx, query, args...)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }()
-
-	var all []counted
-	for rows.Next() {
-		var c counted
-		if err := rows.Scan(&c.initiative, &c.month, &c.Role, &c.Reason, &c.N); err != nil {
-			return nil, err
-		}
-		all = append(all, c)
-	}
-
-	return all, rows.Err()
-}
-
-// among returns the SQL conditions for initiatives and kind of session.
-func (st *countQuery) among() (string, []any) {
-	where, args := "", []any(nil)
-	if st.filtered {
-		where = " AND initiative IN (?" + strings.Repeat(", ?", len(st.initiatives)-1) + ")"
-		for _, i := range st.initiatives {
-			args = append(args, i)
-		}
-	}
-
-	if st.kind != 0 {
-		where, args = where+" AND kind = ?", append(args, st.kind)
-	}
-
-	return where, args
-}
-
-// aggregateKey returns the key of the aggregate that a count belongs to.
-func (c *counted) aggregateKey(level evidence.Level, ws string) string {
-	switch level {
-	case evidence.ByInitiative:
-		return ws + "/" + c.initiative
-	case evidence.ByQuarter:
-		return ws + "/" + evidence.Quarter(time.UnixMilli(monthStart(c.month)).UTC())
-	}
-	return ws
-}
-
-// fromCounts aggregates one department at a level from the counts. examples adds the best and the worst decision, which
-// only rows within a department show. ok is false if the counts cannot answer.
-func (v *Views) fromCounts(
-	ctx context.Context, s *evidenceQuery, d department, level evidence.Level, least int, examples bool,
-) (all []evidence.Aggregate, ok bool, err error) {
-	if level != evidence.ByWorkspace && level != evidence.ByInitiative && level != evidence.ByQuarter {
+// aggregateCounts aggregates one department from the counts. ok is false if they cannot answer.
+func (s *selection) aggregateCounts(
+	ctx context.Context, d department, how aggregation,
+) (totals []evidence.Aggregate, ok bool, err error) {
+	groupBy := grouping{initiative: how.level == evidence.ByInitiative, month: how.level == evidence.ByQuarter}
+	if how.level != evidence.ByWorkspace && !groupBy.initiative && !groupBy.month {
 		return nil, false, nil
 	}
 
-	st, ok, err := v.countQueryFor(ctx, s, d)
-	if err != nil || !ok {
+	query, err := s.countQuery(ctx, d)
+	if query == nil {
 		return nil, false, err
 	}
 
-	counts, err := v.count(ctx, d.workspace, st, grouping{
-		initiative: level == evidence.ByInitiative, month: level == evidence.ByQuarter,
-	})
+	counts, err := query.count(ctx, groupBy)
 	if err != nil {
 		return nil, false, err
 	}
 
-	groups, months := map[string][]evidence.Tally{}, map[string][]int64{}
-	for _, c := range counts {
-		key := c.aggregateKey(level, d.workspace)
-		groups[key] = append(groups[key], c.Tally)
-		if !slices.Contains(months[key], c.month) {
-			months[key] = append(months[key], c.month)
+	tallies, months := map[string][]evidence.Tally{}, map[string][]int64{}
+	for _, count := range counts {
+		key := d.ID
+		if groupBy.initiative {
+			key += "/" + count.initiative
+		} else if groupBy.month {
+			key += "/" + count.quarter()
 		}
+		tallies[key], months[key] = append(tallies[key], count.Tally), append(months[key], count.month)
 	}
 
-	for _, key := range slices.Sorted(maps.Keys(groups)) {
-		a := evidence.OverTallies(key, groups[key], least)
-		if examples {
-			within := st
-			switch level {
-			case evidence.ByInitiative:
-				within.initiatives = []string{strings.TrimPrefix(key, d.workspace+"/")}
-			case evidence.ByQuarter:
-				within.from = max(st.from, monthStart(slices.Min(months[key])))
-				within.to = min(st.to, monthStart(slices.Max(months[key])+1))
+	for _, key := range slices.Sorted(maps.Keys(tallies)) {
+		total := evidence.OverTallies(key, tallies[key], how.minDecisions)
+		if how.withExamples {
+			narrowed := *query
+			if groupBy.initiative {
+				narrowed.initiatives = []string{strings.TrimPrefix(key, d.ID+"/")}
+			} else if groupBy.month {
+				narrowed.from = max(query.from, tables.MonthStart(slices.Min(months[key])))
+				narrowed.to = min(query.to, tables.MonthStart(slices.Max(months[key])+1))
 			}
 
-			latest, err := v.latestWith(ctx, d.workspace, within, a.Best, a.Worst)
+			latest, err := narrowed.latestDecisions(ctx, total.Best, total.Worst)
 			if err != nil {
 				return nil, false, err
 			}
-
-			a.BestDecision, a.WorstDecision = latest[a.Best], latest[a.Worst]
+			total.BestDecision, total.WorstDecision = latest[total.Best], latest[total.Worst]
 		}
-
-		all = append(all, a)
+		totals = append(totals, total)
 	}
 
-	return all, true, nil
+	return totals, true, nil
 }
 
-// latestWith returns the last closed decision with each of two roles, as workspace/id.
-func (v *Views) latestWith(
-	ctx context.Context, ws string, st countQuery, best, worst role.Role,
-) (map[role.Role]string, error) {
-	if best == "" || len(st.initiatives) == 0 {
+// latestDecisions returns the last closed decision with each of two roles, as workspace/id.
+func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role) (map[role.Role]string, error) {
+	if best == "" || len(c.initiatives) == 0 {
 		return nil, nil
 	}
 
-	kind, args := "", []any{st.who, st.from, st.to, string(best), string(worst)}
-	if st.kind != 0 {
-		kind, args = " AND ledger.kind = ?6", append(args, st.kind)
+	kindFilter, args := "", []any{c.who, c.from, c.to, string(best), string(worst)}
+	if c.sessionKind != 0 {
+		kindFilter, args = " AND ledger.kind = ?6", append(args, c.sessionKind)
+	}
+	for _, id := range c.initiatives {
+		args = append(args, id)
 	}
 
-	for _, i := range st.initiatives {
-		args = append(args, i)
-	}
+	return store.Cached(c.ws, fmt.Sprint("latest with ", kindFilter, args), func() (map[role.Role]string, error) {
+		// The query looks up each role in each initiative; a condition on all initiatives would scan.
+		query := tables.SQL("find example decisions", `SELECT x.role, a.key FROM (
+				SELECT r.column1 AS role, i.column1 AS initiative, (
+					SELECT closed_at FROM ledger INDEXED BY ledger_by_role WHERE who = ?1 AND initiative = i.column1
+						AND role = r.column1 AND closed_at >= ?2 AND closed_at < ?3`+kindFilter+`
+					ORDER BY closed_at DESC LIMIT 1) AS closed_at
+				FROM (VALUES (?4) UNION VALUES (?5)) r CROSS JOIN (VALUES `+tables.Repeat("(?)", len(c.initiatives))+`) i
+			) x JOIN ledger ON who = ?1 AND ledger.closed_at = x.closed_at AND ledger.role = x.role
+				AND ledger.initiative = x.initiative`+kindFilter+`
+			JOIN aggregate a ON a.id = decision ORDER BY ledger.closed_at DESC, decision`, args...)
 
-	return cached(v, ws, fmt.Sprint("latest with ", kind, args), func() (map[role.Role]string, error) {
-		return v.readLatest(ctx, ws, kind, len(st.initiatives), args)
+		latest := map[role.Role]string{}
+		var rowRole role.Role
+		var id string
+		return latest, query.Each(ctx, c.ws.DB, []any{&rowRole, &id}, func() error {
+			latest[rowRole] = cmp.Or(latest[rowRole], c.ws.ID+"/"+id)
+			return nil
+		})
 	})
 }
 
-// readLatest looks up each role in each of n initiatives; a condition on all initiatives would scan.
-func (v *Views) readLatest(
-	ctx context.Context, ws, kind string, n int, args []any,
-) (map[role.Role]string, error) {
-	latest := map[role.Role]string{}
-	rows, err := v.read(ws).QueryContext(ctx, `SELECT x.role, a.key FROM (
-			SELECT r.column1 AS role, i.column1 AS initiative, (
-				SELECT closed_at FROM ledger INDEXED BY ledger_by_role
-				WHERE who = ?1 AND initiative = i.column1 AND role = r.column1 AND closed_at >= ?2 AND closed_at < ?3`+kind+`
-				ORDER BY closed_at DESC LIMIT 1) AS closed_at
-			FROM (VALUES (?4) UNION VALUES (?5)) r CROSS JOIN (VALUES (?)`+strings.Repeat(", (?)", n-1)+`) i
-		) x JOIN ledger ON who = ?1 AND ledger.closed_at = x.closed_at AND ledger.role = x.role
-			AND ledger.initiative = x.initiative`+kind+`
-		JOIN aggregate a ON a.id = decision ORDER BY ledger.closed_at DESC, decision`, args...)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }()
-
-	for rows.Next() {
-		var of role.Role
-		var key string
-		if err := rows.Scan(&of, &key); err != nil {
-			return nil, err
-		}
-		if latest[of] == "" {
-			latest[of] = ws + "/" + key
-		}
-	}
-
-	return latest, rows.Err()
+// pagedDecision is a ledger row that may be on the requested page.
+type pagedDecision struct {
+	workspace, id   string
+	closedAt, rowID int64
+	evidence.Tally
 }
 
-// pageOf reads one page of decisions, the latest first, and the total number. ok is false if the counts cannot
-// answer.
-func (v *Views) pageOf(
-	ctx context.Context, s *evidenceQuery,
-) (rows []*apiv1.LedgerRow, decisions, total int, ok bool, err error) {
-	type place struct {
-		workspace    string
-		closedAt, id int64
-		key          string
-		evidence.Tally
-	}
-
-	var places []place
+// addPageFromCounts adds one page of decisions, the latest first, and their total numbers. If the counts cannot answer,
+// it adds nothing and returns false.
+func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleLedgerResponse) (ok bool, err error) {
+	var candidates []pagedDecision
+	var selected, matching int
 	for _, d := range s.departments {
-		st, ok, err := v.countQueryFor(ctx, s, d)
-		if err != nil || !ok {
-			return nil, 0, 0, false, err
+		query, err := s.countQuery(ctx, d)
+		if query == nil {
+			return false, err
 		}
 
-		counts, err := v.count(ctx, d.workspace, st, grouping{month: true})
+		counts, err := query.count(ctx, grouping{month: true})
 		if err != nil {
-			return nil, 0, 0, false, err
+			return false, err
 		}
 
-		before := 0 // decisions in later months, which OFFSET does not need to skip one by one
-		byMonth, wanted := map[int64]int{}, map[groupRole]bool{}
-		for _, c := range counts {
-			decisions += c.N
-			if s.countedAs(c.Role, !c.Reason.Excludes()) {
-				total += c.N
-				byMonth[c.month] += c.N
-				wanted[groupRole{c.Role, c.Reason}] = true
+		var matchingCounts []roleCount
+		for _, count := range counts {
+			selected += count.N
+			if s.matchesRole(count.Role, !count.Reason.Excludes()) {
+				matching += count.N
+				matchingCounts = append(matchingCounts, count)
 			}
 		}
 
-		if len(wanted) == 0 {
-			continue
-		}
-
-		if len(s.departments) == 1 {
-			for _, m := range slices.Backward(slices.Sorted(maps.Keys(byMonth))) {
-				if before+byMonth[m] > int(s.Skip) {
-					break
-				}
-				before += byMonth[m]
-				st.to = min(st.to, monthStart(m))
+		if len(matchingCounts) > 0 {
+			rows, err := s.readPage(ctx, *query, matchingCounts)
+			if err != nil {
+				return false, err
 			}
-		}
-
-		more, args := st.among()
-		if s.ListRoleLedgerRequest.Role != "" {
-			more += " AND (role, reason) IN (VALUES (?, ?)" + strings.Repeat(", (?, ?)", len(wanted)-1) + ")"
-			for x := range wanted {
-				args = append(args, string(x.role), string(x.reason))
-			}
-		}
-
-		args = append(append([]any{st.who, st.from, st.to}, args...), int(s.Skip)+int(s.Limit)-before, 0)
-		if len(s.departments) == 1 {
-			args[len(args)-2], args[len(args)-1] = int(s.Limit), int(s.Skip)-before
-		}
-
-		found, err := v.read(d.workspace).QueryContext(ctx, `SELECT l.closed_at, l.decision, a.key, l.role, l.reason
-			FROM (SELECT * FROM ledger WHERE who = ? AND closed_at >= ? AND closed_at < ?`+more+` ORDER BY closed_at DESC, decision LIMIT ? OFFSET ?) l JOIN aggregate a ON a.id = l.decision ORDER BY l.closed_at DESC, l.decision`, args...)
-		if err != nil {
-			return nil, 0, 0, false, err
-		}
-
-		for found.Next() {
-			p := place{workspace: d.workspace, Tally: evidence.Tally{N: 1}}
-			if err := found.Scan(&p.closedAt, &p.id, &p.key, &p.Role, &p.Reason); err != nil {
-				return nil, 0, 0, false, cmp.Or(err, found.Close())
-			}
-			places = append(places, p)
-		}
-
-		if err := cmp.Or(found.Err(), found.Close()); err != nil {
-			return nil, 0, 0, false, err
+			candidates = append(candidates, rows...)
 		}
 	}
-
-	slices.SortStableFunc(places, func(a, b place) int {
-		return cmp.Or(cmp.Compare(b.closedAt, a.closedAt), cmp.Compare(a.workspace, b.workspace), cmp.Compare(a.id, b.id))
-	})
 
 	if len(s.departments) > 1 {
-		places = places[min(int(s.Skip), len(places)):]
+		slices.SortStableFunc(candidates, func(a, b pagedDecision) int {
+			return cmp.Or(cmp.Compare(b.closedAt, a.closedAt), cmp.Compare(a.workspace, b.workspace),
+				cmp.Compare(a.rowID, b.rowID))
+		})
+		candidates = page(candidates, s.Skip, s.Limit)
 	}
 
-	for _, p := range places[:min(int(s.Limit), len(places))] {
-		a := evidence.OverTallies(p.workspace+"/"+p.key, []evidence.Tally{p.Tally}, 1)
-		if a.Best != "" {
-			a.BestDecision, a.WorstDecision = a.Key, a.Key
+	resp.Decisions, resp.Total = uint32(selected), uint32(matching)
+	for _, d := range candidates {
+		total := evidence.OverTallies(d.workspace+"/"+d.id, []evidence.Tally{d.Tally}, 1)
+		if total.Best != "" {
+			total.BestDecision, total.WorstDecision = total.Key, total.Key
 		}
-		rows = append(rows, row(a, false))
+		resp.Rows = append(resp.Rows, ledgerRow(total))
 	}
 
-	return rows, decisions, total, true, nil
+	return true, nil
 }
 
-// countsOf counts the decisions of one department, from the counts if possible, otherwise from the rows.
-func (v *Views) countsOf(ctx context.Context, s *evidenceQuery, d department, apart grouping) ([]counted, error) {
-	st, ok, err := v.countQueryFor(ctx, s, d)
-	if err != nil {
-		return nil, err
+// readPage reads the requested page of a single department; of several, each one's rows up to the end of the page.
+// counts are those that match the role filter, by month.
+func (s *selection) readPage(ctx context.Context, query countQuery, counts []roleCount) ([]pagedDecision, error) {
+	byMonth, roles := map[int64]int{}, map[tables.GroupRole]bool{}
+	for _, count := range counts {
+		byMonth[count.month] += count.N
+		roles[tables.GroupRole{Role: count.Role, Reason: count.Reason}] = true
 	}
 
-	if ok {
-		return v.count(ctx, d.workspace, st, apart)
+	limit, offset := int(s.Skip)+int(s.Limit), 0
+	if len(s.departments) == 1 {
+		// Whole months before the page are cut off, so that OFFSET does not skip their rows one by one.
+		limit, offset = int(s.Limit), int(s.Skip)
+		for _, month := range slices.Backward(slices.Sorted(maps.Keys(byMonth))) {
+			if byMonth[month] > offset {
+				break
+			}
+			offset -= byMonth[month]
+			query.to = min(query.to, tables.MonthStart(month))
+		}
 	}
 
-	lines, err := v.ledgerOf(ctx, s, d)
-	if err != nil {
-		return nil, err
+	filter, args := query.filter()
+	if s.Role != "" {
+		filter += " AND (role, reason) IN (VALUES " + tables.Repeat("(?, ?)", len(roles)) + ")"
+		for r := range roles {
+			args = append(args, string(r.Role), string(r.Reason))
+		}
 	}
 
-	all := make([]counted, len(lines))
-	for i, l := range lines {
-		all[i] = counted{l.Initiative, monthNumber(l.ClosedAt.UnixMilli()), evidence.Tally{
-			Role: l.Role, Reason: l.Reason, N: 1,
-		}}
-	}
+	statement := tables.SQL("read page of ledger", `SELECT l.closed_at, l.decision, a.key, l.role, l.reason
+		FROM (SELECT * FROM ledger WHERE who = ? AND closed_at >= ? AND closed_at < ?`+filter+`
+			ORDER BY closed_at DESC, decision LIMIT ? OFFSET ?) l
+		JOIN aggregate a ON a.id = l.decision ORDER BY l.closed_at DESC, l.decision`,
+		slices.Concat([]any{query.who, query.from, query.to}, args, []any{limit, offset})...)
+	row := pagedDecision{workspace: query.ws.ID, Tally: evidence.Tally{N: 1}}
 
-	return all, nil
+	return tables.Select(ctx, query.ws.DB, statement, &row, &row.closedAt, &row.rowID, &row.id, &row.Role, &row.Reason)
 }
 
-// talliesOf counts the decisions of one department by role and reason.
-func (v *Views) talliesOf(ctx context.Context, s *evidenceQuery, d department) ([]evidence.Tally, error) {
-	counts, err := v.countsOf(ctx, s, d, grouping{})
+// roleCounts counts the decisions of one department, from the counts if possible, otherwise from the ledger lines.
+func (s *selection) roleCounts(ctx context.Context, d department, groupBy grouping) ([]roleCount, error) {
+	query, err := s.countQuery(ctx, d)
 	if err != nil {
 		return nil, err
 	}
-
-	var all []evidence.Tally
-	for _, c := range counts {
-		all = append(all, c.Tally)
+	if query != nil {
+		return query.count(ctx, groupBy)
 	}
 
-	return evidence.Add(all), nil
+	lines, err := s.ledgerLines(ctx, d)
+	counts := make([]roleCount, len(lines))
+	for i, line := range lines {
+		tally := evidence.Tally{Role: line.Role, Reason: line.Reason, N: 1}
+		counts[i] = roleCount{line.Initiative, tables.MonthNumber(line.ClosedAt.UnixMilli()), tally}
+	}
+
+	return counts, err
+}
+
+// tallies counts the decisions of one department by role and reason.
+func (s *selection) tallies(ctx context.Context, d department) ([]evidence.Tally, error) {
+	counts, err := s.roleCounts(ctx, d, grouping{})
+	var tallies []evidence.Tally
+	for _, count := range counts {
+		tallies = append(tallies, count.Tally)
+	}
+
+	return evidence.Add(tallies), err
 }

@@ -1,7 +1,6 @@
-package views
+package evaluation
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -13,21 +12,22 @@ import (
 	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/viewstest"
 )
 
 // Counts and rows give the same results for every request and period.
 func TestCountsMatchLedgerRows(t *testing.T) {
 	t.Parallel()
 
-	h := departments(t)
-	ctx, round, answered := context.Background(), 0, 0
+	server := viewstest.Departments(t, features...)
+	queries, ctx, round, comparedLines := New(server.Store, nil), t.Context(), 0, 0
 
 	rapid.Check(t, func(t *rapid.T) {
 		round++
 		ws := rapid.SampledFrom([]string{"dsm-a", "dsm-b", "dsm-c", "dsm-d", "random"}).Draw(t, "workspace")
 		if ws == "random" {
 			ws = fmt.Sprintf("random-%d", round)
-			record(t, h.log, ws)
+			viewstest.RecordRandom(t, server.Log, ws)
 		}
 
 		moment := func(name string) *timestamppb.Timestamp {
@@ -37,24 +37,24 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 			return nil
 		}
 
-		q := &apiv1.ListRoleLedgerRequest{Workspace: ws, Initiative: rapid.SampledFrom([]string{"", "", "", "i", "csm", "nowhere"}).Draw(t, "initiative"),
+		req := &apiv1.ListRoleLedgerRequest{Workspace: ws, Initiative: rapid.SampledFrom([]string{"", "", "", "i", "csm", "nowhere"}).Draw(t, "initiative"),
 			Scope: eventv1.Scope(rapid.SampledFrom([]int32{0, 0, 0, 1}).Draw(t, "scope")), Kind: eventv1.SessionKind(rapid.SampledFrom([]int32{0, 0, 0, 1, 4}).Draw(t, "kind")),
 			Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: rapid.Uint32Range(1, 4).Draw(t, "limit"), Skip: rapid.Uint32Range(0, 3).Draw(t, "skip"), Role: rapid.SampledFrom([]string{"", "", "decisive", "other", "counted", "left_out"}).Draw(t, "role"),
 			Period: &apiv1.EvidencePeriod{CaughtUp: true, From: moment("from"), To: moment("to"), AsOf: moment("as of"), Who: rapid.SampledFrom([]string{evidence.Strict, evidence.Broad, "constituency:professional"}).Draw(t, "who")}}
 
-		s, err := h.views.newEvidenceQuery(ctx, q)
+		s, err := queries.newSelection(ctx, server.Store.Current(), req)
 		if err != nil {
 			t.Fatal(err)
 		}
 
 		d := s.departments[0]
-		lines, err := h.views.ledgerOf(ctx, s, d)
+		lines, err := s.ledgerLines(ctx, d)
 		if err != nil {
 			t.Fatal(err)
 		}
 
 		for _, level := range []evidence.Level{evidence.ByWorkspace, evidence.ByInitiative, evidence.ByQuarter} {
-			got, ok, err := h.views.fromCounts(ctx, s, d, level, 0, true)
+			got, ok, err := s.aggregateCounts(ctx, d, aggregation{level: level, withExamples: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -69,51 +69,47 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 			}
 
 			if a, b := fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want); a != b {
-				t.Fatalf("%v by %s\n got %s\nwant %s", q, level, a, b)
+				t.Fatalf("%v by %s\n got %s\nwant %s", req, level, a, b)
 			}
 		}
 
-		answered += len(lines)
-		tallies, err := h.views.talliesOf(ctx, s, d)
+		comparedLines += len(lines)
+		tallies, err := s.tallies(ctx, d)
 		if err != nil || fmt.Sprint(tallies) != fmt.Sprint(evidence.Tallies(lines)) {
-			t.Fatalf("%v of %v, %v", tallies, lines, err)
+			t.Fatalf("tallies: got %v and error %v, want %v", tallies, err, evidence.Tallies(lines))
 		}
 
-		rows, decisions, total, ok, err := h.views.pageOf(ctx, s)
-		if err != nil || !ok {
-			t.Fatalf("%v, %v", ok, err)
+		resp := &apiv1.ListRoleLedgerResponse{}
+		if ok, err := s.addPageFromCounts(ctx, resp); err != nil || !ok || int(resp.Decisions) != len(lines) {
+			t.Fatalf("page from counts: got %d decisions, ok %v and error %v, want %d", resp.Decisions, ok, err, len(lines))
 		}
 
-		if decisions != len(lines) {
-			t.Fatalf("%d decisions of %d", decisions, len(lines))
-		}
-
-		lines = slices.DeleteFunc(lines, func(l evidence.Line) bool {
-			left := l.Reason.Excludes()
-			return !map[string]bool{"": true, "counted": !left, "left_out": left, string(l.Role): !left}[q.Role]
+		lines = slices.DeleteFunc(lines, func(line evidence.Line) bool {
+			leftOut := line.Reason.Excludes()
+			return !map[string]bool{"": true, "counted": !leftOut, "left_out": leftOut, string(line.Role): !leftOut}[req.Role]
 		})
 
-		if total != len(lines) {
-			t.Fatalf("%d rows of %d", total, len(lines))
+		if int(resp.Total) != len(lines) {
+			t.Fatalf("total of matching rows: got %d, want %d", resp.Total, len(lines))
 		}
 
 		slices.SortStableFunc(lines, func(a, b evidence.Line) int { return b.ClosedAt.Compare(a.ClosedAt) })
-		lines = lines[min(int(q.Skip), len(lines)):]
+		lines = lines[min(int(req.Skip), len(lines)):]
 		var got, want []string
-		for _, r := range rows {
+		for _, r := range resp.Rows {
 			got = append(got, r.Key+" "+r.Role)
 		}
 
-		for _, l := range lines[:min(int(q.Limit), len(lines))] {
-			want = append(want, l.Workspace+"/"+l.Decision+" "+string(l.Role))
+		for _, line := range lines[:min(int(req.Limit), len(lines))] {
+			want = append(want, line.Workspace+"/"+line.Decision+" "+string(line.Role))
 		}
 
 		if !slices.Equal(got, want) {
-			t.Fatalf("%v\n got %q\nwant %q", q, got, want)
+			t.Fatalf("%v\n got %q\nwant %q", req, got, want)
 		}
 	})
 
-	if answered == 0 {
-		t.Error("no question was about any decision: the test proves nothing")
+	if comparedLines == 0 {
+		t.Error("no request selected a decision, want some that do")
 	}
 }

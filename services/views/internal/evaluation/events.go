@@ -1,19 +1,23 @@
-package views
+package evaluation
 
 import (
 	"cmp"
 	"context"
 	"database/sql"
+	"maps"
 	"slices"
-	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
 // The event log for research: the history of items and decisions. It leaves out all actions of individuals, not only
@@ -28,152 +32,213 @@ const sessionOpened, sessionClosed, actRecorded = "session_opened", "session_clo
 var groupEvents = []string{
 	"item_proposed", "item_admitted", "item_refused", "item_withdrawn",
 	"session_prepared", sessionOpened, sessionClosed, "session_called_off", "session_reopened",
-	"decision_posed", "charter_written", "standing_rule_applied", "voting_opened", "round_begun", "proposal_amended", "voting_stopped", "voting_resumed", "voting_cancelled",
-	"consensus_claimed", "tally_reported", "voting_closed", actRecorded, "minutes_contested", "dispute_settled",
+	"decision_posed", "charter_written", "standing_rule_applied", "voting_opened", "round_begun", "proposal_amended",
+	"voting_stopped", "voting_resumed", "voting_cancelled", "consensus_claimed", "tally_reported", "voting_closed",
+	actRecorded, "minutes_contested", "dispute_settled",
 }
 
 // Events that replace earlier ones of the same decision or session.
-const (
-	decisionCorrected, decisionStruck = "decision_corrected", "decision_struck"
-	sessionCorrected                  = "session_corrected"
-)
+const decisionCorrected, decisionStruck, sessionCorrected = "decision_corrected", "decision_struck", "session_corrected"
 
-// listEvents answers ListEvents.
-func (v *Views) listEvents(ctx context.Context, q *apiv1.ListEventsRequest) (*apiv1.ListEventsResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, 0, q.Period.GetCaughtUp()); err != nil {
-		return nil, err
-	}
-
-	asOf := v.clock().UTC()
-	if at := q.Period.GetAsOf(); at != nil {
-		asOf = at.AsTime()
-	}
-
-	within := func(at time.Time) bool {
-		return !at.After(asOf) && (q.Period.GetFrom() == nil || !at.Before(q.Period.From.AsTime())) && (q.Period.GetTo() == nil || at.Before(q.Period.To.AsTime()))
-	}
-
-	subjects, err := v.eventSubjects(ctx, q.Workspace, q.Initiative)
-	if err != nil {
-		return nil, err
-	}
-
-	rows, err := v.read(q.Workspace).QueryContext(ctx, `SELECT aggregate, seq, body FROM record
-		WHERE ?1 = '' OR aggregate IN (SELECT id FROM aggregate WHERE key > ?1 || ':' AND key < ?1 || ';')
-		ORDER BY aggregate, seq`, q.Initiative)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }()
-
-	var all, own []*apiv1.EventView // own are those of one aggregate
-	var last int64
-	for rows.Next() {
-		var id int64
-		var seq uint64
-
-		var body sql.RawBytes
-		if err := rows.Scan(&id, &seq, &body); err != nil {
-			return nil, err
-		}
-		if id != last {
-			all, own, last = append(all, own...), nil, id
-		}
-
-		of := subjects[id]
-		if of == nil {
-			continue
-		}
-
-		recordedAt, events, err := outline(body)
-		if err != nil {
-			return nil, err
-		}
-
-		add := func(name string, at *timestamppb.Timestamp, act eventv1.ActKind) {
-			if at != nil && within(at.AsTime()) {
-				own = append(own, &apiv1.EventView{Name: name, Act: act, Initiative: of.Initiative, Item: of.Item,
-					Decision: of.Decision, Session: of.Session, OccurredAt: at, RecordedAt: recordedAt, Sequence: seq})
-			}
-		}
-
-		for _, e := range events {
-			switch e.name {
-			case decisionCorrected, decisionStruck:
-				own = nil // the correction replaces the earlier events
-			case sessionCorrected:
-				x := &eventv1.SessionCorrected{}
-				if err := proto.Unmarshal(e.content, x); err != nil {
-					return nil, err
-				}
-				own = slices.DeleteFunc(own, func(s *apiv1.EventView) bool {
-					return s.Name == sessionOpened || s.Name == sessionClosed
-				})
-				add(sessionOpened, x.OpenedAt, 0)
-				add(sessionClosed, x.ClosedAt, 0)
-			case actRecorded:
-				x := &eventv1.ActRecorded{}
-				if err := proto.Unmarshal(e.content, x); err != nil {
-					return nil, err
-				}
-				add(e.name, e.occurredAt, x.Kind)
-			default:
-				add(e.name, e.occurredAt, 0)
-			}
-		}
-	}
-
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-
-	all = slices.DeleteFunc(append(all, own...), func(s *apiv1.EventView) bool { return s.Sequence <= q.After })
-	slices.SortStableFunc(all, func(a, b *apiv1.EventView) int { return cmp.Compare(a.Sequence, b.Sequence) })
-	out := &apiv1.ListEventsResponse{AsOf: timestamppb.New(asOf), KnownAt: v.knownAt(), Events: all}
-	if len(all) > maxEvents {
-		end := maxEvents
-		for end > 1 && all[end-1].Sequence == all[end].Sequence { // keep the events of one commit together
-			end--
-		}
-		out.Events, out.More = all[:end], true
-	}
-
-	return out, nil
+func eventsFreshness(req *apiv1.ListEventsRequest) store.Freshness {
+	return store.Freshness{CaughtUp: req.Period.GetCaughtUp()}
 }
 
-// eventSubjects returns what the events of each item, session and decision belong to, by the number of the aggregate.
-func (v *Views) eventSubjects(ctx context.Context, ws, initiative string) (map[int64]*apiv1.EventView, error) {
-	rows, err := v.read(ws).QueryContext(ctx, `SELECT a.id, a.kind, a.key, coalesce(i.key, '') FROM aggregate a
-		LEFT JOIN decision d ON d.aggregate = a.id LEFT JOIN aggregate i ON i.id = d.item
-		WHERE a.kind IN ('item', 'session', 'decision') AND (?1 = '' OR a.key > ?1 || ':' AND a.key < ?1 || ';')`, initiative)
+func listEvents(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListEventsRequest,
+) (*apiv1.ListEventsResponse, error) {
+	asOf, from, to := ws.Reader.AsOf(req.Period.GetAsOf()), req.Period.GetFrom(), req.Period.GetTo()
+	events, err := readEvents(ctx, ws, req.Initiative)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = rows.Close() }()
 
-	all := map[int64]*apiv1.EventView{}
-	for rows.Next() {
-		var id int64
-		var key aggregate.Key
+	events = slices.DeleteFunc(events, func(event *apiv1.EventView) bool {
+		t := event.OccurredAt.AsTime()
+		inPeriod := !t.After(asOf) && (from == nil || !t.Before(from.AsTime())) && (to == nil || t.Before(to.AsTime()))
+		return !inPeriod || event.Sequence <= req.After
+	})
+	slices.SortStableFunc(events, func(a, b *apiv1.EventView) int { return cmp.Compare(a.Sequence, b.Sequence) })
 
-		of := &apiv1.EventView{}
-		if err := rows.Scan(&id, &key.Kind, &key.ID, &of.Item); err != nil {
-			return nil, err
+	resp := &apiv1.ListEventsResponse{AsOf: timestamppb.New(asOf), KnownAt: ws.Reader.KnownAt(), Events: events}
+	if len(events) > maxEvents {
+		end := maxEvents
+		for end > 1 && events[end-1].Sequence == events[end].Sequence { // keep the events of one commit together
+			end--
 		}
-
-		home, _ := key.InitiativeKey()
-		switch of.Initiative = home.ID; key.Kind {
-		case aggregate.Item:
-			of.Item = key.ID
-		case aggregate.Session:
-			of.Session = key.ID
-		case aggregate.Decision:
-			of.Decision = key.ID
-			_, of.Session, _ = decision.Split(key.ID)
-		}
-
-		all[id] = of
+		resp.Events, resp.More = events[:end], true
 	}
 
-	return all, rows.Err()
+	return resp, nil
+}
+
+// readEvents returns the events of one initiative, or of all for "", aggregate by aggregate.
+func readEvents(ctx context.Context, ws *store.Workspace, initiativeID string) (events []*apiv1.EventView, err error) {
+	subjects, err := readSubjects(ctx, ws, initiativeID)
+	if err != nil {
+		return nil, err
+	}
+
+	query := tables.SQL("read events", `SELECT aggregate, seq, body FROM record
+		WHERE ?1 = '' OR aggregate IN (SELECT id FROM aggregate WHERE key > ?1 || ':' AND key < ?1 || ';')
+		ORDER BY aggregate, seq`, initiativeID)
+	var rowID int64
+	var seq uint64
+	var body sql.RawBytes
+	err = query.Each(ctx, ws.DB, []any{&rowID, &seq, &body}, func() error {
+		if subject := subjects[rowID]; subject != nil {
+			return subject.addCommit(seq, body)
+		}
+		return nil
+	})
+
+	for _, rowID := range slices.Sorted(maps.Keys(subjects)) {
+		events = append(events, subjects[rowID].events...)
+	}
+
+	return events, err
+}
+
+// eventSubject is an item, a session or a decision, with its events so far.
+type eventSubject struct {
+	initiative, item, session, decision string
+	events                              []*apiv1.EventView
+}
+
+func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
+	recordedAt, outlines, err := outlineCommit(commit)
+	if err != nil {
+		return err
+	}
+
+	add := func(name string, occurredAt *timestamppb.Timestamp, act eventv1.ActKind) {
+		if occurredAt != nil {
+			s.events = append(s.events, &apiv1.EventView{
+				Name: name, Act: act, OccurredAt: occurredAt, RecordedAt: recordedAt, Sequence: seq,
+				Initiative: s.initiative, Item: s.item, Session: s.session, Decision: s.decision,
+			})
+		}
+	}
+
+	for _, event := range outlines {
+		switch event.name {
+		case decisionCorrected, decisionStruck:
+			s.events = nil
+		case sessionCorrected:
+			correction := &eventv1.SessionCorrected{}
+			if err := proto.Unmarshal(event.content, correction); err != nil {
+				return err
+			}
+			s.events = slices.DeleteFunc(s.events, func(e *apiv1.EventView) bool {
+				return e.Name == sessionOpened || e.Name == sessionClosed
+			})
+			add(sessionOpened, correction.OpenedAt, 0)
+			add(sessionClosed, correction.ClosedAt, 0)
+		case actRecorded:
+			act := &eventv1.ActRecorded{}
+			if err := proto.Unmarshal(event.content, act); err != nil {
+				return err
+			}
+			add(event.name, event.occurredAt, act.Kind)
+		default:
+			add(event.name, event.occurredAt, 0)
+		}
+	}
+
+	return nil
+}
+
+// readSubjects returns the items, sessions and decisions by row id.
+func readSubjects(ctx context.Context, ws *store.Workspace, initiativeID string) (map[int64]*eventSubject, error) {
+	query := tables.SQL("list subjects of events", `SELECT a.id, a.kind, a.key, coalesce(i.key, '') FROM aggregate a
+		LEFT JOIN decision d ON d.aggregate = a.id LEFT JOIN aggregate i ON i.id = d.item
+		WHERE a.kind IN ('item', 'session', 'decision') AND (?1 = '' OR a.key > ?1 || ':' AND a.key < ?1 || ';')`,
+		initiativeID)
+
+	subjects := map[int64]*eventSubject{}
+	var rowID int64
+	var key aggregate.Key
+	var itemID string
+	return subjects, query.Each(ctx, ws.DB, []any{&rowID, &key.Kind, &key.ID, &itemID}, func() error {
+		subject := &eventSubject{initiative: tables.InitiativeID(key.ID), item: itemID}
+		switch key.Kind {
+		case aggregate.Item:
+			subject.item = key.ID
+		case aggregate.Session:
+			subject.session = key.ID
+		case aggregate.Decision:
+			subject.decision = key.ID
+			_, subject.session, _ = decision.Split(key.ID)
+		}
+		subjects[rowID] = subject
+		return nil
+	})
+}
+
+// The outline of a commit: its time, and the names and times of its events. Most commits record what one person did, so
+// decoding the whole log to list the events of groups would take three times as long.
+
+// eventOutline is an event whose content is still encoded.
+type eventOutline struct {
+	name       string
+	occurredAt *timestamppb.Timestamp
+	content    []byte // shares the memory of the commit
+}
+
+// outlinedEvents are the names of the events in outlines, by field number: those of the group, and corrections of them.
+var outlinedEvents = func() map[protowire.Number]string {
+	names := map[protowire.Number]string{}
+	for _, name := range append([]string{decisionCorrected, decisionStruck, sessionCorrected}, groupEvents...) {
+		names[tables.FieldNumber(&eventv1.Event{}, protoreflect.Name(name))] = name
+	}
+	return names
+}()
+
+var (
+	recordedAtField = tables.FieldNumber(&eventv1.Commit{}, "recorded_at")
+	eventsField     = tables.FieldNumber(&eventv1.Commit{}, "events")
+	occurredAtField = tables.FieldNumber(&eventv1.Event{}, "occurred_at")
+)
+
+// outlineCommit returns the outlinedEvents of an encoded commit. recordedAt is nil if there are none.
+func outlineCommit(commit []byte) (recordedAt *timestamppb.Timestamp, events []eventOutline, err error) {
+	var encodedTime []byte
+	err = tables.EachField(commit, func(number protowire.Number, content []byte) error {
+		switch number {
+		case recordedAtField:
+			encodedTime = content
+		case eventsField:
+			event, err := outlineEvent(content)
+			if event.name != "" {
+				events = append(events, event)
+			}
+			return err
+		}
+		return nil
+	})
+	if err != nil || len(events) == 0 {
+		return nil, nil, err
+	}
+
+	recordedAt = &timestamppb.Timestamp{}
+	return recordedAt, events, proto.Unmarshal(encodedTime, recordedAt)
+}
+
+// outlineEvent returns an outline without a name for an event that is not among outlinedEvents.
+func outlineEvent(encoded []byte) (event eventOutline, err error) {
+	var encodedTime []byte
+	err = tables.EachField(encoded, func(number protowire.Number, content []byte) error {
+		if number == occurredAtField {
+			encodedTime = content
+		} else if name := outlinedEvents[number]; name != "" {
+			event.name, event.content = name, content
+		}
+		return nil
+	})
+	if err != nil || event.name == "" {
+		return event, err
+	}
+
+	event.occurredAt = &timestamppb.Timestamp{}
+	return event, proto.Unmarshal(encodedTime, event.occurredAt)
 }

@@ -1,10 +1,10 @@
-package views
+package evaluation
 
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,499 +13,387 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/territory"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
 // The role ledger: the stored roles of one group, filtered in the tables and aggregated by package evidence.
 
-// evidenceQuery is the selection of an evaluator's request. The ledger request has all filters; Table 3, findings and
-// figures use some of them.
-type evidenceQuery struct {
-	*apiv1.ListRoleLedgerRequest
-	who            string
-	asOf, from, to time.Time
-	departments    []department
-}
-
-// department is a workspace and its region.
-type department struct {
-	workspace string
-	region    string
-}
-
-// visibleReading returns a department's reading as this request may see it. quarters is true if the response never
-// splits a quarter. If it does, or if it covers only part of the department, evaluators do not get figures based on
-// ballots, because the missing part could be computed by comparison with another response.
-func (s *evidenceQuery) visibleReading(r *evidence.Reading, quarters bool) *evidence.Reading {
-	part := s.Initiative != "" || s.Session != "" || s.Scope != 0 || s.Area != 0 || s.Stage != 0 || s.Kind != 0 ||
-		s.Period.GetKnownAt() != nil
-	switch {
-	case !s.Period.GetForEvaluators():
-		return r
-	case part || !quarters:
-		return r.ForEvaluators(s.from, s.to, time.Time{})
-	}
-
-	return r.ForEvaluators(s.from, s.to, s.asOf)
-}
-
-// newEvidenceQuery waits for the views and selects the workspaces of a request.
-func (v *Views) newEvidenceQuery(ctx context.Context, q *apiv1.ListRoleLedgerRequest) (*evidenceQuery, error) {
-	f := q.Period
-	if f == nil {
-		f = &apiv1.EvidencePeriod{}
-	}
-
-	s := &evidenceQuery{ListRoleLedgerRequest: q, who: cmp.Or(f.Who, evidence.Strict), asOf: v.clock().UTC()}
-	if !role.IsGroup(s.who) {
-		return nil, decider.Refuse("evidence/groups-only")
-	}
-	if f.AsOf != nil {
-		s.asOf = f.AsOf.AsTime()
-	}
-	if f.From != nil {
-		s.from = f.From.AsTime()
-	}
-	if f.To != nil {
-		s.to = f.To.AsTime()
-	}
-
-	workspaces, err := v.ready(ctx, q.Workspace, 0, f.CaughtUp)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, ws := range f.Departments {
-		if !slices.Contains(workspaces, ws) && !v.foundedLater(ws) {
-			return nil, decider.Refuse("workspace/unknown", "workspace", ws)
-		}
-	}
-
-	var regions []string
-	for _, written := range f.Regions {
-		r, known := territory.Find(written)
-		if !known {
-			return nil, decider.Refuse("territory/unknown-region", "region", written)
-		}
-		regions = append(regions, r.Code)
-	}
-
-	for _, ws := range workspaces {
-		if len(f.Departments) > 0 && !slices.Contains(f.Departments, ws) {
-			continue
-		}
-
-		a, err := cached(v, ws, "workspace", func() (*aggregate.Aggregate, error) {
-			return v.foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Workspace, ID: ws}, nil)
-		})
-		if err != nil {
-			return nil, err
-		}
-
-		if a == nil {
-			continue // its log exists, but the first commit failed
-		}
-
-		place := a.Workspace.At(s.placedAt())
-		if place.Closed && !place.From.After(s.from) && q.Workspace == "" && !s.from.IsZero() {
-			continue // it closed before the period began
-		}
-
-		if q.Workspace == "" && a.Workspace.FoundedAt().After(s.placedAt()) {
-			if met, err := v.metBy(ctx, ws, s.placedAt()); err != nil {
-				return nil, err
-			} else if !met {
-				continue // it did not exist then; one with older minutes counts
-			}
-		}
-
-		r, _ := territory.Find(place.Region)
-		if len(regions) > 0 && !slices.Contains(regions, r.Code) && (r.Within == "" || !slices.Contains(regions, r.Within)) {
-			continue
-		}
-
-		s.departments = append(s.departments, department{ws, place.Region})
-	}
-
-	slices.SortFunc(s.departments, func(a, b department) int { return cmp.Compare(a.workspace, b.workspace) })
-	return s, nil
-}
-
-// metBy reports whether a session of a department began by a moment.
-func (v *Views) metBy(ctx context.Context, ws string, at time.Time) (bool, error) {
-	return cached(v, ws, fmt.Sprint("met by ", at.UnixMilli()), func() (met bool, err error) {
-		err = v.read(ws).QueryRowContext(
-			ctx, `SELECT EXISTS (SELECT 1 FROM facet WHERE opened_at BETWEEN 1 AND ?)`, at.UnixMilli(),
-		).Scan(&met)
-		return met, err
-	})
-}
-
-// placedAt is the moment that decides to which region a department belongs: the last one of the period.
-func (s *evidenceQuery) placedAt() time.Time {
-	if !s.to.IsZero() && s.to.Before(s.asOf) {
-		return s.to.Add(-time.Millisecond)
-	}
-	return s.asOf
-}
-
-// foundedLater reports whether a workspace exists today, but did not at the time of the state that is queried.
-func (v *Views) foundedLater(ws string) bool { return v.present != nil && v.present.runner(ws) != nil }
-
-// where returns the filter as an SQL condition on decision d, its session f and its initiative g.
-func (s *evidenceQuery) where() (string, []any) {
-	where, args := []string{"d.phase = ?", "d.closed_at <= ?"}, []any{int(decision.Closed), s.asOf.UnixMilli()}
-	add := func(on bool, condition string, value any) {
-		if on {
-			where, args = append(where, condition), append(args, value)
-		}
-	}
-
-	add(s.Initiative != "", "d.initiative = ?", s.Initiative)
-	add(s.Session != "", "d.session = ?", s.Session)
-	add(!s.from.IsZero(), "d.closed_at >= ?", s.from.UnixMilli())
-	add(!s.to.IsZero(), "d.closed_at < ?", s.to.UnixMilli())
-	add(s.Scope != 0, "g.scope = ?", int32(s.Scope))
-	add(s.Area != 0, "g.area = ?", int32(s.Area))
-	add(s.Stage != 0, "g.stage = ?", int32(s.Stage))
-	add(s.Kind != 0, "f.kind = ?", int32(s.Kind))
-
-	return strings.Join(where, " AND "), args
-}
-
-// ledgerOf reads the rows of one department that aggregates need: decision, time, role and reason. It judges a
-// decision again if its stored role uses events after the requested instant.
-func (v *Views) ledgerOf(ctx context.Context, s *evidenceQuery, d department) ([]evidence.Line, error) {
-	where, args := s.where()
-	facets := ""
-	if s.Scope != 0 || s.Area != 0 || s.Stage != 0 {
-		facets += " LEFT JOIN facet g ON g.key = d.initiative"
-	}
-	if s.Kind != 0 {
-		facets += " LEFT JOIN facet f ON f.key = d.session"
-	}
-
-	rows, err := v.read(d.workspace).QueryContext(ctx, `SELECT d.initiative, d.session, d.own, d.closed_at, d.last_at, d.aggregate, r.role, r.reason
-		FROM decision d JOIN ledger r ON r.who = ? AND r.closed_at = d.closed_at AND r.decision = d.aggregate`+facets+` WHERE `+where+` ORDER BY d.closed_at, d.first_seq`, append([]any{s.who}, args...)...)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }()
-
-	var lines []evidence.Line
-	var again []outdatedRow
-	for rows.Next() {
-		l := evidence.Line{Workspace: d.workspace, Region: d.region, Who: s.who}
-		var own string
-
-		var closedAt, lastAt, id int64
-		if err := rows.Scan(&l.Initiative, &l.Session, &own, &closedAt, &lastAt, &id, &l.Role, &l.Reason); err != nil {
-			return nil, err
-		}
-
-		l.Decision, l.ClosedAt = l.Session+":"+own, time.UnixMilli(closedAt).UTC()
-		if lastAt > s.asOf.UnixMilli() {
-			again = append(again, outdatedRow{len(lines), id})
-		}
-
-		lines = append(lines, l)
-	}
-
-	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
-		return nil, err
-	}
-
-	return v.judgeAgain(ctx, s, d, lines, again)
-}
-
-// levels are those within one department; all other levels combine departments.
-var levels = map[apiv1.LedgerLevel]evidence.Level{
-	apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED: evidence.ByWorkspace, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE: evidence.ByWorkspace,
-	apiv1.LedgerLevel_LEDGER_LEVEL_DECISION: evidence.ByDecision, apiv1.LedgerLevel_LEDGER_LEVEL_SESSION: evidence.BySession, apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE: evidence.ByInitiative,
-	apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER: evidence.ByQuarter,
+// levelsWithinDepartment lacks the levels that combine departments.
+var levelsWithinDepartment = map[apiv1.LedgerLevel]evidence.Level{
+	apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED: evidence.ByWorkspace,
+	apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE:   evidence.ByWorkspace,
+	apiv1.LedgerLevel_LEDGER_LEVEL_DECISION:    evidence.ByDecision,
+	apiv1.LedgerLevel_LEDGER_LEVEL_SESSION:     evidence.BySession,
+	apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE:  evidence.ByInitiative,
+	apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER:     evidence.ByQuarter,
 }
 
 // maxRolesByPage is the maximum number of decisions in one response that include everyone's role, because each is read
 // or folded separately.
 const maxRolesByPage = 100
 
-// listRoleLedger answers ListRoleLedger.
-func (v *Views) listRoleLedger(ctx context.Context, q *apiv1.ListRoleLedgerRequest) (*apiv1.ListRoleLedgerResponse, error) {
-	partition, known := v.partitions.Named(cmp.Or(q.Partition, territory.Macro5))
-	if !known {
-		return nil, decider.Refuse("evidence/no-such-partition")
-	}
-
-	if q.WithRoles && (q.Level != apiv1.LedgerLevel_LEDGER_LEVEL_DECISION || q.Limit == 0 || q.Limit > maxRolesByPage) {
-		return nil, decider.Refuse(
-			"evidence/roles-by-page", "found", strconv.Itoa(int(q.Limit)), "most", strconv.Itoa(maxRolesByPage),
-		)
-	}
-
-	s, err := v.newEvidenceQuery(ctx, q)
+func (q *Queries) listRoleLedger(
+	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
+) (*apiv1.ListRoleLedgerResponse, error) {
+	partition, err := q.partition(req.Partition)
 	if err != nil {
 		return nil, err
 	}
 
-	rules, err := s.rules(ctx, v)
+	level, withinDepartment := levelsWithinDepartment[req.Level]
+	if req.WithRoles && (level != evidence.ByDecision || req.Limit == 0 || req.Limit > maxRolesByPage) {
+		return nil, decider.Refuse("evidence/roles-by-page", "found", strconv.Itoa(int(req.Limit)), "most",
+			strconv.Itoa(maxRolesByPage))
+	}
+
+	s, err := q.newSelection(ctx, reader, req)
 	if err != nil {
 		return nil, err
 	}
 
-	out := &apiv1.ListRoleLedgerResponse{Rules: rules, AsOf: timestamppb.New(s.asOf), KnownAt: v.knownAt(), Who: s.who}
-	level, below := levels[q.Level]
-
-	least := int(q.Least)
-	if !below && least > 0 { // a territory rests on departments with enough decisions, whatever is asked for
-		least = max(least, role.LeastIncluded)
+	resp := &apiv1.ListRoleLedgerResponse{
+		Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
 	}
-	if level == evidence.ByDecision && least == 0 {
-		least = 1
+	if withinDepartment {
+		err = s.addDepartmentRows(ctx, resp, level)
+	} else {
+		err = s.addTerritoryRows(ctx, resp, partition)
+	}
+	if err != nil || !req.WithRoles {
+		return resp, err
 	}
 
-	if level == evidence.ByDecision && q.Limit > 0 && least == 1 {
-		rows, decisions, total, ok, err := v.pageOf(ctx, s)
+	for _, row := range resp.Rows {
+		workspaceID, decisionID, _ := strings.Cut(row.Key, "/")
+		list, err := q.roles.List(ctx, reader, &apiv1.ListRolesRequest{
+			Workspace: workspaceID, Decision: decisionID, AsOf: resp.AsOf, ForResearch: true,
+		})
 		if err != nil {
 			return nil, err
-		}
-		if ok {
-			out.Rows, out.Decisions, out.Total = rows, uint32(decisions), uint32(total)
-			return out, v.withRoles(ctx, s, out)
-		}
-	}
-
-	found, err := forEachDepartment(s.departments, func(d department) (aggregated, error) {
-		return v.aggregates(ctx, s, d, cmp.Or(level, evidence.ByWorkspace), least, below)
-	})
-	if err != nil {
-		return nil, err
-	}
-
-	var all []ranked
-	territories, place := map[string][]evidence.Aggregate{}, map[string]ledgerPosition{}
-	for n, d := range s.departments {
-		aggregates := found[n].aggregates
-		for _, l := range found[n].lines {
-			place[l.Workspace+"/"+l.Decision] = ledgerPosition{l.ClosedAt, len(place)}
-		}
-
-		for _, a := range aggregates {
-			out.Decisions += uint32(a.Total())
-		}
-
-		// A department without decisions has a row, too.
-		if level == evidence.ByWorkspace && len(aggregates) == 0 || !below && len(aggregates) == 0 {
-			aggregates = append(aggregates, evidence.Over(d.workspace, nil, least))
-		}
-
-		if !below {
-			at := territoryOf(q.Level, partition, d.region)
-			territories[at] = append(territories[at], aggregates...)
-			continue
-		}
-
-		for _, a := range aggregates {
-			all = append(all, ranked{Aggregate: a})
-		}
-	}
-
-	if !below {
-		part := q.Initiative != "" || q.Session != "" || q.Scope != 0 || q.Area != 0 || q.Stage != 0 || q.Kind != 0
-		received, left, err := v.received(s, part || least > role.LeastIncluded)
-		if err != nil {
-			return nil, err
-		}
-
-		out.ReceivedLeftOut = uint32(left)
-		out.Received = receivedMessages(received, func(d receivedDepartment) string { return string(d.Median) })
-
-		for _, d := range received {
-			at := territoryOf(q.Level, partition, d.Region)
-			territories[at] = append(territories[at], d.aggregate())
-		}
-	}
-
-	for key, departments := range territories {
-		a, tooFew := evidence.OverDepartments(key, departments)
-		all = append(all, ranked{a, tooFew})
-	}
-
-	if q.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
-		out.Partition = partition.Label()
-	}
-
-	slices.SortStableFunc(all, func(a, b ranked) int {
-		if q.Limit > 0 && level == evidence.ByDecision {
-			return cmp.Or(place[b.Key].at.Compare(place[a.Key].at), cmp.Compare(place[a.Key].n, place[b.Key].n))
-		}
-		return cmp.Compare(a.Key, b.Key)
-	})
-
-	s.page(out, all)
-	return out, v.withRoles(ctx, s, out)
-}
-
-// aggregated is one department's part of a response: its aggregates, and the rows they were computed from if the
-// counts could not be used.
-type aggregated struct {
-	aggregates []evidence.Aggregate
-	lines      []evidence.Line
-}
-
-// ranked is a row of the response before it is formatted.
-type ranked struct {
-	evidence.Aggregate
-	tooFew int // departments left out
-}
-
-// ledgerPosition is the closing time of a decision and its position in the ledger.
-type ledgerPosition struct {
-	at time.Time
-	n  int
-}
-
-// aggregates combines the decisions of one department, from the counts if possible, otherwise from the rows. examples
-// adds the best and the worst decision.
-func (v *Views) aggregates(
-	ctx context.Context, s *evidenceQuery, d department, level evidence.Level, least int, examples bool,
-) (aggregated, error) {
-	all, ok, err := v.fromCounts(ctx, s, d, level, least, examples)
-	if err != nil || ok {
-		return aggregated{aggregates: all}, err
-	}
-
-	if level != evidence.ByWorkspace || s.WithDecisions {
-		lines, err := v.ledgerOf(ctx, s, d)
-		return aggregated{evidence.By(level, lines, least), lines}, err
-	}
-
-	key := fmt.Sprint("aggregates ", s.who, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(), least,
-		s.Scope, s.Area, s.Stage, s.Kind, s.Initiative, " ", s.Session)
-
-	return cached(v, d.workspace, key, func() (aggregated, error) {
-		lines, err := v.ledgerOf(ctx, s, d)
-		found := evidence.By(level, lines, least)
-		for i := range found {
-			found[i].Decisions = nil
-		}
-		return aggregated{aggregates: found}, err
-	})
-}
-
-// Role filters besides the roles themselves: all rows that count with a role, and all others.
-const anyCounted, leftOut = "counted", "left_out"
-
-// countedAs reports whether a row matches the role filter. The filter for a role finds exactly the rows counted with
-// that role. Decisions excluded from every figure, and departments with too few decisions, have the role Other and
-// count nowhere.
-func (s *evidenceQuery) countedAs(r role.Role, counts bool) bool {
-	switch wanted := s.ListRoleLedgerRequest.Role; wanted {
-	case "":
-		return true
-	case anyCounted:
-		return counts
-	case leftOut:
-		return !counts
-	default:
-		return counts && string(r) == wanted
-	}
-}
-
-// page formats only the requested rows: a year has thousands of sessions, and computing shares and intervals costs
-// more than sorting.
-func (s *evidenceQuery) page(out *apiv1.ListRoleLedgerResponse, all []ranked) {
-	all = slices.DeleteFunc(all, func(r ranked) bool { return !s.countedAs(r.Role, !r.TooFew) })
-	out.Total = uint32(len(all))
-	all = all[min(int(s.Skip), len(all)):]
-	if s.Limit > 0 {
-		all = all[:min(int(s.Limit), len(all))]
-	}
-
-	for _, r := range all {
-		written := row(r.Aggregate, s.WithDecisions)
-		if r.tooFew > 0 {
-			written.Excluded["too_few"] = uint32(r.tooFew)
-		}
-		out.Rows = append(out.Rows, written)
-	}
-}
-
-// withRoles adds everyone's role to rows of decisions, if requested.
-func (v *Views) withRoles(ctx context.Context, s *evidenceQuery, out *apiv1.ListRoleLedgerResponse) error {
-	if !s.WithRoles {
-		return nil
-	}
-
-	for _, r := range out.Rows {
-		workspace, decision, _ := strings.Cut(r.Key, "/")
-		list, err := v.listRoles(ctx, &apiv1.ListRolesRequest{Workspace: workspace, Decision: decision, AsOf: out.AsOf, ForResearch: true})
-		if err != nil {
-			return err
 		}
 		if len(list.Decisions) > 0 {
-			r.Roles = list.Decisions[0]
+			row.Roles = list.Decisions[0]
 		}
 	}
+
+	return resp, nil
+}
+
+// addDepartmentRows adds the rows of a level within a department. A page of decisions has the latest first.
+func (s *selection) addDepartmentRows(
+	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level,
+) error {
+	how := aggregation{level: level, minDecisions: int(s.Least), withExamples: true}
+	if level == evidence.ByDecision {
+		how.minDecisions = max(how.minDecisions, 1)
+	}
+
+	isDecisionPage := level == evidence.ByDecision && s.Limit > 0
+	if isDecisionPage && how.minDecisions == 1 {
+		if ok, err := s.addPageFromCounts(ctx, resp); ok || err != nil {
+			return err
+		}
+	}
+
+	results, err := s.aggregateAll(ctx, resp, how)
+	if err != nil {
+		return err
+	}
+
+	type position struct {
+		closedAt time.Time
+		index    int
+	}
+	positions := map[string]position{}
+	var rows []pendingRow
+	for _, result := range results {
+		for _, line := range result.lines {
+			positions[line.Workspace+"/"+line.Decision] = position{line.ClosedAt, len(positions)}
+		}
+		for _, total := range result.totals {
+			rows = append(rows, pendingRow{Aggregate: total})
+		}
+	}
+
+	slices.SortStableFunc(rows, func(a, b pendingRow) int {
+		if !isDecisionPage {
+			return cmp.Compare(a.Key, b.Key)
+		}
+		first, second := positions[a.Key], positions[b.Key]
+		return cmp.Or(second.closedAt.Compare(first.closedAt), cmp.Compare(first.index, second.index))
+	})
+
+	s.addPage(resp, rows)
+	return nil
+}
+
+// addTerritoryRows adds the rows of regions, macro areas or the nation, which count departments.
+func (s *selection) addTerritoryRows(
+	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, partition *territory.Partition,
+) error {
+	how := aggregation{level: evidence.ByWorkspace}
+	if s.Least > 0 { // a territory rests on departments with enough decisions, even if the request accepts fewer
+		how.minDecisions = max(int(s.Least), role.LeastIncluded)
+	}
+
+	results, err := s.aggregateAll(ctx, resp, how)
+	if err != nil {
+		return err
+	}
+
+	territories := map[string][]evidence.Aggregate{}
+	for i, d := range s.departments {
+		key := territoryKey(s.Level, partition, d.region)
+		territories[key] = append(territories[key], results[i].totals...)
+	}
+
+	remote, leftOut, err := s.remoteDepartments(s.isPartial() || how.minDecisions > role.LeastIncluded)
+	if err != nil {
+		return err
+	}
+
+	resp.ReceivedLeftOut = uint32(leftOut)
+	resp.Received = remoteMessages(remote, func(d remoteDepartment) string { return string(d.Median) })
+	for _, d := range remote {
+		key := territoryKey(s.Level, partition, d.Region)
+		territories[key] = append(territories[key], evidence.Aggregate{
+			Key: d.ID, TooFew: d.Median == "", Summary: role.Summary{Role: cmp.Or(d.Median, role.Other)},
+		})
+	}
+
+	var rows []pendingRow
+	for _, key := range slices.Sorted(maps.Keys(territories)) {
+		total, tooFew := evidence.OverDepartments(key, territories[key])
+		rows = append(rows, pendingRow{total, tooFew})
+	}
+
+	if s.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
+		resp.Partition = partition.Label()
+	}
+	s.addPage(resp, rows)
 
 	return nil
 }
 
-// unknownPlace is the key of departments with an unrecognized region.
-const unknownPlace = "unknown"
-
-func territoryOf(level apiv1.LedgerLevel, p *territory.Partition, region string) string {
-	switch level {
-	case apiv1.LedgerLevel_LEDGER_LEVEL_REGION:
-		r, _ := territory.Find(region)
-		return cmp.Or(r.Code, unknownPlace)
-	case apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA:
-		a, _ := p.Of(region)
-		return cmp.Or(a.Code, unknownPlace)
-	}
-
-	return ""
+// aggregation says how to combine the decisions of a department.
+type aggregation struct {
+	level        evidence.Level
+	minDecisions int  // for a median; 0: the default
+	withExamples bool // the best and the worst decision, which only rows within a department show
 }
 
-func row(a evidence.Aggregate, withDecisions bool) *apiv1.LedgerRow {
-	r := &apiv1.LedgerRow{Key: a.Key, Role: string(a.Role), Best: string(a.Best), Worst: string(a.Worst), Included: uint32(a.Included), TooFew: a.TooFew,
-		Distribution: counts(a.Distribution), Excluded: counts(a.Excluded), Reasons: counts(a.Reasons)}
-	r.BestDecision, r.WorstDecision = a.BestDecision, a.WorstDecision
-	missing := a.Missing()
+// aggregated is one department's part of a response, with its ledger lines if the counts could not be used.
+type aggregated struct {
+	totals []evidence.Aggregate
+	lines  []evidence.Line
+}
 
-	for _, x := range []role.Role{role.Decisive, role.Consultative, role.None, role.Other} {
-		share := a.Share(x)
-		s := &apiv1.LedgerShare{Role: string(x), Share: shareOf(share), Interval: intervalOf(share.Wilson())}
-		if missing > 0 {
-			s.Possible = boundsOf(a.Possible(x))
+// aggregateAll aggregates every department, and adds the number of their decisions to the response.
+func (s *selection) aggregateAll(
+	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, how aggregation,
+) ([]aggregated, error) {
+	results, err := mapDepartments(ctx, s, func(ctx context.Context, d department) (aggregated, error) {
+		return s.aggregate(ctx, d, how)
+	})
+	for i, result := range results {
+		for _, total := range result.totals {
+			resp.Decisions += uint32(total.Total())
 		}
-		r.Shares = append(r.Shares, s)
+		if how.level == evidence.ByWorkspace && len(result.totals) == 0 { // a department without decisions has a row, too
+			results[i].totals = []evidence.Aggregate{evidence.Over(s.departments[i].ID, nil, how.minDecisions)}
+		}
 	}
 
-	for _, x := range a.Frequent() {
-		r.Frequent = append(r.Frequent, string(x))
-	}
-
-	if r.Missing = uint32(missing); missing > 0 && !a.TooFew {
-		lowest, highest := a.Span()
-		r.Lowest, r.Highest = string(lowest), string(highest)
-	}
-
-	if withDecisions {
-		r.Decisions = a.Decisions
-	}
-
-	return r
+	return results, err
 }
 
-func counts[K ~string](by map[K]int) map[string]uint32 {
-	out := map[string]uint32{}
-	for k, n := range by {
-		out[string(k)] = uint32(n)
+// aggregate combines the decisions of one department, from the counts if possible, otherwise from the ledger lines.
+func (s *selection) aggregate(ctx context.Context, d department, how aggregation) (aggregated, error) {
+	if totals, ok, err := s.aggregateCounts(ctx, d, how); ok || err != nil {
+		return aggregated{totals: totals}, err
 	}
-	return out
+
+	if how.level != evidence.ByWorkspace || s.WithDecisions {
+		lines, err := s.ledgerLines(ctx, d)
+		return aggregated{evidence.By(how.level, lines, how.minDecisions), lines}, err
+	}
+
+	key := fmt.Sprint("aggregates ", s.who, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(), how.minDecisions,
+		s.Scope, s.Area, s.Stage, s.Kind, s.Initiative, " ", s.Session)
+	return store.Cached(d.Workspace, key, func() (aggregated, error) {
+		lines, err := s.ledgerLines(ctx, d)
+		totals := evidence.By(how.level, lines, how.minDecisions)
+		for i := range totals {
+			totals[i].Decisions = nil
+		}
+		return aggregated{totals: totals}, err
+	})
+}
+
+// matchesRole reports whether a row matches the role filter. The filter for a role finds exactly the rows counted with
+// that role. Decisions excluded from every figure, and departments with too few decisions, have the role Other and
+// count nowhere.
+func (s *selection) matchesRole(rowRole role.Role, isCounted bool) bool {
+	switch s.Role {
+	case "":
+		return true
+	case "counted":
+		return isCounted
+	case "left_out":
+		return !isCounted
+	default:
+		return isCounted && string(rowRole) == s.Role
+	}
+}
+
+// pendingRow is a row of the response before it is formatted.
+type pendingRow struct {
+	evidence.Aggregate
+	departmentsLeftOut int // because they have too few decisions
+}
+
+// addPage formats only the requested rows: a year has thousands of sessions, and computing shares and intervals costs
+// more than sorting.
+func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []pendingRow) {
+	rows = slices.DeleteFunc(rows, func(row pendingRow) bool { return !s.matchesRole(row.Role, !row.TooFew) })
+	resp.Total = uint32(len(rows))
+
+	for _, pending := range page(rows, s.Skip, s.Limit) {
+		row := ledgerRow(pending.Aggregate)
+		if s.WithDecisions {
+			row.Decisions = pending.Decisions
+		}
+		if pending.departmentsLeftOut > 0 {
+			row.Excluded["too_few"] = uint32(pending.departmentsLeftOut)
+		}
+		resp.Rows = append(resp.Rows, row)
+	}
+}
+
+// page returns limit rows after the first skip ones, or all of them if limit is 0.
+func page[Row any](rows []Row, skip, limit uint32) []Row {
+	rows = rows[min(int(skip), len(rows)):]
+	if limit > 0 {
+		rows = rows[:min(int(limit), len(rows))]
+	}
+
+	return rows
+}
+
+// ledgerLines reads the role of the selected group in each decision of one department.
+func (s *selection) ledgerLines(ctx context.Context, d department) (lines []evidence.Line, err error) {
+	var where tables.Where
+	where.Add("r.who = ?", s.who)
+	where.Add("d.phase = ?", int(decision.Closed))
+	where.Add("d.closed_at <= ?", s.asOf.UnixMilli())
+	where.AddIf(s.Initiative != "", "d.initiative = ?", s.Initiative)
+	where.AddIf(s.Session != "", "d.session = ?", s.Session)
+	where.AddIf(!s.from.IsZero(), "d.closed_at >= ?", s.from.UnixMilli())
+	where.AddIf(!s.to.IsZero(), "d.closed_at < ?", s.to.UnixMilli())
+	where.AddFacets(s)
+	where.AddIf(s.Kind != 0, "f.kind = ?", int32(s.Kind))
+
+	joins := ""
+	if s.Scope != 0 || s.Area != 0 || s.Stage != 0 {
+		joins += " LEFT JOIN facet g ON g.key = d.initiative"
+	}
+	if s.Kind != 0 {
+		joins += " LEFT JOIN facet f ON f.key = d.session"
+	}
+
+	query := tables.SQL("read ledger", `SELECT d.initiative, d.session, d.own, d.closed_at, d.last_at, d.aggregate,
+		r.role, r.reason FROM decision d JOIN ledger r ON r.closed_at = d.closed_at AND r.decision = d.aggregate`+
+		joins+where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
+
+	line := evidence.Line{Workspace: d.ID, Region: d.region, Who: s.who}
+	var localID string
+	var closedAt, lastEvent, rowID int64
+	var outdated []outdatedLine
+	columns := []any{&line.Initiative, &line.Session, &localID, &closedAt, &lastEvent, &rowID, &line.Role, &line.Reason}
+	err = query.Each(ctx, d.DB, columns, func() error {
+		if lastEvent > s.asOf.UnixMilli() {
+			outdated = append(outdated, outdatedLine{len(lines), rowID})
+		}
+		line.Decision, line.ClosedAt = line.Session+":"+localID, time.UnixMilli(closedAt).UTC()
+		lines = append(lines, line)
+		return nil
+	})
+	if err != nil || len(outdated) == 0 {
+		return lines, err
+	}
+
+	return s.judgeAgain(ctx, d, lines, outdated)
+}
+
+// outdatedLine is a ledger line whose stored role uses events after the requested instant.
+type outdatedLine struct {
+	index int
+	rowID int64 // of its decision
+}
+
+// pastRoleKey is the cache key for the role of one group in one decision as of an instant. The cache helps people who
+// look at a past day, because they load several pages about it.
+type pastRoleKey struct {
+	workspace, decision, who string
+	unixMilli                int64
+}
+
+type pastRole struct {
+	tables.GroupRole
+	judged bool   // false if the group had no role by then
+	seq    uint64 // the result is valid until the workspace has a later commit
+}
+
+// maxPastRoles is the maximum number of cached roles, of about 200 bytes each.
+const maxPastRoles = 32768
+
+// judgeAgain sets the roles of outdated lines to those at the requested instant, and removes lines without one.
+func (s *selection) judgeAgain(
+	ctx context.Context, d department, lines []evidence.Line, outdated []outdatedLine,
+) ([]evidence.Line, error) {
+	cache, seq := s.queries.pastRoles, d.Sequence()
+	cacheKey := func(line *evidence.Line) pastRoleKey {
+		return pastRoleKey{d.ID, line.Decision, s.who, s.asOf.UnixMilli()}
+	}
+	unjudged := map[string]bool{}
+	setRole := func(line *evidence.Line, past pastRole) {
+		line.Role, line.Reason = past.Role, past.Reason
+		unjudged[line.Decision] = !past.judged
+	}
+
+	var uncached []*evidence.Line
+	var rowIDs []int64
+	for _, o := range outdated {
+		line := &lines[o.index]
+		if past, cached := cache.Get(cacheKey(line)); cached && past.seq == seq {
+			setRole(line, past)
+		} else {
+			uncached, rowIDs = append(uncached, line), append(rowIDs, o.rowID)
+		}
+	}
+
+	history := d.AsOf(s.asOf)
+	err := history.Each(ctx, rowIDs, func(i int) error {
+		roleCase, err := history.Case(ctx, uncached[i].Decision)
+		if err != nil {
+			return err
+		}
+
+		past := pastRole{seq: seq}
+		if roleCase != nil {
+			judgement, judged := role.JudgeOf(roleCase, s.who)
+			past = pastRole{tables.GroupRole{Role: judgement.Role, Reason: judgement.Reason}, judged, seq}
+		}
+		cache.Add(cacheKey(uncached[i]), past)
+		setRole(uncached[i], past)
+		return nil
+	})
+
+	return slices.DeleteFunc(lines, func(line evidence.Line) bool { return unjudged[line.Decision] }), err
 }

@@ -1,33 +1,32 @@
-package views
+package evaluation
 
 import (
 	"context"
 	"database/sql"
-	"errors"
-	"runtime"
 	"slices"
-	"sync"
 	"time"
-
-	lru "github.com/hashicorp/golang-lru/v2"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/evidence"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
-// Readings assembled from the parts that the projector stores (parts.go). The cache holds one reading for each
-// initiative until a new commit arrives there.
+// Readings assembled from the parts that the projector stores. The cache holds one reading for each initiative until a
+// new commit arrives there. Responses share readings and must not change them.
 
-// maxReadings is the maximum number of cached readings. A reading of a hundred decisions takes about 50 KB.
-const maxReadings = 4096
+const (
+	// maxReadings is the maximum number of cached readings. A reading of a hundred decisions takes about 50 KB.
+	maxReadings = 4096
+	// maxJoined is the maximum number of cached readings of departments. Each is as large as its initiatives.
+	maxJoined = 1024
+)
 
-type initiativeRef struct{ workspace, initiative string }
-
-// readingKey is an initiative at an instant in unix ms, or in its current state if at is 0.
+// readingKey is an initiative as of an instant, or in its current state if unixMilli is 0.
 type readingKey struct {
-	initiativeRef
-	at int64
+	workspace, initiative string
+	unixMilli             int64
 }
 
 type cachedReading struct {
@@ -35,240 +34,157 @@ type cachedReading struct {
 	reading *evidence.Reading
 }
 
-// maxJoined is the maximum number of cached joined readings. Each is as large as its parts.
-const maxJoined = 1024
-
 // joinedKey is a department with the filter that selects its initiatives.
 type joinedKey struct {
-	workspace, initiative string
-	scope, area, stage    int32
+	workspace string
+	filter    initiativeFacets
 }
 
+// joinedReading is valid until the reading of one of its initiatives is replaced.
 type joinedReading struct {
-	parts []*evidence.Reading
-	whole *evidence.Reading
+	initiatives []*evidence.Reading
+	reading     *evidence.Reading
 }
 
-func newJoined() *lru.Cache[joinedKey, joinedReading] {
-	cache, err := lru.New[joinedKey, joinedReading](maxJoined)
-	if err != nil {
-		panic(err) // only for a size that is not positive
-	}
-	return cache
+// pulse is the progress of an initiative.
+type pulse struct {
+	initiative string
+	seq        int64
+	lastEvent  int64 // unix ms
 }
 
-// join combines the readings of a department, and keeps the result until one of them is replaced. Responses share it
-// and must not change it.
-func (v *Views) join(key joinedKey, parts []*evidence.Reading) *evidence.Reading {
-	if k, ok := v.joined.Get(key); ok && slices.Equal(k.parts, parts) {
-		return k.whole
-	}
-	whole := evidence.Join(parts...)
-	v.joined.Add(key, joinedReading{parts, whole})
-	return whole
-}
+// reading returns the selected facts of a department, at the requested instant.
+func (s *selection) reading(ctx context.Context, d department) (*evidence.Reading, error) {
+	var where tables.Where
+	where.Add("? IN ('', p.initiative)", s.Initiative)
+	where.AddFacets(s)
 
-func newReadings() *lru.Cache[readingKey, cachedReading] {
-	cache, err := lru.New[readingKey, cachedReading](maxReadings)
-	if err != nil {
-		panic(err) // only for a size that is not positive
-	}
-	return cache
-}
-
-// readingOf returns the facts of a department that a request selects, at the requested instant.
-func (v *Views) readingOf(ctx context.Context, s *evidenceQuery, ws string) (*evidence.Reading, error) {
-	where, args := "? IN ('', p.initiative)", []any{s.Initiative}
-	for column, wanted := range map[string]int32{"scope": int32(s.Scope), "area": int32(s.Area), "stage": int32(s.Stage)} {
-		if wanted != 0 {
-			where, args = where+" AND g."+column+" = ?", append(args, wanted)
-		}
-	}
-
-	rows, err := v.read(ws).QueryContext(ctx, `SELECT p.initiative, p.seq, p.last_at FROM pulse p LEFT JOIN facet g ON g.key = p.initiative WHERE `+where+` ORDER BY p.initiative`, args...)
+	query := tables.SQL("list pulses", `SELECT p.initiative, p.seq, p.last_at
+		FROM pulse p LEFT JOIN facet g ON g.key = p.initiative`+where.String()+` ORDER BY p.initiative`, where.Args...)
+	var row pulse
+	pulses, err := tables.Select(ctx, d.DB, query, &row, &row.initiative, &row.seq, &row.lastEvent)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = rows.Close() }()
 
-	var order []string
-	pulses := map[string]progress{}
-	for rows.Next() {
-		var initiative string
-		var x progress
-		if err := rows.Scan(&initiative, &x.seq, &x.lastAt); err != nil {
+	initiatives := make([]*evidence.Reading, len(pulses))
+	for i, progress := range pulses {
+		if initiatives[i], err = s.initiativeReading(ctx, d.Workspace, progress); err != nil {
 			return nil, err
 		}
-		order, pulses[initiative] = append(order, initiative), x
 	}
 
-	if err := rows.Err(); err != nil {
-		return nil, err
+	key := joinedKey{d.ID, initiativeFacets{s.Initiative, s.Scope, s.Area, s.Stage}}
+	joined, cached := s.queries.joined.Get(key)
+	if !cached || !slices.Equal(joined.initiatives, initiatives) {
+		joined = joinedReading{initiatives, evidence.Join(initiatives...)}
+		s.queries.joined.Add(key, joined)
 	}
 
-	var all []*evidence.Reading
-	for _, initiative := range order {
-		r, err := v.readingIn(ctx, initiativeRef{ws, initiative}, pulses[initiative], s.asOf)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, r)
-	}
-
-	key := joinedKey{ws, s.Initiative, int32(s.Scope), int32(s.Area), int32(s.Stage)}
-	return v.join(key, all).In(s.Kind), nil
+	return joined.reading.In(s.Kind), nil
 }
 
-// readingIn returns the facts of one initiative.
-func (v *Views) readingIn(
-	ctx context.Context, at initiativeRef, x progress, asOf time.Time,
+func (s *selection) initiativeReading(
+	ctx context.Context, ws *store.Workspace, progress pulse,
 ) (*evidence.Reading, error) {
-	key := readingKey{initiativeRef: at}
-	if x.lastAt > asOf.UnixMilli() { // cached too, because people who look at a past day load several pages about it
-		key.at = asOf.UnixMilli()
+	key := readingKey{workspace: ws.ID, initiative: progress.initiative}
+	if progress.lastEvent > s.asOf.UnixMilli() { // cached too, because people load several pages about a past day
+		key.unixMilli = s.asOf.UnixMilli()
 	}
-	if k, ok := v.readings.Get(key); ok && k.seq == x.seq {
-		return k.reading, nil
+	if entry, cached := s.queries.readings.Get(key); cached && entry.seq == progress.seq {
+		return entry.reading, nil
 	}
 
-	parts, err := v.partsOf(ctx, at, asOf)
+	parts, err := readParts(ctx, ws, progress.initiative, s.asOf)
 	if err != nil {
 		return nil, err
 	}
 
-	r := evidence.Assemble(parts)
-	v.readings.Add(key, cachedReading{x.seq, r})
-	return r, nil
+	reading := evidence.Assemble(parts)
+	s.queries.readings.Add(key, cachedReading{progress.seq, reading})
+	return reading, nil
 }
 
-// partsOf returns the parts of an initiative at an instant. It computes a part again if the stored one uses later
+// readParts returns the parts of an initiative at an instant. It computes a part again if the stored one uses later
 // events.
-func (v *Views) partsOf(ctx context.Context, at initiativeRef, asOf time.Time) ([]evidence.Part, error) {
-	instant := asOf.UnixMilli()
-	rows, err := v.read(at.workspace).QueryContext(ctx, `SELECT aggregate, session, max(last_at, beside_at) > ?, body FROM part WHERE initiative = ? AND since <= ?`, instant, at.initiative, instant)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }()
+func readParts(
+	ctx context.Context, ws *store.Workspace, initiativeID string, asOf time.Time,
+) (parts []evidence.Part, err error) {
+	query := tables.SQL("read parts", `SELECT aggregate, session, max(last_at, beside_at) > ?1, body FROM part
+		WHERE initiative = ?2 AND since <= ?1`, asOf.UnixMilli(), initiativeID)
 
-	type stale struct {
-		id      int64
-		session string
-	}
-	var parts []evidence.Part
-	var again []stale
-
-	for rows.Next() {
-		var id int64
-		var session string
-		var later bool
-
-		var body sql.RawBytes
-		if err := rows.Scan(&id, &session, &later, &body); err != nil {
-			return nil, err
+	var outdatedIDs []int64
+	var outdatedSessions []string
+	var rowID int64
+	var sessionID string
+	var isOutdated bool
+	var body sql.RawBytes
+	err = query.Each(ctx, ws.DB, []any{&rowID, &sessionID, &isOutdated, &body}, func() error {
+		if isOutdated {
+			outdatedIDs, outdatedSessions = append(outdatedIDs, rowID), append(outdatedSessions, sessionID)
+			return nil
 		}
 
-		if later {
-			again = append(again, stale{id, session})
-			continue
-		}
-
-		p, err := evidence.ReadPart(body)
-		if err != nil {
-			return nil, err
-		}
-
-		parts = append(parts, p)
-	}
-
-	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
-		return nil, err
-	}
-
-	then := v.past(at.workspace, asOf)
-	for some := range slices.Chunk(again, pastMax) {
-		ids := make([]int64, len(some))
-		for n, x := range some {
-			ids[n] = x.id
-		}
-
-		if err := then.gather(ctx, ids); err != nil {
-			return nil, err
-		}
-
-		for _, x := range some {
-			p, err := then.part(ctx, x.id, x.session)
-			if err != nil {
-				return nil, err
-			}
-			parts = append(parts, p)
-		}
-	}
-
-	return parts, nil
-}
-
-// readingsOf returns the facts of each department.
-func (v *Views) readingsOf(ctx context.Context, s *evidenceQuery) ([]*evidence.Reading, error) {
-	return forEachDepartment(s.departments, func(d department) (*evidence.Reading, error) {
-		return v.readingOf(ctx, s, d.workspace)
+		part, err := evidence.ReadPart(body)
+		parts = append(parts, part)
+		return err
 	})
-}
-
-// forEachDepartment calls ask on every department, several at a time, and returns the results in order.
-func forEachDepartment[T any](departments []department, ask func(department) (T, error)) ([]T, error) {
-	all, failed := make([]T, len(departments)), make([]error, len(departments))
-	var wg sync.WaitGroup
-	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
-	for n, d := range departments {
-		slots <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-slots }()
-			all[n], failed[n] = ask(d)
-		})
-	}
-
-	wg.Wait()
-	return all, errors.Join(failed...)
-}
-
-// recordOf folds all events of one initiative up to an instant, and returns the last sequence that it read.
-func (v *Views) recordOf(ctx context.Context, ws, initiative string, asOf time.Time) (*evidence.Record, *evidence.Timeline, int64, error) {
-	rows, err := v.read(ws).QueryContext(ctx, `SELECT a.kind, a.key, r.seq, r.body FROM aggregate a JOIN record r ON r.aggregate = a.id
-		WHERE a.kind = 'initiative' AND a.key = ?1 OR a.kind IN ('session', 'item', 'decision') AND a.key > ?1 || ':' AND a.key < ?1 || ';' ORDER BY r.aggregate, r.seq`, initiative)
 	if err != nil {
-		return nil, nil, 0, err
+		return nil, err
 	}
-	defer func() { _ = rows.Close() }()
+
+	history := ws.AsOf(asOf)
+	err = history.Each(ctx, outdatedIDs, func(i int) error {
+		part, err := history.Part(ctx, outdatedIDs[i], outdatedSessions[i])
+		parts = append(parts, part)
+		return err
+	})
+
+	return parts, err
+}
+
+// visibleReading returns a department's reading as this request may see it. wholeQuarters is true if the response never
+// splits a quarter. If it does, or if it covers only part of the department, evaluators do not get figures based on
+// ballots, because the missing part could be computed by comparison with another response.
+func (s *selection) visibleReading(reading *evidence.Reading, wholeQuarters bool) *evidence.Reading {
+	switch {
+	case !s.Period.GetForEvaluators():
+		return reading
+	case s.isPartial() || s.Period.GetKnownAt() != nil || !wholeQuarters:
+		return reading.ForEvaluators(s.from, s.to, time.Time{})
+	default:
+		return reading.ForEvaluators(s.from, s.to, s.asOf)
+	}
+}
+
+// foldInitiative folds all events of one initiative up to an instant, without the stored parts.
+func foldInitiative(
+	ctx context.Context, ws *store.Workspace, id string, asOf time.Time,
+) (*evidence.Record, *evidence.Timeline, error) {
+	query := tables.SQL("fold initiative", `SELECT a.kind, a.key, r.seq, r.body
+		FROM aggregate a JOIN record r ON r.aggregate = a.id WHERE a.kind = 'initiative' AND a.key = ?1
+			OR a.kind IN ('session', 'item', 'decision') AND a.key > ?1 || ':' AND a.key < ?1 || ';'
+		ORDER BY r.aggregate, r.seq`, id)
 
 	var folds []*aggregate.Aggregate
-	var a *aggregate.Aggregate
-	keep, last, timeline := keepUntil(asOf), int64(0), &evidence.Timeline{}
-	for rows.Next() {
-		var key aggregate.Key
-		var seq int64
-
-		var body []byte
-		if err := rows.Scan(&key.Kind, &key.ID, &seq, &body); err != nil {
-			return nil, nil, 0, err
+	timeline := &evidence.Timeline{}
+	var key aggregate.Key
+	var seq uint64
+	var body []byte
+	err := query.Each(ctx, ws.DB, []any{&key.Kind, &key.ID, &seq, &body}, func() error {
+		if len(folds) == 0 || folds[len(folds)-1].Key != key {
+			folds = append(folds, aggregate.ToRead(key))
 		}
 
-		if a == nil || a.Key != key {
-			a = aggregate.ToRead(key)
-			folds = append(folds, a)
-		}
-
-		c, err := applyStored(a, uint64(seq), body, keep)
+		commit, err := tables.Apply(folds[len(folds)-1], seq, body, tables.Until(asOf))
 		if err != nil {
-			return nil, nil, 0, err
+			return err
 		}
-
-		for _, f := range decider.FactsOf(uint64(seq), c) {
-			timeline.Note(key, f)
+		for _, fact := range decider.FactsOf(seq, commit) {
+			timeline.Note(key, fact)
 		}
+		return nil
+	})
 
-		last = max(last, seq)
-	}
-
-	return evidence.NewRecord(ws, asOf, folds), timeline, last, rows.Err()
+	return evidence.NewRecord(ws.ID, asOf, folds), timeline, err
 }

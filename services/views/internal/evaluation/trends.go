@@ -1,8 +1,8 @@
-package views
+package evaluation
 
 import (
-	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -10,96 +10,161 @@ import (
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/evidence"
-	"tavolo/pkg/domain/territory"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
-// Trends over time for evaluators, and signals for one participant about what might keep them from taking part.
+// The figures of a period, and their trends over time.
 
-// series collects the data of one trend line.
-type series struct {
-	departments int
-	counts      []counted
-	readings    []*evidence.Reading
-}
-
-// listTrends answers ListTrends.
-func (v *Views) listTrends(ctx context.Context, q *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error) {
-	partition, known := v.partitions.Named(cmp.Or(q.Partition, territory.Macro5))
-	if !known {
-		return nil, decider.Refuse("evidence/no-such-partition")
+func (q *Queries) getFigures(
+	ctx context.Context, reader *store.Reader, req *apiv1.GetFiguresRequest,
+) (*apiv1.GetFiguresResponse, error) {
+	if req.Workspace == "" && len(req.Period.GetDepartments()) == 0 {
+		return nil, decider.Refuse("evidence/workspace-missing")
 	}
 
-	switch q.Level {
-	case apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE, apiv1.LedgerLevel_LEDGER_LEVEL_REGION, apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA, apiv1.LedgerLevel_LEDGER_LEVEL_NATION:
-	default:
+	s, err := q.selectForUsers(ctx, reader, ledgerFilter(req))
+	if err != nil {
+		return nil, err
+	}
+
+	readings, err := mapDepartments(ctx, s, s.reading)
+	if err != nil {
+		return nil, err
+	}
+	for i := range readings {
+		readings[i] = s.visibleReading(readings[i], true)
+	}
+
+	resp := figuresMessage(evidence.JoinDepartments(readings...).Figures(s.who, s.from, s.to, s.asOf))
+	resp.AsOf, resp.KnownAt = timestamppb.New(s.asOf), reader.KnownAt()
+
+	success := clusteredShare(readings, func(r *evidence.Reading) evidence.Share {
+		return r.Success(s.who, s.from, s.to).Divergent
+	})
+	resp.ConditionalInterval, resp.ConditionalMethod = success.Interval, success.Method
+
+	if req.Period.GetForEvaluators() {
+		resp.Divergent, resp.BallotsWithheld = nil, true
+	}
+	if req.Workspace == "" { // ids are unique only within a workspace
+		resp.Divergent, resp.RefusedItems, resp.ChangedDecisions = nil, nil, nil
+		resp.Overdue, resp.ImplementationRefused = nil, nil
+	}
+
+	return resp, nil
+}
+
+func figuresMessage(figures evidence.Figures) *apiv1.GetFiguresResponse {
+	success, voice, agenda := figures.Success, figures.Voice, figures.Agenda
+	advice, implementation, reach := figures.Responsiveness, figures.Implementation, figures.Reach
+	resp := &apiv1.GetFiguresResponse{
+		Success: shareMessage(success.All), ConditionalSuccess: shareMessage(success.Divergent),
+		Enough: success.Enough, Divergent: success.Decisions,
+
+		Seconds: shareMessage(voice.Seconds), Turns: shareMessage(voice.Turns), Gini: voice.Gini,
+
+		Agenda: shareMessage(agenda.Decided), Refused: shareMessage(agenda.Refused), RefusedItems: agenda.RefusedItems,
+		RefusedOthers: shareMessage(agenda.RefusedOthers),
+		Admitted:      uint32(agenda.Admitted), DaysToAdmission: agenda.DaysToAdmission,
+		AdmittedOthers: uint32(agenda.AdmittedOthers), DaysToAdmissionOthers: agenda.DaysToAdmissionOthers,
+
+		Answered: shareMessage(advice.Answered), Pending: uint32(advice.Pending), MedianDays: advice.MedianDays,
+		Adopted: uint32(advice.Adopted), Partly: uint32(advice.Partly), AdviceRefused: uint32(advice.Refused),
+
+		Implemented: shareMessage(implementation.Done), Overdue: implementation.Overdue,
+		ImplementationRefused: implementation.Refused, MedianDelay: implementation.MedianDelay,
+		WithDate: uint32(implementation.WithDate), DueLater: uint32(implementation.Pending),
+
+		Changed: shareMessage(figures.Changes.Traced), ChangedDecisions: figures.Changes.Decisions,
+
+		Pivotal: shareMessage(reach.Pivotal), MedianPower: reach.MedianPower, MedianMargin: reach.MedianMargin,
+		WithPower: uint32(reach.WithPower), WithoutPower: uint32(reach.WithoutPower), WithMargin: uint32(reach.WithMargin),
+	}
+	if ratio, measured := voice.Ratio(); measured {
+		resp.Voice = &ratio
+	}
+
+	return resp
+}
+
+// clusteredShare sums a share over the readings of departments, with an interval whose unit is the department.
+func clusteredShare(readings []*evidence.Reading, measure func(*evidence.Reading) evidence.Share) *apiv1.TrendShare {
+	shares := make([]evidence.Share, len(readings))
+	for i, reading := range readings {
+		shares[i] = measure(reading)
+	}
+
+	sum, interval, method := evidence.Clustered(shares)
+	return &apiv1.TrendShare{Share: shareMessage(sum), Interval: intervalMessage(interval), Method: method}
+}
+
+// series has the data of one trend line.
+type series struct {
+	counts   []roleCount
+	readings []*evidence.Reading // one for each department
+}
+
+func (q *Queries) listTrends(
+	ctx context.Context, reader *store.Reader, req *apiv1.ListTrendsRequest,
+) (*apiv1.ListTrendsResponse, error) {
+	partition, err := q.partition(req.Partition)
+	if err != nil {
+		return nil, err
+	}
+
+	byDepartment := levelsWithinDepartment[req.Level] == evidence.ByWorkspace
+	byTerritory := req.Level == apiv1.LedgerLevel_LEDGER_LEVEL_REGION ||
+		req.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA || req.Level == apiv1.LedgerLevel_LEDGER_LEVEL_NATION
+	if !byDepartment && !byTerritory {
 		return nil, decider.Refuse("evidence/no-trend-at-level")
 	}
 
-	s, err := v.newEvidenceQuery(ctx, &apiv1.ListRoleLedgerRequest{
-		Workspace: q.Workspace, Period: q.Period, Initiative: q.Initiative, Scope: q.Scope, Area: q.Area, Stage: q.Stage,
-		Kind: q.Kind,
-	})
+	s, err := q.selectForUsers(ctx, reader, ledgerFilter(req))
 	if err != nil {
 		return nil, err
 	}
 
-	if !evidence.UserView(s.who) {
-		return nil, decider.Refuse("evidence/users-only")
-	}
-
-	readings, err := v.readingsOf(ctx, s)
+	readings, err := mapDepartments(ctx, s, s.reading)
 	if err != nil {
 		return nil, err
 	}
 
-	all, keys := map[string]*series{}, []string(nil)
-	for n, d := range s.departments {
-		key := d.workspace
-		if q.Level != apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED && q.Level != apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE {
-			key = territoryOf(q.Level, partition, d.region)
-		}
-		if all[key] == nil {
-			all[key], keys = &series{}, append(keys, key)
-		}
-
-		all[key].readings = append(
-			all[key].readings, s.visibleReading(readings[n], q.Step == apiv1.TrendStep_TREND_STEP_QUARTER),
-		)
-		if err := v.collectSeries(ctx, s, d, all[key]); err != nil {
+	byQuarter, seriesByKey := req.Step == apiv1.TrendStep_TREND_STEP_QUARTER, map[string]series{}
+	for i, d := range s.departments {
+		counts, err := s.roleCounts(ctx, d, grouping{month: true})
+		if err != nil {
 			return nil, err
 		}
+
+		key := d.ID
+		if byTerritory {
+			key = territoryKey(req.Level, partition, d.region)
+		}
+		line := seriesByKey[key]
+		seriesByKey[key] = series{
+			append(line.counts, counts...), append(line.readings, s.visibleReading(readings[i], byQuarter)),
+		}
 	}
 
-	rules, err := s.rules(ctx, v)
-	if err != nil {
-		return nil, err
+	resp := &apiv1.ListTrendsResponse{Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who}
+	if req.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
+		resp.Partition = partition.Label()
+	}
+	for _, key := range slices.Sorted(maps.Keys(seriesByKey)) {
+		line := seriesByKey[key]
+		resp.Series = append(resp.Series, &apiv1.TrendSeries{
+			Key: key, Departments: uint32(len(line.readings)), Points: s.trendPoints(line, byQuarter),
+		})
 	}
 
-	out := &apiv1.ListTrendsResponse{Rules: rules, AsOf: timestamppb.New(s.asOf), KnownAt: v.knownAt(), Who: s.who}
-	if q.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
-		out.Partition = partition.Label()
-	}
-
-	slices.Sort(keys)
-	for _, key := range keys {
-		x := all[key]
-		out.Series = append(out.Series, &apiv1.TrendSeries{Key: key, Departments: uint32(x.departments), Points: x.points(s, q.Step == apiv1.TrendStep_TREND_STEP_QUARTER)})
-	}
-
-	return out, nil
+	return resp, nil
 }
 
-func (v *Views) collectSeries(ctx context.Context, s *evidenceQuery, d department, into *series) error {
-	into.departments++
-	counts, err := v.countsOf(ctx, s, d, grouping{month: true})
-	into.counts = append(into.counts, counts...)
-	return err
-}
-
-// points divides a series into periods, from its first to its last event within the requested period.
-func (x *series) points(s *evidenceQuery, quarters bool) []*apiv1.TrendPoint {
-	first, last := evidence.Span(x.readings)
+// trendPoints divides a series into months or quarters, from its first to its last event within the requested period.
+func (s *selection) trendPoints(line series, byQuarter bool) (messages []*apiv1.TrendPoint) {
+	first, last := evidence.Span(line.readings)
 	if !s.from.IsZero() && first.Before(s.from) {
 		first = s.from
 	}
@@ -107,88 +172,51 @@ func (x *series) points(s *evidenceQuery, quarters bool) []*apiv1.TrendPoint {
 		last = s.to.Add(-time.Millisecond)
 	}
 
-	var all []*apiv1.TrendPoint
-	points := evidence.Points(first, last, quarters)
-	each := make([][]*evidence.Reading, len(x.readings)) // by department
-	for i, r := range x.readings {
-		each[i] = evidence.Cut([]*evidence.Reading{r}, points)
+	points := evidence.Points(first, last, byQuarter)
+	readingsByPoint := make([][]*evidence.Reading, len(points))
+	for _, reading := range line.readings {
+		for i, part := range evidence.Cut([]*evidence.Reading{reading}, points) {
+			readingsByPoint[i] = append(readingsByPoint[i], part)
+		}
 	}
 
-	within := make([]*evidence.Reading, len(each)) // of one point
-	for n, p := range points {
-		for i := range each {
-			within[i] = each[i][n]
-		}
-
-		from, to := p.From, p.To
-		if from.Before(s.from) {
-			from = s.from
-		}
-		if !s.to.IsZero() && to.After(s.to) {
-			to = s.to
-		}
-
-		var tallies []evidence.Tally
-		for _, c := range x.counts {
-			if at := monthStart(c.month); at >= p.From.UnixMilli() && at < p.To.UnixMilli() {
-				tallies = append(tallies, c.Tally)
-			}
-		}
-
-		a := evidence.OverTallies(p.Key, tallies, 1)
-		agenda := evidence.AgendaOver(within, s.who, from, to)
-
-		share := func(of func(*evidence.Reading) evidence.Share) *apiv1.TrendShare {
-			counted := make([]evidence.Share, len(each))
-			for i := range each {
-				counted[i] = of(each[i][n])
-			}
-			sum, interval, method := evidence.Clustered(counted)
-			return &apiv1.TrendShare{Share: shareOf(sum), Interval: intervalOf(interval), Method: method}
-		}
-
-		all = append(all, &apiv1.TrendPoint{Key: p.Key, Included: uint32(a.Included), Excluded: counts(a.Excluded), Shares: row(a, false).Shares,
-			ConditionalSuccess: share(func(r *evidence.Reading) evidence.Share {
-				return r.Success(s.who, from, to).Divergent
-			}), Answered: share(func(r *evidence.Reading) evidence.Share {
-				return r.Responsiveness(s.who, from, to, s.asOf).Answered
-			}), Implemented: share(func(r *evidence.Reading) evidence.Share { return r.Implementation(from, to, s.asOf).Done }),
-			Turns: share(func(r *evidence.Reading) evidence.Share {
-				return r.Voice(s.who, from, to).Turns
-			}), Agenda: share(func(r *evidence.Reading) evidence.Share {
-				return r.Agenda(s.who, from, to).Decided
-			}), DaysToAdmission: agenda.DaysToAdmission, Admitted: uint32(agenda.Admitted)})
+	for i, point := range points {
+		messages = append(messages, s.trendPoint(point, line.counts, readingsByPoint[i]))
 	}
 
-	return all
+	return messages
 }
 
-// getSignals answers GetSignals. The gateway has checked that the participant asks about themselves.
-func (v *Views) getSignals(ctx context.Context, q *apiv1.GetSignalsRequest) (*apiv1.GetSignalsResponse, error) {
-	if q.Workspace == "" || q.Initiative == "" || q.Participant == "" {
-		return nil, decider.Refuse("evidence/signals-whose")
+func (s *selection) trendPoint(
+	point evidence.Point, counts []roleCount, readings []*evidence.Reading,
+) *apiv1.TrendPoint {
+	var tallies []evidence.Tally
+	for _, count := range counts {
+		if start := tables.MonthStart(count.month); start >= point.From.UnixMilli() && start < point.To.UnixMilli() {
+			tallies = append(tallies, count.Tally)
+		}
 	}
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
-		return nil, err
+	roles := ledgerRow(evidence.OverTallies(point.Key, tallies, 1))
+
+	from, to := point.From, point.To
+	if from.Before(s.from) {
+		from = s.from
+	}
+	if !s.to.IsZero() && to.After(s.to) {
+		to = s.to
 	}
 
-	now := v.clock().UTC()
-	record, _, _, err := v.recordOf(ctx, q.Workspace, q.Initiative, now)
-	if err != nil {
-		return nil, err
-	}
+	success := func(r *evidence.Reading) evidence.Share { return r.Success(s.who, from, to).Divergent }
+	answered := func(r *evidence.Reading) evidence.Share { return r.Responsiveness(s.who, from, to, s.asOf).Answered }
+	implemented := func(r *evidence.Reading) evidence.Share { return r.Implementation(from, to, s.asOf).Done }
+	turns := func(r *evidence.Reading) evidence.Share { return r.Voice(s.who, from, to).Turns }
+	decided := func(r *evidence.Reading) evidence.Share { return r.Agenda(s.who, from, to).Decided }
+	agenda := evidence.AgendaOver(readings, s.who, from, to)
 
-	if len(record.Initiatives) == 0 {
-		return nil, decider.Refuse("initiative/unknown", "initiative", q.Initiative)
+	return &apiv1.TrendPoint{
+		Key: point.Key, Included: roles.Included, Excluded: roles.Excluded, Shares: roles.Shares,
+		ConditionalSuccess: clusteredShare(readings, success), Answered: clusteredShare(readings, answered),
+		Implemented: clusteredShare(readings, implemented), Turns: clusteredShare(readings, turns),
+		Agenda: clusteredShare(readings, decided), DaysToAdmission: agenda.DaysToAdmission, Admitted: uint32(agenda.Admitted),
 	}
-	if _, enrolled := record.Initiatives[0].Initiative.Roll(q.Participant); !enrolled {
-		return nil, decider.Refuse("evidence/signals-whose")
-	}
-
-	out := &apiv1.GetSignalsResponse{AsOf: timestamppb.New(now)}
-	for _, x := range record.Signals(q.Participant) {
-		out.Signals = append(out.Signals, &apiv1.SignalView{Code: string(x.Code), Sessions: x.Sessions, Items: x.Items, Count: uint32(x.Count), Against: uint32(x.Against)})
-	}
-
-	return out, nil
 }

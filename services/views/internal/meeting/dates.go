@@ -1,4 +1,4 @@
-package views
+package meeting
 
 import (
 	"context"
@@ -6,96 +6,98 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
 )
 
-// Date polls: the answers of people who were asked when a meeting can take place.
-
-func datesView(s *session.State, home *initiative.State, open opener) *apiv1.DatesView {
-	d := s.Dates
-	if d == nil || d.Ended {
+// datesView returns the poll about when a meeting can take place, or nil if none is running.
+func datesView(meeting *session.State, group *initiative.State, decrypt present.Decrypt) *apiv1.DatesView {
+	poll := meeting.Dates
+	if poll == nil || poll.Ended {
 		return nil
 	}
 
-	counted := d.Counted(home.Person)
+	counted := poll.Counted(group.Person)
 	view := &apiv1.DatesView{
-		Answered: uint32(len(counted)), Open: s.DatesOpen(), Chosen: timestamp(d.Chosen), Link: open(d.Link),
+		Answered: uint32(len(counted)), Open: meeting.DatesOpen(), Chosen: present.Time(poll.Chosen),
+		Link: decrypt(poll.Link),
 	}
 
-	for _, day := range d.Days {
-		one := &apiv1.DateView{StartsAt: timestamp(day.StartsAt)}
-		for _, a := range counted {
-			if a.Seq > day.Seq {
-				one.Asked++
+	for _, day := range poll.Days {
+		date := &apiv1.DateView{StartsAt: present.Time(day.StartsAt)}
+		for _, answer := range counted {
+			if answer.Seq > day.Seq {
+				date.Asked++
 			}
-			if slices.ContainsFunc(a.Can, day.StartsAt.Equal) {
-				one.Can++
+			if slices.ContainsFunc(answer.Can, day.StartsAt.Equal) {
+				date.Can++
 			}
 		}
-		view.Dates = append(view.Dates, one)
+		view.Dates = append(view.Dates, date)
 	}
 
-	names := make([]string, len(d.Answers))
-	for i, a := range d.Answers {
-		names[i] = open(a.Name)
+	names := make([]string, len(poll.Answers))
+	for i, answer := range poll.Answers {
+		names[i] = decrypt(answer.Name)
 	}
+	similar := initiative.AlikeAmong(names)
 
-	alike := initiative.AlikeAmong(names)
-	for i, a := range d.Answers {
-		answer := &apiv1.DatesAnswerView{Answer: a.Answer, Name: names[i], MergedInto: a.MergedInto}
-		if first := home.Person(a.Answer); first != a.Answer {
-			answer.MergedInto, answer.BySeat = first, true
+	for i, answer := range poll.Answers {
+		answerView := &apiv1.DatesAnswerView{Answer: answer.Answer, Name: names[i], MergedInto: answer.MergedInto}
+		if first := mergedInto(group, answer.Answer); first != "" {
+			answerView.MergedInto, answerView.BySeat = first, true
 		}
-
-		for _, j := range alike[i] {
-			answer.Alike = append(answer.Alike, d.Answers[j].Answer)
+		for _, j := range similar[i] {
+			answerView.Alike = append(answerView.Alike, poll.Answers[j].Answer)
 		}
-
-		for _, at := range a.Can {
-			// Other dates are no longer part of the poll.
-			if slices.ContainsFunc(d.Days, func(day session.Day) bool { return day.StartsAt.Equal(at) }) {
-				answer.Can = append(answer.Can, timestamppb.New(at))
+		for _, date := range answer.Can {
+			stillOffered := slices.ContainsFunc(poll.Days, func(day session.Day) bool { return day.StartsAt.Equal(date) })
+			if stillOffered {
+				answerView.Can = append(answerView.Can, timestamppb.New(date))
 			}
 		}
-
-		view.Answers = append(view.Answers, answer)
+		view.Answers = append(view.Answers, answerView)
 	}
 
 	return view
 }
 
-// dates returns the data for the page behind a poll's link. An ended poll keeps its link, so that the page can say
+// getDates returns the data for the page behind a poll's link. An ended poll keeps its link, so that the page can say
 // that it is over.
-func (v *Views) dates(ctx context.Context, q *apiv1.DatesRequest) (*apiv1.DatesResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
+func getDates(ctx context.Context, ws *store.Workspace, req *apiv1.DatesRequest) (*apiv1.DatesResponse, error) {
+	meeting, group, err := readWithInitiative(ctx, ws, req.Session)
+	if err != nil {
 		return nil, err
 	}
 
-	ctx, _, end, err := v.beginRead(ctx, q.Workspace)
+	resp, now := &apiv1.DatesResponse{}, ws.Now()
+	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+		resp.Session = sessionSummary(req.Session, meeting, decrypt, now)
+		resp.Dates = datesView(meeting, group, decrypt)
+		if poll := meeting.Dates; poll != nil && poll.Ended {
+			resp.Dates = &apiv1.DatesView{Link: decrypt(poll.Link)}
+		}
+	})
+}
+
+// readWithInitiative reads a session and its initiative at the same sequence.
+func readWithInitiative(
+	ctx context.Context, ws *store.Workspace, sessionID string,
+) (*session.State, *initiative.State, error) {
+	ws, _, end, err := ws.Begin(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer end()
 
-	a, err := v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session)
+	meeting, group, err := ws.GetWithInitiative(ctx, aggregate.Session, sessionID)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 
-	home, err := v.homeOf(ctx, q.Workspace, a.Key)
-	if err != nil {
-		return nil, err
-	}
-
-	answer, now := &apiv1.DatesResponse{}, v.clock()
-	return answer, v.words(q.Workspace).twice(ctx, func(open func(decider.Words) string) {
-		answer.Session, answer.Dates = sessionOf(a, open, now), datesView(a.Session, home, open)
-		if d := a.Session.Dates; d != nil && d.Ended {
-			answer.Dates = &apiv1.DatesView{Link: open(d.Link)}
-		}
-	})
+	return meeting.Session, group.Initiative, nil
 }

@@ -1,88 +1,73 @@
-package views
+package meeting
 
 import (
 	"context"
 
-	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
 )
 
-// Documents of a meeting, and the key of a document that a person may read.
-
-func documentViews(s *session.State, home *initiative.State, open opener) (all []*apiv1.DocumentView) {
-	for _, d := range s.Documents {
-		view := &apiv1.DocumentView{Number: d.Number, By: d.By, Kind: d.Kind, Bytes: d.Bytes, At: timestamp(d.At)}
-		switch {
-		case home.Forgot(d.By):
-			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
-		case d.Forgotten:
-			view.Gone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_FORGOTTEN, open(d.Reason)
-		case d.Withdrawn:
-			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
-		case d.Hidden:
-			view.Gone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_HIDDEN, open(d.Reason)
-		default:
-			view.Title = open(d.Title)
+func documentViews(
+	meeting *session.State, group *initiative.State, decrypt present.Decrypt,
+) (views []*apiv1.DocumentView) {
+	for _, doc := range meeting.Documents {
+		view := &apiv1.DocumentView{
+			Number: doc.Number, By: doc.By, Kind: doc.Kind, Bytes: doc.Bytes, At: present.Time(doc.At),
 		}
-
-		all = append(all, view)
+		switch {
+		case group.Forgot(doc.By):
+			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
+		case doc.Forgotten:
+			view.Gone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_FORGOTTEN, decrypt(doc.Reason)
+		case doc.Withdrawn:
+			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
+		case doc.Hidden:
+			view.Gone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_HIDDEN, decrypt(doc.Reason)
+		default:
+			view.Title = decrypt(doc.Title)
+		}
+		views = append(views, view)
 	}
 
-	return all
+	return views
 }
 
-// document returns the key of a document to the gateway. It first reads the log to its end, so that a withdrawal
-// takes effect as soon as it is confirmed.
-func (v *Views) document(ctx context.Context, q *apiv1.DocumentRequest) (*apiv1.DocumentResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, 0, true); err != nil {
-		return nil, err
-	}
-
-	ctx, _, end, err := v.beginRead(ctx, q.Workspace)
-	if err != nil {
-		return nil, err
-	}
-	defer end()
-
-	a, err := v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session)
+// getDocument returns the files of a meeting to the gateway, and the key of the requested one if people may read it.
+func getDocument(
+	ctx context.Context, ws *store.Workspace, req *apiv1.DocumentRequest,
+) (*apiv1.DocumentResponse, error) {
+	meeting, group, err := readWithInitiative(ctx, ws, req.Session)
 	if err != nil {
 		return nil, err
 	}
 
-	answer := &apiv1.DocumentResponse{}
-	var wanted session.Document
-
-	home, err := v.homeOf(ctx, q.Workspace, a.Key)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, d := range a.Session.Documents {
-		if d.Withdrawn = d.Withdrawn || home.Forgot(d.By); d.Withdrawn {
-			answer.Withdrawn = append(answer.Withdrawn, d.File)
-		} else {
-			answer.Files = append(answer.Files, d.File)
+	resp := &apiv1.DocumentResponse{}
+	var requested session.Document
+	for _, doc := range meeting.Documents {
+		if doc.Withdrawn || group.Forgot(doc.By) {
+			resp.Withdrawn = append(resp.Withdrawn, doc.File)
+			continue
 		}
-		if d.Number == q.Number && !d.Withdrawn && !d.Hidden {
-			wanted = d
+
+		resp.Files = append(resp.Files, doc.File)
+		if doc.Number == req.Number && !doc.Hidden {
+			requested = doc
 		}
 	}
-
-	if wanted.Number == 0 {
-		return answer, nil
+	if requested.Number == 0 {
+		return resp, nil
 	}
 
-	answer.Kind = wanted.Kind
-	err = v.words(q.Workspace).twice(ctx, func(open func(decider.Words) string) {
-		answer.Title, answer.Key = open(wanted.Title), open(wanted.Key)
+	resp.Kind = requested.Kind
+	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+		resp.Title, resp.Key = decrypt(requested.Title), decrypt(requested.Key)
 	})
-
-	if answer.Key != "" { // the documents of an erased person have no key
-		answer.File = wanted.File
+	if resp.Key != "" { // the documents of an erased person have no key
+		resp.File = requested.File
 	}
 
-	return answer, err
+	return resp, err
 }

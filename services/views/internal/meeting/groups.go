@@ -1,68 +1,53 @@
-package views
+package meeting
 
 import (
+	"cmp"
 	"context"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
 )
 
-// listWorkingGroups answers ListWorkingGroups.
-func (v *Views) listWorkingGroups(
-	ctx context.Context, q *apiv1.ListWorkingGroupsRequest,
+func listWorkingGroups(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListWorkingGroupsRequest,
 ) (*apiv1.ListWorkingGroupsResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
-		return nil, err
-	}
-
-	plenary, err := v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session)
+	plenary, group, err := ws.GetWithInitiative(ctx, aggregate.Session, req.Session)
 	if err != nil {
 		return nil, err
 	}
 
-	key, _ := plenary.InitiativeKey()
-	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, key.ID)
-	if err != nil {
+	sessions, sessionsErr := ws.List(ctx, aggregate.Session, group.ID)
+	items, itemsErr := ws.List(ctx, aggregate.Item, group.ID)
+	if err := cmp.Or(sessionsErr, itemsErr); err != nil {
 		return nil, err
 	}
 
-	sessions, err := v.folds(ctx, q.Workspace, aggregate.Session, key.ID+":")
-	if err != nil {
-		return nil, err
-	}
-
-	items, err := v.folds(ctx, q.Workspace, aggregate.Item, key.ID+":")
-	if err != nil {
-		return nil, err
-	}
-
-	out, now := &apiv1.ListWorkingGroupsResponse{}, v.clock()
-	words := v.words(q.Workspace).withConsents(home.Initiative).forGroup()
-
-	return out, words.twice(ctx, func(open func(decider.Words) string) {
-		out.Groups = nil
-		for _, a := range sessions {
-			if a.Session.PartOf != q.Session {
+	resp, now := &apiv1.ListWorkingGroupsResponse{}, ws.Now()
+	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		resp.Groups = nil
+		for _, workingGroup := range sessions {
+			id, state := workingGroup.ID, workingGroup.Session
+			if state.PartOf != plenary.ID {
 				continue
 			}
 
-			group := &apiv1.WorkingGroupView{Session: sessionOf(a, open, now), Speaker: a.Session.Speaker()}
-			for _, m := range home.Initiative.Members {
-				if plenary.Session.Groups[m.Participant] == a.ID && !m.Forgotten {
-					group.Participants = append(group.Participants, m.Participant)
+			view := &apiv1.WorkingGroupView{Session: sessionSummary(id, state, decrypt, now), Speaker: state.Speaker()}
+			for _, member := range group.Initiative.Members {
+				if plenary.Session.Groups[member.Participant] == id && !member.Forgotten {
+					view.Participants = append(view.Participants, member.Participant)
 				}
 			}
 
-			for _, i := range items {
-				for _, c := range i.Item.In(q.Session) {
-					if c.ReportsOn == a.ID && c.Words.Sealed != nil && !c.Hidden && !c.Withdrawn {
-						group.Report = open(c.Words)
+			for _, topic := range items {
+				for _, c := range topic.Item.In(plenary.ID) {
+					if c.ReportsOn == id && c.Words.Sealed != nil && !c.Hidden && !c.Withdrawn {
+						view.Report = decrypt(c.Words)
 					}
 				}
 			}
-
-			out.Groups = append(out.Groups, group)
+			resp.Groups = append(resp.Groups, view)
 		}
 	})
 }

@@ -1,7 +1,8 @@
-package views
+package meeting
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -12,138 +13,125 @@ import (
 	"tavolo/pkg/domain/session"
 	"tavolo/pkg/minutes"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
 )
 
-// Minutes files of recorded sessions, for exports and for the comparison with an imported file.
-
-// exportMinutes answers ExportMinutes.
-func (v *Views) exportMinutes(ctx context.Context, q *apiv1.ExportMinutesRequest) (*apiv1.ExportMinutesResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
+// exportMinutes returns the minutes file of a recorded session.
+func exportMinutes(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ExportMinutesRequest,
+) (*apiv1.ExportMinutesResponse, error) {
+	initiativeID, localID, _ := strings.Cut(req.Session, ":")
+	record, err := readMinutes(ctx, ws, initiativeID, localID)
+	switch {
+	case err != nil:
 		return nil, err
-	}
-
-	initiative, own, _ := strings.Cut(q.Session, ":")
-	r, err := v.minutesRecord(ctx, q.Workspace, initiative, own)
-	if err != nil {
-		return nil, err
-	}
-
-	if r.Session == nil {
-		return nil, decider.Refuse("session/unknown", "session", q.Session)
-	}
-	if r.Session.Phase == session.Prepared {
+	case record.Session == nil:
+		return nil, decider.Refuse("session/unknown", "session", req.Session)
+	case record.Session.Phase == session.Prepared:
 		return nil, decider.Refuse("session/not-open")
 	}
 
-	var f *minutes.File
-	if err := v.words(q.Workspace).withConsents(r.Initiative).twice(ctx, func(open func(decider.Words) string) {
-		f = r.File(open)
-	}); err != nil {
+	var file *minutes.File
+	err = ws.Decrypter().WithConsents(record.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		file = record.File(decrypt)
+	})
+	if err != nil {
 		return nil, err
 	}
-
-	if q.WithoutCapacities {
-		f.RemoveCapacities()
+	if req.WithoutCapacities {
+		file.RemoveCapacities()
 	}
 
-	var out bytes.Buffer
-	if err := minutes.Write(&out, f, "json"); err != nil {
-		return nil, err
-	}
-
-	return &apiv1.ExportMinutesResponse{File: out.Bytes(), Sequence: v.sequence(q.Workspace)}, nil
+	var encoded bytes.Buffer
+	err = minutes.Write(&encoded, file, "json")
+	return &apiv1.ExportMinutesResponse{File: encoded.Bytes(), Sequence: ws.Sequence()}, err
 }
 
-// recorded returns the recorded content that an import compares a file with.
-func (v *Views) recorded(ctx context.Context, q *apiv1.RecordedRequest) (*apiv1.RecordedResponse, error) {
-	none := &minutes.Recorded{}
-	if err := v.readyIn(ctx, q.Workspace, 0, q.CaughtUp); err != nil {
-		if decider.CodeOf(err) != "workspace/unknown" {
-			return nil, err
-		}
-		body, err := json.Marshal(none)
-		return &apiv1.RecordedResponse{Recorded: body}, err
+// getRecorded returns the recorded content that an import compares a file with. That of an unknown workspace is empty.
+func getRecorded(
+	ctx context.Context, reader *store.Reader, req *apiv1.RecordedRequest,
+) (*apiv1.RecordedResponse, error) {
+	recorded := &minutes.Recorded{}
+	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{CaughtUp: req.CaughtUp})
+	if decider.CodeOf(err) == "workspace/unknown" {
+		encoded, err := json.Marshal(recorded)
+		return &apiv1.RecordedResponse{Recorded: encoded}, err
 	}
-
-	r, err := v.minutesRecord(ctx, q.Workspace, q.Initiative, q.Session)
 	if err != nil {
 		return nil, err
 	}
 
-	r.KnownAs = q.KnownAs
-	if err := v.words(q.Workspace).unrestricted().twice(ctx, func(open func(decider.Words) string) {
-		none = r.Recorded(open)
-	}); err != nil {
+	record, err := readMinutes(ctx, ws, req.Initiative, req.Session)
+	if err != nil {
 		return nil, err
 	}
 
-	body, err := json.Marshal(none)
-	return &apiv1.RecordedResponse{Recorded: body, Sequence: v.sequence(q.Workspace)}, err
+	record.KnownAs = req.KnownAs
+	err = ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) { recorded = record.Recorded(decrypt) })
+	if err != nil {
+		return nil, err
+	}
+
+	encoded, err := json.Marshal(recorded)
+	return &apiv1.RecordedResponse{Recorded: encoded, Sequence: ws.Sequence()}, err
 }
 
-// minutesRecord folds everything that the minutes file of a session contains.
-func (v *Views) minutesRecord(ctx context.Context, ws, initiative, own string) (*minutes.Record, error) {
-	r := &minutes.Record{WorkspaceID: ws, InitiativeID: initiative, SessionID: own}
-	if a, err := v.foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Workspace, ID: ws}, nil); err != nil {
-		return nil, err
-	} else if a != nil {
-		r.Workspace = a.Workspace
-	}
-
-	home, err := v.foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Initiative, ID: initiative}, nil)
-	if err != nil || home == nil {
-		return r, err
-	}
-
-	r.Initiative = home.Initiative
-	all, err := v.listDecisions(ctx, ws, initiative)
+// readMinutes folds everything that the minutes file of a session contains. What does not exist stays nil.
+func readMinutes(
+	ctx context.Context, ws *store.Workspace, initiativeID, localSessionID string,
+) (*minutes.Record, error) {
+	record := &minutes.Record{WorkspaceID: ws.ID, InitiativeID: initiativeID, SessionID: localSessionID}
+	department, err := ws.Find(ctx, aggregate.Workspace, ws.ID)
 	if err != nil {
 		return nil, err
 	}
-
-	for _, d := range all {
-		r.Decided = append(r.Decided, d.summary.Id)
+	if department != nil {
+		record.Workspace = department.Workspace
 	}
 
-	full := initiative + ":" + own
-	if a, err := v.foldOf(ctx, ws, aggregate.Key{Kind: aggregate.Session, ID: full}, nil); err != nil {
+	group, err := ws.Find(ctx, aggregate.Initiative, initiativeID)
+	if err != nil || group == nil {
+		return record, err
+	}
+	record.Initiative = group.Initiative
+
+	sessionID := initiativeID + ":" + localSessionID
+	listings, listingsErr := ws.Listings(ctx, initiativeID)
+	meeting, meetingErr := ws.Find(ctx, aggregate.Session, sessionID)
+	items, itemsErr := ws.List(ctx, aggregate.Item, initiativeID)
+	decisions, decisionsErr := ws.List(ctx, aggregate.Decision, sessionID)
+	if err := cmp.Or(listingsErr, meetingErr, itemsErr, decisionsErr); err != nil {
 		return nil, err
-	} else if a != nil {
-		r.Session = a.Session
 	}
 
-	items, err := v.folds(ctx, ws, aggregate.Item, initiative+":")
-	if err != nil {
-		return nil, err
+	if meeting != nil {
+		record.Session = meeting.Session
+	}
+	for _, listing := range listings {
+		record.Decided = append(record.Decided, listing.Summary.Id)
+	}
+	for _, vote := range decisions {
+		record.Decisions = append(record.Decisions, minutes.DecisionRecord{ID: vote.ID, State: vote.Decision})
 	}
 
-	r.Sources = map[string][]minutes.SourceRecord{}
-	for _, a := range items {
-		r.Items = append(r.Items, minutes.ItemRecord{ID: a.ID, State: a.Item})
-		if r.Session == nil || !slices.Contains(r.Session.Items, a.ID) {
+	record.Sources = map[string][]minutes.SourceRecord{}
+	for _, topic := range items {
+		record.Items = append(record.Items, minutes.ItemRecord{ID: topic.ID, State: topic.Item})
+		if meeting == nil || !slices.Contains(meeting.Session.Items, topic.ID) {
 			continue
 		}
 
-		closed, err := aggregate.ClosedSources(a.Item, home.Initiative, v.loader(ctx, ws), v.clock())
+		sources, err := aggregate.ClosedSources(topic.Item, group.Initiative, ws.Loader(ctx), ws.Now())
 		if err != nil {
 			return nil, err
 		}
-
-		for _, s := range closed {
-			r.Sources[a.ID] = append(r.Sources[a.ID], minutes.SourceRecord{
-				People: s.People, Title: s.Title(), ClosedAt: s.ClosedAt, Result: s.Questionnaire,
+		for _, source := range sources {
+			record.Sources[topic.ID] = append(record.Sources[topic.ID], minutes.SourceRecord{
+				People: source.People, Title: source.Title(), ClosedAt: source.ClosedAt, Result: source.Questionnaire,
 			})
 		}
 	}
 
-	decisions, err := v.folds(ctx, ws, aggregate.Decision, full+":")
-	if err != nil {
-		return nil, err
-	}
-
-	for _, a := range decisions {
-		r.Decisions = append(r.Decisions, minutes.DecisionRecord{ID: a.ID, State: a.Decision})
-	}
-
-	return r, nil
+	return record, nil
 }

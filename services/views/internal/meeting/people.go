@@ -1,65 +1,208 @@
-package views
+package meeting
 
 import (
+	"context"
 	"slices"
+	"strings"
 
+	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/session"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
 )
 
-// Participants who may be one person (docs/rules/ownership.md, 8), for the facilitator: their names are similar, and
-// the group has neither merged them nor stated that they are two people.
+// rollViews returns the people of an initiative in order of enrolment, or only the selected ones.
+func rollViews(group *initiative.State, selected []string, decrypt present.Decrypt) (views []*apiv1.ParticipantView) {
+	namesakes, duplicates := numberNamesakes(group, nil, decrypt), possibleDuplicates(group, decrypt)
+	for i, member := range group.Members {
+		id := member.Participant
+		if len(selected) > 0 && !slices.Contains(selected, id) {
+			continue
+		}
 
-// mergedInto returns the participant into whom this one was merged, or "".
-func mergedInto(home *initiative.State, participant string) string {
-	if first := home.Person(participant); first != participant {
-		return first
+		view := participantView(member, decrypt)
+		view.Number, view.MergedInto = uint32(i+1), mergedInto(group, id)
+		view.Namesake, view.Alike = namesakes[id], duplicates[id]
+		if delegation, represented := group.Delegations[id]; represented {
+			view.Delegation = &apiv1.DelegationView{Delegates: delegation.Delegates, Seats: delegation.Seats}
+		}
+		views = append(views, view)
 	}
-	return ""
+
+	return views
 }
 
-// possibleDuplicates returns for each participant the others who may be the same person.
-func possibleDuplicates(home *initiative.State, open opener) map[string][]string {
-	names, alike := make([]string, len(home.Members)), map[string][]string{}
-	for i := range home.Members {
-		names[i] = open(home.Members[i].Name)
+// seatViews returns the people who are or were in the room, with the constituency and offices of their seat.
+func seatViews(
+	meeting *session.State, group *initiative.State, decrypt present.Decrypt,
+) (views []*apiv1.ParticipantView) {
+	rollNumbers := make(map[string]int, len(group.Members))
+	for i := range group.Members {
+		rollNumbers[group.Members[i].Participant] = i + 1
 	}
 
-	for i, others := range initiative.AlikeAmong(names) {
-		for _, j := range others {
-			if one, other := home.Members[i], home.Members[j]; maybeSamePerson(home, one, other) {
-				alike[one.Participant] = append(alike[one.Participant], other.Participant)
+	seated := make(map[string]bool, len(meeting.Seats))
+	for _, seat := range meeting.Seats {
+		seated[seat.Participant] = seat.MergedInto == ""
+	}
+	namesakes := numberNamesakes(group, seated, decrypt)
+
+	for _, seat := range meeting.Seats {
+		if seat.MergedInto != "" { // the person's first participant has the seat
+			continue
+		}
+
+		id := seat.Participant
+		var member initiative.Member
+		if number := rollNumbers[id]; number > 0 {
+			member = group.Members[number-1]
+		}
+
+		view := participantView(member, decrypt)
+		view.Participant, view.Number, view.Namesake = id, uint32(rollNumbers[id]), namesakes[id]
+		view.MergedInto = mergedInto(group, id)
+		view.Constituency, view.EmployedByDepartment = seat.Constituency, seat.EmployedByDepartment
+		view.SpeaksFor, view.Offices = seat.Sides(), seat.Offices
+		view.Present, view.Absent, view.Excused, view.Elsewhere = !seat.Left, seat.Absent, seat.Excused, seat.Elsewhere
+		view.CameAt, view.LeftAt = present.Time(seat.CameAt), present.Time(seat.LeftAt)
+		views = append(views, view)
+	}
+
+	return views
+}
+
+func participantView(member initiative.Member, decrypt present.Decrypt) *apiv1.ParticipantView {
+	view := &apiv1.ParticipantView{
+		Participant: member.Participant, Ref: decrypt(member.Ref), Name: decrypt(member.Name), Body: member.Body,
+		Constituency: member.Constituency, EmployedByDepartment: member.EmployedByDepartment,
+		SpeaksFor: member.Capacity().Sides(),
+	}
+	if member.Forgotten { // erasure ends all consents
+		view.Forgotten, view.ForgottenBecause = true, decrypt(member.ForgottenBecause)
+		return view
+	}
+
+	for _, c := range member.Consents {
+		view.Consents = append(view.Consents, &eventv1.ConsentStated{
+			Participant: member.Participant, Consent: c.Code, Version: c.Version, Given: c.Given, Unasked: c.Unasked,
+		})
+	}
+
+	return view
+}
+
+// roomSides counts the people who came, by constituency, in order of arrival.
+func roomSides(meeting *session.State) []*apiv1.SideView {
+	var codes []string
+	for _, seat := range meeting.Seats {
+		if !seat.Absent && seat.MergedInto == "" {
+			codes = append(codes, seat.Constituency)
+		}
+	}
+
+	return present.Sides(codes)
+}
+
+// rollSides counts the members by constituency.
+func rollSides(group *initiative.State) []*apiv1.SideView {
+	var codes []string
+	for _, member := range group.Members {
+		if group.Person(member.Participant) == member.Participant {
+			codes = append(codes, member.Constituency)
+		}
+	}
+
+	return present.Sides(codes)
+}
+
+// numberNamesakes numbers people with the same name in order of enrolment, if more than one of them is listed (nil:
+// all are). A person has the same number in every list and sees it themselves. A short id would not do, because it
+// reveals the person's constituency.
+func numberNamesakes(group *initiative.State, listed map[string]bool, decrypt present.Decrypt) map[string]uint32 {
+	byName := map[string][]string{}
+	for _, member := range group.Members {
+		name := strings.ToLower(strings.Join(strings.Fields(decrypt(member.Name)), " "))
+		if name != "" {
+			byName[name] = append(byName[name], member.Participant)
+		}
+	}
+
+	numbers := map[string]uint32{}
+	for _, participants := range byName {
+		var listedIndexes []int
+		for i, id := range participants {
+			if listed == nil || listed[id] {
+				listedIndexes = append(listedIndexes, i)
+			}
+		}
+
+		if len(listedIndexes) > 1 {
+			for _, i := range listedIndexes {
+				numbers[participants[i]] = uint32(i + 1)
 			}
 		}
 	}
 
-	return alike
+	return numbers
 }
 
-func maybeSamePerson(home *initiative.State, a, b initiative.Member) bool {
-	return !a.Forgotten && !b.Forgotten && a.Body == "" && b.Body == "" && mergedInto(home, a.Participant) == "" &&
-		mergedInto(home, b.Participant) == "" &&
-		!home.TwoPeople(a.Participant, b.Participant)
+// mergedInto returns the participant into whom this one was merged, or "".
+func mergedInto(group *initiative.State, participant string) string {
+	if first := group.Person(participant); first != participant {
+		return first
+	}
+
+	return ""
+}
+
+// possibleDuplicates returns for each participant the others who may be the same person (docs/rules/ownership.md, 8):
+// their names are similar, and the group has neither merged them nor stated that they are two people.
+func possibleDuplicates(group *initiative.State, decrypt present.Decrypt) map[string][]string {
+	names := make([]string, len(group.Members))
+	for i := range group.Members {
+		names[i] = decrypt(group.Members[i].Name)
+	}
+
+	mergeable := func(m initiative.Member) bool {
+		return !m.Forgotten && m.Body == "" && mergedInto(group, m.Participant) == ""
+	}
+	duplicates := map[string][]string{}
+	for i, similar := range initiative.AlikeAmong(names) {
+		for _, j := range similar {
+			a, b := group.Members[i], group.Members[j]
+			if mergeable(a) && mergeable(b) && !group.TwoPeople(a.Participant, b.Participant) {
+				duplicates[a.Participant] = append(duplicates[a.Participant], b.Participant)
+			}
+		}
+	}
+
+	return duplicates
 }
 
 // duplicatesInRoom lists people in the room who may be the same person as an earlier arrival. People known only from
 // old minutes have no vote here, so the facilitator is asked about them on the group's page.
-func duplicatesInRoom(s *session.State, home *initiative.State, open opener) (list []*apiv1.Waiting) {
-	if s.Phase != session.Open {
+func duplicatesInRoom(
+	meeting *session.State, group *initiative.State, decrypt present.Decrypt,
+) (list []*apiv1.Waiting) {
+	if meeting.Phase != session.Open {
 		return nil
 	}
 
-	came := func(who string) int {
-		return slices.IndexFunc(s.Seats, func(x session.Seat) bool { return x.Participant == who && x.MovedSeq != 0 })
+	seatIndex := func(id string) int {
+		return slices.IndexFunc(meeting.Seats, func(seat session.Seat) bool {
+			return seat.Participant == id && seat.MovedSeq != 0
+		})
 	}
 
-	for second, others := range possibleDuplicates(home, open) {
-		if i := came(second); i < 0 || s.Seats[i].Left {
+	for second, candidates := range possibleDuplicates(group, decrypt) {
+		if i := seatIndex(second); i < 0 || meeting.Seats[i].Left {
 			continue
 		}
-		for _, first := range others {
-			if came(first) >= 0 && home.First(first, second) {
+		for _, first := range candidates {
+			if seatIndex(first) >= 0 && group.First(first, second) {
 				list = append(list, &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_TWICE, Participant: second, With: first})
 				break
 			}
@@ -67,11 +210,46 @@ func duplicatesInRoom(s *session.State, home *initiative.State, open opener) (li
 	}
 
 	slices.SortFunc(list, func(a, b *apiv1.Waiting) int {
-		if home.First(a.Participant, b.Participant) {
+		if group.First(a.Participant, b.Participant) {
 			return -1
 		}
 		return 1
 	})
 
 	return list
+}
+
+func tutoringFreshness(req *apiv1.GetTutoringRequest) store.Freshness {
+	return store.Freshness{AtLeast: req.AtLeastSequence, CaughtUp: req.CaughtUp}
+}
+
+// getTutoring relies on the gateway's check that the participant asks about themselves.
+func getTutoring(
+	ctx context.Context, ws *store.Workspace, req *apiv1.GetTutoringRequest,
+) (*apiv1.GetTutoringResponse, error) {
+	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
+	if err != nil {
+		return nil, err
+	}
+
+	resp := &apiv1.GetTutoringResponse{
+		Tutor: group.Initiative.Tutor(req.Participant), ChosenBy: group.Initiative.ChosenBy(req.Participant),
+	}
+	if req.Session == "" {
+		return resp, nil
+	}
+
+	meeting, err := ws.Get(ctx, aggregate.Session, req.Session)
+	if err != nil {
+		return nil, err
+	}
+
+	resp.Calls = slices.Contains(meeting.Session.Calls, req.Participant)
+	for _, tutee := range resp.ChosenBy {
+		if slices.Contains(meeting.Session.Calls, tutee) {
+			resp.CalledBy = append(resp.CalledBy, tutee)
+		}
+	}
+
+	return resp, nil
 }

@@ -1,142 +1,211 @@
-package views
+// Package personal answers the queries about personal data: what the record has about one person, and what has
+// outlived the department's retention periods.
+package personal
 
 import (
+	"cmp"
 	"context"
+	"database/sql"
 	"slices"
 	"strconv"
 
 	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
-// personalRecord returns everything that the record has about a participant: their actions and words, and the events
-// that name them. Each event appears once, with the participant's own words and the group's, but without other people.
-func (v *Views) personalRecord(ctx context.Context, q *apiv1.OfOneRequest) (*apiv1.OfOneResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, 0, true); err != nil {
-		return nil, err
+// Endpoints returns the queries of this package.
+func Endpoints(s *store.Store) []bus.Endpoint {
+	return []bus.Endpoint{
+		bus.Handle(query.PersonalRecord, store.CaughtUp(s, getPersonalRecord)),
+		bus.Handle(query.PersonalTexts, store.CaughtUp(s, listTextKeys)),
+		bus.Handle(query.GetRetention, store.WithReader(s, getRetention)),
+		bus.Handle(query.Overdue, store.CaughtUp(s, listOverdue)),
 	}
-
-	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
-	if err != nil {
-		return nil, err
-	}
-
-	others := map[string]bool{}
-	for _, m := range home.Initiative.Members {
-		others[m.Participant] = m.Participant != q.Participant
-	}
-
-	if _, member := others[q.Participant]; !member {
-		return nil, decider.Refuse("initiative/not-enrolled", "participant", q.Participant)
-	}
-
-	type entry struct {
-		*apiv1.OfOneEntry
-		seq   uint64
-		title decider.Words
-		texts []decider.Words
-		// of is the questionnaire that the entry answers, or nil.
-		of      *questionnaire.State
-		answers []*eventv1.NamedAnswer
-	}
-
-	var all []*entry
-	err = v.forEachInInitiative(ctx, q.Workspace, q.Initiative,
-		func(key aggregate.Key, seqs []uint64, commits []*eventv1.Commit) error {
-			a := aggregate.ToRead(key)
-			var here []*entry
-			own := aggregate.WordsOf(q.Participant, commits)
-			for i, c := range commits {
-				for _, e := range c.Events {
-					fact, texts, involved := aggregate.OfOne(q.Participant, c, e, own, others)
-					if !involved {
-						continue
-					}
-
-					facts, err := protojson.Marshal(fact)
-					if err != nil {
-						return err
-					}
-
-					x := &entry{
-						OfOneEntry: &apiv1.OfOneEntry{
-							At: e.OccurredAt, Event: e.Name(), Kind: string(key.Kind), Id: key.ID, Facts: string(facts),
-						},
-						seq: seqs[i], texts: texts,
-					}
-
-					if answers := e.GetAnswersSubmitted(); answers != nil {
-						x.of, x.answers = a.Questionnaire, answers.Answers
-					}
-
-					here = append(here, x)
-				}
-
-				if err := a.Apply(seqs[i], c); err != nil {
-					return err
-				}
-			}
-
-			for _, x := range here {
-				x.title = a.Title()
-			}
-
-			all = append(all, here...)
-			return nil
-		})
-	if err != nil {
-		return nil, err
-	}
-
-	slices.SortStableFunc(all, func(a, b *entry) int { return int(int64(a.seq) - int64(b.seq)) })
-	answer := &apiv1.OfOneResponse{}
-
-	err = v.words(q.Workspace).unrestricted().twice(ctx, func(open func(decider.Words) string) {
-		answer.Title, answer.Entries = open(home.Initiative.Title), nil
-		for _, x := range all {
-			x.Title, x.Texts = open(x.title), answeredTexts(x.of, x.answers, open)
-			for _, t := range x.texts {
-				x.Texts = append(x.Texts, &apiv1.OfOneText{Field: t.Field, Text: open(t)})
-			}
-			answer.Entries = append(answer.Entries, x.OfOneEntry)
-		}
-	})
-
-	return answer, err
 }
 
-// answeredTexts returns each answered question with the chosen options. Degrees of a scale, "none of these" and numbers are
-// codes, which every client has words for.
-func answeredTexts(q *questionnaire.State, answers []*eventv1.NamedAnswer, open opener) (texts []*apiv1.OfOneText) {
+// listTextKeys returns the keys of all words that a participant owns in an initiative. The clerk needs them to erase
+// the person.
+func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRequest) (*apiv1.WordsOfResponse, error) {
+	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
+	if err != nil {
+		return nil, err
+	}
+
+	resp := &apiv1.WordsOfResponse{Forgotten: group.Initiative.Forgot(req.Participant)}
+	if req.OnlyKnown {
+		return resp, nil
+	}
+
+	return resp, eachStreamOfInitiative(ctx, ws, group.ID, func(s stream) error {
+		resp.Keys = append(resp.Keys, aggregate.WordsOf(req.Participant, s.commits)...)
+		return nil
+	})
+}
+
+// personalEntry is an event that involves a person, with its sealed texts.
+type personalEntry struct {
+	*apiv1.OfOneEntry
+	seq     uint64
+	subject *aggregate.Aggregate // in its current state
+	texts   []decider.Words
+	answers []*eventv1.NamedAnswer // if subject is a questionnaire
+}
+
+// getPersonalRecord returns everything that the record has about a participant: their actions and words, and the events
+// that name them. Each event appears once, with the participant's own words and the group's, but without other people.
+func getPersonalRecord(
+	ctx context.Context, ws *store.Workspace, req *apiv1.OfOneRequest,
+) (*apiv1.OfOneResponse, error) {
+	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
+	if err != nil {
+		return nil, err
+	}
+
+	isOther := map[string]bool{}
+	for _, member := range group.Initiative.Members {
+		isOther[member.Participant] = member.Participant != req.Participant
+	}
+	if _, enrolled := isOther[req.Participant]; !enrolled {
+		return nil, decider.Refuse("initiative/not-enrolled", "participant", req.Participant)
+	}
+
+	var entries []personalEntry
+	err = eachStreamOfInitiative(ctx, ws, group.ID, func(s stream) error {
+		found, err := s.personalEntries(req.Participant, isOther)
+		entries = append(entries, found...)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(entries, func(a, b personalEntry) int { return cmp.Compare(a.seq, b.seq) })
+
+	resp := &apiv1.OfOneResponse{}
+	return resp, ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) {
+		resp.Title, resp.Entries = decrypt(group.Initiative.Title), nil
+		for _, entry := range entries {
+			entry.Title = decrypt(entry.subject.Title())
+			entry.Texts = answerTexts(entry.subject.Questionnaire, entry.answers, decrypt)
+			for _, text := range entry.texts {
+				entry.Texts = append(entry.Texts, &apiv1.OfOneText{Field: text.Field, Text: decrypt(text)})
+			}
+			resp.Entries = append(resp.Entries, entry.OfOneEntry)
+		}
+	})
+}
+
+// personalEntries returns the events of a stream that involve a participant.
+func (s stream) personalEntries(participant string, isOther map[string]bool) (entries []personalEntry, err error) {
+	subject, ownKeys := aggregate.ToRead(s.key), aggregate.WordsOf(participant, s.commits)
+	for i, commit := range s.commits {
+		for _, event := range commit.Events {
+			fact, texts, involved := aggregate.OfOne(participant, commit, event, ownKeys, isOther)
+			if !involved {
+				continue
+			}
+
+			encoded, err := protojson.Marshal(fact)
+			if err != nil {
+				return nil, err
+			}
+
+			entry := &apiv1.OfOneEntry{
+				At: event.OccurredAt, Event: event.Name(), Kind: string(s.key.Kind), Id: s.key.ID, Facts: string(encoded),
+			}
+			entries = append(entries, personalEntry{entry, s.seqs[i], subject, texts, event.GetAnswersSubmitted().GetAnswers()})
+		}
+
+		if err := subject.Apply(s.seqs[i], commit); err != nil {
+			return nil, err
+		}
+	}
+
+	return entries, nil
+}
+
+// answerTexts returns each answered question with the chosen options. Degrees of a scale, "none of these" and numbers
+// are codes, which every client has words for.
+func answerTexts(
+	state *questionnaire.State, answers []*eventv1.NamedAnswer, decrypt present.Decrypt,
+) (texts []*apiv1.OfOneText) {
 	add := func(field, text string) { texts = append(texts, &apiv1.OfOneText{Field: field, Text: text}) }
-	for _, a := range answers {
-		at := slices.IndexFunc(q.Questions, func(x questionnaire.Question) bool { return x.Code == a.Question })
-		if at < 0 {
+	for _, answer := range answers {
+		i := slices.IndexFunc(state.Questions, func(q questionnaire.Question) bool { return q.Code == answer.Question })
+		if i < 0 {
 			continue
 		}
 
-		add("question", open(q.Questions[at].Text))
-		for _, o := range q.Questions[at].Options {
+		add("question", decrypt(state.Questions[i].Text))
+		for _, option := range state.Questions[i].Options {
 			switch {
-			case !slices.Contains(a.Options, o.Code):
-			case o.Title.Sealed != nil:
-				add("option", open(o.Title))
-			case o.Code == questionnaire.NoneOfThese:
-				add("none", o.Code)
+			case !slices.Contains(answer.Options, option.Code):
+			case option.Title.Sealed != nil:
+				add("option", decrypt(option.Title))
+			case option.Code == questionnaire.NoneOfThese:
+				add("none", option.Code)
 			default:
-				add("degree", o.Code)
+				add("degree", option.Code)
 			}
 		}
-
-		if a.Number != nil {
-			add("number", strconv.Itoa(int(*a.Number)))
+		if answer.Number != nil {
+			add("number", strconv.Itoa(int(*answer.Number)))
 		}
 	}
 
 	return texts
+}
+
+// stream is an aggregate's commits with their sequences.
+type stream struct {
+	key     aggregate.Key
+	seqs    []uint64
+	commits []*eventv1.Commit
+}
+
+// eachStreamOfInitiative calls visit for an initiative and every aggregate that belongs to it, in order of creation.
+func eachStreamOfInitiative(ctx context.Context, ws *store.Workspace, id string, visit func(stream) error) error {
+	return eachStream(ctx, ws, visit, `kind = ? AND key = ? OR kind <> ? AND key >= ? AND key < ?`,
+		aggregate.Initiative, id, aggregate.Workspace, id+":", id+";") // in ASCII, ';' follows ':'
+}
+
+// eachStream calls visit for every aggregate that matches an SQL condition.
+func eachStream(
+	ctx context.Context, ws *store.Workspace, visit func(stream) error, condition string, args ...any,
+) error {
+	query := tables.SQL("read commits", `SELECT kind, key, seq, body
+		FROM record JOIN aggregate ON aggregate.id = record.aggregate
+		WHERE `+condition+` ORDER BY record.aggregate, seq`, args...)
+
+	var current stream
+	var key aggregate.Key
+	var seq uint64
+	var body sql.RawBytes
+	err := query.Each(ctx, ws.DB, []any{&key.Kind, &key.ID, &seq, &body}, func() error {
+		if key != current.key && len(current.commits) > 0 {
+			if err := visit(current); err != nil {
+				return err
+			}
+			current = stream{}
+		}
+
+		commit := &eventv1.Commit{}
+		current = stream{key, append(current.seqs, seq), append(current.commits, commit)}
+		return proto.Unmarshal(body, commit)
+	})
+	if err != nil || len(current.commits) == 0 {
+		return err
+	}
+
+	return visit(current)
 }

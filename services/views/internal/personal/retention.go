@@ -1,17 +1,20 @@
-package views
+package personal
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/workspace"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
 // Personal data that is older than the department's retention period. The settings page shows how much will be
@@ -19,9 +22,9 @@ import (
 // are not erased right after their import.
 
 const (
-	keptWords     = eventv1.PersonalData_PERSONAL_DATA_WORDS
-	keptDocuments = eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS
-	keptPeople    = eventv1.PersonalData_PERSONAL_DATA_PEOPLE
+	wordsData     = eventv1.PersonalData_PERSONAL_DATA_WORDS
+	documentsData = eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS
+	peopleData    = eventv1.PersonalData_PERSONAL_DATA_PEOPLE
 
 	// maxOverdue is the maximum number of entries of one kind that the clerk gets at once.
 	maxOverdue = 1000
@@ -29,206 +32,220 @@ const (
 	storageLimitation = "GDPR, art. 5(1)(e)"
 )
 
-// retained is one contribution, document or person, or the answers to a questionnaire.
-type retained struct {
-	data eventv1.PersonalData
-	// id is the id of the item, session or initiative; session is the id of the session in which words were spoken.
-	id, session string
+// datum is one contribution, document or person, or the answers to a questionnaire.
+type datum struct {
+	kind        eventv1.PersonalData
+	owner       aggregate.Key // the item, session, initiative or questionnaire
+	sessionID   string        // in which words were spoken
 	number      uint32
 	participant string
-	// questionnaire is true if id is that of a questionnaire.
-	questionnaire bool
-	// at is when it happened, or when the person was last active; recorded is when it was recorded.
-	at, recorded time.Time
+	// occurredAt is, for a person, when they were last active.
+	occurredAt, recordedAt time.Time
 }
 
-// isOverdue reports whether the data is older than a retention period at the given time.
-func (r retained) isOverdue(months uint32, at time.Time) bool {
-	return r.at.Before(at.AddDate(0, -int(months), 0)) && r.recorded.Before(at.Add(-workspace.RetentionWarning))
+// isOverdue reports whether the datum is older than a retention period at the given time.
+func (d datum) isOverdue(months uint32, now time.Time) bool {
+	return d.occurredAt.Before(now.AddDate(0, -int(months), 0)) &&
+		d.recordedAt.Before(now.Add(-workspace.RetentionWarning))
 }
 
-// retained lists the existing data of some kinds. It ignores ballots, because there are many and their voters are
-// also active by taking a seat.
-func (v *Views) retained(ctx context.Context, ws string, kinds ...eventv1.PersonalData) (all []retained, err error) {
-	type seat struct{ initiative, participant string }
-	heard := map[seat]time.Time{}
-	var members []retained
+// listData lists the existing personal data. It ignores ballots, because there are many and their voters are also
+// active by taking a seat.
+func listData(ctx context.Context, ws *store.Workspace) (data []datum, err error) {
+	type member struct{ initiative, participant string }
+	lastActive := map[member]time.Time{}
 
-	err = v.forEachAggregate(ctx, ws, func(key aggregate.Key, seqs []uint64, commits []*eventv1.Commit) error {
-		a, recorded := aggregate.ToRead(key), map[uint64]time.Time{}
-		home, _ := key.InitiativeKey()
-		for i, c := range commits {
-			recorded[seqs[i]] = c.RecordedAt.AsTime()
-			if err := a.Apply(seqs[i], c); err != nil {
+	err = eachStream(ctx, ws, func(s stream) error {
+		fold, recordedAt := aggregate.ToRead(s.key), map[uint64]time.Time{}
+		for i, commit := range s.commits {
+			recordedAt[s.seqs[i]] = commit.RecordedAt.AsTime()
+			if err := fold.Apply(s.seqs[i], commit); err != nil {
 				return err
 			}
 
-			for _, e := range c.Events {
-				for _, who := range activePeople(c, e) {
-					if at := e.OccurredAt.AsTime(); at.After(heard[seat{home.ID, who}]) {
-						heard[seat{home.ID, who}] = at
+			for _, event := range commit.Events {
+				for _, participant := range activePeople(commit, event) {
+					key := member{tables.InitiativeID(s.key.ID), participant}
+					if occurredAt := event.OccurredAt.AsTime(); occurredAt.After(lastActive[key]) {
+						lastActive[key] = occurredAt
 					}
 				}
 			}
 		}
 
-		switch key.Kind {
-		case aggregate.Item:
-			for _, c := range a.Item.Contributions {
-				if c.Text != nil {
-					all = append(all, retained{data: keptWords, id: key.ID, session: c.Session, number: c.Number, at: c.At, recorded: recorded[c.Seq]})
-				}
-			}
-		case aggregate.Questionnaire:
-			if q := a.Questionnaire; len(q.PersonalKeys()) > 0 {
-				all = append(all, retained{data: keptWords, id: key.ID, questionnaire: true, at: q.ClosesAt})
-			}
-		case aggregate.Session:
-			for _, d := range a.Session.Documents {
-				if !d.Withdrawn {
-					all = append(all, retained{data: keptDocuments, id: key.ID, number: d.Number, at: d.At})
-				}
-			}
-		case aggregate.Initiative:
-			for _, m := range a.Initiative.Members {
-				if !m.Forgotten && m.Body == "" {
-					members = append(members, retained{data: keptPeople, id: key.ID, participant: m.Participant})
-				}
-			}
-		}
-
+		data = append(data, personalData(fold, recordedAt)...)
 		return nil
 	}, `kind IN (?, ?, ?, ?)`, aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Questionnaire)
 
-	for _, m := range members {
-		m.at = heard[seat{m.id, m.participant}]
-		all = append(all, m)
+	for i, d := range data {
+		if d.kind == peopleData {
+			data[i].occurredAt = lastActive[member{d.owner.ID, d.participant}]
+		}
 	}
 
-	return slices.DeleteFunc(all, func(r retained) bool { return !slices.Contains(kinds, r.data) }), err
+	return data, err
+}
+
+// personalData returns the personal data in one aggregate. recordedAt has the time of each of its commits.
+func personalData(fold *aggregate.Aggregate, recordedAt map[uint64]time.Time) (data []datum) {
+	switch fold.Kind {
+	case aggregate.Item:
+		for _, c := range fold.Item.Contributions {
+			if c.Text != nil {
+				data = append(data, datum{
+					kind: wordsData, owner: fold.Key, sessionID: c.Session, number: c.Number, occurredAt: c.At,
+					recordedAt: recordedAt[c.Seq],
+				})
+			}
+		}
+	case aggregate.Questionnaire:
+		if len(fold.Questionnaire.PersonalKeys()) > 0 {
+			data = append(data, datum{kind: wordsData, owner: fold.Key, occurredAt: fold.Questionnaire.ClosesAt})
+		}
+	case aggregate.Session:
+		for _, doc := range fold.Session.Documents {
+			if !doc.Withdrawn {
+				data = append(data, datum{kind: documentsData, owner: fold.Key, number: doc.Number, occurredAt: doc.At})
+			}
+		}
+	case aggregate.Initiative:
+		for _, member := range fold.Initiative.Members {
+			if !member.Forgotten && member.Body == "" {
+				data = append(data, datum{kind: peopleData, owner: fold.Key, participant: member.Participant})
+			}
+		}
+	}
+
+	return data
 }
 
 // activePeople returns the people who were active in an event: its actor, and people who took a seat, joined the roll
 // or spoke.
-func activePeople(c *eventv1.Commit, e *eventv1.Event) (all []string) {
-	all = append(all, c.Actor.GetParticipant(), e.GetParticipantSeated().GetParticipant(), e.GetParticipantEnrolled().GetParticipant(), e.GetContributionRecorded().GetBy())
-	for _, x := range e.GetContributionsCorrected().GetContributions() {
-		all = append(all, x.By)
+func activePeople(commit *eventv1.Commit, event *eventv1.Event) []string {
+	participants := []string{
+		commit.Actor.GetParticipant(), event.GetParticipantSeated().GetParticipant(),
+		event.GetParticipantEnrolled().GetParticipant(), event.GetContributionRecorded().GetBy(),
 	}
-	return slices.DeleteFunc(all, func(who string) bool { return who == "" })
+	for _, contribution := range event.GetContributionsCorrected().GetContributions() {
+		participants = append(participants, contribution.By)
+	}
+
+	return slices.DeleteFunc(participants, func(id string) bool { return id == "" })
 }
 
-func (v *Views) getRetention(ctx context.Context, q *apiv1.GetRetentionRequest) (*apiv1.RetentionView, error) {
-	if err := workspace.CheckPeriod(q.Months); err != nil {
-		return nil, err
-	}
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
+// getRetention returns the retention periods with how much each will erase, and the same for a period on trial.
+func getRetention(
+	ctx context.Context, reader *store.Reader, req *apiv1.GetRetentionRequest,
+) (*apiv1.RetentionView, error) {
+	if err := workspace.CheckPeriod(req.Months); err != nil {
 		return nil, err
 	}
 
-	of, err := v.mustFold(ctx, q.Workspace, aggregate.Workspace, q.Workspace)
+	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{AtLeast: req.AtLeastSequence})
 	if err != nil {
 		return nil, err
 	}
 
-	now := v.clock()
-	answer := &apiv1.RetentionView{}
-	var asked []eventv1.PersonalData
-	for _, data := range workspace.Retained() {
-		r := of.Workspace.Retention[data]
-		rule := &apiv1.RetentionRule{Data: data, Months: r.Months, BeginsAt: timestamp(r.BeginsAt), Gone: r.Gone, GoneAt: timestamp(r.GoneAt)}
-		answer.Rules = append(answer.Rules, rule)
-		if r.Months > 0 {
-			asked = append(asked, data)
-		}
-		if q.Data == data && q.Months > 0 {
-			asked = append(asked, data)
-			answer.Tried = &apiv1.RetentionRule{Data: data, Months: q.Months, BeginsAt: timestamppb.New(now.Add(workspace.RetentionWarning))}
+	department, err := ws.Get(ctx, aggregate.Workspace, ws.ID)
+	if err != nil {
+		return nil, err
+	}
+
+	view, periods, now := &apiv1.RetentionView{}, department.Workspace.Retention, ws.Now()
+	for _, kind := range workspace.Retained() {
+		period := periods[kind]
+		view.Rules = append(view.Rules, &apiv1.RetentionRule{
+			Data: kind, Months: period.Months, BeginsAt: present.Time(period.BeginsAt), Gone: period.Gone,
+			GoneAt: present.Time(period.GoneAt),
+		})
+		if req.Data == kind && req.Months > 0 {
+			beginsAt := timestamppb.New(now.Add(workspace.RetentionWarning))
+			view.Tried = &apiv1.RetentionRule{Data: kind, Months: req.Months, BeginsAt: beginsAt}
 		}
 	}
 
-	if len(asked) > 0 && !q.WithoutCounts {
-		all, err := v.retained(ctx, q.Workspace, asked...)
-		if err != nil {
+	if !req.WithoutCounts {
+		if err := countDue(ctx, ws, append(slices.Clone(view.Rules), view.Tried), now); err != nil {
 			return nil, err
 		}
-
-		for _, rule := range append(slices.Clone(answer.Rules), answer.Tried) {
-			if rule.GetMonths() == 0 {
-				continue
-			}
-
-			at := now
-			if begins := rule.BeginsAt.AsTime(); begins.After(now) {
-				at = begins
-			}
-
-			for _, r := range all {
-				if r.data == rule.Data && r.isOverdue(rule.Months, at) {
-					rule.Due++
-				}
-			}
-		}
 	}
 
-	return answer, v.words(q.Workspace).twice(ctx, func(open func(decider.Words) string) {
-		for _, rule := range answer.Rules {
-			rule.Basis = open(of.Workspace.Retention[rule.Data].Basis)
+	return view, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+		for _, rule := range view.Rules {
+			rule.Basis = decrypt(periods[rule.Data].Basis)
 		}
 	})
 }
 
-// overdue returns the data that the clerk must erase now.
-func (v *Views) overdue(ctx context.Context, q *apiv1.OverdueRequest) (*apiv1.OverdueResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, 0, true); err != nil {
-		return nil, err
+// countDue sets how much each rule with a period erases: now, or when it begins. A rule may be nil.
+func countDue(ctx context.Context, ws *store.Workspace, rules []*apiv1.RetentionRule, now time.Time) error {
+	rules = slices.DeleteFunc(rules, func(rule *apiv1.RetentionRule) bool { return rule.GetMonths() == 0 })
+	if len(rules) == 0 {
+		return nil
 	}
 
-	of, err := v.mustFold(ctx, q.Workspace, aggregate.Workspace, q.Workspace)
-	if err != nil {
-		return nil, err
-	}
+	data, err := listData(ctx, ws)
+	for _, rule := range rules {
+		erasureTime := now
+		if beginsAt := rule.BeginsAt.AsTime(); beginsAt.After(now) {
+			erasureTime = beginsAt
+		}
 
-	now, answer := v.clock(), &apiv1.OverdueResponse{Basis: map[int32]string{}}
-	var asked []eventv1.PersonalData
-	for _, data := range workspace.Retained() {
-		if before, over := of.Workspace.Retention[data].Over(now); over {
-			asked = append(asked, data)
-			if data == keptPeople {
-				answer.UnusedSince = timestamppb.New(before)
+		for _, d := range data {
+			if d.kind == rule.Data && d.isOverdue(rule.Months, erasureTime) {
+				rule.Due++
 			}
 		}
 	}
 
-	if len(asked) == 0 {
-		return answer, nil
-	}
+	return err
+}
 
-	all, err := v.retained(ctx, q.Workspace, asked...)
+// listOverdue returns the data that the clerk must erase now.
+func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueRequest) (*apiv1.OverdueResponse, error) {
+	department, err := ws.Get(ctx, aggregate.Workspace, ws.ID)
 	if err != nil {
 		return nil, err
 	}
 
-	for _, r := range all {
+	resp := &apiv1.OverdueResponse{Basis: map[int32]string{}}
+	periods, now := department.Workspace.Retention, ws.Now()
+	var expiring []eventv1.PersonalData
+	for _, kind := range workspace.Retained() {
+		if cutoff, inForce := periods[kind].Over(now); inForce {
+			expiring = append(expiring, kind)
+			if kind == peopleData {
+				resp.UnusedSince = timestamppb.New(cutoff)
+			}
+		}
+	}
+	if len(expiring) == 0 {
+		return resp, nil
+	}
+
+	data, err := listData(ctx, ws)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, d := range data {
 		switch {
-		case !r.isOverdue(of.Workspace.Retention[r.data].Months, now):
-		case r.questionnaire:
-			answer.Questionnaires = append(answer.Questionnaires, r.id)
-		case r.data == keptWords && len(answer.Words) < maxOverdue:
-			answer.Words = append(answer.Words, &apiv1.OverdueWords{Item: r.id, Session: r.session, Number: r.number})
-		case r.data == keptDocuments && len(answer.Documents) < maxOverdue:
-			answer.Documents = append(answer.Documents, &apiv1.OverdueDocument{Session: r.id, Number: r.number})
+		case !slices.Contains(expiring, d.kind) || !d.isOverdue(periods[d.kind].Months, now):
+		case d.owner.Kind == aggregate.Questionnaire:
+			resp.Questionnaires = append(resp.Questionnaires, d.owner.ID)
+		case d.kind == wordsData && len(resp.Words) < maxOverdue:
+			resp.Words = append(resp.Words, &apiv1.OverdueWords{Item: d.owner.ID, Session: d.sessionID, Number: d.number})
+		case d.kind == documentsData && len(resp.Documents) < maxOverdue:
+			resp.Documents = append(resp.Documents, &apiv1.OverdueDocument{Session: d.owner.ID, Number: d.number})
 		// Without a limit, because the clerk keeps people who belong to a group that is not listed.
-		case r.data == keptPeople:
-			answer.Seats = append(answer.Seats, &apiv1.OverdueSeat{Initiative: r.id, Participant: r.participant})
+		case d.kind == peopleData:
+			resp.Seats = append(resp.Seats, &apiv1.OverdueSeat{Initiative: d.owner.ID, Participant: d.participant})
 		}
 	}
 
-	return answer, v.words(q.Workspace).twice(ctx, func(open func(decider.Words) string) {
-		for _, data := range asked {
-			if answer.Basis[int32(data)] = open(of.Workspace.Retention[data].Basis); answer.Basis[int32(data)] == "" {
-				answer.Basis[int32(data)] = storageLimitation
-			}
+	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+		for _, kind := range expiring {
+			resp.Basis[int32(kind)] = cmp.Or(decrypt(periods[kind].Basis), storageLimitation)
 		}
 	})
 }

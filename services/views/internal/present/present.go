@@ -1,31 +1,127 @@
-package views
+// Package present converts the state of the domain to the API messages that several features, or a feature and the
+// projector, have in common. It reads no tables.
+package present
 
 import (
+	"math/big"
+	"slices"
 	"time"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// restsOn returns the group's standing rule that a decision uses, or nil if it has its own rule or none.
-func restsOn(d *decision.State, home *initiative.State) *initiative.StandingRule {
-	if !d.Charter.GetStandingRule() {
+// Decrypt returns the clear form of a sealed text, or "" if it is missing, withheld or erased.
+type Decrypt = func(decider.Words) string
+
+// Undeclared is the constituency code of people who declared none.
+const Undeclared = "undeclared"
+
+// Time returns nil for the zero time.
+func Time(t time.Time) *timestamppb.Timestamp {
+	if t.IsZero() {
+		return nil
+	}
+
+	return timestamppb.New(t)
+}
+
+// Fraction formats a fraction as "2/3", and nil as "".
+func Fraction(fraction *big.Rat) string {
+	if fraction == nil {
+		return ""
+	}
+
+	return fraction.RatString()
+}
+
+// Judgements converts the roles in a decision.
+func Judgements(judgements []role.Judgement) []*apiv1.Judgement {
+	messages := make([]*apiv1.Judgement, len(judgements))
+	var power, shapley fractionCache
+	for i := range judgements {
+		j := &judgements[i]
+		messages[i] = &apiv1.Judgement{
+			Who: j.Who, Role: string(j.Role), Rule: uint32(j.Rule), Reason: string(j.Reason), Flags: j.Flags,
+			RoleAtDecision: string(j.RoleAtDecision), Evidence: j.Evidence, Pivotal: string(j.Pivotal), CanStop: j.CanStop,
+			Power: power.format(j.Power), Shapley: shapley.format(j.Shapley),
+			Prevent: Fraction(j.Prevent), Initiate: Fraction(j.Initiate),
+		}
+	}
+
+	return messages
+}
+
+// fractionCache caches the last formatted fraction, because consecutive judgements mostly share theirs.
+type fractionCache struct {
+	fraction *big.Rat
+	text     string
+}
+
+func (c *fractionCache) format(fraction *big.Rat) string {
+	if fraction != c.fraction {
+		c.fraction, c.text = fraction, Fraction(fraction)
+	}
+
+	return c.text
+}
+
+// Sides counts how often each constituency code occurs, in order of first occurrence.
+func Sides(codes []string) (sides []*apiv1.SideView) {
+	for _, code := range codes {
+		i := slices.IndexFunc(sides, func(side *apiv1.SideView) bool { return side.Constituency == code })
+		if i < 0 {
+			i = len(sides)
+			sides = append(sides, &apiv1.SideView{Constituency: code})
+		}
+		sides[i].People++
+	}
+
+	return sides
+}
+
+// RollNumber returns a participant's number in order of enrolment, from 1. It is 0 for an unknown participant.
+func RollNumber(group *initiative.State, participant string) uint32 {
+	i := slices.IndexFunc(group.Members, func(m initiative.Member) bool { return m.Participant == participant })
+	return uint32(i + 1)
+}
+
+// AppliedStandingRule returns the group's standing rule that a decision uses, or nil if it has its own rule or none.
+func AppliedStandingRule(vote *decision.State, group *initiative.State) *initiative.StandingRule {
+	if !vote.Charter.GetStandingRule() {
 		return nil
 	}
 
 	var since time.Time
-	if d.StandingSince != nil {
-		since = d.StandingSince.AsTime()
+	if vote.StandingSince != nil {
+		since = vote.StandingSince.AsTime()
 	}
 
-	return home.StandingRuleSince(since)
+	return group.StandingRuleSince(since)
 }
 
-// standingRuleOf returns the view of a standing rule, which applies to decisions that state none.
-func standingRuleOf(r *initiative.StandingRule, open opener) *apiv1.StandingRuleView {
-	if r == nil {
+// StandingRule returns the view of a standing rule, or nil for nil.
+func StandingRule(rule *initiative.StandingRule, decrypt Decrypt) *apiv1.StandingRuleView {
+	if rule == nil {
 		return nil
 	}
-	return &apiv1.StandingRuleView{Rule: r.Rule, Source: open(r.Source), Since: timestamp(r.Since), Sequence: r.Seq}
+
+	return &apiv1.StandingRuleView{
+		Rule: rule.Rule, Source: decrypt(rule.Source), Since: Time(rule.Since), Sequence: rule.Seq,
+	}
+}
+
+// Counts converts counts by role, reason or constituency.
+func Counts[Key ~string](counts map[Key]int) map[string]uint32 {
+	converted := make(map[string]uint32, len(counts))
+	for key, n := range counts {
+		converted[string(key)] = uint32(n)
+	}
+
+	return converted
 }

@@ -1,4 +1,4 @@
-package views
+package projector
 
 import (
 	"context"
@@ -9,55 +9,39 @@ import (
 
 	"tavolo/pkg/domain/evidence"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/tables"
 )
 
 // Enrolment times, and the constituency that each person represents. Every seat repeats the constituency, mostly
 // without a change, so the projector caches each person's latest one.
 
-// lastConstituency is the latest constituency of a person in an initiative, by the time at which it was declared.
-type lastConstituency struct {
-	at           int64 // unix ns; math.MinInt64: never declared
+type member struct{ initiative, participant string }
+
+// declaration is the constituency that a person declared at a time.
+type declaration struct {
+	unixNano     int64 // math.MinInt64: never declared
 	constituency string
 }
 
-// enrol stores who joined the roll, or whose seat shows that they belong to it. It marks the votes opened shortly
-// after that for a new judgement, and those shortly after the person's next known entry: minutes recorded late may
-// show that they had joined earlier.
-func (p *projector) enrol(ctx context.Context, tx *sql.Tx, initiative string, seq uint64, c *eventv1.Commit, dirty map[int64]bool) error {
-	for _, event := range c.Events {
-		e, enters := evidence.Enters(seq, event)
-		if !enters {
-			if e, enters = evidence.Sits(seq, event); !enters {
+// writeEnrolments stores who joined the roll, or whose seat shows that they belong to it.
+func (b *batch) writeEnrolments(ctx context.Context, initiativeID string, seq uint64, commit *eventv1.Commit) error {
+	for _, event := range commit.Events {
+		entered, isNew := evidence.Enters(seq, event)
+		if !isNew {
+			seat, seated := evidence.Sits(seq, event)
+			if !seated {
 				continue
 			}
-			told, err := p.constituencyAt(ctx, tx, initiative, e)
+
+			declared, err := b.declaredBy(ctx, member{initiativeID, seat.Participant}, seat.At.UnixNano())
 			if err != nil {
 				return err
 			}
-			if told == e.For {
-				continue
-			}
+			entered, isNew = seat, declared.constituency != seat.For
 		}
 
-		if _, err := tx.ExecContext(ctx, `INSERT OR IGNORE INTO enrolment (initiative, at, seq, participant, sits_for) VALUES (?, ?, ?, ?, ?)`, initiative, e.At.UnixNano(), int64(seq), e.Participant, e.For); err != nil {
-			return err
-		}
-
-		p.roll.Remove(initiative + "/" + e.Participant)
-		delete(p.lastEnrolments, initiative)
-
-		var next sql.NullInt64
-		if err := tx.QueryRowContext(ctx, `SELECT min(at) FROM enrolment WHERE initiative = ? AND participant = ? AND at > ?`, initiative, e.Participant, e.At.UnixNano()).Scan(&next); err != nil {
-			return err
-		}
-
-		since := []time.Time{e.At}
-		if next.Valid {
-			since = append(since, time.Unix(0, next.Int64))
-		}
-
-		for _, at := range since {
-			if err := collect(ctx, tx, dirty, `SELECT aggregate FROM decision WHERE initiative = ? AND opened_at BETWEEN ? AND ?`, initiative, at.UnixMilli(), at.Add(evidence.Shortly).UnixMilli()); err != nil {
+		if isNew {
+			if err := b.writeEnrolment(ctx, initiativeID, seq, entered); err != nil {
 				return err
 			}
 		}
@@ -66,53 +50,107 @@ func (p *projector) enrol(ctx context.Context, tx *sql.Tx, initiative string, se
 	return nil
 }
 
-// constituencyAt returns the constituency that a person had declared by the given moment, or "".
-func (p *projector) constituencyAt(
-	ctx context.Context, tx *sql.Tx, initiative string, e evidence.Entered,
-) (string, error) {
-	name := initiative + "/" + e.Participant
-	last, known := p.roll.Get(name)
-	if !known {
-		var err error
-		if last, err = lastDeclared(ctx, tx, initiative, e.Participant, math.MaxInt64); err != nil {
-			return "", err
+// writeEnrolment also marks the votes opened shortly after the enrolment for a new judgement, and those shortly after
+// the person's next known one: minutes recorded late may show that they had joined earlier.
+func (b *batch) writeEnrolment(ctx context.Context, initiativeID string, seq uint64, entered evidence.Entered) error {
+	const insert = `INSERT OR IGNORE INTO enrolment (initiative, at, seq, participant, sits_for) VALUES (?, ?, ?, ?, ?)`
+	participant, unixNano := entered.Participant, entered.At.UnixNano()
+	err := tables.SQL("store enrolment", insert, initiativeID, unixNano, int64(seq), participant,
+		entered.For).Exec(ctx, b.tx)
+	if err != nil {
+		return err
+	}
+
+	b.declarations.Remove(member{initiativeID, participant})
+	delete(b.lastEnrolments, initiativeID)
+
+	markVotesAfter := func(t time.Time) error {
+		return b.markDirty(ctx, `initiative = ? AND opened_at BETWEEN ? AND ?`,
+			initiativeID, t.UnixMilli(), t.Add(evidence.Shortly).UnixMilli())
+	}
+	if err := markVotesAfter(entered.At); err != nil {
+		return err
+	}
+
+	const query = `SELECT min(at) FROM enrolment WHERE initiative = ? AND participant = ? AND at > ?`
+	var next sql.NullInt64
+	err = tables.SQL("find next enrolment", query, initiativeID, participant, unixNano).Scan(ctx, b.tx, &next)
+	if err != nil || !next.Valid {
+		return err
+	}
+
+	return markVotesAfter(time.Unix(0, next.Int64))
+}
+
+// declaredBy returns a person's last declaration up to a time.
+func (b *batch) declaredBy(ctx context.Context, person member, unixNano int64) (latest declaration, err error) {
+	latest, cached := b.declarations.Get(person)
+	if !cached {
+		if latest, err = b.readDeclaration(ctx, person, math.MaxInt64); err != nil {
+			return latest, err
 		}
-		p.roll.Add(name, last)
+		b.declarations.Add(person, latest)
 	}
 
-	if last.at <= e.At.UnixNano() {
-		return last.constituency, nil
+	if latest.unixNano > unixNano { // the seat was recorded late
+		return b.readDeclaration(ctx, person, unixNano)
 	}
 
-	last, err := lastDeclared(ctx, tx, initiative, e.Participant, e.At.UnixNano()) // the entry was recorded late
-	return last.constituency, err
+	return latest, nil
 }
 
-// lastEnrolment returns the latest time at which a person joined the roll of an initiative in unix ns, or 0.
-func (p *projector) lastEnrolment(ctx context.Context, tx *sql.Tx, initiative string) (int64, error) {
-	if at, known := p.lastEnrolments[initiative]; known {
-		return at, nil
-	}
-
-	var at sql.NullInt64
-	err := tx.QueryRowContext(ctx, `SELECT max(at) FROM enrolment WHERE initiative = ?`, initiative).Scan(&at)
-	if err == nil {
-		p.lastEnrolments[initiative] = at.Int64
-	}
-
-	return at.Int64, err
-}
-
-func lastDeclared(ctx context.Context, tx *sql.Tx, initiative, participant string, at int64) (lastConstituency, error) {
-	last := lastConstituency{at: math.MinInt64}
-	err := tx.QueryRowContext(
-		ctx,
-		`SELECT at, sits_for FROM enrolment WHERE initiative = ? AND participant = ? AND at <= ? ORDER BY at DESC, seq DESC LIMIT 1`,
-		initiative, participant, at,
-	).Scan(&last.at, &last.constituency)
+func (b *batch) readDeclaration(ctx context.Context, person member, until int64) (last declaration, err error) {
+	query := tables.SQL("read declared constituency", `SELECT at, sits_for FROM enrolment
+		WHERE initiative = ? AND participant = ? AND at <= ? ORDER BY at DESC, seq DESC LIMIT 1`,
+		person.initiative, person.participant, until)
+	err = query.Scan(ctx, b.tx, &last.unixNano, &last.constituency)
 	if errors.Is(err, sql.ErrNoRows) {
-		err = nil
+		return declaration{unixNano: math.MinInt64}, nil
 	}
 
 	return last, err
+}
+
+// lastEnrolment returns the latest time at which a person joined the roll of an initiative in unix ns, or 0.
+func (b *batch) lastEnrolment(ctx context.Context, initiativeID string) (unixNano int64, err error) {
+	unixNano, cached := b.lastEnrolments[initiativeID]
+	if !cached {
+		const query = `SELECT coalesce(max(at), 0) FROM enrolment WHERE initiative = ?`
+		err = tables.SQL("read last enrolment", query, initiativeID).Scan(ctx, b.tx, &unixNano)
+		b.lastEnrolments[initiativeID] = unixNano // an error clears the caches
+	}
+
+	return unixNano, err
+}
+
+// RecentChanges returns what changed shortly before the vote on a decision: its rule, and the roll. firstVote returns
+// the result of FirstVote, and is called only if needed.
+func RecentChanges(
+	ctx context.Context, db tables.Querier, vote tables.Folded, firstVote func() (int64, error),
+) (evidence.Before, error) {
+	openedAt := vote.Decision.OpenedAt
+	changes := evidence.Before{Rule: vote.Charters.Changed(openedAt)}
+
+	query := tables.SQL("read recent enrolments", `SELECT participant, at, seq, sits_for FROM enrolment
+		WHERE initiative = ?1 AND at <= ?3 AND participant IN (
+			SELECT participant FROM enrolment WHERE initiative = ?1 AND at BETWEEN ?2 AND ?3)`,
+		tables.InitiativeID(vote.ID), openedAt.Add(-evidence.Shortly).UnixNano(), openedAt.UnixNano())
+	var roll []evidence.Entered
+	var row evidence.Entered
+	var unixNano int64
+	err := query.Each(ctx, db, []any{&row.Participant, &unixNano, &row.Seq, &row.For}, func() error {
+		row.At = time.Unix(0, unixNano).UTC()
+		roll = append(roll, row)
+		return nil
+	})
+	if err != nil || len(roll) == 0 {
+		return changes, err
+	}
+
+	first, err := firstVote()
+	if err == nil && first != 0 {
+		changes.Came = evidence.Came(roll, openedAt, time.Unix(0, first).UTC())
+	}
+
+	return changes, err
 }

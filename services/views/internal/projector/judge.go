@@ -1,10 +1,11 @@
-package views
+package projector
 
 import (
 	"context"
-	"database/sql"
 	"errors"
+	"maps"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -16,245 +17,290 @@ import (
 	"tavolo/pkg/domain/power"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/tables"
 )
 
 // Judgement of the decisions that a batch of commits changed, once for each batch:
 //
 //	gather the facts ──► derive the roles, on all processors ──► write in order, while others are still being derived
 
-// decisionInput is a decision to judge, with the facts that its judgement depends on.
-type decisionInput struct {
-	id           int64
-	key          aggregate.Key
-	withoutRoles bool // the tables have no roles for it yet
-	games        *power.Memo
-	initiative   string
-	session      string
-	own          string
-
-	decision *aggregate.Aggregate
-	current  *aggregate.Aggregate // with current attendance while voting is open
-	itemID   int64
-	item     *aggregate.Aggregate
-	meeting  *aggregate.Aggregate
-	before   evidence.Before
+// dirtyDecision is a decision to judge: the facts that its rows depend on, and then the rows.
+type dirtyDecision struct {
+	id, itemID     int64
+	unjudged       bool // the tables have no roles for it yet
+	games          *power.Memo
+	vote           tables.Folded
+	withAttendance *decision.State // differs from vote only while voting is open
+	topic, meeting *aggregate.Aggregate
+	recentChanges  evidence.Before
 
 	once    sync.Once
-	derived bool // follows is complete
-	derivedRows
+	derived bool // the fields below are set
+	err     error
+
+	listing     present.StoredListing
+	judgements  []role.Judgement
+	rules       string // first version of the role rules that gives these roles
+	roles, part []byte
+	lastEvent   int64
 }
 
-// derivedRows is everything derived from a matter alone.
-type derivedRows struct {
-	err        error
-	summary    []byte
-	question   []byte
-	titles     []byte
-	judgements []role.Judgement
-	rules      string // first version of the role rules that gives these roles
-	roles      []byte // the judgements as stored
-	part       []byte
-	lastAt     int64
-}
-
-// judge writes the rows of decisions and, for closed ones, the roles that follow from the record.
-func (p *projector) judge(ctx context.Context, tx *sql.Tx, ids []int64, parts map[partKey]span) error {
-	matters := make([]*decisionInput, len(ids))
-	for i, id := range ids {
-		var err error
-		if matters[i], err = p.gather(ctx, tx, id); err != nil {
+// judge writes the rows of the dirty decisions and, for closed ones, the roles that follow from the record.
+func (b *batch) judge(ctx context.Context) error {
+	decisions := make([]*dirtyDecision, 0, len(b.dirty))
+	for _, id := range slices.Sorted(maps.Keys(b.dirty)) {
+		dirty, err := b.gather(ctx, id)
+		if err != nil {
 			return err
 		}
+		decisions = append(decisions, dirty)
 	}
 
-	changed := changes{}
-	defer deriveConcurrently(matters)()
+	stop := deriveConcurrently(decisions)
+	defer stop()
 
-	for _, m := range matters {
-		if m.once.Do(m.derive); !m.derived {
-			m.derive()
+	counts := countChanges{}
+	for _, dirty := range decisions {
+		dirty.once.Do(dirty.derive)
+		if !dirty.derived { // it panicked in another goroutine
+			dirty.derive()
 		}
-		if m.err != nil {
-			return m.err
+		if dirty.err != nil {
+			return dirty.err
 		}
-		if err := m.write(ctx, tx, parts, changed); err != nil {
+
+		if err := b.writeDecision(ctx, dirty, counts); err != nil {
 			return err
 		}
 
-		if len(m.judgements) == 0 && len(p.open) < maxProjectorFolds {
-			p.open[m.id] = true
+		if len(dirty.judgements) == 0 && len(b.unjudged) < maxFolds {
+			b.unjudged[dirty.id] = true
 		} else {
-			delete(p.open, m.id)
+			delete(b.unjudged, dirty.id)
 		}
 	}
 
-	return changed.write(ctx, tx)
+	return counts.write(ctx, b.tx)
 }
 
-// deriveConcurrently derives results on the other processors. stop waits for them.
-func deriveConcurrently(matters []*decisionInput) (stop func()) {
-	var helping sync.WaitGroup
+// deriveConcurrently derives rows on the other processors. stop waits for them.
+func deriveConcurrently(decisions []*dirtyDecision) (stop func()) {
+	var workers sync.WaitGroup
 	var next atomic.Int64 // the writer starts with the first one
-	for range min(runtime.GOMAXPROCS(0), len(matters)) - 1 {
-		helping.Go(func() {
-			for i := next.Add(1); i < int64(len(matters)); i = next.Add(1) {
-				matters[i].deriveAhead()
+	for range min(runtime.GOMAXPROCS(0), len(decisions)) - 1 {
+		workers.Go(func() {
+			for i := next.Add(1); i < int64(len(decisions)); i = next.Add(1) {
+				decisions[i].deriveAhead()
 			}
 		})
 	}
 
-	return func() { next.Store(int64(len(matters))); helping.Wait() }
+	return func() {
+		next.Store(int64(len(decisions)))
+		workers.Wait()
+	}
 }
 
 // gather reads the facts that a decision depends on.
-func (p *projector) gather(ctx context.Context, tx *sql.Tx, id int64) (*decisionInput, error) {
-	m := &decisionInput{
-		id: id, games: p.games, withoutRoles: p.created[id] || p.open[id], key: aggregate.Key{Kind: aggregate.Decision},
-		item: aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}),
-	}
-
-	if kept, ok := p.folds.Get(id); ok {
-		m.key = kept.Key
-	} else if err := tx.QueryRowContext(ctx, `SELECT key FROM aggregate WHERE id = ?`, id).Scan(&m.key.ID); err != nil {
-		return nil, err
-	}
-
-	a, err := p.folded(ctx, tx, id, m.key)
+func (b *batch) gather(ctx context.Context, id int64) (*dirtyDecision, error) {
+	vote, err := b.foldDecision(ctx, id)
 	if err != nil {
 		return nil, err
 	}
 
-	m.decision, m.current = a.Aggregate, a.Aggregate
-	m.initiative, m.session, m.own = decision.Split(m.key.ID)
-
-	d := a.Decision
-	if d.Item != "" { // a struck decision has no item
-		if m.itemID, m.item, err = p.existing(ctx, tx, aggregate.Key{Kind: aggregate.Item, ID: d.Item}); err != nil {
-			return nil, err
-		}
+	initiativeID, sessionID, _ := decision.Split(vote.ID)
+	dirty := &dirtyDecision{
+		id: id, games: b.games, unjudged: b.created[id] || b.unjudged[id], vote: vote, withAttendance: vote.Decision,
+		topic: aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}),
 	}
 
-	if _, m.meeting, err = p.existing(ctx, tx, aggregate.Key{Kind: aggregate.Session, ID: m.session}); err != nil {
-		return nil, err
-	}
-
-	if d.Phase == decision.Open && m.meeting.Session != nil {
-		_, home, err := p.existing(ctx, tx, aggregate.Key{Kind: aggregate.Initiative, ID: m.initiative})
+	if vote.Decision.Item != "" { // a struck decision has no item
+		itemID, topic, err := b.load(ctx, aggregate.Key{Kind: aggregate.Item, ID: vote.Decision.Item})
 		if err != nil {
 			return nil, err
 		}
-		m.current = m.current.In(aggregate.RoomOf(home, m.meeting))
+		dirty.itemID, dirty.topic = itemID, topic.Aggregate
 	}
 
-	if d.Phase == decision.Closed {
-		var came int64
-		if came, err = p.lastEnrolment(ctx, tx, m.initiative); err != nil {
+	_, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: sessionID})
+	if err != nil {
+		return nil, err
+	}
+	dirty.meeting = meeting.Aggregate
+
+	switch {
+	case vote.Decision.Phase == decision.Open && meeting.Session != nil:
+		_, group, err := b.load(ctx, aggregate.Key{Kind: aggregate.Initiative, ID: initiativeID})
+		if err != nil {
 			return nil, err
 		}
-
-		// The common case: no person joined the roll shortly before the vote.
-		if came < d.OpenedAt.Add(-evidence.Shortly).UnixNano() {
-			m.before.Rule = a.charters.Changed(d.OpenedAt)
-			return m, nil
-		}
-
-		m.before, err = recentChanges(ctx, tx, m.initiative, d, a.charters, func() (int64, error) {
-			return p.firstVote(ctx, tx, m.initiative)
-		})
+		dirty.withAttendance = vote.In(aggregate.RoomOf(group.Aggregate, dirty.meeting)).Decision
+	case vote.Decision.Phase == decision.Closed:
+		dirty.recentChanges, err = b.recentChanges(ctx, initiativeID, vote)
 	}
 
-	return m, err
+	return dirty, err
 }
 
-// derive derives the results. It only reads folds, which no other goroutine changes meanwhile.
-func (m *decisionInput) derive() {
-	d := m.decision.Decision
-	written := proto.MarshalOptions{Deterministic: true}
-	if d.Question.Sealed != nil {
-		if m.question, m.err = written.Marshal(d.Question.Sealed); m.err != nil {
-			m.derived = true
-			return
-		}
+func (b *batch) foldDecision(ctx context.Context, id int64) (tables.Folded, error) {
+	if fold, cached := b.folds.Get(id); cached {
+		return fold, nil
 	}
 
-	if m.titles, m.err = sealedTitles(d).encode(); m.err != nil {
-		m.derived = true
-		return
+	key := aggregate.Key{Kind: aggregate.Decision}
+	err := tables.SQL("read id of decision", `SELECT key FROM aggregate WHERE id = ?`, id).Scan(ctx, b.tx, &key.ID)
+	if err != nil {
+		return tables.Folded{}, err
 	}
 
-	m.summary, m.err = written.Marshal(summaryOfDecision(m.current))
-	m.lastAt = lastAt(d, m.session, m.item, m.meeting)
-	if d.Phase == decision.Closed {
-		c := role.NewCase(d, m.item.Item, m.meeting.Session, d.ClosedAt)
-		c.Games = m.games
-		m.judgements, m.rules = role.Judge(c), c.Version()
-		var failed error
-		m.roles, failed = written.Marshal(&apiv1.DecisionRoles{Roles: messages(m.judgements)})
-		m.err = errors.Join(m.err, failed)
-		m.part = evidence.OfDecision(m.decision, m.item.Item, m.meeting.Session, c, m.judgements, m.before).Append(nil)
+	return b.fold(ctx, id, key)
+}
+
+// recentChanges is RecentChanges without a query in the common case: no person joined the roll shortly before the vote.
+func (b *batch) recentChanges(ctx context.Context, initiativeID string, vote tables.Folded) (evidence.Before, error) {
+	openedAt := vote.Decision.OpenedAt
+	lastEnrolment, err := b.lastEnrolment(ctx, initiativeID)
+	if err != nil || lastEnrolment < openedAt.Add(-evidence.Shortly).UnixNano() {
+		return evidence.Before{Rule: vote.Charters.Changed(openedAt)}, err
+	}
+
+	return RecentChanges(ctx, b.tx, vote, func() (int64, error) { return b.firstVote(ctx, initiativeID) })
+}
+
+// derive computes the rows. It only reads folds, which no other goroutine changes meanwhile.
+func (d *dirtyDecision) derive() {
+	vote := d.vote.Decision
+	d.lastEvent = d.lastRelevantEvent()
+	d.listing, d.err = present.Listing{
+		Summary:  present.DecisionSummary(d.vote.ID, d.withAttendance),
+		Question: vote.Question, Titles: present.SealedTitles(vote),
+	}.Encode()
+
+	if vote.Phase == decision.Closed {
+		roleCase := role.NewCase(vote, d.topic.Item, d.meeting.Session, vote.ClosedAt)
+		roleCase.Games = d.games
+		d.judgements, d.rules = role.Judge(roleCase), roleCase.Version()
+
+		roles := &apiv1.DecisionRoles{Roles: present.Judgements(d.judgements)}
+		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(roles)
+		d.roles, d.err = encoded, errors.Join(d.err, err)
+
+		part := evidence.OfDecision(d.vote.Aggregate, d.topic.Item, d.meeting.Session, roleCase, d.judgements,
+			d.recentChanges)
+		d.part = part.Append(nil)
 	} else {
-		m.part = evidence.OfUndecided(m.decision).Append(nil)
+		d.part = evidence.OfUndecided(d.vote.Aggregate).Append(nil)
 	}
 
-	m.derived = true
+	d.derived = true
 }
 
-// deriveAhead is find for the helping goroutines, where a panic would end the program. It leaves the matter not found,
-// and the writer then meets the same panic where it is recovered.
-func (m *decisionInput) deriveAhead() {
+// deriveAhead is derive for the workers, where a panic would end the program. After a panic, the writer derives the
+// rows again and meets the same panic where it is recovered.
+func (d *dirtyDecision) deriveAhead() {
 	defer func() { _ = recover() }()
-	m.once.Do(m.derive)
+	d.once.Do(d.derive)
 }
 
-// write writes the rows of one decision.
-func (m *decisionInput) write(ctx context.Context, tx *sql.Tx, parts map[partKey]span, changed changes) error {
-	d := m.decision.Decision
-	was, err := ledgerContent{}, error(nil)
-	if !m.withoutRoles {
-		if was, err = storedContent(ctx, tx, m.id); err != nil {
+// lastRelevantEvent returns the time of the latest event that affects the roles, in unix ms.
+func (d *dirtyDecision) lastRelevantEvent() int64 {
+	vote := d.vote.Decision
+	last := max(unixMilli(vote.ClosedAt), unixMilli(vote.OpenedAt), unixMilli(vote.PosedAt))
+	for _, act := range vote.Acts {
+		last = max(last, unixMilli(act.At))
+	}
+
+	if topic := d.topic.Item; topic != nil {
+		last = max(last, unixMilli(topic.ProposedAt))
+		for _, c := range topic.Contributions {
+			if c.Session == d.meeting.ID || !c.At.After(vote.ClosedAt) { // those in later sessions have no effect
+				last = max(last, unixMilli(c.At), unixMilli(c.SortedAt))
+			}
+		}
+	}
+
+	if meeting := d.meeting.Session; meeting != nil {
+		last = max(last, unixMilli(meeting.OpenedAt))
+	}
+
+	return last
+}
+
+// dueEnd returns when an adopted decision becomes late, in unix ms. It returns 0 if no date is due, or if the
+// implementation was reported, explained or refused.
+func dueEnd(vote *decision.State) (due int64) {
+	if vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED {
+		return 0
+	}
+
+	for _, act := range vote.Acts {
+		switch act.Kind {
+		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
+			if end, err := decision.DueEnd(act.Due); err == nil {
+				due = end.UnixMilli()
+			}
+		case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
+			eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
+			return 0
+		}
+	}
+
+	return due
+}
+
+const upsertDecision = `INSERT INTO decision (
+		aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq,
+		rules, posed_at, opened_at, question, question_commit, titles, summary, asked)
+	VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+	ON CONFLICT (aggregate) DO UPDATE SET item = excluded.item, phase = excluded.phase, outcome = excluded.outcome,
+		stated = excluded.stated, closed_at = excluded.closed_at, last_at = excluded.last_at, due_end = excluded.due_end,
+		kind = excluded.kind, rules = excluded.rules, posed_at = excluded.posed_at, opened_at = excluded.opened_at,
+		question = excluded.question, question_commit = excluded.question_commit, titles = excluded.titles,
+		summary = excluded.summary, asked = excluded.asked`
+
+// writeDecision writes the rows of one decision, and adds its changes of the ledger to counts.
+func (b *batch) writeDecision(ctx context.Context, dirty *dirtyDecision, counts countChanges) (err error) {
+	var before ledgerContent
+	if !dirty.unjudged {
+		if before, err = b.readLedgerContent(ctx, dirty.id); err != nil {
 			return err
 		}
 	}
 
-	kind := int32(0)
-	if m.meeting.Session != nil {
-		kind = int32(m.meeting.Session.Kind)
+	vote, listing := dirty.vote.Decision, dirty.listing
+	initiativeID, sessionID, localID := decision.Split(dirty.vote.ID)
+	after := ledgerContent{
+		ledgerKey{initiative: initiativeID, closedAt: unixMilli(vote.ClosedAt)}, groupRoles(dirty.judgements),
+	}
+	if dirty.meeting.Session != nil {
+		after.sessionKind = int32(dirty.meeting.Session.Kind)
 	}
 
-	_, err = tx.ExecContext(ctx,
-		`INSERT INTO decision (aggregate, initiative, session, own, item, phase, outcome, stated, closed_at, last_at, due_end, kind, first_seq, rules, posed_at, opened_at, question, question_commit, titles, summary, asked)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-		ON CONFLICT (aggregate) DO UPDATE SET item = excluded.item, phase = excluded.phase, outcome = excluded.outcome, stated = excluded.stated, closed_at = excluded.closed_at,
-			last_at = excluded.last_at, due_end = excluded.due_end, kind = excluded.kind, rules = excluded.rules, posed_at = excluded.posed_at, opened_at = excluded.opened_at, question = excluded.question,
-			question_commit = excluded.question_commit, titles = excluded.titles, summary = excluded.summary,
-			asked = excluded.asked`,
-		m.id, m.initiative, m.session, m.own, m.itemID, int(d.Phase), int32(d.Final()), int32(d.StatedOutcome),
-		unixMilli(d.ClosedAt), m.lastAt, dueEnd(d), kind, int64(d.FirstSeq), m.rules, unixMilli(d.PosedAt),
-		unixMilli(d.OpenedAt), m.question, d.Question.Commit, m.titles, m.summary, evidence.AskedUsers(d))
+	err = tables.SQL("store decision", upsertDecision,
+		dirty.id, initiativeID, sessionID, localID, dirty.itemID, int(vote.Phase), int32(vote.Final()),
+		int32(vote.StatedOutcome), after.closedAt, dirty.lastEvent, dueEnd(vote), after.sessionKind, int64(vote.FirstSeq),
+		dirty.rules, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt), listing.Question, listing.QuestionCommit,
+		listing.Titles, listing.Summary, evidence.AskedUsers(vote)).Exec(ctx, b.tx)
 	if err != nil {
 		return err
 	}
 
-	if len(m.judgements) > 0 {
-		_, err = tx.ExecContext(ctx, `INSERT INTO judged (decision, roles) VALUES (?, ?) ON CONFLICT DO UPDATE SET roles = excluded.roles`, m.id, m.roles)
-	} else if !m.withoutRoles {
-		_, err = tx.ExecContext(ctx, `DELETE FROM judged WHERE decision = ?`, m.id)
+	if len(dirty.judgements) > 0 {
+		const upsert = `INSERT INTO judged (decision, roles) VALUES (?, ?) ON CONFLICT DO UPDATE SET roles = excluded.roles`
+		err = tables.SQL("store roles", upsert, dirty.id, dirty.roles).Exec(ctx, b.tx)
+	} else if !dirty.unjudged {
+		err = tables.SQL("delete roles", `DELETE FROM judged WHERE decision = ?`, dirty.id).Exec(ctx, b.tx)
 	}
-
 	if err != nil {
 		return err
 	}
 
-	at := partKey{m.initiative, m.id, "", m.key}
-	when, touched := parts[at]
-	if !touched {
-		when = emptySpan
-	}
-	if err := writePart(ctx, tx, at, when, m.lastAt, m.part); err != nil {
+	part := partKey{initiative: initiativeID, id: dirty.id, key: dirty.vote.Key}
+	if err := b.writePart(ctx, part, dirty.lastEvent, dirty.part); err != nil {
 		return err
 	}
 
-	return updateLedger(
-		ctx, tx, m.id, was, ledgerContent{m.initiative, unixMilli(d.ClosedAt), kind, groupsOf(m.judgements)}, changed,
-	)
+	return b.updateLedger(ctx, dirty.id, before, after, counts)
 }

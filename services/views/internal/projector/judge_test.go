@@ -1,19 +1,20 @@
-package views
+package projector
 
 import "testing"
 
-// A panic while judging a decision must not end the program, even if a helping goroutine meets it first.
-func TestFindAhead_RecoversFromPanic(t *testing.T) {
+// A panic while judging a decision must not end the program, even if a worker meets it first.
+func TestDeriveAhead_RecoversFromPanic(t *testing.T) {
 	t.Parallel()
-	m := &decisionInput{} // gather was not called
-	if m.deriveAhead(); m.derived {
-		t.Error("it was found")
+
+	dirty := &dirtyDecision{} // without the facts of gather, derive panics
+	if dirty.deriveAhead(); dirty.derived {
+		t.Error("deriveAhead: got derived rows, want none")
 	}
+
 	defer func() {
 		if recover() == nil {
-			t.Error("whoever writes did not meet the panic")
+			t.Error("derive: got no panic, want the one that the worker met")
 		}
 	}()
-
-	m.derive()
+	dirty.derive()
 }

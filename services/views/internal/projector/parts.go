@@ -1,29 +1,28 @@
-package views
+package projector
 
 import (
 	"cmp"
 	"context"
-	"database/sql"
-	"errors"
 	"maps"
 	"math"
 	"slices"
-	"time"
 
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/evidence"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/tables"
 )
 
-// Parts of readings (evidence.Part), stored in the same transaction as the commits they derive from. Votes held
-// shortly after a person joined the roll are computed again when that is recorded late, and so are votes after a
-// first vote recorded late.
+// Parts of readings (evidence.Part), stored in the same transaction as the commits they derive from.
 
-// progress is the progress of an initiative: its last sequence, latest event and first vote.
-type progress struct{ seq, lastAt, votedAt int64 }
+// pulse is the progress of an initiative.
+type pulse struct {
+	seq       int64
+	lastEvent int64 // unix ms
+	firstVote int64 // unix ns; 0: unchanged
+}
 
-// partKey identifies a part: an aggregate, or the contributions on an item in one session.
+// partKey identifies a part: an aggregate, or with session the contributions on an item in that session.
 type partKey struct {
 	initiative string
 	id         int64
@@ -32,101 +31,92 @@ type partKey struct {
 }
 
 // span is the time range of events, in unix ms.
-type span struct{ since, last int64 }
+type span struct{ first, last int64 }
 
-// emptySpan is the empty span.
-var emptySpan = span{since: math.MaxInt64}
+var emptySpan = span{first: math.MaxInt64}
 
-func (s span) with(c *eventv1.Commit) span {
-	for _, e := range c.Events {
-		at := unixMilli(e.OccurredAt.AsTime())
-		s.since, s.last = min(s.since, at), max(s.last, at)
+func (s span) including(commit *eventv1.Commit) span {
+	for _, event := range commit.Events {
+		occurredAt := unixMilli(event.OccurredAt.AsTime())
+		s.first, s.last = min(s.first, occurredAt), max(s.last, occurredAt)
 	}
+
 	return s
 }
 
-// batchChanges collects what a batch of commits changes.
-type batchChanges struct {
-	dirty  map[int64]bool // decisions to judge again
-	parts  map[partKey]span
-	pulses map[string]progress
-}
-
-func newBatchChanges() *batchChanges {
-	return &batchChanges{map[int64]bool{}, map[partKey]span{}, map[string]progress{}}
-}
-
-// note records the progress of the initiative and the parts that a commit changes. a is the fold including the
-// commit.
-func (s *batchChanges) note(id int64, a *aggregate.Aggregate, seq uint64, c *eventv1.Commit) {
-	home, ok := a.InitiativeKey()
-	if !ok {
-		return
+// span returns the time range of the batch's events in a part.
+func (b *batch) span(part partKey) span {
+	if events, changed := b.parts[part]; changed {
+		return events
 	}
 
-	x := s.pulses[home.ID]
-	s.pulses[home.ID] = progress{int64(seq), max(x.lastAt, emptySpan.with(c).last), x.votedAt}
+	return emptySpan
+}
 
-	add := func(session string) {
-		k := partKey{home.ID, id, session, a.Key}
-		if _, there := s.parts[k]; !there {
-			s.parts[k] = emptySpan
-		}
-		s.parts[k] = s.parts[k].with(c)
+// noteParts notes the progress of the initiative, and the parts of an aggregate that a commit changes.
+func (b *batch) noteParts(part partKey, seq uint64, commit *eventv1.Commit) {
+	progress := b.pulses[part.initiative]
+	progress.seq = int64(seq)
+	progress.lastEvent = max(progress.lastEvent, emptySpan.including(commit).last)
+	b.pulses[part.initiative] = progress
+
+	const wholeAggregate = ""
+	note := func(sessionID string) {
+		part.session = sessionID
+		b.parts[part] = b.span(part).including(commit)
 	}
 
-	switch a.Kind {
+	switch part.key.Kind {
 	case aggregate.Initiative, aggregate.Decision, aggregate.Questionnaire:
-		add("")
+		note(wholeAggregate)
 	case aggregate.Session:
-		if slices.ContainsFunc(c.Events, func(e *eventv1.Event) bool {
-			return affectsRoles(e) || e.GetSessionDescribed() != nil || e.GetDateChosen() != nil
-		}) {
-			add("")
+		if slices.ContainsFunc(commit.Events, changesSessionPart) {
+			note(wholeAggregate)
 		}
 	case aggregate.Item:
-		for _, e := range c.Events {
-			switch said := e.Fact.(type) {
-			case *eventv1.Event_ItemProposed, *eventv1.Event_ItemAdmitted, *eventv1.Event_ItemRefused, *eventv1.Event_ItemWithdrawn,
-				*eventv1.Event_SourcesStated:
-				add("")
+		for _, event := range commit.Events {
+			switch fact := event.Fact.(type) {
+			case *eventv1.Event_ItemProposed, *eventv1.Event_ItemAdmitted, *eventv1.Event_ItemRefused,
+				*eventv1.Event_ItemWithdrawn, *eventv1.Event_SourcesStated:
+				note(wholeAggregate)
 			case *eventv1.Event_ContributionRecorded:
-				add(said.ContributionRecorded.Session)
+				note(fact.ContributionRecorded.Session)
 			case *eventv1.Event_ContributionsCorrected:
-				add(said.ContributionsCorrected.Session)
+				note(fact.ContributionsCorrected.Session)
 			case *eventv1.Event_ContributionWorded:
-				add(said.ContributionWorded.Session)
+				note(fact.ContributionWorded.Session)
 			}
 		}
 	}
 }
 
-// noteVote records a vote of an initiative. If it is earlier than the first known one, people who joined after it count
-// as added later, so the votes since then are judged again.
-func (p *projector) noteVote(
-	ctx context.Context, tx *sql.Tx, initiative string, c *eventv1.Commit, s *batchChanges,
-) error {
-	for _, e := range c.Events {
-		if e.GetVotingOpened() == nil {
+func changesSessionPart(event *eventv1.Event) bool {
+	return affectsRoles(event) || event.GetSessionDescribed() != nil || event.GetDateChosen() != nil
+}
+
+// noteVote notes the opening of a vote. If it is earlier than the first known one, people who joined after it count as
+// added later, so the votes since then are judged again.
+func (b *batch) noteVote(ctx context.Context, initiativeID string, commit *eventv1.Commit) error {
+	for _, event := range commit.Events {
+		if event.GetVotingOpened() == nil {
 			continue
 		}
 
-		at := e.OccurredAt.AsTime().UnixNano()
-		first, err := p.firstVote(ctx, tx, initiative)
+		openedAt := event.OccurredAt.AsTime()
+		first, err := b.firstVote(ctx, initiativeID)
 		if err != nil {
 			return err
 		}
-
-		if first != 0 && first <= at {
+		if first != 0 && first <= openedAt.UnixNano() {
 			continue
 		}
 
-		p.votes[initiative] = at
-		x := s.pulses[initiative]
-		x.votedAt = at
+		progress := b.pulses[initiativeID]
+		progress.firstVote = openedAt.UnixNano()
+		b.pulses[initiativeID] = progress
+		b.firstVotes[initiativeID] = progress.firstVote
 
-		s.pulses[initiative] = x
-		if err := collect(ctx, tx, s.dirty, `SELECT aggregate FROM decision WHERE initiative = ? AND opened_at >= ?`, initiative, e.OccurredAt.AsTime().UnixMilli()); err != nil {
+		if err := b.markDirty(ctx, `initiative = ? AND opened_at >= ?`, initiativeID, openedAt.UnixMilli()); err != nil {
 			return err
 		}
 	}
@@ -134,30 +124,31 @@ func (p *projector) noteVote(
 	return nil
 }
 
-// firstVote returns the time of an initiative's first vote in unix ns, or 0 before it.
-func (p *projector) firstVote(ctx context.Context, q querier, initiative string) (at int64, err error) {
-	if at, known := p.votes[initiative]; known {
-		return at, nil
+// firstVote is FirstVote with a cache, which also has the votes of this batch.
+func (b *batch) firstVote(ctx context.Context, initiativeID string) (unixNano int64, err error) {
+	unixNano, cached := b.firstVotes[initiativeID]
+	if !cached {
+		unixNano, err = FirstVote(ctx, b.tx, initiativeID)
+		b.firstVotes[initiativeID] = unixNano // an error clears the caches
 	}
-	if at, err = firstVote(ctx, q, initiative); err == nil {
-		p.votes[initiative] = at
-	}
-	return at, err
+
+	return unixNano, err
 }
 
-func firstVote(ctx context.Context, q querier, initiative string) (at int64, err error) {
-	err = q.QueryRowContext(ctx, `SELECT voted_at FROM pulse WHERE initiative = ?`, initiative).Scan(&at)
-	if errors.Is(err, sql.ErrNoRows) {
-		return 0, nil
-	}
-	return at, err
+// FirstVote returns the time of an initiative's first vote in unix ns, or 0 before it.
+func FirstVote(ctx context.Context, db tables.Querier, initiativeID string) (unixNano int64, err error) {
+	const query = `SELECT coalesce((SELECT voted_at FROM pulse WHERE initiative = ?), 0)`
+	err = tables.SQL("read first vote", query, initiativeID).Scan(ctx, db, &unixNano)
+	return unixNano, err
 }
 
-func writePulses(ctx context.Context, tx *sql.Tx, pulses map[string]progress) error {
-	for _, initiative := range slices.Sorted(maps.Keys(pulses)) {
-		x := pulses[initiative]
-		if _, err := tx.ExecContext(ctx, `INSERT INTO pulse (initiative, seq, last_at, voted_at) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET seq = excluded.seq, last_at = max(last_at, excluded.last_at),
-			voted_at = iif(excluded.voted_at = 0, voted_at, excluded.voted_at)`, initiative, x.seq, x.lastAt, x.votedAt); err != nil {
+func (b *batch) writePulses(ctx context.Context) error {
+	const upsert = `INSERT INTO pulse (initiative, seq, last_at, voted_at) VALUES (?, ?, ?, ?)
+		ON CONFLICT DO UPDATE SET seq = excluded.seq, last_at = max(last_at, excluded.last_at),
+			voted_at = iif(excluded.voted_at = 0, voted_at, excluded.voted_at)`
+	for _, id := range slices.Sorted(maps.Keys(b.pulses)) {
+		p := b.pulses[id]
+		if err := tables.SQL("store pulse", upsert, id, p.seq, p.lastEvent, p.firstVote).Exec(ctx, b.tx); err != nil {
 			return err
 		}
 	}
@@ -166,20 +157,21 @@ func writePulses(ctx context.Context, tx *sql.Tx, pulses map[string]progress) er
 }
 
 // writeParts writes the changed parts, except those of decisions, which judge writes.
-func (p *projector) writeParts(ctx context.Context, tx *sql.Tx, parts map[partKey]span) error {
-	order := slices.SortedFunc(maps.Keys(parts), func(a, b partKey) int {
-		return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.session, b.session))
+func (b *batch) writeParts(ctx context.Context) error {
+	parts := slices.SortedFunc(maps.Keys(b.parts), func(x, y partKey) int {
+		return cmp.Or(cmp.Compare(x.id, y.id), cmp.Compare(x.session, y.session))
 	})
 
-	for _, k := range order {
-		if k.key.Kind == aggregate.Decision {
+	for _, part := range parts {
+		if part.key.Kind == aggregate.Decision {
 			continue
 		}
-		a, err := p.fold(ctx, tx, k.id, k.key)
+
+		fold, err := b.fold(ctx, part.id, part.key)
 		if err != nil {
 			return err
 		}
-		if err := writePart(ctx, tx, k, parts[k], 0, partOf(a, k.session).Append(nil)); err != nil {
+		if err := b.writePart(ctx, part, 0, Part(fold.Aggregate, part.session).Append(nil)); err != nil {
 			return err
 		}
 	}
@@ -187,64 +179,31 @@ func (p *projector) writeParts(ctx context.Context, tx *sql.Tx, parts map[partKe
 	return nil
 }
 
-// partOf returns the part of an aggregate that is not a decision.
-func partOf(a *aggregate.Aggregate, session string) evidence.Part {
+// Part returns the part of an aggregate that is not a decision; with sessionID, that of an item's contributions.
+func Part(fold *aggregate.Aggregate, sessionID string) evidence.Part {
 	switch {
-	case a.Kind == aggregate.Initiative:
-		return evidence.OfInitiative(a)
-	case a.Kind == aggregate.Session:
-		return evidence.OfSession(a)
-	case a.Kind == aggregate.Questionnaire:
-		return evidence.OfQuestionnaire(a)
-	case session != "":
-		return evidence.OfTalk(a, session)
+	case fold.Kind == aggregate.Initiative:
+		return evidence.OfInitiative(fold)
+	case fold.Kind == aggregate.Session:
+		return evidence.OfSession(fold)
+	case fold.Kind == aggregate.Questionnaire:
+		return evidence.OfQuestionnaire(fold)
+	case sessionID != "":
+		return evidence.OfTalk(fold, sessionID)
 	}
 
-	return evidence.OfItem(a)
+	return evidence.OfItem(fold)
 }
 
-func writePart(ctx context.Context, tx *sql.Tx, k partKey, s span, besideAt int64, body []byte) error {
-	if body == nil {
+// writePart stores a part. lastOutside is the latest event of other aggregates that it uses, in unix ms.
+func (b *batch) writePart(ctx context.Context, part partKey, lastOutside int64, body []byte) error {
+	if body == nil { // the column is NOT NULL
 		body = []byte{}
 	}
-	_, err := tx.ExecContext(ctx, `INSERT INTO part (initiative, aggregate, session, since, last_at, beside_at, body) VALUES (?, ?, ?, ?, ?, ?, ?)
-		ON CONFLICT DO UPDATE SET since = min(since, excluded.since), last_at = max(last_at, excluded.last_at), beside_at = excluded.beside_at, body = excluded.body`, k.initiative, k.id, k.session, s.since, s.last, besideAt, body)
-	return err
-}
 
-// recentChanges returns what changed shortly before the vote on a decision.
-func recentChanges(
-	ctx context.Context, q querier, initiative string, d *decision.State, charters *evidence.Charters,
-	firstVote func() (int64, error),
-) (b evidence.Before, err error) {
-	b.Rule = charters.Changed(d.OpenedAt)
-	rows, err := q.QueryContext(ctx, `SELECT participant, at, seq, sits_for FROM enrolment WHERE initiative = ?1 AND at <= ?3 AND participant IN (
-		SELECT participant FROM enrolment WHERE initiative = ?1 AND at BETWEEN ?2 AND ?3)`, initiative, d.OpenedAt.Add(-evidence.Shortly).UnixNano(), d.OpenedAt.UnixNano())
-	if err != nil {
-		return b, err
-	}
-	defer func() { _ = rows.Close() }()
-
-	var roll []evidence.Entered
-	for rows.Next() {
-		var e evidence.Entered
-		var at int64
-		if err := rows.Scan(&e.Participant, &at, &e.Seq, &e.For); err != nil {
-			return b, err
-		}
-		e.At = time.Unix(0, at).UTC()
-		roll = append(roll, e)
-	}
-
-	if err := rows.Err(); err != nil || len(roll) == 0 {
-		return b, err
-	}
-
-	first, err := firstVote()
-	if err != nil || first == 0 {
-		return b, err
-	}
-
-	b.Came = evidence.Came(roll, d.OpenedAt, time.Unix(0, first).UTC())
-	return b, nil
+	events := b.span(part)
+	return tables.SQL("store part", `INSERT INTO part (initiative, aggregate, session, since, last_at, beside_at, body)
+		VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET since = min(since, excluded.since),
+			last_at = max(last_at, excluded.last_at), beside_at = excluded.beside_at, body = excluded.body`,
+		part.initiative, part.id, part.session, events.first, events.last, lastOutside, body).Exec(ctx, b.tx)
 }

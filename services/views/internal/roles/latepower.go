@@ -1,40 +1,48 @@
-package views
+package roles
 
 import (
 	"context"
 	"slices"
-	"strconv"
 	"sync"
 
 	lru "github.com/hashicorp/golang-lru/v2"
-	"github.com/nats-io/nats.go"
 
-	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
-// Power among options that takes too many steps for a projection or a response (role.PowerLater). The first reader
-// requests it, a single goroutine computes it, and then clients are notified to read again.
-
 const (
-	// maxLatePowers is the maximum number of decisions with such figures in memory.
+	// maxLatePowers is the maximum number of decisions with late figures in memory.
 	maxLatePowers = 1024
 	// maxLateRequests is the maximum number of decisions that wait. Further ones are requested by the next reader.
 	maxLateRequests = 64
 )
 
-// latePowerKey identifies a state of a decision by its last commit.
-type latePowerKey struct {
+// latePowers computes the power among options that takes too many steps for a projection or a response
+// (role.PowerLater). The first reader requests it, a single goroutine computes it, and then clients are notified to
+// read again.
+type latePowers struct {
+	store    *store.Store
+	figures  *lru.Cache[decisionState, map[string]latePower] // by Judgement.Who
+	requests chan latePowerRequest
+
+	mu      sync.Mutex
+	pending map[decisionState]bool
+}
+
+// decisionState identifies a state of a decision by its last commit.
+type decisionState struct {
 	workspace, decision string
-	last                int64
+	lastSeq             int64
 }
 
 type latePowerRequest struct {
-	latePowerKey
-	c *role.Case
+	decisionState
+	roleCase *role.Case
 }
 
 // latePower is one late figure, with the flags that depend on it.
@@ -43,106 +51,97 @@ type latePower struct {
 	flags []string
 }
 
-type latePowers struct {
-	figures  *lru.Cache[latePowerKey, map[string]latePower] // by Judgement.Who
-	requests chan latePowerRequest
-
-	mu      sync.Mutex
-	waiting map[latePowerKey]bool
-}
-
-func newLatePowers() *latePowers {
-	figures, err := lru.New[latePowerKey, map[string]latePower](maxLatePowers)
-	if err != nil {
-		panic(err) // only for a size that is not positive
-	}
+func newLatePowers(s *store.Store) *latePowers {
 	return &latePowers{
-		figures: figures, requests: make(chan latePowerRequest, maxLateRequests), waiting: map[latePowerKey]bool{},
+		store: s, figures: tables.NewCache[decisionState, map[string]latePower](maxLatePowers),
+		requests: make(chan latePowerRequest, maxLateRequests), pending: map[decisionState]bool{},
 	}
 }
 
-// addLatePower completes judgements that are flagged role.PowerLater, or requests their figures. newCase builds the
-// decision's case. then is the requested state if it is not the current one, else nil.
-func (v *Views) addLatePower(
-	ctx context.Context, ws, id string, all []*apiv1.Judgement, then *pastRecord,
-) error {
-	if !slices.ContainsFunc(all, func(j *apiv1.Judgement) bool { return slices.Contains(j.Flags, role.PowerLater) }) {
+// complete adds the figures to judgements that are flagged role.PowerLater, or requests them. history is the source of
+// the judgements, or nil if they are the stored ones.
+func (l *latePowers) complete(
+	ctx context.Context, ws *store.Workspace, decisionID string, judgements []*apiv1.Judgement, history *store.History,
+) (err error) {
+	if !slices.ContainsFunc(judgements, func(j *apiv1.Judgement) bool {
+		return slices.Contains(j.Flags, role.PowerLater)
+	}) {
 		return nil
 	}
 
-	late, key := v.today().late, latePowerKey{workspace: ws, decision: id}
-	if then == nil {
-		then = v.past(ws, v.clock().UTC())
-		if err := v.rows(ctx, ws).QueryRowContext(
-			ctx, `SELECT `+lastCommit+` FROM aggregate WHERE kind = 'decision' AND key = ?`, id,
-		).Scan(&key.last); err != nil {
-			return err
-		}
-	} else if d, err := then.fold(ctx, aggregate.Key{Kind: aggregate.Decision, ID: id}); err != nil {
-		return err
-	} else if d != nil {
-		key.last = int64(d.Seq)
+	key := decisionState{workspace: ws.ID, decision: decisionID}
+	var vote *aggregate.Aggregate
+	if history == nil {
+		history = ws.AsOf(ws.Now().UTC())
+		_, key.lastSeq, err = ws.Locate(ctx, aggregate.Key{Kind: aggregate.Decision, ID: decisionID})
+	} else if vote, err = history.Find(ctx, aggregate.Decision, decisionID); vote != nil {
+		key.lastSeq = int64(vote.Seq)
 	}
-
-	if figures, known := late.figures.Get(key); known {
-		for _, j := range all {
-			if at := slices.Index(j.Flags, role.PowerLater); at >= 0 {
-				j.Power = figures[j.Who].power
-				j.Flags = slices.Concat(j.Flags[:at], figures[j.Who].flags, j.Flags[at+1:])
-			}
-		}
-		return nil
-	}
-
-	late.mu.Lock()
-	defer late.mu.Unlock()
-
-	if late.waiting[key] || len(late.waiting) >= maxLateRequests {
-		return nil
-	}
-
-	c, err := then.caseOf(ctx, id)
-	if err != nil || c == nil {
+	if err != nil {
 		return err
 	}
 
-	late.waiting[key] = true
-	late.requests <- latePowerRequest{key, c} // has space, because waiting is as long
+	figures, computed := l.figures.Get(key)
+	if !computed {
+		return l.request(ctx, key, history)
+	}
+
+	for _, j := range judgements {
+		if i := slices.Index(j.Flags, role.PowerLater); i >= 0 {
+			j.Power = figures[j.Who].power
+			j.Flags = slices.Concat(j.Flags[:i], figures[j.Who].flags, j.Flags[i+1:])
+		}
+	}
+
 	return nil
 }
 
-// computeLatePowers computes the requested figures, one decision after the other, until the views stop.
-func (v *Views) computeLatePowers() {
+func (l *latePowers) request(ctx context.Context, key decisionState, history *store.History) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.pending[key] || len(l.pending) >= maxLateRequests {
+		return nil
+	}
+
+	roleCase, err := history.Case(ctx, key.decision)
+	if err != nil || roleCase == nil {
+		return err
+	}
+
+	l.pending[key] = true
+	l.requests <- latePowerRequest{key, roleCase} // does not block, because the channel holds maxLateRequests
+	return nil
+}
+
+// run computes the requested figures, one decision after the other, until ctx ends.
+func (l *latePowers) run(ctx context.Context) {
 	for {
 		select {
-		case <-v.ctx.Done():
+		case <-ctx.Done():
 			return
-		case r := <-v.late.requests:
-			r.c.AllPower, r.c.Stop = true, v.ctx.Done()
-			figures := map[string]latePower{}
-			for _, j := range role.Judge(r.c) {
-				figures[j.Who] = latePower{fraction(j.Power), slices.DeleteFunc(slices.Clone(j.Flags), func(f string) bool {
-					return f != role.PowerEstimated && f != role.Weak
-				})}
-			}
-
-			if v.ctx.Err() != nil {
-				return
-			}
-
-			v.late.figures.Add(r.latePowerKey, figures)
-			v.late.mu.Lock()
-			delete(v.late.waiting, r.latePowerKey)
-			v.late.mu.Unlock()
-
-			initiative, _, _ := decision.Split(r.decision)
-			m := nats.NewMsg("changed." + r.workspace + "." + initiative)
-			m.Data = strconv.AppendUint(nil, v.sequence(r.workspace), 10)
-			m.Header.Set(bus.HeaderCalm, "1")
-
-			if err := v.conn.PublishMsg(m); err != nil {
-				v.logger.Warn("views: late power could not be announced", "workspace", r.workspace, "error", err)
-			}
+		case req := <-l.requests:
+			l.compute(ctx, req)
 		}
 	}
+}
+
+func (l *latePowers) compute(ctx context.Context, req latePowerRequest) {
+	req.roleCase.AllPower, req.roleCase.Stop = true, ctx.Done()
+	figures := map[string]latePower{}
+	for _, j := range role.Judge(req.roleCase) {
+		powerFlags := slices.DeleteFunc(slices.Clone(j.Flags), func(flag string) bool {
+			return flag != role.PowerEstimated && flag != role.Weak
+		})
+		figures[j.Who] = latePower{present.Fraction(j.Power), powerFlags}
+	}
+	if ctx.Err() != nil {
+		return
+	}
+
+	l.figures.Add(req.decisionState, figures)
+	l.mu.Lock()
+	delete(l.pending, req.decisionState)
+	l.mu.Unlock()
+
+	l.store.AnnounceCalmly(req.workspace, tables.InitiativeID(req.decision))
 }

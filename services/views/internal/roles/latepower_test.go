@@ -1,18 +1,20 @@
-package views
+package roles
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"testing"
 	"time"
 
+	"tavolo/internal/call/announce"
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/viewstest"
 )
 
 // The roles of an expensive ranked vote are there at once. Clients are notified when its last power figures follow.
@@ -27,14 +29,14 @@ func TestExpensivePowerIsDeliveredLater(t *testing.T) {
 		})
 	}
 
-	h := electing(t, electors)
+	server := viewstest.Electorate(t, electors, features...)
 	charter := &commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s1:d1", Charter: &eventv1.Charter{
 		Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_RANKED},
 	}}
 	cast := &commandv1.CastBallots{Workspace: "dsm", Decision: "csm:s1:d1"}
 
 	for i := range 4 {
-		charter.Options = append(charter.Options, &commandv1.Option{Id: fmt.Sprint("o", i), Title: sealedText()})
+		charter.Options = append(charter.Options, &commandv1.Option{Id: fmt.Sprint("o", i), Title: viewstest.Sealed("k")})
 	}
 
 	for i, e := range electors {
@@ -43,55 +45,50 @@ func TestExpensivePowerIsDeliveredLater(t *testing.T) {
 		}})
 	}
 
-	h.servePeople("")
-	gateway, err := h.server.Connect(bus.Gateway)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(gateway.Close)
-
-	changed, err := gateway.SubscribeSync("changed.dsm.csm")
+	server.ServePeople("")
+	gateway := server.Connect(bus.Gateway)
+	changed, err := gateway.SubscribeSync(announce.Changed("dsm", "csm"))
 	if err := errors.Join(err, gateway.Flush()); err != nil {
 		t.Fatal(err)
 	}
 
-	h.do(&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"}, charter,
+	server.Do(&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"}, charter,
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: "csm:s1:d1", Electors: electors}, cast,
 		&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"})
 
 	read := func() []*apiv1.Judgement {
-		x, err := h.views.listRoles(context.Background(), &apiv1.ListRolesRequest{Workspace: "dsm", AtLeastSequence: h.seq})
-		if err != nil || len(x.Decisions) != 1 {
-			t.Fatal(x, err)
+		resp := viewstest.Call(server, query.ListRoles, &apiv1.ListRolesRequest{Workspace: "dsm", AtLeastSequence: server.Seq})
+		if len(resp.Decisions) != 1 {
+			t.Fatalf("got %d decisions, want 1", len(resp.Decisions))
 		}
-		return x.Decisions[0].Roles
+		return resp.Decisions[0].Roles
 	}
 
-	late := func(all []*apiv1.Judgement) (n int) {
-		for _, j := range all {
+	countLate := func(judgements []*apiv1.Judgement) (n int) {
+		for _, j := range judgements {
 			if slices.Contains(j.Flags, role.PowerLater) {
 				n++
 			} else if j.Power == "" {
-				t.Errorf("%s has neither power nor the flag", j.Who)
+				t.Errorf("%s: got no power and no flag, want one of them", j.Who)
 			}
 		}
 		return n
 	}
 
-	if n := late(read()); n == 0 {
-		t.Fatal("nothing is late")
+	if n := countLate(read()); n == 0 {
+		t.Fatal("got all power figures at once, want some to be late")
 	}
 
-	for late(read()) > 0 {
+	for countLate(read()) > 0 {
 		if _, err := changed.NextMsg(time.Minute); err != nil {
-			t.Fatal("clients are not notified:", err)
+			t.Fatal("wait for the announcement of late power:", err)
 		}
 	}
 
-	why, err := h.views.why(context.Background(), &apiv1.WhyRequest{
+	why := viewstest.Call(server, query.Why, &apiv1.WhyRequest{
 		Workspace: "dsm", Decision: "csm:s1:d1", Who: electors[40].Participant,
 	})
-	if err != nil || why.Judgement.Power == "" || slices.Contains(why.Judgement.Flags, role.PowerLater) {
-		t.Errorf("why: %v, %v", why.GetJudgement(), err)
+	if why.Judgement.Power == "" || slices.Contains(why.Judgement.Flags, role.PowerLater) {
+		t.Errorf("Why: got %v, want the computed power", why.Judgement)
 	}
 }

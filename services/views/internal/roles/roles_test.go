@@ -1,51 +1,84 @@
-package views
+package roles
 
 import (
-	"context"
 	"fmt"
+	"slices"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/viewstest"
 )
+
+var features = []viewstest.Feature{func(s *store.Store) []bus.Endpoint { return New(s).Endpoints() }}
 
 // The power of two thousand voters fits into a message. It equals the response that repeats all figures.
 func TestPowerOfTwoThousandVotersFitsAMessage(t *testing.T) {
 	t.Parallel()
 
-	q := &apiv1.PowerRequest{Rule: halfOrMore}
+	req := &apiv1.PowerRequest{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Quorum: &eventv1.Quorum{Count: 2}}}
 	for i := range 2000 {
-		weight := uint32(1)
+		voter := viewstest.Voter(fmt.Sprint("p", i), "user")
 		if i%500 == 0 {
-			weight = 2
+			voter.Weight = 2
 		}
-		q.Electors = append(q.Electors, &eventv1.Elector{Participant: fmt.Sprint("p", i), Constituency: "user", Standing: binding, Weight: uint64(weight), Present: true})
+		req.Electors = append(req.Electors, voter)
 	}
 
-	whole, err := (&Views{}).power(context.Background(), q)
+	whole, err := getPower(t.Context(), nil, req)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	q.Once = true
-	once, err := (&Views{}).power(context.Background(), q)
+	req.Once = true
+	once, err := getPower(t.Context(), nil, req)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	if size := proto.Size(once); size > 256<<10 {
-		t.Errorf("%d bytes, where all figures take %d", size, proto.Size(whole))
+		t.Errorf("got %d bytes (%d with all figures), want at most 256 KiB", size, proto.Size(whole))
 	}
 
-	for i, s := range once.Seats {
-		has := s
-		if s.SameAs > 0 {
-			has = once.Seats[s.SameAs-1]
+	for i, seat := range once.Seats {
+		source := seat
+		if seat.SameAs > 0 {
+			source = once.Seats[seat.SameAs-1]
 		}
-		if s.Who != whole.Seats[i].Who || has.Power != whole.Seats[i].Power || has.Shapley != whole.Seats[i].Shapley {
-			t.Fatalf("line %d: %v", i, s)
+		if seat.Who != whole.Seats[i].Who || source.Power != whole.Seats[i].Power || source.Shapley != whole.Seats[i].Shapley {
+			t.Fatalf("seat %d: got %v, want the figures of %v", i, seat, whole.Seats[i])
 		}
+	}
+}
+
+// The kind of a contribution can change later. A past instant shows the role as it was then.
+func TestPastRoleIgnoresLaterContributionKind(t *testing.T) {
+	t.Parallel()
+
+	server := viewstest.Meeting(t, features...)
+	server.Do(&commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u1"},
+		&commandv1.ReturnFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u1", Seconds: 60})
+	adviser := &eventv1.Elector{Participant: "u1", Standing: eventv1.Standing_STANDING_CONSULTED, Present: true, Weight: 1}
+	server.Decide("d1", viewstest.Majority(), []*eventv1.Elector{viewstest.Voter("p1", ""), adviser}, map[string]eventv1.Choice{"u1": 0})
+	before := server.Now
+	server.Do(&commandv1.WordContribution{
+		Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE,
+	})
+
+	for asOf, reason := range map[time.Time]role.Reason{before: role.VoiceOnly, server.Now: role.AdviceGiven} {
+		judgement := viewstest.Call(server, query.ListRoles, &apiv1.ListRolesRequest{
+			Workspace: "dsm", Decision: viewstest.D1, Who: "u1", AsOf: timestamppb.New(asOf), AtLeastSequence: server.Seq,
+		}).Decisions[0].Roles[0]
+		viewstest.Equal(t, fmt.Sprint("reason as of ", asOf), role.Reason(judgement.Reason), reason)
+		viewstest.Equal(t, fmt.Sprint("the change is evidence as of ", asOf), slices.Contains(judgement.Evidence, server.Seq), reason == role.AdviceGiven)
 	}
 }

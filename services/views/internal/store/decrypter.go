@@ -1,173 +1,179 @@
-package views
+package store
 
 import (
 	"context"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/typed"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/views/internal/present"
 )
 
 const (
-	// wordsMax and requestBytes limit the texts in one request to the people service. A response is no longer than
-	// its request, and both must stay well below bus.MaxPayload.
-	wordsMax, requestBytes = 5000, 4 << 20
-	// openedBytes limits the text in a response shown on a screen. Texts beyond it are cut after cutCharacters, so
+	// maxRequestTexts and maxRequestBytes limit one request to the people service. A response is no longer than its
+	// request, and both must stay well below bus.MaxPayload.
+	maxRequestTexts, maxRequestBytes = 5000, 4 << 20
+	// maxScreenBytes limits the text in a response shown on a screen. Texts beyond it are cut after cutCharacters, so
 	// that every text keeps its beginning. Files and pages of contributions are never cut.
-	openedBytes, cutCharacters = 4 << 20, 200
+	maxScreenBytes, cutCharacters = 4 << 20, 200
 )
 
-// decrypter decrypts all names and texts that leave the views, for pages, files, feeds and live updates. It checks
+// Decrypter decrypts all names and texts that leave the views, for pages, files, feeds and live updates. It checks
 // whether their owners allow that (see withheld).
 //
-// It collects the sealed texts of a response and has the people service decrypt them with as few requests as
-// possible. It stores no decrypted text; the tables of the views hold only sealed ones.
-type decrypter struct {
-	v         *Views
-	ws        string
-	positions map[textKey]int
-	wanted    []*peoplev1.SealedWords
-	opened    []string
-	home      *initiative.State // the members' consents
-	group     bool              // for members of the group, who heard the words
-	all       bool              // for comparisons that show the text to no person
-	most      int               // limit for the text in bytes, 0: none
-	bytes     int               // decrypted so far
+// It collects the sealed texts of one response and has the people service decrypt them with as few requests as
+// possible.
+type Decrypter struct {
+	ws           *Workspace
+	consents     *initiative.State
+	forGroup     bool
+	unrestricted bool
+	maxBytes     int // 0: no limit
+
+	positions      map[textKey]int // in sealed and decrypted
+	sealed         []*peoplev1.SealedWords
+	decrypted      []string
+	decryptedBytes int
 }
 
-func (v *Views) words(ws string) *decrypter {
-	return &decrypter{v: v, ws: ws, positions: map[textKey]int{}}
+// textKey identifies a sealed text, which can only be decrypted with its own commit and field.
+type textKey struct{ commit, field, keyID string }
+
+func newTextKey(text decider.Words) textKey {
+	return textKey{text.Commit, text.Field, string(text.Sealed.KeyId)}
 }
 
-// withConsents sets the initiative whose current consents apply, whichever past state is read.
-func (w *decrypter) withConsents(home *initiative.State) *decrypter {
-	w.home = home
-	return w
+// Decrypter returns a decrypter for one response.
+func (w *Workspace) Decrypter() *Decrypter { return &Decrypter{ws: w, positions: map[textKey]int{}} }
+
+// WithConsents sets the initiative whose members' consents apply.
+func (d *Decrypter) WithConsents(group *initiative.State) *Decrypter {
+	d.consents = group
+	return d
 }
 
-// forGroup also shows words of people who were not asked for consent yet, because the group heard them. Minutes,
-// files and feeds omit these words.
-func (w *decrypter) forGroup() *decrypter {
-	w.group = true
-	return w
+// ForGroup is WithConsents, but also shows words of people who were not asked for consent yet, because the group heard
+// them. Minutes, files and feeds omit these words.
+func (d *Decrypter) ForGroup(group *initiative.State) *Decrypter {
+	d.forGroup = true
+	return d.WithConsents(group)
 }
 
-// unrestricted also decrypts words that people may not see, for the comparison with an imported file.
-func (w *decrypter) unrestricted() *decrypter {
-	w.all = true
-	return w
+// ForScreen is ForGroup for a response without pages: it cuts texts beyond maxScreenBytes.
+func (d *Decrypter) ForScreen(group *initiative.State) *Decrypter {
+	d.maxBytes = maxScreenBytes
+	return d.ForGroup(group)
+}
+
+// Unrestricted also decrypts withheld words: for their owner, and for the comparison with an imported file.
+func (d *Decrypter) Unrestricted() *Decrypter {
+	d.unrestricted = true
+	return d
+}
+
+// Build calls build two times: first to collect the needed texts, then with the decrypted ones.
+func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) error {
+	build(func(text decider.Words) string {
+		d.Add(text)
+		return ""
+	})
+	if err := d.Fetch(ctx); err != nil {
+		return err
+	}
+
+	build(d.Text)
+	return nil
 }
 
 // withheld reports whether a text must not be shown: its speaker refuses that, or the facilitator has hidden it.
 // Without the consents, no words with an owner are shown.
-func (w *decrypter) withheld(t decider.Words) bool {
-	if w.all || t.Of == "" && !t.Hidden {
+func (d *Decrypter) withheld(text decider.Words) bool {
+	switch {
+	case d.unrestricted, text.Of == "" && !text.Hidden:
 		return false
+	case text.Hidden, d.consents == nil:
+		return true
+	case d.forGroup:
+		return d.consents.SaysNo(text.Of, initiative.WordsInMinutes)
+	default:
+		return d.consents.Refuses(text.Of, initiative.WordsInMinutes)
 	}
-
-	refuses := (*initiative.State).Refuses
-	if w.group {
-		refuses = (*initiative.State).SaysNo
-	}
-
-	return t.Hidden || w.home == nil || refuses(w.home, t.Of, initiative.WordsInMinutes)
 }
 
-// clampSeconds cuts texts once the response has this many bytes of text.
-func (w *decrypter) atMost(bytes int) *decrypter {
-	w.most = bytes
-	return w
-}
-
-// request adds texts to decrypt. It ignores duplicates.
-func (w *decrypter) request(texts ...decider.Words) {
-	for _, t := range texts {
-		if t.Sealed == nil || w.withheld(t) {
+// Add adds texts for the next Fetch. It ignores duplicates.
+func (d *Decrypter) Add(texts ...decider.Words) {
+	for _, text := range texts {
+		if text.Sealed == nil || d.withheld(text) {
 			continue
 		}
-		if _, asked := w.position(t); asked {
-			continue
+		if _, added := d.positions[newTextKey(text)]; !added {
+			d.positions[newTextKey(text)] = len(d.sealed)
+			d.sealed = append(d.sealed, &peoplev1.SealedWords{Commit: text.Commit, Field: text.Field, Sealed: text.Sealed})
 		}
-		w.positions[textKey{t.Commit, t.Field, string(t.Sealed.KeyId)}] = len(w.wanted)
-		w.wanted = append(w.wanted, &peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 	}
 }
 
-// textKey identifies a sealed text, which can only be decrypted in its own place.
-type textKey struct{ commit, field, keyID string }
+// Fetch decrypts the texts added since the last call.
+func (d *Decrypter) Fetch(ctx context.Context) error {
+	for len(d.decrypted) < len(d.sealed) {
+		pending := d.sealed[len(d.decrypted):]
+		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: pending[:countFitting(pending)]}
 
-// position returns the index of a text in wanted.
-func (w *decrypter) position(t decider.Words) (at int, asked bool) {
-	at, asked = w.positions[textKey{t.Commit, t.Field, string(t.Sealed.KeyId)}]
-	return at, asked
-}
-
-// open decrypts the texts added since the last call.
-func (w *decrypter) open(ctx context.Context) error {
-	for len(w.opened) < len(w.wanted) {
-		part := w.wanted[len(w.opened):]
-		part = part[:fitting(part)]
-
-		answer := &peoplev1.OpenResponse{}
-		if err := bus.Request(ctx, w.v.conn, "people.open", &peoplev1.OpenRequest{Workspace: w.ws, Words: part}, answer); err != nil {
+		resp, err := bus.Call(ctx, d.ws.Reader.Store.Conn, peoplecall.Open, req)
+		if err != nil {
 			return err
 		}
-		if len(answer.Words) != len(part) {
+		if len(resp.Words) != len(req.Words) {
 			return decider.Refuse("people/answer-incomplete")
 		}
 
-		for _, o := range answer.Words {
+		for _, words := range resp.Words {
 			// Texts stored before the gateway removed control characters may still have some.
-			w.opened = append(w.opened, w.truncate(typed.Text(o.Text)))
+			d.decrypted = append(d.decrypted, d.truncate(typed.Text(words.Text)))
 		}
 	}
 
 	return nil
 }
 
-// fitting returns how many of these texts fit into one request, at least one.
-func fitting(wanted []*peoplev1.SealedWords) int {
-	bytes := 0
-	for i, x := range wanted {
-		if bytes += proto.Size(x); i > 0 && (i == wordsMax || bytes > requestBytes) {
+// countFitting returns how many of these texts fit into one request, at least one.
+func countFitting(texts []*peoplev1.SealedWords) int {
+	size := 0
+	for i, text := range texts {
+		size += proto.Size(text)
+		if i > 0 && (i == maxRequestTexts || size > maxRequestBytes) {
 			return i
 		}
 	}
-	return len(wanted)
+
+	return len(texts)
 }
 
 // truncate shortens a text that exceeds the limit, and adds its length to the total.
-func (w *decrypter) truncate(text string) string {
-	if w.most > 0 && w.bytes+len(text) > w.most {
+func (d *Decrypter) truncate(text string) string {
+	if d.maxBytes > 0 && d.decryptedBytes+len(text) > d.maxBytes {
 		if letters := []rune(text); len(letters) > cutCharacters {
 			text = string(letters[:cutCharacters]) + "…"
 		}
 	}
-	w.bytes += len(text)
+
+	d.decryptedBytes += len(text)
 	return text
 }
 
-// get returns a decrypted text, or "" if it is missing, withheld or erased.
-func (w *decrypter) get(t decider.Words) string {
-	if t.Sealed == nil || w.withheld(t) {
+// Text returns a fetched text, or "" if it is missing, withheld or erased.
+func (d *Decrypter) Text(text decider.Words) string {
+	if text.Sealed == nil || d.withheld(text) {
 		return ""
 	}
-	if at, asked := w.position(t); asked && at < len(w.opened) {
-		return w.opened[at]
+	if i, added := d.positions[newTextKey(text)]; added && i < len(d.decrypted) {
+		return d.decrypted[i]
 	}
-	return ""
-}
 
-// twice calls build two times: first to collect the needed texts, then with the decrypted ones.
-func (w *decrypter) twice(ctx context.Context, build func(open func(decider.Words) string)) error {
-	build(func(t decider.Words) string { w.request(t); return "" })
-	if err := w.open(ctx); err != nil {
-		return err
-	}
-	build(w.get)
-	return nil
+	return ""
 }

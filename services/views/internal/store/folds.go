@@ -1,14 +1,14 @@
-package views
+package store
 
 import (
 	"context"
 	"database/sql"
 	"errors"
-	"math"
-	"strings"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
+	"tavolo/services/views/internal/tables"
 )
 
 // Cached aggregates for responses. Every client in a meeting reads the session again after each change, and of a
@@ -16,8 +16,8 @@ import (
 // folds it again only after a new one. Responses share cached folds and must not change them.
 
 const (
-	// maxFolds is the maximum number of cached folds of a workspace.
-	maxFolds = 2048
+	// maxFolds is the maximum number of cached folds of a workspace, and maxPastFolds that of an earlier state of it.
+	maxFolds, maxPastFolds = 2048, 256
 	// maxFoldBytes is the maximum size of the commits behind one of them, which keeps the cache below 256 MB.
 	maxFoldBytes = 128 << 10
 	// maxLargeFolds is the maximum number of cached larger folds in all workspaces together, such as an item discussed
@@ -34,170 +34,173 @@ type largeFoldKey struct {
 
 // lastCommit is the SQL expression for the sequence of an aggregate's last commit, in a query over the table
 // aggregate.
-const lastCommit = `(SELECT max(seq) FROM record WHERE record.aggregate = aggregate.id)`
+const lastCommit = `coalesce((SELECT max(seq) FROM record WHERE record.aggregate = aggregate.id), 0)`
 
-// transactionKey is the context key of a transaction in which every read sees the same sequence.
-type transactionKey struct{}
-
-// beginRead begins such a transaction. Everything read with the returned context is at sequence upTo. Call end before
-// any request to another service.
-func (v *Views) beginRead(ctx context.Context, ws string) (within context.Context, upTo uint64, end func(), err error) {
-	tx, err := v.read(ws).BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
-	if err != nil {
-		return nil, 0, nil, err
-	}
-
-	end = func() { _ = tx.Rollback() } // the transaction only reads
-	if err := tx.QueryRowContext(ctx, `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`, viewName, ws).Scan(&upTo); err != nil && !errors.Is(err, sql.ErrNoRows) {
-		end()
-		return nil, 0, nil, err
-	}
-
-	return context.WithValue(ctx, transactionKey{}, tx), upTo, end, nil
-}
-
-// rows returns the transaction of the context, or else the readers of the workspace's database.
-func (v *Views) rows(ctx context.Context, ws string) querier {
-	if tx, ok := ctx.Value(transactionKey{}).(*sql.Tx); ok {
-		return tx
-	}
-	return v.read(ws)
-}
-
-// idOf returns the row id of an aggregate, or 0 if the views do not have it.
-func (v *Views) idOf(ctx context.Context, ws string, key aggregate.Key) (int64, error) {
-	var id int64
-	err := v.rows(ctx, ws).QueryRowContext(ctx, `SELECT id FROM aggregate WHERE kind = ? AND key = ?`, string(key.Kind), key.ID).Scan(&id)
+// Locate returns the row id of an aggregate and the sequence of its last commit. Both are 0 if it does not exist.
+func (w *Workspace) Locate(ctx context.Context, key aggregate.Key) (id, lastSeq int64, err error) {
+	const query = `SELECT id, ` + lastCommit + ` FROM aggregate WHERE kind = ? AND key = ?`
+	err = tables.SQL("find aggregate", query, string(key.Kind), key.ID).Scan(ctx, w.DB, &id, &lastSeq)
 	if errors.Is(err, sql.ErrNoRows) {
-		return 0, nil
-	}
-	return id, err
-}
-
-// foldOf folds an aggregate from the stored commits, or returns nil if there are none. keep selects events; nil
-// keeps all.
-func (v *Views) foldOf(ctx context.Context, ws string, key aggregate.Key, keep keeping) (*aggregate.Aggregate, error) {
-	var id int64
-	var last sql.NullInt64
-	err := v.rows(ctx, ws).QueryRowContext(ctx, `SELECT id, `+lastCommit+` FROM aggregate WHERE kind = ? AND key = ?`, string(key.Kind), key.ID).Scan(&id, &last)
-	switch {
-	case errors.Is(err, sql.ErrNoRows):
-		return nil, nil
-	case err != nil:
-		return nil, err
-	case keep != nil:
-		return foldRecord(ctx, v.rows(ctx, ws), id, key, keep)
+		return 0, 0, nil
 	}
 
-	return v.cachedFold(ctx, ws, id, key, last.Int64)
+	return id, lastSeq, err
 }
 
-// mustFold is foldOf for an aggregate that a request names. It refuses one that does not exist.
-func (v *Views) mustFold(ctx context.Context, ws string, kind aggregate.Kind, id string) (*aggregate.Aggregate, error) {
-	a, err := v.foldOf(ctx, ws, aggregate.Key{Kind: kind, ID: id}, nil)
-	if err != nil {
+// Find returns an aggregate, or nil if it does not exist.
+func (w *Workspace) Find(ctx context.Context, kind aggregate.Kind, id string) (*aggregate.Aggregate, error) {
+	key := aggregate.Key{Kind: kind, ID: id}
+	rowID, lastSeq, err := w.Locate(ctx, key)
+	if err != nil || rowID == 0 {
 		return nil, err
 	}
 
-	if a == nil || a.Version == 0 {
+	return w.cachedFold(ctx, rowID, key, lastSeq)
+}
+
+// Get is Find for an aggregate that a request names. It refuses one that does not exist.
+func (w *Workspace) Get(ctx context.Context, kind aggregate.Kind, id string) (*aggregate.Aggregate, error) {
+	fold, err := w.Find(ctx, kind, id)
+	if err == nil && (fold == nil || fold.Version == 0) {
 		return nil, decider.Refuse(string(kind)+"/unknown", string(kind), id)
 	}
 
-	return a, nil
+	return fold, err
 }
 
-// folds returns the aggregates of a kind whose ids have a prefix, in order of creation.
-func (v *Views) folds(ctx context.Context, ws string, kind aggregate.Kind, prefix string) ([]*aggregate.Aggregate, error) {
-	rows, err := v.rows(ctx, ws).QueryContext(
-		ctx, `SELECT id, key, `+lastCommit+` FROM aggregate WHERE kind = ? AND key >= ? AND key < ? ORDER BY id`,
-		string(kind), prefix, prefixEnd(prefix),
-	)
+// Loader returns a function that folds aggregates as the rules expect it: an unknown one is empty.
+func (w *Workspace) Loader(ctx context.Context) aggregate.Load {
+	return func(key aggregate.Key) (*aggregate.Aggregate, error) {
+		fold, err := w.Find(ctx, key.Kind, key.ID)
+		if fold == nil {
+			fold = aggregate.ToRead(key)
+		}
+		return fold, err
+	}
+}
+
+// Fold folds an aggregate without the cache, from the selected events of the commits up to a sequence. It returns nil
+// if the aggregate does not exist today.
+func (w *Workspace) Fold(
+	ctx context.Context, key aggregate.Key, upTo int64, filter tables.EventFilter,
+) (*aggregate.Aggregate, error) {
+	rowID, _, err := w.Locate(ctx, key)
+	if err != nil || rowID == 0 {
+		return nil, err
+	}
+
+	fold := aggregate.ToRead(key)
+	return fold, tables.Fold(ctx, w.DB, rowID, fold, upTo, filter)
+}
+
+// List returns the aggregates of a kind that belong to an initiative or a session, in order of creation.
+func (w *Workspace) List(ctx context.Context, kind aggregate.Kind, parentID string) ([]*aggregate.Aggregate, error) {
+	return w.listRange(ctx, kind, parentID+":", parentID+";") // in ASCII, ';' follows ':'
+}
+
+// ListAll returns all aggregates of a kind, in order of creation.
+func (w *Workspace) ListAll(ctx context.Context, kind aggregate.Kind) ([]*aggregate.Aggregate, error) {
+	return w.listRange(ctx, kind, "", "~") // '~' follows every character of an id
+}
+
+func (w *Workspace) listRange(
+	ctx context.Context, kind aggregate.Kind, from, to string,
+) ([]*aggregate.Aggregate, error) {
+	const query = `SELECT id, key, ` + lastCommit + ` FROM aggregate WHERE kind = ? AND key >= ? AND key < ? ORDER BY id`
+	var row struct {
+		id, lastSeq int64
+		key         string
+	}
+	statement := tables.SQL("list aggregates", query, string(kind), from, to)
+	rows, err := tables.Select(ctx, w.DB, statement, &row, &row.id, &row.key, &row.lastSeq)
 	if err != nil {
 		return nil, err
 	}
 
-	type line struct {
-		id, last int64
-		key      string
-	}
-	var lines []line
-
-	for rows.Next() {
-		var l line
-		var last sql.NullInt64
-		if err := rows.Scan(&l.id, &l.key, &last); err != nil {
-			_ = rows.Close()
+	folds := make([]*aggregate.Aggregate, len(rows))
+	for i, row := range rows {
+		if folds[i], err = w.cachedFold(ctx, row.id, aggregate.Key{Kind: kind, ID: row.key}, row.lastSeq); err != nil {
 			return nil, err
 		}
-		l.last = last.Int64
-		lines = append(lines, l)
 	}
 
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-
-	var all []*aggregate.Aggregate
-	for _, l := range lines {
-		a, err := v.cachedFold(ctx, ws, l.id, aggregate.Key{Kind: kind, ID: l.key}, l.last)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, a)
-	}
-
-	return all, nil
+	return folds, nil
 }
 
-// cachedFold returns the fold of an aggregate whose last commit has the sequence last, from the cache if possible.
-func (v *Views) cachedFold(
-	ctx context.Context, ws string, id int64, key aggregate.Key, last int64,
+// GetOrList returns the aggregate with an id, or without one all of an initiative.
+func (w *Workspace) GetOrList(
+	ctx context.Context, kind aggregate.Kind, id, initiativeID string,
+) ([]*aggregate.Aggregate, error) {
+	if id == "" {
+		return w.List(ctx, kind, initiativeID)
+	}
+
+	fold, err := w.Get(ctx, kind, id)
+	return []*aggregate.Aggregate{fold}, err
+}
+
+// GetWithInitiative returns an aggregate and the initiative that it belongs to.
+func (w *Workspace) GetWithInitiative(
+	ctx context.Context, kind aggregate.Kind, id string,
+) (fold, group *aggregate.Aggregate, err error) {
+	if fold, err = w.Get(ctx, kind, id); err != nil {
+		return nil, nil, err
+	}
+
+	group, err = w.Get(ctx, aggregate.Initiative, tables.InitiativeID(id))
+	return fold, group, err
+}
+
+// GetDecision returns a decision with the attendance changes in its session since its last commit, and its initiative.
+func (w *Workspace) GetDecision(ctx context.Context, id string) (vote, group *aggregate.Aggregate, err error) {
+	if vote, group, err = w.GetWithInitiative(ctx, aggregate.Decision, id); err != nil {
+		return nil, nil, err
+	}
+
+	_, sessionID, _ := decision.Split(id)
+	meeting, err := w.Get(ctx, aggregate.Session, sessionID)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	return vote.In(aggregate.RoomOf(group, meeting)), group, nil
+}
+
+// cachedFold returns the fold of an aggregate whose last commit is lastSeq, from the cache if possible.
+func (w *Workspace) cachedFold(
+	ctx context.Context, id int64, key aggregate.Key, lastSeq int64,
 ) (*aggregate.Aggregate, error) {
-	v.mu.RLock()
-	kept := v.stores[ws].folds
-	v.mu.RUnlock()
-
-	cached, large := v.largeFolds.Get(largeFoldKey{ws, id})
-	if !large {
-		cached, _ = kept.Get(id)
+	smallFolds, largeFolds := w.database.folds, w.Reader.Store.largeFolds
+	cached, isLarge := largeFolds.Get(largeFoldKey{w.ID, id})
+	if !isLarge {
+		cached, _ = smallFolds.Get(id)
 	}
 
-	a := aggregate.ToRead(key)
-	switch {
-	case cached == nil:
-	case int64(cached.Seq) == last:
+	if cached != nil && int64(cached.Seq) == lastSeq {
 		return cached, nil
-	case int64(cached.Seq) < last && key.Kind == aggregate.Decision: // during a vote only the new ballots are folded
-		a = cached.Clone()
 	}
 
-	if err := applyRecord(ctx, v.rows(ctx, ws), id, a, math.MaxInt64, nil); err != nil {
+	fold := aggregate.ToRead(key)
+	if cached != nil && int64(cached.Seq) < lastSeq && key.Kind == aggregate.Decision {
+		fold = cached.Clone() // during a vote only the new ballots are folded
+	}
+	if err := tables.Fold(ctx, w.DB, id, fold, tables.Latest, nil); err != nil {
 		return nil, err
 	}
 
-	if !large {
-		var size int64
-		if err := v.rows(ctx, ws).QueryRowContext(ctx, `SELECT coalesce(sum(length(body)), 0) FROM record WHERE aggregate = ?`, id).Scan(&size); err != nil {
+	if !isLarge {
+		const query = `SELECT coalesce(sum(length(body)), 0) > ? FROM record WHERE aggregate = ?`
+		if err := tables.SQL("measure aggregate", query, maxFoldBytes, id).Scan(ctx, w.DB, &isLarge); err != nil {
 			return nil, err
 		}
-		large = size > maxFoldBytes
 	}
 
-	if large {
-		kept.Remove(id)
-		v.largeFolds.Add(largeFoldKey{ws, id}, a)
+	if isLarge {
+		smallFolds.Remove(id)
+		largeFolds.Add(largeFoldKey{w.ID, id}, fold)
 	} else {
-		kept.Add(id, a)
+		smallFolds.Add(id, fold)
 	}
 
-	return a, nil
-}
-
-// prefixEnd returns an exclusive upper limit for ids with a prefix such as "csm-orari:". In ASCII, ';' follows ':', and
-// '~' follows every character of an id.
-func prefixEnd(prefix string) string {
-	if prefix == "" {
-		return "~"
-	}
-	return strings.TrimSuffix(prefix, ":") + ";"
+	return fold, nil
 }

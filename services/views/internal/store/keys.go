@@ -1,4 +1,4 @@
-package views
+package store
 
 import (
 	"context"
@@ -7,15 +7,15 @@ import (
 	"sync"
 	"time"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/views/internal/tables"
 )
 
-// Destruction of the keys of words that were corrected or withdrawn. The log names these keys, and the views ask the
-// people service to destroy them. The projector stores the keys in the same transaction, and the views request their
-// destruction before they announce the change. They retry until it succeeds, and repeat it at each start in case the
-// operator restored an older key store.
+// Destruction of the keys of words that were corrected or withdrawn. The log names these keys, and the projector
+// stores them in the same transaction. The store asks the people service to destroy them before it announces the
+// change. It retries until that succeeds, and repeats it at each start in case an older key store was restored.
 
 const (
 	// destroyTimeout is how long the announcement of a change waits for its keys to be destroyed. Later requests run
@@ -31,58 +31,39 @@ type pendingKeys struct {
 	keys [][]byte
 }
 
-func (d *pendingKeys) add(keys ...[]byte) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.keys = append(d.keys, keys...)
+func (p *pendingKeys) add(keys [][]byte) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.keys = append(p.keys, keys...)
 }
 
-// destroy asks the people service to destroy the waiting keys. Keys whose request fails keep waiting.
-func (v *Views) destroy(ctx context.Context, ws string, d *pendingKeys) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
+// destroyPromptly is destroy for destroyTimeout at most.
+func (s *Store) destroyPromptly(ctx context.Context, workspaceID string, pending *pendingKeys) {
+	ctx, cancel := context.WithTimeout(ctx, destroyTimeout)
+	defer cancel()
+	s.destroy(ctx, workspaceID, pending)
+}
 
-	for len(d.keys) > 0 {
-		some := d.keys[:min(len(d.keys), maxDestroyedKeys)]
-		if err := bus.Request(ctx, v.conn, "people.destroy", &peoplev1.DestroyRequest{Keys: some}, &peoplev1.DestroyResponse{}); err != nil {
-			if v.ctx.Err() == nil {
-				v.logger.Warn("views: keys of words that were taken back are not destroyed yet, trying again", "workspace", ws, "keys", len(d.keys), "error", err)
+// destroy asks the people service to destroy the pending keys. Keys whose request fails stay pending.
+func (s *Store) destroy(ctx context.Context, workspaceID string, pending *pendingKeys) {
+	pending.mu.Lock()
+	defer pending.mu.Unlock()
+
+	for len(pending.keys) > 0 {
+		keys := pending.keys[:min(len(pending.keys), maxDestroyedKeys)]
+		if _, err := bus.Call(ctx, s.Conn, peoplecall.Destroy, &peoplev1.DestroyRequest{Keys: keys}); err != nil {
+			if s.ctx.Err() == nil {
+				s.Logger.Warn("views: failed to destroy the keys of withdrawn words; will retry",
+					"workspace", workspaceID, "keys", len(pending.keys), "error", err)
 			}
 			return
 		}
-		d.keys = slices.Clone(d.keys[len(some):])
+		pending.keys = slices.Clone(pending.keys[len(keys):])
 	}
-}
-
-// storeDestroyedKeys stores the keys that a commit marks for destruction.
-func (p *projector) storeDestroyedKeys(ctx context.Context, tx *sql.Tx, c *eventv1.Commit) error {
-	for _, e := range c.Events {
-		for _, key := range e.DestroyedKeys() {
-			if _, err := tx.ExecContext(ctx, `INSERT OR IGNORE INTO destroyed (key_id) VALUES (?)`, key); err != nil {
-				return err
-			}
-			p.destroyedKeys = append(p.destroyedKeys, key)
-		}
-	}
-
-	return nil
 }
 
 // allDestroyedKeys returns every key that was ever marked for destruction.
-func allDestroyedKeys(ctx context.Context, db *sql.DB) (keys [][]byte, err error) {
-	rows, err := db.QueryContext(ctx, `SELECT key_id FROM destroyed`)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }()
-
-	for rows.Next() {
-		var key []byte
-		if err := rows.Scan(&key); err != nil {
-			return nil, err
-		}
-		keys = append(keys, key)
-	}
-
-	return keys, rows.Err()
+func allDestroyedKeys(ctx context.Context, db *sql.DB) ([][]byte, error) {
+	var key []byte
+	return tables.Select(ctx, db, tables.SQL("list destroyed keys", `SELECT key_id FROM destroyed`), &key, &key)
 }

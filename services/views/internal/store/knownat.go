@@ -1,10 +1,12 @@
-package views
+package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"os"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"sort"
@@ -13,373 +15,316 @@ import (
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/projection"
 	"tavolo/pkg/sqlite"
-	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/projector"
+	"tavolo/services/views/internal/tables"
 )
 
-// Responses from the record as it was known at an instant. They use separate tables that hold the log up to the last
-// commit recorded by then. The code that reads them is the same as for the current tables, so both compute figures
-// alike. past.go selects by the time of the events instead, in either set of tables.
+// The record as it was known at an instant: separate tables that hold the log up to the last commit recorded by then.
+// The code that reads them is the same as for the current tables, so both compute figures alike. asof.go selects by
+// the time of the events instead, in either set of tables.
 
 const (
-	// maxKnownTables is the maximum number of such table sets, each for one workspace at one commit. The least recently
+	// maxTableSets is the maximum number of such table sets, each for one workspace at one commit. The least recently
 	// used one is removed first.
-	maxKnownTables = 128
+	maxTableSets = 128
 	// minimumAge is the minimum age of an instant before it is answered, because a commit gets its timestamp shortly
 	// before it is stored.
 	minimumAge = 2 * time.Second
-	// maxCuts is the maximum number of cached instants with their last commit.
-	maxCuts = 4096
+	// maxInstants is the maximum number of cached instants with their last commit.
+	maxInstants = 4096
 )
 
-// pastTables holds the table sets for past states of the record. They are stored next to the current tables and deleted
-// at each start.
+// pastTables holds the table sets. They are stored next to the current tables and deleted at each start.
 type pastTables struct {
 	dir         string
-	slots       chan struct{}
-	lastCommits *lru.Cache[instantIn, uint64]
+	buildSlots  chan struct{}
+	lastCommits *lru.Cache[instant, uint64]
 
-	mu   sync.Mutex // guards kept and its contents
-	kept map[cutoff]*knownTables
+	mu   sync.Mutex // guards sets, and their readers and lastUsed
+	sets map[cutoff]*tableSet
 }
 
-// instantIn is an instant in a workspace, in unix ns.
-type instantIn struct {
+type instant struct {
 	workspace string
-	at        int64
+	unixNano  int64
 }
 
 // cutoff is a workspace up to a commit.
 type cutoff struct {
 	workspace string
-	upTo      uint64
+	seq       uint64
 }
 
-type knownTables struct {
-	made    chan struct{} // closed when shelf or err is set
-	shelf   *workspaceStore
-	err     error
-	readers int
-	asked   time.Time
+func (c cutoff) fileName() string { return c.workspace + "-" + strconv.FormatUint(c.seq, 10) }
+
+type tableSet struct {
+	cutoff
+	built    chan struct{} // closed when database or err is set
+	database *database
+	err      error
+	readers  int
+	lastUsed time.Time
 }
 
-func newEarlier(dir string) (*pastTables, error) {
-	cuts, err := lru.New[instantIn, uint64](maxCuts)
-	if err != nil {
-		return nil, err
-	}
-
-	dir = filepath.Join(dir, "known")
-	return &pastTables{
-		dir: dir, slots: make(chan struct{}, runtime.GOMAXPROCS(0)), lastCommits: cuts, kept: map[cutoff]*knownTables{},
-	}, os.RemoveAll(dir)
-}
-
-// requestedKnowledge returns the workspace of a request ("" for all) and its known_at, or nil if it asks for the
-// current knowledge.
-func requestedKnowledge(q proto.Message) (ws string, at *timestamppb.Timestamp) {
-	switch q := q.(type) {
-	case *apiv1.ListRolesRequest:
-		return q.Workspace, q.KnownAt
-	case *apiv1.SummariseRolesRequest:
-		return q.Decisions.GetWorkspace(), q.Decisions.GetKnownAt()
-	case *apiv1.WhyRequest:
-		return q.Workspace, q.KnownAt
-	case *apiv1.GetDecisionRequest:
-		return q.Workspace, q.KnownAt
-	case *apiv1.ListWorkspacesRequest:
-		return "", q.KnownAt
-	case *apiv1.CompareRolesRequest:
-		if q.First.GetWorkspace() == q.Second.GetWorkspace() {
-			ws = q.First.GetWorkspace()
-		}
-		return ws, q.First.GetPeriod().GetKnownAt()
-	case interface {
-		GetWorkspace() string
-		GetPeriod() *apiv1.EvidencePeriod
-	}:
-		return q.GetWorkspace(), q.GetPeriod().GetKnownAt()
-	}
-
-	return "", nil
-}
-
-// withKnownAt answers a request from an earlier state of knowledge if the request has known_at.
-func withKnownAt[Q, A proto.Message](
-	v *Views, answer func(*Views, context.Context, Q) (A, error),
-) func(context.Context, Q) (A, error) {
-	return func(ctx context.Context, q Q) (none A, err error) {
-		ws, at := requestedKnowledge(q)
-		if at == nil {
-			return answer(v, ctx, q)
-		}
-		then, done, err := v.asKnownAt(ctx, ws, at.AsTime())
-		if err != nil {
-			return none, err
-		}
-		defer done()
-		return answer(then, ctx, q)
-	}
-}
-
-// knownAt returns the instant of knowledge that a response reports.
-func (v *Views) knownAt() *timestamppb.Timestamp { return timestamppb.New(v.clock().UTC()) }
-
-// today returns the views of the current record. Refusals of consent apply from now on, whichever past state is
-// read.
-func (v *Views) today() *Views {
-	if v.present != nil {
-		return v.present
-	}
-	return v
-}
-
-// asKnownAt returns the views as the record was known at an instant, for one workspace or for all (""). It uses the
-// current time for a future instant. The caller must call done to release them.
-func (v *Views) asKnownAt(ctx context.Context, ws string, at time.Time) (then *Views, done func(), err error) {
-	if now := v.clock(); at.Sub(now) > minimumAge {
-		at = now.Add(-minimumAge)
-	} else if soon := at.Add(minimumAge).Sub(now); soon > 0 {
-		select {
-		case <-time.After(soon):
-		case <-ctx.Done():
-			return nil, nil, ctx.Err()
-		}
-	}
-
-	workspaces, err := v.ready(ctx, ws, 0, false)
-	if err != nil {
-		return nil, nil, err
-	}
-
-	then = &Views{conn: v.conn, log: v.log, logger: v.logger, ctx: v.ctx, partitions: v.partitions, readings: v.readings,
-		joined: v.joined, judged: v.judged, largeFolds: v.largeFolds,
-		clock: func() time.Time { return at }, present: v, stores: map[string]*workspaceStore{}, upTo: map[string]uint64{}}
-	var taken []cutoff
-
-	done = func() {
-		for _, e := range taken {
-			v.earlier.release(e)
-		}
-	}
-
-	for _, ws := range workspaces {
-		upTo, err := v.lastCommitBy(ctx, ws, at)
-		if err != nil {
-			done()
-			return nil, nil, err
-		}
-		if upTo > 0 {
-			then.upTo[ws] = upTo
-			taken = append(taken, cutoff{ws, upTo})
-			v.acquire(cutoff{ws, upTo}) // all table sets are built concurrently
-		}
-	}
-
-	for _, e := range taken {
-		t := v.earlier.of(e)
-		select {
-		case <-t.made:
-		case <-ctx.Done():
-			done()
-			return nil, nil, decider.Refuse("evidence/being-prepared")
-		}
-
-		if t.err != nil {
-			done()
-			return nil, nil, t.err
-		}
-
-		then.stores[e.workspace] = t.shelf
-	}
-
-	return then, done, nil
-}
-
-// readyPast is ready for an earlier state of knowledge.
-func (v *Views) readyPast(ws string) ([]string, error) {
-	var all []string
-	for known := range v.upTo {
-		if ws == "" || ws == known {
-			all = append(all, known)
-		}
-	}
-
-	if ws != "" && len(all) == 0 {
-		return nil, decider.Refuse("evidence/nothing-known", "when", v.clock().UTC().Format(time.RFC3339))
-	}
-
-	slices.Sort(all)
-	return all, nil
-}
-
-// lastCommitBy returns the last commit of a workspace recorded by an instant, or 0. It searches in the log, because
-// recording times never decrease.
-func (v *Views) lastCommitBy(ctx context.Context, ws string, at time.Time) (uint64, error) {
-	key := instantIn{ws, at.UnixNano()}
-	if seq, ok := v.earlier.lastCommits.Get(key); ok {
-		return seq, nil
-	}
-
-	last, err := v.log.Last(ctx, ws)
-	if err != nil {
-		return 0, err
-	}
-
-	upTo := uint64(sort.Search(int(last), func(n int) bool {
-		for r, cannot := range v.log.Read(ctx, ws, uint64(n)+1, uint64(n)+1) {
-			if err = errors.Join(err, cannot); cannot == nil {
-				return r.Commit.GetRecordedAt().AsTime().After(at)
-			}
-		}
-		return false
-	}))
-
-	if err == nil {
-		v.earlier.lastCommits.Add(key, upTo)
-	}
-
-	return upTo, err
-}
-
-func (e *pastTables) of(key cutoff) *knownTables {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return e.kept[key]
-}
-
-// acquire builds a table set if it does not exist, and keeps it until release.
-func (v *Views) acquire(key cutoff) {
-	e := v.earlier
-	e.mu.Lock()
-	defer e.mu.Unlock()
-
-	t := e.kept[key]
-	if t == nil {
-		t = &knownTables{made: make(chan struct{})}
-		e.kept[key] = t
-		v.tasks.Go(func() {
-			e.slots <- struct{}{}
-			defer func() { <-e.slots }()
-			t.shelf, t.err = v.makeTables(v.ctx, key)
-			close(t.made)
-		})
-	}
-
-	t.readers++
-	t.asked = time.Now()
-}
-
-func (e *pastTables) release(key cutoff) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-
-	e.kept[key].readers--
-	for {
-		var oldest *cutoff
-		for k, t := range e.kept {
-			if t.readers > 0 || !t.done() {
-				continue
-			}
-			if t.err != nil { // the next request tries again
-				delete(e.kept, k)
-				continue
-			}
-			if oldest == nil || t.asked.Before(e.kept[*oldest].asked) {
-				oldest = &k
-			}
-		}
-
-		if len(e.kept) <= maxKnownTables || oldest == nil {
-			return
-		}
-
-		_ = e.kept[*oldest].shelf.db.Close() // unused, and the log still has all of its data
-		_ = removeTables(e.dir, oldest.file())
-		delete(e.kept, *oldest)
-	}
-}
-
-func (t *knownTables) done() bool {
+func (t *tableSet) isBuilt() bool {
 	select {
-	case <-t.made:
+	case <-t.built:
 		return true
 	default:
 		return false
 	}
 }
 
-// close removes all table sets. It must run after the last request.
-func (e *pastTables) close() error {
-	e.mu.Lock()
-	defer e.mu.Unlock()
+func newPastTables(dir string) *pastTables {
+	return &pastTables{
+		dir: dir, buildSlots: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		lastCommits: tables.NewCache[instant, uint64](maxInstants), sets: map[cutoff]*tableSet{},
+	}
+}
 
-	var all error
-	for _, t := range e.kept {
-		if t.done() && t.err == nil {
-			all = errors.Join(all, t.shelf.db.Close())
+// AsKnownAt returns the record as it was known at an instant, for one workspace or for all (""). Without an instant it
+// returns the current tables. The caller must call release after the last read.
+func (s *Store) AsKnownAt(
+	ctx context.Context, workspaceID string, knownAt *timestamppb.Timestamp,
+) (reader *Reader, release func(), err error) {
+	if knownAt == nil {
+		return s.Current(), func() {}, nil
+	}
+
+	reader = &Reader{Store: s, past: map[string]*Workspace{}}
+	if reader.knownAt, err = s.awaitMinimumAge(ctx, knownAt.AsTime()); err != nil {
+		return nil, nil, err
+	}
+
+	sets, err := s.acquireAll(ctx, workspaceID, reader.knownAt)
+	release = func() {
+		for _, set := range sets {
+			s.pastTables.release(set)
+		}
+	}
+	if err != nil {
+		release()
+		return nil, nil, err
+	}
+
+	for _, set := range sets {
+		ws := reader.workspace(set.workspace, set.database)
+		ws.cutoff = set.seq
+		reader.past[ws.ID] = ws
+	}
+
+	return reader, release, nil
+}
+
+// awaitMinimumAge waits until an instant is old enough. It replaces a future instant by the latest one that is.
+func (s *Store) awaitMinimumAge(ctx context.Context, knownAt time.Time) (time.Time, error) {
+	now := s.Now()
+	if knownAt.Sub(now) > minimumAge {
+		return now.Add(-minimumAge), nil
+	}
+
+	if delay := knownAt.Add(minimumAge).Sub(now); delay > 0 {
+		select {
+		case <-time.After(delay):
+		case <-ctx.Done():
+			return knownAt, ctx.Err()
 		}
 	}
 
-	clear(e.kept)
-	return errors.Join(all, os.RemoveAll(e.dir))
+	return knownAt, nil
 }
 
-func (k cutoff) file() string { return k.workspace + "-" + strconv.FormatUint(k.upTo, 10) }
+// acquireAll returns the table sets of the workspaces that existed at an instant. They are built concurrently. The
+// caller must release them also after an error.
+func (s *Store) acquireAll(ctx context.Context, workspaceID string, knownAt time.Time) (sets []*tableSet, err error) {
+	workspaces, err := s.Current().Workspaces(ctx, workspaceID, Freshness{})
+	if err != nil {
+		return nil, err
+	}
 
-// makeTables builds the tables of a workspace up to a commit: as a copy of the current ones if they are at that
+	for _, ws := range workspaces {
+		seq, err := s.lastCommitBy(ctx, ws.ID, knownAt)
+		if err != nil {
+			return sets, err
+		}
+		if seq > 0 {
+			sets = append(sets, s.acquire(cutoff{ws.ID, seq}))
+		}
+	}
+
+	for _, set := range sets {
+		select {
+		case <-set.built:
+		case <-ctx.Done():
+			return sets, decider.Refuse("evidence/being-prepared")
+		}
+		if set.err != nil {
+			return sets, set.err
+		}
+	}
+
+	return sets, nil
+}
+
+// pastWorkspaces is Workspaces for an earlier state of knowledge.
+func (r *Reader) pastWorkspaces(id string) ([]*Workspace, error) {
+	if id == "" {
+		return slices.SortedFunc(maps.Values(r.past), func(a, b *Workspace) int { return cmp.Compare(a.ID, b.ID) }), nil
+	}
+	if r.past[id] == nil {
+		return nil, decider.Refuse(CodeNothingKnown, "when", r.knownAt.UTC().Format(time.RFC3339))
+	}
+
+	return []*Workspace{r.past[id]}, nil
+}
+
+// CodeNothingKnown refuses a workspace that did not exist at the instant of knowledge.
+const CodeNothingKnown = "evidence/nothing-known"
+
+// lastCommitBy returns the last commit of a workspace recorded by an instant, or 0. It bisects the log, because
+// recording times never decrease.
+func (s *Store) lastCommitBy(ctx context.Context, workspaceID string, knownAt time.Time) (uint64, error) {
+	key := instant{workspaceID, knownAt.UnixNano()}
+	if seq, cached := s.pastTables.lastCommits.Get(key); cached {
+		return seq, nil
+	}
+
+	last, err := s.log.Last(ctx, workspaceID)
+	if err != nil {
+		return 0, err
+	}
+
+	seq := uint64(sort.Search(int(last), func(n int) bool {
+		for recorded, readErr := range s.log.Read(ctx, workspaceID, uint64(n)+1, uint64(n)+1) {
+			if readErr == nil {
+				return recorded.Commit.GetRecordedAt().AsTime().After(knownAt)
+			}
+			err = errors.Join(err, readErr)
+		}
+		return false
+	}))
+	if err == nil {
+		s.pastTables.lastCommits.Add(key, seq)
+	}
+
+	return seq, err
+}
+
+// acquire starts to build a table set if it does not exist, and keeps it until release.
+func (s *Store) acquire(key cutoff) *tableSet {
+	past := s.pastTables
+	past.mu.Lock()
+	defer past.mu.Unlock()
+
+	set := past.sets[key]
+	if set == nil {
+		set = &tableSet{cutoff: key, built: make(chan struct{})}
+		past.sets[key] = set
+		s.Go(func(ctx context.Context) {
+			past.buildSlots <- struct{}{}
+			defer func() { <-past.buildSlots }()
+			set.database, set.err = s.buildTables(ctx, key)
+			close(set.built)
+		})
+	}
+
+	set.readers++
+	set.lastUsed = time.Now()
+	return set
+}
+
+// release ends one use of a table set, and removes unused sets that failed or exceed maxTableSets.
+func (p *pastTables) release(released *tableSet) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	released.readers--
+
+	var unused []*tableSet
+	for key, set := range p.sets {
+		switch {
+		case set.readers > 0 || !set.isBuilt():
+		case set.err != nil: // the next request tries again
+			delete(p.sets, key)
+		default:
+			unused = append(unused, set)
+		}
+	}
+
+	slices.SortFunc(unused, func(a, b *tableSet) int { return a.lastUsed.Compare(b.lastUsed) })
+	for _, set := range unused {
+		if len(p.sets) > maxTableSets {
+			_ = set.database.db.Close() // the log still has all of its data
+			_ = tables.Remove(p.dir, set.fileName())
+			delete(p.sets, set.cutoff)
+		}
+	}
+}
+
+// close removes all table sets. It must run after the last request.
+func (p *pastTables) close() (errs error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	for _, set := range p.sets {
+		if set.isBuilt() && set.err == nil {
+			errs = errors.Join(errs, set.database.db.Close())
+		}
+	}
+	clear(p.sets)
+
+	return errors.Join(errs, os.RemoveAll(p.dir))
+}
+
+// buildTables builds the tables of a workspace up to a commit: as a copy of the current ones if they are at that
 // commit, otherwise from the log.
-func (v *Views) makeTables(ctx context.Context, key cutoff) (*workspaceStore, error) {
-	db, err := v.copyTables(ctx, key)
+func (s *Store) buildTables(ctx context.Context, key cutoff) (*database, error) {
+	db, err := s.copyTables(ctx, key)
 	if err != nil {
 		return nil, err
 	}
 
 	if db == nil {
-		if db, err = openDB(v.earlier.dir, key.file()); err != nil {
+		dir := s.pastTables.dir
+		if db, err = tables.Open(dir, key.fileName()); err != nil {
 			return nil, err
 		}
-		if err := projection.RebuildTo(ctx, v.log, key.workspace, db, viewOf(newProjector()), key.upTo); err != nil {
-			return nil, errors.Join(err, db.Close(), removeTables(v.earlier.dir, key.file()))
+		if err := projection.RebuildTo(ctx, s.log, key.workspace, db, projector.New().View(), key.seq); err != nil {
+			return nil, errors.Join(err, db.Close(), tables.Remove(dir, key.fileName()))
 		}
 	}
 
-	folds, err := lru.New[int64, *aggregate.Aggregate](maxFolds / 8)
-	if err != nil {
-		return nil, errors.Join(err, db.Close())
-	}
-
-	return &workspaceStore{db: db, folds: folds}, nil
+	return &database{db: db, folds: tables.NewCache[int64, *aggregate.Aggregate](maxPastFolds)}, nil
 }
 
 // copyTables returns a copy of the current tables, or nil if they are at another commit.
-func (v *Views) copyTables(ctx context.Context, key cutoff) (*sqlite.DB, error) {
-	if v.sequence(key.workspace) != key.upTo {
+func (s *Store) copyTables(ctx context.Context, key cutoff) (*sqlite.DB, error) {
+	if seq, _ := s.database(key.workspace).runner.Position(key.workspace); seq != key.seq {
 		return nil, nil
 	}
-	if err := os.MkdirAll(v.earlier.dir, 0o700); err != nil {
-		return nil, err
+
+	dir, name := s.pastTables.dir, key.fileName()
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, fmt.Errorf("create folder of past tables: %w", err)
 	}
-	if err := sqlite.Copy(ctx, filepath.Join(v.dir, key.workspace+".db"), filepath.Join(v.earlier.dir, key.file()+".db")); err != nil {
+	if err := sqlite.Copy(ctx, tables.Path(s.Dir, key.workspace), tables.Path(dir, name)); err != nil {
 		return nil, err
 	}
 
-	db, err := openDB(v.earlier.dir, key.file())
+	db, err := tables.Open(dir, name)
 	if err != nil {
-		return nil, errors.Join(err, removeTables(v.earlier.dir, key.file()))
+		return nil, errors.Join(err, tables.Remove(dir, name))
 	}
 
-	var at uint64
-	err = db.Read().QueryRowContext(ctx, `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`, viewName, key.workspace).Scan(&at)
-	if err == nil && at == key.upTo {
-		return db, nil
+	// A commit may have arrived before the copy began.
+	if seq, err := tables.Position(ctx, db.Read(), key.workspace); err != nil || seq != key.seq {
+		return nil, errors.Join(err, db.Close(), tables.Remove(dir, name))
 	}
 
-	return nil, errors.Join(err, db.Close(), removeTables(v.earlier.dir, key.file()))
+	return db, nil
 }

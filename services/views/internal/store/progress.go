@@ -1,148 +1,87 @@
-package views
+package store
 
 import (
 	"context"
-	"database/sql"
-	"maps"
-	"slices"
-	"sync"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/eventlog"
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Freshness of the views. In every interval, the views compare their position with the log. A workspace that stays
-// behind for a while is reported as outdated, whether a view stopped, the disk is full or the log does not answer.
+// Freshness of the tables. In every interval, the store compares their position with the log. A workspace that stays
+// behind for a while is reported as outdated, whether its projection stopped, the disk is full or the log does not
+// respond.
 
-// behindAfter is how long the views may lag before they are reported as outdated. They lag briefly after every
+// outdatedAfter is how long the tables may lag before they are reported as outdated. They lag briefly after every
 // commit, and longer after an import.
-const behindAfter = 5 * time.Second
+const outdatedAfter = 5 * time.Second
 
-// lagTracker holds the workspaces whose views lag.
-type lagTracker struct {
-	mu     sync.Mutex // guards the fields below
-	late   map[string]lag
-	warned bool // a warning about the clock was logged
-}
+// lag says up to when the tables show the record, and when the store noticed that they are behind.
+type lag struct{ currentUntil, noticedAt time.Time }
 
-// lag says up to when the views show the record, and when the lag was noticed.
-type lag struct{ until, noticed time.Time }
-
-// withClock wraps apply so that the clock learns the time of every commit.
-func (v *Views) withClock(
-	apply func(context.Context, *sql.Tx, string, []eventlog.Recorded) error,
-) func(context.Context, *sql.Tx, string, []eventlog.Recorded) error {
-	return func(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
-		for _, r := range batch {
-			v.steady.Saw(r.Commit.GetRecordedAt().AsTime())
-		}
-		return apply(ctx, tx, ws, batch)
-	}
-}
-
-// pollProgress checks how far the views of each workspace have read the log.
-func (v *Views) pollProgress() {
-	ctx, cancel := context.WithTimeout(v.ctx, behindAfter)
+// pollProgress checks how far each workspace has read the log, and logs once if the clock is behind the record.
+func (s *Store) pollProgress() {
+	ctx, cancel := context.WithTimeout(s.ctx, outdatedAfter)
 	defer cancel()
 
-	lasts, err := v.log.Lasts(ctx)
+	lastSeqs, err := s.log.Lasts(ctx)
 	now := time.Now()
-
-	v.mu.RLock()
-	shelves := maps.Clone(v.stores)
-	v.mu.RUnlock()
-
-	for ws, s := range shelves {
-		seq, why := s.runner.Position(ws)
-		if err == nil && why == "" && seq >= lasts[ws] {
-			v.lagging.caughtUp(ws)
-		} else if !v.lagging.isLate(ws) {
-			v.lagging.note(ws, lag{v.firstMissed(ctx, ws, seq, now), now})
+	for id, d := range s.allDatabases() {
+		seq, unverified := d.runner.Position(id)
+		if err == nil && unverified == "" && seq >= lastSeqs[id] {
+			d.lag.Store(nil)
+		} else if d.lag.Load() == nil {
+			d.lag.Store(&lag{currentUntil: s.recordingTime(ctx, id, seq+1, now), noticedAt: now})
 		}
 	}
 
-	v.warnOfClock()
+	behind := s.steady.Behind()
+	if behind > 0 && !s.clockWarned {
+		s.Logger.Error("views: the clock of this machine is behind the last commit; "+
+			"using that commit's time until the clock reaches it. Set the clock", "behind", behind.Round(time.Second))
+	}
+	s.clockWarned = behind > 0
 }
 
-// firstMissed returns when the first commit missing from a workspace's views was recorded, or now if it cannot be
-// read.
-func (v *Views) firstMissed(ctx context.Context, ws string, seq uint64, now time.Time) time.Time {
-	for r, err := range v.log.Read(ctx, ws, seq+1, seq+1) {
+// recordingTime returns when a commit was recorded, or fallback if it cannot be read.
+func (s *Store) recordingTime(ctx context.Context, id string, seq uint64, fallback time.Time) time.Time {
+	for recorded, err := range s.log.Read(ctx, id, seq, seq) {
 		if err == nil {
-			return r.Commit.GetRecordedAt().AsTime()
+			return recorded.Commit.GetRecordedAt().AsTime()
 		}
 	}
-	return now
+
+	return fallback
 }
 
-func (s *lagTracker) note(ws string, l lag) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.late == nil {
-		s.late = map[string]lag{}
-	}
-	s.late[ws] = l
-}
-
-func (s *lagTracker) caughtUp(ws string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	delete(s.late, ws)
-}
-
-func (s *lagTracker) isLate(ws string) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	_, late := s.late[ws]
-	return late
-}
-
-// warnOfClock logs once that the clock is behind the record.
-func (v *Views) warnOfClock() {
-	behind := v.steady.Behind()
-	v.lagging.mu.Lock()
-	defer v.lagging.mu.Unlock()
-
-	if behind > 0 && !v.lagging.warned {
-		v.logger.Error("views: the clock of this machine is behind the last moment in the record; until it gets there, that moment is taken for now. Set the clock",
-			"behind", behind.Round(time.Second))
+// Progress returns how far the tables have read the log.
+func (w *Workspace) Progress() *apiv1.Standing {
+	if w.Reader.IsPast() {
+		return &apiv1.Standing{Workspace: w.ID, Sequence: w.cutoff}
 	}
 
-	v.lagging.warned = behind > 0
+	s := w.Reader.Store
+	progress := &apiv1.Standing{Workspace: w.ID, ClockBehindSeconds: int64(s.steady.Behind() / time.Second)}
+	progress.Sequence, progress.Unverified = w.database.runner.Position(w.ID)
+	if l := w.database.lag.Load(); l != nil && time.Since(l.noticedAt) > outdatedAfter {
+		progress.CurrentUntil = timestamppb.New(l.currentUntil)
+	}
+
+	return progress
 }
 
-// workspaceProgress returns how far a workspace's views have read the log.
-func (v *Views) workspaceProgress(ws string) *apiv1.Standing {
-	if v.present != nil {
-		return &apiv1.Standing{Workspace: ws, Sequence: v.upTo[ws]}
+// Endpoints returns the query for the progress of all workspaces.
+func Endpoints(s *Store) []bus.Endpoint {
+	listProgress := func(context.Context, *apiv1.StandingRequest) (*apiv1.StandingResponse, error) {
+		resp := &apiv1.StandingResponse{}
+		for _, ws := range s.Workspaces() {
+			resp.Standings = append(resp.Standings, ws.Progress())
+		}
+		return resp, nil
 	}
 
-	s := &apiv1.Standing{Workspace: ws, ClockBehindSeconds: int64(v.steady.Behind() / time.Second)}
-	s.Sequence, s.Unverified = v.runner(ws).Position(ws)
-
-	v.lagging.mu.Lock()
-	defer v.lagging.mu.Unlock()
-
-	if l, late := v.lagging.late[ws]; late && time.Since(l.noticed) > behindAfter {
-		s.CurrentUntil = timestamppb.New(l.until)
-	}
-
-	return s
-}
-
-// standings answers with the position of all views.
-func (v *Views) standings(_ context.Context, _ *apiv1.StandingRequest) (*apiv1.StandingResponse, error) {
-	v.mu.RLock()
-	workspaces := slices.Sorted(maps.Keys(v.stores))
-	v.mu.RUnlock()
-
-	out := &apiv1.StandingResponse{}
-	for _, ws := range workspaces {
-		out.Standings = append(out.Standings, v.workspaceProgress(ws))
-	}
-
-	return out, nil
+	return []bus.Endpoint{bus.Handle(query.Progress, listProgress)}
 }

@@ -1,66 +1,55 @@
-package views
+package store
 
 import "sync"
 
-// maxCommitResults is the maximum number of cached results of one workspace. Each has a few KB.
-const maxCommitResults = 256
+// maxResults is the maximum number of cached results of one workspace. Each has a few KB.
+const maxResults = 256
 
-// commitCache keeps results of queries about one workspace until its tables contain another commit. A page of an
+// resultCache keeps results of queries about one workspace until its tables contain another commit. A page of an
 // evaluator sends several requests that count the same decisions.
-type commitCache struct {
+type resultCache struct {
 	mu      sync.Mutex // guards the fields below
 	seq     uint64
 	results map[string]any
 }
 
-func (c *commitCache) get(seq uint64, key string) (any, bool) {
+func (c *resultCache) get(seq uint64, key string) (any, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.seq != seq {
-		return nil, false
-	}
-	x, found := c.results[key]
-	return x, found
+	result, found := c.results[key]
+	return result, found && c.seq == seq
 }
 
-func (c *commitCache) put(seq uint64, key string, x any) {
+func (c *resultCache) put(seq uint64, key string, result any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
 	if c.seq > seq {
 		return
 	}
-	if c.seq < seq || len(c.results) >= maxCommitResults {
-		c.seq, c.results = seq, nil
+	if c.results == nil || c.seq < seq || len(c.results) >= maxResults {
+		c.seq, c.results = seq, map[string]any{}
 	}
-	if c.results == nil {
-		c.results = map[string]any{}
-	}
-
-	c.results[key] = x
+	c.results[key] = result
 }
 
-// cached returns the result of read, or the one that an earlier call with the same key returned since the last commit.
+// Cached returns the result of read, or the one that an earlier call with the same key returned since the last commit.
 // Callers share it and must not change it. The result must depend only on the key and the tables of the workspace.
-func cached[T any](v *Views, ws, key string, read func() (T, error)) (T, error) {
-	v.mu.RLock()
-	s := v.stores[ws]
-	v.mu.RUnlock()
-
-	if s.runner == nil { // an earlier state of knowledge, which exists for one request
+func Cached[Result any](ws *Workspace, key string, read func() (Result, error)) (Result, error) {
+	if ws.Reader.IsPast() {
 		return read()
 	}
 
 	// The tables contain at least this commit. If they already contain a later one, the next call reads again.
-	seq, _ := s.runner.Position(ws)
-	if x, found := s.results.get(seq, key); found {
-		return x.(T), nil
+	seq := ws.Sequence()
+	if result, found := ws.database.results.get(seq, key); found {
+		return result.(Result), nil
 	}
 
-	x, err := read()
+	result, err := read()
 	if err == nil {
-		s.results.put(seq, key, x)
+		ws.database.results.put(seq, key, result)
 	}
 
-	return x, err
+	return result, err
 }

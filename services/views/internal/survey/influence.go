@@ -1,4 +1,4 @@
-package views
+package survey
 
 import (
 	"context"
@@ -7,73 +7,65 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/influence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
 )
 
-// getMeetingInfluence answers GetMeetingInfluence.
-func (v *Views) getMeetingInfluence(
-	ctx context.Context, q *apiv1.GetMeetingInfluenceRequest,
+func getMeetingInfluence(
+	ctx context.Context, ws *store.Workspace, req *apiv1.GetMeetingInfluenceRequest,
 ) (*apiv1.MeetingInfluence, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
-		return nil, err
-	}
-
-	in, err := v.mustFold(ctx, q.Workspace, aggregate.Session, q.Session)
+	meeting, err := ws.Get(ctx, aggregate.Session, req.Session)
 	if err != nil {
 		return nil, err
 	}
 
-	w, err := v.mustFold(ctx, q.Workspace, aggregate.Workspace, q.Workspace)
+	department, err := ws.Get(ctx, aggregate.Workspace, ws.ID)
 	if err != nil {
 		return nil, err
 	}
 
-	load := func(k aggregate.Key) (*aggregate.Aggregate, error) { return v.mustFold(ctx, q.Workspace, k.Kind, k.ID) }
-	decisions, err := aggregate.ClosedDecisions(in, load)
+	load := func(key aggregate.Key) (*aggregate.Aggregate, error) { return ws.Get(ctx, key.Kind, key.ID) }
+	decisions, err := aggregate.ClosedDecisions(meeting, load)
 	if err != nil {
 		return nil, err
 	}
 
-	now := v.clock()
-	evidenced, err := aggregate.EvidencedRole(in, load, now)
+	now := ws.Now()
+	evidencedRole, err := aggregate.EvidencedRole(meeting, load, now)
 	if err != nil {
 		return nil, err
 	}
 
-	out := &apiv1.MeetingInfluence{Role: string(evidenced)}
-	for _, d := range decisions {
-		out.Decisions = append(out.Decisions, d.ID)
+	resp := &apiv1.MeetingInfluence{Role: string(evidencedRole)}
+	for _, vote := range decisions {
+		resp.Decisions = append(resp.Decisions, vote.ID)
 	}
 
-	if period := w.Workspace.Influence(); period != nil && now.Before(period.ClosesAt) {
-		until := influence.AsksUntil(in.Session, len(decisions) > 0, now)
-		if until.After(period.ClosesAt) {
-			until = period.ClosesAt
+	if period := department.Workspace.Influence(); period != nil && now.Before(period.ClosesAt) {
+		deadline := influence.AsksUntil(meeting.Session, len(decisions) > 0, now)
+		if deadline.After(period.ClosesAt) {
+			deadline = period.ClosesAt
 		}
-		out.AsksUntil = timestamp(until)
+		resp.AsksUntil = present.Time(deadline)
 	}
 
-	return out, nil
+	return resp, nil
 }
 
-// listInfluence answers ListInfluence.
-func (v *Views) listInfluence(
-	ctx context.Context, q *apiv1.ListInfluenceRequest,
+func listInfluence(
+	ctx context.Context, ws *store.Workspace, _ *apiv1.ListInfluenceRequest,
 ) (*apiv1.ListInfluenceResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
-		return nil, err
-	}
-
-	w, err := v.mustFold(ctx, q.Workspace, aggregate.Workspace, q.Workspace)
+	department, err := ws.Get(ctx, aggregate.Workspace, ws.ID)
 	if err != nil {
 		return nil, err
 	}
 
-	out := &apiv1.ListInfluenceResponse{}
-	for _, p := range slices.Backward(w.Workspace.InfluencePeriods) {
-		out.Periods = append(out.Periods, &apiv1.InfluencePeriodView{
-			OpenedAt: timestamp(p.OpenedAt), ClosesAt: timestamp(p.ClosesAt), Result: p.Result,
+	resp := &apiv1.ListInfluenceResponse{}
+	for _, period := range slices.Backward(department.Workspace.InfluencePeriods) {
+		resp.Periods = append(resp.Periods, &apiv1.InfluencePeriodView{
+			OpenedAt: present.Time(period.OpenedAt), ClosesAt: present.Time(period.ClosesAt), Result: period.Result,
 		})
 	}
 
-	return out, nil
+	return resp, nil
 }

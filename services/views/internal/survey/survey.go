@@ -1,406 +1,204 @@
-package views
+// Package survey answers the queries about questionnaires, and about the influence that people say they had.
+package survey
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"time"
 
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
-// listQuestionnaires answers ListQuestionnaires.
-func (v *Views) listQuestionnaires(
-	ctx context.Context, q *apiv1.ListQuestionnairesRequest,
+// Endpoints returns the queries of this package.
+func Endpoints(s *store.Store) []bus.Endpoint {
+	return []bus.Endpoint{
+		bus.Handle(query.ListQuestionnaires, store.AtSequence(s, listQuestionnaires)),
+		bus.Handle(query.QuestionnaireRows, store.AtSequence(s, getRows)),
+		bus.Handle(query.AwaitedAnswers, store.WithWorkspace(s, nil, listAwaitedAnswers)),
+		bus.Handle(query.OwnAnswers, store.AtSequence(s, getOwnAnswers)),
+		bus.Handle(query.GetMeetingInfluence, store.AtSequence(s, getMeetingInfluence)),
+		bus.Handle(query.ListInfluence, store.AtSequence(s, listInfluence)),
+	}
+}
+
+func listQuestionnaires(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListQuestionnairesRequest,
 ) (*apiv1.ListQuestionnairesResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
-		return nil, err
-	}
-
-	key := aggregate.Key{Kind: aggregate.Questionnaire, ID: q.Questionnaire}
-	if home, _ := key.InitiativeKey(); q.Initiative == "" {
-		q.Initiative = home.ID
-	}
-
-	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
+	group, err := ws.Get(ctx, aggregate.Initiative, cmp.Or(req.Initiative, tables.InitiativeID(req.Questionnaire)))
 	if err != nil {
 		return nil, err
 	}
 
-	var all []*aggregate.Aggregate
-	if q.Questionnaire == "" {
-		all, err = v.folds(ctx, q.Workspace, aggregate.Questionnaire, q.Initiative+":")
-	} else {
-		var one *aggregate.Aggregate
-		one, err = v.mustFold(ctx, q.Workspace, aggregate.Questionnaire, q.Questionnaire)
-		all = append(all, one)
-	}
-
+	folds, err := ws.GetOrList(ctx, aggregate.Questionnaire, req.Questionnaire, group.ID)
 	if err != nil {
 		return nil, err
 	}
+	slices.Reverse(folds)
 
-	slices.Reverse(all)
-	out, now := &apiv1.ListQuestionnairesResponse{}, v.clock()
-
-	err = v.words(q.Workspace).withConsents(home.Initiative).forGroup().twice(ctx, func(open func(decider.Words) string) {
-		out.Questionnaires = nil
-		for _, a := range all {
-			out.Questionnaires = append(out.Questionnaires, questionnaireOf(a, q.Respondent, open, now))
+	views, now := make([]*apiv1.QuestionnaireView, len(folds)), ws.Now()
+	err = ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		for i, fold := range folds {
+			views[i] = questionnaireView(fold.ID, fold.Questionnaire, req.Respondent, decrypt, now)
 		}
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	smallCells, err := v.smallCells(ctx, q.Workspace, q.Initiative)
+	smallCells, err := ws.SmallCells(ctx, group.ID)
 	if err != nil {
 		return nil, err
 	}
 
-	for i, view := range out.Questionnaires {
+	for i, view := range views {
 		view.SmallCells = smallCells
-		v.addProgress(ctx, q.Workspace, view, all[i].Questionnaire)
-		if q.Participant != "" {
-			v.addOwnAnswer(ctx, q.Workspace, view, all[i].Questionnaire, home, q.Participant)
+		addProgress(ctx, ws, view, folds[i].Questionnaire)
+		if req.Participant != "" {
+			addOwnAnswer(ctx, ws, view, folds[i].Questionnaire, group.Initiative, req.Participant)
 		}
 	}
 
-	return out, nil
+	return &apiv1.ListQuestionnairesResponse{Questionnaires: views}, nil
 }
 
-// addOwnAnswer adds whether a participant is asked and has answered. The box knows it until the close, to replace earlier
-// answers, so nothing more is stored. If the ballots service does not respond, the participant counts as not having
-// answered: the page of the questions then says whether they have.
-func (v *Views) addOwnAnswer(
-	ctx context.Context, ws string, view *apiv1.QuestionnaireView, s *questionnaire.State, home *aggregate.Aggregate,
-	participant string,
+// addOwnAnswer adds whether a participant is asked and has answered. The box knows it until the close, to replace
+// earlier answers, so nothing more is stored. If the ballots service does not respond, the participant counts as not
+// having answered: the page of the questions then says whether they have.
+func addOwnAnswer(
+	ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State,
+	group *initiative.State, participant string,
 ) {
-	switch s.Terms.Respondents {
+	switch state.Terms.Respondents {
 	case eventv1.Respondents_RESPONDENTS_GROUP, eventv1.Respondents_RESPONDENTS_LISTED:
-		view.AsksYou = s.MayAnswer(participant, aggregate.GroupOf(home.Initiative, nil, s.OpenedAt))
+		view.AsksYou = state.MayAnswer(participant, aggregate.GroupOf(group, nil, state.OpenedAt))
 	}
-
 	if !view.AsksYou || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
 		return
 	}
 
-	if s.Named() {
-		view.YouAnswered = len(s.Answers[participant]) > 0
-		return
+	if state.Named() {
+		view.YouAnswered = len(state.Answers[participant]) > 0
+	} else {
+		receipts := ws.Turnout(ctx, view.Id, participant).GetReceipts()
+		view.YouAnswered = len(receipts) > 0 && receipts[0] != ""
 	}
-
-	receipts := v.boxTurnout(ctx, ws, view.Id, participant).GetReceipts()
-	view.YouAnswered = len(receipts) > 0 && receipts[0] != ""
 }
 
-// addProgress adds to an open questionnaire which organisations have answered. Who of the people answered stays unknown.
-func (v *Views) addProgress(ctx context.Context, ws string, view *apiv1.QuestionnaireView, s *questionnaire.State) {
-	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || s.Named() {
+// addProgress adds to an open questionnaire which organisations have answered, but not which people.
+func addProgress(ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State) {
+	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || state.Named() {
 		return
 	}
 
 	var organisations []*apiv1.RecipientView
 	var ids []string
-	for _, r := range view.Recipients {
-		if r.Organisation != "" {
-			organisations, ids = append(organisations, r), append(ids, r.Respondent)
+	for _, recipient := range view.Recipients {
+		if recipient.Organisation != "" {
+			organisations, ids = append(organisations, recipient), append(ids, recipient.Respondent)
 		}
 	}
 
 	if len(ids) > 0 {
-		for i, receipt := range v.boxTurnout(ctx, ws, view.Id, ids...).GetReceipts() {
+		for i, receipt := range ws.Turnout(ctx, view.Id, ids...).GetReceipts() {
 			organisations[i].Answered = receipt != ""
 		}
 	}
 }
 
-// awaitedAnswers returns the open questionnaires that a participant can answer, for reminders. If the ballots service does
-// not respond, they count as answered, and after a restore too, because it is unknown who has answered.
-func (v *Views) awaitedAnswers(
-	ctx context.Context, q *apiv1.AwaitedAnswersRequest,
+// listAwaitedAnswers returns the open questionnaires that a participant can answer, for reminders. They count as
+// answered if that is unknown: if the ballots service does not respond, and after a restore.
+func listAwaitedAnswers(
+	ctx context.Context, ws *store.Workspace, req *apiv1.AwaitedAnswersRequest,
 ) (*apiv1.AwaitedAnswersResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, 0, false); err != nil {
-		return nil, err
-	}
-
-	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
+	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
 	if err != nil {
 		return nil, err
 	}
 
-	all, err := v.folds(ctx, q.Workspace, aggregate.Questionnaire, q.Initiative+":")
+	folds, err := ws.List(ctx, aggregate.Questionnaire, group.ID)
 	if err != nil {
 		return nil, err
 	}
 
-	out := &apiv1.AwaitedAnswersResponse{}
-	for _, a := range all {
-		s := a.Questionnaire
-		if s.Phase != questionnaire.Open || s.Over(v.clock()) || s.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
+	resp := &apiv1.AwaitedAnswersResponse{}
+	for _, fold := range folds {
+		state := fold.Questionnaire
+		isOpen := state.Phase == questionnaire.Open && !state.Over(ws.Now())
+		if !isOpen || state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
 			continue
 		}
 
-		group, err := v.groupOf(ctx, q.Workspace, s, home)
-		if err != nil {
-			return nil, err
+		meeting := &aggregate.Aggregate{}
+		if state.Session != "" {
+			if meeting, err = ws.Get(ctx, aggregate.Session, state.Session); err != nil {
+				return nil, err
+			}
 		}
-
-		if !s.MayAnswer(q.Participant, group) {
+		if !state.MayAnswer(req.Participant, aggregate.GroupOf(group.Initiative, meeting.Session, state.OpenedAt)) {
 			continue
 		}
 
-		one := &apiv1.AwaitedAnswers{
-			Questionnaire: a.ID, OpenedAt: timestamp(s.OpenedAt), ClosesAt: timestamp(s.ClosesAt),
-			Answered: len(s.Answers[q.Participant]) > 0 || !s.BoxReplacedAt.IsZero(),
-		}
-		if !s.Named() && !one.Answered {
-			receipts := v.boxTurnout(ctx, q.Workspace, a.ID, q.Participant).GetReceipts()
-			one.Answered = len(receipts) == 0 || receipts[0] != ""
+		answered := len(state.Answers[req.Participant]) > 0 || !state.BoxReplacedAt.IsZero()
+		if !answered && !state.Named() {
+			receipts := ws.Turnout(ctx, fold.ID, req.Participant).GetReceipts()
+			answered = len(receipts) == 0 || receipts[0] != ""
 		}
 
-		out.Questionnaires = append(out.Questionnaires, one)
+		resp.Questionnaires = append(resp.Questionnaires, &apiv1.AwaitedAnswers{
+			Questionnaire: fold.ID, Answered: answered,
+			OpenedAt: present.Time(state.OpenedAt), ClosesAt: present.Time(state.ClosesAt),
+		})
 	}
 
-	return out, nil
+	return resp, nil
 }
 
-// ownAnswers returns the answers that a respondent gave with their name, so that they can continue on another device. The
-// gateway checks who the respondent is.
-func (v *Views) ownAnswers(ctx context.Context, q *apiv1.OwnAnswersRequest) (*apiv1.OwnAnswersResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
-		return nil, err
-	}
-
-	a, err := v.mustFold(ctx, q.Workspace, aggregate.Questionnaire, q.Questionnaire)
+// getOwnAnswers returns the answers that a respondent gave with their name, so that they can continue on another
+// device. The gateway checks who the respondent is.
+func getOwnAnswers(
+	ctx context.Context, ws *store.Workspace, req *apiv1.OwnAnswersRequest,
+) (*apiv1.OwnAnswersResponse, error) {
+	fold, err := ws.Get(ctx, aggregate.Questionnaire, req.Questionnaire)
 	if err != nil {
 		return nil, err
 	}
 
-	out := &apiv1.OwnAnswersResponse{}
-	return out, v.words(q.Workspace).forGroup().twice(ctx, func(open func(decider.Words) string) {
-		out.Answers = nil
-		for _, x := range a.Questionnaire.Answers[q.Respondent] {
-			out.Answers = append(out.Answers, &commandv1.SecretAnswer{
-				Question: x.Question, Options: x.Options, Words: open(x.Text), Number: x.Number,
+	resp := &apiv1.OwnAnswersResponse{}
+	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+		resp.Answers = nil
+		for _, answer := range fold.Questionnaire.Answers[req.Respondent] {
+			resp.Answers = append(resp.Answers, &commandv1.SecretAnswer{
+				Question: answer.Question, Options: answer.Options, Words: decrypt(answer.Text), Number: answer.Number,
 			})
 		}
 	})
 }
 
-// groupOf returns what the rules of a questionnaire need to know about its initiative and its meeting.
-func (v *Views) groupOf(
-	ctx context.Context, ws string, s *questionnaire.State, home *aggregate.Aggregate,
-) (questionnaire.Group, error) {
-	if s.Session == "" {
-		return aggregate.GroupOf(home.Initiative, nil, s.OpenedAt), nil
-	}
-
-	in, err := v.mustFold(ctx, ws, aggregate.Session, s.Session)
-	if err != nil {
-		return questionnaire.Group{}, err
-	}
-
-	return aggregate.GroupOf(home.Initiative, in.Session, s.OpenedAt), nil
-}
-
-// questionnaireRows returns the whole answers without names. The gateway checks who reads them.
-func (v *Views) questionnaireRows(
-	ctx context.Context, q *apiv1.ListQuestionnairesRequest,
+// getRows returns the whole answers without names. The gateway checks who reads them.
+func getRows(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListQuestionnairesRequest,
 ) (*apiv1.QuestionnaireRows, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
-		return nil, err
-	}
-
-	a, err := v.mustFold(ctx, q.Workspace, aggregate.Questionnaire, q.Questionnaire)
+	fold, err := ws.Get(ctx, aggregate.Questionnaire, req.Questionnaire)
 	if err != nil {
 		return nil, err
 	}
-
-	if a.Questionnaire.Rows.Sealed == nil {
+	if fold.Questionnaire.Rows.Sealed == nil {
 		return nil, decider.Refuse("questionnaire/no-rows")
 	}
 
-	out := &apiv1.QuestionnaireRows{}
-	return out, v.words(q.Workspace).forGroup().twice(ctx, func(open func(decider.Words) string) {
-		out.Rows = open(a.Questionnaire.Rows)
+	resp := &apiv1.QuestionnaireRows{}
+	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
+		resp.Rows = decrypt(fold.Questionnaire.Rows)
 	})
-}
-
-// askedInSession returns the questionnaires for the people at a meeting, with the number of answers so far. Closed ones
-// lead to the result.
-func (v *Views) askedInSession(
-	ctx context.Context, ws, session string, all []*aggregate.Aggregate, open map[string]string, now time.Time,
-) (lines []*apiv1.ItemSource) {
-	for _, a := range all {
-		s := a.Questionnaire
-		if s.Session != session || s.Phase == questionnaire.Cancelled {
-			continue
-		}
-
-		line := &apiv1.ItemSource{
-			Questionnaire: a.ID, Title: open[a.ID], Open: !s.Over(now), Answered: uint32(len(s.Answers)),
-		}
-		switch {
-		case s.Named():
-		case !line.Open:
-			line.Answered = s.Closing.GetAnswered()
-		default:
-			line.Answered = v.boxTurnout(ctx, ws, a.ID).GetBallots()
-		}
-
-		lines = append(lines, line)
-	}
-
-	return lines
-}
-
-// questionnaireOf returns a questionnaire. With only, it lists no other recipient outside the group, because each page of a
-// respondent would otherwise decrypt a thousand names.
-func questionnaireOf(a *aggregate.Aggregate, only string, open opener, now time.Time) *apiv1.QuestionnaireView {
-	s := a.Questionnaire
-	view := &apiv1.QuestionnaireView{
-		Id: a.ID, Title: open(s.Title), Item: s.Item, Anonymity: s.Terms.Anonymity, Respondents: s.Terms.Respondents,
-		OpenedAt: timestamp(s.OpenedAt), ClosesAt: timestamp(s.ClosesAt), Asked: s.Asked(),
-		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, KeyLost: s.KeyLost, CancelledBecause: open(
-			s.CancelledBecause,
-		),
-		Breakdown: s.Terms.Breakdown, Session: s.Session, Repeats: s.Repeats, WithCode: s.Closing.GetWithCode(),
-		HasRows: s.Rows.Sealed != nil, AskedBy: s.AskedBy(), BoxReplacedAt: timestamp(s.BoxReplacedAt),
-		EvidencedRoles: s.Terms.EvidencedRoles,
-	}
-
-	if only == "" { // the gateway needs all recipients to decide who may read them
-		view.Roles = s.Closing.GetRoles()
-	}
-
-	for _, participant := range s.Participants {
-		view.Recipients = append(view.Recipients, &apiv1.RecipientView{
-			Respondent: participant, HasCode: s.Codes[participant] > 0,
-		})
-	}
-
-	for i, r := range s.Outside {
-		id := questionnaire.OutsideID(i)
-		if only != "" && only != id {
-			continue
-		}
-		view.Recipients = append(view.Recipients, &apiv1.RecipientView{
-			Respondent: id, Organisation: open(r.Organisation), Region: r.Region, Residents: r.Residents,
-			WithoutTerritory: r.WithoutTerritory, HasCode: s.Codes[id] > 0, Answered: len(s.Answers[id]) > 0,
-			Department: r.Department,
-		})
-	}
-
-	switch {
-	case s.Over(now):
-		view.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED
-	case s.Phase == questionnaire.Cancelled:
-		view.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
-	}
-
-	view.Link = open(s.Link) // the same link leads to the result
-	view.Answered = s.Closing.GetAnswered()
-	if s.Named() {
-		view.Answered = uint32(len(s.Answers))
-	}
-
-	for _, q := range s.Questions {
-		one := &apiv1.QuestionView{
-			Code: q.Code, Kind: q.Kind, Text: open(q.Text), AskedIf: q.AskedIf, AnyOf: q.AnyOf, SameAs: q.SameAs,
-		}
-		for _, o := range q.Options {
-			one.Options = append(one.Options, &apiv1.OptionResult{Code: o.Code, Title: open(o.Title), SameAs: o.SameAs})
-		}
-
-		switch {
-		case s.Phase == questionnaire.Cancelled:
-		case s.OfOrganisations() && !s.Over(now): // the research team reads who has answered, not what
-		case s.Named():
-			addNamedAnswers(one, s, open)
-		default:
-			addReleased(one, s, open)
-		}
-
-		one.Themes = themesOf(s.Themes[q.Code], open)
-		view.Questions = append(view.Questions, one)
-	}
-
-	if r := s.Reply; r != nil {
-		view.Reply = &apiv1.ReplyView{Reply: r.Reply, Text: open(s.ReplyText), Due: r.Due, At: timestamp(s.RepliedAt)}
-	}
-
-	return view
-}
-
-// addNamedAnswers adds who answered what.
-func addNamedAnswers(q *apiv1.QuestionView, s *questionnaire.State, open opener) {
-	q.Telling = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
-	for _, who := range s.Respondents {
-		for _, a := range s.Answers[who] {
-			if a.Question != q.Code {
-				continue
-			}
-
-			q.Answered++
-			if text := open(a.Text); text != "" {
-				q.Texts, q.Authors = append(q.Texts, text), append(q.Authors, who)
-			}
-			if a.Number != nil {
-				q.Numbers, q.Authors = append(q.Numbers, *a.Number), append(q.Authors, who)
-			}
-
-			for _, o := range q.Options {
-				if slices.Contains(a.Options, o.Code) {
-					o.People, o.ChosenBy = o.People+1, append(o.ChosenBy, who)
-				}
-			}
-		}
-	}
-
-	q.Median = questionnaire.Quantile(q.Numbers, 1, 2)
-}
-
-// addReleased adds what the close released of answers without names.
-func addReleased(q *apiv1.QuestionView, s *questionnaire.State, open opener) {
-	for _, r := range s.Closing.GetResults() {
-		if r.Question != q.Code {
-			continue
-		}
-
-		q.Telling, q.Answered, q.Constituencies = r.Telling, r.Answered, r.Constituencies
-		q.Median, q.LowerQuartile, q.UpperQuartile = r.Median, r.LowerQuartile, r.UpperQuartile
-		for i, text := range s.Texts[q.Code] {
-			if words := open(text); words != "" {
-				q.Texts, q.TextNumbers = append(q.Texts, words), append(q.TextNumbers, uint32(i+1))
-			}
-		}
-
-		for _, o := range q.Options {
-			o.AlmostAll = o.Code == r.AlmostAll
-			for _, c := range r.Counts {
-				if c.Option == o.Code {
-					o.People, o.Bound = c.People, c.Bound
-				}
-			}
-		}
-	}
-}
-
-// themesOf returns the themes of texts, or nil if none are recorded.
-func themesOf(t *questionnaire.Themes, open opener) *apiv1.ThemesView {
-	if t == nil {
-		return nil
-	}
-
-	view := &apiv1.ThemesView{Agreement: t.Agreement}
-	for _, theme := range t.List {
-		view.Themes = append(view.Themes, &apiv1.ThemeView{Text: open(theme.Text), Texts: theme.Texts})
-	}
-
-	return view
 }

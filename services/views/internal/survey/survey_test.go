@@ -1,51 +1,59 @@
-package views
+package survey_test
 
 import (
-	"context"
-	"slices"
+	"fmt"
 	"strconv"
 	"testing"
-	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/evaluation"
+	"tavolo/services/views/internal/meeting"
+	"tavolo/services/views/internal/roles"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/survey"
+	"tavolo/services/views/internal/viewstest"
 )
+
+var features = []viewstest.Feature{
+	survey.Endpoints, meeting.Endpoints,
+	func(s *store.Store) []bus.Endpoint { return evaluation.New(s, roles.New(s)).Endpoints() },
+}
 
 func TestSessionShowsQuestionnairesOnTheirItem(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	h.servePeople("Quando?")
-	h.views.clock = func() time.Time { return h.now }
+	server := viewstest.Meeting(t, features...)
+	server.ServePeople("Quando?")
+	server.UseRecordTime()
 
-	ask := func(id, item string) *commandv1.OpenQuestionnaire {
-		return &commandv1.OpenQuestionnaire{
-			Workspace: "dsm", Questionnaire: id, Title: sealedUnder("q"), Item: item,
-			ClosesAt:  timestamppb.New(h.now.AddDate(0, 0, 7)),
-			Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: sealedUnder("q")}},
-		}
+	openOnItem := func(id, item string) *commandv1.OpenQuestionnaire {
+		command := server.Questionnaire(id, eventv1.QuestionKind_QUESTION_KIND_SCALE)
+		command.Item = item
+		return command
 	}
 
-	h.do(ask("csm:q1", "csm:i1"), ask("csm:q2", ""), ask("csm:q3", "csm:i1"))
-	sources := func() []*apiv1.ItemSource { return h.session().Items[0].Sources }
-	if all := sources(); len(all) != 2 || all[0].Questionnaire != "csm:q1" || !all[0].Open || all[0].Title != "Quando?" {
-		t.Errorf("while open: %v", all)
+	server.Do(openOnItem("csm:q1", "csm:i1"), openOnItem("csm:q2", ""), openOnItem("csm:q3", "csm:i1"))
+	sources := func() []*apiv1.ItemSource { return server.Session().Items[0].Sources }
+	if got := sources(); len(got) != 2 || got[0].Questionnaire != "csm:q1" || !got[0].Open || got[0].Title != "Quando?" {
+		t.Errorf("sources: got %v, want two, first the open csm:q1 with its title", got)
 	}
 
-	h.do(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q1"},
-		&commandv1.CancelQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q3", Reason: sealedUnder("r")})
+	server.Do(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q1"},
+		&commandv1.CancelQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q3", Reason: viewstest.Sealed("r")})
 
-	if all := sources(); len(all) != 1 || all[0].Open {
-		t.Errorf("after one was closed and one cancelled: %v", all)
+	if got := sources(); len(got) != 1 || got[0].Open {
+		t.Errorf("after one was closed and one cancelled: got sources %v, want the closed one", got)
 	}
 
-	h.do(&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"}, ask("csm:q4", "csm:i1"))
-	if all := sources(); len(all) != 1 {
-		t.Errorf("after the end of the session and another questionnaire: %v", all)
+	server.Do(&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"}, openOnItem("csm:q4", "csm:i1"))
+	if got := sources(); len(got) != 1 {
+		t.Errorf("after the end of the session and another questionnaire: got sources %v, want only the earlier one", got)
 	}
 }
 
@@ -53,27 +61,21 @@ func TestSessionShowsQuestionnairesOnTheirItem(t *testing.T) {
 func TestFindingsShowMissingReplies(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	h.servePeople("Quando?")
-	h.views.clock = func() time.Time { return h.now }
-	h.do(&commandv1.OpenQuestionnaire{
-		Workspace: "dsm", Questionnaire: "csm:q1", Title: sealedUnder("q"), ClosesAt: timestamppb.New(h.now.AddDate(0, 0, 7)),
-		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: sealedUnder("q")}},
-	}, &commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "u1", Answers: []*commandv1.GivenAnswer{
+	server := viewstest.Meeting(t, features...)
+	server.ServePeople("Quando?")
+	server.UseRecordTime()
+	server.Do(server.Questionnaire("csm:q1", eventv1.QuestionKind_QUESTION_KIND_SCALE))
+	server.Do(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "u1", Answers: []*commandv1.GivenAnswer{
 		{Question: "q1", Options: []string{"4"}, By: "u1"},
 	}})
 
-	missing := func() (n int) {
-		all, err := h.views.listFindings(t.Context(), &apiv1.ListFindingsRequest{
+	missingReplies := func() (n int) {
+		resp := viewstest.Call(server, query.ListFindings, &apiv1.ListFindingsRequest{
 			Workspace: "dsm", Period: &apiv1.EvidencePeriod{CaughtUp: true},
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
 
-		for _, f := range all.Findings {
-			if f.Code == "reply_missing" && f.Initiative == "csm" {
+		for _, finding := range resp.Findings {
+			if finding.Code == "reply_missing" && finding.Initiative == "csm" {
 				n++
 			}
 		}
@@ -81,22 +83,16 @@ func TestFindingsShowMissingReplies(t *testing.T) {
 		return n
 	}
 
-	if n := missing(); n != 0 {
-		t.Errorf("%d findings while people can answer", n)
-	}
+	viewstest.Equal(t, "findings while people can answer", missingReplies(), 0)
 
-	h.now = h.now.AddDate(0, 0, 38)
-	if n := missing(); n != 1 {
-		t.Errorf("%d findings 31 days after the close", n)
-	}
+	server.Now = server.Now.AddDate(0, 0, 38)
+	viewstest.Equal(t, "findings 31 days after the close", missingReplies(), 1)
 
-	h.do(&commandv1.PublishReply{
-		Workspace: "dsm", Questionnaire: "csm:q1", Reply: eventv1.AnswerReply_ANSWER_REPLY_YES, Text: sealedUnder("r"),
+	server.Do(&commandv1.PublishReply{
+		Workspace: "dsm", Questionnaire: "csm:q1", Reply: eventv1.AnswerReply_ANSWER_REPLY_YES, Text: viewstest.Sealed("r"),
 	})
 
-	if n := missing(); n != 0 {
-		t.Errorf("%d findings after the reply", n)
-	}
+	viewstest.Equal(t, "findings after the reply", missingReplies(), 0)
 }
 
 // A survey of departments with the question of 2025 fills the declared column of Table 3, from three answers on. Before
@@ -104,67 +100,60 @@ func TestFindingsShowMissingReplies(t *testing.T) {
 func TestTable3_HasTheDeclaredRoles(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	h.servePeople("Che ruolo?")
-	h.views.clock = func() time.Time { return h.now }
+	server := viewstest.Meeting(t, features...)
+	server.ServePeople("Che ruolo?")
+	server.UseRecordTime()
 	question := &commandv1.NewQuestion{
-		Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: sealedUnder("q"), SameAs: "role",
+		Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: viewstest.Sealed("q"), SameAs: "role",
 	}
 
 	for _, option := range []string{"none", "consultative", "decisive", "other"} {
-		question.Options = append(question.Options, &commandv1.NewOption{Title: sealedUnder("o"), SameAs: option})
+		question.Options = append(question.Options, &commandv1.NewOption{Title: viewstest.Sealed("o"), SameAs: option})
 	}
 
 	recipients := &commandv1.NewRecipients{}
 	for _, region := range []string{"Umbria", "Umbria", "Umbria", "Lazio", "Lazio"} {
 		recipients.Organisations = append(recipients.Organisations, &commandv1.NewOrganisation{
-			Name: sealedUnder("n"), Region: region, Residents: 100,
+			Name: viewstest.Sealed("n"), Region: region, Residents: 100,
 		})
 	}
 
-	h.do(&commandv1.OpenQuestionnaire{
-		Workspace: "dsm", Questionnaire: "csm:q1", Title: sealedUnder("q"), ClosesAt: timestamppb.New(h.now.AddDate(0, 0, 7)),
+	server.Do(&commandv1.OpenQuestionnaire{
+		Workspace: "dsm", Questionnaire: "csm:q1", Title: viewstest.Sealed("q"), ClosesAt: timestamppb.New(server.Now.AddDate(0, 0, 7)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_LISTED,
 		Questions: []*commandv1.NewQuestion{question}, Recipients: recipients,
 	})
 
 	for i, option := range []string{"2", "2", "3", "1"} {
 		who := "#" + strconv.Itoa(i+1)
-		h.do(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: who, Answers: []*commandv1.GivenAnswer{
+		server.Do(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: who, Answers: []*commandv1.GivenAnswer{
 			{Question: "q1", Options: []string{option}, By: who},
 		}})
 	}
 
-	declared := func(regions ...string) (all []uint32) {
+	declared := func(regions ...string) (counts []uint32) {
 		t.Helper()
-		table, err := h.views.getTable3(context.Background(), &apiv1.GetTable3Request{
+		table := viewstest.Call(server, query.GetTable3, &apiv1.GetTable3Request{
 			Period: &apiv1.EvidencePeriod{Regions: regions, CaughtUp: true},
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
 
 		for _, row := range table.Rows[:4] {
 			if row.Declared != nil {
-				all = append(all, row.Declared.N, row.Declared.Of)
+				counts = append(counts, row.Declared.N, row.Declared.Of)
 			}
 		}
 
-		return all
+		return counts
 	}
 
-	if got := declared(); got != nil {
-		t.Errorf("before the close the table has %v", got)
-	}
+	viewstest.Equal(t, "declared shares before the close", declared(), nil)
 
-	own, err := h.views.ownAnswers(context.Background(), &apiv1.OwnAnswersRequest{
-		Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "#3", AtLeastSequence: h.seq,
+	own := viewstest.Call(server, query.OwnAnswers, &apiv1.OwnAnswersRequest{
+		Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "#3", AtLeastSequence: server.Seq,
 	})
-	if err != nil || len(own.Answers) != 1 || own.Answers[0].Options[0] != "3" {
-		t.Errorf("own answers %v, %v", own, err)
-	}
+	viewstest.Equal(t, "own answers", own.Answers, []*commandv1.SecretAnswer{{Question: "q1", Options: []string{"3"}}})
 
-	h.do(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q1"})
+	server.Do(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q1"})
 	for _, c := range []struct {
 		regions []string
 		want    []uint32
@@ -173,8 +162,6 @@ func TestTable3_HasTheDeclaredRoles(t *testing.T) {
 		{[]string{"Umbria"}, []uint32{0, 3, 2, 3, 1, 3, 0, 3}},
 		{[]string{"Lazio"}, nil},
 	} {
-		if got := declared(c.regions...); !slices.Equal(got, c.want) {
-			t.Errorf("%v: %v, want %v", c.regions, got, c.want)
-		}
+		viewstest.Equal(t, fmt.Sprint("declared shares in ", c.regions), declared(c.regions...), c.want)
 	}
 }

@@ -1,111 +1,213 @@
-package views
+package voting
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"slices"
+	"time"
 
-	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
-// Secret votes held here. Before the count, the log has no ballots, so the views request their number from the
-// ballots service.
+// visibleBallot returns a ballot or advice as others see it. It hides the choice while voting is open, so that it does
+// not influence other voters.
+func visibleBallot(vote *decision.State, ballot decision.Ballot) decision.Ballot {
+	if vote.Phase == decision.Open {
+		ballot.Choice, ballot.Selection = eventv1.Choice_CHOICE_UNSPECIFIED, nil
+	}
 
-// boxView returns the published state of the box, or nil if there is none.
-func boxView(d *decision.State) *apiv1.BoxView {
-	if d.Box == nil || d.Phase != decision.Open && d.Opened == nil {
+	return ballot
+}
+
+// ballotViews lists the ballots and the advice of these electors as others see them.
+func ballotViews(
+	vote *decision.State, electors []*eventv1.Elector,
+) (ballots []*eventv1.BallotCast, advice []*eventv1.AdviceGiven) {
+	for _, elector := range electors {
+		id := elector.Participant
+		if ballot, voted := vote.Ballots[id]; voted {
+			ballot = visibleBallot(vote, ballot)
+			ballots = append(ballots, &eventv1.BallotCast{
+				Participant: id, Choice: ballot.Choice, Selection: ballot.Selection, EnteredBy: ballot.EnteredBy,
+				Origin: ballot.Origin,
+			})
+		}
+
+		if ballot, advised := vote.Advice[id]; advised {
+			ballot = visibleBallot(vote, ballot)
+			advice = append(advice, &eventv1.AdviceGiven{Participant: id, Advice: ballot.Choice, Selection: ballot.Selection})
+		}
+	}
+
+	return ballots, advice
+}
+
+// getOwnBallots returns the ballots of a person and of members whose proxy they hold. For an open secret vote held
+// here, the response says whether a ballot exists; other secret votes are left out.
+func getOwnBallots(
+	ctx context.Context, ws *store.Workspace, req *apiv1.GetOwnBallotsRequest,
+) (*apiv1.GetOwnBallotsResponse, error) {
+	resp := &apiv1.GetOwnBallotsResponse{Sequence: ws.Sequence()}
+	meeting, group, err := ws.GetWithInitiative(ctx, aggregate.Session, req.Session)
+	if err != nil {
+		return nil, err
+	}
+
+	decisions, err := ws.List(ctx, aggregate.Decision, meeting.ID)
+	if err != nil {
+		return nil, err
+	}
+
+	now, room := ws.Now(), aggregate.RoomOf(group, meeting)
+	for _, fold := range decisions {
+		vote := fold.In(room).Decision
+		electors := representedElectors(vote, req.Participant)
+		if vote.Phase == decision.Open {
+			lines := &apiv1.OwnLines{Decision: fold.ID, Electors: electors}
+			lines.Ballots, lines.Advice = ballotViews(vote, electors)
+			resp.Lines = append(resp.Lines, lines)
+		}
+		if vote.Charter.GetSecret() && (vote.Box == nil || vote.Phase != decision.Open) {
+			continue
+		}
+
+		var boxed []*apiv1.OwnBallot
+		for _, elector := range electors {
+			if ballot := ownBallot(vote, elector, req.Participant, now); ballot != nil {
+				ballot.Decision = fold.ID
+				resp.Ballots = append(resp.Ballots, ballot)
+				if vote.Box != nil && decision.Binding(elector.Standing) {
+					boxed = append(boxed, ballot)
+				}
+			}
+		}
+		if len(boxed) > 0 && !addReceipts(ctx, ws, fold.ID, boxed) {
+			resp.ReceiptsUnknown = true
+		}
+	}
+
+	return resp, nil
+}
+
+// representedElectors returns the electors for whom a participant votes: themselves, and members whose proxy they hold.
+func representedElectors(vote *decision.State, participant string) (electors []*eventv1.Elector) {
+	for _, elector := range vote.Electors {
+		if participant != "" && (elector.Participant == participant || elector.Proxy.GetTo() == participant) {
+			electors = append(electors, elector)
+		}
+	}
+
+	return electors
+}
+
+// ownBallot returns an elector's ballot for the caller, who is that elector or holds their proxy. It returns nil if the
+// elector has no vote.
+func ownBallot(vote *decision.State, elector *eventv1.Elector, caller string, now time.Time) *apiv1.OwnBallot {
+	id := elector.Participant
+	isCaller := id == caller
+	if isCaller && elector.Standing == eventv1.Standing_STANDING_CONSULTED { // their advice, which others cannot see yet
+		return &apiv1.OwnBallot{Participant: id, Choice: vote.Advice[id].Choice, Selection: vote.Advice[id].Selection}
+	}
+	if !isVoter(elector) {
 		return nil
 	}
 
-	view := &apiv1.BoxView{Ballots: uint32(len(d.Opened.GetReceipts())), Telling: d.Opened.GetTelling(), TookPart: d.Opened.GetTookPart()}
-	view.Blind = blindView(d)
-	for _, r := range d.Opened.GetReceipts() {
-		view.Receipts = append(view.Receipts, hex.EncodeToString(r))
+	ballot := vote.Ballots[id]
+	if !isCaller && ballot.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_PROXY {
+		ballot = visibleBallot(vote, ballot) // the member cast it themselves, so the holder sees only what others see
+	}
+
+	view := &apiv1.OwnBallot{
+		Participant: id, Choice: ballot.Choice, Selection: ballot.Selection, EnteredBy: ballot.EnteredBy,
+		Origin: ballot.Origin, CastAs: ballot.As, PaperTaken: vote.HasPaper(id), Open: vote.MayVote(id, now),
+	}
+	if isCaller {
+		if other, exists := vote.OtherBallot(id); exists {
+			view.OtherChoice, view.OtherSelection = other.Choice, other.Selection
+		}
+		view.WasMerged = vote.Box != nil &&
+			slices.ContainsFunc(vote.Merged, func(m decision.Merged) bool { return m.Into == id })
 	}
 
 	return view
 }
 
-// boxes adds details to secret votes that their own log does not have: the number of ballots while voting is open,
-// and the earlier votes they can be compared with. The decisions are shown even if the requests fail.
-func (v *Views) boxes(ctx context.Context, ws string, decisions ...*apiv1.DecisionView) {
-	for _, d := range decisions {
-		if d.GetBox() != nil && d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN {
-			d.Box.Ballots = v.boxTurnout(ctx, ws, d.Id).GetBallots()
+// addReceipts adds whether the box has these ballots, never their content. It returns false if the request failed.
+func addReceipts(ctx context.Context, ws *store.Workspace, decisionID string, ballots []*apiv1.OwnBallot) bool {
+	var participants []string
+	for _, ballot := range ballots {
+		participants = append(participants, ballot.Participant)
+	}
+
+	turnout := ws.Turnout(ctx, decisionID, participants...)
+	for i, receipt := range turnout.GetReceipts() {
+		ballots[i].Receipt = receipt
+	}
+
+	return turnout != nil
+}
+
+// boxView returns the published state of a secret vote's box, or nil if there is none.
+func boxView(vote *decision.State) *apiv1.BoxView {
+	if vote.Box == nil || vote.Phase != decision.Open && vote.Opened == nil {
+		return nil
+	}
+
+	receipts := vote.Opened.GetReceipts()
+	view := &apiv1.BoxView{
+		Ballots: uint32(len(receipts)), Telling: vote.Opened.GetTelling(), TookPart: vote.Opened.GetTookPart(),
+	}
+	for _, receipt := range receipts {
+		view.Receipts = append(view.Receipts, hex.EncodeToString(receipt))
+	}
+	if vote.Blind() {
+		view.Blind = &apiv1.BlindView{Papers: uint32(len(vote.Papers)), Unlocked: vote.Unlocked}
+	}
+
+	return view
+}
+
+// AddBoxes adds details to secret votes that their own log does not have: the number of ballots while voting is open,
+// and the earlier votes they can be compared with. It omits what it fails to read.
+func AddBoxes(ctx context.Context, ws *store.Workspace, views ...*apiv1.DecisionView) {
+	for _, view := range views {
+		if view.GetBox() != nil && view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN {
+			view.Box.Ballots = ws.Turnout(ctx, view.Id).GetBallots()
 		}
-		if d.GetCharter().GetBoxed() {
-			d.Comparable = v.comparable(ctx, ws, d)
+		if view.GetCharter().GetBoxed() {
+			view.Comparable, _ = comparableVotes(ctx, ws, view)
 		}
 	}
 }
 
-// comparable lists the earlier secret votes on the same item that had nearly the same voters.
-func (v *Views) comparable(ctx context.Context, ws string, d *apiv1.DecisionView) (ids []string) {
-	initiative, _, _ := decision.Split(d.Id)
-	lines, err := v.listDecisions(ctx, ws, initiative)
+// comparableVotes lists the other closed secret votes on the same item that had nearly the same voters.
+func comparableVotes(ctx context.Context, ws *store.Workspace, view *apiv1.DecisionView) (ids []string, err error) {
+	listings, err := ws.Listings(ctx, tables.InitiativeID(view.Id))
 	if err != nil {
-		return nil
+		return nil, err
 	}
 
-	lines = slices.DeleteFunc(lines, func(l listedDecision) bool {
-		return l.summary.Item != d.Item || l.summary.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED || l.summary.Id == d.Id
-	})
-
-	if len(lines) == 0 {
-		return nil
-	}
-
-	this, err := v.mustFold(ctx, ws, aggregate.Decision, d.Id)
-	for _, l := range lines {
-		if err != nil {
-			return nil
+	for _, listing := range listings {
+		other := listing.Summary
+		if other.Item != view.Item || other.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED || other.Id == view.Id {
+			continue
 		}
-		var earlier *aggregate.Aggregate
-		if earlier, err = v.mustFold(ctx, ws, aggregate.Decision, l.summary.Id); err == nil &&
-			this.Decision.Comparable(earlier.Decision) {
-			ids = append(ids, l.summary.Id)
+
+		vote, voteErr := ws.Get(ctx, aggregate.Decision, view.Id)
+		otherVote, otherErr := ws.Get(ctx, aggregate.Decision, other.Id)
+		if err := cmp.Or(voteErr, otherErr); err != nil {
+			return nil, err
+		}
+		if vote.Decision.Comparable(otherVote.Decision) {
+			ids = append(ids, other.Id)
 		}
 	}
 
-	return ids
-}
-
-func (v *Views) boxTurnout(ctx context.Context, ws, id string, participants ...string) *ballotsv1.TurnoutResponse {
-	answer := &ballotsv1.TurnoutResponse{}
-	if err := bus.Request(ctx, v.conn, "ballots.turnout", &ballotsv1.TurnoutRequest{Workspace: ws, Decision: id, Participants: participants}, answer); err != nil {
-		return nil
-	}
-	return answer
-}
-
-// receipts adds to a person's lines whether the box has a ballot, never its content. It returns false if a request
-// failed.
-func (v *Views) receipts(ctx context.Context, ws string, lines []*apiv1.OwnBallot) (known bool) {
-	known = true
-	at := map[string][]*apiv1.OwnBallot{}
-	var order []string
-	for _, l := range lines {
-		if at[l.Decision] == nil {
-			order = append(order, l.Decision)
-		}
-		at[l.Decision] = append(at[l.Decision], l)
-	}
-
-	for _, id := range order {
-		var who []string
-		for _, l := range at[id] {
-			who = append(who, l.Participant)
-		}
-		answer := v.boxTurnout(ctx, ws, id, who...)
-		known = known && answer != nil
-		for i, receipt := range answer.GetReceipts() {
-			at[id][i].Receipt = receipt
-		}
-	}
-
-	return known
+	return ids, nil
 }

@@ -1,49 +1,163 @@
-package views
+package voting
 
 import (
-	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
 )
 
-// Counted ballots that a voter disputes, and corrected ones (docs/rules/ownership.md).
-
-// claimView returns the ballot that a dispute claims to be wrong, or nil if the dispute is about something else.
-func claimView(d *decision.State, x decision.Dispute) *apiv1.BallotClaimView {
-	if !d.Answerable(x) {
-		return nil
-	}
-
-	r, counted := d.Recount(x.By, x.Claim), d.Ballots[x.By]
-	return &apiv1.BallotClaimView{
-		Counted: counted.Choice, CountedSelection: counted.Selection, Choice: x.Claim.Choice, Selection: x.Claim.Selection,
-		ChangesOutcome: r.Changes, Outcome: r.Result.Outcome, Needed: uint32(r.Needed),
-		Agreed: x.Claim.Agreed, Disagreed: x.Claim.Disagreed, Asked: r.Asked,
-	}
-}
-
-// unansweredBy lists the people who can still answer a claim about a ballot.
-func unansweredBy(d *decision.State, x decision.Dispute) []string {
-	if !d.Answerable(x) {
-		return nil
-	}
-	return slices.DeleteFunc(d.Recount(x.By, x.Claim).Asked, func(id string) bool {
-		return slices.Contains(x.Claim.Agreed, id) || slices.Contains(x.Claim.Disagreed, id)
-	})
-}
-
-func correctedBallots(d *decision.State) (all []*apiv1.CorrectedBallotView) {
-	for _, c := range d.CorrectedBallots {
-		all = append(all, &apiv1.CorrectedBallotView{
-			Participant: c.Participant, Counted: c.Before.Choice, CountedSelection: c.Before.Selection, Choice: c.After.Choice,
-			Selection:     c.After.Selection,
-			OutcomeBefore: c.CountedBefore.GetOutcome(), Outcome: c.CountedAfter.GetOutcome(),
-			TallyBefore: c.CountedBefore.GetTally(), Tally: c.CountedAfter.GetTally(),
-			WinnersBefore: c.CountedBefore.GetWinners(), Winners: c.CountedAfter.GetWinners(), Agreed: c.Agreed,
-			At: timestamp(c.At), Sequence: c.Seq,
+// addHistory adds what happened around the vote: amendments, disputes, corrections and acts (docs/rules/ownership.md).
+func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.Decrypt) {
+	for _, a := range vote.Amendments {
+		view.Amendments = append(view.Amendments, &apiv1.AmendmentView{
+			Text: decrypt(a.Text), TakesUp: a.TakesUp, Objector: a.Objector, At: present.Time(a.At), Sequence: a.Seq,
 		})
 	}
 
-	return all
+	for _, d := range vote.Settled {
+		view.Disputes = append(view.Disputes, &apiv1.DisputeView{
+			By: d.By, Text: decrypt(d.Text), SettledBy: d.SettledBy, How: decrypt(d.How), At: present.Time(d.At), End: d.End,
+		})
+	}
+
+	for _, d := range vote.Disputes {
+		view.OpenDisputes = append(view.OpenDisputes, &apiv1.OpenDisputeView{
+			By: d.By, Text: decrypt(d.Text), At: present.Time(d.Since), Ballot: claimView(vote, d),
+			ProposedBy: d.ProposedBy, Proposal: decrypt(d.Proposal), ProposedAt: present.Time(d.ProposedAt),
+			LapsesAt: present.Time(d.LapsesAt()), Declined: d.Declined, Answer: decrypt(d.Answer),
+		})
+	}
+
+	for _, c := range vote.CorrectedBallots {
+		view.CorrectedBallots = append(view.CorrectedBallots, &apiv1.CorrectedBallotView{
+			Participant: c.Participant, Agreed: c.Agreed, At: present.Time(c.At), Sequence: c.Seq,
+			Counted: c.Before.Choice, CountedSelection: c.Before.Selection, Choice: c.After.Choice, Selection: c.After.Selection,
+			OutcomeBefore: c.CountedBefore.GetOutcome(), Outcome: c.CountedAfter.GetOutcome(),
+			TallyBefore: c.CountedBefore.GetTally(), Tally: c.CountedAfter.GetTally(),
+			WinnersBefore: c.CountedBefore.GetWinners(), Winners: c.CountedAfter.GetWinners(),
+		})
+	}
+
+	view.AskedAgain = consentRoundView(vote, decrypt)
+	for i, inquiry := range vote.Inquiries {
+		view.Inquiries = append(view.Inquiries, &apiv1.InquiryView{
+			Number: uint32(i + 1), Text: decrypt(inquiry.Text), AskedAt: present.Time(inquiry.AskedAt),
+			Answer: decrypt(inquiry.Answer), AnsweredAt: present.Time(inquiry.AnsweredAt),
+		})
+	}
+	view.RecordCorrections = correctionViews(vote, decrypt)
+
+	for _, code := range vote.PaperCodes {
+		view.PaperCodes = append(view.PaperCodes, &apiv1.PaperCodeView{
+			Participant: code.Participant, GivenBy: code.GivenBy, At: present.Time(code.At), Ended: code.Ended,
+		})
+	}
+
+	for _, act := range vote.Acts {
+		view.Acts = append(view.Acts, &apiv1.ActView{
+			Act: act.ActRecorded, At: present.Time(act.At), Reason: decrypt(act.Words), Sequence: act.Seq,
+		})
+	}
+}
+
+// claimView returns the ballot that a dispute claims to be wrong, or nil if the dispute is about something else.
+func claimView(vote *decision.State, dispute decision.Dispute) *apiv1.BallotClaimView {
+	if !vote.Answerable(dispute) {
+		return nil
+	}
+
+	claim, counted := dispute.Claim, vote.Ballots[dispute.By]
+	recount := vote.Recount(dispute.By, claim)
+	return &apiv1.BallotClaimView{
+		Counted: counted.Choice, CountedSelection: counted.Selection, Choice: claim.Choice, Selection: claim.Selection,
+		ChangesOutcome: recount.Changes, Outcome: recount.Result.Outcome, Needed: uint32(recount.Needed),
+		Agreed: claim.Agreed, Disagreed: claim.Disagreed, Asked: recount.Asked,
+	}
+}
+
+// consentRoundView explains the latest consent round. It returns nil if people were asked only once.
+func consentRoundView(vote *decision.State, decrypt present.Decrypt) *apiv1.AskedAgainView {
+	round := vote.AskedAgain()
+	if round == nil {
+		return nil
+	}
+
+	view := &apiv1.AskedAgainView{}
+	if round.Changed {
+		view.Before = decrypt(round.Before)
+		view.Removed, view.Added = diffWords(view.Before, decrypt(vote.Proposal))
+	}
+	for _, objection := range round.Objections {
+		view.Objections = append(view.Objections, &apiv1.ObjectionView{
+			By: objection.Objector, Reason: decrypt(objection.Words),
+		})
+	}
+
+	return view
+}
+
+// diffWords returns the different part of two texts, from the first to the last word that differs.
+func diffWords(oldText, newText string) (removed, added string) {
+	before, after := strings.Fields(oldText), strings.Fields(newText)
+	for len(before) > 0 && len(after) > 0 && before[0] == after[0] {
+		before, after = before[1:], after[1:]
+	}
+	for len(before) > 0 && len(after) > 0 && before[len(before)-1] == after[len(after)-1] {
+		before, after = before[:len(before)-1], after[:len(after)-1]
+	}
+
+	return strings.Join(before, " "), strings.Join(after, " ")
+}
+
+// correctionViews returns the corrections after the vote, each with the values that it changed.
+func correctionViews(vote *decision.State, decrypt present.Decrypt) (views []*apiv1.CorrectionView) {
+	for i, correction := range vote.Corrected {
+		before, after := correction.Was, vote
+		if i+1 < len(vote.Corrected) {
+			after = vote.Corrected[i+1].Was
+		}
+
+		view := &apiv1.CorrectionView{
+			RecordedAt: timestamppb.New(correction.At), By: correction.Actor.GetParticipant(),
+			Capacity: correction.Actor.GetCapacity(), Reason: decrypt(correction.Because),
+			WithoutReason: correction.Because.Sealed == nil,
+		}
+		view.QuestionBefore, view.QuestionAfter = ifChanged(decrypt(before.Question), decrypt(after.Question))
+		view.OutcomeBefore, view.OutcomeAfter = ifChanged(before.Outcome, after.Outcome)
+		view.RatificationBefore, view.RatificationAfter = ifChanged(ratification(before), ratification(after))
+		view.PrecommittedBefore, view.PrecommittedAfter = ifChanged(before.Charter.GetPrecommittedBy(),
+			after.Charter.GetPrecommittedBy())
+
+		if !proto.Equal(before.Tally, after.Tally) {
+			view.TallyBefore, view.TallyAfter = before.Tally, after.Tally
+		}
+		if view.RuleChanged = !proto.Equal(before.Charter.GetRule(), after.Charter.GetRule()); view.RuleChanged {
+			view.RuleBefore, view.RuleAfter = before.Charter.GetRule(), after.Charter.GetRule()
+		}
+
+		views = append(views, view)
+	}
+
+	return views
+}
+
+// ifChanged returns its arguments if they differ, and zero values otherwise.
+func ifChanged[T comparable](before, after T) (T, T) {
+	if before == after {
+		var zero T
+		return zero, zero
+	}
+
+	return before, after
+}
+
+// ratification treats an unspecified ratification as none.
+func ratification(vote *decision.State) eventv1.Ratification {
+	return max(vote.Charter.GetRatification(), eventv1.Ratification_RATIFICATION_NONE)
 }

@@ -1,9 +1,9 @@
-package views
+package voting
 
 import (
 	"context"
+	"maps"
 	"slices"
-	"strings"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -13,250 +13,229 @@ import (
 	"tavolo/pkg/domain/jointdocument"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
 )
 
-// jointDocumentRead is what a response about joint documents is built from.
-type jointDocumentRead struct {
-	home      *initiative.State
-	decisions map[string]*decision.State
-	withdrawn map[string]bool // items
-}
+// draftVersion is the version number by which a request means the draft of a joint document.
+const draftVersion = 0
 
-// listJointDocuments answers ListJointDocuments.
-func (v *Views) listJointDocuments(
-	ctx context.Context, q *apiv1.ListJointDocumentsRequest,
+// listJointDocuments lists the documents of an initiative, or returns one with its passages.
+func listJointDocuments(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListJointDocumentsRequest,
 ) (*apiv1.ListJointDocumentsResponse, error) {
-	if err := v.readyIn(ctx, q.Workspace, q.AtLeastSequence, false); err != nil {
-		return nil, err
+	initiativeID := req.Initiative
+	if req.Jointdocument != "" {
+		initiativeID = tables.InitiativeID(req.Jointdocument)
 	}
 
-	key := aggregate.Key{Kind: aggregate.JointDocument, ID: q.Jointdocument}
-	if home, _ := key.InitiativeKey(); q.Jointdocument != "" {
-		q.Initiative = home.ID
-	}
-
-	home, err := v.mustFold(ctx, q.Workspace, aggregate.Initiative, q.Initiative)
+	group, err := ws.Get(ctx, aggregate.Initiative, initiativeID)
 	if err != nil {
 		return nil, err
 	}
 
-	read, out := &jointDocumentRead{home: home.Initiative}, &apiv1.ListJointDocumentsResponse{}
-	var all []*aggregate.Aggregate
-	if q.Jointdocument == "" {
-		all, err = v.folds(ctx, q.Workspace, aggregate.JointDocument, q.Initiative+":")
-	} else {
-		var one *aggregate.Aggregate
-		if one, err = v.mustFold(ctx, q.Workspace, aggregate.JointDocument, q.Jointdocument); err == nil {
-			err = v.addDiscussions(ctx, q, one.JointDocument, read)
+	folds, err := ws.GetOrList(ctx, aggregate.JointDocument, req.Jointdocument, group.ID)
+	if err != nil {
+		return nil, err
+	}
+
+	var requested *discussedDocument
+	if req.Jointdocument != "" {
+		if int(max(req.Version, req.Since)) > len(folds[0].JointDocument.Versions) {
+			return nil, decider.Refuse("jointdocument/version-unknown")
 		}
-		all = append(all, one)
+		if requested, err = readDiscussions(ctx, ws, folds[0].JointDocument, group); err != nil {
+			return nil, err
+		}
 	}
 
-	if err != nil {
-		return nil, err
-	}
-
-	words := v.words(q.Workspace).withConsents(home.Initiative).forGroup()
-	return out, words.twice(ctx, func(open func(decider.Words) string) {
-		out.Documents = nil
-		for _, a := range all {
-			view := jointDocumentOf(a, open)
-			if q.Jointdocument != "" {
-				read.addPassages(view, a.JointDocument, q, open)
-			}
-			out.Documents = append(out.Documents, view)
+	resp := &apiv1.ListJointDocumentsResponse{Documents: make([]*apiv1.JointDocumentView, len(folds))}
+	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		for i, fold := range folds {
+			resp.Documents[i] = documentView(fold.ID, fold.JointDocument, decrypt)
+		}
+		if requested != nil {
+			requested.addPassages(resp.Documents[0], req, decrypt)
 		}
 	})
 }
 
-// addDiscussions reads the decisions and items from which the status of passages follows. It refuses unknown versions.
-func (v *Views) addDiscussions(
-	ctx context.Context, q *apiv1.ListJointDocumentsRequest, s *jointdocument.State, read *jointDocumentRead,
-) error {
-	if max(int(q.Version), int(q.Since)) > len(s.Versions) {
-		return decider.Refuse("jointdocument/version-unknown")
-	}
+// discussedDocument is a joint document with the decisions and items from which the status of its passages follows.
+type discussedDocument struct {
+	*jointdocument.State
+	group          *initiative.State
+	decisions      map[string]*decision.State
+	withdrawnItems map[string]bool // has an entry for every item of the document
+}
 
-	read.decisions, read.withdrawn = map[string]*decision.State{}, map[string]bool{}
-	items := map[string]bool{}
-	for _, p := range s.Passages {
-		for _, id := range s.Items(p) {
-			items[id] = true
+func readDiscussions(
+	ctx context.Context, ws *store.Workspace, state *jointdocument.State, group *aggregate.Aggregate,
+) (*discussedDocument, error) {
+	document := &discussedDocument{state, group.Initiative, map[string]*decision.State{}, map[string]bool{}}
+	for _, passage := range state.Passages {
+		for _, id := range state.Items(passage) {
+			topic, err := ws.Get(ctx, aggregate.Item, id)
+			if err != nil {
+				return nil, err
+			}
+			document.withdrawnItems[id] = topic.Item.Phase == item.Withdrawn
 		}
-	}
-
-	for id := range items {
-		x, err := v.mustFold(ctx, q.Workspace, aggregate.Item, id)
-		if err != nil {
-			return err
-		}
-		read.withdrawn[id] = x.Item.Phase == item.Withdrawn
 	}
 
 	published := map[string]bool{}
-	for _, version := range s.Versions {
-		for _, p := range version.Passages {
-			published[p.Decision] = true
+	for _, version := range state.Versions {
+		for _, passage := range version.Passages {
+			published[passage.Decision] = true
+		}
+	}
+	if len(document.withdrawnItems) == 0 && len(published) == 0 {
+		return document, nil
+	}
+
+	votes, err := ws.List(ctx, aggregate.Decision, group.ID)
+	for _, vote := range votes {
+		if _, discussed := document.withdrawnItems[vote.Decision.Item]; discussed || published[vote.ID] {
+			document.decisions[vote.ID] = vote.Decision
 		}
 	}
 
-	if len(items) == 0 && len(published) == 0 {
-		return nil
-	}
-
-	all, err := v.folds(ctx, q.Workspace, aggregate.Decision, q.Initiative+":")
-	for _, a := range all {
-		if items[a.Decision.Item] || published[a.ID] {
-			read.decisions[a.ID] = a.Decision
-		}
-	}
-
-	return err
+	return document, err
 }
 
-func jointDocumentOf(a *aggregate.Aggregate, open opener) *apiv1.JointDocumentView {
-	s := a.JointDocument
+func documentView(id string, state *jointdocument.State, decrypt present.Decrypt) *apiv1.JointDocumentView {
 	view := &apiv1.JointDocumentView{
-		Id: a.ID, Title: open(s.Title), Source: open(s.Source), Change: s.Change, Changed: len(s.Draft()) > 0,
+		Id: id, Title: decrypt(state.Title), Source: decrypt(state.Source), Change: state.Change,
+		Changed: len(state.Draft()) > 0,
+	}
+	if latest := uint32(len(state.Versions)); latest > 0 {
+		view.Changed = !slices.Equal(textNumbers(state, draftVersion), textNumbers(state, latest))
 	}
 
-	for i, version := range s.Versions {
-		one := &apiv1.VersionView{Version: uint32(i + 1), At: timestamp(version.At)}
+	for i, version := range state.Versions {
+		versionView := &apiv1.VersionView{Version: uint32(i + 1), At: present.Time(version.At)}
 		for _, e := range version.Endorsements {
-			one.Endorsements = append(one.Endorsements, &apiv1.EndorsementView{
-				Organisation: e.Organisation, Endorsement: e.Endorsement, By: e.By, At: timestamp(e.At),
+			versionView.Endorsements = append(versionView.Endorsements, &apiv1.EndorsementView{
+				Organisation: e.Organisation, Endorsement: e.Endorsement, By: e.By, At: present.Time(e.At),
 			})
 		}
-		view.Versions = append(view.Versions, one)
-		view.Changed = !slices.Equal(draftTexts(s), versionTexts(s, uint32(i+1)))
+		view.Versions = append(view.Versions, versionView)
 	}
 
 	return view
 }
 
-func draftTexts(s *jointdocument.State) (texts []uint32) {
-	for _, p := range s.Draft() {
-		texts = append(texts, p.Texts...)
+// textNumbers returns the numbers of the texts of a version.
+func textNumbers(state *jointdocument.State, version uint32) (numbers []uint32) {
+	if version == draftVersion {
+		for _, passage := range state.Draft() {
+			numbers = append(numbers, passage.Texts...)
+		}
+		return numbers
 	}
-	return texts
+
+	for _, passage := range state.Versions[version-1].Passages {
+		numbers = append(numbers, passage.Text)
+	}
+
+	return numbers
 }
 
-// versionTexts returns the numbers of the texts of a version. Version 0 is the draft.
-func versionTexts(s *jointdocument.State, version uint32) (texts []uint32) {
-	if version == 0 {
-		return draftTexts(s)
-	}
-	for _, p := range s.Versions[version-1].Passages {
-		texts = append(texts, p.Text)
-	}
-	return texts
-}
-
-// addPassages adds the passages of the requested version.
-func (r *jointDocumentRead) addPassages(
-	view *apiv1.JointDocumentView, s *jointdocument.State, q *apiv1.ListJointDocumentsRequest, open opener,
+// addPassages adds the passages of the requested version, with their changes if the request names an earlier one.
+func (d *discussedDocument) addPassages(
+	view *apiv1.JointDocumentView, req *apiv1.ListJointDocumentsRequest, decrypt present.Decrypt,
 ) {
-	view.Version = q.Version
-	if q.Version == 0 {
-		for id := range r.decisions {
-			view.Decisions = append(view.Decisions, id)
-		}
-
-		slices.Sort(view.Decisions)
-		for _, p := range s.Draft() {
-			one := r.passage(s, p.Texts, s.DecidedBy(p, r.decisions), open)
-			one.Disputed = s.Disputed(p, r.decisions, func(item string) bool { return r.withdrawn[item] })
-			for _, t := range p.Tabled {
-				one.Items = append(one.Items, &apiv1.PassageItem{
-					Item: t.Item, By: t.By, Disputes: t.Disputes, Objection: open(t.Objection), Withdrawn: r.withdrawn[t.Item],
-				})
-			}
-
-			if one.Disputed {
-				one.Status = eventv1.PassageStatus_PASSAGE_STATUS_OPEN
-			}
-
-			view.Passages = append(view.Passages, one)
-		}
+	view.Version = req.Version
+	if req.Version == draftVersion {
+		view.Decisions = slices.Sorted(maps.Keys(d.decisions))
+		view.Passages = d.draftPassages(decrypt)
 	} else {
-		for _, p := range s.Versions[q.Version-1].Passages {
-			view.Passages = append(view.Passages, r.passage(s, []uint32{p.Text}, p.Decision, open))
+		for _, passage := range d.Versions[req.Version-1].Passages {
+			view.Passages = append(view.Passages, d.passageView([]uint32{passage.Text}, passage.Decision, decrypt))
 		}
 	}
 
-	if q.Since == 0 {
-		return
-	}
-
-	passages := map[uint32]*apiv1.PassageView{}
-	for _, p := range view.Passages {
-		passages[p.Passage] = p
-	}
-
-	view.Passages = nil
-	for _, c := range s.Compare(versionTexts(s, q.Since), versionTexts(s, q.Version)) {
-		p := passages[c.Passage]
-		switch {
-		case p == nil:
-			p = &apiv1.PassageView{Passage: c.Passage, Change: apiv1.PassageChange_PASSAGE_CHANGE_REMOVED}
-		case p.Change != apiv1.PassageChange_PASSAGE_CHANGE_UNSPECIFIED: // another text that was written at the same time
-			continue
-		case c.Before == 0:
-			p.Change = apiv1.PassageChange_PASSAGE_CHANGE_NEW
-		case c.Before == c.After && len(p.Texts) == 1:
-			p.Change = apiv1.PassageChange_PASSAGE_CHANGE_SAME
-		default:
-			p.Change = apiv1.PassageChange_PASSAGE_CHANGE_CHANGED
-		}
-
-		if c.Before != 0 && p.Change != apiv1.PassageChange_PASSAGE_CHANGE_SAME {
-			p.Before = r.text(s, c.Before, open)
-		}
-
-		view.Passages = append(view.Passages, p)
+	if req.Since != 0 {
+		view.Passages = d.markChanges(view.Passages, req.Since, req.Version, decrypt)
 	}
 }
 
-// passage returns a passage with its status: that of the decision, or the one that the source of an old document states.
-func (r *jointDocumentRead) passage(
-	s *jointdocument.State, texts []uint32, decidedBy string, open opener,
+func (d *discussedDocument) draftPassages(decrypt present.Decrypt) (views []*apiv1.PassageView) {
+	for _, passage := range d.Draft() {
+		view := d.passageView(passage.Texts, d.DecidedBy(passage, d.decisions), decrypt)
+		view.Disputed = d.Disputed(passage, d.decisions, func(itemID string) bool { return d.withdrawnItems[itemID] })
+		if view.Disputed {
+			view.Status = eventv1.PassageStatus_PASSAGE_STATUS_OPEN
+		}
+
+		for _, tabled := range passage.Tabled {
+			view.Items = append(view.Items, &apiv1.PassageItem{
+				Item: tabled.Item, By: tabled.By, Disputes: tabled.Disputes, Objection: decrypt(tabled.Objection),
+				Withdrawn: d.withdrawnItems[tabled.Item],
+			})
+		}
+		views = append(views, view)
+	}
+
+	return views
+}
+
+// markChanges returns the passages of a version with their changes since another one, and the removed passages.
+func (d *discussedDocument) markChanges(
+	passages []*apiv1.PassageView, since, version uint32, decrypt present.Decrypt,
+) (marked []*apiv1.PassageView) {
+	byNumber := map[uint32]*apiv1.PassageView{}
+	for _, view := range passages {
+		byNumber[view.Passage] = view
+	}
+
+	for _, change := range d.Compare(textNumbers(d.State, since), textNumbers(d.State, version)) {
+		view := byNumber[change.Passage]
+		switch {
+		case view == nil:
+			view = &apiv1.PassageView{Passage: change.Passage, Change: apiv1.PassageChange_PASSAGE_CHANGE_REMOVED}
+		case view.Change != apiv1.PassageChange_PASSAGE_CHANGE_UNSPECIFIED: // another text written at the same time
+			continue
+		case change.Before == 0:
+			view.Change = apiv1.PassageChange_PASSAGE_CHANGE_NEW
+		case change.Before == change.After && len(view.Texts) == 1:
+			view.Change = apiv1.PassageChange_PASSAGE_CHANGE_SAME
+		default:
+			view.Change = apiv1.PassageChange_PASSAGE_CHANGE_CHANGED
+		}
+
+		if change.Before != 0 && view.Change != apiv1.PassageChange_PASSAGE_CHANGE_SAME {
+			view.Before = d.textView(change.Before, decrypt)
+		}
+		marked = append(marked, view)
+	}
+
+	return marked
+}
+
+// passageView returns a passage with its status: that of the decision, or the one that an old document states.
+func (d *discussedDocument) passageView(
+	numbers []uint32, decidedBy string, decrypt present.Decrypt,
 ) *apiv1.PassageView {
-	view := &apiv1.PassageView{Decision: decidedBy, Status: jointdocument.StatusOf(r.decisions[decidedBy])}
-	for _, number := range texts {
-		text := s.Text(number)
-		view.Passage, view.Texts = text.Passage, append(view.Texts, r.text(s, number, open))
+	view := &apiv1.PassageView{Decision: decidedBy, Status: jointdocument.StatusOf(d.decisions[decidedBy])}
+	for _, number := range numbers {
+		text := d.Text(number)
+		view.Passage = text.Passage
+		view.Texts = append(view.Texts, d.textView(number, decrypt))
 		if text.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED {
-			view.Status, view.StatedIn, view.Decision = text.Stated, open(text.StatedIn), ""
+			view.Status, view.StatedIn, view.Decision = text.Stated, decrypt(text.StatedIn), ""
 		}
 	}
 
 	return view
 }
 
-// votedText returns the text that people vote on, for a decision without a proposal of its own: that of the passages on
-// its agenda item. Texts of erased people are omitted.
-func votedText(documents []*aggregate.Aggregate, d *decision.State, home *initiative.State, open opener) string {
-	if d.Proposal.Sealed != nil || len(d.Options) > 0 {
-		return open(d.Proposal)
+// textView returns a text, which is empty if its author was erased.
+func (d *discussedDocument) textView(number uint32, decrypt present.Decrypt) *apiv1.PassageText {
+	view := &apiv1.PassageText{Number: number}
+	if text := d.Text(number); !d.group.Forgot(text.By) {
+		view.Text = decrypt(text.Words)
 	}
 
-	var texts []string
-	for _, a := range documents {
-		for _, number := range a.JointDocument.VotedOn(d) {
-			if text := a.JointDocument.Text(number); !home.Forgot(text.By) {
-				texts = append(texts, open(text.Words))
-			}
-		}
-	}
-
-	return strings.Join(texts, "\n\n")
-}
-
-// text returns a text, which is empty if its author was erased.
-func (r *jointDocumentRead) text(s *jointdocument.State, number uint32, open opener) *apiv1.PassageText {
-	text, view := s.Text(number), &apiv1.PassageText{Number: number}
-	if !r.home.Forgot(text.By) {
-		view.Text = open(text.Words)
-	}
 	return view
 }

@@ -1,54 +1,49 @@
-package views
+package voting_test
 
 import (
-	"context"
+	"cmp"
 	"strings"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/viewstest"
 )
 
 // passages returns a version of the document csm:t1 in short form: the number of each passage, its texts, status and
 // change.
-func (h *house) passages(version, since uint32) string {
-	h.t.Helper()
-
-	all, err := h.views.listJointDocuments(context.Background(), &apiv1.ListJointDocumentsRequest{
-		Workspace: "dsm", Jointdocument: "csm:t1", Version: version, Since: since, AtLeastSequence: h.seq,
+func passages(server *viewstest.Server, version, since uint32) string {
+	resp := viewstest.Call(server, query.ListJointDocuments, &apiv1.ListJointDocumentsRequest{
+		Workspace: "dsm", Jointdocument: "csm:t1", Version: version, Since: since, AtLeastSequence: server.Seq,
 	})
-	if err != nil {
-		h.t.Fatal(err)
-	}
 
-	var short []string
-	for _, p := range all.Documents[0].Passages {
-		one := strings.TrimPrefix(p.Status.String(), "PASSAGE_STATUS_")
+	var lines []string
+	for _, passage := range resp.Documents[0].Passages {
+		line := strings.TrimPrefix(passage.Status.String(), "PASSAGE_STATUS_")
 		if since > 0 {
-			one = strings.TrimPrefix(p.Change.String(), "PASSAGE_CHANGE_")
+			line = strings.TrimPrefix(passage.Change.String(), "PASSAGE_CHANGE_")
 		}
-		if p.Disputed {
-			one += " disputed"
-		}
-
-		for _, text := range p.Texts {
-			if one += " -"; text.Text != "" {
-				one = strings.TrimSuffix(one, "-") + text.Text
-			}
+		if passage.Disputed {
+			line += " disputed"
 		}
 
-		short = append(short, one)
+		for _, text := range passage.Texts {
+			line += " " + cmp.Or(text.Text, "-")
+		}
+
+		lines = append(lines, line)
 	}
 
-	return strings.Join(short, "; ")
+	return strings.Join(lines, "; ")
 }
 
-func write(by string, passage uint32, replaces ...uint32) *commandv1.WritePassage {
+func writePassage(by string, passage uint32, replaces ...uint32) *commandv1.WritePassage {
 	return &commandv1.WritePassage{
-		Workspace: "dsm", Jointdocument: "csm:t1", Passage: passage, Replaces: replaces, Text: sealedUnder(by), By: by,
+		Workspace: "dsm", Jointdocument: "csm:t1", Passage: passage, Replaces: replaces, Text: viewstest.Sealed(by), By: by,
 	}
 }
 
@@ -56,37 +51,33 @@ func write(by string, passage uint32, replaces ...uint32) *commandv1.WritePassag
 func TestVotersReadThePassage(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	h.servePeople("No smoking.")
+	server := viewstest.Meeting(t, features...)
+	server.ServePeople("No smoking.")
 
 	expect := func(when, want string) {
 		t.Helper()
-		room := h.session().Items[0].Decisions[0].Proposal
-		if own := h.decision("csm:s1:d1").Proposal; room != want || own != want {
-			t.Errorf("%s: the meeting shows %q and the decision %q, want %q", when, room, own, want)
+		inSession := server.Session().Items[0].Decisions[0].Proposal
+		if inDecision := getDecision(server, "csm:s1:d1").Proposal; inSession != want || inDecision != want {
+			t.Errorf("%s: the meeting shows %q and the decision %q, want %q", when, inSession, inDecision, want)
 		}
 	}
 
-	h.do(&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"})
+	server.Do(&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"})
 	expect("about no text", "")
 	table := &commandv1.TablePassage{Workspace: "dsm", Jointdocument: "csm:t1", Passage: 1, Item: "csm:i1", By: "p1"}
-	h.do(
-		&commandv1.CreateJointDocument{Workspace: "dsm", Jointdocument: "csm:t1", Title: sealedUnder("t")},
-		write("u1", 0), write("p1", 0), table,
+	server.Do(
+		&commandv1.CreateJointDocument{Workspace: "dsm", Jointdocument: "csm:t1", Title: viewstest.Sealed("t")},
+		writePassage("u1", 0), writePassage("p1", 0), table,
 	)
 	expect("before the vote", "No smoking.")
-	h.do(
-		&commandv1.WriteCharter{
-			Workspace: "dsm", Decision: "csm:s1:d1", Charter: &eventv1.Charter{Rule: majority()},
-		},
-		&commandv1.OpenVoting{Workspace: "dsm", Decision: "csm:s1:d1", Electors: []*eventv1.Elector{
-			{Participant: "u1", Constituency: "user", Standing: binding, Present: true},
-		}},
-		write("u2", 1, 1),
+	server.Do(
+		&commandv1.WriteCharter{Workspace: "dsm", Decision: d1, Charter: &eventv1.Charter{Rule: viewstest.Majority()}},
+		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, Electors: []*eventv1.Elector{viewstest.Voter("u1", "user")}},
+		writePassage("u2", 1, 1),
 	)
 
 	expect("changed during the vote", "No smoking.")
-	h.do(&commandv1.ForgetParticipant{
+	server.Do(&commandv1.ForgetParticipant{
 		Workspace: "dsm", Initiative: "csm", Participant: "u1", Keys: [][]byte{[]byte("u1")},
 	})
 	expect("after erasing the author", "")
@@ -96,12 +87,12 @@ func TestVotersReadThePassage(t *testing.T) {
 func TestPublishedVersionsKeepTheirStatus(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	h.servePeople("ok")
+	server := viewstest.Meeting(t, features...)
+	server.ServePeople("ok")
 
 	expect := func(version, since uint32, want string) {
 		t.Helper()
-		if got := h.passages(version, since); got != want {
+		if got := passages(server, version, since); got != want {
 			t.Errorf("version %d since %d: %s\nwant %s", version, since, got, want)
 		}
 	}
@@ -110,33 +101,30 @@ func TestPublishedVersionsKeepTheirStatus(t *testing.T) {
 		return &commandv1.PublishVersion{Workspace: "dsm", Jointdocument: "csm:t1", Change: change, Decisions: decisions}
 	}
 
-	electors := []*eventv1.Elector{
-		{Participant: "u1", Constituency: "user", Standing: binding, Present: true},
-		{Participant: "p1", Constituency: "professional", Standing: binding, Present: true},
-	}
-	h.do(
-		&commandv1.CreateJointDocument{Workspace: "dsm", Jointdocument: "csm:t1", Title: sealedUnder("t")},
-		write("u1", 0), write("p1", 0),
+	electors := []*eventv1.Elector{viewstest.Voter("u1", "user"), viewstest.Voter("p1", "professional")}
+	server.Do(
+		&commandv1.CreateJointDocument{Workspace: "dsm", Jointdocument: "csm:t1", Title: viewstest.Sealed("t")},
+		writePassage("u1", 0), writePassage("p1", 0),
 		&commandv1.TablePassage{
-			Workspace: "dsm", Jointdocument: "csm:t1", Passage: 1, Item: "csm:i1", By: "p1", Objection: sealedUnder("o"),
+			Workspace: "dsm", Jointdocument: "csm:t1", Passage: 1, Item: "csm:i1", By: "p1", Objection: viewstest.Sealed("o"),
 		},
 	)
 
 	expect(0, 0, "OPEN disputed ok; OPEN ok")
-	h.decide("d1", majority(), electors, nil)
+	server.Decide("d1", viewstest.Majority(), electors, nil)
 	expect(0, 0, "UNANIMOUS ok; OPEN ok")
-	h.do(publish(2, "csm:s1:d1"), write("u2", 1, 1), write("u1", 0))
+	server.Do(publish(2, "csm:s1:d1"), writePassage("u2", 1, 1), writePassage("u1", 0))
 	expect(0, 0, "OPEN ok; OPEN ok; OPEN ok")
 	expect(0, 1, "CHANGED ok; SAME ok; NEW ok")
-	h.decide("d2", majority(), electors, map[string]eventv1.Choice{
+	server.Decide("d2", viewstest.Majority(), electors, map[string]eventv1.Choice{
 		"u1": eventv1.Choice_CHOICE_AGAINST, "p1": eventv1.Choice_CHOICE_AGAINST,
 	})
 	expect(0, 0, "REFUSED ok; OPEN ok; OPEN ok")
-	h.do(publish(4, "csm:s1:d1", "csm:s1:d2"))
+	server.Do(publish(4, "csm:s1:d1", "csm:s1:d2"))
 	expect(1, 0, "UNANIMOUS ok; OPEN ok")
 	expect(2, 0, "REFUSED ok; OPEN ok; OPEN ok")
 
-	h.do(&commandv1.ForgetParticipant{
+	server.Do(&commandv1.ForgetParticipant{
 		Workspace: "dsm", Initiative: "csm", Participant: "u1", Keys: [][]byte{[]byte("u1")},
 	})
 	expect(1, 0, "UNANIMOUS -; OPEN ok")

@@ -1,64 +1,44 @@
-package views
+package voting_test
 
 import (
-	"context"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
-	"tavolo/pkg/decider/decidertest"
+	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/viewstest"
 )
 
-// room returns the session's only decision as sent to every client in the room.
-func (h *house) room() *apiv1.DecisionView {
-	h.t.Helper()
-	view, err := h.views.getSession(context.Background(), &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: h.seq, WithoutLists: true})
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	return view.Items[0].Decisions[0]
+// roomDecision returns the session's only decision as sent to every client in the room.
+func roomDecision(server *viewstest.Server) *apiv1.DecisionView {
+	return viewstest.Call(server, query.GetSession, &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: server.Seq, WithoutLists: true}).Items[0].Decisions[0]
 }
 
-// lines returns what the lists of an open vote contain about one person.
-func (h *house) lines(who string) *apiv1.OwnLines {
-	h.t.Helper()
-	answer, err := h.views.getOwnBallots(context.Background(), &apiv1.GetOwnBallotsRequest{Workspace: "dsm", Session: "csm:s1", Participant: who, AtLeastSequence: h.seq})
-	if err != nil {
-		h.t.Fatal(err)
-	}
-
-	if len(answer.Lines) != 1 {
-		h.t.Fatalf("lines of %d votes", len(answer.Lines))
-	}
-
-	return answer.Lines[0]
+// ownLines returns what the lists of open votes contain about one person.
+func ownLines(server *viewstest.Server, who string) []*apiv1.OwnLines {
+	req := &apiv1.GetOwnBallotsRequest{Workspace: "dsm", Session: "csm:s1", Participant: who, AtLeastSequence: server.Seq}
+	return viewstest.Call(server, query.GetOwnBallots, req).Lines
 }
 
 func TestSessionHasTurnoutAndPeopleTheirOwnEntry(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	figures := func(when string, want *apiv1.TurnoutView) {
+	server := viewstest.Meeting(t, features...)
+	checkTurnout := func(when string, want *apiv1.TurnoutView) {
 		t.Helper()
-		d := h.room()
-		if n := len(d.Electors) + len(d.PlannedElectors) + len(d.Ballots) + len(d.Advice) + len(d.Arrived); n != 0 {
-			t.Errorf("%s: %d lines of people in %v", when, n, d)
-		}
-		if diff := decidertest.Differ(want, d.Turnout); diff != "" {
-			t.Errorf("%s, wanted (-) and got (+):\n%s", when, diff)
-		}
+		d := roomDecision(server)
+		viewstest.Equal(t, "entries of people "+when, len(d.Electors)+len(d.PlannedElectors)+len(d.Ballots)+len(d.Advice)+len(d.Arrived), 0)
+		viewstest.Equal(t, "turnout "+when, d.Turnout, want)
 	}
 
-	h.do(pose(d1), writeFor(d1, &eventv1.Charter{Rule: halfOrMore}, voters()...))
-	figures("before the vote", &apiv1.TurnoutView{Voters: 3, Awaited: 3, Consulted: 1, Proxies: 1})
-	h.do(&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, castIn(d1, ballot("u2", no), &eventv1.BallotCast{Participant: "p1", Choice: no, EnteredBy: "x1"}),
+	server.Do(pose(d1), writeCharter(d1, &eventv1.Charter{Rule: majorityWithQuorum}, voters()...))
+	checkTurnout("before the vote", &apiv1.TurnoutView{Voters: 3, Awaited: 3, Consulted: 1, Proxies: 1})
+	server.Do(&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, viewstest.Cast(d1, viewstest.Ballot("u2", no), &eventv1.BallotCast{Participant: "p1", Choice: no, EnteredBy: "x1"}),
 		&commandv1.GiveAdvice{Workspace: "dsm", Decision: d1, Advice: []*eventv1.AdviceGiven{{Participant: "f1", Advice: yes}}})
-	figures("while it is open", &apiv1.TurnoutView{Voters: 3, Awaited: 1, Voted: 2, Consulted: 1, Advised: 1, Entered: 1, Proxies: 1})
+	checkTurnout("while it is open", &apiv1.TurnoutView{Voters: 3, Awaited: 1, Voted: 2, Consulted: 1, Advised: 1, Entered: 1, Proxies: 1})
 
-	whole := h.decision(d1)
+	whole := getDecision(server, d1)
 	for who, want := range map[string]*apiv1.OwnLines{
 		// Her own entry, and that of the member whose proxy she holds.
 		"u1": {Decision: d1, Electors: whole.Electors[:2], Ballots: whole.Ballots[:1]},
@@ -67,67 +47,51 @@ func TestSessionHasTurnoutAndPeopleTheirOwnEntry(t *testing.T) {
 		"x1": {Decision: d1},
 		"":   {Decision: d1},
 	} {
-		if diff := decidertest.Differ(proto.Message(want), h.lines(who)); diff != "" {
-			t.Errorf("lines of %q, wanted (-) and got (+):\n%s", who, diff)
-		}
+		viewstest.Equal(t, "own lines of "+who, ownLines(server, who), []*apiv1.OwnLines{want})
 	}
 
-	if whole.Turnout != nil || h.session().Items[0].Decisions[0].Turnout != nil {
-		t.Error("who is told the lists is told the figures besides")
-	}
+	viewstest.Equal(t, "turnout in the decision with lists", whole.Turnout, nil)
+	viewstest.Equal(t, "turnout in the session with lists", server.Session().Items[0].Decisions[0].Turnout, nil)
 
-	h.do(castIn(d1, ballot("u1", yes)), &commandv1.CloseVoting{Workspace: "dsm", Decision: d1})
-	figures("after the close", nil)
+	server.Do(viewstest.Cast(d1, viewstest.Ballot("u1", yes)), &commandv1.CloseVoting{Workspace: "dsm", Decision: d1})
+	checkTurnout("after the close", nil)
 }
 
 func TestInitiativeWithoutListsIsUnchangedByBallots(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	group := func(without bool) *apiv1.InitiativeView {
+	server := viewstest.Meeting(t, features...)
+	getInitiative := func(withoutLists bool) *apiv1.InitiativeView {
 		t.Helper()
-		view, err := h.views.getInitiative(context.Background(), &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: h.seq, WithoutLists: without})
-		if err != nil {
-			t.Fatal(err)
-		}
+		view := viewstest.Call(server, query.GetInitiative, &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq, WithoutLists: withoutLists})
 		view.Sequence = 0 // live updates do not count it as a change
 		return view
 	}
 
-	h.do(pose(d1), writeFor(d1, &eventv1.Charter{Rule: halfOrMore}, voters()...), &commandv1.OpenVoting{Workspace: "dsm", Decision: d1})
-	followed, whole := group(true), group(false)
+	server.Do(pose(d1), writeCharter(d1, &eventv1.Charter{Rule: majorityWithQuorum}, voters()...), &commandv1.OpenVoting{Workspace: "dsm", Decision: d1})
+	followed, whole := getInitiative(true), getInitiative(false)
 	if n := len(whole.Decisions[0].Awaited); n != 3 {
 		t.Fatalf("%d people are awaited, want 3", n)
 	}
 
-	h.do(castIn(d1, ballot("u2", no)))
-	if diff := decidertest.Differ(proto.Message(followed), group(true)); diff != "" {
-		t.Errorf("a ballot changed what everybody follows, before (-) and after (+):\n%s", diff)
-	}
-	if n := len(group(false).Decisions[0].Awaited); n != 2 {
-		t.Errorf("who asks for the lists reads %d people who are awaited, want 2", n)
-	}
+	server.Do(viewstest.Cast(d1, viewstest.Ballot("u2", no)))
+	viewstest.Equal(t, "initiative without lists after a ballot", getInitiative(true), followed)
+	viewstest.Equal(t, "awaited people after a ballot", len(getInitiative(false).Decisions[0].Awaited), 2)
 }
 
 func TestGetInitiative_ReturnsOnlyRequestedPeople(t *testing.T) {
 	t.Parallel()
 
-	h := gathered(t)
-	h.do(pose(d1))
+	server := viewstest.Meeting(t, features...)
+	server.Do(pose(d1))
 
-	ask := func(people ...string) *apiv1.InitiativeView {
+	getPeople := func(people ...string) *apiv1.InitiativeView {
 		t.Helper()
-		view, err := h.views.getInitiative(context.Background(), &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: h.seq, People: people})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return view
+		return viewstest.Call(server, query.GetInitiative, &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq, People: people})
 	}
 
-	whole := ask()
+	whole := getPeople()
 	third := whole.Participants[2]
 	want := &apiv1.InitiativeView{Sequence: whole.Sequence, Participants: []*apiv1.ParticipantView{third}}
-	if diff := decidertest.Differ(proto.Message(want), ask(third.Participant, "nobody")); diff != "" {
-		t.Errorf("one person, wanted (-) and got (+):\n%s", diff)
-	}
+	viewstest.Equal(t, "initiative with one person", getPeople(third.Participant, "stranger"), want)
 }

@@ -1,0 +1,289 @@
+// Package evaluation answers the queries of evaluators: the role ledger, Table 3, findings, figures, trends and the
+// event log for research. It selects from the tables, and package evidence computes.
+package evaluation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"sync"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
+	"tavolo/pkg/domain/territory"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/roles"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
+)
+
+// Queries has the handlers of this package and their caches.
+type Queries struct {
+	store     *store.Store
+	roles     *roles.Queries
+	readings  *lru.Cache[readingKey, cachedReading]
+	joined    *lru.Cache[joinedKey, joinedReading]
+	pastRoles *lru.Cache[pastRoleKey, pastRole]
+}
+
+// New returns the handlers with empty caches.
+func New(s *store.Store, roleQueries *roles.Queries) *Queries {
+	return &Queries{
+		store: s, roles: roleQueries,
+		readings:  tables.NewCache[readingKey, cachedReading](maxReadings),
+		joined:    tables.NewCache[joinedKey, joinedReading](maxJoined),
+		pastRoles: tables.NewCache[pastRoleKey, pastRole](maxPastRoles),
+	}
+}
+
+// Endpoints returns the queries of this package.
+func (q *Queries) Endpoints() []bus.Endpoint {
+	return []bus.Endpoint{
+		bus.Handle(query.ListRoleLedger, store.WithReader(q.store, q.listRoleLedger)),
+		bus.Handle(query.GetTable3, store.WithReader(q.store, q.getTable3)),
+		bus.Handle(query.ListFindings, store.WithReader(q.store, q.listFindings)),
+		bus.Handle(query.GetFigures, store.WithReader(q.store, q.getFigures)),
+		bus.Handle(query.ListTrends, store.WithReader(q.store, q.listTrends)),
+		bus.Handle(query.ListShares, store.WithReader(q.store, q.listShares)),
+		bus.Handle(query.CompareRoles, store.WithReader(q.store, q.compareRoles)),
+		bus.Handle(query.CompareShares, compareShares),
+		bus.Handle(query.ListEvents, store.WithWorkspace(q.store, eventsFreshness, listEvents)),
+		bus.Handle(query.GetSignals, store.WithReader(q.store, getSignals)),
+	}
+}
+
+// WarmUp reads every department once, so that the first query after a start finds open tables and cached readings. It
+// calls yield before each, which lets client queries go first.
+func (q *Queries) WarmUp(ctx context.Context, yield func()) {
+	s := &selection{
+		ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, queries: q, who: evidence.Strict, asOf: q.store.Now(),
+	}
+	for _, ws := range q.store.Workspaces() {
+		yield()
+		_, err := s.reading(ctx, department{Workspace: ws})
+		if err == nil {
+			_, err = s.aggregate(ctx, department{Workspace: ws}, aggregation{level: evidence.ByWorkspace, withExamples: true})
+		}
+
+		if err != nil {
+			if ctx.Err() == nil {
+				q.store.Logger.Warn("views: failed to warm up a workspace", "workspace", ws.ID, "error", err)
+			}
+			return
+		}
+	}
+}
+
+// selection is what an evaluator's request selects. The ledger request has all filters; others use some of them.
+type selection struct {
+	*apiv1.ListRoleLedgerRequest
+	queries        *Queries
+	reader         *store.Reader
+	who            string
+	asOf, from, to time.Time // from and to may be zero; to is exclusive
+	departments    []department
+	rules          string // the version of the role rules
+}
+
+// department is a workspace and its region.
+type department struct {
+	*store.Workspace
+	region string
+}
+
+// filteredRequest is a request with the filters of the ledger.
+type filteredRequest interface {
+	tables.Facets
+	GetWorkspace() string
+	GetPeriod() *apiv1.EvidencePeriod
+	GetInitiative() string
+	GetKind() eventv1.SessionKind
+}
+
+func ledgerFilter(req filteredRequest) *apiv1.ListRoleLedgerRequest {
+	return &apiv1.ListRoleLedgerRequest{
+		Workspace: req.GetWorkspace(), Period: req.GetPeriod(), Initiative: req.GetInitiative(),
+		Scope: req.GetScope(), Area: req.GetArea(), Stage: req.GetStage(), Kind: req.GetKind(),
+	}
+}
+
+// selectForUsers is newSelection for figures that exist only for the users, strict or broad.
+func (q *Queries) selectForUsers(
+	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
+) (*selection, error) {
+	s, err := q.newSelection(ctx, reader, req)
+	if err == nil && !evidence.UserView(s.who) {
+		return nil, decider.Refuse("evidence/users-only")
+	}
+
+	return s, err
+}
+
+// newSelection waits for the tables and selects the departments of a request.
+func (q *Queries) newSelection(
+	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
+) (*selection, error) {
+	period := cmp.Or(req.Period, &apiv1.EvidencePeriod{})
+	s := &selection{
+		ListRoleLedgerRequest: req, queries: q, reader: reader, who: cmp.Or(period.Who, evidence.Strict),
+		asOf: reader.AsOf(period.AsOf),
+	}
+	if !role.IsGroup(s.who) {
+		return nil, decider.Refuse("evidence/groups-only")
+	}
+	if period.From != nil {
+		s.from = period.From.AsTime()
+	}
+	if period.To != nil {
+		s.to = period.To.AsTime()
+	}
+
+	workspaces, err := reader.Workspaces(ctx, req.Workspace, store.Freshness{CaughtUp: period.CaughtUp})
+	if err != nil {
+		return nil, err
+	}
+	if err := checkNames(reader, period, workspaces); err != nil {
+		return nil, err
+	}
+
+	slices.SortFunc(workspaces, func(a, b *store.Workspace) int { return cmp.Compare(a.ID, b.ID) })
+	var selected []*store.Workspace
+	for _, ws := range workspaces {
+		if len(period.Departments) > 0 && !slices.Contains(period.Departments, ws.ID) {
+			continue
+		}
+
+		region, existed, err := s.locate(ctx, ws)
+		if err != nil {
+			return nil, err
+		}
+		if existed && liesIn(region, period.Regions) {
+			s.departments, selected = append(s.departments, department{ws, region}), append(selected, ws)
+		}
+	}
+
+	s.rules, err = store.RulesVersion(ctx, selected...)
+	return s, err
+}
+
+// checkNames refuses a period that names an unknown department or region.
+func checkNames(reader *store.Reader, period *apiv1.EvidencePeriod, workspaces []*store.Workspace) error {
+	for _, id := range period.Departments {
+		foundedLater := reader.IsPast() && reader.Store.Has(id)
+		if !foundedLater && !slices.ContainsFunc(workspaces, func(ws *store.Workspace) bool { return ws.ID == id }) {
+			return decider.Refuse("workspace/unknown", "workspace", id)
+		}
+	}
+
+	for _, name := range period.Regions {
+		if _, found := territory.Find(name); !found {
+			return decider.Refuse("territory/unknown-region", "region", name)
+		}
+	}
+
+	return nil
+}
+
+// locate returns the region of a department at the end of the period, and whether it existed in the period. One that
+// the request names as its workspace always did.
+func (s *selection) locate(ctx context.Context, ws *store.Workspace) (region string, existed bool, err error) {
+	fold, err := store.Cached(ws, "workspace", func() (*aggregate.Aggregate, error) {
+		return ws.Find(ctx, aggregate.Workspace, ws.ID)
+	})
+	if err != nil || fold == nil { // nil: its log exists, but the first commit failed
+		return "", false, err
+	}
+
+	end := s.asOf
+	if !s.to.IsZero() && s.to.Before(s.asOf) {
+		end = s.to.Add(-time.Millisecond)
+	}
+
+	placement := fold.Workspace.At(end)
+	switch {
+	case s.Workspace != "":
+		existed = true
+	case placement.Closed && !s.from.IsZero() && !placement.From.After(s.from): // closed before the period began
+	case !fold.Workspace.FoundedAt().After(end):
+		existed = true
+	default: // founded later; it counts if it has older minutes
+		existed, err = store.Cached(ws, fmt.Sprint("met by ", end.UnixMilli()), func() (met bool, err error) {
+			const query = `SELECT EXISTS (SELECT 1 FROM facet WHERE opened_at BETWEEN 1 AND ?)`
+			err = tables.SQL("find first meeting", query, end.UnixMilli()).Scan(ctx, ws.DB, &met)
+			return met, err
+		})
+	}
+
+	return placement.Region, existed, err
+}
+
+// liesIn reports whether a region is one of others or lies within one. Without others, every region does.
+func liesIn(regionName string, others []string) bool {
+	region, found := territory.Find(regionName)
+	return len(others) == 0 || found && slices.ContainsFunc(others, func(name string) bool {
+		other, _ := territory.Find(name)
+		return other.Code == region.Code || other.Code == region.Within
+	})
+}
+
+// unknownKey groups the departments with an unrecognized region, and the initiatives without an area.
+const unknownKey = "unknown"
+
+// territoryKey returns the region or macro area that a region counts in at a level, and "" for the nation.
+func territoryKey(level apiv1.LedgerLevel, partition *territory.Partition, regionName string) string {
+	switch level {
+	case apiv1.LedgerLevel_LEDGER_LEVEL_REGION:
+		region, _ := territory.Find(regionName)
+		return cmp.Or(region.Code, unknownKey)
+	case apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA:
+		area, _ := partition.Of(regionName)
+		return cmp.Or(area.Code, unknownKey)
+	}
+
+	return ""
+}
+
+// partition returns the division into macro areas with a name, or the default one.
+func (q *Queries) partition(name string) (*territory.Partition, error) {
+	partition, found := q.store.Partitions.Named(cmp.Or(name, territory.Macro5))
+	if !found {
+		return nil, decider.Refuse("evidence/no-such-partition")
+	}
+
+	return partition, nil
+}
+
+// isPartial reports whether the request selects only some decisions of a period.
+func (s *selection) isPartial() bool {
+	return s.Initiative != "" || s.Session != "" || s.Scope != 0 || s.Area != 0 || s.Stage != 0 || s.Kind != 0
+}
+
+// mapDepartments calls read for every department, several at a time, and returns the results in order.
+func mapDepartments[Result any](
+	ctx context.Context, s *selection, read func(context.Context, department) (Result, error),
+) ([]Result, error) {
+	results, errs := make([]Result, len(s.departments)), make([]error, len(s.departments))
+	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
+	var wg sync.WaitGroup
+	for i, d := range s.departments {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			results[i], errs[i] = read(ctx, d)
+		})
+	}
+	wg.Wait()
+
+	return results, errors.Join(errs...)
+}

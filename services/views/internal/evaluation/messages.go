@@ -1,0 +1,70 @@
+package evaluation
+
+import (
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+)
+
+// roleOrder is the order of the roles in responses.
+var roleOrder = []role.Role{role.Decisive, role.Consultative, role.None, role.Other}
+
+func shareMessage(share evidence.Share) *apiv1.TableShare {
+	return &apiv1.TableShare{N: uint32(share.Part), Of: uint32(share.Whole), Percent: share.Percent()}
+}
+
+func boundsMessage(bounds evidence.Bounds) *apiv1.TableInterval {
+	return &apiv1.TableInterval{Low: bounds.Low.Percent(), High: bounds.High.Percent()}
+}
+
+func intervalMessage(interval evidence.Interval) *apiv1.TableInterval {
+	low, high := interval.Percent()
+	return &apiv1.TableInterval{Low: low, High: high}
+}
+
+// differenceMessage omits the difference itself unless it is defined.
+func differenceMessage(
+	difference evidence.Difference, first, second evidence.Share, defined bool,
+) *apiv1.ShareDifference {
+	message := &apiv1.ShareDifference{
+		First: shareMessage(first), Second: shareMessage(second), CanBeChance: difference.CanBeChance(),
+		Interval: &apiv1.TableInterval{Low: evidence.InPoints(difference.Low), High: evidence.InPoints(difference.High)},
+	}
+	if defined {
+		message.Points = evidence.InPoints(difference.By)
+	}
+
+	return message
+}
+
+// ledgerRow omits the list of decisions.
+func ledgerRow(total evidence.Aggregate) *apiv1.LedgerRow {
+	row := &apiv1.LedgerRow{
+		Key: total.Key, Role: string(total.Role), Included: uint32(total.Included), TooFew: total.TooFew,
+		Best: string(total.Best), Worst: string(total.Worst), Missing: uint32(total.Missing()),
+		BestDecision: total.BestDecision, WorstDecision: total.WorstDecision,
+		Distribution: present.Counts(total.Distribution), Excluded: present.Counts(total.Excluded),
+		Reasons: present.Counts(total.Reasons),
+	}
+
+	for _, r := range roleOrder {
+		share := total.Share(r)
+		message := &apiv1.LedgerShare{Role: string(r), Share: shareMessage(share), Interval: intervalMessage(share.Wilson())}
+		if row.Missing > 0 {
+			message.Possible = boundsMessage(total.Possible(r))
+		}
+		row.Shares = append(row.Shares, message)
+	}
+
+	for _, r := range total.Frequent() {
+		row.Frequent = append(row.Frequent, string(r))
+	}
+
+	if row.Missing > 0 && !total.TooFew {
+		lowest, highest := total.Span()
+		row.Lowest, row.Highest = string(lowest), string(highest)
+	}
+
+	return row
+}

@@ -1,0 +1,233 @@
+package meeting
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/item"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/voting"
+)
+
+// The agenda of a session, with contributions and decisions. Every client in the room loads it, and reloads parts of
+// it after every change. So its size has limits that a normal meeting never reaches, and very long texts cannot break
+// it for others:
+//
+//	words      the latest, up to maxWordBytes; older texts that do not fit are omitted and marked as such
+//	turns      the latest, up to maxContributions; earlier ones are only counted
+//	decisions  up to maxDecisionBytes; older ones beyond that come without electorate, ballots and acts, and are marked
+//
+// ListContributions and GetDecision return the omitted parts.
+
+const (
+	// maxWordBytes is the limit for sealed words: four hours of continuous speech at 150 words a minute.
+	maxWordBytes     = 256 << 10
+	maxContributions = 2000
+	// maxDecisionBytes is about sixty decisions with three hundred voters each.
+	maxDecisionBytes = 2 << 20
+	// maxPageBytes is the limit for one page of contributions. A longer contribution has a page of its own.
+	maxPageBytes = 1 << 20
+	// bytesPerContribution is the assumed maximum size of a contribution without its words.
+	bytesPerContribution = 100
+)
+
+// agendaItem is an item on the agenda with the parts that are shown.
+type agendaItem struct {
+	*aggregate.Aggregate
+	contributions        []*contribution
+	omittedContributions uint32
+	decisions            []*agendaDecision
+}
+
+type contribution struct {
+	item.Contribution
+	omitted, wordsOmitted bool
+}
+
+type agendaDecision struct {
+	prepared voting.Decision
+	detail   voting.Detail
+}
+
+// agenda builds the agenda within the size limits. withoutLists omits the electors and their ballots.
+func (r *sessionRecord) agenda(withoutLists bool) (agenda []*agendaItem) {
+	byID := map[string]*agendaItem{}
+	for _, id := range r.meeting.Session.Items {
+		topic := findByID(r.items, id)
+		if topic == nil {
+			continue // on the agenda before it was proposed
+		}
+
+		entry := &agendaItem{Aggregate: topic}
+		for _, c := range topic.Item.In(r.meeting.ID) {
+			entry.contributions = append(entry.contributions, &contribution{Contribution: c})
+		}
+		agenda, byID[id] = append(agenda, entry), entry
+	}
+
+	detail := voting.Complete
+	if withoutLists {
+		detail = voting.WithoutLists
+	}
+	for _, vote := range r.decisions {
+		if entry := byID[vote.Decision.Item]; entry != nil {
+			prepared := voting.Prepare(vote, r.group.Initiative, r.jointDocuments)
+			entry.decisions = append(entry.decisions, &agendaDecision{prepared, detail})
+		}
+	}
+
+	limitContributions(agenda)
+	limitDecisions(agenda)
+	return agenda
+}
+
+// limitContributions keeps the latest contributions over all items.
+func limitContributions(agenda []*agendaItem) {
+	var latestFirst []*contribution
+	for _, entry := range agenda {
+		latestFirst = append(latestFirst, entry.contributions...)
+	}
+	slices.SortStableFunc(latestFirst, func(a, b *contribution) int {
+		return cmp.Or(cmp.Compare(b.Seq, a.Seq), cmp.Compare(b.Number, a.Number))
+	})
+
+	bytesLeft := maxWordBytes
+	for i, c := range latestFirst {
+		switch size := len(c.Words.Sealed.GetCiphertext()); {
+		case i >= maxContributions:
+			c.omitted = true
+		case size > bytesLeft:
+			c.wordsOmitted = true
+		default:
+			bytesLeft -= size
+		}
+	}
+
+	for _, entry := range agenda {
+		total := len(entry.contributions)
+		entry.contributions = slices.DeleteFunc(entry.contributions, func(c *contribution) bool { return c.omitted })
+		entry.omittedContributions = uint32(total - len(entry.contributions))
+	}
+}
+
+// limitDecisions keeps the details of decisions that are not closed, and then of the latest closed ones.
+func limitDecisions(agenda []*agendaItem) {
+	var pending, closed []*agendaDecision
+	for _, entry := range agenda {
+		for _, d := range entry.decisions {
+			if d.prepared.Decision.Phase == decision.Closed {
+				closed = append(closed, d)
+			} else {
+				pending = append(pending, d)
+			}
+		}
+	}
+
+	latestFirst := func(a, b *agendaDecision) int {
+		return cmp.Compare(b.prepared.Decision.FirstSeq, a.prepared.Decision.FirstSeq)
+	}
+	slices.SortStableFunc(pending, latestFirst)
+	slices.SortStableFunc(closed, latestFirst)
+
+	bytesLeft := maxDecisionBytes
+	for _, d := range append(pending, closed...) {
+		if size := d.prepared.Size(d.detail); size > bytesLeft {
+			d.detail = voting.Brief
+		} else {
+			bytesLeft -= size
+		}
+	}
+}
+
+func (r *sessionRecord) agendaItemView(
+	entry *agendaItem, withoutLists bool, decrypt present.Decrypt, now time.Time,
+) *apiv1.ItemView {
+	view := itemView(entry.ID, entry.Item, decrypt)
+	view.EarlierContributions = entry.omittedContributions
+	view.Sources = r.sources.ForItem(entry.Aggregate, r.meeting, decrypt, now)
+	if reachedAt, reached := r.meeting.Session.ReachedAt(entry.ID); reached {
+		view.ReachedAt = present.Time(reachedAt)
+	}
+
+	for _, c := range entry.contributions {
+		view.Contributions = append(view.Contributions, c.view(r.group.Initiative, decrypt))
+	}
+
+	for _, d := range entry.decisions {
+		decisionView := d.prepared.View(d.detail, r.seq, decrypt)
+		if withoutLists {
+			// Clients reload the lists only after a change of the decision, not after every raised hand.
+			decisionView.Sequence, decisionView.Turnout = d.prepared.Seq, voting.Turnout(d.prepared.Decision)
+		}
+		view.Decisions = append(view.Decisions, decisionView)
+	}
+
+	return view
+}
+
+func (c *contribution) view(group *initiative.State, decrypt present.Decrypt) *apiv1.ContributionView {
+	view := &apiv1.ContributionView{
+		Number: c.Number, By: group.Person(c.By), Kind: c.Kind, Seconds: c.Seconds, Answers: c.Answers, Reply: c.Reply,
+		EnteredBy: c.EnteredBy, At: present.Time(c.At), Sequence: c.Seq,
+		Amends: c.Amends, TakesUp: c.TakesUp, Corrections: c.Corrections, CorrectedAt: present.Time(c.CorrectedAt),
+	}
+
+	switch {
+	case c.Forgotten:
+		view.WordsGone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_FORGOTTEN, decrypt(c.Reason)
+	case c.Text != nil && group.Forgot(c.By):
+		view.WordsGone = apiv1.WordsGone_WORDS_GONE_FORGOTTEN
+	case c.Withdrawn:
+		view.WordsGone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
+	case c.Hidden:
+		view.WordsGone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_HIDDEN, decrypt(c.Reason)
+	case c.Text != nil && group.SaysNo(c.By, initiative.WordsInMinutes):
+		view.WordsGone = apiv1.WordsGone_WORDS_GONE_WITHHELD
+	case c.wordsOmitted:
+		view.TextLeftOut = true
+	default:
+		view.Text = decrypt(c.Words)
+	}
+
+	return view
+}
+
+func listContributions(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListContributionsRequest,
+) (*apiv1.ListContributionsResponse, error) {
+	resp := &apiv1.ListContributionsResponse{Sequence: ws.Sequence()}
+	topic, group, err := ws.GetWithInitiative(ctx, aggregate.Item, req.Item)
+	if err != nil {
+		return nil, err
+	}
+
+	var page []*contribution
+	bytesLeft := maxPageBytes
+	for _, c := range topic.Item.In(req.Session) {
+		if c.Number < req.From {
+			continue
+		}
+
+		bytesLeft -= len(c.Words.Sealed.GetCiphertext()) + bytesPerContribution
+		isFull := bytesLeft < 0 || req.Most > 0 && len(page) >= int(req.Most)
+		if isFull && len(page) > 0 {
+			resp.Next = c.Number
+			break
+		}
+		page = append(page, &contribution{Contribution: c})
+	}
+
+	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		resp.Contributions = nil
+		for _, c := range page {
+			resp.Contributions = append(resp.Contributions, c.view(group.Initiative, decrypt))
+		}
+	})
+}

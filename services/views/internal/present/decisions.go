@@ -1,0 +1,243 @@
+package present
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+)
+
+// Listing is what a list shows of a decision. The projector stores it, so that a list does not fold each decision.
+type Listing struct {
+	Summary  *apiv1.DecisionSummary // without texts
+	Question decider.Words
+	Titles   OptionTitles
+}
+
+// StoredListing is a Listing as the table decision has it.
+type StoredListing struct {
+	Summary, Question, Titles []byte
+	QuestionCommit            string
+}
+
+// Encode returns the columns of the table decision. The same listing always gives the same bytes.
+func (l Listing) Encode() (stored StoredListing, err error) {
+	encoder := proto.MarshalOptions{Deterministic: true}
+	stored.QuestionCommit = l.Question.Commit
+	if l.Question.Sealed != nil {
+		if stored.Question, err = encoder.Marshal(l.Question.Sealed); err != nil {
+			return stored, fmt.Errorf("encode question: %w", err)
+		}
+	}
+
+	if len(l.Titles) > 0 {
+		titles := &peoplev1.OpenRequest{}
+		for _, t := range l.Titles {
+			titles.Words = append(titles.Words, &peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
+		}
+		if stored.Titles, err = encoder.Marshal(titles); err != nil {
+			return stored, fmt.Errorf("encode titles of options: %w", err)
+		}
+	}
+
+	stored.Summary, err = encoder.Marshal(l.Summary)
+	return stored, err
+}
+
+// Decode reverses Encode.
+func (s StoredListing) Decode() (Listing, error) {
+	listing := Listing{
+		Summary: &apiv1.DecisionSummary{}, Question: decider.Words{Commit: s.QuestionCommit, Field: "question"},
+	}
+	titles := &peoplev1.OpenRequest{}
+	err := errors.Join(proto.Unmarshal(s.Summary, listing.Summary), proto.Unmarshal(s.Titles, titles))
+
+	for _, t := range titles.Words {
+		listing.Titles = append(listing.Titles, decider.Words{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
+	}
+	if s.Question != nil {
+		listing.Question.Sealed = &eventv1.Sealed{}
+		err = errors.Join(err, proto.Unmarshal(s.Question, listing.Question.Sealed))
+	}
+
+	return listing, err
+}
+
+// Decrypt adds the texts to the summary and returns it.
+func (l Listing) Decrypt(decrypt Decrypt) *apiv1.DecisionSummary {
+	l.Summary.Question = decrypt(l.Question)
+	l.Summary.WinnerTitles, l.Summary.TiedTitles = l.Titles.Decrypt(len(l.Summary.Winners), decrypt)
+	return l.Summary
+}
+
+// DecisionSummary returns the summary of a decision without its texts.
+func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
+	summary := &apiv1.DecisionSummary{
+		Id: id, Item: vote.Item, Phase: apiv1.DecisionPhase(vote.Phase), Outcome: vote.Final(), Stopped: vote.Stopped,
+		ClosesAt: Time(vote.ClosesAt), ClosedAt: Time(vote.ClosedAt), CancelledAt: Time(vote.CancelledAt),
+		Options: uint32(len(vote.Options)), Winners: Winners(vote), Tied: vote.Tied,
+		Awaited: vote.Awaited(), RecordedProxies: recordedProxies(vote),
+		FollowUp: followUp(vote), Contested: vote.Disputed, InquiryOpen: vote.InquiryOpen(),
+	}
+	summary.Implementer, summary.Due = vote.Implementation()
+	if n := len(vote.CorrectedBallots); n > 0 {
+		summary.BallotCorrectedAt = Time(vote.CorrectedBallots[n-1].At)
+	}
+
+	for _, dispute := range vote.Disputes {
+		summary.ClaimAsks = append(summary.ClaimAsks, awaitedWitnesses(vote, dispute)...)
+		summary.ContestedBy = append(summary.ContestedBy, dispute.By)
+		if !dispute.LapsesAt().IsZero() {
+			summary.AnswerAwaited = append(summary.AnswerAwaited, dispute.By)
+		}
+	}
+
+	return summary
+}
+
+// awaitedWitnesses lists the people who can still answer a claim about a ballot.
+func awaitedWitnesses(vote *decision.State, dispute decision.Dispute) []string {
+	if !vote.Answerable(dispute) {
+		return nil
+	}
+
+	return slices.DeleteFunc(vote.Recount(dispute.By, dispute.Claim).Asked, func(id string) bool {
+		return slices.Contains(dispute.Claim.Agreed, id) || slices.Contains(dispute.Claim.Disagreed, id)
+	})
+}
+
+// Electors returns the electors of a decision, or before the opening the planned ones.
+func Electors(vote *decision.State) []*eventv1.Elector {
+	if vote.Phase == decision.Posed {
+		return vote.Planned
+	}
+
+	return vote.Electors
+}
+
+// recordedProxies lists the proxies that a leader recorded for members, until the vote is closed.
+func recordedProxies(vote *decision.State) (proxies []*apiv1.RecordedProxy) {
+	if vote.Phase != decision.Posed && vote.Phase != decision.Open {
+		return nil
+	}
+
+	for _, elector := range Electors(vote) {
+		if proxy := elector.Proxy; proxy.GetEnteredAt() != nil && proxy.EnteredBy != elector.Participant {
+			proxies = append(proxies, &apiv1.RecordedProxy{Participant: elector.Participant, At: proxy.EnteredAt})
+		}
+	}
+
+	return proxies
+}
+
+// followUpRanks lists the follow-ups from the least to the most important.
+var followUpRanks = []apiv1.FollowUp{
+	apiv1.FollowUp_FOLLOW_UP_UNSPECIFIED, apiv1.FollowUp_FOLLOW_UP_DUE, apiv1.FollowUp_FOLLOW_UP_EXPLAINED,
+	apiv1.FollowUp_FOLLOW_UP_DONE, apiv1.FollowUp_FOLLOW_UP_REFUSED, apiv1.FollowUp_FOLLOW_UP_REVERSED,
+}
+
+// followUp returns the most important follow-up of a decision.
+func followUp(vote *decision.State) apiv1.FollowUp {
+	rank := 0
+	for _, act := range vote.Acts {
+		rank = max(rank, slices.Index(followUpRanks, actFollowUp(vote, act.ActRecorded)))
+	}
+
+	return followUpRanks[rank]
+}
+
+func actFollowUp(vote *decision.State, act *eventv1.ActRecorded) apiv1.FollowUp {
+	switch act.Kind {
+	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
+		rejectedByRecount := len(vote.CorrectedBallots) > 0 && vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED
+		if !rejectedByRecount {
+			return apiv1.FollowUp_FOLLOW_UP_DUE
+		}
+	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
+		return apiv1.FollowUp_FOLLOW_UP_EXPLAINED
+	case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
+		return apiv1.FollowUp_FOLLOW_UP_DONE
+	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED:
+		return apiv1.FollowUp_FOLLOW_UP_REFUSED
+	case eventv1.ActKind_ACT_KIND_REVERSED:
+		return apiv1.FollowUp_FOLLOW_UP_REVERSED
+	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
+		if !act.SameAsOutcome {
+			return apiv1.FollowUp_FOLLOW_UP_REVERSED
+		}
+	}
+
+	return apiv1.FollowUp_FOLLOW_UP_UNSPECIFIED
+}
+
+// Options lists the options of a decision in order, with decision.NoneOfThese last. It adds figures only after the
+// close.
+func Options(vote *decision.State, decrypt Decrypt) (views []*apiv1.OptionView) {
+	if len(vote.Options) == 0 {
+		return nil
+	}
+
+	for _, option := range vote.Options {
+		views = append(views, &apiv1.OptionView{Id: option.ID, Title: decrypt(option.Title)})
+	}
+	views = append(views, &apiv1.OptionView{Id: decision.NoneOfThese})
+
+	if vote.Phase != decision.Closed {
+		return views
+	}
+
+	winners := Winners(vote)
+	votes, advice := vote.Chosen(), vote.Advised(func(string) bool { return true })
+	for i, view := range views {
+		view.Votes, view.Advised = votes.Figure(i), advice.Figure(i)
+		view.Place = uint32(slices.Index(winners, view.Id) + 1)
+		view.Tied = slices.Contains(vote.Tied, view.Id)
+	}
+
+	return views
+}
+
+// Winners returns the adopted options, unless a later act overrides the outcome.
+func Winners(vote *decision.State) []string {
+	if vote.Phase != decision.Closed || vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED {
+		return nil
+	}
+
+	return vote.Winners
+}
+
+// OptionTitles are the sealed titles of the winning options, followed by those of the tied ones.
+type OptionTitles []decider.Words
+
+// SealedTitles returns the titles that a list of decisions shows.
+func SealedTitles(vote *decision.State) (titles OptionTitles) {
+	for _, id := range slices.Concat(Winners(vote), vote.Tied) {
+		for _, option := range vote.Options {
+			if option.ID == id {
+				titles = append(titles, option.Title)
+			}
+		}
+	}
+
+	return titles
+}
+
+// Decrypt returns the titles, split after the given number of winners.
+func (t OptionTitles) Decrypt(winnerCount int, decrypt Decrypt) (winners, tied []string) {
+	for i, title := range t {
+		if i < winnerCount {
+			winners = append(winners, decrypt(title))
+		} else {
+			tied = append(tied, decrypt(title))
+		}
+	}
+
+	return winners, tied
+}

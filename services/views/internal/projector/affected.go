@@ -1,0 +1,124 @@
+package projector
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/item"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/tables"
+)
+
+// markAffected marks the decisions whose roles a commit may change. fold includes the commit.
+func (b *batch) markAffected(ctx context.Context, id int64, fold *aggregate.Aggregate, commit *eventv1.Commit) error {
+	switch fold.Kind {
+	case aggregate.Initiative:
+		if slices.ContainsFunc(commit.Events, changesMergedSeats) { // open votes count people, not participants
+			if err := b.markDirty(ctx, `initiative = ? AND phase = ?`, fold.ID, int(decision.Open)); err != nil {
+				return err
+			}
+		}
+		return b.writeEnrolments(ctx, fold.ID, fold.Seq, commit)
+	case aggregate.Decision:
+		b.dirty[id] = true
+		return b.noteVote(ctx, tables.InitiativeID(fold.ID), commit)
+	case aggregate.Session:
+		return b.markAffectedBySession(ctx, id, fold, commit)
+	case aggregate.Item:
+		return b.markAffectedByItem(ctx, id, fold, commit)
+	}
+
+	return nil
+}
+
+func changesMergedSeats(event *eventv1.Event) bool {
+	return event.GetSeatsMerged() != nil || event.GetSeatsSplit() != nil
+}
+
+func (b *batch) markAffectedBySession(
+	ctx context.Context, id int64, meeting *aggregate.Aggregate, commit *eventv1.Commit,
+) error {
+	if err := b.writeEnrolments(ctx, tables.InitiativeID(meeting.ID), meeting.Seq, commit); err != nil {
+		return err
+	}
+
+	switch {
+	case b.created[id]: // the decisions of a new session are in this batch, too
+		return nil
+	case slices.ContainsFunc(commit.Events, affectsRoles):
+		return b.markDirty(ctx, `session = ?`, meeting.ID)
+	default:
+		return b.markDirty(ctx, `session = ? AND kind <> ?`, meeting.ID, int32(meeting.Session.Kind))
+	}
+}
+
+// affectsRoles reports whether an event of a session can affect a role. Attendance can; announcements cannot.
+func affectsRoles(event *eventv1.Event) bool {
+	switch event.Fact.(type) {
+	case *eventv1.Event_SessionDescribed, *eventv1.Event_CurrentItemSet, *eventv1.Event_SessionPaused,
+		*eventv1.Event_SessionResumed, *eventv1.Event_MinutesApproved, *eventv1.Event_VoteBegun,
+		*eventv1.Event_SessionCalledOff, *eventv1.Event_ClarityAsked, *eventv1.Event_ClarityGiven,
+		*eventv1.Event_CircleBegun, *eventv1.Event_CircleAnswered, *eventv1.Event_TemperatureTaken,
+		*eventv1.Event_WritingBegun, *eventv1.Event_NoteWritten, *eventv1.Event_WritingEnded, *eventv1.Event_TutorCalled,
+		*eventv1.Event_DocumentAdded, *eventv1.Event_DocumentWithdrawn, *eventv1.Event_DocumentHidden,
+		*eventv1.Event_DocumentForgotten, *eventv1.Event_DatesAsked, *eventv1.Event_DatesAnswered,
+		*eventv1.Event_DatesAnswerTakenBack, *eventv1.Event_DatesAnswerMerged, *eventv1.Event_DateChosen,
+		*eventv1.Event_DatesEnded:
+		return false
+	}
+
+	return true
+}
+
+// markAffectedByItem does not let a contribution affect decisions of earlier meetings, so that the cost for
+// long-lived items stays constant.
+func (b *batch) markAffectedByItem(
+	ctx context.Context, id int64, topic *aggregate.Aggregate, commit *eventv1.Commit,
+) error {
+	markSince := func(since time.Time, sessionID string) error {
+		if sessionID == "" {
+			return nil
+		}
+		return b.markDirty(ctx, `item = ? AND (closed_at >= ? OR session = ?)`, id, unixMilli(since), sessionID)
+	}
+
+	for _, event := range commit.Events {
+		var err error
+		switch fact := event.Fact.(type) {
+		case *eventv1.Event_ContributionRecorded:
+			err = markSince(event.OccurredAt.AsTime(), fact.ContributionRecorded.Session)
+		case *eventv1.Event_ContributionsCorrected:
+			err = markSince(event.OccurredAt.AsTime(), fact.ContributionsCorrected.Session)
+		case *eventv1.Event_ContributionWorded:
+			// New words affect no role. A new kind counts from the time of the contribution.
+			contributions := topic.Item.In(fact.ContributionWorded.Session)
+			i := slices.IndexFunc(contributions, func(c item.Contribution) bool {
+				return c.Number == fact.ContributionWorded.Number && c.SortedSeq == topic.Seq
+			})
+			if i >= 0 {
+				err = markSince(contributions[i].At, contributions[i].Session)
+			}
+		case *eventv1.Event_ItemDescribed:
+			err = b.markDirty(ctx, `item = ?`, id)
+		}
+		if err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// markDirty marks the decisions that match an SQL condition for a new judgement.
+func (b *batch) markDirty(ctx context.Context, condition string, args ...any) error {
+	var id int64
+	query := tables.SQL("find affected decisions", `SELECT aggregate FROM decision WHERE `+condition, args...)
+
+	return query.Each(ctx, b.tx, []any{&id}, func() error {
+		b.dirty[id] = true
+		return nil
+	})
+}

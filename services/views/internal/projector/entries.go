@@ -1,0 +1,153 @@
+package projector
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/eventlog"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
+	"tavolo/services/views/internal/tables"
+)
+
+// Feed entries. The projector stores each commit of a decision that concerns readers outside the group, and the
+// commit that released it: the commit itself while the initiative is public, otherwise the one that made the
+// initiative public. That one releases only the latest entry of each decision closed before.
+
+const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
+
+// writeEntry stores the feed entry of a commit, or releases earlier ones. fold includes the commit.
+func (b *batch) writeEntry(ctx context.Context, id int64, fold *aggregate.Aggregate, recorded eventlog.Recorded) error {
+	publishes := func(event *eventv1.Event) bool { return event.GetPublicationSet().GetPublic() }
+
+	switch {
+	case fold.Kind == aggregate.Decision:
+		return b.writeDecisionEntry(ctx, id, fold, entryKind(recorded.Commit), int64(recorded.Seq))
+	case fold.Kind == aggregate.Initiative && slices.ContainsFunc(recorded.Commit.Events, publishes):
+		return b.releaseInitiative(ctx, id, int64(recorded.Seq))
+	}
+
+	return nil
+}
+
+func (b *batch) writeDecisionEntry(
+	ctx context.Context, id int64, vote *aggregate.Aggregate, kind feedv1.EntryKind, seq int64,
+) error {
+	if kind == noEntry {
+		return nil
+	}
+
+	var earlierEntries int
+	query := tables.SQL("count feed entries", `SELECT count(*) FROM entry WHERE decision = ?`, id)
+	if err := query.Scan(ctx, b.tx, &earlierEntries); err != nil {
+		return err
+	}
+
+	closed := vote.Decision.Phase == decision.Closed
+	if earlierEntries == 0 {
+		if !closed { // corrected or struck before the first close, so it was never published
+			return nil
+		}
+		kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
+	}
+
+	groupKey, _ := vote.InitiativeKey()
+	groupID, group, err := b.load(ctx, groupKey)
+	if err != nil {
+		return err
+	}
+
+	err = tables.SQL("store feed entry", `INSERT INTO entry (seq, decision, initiative, kind, stands, released, about)
+		VALUES (?, ?, ?, ?, ?, 0, 0)`, seq, id, groupID, int(kind), closed).Exec(ctx, b.tx)
+	if err != nil || !group.Initiative.Public {
+		return err
+	}
+
+	return b.releaseDecision(ctx, id, seq)
+}
+
+// entryKind returns the kind of feed entry that a commit makes, or noEntry.
+func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
+	for _, event := range commit.Events {
+		switch fact := event.Fact.(type) {
+		case *eventv1.Event_DecisionCorrected, *eventv1.Event_BallotCorrected:
+			return feedv1.EntryKind_ENTRY_KIND_CORRECTED // the rest of the commit is the correction
+		case *eventv1.Event_DecisionStruck:
+			return feedv1.EntryKind_ENTRY_KIND_STRUCK
+		case *eventv1.Event_VotingClosed, *eventv1.Event_LotDrawn:
+			return feedv1.EntryKind_ENTRY_KIND_RECORDED
+		// At the opening nothing is published yet; later, the new rule changes a published count.
+		case *eventv1.Event_StandingRuleApplied:
+			kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
+		case *eventv1.Event_MinutesContested:
+			kind = feedv1.EntryKind_ENTRY_KIND_CONTESTED
+		case *eventv1.Event_DisputeSettled:
+			kind = feedv1.EntryKind_ENTRY_KIND_SETTLED
+		case *eventv1.Event_ActRecorded:
+			kind = max(kind, ActEntryKind(fact.ActRecorded))
+		}
+	}
+
+	return kind
+}
+
+// ActEntryKind returns the kind of feed entry for an act. Objections have none, because they belong to a person. The
+// entry of the close covers a deferral before it.
+func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
+	switch act.Kind {
+	case eventv1.ActKind_ACT_KIND_REVERSED:
+		return feedv1.EntryKind_ENTRY_KIND_REVERSED
+	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
+		if !act.SameAsOutcome {
+			return feedv1.EntryKind_ENTRY_KIND_REVERSED
+		}
+		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
+	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE,
+		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
+		eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
+		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
+	}
+
+	return noEntry
+}
+
+// releaseInitiative releases the latest entry of each decision of an initiative that a commit makes public.
+func (b *batch) releaseInitiative(ctx context.Context, id, commitSeq int64) error {
+	const query = `SELECT DISTINCT decision FROM entry WHERE initiative = ?`
+	var column int64
+	decisionIDs, err := tables.Select(ctx, b.tx, tables.SQL("list decisions with entries", query, id), &column, &column)
+	if err != nil {
+		return err
+	}
+
+	slices.Sort(decisionIDs)
+	for _, decisionID := range decisionIDs {
+		if err := b.releaseDecision(ctx, decisionID, commitSeq); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// releaseDecision releases the latest entry of a decision unless it is already released. It does not release that a
+// decision was struck or corrected away if no earlier entry was released.
+func (b *batch) releaseDecision(ctx context.Context, id, commitSeq int64) error {
+	query := tables.SQL("read latest feed entry", `SELECT seq, stands, released,
+			(SELECT coalesce(min(about), 0) FROM entry WHERE decision = e.decision AND released > 0)
+		FROM entry e WHERE decision = ? ORDER BY seq DESC LIMIT 1`, id)
+	var seq, releasedBy, firstReleased int64
+	var closed bool
+	if err := query.Scan(ctx, b.tx, &seq, &closed, &releasedBy, &firstReleased); err != nil {
+		return err
+	}
+	if releasedBy > 0 || firstReleased == 0 && !closed {
+		return nil
+	}
+
+	const update = `UPDATE entry SET released = ?, about = ? WHERE seq = ?`
+	return tables.SQL("release feed entry", update, commitSeq, cmp.Or(firstReleased, seq), seq).Exec(ctx, b.tx)
+}

@@ -1,0 +1,180 @@
+package roles
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+	"tavolo/services/views/internal/tables"
+)
+
+// judgedDecision is a closed decision with its roles. Its texts are still sealed, and its people are pseudonyms.
+type judgedDecision struct {
+	*apiv1.DecisionRoles
+	rowID    int64
+	fullID   string
+	question decider.Words
+	titles   present.OptionTitles
+}
+
+// decisionRow is a row of the table decision with its stored roles. Times are in unix ms.
+type decisionRow struct {
+	id                          int64
+	sessionID, localID          string
+	outcome, statedOutcome      eventv1.Outcome
+	sessionKind                 eventv1.SessionKind
+	closedAt, lastEvent, dueEnd int64
+	listing                     present.StoredListing
+	roles                       []byte
+}
+
+// readDecisions returns the decisions that a request selects, in the order in which they were closed.
+func (q *Queries) readDecisions(
+	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf time.Time,
+) (decisions []*judgedDecision, err error) {
+	var where tables.Where
+	where.Add("d.phase = ?", int(decision.Closed))
+	where.Add("d.closed_at <= ?", asOf.UnixMilli())
+	where.AddIf(req.Initiative != "", "d.initiative = ?", req.Initiative)
+	if strings.Contains(req.Session, ":") {
+		where.Add("d.session = ?", req.Session)
+	} else if req.Session != "" {
+		where.Add("d.session = d.initiative || ':' || ?", req.Session)
+	}
+	where.AddIf(req.Decision != "", "d.session || ':' || d.own = ?", req.Decision)
+	where.AddIf(req.From != nil, "d.closed_at >= ?", req.From.AsTime().UnixMilli())
+	where.AddIf(req.To != nil, "d.closed_at < ?", req.To.AsTime().UnixMilli())
+	where.AddFacets(req)
+	where.AddIf(req.Kind != 0, "d.kind = ?", int32(req.Kind))
+
+	query := tables.SQL("list judged decisions", `SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,
+			d.closed_at, d.last_at, d.due_end, d.question, d.question_commit, d.titles, d.summary, j.roles
+		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate LEFT JOIN facet g ON g.key = d.initiative`+
+		where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
+	var r decisionRow
+	rows, err := tables.Select(ctx, ws.DB, query, &r, &r.id, &r.sessionID, &r.localID, &r.outcome, &r.statedOutcome,
+		&r.sessionKind, &r.closedAt, &r.lastEvent, &r.dueEnd,
+		&r.listing.Question, &r.listing.QuestionCommit, &r.listing.Titles, &r.listing.Summary, &r.roles)
+	if err != nil {
+		return nil, err
+	}
+
+	history, isWanted := ws.AsOf(asOf), wantedRoles(req)
+	for i, row := range rows {
+		d, err := row.decode(ws.ID)
+		if err != nil {
+			return nil, err
+		}
+
+		if row.lastEvent > asOf.UnixMilli() {
+			err = q.judgeAgain(ctx, ws, d, history)
+		} else if d.Roles, err = row.decodeRoles(isWanted, asOf); err == nil {
+			err = q.latePowers.complete(ctx, ws, d.fullID, d.Roles, nil)
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		rows[i].roles = nil // those of a year take much memory
+		if len(d.Roles) > 0 {
+			decisions = append(decisions, d)
+		}
+	}
+
+	return decisions, nil
+}
+
+// decode returns the decision without its roles.
+func (r decisionRow) decode(workspaceID string) (*judgedDecision, error) {
+	listing, err := r.listing.Decode()
+	initiativeID, localSessionID, _ := strings.Cut(r.sessionID, ":")
+
+	return &judgedDecision{
+		rowID: r.id, fullID: r.sessionID + ":" + r.localID, question: listing.Question, titles: listing.Titles,
+		DecisionRoles: &apiv1.DecisionRoles{
+			Workspace: workspaceID, Initiative: initiativeID, Session: localSessionID, Id: r.localID,
+			Outcome: r.outcome, StatedOutcome: r.statedOutcome, SessionKind: r.sessionKind,
+			ClosedAt: timestamppb.New(time.UnixMilli(r.closedAt)),
+			Winners:  listing.Summary.Winners, Tied: listing.Summary.Tied, Options: listing.Summary.Options,
+		},
+	}, err
+}
+
+// judgeAgain sets the outcome and the roles of a decision whose stored ones use events after the requested instant.
+func (q *Queries) judgeAgain(
+	ctx context.Context, ws *store.Workspace, d *judgedDecision, history *store.History,
+) error {
+	roleCase, err := history.Case(ctx, d.fullID)
+	if err != nil || roleCase == nil {
+		return err
+	}
+
+	vote := roleCase.Decision
+	d.Outcome, d.StatedOutcome = vote.Final(), vote.StatedOutcome
+	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
+	d.Roles = present.Judgements(role.Judge(roleCase))
+
+	return q.latePowers.complete(ctx, ws, d.fullID, d.Roles, history)
+}
+
+// wantedRoles returns which of the stored roles a request needs; nil for all. A person is found by their short id,
+// which is not stored with the roles.
+func wantedRoles(req *apiv1.ListRolesRequest) func(who string) bool {
+	switch {
+	case role.IsGroup(req.Who):
+		return func(who string) bool { return who == req.Who }
+	case req.Who == "" && req.UsersOnly:
+		return evidence.UserView
+	}
+
+	return nil
+}
+
+var (
+	rolesField = tables.FieldNumber(&apiv1.DecisionRoles{}, "roles")
+	whoField   = tables.FieldNumber(&apiv1.Judgement{}, "who")
+)
+
+// decodeRoles decodes the wanted roles, and flags them if the implementation is late at an instant. It skips the
+// others, which are most of them in a large group.
+func (r decisionRow) decodeRoles(isWanted func(who string) bool, asOf time.Time) (roles []*apiv1.Judgement, err error) {
+	isLate := r.dueEnd != 0 && r.dueEnd <= asOf.UnixMilli()
+	err = tables.EachField(r.roles, func(number protowire.Number, encoded []byte) error {
+		if number != rolesField || isWanted != nil && !isWanted(peekWho(encoded)) {
+			return nil
+		}
+
+		judgement := &apiv1.Judgement{}
+		err := proto.Unmarshal(encoded, judgement)
+		if isLate {
+			judgement.Flags = append(judgement.Flags, "not_implemented")
+		}
+		roles = append(roles, judgement)
+		return err
+	})
+
+	return roles, err
+}
+
+// peekWho returns the field who of an encoded judgement if it comes first, as it does when Go encodes it.
+func peekWho(encoded []byte) string {
+	number, kind, tagSize := protowire.ConsumeTag(encoded)
+	if tagSize < 0 || number != whoField || kind != protowire.BytesType {
+		return ""
+	}
+
+	who, _ := protowire.ConsumeBytes(encoded[tagSize:])
+	return string(who)
+}

@@ -1,0 +1,132 @@
+package roles
+
+import (
+	"context"
+	"math/big"
+
+	"tavolo/pkg/domain/role"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/views/internal/present"
+	"tavolo/services/views/internal/store"
+)
+
+// getPower returns the power that a voting rule would give before the vote.
+func getPower(ctx context.Context, reader *store.Reader, req *apiv1.PowerRequest) (*apiv1.PowerResponse, error) {
+	if req.Recorded != nil {
+		return recordedPower(ctx, reader, req.Recorded)
+	}
+
+	prospect, err := role.LookAhead(req.Rule, req.Electors)
+	if err != nil {
+		return nil, err
+	}
+
+	resp := PowerMessage(prospect)
+	if req.Once {
+		referToRepeatedPower(resp.Seats)
+	}
+
+	return resp, nil
+}
+
+// referToRepeatedPower replaces figures that an earlier seat already has by a reference to it. With two thousand
+// voters, each fraction has 1,200 digits, and most voters have the same power.
+func referToRepeatedPower(seats []*apiv1.SeatPower) {
+	type figures struct {
+		power, shapley, amongBlocs, prevent, initiate string
+		estimated                                     bool
+	}
+
+	firstNumbers := map[figures]uint32{}
+	for i, seat := range seats {
+		key := figures{seat.Power, seat.Shapley, seat.PowerAmongBlocs, seat.Prevent, seat.Initiate, seat.Estimated}
+		if number, repeated := firstNumbers[key]; repeated {
+			seats[i] = &apiv1.SeatPower{Who: seat.Who, Voters: seat.Voters, SameAs: number}
+		} else {
+			firstNumbers[key] = uint32(i + 1)
+		}
+	}
+}
+
+// recordedPower returns the power in a decision as recorded. The caller cannot change its inputs, and the response has
+// no individuals: if a rule distinguishes constituencies, the power of a single vote reveals the voter's constituency.
+func recordedPower(
+	ctx context.Context, reader *store.Reader, req *apiv1.GetDecisionRequest,
+) (*apiv1.PowerResponse, error) {
+	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{AtLeast: req.AtLeastSequence})
+	if err != nil {
+		return nil, err
+	}
+
+	vote, _, err := ws.GetDecision(ctx, req.Decision)
+	if err != nil {
+		return nil, err
+	}
+
+	electors := vote.Decision.Electors
+	if len(electors) == 0 {
+		electors = vote.Decision.Planned
+	}
+
+	prospect, err := role.LookAhead(vote.Decision.Charter.GetRule(), electors)
+	if err != nil {
+		return nil, err
+	}
+
+	resp := PowerMessage(prospect)
+	resp.Seats = nil
+	return resp, nil
+}
+
+// PowerMessage converts a prospect to its API message.
+func PowerMessage(prospect *role.Prospect) *apiv1.PowerResponse {
+	resp := &apiv1.PowerResponse{}
+
+	// Voters with the same power share the formatted fractions; with two thousand voters, each has 1,200 digits.
+	bySwings := map[*big.Int]*apiv1.SeatPower{}
+	for _, seat := range prospect.Seats {
+		if seat.AmongBlocs != nil || seat.AmongOptions {
+			resp.Seats = append(resp.Seats, seatMessage(seat))
+			continue
+		}
+
+		if bySwings[seat.Index.Swings] == nil {
+			bySwings[seat.Index.Swings] = seatMessage(seat)
+		}
+		shared := bySwings[seat.Index.Swings]
+		resp.Seats = append(resp.Seats, &apiv1.SeatPower{
+			Who: seat.Who, Voters: uint32(seat.Voters),
+			Power: shared.Power, Shapley: shared.Shapley, Prevent: shared.Prevent, Initiate: shared.Initiate,
+		})
+	}
+
+	for _, group := range prospect.Groups {
+		resp.Groups = append(resp.Groups, seatMessage(group))
+	}
+
+	for _, alternative := range prospect.Alternatives {
+		resp.Proposals = append(resp.Proposals, &apiv1.Proposal{
+			Kind: alternative.Kind, Rule: alternative.Rule, Power: present.Fraction(alternative.Users.Index.Banzhaf),
+			PowerAmongBlocs: present.Fraction(alternative.Users.AmongBlocs.Banzhaf),
+		})
+	}
+
+	return resp
+}
+
+func seatMessage(seat role.Seat) *apiv1.SeatPower {
+	message := &apiv1.SeatPower{Who: seat.Who, Voters: uint32(seat.Voters), Power: present.Fraction(seat.Index.Banzhaf)}
+	if seat.AmongOptions {
+		message.Estimated = seat.Estimated
+	} else {
+		message.Prevent, message.Initiate = present.Fraction(seat.Index.Prevent()), present.Fraction(seat.Index.Initiate())
+	}
+
+	if seat.AmongBlocs != nil {
+		message.PowerAmongBlocs = present.Fraction(seat.AmongBlocs.Banzhaf)
+	} else {
+		message.Shapley = present.Fraction(seat.Index.Shapley)
+	}
+
+	return message
+}

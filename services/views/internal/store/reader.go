@@ -1,0 +1,188 @@
+package store
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/services/views/internal/tables"
+)
+
+// Reader reads one state of knowledge: the current tables, or the record as it was known at an instant.
+type Reader struct {
+	Store *Store
+
+	knownAt time.Time
+	past    map[string]*Workspace // the workspaces that existed at knownAt; nil for the current tables
+}
+
+// Current returns the reader of the current tables.
+func (s *Store) Current() *Reader { return &Reader{Store: s} }
+
+// IsPast reports whether the reader has an earlier state of knowledge.
+func (r *Reader) IsPast() bool { return r.past != nil }
+
+// Now returns the current time, or the instant of an earlier state of knowledge.
+func (r *Reader) Now() time.Time {
+	if r.IsPast() {
+		return r.knownAt
+	}
+
+	return r.Store.Now()
+}
+
+// KnownAt returns the instant of knowledge that a response reports.
+func (r *Reader) KnownAt() *timestamppb.Timestamp { return timestamppb.New(r.Now()) }
+
+// AsOf returns the instant that a request asks for, or Now if it names none.
+func (r *Reader) AsOf(requested *timestamppb.Timestamp) time.Time {
+	if requested != nil {
+		return requested.AsTime()
+	}
+
+	return r.Now().UTC()
+}
+
+// Freshness says how far the tables must have read the log before a query reads them.
+type Freshness struct {
+	AtLeast  uint64
+	CaughtUp bool // to the end of the log, whatever AtLeast is
+}
+
+// Workspace waits until the tables of a workspace are fresh enough, and returns them.
+func (r *Reader) Workspace(ctx context.Context, id string, freshness Freshness) (*Workspace, error) {
+	if id == "" {
+		return nil, decider.Refuse("workspace/unknown", "workspace", id)
+	}
+
+	workspaces, err := r.Workspaces(ctx, id, freshness)
+	if err != nil {
+		return nil, err
+	}
+
+	return workspaces[0], nil
+}
+
+// Workspaces is Workspace for all workspaces if id is "".
+func (r *Reader) Workspaces(ctx context.Context, id string, freshness Freshness) ([]*Workspace, error) {
+	if r.IsPast() {
+		return r.pastWorkspaces(id)
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	ids := []string{id}
+	if id == "" || !r.Store.Has(id) {
+		existing, err := r.Store.followNew(ctx)
+		switch {
+		case err != nil:
+			return nil, err
+		case id == "":
+			ids = existing
+		case !slices.Contains(existing, id):
+			return nil, decider.Refuse("workspace/unknown", "workspace", id)
+		}
+	}
+
+	workspaces := make([]*Workspace, len(ids))
+	for i, id := range ids {
+		workspaces[i] = r.workspace(id, r.Store.database(id))
+		if err := workspaces[i].waitFor(ctx, freshness); err != nil {
+			return nil, err
+		}
+	}
+
+	return workspaces, nil
+}
+
+// Workspaces returns the workspaces that the store projects, by id, without waiting for them.
+func (s *Store) Workspaces() (workspaces []*Workspace) {
+	databases := s.allDatabases()
+	for _, id := range slices.Sorted(maps.Keys(databases)) {
+		workspaces = append(workspaces, s.Current().workspace(id, databases[id]))
+	}
+
+	return workspaces
+}
+
+// Workspace is the tables of one workspace, as one query reads them.
+type Workspace struct {
+	ID     string
+	Reader *Reader
+	// DB is the pool of readers, or the transaction of Begin.
+	DB tables.Querier
+
+	database *database
+	cutoff   uint64 // the last commit of an earlier state of knowledge
+}
+
+func (r *Reader) workspace(id string, d *database) *Workspace {
+	return &Workspace{ID: id, Reader: r, DB: d.db.Read(), database: d}
+}
+
+func (w *Workspace) waitFor(ctx context.Context, freshness Freshness) (err error) {
+	seq := freshness.AtLeast
+	if freshness.CaughtUp {
+		if seq, err = w.Reader.Store.log.Last(ctx, w.ID); err != nil {
+			return err
+		}
+	}
+	if err := w.database.runner.Wait(ctx, w.ID, seq); err != nil {
+		return err
+	}
+
+	// After an upgrade the tables are rebuilt, and a partial record gives wrong figures. If a long log takes beyond the
+	// deadline, the query uses what has been read, and its response reports how old its data is.
+	if w.Sequence() < w.database.lastAtStart {
+		ctx, cancel := context.WithDeadline(ctx, w.database.startDeadline)
+		defer cancel()
+		_ = w.database.runner.Wait(ctx, w.ID, w.database.lastAtStart)
+	}
+
+	return nil
+}
+
+// Sequence returns how far the tables have read the log.
+func (w *Workspace) Sequence() uint64 {
+	if w.Reader.IsPast() {
+		return w.cutoff
+	}
+
+	seq, _ := w.database.runner.Position(w.ID)
+	return seq
+}
+
+// Now is Reader.Now.
+func (w *Workspace) Now() time.Time { return w.Reader.Now() }
+
+// Current returns the current tables of the workspace. Refusals of consent apply from now on, whichever past state is
+// read.
+func (w *Workspace) Current() *Workspace {
+	s := w.Reader.Store
+	return s.Current().workspace(w.ID, s.database(w.ID))
+}
+
+// Begin returns the workspace in a transaction, in which every read sees the sequence seq. Call end before any request
+// to another service.
+func (w *Workspace) Begin(ctx context.Context) (snapshot *Workspace, seq uint64, end func(), err error) {
+	tx, err := w.database.db.Read().BeginTx(ctx, &sql.TxOptions{ReadOnly: true})
+	if err != nil {
+		return nil, 0, nil, fmt.Errorf("begin read transaction: %w", err)
+	}
+
+	end = func() { _ = tx.Rollback() }
+	if seq, err = tables.Position(ctx, tx, w.ID); err != nil && !errors.Is(err, sql.ErrNoRows) {
+		end()
+		return nil, 0, nil, err
+	}
+
+	return &Workspace{ID: w.ID, Reader: w.Reader, DB: tx, database: w.database, cutoff: w.cutoff}, seq, end, nil
+}

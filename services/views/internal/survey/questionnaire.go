@@ -1,0 +1,165 @@
+package survey
+
+import (
+	"slices"
+	"time"
+
+	"tavolo/pkg/domain/questionnaire"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+)
+
+// questionnaireView returns a questionnaire. With respondent, it lists no other recipient outside the group, because
+// each page of a respondent would otherwise decrypt a thousand names.
+func questionnaireView(
+	id string, state *questionnaire.State, respondent string, decrypt present.Decrypt, now time.Time,
+) *apiv1.QuestionnaireView {
+	view := &apiv1.QuestionnaireView{
+		Id: id, Title: decrypt(state.Title), Item: state.Item, Session: state.Session, Repeats: state.Repeats,
+		Anonymity: state.Terms.Anonymity, Respondents: state.Terms.Respondents, Breakdown: state.Terms.Breakdown,
+		EvidencedRoles: state.Terms.EvidencedRoles, Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN,
+		OpenedAt: present.Time(state.OpenedAt), ClosesAt: present.Time(state.ClosesAt),
+		CancelledBecause: decrypt(state.CancelledBecause), KeyLost: state.KeyLost, HasRows: state.Rows.Sealed != nil,
+		BoxReplacedAt: present.Time(state.BoxReplacedAt), Asked: state.Asked(), AskedBy: state.AskedBy(),
+		Answered: state.Closing.GetAnswered(), WithCode: state.Closing.GetWithCode(),
+		Recipients: recipientViews(state, respondent, decrypt), Link: decrypt(state.Link),
+	}
+	if respondent == "" { // the gateway needs all recipients to decide who may read the roles
+		view.Roles = state.Closing.GetRoles()
+	}
+	if state.Named() {
+		view.Answered = uint32(len(state.Answers))
+	}
+
+	switch {
+	case state.Over(now):
+		view.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED
+	case state.Phase == questionnaire.Cancelled:
+		view.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
+	}
+
+	for _, question := range state.Questions {
+		view.Questions = append(view.Questions, questionView(question, state, decrypt, now))
+	}
+
+	if reply := state.Reply; reply != nil {
+		view.Reply = &apiv1.ReplyView{
+			Reply: reply.Reply, Text: decrypt(state.ReplyText), Due: reply.Due, At: present.Time(state.RepliedAt),
+		}
+	}
+
+	return view
+}
+
+func recipientViews(
+	state *questionnaire.State, respondent string, decrypt present.Decrypt,
+) (views []*apiv1.RecipientView) {
+	for _, participant := range state.Participants {
+		views = append(views, &apiv1.RecipientView{Respondent: participant, HasCode: state.Codes[participant] > 0})
+	}
+
+	for i, recipient := range state.Outside {
+		if id := questionnaire.OutsideID(i); respondent == "" || respondent == id {
+			views = append(views, &apiv1.RecipientView{
+				Respondent: id, Organisation: decrypt(recipient.Organisation), Department: recipient.Department,
+				Region: recipient.Region, Residents: recipient.Residents, WithoutTerritory: recipient.WithoutTerritory,
+				HasCode: state.Codes[id] > 0, Answered: len(state.Answers[id]) > 0,
+			})
+		}
+	}
+
+	return views
+}
+
+func questionView(
+	question questionnaire.Question, state *questionnaire.State, decrypt present.Decrypt, now time.Time,
+) *apiv1.QuestionView {
+	view := &apiv1.QuestionView{
+		Code: question.Code, Kind: question.Kind, Text: decrypt(question.Text),
+		AskedIf: question.AskedIf, AnyOf: question.AnyOf, SameAs: question.SameAs,
+	}
+	for _, o := range question.Options {
+		view.Options = append(view.Options, &apiv1.OptionResult{Code: o.Code, Title: decrypt(o.Title), SameAs: o.SameAs})
+	}
+
+	switch {
+	case state.Phase == questionnaire.Cancelled:
+	case state.OfOrganisations() && !state.Over(now): // the research team reads who has answered, not what
+	case state.Named():
+		addNamedAnswers(view, state, decrypt)
+	default:
+		addReleasedResults(view, state, decrypt)
+	}
+
+	view.Themes = Themes(state.Themes[question.Code], decrypt)
+	return view
+}
+
+// addNamedAnswers adds who answered what.
+func addNamedAnswers(view *apiv1.QuestionView, state *questionnaire.State, decrypt present.Decrypt) {
+	view.Telling = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
+	for _, respondent := range state.Respondents {
+		for _, answer := range state.Answers[respondent] {
+			if answer.Question != view.Code {
+				continue
+			}
+
+			view.Answered++
+			if text := decrypt(answer.Text); text != "" {
+				view.Texts, view.Authors = append(view.Texts, text), append(view.Authors, respondent)
+			}
+			if answer.Number != nil {
+				view.Numbers, view.Authors = append(view.Numbers, *answer.Number), append(view.Authors, respondent)
+			}
+			for _, option := range view.Options {
+				if slices.Contains(answer.Options, option.Code) {
+					option.People++
+					option.ChosenBy = append(option.ChosenBy, respondent)
+				}
+			}
+		}
+	}
+
+	view.Median = questionnaire.Quantile(view.Numbers, 1, 2)
+}
+
+// addReleasedResults adds what the close released of answers without names.
+func addReleasedResults(view *apiv1.QuestionView, state *questionnaire.State, decrypt present.Decrypt) {
+	for _, result := range state.Closing.GetResults() {
+		if result.Question != view.Code {
+			continue
+		}
+
+		view.Telling, view.Answered, view.Constituencies = result.Telling, result.Answered, result.Constituencies
+		view.Median, view.LowerQuartile, view.UpperQuartile = result.Median, result.LowerQuartile, result.UpperQuartile
+		for i, sealed := range state.Texts[view.Code] {
+			if text := decrypt(sealed); text != "" {
+				view.Texts, view.TextNumbers = append(view.Texts, text), append(view.TextNumbers, uint32(i+1))
+			}
+		}
+
+		for _, option := range view.Options {
+			option.AlmostAll = option.Code == result.AlmostAll
+			for _, count := range result.Counts {
+				if count.Option == option.Code {
+					option.People, option.Bound = count.People, count.Bound
+				}
+			}
+		}
+	}
+}
+
+// Themes returns the themes of texts, or nil if none are recorded.
+func Themes(themes *questionnaire.Themes, decrypt present.Decrypt) *apiv1.ThemesView {
+	if themes == nil {
+		return nil
+	}
+
+	view := &apiv1.ThemesView{Agreement: themes.Agreement}
+	for _, theme := range themes.List {
+		view.Themes = append(view.Themes, &apiv1.ThemeView{Text: decrypt(theme.Text), Texts: theme.Texts})
+	}
+
+	return view
+}

@@ -1,0 +1,112 @@
+package tables
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"strings"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Querier is a transaction or the pool of readers.
+type Querier interface {
+	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
+	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
+}
+
+// Statement is an SQL statement with its arguments.
+type Statement struct {
+	operation, text string
+	args            []any
+}
+
+// SQL returns a statement. Its errors begin with operation, such as "list decisions".
+func SQL(operation, text string, args ...any) Statement { return Statement{operation, text, args} }
+
+func (s Statement) wrap(err error) error {
+	if err == nil {
+		return nil
+	}
+
+	return fmt.Errorf("%s: %w", s.operation, err)
+}
+
+// Exec runs a statement that returns no rows.
+func (s Statement) Exec(ctx context.Context, tx *sql.Tx) error {
+	_, err := tx.ExecContext(ctx, s.text, s.args...)
+	return s.wrap(err)
+}
+
+// Scan reads the first row into columns. Without a row, the error is sql.ErrNoRows.
+func (s Statement) Scan(ctx context.Context, db Querier, columns ...any) error {
+	return s.wrap(db.QueryRowContext(ctx, s.text, s.args...).Scan(columns...))
+}
+
+// Each scans one row after the other into columns, and calls visit after each.
+func (s Statement) Each(ctx context.Context, db Querier, columns []any, visit func() error) error {
+	rows, err := db.QueryContext(ctx, s.text, s.args...)
+	if err != nil {
+		return s.wrap(err)
+	}
+	defer func() { _ = rows.Close() }()
+
+	for rows.Next() {
+		if err := rows.Scan(columns...); err != nil {
+			return s.wrap(err)
+		}
+		if err := visit(); err != nil {
+			return s.wrap(err)
+		}
+	}
+
+	return s.wrap(rows.Err())
+}
+
+// Select scans each row into columns, which are the fields of *row, and returns a copy of *row for each.
+func Select[Row any](ctx context.Context, db Querier, s Statement, row *Row, columns ...any) (rows []Row, err error) {
+	err = s.Each(ctx, db, columns, func() error {
+		rows = append(rows, *row)
+		return nil
+	})
+
+	return rows, err
+}
+
+// Repeat returns n copies of a placeholder such as "?" or "(?, ?)", separated by commas. n must be positive.
+func Repeat(placeholder string, n int) string {
+	return placeholder + strings.Repeat(", "+placeholder, n-1)
+}
+
+// Where collects SQL conditions that must all hold.
+type Where struct {
+	conditions []string
+	Args       []any
+}
+
+// Add adds a condition with one placeholder.
+func (w *Where) Add(condition string, arg any) { w.AddIf(true, condition, arg) }
+
+// AddIf adds a condition if it applies.
+func (w *Where) AddIf(applies bool, condition string, arg any) {
+	if applies {
+		w.conditions, w.Args = append(w.conditions, condition), append(w.Args, arg)
+	}
+}
+
+// String returns the WHERE clause.
+func (w *Where) String() string { return " WHERE " + strings.Join(w.conditions, " AND ") }
+
+// Facets is a request that can select initiatives by their facets. A zero value selects all.
+type Facets interface {
+	GetScope() eventv1.Scope
+	GetArea() eventv1.Area
+	GetStage() eventv1.Stage
+}
+
+// AddFacets adds the conditions on the initiative's row of the table facet, which the query must name g.
+func (w *Where) AddFacets(req Facets) {
+	w.AddIf(req.GetScope() != 0, "g.scope = ?", int32(req.GetScope()))
+	w.AddIf(req.GetArea() != 0, "g.area = ?", int32(req.GetArea()))
+	w.AddIf(req.GetStage() != 0, "g.stage = ?", int32(req.GetStage()))
+}

@@ -1,0 +1,87 @@
+// Package tables has what the writer and the readers of a workspace's database share: the schema, SQL statements,
+// and folds of the stored commits. Names and texts are stored only sealed.
+package tables
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+
+	"tavolo/pkg/domain/role"
+	"tavolo/pkg/sqlite"
+)
+
+// Schema creates the tables of one workspace.
+//
+//go:embed schema.sql
+var Schema string
+
+// foldVersion must be increased when the same log produces other rows in the same tables. Older files are then
+// rebuilt, as after a change of the schema.
+const foldVersion = 7
+
+// ViewName is the name of the single projection that every workspace has.
+const ViewName = "record"
+
+// Path returns the file of the database with a name, which is usually the id of its workspace.
+func Path(dir, name string) string { return filepath.Join(dir, name+".db") }
+
+// Open opens a database, and creates it if it does not exist.
+func Open(dir, name string) (*sqlite.DB, error) {
+	version := "CREATE VIEW fold AS SELECT " + strconv.Itoa(foldVersion) + " AS version;\n"
+	return sqlite.Open(Path(dir, name), sqlite.Options{Schema: Schema + version})
+}
+
+// Remove removes a database and SQLite's files next to it.
+func Remove(dir, name string) error {
+	var errs error
+	for _, suffix := range []string{"", "-wal", "-shm"} {
+		if err := os.Remove(Path(dir, name) + suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			errs = errors.Join(errs, fmt.Errorf("remove tables: %w", err))
+		}
+	}
+
+	return errs
+}
+
+// Position returns the last commit that the tables contain. Before the first one, the error is sql.ErrNoRows.
+func Position(ctx context.Context, db Querier, workspace string) (seq uint64, err error) {
+	const query = `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`
+	err = SQL("read position", query, ViewName, workspace).Scan(ctx, db, &seq)
+	return seq, err
+}
+
+// GroupRole is the role of one group with its reason, as the tables ledger and tally have it.
+type GroupRole struct {
+	Role   role.Role
+	Reason role.Reason
+}
+
+// MonthNumber converts a time in unix ms to the column tally.month: the months since the year 0, in UTC.
+func MonthNumber(unixMilli int64) int64 {
+	t := time.UnixMilli(unixMilli).UTC()
+	return int64(t.Year())*12 + int64(t.Month()) - 1
+}
+
+// MonthStart returns the first moment of a month number in unix ms.
+func MonthStart(month int64) int64 {
+	return time.Date(int(month/12), time.Month(month%12+1), 1, 0, 0, 0, 0, time.UTC).UnixMilli()
+}
+
+// NewCache returns a cache that evicts the least recently used entry. It panics unless size is positive.
+func NewCache[Key comparable, Value any](size int) *lru.Cache[Key, Value] {
+	cache, err := lru.New[Key, Value](size)
+	if err != nil {
+		panic(err)
+	}
+
+	return cache
+}

@@ -1,0 +1,170 @@
+package viewstest
+
+import (
+	"cmp"
+	"fmt"
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider/decidertest"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Sample meetings in the workspace "dsm": the initiative csm, its session csm:s1 and its item csm:i1.
+
+// Short names for what most tests use.
+const (
+	D1      = "csm:s1:d1"
+	Yes     = eventv1.Choice_CHOICE_FOR
+	No      = eventv1.Choice_CHOICE_AGAINST
+	Binding = eventv1.Standing_STANDING_BINDING_VOTE
+)
+
+// Meeting is a server with a running session: two users, of whom one has left, a professional, and a person without a
+// constituency.
+func Meeting(t testing.TB, features ...Feature) *Server {
+	s := New(t, features...)
+	s.Do(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"},
+		&commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{
+			{Participant: "u1", Constituency: "user"}, {Participant: "u2", Constituency: "user"},
+			{Participant: "p1", Constituency: "professional"}, {Participant: "x1"}, {Participant: "f1", Constituency: "family"},
+		}},
+		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1", Minutes: 90},
+		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", ProposedBy: "u1", Minutes: 20},
+		&commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
+		&commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{
+			{Participant: "u1"}, {Participant: "u2"}, {Participant: "p1"}, {Participant: "x1"},
+		}},
+		&commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "u2"},
+		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
+
+	return s
+}
+
+// Electorate is a server with an open session, an item, and these electors on the roll.
+func Electorate(t testing.TB, electors []*eventv1.Elector, features ...Feature) *Server {
+	s := New(t, features...)
+	s.Do(&commandv1.FoundWorkspace{Workspace: "dsm"},
+		&commandv1.OpenInitiative{
+			Workspace: "dsm", Initiative: "csm", Scope: eventv1.Scope_SCOPE_AREA, Area: eventv1.Area_AREA_STAFF_TRAINING,
+		},
+		enrol(electors), &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
+		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"})
+
+	return s
+}
+
+func enrol(electors []*eventv1.Elector) *commandv1.EnrolParticipants {
+	command := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm"}
+	for _, e := range electors {
+		command.Enrolments = append(command.Enrolments, &commandv1.Enrolment{
+			Participant: e.Participant, Constituency: e.Constituency,
+		})
+	}
+
+	return command
+}
+
+// Assembly is a server with many people in a meeting. The vote d1 is closed, and half of them have voted in d2.
+func Assembly(t testing.TB, voters int, features ...Feature) *Server {
+	seats := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
+	var electors []*eventv1.Elector
+	var ballots []*eventv1.BallotCast
+	for i := range voters {
+		id := fmt.Sprintf("p-%08x", i*2654435761%(1<<32)) // scattered like real pseudonyms
+		seats.Seats = append(seats.Seats, &eventv1.ParticipantSeated{Participant: id})
+		electors = append(electors, Voter(id, []string{"user", "family", "professional"}[i%3]))
+		ballots = append(ballots, Ballot(id, Yes))
+	}
+
+	s := New(t, features...)
+	s.Do(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"},
+		enrol(electors), &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
+		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"},
+		&commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
+		seats, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
+	s.Decide("d1", Majority(), electors, nil)
+	s.OpenVote("csm:s1:d2", Majority(), electors...)
+	s.Do(Cast("csm:s1:d2", ballots[:voters/2]...))
+
+	return s
+}
+
+// OpenVote poses a question about the item and opens the vote.
+func (s *Server) OpenVote(id string, rule *eventv1.Rule, electors ...*eventv1.Elector) {
+	s.t.Helper()
+	s.Do(&commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1"},
+		&commandv1.WriteCharter{Workspace: "dsm", Decision: id, Charter: &eventv1.Charter{Rule: rule}},
+		&commandv1.OpenVoting{Workspace: "dsm", Decision: id, Electors: electors})
+}
+
+// Decide holds a whole vote. People without an entry in choices vote for; an unspecified choice means absent.
+func (s *Server) Decide(
+	localID string, rule *eventv1.Rule, electors []*eventv1.Elector, choices map[string]eventv1.Choice,
+) {
+	s.t.Helper()
+	var ballots []*eventv1.BallotCast
+	for _, elector := range electors {
+		if choice, listed := choices[elector.Participant]; !listed || choice != eventv1.Choice_CHOICE_UNSPECIFIED {
+			ballots = append(ballots, Ballot(elector.Participant, cmp.Or(choice, Yes)))
+		}
+	}
+
+	id := "csm:s1:" + localID
+	s.OpenVote(id, rule, electors...)
+	s.Do(Cast(id, ballots...), &commandv1.CloseVoting{Workspace: "dsm", Decision: id})
+}
+
+// Voter is a present elector with one binding vote.
+func Voter(participant, constituency string) *eventv1.Elector {
+	return &eventv1.Elector{
+		Participant: participant, Constituency: constituency, Standing: Binding, Weight: 1, Present: true,
+	}
+}
+
+// Ballot is a participant's choice.
+func Ballot(participant string, choice eventv1.Choice) *eventv1.BallotCast {
+	return &eventv1.BallotCast{Participant: participant, Choice: choice}
+}
+
+// Cast casts ballots in a decision.
+func Cast(id string, ballots ...*eventv1.BallotCast) *commandv1.CastBallots {
+	return &commandv1.CastBallots{Workspace: "dsm", Decision: id, Ballots: ballots}
+}
+
+// Majority is the majority of the votes cast.
+func Majority() *eventv1.Rule {
+	return &eventv1.Rule{
+		Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO,
+		Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}},
+	}
+}
+
+// Publish makes the initiative public, or not.
+func Publish(public bool) *commandv1.SetPublication {
+	return &commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: public}
+}
+
+// Questionnaire opens a questionnaire for the group, with names and one question, for a week.
+func (s *Server) Questionnaire(id string, kind eventv1.QuestionKind) *commandv1.OpenQuestionnaire {
+	return &commandv1.OpenQuestionnaire{
+		Workspace: "dsm", Questionnaire: id, Title: Sealed("q"), ClosesAt: timestamppb.New(s.Now.AddDate(0, 0, 7)),
+		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
+		Questions: []*commandv1.NewQuestion{{Kind: kind, Text: Sealed("q")}},
+	}
+}
+
+// Sealed is a text sealed with a key, which has up to 16 bytes.
+func Sealed(key string) *commandv1.Text {
+	sealed := &eventv1.Sealed{KeyId: []byte((key + "----------------")[:16]), Version: 1, Ciphertext: []byte("zz-words")}
+	return &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: sealed}}
+}
+
+// As is a command of an ordinary participant.
+func As(participant string, body proto.Message) *commandv1.Command {
+	return decidertest.Asked(&eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT},
+		body)
+}

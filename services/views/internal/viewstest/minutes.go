@@ -1,0 +1,78 @@
+package viewstest
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"tavolo/pkg/minutes"
+)
+
+// Sample departments, recorded from minutes files whose ids are the pseudonyms.
+
+var importTime = time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC)
+
+func importSteps(file *minutes.File) []minutes.Step {
+	pseudonyms := map[string]string{"": ""}
+	for _, participant := range file.Participants {
+		pseudonyms[participant.ID] = participant.ID
+	}
+
+	return minutes.Steps(file, &minutes.Recorded{}, pseudonyms)
+}
+
+// Import records the first session of a new workspace from a minutes file.
+func (s *Server) Import(text string) {
+	s.t.Helper()
+	file, err := minutes.Parse("test.yaml", []byte(text))
+	must(s.t, err)
+
+	ledger := newRecorder(s.t, s.Log, file.Department.ID)
+	for _, step := range importSteps(file) {
+		if _, err := ledger.record(step.Command, importTime); err != nil {
+			s.t.Fatalf("import %s: %v", step.Path, err)
+		}
+	}
+}
+
+// Minutes returns the minutes of a department with one session. Each letter of decisions is one: D users and
+// professionals decide together, C users advise, N users are only informed, X deferred, R decided together and reversed
+// on 20 March.
+func Minutes(workspace, region, sessionKind, decisions string) string {
+	text := fmt.Sprintf(`format: tavolo-minutes/1
+department: {id: %s, region: %s}
+initiative: {id: csm, scope: strategic_planning, stage: design}
+session: {id: s1, kind: %s, opened_at: 2026-03-05T16:00:00Z, closed_at: 2026-03-05T18:00:00Z}
+participants: [{id: u1, constituency: user}, {id: u2, constituency: user}, {id: p1, constituency: professional},
+  {id: p2, constituency: professional}, {id: dir, constituency: director}]
+items:
+`, workspace, region, sessionKind)
+
+	const majority, votes = "{method: majority}", "binding_vote, ballot: for"
+	const together = "{method: constituencies, constituencies: [{of: [user]}, {of: [professional]}]}"
+	kinds := map[rune]struct{ rule, users, acts string }{
+		'D': {together, votes, ""}, 'R': {together, votes, "{kind: reversed, by: dir, at: 2026-03-20T10:00:00Z}"},
+		'C': {majority, "consulted, advice: against", ""}, 'N': {majority, "informed", ""},
+		'X': {majority, votes, "{kind: deferred}"},
+	}
+
+	for i, letter := range decisions {
+		text += fmt.Sprintf(`  - id: i%[1]d
+    decision: {id: d%[1]d, charter: {rule: %[2]s}, acts: [%[3]s], electorate: [
+      {participant: u1, standing: %[4]s}, {participant: u2, standing: %[4]s},
+      {participant: p1, standing: %[5]s}, {participant: p2, standing: %[5]s}]}
+`, i, kinds[letter].rule, kinds[letter].acts, kinds[letter].users, votes)
+	}
+
+	return text
+}
+
+// Departments is a server with four departments.
+func Departments(t testing.TB, features ...Feature) *Server {
+	s := New(t, features...)
+	s.Import(Minutes("dsm-a", "Emilia-Romagna", "meeting", "DDC"))
+	s.Import(Minutes("dsm-b", "Toscana", "focus_group", "CCNX"))
+	s.Import(Minutes("dsm-c", "Emilia Romagna", "meeting", "RRRN"))
+	s.Import(Minutes("dsm-d", "Altrove", "meeting", "XD"))
+	return s
+}

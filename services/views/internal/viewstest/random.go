@@ -1,0 +1,165 @@
+package viewstest
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"pgregory.net/rapid"
+
+	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/eventlog"
+	"tavolo/pkg/minutes"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/views/internal/present"
+)
+
+var randomPeople = []minutes.Participant{
+	{ID: "u1", Constituency: "user"}, {ID: "u2", Constituency: "user"}, {ID: "p1", Constituency: "professional"},
+	{ID: "p2", Constituency: "professional"}, {ID: "p3", Constituency: "professional"},
+}
+
+// randomSession records one session of the initiative "i", which may exist already.
+type randomSession struct {
+	*recorder
+	t                 *rapid.T
+	sessionID, itemID string
+	openedAt          time.Time
+}
+
+// RecordRandom writes several random sessions to a new workspace, with recurring items and corrections.
+func RecordRandom(t *rapid.T, log *eventlog.Log, workspace string) {
+	ledger := newRecorder(t, log, workspace)
+	for i := range rapid.IntRange(1, 5).Draw(t, "sessions") {
+		file := randomMinutes(t, workspace)
+		s := randomSession{ledger, t, "i:" + file.Session.ID, "i:" + file.Items[0].ID, file.Session.OpenedAt}
+		s.importMinutes(file, i > 0)
+		s.changeLater()
+		s.decideByConsent()
+	}
+}
+
+func randomMinutes(t *rapid.T, workspace string) *minutes.File {
+	openedAt := time.Date(2026, 1, 1+rapid.IntRange(0, 300).Draw(t, "day"), 16, 0, 0, 0, time.UTC)
+	rule := &minutes.Rule{Method: "majority", Threshold: minutes.Majority, Base: "cast", Tie: "defer"}
+	vote := minutes.Decision{ID: "d", Charter: &minutes.Charter{Rule: rule}}
+	for _, person := range randomPeople {
+		vote.Electorate = append(vote.Electorate, minutes.Elector{
+			Participant: person.ID, Standing: "binding_vote", Weight: 1, Present: true,
+			Ballot: draw[minutes.Choice](t, "ballot", "for", "against", "abstain", ""),
+		})
+	}
+	if rapid.Bool().Draw(t, "reversed") {
+		vote.Acts = []minutes.Act{{Kind: "reversed", By: "p1", At: openedAt.AddDate(0, 1, 0)}}
+	}
+
+	topic := minutes.Item{
+		ID: draw(t, "item", "a", "b"), ProposedBy: draw(t, "proposer", "", "u1", "p1"), Decisions: []minutes.Decision{vote},
+	}
+	for range rapid.IntRange(0, 2).Draw(t, "contributions") {
+		advice := minutes.Contribution{By: draw(t, "by", randomPeople...).ID, Kind: "advice", Seconds: 10}
+		topic.Contributions = append(topic.Contributions, advice)
+	}
+
+	return &minutes.File{
+		Format: minutes.Format, Department: minutes.Department{ID: workspace}, Initiative: minutes.Initiative{ID: "i"},
+		Participants: randomPeople, Items: []minutes.Item{topic},
+		Session: minutes.Session{
+			ID: draw(t, "session", "s0", "s1", "s2", "s3"), OpenedAt: openedAt, ClosedAt: openedAt.Add(time.Hour),
+		},
+	}
+}
+
+func draw[T any](t *rapid.T, label string, values ...T) T {
+	return rapid.SampledFrom(values).Draw(t, label)
+}
+
+// try records commands that occurred at a time, or for the zero time at the import. Refusals have no effect.
+func (s randomSession) try(occurredAt time.Time, bodies ...proto.Message) {
+	for _, body := range bodies {
+		command := decidertest.Command(body)
+		command.Actor, command.OccurredAt = nil, present.Time(occurredAt)
+		_, _ = s.record(command, importTime)
+	}
+}
+
+// importMinutes adds a turn to speak and a break before the close. With correct, it also corrects the decision, because
+// the ledger refuses what it has already.
+func (s randomSession) importMinutes(file *minutes.File, correct bool) {
+	ws, speaker := s.workspace, draw(s.t, "speaker", randomPeople...).ID
+	turn := []proto.Message{
+		&commandv1.SetCurrentItem{Workspace: ws, Session: s.sessionID, Item: s.itemID},
+		&commandv1.RaiseHand{Workspace: ws, Item: s.itemID, Session: s.sessionID, Participant: speaker},
+		&commandv1.PauseSession{Workspace: ws, Session: s.sessionID},
+		&commandv1.GiveFloor{Workspace: ws, Item: s.itemID, Session: s.sessionID, Participant: speaker},
+		&commandv1.ReturnFloor{Workspace: ws, Item: s.itemID, Session: s.sessionID, Participant: speaker},
+	}
+
+	correction := &commandv1.CorrectDecision{Workspace: ws, Decision: s.sessionID + ":d"}
+	for _, step := range importSteps(file) {
+		switch step.Command.Of.(type) {
+		case *commandv1.Command_CloseSession:
+			for _, body := range turn {
+				s.try(s.openedAt.Add(time.Duration(rapid.IntRange(0, 90).Draw(s.t, "minute"))*time.Minute), body)
+			}
+		case *commandv1.Command_PoseDecision, *commandv1.Command_WriteCharter, *commandv1.Command_OpenVoting,
+			*commandv1.Command_CastBallots, *commandv1.Command_CloseVoting, *commandv1.Command_RecordAct:
+			correction.Steps = append(correction.Steps, step.Command)
+		}
+		_, _ = s.record(step.Command, importTime)
+	}
+
+	if correct {
+		s.try(s.openedAt, correction)
+	}
+}
+
+// changeLater may strike the decision, change the publication, and give a contribution another kind.
+func (s randomSession) changeLater() {
+	t, ws := s.t, s.workspace
+	if rapid.IntRange(0, 3).Draw(t, "struck") == 0 {
+		s.try(time.Time{}, &commandv1.StrikeDecision{Workspace: ws, Decision: s.sessionID + ":d", Reason: Sealed("r")})
+	}
+	if rapid.Bool().Draw(t, "publishes") {
+		s.try(time.Time{}, &commandv1.SetPublication{Workspace: ws, Initiative: "i", Public: rapid.Bool().Draw(t, "public")})
+	}
+
+	if topic, _ := s.load(aggregate.Key{Kind: aggregate.Item, ID: s.itemID}); len(topic.Item.Contributions) > 0 {
+		c := draw(t, "contribution", topic.Item.Contributions...)
+		s.try(s.openedAt.AddDate(0, 0, rapid.IntRange(0, 90).Draw(t, "days later")), &commandv1.WordContribution{
+			Workspace: ws, Item: s.itemID, Session: c.Session, Number: c.Number, By: c.By,
+			Kind: draw[eventv1.ContributionKind](t, "kind", 1, 4),
+		})
+	}
+}
+
+// decideByConsent records a first round, an amendment, a second round, the close, and sometimes the decision's removal.
+func (s randomSession) decideByConsent() {
+	ws, id := s.workspace, s.sessionID+":c"
+	text := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
+	cast := func() *commandv1.CastBallots {
+		return &commandv1.CastBallots{Workspace: ws, Decision: id, Ballots: []*eventv1.BallotCast{
+			Ballot("u1", draw(s.t, "choice", Yes, No)), Ballot("p1", draw(s.t, "choice", Yes, No)),
+		}}
+	}
+
+	const consents = eventv1.Standing_STANDING_CONSENT
+	s.try(s.openedAt, &commandv1.PoseDecision{Workspace: ws, Decision: id, Item: s.itemID},
+		&commandv1.WriteCharter{
+			Workspace: ws, Decision: id,
+			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}, Due: "2026-06-01"},
+			Electors: []*eventv1.Elector{{Participant: "u1", Standing: consents, Present: true}, {
+				Participant: "p1", Standing: consents, Present: true,
+			}},
+		},
+		&commandv1.BeginRound{Workspace: ws, Decision: id, Round: eventv1.Round_ROUND_REACT},
+		&commandv1.OpenVoting{Workspace: ws, Decision: id}, cast(),
+		&commandv1.AmendProposal{Workspace: ws, Decision: id, Text: text, Objector: "u1"},
+		&commandv1.BeginRound{Workspace: ws, Decision: id, Round: eventv1.Round_ROUND_CONSENT}, cast(),
+		&commandv1.CloseVoting{Workspace: ws, Decision: id})
+
+	if rapid.IntRange(0, 3).Draw(s.t, "struck") == 0 {
+		s.try(s.openedAt, &commandv1.StrikeDecision{Workspace: ws, Decision: id, Reason: text})
+	}
+}

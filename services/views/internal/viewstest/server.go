@@ -1,0 +1,238 @@
+// Package viewstest runs the store of the views on a log of its own, and records sample data there, for the tests of
+// the features. It imports no feature, so that their tests can be inside their packages.
+package viewstest
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/google/uuid"
+	"github.com/nats-io/nats.go"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/testing/protocmp"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/internal/call"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/eventlog"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/views/internal/store"
+)
+
+// Feature returns the endpoints that a test calls.
+type Feature = func(*store.Store) []bus.Endpoint
+
+// Server is a log with the store that reads it. It appends commits in place of the ledger.
+type Server struct {
+	Bus   *bus.Server
+	Log   *eventlog.Log
+	Store *store.Store
+	// Seq and Now are the sequence and the time of the last commit of Do.
+	Seq uint64
+	Now time.Time
+
+	t        testing.TB
+	features []Feature
+	handlers map[string]bus.Handler
+	recorder *recorder // of the workspace "dsm"
+}
+
+// New starts a server with the empty workspace "dsm".
+func New(t testing.TB, features ...Feature) *Server {
+	t.Helper()
+	s := &Server{t: t, features: features, Now: decidertest.Now}
+	var err error
+	s.Bus, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true})
+	must(t, err)
+	t.Cleanup(s.Bus.Shutdown)
+
+	s.Log, err = eventlog.New(s.Connect(bus.Ledger))
+	must(t, err)
+	s.recorder = newRecorder(t, s.Log, "dsm")
+	s.OpenStore(t.TempDir())
+
+	return s
+}
+
+// fataler is a *testing.T or a *rapid.T.
+type fataler interface {
+	Helper()
+	Fatal(args ...any)
+}
+
+func must(t fataler, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Connect connects as a service until the end of the test.
+func (s *Server) Connect(service string) *nats.Conn {
+	conn, err := s.Bus.Connect(service)
+	must(s.t, err)
+	s.t.Cleanup(conn.Close)
+	return conn
+}
+
+// Options returns the options of views that keep their tables in dir.
+func (s *Server) Options(dir string) store.Options {
+	conn := s.Connect(bus.Views)
+	return store.Options{Conn: conn, Reader: conn, Dir: dir, Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)}
+}
+
+// OpenStore opens a store in dir, which answers from now on.
+func (s *Server) OpenStore(dir string) {
+	s.t.Helper()
+	opened, err := store.Open(s.t.Context(), s.Options(dir))
+	must(s.t, err)
+	s.t.Cleanup(func() { must(s.t, opened.Close()) })
+	opened.Activate(s.t.Context())
+
+	s.Store, s.handlers = opened, map[string]bus.Handler{}
+	for _, feature := range s.features {
+		for _, endpoint := range feature(opened) {
+			s.handlers[endpoint.Method.Subject] = endpoint.Handler
+		}
+	}
+}
+
+// UseRecordTime makes queries take Now for the current time.
+func (s *Server) UseRecordTime() { s.Store.Now = func() time.Time { return s.Now } }
+
+// CatchUp returns the tables of a workspace, once those of all workspaces have read their logs.
+func (s *Server) CatchUp(id string) *store.Workspace {
+	s.t.Helper()
+	workspaces, err := s.Store.Current().Workspaces(s.t.Context(), "", store.Freshness{CaughtUp: true})
+	must(s.t, err)
+	return workspaces[slices.IndexFunc(workspaces, func(ws *store.Workspace) bool { return ws.ID == id })]
+}
+
+// ServePeople starts a people service that decrypts every sealed text to the same one.
+func (s *Server) ServePeople(text string) {
+	s.t.Helper()
+	open := func(_ context.Context, req *peoplev1.OpenRequest) (*peoplev1.OpenResponse, error) {
+		return &peoplev1.OpenResponse{Words: slices.Repeat([]*peoplev1.OpenedWords{{Text: text}}, len(req.Words))}, nil
+	}
+
+	stop, err := bus.ServeEndpoints(s.Connect(bus.People), bus.People, "0.0.1", bus.Handle(peoplecall.Open, open))
+	must(s.t, err)
+	s.t.Cleanup(stop)
+}
+
+// Send passes a request to the handler of a method.
+func (s *Server) Send(method call.Description, req proto.Message) (proto.Message, error) {
+	data, err := proto.Marshal(req)
+	if err == nil {
+		data, err = s.handlers[method.Subject](s.t.Context(), data)
+	}
+
+	resp := method.Response.New().Interface()
+	return resp, errors.Join(err, proto.Unmarshal(data, resp))
+}
+
+// Call returns the response to a request, which must succeed.
+func Call[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], req Req) Resp {
+	s.t.Helper()
+	resp, err := s.Send(method.Description, req)
+	if err != nil {
+		s.t.Fatalf("%s(%v): %v", method.Subject, req, err)
+	}
+
+	return resp.(Resp)
+}
+
+// Refused checks that a request is refused with a code.
+func Refused[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], req Req, code string) {
+	s.t.Helper()
+	if _, err := s.Send(method.Description, req); decider.CodeOf(err) != code {
+		s.t.Errorf("%s(%v): got error %v, want %s", method.Subject, req, err, code)
+	}
+}
+
+// Equal checks that a value, which what describes, is the wanted one.
+func Equal[T any](t testing.TB, what string, got, want T) {
+	t.Helper()
+	if diff := cmp.Diff(want, got, protocmp.Transform(), cmpopts.EquateEmpty()); diff != "" {
+		t.Errorf("%s (-want +got):\n%s", what, diff)
+	}
+}
+
+// Session returns the session csm:s1. The server needs the feature meeting.
+func (s *Server) Session() *apiv1.SessionView {
+	s.t.Helper()
+	return Call(s, query.GetSession, &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: s.Seq})
+}
+
+// Do decides commands, or their bodies, in the workspace "dsm" and appends their events, one minute apart.
+func (s *Server) Do(bodies ...proto.Message) {
+	s.t.Helper()
+	for _, body := range bodies {
+		s.Now = s.Now.Add(time.Minute)
+		command, isCommand := body.(*commandv1.Command)
+		if !isCommand {
+			command = decidertest.Command(body)
+		}
+
+		var err error
+		if s.Seq, err = s.recorder.record(command, s.Now); err != nil || s.Seq == 0 {
+			s.t.Fatalf("command %v: got error %v and no events, want events", command, err)
+		}
+	}
+}
+
+// recorder is the ledger of one workspace.
+type recorder struct {
+	t         fataler
+	log       *eventlog.Log
+	workspace string
+	folds     map[aggregate.Key]*aggregate.Aggregate
+}
+
+func newRecorder(t fataler, log *eventlog.Log, workspace string) *recorder {
+	must(t, log.Create(context.Background(), workspace))
+	return &recorder{t, log, workspace, map[aggregate.Key]*aggregate.Aggregate{}}
+}
+
+func (r *recorder) load(key aggregate.Key) (*aggregate.Aggregate, error) {
+	if r.folds[key] == nil {
+		r.folds[key] = aggregate.New(key)
+	}
+
+	return r.folds[key], nil
+}
+
+// record returns the sequence of a command's commit, or 0 if it has no events or is refused.
+func (r *recorder) record(command *commandv1.Command, now time.Time) (seq uint64, refusal error) {
+	_, key, err := aggregate.Of(command)
+	must(r.t, err)
+
+	fold, _ := r.load(key)
+	events, refusal := aggregate.Decide(fold, command, r.load, now)
+	if refusal != nil || len(events) == 0 {
+		return 0, refusal
+	}
+
+	commit := &eventv1.Commit{
+		Id: uuid.Must(uuid.NewV7()).String(), Aggregate: string(key.Kind), AggregateId: key.ID, Version: fold.Version + 1,
+		Actor: command.Actor, RecordedAt: timestamppb.New(now), Schema: 1, Events: events,
+	}
+	seq, err = r.log.Append(context.Background(), r.workspace, commit, fold.Seq)
+	must(r.t, errors.Join(err, fold.Apply(seq, commit)))
+
+	return seq, nil
+}
