@@ -18,11 +18,10 @@ func Copy(ctx context.Context, from, to string) error {
 		return fmt.Errorf("sqlite: copy: %w", err)
 	}
 
-	f, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
+	file, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
 	if err == nil {
-		err = f.Close()
+		err = file.Close()
 	}
-
 	if err != nil {
 		return fmt.Errorf("sqlite: copy: %w", err)
 	}

@@ -25,16 +25,17 @@ func (db *DB) Dump(w io.Writer) error {
 	}
 	defer tx.Rollback()
 
-	out := bufio.NewWriter(w)
-	tables, err := texts(tx, `SELECT name FROM pragma_table_list
-		WHERE schema = 'main' AND type IN ('table', 'virtual') AND name NOT LIKE 'sqlite\_%' ESCAPE '\' ORDER BY name COLLATE BINARY`)
+	tables, err := queryTexts(tx, `SELECT name FROM pragma_table_list
+		WHERE schema = 'main' AND type IN ('table', 'virtual') AND name NOT LIKE 'sqlite\_%' ESCAPE '\'
+		ORDER BY name COLLATE BINARY`)
 	if err != nil {
-		return fmt.Errorf("sqlite: dump: %w", err)
+		return fmt.Errorf("sqlite: dump: list tables: %w", err)
 	}
 
-	for _, t := range tables {
-		if err := dumpTable(tx, out, t); err != nil {
-			return fmt.Errorf("sqlite: dump %s: %w", t, err)
+	out := bufio.NewWriter(w)
+	for _, table := range tables {
+		if err := dumpTable(tx, out, table); err != nil {
+			return fmt.Errorf("sqlite: dump %s: %w", table, err)
 		}
 	}
 
@@ -42,17 +43,18 @@ func (db *DB) Dump(w io.Writer) error {
 }
 
 func dumpTable(tx *sql.Tx, out *bufio.Writer, table string) error {
-	columns, err := texts(tx, `SELECT name FROM pragma_table_info(?) ORDER BY cid`, table)
+	columns, err := queryTexts(tx, `SELECT name FROM pragma_table_info(?) ORDER BY cid`, table)
 	if err != nil {
 		return err
 	}
 
-	order, err := texts(tx, `SELECT name FROM pragma_table_info(?) ORDER BY pk = 0, pk, cid`, table)
+	order, err := queryTexts(tx, `SELECT name FROM pragma_table_info(?) ORDER BY pk = 0, pk, cid`, table)
 	if err != nil {
 		return err
 	}
 
 	fmt.Fprintf(out, "%s(%s)\n", table, strings.Join(columns, ", "))
+
 	selected := make([]string, len(columns))
 	for i := range columns {
 		// The plus sign hides the declared type; otherwise the driver would convert 1 into true or a date.
@@ -60,19 +62,20 @@ func dumpTable(tx *sql.Tx, out *bufio.Writer, table string) error {
 		order[i] = quoteName(order[i]) + " COLLATE BINARY"
 	}
 
-	rows, err := tx.Query("SELECT " + strings.Join(selected, ", ") + " FROM " + quoteName(table) + " ORDER BY " + strings.Join(order, ", "))
+	rows, err := tx.Query(fmt.Sprintf("SELECT %s FROM %s ORDER BY %s",
+		strings.Join(selected, ", "), quoteName(table), strings.Join(order, ", ")))
 	if err != nil {
 		return err
 	}
 	defer rows.Close()
 
-	values, into := make([]any, len(columns)), make([]any, len(columns))
+	values, pointers := make([]any, len(columns)), make([]any, len(columns))
 	for i := range values {
-		into[i] = &values[i]
+		pointers[i] = &values[i]
 	}
 
 	for rows.Next() {
-		if err := rows.Scan(into...); err != nil {
+		if err := rows.Scan(pointers...); err != nil {
 			return err
 		}
 		for i, v := range values {
@@ -95,11 +98,11 @@ func valueText(v any) string {
 	case int64:
 		return strconv.FormatInt(v, 10)
 	case float64:
-		s := strconv.FormatFloat(v, 'g', -1, 64)
-		if !strings.ContainsAny(s, ".eIN") {
-			s += ".0"
+		text := strconv.FormatFloat(v, 'g', -1, 64)
+		if !strings.ContainsAny(text, ".eIN") { // no point, exponent, Inf or NaN
+			text += ".0"
 		}
-		return s
+		return text
 	case string:
 		return strconv.Quote(v)
 	case []byte:
@@ -112,22 +115,22 @@ func valueText(v any) string {
 // quoteName quotes any name as an identifier.
 func quoteName(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
-// texts returns the values of a query with a single text column.
-func texts(tx *sql.Tx, query string, args ...any) ([]string, error) {
+// queryTexts returns the values of a query with a single text column.
+func queryTexts(tx *sql.Tx, query string, args ...any) ([]string, error) {
 	rows, err := tx.Query(query, args...)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
 
-	var list []string
+	var values []string
 	for rows.Next() {
-		var s string
-		if err := rows.Scan(&s); err != nil {
+		var text string
+		if err := rows.Scan(&text); err != nil {
 			return nil, err
 		}
-		list = append(list, s)
+		values = append(values, text)
 	}
 
-	return list, rows.Err()
+	return values, rows.Err()
 }

@@ -77,7 +77,7 @@ func TestDump_DependsOnlyOnContent(t *testing.T) {
 
 		shuffled := rapid.Permutation(rows).Draw(t, "shuffled")
 
-		made := func(rows [][2]string, passing bool) string {
+		dumpRows := func(rows [][2]string, withDeletedRows bool) string {
 			n++
 			db, err := sqlite.Open(filepath.Join(folder, fmt.Sprint(n, ".db")), sqlite.Options{Schema: `CREATE TABLE x (k TEXT COLLATE NOCASE, v TEXT)`})
 			if err != nil {
@@ -86,13 +86,13 @@ func TestDump_DependsOnlyOnContent(t *testing.T) {
 			defer db.Close()
 
 			err = db.Write(t.Context(), func(tx *sql.Tx) error {
-				for _, r := range rows {
-					if passing {
+				for _, row := range rows {
+					if withDeletedRows {
 						if _, err := tx.Exec(`INSERT INTO x VALUES ('passing', 'passing')`); err != nil {
 							return err
 						}
 					}
-					if _, err := tx.Exec(`INSERT INTO x VALUES (?, ?)`, r[0], r[1]); err != nil {
+					if _, err := tx.Exec(`INSERT INTO x VALUES (?, ?)`, row[0], row[1]); err != nil {
 						return err
 					}
 				}
@@ -107,26 +107,26 @@ func TestDump_DependsOnlyOnContent(t *testing.T) {
 			return dump(t, db)
 		}
 
-		one, other := made(rows, false), made(shuffled, true)
-		if one != other {
-			t.Fatalf("two dumps of the same content:\n%s\n%s", one, other)
+		plain, disturbed := dumpRows(rows, false), dumpRows(shuffled, true)
+		if plain != disturbed {
+			t.Fatalf("dump of shuffled rows: got\n%[2]s\nwant\n%[1]s", plain, disturbed)
 		}
-		if got := strings.Count(one, "\n") - 1; got != len(rows) {
-			t.Fatalf("%d lines for %d rows", got, len(rows))
+		if got := strings.Count(plain, "\n") - 1; got != len(rows) {
+			t.Fatalf("got %d lines of rows, want %d", got, len(rows))
 		}
 	})
 }
 
 func TestDump_DistinguishesValues(t *testing.T) {
 	t.Parallel()
-	seen := map[string]any{}
+	valuesByDump := map[string]any{}
 	for i, v := range []any{nil, 0, 1, 1.5, "", "1", "1.5", []byte(""), []byte("1"), "NULL", "a\\tb", "a\tb", "a\x00b", "a\x00c"} {
 		db := open(t, filepath.Join(t.TempDir(), "x.db"), sqlite.Options{Schema: `CREATE TABLE x (v)`})
 		exec(t, db, `INSERT INTO x VALUES (?)`, v)
-		d := dump(t, db)
-		if other, ok := seen[d]; ok {
-			t.Errorf("value %d (%#v) has the dump of %#v", i, v, other)
+		text := dump(t, db)
+		if earlier, ok := valuesByDump[text]; ok {
+			t.Errorf("value %d (%#v): got the dump of %#v, want another", i, v, earlier)
 		}
-		seen[d] = v
+		valuesByDump[text] = v
 	}
 }

@@ -17,6 +17,6 @@ const erasingBegun = C.ERASING_BEGUN
 // registerErasing registers the file layer with SQLite.
 var registerErasing = sync.OnceFunc(func() {
 	if code := C.tavolo_register_erasing(); code != 0 {
-		panic("sqlite: the file layer that erases cannot be registered") // happens only when memory is exhausted
+		panic("sqlite: failed to register the erasing file layer") // happens only when memory is exhausted
 	}
 })

@@ -25,7 +25,7 @@ import (
 
 // The tests start their own binary as a child process, with a program name and a folder as arguments.
 var programs = map[string]func(dir string) error{
-	"destroy": destroyKeys, "write": writeWithoutEnd, "empty": emptyWithoutEnd,
+	"destroy": destroyKeys, "write": writeForever, "empty": emptyForever,
 }
 
 func TestMain(m *testing.M) {
@@ -45,18 +45,18 @@ func TestMain(m *testing.M) {
 }
 
 const (
-	keysMade = 1900
+	totalKeys = 1900
 	// rounds is how many times the test destroys keys. One key in eight is never destroyed.
 	rounds = 7
 )
 
-// roundOf returns the round in which a key is destroyed; rounds or more means never.
-func roundOf(n int) int { return n % (rounds + 1) }
+// destructionRound returns the round in which a key is destroyed; rounds or more means never.
+func destructionRound(n int) int { return n % (rounds + 1) }
 
 // keyMark starts every key and is followed by its number, so that the test can find keys anywhere on the disk.
 var keyMark = []byte("\x8b\x02wrapped key\x9d\xf1\x00")
 
-func keyOf(n int) []byte {
+func newKey(n int) []byte {
 	key := binary.BigEndian.AppendUint32(bytes.Clone(keyMark), uint32(n))
 	return append(key, rand.Text()...)
 }
@@ -74,10 +74,10 @@ func destroyKeys(dir string) error {
 		return err
 	}
 
-	for from := 0; from < keysMade; from += 50 {
+	for from := 0; from < totalKeys; from += 50 {
 		err := db.Write(ctx, func(tx *sql.Tx) (err error) {
 			for n := from; n < from+50; n++ {
-				_, insertErr := tx.Exec(`INSERT INTO key VALUES (?, ?)`, n, keyOf(n))
+				_, insertErr := tx.Exec(`INSERT INTO key VALUES (?, ?)`, n, newKey(n))
 				err = errors.Join(err, insertErr)
 			}
 			return err
@@ -87,27 +87,27 @@ func destroyKeys(dir string) error {
 		}
 	}
 
-	paused := bufio.NewScanner(os.Stdin)
+	parent := bufio.NewScanner(os.Stdin)
 	pause := func(done ...any) {
 		fmt.Println(done...)
-		paused.Scan() // until the test has noted the moment
+		parent.Scan() // until the test has noted the moment
 	}
 
 	pause("made")
 	for round := range rounds {
-		do, after := `UPDATE key SET wrapped = NULL WHERE n % ? = ?`, db.EmptyLog
+		statement, cleanUp := `UPDATE key SET wrapped = NULL WHERE n % ? = ?`, db.EmptyLog
 		if round%3 == 2 {
-			do, after = `DELETE FROM key WHERE n % ? <= ?`, db.Rewrite // the file shrinks
+			statement, cleanUp = `DELETE FROM key WHERE n % ? <= ?`, db.Rewrite // the file shrinks
 		}
 
-		err := db.Write(ctx, func(tx *sql.Tx) error { _, err := tx.Exec(do, rounds+1, round); return err })
+		err := db.Write(ctx, func(tx *sql.Tx) error { _, err := tx.Exec(statement, rounds+1, round); return err })
 		if err == nil && round == 4 { // this round only closes and reopens the store
 			err = db.Close()
 			if err == nil {
 				db, err = sqlite.Open(path, keyTable)
 			}
 		} else if err == nil {
-			err = after(ctx)
+			err = cleanUp(ctx)
 		}
 
 		if err != nil {
@@ -120,26 +120,26 @@ func destroyKeys(dir string) error {
 	return db.Close()
 }
 
-// keysIn adds the numbers of all keys in data to found.
-func keysIn(data []byte, found map[int]bool) {
+// findKeys adds the numbers of all keys in data to found.
+func findKeys(data []byte, found map[int]bool) {
 	for {
-		at := bytes.Index(data, keyMark)
-		if at < 0 || at+len(keyMark)+4 > len(data) {
+		offset := bytes.Index(data, keyMark)
+		if offset < 0 || offset+len(keyMark)+4 > len(data) {
 			return
 		}
-		data = data[at+len(keyMark):]
+		data = data[offset+len(keyMark):]
 		found[int(binary.BigEndian.Uint32(data))] = true
 	}
 }
 
-func filesIn(t *testing.T, dir string, each func(data []byte)) {
+func readEachFile(t *testing.T, dir string, visit func(data []byte)) {
 	t.Helper()
-	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
+	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
 			return err
 		}
 		data, err := os.ReadFile(path)
-		each(data)
+		visit(data)
 		return err
 	})
 	if err != nil {
@@ -164,11 +164,10 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	d, err := faults.Run(cmd, dir)
+	disk, err := faults.Run(cmd, dir)
 	if errors.Is(err, faults.ErrNowhere) {
 		t.Skipf("no disk can be watched here, which takes Linux 5.19 on amd64 and seccomp: %v", err)
 	}
-
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -178,93 +177,93 @@ func TestSecureDelete_LeavesNoKeyOnTheDisk(t *testing.T) {
 		if strings.HasPrefix(lines.Text(), "failed") {
 			t.Fatal(lines.Text())
 		}
-		moments = append(moments, d.Now())
+		moments = append(moments, disk.Now())
 		if _, err := fmt.Fprintln(in, "go on"); err != nil {
 			t.Fatal(err)
 		}
 	}
 
 	if err := cmd.Wait(); err != nil || len(moments) != rounds+1 {
-		t.Fatalf("%d moments, %v", len(moments), err)
+		t.Fatalf("child process: got %d pauses and error %v, want one more than the rounds and no error", len(moments), err)
 	}
 
-	moments = append(moments, d.Now())
+	moments = append(moments, disk.Now())
 
-	for i, at := range moments {
+	for i, moment := range moments {
 		found := map[int]bool{}
-		for _, data := range d.Freed(at) {
-			keysIn(data, found)
+		for _, data := range disk.Freed(moment) {
+			findKeys(data, found)
 		}
 
 		for _, keep := range []faults.Keep{faults.Nothing, faults.All} {
-			left := t.TempDir()
-			if err := d.Leave(faults.Cut{At: at, Keep: keep}, left, nil); err != nil {
+			image := t.TempDir()
+			if err := disk.Leave(faults.Cut{At: moment, Keep: keep}, image, nil); err != nil {
 				t.Fatal(err)
 			}
-			filesIn(t, left, func(data []byte) { keysIn(data, found) })
+			readEachFile(t, image, func(data []byte) { findKeys(data, found) })
 		}
 
-		there := 0
-		for n := range keysMade {
-			if destroyed := roundOf(n) < min(i, rounds); destroyed && found[n] {
-				there++
+		remaining := 0
+		for n := range totalKeys {
+			if destroyed := destructionRound(n) < min(i, rounds); destroyed && found[n] {
+				remaining++
 			} else if !destroyed && !found[n] {
-				t.Fatalf("after %d rounds key %d is not found: the test sees too little", i, n)
+				t.Fatalf("after %d rounds: key %d is not on the disk, want it there", i, n)
 			}
 		}
 
-		if there > 0 {
-			t.Errorf("after %d rounds %d destroyed keys are still on the disk", i, there)
+		if remaining > 0 {
+			t.Errorf("after %d rounds: got %d destroyed keys on the disk, want none", i, remaining)
 		}
 	}
 
-	draw := mathrand.New(mathrand.NewPCG(5, 21))
+	random := mathrand.New(mathrand.NewPCG(5, 21))
 	// SQLite writes -shm through a memory map and recreates it after a power cut.
 	shm := func(path string) bool { return strings.HasSuffix(path, "-shm") }
 	for i := range 90 {
-		at := moments[0] + draw.IntN(moments[rounds]-moments[0])
-		cut := faults.Cut{At: at, Keep: faults.Keep(i % 3), Seed: uint64(i)}
-		over := 0 // finished rounds
-		for over < rounds && moments[over+1] <= cut.At {
-			over++
+		moment := moments[0] + random.IntN(moments[rounds]-moments[0])
+		cut := faults.Cut{At: moment, Keep: faults.Keep(i % 3), Seed: uint64(i)}
+		finishedRounds := 0 // finished rounds
+		for finishedRounds < rounds && moments[finishedRounds+1] <= cut.At {
+			finishedRounds++
 		}
 
-		left := t.TempDir()
-		if err := d.Leave(cut, left, shm); err != nil {
+		image := t.TempDir()
+		if err := disk.Leave(cut, image, shm); err != nil {
 			t.Fatal(err)
 		}
 
-		db, err := sqlite.Open(filepath.Join(left, "x.db"), keyTable)
+		db, err := sqlite.Open(filepath.Join(image, "x.db"), keyTable)
 		if err != nil {
 			t.Fatalf("%v: %v", cut, err)
 		}
 
-		here := map[int]bool{}
+		stored := map[int]bool{}
 		rows, err := db.Read().Query(`SELECT n FROM key WHERE wrapped IS NOT NULL`)
 		for err == nil && rows.Next() {
 			var n int
 			err = rows.Scan(&n)
-			here[n] = true
+			stored[n] = true
 		}
 
 		if err = errors.Join(err, rows.Err(), rows.Close(), db.Close()); err != nil {
 			t.Fatalf("%v: %v", cut, err)
 		}
 
-		for n := range keysMade {
-			if round := roundOf(n); round < over && here[n] || round > over && !here[n] {
-				t.Fatalf("%v, in round %d: key %d of round %d is there: %v", cut, over, n, round, here[n])
+		for n := range totalKeys {
+			if round := destructionRound(n); round < finishedRounds && stored[n] || round > finishedRounds && !stored[n] {
+				t.Fatalf("%v, in round %d: key %d of round %d: got stored = %v, want the opposite", cut, finishedRounds, n, round, stored[n])
 			}
 		}
 	}
 }
 
-// writeWithoutEnd and emptyWithoutEnd run in processes that share a store until the test kills them.
-func writeWithoutEnd(dir string) error {
-	return withoutEnd(dir, func(db *sqlite.DB) error {
+// writeForever and emptyWithoutEnd run in processes that share a store until the test kills them.
+func writeForever(dir string) error {
+	return repeatForever(dir, func(db *sqlite.DB) error {
 		var n int64
 		err := db.Write(context.Background(), func(tx *sql.Tx) error {
-			r, err := tx.Exec(`INSERT INTO key (wrapped) VALUES (?)`, keyOf(0))
+			r, err := tx.Exec(`INSERT INTO key (wrapped) VALUES (?)`, newKey(0))
 			if err == nil {
 				n, err = r.LastInsertId()
 			}
@@ -278,8 +277,8 @@ func writeWithoutEnd(dir string) error {
 	})
 }
 
-func emptyWithoutEnd(dir string) error {
-	return withoutEnd(dir, func(db *sqlite.DB) error {
+func emptyForever(dir string) error {
+	return repeatForever(dir, func(db *sqlite.DB) error {
 		err := db.EmptyLog(context.Background())
 		if err == nil {
 			err = db.Rewrite(context.Background())
@@ -291,13 +290,13 @@ func emptyWithoutEnd(dir string) error {
 	})
 }
 
-// withoutEnd opens the store again and again, so that logs are deleted too. On a busy machine a process may time
+// repeatForever opens the store again and again, so that logs are deleted too. On a busy machine a process may time
 // out waiting for another one; it then retries.
-func withoutEnd(dir string, do func(*sqlite.DB) error) error {
+func repeatForever(dir string, step func(*sqlite.DB) error) error {
 	for {
 		db, err := sqlite.Open(filepath.Join(dir, "x.db"), keyTable)
 		for i := 0; err == nil && i < 4; i++ {
-			err = do(db)
+			err = step(db)
 		}
 		if db != nil {
 			err = errors.Join(err, db.Close())
@@ -313,62 +312,61 @@ type processGroup struct {
 	t       *testing.T
 	mu      sync.Mutex // guards the fields below
 	changed *sync.Cond
-	lines   map[string]int // lines printed since the last call of until, by program
+	lines   map[string]int // lines printed since the last call of waitFor, by program
 	rows    []int          // rows that a process reported as written
-	failed  string
+	failure string
 }
 
 // start starts a process. kill returns after all of its output has been recorded.
-func (c *processGroup) start(program, dir string) (kill func()) {
+func (group *processGroup) start(program, dir string) (kill func()) {
 	cmd := osexec.Command(os.Args[0], program, dir)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
 	}
-
 	if err != nil {
-		c.t.Fatal(err)
+		group.t.Fatal(err)
 	}
 
-	noted := make(chan struct{})
+	drained := make(chan struct{})
 	go func() {
-		defer close(noted)
+		defer close(drained)
 
 		for lines := bufio.NewScanner(out); lines.Scan(); {
-			c.mu.Lock()
-			c.lines[program]++
+			group.mu.Lock()
+			group.lines[program]++
 			if row, err := strconv.Atoi(lines.Text()); err == nil {
-				c.rows = append(c.rows, row)
+				group.rows = append(group.rows, row)
 			} else if lines.Text() != "emptied" {
-				c.failed = lines.Text()
+				group.failure = lines.Text()
 			}
-			c.changed.Broadcast()
-			c.mu.Unlock()
+			group.changed.Broadcast()
+			group.mu.Unlock()
 		}
 	}()
 
 	kill = sync.OnceFunc(func() {
 		_ = cmd.Process.Kill()
-		<-noted
+		<-drained
 		_ = cmd.Wait()
 	})
-	c.t.Cleanup(kill)
+	group.t.Cleanup(kill)
 
 	return kill
 }
 
-// until waits until the processes have reported the given numbers of written rows and emptied logs.
-func (c *processGroup) until(rows, emptied int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+// waitFor waits until the processes have reported the given numbers of written rows and emptied logs.
+func (group *processGroup) waitFor(rows, emptied int) {
+	group.mu.Lock()
+	defer group.mu.Unlock()
 
-	clear(c.lines)
-	for c.failed == "" && (c.lines["write"] < rows || c.lines["empty"] < emptied) {
-		c.changed.Wait()
+	clear(group.lines)
+	for group.failure == "" && (group.lines["write"] < rows || group.lines["empty"] < emptied) {
+		group.changed.Wait()
 	}
 
-	if c.failed != "" {
-		c.t.Fatal(c.failed)
+	if group.failure != "" {
+		group.t.Fatal(group.failure)
 	}
 }
 
@@ -377,19 +375,19 @@ func (c *processGroup) until(rows, emptied int) {
 func TestSecureDelete_LosesNothingWhenProcessesAreKilled(t *testing.T) {
 	t.Parallel()
 
-	c, dir := &processGroup{t: t, lines: map[string]int{}}, t.TempDir()
-	c.changed = sync.NewCond(&c.mu)
+	group, dir := &processGroup{t: t, lines: map[string]int{}}, t.TempDir()
+	group.changed = sync.NewCond(&group.mu)
 	programs := []string{"write", "empty", "write", "empty"}
 	kill := make([]func(), len(programs))
 
 	for i, p := range programs {
-		kill[i] = c.start(p, dir)
+		kill[i] = group.start(p, dir)
 	}
 
 	for i := range 12 {
-		c.until(1+i%5, i%2)
+		group.waitFor(1+i%5, i%2)
 		kill[i%len(kill)]()
-		kill[i%len(kill)] = c.start(programs[i%len(kill)], dir)
+		kill[i%len(kill)] = group.start(programs[i%len(kill)], dir)
 	}
 
 	for _, k := range kill {
@@ -397,13 +395,11 @@ func TestSecureDelete_LosesNothingWhenProcessesAreKilled(t *testing.T) {
 	}
 
 	db := open(t, filepath.Join(dir, "x.db"), keyTable)
-	if len(c.rows) < 20 {
-		t.Errorf("only %d rows were written", len(c.rows))
+	if len(group.rows) < 20 {
+		t.Errorf("got %d written rows, want at least 20", len(group.rows))
 	}
 
-	for _, row := range c.rows {
-		if count(t, db, fmt.Sprint(`SELECT count(*) FROM key WHERE n = `, row)) != 1 {
-			t.Errorf("row %d was written and is lost", row)
-		}
+	for _, row := range group.rows {
+		checkNumber(t, db, fmt.Sprint(`SELECT count(*) FROM key WHERE n = `, row), "after the kills", 1)
 	}
 }

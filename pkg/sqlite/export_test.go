@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// RestAfter shortens the delay before the write-ahead log is moved, until the test ends.
-func RestAfter(t *testing.T, d time.Duration) {
+// SetCheckpointDelay shortens the delay before the write-ahead log is moved, until the test ends.
+func SetCheckpointDelay(t *testing.T, delay time.Duration) {
 	before := checkpointDelay
-	checkpointDelay = d
+	checkpointDelay = delay
 	t.Cleanup(func() { checkpointDelay = before })
 }

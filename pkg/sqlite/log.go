@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -19,14 +20,14 @@ import (
 //
 // A flipped bit in the very last transaction cannot be distinguished from an interrupted write.
 
-// Format of the file (sqlite.org/fileformat2.html#the_write_ahead_log): a header of 32 bytes, then pages, each
-// with a header of 24 bytes.
+// Format of the file (sqlite.org/fileformat2.html#the_write_ahead_log): a header of 32 bytes, then frames, each a
+// page with a header of 24 bytes.
 const (
-	logMagic      = 0x377f0682 // the lowest bit selects the byte order of the checksums
-	logHead       = 32
-	frameHead     = 24
-	logCheckTries = 3 // attempts, because another process may be writing
-	logCheckDelay = 20 * time.Millisecond
+	logMagic        = 0x377f0682 // the lowest bit is that of sumOrder
+	logHeaderSize   = 32
+	frameHeaderSize = 24
+	logCheckTries   = 3 // attempts, because another process may be writing
+	logCheckDelay   = 20 * time.Millisecond
 )
 
 // checkLog refuses a write-ahead log of which SQLite would silently drop committed transactions
@@ -37,9 +38,8 @@ func checkLog(path string) error {
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
-
 		if err != nil {
-			return err
+			return fmt.Errorf("read write-ahead log: %w", err)
 		}
 		if !losesCommitted(data) {
 			return nil
@@ -53,44 +53,35 @@ func checkLog(path string) error {
 
 // losesCommitted reports whether committed data follows the point where SQLite would stop reading.
 func losesCommitted(data []byte) bool {
-	if len(data) < logHead+frameHead || bytes.HasPrefix(data, []byte(erasingBegun)) {
+	if len(data) < logHeaderSize+frameHeaderSize || bytes.HasPrefix(data, []byte(erasingBegun)) {
 		return false
 	}
 
-	be := binary.BigEndian
-	var order binary.ByteOrder = binary.LittleEndian
-	if be.Uint32(data)&1 == 1 {
-		order = be
-	}
-
-	size := int(be.Uint32(data[8:]))
-	salts := string(data[16:24])
+	header := data[:logHeaderSize]
+	order, pageSize, salts := sumOrder(header), logPageSize(header), header[16:24]
 	sum := logSum{}
-	sum.add(order, data[:24])
+	sum.add(order, header[:24])
 
-	whole := be.Uint32(data)&^1 == logMagic && sum == sumAt(data[24:])
-	if !whole { // the header is damaged, so take page size and salts from the first page
-		if size < 512 || size > 1<<16 || size&(size-1) != 0 {
-			size = defaultPageSize
+	intact := binary.BigEndian.Uint32(header)&^1 == logMagic && sum == readSum(header[24:]) // up to the current frame
+
+	// If the header is damaged, take the salts from the first frame.
+	if !intact {
+		salts = frame(data[logHeaderSize:]).salts()
+		if pageSize < 512 || pageSize > 1<<16 || pageSize&(pageSize-1) != 0 {
+			pageSize = defaultPageSize
 		}
-		salts = string(data[logHead+8 : logHead+16])
 	}
 
-	ended := false // passed the end of a transaction that SQLite would not read
-	for at := logHead; at+frameHead+size <= len(data); at += frameHead + size {
-		head, content := data[at:at+frameHead], data[at+frameHead:at+frameHead+size]
-		ours := string(head[8:16]) == salts // other pages are left over from an earlier use of the file
-		if ended && ours {
+	afterLostCommit := false
+	for rest, size := data[logHeaderSize:], frameHeaderSize+pageSize; len(rest) >= size; rest = rest[size:] {
+		f := frame(rest[:size])
+		isCurrent := bytes.Equal(f.salts(), salts) // other frames are left over from an earlier use of the file
+		if afterLostCommit && isCurrent {
 			return true
 		}
 
-		if whole {
-			sum.add(order, head[:8])
-			sum.add(order, content)
-			whole = ours && sum == sumAt(head[16:])
-		}
-
-		ended = ended || !whole && ours && be.Uint32(head[4:]) > 0
+		intact = intact && isCurrent && sum.addFrame(order, f)
+		afterLostCommit = afterLostCommit || !intact && isCurrent && f.endsCommit()
 	}
 
 	return false
@@ -99,10 +90,26 @@ func losesCommitted(data []byte) bool {
 // defaultPageSize is the page size assumed when the header is damaged.
 const defaultPageSize = 4096
 
+func logPageSize(header []byte) int { return int(binary.BigEndian.Uint32(header[8:])) }
+
+// sumOrder returns the byte order of a log's checksums.
+func sumOrder(header []byte) binary.ByteOrder {
+	if binary.BigEndian.Uint32(header)&1 == 1 {
+		return binary.BigEndian
+	}
+	return binary.LittleEndian
+}
+
+// frame is a page with its header.
+type frame []byte
+
+func (f frame) salts() []byte    { return f[8:16] }
+func (f frame) endsCommit() bool { return binary.BigEndian.Uint32(f[4:]) > 0 }
+
 // logSum is the checksum of a write-ahead log, which continues from page to page.
 type logSum [2]uint32
 
-func sumAt(data []byte) logSum {
+func readSum(data []byte) logSum {
 	return logSum{binary.BigEndian.Uint32(data), binary.BigEndian.Uint32(data[4:])}
 }
 
@@ -111,4 +118,11 @@ func (s *logSum) add(order binary.ByteOrder, data []byte) {
 		s[0] += order.Uint32(data) + s[1]
 		s[1] += order.Uint32(data[4:]) + s[0]
 	}
+}
+
+// addFrame continues the checksum and reports whether the frame has the result.
+func (s *logSum) addFrame(order binary.ByteOrder, f frame) bool {
+	s.add(order, f[:8])
+	s.add(order, f[frameHeaderSize:])
+	return *s == readSum(f[16:])
 }

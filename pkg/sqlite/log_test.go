@@ -19,53 +19,53 @@ func TestOpen_DetectsFlippedBitInWriteAheadLog(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	db := open(t, filepath.Join(dir, "x.db"), keys)
+	db := open(t, filepath.Join(dir, "x.db"), keyStore)
 	const rows = 40
 	for i := range rows {
 		exec(t, db, `INSERT INTO item VALUES (?, ?)`, fmt.Sprint("a", i), i)
 		exec(t, db, `INSERT INTO part VALUES (?, ?)`, fmt.Sprint("a", i), strings.Repeat("x", 50*i))
 	}
 
-	left := map[string][]byte{}
+	files := map[string][]byte{}
 	for _, name := range []string{"x.db", "x.db-wal"} {
 		data, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		left[name] = data
+		files[name] = data
 	}
 
-	draw := rand.New(rand.NewPCG(1, 1))
+	random := rand.New(rand.NewPCG(1, 1))
 	refused := 0
 	for n := range 90 {
-		log := append([]byte(nil), left["x.db-wal"]...)
-		at, bit := draw.IntN(len(log)), draw.IntN(8)
+		log := append([]byte(nil), files["x.db-wal"]...)
+		offset, bit := random.IntN(len(log)), random.IntN(8)
 		if n < 20 { // the header
-			at = n
+			offset = n
 		}
 
-		log[at] ^= 1 << bit
-		found, code := rowsIn(t, left["x.db"], log)
+		log[offset] ^= 1 << bit
+		found, code := openAndCount(t, files["x.db"], log)
 		if code == "sqlite/log-damaged" {
 			refused++
 		} else if code != "" || found < rows-1 {
-			t.Errorf("byte %d of %d, bit %d: %d rows, %q", at, len(log), bit, found, code)
+			t.Errorf("byte %d of %d, bit %d: got %d rows and refusal %q, want all rows or sqlite/log-damaged", offset, len(log), bit, found, code)
 		}
 	}
 
 	if refused < 60 {
-		t.Errorf("refused %d times: this proves little", refused)
+		t.Errorf("got %d refusals of 90 damaged logs, want at least 60", refused)
 	}
 
 	// A log that a crash truncated anywhere must still open.
 	for range 12 {
-		if _, code := rowsIn(t, left["x.db"], left["x.db-wal"][:draw.IntN(len(left["x.db-wal"]))]); code != "" {
-			t.Errorf("a log that was cut off is refused: %q", code)
+		if _, code := openAndCount(t, files["x.db"], files["x.db-wal"][:random.IntN(len(files["x.db-wal"]))]); code != "" {
+			t.Errorf("truncated log: got refusal %q, want none", code)
 		}
 	}
 }
 
-func rowsIn(t *testing.T, data, log []byte) (rows int, code string) {
+func openAndCount(t *testing.T, data, log []byte) (rows int, code string) {
 	t.Helper()
 
 	path := filepath.Join(t.TempDir(), "x.db")
@@ -85,7 +85,6 @@ func rowsIn(t *testing.T, data, log []byte) (rows int, code string) {
 	if err == sql.ErrNoRows || err != nil && strings.Contains(err.Error(), "no such table") {
 		return 0, ""
 	}
-
 	if err != nil {
 		t.Fatal(err)
 	}

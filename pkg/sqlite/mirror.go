@@ -1,16 +1,15 @@
 package sqlite
 
 import (
-	"bytes"
 	"context"
 	"database/sql"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"net/url"
 	"os"
+	"slices"
 	"sync"
 )
 
@@ -32,32 +31,32 @@ type Mirror interface {
 	File(path string) error
 }
 
-// mirrored is the state of a mirrored database.
-type mirrored struct {
-	// turn is held during each transaction and until its commit is on the other machine. Settled waits for it.
-	turn sync.RWMutex
-	to   Mirror
-	path string
+// mirrorState is the state of a mirrored database.
+type mirrorState struct {
+	// commitMu is held during each transaction and until its commit is on the other machine. Settled waits for it.
+	commitMu sync.RWMutex
+	target   Mirror
+	path     string
 	// file has the database open for copies. Closing it would release the locks that SQLite holds on the file in this
 	// process, so it stays open until the database is closed.
 	file *os.File
 	// following: the other machine has a copy that each commit continues.
 	following bool
 	// copying: a snapshot keeps every checkpoint from succeeding, and SQLite would wait for it.
-	copying bool
-	end     int64 // end of the last commit in the log
-	salts   [8]byte
-	sum     logSum
+	copying    bool
+	sentOffset int64 // end of the last commit in the log
+	salts      [8]byte
+	sum        logSum
 }
 
-// locked runs a write and then sends what it committed.
-func (m *mirrored) locked(write func() error) error {
+// writeAndSend runs a write and then sends what it committed.
+func (m *mirrorState) writeAndSend(write func() error) error {
 	if m == nil {
 		return write()
 	}
 
-	m.turn.Lock()
-	defer m.turn.Unlock()
+	m.commitMu.Lock()
+	defer m.commitMu.Unlock()
 
 	if err := write(); err != nil {
 		return err
@@ -66,94 +65,75 @@ func (m *mirrored) locked(write func() error) error {
 	return m.send()
 }
 
-// send sends the commits that follow the last ones. The caller holds turn.
-func (m *mirrored) send() error {
+// send sends the commits that follow the last ones. The caller holds commitMu.
+func (m *mirrorState) send() error {
 	if !m.following {
 		return nil
 	}
 
-	at, part, err := m.next()
+	offset, part, err := m.readNewCommits()
 	if err != nil {
-		return fmt.Errorf("sqlite: read the log for the standby: %w", err)
+		return fmt.Errorf("sqlite: read write-ahead log for the standby: %w", err)
 	}
-
 	if len(part) == 0 {
 		return nil
 	}
 
-	return m.to.Append(m.path, at, part)
+	return m.target.Append(m.path, offset, part)
 }
 
-// next returns the part of the write-ahead log after the last call, up to the last commit, and where it begins.
-func (m *mirrored) next() (at int64, part []byte, err error) {
-	f, err := os.Open(m.path + "-wal")
+// readNewCommits returns the part of the write-ahead log after the last call, up to the last commit, and its offset.
+func (m *mirrorState) readNewCommits() (offset int64, part []byte, err error) {
+	file, err := os.Open(m.path + "-wal")
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, nil, nil
 	}
-
 	if err != nil {
 		return 0, nil, err
 	}
-	defer f.Close() // SQLite keeps no locks on this file
+	defer file.Close() // SQLite keeps no locks on this file
 
-	head := make([]byte, logHead)
-	if _, err := f.ReadAt(head, 0); err != nil {
-		if errors.Is(err, io.EOF) { // emptied, and not written since
-			err = nil
-		}
+	header := make([]byte, logHeaderSize)
+	if _, err := file.ReadAt(header, 0); errors.Is(err, io.EOF) { // emptied, and not written since
+		return 0, nil, nil
+	} else if err != nil {
 		return 0, nil, err
 	}
 
-	be := binary.BigEndian
-	var order binary.ByteOrder = binary.LittleEndian
-	if be.Uint32(head)&1 == 1 {
-		order = be
+	salts, offset, sum := [8]byte(header[16:24]), m.sentOffset, m.sum
+	if offset == 0 || salts != m.salts { // the log has begun again
+		offset, part, sum = 0, slices.Clone(header), readSum(header[24:])
 	}
 
-	at, end, sum := m.end, m.end, m.sum
-	if m.end == 0 || !bytes.Equal(m.salts[:], head[16:24]) { // the log has begun again
-		at, end, sum = 0, logHead, sumAt(head[24:])
-		part = append(part, head...)
-	}
-
-	frame := make([]byte, frameHead+int(be.Uint32(head[8:])))
-	whole, total, reading := len(part), len(part), sum
-	for next := end; ; next += int64(len(frame)) {
-		if _, err := f.ReadAt(frame, next); err != nil {
-			if errors.Is(err, io.EOF) {
-				break
-			}
+	committedBytes, committedSum := 0, sum
+	for f := make(frame, frameHeaderSize+logPageSize(header)); ; {
+		_, err := file.ReadAt(f, offset+int64(len(part)))
+		if err != nil && !errors.Is(err, io.EOF) {
 			return 0, nil, err
 		}
-
-		reading.add(order, frame[:8])
-		reading.add(order, frame[frameHead:])
-
-		if !bytes.Equal(frame[8:16], head[16:24]) || reading != sumAt(frame[16:]) {
-			break // left from an earlier use of the file
+		if err != nil || [8]byte(f.salts()) != salts || !sum.addFrame(sumOrder(header), f) {
+			break // the end, or a frame from an earlier use of the file
 		}
 
-		part = append(part, frame...)
-		if total += len(frame); be.Uint32(frame[4:]) > 0 { // the last page of a commit
-			whole, end, sum = total, next+int64(len(frame)), reading
+		part = append(part, f...)
+		if f.endsCommit() {
+			committedBytes, committedSum = len(part), sum
 		}
 	}
 
-	if whole <= logHead && at == 0 {
-		return 0, nil, nil
+	if committedBytes > 0 {
+		m.sentOffset, m.sum, m.salts = offset+int64(committedBytes), committedSum, salts
 	}
 
-	m.end, m.sum = end, sum
-	copy(m.salts[:], head[16:24])
-	return at, part[:whole], nil
+	return offset, part[:committedBytes], nil
 }
 
 // Settled waits until the other machine has everything that was committed before the call. Without a Mirror it returns
 // at once.
 func (db *DB) Settled() {
 	if db.mirror != nil {
-		db.mirror.turn.RLock()
-		defer db.mirror.turn.RUnlock()
+		db.mirror.commitMu.RLock()
+		defer db.mirror.commitMu.RUnlock()
 	}
 }
 
@@ -171,8 +151,8 @@ type Snapshot struct {
 // Snapshot moves the write-ahead log into the database and keeps the file unchanged until Close.
 func (db *DB) Snapshot(ctx context.Context) (*Snapshot, error) {
 	m := db.mirror
-	m.turn.Lock()
-	defer m.turn.Unlock()
+	m.commitMu.Lock()
+	defer m.commitMu.Unlock()
 
 	m.following = false
 	if err := db.emptyLog(ctx, db.checkpoint); err != nil {
@@ -184,30 +164,34 @@ func (db *DB) Snapshot(ctx context.Context) (*Snapshot, error) {
 		return nil, fmt.Errorf("sqlite: snapshot: %w", err)
 	}
 
-	// A read transaction that began with an empty log keeps every checkpoint from writing into the database.
-	s := &Snapshot{db: db, conn: conn}
+	snapshot := &Snapshot{db: db, conn: conn}
+	if err := snapshot.begin(ctx); err != nil {
+		return nil, errors.Join(fmt.Errorf("sqlite: snapshot: %w", err), snapshot.endTransaction())
+	}
 	m.copying = true
+
+	return snapshot, nil
+}
+
+// begin starts a read transaction. One that began with an empty log keeps every checkpoint from changing the file.
+func (s *Snapshot) begin(ctx context.Context) error {
 	var tables int
-	if _, err = conn.ExecContext(ctx, "BEGIN"); err == nil {
-		err = conn.QueryRowContext(ctx, "SELECT count(*) FROM sqlite_schema").Scan(&tables)
-	}
-	if err == nil && m.file == nil {
-		m.file, err = os.Open(db.path)
-	}
-
+	_, err := s.conn.ExecContext(ctx, "BEGIN")
 	if err == nil {
-		var info fs.FileInfo
-		if info, err = m.file.Stat(); err == nil {
-			s.size = info.Size()
-		}
+		err = s.conn.QueryRowContext(ctx, "SELECT count(*) FROM sqlite_schema").Scan(&tables)
 	}
-
+	if err == nil && s.db.mirror.file == nil {
+		s.db.mirror.file, err = os.Open(s.db.path)
+	}
 	if err != nil {
-		m.copying = false
-		return nil, errors.Join(fmt.Errorf("sqlite: snapshot: %w", err), s.end())
+		return err
 	}
 
-	return s, nil
+	info, err := s.db.mirror.file.Stat()
+	if err == nil {
+		s.size = info.Size()
+	}
+	return err
 }
 
 // Read returns the content of the file.
@@ -216,9 +200,10 @@ func (s *Snapshot) Read() io.Reader { return io.NewSectionReader(s.db.mirror.fil
 // Follow sends the commits since the snapshot. From then on each Write waits for the other machine.
 func (s *Snapshot) Follow() error {
 	m := s.db.mirror
-	m.turn.Lock()
-	defer m.turn.Unlock()
-	m.following, m.end = true, 0
+	m.commitMu.Lock()
+	defer m.commitMu.Unlock()
+
+	m.following, m.sentOffset = true, 0
 	return m.send()
 }
 
@@ -227,13 +212,14 @@ func (s *Snapshot) Close() error {
 	if s.conn == nil {
 		return nil
 	}
-	s.db.mirror.turn.Lock()
-	defer s.db.mirror.turn.Unlock()
+
+	s.db.mirror.commitMu.Lock()
+	defer s.db.mirror.commitMu.Unlock()
 	s.db.mirror.copying = false
-	return s.end()
+	return s.endTransaction()
 }
 
-func (s *Snapshot) end() error {
+func (s *Snapshot) endTransaction() error {
 	_, err := s.conn.ExecContext(context.Background(), "ROLLBACK")
 	err = errors.Join(err, s.conn.Close())
 	s.conn = nil
@@ -247,9 +233,9 @@ func Settle(path string) error {
 		return fmt.Errorf("sqlite: settle: %w", err)
 	}
 
-	db := connect(path, url.Values{"mode": {"rw"}}, true, pragmas(Options{Durable: true, SecureDelete: true}, readerCacheKiB))
-	var busy, pages, moved int
-	err := db.QueryRow("PRAGMA wal_checkpoint(TRUNCATE)").Scan(&busy, &pages, &moved)
+	settings := pragmas(Options{Durable: true, SecureDelete: true}, readerCacheKiB)
+	db := connect(path, url.Values{"mode": {"rw"}}, true, settings)
+	_, _, err := runCheckpoint(context.Background(), db, "TRUNCATE")
 	if err = errors.Join(err, db.Close()); err != nil {
 		return openError(path, fmt.Errorf("settle: %w", err))
 	}

@@ -9,7 +9,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"tavolo/pkg/decider"
@@ -17,35 +16,36 @@ import (
 
 // applySchema creates the tables in an empty file, accepts a file with the same schema, and refuses any other.
 func applySchema(tx *sql.Tx, schema string) error {
-	want := fingerprint(schema)
-	var have, tables int64
-	if err := tx.QueryRow("PRAGMA user_version").Scan(&have); err != nil {
-		return err
+	expected := fingerprint(schema)
+	var stored, tables int64
+	if err := tx.QueryRow("PRAGMA user_version").Scan(&stored); err != nil {
+		return fmt.Errorf("read schema version: %w", err)
 	}
-	if have == want {
+	if stored == expected {
 		return nil
 	}
+
 	if err := tx.QueryRow("SELECT count(*) FROM sqlite_master").Scan(&tables); err != nil {
-		return err
+		return fmt.Errorf("count tables: %w", err)
 	}
-	if have != 0 || tables != 0 {
-		return decider.Refuse("sqlite/other-schema", "have", strconv.FormatInt(have, 10), "want", strconv.FormatInt(want, 10))
+	if stored != 0 || tables != 0 {
+		return decider.Refuse("sqlite/other-schema", "have", fmt.Sprint(stored), "want", fmt.Sprint(expected))
 	}
 
 	if _, err := tx.Exec(schema); err != nil {
-		return fmt.Errorf("schema: %w", err)
+		return fmt.Errorf("create tables: %w", err)
 	}
 
-	_, err := tx.Exec(fmt.Sprintf("PRAGMA user_version = %d", want))
+	_, err := tx.Exec(fmt.Sprintf("PRAGMA user_version = %d", expected))
 	return err
 }
 
-var comment = regexp.MustCompile(`--[^\n]*`)
+var sqlComment = regexp.MustCompile(`--[^\n]*`)
 
 // fingerprint returns a positive 31-bit number for a schema. It ignores comments and spacing, so that editing a
 // comment changes nothing.
 func fingerprint(schema string) int64 {
-	bare := strings.Join(strings.Fields(comment.ReplaceAllString(schema, " ")), " ")
-	sum := sha256.Sum256([]byte(bare))
+	normalized := strings.Join(strings.Fields(sqlComment.ReplaceAllString(schema, " ")), " ")
+	sum := sha256.Sum256([]byte(normalized))
 	return int64(binary.BigEndian.Uint32(sum[:4])>>1) | 1
 }

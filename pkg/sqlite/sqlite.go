@@ -23,6 +23,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/mattn/go-sqlite3"
@@ -42,12 +43,12 @@ const (
 	fillingCacheKiB = 16 << 10
 	// readerCacheKiB is the page cache of each reader, small because the operating system also caches the file.
 	readerCacheKiB = 512
-	// readersMax limits concurrent reads; further ones wait.
-	readersMax = 4
-	// readersIdleMax limits the idle read connections that stay open.
-	readersIdleMax = 2
-	// readerIdle is the time after which an idle connection is closed.
-	readerIdle = time.Minute
+	// maxReaders limits concurrent reads; further ones wait.
+	maxReaders = 4
+	// maxIdleReaders limits the idle read connections that stay open.
+	maxIdleReaders = 2
+	// readerIdleTime is the time after which an idle connection is closed.
+	readerIdleTime = time.Minute
 	// cachedStatements is how many prepared statements each connection caches; a projector uses about twenty.
 	cachedStatements = 32
 	// busyTimeout limits how long a connection waits for another process that has locked the file, for example an
@@ -59,9 +60,9 @@ const (
 	checkpointPages = 4000
 	// checkpointRetryDelay is the pause before EmptyLog retries when a reader blocks the checkpoint.
 	checkpointRetryDelay = 20 * time.Millisecond
-	// walBytesMax is the size to which the write-ahead log shrinks after a checkpoint. A single long read can make
+	// maxLogBytes is the size to which the write-ahead log shrinks after a checkpoint. A single long read can make
 	// it grow beyond that.
-	walBytesMax = 16 << 20
+	maxLogBytes = 16 << 20
 )
 
 // Options select the kind of database. The zero value is for a view.
@@ -87,7 +88,7 @@ type DB struct {
 	delayed      delayedCheckpoint
 	checkpointer *backgroundCheckpointer // nil in a Durable store, where the writer moves the write-ahead log itself
 	path         string
-	mirror       *mirrored // nil without Options.Mirror
+	mirror       *mirrorState // nil without Options.Mirror
 }
 
 // Open opens the database at path or creates it, with mode 0600 for the file and 0700 for missing folders.
@@ -95,81 +96,82 @@ type DB struct {
 // It refuses a key store that other users may read (sqlite/open-to-others), a file with another schema
 // (sqlite/other-schema), and a damaged file or one that is not a database (sqlite/damaged, sqlite/log-damaged).
 // After an error nothing stays open.
-func Open(path string, opt Options) (*DB, error) {
+func Open(path string, options Options) (*DB, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
-		return nil, fmt.Errorf("sqlite: %w", err)
+		return nil, fmt.Errorf("sqlite: resolve path: %w", err)
 	}
 
-	if err := prepareFile(path, opt); err != nil {
+	if err := prepareFile(path, options); err != nil {
 		return nil, err
 	}
 
-	if opt.Durable {
+	if options.Durable {
 		if err := checkLog(path + "-wal"); err != nil {
 			return nil, fmt.Errorf("sqlite: %w", err)
 		}
 	}
 
-	writing, reading := url.Values{"mode": {"rw"}, "_txlock": {"immediate"}}, url.Values{"mode": {"ro"}}
+	writerParams, readerParams := url.Values{"mode": {"rw"}, "_txlock": {"immediate"}}, url.Values{"mode": {"ro"}}
 	db := &DB{
 		path:    path,
-		writer:  connect(path, writing, opt.SecureDelete, pragmas(opt, writerCacheKiB)),
-		readers: connect(path, reading, opt.SecureDelete, pragmas(opt, readerCacheKiB)),
+		writer:  connect(path, writerParams, options.SecureDelete, pragmas(options, writerCacheKiB)),
+		readers: connect(path, readerParams, options.SecureDelete, pragmas(options, readerCacheKiB)),
 	}
 
-	if !opt.Durable {
-		db.checkpointer = newBeside(path, opt)
+	if !options.Durable {
+		db.checkpointer = newBackgroundCheckpointer(path, options)
 	}
 
 	db.writer.SetMaxOpenConns(1)
-	db.readers.SetMaxOpenConns(readersMax)
-	db.readers.SetMaxIdleConns(readersIdleMax)
-	db.readers.SetConnMaxIdleTime(readerIdle)
+	db.readers.SetMaxOpenConns(maxReaders)
+	db.readers.SetMaxIdleConns(maxIdleReaders)
+	db.readers.SetConnMaxIdleTime(readerIdleTime)
 
-	if err := db.initialize(opt); err != nil {
+	if err := db.initialize(options); err != nil {
 		db.Close()
 		return nil, openError(path, err)
 	}
 
-	if opt.Durable {
+	if options.Durable {
 		folder := filepath.Dir(path) // it may be new too
 		if err := atomicfile.SyncDir(folder, filepath.Dir(folder)); err != nil {
 			db.Close()
-			return nil, fmt.Errorf("sqlite: %w", err)
+			return nil, fmt.Errorf("sqlite: sync folder: %w", err)
 		}
 	}
 
-	if opt.Mirror != nil {
-		db.mirror = &mirrored{to: opt.Mirror, path: path}
-		opt.Mirror.Add(db)
+	if options.Mirror != nil {
+		db.mirror = &mirrorState{target: options.Mirror, path: path}
+		options.Mirror.Add(db)
 	}
 
 	return db, nil
 }
 
 // initialize turns on the write-ahead log, checks the file and creates the tables.
-func (db *DB) initialize(opt Options) error {
+func (db *DB) initialize(options Options) error {
 	var mode string
 	if err := db.writer.QueryRow("PRAGMA journal_mode = WAL").Scan(&mode); err != nil {
-		return err
+		return fmt.Errorf("set journal mode: %w", err)
 	}
 	if mode != "wal" {
-		return fmt.Errorf("the file system cannot hold a write-ahead log (journal mode %s): keep the data on a local disk", mode)
+		return fmt.Errorf(
+			"the file system cannot hold a write-ahead log (journal mode %s): keep the data on a local disk", mode)
 	}
 
 	// The checkpoint removes the remains of an interrupted transaction before new ones follow, because checkLog
 	// would mistake two such remains for damage.
-	if opt.Durable {
-		if _, err := db.writer.Exec("PRAGMA wal_checkpoint(PASSIVE)"); err != nil {
-			return err
+	if options.Durable {
+		if _, _, err := runCheckpoint(context.Background(), db.writer, "PASSIVE"); err != nil {
+			return fmt.Errorf("checkpoint: %w", err)
 		}
 		if err := db.checkIntegrity(); err != nil {
 			return err
 		}
 	}
 
-	if opt.SecureDelete { // a crash may have come between a deletion and the emptying of the log
+	if options.SecureDelete { // a crash may have come between a deletion and the emptying of the log
 		if err := db.Checkpoint(context.Background()); decider.CodeOf(err) == "sqlite/checkpoint-busy" {
 			db.delayed.requireTruncate()
 		} else if err != nil {
@@ -177,31 +179,31 @@ func (db *DB) initialize(opt Options) error {
 		}
 	}
 
-	if opt.Schema == "" {
+	if options.Schema == "" {
 		return nil
 	}
 
-	return db.Write(context.Background(), func(tx *sql.Tx) error { return applySchema(tx, opt.Schema) })
+	return db.Write(context.Background(), func(tx *sql.Tx) error { return applySchema(tx, options.Schema) })
 }
 
 // errInconsistent means that a store contradicts itself.
-var errInconsistent = errors.New("tables, indexes and references do not fit together")
+var errInconsistent = errors.New("integrity check failed")
 
 // checkIntegrity compares tables with their indexes and checks references. Otherwise a flipped bit in a person's id or
 // a device's token would only show as a missing person. For 200,000 keys it takes 130 ms of processor time. It
 // cannot detect damage in columns without an index; names, texts and keys are encrypted and fail to decrypt when
 // damaged.
 func (db *DB) checkIntegrity() error {
-	var found string
-	if err := db.writer.QueryRow("PRAGMA integrity_check(1)").Scan(&found); err != nil {
-		return err
+	var verdict string
+	if err := db.writer.QueryRow("PRAGMA integrity_check(1)").Scan(&verdict); err != nil {
+		return fmt.Errorf("check integrity: %w", err)
 	}
 
-	var astray int
-	if err := db.writer.QueryRow("SELECT count(*) FROM pragma_foreign_key_check").Scan(&astray); err != nil {
-		return err
+	var brokenReferences int
+	if err := db.writer.QueryRow("SELECT count(*) FROM pragma_foreign_key_check").Scan(&brokenReferences); err != nil {
+		return fmt.Errorf("check foreign keys: %w", err)
 	}
-	if found != "ok" || astray > 0 {
+	if verdict != "ok" || brokenReferences > 0 {
 		return errInconsistent
 	}
 
@@ -211,17 +213,21 @@ func (db *DB) checkIntegrity() error {
 // DiskRefused reports whether an error comes from the disk or a locked file rather than from the query. The same
 // operation may succeed later.
 func DiskRefused(err error) bool {
-	var e sqlite3.Error
-	return errors.As(err, &e) && (e.Code == sqlite3.ErrFull || e.Code == sqlite3.ErrIoErr || e.Code == sqlite3.ErrCantOpen || e.Code == sqlite3.ErrBusy)
+	return hasCode(err, sqlite3.ErrFull, sqlite3.ErrIoErr, sqlite3.ErrCantOpen, sqlite3.ErrBusy)
+}
+
+// hasCode reports whether err is an error of SQLite with one of these codes.
+func hasCode(err error, codes ...sqlite3.ErrNo) bool {
+	sqliteErr, ok := errors.AsType[sqlite3.Error](err)
+	return ok && slices.Contains(codes, sqliteErr.Code)
 }
 
 // Write runs fn in a write transaction. It commits if fn returns nil, and rolls back if fn returns an error or
 // panics, or if ctx ends first. Writes run one at a time; fn must not call Write or keep tx. Write returns the
 // error of fn unchanged, except that a full disk becomes the refusal sqlite/no-room.
 func (db *DB) Write(ctx context.Context, fn func(tx *sql.Tx) error) error {
-	err := db.mirror.locked(func() error { return db.write(ctx, fn) })
-	var e sqlite3.Error
-	if errors.As(err, &e) && e.Code == sqlite3.ErrFull {
+	err := db.mirror.writeAndSend(func() error { return db.write(ctx, fn) })
+	if hasCode(err, sqlite3.ErrFull) {
 		return fmt.Errorf("%w: %w", decider.Refuse("sqlite/no-room"), err)
 	}
 
@@ -253,9 +259,9 @@ func (db *DB) write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 
 // Fill enlarges the writer's cache during bulk writes, so that frequently changed pages need not be read again;
 // this saves a rebuild a tenth of its processor time. Fill(false) releases the memory.
-func (db *DB) Fill(much bool) {
+func (db *DB) Fill(bulk bool) {
 	pragma := fmt.Sprintf("PRAGMA cache_size = -%d", fillingCacheKiB)
-	if !much {
+	if !bulk {
 		pragma = fmt.Sprintf("PRAGMA cache_size = -%d; PRAGMA shrink_memory", writerCacheKiB)
 	}
 	_, _ = db.writer.Exec(pragma) // on failure writes are only slower
@@ -273,8 +279,8 @@ func (db *DB) Checkpoint(ctx context.Context) error {
 		return db.checkpoint(ctx)
 	}
 
-	db.mirror.turn.Lock()
-	defer db.mirror.turn.Unlock()
+	db.mirror.commitMu.Lock()
+	defer db.mirror.commitMu.Unlock()
 
 	if db.mirror.copying {
 		return decider.Refuse("sqlite/checkpoint-busy")
@@ -283,15 +289,15 @@ func (db *DB) Checkpoint(ctx context.Context) error {
 		return err
 	}
 
-	return db.mirror.to.Empty(db.path)
+	return db.mirror.target.Empty(db.path)
 }
 
 func (db *DB) checkpoint(ctx context.Context) error {
-	var busy, pages, moved int
-	if err := db.writer.QueryRowContext(ctx, "PRAGMA wal_checkpoint(TRUNCATE)").Scan(&busy, &pages, &moved); err != nil {
+	busy, _, err := runCheckpoint(ctx, db.writer, "TRUNCATE")
+	if err != nil {
 		return fmt.Errorf("sqlite: checkpoint: %w", err)
 	}
-	if busy != 0 {
+	if busy {
 		return decider.Refuse("sqlite/checkpoint-busy")
 	}
 
@@ -328,24 +334,26 @@ func (db *DB) emptyLog(ctx context.Context, checkpoint func(context.Context) err
 // once, but copies of rows that moved between pages can remain; Rewrite removes them. It blocks other writers, for
 // half a second with 40 MB.
 func (db *DB) Rewrite(ctx context.Context) error {
-	if err := db.mirror.locked(func() error {
+	vacuum := func() error {
 		_, err := db.writer.ExecContext(ctx, "VACUUM")
 		return err
-	}); err != nil {
+	}
+	if err := db.mirror.writeAndSend(vacuum); err != nil {
 		return fmt.Errorf("sqlite: rewrite: %w", err)
 	}
+
 	return db.EmptyLog(ctx)
 }
 
 // Close closes all connections; the last one empties the write-ahead log. It may be called more than once.
 func (db *DB) Close() error {
 	if db.mirror != nil {
-		db.mirror.to.Remove(db)
+		db.mirror.target.Remove(db)
 	}
 
-	db.delayed.end()
+	db.delayed.stop()
 	// The writer must be last, because a read-only connection cannot empty the log.
-	err := errors.Join(db.checkpointer.end(), db.readers.Close(), db.writer.Close())
+	err := errors.Join(db.checkpointer.stop(), db.readers.Close(), db.writer.Close())
 
 	if m := db.mirror; m != nil && m.file != nil {
 		_ = m.file.Close() // only read; closing it again has no effect
@@ -355,8 +363,8 @@ func (db *DB) Close() error {
 }
 
 // pragmas lists the settings of every new connection.
-func pragmas(opt Options, cacheKiB int) []string {
-	list := []string{
+func pragmas(options Options, cacheKiB int) []string {
+	settings := []string{
 		"foreign_keys = ON",
 		"trusted_schema = OFF",
 		fmt.Sprintf("cache_size = -%d", cacheKiB),
@@ -364,23 +372,16 @@ func pragmas(opt Options, cacheKiB int) []string {
 		// Sorting may spill decrypted text, which must not reach a temporary folder.
 		"temp_store = MEMORY",
 		fmt.Sprintf("wal_autocheckpoint = %d", checkpointPages),
-		fmt.Sprintf("journal_size_limit = %d", walBytesMax),
+		fmt.Sprintf("journal_size_limit = %d", maxLogBytes),
+		fmt.Sprintf("secure_delete = %t", options.SecureDelete),
 	}
 
-	if opt.Durable {
+	if options.Durable {
 		// On macOS an ordinary fsync does not flush the drive's cache; fullfsync does.
-		list = append(list, "synchronous = FULL", "fullfsync = ON", "checkpoint_fullfsync = ON")
-	} else {
-		list = append(list, "synchronous = NORMAL")
+		return append(settings, "synchronous = FULL", "fullfsync = ON", "checkpoint_fullfsync = ON")
 	}
 
-	if opt.SecureDelete {
-		list = append(list, "secure_delete = ON")
-	} else {
-		list = append(list, "secure_delete = OFF")
-	}
-
-	return list
+	return append(settings, "synchronous = NORMAL")
 }
 
 // connector opens connections with fixed settings to one file.
@@ -405,9 +406,9 @@ func connect(path string, query url.Values, erasing bool, pragmas []string) *sql
 	name := url.URL{Scheme: "file", Path: path, RawQuery: query.Encode()}
 
 	hook := func(c *sqlite3.SQLiteConn) error {
-		for _, p := range pragmas {
-			if _, err := c.Exec("PRAGMA "+p, nil); err != nil {
-				return fmt.Errorf("pragma %s: %w", p, err)
+		for _, pragma := range pragmas {
+			if _, err := c.Exec("PRAGMA "+pragma, nil); err != nil {
+				return fmt.Errorf("pragma %s: %w", pragma, err)
 			}
 		}
 		return nil
@@ -418,20 +419,20 @@ func connect(path string, query url.Values, erasing bool, pragmas []string) *sql
 
 // prepareFile creates a missing file and checks the permissions of an existing one. It never opens an existing
 // file: closing it again would drop the locks that SQLite holds on it in this process.
-func prepareFile(path string, opt Options) error {
+func prepareFile(path string, options Options) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("sqlite: %w", err)
+		return fmt.Errorf("sqlite: create folder: %w", err)
 	}
 
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
 	if err == nil {
-		return f.Close()
+		return file.Close()
+	}
+	if !errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("sqlite: create file: %w", err)
 	}
 
-	if !errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("sqlite: %w", err)
-	}
-	if !opt.Durable || !opt.SecureDelete {
+	if !options.Durable || !options.SecureDelete {
 		return nil
 	}
 
@@ -441,7 +442,7 @@ func prepareFile(path string, opt Options) error {
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("sqlite: %w", err)
+			return fmt.Errorf("sqlite: check permissions: %w", err)
 		}
 		if info.Mode().Perm()&0o077 != 0 {
 			return decider.Refuse("sqlite/open-to-others", "file", filepath.Base(name))
@@ -453,9 +454,7 @@ func prepareFile(path string, opt Options) error {
 
 // openError converts the error of a damaged file into a refusal.
 func openError(path string, err error) error {
-	var e sqlite3.Error
-	if errors.Is(err, errInconsistent) || errors.As(err, &e) && (e.Code == sqlite3.ErrNotADB ||
-		e.Code == sqlite3.ErrCorrupt) {
+	if errors.Is(err, errInconsistent) || hasCode(err, sqlite3.ErrNotADB, sqlite3.ErrCorrupt) {
 		return decider.Refuse("sqlite/damaged", "file", filepath.Base(path))
 	}
 	return fmt.Errorf("sqlite: open %s: %w", filepath.Base(path), err)

@@ -22,11 +22,11 @@ CREATE TABLE item (id TEXT PRIMARY KEY, n INTEGER); -- a thing
 CREATE TABLE part (item TEXT NOT NULL REFERENCES item (id), k BLOB);
 `
 
-var keys = sqlite.Options{Durable: true, SecureDelete: true, Schema: schema}
+var keyStore = sqlite.Options{Durable: true, SecureDelete: true, Schema: schema}
 
-func open(t *testing.T, path string, opt sqlite.Options) *sqlite.DB {
+func open(t *testing.T, path string, options sqlite.Options) *sqlite.DB {
 	t.Helper()
-	db, err := sqlite.Open(path, opt)
+	db, err := sqlite.Open(path, options)
 	if err != nil {
 		t.Fatalf("open: %v", err)
 	}
@@ -50,7 +50,15 @@ func count(t *testing.T, db *sqlite.DB, query string) (n int) {
 	return n
 }
 
-func refused(t *testing.T, err error, code string) {
+// checkNumber checks the result of a query for one number.
+func checkNumber(t *testing.T, db *sqlite.DB, query, when string, want int) {
+	t.Helper()
+	if got := count(t, db, query); got != want {
+		t.Errorf("%s %s: got %d, want %d", query, when, got, want)
+	}
+}
+
+func checkRefusal(t *testing.T, err error, code string) {
 	t.Helper()
 	if decider.CodeOf(err) != code {
 		t.Fatalf("got %v, want the refusal %s", err, code)
@@ -60,7 +68,7 @@ func refused(t *testing.T, err error, code string) {
 func TestWrite_RollsBackAfterErrorOrPanic(t *testing.T) {
 	t.Parallel()
 
-	db := open(t, filepath.Join(t.TempDir(), "x.db"), keys)
+	db := open(t, filepath.Join(t.TempDir(), "x.db"), keyStore)
 
 	insert := func(tx *sql.Tx) {
 		if _, err := tx.Exec(`INSERT INTO item VALUES ('a', 1)`); err != nil {
@@ -68,15 +76,15 @@ func TestWrite_RollsBackAfterErrorOrPanic(t *testing.T) {
 		}
 	}
 
-	mine := errors.New("mine")
-	if err := db.Write(t.Context(), func(tx *sql.Tx) error { insert(tx); return mine }); err != mine {
-		t.Fatalf("the error came back as %v", err)
+	errRollback := errors.New("mine")
+	if err := db.Write(t.Context(), func(tx *sql.Tx) error { insert(tx); return errRollback }); err != errRollback {
+		t.Fatalf("Write: got error %v, want %v", err, errRollback)
 	}
 
 	func() {
 		defer func() {
 			if recover() != "stop" {
-				t.Fatal("the panic was swallowed")
+				t.Fatal("Write: got no panic, want that of the function")
 			}
 		}()
 		db.Write(t.Context(), func(tx *sql.Tx) error { insert(tx); panic("stop") })
@@ -84,56 +92,48 @@ func TestWrite_RollsBackAfterErrorOrPanic(t *testing.T) {
 
 	ctx, cancel := context.WithCancel(t.Context())
 	if err := db.Write(ctx, func(tx *sql.Tx) error { insert(tx); cancel(); return nil }); !errors.Is(err, context.Canceled) {
-		t.Fatalf("an ended context gave %v", err)
+		t.Fatalf("Write with a cancelled context: got error %v, want context.Canceled", err)
 	}
-	if n := count(t, db, `SELECT count(*) FROM item`); n != 0 {
-		t.Fatalf("%d rows stayed", n)
-	}
+	checkNumber(t, db, `SELECT count(*) FROM item`, "after three rollbacks", 0)
 
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`) // the writer is free again
-	if n := count(t, db, `SELECT count(*) FROM item`); n != 1 {
-		t.Fatalf("%d rows after a good write", n)
-	}
+	checkNumber(t, db, `SELECT count(*) FROM item`, "after a commit", 1)
 }
 
 func TestRead_SeesLastCommitDuringWrite(t *testing.T) {
 	t.Parallel()
 
-	db := open(t, filepath.Join(t.TempDir(), "x.db"), keys)
+	db := open(t, filepath.Join(t.TempDir(), "x.db"), keyStore)
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`)
 
 	err := db.Write(t.Context(), func(tx *sql.Tx) error {
 		if _, err := tx.Exec(`UPDATE item SET n = 2`); err != nil {
 			return err
 		}
-		if n := count(t, db, `SELECT n FROM item`); n != 1 {
-			t.Errorf("a reader saw %d before the commit", n)
-		}
+		checkNumber(t, db, `SELECT n FROM item`, "before the commit", 1)
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	if n := count(t, db, `SELECT n FROM item`); n != 2 {
-		t.Errorf("a reader saw %d after the commit", n)
-	}
+	checkNumber(t, db, `SELECT n FROM item`, "after the commit", 2)
 }
 
 func TestRead_ConnectionsCannotWrite(t *testing.T) {
 	t.Parallel()
-	db := open(t, filepath.Join(t.TempDir(), "x.db"), keys)
+	db := open(t, filepath.Join(t.TempDir(), "x.db"), keyStore)
 	if _, err := db.Read().Exec(`INSERT INTO item VALUES ('a', 1)`); err == nil {
-		t.Fatal("a read-only connection wrote")
+		t.Fatal("insert through a read-only connection: got no error, want one")
 	}
 }
 
 func TestWrite_EnforcesForeignKeys(t *testing.T) {
 	t.Parallel()
 	db := open(t, filepath.Join(t.TempDir(), "x.db"), sqlite.Options{Schema: schema})
-	err := db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec(`INSERT INTO part VALUES ('nobody', NULL)`); return err })
+	err := db.Write(t.Context(), func(tx *sql.Tx) error { _, err := tx.Exec(`INSERT INTO part VALUES ('unknown', NULL)`); return err })
 	if err == nil || !strings.Contains(err.Error(), "FOREIGN KEY") {
-		t.Fatalf("got %v", err)
+		t.Fatalf("insert without a parent: got error %v, want a FOREIGN KEY violation", err)
 	}
 }
 
@@ -141,13 +141,13 @@ func TestWrite_SerializesWriters(t *testing.T) {
 	t.Parallel()
 
 	path := filepath.Join(t.TempDir(), "x.db")
-	one := open(t, path, sqlite.Options{Schema: schema})
-	two := open(t, path, sqlite.Options{Schema: schema}) // like another process
-	exec(t, one, `INSERT INTO item VALUES ('a', 0)`)
-	var all sync.WaitGroup
+	first := open(t, path, sqlite.Options{Schema: schema})
+	second := open(t, path, sqlite.Options{Schema: schema}) // like another process
+	exec(t, first, `INSERT INTO item VALUES ('a', 0)`)
+	var writers sync.WaitGroup
 
-	for _, db := range []*sqlite.DB{one, one, two, two} {
-		all.Go(func() {
+	for _, db := range []*sqlite.DB{first, first, second, second} {
+		writers.Go(func() {
 			for range 25 {
 				err := db.Write(t.Context(), func(tx *sql.Tx) error {
 					var n int
@@ -165,10 +165,8 @@ func TestWrite_SerializesWriters(t *testing.T) {
 		})
 	}
 
-	all.Wait()
-	if n := count(t, one, `SELECT n FROM item`); n != 100 {
-		t.Fatalf("%d of 100 increments", n)
-	}
+	writers.Wait()
+	checkNumber(t, first, `SELECT n FROM item`, "after 100 increments", 100)
 }
 
 func TestOpen_CreatesPrivateFiles(t *testing.T) {
@@ -193,67 +191,65 @@ func TestOpen_RefusesReadableKeyStore(t *testing.T) {
 
 	for _, mode := range []os.FileMode{0o640, 0o604, 0o660, 0o602} {
 		path := filepath.Join(t.TempDir(), "x.db")
-		open(t, path, keys).Close()
+		open(t, path, keyStore).Close()
 		if err := os.Chmod(path, mode); err != nil {
 			t.Fatal(err)
 		}
-		_, err := sqlite.Open(path, keys)
-		refused(t, err, "sqlite/open-to-others")
+		_, err := sqlite.Open(path, keyStore)
+		checkRefusal(t, err, "sqlite/open-to-others")
 		open(t, path, sqlite.Options{Schema: schema}) // a view contains no keys, so it opens
 	}
 
 	// The write-ahead log contains the same keys.
 	path := filepath.Join(t.TempDir(), "x.db")
-	exec(t, open(t, path, keys), `INSERT INTO item VALUES ('a', 1)`)
+	exec(t, open(t, path, keyStore), `INSERT INTO item VALUES ('a', 1)`)
 
 	if err := os.Chmod(path+"-wal", 0o644); err != nil {
 		t.Fatal(err)
 	}
 
-	_, err := sqlite.Open(path, keys)
-	refused(t, err, "sqlite/open-to-others")
+	_, err := sqlite.Open(path, keyStore)
+	checkRefusal(t, err, "sqlite/open-to-others")
 }
 
 func TestOpen_RefusesOtherSchema(t *testing.T) {
 	t.Parallel()
 
 	path := filepath.Join(t.TempDir(), "x.db")
-	exec(t, open(t, path, keys), `INSERT INTO item VALUES ('a', 1)`)
+	exec(t, open(t, path, keyStore), `INSERT INTO item VALUES ('a', 1)`)
 
-	with := func(s string) error {
+	openWith := func(s string) error {
 		db, err := sqlite.Open(path, sqlite.Options{Schema: s})
 		if err == nil {
 			defer db.Close()
-			if n := count(t, db, `SELECT count(*) FROM item`); n != 1 {
-				t.Errorf("%d rows after opening again", n)
-			}
+			checkNumber(t, db, `SELECT count(*) FROM item`, "after opening again", 1)
 		}
 		return err
 	}
 
-	for _, same := range []string{schema, strings.ReplaceAll(schema, "-- a thing", "-- told better"), "\n\n" + schema, ""} {
-		if err := with(same); err != nil {
-			t.Errorf("the same schema was refused: %v", err)
+	for _, same := range []string{schema, strings.ReplaceAll(schema, "-- a thing", "-- reworded"), "\n\n" + schema, ""} {
+		if err := openWith(same); err != nil {
+			t.Errorf("Open with an equivalent schema: got error %v, want none", err)
 		}
 	}
 
-	refused(t, with(schema+`CREATE INDEX i ON part (item);`), "sqlite/other-schema")
-	refused(t, with(strings.ReplaceAll(schema, "n INTEGER", "n TEXT")), "sqlite/other-schema")
+	checkRefusal(t, openWith(schema+`CREATE INDEX i ON part (item);`), "sqlite/other-schema")
+	checkRefusal(t, openWith(strings.ReplaceAll(schema, "n INTEGER", "n TEXT")), "sqlite/other-schema")
 
 	// Tables without a fingerprint belong to another program.
 	foreign := filepath.Join(t.TempDir(), "x.db")
 	exec(t, open(t, foreign, sqlite.Options{}), `CREATE TABLE theirs (x)`)
-	_, err := sqlite.Open(foreign, keys)
-	refused(t, err, "sqlite/other-schema")
+	_, err := sqlite.Open(foreign, keyStore)
+	checkRefusal(t, err, "sqlite/other-schema")
 }
 
 func TestOpen_AppliesSchemaAtomically(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "x.db")
 	if _, err := sqlite.Open(path, sqlite.Options{Schema: schema + `CREATE TABLE broken (`}); err == nil {
-		t.Fatal("a broken schema was accepted")
+		t.Fatal("Open with a broken schema: got no error, want one")
 	}
-	open(t, path, keys) // nothing of the broken schema remained
+	open(t, path, keyStore) // nothing of the broken schema remained
 }
 
 func TestOpen_RefusesDamagedFile(t *testing.T) {
@@ -262,21 +258,19 @@ func TestOpen_RefusesDamagedFile(t *testing.T) {
 	if err := os.WriteFile(path, bytes.Repeat([]byte("not a database "), 400), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, err := sqlite.Open(path, keys)
-	refused(t, err, "sqlite/damaged")
+	_, err := sqlite.Open(path, keyStore)
+	checkRefusal(t, err, "sqlite/damaged")
 }
 
 func TestOpen_AcceptsAnyPath(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "a b?mode=memory#%41&è'.db")
-	exec(t, open(t, path, keys), `INSERT INTO item VALUES ('a', 1)`)
+	exec(t, open(t, path, keyStore), `INSERT INTO item VALUES ('a', 1)`)
 
 	if _, err := os.Stat(path); err != nil {
 		t.Fatal(err)
 	}
-	if n := count(t, open(t, path, keys), `SELECT count(*) FROM item`); n != 1 {
-		t.Fatalf("%d rows", n)
-	}
+	checkNumber(t, open(t, path, keyStore), `SELECT count(*) FROM item`, "after opening again", 1)
 }
 
 func TestOpen_ConfiguresEveryConnection(t *testing.T) {
@@ -287,7 +281,7 @@ func TestOpen_ConfiguresEveryConnection(t *testing.T) {
 		want map[string]int
 	}{
 		{sqlite.Options{}, map[string]int{"synchronous": 1, "secure_delete": 0, "foreign_keys": 1, "temp_store": 2, "mmap_size": 0, "trusted_schema": 0}},
-		{keys, map[string]int{"synchronous": 2, "secure_delete": 1, "foreign_keys": 1, "temp_store": 2, "fullfsync": 1, "checkpoint_fullfsync": 1}},
+		{keyStore, map[string]int{"synchronous": 2, "secure_delete": 1, "foreign_keys": 1, "temp_store": 2, "fullfsync": 1, "checkpoint_fullfsync": 1}},
 	} {
 		db := open(t, filepath.Join(t.TempDir(), "x.db"), c.opt)
 		for name, want := range c.want {
@@ -320,8 +314,8 @@ func TestCheckpoint_RemovesDeletedContent(t *testing.T) {
 		checkpoint bool
 		found      bool
 	}{
-		{keys, true, false},
-		{keys, false, true},
+		{keyStore, true, false},
+		{keyStore, false, true},
 		{sqlite.Options{Schema: schema}, true, true},
 	} {
 		folder := t.TempDir()
@@ -342,7 +336,7 @@ func TestCheckpoint_RemovesDeletedContent(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !inFiles(t, folder, planted) {
-			t.Fatal("the planted bytes are nowhere before deletion: the test sees nothing")
+			t.Fatal("before the deletion: the planted bytes are in no file, want them in one")
 		}
 
 		exec(t, db, `DELETE FROM part WHERE k = ?`, planted)
@@ -358,12 +352,12 @@ func TestCheckpoint_RemovesDeletedContent(t *testing.T) {
 	}
 }
 
-func inFiles(t *testing.T, folder string, what []byte) bool {
+func inFiles(t *testing.T, folder string, needle []byte) bool {
 	t.Helper()
 
 	files, err := filepath.Glob(filepath.Join(folder, "*"))
 	if err != nil || len(files) == 0 {
-		t.Fatalf("%d files, %v", len(files), err)
+		t.Fatalf("list files: got %d and error %v, want some", len(files), err)
 	}
 
 	for _, name := range files {
@@ -371,7 +365,7 @@ func inFiles(t *testing.T, folder string, what []byte) bool {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if bytes.Contains(content, what) {
+		if bytes.Contains(content, needle) {
 			return true
 		}
 	}
@@ -386,7 +380,7 @@ func TestCheckpoint_ReportsBlockingReader(t *testing.T) {
 
 	t.Parallel()
 
-	db := open(t, filepath.Join(t.TempDir(), "x.db"), keys)
+	db := open(t, filepath.Join(t.TempDir(), "x.db"), keyStore)
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`)
 
 	tx, err := db.Read().Begin()
@@ -400,7 +394,7 @@ func TestCheckpoint_ReportsBlockingReader(t *testing.T) {
 	}
 
 	exec(t, db, `INSERT INTO item VALUES ('b', 1)`)
-	refused(t, db.Checkpoint(t.Context()), "sqlite/checkpoint-busy")
+	checkRefusal(t, db.Checkpoint(t.Context()), "sqlite/checkpoint-busy")
 	tx.Rollback()
 
 	if err := db.Checkpoint(t.Context()); err != nil {
@@ -411,7 +405,7 @@ func TestCheckpoint_ReportsBlockingReader(t *testing.T) {
 func TestClose_TwiceLeavesOneFile(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
-	db := open(t, filepath.Join(folder, "x.db"), keys)
+	db := open(t, filepath.Join(folder, "x.db"), keyStore)
 	exec(t, db, `INSERT INTO item VALUES ('a', 1)`)
 	count(t, db, `SELECT count(*) FROM item`)
 
@@ -422,14 +416,14 @@ func TestClose_TwiceLeavesOneFile(t *testing.T) {
 	}
 
 	if files, _ := filepath.Glob(filepath.Join(folder, "*")); len(files) != 1 {
-		t.Fatalf("left: %v", files)
+		t.Fatalf("files after Close: got %v, want only the database", files)
 	}
 }
 
 func BenchmarkWriteOneRow(b *testing.B) {
-	for name, opt := range map[string]sqlite.Options{"view": {Schema: schema}, "keys": keys} {
+	for name, options := range map[string]sqlite.Options{"view": {Schema: schema}, "keys": keyStore} {
 		b.Run(name, func(b *testing.B) {
-			db, err := sqlite.Open(filepath.Join(b.TempDir(), "x.db"), opt)
+			db, err := sqlite.Open(filepath.Join(b.TempDir(), "x.db"), options)
 			if err != nil {
 				b.Fatal(err)
 			}
