@@ -5,34 +5,35 @@ import (
 	"bytes"
 	"compress/flate"
 	"errors"
+	"fmt"
 	"hash"
 	"hash/crc32"
 	"io"
 	"io/fs"
-	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
 // archive is a ZIP file whose members are written and compressed at the same time, one on each processor. They are in
 // the order of their names, so that the same content gives the same bytes. It implements excelize.ZipWriter.
 type archive struct {
-	w       io.Writer
-	at      time.Time // date of the members
-	members []*member
+	w          io.Writer
+	modified   time.Time // date of the members
+	members    []*member
+	compressed int // number of members that are already compressed
 }
 
 type member struct {
 	name       string
 	write      func(w io.Writer) error
 	compressed bytes.Buffer
-	done       bool
-	sum        uint32
+	crc        uint32
 	digest     hash.Hash // SHA-256, or nil if it is not needed
 	size       uint64
 }
+
+func compareNames(a, b *member) int { return strings.Compare(a.name, b.name) }
 
 // add adds a member. compress or Close calls write.
 func (a *archive) add(name string, write func(w io.Writer) error) *member {
@@ -41,14 +42,18 @@ func (a *archive) add(name string, write func(w io.Writer) error) *member {
 	return m
 }
 
-// Create adds a member with the content that the caller writes until Close.
-func (a *archive) Create(name string) (io.Writer, error) {
-	content := new(bytes.Buffer)
+// addBuffer adds a member with the content that the buffer has when the member is compressed.
+func (a *archive) addBuffer(name string, content *bytes.Buffer) *bytes.Buffer {
 	a.add(name, func(w io.Writer) error {
-		_, err := w.Write(content.Bytes())
+		_, err := content.WriteTo(w)
 		return err
 	})
-	return content, nil
+	return content
+}
+
+// Create adds a member with the content that the caller writes until Close.
+func (a *archive) Create(name string) (io.Writer, error) {
+	return a.addBuffer(name, new(bytes.Buffer)), nil
 }
 
 // AddFS is part of excelize.ZipWriter, which does not call it.
@@ -56,22 +61,9 @@ func (a *archive) AddFS(fs.FS) error { return errors.ErrUnsupported }
 
 // compress writes and compresses the members that were added since the last call.
 func (a *archive) compress() error {
-	failed := make([]error, len(a.members))
-	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
-	var wg sync.WaitGroup
-	for n, m := range a.members {
-		if m.done {
-			continue
-		}
-		slots <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-slots }()
-			failed[n] = m.compress()
-		})
-	}
-
-	wg.Wait()
-	return errors.Join(failed...)
+	pending := a.members[a.compressed:]
+	a.compressed = len(a.members)
+	return inParallel(len(pending), func(i int) error { return pending[i].compress() })
 }
 
 // bytesPerHeader is the approximate size of the two headers of a member.
@@ -83,8 +75,8 @@ func (a *archive) Close() error {
 		return err
 	}
 
-	slices.SortFunc(a.members, func(a, b *member) int { return strings.Compare(a.name, b.name) })
-	if b, is := a.w.(*bytes.Buffer); is { // growing step by step would copy the file several times
+	slices.SortFunc(a.members, compareNames)
+	if b, ok := a.w.(*bytes.Buffer); ok { // growing step by step would copy the file several times
 		size := 0
 		for _, m := range a.members {
 			size += m.compressed.Len() + bytesPerHeader
@@ -92,44 +84,40 @@ func (a *archive) Close() error {
 		b.Grow(size)
 	}
 
-	out := zip.NewWriter(a.w)
+	zipWriter := zip.NewWriter(a.w)
 	for _, m := range a.members {
-		h := &zip.FileHeader{
-			Name: m.name, Method: zip.Deflate, CRC32: m.sum, CompressedSize64: uint64(m.compressed.Len()),
+		header := &zip.FileHeader{
+			Name: m.name, Method: zip.Deflate, CRC32: m.crc, CompressedSize64: uint64(m.compressed.Len()),
 			UncompressedSize64: m.size,
 		}
-
-		if !a.at.IsZero() {
+		if !a.modified.IsZero() {
 			//lint:ignore SA1019 CreateRaw writes these fields, and not Modified
-			h.ModifiedDate, h.ModifiedTime = dosTime(a.at.UTC())
+			header.ModifiedDate, header.ModifiedTime = dosTime(a.modified.UTC())
 		}
 
-		f, err := out.CreateRaw(h)
+		entry, err := zipWriter.CreateRaw(header)
 		if err != nil {
-			return err
+			return fmt.Errorf("add %s to archive: %w", m.name, err)
 		}
-
-		if _, err := m.compressed.WriteTo(f); err != nil {
-			return err
+		if _, err := m.compressed.WriteTo(entry); err != nil {
+			return fmt.Errorf("write %s to archive: %w", m.name, err)
 		}
 	}
 
-	return out.Close()
+	return zipWriter.Close()
 }
 
 // compress uses the lowest level, because readers wait for files of many departments.
 func (m *member) compress() error {
-	out, err := flate.NewWriter(&m.compressed, flate.BestSpeed)
+	compressor, err := flate.NewWriter(&m.compressed, flate.BestSpeed)
 	if err != nil {
 		return err
 	}
-
-	if err := m.write(io.MultiWriter(out, m)); err != nil {
+	if err := m.write(io.MultiWriter(compressor, m)); err != nil {
 		return err
 	}
 
-	m.done = true
-	return out.Close()
+	return compressor.Close()
 }
 
 // Write counts and sums the uncompressed content.
@@ -137,7 +125,8 @@ func (m *member) Write(p []byte) (int, error) {
 	if m.digest != nil {
 		_, _ = m.digest.Write(p) // a hash never fails
 	}
-	m.sum, m.size = crc32.Update(m.sum, crc32.IEEETable, p), m.size+uint64(len(p))
+	m.crc = crc32.Update(m.crc, crc32.IEEETable, p)
+	m.size += uint64(len(p))
 	return len(p), nil
 }
 

@@ -8,44 +8,37 @@ import (
 	"time"
 )
 
-// The codebook for people, and value labels for R.
-
 // kindKeys has the catalogue keys of the names of column types.
 var kindKeys = map[Kind]string{
 	Text: "type/text", Code: "type/code", Integer: "type/integer",
 	Decimal: "type/decimal", Day: "type/day", Moment: "type/moment",
 }
 
-func itoa(n int) string { return strconv.Itoa(n) }
-
-func split(words string) []string { return strings.Split(words, "|") }
-
 // WriteCodebook writes the method, tables, columns and values in Markdown.
-func WriteCodebook(w io.Writer, d *Document, lang string) error {
+func WriteCodebook(w io.Writer, document *Document, lang string) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "# %s\n\n%s\n", d.Title.In(lang), d.At.UTC().Format(time.RFC3339))
-
-	for _, m := range d.Method {
-		fmt.Fprintf(&b, "\n%s\n", m.In(lang))
+	fmt.Fprintf(&b, "# %s\n\n%s\n", document.Title.In(lang), document.At.UTC().Format(time.RFC3339))
+	for _, paragraph := range document.Method {
+		fmt.Fprintf(&b, "\n%s\n", paragraph.In(lang))
 	}
 
 	fmt.Fprintf(&b, "\n%s\n", LabelsFor("codebook/missing-values").In(lang))
 
-	for _, t := range d.Tables {
-		fmt.Fprintf(&b, "\n## %s: %s (n = %d)\n", t.Name, t.In(lang), len(t.Rows))
-		for _, c := range t.Columns {
-			fmt.Fprintf(&b, "\n### %s\n\n%s. %s.", c.Name, c.In(lang), LabelsFor(kindKeys[c.Kind]).In(lang))
-			if about := c.About.In(lang); about != "" {
+	for _, table := range document.Tables {
+		fmt.Fprintf(&b, "\n## %s: %s (n = %d)\n", table.Name, table.In(lang), len(table.Rows))
+		for _, column := range table.Columns {
+			fmt.Fprintf(&b, "\n### %s\n\n%s. %s.", column.Name, column.In(lang), LabelsFor(kindKeys[column.Kind]).In(lang))
+			if about := column.About.In(lang); about != "" {
 				b.WriteString(" " + about)
 			}
 
 			b.WriteString("\n")
-			if len(c.Values) > 0 {
+			if len(column.Values) > 0 {
 				b.WriteString("\n| SPSS | " + LabelsFor(kindKeys[Code]).In(lang) + " | |\n|---|---|---|\n")
 			}
 
-			for i, v := range c.Values {
-				fmt.Fprintf(&b, "| %d | `%s` | %s |\n", i+1, v.Code, strings.ReplaceAll(v.In(lang), "|", "\\|"))
+			for i, value := range column.Values {
+				fmt.Fprintf(&b, "| %d | `%s` | %s |\n", i+1, value.Code, strings.ReplaceAll(value.In(lang), "|", "\\|"))
 			}
 		}
 	}
@@ -55,21 +48,24 @@ func WriteCodebook(w io.Writer, d *Document, lang string) error {
 }
 
 // WriteR writes an R script that reads the tables of a data package and adds labels.
-func WriteR(w io.Writer, d *Document, lang string) error {
+func WriteR(w io.Writer, document *Document, lang string) error {
 	var b strings.Builder
 	b.WriteString("# source(\"labels.R\", encoding = \"UTF-8\")\n")
+	for _, table := range document.Tables {
+		fmt.Fprintf(&b, "\n%[1]s <- read.csv(\"data/%[1]s.csv\", encoding = \"UTF-8\", ", table.Name)
+		fmt.Fprintf(&b, "na.strings = c(\"\", \"%s\"), stringsAsFactors = FALSE)\n", hiddenMark)
 
-	for _, t := range d.Tables {
-		fmt.Fprintf(&b, "\n%s <- read.csv(\"data/%s.csv\", encoding = \"UTF-8\", na.strings = c(\"\", \"%s\"), stringsAsFactors = FALSE)\n", t.Name, t.Name, hidden)
-		for _, c := range t.Columns {
-			if len(c.Values) > 0 {
+		for _, column := range table.Columns {
+			if len(column.Values) > 0 {
 				var codes, labels []string
-				for _, v := range c.Values {
-					codes, labels = append(codes, strconv.QuoteToASCII(v.Code)), append(labels, rString(v.In(lang)))
+				for _, value := range column.Values {
+					codes = append(codes, strconv.QuoteToASCII(value.Code))
+					labels = append(labels, quoteR(value.In(lang)))
 				}
-				fmt.Fprintf(&b, "%s$%s <- factor(%s$%s, levels = c(%s), labels = c(%s))\n", t.Name, c.Name, t.Name, c.Name, strings.Join(codes, ", "), strings.Join(labels, ", "))
+				fmt.Fprintf(&b, "%[1]s$%[2]s <- factor(%[1]s$%[2]s, levels = c(%[3]s), labels = c(%[4]s))\n",
+					table.Name, column.Name, strings.Join(codes, ", "), strings.Join(labels, ", "))
 			}
-			fmt.Fprintf(&b, "attr(%s$%s, \"label\") <- %s\n", t.Name, c.Name, rString(c.In(lang)))
+			fmt.Fprintf(&b, "attr(%s$%s, \"label\") <- %s\n", table.Name, column.Name, quoteR(column.In(lang)))
 		}
 	}
 
@@ -77,6 +73,6 @@ func WriteR(w io.Writer, d *Document, lang string) error {
 	return err
 }
 
-func rString(text string) string {
+func quoteR(text string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", " ").Replace(text) + `"`
 }

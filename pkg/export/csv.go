@@ -8,8 +8,6 @@ import (
 	"time"
 )
 
-// CSV files.
-//
 // Spreadsheets execute texts that look like formulas. Such texts get a leading apostrophe, which spreadsheets
 // hide. Numbers keep their sign, because they are not texts. A hidden count becomes an asterisk, a missing value
 // an empty cell.
@@ -24,75 +22,72 @@ type CSV struct {
 	Lang   string
 }
 
-// hidden represents a hidden count.
-const hidden = "*"
+// hiddenMark represents a hidden count.
+const hiddenMark = "*"
 
 const byteOrderMark = "\uFEFF"
 
-// Write writes a table.
+// Write checks a table and writes it with a header row.
 func (f CSV) Write(w io.Writer, t *Table) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
 
+	writer := csv.NewWriter(w)
+	writer.UseCRLF = true
 	if f.Spreadsheet {
+		writer.Comma = ';'
 		if _, err := io.WriteString(w, byteOrderMark); err != nil {
 			return err
 		}
 	}
 
-	out := csv.NewWriter(w)
-	out.UseCRLF = true
-	if f.Spreadsheet {
-		out.Comma = ';'
-	}
-
-	line := make([]string, len(t.Columns))
+	record := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
-		line[i] = c.Name
+		record[i] = c.Name
 		if f.Labels {
-			line[i] = guard(c.In(f.Lang))
+			record[i] = escapeFormula(c.In(f.Lang))
 		}
 	}
 
-	if err := out.Write(line); err != nil {
+	if err := writer.Write(record); err != nil {
 		return err
 	}
 
 	for _, row := range t.Rows {
 		for i := range row {
-			line[i] = f.cell(&t.Columns[i], row[i])
+			record[i] = f.cell(&t.Columns[i], row[i])
 		}
-		if err := out.Write(line); err != nil {
+		if err := writer.Write(record); err != nil {
 			return err
 		}
 	}
 
-	out.Flush()
-	return out.Error()
+	writer.Flush()
+	return writer.Error()
 }
 
 func (f CSV) cell(c *Column, cell any) string {
-	switch x := cell.(type) {
+	switch value := cell.(type) {
 	case string:
 		if f.Labels {
-			x = c.label(x, f.Lang)
+			value = c.label(value, f.Lang)
 		} else if c.Numeric {
-			return x
+			return value
 		}
-		return guard(x)
+		return escapeFormula(value)
 	case int:
-		return strconv.Itoa(x)
+		return strconv.Itoa(value)
 	case float64:
-		s := strconv.FormatFloat(x, 'f', -1, 64)
+		text := strconv.FormatFloat(value, 'f', -1, 64)
 		if f.Spreadsheet {
-			s = strings.Replace(s, ".", ",", 1)
+			text = strings.Replace(text, ".", ",", 1)
 		}
-		return s
+		return text
 	case time.Time:
-		return formatTime(c, x)
+		return formatTime(c, value)
 	case Suppressed:
-		return hidden
+		return hiddenMark
 	}
 
 	return ""
@@ -103,11 +98,11 @@ func formatTime(c *Column, t time.Time) string {
 	if c.Kind == Day {
 		return t.Format(time.DateOnly)
 	}
-	return t.UTC().Format(time.RFC3339)
+	return formatUTC(t)
 }
 
-// guard adds an apostrophe to texts that a spreadsheet would treat as formulas.
-func guard(text string) string {
+// escapeFormula adds an apostrophe to texts that a spreadsheet would treat as formulas.
+func escapeFormula(text string) string {
 	if strings.HasPrefix(text, "'") || strings.IndexAny(text, "=+-@\t\r\n＝＋－＠") == 0 {
 		return "'" + text
 	}

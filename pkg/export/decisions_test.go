@@ -14,40 +14,40 @@ import (
 func TestDocument_DecisionsTableCombinesBothViews(t *testing.T) {
 	t.Parallel()
 
-	judged := func(who, role, reason string) *apiv1.Judgement {
+	judgement := func(who, role, reason string) *apiv1.Judgement {
 		return &apiv1.Judgement{Who: who, Role: role, RoleAtDecision: role, Reason: reason, Rule: 13}
 	}
 
 	decision := func(workspace, id string, roles ...*apiv1.Judgement) *apiv1.DecisionRoles {
-		return &apiv1.DecisionRoles{Workspace: workspace, Initiative: "csm", Session: "s", Id: id, ClosedAt: timestamppb.New(at), Roles: roles,
-			SessionKind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP}
+		return &apiv1.DecisionRoles{
+			Workspace: workspace, Initiative: "csm", Session: "s", Id: id, ClosedAt: timestamppb.New(testTime), Roles: roles,
+			SessionKind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP,
+		}
 	}
 
-	e := &export.Evaluation{Roles: &apiv1.ListRolesResponse{AsOf: timestamppb.New(at), Decisions: []*apiv1.DecisionRoles{
-		decision("a", "d1", judged("users:broad", "decisive", "binding_vote"), judged("users:strict", "none", "absent"), judged("constituency:user", "none", "absent")),
-		decision("b", "d1", judged("users:broad", "decisive", "binding_vote")),
-	}}}
-	tables := e.Document().Tables
+	e := emptyEvaluation()
+	e.Roles.Decisions = []*apiv1.DecisionRoles{
+		decision("a", "d1", judgement("users:broad", "decisive", "binding_vote"),
+			judgement("users:strict", "none", "absent"), judgement("constituency:user", "none", "absent")),
+		decision("b", "d1", judgement("users:broad", "decisive", "binding_vote")),
+	}
 
-	long, wide := tables[0], tables[slices.IndexFunc(tables, func(t export.Table) bool { return t.Name == "decisions" })]
+	long, wide := e.DocumentOf("roles").Tables[0], e.DocumentOf("decisions").Tables[0]
 	if wide.Name != "decisions" || len(wide.Rows) != 2 || len(long.Rows) != 3 {
-		t.Fatalf("%s: %d lines of %d", wide.Name, len(wide.Rows), len(long.Rows))
+		t.Fatalf("got %d rows in %s and %d in roles, want 2 and 3", len(wide.Rows), wide.Name, len(long.Rows))
 	}
 	if err := wide.Check(); err != nil {
 		t.Error(err)
 	}
 
-	cell := func(row int, name string) any {
-		for i, c := range wide.Columns {
-			if c.Name == name {
-				return wide.Rows[row][i]
-			}
+	for name, want := range map[string][]any{
+		"strict_role": {"none", nil}, "broad_role": {"decisive", "decisive"}, "strict_reason": {"absent", nil},
+		"workspace": {"a", "b"}, "session_kind": {"focus_group", "focus_group"},
+	} {
+		i := slices.IndexFunc(wide.Columns, func(c export.Column) bool { return c.Name == name })
+		if i < 0 {
+			t.Fatalf("no column %s", name)
 		}
-		t.Fatalf("no column %s", name)
-		return nil
-	}
-
-	if cell(0, "strict_role") != "none" || cell(0, "broad_role") != "decisive" || cell(0, "strict_reason") != "absent" || cell(1, "strict_role") != nil || cell(1, "broad_role") != "decisive" || cell(1, "workspace") != "b" || cell(1, "session_kind") != "focus_group" {
-		t.Errorf("%v", wide.Rows)
+		assertEqual(t, "column "+name, []any{wide.Rows[0][i], wide.Rows[1][i]}, want)
 	}
 }

@@ -15,51 +15,47 @@ import (
 // IEEE 1849). A case is an agenda item, from its proposal to the follow-up of its decisions.
 
 func (e *Evaluation) events() Table {
-	t := *NewTable("events", []Column{
-		column("workspace", Text),
-		column("initiative", Text),
-		column("item", Text),
-		column("decision", Text),
-		column("session", Text),
-		column("event", Code, eventWords()...),
-		column("act", Code, actWords()...),
-		column("occurred_at", Moment),
-		column("recorded_at", Moment),
-		column("sequence", Integer),
-	})
-
-	for i := range t.Columns[2:5] {
-		t.Columns[2+i].Longest = 0 // full ids
+	table := *NewTable("events", slices.Concat(
+		columns(Text, "workspace", "initiative", "item", "decision", "session"),
+		codeColumns(eventValues(), "event"), codeColumns(actValues(), "act"),
+		columns(Moment, "occurred_at", "recorded_at"), columns(Integer, "sequence"),
+	))
+	for i := range table.Columns[2:5] {
+		table.Columns[2+i].Longest = 0 // full ids
 	}
 
-	for _, d := range e.Events {
-		for _, x := range d.List {
+	for _, department := range e.Events {
+		for _, event := range department.List {
 			var act any
-			if _, code := catalogue.Coded(x.Act); code != "" {
+			if _, code := catalogue.Coded(event.Act); code != "" {
 				act = code
 			}
-			t.Rows = append(t.Rows, []any{d.Workspace, x.Initiative, x.Item, x.Decision, x.Session, x.Name, act, instant(x.OccurredAt), instant(x.RecordedAt), int(x.Sequence)})
+			table.Rows = append(table.Rows, []any{
+				department.Workspace, event.Initiative, event.Item, event.Decision, event.Session, event.Name, act,
+				timeOrZero(event.OccurredAt), timeOrZero(event.RecordedAt), int(event.Sequence),
+			})
 		}
 	}
 
-	return t
+	return table
 }
 
 var (
-	eventWords = sync.OnceValue(func() []Value {
-		return coded("event/", "item_proposed", "item_admitted", "item_refused", "item_withdrawn",
+	eventValues = sync.OnceValue(func() []Value {
+		return labelledValues("event/", "item_proposed", "item_admitted", "item_refused", "item_withdrawn",
 			"session_prepared", "session_opened", "session_closed", "session_called_off", "session_reopened",
 			"decision_posed", "charter_written", "standing_rule_applied", "voting_opened", "round_begun",
 			"proposal_amended", "voting_stopped", "voting_resumed", "voting_cancelled",
 			"consensus_claimed", "tally_reported", "voting_closed", "act_recorded", "minutes_contested", "dispute_settled")
 	})
-	actWords = sync.OnceValue(func() []Value { return coded("act/", actCodes()...) })
+	actValues = sync.OnceValue(func() []Value { return labelledValues("act/", codesWithPrefix("act/")...) })
 )
 
-func actCodes() (codes []string) {
-	for _, code := range catalogue.Codes(catalogue.Italian) {
-		if act, is := strings.CutPrefix(code, "act/"); is {
-			codes = append(codes, act)
+// codesWithPrefix returns the codes of the catalogue that begin with prefix, without it.
+func codesWithPrefix(prefix string) (codes []string) {
+	for _, key := range catalogue.Codes(catalogue.Italian) {
+		if code, ok := strings.CutPrefix(key, prefix); ok {
+			codes = append(codes, code)
 		}
 	}
 	return codes
@@ -70,11 +66,11 @@ type (
 		XMLName    xml.Name       `xml:"log"`
 		Version    string         `xml:"xes.version,attr"`
 		Features   string         `xml:"xes.features,attr"`
-		Space      string         `xml:"xmlns,attr"`
+		Namespace  string         `xml:"xmlns,attr"`
 		Extensions []xesExtension `xml:"extension"`
 		Globals    []xesGlobal    `xml:"global"`
 		Classifier xesClassifier  `xml:"classifier"`
-		Name       xesText        `xml:"string"`
+		Name       xesAttribute   `xml:"string"`
 		Traces     []*xesTrace    `xml:"trace"`
 	}
 	xesExtension struct {
@@ -83,83 +79,96 @@ type (
 		URI    string `xml:"uri,attr"`
 	}
 	xesGlobal struct {
-		Scope  string    `xml:"scope,attr"`
-		String []xesText `xml:"string"`
-		Date   []xesText `xml:"date"`
+		Scope  string         `xml:"scope,attr"`
+		String []xesAttribute `xml:"string"`
+		Date   []xesAttribute `xml:"date"`
 	}
 	xesClassifier struct {
 		Name string `xml:"name,attr"`
 		Keys string `xml:"keys,attr"`
 	}
-	xesText struct {
+	xesAttribute struct {
 		Key   string `xml:"key,attr"`
 		Value string `xml:"value,attr"`
 	}
 	xesTrace struct {
-		String []xesText  `xml:"string"`
-		Events []xesEvent `xml:"event"`
+		String []xesAttribute `xml:"string"`
+		Events []xesEvent     `xml:"event"`
 	}
 	xesEvent struct {
-		String []xesText `xml:"string"`
-		Date   xesText   `xml:"date"`
-		at     time.Time
+		String     []xesAttribute `xml:"string"`
+		Date       xesAttribute   `xml:"date"`
+		occurredAt time.Time
 	}
 )
+
+// Keys of the standard extensions of XES.
+const xesName, xesTimestamp = "concept:name", "time:timestamp"
+
+func newXESLog(title string) *xesLog {
+	unnamed := []xesAttribute{{xesName, ""}}
+	return &xesLog{
+		Version: "1849.2016", Namespace: "http://www.xes-standard.org/",
+		Extensions: []xesExtension{
+			{"Concept", "concept", "http://www.xes-standard.org/concept.xesext"},
+			{"Time", "time", "http://www.xes-standard.org/time.xesext"},
+		},
+		Globals: []xesGlobal{
+			{Scope: "trace", String: unnamed},
+			{Scope: "event", String: unnamed, Date: []xesAttribute{{xesTimestamp, formatUTC(time.Unix(0, 0))}}},
+		},
+		Classifier: xesClassifier{"Event", xesName}, Name: xesAttribute{xesName, title},
+	}
+}
 
 // WriteXES writes the table of events as an event log. Events have names in the given language and their stable
 // code. Events of sessions belong to no item and are omitted.
 func WriteXES(w io.Writer, t *Table, lang string) error {
-	at := func(name string) int {
-		return slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
-	}
+	itemColumn, eventColumn, actColumn := t.columnIndex("item"), t.columnIndex("event"), t.columnIndex("act")
+	timeColumn := t.columnIndex("occurred_at")
 
-	item, event, act, when := at("item"), at("event"), at("act"), at("occurred_at")
-	const name = "concept:name"
-	log := xesLog{Version: "1849.2016", Features: "", Space: "http://www.xes-standard.org/",
-		Extensions: []xesExtension{{"Concept", "concept", "http://www.xes-standard.org/concept.xesext"}, {"Time", "time", "http://www.xes-standard.org/time.xesext"}},
-		Globals:    []xesGlobal{{Scope: "trace", String: []xesText{{name, ""}}}, {Scope: "event", String: []xesText{{name, ""}}, Date: []xesText{{"time:timestamp", time.Unix(0, 0).UTC().Format(time.RFC3339)}}}},
-		Classifier: xesClassifier{"Event", name}, Name: xesText{name, t.Labels.In(lang)}}
-	cases := map[string]*xesTrace{}
-
+	log := newXESLog(t.Labels.In(lang))
+	traces := map[string]*xesTrace{}
 	for _, row := range t.Rows {
-		id, _ := row[item].(string)
-		if id == "" {
+		item, _ := row[itemColumn].(string)
+		if item == "" {
 			continue
 		}
 
-		id = row[0].(string) + "/" + id
-		trace := cases[id]
+		caseID := row[0].(string) + "/" + item
+		trace := traces[caseID]
 		if trace == nil {
-			trace = &xesTrace{String: []xesText{{name, id}}}
-			cases[id] = trace
+			trace = &xesTrace{String: []xesAttribute{{xesName, caseID}}}
+			traces[caseID] = trace
 			log.Traces = append(log.Traces, trace)
 		}
 
-		x := xesEvent{at: row[when].(time.Time)}
-		says := t.Columns[event].label(row[event].(string), lang)
-		if code, is := row[act].(string); is {
-			says += ": " + t.Columns[act].label(code, lang)
+		code, occurredAt := row[eventColumn].(string), row[timeColumn].(time.Time)
+		label := t.Columns[eventColumn].label(code, lang)
+		if act, ok := row[actColumn].(string); ok {
+			label += ": " + t.Columns[actColumn].label(act, lang)
 		}
 
-		x.String, x.Date = []xesText{{name, says}, {"code", row[event].(string)}}, xesText{"time:timestamp", x.at.UTC().Format(time.RFC3339)}
+		attributes := []xesAttribute{{xesName, label}, {"code", code}}
 		for _, column := range []string{"session", "decision"} {
-			if value, _ := row[at(column)].(string); value != "" {
-				x.String = append(x.String, xesText{column, value})
+			if value, _ := row[t.columnIndex(column)].(string); value != "" {
+				attributes = append(attributes, xesAttribute{column, value})
 			}
 		}
 
-		trace.Events = append(trace.Events, x)
+		timestamp := xesAttribute{xesTimestamp, formatUTC(occurredAt)}
+		trace.Events = append(trace.Events, xesEvent{attributes, timestamp, occurredAt})
 	}
 
 	for _, trace := range log.Traces { // chronological order, independent of when the events were recorded
-		slices.SortStableFunc(trace.Events, func(a, b xesEvent) int { return a.at.Compare(b.at) })
+		slices.SortStableFunc(trace.Events, func(a, b xesEvent) int { return a.occurredAt.Compare(b.occurredAt) })
 	}
 
 	if _, err := io.WriteString(w, xml.Header); err != nil {
 		return err
 	}
 
-	e := xml.NewEncoder(w)
-	e.Indent("", " ")
-	return e.Encode(log)
+	encoder := xml.NewEncoder(w)
+	encoder.Indent("", " ")
+	return encoder.Encode(log)
 }

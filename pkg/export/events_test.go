@@ -3,7 +3,6 @@ package export_test
 import (
 	"bytes"
 	"encoding/xml"
-	"slices"
 	"testing"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -18,21 +17,25 @@ func TestWriteXES_WritesOneCasePerItem(t *testing.T) {
 	t.Parallel()
 
 	event := func(name, item, decision string, days int, act eventv1.ActKind) *apiv1.EventView {
-		when := timestamppb.New(at.AddDate(0, 0, days))
-		return &apiv1.EventView{Name: name, Act: act, Initiative: "csm", Item: item, Decision: decision, Session: "csm:s", OccurredAt: when, RecordedAt: timestamppb.New(at), Sequence: uint64(100 - days)}
+		occurredAt := timestamppb.New(testTime.AddDate(0, 0, days))
+		return &apiv1.EventView{
+			Name: name, Act: act, Initiative: "csm", Item: item, Decision: decision, Session: "csm:s",
+			OccurredAt: occurredAt, RecordedAt: timestamppb.New(testTime), Sequence: uint64(100 - days),
+		}
 	}
 
-	e := &export.Evaluation{Roles: &apiv1.ListRolesResponse{AsOf: timestamppb.New(at)}, Events: []export.Events{
+	e := &export.Evaluation{Roles: &apiv1.ListRolesResponse{AsOf: timestamppb.New(testTime)}, Events: []export.Events{
 		{Workspace: "a", List: []*apiv1.EventView{
-			event("act_recorded", "csm:i1", "csm:s:d", 30, eventv1.ActKind_ACT_KIND_IMPLEMENTED), event("voting_closed", "csm:i1", "csm:s:d", 7, 0), event("session_opened", "", "", 6, 0), event("item_proposed", "csm:i1", "", 1, 0),
+			event("act_recorded", "csm:i1", "csm:s:d", 30, eventv1.ActKind_ACT_KIND_IMPLEMENTED),
+			event("voting_closed", "csm:i1", "csm:s:d", 7, 0), event("session_opened", "", "", 6, 0),
+			event("item_proposed", "csm:i1", "", 1, 0),
 		}},
 		{Workspace: "b", List: []*apiv1.EventView{event("item_proposed", "csm:i1", "", 2, 0)}},
 	}}
 
-	tables := e.Document().Tables
-	table := tables[slices.IndexFunc(tables, func(t export.Table) bool { return t.Name == "events" })]
+	table := e.DocumentOf("events").Tables[0]
 	if err := table.Check(); err != nil || len(table.Rows) != 5 {
-		t.Fatalf("%v, %d rows", err, len(table.Rows))
+		t.Fatalf("events table has %d rows and error %v, want 5 and none", len(table.Rows), err)
 	}
 
 	var b bytes.Buffer
@@ -58,17 +61,17 @@ func TestWriteXES_WritesOneCasePerItem(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var told []string
+	var got []string
 	for _, trace := range log.Traces {
-		told = append(told, trace.String[0].Value)
+		got = append(got, trace.String[0].Value)
 		for _, e := range trace.Events {
-			told = append(told, e.String[0].Value+" "+e.Date.Value[:10])
+			got = append(got, e.String[0].Value+" "+e.Date.Value[:10])
 		}
 	}
 
-	day := func(days int) string { return at.AddDate(0, 0, days).UTC().Format("2006-01-02") }
-	want := []string{"a/csm:i1", "Item proposed " + day(1), "Voting closed " + day(7), "Follow-up recorded: Carried out " + day(30), "b/csm:i1", "Item proposed " + day(2)}
-	if !slices.Equal(told, want) {
-		t.Errorf("%q, want %q", told, want)
-	}
+	day := func(days int) string { return testTime.AddDate(0, 0, days).UTC().Format("2006-01-02") }
+	assertEqual(t, "cases and events", got, []string{
+		"a/csm:i1", "Item proposed " + day(1), "Voting closed " + day(7), "Follow-up recorded: Carried out " + day(30),
+		"b/csm:i1", "Item proposed " + day(2),
+	})
 }

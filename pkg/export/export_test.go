@@ -10,16 +10,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/xuri/excelize/v2"
-	"pgregory.net/rapid"
-
 	"google.golang.org/protobuf/types/known/timestamppb"
+	"pgregory.net/rapid"
 
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/disclosure"
@@ -28,30 +28,42 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-var at = time.Date(2026, 11, 22, 9, 30, 0, 0, time.UTC)
+var testTime = time.Date(2026, 11, 22, 9, 30, 0, 0, time.UTC)
 
-// sample has a column of every type, and cells with special cases.
-func sample() *export.Document {
+func sameLabel(text string) export.Labels { return export.Labels{It: text, En: text} }
+
+func assertEqual[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("%s (-want +got):\n%s", what, diff)
+	}
+}
+
+// sampleDocument has a column of every type, and cells with special cases.
+func sampleDocument() *export.Document {
 	long := strings.Repeat("è", 200) // 400 bytes
 	return &export.Document{
-		Name: "sample", Title: export.Labels{It: "Prova «à»", En: "Sample"}, At: at,
+		Name: "sample", Title: export.Labels{It: "Prova «à»", En: "Sample"}, At: testTime,
 		Method: []export.Labels{{It: "Come si è contato.", En: "How it was counted."}},
 		Tables: []export.Table{{
 			Name: "roles", Labels: export.Labels{It: "Ruoli", En: "Roles"},
 			Columns: []export.Column{
 				{Name: "department", Labels: export.Labels{It: "Dipartimento", En: "Department"}, Kind: export.Text},
 				{Name: "role", Labels: export.Labels{It: "Ruolo", En: "Role"}, Kind: export.Code, Values: []export.Value{
-					{Code: "none", Labels: export.Labels{It: "Nessuno", En: "None"}}, {Code: "decisive", Labels: export.Labels{It: "Decisionale", En: "Decisive"}}}},
-				{Name: "people", Labels: export.Labels{It: "Persone", En: "People"}, Kind: export.Integer, About: export.Labels{It: "Quante.", En: "How many."}},
+					{Code: "none", Labels: export.Labels{It: "Nessuno", En: "None"}},
+					{Code: "decisive", Labels: export.Labels{It: "Decisionale", En: "Decisive"}}}},
+				{Name: "people", Labels: export.Labels{It: "Persone", En: "People"}, Kind: export.Integer,
+					About: export.Labels{It: "Quante.", En: "How many."}},
 				{Name: "power", Labels: export.Labels{It: "Potere", En: "Power"}, Kind: export.Decimal},
 				{Name: "held_on", Labels: export.Labels{It: "Giorno", En: "Day"}, Kind: export.Day},
 				{Name: "closed_at", Labels: export.Labels{It: "Chiusura", En: "Closed"}, Kind: export.Moment},
 				{Name: "a_long_name_of_a_column", Labels: export.Labels{It: "Testo", En: "Text"}, Kind: export.Text},
 			},
 			Rows: [][]any{
-				{"DSM Forlì", "decisive", 12, 0.1875, at, at, "=HYPERLINK(\"http://x\")"},
+				{"DSM Forlì", "decisive", 12, 0.1875, testTime, testTime, "=HYPERLINK(\"http://x\")"},
 				{"", nil, -3, -2.5, nil, nil, "one, \"two\"; three\nfour"},
-				{"+39", "none", export.Suppressed{}, nil, time.Date(1582, 10, 15, 23, 0, 0, 0, time.UTC), at.In(time.FixedZone("", 7200)), long},
+				{"+39", "none", export.Suppressed{}, nil, time.Date(1582, 10, 15, 23, 0, 0, 0, time.UTC),
+					testTime.In(time.FixedZone("", 7200)), long},
 			},
 		}, {
 			Name: "empty", Labels: export.Labels{It: "Vuota", En: "Empty"},
@@ -60,10 +72,18 @@ func sample() *export.Document {
 	}
 }
 
+func emptyEvaluation() *export.Evaluation {
+	return &export.Evaluation{
+		Roles: &apiv1.ListRolesResponse{AsOf: timestamppb.New(testTime)}, Table3: &apiv1.GetTable3Response{},
+		Workspaces: &apiv1.ListWorkspacesResponse{}, Departments: &apiv1.ListRoleLedgerResponse{},
+		Findings: &apiv1.ListFindingsResponse{},
+	}
+}
+
 func TestWriters_RefuseInvalidTables(t *testing.T) {
 	t.Parallel()
 
-	for name, spoil := range map[string]func(t *export.Table){
+	for name, corrupt := range map[string]func(t *export.Table){
 		"a value without a label in Italian": func(t *export.Table) { t.Columns[1].Values[0].It = "" },
 		"a column without a label":           func(t *export.Table) { t.Columns[0].En = "" },
 		"two columns of one name":            func(t *export.Table) { t.Columns[1].Name = "department" },
@@ -73,14 +93,16 @@ func TestWriters_RefuseInvalidTables(t *testing.T) {
 		"a text where a number belongs":      func(t *export.Table) { t.Rows[0][2] = "12" },
 		"a cell too few":                     func(t *export.Table) { t.Rows[0] = t.Rows[0][1:] },
 	} {
-		d := sample()
-		spoil(&d.Tables[0])
+		document := sampleDocument()
+		corrupt(&document.Tables[0])
 		for format, write := range map[string]func(io.Writer) error{
-			"csv": func(w io.Writer) error { return export.CSV{}.Write(w, &d.Tables[0]) }, "sav": func(w io.Writer) error { return export.WriteSAV(w, &d.Tables[0], "it", at) },
-			"xlsx": func(w io.Writer) error { return export.WriteXLSX(w, d, "it", true) }, "zip": func(w io.Writer) error { return export.WritePackage(w, d, "it") },
+			"csv":  func(w io.Writer) error { return export.CSV{}.Write(w, &document.Tables[0]) },
+			"sav":  func(w io.Writer) error { return export.WriteSAV(w, &document.Tables[0], "it", testTime) },
+			"xlsx": func(w io.Writer) error { return export.WriteXLSX(w, document, "it", true) },
+			"zip":  func(w io.Writer) error { return export.WritePackage(w, document, "it") },
 		} {
 			if write(io.Discard) == nil {
-				t.Errorf("%s is written as %s", name, format)
+				t.Errorf("writing %s with %s: got no error, want one", format, name)
 			}
 		}
 	}
@@ -90,7 +112,7 @@ func TestCSV_WritesBothFormats(t *testing.T) {
 	t.Parallel()
 
 	var plain, sheet bytes.Buffer
-	table := &sample().Tables[0]
+	table := &sampleDocument().Tables[0]
 	if err := (export.CSV{}).Write(&plain, table); err != nil {
 		t.Fatal(err)
 	}
@@ -103,11 +125,13 @@ func TestCSV_WritesBothFormats(t *testing.T) {
 		"DSM Forlì,decisive,12,0.1875,2026-11-22,2026-11-22T09:30:00Z,\"'=HYPERLINK(\"\"http://x\"\")\"\r\n" +
 		",,-3,-2.5,,,\"one, \"\"two\"\"; three\r\nfour\"\r\n" +
 		"'+39,none,*,,1582-10-15,2026-11-22T09:30:00Z," + long + "\r\n"; plain.String() != want {
-		t.Errorf("%q", plain.String())
+		t.Errorf("plain CSV = %q, want %q", plain.String(), want)
 	}
 
-	if want := "\uFEFFDipartimento;Ruolo;Persone;Potere;Giorno;Chiusura;Testo\r\nDSM Forlì;Decisionale;12;0,1875;2026-11-22;2026-11-22T09:30:00Z;\"'=HYPERLINK(\"\"http://x\"\")\"\r\n"; !strings.HasPrefix(sheet.String(), want) {
-		t.Errorf("%q", sheet.String())
+	want := "\uFEFFDipartimento;Ruolo;Persone;Potere;Giorno;Chiusura;Testo\r\n" +
+		"DSM Forlì;Decisionale;12;0,1875;2026-11-22;2026-11-22T09:30:00Z;\"'=HYPERLINK(\"\"http://x\"\")\"\r\n"
+	if !strings.HasPrefix(sheet.String(), want) {
+		t.Errorf("spreadsheet CSV = %q, want prefix %q", sheet.String(), want)
 	}
 }
 
@@ -118,7 +142,9 @@ func TestCSV_EscapesFormulas(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := rapid.OneOf(rapid.String(), rapid.StringMatching(`[=+\-@\t\r'＝＋－＠][a-z(]{0,3}`)).Draw(t, "text")
 		text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "")
-		table := &export.Table{Name: "t", Columns: []export.Column{{Name: "a", Labels: export.Labels{It: "a", En: "a"}}, {Name: "b", Labels: export.Labels{It: "b", En: "b"}}}, Rows: [][]any{{text, "x"}}}
+		table := &export.Table{Name: "t", Rows: [][]any{{text, "x"}}, Columns: []export.Column{
+			{Name: "a", Labels: sameLabel("a")}, {Name: "b", Labels: sameLabel("b")},
+		}}
 
 		var out bytes.Buffer
 		if err := (export.CSV{Spreadsheet: true}).Write(&out, table); err != nil {
@@ -134,10 +160,10 @@ func TestCSV_EscapesFormulas(t *testing.T) {
 
 		got := rows[1][0]
 		if strings.IndexAny(got, "=+-@\t\r＝＋－＠") == 0 {
-			t.Fatalf("%q is written as %q", text, got)
+			t.Fatalf("cell for %q = %q, want no formula", text, got)
 		}
 		if got != text && got != "'"+text {
-			t.Fatalf("%q comes back as %q", text, got)
+			t.Fatalf("cell = %q, want %q with or without an apostrophe", got, text)
 		}
 	})
 }
@@ -146,101 +172,85 @@ func TestWriteXLSX_WritesDataDictionaryAndMethod(t *testing.T) {
 	t.Parallel()
 
 	var out bytes.Buffer
-	if err := export.WriteXLSX(&out, sample(), "it", true); err != nil {
+	if err := export.WriteXLSX(&out, sampleDocument(), "it", true); err != nil {
 		t.Fatal(err)
 	}
 
-	f, err := excelize.OpenReader(&out)
+	workbook, err := excelize.OpenReader(&out)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	if got := f.GetSheetList(); !slices.Equal(got, []string{"dati", "empty", "dizionario", "metodo"}) {
-		t.Fatalf("%v", got)
-	}
+	assertEqual(t, "sheets", workbook.GetSheetList(), []string{"dati", "empty", "dizionario", "metodo"})
 
-	for _, sheet := range f.GetSheetList() { // openpyxl's row-by-row reader relies on the dimension that a sheet states
-		if ref, err := f.GetSheetDimension(sheet); err != nil || ref != "" {
-			t.Errorf("the sheet %s says that it is %s: %v", sheet, ref, err)
+	// openpyxl's row-by-row reader relies on the dimension that a sheet states
+	for _, sheet := range workbook.GetSheetList() {
+		if ref, err := workbook.GetSheetDimension(sheet); err != nil || ref != "" {
+			t.Errorf("dimension of sheet %s = %q, %v; want none", sheet, ref, err)
 		}
 	}
 
-	rows, err := f.GetRows("dati")
+	rows, err := workbook.GetRows("dati")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	if !slices.Equal(rows[0], []string{"Dipartimento", "Ruolo", "Persone", "Potere", "Giorno", "Chiusura", "Testo"}) {
-		t.Errorf("%v", rows[0])
-	}
-	if !slices.Equal(rows[1], []string{"DSM Forlì", "Decisionale", "12", "0.1875", "2026-11-22", "2026-11-22T09:30:00Z", "=HYPERLINK(\"http://x\")"}) || rows[3][2] != "*" {
-		t.Errorf("%q", rows)
-	}
+	assertEqual(t, "first rows", rows[:2], [][]string{
+		{"Dipartimento", "Ruolo", "Persone", "Potere", "Giorno", "Chiusura", "Testo"},
+		{"DSM Forlì", "Decisionale", "12", "0.1875", "2026-11-22", "2026-11-22T09:30:00Z", "=HYPERLINK(\"http://x\")"},
+	})
+	assertEqual(t, "suppressed cell", rows[3][2], "*")
 
 	// spreadsheets can sort and calculate only with real dates
-	raw, err := f.GetRows("dati", excelize.Options{RawCellValue: true})
+	raw, err := workbook.GetRows("dati", excelize.Options{RawCellValue: true})
 	if err != nil || raw[1][4] != "46348" || !strings.HasPrefix(raw[1][5], "46348.3958") {
-		t.Errorf("%q %v", raw[1], err)
+		t.Errorf("raw row = %q, %v; want the dates 46348 and 46348.3958…", raw[1], err)
 	}
 
-	if core, ok := f.Pkg.Load("docProps/core.xml"); !ok || !strings.Contains(string(core.([]byte)), "<cp:coreProperties") || strings.Contains(string(core.([]byte)), "<lastModifiedBy") {
-		t.Error("exceljs refuses a workbook whose properties have no prefix")
+	part, _ := workbook.Pkg.Load("docProps/core.xml")
+	core, _ := part.([]byte)
+	if !bytes.Contains(core, []byte("<cp:coreProperties")) || bytes.Contains(core, []byte("<lastModifiedBy")) {
+		t.Errorf("properties = %s, want namespace prefixes, which exceljs requires", core)
 	}
-	if formula, err := f.GetCellFormula("dati", "G2"); err != nil || formula != "" {
-		t.Errorf("a text became a formula: %q %v", formula, err)
+	if formula, err := workbook.GetCellFormula("dati", "G2"); err != nil || formula != "" {
+		t.Errorf("formula of a text cell = %q, %v; want none", formula, err)
 	}
-	if kind, err := f.GetCellType("dati", "C2"); err != nil || kind == excelize.CellTypeSharedString || kind == excelize.CellTypeInlineString {
-		t.Errorf("a number became a text: %v %v", kind, err)
+	kind, err := workbook.GetCellType("dati", "C2")
+	if err != nil || kind == excelize.CellTypeSharedString || kind == excelize.CellTypeInlineString {
+		t.Errorf("type of a number cell = %v, %v; want no text", kind, err)
 	}
 
-	dictionary, _ := f.GetRows("dizionario")
-	method, _ := f.GetRows("metodo")
-	if len(dictionary) != 1+8+2+1 || method[0][0] != "Prova «à»" || method[1][0] != "Come si è contato." {
-		t.Errorf("%q\n%q", dictionary, method)
-	}
+	dictionary, _ := workbook.GetRows("dizionario")
+	method, _ := workbook.GetRows("metodo")
+	assertEqual(t, "rows of the dictionary", len(dictionary), 1+8+2+1)
+	assertEqual(t, "method", method[:2], [][]string{{"Prova «à»"}, {"Come si è contato."}})
 }
 
 func TestWritePackage_DescribesItsFiles(t *testing.T) {
 	t.Parallel()
 
-	var out, again bytes.Buffer
-	if err := export.WritePackage(&out, sample(), "en"); err != nil {
+	var out, second bytes.Buffer
+	if err := export.WritePackage(&out, sampleDocument(), "en"); err != nil {
 		t.Fatal(err)
 	}
-	if err := export.WritePackage(&again, sample(), "en"); err != nil || !bytes.Equal(out.Bytes(), again.Bytes()) {
-		t.Errorf("the same document gives other bytes (%v)", err)
+	err := export.WritePackage(&second, sampleDocument(), "en")
+	if err != nil || !bytes.Equal(out.Bytes(), second.Bytes()) {
+		t.Errorf("second package of the same document differs (error %v), want the same bytes", err)
 	}
 
-	r, err := zip.NewReader(bytes.NewReader(out.Bytes()), int64(out.Len()))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	files := map[string][]byte{}
-	for _, f := range r.File {
-		in, err := f.Open()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if files[f.Name], err = io.ReadAll(in); err != nil {
-			t.Fatal(err)
-		}
-	}
+	files := unzip(t, out.Bytes())
 
 	sums := 0
 	for line := range strings.Lines(string(files["SHA256SUMS"])) {
 		sum, name, _ := strings.Cut(strings.TrimSpace(line), "  ")
 		sums++
-		if got := sha256.Sum256(files[name]); hex.EncodeToString(got[:]) != sum {
-			t.Errorf("the sum of %s is wrong", name)
-		}
+		got := sha256.Sum256(files[name])
+		assertEqual(t, "checksum of "+name, sum, hex.EncodeToString(got[:]))
 	}
 
-	if sums != len(files)-1 || sums != 6 {
-		t.Errorf("%d sums of %d files", sums, len(files))
-	}
+	assertEqual(t, "numbers of checksums and files", []int{sums, len(files)}, []int{6, 7})
 
-	var p struct {
+	var descriptor struct {
 		Resources []struct {
 			Path, Hash string
 			Bytes      int
@@ -253,15 +263,15 @@ func TestWritePackage_DescribesItsFiles(t *testing.T) {
 			}
 		}
 	}
-	if err := json.Unmarshal(files["datapackage.json"], &p); err != nil {
+	if err := json.Unmarshal(files["datapackage.json"], &descriptor); err != nil {
 		t.Fatal(err)
 	}
 
-	if len(p.Resources) != 2 {
-		t.Fatalf("%+v", p)
+	if len(descriptor.Resources) != 2 {
+		t.Fatalf("resources = %+v, want 2", descriptor.Resources)
 	}
 
-	for _, res := range p.Resources {
+	for _, res := range descriptor.Resources {
 		rows, err := csv.NewReader(bytes.NewReader(files[res.Path])).ReadAll()
 		if err != nil {
 			t.Fatal(err)
@@ -272,37 +282,66 @@ func TestWritePackage_DescribesItsFiles(t *testing.T) {
 			names = append(names, f.Name)
 		}
 
-		if sum := sha256.Sum256(files[res.Path]); !slices.Equal(rows[0], names) || res.Bytes != len(files[res.Path]) || res.Hash != "sha256:"+hex.EncodeToString(sum[:]) || !slices.Contains(res.Schema.MissingValues, "*") {
-			t.Errorf("%s: %v, %+v", res.Path, rows[0], res)
-		}
+		sum := sha256.Sum256(files[res.Path])
+		assertEqual(t, "fields of "+res.Path, names, rows[0])
+		assertEqual(t, "size of "+res.Path, res.Bytes, len(files[res.Path]))
+		assertEqual(t, "hash of "+res.Path, res.Hash, "sha256:"+hex.EncodeToString(sum[:]))
+		assertEqual(t, "missing values of "+res.Path, res.Schema.MissingValues, []string{"", "*"})
 	}
 
-	if f := p.Resources[0].Schema.Fields; f[1].Type != "string" || !slices.Equal(f[1].Constraints.Enum, []string{"none", "decisive"}) || f[2].Type != "integer" || f[4].Type != "date" || f[5].Type != "datetime" {
-		t.Errorf("%+v", f)
-	}
+	fields := descriptor.Resources[0].Schema.Fields
+	assertEqual(t, "codes of the role", fields[1].Constraints.Enum, []string{"none", "decisive"})
+	assertEqual(t, "field types", []string{fields[1].Type, fields[2].Type, fields[4].Type, fields[5].Type},
+		[]string{"string", "integer", "date", "datetime"})
 
-	for name, words := range map[string]string{"CODEBOOK.it.md": "Decisionale", "CODEBOOK.en.md": "Decisive", "labels.R": `levels = c("none", "decisive"), labels = c("None", "Decisive")`} {
-		if !strings.Contains(string(files[name]), words) {
-			t.Errorf("%s does not say %q", name, words)
+	for name, want := range map[string]string{
+		"CODEBOOK.it.md": "Decisionale", "CODEBOOK.en.md": "Decisive",
+		"labels.R": `levels = c("none", "decisive"), labels = c("None", "Decisive")`,
+	} {
+		if !strings.Contains(string(files[name]), want) {
+			t.Errorf("%s = %q, want it to contain %q", name, files[name], want)
 		}
 	}
+}
+
+// unzip returns the content of the members of a ZIP file by name.
+func unzip(t testing.TB, data []byte) map[string][]byte {
+	t.Helper()
+	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	files := map[string][]byte{}
+	for _, member := range archive.File {
+		if files[member.Name], err = fs.ReadFile(archive, member.Name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return files
 }
 
 func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 	t.Parallel()
 
-	vote := func(n int, by map[string]disclosure.Tally) export.Vote {
-		counted := disclosure.Vote{Voters: map[string]int{}, Parts: by}
-		for code, x := range by {
-			counted.Voters[code] = x.For + x.Against + x.Abstain
-			counted.All = disclosure.Tally{For: counted.All.For + x.For, Against: counted.All.Against + x.Against, Abstain: counted.All.Abstain + x.Abstain}
+	vote := func(n int, tallies map[string]disclosure.Tally) export.Vote {
+		counted := disclosure.Vote{Voters: map[string]int{}, Parts: tallies}
+		for code, tally := range tallies {
+			counted.Voters[code] = tally.For + tally.Against + tally.Abstain
+			counted.All.For += tally.For
+			counted.All.Against += tally.Against
+			counted.All.Abstain += tally.Abstain
 		}
-		return export.Vote{Workspace: "dsm", Initiative: "csm", Session: "csm:s1", Decision: fmt.Sprint("csm:s1:d", n), Question: "Aprire?", Rule: "majority", Outcome: "adopted",
-			Opened: at, Closed: at.Add(time.Duration(n) * time.Minute), Role: "decisive", Reason: "binding_vote", Told: counted.Figures(disclosure.People)}
+		return export.Vote{
+			Workspace: "dsm", Initiative: "csm", Session: "csm:s1", Decision: fmt.Sprint("csm:s1:d", n),
+			Question: "Aprire?", Rule: "majority", Outcome: "adopted", Role: "decisive", Reason: "binding_vote",
+			Opened: testTime, Closed: testTime.Add(time.Duration(n) * time.Minute), Told: counted.Figures(disclosure.People),
+		}
 	}
 
 	var out bytes.Buffer
-	err := export.WritePopolo(&out, &export.Published{Departments: map[string]string{"dsm": "DSM Esempio"}, Votes: []export.Vote{
+	departments := map[string]string{"dsm": "DSM Esempio"}
+	err := export.WritePopolo(&out, &export.Published{Departments: departments, Votes: []export.Vote{
 		vote(4, nil),
 		vote(1, map[string]disclosure.Tally{"user": {For: 4, Against: 1}, "professional": {For: 2, Against: 4}}),
 		vote(2, map[string]disclosure.Tally{"user": {For: 2, Against: 1}, "professional": {For: 2, Against: 4}}),
@@ -338,12 +377,14 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 		lines = append(lines, fmt.Sprint(v.ID, " ", len(v.Counts), " ", v.GroupResults))
 	}
 
-	if want := []string{"dsm/csm:s1:d1 9 [{dsm/constituency/professional rejected} {dsm/constituency/user approved}]", "dsm/csm:s1:d2 3 []", "dsm/csm:s1:d3 0 []", "dsm/csm:s1:d4 0 []"}; !slices.Equal(lines, want) {
-		t.Errorf("%q", lines)
-	}
-	if len(got.Organizations) != 3 || got.Organizations[0].Name != "DSM Esempio" || len(got.Events) != 1 || len(got.Motions) != 4 || got.Motions[0].Result != "pass" {
-		t.Errorf("%+v", got)
-	}
+	assertEqual(t, "vote events", lines, []string{
+		"dsm/csm:s1:d1 9 [{dsm/constituency/professional rejected} {dsm/constituency/user approved}]",
+		"dsm/csm:s1:d2 3 []", "dsm/csm:s1:d3 0 []", "dsm/csm:s1:d4 0 []",
+	})
+	assertEqual(t, "numbers of organizations, events and motions",
+		[]int{len(got.Organizations), len(got.Events), len(got.Motions)}, []int{3, 1, 4})
+	assertEqual(t, "name of the department", got.Organizations[0].Name, "DSM Esempio")
+	assertEqual(t, "result of the first motion", got.Motions[0].Result, "pass")
 }
 
 // Files with labels contain no codes for answers, flags or reasons; files for programs contain all of them.
@@ -355,34 +396,35 @@ func TestCSV_LabelsReplaceAllCodes(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	e := &export.Evaluation{Table3: &apiv1.GetTable3Response{}, Roles: &apiv1.ListRolesResponse{AsOf: timestamppb.New(at)}, Workspaces: &apiv1.ListWorkspacesResponse{}, Departments: &apiv1.ListRoleLedgerResponse{}, Findings: &apiv1.ListFindingsResponse{}}
+	evaluation := emptyEvaluation()
 	for _, r := range survey.Rows {
-		e.Table3.Rows = append(e.Table3.Rows, &apiv1.Table3Row{Item: r.Item, Option: r.Option})
+		evaluation.Table3.Rows = append(evaluation.Table3.Rows, &apiv1.Table3Row{Item: r.Item, Option: r.Option})
 	}
 
-	judged := &apiv1.Judgement{Who: evidence.Strict, Role: "none", RoleAtDecision: "none", Reason: "silent", Rule: 4}
+	judgement := &apiv1.Judgement{Who: evidence.Strict, Role: "none", RoleAtDecision: "none", Reason: "silent", Rule: 4}
 	for _, code := range catalogue.Codes(catalogue.Italian) {
-		if flag, is := strings.CutPrefix(code, "flag/"); is {
-			judged.Flags = append(judged.Flags, flag)
+		if flag, ok := strings.CutPrefix(code, "flag/"); ok {
+			judgement.Flags = append(judgement.Flags, flag)
 		}
 	}
 
-	e.Roles.Decisions = []*apiv1.DecisionRoles{{Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Roles: []*apiv1.Judgement{judged}, ClosedAt: timestamppb.New(at)}}
+	evaluation.Roles.Decisions = []*apiv1.DecisionRoles{{
+		Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Roles: []*apiv1.Judgement{judgement},
+		ClosedAt: timestamppb.New(testTime),
+	}}
 	code := regexp.MustCompile(`\b[a-z]+_[a-z_]+\b`)
-	for _, table := range e.Document().Tables {
+	for _, table := range evaluation.Document().Tables {
 		var people, programs bytes.Buffer
-		if err := errors.Join(export.CSV{Spreadsheet: true, Labels: true, Lang: "it"}.Write(&people, &table), export.CSV{}.Write(&programs, &table)); err != nil {
+		withLabels := export.CSV{Spreadsheet: true, Labels: true, Lang: "it"}
+		if err := errors.Join(withLabels.Write(&people, &table), export.CSV{}.Write(&programs, &table)); err != nil {
 			t.Fatal(err)
 		}
-		if found := code.FindAllString(people.String(), -1); len(found) > 0 {
-			t.Errorf("%s: %v", table.Name, found)
-		}
+		assertEqual(t, "codes in "+table.Name+" with labels", code.FindAllString(people.String(), -1), nil)
 
-		for name, codes := range map[string][]string{"table3": {"extent,a_little", "tools,do_not_know"}, "roles": {"agenda_others"}} {
-			for _, c := range codes {
-				if table.Name == name && !strings.Contains(programs.String(), c) {
-					t.Errorf("%s: programs miss %s", name, c)
-				}
+		wantCodes := map[string][]string{"table3": {"extent,a_little", "tools,do_not_know"}, "roles": {"agenda_others"}}
+		for _, want := range wantCodes[table.Name] {
+			if !strings.Contains(programs.String(), want) {
+				t.Errorf("%s with codes = %q, want it to contain %q", table.Name, programs.String(), want)
 			}
 		}
 	}

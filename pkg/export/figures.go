@@ -12,98 +12,99 @@ import (
 // same rule.
 
 // Thresholds returns the thresholds for small counts that apply to a vote.
-func Thresholds(d *apiv1.DecisionView) disclosure.Thresholds {
-	return disclosure.ThresholdsOf(d.SmallCells)
+func Thresholds(decision *apiv1.DecisionView) disclosure.Thresholds {
+	return disclosure.ThresholdsOf(decision.SmallCells)
 }
 
 // Figures returns the counts of a vote that may be published (disclosure.Vote). There are none before the close,
 // and none for a corrected decision, because comparison with the earlier counts could reveal ballots.
-func Figures(d *apiv1.DecisionView) disclosure.Figures { return figuresUnder(d, Thresholds(d)) }
+func Figures(view *apiv1.DecisionView) disclosure.Figures {
+	return figuresUnder(view, Thresholds(view))
+}
 
-func figuresUnder(d *apiv1.DecisionView, thresholds disclosure.Thresholds) disclosure.Figures {
-	if d.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED || d.Corrections > 0 {
+func figuresUnder(decision *apiv1.DecisionView, thresholds disclosure.Thresholds) disclosure.Figures {
+	if decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED || decision.Corrections > 0 {
 		return disclosure.Figures{}
 	}
-	return Count(d).FiguresUnder(thresholds)
+	return Count(decision).FiguresUnder(thresholds)
 }
 
 // Count returns all counts of a vote. Before the vote it uses the planned electorate. Only people who may read the
 // record may see the result.
-func Count(d *apiv1.DecisionView) disclosure.Vote {
-	voters := Voters(d)
-	v := disclosure.Vote{
-		Voters: map[string]int{},
-		All: disclosure.Tally{
-			For: int(d.Tally.GetFor()), Against: int(d.Tally.GetAgainst()), Abstain: int(d.Tally.GetAbstain()),
-		},
-		Parts: countByConstituency(d, voters),
+func Count(decision *apiv1.DecisionView) disclosure.Vote {
+	voters, tally := Voters(decision), decision.Tally
+	vote := disclosure.Vote{
+		Voters: map[string]int{}, Parts: countByConstituency(decision, voters),
+		All: disclosure.Tally{For: int(tally.GetFor()), Against: int(tally.GetAgainst()), Abstain: int(tally.GetAbstain())},
+	}
+	for _, voter := range voters {
+		vote.Voters[voter.Constituency]++
+		vote.Weighted = vote.Weighted || voter.Weight > 1
 	}
 
-	for _, e := range voters {
-		v.Voters[e.Constituency]++
-		v.Weighted = v.Weighted || e.Weight > 1
-	}
-
-	return v
+	return vote
 }
 
-var binding = []eventv1.Standing{eventv1.Standing_STANDING_BINDING_VOTE, eventv1.Standing_STANDING_CONSENT, eventv1.Standing_STANDING_VETO, eventv1.Standing_STANDING_DELEGATED}
+var bindingStandings = []eventv1.Standing{
+	eventv1.Standing_STANDING_BINDING_VOTE, eventv1.Standing_STANDING_CONSENT, eventv1.Standing_STANDING_VETO,
+	eventv1.Standing_STANDING_DELEGATED,
+}
 
 // Electors returns the electorate, before the vote the planned one.
-func Electors(d *apiv1.DecisionView) []*eventv1.Elector {
-	if len(d.Electors) > 0 {
-		return d.Electors
+func Electors(decision *apiv1.DecisionView) []*eventv1.Elector {
+	if len(decision.Electors) > 0 {
+		return decision.Electors
 	}
-	return d.PlannedElectors
+	return decision.PlannedElectors
 }
 
 // Voters returns the electors with a binding standing who are not recused.
-func Voters(d *apiv1.DecisionView) (voters []*eventv1.Elector) {
-	for _, e := range Electors(d) {
-		if slices.Contains(binding, e.Standing) && !e.Recused {
-			voters = append(voters, e)
+func Voters(decision *apiv1.DecisionView) (voters []*eventv1.Elector) {
+	for _, elector := range Electors(decision) {
+		if slices.Contains(bindingStandings, elector.Standing) && !elector.Recused {
+			voters = append(voters, elector)
 		}
 	}
 	return voters
 }
 
-// countByConstituency counts ballots by constituency. It returns nil if the counts are not known for every constituency. For a
-// secret vote they are known where its thresholds state them.
-func countByConstituency(d *apiv1.DecisionView, voters []*eventv1.Elector) map[string]disclosure.Tally {
-	parts := map[string]disclosure.Tally{}
-	if d.Charter.GetSecret() {
-		for _, x := range d.Count.GetConditions() {
-			if len(x.Of) == 1 {
-				parts[x.Of[0]] = disclosure.Tally{For: int(x.For), Against: int(x.Against), Abstain: int(x.Abstain)}
+// countByConstituency counts ballots by constituency. It returns nil unless the counts are known for every
+// constituency. For a secret vote they are known where its thresholds state them.
+func countByConstituency(decision *apiv1.DecisionView, voters []*eventv1.Elector) map[string]disclosure.Tally {
+	tallies := map[string]disclosure.Tally{}
+	if decision.Charter.GetSecret() {
+		for _, c := range decision.Count.GetConditions() {
+			if len(c.Of) == 1 {
+				tallies[c.Of[0]] = disclosure.Tally{For: int(c.For), Against: int(c.Against), Abstain: int(c.Abstain)}
 			}
 		}
 
-		for _, e := range voters {
-			if _, stated := parts[e.Constituency]; !stated {
+		for _, voter := range voters {
+			if _, stated := tallies[voter.Constituency]; !stated {
 				return nil
 			}
 		}
 
-		return parts
+		return tallies
 	}
 
-	chose := map[string]eventv1.Choice{}
-	for _, b := range d.Ballots {
-		chose[b.Participant] = b.Choice
+	choices := map[string]eventv1.Choice{}
+	for _, ballot := range decision.Ballots {
+		choices[ballot.Participant] = ballot.Choice
 	}
 
-	for _, e := range voters {
-		t := parts[e.Constituency]
-		switch chose[e.Participant] {
+	for _, voter := range voters {
+		tally := tallies[voter.Constituency]
+		switch choices[voter.Participant] {
 		case eventv1.Choice_CHOICE_FOR:
-			t.For++
+			tally.For++
 		case eventv1.Choice_CHOICE_AGAINST:
-			t.Against++
+			tally.Against++
 		case eventv1.Choice_CHOICE_ABSTAIN:
-			t.Abstain++
+			tally.Abstain++
 		}
-		parts[e.Constituency] = t
+		tallies[voter.Constituency] = tally
 	}
 
-	return parts
+	return tallies
 }

@@ -30,92 +30,38 @@ type Asker interface {
 // Gather collects the evaluation for the filter of a role ledger request: workspace (all if ""), period,
 // initiative, scope, area, stage, kind of session. Table 3 describes whole departments, so it is empty if the
 // filter excludes some of their decisions.
-func Gather(ctx context.Context, ask Asker, q *apiv1.ListRoleLedgerRequest) (*Evaluation, error) {
-	return GatherFor(ctx, ask, q, "")
+func Gather(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest) (*Evaluation, error) {
+	return GatherFor(ctx, api, filter, "")
 }
 
-// GatherFor collects only what one table of the document needs; the other tables stay empty. "" collects
-// everything.
-func GatherFor(ctx context.Context, ask Asker, q *apiv1.ListRoleLedgerRequest, table string) (*Evaluation, error) {
-	needs := func(tables ...string) bool { return table == "" || slices.Contains(tables, table) }
-	p := q.Period
-	e := &Evaluation{KnownAt: p.KnownAt, From: instant(p.From), To: instant(p.To), Regional: len(p.Regions) > 0, Chosen: chosen(q)}
+// GatherFor collects only what one table of the document needs, or everything for "". The other tables stay empty.
+func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest, table string) (*Evaluation, error) {
+	period := filter.Period
+	e := &Evaluation{
+		KnownAt: period.KnownAt, From: timeOrZero(period.From), To: timeOrZero(period.To),
+		Regional: len(period.Regions) > 0, Chosen: describeFilter(filter),
+	}
+	if table == "decisions" { // it is made from the roles
+		table = "roles"
+	}
+	g := &gatherer{Evaluation: e, api: api, filter: filter, period: period, table: table}
 
 	var err error
-	if e.Departments, err = ask.ListRoleLedger(ctx, q); err != nil {
+	if e.Departments, err = api.ListRoleLedger(ctx, filter); err != nil {
+		return nil, err
+	}
+	period.AsOf = e.Departments.AsOf // all further requests use the same instant and the same state of knowledge
+
+	if err := g.gatherTable3(ctx); err != nil {
 		return nil, err
 	}
 
-	p.AsOf = e.Departments.AsOf // all further requests use the same instant and the same state of knowledge
-	if e.Chosen != "" || !needs("table3") {
-		e.Table3 = &apiv1.GetTable3Response{Rules: e.Departments.Rules, AsOf: p.AsOf, Who: e.Departments.Who}
-	} else if e.Table3, err = ask.GetTable3(ctx, &apiv1.GetTable3Request{Workspace: q.Workspace, Period: p}); err != nil {
-		return nil, err
-	}
-
-	of := proto.CloneOf(p) // for the requests per department
-	of.Departments, of.Regions = nil, nil
-	var departments []string // one request for each, because responses have a maximum size
-	for _, d := range e.Departments.Rows {
-		departments = append(departments, d.Key)
-	}
-
-	requests := 0
-	for _, parts := range [][]string{{"findings"}, {"events"}, {"strength"}, {"trends"}, {"roles", "decisions"}} {
-		if needs(parts...) {
-			requests += len(departments)
-		}
-	}
-
-	counter := progressIn(ctx, requests)
-	e.Findings = &apiv1.ListFindingsResponse{}
-	if needs("findings") {
-		found, err := each(counter, departments, func(d string) (*apiv1.ListFindingsResponse, error) {
-			return ask.ListFindings(ctx, &apiv1.ListFindingsRequest{
-				Workspace: d, Period: of, Initiative: q.Initiative, Scope: q.Scope, Area: q.Area, Stage: q.Stage, Kind: q.Kind,
-			})
-		})
-		if err != nil {
+	g.planDepartmentRequests(ctx)
+	for _, gather := range []func(context.Context) error{
+		g.gatherFindings, g.gatherEvents, g.gatherFigures, g.gatherWorkspaces, g.gatherRoles,
+	} {
+		if err := gather(ctx); err != nil {
 			return nil, err
-		}
-
-		for _, f := range found {
-			f.Findings = append(e.Findings.Findings, f.Findings...)
-			e.Findings = f
-		}
-	}
-
-	if needs("events") {
-		if e.Events, err = each(counter, departments, func(d string) (Events, error) {
-			return eventsOf(ctx, ask, &apiv1.ListEventsRequest{Workspace: d, Period: of, Initiative: q.Initiative})
-		}); err != nil {
-			return nil, err
-		}
-	}
-
-	if err := e.gatherFigures(ctx, ask, q, of, counter, departments, needs); err != nil {
-		return nil, err
-	}
-
-	if e.Workspaces, err = ask.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
-		AsOf: PlacedAt(p, p.AsOf.AsTime()), KnownAt: p.KnownAt,
-	}); err != nil {
-		return nil, err
-	}
-
-	e.Roles = &apiv1.ListRolesResponse{Rules: e.Departments.Rules, AsOf: p.AsOf, KnownAt: e.Departments.KnownAt}
-	if needs("roles", "decisions") {
-		lists, err := each(counter, departments, func(d string) (*apiv1.ListRolesResponse, error) {
-			return ask.ListRoles(ctx, &apiv1.ListRolesRequest{Workspace: d, UsersOnly: true, From: p.From, To: p.To,
-				AsOf: p.AsOf, KnownAt: p.KnownAt,
-				Initiative: q.Initiative, Scope: q.Scope, Area: q.Area, Stage: q.Stage, Kind: q.Kind})
-		})
-		if err != nil {
-			return nil, err
-		}
-
-		for _, list := range lists {
-			e.Roles.Decisions = append(e.Roles.Decisions, list.Decisions...)
 		}
 	}
 
@@ -123,51 +69,152 @@ func GatherFor(ctx context.Context, ask Asker, q *apiv1.ListRoleLedgerRequest, t
 	return e, nil
 }
 
-// gatherFigures collects the tables strength and trends.
-func (e *Evaluation) gatherFigures(
-	ctx context.Context, ask Asker, q *apiv1.ListRoleLedgerRequest, of *apiv1.EvidencePeriod, counter *progress,
-	departments []string, needs func(...string) bool,
-) (err error) {
-	figures, answers := ask.(FigureAsker)
-	if !answers || !evidence.UserView(cmp.Or(of.Who, evidence.Strict)) {
+// gatherer fills an Evaluation for one call of GatherFor.
+type gatherer struct {
+	*Evaluation
+	api    Asker
+	filter *apiv1.ListRoleLedgerRequest
+	period *apiv1.EvidencePeriod
+	table  string // "" for all
+
+	// Each department gets its own request, because responses have a maximum size.
+	workspaceIDs     []string
+	departmentPeriod *apiv1.EvidencePeriod // period without a selection of departments or regions
+	progress         *progress
+}
+
+func (g *gatherer) needs(table string) bool { return g.table == "" || g.table == table }
+
+// perDepartment runs query for every department if the table is needed, and returns the responses in order.
+func perDepartment[T any](g *gatherer, table string, query func(workspace string) (T, error)) ([]T, error) {
+	if !g.needs(table) {
+		return nil, nil
+	}
+
+	responses := make([]T, len(g.workspaceIDs))
+	return responses, inParallel(len(responses), func(i int) (err error) {
+		responses[i], err = query(g.workspaceIDs[i])
+		g.progress.add(1)
+		return err
+	})
+}
+
+func (g *gatherer) planDepartmentRequests(ctx context.Context) {
+	g.departmentPeriod = proto.CloneOf(g.period)
+	g.departmentPeriod.Departments, g.departmentPeriod.Regions = nil, nil
+	for _, row := range g.Departments.Rows {
+		g.workspaceIDs = append(g.workspaceIDs, row.Key)
+	}
+
+	requests := 0
+	for _, table := range []string{"findings", "events", "strength", "trends", "roles"} {
+		if g.needs(table) {
+			requests += len(g.workspaceIDs)
+		}
+	}
+	g.progress = startProgress(ctx, requests)
+}
+
+func (g *gatherer) gatherTable3(ctx context.Context) (err error) {
+	if g.Chosen != "" || !g.needs("table3") {
+		g.Table3 = &apiv1.GetTable3Response{Rules: g.Departments.Rules, AsOf: g.Departments.AsOf, Who: g.Departments.Who}
+		return nil
+	}
+	g.Table3, err = g.api.GetTable3(ctx, &apiv1.GetTable3Request{Workspace: g.filter.Workspace, Period: g.period})
+	return err
+}
+
+func (g *gatherer) gatherFindings(ctx context.Context) error {
+	lists, err := perDepartment(g, "findings", func(workspace string) (*apiv1.ListFindingsResponse, error) {
+		return g.api.ListFindings(ctx, &apiv1.ListFindingsRequest{
+			Workspace: workspace, Period: g.departmentPeriod, Initiative: g.filter.Initiative,
+			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
+		})
+	})
+	if err != nil {
+		return err
+	}
+
+	g.Findings = &apiv1.ListFindingsResponse{}
+	for _, list := range lists { // the last response receives the findings of all
+		list.Findings = append(g.Findings.Findings, list.Findings...)
+		g.Findings = list
+	}
+	return nil
+}
+
+func (g *gatherer) gatherEvents(ctx context.Context) (err error) {
+	g.Events, err = perDepartment(g, "events", func(workspace string) (Events, error) {
+		req := &apiv1.ListEventsRequest{Workspace: workspace, Period: g.departmentPeriod, Initiative: g.filter.Initiative}
+		return listAllEvents(ctx, g.api, req)
+	})
+	return err
+}
+
+func (g *gatherer) gatherFigures(ctx context.Context) (err error) {
+	api, ok := g.api.(FigureAsker)
+	if !ok || !evidence.UserView(cmp.Or(g.departmentPeriod.Who, evidence.Strict)) {
 		return nil
 	}
 
 	// The gateway changes the period of an evaluator's request, so each has its own.
-	if needs("strength") {
-		if e.strengths, err = each(counter, departments, func(d string) (departmentFigures, error) {
-			f, err := figures.GetFigures(ctx, &apiv1.GetFiguresRequest{
-				Workspace: d, Period: proto.CloneOf(of), Initiative: q.Initiative, Scope: q.Scope, Area: q.Area, Stage: q.Stage,
-				Kind: q.Kind,
-			})
-			return departmentFigures{d, f}, err
-		}); err != nil {
-			return err
-		}
-	}
-
-	if needs("trends") {
-		e.trendSeries, err = each(counter, departments, func(d string) (*apiv1.ListTrendsResponse, error) {
-			return figures.ListTrends(ctx, &apiv1.ListTrendsRequest{Workspace: d, Period: proto.CloneOf(of),
-				Step:       apiv1.TrendStep_TREND_STEP_QUARTER,
-				Initiative: q.Initiative, Scope: q.Scope, Area: q.Area, Stage: q.Stage, Kind: q.Kind})
+	g.strengths, err = perDepartment(g, "strength", func(workspace string) (departmentFigures, error) {
+		figures, err := api.GetFigures(ctx, &apiv1.GetFiguresRequest{
+			Workspace: workspace, Period: proto.CloneOf(g.departmentPeriod), Initiative: g.filter.Initiative,
+			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
 		})
+		return departmentFigures{workspace, figures}, err
+	})
+	if err != nil {
+		return err
 	}
 
+	g.trendSeries, err = perDepartment(g, "trends", func(workspace string) (*apiv1.ListTrendsResponse, error) {
+		return api.ListTrends(ctx, &apiv1.ListTrendsRequest{
+			Workspace: workspace, Period: proto.CloneOf(g.departmentPeriod), Initiative: g.filter.Initiative,
+			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
+			Step: apiv1.TrendStep_TREND_STEP_QUARTER,
+		})
+	})
 	return err
+}
+
+func (g *gatherer) gatherWorkspaces(ctx context.Context) (err error) {
+	req := &apiv1.ListWorkspacesRequest{AsOf: PlacedAt(g.period, g.period.AsOf.AsTime()), KnownAt: g.period.KnownAt}
+	g.Workspaces, err = g.api.ListWorkspaces(ctx, req)
+	return err
+}
+
+func (g *gatherer) gatherRoles(ctx context.Context) error {
+	lists, err := perDepartment(g, "roles", func(workspace string) (*apiv1.ListRolesResponse, error) {
+		return g.api.ListRoles(ctx, &apiv1.ListRolesRequest{
+			Workspace: workspace, UsersOnly: true, Initiative: g.filter.Initiative,
+			From: g.period.From, To: g.period.To, AsOf: g.period.AsOf, KnownAt: g.period.KnownAt,
+			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
+		})
+	})
+	if err != nil {
+		return err
+	}
+
+	g.Roles = &apiv1.ListRolesResponse{Rules: g.Departments.Rules, AsOf: g.period.AsOf, KnownAt: g.Departments.KnownAt}
+	for _, list := range lists {
+		g.Roles.Decisions = append(g.Roles.Decisions, list.Decisions...)
+	}
+	return nil
 }
 
 // PlacedAt returns the instant that decides to which region a department belongs: the end of the period, or of what is
 // read. It returns nil for the present state.
-func PlacedAt(p *apiv1.EvidencePeriod, now time.Time) *timestamppb.Timestamp {
+func PlacedAt(period *apiv1.EvidencePeriod, now time.Time) *timestamppb.Timestamp {
 	var ends []time.Time
-	if p.To != nil && p.To.AsTime().Before(now) {
-		ends = append(ends, p.To.AsTime().Add(-time.Millisecond))
+	if period.To != nil && period.To.AsTime().Before(now) {
+		ends = append(ends, period.To.AsTime().Add(-time.Millisecond))
 	}
 
-	for _, at := range []*timestamppb.Timestamp{p.AsOf, p.KnownAt} {
-		if at != nil {
-			ends = append(ends, at.AsTime())
+	for _, limit := range []*timestamppb.Timestamp{period.AsOf, period.KnownAt} {
+		if limit != nil {
+			ends = append(ends, limit.AsTime())
 		}
 	}
 
@@ -184,93 +231,89 @@ type Events struct {
 	List      []*apiv1.EventView
 }
 
-func eventsOf(ctx context.Context, ask Asker, q *apiv1.ListEventsRequest) (Events, error) {
-	in := Events{Workspace: q.Workspace}
+func listAllEvents(ctx context.Context, api Asker, req *apiv1.ListEventsRequest) (Events, error) {
+	events := Events{Workspace: req.Workspace}
 	for {
-		answer, err := ask.ListEvents(ctx, q)
+		page, err := api.ListEvents(ctx, req)
 		if err != nil {
-			return in, err
+			return events, err
 		}
-		if in.List = append(in.List, answer.Events...); !answer.More {
-			return in, nil
+
+		events.List = append(events.List, page.Events...)
+		if !page.More {
+			return events, nil
 		}
-		q.After = answer.Events[len(answer.Events)-1].Sequence
+		req.After = page.Events[len(page.Events)-1].Sequence
 	}
 }
 
-// chosen describes the filter of a request with stable codes. It returns "" if the filter includes all decisions
-// of the period.
-func chosen(q *apiv1.ListRoleLedgerRequest) string {
-	var all []string
-	for _, x := range [][2]string{
-		{"initiative", q.Initiative}, {"scope", enumSuffix(q.Scope.String())}, {"area", enumSuffix(q.Area.String())},
-		{"stage", enumSuffix(q.Stage.String())}, {"session_kind", strings.TrimPrefix(enumSuffix(q.Kind.String()), "kind_")},
+// describeFilter describes a filter with stable codes, or returns "" if it includes all decisions of the period.
+func describeFilter(filter *apiv1.ListRoleLedgerRequest) string {
+	var conditions []string
+	for _, field := range []struct{ name, code string }{
+		{"initiative", filter.Initiative}, {"scope", enumCode(filter.Scope)}, {"area", enumCode(filter.Area)},
+		{"stage", enumCode(filter.Stage)}, {"session_kind", enumCode(filter.Kind)},
 	} {
-		if x[1] != "" && x[1] != "unspecified" {
-			all = append(all, x[0]+" = "+x[1])
+		if field.code != "" && field.code != "unspecified" {
+			conditions = append(conditions, field.name+" = "+field.code)
 		}
 	}
 
-	return strings.Join(all, ", ")
+	return strings.Join(conditions, ", ")
 }
 
-func fullID(x *apiv1.DecisionRoles) string { return x.Initiative + ":" + x.Session + ":" + x.Id }
+func fullID(d *apiv1.DecisionRoles) string { return d.Initiative + ":" + d.Session + ":" + d.Id }
 
 // Votes requests the votes of an evaluation one by one and keeps only their counts, not the ballots. It calls done
 // after each; done may be nil.
-func Votes(ctx context.Context, ask Asker, e *Evaluation, done func()) (*Published, error) {
-	p := &Published{Departments: map[string]string{}}
-	for _, w := range e.Workspaces.GetWorkspaces() {
-		p.Departments[w.Id] = w.Name
+func Votes(ctx context.Context, api Asker, e *Evaluation, done func()) (*Published, error) {
+	published := &Published{Departments: map[string]string{}}
+	for _, workspace := range e.Workspaces.GetWorkspaces() {
+		published.Departments[workspace.Id] = workspace.Name
 	}
 
-	for _, x := range e.Roles.Decisions {
-		view, err := ask.GetDecision(ctx, &apiv1.GetDecisionRequest{Workspace: x.Workspace, Decision: fullID(x), KnownAt: e.KnownAt})
+	for _, decision := range e.Roles.Decisions {
+		req := &apiv1.GetDecisionRequest{Workspace: decision.Workspace, Decision: fullID(decision), KnownAt: e.KnownAt}
+		view, err := api.GetDecision(ctx, req)
 		if err != nil {
 			return nil, err
 		}
 
-		vote := VoteOf(x, view)
+		vote := VoteOf(decision, view)
 		if len(e.Departments.GetRows()) > 1 { // the largest threshold of all departments applies
 			thresholds := Thresholds(view).AtLeast(e.smallCells())
 			vote.Told, vote.SmallCells = figuresUnder(view, thresholds), thresholds.Current()
 		}
 
-		p.Votes = append(p.Votes, vote)
+		published.Votes = append(published.Votes, vote)
 		if done != nil {
 			done()
 		}
 	}
 
-	return p, nil
+	return published, nil
 }
 
 // VoteOf converts a decision into a Vote without its question.
-func VoteOf(x *apiv1.DecisionRoles, view *apiv1.DecisionView) Vote {
-	v := Vote{Workspace: x.Workspace, Initiative: x.Initiative, Session: x.Initiative + ":" + x.Session,
-		Decision: fullID(x), Rule: enumSuffix(view.Charter.GetRule().GetMethod().String()),
-		Outcome: enumSuffix(x.Outcome.String()), Opened: instant(view.OpenedAt), Closed: instant(x.ClosedAt),
-		Told: Figures(view), SmallCells: Thresholds(view).Current()}
+func VoteOf(decision *apiv1.DecisionRoles, view *apiv1.DecisionView) Vote {
+	vote := Vote{
+		Workspace: decision.Workspace, Initiative: decision.Initiative,
+		Session: decision.Initiative + ":" + decision.Session, Decision: fullID(decision),
+		Rule: enumCode(view.Charter.GetRule().GetMethod()), Outcome: enumCode(decision.Outcome),
+		Opened: timeOrZero(view.OpenedAt), Closed: timeOrZero(decision.ClosedAt),
+		Told: Figures(view), SmallCells: Thresholds(view).Current(),
+	}
 
-	for _, j := range x.Roles {
-		if j.Who == evidence.Strict {
-			v.Role, v.Reason = j.Role, j.Reason
+	for _, judgement := range decision.Roles {
+		if judgement.Who == evidence.Strict {
+			vote.Role, vote.Reason = judgement.Role, judgement.Reason
 		}
 	}
 
-	return v
+	return vote
 }
 
-// enumSuffix returns the code of an enumeration value: METHOD_MAJORITY becomes majority, an unspecified value "".
-func enumSuffix(name string) string {
-	_, word, _ := strings.Cut(name, "_")
-	if word == "UNSPECIFIED" {
-		return ""
-	}
-	return strings.ToLower(word)
-}
-
-func instant(t *timestamppb.Timestamp) time.Time {
+func timeOrZero(t *timestamppb.Timestamp) time.Time {
 	if t == nil {
 		return time.Time{}
 	}
@@ -281,26 +324,18 @@ func instant(t *timestamppb.Timestamp) time.Time {
 // flags and power, because some of them reveal how a group voted, and all other tables, because the figures of a
 // department would include decisions that are not public.
 func (e *Evaluation) Open() *Document {
-	t := e.roles()
-	keep := []string{"workspace", "region", "initiative", "session", "decision", "scope", "area", "stage", "closed_on", "outcome", "who", "role", "rule", "reason"}
-	open := Table{Name: t.Name, Labels: t.Labels}
-	var places []int
-
-	for i := range t.Columns {
-		if slices.Contains(keep, t.Columns[i].Name) {
-			open.Columns, places = append(open.Columns, t.Columns[i]), append(places, i)
+	roles := e.roles()
+	public := Table{Name: roles.Name, Labels: roles.Labels, Rows: make([][]any, len(roles.Rows))}
+	for _, name := range []string{
+		"workspace", "region", "initiative", "session", "decision", "scope", "area", "stage", "closed_on", "outcome",
+		"who", "role", "rule", "reason",
+	} {
+		column := roles.columnIndex(name)
+		public.Columns = append(public.Columns, roles.Columns[column])
+		for i, row := range roles.Rows {
+			public.Rows[i] = append(public.Rows[i], row[column])
 		}
 	}
 
-	for _, row := range t.Rows {
-		var cells []any
-		for _, i := range places {
-			cells = append(cells, row[i])
-		}
-		open.Rows = append(open.Rows, cells)
-	}
-
-	return &Document{
-		Name: "tavolo_open_data", Title: LabelsFor("document/open-data"), At: e.Roles.AsOf.AsTime(), Method: e.method(), Tables: []Table{open},
-	}
+	return e.newDocument("tavolo_open_data", "document/open-data", public)
 }

@@ -40,12 +40,10 @@ func NewTable(name string, columns []Column) *Table {
 	return &Table{Name: name, Labels: LabelsFor("table/" + name), Columns: columns}
 }
 
-// coded returns codes with their labels from the catalogue.
-func coded(prefix string, codes ...string) []Value {
-	var values []Value
+// labelledValues returns codes with their labels from the catalogue.
+func labelledValues[Code ~string](prefix string, codes ...Code) (values []Value) {
 	for _, code := range codes {
-		values = append(values, Value{code, LabelsFor(prefix + code)})
+		values = append(values, Value{string(code), LabelsFor(prefix + string(code))})
 	}
-
 	return values
 }

@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
 	"slices"
@@ -11,7 +12,6 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/domain/role"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -44,12 +44,12 @@ type Evaluation struct {
 	Regional    bool
 	strengths   []departmentFigures
 	trendSeries []*apiv1.ListTrendsResponse
-	// initiatives finds the department and the initiative of a decision.
-	initiatives map[[2]string]placed
-	// people holds the counts that Release has approved, by index of their finding; hidden holds the options that
-	// HideSmall has removed.
-	people map[int]int
-	hidden map[string]bool
+	// workspacesByID indexes Workspaces on first use.
+	workspacesByID map[string]*apiv1.WorkspaceView
+	// releasedPeople holds the counts that Release has approved, by index of their finding; hiddenOptions holds the
+	// options that HideSmall has removed.
+	releasedPeople map[int]int
+	hiddenOptions  map[string]bool
 }
 
 // Document returns the document of an export.
@@ -57,241 +57,216 @@ func (e *Evaluation) Document() *Document { return e.DocumentOf("") }
 
 // DocumentOf returns the document with one table, or with all for "". Making a table takes as long as writing it.
 func (e *Evaluation) DocumentOf(table string) *Document {
-	d := &Document{
-		Name: "tavolo_evidence", Title: LabelsFor("document/evidence"), At: e.Roles.AsOf.AsTime(), Method: e.method(),
-	}
+	document := e.newDocument("tavolo_evidence", "document/evidence")
 	roles := sync.OnceValue(e.roles)
-	decisions := func() Table { return decisionsOf(roles()) }
+	decisions := func() Table { return decisionsTable(roles()) }
 
-	for _, t := range []struct {
-		name string
-		make func() Table
+	for _, builder := range []struct {
+		name  string
+		build func() Table
 	}{
 		{"roles", roles}, {"departments", e.departments}, {"table3", e.table3}, {"findings", e.findings},
 		{"decisions", decisions}, {"events", e.events}, {"strength", e.strength}, {"trends", e.trends},
 	} {
-		if table == "" || table == t.name {
-			d.Tables = append(d.Tables, t.make())
+		if table == "" || table == builder.name {
+			document.Tables = append(document.Tables, builder.build())
 		}
 	}
 
-	return d
+	return document
+}
+
+func (e *Evaluation) newDocument(name, titleKey string, tables ...Table) *Document {
+	return &Document{Name: name, Title: LabelsFor(titleKey), At: e.Roles.AsOf.AsTime(), Method: e.method(), Tables: tables}
 }
 
 // The values below read the catalogue, so they are created on first use instead of at each start of the program.
 var roleValues = sync.OnceValue(func() []Value {
-	return coded("role/", string(role.None), string(role.Consultative), string(role.Decisive), string(role.Other))
+	return labelledValues("role/", role.None, role.Consultative, role.Decisive, role.Other)
 })
 
 // reasonValues returns all reasons that the rules can give, in the order of the rules.
 func reasonValues() []Value {
 	var codes []string
-	for _, r := range role.Rules {
-		for _, g := range r.Gives {
-			if !slices.Contains(codes, string(g.Reason)) {
-				codes = append(codes, string(g.Reason))
+	for _, rule := range role.Rules {
+		for _, result := range rule.Gives {
+			if !slices.Contains(codes, string(result.Reason)) {
+				codes = append(codes, string(result.Reason))
 			}
 		}
 	}
 
-	return coded("reason/", codes...)
+	return labelledValues("reason/", codes...)
 }
 
-func whoValues() []Value {
-	return []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
-}
+var flagValues = sync.OnceValue(func() []Value { return labelledValues("flag/", codesWithPrefix("flag/")...) })
 
-// flagWords returns the labels of all flags.
-var flagWords = sync.OnceValue(func() (all []Value) {
-	for _, code := range catalogue.Codes(catalogue.Italian) {
-		if flag, is := strings.CutPrefix(code, "flag/"); is {
-			all = append(all, Value{flag, LabelsFor(code)})
-		}
-	}
-	return all
-})
-
-// itemWords and optionWords contain the questions and answers of the survey's Table 3.
+// itemValues and optionValues contain the questions and answers of the survey's Table 3.
 var (
-	itemWords = sync.OnceValue(func() []Value {
-		return coded("table3/", "role", "tools", "engages", "areas", "extent")
+	itemValues = sync.OnceValue(func() []Value {
+		return labelledValues("table3/", "role", "tools", "engages", "areas", "extent")
 	})
-	optionWords = sync.OnceValue(func() []Value {
+	optionValues = sync.OnceValue(func() []Value {
 		return slices.Concat(
 			roleValues(),
-			coded("area/", "rehabilitation", "care_pathways", "new_services", "staff_training"),
-			coded("option/", "no", "yes", "do_not_know", "not_at_all", "a_little", "moderately", "a_lot", "very_much"),
+			labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training"),
+			labelledValues("option/", "no", "yes", "do_not_know", "not_at_all", "a_little", "moderately", "a_lot", "very_much"),
 		)
 	})
 )
 
-// column returns a column without labels, which NewTable adds.
-func column(name string, kind Kind, values ...Value) Column {
-	return Column{Name: name, Kind: kind, Values: values, Longest: longestOf[name]}
+// columns returns columns of one kind without labels, which NewTable adds.
+func columns(kind Kind, names ...string) (list []Column) {
+	for _, name := range names {
+		list = append(list, Column{Name: name, Kind: kind, Longest: maxColumnBytes[name]})
+	}
+	return list
 }
 
-// longestOf has the limits of columns with ids and regions, in bytes. Columns with full ids, which consist of up to
-// three, have none.
-var longestOf = map[string]int{
+// codeColumns returns columns that have the same codes.
+func codeColumns(values []Value, names ...string) []Column {
+	list := columns(Code, names...)
+	for i := range list {
+		list[i].Values = values
+	}
+	return list
+}
+
+// maxColumnBytes limits the columns with ids and regions. Columns with full ids, of up to three parts, have no limit.
+var maxColumnBytes = map[string]int{
 	"workspace": 64, "region": 64, "initiative": 64, "session": 64, "decision": 64, "option": 64, "quarter": 8,
 }
 
 func (e *Evaluation) roles() Table {
-	t := *NewTable("roles", []Column{
-		column("workspace", Text),
-		column("region", Text),
-		column("initiative", Text),
-		column("session", Text),
-		column("decision", Text),
-		column("scope", Code, coded("scope/", "strategic_planning", "area")...),
-		column("area", Code, coded("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")...),
-		column("stage", Code, coded("stage/", "commission", "design", "deliver", "assess")...),
-		column("closed_on", Day),
-		column("outcome", Code, coded("outcome/", "adopted", "rejected", "no_decision")...),
-		column("who", Code, whoValues()...),
-		column("role", Code, roleValues()...),
-		column("role_at_decision", Code, roleValues()...),
-		column("rule", Integer),
-		column("reason", Code, reasonValues()...),
-		column("power", Decimal),
-		column("flags", Text),
-		column("counted", Code, noOrYes()...),
-		column("can_prevent", Code, noOrYes()...),
-		column("can_decide", Code, noOrYes()...),
-		column("prevent", Decimal),
-		column("initiate", Decimal),
-		column("session_kind", Code, coded(
-			"session_kind/", "meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event",
-		)...),
-	})
+	views := []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
+	areas := labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")
+	sessionKinds := labelledValues("session_kind/",
+		"meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event")
+	table := *NewTable("roles", slices.Concat(
+		columns(Text, "workspace", "region", "initiative", "session", "decision"),
+		codeColumns(labelledValues("scope/", "strategic_planning", "area"), "scope"), codeColumns(areas, "area"),
+		codeColumns(labelledValues("stage/", "commission", "design", "deliver", "assess"), "stage"),
+		columns(Day, "closed_on"), codeColumns(labelledValues("outcome/", "adopted", "rejected", "no_decision"), "outcome"),
+		codeColumns(views, "who"), codeColumns(roleValues(), "role", "role_at_decision"),
+		columns(Integer, "rule"), codeColumns(reasonValues(), "reason"), columns(Decimal, "power"), columns(Text, "flags"),
+		codeColumns(noOrYes(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
+		codeColumns(sessionKinds, "session_kind"),
+	))
+	table.Columns[table.columnIndex("flags")].Words = flagValues()
+	table.Columns[table.columnIndex("rule")].About = LabelsFor("about/rule-number", "version", role.Version)
 
-	t.Columns[16].Words = flagWords()
-	t.Columns[13].About = LabelsFor("about/rule-number", "version", role.Version)
-
-	for _, d := range e.Roles.Decisions {
-		w, i := e.workspaceAndInitiative(d.Workspace, d.Initiative)
-		for _, j := range d.Roles {
-			if !evidence.UserView(j.Who) {
-				continue
-			}
-			t.Rows = append(t.Rows, []any{d.Workspace, w.GetRegion(), d.Initiative, d.Session, d.Id, enumCode(i.GetScope()),
-				enumCode(i.GetArea()), enumCode(i.GetStage()), d.ClosedAt.AsTime(), enumCode(d.Outcome),
-				j.Who, j.Role, j.RoleAtDecision, int(j.Rule), j.Reason, decimal(j.Power),
-				strings.Join(role.Observations(j.Flags, j.CanStop), " "), countedCode(j),
-				always(j.Prevent), always(j.Initiate), decimal(j.Prevent), decimal(j.Initiate), enumCode(d.SessionKind)})
+	initiatives := map[[2]string]*apiv1.InitiativeSummary{}
+	for _, workspace := range e.Workspaces.GetWorkspaces() {
+		for _, initiative := range workspace.Initiatives {
+			initiatives[[2]string{workspace.Id, initiative.Id}] = initiative
 		}
 	}
 
-	return t
-}
-
-func noOrYes() []Value { return coded("option/", "no", "yes") }
-
-// countedCode reports whether a decision is included in the figures of a group.
-func countedCode(j *apiv1.Judgement) string {
-	if role.Reason(j.Reason).Excludes() {
-		return "no"
+	for _, decision := range e.Roles.Decisions {
+		workspace := e.workspace(decision.Workspace)
+		initiative := initiatives[[2]string{decision.Workspace, decision.Initiative}]
+		for _, j := range decision.Roles {
+			if !evidence.UserView(j.Who) {
+				continue
+			}
+			table.Rows = append(table.Rows, []any{
+				decision.Workspace, workspace.GetRegion(), decision.Initiative, decision.Session, decision.Id,
+				enumCell(initiative.GetScope()), enumCell(initiative.GetArea()), enumCell(initiative.GetStage()),
+				decision.ClosedAt.AsTime(), enumCell(decision.Outcome),
+				j.Who, j.Role, j.RoleAtDecision, int(j.Rule), j.Reason, decimal(j.Power),
+				strings.Join(role.Observations(j.Flags, j.CanStop), " "), yesOrNo(!role.Reason(j.Reason).Excludes()),
+				certaintyCode(j.Prevent), certaintyCode(j.Initiate), decimal(j.Prevent), decimal(j.Initiate),
+				enumCell(decision.SessionKind),
+			})
+		}
 	}
-	return "yes"
+
+	return table
 }
 
-// always reports whether an index is 1, or nil if it is not defined.
-func always(index string) any {
-	switch index {
-	case "":
-		return nil
-	case "1":
+func noOrYes() []Value { return labelledValues("option/", "no", "yes") }
+
+func yesOrNo(yes bool) string {
+	if yes {
 		return "yes"
 	}
 	return "no"
 }
 
-// decisionsOf returns the table decisions. It contains the same data as roles, but with one row per decision and both
-// views of the users side by side.
-func decisionsOf(long Table) Table {
-	t := Table{
-		Name: "decisions", Labels: LabelsFor("table/decisions"),
-		Columns: slices.Clone(long.Columns[:decisionColumns]),
+// certaintyCode returns "yes" if a power index is 1, "no" if it is less, and nil if it is not defined.
+func certaintyCode(index string) any {
+	if index == "" {
+		return nil
 	}
-	last := len(long.Columns) - 1 // session_kind describes the decision too
+	return yesOrNo(index == "1")
+}
+
+// decisionsTable returns the same data as roles, with one row per decision and both views of the users side by side.
+func decisionsTable(roles Table) Table {
+	decisions := *NewTable("decisions", slices.Clone(roles.Columns[:decisionColumns]))
+	last := len(roles.Columns) - 1 // session_kind describes the decision too
 
 	for _, view := range []string{"strict", "broad"} {
-		sense := LabelsFor("view/" + view + "-short")
-		for _, c := range long.Columns[decisionColumns+1 : last] {
-			c.Name, c.Labels = view+"_"+c.Name, Labels{c.It + ", " + sense.It, c.En + ", " + sense.En}
-			t.Columns = append(t.Columns, c)
+		viewLabels := LabelsFor("view/" + view + "-short")
+		for _, column := range roles.Columns[decisionColumns+1 : last] {
+			column.Name = view + "_" + column.Name
+			column.Labels = Labels{column.It + ", " + viewLabels.It, column.En + ", " + viewLabels.En}
+			decisions.Columns = append(decisions.Columns, column)
 		}
 	}
+	decisions.Columns = append(decisions.Columns, roles.Columns[last])
 
-	t.Columns = append(t.Columns, long.Columns[last])
-	each := last - decisionColumns - 1
-	at := map[[4]any]int{}
-	for _, row := range long.Rows {
-		id := [4]any{row[0], row[2], row[3], row[4]}
-		n, known := at[id]
-		if !known {
-			n = len(t.Rows)
-			at[id] = n
-			t.Rows = append(t.Rows, append(append(slices.Clone(row[:decisionColumns]), make([]any, 2*each)...), row[last]))
+	columnsPerView := last - decisionColumns - 1
+	rowByID := map[[4]any]int{}
+	for _, row := range roles.Rows {
+		id := [4]any{row[0], row[2], row[3], row[4]} // workspace, initiative, session, decision
+		n, ok := rowByID[id]
+		if !ok {
+			n = len(decisions.Rows)
+			rowByID[id] = n
+			cells := slices.Concat(row[:decisionColumns], make([]any, 2*columnsPerView), row[last:])
+			decisions.Rows = append(decisions.Rows, cells)
 		}
 
-		place := decisionColumns
+		offset := decisionColumns
 		if row[decisionColumns] == evidence.Broad {
-			place += each
+			offset += columnsPerView
 		}
-
-		copy(t.Rows[n][place:], row[decisionColumns+1:last])
+		copy(decisions.Rows[n][offset:], row[decisionColumns+1:last])
 	}
 
-	return t
+	return decisions
 }
 
 // decisionColumns is the number of columns in roles that describe the decision. The column that names the group
 // follows. The last column, which came later, describes the decision too.
 const decisionColumns = 10
 
-// placed is a department with one of its initiatives, nil for none.
-type placed struct {
-	workspace  *apiv1.WorkspaceView
-	initiative *apiv1.InitiativeSummary
-}
-
-func (e *Evaluation) workspaceAndInitiative(
-	workspace, initiative string,
-) (*apiv1.WorkspaceView, *apiv1.InitiativeSummary) {
-	if e.initiatives == nil {
-		e.initiatives = map[[2]string]placed{}
-		for _, w := range e.Workspaces.GetWorkspaces() {
-			e.initiatives[[2]string{w.Id, ""}] = placed{w, nil}
-			for _, i := range w.Initiatives {
-				e.initiatives[[2]string{w.Id, i.Id}] = placed{w, i}
-			}
+// workspace finds a department, or returns nil.
+func (e *Evaluation) workspace(id string) *apiv1.WorkspaceView {
+	if e.workspacesByID == nil {
+		e.workspacesByID = map[string]*apiv1.WorkspaceView{}
+		for _, workspace := range e.Workspaces.GetWorkspaces() {
+			e.workspacesByID[workspace.Id] = workspace
 		}
 	}
-
-	if p, known := e.initiatives[[2]string{workspace, initiative}]; known {
-		return p.workspace, p.initiative
-	}
-
-	return e.initiatives[[2]string{workspace, ""}].workspace, nil
+	return e.workspacesByID[id]
 }
 
-// enumCode returns the code of an enumeration value: SCOPE_AREA becomes area, an unspecified value nil.
-func enumCode(value fmt.Stringer) any {
-	prefixes := []string{"SCOPE_", "AREA_", "STAGE_", "OUTCOME_", "SESSION_KIND_"}
-	text := value.String()
-	for _, p := range prefixes {
-		if rest, ok := strings.CutPrefix(text, p); ok {
-			text = rest
-			break
-		}
+// enumCode returns the code of an enumeration value: SCOPE_AREA becomes area, an unspecified value "".
+func enumCode(value fmt.Stringer) string {
+	_, code, _ := strings.Cut(strings.TrimPrefix(value.String(), "SESSION_"), "_")
+	if code == "UNSPECIFIED" {
+		return ""
 	}
+	return strings.ToLower(code)
+}
 
-	if text == "UNSPECIFIED" {
-		return nil
+func enumCell(value fmt.Stringer) any {
+	if number := value.String(); !strings.Contains(number, "_") { // from a newer program; Table.Check refuses it
+		return number
 	}
-
-	return strings.ToLower(text)
+	return nilIfEmpty(enumCode(value))
 }
 
 // decimal converts an exact fraction into a float64, or nil if there is none.
@@ -305,47 +280,31 @@ func decimal(fraction string) any {
 }
 
 func (e *Evaluation) departments() Table {
-	t := *NewTable("departments", []Column{
-		column("workspace", Text),
-		column("name", Text),
-		column("region", Text),
-		column("role", Code, roleValues()...),
-		column("best", Code, roleValues()...),
-		column("worst", Code, roleValues()...),
-		column("included", Integer),
-		column("n_none", Integer),
-		column("n_consultative", Integer),
-		column("n_decisive", Integer),
-		column("n_other", Integer),
-		column("excluded", Integer),
-		column("too_few", Code, noOrYes()...),
-		column("frequent", Code, roleValues()...),
-		column("missing", Integer),
-		column("lowest", Code, roleValues()...),
-		column("highest", Code, roleValues()...),
-		column("distinct_name", Text),
-	})
+	table := *NewTable("departments", slices.Concat(
+		columns(Text, "workspace", "name", "region"), codeColumns(roleValues(), "role", "best", "worst"),
+		columns(Integer, "included", "n_none", "n_consultative", "n_decisive", "n_other", "excluded"),
+		codeColumns(noOrYes(), "too_few"), codeColumns(roleValues(), "frequent"), columns(Integer, "missing"),
+		codeColumns(roleValues(), "lowest", "highest"), columns(Text, "distinct_name"),
+	))
 
-	for _, r := range e.Departments.GetRows() {
-		w, _ := e.workspaceAndInitiative(r.Key, "")
+	for _, row := range e.Departments.GetRows() {
+		workspace := e.workspace(row.Key)
 		excluded := 0
-		for _, n := range r.Excluded {
+		for _, n := range row.Excluded {
 			excluded += int(n)
 		}
 
-		few := "no"
-		if r.TooFew {
-			few = "yes"
-		}
-
-		n := func(r2 role.Role) any { return int(r.Distribution[string(r2)]) }
-		t.Rows = append(t.Rows, []any{r.Key, w.GetName(), w.GetRegion(), r.Role, nilIfEmpty(r.Best), nilIfEmpty(r.Worst),
-			int(r.Included), n(role.None), n(role.Consultative), n(role.Decisive), n(role.Other), excluded, few,
-			nilIfEmpty(strings.Join(r.Frequent[:min(1, len(r.Frequent))], "")), int(r.Missing), nilIfEmpty(r.Lowest),
-			nilIfEmpty(r.Highest), DepartmentName(w)})
+		frequent := strings.Join(row.Frequent[:min(1, len(row.Frequent))], "") // the first, if any
+		count := func(r role.Role) any { return int(row.Distribution[string(r)]) }
+		table.Rows = append(table.Rows, []any{
+			row.Key, workspace.GetName(), workspace.GetRegion(), row.Role, nilIfEmpty(row.Best), nilIfEmpty(row.Worst),
+			int(row.Included), count(role.None), count(role.Consultative), count(role.Decisive), count(role.Other),
+			excluded, yesOrNo(row.TooFew), nilIfEmpty(frequent), int(row.Missing),
+			nilIfEmpty(row.Lowest), nilIfEmpty(row.Highest), DepartmentName(workspace),
+		})
 	}
 
-	return t
+	return table
 }
 
 func nilIfEmpty(code string) any {
@@ -356,57 +315,42 @@ func nilIfEmpty(code string) any {
 }
 
 func (e *Evaluation) table3() Table {
-	t := *NewTable("table3", []Column{
-		column("item", Text),
-		column("option", Text),
-		column("n", Integer),
-		column("base", Integer),
-		column("percent", Decimal),
-		column("low", Decimal),
-		column("high", Decimal),
-		column("finite_low", Decimal),
-		column("finite_high", Decimal),
-		column("worst_low", Decimal),
-		column("worst_high", Decimal),
-		column("published_n", Integer),
-		column("published_base", Integer),
-		column("published_percent", Decimal),
-		column("printed", Decimal),
-		column("missing", Integer),
-		column("possible_low", Decimal),
-		column("possible_high", Decimal),
-		column("declared_n", Integer),
-		column("declared_base", Integer),
-		column("declared_percent", Decimal),
-	})
+	table := *NewTable("table3", slices.Concat(
+		columns(Text, "item", "option"), columns(Integer, "n", "base"),
+		columns(Decimal, "percent", "low", "high", "finite_low", "finite_high", "worst_low", "worst_high"),
+		columns(Integer, "published_n", "published_base"), columns(Decimal, "published_percent", "printed"),
+		columns(Integer, "missing"), columns(Decimal, "possible_low", "possible_high"),
+		columns(Integer, "declared_n", "declared_base"), columns(Decimal, "declared_percent"),
+	))
+	table.Columns[0].Words, table.Columns[1].Words = itemValues(), optionValues()
 
-	t.Columns[0].Words, t.Columns[1].Words = itemWords(), optionWords()
-	for _, r := range e.Table3.GetRows() {
-		row := []any{r.Item, r.Option}
-		if e.hidden[r.Item+"/"+r.Option] {
+	for _, option := range e.Table3.GetRows() {
+		row := []any{option.Item, option.Option}
+		if e.hiddenOptions[option.Item+"/"+option.Option] {
 			row = append(row, Suppressed{}, Suppressed{}, Suppressed{})
 		} else {
-			row = append(row, share(r.Evidenced)...)
+			row = append(row, shareCells(option.Evidenced)...)
 		}
 
-		for _, i := range []*apiv1.TableInterval{r.Sampled, r.Finite, r.WorstCase} {
-			row = append(row, decimal(i.GetLow()), decimal(i.GetHigh()))
+		for _, interval := range []*apiv1.TableInterval{option.Sampled, option.Finite, option.WorstCase} {
+			row = append(row, decimal(interval.GetLow()), decimal(interval.GetHigh()))
 		}
 
-		row = append(row, share(r.Published)...)
+		row = append(row, shareCells(option.Published)...)
 		var missing any
-		if r.Evidenced != nil {
-			missing = int(r.Missing)
+		if option.Evidenced != nil {
+			missing = int(option.Missing)
 		}
 
-		row = append(row, decimal(r.Printed), missing, decimal(r.Possible.GetLow()), decimal(r.Possible.GetHigh()))
-		t.Rows = append(t.Rows, append(row, share(r.Declared)...))
+		row = append(row, decimal(option.Printed), missing)
+		row = append(row, decimal(option.Possible.GetLow()), decimal(option.Possible.GetHigh()))
+		table.Rows = append(table.Rows, append(row, shareCells(option.Declared)...))
 	}
 
-	return t
+	return table
 }
 
-func share(s *apiv1.TableShare) []any {
+func shareCells(s *apiv1.TableShare) []any {
 	if s == nil {
 		return []any{nil, nil, nil}
 	}
@@ -414,36 +358,28 @@ func share(s *apiv1.TableShare) []any {
 }
 
 func (e *Evaluation) findings() Table {
-	var codes []string
-	for _, c := range evidence.Codes {
-		codes = append(codes, string(c))
-	}
+	table := *NewTable("findings", slices.Concat(
+		columns(Text, "workspace"), codeColumns(labelledValues("finding/", evidence.Codes...), "finding"),
+		columns(Day, "happened_on"), columns(Text, "decisions", "item"), columns(Integer, "people"),
+		codeColumns(labelledValues("correction_reason/", "not_given", "given"), "correction_reason"),
+	))
 
-	t := *NewTable("findings", []Column{
-		column("workspace", Text),
-		column("finding", Code, coded("finding/", codes...)...),
-		column("happened_on", Day),
-		column("decisions", Text),
-		column("item", Text),
-		column("people", Integer),
-		column("correction_reason", Code, coded("correction_reason/", "not_given", "given")...),
-	})
-
-	for i, f := range e.Findings.GetFindings() {
+	for i, finding := range e.Findings.GetFindings() {
 		var people any = Suppressed{}
-		if n, ok := e.people[i]; ok || f.People == 0 {
+		if n, ok := e.releasedPeople[i]; ok || finding.People == 0 {
 			people = n
 		}
-		t.Rows = append(t.Rows, []any{
-			f.Workspace, f.Code, f.At.AsTime(), strings.Join(f.Decisions, " "), f.Item, people, reasonGiven(f.Replacement),
+		table.Rows = append(table.Rows, []any{
+			finding.Workspace, finding.Code, finding.At.AsTime(), strings.Join(finding.Decisions, " "), finding.Item,
+			people, correctionReasonCode(finding.Replacement),
 		})
 	}
 
-	return t
+	return table
 }
 
-// reasonGiven reports whether a correction states its reason, or nil without a correction.
-func reasonGiven(r *apiv1.Replacement) any {
+// correctionReasonCode returns whether a correction states its reason, or nil without a correction.
+func correctionReasonCode(r *apiv1.Replacement) any {
 	switch {
 	case r == nil:
 		return nil
@@ -465,32 +401,25 @@ func DepartmentName(w *apiv1.WorkspaceView) string {
 }
 
 func (e *Evaluation) method() []Labels {
-	period := func(open string) string {
-		from, to := open, open
-		if !e.From.IsZero() {
-			from = e.From.UTC().Format(time.DateOnly)
-		}
-		if !e.To.IsZero() {
-			to = e.To.UTC().Add(-time.Second).Format(time.DateOnly)
-		}
-		return from + " – " + to
+	from, to := "…", "…"
+	if !e.From.IsZero() {
+		from = e.From.UTC().Format(time.DateOnly)
+	}
+	if !e.To.IsZero() {
+		to = e.To.UTC().Add(-time.Second).Format(time.DateOnly)
 	}
 
-	at := e.Roles.AsOf.AsTime().UTC().Format(time.RFC3339)
-	known := e.Departments.GetKnownAt()
-	if known == nil {
-		known = e.Roles.KnownAt
-	}
-
-	knew := known.AsTime().UTC().Format(time.RFC3339)
-	source := LabelsFor("codebook/read", "at", at, "known", knew, "period", period("…"), "rules", e.Roles.Rules)
+	knownAt := cmp.Or(e.Departments.GetKnownAt(), e.Roles.KnownAt)
+	source := LabelsFor("codebook/read", "at", formatUTC(e.Roles.AsOf.AsTime()), "known", formatUTC(knownAt.AsTime()),
+		"period", from+" – "+to, "rules", e.Roles.Rules)
 	if e.Chosen != "" {
 		filter := LabelsFor("codebook/filter", "filter", e.Chosen)
 		source = Labels{source.It + " " + filter.It, source.En + " " + filter.En}
 	}
 
-	number, unseen := LabelsFor("number/"+strconv.Itoa(e.smallCells())), "codebook/unseen"
-	all := []Labels{
+	const unseen = "codebook/unseen"
+	number := LabelsFor("number/" + strconv.Itoa(e.smallCells()))
+	paragraphs := []Labels{
 		source, LabelsFor("codebook/role"), LabelsFor("codebook/excluded"), LabelsFor("codebook/views"),
 		LabelsFor("codebook/percentages"),
 		{LabelsFor(unseen, "number", number.It).It, LabelsFor(unseen, "number", number.En).En},
@@ -501,19 +430,21 @@ func (e *Evaluation) method() []Labels {
 		for _, d := range received {
 			names = append(names, d.Name+" ("+d.AsOf.AsTime().Format(time.DateOnly)+")")
 		}
-		all = append(all, LabelsFor("codebook/received", "list", strings.Join(names, ", ")))
+		paragraphs = append(paragraphs, LabelsFor("codebook/received", "list", strings.Join(names, ", ")))
 	}
 
-	return all
+	return paragraphs
 }
 
 // Table3Words returns the question and the answer of a row of the survey's Table 3 in a language.
 func Table3Words(item, option, lang string) (question, answer string) {
-	in := func(words []Value, code string) string {
-		if i := slices.IndexFunc(words, func(v Value) bool { return v.Code == code }); i >= 0 {
-			return words[i].Labels.In(lang)
-		}
-		return code
+	return labelOrCode(itemValues(), item, lang), labelOrCode(optionValues(), option, lang)
+}
+
+// labelOrCode returns the label of a code, or the code itself if it is not among the values.
+func labelOrCode(values []Value, code, lang string) string {
+	if i := slices.IndexFunc(values, func(v Value) bool { return v.Code == code }); i >= 0 {
+		return values[i].In(lang)
 	}
-	return in(itemWords(), item), in(optionWords(), option)
+	return code
 }

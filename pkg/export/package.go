@@ -1,6 +1,7 @@
 package export
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -8,7 +9,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 )
 
 // Data packages (Frictionless Data, Tabular Data Package) in a ZIP file:
@@ -22,10 +22,13 @@ import (
 // The same document always gives the same bytes.
 
 // licence is the licence of the published data.
-var licence = map[string]string{"name": "CC-BY-4.0", "path": "https://creativecommons.org/licenses/by/4.0/", "title": "Creative Commons Attribution 4.0"}
+var licence = map[string]string{
+	"name": "CC-BY-4.0", "path": "https://creativecommons.org/licenses/by/4.0/",
+	"title": "Creative Commons Attribution 4.0",
+}
 
-// standard is the version of the Data Package standard. Readers of version 1 use the profile property instead.
-const standard = "https://datapackage.org/profiles/2.0/datapackage.json"
+// packageProfileURL names the version of the Data Package standard. Readers of version 1 use the profile property.
+const packageProfileURL = "https://datapackage.org/profiles/2.0/datapackage.json"
 
 type dataPackage struct {
 	Schema    string              `json:"$schema"`
@@ -67,83 +70,81 @@ type field struct {
 }
 
 // fieldTypes contains the type names of Table Schema.
-var fieldTypes = map[Kind]string{Text: "string", Code: "string", Integer: "integer", Decimal: "number", Day: "date", Moment: "datetime"}
+var fieldTypes = map[Kind]string{
+	Text: "string", Code: "string", Integer: "integer", Decimal: "number", Day: "date", Moment: "datetime",
+}
 
 // WritePackage writes the data package, with titles in the given language and codebooks in both.
-func WritePackage(w io.Writer, d *Document, lang string) error {
-	p := dataPackage{Schema: standard, Profile: "tabular-data-package", Name: strings.ReplaceAll(d.Name, "_", "-"), Title: d.Title.In(lang), Created: d.At.UTC().Format(time.RFC3339), Licenses: []map[string]string{licence}, Sealed: d.Sealed}
-	out := &archive{w: w, at: d.At}
+func WritePackage(w io.Writer, document *Document, lang string) error {
+	descriptor := dataPackage{
+		Schema: packageProfileURL, Profile: "tabular-data-package", Name: strings.ReplaceAll(document.Name, "_", "-"),
+		Title: document.Title.In(lang), Created: formatUTC(document.At), Licenses: []map[string]string{licence},
+		Sealed: document.Sealed,
+	}
 
+	bundle := &archive{w: w, modified: document.At}
 	add := func(name string, write func(io.Writer) error) *member {
-		m := out.add(name, write)
+		m := bundle.add(name, write)
 		m.digest = sha256.New()
 		return m
 	}
 
-	for i := range d.Tables {
-		t := &d.Tables[i]
+	for i := range document.Tables {
+		t := &document.Tables[i]
 		add("data/"+t.Name+".csv", func(w io.Writer) error { return CSV{}.Write(w, t) })
 	}
-
-	if err := out.compress(); err != nil { // the description contains the checksums of the tables
+	if err := bundle.compress(); err != nil { // the description contains the checksums of the tables
 		return err
 	}
 
-	for i, m := range out.members {
-		p.Resources = append(p.Resources, resourceOf(&d.Tables[i], m, lang))
+	for i, m := range bundle.members {
+		descriptor.Resources = append(descriptor.Resources, newResource(&document.Tables[i], m, lang))
 	}
 
-	add("datapackage.json", func(w io.Writer) error {
-		e := json.NewEncoder(w)
-		e.SetIndent("", " ")
-		e.SetEscapeHTML(false)
-		return e.Encode(p)
-	})
-
-	add("CODEBOOK.it.md", func(w io.Writer) error { return WriteCodebook(w, d, Italian) })
-	add("CODEBOOK.en.md", func(w io.Writer) error { return WriteCodebook(w, d, English) })
-	add("labels.R", func(w io.Writer) error { return WriteR(w, d, lang) })
-
-	if err := out.compress(); err != nil {
+	add("datapackage.json", func(w io.Writer) error { return writeJSON(w, descriptor) })
+	add("CODEBOOK.it.md", func(w io.Writer) error { return WriteCodebook(w, document, Italian) })
+	add("CODEBOOK.en.md", func(w io.Writer) error { return WriteCodebook(w, document, English) })
+	add("labels.R", func(w io.Writer) error { return WriteR(w, document, lang) })
+	if err := bundle.compress(); err != nil {
 		return err
 	}
 
-	out.add("SHA256SUMS", checksums(out.members))
-	return out.Close()
+	var checksums bytes.Buffer
+	for _, m := range slices.SortedFunc(slices.Values(bundle.members), compareNames) {
+		fmt.Fprintf(&checksums, "%x  %s\n", m.digest.Sum(nil), m.name)
+	}
+	bundle.addBuffer("SHA256SUMS", &checksums)
+
+	return bundle.Close()
 }
 
-// checksums returns a function that writes the checksums of members, sorted by name.
-func checksums(members []*member) func(io.Writer) error {
-	lines := make([]string, len(members))
-	for i, m := range slices.SortedFunc(slices.Values(members), func(a, b *member) int {
-		return strings.Compare(a.name, b.name)
-	}) {
-		lines[i] = fmt.Sprintf("%x  %s\n", m.digest.Sum(nil), m.name)
-	}
-
-	return func(w io.Writer) error {
-		_, err := io.WriteString(w, strings.Join(lines, ""))
-		return err
-	}
+func writeJSON(w io.Writer, value any) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", " ")
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(value)
 }
 
-func resourceOf(t *Table, content *member, lang string) resource {
+func newResource(table *Table, content *member, lang string) resource {
 	r := resource{
-		Profile: "tabular-data-resource", Type: "table", Name: strings.ReplaceAll(t.Name, "_", "-"), Path: content.name, Title: t.In(lang), Format: "csv", MediaType: "text/csv", Encoding: "utf-8",
-		Bytes: int(content.size), Hash: "sha256:" + hex.EncodeToString(content.digest.Sum(nil)), Dialect: map[string]any{"delimiter": ",", "lineTerminator": "\r\n", "header": true},
-		Schema: schema{MissingValues: []string{"", hidden}},
+		Profile: "tabular-data-resource", Type: "table", Name: strings.ReplaceAll(table.Name, "_", "-"),
+		Path: content.name, Title: table.In(lang), Format: "csv", MediaType: "text/csv", Encoding: "utf-8",
+		Bytes: int(content.size), Hash: "sha256:" + hex.EncodeToString(content.digest.Sum(nil)),
+		Dialect: map[string]any{"delimiter": ",", "lineTerminator": "\r\n", "header": true},
+		Schema:  schema{MissingValues: []string{"", hiddenMark}},
 	}
 
-	for _, c := range t.Columns {
-		f := field{Name: c.Name, Type: fieldTypes[c.Kind], Title: c.In(lang), Description: c.About.In(lang)}
-		if len(c.Values) > 0 {
+	for _, column := range table.Columns {
+		columnField := field{Name: column.Name, Type: fieldTypes[column.Kind], Title: column.In(lang),
+			Description: column.About.In(lang)}
+		if len(column.Values) > 0 {
 			var codes []string
-			for _, v := range c.Values {
+			for _, v := range column.Values {
 				codes = append(codes, v.Code)
 			}
-			f.Constraints = map[string]any{"enum": codes}
+			columnField.Constraints = map[string]any{"enum": codes}
 		}
-		r.Schema.Fields = append(r.Schema.Fields, f)
+		r.Schema.Fields = append(r.Schema.Fields, columnField)
 	}
 
 	return r

@@ -2,7 +2,6 @@ package export
 
 import (
 	"cmp"
-	"encoding/json"
 	"io"
 	"maps"
 	"slices"
@@ -112,84 +111,90 @@ type popoloRole struct {
 	Reason string `json:"reason"`
 }
 
-// results maps outcomes to Popolo's results.
-var results = map[string]string{"adopted": "pass", "rejected": "fail"}
+var popoloResults = map[string]string{"adopted": "pass", "rejected": "fail"}
 
 // WritePopolo writes the votes in the order in which they were closed.
 func WritePopolo(w io.Writer, p *Published) error {
-	f := popoloFile{Organizations: []popoloOrganization{}, Events: []popoloEvent{}, Motions: []popoloMotion{}, VoteEvents: []popoloVoteEvent{}, Sealed: p.Sealed}
-	organizations, events := map[string]popoloOrganization{}, map[string]popoloEvent{}
 	votes := slices.Clone(p.Votes)
-
 	slices.SortStableFunc(votes, func(a, b Vote) int {
 		return cmp.Or(a.Closed.Compare(b.Closed), cmp.Compare(a.Workspace, b.Workspace), cmp.Compare(a.Decision, b.Decision))
 	})
 
-	for _, v := range votes {
-		home, in := v.Workspace, v.Workspace+"/"+v.Session
-		organizations[home] = popoloOrganization{ID: home, Name: cmp.Or(p.Departments[home], home), Classification: "mental_health_department"}
-		if e, known := events[in]; !known || moment(v.Opened) < e.StartDate {
-			events[in] = popoloEvent{ID: in, Name: v.Session, Classification: "session", OrganizationID: home, StartDate: moment(v.Opened)}
+	file := popoloFile{Motions: []popoloMotion{}, VoteEvents: []popoloVoteEvent{}, Sealed: p.Sealed}
+	organizations, sessions := map[string]popoloOrganization{}, map[string]popoloEvent{}
+	for _, vote := range votes {
+		workspace := vote.Workspace
+		organizations[workspace] = popoloOrganization{
+			ID: workspace, Name: cmp.Or(p.Departments[workspace], workspace), Classification: "mental_health_department",
 		}
 
-		id, result := v.Workspace+"/"+v.Decision, cmp.Or(results[v.Outcome], v.Outcome)
-		f.Motions = append(f.Motions, popoloMotion{ID: id, OrganizationID: home, LegislativeSessionID: in, Text: v.Question, Date: moment(v.Closed), Requirement: v.Rule, Result: result, VoteEvents: []string{id}})
-		event := popoloVoteEvent{ID: id, MotionID: id, OrganizationID: home, LegislativeSessionID: in, StartDate: moment(v.Opened), EndDate: moment(v.Closed), Result: result,
-			GroupResults: []popoloGroupResult{}, Counts: []popoloCount{}, UserRole: popoloRole{v.Role, v.Reason}}
-		event.tallies(&v, organizations)
-		f.VoteEvents = append(f.VoteEvents, event)
+		sessionID := workspace + "/" + vote.Session
+		opened, closed := formatUTC(vote.Opened), formatUTC(vote.Closed)
+		if session, ok := sessions[sessionID]; !ok || opened < session.StartDate {
+			sessions[sessionID] = popoloEvent{
+				ID: sessionID, Name: vote.Session, Classification: "session", OrganizationID: workspace, StartDate: opened,
+			}
+		}
+
+		id := workspace + "/" + vote.Decision
+		result := cmp.Or(popoloResults[vote.Outcome], vote.Outcome)
+		file.Motions = append(file.Motions, popoloMotion{
+			ID: id, OrganizationID: workspace, LegislativeSessionID: sessionID, Text: vote.Question, Date: closed,
+			Requirement: vote.Rule, Result: result, VoteEvents: []string{id},
+		})
+
+		event := popoloVoteEvent{
+			ID: id, MotionID: id, OrganizationID: workspace, LegislativeSessionID: sessionID,
+			StartDate: opened, EndDate: closed, Result: result, UserRole: popoloRole{vote.Role, vote.Reason},
+			GroupResults: []popoloGroupResult{}, Counts: []popoloCount{},
+		}
+		event.addTallies(&vote, organizations)
+		file.VoteEvents = append(file.VoteEvents, event)
 	}
 
-	f.Organizations, f.Events = inOrder(organizations), inOrder(events)
-	e := json.NewEncoder(w)
-	e.SetIndent("", " ")
-	e.SetEscapeHTML(false)
-
-	return e.Encode(f)
+	file.Organizations, file.Events = valuesByKey(organizations), valuesByKey(sessions)
+	return writeJSON(w, file)
 }
 
-// tallies adds the counts that may be published.
-func (e *popoloVoteEvent) tallies(v *Vote, organizations map[string]popoloOrganization) {
-	if v.Told.Tally == nil {
+// addTallies adds the counts that may be published.
+func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popoloOrganization) {
+	if vote.Told.Tally == nil {
 		return
 	}
 
-	e.count("", *v.Told.Tally)
-	for _, code := range slices.Sorted(maps.Keys(v.Told.Parts)) {
-		t, name := v.Told.Parts[code], cmp.Or(code, "undeclared")
-		group := v.Workspace + "/constituency/" + name
-		organizations[group] = popoloOrganization{ID: group, Name: name, Classification: "constituency", ParentID: v.Workspace}
-		result, value := "split", "split"
+	e.addCounts("", *vote.Told.Tally)
+	for _, code := range slices.Sorted(maps.Keys(vote.Told.Parts)) {
+		tally, name := vote.Told.Parts[code], cmp.Or(code, "undeclared")
+		group := vote.Workspace + "/constituency/" + name
+		organizations[group] = popoloOrganization{
+			ID: group, Name: name, Classification: "constituency", ParentID: vote.Workspace,
+		}
 
+		result, value := "split", "split"
 		switch {
-		case t.For > t.Against:
+		case tally.For > tally.Against:
 			result, value = "pass", "approved"
-		case t.Against > t.For:
+		case tally.Against > tally.For:
 			result, value = "fail", "rejected"
 		}
 
 		e.GroupResults = append(e.GroupResults, popoloGroupResult{group, result, value})
-		e.count(group, t)
+		e.addCounts(group, tally)
 	}
 }
 
-func (e *popoloVoteEvent) count(group string, t disclosure.Tally) {
-	e.Counts = append(e.Counts, popoloCount{"yes", t.For, group}, popoloCount{"no", t.Against, group}, popoloCount{"abstain", t.Abstain, group})
+func (e *popoloVoteEvent) addCounts(group string, tally disclosure.Tally) {
+	e.Counts = append(e.Counts, popoloCount{"yes", tally.For, group}, popoloCount{"no", tally.Against, group},
+		popoloCount{"abstain", tally.Abstain, group})
 }
 
-func moment(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func formatUTC(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-func inOrder[T any](by map[string]T) []T {
-	out := []T{}
-	var ids []string
-	for id := range by {
-		ids = append(ids, id)
+// valuesByKey returns the values in the order of their keys. The result is never nil, so JSON has a list.
+func valuesByKey[T any](byKey map[string]T) []T {
+	values := []T{}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		values = append(values, byKey[key])
 	}
-
-	slices.Sort(ids)
-	for _, id := range ids {
-		out = append(out, by[id])
-	}
-
-	return out
+	return values
 }

@@ -7,25 +7,24 @@ import (
 	"sync"
 )
 
-// progressKey is the context key of WithProgress.
 type progressKey struct{}
 
 // WithProgress returns a context in which GatherFor reports how many of its requests to departments are answered.
 // report is called by several goroutines, one at a time.
-func WithProgress(ctx context.Context, report func(done, all int)) context.Context {
+func WithProgress(ctx context.Context, report func(done, total int)) context.Context {
 	return context.WithValue(ctx, progressKey{}, report)
 }
 
 // progress counts the answered requests of one call of GatherFor.
 type progress struct {
-	mu        sync.Mutex
-	done, all int
-	report    func(done, all int)
+	mu          sync.Mutex
+	done, total int
+	report      func(done, total int)
 }
 
-func progressIn(ctx context.Context, all int) *progress {
-	report, _ := ctx.Value(progressKey{}).(func(done, all int))
-	p := &progress{all: all, report: report}
+func startProgress(ctx context.Context, total int) *progress {
+	report, _ := ctx.Value(progressKey{}).(func(done, total int))
+	p := &progress{total: total, report: report}
 	p.add(0)
 	return p
 }
@@ -33,25 +32,26 @@ func progressIn(ctx context.Context, all int) *progress {
 func (p *progress) add(n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.done += n; p.report != nil {
-		p.report(p.done, p.all)
+
+	p.done += n
+	if p.report != nil {
+		p.report(p.done, p.total)
 	}
 }
 
-// each calls ask for every department, as many at a time as there are processors, and returns the answers in order.
-func each[T any](p *progress, departments []string, ask func(department string) (T, error)) ([]T, error) {
-	all, failed := make([]T, len(departments)), make([]error, len(departments))
+// inParallel calls work for the indexes below n, as many at a time as there are processors, and joins the errors.
+func inParallel(n int, work func(i int) error) error {
+	errs := make([]error, n)
 	slots := make(chan struct{}, runtime.GOMAXPROCS(0))
 	var wg sync.WaitGroup
-	for n, d := range departments {
+	for i := range n {
 		slots <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-slots }()
-			all[n], failed[n] = ask(d)
-			p.add(1)
+			errs[i] = work(i)
 		})
 	}
 
 	wg.Wait()
-	return all, errors.Join(failed...)
+	return errors.Join(errs...)
 }

@@ -37,14 +37,21 @@ func (e *Evaluation) smallCells() int {
 // disclosure/difference, disclosure/other-table.
 func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 	var tables []releases.Table
-	var of []int
-	for n, f := range e.Findings.GetFindings() {
-		if f.People > 0 { // the others concern no person
-			name := strings.Join([]string{"finding", f.Workspace, f.Code, f.Item, strings.Join(f.Decisions, " "), f.At.AsTime().Format("2006-01-02T15:04:05.000Z")}, "/")
-			tables, of = append(tables, releases.Table{Name: name,
-				Counts:    disclosure.OneWay([]string{"people"}, []int{int(f.People)}),
-				Threshold: max(cmp.Or(int(f.SmallCells), disclosure.People), e.smallCells())}), append(of, n)
+	var findingIndexes []int
+	for n, finding := range e.Findings.GetFindings() {
+		if finding.People <= 0 { // the finding concerns no person
+			continue
 		}
+
+		name := strings.Join([]string{
+			"finding", finding.Workspace, finding.Code, finding.Item, strings.Join(finding.Decisions, " "),
+			finding.At.AsTime().Format("2006-01-02T15:04:05.000Z"),
+		}, "/")
+		tables = append(tables, releases.Table{
+			Name: name, Counts: disclosure.OneWay([]string{"people"}, []int{int(finding.People)}),
+			Threshold: max(cmp.Or(int(finding.SmallCells), disclosure.People), e.smallCells()),
+		})
+		findingIndexes = append(findingIndexes, n)
 	}
 
 	shown, err := store.Publish(ctx, tables, disclosure.People)
@@ -52,10 +59,10 @@ func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 		return err
 	}
 
-	e.people = map[int]int{}
-	for i, t := range shown {
-		if n, ok := t.Shown("people"); ok {
-			e.people[of[i]] = n
+	e.releasedPeople = map[int]int{}
+	for i, table := range shown {
+		if n, ok := table.Shown("people"); ok {
+			e.releasedPeople[findingIndexes[i]] = n
 		}
 	}
 
@@ -66,20 +73,20 @@ func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 // which ones to show.
 func (p *Published) Release(ctx context.Context, store *releases.Store) error {
 	var tables []releases.Table
-	for _, v := range p.Votes {
-		parts := v.Told.Parts
-		if parts == nil {
+	for _, vote := range p.Votes {
+		tallies := vote.Told.Parts
+		if tallies == nil {
 			continue
 		}
 
-		groups := slices.Sorted(maps.Keys(parts))
+		groups := slices.Sorted(maps.Keys(tallies))
 		var counts [][]int
-		for _, g := range groups {
-			counts = append(counts, []int{parts[g].For, parts[g].Against, parts[g].Abstain})
+		for _, group := range groups {
+			counts = append(counts, []int{tallies[group].For, tallies[group].Against, tallies[group].Abstain})
 		}
 
 		tables = append(tables, releases.Table{
-			Name: "vote/" + v.Workspace + "/" + v.Decision, AsIs: true, Threshold: v.SmallCells,
+			Name: "vote/" + vote.Workspace + "/" + vote.Decision, AsIs: true, Threshold: vote.SmallCells,
 			Counts: disclosure.TwoWay(groups, []string{"yes", "no", "abstain"}, counts),
 		})
 	}
@@ -95,9 +102,9 @@ func (p *Published) Withhold() {
 	}
 }
 
-// hiddenOptions returns the options of Table 3 whose count of departments must be hidden, by item and option. The
+// findHiddenOptions returns the options of Table 3 whose count of departments must be hidden, by item and option. The
 // record yields no "do_not_know", so that zero is public.
-func (e *Evaluation) hiddenOptions() map[string]bool {
+func (e *Evaluation) findHiddenOptions() map[string]bool {
 	hidden := map[string]bool{}
 	if !e.Regional {
 		return hidden
@@ -105,25 +112,26 @@ func (e *Evaluation) hiddenOptions() map[string]bool {
 
 	byItem := map[string][]string{}
 	counts := map[string][]int{}
-	for _, r := range e.Table3.GetRows() {
-		if r.Evidenced == nil {
+	for _, row := range e.Table3.GetRows() {
+		if row.Evidenced == nil {
 			continue
 		}
-		byItem[r.Item], counts[r.Item] = append(byItem[r.Item], r.Option), append(counts[r.Item], int(r.Evidenced.N))
+		byItem[row.Item] = append(byItem[row.Item], row.Option)
+		counts[row.Item] = append(counts[row.Item], int(row.Evidenced.N))
 	}
 
 	for item, options := range byItem {
 		if item == "areas" { // departments can give several answers and there is no total, so each count is checked alone
-			for i, o := range options {
-				hidden[item+"/"+o] = counts[item][i] < disclosure.RegionalDepartments
+			for i, option := range options {
+				hidden[item+"/"+option] = counts[item][i] < disclosure.RegionalDepartments
 			}
 			continue
 		}
 
-		t := disclosure.OneWay(options, counts[item], "do_not_know").Protect(disclosure.RegionalDepartments)
-		for _, o := range options {
-			_, ok := t.Shown(o)
-			hidden[item+"/"+o] = !ok
+		protected := disclosure.OneWay(options, counts[item], "do_not_know").Protect(disclosure.RegionalDepartments)
+		for _, option := range options {
+			_, ok := protected.Shown(option)
+			hidden[item+"/"+option] = !ok
 		}
 	}
 
@@ -133,11 +141,10 @@ func (e *Evaluation) hiddenOptions() map[string]bool {
 // HideSmall removes small counts of departments from Table 3 if regions were selected, so that no output can show
 // them.
 func (e *Evaluation) HideSmall() {
-	hidden := e.hiddenOptions()
-	e.hidden = hidden
-	for _, r := range e.Table3.GetRows() {
-		if hidden[r.Item+"/"+r.Option] {
-			r.Evidenced, r.Sampled, r.Finite, r.WorstCase, r.Possible = nil, nil, nil, nil, nil
+	e.hiddenOptions = e.findHiddenOptions()
+	for _, row := range e.Table3.GetRows() {
+		if e.hiddenOptions[row.Item+"/"+row.Option] {
+			row.Evidenced, row.Sampled, row.Finite, row.WorstCase, row.Possible = nil, nil, nil, nil, nil
 		}
 	}
 }

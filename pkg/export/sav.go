@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,12 +22,15 @@ import (
 // are truncated between characters.
 
 const (
-	// longestText and longestLabel are limits of the format and of SPSS, in bytes.
-	longestText  = 255
-	longestLabel = 120
+	// maxTextBytes and maxLabelBytes are limits of the format and of SPSS, in bytes.
+	maxTextBytes  = 255
+	maxLabelBytes = 120
 	// hiddenCount represents a hidden count.
 	hiddenCount = -9
 )
+
+// Types of records.
+const recordVariable, recordValueLabels, recordLabelledVariables, recordExtension, recordEnd = 2, 3, 4, 7, 999
 
 // Print formats of SPSS.
 const (
@@ -42,34 +46,31 @@ var savEpoch = time.Date(1582, 10, 14, 0, 0, 0, 0, time.UTC).Unix()
 // savVariable is a column in SPSS form.
 type savVariable struct {
 	*Column
-	short string
-	width int // bytes of a text, 0 for a number
-	hides bool
-	index int // index of its first element, starting from 1
+	shortName     string
+	width         int // bytes of a text, 0 for a number
+	hasSuppressed bool
+	index         int // index of its first element, starting from 1
 }
 
 func (v *savVariable) elements() int { return max((v.width+7)/8, 1) }
 
-// sav collects records. Writing to it cannot fail.
-type sav struct{ bytes.Buffer }
+// savWriter collects records. Writing to it cannot fail.
+type savWriter struct{ bytes.Buffer }
 
-func (s *sav) int32s(values ...int32) {
-	for _, x := range values {
-		_ = binary.Write(&s.Buffer, binary.LittleEndian, x)
-	}
+func (s *savWriter) writeInts(values ...int32) {
+	_ = binary.Write(&s.Buffer, binary.LittleEndian, values)
 }
 
-func (s *sav) float(x float64) { _ = binary.Write(&s.Buffer, binary.LittleEndian, x) }
+func (s *savWriter) writeFloat(x float64) { _ = binary.Write(&s.Buffer, binary.LittleEndian, x) }
 
-// text writes exactly n bytes of text, truncated or padded with spaces.
-func (s *sav) text(text string, n int) {
-	text = cut(text, n)
-	s.WriteString(text)
-	s.WriteString(strings.Repeat(" ", n-len(text)))
+// writeText writes exactly n bytes of text, truncated or padded with spaces.
+func (s *savWriter) writeText(text string, n int) {
+	text = truncate(text, n)
+	s.WriteString(text + strings.Repeat(" ", n-len(text)))
 }
 
-// cut truncates a text to at most n bytes between characters.
-func cut(text string, n int) string {
+// truncate shortens a text to at most n bytes between characters.
+func truncate(text string, n int) string {
 	if len(text) <= n {
 		return text
 	}
@@ -79,70 +80,62 @@ func cut(text string, n int) string {
 	return text[:n]
 }
 
-// cutWords truncates a text to at most n bytes between words and adds an ellipsis.
-func cutWords(text string, n int) string {
-	const more = "…"
+// truncateWords shortens a text to at most n bytes between words and adds an ellipsis.
+func truncateWords(text string, n int) string {
+	const ellipsis = "…"
 	if len(text) <= n {
 		return text
 	}
 
-	short := cut(text, n-len(more))
-	if at := strings.LastIndexByte(short, ' '); at > 0 {
-		short = short[:at]
+	short := truncate(text, n-len(ellipsis))
+	if space := strings.LastIndexByte(short, ' '); space > 0 {
+		short = short[:space]
 	}
 
-	return short + more
+	return short + ellipsis
 }
 
-// WriteSAV writes a table with labels in the given language. at is the date of the file.
-func WriteSAV(w io.Writer, t *Table, lang string, at time.Time) error {
+// WriteSAV writes a table with labels in the given language.
+func WriteSAV(w io.Writer, t *Table, lang string, date time.Time) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
 
 	variables, elements := savVariables(t)
-	s := &sav{}
-	s.header(t, lang, at, elements)
-
+	s := &savWriter{}
+	s.writeHeader(t, lang, date, elements)
 	for i := range variables {
-		s.variable(&variables[i], lang)
+		s.writeVariable(&variables[i], lang)
 	}
-
 	for i := range variables {
-		s.valueLabels(&variables[i], lang)
+		s.writeValueLabels(&variables[i], lang)
 	}
+	s.writeExtensions(variables)
+	s.writeInts(recordEnd, 0)
 
-	s.extensions(variables)
-	s.int32s(999, 0)
-
-	out := bufio.NewWriter(w)
-	if _, err := s.WriteTo(out); err != nil {
+	buffered := bufio.NewWriter(w)
+	if _, err := s.WriteTo(buffered); err != nil {
 		return err
 	}
 
 	for _, row := range t.Rows {
 		for i := range variables {
-			s.cell(&variables[i], row[i])
+			s.writeCell(&variables[i], row[i])
 		}
-		if _, err := s.WriteTo(out); err != nil {
+		if _, err := s.WriteTo(buffered); err != nil {
 			return err
 		}
 	}
 
-	return out.Flush()
+	return buffered.Flush()
 }
 
 func savVariables(t *Table) (variables []savVariable, elements int) {
 	for i := range t.Columns {
-		v := savVariable{Column: &t.Columns[i], short: "V" + strconv.Itoa(i+1), index: elements + 1}
-		for _, row := range t.Rows {
-			if _, is := row[i].(Suppressed); is {
-				v.hides = true
-			}
-		}
-
+		v := savVariable{Column: &t.Columns[i], shortName: "V" + strconv.Itoa(i+1), index: elements + 1}
+		v.hasSuppressed = slices.ContainsFunc(t.Rows, func(row []any) bool { return row[i] == Suppressed{} })
 		if v.Kind == Text {
-			v.width = cmp.Or(v.Longest, longestText) // never from the texts: ADD FILES refuses different widths
+			v.width = cmp.Or(v.Longest, maxTextBytes) // never from the texts: ADD FILES refuses different widths
 		}
 
 		elements += v.elements()
@@ -152,16 +145,16 @@ func savVariables(t *Table) (variables []savVariable, elements int) {
 	return variables, elements
 }
 
-func (s *sav) header(t *Table, lang string, at time.Time, elements int) {
+func (s *savWriter) writeHeader(t *Table, lang string, date time.Time, elements int) {
 	s.WriteString("$FL2")
-	s.text("@(#) SPSS DATA FILE - Tavolo", 60)
+	s.writeText("@(#) SPSS DATA FILE - Tavolo", 60)
 
 	// layout, elements per case, not compressed, no weight, cases
-	s.int32s(2, int32(elements), 0, 0, int32(len(t.Rows)))
-	s.float(100)
-	s.text(at.UTC().Format("02 Jan 06"), 9)
-	s.text(at.UTC().Format("15:04:05"), 8)
-	s.text(t.In(lang), 64)
+	s.writeInts(2, int32(elements), 0, 0, int32(len(t.Rows)))
+	s.writeFloat(100)
+	s.writeText(date.UTC().Format("02 Jan 06"), 9)
+	s.writeText(date.UTC().Format("15:04:05"), 8)
+	s.writeText(t.In(lang), 64)
 	s.Write(make([]byte, 3))
 }
 
@@ -181,27 +174,27 @@ func (v *savVariable) format() int32 {
 	return kind<<16 | width<<8 | decimals
 }
 
-func (s *sav) variable(v *savVariable, lang string) {
+func (s *savWriter) writeVariable(v *savVariable, lang string) {
 	missing := v.missing()
-	label := cut(v.In(lang), longestText)
-	s.int32s(2, int32(v.width), 1, int32(len(missing)), v.format(), v.format())
-	s.text(v.short, 8)
-	s.int32s(int32(len(label)))
-	s.text(label, (len(label)+3)/4*4)
+	label := truncate(v.In(lang), maxTextBytes)
+	s.writeInts(recordVariable, int32(v.width), 1, int32(len(missing)), v.format(), v.format())
+	s.writeText(v.shortName, 8)
+	s.writeInts(int32(len(label)))
+	s.writeText(label, (len(label)+3)/4*4)
 
 	for _, value := range missing {
-		s.float(value)
+		s.writeFloat(value)
 	}
 
 	for range v.elements() - 1 { // continuation records of a long text
-		s.int32s(2, -1, 0, 0, 0, 0)
-		s.text("", 8)
+		s.writeInts(recordVariable, -1, 0, 0, 0, 0)
+		s.writeText("", 8)
 	}
 }
 
 // missing returns the values that SPSS treats as missing, at most three.
 func (v *savVariable) missing() (values []float64) {
-	if v.hides && v.width == 0 {
+	if v.hasSuppressed && v.width == 0 {
 		values = append(values, hiddenCount)
 	}
 
@@ -223,94 +216,96 @@ func (v *savVariable) number(i int) float64 {
 	return float64(i + 1)
 }
 
-func (s *sav) valueLabels(v *savVariable, lang string) {
+func (s *savWriter) writeValueLabels(v *savVariable, lang string) {
 	type labelled struct {
 		value float64
 		label string
 	}
-	var all []labelled
-
-	for i, x := range v.Values {
-		all = append(all, labelled{v.number(i), x.In(lang)})
+	var labels []labelled
+	for i, value := range v.Values {
+		labels = append(labels, labelled{v.number(i), value.In(lang)})
 	}
 
-	if v.hides {
-		all = append(all, labelled{hiddenCount, LabelsFor("workbook/suppressed").In(lang)})
+	if v.hasSuppressed {
+		labels = append(labels, labelled{hiddenCount, LabelsFor("workbook/suppressed").In(lang)})
 	}
-	if len(all) == 0 || v.width > 0 {
+	if len(labels) == 0 || v.width > 0 {
 		return
 	}
 
-	s.int32s(3, int32(len(all)))
-	for _, x := range all {
-		label := cutWords(x.label, longestLabel)
-		s.float(x.value)
+	s.writeInts(recordValueLabels, int32(len(labels)))
+	for _, entry := range labels {
+		label := truncateWords(entry.label, maxLabelBytes)
+		s.writeFloat(entry.value)
 		s.WriteByte(byte(len(label)))
-		s.text(label, (len(label)+8)/8*8-1)
+		s.writeText(label, (len(label)+8)/8*8-1)
 	}
 
-	s.int32s(4, 1, int32(v.index))
+	s.writeInts(recordLabelledVariables, 1, int32(v.index))
 }
 
-// extensions writes the records that old programs skip: machine information, missing values, measurement levels,
+// writeExtensions writes the records that old programs skip: machine information, missing values, measurement levels,
 // long names, the encoding.
-func (s *sav) extensions(variables []savVariable) {
+func (s *savWriter) writeExtensions(variables []savVariable) {
 	const utf8CodePage = 65001
-	s.int32s(7, 3, 4, 8, 1, 0, 0, -1, 1, 1, 2, utf8CodePage)
-	s.int32s(7, 4, 8, 3)
-	s.float(-math.MaxFloat64)
-	s.float(math.MaxFloat64)
-	s.float(math.Nextafter(-math.MaxFloat64, 0))
-	s.int32s(7, 11, 4, int32(3*len(variables)))
-	var names []string
+	s.writeInts(recordExtension, 3, 4, 8, 1, 0, 0, -1, 1, 1, 2, utf8CodePage)
 
+	s.writeInts(recordExtension, 4, 8, 3)
+	s.writeFloat(-math.MaxFloat64)
+	s.writeFloat(math.MaxFloat64)
+	s.writeFloat(math.Nextafter(-math.MaxFloat64, 0))
+
+	s.writeInts(recordExtension, 11, 4, int32(3*len(variables)))
+	var names []string
 	for i := range variables {
 		const nominal, scale, left, right = 1, 3, 0, 1
 		v := &variables[i]
 		switch v.Kind {
 		case Text, Code:
-			s.int32s(nominal, 16, left)
+			s.writeInts(nominal, 16, left)
 		default:
-			s.int32s(scale, 12, right)
+			s.writeInts(scale, 12, right)
 		}
-		names = append(names, v.short+"="+v.Name)
+		names = append(names, v.shortName+"="+v.Name)
 	}
 
-	long := strings.Join(names, "\t")
-	s.int32s(7, 13, 1, int32(len(long)))
-	s.WriteString(long)
-	s.int32s(7, 20, 1, 5)
+	longNames := strings.Join(names, "\t")
+	s.writeInts(recordExtension, 13, 1, int32(len(longNames)))
+	s.WriteString(longNames)
+
+	s.writeInts(recordExtension, 20, 1, 5)
 	s.WriteString("UTF-8")
 }
 
-func (s *sav) cell(v *savVariable, cell any) {
-	switch x := cell.(type) {
+func (s *savWriter) writeCell(v *savVariable, cell any) {
+	switch value := cell.(type) {
 	case string:
 		if v.Kind == Text {
-			s.text(cut(x, v.width), 8*v.elements())
+			s.writeText(truncate(value, v.width), 8*v.elements())
 			return
 		}
-		s.float(v.number(v.value(x)))
+		s.writeFloat(v.number(v.valueIndex(value)))
 	case int:
-		s.float(float64(x))
+		s.writeFloat(float64(value))
 	case float64:
-		s.float(x)
+		s.writeFloat(value)
 	case time.Time:
 		if v.Kind == Day {
-			y, m, d := x.Date()
-			x = time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
+			y, m, d := value.Date()
+			value = time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 		}
-		s.float(float64(x.Unix() - savEpoch))
-	default: // no value, or a hidden count
-		switch _, hides := cell.(Suppressed); {
-		case v.Kind == Text && hides:
-			s.text(hidden, 8*v.elements())
-		case v.Kind == Text:
-			s.text("", 8*v.elements())
-		case hides:
-			s.float(hiddenCount)
-		default:
-			s.float(-math.MaxFloat64)
+		s.writeFloat(float64(value.Unix() - savEpoch))
+	case Suppressed:
+		if v.Kind == Text {
+			s.writeCell(v, hiddenMark)
+		} else {
+			s.writeFloat(hiddenCount)
+		}
+	default: // no value
+		if v.Kind == Text {
+			s.writeCell(v, "")
+		} else {
+			s.writeFloat(-math.MaxFloat64)
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"io"
 	"math"
 	"os"
 	"os/exec"
@@ -12,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -23,78 +23,63 @@ import (
 
 // The tests read system files back with an independent reader and, where it is installed, with PSPP.
 
-type savRead struct {
+type savReader struct {
 	t          rapid.TB
 	in         *bytes.Reader
 	names      []string // long names
-	short      []string
+	shortNames []string
 	labels     []string
 	widths     []int
 	formats    []int32
 	missing    []float64 // first user-missing value, NaN for none
-	first      []int     // dictionary index of each variable
+	indexes    []int     // dictionary index of each variable
 	values     map[string]map[float64]string
 	rows       [][]any
 	encoding   string
 	cases      int32
 	perCase    int32
+	elements   int // per case, as counted
 	extensions []int32
 }
 
-func (r *savRead) int32() (x int32) {
-	if err := binary.Read(r.in, binary.LittleEndian, &x); err != nil {
+func readValue[T any](r *savReader, value T) T {
+	if err := binary.Read(r.in, binary.LittleEndian, &value); err != nil {
 		r.t.Fatal(err)
 	}
-	return x
+	return value
 }
 
-func (r *savRead) float() (x float64) {
-	if err := binary.Read(r.in, binary.LittleEndian, &x); err != nil {
-		r.t.Fatal(err)
-	}
-	return x
-}
+func (r *savReader) int32() int32      { return readValue(r, int32(0)) }
+func (r *savReader) float() float64    { return readValue(r, 0.0) }
+func (r *savReader) text(n int) string { return string(readValue(r, make([]byte, n))) }
 
-func (r *savRead) text(n int) string {
-	b := make([]byte, n)
-	if _, err := io.ReadFull(r.in, b); err != nil {
-		r.t.Fatal(err)
-	}
-	return string(b)
-}
-
-func readSAV(t rapid.TB, data []byte) *savRead {
-	r := &savRead{t: t, in: bytes.NewReader(data), values: map[string]map[float64]string{}}
+func readSAV(t rapid.TB, data []byte) *savReader {
+	r := &savReader{t: t, in: bytes.NewReader(data), values: map[string]map[float64]string{}}
 	if magic := r.text(4); magic != "$FL2" {
-		t.Fatalf("it begins with %q", magic)
+		t.Fatalf("magic = %q, want $FL2", magic)
 	}
 
 	r.text(60)
 	if layout := r.int32(); layout != 2 {
-		t.Fatalf("layout %d", layout)
+		t.Fatalf("layout = %d, want 2", layout)
 	}
 
 	r.perCase = r.int32()
 	if compressed, weight := r.int32(), r.int32(); compressed != 0 || weight != 0 {
-		t.Fatalf("compressed %d, weight %d", compressed, weight)
+		t.Fatalf("compression and weight = %d and %d, want 0", compressed, weight)
 	}
 
 	r.cases = r.int32()
 	if bias := r.float(); bias != 100 {
-		t.Fatalf("bias %v", bias)
+		t.Fatalf("bias = %v, want 100", bias)
 	}
 
 	r.text(9 + 8 + 64 + 3)
 	for r.record() {
 	}
 
-	elements := 0
-	for _, w := range r.widths {
-		elements += max((w+7)/8, 1)
-	}
-
-	if elements != int(r.perCase) {
-		t.Fatalf("%d elements a case, %d stated", elements, r.perCase)
+	if r.elements != int(r.perCase) {
+		t.Fatalf("header states %d elements per case, want %d", r.perCase, r.elements)
 	}
 
 	for range r.cases {
@@ -110,14 +95,14 @@ func readSAV(t rapid.TB, data []byte) *savRead {
 	}
 
 	if r.in.Len() != 0 {
-		t.Fatalf("%d bytes too many", r.in.Len())
+		t.Fatalf("got %d bytes after the last case, want 0", r.in.Len())
 	}
 
 	return r
 }
 
 // record reads one record of the dictionary and returns false after the last.
-func (r *savRead) record() bool {
+func (r *savReader) record() bool {
 	switch kind := r.int32(); kind {
 	case 2:
 		r.variable()
@@ -130,11 +115,11 @@ func (r *savRead) record() bool {
 		}
 
 		if next := r.int32(); next != 4 {
-			r.t.Fatalf("labels are followed by record %d", next)
+			r.t.Fatalf("record after value labels has type %d, want 4", next)
 		}
 
 		for range r.int32() {
-			r.values[r.short[slices.Index(r.first, int(r.int32()))]] = labels
+			r.values[r.shortNames[slices.Index(r.indexes, int(r.int32()))]] = labels
 		}
 	case 7:
 		subtype, size, n := r.int32(), r.int32(), r.int32()
@@ -144,26 +129,26 @@ func (r *savRead) record() bool {
 		case 13:
 			for _, pair := range strings.Split(data, "\t") {
 				short, long, _ := strings.Cut(pair, "=")
-				r.names[slices.Index(r.short, short)] = long
+				r.names[slices.Index(r.shortNames, short)] = long
 			}
 		case 20:
 			r.encoding = data
 		case 11:
 			if int(n) != 3*len(r.names) {
-				r.t.Fatalf("%d display parameters of %d variables", n, len(r.names))
+				r.t.Fatalf("got %d display parameters, want 3 for each of %d variables", n, len(r.names))
 			}
 		}
 	case 999:
 		r.int32()
 		return false
 	default:
-		r.t.Fatalf("record %d", kind)
+		r.t.Fatalf("unknown record type %d", kind)
 	}
 
 	return true
 }
 
-func (r *savRead) variable() {
+func (r *savReader) variable() {
 	width, labelled, missing, format := r.int32(), r.int32(), r.int32(), r.int32()
 	r.int32()
 	name := strings.TrimRight(r.text(8), " ")
@@ -172,13 +157,11 @@ func (r *savRead) variable() {
 		return
 	}
 
-	index := 1
-	for _, w := range r.widths {
-		index += max((w+7)/8, 1)
-	}
+	r.indexes = append(r.indexes, r.elements+1)
+	r.elements += max((int(width)+7)/8, 1)
+	r.widths, r.formats = append(r.widths, int(width)), append(r.formats, format)
+	r.shortNames, r.names = append(r.shortNames, name), append(r.names, name)
 
-	r.first = append(r.first, index)
-	r.widths, r.short, r.names, r.formats = append(r.widths, int(width)), append(r.short, name), append(r.names, name), append(r.formats, format)
 	label := ""
 	if labelled == 1 {
 		n := int(r.int32())
@@ -198,9 +181,9 @@ func (r *savRead) variable() {
 	r.missing = append(r.missing, value)
 }
 
-func written(t rapid.TB, table *export.Table, lang string) []byte {
+func writeSAV(t rapid.TB, table *export.Table, lang string) []byte {
 	var out bytes.Buffer
-	if err := export.WriteSAV(&out, table, lang, at); err != nil {
+	if err := export.WriteSAV(&out, table, lang, testTime); err != nil {
 		t.Fatal(err)
 	}
 	return out.Bytes()
@@ -209,33 +192,29 @@ func written(t rapid.TB, table *export.Table, lang string) []byte {
 func TestWriteSAV_WritesDataAndLabels(t *testing.T) {
 	t.Parallel()
 
-	r := readSAV(t, written(t, &sample().Tables[0], "it"))
-	if want := []string{"department", "role", "people", "power", "held_on", "closed_at", "a_long_name_of_a_column"}; !slices.Equal(r.names, want) {
-		t.Errorf("%v", r.names)
-	}
-	if r.encoding != "UTF-8" || r.labels[1] != "Ruolo" || !slices.Equal(r.extensions, []int32{3, 4, 11, 13, 20}) {
-		t.Errorf("%s %v %v", r.encoding, r.labels, r.extensions)
-	}
-	if got := fmt.Sprint(r.values["V2"], r.values["V3"]); got != "map[1:Nessuno 2:Decisionale] map[-9:Non mostrato per proteggere le persone]" {
-		t.Errorf("%s", got)
-	}
+	r := readSAV(t, writeSAV(t, &sampleDocument().Tables[0], "it"))
+	assertEqual(t, "names", r.names,
+		[]string{"department", "role", "people", "power", "held_on", "closed_at", "a_long_name_of_a_column"})
+	assertEqual(t, "encoding", r.encoding, "UTF-8")
+	assertEqual(t, "label of the role", r.labels[1], "Ruolo")
+	assertEqual(t, "extension records", r.extensions, []int32{3, 4, 11, 13, 20})
+	assertEqual(t, "value labels of the role", r.values["V2"], map[float64]string{1: "Nessuno", 2: "Decisionale"})
+	assertEqual(t, "value labels of the count", r.values["V3"],
+		map[float64]string{-9: "Non mostrato per proteggere le persone"})
 	if r.missing[2] != -9 || !math.IsNaN(r.missing[1]) {
-		t.Errorf("user-missing %v", r.missing)
+		t.Errorf("user-missing values = %v, want none for the role and -9 for the count", r.missing)
 	}
 
-	none := -math.MaxFloat64
-	day := float64(time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC).Unix() - time.Date(1582, 10, 14, 0, 0, 0, 0, time.UTC).Unix())
+	systemMissing := -math.MaxFloat64
+	epoch := time.Date(1582, 10, 14, 0, 0, 0, 0, time.UTC)
+	day := float64(time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC).Unix() - epoch.Unix())
 	want := [][]any{
 		{"DSM Forlì", 2.0, 12.0, 0.1875, day, day + 9.5*3600, "=HYPERLINK(\"http://x\")"},
-		{"", none, -3.0, -2.5, none, none, "one, \"two\"; three\nfour"},
-		{"+39", 1.0, -9.0, none, 86400.0, day + 9.5*3600, strings.Repeat("è", 127)},
+		{"", systemMissing, -3.0, -2.5, systemMissing, systemMissing, "one, \"two\"; three\nfour"},
+		{"+39", 1.0, -9.0, systemMissing, 86400.0, day + 9.5*3600, strings.Repeat("è", 127)},
 	}
-	if got := fmt.Sprint(r.rows); got != fmt.Sprint(want) {
-		t.Errorf("got  %s\nwant %s", got, want)
-	}
-	if n := len(readSAV(t, written(t, &sample().Tables[1], "en")).rows); n != 0 {
-		t.Errorf("%d rows in an empty table", n)
-	}
+	assertEqual(t, "rows", r.rows, want)
+	assertEqual(t, "rows of an empty table", len(readSAV(t, writeSAV(t, &sampleDocument().Tables[1], "en")).rows), 0)
 }
 
 // ADD FILES joins two files only if their text columns have the same widths.
@@ -243,29 +222,26 @@ func TestWriteSAV_WidthsDoNotDependOnTexts(t *testing.T) {
 	t.Parallel()
 
 	dictionary := func(id, text string) []byte {
-		table := &export.Table{Name: "t", Labels: export.Labels{
-			It: "t", En: "t",
-		}, Rows: [][]any{{id, text}}, Columns: []export.Column{
-			{Name: "id", Labels: export.Labels{It: "c", En: "c"}, Longest: 64},
-			{Name: "text", Labels: export.Labels{It: "c", En: "c"}},
+		table := &export.Table{Name: "t", Labels: sameLabel("t"), Rows: [][]any{{id, text}}, Columns: []export.Column{
+			{Name: "id", Labels: sameLabel("c"), Longest: 64}, {Name: "text", Labels: sameLabel("c")},
 		}}
-		file := written(t, table, "it")
+		file := writeSAV(t, table, "it")
 		return file[:len(file)-64-256] // without the only row
 	}
 
-	if a, b := dictionary("dsm", "x"), dictionary("dsm-nord-ovest", strings.Repeat("x", 200)); !bytes.Equal(a, b) {
-		t.Error("the dictionaries of two files differ")
-	}
+	assertEqual(t, "dictionary with long texts",
+		dictionary("dsm-nord-ovest", strings.Repeat("x", 200)), dictionary("dsm", "x"))
 }
 
 // SPSS shows at most 120 bytes of a value label, so longer ones end after a whole word with an ellipsis.
 func TestWriteSAV_TruncatesLongLabels(t *testing.T) {
 	t.Parallel()
 
-	said := func(label string) string {
-		table := &export.Table{Name: "t", Labels: export.Labels{It: "t", En: "t"}, Rows: [][]any{{"a"}},
-			Columns: []export.Column{{Name: "c", Labels: export.Labels{It: "c", En: "c"}, Kind: export.Code, Values: []export.Value{{Code: "a", Labels: export.Labels{It: label, En: label}}}}}}
-		return readSAV(t, written(t, table, "it")).values["V1"][1]
+	storedLabel := func(label string) string {
+		table := &export.Table{Name: "t", Labels: sameLabel("t"), Rows: [][]any{{"a"}}, Columns: []export.Column{{
+			Name: "c", Labels: sameLabel("c"), Kind: export.Code, Values: []export.Value{{Code: "a", Labels: sameLabel(label)}},
+		}}}
+		return readSAV(t, writeSAV(t, table, "it")).values["V1"][1]
 	}
 
 	fits := strings.Repeat("perché ", 13) + "proprio così." // 118 bytes
@@ -276,8 +252,8 @@ func TestWriteSAV_TruncatesLongLabels(t *testing.T) {
 		strings.Repeat("è", 70):        strings.Repeat("è", 58) + "…",
 		strings.Repeat("a", 119) + "è": strings.Repeat("a", 117) + "…",
 	} {
-		if got := said(label); got != want || len(got) > 120 {
-			t.Errorf("%q is %q, want %q", label, got, want)
+		if got := storedLabel(label); got != want || len(got) > 120 {
+			t.Errorf("stored label of %q = %q, want %q", label, got, want)
 		}
 	}
 }
@@ -287,14 +263,16 @@ func TestWriteSAV_RoundTrip(t *testing.T) {
 	t.Parallel()
 
 	rapid.Check(t, func(t *rapid.T) {
-		words := rapid.StringMatching(`[a-zàèß€ ]{0,40}[a-zè]`)
+		textGenerator := rapid.StringMatching(`[a-zàèß€ ]{0,40}[a-zè]`)
 		table := &export.Table{Name: "t", Labels: export.Labels{It: "t", En: "t"}}
 		n := rapid.IntRange(1, 4).Draw(t, "columns")
 		for i := range n {
-			c := export.Column{Name: fmt.Sprint("c", i), Labels: export.Labels{It: "c", En: words.Draw(t, "label")}, Kind: rapid.SampledFrom([]export.Kind{export.Text, export.Code, export.Integer}).Draw(t, "kind")}
+			c := export.Column{Name: fmt.Sprint("c", i), Labels: export.Labels{It: "c", En: textGenerator.Draw(t, "label")},
+				Kind: rapid.SampledFrom([]export.Kind{export.Text, export.Code, export.Integer}).Draw(t, "kind")}
 			if c.Kind == export.Code {
 				for k := range rapid.IntRange(1, 3).Draw(t, "values") {
-					c.Values = append(c.Values, export.Value{Code: fmt.Sprint(k), Labels: export.Labels{It: "v", En: words.Draw(t, "value")}})
+					c.Values = append(c.Values,
+						export.Value{Code: fmt.Sprint(k), Labels: export.Labels{It: "v", En: textGenerator.Draw(t, "value")}})
 				}
 			}
 			table.Columns = append(table.Columns, c)
@@ -305,7 +283,7 @@ func TestWriteSAV_RoundTrip(t *testing.T) {
 			for i, c := range table.Columns {
 				switch c.Kind {
 				case export.Text:
-					row[i] = words.Draw(t, "text")
+					row[i] = textGenerator.Draw(t, "text")
 				case export.Code:
 					row[i] = rapid.SampledFrom(c.Values).Draw(t, "code").Code
 				default:
@@ -316,15 +294,15 @@ func TestWriteSAV_RoundTrip(t *testing.T) {
 			table.Rows = append(table.Rows, row)
 		}
 
-		r := readSAV(t, written(t, table, "en"))
+		r := readSAV(t, writeSAV(t, table, "en"))
 		for i, c := range table.Columns {
 			if r.names[i] != c.Name || r.labels[i] != c.En {
-				t.Fatalf("column %d is %s %q", i, r.names[i], r.labels[i])
+				t.Fatalf("name and label = %s %q, want %s %q", r.names[i], r.labels[i], c.Name, c.En)
 			}
 
 			for k, v := range c.Values {
-				if got := r.values[r.short[i]][float64(k+1)]; got != v.En {
-					t.Fatalf("value %d of column %d is %q, not %q", k, i, got, v.En)
+				if got := r.values[r.shortNames[i]][float64(k+1)]; got != v.En {
+					t.Fatalf("value %d of column %d = %q, want %q", k, i, got, v.En)
 				}
 			}
 
@@ -333,15 +311,15 @@ func TestWriteSAV_RoundTrip(t *testing.T) {
 				switch x := row[i].(type) {
 				case int:
 					if got != float64(x) {
-						t.Fatalf("%v comes back as %v", x, got)
+						t.Fatalf("number read back = %v, want %v", got, x)
 					}
 				case string:
 					if c.Kind == export.Code {
 						x = c.Values[slices.IndexFunc(c.Values, func(v export.Value) bool { return v.Code == x })].En
-						got = r.values[r.short[i]][got.(float64)]
+						got = r.values[r.shortNames[i]][got.(float64)]
 					}
 					if got != strings.TrimRight(x, " ") {
-						t.Fatalf("%q comes back as %q", x, got)
+						t.Fatalf("text read back = %q, want %q", got, x)
 					}
 				}
 			}
@@ -358,12 +336,11 @@ func TestWriteSAV_IsReadableByPSPP(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "roles.sav"), written(t, &sample().Tables[0], "it"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-
-	syntax := "GET FILE='roles.sav'.\nDISPLAY DICTIONARY.\nSAVE TRANSLATE /OUTFILE='out.csv' /TYPE=CSV /MISSING=RECODE /CELLS=LABELS /TEXTOPTIONS FORMAT=PLAIN /FIELDNAMES.\nFREQUENCIES role people.\n"
-	if err := os.WriteFile(filepath.Join(dir, "look.sps"), []byte(syntax), 0o600); err != nil {
+	data := writeSAV(t, &sampleDocument().Tables[0], "it")
+	syntax := "GET FILE='roles.sav'.\nDISPLAY DICTIONARY.\n" +
+		"SAVE TRANSLATE /OUTFILE='out.csv' /TYPE=CSV /MISSING=RECODE /CELLS=LABELS /TEXTOPTIONS FORMAT=PLAIN /FIELDNAMES.\n" +
+		"FREQUENCIES role people.\n"
+	if err := os.CopyFS(dir, fstest.MapFS{"roles.sav": {Data: data}, "look.sps": {Data: []byte(syntax)}}); err != nil {
 		t.Fatal(err)
 	}
 
@@ -371,18 +348,20 @@ func TestWriteSAV_IsReadableByPSPP(t *testing.T) {
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "LC_ALL=C.UTF-8")
 
-	said, err := cmd.CombinedOutput()
+	output, err := cmd.CombinedOutput()
 	if err != nil {
-		t.Fatalf("%v\n%s", err, said)
+		t.Fatalf("run PSPP: %v\n%s", err, output)
 	}
 
-	if strings.Contains(string(said), "warning") || strings.Contains(string(said), "error") {
-		t.Errorf("PSPP is not content:\n%s", said)
+	if strings.Contains(string(output), "warning") || strings.Contains(string(output), "error") {
+		t.Errorf("PSPP output has a warning or error, want none:\n%s", output)
 	}
 
-	for _, words := range []string{"Ruolo", "Nessuno", "Decisionale", "Non mostrato per proteggere le persone", "a_long_name_of_a_column", "Nominal"} {
-		if !strings.Contains(string(said), words) {
-			t.Errorf("PSPP does not say %q:\n%s", words, said)
+	for _, want := range []string{
+		"Ruolo", "Nessuno", "Decisionale", "Non mostrato per proteggere le persone", "a_long_name_of_a_column", "Nominal",
+	} {
+		if !strings.Contains(string(output), want) {
+			t.Errorf("PSPP output lacks %q:\n%s", want, output)
 		}
 	}
 
@@ -391,9 +370,9 @@ func TestWriteSAV_IsReadableByPSPP(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, words := range []string{"DSM Forlì,Decisionale,12,", "11/22/2026 09:30:00", "10/15/1582"} {
-		if !strings.Contains(string(out), words) {
-			t.Errorf("PSPP does not write %q:\n%s", words, out)
+	for _, want := range []string{"DSM Forlì,Decisionale,12,", "11/22/2026 09:30:00", "10/15/1582"} {
+		if !strings.Contains(string(out), want) {
+			t.Errorf("CSV written by PSPP lacks %q:\n%s", want, out)
 		}
 	}
 }
@@ -401,43 +380,43 @@ func TestWriteSAV_IsReadableByPSPP(t *testing.T) {
 // Codes that are numbers stay as they are, and negative ones are missing values.
 func TestWriteSAV_NumericCodes(t *testing.T) {
 	t.Parallel()
-	label := func(text string) export.Labels { return export.Labels{It: text, En: text} }
-	r := readSAV(t, written(t, &export.Table{Name: "answers", Labels: label("Risposte"), Columns: []export.Column{{
-		Name: "q1", Labels: label("Domanda"), Kind: export.Code, Numeric: true, Values: []export.Value{
-			{Code: "-8", Labels: label("Non chiesto")}, {Code: "-7", Labels: label("Senza risposta")},
-			{Code: "2", Labels: label("No")},
+	r := readSAV(t, writeSAV(t, &export.Table{Name: "answers", Labels: sameLabel("Risposte"), Columns: []export.Column{{
+		Name: "q1", Labels: sameLabel("Domanda"), Kind: export.Code, Numeric: true, Values: []export.Value{
+			{Code: "-8", Labels: sameLabel("Non chiesto")}, {Code: "-7", Labels: sameLabel("Senza risposta")},
+			{Code: "2", Labels: sameLabel("No")},
 		},
 	}}, Rows: [][]any{{"-8"}, {"2"}}}, "it"))
-	if r.missing[0] != -8 || r.values["V1"][-7] != "Senza risposta" || fmt.Sprint(r.rows) != "[[-8] [2]]" {
-		t.Errorf("missing %v, labels %v, rows %v", r.missing, r.values, r.rows)
-	}
+
+	assertEqual(t, "first missing value", r.missing[0], -8)
+	assertEqual(t, "label of -7", r.values["V1"][-7], "Senza risposta")
+	assertEqual(t, "rows", r.rows, [][]any{{-8.0}, {2.0}})
 }
 
 // Two exports can be joined: the widths of all text columns of all tables are the same, however long the ids are.
 func TestWriteSAV_TablesOfAnyDepartmentsCanBeJoined(t *testing.T) {
 	t.Parallel()
 
-	at := timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
+	closedAt := timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
 	widths := func(length int) map[string][]int {
 		id := strings.Repeat("x", length)
 		full := id + ":" + id + ":" + id
 		e := &export.Evaluation{
-			Roles: &apiv1.ListRolesResponse{AsOf: at, Decisions: []*apiv1.DecisionRoles{{Workspace: id, Initiative: id,
-				Session: id, Id: id, ClosedAt: at,
+			Roles: &apiv1.ListRolesResponse{AsOf: closedAt, Decisions: []*apiv1.DecisionRoles{{Workspace: id, Initiative: id,
+				Session: id, Id: id, ClosedAt: closedAt,
 				Roles: []*apiv1.Judgement{{Who: "users:strict", Role: "none", RoleAtDecision: "none", Reason: "absent"}}}}},
 			Workspaces:  &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{{Id: id, Name: id, Region: id}}},
 			Departments: &apiv1.ListRoleLedgerResponse{Rows: []*apiv1.LedgerRow{{Key: id, Role: "none"}}},
 			Findings: &apiv1.ListFindingsResponse{Findings: []*apiv1.FindingView{{
-				Workspace: id, Code: "rerun", At: at, Item: full, Decisions: []string{full},
+				Workspace: id, Code: "rerun", At: closedAt, Item: full, Decisions: []string{full},
 			}}},
 			Events: []export.Events{{Workspace: id, List: []*apiv1.EventView{{
-				Initiative: id, Item: full, Decision: full, Session: full, Name: "voting_closed", OccurredAt: at,
+				Initiative: id, Item: full, Decision: full, Session: full, Name: "voting_closed", OccurredAt: closedAt,
 			}}}},
 		}
 
 		found := map[string][]int{}
 		for i, table := range e.Document().Tables {
-			found[table.Name] = readSAV(t, written(t, &e.Document().Tables[i], "it")).widths
+			found[table.Name] = readSAV(t, writeSAV(t, &e.Document().Tables[i], "it")).widths
 		}
 
 		return found
@@ -445,12 +424,8 @@ func TestWriteSAV_TablesOfAnyDepartmentsCanBeJoined(t *testing.T) {
 
 	short, long := widths(1), widths(64)
 	if len(short) != 8 || len(short["roles"]) == 0 {
-		t.Fatalf("%v", short)
+		t.Fatalf("widths = %v, want 8 tables, roles among them", short)
 	}
 
-	for table, want := range short {
-		if !slices.Equal(long[table], want) {
-			t.Errorf("%s: the widths are %v for short ids and %v for long ones", table, want, long[table])
-		}
-	}
+	assertEqual(t, "widths with long ids", long, short)
 }

@@ -15,18 +15,16 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// The rows of a table in a workbook. excelize writes the sheet with its header, and insert adds the rows, because
+// The rows of a table in a workbook. excelize writes the sheet with its header, and insertRows adds the rows, as
 // excelize takes several times as long for them, and cannot write two sheets at the same time.
 
-// endOfRows is where further rows belong in a sheet.
-var endOfRows = []byte("</sheetData>")
-
-// insert writes a sheet with further rows.
-func insert(w io.Writer, sheet []byte, rows func(w io.Writer) error) error {
-	before, after, found := bytes.Cut(sheet, endOfRows)
+// insertRows writes a sheet with further rows at the end of its data.
+func insertRows(w io.Writer, sheet []byte, rows func(w io.Writer) error) error {
+	before, _, found := bytes.Cut(sheet, []byte("</sheetData>"))
 	if !found {
-		return errors.New("export: the sheet has no place for rows")
+		return errors.New("export: insert rows: sheet has no </sheetData>")
 	}
+
 	if _, err := w.Write(before); err != nil {
 		return err
 	}
@@ -34,84 +32,85 @@ func insert(w io.Writer, sheet []byte, rows func(w io.Writer) error) error {
 		return err
 	}
 
-	_, err := w.Write(append(bytes.Clone(endOfRows), after...))
+	_, err := w.Write(sheet[len(before):])
 	return err
 }
 
 // writeRows writes the rows of a table below a header in the first row.
 func (b *workbook) writeRows(w io.Writer, t *Table, labels bool) error {
-	letters := make([]string, len(t.Columns))
-	for i := range letters {
+	cellPrefixes := make([]string, len(t.Columns))
+	for i := range cellPrefixes {
 		name, err := excelize.ColumnNumberToName(i + 1)
 		if err != nil {
 			return err
 		}
-		letters[i] = `<c r="` + name
+		cellPrefixes[i] = `<c r="` + name
 	}
 
-	const full = 64 << 10 // bytes
-	var out []byte
+	const flushSize = 64 << 10 // bytes
+	var buf []byte
 	for n, row := range t.Rows {
 		number := strconv.Itoa(n + 2)
-		out = append(append(append(out, `<row r="`...), number...), `">`...)
+		buf = append(append(append(buf, `<row r="`...), number...), `">`...)
 		for i := range row {
 			if row[i] != nil {
-				out = append(append(append(out, letters[i]...), number...), '"')
-				out = b.appendCell(out, &t.Columns[i], row[i], labels)
+				buf = append(append(append(buf, cellPrefixes[i]...), number...), '"')
+				buf = b.appendCell(buf, &t.Columns[i], row[i], labels)
 			}
 		}
 
-		if out = append(out, `</row>`...); len(out) >= full {
-			if _, err := w.Write(out); err != nil {
+		buf = append(buf, `</row>`...)
+		if len(buf) >= flushSize {
+			if _, err := w.Write(buf); err != nil {
 				return err
 			}
-			out = out[:0]
+			buf = buf[:0]
 		}
 	}
 
-	_, err := w.Write(out)
+	_, err := w.Write(buf)
 	return err
 }
 
 // appendCell appends the style, the type and the value of a cell.
-func (b *workbook) appendCell(out []byte, c *Column, cell any, labels bool) []byte {
-	switch x := cell.(type) {
+func (b *workbook) appendCell(buf []byte, c *Column, cell any, labels bool) []byte {
+	switch value := cell.(type) {
 	case string:
 		if labels {
-			x = c.label(x, b.lang)
+			value = c.label(value, b.lang)
 		}
-		return appendText(out, x)
+		return appendText(buf, value)
 	case int:
-		out = strconv.AppendInt(append(out, `><v>`...), int64(x), 10)
+		buf = strconv.AppendInt(append(buf, `><v>`...), int64(value), 10)
 	case float64:
-		if math.IsNaN(x) || math.IsInf(x, 0) {
-			return appendText(out, strconv.FormatFloat(x, 'f', -1, 64))
+		if math.IsNaN(value) || math.IsInf(value, 0) {
+			return appendText(buf, strconv.FormatFloat(value, 'f', -1, 64))
 		}
-		out = strconv.AppendFloat(append(out, `><v>`...), x, 'f', -1, 64)
+		buf = strconv.AppendFloat(append(buf, `><v>`...), value, 'f', -1, 64)
 	case time.Time:
-		if x.Before(firstDate) {
-			return appendText(out, formatTime(c, x))
+		if value.Before(firstDate) {
+			return appendText(buf, formatTime(c, value))
 		}
 		if c.Kind == Day { // the date as written, independent of the time zone
-			x = time.Date(x.Year(), x.Month(), x.Day(), 0, 0, 0, 0, time.UTC)
+			value = time.Date(value.Year(), value.Month(), value.Day(), 0, 0, 0, 0, time.UTC)
 		}
 		const day, unixEpoch = 24 * 60 * 60, 25569 // the day that spreadsheets give to 1 January 1970
-		out = append(strconv.AppendInt(append(out, ` s="`...), int64(b.dates[c.Kind]), 10), `"><v>`...)
-		out = strconv.AppendFloat(out, unixEpoch+float64(x.Unix())/day, 'f', -1, 64)
+		buf = append(strconv.AppendInt(append(buf, ` s="`...), int64(b.dateStyles[c.Kind]), 10), `"><v>`...)
+		buf = strconv.AppendFloat(buf, unixEpoch+float64(value.Unix())/day, 'f', -1, 64)
 	default: // Suppressed
-		return appendText(out, hidden)
+		return appendText(buf, hiddenMark)
 	}
 
-	return append(out, `</v></c>`...)
+	return append(buf, `</v></c>`...)
 }
 
 // escapedInSheets finds texts that spreadsheets would read as the code of a character, such as _x000A_.
 var escapedInSheets = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 
-func appendText(out []byte, text string) []byte {
-	out = append(out, ` t="inlineStr"><is><t`...)
-	if plain(text) {
-		return append(append(append(out, '>'), text...), `</t></is></c>`...)
+func appendText(buf []byte, text string) []byte {
+	buf = append(buf, ` t="inlineStr"><is><t`...)
+	if isPlainText(text) {
+		return append(append(append(buf, '>'), text...), `</t></is></c>`...)
 	}
 
 	if len(text) > excelize.TotalCellChars {
@@ -122,11 +121,11 @@ func appendText(out []byte, text string) []byte {
 
 	var escaped bytes.Buffer
 	_ = xml.EscapeText(&escaped, []byte(escapedInSheets.ReplaceAllString(text, "_x005F$0"))) // a Buffer never fails
-	return append(append(append(out, ` xml:space="preserve">`...), escaped.Bytes()...), `</t></is></c>`...)
+	return append(append(append(buf, ` xml:space="preserve">`...), escaped.Bytes()...), `</t></is></c>`...)
 }
 
-// plain reports whether a sheet can contain a text as it is. Most cells are ids and codes.
-func plain(text string) bool {
+// isPlainText reports whether a sheet can contain a text as it is. Most cells are ids and codes.
+func isPlainText(text string) bool {
 	for i := range len(text) {
 		switch c := text[i]; {
 		case c < ' ' || c > '~' || c == '<' || c == '>' || c == '&' || c == '"' || c == '\'':

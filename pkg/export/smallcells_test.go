@@ -16,55 +16,51 @@ import (
 // sevenVoters answers every query for a decision with the same vote: 4 for, 3 against.
 type sevenVoters struct{ export.Asker }
 
-func (sevenVoters) GetDecision(_ context.Context, q *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
-	d := &apiv1.DecisionView{
-		Id: q.Decision, Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Tally: &eventv1.Tally{For: 4, Against: 3},
+func (sevenVoters) GetDecision(_ context.Context, req *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
+	decision := &apiv1.DecisionView{
+		Id: req.Decision, Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Tally: &eventv1.Tally{For: 4, Against: 3},
 	}
-	for _, who := range strings.Split("abcdefg", "") {
-		d.Electors = append(d.Electors, &eventv1.Elector{
-			Participant: who, Constituency: "user", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1,
+	for _, participant := range strings.Split("abcdefg", "") {
+		decision.Electors = append(decision.Electors, &eventv1.Elector{
+			Participant: participant, Constituency: "user", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1,
 		})
 	}
 
-	return d, nil
+	return decision, nil
 }
 
 // A document of several departments hides what the strictest of them hides.
 func TestLargestThresholdAppliesToSeveralDepartments(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range []struct {
+	for _, tc := range []struct {
 		departments []string
 		shown       bool
 		method      string
-	}{{[]string{"usual"}, true, "below five"}, {[]string{"usual", "low"}, true, "below five"}, {
-		[]string{"usual", "high"}, false, "below ten",
-	}} {
-		e := &export.Evaluation{
-			Workspaces: &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{
-				{Id: "usual"}, {Id: "low", SmallCells: 3}, {Id: "high", SmallCells: 10},
-			}},
-			Departments: &apiv1.ListRoleLedgerResponse{},
-			Roles: &apiv1.ListRolesResponse{
-				AsOf:      timestamppb.New(at),
-				Decisions: []*apiv1.DecisionRoles{{Workspace: "usual", Initiative: "csm", Session: "s", Id: "d"}},
-			},
-			Findings: &apiv1.ListFindingsResponse{Findings: []*apiv1.FindingView{{
-				Workspace: "usual", Code: "entitled_absent", People: 7, At: timestamppb.New(at),
-			}}},
+	}{
+		{[]string{"usual"}, true, "below five"},
+		{[]string{"usual", "low"}, true, "below five"},
+		{[]string{"usual", "high"}, false, "below ten"},
+	} {
+		evaluation := emptyEvaluation()
+		evaluation.Workspaces.Workspaces = []*apiv1.WorkspaceView{
+			{Id: "usual"}, {Id: "low", SmallCells: 3}, {Id: "high", SmallCells: 10},
+		}
+		evaluation.Roles.Decisions = []*apiv1.DecisionRoles{{Workspace: "usual", Initiative: "csm", Session: "s", Id: "d"}}
+		evaluation.Findings.Findings = []*apiv1.FindingView{
+			{Workspace: "usual", Code: "entitled_absent", People: 7, At: timestamppb.New(testTime)},
+		}
+		for _, id := range tc.departments {
+			evaluation.Departments.Rows = append(evaluation.Departments.Rows, &apiv1.LedgerRow{Key: id})
 		}
 
-		for _, id := range c.departments {
-			e.Departments.Rows = append(e.Departments.Rows, &apiv1.LedgerRow{Key: id})
-		}
-
-		votes, err := export.Votes(t.Context(), sevenVoters{}, e, nil)
+		votes, err := export.Votes(t.Context(), sevenVoters{}, evaluation, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if told := votes.Votes[0].Told.Tally != nil; told != c.shown {
-			t.Errorf("%v: the ballots are shown: %v", c.departments, told)
+		if shown := votes.Votes[0].Told.Tally != nil; shown != tc.shown {
+			t.Errorf("%v: ballots shown = %t, want %t", tc.departments, shown, tc.shown)
 		}
 
 		store, err := releases.Open(t.TempDir())
@@ -73,23 +69,18 @@ func TestLargestThresholdAppliesToSeveralDepartments(t *testing.T) {
 		}
 		t.Cleanup(func() { _ = store.Close() })
 
-		if err := e.Release(t.Context(), store); err != nil {
+		if err := evaluation.Release(t.Context(), store); err != nil {
 			t.Fatal(err)
 		}
 
-		for _, table := range e.Document().Tables {
-			if table.Name != "findings" {
-				continue
-			}
-			row := table.Rows[0]
-			if _, hidden := row[5].(export.Suppressed); hidden == c.shown {
-				t.Errorf("%v: the people of the finding: %v", c.departments, row)
-			}
+		people := evaluation.DocumentOf("findings").Tables[0].Rows[0][5]
+		if _, hidden := people.(export.Suppressed); hidden == tc.shown {
+			t.Errorf("%v: people of the finding = %#v, want shown = %t", tc.departments, people, tc.shown)
 		}
 
-		method := e.Document().Method
-		if got := method[len(method)-1].En; !strings.Contains(got, c.method) {
-			t.Errorf("%v: %s", c.departments, got)
+		method := evaluation.Document().Method
+		if got := method[len(method)-1].En; !strings.Contains(got, tc.method) {
+			t.Errorf("%v: method = %q, want it to contain %q", tc.departments, got, tc.method)
 		}
 	}
 }

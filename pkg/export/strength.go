@@ -37,65 +37,56 @@ func shareColumns(names ...string) (columns []Column) {
 	return columns
 }
 
-func countsOf(s *apiv1.TableShare) []any { return []any{int(s.GetN()), int(s.GetOf())} }
+func countCells(s *apiv1.TableShare) []any { return []any{int(s.GetN()), int(s.GetOf())} }
 
 func (e *Evaluation) strength() Table {
-	t := *NewTable("strength", slices.Concat(
-		[]Column{
-			column("workspace", Text), column("region", Text),
-			column("median_power", Decimal), column("with_power", Integer), column("without_power", Integer),
-		},
+	table := *NewTable("strength", slices.Concat(
+		columns(Text, "workspace", "region"), columns(Decimal, "median_power"),
+		columns(Integer, "with_power", "without_power"),
 		shareColumns("conditional_success", "seconds", "turns", "agenda", "refused", "refused_others"),
-		shareColumns("answered", "implemented", "changed"),
-		[]Column{column("gini", Decimal), column("median_days", Decimal), column("median_delay", Decimal)},
+		shareColumns("answered", "implemented", "changed"), columns(Decimal, "gini", "median_days", "median_delay"),
 	))
 
 	for _, f := range e.strengths {
-		w, _ := e.workspaceAndInitiative(f.workspace, "")
-		row := []any{f.workspace, w.GetRegion(), f.MedianPower, int(f.WithPower), int(f.WithoutPower)}
-		for _, s := range []*apiv1.TableShare{
-			f.ConditionalSuccess, f.Seconds, f.Turns, f.Agenda, f.Refused, f.RefusedOthers, f.Answered, f.Implemented, f.Changed,
+		row := []any{f.workspace, e.workspace(f.workspace).GetRegion(), f.MedianPower, int(f.WithPower), int(f.WithoutPower)}
+		for _, share := range []*apiv1.TableShare{
+			f.ConditionalSuccess, f.Seconds, f.Turns, f.Agenda, f.Refused, f.RefusedOthers,
+			f.Answered, f.Implemented, f.Changed,
 		} {
-			row = append(row, countsOf(s)...)
+			row = append(row, countCells(share)...)
 		}
-		t.Rows = append(t.Rows, append(row, f.Gini, f.MedianDays, f.MedianDelay))
+		table.Rows = append(table.Rows, append(row, f.Gini, f.MedianDays, f.MedianDelay))
 	}
 
-	return t
+	return table
 }
 
 func (e *Evaluation) trends() Table {
-	t := *NewTable("trends", []Column{
-		column("workspace", Text),
-		column("quarter", Text),
-		column("included", Integer),
-		column("n_decisive", Integer),
-		column("n_consultative", Integer),
-		column("n_none", Integer),
-		column("n_other", Integer),
-	})
+	table := *NewTable("trends", slices.Concat(
+		columns(Text, "workspace", "quarter"),
+		columns(Integer, "included", "n_decisive", "n_consultative", "n_none", "n_other"),
+		shareColumns("conditional_success", "answered", "implemented", "turns", "agenda"),
+	))
 
-	t.Columns = append(t.Columns, shareColumns(
-		"conditional_success", "answered", "implemented", "turns", "agenda",
-	)...)
-
-	for _, of := range e.trendSeries {
-		if len(of.Series) == 0 {
+	for _, response := range e.trendSeries {
+		if len(response.Series) == 0 {
 			continue
 		}
 
-		s := of.Series[0] // a request names one department
-		for _, p := range s.Points {
-			row := []any{s.Key, p.Key, int(p.Included)}
-			for _, x := range p.Shares {
-				row = append(row, int(x.GetShare().GetN()))
+		series := response.Series[0] // a request names one department
+		for _, point := range series.Points {
+			row := []any{series.Key, point.Key, int(point.Included)}
+			for _, share := range point.Shares {
+				row = append(row, int(share.GetShare().GetN()))
 			}
-			for _, x := range []*apiv1.TrendShare{p.ConditionalSuccess, p.Answered, p.Implemented, p.Turns, p.Agenda} {
-				row = append(row, countsOf(x.GetShare())...)
+			for _, share := range []*apiv1.TrendShare{
+				point.ConditionalSuccess, point.Answered, point.Implemented, point.Turns, point.Agenda,
+			} {
+				row = append(row, countCells(share.GetShare())...)
 			}
-			t.Rows = append(t.Rows, row)
+			table.Rows = append(table.Rows, row)
 		}
 	}
 
-	return t
+	return table
 }

@@ -106,19 +106,19 @@ type Document struct {
 	Sealed string
 }
 
-var name = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
+var namePattern = regexp.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)
 
 // Check returns an error for an inconsistent table: a value without a label, a cell of the wrong type, a row of
 // the wrong length. Such errors are bugs of the program.
 func (t *Table) Check() error {
-	if !name.MatchString(t.Name) {
-		return fmt.Errorf("export: %q is no name of a table", t.Name)
+	if !namePattern.MatchString(t.Name) {
+		return fmt.Errorf("export: invalid table name %q", t.Name)
 	}
 
 	seen := map[string]bool{}
 	for _, c := range t.Columns {
-		if !name.MatchString(c.Name) || seen[c.Name] {
-			return fmt.Errorf("export: %s: %q is no name of a column, or there twice", t.Name, c.Name)
+		if !namePattern.MatchString(c.Name) || seen[c.Name] {
+			return fmt.Errorf("export: %s: invalid or duplicate column name %q", t.Name, c.Name)
 		}
 
 		seen[c.Name] = true
@@ -138,8 +138,8 @@ func (t *Table) Check() error {
 			return fmt.Errorf("export: %s: row %d has %d cells, not %d", t.Name, n, len(row), len(t.Columns))
 		}
 		for i := range row {
-			if !t.Columns[i].holds(row[i]) {
-				return fmt.Errorf("export: %s.%s: row %d holds a %T that is not of its kind", t.Name, t.Columns[i].Name, n, row[i])
+			if !t.Columns[i].accepts(row[i]) {
+				return fmt.Errorf("export: %s.%s: row %d has a cell of the wrong type %T", t.Name, t.Columns[i].Name, n, row[i])
 			}
 		}
 	}
@@ -147,12 +147,17 @@ func (t *Table) Check() error {
 	return nil
 }
 
-func (c *Column) holds(cell any) bool {
-	switch x := cell.(type) {
+// columnIndex returns the index of a column, or -1.
+func (t *Table) columnIndex(name string) int {
+	return slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
+}
+
+func (c *Column) accepts(cell any) bool {
+	switch value := cell.(type) {
 	case nil, Suppressed:
 		return true
 	case string:
-		return c.Kind == Text || c.Kind == Code && c.value(x) >= 0
+		return c.Kind == Text || c.Kind == Code && c.valueIndex(value) >= 0
 	case int:
 		return c.Kind == Integer
 	case float64:
@@ -167,24 +172,21 @@ func (c *Column) holds(cell any) bool {
 // label returns the label of a code in a language; other texts stay as they are.
 func (c *Column) label(text, lang string) string {
 	if c.Kind == Code {
-		return c.Values[c.value(text)].In(lang)
+		return c.Values[c.valueIndex(text)].In(lang)
 	}
 	if len(c.Words) == 0 {
 		return text
 	}
 
-	var said []string
+	var labels []string
 	for code := range strings.FieldsSeq(text) {
-		if at := slices.IndexFunc(c.Words, func(v Value) bool { return v.Code == code }); at >= 0 {
-			code = c.Words[at].In(lang)
-		}
-		said = append(said, code)
+		labels = append(labels, labelOrCode(c.Words, code, lang))
 	}
 
-	return strings.Join(said, " ")
+	return strings.Join(labels, " ")
 }
 
-// value returns the index of a code among the column's values, or -1.
-func (c *Column) value(code string) int {
+// valueIndex returns the index of a code among the column's values, or -1.
+func (c *Column) valueIndex(code string) int {
 	return slices.IndexFunc(c.Values, func(v Value) bool { return v.Code == code })
 }
