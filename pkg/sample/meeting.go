@@ -9,242 +9,244 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// Generation of the minutes of an initiative, session by session.
-
-// table lists the participants of an initiative.
-type table struct {
+// roster lists the participants of an initiative.
+type roster struct {
 	users, professionals []string
-	all                  []minutes.Participant
-	closed               bool
+	participants         []minutes.Participant
 }
 
 // director is the participant with the final say, where a decision has one.
 const director = "dir"
 
-// names are given to some participants; the others have only an id.
-var names = []string{"Ada", "Bruno", "Carla", "Dario", "Elena", "Fabio", "Gina", "Ivo", "Lia", "Marco", "Nora", "Ottavio", "Piera", "Rocco", "Sara", "Tullio"}
-
-func seatTable(closed bool, r *rand.Rand) table {
-	t := table{closed: closed}
-	add := func(id string, c minutes.Constituency, employed bool) {
-		p := minutes.Participant{ID: id, Constituency: c, EmployedByDepartment: employed}
-		if r.IntN(2) == 0 {
-			p.Name = names[r.IntN(len(names))]
+func newRoster(closed bool, rng *rand.Rand) roster {
+	var people roster
+	add := func(id string, constituency minutes.Constituency, employed bool) {
+		p := minutes.Participant{ID: id, Constituency: constituency, EmployedByDepartment: employed}
+		if rng.IntN(2) == 0 {
+			p.Name = pick(rng, texts().FirstNames)
 		}
-		t.all = append(t.all, p)
+		people.participants = append(people.participants, p)
 	}
 
 	if !closed {
-		for n := range 3 + r.IntN(4) {
+		for n := range 3 + rng.IntN(4) {
 			id := fmt.Sprint("u", n+1)
-			t.users = append(t.users, id)
+			people.users = append(people.users, id)
 			add(id, minutes.ConstituencyUser, false)
 		}
 
-		if r.IntN(2) == 0 {
+		if rng.IntN(2) == 0 {
 			add("s1", minutes.ConstituencyPSW, true)
 		}
-		if r.IntN(5) > 1 {
+		if rng.IntN(5) > 1 {
 			add("f1", minutes.ConstituencyFamily, false)
 		}
 	}
 
-	for n := range 4 + r.IntN(5) {
+	for n := range 4 + rng.IntN(5) {
 		id := fmt.Sprint("p", n+1)
-		t.professionals = append(t.professionals, id)
+		people.professionals = append(people.professionals, id)
 		add(id, minutes.ConstituencyProfessional, true)
 	}
 
 	add(director, minutes.ConstituencyDirector, true)
-	t.all[len(t.all)-2].Appointed = []minutes.Office{minutes.OfficeFacilitator}
-	return t
+	people.participants[len(people.participants)-2].Appointed = []minutes.Office{minutes.OfficeFacilitator}
+	return people
 }
 
-// perSession limits the decisions in a session.
-const perSession = 5
+const maxDecisionsPerSession = 5
 
-// titles are the titles of items; questions are the questions that a group decides about each of them over time.
-var (
-	titles    = []string{"Apertura del sabato", "Navetta", "Regole del gruppo", "Bilancio dell'anno", "Nuovo orto", "Turni", "Accoglienza", "Farmaci a casa", "Sito e avvisi", "Mensa", "Gruppo del lunedì", "Crisi e notti", "Tirocini", "Spazi comuni"}
-	questions = map[string][]string{
-		"Apertura del sabato": {"Apriamo anche il sabato mattina?", "Proviamo il sabato per tre mesi?", "Continuiamo con il sabato?"},
-		"Navetta":             {"Chiediamo una navetta al Comune?", "Spostiamo la fermata davanti al Centro?", "Aggiungiamo la corsa delle sei?"},
-		"Regole del gruppo":   {"Cambiamo le regole del gruppo?", "Accettiamo la regola sui telefoni?", "Le regole valgono anche per chi viene una volta sola?"},
-		"Bilancio dell'anno":  {"Approviamo il bilancio?", "Spostiamo dei soldi sulle attività?", "Chiediamo un conto più semplice?"},
-		"Nuovo orto":          {"Facciamo l'orto dietro la sede?", "Compriamo gli attrezzi?", "Vendiamo le verdure al mercato?"},
-		"Turni":               {"Cambiamo i turni del pomeriggio?", "Mettiamo sempre due operatori la sera?", "Scriviamo i turni alla porta?"},
-		"Accoglienza":         {"Chi arriva trova una persona esperta?", "Rifacciamo la sala d'attesa?", "Diamo un foglio facile a chi arriva?"},
-		"Farmaci a casa":      {"Chiediamo un incontro con il medico sui farmaci?", "Portiamo i farmaci a casa a chi non può uscire?", "Scriviamo insieme il foglio sui farmaci?"},
-		"Sito e avvisi":       {"Rifacciamo il sito?", "Mettiamo gli avvisi anche in bacheca?", "Mandiamo gli avvisi per messaggio?"},
-		"Mensa":               {"Cambiamo il menù?", "Cuciniamo noi il venerdì?", "Apriamo la mensa ai familiari?"},
-		"Gruppo del lunedì":   {"Spostiamo il gruppo del lunedì?", "Il gruppo continua d'estate?", "Invitiamo qualcuno da fuori?"},
-		"Crisi e notti":       {"Apriamo un numero per la notte?", "Scriviamo insieme che cosa fare in una crisi?", "Una persona esperta sta al pronto soccorso?"},
-		"Tirocini":            {"Apriamo due tirocini?", "I tirocini sono pagati?", "Allunghiamo i tirocini a sei mesi?"},
-		"Spazi comuni":        {"Usiamo la sala grande anche la sera?", "Dipingiamo il corridoio?", "Diamo le chiavi al gruppo?"},
-	}
-)
+// initiative generates the minutes of one initiative, session by session.
+func (y Year) initiative(department department, initiative minutes.Initiative, m mix, rng *rand.Rand) Initiative {
+	yearEnd := time.Date(y.Calendar+1, 1, 1, 0, 0, 0, 0, time.UTC)
+	g := &generator{roster: newRoster(department.closed, rng), rng: rng, yearEnd: yearEnd}
 
-// reasons explain why an item was refused for the agenda.
-var reasons = []string{"Non è di competenza di questo gruppo.", "Se ne parla già altrove.", "Non c'è tempo quest'anno."}
-
-// initiative generates the minutes of one initiative.
-func (y Year) initiative(d department, i minutes.Initiative, m mix, r *rand.Rand) Initiative {
-	w := &writer{table: seatTable(d.closed, r), r: r, end: time.Date(y.Calendar+1, 1, 1, 0, 0, 0, 0, time.UTC)}
-	made := Initiative{Workspace: d.id, ID: i.ID}
 	var sessions [][]kind
-	for kinds := m.kinds(d.closed, r); len(kinds) > 0; {
-		n := min(len(kinds), 2+r.IntN(perSession-1))
-		sessions, kinds = append(sessions, kinds[:n]), kinds[n:]
+	for kinds := m.kinds(department.closed, rng); len(kinds) > 0; {
+		n := min(len(kinds), 2+rng.IntN(maxDecisionsPerSession-1))
+		sessions = append(sessions, kinds[:n])
+		kinds = kinds[n:]
 	}
 
-	structured := r.IntN(3) == 0 // some initiatives sometimes use a structured tool
-	gap := 340 * 24 * time.Hour / time.Duration(len(sessions))
+	result := Initiative{Workspace: department.id, ID: initiative.ID}
+	hasFocusGroups := rng.IntN(3) == 0
+	firstDay := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC)
+	gap := 340 * day / time.Duration(len(sessions))
 	for n, kinds := range sessions {
-		w.fresh = ""
-		if n > 0 && !w.joined && w.chance(newcomerPercent) {
-			w.join()
+		g.newcomer = ""
+		if n > 0 && !g.joined && g.chance(newcomerPercent) {
+			g.join()
 		}
 
-		at := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC).Add(gap * time.Duration(n)).Truncate(24 * time.Hour).Add(time.Duration(9+r.IntN(9)) * time.Hour)
-		f := &minutes.File{Format: minutes.Format, Department: minutes.Department{ID: d.id, Name: "Dipartimento di " + d.region + " (inventato)", Region: d.region}, Initiative: i,
-			Session: minutes.Session{ID: fmt.Sprintf("s%03d", n+1), Kind: minutes.SessionMeeting, OpenedAt: at, ClosedAt: at.Add(2 * time.Hour)}, Participants: w.present(n == 0)}
-		if structured && n%6 == 2 {
-			f.Session.Kind = minutes.SessionFocusGroup
+		g.openedAt = firstDay.Add(gap * time.Duration(n)).Truncate(day).Add(time.Duration(9+rng.IntN(9)) * time.Hour)
+		g.closedAt = g.openedAt.Add(2 * time.Hour)
+		file := &minutes.File{
+			Format: minutes.Format, Initiative: initiative, Participants: g.present(n == 0),
+			Department: minutes.Department{
+				ID: department.id, Name: "Dipartimento di " + department.region + " (inventato)", Region: department.region,
+			},
+			Session: minutes.Session{
+				ID: fmt.Sprintf("s%03d", n+1), Kind: minutes.SessionMeeting, OpenedAt: g.openedAt, ClosedAt: g.closedAt,
+			},
+		}
+		if hasFocusGroups && n%6 == 2 {
+			file.Session.Kind = minutes.SessionFocusGroup
 		}
 
-		meeting := Meeting{File: f}
-		w.opened, w.closed, w.others = at, f.Session.ClosedAt, nil
-		for _, p := range f.Participants {
-			if p.Constituency == minutes.ConstituencyFamily || p.Constituency == minutes.ConstituencyPSW {
-				w.others = append(w.others, p.ID)
-			}
-		}
-
-		earlier := len(w.earlier)
-		w.here = map[string]bool{}
-		for k, x := range kinds {
-			item, ahead := w.item(n, k, x, gap, earlier)
-			f.Items = append(f.Items, item)
-			meeting.Ahead = append(meeting.Ahead, ahead...)
-			w.addUntold(&meeting.Untold, item.Decisions[0], x)
-		}
-
-		w.report(&meeting.Untold, f)
-		made.Meetings = append(made.Meetings, meeting)
+		result.Meetings = append(result.Meetings, g.meeting(file, n, kinds, gap))
 	}
 
-	return made
+	return result
 }
 
-// writer generates the minutes of one initiative and carries state from session to session.
-type writer struct {
-	table
-	r              *rand.Rand
-	opened, closed time.Time
+const day = 24 * time.Hour
+
+// meeting adds an item for each kind of decision to the minutes of a session.
+func (g *generator) meeting(file *minutes.File, session int, kinds []kind, gap time.Duration) Meeting {
+	g.others = nil
+	for _, p := range file.Participants {
+		if p.Constituency == minutes.ConstituencyFamily || p.Constituency == minutes.ConstituencyPSW {
+			g.others = append(g.others, p.ID)
+		}
+	}
+
+	meeting := Meeting{File: file}
+	returnable := len(g.earlierItems)
+	g.returnedItems = map[string]bool{}
+	for index, kind := range kinds {
+		item, ahead := g.item(session, index, kind, gap, returnable)
+		file.Items = append(file.Items, item)
+		meeting.Ahead = append(meeting.Ahead, ahead...)
+		g.addUntold(&meeting.Untold, item.Decisions[0], kind)
+	}
+
+	g.addReport(&meeting.Untold, file)
+	return meeting
+}
+
+// generator generates the minutes of one initiative and carries state from session to session.
+type generator struct {
+	roster
+	rng                *rand.Rand
+	openedAt, closedAt time.Time
 	// others are the family members and peer workers present in this session.
 	others []string
-	// end is the first moment after the year.
-	end time.Time
-	// earlier holds items that may return on a later agenda, here those that returned in this session.
-	earlier []minutes.Item
-	here    map[string]bool
-	// joined means that a new participant has joined since the first session, which happens at most once. fresh is
+	// yearEnd is the first moment after the year.
+	yearEnd time.Time
+	// earlierItems may return on a later agenda; returnedItems have returned in this session.
+	earlierItems  []minutes.Item
+	returnedItems map[string]bool
+	// joined means that a participant has joined since the first session, which happens at most once. newcomer is
 	// the one who joins in this session and so cannot have proposed an item before it.
-	joined bool
-	fresh  string
+	joined   bool
+	newcomer string
 }
 
-func (w *writer) chance(percent int) bool { return w.r.IntN(100) < percent }
+func (g *generator) chance(percent int) bool { return g.rng.IntN(100) < percent }
 
 // present returns the participants of a session: all in the first one, almost all later.
-func (w *writer) present(first bool) []minutes.Participant {
-	return slices.DeleteFunc(slices.Clone(w.all), func(p minutes.Participant) bool {
-		return !first && p.Name != "" && (p.ID == "f1" || p.ID == "s1") && w.chance(30)
+func (g *generator) present(first bool) []minutes.Participant {
+	return slices.DeleteFunc(slices.Clone(g.participants), func(p minutes.Participant) bool {
+		return !first && p.Name != "" && (p.ID == "f1" || p.ID == "s1") && g.chance(30)
 	})
 }
 
 // item generates an item with its decision, and its proposal if that came before the session. Sometimes one of the
-// first `before` items returns instead.
-func (w *writer) item(session, place int, k kind, gap time.Duration, before int) (minutes.Item, []Ahead) {
-	item := minutes.Item{ID: fmt.Sprintf("i%03d-%d", session+1, place+1), Title: titles[w.r.IntN(len(titles))], ProposedBy: w.proposer()}
+// first `returnable` items returns instead.
+func (g *generator) item(session, index int, kind kind, gap time.Duration, returnable int) (minutes.Item, []Ahead) {
+	id := fmt.Sprintf("i%03d-%d", session+1, index+1)
+	item := minutes.Item{ID: id, Title: pick(g.rng, texts().Topics).Title, ProposedBy: g.proposer()}
+
 	var ahead []Ahead
-	back := before > 0 && w.chance(4)
+	returns := false
 	switch {
-	case back:
-		n := w.r.IntN(before)
-		item.ID, item.Title, item.ProposedBy = w.earlier[n].ID, w.earlier[n].Title, w.earlier[n].ProposedBy
-		back = !w.here[item.ID]
-		if !back {
-			item.ID = fmt.Sprintf("i%03d-%d", session+1, place+1)
+	case returnable > 0 && g.chance(4):
+		earlier := pick(g.rng, g.earlierItems[:returnable])
+		item.Title, item.ProposedBy = earlier.Title, earlier.ProposedBy
+		if !g.returnedItems[earlier.ID] {
+			item.ID, returns = earlier.ID, true
 		}
-		w.here[item.ID] = true
-	case session > 0 && item.ProposedBy != w.fresh && w.chance(40):
-		ahead = append(ahead, w.ahead(item, gap, false))
+		g.returnedItems[item.ID] = true
+	case session > 0 && item.ProposedBy != g.newcomer && g.chance(40):
+		ahead = append(ahead, g.proposeAhead(item, gap, false))
+	}
+	if !returns {
+		g.earlierItems = append(g.earlierItems, item)
 	}
 
-	if by := w.proposer(); session > 0 && by != w.fresh && w.chance(6) {
-		ahead = append(ahead, w.ahead(minutes.Item{ID: fmt.Sprintf("i%03d-%dx", session+1, place+1), Title: titles[w.r.IntN(len(titles))], ProposedBy: by}, gap, true))
+	if proposer := g.proposer(); session > 0 && proposer != g.newcomer && g.chance(6) {
+		refused := minutes.Item{ID: id + "x", Title: pick(g.rng, texts().Topics).Title, ProposedBy: proposer}
+		ahead = append(ahead, g.proposeAhead(refused, gap, true))
 	}
 
-	item.Contributions = w.talk(k)
-	item.Decisions = []minutes.Decision{w.decision(fmt.Sprint("d", place+1), k)}
-	asked := questions[item.Title]
-	item.Decisions[0].Question = asked[session%len(asked)]
-
-	if !back {
-		w.earlier = append(w.earlier, minutes.Item{ID: item.ID, Title: item.Title, ProposedBy: item.ProposedBy})
-	}
+	item.Contributions = g.contributions(kind)
+	item.Decisions = []minutes.Decision{g.decision(fmt.Sprint("d", index+1), kind)}
+	topic := texts().Topics[slices.IndexFunc(texts().Topics, func(t itemTopic) bool { return t.Title == item.Title })]
+	item.Decisions[0].Question = topic.Questions[session%len(topic.Questions)]
 
 	return item, ahead
 }
 
-// ahead generates when an item was proposed and admitted or refused, within the time since the previous session.
-func (w *writer) ahead(item minutes.Item, gap time.Duration, refused bool) Ahead {
-	proposed := w.opened.Add(-time.Duration(w.r.Int64N(int64(min(gap, 40*24*time.Hour))-int64(time.Hour)) + int64(time.Hour)))
-	a := Ahead{Item: item.ID, Title: item.Title, By: item.ProposedBy, Proposed: proposed, Decided: proposed.Add(w.opened.Sub(proposed) / time.Duration(2+w.r.IntN(6))), Refused: refused, Reason: "Riguarda tutti."}
-	if refused {
-		a.Reason = reasons[w.r.IntN(len(reasons))]
+// proposeAhead generates when an item was proposed and admitted or refused, since the previous session.
+func (g *generator) proposeAhead(item minutes.Item, gap time.Duration, refused bool) Ahead {
+	lead := time.Hour + time.Duration(g.rng.Int64N(int64(min(gap, 40*day)-time.Hour)))
+	proposed := g.openedAt.Add(-lead)
+	ahead := Ahead{
+		Item: item.ID, Title: item.Title, By: item.ProposedBy, Refused: refused, Reason: "Riguarda tutti.",
+		Proposed: proposed, Decided: proposed.Add(lead / time.Duration(2+g.rng.IntN(6))),
 	}
-	return a
+	if refused {
+		ahead.Reason = g.pick(texts().RefusalReasons)
+	}
+	return ahead
 }
 
 // proposer returns a user in one case out of four.
-func (w *writer) proposer() string {
-	if len(w.users) > 0 && w.chance(25) {
-		return w.any(w.users)
+func (g *generator) proposer() string {
+	if len(g.users) > 0 && g.chance(25) {
+		return g.pick(g.users)
 	}
-	return w.any(w.professionals)
+	return g.pick(g.professionals)
 }
 
-func (w *writer) any(of []string) string { return of[w.r.IntN(len(of))] }
+func (g *generator) pick(pool []string) string { return pick(g.rng, pool) }
 
-// talk generates the contributions to an item. Where users have no role, they say nothing. Where they are
+// contributions generates the contributions to an item. Where users have no role, they say nothing. Where they are
 // consulted, one of them gives advice and usually gets a response.
-func (w *writer) talk(k kind) []minutes.Contribution {
-	said := []minutes.Contribution{{By: w.any(w.professionals), Kind: minutes.ContributionReport, Seconds: int64(60 + w.r.IntN(240))}}
-	mute := k >= informed && k <= notInvited || len(w.users) == 0
-	for range w.r.IntN(4) {
-		by := w.any(w.professionals)
-		if !mute && w.chance(35) {
-			by = w.any(w.users)
+func (g *generator) contributions(kind kind) []minutes.Contribution {
+	var list []minutes.Contribution
+	add := func(speaker string, kind minutes.ContributionKind, minSeconds, spread int) *minutes.Contribution {
+		list = append(list, minutes.Contribution{By: speaker, Kind: kind, Seconds: int64(minSeconds + g.rng.IntN(spread))})
+		return &list[len(list)-1]
+	}
+
+	add(g.pick(g.professionals), minutes.ContributionReport, 60, 240)
+	usersSilent := kind >= informed && kind <= notInvited || len(g.users) == 0
+	for range g.rng.IntN(4) {
+		speaker := g.pick(g.professionals)
+		if !usersSilent && g.chance(35) {
+			speaker = g.pick(g.users)
 		}
-		said = append(said, minutes.Contribution{By: by, Kind: minutes.ContributionStatement, Seconds: int64(15 + w.r.IntN(120))})
+		add(speaker, minutes.ContributionStatement, 15, 120)
 	}
 
-	if mute {
-		return said
+	if usersSilent {
+		return list
 	}
-	if k == voiceOnly || w.chance(20) {
-		said = append(said, minutes.Contribution{By: w.any(w.users), Kind: minutes.ContributionStatement, Seconds: int64(15 + w.r.IntN(90))})
+	if kind == voiceOnly || g.chance(20) {
+		add(g.pick(g.users), minutes.ContributionStatement, 15, 90)
 	}
 
-	if k == advice || w.chance(15) {
-		said = append(said, minutes.Contribution{By: w.any(w.users), Kind: minutes.ContributionProposal, Seconds: int64(20 + w.r.IntN(90)), Text: "Proviamo per due mesi e poi vediamo."})
-		if number := len(said); w.chance(65) {
-			reply := []minutes.Reply{minutes.ReplyAccepted, minutes.ReplyAccepted, minutes.ReplyPartly, minutes.ReplyRefused}[w.r.IntN(4)]
-			said = append(said, minutes.Contribution{By: w.any(w.professionals), Kind: minutes.ContributionStatement, Seconds: int64(15 + w.r.IntN(60)), Answers: int64(number), Reply: reply})
+	if kind == advice || g.chance(15) {
+		add(g.pick(g.users), minutes.ContributionProposal, 20, 90).Text = "Proviamo per due mesi e poi vediamo."
+		if proposalNumber := len(list); g.chance(65) {
+			reply := pick(g.rng, []minutes.Reply{
+				minutes.ReplyAccepted, minutes.ReplyAccepted, minutes.ReplyPartly, minutes.ReplyRefused,
+			})
+			response := add(g.pick(g.professionals), minutes.ContributionStatement, 15, 60)
+			response.Answers, response.Reply = int64(proposalNumber), reply
 		}
 	}
 
-	return said
+	return list
 }

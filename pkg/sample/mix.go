@@ -9,40 +9,40 @@ import "math/rand/v2"
 type target int
 
 const (
-	toNone target = iota
-	toConsultative
-	toDecisive
-	toOther
+	targetNone target = iota
+	targetConsultative
+	targetDecisive
+	targetOther
 )
 
 // undeterminedSize is the size of an initiative for which no role can be stated: two decisions count, and three end
 // without a result.
 const undeterminedSize = 5
 
-// mix counts the decisions by the role of the users: they decide, are consulted or have no role. nothing counts
+// mix counts the decisions by the role of the users: they decide, are consulted or have no role. undecided counts
 // decisions without a result.
-type mix struct{ decide, consulted, nothing, none int }
+type mix struct{ decide, consulted, undecided, none int }
 
 // mix divides n decisions so that the median role is the target. About one in twenty has no result.
 func (t target) mix(n int) mix {
-	if t == toOther {
-		return mix{decide: 1, consulted: 1, nothing: n - 2}
+	if t == targetOther {
+		return mix{decide: 1, consulted: 1, undecided: n - 2}
 	}
 
-	m := mix{nothing: n / 20}
-	n -= m.nothing
+	m := mix{undecided: n / 20}
+	n -= m.undecided
 	half := (n + 1) / 2
 	switch t {
-	case toDecisive:
+	case targetDecisive:
 		m.decide = max(half, n*58/100)
 		m.consulted = min(n-m.decide, n*27/100)
-	case toConsultative:
+	case targetConsultative:
 		m.decide = min(n*22/100, (n-1)/2)
 		m.consulted = min(n-m.decide, max(n*48/100, half-m.decide))
 	default:
-		with := min(n*32/100, (n-1)/2)
-		m.decide = with / 6
-		m.consulted = with - m.decide
+		involved := min(n*32/100, (n-1)/2)
+		m.decide = involved / 6
+		m.consulted = involved - m.decide
 	}
 
 	m.none = n - m.decide - m.consulted
@@ -81,32 +81,37 @@ const (
 )
 
 // weightedKinds lists the kinds for each role. A kind that appears more often is drawn more often.
-var weightedKinds = struct{ decide, consulted, none, nothing []kind }{
-	decide:    []kind{doubleMajority, doubleMajority, doubleMajority, majority, majority, majority, consent, consent, delegated, secretBallot, throughProxy},
-	consulted: []kind{advice, advice, advice, advice, ratified, ratified, tokenVote, claimed, overridden, proxyOutside, voiceOnly, voiceOnly, dismissed, refusedLater},
+var weightedKinds = struct{ decide, consulted, none, undecided []kind }{
+	decide: []kind{
+		doubleMajority, doubleMajority, doubleMajority, majority, majority, majority, consent, consent, delegated,
+		secretBallot, throughProxy,
+	},
+	consulted: []kind{
+		advice, advice, advice, advice, ratified, ratified, tokenVote, claimed, overridden, proxyOutside,
+		voiceOnly, voiceOnly, dismissed, refusedLater,
+	},
 	none:      []kind{informed, informed, informed, silent, silent, absent},
-	nothing:   []kind{deferred, deferred, noQuorum, noRule},
+	undecided: []kind{deferred, deferred, noQuorum, noRule},
 }
 
 // kinds draws the decisions of a mix in random order. In a closed initiative, users are never invited.
-func (m mix) kinds(closed bool, r *rand.Rand) []kind {
-	var all []kind
-	draw := func(n int, from []kind) {
+func (m mix) kinds(closed bool, rng *rand.Rand) (kinds []kind) {
+	draw := func(n int, pool []kind) {
 		for range n {
-			all = append(all, from[r.IntN(len(from))])
+			kinds = append(kinds, pick(rng, pool))
 		}
 	}
 
 	if closed {
 		draw(m.decide+m.consulted+m.none, []kind{notInvited})
-		draw(m.nothing, []kind{deferred})
+		draw(m.undecided, []kind{deferred})
 	} else {
 		draw(m.decide, weightedKinds.decide)
 		draw(m.consulted, weightedKinds.consulted)
 		draw(m.none, weightedKinds.none)
-		draw(m.nothing, weightedKinds.nothing)
+		draw(m.undecided, weightedKinds.undecided)
 	}
 
-	r.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	return all
+	rng.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
+	return kinds
 }

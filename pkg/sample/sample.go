@@ -6,7 +6,7 @@
 //	mix.go       which decisions a department makes, so that its median role is the intended one
 //	meeting.go   the sessions of an initiative as minutes files, and items proposed or refused before a session
 //	vote.go      one decision of a kind: charter, electorate, ballots, follow-up
-//	untold.go    what minutes omit: rounds of consent, rules replaced before a vote, reports of decisions made elsewhere
+//	untold.go    what minutes omit: rounds of consent, replaced rules, reports of decisions made elsewhere
 //
 // The data is meant for trials and measurements. It does not model real departments and allows no conclusions
 // about them.
@@ -16,9 +16,13 @@
 package sample
 
 import (
+	"cmp"
+	_ "embed"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"time"
 
 	"tavolo/pkg/domain/territory"
@@ -75,74 +79,68 @@ type department struct {
 	closed bool
 }
 
-// Make generates the year.
-func (y Year) Make() []Initiative {
-	var all []Initiative
-	for n, d := range y.departments() {
-		all = append(all, y.initiatives(d, rand.New(rand.NewPCG(y.Seed, uint64(n)+1)))...)
+// Make generates the initiatives of all departments.
+func (y Year) Make() (initiatives []Initiative) {
+	for n, department := range y.departments() {
+		initiatives = append(initiatives, y.initiatives(department, rand.New(rand.NewPCG(y.Seed, uint64(n)+1)))...)
 	}
-	return all
+	return initiatives
 }
 
 // departments draws the size, region and role of each department.
 func (y Year) departments() []department {
-	r := rand.New(rand.NewPCG(y.Seed, 0))
+	rng := rand.New(rand.NewPCG(y.Seed, 0))
 	targets := y.targets()
-	r.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
+	rng.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
 
-	// its two autonomous provinces are listed separately
+	// Trentino-Alto Adige (04) is omitted, because its two autonomous provinces are listed separately
 	regions := slices.DeleteFunc(territory.Regions(), func(x territory.Region) bool { return x.Code == "04" })
 	weights := make([]float64, y.Departments)
 	for i := range weights {
-		weights[i] = 0.5 + r.ExpFloat64()
+		weights[i] = 0.5 + rng.ExpFloat64()
 	}
 
-	sizes := share(y.Decisions-y.Departments*LeastPerDepartment, weights)
-	all := make([]department, y.Departments)
-	for i := range all {
-		all[i] = department{id: fmt.Sprintf("dsm-%03d", i+1), region: regions[i%len(regions)].It, target: targets[i], decisions: LeastPerDepartment + sizes[i], closed: targets[i] == toNone && r.IntN(3) > 0}
+	sizes := apportion(y.Decisions-y.Departments*LeastPerDepartment, weights)
+	departments := make([]department, y.Departments)
+	for i := range departments {
+		departments[i] = department{
+			id: fmt.Sprintf("dsm-%03d", i+1), region: regions[i%len(regions)].It, target: targets[i],
+			decisions: LeastPerDepartment + sizes[i], closed: targets[i] == targetNone && rng.IntN(3) > 0,
+		}
 	}
 
-	return all
+	return departments
 }
 
 // targets returns a role for each department, in the proportion of Year.Roles.
-func (y Year) targets() []target {
-	numbers := share(y.Departments, []float64{float64(y.Roles.None), float64(y.Roles.Consultative), float64(y.Roles.Decisive), float64(y.Roles.Other)})
-	var all []target
+func (y Year) targets() (targets []target) {
+	numbers := apportion(y.Departments, []float64{
+		float64(y.Roles.None), float64(y.Roles.Consultative), float64(y.Roles.Decisive), float64(y.Roles.Other),
+	})
 	for t, n := range numbers {
-		all = append(all, slices.Repeat([]target{target(t)}, n)...)
+		targets = append(targets, slices.Repeat([]target{target(t)}, n)...)
 	}
-	return all
+	return targets
 }
 
-// share divides a whole number in proportion to weights, by the largest remainder method.
-func share(whole int, weights []float64) []int {
+// apportion divides a whole number in proportion to weights, by the largest remainder method.
+func apportion(total int, weights []float64) []int {
 	sum := 0.0
 	for _, w := range weights {
 		sum += w
 	}
 
-	parts, rest, order := make([]int, len(weights)), make([]float64, len(weights)), make([]int, len(weights))
-	left := whole
+	parts, remainders, order := make([]int, len(weights)), make([]float64, len(weights)), make([]int, len(weights))
+	remaining := total
 	for i, w := range weights {
-		exact := float64(whole) * w / sum
+		exact := float64(total) * w / sum
 		parts[i], order[i] = int(exact), i
-		rest[i] = exact - float64(parts[i])
-		left -= parts[i]
+		remainders[i] = exact - float64(parts[i])
+		remaining -= parts[i]
 	}
 
-	slices.SortStableFunc(order, func(a, b int) int {
-		switch {
-		case rest[a] > rest[b]:
-			return -1
-		case rest[a] < rest[b]:
-			return 1
-		}
-		return 0
-	})
-
-	for i := range left {
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(remainders[b], remainders[a]) })
+	for i := range remaining {
 		parts[order[i%len(order)]]++
 	}
 
@@ -154,30 +152,63 @@ var topics = []struct {
 	id, title string
 	area      minutes.Area
 }{
-	{"orari", "Orari del Centro diurno", minutes.AreaRehabilitation}, {"percorsi", "Revisione dei percorsi di cura", minutes.AreaCarePathways},
-	{"casa", "Una casa per chi esce", minutes.AreaNewServices}, {"formazione", "Formazione degli operatori", minutes.AreaStaffTraining}, {"sport", "Sport e quartiere", minutes.AreaRehabilitation},
+	{"orari", "Orari del Centro diurno", minutes.AreaRehabilitation},
+	{"percorsi", "Revisione dei percorsi di cura", minutes.AreaCarePathways},
+	{"casa", "Una casa per chi esce", minutes.AreaNewServices},
+	{"formazione", "Formazione degli operatori", minutes.AreaStaffTraining},
+	{"sport", "Sport e quartiere", minutes.AreaRehabilitation},
 }
 
 // initiatives divides the decisions of a department. About a third concern strategic planning, which is the
 // subject of the survey.
-func (y Year) initiatives(d department, r *rand.Rand) []Initiative {
-	strategic := max(LeastPerDepartment/2, d.decisions*35/100)
-	if d.target == toOther {
+func (y Year) initiatives(department department, rng *rand.Rand) []Initiative {
+	strategic := max(LeastPerDepartment/2, department.decisions*35/100)
+	if department.target == targetOther {
 		strategic = undeterminedSize
 	}
 
-	stage := []minutes.Stage{minutes.StageCommission, minutes.StageDesign, minutes.StageDeliver, minutes.StageAssess}
-	made := []Initiative{y.initiative(d, minutes.Initiative{ID: "piano", Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning, Stage: stage[r.IntN(len(stage))]}, d.target.mix(strategic), r)}
-	left := d.decisions - strategic
-	order := r.Perm(len(topics))[:1+r.IntN(3)]
+	stages := []minutes.Stage{minutes.StageCommission, minutes.StageDesign, minutes.StageDeliver, minutes.StageAssess}
+	plan := minutes.Initiative{
+		ID: "piano", Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning, Stage: pick(rng, stages),
+	}
+	initiatives := []Initiative{y.initiative(department, plan, department.target.mix(strategic), rng)}
 
-	for n, size := range share(left, slices.Repeat([]float64{1}, len(order))) {
+	order := rng.Perm(len(topics))[:1+rng.IntN(3)]
+	for n, size := range apportion(department.decisions-strategic, slices.Repeat([]float64{1}, len(order))) {
 		if size == 0 {
 			continue
 		}
-		t := topics[order[n]]
-		made = append(made, y.initiative(d, minutes.Initiative{ID: t.id, Title: t.title, Scope: minutes.ScopeArea, Area: t.area, Stage: stage[r.IntN(len(stage))]}, target(r.IntN(int(toOther))).mix(size), r))
+
+		topic := topics[order[n]]
+		initiative := minutes.Initiative{
+			ID: topic.id, Title: topic.title, Scope: minutes.ScopeArea, Area: topic.area, Stage: pick(rng, stages),
+		}
+		role := target(rng.IntN(int(targetOther)))
+		initiatives = append(initiatives, y.initiative(department, initiative, role.mix(size), rng))
 	}
 
-	return made
+	return initiatives
 }
+
+//go:embed texts.json
+var textsJSON []byte
+
+// itemTopic is the title of an item, with the questions that a group decides about it over time.
+type itemTopic struct {
+	Title     string
+	Questions []string
+}
+
+// texts returns the invented Italian texts of the sample.
+var texts = sync.OnceValue(func() (pools struct {
+	Topics                                                            []itemTopic
+	FirstNames, RefusalReasons, AmendedProposals, UnrecordedDecisions []string
+}) {
+	if err := json.Unmarshal(textsJSON, &pools); err != nil {
+		panic("sample: decode texts.json: " + err.Error())
+	}
+	return pools
+})
+
+// pick returns a random element.
+func pick[T any](rng *rand.Rand, pool []T) T { return pool[rng.IntN(len(pool))] }

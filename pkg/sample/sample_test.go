@@ -3,7 +3,7 @@ package sample_test
 import (
 	"bytes"
 	"encoding/json"
-	"reflect"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -31,112 +31,118 @@ type department struct {
 	timeline *evidence.Timeline
 }
 
-// record applies the minutes of a year, with what they omit, as the ledger would. Ids serve as pseudonyms.
-func record(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []department {
+// recordYear applies the minutes of a year, with what they omit, as the ledger would. Ids serve as pseudonyms.
+func recordYear(t interface{ Fatalf(string, ...any) }, year []sample.Initiative) []department {
 	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	var order []string
 	folds, timelines := map[string]map[aggregate.Key]*aggregate.Aggregate{}, map[string]*evidence.Timeline{}
 	seq := uint64(0)
 
-	for _, i := range year {
-		if folds[i.Workspace] == nil {
-			order, folds[i.Workspace], timelines[i.Workspace] = append(order, i.Workspace), map[aggregate.Key]*aggregate.Aggregate{}, &evidence.Timeline{}
+	for _, initiative := range year {
+		if folds[initiative.Workspace] == nil {
+			order = append(order, initiative.Workspace)
+			folds[initiative.Workspace] = map[aggregate.Key]*aggregate.Aggregate{}
+			timelines[initiative.Workspace] = &evidence.Timeline{}
 		}
 
-		all := folds[i.Workspace]
+		aggregates := folds[initiative.Workspace]
 		load := func(k aggregate.Key) (*aggregate.Aggregate, error) {
-			if all[k] == nil {
-				all[k] = aggregate.New(k)
+			if aggregates[k] == nil {
+				aggregates[k] = aggregate.New(k)
 			}
-			return all[k], nil
+			return aggregates[k], nil
 		}
 
-		for _, m := range i.Meetings {
-			data, err := json.Marshal(m.File)
+		for _, meeting := range initiative.Meetings {
+			data, err := json.Marshal(meeting.File)
 			if err != nil {
-				t.Fatalf("%v", err)
+				t.Fatalf("encode minutes: %v", err)
 			}
 
-			f, err := minutes.Parse("made.json", data)
+			file, err := minutes.Parse("made.json", data)
 			if err != nil {
-				t.Fatalf("%v", err)
+				t.Fatalf("parse minutes: %v", err)
 			}
 
-			ids, known := map[string]string{"": ""}, &minutes.Recorded{Members: map[string]minutes.Member{}, Items: map[string]minutes.Item{}}
-			for _, p := range f.Participants {
+			ids := map[string]string{"": ""}
+			for _, p := range file.Participants {
 				ids[p.ID] = p.ID
 			}
 
-			for key, a := range all { // what the views would return as already recorded
-				switch key.Kind {
-				case aggregate.Workspace:
-					known.Department = &f.Department
-				case aggregate.Initiative:
-					if key.ID == f.Initiative.ID {
-						known.Initiative = &f.Initiative
-						for _, p := range f.Participants {
-							if _, enrolled := a.Initiative.Roll(p.ID); enrolled {
-								known.Members[p.ID] = minutes.Member{Participant: p.ID, Name: p.Name, Constituency: p.Constituency, EmployedByDepartment: p.EmployedByDepartment}
-							}
-						}
-					}
-				case aggregate.Item:
-					for _, x := range f.Items {
-						if key.ID == f.Initiative.ID+":"+x.ID && a.Version > 0 {
-							known.Items[x.ID] = minutes.Item{Title: x.Title, ProposedBy: x.ProposedBy}
-						}
-					}
-				}
-			}
-
-			for _, s := range m.Weave(minutes.Steps(f, known, ids), ids) {
-				if a := s.Command.GetAmendProposal(); a != nil {
+			for _, step := range meeting.Weave(minutes.Steps(file, alreadyRecorded(file, aggregates), ids), ids) {
+				if a := step.Command.GetAmendProposal(); a != nil {
 					a.Text = sealed
 				}
-				if r := s.Command.GetReportUnloggedDecision(); r != nil {
+				if r := step.Command.GetReportUnloggedDecision(); r != nil {
 					r.Text = sealed
 				}
 
-				s.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
-				_, key, err := aggregate.Of(s.Command)
+				step.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
+				_, key, err := aggregate.Of(step.Command)
 				if err != nil {
-					t.Fatalf("%v", err)
+					t.Fatalf("find aggregate: %v", err)
 				}
 
 				a, _ := load(key)
-				events, err := aggregate.Decide(a, s.Command, load, now)
+				events, err := aggregate.Decide(a, step.Command, load, now)
 				if err != nil {
-					t.Fatalf("%s of %s: %v", s.Path, f.Session.ID, err)
+					t.Fatalf("decide %s of %s: %v", step.Path, file.Session.ID, err)
 				}
-
 				if len(events) == 0 {
 					continue
 				}
 
-				c := &eventv1.Commit{Id: "c", Aggregate: string(key.Kind), AggregateId: key.ID, Version: a.Version + 1, RecordedAt: timestamppb.New(now), Schema: 1, Events: events, Actor: s.Command.Actor}
+				commit := &eventv1.Commit{
+					Id: "c", Aggregate: string(key.Kind), AggregateId: key.ID, Version: a.Version + 1,
+					RecordedAt: timestamppb.New(now), Schema: 1, Events: events, Actor: step.Command.Actor,
+				}
 				seq++
-
-				if err := a.Apply(seq, c); err != nil {
-					t.Fatalf("%v", err)
+				if err := a.Apply(seq, commit); err != nil {
+					t.Fatalf("apply commit: %v", err)
 				}
 
 				for _, e := range events {
-					timelines[i.Workspace].Note(key, decider.Fact{Commit: c.Id, Event: e, Seq: seq})
+					timelines[initiative.Workspace].Note(key, decider.Fact{Commit: commit.Id, Event: e, Seq: seq})
 				}
 			}
 		}
 	}
 
 	var records []department
-	for _, ws := range order {
-		var list []*aggregate.Aggregate
-		for _, a := range folds[ws] {
-			list = append(list, a)
-		}
-		records = append(records, department{evidence.NewRecord(ws, now, list), timelines[ws]})
+	for _, workspace := range order {
+		aggregates := slices.Collect(maps.Values(folds[workspace]))
+		records = append(records, department{evidence.NewRecord(workspace, now, aggregates), timelines[workspace]})
 	}
 
 	return records
+}
+
+// alreadyRecorded returns the parts of a file that the views would report as recorded.
+func alreadyRecorded(file *minutes.File, aggregates map[aggregate.Key]*aggregate.Aggregate) *minutes.Recorded {
+	recorded := &minutes.Recorded{Members: map[string]minutes.Member{}, Items: map[string]minutes.Item{}}
+	for key, a := range aggregates {
+		switch {
+		case key.Kind == aggregate.Workspace:
+			recorded.Department = &file.Department
+		case key.Kind == aggregate.Initiative && key.ID == file.Initiative.ID:
+			recorded.Initiative = &file.Initiative
+			for _, p := range file.Participants {
+				if _, enrolled := a.Initiative.Roll(p.ID); enrolled {
+					recorded.Members[p.ID] = minutes.Member{
+						Participant: p.ID, Name: p.Name, Constituency: p.Constituency, EmployedByDepartment: p.EmployedByDepartment,
+					}
+				}
+			}
+		case key.Kind == aggregate.Item && a.Version > 0:
+			for _, item := range file.Items {
+				if key.ID == file.Initiative.ID+":"+item.ID {
+					recorded.Items[item.ID] = minutes.Item{Title: item.Title, ProposedBy: item.ProposedBy}
+				}
+			}
+		}
+	}
+
+	return recorded
 }
 
 func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
@@ -144,18 +150,22 @@ func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
 
 	decidertest.Few(t, 15, func(t *rapid.T) {
 		n := rapid.IntRange(1, 2).Draw(t, "departments")
-		roles := sample.Roles{None: rapid.IntRange(0, 2).Draw(t, "none"), Consultative: rapid.IntRange(0, 2).Draw(t, "consultative"), Decisive: rapid.IntRange(0, 2).Draw(t, "decisive"), Other: rapid.IntRange(0, 1).Draw(t, "other")}
-		whole := roles.None + roles.Consultative + roles.Decisive + roles.Other
-		if whole == 0 {
-			roles.Other, whole = 1, 1
+		roles := sample.Roles{
+			None: rapid.IntRange(0, 2).Draw(t, "none"), Consultative: rapid.IntRange(0, 2).Draw(t, "consultative"),
+			Decisive: rapid.IntRange(0, 2).Draw(t, "decisive"), Other: rapid.IntRange(0, 1).Draw(t, "other"),
+		}
+		total := roles.None + roles.Consultative + roles.Decisive + roles.Other
+		if total == 0 {
+			roles.Other, total = 1, 1
 		}
 
-		n *= whole // so that the proportion is exact
-		year := sample.Year{Departments: n, Decisions: n * rapid.IntRange(sample.LeastPerDepartment, 24).Draw(t, "each"), Seed: rapid.Uint64().Draw(t, "seed"), Calendar: 2025, Roles: roles}
+		n *= total // so that the proportion is exact
+		year := sample.Year{Departments: n, Decisions: n * rapid.IntRange(sample.LeastPerDepartment, 24).Draw(t, "each"),
+			Seed: rapid.Uint64().Draw(t, "seed"), Calendar: 2025, Roles: roles}
+
 		decisions := 0
 		var departments []evidence.Department
-
-		for _, r := range record(t, year.Make()) {
+		for _, r := range recordYear(t, year.Make()) {
 			decisions += len(r.Decisions)
 			departments = append(departments, r.Department(evidence.Strict, time.Time{}, time.Time{}))
 		}
@@ -165,9 +175,11 @@ func TestMake_DepartmentsReachIntendedRoles(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		for r, want := range map[role.Role]int{role.None: roles.None, role.Consultative: roles.Consultative, role.Decisive: roles.Decisive, role.Other: roles.Other} {
-			if got := table.Role(r).Evidenced; got.Part*whole != want*n || got.Whole != n {
-				t.Errorf("%s: %d of %d, want %d of %d", r, got.Part, got.Whole, want, whole)
+		for r, want := range map[role.Role]int{
+			role.None: roles.None, role.Consultative: roles.Consultative, role.Decisive: roles.Decisive, role.Other: roles.Other,
+		} {
+			if got := table.Role(r).Evidenced; got.Part*total != want*n || got.Whole != n {
+				t.Errorf("departments with role %s: %d of %d, want %d of %d", r, got.Part, got.Whole, want, total)
 			}
 		}
 
@@ -181,32 +193,35 @@ func TestMake_ProposesEachItemOnce(t *testing.T) {
 	t.Parallel()
 
 	ahead := 0
-	for _, i := range (sample.Year{Departments: 61, Decisions: 20000, Seed: 1, Calendar: 2025, Roles: sample.Survey}).Make() {
-		known, enrolled := map[string]bool{}, map[string]bool{}
-		for _, m := range i.Meetings {
-			for _, a := range m.Ahead {
+	year := sample.Year{Departments: 61, Decisions: 20000, Seed: 1, Calendar: 2025, Roles: sample.Survey}
+	for _, initiative := range year.Make() {
+		seen, enrolled := map[string]bool{}, map[string]bool{}
+		for _, meeting := range initiative.Meetings {
+			for _, proposal := range meeting.Ahead {
 				ahead++
-				if known[a.Item] || a.Decided.Before(a.Proposed) || a.Decided.After(m.File.Session.OpenedAt) {
-					t.Errorf("%s %s: %+v", i.Workspace, i.ID, a)
+				inOrder := !proposal.Decided.Before(proposal.Proposed) && !proposal.Decided.After(meeting.File.Session.OpenedAt)
+				if seen[proposal.Item] || !inOrder {
+					t.Errorf("%s %s: got %+v, want a new item, proposed and then decided before the session",
+						initiative.Workspace, initiative.ID, proposal)
 				}
-				if !enrolled[a.By] {
-					t.Errorf("%s %s: %s proposes before they belong to it", i.Workspace, i.ID, a.By)
+				if !enrolled[proposal.By] {
+					t.Errorf("%s %s: proposer %s is not yet enrolled", initiative.Workspace, initiative.ID, proposal.By)
 				}
-				known[a.Item] = true
+				seen[proposal.Item] = true
 			}
 
-			for _, p := range m.File.Participants {
+			for _, p := range meeting.File.Participants {
 				enrolled[p.ID] = true
 			}
 
-			for _, x := range m.File.Items {
-				known[x.ID] = true
+			for _, item := range meeting.File.Items {
+				seen[item.ID] = true
 			}
 		}
 	}
 
 	if ahead == 0 {
-		t.Error("nothing was proposed before a session")
+		t.Error("got no item proposed before a session, want some")
 	}
 }
 
@@ -214,65 +229,71 @@ func TestMake_IsDeterministic(t *testing.T) {
 	t.Parallel()
 
 	write := func(seed uint64) []byte {
-		var b bytes.Buffer
-		if err := json.NewEncoder(&b).Encode(sample.Year{Departments: 3, Decisions: 90, Seed: seed, Calendar: 2025, Roles: sample.Survey}.Make()); err != nil {
+		year := sample.Year{Departments: 3, Decisions: 90, Seed: seed, Calendar: 2025, Roles: sample.Survey}
+		data, err := json.Marshal(year.Make())
+		if err != nil {
 			t.Fatal(err)
 		}
-		return b.Bytes()
+		return data
 	}
 
 	if !bytes.Equal(write(1), write(1)) {
-		t.Error("the same seed made two years")
+		t.Error("the same seed gave different years, want equal ones")
 	}
-	if reflect.DeepEqual(write(1), write(2)) {
-		t.Error("another seed made the same year")
+	if bytes.Equal(write(1), write(2)) {
+		t.Error("two seeds gave the same year, want different ones")
 	}
 }
 
-// small is a year that contains every kind of decision.
-var small = sample.Year{Departments: 12, Decisions: 1200, Seed: 1, Calendar: 2025, Roles: sample.Survey}
+// smallYear is a year that contains every kind of decision.
+var smallYear = sample.Year{Departments: 12, Decisions: 1200, Seed: 1, Calendar: 2025, Roles: sample.Survey}
 
 // The sample must contain every reason and every finding that an auditor would look for.
 func TestMake_ContainsAllReasonsAndFindings(t *testing.T) {
 	t.Parallel()
 
-	reasons, findings, amended, wider := map[role.Reason]int{}, map[evidence.Code]int{}, 0, 0
-	for _, r := range record(t, small.Make()) {
+	reasons, findings, amended, viewsDiffer := map[role.Reason]int{}, map[evidence.Code]int{}, 0, 0
+	for _, record := range recordYear(t, smallYear.Make()) {
 		strict := map[string]role.Role{}
-		for _, l := range r.Lines() {
-			reasons[l.Reason]++
-			switch l.Who {
+		for _, line := range record.Lines() {
+			reasons[line.Reason]++
+			switch line.Who {
 			case "users:strict":
-				strict[l.Workspace+l.Decision] = l.Role
+				strict[line.Workspace+line.Decision] = line.Role
 			case "users:broad":
-				if l.Role != strict[l.Workspace+l.Decision] {
-					wider++
+				if line.Role != strict[line.Workspace+line.Decision] {
+					viewsDiffer++
 				}
 			}
 		}
 
-		for _, d := range r.Decisions {
-			if len(d.Decision.Amendments) == 1 && d.Decision.ConsentRound == 2 && d.Decision.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
+		for _, d := range record.Decisions {
+			if len(d.Decision.Amendments) == 1 && d.Decision.ConsentRound == 2 &&
+				d.Decision.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
 				amended++
 			}
 		}
 
-		for _, f := range r.Findings(r.timeline, time.Time{}, time.Time{}) {
+		for _, f := range record.Findings(record.timeline, time.Time{}, time.Time{}) {
 			findings[f.Code]++
 		}
 	}
 
 	if amended == 0 {
-		t.Error("no decision by consent was amended and asked anew")
+		t.Error("got no decision by consent that was amended and adopted in a second round, want some")
 	}
-	if wider == 0 {
-		t.Error("relatives and peer workers never make a difference")
+	if viewsDiffer == 0 {
+		t.Error("the strict and the broad view agree on every decision, want some to differ")
 	}
 
-	for _, want := range []role.Reason{role.BindingVote, role.ByConsent, role.DelegatedPower, role.ThroughDelegate, role.AdviceGiven, role.AdviceAdopted, role.NeedsRatification, role.TokenVote, role.UnverifiedConsensus, role.Overridden, role.ProxyOutOfConstituency,
-		role.VoiceOnly, role.ObjectionDismissed, role.ImplementationRefused, role.InformedOnly, role.Silent, role.Absent, role.NotInvited, role.NoDecision, role.NoRule} {
+	for _, want := range []role.Reason{
+		role.BindingVote, role.ByConsent, role.DelegatedPower, role.ThroughDelegate, role.AdviceGiven, role.AdviceAdopted,
+		role.NeedsRatification, role.TokenVote, role.UnverifiedConsensus, role.Overridden, role.ProxyOutOfConstituency,
+		role.VoiceOnly, role.ObjectionDismissed, role.ImplementationRefused, role.InformedOnly, role.Silent, role.Absent,
+		role.NotInvited, role.NoDecision, role.NoRule,
+	} {
 		if reasons[want] == 0 {
-			t.Errorf("no decision with reason %s: %v", want, reasons)
+			t.Errorf("reasons = %v, want %s among them", reasons, want)
 		}
 	}
 
@@ -284,7 +305,7 @@ func TestMake_ContainsAllReasonsAndFindings(t *testing.T) {
 
 	for _, want := range evidence.Codes {
 		if findings[want] == 0 && !slices.Contains(live, string(want)) {
-			t.Errorf("no finding %s: %v", want, findings)
+			t.Errorf("findings = %v, want %s among them", findings, want)
 		}
 	}
 }

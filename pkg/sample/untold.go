@@ -43,123 +43,130 @@ type Report struct {
 	On, At   time.Time
 }
 
-// amended contains proposals as changed after an objection; elsewhere contains descriptions of unrecorded
-// decisions.
-var (
-	amendedTexts = []string{
-		"Lo facciamo per tre mesi, poi ne riparliamo.", "Lo facciamo, ma non di lunedì.", "Lo facciamo in due per volta.",
-	}
-	unrecordedDecisions = []string{
-		"I turni sono stati cambiati in corridoio.", "La navetta è stata tolta con una telefonata.",
-		"L'orario nuovo era già sulla porta.",
-	}
-)
-
 // addUntold draws the omitted events of a decision.
-func (w *writer) addUntold(u *Untold, d minutes.Decision, k kind) {
-	if d.Charter != nil && w.chance(easedPercent) {
-		u.Eased = append(u.Eased, d.ID)
+func (g *generator) addUntold(untold *Untold, d minutes.Decision, kind kind) {
+	if d.Charter != nil && g.chance(easedPercent) {
+		untold.Eased = append(untold.Eased, d.ID)
 	}
 
-	if k == consent && w.chance(roundsPercent) {
-		objector := w.any(w.professionals)
-		if w.chance(60) {
-			objector = w.any(w.users)
+	if kind == consent && g.chance(roundsPercent) {
+		objector := g.pick(g.professionals)
+		if g.chance(60) {
+			objector = g.pick(g.users)
 		}
-		u.Rounds = append(u.Rounds, Rounds{Decision: d.ID, Objector: objector, Text: w.any(amendedTexts)})
+		untold.Rounds = append(untold.Rounds, Rounds{d.ID, objector, g.pick(texts().AmendedProposals)})
 	}
 }
 
-// report draws whether a participant reports a decision that was made since the session.
-func (w *writer) report(u *Untold, f *minutes.File) {
-	if !w.chance(reportPercent) {
+// addReport draws whether a participant reports a decision that was made since the session.
+func (g *generator) addReport(untold *Untold, file *minutes.File) {
+	if !g.chance(reportPercent) {
 		return
 	}
 
-	on := w.after(1, 10)
+	takenOn := g.daysAfter(1, 10)
 	r := Report{
-		By: f.Participants[w.r.IntN(len(f.Participants))].ID, Text: w.any(unrecordedDecisions),
-		On: on.Truncate(24 * time.Hour), At: on.AddDate(0, 0, 1),
+		By: file.Participants[g.rng.IntN(len(file.Participants))].ID, Text: g.pick(texts().UnrecordedDecisions),
+		On: takenOn.Truncate(24 * time.Hour), At: takenOn.AddDate(0, 0, 1),
 	}
-	if r.At.Before(w.end) {
-		u.Reports = append(u.Reports, r)
+	if r.At.Before(g.yearEnd) {
+		untold.Reports = append(untold.Reports, r)
 	}
 }
 
 // join adds a participant before a session: usually a professional, and a user only if the initiative already has
 // users.
-func (w *writer) join() {
-	p := minutes.Participant{ID: "n1", Name: names[w.r.IntN(len(names))], Constituency: minutes.ConstituencyProfessional, EmployedByDepartment: true}
-	if len(w.users) > 0 && w.chance(25) {
+func (g *generator) join() {
+	p := minutes.Participant{
+		ID: "n1", Name: g.pick(texts().FirstNames),
+		Constituency: minutes.ConstituencyProfessional, EmployedByDepartment: true,
+	}
+	if len(g.users) > 0 && g.chance(25) {
 		p.Constituency, p.EmployedByDepartment = minutes.ConstituencyUser, false
-		w.users = append(w.users, p.ID)
+		g.users = append(g.users, p.ID)
 	} else { // the last professional is the facilitator
-		w.professionals = slices.Insert(w.professionals, len(w.professionals)-1, p.ID)
+		g.professionals = slices.Insert(g.professionals, len(g.professionals)-1, p.ID)
 	}
 
-	w.all = append(w.all, p)
-	w.joined, w.fresh = true, p.ID
+	g.participants = append(g.participants, p)
+	g.joined, g.newcomer = true, p.ID
 }
 
 // Weave inserts the omitted events into the steps that record the minutes. pseudonyms maps the ids of the file.
 func (m Meeting) Weave(steps []minutes.Step, pseudonyms map[string]string) []minutes.Step {
-	f := m.File
-	session := f.Initiative.ID + ":" + f.Session.ID
-	for _, own := range m.Untold.Eased {
-		steps = insertUnanimityRule(steps, f.Department.ID, session+":"+own)
+	file := m.File
+	session := file.Initiative.ID + ":" + file.Session.ID
+	for _, id := range m.Untold.Eased {
+		steps = insertUnanimityRule(steps, file.Department.ID, session+":"+id)
 	}
 
 	for _, r := range m.Untold.Rounds {
-		steps = insertRounds(steps, f, session+":"+r.Decision, pseudonyms[r.Objector], r.Text)
+		steps = insertRounds(steps, file, session+":"+r.Decision, pseudonyms[r.Objector], r.Text)
 	}
 
 	for _, r := range m.Untold.Reports {
-		steps = append(steps, minutes.Step{Path: "session", Command: &commandv1.Command{OccurredAt: timestamppb.New(r.At), Of: &commandv1.Command_ReportUnloggedDecision{ReportUnloggedDecision: &commandv1.ReportUnloggedDecision{
-			Workspace: f.Department.ID, Initiative: f.Initiative.ID, By: pseudonyms[r.By], Text: clear(r.Text), TakenOn: r.On.Format(time.DateOnly)}}}})
+		steps = append(steps, newStep("session", timestamppb.New(r.At), &commandv1.ReportUnloggedDecision{
+			Workspace: file.Department.ID, Initiative: file.Initiative.ID, By: pseudonyms[r.By], Text: clearText(r.Text),
+			TakenOn: r.On.Format(time.DateOnly),
+		}))
 	}
 
 	return steps
 }
 
-// insertUnanimityRule inserts the rule of unanimity before the final one.
-func insertUnanimityRule(steps []minutes.Step, ws, decision string) []minutes.Step {
-	at := slices.IndexFunc(steps, func(s minutes.Step) bool { return s.Command.GetWriteCharter().GetDecision() == decision })
-	before := &commandv1.WriteCharter{Workspace: ws, Decision: decision, Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY}}}
-	return slices.Insert(steps, at, minutes.Step{Path: steps[at].Path, Command: &commandv1.Command{OccurredAt: steps[at].Command.OccurredAt, Of: &commandv1.Command_WriteCharter{WriteCharter: before}}})
+func newStep(path string, occurredAt *timestamppb.Timestamp, body proto.Message) minutes.Step {
+	command := commandv1.NewCommand(body)
+	command.OccurredAt = occurredAt
+	return minutes.Step{Path: path, Command: command}
 }
 
-// insertRounds adds the rounds of a decision by consent: those before the vote, an objection that changes the text, and a
-// new vote with the ballots in the minutes.
-func insertRounds(steps []minutes.Step, f *minutes.File, decision, objector, text string) []minutes.Step {
-	ws, began := f.Department.ID, f.Session.OpenedAt
-	open := slices.IndexFunc(steps, func(s minutes.Step) bool { return s.Command.GetOpenVoting().GetDecision() == decision })
-	cast := slices.IndexFunc(steps, func(s minutes.Step) bool { return s.Command.GetCastBallots().GetDecision() == decision })
+// insertUnanimityRule inserts the rule of unanimity before the final one.
+func insertUnanimityRule(steps []minutes.Step, workspace, decision string) []minutes.Step {
+	i := slices.IndexFunc(steps, func(s minutes.Step) bool {
+		return s.Command.GetWriteCharter().GetDecision() == decision
+	})
+	unanimity := &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY}}
+	body := &commandv1.WriteCharter{Workspace: workspace, Decision: decision, Charter: unanimity}
+	return slices.Insert(steps, i, newStep(steps[i].Path, steps[i].Command.OccurredAt, body))
+}
 
-	step := func(after time.Duration, c *commandv1.Command) minutes.Step {
-		c.OccurredAt = timestamppb.New(began.Add(after))
-		return minutes.Step{Path: steps[open].Path, Command: c}
+// insertRounds adds the rounds of a decision by consent: those before the vote, an objection that changes the text,
+// and a new vote with the ballots in the minutes.
+func insertRounds(steps []minutes.Step, file *minutes.File, decision, objector, text string) []minutes.Step {
+	workspace := file.Department.ID
+	openIndex := slices.IndexFunc(steps, func(s minutes.Step) bool {
+		return s.Command.GetOpenVoting().GetDecision() == decision
+	})
+	castIndex := slices.IndexFunc(steps, func(s minutes.Step) bool {
+		return s.Command.GetCastBallots().GetDecision() == decision
+	})
+
+	step := func(after time.Duration, body proto.Message) minutes.Step {
+		return newStep(steps[openIndex].Path, timestamppb.New(file.Session.OpenedAt.Add(after)), body)
+	}
+	begin := func(after time.Duration, round eventv1.Round) minutes.Step {
+		return step(after, &commandv1.BeginRound{Workspace: workspace, Decision: decision, Round: round})
 	}
 
-	begin := func(after time.Duration, r eventv1.Round) minutes.Step {
-		return step(after, &commandv1.Command{Of: &commandv1.Command_BeginRound{BeginRound: &commandv1.BeginRound{Workspace: ws, Decision: decision, Round: r}}})
-	}
-
-	first := proto.CloneOf(steps[cast].Command.GetCastBallots())
-	for _, b := range first.Ballots {
+	firstBallots := proto.CloneOf(steps[castIndex].Command.GetCastBallots())
+	for _, b := range firstBallots.Ballots {
 		if b.Participant == objector {
 			b.Choice = eventv1.Choice_CHOICE_AGAINST
 		}
 	}
 
-	steps = slices.Insert(steps, cast,
-		step(50*time.Minute, &commandv1.Command{Of: &commandv1.Command_CastBallots{CastBallots: first}}),
+	steps = slices.Insert(steps, castIndex,
+		step(50*time.Minute, firstBallots),
 		begin(55*time.Minute, eventv1.Round_ROUND_AMEND),
-		step(65*time.Minute, &commandv1.Command{Of: &commandv1.Command_AmendProposal{AmendProposal: &commandv1.AmendProposal{Workspace: ws, Decision: decision, Text: clear(text), Objector: objector}}}),
+		step(65*time.Minute, &commandv1.AmendProposal{
+			Workspace: workspace, Decision: decision, Text: clearText(text), Objector: objector,
+		}),
 		begin(70*time.Minute, eventv1.Round_ROUND_CONSENT))
 
-	return slices.Insert(steps, open, begin(0, eventv1.Round_ROUND_PRESENT), begin(0, eventv1.Round_ROUND_CLARIFY), begin(0, eventv1.Round_ROUND_REACT))
+	return slices.Insert(steps, openIndex,
+		begin(0, eventv1.Round_ROUND_PRESENT), begin(0, eventv1.Round_ROUND_CLARIFY), begin(0, eventv1.Round_ROUND_REACT))
 }
 
-func clear(s string) *commandv1.Text {
+func clearText(s string) *commandv1.Text {
 	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: s}}
 }

@@ -7,228 +7,241 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// Generation of a single decision of a given kind.
-
 // decision generates a decision, with its follow-up within the year.
-func (w *writer) decision(id string, k kind) minutes.Decision {
-	d := minutes.Decision{ID: id, Charter: &minutes.Charter{Rule: &minutes.Rule{Method: minutes.MethodMajority, Threshold: minutes.Majority, Base: minutes.BaseCast, Tie: minutes.TieStatusQuo}}}
-	adopted := !w.chance(18)
-	switch k {
+func (g *generator) decision(id string, kind kind) minutes.Decision {
+	decision := minutes.Decision{ID: id, Charter: &minutes.Charter{Rule: &minutes.Rule{
+		Method: minutes.MethodMajority, Threshold: minutes.Majority, Base: minutes.BaseCast, Tie: minutes.TieStatusQuo,
+	}}}
+
+	adopted := !g.chance(18)
+	switch kind {
 	case doubleMajority, throughProxy, overridden, refusedLater, noQuorum:
-		adopted = adopted || k == overridden || k == refusedLater
-		d.Charter.Rule = &minutes.Rule{Method: minutes.MethodConstituencies, Tie: minutes.TieStatusQuo, Constituencies: []minutes.ConstituencyRule{
-			{Of: []minutes.Constituency{minutes.ConstituencyUser}, Threshold: minutes.Majority, Base: minutes.BaseCast}, {Of: []minutes.Constituency{minutes.ConstituencyProfessional}, Threshold: minutes.Majority, Base: minutes.BaseCast}}}
-		d.Electorate = append(w.votes(w.users, true, minutes.StandingBindingVote), w.votes(w.professionals, adopted, minutes.StandingBindingVote)...)
+		adopted = adopted || kind == overridden || kind == refusedLater
+		decision.Charter.Rule = doubleMajorityRule()
+		decision.Electorate = append(g.votes(g.users, true), g.votes(g.professionals, adopted)...)
 	case majority, secretBallot, deferred:
-		d.Electorate = w.common(adopted)
+		decision.Electorate = g.jointVotes(adopted)
 	case ratified:
-		d.Charter.Ratification = minutes.RatificationMerit
-		d.Electorate = w.common(adopted)
+		decision.Charter.Ratification = minutes.RatificationMerit
+		decision.Electorate = g.jointVotes(adopted)
 	case consent, dismissed:
 		adopted = true
-		d.Charter.Rule = &minutes.Rule{Method: minutes.MethodConsent}
-		d.Electorate = append(w.agree(w.users, minutes.ChoiceFor), w.agree(w.professionals, minutes.ChoiceFor)...)
+		decision.Charter.Rule = &minutes.Rule{Method: minutes.MethodConsent}
+		decision.Electorate = g.consenting(minutes.ChoiceFor)
 	case claimed:
-		d.Charter.Rule = &minutes.Rule{Method: minutes.MethodConsensus}
-		d.ClaimedConsensus, d.ClaimedOutcome = true, minutes.OutcomeAdopted
-		d.Electorate = append(w.agree(w.users, ""), w.agree(w.professionals, "")...)
+		decision.Charter.Rule = &minutes.Rule{Method: minutes.MethodConsensus}
+		decision.ClaimedConsensus, decision.ClaimedOutcome = true, minutes.OutcomeAdopted
+		decision.Electorate = g.consenting("")
 	case delegated:
-		d.Electorate = append(w.votes(w.users, adopted, minutes.StandingDelegated), w.listeners(w.professionals)...)
+		delegates := g.votesWithStanding(g.users, adopted, minutes.StandingDelegated)
+		decision.Electorate = append(delegates, attending(g.professionals, minutes.StandingInformed, "")...)
 	case tokenVote:
-		d.Electorate = w.token(adopted)
+		decision.Electorate = g.tokenVotes(adopted)
 	case proxyOutside:
-		d.Electorate = append(w.votes(w.users, true, minutes.StandingBindingVote), w.votes(w.professionals, true, minutes.StandingBindingVote)...)
+		decision.Electorate = append(g.votes(g.users, true), g.votes(g.professionals, true)...)
 	case advice:
-		d.Electorate = append(w.advisers(), w.votes(w.professionals, adopted, minutes.StandingBindingVote)...)
+		decision.Electorate = append(g.advisers(), g.votes(g.professionals, adopted)...)
 	case informed:
-		d.Electorate = append(w.listeners(w.users), w.votes(w.professionals, adopted, minutes.StandingBindingVote)...)
+		decision.Electorate = append(attending(g.users, minutes.StandingInformed, ""), g.votes(g.professionals, adopted)...)
 	case absent:
-		d.Electorate = append(w.absentUsers(), w.votes(w.professionals, adopted, minutes.StandingBindingVote)...)
+		decision.Electorate = append(g.absentUsers(), g.votes(g.professionals, adopted)...)
 	case silent: // users are on the list without any right
-		d.Electorate = append(w.listeners(w.users), w.votes(w.professionals, adopted, minutes.StandingBindingVote)...)
-		for i := range w.users {
-			d.Electorate[i].Standing = minutes.StandingNone
-		}
+		decision.Electorate = append(attending(g.users, minutes.StandingNone, ""), g.votes(g.professionals, adopted)...)
 	default: // voiceOnly, notInvited, noRule
-		d.Electorate = w.votes(w.professionals, adopted, minutes.StandingBindingVote)
+		decision.Electorate = g.votes(g.professionals, adopted)
 	}
 
 	// family members and peer workers vote although users do not, so that the strict and the broad view differ
-	if (k == advice || k == informed) && w.chance(20) {
-		d.Electorate = append(d.Electorate, w.votes(w.others, adopted, minutes.StandingBindingVote)...)
+	if (kind == advice || kind == informed) && g.chance(20) {
+		decision.Electorate = append(decision.Electorate, g.votes(g.others, adopted)...)
 	}
 
-	w.applyKind(&d, k)
-	if adopted && k < deferred {
-		w.addFollowUp(&d, k)
+	g.applyKind(&decision, kind)
+	if adopted && kind < deferred {
+		g.addFollowUp(&decision, kind)
 	}
 
-	return d
+	return decision
 }
 
-// applyKind adds the characteristics of a kind of decision.
-func (w *writer) applyKind(d *minutes.Decision, k kind) {
-	switch k {
+// doubleMajorityRule requires a majority of the users and one of the professionals.
+func doubleMajorityRule() *minutes.Rule {
+	rule := &minutes.Rule{Method: minutes.MethodConstituencies, Tie: minutes.TieStatusQuo}
+	for _, group := range []minutes.Constituency{minutes.ConstituencyUser, minutes.ConstituencyProfessional} {
+		rule.Constituencies = append(rule.Constituencies, minutes.ConstituencyRule{
+			Of: []minutes.Constituency{group}, Threshold: minutes.Majority, Base: minutes.BaseCast,
+		})
+	}
+	return rule
+}
+
+func (g *generator) applyKind(decision *minutes.Decision, kind kind) {
+	switch kind {
 	case secretBallot:
-		d.Charter.Secret, d.Tally = true, &minutes.Tally{}
-		for i := range d.Electorate {
-			e := &d.Electorate[i]
-			switch e.Ballot {
+		decision.Charter.Secret, decision.Tally = true, &minutes.Tally{}
+		for i := range decision.Electorate {
+			elector := &decision.Electorate[i]
+			switch elector.Ballot {
 			case minutes.ChoiceFor:
-				d.Tally.For++
+				decision.Tally.For++
 			case minutes.ChoiceAgainst:
-				d.Tally.Against++
+				decision.Tally.Against++
 			case minutes.ChoiceAbstain:
-				d.Tally.Abstain++
+				decision.Tally.Abstain++
 			}
-			e.Cast, e.Ballot = e.Ballot != "", ""
+			elector.Cast, elector.Ballot = elector.Ballot != "", ""
 		}
 	case throughProxy: // the last user gave a proxy to the first
-		e := &d.Electorate[len(w.users)-1]
-		e.Present, e.Ballot, e.Proxy = false, d.Electorate[0].Ballot, &minutes.Proxy{To: w.users[0], Instructed: true}
+		elector := &decision.Electorate[len(g.users)-1]
+		elector.Present, elector.Ballot = false, decision.Electorate[0].Ballot
+		elector.Proxy = &minutes.Proxy{To: g.users[0], Instructed: true}
 	case proxyOutside:
-		for i := range w.users {
-			e := &d.Electorate[i]
-			e.Present, e.Ballot, e.Proxy = false, minutes.ChoiceFor, &minutes.Proxy{To: w.professionals[0]}
+		for i := range g.users {
+			elector := &decision.Electorate[i]
+			elector.Present, elector.Ballot = false, minutes.ChoiceFor
+			elector.Proxy = &minutes.Proxy{To: g.professionals[0]}
 		}
 	case noQuorum:
-		d.Charter.Rule.Quorum = &minutes.Quorum{Fraction: minutes.Fraction{Num: 1, Den: 1}}
-		d.StatedOutcome = minutes.OutcomeAdopted // the author of the minutes did not check the quorum
-		e := &d.Electorate[len(d.Electorate)-1]
-		e.Present, e.Ballot = false, ""
+		decision.Charter.Rule.Quorum = &minutes.Quorum{Fraction: minutes.Fraction{Num: 1, Den: 1}}
+		decision.StatedOutcome = minutes.OutcomeAdopted // the author of the minutes did not check the quorum
+		elector := &decision.Electorate[len(decision.Electorate)-1]
+		elector.Present, elector.Ballot = false, ""
 	case noRule:
-		d.Charter = nil
+		decision.Charter = nil
 	case deferred:
-		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActDeferred})
-		for i := range d.Electorate {
-			d.Electorate[i].Ballot = ""
+		decision.Acts = append(decision.Acts, minutes.Act{Kind: minutes.ActDeferred})
+		for i := range decision.Electorate {
+			decision.Electorate[i].Ballot = ""
 		}
 	case ratified, advice:
-		same := w.chance(75)
-		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActFinalAct, By: director, SameAsOutcome: &same, At: w.after(2, 20)})
+		same := g.chance(75)
+		decision.Acts = append(decision.Acts,
+			minutes.Act{Kind: minutes.ActFinalAct, By: director, SameAsOutcome: &same, At: g.daysAfter(2, 20)})
 	case overridden:
-		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActReversed, By: director, At: w.after(3, 25)})
+		decision.Acts = append(decision.Acts,
+			minutes.Act{Kind: minutes.ActReversed, By: director, At: g.daysAfter(3, 25)})
 	case dismissed:
-		d.Electorate[0].Ballot = minutes.ChoiceAgainst
-		for i := range w.users[1:] { // the others did not take part, so the objection was the users' only contribution
-			e := &d.Electorate[i+1]
-			e.Present, e.Ballot = false, ""
+		decision.Electorate[0].Ballot = minutes.ChoiceAgainst
+		for i := range g.users[1:] { // the others did not take part, so the objection was the users' only contribution
+			elector := &decision.Electorate[i+1]
+			elector.Present, elector.Ballot = false, ""
 		}
-		facilitator := w.professionals[len(w.professionals)-1]
-		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActObjectionRaised, Objector: w.users[0], At: w.opened.Add(time.Hour)},
-			minutes.Act{Kind: minutes.ActObjectionDismissed, Objector: w.users[0], By: facilitator, At: w.opened.Add(70 * time.Minute)})
+		facilitator := g.professionals[len(g.professionals)-1]
+		decision.Acts = append(decision.Acts,
+			minutes.Act{Kind: minutes.ActObjectionRaised, Objector: g.users[0], At: g.openedAt.Add(time.Hour)},
+			minutes.Act{
+				Kind: minutes.ActObjectionDismissed, Objector: g.users[0], By: facilitator, At: g.openedAt.Add(70 * time.Minute),
+			})
 	}
 }
 
-// after returns a random day after the session, within the year.
-func (w *writer) after(least, most int) time.Time {
-	at := w.closed.Add(time.Duration(least+w.r.IntN(most-least)) * 24 * time.Hour)
-	if !at.Before(w.end) {
-		at = w.closed.Add(w.end.Sub(w.closed) / 2)
+// daysAfter returns a random day after the session, within the year.
+func (g *generator) daysAfter(minDays, maxDays int) time.Time {
+	date := g.closedAt.Add(time.Duration(minDays+g.rng.IntN(maxDays-minDays)) * day)
+	if !date.Before(g.yearEnd) {
+		date = g.closedAt.Add(g.yearEnd.Sub(g.closedAt) / 2)
 	}
-	return at
+	return date
 }
 
 // addFollowUp adds the task to implement an adopted decision, with its owner and result.
-func (w *writer) addFollowUp(d *minutes.Decision, k kind) {
-	if k == refusedLater {
-		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActImplementationRefused, By: director, At: w.after(5, 60)})
+func (g *generator) addFollowUp(decision *minutes.Decision, kind kind) {
+	if kind == refusedLater {
+		decision.Acts = append(decision.Acts,
+			minutes.Act{Kind: minutes.ActImplementationRefused, By: director, At: g.daysAfter(5, 60)})
 		return
 	}
 
-	if k == overridden || !w.chance(60) {
+	if kind == overridden || !g.chance(60) {
 		return
 	}
 
-	days := 20 + w.r.IntN(80)
-	due := w.closed.AddDate(0, 0, days).Truncate(24 * time.Hour)
-	d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActImplementationDue, Owner: director, Due: minutes.Deadline{At: due, WholeDay: true}})
+	days := 20 + g.rng.IntN(80)
+	due := g.closedAt.AddDate(0, 0, days).Truncate(24 * time.Hour)
+	decision.Acts = append(decision.Acts,
+		minutes.Act{Kind: minutes.ActImplementationDue, Owner: director, Due: minutes.Deadline{At: due, WholeDay: true}})
 
-	late := due.AddDate(0, 0, w.r.IntN(40)-20)
-	if !late.After(w.closed) || !late.Before(w.end) {
+	doneAt := due.AddDate(0, 0, g.rng.IntN(40)-20)
+	if !doneAt.After(g.closedAt) || !doneAt.Before(g.yearEnd) {
 		return
 	}
 
-	switch n := w.r.IntN(100); {
+	switch n := g.rng.IntN(100); {
 	case n < 70:
-		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActImplemented, At: late})
+		decision.Acts = append(decision.Acts, minutes.Act{Kind: minutes.ActImplemented, At: doneAt})
 	case n < 84:
-		d.Acts = append(d.Acts, minutes.Act{Kind: minutes.ActImplementationExplained, At: late})
+		decision.Acts = append(decision.Acts, minutes.Act{Kind: minutes.ActImplementationExplained, At: doneAt})
 	}
 }
 
-// votes generates the ballots of a group. More than half vote as given by yes, the others randomly.
-func (w *writer) votes(group []string, yes bool, standing minutes.Standing) []minutes.Elector {
-	most, least := minutes.ChoiceFor, minutes.ChoiceAgainst
-	if !yes {
-		most, least = least, most
-	}
-
-	var all []minutes.Elector
-	for n, id := range group {
-		e := minutes.Elector{Participant: id, Standing: standing, Weight: 1, Present: true, Ballot: most}
-		if n > len(group)/2 {
-			e.Ballot = []minutes.Choice{most, most, least, minutes.ChoiceAbstain}[w.r.IntN(4)]
-		}
-		all = append(all, e)
-	}
-
-	return all
+// votes generates the binding ballots of a group.
+func (g *generator) votes(group []string, inFavour bool) []minutes.Elector {
+	return g.votesWithStanding(group, inFavour, minutes.StandingBindingVote)
 }
 
-// common makes users and professionals vote together. In one case out of four most users vote against the outcome.
-func (w *writer) common(adopted bool) []minutes.Elector {
-	return append(w.votes(w.users, adopted != w.chance(25), minutes.StandingBindingVote), w.votes(w.professionals, adopted, minutes.StandingBindingVote)...)
+// votesWithStanding generates the ballots of a group. More than half vote as inFavour says, the others randomly.
+func (g *generator) votesWithStanding(group []string, inFavour bool, standing minutes.Standing) []minutes.Elector {
+	prevailing, opposite := minutes.ChoiceFor, minutes.ChoiceAgainst
+	if !inFavour {
+		prevailing, opposite = opposite, prevailing
+	}
+
+	electors := attending(group, standing, prevailing)
+	for i := len(group)/2 + 1; i < len(group); i++ {
+		electors[i].Ballot = pick(g.rng, []minutes.Choice{prevailing, prevailing, opposite, minutes.ChoiceAbstain})
+	}
+
+	return electors
 }
 
-func (w *writer) agree(group []string, ballot minutes.Choice) []minutes.Elector {
-	var all []minutes.Elector
+// jointVotes makes users and professionals vote together. One time in four most users oppose the outcome.
+func (g *generator) jointVotes(adopted bool) []minutes.Elector {
+	return append(g.votes(g.users, adopted != g.chance(25)), g.votes(g.professionals, adopted)...)
+}
+
+// consenting asks users and professionals for consent. All give the same ballot.
+func (g *generator) consenting(ballot minutes.Choice) []minutes.Elector {
+	return attending(slices.Concat(g.users, g.professionals), minutes.StandingConsent, ballot)
+}
+
+// attending returns the members of a group as present electors.
+func attending(group []string, standing minutes.Standing, ballot minutes.Choice) (electors []minutes.Elector) {
 	for _, id := range group {
-		all = append(all, minutes.Elector{Participant: id, Standing: minutes.StandingConsent, Weight: 1, Present: true, Ballot: ballot})
+		electors = append(electors,
+			minutes.Elector{Participant: id, Standing: standing, Weight: 1, Present: true, Ballot: ballot})
 	}
-	return all
+	return electors
 }
 
-func (w *writer) listeners(group []string) []minutes.Elector {
-	var all []minutes.Elector
-	for _, id := range group {
-		all = append(all, minutes.Elector{Participant: id, Standing: minutes.StandingInformed, Weight: 1, Present: true})
-	}
-	return all
-}
-
-func (w *writer) advisers() []minutes.Elector {
-	var all []minutes.Elector
-	for n, id := range w.users {
-		e := minutes.Elector{Participant: id, Standing: minutes.StandingConsulted, Weight: 1, Present: true}
-		if n == 0 || w.chance(70) {
-			e.Advice = []minutes.Choice{minutes.ChoiceFor, minutes.ChoiceFor, minutes.ChoiceAgainst}[w.r.IntN(3)]
+func (g *generator) advisers() []minutes.Elector {
+	electors := attending(g.users, minutes.StandingConsulted, "")
+	for i := range electors {
+		if i == 0 || g.chance(70) {
+			electors[i].Advice = pick(g.rng, []minutes.Choice{minutes.ChoiceFor, minutes.ChoiceFor, minutes.ChoiceAgainst})
 		}
-		all = append(all, e)
 	}
 
-	return all
+	return electors
 }
 
 // absentUsers returns users who have a vote but did not come.
-func (w *writer) absentUsers() []minutes.Elector {
-	all := w.votes(w.users, true, minutes.StandingBindingVote)
-	for i := range all {
-		all[i].Present, all[i].Ballot = false, ""
+func (g *generator) absentUsers() []minutes.Elector {
+	electors := g.votes(g.users, true)
+	for i := range electors {
+		electors[i].Present, electors[i].Ballot = false, ""
 	}
-	return all
+	return electors
 }
 
-// token adds three professionals whose weights decide the vote, however the users vote.
-func (w *writer) token(adopted bool) []minutes.Elector {
-	heavy := slices.Clone(w.professionals[:3])
-	all := w.votes(heavy, adopted, minutes.StandingBindingVote)
-	for i := range all {
-		all[i].Weight = int64(len(w.users)) + 1
-		if all[i].Ballot == minutes.ChoiceAbstain {
-			all[i].Ballot = minutes.ChoiceAgainst
+// tokenVotes adds three professionals whose weights decide the vote, however the users vote.
+func (g *generator) tokenVotes(adopted bool) []minutes.Elector {
+	electors := g.votes(g.professionals[:3], adopted)
+	for i := range electors {
+		electors[i].Weight = int64(len(g.users)) + 1
+		if electors[i].Ballot == minutes.ChoiceAbstain {
+			electors[i].Ballot = minutes.ChoiceAgainst
 		}
 	}
 
-	return append(w.votes(w.users, adopted, minutes.StandingBindingVote), all...)
+	return append(g.votes(g.users, adopted), electors...)
 }
