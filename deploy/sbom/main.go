@@ -61,19 +61,19 @@ func main() {
 	}
 }
 
-func run(args []string, to io.Writer) error {
+func run(args []string, w io.Writer) error {
 	if len(args) != 2 {
-		return errors.New("give the program and its version")
+		return errors.New("usage: sbom PROGRAM VERSION")
 	}
 
 	info, err := buildinfo.ReadFile(args[0])
 	if err != nil {
-		return err
+		return fmt.Errorf("read build information: %w", err)
 	}
 
 	lock, err := os.ReadFile(lockFile)
 	if err != nil {
-		return err
+		return fmt.Errorf("read lock file: %w", err)
 	}
 
 	client, err := clientPackages(lock)
@@ -86,17 +86,16 @@ func run(args []string, to io.Writer) error {
 		return err
 	}
 
-	all := append(goModules(info), client...)
-	all = append(all, component{
+	components := append(slices.Concat(goModules(info), client), component{
 		Type: "library", Ref: "sqlite", Name: "sqlite", Version: sqlite,
 		CPE: "cpe:2.3:a:sqlite:sqlite:" + sqlite + ":*:*:*:*:*:*:*",
 	})
-	out := json.NewEncoder(to)
-	out.SetIndent("", "  ")
-	out.SetEscapeHTML(false)
 
-	return out.Encode(bom{
-		Format: "CycloneDX", Spec: "1.6", Version: 1, Components: all,
+	encoder := json.NewEncoder(w)
+	encoder.SetIndent("", "  ")
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(bom{
+		Format: "CycloneDX", Spec: "1.6", Version: 1, Components: components,
 		Metadata: metadata{component{Type: "application", Ref: "tavolo", Name: "tavolo", Version: args[1]}},
 	})
 }
@@ -108,19 +107,19 @@ func goModules(info *buildinfo.BuildInfo) []component {
 		return component{Type: "library", Ref: purl, Name: path, Version: version, PURL: purl}
 	}
 
-	all := []component{module("stdlib", strings.TrimPrefix(info.GoVersion, "go"))}
+	components := []component{module("stdlib", strings.TrimPrefix(info.GoVersion, "go"))}
 	for _, m := range info.Deps {
 		if m.Replace != nil {
 			m = m.Replace
 		}
-		all = append(all, module(m.Path, m.Version))
+		components = append(components, module(m.Path, m.Version))
 	}
 
-	return all
+	return components
 }
 
 // clientPackages returns the npm packages whose code, styles or fonts browsers get, in the order of their names.
-func clientPackages(lock []byte) (all []component, err error) {
+func clientPackages(lock []byte) (components []component, err error) {
 	var file struct {
 		Packages map[string]struct {
 			Version, Integrity string
@@ -131,26 +130,26 @@ func clientPackages(lock []byte) (all []component, err error) {
 		return nil, fmt.Errorf("%s: %w", lockFile, err)
 	}
 
-	for path, p := range file.Packages {
+	for path, pkg := range file.Packages {
 		_, name, ok := strings.Cut(path, "node_modules/")
-		if !ok || p.Dev && name != stylesPackage {
+		if !ok || pkg.Dev && name != stylesPackage {
 			continue
 		}
 
-		sum, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(p.Integrity, "sha512-"))
+		sum, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(pkg.Integrity, "sha512-"))
 		if err != nil || len(sum) != 64 {
 			return nil, fmt.Errorf("%s: %s has no SHA-512", lockFile, name)
 		}
 
-		purl := "pkg:npm/" + strings.Replace(name, "@", "%40", 1) + "@" + p.Version
-		all = append(all, component{
-			Type: "library", Ref: purl, Name: name, Version: p.Version, PURL: purl,
+		purl := "pkg:npm/" + strings.Replace(name, "@", "%40", 1) + "@" + pkg.Version
+		components = append(components, component{
+			Type: "library", Ref: purl, Name: name, Version: pkg.Version, PURL: purl,
 			Hashes: []hash{{"SHA-512", hex.EncodeToString(sum)}},
 		})
 	}
 
-	slices.SortFunc(all, func(a, b component) int { return strings.Compare(a.Name, b.Name) })
-	return all, nil
+	slices.SortFunc(components, func(a, b component) int { return strings.Compare(a.Name, b.Name) })
+	return components, nil
 }
 
 var sqliteDefine = regexp.MustCompile(`(?m)^#define SQLITE_VERSION +"([0-9.]+)"`)
@@ -159,18 +158,18 @@ var sqliteDefine = regexp.MustCompile(`(?m)^#define SQLITE_VERSION +"([0-9.]+)"`
 func sqliteVersion() (string, error) {
 	folder, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/mattn/go-sqlite3").Output()
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("locate SQLite module: %w", err)
 	}
 
 	source, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(folder)), "sqlite3-binding.h"))
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("read SQLite header: %w", err)
 	}
 
-	found := sqliteDefine.FindSubmatch(source)
-	if found == nil {
+	match := sqliteDefine.FindSubmatch(source)
+	if match == nil {
 		return "", errors.New("sqlite3-binding.h states no version")
 	}
 
-	return string(found[1]), nil
+	return string(match[1]), nil
 }

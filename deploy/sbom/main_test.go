@@ -20,40 +20,40 @@ func TestClientPackages_AreThoseThatBrowsersGet(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	all, err := clientPackages(lock)
+	components, err := clientPackages(lock)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	var names []string
-	for _, c := range all {
+	for _, c := range components {
 		names = append(names, c.Name)
 	}
 
 	want := []string{"@cloudflare/blindrsa-ts", "@preact/signals", "@preact/signals-core", stylesPackage, "preact", "sjcl"}
 	if !slices.Equal(names, want) {
-		t.Errorf("%v, want %v", names, want)
+		t.Errorf("client packages = %v, want %v", names, want)
 	}
 	if _, err := clientPackages([]byte(`{"packages":{"node_modules/a":{"version":"1"}}}`)); err == nil {
-		t.Error("a package without a hash was accepted")
+		t.Error("package without a hash: got no error, want one")
 	}
 }
 
 func TestGoModules_NamesWhatReplacesAModule(t *testing.T) {
 	t.Parallel()
-	all := goModules(&debug.BuildInfo{GoVersion: "go1.2.3", Deps: []*debug.Module{
+	components := goModules(&debug.BuildInfo{GoVersion: "go1.2.3", Deps: []*debug.Module{
 		{Path: "a.example/a", Version: "v1.0.0"},
 		{Path: "a.example/b", Version: "v1.0.0", Replace: &debug.Module{Path: "a.example/c", Version: "v2.0.0"}},
 	}})
-	var refs []string
 
-	for _, c := range all {
+	var refs []string
+	for _, c := range components {
 		refs = append(refs, c.PURL)
 	}
 
 	want := "pkg:golang/stdlib@1.2.3 pkg:golang/a.example/a@v1.0.0 pkg:golang/a.example/c@v2.0.0"
 	if got := strings.Join(refs, " "); got != want {
-		t.Errorf("%s, want %s", got, want)
+		t.Errorf("package URLs = %s, want %s", got, want)
 	}
 }
 
@@ -64,7 +64,7 @@ func TestRun_WritesTheSameBillTwice(t *testing.T) {
 	build := exec.Command("go", "build", "-o", program, "./deploy/sbom")
 	build.Dir = "../.."
 	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
+		t.Fatalf("build: %v: %s", err, out)
 	}
 
 	bill := func() []byte {
@@ -79,7 +79,7 @@ func TestRun_WritesTheSameBillTwice(t *testing.T) {
 
 	first := bill()
 	if !bytes.Equal(first, bill()) {
-		t.Error("the second bill differs")
+		t.Error("the second bill differs from the first, want the same bytes")
 	}
 
 	var got bom
@@ -88,7 +88,8 @@ func TestRun_WritesTheSameBillTwice(t *testing.T) {
 	}
 
 	last := got.Components[len(got.Components)-1]
-	if got.Format != "CycloneDX" || got.Metadata.Component.Version != "1.0" || last.Name != "sqlite" || last.Version == "" {
-		t.Errorf("%s", first)
+	if got.Format != "CycloneDX" || got.Metadata.Component.Version != "1.0" ||
+		last.Name != "sqlite" || last.Version == "" {
+		t.Errorf("bill = %s, want CycloneDX for version 1.0, ending with a version of sqlite", first)
 	}
 }

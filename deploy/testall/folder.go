@@ -8,22 +8,22 @@ import (
 	"syscall"
 )
 
-// leastMemory is the memory that the data folders of all tests together need at most, in bytes.
-const leastMemory = 2 << 30
+// requiredMemory is the memory that the data folders of all tests together need at most, in bytes.
+const requiredMemory = 2 << 30
 
 // dataFolder creates the folder for all temporary files. It lies in memory if there is enough: tests sync thousands
 // of small writes, and a disk would make them wait. It returns the environment that makes programs use this folder.
 func dataFolder() (folder string, env []string, err error) {
 	var memory syscall.Statfs_t
 	const shared = "/dev/shm"
-	if syscall.Statfs(shared, &memory) == nil && memory.Bavail*uint64(memory.Bsize) >= leastMemory {
+	if syscall.Statfs(shared, &memory) == nil && memory.Bavail*uint64(memory.Bsize) >= requiredMemory {
 		if folder, err = createFolder(shared); err == nil {
 			return folder, append(os.Environ(), "TMPDIR="+folder, "TAVOLO_TEST_IN_MEMORY=1"), nil
 		}
 	}
 
 	if folder, err = createFolder(os.TempDir()); err != nil {
-		return "", nil, fmt.Errorf("testall: folder for temporary files: %w", err)
+		return "", nil, fmt.Errorf("testall: create folder for temporary files: %w", err)
 	}
 
 	return folder, append(os.Environ(), "TMPDIR="+folder), nil

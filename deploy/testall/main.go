@@ -23,12 +23,12 @@ type part struct {
 }
 
 func task(name string, args ...string) part {
-	return part{name, slices.Concat(inBatchMode, []string{"go", "tool", "-modfile=deploy/tools.mod", "task"}, args)}
+	return part{name, slices.Concat(batchModePrefix, []string{"go", "tool", "-modfile=deploy/tools.mod", "task"}, args)}
 }
 
-// inBatchMode is the start of a command whose threads do not interrupt each other whenever they wake up. It is empty if
+// batchModePrefix starts a command whose threads do not interrupt each other whenever they wake up. It is empty if
 // the system has no such mode. Browser tests send very many small messages, and save about a tenth of their time.
-var inBatchMode = func() []string {
+var batchModePrefix = func() []string {
 	if exec.Command("chrt", "--batch", "0", "true").Run() != nil {
 		return nil
 	}
@@ -38,7 +38,7 @@ var inBatchMode = func() []string {
 // The stages run one after the other, and the parts of a stage at the same time. The Go tests keep all processors busy.
 // Browser tests often wait, and the small parts use that time.
 var (
-	everything = [][]part{
+	allStages = [][]part{
 		{
 			task("checks", "check", "proto"), task("client tests", "client-tests"), task("advisories", "advisories"),
 			task("browser tests", "browser-tests"),
@@ -46,13 +46,13 @@ var (
 		{task("Go tests", "go-tests", "--", "-count=1")},
 	}
 	// Go knows which tests a change concerns, and skips the others. The remaining ones leave time for the checks.
-	changed = [][]part{{task("Go tests", "go-tests"), task("checks", "check", "proto")}}
+	changedStages = [][]part{{task("Go tests", "go-tests"), task("checks", "check", "proto")}}
 )
 
 func main() {
-	stages := everything
+	stages := allStages
 	if slices.Equal(os.Args[1:], []string{"changed"}) {
-		stages = changed
+		stages = changedStages
 	}
 
 	if err := run(stages); err != nil {
@@ -69,53 +69,52 @@ func run(stages [][]part) error {
 	defer os.RemoveAll(folder)
 
 	var table bytes.Buffer
-	var failed []error
-	began, atStart := time.Now(), readProcessorTime()
+	var errs []error
+	start, atStart := time.Now(), readProcessorTime()
 
 	for _, stage := range stages {
 		before := readProcessorTime()
 		results := runStage(stage, env, os.Stdout)
-		use := readProcessorTime().since(before)
+		usage := readProcessorTime().since(before)
 		for _, r := range results {
-			fmt.Fprintf(&table, row, r.name, r.took.Seconds(), use)
-			use = "at the same time"
+			fmt.Fprintf(&table, rowFormat, r.name, r.duration.Seconds(), usage)
+			usage = "at the same time"
 			if r.err != nil {
-				failed = append(failed, fmt.Errorf("%s failed: %w", r.name, r.err))
+				errs = append(errs, fmt.Errorf("%s failed: %w", r.name, r.err))
 			}
 		}
 	}
 
-	fmt.Fprintf(&table, row, "together", time.Since(began).Seconds(), readProcessorTime().since(atStart))
+	fmt.Fprintf(&table, rowFormat, "together", time.Since(start).Seconds(), readProcessorTime().since(atStart))
 	fmt.Print("\n", table.String())
-	return errors.Join(failed...)
+	return errors.Join(errs...)
 }
 
-// row is the format of a line in the table of times.
-const row = "%-14s %4.0f s   %s\n"
+// rowFormat is the format of a line in the table of times.
+const rowFormat = "%-14s %4.0f s   %s\n"
 
-// result has the error and the duration of a part.
 type result struct {
-	name string
-	err  error
-	took time.Duration
+	name     string
+	err      error
+	duration time.Duration
 }
 
 // runStage runs parts at the same time. The first one writes to output at once, and the others when all have ended.
 func runStage(parts []part, env []string, output io.Writer) []result {
 	results := make([]result, len(parts))
-	later := make([]bytes.Buffer, len(parts))
-	var running sync.WaitGroup
+	buffers := make([]bytes.Buffer, len(parts))
+	var wg sync.WaitGroup
 	for i, p := range parts {
-		to := output
+		w := output
 		if i > 0 {
-			to = &later[i]
+			w = &buffers[i]
 		}
-		running.Go(func() { results[i] = p.run(env, to) })
+		wg.Go(func() { results[i] = p.run(env, w) })
 	}
 
-	running.Wait()
-	for i := range later {
-		_, _ = later[i].WriteTo(output) // there is no other place to report that the output is closed
+	wg.Wait()
+	for i := range buffers {
+		_, _ = buffers[i].WriteTo(output) // there is no other place to report that the output is closed
 	}
 
 	return results
@@ -125,7 +124,7 @@ func runStage(parts []part, env []string, output io.Writer) []result {
 func (p part) run(env []string, output io.Writer) result {
 	cmd := exec.Command(p.command[0], p.command[1:]...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = env, output, output
-	began := time.Now()
+	start := time.Now()
 	err := cmd.Run()
-	return result{p.name, err, time.Since(began)}
+	return result{p.name, err, time.Since(start)}
 }

@@ -10,13 +10,13 @@ import (
 func TestPartRun_ReportsOutputAndFailure(t *testing.T) {
 	t.Parallel()
 	var output strings.Builder
-	ok := part{"fine", []string{"sh", "-c", "echo seen; echo also >&2"}}.run(os.Environ(), &output)
-	if ok.err != nil || output.String() != "seen\nalso\n" {
-		t.Errorf("got %q and %v", output.String(), ok.err)
+	passed := part{"fine", []string{"sh", "-c", "echo seen; echo also >&2"}}.run(os.Environ(), &output)
+	if passed.err != nil || output.String() != "seen\nalso\n" {
+		t.Errorf("run() wrote %q with error %v, want both lines and no error", output.String(), passed.err)
 	}
 
-	if bad := (part{"broken", []string{"sh", "-c", "exit 3"}}).run(os.Environ(), io.Discard); bad.err == nil {
-		t.Error("a part that ended with status 3 counts as passed")
+	if failed := (part{"broken", []string{"sh", "-c", "exit 3"}}).run(os.Environ(), io.Discard); failed.err == nil {
+		t.Error("exit status 3: got no error, want one")
 	}
 }
 
@@ -30,7 +30,8 @@ func TestRunStage_RunsPartsTogetherWithoutMixingOutput(t *testing.T) {
 		{"fails", []string{"sh", "-c", `echo three; touch "$SIGN"; exit 1`}},
 	}, env, &output)
 	if output.String() != "one\ntwo\nthree\n" || results[0].err != nil || results[1].err == nil {
-		t.Errorf("got %q and %v", output.String(), results)
+		t.Errorf("runStage() wrote %q and returned %v, want one, two, three and only the second part failed",
+			output.String(), results)
 	}
 }
 
@@ -40,10 +41,10 @@ func TestProcessorTime_StatesIdleAndStolenShares(t *testing.T) {
 
 	later := parseProcessorTime("cpu  200 0 140 130 10 0 0 20 7 0\ncpu0 1 2 3")
 	if got, want := later.since(earlier), "processors idle 20 %, used by other machines 10 %"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("since() = %q, want %q", got, want)
 	}
 	if got := parseProcessorTime("").since(parseProcessorTime("")); got != "" {
-		t.Errorf("without counters: %q", got)
+		t.Errorf("since() without counters = %q, want nothing", got)
 	}
 }
 
@@ -73,9 +74,9 @@ func TestCreateFolder_KeepsItsNameBetweenRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	beside, err := createFolder(parent)
-	if err != nil || beside == first {
-		t.Errorf("a run beside the first one got %q and %v", beside, err)
+	concurrent, err := createFolder(parent)
+	if err != nil || concurrent == first {
+		t.Errorf("folder of a concurrent run = %q, %v; want another one", concurrent, err)
 	}
 
 	if err := os.Remove(first); err != nil {

@@ -21,20 +21,20 @@ func readProcessorTime() processorTime {
 
 func parseProcessorTime(stat string) processorTime {
 	var user, nice, system, idle, disk, interrupts, softInterrupts, stolen float64
-	_, err := fmt.Sscan(strings.TrimPrefix(stat, "cpu"), &user, &nice, &system, &idle, &disk, &interrupts, &softInterrupts, &stolen)
+	_, err := fmt.Sscan(strings.TrimPrefix(stat, "cpu"), &user, &nice, &system, &idle, &disk,
+		&interrupts, &softInterrupts, &stolen)
 	if err != nil {
 		return processorTime{}
 	}
 	return processorTime{idle + disk, stolen, user + nice + system + idle + disk + interrupts + softInterrupts + stolen}
 }
 
-// since describes which shares of the time after an earlier reading were idle and stolen. It is empty if that is unknown.
+// since describes which shares of the time after an earlier reading were idle and stolen, or returns "" if unknown.
 func (t processorTime) since(earlier processorTime) string {
 	total := t.total - earlier.total
 	if total <= 0 {
 		return ""
 	}
-	return fmt.Sprintf(
-		"processors idle %2.0f %%, used by other machines %2.0f %%", 100*(t.idle-earlier.idle)/total, 100*(t.stolen-earlier.stolen)/total,
-	)
+	idle, stolen := 100*(t.idle-earlier.idle)/total, 100*(t.stolen-earlier.stolen)/total
+	return fmt.Sprintf("processors idle %2.0f %%, used by other machines %2.0f %%", idle, stolen)
 }

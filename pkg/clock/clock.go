@@ -29,10 +29,10 @@ func New(system func() time.Time) *Steady {
 
 // Saw registers the time of a record.
 func (c *Steady) Saw(recorded time.Time) {
-	at := recorded.UnixNano()
+	nanos := recorded.UnixNano()
 	for {
 		latest := c.latest.Load()
-		if at <= latest || c.latest.CompareAndSwap(latest, at) {
+		if nanos <= latest || c.latest.CompareAndSwap(latest, nanos) {
 			return
 		}
 	}

@@ -12,26 +12,24 @@ func TestNow_NeverBeforeLatestRecord(t *testing.T) {
 
 	noon := time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
 	system := noon
-	c := clock.New(func() time.Time { return system })
-	if !c.Now().Equal(noon) || c.Behind() != 0 {
-		t.Fatalf("nothing recorded: %v, behind %v", c.Now(), c.Behind())
+	steady := clock.New(func() time.Time { return system })
+	check := func(state string, wantNow time.Time, wantBehind time.Duration) {
+		t.Helper()
+		if now, behind := steady.Now(), steady.Behind(); !now.Equal(wantNow) || behind != wantBehind {
+			t.Errorf("%s: Now() = %v, Behind() = %v; want %v, %v", state, now, behind, wantNow, wantBehind)
+		}
 	}
 
-	c.Saw(noon)
-	c.Saw(noon.Add(-time.Hour)) // an earlier time has no effect
+	check("nothing recorded", noon, 0)
+
+	steady.Saw(noon)
+	steady.Saw(noon.Add(-time.Hour)) // an earlier time has no effect
 	system = noon.Add(-time.Hour)
-
-	if !c.Now().Equal(noon) || c.Behind() != time.Hour {
-		t.Errorf("an hour back: %v, behind %v", c.Now(), c.Behind())
-	}
+	check("an hour back", noon, time.Hour)
 
 	system = noon.Add(-time.Second)
-	if !c.Now().Equal(noon) || c.Behind() != 0 {
-		t.Errorf("a second back is no wrong clock: %v, behind %v", c.Now(), c.Behind())
-	}
+	check("a second back", noon, 0)
 
 	system = noon.Add(time.Second)
-	if !c.Now().Equal(system) {
-		t.Errorf("a second later: %v", c.Now())
-	}
+	check("a second later", system, 0)
 }

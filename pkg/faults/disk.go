@@ -18,15 +18,17 @@ package faults
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"syscall"
 )
 
-// page is the unit, in bytes, that a disk keeps or loses.
-const page = 4096
+// pageSize is the unit, in bytes, that a disk keeps or loses.
+const pageSize = 4096
 
 // Kind is the type of a disk operation.
 type Kind uint8
@@ -53,11 +55,11 @@ type Op struct {
 	// To is the new name in a Rename or Link.
 	To string
 
-	node *node
-	in   *node // the folder that contains Path
-	into *node // the folder that contains To
-	at   int64 // offset of a Write, length after a Truncate
-	data []byte
+	node         *node
+	parent       *node // the folder that contains Path
+	targetParent *node // the folder that contains To
+	offset       int64 // offset of a Write, length after a Truncate
+	data         []byte
 	// failed marks a Sync that was refused.
 	failed bool
 }
@@ -71,33 +73,32 @@ func (o Op) String() string {
 
 // node is a file or folder, independent of its name.
 type node struct {
-	folder bool
-	mode   os.FileMode
-	before []byte // its initial content
+	folder  bool
+	mode    os.FileMode
+	initial []byte // content before the first operation
 }
 
 // ErrNowhere is returned on systems where disk operations cannot be recorded.
-var ErrNowhere = errors.New("faults: a disk can be watched on Linux only, from 5.19 on")
+var ErrNowhere = errors.New("faults: recording disk operations requires Linux 5.19 or newer")
 
 // Disk records all operations on a folder since Run. It is safe for concurrent use.
 type Disk struct {
 	root string
 
-	mu     sync.Mutex // guards the fields below
-	ops    []Op
-	nodes  map[uint64]*node // by inode
-	begin  map[string]*node // initial files by path
-	refuse func(Op) syscall.Errno
-	fault  error
+	mu           sync.Mutex // guards the fields below
+	ops          []Op
+	nodes        map[uint64]*node // by inode
+	initialNames map[string]*node // initial files by path
+	refuse       func(Op) syscall.Errno
 }
 
 func newDisk(root string) (*Disk, error) {
 	root, err := filepath.EvalSymlinks(root)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("faults: resolve root: %w", err)
 	}
 
-	d := &Disk{root: root, nodes: map[uint64]*node{}, begin: map[string]*node{}}
+	d := &Disk{root: root, nodes: map[uint64]*node{}, initialNames: map[string]*node{}}
 	return d, filepath.Walk(root, func(path string, info os.FileInfo, err error) error {
 		if err != nil {
 			return err
@@ -105,12 +106,13 @@ func newDisk(root string) (*Disk, error) {
 
 		n := &node{folder: info.IsDir(), mode: info.Mode().Perm()}
 		if !n.folder {
-			if n.before, err = os.ReadFile(path); err != nil {
+			if n.initial, err = os.ReadFile(path); err != nil {
 				return err
 			}
 		}
 
-		d.nodes[inode(info)], d.begin[d.relativePath(path)] = n, n
+		d.nodes[inode(info)] = n
+		d.initialNames[d.relativePath(path)] = n
 		return nil
 	})
 }
@@ -118,11 +120,11 @@ func newDisk(root string) (*Disk, error) {
 func inode(info os.FileInfo) uint64 { return info.Sys().(*syscall.Stat_t).Ino }
 
 func (d *Disk) relativePath(path string) string {
-	below, err := filepath.Rel(d.root, path)
+	relative, err := filepath.Rel(d.root, path)
 	if err != nil {
 		return path
 	}
-	return below
+	return relative
 }
 
 // Now returns the number of operations so far, which is the position for a Cut. Everything that a program had
@@ -170,45 +172,39 @@ type Cut struct {
 	Lies func(path string) bool
 }
 
-func (c Cut) String() string { return fmt.Sprintf("cut %d, %s kept, seed %d", c.At, c.Keep, c.Seed) }
+func (cut Cut) String() string {
+	return fmt.Sprintf("cut %d, %s kept, seed %d", cut.At, cut.Keep, cut.Seed)
+}
 
 // Leave writes the files that remain after a cut into an empty folder. skip omits files; it may be nil.
-func (d *Disk) Leave(c Cut, to string, skip func(path string) bool) error {
-	ops := d.Ops()[:c.At]
-	draw := rand.New(rand.NewPCG(c.Seed, uint64(c.At)))
-	kept := c.At
-	if c.Keep != All {
-		kept = namesKept(ops, c.Lies)
-		if c.Keep == Some {
-			kept += draw.IntN(c.At - kept + 1)
+func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
+	ops := d.Ops()[:cut.At]
+	rng := rand.New(rand.NewPCG(cut.Seed, uint64(cut.At)))
+	durable := cut.At
+	if cut.Keep != All {
+		durable = durableNameChanges(ops, cut.Lies)
+		if cut.Keep == Some {
+			durable += rng.IntN(cut.At - durable + 1)
 		}
 	}
 
-	names := namesAfter(d.begin, ops[:kept])
-	content := contentAfter(ops, c, draw)
-	for _, path := range inOrder(names) {
-		n := names[path]
+	names := namesAfter(d.initialNames, ops[:durable])
+	content := contentAfter(ops, cut, rng)
+	for _, path := range slices.Sorted(maps.Keys(names)) { // folders come before their content
+		entry := names[path]
 		if skip != nil && skip(path) {
 			continue
 		}
 
-		at := filepath.Join(to, path)
-		if n.folder {
-			if path == "." {
-				continue
-			}
-			if err := os.Mkdir(at, n.mode|0o700); err != nil {
-				return err
-			}
-			continue
+		target := filepath.Join(dir, path)
+		var err error
+		if !entry.folder {
+			err = os.WriteFile(target, content(entry), entry.mode)
+		} else if path != "." {
+			err = os.Mkdir(target, entry.mode|0o700)
 		}
-
-		data, changed := content[n]
-		if !changed {
-			data = n.before
-		}
-		if err := os.WriteFile(at, data, n.mode); err != nil {
-			return err
+		if err != nil {
+			return fmt.Errorf("faults: write the disk after a cut: %w", err)
 		}
 	}
 
@@ -219,11 +215,11 @@ func (d *Disk) Leave(c Cut, to string, skip func(path string) bool) error {
 // incomplete. excused selects files whose content may differ.
 func (d *Disk) Same(excused func(path string) bool) error {
 	ops := d.Ops()
-	names := namesAfter(d.begin, ops)
+	names := namesAfter(d.initialNames, ops)
 	content := contentAfter(ops, Cut{At: len(ops), Keep: All}, nil)
-	var all []error
-	seen := map[string]bool{}
 
+	var errs []error
+	seen := map[string]bool{}
 	err := filepath.Walk(d.root, func(path string, info os.FileInfo, err error) error {
 		if err != nil {
 			return err
@@ -231,22 +227,20 @@ func (d *Disk) Same(excused func(path string) bool) error {
 
 		path = d.relativePath(path)
 		seen[path] = true
-		n := names[path]
-		if n == nil || n.folder != info.IsDir() {
-			all = append(all, fmt.Errorf("%s is there, and was not seen to be made", path))
+		entry := names[path]
+		if entry == nil || entry.folder != info.IsDir() {
+			errs = append(errs, fmt.Errorf("%s exists, but its creation was not recorded", path))
 			return nil
 		}
 
-		if n.folder || excused(path) {
+		if entry.folder || excused(path) {
 			return nil
 		}
 
-		want, changed := content[n]
-		if !changed {
-			want = n.before
-		}
+		want := content(entry)
 		if got, err := os.ReadFile(filepath.Join(d.root, path)); err != nil || string(got) != string(want) {
-			all = append(all, fmt.Errorf("%s has %d bytes, and %d were seen, or others (%v)", path, len(got), len(want), err))
+			errs = append(errs, fmt.Errorf("%s differs from the recording: got %d bytes, want %d (read error: %v)",
+				path, len(got), len(want), err))
 		}
 
 		return nil
@@ -254,9 +248,9 @@ func (d *Disk) Same(excused func(path string) bool) error {
 
 	for path := range names {
 		if !seen[path] {
-			all = append(all, fmt.Errorf("%s is not there, and was not seen to be removed", path))
+			errs = append(errs, fmt.Errorf("%s is missing, but its removal was not recorded", path))
 		}
 	}
 
-	return errors.Join(append(all, err, d.fault)...)
+	return errors.Join(append(errs, err)...)
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // The tests run their own binary as the recorded program, with the name of one of these functions.
-var programs = map[string]func(dir string) error{"files": files, "database": database}
+var programs = map[string]func(dir string) error{"files": writeFiles, "database": writeDatabase}
 
 func TestMain(m *testing.M) {
 	switch {
@@ -38,8 +38,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// watched runs a program to its end and calls said with each output line.
-func watched(t *testing.T, name string, refuse func(faults.Op) syscall.Errno, said func(d *faults.Disk, line string)) *faults.Disk {
+// recordProgram runs a program to its end and calls onLine with each output line.
+func recordProgram(
+	t *testing.T, name string, refuse func(faults.Op) syscall.Errno, onLine func(disk *faults.Disk, line string),
+) *faults.Disk {
 	t.Helper()
 
 	dir := t.TempDir()
@@ -49,107 +51,111 @@ func watched(t *testing.T, name string, refuse func(faults.Op) syscall.Errno, sa
 		t.Fatal(err)
 	}
 
-	d, err := faults.Run(cmd, dir)
+	disk, err := faults.Run(cmd, dir)
 	if errors.Is(err, faults.ErrNowhere) {
-		t.Skipf("no disk can be watched here: it takes Linux 5.19 or newer on amd64, and a container that allows seccomp (%v)", err)
+		t.Skipf("recording requires Linux 5.19 or newer on amd64, and a container that allows seccomp: %v", err)
 	}
-
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	d.Refuse(refuse)
+	disk.Refuse(refuse)
 	for lines := bufio.NewScanner(out); lines.Scan(); {
-		said(d, lines.Text())
+		onLine(disk, lines.Text())
 	}
 
 	_ = cmd.Wait() // the output already contains the error
-	return d
+	return disk
 }
 
-// left returns the files that remain after a cut, with their content. Names of folders end with a slash.
-func left(t *testing.T, d *faults.Disk, c faults.Cut) map[string]string {
+// filesAfterCut returns the files that remain after a cut, with their content. Names of folders end with a slash.
+func filesAfterCut(t *testing.T, disk *faults.Disk, c faults.Cut) map[string]string {
 	t.Helper()
 
-	dir, all := t.TempDir(), map[string]string{}
-	if err := d.Leave(c, dir, nil); err != nil {
+	dir, files := t.TempDir(), map[string]string{}
+	if err := disk.Leave(c, dir, nil); err != nil {
 		t.Fatal(err)
 	}
 
 	err := filepath.WalkDir(dir, func(path string, e os.DirEntry, err error) error {
 		name, _ := filepath.Rel(dir, path)
 		if e.IsDir() {
-			all[name+"/"] = ""
+			files[name+"/"] = ""
 			return err
 		}
 		data, err := os.ReadFile(path)
-		all[name] = string(data)
+		files[name] = string(data)
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	return all
+	return files
 }
 
-func failed(t *testing.T) func(*faults.Disk, string) {
-	return func(_ *faults.Disk, line string) { t.Errorf("the program says %q", line) }
+func failOnOutput(t *testing.T) func(*faults.Disk, string) {
+	return func(_ *faults.Disk, line string) { t.Errorf("program output = %q, want none", line) }
 }
 
 // After a cut, the disk contains at least what was synced and at most what was written.
 func TestLeave_KeepsSyncedData(t *testing.T) {
-	d := watched(t, "files", nil, failed(t))
-	if err := d.Same(func(string) bool { return false }); err != nil {
-		t.Fatalf("not everything was seen: %v", err)
+	disk := recordProgram(t, "files", nil, failOnOutput(t))
+	if err := disk.Same(func(string) bool { return false }); err != nil {
+		t.Fatalf("recording is incomplete: %v", err)
 	}
 
-	end := d.Now()
-	got := left(t, d, faults.Cut{At: end})
+	end := disk.Now()
+	got := filesAfterCut(t, disk, faults.Cut{At: end})
 
-	want := map[string]string{"./": "", "a/": "", "a/b/": "", "a/lost": "", "a/b/safe": "synced", "a/old": "whole", "empty": "", "direct": strings.Repeat("x", 10_000)}
+	want := map[string]string{"./": "", "a/": "", "a/b/": "", "a/lost": "", "a/b/safe": "synced", "a/old": "whole",
+		"empty": "", "direct": strings.Repeat("x", 10_000)}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("with nothing kept:\n%s", diff)
+		t.Errorf("files with nothing kept (-want +got):\n%s", diff)
 	}
 
-	got = left(t, d, faults.Cut{At: end, Keep: faults.All})
-	want = map[string]string{"./": "", "a/": "", "a/c/": "", "a/lost": "never synced", "a/c/safe": "synced and more", "a/old": "whole", "empty": "not synced before it got its name",
-		"second": strings.Repeat("x", 5_000), "last": "never synced"}
+	got = filesAfterCut(t, disk, faults.Cut{At: end, Keep: faults.All})
+	want = map[string]string{
+		"./": "", "a/": "", "a/c/": "", "a/lost": "never synced", "a/c/safe": "synced and more", "a/old": "whole",
+		"empty": "not synced before it got its name", "second": strings.Repeat("x", 5_000), "last": "never synced",
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("with all kept:\n%s", diff)
+		t.Errorf("files with all kept (-want +got):\n%s", diff)
 	}
 
 	// A cut with the same seed always gives the same result; other seeds differ.
 	seen := map[string]bool{}
 	for seed := range uint64(40) {
 		c := faults.Cut{At: end, Keep: faults.Some, Seed: seed}
-		one, other := left(t, d, c), left(t, d, c)
-		if diff := cmp.Diff(one, other); diff != "" {
-			t.Fatalf("%v differs from itself:\n%s", c, diff)
+		first, second := filesAfterCut(t, disk, c), filesAfterCut(t, disk, c)
+		if diff := cmp.Diff(first, second); diff != "" {
+			t.Fatalf("%v is not reproducible (-first +second):\n%s", c, diff)
 		}
-		seen[fmt.Sprint(one)] = true
+		seen[fmt.Sprint(first)] = true
 	}
 
 	if len(seen) < 10 {
-		t.Errorf("40 seeds leave %d different disks", len(seen))
+		t.Errorf("40 seeds leave %d different disks, want at least 10", len(seen))
 	}
 }
 
 // SQLite guarantees that commits with synchronous=FULL survive every cut. On a disk that only pretends to sync
 // they do not.
 func TestLeave_KeepsCommittedSQLiteRows(t *testing.T) {
-	var at []int // position of the commit, by row
-	d := watched(t, "database", nil, func(d *faults.Disk, _ string) { at = append(at, d.Now()) })
+	var commitPositions []int // position of the commit, by row
+	disk := recordProgram(t, "database", nil, func(disk *faults.Disk, _ string) {
+		commitPositions = append(commitPositions, disk.Now())
+	})
 
 	// SQLite writes it through a memory map and recreates it after a cut
 	shm := func(path string) bool { return strings.HasSuffix(path, "-shm") }
-	if err := d.Same(shm); err != nil {
-		t.Fatalf("not everything was seen: %v", err)
+	if err := disk.Same(shm); err != nil {
+		t.Fatalf("recording is incomplete: %v", err)
 	}
 
 	rows := func(c faults.Cut) int {
 		dir := t.TempDir()
-		if err := d.Leave(c, dir, shm); err != nil {
+		if err := disk.Leave(c, dir, shm); err != nil {
 			t.Fatal(err)
 		}
 
@@ -165,10 +171,10 @@ func TestLeave_KeepsCommittedSQLiteRows(t *testing.T) {
 	}
 
 	lost := 0
-	for n, cut := range at {
+	for n, cut := range commitPositions {
 		for _, keep := range []faults.Keep{faults.Nothing, faults.Some, faults.All} {
 			if got := rows(faults.Cut{At: cut, Keep: keep, Seed: uint64(n)}); got < n+1 {
-				t.Errorf("row %d was committed, and after a cut with %v kept there are %d", n+1, keep, got)
+				t.Errorf("rows after a cut with %v kept = %d, want at least the %d committed", keep, got, n+1)
 			}
 		}
 		if rows(faults.Cut{At: cut, Lies: func(string) bool { return true }}) < n+1 {
@@ -176,39 +182,43 @@ func TestLeave_KeepsCommittedSQLiteRows(t *testing.T) {
 		}
 	}
 
-	if len(at) != 30 || lost < len(at) {
-		t.Errorf("of %d cuts of a disk that lies %d lost something", len(at), lost)
+	if len(commitPositions) != 30 || lost < len(commitPositions) {
+		t.Errorf("a lying disk lost rows in %d of %d cuts, want 30 of 30", lost, len(commitPositions))
 	}
 }
 
 // A refused operation returns its error to the program.
 func TestRefuse_ReturnsErrorToProgram(t *testing.T) {
-	for _, c := range []struct {
-		kind faults.Kind
-		no   syscall.Errno
-		says string
-	}{{faults.Write, syscall.ENOSPC, "no space left on device"}, {faults.Sync, syscall.EIO, "input/output error"}, {faults.Make, syscall.EROFS, "read-only file system"}} {
-		said := ""
-		d := watched(t, "files", func(o faults.Op) syscall.Errno {
-			if o.Kind == c.kind {
-				return c.no
+	for _, tc := range []struct {
+		kind    faults.Kind
+		errno   syscall.Errno
+		message string
+	}{
+		{faults.Write, syscall.ENOSPC, "no space left on device"},
+		{faults.Sync, syscall.EIO, "input/output error"},
+		{faults.Make, syscall.EROFS, "read-only file system"},
+	} {
+		output := ""
+		disk := recordProgram(t, "files", func(o faults.Op) syscall.Errno {
+			if o.Kind == tc.kind {
+				return tc.errno
 			}
 			return 0
-		}, func(_ *faults.Disk, line string) { said += line })
+		}, func(_ *faults.Disk, line string) { output += line })
 
-		if !strings.Contains(said, c.says) {
-			t.Errorf("%v refused: the program says %q", c.kind, said)
+		if !strings.Contains(output, tc.message) {
+			t.Errorf("%v refused: program output = %q, want %q", tc.kind, output, tc.message)
 		}
-		if got := left(t, d, faults.Cut{At: d.Now()}); c.kind == faults.Sync && got["a/old"] == "whole" {
-			t.Errorf("what was refused a sync outlasts a cut: %q", got)
+		if got := filesAfterCut(t, disk, faults.Cut{At: disk.Now()}); tc.kind == faults.Sync && got["a/old"] == "whole" {
+			t.Errorf("files after a refused sync and a cut = %q, want the content of a/old lost", got)
 		}
 	}
 }
 
-func files(dir string) error {
-	in := func(name string) string { return filepath.Join(dir, name) }
+func writeFiles(dir string) error {
+	path := func(name string) string { return filepath.Join(dir, name) }
 	write := func(name, text string, flags int, sync bool) error {
-		f, err := os.OpenFile(in(name), os.O_CREATE|os.O_WRONLY|flags, 0o600)
+		f, err := os.OpenFile(path(name), os.O_CREATE|os.O_WRONLY|flags, 0o600)
 		if err != nil {
 			return err
 		}
@@ -219,8 +229,8 @@ func files(dir string) error {
 		return errors.Join(err, f.Close())
 	}
 
-	folder := func(name string) error {
-		f, err := os.Open(in(name))
+	syncFolder := func(name string) error {
+		f, err := os.Open(path(name))
 		if err != nil {
 			return err
 		}
@@ -228,27 +238,28 @@ func files(dir string) error {
 	}
 
 	return errors.Join(
-		os.MkdirAll(in("a/b"), 0o700),
+		os.MkdirAll(path("a/b"), 0o700),
 		write("a/lost", "never synced", 0, false),
 		write("a/b/safe", "synced", 0, true),
 		write("a/b/safe", " and more", os.O_APPEND, false),
 		write("a/old.new", "whole", 0, true),
-		os.Rename(in("a/old.new"), in("a/old")),
-		folder("a"),
+		os.Rename(path("a/old.new"), path("a/old")),
+		syncFolder("a"),
 		write("empty.new", "not synced before it got its name", 0, false),
-		os.Rename(in("empty.new"), in("empty")),
-		folder("."),
+		os.Rename(path("empty.new"), path("empty")),
+		syncFolder("."),
 		write("direct", strings.Repeat("x", 10_000), syscall.O_SYNC, false),
-		os.Truncate(in("direct"), 5_000), // never synced
-		os.Link(in("direct"), in("second")),
-		os.Remove(in("direct")),
-		os.Rename(in("a/b"), in("a/c")),
+		os.Truncate(path("direct"), 5_000), // never synced
+		os.Link(path("direct"), path("second")),
+		os.Remove(path("direct")),
+		os.Rename(path("a/b"), path("a/c")),
 		write("last", "never synced", 0, false),
 	)
 }
 
-func database(dir string) error {
-	db, err := sqlite.Open(filepath.Join(dir, "x.db"), sqlite.Options{Durable: true, Schema: "CREATE TABLE t (n INTEGER PRIMARY KEY, text TEXT)"})
+func writeDatabase(dir string) error {
+	const schema = "CREATE TABLE t (n INTEGER PRIMARY KEY, text TEXT)"
+	db, err := sqlite.Open(filepath.Join(dir, "x.db"), sqlite.Options{Durable: true, Schema: schema})
 	if err != nil {
 		return err
 	}

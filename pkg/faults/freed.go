@@ -11,23 +11,22 @@ import (
 // removed.
 func (d *Disk) Freed(operations int) [][]byte {
 	ops := d.Ops()[:operations]
-	var all [][]byte
-
+	var blocks [][]byte
 	free := func(data []byte) {
 		if len(bytes.Trim(data, "\x00")) > 0 {
-			all = append(all, slices.Clone(data))
+			blocks = append(blocks, slices.Clone(data))
 		}
 	}
 
 	files := filesAfter(ops, Cut{}, nil, free)
-	for _, n := range namesAfter(d.begin, ops) {
+	for _, n := range namesAfter(d.initialNames, ops) {
 		delete(files, n)
 	}
 
 	for _, f := range files {
-		free(f.seen)
-		free(f.kept)
+		free(f.cached)
+		free(f.onDisk)
 	}
 
-	return all
+	return blocks
 }

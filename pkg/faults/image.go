@@ -23,34 +23,34 @@ func Mounted(t testing.TB, megabytes int) *Image {
 	t.Helper()
 
 	folder := t.TempDir()
-	i := &Image{Dir: filepath.Join(folder, "mounted"), file: filepath.Join(folder, "image")}
-	if err := errors.Join(os.Mkdir(i.Dir, 0o700), os.WriteFile(i.file, nil, 0o600)); err != nil {
+	image := &Image{Dir: filepath.Join(folder, "mounted"), file: filepath.Join(folder, "image")}
+	if err := errors.Join(os.Mkdir(image.Dir, 0o700), os.WriteFile(image.file, nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 
-	for _, do := range [][]string{
-		{"mkfs.ext4", "-q", "-F", i.file, strconv.Itoa(megabytes) + "M"},
-		{"mount", "-o", "loop", i.file, i.Dir},
+	for _, command := range [][]string{
+		{"mkfs.ext4", "-q", "-F", image.file, strconv.Itoa(megabytes) + "M"},
+		{"mount", "-o", "loop", image.file, image.Dir},
 	} {
-		if said, err := exec.Command(do[0], do[1:]...).CombinedOutput(); err != nil {
-			t.Skipf("no disk image can be mounted here, which takes root and mkfs.ext4: %s: %v %s", do[0], err, said)
+		if output, err := exec.Command(command[0], command[1:]...).CombinedOutput(); err != nil {
+			t.Skipf("mounting a disk image requires root and mkfs.ext4: %s: %v %s", command[0], err, output)
 		}
 	}
 
 	t.Cleanup(func() {
-		if said, err := exec.Command("umount", i.Dir).CombinedOutput(); err != nil {
-			t.Errorf("umount: %v %s", err, said)
+		if output, err := exec.Command("umount", image.Dir).CombinedOutput(); err != nil {
+			t.Errorf("umount: %v %s", err, output)
 		}
 	})
 
-	return i
+	return image
 }
 
 // Raw returns the whole disk as it is now.
 func (i *Image) Raw(t testing.TB) []byte {
 	t.Helper()
-	if said, err := exec.Command("sync", "--file-system", i.Dir).CombinedOutput(); err != nil {
-		t.Fatalf("sync: %v %s", err, said)
+	if output, err := exec.Command("sync", "--file-system", i.Dir).CombinedOutput(); err != nil {
+		t.Fatalf("sync: %v %s", err, output)
 	}
 
 	data, err := os.ReadFile(i.file)

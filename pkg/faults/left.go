@@ -9,43 +9,43 @@ import (
 
 // Reconstruction of the disk after a cut: first the names, then the content of each file.
 
-// namesKept returns the number of operations whose changes of names survive a cut. Syncing a file or folder
+// durableNameChanges returns the number of operations whose changes of names survive a cut. Syncing a file or folder
 // preserves its last change of names and all earlier ones.
-func namesKept(ops []Op, lies func(string) bool) (kept int) {
+func durableNameChanges(ops []Op, lies func(string) bool) (durable int) {
 	touched := map[*node]int{} // last change of a file's names, or of the names in a folder
-	for i, o := range ops {
-		switch o.Kind {
+	for i, op := range ops {
+		switch op.Kind {
 		case Make, Rename, Link, Remove:
-			touched[o.node], touched[o.in], touched[o.into] = i+1, i+1, i+1
+			touched[op.node], touched[op.parent], touched[op.targetParent] = i+1, i+1, i+1
 		case Sync:
-			if !o.failed && (lies == nil || !lies(o.Path)) {
-				kept = max(kept, touched[o.node])
+			if !op.failed && (lies == nil || !lies(op.Path)) {
+				durable = max(durable, touched[op.node])
 			}
 		}
 	}
 
-	return kept
+	return durable
 }
 
 // namesAfter returns the files by path after some operations.
-func namesAfter(begin map[string]*node, ops []Op) map[string]*node {
-	names := maps.Clone(begin)
-	for _, o := range ops {
-		switch o.Kind {
+func namesAfter(initial map[string]*node, ops []Op) map[string]*node {
+	names := maps.Clone(initial)
+	for _, op := range ops {
+		switch op.Kind {
 		case Make:
-			names[o.Path] = o.node
+			names[op.Path] = op.node
 		case Link:
-			names[o.To] = o.node
+			names[op.To] = op.node
 		case Remove:
-			delete(names, o.Path)
+			delete(names, op.Path)
 		case Rename:
-			delete(names, o.Path)
-			names[o.To] = o.node
-			if o.node.folder {
+			delete(names, op.Path)
+			names[op.To] = op.node
+			if op.node.folder {
 				for path, n := range maps.Clone(names) {
-					if rest, inside := strings.CutPrefix(path, o.Path+"/"); inside {
+					if rest, inside := strings.CutPrefix(path, op.Path+"/"); inside {
 						delete(names, path)
-						names[o.To+"/"+rest] = n
+						names[op.To+"/"+rest] = n
 					}
 				}
 			}
@@ -55,64 +55,66 @@ func namesAfter(begin map[string]*node, ops []Op) map[string]*node {
 	return names
 }
 
-// inOrder sorts folders before their content.
-func inOrder(names map[string]*node) []string { return slices.Sorted(maps.Keys(names)) }
-
-// file holds two versions of a file: seen by the program, and kept on the disk.
+// file holds two versions of a file: in the page cache, which the program sees, and on the disk.
 type file struct {
-	seen, kept      []byte
+	cached, onDisk  []byte
 	dirty           map[int64]bool // pages for which the disk has an older version
 	shortest        int64          // shortest length since the disk last recorded the length, -1 for none
 	writebackChance float64        // probability that a page is written without a sync
 }
 
-// contentAfter returns the content of all files that were written.
-func contentAfter(ops []Op, c Cut, draw *rand.Rand) map[*node][]byte {
-	all := map[*node][]byte{}
-	for n, f := range filesAfter(ops, c, draw, func([]byte) {}) {
-		all[n] = f.kept
-		if c.Keep == All {
-			all[n] = f.seen
+// contentAfter returns a function that gives the content of a file after a cut.
+func contentAfter(ops []Op, cut Cut, rng *rand.Rand) func(*node) []byte {
+	files := filesAfter(ops, cut, rng, func([]byte) {})
+	return func(n *node) []byte {
+		switch f := files[n]; {
+		case f == nil:
+			return n.initial
+		case cut.Keep == All:
+			return f.cached
+		default:
+			return f.onDisk
 		}
 	}
-
-	return all
 }
 
 // filesAfter returns both versions of each written file. It calls freed with the data that truncating removes.
-func filesAfter(ops []Op, c Cut, draw *rand.Rand, freed func([]byte)) map[*node]*file {
+func filesAfter(ops []Op, cut Cut, rng *rand.Rand, freed func([]byte)) map[*node]*file {
 	files := map[*node]*file{}
-	for _, o := range ops {
-		if o.Kind != Write && o.Kind != Truncate && (o.Kind != Sync || o.node.folder) {
+	for _, op := range ops {
+		changesContent := op.Kind == Write || op.Kind == Truncate || op.Kind == Sync && !op.node.folder
+		if !changesContent {
 			continue
 		}
 
-		f := files[o.node]
+		f := files[op.node]
 		if f == nil {
-			f = &file{seen: slices.Clone(o.node.before), kept: slices.Clone(o.node.before), dirty: map[int64]bool{}, shortest: -1}
-			if c.Keep == Some {
-				f.writebackChance = []float64{0, 0.1, 0.5, 0.9}[draw.IntN(4)]
+			f = &file{
+				cached: slices.Clone(op.node.initial), onDisk: slices.Clone(op.node.initial), dirty: map[int64]bool{}, shortest: -1,
 			}
-			files[o.node] = f
+			if cut.Keep == Some {
+				f.writebackChance = []float64{0, 0.1, 0.5, 0.9}[rng.IntN(4)]
+			}
+			files[op.node] = f
 		}
 
-		switch o.Kind {
+		switch op.Kind {
 		case Write:
-			f.write(o.at, o.data)
-			for p := o.at / page; c.Keep == Some && p*page < o.at+int64(len(o.data)); p++ {
-				if draw.Float64() < f.writebackChance {
-					f.writeBack(p)
+			f.write(op.offset, op.data)
+			for page := op.offset / pageSize; cut.Keep == Some && page*pageSize < op.offset+int64(len(op.data)); page++ {
+				if rng.Float64() < f.writebackChance {
+					f.writeBack(page)
 				}
 			}
 		case Truncate:
-			freed(f.seen[min(o.at, int64(len(f.seen))):])
-			freed(f.kept[min(o.at, int64(len(f.kept))):])
-			f.resize(o.at)
+			freed(f.cached[min(op.offset, int64(len(f.cached))):])
+			freed(f.onDisk[min(op.offset, int64(len(f.onDisk))):])
+			f.resize(op.offset)
 		case Sync:
 			switch {
-			case o.failed: // Linux then considers the pages written and does not retry
+			case op.failed: // Linux then considers the pages written and does not retry
 				clear(f.dirty)
-			case c.Lies == nil || !c.Lies(o.Path):
+			case cut.Lies == nil || !cut.Lies(op.Path):
 				f.sync()
 			}
 		}
@@ -121,49 +123,48 @@ func filesAfter(ops []Op, c Cut, draw *rand.Rand, freed func([]byte)) map[*node]
 	return files
 }
 
-func (f *file) write(at int64, data []byte) {
-	if end := at + int64(len(data)); end > int64(len(f.seen)) {
-		f.seen = resized(f.seen, end)
+func (f *file) write(offset int64, data []byte) {
+	end := offset + int64(len(data))
+	if end > int64(len(f.cached)) {
+		f.cached = resized(f.cached, end)
 	}
-	copy(f.seen[at:], data)
-	for p := at / page; p*page < at+int64(len(data)); p++ {
-		f.dirty[p] = true
+	copy(f.cached[offset:], data)
+	for page := offset / pageSize; page*pageSize < end; page++ {
+		f.dirty[page] = true
 	}
 }
 
 func (f *file) resize(size int64) {
-	if size < int64(len(f.seen)) && (f.shortest < 0 || size < f.shortest) {
+	if size < int64(len(f.cached)) && (f.shortest < 0 || size < f.shortest) {
 		f.shortest = size
 	}
 
-	f.seen = resized(f.seen, size)
-	for p := range f.dirty {
-		if p*page >= size {
-			delete(f.dirty, p)
-		}
-	}
+	f.cached = resized(f.cached, size)
+	maps.DeleteFunc(f.dirty, func(page int64, _ bool) bool { return page*pageSize >= size })
 }
 
 // writeBack writes a page in its current state to the disk, after applying an earlier truncation.
-func (f *file) writeBack(p int64) {
+func (f *file) writeBack(page int64) {
 	if f.shortest >= 0 {
-		f.kept, f.shortest = resized(f.kept, min(f.shortest, int64(len(f.kept)))), -1
+		f.onDisk = resized(f.onDisk, min(f.shortest, int64(len(f.onDisk))))
+		f.shortest = -1
 	}
 
-	from, to := p*page, min((p+1)*page, int64(len(f.seen)))
-	if to > int64(len(f.kept)) {
-		f.kept = resized(f.kept, to)
+	from, to := page*pageSize, min((page+1)*pageSize, int64(len(f.cached)))
+	if to > int64(len(f.onDisk)) {
+		f.onDisk = resized(f.onDisk, to)
 	}
 
-	copy(f.kept[from:to], f.seen[from:to])
-	delete(f.dirty, p)
+	copy(f.onDisk[from:to], f.cached[from:to])
+	delete(f.dirty, page)
 }
 
 func (f *file) sync() {
-	for _, p := range slices.Sorted(maps.Keys(f.dirty)) {
-		f.writeBack(p)
+	for _, page := range slices.Sorted(maps.Keys(f.dirty)) {
+		f.writeBack(page)
 	}
-	f.kept, f.shortest = resized(f.kept, int64(len(f.seen))), -1
+	f.onDisk = resized(f.onDisk, int64(len(f.cached)))
+	f.shortest = -1
 }
 
 func resized(data []byte, size int64) []byte {

@@ -3,8 +3,10 @@
 package faults
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,11 +23,11 @@ import (
 // C, without privileges. Nothing is really synced, so a run is faster than normal.
 
 const (
-	notifyRecv   = 0xc0502100 // SECCOMP_IOCTL_NOTIF_RECV
-	notifySend   = 0xc0182101
-	notifyAddFD  = 0x40182103
-	notifyFlags  = 0x40082104
-	listenerFrom = 3 // the socket through which Launch passes its listener
+	notifyRecv     = 0xc0502100 // SECCOMP_IOCTL_NOTIF_RECV
+	notifySend     = 0xc0182101
+	notifyAddFD    = 0x40182103
+	notifyFlags    = 0x40082104
+	listenerSocket = 3 // the socket through which Launch passes its listener
 )
 
 // notification is the kernel's struct seccomp_notif.
@@ -51,39 +53,41 @@ type addFD struct {
 	flags, src, fd, fdFlags uint32
 }
 
-// watched lists the recorded system calls that change a disk.
-var watched = []uint32{
-	unix.SYS_WRITE, unix.SYS_PWRITE64, unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_FTRUNCATE, unix.SYS_TRUNCATE, unix.SYS_FALLOCATE,
+// recordedCalls lists the recorded system calls that change a disk.
+var recordedCalls = []uint32{
+	unix.SYS_WRITE, unix.SYS_PWRITE64, unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_FTRUNCATE, unix.SYS_TRUNCATE,
+	unix.SYS_FALLOCATE,
 	unix.SYS_RENAME, unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2, unix.SYS_UNLINK, unix.SYS_UNLINKAT, unix.SYS_RMDIR,
 	unix.SYS_MKDIR, unix.SYS_MKDIRAT, unix.SYS_LINK, unix.SYS_LINKAT,
 }
 
-// unsupported lists further ones that fail as if the kernel did not support them; programs then use those above.
-var unsupported = []uint32{unix.SYS_COPY_FILE_RANGE, unix.SYS_IO_URING_SETUP, unix.SYS_OPENAT2}
+// unsupportedCalls lists further ones that fail as if the kernel did not support them; programs then use those above.
+var unsupportedCalls = []uint32{unix.SYS_COPY_FILE_RANGE, unix.SYS_IO_URING_SETUP, unix.SYS_OPENAT2}
 
 // filter returns the BPF program with which the kernel selects the calls. It ignores files that are opened without
 // O_CREAT and O_TRUNC.
 func filter() []unix.SockFilter {
-	ret := func(what uint32) unix.SockFilter { return unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: what} }
-
-	load := func(at uint32) unix.SockFilter {
-		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: at}
+	ret := func(action uint32) unix.SockFilter {
+		return unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: action}
 	}
 
-	unless := func(nr uint32) unix.SockFilter {
+	load := func(offset uint32) unix.SockFilter {
+		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
+	}
+	skipUnless := func(nr uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: nr, Jf: 1}
 	}
 
-	f := []unix.SockFilter{load(0)}
-	for _, nr := range watched {
-		f = append(f, unless(nr), ret(unix.SECCOMP_RET_USER_NOTIF))
+	program := []unix.SockFilter{load(0)}
+	for _, nr := range recordedCalls {
+		program = append(program, skipUnless(nr), ret(unix.SECCOMP_RET_USER_NOTIF))
 	}
 
-	for _, nr := range unsupported {
-		f = append(f, unless(nr), ret(unix.SECCOMP_RET_ERRNO|uint32(unix.ENOSYS)))
+	for _, nr := range unsupportedCalls {
+		program = append(program, skipUnless(nr), ret(unix.SECCOMP_RET_ERRNO|uint32(unix.ENOSYS)))
 	}
 
-	return append(f,
+	return append(program,
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_OPENAT, Jf: 3},
 		load(32), // lower half of the flags
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: unix.O_CREAT | unix.O_TRUNC, Jf: 1},
@@ -96,21 +100,22 @@ func filter() []unix.SockFilter {
 func Launch(args []string) error {
 	runtime.LockOSThread()
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
-		return err
+		return fmt.Errorf("faults: drop new privileges: %w", err)
 	}
 
-	f := filter()
-	program := unix.SockFprog{Len: uint16(len(f)), Filter: &f[0]}
-	listener, _, no := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER,
-		unix.SECCOMP_FILTER_FLAG_NEW_LISTENER|unix.SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV, uintptr(unsafe.Pointer(&program)))
-	if no != 0 {
-		return fmt.Errorf("faults: this system lets nobody watch a disk: %w", no)
+	instructions := filter()
+	program := unix.SockFprog{Len: uint16(len(instructions)), Filter: &instructions[0]}
+	listener, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER,
+		unix.SECCOMP_FILTER_FLAG_NEW_LISTENER|unix.SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV,
+		uintptr(unsafe.Pointer(&program)))
+	if errno != 0 {
+		return fmt.Errorf("faults: install seccomp filter: %w", errno)
 	}
-	if err := unix.Sendmsg(listenerFrom, []byte{1}, unix.UnixRights(int(listener)), nil, 0); err != nil {
-		return err
+	if err := unix.Sendmsg(listenerSocket, []byte{1}, unix.UnixRights(int(listener)), nil, 0); err != nil {
+		return fmt.Errorf("faults: send listener: %w", err)
 	}
 
-	unix.CloseOnExec(listenerFrom)
+	unix.CloseOnExec(listenerSocket)
 	return syscall.Exec(args[0], args, os.Environ())
 }
 
@@ -124,38 +129,37 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("faults: create socket pair: %w", err)
 	}
-
-	theirs := os.NewFile(uintptr(pair[1]), "listener")
-	cmd.ExtraFiles = []*os.File{theirs}
-	err = cmd.Start()
-	_ = theirs.Close()
 	defer unix.Close(pair[0])
 
+	childSocket := os.NewFile(uintptr(pair[1]), "listener")
+	cmd.ExtraFiles = []*os.File{childSocket}
+	err = cmd.Start()
+	_ = childSocket.Close()
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("faults: start program: %w", err)
 	}
 
-	room := make([]byte, unix.CmsgSpace(4))
-	_, n, _, _, err := unix.Recvmsg(pair[0], make([]byte, 1), room, 0)
+	control := make([]byte, unix.CmsgSpace(4))
+	_, n, _, _, err := unix.Recvmsg(pair[0], make([]byte, 1), control, 0)
 	if err != nil || n == 0 {
 		return nil, errors.Join(ErrNowhere, err, cmd.Wait())
 	}
 
-	messages, err := unix.ParseSocketControlMessage(room[:n])
+	messages, err := unix.ParseSocketControlMessage(control[:n])
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("faults: parse control message: %w", err)
 	}
 
 	fds, err := unix.ParseUnixRights(&messages[0])
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("faults: parse listener descriptor: %w", err)
 	}
 
 	process, err := unix.PidfdOpen(cmd.Process.Pid, 0)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("faults: open process descriptor: %w", err)
 	}
 
 	w := &watcher{disk: d, listener: fds[0], process: process, pid: cmd.Process.Pid}
@@ -184,87 +188,87 @@ func (w *watcher) watch() {
 			return
 		}
 
-		var n notification
-		if _, _, no := unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), notifyRecv, uintptr(unsafe.Pointer(&n))); no != 0 {
+		var call notification
+		if w.ioctl(notifyRecv, unsafe.Pointer(&call)) != 0 {
 			continue // the caller was killed meanwhile
 		}
 
-		r := response{id: n.id}
-		switch value, err := w.do(&n); {
-		case err == errSent:
+		resp := response{id: call.id}
+		switch value, err := w.execute(&call); {
+		case err == errResponded:
 			continue
-		case err == errNotOurs:
-			r.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
+		case err == errOtherDisk:
+			resp.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
 		case err != nil:
-			r.err = -int32(errnoOf(err))
+			errno := unix.EIO // unless err has its own
+			errors.As(err, &errno)
+			resp.err = -int32(errno)
 		default:
-			r.value = value
+			resp.value = value
 		}
 
-		_, _, _ = unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), notifySend, uintptr(unsafe.Pointer(&r)))
+		_ = w.ioctl(notifySend, unsafe.Pointer(&resp))
 	}
+}
+
+func (w *watcher) ioctl(request uintptr, arg unsafe.Pointer) syscall.Errno {
+	_, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), request, uintptr(arg))
+	return errno
 }
 
 var (
-	errNotOurs = errors.New("not on this disk")
-	errSent    = errors.New("answered already")
+	errOtherDisk = errors.New("not on this disk")
+	errResponded = errors.New("response already sent")
 )
 
-func errnoOf(err error) syscall.Errno {
-	var no syscall.Errno
-	if errors.As(err, &no) {
-		return no
-	}
-	return unix.EIO
-}
+// execute executes a system call if it concerns the recorded folder.
+func (w *watcher) execute(call *notification) (int64, error) {
+	args := call.args
+	cwd := int32(unix.AT_FDCWD)
+	dirFD := func(i int) int32 { return int32(args[i]) }
 
-// do executes a system call if it concerns the recorded folder.
-func (w *watcher) do(n *notification) (int64, error) {
-	a := n.args
-	here := int32(unix.AT_FDCWD)
-	at := func(i int) int32 { return int32(a[i]) }
-	switch n.nr {
+	switch call.nr {
 	case unix.SYS_WRITE:
-		return w.onFile(n, Op{Kind: Write, at: -1}, a[1], a[2])
+		return w.executeOnProgramFile(call, Op{Kind: Write, offset: -1}, args[1], args[2])
 	case unix.SYS_TRUNCATE:
-		return w.truncate(n)
+		return w.truncate(call)
 	case unix.SYS_PWRITE64:
-		return w.onFile(n, Op{Kind: Write, at: int64(a[3])}, a[1], a[2])
+		return w.executeOnProgramFile(call, Op{Kind: Write, offset: int64(args[3])}, args[1], args[2])
 	case unix.SYS_FSYNC, unix.SYS_FDATASYNC:
-		return w.onFile(n, Op{Kind: Sync}, 0, 0)
+		return w.executeOnProgramFile(call, Op{Kind: Sync}, 0, 0)
 	case unix.SYS_FTRUNCATE:
-		return w.onFile(n, Op{Kind: Truncate, at: int64(a[1])}, 0, 0)
+		return w.executeOnProgramFile(call, Op{Kind: Truncate, offset: int64(args[1])}, 0, 0)
 	case unix.SYS_FALLOCATE:
 		return 0, unix.EOPNOTSUPP // programs then write instead, or do without
 	case unix.SYS_OPENAT:
-		return w.open(n)
+		return w.open(call)
 	case unix.SYS_RENAME:
-		return w.onNames(n, Rename, here, a[0], here, a[1])
+		return w.changeName(call, Rename, cwd, args[0], cwd, args[1])
 	case unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2:
-		if n.nr == unix.SYS_RENAMEAT2 && a[4] != 0 {
+		if call.nr == unix.SYS_RENAMEAT2 && args[4] != 0 {
 			return 0, unix.EINVAL
 		}
-		return w.onNames(n, Rename, at(0), a[1], at(2), a[3])
+		return w.changeName(call, Rename, dirFD(0), args[1], dirFD(2), args[3])
 	case unix.SYS_LINK:
-		return w.onNames(n, Link, here, a[0], here, a[1])
+		return w.changeName(call, Link, cwd, args[0], cwd, args[1])
 	case unix.SYS_LINKAT:
-		return w.onNames(n, Link, at(0), a[1], at(2), a[3])
+		return w.changeName(call, Link, dirFD(0), args[1], dirFD(2), args[3])
 	case unix.SYS_UNLINK, unix.SYS_RMDIR:
-		return w.onNames(n, Remove, here, a[0], 0, 0)
+		return w.changeName(call, Remove, cwd, args[0], 0, 0)
 	case unix.SYS_UNLINKAT:
-		return w.onNames(n, Remove, at(0), a[1], 0, 0)
+		return w.changeName(call, Remove, dirFD(0), args[1], 0, 0)
 	case unix.SYS_MKDIR:
-		return w.onNames(n, Make, here, a[0], 0, a[1])
+		return w.changeName(call, Make, cwd, args[0], 0, args[1])
 	case unix.SYS_MKDIRAT:
-		return w.onNames(n, Make, at(0), a[1], 0, a[2])
+		return w.changeName(call, Make, dirFD(0), args[1], 0, args[2])
 	}
 
-	return 0, errNotOurs
+	return 0, errOtherDisk
 }
 
 // truncate changes the length of a file given by its path.
-func (w *watcher) truncate(n *notification) (int64, error) {
-	path, err := w.path(unix.AT_FDCWD, n.args[0])
+func (w *watcher) truncate(call *notification) (int64, error) {
+	path, err := w.readPath(unix.AT_FDCWD, call.args[0])
 	if err != nil {
 		return 0, err
 	}
@@ -274,102 +278,107 @@ func (w *watcher) truncate(n *notification) (int64, error) {
 		return 0, err
 	}
 
-	return w.onOpen(n, fd, Op{Kind: Truncate, at: int64(n.args[1])}, 0, 0)
+	return w.executeOnDescriptor(call, fd, Op{Kind: Truncate, offset: int64(call.args[1])}, 0, 0)
 }
 
-// onFile executes an operation on an open file of the program.
-func (w *watcher) onFile(n *notification, o Op, from, size uint64) (int64, error) {
-	fd, err := unix.PidfdGetfd(w.process, int(int32(n.args[0])), 0)
+// executeOnProgramFile executes an operation on an open file of the program.
+func (w *watcher) executeOnProgramFile(call *notification, op Op, address, size uint64) (int64, error) {
+	fd, err := unix.PidfdGetfd(w.process, int(int32(call.args[0])), 0)
 	if err != nil {
-		return 0, errNotOurs // the kernel will return the same error
+		return 0, errOtherDisk // the kernel will return the same error
 	}
-	return w.onOpen(n, fd, o, from, size)
+	return w.executeOnDescriptor(call, fd, op, address, size)
 }
 
-// onOpen executes an operation on fd, records it, and closes fd.
-func (w *watcher) onOpen(n *notification, fd int, o Op, from, size uint64) (int64, error) {
+// executeOnDescriptor executes an operation on fd, records it, and closes fd.
+func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address, size uint64) (int64, error) {
 	defer unix.Close(fd)
 
 	var stat unix.Stat_t
-	if unix.Fstat(fd, &stat) != nil || stat.Mode&unix.S_IFMT != unix.S_IFREG && stat.Mode&unix.S_IFMT != unix.S_IFDIR {
-		return 0, errNotOurs
+	if unix.Fstat(fd, &stat) != nil {
+		return 0, errOtherDisk
+	}
+	if fileType := stat.Mode & unix.S_IFMT; fileType != unix.S_IFREG && fileType != unix.S_IFDIR {
+		return 0, errOtherDisk
 	}
 
 	d := w.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	if o.node = d.nodes[stat.Ino]; o.node == nil {
-		return 0, errNotOurs
+	if op.node = d.nodes[stat.Ino]; op.node == nil {
+		return 0, errOtherDisk
 	}
 
 	name, _ := os.Readlink(fmt.Sprintf("/proc/self/fd/%d", fd))
-	o.Path = strings.TrimSuffix(d.relativePath(name), " (deleted)")
+	op.Path = strings.TrimSuffix(d.relativePath(name), " (deleted)")
 	flags, _ := unix.FcntlInt(uintptr(fd), unix.F_GETFL, 0)
-	if o.Kind == Write {
-		o.data = make([]byte, size)
-		if err := w.read(from, o.data); err != nil {
+	if op.Kind == Write {
+		op.data = make([]byte, size)
+		if err := w.readMemory(address, op.data); err != nil {
 			return 0, err
 		}
-		if o.at < 0 {
-			if o.at, _ = unix.Seek(fd, 0, 1); flags&unix.O_APPEND != 0 {
-				o.at = stat.Size
+		if op.offset < 0 {
+			op.offset, _ = unix.Seek(fd, 0, io.SeekCurrent)
+			if flags&unix.O_APPEND != 0 {
+				op.offset = stat.Size
 			}
 		}
 	}
 
-	if err := d.refused(o); err != nil {
-		if o.Kind == Sync {
-			o.failed = true
-			d.ops = append(d.ops, o)
-		}
+	if op.Kind == Sync {
+		return 0, d.recordSync(op)
+	}
+	if err := d.refusal(op); err != nil {
 		return 0, err
 	}
 
-	done, err := 0, error(nil)
+	var written int
+	var err error
 	switch {
-	case o.Kind == Truncate:
-		err = unix.Ftruncate(fd, o.at)
-	case n.nr == unix.SYS_WRITE:
-		done, err = unix.Write(fd, o.data)
-	case n.nr == unix.SYS_PWRITE64:
-		done, err = unix.Pwrite(fd, o.data, o.at)
+	case op.Kind == Truncate:
+		err = unix.Ftruncate(fd, op.offset)
+	case call.nr == unix.SYS_WRITE:
+		written, err = unix.Write(fd, op.data)
+	case call.nr == unix.SYS_PWRITE64:
+		written, err = unix.Pwrite(fd, op.data, op.offset)
 	}
-
 	if err != nil {
 		return 0, err
 	}
-	if o.Kind == Write {
-		o.data = o.data[:done]
-	}
 
-	d.ops = append(d.ops, o)
-	if o.Kind == Write && flags&(unix.O_SYNC|unix.O_DSYNC) != 0 {
-		o = Op{Kind: Sync, Path: o.Path, node: o.node}
-		err := d.refused(o)
-		o.failed = err != nil
-		if d.ops = append(d.ops, o); err != nil {
+	op.data = op.data[:written]
+	d.ops = append(d.ops, op)
+	if op.Kind == Write && flags&(unix.O_SYNC|unix.O_DSYNC) != 0 {
+		if err := d.recordSync(Op{Kind: Sync, Path: op.Path, node: op.node}); err != nil {
 			return 0, err
 		}
 	}
 
-	return int64(done), nil
+	return int64(written), nil
 }
 
-// refused returns the error with which an operation must fail, if any. The caller holds the lock.
-func (d *Disk) refused(o Op) error {
-	if d.refuse == nil {
-		return nil
-	}
-	if no := d.refuse(o); no != 0 {
-		return no
+// recordSync records a Sync, also a refused one, and returns its refusal. The caller holds the lock.
+func (d *Disk) recordSync(op Op) error {
+	err := d.refusal(op)
+	op.failed = err != nil
+	d.ops = append(d.ops, op)
+	return err
+}
+
+// refusal returns the error with which an operation must fail, if any. The caller holds the lock.
+func (d *Disk) refusal(op Op) error {
+	if d.refuse != nil {
+		if errno := d.refuse(op); errno != 0 {
+			return errno
+		}
 	}
 	return nil
 }
 
 // open opens a file with O_CREAT or O_TRUNC and passes the descriptor to the program.
-func (w *watcher) open(n *notification) (int64, error) {
-	path, err := w.path(int32(n.args[0]), n.args[1])
+func (w *watcher) open(call *notification) (int64, error) {
+	path, err := w.readPath(int32(call.args[0]), call.args[1])
 	if err != nil {
 		return 0, err
 	}
@@ -378,20 +387,20 @@ func (w *watcher) open(n *notification) (int64, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	parent := d.folder(path)
+	parent := d.parentNode(path)
 	if parent == nil {
-		return 0, errNotOurs
+		return 0, errOtherDisk
 	}
 
-	flags, below := int(n.args[2]), d.relativePath(path)
-	before, missing := os.Stat(path)
-	if missing != nil {
-		if err := d.refused(Op{Kind: Make, Path: below}); err != nil {
+	flags, relative := int(call.args[2]), d.relativePath(path)
+	before, statErr := os.Stat(path)
+	if statErr != nil {
+		if err := d.refusal(Op{Kind: Make, Path: relative}); err != nil {
 			return 0, err
 		}
 	}
 
-	fd, err := unix.Open(path, flags|unix.O_CLOEXEC, uint32(n.args[3]))
+	fd, err := unix.Open(path, flags|unix.O_CLOEXEC, uint32(call.args[3]))
 	if err != nil {
 		return 0, err
 	}
@@ -402,25 +411,28 @@ func (w *watcher) open(n *notification) (int64, error) {
 		return 0, err
 	}
 
-	if missing != nil {
-		made := &node{mode: os.FileMode(stat.Mode & 0o777)}
-		d.nodes[stat.Ino] = made
-		d.ops = append(d.ops, Op{Kind: Make, Path: below, node: made, in: parent})
+	if statErr != nil {
+		created := &node{mode: os.FileMode(stat.Mode & 0o777)}
+		d.nodes[stat.Ino] = created
+		d.ops = append(d.ops, Op{Kind: Make, Path: relative, node: created, parent: parent})
 	} else if flags&unix.O_TRUNC != 0 && before.Size() > 0 {
-		d.ops = append(d.ops, Op{Kind: Truncate, Path: below, node: d.nodes[stat.Ino]})
+		d.ops = append(d.ops, Op{Kind: Truncate, Path: relative, node: d.nodes[stat.Ino]})
 	}
 
-	add := addFD{id: n.id, flags: unix.SECCOMP_ADDFD_FLAG_SEND, src: uint32(fd), fdFlags: uint32(flags & unix.O_CLOEXEC)}
-	if _, _, no := unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), notifyAddFD, uintptr(unsafe.Pointer(&add))); no != 0 && no != unix.ENOENT {
-		return 0, no
+	add := addFD{id: call.id, flags: unix.SECCOMP_ADDFD_FLAG_SEND, src: uint32(fd)}
+	add.fdFlags = uint32(flags & unix.O_CLOEXEC)
+	if errno := w.ioctl(notifyAddFD, unsafe.Pointer(&add)); errno != 0 && errno != unix.ENOENT {
+		return 0, errno
 	}
 
-	return 0, errSent
+	return 0, errResponded
 }
 
-// onNames creates, links, renames and removes files and folders.
-func (w *watcher) onNames(n *notification, kind Kind, at int32, name uint64, toAt int32, to uint64) (int64, error) {
-	path, err := w.path(at, name)
+// changeName creates, links, renames and removes files and folders.
+func (w *watcher) changeName(
+	call *notification, kind Kind, dirFD int32, pathAddress uint64, targetDirFD int32, targetOrMode uint64,
+) (int64, error) {
+	path, err := w.readPath(dirFD, pathAddress)
 	if err != nil {
 		return 0, err
 	}
@@ -429,49 +441,47 @@ func (w *watcher) onNames(n *notification, kind Kind, at int32, name uint64, toA
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	o := Op{Kind: kind, Path: d.relativePath(path), in: d.folder(path)}
-	if o.in == nil {
-		return 0, errNotOurs
+	op := Op{Kind: kind, Path: d.relativePath(path), parent: d.parentNode(path)}
+	if op.parent == nil {
+		return 0, errOtherDisk
 	}
 
 	target := ""
 	if kind == Rename || kind == Link {
 		d.mu.Unlock()
-		target, err = w.path(toAt, to)
+		target, err = w.readPath(targetDirFD, targetOrMode)
 		d.mu.Lock()
 		if err != nil {
 			return 0, err
 		}
-		o.To, o.into = d.relativePath(target), d.folder(target)
-		if o.into == nil {
+		op.To, op.targetParent = d.relativePath(target), d.parentNode(target)
+		if op.targetParent == nil {
 			return 0, unix.EXDEV // as between two disks
 		}
 	}
 
-	info, missing := os.Lstat(path)
-	if missing == nil {
-		o.node = d.nodes[inode(info)]
+	info, statErr := os.Lstat(path)
+	if statErr == nil {
+		op.node = d.nodes[inode(info)]
 	}
-	if err := d.refused(o); err != nil {
+	if err := d.refusal(op); err != nil {
 		return 0, err
 	}
 
 	switch kind {
 	case Make:
-		err = unix.Mkdir(path, uint32(to))
+		err = unix.Mkdir(path, uint32(targetOrMode))
 	case Rename:
 		err = unix.Rename(path, target)
 	case Link:
 		err = unix.Link(path, target)
 	case Remove:
-		switch {
-		case n.nr == unix.SYS_RMDIR || n.nr == unix.SYS_UNLINKAT && n.args[2]&unix.AT_REMOVEDIR != 0:
+		if call.nr == unix.SYS_RMDIR || call.nr == unix.SYS_UNLINKAT && call.args[2]&unix.AT_REMOVEDIR != 0 {
 			err = unix.Rmdir(path)
-		default:
+		} else {
 			err = unix.Unlink(path)
 		}
 	}
-
 	if err != nil {
 		return 0, err
 	}
@@ -481,16 +491,16 @@ func (w *watcher) onNames(n *notification, kind Kind, at int32, name uint64, toA
 		if err != nil {
 			return 0, err
 		}
-		o.node = &node{folder: true, mode: info.Mode().Perm()}
-		d.nodes[inode(info)] = o.node
+		op.node = &node{folder: true, mode: info.Mode().Perm()}
+		d.nodes[inode(info)] = op.node
 	}
 
-	d.ops = append(d.ops, o)
+	d.ops = append(d.ops, op)
 	return 0, nil
 }
 
-// folder returns the parent folder of a path, or nil if it is not below root.
-func (d *Disk) folder(path string) *node {
+// parentNode returns the parent folder of a path, or nil if it is not below root.
+func (d *Disk) parentNode(path string) *node {
 	parent := filepath.Dir(path)
 	if parent != d.root && !strings.HasPrefix(parent, d.root+"/") {
 		return nil
@@ -504,55 +514,51 @@ func (d *Disk) folder(path string) *node {
 	return d.nodes[inode(info)]
 }
 
-// path reads a path from the program's memory and makes it absolute.
-func (w *watcher) path(at int32, name uint64) (string, error) {
+// readPath reads a path from the program's memory and makes it absolute.
+func (w *watcher) readPath(dirFD int32, address uint64) (string, error) {
 	text := make([]byte, 0, 256)
-	for piece := make([]byte, 64); len(text) < unix.PathMax; {
-		piece = piece[:64-(name+uint64(len(text)))%64] // never reads past a page that may be the last mapped one
-		if err := w.read(name+uint64(len(text)), piece); err != nil {
+	for chunk := make([]byte, 64); len(text) < unix.PathMax; {
+		chunk = chunk[:64-(address+uint64(len(text)))%64] // never reads past the last mapped page
+		if err := w.readMemory(address+uint64(len(text)), chunk); err != nil {
 			return "", err
 		}
 
-		for i, c := range piece {
-			if c == 0 {
-				text = append(text, piece[:i]...)
-				return w.from(at, string(text))
-			}
+		if end := bytes.IndexByte(chunk, 0); end >= 0 {
+			return w.absolutePath(dirFD, string(text)+string(chunk[:end]))
 		}
-
-		text = append(text, piece...)
+		text = append(text, chunk...)
 	}
 
 	return "", unix.ENAMETOOLONG
 }
 
-func (w *watcher) from(at int32, name string) (string, error) {
+func (w *watcher) absolutePath(dirFD int32, name string) (string, error) {
 	if filepath.IsAbs(name) {
 		return filepath.Clean(name), nil
 	}
 
-	from := fmt.Sprintf("/proc/%d/cwd", w.pid)
-	if at != unix.AT_FDCWD {
-		from = fmt.Sprintf("/proc/%d/fd/%d", w.pid, at)
+	link := fmt.Sprintf("/proc/%d/cwd", w.pid)
+	if dirFD != unix.AT_FDCWD {
+		link = fmt.Sprintf("/proc/%d/fd/%d", w.pid, dirFD)
 	}
 
-	folder, err := os.Readlink(from)
+	folder, err := os.Readlink(link)
 	return filepath.Join(folder, name), err
 }
 
-// read copies bytes from the program's memory.
-func (w *watcher) read(from uint64, into []byte) error {
-	for len(into) > 0 {
-		local := []unix.Iovec{{Base: &into[0]}}
-		local[0].SetLen(len(into))
-		n, err := unix.ProcessVMReadv(w.pid, local, []unix.RemoteIovec{{Base: uintptr(from), Len: len(into)}}, 0)
+// readMemory copies bytes from the program's memory.
+func (w *watcher) readMemory(address uint64, buf []byte) error {
+	for len(buf) > 0 {
+		local := []unix.Iovec{{Base: &buf[0]}}
+		local[0].SetLen(len(buf))
+		n, err := unix.ProcessVMReadv(w.pid, local, []unix.RemoteIovec{{Base: uintptr(address), Len: len(buf)}}, 0)
 		if err != nil {
 			return err
 		}
 		if n == 0 {
 			return unix.EFAULT
 		}
-		into, from = into[n:], from+uint64(n)
+		buf, address = buf[n:], address+uint64(n)
 	}
 
 	return nil

@@ -12,6 +12,7 @@ package figurefiles
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -64,85 +65,86 @@ type Figures struct {
 
 // NewFigures takes the figures of one department from its row of the role ledger and from its own Table 3.
 func NewFigures(row *apiv1.LedgerRow, table *apiv1.GetTable3Response) Figures {
-	f := Figures{Table3: answers(table)}
+	f := Figures{Table3: table3Answers(table)}
 	if !row.TooFew {
 		f.Median = role.Role(row.Role)
 	}
 	return f
 }
 
-func answers(table *apiv1.GetTable3Response) evidence.Answers {
-	x := evidence.Answers{TooFew: table.TooFew > 0, Silent: table.Silent > 0}
-	for _, r := range table.Rows {
-		if r.GetEvidenced().GetN() == 0 {
+func table3Answers(table *apiv1.GetTable3Response) evidence.Answers {
+	answers := evidence.Answers{TooFew: table.TooFew > 0, Silent: table.Silent > 0}
+	for _, row := range table.Rows {
+		if row.GetEvidenced().GetN() == 0 {
 			continue
 		}
 
-		switch r.Item {
+		switch row.Item {
 		case "role":
-			x.Role = r.Option
+			answers.Role = row.Option
 		case "tools":
-			x.Tools = r.Option
+			answers.Tools = row.Option
 		case "engages":
-			x.Engages = r.Option
+			answers.Engages = row.Option
 		case "areas":
-			x.Areas = append(x.Areas, r.Option)
+			answers.Areas = append(answers.Areas, row.Option)
 		}
 	}
 
-	return x
+	return answers
 }
 
 // Sign returns the text of a file.
 func Sign(f File, key *history.Key) (string, error) {
 	content, err := json.MarshalIndent(f, "", " ")
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("encode figures: %w", err)
 	}
 	return key.SignText(formatPrefix + strconv.Itoa(format) + "\n" + key.Public() + "\n" + string(content) + "\n")
 }
 
 // Open verifies the text of a file with the public key in it. Refusals: figures/unreadable, figures/newer-format,
 // figures/unsigned.
-func Open(text string) (f File, err error) {
+func Open(text string) (file File, err error) {
 	unreadable := decider.Refuse("figures/unreadable")
-	first, rest, _ := strings.Cut(text, "\n")
-	written, named := strings.CutPrefix(first, formatPrefix)
-	version, err := strconv.Atoi(written)
+	firstLine, rest, _ := strings.Cut(text, "\n")
+	versionText, hasPrefix := strings.CutPrefix(firstLine, formatPrefix)
+	version, err := strconv.Atoi(versionText)
 
 	switch {
-	case !named || err != nil || version < 1:
-		return f, unreadable
+	case !hasPrefix || err != nil || version < 1:
+		return file, unreadable
 	case version > format:
-		return f, decider.Refuse("figures/newer-format")
+		return file, decider.Refuse("figures/newer-format")
 	}
 
 	key, _, _ := strings.Cut(rest, "\n")
 	signed, err := history.OpenText(text, key)
 	if err != nil {
-		return f, decider.Refuse("figures/unsigned")
+		return file, decider.Refuse("figures/unsigned")
 	}
 
-	content := strings.TrimPrefix(signed, first+"\n"+key+"\n")
-	if json.Unmarshal([]byte(content), &f) != nil || !f.valid() {
+	content := strings.TrimPrefix(signed, firstLine+"\n"+key+"\n")
+	if json.Unmarshal([]byte(content), &file) != nil || !file.valid() {
 		return File{}, unreadable
 	}
 
-	f.Key = key
-	return f, nil
+	file.Key = key
+	return file, nil
 }
 
 // valid reports whether the file has only answers that the survey has, and each department once.
 func (f File) valid() bool {
 	seen := map[string]bool{}
-	for _, d := range f.Departments {
-		if d.ID == "" || seen[d.ID] || len(d.ID) > maxNameLength || len(d.Name) > maxNameLength ||
-			len(d.Region) > maxNameLength {
+	for _, department := range f.Departments {
+		tooLong := max(len(department.ID), len(department.Name), len(department.Region)) > maxNameLength
+		if department.ID == "" || seen[department.ID] || tooLong {
 			return false
 		}
-		seen[d.ID] = true
-		for _, x := range d.Figures {
-			if x.Median != "" && !evidence.IsAnswer("role", string(x.Median)) || !valid(x.Table3) {
+		seen[department.ID] = true
+
+		for _, figures := range department.Figures {
+			if figures.Median != "" && !evidence.IsAnswer("role", string(figures.Median)) || !validAnswers(figures.Table3) {
 				return false
 			}
 		}
@@ -151,12 +153,12 @@ func (f File) valid() bool {
 	return !f.AsOf.IsZero()
 }
 
-func valid(x evidence.Answers) bool {
-	is := func(item, code string) bool { return code == "" || evidence.IsAnswer(item, code) }
-	for i, area := range x.Areas {
-		if !evidence.IsAnswer("areas", area) || slices.Contains(x.Areas[:i], area) {
+func validAnswers(answers evidence.Answers) bool {
+	valid := func(item, code string) bool { return code == "" || evidence.IsAnswer(item, code) }
+	for i, area := range answers.Areas {
+		if !evidence.IsAnswer("areas", area) || slices.Contains(answers.Areas[:i], area) {
 			return false
 		}
 	}
-	return is("role", x.Role) && is("tools", x.Tools) && is("engages", x.Engages)
+	return valid("role", answers.Role) && valid("tools", answers.Tools) && valid("engages", answers.Engages)
 }

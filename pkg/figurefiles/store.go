@@ -2,6 +2,7 @@ package figurefiles
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -25,60 +26,59 @@ const (
 //
 // Refusals: those of Open, and figures/other-key, figures/future, figures/outdated, figures/other-sender.
 func Receive(dir, text, key string, now time.Time) (File, error) {
-	f, err := Open(text)
+	file, err := Open(text)
 	switch {
 	case err != nil:
-		return f, err
-	case f.Key != strings.TrimSpace(key):
-		return f, decider.Refuse("figures/other-key")
-	case f.AsOf.After(now.Add(maxAhead)):
-		return f, decider.Refuse("figures/future", "found", f.AsOf.Format(time.RFC3339))
+		return file, err
+	case file.Key != strings.TrimSpace(key):
+		return file, decider.Refuse("figures/other-key")
+	case file.AsOf.After(now.Add(maxAhead)):
+		return file, decider.Refuse("figures/future", "found", file.AsOf.Format(time.RFC3339))
 	}
 
 	stored, _, err := Received(dir)
 	if err != nil {
-		return f, err
+		return file, err
 	}
 
 	for _, earlier := range stored {
-		if earlier.Key == f.Key {
-			if f.AsOf.Before(earlier.AsOf) {
-				return f, decider.Refuse(
-					"figures/outdated", "found", f.AsOf.Format(time.RFC3339), "when", earlier.AsOf.Format(time.RFC3339),
-				)
+		if earlier.Key == file.Key {
+			if file.AsOf.Before(earlier.AsOf) {
+				return file, decider.Refuse("figures/outdated",
+					"found", file.AsOf.Format(time.RFC3339), "when", earlier.AsOf.Format(time.RFC3339))
 			}
 			continue
 		}
 
-		for _, d := range f.Departments {
-			if earlier.has(d.ID) {
-				return f, decider.Refuse("figures/other-sender", "workspace", d.ID, "file", fileOf(dir, earlier.Key))
+		for _, d := range file.Departments {
+			if earlier.hasDepartment(d.ID) {
+				return file, decider.Refuse("figures/other-sender", "workspace", d.ID, "file", senderPath(dir, earlier.Key))
 			}
 		}
 	}
 
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return f, err
+		return file, fmt.Errorf("create folder for figures: %w", err)
 	}
 
-	return f, history.WriteWhole(fileOf(dir, f.Key), text)
+	return file, history.WriteWhole(senderPath(dir, file.Key), text)
 }
 
-func (f File) has(id string) bool {
+func (f File) hasDepartment(id string) bool {
 	return slices.ContainsFunc(f.Departments, func(d Department) bool { return d.ID == id })
 }
 
-// fileOf returns where the file of a sender is stored. Its name is the number in the key: tavolo+3c98ef1d+Ac0f….
-func fileOf(dir, key string) string {
+// senderPath returns where the file of a sender is stored. Its name is the number in the key: tavolo+3c98ef1d+Ac0f….
+func senderPath(dir, key string) string {
 	return filepath.Join(dir, strings.Split(key, "+")[1]+suffix)
 }
 
 // Received returns the newest file of each sender, and the paths of stored files that can no longer be verified. There
 // are none if the folder does not exist.
-func Received(dir string) (all []File, damaged []string, err error) {
+func Received(dir string) (files []File, damaged []string, err error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "*"+suffix))
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, fmt.Errorf("list received figures: %w", err)
 	}
 
 	for _, path := range paths {
@@ -86,17 +86,16 @@ func Received(dir string) (all []File, damaged []string, err error) {
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // deleted meanwhile
 		}
-
 		if err != nil {
-			return nil, nil, err
+			return nil, nil, fmt.Errorf("read received figures: %w", err)
 		}
 
 		if f, err := Open(string(text)); err != nil {
 			damaged = append(damaged, path)
 		} else {
-			all = append(all, f)
+			files = append(files, f)
 		}
 	}
 
-	return all, damaged, nil
+	return files, damaged, nil
 }

@@ -30,10 +30,10 @@ func newKey(t *testing.T) *history.Key {
 
 var monday = time.Date(2026, 5, 4, 3, 0, 0, 0, time.UTC)
 
-// signed returns a file of a sender with departments that have the same median role.
-func signed(t *testing.T, key *history.Key, at time.Time, median string, departments ...string) string {
+// signedFile returns a file of a sender with departments that have the same median role.
+func signedFile(t *testing.T, key *history.Key, asOf time.Time, median string, departments ...string) string {
 	t.Helper()
-	f := figurefiles.File{AsOf: at, Rules: "roles/2"}
+	f := figurefiles.File{AsOf: asOf, Rules: "roles/2"}
 	for _, id := range departments {
 		f.Departments = append(f.Departments, figurefiles.Department{
 			ID: id, Name: id, Figures: map[string]figurefiles.Figures{"users:strict": {Median: role.Role(median)}},
@@ -53,8 +53,8 @@ func TestReceive_RefusesFilesThatCannotBeTrusted(t *testing.T) {
 
 	north, south, dir := newKey(t), newKey(t), filepath.Join(t.TempDir(), "figures")
 	later := monday.Add(24 * time.Hour)
-	first := signed(t, north, monday, "decisive", "a", "b")
-	second := signed(t, north, later, "decisive", "a", "b")
+	first := signedFile(t, north, monday, "decisive", "a", "b")
+	second := signedFile(t, north, later, "decisive", "a", "b")
 
 	for _, step := range []struct {
 		what, text string
@@ -66,35 +66,36 @@ func TestReceive_RefusesFilesThatCannotBeTrusted(t *testing.T) {
 		{"the same file again", first, north, ""},
 		{"the next day", second, north, ""},
 		{"yesterday's file", first, north, "figures/outdated"},
-		{"a file of next week", signed(t, north, later.Add(7*24*time.Hour), "none", "a"), north, "figures/future"},
+		{"a file of next week", signedFile(t, north, later.Add(7*24*time.Hour), "none", "a"), north, "figures/future"},
 		{"a role changed on the way", strings.Replace(second, "decisive", "none", 1), north, "figures/unsigned"},
-		{"the key replaced on the way", strings.Replace(second, north.Public(), south.Public(), 1), south, "figures/unsigned"},
+		{"the key replaced on the way", strings.Replace(second, north.Public(), south.Public(), 1),
+			south, "figures/unsigned"},
 		{"half of a file", second[:len(second)/2], north, "figures/unsigned"},
 		{"a newer format", strings.Replace(second, "figures/1", "figures/2", 1), north, "figures/newer-format"},
 		{"another kind of file", "hello\n", north, "figures/unreadable"},
 		{"an empty file", "", north, "figures/unreadable"},
-		{"a role that does not exist", signed(t, south, later, "<b>", "c"), south, "figures/unreadable"},
-		{"a department twice", signed(t, south, later, "none", "c", "c"), south, "figures/unreadable"},
-		{"a department of another sender", signed(t, south, later, "none", "b", "c"), south, "figures/other-sender"},
-		{"a second sender", signed(t, south, later, "none", "c"), south, ""},
-		{"a department withdrew", signed(t, north, later, "none", "a"), north, ""},
-		{"it moved to the other sender", signed(t, south, later, "none", "b", "c"), south, ""},
-		{"all departments withdrew", signed(t, north, later, ""), north, ""},
+		{"a role that does not exist", signedFile(t, south, later, "<b>", "c"), south, "figures/unreadable"},
+		{"a department twice", signedFile(t, south, later, "none", "c", "c"), south, "figures/unreadable"},
+		{"a department of another sender", signedFile(t, south, later, "none", "b", "c"), south, "figures/other-sender"},
+		{"a second sender", signedFile(t, south, later, "none", "c"), south, ""},
+		{"a department withdrew", signedFile(t, north, later, "none", "a"), north, ""},
+		{"it moved to the other sender", signedFile(t, south, later, "none", "b", "c"), south, ""},
+		{"all departments withdrew", signedFile(t, north, later, ""), north, ""},
 	} {
 		_, err := figurefiles.Receive(dir, step.text, step.key.Public(), later)
 		if got := decider.CodeOf(err); got != step.code || err != nil && got == "" {
-			t.Errorf("%s: %v, want %q", step.what, err, step.code)
+			t.Errorf("%s: Receive() error = %v, want %q", step.what, err, step.code)
 		}
 	}
 
-	all, damaged, err := figurefiles.Received(dir)
+	files, damaged, err := figurefiles.Received(dir)
 	n := 0
-	for _, f := range all {
+	for _, f := range files {
 		n += len(f.Departments)
 	}
 
-	if err != nil || len(damaged) != 0 || len(all) != 2 || n != 2 {
-		t.Fatalf("%d senders with %d departments, damaged %v, %v", len(all), n, damaged, err)
+	if err != nil || len(damaged) != 0 || len(files) != 2 || n != 2 {
+		t.Fatalf("Received() = %d senders, %d departments, damaged %v, %v; want 2, 2, none", len(files), n, damaged, err)
 	}
 }
 
@@ -102,20 +103,20 @@ func TestReceived_ReportsDamagedFiles(t *testing.T) {
 	t.Parallel()
 
 	north, dir := newKey(t), t.TempDir()
-	text := signed(t, north, monday, "decisive", "a")
+	text := signedFile(t, north, monday, "decisive", "a")
 	if _, err := figurefiles.Receive(dir, text, north.Public(), monday); err != nil {
 		t.Fatal(err)
 	}
 
 	paths, _ := filepath.Glob(filepath.Join(dir, "*"))
 	if len(paths) != 1 {
-		t.Fatal(paths)
+		t.Fatalf("stored files = %v, want one", paths)
 	}
 	if err := os.WriteFile(paths[0], []byte(strings.Replace(text, "decisive", "none", 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if all, damaged, err := figurefiles.Received(dir); err != nil || len(all) != 0 || len(damaged) != 1 {
-		t.Errorf("%v, damaged %v, %v", all, damaged, err)
+	if files, damaged, err := figurefiles.Received(dir); err != nil || len(files) != 0 || len(damaged) != 1 {
+		t.Errorf("Received() = %v, damaged %v, %v; want only one damaged file", files, damaged, err)
 	}
 }
 
@@ -130,13 +131,13 @@ func TestOpen_ReadsFormat1(t *testing.T) {
 
 	f, err := figurefiles.Open(string(text))
 	if err != nil || len(f.Departments) != 2 || f.Rules != "roles/1" || f.AsOf.Format(time.DateOnly) != "2026-01-15" {
-		t.Fatalf("%+v, %v", f, err)
+		t.Fatalf("Open() = %+v, %v; want 2 departments under roles/1 as of 2026-01-15", f, err)
 	}
 
-	d, silent := f.Departments[0], f.Departments[1]
-	x := d.Figures["users:strict"]
-	if d.ID != "dsm-nord" || d.Region != "03" || x.Median != role.Consultative || x.Table3.Role != "decisive" ||
-		len(x.Table3.Areas) != 2 || !silent.Figures["users:broad"].Table3.Silent {
-		t.Errorf("%+v", f.Departments)
+	north, silent := f.Departments[0], f.Departments[1]
+	strict := north.Figures["users:strict"]
+	if north.ID != "dsm-nord" || north.Region != "03" || strict.Median != role.Consultative ||
+		strict.Table3.Role != "decisive" || len(strict.Table3.Areas) != 2 || !silent.Figures["users:broad"].Table3.Silent {
+		t.Errorf("departments = %+v, want those of testdata/format1.txt", f.Departments)
 	}
 }

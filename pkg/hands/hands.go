@@ -7,15 +7,15 @@ import "sync"
 
 // Hands is a pool of goroutines. It is safe for concurrent use.
 type Hands struct {
-	work  chan func()
-	ended chan struct{}
-	idle  chan struct{} // one element per idle goroutine
-	end   sync.Once
+	work     chan func()
+	stopped  chan struct{}
+	idle     chan struct{} // one element per idle goroutine
+	stopOnce sync.Once
 }
 
 // New returns a pool that keeps up to the given number of idle goroutines. The number of busy ones is unlimited.
-func New(waiting int) *Hands {
-	return &Hands{work: make(chan func()), ended: make(chan struct{}), idle: make(chan struct{}, waiting)}
+func New(maxIdle int) *Hands {
+	return &Hands{work: make(chan func()), stopped: make(chan struct{}), idle: make(chan struct{}, maxIdle)}
 }
 
 // Do runs f on an idle goroutine or a new one and returns at once. A panic in f crashes the program, as in any
@@ -40,11 +40,11 @@ func (h *Hands) serve(f func()) {
 		select {
 		case f = <-h.work:
 			<-h.idle
-		case <-h.ended:
+		case <-h.stopped:
 			return
 		}
 	}
 }
 
 // Rest ends the idle goroutines. Do still works afterwards, on new ones.
-func (h *Hands) Rest() { h.end.Do(func() { close(h.ended) }) }
+func (h *Hands) Rest() { h.stopOnce.Do(func() { close(h.stopped) }) }

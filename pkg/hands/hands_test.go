@@ -12,26 +12,26 @@ import (
 // All functions run, however many start at once, and no goroutine remains after Rest.
 func TestHands_RunEverythingAndLeaveNoGoroutines(t *testing.T) {
 	before := runtime.NumGoroutine()
-	h := hands.New(4)
+	pool := hands.New(4)
 	var done sync.WaitGroup
 	for range 10 {
-		together := make(chan struct{})
+		release := make(chan struct{})
 		for range 50 {
 			done.Add(1)
-			h.Do(func() { defer done.Done(); <-together })
+			pool.Do(func() { defer done.Done(); <-release })
 		}
-		close(together) // blocks forever unless all of them run concurrently
+		close(release) // blocks forever unless all of them run concurrently
 		done.Wait()
 	}
 
-	h.Rest()
+	pool.Rest()
 	done.Add(1)
-	h.Do(done.Done)
+	pool.Do(done.Done)
 	done.Wait()
 
-	for until := time.Now().Add(10 * time.Second); runtime.NumGoroutine() > before; runtime.Gosched() {
-		if time.Now().After(until) {
-			t.Fatalf("%d goroutines stay, %d were there before", runtime.NumGoroutine(), before)
+	for deadline := time.Now().Add(10 * time.Second); runtime.NumGoroutine() > before; runtime.Gosched() {
+		if time.Now().After(deadline) {
+			t.Fatalf("goroutines after Rest = %d, want at most %d", runtime.NumGoroutine(), before)
 		}
 	}
 }

@@ -17,7 +17,9 @@ type Answer struct {
 }
 
 // Empty reports whether the respondent was asked and did not answer.
-func (a Answer) Empty() bool { return len(a.Options) == 0 && a.Text == "" && a.Number == nil }
+func (answer Answer) Empty() bool {
+	return len(answer.Options) == 0 && answer.Text == "" && answer.Number == nil
+}
 
 // chosenOption is the value of an option of SEVERAL that was chosen.
 const chosenOption = "Y"
@@ -29,11 +31,11 @@ func (s *Survey) readAnswers(data []byte) (rows []Row, err error) {
 		return nil, err
 	}
 
-	for _, r := range tables["responses"] {
+	for _, response := range tables["responses"] {
 		row := Row{}
-		for _, q := range s.Questions {
-			if answer, shown := q.answer(r); shown {
-				row[q.Code] = answer
+		for _, question := range s.Questions {
+			if answer, shown := question.answer(response); shown {
+				row[question.Code] = answer
 			}
 		}
 		rows = append(rows, row)
@@ -42,10 +44,10 @@ func (s *Survey) readAnswers(data []byte) (rows []Row, err error) {
 	return rows, nil
 }
 
-func (r record) first(columns []string) (value string, ok bool) {
+func (response record) firstValue(columns []string) (value string, ok bool) {
 	for _, name := range columns {
-		for _, written := range []string{name, "_" + name} {
-			if value, ok := r[written]; ok {
+		for _, key := range []string{name, "_" + name} {
+			if value, ok := response[key]; ok {
 				return strings.TrimSpace(value), true
 			}
 		}
@@ -54,29 +56,30 @@ func (r record) first(columns []string) (value string, ok bool) {
 	return "", false
 }
 
-func (q *Question) answer(r record) (a Answer, shown bool) {
+func (q *Question) answer(response record) (answer Answer, shown bool) {
 	if q.Kind == Several {
-		for _, o := range q.Options {
-			value, ok := r.first(o.columns)
-			if shown = shown || ok; value == chosenOption || o.Code == otherOption && value != "" {
-				a.Options = append(a.Options, o.Code)
+		for _, option := range q.Options {
+			value, ok := response.firstValue(option.columns)
+			shown = shown || ok
+			if value == chosenOption || option.Code == otherOption && value != "" {
+				answer.Options = append(answer.Options, option.Code)
 			}
 		}
-		return a, shown
+		return answer, shown
 	}
 
-	value, shown := r.first(q.columns)
+	value, shown := response.firstValue(q.columns)
 	switch {
 	case value == "":
 	case q.Kind == One:
-		a.Options = []string{value}
+		answer.Options = []string{value}
 	case q.Kind == Number:
 		if n, err := strconv.ParseFloat(value, 64); err == nil {
-			a.Number = &n
+			answer.Number = &n
 		}
 	default:
-		a.Text = value
+		answer.Text = value
 	}
 
-	return a, shown
+	return answer, shown
 }

@@ -1,5 +1,5 @@
-// Package limesurvey reads surveys of LimeSurvey: their questions (.lss) and archives that also have the answers (.lsa). It
-// never reads the list of participants in an archive.
+// Package limesurvey reads surveys of LimeSurvey: their questions (.lss) and archives that also have the answers
+// (.lsa). It never reads the list of participants in an archive.
 //
 //	questions.go  the questions, with what could not be taken over
 //	answers.go    the answers, one row for each respondent
@@ -21,8 +21,8 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// mostBytes limits an unpacked file of an archive.
-const mostBytes = 64 << 20
+// maxUnpackedBytes limits an unpacked file of an archive.
+const maxUnpackedBytes = 64 << 20
 
 // Survey is the content of a file.
 type Survey struct {
@@ -98,7 +98,7 @@ func Read(data []byte) (*Survey, error) {
 		return nil, errUnreadable
 	}
 
-	var s *Survey
+	var survey *Survey
 	var responses []byte
 	for _, f := range archive.File {
 		name := strings.ToLower(f.Name)
@@ -113,19 +113,19 @@ func Read(data []byte) (*Survey, error) {
 
 		if strings.HasSuffix(name, ".lsr") {
 			responses = content
-		} else if s, err = readStructure(content); err != nil {
+		} else if survey, err = readStructure(content); err != nil {
 			return nil, err
 		}
 	}
 
-	if s == nil {
+	if survey == nil {
 		return nil, errUnreadable
 	}
 	if responses != nil {
-		s.Rows, err = s.readAnswers(responses)
+		survey.Rows, err = survey.readAnswers(responses)
 	}
 
-	return s, err
+	return survey, err
 }
 
 func unpack(f *zip.File) (content []byte, err error) {
@@ -135,8 +135,8 @@ func unpack(f *zip.File) (content []byte, err error) {
 	}
 	defer func() { err = errors.Join(err, r.Close()) }()
 
-	content, err = io.ReadAll(io.LimitReader(r, mostBytes+1))
-	if len(content) > mostBytes {
+	content, err = io.ReadAll(io.LimitReader(r, maxUnpackedBytes+1))
+	if len(content) > maxUnpackedBytes {
 		return nil, errUnreadable
 	}
 
@@ -146,8 +146,8 @@ func unpack(f *zip.File) (content []byte, err error) {
 // record is a row of a table, by field. A field that is missing in the file has no entry.
 type record map[string]string
 
-// decodeDeclared decodes a file with the encoding that it declares. LimeSurvey writes UTF-8, but Windows editors save some
-// files differently.
+// decodeDeclared decodes a file with the encoding that it declares. LimeSurvey writes UTF-8, but Windows editors
+// save some files differently.
 func decodeDeclared(label string, in io.Reader) (io.Reader, error) {
 	switch strings.ToLower(label) {
 	case "utf-16": // already decoded, because these files have a byte-order mark
@@ -160,44 +160,41 @@ func decodeDeclared(label string, in io.Reader) (io.Reader, error) {
 
 // readTables reads the tables of a document: <table><rows><row><field>value</field>…
 func readTables(data []byte) (map[string][]record, error) {
-	tables, path := map[string][]record{}, []string(nil)
+	tables := map[string][]record{}
+	var path []string // open elements
 	var row record
 	var text strings.Builder
-	utf8 := unicode.BOMOverride(encoding.Nop.NewDecoder())
-	d := xml.NewDecoder(transform.NewReader(bytes.NewReader(data), utf8))
-	d.CharsetReader = decodeDeclared
 
+	utf8 := unicode.BOMOverride(encoding.Nop.NewDecoder())
+	decoder := xml.NewDecoder(transform.NewReader(bytes.NewReader(data), utf8))
+	decoder.CharsetReader = decodeDeclared
 	for {
-		token, err := d.Token()
-		if errors.Is(err, io.EOF) {
-			if len(tables) == 0 {
-				return nil, errUnreadable
-			}
+		token, err := decoder.Token()
+		if errors.Is(err, io.EOF) && len(tables) > 0 {
 			return tables, nil
 		}
-
 		if err != nil {
 			return nil, errUnreadable
 		}
 
-		switch x := token.(type) {
+		switch element := token.(type) {
 		case xml.StartElement:
-			path = append(path, x.Name.Local)
+			path = append(path, element.Name.Local)
 			text.Reset()
-			if x.Name.Local == "row" {
+			if element.Name.Local == "row" {
 				row = record{}
 			}
 		case xml.CharData:
-			text.Write(x)
+			text.Write(element)
 		case xml.EndElement:
 			path = path[:len(path)-1]
 			switch {
-			case x.Name.Local == "row" && len(path) >= 2:
+			case element.Name.Local == "row" && len(path) >= 2:
 				table := path[len(path)-2]
 				tables[table] = append(tables[table], row)
 				row = nil
 			case row != nil && len(path) > 0 && path[len(path)-1] == "row":
-				row[x.Name.Local] = text.String()
+				row[element.Name.Local] = text.String()
 			}
 		}
 	}

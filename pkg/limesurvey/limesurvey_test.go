@@ -3,9 +3,11 @@ package limesurvey_test
 import (
 	"archive/zip"
 	"bytes"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
@@ -25,13 +27,13 @@ func row(pairs ...string) string {
 }
 
 func table(name string, rows ...string) string {
-	return "<" + name + "><fields><fieldname>x</fieldname></fields><rows>" + strings.Join(
-		rows, "",
-	) + "</rows></" + name + ">"
+	return "<" + name + "><fields><fieldname>x</fieldname></fields><rows>" + strings.Join(rows, "") +
+		"</rows></" + name + ">"
 }
 
 func document(tables ...string) []byte {
-	return []byte(`<?xml version="1.0" encoding="UTF-8"?><document><LimeSurveyDocType>Survey</LimeSurveyDocType>` + strings.Join(tables, "") + `</document>`)
+	return []byte(`<?xml version="1.0" encoding="UTF-8"?><document><LimeSurveyDocType>Survey</LimeSurveyDocType>` +
+		strings.Join(tables, "") + `</document>`)
 }
 
 // structure is a survey with one question of each important type, in the two forms of LimeSurvey: texts in the rows of
@@ -39,31 +41,28 @@ func document(tables ...string) []byte {
 func structure(separateTexts bool) []byte {
 	var texts, answerTexts []string
 	question := func(qid, parent, order, kind, code, text, relevance string) string {
-		r := []string{
+		fields := []string{
 			"qid", qid, "parent_qid", parent, "sid", "7", "gid", "1", "type", kind, "title", code, "question_order", order,
 			"relevance", relevance,
 		}
 
 		if separateTexts {
-			texts = append(
-				texts, row("id", qid, "qid", qid, "question", text, "language", "it"),
-				row("id", qid+"0", "qid", qid, "question", "English", "language", "en"),
-			)
-			return row(r...)
+			texts = append(texts, row("id", qid, "qid", qid, "question", text, "language", "it"),
+				row("id", qid+"0", "qid", qid, "question", "English", "language", "en"))
+			return row(fields...)
 		}
 
-		return row(append(
-			slices.Clone(r), "question", text, "language", "it",
-		)...) + row(append(r, "question", "English", "language", "en")...)
+		return row(append(slices.Clone(fields), "question", text, "language", "it")...) +
+			row(append(fields, "question", "English", "language", "en")...)
 	}
 
 	answer := func(qid, code, text, order string) string {
-		r := []string{"qid", qid, "code", code, "sortorder", order}
+		fields := []string{"qid", qid, "code", code, "sortorder", order}
 		if separateTexts {
 			answerTexts = append(answerTexts, row("id", qid+order, "aid", qid+order, "answer", text, "language", "it"))
-			return row(append(r, "aid", qid+order)...)
+			return row(append(fields, "aid", qid+order)...)
 		}
-		return row(append(r, "answer", text, "language", "it")...)
+		return row(append(fields, "answer", text, "language", "it")...)
 	}
 
 	questions := table("questions",
@@ -87,11 +86,11 @@ func structure(separateTexts bool) []byte {
 		questions, parts, answers, table("question_l10ns", texts...), table("answer_l10ns", answerTexts...))
 }
 
-func check(t *testing.T, s *limesurvey.Survey) {
+func checkQuestions(t *testing.T, survey *limesurvey.Survey) {
 	t.Helper()
 
 	var codes, options []string
-	for _, q := range s.Questions {
+	for _, q := range survey.Questions {
 		codes = append(codes, q.Code+" "+string(q.Kind))
 	}
 
@@ -99,39 +98,40 @@ func check(t *testing.T, s *limesurvey.Survey) {
 		t.Fatalf("questions %v, want %v", codes, want)
 	}
 
-	for _, o := range s.Questions[0].Options {
+	for _, o := range survey.Questions[0].Options {
 		options = append(options, o.Code+" "+o.Text)
 	}
 
-	if want := []string{"no Nessuno", "con Consultivo", "dec Decisivo"}; s.Title != "Indagine" ||
-		s.Questions[0].Text != "Che ruolo?" || !slices.Equal(options, want) {
-		t.Errorf("%q: %q with %v", s.Title, s.Questions[0].Text, options)
+	if want := []string{"no Nessuno", "con Consultivo", "dec Decisivo"}; survey.Title != "Indagine" ||
+		survey.Questions[0].Text != "Che ruolo?" || !slices.Equal(options, want) {
+		t.Errorf("got title %q and question %q with %v, want Indagine and Che ruolo? with %v",
+			survey.Title, survey.Questions[0].Text, options, want)
 	}
-	if q := s.Questions[1]; q.AskedIf != "role" || !slices.Equal(q.AnyOf, []string{"dec", "con"}) ||
+	if q := survey.Questions[1]; q.AskedIf != "role" || !slices.Equal(q.AnyOf, []string{"dec", "con"}) ||
 		q.Options[1].Text != "Casa" {
-		t.Errorf("the second question is %+v", q)
+		t.Errorf("second question = %+v, want it asked after role dec or con, with the option Casa", q)
 	}
-	if q := s.Questions[3]; q.Text != "Quanto? la cura" || len(q.Options) != 2 {
-		t.Errorf("the row of the array is %+v", q)
+	if q := survey.Questions[3]; q.Text != "Quanto? la cura" || len(q.Options) != 2 {
+		t.Errorf("row of the array = %+v, want Quanto? la cura with 2 options", q)
 	}
 
 	want := []limesurvey.Note{
 		{Question: "upload", At: 5, Reason: limesurvey.UnknownType, Detail: "|"},
 		{Question: "people", At: 3, Reason: limesurvey.UnknownCondition, Detail: "role.NAOK != 'no'"},
 	}
-	if !slices.Equal(s.Notes, want) {
-		t.Errorf("notes %v, want %v", s.Notes, want)
+	if !slices.Equal(survey.Notes, want) {
+		t.Errorf("notes %v, want %v", survey.Notes, want)
 	}
 }
 
 func TestRead_QuestionsOfBothForms(t *testing.T) {
 	t.Parallel()
 	for _, separateTexts := range []bool{false, true} {
-		s, err := limesurvey.Read(structure(separateTexts))
+		survey, err := limesurvey.Read(structure(separateTexts))
 		if err != nil {
 			t.Fatal(err)
 		}
-		check(t, s)
+		checkQuestions(t, survey)
 	}
 }
 
@@ -141,49 +141,38 @@ func TestRead_AnswersOfAnArchive(t *testing.T) {
 	t.Parallel()
 
 	for name, responses := range map[string]string{
-		"codes": row(
-			"id", "1", "role", "dec", "services_day", "Y", "services_home", "", "people", "4.0000000000",
-		) + row("id", "2", "role", "no", "people", ""),
-		"numbers": row(
-			"id", "1", "_7X1X1", "dec", "_7X1X3day", "Y", "_7X1X3home", "", "_7X1X4", "4.0000000000",
-		) + row("id", "2", "_7X1X1", "no", "_7X1X4", ""),
+		"codes": row("id", "1", "role", "dec", "services_day", "Y", "services_home", "", "people", "4.0000000000") +
+			row("id", "2", "role", "no", "people", ""),
+		"numbers": row("id", "1", "_7X1X1", "dec", "_7X1X3day", "Y", "_7X1X3home", "", "_7X1X4", "4.0000000000") +
+			row("id", "2", "_7X1X1", "no", "_7X1X4", ""),
 	} {
 		var file bytes.Buffer
 		archive := zip.NewWriter(&file)
-		for path, content := range map[string][]byte{
-			"survey_7.lss": structure(true), "survey_7_responses.lsr": document(table("responses", responses)),
-			"survey_7_tokens.lst": []byte("not XML"),
-		} {
-			w, err := archive.Create(path)
-			if err == nil {
-				_, err = w.Write(content)
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
+		members := fstest.MapFS{
+			"survey_7.lss": {Data: structure(true)}, "survey_7_tokens.lst": {Data: []byte("not XML")},
+			"survey_7_responses.lsr": {Data: document(table("responses", responses))},
 		}
-
-		if err := archive.Close(); err != nil {
+		if err := errors.Join(archive.AddFS(members), archive.Close()); err != nil {
 			t.Fatal(err)
 		}
 
-		s, err := limesurvey.Read(file.Bytes())
+		survey, err := limesurvey.Read(file.Bytes())
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		check(t, s)
-		if len(s.Rows) != 2 {
-			t.Fatalf("%s: %d rows", name, len(s.Rows))
+		checkQuestions(t, survey)
+		if len(survey.Rows) != 2 {
+			t.Fatalf("%s: got %d rows, want 2", name, len(survey.Rows))
 		}
 
-		first, second := s.Rows[0], s.Rows[1]
+		first, second := survey.Rows[0], survey.Rows[1]
 		if !slices.Equal(first["services"].Options, []string{"day"}) || first["people"].Number == nil ||
 			*first["people"].Number != 4 {
-			t.Errorf("%s: the first row is %+v", name, first)
+			t.Errorf("%s: first row = %+v, want the service day and 4 people", name, first)
 		}
 		if _, shown := second["services"]; shown || !second["people"].Empty() {
-			t.Errorf("%s: the second row is %+v", name, second)
+			t.Errorf("%s: second row = %+v, want services not shown and people unanswered", name, second)
 		}
 	}
 }
@@ -192,16 +181,16 @@ func TestRead_FilesSavedByWindowsEditors(t *testing.T) {
 	t.Parallel()
 
 	file := string(document(table("questions", row("qid", "1", "type", "T", "title", "why", "question", "Perché?"))))
-	for name, in := range map[string]encoding.Encoding{
+	for name, charset := range map[string]encoding.Encoding{
 		"UTF-16": unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "windows-1252": charmap.Windows1252,
 	} {
-		data, err := in.NewEncoder().String(strings.Replace(file, "UTF-8", name, 1))
+		data, err := charset.NewEncoder().String(strings.Replace(file, "UTF-8", name, 1))
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := limesurvey.Read([]byte(data))
-		if err != nil || s.Questions[0].Text != "Perché?" {
-			t.Errorf("%s: %+v, %v", name, s, err)
+		survey, err := limesurvey.Read([]byte(data))
+		if err != nil || survey.Questions[0].Text != "Perché?" {
+			t.Errorf("Read(%s) = %+v, %v; want the question Perché?", name, survey, err)
 		}
 	}
 }
@@ -212,7 +201,7 @@ func TestRead_RefusesOtherFiles(t *testing.T) {
 		"", "PK", "<document>", "<document></document>", "not XML", string(document(table("groups", row("gid", "1")))),
 	} {
 		if _, err := limesurvey.Read([]byte(data)); decider.CodeOf(err) != "limesurvey/unreadable" {
-			t.Errorf("%q: %v", data, err)
+			t.Errorf("Read(%q) error = %v, want limesurvey/unreadable", data, err)
 		}
 	}
 }
@@ -237,21 +226,22 @@ func TestRead_OtherOptionAndConditionsOfGroups(t *testing.T) {
 		table("question_attributes", row("qid", "2", "attribute", "other_replace_text", "value", "Un altro ruolo"),
 			row("qid", "5", "attribute", "hidden", "value", "1")))
 
-	s, err := limesurvey.Read(file)
+	survey, err := limesurvey.Read(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	by := map[string]limesurvey.Question{}
-	for _, q := range s.Questions {
-		by[q.Code] = q
+	byCode := map[string]limesurvey.Question{}
+	for _, q := range survey.Questions {
+		byCode[q.Code] = q
 	}
 
-	if by["peer"].Options[0].Text != "Sì" || len(by["role"].Options) != 2 || by["role"].Options[1].Text != "Un altro ruolo" {
-		t.Errorf("options %+v and %+v", by["peer"].Options, by["role"].Options)
+	peer, role := byCode["peer"].Options, byCode["role"].Options
+	if peer[0].Text != "Sì" || len(role) != 2 || role[1].Text != "Un altro ruolo" {
+		t.Errorf("options = %+v and %+v, want Sì first, and Un altro ruolo as the second of two", peer, role)
 	}
-	if by["count"].AskedIf != "peer" || by["why"].AskedIf != "" {
-		t.Errorf("conditions %+v and %+v", by["count"], by["why"])
+	if byCode["count"].AskedIf != "peer" || byCode["why"].AskedIf != "" {
+		t.Errorf("AskedIf of count and why = %q and %q, want peer and none", byCode["count"].AskedIf, byCode["why"].AskedIf)
 	}
 
 	want := []limesurvey.Note{
@@ -261,7 +251,7 @@ func TestRead_OtherOptionAndConditionsOfGroups(t *testing.T) {
 			Detail: `((7X1X1.NAOK == "Y")) and role.NAOK == "A1"`,
 		},
 	}
-	if !slices.Equal(s.Notes, want) {
-		t.Errorf("notes %v, want %v", s.Notes, want)
+	if !slices.Equal(survey.Notes, want) {
+		t.Errorf("notes %v, want %v", survey.Notes, want)
 	}
 }

@@ -24,7 +24,7 @@ var fixedOptions = map[string][]Option{
 	"G": {{Code: "F", Text: "Female"}, {Code: "M", Text: "Male"}},
 	"C": {{Code: "Y", Text: "Yes"}, {Code: "U", Text: "Uncertain"}, {Code: "N", Text: "No"}},
 	"E": {{Code: "I", Text: "Increase"}, {Code: "S", Text: "Same"}, {Code: "D", Text: "Decrease"}},
-	"5": numbered(5), "A": numbered(5), "B": numbered(10),
+	"5": numberedOptions(5), "A": numberedOptions(5), "B": numberedOptions(10),
 }
 
 const (
@@ -33,22 +33,22 @@ const (
 	yes                    = "Y"
 )
 
-// own returns the text of such an option in the language of the survey. Files do not contain these texts.
-func (x *structure) own(text string) string {
-	if key := "option/" + strings.ToLower(text); strings.HasPrefix(x.language, "it") && catalogue.Exports.Has(key) {
+// translate returns the text of a fixed option in the language of the survey. Files do not contain these texts.
+func (file *structure) translate(text string) string {
+	if key := "option/" + strings.ToLower(text); strings.HasPrefix(file.language, "it") && catalogue.Exports.Has(key) {
 		return catalogue.Exports.Say(catalogue.Italian, key)
 	}
 	return text
 }
 
-// inParts are the types with one column for each subquestion.
-const inParts = "ABCEFHKQ"
+// arrayTypes are the types with one column for each subquestion.
+const arrayTypes = "ABCEFHKQ"
 
-func numbered(n int) (all []Option) {
+func numberedOptions(n int) (options []Option) {
 	for i := range n {
-		all = append(all, Option{Code: strconv.Itoa(i + 1), Text: strconv.Itoa(i + 1)})
+		options = append(options, Option{Code: strconv.Itoa(i + 1), Text: strconv.Itoa(i + 1)})
 	}
-	return all
+	return options
 }
 
 // structure has the tables of a survey, with the texts of its first language.
@@ -59,173 +59,157 @@ type structure struct {
 
 func readStructure(data []byte) (*Survey, error) {
 	tables, err := readTables(data)
-	if err != nil {
-		return nil, err
+	if err != nil || len(tables["questions"]) == 0 {
+		return nil, errUnreadable
 	}
 
-	x := structure{tables: tables}
+	file := structure{tables: tables}
 	if surveys := tables["surveys"]; len(surveys) > 0 {
-		x.language = surveys[0]["language"]
-	}
-	if len(tables["questions"]) == 0 {
-		return nil, errUnreadable
+		file.language = surveys[0]["language"]
 	}
 
 	s := &Survey{}
 	for _, r := range tables["surveys_languagesettings"] {
-		if s.Title == "" || r["surveyls_language"] == x.language {
+		if s.Title == "" || r["surveyls_language"] == file.language {
 			s.Title = plainText(r["surveyls_title"])
 		}
 	}
 
-	for at, q := range x.sorted() {
-		x.add(s, q, at+1)
+	for position, q := range file.sortedQuestions() {
+		file.addQuestion(s, q, position+1)
 	}
 
-	s.resolveConditions(&x)
+	s.resolveConditions(&file)
 	return s, nil
 }
 
-// sorted returns the questions in the order of their groups. Versions before 4 have a row for each language.
-func (x *structure) sorted() (all []record) {
-	groups, seen := map[string]int{}, map[string]bool{}
-	for _, g := range x.tables["groups"] {
-		groups[g["gid"]] = number(g["group_order"])
+// sortedQuestions returns the questions in the order of their groups. Versions before 4 have a row for each language.
+func (file *structure) sortedQuestions() []record {
+	order := map[string]int{}
+	for _, group := range file.tables["groups"] {
+		order[group["gid"]] = parseInt(group["group_order"])
 	}
 
-	for _, q := range x.tables["questions"] {
-		other := q["language"] != "" && x.language != "" && q["language"] != x.language
-		if p := q["parent_qid"]; (p == "" || p == "0") && !other && !seen[q["qid"]] {
-			seen[q["qid"]] = true
-			all = append(all, q)
-		}
-	}
-
-	slices.SortStableFunc(all, func(a, b record) int {
-		return cmp.Or(
-			cmp.Compare(groups[a["gid"]], groups[b["gid"]]),
-			cmp.Compare(number(a["question_order"]), number(b["question_order"])),
-		)
-	})
-
-	return all
+	questions := file.children(file.tables["questions"], "", "0")
+	slices.SortStableFunc(questions, func(a, b record) int { return cmp.Compare(order[a["gid"]], order[b["gid"]]) })
+	return questions
 }
 
-func number(text string) int { n, _ := strconv.Atoi(text); return n }
+// isTranslation reports whether a row repeats another one in a further language.
+func (file *structure) isTranslation(row record) bool {
+	return row["language"] != "" && file.language != "" && row["language"] != file.language
+}
 
-// parts returns the subquestions of a question.
-func (x *structure) parts(qid string) (all []record) {
+// byNumber returns a function that compares rows by a numeric field.
+func byNumber(field string) func(a, b record) int {
+	return func(a, b record) int { return cmp.Compare(parseInt(a[field]), parseInt(b[field])) }
+}
+
+// parseInt returns 0 for a text that is no number.
+func parseInt(text string) int { n, _ := strconv.Atoi(text); return n }
+
+// children returns the questions among rows that have one of the given parent ids, each once and in their order.
+func (file *structure) children(rows []record, parents ...string) (questions []record) {
 	seen := map[string]bool{}
-	for _, table := range []string{"subquestions", "questions"} {
-		for _, q := range x.tables[table] {
-			other := q["language"] != "" && x.language != "" && q["language"] != x.language
-			if q["parent_qid"] == qid && !other && !seen[q["qid"]] {
-				seen[q["qid"]] = true
-				all = append(all, q)
-			}
+	for _, q := range rows {
+		if slices.Contains(parents, q["parent_qid"]) && !file.isTranslation(q) && !seen[q["qid"]] {
+			seen[q["qid"]] = true
+			questions = append(questions, q)
 		}
 	}
 
-	slices.SortStableFunc(all, func(a, b record) int {
-		return cmp.Compare(number(a["question_order"]), number(b["question_order"]))
-	})
-
-	return all
+	slices.SortStableFunc(questions, byNumber("question_order"))
+	return questions
 }
 
 // text returns the wording of a question: in its own row, or since version 4 in a table of texts.
-func (x *structure) text(q record) string {
+func (file *structure) text(q record) string {
 	text := q["question"]
-	for _, l := range x.tables["question_l10ns"] {
-		if l["qid"] == q["qid"] && (text == "" || l["language"] == x.language) {
-			text = l["question"]
+	for _, translation := range file.tables["question_l10ns"] {
+		if translation["qid"] == q["qid"] && (text == "" || translation["language"] == file.language) {
+			text = translation["question"]
 		}
 	}
 	return plainText(text)
 }
 
-func (x *structure) options(qid string) (all []Option) {
-	rows, seen := slices.Clone(x.tables["answers"]), map[string]bool{}
-	slices.SortStableFunc(rows, func(a, b record) int {
-		return cmp.Compare(number(a["sortorder"]), number(b["sortorder"]))
-	})
+func (file *structure) options(qid string) (options []Option) {
+	rows, seen := slices.Clone(file.tables["answers"]), map[string]bool{}
+	slices.SortStableFunc(rows, byNumber("sortorder"))
 
-	for _, r := range rows {
-		other := r["language"] != "" && x.language != "" && r["language"] != x.language
-		if r["qid"] != qid || other || seen[r["code"]] {
+	for _, answer := range rows {
+		if answer["qid"] != qid || file.isTranslation(answer) || seen[answer["code"]] {
 			continue
 		}
 
-		seen[r["code"]] = true
-		text := r["answer"]
-		for _, l := range x.tables["answer_l10ns"] {
-			if r["aid"] != "" && l["aid"] == r["aid"] && (text == "" || l["language"] == x.language) {
-				text = l["answer"]
+		seen[answer["code"]] = true
+		text := answer["answer"]
+		for _, l10n := range file.tables["answer_l10ns"] {
+			if answer["aid"] != "" && l10n["aid"] == answer["aid"] && (text == "" || l10n["language"] == file.language) {
+				text = l10n["answer"]
 			}
 		}
 
-		all = append(all, Option{Code: r["code"], Text: plainText(text)})
+		options = append(options, Option{Code: answer["code"], Text: plainText(text)})
 	}
 
-	return all
+	return options
 }
 
-// add adds a question, or one for each row of an array.
-func (x *structure) add(s *Survey, q record, at int) {
-	kind, known := kinds[q["type"]]
-	if !known {
-		s.Notes = append(s.Notes, Note{q["title"], at, UnknownType, q["type"]})
+// addQuestion adds a question, or one for each row of an array.
+func (file *structure) addQuestion(survey *Survey, q record, position int) {
+	kind, ok := kinds[q["type"]]
+	if !ok {
+		survey.Notes = append(survey.Notes, Note{q["title"], position, UnknownType, q["type"]})
 		return
 	}
 
 	column := q["sid"] + "X" + q["gid"] + "X" + q["qid"]
-	one := Question{
-		Code: q["title"], Kind: kind, Text: x.text(q), columns: []string{q["title"], column},
-	}
-
+	question := Question{Code: q["title"], Kind: kind, Text: file.text(q), columns: []string{q["title"], column}}
 	for _, o := range fixedOptions[q["type"]] {
-		one.Options = append(one.Options, Option{Code: o.Code, Text: x.own(o.Text)})
+		question.Options = append(question.Options, Option{Code: o.Code, Text: file.translate(o.Text)})
+	}
+	if len(question.Options) == 0 && kind == One {
+		question.Options = file.options(q["qid"])
 	}
 
-	if len(one.Options) == 0 && kind == One {
-		one.Options = x.options(q["qid"])
-	}
-
-	parts := x.parts(q["qid"])
+	parts := file.children(slices.Concat(file.tables["subquestions"], file.tables["questions"]), q["qid"])
 	switch {
 	case kind == Several:
-		for _, p := range parts {
-			one.Options = append(one.Options, Option{
-				Code: p["title"], Text: x.text(p),
-				columns: []string{q["title"] + "_" + p["title"], q["title"] + "[" + p["title"] + "]", column + p["title"]},
-			})
+		for _, part := range parts {
+			title := part["title"]
+			columns := []string{question.Code + "_" + title, question.Code + "[" + title + "]", column + title}
+			question.Options = append(question.Options, Option{Code: title, Text: file.text(part), columns: columns})
 		}
-	case strings.Contains(inParts, q["type"]) && len(parts) > 0:
-		for _, p := range parts {
-			row := one
-			row.Code, row.Text = one.Code+"_"+p["title"], strings.TrimSpace(one.Text+" "+x.text(p))
-			row.columns = []string{row.Code, one.Code + "[" + p["title"] + "]", column + p["title"]}
-			s.Questions = append(s.Questions, row)
+	case strings.Contains(arrayTypes, q["type"]) && len(parts) > 0:
+		for _, part := range parts {
+			row := question
+			row.Code = question.Code + "_" + part["title"]
+			row.Text = strings.TrimSpace(question.Text + " " + file.text(part))
+			row.columns = []string{row.Code, question.Code + "[" + part["title"] + "]", column + part["title"]}
+			survey.Questions = append(survey.Questions, row)
 		}
 		return
 	}
 
 	if q["other"] == yes && (kind == One || kind == Several) {
-		one.Options = append(one.Options, Option{Code: otherOption, Text: x.otherText(q["qid"]), columns: []string{
-			q["title"] + "_other", q["title"] + "[other]", column + "other",
-		}})
+		columns := []string{question.Code + "_other", question.Code + "[other]", column + "other"}
+		question.Options = append(question.Options, Option{otherOption, file.otherText(q["qid"]), columns})
 	}
 
-	s.Questions = append(s.Questions, one)
+	survey.Questions = append(survey.Questions, question)
 }
 
 // otherText returns the text of the option "Other", which a survey can replace.
-func (x *structure) otherText(qid string) string {
-	text := x.own(otherText)
-	for _, a := range x.tables["question_attributes"] {
-		if a["qid"] == qid && a["attribute"] == "other_replace_text" && plainText(a["value"]) != "" &&
-			(a["language"] == "" || a["language"] == x.language) {
-			text = plainText(a["value"])
+func (file *structure) otherText(qid string) string {
+	text := file.translate(otherText)
+	for _, attribute := range file.tables["question_attributes"] {
+		if attribute["qid"] != qid || attribute["attribute"] != "other_replace_text" {
+			continue
+		}
+		inLanguage := attribute["language"] == "" || attribute["language"] == file.language
+		if replacement := plainText(attribute["value"]); replacement != "" && inLanguage {
+			text = replacement
 		}
 	}
 
@@ -234,15 +218,15 @@ func (x *structure) otherText(qid string) string {
 
 // expression returns on what a question depends: its own condition or that of its group. Both together are no condition
 // that Tavolo has. Hidden questions are for computed values.
-func (x *structure) expression(q record) string {
-	for _, a := range x.tables["question_attributes"] {
-		if a["qid"] == q["qid"] && a["attribute"] == "hidden" && a["value"] == "1" {
+func (file *structure) expression(q record) string {
+	for _, attribute := range file.tables["question_attributes"] {
+		if attribute["qid"] == q["qid"] && attribute["attribute"] == "hidden" && attribute["value"] == "1" {
 			return "hidden"
 		}
 	}
 
 	own, group := strings.TrimSpace(q["relevance"]), ""
-	for _, g := range x.tables["groups"] {
+	for _, g := range file.tables["groups"] {
 		if g["gid"] == q["gid"] {
 			group = strings.TrimSpace(g["grelevance"])
 		}
@@ -260,36 +244,37 @@ func (x *structure) expression(q record) string {
 }
 
 var (
-	tags  = regexp.MustCompile(`<[^>]*>`)
-	space = regexp.MustCompile(`\s+`)
-	// condition is one comparison in an expression: code.NAOK == "value".
-	condition = regexp.MustCompile(`^\(*\s*([A-Za-z0-9_]+)(?:\.NAOK|\.valueNAOK)?\s*==\s*["']([^"']*)["']\s*\)*$`)
-	or        = regexp.MustCompile(`\s+(?:or|OR|\|\|)\s+`)
+	tagPattern   = regexp.MustCompile(`<[^>]*>`)
+	spacePattern = regexp.MustCompile(`\s+`)
+	// comparisonPattern is one comparison in an expression: code.NAOK == "value".
+	comparisonPattern = regexp.MustCompile(`^\(*\s*([A-Za-z0-9_]+)(?:\.NAOK|\.valueNAOK)?\s*==\s*["']([^"']*)["']\s*\)*$`)
+	orPattern         = regexp.MustCompile(`\s+(?:or|OR|\|\|)\s+`)
 )
 
 // plainText removes the markup of a text.
 func plainText(text string) string {
-	return strings.TrimSpace(space.ReplaceAllString(html.UnescapeString(tags.ReplaceAllString(text, " ")), " "))
+	text = html.UnescapeString(tagPattern.ReplaceAllString(text, " "))
+	return strings.TrimSpace(spacePattern.ReplaceAllString(text, " "))
 }
 
-// resolveConditions reads on which options of one earlier question each question depends. Other expressions become notes, and
-// the question is then always asked.
-func (s *Survey) resolveConditions(x *structure) {
-	for at, r := range x.sorted() {
-		expression := x.expression(r)
-		if expression == "" || expression == "1" || kinds[r["type"]] == "" {
+// resolveConditions reads on which options of one earlier question each question depends. Other expressions become
+// notes, and the question is then always asked.
+func (s *Survey) resolveConditions(file *structure) {
+	for position, row := range file.sortedQuestions() {
+		expression := file.expression(row)
+		if expression == "" || expression == "1" || kinds[row["type"]] == "" {
 			continue
 		}
 
-		askedIf, anyOf := s.parseCondition(expression, r["title"])
+		askedIf, anyOf := s.parseCondition(expression, row["title"])
 		if askedIf == "" {
-			s.Notes = append(s.Notes, Note{r["title"], at + 1, UnknownCondition, expression})
+			s.Notes = append(s.Notes, Note{row["title"], position + 1, UnknownCondition, expression})
 			continue
 		}
 
 		for i := range s.Questions {
-			if q := &s.Questions[i]; q.Code == r["title"] || slices.Contains(q.columns, r["title"]) ||
-				strings.HasPrefix(q.Code, r["title"]+"_") {
+			if q := &s.Questions[i]; q.Code == row["title"] || slices.Contains(q.columns, row["title"]) ||
+				strings.HasPrefix(q.Code, row["title"]+"_") {
 				q.AskedIf, q.AnyOf = askedIf, anyOf
 			}
 		}
@@ -297,14 +282,14 @@ func (s *Survey) resolveConditions(x *structure) {
 }
 
 // parseCondition returns the question and its options in an expression, or "".
-func (s *Survey) parseCondition(expression, of string) (askedIf string, anyOf []string) {
-	for _, part := range or.Split(expression, -1) {
-		m := condition.FindStringSubmatch(strings.TrimSpace(part))
-		if m == nil {
+func (s *Survey) parseCondition(expression, dependent string) (askedIf string, anyOf []string) {
+	for _, part := range orPattern.Split(expression, -1) {
+		match := comparisonPattern.FindStringSubmatch(strings.TrimSpace(part))
+		if match == nil {
 			return "", nil
 		}
-		question, option := s.chosen(m[1], m[2])
-		if question == "" || question == of || askedIf != "" && question != askedIf {
+		question, option := s.findOption(match[1], match[2])
+		if question == "" || question == dependent || askedIf != "" && question != askedIf {
 			return "", nil
 		}
 		askedIf, anyOf = question, append(anyOf, option)
@@ -313,14 +298,13 @@ func (s *Survey) parseCondition(expression, of string) (askedIf string, anyOf []
 	return askedIf, anyOf
 }
 
-// chosen returns the question and the option that a comparison names.
-func (s *Survey) chosen(name, value string) (question, option string) {
+// findOption returns the question and the option that a comparison names.
+func (s *Survey) findOption(name, value string) (question, option string) {
 	for _, q := range s.Questions {
 		for _, o := range q.Options {
-			switch {
-			case q.Kind == One && slices.Contains(q.columns, name) && o.Code == value:
-				return q.Code, o.Code
-			case q.Kind == Several && slices.Contains(o.columns, name) && value == "Y":
+			isAnswer := q.Kind == One && slices.Contains(q.columns, name) && o.Code == value
+			isTicked := q.Kind == Several && slices.Contains(o.columns, name) && value == chosenOption
+			if isAnswer || isTicked {
 				return q.Code, o.Code
 			}
 		}

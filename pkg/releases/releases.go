@@ -13,6 +13,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"fmt"
 	"path/filepath"
 
 	"tavolo/pkg/domain/disclosure"
@@ -22,7 +23,7 @@ import (
 const schema = `
 CREATE TABLE IF NOT EXISTS release (
   name  TEXT NOT NULL,                  -- of the table
-  cells TEXT NOT NULL,                  -- JSON, in the order of the table; a release that says the same again adds nothing
+  cells TEXT NOT NULL,                  -- JSON, in the order of the table; an identical release adds nothing
   PRIMARY KEY (name, cells)
 ) STRICT, WITHOUT ROWID;`
 
@@ -33,7 +34,7 @@ type Store struct{ db *sqlite.DB }
 func Open(dir string) (*Store, error) {
 	db, err := sqlite.Open(filepath.Join(dir, "releases.db"), sqlite.Options{Schema: schema, Durable: true})
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("open releases database: %w", err)
 	}
 	return &Store{db}, nil
 }
@@ -51,7 +52,6 @@ type Table struct {
 	Threshold int
 }
 
-// publishedTable is the stored form of a published table.
 type publishedTable struct {
 	Names []string          `json:"names"`
 	Cells []disclosure.Cell `json:"cells"`
@@ -64,33 +64,34 @@ func (s *Store) Publish(ctx context.Context, tables []Table, threshold int) ([]*
 	var shown []*disclosure.Table
 	err := s.db.Write(ctx, func(tx *sql.Tx) error {
 		shown = nil
-		for _, t := range tables {
-			earlier, err := earlierOf(ctx, tx, t.Name)
+		for _, table := range tables {
+			earlier, err := loadPublications(ctx, tx, table.Name)
 			if err != nil {
-				return err
+				return fmt.Errorf("load earlier publications: %w", err)
 			}
 
-			p, threshold := t.Counts, cmp.Or(t.Threshold, threshold)
-			if t.AsIs {
-				err = disclosure.Compare(t.Counts, earlier, threshold)
+			threshold := cmp.Or(table.Threshold, threshold)
+			protected := table.Counts
+			if table.AsIs {
+				err = disclosure.Compare(table.Counts, earlier, threshold)
 			} else {
-				p, err = disclosure.Next(t.Counts, earlier, threshold)
+				protected, err = disclosure.Next(table.Counts, earlier, threshold)
 			}
-
 			if err != nil {
 				return err
 			}
 
-			cells, err := json.Marshal(publishedTable{p.Names, p.Cells})
+			cells, err := json.Marshal(publishedTable{protected.Names, protected.Cells})
 			if err != nil {
-				return err
+				return fmt.Errorf("encode publication: %w", err)
 			}
 
-			if _, err := tx.ExecContext(ctx, `INSERT OR IGNORE INTO release (name, cells) VALUES (?, ?)`, t.Name, string(cells)); err != nil {
-				return err
+			const insert = `INSERT OR IGNORE INTO release (name, cells) VALUES (?, ?)`
+			if _, err := tx.ExecContext(ctx, insert, table.Name, string(cells)); err != nil {
+				return fmt.Errorf("record publication: %w", err)
 			}
 
-			shown = append(shown, p)
+			shown = append(shown, protected)
 		}
 
 		return nil
@@ -99,25 +100,24 @@ func (s *Store) Publish(ctx context.Context, tables []Table, threshold int) ([]*
 	return shown, err
 }
 
-func earlierOf(ctx context.Context, tx *sql.Tx, name string) ([]*disclosure.Table, error) {
+func loadPublications(ctx context.Context, tx *sql.Tx, name string) (tables []*disclosure.Table, err error) {
 	rows, err := tx.QueryContext(ctx, `SELECT cells FROM release WHERE name = ?`, name)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = rows.Close() }()
 
-	var all []*disclosure.Table
 	for rows.Next() {
 		var cells string
 		if err := rows.Scan(&cells); err != nil {
 			return nil, err
 		}
-		var w publishedTable
-		if err := json.Unmarshal([]byte(cells), &w); err != nil {
+		var stored publishedTable
+		if err := json.Unmarshal([]byte(cells), &stored); err != nil {
 			return nil, err
 		}
-		all = append(all, &disclosure.Table{Names: w.Names, Cells: w.Cells})
+		tables = append(tables, &disclosure.Table{Names: stored.Names, Cells: stored.Cells})
 	}
 
-	return all, rows.Err()
+	return tables, rows.Err()
 }

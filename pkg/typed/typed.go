@@ -33,17 +33,19 @@ const (
 )
 
 // BreakLines replaces each soft line break. Removing it would join the adjacent words.
-func BreakLines(s, with string) string { return replaceAny(s, softControls+softSeparators, with) }
+func BreakLines(s, replacement string) string {
+	return replaceAny(s, softControls+softSeparators, replacement)
+}
 
-func replaceAny(s, signs, with string) string {
-	if !strings.ContainsAny(s, signs) {
+func replaceAny(s, chars, replacement string) string {
+	if !strings.ContainsAny(s, chars) {
 		return s
 	}
 
 	var b strings.Builder
 	for _, c := range s {
-		if strings.ContainsRune(signs, c) {
-			b.WriteString(with)
+		if strings.ContainsRune(chars, c) {
+			b.WriteString(replacement)
 		} else {
 			b.WriteRune(c)
 		}
@@ -59,7 +61,7 @@ func Text(s string) string { return WithoutControls(replaceAny(s, softSeparators
 // back unchanged.
 func WithoutControls(s string) string {
 	s = replaceAny(s, softControls, "\n")
-	if strings.IndexFunc(s, IsControl) < 0 {
+	if !strings.ContainsFunc(s, IsControl) {
 		return s
 	}
 
@@ -71,39 +73,40 @@ func WithoutControls(s string) string {
 	}, s)
 }
 
-var breaks = regexp.MustCompile(`[\t\r\n]+`)
+var lineBreakPattern = regexp.MustCompile(`[\t\r\n]+`)
 
 // Line returns a text for a single line, such as a name, without control characters and surrounding spaces.
-func Line(s string) string { return strings.TrimSpace(breaks.ReplaceAllString(Text(s), " ")) }
+func Line(s string) string { return strings.TrimSpace(lineBreakPattern.ReplaceAllString(Text(s), " ")) }
 
-// signsPerCharacter is how many code points a character may have before it counts as more than one. The longest
+// maxRunesPerCharacter is how many code points a character may have before it counts as more than one. The longest
 // usual ones have seven (flags, families). Without this limit, a single letter could carry a page of accents.
-const signsPerCharacter = 10
+const maxRunesPerCharacter = 10
 
 // Count returns the number of characters as people count them.
 func Count(s string) int {
-	return max(uniseg.GraphemeClusterCount(s), (utf8.RuneCountInString(s)+signsPerCharacter-1)/signsPerCharacter)
+	return max(uniseg.GraphemeClusterCount(s), (utf8.RuneCountInString(s)+maxRunesPerCharacter-1)/maxRunesPerCharacter)
 }
 
 // Over returns by how many characters a text exceeds a maximum, or 0.
-func Over(s string, most int) int {
-	if utf8.RuneCountInString(s) <= most { // a text never has more characters than code points
+func Over(s string, limit int) int {
+	if utf8.RuneCountInString(s) <= limit { // a text never has more characters than code points
 		return 0
 	}
-	return max(0, Count(s)-most)
+	return max(0, Count(s)-limit)
 }
 
-// turning lists the code points that change the reading direction of adjacent text: right-to-left scripts and
+// These are the code points that change the reading direction of adjacent text: right-to-left scripts and
 // invisible marks.
 const (
 	bidiMarks      = `\x{202A}-\x{202E}\x{2066}-\x{2069}`
-	bidiCharacters = `\x{0590}-\x{08FF}\x{200F}\x{FB1D}-\x{FDFF}\x{FE70}-\x{FEFC}\x{10800}-\x{10FFF}\x{1E800}-\x{1EFFF}` + bidiMarks
+	bidiCharacters = `\x{0590}-\x{08FF}\x{200F}\x{FB1D}-\x{FDFF}\x{FE70}-\x{FEFC}` +
+		`\x{10800}-\x{10FFF}\x{1E800}-\x{1EFFF}` + bidiMarks
 )
 
 var (
 	isolatedPattern = regexp.MustCompile(`\x{2068}[^\x{2066}-\x{2069}]*\x{2069}`)
 	bidiPattern     = regexp.MustCompile(`[` + bidiCharacters + `]`)
-	anyMark         = regexp.MustCompile(`[` + bidiMarks + `]`)
+	bidiMarkPattern = regexp.MustCompile(`[` + bidiMarks + `]`)
 )
 
 // Own isolates a text that a person wrote within a sentence of the program, if it would reorder the surrounding
@@ -112,5 +115,5 @@ func Own(s string) string {
 	if !bidiPattern.MatchString(s) || !bidiPattern.MatchString(isolatedPattern.ReplaceAllString(s, "")) {
 		return s
 	}
-	return "\u2068" + anyMark.ReplaceAllString(s, "") + "\u2069"
+	return "\u2068" + bidiMarkPattern.ReplaceAllString(s, "") + "\u2069"
 }

@@ -14,17 +14,17 @@ import (
 
 func TestText_RemovesControlCharacters(t *testing.T) {
 	t.Parallel()
-	for given, text := range map[string]string{
+	for input, want := range map[string]string{
 		"": "", "Ada": "Ada", "a\tb\r\nc": "a\tb\r\nc", "\x1b[31mrosso\x1b[0m": "[31mrosso[0m", "a\x00b\x7f\u009bc": "abc",
 		"אבג.": "אבג.", "😀\u200d": "😀\u200d",
 	} {
-		if got := typed.Text(given); got != text {
-			t.Errorf("%q: %q, want %q", given, got, text)
+		if got := typed.Text(input); got != want {
+			t.Errorf("Text(%q) = %q, want %q", input, got, want)
 		}
 	}
 
 	if got := typed.Line(" Ada\tNeri\r\n\x07"); got != "Ada Neri" {
-		t.Errorf("%q", got)
+		t.Errorf("Line() = %q, want Ada Neri", got)
 	}
 }
 
@@ -32,10 +32,10 @@ func TestText_ReplacesSoftLineBreaks(t *testing.T) {
 	t.Parallel()
 	for _, soft := range []string{"\v", "\x0b", "\f", "\u0085", "\u2028", "\u2029"} {
 		if got := typed.Text("aprire" + soft + "il sabato"); got != "aprire\nil sabato" {
-			t.Errorf("%q: the text is %q", soft, got)
+			t.Errorf("Text() with %q = %q, want a line feed", soft, got)
 		}
 		if got := typed.Line("Ada" + soft + "Neri" + soft); got != "Ada Neri" {
-			t.Errorf("%q: the line is %q", soft, got)
+			t.Errorf("Line() with %q = %q, want Ada Neri", soft, got)
 		}
 	}
 }
@@ -43,20 +43,21 @@ func TestText_ReplacesSoftLineBreaks(t *testing.T) {
 func TestCount_CountsVisibleCharacters(t *testing.T) {
 	t.Parallel()
 
-	for text, n := range map[string]int{
-		"": 0, "perché": 6, "perche\u0301": 6, "👩‍👩‍👧": 1, "🇮🇹🇮🇹": 2, "👍🏽": 1, "שָׁלוֹם": 4, "a\r\nb": 3, "a" + strings.Repeat("\u0301", 99): 10,
+	for text, want := range map[string]int{
+		"": 0, "perché": 6, "perche\u0301": 6, "👩‍👩‍👧": 1, "🇮🇹🇮🇹": 2, "👍🏽": 1,
+		"שָׁלוֹם": 4, "a\r\nb": 3, "a" + strings.Repeat("\u0301", 99): 10,
 	} {
-		if got := typed.Count(text); got != n {
-			t.Errorf("%q: %d, want %d", text, got, n)
+		if got := typed.Count(text); got != want {
+			t.Errorf("Count(%q) = %d, want %d", text, got, want)
 		}
 	}
 
 	for _, c := range []struct {
-		text       string
-		most, over int
+		text        string
+		limit, over int
 	}{{"abc", 3, 0}, {"abcd", 3, 1}, {strings.Repeat("👩‍👩‍👧", 80), 80, 0}, {strings.Repeat("👩‍👩‍👧", 82), 80, 2}} {
-		if got := typed.Over(c.text, c.most); got != c.over {
-			t.Errorf("%d characters of %d: %d too many, want %d", typed.Count(c.text), c.most, got, c.over)
+		if got := typed.Over(c.text, c.limit); got != c.over {
+			t.Errorf("Over(%d characters, %d) = %d, want %d", typed.Count(c.text), c.limit, got, c.over)
 		}
 	}
 }
@@ -66,38 +67,39 @@ func TestCount_CountsVisibleCharacters(t *testing.T) {
 func TestOwn_IsolatesRightToLeftText(t *testing.T) {
 	t.Parallel()
 
-	for _, same := range []string{"", "Ada", "Perché? 3/4", "Ада", "心", "Ada, \u2068סרה\u2069 e Bruno"} {
-		if got := typed.Own(same); got != same {
-			t.Errorf("%q became %q", same, got)
+	for _, unchanged := range []string{"", "Ada", "Perché? 3/4", "Ада", "心", "Ada, \u2068סרה\u2069 e Bruno"} {
+		if got := typed.Own(unchanged); got != unchanged {
+			t.Errorf("Own(%q) = %q, want it unchanged", unchanged, got)
 		}
 	}
 
-	turns := []rune{'a', 'é', '1', ' ', '.', 'א', 'ب', '٣', 0x200e, 0x200f, 0x202a, 0x202b, 0x202c, 0x202d, 0x202e, 0x2066, 0x2067, 0x2068, 0x2069}
+	alphabet := []rune{'a', 'é', '1', ' ', '.', 'א', 'ب', '٣', 0x200e,
+		0x200f, 0x202a, 0x202b, 0x202c, 0x202d, 0x202e, 0x2066, 0x2067, 0x2068, 0x2069}
 	rapid.Check(t, func(t *rapid.T) {
-		name := rapid.StringOf(rapid.SampledFrom(turns)).Draw(t, "name")
-		own := typed.Own(name)
-		if again := typed.Own(own); again != own {
-			t.Fatalf("%q became %q", own, again)
+		name := rapid.StringOf(rapid.SampledFrom(alphabet)).Draw(t, "name")
+		isolated := typed.Own(name)
+		if again := typed.Own(isolated); again != isolated {
+			t.Fatalf("second Own(%q) = %q, want it unchanged", isolated, again)
 		}
 
 		depth := 0
-		for _, c := range own {
+		for _, c := range isolated {
 			switch {
 			case c == 0x2066 || c == 0x2067 || c == 0x2068:
 				depth++
 			case c == 0x2069:
 				depth--
 			case depth == 0 && (c >= 0x590 && c < 0x900 || c == 0x200f || c >= 0x202a && c <= 0x202e):
-				t.Fatalf("%q: %q turns what is beside it", name, own)
+				t.Fatalf("Own(%q) = %q, want all right-to-left characters inside an isolate", name, isolated)
 			}
 
 			if depth < 0 {
-				t.Fatalf("%q: %q ends what it did not begin", name, own)
+				t.Fatalf("Own(%q) = %q, want no unmatched end of an isolate", name, isolated)
 			}
 		}
 
-		if depth != 0 || !utf8.ValidString(own) {
-			t.Fatalf("%q: %q does not end", name, own)
+		if depth != 0 || !utf8.ValidString(isolated) {
+			t.Fatalf("Own(%q) = %q, want valid UTF-8 with all isolates closed", name, isolated)
 		}
 	})
 }
@@ -113,13 +115,14 @@ func TestOwn_MatchesWebClient(t *testing.T) {
 
 	class := regexp.MustCompile(`const turns = /\[(.+)\]/u;`).FindSubmatch(source)
 	if class == nil {
-		t.Fatal("typed.ts says in another way what turns")
+		t.Fatal("typed.ts has no character class `const turns`")
 	}
 
-	there := regexp.MustCompile("[" + regexp.MustCompile(`\\u\{?([0-9a-f]+)\}?`).ReplaceAllString(string(class[1]), `\x{$1}`) + "]")
+	goClass := regexp.MustCompile(`\\u\{?([0-9a-f]+)\}?`).ReplaceAllString(string(class[1]), `\x{$1}`)
+	clientPattern := regexp.MustCompile("[" + goClass + "]")
 	for c := rune(1); c <= utf8.MaxRune; c++ {
-		if s := string(c); utf8.ValidRune(c) && there.MatchString(s) != (typed.Own(s) != s) {
-			t.Fatalf("%U turns here or there only", c)
+		if s := string(c); utf8.ValidRune(c) && clientPattern.MatchString(s) != (typed.Own(s) != s) {
+			t.Fatalf("Own isolates %U: %t, want %t as in the client", c, typed.Own(s) != s, clientPattern.MatchString(s))
 		}
 	}
 }

@@ -25,49 +25,49 @@ const (
 )
 
 // ReadRooms parses the output of String and skips invalid lines. At worst there is no prediction for some days.
-func ReadRooms(text string) (all Rooms) {
+func ReadRooms(text string) (history Rooms) {
 	for line := range strings.Lines(text) {
 		day, free, _ := strings.Cut(strings.TrimSpace(line), " ")
-		at, err := time.Parse(time.DateOnly, day)
-		bytes, wrong := strconv.ParseUint(free, 10, 64)
-		if err == nil && wrong == nil && (len(all) == 0 || at.After(all[len(all)-1].Day)) {
-			all = append(all, Room{at, bytes})
+		date, err := time.Parse(time.DateOnly, day)
+		bytes, freeErr := strconv.ParseUint(free, 10, 64)
+		if err == nil && freeErr == nil && (len(history) == 0 || date.After(history[len(history)-1].Day)) {
+			history = append(history, Room{date, bytes})
 		}
 	}
 
-	return all
+	return history
 }
 
-func (all Rooms) String() string {
+func (history Rooms) String() string {
 	var b strings.Builder
-	for _, r := range all {
+	for _, r := range history {
 		b.WriteString(r.Day.Format(time.DateOnly) + " " + strconv.FormatUint(r.Free, 10) + "\n")
 	}
 	return b.String()
 }
 
 // With adds a day. If that day or a later one already has an entry, it returns the list unchanged and false.
-func (all Rooms) With(now time.Time, free uint64) (Rooms, bool) {
+func (history Rooms) With(now time.Time, free uint64) (Rooms, bool) {
 	today := now.UTC().Truncate(day)
-	if len(all) > 0 && !today.After(all[len(all)-1].Day) {
-		return all, false
+	if len(history) > 0 && !today.After(history[len(history)-1].Day) {
+		return history, false
 	}
-	all = append(all[:len(all):len(all)], Room{today, free})
-	return all[max(0, len(all)-maxDays):], true
+	history = append(history[:len(history):len(history)], Room{today, free})
+	return history[max(0, len(history)-maxDays):], true
 }
 
 // Lasts predicts how long the free space lasts at the average rate so far. It returns 0 if the space is not
 // shrinking or there are too few days.
-func (all Rooms) Lasts(now time.Time, free uint64) time.Duration {
-	if len(all) == 0 || free >= all[0].Free {
+func (history Rooms) Lasts(now time.Time, free uint64) time.Duration {
+	if len(history) == 0 || free >= history[0].Free {
 		return 0
 	}
 
-	days := now.Sub(all[0].Day).Hours() / 24
+	days := now.Sub(history[0].Day).Hours() / 24
 	if days < minDays {
 		return 0
 	}
 
-	left := float64(free) / (float64(all[0].Free-free) / days)
-	return time.Duration(min(left, 36500)) * day // capped at a hundred years
+	daysLeft := float64(free) / (float64(history[0].Free-free) / days)
+	return time.Duration(min(daysLeft, 36500)) * day // capped at a hundred years
 }

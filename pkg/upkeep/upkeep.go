@@ -85,7 +85,7 @@ type Mail struct {
 }
 
 // Failing reports whether the last delivery failed or a server refuses a message that is still in the queue.
-func (m Mail) Failing() bool { return m.Answer != "" || m.Failed.After(m.Sent) }
+func (result Mail) Failing() bool { return result.Answer != "" || result.Failed.After(result.Sent) }
 
 const (
 	day = 24 * time.Hour
@@ -93,9 +93,9 @@ const (
 	// one.
 	diskWarning = 60 * day
 	// maxBackupAge is the maximum age of the last backup. Backups run every night, and a single failure is
-	// tolerable. firstWithin spares new installations, which may only be a trial.
-	maxBackupAge = 3 * day
-	firstWithin  = 7 * day
+	// tolerable. firstBackupWithin spares new installations, which may be a trial.
+	maxBackupAge      = 3 * day
+	firstBackupWithin = 7 * day
 	// maxDrillAge is the maximum time between test restores. The usual rules for public offices require two a
 	// year, because an untested backup may be useless.
 	maxDrillAge = 183 * day
@@ -121,114 +121,109 @@ type Matter struct {
 	Says *decider.Refusal
 }
 
-// fine returns a Matter that needs no action, so its sentence does not have to say what to do.
-func fine(of, code string, pairs ...string) Matter {
-	says := &decider.Refusal{Code: code, Args: map[string]string{}}
-	for p := range slices.Chunk(pairs, 2) {
-		says.Args[p[0]] = p[1]
+// passed returns a Matter that needs no action, so its sentence does not have to say what to do.
+func passed(check, code string, pairs ...string) Matter {
+	sentence := &decider.Refusal{Code: code, Args: map[string]string{}}
+	for pair := range slices.Chunk(pairs, 2) {
+		sentence.Args[pair[0]] = pair[1]
 	}
-	return Matter{of, false, says}
+	return Matter{check, false, sentence}
 }
 
-// dayOf returns the date in the server's time zone.
-func dayOf(at time.Time) string { return at.Local().Format(time.DateOnly) }
+// formatDay returns the date in the server's time zone.
+func formatDay(t time.Time) string { return t.Local().Format(time.DateOnly) }
 
 // Matters checks a State. The results are in the order in which the operator should read them.
 func (s State) Matters() []Matter {
-	all := []Matter{s.disk(), s.clock(), s.views(), s.backup(), s.drill(), s.mail()}
+	results := []Matter{s.disk(), s.clock(), s.views(), s.backup(), s.drill(), s.mail()}
 	if !s.Push.Sent.IsZero() || s.Push.Failing() {
-		all = append(all, s.push())
+		results = append(results, s.push())
 	}
 
 	if !s.Certificate.IsZero() {
-		end := dayOf(s.Certificate)
+		end := formatDay(s.Certificate)
 		if s.Certificate.Before(s.At.Add(certificateWarning)) {
-			all = append(all, Matter{"certificate", true, decider.Refuse("upkeep/certificate-ends", "day", end)})
+			results = append(results, Matter{"certificate", true, decider.Refuse("upkeep/certificate-ends", "day", end)})
 		} else {
-			all = append(all, fine("certificate", "upkeep/certificate", "day", end))
+			results = append(results, passed("certificate", "upkeep/certificate", "day", end))
 		}
 	}
 
 	if percent := strconv.Itoa(int(s.Pages*100 + 0.5)); s.Pages >= pagesWarning {
-		all = append(all, Matter{"pages", true, decider.Refuse("upkeep/pages-many", "percent", percent)})
+		results = append(results, Matter{"pages", true, decider.Refuse("upkeep/pages-many", "percent", percent)})
 	} else {
-		all = append(all, fine("pages", "upkeep/pages", "percent", percent))
+		results = append(results, passed("pages", "upkeep/pages", "percent", percent))
 	}
 
 	if s.SingleCopy {
-		all = append(all, Matter{"copies", true, decider.Refuse("upkeep/single-copy")})
+		results = append(results, Matter{"copies", true, decider.Refuse("upkeep/single-copy")})
 	}
 	if s.ServerAway {
-		all = append(all, Matter{"copies", true, decider.Refuse("upkeep/server-away")})
+		results = append(results, Matter{"copies", true, decider.Refuse("upkeep/server-away")})
 	}
 
 	if s.Standby.Complete {
-		all = append(all, fine("standby", "upkeep/standby"))
+		results = append(results, passed("standby", "upkeep/standby"))
 	} else if s.Standby.Set {
-		all = append(all, Matter{"standby", true, decider.Refuse("upkeep/standby-away")})
+		results = append(results, Matter{"standby", true, decider.Refuse("upkeep/standby-away")})
 	}
 
 	if s.Witness.Kept > 0 {
-		all = append(all, s.witness())
+		results = append(results, s.witness())
 	}
 
-	return all
+	return results
 }
 
 func (s State) witness() Matter {
-	switch heard := dayOf(s.Witness.Oldest); {
+	switch oldest := formatDay(s.Witness.Oldest); {
 	case s.Witness.Broken > 0:
 		return Matter{"witness", true, decider.Refuse("upkeep/witness-broken")}
 	case s.At.Sub(s.Witness.Oldest) > maxWitnessAge:
-		return Matter{"witness", true, decider.Refuse("upkeep/witness-silent", "day", heard)}
+		return Matter{"witness", true, decider.Refuse("upkeep/witness-silent", "day", oldest)}
 	default:
-		return fine("witness", "upkeep/witness", "day", heard)
+		return passed("witness", "upkeep/witness", "day", oldest)
 	}
 }
 
 // Todo returns the checks that require the operator to act.
-func (s State) Todo() (all []Matter) {
-	for _, m := range s.Matters() {
-		if m.Todo {
-			all = append(all, m)
-		}
-	}
-	return all
+func (s State) Todo() []Matter {
+	return slices.DeleteFunc(s.Matters(), func(m Matter) bool { return !m.Todo })
 }
 
 func (s State) disk() Matter {
 	free, lasts := strconv.FormatUint(s.Disk.Free>>30, 10), strconv.Itoa(int(s.Disk.Lasts/day))
-	var why *decider.Refusal
+	var refusal *decider.Refusal
 	switch {
-	case errors.As(s.Refused, &why):
-		return Matter{"disk", true, why} // usually a full disk; whatever the reason, nothing can be recorded
+	case errors.As(s.Refused, &refusal):
+		return Matter{"disk", true, refusal} // usually a full disk; whatever the reason, nothing can be recorded
 	case s.Disk.Whole == 0:
-		return fine("disk", "upkeep/disk-elsewhere")
-	case errors.As(s.Disk.Low, &why):
-		return Matter{"disk", true, why}
+		return passed("disk", "upkeep/disk-elsewhere")
+	case errors.As(s.Disk.Low, &refusal):
+		return Matter{"disk", true, refusal}
 	case s.Disk.Lasts > 0 && s.Disk.Lasts < diskWarning:
 		return Matter{"disk", true, decider.Refuse("upkeep/disk-soon", "gigabytes", free, "days", lasts)}
 	case s.Disk.Lasts > 0 && s.Disk.Lasts < 3*365*day:
-		return fine("disk", "upkeep/disk-lasts", "gigabytes", free, "days", lasts)
+		return passed("disk", "upkeep/disk-lasts", "gigabytes", free, "days", lasts)
 	}
 
-	return fine("disk", "upkeep/disk", "gigabytes", free)
+	return passed("disk", "upkeep/disk", "gigabytes", free)
 }
 
 func (s State) clock() Matter {
 	if s.ClockBehind > 0 {
 		return Matter{"clock", true, decider.Refuse("gateway/clock-behind")}
 	}
-	return fine("clock", "upkeep/clock")
+	return passed("clock", "upkeep/clock")
 }
 
 func (s State) views() Matter {
 	minutes := strconv.Itoa(int(s.ViewsBehind / time.Minute))
 	switch {
 	case s.ViewsBehind == 0:
-		return fine("views", "upkeep/views")
+		return passed("views", "upkeep/views")
 	case s.ViewsBehind < maxViewDelay:
-		return fine("views", "upkeep/views-soon")
+		return passed("views", "upkeep/views-soon")
 	}
 
 	return Matter{"views", true, decider.Refuse("upkeep/views-behind", "minutes", minutes)}
@@ -237,57 +232,55 @@ func (s State) views() Matter {
 func (s State) backup() Matter {
 	switch {
 	case s.BackupFailed.After(s.Backup):
-		return Matter{"backup", true, decider.Refuse("upkeep/backup-failed", "day", dayOf(s.BackupFailed))}
-	case s.Backup.IsZero() && s.At.Sub(s.Since) < firstWithin:
-		return fine("backup", "upkeep/backup-first")
+		return Matter{"backup", true, decider.Refuse("upkeep/backup-failed", "day", formatDay(s.BackupFailed))}
+	case s.Backup.IsZero() && s.At.Sub(s.Since) < firstBackupWithin:
+		return passed("backup", "upkeep/backup-first")
 	case s.Backup.IsZero():
 		return Matter{"backup", true, decider.Refuse("upkeep/backup-none")}
 	case s.At.Sub(s.Backup) > maxBackupAge:
-		return Matter{"backup", true, decider.Refuse("upkeep/backup-old", "day", dayOf(s.Backup))}
+		return Matter{"backup", true, decider.Refuse("upkeep/backup-old", "day", formatDay(s.Backup))}
 	}
 
-	return fine("backup", "upkeep/backup", "day", dayOf(s.Backup))
+	return passed("backup", "upkeep/backup", "day", formatDay(s.Backup))
 }
 
 func (s State) drill() Matter {
 	switch {
 	case s.Drill.IsZero() && (s.Backup.IsZero() || s.At.Sub(s.Since) < maxDrillAge):
-		return fine("drill", "upkeep/drill-first")
+		return passed("drill", "upkeep/drill-first")
 	case s.Drill.IsZero():
 		return Matter{"drill", true, decider.Refuse("upkeep/drill-none")}
 	case s.At.Sub(s.Drill) > maxDrillAge:
-		return Matter{"drill", true, decider.Refuse("upkeep/drill-old", "day", dayOf(s.Drill))}
+		return Matter{"drill", true, decider.Refuse("upkeep/drill-old", "day", formatDay(s.Drill))}
 	}
 
-	return fine("drill", "upkeep/drill", "day", dayOf(s.Drill))
+	return passed("drill", "upkeep/drill", "day", formatDay(s.Drill))
 }
 
 func (s State) mail() Matter {
 	switch {
 	case !s.Mail.Set:
-		return fine("mail", "upkeep/mail-none")
+		return passed("mail", "upkeep/mail-none")
 	case s.Mail.Answer != "":
-		return Matter{
-			"mail", true, decider.Refuse("upkeep/mail-refused", "day", dayOf(s.Mail.Failed), "answer", s.Mail.Answer),
-		}
+		refusal := decider.Refuse("upkeep/mail-refused", "day", formatDay(s.Mail.Failed), "answer", s.Mail.Answer)
+		return Matter{"mail", true, refusal}
 	case s.Mail.Failing():
-		return Matter{"mail", true, decider.Refuse("upkeep/mail-failed", "day", dayOf(s.Mail.Failed))}
+		return Matter{"mail", true, decider.Refuse("upkeep/mail-failed", "day", formatDay(s.Mail.Failed))}
 	case s.Mail.Sent.IsZero():
-		return fine("mail", "upkeep/mail-unused")
+		return passed("mail", "upkeep/mail-unused")
 	}
 
-	return fine("mail", "upkeep/mail", "day", dayOf(s.Mail.Sent))
+	return passed("mail", "upkeep/mail", "day", formatDay(s.Mail.Sent))
 }
 
 func (s State) push() Matter {
 	switch {
 	case s.Push.Answer != "":
-		return Matter{
-			"push", true, decider.Refuse("upkeep/push-refused", "day", dayOf(s.Push.Failed), "answer", s.Push.Answer),
-		}
+		refusal := decider.Refuse("upkeep/push-refused", "day", formatDay(s.Push.Failed), "answer", s.Push.Answer)
+		return Matter{"push", true, refusal}
 	case s.Push.Failing():
-		return Matter{"push", true, decider.Refuse("upkeep/push-failed", "day", dayOf(s.Push.Failed))}
+		return Matter{"push", true, decider.Refuse("upkeep/push-failed", "day", formatDay(s.Push.Failed))}
 	}
 
-	return fine("push", "upkeep/push", "day", dayOf(s.Push.Sent))
+	return passed("push", "upkeep/push", "day", formatDay(s.Push.Sent))
 }

@@ -2,7 +2,7 @@ package apiv1
 
 import "cmp"
 
-// Titles gives what options are called, and the id of one whose words are gone.
+// Titles returns the title of each option, or its id if the title was erased.
 func Titles(ids, titles []string) []string {
 	names := make([]string, len(ids))
 	for i, id := range ids {

@@ -5,7 +5,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// NewCommand wraps the body of a command. The set of bodies is closed: any other message is a programming error and panics.
+// NewCommand wraps the body of a command. It panics for any other message, which is a programming error.
 func NewCommand(body proto.Message) *Command {
 	cmd := &Command{}
 	m := cmd.ProtoReflect()

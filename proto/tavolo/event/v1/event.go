@@ -8,9 +8,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 )
 
-// factField finds the field of a fact; built on first use, because the descriptors are not ready when package variables
-// are.
-var factField = sync.OnceValue(func() map[protoreflect.FullName]protoreflect.FieldDescriptor {
+// factFields maps the type of each fact to its field in Event. It is built on first use, because the descriptors are
+// not ready when package variables are initialized.
+var factFields = sync.OnceValue(func() map[protoreflect.FullName]protoreflect.FieldDescriptor {
 	fields := map[protoreflect.FullName]protoreflect.FieldDescriptor{}
 	facts := (&Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact").Fields()
 	for i := range facts.Len() {
@@ -21,14 +21,14 @@ var factField = sync.OnceValue(func() map[protoreflect.FullName]protoreflect.Fie
 
 // NewEvent wraps a fact that happened at the given time. The set of facts is closed: any other message is a programming
 // error and panics.
-func NewEvent(at *timestamppb.Timestamp, fact proto.Message) *Event {
+func NewEvent(occurredAt *timestamppb.Timestamp, fact proto.Message) *Event {
 	m := fact.ProtoReflect()
-	field, ok := factField()[m.Descriptor().FullName()]
+	field, ok := factFields()[m.Descriptor().FullName()]
 	if !ok {
 		panic("eventv1: not a fact: " + string(m.Descriptor().FullName()))
 	}
 
-	e := &Event{OccurredAt: at}
+	e := &Event{OccurredAt: occurredAt}
 	e.ProtoReflect().Set(field, protoreflect.ValueOfMessage(m))
 	return e
 }
@@ -42,37 +42,37 @@ func (e *Event) Name() string {
 	return ""
 }
 
-// DestroyedKeys names the keys of words that the fact replaced or took back; none for most facts.
+// DestroyedKeys returns the keys of the texts that the fact replaced or withdrew; most facts have none.
 func (e *Event) DestroyedKeys() [][]byte {
-	switch f := e.GetFact().(type) {
+	switch fact := e.GetFact().(type) {
 	case *Event_ContributionWorded:
-		return f.ContributionWorded.GetDestroyedKeys()
+		return fact.ContributionWorded.GetDestroyedKeys()
 	case *Event_ContributionWithdrawn:
-		return f.ContributionWithdrawn.GetDestroyedKeys()
+		return fact.ContributionWithdrawn.GetDestroyedKeys()
 	case *Event_ContributionsCorrected:
-		return f.ContributionsCorrected.GetDestroyedKeys()
+		return fact.ContributionsCorrected.GetDestroyedKeys()
 	case *Event_DocumentWithdrawn:
-		return f.DocumentWithdrawn.GetDestroyedKeys()
+		return fact.DocumentWithdrawn.GetDestroyedKeys()
 	case *Event_DatesAnswerTakenBack:
-		return f.DatesAnswerTakenBack.GetDestroyedKeys()
+		return fact.DatesAnswerTakenBack.GetDestroyedKeys()
 	case *Event_DatesEnded:
-		return f.DatesEnded.GetDestroyedKeys()
+		return fact.DatesEnded.GetDestroyedKeys()
 	case *Event_ParticipantNamed:
-		return f.ParticipantNamed.GetDestroyedKeys()
+		return fact.ParticipantNamed.GetDestroyedKeys()
 	case *Event_ParticipantForgotten:
-		return f.ParticipantForgotten.GetDestroyedKeys()
+		return fact.ParticipantForgotten.GetDestroyedKeys()
 	case *Event_ContributionForgotten:
-		return f.ContributionForgotten.GetDestroyedKeys()
+		return fact.ContributionForgotten.GetDestroyedKeys()
 	case *Event_DocumentForgotten:
-		return f.DocumentForgotten.GetDestroyedKeys()
+		return fact.DocumentForgotten.GetDestroyedKeys()
 	case *Event_AnswersSubmitted:
-		return f.AnswersSubmitted.GetDestroyedKeys()
+		return fact.AnswersSubmitted.GetDestroyedKeys()
 	case *Event_AnswersWithdrawn:
-		return f.AnswersWithdrawn.GetDestroyedKeys()
+		return fact.AnswersWithdrawn.GetDestroyedKeys()
 	case *Event_AnswerTextDeleted:
-		return f.AnswerTextDeleted.GetDestroyedKeys()
+		return fact.AnswerTextDeleted.GetDestroyedKeys()
 	case *Event_AnswersForgotten:
-		return f.AnswersForgotten.GetDestroyedKeys()
+		return fact.AnswersForgotten.GetDestroyedKeys()
 	}
 
 	return nil
