@@ -23,8 +23,7 @@ type Responsiveness struct {
 	// Pending and not counted.
 	Answered Share
 	Pending  int
-	// Adopted, Partly and Refused count the answered ones by reply. Other answers do not say what happened to the
-	// advice.
+	// Adopted, Partly and Refused count the answered ones by reply. Other answers do not say what became of it.
 	Adopted, Partly, Refused int
 	// MedianDays is the median time to the answer, 0 without answers.
 	MedianDays float64
@@ -42,55 +41,56 @@ type Advice struct {
 
 // Responsiveness counts the advice and proposals that users gave in a period, and their answers up to an instant.
 func (r *Reading) Responsiveness(view string, from, to, asOf time.Time) Responsiveness {
-	var out Responsiveness
+	var result Responsiveness
 	var days []float64
-	for _, a := range r.advice {
-		if !a.users.of(view) || !inPeriod(a.At, from, to) {
+	for _, advice := range r.advice {
+		if !advice.byUser.forView(view) || !inPeriod(advice.At, from, to) {
 			continue
 		}
 
 		switch {
-		case a.answered:
-			out.Answered.count(true)
-			days = append(days, a.after.Hours()/24)
-			switch a.reply {
+		case advice.answered:
+			result.Answered.addCase(true)
+			days = append(days, advice.answerDelay.Hours()/24)
+			switch advice.reply {
 			case eventv1.Reply_REPLY_ACCEPTED:
-				out.Adopted++
+				result.Adopted++
 			case eventv1.Reply_REPLY_PARTLY:
-				out.Partly++
+				result.Partly++
 			case eventv1.Reply_REPLY_REFUSED:
-				out.Refused++
+				result.Refused++
 			}
-		case asOf.Sub(a.At) <= AnswerWithin:
-			out.Pending++
+		case asOf.Sub(advice.At) <= AnswerWithin:
+			result.Pending++
 		default:
-			out.Answered.count(false)
-			out.Unanswered = append(out.Unanswered, a.Advice)
+			result.Answered.addCase(false)
+			result.Unanswered = append(result.Unanswered, advice.Advice)
 		}
 	}
 
-	out.MedianDays = median(days)
-	return out
+	result.MedianDays = median(days)
+	return result
 }
 
 func expectsAnswer(c item.Contribution) bool {
-	return c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE || c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
+	return c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE ||
+		c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
 }
 
-// timelyAnswer returns the delay of the first timely answer by another person, and the last reply that such answers
-// give.
-func timelyAnswer(i *item.State, said item.Contribution) (reply eventv1.Reply, after time.Duration, answered bool) {
+// timelyAnswer returns the delay of the first timely answer by another person, and the last reply of such answers.
+func timelyAnswer(i *item.State, advice item.Contribution) (reply eventv1.Reply, delay time.Duration, answered bool) {
 	for _, c := range i.Contributions {
-		if c.Session != said.Session || c.Answers != said.Number || c.By == said.By || c.At.Sub(said.At) > AnswerWithin {
+		isAnswer := c.Session == advice.Session && c.Answers == advice.Number && c.By != advice.By
+		if !isAnswer || c.At.Sub(advice.At) > AnswerWithin {
 			continue
 		}
 		if !answered {
-			after, answered = c.At.Sub(said.At), true
+			delay, answered = c.At.Sub(advice.At), true
 		}
 		reply = cmp.Or(c.Reply, reply)
 	}
 
-	return reply, after, answered
+	return reply, delay, answered
 }
 
 // isUser reports whether a participant belonged to a view of users in a session.
@@ -114,12 +114,12 @@ func median(values []float64) float64 {
 	}
 
 	slices.Sort(values)
-	m := len(values) / 2
+	middle := len(values) / 2
 	if len(values)%2 == 1 {
-		return values[m]
+		return values[middle]
 	}
 
-	return (values[m-1] + values[m]) / 2
+	return (values[middle-1] + values[middle]) / 2
 }
 
 // Changes counts what users changed in adopted decisions.
@@ -131,47 +131,50 @@ type Changes struct {
 	Decisions []string // the traced ones, full ids
 }
 
-// Changes traces changes of texts adopted in a period to users' contributions and objections. It only finds recorded
-// links.
+// Changes traces changes of texts adopted in a period to users' contributions and objections, by recorded links only.
 func (r *Reading) Changes(view string, from, to time.Time) Changes {
-	var out Changes
+	var changes Changes
 	for _, d := range r.decisions {
-		if !d.adopted || !inPeriod(d.at, from, to) {
+		if !d.adopted || !inPeriod(d.closedAt, from, to) {
 			continue
 		}
 
-		traced := d.users.of(view).traced
-		out.Traced.count(traced)
+		traced := d.users.forView(view).traced
+		changes.Traced.addCase(traced)
 
 		if traced {
-			out.Decisions = append(out.Decisions, d.id)
+			changes.Decisions = append(changes.Decisions, d.id)
 		}
 		if d.amended {
-			out.Amended++
+			changes.Amended++
 		}
 	}
 
-	return out
+	return changes
 }
 
-// byUser reports whether an amendment takes up a user's contribution in the session or answers a user's objection.
-func byUser(view string, i *item.State, s *session.State, in string, a decision.Amendment) bool {
-	if a.Objector != "" && isUser(view, s, a.Objector) {
+// amendedForUser reports whether an amendment takes up a user's contribution in the session or a user's objection.
+func amendedForUser(
+	view string, agendaItem *item.State, s *session.State, sessionID string, amendment decision.Amendment,
+) bool {
+	if amendment.Objector != "" && isUser(view, s, amendment.Objector) {
 		return true
 	}
-	return a.TakesUp != 0 && i != nil && slices.ContainsFunc(i.In(in), func(c item.Contribution) bool {
-		return c.Number == a.TakesUp && isUser(view, s, c.By)
+	if amendment.TakesUp == 0 || agendaItem == nil {
+		return false
+	}
+
+	return slices.ContainsFunc(agendaItem.In(sessionID), func(c item.Contribution) bool {
+		return c.Number == amendment.TakesUp && isUser(view, s, c.By)
 	})
 }
 
 // Implementation counts what happened to adopted decisions.
 type Implementation struct {
-	// Done is the share implemented among the decisions that are due, implemented or refused. Pending ones are due
-	// later.
+	// Done is the share implemented of the decisions that are due, implemented or refused. Pending are due later.
 	Done    Share
 	Pending int
-	// Refused were formally refused, Explained are late with an explanation, and Overdue are late without one (full
-	// ids).
+	// Refused were formally refused, Explained are late with an explanation, Overdue late without one (full ids).
 	Refused, Explained, Overdue []string
 	// MedianDelay is the median delay in days of the implemented decisions with a due date, whose number is
 	// WithDate. Early ones count as 0.
@@ -181,61 +184,59 @@ type Implementation struct {
 
 // Implementation evaluates the decisions adopted in a period that have a due date or a result, up to an instant.
 func (r *Reading) Implementation(from, to, asOf time.Time) Implementation {
-	var out Implementation
+	var result Implementation
 	var delays []float64
-	for _, d := range r.decisions {
-		if !d.adopted || !inPeriod(d.at, from, to) {
+	for _, facts := range r.decisions {
+		if !facts.adopted || !inPeriod(facts.closedAt, from, to) {
 			continue
 		}
 
-		fate := d.implementation
+		progress := facts.implementation
 		switch {
-		case fate.done:
-			out.Done.count(true)
-			if !fate.due.IsZero() {
-				delays = append(delays, max(fate.at.Sub(fate.due).Hours()/24, 0))
+		case progress.done:
+			result.Done.addCase(true)
+			if !progress.due.IsZero() {
+				delays = append(delays, max(progress.doneAt.Sub(progress.due).Hours()/24, 0))
 			}
-		case fate.refused:
-			out.Done.count(false)
-			out.Refused = append(out.Refused, d.id)
-		case fate.due.IsZero():
-		case asOf.Before(fate.due):
-			out.Pending++
-		case fate.explained:
-			out.Done.count(false)
-			out.Explained = append(out.Explained, d.id)
+		case progress.refused:
+			result.Done.addCase(false)
+			result.Refused = append(result.Refused, facts.id)
+		case progress.due.IsZero():
+		case asOf.Before(progress.due):
+			result.Pending++
+		case progress.explained:
+			result.Done.addCase(false)
+			result.Explained = append(result.Explained, facts.id)
 		default:
-			out.Done.count(false)
-			out.Overdue = append(out.Overdue, d.id)
+			result.Done.addCase(false)
+			result.Overdue = append(result.Overdue, facts.id)
 		}
 	}
 
-	out.MedianDelay, out.WithDate = median(delays), len(delays)
-	return out
+	result.MedianDelay, result.WithDate = median(delays), len(delays)
+	return result
 }
 
-// fate is the implementation state of an adopted decision.
-type fate struct {
-	due, at                  time.Time
+type implementationFacts struct {
+	due, doneAt              time.Time
 	done, refused, explained bool
 }
 
-func implementationState(d *decision.State) fate {
-	var f fate
+func implementationState(d *decision.State) (progress implementationFacts) {
 	for _, a := range d.Acts {
 		switch a.Kind {
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
 			if end, err := decision.DueEnd(a.Due); err == nil {
-				f.due, f.explained = end, false // an explanation refers only to the earlier date
+				progress.due, progress.explained = end, false // an explanation refers only to the earlier date
 			}
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
-			f.done, f.at = true, a.At
+			progress.done, progress.doneAt = true, a.At
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED:
-			f.refused = true
+			progress.refused = true
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
-			f.explained = true
+			progress.explained = true
 		}
 	}
 
-	return f
+	return progress
 }

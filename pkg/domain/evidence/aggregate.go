@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -15,8 +16,7 @@ type Aggregate struct {
 	role.Summary
 	// Key is the common property of the lines, such as the id of a session, an initiative or a workspace.
 	Key string
-	// BestDecision and WorstDecision are the latest decisions with the best and the worst role, as workspace/id, or
-	// empty.
+	// BestDecision and WorstDecision are the latest decisions with the best and the worst role: workspace/id or "".
 	BestDecision, WorstDecision string
 	// Decisions lists all decisions, included or not, as workspace/id in ascending order.
 	Decisions []string
@@ -28,33 +28,39 @@ type Aggregate struct {
 	TooFew bool
 }
 
-// Over aggregates the lines of one party. least is the number of included decisions that a median requires; 0 means
-// role.LeastIncluded.
-func Over(key string, lines []Line, least int) Aggregate {
-	weighed, ids := make([]role.Weighted, len(lines)), make([]string, len(lines))
+// Over aggregates the lines of one party. A median requires minIncluded included decisions; 0 is role.LeastIncluded.
+func Over(key string, lines []Line, minIncluded int) Aggregate {
+	weighted := make([]role.Weighted, len(lines))
+	ids := make([]string, len(lines))
 	reasons := map[role.Reason]int{}
 	for i, l := range lines {
 		if !l.Reason.Excludes() {
 			reasons[l.Reason]++
 		}
-		weighed[i] = role.Weighted{Role: l.Role, Reason: l.Reason, Weight: l.Weight}
+		weighted[i] = role.Weighted{Role: l.Role, Reason: l.Reason, Weight: l.Weight}
 		ids[i] = l.Workspace + "/" + l.Decision
 	}
 
 	slices.Sort(ids)
-	if least <= 0 {
-		least = role.LeastIncluded
+	if minIncluded <= 0 {
+		minIncluded = role.LeastIncluded
 	}
 
-	s := role.Median(weighed, least)
-	return Aggregate{Summary: s, Key: key, BestDecision: latest(lines, s.Best), WorstDecision: latest(lines, s.Worst), Decisions: slices.Compact(ids), Reasons: reasons, TooFew: s.Included < least}
+	summary := role.Median(weighted, minIncluded)
+	return Aggregate{
+		Key: key, Summary: summary, TooFew: summary.Included < minIncluded,
+		Decisions: slices.Compact(ids), Reasons: reasons,
+		BestDecision: latestDecision(lines, summary.Best), WorstDecision: latestDecision(lines, summary.Worst),
+	}
 }
 
-// latest returns the last closed decision with a role as workspace/id, or "".
-func latest(lines []Line, r role.Role) string {
+// latestDecision returns the last closed decision with a role as workspace/id, or "".
+func latestDecision(lines []Line, wanted role.Role) string {
 	var last *Line
 	for i := range lines {
-		if l := &lines[i]; r != "" && l.Role == r && !l.Reason.Excludes() && (last == nil || l.ClosedAt.After(last.ClosedAt)) {
+		l := &lines[i]
+		hasRole := wanted != "" && l.Role == wanted && !l.Reason.Excludes()
+		if hasRole && (last == nil || l.ClosedAt.After(last.ClosedAt)) {
 			last = l
 		}
 	}
@@ -72,8 +78,8 @@ func (a *Aggregate) Share(r role.Role) Share { return Share{a.Distribution[r], a
 // Total returns the number of decisions, included and excluded.
 func (a *Aggregate) Total() int {
 	n := a.Included
-	for _, x := range a.Excluded {
-		n += x
+	for _, excluded := range a.Excluded {
+		n += excluded
 	}
 	return n
 }
@@ -92,25 +98,20 @@ const (
 	ByQuarter    Level = "quarter" // quarter of a year in UTC, by workspace
 )
 
-// By aggregates lines at a level, in the order of the keys. Keys start with the workspace, because ids are unique
-// only within one.
-func By(level Level, lines []Line, least int) []Aggregate {
-	groups, keys := map[string][]Line{}, []string(nil)
+// By aggregates lines at a level, sorted by key. Keys start with the workspace, within which ids are unique.
+func By(level Level, lines []Line, minIncluded int) []Aggregate {
+	groups := map[string][]Line{}
 	for _, l := range lines {
 		key := l.key(level)
-		if groups[key] == nil {
-			keys = append(keys, key)
-		}
 		groups[key] = append(groups[key], l)
 	}
 
-	slices.Sort(keys)
-	out := make([]Aggregate, len(keys))
-	for i, key := range keys {
-		out[i] = Over(key, groups[key], least)
+	aggregates := make([]Aggregate, len(groups))
+	for i, key := range slices.Sorted(maps.Keys(groups)) {
+		aggregates[i] = Over(key, groups[key], minIncluded)
 	}
 
-	return out
+	return aggregates
 }
 
 func (l *Line) key(level Level) string {
@@ -138,18 +139,18 @@ func Quarter(at time.Time) string {
 
 // OverDepartments aggregates departments by their roles, each with equal weight. Departments with too few decisions
 // are not part of the median; it returns their number.
-func OverDepartments(key string, departments []Aggregate) (a Aggregate, tooFew int) {
-	var weighed []role.Weighted
+func OverDepartments(key string, departments []Aggregate) (overall Aggregate, tooFew int) {
+	var weighted []role.Weighted
 	for _, d := range departments {
 		if d.TooFew {
 			tooFew++
 			continue
 		}
-		weighed = append(weighed, role.Weighted{Role: d.Role})
-		a.Decisions = append(a.Decisions, d.Decisions...)
+		weighted = append(weighted, role.Weighted{Role: d.Role})
+		overall.Decisions = append(overall.Decisions, d.Decisions...)
 	}
 
-	a.Key, a.Summary = key, role.Median(weighed, 1)
-	a.TooFew, a.Unjudged = len(weighed) == 0, tooFew
-	return a, tooFew
+	overall.Key, overall.Summary = key, role.Median(weighted, 1)
+	overall.TooFew, overall.Unjudged = len(weighted) == 0, tooFew
+	return overall, tooFew
 }

@@ -24,52 +24,54 @@ type Agreement struct {
 // have no width, which a small sample cannot justify. Its lower end then comes from the Wilson interval of the share
 // of agreement, with the observed agreement by chance.
 func Agree(table [][]int) Agreement {
-	k := len(table)
-	rows, columns := make([]float64, k), make([]float64, k)
-	a := Agreement{Interval: Interval{-1, 1}}
+	judgements := len(table)
+	rows, columns := make([]float64, judgements), make([]float64, judgements)
+	result := Agreement{Interval: Interval{-1, 1}}
 	for i, row := range table {
 		for j, n := range row {
-			a.Cases += n
-			rows[i], columns[j] = rows[i]+float64(n), columns[j]+float64(n)
+			result.Cases += n
+			rows[i] += float64(n)
+			columns[j] += float64(n)
 		}
-		a.Same += row[i]
+		result.Same += row[i]
 	}
 
-	all := float64(a.Cases)
+	cases := float64(result.Cases)
 	chance := 0.0
-	for i := range k {
-		rows[i], columns[i] = rows[i]/all, columns[i]/all
+	for i := range judgements {
+		rows[i], columns[i] = rows[i]/cases, columns[i]/cases
 		chance += rows[i] * columns[i]
 	}
 
 	// Otherwise kappa would always be 0 with an interval of no width.
-	if a.Cases == 0 || slices.Max(rows) == 1 || slices.Max(columns) == 1 {
-		return a
+	if result.Cases == 0 || slices.Max(rows) == 1 || slices.Max(columns) == 1 {
+		return result
 	}
 
-	a.Defined = true
-	same := float64(a.Same) / all
-	a.Kappa = (same - chance) / (1 - chance)
-	if a.Same == a.Cases {
-		a.Interval = Interval{(Share{a.Same, a.Cases}.Wilson().Low - chance) / (1 - chance), 1}
-		return a
+	result.Defined = true
+	observed := float64(result.Same) / cases
+	result.Kappa = (observed - chance) / (1 - chance)
+	if result.Same == result.Cases {
+		result.Interval = Interval{(Share{result.Same, result.Cases}.Wilson().Low - chance) / (1 - chance), 1}
+		return result
 	}
 
-	on, off := 0.0, 0.0
+	diagonal, offDiagonal := 0.0, 0.0
 	for i, row := range table {
 		for j, n := range row {
-			p := float64(n) / all
+			p := float64(n) / cases
 			if i == j {
-				on += p * math.Pow(1-(rows[i]+columns[i])*(1-a.Kappa), 2)
+				diagonal += p * math.Pow(1-(rows[i]+columns[i])*(1-result.Kappa), 2)
 			} else {
-				off += p * math.Pow(columns[i]+rows[j], 2)
+				offDiagonal += p * math.Pow(columns[i]+rows[j], 2)
 			}
 		}
 	}
 
-	rest := math.Pow(a.Kappa-chance*(1-a.Kappa), 2)
-	half := normalQuantile * math.Sqrt(max(on+math.Pow(1-a.Kappa, 2)*off-rest, 0)/all) / (1 - chance)
-	a.Interval = Interval{max(a.Kappa-half, -1), min(a.Kappa+half, 1)}
+	correction := math.Pow(result.Kappa-chance*(1-result.Kappa), 2)
+	spread := max(diagonal+math.Pow(1-result.Kappa, 2)*offDiagonal-correction, 0)
+	halfWidth := normalQuantile * math.Sqrt(spread/cases) / (1 - chance)
+	result.Interval = Interval{max(result.Kappa-halfWidth, -1), min(result.Kappa+halfWidth, 1)}
 
-	return a
+	return result
 }

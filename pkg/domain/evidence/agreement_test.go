@@ -24,7 +24,7 @@ func TestAgree_MatchesPublishedValues(t *testing.T) {
 	} {
 		a := Agree(c.table)
 		if got := fmt.Sprintf("%.4f %.4f %.4f", a.Kappa, a.Low, a.High); got != c.want || !a.Defined {
-			t.Errorf("%s: %s, published is %s", name, got, c.want)
+			t.Errorf("%s: kappa and interval = %s, want %s", name, got, c.want)
 		}
 	}
 
@@ -39,23 +39,23 @@ func TestAgree_MatchesPublishedValues(t *testing.T) {
 	}
 
 	if a := Agree(anxiety); math.Abs(a.Kappa - -0.006289308) > 1e-9 {
-		t.Errorf("irr: %.9f", a.Kappa)
+		t.Errorf("irr: kappa = %.9f, want -0.006289308", a.Kappa)
 	}
 }
 
 func TestAgree_UndefinedKappaAndFullAgreement(t *testing.T) {
 	t.Parallel()
 	if a := Agree([][]int{{0, 0}, {0, 0}}); a.Defined || a.Cases != 0 {
-		t.Errorf("of nothing: %+v", a)
+		t.Errorf("no cases: got %+v, want an undefined kappa", a)
 	}
 	if a := Agree([][]int{{9, 0}, {0, 0}}); a.Defined || a.Same != 9 {
-		t.Errorf("both said one thing only: %+v", a)
+		t.Errorf("both evaluators constant: got %+v, want 9 equal and an undefined kappa", a)
 	}
 	if a := Agree([][]int{{1, 1}, {0, 0}}); a.Defined || a.Same != 1 {
-		t.Errorf("one of them said one thing only: %+v", a)
+		t.Errorf("one evaluator constant: got %+v, want 1 equal and an undefined kappa", a)
 	}
 	if a := Agree([][]int{{5, 0}, {0, 5}}); a.Kappa != 1 || a.High != 1 || a.Low > 0.5 || a.Low < 0.3 {
-		t.Errorf("ten of ten: %+v", a)
+		t.Errorf("ten of ten: got %+v, want kappa 1 with a lower end from 0.3 to 0.5", a)
 	}
 }
 
@@ -66,21 +66,22 @@ func TestAgree_IsSymmetric(t *testing.T) {
 
 	r := rand.New(rand.NewPCG(15, 1))
 	for range 2000 {
-		table, turned, other := [][]int{make([]int, 4), make([]int, 4), make([]int, 4), make([]int, 4)}, [][]int{make([]int, 4), make([]int, 4), make([]int, 4), make([]int, 4)}, [][]int{make([]int, 4), make([]int, 4), make([]int, 4), make([]int, 4)}
+		square := func() [][]int { return [][]int{make([]int, 4), make([]int, 4), make([]int, 4), make([]int, 4)} }
+		table, transposed, permuted := square(), square(), square()
 		order := r.Perm(4)
 		for i := range 4 {
 			for j := range 4 {
 				n := r.IntN(6) * r.IntN(2)
-				table[i][j], turned[j][i], other[order[i]][order[j]] = n, n, n
+				table[i][j], transposed[j][i], permuted[order[i]][order[j]] = n, n, n
 			}
 		}
 
-		a, b, c := Agree(table), Agree(turned), Agree(other)
+		a, b, c := Agree(table), Agree(transposed), Agree(permuted)
 		if a.Defined != b.Defined || math.Abs(a.Kappa-b.Kappa) > 1e-9 || math.Abs(a.Low-b.Low) > 1e-9 || math.Abs(a.Kappa-c.Kappa) > 1e-9 || math.Abs(a.High-c.High) > 1e-9 {
-			t.Fatalf("%v: %+v, %+v, %+v", table, a, b, c)
+			t.Fatalf("Agree(%v) = %+v, transposed %+v, permuted %+v; want all equal", table, a, b, c)
 		}
 		if a.Low < -1 || a.High > 1 || a.Kappa < a.Low-1e-9 || a.Kappa > a.High+1e-9 {
-			t.Fatalf("%v: %+v", table, a)
+			t.Fatalf("Agree(%v) = %+v, want an interval within [-1,1] that contains kappa", table, a)
 		}
 	}
 }
@@ -88,37 +89,38 @@ func TestAgree_IsSymmetric(t *testing.T) {
 func TestDraw_IsReproducibleAndProportionalByGroup(t *testing.T) {
 	t.Parallel()
 
-	var all []string
+	var decisions []string
 	for group, n := range map[string]int{"orari": 50, "cucina": 30, "casa": 20} {
 		for i := range n {
-			all = append(all, fmt.Sprintf("%s:s:%d", group, i))
+			decisions = append(decisions, fmt.Sprintf("%s:s:%d", group, i))
 		}
 	}
 
-	slices.Sort(all)
-	one := Draw(all, "seed", 20)
-	slices.Reverse(all)
+	slices.Sort(decisions)
+	sample := Draw(decisions, "seed", 20)
+	slices.Reverse(decisions)
 
-	if again := Draw(all, "seed", 20); !slices.Equal(one, again) {
-		t.Errorf("%v, then %v", one, again)
+	if again := Draw(decisions, "seed", 20); !slices.Equal(sample, again) {
+		t.Errorf("Draw of the reversed list = %v, want %v", again, sample)
 	}
-	if other := Draw(all, "another", 20); slices.Equal(one, other) {
-		t.Error("the seed changes nothing")
+	if slices.Equal(sample, Draw(decisions, "another", 20)) {
+		t.Errorf("Draw with another seed = %v, want another sample", sample)
 	}
 
 	for seed := range 200 {
-		got, parts := Draw(all, fmt.Sprint(seed), 20), map[string]int{}
+		got, byGroup := Draw(decisions, fmt.Sprint(seed), 20), map[string]int{}
 		for _, id := range got {
 			group, _, _ := strings.Cut(id, ":")
-			parts[group]++
+			byGroup[group]++
 		}
-		if d := slices.Clone(got); len(slices.Compact(slices.Sorted(slices.Values(d)))) != 20 || parts["orari"] != 10 || parts["cucina"] != 6 || parts["casa"] != 4 {
-			t.Fatalf("seed %d: %v", seed, parts)
+		distinct := len(slices.Compact(slices.Sorted(slices.Values(got))))
+		if distinct != 20 || byGroup["orari"] != 10 || byGroup["cucina"] != 6 || byGroup["casa"] != 4 {
+			t.Fatalf("seed %d: drew %d decisions as %v, want 20 as 10, 6 and 4", seed, distinct, byGroup)
 		}
 	}
 
-	if got := Draw(all[:3], "seed", 20); len(got) != 3 {
-		t.Errorf("of three: %v", got)
+	if got := Draw(decisions[:3], "seed", 20); len(got) != 3 {
+		t.Errorf("Draw of three decisions = %v, want all three", got)
 	}
 }
 
@@ -126,22 +128,22 @@ func TestDraw_IsReproducibleAndProportionalByGroup(t *testing.T) {
 func TestDraw_SelectsDecisionsEquallyOften(t *testing.T) {
 	t.Parallel()
 
-	all, times := []string{}, map[string]int{}
+	decisions, draws := []string{}, map[string]int{}
 	for i := range 37 {
-		all = append(all, fmt.Sprintf("%d:s:%d", i%3, i))
+		decisions = append(decisions, fmt.Sprintf("%d:s:%d", i%3, i))
 	}
 
 	const seeds = 4000
 	for seed := range seeds {
-		for _, id := range Draw(all, fmt.Sprint("s", seed), 10) {
-			times[id]++
+		for _, id := range Draw(decisions, fmt.Sprint("s", seed), 10) {
+			draws[id]++
 		}
 	}
 
 	want := seeds * 10.0 / 37
-	for _, id := range all {
-		if math.Abs(float64(times[id])-want) > 6*math.Sqrt(want) {
-			t.Errorf("%s was drawn %d times, about %.0f were to be expected", id, times[id], want)
+	for _, id := range decisions {
+		if math.Abs(float64(draws[id])-want) > 6*math.Sqrt(want) {
+			t.Errorf("%s was drawn %d times, want about %.0f", id, draws[id], want)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func TestACancelledVoteIsAFindingAndInNoFigure(t *testing.T) {
 
 	r := evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), []*aggregate.Aggregate{d})
 	if len(r.Decisions) != 0 || len(r.Lines()) != 0 {
-		t.Errorf("%d decisions and %d roles follow from it", len(r.Decisions), len(r.Lines()))
+		t.Errorf("got %d decisions and %d roles, want none", len(r.Decisions), len(r.Lines()))
 	}
 
 	stored, err := evidence.ReadPart(evidence.OfUndecided(d).Append(nil))
@@ -115,7 +115,7 @@ func TestFindings_ReportVotesClosedEarly(t *testing.T) {
 		}
 
 		if found != c.want {
-			t.Errorf("closed %s: %d findings", name, found)
+			t.Errorf("closed %s: %d findings, want %d", name, found, c.want)
 		}
 	}
 }

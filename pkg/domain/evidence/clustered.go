@@ -13,24 +13,25 @@ const (
 // Clustered returns the interval of a share over several departments. The department is the unit, because decisions of
 // one department resemble each other: the Wilson interval uses as many cases as the design effect leaves (ratio
 // estimator; Kish 1965). One department has the plain Wilson interval.
-func Clustered(departments []Share) (sum Share, i Interval, method string) {
-	var seen []Share
+func Clustered(departments []Share) (sum Share, interval Interval, method string) {
+	var withCases []Share
 	for _, d := range departments {
 		if d.Whole > 0 {
-			seen, sum = append(seen, d), sum.plus(d)
+			withCases, sum = append(withCases, d), sum.plus(d)
 		}
 	}
 
-	if len(seen) < 2 {
+	if len(withCases) < 2 {
 		return sum, sum.Wilson(), MethodWilson
 	}
 
-	n, k := float64(sum.Whole), float64(len(seen))
-	p := float64(sum.Part) / n
+	// As in the formula: n cases in k departments, of which the share p has the property.
+	n, k := float64(sum.Whole), float64(len(withCases))
+	p := sum.fraction()
 	effective := k // if all or none have the property, each department counts once
 	if p > 0 && p < 1 {
 		squares := 0.0
-		for _, d := range seen {
+		for _, d := range withCases {
 			squares += math.Pow(float64(d.Part)-p*float64(d.Whole), 2)
 		}
 		variance := k / (k - 1) * squares / (n * n)
@@ -43,27 +44,20 @@ func Clustered(departments []Share) (sum Share, i Interval, method string) {
 	return sum, wilson(sum, effective), MethodDepartments
 }
 
-// Apart compares two shares that are counted in different decisions, each in its departments. ok is false if one of
-// them has no cases.
+// Apart compares two shares of different decisions, each by department. ok is false if one of them has no cases.
 func Apart(first, second []Share) (d Difference, method string, ok bool) {
-	a, i, one := Clustered(first)
-	b, j, other := Clustered(second)
+	a, aInterval, aMethod := Clustered(first)
+	b, bInterval, bMethod := Clustered(second)
 	method = MethodIndependent
-	if one == MethodDepartments || other == MethodDepartments {
+	if aMethod == MethodDepartments || bMethod == MethodDepartments {
 		method = MethodDepartments
 	}
-	if a.Whole == 0 || b.Whole == 0 {
-		return Difference{Interval: Interval{-1, 1}}, method, false
-	}
 
-	p, q := float64(a.Part)/float64(a.Whole), float64(b.Part)/float64(b.Whole)
-	return Difference{p - q, Interval{
-		p - q - math.Hypot(p-i.Low, j.High-q), p - q + math.Hypot(i.High-p, q-j.Low),
-	}}, method, true
+	d, ok = newcombeDifference(a, b, aInterval, bInterval)
+	return d, method, ok
 }
 
-// Pairs counts decisions that are judged twice: in how many both have a property, only the first, only the second, or
-// neither.
+// Pairs counts decisions that are judged twice, by which of the two judgements have a property.
 type Pairs struct{ Both, First, Second, Neither int }
 
 // Shares are those of the first and of the second judgement.
@@ -80,46 +74,49 @@ func (p Pairs) Less() (d Difference, ok bool) {
 		return Difference{Interval: Interval{-1, 1}}, false
 	}
 
-	n, a, b := float64(first.Whole), first.Wilson(), second.Wilson()
-	x, y := float64(first.Part)/n, float64(second.Part)/n
+	// As in the paper: n pairs, and the correlation phi of the two judgements.
+	n := float64(first.Whole)
 	phi, cross := 0.0, float64(p.Both*p.Neither-p.First*p.Second)
-	if margins := float64(first.Part) * (n - float64(first.Part)) * float64(
-		second.Part,
-	) * (n - float64(second.Part)); margins > 0 {
+	margins := float64(first.Part) * (n - float64(first.Part)) * float64(second.Part) * (n - float64(second.Part))
+	if margins > 0 {
 		if cross > 0 {
 			cross = max(cross-n/2, 0)
 		}
 		phi = cross / math.Sqrt(margins)
 	}
 
+	x, y := first.fraction(), second.fraction()
+	a, b := first.Wilson(), second.Wilson()
 	width := func(u, v float64) float64 { return math.Sqrt(max(u*u-2*phi*u*v+v*v, 0)) }
 	return Difference{x - y, Interval{x - y - width(x-a.Low, b.High-y), x - y + width(a.High-x, y-b.Low)}}, true
 }
 
 // PairedApart is Pairs.Less over several departments, with the department as the unit.
-func PairedApart(departments []Pairs) (d Difference, first, second Share, method string, ok bool) {
+func PairedApart(departments []Pairs) (difference Difference, first, second Share, method string, ok bool) {
 	var sum Pairs
-	var seen []Pairs
+	var withCases []Pairs
 	for _, p := range departments {
-		if f, _ := p.Shares(); f.Whole > 0 {
-			seen = append(seen, p)
+		if share, _ := p.Shares(); share.Whole > 0 {
+			withCases = append(withCases, p)
 			sum = Pairs{sum.Both + p.Both, sum.First + p.First, sum.Second + p.Second, sum.Neither + p.Neither}
 		}
 	}
 
 	first, second = sum.Shares()
-	d, ok = sum.Less()
-	if len(seen) < 2 || !ok {
-		return d, first, second, MethodPaired, ok
+	difference, ok = sum.Less()
+	if len(withCases) < 2 || !ok {
+		return difference, first, second, MethodPaired, ok
 	}
 
-	n, k, squares := float64(first.Whole), float64(len(seen)), 0.0
-	for _, p := range seen {
-		f, _ := p.Shares()
-		squares += math.Pow(float64(p.First-p.Second)-d.By*float64(f.Whole), 2)
+	n, k := float64(first.Whole), float64(len(withCases)) // cases and departments, as in Clustered
+	squares := 0.0
+	for _, p := range withCases {
+		share, _ := p.Shares()
+		squares += math.Pow(float64(p.First-p.Second)-difference.By*float64(share.Whole), 2)
 	}
 
-	half := normalQuantile * math.Sqrt(k/(k-1)*squares) / n
-	d.Low, d.High = min(d.Low, d.By-half), max(d.High, d.By+half)
-	return d, first, second, MethodPaired, true
+	halfWidth := normalQuantile * math.Sqrt(k/(k-1)*squares) / n
+	difference.Low = min(difference.Low, difference.By-halfWidth)
+	difference.High = max(difference.High, difference.By+halfWidth)
+	return difference, first, second, MethodPaired, true
 }

@@ -7,7 +7,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 )
 
-func near(t *testing.T, what string, got evidence.Interval, low, high float64) {
+func checkInterval(t *testing.T, what string, got evidence.Interval, low, high float64) {
 	t.Helper()
 	if math.Abs(got.Low-low) > 0.0005 || math.Abs(got.High-high) > 0.0005 {
 		t.Errorf("%s: %.4f to %.4f, want %.4f to %.4f", what, got.Low, got.High, low, high)
@@ -19,19 +19,19 @@ func TestClustered_DepartmentIsTheUnit(t *testing.T) {
 
 	// Two kinds of departments, of 100 decisions each: half of them decide nearly everything with users, half nearly
 	// nothing.
-	var all []evidence.Share
+	var departments []evidence.Share
 	for range 10 {
-		all = append(all, evidence.Share{Part: 90, Whole: 100}, evidence.Share{Part: 10, Whole: 100})
+		departments = append(departments, evidence.Share{Part: 90, Whole: 100}, evidence.Share{Part: 10, Whole: 100})
 	}
 
-	sum, i, method := evidence.Clustered(all)
+	sum, i, method := evidence.Clustered(departments)
 	if sum != (evidence.Share{Part: 1000, Whole: 2000}) || method != evidence.MethodDepartments {
-		t.Errorf("%v by %s", sum, method)
+		t.Errorf("Clustered = %v by %s, want 1000 of 2000 by departments", sum, method)
 	}
 
 	// variance = 20/19 * 20*40^2 / 2000^2 = 0.0084211; effective = 0.25/0.0084211 = 29.6875; Wilson of a half with that
-	near(t, "departments", i, 0.3307, 0.6693)
-	near(t, "decisions", sum.Wilson(), 0.4781, 0.5219)
+	checkInterval(t, "departments", i, 0.3307, 0.6693)
+	checkInterval(t, "decisions", sum.Wilson(), 0.4781, 0.5219)
 }
 
 func TestPairs_SameDecisionsAreNoIndependentSamples(t *testing.T) {
@@ -40,13 +40,13 @@ func TestPairs_SameDecisionsAreNoIndependentSamples(t *testing.T) {
 	// Newcombe (1998), paired shares, table II: 36 both, 12 and 2 apart, 0 neither: 0.2000, from 0.0569 to 0.3404 by
 	// method 10.
 	d, _ := evidence.Pairs{Both: 36, First: 12, Second: 2}.Less()
-	near(t, "36 12 2 0", d.Interval, 0.0569, 0.3404)
+	checkInterval(t, "36 12 2 0", d.Interval, 0.0569, 0.3404)
 	p := evidence.Pairs{Both: 70, Second: 8, Neither: 122}
 	first, second := p.Shares()
 	independent, _ := first.Less(second)
 
 	paired, _ := p.Less()
 	if !independent.CanBeChance() || paired.CanBeChance() || paired.High >= 0 {
-		t.Errorf("independent %+v, paired %+v", independent, paired)
+		t.Errorf("got independent %+v and paired %+v, want only the paired interval below 0", independent, paired)
 	}
 }

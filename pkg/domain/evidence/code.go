@@ -15,33 +15,32 @@ import (
 // method defines the order of the fields for both encoding and decoding, so they cannot differ. The format is not
 // stable: after a change, stored parts must be rebuilt.
 
-// coder encodes to out or decodes from in.
+// coder encodes to output or decodes from input.
 type coder struct {
-	reading bool
-	out     []byte
-	in      string
-	invalid bool
+	decoding bool
+	output   []byte
+	input    string
+	invalid  bool
 }
 
 // Append appends the encoded part to a buffer.
-func (p Part) Append(to []byte) []byte {
-	c := &coder{out: to}
+func (p Part) Append(buffer []byte) []byte {
+	c := &coder{output: buffer}
 	c.part(&p)
-	return c.out
+	return c.output
 }
 
-// ReadPart decodes the output of Append. It returns the zero part for empty data, and refuses invalid data with
-// evidence/part-unreadable.
+// ReadPart decodes the output of Append. Empty data is the zero part; invalid data is evidence/part-unreadable.
 func ReadPart(data []byte) (Part, error) {
 	var p Part
 	if len(data) == 0 {
 		return p, nil
 	}
 
-	c := &coder{reading: true, in: string(data)}
+	c := &coder{decoding: true, input: string(data)}
 	c.part(&p)
 
-	if c.invalid || c.in != "" {
+	if c.invalid || c.input != "" {
 		return Part{}, decider.Refuse("evidence/part-unreadable")
 	}
 
@@ -49,230 +48,232 @@ func ReadPart(data []byte) (Part, error) {
 }
 
 func (c *coder) part(p *Part) {
-	optional(c, &p.decision, (*coder).decided)
-	optional(c, &p.session, (*coder).sitting)
-	optional(c, &p.item, (*coder).proposed)
-	optional(c, &p.talk, (*coder).talk)
-	optional(c, &p.initiative, (*coder).rolled)
+	codeOptional(c, &p.decision, (*coder).decision)
+	codeOptional(c, &p.session, (*coder).session)
+	codeOptional(c, &p.item, (*coder).item)
+	codeOptional(c, &p.discussion, (*coder).discussion)
+	codeOptional(c, &p.initiative, (*coder).initiative)
 }
 
-func (c *coder) decided(d *decisionFacts) {
+func (c *coder) decision(d *decisionFacts) {
 	c.text(&d.id)
 	c.text(&d.item)
-	c.moment(&d.at)
-	c.moment(&d.opened)
-	number(c, &d.openedSeq)
-	number(c, &d.closedSeq)
-	number(c, &d.outcome)
-	c.flags(
-		&d.adopted, &d.undecided, &d.amended, &d.implementation.done, &d.implementation.refused, &d.implementation.explained,
-	)
-	c.moment(&d.implementation.due)
-	c.moment(&d.implementation.at)
+	c.instant(&d.closedAt)
+	c.instant(&d.openedAt)
+	codeNumber(c, &d.openedSeq)
+	codeNumber(c, &d.closedSeq)
+	codeNumber(c, &d.outcome)
+	c.flags(&d.adopted, &d.undecided, &d.amended,
+		&d.implementation.done, &d.implementation.refused, &d.implementation.explained)
+	c.instant(&d.implementation.due)
+	c.instant(&d.implementation.doneAt)
 
 	for n := range d.users {
-		c.effect(&d.users[n])
+		c.userInfluence(&d.users[n])
 	}
 
-	list(c, &d.found, (*coder).finding)
-	list(c, &d.actsSeqs, number[uint64])
+	codeList(c, &d.findings, (*coder).finding)
+	codeList(c, &d.actSeqs, codeNumber[uint64])
 }
 
-func (c *coder) effect(e *userInfluence) {
-	c.text(&e.success)
-	c.text((*string)(&e.pivotal))
-	c.flags(&e.divergent, &e.traced, &e.takenUp, &e.contested)
-	bits := math.Float64bits(e.power)
-	number(c, &bits)
-	e.power = math.Float64frombits(bits)
-	number(c, &e.margin)
+func (c *coder) userInfluence(influence *userInfluence) {
+	c.text(&influence.success)
+	c.text((*string)(&influence.pivotal))
+	c.flags(&influence.divergent, &influence.traced, &influence.takenUp, &influence.contested)
+
+	bits := math.Float64bits(influence.power)
+	codeNumber(c, &bits)
+	influence.power = math.Float64frombits(bits)
+	codeNumber(c, &influence.margin)
 }
 
 func (c *coder) finding(f *Finding) {
 	c.text((*string)(&f.Code))
-	list(c, &f.Decisions, (*coder).text)
+	codeList(c, &f.Decisions, (*coder).text)
 	c.text(&f.Item)
 	c.text(&f.Initiative)
-	list(c, &f.Groups, (*coder).text)
-	number(c, &f.People)
-	c.moment(&f.At)
-	list(c, &f.Evidence, number[uint64])
-	optional(c, &f.Rewrite, (*coder).replacement)
+	codeList(c, &f.Groups, (*coder).text)
+	codeNumber(c, &f.People)
+	c.instant(&f.At)
+	codeList(c, &f.Evidence, codeNumber[uint64])
+	codeOptional(c, &f.Rewrite, (*coder).replacement)
 }
 
 func (c *coder) replacement(r *Replacement) {
-	c.moment(&r.RecordedAt)
+	c.instant(&r.RecordedAt)
 	c.text(&r.By)
-	number(c, &r.Capacity)
+	codeNumber(c, &r.Capacity)
 	c.flags(&r.Rule, &r.Votes)
 	c.text(&r.Because.Commit)
 	c.text(&r.Because.Field)
-	sealed := ""
 
+	sealed := ""
 	if r.Because.Sealed != nil {
-		written, err := proto.MarshalOptions{Deterministic: true}.Marshal(r.Because.Sealed)
-		c.invalid, sealed = c.invalid || err != nil, string(written)
+		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(r.Because.Sealed)
+		c.invalid = c.invalid || err != nil
+		sealed = string(encoded)
 	}
 
-	if c.text(&sealed); c.reading && sealed != "" {
+	c.text(&sealed)
+	if c.decoding && sealed != "" {
 		r.Because.Sealed = &eventv1.Sealed{}
 		c.invalid = c.invalid || proto.Unmarshal([]byte(sealed), r.Because.Sealed) != nil
 	}
 
-	list(c, &r.Roles, func(c *coder, x *RoleChange) {
-		c.text(&x.Who)
-		c.text((*string)(&x.Before))
-		c.text((*string)(&x.After))
+	codeList(c, &r.Roles, func(c *coder, change *RoleChange) {
+		c.text(&change.Who)
+		c.text((*string)(&change.Before))
+		c.text((*string)(&change.After))
 	})
 }
 
-func (c *coder) sitting(s *sessionPart) {
+func (c *coder) session(s *sessionPart) {
 	c.text(&s.id)
-	c.moment(&s.at)
-	number(c, &s.kind)
-	list(c, &s.seats, (*coder).placed)
+	c.instant(&s.openedAt)
+	codeNumber(c, &s.kind)
+	codeList(c, &s.seats, (*coder).member)
 }
 
-func (c *coder) placed(p *memberViews) {
-	c.text(&p.participant)
-	c.flags(&p.users[0], &p.users[1])
+func (c *coder) member(member *memberViews) {
+	c.text(&member.participant)
+	c.flags(&member.isUser[0], &member.isUser[1])
 }
 
-func (c *coder) proposed(p *itemFacts) {
-	c.text(&p.id)
-	c.text(&p.by)
-	c.moment(&p.at)
-	c.moment(&p.admitted)
-	c.flags(&p.refused)
+func (c *coder) item(item *itemFacts) {
+	c.text(&item.id)
+	c.text(&item.proposer)
+	c.instant(&item.proposedAt)
+	c.instant(&item.admittedAt)
+	c.flags(&item.refused)
 }
 
-func (c *coder) talk(t *discussion) {
-	c.text(&t.item)
-	c.text(&t.session)
-	list(c, &t.voices, (*coder).voice)
-	list(c, &t.advice, (*coder).advised)
+func (c *coder) discussion(talk *discussion) {
+	c.text(&talk.item)
+	c.text(&talk.session)
+	codeList(c, &talk.speakers, (*coder).speaker)
+	codeList(c, &talk.advice, (*coder).advice)
 }
 
-func (c *coder) voice(v *speakerTotals) {
-	c.text(&v.by)
-	number(c, &v.turns)
-	number(c, &v.seconds)
+func (c *coder) speaker(totals *speakerTotals) {
+	c.text(&totals.participant)
+	codeNumber(c, &totals.turns)
+	codeNumber(c, &totals.seconds)
 }
 
-func (c *coder) advised(a *adviceFacts) {
-	number(c, &a.Number)
+func (c *coder) advice(a *adviceFacts) {
+	codeNumber(c, &a.Number)
 	c.text(&a.By)
-	c.moment(&a.At)
-	number(c, &a.Seq)
+	c.instant(&a.At)
+	codeNumber(c, &a.Seq)
 	c.flags(&a.answered)
-	number(c, &a.reply)
-	number(c, &a.after)
+	codeNumber(c, &a.reply)
+	codeNumber(c, &a.answerDelay)
 }
 
-func (c *coder) rolled(r *initiativePart) {
-	c.text(&r.id)
-	list(c, &r.roll, (*coder).placed)
-	list(c, &r.reports, (*coder).finding)
+func (c *coder) initiative(part *initiativePart) {
+	c.text(&part.id)
+	codeList(c, &part.roll, (*coder).member)
+	codeList(c, &part.reports, (*coder).finding)
 }
 
-// number codes an integer. Small non-negative values are shortest.
-func number[T ~int | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, x *T) {
-	if !c.reading {
-		c.out = binary.AppendUvarint(c.out, uint64(*x))
+// codeNumber codes an integer. Small non-negative values are shortest.
+func codeNumber[T ~int | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, value *T) {
+	if !c.decoding {
+		c.output = binary.AppendUvarint(c.output, uint64(*value))
 		return
 	}
 
-	var all uint64
-	for shift := 0; shift < 64 && len(c.in) > 0; shift += 7 {
-		b := c.in[0]
-		c.in = c.in[1:]
-		all |= uint64(b&0x7f) << shift
+	var decoded uint64
+	for shift := 0; shift < 64 && len(c.input) > 0; shift += 7 {
+		b := c.input[0]
+		c.input = c.input[1:]
+		decoded |= uint64(b&0x7f) << shift
 		if b < 0x80 {
-			*x = T(all)
+			*value = T(decoded)
 			return
 		}
 	}
 
-	c.invalid, c.in = true, ""
+	c.invalid, c.input = true, ""
 }
 
 func (c *coder) text(s *string) {
 	n := len(*s)
-	number(c, &n)
+	codeNumber(c, &n)
 
-	if !c.reading {
-		c.out = append(c.out, *s...)
+	if !c.decoding {
+		c.output = append(c.output, *s...)
 		return
 	}
 
-	if n < 0 || n > len(c.in) {
-		c.invalid, c.in = true, ""
+	if n < 0 || n > len(c.input) {
+		c.invalid, c.input = true, ""
 		return
 	}
 
-	*s, c.in = c.in[:n], c.in[n:]
+	*s, c.input = c.input[:n], c.input[n:]
 }
 
-// moment codes a time with nanoseconds, because periods can end between two events of the same second.
-func (c *coder) moment(t *time.Time) {
+// instant codes a time with nanoseconds, because periods can end between two events of the same second.
+func (c *coder) instant(t *time.Time) {
 	seconds, nanos := int64(0), 0
 	if !t.IsZero() {
 		seconds, nanos = t.Unix(), t.Nanosecond()+1
 	}
 
-	number(c, &nanos)
+	codeNumber(c, &nanos)
 	if nanos == 0 {
 		return
 	}
 
-	number(c, &seconds)
-	if c.reading {
+	codeNumber(c, &seconds)
+	if c.decoding {
 		*t = time.Unix(seconds, int64(nanos-1)).UTC()
 	}
 }
 
 // flags codes up to seven booleans.
-func (c *coder) flags(all ...*bool) {
+func (c *coder) flags(flags ...*bool) {
 	bits := 0
-	for n, f := range all {
+	for n, f := range flags {
 		if *f {
 			bits |= 1 << n
 		}
 	}
 
-	number(c, &bits)
-	for n, f := range all {
+	codeNumber(c, &bits)
+	for n, f := range flags {
 		*f = bits&(1<<n) != 0
 	}
 }
 
-func list[T any](c *coder, all *[]T, one func(*coder, *T)) {
-	n := len(*all)
-	number(c, &n)
+func codeList[T any](c *coder, list *[]T, codeElement func(*coder, *T)) {
+	n := len(*list)
+	codeNumber(c, &n)
 
-	if c.reading && n != 0 {
-		if n < 0 || n > len(c.in) {
-			c.invalid, c.in = true, ""
+	if c.decoding && n != 0 {
+		if n < 0 || n > len(c.input) {
+			c.invalid, c.input = true, ""
 			return
 		}
-		*all = make([]T, n)
+		*list = make([]T, n)
 	}
 
-	for i := range *all {
-		one(c, &(*all)[i])
+	for i := range *list {
+		codeElement(c, &(*list)[i])
 	}
 }
 
-func optional[T any](c *coder, p **T, one func(*coder, *T)) {
-	there := *p != nil
-	c.flags(&there)
+func codeOptional[T any](c *coder, p **T, codeElement func(*coder, *T)) {
+	present := *p != nil
+	c.flags(&present)
 
-	if !there {
+	if !present {
 		return
 	}
-	if c.reading {
+	if c.decoding {
 		*p = new(T)
 	}
 
-	one(c, *p)
+	codeElement(c, *p)
 }

@@ -9,23 +9,23 @@ import (
 	"tavolo/pkg/decider/decidertest"
 )
 
-// whole returns a part with every field set.
-func whole() Part {
+// fullPart returns a part with every field set.
+func fullPart() Part {
 	at := time.Date(2025, 3, 4, 17, 30, 0, 999, time.UTC)
 	found := []Finding{{Code: "token_vote", Decisions: []string{"a", "b"}, Item: "i", Initiative: "n", Groups: []string{"user"}, People: 3, At: at, Evidence: []uint64{1, 1 << 63}}}
 	return Part{
-		decision: &decisionFacts{id: "n:s:d", item: "i", at: at, openedSeq: 7, closedSeq: 9, outcome: 2, undecided: true,
-			amended: true, implementation: fate{due: at, at: at.Add(time.Hour), explained: true},
+		decision: &decisionFacts{id: "n:s:d", item: "i", closedAt: at, openedSeq: 7, closedSeq: 9, outcome: 2, undecided: true,
+			amended: true, implementation: implementationFacts{due: at, doneAt: at.Add(time.Hour), explained: true},
 			users: both[userInfluence]{
 				{success: "yes", pivotal: "p", divergent: true, power: 0.25, margin: -3}, {power: -1, traced: true},
-			}, found: found, actsSeqs: []uint64{8}},
-		session: &sessionPart{id: "n:s", at: at, kind: 2, seats: []memberViews{{
-			participant: "p1", users: both[bool]{true, false},
+			}, findings: found, actSeqs: []uint64{8}},
+		session: &sessionPart{id: "n:s", openedAt: at, kind: 2, seats: []memberViews{{
+			participant: "p1", isUser: both[bool]{true, false},
 		}}},
-		item: &itemFacts{id: "i", by: "p1", at: at, refused: true},
-		talk: &discussion{
-			item: "i", session: "n:s", voices: []speakerTotals{{by: "p1", turns: 2, seconds: 61}},
-			advice: []adviceFacts{{Advice: Advice{Number: 1, By: "p1", At: at, Seq: 5}, answered: true, reply: 1, after: 6}},
+		item: &itemFacts{id: "i", proposer: "p1", proposedAt: at, refused: true},
+		discussion: &discussion{
+			item: "i", session: "n:s", speakers: []speakerTotals{{participant: "p1", turns: 2, seconds: 61}},
+			advice: []adviceFacts{{Advice: Advice{Number: 1, By: "p1", At: at, Seq: 5}, answered: true, reply: 1, answerDelay: 6}},
 		},
 		initiative: &initiativePart{id: "n", roll: []memberViews{{participant: "p1"}}, reports: found},
 	}
@@ -33,10 +33,10 @@ func whole() Part {
 
 func TestReadPart_DecodesAppendedPart(t *testing.T) {
 	t.Parallel()
-	for _, p := range []Part{{}, {item: &itemFacts{id: "i"}}, whole()} {
+	for _, p := range []Part{{}, {item: &itemFacts{id: "i"}}, fullPart()} {
 		got, err := ReadPart(p.Append(nil))
 		if err != nil || !reflect.DeepEqual(got, p) {
-			t.Errorf("%+v, %v, want %+v", got, err, p)
+			t.Errorf("ReadPart = %+v, %v; want %+v", got, err, p)
 		}
 	}
 }
@@ -44,20 +44,20 @@ func TestReadPart_DecodesAppendedPart(t *testing.T) {
 // Truncated data and data with extra bytes are refused.
 func TestReadPart_RefusesTruncatedData(t *testing.T) {
 	t.Parallel()
-	bytes := whole().Append(nil)
-	for n := 1; n < len(bytes); n++ {
-		if p, err := ReadPart(bytes[:n]); err == nil || !reflect.DeepEqual(p, Part{}) {
-			t.Fatalf("%d of %d bytes are read as %+v", n, len(bytes), p)
+	data := fullPart().Append(nil)
+	for n := 1; n < len(data); n++ {
+		if p, err := ReadPart(data[:n]); err == nil || !reflect.DeepEqual(p, Part{}) {
+			t.Fatalf("ReadPart of %d of %d bytes = %+v, want a refusal", n, len(data), p)
 		}
 	}
 
-	_, err := ReadPart(append(bytes, 0))
+	_, err := ReadPart(append(data, 0))
 	decidertest.Answer{T: t, Err: err}.Refused("evidence/part-unreadable")
 }
 
 func FuzzReadPart(f *testing.F) {
 	f.Add([]byte{})
-	f.Add(whole().Append(nil))
+	f.Add(fullPart().Append(nil))
 
 	f.Fuzz(func(t *testing.T, data []byte) {
 		p, err := ReadPart(data)
@@ -67,7 +67,7 @@ func FuzzReadPart(f *testing.F) {
 		written := p.Append(nil)
 		again, err := ReadPart(written)
 		if err != nil || !bytes.Equal(again.Append(nil), written) {
-			t.Errorf("%x is read, but not what it is written as: %x, %v", data, written, err)
+			t.Errorf("%x is encoded again as %x, which does not round-trip: %v", data, written, err)
 		}
 	})
 }

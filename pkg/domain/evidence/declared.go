@@ -12,68 +12,68 @@ const fewestDeclared = 3
 type DeclaredKey struct{ Item, Option string }
 
 // Declared returns what organisations answered to the questions that a survey repeats from that of 2025, relative to
-// those who answered each question. Only organisations for which in returns true count. Answers without names are
-// released as totals, so they can be used only if all organisations count: in is then nil.
-func Declared(q *questionnaire.State, in func(questionnaire.Recipient) bool) map[DeclaredKey]Share {
-	if !q.OfOrganisations() || in != nil && !q.Named() {
+// those who answered each question. Only organisations for which include returns true count. Answers without names
+// are released as totals, so they can be used only if all organisations count: include is then nil.
+func Declared(survey *questionnaire.State, include func(questionnaire.Recipient) bool) map[DeclaredKey]Share {
+	if !survey.OfOrganisations() || include != nil && !survey.Named() {
 		return nil
 	}
 
-	all := map[DeclaredKey]Share{}
-	for i := range q.Questions {
-		of := &q.Questions[i]
-		if _, known := survey2025.Find(of.SameAs); !known {
+	shares := map[DeclaredKey]Share{}
+	for i := range survey.Questions {
+		question := &survey.Questions[i]
+		if _, repeated := survey2025.Find(question.SameAs); !repeated {
 			continue
 		}
 
-		base, chose := countDeclared(q, of.Code, in)
-		if base < fewestDeclared {
+		answered, chosen := countDeclared(survey, question.Code, include)
+		if answered < fewestDeclared {
 			continue
 		}
 
-		for _, o := range of.Options {
+		for _, o := range question.Options {
 			if o.SameAs != "" {
-				all[DeclaredKey{of.SameAs, o.SameAs}] = Share{chose[o.Code], base}
+				shares[DeclaredKey{question.SameAs, o.SameAs}] = Share{chosen[o.Code], answered}
 			}
 		}
 	}
 
-	return all
+	return shares
 }
 
 // countDeclared returns how many organisations answered a question, and how many chose each option.
 func countDeclared(
-	q *questionnaire.State, question string, in func(questionnaire.Recipient) bool,
-) (base int, chose map[string]int) {
-	chose = map[string]int{}
-	if !q.Named() {
-		for _, r := range q.Closing.GetResults() {
+	survey *questionnaire.State, question string, include func(questionnaire.Recipient) bool,
+) (answered int, chosen map[string]int) {
+	chosen = map[string]int{}
+	if !survey.Named() {
+		for _, r := range survey.Closing.GetResults() {
 			if r.Question == question {
-				base = int(r.Answered)
+				answered = int(r.Answered)
 				for _, c := range r.Counts {
-					chose[c.Option] = int(c.People)
+					chosen[c.Option] = int(c.People)
 				}
 			}
 		}
-		return base, chose
+		return answered, chosen
 	}
 
-	for i, r := range q.Outside {
-		if in != nil && !in(r) {
+	for i, r := range survey.Outside {
+		if include != nil && !include(r) {
 			continue
 		}
 
-		for _, a := range q.Answers[questionnaire.OutsideID(i)] {
+		for _, a := range survey.Answers[questionnaire.OutsideID(i)] {
 			if a.Question == question && len(a.Options) > 0 {
-				base++
+				answered++
 				for _, code := range a.Options {
-					chose[code]++
+					chosen[code]++
 				}
 			}
 		}
 	}
 
-	return base, chose
+	return answered, chosen
 }
 
 // Declare adds the declared shares to the table.

@@ -11,12 +11,18 @@ type Difference struct {
 // Less returns s minus other with a 95% interval for independent shares, combined from their Wilson intervals
 // (Newcombe 1998, method 10). ok is false if one of them has an empty whole.
 func (s Share) Less(other Share) (d Difference, ok bool) {
-	if s.Whole <= 0 || other.Whole <= 0 {
+	return newcombeDifference(s, other, s.Wilson(), other.Wilson())
+}
+
+// newcombeDifference returns first minus second, with an interval that combines their intervals a and b.
+func newcombeDifference(first, second Share, a, b Interval) (d Difference, ok bool) {
+	if first.Whole <= 0 || second.Whole <= 0 {
 		return Difference{Interval: Interval{-1, 1}}, false
 	}
-	p, q := float64(s.Part)/float64(s.Whole), float64(other.Part)/float64(other.Whole)
-	a, b := s.Wilson(), other.Wilson()
-	return Difference{p - q, Interval{p - q - math.Hypot(p-a.Low, b.High-q), p - q + math.Hypot(a.High-p, q-b.Low)}}, true
+
+	p, q := first.fraction(), second.fraction()
+	below, above := math.Hypot(p-a.Low, b.High-q), math.Hypot(a.High-p, q-b.Low)
+	return Difference{p - q, Interval{p - q - below, p - q + above}}, true
 }
 
 // CanBeChance reports whether the difference can be chance, because the interval contains 0.

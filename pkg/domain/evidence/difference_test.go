@@ -29,19 +29,19 @@ func TestLess_MatchesPublishedValues(t *testing.T) {
 		if !ok || math.Abs(d.Low-c.low) > 0.00006 || math.Abs(d.High-c.high) > 0.00006 {
 			t.Errorf("%v less %v is in [%.4f, %.4f], want [%.4f, %.4f]", c.a, c.b, d.Low, d.High, c.low, c.high)
 		}
-		back, _ := c.b.Less(c.a)
-		if math.Abs(back.Low+d.High) > 1e-12 || math.Abs(back.High+d.Low) > 1e-12 || back.CanBeChance() != d.CanBeChance() {
-			t.Errorf("%v and %v differ otherwise the other way round", c.a, c.b)
+		reverse, _ := c.b.Less(c.a)
+		if math.Abs(reverse.Low+d.High) > 1e-12 || math.Abs(reverse.High+d.Low) > 1e-12 || reverse.CanBeChance() != d.CanBeChance() {
+			t.Errorf("%v less %v = %+v, want the mirror image of %+v", c.b, c.a, reverse, d)
 		}
 	}
 
 	if _, ok := (evidence.Share{Part: 1, Whole: 2}).Less(evidence.Share{}); ok {
-		t.Error("a share is compared with nothing")
+		t.Error("Less of an empty share is ok, want not ok")
 	}
 
 	for difference, want := range map[float64]string{0.15: "15.0", -0.0325: "-3.3", -0.0001: "0.0", 1: "100.0"} {
 		if got := evidence.InPoints(difference); got != want {
-			t.Errorf("%v is %s, want %s", difference, got, want)
+			t.Errorf("InPoints(%v) = %s, want %s", difference, got, want)
 		}
 	}
 }

@@ -9,8 +9,7 @@ import (
 
 // Figures over many decisions for one view of users. They are shown beside the roles and never change them.
 
-// LeastDivergent is the number of divergent decisions that conditional success requires. With fewer, the figure
-// mostly shows chance.
+// LeastDivergent is how many divergent decisions conditional success requires. Fewer mostly show chance.
 const LeastDivergent = 5
 
 // Success is how often the outcome was what most users wanted.
@@ -31,39 +30,30 @@ const professionals = "constituency:professional"
 
 // Success compares the users' majority with the outcome, in decisions with open ballots.
 func (r *Reading) Success(view string, from, to time.Time) Success {
-	var s Success
+	var success Success
 	for _, d := range r.decisions {
-		e := d.users.of(view)
-		if e.success == "" || !inPeriod(d.at, from, to) {
+		influence := d.users.forView(view)
+		if influence.success == "" || !inPeriod(d.closedAt, from, to) {
 			continue
 		}
-		s.All.count(e.success == "yes")
-		if e.divergent {
-			s.Divergent.count(e.success == "yes")
-			s.Decisions = append(s.Decisions, d.id)
+		success.All.addCase(influence.success == "yes")
+		if influence.divergent {
+			success.Divergent.addCase(influence.success == "yes")
+			success.Decisions = append(success.Decisions, d.id)
 		}
 	}
 
-	s.Interval, s.Enough = s.Divergent.Wilson(), s.Divergent.Whole >= LeastDivergent
-	return s
+	success.Interval, success.Enough = success.Divergent.Wilson(), success.Divergent.Whole >= LeastDivergent
+	return success
 }
 
 // Join adds the successes of another workspace.
-func (s Success) Join(o Success) Success {
-	s.All, s.Divergent = s.All.plus(o.All), s.Divergent.plus(o.Divergent)
-	s.Decisions = append(slices.Clone(s.Decisions), o.Decisions...)
+func (s Success) Join(other Success) Success {
+	s.All, s.Divergent = s.All.plus(other.All), s.Divergent.plus(other.Divergent)
+	s.Decisions = append(slices.Clone(s.Decisions), other.Decisions...)
 	s.Interval, s.Enough = s.Divergent.Wilson(), s.Divergent.Whole >= LeastDivergent
 	return s
 }
-
-func (s *Share) count(is bool) {
-	s.Whole++
-	if is {
-		s.Part++
-	}
-}
-
-func (s Share) plus(o Share) Share { return Share{s.Part + o.Part, s.Whole + o.Whole} }
 
 // Voice is the users' share of the discussion.
 type Voice struct {
@@ -74,13 +64,11 @@ type Voice struct {
 	Expected float64
 	// Sessions counts the sessions with measured time.
 	Sessions int
-	// Gini is the Gini coefficient of speaking time among all participants: 0 if all spoke equally long, near 1 if
-	// one person spoke.
+	// Gini is the inequality of speaking time among all participants: 0 if all spoke equally, near 1 if one spoke.
 	Gini float64
 }
 
-// Ratio returns the users' speaking time relative to their number; 1 is proportional. ok is false without measured
-// time.
+// Ratio returns the users' speaking time relative to their number; 1 is proportional. ok is false without times.
 func (v *Voice) Ratio() (ratio float64, ok bool) {
 	if v.Expected == 0 {
 		return 0, false
@@ -90,35 +78,35 @@ func (v *Voice) Ratio() (ratio float64, ok bool) {
 
 // Voice evaluates the sessions that began in a period.
 func (r *Reading) Voice(view string, from, to time.Time) Voice {
-	var v Voice
-	var spoken []int
+	var voice Voice
+	var speakingTimes []int
 	for _, s := range r.sessions {
-		if !inPeriod(s.at, from, to) {
+		if !inPeriod(s.openedAt, from, to) {
 			continue
 		}
 
-		v.Turns = v.Turns.plus(Share{s.usersTurns.of(view), s.turns})
+		voice.Turns = voice.Turns.plus(Share{s.usersTurns.forView(view), s.turns})
 		if s.seconds == 0 {
 			continue
 		}
 
-		v.Sessions++
-		v.Seconds = v.Seconds.plus(Share{s.usersSeconds.of(view), s.seconds})
-		v.Expected += float64(s.seconds) * float64(s.users.of(view)) / float64(s.seats)
-		spoken = append(spoken, s.spoken...)
+		voice.Sessions++
+		voice.Seconds = voice.Seconds.plus(Share{s.usersSeconds.forView(view), s.seconds})
+		voice.Expected += float64(s.seconds) * float64(s.users.forView(view)) / float64(s.seats)
+		speakingTimes = append(speakingTimes, s.speakingTimes...)
 	}
 
-	v.Gini = gini(spoken)
-	return v
+	voice.Gini = gini(speakingTimes)
+	return voice
 }
 
 // gini returns the Gini coefficient of amounts, or 0 if their sum is 0.
 func gini(amounts []int) float64 {
 	slices.Sort(amounts)
 	weighted, sum := 0, 0
-	for i, x := range amounts {
-		weighted += (2*(i+1) - len(amounts) - 1) * x
-		sum += x
+	for i, amount := range amounts {
+		weighted += (2*(i+1) - len(amounts) - 1) * amount
+		sum += amount
 	}
 
 	if sum == 0 {
@@ -150,52 +138,50 @@ func (r *Reading) Agenda(view string, from, to time.Time) Agenda {
 
 // AgendaOver is Agenda over several readings together.
 func AgendaOver(readings []*Reading, view string, from, to time.Time) Agenda {
-	var a Agenda
+	var agenda Agenda
 	var days, daysOthers []float64
 	for _, r := range readings {
 		for n := range r.items {
-			i := &r.items[n]
-			if !inPeriod(i.at, from, to) {
+			item := &r.items[n]
+			if !inPeriod(item.proposedAt, from, to) {
 				continue
 			}
 
-			if i.by == "" {
-				if i.decided {
-					a.Unattributed++
+			if item.proposer == "" {
+				if item.decided {
+					agenda.Unattributed++
 				}
 				continue
 			}
 
-			users := i.users.of(view)
-			if i.decided {
-				a.Decided.count(users)
+			byUser := item.proposedByUser.forView(view)
+			if item.decided {
+				agenda.Decided.addCase(byUser)
 			}
 
-			refused, waits := &a.RefusedOthers, &daysOthers
-			if users {
-				refused, waits = &a.Refused, &days
+			refused, waits := &agenda.RefusedOthers, &daysOthers
+			if byUser {
+				refused, waits = &agenda.Refused, &days
 			}
 
-			refused.count(i.refused)
-			if !i.admitted.IsZero() {
-				*waits = append(*waits, i.admitted.Sub(i.at).Hours()/24)
+			refused.addCase(item.refused)
+			if !item.admittedAt.IsZero() {
+				*waits = append(*waits, item.admittedAt.Sub(item.proposedAt).Hours()/24)
 			}
-			if users && i.refused {
-				a.RefusedItems = append(a.RefusedItems, i.id)
+			if byUser && item.refused {
+				agenda.RefusedItems = append(agenda.RefusedItems, item.id)
 			}
 		}
 	}
 
-	a.DaysToAdmission, a.Admitted = median(days), len(days)
-	a.DaysToAdmissionOthers, a.AdmittedOthers = median(daysOthers), len(daysOthers)
-	return a
+	agenda.DaysToAdmission, agenda.Admitted = median(days), len(days)
+	agenda.DaysToAdmissionOthers, agenda.AdmittedOthers = median(daysOthers), len(daysOthers)
+	return agenda
 }
 
-// Reach is what the users' votes could achieve: before the vote under the rule, and afterwards with the actual
-// ballots.
+// Reach is what the users' votes could achieve: beforehand under the rule, and afterwards with the actual ballots.
 type Reach struct {
-	// Pivotal is the share of decisions that would have had another outcome without the users' ballots, where that
-	// is known.
+	// Pivotal is the share of decisions with another outcome without the users' ballots, where that is known.
 	Pivotal Share
 	// MedianPower is the median power of the users voting together, in [0,1], over the WithPower decisions where it
 	// is defined. In WithoutPower of them it is 0.
@@ -209,30 +195,31 @@ type Reach struct {
 
 // Reach evaluates the decisions closed in a period.
 func (r *Reading) Reach(view string, from, to time.Time) Reach {
-	var out Reach
+	var reach Reach
 	var powers, margins []float64
 	for _, d := range r.decisions {
-		if !inPeriod(d.at, from, to) {
+		if !inPeriod(d.closedAt, from, to) {
 			continue
 		}
 
-		e := d.users.of(view)
-		if e.pivotal == role.IsPivotal || e.pivotal == role.NotPivotal {
-			out.Pivotal.count(e.pivotal == role.IsPivotal)
+		influence := d.users.forView(view)
+		if influence.pivotal == role.IsPivotal || influence.pivotal == role.NotPivotal {
+			reach.Pivotal.addCase(influence.pivotal == role.IsPivotal)
 		}
-		if e.power >= 0 {
-			powers = append(powers, e.power)
+		if influence.power >= 0 {
+			powers = append(powers, influence.power)
 		}
-		if e.power == 0 {
-			out.WithoutPower++
+		if influence.power == 0 {
+			reach.WithoutPower++
 		}
-		if e.margin > 0 {
-			margins = append(margins, float64(e.margin))
+		if influence.margin > 0 {
+			margins = append(margins, float64(influence.margin))
 		}
 	}
 
-	out.MedianPower, out.WithPower, out.MedianMargin, out.WithMargin = median(powers), len(powers), median(margins), len(margins)
-	return out
+	reach.MedianPower, reach.WithPower = median(powers), len(powers)
+	reach.MedianMargin, reach.WithMargin = median(margins), len(margins)
+	return reach
 }
 
 // Figures has all figures of one workspace.
@@ -249,7 +236,16 @@ type Figures struct {
 
 // Figures computes all figures of a period from the facts known at an instant.
 func (r *Reading) Figures(view string, from, to, asOf time.Time) Figures {
-	return Figures{view, r.Reach(view, from, to), r.Success(view, from, to), r.Voice(view, from, to), r.Agenda(view, from, to), r.Responsiveness(view, from, to, asOf), r.Changes(view, from, to), r.Implementation(from, to, asOf)}
+	return Figures{
+		View:           view,
+		Reach:          r.Reach(view, from, to),
+		Success:        r.Success(view, from, to),
+		Voice:          r.Voice(view, from, to),
+		Agenda:         r.Agenda(view, from, to),
+		Responsiveness: r.Responsiveness(view, from, to, asOf),
+		Changes:        r.Changes(view, from, to),
+		Implementation: r.Implementation(from, to, asOf),
+	}
 }
 
 // UserView reports whether who is one of the two views of users.

@@ -77,8 +77,7 @@ type Finding struct {
 	// Decisions are the full ids of the decisions that show it. It is empty for advice on an item without decisions.
 	Decisions []string
 	// Item is the full id of the item, empty if the finding is about something outside the record.
-	Item string
-	// Initiative is the id of the initiative.
+	Item       string
 	Initiative string
 	// Groups are the groups concerned, and People the number of persons. Findings do not identify persons.
 	Groups []string
@@ -93,64 +92,70 @@ type Finding struct {
 
 // Findings lists the findings of a period by code and time, as known at an instant.
 func (r *Reading) Findings(from, to, asOf time.Time) []Finding {
-	var found []Finding
+	var findings []Finding
 	for _, d := range r.decisions {
-		if inPeriod(d.at, from, to) {
-			found = append(found, d.found...)
+		if inPeriod(d.closedAt, from, to) {
+			findings = append(findings, d.findings...)
 		}
 	}
 
-	found = append(found, r.adviceFindings(from, to, asOf)...)
+	findings = append(findings, r.adviceFindings(from, to, asOf)...)
 	for _, f := range r.reports {
 		if inPeriod(f.At, from, to) && (f.Code != ReplyMissing || asOf.Sub(f.At) > AnswerWithin) {
-			found = append(found, f)
+			findings = append(findings, f)
 		}
 	}
 
-	late := r.Implementation(from, to, asOf)
+	implementation := r.Implementation(from, to, asOf)
 	for _, d := range r.decisions {
-		if slices.Contains(late.Refused, d.id) || slices.Contains(late.Overdue, d.id) {
-			found = append(found, Finding{Code: NotCarriedOut, Decisions: []string{d.id}, Item: d.item, At: d.at, Evidence: d.actsSeqs})
+		if slices.Contains(implementation.Refused, d.id) || slices.Contains(implementation.Overdue, d.id) {
+			findings = append(findings, Finding{
+				Code: NotCarriedOut, Decisions: []string{d.id}, Item: d.item, At: d.closedAt, Evidence: d.actSeqs,
+			})
 		}
 	}
 
-	for i := range found {
-		found[i].Evidence = slices.Compact(slices.Sorted(slices.Values(found[i].Evidence)))
-		if found[i].Initiative == "" {
-			found[i].Initiative, _, _ = strings.Cut(found[i].Item, ":")
+	for i := range findings {
+		findings[i].Evidence = slices.Compact(slices.Sorted(slices.Values(findings[i].Evidence)))
+		if findings[i].Initiative == "" {
+			findings[i].Initiative, _, _ = strings.Cut(findings[i].Item, ":")
 		}
 	}
 
-	slices.SortStableFunc(found, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(slices.Index(Codes, a.Code), slices.Index(Codes, b.Code)), a.At.Compare(b.At), slices.Compare(a.Decisions, b.Decisions), cmp.Compare(a.Item, b.Item))
+	slices.SortStableFunc(findings, func(a, b Finding) int {
+		return cmp.Or(cmp.Compare(slices.Index(Codes, a.Code), slices.Index(Codes, b.Code)),
+			a.At.Compare(b.At), slices.Compare(a.Decisions, b.Decisions), cmp.Compare(a.Item, b.Item))
 	})
 
-	return found
+	return findings
 }
 
-func newFinding(code Code, d *aggregate.Aggregate) Finding {
-	return Finding{Code: code, Decisions: []string{d.ID}, Item: d.Decision.Item, At: d.Decision.ClosedAt}
+func newFinding(code Code, d *aggregate.Aggregate, evidence ...uint64) Finding {
+	vote := d.Decision
+	return Finding{Code: code, Decisions: []string{d.ID}, Item: vote.Item, At: vote.ClosedAt, Evidence: evidence}
 }
 
-// findingsByReason maps reasons of roles to findings.
 var findingsByReason = map[role.Reason]Code{
-	role.TokenVote: TokenVote, role.Overridden: Overridden, role.UnverifiedConsensus: UnverifiedConsensus, role.ObjectionDismissed: ObjectionDismissed, role.ProxyOutOfConstituency: ProxyOutside,
+	role.TokenVote:              TokenVote,
+	role.Overridden:             Overridden,
+	role.UnverifiedConsensus:    UnverifiedConsensus,
+	role.ObjectionDismissed:     ObjectionDismissed,
+	role.ProxyOutOfConstituency: ProxyOutside,
 }
 
 // roleFindings returns findings about the roles of users in one decision, as groups and as individuals.
-func roleFindings(d *aggregate.Aggregate, c *role.Case, judged []role.Judgement) []Finding {
-	by := map[Code]*Finding{}
-	for _, j := range judged {
-		user := slices.ContainsFunc(c.Participants, func(p role.Participant) bool {
-			return p.ID == j.Who && InView(Broad, decision.Capacity{Constituency: p.Constituency})
+func roleFindings(d *aggregate.Aggregate, c *role.Case, judgements []role.Judgement) []Finding {
+	byCode := map[Code]*Finding{}
+	for _, judgement := range judgements {
+		isUser := slices.ContainsFunc(c.Participants, func(p role.Participant) bool {
+			return p.ID == judgement.Who && inBroadView(p.Constituency)
 		})
-
-		if !user && !UserView(j.Who) {
+		if !isUser && !UserView(judgement.Who) {
 			continue
 		}
 
-		codes := []Code{findingsByReason[j.Reason]}
-		if slices.Contains(j.Flags, "entitled_absent") && j.Role != role.Other {
+		codes := []Code{findingsByReason[judgement.Reason]}
+		if slices.Contains(judgement.Flags, "entitled_absent") && judgement.Role != role.Other {
 			codes = append(codes, EntitledAbsent)
 		}
 
@@ -159,101 +164,96 @@ func roleFindings(d *aggregate.Aggregate, c *role.Case, judged []role.Judgement)
 				continue
 			}
 
-			f := by[code]
-			if f == nil {
-				made := newFinding(code, d)
-				f = &made
-				by[code] = f
+			if byCode[code] == nil {
+				finding := newFinding(code, d)
+				byCode[code] = &finding
 			}
 
-			if user {
+			f := byCode[code]
+			if isUser {
 				f.People++
 			} else {
-				f.Groups = append(f.Groups, j.Who)
+				f.Groups = append(f.Groups, judgement.Who)
 			}
 
-			f.Evidence = append(f.Evidence, j.Evidence...)
+			f.Evidence = append(f.Evidence, judgement.Evidence...)
 		}
 	}
 
-	var found []Finding
+	var findings []Finding
 	for _, code := range Codes {
-		if by[code] != nil {
-			found = append(found, *by[code])
+		if byCode[code] != nil {
+			findings = append(findings, *byCode[code])
 		}
 	}
 
-	return found
+	return findings
 }
 
 // preparationFindings returns findings about changes shortly before a vote.
-func preparationFindings(d *aggregate.Aggregate, b Before) []Finding {
-	var found []Finding
-	if len(b.Rule) > 0 {
-		f := newFinding(RuleChanged, d)
-		f.Evidence = append(slices.Clone(b.Rule), d.Decision.OpenedSeq)
-		found = append(found, f)
+func preparationFindings(d *aggregate.Aggregate, before Before) (findings []Finding) {
+	if len(before.Rule) > 0 {
+		evidence := append(slices.Clone(before.Rule), d.Decision.OpenedSeq)
+		findings = append(findings, newFinding(RuleChanged, d, evidence...))
 	}
 
 	added := newFinding(PeopleAdded, d)
 	for _, e := range d.Decision.Electors {
-		came, is := b.Came[e.Participant]
-		if !is || !decision.Binding(e.Standing) {
+		seq, isNew := before.Came[e.Participant]
+		if !isNew || !decision.Binding(e.Standing) {
 			continue
 		}
 		added.People++
-		added.Evidence = append(added.Evidence, came, d.Decision.OpenedSeq)
-		if group := "constituency:" + cmp.Or(e.Constituency, "undeclared"); !slices.Contains(added.Groups, group) {
-			added.Groups = append(added.Groups, group)
-		}
+		added.Evidence = append(added.Evidence, seq, d.Decision.OpenedSeq)
+		added.Groups = appendNew(added.Groups, "constituency:"+cmp.Or(e.Constituency, "undeclared"))
 	}
 
 	if added.People > 0 {
 		slices.Sort(added.Groups)
-		found = append(found, added)
+		findings = append(findings, added)
 	}
 
-	return found
+	return findings
 }
 
-// ofClose looks at whether people had less time to vote than they were told.
-func ofClose(d *aggregate.Aggregate) []Finding {
-	s := d.Decision
-	if s.ClosesAt.IsZero() || !s.ClosedAt.Before(s.ClosesAt) {
+// earlyCloseFindings returns a finding if the vote was closed before its announced end.
+func earlyCloseFindings(d *aggregate.Aggregate) []Finding {
+	vote := d.Decision
+	if vote.ClosesAt.IsZero() || !vote.ClosedAt.Before(vote.ClosesAt) {
 		return nil
 	}
-	f := newFinding(ClosedEarly, d)
-	f.Evidence = []uint64{s.OpenedSeq, s.ClosedSeq}
-	return []Finding{f}
+	return []Finding{newFinding(ClosedEarly, d, vote.OpenedSeq, vote.ClosedSeq)}
 }
 
 // isStaff reports whether a participant works for the services. Representatives of users do not count as staff, even
 // if the department employs them.
 func isStaff(p role.Participant) bool {
-	return p.Constituency == "professional" || p.Constituency == "director" || p.EmployedByDepartment && !InView(Broad, decision.Capacity{Constituency: p.Constituency})
+	return p.Constituency == "professional" || p.Constituency == "director" ||
+		p.EmployedByDepartment && !inBroadView(p.Constituency)
 }
 
 // ballotFindings returns a finding if staff entered most of the users' ballots.
 func ballotFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
-	var who map[string]role.Participant // built only if a ballot was entered by another person
-	byStaff := func(id string) bool {
-		if who == nil {
-			who = make(map[string]role.Participant, len(c.Participants))
+	var participants map[string]role.Participant // built only if a ballot was entered by another person
+	enteredByStaff := func(id string) bool {
+		if participants == nil {
+			participants = make(map[string]role.Participant, len(c.Participants))
 			for _, p := range c.Participants {
-				who[p.ID] = p
+				participants[p.ID] = p
 			}
 		}
-		return isStaff(who[id])
+		return isStaff(participants[id])
 	}
 
-	f, cast := newFinding(EnteredByStaff, d), 0
+	f := newFinding(EnteredByStaff, d)
+	cast := 0
 	for _, e := range d.Decision.Electors {
 		b, voted := d.Decision.Ballots[e.Participant]
-		if !voted || !InView(Broad, decision.Capacity{Constituency: e.Constituency}) {
+		if !voted || !inBroadView(e.Constituency) {
 			continue
 		}
 		cast++
-		if b.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED && byStaff(b.EnteredBy) {
+		if b.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED && enteredByStaff(b.EnteredBy) {
 			f.People++
 			f.Evidence = append(f.Evidence, b.Seq)
 		}
@@ -270,35 +270,39 @@ func ballotFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 // arrivalFindings returns a finding if people who arrived, or declared their constituency, during the vote changed what
 // a side could achieve.
 func arrivalFindings(d *aggregate.Aggregate) []Finding {
-	s := d.Decision
-	if len(s.Joined) == 0 || s.Charter.GetRule() == nil {
+	vote := d.Decision
+	if len(vote.Joined) == 0 || vote.Charter.GetRule() == nil {
 		return nil
 	}
 
 	var before []*eventv1.Elector
-	for _, e := range s.Electors {
-		was, came := e, false
-		for _, j := range s.Joined {
+	for _, e := range vote.Electors {
+		earlier, arrived := e, false
+		for _, j := range vote.Joined {
 			if j.Participant == e.Participant {
-				was, came = j.Was, came || j.Was == nil
+				earlier = j.Was
+				arrived = arrived || j.Was == nil
 			}
 		}
-		if !came {
-			before = append(before, was)
+		if !arrived {
+			before = append(before, earlier)
 		}
 	}
 
-	with, without := decision.NewPoll(s.Charter.Rule, s.Electors), decision.NewPoll(s.Charter.Rule, before)
-	sides := map[string]func(decision.Voter) bool{Broad: func(v decision.Voter) bool { return InView(Broad, decision.Capacity{Constituency: v.Constituency}) }}
+	with, without := decision.NewPoll(vote.Charter.Rule, vote.Electors), decision.NewPoll(vote.Charter.Rule, before)
+	sides := map[string]func(decision.Voter) bool{
+		Broad: func(v decision.Voter) bool { return inBroadView(v.Constituency) },
+	}
 	for _, v := range with.Voters {
-		sides["constituency:"+cmp.Or(v.Constituency, "undeclared")] = func(o decision.Voter) bool { return o.Constituency == v.Constituency }
+		group := "constituency:" + cmp.Or(v.Constituency, "undeclared")
+		sides[group] = func(other decision.Voter) bool { return other.Constituency == v.Constituency }
 	}
 
 	f := newFinding(ArrivalTipped, d)
 	for _, name := range slices.Sorted(maps.Keys(sides)) {
-		passes, stops := with.Sways(sides[name])
-		passed, stopped := without.Sways(sides[name])
-		if passes != passed || stops != stopped {
+		canPass, canStop := with.Sways(sides[name])
+		couldPass, couldStop := without.Sways(sides[name])
+		if canPass != couldPass || canStop != couldStop {
 			f.Groups = append(f.Groups, name)
 		}
 	}
@@ -307,77 +311,86 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 		return nil
 	}
 
-	for _, j := range s.Joined {
+	for _, j := range vote.Joined {
 		if with.Index(j.Participant) >= 0 {
 			f.People++
 			f.Evidence = append(f.Evidence, j.Seq)
 		}
 	}
 
-	f.Evidence = append(f.Evidence, s.OpenedSeq, s.ClosedSeq)
+	f.Evidence = append(f.Evidence, vote.OpenedSeq, vote.ClosedSeq)
 	return []Finding{f}
 }
 
-// rerun looks for an earlier vote on the same item with another outcome, and uses the latest one closed before this
-// vote opened. The order is that of the events, because old minutes can be recorded in any order. Votes at the same
-// time, as in minutes without times, follow the order of the log.
-func (d *decisionFacts) rerun(onItem []*decisionFacts) (f Finding, again bool) {
+// rerunFinding looks for an earlier vote on the same item with another outcome, and uses the latest one closed
+// before this vote opened. The order is that of the events, because old minutes can be recorded in any order. Votes
+// at the same time, as in minutes without times, follow the order of the log.
+func (d *decisionFacts) rerunFinding(onItem []*decisionFacts) (f Finding, ok bool) {
 	var last *decisionFacts
-	for _, e := range onItem {
-		if e != d && e.settled() && happenedBefore(e.at, d.opened, e.closedSeq, d.openedSeq) && (last == nil ||
-			happenedBefore(last.at, e.at, last.closedSeq, e.closedSeq)) {
-			last = e
+	for _, other := range onItem {
+		isEarlier := other != d && other.hasOutcome() &&
+			happenedBefore(other.closedAt, d.openedAt, other.closedSeq, d.openedSeq)
+		if isEarlier && (last == nil || happenedBefore(last.closedAt, other.closedAt, last.closedSeq, other.closedSeq)) {
+			last = other
 		}
 	}
 
-	if last == nil || !d.settled() || last.outcome == d.outcome {
+	if last == nil || !d.hasOutcome() || last.outcome == d.outcome {
 		return Finding{}, false
 	}
 
-	return Finding{Code: Rerun, Decisions: []string{last.id, d.id}, Item: d.item, At: d.at, Evidence: []uint64{last.closedSeq, d.openedSeq, d.closedSeq}}, true
+	return Finding{
+		Code: Rerun, Decisions: []string{last.id, d.id}, Item: d.item, At: d.closedAt,
+		Evidence: []uint64{last.closedSeq, d.openedSeq, d.closedSeq},
+	}, true
 }
 
-// happenedBefore reports whether event a happened before event b.
 func happenedBefore(a, b time.Time, seqA, seqB uint64) bool {
 	return a.Before(b) || a.Equal(b) && seqA < seqB
 }
 
-func (d *decisionFacts) settled() bool {
+func (d *decisionFacts) hasOutcome() bool {
 	return d.outcome == eventv1.Outcome_OUTCOME_ADOPTED || d.outcome == eventv1.Outcome_OUTCOME_REJECTED
 }
 
-// OfUndecided returns the part of a decision that is not closed. It is in no figure, but cancelled and struck votes
-// are findings.
+// OfUndecided returns the part of a decision that is not closed: no figures, only cancelled and struck votes.
 func OfUndecided(a *aggregate.Aggregate) Part {
-	home, _ := a.InitiativeKey()
+	initiativeKey, _ := a.InitiativeKey()
 	d := a.Decision
-	found := removedVoteFindings(a)
+	findings := removedVoteFindings(a)
 	if d.Phase == decision.Cancelled {
-		found = append(found, Finding{Code: VoteCancelled, Decisions: []string{a.ID}, Item: d.Item, Initiative: home.ID, At: d.CancelledAt, Evidence: []uint64{d.OpenedSeq, d.CancelledSeq}})
+		findings = append(findings, Finding{
+			Code: VoteCancelled, Decisions: []string{a.ID}, Item: d.Item, Initiative: initiativeKey.ID,
+			At: d.CancelledAt, Evidence: []uint64{d.OpenedSeq, d.CancelledSeq},
+		})
 	}
-	if len(found) == 0 {
+	if len(findings) == 0 {
 		return Part{}
 	}
 
-	return Part{initiative: &initiativePart{id: home.ID, reports: found}}
+	return Part{initiative: &initiativePart{id: initiativeKey.ID, reports: findings}}
 }
 
 // removedVoteFindings returns findings about votes struck under the id of a decision.
-func removedVoteFindings(a *aggregate.Aggregate) (found []Finding) {
-	home, _ := a.InitiativeKey()
+func removedVoteFindings(a *aggregate.Aggregate) (findings []Finding) {
+	initiativeKey, _ := a.InitiativeKey()
 	for _, r := range a.Decision.Removed {
-		found = append(found, Finding{Code: VoteCancelled, Decisions: []string{a.ID}, Item: r.Item, Initiative: home.ID, At: r.At, Evidence: []uint64{r.OpenedSeq, r.Seq}})
+		findings = append(findings, Finding{
+			Code: VoteCancelled, Decisions: []string{a.ID}, Item: r.Item, Initiative: initiativeKey.ID,
+			At: r.At, Evidence: []uint64{r.OpenedSeq, r.Seq},
+		})
 	}
-	return found
+	return findings
 }
 
 // reportFindings returns findings about reported decisions outside the record of an initiative.
-func reportFindings(a *aggregate.Aggregate) []Finding {
-	var found []Finding
+func reportFindings(a *aggregate.Aggregate) (findings []Finding) {
 	for _, u := range a.Initiative.Unlogged {
-		found = append(found, Finding{Code: UnloggedDecision, Initiative: a.ID, People: 1, At: u.At, Evidence: []uint64{u.Seq}})
+		findings = append(findings, Finding{
+			Code: UnloggedDecision, Initiative: a.ID, People: 1, At: u.At, Evidence: []uint64{u.Seq},
+		})
 	}
-	return found
+	return findings
 }
 
 // OfQuestionnaire returns the part of a questionnaire. It is in no figure, but a missing reply is a finding once
@@ -385,67 +398,67 @@ func reportFindings(a *aggregate.Aggregate) []Finding {
 func OfQuestionnaire(a *aggregate.Aggregate) Part {
 	q := a.Questionnaire
 	answered := len(q.Answers) > 0 || q.Closing.GetAnswered() > 0
-	if q.Reply != nil || !answered || q.Phase == questionnaire.Cancelled || q.Phase == questionnaire.Open && !q.Named() {
+	stillCollecting := q.Phase == questionnaire.Open && !q.Named()
+	if q.Reply != nil || !answered || q.Phase == questionnaire.Cancelled || stillCollecting {
 		return Part{}
 	}
 
-	home, _ := a.InitiativeKey()
-	return Part{initiative: &initiativePart{id: home.ID, reports: []Finding{{
-		Code: ReplyMissing, Initiative: home.ID, Item: q.Item, At: q.ClosesAt, Evidence: []uint64{q.ClosedSeq},
+	initiativeKey, _ := a.InitiativeKey()
+	return Part{initiative: &initiativePart{id: initiativeKey.ID, reports: []Finding{{
+		Code: ReplyMissing, Initiative: initiativeKey.ID, Item: q.Item, At: q.ClosesAt, Evidence: []uint64{q.ClosedSeq},
 	}}}}
 }
 
-// repliesMissing returns the same findings for the questionnaires that minutes state for an item, or nil. Without a
-// closing day, the time counts from the session.
-func repliesMissing(a *aggregate.Aggregate) *initiativePart {
-	home, _ := a.InitiativeKey()
-	var found []Finding
-	for _, x := range a.Item.StatedSources("") {
-		replied := slices.ContainsFunc(a.Item.Stated, func(y questionnaire.Stated) bool {
-			return y.People.Questionnaire == x.People.Questionnaire && y.Result.Reply != nil
+// missingStatedReplies returns the findings of OfQuestionnaire for the questionnaires that minutes state for an
+// item, or nil. Without a closing day, the time counts from the session.
+func missingStatedReplies(a *aggregate.Aggregate) *initiativePart {
+	initiativeKey, _ := a.InitiativeKey()
+	var findings []Finding
+	for _, stated := range a.Item.StatedSources("") {
+		replied := slices.ContainsFunc(a.Item.Stated, func(other questionnaire.Stated) bool {
+			return other.People.Questionnaire == stated.People.Questionnaire && other.Result.Reply != nil
 		})
-		if x.People.Questionnaire != "" && x.People.Answered > 0 && !replied {
-			found = append(found, Finding{
-				Code: ReplyMissing, Initiative: home.ID, Item: a.ID, At: cmp.Or(x.Result.ClosesAt, x.At),
-				Evidence: []uint64{x.Result.ClosedSeq},
+		if stated.People.Questionnaire != "" && stated.People.Answered > 0 && !replied {
+			findings = append(findings, Finding{
+				Code: ReplyMissing, Initiative: initiativeKey.ID, Item: a.ID,
+				At: cmp.Or(stated.Result.ClosesAt, stated.At), Evidence: []uint64{stated.Result.ClosedSeq},
 			})
 		}
 	}
 
-	if found == nil {
+	if findings == nil {
 		return nil
 	}
 
-	return &initiativePart{id: home.ID, reports: found}
+	return &initiativePart{id: initiativeKey.ID, reports: findings}
 }
 
 // adviceFindings returns one finding for all unanswered advice on an item in a session.
 func (r *Reading) adviceFindings(from, to, asOf time.Time) []Finding {
-	type place struct{ item, session string }
-	by, order, counted := map[place]*Finding{}, []place(nil), map[Advice]bool{}
+	type discussionKey struct{ item, session string }
+	var findings []Finding
+	positions := map[discussionKey]int{} // in findings
+	counted := map[Advice]bool{}
 	for _, a := range r.advice {
-		if !a.users.of(Broad) || a.answered || !inPeriod(a.At, from, to) || asOf.Sub(a.At) <= AnswerWithin {
+		if !a.byUser.forView(Broad) || a.answered || !inPeriod(a.At, from, to) || asOf.Sub(a.At) <= AnswerWithin {
 			continue
 		}
 
-		at := place{a.Item, a.Session}
-		if by[at] == nil {
-			order = append(order, at)
-			by[at] = &Finding{Code: AdviceUnanswered, Item: a.Item, At: a.At, Decisions: slices.Clone(a.decisions)}
+		key := discussionKey{a.Item, a.Session}
+		if _, ok := positions[key]; !ok {
+			positions[key] = len(findings)
+			findings = append(findings, Finding{
+				Code: AdviceUnanswered, Item: a.Item, At: a.At, Decisions: slices.Clone(a.decisions),
+			})
 		}
 
-		if who := (Advice{Item: a.Item, Session: a.Session, By: a.By}); !counted[who] {
-			counted[who] = true
-			by[at].People++
+		f := &findings[positions[key]]
+		f.Evidence = append(f.Evidence, a.Seq)
+		if adviser := (Advice{Item: a.Item, Session: a.Session, By: a.By}); !counted[adviser] {
+			counted[adviser] = true
+			f.People++
 		}
-
-		by[at].Evidence = append(by[at].Evidence, a.Seq)
 	}
 
-	var found []Finding
-	for _, at := range order {
-		found = append(found, *by[at])
-	}
-
-	return found
+	return findings
 }

@@ -17,8 +17,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// told formats findings as code, decisions, groups and number of persons.
-func told(found []evidence.Finding) []string {
+// formatFindings formats findings as code, decisions, groups and number of persons.
+func formatFindings(found []evidence.Finding) []string {
 	var lines []string
 	for _, f := range found {
 		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s [%s] %s %d", f.Code, strings.Join(f.Decisions, " "), strings.Join(f.Groups, " "), f.People)))
@@ -26,18 +26,18 @@ func told(found []evidence.Finding) []string {
 	return lines
 }
 
-func (w *world) findings() []evidence.Finding {
-	record, timeline := w.asOf(late)
+func (w *testWorkspace) findings() []evidence.Finding {
+	record, timeline := w.asOf(endOfYear)
 	return record.Findings(timeline, time.Time{}, time.Time{})
 }
 
 // Each case is a session with a finding and with similar situations that are not findings.
-var circledCases = []struct {
+var findingCases = []struct {
 	name, people string
 	items        []string
 	want         []string
 }{
-	{"an ordinary vote is not circled", "u1 u2 p1", []string{vote("i1", "d1", majority, "u1:for u2:for p1:against", "")}, nil},
+	{"an ordinary vote is no finding", "u1 u2 p1", []string{vote("i1", "d1", majority, "u1:for u2:for p1:against", "")}, nil},
 	{"a vote that can never matter", "u1 p1 p2 p3",
 		[]string{vote("i1", "d1", "rule: {method: constituencies, constituencies: [{of: [professional]}]}", "u1:for p1:for p2:for p3:for", "")},
 		[]string{"token_vote [csm:s2026-03-05:d1] users:strict users:broad 1"}},
@@ -51,7 +51,7 @@ var circledCases = []struct {
 		[]string{"entitled_absent [csm:s2026-03-05:d1]  1"}},
 	{"entitled and absent: the whole group", "u1 p1 p2", []string{vote("i1", "d1", majority, "u1 p1:for p2:for", "")},
 		[]string{"entitled_absent [csm:s2026-03-05:d1] users:strict users:broad 1"}},
-	{"a professional who is absent is not circled", "u1 p1 p2", []string{vote("i1", "d1", majority, "u1:for p1:for p2", "")}, nil},
+	{"a professional who is absent is no finding", "u1 p1 p2", []string{vote("i1", "d1", majority, "u1:for p1:for p2", "")}, nil},
 	{"a proxy held by a professional", "u1 p1 p2",
 		[]string{"id: i1\ndecision:\n  id: d1\n  charter: {" + majority + "}\n  electorate:\n    - {participant: u1, standing: binding_vote, proxy: {to: p1, instructed: false}, ballot: for}\n    - {participant: p1, standing: binding_vote, ballot: for}\n    - {participant: p2, standing: binding_vote, ballot: against}"},
 		[]string{"proxy_outside [csm:s2026-03-05:d1] users:strict users:broad 1"}},
@@ -60,7 +60,7 @@ var circledCases = []struct {
 		[]string{"objection_dismissed [csm:s2026-03-05:d1] users:strict users:broad 1"}},
 	{"late without a word", "u1 p1", []string{vote("i1", "d1", majority, "u1:for p1:for", "acts:\n  - {kind: implementation_due, due: 2026-04-01}")},
 		[]string{"not_carried_out [csm:s2026-03-05:d1]  0"}},
-	{"late with an explanation, or not yet due, is not circled", "u1 p1", []string{
+	{"late with an explanation, or not yet due, is no finding", "u1 p1", []string{
 		vote("i1", "d1", majority, "u1:for p1:for", "acts:\n  - {kind: implementation_due, due: 2026-04-01}\n  - {kind: implementation_explained, at: 2026-04-02T10:00:00Z}"),
 		vote("i2", "d2", majority, "u1:for p1:for", "acts:\n  - {kind: implementation_due, due: 2027-04-01}"),
 		vote("i3", "d3", majority, "u1:for p1:for", "acts:\n  - {kind: implementation_due, due: 2026-04-01}\n  - {kind: implemented, at: 2026-05-01T10:00:00Z}")}, nil},
@@ -76,19 +76,19 @@ var circledCases = []struct {
 func TestFindingsListTheirDecisions(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range circledCases {
+	for _, c := range findingCases {
 		t.Run(c.name, func(t *testing.T) {
-			w := newWorld(t)
-			w.hold(meeting("2026-03-05", "meeting", c.people, c.items...))
+			w := newTestWorkspace(t)
+			w.importMinutes(meeting("2026-03-05", "meeting", c.people, c.items...))
 
 			found := w.findings()
-			if got := told(found); !slices.Equal(got, c.want) {
-				t.Errorf("got %q, want %q", got, c.want)
+			if got := formatFindings(found); !slices.Equal(got, c.want) {
+				t.Errorf("findings = %q, want %q", got, c.want)
 			}
 
 			for _, f := range found {
 				if len(f.Evidence) == 0 || !slices.IsSorted(f.Evidence) {
-					t.Errorf("%s is proved by %v", f.Code, f.Evidence)
+					t.Errorf("evidence of %s = %v, want ascending commits", f.Code, f.Evidence)
 				}
 			}
 		})
@@ -98,8 +98,8 @@ func TestFindingsListTheirDecisions(t *testing.T) {
 func TestFindingsIgnoreLaterEvents(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.hold(meeting("2026-03-05", "meeting", "u1 u2 p1 dir",
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 p1 dir",
 		vote("i1", "d1", majority, "u1:for u2:for p1:against", "acts:\n  - {kind: implementation_due, due: 2026-03-31}\n  - {kind: reversed, by: dir, at: 2026-03-20T10:00:00Z}")))
 
 	for at, want := range map[string][]string{
@@ -108,11 +108,11 @@ func TestFindingsIgnoreLaterEvents(t *testing.T) {
 		"2026-04-01": {"overridden [csm:s2026-03-05:d1] users:strict users:broad 2", "not_carried_out [csm:s2026-03-05:d1]  0"},
 	} {
 		record, timeline := w.asOf(day(at))
-		if got := told(record.Findings(timeline, time.Time{}, time.Time{})); !slices.Equal(got, want) {
-			t.Errorf("on %s: %q, want %q", at, got, want)
+		if got := formatFindings(record.Findings(timeline, time.Time{}, time.Time{})); !slices.Equal(got, want) {
+			t.Errorf("findings on %s: %q, want %q", at, got, want)
 		}
 		if got := record.Findings(timeline, day("2026-03-06"), time.Time{}); len(got) != 0 {
-			t.Errorf("outside the period: %q", told(got))
+			t.Errorf("findings outside the period = %q, want none", formatFindings(got))
 		}
 	}
 }
@@ -120,26 +120,26 @@ func TestFindingsIgnoreLaterEvents(t *testing.T) {
 func TestFindings_ChangesShortlyBeforeAVote(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
+	w := newTestWorkspace(t)
 	// In a first meeting all people are new.
-	w.hold(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
 
-	if got := told(w.findings()); got != nil {
-		t.Errorf("a first meeting: %q", got)
+	if got := formatFindings(w.findings()); got != nil {
+		t.Errorf("findings of a first meeting = %q, want none", got)
 	}
 
 	at := timestamppb.New
-	id := full("2026-04-09", "d1")
-	w.do(&commandv1.Command{OccurredAt: at(day("2026-03-20")), Of: &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm",
+	id := decisionID("2026-04-09", "d1")
+	w.execute(&commandv1.Command{OccurredAt: at(day("2026-03-20")), Of: &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm",
 		// Three weeks before the vote.
 		Enrolments: []*commandv1.Enrolment{{Participant: "u2", Constituency: "user"}}}}})
-	w.do(&commandv1.Command{OccurredAt: at(day("2026-04-08")), Of: &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm",
+	w.execute(&commandv1.Command{OccurredAt: at(day("2026-04-08")), Of: &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm",
 		Enrolments: []*commandv1.Enrolment{{Participant: "p2", Constituency: "professional"}, {Participant: "p3", Constituency: "professional"}, {Participant: "p4", Constituency: "professional"}}}}})
-	w.do(&commandv1.Command{OccurredAt: at(day("2026-04-08")), Of: &commandv1.Command_PrepareSession{PrepareSession: &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2026-04-09"}}})
-	w.do(&commandv1.Command{OccurredAt: at(day("2026-04-08")), Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1"}}})
+	w.execute(&commandv1.Command{OccurredAt: at(day("2026-04-08")), Of: &commandv1.Command_PrepareSession{PrepareSession: &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2026-04-09"}}})
+	w.execute(&commandv1.Command{OccurredAt: at(day("2026-04-08")), Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1"}}})
 
-	charter := func(on string, rule *eventv1.Rule) {
-		w.do(&commandv1.Command{OccurredAt: at(day(on)), Of: &commandv1.Command_WriteCharter{WriteCharter: &commandv1.WriteCharter{Workspace: "dsm", Decision: id, Charter: &eventv1.Charter{Rule: rule}}}})
+	charter := func(date string, rule *eventv1.Rule) {
+		w.execute(&commandv1.Command{OccurredAt: at(day(date)), Of: &commandv1.Command_WriteCharter{WriteCharter: &commandv1.WriteCharter{Workspace: "dsm", Decision: id, Charter: &eventv1.Charter{Rule: rule}}}})
 	}
 
 	charter("2026-03-06", &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY})
@@ -157,18 +157,18 @@ func TestFindings_ChangesShortlyBeforeAVote(t *testing.T) {
 		Participant: "p4", Standing: eventv1.Standing_STANDING_INFORMED, Present: true,
 	})
 
-	finish := func(v *world) {
-		v.do(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_OpenVoting{OpenVoting: open}})
-		v.do(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_CastBallots{CastBallots: cast}})
-		v.do(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_CloseVoting{CloseVoting: &commandv1.CloseVoting{Workspace: "dsm", Decision: id}}})
+	finish := func(v *testWorkspace) {
+		v.execute(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_OpenVoting{OpenVoting: open}})
+		v.execute(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_CastBallots{CastBallots: cast}})
+		v.execute(&commandv1.Command{OccurredAt: at(day("2026-04-09")), Of: &commandv1.Command_CloseVoting{CloseVoting: &commandv1.CloseVoting{Workspace: "dsm", Decision: id}}})
 	}
 
 	charter("2026-04-09", &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY})
 	finish(w)
 
-	want := []string{"rule_changed [" + id + "]  0", "people_added [" + id + "] constituency:professional 2", "rerun [" + full("2026-03-05", "d1") + " " + id + "]  0"}
-	if got := told(w.findings()); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	want := []string{"rule_changed [" + id + "]  0", "people_added [" + id + "] constituency:professional 2", "rerun [" + decisionID("2026-03-05", "d1") + " " + id + "]  0"}
+	if got := formatFindings(w.findings()); !slices.Equal(got, want) {
+		t.Errorf("findings = %q, want %q", got, want)
 	}
 }
 
@@ -182,9 +182,9 @@ func TestWhoWroteTheBallotsDownAndWhoCameAreCircled(t *testing.T) {
 	}
 
 	for name, c := range map[string]struct {
-		comes []string
-		cast  []*eventv1.BallotCast
-		want  []string
+		arrivals []string
+		cast     []*eventv1.BallotCast
+		want     []string
 	}{
 		"everyone votes themselves":                  {nil, []*eventv1.BallotCast{ballot("u1", ""), ballot("p1", "")}, nil},
 		"staff writes down how the user voted":       {nil, []*eventv1.BallotCast{ballot("u1", "p1"), ballot("p1", "")}, []string{"entered_by_staff [csm:s2:d1] users:broad 1"}},
@@ -194,15 +194,15 @@ func TestWhoWroteTheBallotsDownAndWhoCameAreCircled(t *testing.T) {
 		"a professional comes: now they can stop it": {[]string{"p2"}, []*eventv1.BallotCast{ballot("u1", ""), ballot("u2", ""), ballot("p1", ""), ballot("p2", "")}, []string{"arrival_tipped [csm:s2:d1] constituency:professional constituency:user users:broad 1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t)
-			w.hold(meeting("2026-03-05", "meeting", "u1 u2 u3 p1 p2", "id: i1"))
+			w := newTestWorkspace(t)
+			w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 u3 p1 p2", "id: i1"))
 			at := timestamppb.New(day("2026-04-09"))
 
 			do := func(bodies ...proto.Message) {
 				for _, b := range bodies {
 					cmd := decidertest.Command(b)
 					cmd.OccurredAt = at
-					w.do(cmd)
+					w.execute(cmd)
 				}
 			}
 
@@ -210,19 +210,19 @@ func TestWhoWroteTheBallotsDownAndWhoCameAreCircled(t *testing.T) {
 				&commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s2:d1", Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
 			open := &commandv1.OpenVoting{Workspace: "dsm", Decision: "csm:s2:d1"}
 			for _, b := range c.cast {
-				if !slices.Contains(c.comes, b.Participant) {
+				if !slices.Contains(c.arrivals, b.Participant) {
 					open.Electors = append(open.Electors, &eventv1.Elector{Participant: b.Participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true})
 				}
 			}
 
 			do(open)
-			for _, who := range c.comes {
+			for _, who := range c.arrivals {
 				do(&commandv1.NotePresence{Workspace: "dsm", Decision: "csm:s2:d1", Participant: who, Present: true})
 			}
 
 			do(&commandv1.CastBallots{Workspace: "dsm", Decision: "csm:s2:d1", Ballots: c.cast}, &commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s2:d1"})
-			if got := told(w.findings()); !slices.Equal(got, c.want) {
-				t.Errorf("got %q, want %q", got, c.want)
+			if got := formatFindings(w.findings()); !slices.Equal(got, c.want) {
+				t.Errorf("findings = %q, want %q", got, c.want)
 			}
 		})
 	}
@@ -230,26 +230,26 @@ func TestWhoWroteTheBallotsDownAndWhoCameAreCircled(t *testing.T) {
 
 func TestRepeatedVoteWithSameOutcomeIsNoRerun(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.hold(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
-	w.hold(meeting("2026-04-09", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", ""), vote("i2", "d2", majority, "u1:against p1:against", "")))
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
+	w.importMinutes(meeting("2026-04-09", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", ""), vote("i2", "d2", majority, "u1:against p1:against", "")))
 
-	if got := told(w.findings()); got != nil {
-		t.Errorf("%q", got)
+	if got := formatFindings(w.findings()); got != nil {
+		t.Errorf("findings after the same outcome = %q, want none", got)
 	}
 
-	w.hold(meeting("2026-05-09", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:against p1:against", "")))
-	if got := told(w.findings()); !slices.Equal(got, []string{"rerun [" + full("2026-04-09", "d1") + " " + full("2026-05-09", "d1") + "]  0"}) {
-		t.Errorf("%q", got)
+	w.importMinutes(meeting("2026-05-09", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:against p1:against", "")))
+	if got := formatFindings(w.findings()); !slices.Equal(got, []string{"rerun [" + decisionID("2026-04-09", "d1") + " " + decisionID("2026-05-09", "d1") + "]  0"}) {
+		t.Errorf("findings after another outcome = %q, want a rerun of April's vote in May", got)
 	}
 }
 
 func TestEveryFindingCodeIsInTheCatalogue(t *testing.T) {
 	t.Parallel()
 	for _, lang := range []string{catalogue.Italian, catalogue.English} {
-		said := catalogue.Codes(lang)
+		codes := catalogue.Codes(lang)
 		for _, code := range evidence.Codes {
-			if !slices.Contains(said, "finding/"+string(code)) {
+			if !slices.Contains(codes, "finding/"+string(code)) {
 				t.Errorf("finding/%s has no text in %s", code, lang)
 			}
 		}
@@ -259,21 +259,21 @@ func TestEveryFindingCodeIsInTheCatalogue(t *testing.T) {
 func TestFindings_ReportedDecisionsOutsideTheRecord(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.hold(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
-	w.do(decidertest.Command(&commandv1.ReportUnloggedDecision{Workspace: "dsm", Initiative: "csm", By: "u1", Text: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}}))
-	r, timeline := w.asOf(late)
-	found := r.Findings(timeline, ever, ever)
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 p1", vote("i1", "d1", majority, "u1:for p1:for", "")))
+	w.execute(decidertest.Command(&commandv1.ReportUnloggedDecision{Workspace: "dsm", Initiative: "csm", By: "u1", Text: &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}}))
+	r, timeline := w.asOf(endOfYear)
+	found := r.Findings(timeline, anyTime, anyTime)
 
 	n := slices.IndexFunc(found, func(f evidence.Finding) bool { return f.Code == evidence.UnloggedDecision })
 	if n < 0 {
-		t.Fatalf("not among %+v", found)
+		t.Fatalf("findings = %+v, want an unlogged decision", found)
 	}
 	if f := found[n]; f.Initiative != "csm" || f.Item != "" || len(f.Decisions) != 0 || !slices.Equal(f.Evidence, []uint64{uint64(len(w.log))}) || f.At.IsZero() {
-		t.Errorf("%+v", f)
+		t.Errorf("finding = %+v, want one of csm with a time and the last commit, without item or decisions", f)
 	}
 
-	for _, f := range r.Findings(timeline, late.AddDate(1, 0, 0), ever) {
-		t.Errorf("in another period: %+v", f)
+	for _, f := range r.Findings(timeline, endOfYear.AddDate(1, 0, 0), anyTime) {
+		t.Errorf("finding in another period = %+v, want none", f)
 	}
 }

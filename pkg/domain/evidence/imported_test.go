@@ -15,29 +15,29 @@ func TestImportOrderDoesNotAffectRerunsOrFigures(t *testing.T) {
 
 	march := meeting("2026-03-05", "meeting", "u1 p1 p2", vote("i1", "d1", majority, "u1:for p1:against p2:against", ""))
 	may := meeting("2026-05-07", "meeting", "u1 p1 p2", vote("i1", "d2", majority, "u1:for p1:for p2:against", ""))
-	var told []string
+	var results []string
 	for _, order := range [][]string{{march, may}, {may, march}} {
-		w := newWorld(t)
+		w := newTestWorkspace(t)
 		for _, text := range order {
-			w.hold(text)
+			w.importMinutes(text)
 		}
 
-		record, timeline := w.asOf(late)
-		line := fmt.Sprintf("%+v", record.Figures(evidence.Strict, ever, ever))
-		for _, f := range record.Findings(timeline, ever, ever) {
+		record, timeline := w.asOf(endOfYear)
+		line := fmt.Sprintf("%+v", record.Figures(evidence.Strict, anyTime, anyTime))
+		for _, f := range record.Findings(timeline, anyTime, anyTime) {
 			if f.Code == evidence.Rerun {
 				line += fmt.Sprint(f.Code, f.Decisions, f.At)
-				if !slices.Equal(f.Decisions, []string{full("2026-03-05", "d1"), full("2026-05-07", "d2")}) {
-					t.Errorf("%v", f.Decisions)
+				if !slices.Equal(f.Decisions, []string{decisionID("2026-03-05", "d1"), decisionID("2026-05-07", "d2")}) {
+					t.Errorf("decisions of the rerun = %v, want March's and then May's", f.Decisions)
 				}
 			}
 		}
 
-		told = append(told, line)
+		results = append(results, line)
 	}
 
-	if told[0] != told[1] || !strings.Contains(told[0], string(evidence.Rerun)) {
-		t.Errorf("in time:\n%s\nthe other way round:\n%s", told[0], told[1])
+	if results[0] != results[1] || !strings.Contains(results[0], string(evidence.Rerun)) {
+		t.Errorf("imported in order:\n%s\nin reverse:\n%s\nwant both equal, with a rerun", results[0], results[1])
 	}
 }
 
@@ -50,12 +50,12 @@ func TestImportOrderDoesNotAffectAddedPeople(t *testing.T) {
 		meeting("2026-04-09", "meeting", "u1 p1 p3", vote("i2", "d1", majority, "u1:for p1:for p3:for", "")),
 		meeting("2026-05-07", "meeting", "u1 p1 p2 p3", vote("i3", "d1", majority, "u1:for p1:for p2:for p3:for", ""))}
 	for _, order := range [][]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-		w := newWorld(t)
+		w := newTestWorkspace(t)
 		for _, n := range order {
-			w.hold(files[n])
+			w.importMinutes(files[n])
 		}
-		want := []string{"people_added [" + full("2026-04-09", "d1") + "] constituency:professional 1"}
-		if got := told(w.findings()); !slices.Equal(got, want) {
+		want := []string{"people_added [" + decisionID("2026-04-09", "d1") + "] constituency:professional 1"}
+		if got := formatFindings(w.findings()); !slices.Equal(got, want) {
 			t.Errorf("recorded in the order %v: got %q, want %q", order, got, want)
 		}
 	}

@@ -20,25 +20,24 @@ func (s Share) Wilson() Interval { return wilson(s, float64(s.Whole)) }
 // size is n(N-1)/(N-n). If all were observed, there is no uncertainty.
 func (s Share) WilsonOf(population int) Interval {
 	if s.Whole > 0 && s.Whole >= population {
-		p := float64(s.Part) / float64(s.Whole)
-		return Interval{p, p}
+		return Interval{s.fraction(), s.fraction()}
 	}
-	n, all := float64(s.Whole), float64(population)
-	return wilson(s, n*(all-1)/(all-n))
+	n, N := float64(s.Whole), float64(population)
+	return wilson(s, n*(N-1)/(N-n))
 }
 
+// wilson returns the score interval for an effective sample size n. p and z are named as in the formula.
 func wilson(s Share, n float64) Interval {
 	if s.Whole <= 0 {
 		return Interval{0, 1}
 	}
 
-	p := float64(s.Part) / float64(s.Whole)
-	middle := (p + normalQuantile*normalQuantile/(2*n)) / (1 + normalQuantile*normalQuantile/n)
-	half := normalQuantile / (1 + normalQuantile*normalQuantile/n) * math.Sqrt(
-		p*(1-p)/n+normalQuantile*normalQuantile/(4*n*n),
-	)
+	const z = normalQuantile
+	p := s.fraction()
+	middle := (p + z*z/(2*n)) / (1 + z*z/n)
+	halfWidth := z / (1 + z*z/n) * math.Sqrt(p*(1-p)/n+z*z/(4*n*n))
 
-	return Interval{max(middle-half, 0), min(middle+half, 1)}
+	return Interval{max(middle-halfWidth, 0), min(middle+halfWidth, 1)}
 }
 
 // WorstCase returns the shares of a population, of which Whole were observed, if none or all of the others counted.

@@ -34,8 +34,7 @@ type Line struct {
 	Weight uint64
 }
 
-// The two views of users. The strict one is the main figure. The broad one shows how much that figure depends on the
-// definition.
+// The two views of users. Strict is the main figure; Broad shows how much that figure depends on the definition.
 const (
 	Strict = "users:strict"
 	Broad  = "users:broad"
@@ -75,12 +74,4 @@ func (f *Filter) Matches(l *Line) bool {
 }
 
 // Choose returns the lines that the filter selects, in their order.
-func (f *Filter) Choose(lines []Line) []Line {
-	var chosen []Line
-	for i := range lines {
-		if f.Matches(&lines[i]) {
-			chosen = append(chosen, lines[i])
-		}
-	}
-	return chosen
-}
+func (f *Filter) Choose(lines []Line) []Line { return filter(lines, f.Matches) }

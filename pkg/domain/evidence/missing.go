@@ -2,8 +2,8 @@ package evidence
 
 import (
 	"maps"
+	"slices"
 
-	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	"tavolo/pkg/domain/session"
 )
@@ -16,9 +16,9 @@ import (
 // of departments also departments with too few decisions.
 func (a *Aggregate) Missing() int {
 	n := a.Unjudged
-	for reason, x := range a.Excluded {
+	for reason, excluded := range a.Excluded {
 		if reason.Unknown() {
-			n += x
+			n += excluded
 		}
 	}
 	return n
@@ -30,38 +30,28 @@ func (a *Aggregate) Possible(r role.Role) Bounds {
 	return Bounds{low, high}
 }
 
-// Span returns the median role if all missing decisions had the role none, and if all were decisive. Each missing
-// decision has weight 1.
+// Span returns the median role if all missing decisions, with weight 1, had the role none, and if all were decisive.
 func (a *Aggregate) Span() (lowest, highest role.Role) {
-	with := func(r role.Role) role.Role {
-		by := maps.Clone(a.Distribution)
-		if by == nil {
-			by = map[role.Role]int{}
-		}
+	medianIfMissing := func(assumed role.Role) role.Role {
+		distribution := map[role.Role]int{}
+		maps.Copy(distribution, a.Distribution)
+		distribution[assumed] += a.Missing()
 
-		by[r] += a.Missing()
-		var weighed []role.Weighted
-		for of, n := range by {
+		var weighted []role.Weighted
+		for r, n := range distribution {
 			if n > 0 {
-				weighed = append(weighed, role.Weighted{Role: of, Weight: uint64(n)})
+				weighted = append(weighted, role.Weighted{Role: r, Weight: uint64(n)})
 			}
 		}
 
-		return role.Median(weighed, 1).Role
+		return role.Median(weighted, 1).Role
 	}
 
-	return with(role.None), with(role.Decisive)
+	return medianIfMissing(role.None), medianIfMissing(role.Decisive)
 }
 
-// Unsaid reports whether it is unknown if users took part in a session, because it lists no people, or a person
-// without a constituency.
+// Unsaid reports whether users may have attended unnoticed: the session lists no people, or one without constituency.
 func Unsaid(s *session.State) bool {
-	for _, seat := range s.Seats {
-		if undeclared(seat.Capacity) {
-			return true
-		}
-	}
-	return len(s.Seats) == 0
+	isUndeclared := func(seat session.Seat) bool { return seat.Constituency == "" && len(seat.Sides()) == 0 }
+	return len(s.Seats) == 0 || slices.ContainsFunc(s.Seats, isUndeclared)
 }
-
-func undeclared(c decision.Capacity) bool { return c.Constituency == "" && len(c.Sides()) == 0 }

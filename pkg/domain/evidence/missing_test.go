@@ -10,7 +10,7 @@ import (
 	"tavolo/pkg/domain/role"
 )
 
-func rowOf(t *testing.T, table *evidence.Table, item, option string) evidence.Row {
+func findRow(t *testing.T, table *evidence.Table, item, option string) evidence.Row {
 	t.Helper()
 	i := slices.IndexFunc(table.Rows, func(r evidence.Row) bool { return r.Item == item && r.Option == option })
 	if i < 0 {
@@ -32,15 +32,15 @@ func TestDepartmentWithoutRecordsIsMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	no, yes, decisive := rowOf(t, table, "engages", "no"), rowOf(t, table, "engages", "yes"), table.Role(role.Decisive)
+	no, yes, decisive := findRow(t, table, "engages", "no"), findRow(t, table, "engages", "yes"), table.Role(role.Decisive)
 	if *no.Evidenced != (evidence.Share{Part: 0, Whole: 1}) || no.Missing != 16 || no.Possible.High.Percent() != "94.1" {
-		t.Errorf("no: %+v", no)
+		t.Errorf("engages/no = %+v, want 0 of 1, 16 missing and at most 94.1 %%", no)
 	}
 	if *yes.Evidenced != (evidence.Share{Part: 1, Whole: 1}) || yes.Possible.Low.Percent() != "5.9" || yes.Worst.High != (evidence.Share{Part: 135, Whole: 135}) {
-		t.Errorf("yes: %+v", yes)
+		t.Errorf("engages/yes = %+v, want 1 of 1, at least 5.9 %% and at most 135 of 135", yes)
 	}
 	if *decisive.Evidenced != (evidence.Share{Part: 1, Whole: 1}) || table.Role(role.Other).Evidenced.Part != 0 || table.Silent != 16 || table.TooFew != 0 {
-		t.Errorf("%+v, %d silent, %d too few", decisive, table.Silent, table.TooFew)
+		t.Errorf("decisive = %+v, %d silent, %d too few; want 1 of 1, 16 and 0", decisive, table.Silent, table.TooFew)
 	}
 }
 
@@ -51,11 +51,11 @@ func TestPeopleWithoutConstituencyMayBeUsers(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if no := rowOf(t, table, "engages", "no"); *no.Evidenced != (evidence.Share{Part: 1, Whole: 2}) || no.Missing != 1 {
-		t.Errorf("%+v", no)
+	if no := findRow(t, table, "engages", "no"); *no.Evidenced != (evidence.Share{Part: 1, Whole: 2}) || no.Missing != 1 {
+		t.Errorf("engages/no = %+v, want 1 of 2 and 1 missing", no)
 	}
-	if no := rowOf(t, table, "tools", "no"); *no.Evidenced != (evidence.Share{Part: 3, Whole: 3}) || no.Missing != 0 {
-		t.Errorf("%+v", no)
+	if no := findRow(t, table, "tools", "no"); *no.Evidenced != (evidence.Share{Part: 3, Whole: 3}) || no.Missing != 0 {
+		t.Errorf("tools/no = %+v, want 3 of 3 and none missing", no)
 	}
 }
 
@@ -64,10 +64,11 @@ func TestMostFrequentRoleCanDifferFromMedian(t *testing.T) {
 	a := evidence.OverTallies("", []evidence.Tally{{Role: role.Decisive, N: 2}, {Role: role.Consultative, N: 1}, {Role: role.None, N: 3}, {Role: role.Other, Reason: role.CapacityUndeclared, N: 2}, {Role: role.Other, Reason: role.NoDecision, N: 5}}, 0)
 	lowest, highest := a.Span()
 	if a.Role != role.Consultative || !slices.Equal(a.Frequent(), []role.Role{role.None}) || a.Missing() != 2 || lowest != role.None || highest != role.Decisive {
-		t.Errorf("%+v, most often %v, from %s to %s", a, a.Frequent(), lowest, highest)
+		t.Errorf("got %+v, most often %v, from %s to %s; want consultative, most often none, from none to decisive",
+			a, a.Frequent(), lowest, highest)
 	}
 	if p := a.Possible(role.Decisive); p.Low.Percent() != "25.0" || p.High.Percent() != "50.0" {
-		t.Errorf("%+v", p)
+		t.Errorf("Possible(decisive) = %+v, want 25 to 50 %%", p)
 	}
 }
 
@@ -77,28 +78,28 @@ func TestBoundsCoverEveryMissingDecision(t *testing.T) {
 
 	rank := map[role.Role]int{role.None: 0, role.Consultative: 1, role.Decisive: 2}
 	rapid.Check(t, func(t *rapid.T) {
-		three := []role.Role{role.None, role.Consultative, role.Decisive}
-		known := rapid.SliceOfN(rapid.SampledFrom(three), 1, 9).Draw(t, "known")
-		missing := rapid.SliceOfN(rapid.SampledFrom(three), 0, 9).Draw(t, "missing")
-		var told, whole []evidence.Tally
+		allRoles := []role.Role{role.None, role.Consultative, role.Decisive}
+		roles := rapid.SliceOfN(rapid.SampledFrom(allRoles), 1, 9).Draw(t, "known")
+		missing := rapid.SliceOfN(rapid.SampledFrom(allRoles), 0, 9).Draw(t, "missing")
+		var recorded, actual []evidence.Tally
 
-		for _, r := range known {
-			told, whole = append(told, evidence.Tally{Role: r, N: 1}), append(whole, evidence.Tally{Role: r, N: 1})
+		for _, r := range roles {
+			recorded, actual = append(recorded, evidence.Tally{Role: r, N: 1}), append(actual, evidence.Tally{Role: r, N: 1})
 		}
 
 		for _, r := range missing {
-			told, whole = append(told, evidence.Tally{Role: role.Other, Reason: role.CapacityUndeclared, N: 1}), append(whole, evidence.Tally{Role: r, N: 1})
+			recorded, actual = append(recorded, evidence.Tally{Role: role.Other, Reason: role.CapacityUndeclared, N: 1}), append(actual, evidence.Tally{Role: r, N: 1})
 		}
 
-		a, b := evidence.OverTallies("", told, 1), evidence.OverTallies("", whole, 1)
+		a, b := evidence.OverTallies("", recorded, 1), evidence.OverTallies("", actual, 1)
 		lowest, highest := a.Span()
 		if rank[b.Role] < rank[lowest] || rank[b.Role] > rank[highest] {
-			t.Fatalf("%s is not between %s and %s", b.Role, lowest, highest)
+			t.Fatalf("actual median = %s, want between %s and %s", b.Role, lowest, highest)
 		}
 
-		for _, r := range three {
-			if p, is := a.Possible(r), b.Share(r); is.Part < p.Low.Part || is.Part > p.High.Part || is.Whole != p.High.Whole {
-				t.Fatalf("%s: %v is not within %v", r, is, p)
+		for _, r := range allRoles {
+			if p, share := a.Possible(r), b.Share(r); share.Part < p.Low.Part || share.Part > p.High.Part || share.Whole != p.High.Whole {
+				t.Fatalf("actual share of %s = %v, want within %v", r, share, p)
 			}
 		}
 	})
@@ -113,6 +114,6 @@ func TestPlanningWithoutKnownParticipantsIsMissing(t *testing.T) {
 	}
 
 	if other := table.Role(role.Other); *other.Evidenced != (evidence.Share{Part: 1, Whole: 1}) || other.Missing != 2 || table.TooFew != 1 || table.Silent != 1 {
-		t.Errorf("%+v, %d too few, %d silent", other, table.TooFew, table.Silent)
+		t.Errorf("other = %+v, %d too few, %d silent; want 1 of 1 with 2 missing, 1 and 1", other, table.TooFew, table.Silent)
 	}
 }

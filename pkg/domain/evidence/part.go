@@ -22,22 +22,22 @@ type Part struct {
 	decision   *decisionFacts
 	session    *sessionPart
 	item       *itemFacts
-	talk       *discussion
+	discussion *discussion
 	initiative *initiativePart
 }
 
 // decisionFacts is a closed decision.
 type decisionFacts struct {
 	id, item             string
-	at, opened           time.Time
+	closedAt, openedAt   time.Time
 	openedSeq, closedSeq uint64
 	outcome              eventv1.Outcome // of the vote, regardless of later acts
 	adopted, undecided   bool            // after later acts
 	amended              bool
-	implementation       fate
+	implementation       implementationFacts
 	users                both[userInfluence]
-	found                []Finding
-	actsSeqs             []uint64
+	findings             []Finding
+	actSeqs              []uint64
 	kind                 eventv1.SessionKind // set when assembled
 }
 
@@ -56,16 +56,16 @@ type userInfluence struct {
 
 // sessionPart is a session with its participants.
 type sessionPart struct {
-	id    string
-	at    time.Time // zero if it did not begin
-	kind  eventv1.SessionKind
-	seats []memberViews
+	id       string
+	openedAt time.Time // zero if it did not begin
+	kind     eventv1.SessionKind
+	seats    []memberViews
 }
 
 // memberViews is a person on a roll or in a session, with the views in which they are a user.
 type memberViews struct {
 	participant string
-	users       both[bool]
+	isUser      both[bool]
 }
 
 func newMemberViews(participant string, c decision.Capacity) memberViews {
@@ -75,44 +75,43 @@ func newMemberViews(participant string, c decision.Capacity) memberViews {
 func (s *sessionPart) isUser(participant string) both[bool] {
 	for i := range s.seats {
 		if s.seats[i].participant == participant {
-			return s.seats[i].users
+			return s.seats[i].isUser
 		}
 	}
 	return both[bool]{}
 }
 
-// itemFacts is an item.
 type itemFacts struct {
-	id, by       string // by is empty if no proposer is recorded
-	at, admitted time.Time
-	refused      bool
+	id, proposer           string // proposer is empty if none is recorded
+	proposedAt, admittedAt time.Time
+	refused                bool
 	// The following fields are set when assembled.
-	decided bool
-	users   both[bool]
-	kinds   uint64 // a bit for each kind of session that discussed or decided it
+	decided        bool
+	proposedByUser both[bool]
+	sessionKinds   uint64 // a bit for each kind of session that discussed or decided it
 }
 
 // discussion has the contributions on an item in one session.
 type discussion struct {
 	item, session string
-	voices        []speakerTotals
+	speakers      []speakerTotals
 	advice        []adviceFacts
 }
 
 // speakerTotals is the amount that one person said.
 type speakerTotals struct {
-	by             string
+	participant    string
 	turns, seconds int
 }
 
 // adviceFacts is one piece of advice or one proposal.
 type adviceFacts struct {
 	Advice
-	answered bool
-	reply    eventv1.Reply
-	after    time.Duration
+	answered    bool
+	reply       eventv1.Reply
+	answerDelay time.Duration
 	// The following fields are set when assembled.
-	users     both[bool]
+	byUser    both[bool]
 	decisions []string // decisions on the item in the same session
 	kind      eventv1.SessionKind
 }
@@ -126,76 +125,110 @@ type initiativePart struct {
 
 // OfInitiative returns the part of an initiative.
 func OfInitiative(a *aggregate.Aggregate) Part {
-	p := &initiativePart{id: a.ID, reports: reportFindings(a)}
+	part := &initiativePart{id: a.ID, reports: reportFindings(a)}
 	for _, m := range a.Initiative.Members {
-		p.roll = append(p.roll, newMemberViews(m.Participant, m.Capacity()))
+		part.roll = append(part.roll, newMemberViews(m.Participant, m.Capacity()))
 	}
-	return Part{initiative: p}
+	return Part{initiative: part}
 }
 
 // OfSession returns the part of a session.
 func OfSession(a *aggregate.Aggregate) Part {
-	p := &sessionPart{id: a.ID, at: a.Session.OpenedAt, kind: a.Session.Kind}
+	part := &sessionPart{id: a.ID, openedAt: a.Session.OpenedAt, kind: a.Session.Kind}
 	for _, s := range a.Session.Seats {
-		if s.MergedInto != "" { // the person's first participant has the seat
-			continue
+		if s.MergedInto == "" { // otherwise the person's first participant has the seat
+			part.seats = append(part.seats, newMemberViews(s.Participant, s.Capacity))
 		}
-		p.seats = append(p.seats, newMemberViews(s.Participant, s.Capacity))
 	}
 
-	return Part{session: p}
+	return Part{session: part}
 }
 
 // OfItem returns the part of an item, without its contributions.
 func OfItem(a *aggregate.Aggregate) Part {
 	i := a.Item
-	return Part{initiative: repliesMissing(a), item: &itemFacts{
-		id: a.ID, by: i.ProposedBy, at: i.ProposedAt, admitted: i.AdmittedAt, refused: i.Phase == item.Refused,
+	return Part{initiative: missingStatedReplies(a), item: &itemFacts{
+		id: a.ID, proposer: i.ProposedBy, proposedAt: i.ProposedAt, admittedAt: i.AdmittedAt,
+		refused: i.Phase == item.Refused,
 	}}
 }
 
 // OfTalk returns the part for the contributions on an item in the session with the given full id.
-func OfTalk(a *aggregate.Aggregate, in string) Part {
-	t := &discussion{item: a.ID, session: in}
-	for _, said := range a.Item.Contributions {
-		if said.Session != in {
+func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
+	talk := &discussion{item: a.ID, session: sessionID}
+	for _, contribution := range a.Item.Contributions {
+		if contribution.Session != sessionID {
 			continue
 		}
 
-		n := slices.IndexFunc(t.voices, func(v speakerTotals) bool { return v.by == said.By })
+		n := slices.IndexFunc(talk.speakers, func(v speakerTotals) bool { return v.participant == contribution.By })
 		if n < 0 {
-			n, t.voices = len(t.voices), append(t.voices, speakerTotals{by: said.By})
+			n = len(talk.speakers)
+			talk.speakers = append(talk.speakers, speakerTotals{participant: contribution.By})
 		}
 
-		t.voices[n].turns++
-		t.voices[n].seconds += int(said.Seconds)
+		talk.speakers[n].turns++
+		talk.speakers[n].seconds += int(contribution.Seconds)
 
-		if !expectsAnswer(said) {
+		if !expectsAnswer(contribution) {
 			continue
 		}
 
-		one := adviceFacts{Advice: Advice{Number: said.Number, By: said.By, At: said.At, Seq: said.Seq}}
-		one.reply, one.after, one.answered = timelyAnswer(a.Item, said)
-		t.advice = append(t.advice, one)
+		advice := adviceFacts{Advice: Advice{
+			Number: contribution.Number, By: contribution.By, At: contribution.At, Seq: contribution.Seq,
+		}}
+		advice.reply, advice.answerDelay, advice.answered = timelyAnswer(a.Item, contribution)
+		talk.advice = append(talk.advice, advice)
 	}
 
-	return Part{talk: t}
+	return Part{discussion: talk}
 }
 
-// OfDecision returns the part of a closed decision. s is nil without a session, c and judged are its judged case,
-// and before has the changes shortly before the vote.
-func OfDecision(d *aggregate.Aggregate, i *item.State, s *session.State, c *role.Case, judged []role.Judgement, before Before) Part {
-	final := d.Decision.Final()
-	one := &decisionFacts{id: d.ID, item: d.Decision.Item, at: d.Decision.ClosedAt, opened: d.Decision.OpenedAt,
-		openedSeq: d.Decision.OpenedSeq, closedSeq: d.Decision.ClosedSeq,
-		outcome: d.Decision.Outcome, adopted: final == eventv1.Outcome_OUTCOME_ADOPTED,
-		undecided: final == eventv1.Outcome_OUTCOME_NO_DECISION, amended: len(d.Decision.Amendments) > 0,
-		implementation: implementationState(d.Decision)}
-
-	for _, a := range d.Decision.Acts {
-		one.actsSeqs = append(one.actsSeqs, a.Seq)
+// OfDecision returns the part of a closed decision. s is nil without a session, c and judgements are its judged
+// case, and before has the changes shortly before the vote.
+func OfDecision(
+	d *aggregate.Aggregate, agendaItem *item.State, s *session.State,
+	c *role.Case, judgements []role.Judgement, before Before,
+) Part {
+	vote, final := d.Decision, d.Decision.Final()
+	facts := &decisionFacts{
+		id: d.ID, item: vote.Item, outcome: vote.Outcome,
+		openedAt: vote.OpenedAt, closedAt: vote.ClosedAt, openedSeq: vote.OpenedSeq, closedSeq: vote.ClosedSeq,
+		adopted: final == eventv1.Outcome_OUTCOME_ADOPTED, undecided: final == eventv1.Outcome_OUTCOME_NO_DECISION,
+		amended: len(vote.Amendments) > 0, implementation: implementationState(vote),
+		users: ballotInfluence(vote, c, judgements),
+	}
+	for _, act := range vote.Acts {
+		facts.actSeqs = append(facts.actSeqs, act.Seq)
 	}
 
+	_, sessionID, _ := decision.Split(d.ID)
+	for n, view := range userViews {
+		influence := &facts.users[n]
+		for _, amendment := range vote.Amendments {
+			influence.traced = influence.traced || amendedForUser(view, agendaItem, s, sessionID, amendment)
+			amendment.Objector = ""
+			influence.takenUp = influence.takenUp || amendedForUser(view, agendaItem, s, sessionID, amendment)
+		}
+	}
+
+	facts.findings = slices.Concat(roleFindings(d, c, judgements), preparationFindings(d, before),
+		ballotFindings(d, c), arrivalFindings(d), earlyCloseFindings(d), removedVoteFindings(d),
+		rewriteFindings(d, agendaItem, s, c.AsOf, judgements))
+	if vote.Repeats != "" && !vote.OnSecondCall() { // the rule of the first call announced the second
+		repeated := newFinding(VoteRepeated, d, vote.PosedSeq)
+		repeated.Decisions = []string{vote.Repeats, d.ID}
+		facts.findings = append(facts.findings, repeated)
+	}
+	if vote.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED && vote.StatedOutcome != vote.Outcome {
+		facts.findings = append(facts.findings, newFinding(OutcomeDiffers, d, vote.ClosedSeq))
+	}
+
+	return Part{decision: facts}
+}
+
+// ballotInfluence returns the influence that each view of users had through its ballots.
+func ballotInfluence(vote *decision.State, c *role.Case, judgements []role.Judgement) (users both[userInfluence]) {
 	success, parties := map[string]string{}, map[string]role.Party{}
 	for _, p := range c.Parties() {
 		if p.Who != professionals && !UserView(p.Who) {
@@ -203,49 +236,30 @@ func OfDecision(d *aggregate.Aggregate, i *item.State, s *session.State, c *role
 		}
 		success[p.Who], parties[p.Who] = c.Success(p), p
 		if n := slices.Index(userViews, p.Who); n >= 0 {
-			one.users[n].margin = c.Margin(p)
+			users[n].margin = c.Margin(p)
 		}
 	}
 
-	_, in, _ := decision.Split(d.ID)
 	for n, view := range userViews {
-		e := &one.users[n]
-		e.success, e.power = success[view], -1
-		theirs := success[professionals]
-		e.divergent = e.success != "" && theirs != "" && (e.success != theirs || e.success == "no" && c.LostApart(parties[view], parties[professionals]))
-		e.traced = slices.ContainsFunc(d.Decision.Amendments, func(a decision.Amendment) bool { return byUser(view, i, s, in, a) })
+		influence := &users[n]
+		influence.success = success[view]
+		influence.contested = isContested(vote, parties[view])
+		if success[view] != "" && success[professionals] != "" {
+			influence.divergent = success[view] != success[professionals] ||
+				success[view] == "no" && c.LostApart(parties[view], parties[professionals])
+		}
 
-		e.takenUp = slices.ContainsFunc(d.Decision.Amendments, func(a decision.Amendment) bool {
-			a.Objector = ""
-			return byUser(view, i, s, in, a)
-		})
-
-		e.contested = isContested(d.Decision, parties[view])
-		for _, j := range judged {
+		influence.power = -1
+		for _, j := range judgements {
 			if j.Who != view {
 				continue
 			}
-			e.pivotal = j.Pivotal
+			influence.pivotal = j.Pivotal
 			if j.Power != nil {
-				e.power, _ = j.Power.Float64()
+				influence.power, _ = j.Power.Float64()
 			}
 		}
 	}
 
-	one.found = slices.Concat(roleFindings(d, c, judged), preparationFindings(d, before), ballotFindings(d, c),
-		arrivalFindings(d), ofClose(d), removedVoteFindings(d),
-		rewriteFindings(d, i, s, c.AsOf, judged))
-	if d.Decision.Repeats != "" && !d.Decision.OnSecondCall() { // the rule of the first call announced the second
-		again := newFinding(VoteRepeated, d)
-		again.Decisions, again.Evidence = []string{d.Decision.Repeats, d.ID}, []uint64{d.Decision.PosedSeq}
-		one.found = append(one.found, again)
-	}
-
-	if stated := d.Decision.StatedOutcome; stated != eventv1.Outcome_OUTCOME_UNSPECIFIED && stated != d.Decision.Outcome {
-		differs := newFinding(OutcomeDiffers, d)
-		differs.Evidence = []uint64{d.Decision.ClosedSeq}
-		one.found = append(one.found, differs)
-	}
-
-	return Part{decision: one}
+	return users
 }

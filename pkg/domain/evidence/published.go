@@ -43,24 +43,27 @@ func (r *PublishedRow) Agrees() bool {
 
 // Published returns a published table (1 or 3) in its printed order.
 func Published(table int) ([]PublishedRow, error) {
-	f, err := publications.Open(fmt.Sprintf("published/table%d.csv", table))
+	file, err := publications.Open(fmt.Sprintf("published/table%d.csv", table))
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("open published table %d: %w", table, err)
 	}
 
-	records, err := csv.NewReader(f).ReadAll()
-	if err = errors.Join(err, f.Close()); err != nil {
-		return nil, err
+	records, err := csv.NewReader(file).ReadAll()
+	if err = errors.Join(err, file.Close()); err != nil {
+		return nil, fmt.Errorf("read published table %d: %w", table, err)
 	}
 
 	var rows []PublishedRow
-	for _, r := range records[1:] { // table, item_id, item, option, n, denominator, printed_pct, recomputed_pct, agrees, note
+	// Columns: table, item_id, item, option, n, denominator, printed_pct, recomputed_pct, agrees, note.
+	for _, r := range records[1:] {
 		part, errPart := strconv.Atoi(r[4])
 		whole, errWhole := strconv.Atoi(r[5])
 		if err := errors.Join(errPart, errWhole); err != nil {
-			return nil, err
+			return nil, fmt.Errorf("parse counts of published table %d: %w", table, err)
 		}
-		rows = append(rows, PublishedRow{Item: r[1], Question: r[2], Option: r[3], Share: Share{part, whole}, Printed: r[6], Note: r[9]})
+		rows = append(rows, PublishedRow{
+			Item: r[1], Question: r[2], Option: r[3], Share: Share{part, whole}, Printed: r[6], Note: r[9],
+		})
 	}
 
 	return rows, nil

@@ -27,7 +27,7 @@ type Reading struct {
 // both has a value for the strict and one for the broad view.
 type both[T any] [2]T
 
-func (b both[T]) of(view string) T {
+func (b both[T]) forView(view string) T {
 	if view == Broad {
 		return b[1]
 	}
@@ -39,20 +39,17 @@ var userViews = []string{Strict, Broad}
 
 // sessionFacts is a session that began.
 type sessionFacts struct {
-	at           time.Time
-	kind         eventv1.SessionKind
-	seats        int
-	seconds      int
-	turns        int
-	spoken       []int
-	users        both[int] // number of users
-	usersSeconds both[int]
-	usersTurns   both[int]
+	openedAt                 time.Time
+	kind                     eventv1.SessionKind
+	seats, seconds, turns    int
+	speakingTimes            []int
+	users                    both[int] // number of users
+	usersSeconds, usersTurns both[int]
 }
 
 // Reading computes the reading of a record. The timeline must cover the same events. If it is nil, changes shortly
 // before a vote are not detected.
-func (r *Record) Reading(t *Timeline) *Reading {
+func (r *Record) Reading(timeline *Timeline) *Reading {
 	var parts []Part
 	for _, a := range r.Initiatives {
 		parts = append(parts, OfInitiative(a))
@@ -64,8 +61,8 @@ func (r *Record) Reading(t *Timeline) *Reading {
 
 	for _, i := range r.Items {
 		parts = append(parts, OfItem(i))
-		for in := range i.Item.SaidSeq {
-			parts = append(parts, OfTalk(i, in))
+		for sessionID := range i.Item.SaidSeq {
+			parts = append(parts, OfTalk(i, sessionID))
 		}
 	}
 
@@ -78,9 +75,10 @@ func (r *Record) Reading(t *Timeline) *Reading {
 	}
 
 	for _, d := range r.Decisions {
-		_, in, _ := decision.Split(d.ID)
+		_, sessionID, _ := decision.Split(d.ID)
 		c := r.Case(d)
-		parts = append(parts, OfDecision(d, r.Item(d.Decision.Item), r.Session(in), c, role.Judge(c), t.changesBefore(d)))
+		agendaItem, changes := r.Item(d.Decision.Item), timeline.changesBefore(d)
+		parts = append(parts, OfDecision(d, agendaItem, r.Session(sessionID), c, role.Judge(c), changes))
 	}
 
 	return Assemble(parts)
@@ -88,241 +86,236 @@ func (r *Record) Reading(t *Timeline) *Reading {
 
 // Assemble combines parts of one or more initiatives, in any order.
 func Assemble(parts []Part) *Reading {
-	out := &Reading{}
-	roll, sat, talks := map[scopedParticipant]both[bool]{}, map[string]*sessionPart{}, []*discussion(nil)
+	reading := &Reading{}
+	roll := map[scopedID]both[bool]{}
+	sessions := map[string]*sessionPart{}
+	var discussions []*discussion
 	for i := range parts {
 		switch p := &parts[i]; {
 		case p.decision != nil:
-			out.decisions = append(out.decisions, *p.decision)
+			reading.decisions = append(reading.decisions, *p.decision)
 		case p.session != nil:
-			sat[p.session.id] = p.session
+			sessions[p.session.id] = p.session
 		case p.item != nil:
-			out.items = append(out.items, *p.item)
+			reading.items = append(reading.items, *p.item)
 			if p.initiative != nil {
-				out.reports = append(out.reports, p.initiative.reports...)
+				reading.reports = append(reading.reports, p.initiative.reports...)
 			}
-		case p.talk != nil:
-			talks = append(talks, p.talk)
+		case p.discussion != nil:
+			discussions = append(discussions, p.discussion)
 		case p.initiative != nil:
-			out.reports = append(out.reports, p.initiative.reports...)
+			reading.reports = append(reading.reports, p.initiative.reports...)
 			for _, m := range p.initiative.roll {
-				roll[scopedParticipant{p.initiative.id, m.participant}] = m.users
+				roll[scopedID{p.initiative.id, m.participant}] = m.isUser
 			}
 		}
 	}
 
-	slices.SortFunc(out.decisions, func(a, b decisionFacts) int { return strings.Compare(a.id, b.id) })
-	slices.SortFunc(out.items, func(a, b itemFacts) int { return strings.Compare(a.id, b.id) })
-
-	slices.SortFunc(talks, func(a, b *discussion) int {
+	slices.SortFunc(reading.decisions, func(a, b decisionFacts) int { return strings.Compare(a.id, b.id) })
+	slices.SortFunc(reading.items, func(a, b itemFacts) int { return strings.Compare(a.id, b.id) })
+	slices.SortFunc(discussions, func(a, b *discussion) int {
 		return cmp.Or(strings.Compare(a.item, b.item), strings.Compare(a.session, b.session))
 	})
+	slices.SortStableFunc(reading.reports, func(a, b Finding) int {
+		return cmp.Or(strings.Compare(a.Initiative, b.Initiative), a.At.Compare(b.At))
+	})
 
-	slices.SortStableFunc(out.reports, func(a, b Finding) int { return cmp.Or(strings.Compare(a.Initiative, b.Initiative), a.At.Compare(b.At)) })
-	out.connectDecisions(sat, talks)
+	reading.connectDecisions(sessions, discussions)
 
-	for i := range out.items {
-		home, _, _ := strings.Cut(out.items[i].id, ":")
-		out.items[i].users = roll[scopedParticipant{home, out.items[i].by}]
+	for i := range reading.items {
+		initiativeID, _, _ := strings.Cut(reading.items[i].id, ":")
+		reading.items[i].proposedByUser = roll[scopedID{initiativeID, reading.items[i].proposer}]
 	}
 
-	out.addSpeakingTime(sat, talks)
-	return out
+	reading.addSpeakingTime(sessions, discussions)
+	return reading
 }
 
-// scopedParticipant is a participant, or an item, in an initiative or a session.
-type scopedParticipant struct{ in, participant string }
+// scopedID identifies a participant, or an item, within an initiative or a session.
+type scopedID struct{ scope, id string }
 
 // connectDecisions connects decisions, contributions and items.
-func (r *Reading) connectDecisions(sat map[string]*sessionPart, talks []*discussion) {
-	onItem, together, place := map[string][]*decisionFacts{}, map[scopedParticipant][]string{}, map[string]*itemFacts{}
+func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions []*discussion) {
+	onItem := map[string][]*decisionFacts{}
+	decisionIDs := map[scopedID][]string{} // by session and item
+	itemsByID := map[string]*itemFacts{}
 	for i := range r.items {
-		place[r.items[i].id] = &r.items[i]
+		itemsByID[r.items[i].id] = &r.items[i]
 	}
 
 	for i := range r.decisions {
 		d := &r.decisions[i]
-		_, in, _ := decision.Split(d.id)
-		if s := sat[in]; s != nil {
+		_, sessionID, _ := decision.Split(d.id)
+		if s := sessions[sessionID]; s != nil {
 			d.kind = s.kind
 		}
 		onItem[d.item] = append(onItem[d.item], d)
-		together[scopedParticipant{in, d.item}] = append(together[scopedParticipant{in, d.item}], d.id)
-		if p := place[d.item]; p != nil {
-			p.decided, p.kinds = p.decided || !d.undecided, p.kinds|1<<d.kind
+		key := scopedID{sessionID, d.item}
+		decisionIDs[key] = append(decisionIDs[key], d.id)
+		if item := itemsByID[d.item]; item != nil {
+			item.decided = item.decided || !d.undecided
+			item.sessionKinds |= 1 << d.kind
 		}
 	}
 
 	for i := range r.decisions {
 		d := &r.decisions[i]
-		if f, again := d.rerun(onItem[d.item]); again {
-			d.found = append(slices.Clip(d.found), f)
+		if f, ok := d.rerunFinding(onItem[d.item]); ok {
+			d.findings = append(slices.Clip(d.findings), f)
 		}
 	}
 
-	for _, t := range talks {
-		s := sat[t.session]
-		for _, a := range t.advice {
-			a.Item, a.Session, a.decisions = t.item, t.session, together[scopedParticipant{t.session, t.item}]
+	for _, talk := range discussions {
+		s := sessions[talk.session]
+		for _, a := range talk.advice {
+			a.Item, a.Session, a.decisions = talk.item, talk.session, decisionIDs[scopedID{talk.session, talk.item}]
 			if s != nil {
-				a.kind, a.users = s.kind, s.isUser(a.By)
+				a.kind, a.byUser = s.kind, s.isUser(a.By)
 			}
 			r.advice = append(r.advice, a)
 		}
 
-		if p := place[t.item]; p != nil && s != nil {
-			p.kinds |= 1 << s.kind
+		if item := itemsByID[talk.item]; item != nil && s != nil {
+			item.sessionKinds |= 1 << s.kind
 		}
 	}
 }
 
 // addSpeakingTime adds up the speaking time of the sessions that began.
-func (r *Reading) addSpeakingTime(sat map[string]*sessionPart, talks []*discussion) {
-	place, spoken := map[string]int{}, map[scopedParticipant]int{}
-	for _, id := range slices.Sorted(maps.Keys(sat)) {
-		s := sat[id]
-		if s.at.IsZero() || len(s.seats) == 0 {
+func (r *Reading) addSpeakingTime(sessions map[string]*sessionPart, discussions []*discussion) {
+	positions := map[string]int{} // in r.sessions, by id
+	secondsByPerson := map[scopedID]int{}
+	for _, id := range slices.Sorted(maps.Keys(sessions)) {
+		s := sessions[id]
+		if s.openedAt.IsZero() || len(s.seats) == 0 {
 			continue
 		}
 
-		h := sessionFacts{at: s.at, kind: s.kind, seats: len(s.seats)}
+		facts := sessionFacts{openedAt: s.openedAt, kind: s.kind, seats: len(s.seats)}
 		for _, seat := range s.seats {
-			spoken[scopedParticipant{id, seat.participant}] = 0
+			secondsByPerson[scopedID{id, seat.participant}] = 0
 			for n := range userViews {
-				if seat.users[n] {
-					h.users[n]++
+				if seat.isUser[n] {
+					facts.users[n]++
 				}
 			}
 		}
 
-		place[id] = len(r.sessions)
-		r.sessions = append(r.sessions, h)
+		positions[id] = len(r.sessions)
+		r.sessions = append(r.sessions, facts)
 	}
 
-	for _, t := range talks {
-		n, in := place[t.session]
-		if !in {
+	for _, talk := range discussions {
+		n, began := positions[talk.session]
+		if !began {
 			continue
 		}
 
-		h := &r.sessions[n]
-		for _, x := range t.voices {
-			h.turns += x.turns
-			h.seconds += x.seconds
-			spoken[scopedParticipant{t.session, x.by}] += x.seconds
-			for v, is := range sat[t.session].isUser(x.by) {
-				if is {
-					h.usersTurns[v] += x.turns
-					h.usersSeconds[v] += x.seconds
+		facts := &r.sessions[n]
+		for _, speaker := range talk.speakers {
+			facts.turns += speaker.turns
+			facts.seconds += speaker.seconds
+			secondsByPerson[scopedID{talk.session, speaker.participant}] += speaker.seconds
+			for view, isUser := range sessions[talk.session].isUser(speaker.participant) {
+				if isUser {
+					facts.usersTurns[view] += speaker.turns
+					facts.usersSeconds[view] += speaker.seconds
 				}
 			}
 		}
 	}
 
-	for who, seconds := range spoken {
-		h := &r.sessions[place[who.in]]
-		h.spoken = append(h.spoken, seconds)
+	for person, seconds := range secondsByPerson {
+		facts := &r.sessions[positions[person.scope]]
+		facts.speakingTimes = append(facts.speakingTimes, seconds)
 	}
 
 	for i := range r.sessions {
-		slices.Sort(r.sessions[i].spoken)
+		slices.Sort(r.sessions[i].speakingTimes)
 	}
 }
 
 // In returns the facts of one kind of session: its decisions, advice and speaking times, and the items that it
-// discussed or decided. It omits reports of decisions outside the record. For the unspecified kind it returns
-// everything.
+// discussed or decided, but no reports of decisions outside the record. The unspecified kind selects everything.
 func (r *Reading) In(kind eventv1.SessionKind) *Reading {
 	if kind == eventv1.SessionKind_SESSION_KIND_UNSPECIFIED {
 		return r
 	}
 
-	out := &Reading{}
-	for i := range r.decisions {
-		if r.decisions[i].kind == kind {
-			out.decisions = append(out.decisions, r.decisions[i])
+	return &Reading{
+		decisions: filter(r.decisions, func(d *decisionFacts) bool { return d.kind == kind }),
+		sessions:  filter(r.sessions, func(s *sessionFacts) bool { return s.kind == kind }),
+		items:     filter(r.items, func(i *itemFacts) bool { return i.sessionKinds&(1<<kind) != 0 }),
+		advice:    filter(r.advice, func(a *adviceFacts) bool { return a.kind == kind }),
+	}
+}
+
+// filter returns the elements that match, in their order.
+func filter[T any](elements []T, matches func(*T) bool) (matching []T) {
+	for i := range elements {
+		if matches(&elements[i]) {
+			matching = append(matching, elements[i])
 		}
 	}
-
-	for i := range r.sessions {
-		if r.sessions[i].kind == kind {
-			out.sessions = append(out.sessions, r.sessions[i])
-		}
-	}
-
-	for i := range r.items {
-		if r.items[i].kinds&(1<<kind) != 0 {
-			out.items = append(out.items, r.items[i])
-		}
-	}
-
-	for i := range r.advice {
-		if r.advice[i].kind == kind {
-			out.advice = append(out.advice, r.advice[i])
-		}
-	}
-
-	return out
+	return matching
 }
 
 // Join combines readings of different initiatives, sorted by id.
 func Join(readings ...*Reading) *Reading {
-	out := JoinDepartments(readings...)
+	joined := JoinDepartments(readings...)
 	if len(readings) > 1 {
-		out.decisions = sortedBy(out.decisions, func(d *decisionFacts) string { return d.id })
-		out.items = sortedBy(out.items, func(i *itemFacts) string { return i.id })
-		out.advice = sortedBy(out.advice, func(a *adviceFacts) string { return a.Item })
-		slices.SortStableFunc(out.reports, func(a, b Finding) int { return cmp.Compare(a.Initiative, b.Initiative) })
+		joined.decisions = sortedBy(joined.decisions, func(d *decisionFacts) string { return d.id })
+		joined.items = sortedBy(joined.items, func(i *itemFacts) string { return i.id })
+		joined.advice = sortedBy(joined.advice, func(a *adviceFacts) string { return a.Item })
+		slices.SortStableFunc(joined.reports, func(a, b Finding) int { return cmp.Compare(a.Initiative, b.Initiative) })
 	}
 
-	return out
+	return joined
 }
 
 // JoinDepartments combines readings of several departments for figures. It does not sort their facts, because ids are
 // unique only within a department.
 func JoinDepartments(readings ...*Reading) *Reading {
-	var decisions, sessions, items, advice, reports int
-	for _, r := range readings {
-		decisions, sessions, items = decisions+len(r.decisions), sessions+len(r.sessions), items+len(r.items)
-		advice, reports = advice+len(r.advice), reports+len(r.reports)
+	return &Reading{
+		decisions: concat(readings, func(r *Reading) []decisionFacts { return r.decisions }),
+		sessions:  concat(readings, func(r *Reading) []sessionFacts { return r.sessions }),
+		items:     concat(readings, func(r *Reading) []itemFacts { return r.items }),
+		advice:    concat(readings, func(r *Reading) []adviceFacts { return r.advice }),
+		reports:   concat(readings, func(r *Reading) []Finding { return r.reports }),
 	}
+}
 
-	out := &Reading{
-		decisions: make([]decisionFacts, 0, decisions), sessions: make([]sessionFacts, 0, sessions),
-		items: make([]itemFacts, 0, items), advice: make([]adviceFacts, 0, advice), reports: make([]Finding, 0, reports),
+// concat joins one list of all readings.
+func concat[T any](readings []*Reading, list func(*Reading) []T) []T {
+	lists := make([][]T, len(readings))
+	for i, r := range readings {
+		lists[i] = list(r)
 	}
-
-	for _, r := range readings {
-		out.decisions, out.sessions = append(out.decisions, r.decisions...), append(out.sessions, r.sessions...)
-		out.items, out.advice = append(out.items, r.items...), append(out.advice, r.advice...)
-		out.reports = append(out.reports, r.reports...)
-	}
-
-	return out
+	return slices.Concat(lists...)
 }
 
 // sortedBy returns facts sorted by id; equal ones keep their order. It moves each only once, because they are large.
-func sortedBy[T any](all []T, id func(*T) string) []T {
-	type place struct {
-		id string
-		n  int
-	}
-	places, sorted := make([]place, len(all)), true
-
-	for n := range all {
-		places[n] = place{id(&all[n]), n}
-		sorted = sorted && (n == 0 || places[n-1].id <= places[n].id)
+func sortedBy[T any](facts []T, id func(*T) string) []T {
+	type sortKey struct {
+		id    string
+		index int
 	}
 
-	if sorted {
-		return all
+	keys, isSorted := make([]sortKey, len(facts)), true
+	for n := range facts {
+		keys[n] = sortKey{id(&facts[n]), n}
+		isSorted = isSorted && (n == 0 || keys[n-1].id <= keys[n].id)
 	}
 
-	slices.SortFunc(places, func(a, b place) int { return cmp.Or(strings.Compare(a.id, b.id), a.n-b.n) })
-	out := make([]T, len(all))
-	for n, p := range places {
-		out[n] = all[p.n]
+	if isSorted {
+		return facts
 	}
 
-	return out
+	slices.SortFunc(keys, func(a, b sortKey) int { return cmp.Or(strings.Compare(a.id, b.id), a.index-b.index) })
+	result := make([]T, len(facts))
+	for n, key := range keys {
+		result[n] = facts[key.index]
+	}
+
+	return result
 }

@@ -33,7 +33,8 @@ type Record struct {
 // NewRecord sorts the folds of a workspace, which must contain only events up to asOf. It does not change them.
 func NewRecord(workspace string, asOf time.Time, folds []*aggregate.Aggregate) *Record {
 	r := &Record{Workspace: workspace, AsOf: asOf, byKey: map[aggregate.Key]*aggregate.Aggregate{}}
-	for _, a := range folds {
+	byID := func(a, b *aggregate.Aggregate) int { return cmp.Compare(a.ID, b.ID) }
+	for _, a := range slices.SortedFunc(slices.Values(folds), byID) {
 		r.byKey[a.Key] = a
 		switch a.Kind {
 		case aggregate.Workspace:
@@ -53,12 +54,6 @@ func NewRecord(workspace string, asOf time.Time, folds []*aggregate.Aggregate) *
 		case aggregate.Questionnaire:
 			r.Questionnaires = append(r.Questionnaires, a)
 		}
-	}
-
-	for _, list := range [][]*aggregate.Aggregate{
-		r.Initiatives, r.Sessions, r.Items, r.Decisions, r.Undecided, r.Questionnaires,
-	} {
-		slices.SortFunc(list, func(a, b *aggregate.Aggregate) int { return cmp.Compare(a.ID, b.ID) })
 	}
 
 	return r
@@ -82,17 +77,17 @@ func (r *Record) Session(id string) *session.State {
 
 // Case returns a closed decision as input for the role rules.
 func (r *Record) Case(d *aggregate.Aggregate) *role.Case {
-	_, in, _ := decision.Split(d.ID)
-	return role.NewCase(d.Decision, r.Item(d.Decision.Item), r.Session(in), r.AsOf)
+	_, sessionID, _ := decision.Split(d.ID)
+	return role.NewCase(d.Decision, r.Item(d.Decision.Item), r.Session(sessionID), r.AsOf)
 }
 
 // Lines returns the roles of all closed decisions.
 func (r *Record) Lines() []Line {
 	var lines []Line
 	for _, d := range r.Decisions {
-		at := r.groupingLine(d)
+		template := r.groupingLine(d)
 		for _, j := range role.Judge(r.Case(d)) {
-			l := at
+			l := template
 			l.Who, l.Role, l.RoleAtDecision, l.Rule, l.Reason = j.Who, j.Role, j.RoleAtDecision, j.Rule, j.Reason
 			l.Power, l.Pivotal, l.Flags = j.Power, j.Pivotal, j.Flags
 			lines = append(lines, l)
@@ -104,64 +99,65 @@ func (r *Record) Lines() []Line {
 
 // groupingLine returns a line with the properties of a decision.
 func (r *Record) groupingLine(d *aggregate.Aggregate) Line {
-	home, in, _ := decision.Split(d.ID)
-	l := Line{Workspace: r.Workspace, Region: r.Region, Initiative: home, Session: in, Decision: d.ID, ClosedAt: d.Decision.ClosedAt}
-	if a := r.byKey[aggregate.Key{Kind: aggregate.Initiative, ID: home}]; a != nil {
+	initiativeID, sessionID, _ := decision.Split(d.ID)
+	l := Line{
+		Workspace: r.Workspace, Region: r.Region, Initiative: initiativeID, Session: sessionID, Decision: d.ID,
+		ClosedAt: d.Decision.ClosedAt,
+	}
+	if a := r.byKey[aggregate.Key{Kind: aggregate.Initiative, ID: initiativeID}]; a != nil {
 		l.Scope, l.Area, l.Stage = a.Initiative.Scope, a.Initiative.Area, a.Initiative.Stage
 	}
-	if s := r.Session(in); s != nil {
+	if s := r.Session(sessionID); s != nil {
 		l.Kind = s.Kind
 	}
 
 	return l
 }
 
-// Department answers the survey's questions about a department from the record of a period. from is inclusive, to
-// exclusive.
+// Department answers the survey's questions from the record of a period. from is inclusive, to exclusive.
 func (r *Record) Department(view string, from, to time.Time) Department {
 	planning := Filter{Who: view, Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, From: from, To: to}
-	d := Department{Workspace: r.Workspace, Region: r.Region, Planning: Tallies(planning.Choose(r.Lines()))}
+	department := Department{Workspace: r.Workspace, Region: r.Region, Planning: Tallies(planning.Choose(r.Lines()))}
 	for _, s := range r.Sessions {
 		if !inPeriod(s.Session.OpenedAt, from, to) {
 			continue
 		}
 
-		d.Met = true
-		d.Tools = d.Tools || s.Session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
-		users := slices.ContainsFunc(s.Session.Seats, func(seat session.Seat) bool { return InView(view, seat.Capacity) })
-		d.Unsaid = d.Unsaid || !users && Unsaid(s.Session)
+		department.Met = true
+		department.Tools = department.Tools || s.Session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
+		hasUsers := slices.ContainsFunc(s.Session.Seats, func(seat session.Seat) bool { return InView(view, seat.Capacity) })
+		department.Unsaid = department.Unsaid || !hasUsers && Unsaid(s.Session)
 
-		home, _ := s.InitiativeKey()
-		if a := r.byKey[home]; a != nil && users {
-			d.Engages = true
-			if area := a.Initiative.Area; area != 0 && !slices.Contains(d.Areas, area) {
-				d.Areas = append(d.Areas, area)
+		initiativeKey, _ := s.InitiativeKey()
+		if a := r.byKey[initiativeKey]; a != nil && hasUsers {
+			department.Engages = true
+			if a.Initiative.Area != 0 {
+				department.Areas = appendNew(department.Areas, a.Initiative.Area)
 			}
 		}
 	}
 
-	slices.Sort(d.Areas)
-	least := AskedStrict
+	slices.Sort(department.Areas)
+
+	required := AskedStrict
 	if view == Broad {
-		least = AskedBroad
+		required = AskedBroad
 	}
 
-	d.Tools = d.Tools || slices.ContainsFunc(r.Decisions, func(a *aggregate.Aggregate) bool {
-		return inPeriod(a.Decision.ClosedAt, from, to) && AskedUsers(a.Decision) >= least
+	department.Tools = department.Tools || slices.ContainsFunc(r.Decisions, func(a *aggregate.Aggregate) bool {
+		return inPeriod(a.Decision.ClosedAt, from, to) && AskedUsers(a.Decision) >= required
 	})
 
-	return d
+	return department
 }
 
-const (
-	// AskedBroad means that a questionnaire asked people of the broad view, and AskedStrict that it asked users whom the
-	// department does not employ.
-	AskedBroad, AskedStrict = 1, 2
-)
+// AskedBroad means that a questionnaire asked people of the broad view, and AskedStrict that it asked users whom the
+// department does not employ.
+const AskedBroad, AskedStrict = 1, 2
 
-// AskedUsers reports whether a questionnaire that was closed before voting opened had asked users about the item. It
-// returns 0 if not. A focus group that minutes state counts in both views, like one that has its own session.
-func AskedUsers(d *decision.State) (asked int) {
+// AskedUsers returns which view of users a questionnaire, closed before voting opened, had asked about the item, or
+// 0 for neither. A focus group that minutes state counts in both views, like one that has its own session.
+func AskedUsers(d *decision.State) (audience int) {
 	for _, source := range d.Sources {
 		if source.FromMinutes && source.Session != "" {
 			return AskedStrict
@@ -171,19 +167,19 @@ func AskedUsers(d *decision.State) (asked int) {
 			switch {
 			case source.Questionnaire == "" || c.People == 0:
 			case c.Constituency == role.User && c.People > c.Employed:
-				asked = AskedStrict
-			case InView(Broad, decision.Capacity{Constituency: c.Constituency}):
-				asked = max(asked, AskedBroad)
+				audience = AskedStrict
+			case inBroadView(c.Constituency):
+				audience = max(audience, AskedBroad)
 			}
 		}
 	}
 
-	return asked
+	return audience
 }
 
 // inPeriod reports whether a time lies in a period. A zero end is open, and a zero time lies in no period.
-func inPeriod(at, from, to time.Time) bool {
-	return !at.IsZero() && (from.IsZero() || !at.Before(from)) && (to.IsZero() || at.Before(to))
+func inPeriod(instant, from, to time.Time) bool {
+	return !instant.IsZero() && (from.IsZero() || !instant.Before(from)) && (to.IsZero() || instant.Before(to))
 }
 
 // InView reports whether a person or body with this capacity belongs to a view of users.
@@ -195,15 +191,19 @@ func InView(view string, c decision.Capacity) bool {
 	}
 
 	if view == Broad {
-		return c.Constituency == role.User || c.Constituency == role.Family || c.Constituency == role.PSW
+		return inBroadView(c.Constituency)
 	}
 
 	return c.Constituency == role.User && !c.EmployedByDepartment
 }
 
+func inBroadView(constituency string) bool {
+	return constituency == role.User || constituency == role.Family || constituency == role.PSW
+}
+
 // Findings lists the findings of a period. The timeline holds the same events as the record.
-func (r *Record) Findings(t *Timeline, from, to time.Time) []Finding {
-	return r.Reading(t).Findings(from, to, r.AsOf)
+func (r *Record) Findings(timeline *Timeline, from, to time.Time) []Finding {
+	return r.Reading(timeline).Findings(from, to, r.AsOf)
 }
 
 // Figures computes all figures of a period.

@@ -49,7 +49,7 @@ func TestFindings_ReportMissingReplies(t *testing.T) {
 		r := evidence.NewRecord("dsm", closes.AddDate(0, 0, c.days), []*aggregate.Aggregate{q})
 		found := r.Findings(nil, time.Time{}, time.Time{})
 		if len(found) != c.want || c.want > 0 && (found[0].Code != evidence.ReplyMissing || found[0].Initiative != "csm") {
-			t.Errorf("%s: %v", name, found)
+			t.Errorf("%s: findings = %v, want %d of a missing reply in csm", name, found, c.want)
 		}
 	}
 }

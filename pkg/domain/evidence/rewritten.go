@@ -35,36 +35,36 @@ type RoleChange struct {
 
 // rewriteFindings lists the replacements of rule or votes after a vote, each with the roles before and after it.
 func rewriteFindings(
-	d *aggregate.Aggregate, i *item.State, s *session.State, asOf time.Time, judged []role.Judgement,
-) (found []Finding) {
-	for n, r := range d.Decision.Rewrites {
-		after := judged
-		if n+1 < len(d.Decision.Rewrites) {
-			after = role.Judge(role.NewCase(d.Decision.Rewrites[n+1].Was, i, s, asOf))
-		}
-
-		f, next := newFinding(Rewritten, d), d.Decision
+	d *aggregate.Aggregate, agendaItem *item.State, s *session.State, asOf time.Time, judgements []role.Judgement,
+) (findings []Finding) {
+	for n, rewrite := range d.Decision.Rewrites {
+		before := role.Judge(role.NewCase(rewrite.Was, agendaItem, s, asOf))
+		next, after := d.Decision, judgements
 		if n+1 < len(d.Decision.Rewrites) {
 			next = d.Decision.Rewrites[n+1].Was
+			after = role.Judge(role.NewCase(next, agendaItem, s, asOf))
 		}
 
-		x := &Replacement{RecordedAt: r.At, By: r.Actor.GetParticipant(), Capacity: r.Actor.GetCapacity(), Because: r.Because}
-		x.Rule, x.Votes = r.Changed(next)
-		before := role.Judge(role.NewCase(r.Was, i, s, asOf))
+		replacement := &Replacement{
+			RecordedAt: rewrite.At, Because: rewrite.Because,
+			By: rewrite.Actor.GetParticipant(), Capacity: rewrite.Actor.GetCapacity(),
+		}
+		replacement.Rule, replacement.Votes = rewrite.Changed(next)
 		for _, who := range userViews {
-			x.Roles = append(x.Roles, RoleChange{who, roleIn(before, who), roleIn(after, who)})
+			replacement.Roles = append(replacement.Roles, RoleChange{who, roleIn(before, who), roleIn(after, who)})
 		}
 
-		f.Rewrite, f.Evidence = x, []uint64{r.Was.ClosedSeq, r.Seq}
-		found = append(found, f)
+		f := newFinding(Rewritten, d, rewrite.Was.ClosedSeq, rewrite.Seq)
+		f.Rewrite = replacement
+		findings = append(findings, f)
 	}
 
-	return found
+	return findings
 }
 
-func roleIn(judged []role.Judgement, who string) role.Role {
-	if n := slices.IndexFunc(judged, func(j role.Judgement) bool { return j.Who == who }); n >= 0 {
-		return judged[n].Role
+func roleIn(judgements []role.Judgement, who string) role.Role {
+	if n := slices.IndexFunc(judgements, func(j role.Judgement) bool { return j.Who == who }); n >= 0 {
+		return judgements[n].Role
 	}
 	return role.Other
 }

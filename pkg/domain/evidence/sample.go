@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"math"
@@ -19,35 +20,30 @@ func Draw(decisions []string, seed string, n int) []string {
 		id, group string
 		hash      [sha256.Size]byte
 	}
-	var all []ticket
 
+	var tickets []ticket
 	for _, id := range decisions {
 		group, _, _ := strings.Cut(id, ":")
-		all = append(all, ticket{id, group, sha256.Sum256([]byte(seed + " " + id))})
+		tickets = append(tickets, ticket{id, group, sha256.Sum256([]byte(seed + " " + id))})
 	}
 
 	byHash := func(a, b ticket) int { return bytes.Compare(a.hash[:], b.hash[:]) }
-	slices.SortFunc(all, func(a, b ticket) int {
-		if c := strings.Compare(a.group, b.group); c != 0 {
-			return c
-		}
-		return byHash(a, b)
-	})
+	slices.SortFunc(tickets, func(a, b ticket) int { return cmp.Or(strings.Compare(a.group, b.group), byHash(a, b)) })
 
-	if n < len(all) {
-		first := sha256.Sum256([]byte(seed))
-		from := float64(binary.BigEndian.Uint64(first[:])) / math.MaxUint64
-		step := float64(len(all)) / float64(n)
-		taken := make([]ticket, 0, n)
+	if n < len(tickets) {
+		seedHash := sha256.Sum256([]byte(seed))
+		offset := float64(binary.BigEndian.Uint64(seedHash[:])) / math.MaxUint64
+		step := float64(len(tickets)) / float64(n)
+		sample := make([]ticket, 0, n)
 		for i := range n {
-			taken = append(taken, all[min(int((float64(i)+from)*step), len(all)-1)])
+			sample = append(sample, tickets[min(int((float64(i)+offset)*step), len(tickets)-1)])
 		}
-		all = taken
+		tickets = sample
 	}
 
-	slices.SortFunc(all, byHash)
-	drawn := make([]string, 0, len(all))
-	for _, t := range all {
+	slices.SortFunc(tickets, byHash)
+	drawn := make([]string, 0, len(tickets))
+	for _, t := range tickets {
 		drawn = append(drawn, t.id)
 	}
 

@@ -3,7 +3,7 @@
 //
 //	role ledger (line.go)      one line for each decision and party, with filters
 //	median role (aggregate.go) over any lines, with range, distribution, excluded decisions and their reasons
-//	Table 3 (table3.go)        departments by role beside the published table (published.go), with intervals (interval.go)
+//	Table 3 (table3.go)        departments by role beside the published table, with intervals (interval.go)
 //	figures (figures.go)       success, voice, agenda, responsiveness, implementation; they never change a role
 //
 // A Share always includes its denominator. Percentages are rounded half up to one decimal using integers, which
@@ -16,6 +16,9 @@ import "fmt"
 
 // Share is a part of a whole, both as counts. 0 <= Part <= Whole.
 type Share struct{ Part, Whole int }
+
+// fraction returns the share as a number in [0,1]. The whole must not be empty.
+func (s Share) fraction() float64 { return float64(s.Part) / float64(s.Whole) }
 
 // thousand is the scale of shares, because percentages have one decimal.
 const thousand = 1000
@@ -36,3 +39,12 @@ func (s Share) Percent() string {
 	}
 	return fmt.Sprintf("%d.%d", n/10, n%10)
 }
+
+func (s *Share) addCase(matches bool) {
+	s.Whole++
+	if matches {
+		s.Part++
+	}
+}
+
+func (s Share) plus(other Share) Share { return Share{s.Part + other.Part, s.Whole + other.Whole} }

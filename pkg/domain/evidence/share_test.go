@@ -12,8 +12,8 @@ import (
 	"tavolo/pkg/domain/evidence"
 )
 
-// oracle reads a file of testdata as records by column name.
-func oracle(t *testing.T, name string) []map[string]string {
+// readReference reads a file of testdata as records by column name.
+func readReference(t *testing.T, name string) []map[string]string {
 	t.Helper()
 
 	f, err := os.Open("testdata/" + name)
@@ -22,15 +22,15 @@ func oracle(t *testing.T, name string) []map[string]string {
 	}
 	defer func() { _ = f.Close() }()
 
-	all, err := csv.NewReader(f).ReadAll()
+	records, err := csv.NewReader(f).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	var rows []map[string]string
-	for _, r := range all[1:] {
+	for _, r := range records[1:] {
 		row := map[string]string{}
-		for i, name := range all[0] {
+		for i, name := range records[0] {
 			row[name] = r[i]
 		}
 		rows = append(rows, row)
@@ -39,7 +39,7 @@ func oracle(t *testing.T, name string) []map[string]string {
 	return rows
 }
 
-func number(t *testing.T, s string) int {
+func parseInt(t *testing.T, s string) int {
 	t.Helper()
 	n, err := strconv.Atoi(s)
 	if err != nil {
@@ -50,12 +50,12 @@ func number(t *testing.T, s string) int {
 
 func TestWilson_MatchesPublishedIntervals(t *testing.T) {
 	t.Parallel()
-	for _, r := range oracle(t, "table3_intervals.csv") {
-		s := evidence.Share{Part: number(t, r["n"]), Whole: number(t, r["denominator"])}
+	for _, r := range readReference(t, "table3_intervals.csv") {
+		s := evidence.Share{Part: parseInt(t, r["n"]), Whole: parseInt(t, r["denominator"])}
 		low, high := s.Wilson().Percent()
-		lowOf, highOf := s.WilsonOf(evidence.Departments).Percent()
+		finiteLow, finiteHigh := s.WilsonOf(evidence.Departments).Percent()
 		worst, best := s.WorstCase(evidence.Departments)
-		got := []string{s.Percent(), low, high, lowOf, highOf, worst.Percent(), best.Percent()}
+		got := []string{s.Percent(), low, high, finiteLow, finiteHigh, worst.Percent(), best.Percent()}
 		for i, column := range []string{"pct", "wilson_lo", "wilson_hi", "wilson_fpc135_lo", "wilson_fpc135_hi", "bounds_all135_lo", "bounds_all135_hi"} {
 			if got[i] != r[column] {
 				t.Errorf("%s %s: %s, want %s", r["role"], column, got[i], r[column])
@@ -68,29 +68,29 @@ func TestSharesOfResidentsMatchPublishedValues(t *testing.T) {
 	t.Parallel()
 
 	checked := 0
-	for _, r := range oracle(t, "coverage.csv") {
+	for _, r := range readReference(t, "coverage.csv") {
 		if r["covered_residents"] == "" {
 			continue
 		}
 		checked++
-		s := evidence.Share{Part: number(t, r["covered_residents"]), Whole: number(t, r["denominator_residents"])}
+		s := evidence.Share{Part: parseInt(t, r["covered_residents"]), Whole: parseInt(t, r["denominator_residents"])}
 		if s.Percent() != r["printed_pct"] {
 			t.Errorf("%s: %s, want %s", r["name"], s.Percent(), r["printed_pct"])
 		}
 	}
 
 	if checked != 4 {
-		t.Errorf("%d checked", checked)
+		t.Errorf("checked %d rows, want 4", checked)
 	}
 	if got := (evidence.Share{Part: evidence.Surveyed, Whole: evidence.Departments}).Percent(); got != "45.2" {
-		t.Errorf("response %s", got)
+		t.Errorf("response rate = %s, want 45.2", got)
 	}
 }
 
 func TestPublishedPercentagesMatchTheirCounts(t *testing.T) {
 	t.Parallel()
 
-	wrong := 0
+	mismatches := 0
 	for _, table := range []int{1, 3} {
 		rows, err := evidence.Published(table)
 		if err != nil {
@@ -101,15 +101,15 @@ func TestPublishedPercentagesMatchTheirCounts(t *testing.T) {
 			if r.Agrees() {
 				continue
 			}
-			wrong++
+			mismatches++
 			if r.Item != "implements" || r.Option != "No" || r.Printed != "37.1" || r.Percent() != "37.7" {
-				t.Errorf("table %d %s %s: printed %s, is %s", table, r.Item, r.Option, r.Printed, r.Percent())
+				t.Errorf("table %d %s %s: printed %s, want %s", table, r.Item, r.Option, r.Printed, r.Percent())
 			}
 		}
 	}
 
-	if wrong != 1 {
-		t.Errorf("%d percentages differ from their counts", wrong)
+	if mismatches != 1 {
+		t.Errorf("%d percentages differ from their counts, want 1", mismatches)
 	}
 }
 
@@ -129,9 +129,9 @@ func TestPercent_RoundsHalfUp(t *testing.T) {
 		whole := rapid.IntRange(1, 1_000_000).Draw(t, "whole")
 		part := rapid.IntRange(0, whole).Draw(t, "part")
 		n, _ := evidence.Share{Part: part, Whole: whole}.Thousandths()
-		off := new(big.Rat).Sub(big.NewRat(int64(n), 1000), big.NewRat(int64(part), int64(whole)))
-		if half := big.NewRat(1, 2000); off.Cmp(half) > 0 || off.Cmp(new(big.Rat).Neg(half)) <= 0 {
-			t.Fatalf("%d of %d is not %d thousandths", part, whole, n)
+		deviation := new(big.Rat).Sub(big.NewRat(int64(n), 1000), big.NewRat(int64(part), int64(whole)))
+		if half := big.NewRat(1, 2000); deviation.Cmp(half) > 0 || deviation.Cmp(new(big.Rat).Neg(half)) <= 0 {
+			t.Fatalf("Thousandths of %d of %d = %d, want the share rounded half up", part, whole, n)
 		}
 	})
 }
@@ -148,25 +148,25 @@ func TestIntervalContainsShareAndNarrowsWithSampleSize(t *testing.T) {
 
 		for _, i := range []evidence.Interval{sampled, finite} {
 			if i.Low < 0 || i.High > 1 || i.Low > p+slack || i.High < p-slack {
-				t.Fatalf("%v is not around %v", i, p)
+				t.Fatalf("interval = %v, want one in [0,1] around %v", i, p)
 			}
 		}
 
 		if finite.High-finite.Low > sampled.High-sampled.Low+slack {
-			t.Fatalf("of %d: %v is wider than %v", population, finite, sampled)
+			t.Fatalf("WilsonOf(%d) = %v, want no wider than %v", population, finite, sampled)
 		}
 
 		low, high := s.WorstCase(population)
 		if low.Whole != population || high.Part-low.Part != population-whole {
-			t.Fatalf("worst case %v to %v of %d", low, high, population)
+			t.Fatalf("WorstCase = %v to %v, want shares of %d that differ by the unobserved", low, high, population)
 		}
 	})
 
-	all := evidence.Share{Part: 3, Whole: 5}
-	if i := all.WilsonOf(5); i.Low != 0.6 || i.High != 0.6 {
-		t.Errorf("a census has no interval: %v", i)
+	census := evidence.Share{Part: 3, Whole: 5}
+	if i := census.WilsonOf(5); i.Low != 0.6 || i.High != 0.6 {
+		t.Errorf("interval of a census = %v, want 0.6 to 0.6", i)
 	}
 	if i := (evidence.Share{}).Wilson(); i.Low != 0 || i.High != 1 {
-		t.Errorf("of nothing: %v", i)
+		t.Errorf("interval of an empty share = %v, want 0 to 1", i)
 	}
 }

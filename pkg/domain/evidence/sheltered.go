@@ -22,40 +22,40 @@ const minContested = 5
 // which users won some and lost some; otherwise the result of each would be known. It removes pivotality and
 // margins, because together with the totals they show which decision was close.
 func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
-	out := *r
-	out.decisions = slices.Clone(r.decisions)
-	type count struct{ all, won int }
-	quarters := map[time.Time]both[count]{}
+	redacted := *r
+	redacted.decisions = slices.Clone(r.decisions)
 
-	for _, d := range out.decisions {
-		q := quarters[quarterStart(d.at)]
-		for n, e := range d.users {
-			if e.contested && e.success != "" {
-				q[n].all++
-				if e.success == "yes" {
-					q[n].won++
+	type count struct{ contested, won int }
+	quarters := map[time.Time]both[count]{}
+	for _, d := range redacted.decisions {
+		quarter := quarters[quarterStart(d.closedAt)]
+		for n, influence := range d.users {
+			if influence.contested && influence.success != "" {
+				quarter[n].contested++
+				if influence.success == "yes" {
+					quarter[n].won++
 				}
 			}
 		}
-		quarters[quarterStart(d.at)] = q
+		quarters[quarterStart(d.closedAt)] = quarter
 	}
 
-	for i := range out.decisions {
-		d := &out.decisions[i]
-		begin := quarterStart(d.at)
+	for i := range redacted.decisions {
+		d := &redacted.decisions[i]
+		begin := quarterStart(d.closedAt)
 		end := begin.AddDate(0, 3, 0)
-		whole := !begin.Before(from) && (to.IsZero() || !end.After(to)) && !end.After(asOf)
+		isWholeQuarter := !begin.Before(from) && (to.IsZero() || !end.After(to)) && !end.After(asOf)
 
 		for n := range d.users {
-			e, q := &d.users[n], quarters[begin][n]
-			e.pivotal, e.margin, e.traced = "", 0, e.takenUp
-			if !whole || q.all < minContested || q.won == 0 || q.won == q.all {
-				e.success, e.divergent = "", false
+			influence, quarter := &d.users[n], quarters[begin][n]
+			influence.pivotal, influence.margin, influence.traced = "", 0, influence.takenUp
+			if !isWholeQuarter || quarter.contested < minContested || quarter.won == 0 || quarter.won == quarter.contested {
+				influence.success, influence.divergent = "", false
 			}
 		}
 	}
 
-	return &out
+	return &redacted
 }
 
 // quarterStart returns the start of the quarter, in UTC.
@@ -65,25 +65,26 @@ func quarterStart(at time.Time) time.Time {
 }
 
 // isContested reports whether evaluators see the total, and it does not reveal what most members of a group wanted.
-func isContested(d *decision.State, group role.Party) bool {
-	v, voted := disclosure.Vote{}, 0
-	for _, one := range d.Poll().Voters {
-		v.Weighted = v.Weighted || one.Weight != 1
-		switch d.Choice(one.Participant) {
+func isContested(state *decision.State, group role.Party) bool {
+	var vote disclosure.Vote
+	voted := 0 // members of the group
+	for _, voter := range state.Poll().Voters {
+		vote.Weighted = vote.Weighted || voter.Weight != 1
+		switch state.Choice(voter.Participant) {
 		case eventv1.Choice_CHOICE_FOR:
-			v.All.For++
+			vote.All.For++
 		case eventv1.Choice_CHOICE_AGAINST:
-			v.All.Against++
+			vote.All.Against++
 		case eventv1.Choice_CHOICE_ABSTAIN:
-			v.All.Abstain++
+			vote.All.Abstain++
 		default:
 			continue
 		}
 
-		if slices.Contains(group.Members, one.Participant) {
+		if slices.Contains(group.Members, voter.Participant) {
 			voted++
 		}
 	}
 
-	return v.ForEvaluators(d.SmallCells.Current()).Total && v.All.Open(voted)
+	return vote.ForEvaluators(state.SmallCells.Current()).Total && vote.All.Open(voted)
 }

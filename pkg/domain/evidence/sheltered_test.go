@@ -18,7 +18,7 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		lost  = "u1:against p1:for p2:for p3:for p4:against"
 		alike = "u1:for p1:for p2:for p3:for p4:for"
 	)
-	over := day("2026-07-01")
+	afterQuarter := day("2026-07-01")
 
 	for name, c := range map[string]struct {
 		ballots  []string
@@ -27,35 +27,35 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		want     evidence.Share
 	}{
 		"some won, some lost": {
-			[]string{won, lost, lost, won, lost, alike}, ever, ever, over, evidence.Share{Part: 3, Whole: 6},
+			[]string{won, lost, lost, won, lost, alike}, anyTime, anyTime, afterQuarter, evidence.Share{Part: 3, Whole: 6},
 		},
 		"a period that cuts it": {
-			[]string{won, lost, lost, won, lost}, day("2026-02-01"), ever, over, evidence.Share{},
+			[]string{won, lost, lost, won, lost}, day("2026-02-01"), anyTime, afterQuarter, evidence.Share{},
 		},
 		"a period that ends in it": {
-			[]string{won, lost, lost, won, lost}, ever, day("2026-03-30"), over, evidence.Share{},
+			[]string{won, lost, lost, won, lost}, anyTime, day("2026-03-30"), afterQuarter, evidence.Share{},
 		},
 		"a quarter that is not over": {
-			[]string{won, lost, lost, won, lost}, ever, ever, day("2026-03-30"), evidence.Share{},
+			[]string{won, lost, lost, won, lost}, anyTime, anyTime, day("2026-03-30"), evidence.Share{},
 		},
-		"four that were contested":    {[]string{won, lost, lost, won, alike, alike}, ever, ever, over, evidence.Share{}},
-		"the users always won":        {[]string{won, won, won, won, won}, ever, ever, over, evidence.Share{}},
-		"they lost all but the clear": {[]string{lost, lost, lost, lost, lost, alike}, ever, ever, over, evidence.Share{}},
+		"four that were contested":    {[]string{won, lost, lost, won, alike, alike}, anyTime, anyTime, afterQuarter, evidence.Share{}},
+		"the users always won":        {[]string{won, won, won, won, won}, anyTime, anyTime, afterQuarter, evidence.Share{}},
+		"they lost all but the clear": {[]string{lost, lost, lost, lost, lost, alike}, anyTime, anyTime, afterQuarter, evidence.Share{}},
 	} {
-		w := newWorld(t)
+		w := newTestWorkspace(t)
 		var items []string
 		for n, ballots := range c.ballots {
 			items = append(items, vote(fmt.Sprint("i", n), fmt.Sprint("d", n), majority, ballots, ""))
 		}
 
-		w.hold(meeting("2026-03-05", "meeting", "u1 p1 p2 p3 p4", items...))
+		w.importMinutes(meeting("2026-03-05", "meeting", "u1 p1 p2 p3 p4", items...))
 		r := w.record().Reading(nil).ForEvaluators(c.from, c.to, c.asOf)
 		if got := r.Success(evidence.Strict, c.from, c.to).All; got != c.want {
-			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+			t.Errorf("%s: Success = %+v, want %+v", name, got, c.want)
 		}
 		if reach := r.Reach(evidence.Strict, c.from, c.to); reach.Pivotal.Whole != 0 || reach.WithMargin != 0 ||
 			reach.WithPower == 0 {
-			t.Errorf("%s: %+v", name, reach)
+			t.Errorf("%s: Reach = %+v, want power but no pivotality or margins", name, reach)
 		}
 	}
 }

@@ -26,8 +26,7 @@ const (
 	OnlyExpert SignalCode = "only_expert"
 	// OwnAdviceUnanswered: the person's advice or proposal was not answered within AnswerWithin.
 	OwnAdviceUnanswered SignalCode = "advice_unanswered"
-	// InvitedLess: the person was expected at fewer sessions than the median of their constituency, by InvitedLessBy
-	// or more.
+	// InvitedLess: the person was expected at InvitedLessBy or more sessions below their constituency's median.
 	InvitedLess SignalCode = "invited_less"
 	// VotesMissed: the person had a vote in each of the last VotesMissedRunning open votes, or more, and cast none.
 	VotesMissed SignalCode = "votes_missed"
@@ -55,199 +54,185 @@ type Signal struct {
 
 // Signals computes the signals of one participant from the record of an initiative.
 func (r *Record) Signals(participant string) []Signal {
-	var found []Signal
-	add := func(s Signal) {
-		if s.Count > 0 || len(s.Sessions) > 0 {
-			found = append(found, s)
-		}
+	attended := r.attendedSessions(participant)
+	candidates := []Signal{
+		r.littleVoice(participant, attended), onlyExpert(participant, attended), r.unansweredAdvice(participant),
+		r.invitedLess(participant), r.votesMissed(participant),
 	}
-
-	sat := r.attendedSessions(participant)
-	add(r.littleVoice(participant, sat))
-	add(onlyExpert(participant, sat))
-	add(r.ownAdvice(participant))
-
-	if s, less := r.invitedLess(participant); less {
-		found = append(found, s)
-	}
-
-	add(r.votesMissed(participant))
-	return found
-}
-
-// attendedSession is a session in which a person took part.
-type attendedSession struct {
-	id string
-	*session.State
+	return filter(candidates, func(s *Signal) bool { return s.Count > 0 || len(s.Sessions) > 0 })
 }
 
 // attendedSessions lists the sessions in which a participant was in the room, by time.
-func (r *Record) attendedSessions(participant string) []attendedSession {
-	var all []attendedSession
+func (r *Record) attendedSessions(participant string) (attended []*aggregate.Aggregate) {
 	for _, s := range r.Sessions {
-		if !s.Session.OpenedAt.IsZero() && slices.ContainsFunc(s.Session.Seats, func(x session.Seat) bool { return x.Participant == participant && !x.Absent }) {
-			all = append(all, attendedSession{s.ID, s.Session})
+		isPresent := func(seat session.Seat) bool { return seat.Participant == participant && !seat.Absent }
+		if !s.Session.OpenedAt.IsZero() && slices.ContainsFunc(s.Session.Seats, isPresent) {
+			attended = append(attended, s)
 		}
 	}
 
-	slices.SortStableFunc(all, func(a, b attendedSession) int { return a.OpenedAt.Compare(b.OpenedAt) })
-	return all
+	slices.SortStableFunc(attended, func(a, b *aggregate.Aggregate) int {
+		return a.Session.OpenedAt.Compare(b.Session.OpenedAt)
+	})
+	return attended
 }
 
-func (r *Record) littleVoice(participant string, sat []attendedSession) Signal {
-	mine, all := map[string]int{}, map[string]int{}
+func (r *Record) littleVoice(participant string, attended []*aggregate.Aggregate) Signal {
+	ownSeconds, totalSeconds := map[string]int{}, map[string]int{}
 	for _, i := range r.Items {
 		for _, c := range i.Item.Contributions {
-			all[c.Session] += int(c.Seconds)
+			totalSeconds[c.Session] += int(c.Seconds)
 			if c.By == participant {
-				mine[c.Session] += int(c.Seconds)
+				ownSeconds[c.Session] += int(c.Seconds)
 			}
 		}
 	}
 
-	s := Signal{Code: LittleVoice}
-	for _, x := range slices.Backward(sat) {
-		if all[x.id] == 0 || len(s.Sessions) == LittleVoiceRunning {
+	signal := Signal{Code: LittleVoice}
+	for _, meeting := range slices.Backward(attended) {
+		if totalSeconds[meeting.ID] == 0 || len(signal.Sessions) == LittleVoiceRunning {
 			continue
 		}
 
-		there := 0
-		for _, seat := range x.Seats {
+		present := 0
+		for _, seat := range meeting.Session.Seats {
 			if !seat.Absent {
-				there++
+				present++
 			}
 		}
 
-		if float64(mine[x.id]*there) >= LittleVoiceBelow*float64(all[x.id]) {
+		if float64(ownSeconds[meeting.ID]*present) >= LittleVoiceBelow*float64(totalSeconds[meeting.ID]) {
 			return Signal{}
 		}
 
-		s.Sessions = append(s.Sessions, x.id)
+		signal.Sessions = append(signal.Sessions, meeting.ID)
 	}
 
-	if len(s.Sessions) < LittleVoiceRunning {
+	if len(signal.Sessions) < LittleVoiceRunning {
 		return Signal{}
 	}
 
-	slices.Reverse(s.Sessions)
-	return s
+	slices.Reverse(signal.Sessions)
+	return signal
 }
 
-func onlyExpert(participant string, sat []attendedSession) Signal {
-	s := Signal{Code: OnlyExpert}
-	for _, x := range sat {
-		me, others := false, false
-		for _, seat := range x.Seats {
+func onlyExpert(participant string, attended []*aggregate.Aggregate) Signal {
+	signal := Signal{Code: OnlyExpert}
+	for _, meeting := range attended {
+		isPresent, withOtherUsers := false, false
+		for _, seat := range meeting.Session.Seats {
 			switch {
 			case seat.Absent || !InView(Broad, seat.Capacity):
 			case seat.Participant == participant:
-				me = true
+				isPresent = true
 			default:
-				others = true
+				withOtherUsers = true
 			}
 		}
 
-		if me && !others && len(x.Seats) > 1 {
-			s.Sessions = append(s.Sessions, x.id)
+		if isPresent && !withOtherUsers && len(meeting.Session.Seats) > 1 {
+			signal.Sessions = append(signal.Sessions, meeting.ID)
 		}
 	}
 
-	return s
+	return signal
 }
 
-func (r *Record) ownAdvice(participant string) Signal {
-	s := Signal{Code: OwnAdviceUnanswered}
+func (r *Record) unansweredAdvice(participant string) Signal {
+	signal := Signal{Code: OwnAdviceUnanswered}
 	for _, i := range r.Items {
-		for _, said := range i.Item.Contributions {
-			if said.By != participant || !expectsAnswer(said) || r.AsOf.Sub(said.At) <= AnswerWithin {
+		for _, contribution := range i.Item.Contributions {
+			if contribution.By != participant || !expectsAnswer(contribution) || r.AsOf.Sub(contribution.At) <= AnswerWithin {
 				continue
 			}
-			if _, _, answered := timelyAnswer(i.Item, said); !answered {
-				s.Count++
-				s.Sessions, s.Items = appendNew(s.Sessions, said.Session), appendNew(s.Items, i.ID)
+			if _, _, answered := timelyAnswer(i.Item, contribution); !answered {
+				signal.Count++
+				signal.Sessions = appendNew(signal.Sessions, contribution.Session)
+				signal.Items = appendNew(signal.Items, i.ID)
 			}
 		}
 	}
 
-	return s
+	return signal
 }
 
 // votesMissed counts back from the latest vote. Of a secret one the record does not say who voted, so it is left out.
 func (r *Record) votesMissed(participant string) Signal {
-	s := Signal{Code: VotesMissed}
+	signal := Signal{Code: VotesMissed}
 	votes := slices.Clone(r.Decisions)
-
 	slices.SortStableFunc(votes, func(a, b *aggregate.Aggregate) int {
 		return b.Decision.ClosedAt.Compare(a.Decision.ClosedAt)
 	})
 
 	for _, d := range votes {
-		had := slices.ContainsFunc(d.Decision.Electors, func(e *eventv1.Elector) bool {
+		hadVote := slices.ContainsFunc(d.Decision.Electors, func(e *eventv1.Elector) bool {
 			return e.Participant == participant && decision.Binding(e.Standing) && !e.Recused && e.Proxy == nil
 		})
-
-		if !had || d.Decision.Secret != nil || d.Decision.Charter.GetSecret() || d.Decision.Charter.GetBoxed() {
+		if !hadVote || d.Decision.Secret != nil || d.Decision.Charter.GetSecret() || d.Decision.Charter.GetBoxed() {
 			continue
 		}
 		if _, voted := d.Decision.Ballots[participant]; voted {
 			break
 		}
 
-		s.Count++
-		s.Sessions = appendNew(s.Sessions, d.ID[:strings.LastIndexByte(d.ID, ':')])
+		signal.Count++
+		signal.Sessions = appendNew(signal.Sessions, d.ID[:strings.LastIndexByte(d.ID, ':')])
 	}
 
-	if s.Count < VotesMissedRunning {
+	if signal.Count < VotesMissedRunning {
 		return Signal{}
 	}
 
-	slices.Reverse(s.Sessions)
-	return s
+	slices.Reverse(signal.Sessions)
+	return signal
 }
 
-func appendNew(list []string, id string) []string {
-	if slices.Contains(list, id) {
+func appendNew[T comparable](list []T, element T) []T {
+	if slices.Contains(list, element) {
 		return list
 	}
-	return append(list, id)
+	return append(list, element)
 }
 
-// invitedLess compares how often people were expected at sessions, whether they came or not, since the participant
-// was first expected.
-func (r *Record) invitedLess(participant string) (Signal, bool) {
+// invitedLess compares how often people were expected at sessions, present or not, since the participant first was.
+func (r *Record) invitedLess(participant string) Signal {
 	var since time.Time
-	group := ""
+	constituency := ""
 	for _, s := range r.Sessions {
 		for _, seat := range s.Session.Seats {
-			if seat.Participant == participant && !s.Session.OpenedAt.IsZero() && (since.IsZero() || s.Session.OpenedAt.Before(since)) {
-				since, group = s.Session.OpenedAt, seat.Constituency
+			isEarliest := !s.Session.OpenedAt.IsZero() && (since.IsZero() || s.Session.OpenedAt.Before(since))
+			if seat.Participant == participant && isEarliest {
+				since, constituency = s.Session.OpenedAt, seat.Constituency
 			}
 		}
 	}
 
-	if since.IsZero() || group == "" {
-		return Signal{}, false
+	if since.IsZero() || constituency == "" {
+		return Signal{}
 	}
 
-	times := map[string]int{}
+	invitations := map[string]int{}
 	for _, s := range r.Sessions {
 		if s.Session.OpenedAt.IsZero() || s.Session.OpenedAt.Before(since) {
 			continue
 		}
 		for _, seat := range s.Session.Seats {
-			if seat.Constituency == group {
-				times[seat.Participant]++
+			if seat.Constituency == constituency {
+				invitations[seat.Participant]++
 			}
 		}
 	}
 
 	var others []float64
-	for who, n := range times {
+	for who, n := range invitations {
 		if who != participant {
 			others = append(others, float64(n))
 		}
 	}
 
-	s := Signal{Code: InvitedLess, Count: times[participant], Against: int(median(others))}
-	return s, s.Against-s.Count >= InvitedLessBy
+	signal := Signal{Code: InvitedLess, Count: invitations[participant], Against: int(median(others))}
+	if signal.Against-signal.Count < InvitedLessBy {
+		return Signal{}
+	}
+	return signal
 }

@@ -16,11 +16,11 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func signals(r *evidence.Record, who string) (told []string) {
+func formatSignals(r *evidence.Record, who string) (lines []string) {
 	for _, s := range r.Signals(who) {
-		told = append(told, fmt.Sprintf("%s %v %v %d/%d", s.Code, s.Sessions, s.Items, s.Count, s.Against))
+		lines = append(lines, fmt.Sprintf("%s %v %v %d/%d", s.Code, s.Sessions, s.Items, s.Count, s.Against))
 	}
-	return told
+	return lines
 }
 
 // discussion is an item on which u1 and p1 speak for the given numbers of seconds.
@@ -31,78 +31,78 @@ func discussion(u1, p1 int) string {
 func TestSignals_LittleVoiceNeedsThreeSessions(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.hold(meeting("2026-03-05", "meeting", "u1 u2 p1 p2", discussion(10, 100)))
-	w.hold(meeting("2026-03-12", "meeting", "u1 u2 p1 p2", discussion(10, 100)))
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 p1 p2", discussion(10, 100)))
+	w.importMinutes(meeting("2026-03-12", "meeting", "u1 u2 p1 p2", discussion(10, 100)))
 
-	if got := signals(w.record(), "u1"); len(got) != 0 {
-		t.Errorf("after two sessions: %q", got)
+	if got := formatSignals(w.record(), "u1"); len(got) != 0 {
+		t.Errorf("after two sessions: signals = %q, want none", got)
 	}
 
-	w.hold(meeting("2026-03-19", "meeting", "u1 u2 p1 p2", discussion(14, 100))) // an equal share is 28.5 seconds
-	if got, want := signals(w.record(), "u1"), []string{"little_voice [csm:s2026-03-05 csm:s2026-03-12 csm:s2026-03-19] [] 0/0"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	w.importMinutes(meeting("2026-03-19", "meeting", "u1 u2 p1 p2", discussion(14, 100))) // an equal share is 28.5 seconds
+	if got, want := formatSignals(w.record(), "u1"), []string{"little_voice [csm:s2026-03-05 csm:s2026-03-12 csm:s2026-03-19] [] 0/0"}; !slices.Equal(got, want) {
+		t.Errorf("signals = %q, want %q", got, want)
 	}
-	if got := signals(w.record(), "p1"); len(got) != 0 {
-		t.Errorf("who spoke: %q", got)
+	if got := formatSignals(w.record(), "p1"); len(got) != 0 {
+		t.Errorf("a person who spoke: signals = %q, want none", got)
 	}
 
-	w.hold(meeting("2026-03-26", "meeting", "u1 u2 p1 p2", discussion(50, 100)))
-	if got := signals(w.record(), "u1"); len(got) != 0 {
-		t.Errorf("after a session with an equal part: %q", got)
+	w.importMinutes(meeting("2026-03-26", "meeting", "u1 u2 p1 p2", discussion(50, 100)))
+	if got := formatSignals(w.record(), "u1"); len(got) != 0 {
+		t.Errorf("after a session with an equal part: signals = %q, want none", got)
 	}
 }
 
 func TestSignals_OnlyExpert(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.hold(meeting("2026-03-05", "meeting", "u1 f1 p1", discussion(50, 50)))
-	w.hold(meeting("2026-03-12", "meeting", "u1 p1 p2", discussion(50, 50)))
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 f1 p1", discussion(50, 50)))
+	w.importMinutes(meeting("2026-03-12", "meeting", "u1 p1 p2", discussion(50, 50)))
 
-	if got, want := signals(w.record(), "u1"), []string{"only_expert [csm:s2026-03-12] [] 0/0"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	if got, want := formatSignals(w.record(), "u1"), []string{"only_expert [csm:s2026-03-12] [] 0/0"}; !slices.Equal(got, want) {
+		t.Errorf("signals = %q, want %q", got, want)
 	}
-	if got := signals(w.record(), "p1"); len(got) != 0 {
-		t.Errorf("a professional: %q", got)
+	if got := formatSignals(w.record(), "p1"); len(got) != 0 {
+		t.Errorf("a professional: signals = %q, want none", got)
 	}
 }
 
 func TestSignals_UnansweredAdvice(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.hold(meeting("2026-03-05", "meeting", "u1 u2 p1", "id: i\ncontributions:\n  - {by: u1, kind: proposal, seconds: 60}\n  - {by: u2, kind: advice, seconds: 60}\n  - {by: p1, kind: statement, seconds: 60, answers: 2}"))
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 p1", "id: i\ncontributions:\n  - {by: u1, kind: proposal, seconds: 60}\n  - {by: u2, kind: advice, seconds: 60}\n  - {by: p1, kind: statement, seconds: 60, answers: 2}"))
 
-	if got, want := signals(w.record(), "u1"), []string{"advice_unanswered [csm:s2026-03-05] [csm:i] 1/0"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	if got, want := formatSignals(w.record(), "u1"), []string{"advice_unanswered [csm:s2026-03-05] [csm:i] 1/0"}; !slices.Equal(got, want) {
+		t.Errorf("signals = %q, want %q", got, want)
 	}
-	if got := signals(w.record(), "u2"); len(got) != 0 {
-		t.Errorf("answered: %q", got)
+	if got := formatSignals(w.record(), "u2"); len(got) != 0 {
+		t.Errorf("answered: signals = %q, want none", got)
 	}
 
 	soon, _ := w.asOf(day("2026-03-05").Add(29 * 24 * time.Hour))
-	if got := signals(soon, "u1"); len(got) != 0 {
-		t.Errorf("before thirty days: %q", got)
+	if got := formatSignals(soon, "u1"); len(got) != 0 {
+		t.Errorf("before thirty days: signals = %q, want none", got)
 	}
 }
 
 func TestSignals_InvitedLess(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.hold(meeting("2026-03-05", "meeting", "u1 u2 u3 p1", discussion(50, 50)))
-	w.hold(meeting("2026-03-12", "meeting", "u1 u2 u3 p1", discussion(50, 50)))
-	w.hold(meeting("2026-03-19", "meeting", "u1 u2 p1", discussion(50, 50)))
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "meeting", "u1 u2 u3 p1", discussion(50, 50)))
+	w.importMinutes(meeting("2026-03-12", "meeting", "u1 u2 u3 p1", discussion(50, 50)))
+	w.importMinutes(meeting("2026-03-19", "meeting", "u1 u2 p1", discussion(50, 50)))
 
-	if got := signals(w.record(), "u3"); len(got) != 0 {
-		t.Errorf("once less: %q", got)
+	if got := formatSignals(w.record(), "u3"); len(got) != 0 {
+		t.Errorf("once less: signals = %q, want none", got)
 	}
 
-	w.hold(meeting("2026-03-26", "meeting", "u1 u2 p1", discussion(50, 50)))
-	if got, want := signals(w.record(), "u3"), []string{"invited_less [] [] 2/4"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	w.importMinutes(meeting("2026-03-26", "meeting", "u1 u2 p1", discussion(50, 50)))
+	if got, want := formatSignals(w.record(), "u3"), []string{"invited_less [] [] 2/4"}; !slices.Equal(got, want) {
+		t.Errorf("signals = %q, want %q", got, want)
 	}
-	if got := signals(w.record(), "u1"); len(got) != 0 {
-		t.Errorf("who was always there: %q", got)
+	if got := formatSignals(w.record(), "u1"); len(got) != 0 {
+		t.Errorf("a person who always came: signals = %q, want none", got)
 	}
 }
 
@@ -120,21 +120,21 @@ func TestEverySignalCodeIsInTheCatalogue(t *testing.T) {
 func TestPoints_CoverWholeMonthsAndQuarters(t *testing.T) {
 	t.Parallel()
 
-	keys := func(points []evidence.Point) (all []string) {
+	pointKeys := func(points []evidence.Point) (keys []string) {
 		for _, p := range points {
-			all = append(all, p.Key)
+			keys = append(keys, p.Key)
 		}
-		return all
+		return keys
 	}
 
-	if got, want := keys(evidence.Points(day("2025-11-30"), day("2026-02-01"), false)), []string{"2025-11", "2025-12", "2026-01", "2026-02"}; !slices.Equal(got, want) {
-		t.Errorf("%q", got)
+	if got, want := pointKeys(evidence.Points(day("2025-11-30"), day("2026-02-01"), false)), []string{"2025-11", "2025-12", "2026-01", "2026-02"}; !slices.Equal(got, want) {
+		t.Errorf("months = %q, want %q", got, want)
 	}
-	if got, want := keys(evidence.Points(day("2025-11-30"), day("2026-04-01"), true)), []string{"2025-Q4", "2026-Q1", "2026-Q2"}; !slices.Equal(got, want) {
-		t.Errorf("%q", got)
+	if got, want := pointKeys(evidence.Points(day("2025-11-30"), day("2026-04-01"), true)), []string{"2025-Q4", "2026-Q1", "2026-Q2"}; !slices.Equal(got, want) {
+		t.Errorf("quarters = %q, want %q", got, want)
 	}
 	if got := evidence.Points(time.Time{}, time.Time{}, false); got != nil {
-		t.Errorf("of nothing: %v", got)
+		t.Errorf("Points of zero times = %v, want nil", got)
 	}
 }
 
@@ -163,7 +163,7 @@ func TestSignals_TellVotesMissedInARow(t *testing.T) {
 	}
 
 	missed := func(who string) []string {
-		return signals(evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), votes), who)
+		return formatSignals(evidence.NewRecord("dsm", decidertest.Now.AddDate(0, 1, 0), votes), who)
 	}
 
 	vote("u1", "p1")
@@ -171,19 +171,19 @@ func TestSignals_TellVotesMissedInARow(t *testing.T) {
 	vote("p1")
 
 	if got := missed("u1"); len(got) != 0 {
-		t.Errorf("after two votes: %q", got)
+		t.Errorf("after two votes: signals = %q, want none", got)
 	}
 
 	vote("p1")
 	if got, want := missed("u1"), []string{"votes_missed [csm:s2 csm:s3 csm:s4] [] 3/0"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("signals = %q, want %q", got, want)
 	}
 	if got := missed("p1"); len(got) != 0 {
-		t.Errorf("who voted: %q", got)
+		t.Errorf("a person who voted: signals = %q, want none", got)
 	}
 
 	vote("u1")
 	if got := missed("u1"); len(got) != 0 {
-		t.Errorf("after voting again: %q", got)
+		t.Errorf("after voting again: signals = %q, want none", got)
 	}
 }

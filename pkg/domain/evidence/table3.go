@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"cmp"
 	"slices"
 
 	"tavolo/pkg/domain/role"
@@ -15,8 +16,8 @@ import (
 // Each department has one answer to "what role do users have in the strategic planning of your department": the
 // median role of users in its decisions on strategic planning. The table counts departments, not decisions. A
 // department with fewer decisions than a median requires is Other (figures.md); their number is shown beside the
-// table. The extent of participation and the declared
-// column come from surveys of organisations (declared.go). Without one, these cells are empty, not zero.
+// table. The extent of participation and the declared column come from surveys of organisations (declared.go).
+// Without one, these cells are empty, not zero.
 
 // Department has the survey's answers of one department, derived from its record.
 type Department struct {
@@ -31,8 +32,7 @@ type Department struct {
 	// session of an initiative; Areas are the areas of these initiatives.
 	Tools, Engages bool
 	Areas          []eventv1.Area
-	// Answers are those of a department whose record is on another machine. Without them, they follow from the
-	// fields above.
+	// Answers are those of a department whose record is on another machine; nil derives them from the fields above.
 	Answers *Answers
 }
 
@@ -48,26 +48,26 @@ type Answers struct {
 	Silent bool `json:"silent,omitempty"`
 }
 
-// answers derives the answers from the record. a aggregates the decisions on planning.
-func (d Department) answers(a Aggregate) *Answers {
-	x := &Answers{Silent: !d.Met && a.Total() == 0}
+// answers derives the answers from the record. planning aggregates the decisions on planning.
+func (d Department) answers(planning Aggregate) *Answers {
+	answers := &Answers{Silent: !d.Met && planning.Total() == 0}
 
-	// a department that met without decisions on planning has too few decisions.
-	if a.Total() > a.Missing() || a.Total() == 0 && d.Met {
-		x.Role, x.TooFew = string(a.Role), a.TooFew
+	// A department that met without decisions on planning has too few decisions.
+	if planning.Total() > planning.Missing() || planning.Total() == 0 && d.Met {
+		answers.Role, answers.TooFew = string(planning.Role), planning.TooFew
 	}
 	if d.Met || d.Tools {
-		x.Tools = yesNo(d.Tools)
+		answers.Tools = yesNo(d.Tools)
 	}
 	if d.Engages || d.Met && !d.Unsaid {
-		x.Engages = yesNo(d.Engages)
+		answers.Engages = yesNo(d.Engages)
 	}
 
 	for _, area := range d.Areas {
-		x.Areas = append(x.Areas, areaCodes[area])
+		answers.Areas = append(answers.Areas, areaCodes[area])
 	}
 
-	return x
+	return answers
 }
 
 // IsAnswer reports whether the survey has this answer to this item. Both are stable codes.
@@ -90,8 +90,7 @@ type Row struct {
 	Finite *Interval
 	Worst  *Bounds
 	// Missing counts the departments whose record does not answer the item. Possible are the shares of all these
-	// departments if none or all of the missing ones gave this answer, or nil if the record cannot answer the item
-	// at all.
+	// departments if none or all of the missing ones gave this answer, or nil if the record cannot answer the item.
 	Missing  int
 	Possible *Bounds
 	// Declared is the share according to a survey, or nil.
@@ -120,16 +119,19 @@ type Table struct {
 	TooFew int
 }
 
-type publishedText struct{ item, code, words string }
+type publishedText struct{ item, code, printed string }
 
 // publishedTexts maps item codes to the texts of the published table, in its order.
 var publishedTexts = []publishedText{
-	{"role", string(role.None), "None"}, {"role", string(role.Consultative), "Consultative"}, {"role", string(role.Decisive), "Decisive"}, {"role", string(role.Other), "Other"},
+	{"role", string(role.None), "None"}, {"role", string(role.Consultative), "Consultative"},
+	{"role", string(role.Decisive), "Decisive"}, {"role", string(role.Other), "Other"},
 	{"tools", "no", "No"}, {"tools", "yes", "Yes"}, {"tools", "do_not_know", "Do not know"},
 	{"engages", "no", "No"}, {"engages", "yes", "Yes"}, {"engages", "do_not_know", "Do not know"},
-	{"areas", "rehabilitation", "Organization of rehabilitation activities"}, {"areas", "care_pathways", "Review of care pathways"},
+	{"areas", "rehabilitation", "Organization of rehabilitation activities"},
+	{"areas", "care_pathways", "Review of care pathways"},
 	{"areas", "new_services", "Design of new services"}, {"areas", "staff_training", "Staff training"},
-	{"extent", "not_at_all", "Not at all"}, {"extent", "a_little", "A little"}, {"extent", "moderately", "Moderately"}, {"extent", "a_lot", "A lot"}, {"extent", "very_much", "Very much"},
+	{"extent", "not_at_all", "Not at all"}, {"extent", "a_little", "A little"},
+	{"extent", "moderately", "Moderately"}, {"extent", "a_lot", "A lot"}, {"extent", "very_much", "Very much"},
 }
 
 var areaCodes = map[eventv1.Area]string{
@@ -137,92 +139,93 @@ var areaCodes = map[eventv1.Area]string{
 	eventv1.Area_AREA_NEW_SERVICES: "new_services", eventv1.Area_AREA_STAFF_TRAINING: "staff_training",
 }
 
-// Table3 computes the table. population is the number of all departments, or 0 to omit figures about them. least is
-// the number of decisions that a median requires, 0 for the default.
-func Table3(departments []Department, population, least int) (*Table, error) {
+// Table3 computes the table. population is the number of all departments, or 0 to omit figures about them.
+// minIncluded is the number of decisions that a median requires, 0 for the default.
+func Table3(departments []Department, population, minIncluded int) (*Table, error) {
 	published, err := Published(3)
 	if err != nil {
 		return nil, err
 	}
 
-	t, counts, known := &Table{}, map[string][]string{}, map[string]int{}
-	for _, d := range departments {
-		x := d.Answers
-		if x == nil {
-			a := OverTallies(d.Workspace, d.Planning, least)
-			t.Roles, x = append(t.Roles, a), d.answers(a)
+	table := &Table{}
+	workspaces, answered := table.collectAnswers(departments, minIncluded)
+
+	for _, text := range publishedTexts {
+		row := Row{Item: text.item, Option: text.code}
+		isRow := func(p PublishedRow) bool { return p.Item == text.item && p.Option == text.printed }
+		if i := slices.IndexFunc(published, isRow); i >= 0 {
+			row.Published = &published[i]
 		}
 
-		for item, option := range map[string]string{"role": x.Role, "tools": x.Tools, "engages": x.Engages} {
-			if option != "" {
-				known[item]++
-				counts[item+"/"+option] = append(counts[item+"/"+option], d.Workspace)
+		row.Departments = workspaces[text.item+"/"+text.code]
+		slices.Sort(row.Departments)
+
+		switch n := len(row.Departments); text.item {
+		case "extent": // comes from questionnaires only
+		case "areas":
+			row.setEvidence(Share{n, answered["areas"]}, 0, len(departments)-answered["engages"])
+		default:
+			row.setEvidence(Share{n, answered[text.item]}, population, len(departments)-answered[text.item])
+		}
+
+		if row.Evidenced != nil && row.Published != nil {
+			if d, ok := row.Evidenced.Less(row.Published.Share); ok {
+				row.FromSurvey = &d
 			}
 		}
 
-		if x.TooFew {
+		table.Rows = append(table.Rows, row)
+	}
+
+	return table, nil
+}
+
+// collectAnswers fills in Roles, Silent and TooFew. It returns the workspaces that gave each answer, by item/option,
+// and the number of departments that answered each item.
+func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[string][]string, map[string]int) {
+	workspaces, answered := map[string][]string{}, map[string]int{}
+	for _, d := range departments {
+		answers := d.Answers
+		if answers == nil {
+			planning := OverTallies(d.Workspace, d.Planning, minIncluded)
+			t.Roles = append(t.Roles, planning)
+			answers = d.answers(planning)
+		}
+
+		if answers.TooFew {
 			t.TooFew++
 		}
-		if x.Silent {
+		if answers.Silent {
 			t.Silent++
 		}
 
-		if x.Engages == yesNo(true) {
-			known["areas"]++
-			for _, area := range x.Areas {
-				counts["areas/"+area] = append(counts["areas/"+area], d.Workspace)
+		options := map[string]string{"role": answers.Role, "tools": answers.Tools, "engages": answers.Engages}
+		for item, option := range options {
+			if option != "" {
+				answered[item]++
+				workspaces[item+"/"+option] = append(workspaces[item+"/"+option], d.Workspace)
+			}
+		}
+		if answers.Engages == yesNo(true) {
+			answered["areas"]++
+			for _, area := range answers.Areas {
+				workspaces["areas/"+area] = append(workspaces["areas/"+area], d.Workspace)
 			}
 		}
 	}
 
-	slices.SortFunc(t.Roles, byKey)
-	for _, p := range publishedTexts {
-		r := Row{Item: p.item, Option: p.code}
-		if i := slices.IndexFunc(published, func(x PublishedRow) bool { return x.Item == p.item && x.Option == p.words }); i >= 0 {
-			r.Published = &published[i]
-		}
-
-		r.Departments = counts[p.item+"/"+p.code]
-		slices.Sort(r.Departments)
-
-		switch n := len(r.Departments); p.item {
-		case "extent": // comes from questionnaires only
-		case "areas":
-			r.setEvidence(Share{n, known["areas"]}, 0, len(departments)-known["engages"])
-		default:
-			r.setEvidence(Share{n, known[p.item]}, population, len(departments)-known[p.item])
-		}
-
-		if r.Evidenced != nil && r.Published != nil {
-			if d, ok := r.Evidenced.Less(r.Published.Share); ok {
-				r.FromSurvey = &d
-			}
-		}
-
-		t.Rows = append(t.Rows, r)
-	}
-
-	return t, nil
-}
-
-func byKey(a, b Aggregate) int {
-	switch {
-	case a.Key < b.Key:
-		return -1
-	case a.Key > b.Key:
-		return 1
-	}
-	return 0
+	slices.SortFunc(t.Roles, func(a, b Aggregate) int { return cmp.Compare(a.Key, b.Key) })
+	return workspaces, answered
 }
 
 // setEvidence fills in the record's answer. population is the size of the item's own base, 0 if unknown.
-func (r *Row) setEvidence(s Share, population, missing int) {
-	r.Evidenced, r.Sampled, r.Missing = &s, s.Wilson(), missing
-	least, most := s.WorstCase(s.Whole + missing)
+func (r *Row) setEvidence(share Share, population, missing int) {
+	r.Evidenced, r.Sampled, r.Missing = &share, share.Wilson(), missing
+	least, most := share.WorstCase(share.Whole + missing)
 	r.Possible = &Bounds{least, most}
 	if population > 0 {
-		finite := s.WilsonOf(population)
-		low, high := s.WorstCase(population)
+		finite := share.WilsonOf(population)
+		low, high := share.WorstCase(population)
 		r.Finite, r.Worst = &finite, &Bounds{low, high}
 	}
 }

@@ -14,8 +14,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// year returns the minutes of a department whose median role is the given one (figures.md, the survey's Table 3).
-func year(want role.Role) []string {
+// minutesWithRole returns the minutes of a department whose median role is the given one (figures.md, the survey's Table 3).
+func minutesWithRole(want role.Role) []string {
 	informed := func(i string) string { return vote(i, "d"+i, majority, "p1:for p2:for u1:informed", "") }
 
 	advised := func(i string) string {
@@ -45,12 +45,12 @@ func year(want role.Role) []string {
 
 func department(t *testing.T, name string, want role.Role) evidence.Department {
 	t.Helper()
-	w := newWorld(t)
-	for _, text := range year(want) {
-		w.hold(text)
+	w := newTestWorkspace(t)
+	for _, text := range minutesWithRole(want) {
+		w.importMinutes(text)
 	}
 
-	record, _ := w.asOf(late)
+	record, _ := w.asOf(endOfYear)
 	record.Workspace = name
 	return record.Department(evidence.Strict, day("2026-01-01"), day("2026-12-31"))
 }
@@ -63,10 +63,10 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 		role role.Role
 		n    int
 	}{{role.None, 21}, {role.Consultative, 35}, {role.Decisive, 4}, {role.Other, 1}} {
-		one := department(t, "", want.role)
+		template := department(t, "", want.role)
 		for range want.n { // as many departments with the same minutes
-			one.Workspace = fmt.Sprintf("dsm-%02d", len(departments))
-			departments = append(departments, one)
+			template.Workspace = fmt.Sprintf("dsm-%02d", len(departments))
+			departments = append(departments, template)
 		}
 	}
 
@@ -75,23 +75,23 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, r := range oracle(t, "table3_intervals.csv") {
+	for _, r := range readReference(t, "table3_intervals.csv") {
 		row := table.Role(role.Role(strings.ToLower(r["role"])))
 		low, high := row.Sampled.Percent()
-		lowOf, highOf := row.Finite.Percent()
-		got := []string{fmt.Sprint(row.Evidenced.Part), row.Evidenced.Percent(), low, high, lowOf, highOf, row.Worst.Low.Percent(), row.Worst.High.Percent()}
+		finiteLow, finiteHigh := row.Finite.Percent()
+		got := []string{fmt.Sprint(row.Evidenced.Part), row.Evidenced.Percent(), low, high, finiteLow, finiteHigh, row.Worst.Low.Percent(), row.Worst.High.Percent()}
 
 		want := []string{r["n"], r["pct"], r["wilson_lo"], r["wilson_hi"], r["wilson_fpc135_lo"], r["wilson_fpc135_hi"], r["bounds_all135_lo"], r["bounds_all135_hi"]}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: %v, want %v", r["role"], got, want)
 		}
 		if *row.Evidenced != row.Published.Share || row.Declared != nil {
-			t.Errorf("%s: evidenced %v, published %v, declared %v", r["role"], row.Evidenced, row.Published, row.Declared)
+			t.Errorf("%s: evidenced %v, published %v, declared %v; want the first two equal and none declared", r["role"], row.Evidenced, row.Published, row.Declared)
 		}
 	}
 
 	if table.TooFew != 1 || len(table.Roles) != 61 || table.Roles[60].Excluded[role.NoDecision] != 3 {
-		t.Errorf("%d too few, %d departments, the last %+v", table.TooFew, len(table.Roles), table.Roles[60])
+		t.Errorf("%d too few, %d departments, the last %+v; want 1, 61 and 3 excluded", table.TooFew, len(table.Roles), table.Roles[60])
 	}
 
 	for _, row := range table.Rows {
@@ -99,11 +99,11 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 			t.Errorf("%s %s has no published row", row.Item, row.Option)
 		}
 		if (row.Evidenced == nil) != (row.Item == "extent") {
-			t.Errorf("%s %s: evidenced %v", row.Item, row.Option, row.Evidenced)
+			t.Errorf("%s %s: evidenced %v, want nil exactly for the extent", row.Item, row.Option, row.Evidenced)
 		}
 		// Departments that held focus groups.
 		if row.Item == "tools" && row.Option == "yes" && row.Evidenced.Part != 35 {
-			t.Errorf("tools: %v", row.Evidenced)
+			t.Errorf("tools/yes = %v, want 35 departments", row.Evidenced)
 		}
 	}
 }
@@ -111,19 +111,19 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 func TestDepartment_UsesPeriodAndView(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t)
-	w.hold(meeting("2026-03-05", "focus_group", "s1 u1* p1 p2", vote("i1", "d1", majority, "s1:for u1:for p1:for p2:for", "")))
-	record, _ := w.asOf(late)
+	w := newTestWorkspace(t)
+	w.importMinutes(meeting("2026-03-05", "focus_group", "s1 u1* p1 p2", vote("i1", "d1", majority, "s1:for u1:for p1:for p2:for", "")))
+	record, _ := w.asOf(endOfYear)
 
 	strict, broad := record.Department(evidence.Strict, time.Time{}, time.Time{}), record.Department(evidence.Broad, time.Time{}, time.Time{})
 	if strict.Engages || !broad.Engages || !strict.Tools {
-		t.Errorf("strict %+v, broad %+v", strict, broad)
+		t.Errorf("strict %+v, broad %+v; want tools in both, and users in the broad view only", strict, broad)
 	}
 	if strict.Planning[0].Role != role.None || broad.Planning[0].Role != role.Decisive || strict.Region != "Umbria" {
-		t.Errorf("strict %+v, broad %+v", strict.Planning, broad.Planning)
+		t.Errorf("planning: strict %+v, broad %+v; want none and decisive, in Umbria", strict.Planning, broad.Planning)
 	}
 	if later := record.Department(evidence.Broad, day("2026-03-06"), time.Time{}); later.Engages || later.Tools || len(later.Planning) != 0 {
-		t.Errorf("outside the period: %+v", later)
+		t.Errorf("Department outside the period = %+v, want no users, tools or planning", later)
 	}
 }
 
@@ -141,13 +141,13 @@ func TestTable3_AreasCountOnlyEngagingDepartments(t *testing.T) {
 		if r.Item == "areas" {
 			got[r.Option] = *r.Evidenced
 			if r.Finite != nil || r.Worst != nil {
-				t.Errorf("%s: nobody knows how many of the others engage", r.Option)
+				t.Errorf("%s has bounds for the population, want none because its base is unknown", r.Option)
 			}
 		}
 	}
 
 	if got["rehabilitation"] != (evidence.Share{Part: 2, Whole: 2}) || got["staff_training"] != (evidence.Share{Part: 1, Whole: 2}) || got["care_pathways"] != (evidence.Share{Part: 0, Whole: 2}) {
-		t.Errorf("%v", got)
+		t.Errorf("areas = %v, want 2 of 2 rehabilitation, 1 staff training and 0 care pathways", got)
 	}
 }
 
@@ -161,12 +161,12 @@ func TestOver_ListsDecisionsAndReasons(t *testing.T) {
 		{Workspace: "a", Session: "i:t", Initiative: "i", Decision: "i:t:1", Who: evidence.Strict, Role: role.Decisive, Reason: role.ByVeto},
 	}
 
-	all := evidence.Over("all", lines, 0)
-	if all.Total() != 4 || all.Included != 3 || all.Role != role.Decisive || all.Excluded[role.NoRule] != 1 || all.Share(role.Decisive).Percent() != "66.7" || all.TooFew {
-		t.Errorf("%+v", all)
+	total := evidence.Over("all", lines, 0)
+	if total.Total() != 4 || total.Included != 3 || total.Role != role.Decisive || total.Excluded[role.NoRule] != 1 || total.Share(role.Decisive).Percent() != "66.7" || total.TooFew {
+		t.Errorf("Over = %+v, want decisive in 2 of 3 included decisions, and 1 excluded", total)
 	}
-	if want := []string{"a/i:s:1", "a/i:s:2", "a/i:t:1", "b/i:s:1"}; !slices.Equal(all.Decisions, want) {
-		t.Errorf("%v", all.Decisions)
+	if want := []string{"a/i:s:1", "a/i:s:2", "a/i:t:1", "b/i:s:1"}; !slices.Equal(total.Decisions, want) {
+		t.Errorf("Decisions = %v, want %v", total.Decisions, want)
 	}
 
 	var keys []string
@@ -175,10 +175,10 @@ func TestOver_ListsDecisionsAndReasons(t *testing.T) {
 	}
 
 	if want := []string{"a/i:s none 1", "a/i:t decisive 1", "b/i:s decisive 1"}; !slices.Equal(keys, want) {
-		t.Errorf("%v", keys)
+		t.Errorf("By session = %v, want %v", keys, want)
 	}
 	if n := len(evidence.By(evidence.ByInitiative, lines, 1)); n != 2 {
-		t.Errorf("%d initiatives: an id is one of its workspace", n)
+		t.Errorf("got %d initiatives, want 2: one in each workspace", n)
 	}
 }
 
@@ -188,7 +188,7 @@ func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		lines := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) evidence.Line {
-			letter := func(of string) string { return string(rapid.SampledFrom([]rune(of)).Draw(t, "id")) }
+			letter := func(letters string) string { return string(rapid.SampledFrom([]rune(letters)).Draw(t, "id")) }
 			l := evidence.Line{Workspace: letter("ab"), Initiative: letter("ij"), Who: evidence.Strict, Scope: eventv1.Scope(rapid.IntRange(1, 2).Draw(t, "scope")), ClosedAt: time.Unix(rapid.Int64Range(0, 9).Draw(t, "at"), 0)}
 			l.Session, l.Decision = l.Initiative+":"+letter("st"), letter("12345")
 			l.Role = rapid.SampledFrom([]role.Role{role.None, role.Consultative, role.Decisive, role.Other}).Draw(t, "role")
@@ -205,14 +205,14 @@ func TestBy_GroupsAddUpToTheTotal(t *testing.T) {
 				total, decisive = total+a.Total(), decisive+a.Distribution[role.Decisive]
 			}
 			if total != len(lines) || decisive != whole.Distribution[role.Decisive] {
-				t.Fatalf("by %s: %d lines, %d decisive", level, total, decisive)
+				t.Fatalf("by %s: %d lines, %d decisive; want those of %+v", level, total, decisive, whole)
 			}
 		}
 
 		cut := time.Unix(rapid.Int64Range(0, 9).Draw(t, "cut"), 0)
 		before, after := evidence.Filter{To: cut}, evidence.Filter{From: cut}
 		if n := len(before.Choose(lines)) + len(after.Choose(lines)); n != len(lines) {
-			t.Fatalf("two halves of a period hold %d of %d lines", n, len(lines))
+			t.Fatalf("two halves of a period hold %d lines, want %d", n, len(lines))
 		}
 	})
 }

@@ -18,56 +18,61 @@ type Tally struct {
 
 // Tallies counts the lines of one party, sorted by role and reason.
 func Tallies(lines []Line) []Tally {
-	var each []Tally
+	var tallies []Tally
 	for _, l := range lines {
-		each = append(each, Tally{l.Role, l.Reason, 1})
+		tallies = append(tallies, Tally{l.Role, l.Reason, 1})
 	}
-	return Add(each)
+	return Add(tallies)
 }
 
 // Add combines tallies of the same role and reason, sorted in that order. It drops empty ones.
 func Add(tallies []Tally) []Tally {
-	by := map[Tally]int{}
+	counts := map[Tally]int{}
 	for _, t := range tallies {
-		by[Tally{Role: t.Role, Reason: t.Reason}] += t.N
+		counts[Tally{Role: t.Role, Reason: t.Reason}] += t.N
 	}
 
-	var all []Tally
-	for t, n := range by {
+	var sums []Tally
+	for t, n := range counts {
 		t.N = n
-		all = append(all, t)
+		sums = append(sums, t)
 	}
 
-	slices.SortFunc(all, func(a, b Tally) int { return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Reason, b.Reason)) })
-	return all
+	slices.SortFunc(sums, func(a, b Tally) int {
+		return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Reason, b.Reason))
+	})
+	return sums
 }
 
 // OverTallies is Over for decisions of equal weight that are only known as counts. Its result lists no decisions.
-func OverTallies(key string, tallies []Tally, least int) Aggregate {
-	if least <= 0 {
-		least = role.LeastIncluded
+func OverTallies(key string, tallies []Tally, minIncluded int) Aggregate {
+	if minIncluded <= 0 {
+		minIncluded = role.LeastIncluded
 	}
 
-	a := Aggregate{Key: key, Reasons: map[role.Reason]int{}, Summary: role.Summary{Distribution: map[role.Role]int{}, Excluded: map[role.Reason]int{}}}
-	var weighed []role.Weighted
+	result := Aggregate{Key: key, Reasons: map[role.Reason]int{}, Summary: role.Summary{
+		Distribution: map[role.Role]int{}, Excluded: map[role.Reason]int{},
+	}}
+	var weighted []role.Weighted
 	for _, t := range tallies {
 		switch {
 		case t.N <= 0:
 		case t.Reason.Excludes():
-			a.Excluded[t.Reason] += t.N
+			result.Excluded[t.Reason] += t.N
 		default:
-			a.Reasons[t.Reason] += t.N
-			a.Distribution[t.Role] += t.N
-			a.Included += t.N
-			weighed = append(weighed, role.Weighted{Role: t.Role, Reason: t.Reason, Weight: uint64(t.N)})
+			result.Reasons[t.Reason] += t.N
+			result.Distribution[t.Role] += t.N
+			result.Included += t.N
+			weighted = append(weighted, role.Weighted{Role: t.Role, Reason: t.Reason, Weight: uint64(t.N)})
 		}
 	}
 
-	m := role.Median(weighed, 1) // least does not apply here, because each entry represents many decisions
-	a.Best, a.Worst, a.TooFew = m.Best, m.Worst, a.Included < least
-	if a.Role = m.Role; a.TooFew {
-		a.Role = role.Other
+	summary := role.Median(weighted, 1) // minIncluded does not apply, because each entry represents many decisions
+	result.Role, result.Best, result.Worst = summary.Role, summary.Best, summary.Worst
+	result.TooFew = result.Included < minIncluded
+	if result.TooFew {
+		result.Role = role.Other
 	}
 
-	return a
+	return result
 }

@@ -26,51 +26,54 @@ type ThemedText struct {
 // Differs reports whether the two people have to discuss the text.
 func (t ThemedText) Differs() bool { return t.One != t.Other }
 
-// CompareThemes compares the themes of two people, by text. Names that differ only in case are the same theme, and so are
-// the pairs in alike, which the two people named after they had finished.
-func CompareThemes(texts []string, one, other map[string]string, alike [][2]int) ThemeComparison {
-	c, numbers := ThemeComparison{}, map[string]int{}
-	number := func(name string) int {
+// CompareThemes compares the themes of two people, by text. Names that differ only in case are the same theme, and so
+// are the pairs in alike, which the two people named after they had finished.
+func CompareThemes(texts []string, first, second map[string]string, alike [][2]int) ThemeComparison {
+	var comparison ThemeComparison
+	numbers := map[string]int{}
+	themeNumber := func(name string) int {
 		if name == "" {
 			return -1
 		}
 		key := strings.ToLower(name)
-		n, known := numbers[key]
-		if !known {
-			n = len(c.Themes)
-			numbers[key], c.Themes, c.Alike = n, append(c.Themes, name), append(c.Alike, n)
+		n, ok := numbers[key]
+		if !ok {
+			n = len(comparison.Themes)
+			numbers[key] = n
+			comparison.Themes = append(comparison.Themes, name)
+			comparison.Alike = append(comparison.Alike, n)
 		}
 		return n
 	}
 
 	for _, id := range texts {
-		if t := (ThemedText{id, number(one[id]), number(other[id])}); t.One >= 0 || t.Other >= 0 {
-			c.Texts = append(c.Texts, t)
+		if t := (ThemedText{id, themeNumber(first[id]), themeNumber(second[id])}); t.One >= 0 || t.Other >= 0 {
+			comparison.Texts = append(comparison.Texts, t)
 		}
 	}
 
 	for _, pair := range alike {
-		if min(pair[0], pair[1]) < 0 || max(pair[0], pair[1]) >= len(c.Themes) {
+		if min(pair[0], pair[1]) < 0 || max(pair[0], pair[1]) >= len(comparison.Themes) {
 			continue
 		}
-		a, b := c.Alike[pair[0]], c.Alike[pair[1]]
-		for i, n := range c.Alike {
+		a, b := comparison.Alike[pair[0]], comparison.Alike[pair[1]]
+		for i, n := range comparison.Alike {
 			if n == max(a, b) {
-				c.Alike[i] = min(a, b)
+				comparison.Alike[i] = min(a, b)
 			}
 		}
 	}
 
-	table := make([][]int, len(c.Themes))
+	table := make([][]int, len(comparison.Themes))
 	for i := range table {
-		table[i] = make([]int, len(c.Themes))
+		table[i] = make([]int, len(comparison.Themes))
 	}
 
-	for i := range c.Texts {
-		t := &c.Texts[i]
+	for i := range comparison.Texts {
+		t := &comparison.Texts[i]
 		for _, n := range []*int{&t.One, &t.Other} {
 			if *n >= 0 {
-				*n = c.Alike[*n]
+				*n = comparison.Alike[*n]
 			}
 		}
 		if t.One >= 0 && t.Other >= 0 {
@@ -79,10 +82,10 @@ func CompareThemes(texts []string, one, other map[string]string, alike [][2]int)
 	}
 
 	if len(table) > 0 {
-		c.Agreement = Agree(table)
+		comparison.Agreement = Agree(table)
 	}
 
-	return c
+	return comparison
 }
 
 // ThemeCount is a theme with its number of texts.
@@ -91,29 +94,26 @@ type ThemeCount struct {
 	Texts int
 }
 
-// Count returns the themes on which the two people agreed, the most frequent first. discussed has the theme of each text
-// on which they differed. Texts without an entry, or with -1, have none.
-func (c ThemeComparison) Count(discussed map[string]int) (all []ThemeCount) {
+// Count returns the themes on which the two people agreed, the most frequent first. discussed has the theme of each
+// text on which they differed. Texts without an entry, or with -1, have none.
+func (c ThemeComparison) Count(discussed map[string]int) (counts []ThemeCount) {
 	texts := make([]int, len(c.Themes))
 	for _, t := range c.Texts {
-		n := t.One
+		n, ok := t.One, true
 		if t.Differs() {
-			theme, known := discussed[t.ID]
-			if n = theme; !known {
-				continue
-			}
+			n, ok = discussed[t.ID]
 		}
-		if n >= 0 && n < len(texts) {
+		if ok && n >= 0 && n < len(texts) {
 			texts[n]++
 		}
 	}
 
 	for i, n := range texts {
 		if n > 0 {
-			all = append(all, ThemeCount{c.Themes[i], n})
+			counts = append(counts, ThemeCount{c.Themes[i], n})
 		}
 	}
 
-	slices.SortStableFunc(all, func(a, b ThemeCount) int { return cmp.Compare(b.Texts, a.Texts) })
-	return all
+	slices.SortStableFunc(counts, func(a, b ThemeCount) int { return cmp.Compare(b.Texts, a.Texts) })
+	return counts
 }

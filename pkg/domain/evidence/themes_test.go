@@ -27,7 +27,7 @@ func TestCompareThemes_GivesCohensKappa(t *testing.T) {
 
 	c := evidence.CompareThemes(texts, one, other, nil)
 	if math.Abs(c.Kappa-0.4) > 1e-9 || c.Same != 35 || c.Cases != 50 || len(c.Themes) != 2 {
-		t.Errorf("%+v", c.Agreement)
+		t.Errorf("agreement = %+v, want kappa 0.4 with 35 of 50 equal, in two themes", c.Agreement)
 	}
 }
 
@@ -40,22 +40,22 @@ func TestCompareThemes_MergesAndCounts(t *testing.T) {
 
 	other := map[string]string{"1": "Isolamento", "2": "Isolamento", "3": "Orari", "4": "Orari"}
 	if c := evidence.CompareThemes(texts, one, other, nil); c.Same != 1 || c.Cases != 4 {
-		t.Errorf("before: %+v", c.Agreement)
+		t.Errorf("agreement before merging = %+v, want 1 of 4", c.Agreement)
 	}
 
 	c := evidence.CompareThemes(texts, one, other, [][2]int{{0, 1}, {7, -1}})
 	if c.Same != 3 || c.Cases != 4 || len(c.Texts) != 4 || !c.Texts[2].Differs() {
-		t.Errorf("after: %+v", c)
+		t.Errorf("comparison after merging = %+v, want 3 of 4, with the third text differing", c)
 	}
 	if got := c.Count(nil); !slices.Equal(got, []evidence.ThemeCount{{"Solitudine", 2}, {"Orari", 1}}) {
-		t.Errorf("before the discussion: %v", got)
+		t.Errorf("Count before the discussion = %v, want Solitudine 2 and Orari 1", got)
 	}
 
 	got := c.Count(map[string]int{"3": c.Texts[2].Other})
 	if want := []evidence.ThemeCount{{"Solitudine", 2}, {"Orari", 2}}; !slices.Equal(got, want) {
-		t.Errorf("%v, want %v", got, want)
+		t.Errorf("Count after the discussion = %v, want %v", got, want)
 	}
 	if c := evidence.CompareThemes(texts, nil, nil, nil); len(c.Texts) != 0 || c.Defined {
-		t.Errorf("without themes: %+v", c)
+		t.Errorf("comparison without themes = %+v, want no texts and no kappa", c)
 	}
 }

@@ -27,9 +27,8 @@ type Before struct {
 }
 
 // Charters is the history of one decision's charters.
-type Charters struct{ written []charterVersion }
+type Charters struct{ versions []charterVersion }
 
-// charterVersion is one charter of a decision.
 type charterVersion struct {
 	at   time.Time
 	rule *eventv1.Rule
@@ -40,19 +39,19 @@ type charterVersion struct {
 func (c *Charters) Note(seq uint64, event *eventv1.Event) {
 	switch e := event.Fact.(type) {
 	case *eventv1.Event_CharterWritten:
-		c.written = append(c.written, charterVersion{event.OccurredAt.AsTime(), e.CharterWritten.Charter.GetRule(), seq})
+		c.versions = append(c.versions, charterVersion{event.OccurredAt.AsTime(), e.CharterWritten.Charter.GetRule(), seq})
 	case *eventv1.Event_DecisionCorrected: // a correction fixes the record and is not a change of the rule
-		c.written = nil
+		c.versions = nil
 	}
 }
 
 // Changed returns the commits that show a change of the rule within Shortly before a vote opened.
-func (c *Charters) Changed(opened time.Time) []uint64 {
+func (c *Charters) Changed(openedAt time.Time) []uint64 {
 	var proof []uint64
-	for i := 1; i < len(c.written); i++ {
-		before, now := c.written[i-1], c.written[i]
-		if before.rule != nil && !proto.Equal(before.rule, now.rule) && isShortlyBefore(now.at, opened) {
-			proof = append(proof, before.seq, now.seq)
+	for i := 1; i < len(c.versions); i++ {
+		before, after := c.versions[i-1], c.versions[i]
+		if before.rule != nil && !proto.Equal(before.rule, after.rule) && isShortlyBefore(after.at, openedAt) {
+			proof = append(proof, before.seq, after.seq)
 		}
 	}
 
@@ -68,38 +67,36 @@ type Entered struct {
 	For string
 }
 
-// representationKey encodes whom a person represents.
-func representationKey(constituency string, employed bool, speaksFor []string) string {
-	return strings.Join(append([]string{cmp.Or(constituency, "undeclared"), strconv.FormatBool(employed)}, speaksFor...), " ")
+// capacityEvent is an event that says whom a person represents.
+type capacityEvent interface {
+	GetParticipant() string
+	GetConstituency() string
+	GetEmployedByDepartment() bool
+	GetSpeaksFor() []string
 }
 
-// Sits returns the enrolment that a taken seat proves. Old minutes may be recorded after newer ones that enrolled
-// the person at a later date.
+func newEntered(seq uint64, event *eventv1.Event, c capacityEvent) Entered {
+	capacity := []string{cmp.Or(c.GetConstituency(), "undeclared"), strconv.FormatBool(c.GetEmployedByDepartment())}
+	represents := strings.Join(append(capacity, c.GetSpeaksFor()...), " ")
+	return Entered{Participant: c.GetParticipant(), At: event.OccurredAt.AsTime(), Seq: seq, For: represents}
+}
+
+// Sits returns the enrolment that a taken seat proves, because newer minutes may have enrolled the person later.
 func Sits(seq uint64, event *eventv1.Event) (Entered, bool) {
 	s := event.GetParticipantSeated()
 	if s == nil {
 		return Entered{}, false
 	}
-	return Entered{
-		s.Participant, event.OccurredAt.AsTime(), seq, representationKey(s.Constituency, s.EmployedByDepartment, s.SpeaksFor),
-	}, true
+	return newEntered(seq, event, s), true
 }
 
 // Enters returns the enrolment or change of constituency that an event of an initiative records.
 func Enters(seq uint64, event *eventv1.Event) (Entered, bool) {
 	switch e := event.Fact.(type) {
 	case *eventv1.Event_ParticipantEnrolled:
-		p := e.ParticipantEnrolled
-		return Entered{
-			p.Participant, event.OccurredAt.AsTime(), seq,
-			representationKey(p.Constituency, p.EmployedByDepartment, p.SpeaksFor),
-		}, true
+		return newEntered(seq, event, e.ParticipantEnrolled), true
 	case *eventv1.Event_CapacityDeclared:
-		p := e.CapacityDeclared
-		return Entered{
-			p.Participant, event.OccurredAt.AsTime(), seq,
-			representationKey(p.Constituency, p.EmployedByDepartment, p.SpeaksFor),
-		}, true
+		return newEntered(seq, event, e.CapacityDeclared), true
 	}
 
 	return Entered{}, false
@@ -108,28 +105,28 @@ func Enters(seq uint64, event *eventv1.Event) (Entered, bool) {
 // Came selects the entries of a roll within Shortly before a vote opened. For each person, the last entry counts,
 // and entries without a change are ignored. Entries are ordered by event time, not by recording. firstVote is when
 // the initiative first voted, zero if it has not.
-func Came(roll []Entered, opened, firstVote time.Time) map[string]uint64 {
-	came, sits := map[string]uint64{}, map[string]string{}
+func Came(roll []Entered, openedAt, firstVote time.Time) map[string]uint64 {
+	newcomers, represents := map[string]uint64{}, map[string]string{}
 	roll = slices.Clone(roll)
 	slices.SortStableFunc(roll, compareEntries)
 
 	for _, e := range roll {
-		if e.For != "" && sits[e.Participant] == e.For {
+		if e.For != "" && represents[e.Participant] == e.For {
 			continue
 		}
 
-		sits[e.Participant] = e.For
-		if !isShortlyBefore(e.At, opened) {
+		represents[e.Participant] = e.For
+		if !isShortlyBefore(e.At, openedAt) {
 			continue
 		}
 
-		delete(came, e.Participant)
+		delete(newcomers, e.Participant)
 		if !firstVote.IsZero() && firstVote.Before(e.At) {
-			came[e.Participant] = e.Seq
+			newcomers[e.Participant] = e.Seq
 		}
 	}
 
-	return came
+	return newcomers
 }
 
 func compareEntries(a, b Entered) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Seq, b.Seq)) }
@@ -143,22 +140,24 @@ type Timeline struct {
 }
 
 // Note folds one event of an aggregate. Events of the same aggregate must come in order.
-func (t *Timeline) Note(key aggregate.Key, f decider.Fact) {
+func (t *Timeline) Note(key aggregate.Key, fact decider.Fact) {
 	if t.charters == nil {
-		t.charters, t.roll, t.firstVotes, t.entriesByPerson = map[string]*Charters{}, map[string][]Entered{}, map[string]time.Time{}, map[[2]string][]Entered{}
+		t.charters, t.firstVotes = map[string]*Charters{}, map[string]time.Time{}
+		t.roll, t.entriesByPerson = map[string][]Entered{}, map[[2]string][]Entered{}
 	}
 
-	home, _ := key.InitiativeKey()
-	e, enters := Enters(f.Seq, f.Event)
-	if !enters {
-		if e, enters = Sits(f.Seq, f.Event); enters {
-			enters = t.lastRepresentation(home.ID, e) != e.For // most seats repeat the known constituency, and there are many
-		}
+	initiativeKey, _ := key.InitiativeKey()
+	entry, isEntry := Enters(fact.Seq, fact.Event)
+	if !isEntry {
+		// Most seats repeat the known constituency, and there are many.
+		entry, isEntry = Sits(fact.Seq, fact.Event)
+		isEntry = isEntry && t.lastRepresentation(initiativeKey.ID, entry) != entry.For
 	}
 
-	if enters {
-		who := [2]string{home.ID, e.Participant}
-		t.roll[home.ID], t.entriesByPerson[who] = append(t.roll[home.ID], e), append(t.entriesByPerson[who], e)
+	if isEntry {
+		person := [2]string{initiativeKey.ID, entry.Participant}
+		t.roll[initiativeKey.ID] = append(t.roll[initiativeKey.ID], entry)
+		t.entriesByPerson[person] = append(t.entriesByPerson[person], entry)
 	}
 
 	if key.Kind != aggregate.Decision {
@@ -168,43 +167,43 @@ func (t *Timeline) Note(key aggregate.Key, f decider.Fact) {
 		t.charters[key.ID] = &Charters{}
 	}
 
-	t.charters[key.ID].Note(f.Seq, f.Event)
-	if at := f.Event.OccurredAt.AsTime(); f.Event.GetVotingOpened() != nil && (t.firstVotes[home.ID].IsZero() ||
-		at.Before(t.firstVotes[home.ID])) {
-		t.firstVotes[home.ID] = at
+	t.charters[key.ID].Note(fact.Seq, fact.Event)
+
+	at, firstVote := fact.Event.OccurredAt.AsTime(), t.firstVotes[initiativeKey.ID]
+	if fact.Event.GetVotingOpened() != nil && (firstVote.IsZero() || at.Before(firstVote)) {
+		t.firstVotes[initiativeKey.ID] = at
 	}
 }
 
 // lastRepresentation returns whom a person represented just before an entry, or "" if they had no earlier one.
 func (t *Timeline) lastRepresentation(initiative string, e Entered) string {
 	var last Entered
-	for _, x := range t.entriesByPerson[[2]string{initiative, e.Participant}] {
-		if !x.At.After(e.At) && compareEntries(last, x) <= 0 {
-			last = x
+	for _, entry := range t.entriesByPerson[[2]string{initiative, e.Participant}] {
+		if !entry.At.After(e.At) && compareEntries(last, entry) <= 0 {
+			last = entry
 		}
 	}
 	return last.For
 }
 
-// changesBefore returns the changes shortly before the vote of a decision. It returns the zero value for a nil
-// timeline.
-func (t *Timeline) changesBefore(d *aggregate.Aggregate) (b Before) {
+// changesBefore returns the changes shortly before the vote of a decision. A nil timeline has none.
+func (t *Timeline) changesBefore(d *aggregate.Aggregate) (changes Before) {
 	if t == nil {
-		return b
+		return changes
 	}
 
-	home, _ := d.InitiativeKey()
+	initiativeKey, _ := d.InitiativeKey()
 	if c := t.charters[d.ID]; c != nil {
-		b.Rule = c.Changed(d.Decision.OpenedAt)
+		changes.Rule = c.Changed(d.Decision.OpenedAt)
 	}
 
-	b.Came = Came(t.roll[home.ID], d.Decision.OpenedAt, t.firstVotes[home.ID])
-	return b
+	changes.Came = Came(t.roll[initiativeKey.ID], d.Decision.OpenedAt, t.firstVotes[initiativeKey.ID])
+	return changes
 }
 
 // Shortly is how long before a vote a change counts as a finding.
 const Shortly = 48 * time.Hour
 
-func isShortlyBefore(at, opened time.Time) bool {
-	return !at.After(opened) && opened.Sub(at) <= Shortly
+func isShortlyBefore(at, openedAt time.Time) bool {
+	return !at.After(openedAt) && openedAt.Sub(at) <= Shortly
 }

@@ -6,8 +6,6 @@ import (
 	"time"
 )
 
-// Division of figures into periods.
-
 // Point is a month or a quarter in UTC.
 type Point struct {
 	Key      string
@@ -21,26 +19,28 @@ func Points(from, to time.Time, quarters bool) []Point {
 	}
 
 	from = from.UTC()
-	at, months := time.Date(from.Year(), from.Month(), 1, 0, 0, 0, 0, time.UTC), 1
+	start, months := time.Date(from.Year(), from.Month(), 1, 0, 0, 0, 0, time.UTC), 1
 	if quarters {
-		at, months = time.Date(from.Year(), (from.Month()-1)/3*3+1, 1, 0, 0, 0, 0, time.UTC), 3
+		start, months = quarterStart(from), 3
 	}
 
-	var all []Point
-	for !at.After(to) {
-		p := Point{From: at, To: at.AddDate(0, months, 0)}
-		if p.Key = fmt.Sprintf("%d-%02d", at.Year(), int(at.Month())); quarters {
-			p.Key = Quarter(at)
+	var points []Point
+	for !start.After(to) {
+		p := Point{From: start, To: start.AddDate(0, months, 0)}
+		p.Key = fmt.Sprintf("%d-%02d", start.Year(), int(start.Month()))
+		if quarters {
+			p.Key = Quarter(start)
 		}
-		all, at = append(all, p), p.To
+		points = append(points, p)
+		start = p.To
 	}
 
-	return all
+	return points
 }
 
 // Span returns the time of the first and of the last fact in readings, or zero times.
 func Span(readings []*Reading) (first, last time.Time) {
-	note := func(at time.Time) {
+	extend := func(at time.Time) {
 		if at.IsZero() {
 			return
 		}
@@ -54,13 +54,13 @@ func Span(readings []*Reading) (first, last time.Time) {
 
 	for _, r := range readings {
 		for i := range r.decisions {
-			note(r.decisions[i].at)
+			extend(r.decisions[i].closedAt)
 		}
 		for i := range r.sessions {
-			note(r.sessions[i].at)
+			extend(r.sessions[i].openedAt)
 		}
 		for i := range r.items {
-			note(r.items[i].at)
+			extend(r.items[i].proposedAt)
 		}
 	}
 
@@ -75,7 +75,7 @@ func Cut(readings []*Reading, points []Point) []*Reading {
 		parts[i] = &Reading{}
 	}
 
-	of := func(at time.Time) *Reading {
+	partAt := func(at time.Time) *Reading {
 		i := sort.Search(len(points), func(i int) bool { return at.Before(points[i].To) })
 		if at.IsZero() || i == len(points) || at.Before(points[i].From) {
 			return &Reading{}
@@ -85,22 +85,22 @@ func Cut(readings []*Reading, points []Point) []*Reading {
 
 	for _, r := range readings {
 		for i := range r.decisions {
-			p := of(r.decisions[i].at)
+			p := partAt(r.decisions[i].closedAt)
 			p.decisions = append(p.decisions, r.decisions[i])
 		}
 
 		for i := range r.sessions {
-			p := of(r.sessions[i].at)
+			p := partAt(r.sessions[i].openedAt)
 			p.sessions = append(p.sessions, r.sessions[i])
 		}
 
 		for i := range r.items {
-			p := of(r.items[i].at)
+			p := partAt(r.items[i].proposedAt)
 			p.items = append(p.items, r.items[i])
 		}
 
 		for i := range r.advice {
-			p := of(r.advice[i].At)
+			p := partAt(r.advice[i].At)
 			p.advice = append(p.advice, r.advice[i])
 		}
 	}

@@ -17,35 +17,35 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// world is a workspace in memory that takes minutes as commands through the deciders and returns records.
-type world struct {
-	t   *testing.T
-	all map[aggregate.Key]*aggregate.Aggregate
-	log []logged
-	// recorded is when commits are stored; zero: it is not said.
-	recorded time.Time
-	// actor gives the commands; nil: it is not said.
+// testWorkspace is a workspace in memory that takes minutes as commands through the deciders and returns records.
+type testWorkspace struct {
+	t          *testing.T
+	aggregates map[aggregate.Key]*aggregate.Aggregate
+	log        []logEntry
+	// recordedAt is when commits are stored; zero leaves it out.
+	recordedAt time.Time
+	// actor gives the commands; nil leaves it out.
 	actor *eventv1.Actor
 }
 
-type logged struct {
+type logEntry struct {
 	key    aggregate.Key
 	commit *eventv1.Commit
 }
 
-func newWorld(t *testing.T) *world {
-	return &world{t: t, all: map[aggregate.Key]*aggregate.Aggregate{}}
+func newTestWorkspace(t *testing.T) *testWorkspace {
+	return &testWorkspace{t: t, aggregates: map[aggregate.Key]*aggregate.Aggregate{}}
 }
 
-func (w *world) load(k aggregate.Key) (*aggregate.Aggregate, error) {
-	if w.all[k] == nil {
-		w.all[k] = aggregate.New(k)
+func (w *testWorkspace) load(k aggregate.Key) (*aggregate.Aggregate, error) {
+	if w.aggregates[k] == nil {
+		w.aggregates[k] = aggregate.New(k)
 	}
-	return w.all[k], nil
+	return w.aggregates[k], nil
 }
 
-// do decides a command, which must be accepted, and stores its events.
-func (w *world) do(cmd *commandv1.Command) {
+// execute decides a command, which must be accepted, and stores its events.
+func (w *testWorkspace) execute(cmd *commandv1.Command) {
 	w.t.Helper()
 
 	if w.actor != nil {
@@ -60,7 +60,7 @@ func (w *world) do(cmd *commandv1.Command) {
 	a, _ := w.load(key)
 	events, err := aggregate.Decide(a, cmd, w.load, time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC))
 	if err != nil {
-		w.t.Fatalf("%T: %v", cmd.Of, err)
+		w.t.Fatalf("decide %T: %v", cmd.Of, err)
 	}
 
 	if len(events) == 0 {
@@ -68,24 +68,24 @@ func (w *world) do(cmd *commandv1.Command) {
 	}
 
 	c := &eventv1.Commit{Id: fmt.Sprint("c", len(w.log)+1), Version: a.Version + 1, Actor: cmd.Actor, Events: events}
-	if !w.recorded.IsZero() {
-		c.RecordedAt = timestamppb.New(w.recorded)
+	if !w.recordedAt.IsZero() {
+		c.RecordedAt = timestamppb.New(w.recordedAt)
 	}
 
-	w.log = append(w.log, logged{key, c})
+	w.log = append(w.log, logEntry{key, c})
 	if err := a.Apply(uint64(len(w.log)), c); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-// hold records a session from minutes, with its ids as pseudonyms. Sessions of one initiative must be recorded one
-// after another.
-func (w *world) hold(text string) {
+// importMinutes records a session from minutes, with its ids as pseudonyms. Sessions of one initiative must be
+// recorded one after another.
+func (w *testWorkspace) importMinutes(text string) {
 	w.t.Helper()
 
 	f, err := minutes.Parse("test.yaml", []byte(text))
 	if err != nil {
-		w.t.Fatalf("%s\n%v", text, err)
+		w.t.Fatalf("parse minutes:\n%s\n%v", text, err)
 	}
 
 	ids := map[string]string{"": ""}
@@ -94,7 +94,7 @@ func (w *world) hold(text string) {
 	}
 
 	before := &minutes.Record{WorkspaceID: f.Department.ID, InitiativeID: f.Initiative.ID, SessionID: f.Session.ID}
-	for k, a := range w.all {
+	for k, a := range w.aggregates {
 		switch {
 		case k.Kind == aggregate.Workspace:
 			before.Workspace = a.Workspace
@@ -110,12 +110,12 @@ func (w *world) hold(text string) {
 	}
 
 	for _, s := range minutes.Steps(f, before.Recorded(func(decider.Words) string { return "" }), ids) {
-		w.do(s.Command)
+		w.execute(s.Command)
 	}
 }
 
 // asOf folds the events up to an instant.
-func (w *world) asOf(instant time.Time) (*evidence.Record, *evidence.Timeline) {
+func (w *testWorkspace) asOf(instant time.Time) (*evidence.Record, *evidence.Timeline) {
 	folds, timeline := map[aggregate.Key]*aggregate.Aggregate{}, &evidence.Timeline{}
 	for n, l := range w.log {
 		if folds[l.key] == nil {
@@ -142,7 +142,7 @@ func (w *world) asOf(instant time.Time) (*evidence.Record, *evidence.Timeline) {
 	return evidence.NewRecord("dsm", instant, list), timeline
 }
 
-var late = time.Date(2026, 12, 31, 0, 0, 0, 0, time.UTC)
+var endOfYear = time.Date(2026, 12, 31, 0, 0, 0, 0, time.UTC)
 
 // day returns the afternoon of a date.
 func day(text string) time.Time {
@@ -156,14 +156,14 @@ func day(text string) time.Time {
 // meeting writes the minutes of one session of an initiative on strategic planning. It lists the people by id (u1 a
 // user, f1 family, s1 a PSW, p1 a professional, dir the director; a star marks employees of the department) and the
 // items in the format of a minutes file.
-func meeting(on, kind, people string, items ...string) string {
+func meeting(date, kind, people string, items ...string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "format: tavolo-minutes/1\ndepartment: {id: dsm, region: Umbria}\ninitiative: {id: csm, scope: strategic_planning, stage: design}\n")
-	fmt.Fprintf(&b, "session: {id: s%s, kind: %s, opened_at: %sT16:00:00Z, closed_at: %sT18:00:00Z}\nparticipants:\n", on, kind, on, on)
+	fmt.Fprintf(&b, "session: {id: s%s, kind: %s, opened_at: %sT16:00:00Z, closed_at: %sT18:00:00Z}\nparticipants:\n", date, kind, date, date)
 
 	for _, id := range strings.Fields(people) {
-		plain := strings.TrimSuffix(id, "*")
-		fmt.Fprintf(&b, "  - {id: %s, constituency: %s, employed_by_department: %v}\n", plain, constituency(plain), plain != id)
+		bareID := strings.TrimSuffix(id, "*")
+		fmt.Fprintf(&b, "  - {id: %s, constituency: %s, employed_by_department: %v}\n", bareID, constituency(bareID), bareID != id)
 	}
 
 	b.WriteString("items:\n")
@@ -183,17 +183,17 @@ func constituency(id string) string {
 
 // vote writes an item with a decision. Ballots are given as "u1:for p1:against"; an id alone is a voter without a
 // ballot.
-func vote(item, decision, charter, ballots, rest string) string {
+func vote(item, decision, charter, ballots, extra string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "id: %s\n", item)
 
-	if !strings.HasPrefix(rest, "acts") && rest != "" {
-		b.WriteString(rest + "\n")
+	if !strings.HasPrefix(extra, "acts") && extra != "" {
+		b.WriteString(extra + "\n")
 	}
 
 	fmt.Fprintf(&b, "decision:\n  id: %s\n  charter: {%s}\n  electorate:\n", decision, charter)
-	for _, x := range strings.Fields(ballots) {
-		id, ballot, voted := strings.Cut(x, ":")
+	for _, entry := range strings.Fields(ballots) {
+		id, ballot, voted := strings.Cut(entry, ":")
 		switch {
 		case !voted:
 			fmt.Fprintf(&b, "    - {participant: %s, standing: binding_vote, present: false}\n", id)
@@ -204,8 +204,8 @@ func vote(item, decision, charter, ballots, rest string) string {
 		}
 	}
 
-	if strings.HasPrefix(rest, "acts") {
-		b.WriteString("  " + strings.ReplaceAll(rest, "\n", "\n  ") + "\n")
+	if strings.HasPrefix(extra, "acts") {
+		b.WriteString("  " + strings.ReplaceAll(extra, "\n", "\n  ") + "\n")
 	}
 
 	return b.String()
@@ -213,4 +213,4 @@ func vote(item, decision, charter, ballots, rest string) string {
 
 const majority = "rule: {method: majority}"
 
-func full(session, own string) string { return "csm:s" + session + ":" + own }
+func decisionID(session, decision string) string { return "csm:s" + session + ":" + decision }
