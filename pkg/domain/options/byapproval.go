@@ -3,6 +3,7 @@ package options
 import (
 	"math/big"
 	"math/bits"
+	"slices"
 )
 
 // This file counts the profiles in which a side changes nothing, for approval votes.
@@ -12,13 +13,12 @@ import (
 // gets the ballots without a mark. So the algorithm first selects ballots that certainly have no mark, by inclusion
 // and exclusion, and lets all other voters mark freely.
 
-// sums has the number of ways to reach each weight: sums[w].
-type sums []big.Int
+// weightCounts has the number of ways to reach each weight, with the weight as its index.
+type weightCounts []big.Int
 
-// times adds one voter of a weight, who contributes it or not. With sign -1 the ways without the contribution are
-// subtracted.
-func (s sums) times(weight int64, sign int) sums {
-	next := make(sums, len(s)+int(weight))
+// withVoter adds one voter who contributes a weight or not. Sign -1 subtracts the ways without the contribution.
+func (s weightCounts) withVoter(weight int64, sign int) weightCounts {
+	next := make(weightCounts, len(s)+int(weight))
 	for i := range s {
 		if sign < 0 {
 			next[i].Neg(&s[i])
@@ -34,23 +34,23 @@ func (s sums) times(weight int64, sign int) sums {
 	return next
 }
 
-// powers returns s with 0 to n more voters of one weight.
-func (s sums) powers(weight int64, sign, n int) []sums {
-	all := []sums{s}
+// withVoters returns s with 0 to n more voters of one weight.
+func (s weightCounts) withVoters(weight int64, sign, n int) []weightCounts {
+	series := []weightCounts{s}
 	for range n {
-		all = append(all, all[len(all)-1].times(weight, sign))
+		series = append(series, series[len(series)-1].withVoter(weight, sign))
 	}
-	return all
+	return series
 }
 
-// and returns the sums of two independent groups together.
-func (s sums) and(x sums) sums {
-	next := make(sums, max(0, len(s)+len(x)-1))
+// combine returns the counts of two independent groups together.
+func (s weightCounts) combine(other weightCounts) weightCounts {
+	next := make(weightCounts, max(0, len(s)+len(other)-1))
 	var term big.Int
 	for i := range s {
-		for k := range x {
-			if s[i].Sign() != 0 && x[k].Sign() != 0 {
-				next[i+k].Add(&next[i+k], term.Mul(&s[i], &x[k]))
+		for k := range other {
+			if s[i].Sign() != 0 && other[k].Sign() != 0 {
+				next[i+k].Add(&next[i+k], term.Mul(&s[i], &other[k]))
 			}
 		}
 	}
@@ -58,213 +58,208 @@ func (s sums) and(x sums) sums {
 	return next
 }
 
-// from keeps the sums that, together with ours, are at least half of all.
-func (s sums) from(ours, all int64) sums {
-	kept := make(sums, len(s))
+// consenting keeps the counts of the weights that, together with added, are at least half of total.
+func (s weightCounts) consenting(added, total int64) weightCounts {
+	consenting := make(weightCounts, len(s))
 	for i := range s {
-		if 2*(int64(i)+ours) >= all {
-			kept[i].Set(&s[i])
+		if 2*(int64(i)+added) >= total {
+			consenting[i].Set(&s[i])
 		}
 	}
-	return kept
+	return consenting
 }
 
-// approvals is the state of one count.
-type approvals struct {
+type approvalCount struct {
 	*electorate
 	choose [][]*big.Int
 	sum    big.Int
 
-	passes, fails, rest sums // buffers of add
-	numbers             [3]big.Int
-	spare               big.Int
+	passes, fails, othersCache weightCounts // buffers of addSelection
+	scratch                    [3]big.Int
+	spare                      big.Int
 }
 
-// marks has what one option can get from the voters who mark freely.
-type marks struct {
-	free          int  // number of these voters
-	own           sums // within the current side
-	without, with sums // of all earlier sides, if they consent: without and with the marks of the side in question
-	none          sums // of the ballots without a mark, by weight, with their signs
+// optionMarks has what one option can get from the voters who mark freely.
+type optionMarks struct {
+	free          int          // number of these voters
+	currentSide   weightCounts // within the current side
+	without, with weightCounts // of all earlier sides that consent: without and with the side in question
+	none          weightCounts // of the ballots without a mark, by weight, with their signs
 }
 
-// byApproval counts the profiles, or returns nil if that takes too many steps.
-func (e *electorate) byApproval() *big.Int {
-	steps := e.weight + e.sideWeight
+// settledByApproval counts the profiles, or returns nil if that takes too many steps.
+func (e *electorate) settledByApproval() *big.Int {
+	steps, largest := e.weight+e.sideWeight, e.rule.Options
 	for _, k := range e.kinds {
-		if steps *= int64(k.n) + 1; steps > effortExact {
+		largest = max(largest, k.players)
+		steps *= int64(k.players) + 1
+		if steps > maxExactEffort {
 			return nil
 		}
 	}
 
-	e.steps = int(steps) * approvalStep
-	most := e.rule.Options
-	for _, k := range e.kinds {
-		most = max(most, k.n)
-	}
+	e.steps = int(steps) * approvalStepCost
 
-	a := &approvals{electorate: e, choose: binomials(most)}
-	one := func() sums { return sums{*big.NewInt(1)} }
-	a.side(0, 0, marks{0, one(), one(), one(), one()}, big.NewInt(1))
+	a := &approvalCount{electorate: e, choose: binomials(largest)}
+	noVoters := func() weightCounts { return weightCounts{*big.NewInt(1)} }
+	a.countFrom(0, 0, optionMarks{0, noVoters(), noVoters(), noVoters(), noVoters()}, big.NewInt(1))
 
 	return &a.sum
 }
 
-// side continues with the kinds from i on. The first of them may belong to a later side.
-func (a *approvals) side(i, side int, m marks, ways *big.Int) {
+// countFrom continues with the kinds from i on. The first of them may belong to a later side.
+func (a *approvalCount) countFrom(i, side int, marks optionMarks, ways *big.Int) {
 	for ; side < len(a.sideConsentWeights) && (i == len(a.kinds) || a.kinds[i].side > side); side++ {
-		m.without, m.with = m.without.and(m.own.from(0, a.consentWeights[side])), m.with.and(m.own.from(
-			a.sideConsentWeights[side], a.consentWeights[side],
-		))
-		m.own = sums{*big.NewInt(1)}
+		marks.without = marks.without.combine(marks.currentSide.consenting(0, a.consentWeights[side]))
+		marks.with = marks.with.combine(marks.currentSide.consenting(a.sideConsentWeights[side], a.consentWeights[side]))
+		marks.currentSide = weightCounts{*big.NewInt(1)}
 	}
 
 	if i == len(a.kinds) {
-		a.add(m, ways)
+		a.addSelection(marks, ways)
 		return
 	}
 
-	k := a.kinds[i]
-	none := m.none.powers(k.weight, -1, k.n)
+	kind := a.kinds[i]
+	none := marks.none.withVoters(kind.weight, -1, kind.players)
 	consents := side < len(a.sideConsentWeights)
-	var own, without, with []sums
 
+	var currentSide, without, with []weightCounts
 	if consents {
-		own = m.own.powers(k.weight, 1, k.n)
+		currentSide = marks.currentSide.withVoters(kind.weight, 1, kind.players)
 	} else {
-		without = m.without.powers(k.weight, 1, k.n)
-		if with = without; len(a.sideConsentWeights) > 0 {
-			with = m.with.powers(k.weight, 1, k.n)
+		without = marks.without.withVoters(kind.weight, 1, kind.players)
+		with = without
+		if len(a.sideConsentWeights) > 0 {
+			with = marks.with.withVoters(kind.weight, 1, kind.players)
 		}
 	}
 
-	for free := 0; free <= k.n; free++ {
-		next := m
+	for free := 0; free <= kind.players; free++ {
+		next := marks
 		next.free += free
-		next.none = none[k.n-free]
+		next.none = none[kind.players-free]
 		if consents {
-			next.own = own[free]
+			next.currentSide = currentSide[free]
 		} else {
 			next.without, next.with = without[free], with[free]
 		}
-		a.side(i+1, side, next, new(big.Int).Mul(ways, a.choose[k.n][free]))
+		a.countFrom(i+1, side, next, new(big.Int).Mul(ways, a.choose[kind.players][free]))
 	}
 }
 
-// add counts what the options can get, for one selection of ballots that certainly have no mark.
-func (a *approvals) add(m marks, ways *big.Int) {
-	options, places, mine, need := a.rule.Options, a.rule.places(), int(a.sideWeight), int(a.requiredSupport)
-	all := new(big.Int).Lsh(big.NewInt(1), uint(m.free))
-	top := len(m.with) + mine // no option gets as much
+// addSelection counts what the options can get, for one selection of ballots that certainly have no mark.
+func (a *approvalCount) addSelection(marks optionMarks, ways *big.Int) {
+	options, places := a.rule.Options, a.rule.places()
+	sideWeight, required := int(a.sideWeight), int(a.requiredSupport)
+	profiles := new(big.Int).Lsh(big.NewInt(1), uint(marks.free))
+	top := len(marks.with) + sideWeight // no option gets as much
 
 	// passes[t]: an option gets t or more, and consent, without the votes of the side in question. fails[t]: even
 	// with them it gets less than t, or no consent.
-	a.passes, a.fails = m.without.tail(a.passes, 0, top), m.with.tail(a.fails, mine, top)
+	a.passes, a.fails = marks.without.tailCounts(a.passes, 0, top), marks.with.tailCounts(a.fails, sideWeight, top)
 	for t := range a.fails {
-		a.fails[t].Sub(all, &a.fails[t])
+		a.fails[t].Sub(profiles, &a.fails[t])
 	}
 
-	a.rest = a.rest[:0]
-	var upTo, left big.Int // ways in which none of these has at most the current weight, and more
-	for i := range m.none {
-		left.Add(&left, &m.none[i])
+	a.othersCache = a.othersCache[:0]
+	var noneAtMost, noneAbove big.Int // ways in which none of these has at most the current weight, and more
+	for i := range marks.none {
+		noneAbove.Add(&noneAbove, &marks.none[i])
 	}
 
-	sum, term, next := &a.numbers[0], &a.numbers[1], &a.numbers[2]
+	sum, term, next := &a.scratch[0], &a.scratch[1], &a.scratch[2]
 	sum.SetInt64(0)
 
-	for none := 0; max(none+1, need) < top; none++ {
-		if none < len(m.none) {
-			upTo.Add(&upTo, &m.none[none])
-			left.Sub(&left, &m.none[none])
+	for none := 0; max(none+1, required) < top; none++ {
+		if none < len(marks.none) {
+			noneAtMost.Add(&noneAtMost, &marks.none[none])
+			noneAbove.Sub(&noneAbove, &marks.none[none])
 		}
 
 		// As many options as there are places lead, and the last of them has t. None of these and all other options
 		// are too far behind to reach it.
-		if t := none + mine + 1; t < top && t >= need && a.passes[t].Cmp(&a.passes[t+1]) != 0 {
+		t := none + sideWeight + 1
+		if t < top && t >= required && a.passes[t].Cmp(&a.passes[t+1]) != 0 {
 			term.Sub(a.power(term, &a.passes[t], places), a.power(next, &a.passes[t+1], places))
-			a.times(term, a.others(t), a.choose[options][places], &upTo)
+			a.multiply(term, a.othersBelow(t), a.choose[options][places], &noneAtMost)
 			sum.Add(sum, term)
 		}
 
-		// Fewer options lead none of these by enough, and the others would not pass even with the support of the
-		// side.
-		if none >= len(m.none) || m.none[none].Sign() == 0 {
+		// Fewer options lead none of these by enough, and the others would not pass even with the side's support.
+		if none >= len(marks.none) || marks.none[none].Sign() == 0 {
 			continue
 		}
 
-		from, behind := min(top, max(none+mine+1, need)), max(none+1, need)
+		leading, behind := min(top, max(none+sideWeight+1, required)), max(none+1, required)
 		term.SetInt64(0)
 
 		for lead := places - 1; lead >= 0; lead-- { // by Horner's rule
-			a.times(term, &a.passes[from])
+			a.multiply(term, &a.passes[leading])
 			a.power(next, &a.fails[behind], places-1-lead)
-			a.times(next, a.choose[options][lead])
+			a.multiply(next, a.choose[options][lead])
 			term.Add(term, next)
 		}
 
-		a.times(term, &a.fails[behind], a.others(behind), &m.none[none])
+		a.multiply(term, &a.fails[behind], a.othersBelow(behind), &marks.none[none])
 		sum.Add(sum, term)
 	}
 
 	// If none of these has more than any option can get, nothing passes.
-	sum.Add(sum, left.Lsh(&left, uint(m.free*options)))
-	a.times(sum, ways)
+	sum.Add(sum, noneAbove.Lsh(&noneAbove, uint(marks.free*options)))
+	a.multiply(sum, ways)
 	a.sum.Add(&a.sum, sum)
 }
 
-// others returns in how many ways the options without a place stay below t.
-func (a *approvals) others(t int) *big.Int {
-	for len(a.rest) <= t {
-		if len(a.rest) < cap(a.rest) {
-			a.rest = a.rest[:len(a.rest)+1]
-		} else {
-			a.rest = append(a.rest, big.Int{})
-		}
-		a.rest[len(a.rest)-1].SetInt64(-1)
+// othersBelow returns in how many ways the options without a place stay below t.
+func (a *approvalCount) othersBelow(t int) *big.Int {
+	for len(a.othersCache) <= t {
+		last := len(a.othersCache)
+		a.othersCache = slices.Grow(a.othersCache, 1)[:last+1] // reuses the numbers beyond its length
+		a.othersCache[last].SetInt64(-1)                       // not computed yet
 	}
 
-	if a.rest[t].Sign() < 0 {
-		a.power(&a.rest[t], &a.fails[t], a.rule.Options-a.rule.places())
+	if a.othersCache[t].Sign() < 0 {
+		a.power(&a.othersCache[t], &a.fails[t], a.rule.Options-a.rule.places())
 	}
 
-	return &a.rest[t]
+	return &a.othersCache[t]
 }
 
-// times and power calculate in place, because a large electorate needs millions of such numbers.
-func (a *approvals) times(x *big.Int, by ...*big.Int) {
-	for _, f := range by {
-		a.spare.Mul(x, f)
+// multiply and power calculate in place, because a large electorate needs millions of such numbers.
+func (a *approvalCount) multiply(x *big.Int, factors ...*big.Int) {
+	for _, factor := range factors {
+		a.spare.Mul(x, factor)
 		x.Set(&a.spare)
 	}
 }
 
-func (a *approvals) power(to, x *big.Int, n int) *big.Int {
-	to.SetInt64(1)
+func (a *approvalCount) power(dst, x *big.Int, n int) *big.Int {
+	dst.SetInt64(1)
 	for bit := bits.Len(uint(n)) - 1; bit >= 0; bit-- {
-		if a.times(to, to); n>>bit&1 == 1 {
-			a.times(to, x)
+		a.multiply(dst, dst)
+		if n>>bit&1 == 1 {
+			a.multiply(dst, x)
 		}
 	}
-	return to
+	return dst
 }
 
-// tail returns, for each t up to top, in how many ways t or more is reached with added included. It reuses the memory
-// of to.
-func (s sums) tail(to sums, added, top int) sums {
-	if cap(to) <= top {
-		to = make(sums, top+1)
+// tailCounts returns, for each t up to top, the ways in which a weight plus added reaches t. It reuses dst.
+func (s weightCounts) tailCounts(dst weightCounts, added, top int) weightCounts {
+	if cap(dst) <= top {
+		dst = make(weightCounts, top+1)
 	}
 
-	to = to[:top+1]
-	to[top].SetInt64(0)
+	dst = dst[:top+1]
+	dst[top].SetInt64(0)
 
 	for t := top - 1; t >= 0; t-- {
-		to[t].Set(&to[t+1])
+		dst[t].Set(&dst[t+1])
 		if i := t - added; i >= 0 && i < len(s) {
-			to[t].Add(&to[t], &s[i])
+			dst[t].Add(&dst[t], &s[i])
 		}
 	}
 
-	return to
+	return dst
 }

@@ -9,17 +9,21 @@ import (
 // This file counts the profiles in which a side changes nothing, if each voter chooses one option. Such a profile is
 // like a word with one letter for each voter: only the number of each letter counts.
 
-// byOne counts the profiles if all others have the same weight.
-func (e *electorate) byOne() *big.Int {
-	n, options, places, each := e.n, e.rule.Options, e.rule.places(), int64(1)
+// settledByOne counts the profiles if all others have the same weight.
+func (e *electorate) settledByOne() *big.Int {
+	// n voters choose among the options.
+	n, options, places := e.players, e.rule.Options, e.rule.places()
+	voteWeight := int64(1)
 	if n > 0 {
-		each = e.kinds[0].weight
+		voteWeight = e.kinds[0].weight
 	}
 
-	w := &assignments{choose: binomials(max(n, options)), most: map[[2]int][]*big.Int{}, least: map[[3]int]*big.Int{}}
+	ways := &assignments{
+		choose: binomials(max(n, options)), atMostCache: map[[2]int][]*big.Int{}, atLeastCache: map[[3]int]*big.Int{},
+	}
 	sum, term := new(big.Int), new(big.Int)
 
-	add := func(factors ...*big.Int) {
+	addProduct := func(factors ...*big.Int) {
 		term.SetInt64(1)
 		for _, f := range factors {
 			term.Mul(term, f)
@@ -30,30 +34,31 @@ func (e *electorate) byOne() *big.Int {
 	// As many options as there are places lead. The last of them has t votes. All other options, and none of these,
 	// have too few to reach it.
 	for t := 1; t <= n/places; t++ {
-		behind := votesThatFit(int64(t)*each-e.sideWeight-1, each)
-		if behind < 0 || int64(t)*each < e.requiredSupport {
+		behind := votesThatFit(int64(t)*voteWeight-e.sideWeight-1, voteWeight)
+		if behind < 0 || int64(t)*voteWeight < e.requiredSupport {
 			continue
 		}
 		for k := places * t; k <= n; k++ {
-			lead := new(big.Int).Sub(w.atLeast(k, places, t), w.atLeast(k, places, t+1))
-			add(w.choose[options][places], w.choose[n][k], lead, w.atMost(n-k, options-places+1, behind))
+			lead := new(big.Int).Sub(ways.atLeast(k, places, t), ways.atLeast(k, places, t+1))
+			addProduct(ways.choose[options][places], ways.choose[n][k], lead, ways.atMost(n-k, options-places+1, behind))
 		}
 	}
 
 	// Fewer options lead none of these by enough, and the others would not pass even with the side's votes.
 	for none := 0; none <= n; none++ {
-		behind := votesThatFit(max(int64(none)*each, e.requiredSupport-1)-e.sideWeight, each)
+		behind := votesThatFit(max(int64(none)*voteWeight, e.requiredSupport-1)-e.sideWeight, voteWeight)
 		if behind < 0 {
 			continue
 		}
 
-		from := int(max(int64(none)*each+e.sideWeight+1, e.requiredSupport)+each-1) / int(each)
-		for lead := 0; lead < places && lead*from <= n-none; lead++ {
-			for k := lead * from; k <= n-none; k++ {
+		leading := int(max(int64(none)*voteWeight+e.sideWeight+1, e.requiredSupport)+voteWeight-1) / int(voteWeight)
+		for lead := 0; lead < places && lead*leading <= n-none; lead++ {
+			for k := lead * leading; k <= n-none; k++ {
 				if lead == 0 && k > 0 {
 					break
 				}
-				add(w.choose[options][lead], w.choose[n][none], w.choose[n-none][k], w.atLeast(k, lead, from), w.atMost(n-none-k, options-lead, behind))
+				addProduct(ways.choose[options][lead], ways.choose[n][none], ways.choose[n-none][k],
+					ways.atLeast(k, lead, leading), ways.atMost(n-none-k, options-lead, behind))
 			}
 		}
 	}
@@ -61,101 +66,101 @@ func (e *electorate) byOne() *big.Int {
 	return sum
 }
 
-// votesThatFit returns how many votes of one weight fit into room, or -1 if room is negative.
-func votesThatFit(room, each int64) int {
-	if room < 0 {
+// votesThatFit returns how many votes of one weight fit into a limit, or -1 if the limit is negative.
+func votesThatFit(limit, voteWeight int64) int {
+	if limit < 0 {
 		return -1
 	}
-	return int(room / each)
+	return int(limit / voteWeight)
 }
 
 // assignments counts in how many ways people can each choose one of several options.
 type assignments struct {
-	choose [][]*big.Int
-	most   map[[2]int][]*big.Int
-	least  map[[3]int]*big.Int
+	choose       [][]*big.Int
+	atMostCache  map[[2]int][]*big.Int
+	atLeastCache map[[3]int]*big.Int
 }
 
 // atMost counts the ways in which no option is chosen more than t times. With E(x) the sum of x^i/i! up to t, these
 // numbers are the coefficients of E to the power of the number of options. E' = E - x^t/t! gives each of them from
 // the previous ones.
-func (w *assignments) atMost(n, options, t int) *big.Int {
+func (ways *assignments) atMost(n, options, t int) *big.Int {
 	key := [2]int{options, t}
-	a := w.most[key]
-	if a == nil {
-		a = []*big.Int{big.NewInt(1)}
+	counts := ways.atMostCache[key]
+	if counts == nil {
+		counts = []*big.Int{big.NewInt(1)}
 	}
 
-	term, of := new(big.Int), big.NewInt(int64(options))
-	for len(a) <= n {
-		k := len(a) - 1
+	term, factor := new(big.Int), big.NewInt(int64(options))
+	for len(counts) <= n {
+		k := len(counts) - 1
 		next := new(big.Int)
 		for i := 0; i <= min(k, t-1); i++ {
-			next.Add(next, term.Mul(w.choose[k][i], a[k-i]))
+			next.Add(next, term.Mul(ways.choose[k][i], counts[k-i]))
 		}
-		next.Mul(next, of)
+		next.Mul(next, factor)
 		for i := 1; i <= min(k, t); i++ {
-			next.Sub(next, term.Mul(w.choose[k][i], a[k-i+1]))
+			next.Sub(next, term.Mul(ways.choose[k][i], counts[k-i+1]))
 		}
-		a = append(a, next)
+		counts = append(counts, next)
 	}
 
-	w.most[key] = a
-	return a[n]
+	ways.atMostCache[key] = counts
+	return counts[n]
 }
 
 // atLeast counts the ways in which each option is chosen t times or more.
-func (w *assignments) atLeast(n, options, t int) *big.Int {
+func (ways *assignments) atLeast(n, options, t int) *big.Int {
 	switch {
 	case options == 0 && n == 0:
-		return w.choose[0][0]
+		return ways.choose[0][0]
 	case options == 0 || options*t > n:
 		return new(big.Int)
 	}
 
 	key := [3]int{n, options, t}
-	if w.least[key] == nil {
+	if ways.atLeastCache[key] == nil {
 		sum, term := new(big.Int), new(big.Int)
 		for first := t; first <= n-(options-1)*t; first++ {
-			sum.Add(sum, term.Mul(w.choose[n][first], w.atLeast(n-first, options-1, t)))
+			sum.Add(sum, term.Mul(ways.choose[n][first], ways.atLeast(n-first, options-1, t)))
 		}
-		w.least[key] = sum
+		ways.atLeastCache[key] = sum
 	}
 
-	return w.least[key]
+	return ways.atLeastCache[key]
 }
 
-// scoreState has the scores of the options, the highest first, then the score of none of these, and the number of ways
-// to reach them.
+// scoreState has the scores of the options, the highest first and none of these last, and the ways to reach them.
 type scoreState struct {
 	scores []int64
 	ways   *big.Int
 }
 
-// byOneWeighted counts the profiles if the others have different weights. It adds one vote after the other, and
-// counts scores together that differ only in the order of the options. It returns nil if that takes too many steps.
-func (e *electorate) byOneWeighted() *big.Int {
-	now, steps := map[string]scoreState{"": {make([]int64, e.rule.Options+1), big.NewInt(1)}}, 0
-	defer func() { e.steps = steps * oneStep }()
+// settledByOneWeighted counts the profiles if the others have different weights, or returns nil after too many steps.
+// It adds one vote after the other, and counts scores together that differ only in the order of the options.
+func (e *electorate) settledByOneWeighted() *big.Int {
+	states := map[string]scoreState{"": {make([]int64, e.rule.Options+1), big.NewInt(1)}}
+	steps := 0
+	defer func() { e.steps = steps * oneStepCost }()
 
 	for _, k := range slices.Backward(e.kinds) { // heavy votes first, while there are few different scores
-		for range k.n {
+		for range k.players {
 			next := map[string]scoreState{}
-			for _, s := range now {
-				if steps += len(s.scores); steps > effortExact/10 {
+			for _, s := range states {
+				steps += len(s.scores)
+				if steps > maxExactEffort/10 {
 					return nil
 				}
 				s.addVote(k.weight, next)
 			}
-			now = next
+			states = next
 		}
 	}
 
 	sum := new(big.Int)
-	for _, s := range now {
-		if last := len(s.scores) - 1; resultIsFixed(
-			s.scores[:last], s.scores[last], e.sideWeight, e.requiredSupport, e.rule.places(),
-		) {
+	for _, s := range states {
+		scores, none := s.scores[:e.rule.Options], s.scores[e.rule.Options]
+		if resultIsFixed(scores, none, e.sideWeight, e.requiredSupport, e.rule.places()) {
 			sum.Add(sum, s.ways)
 		}
 	}
@@ -184,8 +189,8 @@ func (s scoreState) addVote(weight int64, next map[string]scoreState) {
 		}
 
 		ways := new(big.Int).Mul(s.ways, big.NewInt(int64(alike)))
-		if met, known := next[string(key)]; known {
-			met.ways.Add(met.ways, ways)
+		if state, ok := next[string(key)]; ok {
+			state.ways.Add(state.ways, ways)
 		} else {
 			next[string(key)] = scoreState{scores, ways}
 		}

@@ -1,46 +1,48 @@
 package options
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
 // This file draws random ballots. Each allowed ballot is equally likely.
 
-// below returns a random number from 0 to n-1. Its bias is too small to measure.
-func below(n uint64, chance func() uint64) uint64 {
-	hi, _ := bits.Mul64(chance(), n)
+// randomBelow returns a random number from 0 to n-1. Its bias is too small to measure.
+func randomBelow(n uint64, random func() uint64) uint64 {
+	hi, _ := bits.Mul64(random(), n)
 	return hi
 }
 
-func (r Rule) draw(chance func() uint64) Ballot {
+// randomFraction returns a random number in [0,1).
+func randomFraction(random func() uint64) float64 { return float64(random()>>11) / (1 << 53) }
+
+func (r Rule) draw(random func() uint64) Ballot {
 	b := Ballot{Marks: make([]int, r.Options), Weight: 1}
 	switch r.Method {
 	case One:
-		if i := below(uint64(r.Options)+1, chance); i < uint64(r.Options) {
+		if i := randomBelow(uint64(r.Options)+1, random); i < uint64(r.Options) {
 			b.Marks[i] = 1
 		}
 	case Approval:
 		for i := range b.Marks {
-			b.Marks[i] = int(below(2, chance))
+			b.Marks[i] = int(randomBelow(2, random))
 		}
 	case Dots:
-		r.drawDots(b.Marks, chance)
+		r.drawDots(b.Marks, random)
 	case Ranked:
-		r.drawOrder(&b, chance)
+		r.drawOrder(&b, random)
 	}
 
 	return b
 }
 
-// drawDots distributes dots over the options, one option after the other. The number of ways that remain determines
-// the probability of each mark.
-func (r Rule) drawDots(marks []int, chance func() uint64) {
+// drawDots distributes dots option by option. The number of remaining ways gives the probability of each mark.
+func (r Rule) drawDots(marks []int, random func() uint64) {
 	ways := make([][]float64, len(marks)+1) // by remaining options and remaining dots
-	for i := range ways {
+	ways[0] = slices.Repeat([]float64{1}, r.Dots+1)
+	for i := 1; i < len(ways); i++ {
 		ways[i] = make([]float64, r.Dots+1)
 		for dots := range ways[i] {
-			if i == 0 {
-				ways[i][dots] = 1
-				continue
-			}
 			for m := 0; m <= min(r.DotsOnOne, dots); m++ {
 				ways[i][dots] += ways[i-1][dots-m]
 			}
@@ -49,11 +51,11 @@ func (r Rule) drawDots(marks []int, chance func() uint64) {
 
 	dots := r.Dots
 	for i := range marks {
-		left := len(marks) - i
-		at := float64(chance()>>11) / (1 << 53) * ways[left][dots]
+		remaining := len(marks) - i
+		target := randomFraction(random) * ways[remaining][dots]
 		for m := 0; m <= min(r.DotsOnOne, dots); m++ {
 			marks[i] = m
-			if at -= ways[left-1][dots-m]; at < 0 {
+			if target -= ways[remaining-1][dots-m]; target < 0 {
 				break
 			}
 		}
@@ -62,7 +64,7 @@ func (r Rule) drawDots(marks []int, chance func() uint64) {
 }
 
 // drawOrder draws an order of all options and none of these, in which several may share a place.
-func (r Rule) drawOrder(b *Ballot, chance func() uint64) {
+func (r Rule) drawOrder(b *Ballot, random func() uint64) {
 	n := r.Options + 1
 	orders := make([]float64, n+1) // number of orders, by number of options
 
@@ -76,32 +78,33 @@ func (r Rule) drawOrder(b *Ballot, chance func() uint64) {
 
 	orders[0] = 1
 	for i := 1; i <= n; i++ {
-		for first := 1; first <= i; first++ {
-			orders[i] += choose(i, first) * orders[i-first]
+		for shared := 1; shared <= i; shared++ {
+			orders[i] += choose(i, shared) * orders[i-shared]
 		}
 	}
 
-	left := make([]int, n)
-	for i := range left {
-		left[i] = i
+	remaining := make([]int, n)
+	for i := range remaining {
+		remaining[i] = i
 	}
 
-	for place := 1; len(left) > 0; place++ {
-		at, first := float64(chance()>>11)/(1<<53)*orders[len(left)], 1
-		for ; first < len(left); first++ {
-			if at -= choose(len(left), first) * orders[len(left)-first]; at < 0 {
+	for place := 1; len(remaining) > 0; place++ {
+		target := randomFraction(random) * orders[len(remaining)]
+		shared := 1 // number of options at this place
+		for ; shared < len(remaining); shared++ {
+			if target -= choose(len(remaining), shared) * orders[len(remaining)-shared]; target < 0 {
 				break
 			}
 		}
 
-		for range first {
-			k := below(uint64(len(left)), chance)
-			if i := left[k]; i < r.Options {
+		for range shared {
+			k := randomBelow(uint64(len(remaining)), random)
+			if i := remaining[k]; i < r.Options {
 				b.Marks[i] = place
 			} else {
 				b.None = place
 			}
-			left = append(left[:k], left[k+1:]...)
+			remaining = append(remaining[:k], remaining[k+1:]...)
 		}
 	}
 }

@@ -1,8 +1,8 @@
 package options
 
 import (
+	"bytes"
 	"crypto/sha256"
-	"encoding/hex"
 	"slices"
 )
 
@@ -11,23 +11,16 @@ import (
 //
 //	printf 'f3Zk0 sat' | sha256sum
 //
-// The hash of the seed is published before the vote, so that the seed cannot be chosen afterwards for a desired
-// result.
+// The hash of the seed is published before the vote, so that the seed cannot be chosen later for a desired result.
 
 // Drawn returns options in the order in which a seed draws them.
-func Drawn(seed string, among []string) []string {
-	lots := map[string]string{}
-	for _, id := range among {
-		sum := sha256.Sum256([]byte(seed + " " + id))
-		lots[id] = hex.EncodeToString(sum[:])
+func Drawn(seed string, ids []string) []string {
+	hashes := map[string][]byte{}
+	for _, id := range ids {
+		hashes[id] = SeedHash(seed + " " + id)
 	}
 
-	return slices.SortedFunc(slices.Values(among), func(a, b string) int {
-		if lots[a] < lots[b] {
-			return -1
-		}
-		return 1
-	})
+	return slices.SortedFunc(slices.Values(ids), func(a, b string) int { return bytes.Compare(hashes[a], hashes[b]) })
 }
 
 // SeedHash returns the SHA-256 of a seed, which is published before the seed itself.

@@ -10,10 +10,10 @@ import (
 func TestDrawn_FollowsHashOfSeedAndOption(t *testing.T) {
 	t.Parallel()
 	if got := Drawn("f3Zk0", []string{"sat", "sun", "mon"}); !slices.Equal(got, []string{"mon", "sun", "sat"}) {
-		t.Errorf("drawn %v", got)
+		t.Errorf("Drawn = %v, want mon, sun, sat", got)
 	}
 	if got := Drawn("f3Zk0", []string{"mon", "sat", "sun"}); !slices.Equal(got, Drawn("f3Zk0", []string{"sat", "sun", "mon"})) {
-		t.Errorf("the order of the options matters: %v", got)
+		t.Errorf("Drawn of reordered options = %v, want the same result", got)
 	}
 }
 
@@ -27,7 +27,7 @@ func TestDrawn_IsFair(t *testing.T) {
 
 	for id, n := range won {
 		if n < 900 || n > 1100 { // 1,000 expected, with a standard deviation of 26
-			t.Errorf("%s wins %d of %d", id, n, draws)
+			t.Errorf("%s wins %d of %d draws, want 900 to 1100", id, n, draws)
 		}
 	}
 }

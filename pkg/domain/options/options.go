@@ -64,8 +64,7 @@ type Ballot struct {
 	// and in an order behind all others. If all marks are 0, the ballot is for none of these.
 	Marks []int
 	// None is the place of none of these in an order. 0: behind all others.
-	None int
-	// Weight is the weight of the vote.
+	None   int
 	Weight int64
 	// Side is the voter's constituency.
 	Side string
@@ -123,17 +122,17 @@ func (r *Result) Figure(option int) (votes uint64) {
 
 	for _, round := range slices.Backward(r.Rounds) {
 		if v := round[option]; v != nil {
-			whole, _ := v.Float64()
-			return uint64(whole)
+			value, _ := v.Float64()
+			return uint64(value)
 		}
 	}
 
 	return 0
 }
 
-// same reports whether two results have the same winners and the same ties.
-func (r *Result) same(x *Result) bool {
-	return slices.Equal(r.Winners, x.Winners) && slices.Equal(r.Tied, x.Tied)
+// sameOutcome reports whether two results have the same winners and the same ties.
+func (r *Result) sameOutcome(other *Result) bool {
+	return slices.Equal(r.Winners, other.Winners) && slices.Equal(r.Tied, other.Tied)
 }
 
 func itoa(n int) string { return strconv.Itoa(n) }
@@ -168,8 +167,8 @@ func (r Rule) Check(b Ballot) error {
 
 	chosen, sum := 0, 0
 	for _, m := range b.Marks {
-		if m < 0 || m > r.most() {
-			return decider.Refuse("options/ballot-mark", "found", itoa(m), "most", itoa(r.most()))
+		if m < 0 || m > r.maxMark() {
+			return decider.Refuse("options/ballot-mark", "found", itoa(m), "most", itoa(r.maxMark()))
 		}
 		if m > 0 {
 			chosen++
@@ -183,14 +182,13 @@ func (r Rule) Check(b Ballot) error {
 	case r.Method == Dots && sum > r.Dots:
 		return decider.Refuse("options/ballot-dots", "dots", itoa(r.Dots), "found", itoa(sum))
 	case b.None < 0 || b.None > r.Options+1 || b.None > 0 && r.Method != Ranked:
-		return decider.Refuse("options/ballot-mark", "found", itoa(b.None), "most", itoa(r.most()))
+		return decider.Refuse("options/ballot-mark", "found", itoa(b.None), "most", itoa(r.maxMark()))
 	}
 
 	return nil
 }
 
-// most is the largest mark.
-func (r Rule) most() int {
+func (r Rule) maxMark() int {
 	switch r.Method {
 	case Dots:
 		return r.DotsOnOne
@@ -203,25 +201,25 @@ func (r Rule) most() int {
 
 // Count counts ballots that passed Check, by a rule that passed Validate.
 func Count(r Rule, ballots []Ballot) *Result {
-	out := &Result{}
+	result := &Result{}
 	for _, b := range ballots {
-		out.Cast += b.Weight
+		result.Cast += b.Weight
 	}
 
 	switch {
-	case out.Cast == 0: // no ballot, or none with a weight
+	case result.Cast == 0: // no ballot, or none with a weight
 		if r.Method != Ranked {
-			out.Scores = make([]int64, r.Options)
+			result.Scores = make([]int64, r.Options)
 		}
 	case r.Method != Ranked:
-		r.score(ballots, out)
+		r.countScores(ballots, result)
 	case r.places() == 1 && !r.RunOff:
-		r.schulze(ballots, out)
+		r.schulze(ballots, result)
 	default:
-		r.transfer(ballots, out)
+		r.transfer(ballots, result)
 	}
 
-	return out
+	return result
 }
 
 // supported reports whether enough of the ballots cast support a winner.

@@ -6,17 +6,16 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
-	"tavolo/pkg/decider"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/options"
 )
 
-// known is a case with known winners (testdata/ranked-cases.json).
-type known struct {
+// referenceCase is a case with known winners (testdata/ranked-cases.json).
+type referenceCase struct {
 	Case    string
 	Ballots [][2]json.RawMessage
 	IRV     []any              `json:"irv_put"`
@@ -29,7 +28,7 @@ type known struct {
 }
 
 // read returns the names of the options, and the ballots with the options by number.
-func (k known) read(t *testing.T) (names []string, ballots []options.Ballot) {
+func (k referenceCase) read(t *testing.T) (names []string, ballots []options.Ballot) {
 	t.Helper()
 
 	type order struct {
@@ -41,7 +40,7 @@ func (k known) read(t *testing.T) (names []string, ballots []options.Ballot) {
 	for _, b := range k.Ballots {
 		var o order
 		if json.Unmarshal(b[0], &o.names) != nil || json.Unmarshal(b[1], &o.weight) != nil {
-			t.Fatalf("%s: %s", k.Case, b)
+			t.Fatalf("%s: cannot parse the ballot %s", k.Case, b)
 		}
 		orders = append(orders, o)
 		for _, n := range o.names {
@@ -63,23 +62,23 @@ func (k known) read(t *testing.T) (names []string, ballots []options.Ballot) {
 	return names, ballots
 }
 
-// won returns the names of the winners and of the tied options.
-func won(names []string, r *options.Result) (all []string) {
+// winnerNames returns the names of the winners and of the tied options.
+func winnerNames(names []string, r *options.Result) (winners []string) {
 	for _, i := range slices.Concat(r.Winners, r.Tied) {
-		all = append(all, names[i])
+		winners = append(winners, names[i])
 	}
-	slices.Sort(all)
-	return all
+	slices.Sort(winners)
+	return winners
 }
 
-func votes(names []string, r options.Round) map[string]string {
-	all := map[string]string{}
+func votesByName(names []string, r options.Round) map[string]string {
+	votes := map[string]string{}
 	for i, n := range names {
 		if r[i] != nil {
-			all[n] = r[i].RatString()
+			votes[n] = r[i].RatString()
 		}
 	}
-	return all
+	return votes
 }
 
 func TestKnownWinnersWin(t *testing.T) {
@@ -90,28 +89,28 @@ func TestKnownWinnersWin(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var all struct {
-		Single []known `json:"single_winner"`
-		STV    []known `json:"stv"`
+	var cases struct {
+		Single []referenceCase `json:"single_winner"`
+		STV    []referenceCase `json:"stv"`
 	}
-	if err := json.Unmarshal(data, &all); err != nil || len(all.Single) == 0 || len(all.STV) == 0 {
-		t.Fatal(err)
+	if err := json.Unmarshal(data, &cases); err != nil || len(cases.Single) == 0 || len(cases.STV) == 0 {
+		t.Fatalf("parse reference cases: error %v, or a list is empty", err)
 	}
 
-	for _, k := range all.Single {
+	for _, k := range cases.Single {
 		names, ballots := k.read(t)
-		if got := won(names, options.Count(options.Rule{Method: options.Ranked, Options: len(names)}, ballots)); !slices.Equal(got, k.Schulze) {
+		if got := winnerNames(names, options.Count(options.Rule{Method: options.Ranked, Options: len(names)}, ballots)); !slices.Equal(got, k.Schulze) {
 			t.Errorf("%s: Schulze gives %v, want %v", k.Case, got, k.Schulze)
 		}
 
 		r := options.Count(options.Rule{Method: options.Ranked, Options: len(names), RunOff: true}, ballots)
-		var put []string
+		var want []string
 		for _, n := range k.IRV {
-			put = append(put, n.(string))
+			want = append(want, n.(string))
 		}
 
-		if got := won(names, r); !slices.Equal(got, put) || r.Adopted() != (len(put) == 1) {
-			t.Errorf("%s: the run-off gives %v, want %v", k.Case, got, put)
+		if got := winnerNames(names, r); !slices.Equal(got, want) || r.Adopted() != (len(want) == 1) {
+			t.Errorf("%s: the run-off gives %v, want %v", k.Case, got, want)
 		}
 
 		for i, round := range k.Rounds {
@@ -119,7 +118,7 @@ func TestKnownWinnersWin(t *testing.T) {
 			for n, v := range round {
 				want[n] = strconv.FormatInt(v, 10)
 			}
-			if got := votes(names, r.Rounds[i]); !reflect.DeepEqual(got, want) {
+			if got := votesByName(names, r.Rounds[i]); !reflect.DeepEqual(got, want) {
 				t.Errorf("%s: round %d has %v, want %v", k.Case, i+1, got, want)
 			}
 		}
@@ -132,21 +131,21 @@ func TestKnownWinnersWin(t *testing.T) {
 			}
 		}
 
-		if got := won(names, options.Count(options.Rule{Method: options.One, Options: len(names)}, first)); !slices.Equal(got, k.One) {
+		if got := winnerNames(names, options.Count(options.Rule{Method: options.One, Options: len(names)}, first)); !slices.Equal(got, k.One) {
 			t.Errorf("%s: most votes has %v, want %v", k.Case, got, k.One)
 		}
 	}
 
-	for _, k := range all.STV {
+	for _, k := range cases.STV {
 		names, ballots := k.read(t)
 		r := options.Count(options.Rule{Method: options.Ranked, Options: len(names), Places: k.Seats}, ballots)
-		if got := won(names, r); !slices.Equal(got, k.Elected) || !r.Adopted() {
-			t.Errorf("%s: %v, want %v", k.Case, got, k.Elected)
+		if got := winnerNames(names, r); !slices.Equal(got, k.Elected) || !r.Adopted() {
+			t.Errorf("%s: elected %v, want %v", k.Case, got, k.Elected)
 		}
 
 		var rounds []map[string]string
 		for _, round := range r.Rounds {
-			rounds = append(rounds, votes(names, round))
+			rounds = append(rounds, votesByName(names, round))
 		}
 
 		if !reflect.DeepEqual(rounds, k.STV) {
@@ -155,15 +154,7 @@ func TestKnownWinnersWin(t *testing.T) {
 	}
 }
 
-func numbers(all []int) string {
-	var s []string
-	for _, n := range all {
-		s = append(s, strconv.Itoa(n))
-	}
-	return strings.Join(s, ",")
-}
-
-func rule() *rapid.Generator[options.Rule] {
+func anyRule() *rapid.Generator[options.Rule] {
 	return rapid.Custom(func(t *rapid.T) options.Rule {
 		r := options.Rule{Method: options.Method(rapid.IntRange(1, 4).Draw(t, "method")), Options: rapid.IntRange(2, 5).Draw(t, "options")}
 		r.Places = rapid.IntRange(0, r.Options-1).Draw(t, "places")
@@ -182,7 +173,7 @@ func rule() *rapid.Generator[options.Rule] {
 	})
 }
 
-func ballot(r options.Rule) *rapid.Generator[options.Ballot] {
+func anyBallot(r options.Rule) *rapid.Generator[options.Ballot] {
 	return rapid.Custom(func(t *rapid.T) options.Ballot {
 		b := options.Ballot{Marks: make([]int, r.Options), Weight: rapid.Int64Range(0, 3).Draw(t, "weight"), Side: rapid.SampledFrom([]string{"user", "professional"}).Draw(t, "side")}
 		most := map[options.Method]int{options.One: 1, options.Approval: 1, options.Dots: r.DotsOnOne, options.Ranked: r.Options + 1}[r.Method]
@@ -209,21 +200,21 @@ func TestCountingTreatsBallotsAndOptionsAlike(t *testing.T) {
 	t.Parallel()
 
 	rapid.Check(t, func(t *rapid.T) {
-		r := rule().Draw(t, "rule")
+		r := anyRule().Draw(t, "rule")
 		if err := r.Validate(); err != nil {
 			t.Fatal(err)
 		}
 
-		ballots := rapid.SliceOfN(ballot(r), 0, 9).Draw(t, "ballots")
+		ballots := rapid.SliceOfN(anyBallot(r), 0, 9).Draw(t, "ballots")
 		for _, b := range ballots {
 			if err := r.Check(b); err != nil {
-				t.Fatal(b, err)
+				t.Fatalf("Check(%+v): %v", b, err)
 			}
 		}
 
 		got := options.Count(r, ballots)
 		if len(got.Winners) > max(1, r.Places) || len(got.Tied) == 1 && len(got.Winners) == 0 && r.Method != options.Ranked {
-			t.Fatalf("%+v", got)
+			t.Fatalf("Count = %+v, want no more winners than places, and no tie of one option", got)
 		}
 
 		for _, w := range got.Winners {
@@ -232,9 +223,9 @@ func TestCountingTreatsBallotsAndOptionsAlike(t *testing.T) {
 			}
 		}
 
-		places := rapid.Permutation(seq(r.Options)).Draw(t, "other order")
+		places := rapid.Permutation(indices(r.Options)).Draw(t, "other order")
 		other := make([]options.Ballot, len(ballots))
-		for i, k := range rapid.Permutation(seq(len(ballots))).Draw(t, "ballots in another order") {
+		for i, k := range rapid.Permutation(indices(len(ballots))).Draw(t, "ballots in another order") {
 			other[i] = ballots[k]
 			other[i].Marks = make([]int, r.Options)
 			for from, to := range places {
@@ -242,25 +233,25 @@ func TestCountingTreatsBallotsAndOptionsAlike(t *testing.T) {
 			}
 		}
 
-		moved := func(all []int) (out []int) {
-			for _, i := range all {
-				out = append(out, places[i])
+		moved := func(indices []int) (result []int) {
+			for _, i := range indices {
+				result = append(result, places[i])
 			}
-			slices.Sort(out)
-			return out
+			slices.Sort(result)
+			return result
 		}
 
-		if again := options.Count(r, other); !slices.Equal(again.Winners, moved(got.Winners)) || !slices.Equal(again.Tied, moved(got.Tied)) {
-			t.Fatalf("in another order: %+v, was %+v, by %v", again, got, places)
+		if reordered := options.Count(r, other); !slices.Equal(reordered.Winners, moved(got.Winners)) || !slices.Equal(reordered.Tied, moved(got.Tied)) {
+			t.Fatalf("reordered Count = %+v, want %+v permuted by %v", reordered, got, places)
 		}
 	})
 }
 
-func seq(n int) (all []int) {
+func indices(n int) (result []int) {
 	for i := range n {
-		all = append(all, i)
+		result = append(result, i)
 	}
-	return all
+	return result
 }
 
 func TestNoneOfTheseWinsWhenItIsLevel(t *testing.T) {
@@ -276,13 +267,13 @@ func TestNoneOfTheseWinsWhenItIsLevel(t *testing.T) {
 
 			none := options.Ballot{Marks: []int{0, 0}, Weight: 1}
 			if got := options.Count(r, []options.Ballot{a, none}); len(got.Winners)+len(got.Tied) > 0 {
-				t.Errorf("%+v: one for the first, one for none of these: %+v", r, got)
+				t.Errorf("%+v: one for the first, one for none of these: got %+v, want no winner", r, got)
 			}
 			if got := options.Count(r, []options.Ballot{a, a, none}); !got.Adopted() || !slices.Equal(got.Winners, []int{0}) {
-				t.Errorf("%+v: two for the first, one for none of these: %+v", r, got)
+				t.Errorf("%+v: two for the first, one for none of these: got %+v, want the first adopted", r, got)
 			}
 			if got := options.Count(r, nil); got.Adopted() || len(got.Tied) > 0 {
-				t.Errorf("%+v: nobody voted: %+v", r, got)
+				t.Errorf("%+v: no ballots: got %+v, want no winner", r, got)
 			}
 		}
 	}
@@ -303,13 +294,13 @@ func TestOptionWithoutConsentOfASideCannotWin(t *testing.T) {
 	}
 
 	if got := options.Count(r, ballots); !slices.Equal(got.Winners, []int{1}) {
-		t.Errorf("9 approve of the first, 3 of the second, and one user of three of the first: %+v", got)
+		t.Errorf("Count = %+v, want the second option: only one user of three approves of the first", got)
 	}
 	if !options.Pivotal(r, ballots, func(i int) bool { return ballots[i].Side == "user" }) {
-		t.Error("the users could have let the first win")
+		t.Error("Pivotal(users) = false, want true: they could have let the first win")
 	}
 	if alone := options.Alone(r, ballots, "professional"); !slices.Equal(alone.Winners, []int{0}) {
-		t.Errorf("the professionals alone: %+v", alone)
+		t.Errorf("Alone(professionals) = %+v, want the first option", alone)
 	}
 }
 
@@ -328,28 +319,16 @@ func TestTheLargestCountsEnd(t *testing.T) {
 	}
 
 	if got := options.Count(r, ballots); len(got.Tied) != options.Most {
-		t.Errorf("a ring of %d: %v %v", options.Most, got.Winners, got.Tied)
+		t.Errorf("a ring of %d: winners %v, tied %v; want all tied", options.Most, got.Winners, got.Tied)
 	}
 
 	r.Places = 7
 	if got := options.Count(r, ballots); len(got.Tied) != options.Most {
-		t.Errorf("a ring of %d for 7 places: %v %v", options.Most, got.Winners, got.Tied)
+		t.Errorf("a ring of %d for 7 places: winners %v, tied %v; want all tied", options.Most, got.Winners, got.Tied)
 	}
 }
 
-type refusal struct {
-	t   *testing.T
-	err error
-}
-
-func when(t *testing.T, err error) refusal { t.Helper(); return refusal{t, err} }
-
-func (r refusal) Refused(code string) {
-	r.t.Helper()
-	if got := decider.CodeOf(r.err); got != code {
-		r.t.Errorf("%v, want %s", r.err, code)
-	}
-}
+func when(t *testing.T, err error) decidertest.Answer { return decidertest.Answer{T: t, Err: err} }
 
 func TestInvalidRulesAndBallotsAreRefused(t *testing.T) {
 	t.Parallel()
@@ -365,8 +344,8 @@ func TestInvalidRulesAndBallotsAreRefused(t *testing.T) {
 	when(t, r.Check(options.Ballot{Marks: []int{2, 0, 0}})).Refused("options/ballot-mark")
 	when(t, r.Check(options.Ballot{Marks: []int{1, 0, 1}})).Refused("options/ballot-one")
 	when(t, options.Rule{Method: options.Dots, Options: 2, Dots: 3, DotsOnOne: 2}.Check(options.Ballot{Marks: []int{2, 2}})).Refused("options/ballot-dots")
-	var others []int64
 
+	var others []int64
 	for i := range int64(60) { // one heavy vote, and more distributions of the others than are examined
 		others = append(others, 1000+i*i)
 	}

@@ -3,6 +3,7 @@ package options
 import (
 	"math"
 	"math/big"
+	"slices"
 )
 
 // This file computes how often some voters can change the result. The power is the share of the profiles of the
@@ -18,8 +19,7 @@ import (
 type Power struct {
 	// Exact is the share as a fraction, or nil if it is estimated.
 	Exact *big.Rat
-	// Share is the same as a floating-point number. Error is the standard error of an estimate, and 0 if the share is
-	// exact.
+	// Share is the same as a floating-point number. Error is the standard error of an estimate, 0 if exact.
 	Share, Error float64
 	// Steps is the effort that the figure took, in steps of an estimate of about 20 ns each. It depends only on the
 	// rule and the voters.
@@ -38,40 +38,33 @@ type Voter struct {
 // Tries is how many profiles PowerAmong draws for an estimate. The standard error is at most 1.6 %.
 const Tries = 1024
 
-// triesMost is how many profiles PowerOf draws, because no page waits for it. The standard error is below 0.8 %.
-const triesMost = 4096
+// maxTries is how many profiles PowerOf draws, because no page waits for it. The standard error is below 0.8 %.
+const maxTries = 4096
 
-// effortMost limits the steps of an estimate, because a page may wait for it. A hundred people who rank twenty
+// maxEffort limits the steps of an estimate, because a page may wait for it. A hundred people who rank twenty
 // options are too many.
-const effortMost = 20_000_000
+const maxEffort = 20_000_000
 
 // PowerOf returns the power of a side of so many voters among all. Weights are equal, and no consent is required.
-// chance returns random numbers for an estimate.
-func PowerOf(r Rule, voters, side int, chance func() uint64) Power {
+// random returns random numbers for an estimate.
+func PowerOf(r Rule, voters, side int, random func() uint64) Power {
 	r.Consent = nil
-	one := []Voter{{Weight: 1}}
-	mine, others := make([]Voter, side), make([][]Voter, voters-side)
-	for i := range mine {
-		mine[i] = one[0]
+	voter := []Voter{{Weight: 1}}
+	members, others := slices.Repeat(voter, side), slices.Repeat([][]Voter{voter}, voters-side)
+
+	if share, _ := r.exact(members, others); share != nil {
+		return exactPower(share)
 	}
 
-	for i := range others {
-		others[i] = one
-	}
-
-	if share, _ := r.exact(mine, others); share != nil {
-		return exactly(share)
-	}
-
-	return r.estimate(triesMost, mine, others, chance)
+	return r.estimate(maxTries, members, others, random)
 }
 
 // PowerAmong is PowerOf for voters with different weights and for rules that require consent. The members of each
-// group of the others vote alike. known is false if an estimate would take too long.
-func PowerAmong(r Rule, side []Voter, others [][]Voter, chance func() uint64) (p Power, known bool) {
+// group of the others vote alike. ok is false if an estimate would take too long.
+func PowerAmong(r Rule, side []Voter, others [][]Voter, random func() uint64) (p Power, ok bool) {
 	share, steps := r.exact(side, others)
 	if share != nil {
-		p = exactly(share)
+		p = exactPower(share)
 		p.Steps = steps
 		return p, true
 	}
@@ -85,11 +78,11 @@ func PowerAmong(r Rule, side []Voter, others [][]Voter, chance func() uint64) (p
 	if r.Method == Ranked {
 		effort *= r.Options + 1
 	}
-	if effort > effortMost {
+	if effort > maxEffort {
 		return Power{Steps: steps}, false
 	}
 
-	p = r.estimate(Tries, side, others, chance)
+	p = r.estimate(Tries, side, others, random)
 	p.Steps = steps + effort
 	return p, true
 }
@@ -102,25 +95,25 @@ func (p Power) Fraction() *big.Rat {
 	return big.NewRat(int64(math.Round(p.Share*Tries)), Tries)
 }
 
-func exactly(share *big.Rat) Power {
+func exactPower(share *big.Rat) Power {
 	f, _ := share.Float64()
 	return Power{Exact: share, Share: f}
 }
 
-func (r Rule) estimate(tries int, side []Voter, others [][]Voter, chance func() uint64) Power {
+func (r Rule) estimate(tries int, side []Voter, others [][]Voter, random func() uint64) Power {
 	changed := 0
 	var ballots []Ballot
 	for range tries {
 		ballots = ballots[:0]
 		for _, group := range others {
-			b := r.draw(chance)
+			b := r.draw(random)
 			for _, v := range group {
 				b.Weight, b.Side = v.Weight, v.Side
 				ballots = append(ballots, b)
 			}
 		}
 
-		if r.changed(ballots, side) {
+		if r.canChange(ballots, side) {
 			changed++
 		}
 	}
@@ -129,18 +122,18 @@ func (r Rule) estimate(tries int, side []Voter, others [][]Voter, chance func() 
 	return Power{Share: share, Error: math.Sqrt(share * (1 - share) / float64(tries))}
 }
 
-// changed reports whether the voters of a side can change the result by voting alike.
-func (r Rule) changed(others []Ballot, side []Voter) bool {
+// canChange reports whether the voters of a side can change the result by voting alike.
+func (r Rule) canChange(others []Ballot, side []Voter) bool {
 	var first *Result
 	for _, marks := range r.decisiveBallots(nil) {
-		all := others
+		ballots := others
 		for _, v := range side {
-			all = append(all, Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
+			ballots = append(ballots, Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
 		}
-		x := Count(r, all)
+		result := Count(r, ballots)
 		if first == nil {
-			first = x
-		} else if !x.same(first) {
+			first = result
+		} else if !result.sameOutcome(first) {
 			return true
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -28,7 +27,7 @@ func TestPowerMatchesPublishedValues(t *testing.T) {
 
 	rows, err := csv.NewReader(f).ReadAll()
 	if err != nil || len(rows) < 30 {
-		t.Fatal(err)
+		t.Fatalf("read reference: %d rows, error %v; want at least 30", len(rows), err)
 	}
 
 	for _, row := range rows[1:] {
@@ -40,20 +39,19 @@ func TestPowerMatchesPublishedValues(t *testing.T) {
 		}
 		rule := options.Rule{Method: map[string]options.Method{"one": options.One, "approval": options.Approval}[row[0]], Options: n[0]}
 		if got := options.PowerOf(rule, n[1], n[2], nil); got.Exact == nil || got.Exact.RatString() != row[4] {
-			t.Errorf("%v: %v", row, got.Exact)
+			t.Errorf("PowerOf %v = %v, want %s", row[:4], got.Exact, row[4])
 		}
 	}
 }
 
-// every returns all ballots that a rule allows, for One, Approval and Dots.
-func every(r options.Rule) (all [][]int) {
+// allBallots returns all ballots that a rule allows, for One, Approval and Dots.
+func allBallots(r options.Rule) (ballots [][]int) {
 	marks := make([]int, r.Options)
 	var fill func(i int)
-
 	fill = func(i int) {
 		if i == r.Options {
 			if r.Check(options.Ballot{Marks: marks}) == nil {
-				all = append(all, slices.Clone(marks))
+				ballots = append(ballots, slices.Clone(marks))
 			}
 			return
 		}
@@ -67,22 +65,21 @@ func every(r options.Rule) (all [][]int) {
 	}
 
 	fill(0)
-	return all
+	return ballots
 }
 
-// counted enumerates the choices of the others. It returns in how many cases a group can change the result, if each
+// countByEnumeration enumerates the choices of the others. It returns in how many cases a group can change the result, if each
 // member chooses separately and if all vote alike, and the number of all cases.
-func counted(r options.Rule, others, group []int64) (apart, alike, all int) {
-	can := every(r)
+func countByEnumeration(r options.Rule, others, group []int64) (apart, alike, profiles int) {
+	possible := allBallots(r)
 	ballots := make([]options.Ballot, 0, len(others)+len(group))
 	var choose func(weights []int64, then func())
-
 	choose = func(weights []int64, then func()) {
 		if len(weights) == 0 {
 			then()
 			return
 		}
-		for _, marks := range can {
+		for _, marks := range possible {
 			ballots = append(ballots, options.Ballot{Marks: marks, Weight: weights[0]})
 			choose(weights[1:], then)
 			ballots = ballots[:len(ballots)-1]
@@ -90,21 +87,21 @@ func counted(r options.Rule, others, group []int64) (apart, alike, all int) {
 	}
 
 	choose(others, func() {
-		all++
+		profiles++
 		results := map[string]bool{}
-		choose(group, func() { results[told(options.Count(r, ballots))] = true })
+		choose(group, func() { results[outcomeKey(options.Count(r, ballots))] = true })
 
 		if len(results) > 1 {
 			apart++
 		}
 
 		results = map[string]bool{}
-		for _, marks := range can {
-			x := slices.Clone(ballots)
+		for _, marks := range possible {
+			profile := slices.Clone(ballots)
 			for _, w := range group {
-				x = append(x, options.Ballot{Marks: marks, Weight: w})
+				profile = append(profile, options.Ballot{Marks: marks, Weight: w})
 			}
-			results[told(options.Count(r, x))] = true
+			results[outcomeKey(options.Count(r, profile))] = true
 		}
 
 		if len(results) > 1 {
@@ -112,12 +109,10 @@ func counted(r options.Rule, others, group []int64) (apart, alike, all int) {
 		}
 	})
 
-	return apart, alike, all
+	return apart, alike, profiles
 }
 
-func told(r *options.Result) string {
-	return strings.Join([]string{numbers(r.Winners), numbers(r.Tied)}, "|")
-}
+func outcomeKey(r *options.Result) string { return fmt.Sprint(r.Winners, r.Tied) }
 
 func TestPowerOf_EqualsCountingEveryProfile(t *testing.T) {
 	t.Parallel()
@@ -128,8 +123,8 @@ func TestPowerOf_EqualsCountingEveryProfile(t *testing.T) {
 				for side := 1; side <= 2; side++ {
 					for _, support := range []options.Fraction{{}, {Num: 1, Of: 2}, {Num: 2, Of: 3}} {
 						rule := options.Rule{Method: method, Options: n, MinSupport: support}
-						_, alike, all := counted(rule, slices.Repeat([]int64{1}, others), slices.Repeat([]int64{1}, side))
-						if got, want := options.PowerOf(rule, others+side, side, nil).Exact, big.NewRat(int64(alike), int64(all)); got.Cmp(want) != 0 {
+						_, alike, profiles := countByEnumeration(rule, slices.Repeat([]int64{1}, others), slices.Repeat([]int64{1}, side))
+						if got, want := options.PowerOf(rule, others+side, side, nil).Exact, big.NewRat(int64(alike), int64(profiles)); got.Cmp(want) != 0 {
 							t.Errorf("%+v, %d others, %d together: %v, want %v", rule, others, side, got, want)
 						}
 					}
@@ -139,16 +134,16 @@ func TestPowerOf_EqualsCountingEveryProfile(t *testing.T) {
 	}
 }
 
-// several returns a few voters who vote alike. They belong to one side, or rarely to several.
-func several(t *rapid.T, most int, label string) (group []options.Voter) {
+// drawGroup returns a few voters who vote alike. They belong to one side, or rarely to several.
+func drawGroup(t *rapid.T, most int, label string) (group []options.Voter) {
 	side := rapid.SampledFrom([]string{"user", "family", "professional"})
-	all := side.Draw(t, label+" side")
+	groupSide := side.Draw(t, label+" side")
 	for range rapid.IntRange(1, most).Draw(t, label) {
-		one := all
+		voterSide := groupSide
 		if rapid.IntRange(0, 9).Draw(t, "mixed") == 0 {
-			one = side.Draw(t, "another side")
+			voterSide = side.Draw(t, "another side")
 		}
-		group = append(group, options.Voter{Weight: rapid.SampledFrom([]int64{1, 1, 1, 0, 2, 3}).Draw(t, "weight"), Side: one})
+		group = append(group, options.Voter{Weight: rapid.SampledFrom([]int64{1, 1, 1, 0, 2, 3}).Draw(t, "weight"), Side: voterSide})
 	}
 
 	return group
@@ -168,60 +163,59 @@ func TestPowerAmong_EqualsCountingEveryProfile(t *testing.T) {
 			r.Consent = rapid.SampledFrom([][]string{nil, {"user"}, {"user", "family"}, {"family"}}).Draw(t, "consent")
 		}
 
-		mine := several(t, 2, "side")
+		side := drawGroup(t, 2, "side")
 		var others [][]options.Voter
 		for range rapid.IntRange(0, 4).Draw(t, "others") {
-			others = append(others, several(t, 2, "group"))
+			others = append(others, drawGroup(t, 2, "group"))
 		}
 
-		can, changed, all := every(r), 0, 0
+		possible, changed, profiles := allBallots(r), 0, 0
 		var ballots []options.Ballot
 		var choose func(i int)
-
 		choose = func(i int) {
 			if i < len(others) {
-				for _, marks := range can {
-					had := len(ballots)
+				for _, marks := range possible {
+					length := len(ballots)
 					for _, v := range others[i] {
 						ballots = append(ballots, options.Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
 					}
 					choose(i + 1)
-					ballots = ballots[:had]
+					ballots = ballots[:length]
 				}
 				return
 			}
 
 			results := map[string]bool{}
-			for _, marks := range can {
-				x := slices.Clone(ballots)
-				for _, v := range mine {
-					x = append(x, options.Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
+			for _, marks := range possible {
+				profile := slices.Clone(ballots)
+				for _, v := range side {
+					profile = append(profile, options.Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
 				}
-				results[told(options.Count(r, x))] = true
+				results[outcomeKey(options.Count(r, profile))] = true
 			}
 
-			if all++; len(results) > 1 {
+			if profiles++; len(results) > 1 {
 				changed++
 			}
 		}
 
 		choose(0)
-		p, known := options.PowerAmong(r, mine, others, options.Seeded(1))
-		want := big.NewRat(int64(changed), int64(all))
+		p, ok := options.PowerAmong(r, side, others, options.Seeded(1))
+		want := big.NewRat(int64(changed), int64(profiles))
 
 		if tried++; p.Exact != nil {
 			exact++
 		}
-		if share, _ := want.Float64(); !known || p.Exact != nil && p.Exact.Cmp(want) != 0 || math.Abs(p.Share-share) > 5*max(p.Error, 0.01) {
-			t.Fatalf("%+v, %v against %v: %+v, want %v", r, mine, others, p, want)
+		if share, _ := want.Float64(); !ok || p.Exact != nil && p.Exact.Cmp(want) != 0 || math.Abs(p.Share-share) > 5*max(p.Error, 0.01) {
+			t.Fatalf("%+v, %v against %v: %+v, want %v", r, side, others, p, want)
 		}
-		if none, err := options.PowerlessAmong(r, mine, others); err == nil && none != (changed == 0) {
-			t.Fatalf("%+v, %v against %v: powerless %v, and in %d of %d cases it changes something", r, mine, others, none, changed, all)
+		if powerless, err := options.PowerlessAmong(r, side, others); err == nil && powerless != (changed == 0) {
+			t.Fatalf("%+v, %v against %v: powerless %v, and in %d of %d cases it changes something", r, side, others, powerless, changed, profiles)
 		}
 	})
 
 	if exact < tried*3/4 {
-		t.Errorf("of %d figures only %d are exact", tried, exact)
+		t.Errorf("of %d figures only %d are exact, want three quarters", tried, exact)
 	}
 }
 
@@ -245,41 +239,41 @@ func TestPowerless_EqualsCountingEveryProfile(t *testing.T) {
 		weight := rapid.Int64Range(0, 7)
 		others := rapid.SliceOfN(weight, 0, 4).Draw(t, "others")
 		group := rapid.SliceOfN(weight, 1, 2).Draw(t, "group")
-		mine := int64(0)
+		side := int64(0)
 
 		for _, w := range group {
-			mine += w
+			side += w
 		}
 
-		got, err := options.Powerless(r, mine, others)
+		got, err := options.Powerless(r, side, others)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		apart, _, _ := counted(r, others, group)
+		apart, _, _ := countByEnumeration(r, others, group)
 		if got != (apart == 0) {
 			t.Fatalf("%+v, %v against %v: powerless %v, and in %d cases it changes something", r, group, others, got, apart)
 		}
 	})
 
 	if got, err := options.Powerless(options.Rule{Method: options.One, Options: 2}, 1, []int64{5, 1}); err != nil || !got {
-		t.Errorf("1 beside 5 and 1: %v %v", got, err)
+		t.Errorf("Powerless(1 beside 5 and 1) = %v, %v; want true", got, err)
 	}
 }
 
 func TestAnEstimateIsNearTheExactPower(t *testing.T) {
 	t.Parallel()
-	chance := rand.New(rand.NewPCG(1, 2)).Uint64
+	random := rand.New(rand.NewPCG(1, 2)).Uint64
 	for _, n := range []int{2, 3} {
 		one := options.PowerOf(options.Rule{Method: options.One, Options: n}, 9, 2, nil)
-		dot := options.PowerOf(options.Rule{Method: options.Dots, Dots: 1, DotsOnOne: 1, Options: n}, 9, 2, chance)
+		dot := options.PowerOf(options.Rule{Method: options.Dots, Dots: 1, DotsOnOne: 1, Options: n}, 9, 2, random)
 		if dot.Exact != nil || dot.Error == 0 || math.Abs(dot.Share-one.Share) > 5*dot.Error {
 			t.Errorf("one dot on %d options: %+v, want %v", n, dot, one.Share)
 		}
 	}
 
-	if p := options.PowerOf(options.Rule{Method: options.Ranked, Options: 4}, 9, 3, chance); p.Share < 0.3 || p.Share > 1 || p.Error == 0 {
-		t.Errorf("three of nine who put four options in order: %+v", p)
+	if p := options.PowerOf(options.Rule{Method: options.Ranked, Options: 4}, 9, 3, random); p.Share < 0.3 || p.Share > 1 || p.Error == 0 {
+		t.Errorf("three of nine who put four options in order: got %+v, want an estimate from 0.3 to 1", p)
 	}
 }
 
@@ -294,11 +288,11 @@ func BenchmarkPowerOfTheLargest(b *testing.B) {
 		}
 	}
 
-	people := func(side string, n int) (all [][]options.Voter) {
+	people := func(side string, n int) (groups [][]options.Voter) {
 		for range n {
-			all = append(all, []options.Voter{{Weight: 1, Side: side}})
+			groups = append(groups, []options.Voter{{Weight: 1, Side: side}})
 		}
-		return all
+		return groups
 	}
 
 	for _, among := range []int{4, options.Most} {
@@ -320,9 +314,9 @@ func BenchmarkPowerOfTheLargest(b *testing.B) {
 func TestPowerAmongUnequalVoters(t *testing.T) {
 	t.Parallel()
 
-	chance := options.Seeded(34)
+	random := options.Seeded(34)
 
-	one := func(weights ...int64) (groups [][]options.Voter) {
+	singles := func(weights ...int64) (groups [][]options.Voter) {
 		for _, w := range weights {
 			groups = append(groups, []options.Voter{{Weight: w, Side: "professional"}})
 		}
@@ -330,29 +324,29 @@ func TestPowerAmongUnequalVoters(t *testing.T) {
 	}
 
 	r := options.Rule{Method: options.Approval, Options: 2}
-	p, known := options.PowerAmong(r, []options.Voter{{Weight: 3}, {Weight: 3}}, one(3, 3, 3), chance)
-	if want := options.PowerOf(r, 5, 2, nil); !known || p.Exact == nil || p.Exact.Cmp(want.Exact) != 0 || p.Fraction().Cmp(want.Exact) != 0 {
+	p, ok := options.PowerAmong(r, []options.Voter{{Weight: 3}, {Weight: 3}}, singles(3, 3, 3), random)
+	if want := options.PowerOf(r, 5, 2, nil); !ok || p.Exact == nil || p.Exact.Cmp(want.Exact) != 0 || p.Fraction().Cmp(want.Exact) != 0 {
 		t.Errorf("equal weights of three: %+v, want %v", p, want.Exact)
 	}
 
 	for _, others := range [][]int64{{1, 2, 3}, {5, 1}} {
 		for _, method := range []options.Method{options.One, options.Approval} {
 			r := options.Rule{Method: method, Options: 2}
-			_, alike, all := counted(r, others, []int64{1})
-			p, known := options.PowerAmong(r, []options.Voter{{Weight: 1}}, one(others...), chance)
-			if want := big.NewRat(int64(alike), int64(all)); !known || p.Exact == nil || p.Exact.Cmp(want) != 0 {
+			_, alike, profiles := countByEnumeration(r, others, []int64{1})
+			p, ok := options.PowerAmong(r, []options.Voter{{Weight: 1}}, singles(others...), random)
+			if want := big.NewRat(int64(alike), int64(profiles)); !ok || p.Exact == nil || p.Exact.Cmp(want) != 0 {
 				t.Errorf("%+v, 1 against %v: %+v, want %v", r, others, p, want)
 			}
 		}
 	}
 
 	r.Consent = []string{"user"}
-	free, _ := options.PowerAmong(options.Rule{Method: options.Approval, Options: 2}, []options.Voter{{Weight: 1, Side: "user"}}, one(1, 1, 1, 1, 1, 1, 1, 1), chance)
-	if asked, _ := options.PowerAmong(r, []options.Voter{{Weight: 1, Side: "user"}}, one(1, 1, 1, 1, 1, 1, 1, 1), chance); asked.Share < free.Share+0.3 {
-		t.Errorf("one user whose consent is required can change %v, and %v where it is not", asked.Share, free.Share)
+	withoutConsent, _ := options.PowerAmong(options.Rule{Method: options.Approval, Options: 2}, []options.Voter{{Weight: 1, Side: "user"}}, singles(1, 1, 1, 1, 1, 1, 1, 1), random)
+	if withConsent, _ := options.PowerAmong(r, []options.Voter{{Weight: 1, Side: "user"}}, singles(1, 1, 1, 1, 1, 1, 1, 1), random); withConsent.Share < withoutConsent.Share+0.3 {
+		t.Errorf("power of one user = %v with required consent and %v without, want 0.3 more with it", withConsent.Share, withoutConsent.Share)
 	}
-	if _, known := options.PowerAmong(options.Rule{Method: options.Ranked, Options: 20}, []options.Voter{{Weight: 1}}, one(slices.Repeat([]int64{1}, 500)...), chance); known {
-		t.Error("500 orders of twenty options are drawn a thousand times while somebody waits")
+	if _, ok := options.PowerAmong(options.Rule{Method: options.Ranked, Options: 20}, []options.Voter{{Weight: 1}}, singles(slices.Repeat([]int64{1}, 500)...), random); ok {
+		t.Error("PowerAmong estimated 500 orders of twenty options, want it to give up")
 	}
 }
 
@@ -365,16 +359,16 @@ func BenchmarkPowerOfOneAmongElevenWhoPutFourInOrder(b *testing.B) {
 
 func TestSeeded_IsUniformAndRepeatable(t *testing.T) {
 	t.Parallel()
-	one, two, sum := options.Seeded(7), options.Seeded(7), 0.0
+	first, second, sum := options.Seeded(7), options.Seeded(7), 0.0
 	for range 10_000 {
-		x := one()
-		if x != two() {
+		profile := first()
+		if profile != second() {
 			t.Fatal("the same seed gives other numbers")
 		}
-		sum += float64(x>>11) / (1 << 53)
+		sum += float64(profile>>11) / (1 << 53)
 	}
 
 	if mean := sum / 10_000; math.Abs(mean-0.5) > 0.015 { // five standard errors
-		t.Errorf("the mean is %v", mean)
+		t.Errorf("mean = %v, want about 0.5", mean)
 	}
 }

@@ -1,37 +1,32 @@
 package options
 
+import "slices"
+
 // This file compares the options in pairs: the method of Schulze, with winning votes. An option wins if no other has
 // a stronger chain of majorities over it than it has over the other.
 
 // place returns the place of an option in an order, behind all others if it has none. The last number is none of
 // these, which has the first place on an empty ballot.
 func (b Ballot) place(option int) int {
-	last := len(b.Marks) + 2
-	at := b.None
+	place := b.None
 	if option < len(b.Marks) {
-		at = b.Marks[option]
-	} else if at == 0 && b.empty() {
+		place = b.Marks[option]
+	} else if place == 0 && b.isEmpty() {
 		return 1
 	}
 
-	if at == 0 {
-		return last
+	if place == 0 {
+		return len(b.Marks) + 2
 	}
-
-	return at
+	return place
 }
 
-func (b Ballot) empty() bool {
-	for _, m := range b.Marks {
-		if m > 0 {
-			return false
-		}
-	}
-	return true
+func (b Ballot) isEmpty() bool {
+	return !slices.ContainsFunc(b.Marks, func(mark int) bool { return mark > 0 })
 }
 
-// compare adds the weight of a ballot to each pair in which it prefers the first option to the second.
-func compare(beats [][]int64, b Ballot, weight int64) {
+// addPreferences adds the weight of a ballot to each pair in which it prefers the first option to the second.
+func addPreferences(beats [][]int64, b Ballot) {
 	places := make([]int, len(beats))
 	for i := range places {
 		places[i] = b.place(i)
@@ -40,50 +35,48 @@ func compare(beats [][]int64, b Ballot, weight int64) {
 	for i := range beats {
 		for j := range beats {
 			if places[i] < places[j] {
-				beats[i][j] += weight
+				beats[i][j] += b.Weight
 			}
 		}
 	}
 }
 
-func table(n int) [][]int64 {
+func newMatrix(n int) [][]int64 {
 	rows := make([][]int64, n)
-	all := make([]int64, n*n)
+	cells := make([]int64, n*n)
 	for i := range rows {
-		rows[i] = all[i*n : (i+1)*n]
+		rows[i] = cells[i*n : (i+1)*n]
 	}
 	return rows
 }
 
-func (r Rule) schulze(ballots []Ballot, out *Result) {
-	out.Beats = table(r.Options + 1)
+func (r Rule) schulze(ballots []Ballot, result *Result) {
+	result.Beats = newMatrix(r.Options + 1)
 	for _, b := range ballots {
-		compare(out.Beats, b, b.Weight)
+		addPreferences(result.Beats, b)
 	}
 
-	winners := strongest(out.Beats)
+	winners := unbeaten(result.Beats)
+	if slices.Contains(winners, r.Options) {
+		return // none of these wins, or is level
+	}
+
+	var eligible []int
 	for _, w := range winners {
-		if w == r.Options {
-			return // none of these wins, or is level
+		if r.supported(r.rankedSupport(ballots, w), result.Cast) {
+			eligible = append(eligible, w)
 		}
 	}
 
-	var can []int
-	for _, w := range winners {
-		if r.supported(r.ranked(ballots, w), out.Cast) {
-			can = append(can, w)
-		}
-	}
-
-	if len(can) > 1 {
-		out.Tied = can
+	if len(eligible) > 1 {
+		result.Tied = eligible
 	} else {
-		out.Winners = can
+		result.Winners = eligible
 	}
 }
 
-// ranked returns the weight of the ballots that put an option before none of these.
-func (r Rule) ranked(ballots []Ballot, option int) (weight int64) {
+// rankedSupport returns the weight of the ballots that put an option before none of these.
+func (r Rule) rankedSupport(ballots []Ballot, option int) (weight int64) {
 	for _, b := range ballots {
 		if b.place(option) < b.place(r.Options) {
 			weight += b.Weight
@@ -92,10 +85,10 @@ func (r Rule) ranked(ballots []Ballot, option int) (weight int64) {
 	return weight
 }
 
-// strongest returns the options that no other beats by a stronger chain.
-func strongest(beats [][]int64) (winners []int) {
+// unbeaten returns the options that no other beats by a stronger chain (Floyd-Warshall over the options i, j, k).
+func unbeaten(beats [][]int64) (winners []int) {
 	n := len(beats)
-	chain := table(n)
+	chain := newMatrix(n)
 	for i := range n {
 		for j := range n {
 			if beats[i][j] > beats[j][i] {

@@ -15,18 +15,17 @@ import (
 //     lead every other option by more than the side weighs; or
 //   - fewer options pass in this way, and none of the others would pass with the side's support.
 //
-// To pass, an option must be ahead of none of these, and have the support and the consent that are required. A tie is
-// never settled.
+// To pass, an option must lead none of these, and have the required support and consent. A tie is never settled.
 
-// effortExact limits the steps of an exact count, so that it takes about half a second at most: a live meeting waits
-// for a dozen such counts when a vote opens. Each side whose consent is required multiplies the steps by its number
-// of people.
-const effortExact = 2_000_000
+// maxExactEffort limits the steps of an exact count, so that it takes about half a second at most: a live meeting
+// waits for a dozen such counts when a vote opens. Each side whose consent is required multiplies the steps by its
+// number of people.
+const maxExactEffort = 2_000_000
 
 // One step of an exact count takes as long as so many steps of an estimate.
 const (
-	approvalStep = 15
-	oneStep      = 150
+	approvalStepCost = 15
+	oneStepCost      = 150
 )
 
 // player is one of the others, or several who vote alike. Each of their possible ballots is equally likely.
@@ -38,14 +37,14 @@ type player struct {
 // kind is the players with the same weight and the same side.
 type kind struct {
 	player
-	n int
+	players int
 }
 
 // electorate has the voters in the form that the counts use.
 type electorate struct {
 	rule               Rule
 	kinds              []kind
-	n                  int     // number of players
+	players            int
 	weight             int64   // total weight of the players
 	sideWeight         int64   // weight of the side whose power is counted
 	requiredSupport    int64   // support that a winner needs
@@ -60,8 +59,8 @@ func (r Rule) exact(side []Voter, others [][]Voter) (share *big.Rat, steps int) 
 		return nil, 0
 	}
 
-	e, plain := r.gather(side, others)
-	if !plain || e.n+len(side) > VotersMax {
+	e, ok := r.newElectorate(side, others)
+	if !ok || e.players+len(side) > VotersMax {
 		return nil, 0
 	}
 	if e.sideWeight == 0 {
@@ -73,29 +72,29 @@ func (r Rule) exact(side []Voter, others [][]Voter) (share *big.Rat, steps int) 
 	switch {
 	case r.Method == Approval:
 		ballots.Lsh(big.NewInt(1), uint(r.Options))
-		settled = e.byApproval()
+		settled = e.settledByApproval()
 	case len(e.kinds) <= 1:
-		settled = e.byOne()
+		settled = e.settledByOne()
 	default:
-		settled = e.byOneWeighted()
+		settled = e.settledByOneWeighted()
 	}
 
 	if settled == nil {
 		return nil, e.steps
 	}
 
-	all := ballots.Exp(ballots, big.NewInt(int64(e.n)), nil)
-	return new(big.Rat).SetFrac(settled.Sub(all, settled), all), e.steps
+	profiles := ballots.Exp(ballots, big.NewInt(int64(e.players)), nil)
+	return new(big.Rat).SetFrac(settled.Sub(profiles, settled), profiles), e.steps
 }
 
-// gather combines voters with the same weight and side. plain is false if voters who vote alike belong to several
-// sides, one of which has to consent.
-func (r Rule) gather(side []Voter, others [][]Voter) (e *electorate, plain bool) {
+// newElectorate combines voters with the same weight and side. ok is false if voters who vote alike belong to
+// several sides, one of which has to consent.
+func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok bool) {
 	e = &electorate{
 		rule: r, sideConsentWeights: make([]int64, len(r.Consent)), consentWeights: make([]int64, len(r.Consent)),
 	}
 
-	at := func(v Voter) int {
+	sideIndex := func(v Voter) int {
 		if i := slices.Index(r.Consent, v.Side); i >= 0 {
 			return i
 		}
@@ -104,7 +103,7 @@ func (r Rule) gather(side []Voter, others [][]Voter) (e *electorate, plain bool)
 
 	for _, v := range side {
 		e.sideWeight += v.Weight
-		if i := at(v); i < len(e.sideConsentWeights) {
+		if i := sideIndex(v); i < len(e.sideConsentWeights) {
 			e.sideConsentWeights[i] += v.Weight
 			e.consentWeights[i] += v.Weight
 		}
@@ -117,10 +116,10 @@ func (r Rule) gather(side []Voter, others [][]Voter) (e *electorate, plain bool)
 			if v.Weight == 0 {
 				continue
 			}
-			if i := at(v); p.side >= 0 && i != p.side {
+			if i := sideIndex(v); p.side >= 0 && i != p.side {
 				return e, false
 			}
-			p.side = at(v)
+			p.side = sideIndex(v)
 			p.weight += v.Weight
 		}
 
@@ -129,8 +128,7 @@ func (r Rule) gather(side []Voter, others [][]Voter) (e *electorate, plain bool)
 		}
 
 		count[p]++
-		e.n++
-
+		e.players++
 		e.weight += p.weight
 		if p.side < len(e.consentWeights) {
 			e.consentWeights[p.side] += p.weight
@@ -141,42 +139,43 @@ func (r Rule) gather(side []Voter, others [][]Voter) (e *electorate, plain bool)
 		e.kinds = append(e.kinds, kind{p, n})
 	}
 
-	slices.SortFunc(e.kinds, func(a, b kind) int { return cmp.Or(cmp.Compare(a.side, b.side), cmp.Compare(a.weight, b.weight)) })
-	e.requiredSupport = r.support(e.weight + e.sideWeight)
+	slices.SortFunc(e.kinds, func(a, b kind) int {
+		return cmp.Or(cmp.Compare(a.side, b.side), cmp.Compare(a.weight, b.weight))
+	})
+	e.requiredSupport = r.requiredSupport(e.weight + e.sideWeight)
 	return e, true
 }
 
-// support returns the weight that a winner needs, if cast is the weight of all ballots.
-func (r Rule) support(cast int64) int64 {
+// requiredSupport returns the weight that a winner needs, if cast is the weight of all ballots.
+func (r Rule) requiredSupport(cast int64) int64 {
 	if r.MinSupport.Of == 0 {
 		return 0
 	}
 	return (cast*r.MinSupport.Num + r.MinSupport.Of - 1) / r.MinSupport.Of
 }
 
-// resultIsFixed reports whether a voter of the weight mine changes nothing, if no consent is required. scores are sorted,
-// the highest first.
-func resultIsFixed(scores []int64, none, mine, need int64, places int) bool {
-	sure := 0
-	for sure < min(places, len(scores)) && scores[sure] > none+mine && scores[sure] >= need {
-		sure++
+// resultIsFixed reports whether sideWeight changes nothing, if no consent is required. scores are in descending order.
+func resultIsFixed(scores []int64, none, sideWeight, required int64, places int) bool {
+	certain := 0
+	for certain < min(places, len(scores)) && scores[certain] > none+sideWeight && scores[certain] >= required {
+		certain++
 	}
 
 	switch {
-	case sure == len(scores):
+	case certain == len(scores):
 		return true
-	case sure == places:
-		return scores[sure-1]-scores[sure] > mine
+	case certain == places:
+		return scores[certain-1]-scores[certain] > sideWeight
 	}
 
-	return scores[sure]+mine <= max(none, need-1)
+	return scores[certain]+sideWeight <= max(none, required-1)
 }
 
 // binomials returns the binomial coefficients choose[n][k], which are 0 for k > n.
-func binomials(most int) [][]*big.Int {
-	choose := make([][]*big.Int, most+1)
+func binomials(largest int) [][]*big.Int {
+	choose := make([][]*big.Int, largest+1)
 	for n := range choose {
-		choose[n] = make([]*big.Int, most+1)
+		choose[n] = make([]*big.Int, largest+1)
 		for k := range choose[n] {
 			choose[n][k] = new(big.Int)
 			if k <= n {

@@ -20,9 +20,8 @@ import (
 // If the weakest options are level, the count branches and removes each of them in turn. An option that all branches
 // choose has won; an option that only some of them choose is tied.
 
-// waysMax limits the number of branches if there are ties again and again. Beyond it, all options that are still open
-// are reported as tied.
-const waysMax = 20_000
+// maxBranches limits the branches after repeated ties. Beyond it, all options that are still open are tied.
+const maxBranches = 20_000
 
 // Round has the votes of each option, none of these last. It has nil for an option that was removed or chosen before.
 type Round []*big.Rat
@@ -30,7 +29,7 @@ type Round []*big.Rat
 // pile is the ballots with one order, and the votes that they now give to each option.
 type pile struct {
 	ballot Ballot
-	on     map[int]*big.Rat
+	votes  map[int]*big.Rat
 }
 
 type transferCount struct {
@@ -44,89 +43,88 @@ type transferCount struct {
 
 // outcomes collects the results of the branches.
 type outcomes struct {
-	ways   int
-	known  map[string]bool // for one place: sets of remaining options that were counted already
-	chosen map[string][]int
-	rounds []Round
-	open   []bool // beyond waysMax: what may still be chosen
+	branches int
+	visited  map[string]bool // for one place: sets of remaining options that were counted already
+	chosen   map[string][]int
+	rounds   []Round
+	open     []bool // beyond maxBranches: what may still be chosen
 }
 
-func (r Rule) transfer(ballots []Ballot, out *Result) {
-	x := &transferCount{
-		rule: r, quota: new(big.Rat).SetInt64(out.Cast/int64(r.places()+1) + 1), open: make([]bool, r.Options+1),
-	}
-	for i := range x.open {
-		x.open[i] = true
+// newTransferCount combines equal ballots into piles, and gives each pile to its first options.
+func newTransferCount(r Rule, ballots []Ballot, cast int64) *transferCount {
+	tc := &transferCount{
+		rule:  r,
+		quota: new(big.Rat).SetInt64(cast/int64(r.places()+1) + 1),
+		open:  slices.Repeat([]bool{true}, r.Options+1),
 	}
 
-	same := map[string]int{}
+	positions := map[string]int{} // in piles, by order
 	for _, b := range ballots {
 		key := fmt.Sprint(b.Marks, b.None)
-		i, met := same[key]
-		if !met {
-			i = len(x.piles)
-			same[key] = i
-			x.piles = append(x.piles, pile{b, nil})
-			x.piles[i].ballot.Weight = 0
+		if i, ok := positions[key]; ok {
+			tc.piles[i].ballot.Weight += b.Weight
+			continue
 		}
-		x.piles[i].ballot.Weight += b.Weight
+		positions[key] = len(tc.piles)
+		tc.piles = append(tc.piles, pile{b, map[int]*big.Rat{}})
 	}
 
-	for i := range x.piles {
-		p := &x.piles[i]
-		p.on = map[int]*big.Rat{}
-		x.share(p, new(big.Rat).SetInt64(p.ballot.Weight))
+	for i := range tc.piles {
+		p := &tc.piles[i]
+		tc.distribute(p, new(big.Rat).SetInt64(p.ballot.Weight))
 	}
 
-	all := &outcomes{known: map[string]bool{}, chosen: map[string][]int{}}
-	x.run(all)
-	out.Rounds = all.rounds
-	met, nothing := make([]int, r.Options), false
+	return tc
+}
 
-	for _, chosen := range all.chosen {
-		nothing = nothing || len(chosen) == 0
+func (r Rule) transfer(ballots []Ballot, result *Result) {
+	results := &outcomes{visited: map[string]bool{}, chosen: map[string][]int{}}
+	newTransferCount(r, ballots, result.Cast).run(results)
+	result.Rounds = results.rounds
+
+	wins := make([]int, r.Options) // number of outcomes that choose each option
+	for _, chosen := range results.chosen {
+		if len(chosen) == 0 { // none of these wins if it is level
+			return
+		}
 		for _, i := range chosen {
-			met[i]++
+			wins[i]++
 		}
-	}
-
-	if nothing { // none of these wins if it is level
-		return
 	}
 
 	for i := range r.Options {
-		switch open := all.open != nil && all.open[i]; {
-		case met[i] == 0 && !open, !r.supported(r.ranked(ballots, i), out.Cast):
-		case met[i] == len(all.chosen) && all.open == nil:
-			out.Winners = append(out.Winners, i)
+		switch open := results.open != nil && results.open[i]; {
+		case wins[i] == 0 && !open, !r.supported(r.rankedSupport(ballots, i), result.Cast):
+		case wins[i] == len(results.chosen) && results.open == nil:
+			result.Winners = append(result.Winners, i)
 		default:
-			out.Tied = append(out.Tied, i)
+			result.Tied = append(result.Tied, i)
 		}
 	}
 
-	for _, chosen := range all.chosen {
-		if len(all.chosen) == 1 {
-			out.Order = chosen
+	for _, chosen := range results.chosen {
+		if len(results.chosen) == 1 {
+			result.Order = chosen
 		}
 	}
 }
 
-// share gives part of the votes of a pile to the next open options in its order.
-func (x *transferCount) share(p *pile, value *big.Rat) {
+// distribute gives part of the votes of a pile to the next open options in its order.
+func (tc *transferCount) distribute(p *pile, value *big.Rat) {
 	best, next := 0, []int(nil)
-	for i, open := range x.open {
+	for i, open := range tc.open {
 		if !open {
 			continue
 		}
 
-		at := p.ballot.place(i)
-		if at > len(p.ballot.Marks)+1 { // not on the ballot
+		place := p.ballot.place(i)
+		if place > len(p.ballot.Marks)+1 { // not on the ballot
 			continue
 		}
-		if best == 0 || at < best {
-			best, next = at, next[:0]
+		if best == 0 || place < best {
+			best, next = place, next[:0]
 		}
-		if at == best {
+		if place == best {
 			next = append(next, i)
 		}
 	}
@@ -135,25 +133,25 @@ func (x *transferCount) share(p *pile, value *big.Rat) {
 		return // the ballot names no other option that is still open
 	}
 
-	each := new(big.Rat).Quo(value, new(big.Rat).SetInt64(int64(len(next))))
+	share := new(big.Rat).Quo(value, new(big.Rat).SetInt64(int64(len(next))))
 	for _, i := range next {
-		if p.on[i] == nil {
-			p.on[i] = new(big.Rat)
+		if p.votes[i] == nil {
+			p.votes[i] = new(big.Rat)
 		}
-		p.on[i].Add(p.on[i], each)
+		p.votes[i].Add(p.votes[i], share)
 	}
 }
 
-func (x *transferCount) votes() Round {
-	round := make(Round, len(x.open))
-	for i, open := range x.open {
+func (tc *transferCount) votes() Round {
+	round := make(Round, len(tc.open))
+	for i, open := range tc.open {
 		if open {
 			round[i] = new(big.Rat)
 		}
 	}
 
-	for _, p := range x.piles {
-		for i, v := range p.on {
+	for _, p := range tc.piles {
+		for i, v := range p.votes {
 			if round[i] != nil {
 				round[i].Add(round[i], v)
 			}
@@ -163,152 +161,154 @@ func (x *transferCount) votes() Round {
 	return round
 }
 
-// close removes an option from the count. keep is the fraction of its votes that goes on to other options.
-func (x *transferCount) close(option int, keep *big.Rat) {
-	x.open[option] = false
-	for i := range x.piles {
-		p := &x.piles[i]
-		if v := p.on[option]; v != nil {
-			delete(p.on, option)
-			if keep.Sign() > 0 {
-				x.share(p, new(big.Rat).Mul(v, keep))
+// remove removes an option from the count. The given fraction of its votes goes on to other options.
+func (tc *transferCount) remove(option int, fraction *big.Rat) {
+	tc.open[option] = false
+	for i := range tc.piles {
+		p := &tc.piles[i]
+		if v := p.votes[option]; v != nil {
+			delete(p.votes, option)
+			if fraction.Sign() > 0 {
+				tc.distribute(p, new(big.Rat).Mul(v, fraction))
 			}
 		}
 	}
 }
 
-func (x *transferCount) copy() *transferCount {
-	c := *x
-	c.open, c.chosen, c.rounds = slices.Clone(x.open), slices.Clone(x.chosen), slices.Clone(x.rounds)
-	c.piles = make([]pile, len(x.piles))
-	for i, p := range x.piles {
-		c.piles[i] = pile{p.ballot, map[int]*big.Rat{}}
-		for k, v := range p.on {
-			c.piles[i].on[k] = new(big.Rat).Set(v)
+func (tc *transferCount) clone() *transferCount {
+	clone := *tc
+	clone.open, clone.chosen, clone.rounds = slices.Clone(tc.open), slices.Clone(tc.chosen), slices.Clone(tc.rounds)
+	clone.piles = make([]pile, len(tc.piles))
+	for i, p := range tc.piles {
+		clone.piles[i] = pile{p.ballot, map[int]*big.Rat{}}
+		for k, v := range p.votes {
+			clone.piles[i].votes[k] = new(big.Rat).Set(v)
 		}
 	}
 
-	return &c
+	return &clone
 }
 
 var fullValue = big.NewRat(1, 1)
 
 // run counts to the end, in each branch.
-func (x *transferCount) run(all *outcomes) {
+func (tc *transferCount) run(results *outcomes) {
 	for {
-		votes := x.votes()
-		x.rounds = append(x.rounds, votes)
-		var left []int // most votes first; none of these before an option that is level with it
+		votes := tc.votes()
+		tc.rounds = append(tc.rounds, votes)
+		var remaining []int // most votes first; none of these before an option that is level with it
 		for i, v := range votes {
 			if v != nil {
-				left = append(left, i)
+				remaining = append(remaining, i)
 			}
 		}
 
-		slices.SortStableFunc(left, func(a, b int) int { return cmp.Or(votes[b].Cmp(votes[a]), cmp.Compare(b, a)) })
-		free := x.rule.places() - len(x.chosen)
+		slices.SortStableFunc(remaining, func(a, b int) int { return cmp.Or(votes[b].Cmp(votes[a]), cmp.Compare(b, a)) })
+		freePlaces := tc.rule.places() - len(tc.chosen)
 		switch {
-		case free == 0 || len(left) == 0:
-			x.end(all)
+		case freePlaces == 0 || len(remaining) == 0:
+			tc.recordOutcome(results)
 			return
-		case len(left) <= free || votes[left[0]].Cmp(x.quota) >= 0:
-			if x.choose(votes, left, len(left) <= free) {
-				x.end(all)
+		case len(remaining) <= freePlaces || votes[remaining[0]].Cmp(tc.quota) >= 0:
+			if tc.elect(votes, remaining, len(remaining) <= freePlaces) {
+				tc.recordOutcome(results)
 				return
 			}
 			continue
 		}
 
-		lowest := votes[left[len(left)-1]]
-		weakest := slices.Clone(left[slices.IndexFunc(left, func(i int) bool { return votes[i].Cmp(lowest) == 0 }):])
+		lowest := votes[remaining[len(remaining)-1]]
+		firstLowest := slices.IndexFunc(remaining, func(i int) bool { return votes[i].Cmp(lowest) == 0 })
+		weakest := slices.Clone(remaining[firstLowest:])
 		if lowest.Sign() == 0 { // there are no votes to move: remove all of them at once, without a round
 			for _, i := range weakest {
-				x.open[i] = false
+				tc.open[i] = false
 			}
-			x.rounds = x.rounds[:len(x.rounds)-1]
+			tc.rounds = tc.rounds[:len(tc.rounds)-1]
 			continue
 		}
 
 		if len(weakest) > 1 {
-			weakest = slices.DeleteFunc(weakest, func(i int) bool { return i == x.rule.Options })
+			weakest = slices.DeleteFunc(weakest, func(i int) bool { return i == tc.rule.Options })
 		}
 
 		if len(weakest) == 1 {
-			x.close(weakest[0], fullValue)
+			tc.remove(weakest[0], fullValue)
 			continue
 		}
 
-		x.fork(all, left, weakest)
+		tc.fork(results, remaining, weakest)
 		return
 	}
 }
 
-// choose gives a place to every option that has the quota, or to all remaining ones if there is room. over reports
+// elect gives a place to every option that has the quota, or to all remaining ones if they all fit. It reports
 // whether the count has ended.
-func (x *transferCount) choose(votes Round, left []int, room bool) (over bool) {
-	var now []int
-	for _, i := range left {
+func (tc *transferCount) elect(votes Round, remaining []int, allFit bool) (ended bool) {
+	var elected []int
+	for _, i := range remaining {
 		// An option without votes gets no place, even if one stays free.
-		if votes[i].Sign() == 0 || !room && votes[i].Cmp(x.quota) < 0 {
+		if votes[i].Sign() == 0 || !allFit && votes[i].Cmp(tc.quota) < 0 {
 			break
 		}
-		if i == x.rule.Options {
-			over = true
+		if i == tc.rule.Options {
+			ended = true
 			break
 		}
-		now = append(now, i)
+		elected = append(elected, i)
 	}
 
-	x.chosen = append(x.chosen, now...)
-	if room || over {
+	tc.chosen = append(tc.chosen, elected...)
+	if allFit || ended {
 		return true
 	}
 
-	for _, i := range now { // their surplus goes only to options without a place
-		x.open[i] = false
+	for _, i := range elected { // their surplus goes only to options without a place
+		tc.open[i] = false
 	}
 
-	for _, i := range now {
-		surplus := new(big.Rat).Sub(votes[i], x.quota)
-		x.close(i, surplus.Quo(surplus, votes[i]))
+	for _, i := range elected {
+		surplus := new(big.Rat).Sub(votes[i], tc.quota)
+		tc.remove(i, surplus.Quo(surplus, votes[i]))
 	}
 
 	return false
 }
 
 // fork continues with one branch for each of the weakest options.
-func (x *transferCount) fork(all *outcomes, left, weakest []int) {
-	if x.rule.places() == 1 {
-		key := fmt.Sprint(slices.Sorted(slices.Values(left)))
-		if all.known[key] {
+func (tc *transferCount) fork(results *outcomes, remaining, weakest []int) {
+	if tc.rule.places() == 1 {
+		key := fmt.Sprint(slices.Sorted(slices.Values(remaining)))
+		if results.visited[key] {
 			return
 		}
-		all.known[key] = true
+		results.visited[key] = true
 	}
 
 	for _, i := range weakest {
-		if all.ways++; all.ways > waysMax {
-			if all.open == nil {
-				all.open = make([]bool, len(x.open))
+		results.branches++
+		if results.branches > maxBranches {
+			if results.open == nil {
+				results.open = make([]bool, len(tc.open))
 			}
-			for _, k := range left {
-				all.open[k] = true
+			for _, k := range remaining {
+				results.open[k] = true
 			}
 			return
 		}
 
-		c := x.copy()
-		c.close(i, fullValue)
-		c.run(all)
+		branch := tc.clone()
+		branch.remove(i, fullValue)
+		branch.run(results)
 	}
 }
 
-func (x *transferCount) end(all *outcomes) {
-	key := fmt.Sprint(slices.Sorted(slices.Values(x.chosen)))
-	if _, met := all.chosen[key]; !met { // branches that differ only in the order count once
-		all.chosen[key] = x.chosen
+func (tc *transferCount) recordOutcome(results *outcomes) {
+	key := fmt.Sprint(slices.Sorted(slices.Values(tc.chosen)))
+	if _, ok := results.chosen[key]; !ok { // branches that differ only in the order count once
+		results.chosen[key] = tc.chosen
 	}
-	if all.rounds == nil {
-		all.rounds = x.rounds
+	if results.rounds == nil {
+		results.rounds = tc.rounds
 	}
 }

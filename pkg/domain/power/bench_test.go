@@ -23,8 +23,8 @@ func constituencies(sizes ...int) power.Game {
 	return g
 }
 
-// and adds to a game a majority of all players, by the given weights.
-func and(g power.Game, weight func(i int) int64) power.Game {
+// withOverallMajority adds to a game a majority of all players, by the given weights.
+func withOverallMajority(g power.Game, weight func(i int) int64) power.Game {
 	total := int64(0)
 	for i := range g.Players {
 		w := weight(i)
@@ -36,7 +36,7 @@ func and(g power.Game, weight func(i int) int64) power.Game {
 	return g
 }
 
-func one(int) int64 { return 1 }
+func equalWeight(int) int64 { return 1 }
 
 func oneToTen(i int) int64 { return int64(i%10) + 1 }
 
@@ -49,7 +49,7 @@ func benchmarkAll(b *testing.B, g power.Game) {
 	}
 }
 
-func users80(n int) power.Game {
+func majorityOf80Users(n int) power.Game {
 	g := power.Game{Quotas: []int64{41}}
 	for i := range n {
 		w := int64(0)
@@ -67,7 +67,7 @@ func BenchmarkAllIndicesOf120InThreeConstituencies(b *testing.B) {
 }
 
 func BenchmarkAllIndicesOf120InThreeConstituenciesAndMajorityOfAll(b *testing.B) {
-	benchmarkAll(b, and(constituencies(80, 9, 31), one))
+	benchmarkAll(b, withOverallMajority(constituencies(80, 9, 31), equalWeight))
 }
 
 func BenchmarkAllIndicesOf120SingleMajority(b *testing.B) {
@@ -75,15 +75,15 @@ func BenchmarkAllIndicesOf120SingleMajority(b *testing.B) {
 }
 
 func BenchmarkAllIndicesOf120MajorityOfAllAndOfUsers(b *testing.B) {
-	benchmarkAll(b, and(users80(120), one))
+	benchmarkAll(b, withOverallMajority(majorityOf80Users(120), equalWeight))
 }
 
 func BenchmarkAllIndicesOf120TenWeights(b *testing.B) {
-	benchmarkAll(b, and(power.Game{Players: make([]power.Player, 120)}, oneToTen))
+	benchmarkAll(b, withOverallMajority(power.Game{Players: make([]power.Player, 120)}, oneToTen))
 }
 
 func BenchmarkAllIndicesOf120TenWeightsInThreeConstituenciesAndMajorityOfAll(b *testing.B) {
-	benchmarkAll(b, and(constituencies(80, 9, 31), oneToTen))
+	benchmarkAll(b, withOverallMajority(constituencies(80, 9, 31), oneToTen))
 }
 
 func BenchmarkAllIndicesOf2000SingleMajority(b *testing.B) {
@@ -95,7 +95,7 @@ func BenchmarkAllIndicesOf2000InThreeConstituencies(b *testing.B) {
 }
 
 func BenchmarkAllIndicesOf2000InThreeConstituenciesAndMajorityOfAll(b *testing.B) {
-	benchmarkAll(b, and(constituencies(1333, 150, 517), one))
+	benchmarkAll(b, withOverallMajority(constituencies(1333, 150, 517), equalWeight))
 }
 
 func BenchmarkOneUserOf120InThreeConstituencies(b *testing.B) {

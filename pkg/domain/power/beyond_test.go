@@ -10,9 +10,9 @@ import (
 
 // Electorates that are too large for brute force, compared with a plain count and with the closed form.
 
-// plainly counts the swings of a player as the definition says, player by player: how many sets of the others have
+// countPlayerByPlayer counts the swings of a player as the definition says, player by player: how many sets of the others have
 // these sums and this size. It is slow, but works for electorates that are too large for brute force.
-func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
+func countPlayerByPlayer(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 	type sums struct {
 		weight [4]int64
 		size   int
@@ -39,16 +39,16 @@ func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 	}
 
 	swings, shapley = new(big.Int), new(big.Rat)
-	one := power.Game{Quotas: g.Quotas, Any: g.Any, Players: make([]power.Player, 1)}
+	single := power.Game{Quotas: g.Quotas, Any: g.Any, Players: make([]power.Player, 1)}
 	bySize := make([]big.Int, len(g.Players)) // the swings
 	for s, n := range sets {
 		with := make([]int64, len(g.Quotas))
 		for k := range with {
 			with[k] = s.weight[k] + g.Players[player].Weights[k]
 		}
-		one.Players[0].Weights = s.weight[:len(g.Quotas)]
-		lost := !wins(one, 1)
-		if one.Players[0].Weights = with; lost && wins(one, 1) {
+		single.Players[0].Weights = s.weight[:len(g.Quotas)]
+		lost := !wins(single, 1)
+		if single.Players[0].Weights = with; lost && wins(single, 1) {
 			swings.Add(swings, n)
 			bySize[s.size].Add(&bySize[s.size], n)
 		}
@@ -66,7 +66,7 @@ func plainly(g power.Game, player int) (swings *big.Int, shapley *big.Rat) {
 func TestPowerBeyondBruteForceEqualsAPlainCount(t *testing.T) {
 	t.Parallel()
 
-	crossed := and(constituencies(10, 13, 12), func(i int) int64 { return int64(i*i%7) + 1 })
+	crossed := withOverallMajority(constituencies(10, 13, 12), func(i int) int64 { return int64(i*i%7) + 1 })
 	crossedAny := crossed
 	crossedAny.Any = true
 	for name, g := range map[string]power.Game{
@@ -74,8 +74,8 @@ func TestPowerBeyondBruteForceEqualsAPlainCount(t *testing.T) {
 		"64 voters":                     constituencies(64),
 		"65 voters":                     constituencies(65),
 		"128 voters in two halves":      constituencies(64, 64),
-		"130 voters, majority of users": and(users80(130), one),
-		"70 voters with ten weights":    and(power.Game{Players: make([]power.Player, 70)}, oneToTen),
+		"130 voters, majority of users": withOverallMajority(majorityOf80Users(130), equalWeight),
+		"70 voters with ten weights":    withOverallMajority(power.Game{Players: make([]power.Player, 70)}, oneToTen),
 		"constituencies and weights":    crossed,
 		"constituencies or weights":     crossedAny,
 	} {
@@ -86,9 +86,9 @@ func TestPowerBeyondBruteForceEqualsAPlainCount(t *testing.T) {
 			}
 
 			for i := 0; i < len(g.Players); i += 1 + len(g.Players)/4 {
-				swings, shapley := plainly(g, i)
+				swings, shapley := countPlayerByPlayer(g, i)
 				if indices[i].Swings.Cmp(swings) != 0 || indices[i].Shapley.Cmp(shapley) != 0 {
-					t.Errorf("player %d: swings %s, Shapley-Shubik %s; plainly %s, %s",
+					t.Errorf("player %d: swings %s, Shapley-Shubik %s; want %s, %s",
 						i, indices[i].Swings, indices[i].Shapley, swings, shapley)
 				}
 			}
@@ -126,8 +126,8 @@ func TestConstituenciesFollowTheClosedForm(t *testing.T) {
 			}
 		}
 
-		if x := indices[first]; x.Swings.Cmp(swings) != 0 || x.Winning.Cmp(winning) != 0 {
-			t.Errorf("constituency of %d: swings %s of %s, closed form %s of %s", size, x.Swings, x.Winning, swings, winning)
+		if index := indices[first]; index.Swings.Cmp(swings) != 0 || index.Winning.Cmp(winning) != 0 {
+			t.Errorf("constituency of %d: swings %s of %s, want %s of %s", size, index.Swings, index.Winning, swings, winning)
 		}
 
 		first += int(size)

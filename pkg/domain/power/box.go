@@ -1,9 +1,10 @@
 package power
 
-// This file converts a game to a box, and computes the indices from the box.
+// This file converts a game to a box, and computes the indices from the box. As in the formulas, p is a polynomial
+// and k a condition or a kind.
 //
 // Players are sorted into kinds (equal weights), and kinds into groups (weight in the same conditions). To compute
-// the power of one group's kinds, all other groups are folded together first, and each condition is summed out as
+// the power of one group's kinds, all other groups are combined first, and each condition is summed out as
 // soon as no remaining group has weight in it. Then the group itself is added with its own conditions open, and one
 // player of each kind is taken out in turn.
 
@@ -37,19 +38,12 @@ type group struct {
 // box is a game as a counting question: how many sets of people weigh, in every condition k, at most bounds[k]?
 // The sets are the complements of the winning coalitions or, when losing is set, the losing coalitions.
 type box struct {
-	ring     ring
-	voters   int
-	losing   bool
-	bounds   []uint64
-	fields   []field // position of condition k in a key
-	groups   []*group
-	kindRefs []kindRef // of every player
-}
-
-// kindRef is the group and the kind of a player.
-type kindRef struct {
-	group *group
-	kind  int
+	ring   ring
+	voters int
+	losing bool
+	bounds []uint64
+	fields []field // position of condition k in a key
+	groups []*group
 }
 
 // field is the bits of one condition in a key.
@@ -59,10 +53,14 @@ type field struct {
 	mask  uint64
 }
 
-// newBox converts a valid game to a box.
+// newBox converts a game to a box.
 func newBox(g Game) (*box, error) {
+	if err := g.Validate(); err != nil {
+		return nil, err
+	}
 	if len(g.Players) > maxPlayers {
-		return nil, refuse(CodeTooLarge, "%d players, at most %d are counted exactly; ask about the body that votes, with blocs as one player",
+		return nil, refuse(CodeTooLarge,
+			"%d players, at most %d are counted exactly; ask about the body that votes, with blocs as one player",
 			len(g.Players), maxPlayers)
 	}
 
@@ -73,7 +71,8 @@ func newBox(g Game) (*box, error) {
 
 	weights := b.reduce(g)
 	if len(b.bounds) > maxConditions {
-		return nil, refuse(CodeTooManyConditions, "%d different conditions, at most %d are counted; join those that ask the same", len(b.bounds), maxConditions)
+		return nil, refuse(CodeTooManyConditions,
+			"%d different conditions, at most %d are counted; join those that ask the same", len(b.bounds), maxConditions)
 	}
 
 	b.layout()
@@ -90,7 +89,7 @@ func (b *box) reduce(g Game) [][]uint64 {
 		weights[i] = make([]uint64, 0, len(g.Quotas))
 	}
 
-	none := -1
+	vetoColumn := -1
 	for k, quota := range g.Quotas {
 		bound := g.total(k) - quota
 		if b.losing {
@@ -104,8 +103,8 @@ func (b *box) reduce(g Game) [][]uint64 {
 
 		bound /= factor
 		column := len(b.bounds)
-		if bound == 0 && none >= 0 {
-			column = none
+		if bound == 0 && vetoColumn >= 0 {
+			column = vetoColumn
 		} else {
 			b.bounds = append(b.bounds, uint64(bound))
 			for i := range weights {
@@ -114,7 +113,7 @@ func (b *box) reduce(g Game) [][]uint64 {
 		}
 
 		if bound == 0 {
-			none = column
+			vetoColumn = column
 		}
 
 		for i, p := range g.Players {
@@ -146,9 +145,10 @@ func (b *box) layout() {
 	}
 
 	r := &b.ring
-	r.kw, r.cw = word+1, b.voters/bits.UintSize+1
+	r.keyWords = word + 1
+	r.countWords = b.voters/bits.UintSize + 1
 	r.sizeMask = 1<<bits.Len(uint(b.voters)) - 1
-	r.guard, r.fill, r.moved = make([]uint64, r.kw), make([]uint64, r.kw), make([]uint64, r.kw)
+	r.guard, r.fill, r.moved = make([]uint64, r.keyWords), make([]uint64, r.keyWords), make([]uint64, r.keyWords)
 
 	for k, f := range b.fields {
 		top := uint64(1) << bits.Len64(b.bounds[k])
@@ -160,10 +160,10 @@ func (b *box) layout() {
 // sortPlayers sorts the players into kinds and groups, by their reduced weights.
 func (b *box) sortPlayers(weights [][]uint64) {
 	kinds := make([]kind, len(weights))
-	for i, ws := range weights {
-		k := kind{players: []int{i}, shift: make([]uint64, b.ring.kw)}
+	for i, playerWeights := range weights {
+		k := kind{players: []int{i}, shift: make([]uint64, b.ring.keyWords)}
 		k.shift[0] = 1
-		for c, w := range ws {
+		for c, w := range playerWeights {
 			k.shift[b.fields[c].word] |= w << b.fields[c].shift
 			if w > 0 {
 				k.touched |= 1 << c
@@ -173,7 +173,8 @@ func (b *box) sortPlayers(weights [][]uint64) {
 	}
 
 	slices.SortFunc(kinds, func(x, y kind) int {
-		return cmp.Or(cmp.Compare(x.touched, y.touched), slices.Compare(x.shift, y.shift), cmp.Compare(x.players[0], y.players[0]))
+		return cmp.Or(cmp.Compare(x.touched, y.touched), slices.Compare(x.shift, y.shift),
+			cmp.Compare(x.players[0], y.players[0]))
 	})
 
 	for _, k := range kinds { // equal kinds are adjacent now
@@ -187,22 +188,23 @@ func (b *box) sortPlayers(weights [][]uint64) {
 			g.kinds = append(g.kinds, k)
 		}
 	}
+}
 
-	b.kindRefs = make([]kindRef, b.voters)
+// find returns the group and the kind of a player, who must be in the game.
+func (b *box) find(player int) (*group, kind) {
 	for _, g := range b.groups {
-		for i, k := range g.kinds {
-			for _, p := range k.players {
-				b.kindRefs[p] = kindRef{group: g, kind: i}
-			}
+		if i := slices.IndexFunc(g.kinds, func(k kind) bool { return slices.Contains(k.players, player) }); i >= 0 {
+			return g, g.kinds[i]
 		}
 	}
+	return nil, kind{}
 }
 
 // build returns the polynomial of one group alone, with all its conditions open.
 func (b *box) build(g *group) cells {
 	if g.alone == nil {
 		first := g.kinds[0]
-		p := b.ring.alike(first.shift, len(first.players))
+		p := b.ring.equalPlayers(first.shift, len(first.players))
 		p = b.addPlayers(p, g.kinds[1:])
 		g.alone = &p
 	}
@@ -213,24 +215,20 @@ func (b *box) build(g *group) cells {
 func (b *box) addPlayers(p cells, kinds []kind) cells {
 	for _, k := range kinds {
 		for range k.players {
-			p = b.ring.player(p, k.shift)
+			p = b.ring.addPlayer(p, k.shift)
 		}
 	}
 	b.ring.spare = cells{}
 	return p
 }
 
-// close sums the given conditions out of p.
-func (b *box) close(p cells, conditions uint64) cells {
+// sumOut sums the given conditions out of p.
+func (b *box) sumOut(p cells, conditions uint64) cells {
 	if conditions == 0 {
 		return p
 	}
 
-	keep := make([]uint64, b.ring.kw)
-	for w := range keep {
-		keep[w] = ^uint64(0)
-	}
-
+	keep := b.ring.allBits()
 	for k, f := range b.fields {
 		if conditions>>k&1 == 1 {
 			keep[f.word] &^= f.mask
@@ -240,49 +238,47 @@ func (b *box) close(p cells, conditions uint64) cells {
 	return b.ring.project(p, keep)
 }
 
-// fold counts all players except those of the group asked (nil: all players). Only the conditions of that group stay
-// open.
-func (b *box) fold(asked *group) cells {
-	var left []*group
-	stay := uint64(0)
-	if asked != nil {
-		stay = asked.touched
+// countOthers counts all players outside the target group (nil: all). Only that group's conditions stay open.
+func (b *box) countOthers(target *group) cells {
+	remaining := slices.DeleteFunc(slices.Clone(b.groups), func(g *group) bool { return g == target })
+	stayOpen := uint64(0)
+	if target != nil {
+		stayOpen = target.touched
 	}
 
-	for _, g := range b.groups {
-		if g != asked {
-			left = append(left, g)
-		}
-	}
+	p, open := b.ring.emptySet(), uint64(0)
+	for len(remaining) > 0 && !b.ring.exceeded {
+		next := b.cheapest(remaining, open, stayOpen)
+		g := remaining[next]
+		remaining = slices.Delete(remaining, next, next+1)
 
-	p, open := b.ring.one(), uint64(0)
-	for len(left) > 0 && !b.ring.exceeded {
-		next := b.cheapest(left, open, stay)
-		g := left[next]
-		left = slices.Delete(left, next, next+1)
-		later := stay
-
-		for _, h := range left {
-			later |= h.touched
-		}
-
+		later := stayOpen | touchedByOthers(remaining, g)
 		p = b.join(p, g, g.touched&^(open|later))
 		open |= g.touched
-		p = b.close(p, open&^later)
+		p = b.sumOut(p, open&^later)
 		open &= later
 	}
 
 	return p
 }
 
-// join adds a group to p, and reuses the memory of p. It may sum out the conditions own, which only this group
-// touches.
+// touchedByOthers returns the conditions in which any of the groups, except one, has weight.
+func touchedByOthers(groups []*group, except *group) (conditions uint64) {
+	for _, g := range groups {
+		if g != except {
+			conditions |= g.touched
+		}
+	}
+	return conditions
+}
+
+// join adds a group to p, and reuses the memory of p. It may sum out ownConditions, which only this group touches.
 //
 // The group is either counted alone and multiplied in, or its players are added one by one. Each added player costs a
 // pass over at least as many cells as either side has. So multiplying is cheaper if the shorter side has hardly more
 // cells than the group has players, as without weights.
-func (b *box) join(p cells, g *group, own uint64) cells {
-	alone := b.close(b.build(g), own)
+func (b *box) join(p cells, g *group, ownConditions uint64) cells {
+	alone := b.sumOut(b.build(g), ownConditions)
 	people := 0
 	for _, k := range g.kinds {
 		people += len(k.players)
@@ -296,16 +292,10 @@ func (b *box) join(p cells, g *group, own uint64) cells {
 }
 
 // cheapest returns the remaining group after which the fewest sums stay open, so that conditions close early.
-func (b *box) cheapest(left []*group, open, stay uint64) int {
-	best, least := 0, 0.0
-	for i, g := range left {
-		later := stay
-		for j, h := range left {
-			if j != i {
-				later |= h.touched
-			}
-		}
-
+func (b *box) cheapest(remaining []*group, open, stayOpen uint64) int {
+	best, leastVolume := 0, 0.0
+	for i, g := range remaining {
+		later := stayOpen | touchedByOthers(remaining, g)
 		volume := 1.0
 		for k, bound := range b.bounds {
 			if (open|g.touched)&later>>k&1 == 1 {
@@ -313,8 +303,8 @@ func (b *box) cheapest(left []*group, open, stay uint64) int {
 			}
 		}
 
-		if i == 0 || volume < least {
-			best, least = i, volume
+		if i == 0 || volume < leastVolume {
+			best, leastVolume = i, volume
 		}
 	}
 
@@ -323,44 +313,35 @@ func (b *box) cheapest(left []*group, open, stay uint64) int {
 
 // pivot is the count around one group. base has the players of the group with their conditions open. rest has the
 // players who share no condition with them, by number only. base*rest counts all players.
-type pivot struct {
-	base, rest cells
-}
+type pivot struct{ base, rest cells }
 
 func (b *box) pivot(g *group) pivot {
-	shared, others := uint64(0), b.fold(g)
-	for _, h := range b.groups {
-		if h != g {
-			shared |= g.touched & h.touched
-		}
-	}
-
-	if shared == 0 {
+	others := b.countOthers(g)
+	if g.touched&touchedByOthers(b.groups, g) == 0 {
 		return pivot{base: b.build(g), rest: others}
 	}
 
-	return pivot{base: b.join(others, g, 0), rest: b.ring.one()}
+	return pivot{base: b.join(others, g, 0), rest: b.ring.emptySet()}
 }
 
-// indexOf takes one player of kind k out of the count, and computes the indices from the sets that this player moves
-// out of the box.
-func (b *box) indexOf(at pivot, k kind) (Index, error) {
+// computeIndex takes one player of kind k out of the count, and uses the sets that this player moves out of the box.
+func (b *box) computeIndex(around pivot, k kind) (Index, error) {
 	r := &b.ring
-	sizes := make([]uint64, r.kw)
+	sizes := make([]uint64, r.keyWords)
 	sizes[0] = r.sizeMask
-	swings := r.project(r.outside(r.without(at.base, k.shift), k.shift), sizes)
-	swings = r.multiply(swings, at.rest)
-	inside := new(big.Int).Mul(r.sum(at.base), r.sum(at.rest))
+	swings := r.project(r.outside(r.removePlayer(around.base, k.shift), k.shift), sizes)
+	swings = r.multiply(swings, around.rest)
+	inside := new(big.Int).Mul(r.sum(around.base), r.sum(around.rest))
 
 	if r.exceeded {
 		return Index{}, b.tooLarge()
 	}
 
-	x := Index{Swings: r.sum(swings), Voters: b.voters, Winning: b.winning(inside)}
-	x.Banzhaf = new(big.Rat).SetFrac(x.Swings, new(big.Int).Lsh(big.NewInt(1), uint(b.voters-1)))
-	x.Shapley = b.shapley(swings)
+	index := Index{Swings: r.sum(swings), Voters: b.voters, Winning: b.winning(inside)}
+	index.Banzhaf = new(big.Rat).SetFrac(index.Swings, new(big.Int).Lsh(big.NewInt(1), uint(b.voters-1)))
+	index.Shapley = b.shapley(swings)
 
-	return x, nil
+	return index, nil
 }
 
 // winning converts the number of sets inside the box to the number of winning coalitions.
@@ -368,8 +349,8 @@ func (b *box) winning(inside *big.Int) *big.Int {
 	if !b.losing {
 		return inside
 	}
-	all := new(big.Int).Lsh(big.NewInt(1), uint(b.voters))
-	return all.Sub(all, inside)
+	coalitions := new(big.Int).Lsh(big.NewInt(1), uint(b.voters))
+	return coalitions.Sub(coalitions, inside)
 }
 
 // shapley weighs the swings on s others by s!(n-s-1)!/n!, the share of orders in which just these s come first
@@ -390,7 +371,7 @@ func (b *box) shapley(swings cells) *big.Rat {
 			weight.Quo(weight, term.SetInt64(n-1-size))
 		}
 
-		count := new(big.Int).SetBits(b.ring.num(swings, i))
+		count := new(big.Int).SetBits(b.ring.count(swings, i))
 		orders.Add(orders, term.Mul(count, weight))
 	}
 
@@ -398,6 +379,6 @@ func (b *box) shapley(swings cells) *big.Rat {
 }
 
 func (b *box) tooLarge() error {
-	return refuse(CodeTooLarge, "an exact count over %d players and %d conditions needs more memory or time than is set aside; use smaller weights (a common unit) or fewer overlapping conditions",
-		b.voters, len(b.bounds))
+	return refuse(CodeTooLarge, "an exact count over %d players and %d conditions needs more memory or time than is "+
+		"set aside; use smaller weights (a common unit) or fewer overlapping conditions", b.voters, len(b.bounds))
 }

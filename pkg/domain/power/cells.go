@@ -21,7 +21,7 @@ const maxWords = 1 << 23
 // maxWork limits the words computed in one call, to about ten seconds. Beyond it the call is refused.
 const maxWork = 1 << 31
 
-// cells is a polynomial: keys ascending and distinct, ring.kw words a key and ring.cw words a count.
+// cells is a polynomial: keys ascending and distinct, ring.keyWords words a key and ring.countWords words a count.
 type cells struct {
 	keys   []uint64
 	counts []big.Word
@@ -29,102 +29,103 @@ type cells struct {
 
 // ring has the layout of the cells of one game, its buffers, and the work done so far.
 type ring struct {
-	kw, cw      int
-	sizeMask    uint64   // the number of people: the low bits of word 0
-	guard, fill []uint64 // a key is outside the box when key+fill has a bit of guard
-	spare       cells    // buffer that player swaps with its argument
-	moved       []uint64 // scratch for one key
-	work        int      // words computed so far
-	exceeded    bool     // maxWords or maxWork was passed; results are void
+	keyWords, countWords int
+	sizeMask             uint64   // the number of people: the low bits of word 0
+	guard, fill          []uint64 // a key is outside the box when key+fill has a bit of guard
+	spare                cells    // buffer that addPlayer swaps with its argument
+	moved                []uint64 // scratch for one key
+	work                 int      // words computed so far
+	exceeded             bool     // maxWords or maxWork was passed; results are void
 }
 
-func (r *ring) len(c cells) int               { return len(c.keys) / r.kw }
-func (r *ring) key(c cells, i int) []uint64   { return c.keys[i*r.kw : (i+1)*r.kw] }
-func (r *ring) num(c cells, i int) []big.Word { return c.counts[i*r.cw : (i+1)*r.cw] }
+func (r *ring) len(c cells) int                 { return len(c.keys) / r.keyWords }
+func (r *ring) key(c cells, i int) []uint64     { return c.keys[i*r.keyWords : (i+1)*r.keyWords] }
+func (r *ring) count(c cells, i int) []big.Word { return c.counts[i*r.countWords : (i+1)*r.countWords] }
 
-// addWork adds to the work done, and sets full beyond maxWork.
+// addWork adds to the work done, and sets exceeded beyond maxWork.
 func (r *ring) addWork(words int) {
 	r.work += words
 	r.exceeded = r.exceeded || r.work > maxWork
 }
 
-// one is the polynomial without players: the empty set, once.
-func (r *ring) one() cells {
-	c := cells{keys: make([]uint64, r.kw), counts: make([]big.Word, r.cw)}
+// emptySet is the polynomial without players: the empty set, once.
+func (r *ring) emptySet() cells {
+	c := cells{keys: make([]uint64, r.keyWords), counts: make([]big.Word, r.countWords)}
 	c.counts[0] = 1
 	return c
 }
 
 // move writes key+shift to r.moved and reports whether it is inside the box.
 func (r *ring) move(key, shift []uint64) bool {
-	out := uint64(0)
+	overflow := uint64(0)
 	for w := range r.moved {
 		sum := key[w] + shift[w]
 		r.moved[w] = sum
-		out |= (sum + r.fill[w]) & r.guard[w]
+		overflow |= (sum + r.fill[w]) & r.guard[w]
 	}
-	return out == 0
+	return overflow == 0
 }
 
 // merge writes a + x^shift * b, cut to the box, over dst.
 func (r *ring) merge(dst, a, b cells, shift []uint64) cells {
 	dst.keys, dst.counts = dst.keys[:0], dst.counts[:0]
-	i, j, na, nb := 0, 0, r.len(a), r.len(b)
-	for have := false; !r.exceeded; r.exceeded = len(dst.keys)+len(dst.counts) > maxWords {
-		for !have && j < nb {
-			if have = r.move(r.key(b, j), shift); !have {
+	i, j := 0, 0 // the next cells of a and b
+	lenA, lenB := r.len(a), r.len(b)
+	for hasMoved := false; !r.exceeded; r.exceeded = len(dst.keys)+len(dst.counts) > maxWords {
+		for !hasMoved && j < lenB {
+			if hasMoved = r.move(r.key(b, j), shift); !hasMoved {
 				j++
 			}
 		}
 
 		order := -1
 		switch {
-		case i == na && !have:
+		case i == lenA && !hasMoved:
 			r.addWork(len(dst.keys) + len(dst.counts))
 			return dst
-		case i == na:
+		case i == lenA:
 			order = 1
-		case have:
+		case hasMoved:
 			order = slices.Compare(r.key(a, i), r.moved)
 		}
 
 		if order <= 0 {
 			dst.keys = append(dst.keys, r.key(a, i)...)
-			dst.counts = append(dst.counts, r.num(a, i)...)
+			dst.counts = append(dst.counts, r.count(a, i)...)
 			i++
 		} else {
 			dst.keys = append(dst.keys, r.moved...)
-			dst.counts = append(dst.counts, r.num(b, j)...)
+			dst.counts = append(dst.counts, r.count(b, j)...)
 		}
 
 		if order == 0 {
-			add(dst.counts[len(dst.counts)-r.cw:], r.num(b, j))
+			add(dst.counts[len(dst.counts)-r.countWords:], r.count(b, j))
 		}
 		if order >= 0 {
-			j, have = j+1, false
+			j, hasMoved = j+1, false
 		}
 	}
 
 	return dst
 }
 
-// player multiplies p by (1 + x^shift): one more person who may be in the set or not. It reuses the memory of p.
-func (r *ring) player(p cells, shift []uint64) cells {
-	q := r.merge(r.spare, p, p, shift)
+// addPlayer multiplies p by (1 + x^shift): one more person who may be in the set or not. It reuses the memory of p.
+func (r *ring) addPlayer(p cells, shift []uint64) cells {
+	next := r.merge(r.spare, p, p, shift)
 	r.spare = p
-	return q
+	return next
 }
 
-// alike is (1 + x^shift)^count: people with the same weights, by binomial coefficients.
-func (r *ring) alike(shift []uint64, count int) cells {
-	p := r.one()
-	c, f := big.NewInt(1), new(big.Int)
-	for j := 1; j <= count && !r.exceeded && r.move(p.keys[len(p.keys)-r.kw:], shift); j++ {
-		c.Mul(c, f.SetInt64(int64(count-j+1)))
-		c.Quo(c, f.SetInt64(int64(j)))
+// equalPlayers is (1 + x^shift)^players: people with the same weights, by binomial coefficients.
+func (r *ring) equalPlayers(shift []uint64, players int) cells {
+	p := r.emptySet()
+	binomial, factor := big.NewInt(1), new(big.Int)
+	for j := 1; j <= players && !r.exceeded && r.move(p.keys[len(p.keys)-r.keyWords:], shift); j++ {
+		binomial.Mul(binomial, factor.SetInt64(int64(players-j+1)))
+		binomial.Quo(binomial, factor.SetInt64(int64(j)))
 		p.keys = append(p.keys, r.moved...)
-		p.counts = append(p.counts, make([]big.Word, r.cw)...)
-		copy(p.counts[len(p.counts)-r.cw:], c.Bits())
+		p.counts = append(p.counts, make([]big.Word, r.countWords)...)
+		copy(p.counts[len(p.counts)-r.countWords:], binomial.Bits())
 		r.exceeded = len(p.keys)+len(p.counts) > maxWords
 	}
 
@@ -134,8 +135,9 @@ func (r *ring) alike(shift []uint64, count int) cells {
 // multiply is a*b, cut to the box: every pair of cells is added where it belongs, found by hashing its key.
 func (r *ring) multiply(a, b cells) cells {
 	var p cells
-	found := table{ring: r, slots: make([]int32, 1<<6)}
-	r.addWork(r.len(a) * r.len(b) * r.cw * (1 + r.cw/8)) // a long product costs more than a long sum
+	index := cellIndex{ring: r, slots: make([]int32, 1<<6)}
+	products := r.len(a) * r.len(b)
+	r.addWork(products * r.countWords * (1 + r.countWords/8)) // a long product costs more than a long sum
 
 	for i := range r.len(a) {
 		for j := range r.len(b) {
@@ -143,52 +145,50 @@ func (r *ring) multiply(a, b cells) cells {
 				return cells{}
 			}
 			if r.move(r.key(a, i), r.key(b, j)) {
-				product(r.num(p, found.cellFor(&p)), r.num(a, i), r.num(b, j))
+				addProduct(r.count(p, index.cellFor(&p)), r.count(a, i), r.count(b, j))
 			}
 		}
 	}
 
-	everything := make([]uint64, r.kw)
-	for w := range everything {
-		everything[w] = ^uint64(0)
-	}
-
-	return r.project(p, everything)
+	return r.project(p, r.allBits())
 }
 
-// table finds the cell of a key: open addressing, at most half full. A slot holds the number of the cell plus 1.
-type table struct {
+// allBits returns a mask that keeps a whole key.
+func (r *ring) allBits() []uint64 { return slices.Repeat([]uint64{^uint64(0)}, r.keyWords) }
+
+// cellIndex finds the cell of a key: open addressing, at most half full. A slot holds the number of the cell plus 1.
+type cellIndex struct {
 	ring  *ring
 	slots []int32
 }
 
 // slot returns the slot of a key, or the free slot where it belongs.
-func (t *table) slot(p cells, key []uint64) int {
-	h := uint64(0)
+func (t *cellIndex) slot(p cells, key []uint64) int {
+	hash := uint64(0)
 	for _, w := range key {
-		h = (h ^ w) * 0x9E3779B97F4A7C15 // 2^64 over the golden ratio: neighbouring keys spread over the top bits
+		hash = (hash ^ w) * 0x9E3779B97F4A7C15 // 2^64 over the golden ratio: neighbouring keys spread over the top bits
 	}
 
-	s := int(h >> (65 - bits.Len(uint(len(t.slots)))))
-	for t.slots[s] != 0 && !slices.Equal(t.ring.key(p, int(t.slots[s]-1)), key) {
-		s = (s + 1) & (len(t.slots) - 1)
+	slot := int(hash >> (65 - bits.Len(uint(len(t.slots)))))
+	for t.slots[slot] != 0 && !slices.Equal(t.ring.key(p, int(t.slots[slot]-1)), key) {
+		slot = (slot + 1) & (len(t.slots) - 1)
 	}
 
-	return s
+	return slot
 }
 
 // cellFor returns the number of the cell with the key ring.moved. If p has none, it adds the cell with count 0.
-func (t *table) cellFor(p *cells) int {
+func (t *cellIndex) cellFor(p *cells) int {
 	r := t.ring
-	s := t.slot(*p, r.moved)
-	if t.slots[s] != 0 {
-		return int(t.slots[s] - 1)
+	slot := t.slot(*p, r.moved)
+	if t.slots[slot] != 0 {
+		return int(t.slots[slot] - 1)
 	}
 
 	n := r.len(*p)
 	p.keys = append(p.keys, r.moved...)
-	p.counts = append(p.counts, make([]big.Word, r.cw)...)
-	t.slots[s] = int32(n + 1)
+	p.counts = append(p.counts, make([]big.Word, r.countWords)...)
+	t.slots[slot] = int32(n + 1)
 	r.exceeded = r.exceeded || len(p.keys)+len(p.counts) > maxWords
 
 	if 2*(n+1) > len(t.slots) {
@@ -201,10 +201,10 @@ func (t *table) cellFor(p *cells) int {
 	return n
 }
 
-// without divides p by (1 + x^shift), which leaves the sets without one player. Every set in p either lacks the
+// removePlayer divides p by (1 + x^shift), which leaves the sets without one player. Every set in p either lacks the
 // player or is one of those with the player added, hence R[t] = P[t] - R[t-shift], exact inside the box. Some cells
 // may end with count 0.
-func (r *ring) without(p cells, shift []uint64) cells {
+func (r *ring) removePlayer(p cells, shift []uint64) cells {
 	r.addWork(len(p.keys) + len(p.counts))
 	rest := cells{keys: p.keys, counts: slices.Clone(p.counts)}
 	j := 0
@@ -216,7 +216,7 @@ func (r *ring) without(p cells, shift []uint64) cells {
 				break
 			}
 			if order == 0 {
-				subtract(r.num(rest, i), r.num(rest, j))
+				subtract(r.count(rest, i), r.count(rest, j))
 			}
 			j++
 		}
@@ -227,54 +227,54 @@ func (r *ring) without(p cells, shift []uint64) cells {
 
 // outside returns the cells of p that shift moves out of the box.
 func (r *ring) outside(p cells, shift []uint64) cells {
-	var out cells
+	var result cells
 	for i := range r.len(p) {
 		if !r.move(r.key(p, i), shift) {
-			out.keys = append(out.keys, r.key(p, i)...)
-			out.counts = append(out.counts, r.num(p, i)...)
+			result.keys = append(result.keys, r.key(p, i)...)
+			result.counts = append(result.counts, r.count(p, i)...)
 		}
 	}
 
-	return out
+	return result
 }
 
 // project keeps the bits of keep in every key, and adds up the cells whose keys become equal.
 func (r *ring) project(p cells, keep []uint64) cells {
 	n := r.len(p)
-	keys, order, sorted := make([]uint64, len(p.keys)), make([]int, n), true
+	masked := cells{keys: make([]uint64, len(p.keys)), counts: p.counts}
+	order := make([]int, n)
+	isSorted := true
 	for i := range n {
 		order[i] = i
 		for w := range keep {
-			keys[i*r.kw+w] = p.keys[i*r.kw+w] & keep[w]
+			masked.keys[i*r.keyWords+w] = p.keys[i*r.keyWords+w] & keep[w]
 		}
-		sorted = sorted && (i == 0 || slices.Compare(keys[(i-1)*r.kw:i*r.kw], keys[i*r.kw:(i+1)*r.kw]) <= 0)
+		isSorted = isSorted && (i == 0 || slices.Compare(r.key(masked, i-1), r.key(masked, i)) <= 0)
 	}
 
-	masked := cells{keys: keys, counts: p.counts}
-	if !sorted {
+	if !isSorted {
 		slices.SortFunc(order, func(i, j int) int {
 			return cmp.Or(slices.Compare(r.key(masked, i), r.key(masked, j)), cmp.Compare(i, j))
 		})
 	}
 
-	var out cells
+	var result cells
 	for _, i := range order {
-		if last := r.len(out) - 1; last >= 0 && slices.Equal(r.key(out, last), r.key(masked, i)) {
-			add(r.num(out, last), r.num(masked, i))
+		if last := r.len(result) - 1; last >= 0 && slices.Equal(r.key(result, last), r.key(masked, i)) {
+			add(r.count(result, last), r.count(masked, i))
 			continue
 		}
-		out.keys = append(out.keys, r.key(masked, i)...)
-		out.counts = append(out.counts, r.num(masked, i)...)
+		result.keys = append(result.keys, r.key(masked, i)...)
+		result.counts = append(result.counts, r.count(masked, i)...)
 	}
 
-	return out
+	return result
 }
 
-// sum adds up all counts.
 func (r *ring) sum(p cells) *big.Int {
-	total := make([]big.Word, r.cw)
+	total := make([]big.Word, r.countWords)
 	for i := range r.len(p) {
-		add(total, r.num(p, i))
+		add(total, r.count(p, i))
 	}
 	return new(big.Int).SetBits(total)
 }
@@ -299,8 +299,8 @@ func subtract(a, b []big.Word) {
 	}
 }
 
-// product adds a*b to dst, for a product that fits.
-func product(dst, a, b []big.Word) {
+// addProduct adds a*b to dst, for a product that fits.
+func addProduct(dst, a, b []big.Word) {
 	for i, x := range b {
 		if x == 0 {
 			continue

@@ -35,7 +35,8 @@ func (g Game) Validate() error {
 
 	for i, p := range g.Players {
 		if len(p.Weights) != len(g.Quotas) {
-			return refuse(CodeWeightsMismatch, "player %d has %d weights for %d conditions; give one for each, 0 where the player has no part",
+			return refuse(CodeWeightsMismatch,
+				"player %d has %d weights for %d conditions; give one for each, 0 where the player has no part",
 				i+1, len(p.Weights), len(g.Quotas))
 		}
 	}
@@ -48,17 +49,20 @@ func (g Game) Validate() error {
 				return refuse(CodeNegativeWeight, "player %d weighs %d in condition %d; weights are 0 or more", i+1, w, k+1)
 			}
 			if w > math.MaxInt64-total {
-				return refuse(CodeWeightsTooHeavy, "the weights of condition %d sum beyond %d; divide weights and quota by a common factor",
+				return refuse(CodeWeightsTooHeavy,
+					"the weights of condition %d sum beyond %d; divide weights and quota by a common factor",
 					k+1, int64(math.MaxInt64))
 			}
 			total += w
 		}
 
 		if quota <= 0 {
-			return refuse(CodeQuotaNotPositive, "condition %d has quota %d and would hold even if all vote no; set it to 1 or more", k+1, quota)
+			return refuse(CodeQuotaNotPositive,
+				"condition %d has quota %d and would hold even if all vote no; set it to 1 or more", k+1, quota)
 		}
 		if quota > total {
-			return refuse(CodeQuotaOutOfReach, "condition %d needs %d of %d and could not hold even if all vote yes; lower the quota or add voters",
+			return refuse(CodeQuotaOutOfReach,
+				"condition %d needs %d of %d and could not hold even if all vote yes; lower the quota or add voters",
 				k+1, quota, total)
 		}
 	}
@@ -69,7 +73,8 @@ func (g Game) Validate() error {
 // checkPlayer refuses a player number outside the game.
 func (g Game) checkPlayer(player int) error {
 	if player < 0 || player >= len(g.Players) {
-		return refuse(CodeNoSuchPlayer, "player index %d is not in a game of %d players (0 to %d)", player, len(g.Players), len(g.Players)-1)
+		return refuse(CodeNoSuchPlayer, "player index %d is not in a game of %d players (0 to %d)",
+			player, len(g.Players), len(g.Players)-1)
 	}
 	return nil
 }
@@ -96,32 +101,32 @@ func Merge(g Game, members []int) (Game, int, error) {
 	}
 
 	sums := make([]int64, len(g.Quotas))
-	inside := make([]bool, len(g.Players))
+	isMember := make([]bool, len(g.Players))
 	for _, i := range members {
 		if err := g.checkPlayer(i); err != nil {
 			return Game{}, 0, err
 		}
-		if inside[i] {
+		if isMember[i] {
 			return Game{}, 0, refuse(CodeRepeatedPlayer, "player index %d is named twice in one bloc; name every member once", i)
 		}
-		inside[i] = true
+		isMember[i] = true
 		for k, w := range g.Players[i].Weights {
 			sums[k] += w
 		}
 	}
 
-	at := slices.Min(members)
+	position := slices.Min(members)
 	merged := Game{Quotas: slices.Clone(g.Quotas), Any: g.Any, Players: make([]Player, 0, len(g.Players)-len(members)+1)}
 	for i, p := range g.Players {
 		switch {
-		case i == at:
+		case i == position:
 			merged.Players = append(merged.Players, Player{Weights: sums})
-		case !inside[i]:
+		case !isMember[i]:
 			merged.Players = append(merged.Players, Player{Weights: slices.Clone(p.Weights)})
 		}
 	}
 
-	return merged, at, nil
+	return merged, position, nil
 }
 
 // maxSplits limits the divisions that Improper examines: enough for every division of 16 players, and for any number
@@ -159,30 +164,29 @@ func (g Game) Improper() bool {
 	return false
 }
 
-// divisible reports whether the players can be divided so that one side reaches condition k and the other condition
-// l.
-// best[a] is the most weight (capped at the quota) the second side can have in l when the first has a in k.
+// divisible reports whether the players can be divided so that one side reaches condition k and the other l.
 func (g Game) divisible(k, l int) bool {
-	qk, ql := g.Quotas[k], g.Quotas[l]
-	if k == l && qk > g.total(k)-qk {
+	quotaK, quotaL := g.Quotas[k], g.Quotas[l]
+	if k == l && quotaK > g.total(k)-quotaK {
 		return false
 	}
 
+	// For each weight of the first side in k, the most weight (capped at the quota) that the second can have in l.
 	best := map[int64]int64{0: 0}
 	for _, p := range g.Players {
 		next := make(map[int64]int64, 2*len(best))
-		keep := func(a, c int64) {
-			if old, ok := next[a]; !ok || c > old {
-				next[a] = c
+		keep := func(first, second int64) {
+			if old, ok := next[first]; !ok || second > old {
+				next[first] = second
 			}
 		}
 
-		for a, c := range best {
-			keep(a+min(p.Weights[k], qk-a), c)
-			keep(a, c+min(p.Weights[l], ql-c))
+		for first, second := range best {
+			keep(first+min(p.Weights[k], quotaK-first), second)
+			keep(first, second+min(p.Weights[l], quotaL-second))
 		}
 
-		if next[qk] == ql || len(next) > maxSplits {
+		if next[quotaK] == quotaL || len(next) > maxSplits {
 			return true
 		}
 

@@ -18,8 +18,8 @@ func weighted(quota int64, weights ...int64) power.Game {
 	return g
 }
 
-// refused fails unless err is a refusal with the code and a text.
-func refused(t *testing.T, err error, code string) {
+// checkRefused fails unless err is a refusal with the code and a text.
+func checkRefused(t *testing.T, err error, code string) {
 	t.Helper()
 	refusal, ok := errors.AsType[*power.Error](err)
 	if !ok || refusal.Code != code || refusal.Error() != code+": "+refusal.Text || refusal.Text == "" {
@@ -44,18 +44,18 @@ func TestValidate_RefusesInvalidGames(t *testing.T) {
 		{power.CodeQuotaOutOfReach, weighted(9, 4, 4)},
 		{power.CodeQuotaOutOfReach, weighted(1, 0, 0)},
 	} {
-		refused(t, c.game.Validate(), c.code)
+		checkRefused(t, c.game.Validate(), c.code)
 		_, err := power.All(c.game)
-		refused(t, err, c.code)
+		checkRefused(t, err, c.code)
 		_, err = power.Of(c.game, 0)
-		refused(t, err, c.code)
+		checkRefused(t, err, c.code)
 		_, err = power.Winning(c.game)
-		refused(t, err, c.code)
+		checkRefused(t, err, c.code)
 		_, _, err = power.Merge(c.game, []int{0})
-		refused(t, err, c.code)
+		checkRefused(t, err, c.code)
 
 		if c.game.Improper() {
-			t.Errorf("%s: an invalid game is called improper", c.code)
+			t.Errorf("%s: Improper of an invalid game = true, want false", c.code)
 		}
 	}
 }
@@ -65,15 +65,15 @@ func TestUnknownPlayerIsRefused(t *testing.T) {
 	g := weighted(2, 1, 1, 1)
 	for _, player := range []int{-1, 3} {
 		_, err := power.Of(g, player)
-		refused(t, err, power.CodeNoSuchPlayer)
+		checkRefused(t, err, power.CodeNoSuchPlayer)
 		_, _, err = power.Merge(g, []int{0, player})
-		refused(t, err, power.CodeNoSuchPlayer)
+		checkRefused(t, err, power.CodeNoSuchPlayer)
 	}
 
 	_, _, err := power.Merge(g, nil)
-	refused(t, err, power.CodeNoPlayers)
+	checkRefused(t, err, power.CodeNoPlayers)
 	_, _, err = power.Merge(g, []int{1, 1})
-	refused(t, err, power.CodeRepeatedPlayer)
+	checkRefused(t, err, power.CodeRepeatedPlayer)
 }
 
 func TestTernary_RefusesInvalidCounts(t *testing.T) {
@@ -94,7 +94,7 @@ func TestTernary_RefusesInvalidCounts(t *testing.T) {
 		{power.CodeTooLarge, []int{math.MaxInt}, 0},
 	} {
 		_, _, err := power.Ternary(c.counts, never, c.voter)
-		refused(t, err, c.code)
+		checkRefused(t, err, c.code)
 	}
 }
 
@@ -112,23 +112,23 @@ func TestTooLargeCountIsRefused(t *testing.T) {
 
 	g := weighted(total/2+1, weights...)
 	_, err := power.All(g)
-	refused(t, err, power.CodeTooLarge)
+	checkRefused(t, err, power.CodeTooLarge)
 	_, err = power.Of(g, 59)
-	refused(t, err, power.CodeTooLarge)
+	checkRefused(t, err, power.CodeTooLarge)
 	_, err = power.Winning(g)
-	refused(t, err, power.CodeTooLarge)
+	checkRefused(t, err, power.CodeTooLarge)
 
 	_, err = power.All(constituencies(3334, 3333, 3333)) // small in memory, minutes of multiplication
-	refused(t, err, power.CodeTooLarge)
+	checkRefused(t, err, power.CodeTooLarge)
 
 	crowd := weighted(1, make([]int64, 10_001)...)
 	crowd.Players[0].Weights = []int64{1}
 	_, err = power.Of(crowd, 0)
-	refused(t, err, power.CodeTooLarge)
+	checkRefused(t, err, power.CodeTooLarge)
 	_, err = power.All(crowd)
-	refused(t, err, power.CodeTooLarge)
+	checkRefused(t, err, power.CodeTooLarge)
 	_, err = power.Winning(crowd)
-	refused(t, err, power.CodeTooLarge)
+	checkRefused(t, err, power.CodeTooLarge)
 }
 
 // Requirements of single players are free: however many there are, they become one condition.
@@ -148,19 +148,19 @@ func TestRequiredPlayersDoNotCountAsConditions(t *testing.T) {
 		return g
 	}
 
-	x, err := power.Of(separate(100, 1, 1), 7)
-	if err != nil || x.Swings.Int64() != 1 || x.Shapley.Cmp(big.NewRat(1, 100)) != 0 {
-		t.Errorf("a hundred vetoes: %v, %v", x, err)
+	index, err := power.Of(separate(100, 1, 1), 7)
+	if err != nil || index.Swings.Int64() != 1 || index.Shapley.Cmp(big.NewRat(1, 100)) != 0 {
+		t.Errorf("a hundred vetoes: got %v, %v; want 1 swing and Shapley-Shubik 1/100", index, err)
 	}
 
-	x, err = power.Of(separate(64, 2, 3), 7) // own constituency 2 of 4, each of the other 63 passes in 4 of 8
+	index, err = power.Of(separate(64, 2, 3), 7) // own constituency 2 of 4, each of the other 63 passes in 4 of 8
 	want := new(big.Int).Lsh(big.NewInt(2), 2*63)
-	if err != nil || x.Swings.Cmp(want) != 0 || x.Shapley.Cmp(big.NewRat(1, 192)) != 0 {
-		t.Errorf("64 constituencies: %v, %v, want %s swings", x, err, want)
+	if err != nil || index.Swings.Cmp(want) != 0 || index.Shapley.Cmp(big.NewRat(1, 192)) != 0 {
+		t.Errorf("64 constituencies: %v, %v, want %s swings", index, err, want)
 	}
 
 	_, err = power.Of(separate(65, 2, 3), 7)
-	refused(t, err, power.CodeTooManyConditions)
+	checkRefused(t, err, power.CodeTooManyConditions)
 }
 
 // Beyond 64 voters no count fits a machine word; the closed form is C(n-1, quota-1).
@@ -172,15 +172,15 @@ func TestTwoThousandVotersAreCountedExactly(t *testing.T) {
 		ones[i] = 1
 	}
 
-	all, err := power.All(weighted(1001, ones...))
+	indices, err := power.All(weighted(1001, ones...))
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	want := new(big.Int).Binomial(1999, 1000)
 	for _, i := range []int{0, 1999} {
-		if all[i].Swings.Cmp(want) != 0 || all[i].Shapley.Cmp(big.NewRat(1, 2000)) != 0 {
-			t.Errorf("player %d: %d bits of swings, Shapley-Shubik %s", i, all[i].Swings.BitLen(), all[i].Shapley)
+		if indices[i].Swings.Cmp(want) != 0 || indices[i].Shapley.Cmp(big.NewRat(1, 2000)) != 0 {
+			t.Errorf("player %d: %d bits of swings, Shapley-Shubik %s; want C(1999,1000) and 1/2000", i, indices[i].Swings.BitLen(), indices[i].Shapley)
 		}
 	}
 }
@@ -190,7 +190,7 @@ func TestHugeWeightsDoNotOverflow(t *testing.T) {
 	t.Parallel()
 
 	const third = math.MaxInt64 / 3
-	all, err := power.All(weighted(2*third, third, third, third))
+	indices, err := power.All(weighted(2*third, third, third, third))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -200,9 +200,9 @@ func TestHugeWeightsDoNotOverflow(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for i, x := range all { // any two of three
-		if x.Swings.Int64() != 2 {
-			t.Errorf("equal thirds, player %d: %s swings", i, x.Swings)
+	for i, index := range indices { // any two of three
+		if index.Swings.Int64() != 2 {
+			t.Errorf("equal thirds, player %d: %s swings, want 2", i, index.Swings)
 		}
 	}
 
@@ -238,7 +238,7 @@ func TestImproper_ReportsTwoDisjointMajorities(t *testing.T) {
 		{"wide numbers", weighted(1<<60, 1<<60, 1<<60, 1), true},
 	} {
 		if got := c.game.Improper(); got != c.want {
-			t.Errorf("%s: improper %v", c.name, got)
+			t.Errorf("%s: Improper = %v, want %v", c.name, got, c.want)
 		}
 	}
 }
@@ -246,13 +246,13 @@ func TestImproper_ReportsTwoDisjointMajorities(t *testing.T) {
 func TestMerge_DoesNotChangeTheGame(t *testing.T) {
 	t.Parallel()
 	g := weighted(3, 1, 2, 3)
-	merged, at, err := power.Merge(g, []int{2, 1})
-	if err != nil || at != 1 || len(merged.Players) != 2 || merged.Players[1].Weights[0] != 5 {
-		t.Fatalf("%v at %d, %v", merged, at, err)
+	merged, position, err := power.Merge(g, []int{2, 1})
+	if err != nil || position != 1 || len(merged.Players) != 2 || merged.Players[1].Weights[0] != 5 {
+		t.Fatalf("Merge = %v at %d, %v; want two players, the second with weight 5", merged, position, err)
 	}
 
 	merged.Players[0].Weights[0], merged.Quotas[0] = 7, 7
 	if g.Players[0].Weights[0] != 1 || g.Quotas[0] != 3 || len(g.Players) != 3 {
-		t.Errorf("the original became %v", g)
+		t.Errorf("original game = %v, want it unchanged", g)
 	}
 }

@@ -30,13 +30,13 @@ func wins(g power.Game, coalition int) bool {
 	return !g.Any
 }
 
-// counted is an index computed by brute force.
-type counted struct {
+// referenceIndex is an index computed by brute force.
+type referenceIndex struct {
 	swings, winning int64
 	shapley         *big.Rat
 }
 
-func bruteForce(g power.Game) []counted {
+func bruteForce(g power.Game) []referenceIndex {
 	n := len(g.Players)
 	won, winning := make([]bool, 1<<n), int64(0)
 	for s := range won {
@@ -45,9 +45,9 @@ func bruteForce(g power.Game) []counted {
 		}
 	}
 
-	out := make([]counted, n)
-	for i := range out {
-		c := counted{winning: winning, shapley: new(big.Rat)}
+	indices := make([]referenceIndex, n)
+	for i := range indices {
+		c := referenceIndex{winning: winning, shapley: new(big.Rat)}
 		bySize := make([]int64, n)
 		for s := range won {
 			if s>>i&1 == 0 && !won[s] && won[s|1<<i] {
@@ -61,10 +61,10 @@ func bruteForce(g power.Game) []counted {
 			c.shapley.Add(c.shapley, new(big.Rat).SetFrac(big.NewInt(k), share.Mul(share, big.NewInt(int64(n)))))
 		}
 
-		out[i] = c
+		indices[i] = c
 	}
 
-	return out
+	return indices
 }
 
 // games generates small games: several conditions, zeros, repeated weight vectors, common factors, dictators.
@@ -104,7 +104,7 @@ func games(maxPlayers int) *rapid.Generator[power.Game] {
 	})
 }
 
-func all(t *rapid.T, g power.Game) []power.Index {
+func allIndices(t *rapid.T, g power.Game) []power.Index {
 	t.Helper()
 	indices, err := power.All(g)
 	if err != nil {
@@ -118,23 +118,23 @@ func TestPowerEqualsCountingEveryCoalition(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
-		indices := all(t, g)
+		indices := allIndices(t, g)
 		for i, want := range bruteForce(g) {
-			x := indices[i]
-			if x.Swings.Int64() != want.swings || x.Winning.Int64() != want.winning || x.Shapley.Cmp(want.shapley) != 0 {
-				t.Fatalf("player %d: swings %s, winning %s, Shapley %s; by hand %d, %d, %s",
-					i, x.Swings, x.Winning, x.Shapley, want.swings, want.winning, want.shapley)
+			index := indices[i]
+			if index.Swings.Int64() != want.swings || index.Winning.Int64() != want.winning || index.Shapley.Cmp(want.shapley) != 0 {
+				t.Fatalf("player %d: swings %s, winning %s, Shapley %s; want %d, %d, %s",
+					i, index.Swings, index.Winning, index.Shapley, want.swings, want.winning, want.shapley)
 			}
-			if x.Voters != len(g.Players) || x.Banzhaf.Cmp(big.NewRat(want.swings, 1<<(len(g.Players)-1))) != 0 {
-				t.Fatalf("player %d: Banzhaf %s of %d voters", i, x.Banzhaf, x.Voters)
+			if index.Voters != len(g.Players) || index.Banzhaf.Cmp(big.NewRat(want.swings, 1<<(len(g.Players)-1))) != 0 {
+				t.Fatalf("player %d: Banzhaf %s of %d voters, want that of %+v", i, index.Banzhaf, index.Voters, want)
 			}
-			if x.Prevent().Cmp(big.NewRat(want.swings, want.winning)) != 0 ||
-				x.Initiate().Cmp(big.NewRat(want.swings, 1<<len(g.Players)-want.winning)) != 0 {
-				t.Fatalf("player %d: prevent %s, initiate %s", i, x.Prevent(), x.Initiate())
+			if index.Prevent().Cmp(big.NewRat(want.swings, want.winning)) != 0 ||
+				index.Initiate().Cmp(big.NewRat(want.swings, 1<<len(g.Players)-want.winning)) != 0 {
+				t.Fatalf("player %d: prevent %s, initiate %s; want those of %+v", i, index.Prevent(), index.Initiate(), want)
 			}
 
-			if x.Null() != (want.swings == 0) {
-				t.Fatalf("player %d: null %v with %d swings", i, x.Null(), want.swings)
+			if index.Null() != (want.swings == 0) {
+				t.Fatalf("player %d: Null = %v with %d swings, want true only with 0", i, index.Null(), want.swings)
 			}
 		}
 	})
@@ -146,19 +146,19 @@ func TestOf_EqualsAllForEachPlayer(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
 		i := rapid.IntRange(0, len(g.Players)-1).Draw(t, "player")
-		x, err := power.Of(g, i)
+		index, err := power.Of(g, i)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		same := all(t, g)[i]
+		want := allIndices(t, g)[i]
 		winning, err := power.Winning(g)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if x.Swings.Cmp(same.Swings) != 0 || x.Shapley.Cmp(same.Shapley) != 0 || x.Winning.Cmp(same.Winning) != 0 || winning.Cmp(x.Winning) != 0 {
-			t.Fatalf("alone %v, among all %v, winning coalitions %s", x, same, winning)
+		if index.Swings.Cmp(want.Swings) != 0 || index.Shapley.Cmp(want.Shapley) != 0 || index.Winning.Cmp(want.Winning) != 0 || winning.Cmp(index.Winning) != 0 {
+			t.Fatalf("Of = %v and Winning = %s, want those of %v", index, winning, want)
 		}
 	})
 }
@@ -166,14 +166,14 @@ func TestOf_EqualsAllForEachPlayer(t *testing.T) {
 func TestSharesSumToOne(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		indices := all(t, games(10).Draw(t, "game"))
+		indices := allIndices(t, games(10).Draw(t, "game"))
 		shapley, banzhaf := new(big.Rat), new(big.Rat)
 		for i, share := range power.Normalised(indices) {
 			shapley.Add(shapley, indices[i].Shapley)
 			banzhaf.Add(banzhaf, share)
 		}
 		if one := big.NewRat(1, 1); shapley.Cmp(one) != 0 || banzhaf.Cmp(one) != 0 {
-			t.Fatalf("Shapley-Shubik sums to %s, normalised Banzhaf to %s", shapley, banzhaf)
+			t.Fatalf("Shapley-Shubik sums to %s, normalised Banzhaf to %s; want 1", shapley, banzhaf)
 		}
 	})
 }
@@ -183,27 +183,27 @@ func TestOrderOfPlayersDoesNotChangePower(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(10).Draw(t, "game")
-		order := rapid.Permutation(seq(len(g.Players))).Draw(t, "order")
+		order := rapid.Permutation(playerNumbers(len(g.Players))).Draw(t, "order")
 		moved := power.Game{Quotas: g.Quotas, Any: g.Any}
 		for _, i := range order {
 			moved.Players = append(moved.Players, g.Players[i])
 		}
 
-		before, after := all(t, g), all(t, moved)
-		for at, i := range order {
-			if before[i].Swings.Cmp(after[at].Swings) != 0 || before[i].Shapley.Cmp(after[at].Shapley) != 0 {
-				t.Fatalf("player %d has %v, at place %d %v", i, before[i], at, after[at])
+		before, after := allIndices(t, g), allIndices(t, moved)
+		for position, i := range order {
+			if before[i].Swings.Cmp(after[position].Swings) != 0 || before[i].Shapley.Cmp(after[position].Shapley) != 0 {
+				t.Fatalf("player %d at position %d has %v, want %v", i, position, after[position], before[i])
 			}
 			for j := range g.Players {
 				if slices.Equal(g.Players[i].Weights, g.Players[j].Weights) && before[i].Swings.Cmp(before[j].Swings) != 0 {
-					t.Fatalf("players %d and %d weigh the same", i, j)
+					t.Fatalf("players %d and %d weigh the same but differ in swings", i, j)
 				}
 			}
 		}
 	})
 }
 
-func seq(n int) []int {
+func playerNumbers(n int) []int {
 	s := make([]int, n)
 	for i := range s {
 		s[i] = i
@@ -226,10 +226,10 @@ func TestDualRuleGivesTheSamePower(t *testing.T) {
 			dual.Quotas = append(dual.Quotas, total-quota+1)
 		}
 
-		a, b := all(t, g), all(t, dual)
+		a, b := allIndices(t, g), allIndices(t, dual)
 		for i := range a {
 			if a[i].Swings.Cmp(b[i].Swings) != 0 || a[i].Shapley.Cmp(b[i].Shapley) != 0 || a[i].Prevent().Cmp(b[i].Initiate()) != 0 {
-				t.Fatalf("player %d: %v, in the dual %v", i, a[i], b[i])
+				t.Fatalf("player %d in the dual game: got %v, want %v", i, b[i], a[i])
 			}
 		}
 	})
@@ -240,18 +240,18 @@ func TestPlayerWithoutWeightHasNoPower(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
-		at := rapid.IntRange(0, len(g.Players)).Draw(t, "at")
-		more := power.Game{Quotas: g.Quotas, Any: g.Any,
-			Players: slices.Insert(slices.Clone(g.Players), at, power.Player{Weights: make([]int64, len(g.Quotas))})}
+		position := rapid.IntRange(0, len(g.Players)).Draw(t, "at")
+		extended := power.Game{Quotas: g.Quotas, Any: g.Any,
+			Players: slices.Insert(slices.Clone(g.Players), position, power.Player{Weights: make([]int64, len(g.Quotas))})}
 
-		before, after := all(t, g), all(t, more)
-		if !after[at].Null() || after[at].Banzhaf.Sign() != 0 || after[at].Shapley.Sign() != 0 {
-			t.Fatalf("the observer has %v", after[at])
+		before, after := allIndices(t, g), allIndices(t, extended)
+		if !after[position].Null() || after[position].Banzhaf.Sign() != 0 || after[position].Shapley.Sign() != 0 {
+			t.Fatalf("the observer has %v, want no power", after[position])
 		}
 
-		for i, x := range slices.Delete(slices.Clone(after), at, at+1) {
-			if x.Banzhaf.Cmp(before[i].Banzhaf) != 0 || x.Shapley.Cmp(before[i].Shapley) != 0 {
-				t.Fatalf("player %d: %v without, %v with the observer", i, before[i], x)
+		for i, index := range slices.Delete(slices.Clone(after), position, position+1) {
+			if index.Banzhaf.Cmp(before[i].Banzhaf) != 0 || index.Shapley.Cmp(before[i].Shapley) != 0 {
+				t.Fatalf("player %d: %v without, %v with the observer; want the same power", i, before[i], index)
 			}
 		}
 	})
@@ -268,9 +268,9 @@ func TestMoreWeightNeverMeansLessPower(t *testing.T) {
 		heavier.Players[i].Weights = slices.Clone(heavier.Players[i].Weights)
 		heavier.Players[i].Weights[k] += rapid.Int64Range(1, 10).Draw(t, "more")
 
-		before, after := all(t, g), all(t, heavier)[i]
+		before, after := allIndices(t, g), allIndices(t, heavier)[i]
 		if after.Swings.Cmp(before[i].Swings) < 0 || after.Shapley.Cmp(before[i].Shapley) < 0 {
-			t.Fatalf("swings %s with less weight, %s with more", before[i].Swings, after.Swings)
+			t.Fatalf("swings %s with less weight, %s with more; want no decrease", before[i].Swings, after.Swings)
 		}
 
 		for j, p := range g.Players { // within one game, as much weight in every condition means as much power
@@ -291,13 +291,13 @@ func TestABlocIsOnePlayer(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		g := games(9).Draw(t, "game")
-		members := rapid.Permutation(seq(len(g.Players))).Draw(t, "order")[:rapid.IntRange(1, len(g.Players)).Draw(t, "size")]
-		merged, at, err := power.Merge(g, members)
+		members := rapid.Permutation(playerNumbers(len(g.Players))).Draw(t, "order")[:rapid.IntRange(1, len(g.Players)).Draw(t, "size")]
+		merged, position, err := power.Merge(g, members)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		x, err := power.Of(merged, at)
+		index, err := power.Of(merged, position)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -313,13 +313,13 @@ func TestABlocIsOnePlayer(t *testing.T) {
 			}
 		}
 
-		if x.Swings.Int64() != swings || x.Voters != len(g.Players)-len(members)+1 || at != slices.Min(members) {
-			t.Fatalf("bloc %v at %d: swings %s of %d voters, by hand %d", members, at, x.Swings, x.Voters, swings)
+		if index.Swings.Int64() != swings || index.Voters != len(g.Players)-len(members)+1 || position != slices.Min(members) {
+			t.Fatalf("bloc %v at %d: swings %s of %d voters, want %d swings", members, position, index.Swings, index.Voters, swings)
 		}
 
-		others := slices.DeleteFunc(seq(len(g.Players)), func(i int) bool { return slices.Contains(members, i) && i != at })
+		others := slices.DeleteFunc(playerNumbers(len(g.Players)), func(i int) bool { return slices.Contains(members, i) && i != position })
 		for place, i := range others {
-			if place != at && !slices.Equal(merged.Players[place].Weights, g.Players[i].Weights) {
+			if place != position && !slices.Equal(merged.Players[place].Weights, g.Players[i].Weights) {
 				t.Fatalf("place %d of %v is not player %d of %v", place, merged, i, g)
 			}
 		}
@@ -395,7 +395,7 @@ func TestTernaryEqualsCountingEveryProfile(t *testing.T) {
 		}
 
 		if critical.Int64() != want || profiles.Int64() != int64(total) {
-			t.Fatalf("critical %s of %s, by hand %d of %d", critical, profiles, want, total)
+			t.Fatalf("critical %s of %s, want %d of %d", critical, profiles, want, total)
 		}
 	})
 }

@@ -29,33 +29,33 @@ func (m *Memo) All(g Game) ([]Index, error) {
 
 // Of is the function Of.
 func (m *Memo) Of(g Game, player int) (Index, error) {
-	one, err := m.lookup(g, strconv.Itoa(player), func() ([]Index, error) {
-		x, err := Of(g, player)
-		return []Index{x}, err
+	indices, err := m.lookup(g, strconv.Itoa(player), func() ([]Index, error) {
+		index, err := Of(g, player)
+		return []Index{index}, err
 	})
 	if err != nil {
 		return Index{}, err
 	}
 
-	return one[0], nil
+	return indices[0], nil
 }
 
 // lookup returns a cached result, or computes and caches it. It does not cache refusals.
-func (m *Memo) lookup(g Game, player string, answer func() ([]Index, error)) ([]Index, error) {
+func (m *Memo) lookup(g Game, player string, compute func() ([]Index, error)) ([]Index, error) {
 	if m == nil {
-		return answer()
+		return compute()
 	}
 
-	key := describe(g) + player
+	key := cacheKey(g) + player
 	m.mu.Lock()
-	found, known := m.results[key]
+	indices, ok := m.results[key]
 	m.mu.Unlock()
 
-	if known {
-		return found, nil
+	if ok {
+		return indices, nil
 	}
 
-	found, err := answer()
+	indices, err := compute()
 	if err != nil {
 		return nil, err
 	}
@@ -63,20 +63,20 @@ func (m *Memo) lookup(g Game, player string, answer func() ([]Index, error)) ([]
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	size := len(key) + indexBytes*len(found)
-	if m.bytes += size; m.results == nil || m.bytes > memoBytes {
+	size := len(key) + indexBytes*len(indices)
+	m.bytes += size
+	if m.results == nil || m.bytes > memoBytes {
 		m.results, m.bytes = map[string][]Index{}, size
 	}
 
-	m.results[key] = found
-	return found, nil
+	m.results[key] = indices
+	return indices, nil
 }
 
-// describe encodes a game. Different games have different encodings, whatever text follows, because every list begins
-// with its length.
-func describe(g Game) string {
-	text := make([]byte, 0, 4+2*len(g.Quotas)*(1+len(g.Players)))
-	add := func(n int64) { text = binary.AppendVarint(text, n) }
+// cacheKey encodes a game. Every list begins with its length, so that keys are unique whatever text follows.
+func cacheKey(g Game) string {
+	key := make([]byte, 0, 4+2*len(g.Quotas)*(1+len(g.Players)))
+	add := func(n int64) { key = binary.AppendVarint(key, n) }
 	if g.Any {
 		add(1)
 	} else {
@@ -97,5 +97,5 @@ func describe(g Game) string {
 		}
 	}
 
-	return string(text)
+	return string(key)
 }

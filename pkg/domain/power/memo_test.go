@@ -18,19 +18,19 @@ func TestMemo_ReturnsTheResultsOfTheFunctions(t *testing.T) {
 		g := games(6).Draw(t, "game")
 		player := rapid.IntRange(0, len(g.Players)-1).Draw(t, "player")
 
-		all, err := power.All(g)
+		want, err := power.All(g)
 		if err != nil {
 			t.Fatal(err)
 		}
 
 		for range 2 {
-			again, err := memo.All(g)
-			if err != nil || !reflect.DeepEqual(again, all) {
-				t.Fatalf("remembered %v, %v; it is %v", again, err, all)
+			got, err := memo.All(g)
+			if err != nil || !reflect.DeepEqual(got, want) {
+				t.Fatalf("Memo.All = %v, %v; want %v", got, err, want)
 			}
-			one, err := memo.Of(g, player)
-			if err != nil || one.Swings.Cmp(all[player].Swings) != 0 || one.Shapley.Cmp(all[player].Shapley) != 0 {
-				t.Fatalf("player %d: remembered %v, %v; it is %v", player, one, err, all[player])
+			index, err := memo.Of(g, player)
+			if err != nil || index.Swings.Cmp(want[player].Swings) != 0 || index.Shapley.Cmp(want[player].Shapley) != 0 {
+				t.Fatalf("Memo.Of(%d) = %v, %v; want %v", player, index, err, want[player])
 			}
 		}
 	})

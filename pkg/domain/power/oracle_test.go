@@ -15,8 +15,8 @@ import (
 
 // Every row of the two reference files, with the rule of each game written as a Game.
 
-// table reads a reference file as one map a row.
-func table(t *testing.T, name string) []map[string]string {
+// readReference reads a reference file as one map a row.
+func readReference(t *testing.T, name string) []map[string]string {
 	t.Helper()
 
 	f, err := os.Open("testdata/" + name)
@@ -50,8 +50,8 @@ type reference struct {
 	weights map[string][]int64 // by the name in column voter
 }
 
-// same gives the listed voters the same weights.
-func same(weights []int64, voters ...string) map[string][]int64 {
+// sameWeights gives the listed voters the same weights.
+func sameWeights(weights []int64, voters ...string) map[string][]int64 {
 	m := map[string][]int64{}
 	for _, v := range voters {
 		m[v] = weights
@@ -70,17 +70,17 @@ var references = map[string]reference{
 	"Shapley-3211":    {quotas: []int64{4}, weights: map[string][]int64{"weight 3": {3}, "weight 2": {2}, "weight 1": {1}}},
 	"Big-small-51":    {quotas: []int64{51}, weights: map[string][]int64{"weight 49": {49}, "weight 2": {2}}},
 	"Dictator":        {quotas: []int64{51}, weights: map[string][]int64{"weight 51": {51}, "weight 20": {20}, "weight 9": {9}}},
-	"conf-120-simple": {quotas: []int64{61}, weights: same([]int64{1}, "user expert", "family expert", "professional")},
-	"conf-120-2/3":    {quotas: []int64{80}, weights: same([]int64{1}, "user expert", "family expert", "professional")},
+	"conf-120-simple": {quotas: []int64{61}, weights: sameWeights([]int64{1}, "user expert", "family expert", "professional")},
+	"conf-120-2/3":    {quotas: []int64{80}, weights: sameWeights([]int64{1}, "user expert", "family expert", "professional")},
 	"conf-120-unanimity": {quotas: []int64{120},
-		weights: same([]int64{1}, "user expert", "family expert", "professional")},
+		weights: sameWeights([]int64{1}, "user expert", "family expert", "professional")},
 	"conf-double-majority": {quotas: []int64{45, 16},
 		weights: map[string][]int64{"user expert": {1, 0}, "family expert": {1, 0}, "professional": {0, 1}}},
 	"conf-either": {quotas: []int64{45, 16}, any: true,
 		weights: map[string][]int64{"user expert": {1, 0}, "family expert": {1, 0}, "professional": {0, 1}}},
-	"orgs-43-simple":      {quotas: []int64{22}, weights: same([]int64{1}, "organisation")},
-	"orgs-43-unanimity":   {quotas: []int64{43}, weights: same([]int64{1}, "organisation")},
-	"board-3u-12p-simple": {quotas: []int64{8}, weights: same([]int64{1}, "user", "professional")},
+	"orgs-43-simple":      {quotas: []int64{22}, weights: sameWeights([]int64{1}, "organisation")},
+	"orgs-43-unanimity":   {quotas: []int64{43}, weights: sameWeights([]int64{1}, "organisation")},
+	"board-3u-12p-simple": {quotas: []int64{8}, weights: sameWeights([]int64{1}, "user", "professional")},
 	"board-3u-12p-double": {quotas: []int64{2, 7}, weights: map[string][]int64{"user": {1, 0}, "professional": {0, 1}}},
 	"board-3u-12p-userveto": {quotas: []int64{8, 2},
 		weights: map[string][]int64{"user": {1, 1}, "professional": {1, 0}}},
@@ -89,7 +89,7 @@ var references = map[string]reference{
 		weights: map[string][]int64{"user": {1, 0}, "professional": {1, 0}, "director": {0, 1}}},
 	// A casting vote: every vote counts double, the chair's one more; 10 members, so more than 10 of 21 carry.
 	"board-chair-casting": {quotas: []int64{11}, weights: map[string][]int64{"user": {2}, "professional": {2}, "chair": {3}}},
-	"consent-12":          {quotas: []int64{12}, weights: same([]int64{1}, "user", "professional")},
+	"consent-12":          {quotas: []int64{12}, weights: sameWeights([]int64{1}, "user", "professional")},
 	"users-only":          {quotas: []int64{3}, weights: map[string][]int64{"user": {1}, "professional": {0}}},
 	"token-weighted-analogue": {quotas: []int64{8},
 		weights: map[string][]int64{"user": {1}, "professional": {4}}},
@@ -97,14 +97,14 @@ var references = map[string]reference{
 
 func TestPowerEqualsEveryReferenceValue(t *testing.T) {
 	t.Parallel()
-	rows := table(t, "power_indices.csv")
+	rows := readReference(t, "power_indices.csv")
 	byGame := map[string][]map[string]string{}
 	for _, row := range rows {
 		byGame[row["game"]] = append(byGame[row["game"]], row)
 	}
 
 	if len(rows) == 0 || len(byGame) != len(references) {
-		t.Errorf("%d rows of %d games, %d games are written out here", len(rows), len(byGame), len(references))
+		t.Errorf("read %d rows of %d games, want %d games", len(rows), len(byGame), len(references))
 	}
 
 	for name, rows := range byGame {
@@ -126,42 +126,42 @@ func checkReference(t *testing.T, name string, rows []map[string]string) {
 			t.Fatalf("no weights are written out for voter %q", row["voter"])
 		}
 		first[i] = len(g.Players)
-		for range number(t, row["count"]) {
+		for range parseInt(t, row["count"]) {
 			g.Players = append(g.Players, power.Player{Weights: weights})
 		}
 	}
 
-	if len(g.Players) != number(t, rows[0]["n_voters"]) {
-		t.Fatalf("%d players, the file says %s", len(g.Players), rows[0]["n_voters"])
+	if len(g.Players) != parseInt(t, rows[0]["n_voters"]) {
+		t.Fatalf("%d players, want %s", len(g.Players), rows[0]["n_voters"])
 	}
 
-	all, err := power.All(g)
+	indices, err := power.All(g)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	shares := power.Normalised(all)
+	shares := power.Normalised(indices)
 	for i, row := range rows {
-		for p := first[i]; p < first[i]+number(t, row["count"]); p++ {
-			x := all[p]
-			if x.Swings.String() != row["swings"] {
-				t.Errorf("%s: swings %s, want %s", row["voter"], x.Swings, row["swings"])
+		for p := first[i]; p < first[i]+parseInt(t, row["count"]); p++ {
+			index := indices[p]
+			if index.Swings.String() != row["swings"] {
+				t.Errorf("%s: swings %s, want %s", row["voter"], index.Swings, row["swings"])
 			}
-			exact(t, row, "abs_banzhaf_exact", x.Banzhaf)
-			exact(t, row, "shapley_exact", x.Shapley)
-			near(t, row, "abs_banzhaf", x.Banzhaf)
-			near(t, row, "norm_banzhaf", shares[p])
-			near(t, row, "shapley", x.Shapley)
+			checkFraction(t, row, "abs_banzhaf_exact", index.Banzhaf)
+			checkFraction(t, row, "shapley_exact", index.Shapley)
+			checkDecimal(t, row, "abs_banzhaf", index.Banzhaf)
+			checkDecimal(t, row, "norm_banzhaf", shares[p])
+			checkDecimal(t, row, "shapley", index.Shapley)
 		}
 
-		x, err := power.Of(g, first[i])
-		if err != nil || x.Swings.Cmp(all[first[i]].Swings) != 0 || x.Shapley.Cmp(all[first[i]].Shapley) != 0 {
-			t.Errorf("%s: asked alone %v (%v), among all %v", row["voter"], x, err, all[first[i]])
+		index, err := power.Of(g, first[i])
+		if err != nil || index.Swings.Cmp(indices[first[i]].Swings) != 0 || index.Shapley.Cmp(indices[first[i]].Shapley) != 0 {
+			t.Errorf("%s: Of = %v, %v; want %v", row["voter"], index, err, indices[first[i]])
 		}
 	}
 }
 
-func number(t *testing.T, s string) int {
+func parseInt(t *testing.T, s string) int {
 	t.Helper()
 	n, err := strconv.Atoi(s)
 	if err != nil {
@@ -170,10 +170,10 @@ func number(t *testing.T, s string) int {
 	return n
 }
 
-// exact compares a fraction column; the file leaves it empty above 40 voters.
-func exact(t *testing.T, row map[string]string, column string, got *big.Rat) {
+// checkFraction compares a fraction column; the file leaves it empty above 40 voters.
+func checkFraction(t *testing.T, row map[string]string, column string, got *big.Rat) {
 	t.Helper()
-	if row[column] == "" && number(t, row["n_voters"]) > 40 {
+	if row[column] == "" && parseInt(t, row["n_voters"]) > 40 {
 		return
 	}
 
@@ -183,8 +183,8 @@ func exact(t *testing.T, row map[string]string, column string, got *big.Rat) {
 	}
 }
 
-// near compares a decimal column, printed with 12 digits.
-func near(t *testing.T, row map[string]string, column string, got *big.Rat) {
+// checkDecimal compares a decimal column, printed with 12 digits.
+func checkDecimal(t *testing.T, row map[string]string, column string, got *big.Rat) {
 	t.Helper()
 	want, err := strconv.ParseFloat(row[column], 64)
 	f, _ := got.Float64()
@@ -206,9 +206,9 @@ var ternaryRules = map[string]func(yes, no, abstain int) bool{
 func TestTernaryPowerEqualsEveryReferenceValue(t *testing.T) {
 	t.Parallel()
 
-	rows := table(t, "ternary_power.csv")
+	rows := readReference(t, "ternary_power.csv")
 	if len(rows) != 4*len(ternaryRules) {
-		t.Errorf("%d rows for %d rules", len(rows), len(ternaryRules))
+		t.Errorf("%d rows for %d rules, want 4 for each", len(rows), len(ternaryRules))
 	}
 
 	for _, row := range rows {
@@ -219,7 +219,7 @@ func TestTernaryPowerEqualsEveryReferenceValue(t *testing.T) {
 			}
 
 			outcome := func(yes, no, abstain []int) bool { return rule(yes[0], no[0], abstain[0]) }
-			critical, profiles, err := power.Ternary([]int{number(t, row["n"])}, outcome, 0)
+			critical, profiles, err := power.Ternary([]int{parseInt(t, row["n"])}, outcome, 0)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -278,18 +278,18 @@ func TestPowerOfTheWorkedRoleCases(t *testing.T) {
 		{"R15 users, 2 of 11", board(2, 9), []int{0, 1}, "63/128"},
 		{"everybody", board(2, 9), []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10}, "1"},
 	} {
-		merged, at, err := power.Merge(c.game, c.group)
+		merged, position, err := power.Merge(c.game, c.group)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		x, err := power.Of(merged, at)
+		index, err := power.Of(merged, position)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if x.Banzhaf.RatString() != c.want {
-			t.Errorf("%s: power %s, want %s", c.id, x.Banzhaf.RatString(), c.want)
+		if index.Banzhaf.RatString() != c.want {
+			t.Errorf("%s: power %s, want %s", c.id, index.Banzhaf.RatString(), c.want)
 		}
 	}
 }

@@ -23,20 +23,15 @@
 //	consent, unanimity              one condition, quota: all members
 //	proxy, mandate, bloc            one player with the summed weights
 //
-// Algorithm: instead of the coalitions that reach every quota, the package counts their complements, the sets of
-// players whose no votes leave every quota reachable. In condition k these no votes weigh at most total - quota. The
-// limits of all conditions form a box, and sums outside the box are dropped. A condition is summed out once no
-// remaining player has weight in it. One player is removed from a finished count with one subtraction per cell. For
-// Any games the package counts the losing coalitions in the same way (yes votes weigh at most quota - 1); a rule and
-// its dual have the same swings. DESIGN.md has the reasoning and the measurements.
+// Algorithm: instead of the coalitions that reach every quota, the package counts their complements, whose no votes
+// weigh at most total - quota in each condition. These limits form a box. DESIGN.md has the method and its reasons.
 //
 // Cost, with n voters and c = the number of distinct (open sums, size) cells, each of n bits: time about n*c to build
 // and c for every distinct weight vector, memory c*(8 + n/8) bytes. Unweighted constituencies have c about n; one
 // weighted condition has c about box*n at worst. A game whose count would pass 64 MiB, or take much longer than ten
 // seconds, is refused (power/too-large) instead of being approximated.
 //
-// All functions are pure. Players with equal weights share the numbers in their results, so callers must not change
-// them.
+// All functions are pure. Players with equal weights share the numbers in their results: do not change them.
 //
 // Other packages decide which conditions a charter's rule reduces to and who belongs to a bloc (decision), what power
 // 0 means for a role (role), and which recorded ballots were pivotal (decision). Package options has the power in
@@ -61,17 +56,17 @@ type Index struct {
 }
 
 // Null reports whether the player can never change the result. It is exact: a count, not a rounded probability.
-func (x Index) Null() bool { return x.Swings.Sign() == 0 }
+func (index Index) Null() bool { return index.Swings.Sign() == 0 }
 
 // Prevent is Coleman's power to prevent action, Swings / winning coalitions: how often a proposal that passes with
 // this player's yes would fail with their no. In [0,1]; 1 is a veto (Coleman 1971).
-func (x Index) Prevent() *big.Rat { return new(big.Rat).SetFrac(x.Swings, x.Winning) }
+func (index Index) Prevent() *big.Rat { return new(big.Rat).SetFrac(index.Swings, index.Winning) }
 
 // Initiate is Coleman's power to initiate action, Swings / losing coalitions: how often a proposal that fails without
 // this player would pass with them. In [0,1] (Coleman 1971).
-func (x Index) Initiate() *big.Rat {
-	losing := new(big.Int).Lsh(big.NewInt(1), uint(x.Voters))
-	return new(big.Rat).SetFrac(x.Swings, losing.Sub(losing, x.Winning))
+func (index Index) Initiate() *big.Rat {
+	losing := new(big.Int).Lsh(big.NewInt(1), uint(index.Voters))
+	return new(big.Rat).SetFrac(index.Swings, losing.Sub(losing, index.Winning))
 }
 
 // Of returns the power of one player, numbered as in g.Players. Errors: those of [Game.Validate],
@@ -89,17 +84,13 @@ func Of(g Game, player int) (Index, error) {
 		return Index{}, err
 	}
 
-	home := b.kindRefs[player]
-	return b.indexOf(b.pivot(home.group), home.group.kinds[home.kind])
+	ownGroup, ownKind := b.find(player)
+	return b.computeIndex(b.pivot(ownGroup), ownKind)
 }
 
 // All returns the power of every player, in the order of g.Players. Players with the same weights are computed once
 // and share their numbers. Errors: those of [Of].
 func All(g Game) ([]Index, error) {
-	if err := g.Validate(); err != nil {
-		return nil, err
-	}
-
 	b, err := newBox(g)
 	if err != nil {
 		return nil, err
@@ -107,14 +98,14 @@ func All(g Game) ([]Index, error) {
 
 	indices := make([]Index, len(g.Players))
 	for _, group := range b.groups {
-		at := b.pivot(group)
+		around := b.pivot(group)
 		for _, k := range group.kinds {
-			x, err := b.indexOf(at, k)
+			index, err := b.computeIndex(around, k)
 			if err != nil {
 				return nil, err
 			}
 			for _, p := range k.players {
-				indices[p] = x
+				indices[p] = index
 			}
 		}
 	}
@@ -125,16 +116,12 @@ func All(g Game) ([]Index, error) {
 // Winning counts the winning coalitions of g, out of 2^n; divided by 2^n it is Coleman's power of the body to act
 // (Coleman 1971). Errors: those of [Of].
 func Winning(g Game) (*big.Int, error) {
-	if err := g.Validate(); err != nil {
-		return nil, err
-	}
-
 	b, err := newBox(g)
 	if err != nil {
 		return nil, err
 	}
 
-	inside := b.ring.sum(b.fold(nil))
+	inside := b.ring.sum(b.countOthers(nil))
 	if b.ring.exceeded {
 		return nil, b.tooLarge()
 	}
@@ -143,19 +130,18 @@ func Winning(g Game) (*big.Int, error) {
 }
 
 // Normalised divides every player's swings by the swings of all: the normalised Banzhaf index. It sums to 1 over the
-// indices of one game as [All] returns them. It compares players within one rule only: a stricter rule does not lower
-// it.
+// indices that [All] returns. It compares players within one rule only: a stricter rule does not lower it.
 func Normalised(indices []Index) []*big.Rat {
-	all := new(big.Int)
-	for _, x := range indices {
-		all.Add(all, x.Swings)
+	totalSwings := new(big.Int)
+	for _, index := range indices {
+		totalSwings.Add(totalSwings, index.Swings)
 	}
 
 	shares := make([]*big.Rat, len(indices))
-	for i, x := range indices {
+	for i, index := range indices {
 		shares[i] = new(big.Rat)
-		if all.Sign() > 0 {
-			shares[i].SetFrac(x.Swings, all)
+		if totalSwings.Sign() > 0 {
+			shares[i].SetFrac(index.Swings, totalSwings)
 		}
 	}
 

@@ -18,14 +18,17 @@ const maxProfiles = 1 << 24
 // can carry a proposal that staying away would stop. Cost: two outcomes for each distinct profile of the others,
 // prod (c+1)(c+2)/2 over their counts c. Errors: power/no-such-player (no voter of that type), power/negative-count,
 // power/too-large (more than 2^24 distinct profiles).
-func Ternary(counts []int, outcome func(yes, no, abstain []int) bool, voterType int) (critical, profiles *big.Int, err error) {
+func Ternary(
+	counts []int, outcome func(yes, no, abstain []int) bool, voterType int,
+) (critical, profiles *big.Int, err error) {
 	if voterType < 0 || voterType >= len(counts) || counts[voterType] == 0 {
 		return nil, nil, refuse(CodeNoSuchPlayer, "no voter of type %d; ask about a type that has voters", voterType)
 	}
 
-	others, voters, distinct := slices.Clone(counts), 0, 1.0
+	others := slices.Clone(counts)
 	others[voterType]--
 
+	voters, distinct := 0, 1.0
 	for t, c := range counts {
 		if c < 0 {
 			return nil, nil, refuse(CodeNegativeCount, "type %d has %d voters; counts are 0 or more", t, c)
@@ -35,19 +38,18 @@ func Ternary(counts []int, outcome func(yes, no, abstain []int) bool, voterType 
 	}
 
 	if distinct > maxProfiles {
-		return nil, nil, refuse(CodeTooLarge, "%.0f different profiles of yes, no and abstain, at most %d are counted; join the types the rule does not tell apart",
-			distinct, maxProfiles)
+		return nil, nil, refuse(CodeTooLarge, "%.0f different profiles of yes, no and abstain, at most %d are "+
+			"counted; join the types the rule does not tell apart", distinct, maxProfiles)
 	}
 
-	t := ternary{others: others, outcome: outcome, voter: voterType, critical: new(big.Int),
+	counter := ternaryCount{others: others, outcome: outcome, voter: voterType, critical: new(big.Int),
 		yes: make([]int, len(counts)), no: make([]int, len(counts)), abstain: make([]int, len(counts))}
-	t.count(0, big.NewInt(1))
+	counter.count(0, big.NewInt(1))
 
-	return t.critical, new(big.Int).Exp(big.NewInt(3), big.NewInt(int64(voters)), nil), nil
+	return counter.critical, new(big.Int).Exp(big.NewInt(3), big.NewInt(int64(voters)), nil), nil
 }
 
-// ternary is the state of one count.
-type ternary struct {
+type ternaryCount struct {
 	others           []int
 	outcome          func(yes, no, abstain []int) bool
 	voter            int
@@ -56,7 +58,7 @@ type ternary struct {
 }
 
 // count enumerates the votes of the types from t on. ways is the number of profiles with the counts chosen so far.
-func (c *ternary) count(t int, ways *big.Int) {
+func (c *ternaryCount) count(t int, ways *big.Int) {
 	if t == len(c.others) {
 		if c.decides() {
 			c.critical.Add(c.critical, ways)
@@ -65,25 +67,26 @@ func (c *ternary) count(t int, ways *big.Int) {
 	}
 
 	n := int64(c.others[t])
-	chosen, all, by := new(big.Int).Set(ways), new(big.Int), new(big.Int)
+	// The ways after choosing the yes voters, and after choosing the no voters too.
+	withYes, withNo, factor := new(big.Int).Set(ways), new(big.Int), new(big.Int)
 	for yes := int64(0); yes <= n; yes++ {
-		all.Set(chosen)
+		withNo.Set(withYes)
 		for no := int64(0); no <= n-yes; no++ {
 			c.yes[t], c.no[t], c.abstain[t] = int(yes), int(no), int(n-yes-no)
-			c.count(t+1, all)
-			all.Quo(all.Mul(all, by.SetInt64(n-yes-no)), by.SetInt64(no+1))
+			c.count(t+1, withNo)
+			withNo.Quo(withNo.Mul(withNo, factor.SetInt64(n-yes-no)), factor.SetInt64(no+1))
 		}
-		chosen.Quo(chosen.Mul(chosen, by.SetInt64(n-yes)), by.SetInt64(yes+1))
+		withYes.Quo(withYes.Mul(withYes, factor.SetInt64(n-yes)), factor.SetInt64(yes+1))
 	}
 }
 
 // decides compares the outcome with the voter's yes to the outcome with their no.
-func (c *ternary) decides() bool {
+func (c *ternaryCount) decides() bool {
 	c.yes[c.voter]++
-	with := c.outcome(c.yes, c.no, c.abstain)
+	ifYes := c.outcome(c.yes, c.no, c.abstain)
 	c.yes[c.voter]--
 	c.no[c.voter]++
-	against := c.outcome(c.yes, c.no, c.abstain)
+	ifNo := c.outcome(c.yes, c.no, c.abstain)
 	c.no[c.voter]--
-	return with != against
+	return ifYes != ifNo
 }
