@@ -23,7 +23,7 @@ import (
 
 // Thresholds. Counts below them are hidden.
 const (
-	// People is the threshold for counts of people, unless a department sets another one from ThresholdLeast to ThresholdMost.
+	// People is the default for counts of people. A department can set one from ThresholdLeast to ThresholdMost.
 	People         = 5
 	ThresholdLeast = 3
 	ThresholdMost  = 10
@@ -35,35 +35,35 @@ const (
 // CheckThreshold refuses a threshold for people that a department may not set.
 func CheckThreshold(threshold int) error {
 	if threshold < ThresholdLeast || threshold > ThresholdMost {
-		return decider.Refuse("disclosure/threshold", "found", strconv.Itoa(threshold), "least", strconv.Itoa(ThresholdLeast), "most", strconv.Itoa(ThresholdMost))
+		return decider.Refuse("disclosure/threshold", "found", strconv.Itoa(threshold),
+			"least", strconv.Itoa(ThresholdLeast), "most", strconv.Itoa(ThresholdMost))
 	}
 	return nil
 }
 
-// Thresholds for people that applied to a group until now, in ascending order. The last one applies now. Empty: only
-// People.
+// Thresholds for people that applied to a group, in ascending order. The last one applies now. Empty: only People.
 //
 // Counts are hidden for each threshold in turn, so that a higher one only hides more. Hidden for the last one alone,
 // other cells could cover the small ones, and both tables together would reveal them.
 type Thresholds []int
 
 // ThresholdsOf returns the thresholds that a message contains.
-func ThresholdsOf(numbers []uint32) (all Thresholds) {
+func ThresholdsOf(numbers []uint32) (thresholds Thresholds) {
 	for _, n := range numbers {
-		all = append(all, int(n))
+		thresholds = append(thresholds, int(n))
 	}
-	return all
+	return thresholds
 }
 
 // Numbers returns the thresholds for a message: none if only People applies.
-func (t Thresholds) Numbers() (all []uint32) {
+func (t Thresholds) Numbers() (numbers []uint32) {
 	if len(t) == 1 && t[0] == People {
 		return nil
 	}
 	for _, n := range t {
-		all = append(all, uint32(n))
+		numbers = append(numbers, uint32(n))
 	}
-	return all
+	return numbers
 }
 
 // Current returns the threshold that applies now.
@@ -79,10 +79,10 @@ func (t Thresholds) AtLeast(threshold int) Thresholds {
 	if threshold <= t.Current() {
 		return t
 	}
-	return append(slices.Clip(t.orPeople()), threshold)
+	return append(slices.Clip(t.orDefault()), threshold)
 }
 
-func (t Thresholds) orPeople() Thresholds {
+func (t Thresholds) orDefault() Thresholds {
 	if len(t) == 0 {
 		return Thresholds{People}
 	}
@@ -143,21 +143,21 @@ func OneWay(names []string, counts []int, structural ...string) *Table {
 func TwoWay(rows, columns []string, counts [][]int, structural ...string) *Table {
 	t := &Table{}
 	width := len(columns) + 1
-	down := make([]int, width)
+	columnTotals := make([]int, width)
 	for i, row := range rows {
 		sum := 0
 		for j, column := range columns {
 			name := row + "/" + column
 			t.add(name, Cell{Count: counts[i][j], Structural: counts[i][j] == 0 && slices.Contains(structural, name)})
 			sum += counts[i][j]
-			down[j] += counts[i][j]
+			columnTotals[j] += counts[i][j]
 		}
-		down[len(columns)] += sum
+		columnTotals[len(columns)] += sum
 		t.add(row+"/"+Total, Cell{Count: sum})
 	}
 
 	for j, column := range append(slices.Clone(columns), Total) {
-		t.add(Total+"/"+column, Cell{Count: down[j]})
+		t.add(Total+"/"+column, Cell{Count: columnTotals[j]})
 	}
 
 	for i := range len(rows) + 1 {
@@ -205,40 +205,39 @@ func (t *Table) Shown(name string) (count int, ok bool) {
 	return t.Cells[i].Count, true
 }
 
-// Protect returns a copy of the table in which all counts are hidden that must not be shown under a threshold. 0
-// hides nothing.
+// Protect returns a copy of the table that hides all counts that a threshold forbids. 0 hides nothing.
 func (t *Table) Protect(threshold int) *Table {
-	p := &Table{Cells: slices.Clone(t.Cells), Names: t.Names, lines: t.lines, signed: t.signed}
+	protected := &Table{Cells: slices.Clone(t.Cells), Names: t.Names, lines: t.lines, signed: t.signed}
 	if threshold <= 0 {
-		return p
+		return protected
 	}
 
-	for i := range p.Cells {
-		c := &p.Cells[i]
+	for i := range protected.Cells {
+		c := &protected.Cells[i]
 		c.Hidden = c.Hidden || !c.Structural && c.Count < threshold
 	}
 
-	for p.hideOneMore(threshold) {
+	for protected.hideOneMore(threshold) {
 	}
 
-	return p
+	return protected
 }
 
 // hideOneMore hides one more cell if that is needed, and reports whether it did.
 func (t *Table) hideOneMore(threshold int) bool {
 	for _, l := range t.lines {
-		if !t.lineIsSafe(&l, threshold) && t.hideIn(&l) {
+		if !t.lineIsSafe(&l, threshold) && t.hideNextCell(&l) {
 			return true
 		}
 	}
 
 	for i := range t.Cells {
-		if !t.Cells[i].Hidden || !t.determined(i) {
+		if !t.Cells[i].Hidden || !t.isDetermined(i) {
 			continue
 		}
-		for _, near := range []bool{true, false} { // first in the lines of the cell, then in the others
+		for _, containsCell := range []bool{true, false} { // first in the lines of the cell, then in the others
 			for _, l := range t.lines {
-				if slices.Contains(l.cells(), i) == near && t.hideIn(&l) {
+				if slices.Contains(l.cells(), i) == containsCell && t.hideNextCell(&l) {
 					return true
 				}
 			}
@@ -248,18 +247,11 @@ func (t *Table) hideOneMore(threshold int) bool {
 	return false
 }
 
-// lineIsSafe reports whether the hidden cells of a line cannot be computed from it. Either no cell is hidden, or several
-// are. If the total is shown, the sum of the hidden cells must not be a small number, nor the largest sum that small
-// cells can have (two cells with the sum 8 under a threshold of 5 can only be 4 and 4).
+// lineIsSafe reports whether the hidden cells of a line cannot be computed from it. Either no cell is hidden, or
+// several are. If the total is shown, the sum of the hidden cells must not be a small number, nor the largest sum that
+// small cells can have (two cells with the sum 8 under a threshold of 5 can only be 4 and 4).
 func (t *Table) lineIsSafe(l *line, threshold int) bool {
-	hidden, sum := 0, 0
-	for _, i := range l.parts {
-		if t.Cells[i].Hidden {
-			hidden++
-			sum += t.Cells[i].Count
-		}
-	}
-
+	hidden, sum := t.hiddenParts(l)
 	if t.Cells[l.total].Hidden {
 		return hidden > 0
 	}
@@ -267,33 +259,39 @@ func (t *Table) lineIsSafe(l *line, threshold int) bool {
 	return hidden == 0 || hidden > 1 && sum >= threshold && sum != hidden*(threshold-1)
 }
 
-// hideIn hides one more part of a line: the next one after the first hidden part, in the order of the table and from
-// its end on to its beginning. If no part is left, it hides the total. The choice depends on the position and not on
-// the size, because a choice by size would reveal how large the hidden count can be. hideIn reports whether there was
-// a cell to hide.
-func (t *Table) hideIn(l *line) bool {
+// hiddenParts returns the number of hidden parts of a line, and the sum of their counts.
+func (t *Table) hiddenParts(l *line) (hidden, sum int) {
+	for _, i := range l.parts {
+		if t.Cells[i].Hidden {
+			hidden++
+			sum += t.Cells[i].Count
+		}
+	}
+	return hidden, sum
+}
+
+// hideNextCell hides one more part of a line: the next one after the first hidden part, in the order of the table and
+// from its end on to its beginning. If no part is left, it hides the total. The choice depends on the position and
+// not on the size, because a choice by size would reveal how large the hidden count can be. It reports whether there
+// was a cell to hide.
+func (t *Table) hideNextCell(l *line) bool {
 	first := max(slices.IndexFunc(l.parts, func(i int) bool { return t.Cells[i].Hidden }), 0)
-	for n := range l.parts {
-		if c := &t.Cells[l.parts[(first+n)%len(l.parts)]]; !c.Hidden && !c.Structural {
+	for _, i := range slices.Concat(l.parts[first:], l.parts[:first], []int{l.total}) {
+		if c := &t.Cells[i]; !c.Hidden && !c.Structural {
 			c.Hidden = true
 			return true
 		}
 	}
 
-	if c := &t.Cells[l.total]; !c.Hidden && !c.Structural {
-		c.Hidden = true
-		return true
-	}
-
 	return false
 }
 
-// determined reports whether a hidden cell has only one possible value, given what is shown and that no count is negative.
+// isDetermined reports whether a hidden cell has only one possible value, given the shown ones and no negative count.
 //
 // Lines are the nodes of a network and hidden cells its edges. A cell can be one more or one less if the surplus that
 // this makes in one line can be passed on, over other hidden cells, to the line that lacks it. A cell that is lowered
 // on the way must be above zero.
-func (t *Table) determined(cell int) bool {
+func (t *Table) isDetermined(cell int) bool {
 	grows, shrinks := t.linesAround(cell)
 	if t.canPassSurplus(grows, shrinks, cell) { // one more here
 		return false
@@ -307,15 +305,15 @@ func (t *Table) canLower(cell int) bool { return t.signed || t.Cells[cell].Count
 // openEnd is the end of edges whose cell is in one line only. It takes any surplus.
 const openEnd = -1
 
-// linesAround returns the lines of a cell: the one whose balance (parts less total, or the reverse on the other side) grows
-// when the cell is raised, and the one whose balance shrinks.
+// linesAround returns the lines of a cell: the one whose balance (parts less total, or the reverse on the other side)
+// grows when the cell is raised, and the one whose balance shrinks.
 func (t *Table) linesAround(cell int) (grows, shrinks int) {
 	grows, shrinks = openEnd, openEnd
 	for n, l := range t.lines {
-		part, total := slices.Contains(l.parts, cell), l.total == cell
+		isPart, isTotal := slices.Contains(l.parts, cell), l.total == cell
 		switch {
-		case !part && !total:
-		case part == l.side:
+		case !isPart && !isTotal:
+		case isPart == l.side:
 			grows = n
 		default:
 			shrinks = n
@@ -325,33 +323,32 @@ func (t *Table) linesAround(cell int) (grows, shrinks int) {
 	return grows, shrinks
 }
 
-// canPassSurplus reports whether a surplus in one line can be passed on to another, over hidden cells other than without.
-// Raising a cell moves the surplus from the line that shrinks to the one that grows. Lowering a cell moves it the
-// other way.
-func (t *Table) canPassSurplus(from, to, without int) bool {
-	seen, next := map[int]bool{from: true}, []int{from}
-	for len(next) > 0 {
-		at := next[0]
-		next = next[1:]
+// canPassSurplus reports whether a surplus in one line can be passed on to another, over hidden cells but exceptCell.
+// Raising a cell moves the surplus from the line that shrinks to the one that grows; lowering it does the reverse.
+func (t *Table) canPassSurplus(from, to, exceptCell int) bool {
+	seen, queue := map[int]bool{from: true}, []int{from}
+	for len(queue) > 0 {
+		current := queue[0]
+		queue = queue[1:]
 
-		if at == to {
+		if current == to {
 			return true
 		}
 
 		for i, c := range t.Cells {
-			if !c.Hidden || i == without {
+			if !c.Hidden || i == exceptCell {
 				continue
 			}
 
 			grows, shrinks := t.linesAround(i)
-			if at == shrinks && !seen[grows] {
+			if current == shrinks && !seen[grows] {
 				seen[grows] = true
-				next = append(next, grows)
+				queue = append(queue, grows)
 			}
 
-			if at == grows && t.canLower(i) && !seen[shrinks] {
+			if current == grows && t.canLower(i) && !seen[shrinks] {
 				seen[shrinks] = true
-				next = append(next, shrinks)
+				queue = append(queue, shrinks)
 			}
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"tavolo/pkg/domain/disclosure"
 )
 
-// seen returns what a reader sees: the counts, and a dot for each hidden one.
-func seen(t *disclosure.Table) string {
+// render returns what a reader sees: the counts, and a dot for each hidden one.
+func render(t *disclosure.Table) string {
 	var words []string
 	for _, c := range t.Cells {
 		if c.Hidden {
@@ -34,29 +34,29 @@ func TestProtect_ExamplesOfTheRules(t *testing.T) {
 	t.Parallel()
 
 	roles := disclosure.OneWay([]string{"none", "consultative", "decisive", "other"}, []int{21, 35, 4, 1}).Protect(disclosure.People)
-	if got := seen(roles); got != "21 35 . . 61" {
-		t.Errorf("roles: %s", got)
+	if got := render(roles); got != "21 35 . . 61" {
+		t.Errorf("roles = %s, want 21 35 . . 61", got)
 	}
 	if _, ok := roles.Shown("decisive"); ok {
-		t.Error("decisive is shown")
+		t.Error("decisive is shown, want it hidden")
 	}
 	if n, ok := roles.Shown(disclosure.Total); !ok || n != 61 {
-		t.Errorf("total %d %v", n, ok)
+		t.Errorf("Shown(total) = %d, %v; want 61, true", n, ok)
 	}
 
 	var decisive, other []int
-	for _, counts := range tables(roles) {
-		if seen(disclosure.OneWay(roles.Names[:4], counts).Protect(disclosure.People)) == seen(roles) {
+	for _, counts := range matchingTables(roles) {
+		if render(disclosure.OneWay(roles.Names[:4], counts).Protect(disclosure.People)) == render(roles) {
 			decisive, other = append(decisive, counts[2]), append(other, counts[3])
 		}
 	}
 
 	// Their sum is 5, and nothing more precise follows.
 	if !slices.Equal(decisive, []int{0, 1, 2, 3, 4}) || !slices.Equal(other, []int{5, 4, 3, 2, 1}) {
-		t.Errorf("what can be derived: %v and %v", decisive, other)
+		t.Errorf("possible values = %v and %v, want 0 to 4 and 5 to 1", decisive, other)
 	}
-	if got := seen(disclosure.OneWay([]string{"yes", "no"}, []int{58, 3}).Protect(disclosure.People)); got != ". . 61" {
-		t.Errorf("yes and no: %s", got)
+	if got := render(disclosure.OneWay([]string{"yes", "no"}, []int{58, 3}).Protect(disclosure.People)); got != ". . 61" {
+		t.Errorf("yes and no: got %s, want . . 61", got)
 	}
 }
 
@@ -78,26 +78,26 @@ func TestSmallCellsAreHiddenAndCovered(t *testing.T) {
 		{"a small total hides everything", []int{1, 0, 2}, ". . . ."},
 		{"one category", []int{9}, "9 9"},
 	} {
-		if got := seen(oneWay(c.counts...).Protect(disclosure.People)); got != c.want {
+		if got := render(oneWay(c.counts...).Protect(disclosure.People)); got != c.want {
 			t.Errorf("%s: %s, want %s", c.name, got, c.want)
 		}
 	}
 
-	if got := seen(disclosure.OneWay(letters[:3], []int{30, 0, 40}, "b", "c").Protect(disclosure.People)); got != "30 0 40 70" {
-		t.Errorf("a structural zero: %s", got)
+	if got := render(disclosure.OneWay(letters[:3], []int{30, 0, 40}, "b", "c").Protect(disclosure.People)); got != "30 0 40 70" {
+		t.Errorf("a structural zero: got %s, want 30 0 40 70", got)
 	}
-	if got := seen(disclosure.TwoWay(letters[:2], letters[:2], [][]int{{9, 8}, {0, 0}}, "b/a", "b/b").Protect(disclosure.People)); got != "9 8 17 0 0 0 9 8 17" {
-		t.Errorf("a row that nobody could be in: %s", got)
+	if got := render(disclosure.TwoWay(letters[:2], letters[:2], [][]int{{9, 8}, {0, 0}}, "b/a", "b/b").Protect(disclosure.People)); got != "9 8 17 0 0 0 9 8 17" {
+		t.Errorf("a structural row: got %s, want no hidden cell", got)
 	}
-	if got := seen(oneWay(1, 2, 3).Protect(0)); got != "1 2 3 6" {
-		t.Errorf("without a threshold: %s", got)
+	if got := render(oneWay(1, 2, 3).Protect(0)); got != "1 2 3 6" {
+		t.Errorf("without a threshold: got %s, want 1 2 3 6", got)
 	}
-	if got := seen(oneWay(2, 3, 9).Protect(disclosure.RegionalDepartments)); got != ". . 9 14" {
-		t.Errorf("departments of a region: %s", got)
+	if got := render(oneWay(2, 3, 9).Protect(disclosure.RegionalDepartments)); got != ". . 9 14" {
+		t.Errorf("departments of a region: got %s, want . . 9 14", got)
 	}
 
-	if got := seen(disclosure.TwoWay(letters[:2], letters[:3], [][]int{{20, 3, 30}, {21, 22, 23}}).Protect(disclosure.People)); got != "20 . . 53 21 . . 66 41 25 53 119" {
-		t.Errorf("two ways: %s", got)
+	if got := render(disclosure.TwoWay(letters[:2], letters[:3], [][]int{{20, 3, 30}, {21, 22, 23}}).Protect(disclosure.People)); got != "20 . . 53 21 . . 66 41 25 53 119" {
+		t.Errorf("two ways: got %s, want 20 . . 53 21 . . 66 41 25 53 119", got)
 	}
 }
 
@@ -106,7 +106,7 @@ func TestCheckThreshold(t *testing.T) {
 	for n, ok := range map[int]bool{2: false, 3: true, 5: true, 10: true, 11: false} {
 		err := disclosure.CheckThreshold(n)
 		if ok != (err == nil) {
-			t.Errorf("%d: %v", n, err)
+			t.Errorf("CheckThreshold(%d) = %v, want accepted: %v", n, err, ok)
 		}
 		if !ok {
 			decidertest.Answer{T: t, Err: err}.Refused("disclosure/threshold")
@@ -120,33 +120,33 @@ func TestHiddenCellsCannotBeComputedFromTotal(t *testing.T) {
 	t.Parallel()
 
 	for _, threshold := range []int{disclosure.ThresholdLeast, disclosure.People} {
-		for categories, most := range map[int]int{1: 40, 2: 40, 3: 36, 4: 32, 5: 22} {
-			alike := map[string][]map[int]bool{}
-			rows(categories, most, func(counts []int) {
+		for categories, maxTotal := range map[int]int{1: 40, 2: 40, 3: 36, 4: 32, 5: 22} {
+			valuesByRendering := map[string][]map[int]bool{}
+			forEachRow(categories, maxTotal, func(counts []int) {
 				p := oneWay(counts...).Protect(threshold)
-				looks := seen(p)
-				if alike[looks] == nil {
-					alike[looks] = make([]map[int]bool, len(p.Cells))
+				rendered := render(p)
+				if valuesByRendering[rendered] == nil {
+					valuesByRendering[rendered] = make([]map[int]bool, len(p.Cells))
 				}
 
 				for i, c := range p.Cells {
 					switch {
 					case !c.Hidden && c.Count < threshold:
-						t.Fatalf("%v: cell %d is shown", counts, i)
+						t.Fatalf("%v: cell %d is shown, want it hidden", counts, i)
 					case !c.Hidden && p.Cells[categories].Hidden:
-						t.Fatalf("%v: a hidden total, and something shown: %s", counts, looks)
-					case c.Hidden && alike[looks][i] == nil:
-						alike[looks][i] = map[int]bool{c.Count: true}
+						t.Fatalf("%v: got %s, want all cells hidden with the total", counts, rendered)
+					case c.Hidden && valuesByRendering[rendered][i] == nil:
+						valuesByRendering[rendered][i] = map[int]bool{c.Count: true}
 					case c.Hidden:
-						alike[looks][i][c.Count] = true
+						valuesByRendering[rendered][i][c.Count] = true
 					}
 				}
 			})
 
-			for looks, cells := range alike {
+			for rendered, cells := range valuesByRendering {
 				for i, possible := range cells {
 					if len(possible) == 1 {
-						t.Errorf("threshold %d: of %q cell %d can only be %v", threshold, looks, i, possible)
+						t.Errorf("threshold %d: of %q cell %d can only be %v", threshold, rendered, i, possible)
 					}
 				}
 			}
@@ -154,14 +154,13 @@ func TestHiddenCellsCannotBeComputedFromTotal(t *testing.T) {
 	}
 }
 
-// rows calls with for every row of counts whose total is at most most.
-func rows(categories, most int, with func(counts []int)) {
+// forEachRow calls visit for every row of counts whose total is at most maxTotal.
+func forEachRow(categories, maxTotal int, visit func(counts []int)) {
 	counts := make([]int, categories)
 	var try func(i, left int)
-
 	try = func(i, left int) {
 		if i == categories {
-			with(counts)
+			visit(counts)
 			return
 		}
 		for counts[i] = 0; counts[i] <= left; counts[i]++ {
@@ -169,7 +168,7 @@ func rows(categories, most int, with func(counts []int)) {
 		}
 	}
 
-	try(0, most)
+	try(0, maxTotal)
 }
 
 // The same for two-way tables and a reader who knows all totals that are shown: every hidden cell has another
@@ -191,18 +190,18 @@ func TestHiddenCellsCannotBeComputedFromMargins(t *testing.T) {
 			}
 		}
 
-		possible := margins(p, rows, columns)
+		possible := possibleValues(p, rows, columns)
 		for i, c := range p.Cells {
 			if c.Hidden && len(possible[i]) < 2 {
-				t.Fatalf("%v is shown as %q, and %s can only be %v", counts, seen(p), p.Names[i], possible[i])
+				t.Fatalf("%v is shown as %q, and %s can only be %v", counts, render(p), p.Names[i], possible[i])
 			}
 		}
 	})
 }
 
-// margins tries the two-way tables that differ from p by at most one in each hidden cell, and returns the values that
+// possibleValues tries the two-way tables that differ from p by at most one in each hidden cell, and returns the values that
 // each cell can have.
-func margins(p *disclosure.Table, rows, columns int) []map[int]bool {
+func possibleValues(p *disclosure.Table, rows, columns int) []map[int]bool {
 	possible := make([]map[int]bool, len(p.Cells))
 	for i := range possible {
 		possible[i] = map[int]bool{}
@@ -217,13 +216,12 @@ func margins(p *disclosure.Table, rows, columns int) []map[int]bool {
 
 	counts := make([]int, len(p.Cells))
 	var try func(n int)
-
 	try = func(n int) {
 		if n < len(inner) {
 			c := p.Cells[inner[n]]
-			for by := -1; by <= 1; by++ {
-				if c.Hidden && c.Count+by >= 0 || by == 0 {
-					counts[inner[n]] = c.Count + by
+			for delta := -1; delta <= 1; delta++ {
+				if c.Hidden && c.Count+delta >= 0 || delta == 0 {
+					counts[inner[n]] = c.Count + delta
 					try(n + 1)
 				}
 			}
@@ -282,34 +280,31 @@ func TestNext_RefusesReleasesThatIsolatePeople(t *testing.T) {
 	} {
 		got, err := disclosure.Next(oneWay(c.counts...), []*disclosure.Table{first}, disclosure.People)
 		if c.ok != (err == nil) {
-			t.Errorf("%s: %v", c.name, err)
+			t.Errorf("%s: Next = %v, want accepted: %v", c.name, err, c.ok)
 		}
 		if !c.ok {
 			decidertest.Answer{T: t, Err: err}.Refused("disclosure/difference")
-		} else if seen(got) != seen(oneWay(c.counts...).Protect(disclosure.People)) {
-			t.Errorf("%s: %s", c.name, seen(got))
+		} else if render(got) != render(oneWay(c.counts...).Protect(disclosure.People)) {
+			t.Errorf("%s: Next = %s, want the result of Protect", c.name, render(got))
 		}
 	}
 
-	if _, err := disclosure.Next(oneWay(20, 30), []*disclosure.Table{first}, disclosure.People); err == nil {
-		t.Error("another table")
-	} else {
-		decidertest.Answer{T: t, Err: err}.Refused("disclosure/other-table")
-	}
+	_, err := disclosure.Next(oneWay(20, 30), []*disclosure.Table{first}, disclosure.People)
+	decidertest.Answer{T: t, Err: err}.Refused("disclosure/other-table")
 
 	if _, err := disclosure.Next(oneWay(1, 2), []*disclosure.Table{oneWay(1, 1)}, 0); err != nil {
-		t.Errorf("departments of the nation: %v", err)
+		t.Errorf("Next without a threshold = %v, want no refusal", err)
 	}
 
 	old := oneWay(2, 30, 40).Protect(disclosure.People) // . . 40 72
 	if _, err := disclosure.Next(oneWay(6, 31, 40), []*disclosure.Table{old}, disclosure.People); err != nil {
-		t.Errorf("five came to cells that were hidden: %v", err)
+		t.Errorf("five came to cells that were hidden: got %v, want no refusal", err)
 	}
 	if _, err := disclosure.Next(oneWay(3, 30, 40), []*disclosure.Table{old}, disclosure.People); err == nil {
-		t.Error("one came to cells that stay hidden, and the total tells")
+		t.Error("Next accepted one more person in hidden cells, want a refusal because the total reveals it")
 	}
 	if _, err := disclosure.Next(oneWay(4, 30, 45), []*disclosure.Table{old, oneWay(4, 30, 44).Protect(disclosure.People)}, disclosure.People); err == nil {
-		t.Error("each release before counts, not only the last")
+		t.Error("Next accepted a table that differs by one person from the second release, want a refusal")
 	}
 }
 
@@ -341,56 +336,55 @@ func TestReleasingTwiceDoesNotAllowDifferencing(t *testing.T) {
 		}
 
 		// Every pair of tables that looks like these two, if people only joined.
-		was, is, came := make([]map[int]bool, n), make([]map[int]bool, n), make([]map[int]bool, n)
+		valuesBefore, valuesAfter, arrivals := make([]map[int]bool, n), make([]map[int]bool, n), make([]map[int]bool, n)
 		for i := range n {
-			was[i], is[i], came[i] = map[int]bool{}, map[int]bool{}, map[int]bool{}
+			valuesBefore[i], valuesAfter[i], arrivals[i] = map[int]bool{}, map[int]bool{}, map[int]bool{}
 		}
 
-		for _, x := range tables(old) {
-			for _, y := range tables(now) {
+		for _, x := range matchingTables(old) {
+			for _, y := range matchingTables(now) {
 				if slices.ContainsFunc(positions(n), func(i int) bool { return y[i] < x[i] }) {
 					continue
 				}
 				for i := range n {
-					was[i][x[i]], is[i][y[i]], came[i][y[i]-x[i]] = true, true, true
+					valuesBefore[i][x[i]], valuesAfter[i][y[i]], arrivals[i][y[i]-x[i]] = true, true, true
 				}
 			}
 		}
 
 		for i := range n {
-			if old.Cells[i].Hidden && len(was[i]) < 2 || now.Cells[i].Hidden && len(is[i]) < 2 {
-				t.Fatalf("%v then %v: %q then %q tell cell %d", before, after, seen(old), seen(now), i)
+			if old.Cells[i].Hidden && len(valuesBefore[i]) < 2 || now.Cells[i].Hidden && len(valuesAfter[i]) < 2 {
+				t.Fatalf("%v then %v: %q then %q tell cell %d", before, after, render(old), render(now), i)
 			}
-			if d := more[i]; len(came[i]) < 2 && d != 0 && d < disclosure.People {
-				t.Fatalf("%v then %v: %q then %q tell that %d came to cell %d", before, after, seen(old), seen(now), d, i)
+			if d := more[i]; len(arrivals[i]) < 2 && d != 0 && d < disclosure.People {
+				t.Fatalf("%v then %v: %q then %q tell that %d came to cell %d", before, after, render(old), render(now), d, i)
 			}
 		}
 	})
 
 	if accepted == 0 {
-		t.Error("every second release was refused")
+		t.Error("no generated release was accepted, want some")
 	}
 }
 
 func positions(n int) []int {
-	var all []int
+	var result []int
 	for i := range n {
-		all = append(all, i)
+		result = append(result, i)
 	}
-	return all
+	return result
 }
 
-// tables returns the tables with the same total that agree with what is shown.
-func tables(p *disclosure.Table) [][]int {
+// matchingTables returns the tables with the same total that agree with what is shown.
+func matchingTables(p *disclosure.Table) [][]int {
 	n := len(p.Cells) - 1
-	var all [][]int
+	var tables [][]int
 	counts := make([]int, n)
 	var try func(i, left int)
-
 	try = func(i, left int) {
 		if i == n {
 			if left == 0 {
-				all = append(all, slices.Clone(counts))
+				tables = append(tables, slices.Clone(counts))
 			}
 			return
 		}
@@ -407,7 +401,7 @@ func tables(p *disclosure.Table) [][]int {
 	}
 
 	try(0, p.Cells[n].Count)
-	return all
+	return tables
 }
 
 func TestTallies_ShowsAllConstituenciesOrNone(t *testing.T) {
@@ -426,7 +420,7 @@ func TestTallies_ShowsAllConstituenciesOrNone(t *testing.T) {
 		{"none", nil, false},
 	} {
 		if got := disclosure.Tallies(c.by, disclosure.People); got != c.want {
-			t.Errorf("%s: %v", c.name, got)
+			t.Errorf("%s: Tallies = %v, want %v", c.name, got, c.want)
 		}
 	}
 }

@@ -15,24 +15,24 @@ type Counts struct {
 // ForEvaluators withholds a count if all voters, or all but one, chose the same. If it withheld a count only when all
 // did, its absence would reveal each choice.
 func (v Vote) ForEvaluators(threshold int) Counts {
-	total := !v.Weighted && v.All.voters() >= threshold && !v.All.lopsided()
+	total := !v.Weighted && v.All.voters() >= threshold && !v.All.almostUnanimous()
 	sides := total && len(v.Parts) > 0
 	for _, t := range v.Parts {
-		sides = sides && t.voters() >= threshold && !t.lopsided()
+		sides = sides && t.voters() >= threshold && !t.almostUnanimous()
 	}
 	return Counts{total, sides}
 }
 
-// lopsided reports whether all voters, or all but one, chose the same.
-func (t Tally) lopsided() bool { return max(t.For, t.Against, t.Abstain) >= t.voters()-1 }
+// almostUnanimous reports whether all voters, or all but one, chose the same.
+func (t Tally) almostUnanimous() bool { return max(t.For, t.Against, t.Abstain) >= t.voters()-1 }
 
 // Open reports whether the total leaves open what most voters in a group of this size wanted.
 func (t Tally) Open(group int) bool {
 	// Whether most of the group can have chosen own: as many of its voters as possible did, and as few as possible
 	// chose the other.
-	could := func(own, other int) bool {
+	canPrefer := func(own, other int) bool {
 		own = min(own, group)
 		return own > max(0, min(group-own-t.Abstain, other))
 	}
-	return could(t.For, t.Against) && could(t.Against, t.For)
+	return canPrefer(t.For, t.Against) && canPrefer(t.Against, t.For)
 }

@@ -16,27 +16,27 @@ func TestCountsForEvaluatorsRevealNoBallot(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		users, professionals := rapid.IntRange(0, 7).Draw(t, "users"), rapid.IntRange(2, 8).Draw(t, "professionals")
-		of := [2][]disclosure.Tally{tallies(users), tallies(professionals)}
+		possible := [2][]disclosure.Tally{allTallies(users), allTallies(professionals)}
 		vote := [2]disclosure.Tally{
-			rapid.SampledFrom(of[0]).Draw(t, "of users"), rapid.SampledFrom(of[1]).Draw(t, "of professionals"),
+			rapid.SampledFrom(possible[0]).Draw(t, "of users"), rapid.SampledFrom(possible[1]).Draw(t, "of professionals"),
 		}
-		told := reading(vote)
-		var could [2]disclosure.Tally // number of votes that look the same and have each choice, by constituency
+		view := viewOfEvaluator(vote)
+		var lookalikes [2]disclosure.Tally // number of votes that look the same and have each choice, by constituency
 
-		for _, u := range of[0] {
-			for _, p := range of[1] {
-				if reading([2]disclosure.Tally{u, p}) == told {
-					for side, x := range []disclosure.Tally{u, p} {
-						could[side].For += min(x.For, 1)
-						could[side].Against += min(x.Against, 1)
-						could[side].Abstain += min(x.Abstain, 1)
+		for _, u := range possible[0] {
+			for _, p := range possible[1] {
+				if viewOfEvaluator([2]disclosure.Tally{u, p}) == view {
+					for side, tally := range []disclosure.Tally{u, p} {
+						lookalikes[side].For += min(tally.For, 1)
+						lookalikes[side].Against += min(tally.Against, 1)
+						lookalikes[side].Abstain += min(tally.Abstain, 1)
 					}
 				}
 			}
 		}
 
 		for side, size := range []int{users, professionals} {
-			c := could[side]
+			c := lookalikes[side]
 			if size > 0 && min(c.For, 1)+min(c.Against, 1)+min(c.Abstain, 1) < 2 {
 				t.Fatalf("%+v: the choice of side %d is known", vote, side)
 			}
@@ -44,8 +44,8 @@ func TestCountsForEvaluatorsRevealNoBallot(t *testing.T) {
 	})
 }
 
-// tallies returns all ways in which so many people can vote.
-func tallies(voters int) (all []disclosure.Tally) {
+// allTallies returns all ways in which so many people can vote.
+func allTallies(voters int) (all []disclosure.Tally) {
 	for yes := range voters + 1 {
 		for no := range voters + 1 - yes {
 			all = append(all, disclosure.Tally{For: yes, Against: no, Abstain: voters - yes - no})
@@ -54,14 +54,14 @@ func tallies(voters int) (all []disclosure.Tally) {
 	return all
 }
 
-// read is what an evaluator reads about a vote by majority. A withheld count is empty.
-type read struct {
+// evaluatorView is what an evaluator reads about a vote by majority. A withheld count is empty.
+type evaluatorView struct {
 	adopted    bool
 	counts     disclosure.Counts
 	all, users disclosure.Tally
 }
 
-func reading(sides [2]disclosure.Tally) (out read) {
+func viewOfEvaluator(sides [2]disclosure.Tally) (view evaluatorView) {
 	v := disclosure.Vote{Parts: map[string]disclosure.Tally{}}
 	for i, t := range sides {
 		v.All.For, v.All.Against, v.All.Abstain = v.All.For+t.For, v.All.Against+t.Against, v.All.Abstain+t.Abstain
@@ -70,15 +70,15 @@ func reading(sides [2]disclosure.Tally) (out read) {
 		}
 	}
 
-	out.adopted = v.All.For > v.All.Against
-	if out.counts = v.ForEvaluators(disclosure.People); out.counts.Total {
-		out.all = v.All
+	view.adopted = v.All.For > v.All.Against
+	if view.counts = v.ForEvaluators(disclosure.People); view.counts.Total {
+		view.all = v.All
 	}
-	if out.counts.Sides {
-		out.users = sides[0]
+	if view.counts.Sides {
+		view.users = sides[0]
 	}
 
-	return out
+	return view
 }
 
 func TestTallyOpen(t *testing.T) {
@@ -98,7 +98,7 @@ func TestTallyOpen(t *testing.T) {
 		{disclosure.Tally{For: 4, Against: 1, Abstain: 4}, 3, true}, // one against, two abstained
 	} {
 		if got := c.tally.Open(c.group); got != c.want {
-			t.Errorf("%+v and %d of them: %v", c.tally, c.group, got)
+			t.Errorf("%+v.Open(%d) = %v, want %v", c.tally, c.group, got, c.want)
 		}
 	}
 }

@@ -14,19 +14,18 @@ import (
 // releases of the same table, of any period or state of the record. After a refusal the caller continues to publish
 // the last release.
 func Next(t *Table, earlier []*Table, threshold int) (*Table, error) {
-	p := t.Protect(threshold)
+	protected := t.Protect(threshold)
 	if threshold <= 0 {
-		return p, nil
+		return protected, nil
 	}
-	if err := Compare(p, earlier, threshold); err != nil {
+	if err := Compare(protected, earlier, threshold); err != nil {
 		return nil, err
 	}
 
-	return p, nil
+	return protected, nil
 }
 
-// Compare is Next for a table whose hidden cells are already decided. It only checks what the releases reveal
-// together.
+// Compare is Next for a table whose hidden cells are already decided. It only checks the releases together.
 func Compare(t *Table, earlier []*Table, threshold int) error {
 	for _, old := range earlier {
 		if !slices.Equal(old.Names, t.Names) {
@@ -40,40 +39,33 @@ func Compare(t *Table, earlier []*Table, threshold int) error {
 	return nil
 }
 
-// isolates checks the difference of two releases as a table of its own. A cell that is hidden in either release is
-// hidden in it.
+// isolates checks the difference of two releases as a table of its own, which hides what either release hides.
 func (t *Table) isolates(old *Table, threshold int) bool {
-	d := &Table{Names: t.Names, lines: t.lines, Cells: slices.Clone(t.Cells)}
-	few := func(n int) bool { return n != 0 && n < threshold && n > -threshold }
-	for i := range d.Cells {
-		c, was := &d.Cells[i], old.Cells[i]
-		c.Count -= was.Count
-		c.Structural = c.Structural && was.Structural
-		c.Hidden = c.Hidden || was.Hidden
-		d.signed = d.signed || c.Count < 0
-		if !c.Hidden && few(c.Count) {
+	difference := &Table{Names: t.Names, lines: t.lines, Cells: slices.Clone(t.Cells)}
+	isSmall := func(n int) bool { return n != 0 && n < threshold && n > -threshold }
+	for i := range difference.Cells {
+		c, oldCell := &difference.Cells[i], old.Cells[i]
+		c.Count -= oldCell.Count
+		c.Structural = c.Structural && oldCell.Structural
+		c.Hidden = c.Hidden || oldCell.Hidden
+		difference.signed = difference.signed || c.Count < 0
+		if !c.Hidden && isSmall(c.Count) {
 			return true
 		}
 	}
 
-	for _, l := range d.lines {
-		hidden, sum := 0, 0
-		for _, i := range l.parts {
-			if d.Cells[i].Hidden {
-				hidden++
-				sum += d.Cells[i].Count
-			}
-		}
-		if hidden > 0 && !d.Cells[l.total].Hidden && few(sum) {
+	for _, l := range difference.lines {
+		hidden, sum := difference.hiddenParts(&l)
+		if hidden > 0 && !difference.Cells[l.total].Hidden && isSmall(sum) {
 			return true
 		}
 	}
 
-	for i, c := range d.Cells {
-		if !c.Hidden || !d.determined(i) {
+	for i, c := range difference.Cells {
+		if !c.Hidden || !difference.isDetermined(i) {
 			continue
 		}
-		if few(c.Count) || t.Cells[i].Hidden != old.Cells[i].Hidden {
+		if isSmall(c.Count) || t.Cells[i].Hidden != old.Cells[i].Hidden {
 			return true
 		}
 	}

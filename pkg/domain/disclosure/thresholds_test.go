@@ -11,14 +11,14 @@ import (
 	"tavolo/pkg/domain/disclosure"
 )
 
-// looksOver returns what readers see of a table that was published under each threshold in turn.
-func looksOver(t *disclosure.Table, thresholds ...int) (looks string, last *disclosure.Table) {
-	var all []string
+// renderInTurn returns what readers see of a table that was published under each threshold in turn.
+func renderInTurn(t *disclosure.Table, thresholds ...int) (rendered string, last *disclosure.Table) {
+	var renderings []string
 	for _, threshold := range thresholds {
 		t = t.Protect(threshold)
-		all = append(all, seen(t))
+		renderings = append(renderings, render(t))
 	}
-	return strings.Join(all, " | "), t
+	return strings.Join(renderings, " | "), t
 }
 
 // A higher threshold hides further cells. Hidden for it alone, other cells would cover the small ones, and a reader of
@@ -26,14 +26,14 @@ func looksOver(t *disclosure.Table, thresholds ...int) (looks string, last *disc
 func TestProtect_ContinuesWithAHigherThreshold(t *testing.T) {
 	t.Parallel()
 	counts := []int{5, 21, 2, 30}
-	if got := seen(oneWay(counts...).Protect(3)); got != "5 21 . . 58" {
-		t.Fatal(got)
+	if got := render(oneWay(counts...).Protect(3)); got != "5 21 . . 58" {
+		t.Fatalf("Protect(3) = %s, want 5 21 . . 58", got)
 	}
-	if got := seen(oneWay(counts...).Protect(10)); got != ". . . 30 58" {
-		t.Fatalf("%s: the example no longer shows the danger", got)
+	if got := render(oneWay(counts...).Protect(10)); got != ". . . 30 58" {
+		t.Fatalf("Protect(10) = %s, want . . . 30 58, which shows the danger", got)
 	}
-	if got, _ := looksOver(oneWay(counts...), 3, 10); got != "5 21 . . 58 | . 21 . . 58" {
-		t.Error(got)
+	if got, _ := renderInTurn(oneWay(counts...), 3, 10); got != "5 21 . . 58 | . 21 . . 58" {
+		t.Errorf("thresholds 3 and then 10 = %s, want 5 21 . . 58 | . 21 . . 58", got)
 	}
 }
 
@@ -43,32 +43,32 @@ func TestRisingThresholdsRevealNothing(t *testing.T) {
 	t.Parallel()
 
 	for _, thresholds := range [][]int{{3, 5}, {3, 10}, {5, 10}, {4, 6, 9}} {
-		for categories, most := range map[int]int{2: 40, 3: 30, 4: 22} {
-			alike := map[string][]map[int]bool{}
-			rows(categories, most, func(counts []int) {
-				looks, last := looksOver(oneWay(counts...), thresholds...)
-				if alike[looks] == nil {
-					alike[looks] = make([]map[int]bool, len(last.Cells))
+		for categories, maxTotal := range map[int]int{2: 40, 3: 30, 4: 22} {
+			valuesByRendering := map[string][]map[int]bool{}
+			forEachRow(categories, maxTotal, func(counts []int) {
+				rendered, last := renderInTurn(oneWay(counts...), thresholds...)
+				if valuesByRendering[rendered] == nil {
+					valuesByRendering[rendered] = make([]map[int]bool, len(last.Cells))
 				}
 
 				first := oneWay(counts...).Protect(thresholds[0])
 				for i := range last.Cells {
 					if !last.Cells[i].Hidden && first.Cells[i].Hidden {
-						t.Fatalf("%v: cell %d appears under a higher threshold: %s", counts, i, looks)
+						t.Fatalf("%v: cell %d appears under a higher threshold: %s", counts, i, rendered)
 					}
 					if first.Cells[i].Hidden {
-						if alike[looks][i] == nil {
-							alike[looks][i] = map[int]bool{}
+						if valuesByRendering[rendered][i] == nil {
+							valuesByRendering[rendered][i] = map[int]bool{}
 						}
-						alike[looks][i][cellOf(counts, i)] = true
+						valuesByRendering[rendered][i][cellCount(counts, i)] = true
 					}
 				}
 			})
 
-			for looks, cells := range alike {
+			for rendered, cells := range valuesByRendering {
 				for i, possible := range cells {
 					if len(possible) == 1 {
-						t.Errorf("thresholds %v: of %q cell %d can only be %v", thresholds, looks, i, possible)
+						t.Errorf("thresholds %v: of %q cell %d can only be %v", thresholds, rendered, i, possible)
 					}
 				}
 			}
@@ -76,8 +76,8 @@ func TestRisingThresholdsRevealNothing(t *testing.T) {
 	}
 }
 
-// cellOf returns a count, or the total for the last cell.
-func cellOf(counts []int, i int) (n int) {
+// cellCount returns a count, or the total for the last cell.
+func cellCount(counts []int, i int) (n int) {
 	if i < len(counts) {
 		return counts[i]
 	}
@@ -94,7 +94,7 @@ func TestFiguresUnder_OnlyShrinkWithAHigherThreshold(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		v := disclosure.Vote{Voters: map[string]int{}, Parts: map[string]disclosure.Tally{}}
 		for _, code := range []string{"family", "professional", "user"} {
-			draw := func(what string, most int) int { return rapid.IntRange(0, most).Draw(t, code+" "+what) }
+			draw := func(what string, maxTotal int) int { return rapid.IntRange(0, maxTotal).Draw(t, code+" "+what) }
 			part := disclosure.Tally{For: draw("for", 12), Against: draw("against", 8), Abstain: draw("abstain", 2)}
 			if n := part.For + part.Against + part.Abstain + draw("away", 4); n > 0 {
 				v.Voters[code], v.Parts[code] = n, part
@@ -134,10 +134,10 @@ func TestThresholds(t *testing.T) {
 	none := disclosure.Thresholds{}
 	if none.Current() != disclosure.People || none.Numbers() != nil ||
 		disclosure.ThresholdsOf([]uint32{disclosure.People}).Numbers() != nil {
-		t.Error("without a setting the usual threshold applies, and messages do not state it")
+		t.Error("default thresholds are wrong: want People as the current one, and no numbers in messages")
 	}
 	if got := none.AtLeast(4).AtLeast(7).AtLeast(6); !slices.Equal(got, disclosure.Thresholds{disclosure.People, 7}) {
-		t.Errorf("%v", got)
+		t.Errorf("thresholds after 4, 7 and 6 = %v, want 5 and 7", got)
 	}
 
 	v := disclosure.Vote{Voters: map[string]int{"family": 12, "professional": 7, "user": 3}}
@@ -148,7 +148,7 @@ func TestThresholds(t *testing.T) {
 		disclosure.Thresholds{3, 10}, map[string]int{"family": 12},
 	}} {
 		if got := v.FiguresUnder(c.thresholds).Sizes; !maps.Equal(got, c.want) {
-			t.Errorf("%v: %v, want %v", c.thresholds, got, c.want)
+			t.Errorf("sizes under %v = %v, want %v", c.thresholds, got, c.want)
 		}
 	}
 }

@@ -29,19 +29,18 @@ type Figures struct {
 	Parts  map[string]Tally
 }
 
-// Figures leaves out each count that reveals something about fewer people than the threshold, alone or together with
-// the other counts.
+// Figures omits each count that, alone or with the others, reveals something about fewer people than the threshold.
 func (v Vote) Figures(threshold int) Figures { return v.FiguresUnder(Thresholds{threshold}) }
 
 // FiguresUnder is Figures for a group with several thresholds. It publishes only what each of them permits.
-func (v Vote) FiguresUnder(thresholds Thresholds) (told Figures) {
+func (v Vote) FiguresUnder(thresholds Thresholds) (figures Figures) {
 	voters := 0
 	for _, n := range v.Voters {
 		voters += n
 	}
 
 	if voters == 0 {
-		return told
+		return figures
 	}
 
 	codes := slices.Sorted(maps.Keys(v.Voters))
@@ -50,47 +49,51 @@ func (v Vote) FiguresUnder(thresholds Thresholds) (told Figures) {
 		names[i], counts[i] = "of "+code, v.Voters[code] // a department may call a constituency "total"
 	}
 
-	table, may := OneWay(names, counts), publishable{true, true, true}
-	for _, threshold := range thresholds.orPeople() {
-		table, may = table.Protect(threshold), may.and(v.publishable(threshold, voters))
+	table := OneWay(names, counts)
+	allowed := publishable{tally: true, parts: true, sizes: true}
+	for _, threshold := range thresholds.orDefault() {
+		table = table.Protect(threshold)
+		allowed = allowed.and(v.publishable(threshold, voters))
 	}
 
-	if may.tally {
-		told.Tally = &v.All
+	if allowed.tally {
+		figures.Tally = &v.All
 	}
-	if may.parts {
-		told.Parts = v.Parts
+	if allowed.parts {
+		figures.Parts = v.Parts
 	}
-	if !may.sizes {
-		return told
+	if !allowed.sizes {
+		return figures
 	}
 	if n, ok := table.Shown(Total); ok {
-		told.Voters = &n
+		figures.Voters = &n
 	}
 
-	told.Sizes = map[string]int{}
+	figures.Sizes = map[string]int{}
 	for i, code := range codes {
 		if n, ok := table.Shown(names[i]); ok {
-			told.Sizes[code] = n
+			figures.Sizes[code] = n
 		}
 	}
 
-	return told
+	return figures
 }
 
 // publishable says which kinds of counts of a vote a threshold permits.
 type publishable struct{ tally, parts, sizes bool }
 
-func (p publishable) and(x publishable) publishable {
-	return publishable{p.tally && x.tally, p.parts && x.parts, p.sizes && x.sizes}
+func (p publishable) and(other publishable) publishable {
+	return publishable{p.tally && other.tally, p.parts && other.parts, p.sizes && other.sizes}
 }
 
 func (v Vote) publishable(threshold, voters int) (p publishable) {
-	few := func(n int) bool { return n > 0 && n < threshold }
+	isSmall := func(n int) bool { return n > 0 && n < threshold }
 	voted := v.All.voters()
+	fewAbsent := func(code string) bool { return isSmall(v.Voters[code] - v.Parts[code].voters()) }
+
 	p.tally = !v.Weighted && voted >= threshold && !v.All.Unanimous()
-	away := func(code string) bool { return few(v.Voters[code] - v.Parts[code].voters()) }
-	p.parts = p.tally && Tallies(v.Parts, threshold) && !slices.ContainsFunc(slices.Collect(maps.Keys(v.Voters)), away)
-	p.sizes = !p.tally || !few(voters-voted) // otherwise the number of absent voters would follow
+	p.parts = p.tally && Tallies(v.Parts, threshold) &&
+		!slices.ContainsFunc(slices.Collect(maps.Keys(v.Voters)), fewAbsent)
+	p.sizes = !p.tally || !isSmall(voters-voted) // otherwise the number of absent voters would follow
 	return p
 }

@@ -30,7 +30,8 @@ func TestVoteFigures(t *testing.T) {
 	} {
 		got := c.vote.Figures(disclosure.People)
 		if (got.Voters != nil) != c.voters || (got.Tally != nil) != c.tally || (got.Parts != nil) != c.parts || (got.Sizes == nil) != (c.sizes == nil) || !maps.Equal(got.Sizes, c.sizes) {
-			t.Errorf("%s: %+v", name, got)
+			t.Errorf("%s: Figures = %+v, want voters %v, tally %v, parts %v and sizes %v",
+				name, got, c.voters, c.tally, c.parts, c.sizes)
 		}
 	}
 }

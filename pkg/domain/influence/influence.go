@@ -1,6 +1,6 @@
 // Package influence compares how much influence people say that service users had with what the record proves
-// (docs/rules/asking.md). Participants answer three questions after a meeting with a decision. The result exists only by
-// constituency, for a whole department and a whole period.
+// (docs/rules/asking.md). Participants answer three questions after a meeting with a decision. The result exists only
+// by constituency, for a whole department and a whole period.
 package influence
 
 import (
@@ -36,8 +36,8 @@ var perceivedRanks = map[eventv1.PerceivedRole]int{
 	eventv1.PerceivedRole_PERCEIVED_ROLE_DECISIVE:     3,
 }
 
-// MeetingRole returns the role of users in a meeting from their roles in its decisions: the median, and of an even number
-// of decisions the lower one. It is Other if no decision has a comparable role, and "" without decisions.
+// MeetingRole returns the role of users in a meeting from their roles in its decisions: the median, and of an even
+// number of decisions the lower one. It is Other if no decision has a comparable role, and "" without decisions.
 func MeetingRole(decisions []role.Role) role.Role {
 	comparable := slices.DeleteFunc(slices.Clone(decisions), func(r role.Role) bool { return ranks[r] == 0 })
 	switch {
@@ -53,24 +53,24 @@ func MeetingRole(decisions []role.Role) role.Role {
 
 // AsksUntil returns when the participants of a meeting can no longer answer, or zero if they are not asked. decided
 // reports whether the meeting took a decision.
-func AsksUntil(in *session.State, decided bool, now time.Time) time.Time {
-	until := in.ClosedAt.Add(AnswerFor)
-	if in.Phase != session.Closed || !decided || !now.Before(until) {
+func AsksUntil(meeting *session.State, decided bool, now time.Time) time.Time {
+	until := meeting.ClosedAt.Add(AnswerFor)
+	if meeting.Phase != session.Closed || !decided || !now.Before(until) {
 		return time.Time{}
 	}
 	return until
 }
 
 // Check refuses answers of a person who was not at the meeting, and answers outside the scales.
-func Check(c *commandv1.SubmitInfluence, in *session.State, decided bool, now time.Time) error {
-	there := slices.ContainsFunc(in.Seats, func(s session.Seat) bool {
+func Check(c *commandv1.SubmitInfluence, meeting *session.State, decided bool, now time.Time) error {
+	wasPresent := slices.ContainsFunc(meeting.Seats, func(s session.Seat) bool {
 		return s.Participant == c.Participant && !s.Absent
 	})
 
 	switch {
-	case AsksUntil(in, decided, now).IsZero():
+	case AsksUntil(meeting, decided, now).IsZero():
 		return decider.Refuse("influence/not-asked-now")
-	case !there:
+	case !wasPresent:
 		return decider.Refuse("influence/not-at-the-meeting")
 	case c.Extent > degrees, c.Role == 0 && c.Extent == 0 && c.Same == 0:
 		return decider.Refuse("command/malformed")
@@ -93,31 +93,31 @@ type Answer struct {
 // answers do not all, or all but one, agree. Five people are enough, or the department's threshold if that is higher. A
 // single hidden constituency follows from no total, because there is none.
 func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
-	fewest := max(fewestPeople, threshold)
-	people, by := map[string]bool{}, map[string][]Answer{}
+	minPeople := max(fewestPeople, threshold)
+	people, byConstituency := map[string]bool{}, map[string][]Answer{}
 	for _, a := range answers {
 		people[a.Person] = true
-		by[a.Constituency] = append(by[a.Constituency], a)
+		byConstituency[a.Constituency] = append(byConstituency[a.Constituency], a)
 	}
 
 	closed := &eventv1.InfluencePeriodClosed{People: uint32(len(people))}
-	for _, code := range slices.Sorted(maps.Keys(by)) {
-		if r := countConstituency(code, by[code], fewest); r != nil {
-			closed.Results = append(closed.Results, r)
+	for _, code := range slices.Sorted(maps.Keys(byConstituency)) {
+		if result := countConstituency(code, byConstituency[code], minPeople); result != nil {
+			closed.Results = append(closed.Results, result)
 		}
 	}
 
 	return closed
 }
 
-func countConstituency(code string, answers []Answer, fewest int) *eventv1.InfluenceResult {
+func countConstituency(code string, answers []Answer, minPeople int) *eventv1.InfluenceResult {
 	people := map[string]bool{}
-	roles, same, extents := newGroups(), newGroups(), newGroups()
+	roles, same, extents := newChoiceCounts(), newChoiceCounts(), newChoiceCounts()
 	var degreesChosen []uint32
 	for _, a := range answers {
 		people[a.Person] = true
-		if said, proved := perceivedRanks[a.Role], ranks[a.Evidenced]; said > 0 && proved > 0 {
-			roles.add(cmp.Compare(said, proved), a.Person)
+		if perceived, evidenced := perceivedRanks[a.Role], ranks[a.Evidenced]; perceived > 0 && evidenced > 0 {
+			roles.add(cmp.Compare(perceived, evidenced), a.Person)
 		}
 		if a.Same != 0 {
 			same.add(int(a.Same), a.Person)
@@ -129,56 +129,58 @@ func countConstituency(code string, answers []Answer, fewest int) *eventv1.Influ
 		}
 	}
 
-	if len(people) < fewest {
+	if len(people) < minPeople {
 		return nil
 	}
 
-	r := &eventv1.InfluenceResult{Constituency: code, People: uint32(len(people)), Answers: uint32(len(answers))}
-	if roles.releasable(fewest) {
-		r.Roles = &eventv1.PerceivedCounts{Higher: roles.answers[1], Equal: roles.answers[0], Lower: roles.answers[-1]}
+	result := &eventv1.InfluenceResult{Constituency: code, People: uint32(len(people)), Answers: uint32(len(answers))}
+	if roles.releasable(minPeople) {
+		result.Roles = &eventv1.PerceivedCounts{
+			Higher: roles.answers[1], Equal: roles.answers[0], Lower: roles.answers[-1],
+		}
 	}
-	if extents.releasable(fewest) {
-		r.Extent = questionnaire.Quantile(degreesChosen, 1, 2)
+	if extents.releasable(minPeople) {
+		result.Extent = questionnaire.Quantile(degreesChosen, 1, 2)
 	}
 
-	if same.releasable(fewest) {
-		r.Same = &eventv1.SameCounts{
+	if same.releasable(minPeople) {
+		result.Same = &eventv1.SameCounts{
 			Yes:       same.answers[int(eventv1.SameWithout_SAME_WITHOUT_YES)],
 			No:        same.answers[int(eventv1.SameWithout_SAME_WITHOUT_NO)],
 			DoNotKnow: same.answers[int(eventv1.SameWithout_SAME_WITHOUT_DO_NOT_KNOW)],
 		}
 	}
 
-	return r
+	return result
 }
 
-// groups counts answers and people by what they chose.
-type groups struct {
-	answers map[int]uint32
-	people  map[int]map[string]bool
-	all     map[string]bool
+// choiceCounts counts answers and people by what they chose.
+type choiceCounts struct {
+	answers     map[int]uint32
+	people      map[int]map[string]bool
+	respondents map[string]bool
 }
 
-func newGroups() *groups {
-	return &groups{answers: map[int]uint32{}, people: map[int]map[string]bool{}, all: map[string]bool{}}
+func newChoiceCounts() *choiceCounts {
+	return &choiceCounts{answers: map[int]uint32{}, people: map[int]map[string]bool{}, respondents: map[string]bool{}}
 }
 
-func (g *groups) add(chosen int, person string) {
-	if g.people[chosen] == nil {
-		g.people[chosen] = map[string]bool{}
+func (c *choiceCounts) add(chosen int, person string) {
+	if c.people[chosen] == nil {
+		c.people[chosen] = map[string]bool{}
 	}
-	g.answers[chosen]++
-	g.people[chosen][person], g.all[person] = true, true
+	c.answers[chosen]++
+	c.people[chosen][person], c.respondents[person] = true, true
 }
 
 // releasable reports whether enough people answered, and no choice is that of all people or of all but one.
-func (g *groups) releasable(fewest int) bool {
-	for _, people := range g.people {
-		if len(people) >= len(g.all)-1 {
+func (c *choiceCounts) releasable(minPeople int) bool {
+	for _, people := range c.people {
+		if len(people) >= len(c.respondents)-1 {
 			return false
 		}
 	}
-	return len(g.all) >= fewest
+	return len(c.respondents) >= minPeople
 }
 
 // Gap returns how much more (up to 1) or less (down to -1) influence a constituency sees than the record proves. ok is

@@ -24,30 +24,30 @@ const (
 	doNotKnow    = eventv1.PerceivedRole_PERCEIVED_ROLE_DO_NOT_KNOW
 )
 
-func answers(constituency string, people map[eventv1.PerceivedRole]int) (all []influence.Answer) {
-	for said, n := range people {
+func answers(constituency string, people map[eventv1.PerceivedRole]int) (given []influence.Answer) {
+	for perceived, n := range people {
 		for range n {
-			all = append(all, influence.Answer{
-				Person: constituency + strconv.Itoa(len(all)), Constituency: constituency, Evidenced: role.Consultative, Role: said,
-				Extent: uint32(len(all)%5 + 1), Same: eventv1.SameWithout(len(all)%3 + 1),
+			given = append(given, influence.Answer{
+				Person: constituency + strconv.Itoa(len(given)), Constituency: constituency, Evidenced: role.Consultative, Role: perceived,
+				Extent: uint32(len(given)%5 + 1), Same: eventv1.SameWithout(len(given)%3 + 1),
 			})
 		}
 	}
 
-	return all
+	return given
 }
 
 // The record proves a consultative role. Users see less influence than that, and professionals more.
 func TestCount_GapBetweenAnswersAndRecord(t *testing.T) {
 	t.Parallel()
 
-	all := slices.Concat(
+	given := slices.Concat(
 		answers("user", map[eventv1.PerceivedRole]int{none: 5, consultative: 7, decisive: 1, doNotKnow: 1}),
 		answers("professional", map[eventv1.PerceivedRole]int{none: 1, consultative: 8, decisive: 13}),
 		answers("family", map[eventv1.PerceivedRole]int{none: 2, decisive: 2}),
 	)
 
-	closed := influence.Count(all, 0)
+	closed := influence.Count(given, 0)
 	if closed.People != 40 || len(closed.Results) != 2 {
 		t.Fatalf("released %v; want professionals and users of 40 people", closed)
 	}
@@ -58,8 +58,8 @@ func TestCount_GapBetweenAnswersAndRecord(t *testing.T) {
 		}
 	}
 
-	exchanged := slices.Clone(all) // two users exchange their answers
-	exchanged[0].Person, exchanged[5].Person = all[5].Person, all[0].Person
+	exchanged := slices.Clone(given) // two users exchange their answers
+	exchanged[0].Person, exchanged[5].Person = given[5].Person, given[0].Person
 	slices.Reverse(exchanged)
 
 	if !proto.Equal(closed, influence.Count(exchanged, 0)) {
@@ -72,16 +72,16 @@ func TestCount_HidesWhatAlmostAllSay(t *testing.T) {
 	if r := influence.Count(answers("user", map[eventv1.PerceivedRole]int{
 		none: 5, decisive: 1,
 	}), 0).Results[0]; r.Roles != nil || r.Same == nil {
-		t.Errorf("five of six people say the same: %v", r)
+		t.Errorf("five of six people say the same: got %v, want the roles hidden and the third question shown", r)
 	}
 
-	all := answers("user", map[eventv1.PerceivedRole]int{none: 3, decisive: 3})
-	for i := range all {
-		all[i].Person = strconv.Itoa(i % 4) // four people in several meetings
+	given := answers("user", map[eventv1.PerceivedRole]int{none: 3, decisive: 3})
+	for i := range given {
+		given[i].Person = strconv.Itoa(i % 4) // four people in several meetings
 	}
 
-	if r := influence.Count(all, 0); len(r.Results) > 0 {
-		t.Errorf("the answers of four people are released: %v", r)
+	if r := influence.Count(given, 0); len(r.Results) > 0 {
+		t.Errorf("Count of four people = %v, want no results", r)
 	}
 }
 
@@ -96,7 +96,7 @@ func TestCount_FollowsTheThresholdOfTheDepartment(t *testing.T) {
 		released  bool
 	}{{nine, 5, true}, {nine, 9, true}, {nine, 10, false}, {four, 3, false}} {
 		if r := influence.Count(c.answers, c.threshold); len(r.Results) > 0 != c.released {
-			t.Errorf("%d people, threshold %d: %v", len(c.answers), c.threshold, r)
+			t.Errorf("%d people, threshold %d: got %v, want released: %v", len(c.answers), c.threshold, r, c.released)
 		}
 	}
 }
@@ -114,7 +114,7 @@ func TestMeetingRole(t *testing.T) {
 		{[]role.Role{role.Decisive, role.Consultative, role.None}, role.Consultative},
 	} {
 		if got := influence.MeetingRole(c.decisions); got != c.want {
-			t.Errorf("%v gives %q, want %q", c.decisions, got, c.want)
+			t.Errorf("MeetingRole(%v) = %q, want %q", c.decisions, got, c.want)
 		}
 	}
 }
@@ -123,12 +123,12 @@ func TestCheck_OnlyParticipantsOfARecentMeetingAnswer(t *testing.T) {
 	t.Parallel()
 
 	end := time.Date(2026, 3, 5, 18, 0, 0, 0, time.UTC)
-	in := &session.State{Phase: session.Closed, ClosedAt: end, Seats: []session.Seat{
+	meeting := &session.State{Phase: session.Closed, ClosedAt: end, Seats: []session.Seat{
 		{Participant: "u1"}, {Participant: "u2", Absent: true},
 	}}
 
-	said := func(who string) *commandv1.SubmitInfluence {
-		return &commandv1.SubmitInfluence{Participant: who, Role: none, Extent: 1}
+	submit := func(participant string) *commandv1.SubmitInfluence {
+		return &commandv1.SubmitInfluence{Participant: participant, Role: none, Extent: 1}
 	}
 
 	for name, c := range map[string]struct {
@@ -137,17 +137,17 @@ func TestCheck_OnlyParticipantsOfARecentMeetingAnswer(t *testing.T) {
 		after   time.Duration
 		code    string
 	}{
-		"a participant":      {said("u1"), true, time.Hour, ""},
-		"a week later":       {said("u1"), true, influence.AnswerFor, "influence/not-asked-now"},
-		"without a decision": {said("u1"), false, time.Hour, "influence/not-asked-now"},
-		"an absent person":   {said("u2"), true, time.Hour, "influence/not-at-the-meeting"},
+		"a participant":      {submit("u1"), true, time.Hour, ""},
+		"a week later":       {submit("u1"), true, influence.AnswerFor, "influence/not-asked-now"},
+		"without a decision": {submit("u1"), false, time.Hour, "influence/not-asked-now"},
+		"an absent person":   {submit("u2"), true, time.Hour, "influence/not-at-the-meeting"},
 		"a sixth degree": {
 			&commandv1.SubmitInfluence{Participant: "u1", Extent: 6}, true, time.Hour, "command/malformed",
 		},
 		"nothing": {&commandv1.SubmitInfluence{Participant: "u1"}, true, time.Hour, "command/malformed"},
 	} {
-		if got := decider.CodeOf(influence.Check(c.cmd, in, c.decided, end.Add(c.after))); got != c.code {
-			t.Errorf("%s: %q, want %q", name, got, c.code)
+		if got := decider.CodeOf(influence.Check(c.cmd, meeting, c.decided, end.Add(c.after))); got != c.code {
+			t.Errorf("%s: refusal = %q, want %q", name, got, c.code)
 		}
 	}
 }

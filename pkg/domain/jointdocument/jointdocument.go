@@ -1,5 +1,5 @@
-// Package jointdocument decides the life of a joint document: a group writes a text in passages, publishes versions, and
-// organisations endorse them. docs/rules/joint-documents.md has the rules in prose.
+// Package jointdocument decides the life of a joint document: a group writes a text in passages, publishes versions,
+// and organisations endorse them. docs/rules/joint-documents.md has the rules in prose.
 //
 //	CreateJointDocument ──► WritePassage, RemovePassage, TablePassage … ──► PublishVersion ──► StateEndorsement …
 //	                                        ▲                                     │
@@ -173,14 +173,15 @@ func decide(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, err
 // write accepts every text, also one whose author had not read the last one: both then remain.
 func (s *State) write(c *commandv1.WritePassage, group Group) ([]proto.Message, error) {
 	p := s.passage(c.Passage)
-	foreign := func(text uint32) bool { return !s.has(c.Passage, text) }
+	isForeign := func(text uint32) bool { return !s.hasText(c.Passage, text) }
 	fromSource := c.Item != "" || c.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED
 	switch {
 	case !group.Takes(c.By):
 		return nil, decider.Refuse("jointdocument/not-participant")
 	case c.Text.GetSealed() == nil:
 		return nil, decider.Refuse("jointdocument/text-missing")
-	case c.Passage != 0 && p == nil, c.After != 0 && s.passage(c.After) == nil, slices.ContainsFunc(c.Replaces, foreign):
+	case c.Passage != 0 && p == nil, c.After != 0 && s.passage(c.After) == nil,
+		slices.ContainsFunc(c.Replaces, isForeign):
 		return nil, decider.Refuse("jointdocument/passage-unknown")
 	case fromSource && !s.Old():
 		return nil, decider.Refuse("jointdocument/without-source")
@@ -199,8 +200,8 @@ func (s *State) write(c *commandv1.WritePassage, group Group) ([]proto.Message, 
 	}}, nil
 }
 
-// has reports whether a passage has or had a text.
-func (s *State) has(passage, text uint32) bool {
+// hasText reports whether a passage has or had a text.
+func (s *State) hasText(passage, text uint32) bool {
 	return text > 0 && int(text) <= len(s.Texts) && s.Text(text).Passage == passage
 }
 
@@ -234,8 +235,7 @@ func (s *State) table(c *commandv1.TablePassage, group Group) ([]proto.Message, 
 	}, nil
 }
 
-// publish refuses to publish what the facilitator has not read, and what participants dispute until the group has
-// decided on it.
+// publish refuses a draft that the facilitator has not read, and disputed passages until the group has decided.
 func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Message, error) {
 	if c.Change != s.Change {
 		return nil, decider.Refuse("jointdocument/changed")
@@ -243,12 +243,12 @@ func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Messa
 
 	version := &eventv1.VersionPublished{Version: uint32(len(s.Versions) + 1)}
 	for _, p := range s.Draft() {
-		place := strconv.Itoa(len(version.Passages) + 1)
+		position := strconv.Itoa(len(version.Passages) + 1)
 		switch {
 		case len(p.Texts) > 1:
-			return nil, decider.Refuse("jointdocument/several-texts", "passage", place)
+			return nil, decider.Refuse("jointdocument/several-texts", "passage", position)
 		case s.Disputed(p, group.Decisions, group.Withdrawn):
-			return nil, decider.Refuse("jointdocument/disputed", "passage", place)
+			return nil, decider.Refuse("jointdocument/disputed", "passage", position)
 		}
 		version.Passages = append(version.Passages, &eventv1.PublishedPassage{
 			Text: p.Texts[0], Decision: s.DecidedBy(p, group.Decisions),
@@ -262,14 +262,14 @@ func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Messa
 		return nil, decider.Refuse("jointdocument/unchanged")
 	case len(c.EndorsedBy) > 0 && !s.Old():
 		return nil, decider.Refuse("jointdocument/without-source")
-	case slices.ContainsFunc(c.EndorsedBy, func(who string) bool { return !group.Organisation(who) }):
+	case slices.ContainsFunc(c.EndorsedBy, func(id string) bool { return !group.Organisation(id) }):
 		return nil, decider.Refuse("jointdocument/not-organisation")
 	}
 
 	facts := []proto.Message{version}
-	for _, who := range c.EndorsedBy {
+	for _, organisation := range c.EndorsedBy {
 		facts = append(facts, &eventv1.EndorsementStated{
-			Version: version.Version, Organisation: who, Endorsement: eventv1.Endorsement_ENDORSEMENT_YES,
+			Version: version.Version, Organisation: organisation, Endorsement: eventv1.Endorsement_ENDORSEMENT_YES,
 		})
 	}
 
@@ -301,8 +301,8 @@ func (s *State) endorse(c *commandv1.StateEndorsement, group Group) ([]proto.Mes
 		return nil, decider.Refuse("jointdocument/newer-version", "version", strconv.Itoa(len(s.Versions)))
 	}
 
-	was := s.Versions[c.Version-1].Endorsement(c.Organisation)
-	if was == c.Endorsement || withdraws && was == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED {
+	previous := s.Versions[c.Version-1].Endorsement(c.Organisation)
+	if previous == c.Endorsement || withdraws && previous == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED {
 		return nil, nil
 	}
 
@@ -329,52 +329,56 @@ func Evolve(s *State, f decider.Fact) {
 		s.Created, s.Title = true, f.Words("title", e.JointDocumentCreated.Title)
 		s.Source = f.Words("source", e.JointDocumentCreated.Source)
 	case *eventv1.Event_PassageWritten:
-		w := e.PassageWritten
-		s.Change++
-
-		s.Texts = append(s.Texts, Text{
-			Passage: w.Passage, Words: f.Words("text", w.Text), By: w.By, Seq: f.Seq, Item: w.Item, Stated: w.Stated,
-			StatedIn: f.Words("stated_in", w.StatedIn),
-		})
-		if s.passage(w.Passage) == nil {
-			place := len(s.Passages)
-			if i := slices.IndexFunc(s.Passages, func(p Passage) bool { return p.Number == w.After }); i >= 0 {
-				place = i + 1
-			}
-			s.Passages = slices.Insert(s.Passages, place, Passage{Number: w.Passage})
-		}
-
-		p := s.passage(w.Passage)
-		p.Texts = append(without(p.Texts, w.Replaces), w.Number)
-		s.end(w.Replaces, f.Seq)
+		s.foldWritten(e.PassageWritten, f)
 	case *eventv1.Event_PassageRemoved:
 		s.Change++
 		p := s.passage(e.PassageRemoved.Passage)
-		p.Texts = without(p.Texts, e.PassageRemoved.Texts)
-		s.end(e.PassageRemoved.Texts, f.Seq)
+		p.Texts = withoutTexts(p.Texts, e.PassageRemoved.Texts)
+		s.endTexts(e.PassageRemoved.Texts, f.Seq)
 	case *eventv1.Event_PassageTabled:
-		t := e.PassageTabled
-		p := s.passage(t.Passage)
+		tabled := e.PassageTabled
+		p := s.passage(tabled.Passage)
 		p.Tabled = append(slices.Clone(p.Tabled), Tabled{
-			Item: t.Item, By: t.By, Disputes: t.Objection != nil, Objection: f.Words("objection", t.Objection).By(t.By),
-			Seq: f.Seq,
+			Item: tabled.Item, By: tabled.By, Seq: f.Seq,
+			Disputes: tabled.Objection != nil, Objection: f.Words("objection", tabled.Objection).By(tabled.By),
 		})
 	case *eventv1.Event_VersionPublished:
 		s.Versions = append(s.Versions, Version{At: at, Passages: e.VersionPublished.Passages})
 	case *eventv1.Event_EndorsementStated:
-		v := &s.Versions[e.EndorsementStated.Version-1]
-		of := func(x Endorsement) bool { return x.Organisation == e.EndorsementStated.Organisation }
+		stated := e.EndorsementStated
+		v := &s.Versions[stated.Version-1]
+		sameOrganisation := func(other Endorsement) bool { return other.Organisation == stated.Organisation }
 		v.Endorsements = slices.Clone(v.Endorsements)
-		if i := slices.IndexFunc(v.Endorsements, of); i >= 0 {
-			v.Endorsements[i] = Endorsement{e.EndorsementStated, at}
+		if i := slices.IndexFunc(v.Endorsements, sameOrganisation); i >= 0 {
+			v.Endorsements[i] = Endorsement{stated, at}
 		} else {
-			v.Endorsements = append(v.Endorsements, Endorsement{e.EndorsementStated, at})
+			v.Endorsements = append(v.Endorsements, Endorsement{stated, at})
 		}
 	}
 }
 
-// end notes when texts were replaced or removed. The first time counts.
-func (s *State) end(texts []uint32, seq uint64) {
+func (s *State) foldWritten(e *eventv1.PassageWritten, f decider.Fact) {
+	s.Change++
+	s.Texts = append(s.Texts, Text{
+		Passage: e.Passage, Words: f.Words("text", e.Text), By: e.By, Seq: f.Seq,
+		Item: e.Item, Stated: e.Stated, StatedIn: f.Words("stated_in", e.StatedIn),
+	})
+
+	if s.passage(e.Passage) == nil {
+		position := len(s.Passages)
+		if i := slices.IndexFunc(s.Passages, func(p Passage) bool { return p.Number == e.After }); i >= 0 {
+			position = i + 1
+		}
+		s.Passages = slices.Insert(s.Passages, position, Passage{Number: e.Passage})
+	}
+
+	p := s.passage(e.Passage)
+	p.Texts = append(withoutTexts(p.Texts, e.Replaces), e.Number)
+	s.endTexts(e.Replaces, f.Seq)
+}
+
+// endTexts notes when texts were replaced or removed. The first time counts.
+func (s *State) endTexts(texts []uint32, seq uint64) {
 	for _, number := range texts {
 		if text := &s.Texts[number-1]; text.Until == 0 {
 			text.Until = seq
@@ -382,8 +386,8 @@ func (s *State) end(texts []uint32, seq uint64) {
 	}
 }
 
-// without returns a new list that lacks some texts.
-func without(texts, replaced []uint32) []uint32 {
+// withoutTexts returns a new list that lacks some texts.
+func withoutTexts(texts, replaced []uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(texts), func(text uint32) bool { return slices.Contains(replaced, text) })
 }
 
@@ -392,29 +396,29 @@ type Change struct{ Passage, Before, After uint32 }
 
 // Compare returns the passages of a later list of texts in order, each with its text in an earlier list. Passages that
 // only the earlier list has follow the passage that preceded them.
-func (s *State) Compare(earlier, later []uint32) (all []Change) {
+func (s *State) Compare(earlier, later []uint32) (changes []Change) {
 	before := map[uint32]uint32{}
 	for _, text := range earlier {
 		before[s.Text(text).Passage] = text
 	}
 
-	gone := maps.Clone(before)
+	removedPassages := maps.Clone(before)
 	for _, text := range later {
 		passage := s.Text(text).Passage
-		all = append(all, Change{passage, before[passage], text})
-		delete(gone, passage)
+		changes = append(changes, Change{passage, before[passage], text})
+		delete(removedPassages, passage)
 	}
 
-	place := 0
+	position := 0
 	for _, text := range earlier {
 		passage := s.Text(text).Passage
-		if _, removed := gone[passage]; removed {
-			all = slices.Insert(all, place, Change{passage, text, 0})
-			place++
+		if _, removed := removedPassages[passage]; removed {
+			changes = slices.Insert(changes, position, Change{passage, text, 0})
+			position++
 			continue
 		}
-		place = 1 + slices.IndexFunc(all, func(c Change) bool { return c.Passage == passage })
+		position = 1 + slices.IndexFunc(changes, func(c Change) bool { return c.Passage == passage })
 	}
 
-	return all
+	return changes
 }

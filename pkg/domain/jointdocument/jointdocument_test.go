@@ -22,18 +22,18 @@ const (
 )
 
 var (
-	sealed  = &eventv1.Sealed{KeyId: []byte("key"), Version: 1, Ciphertext: []byte("words")}
-	words   = &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: sealed}}
-	created = &eventv1.JointDocumentCreated{Title: sealed}
-	old     = &eventv1.JointDocumentCreated{Title: sealed, Source: sealed}
+	sealed            = &eventv1.Sealed{KeyId: []byte("key"), Version: 1, Ciphertext: []byte("words")}
+	words             = &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: sealed}}
+	created           = &eventv1.JointDocumentCreated{Title: sealed}
+	createdWithSource = &eventv1.JointDocumentCreated{Title: sealed, Source: sealed}
 )
 
-// house has the participants u1 to u3, the associations a1 and a2, and u1 as the delegate of a1.
-func house(decisions map[string]*decision.State, withdrawnItems ...string) jointdocument.Group {
+// testGroup has the participants u1 to u3, the associations a1 and a2, and u1 as the delegate of a1.
+func testGroup(decisions map[string]*decision.State, withdrawnItems ...string) jointdocument.Group {
 	return jointdocument.Group{
-		Takes:        func(who string) bool { return slices.Contains([]string{"u1", "u2", "u3"}, who) },
-		Organisation: func(who string) bool { return who == "a1" || who == "a2" },
-		Represents:   func(who, organisation string) bool { return who == "u1" && organisation == "a1" },
+		Takes:        func(participant string) bool { return slices.Contains([]string{"u1", "u2", "u3"}, participant) },
+		Organisation: func(participant string) bool { return participant == "a1" || participant == "a2" },
+		Represents:   func(participant, organisation string) bool { return participant == "u1" && organisation == "a1" },
 		Withdrawn:    func(item string) bool { return slices.Contains(withdrawnItems, item) },
 		Decisions:    decisions,
 	}
@@ -61,41 +61,41 @@ func published(version uint32, texts ...uint32) *eventv1.VersionPublished {
 }
 
 // vote returns a closed decision on an item, opened by the commit began.
-func vote(item string, began uint64, outcome eventv1.Outcome) *decision.State {
-	return &decision.State{Phase: decision.Closed, Item: item, FirstSeq: began, OpenedSeq: began, Outcome: outcome}
+func vote(item string, startSeq uint64, outcome eventv1.Outcome) *decision.State {
+	return &decision.State{Phase: decision.Closed, Item: item, FirstSeq: startSeq, OpenedSeq: startSeq, Outcome: outcome}
 }
 
 func TestCreateAndWrite(t *testing.T) {
 	t.Parallel()
 
-	g := scenario(t, house(nil))
-	g.When(&commandv1.CreateJointDocument{Title: words}).Then(created)
-	g.When(&commandv1.CreateJointDocument{}).Refused("jointdocument/title-missing")
-	g.Given(created).When(&commandv1.CreateJointDocument{Title: words}).Refused("jointdocument/already-created")
-	g.When(&commandv1.WritePassage{Text: words, By: "u1"}).Refused("jointdocument/unknown")
-	g = g.Given(created)
-	g.When(&commandv1.WritePassage{Text: words, By: "u1"}).Then(written(1, 1))
-	g.When(&commandv1.WritePassage{By: "u1"}).Refused("jointdocument/text-missing")
-	g.When(&commandv1.WritePassage{Text: words, By: "x"}).Refused("jointdocument/not-participant")
-	g.When(&commandv1.RaiseHand{}).Refused("jointdocument/not-its-command")
-	g = g.Given(written(1, 1), written(2, 2))
-	g.When(&commandv1.WritePassage{Text: words, By: "u1", Passage: 1, Replaces: []uint32{1}}).Then(written(1, 3, 1))
-	g.When(&commandv1.WritePassage{Text: words, By: "u1", Passage: 3}).Refused("jointdocument/passage-unknown")
-	g.When(&commandv1.WritePassage{Text: words, By: "u1", Passage: 1, Replaces: []uint32{2}}).
+	given := scenario(t, testGroup(nil))
+	given.When(&commandv1.CreateJointDocument{Title: words}).Then(created)
+	given.When(&commandv1.CreateJointDocument{}).Refused("jointdocument/title-missing")
+	given.Given(created).When(&commandv1.CreateJointDocument{Title: words}).Refused("jointdocument/already-created")
+	given.When(&commandv1.WritePassage{Text: words, By: "u1"}).Refused("jointdocument/unknown")
+	given = given.Given(created)
+	given.When(&commandv1.WritePassage{Text: words, By: "u1"}).Then(written(1, 1))
+	given.When(&commandv1.WritePassage{By: "u1"}).Refused("jointdocument/text-missing")
+	given.When(&commandv1.WritePassage{Text: words, By: "x"}).Refused("jointdocument/not-participant")
+	given.When(&commandv1.RaiseHand{}).Refused("jointdocument/not-its-command")
+	given = given.Given(written(1, 1), written(2, 2))
+	given.When(&commandv1.WritePassage{Text: words, By: "u1", Passage: 1, Replaces: []uint32{1}}).Then(written(1, 3, 1))
+	given.When(&commandv1.WritePassage{Text: words, By: "u1", Passage: 3}).Refused("jointdocument/passage-unknown")
+	given.When(&commandv1.WritePassage{Text: words, By: "u1", Passage: 1, Replaces: []uint32{2}}).
 		Refused("jointdocument/passage-unknown")
 
 	inserted := written(3, 3)
 	inserted.After = 1
-	if s := g.Given(inserted).State(); s.Passages[1].Number != 3 {
-		t.Errorf("the passage after the first one is %d", s.Passages[1].Number)
+	if s := given.Given(inserted).State(); s.Passages[1].Number != 3 {
+		t.Errorf("the passage after the first one is %d, want 3", s.Passages[1].Number)
 	}
 
 	remove := &commandv1.RemovePassage{Passage: 1, Texts: []uint32{1}, By: "u1"}
 	removed := &eventv1.PassageRemoved{Passage: 1, Texts: []uint32{1}, By: "u1"}
-	g.When(remove).Then(removed)
-	g.Given(removed).When(remove).Then()
-	g.When(&commandv1.RemovePassage{Passage: 1, By: "x"}).Refused("jointdocument/not-participant")
-	g.When(&commandv1.RemovePassage{Passage: 9, By: "u1"}).Refused("jointdocument/passage-unknown")
+	given.When(remove).Then(removed)
+	given.Given(removed).When(remove).Then()
+	given.When(&commandv1.RemovePassage{Passage: 1, By: "x"}).Refused("jointdocument/not-participant")
+	given.When(&commandv1.RemovePassage{Passage: 9, By: "u1"}).Refused("jointdocument/passage-unknown")
 }
 
 // People write, replace and remove texts in any order, each on the basis of what they last read. A text is either still
@@ -103,7 +103,7 @@ func TestCreateAndWrite(t *testing.T) {
 func TestSimultaneousEditsLoseNothing(t *testing.T) {
 	t.Parallel()
 
-	several := 0
+	withSeveralTexts := 0
 	decidertest.Draws(t, 3, func(t *rapid.T) {
 		s, seq := &jointdocument.State{}, uint64(0)
 		apply := func(events []*eventv1.Event) {
@@ -119,24 +119,24 @@ func TestSimultaneousEditsLoseNothing(t *testing.T) {
 		replacedBy := map[uint32]string{}
 
 		for range rapid.IntRange(1, 20).Draw(t, "steps") {
-			who := rapid.SampledFrom([]string{"u1", "u2", "u3"}).Draw(t, "who")
+			participant := rapid.SampledFrom([]string{"u1", "u2", "u3"}).Draw(t, "who")
 			step := rapid.SampledFrom([]string{"read", "write", "remove"}).Draw(t, "step")
 			var cmd proto.Message
 			switch step {
 			case "read":
-				read[who] = slices.Clone(s.Passages[0].Texts)
-				for _, text := range read[who] {
-					seen[who][text] = true
+				read[participant] = slices.Clone(s.Passages[0].Texts)
+				for _, text := range read[participant] {
+					seen[participant][text] = true
 				}
 				continue
 			case "write":
-				cmd = &commandv1.WritePassage{Passage: 1, Text: words, Replaces: read[who], By: who}
+				cmd = &commandv1.WritePassage{Passage: 1, Text: words, Replaces: read[participant], By: participant}
 			case "remove":
-				cmd = &commandv1.RemovePassage{Passage: 1, Texts: read[who], By: who}
+				cmd = &commandv1.RemovePassage{Passage: 1, Texts: read[participant], By: participant}
 			}
 
 			before := slices.Clone(s.Passages[0].Texts)
-			events, err := jointdocument.Decide(s, decidertest.Command(cmd), house(nil), decidertest.Now)
+			events, err := jointdocument.Decide(s, decidertest.Command(cmd), testGroup(nil), decidertest.Now)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -144,24 +144,24 @@ func TestSimultaneousEditsLoseNothing(t *testing.T) {
 			apply(events)
 			for _, text := range before {
 				if !slices.Contains(s.Passages[0].Texts, text) {
-					replacedBy[text] = who
+					replacedBy[text] = participant
 				}
 			}
 		}
 
 		for n := range s.Texts {
 			text := uint32(n + 1)
-			who, replaced := replacedBy[text]
-			if kept := slices.Contains(s.Passages[0].Texts, text); kept == replaced || replaced && !seen[who][text] {
-				t.Fatalf("text %d: kept %v, replaced by %q, who had not read it", text, kept, who)
+			participant, replaced := replacedBy[text]
+			if inDraft := slices.Contains(s.Passages[0].Texts, text); inDraft == replaced || replaced && !seen[participant][text] {
+				t.Fatalf("text %d: in draft %v, replaced by %q; want it in the draft or replaced by a reader", text, inDraft, participant)
 			}
 		}
 
 		if len(s.Passages[0].Texts) > 1 {
-			several++
+			withSeveralTexts++
 		}
 	}, func() string {
-		if several < 20 {
+		if withSeveralTexts < 20 {
 			return "too few passages with several texts"
 		}
 		return ""
@@ -175,22 +175,22 @@ func TestPublishRefusesWhatWasNotReadOrIsDisputed(t *testing.T) {
 		return &commandv1.PublishVersion{Change: change, Decisions: decisions}
 	}
 
-	g := scenario(t, house(nil)).Given(created)
-	g.When(publish(0)).Refused("jointdocument/empty")
-	g = g.Given(written(1, 1), written(2, 2)) // commits 2 and 3
-	g.When(publish(1)).Refused("jointdocument/changed")
-	g.When(publish(2)).Then(published(1, 1, 2))
-	g.Given(published(1, 1, 2)).When(publish(2)).Refused("jointdocument/unchanged")
-	g.Given(written(1, 3, 1), written(1, 4, 1)).When(publish(4)).Refused("jointdocument/several-texts")
+	given := scenario(t, testGroup(nil)).Given(created)
+	given.When(publish(0)).Refused("jointdocument/empty")
+	given = given.Given(written(1, 1), written(2, 2)) // commits 2 and 3
+	given.When(publish(1)).Refused("jointdocument/changed")
+	given.When(publish(2)).Then(published(1, 1, 2))
+	given.Given(published(1, 1, 2)).When(publish(2)).Refused("jointdocument/unchanged")
+	given.Given(written(1, 3, 1), written(1, 4, 1)).When(publish(4)).Refused("jointdocument/several-texts")
 
 	tabled := &eventv1.PassageTabled{Passage: 2, Item: "i1", By: "u2"}
-	if events := g.Given(tabled); events.State().Change != 2 {
+	if events := given.Given(tabled); events.State().Change != 2 {
 		t.Error("a discussion changes the draft")
 	}
 
-	g.Given(tabled).When(publish(2)).Then(published(1, 1, 2))
+	given.Given(tabled).When(publish(2)).Then(published(1, 1, 2))
 	disputed := &eventv1.PassageTabled{Passage: 2, Item: "i1", By: "u2", Objection: sealed} // commit 4
-	g.Given(disputed).When(publish(2)).Refused("jointdocument/disputed")
+	given.Given(disputed).When(publish(2)).Refused("jointdocument/disputed")
 
 	for name, c := range map[string]struct {
 		decision *decision.State
@@ -205,69 +205,69 @@ func TestPublishRefusesWhatWasNotReadOrIsDisputed(t *testing.T) {
 		"deferred by the group without vote": {deferred("i1", 5), true},
 	} {
 		votes := map[string]*decision.State{"d1": c.decision}
-		g := scenario(t, house(votes)).Given(created, written(1, 1), written(2, 2), disputed)
+		given := scenario(t, testGroup(votes)).Given(created, written(1, 1), written(2, 2), disputed)
 		if !c.settles {
-			g.When(publish(2, "d1")).Refused("jointdocument/disputed")
+			given.When(publish(2, "d1")).Refused("jointdocument/disputed")
 			continue
 		}
 		want := published(1, 1, 2)
 		want.Passages[1].Decision = "d1"
 		t.Log(name)
-		g.When(publish(2, "d1")).Then(want)
+		given.When(publish(2, "d1")).Then(want)
 	}
 
-	scenario(t, house(nil, "i1")).Given(created, written(1, 1), written(2, 2), disputed).When(publish(2)).
+	scenario(t, testGroup(nil, "i1")).Given(created, written(1, 1), written(2, 2), disputed).When(publish(2)).
 		Then(published(1, 1, 2)) // the proposer withdrew the item
 }
 
-func deferred(item string, began uint64) *decision.State {
+func deferred(item string, startSeq uint64) *decision.State {
 	act := decision.Act{ActRecorded: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_DEFERRED}}
-	return &decision.State{Phase: decision.Posed, Item: item, FirstSeq: began, Acts: []decision.Act{act}}
+	return &decision.State{Phase: decision.Posed, Item: item, FirstSeq: startSeq, Acts: []decision.Act{act}}
 }
 
 func TestTablePassage(t *testing.T) {
 	t.Parallel()
-	g := scenario(t, house(nil)).Given(created, written(1, 1))
+	given := scenario(t, testGroup(nil)).Given(created, written(1, 1))
 	table := &commandv1.TablePassage{Passage: 1, Item: "i1", By: "u2", Objection: words}
 	tabled := &eventv1.PassageTabled{Passage: 1, Item: "i1", By: "u2", Objection: sealed}
-	g.When(table).Then(tabled)
-	g.Given(tabled).When(table).Then()
-	g.When(&commandv1.TablePassage{Passage: 1, Item: "i1", By: "x"}).Refused("jointdocument/not-participant")
-	g.When(&commandv1.TablePassage{Passage: 2, Item: "i1", By: "u2"}).Refused("jointdocument/passage-unknown")
+	given.When(table).Then(tabled)
+	given.Given(tabled).When(table).Then()
+	given.When(&commandv1.TablePassage{Passage: 1, Item: "i1", By: "x"}).Refused("jointdocument/not-participant")
+	given.When(&commandv1.TablePassage{Passage: 2, Item: "i1", By: "u2"}).Refused("jointdocument/passage-unknown")
 }
 
 func TestEachOrganisationEndorsesTheLastVersionForItself(t *testing.T) {
 	t.Parallel()
 
-	state := func(version uint32, organisation, by string, answer eventv1.Endorsement) *commandv1.StateEndorsement {
-		return &commandv1.StateEndorsement{Version: version, Organisation: organisation, By: by, Endorsement: answer}
+	state := func(version uint32, organisation, delegate string, answer eventv1.Endorsement) *commandv1.StateEndorsement {
+		return &commandv1.StateEndorsement{Version: version, Organisation: organisation, By: delegate, Endorsement: answer}
 	}
 
 	stated := func(version uint32, answer eventv1.Endorsement) *eventv1.EndorsementStated {
 		return &eventv1.EndorsementStated{Version: version, Organisation: "a1", Endorsement: answer, By: "u1"}
 	}
 
-	g := scenario(t, house(nil)).Given(created, written(1, 1), published(1, 1))
-	g.When(state(1, "a1", "u1", yes)).Then(stated(1, yes))
-	g.When(state(1, "a1", "u1", withdrawn)).Then()
-	g.Given(stated(1, yes)).When(state(1, "a1", "u1", yes)).Then()
-	g.When(state(1, "a2", "u1", yes)).Refused("jointdocument/not-delegate")
-	g.When(state(1, "u2", "u1", yes)).Refused("jointdocument/not-organisation")
-	g.When(state(2, "a1", "u1", yes)).Refused("jointdocument/version-unknown")
-	g.When(state(1, "a1", "u1", eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED)).Refused("command/malformed")
+	given := scenario(t, testGroup(nil)).Given(created, written(1, 1), published(1, 1))
+	given.When(state(1, "a1", "u1", yes)).Then(stated(1, yes))
+	given.When(state(1, "a1", "u1", withdrawn)).Then()
+	given.Given(stated(1, yes)).When(state(1, "a1", "u1", yes)).Then()
+	given.When(state(1, "a2", "u1", yes)).Refused("jointdocument/not-delegate")
+	given.When(state(1, "u2", "u1", yes)).Refused("jointdocument/not-organisation")
+	given.When(state(2, "a1", "u1", yes)).Refused("jointdocument/version-unknown")
+	given.When(state(1, "a1", "u1", eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED)).Refused("command/malformed")
 
-	g = g.Given(stated(1, yes), written(1, 2, 1))
-	if s := g.State(); s.Versions[0].Passages[0].Text != 1 || s.Versions[0].Endorsement("a1") != yes {
+	given = given.Given(stated(1, yes), written(1, 2, 1))
+	if s := given.State(); s.Versions[0].Passages[0].Text != 1 || s.Versions[0].Endorsement("a1") != yes {
 		t.Error("a change of the draft changes the endorsed version")
 	}
 
-	g = g.Given(published(2, 2))
-	if g.State().Versions[1].Endorsement("a1") == yes {
+	given = given.Given(published(2, 2))
+	if given.State().Versions[1].Endorsement("a1") == yes {
 		t.Error("the endorsement moved to the next version")
 	}
 
-	g.When(state(1, "a1", "u1", eventv1.Endorsement_ENDORSEMENT_NO)).Refused("jointdocument/newer-version")
-	g.When(state(1, "a1", "u1", withdrawn)).Then(stated(1, withdrawn))
+	given.When(state(1, "a1", "u1", eventv1.Endorsement_ENDORSEMENT_NO)).Refused("jointdocument/newer-version")
+	given.When(state(1, "a1", "u1", withdrawn)).Then(stated(1, withdrawn))
 }
 
 // An old document states what its decisions do not, with the source, and who endorsed it.
@@ -279,21 +279,21 @@ func TestOnlyDocumentsWithASourceStateAStatus(t *testing.T) {
 	fact := &eventv1.PassageWritten{
 		Passage: 1, Number: 1, Text: sealed, By: "u1", Item: "i1", Stated: minority, StatedIn: sealed,
 	}
-	scenario(t, house(nil)).Given(created).When(write).Refused("jointdocument/without-source")
-	g := scenario(t, house(nil)).Given(old)
-	g.When(write).Then(fact)
-	g.When(&commandv1.WritePassage{Text: words, By: "u1", Stated: minority}).Refused("jointdocument/status-without-source")
+	scenario(t, testGroup(nil)).Given(created).When(write).Refused("jointdocument/without-source")
+	given := scenario(t, testGroup(nil)).Given(createdWithSource)
+	given.When(write).Then(fact)
+	given.When(&commandv1.WritePassage{Text: words, By: "u1", Stated: minority}).Refused("jointdocument/status-without-source")
 	publish := &commandv1.PublishVersion{Change: 1, EndorsedBy: []string{"a1"}}
-	g.Given(fact).When(publish).
+	given.Given(fact).When(publish).
 		Then(published(1, 1), &eventv1.EndorsementStated{Version: 1, Organisation: "a1", Endorsement: yes})
-	g.Given(fact).When(&commandv1.PublishVersion{Change: 1, EndorsedBy: []string{"u1"}}).
+	given.Given(fact).When(&commandv1.PublishVersion{Change: 1, EndorsedBy: []string{"u1"}}).
 		Refused("jointdocument/not-organisation")
-	scenario(t, house(nil)).Given(created, written(1, 1)).When(publish).Refused("jointdocument/without-source")
+	scenario(t, testGroup(nil)).Given(created, written(1, 1)).When(publish).Refused("jointdocument/without-source")
 }
 
 func TestCompareMarksEachPassage(t *testing.T) {
 	t.Parallel()
-	s := scenario(t, house(nil)).Given(
+	s := scenario(t, testGroup(nil)).Given(
 		created, written(1, 1), written(2, 2), written(3, 3), written(4, 4), written(2, 5, 2), written(5, 6),
 	).State()
 	got := s.Compare([]uint32{1, 2, 3, 4}, []uint32{1, 5, 6, 4})
@@ -303,7 +303,7 @@ func TestCompareMarksEachPassage(t *testing.T) {
 		{Passage: 5, After: 6}, {Passage: 4, Before: 4, After: 4},
 	}
 	if !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+		t.Errorf("Compare = %v, want %v", got, want)
 	}
 }
 
@@ -319,38 +319,38 @@ func TestStatusFollowsFromTheDecision(t *testing.T) {
 		return d
 	}
 
-	all, one := &eventv1.Tally{For: 43}, &eventv1.Tally{For: 42, Against: 1}
+	unanimous, oneAgainst := &eventv1.Tally{For: 43}, &eventv1.Tally{For: 42, Against: 1}
 	objected := &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, Objector: "u1", Reason: sealed}
 
-	then := func(kind eventv1.ActKind) *eventv1.ActRecorded {
+	laterAct := func(kind eventv1.ActKind) *eventv1.ActRecorded {
 		return &eventv1.ActRecorded{Kind: kind, Objector: "u1"}
 	}
 
-	contested, secret := adopted(all), adopted(all)
+	contested, secret := adopted(unanimous), adopted(unanimous)
 	contested.Disputed, secret.Charter = true, &eventv1.Charter{Secret: true}
 	for name, c := range map[string]struct {
 		d    *decision.State
 		want string
 	}{
 		"no decision":                {nil, "OPEN"},
-		"all in favour":              {adopted(all), "UNANIMOUS"},
-		"one against, without words": {adopted(one), "AGREED"},
+		"all in favour":              {adopted(unanimous), "UNANIMOUS"},
+		"one against, without words": {adopted(oneAgainst), "AGREED"},
 		"no votes, claimed":          {adopted(nil), "AGREED"},
 		"secret":                     {secret, "AGREED"},
 		"contested":                  {contested, "OPEN"},
-		"an objection":               {adopted(one, objected), "MINORITY_VIEW"},
+		"an objection":               {adopted(oneAgainst, objected), "MINORITY_VIEW"},
 		"dismissed objection": {
-			adopted(one, objected, then(eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED)), "MINORITY_VIEW",
+			adopted(oneAgainst, objected, laterAct(eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED)), "MINORITY_VIEW",
 		},
 		"objection taken back": {
-			adopted(all, objected, then(eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN)), "UNANIMOUS",
+			adopted(unanimous, objected, laterAct(eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN)), "UNANIMOUS",
 		},
-		"objection met": {adopted(one, objected, then(eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED)), "AGREED"},
+		"objection met": {adopted(oneAgainst, objected, laterAct(eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED)), "AGREED"},
 		"rejected":      {vote("i1", 1, eventv1.Outcome_OUTCOME_REJECTED), "REFUSED"},
 		"deferred":      {deferred("i1", 1), "OPEN"},
 	} {
 		if got := strings.TrimPrefix(jointdocument.StatusOf(c.d).String(), "PASSAGE_STATUS_"); got != c.want {
-			t.Errorf("%s: %s, want %s", name, got, c.want)
+			t.Errorf("%s: StatusOf = %s, want %s", name, got, c.want)
 		}
 	}
 }
@@ -361,16 +361,16 @@ func TestANewTextIsOpenAgain(t *testing.T) {
 	votes := map[string]*decision.State{
 		"d1": vote("i1", 4, eventv1.Outcome_OUTCOME_REJECTED), "d2": vote("i1", 5, eventv1.Outcome_OUTCOME_ADOPTED),
 	}
-	g := scenario(t, house(votes)).Given(created, written(1, 1), &eventv1.PassageTabled{Passage: 1, Item: "i1", By: "u1"})
+	given := scenario(t, testGroup(votes)).Given(created, written(1, 1), &eventv1.PassageTabled{Passage: 1, Item: "i1", By: "u1"})
 
-	s := g.State()
-	if by := s.DecidedBy(s.Passages[0], votes); by != "d2" {
-		t.Errorf("decided by %q, want the last vote", by)
+	s := given.State()
+	if decisionID := s.DecidedBy(s.Passages[0], votes); decisionID != "d2" {
+		t.Errorf("decided by %q, want the last vote", decisionID)
 	}
 
-	s = g.Given(created, created, written(1, 2, 1)).State()
-	if by := s.DecidedBy(s.Passages[0], votes); by != "" {
-		t.Errorf("a text that is newer than the vote is decided by %q", by)
+	s = given.Given(created, created, written(1, 2, 1)).State()
+	if decisionID := s.DecidedBy(s.Passages[0], votes); decisionID != "" {
+		t.Errorf("a text that is newer than the vote is decided by %q, want no decision", decisionID)
 	}
 }
 
@@ -382,7 +382,7 @@ func TestVotedOn(t *testing.T) {
 	}
 
 	removed := &eventv1.PassageRemoved{Passage: 2, Texts: []uint32{2}, By: "u1"}
-	s := scenario(t, house(nil)).Given(created, written(1, 1), written(2, 2), written(3, 3), tabled(1), tabled(2),
+	s := scenario(t, testGroup(nil)).Given(created, written(1, 1), written(2, 2), written(3, 3), tabled(1), tabled(2),
 		written(1, 4, 1), written(1, 5, 1), removed).State()
 	posed := &decision.State{Phase: decision.Posed, Item: "i1", FirstSeq: 1}
 	elsewhere := &decision.State{Phase: decision.Posed, Item: "i2", FirstSeq: 1}
@@ -397,7 +397,7 @@ func TestVotedOn(t *testing.T) {
 		{"on another item", elsewhere, nil},
 	} {
 		if got := s.VotedOn(c.d); !slices.Equal(got, c.want) {
-			t.Errorf("%s: %v, want %v", c.name, got, c.want)
+			t.Errorf("%s: VotedOn = %v, want %v", c.name, got, c.want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package jointdocument
 
 import (
+	"maps"
 	"math"
 	"slices"
 
@@ -50,13 +51,7 @@ func objectionStands(d *decision.State) bool {
 		}
 	}
 
-	for _, standing := range stands {
-		if standing {
-			return true
-		}
-	}
-
-	return false
+	return slices.Contains(slices.Collect(maps.Values(stands)), true)
 }
 
 // Items returns the agenda items where a passage is decided.
@@ -74,20 +69,22 @@ func (s *State) Items(p Passage) (items []string) {
 	return items
 }
 
-// DecidedBy returns the full id of the decision from which the status of a passage of the draft follows: the last one on
-// its items that the group took about this text. It returns "" if there is none, or if the passage has several texts.
+// DecidedBy returns the full id of the decision that gives a passage of the draft its status: the last one on its
+// items that the group took about this text. It returns "" if there is none, or if the passage has several texts.
 func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (id string) {
 	if len(p.Texts) != 1 {
 		return ""
 	}
 
-	text, items, last := s.Text(p.Texts[0]), s.Items(p), uint64(0)
+	text, items := s.Text(p.Texts[0]), s.Items(p)
+	var lastSeq uint64
 	for key, d := range decisions {
-		began := beganAt(d)
+		startSeq := voteStartSeq(d)
 		// An old text has the decision from its source, whenever that was entered.
-		about := began > text.Seq || d.Item == text.Item
-		if ended(d) && about && slices.Contains(items, d.Item) && (began > last || began == last && key > id) {
-			id, last = key, began
+		isAboutText := startSeq > text.Seq || d.Item == text.Item
+		isLatest := startSeq > lastSeq || startSeq == lastSeq && key > id
+		if hasEnded(d) && isAboutText && slices.Contains(items, d.Item) && isLatest {
+			id, lastSeq = key, startSeq
 		}
 	}
 
@@ -97,9 +94,9 @@ func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (id s
 // Disputed reports whether a participant objects to a passage of the draft and the group has not decided on it yet. One
 // decision settles every objection to the same text.
 func (s *State) Disputed(p Passage, decisions map[string]*decision.State, withdrawn func(item string) bool) bool {
-	items, written := s.Items(p), uint64(0)
+	items, writtenSeq := s.Items(p), uint64(0)
 	for _, text := range p.Texts {
-		written = max(written, s.Text(text).Seq)
+		writtenSeq = max(writtenSeq, s.Text(text).Seq)
 	}
 
 	return slices.ContainsFunc(p.Tabled, func(t Tabled) bool {
@@ -107,7 +104,7 @@ func (s *State) Disputed(p Passage, decisions map[string]*decision.State, withdr
 			return false
 		}
 		for _, d := range decisions {
-			if ended(d) && slices.Contains(items, d.Item) && beganAt(d) > min(t.Seq, written) {
+			if hasEnded(d) && slices.Contains(items, d.Item) && voteStartSeq(d) > min(t.Seq, writtenSeq) {
 				return false
 			}
 		}
@@ -118,9 +115,9 @@ func (s *State) Disputed(p Passage, decisions map[string]*decision.State, withdr
 // VotedOn returns the numbers of the texts that a decision is about, in the order of the document: those that the
 // passages on its agenda item had when the vote began, or have now if it has not begun.
 func (s *State) VotedOn(d *decision.State) (texts []uint32) {
-	began := beganAt(d)
+	startSeq := voteStartSeq(d)
 	if d.Phase == decision.Posed {
-		began = math.MaxUint64
+		startSeq = math.MaxUint64
 	}
 
 	for _, p := range s.Passages {
@@ -128,7 +125,7 @@ func (s *State) VotedOn(d *decision.State) (texts []uint32) {
 			continue
 		}
 		for i, text := range s.Texts {
-			if text.Passage == p.Number && text.Seq < began && (text.Until == 0 || text.Until > began) {
+			if text.Passage == p.Number && text.Seq < startSeq && (text.Until == 0 || text.Until > startSeq) {
 				texts = append(texts, uint32(i+1))
 			}
 		}
@@ -137,15 +134,15 @@ func (s *State) VotedOn(d *decision.State) (texts []uint32) {
 	return texts
 }
 
-// ended reports whether the group decided, or deferred the question.
-func ended(d *decision.State) bool {
+// hasEnded reports whether the group decided, or deferred the question.
+func hasEnded(d *decision.State) bool {
 	return d.Phase == decision.Closed || d.Phase != decision.Struck && d.Phase != decision.Cancelled &&
 		slices.ContainsFunc(d.Acts, func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
 }
 
-// beganAt returns the commit that opened the vote. After a correction it returns the one that posed the question,
-// because the correction opened the vote again.
-func beganAt(d *decision.State) uint64 {
+// voteStartSeq returns the commit that opened the vote. After a correction it returns the one that posed the
+// question, because the correction opened the vote again.
+func voteStartSeq(d *decision.State) uint64 {
 	if d.OpenedSeq == 0 || d.Corrections > 0 {
 		return d.FirstSeq
 	}

@@ -9,22 +9,34 @@ import (
 )
 
 // AddPerson counts a person in the constituency for which they sit.
-func AddPerson(all []*eventv1.ConstituencyCount, capacity decision.Capacity) []*eventv1.ConstituencyCount {
-	i := slices.IndexFunc(all, func(c *eventv1.ConstituencyCount) bool { return c.Constituency == capacity.Constituency })
-	if i < 0 {
-		i, all = len(all), append(all, &eventv1.ConstituencyCount{Constituency: capacity.Constituency})
-	}
-
-	all[i].People++
+func AddPerson(counts []*eventv1.ConstituencyCount, capacity decision.Capacity) []*eventv1.ConstituencyCount {
+	counts, count := findOrAddCount(counts, capacity.Constituency)
+	count.People++
 	if capacity.EmployedByDepartment {
-		all[i].Employed++
+		count.Employed++
 	}
-
-	return all
+	return counts
 }
 
-// Consulted returns who was asked, and what the result proves about who answered. It returns nil if everyone with the link
-// could answer, because it is then unknown who was asked.
+// constituencyCounts has one count for each constituency.
+type constituencyCounts = []*eventv1.ConstituencyCount
+
+func findOrAddCount(counts constituencyCounts, constituency string) (constituencyCounts, *eventv1.ConstituencyCount) {
+	for _, count := range counts {
+		if count.Constituency == constituency {
+			return counts, count
+		}
+	}
+	count := &eventv1.ConstituencyCount{Constituency: constituency}
+	return append(counts, count), count
+}
+
+func compareConstituencies(a, b *eventv1.ConstituencyCount) int {
+	return cmp.Compare(a.Constituency, b.Constituency)
+}
+
+// Consulted returns who was asked, and what the result proves about who answered. It returns nil if everyone with the
+// link could answer, because it is then unknown who was asked.
 func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 	if s.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK {
 		return nil
@@ -45,20 +57,12 @@ func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 
 	for _, r := range s.Closing.GetResults() { // the largest number of a constituency in any question
 		for _, c := range r.Constituencies {
-			i := slices.IndexFunc(source.AnsweredBy, func(a *eventv1.ConstituencyCount) bool {
-				return a.Constituency == c.Constituency
-			})
-			if i < 0 {
-				i = len(source.AnsweredBy)
-				source.AnsweredBy = append(source.AnsweredBy, &eventv1.ConstituencyCount{Constituency: c.Constituency})
-			}
-			source.AnsweredBy[i].People = max(source.AnsweredBy[i].People, c.Answered)
+			var count *eventv1.ConstituencyCount
+			source.AnsweredBy, count = findOrAddCount(source.AnsweredBy, c.Constituency)
+			count.People = max(count.People, c.Answered)
 		}
 	}
 
-	slices.SortFunc(source.AnsweredBy, func(a, b *eventv1.ConstituencyCount) int {
-		return cmp.Compare(a.Constituency, b.Constituency)
-	})
-
+	slices.SortFunc(source.AnsweredBy, compareConstituencies)
 	return source
 }

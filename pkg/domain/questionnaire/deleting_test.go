@@ -8,17 +8,17 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-func under(key string) *eventv1.Sealed { return &eventv1.Sealed{KeyId: []byte(key)} }
+func sealedWithKey(key string) *eventv1.Sealed { return &eventv1.Sealed{KeyId: []byte(key)} }
 
-func keys(ids ...string) (all [][]byte) {
+func keys(ids ...string) (keyIDs [][]byte) {
 	for _, id := range ids {
-		all = append(all, []byte(id))
+		keyIDs = append(keyIDs, []byte(id))
 	}
-	return all
+	return keyIDs
 }
 
-var closedWithTexts = &eventv1.QuestionnaireClosed{Answered: 6, Rows: under("rows"), Results: []*eventv1.QuestionResult{
-	{Question: "q2", Texts: []*eventv1.ReleasedText{{Text: under("first")}, {Text: under("second")}}},
+var closedWithTexts = &eventv1.QuestionnaireClosed{Answered: 6, Rows: sealedWithKey("rows"), Results: []*eventv1.QuestionResult{
+	{Question: "q2", Texts: []*eventv1.ReleasedText{{Text: sealedWithKey("first")}, {Text: sealedWithKey("second")}}},
 }}
 
 func TestDeleteAnswerText_DestroysOneKey(t *testing.T) {
@@ -51,11 +51,11 @@ func TestForgetAnswers_DestroysTextsAndRowsOfPeople(t *testing.T) {
 
 	withName := scenario(t, decidertest.Now).Given(opened(eventv1.Anonymity_ANONYMITY_NAMED)...).Given(
 		&eventv1.AnswersSubmitted{Respondent: "u1", Answers: []*eventv1.NamedAnswer{
-			{Question: "q1", Options: []string{"1"}}, {Question: "q2", Text: under("own")},
+			{Question: "q1", Options: []string{"1"}}, {Question: "q2", Text: sealedWithKey("own")},
 		}}, &eventv1.QuestionnaireClosed{Answered: 1})
 	withName.When(forget).Then(&eventv1.AnswersForgotten{DestroyedKeys: keys("own")})
 
-	if left := withName.Given(forgotten).State(); len(left.PersonalKeys()) > 0 || len(left.Answers["u1"][0].Options) != 1 {
-		t.Errorf("left are %v", left.Answers)
+	if state := withName.Given(forgotten).State(); len(state.PersonalKeys()) > 0 || len(state.Answers["u1"][0].Options) != 1 {
+		t.Errorf("answers after forgetting = %v, want the option without the text", state.Answers)
 	}
 }

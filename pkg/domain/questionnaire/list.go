@@ -10,8 +10,8 @@ import (
 	"tavolo/pkg/domain/territory"
 )
 
-// The list of organisations that a research team brings as a table: name, e-mail address, region, residents, and whether
-// the organisation serves a territory.
+// The list of organisations that a research team brings as a table: name, e-mail address, region, residents, and
+// whether the organisation serves a territory.
 
 // Listed is an organisation on the list. A missing address is "".
 type Listed struct {
@@ -44,7 +44,6 @@ type ListProblem struct {
 	Fault       ListFault
 }
 
-// column is a column of the list.
 type column int
 
 const (
@@ -56,11 +55,12 @@ const (
 	territoryColumn
 )
 
-// headings has the beginnings of the headings of each column, without spaces and signs. If several columns fit, the one
-// whose word comes first here is read: tables of departments often have a postal address and the name of a director too.
+// headings has the beginnings of the headings of each column, without spaces and signs. If several columns fit, the
+// one whose word comes first here is read: tables of departments often have a postal address and the name of a
+// director too.
 var headings = []struct {
-	of    column
-	words []string
+	column column
+	words  []string
 }{
 	{territoryColumn, []string{"territor", "haunterritorio", "serveunterritorio", "servesaterritory", "servesterritory"}},
 	{addressColumn, []string{
@@ -73,9 +73,10 @@ var headings = []struct {
 	}},
 }
 
-// columnOf returns the column of a heading, and the position of its word in headings.
-func columnOf(heading string) (of column, word int) {
-	if _, region := findRegion(heading); region || strings.Contains(heading, "@") { // a cell of a table without headings
+// parseHeading returns the column of a heading, and the position of its word in headings.
+func parseHeading(heading string) (col column, word int) {
+	// A region or an address is a cell of a table without headings.
+	if _, isRegion := findRegion(heading); isRegion || strings.Contains(heading, "@") {
 		return otherColumn, 0
 	}
 
@@ -88,47 +89,47 @@ func columnOf(heading string) (of column, word int) {
 
 	for _, h := range headings {
 		if i := slices.IndexFunc(h.words, func(word string) bool { return strings.HasPrefix(heading, word) }); i >= 0 {
-			return h.of, i
+			return h.column, i
 		}
 	}
 
 	return otherColumn, 0
 }
 
-// ReadList reads the rows of a table. Columns are recognised by their headings, also below a title. Without headings, the
-// first cell is the name, and the others are recognised by what they contain. It returns either all organisations or all
-// problems.
-func ReadList(rows [][]string) (all []Listed, problems []ListProblem) {
-	first, columns := findHeadings(rows)
+// ReadList reads the rows of a table. Columns are recognised by their headings, also below a title. Without headings,
+// the first cell is the name, and the others are recognised by what they contain. It returns either all organisations
+// or all problems.
+func ReadList(rows [][]string) (organisations []Listed, problems []ListProblem) {
+	firstRow, columns := findHeadings(rows)
 	seen := map[string]bool{}
 	for n, row := range rows {
-		if n < first || strings.TrimSpace(strings.Join(row, "")) == "" {
+		if n < firstRow || strings.TrimSpace(strings.Join(row, "")) == "" {
 			continue
 		}
 
-		one, fault, found := readRow(row, columns)
-		same := strings.ToLower(strings.Join(strings.Fields(one.Name), " "))
-		if isTotal(same) && one.Address == "" && one.Region == "" {
+		organisation, fault, badCell := readRow(row, columns)
+		nameKey := strings.ToLower(strings.Join(strings.Fields(organisation.Name), " "))
+		if isTotal(nameKey) && organisation.Address == "" && organisation.Region == "" {
 			continue
 		}
-		if fault == "" && seen[same] {
+		if fault == "" && seen[nameKey] {
 			fault = NameTwice
 		}
 
-		seen[same] = true
+		seen[nameKey] = true
 		if fault != "" {
-			problems = append(problems, ListProblem{n, one.Name, found, fault})
+			problems = append(problems, ListProblem{n, organisation.Name, badCell, fault})
 			continue
 		}
 
-		all = append(all, one)
+		organisations = append(organisations, organisation)
 	}
 
 	if len(problems) > 0 {
 		return nil, problems
 	}
 
-	return all, nil
+	return organisations, nil
 }
 
 // isTotal reports whether a row is the sum of the others.
@@ -136,11 +137,11 @@ func isTotal(name string) bool {
 	return slices.Contains([]string{"totale", "totali", "total", "totals"}, strings.TrimRight(name, " :"))
 }
 
-// findHeadings returns the column of each cell, and the first row below the headings. Without headings, columns is empty
-// and first is 0. Above the headings there can be a title and a few notes.
-func findHeadings(rows [][]string) (first int, columns []column) {
-	const mostRowsAbove, mostCellsAbove = 10, 2
-	for n, row := range rows[:min(len(rows), mostRowsAbove+1)] {
+// findHeadings returns the column of each cell, and the first row below the headings. Without headings, columns is
+// empty and firstRow is 0. Above the headings there can be a title and a few notes.
+func findHeadings(rows [][]string) (firstRow int, columns []column) {
+	const maxRowsAbove, maxCellsAbove = 10, 2
+	for n, row := range rows[:min(len(rows), maxRowsAbove+1)] {
 		if columns = readHeadings(row); len(columns) > 0 {
 			return n + 1, columns
 		}
@@ -152,7 +153,7 @@ func findHeadings(rows [][]string) (first int, columns []column) {
 			}
 		}
 
-		if cells > mostCellsAbove || slices.ContainsFunc(row, func(cell string) bool { return strings.Contains(cell, "@") }) {
+		if cells > maxCellsAbove || strings.Contains(strings.Join(row, ""), "@") {
 			break
 		}
 	}
@@ -166,14 +167,14 @@ func readHeadings(row []string) []column {
 	type choice struct{ cell, word int }
 	best := map[column]choice{}
 	for i, cell := range row {
-		of, word := columnOf(cell)
-		if chosen, found := best[of]; of != otherColumn && (!found || word < chosen.word) {
-			best[of] = choice{i, word}
+		col, word := parseHeading(cell)
+		if chosen, found := best[col]; col != otherColumn && (!found || word < chosen.word) {
+			best[col] = choice{i, word}
 		}
 	}
 
-	for of, chosen := range best {
-		columns[chosen.cell] = of
+	for col, chosen := range best {
+		columns[chosen.cell] = col
 	}
 
 	if _, named := best[nameColumn]; !named || len(best) < 2 {
@@ -183,72 +184,72 @@ func readHeadings(row []string) []column {
 	return columns
 }
 
-func readRow(row []string, columns []column) (one Listed, fault ListFault, found string) {
-	territory, residents := "", false
-
-	wrong := func(because ListFault, cell string) {
+// readRow reads one organisation. Of several faults it returns that of the name, or else the first.
+func readRow(row []string, columns []column) (organisation Listed, fault ListFault, badCell string) {
+	report := func(newFault ListFault, cell string) {
 		if fault == "" {
-			fault, found = because, cell
+			fault, badCell = newFault, cell
 		}
 	}
 
+	hasTerritory := ""
 	for i, cell := range row {
 		cell = strings.TrimSpace(strings.ReplaceAll(cell, "\u00a0", " "))
-		of := otherColumn
+		col := otherColumn
 		switch {
 		case len(columns) == 0:
-			of = guessColumn(i, cell)
+			col = guessColumn(i, cell)
 		case i < len(columns):
-			of = columns[i]
+			col = columns[i]
 		}
 
 		if cell == "" {
 			continue
 		}
 
-		switch of {
+		var ok bool
+		switch col {
 		case nameColumn:
-			one.Name = cell
+			organisation.Name = cell
 		case addressColumn:
-			if one.Address = bareAddress(cell); !isAddress(one.Address) {
-				wrong(WrongAddress, cell)
+			if organisation.Address = bareAddress(cell); !isAddress(organisation.Address) {
+				report(WrongAddress, cell)
 			}
 		case regionColumn:
-			region, known := findRegion(cell)
-			if one.Region = region; !known {
-				wrong(WrongRegion, cell)
+			if organisation.Region, ok = findRegion(cell); !ok {
+				report(WrongRegion, cell)
 			}
 		case residentsColumn:
-			if one.Residents, residents = readResidents(cell); !residents {
-				wrong(WrongResidents, cell)
+			if organisation.Residents, ok = readResidents(cell); !ok {
+				report(WrongResidents, cell)
 			}
 		case territoryColumn:
-			if territory = yesOrNo(cell); territory == "" {
-				wrong(WrongTerritory, cell)
+			if hasTerritory = yesOrNo(cell); hasTerritory == "" {
+				report(WrongTerritory, cell)
 			}
 		default:
 			if len(columns) == 0 {
-				wrong(UnknownCell, cell)
+				report(UnknownCell, cell)
 			}
 		}
 	}
 
-	one.WithoutTerritory = territory == "no" || territory == "" && one.Residents == 0
+	organisation.WithoutTerritory = hasTerritory == "no" || hasTerritory == "" && organisation.Residents == 0
 	switch {
-	case one.Name == "":
-		fault, found = NameMissing, ""
-	case strings.Contains(one.Name, "@"):
-		fault, found = NameHasAddress, ""
-	case territory == "yes" && one.Residents == 0:
-		wrong(ResidentsMissing, "")
+	case organisation.Name == "":
+		fault, badCell = NameMissing, ""
+	case strings.Contains(organisation.Name, "@"):
+		fault, badCell = NameHasAddress, ""
+	case hasTerritory == "yes" && organisation.Residents == 0:
+		report(ResidentsMissing, "")
 	}
 
-	return one, fault, found
+	return organisation, fault, badCell
 }
 
 // guessColumn returns the column of a cell in a table without headings.
 func guessColumn(i int, cell string) column {
-	_, region := findRegion(cell)
+	_, isRegion := findRegion(cell)
 	switch {
 	case i == 0 && !isAddress(cell):
 		return nameColumn
@@ -258,7 +259,7 @@ func guessColumn(i int, cell string) column {
 		return territoryColumn
 	case strings.IndexFunc(cell, unicode.IsLetter) < 0:
 		return residentsColumn
-	case region:
+	case isRegion:
 		return regionColumn
 	}
 
@@ -266,8 +267,8 @@ func guessColumn(i int, cell string) column {
 }
 
 func findRegion(cell string) (string, bool) {
-	region, known := territory.Find(cell)
-	return region.It, known
+	region, ok := territory.Find(cell)
+	return region.It, ok
 }
 
 // yesOrNo returns "yes", "no", or "" for anything else.
@@ -299,18 +300,20 @@ func readResidents(cell string) (uint32, bool) {
 	return uint32(number), err == nil
 }
 
-// address is the form of an e-mail address. The people service checks it again.
-var address = regexp.MustCompile(`^[^\s@<>,;:"()]+@[^\s@<>,;:"()]+\.[^\s@<>,;:"().]+$`)
+// addressPattern is the form of an e-mail address. The people service checks it again.
+var addressPattern = regexp.MustCompile(`^[^\s@<>,;:"()]+@[^\s@<>,;:"()]+\.[^\s@<>,;:"().]+$`)
 
-// bareAddress returns the address in a cell copied from a link or from a mail program, such as "DSM Bari <bari@example.it>".
+// bareAddress returns the address in a cell copied from a link or a mail program: "DSM Bari <bari@example.it>".
 func bareAddress(cell string) string {
-	if _, in, found := strings.Cut(cell, "<"); found && strings.HasSuffix(in, ">") {
-		cell = strings.TrimSuffix(in, ">")
+	if _, bracketed, found := strings.Cut(cell, "<"); found && strings.HasSuffix(bracketed, ">") {
+		cell = strings.TrimSuffix(bracketed, ">")
 	}
 	return strings.TrimPrefix(cell, "mailto:")
 }
 
-func isAddress(cell string) bool { return len(cell) <= mostAddressBytes && address.MatchString(cell) }
+func isAddress(cell string) bool {
+	return len(cell) <= maxAddressBytes && addressPattern.MatchString(cell)
+}
 
-// mostAddressBytes is the longest e-mail address (RFC 5321).
-const mostAddressBytes = 254
+// maxAddressBytes is the longest e-mail address (RFC 5321).
+const maxAddressBytes = 254

@@ -8,7 +8,7 @@ import (
 	"tavolo/pkg/domain/questionnaire"
 )
 
-func rowsOf(text string) (rows [][]string) {
+func splitRows(text string) (rows [][]string) {
 	for line := range strings.Lines(text) {
 		rows = append(rows, strings.Split(strings.TrimSuffix(line, "\n"), "|"))
 	}
@@ -35,15 +35,15 @@ func TestReadList_WithAndWithoutHeadings(t *testing.T) {
 		"no headings": "DSM Perugia|dsm@usl1.example.it|Umbria|234414\nOspedale San Carlo|Lazio|no\n" +
 			"DSM Trento||dsm@tn.example.it",
 	} {
-		if all, problems := questionnaire.ReadList(rowsOf(text)); !slices.Equal(all, want) || problems != nil {
-			t.Errorf("%s: %+v, %+v", name, all, problems)
+		if got, problems := questionnaire.ReadList(splitRows(text)); !slices.Equal(got, want) || problems != nil {
+			t.Errorf("%s: ReadList = %+v, %+v; want %+v", name, got, problems, want)
 		}
 	}
 
 	first := []questionnaire.Listed{{Name: "Azienda USL Bologna", Address: "a@example.it", Region: "Emilia-Romagna", Residents: 9}}
-	all, _ := questionnaire.ReadList(rowsOf("Azienda USL Bologna|a@example.it|Regione Emilia-Romagna|9"))
-	if !slices.Equal(all, first) {
-		t.Errorf("the first organisation was read as headings: %+v", all)
+	got, _ := questionnaire.ReadList(splitRows("Azienda USL Bologna|a@example.it|Regione Emilia-Romagna|9"))
+	if !slices.Equal(got, first) {
+		t.Errorf("ReadList of a row that resembles headings = %+v, want %+v", got, first)
 	}
 }
 
@@ -51,7 +51,7 @@ func TestReadList_WithAndWithoutHeadings(t *testing.T) {
 func TestReadList_NamesEveryWrongRow(t *testing.T) {
 	t.Parallel()
 
-	all, problems := questionnaire.ReadList(rowsOf(`Nome|Indirizzo|Regione|Residenti|Territorio
+	got, problems := questionnaire.ReadList(splitRows(`Nome|Indirizzo|Regione|Residenti|Territorio
 A|a@example.it|Umbria|100|sì
 B|b.example.it|Umbria|100|sì
 C||Ombria|100|sì
@@ -70,16 +70,16 @@ F||||sì
 		{Row: 7, Fault: questionnaire.NameMissing},
 		{Row: 8, Name: "a", Fault: questionnaire.NameTwice},
 	}
-	if all != nil || !slices.Equal(problems, want) {
-		t.Errorf("%+v\n%+v", all, problems)
+	if got != nil || !slices.Equal(problems, want) {
+		t.Errorf("ReadList = %+v, %+v; want only the problems %+v", got, problems, want)
 	}
 
 	for text, fault := range map[string]questionnaire.ListFault{
 		"DSM A|qualcosa": questionnaire.UnknownCell, "a@example.it": questionnaire.NameMissing,
 		"DSM A a@example.it": questionnaire.NameHasAddress,
 	} {
-		if _, problems := questionnaire.ReadList(rowsOf(text)); len(problems) != 1 || problems[0].Fault != fault {
-			t.Errorf("%s: %+v", text, problems)
+		if _, problems := questionnaire.ReadList(splitRows(text)); len(problems) != 1 || problems[0].Fault != fault {
+			t.Errorf("problems of %q = %+v, want %s", text, problems, fault)
 		}
 	}
 }

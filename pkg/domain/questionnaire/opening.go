@@ -28,7 +28,7 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 		return nil, err
 	}
 
-	set, err := questionsSet(c.Questions)
+	set, err := newQuestionsSet(c.Questions)
 	if err != nil {
 		return nil, err
 	}
@@ -37,19 +37,20 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 	opened := &eventv1.QuestionnaireOpened{
 		Anonymity: c.Anonymity, Respondents: c.Respondents, ClosesAt: c.ClosesAt, Breakdown: c.Breakdown,
 	}
-	facts := []proto.Message{created, set}
 
+	facts := []proto.Message{created, set}
 	switch c.Respondents {
 	case eventv1.Respondents_RESPONDENTS_GROUP:
-		opened.Asked = group.count(group.Members)
+		opened.Asked = group.countByConstituency(group.Members)
 	case eventv1.Respondents_RESPONDENTS_PRESENT:
-		created.Session, opened.Asked = c.Session, group.count(group.Present)
+		created.Session, opened.Asked = c.Session, group.countByConstituency(group.Present)
 	case eventv1.Respondents_RESPONDENTS_LISTED:
 		added, err := newRecipients(&State{}, c.Recipients, group)
 		if err != nil {
 			return nil, err
 		}
-		facts, opened.Asked = append(facts, added), countRecipients(added, group)
+		facts = append(facts, added)
+		opened.Asked = countRecipients(added, group)
 	case eventv1.Respondents_RESPONDENTS_LINK:
 		if opened.Link = c.Link.GetSealed(); opened.Link == nil {
 			return nil, decider.Refuse("command/malformed") // the gateway generates the link
@@ -62,28 +63,32 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 		return nil, decider.Refuse("questionnaire/no-constituencies")
 	}
 
-	if c.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
-		if opened.Link != nil || c.Recipients.GetPeople() > 0 {
-			return nil, decider.Refuse("questionnaire/link-with-names")
+	if c.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+		if err := addBox(opened, c, box); err != nil {
+			return nil, err
 		}
-		return append(facts, opened), nil
+	} else if opened.Link != nil || c.Recipients.GetPeople() > 0 {
+		return nil, decider.Refuse("questionnaire/link-with-names")
 	}
 
-	fewest, people := FewestAsked, sum(opened.Asked)
-	if c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS && slices.ContainsFunc(c.Questions,
-		func(q *commandv1.NewQuestion) bool {
-			return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
-		}) {
+	return append(facts, opened), nil
+}
+
+// addBox checks and completes the terms of a questionnaire without names.
+func addBox(opened *eventv1.QuestionnaireOpened, c *commandv1.OpenQuestionnaire, box *eventv1.Box) error {
+	isText := func(q *commandv1.NewQuestion) bool { return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT }
+	fewest := FewestAsked
+	if c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS && slices.ContainsFunc(c.Questions, isText) {
 		fewest = FewestForTexts
 	}
 
 	switch {
 	case c.Anonymity == eventv1.Anonymity_ANONYMITY_UNSPECIFIED:
-		return nil, decider.Refuse("command/malformed")
-	case opened.Link == nil && people < uint32(fewest):
-		return nil, decider.Refuse("questionnaire/too-few-asked", "fewest", strconv.Itoa(fewest))
+		return decider.Refuse("command/malformed")
+	case opened.Link == nil && totalPeople(opened.Asked) < uint32(fewest):
+		return decider.Refuse("questionnaire/too-few-asked", "fewest", strconv.Itoa(fewest))
 	case box == nil:
-		return nil, decider.Refuse("decision/box-missing")
+		return decider.Refuse("decision/box-missing")
 	}
 
 	opened.Box = box
@@ -92,34 +97,34 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 			return q.SameAs == roleOfUsers && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
 		})
 
-	return append(facts, opened), nil
+	return nil
 }
 
 // checkPeriod refuses a questionnaire that would be open for too long.
 func checkPeriod(from, until time.Time) error {
 	if until.After(from.Add(OpenFor)) {
 		return decider.Refuse("questionnaire/open-too-long",
-			"most", strconv.Itoa(days(OpenFor)), "found", strconv.Itoa(days(until.Sub(from))))
+			"most", strconv.Itoa(wholeDays(OpenFor)), "found", strconv.Itoa(wholeDays(until.Sub(from))))
 	}
 	return nil
 }
 
-// questionsSet checks the questions of a new questionnaire.
-func questionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, error) {
+// newQuestionsSet checks the questions of a new questionnaire.
+func newQuestionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, error) {
 	set, answerable := &eventv1.QuestionsSet{}, 0
-	howMany := decider.Refuse("questionnaire/how-many-questions",
+	wrongCount := decider.Refuse("questionnaire/how-many-questions",
 		"most", strconv.Itoa(MostQuestions), "found", strconv.Itoa(len(questions)))
 	if len(questions) > MostQuestions {
-		return nil, howMany
+		return nil, wrongCount
 	}
 
 	for i, q := range questions {
-		one := &eventv1.Question{Code: "q" + strconv.Itoa(i+1), Kind: q.Kind, Text: q.Text.GetSealed()}
 		number, choice := strconv.Itoa(i+1), isChoice(q.Kind)
+		question := &eventv1.Question{Code: "q" + number, Kind: q.Kind, Text: q.Text.GetSealed(), SameAs: q.SameAs}
 		switch {
 		case q.Kind == eventv1.QuestionKind_QUESTION_KIND_UNSPECIFIED, !choice && len(q.Options) > 0:
 			return nil, decider.Refuse("command/malformed")
-		case one.Text == nil:
+		case question.Text == nil:
 			return nil, decider.Refuse("questionnaire/question-empty", "number", number)
 		case choice && (len(q.Options) < fewestOptions || len(q.Options) > MostOptions):
 			return nil, decider.Refuse("questionnaire/how-many-options",
@@ -135,7 +140,7 @@ func questionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, er
 			if o.Title.GetSealed() == nil {
 				return nil, decider.Refuse("command/malformed")
 			}
-			one.Options = append(one.Options, &eventv1.AnswerOption{
+			question.Options = append(question.Options, &eventv1.AnswerOption{
 				Code: strconv.Itoa(j + 1), Title: o.Title.GetSealed(), SameAs: o.SameAs,
 			})
 		}
@@ -144,16 +149,15 @@ func questionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, er
 			return nil, decider.Refuse("command/malformed")
 		}
 
-		one.SameAs = q.SameAs
-		if err := addCondition(one, q, set.Questions); err != nil {
+		if err := addCondition(question, q, set.Questions); err != nil {
 			return nil, err
 		}
 
-		set.Questions = append(set.Questions, one)
+		set.Questions = append(set.Questions, question)
 	}
 
 	if answerable == 0 {
-		return nil, howMany
+		return nil, wrongCount
 	}
 
 	return set, nil
@@ -162,10 +166,10 @@ func questionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, er
 // isPublished reports whether the survey of 2025 has the question and the options that a new question repeats. The log
 // stores their codes in clear, so they must not be any text.
 func isPublished(q *commandv1.NewQuestion) bool {
-	same, ok := survey2025.Find(q.SameAs)
+	published, ok := survey2025.Find(q.SameAs)
 	return (ok || q.SameAs == "") && !slices.ContainsFunc(q.Options, func(o *commandv1.NewOption) bool {
-		return o.SameAs != "" && !slices.ContainsFunc(same.Options, func(x survey2025.Option) bool {
-			return x.Code == o.SameAs
+		return o.SameAs != "" && !slices.ContainsFunc(published.Options, func(option survey2025.Option) bool {
+			return option.Code == o.SameAs
 		})
 	})
 }
@@ -176,7 +180,7 @@ func isChoice(kind eventv1.QuestionKind) bool {
 }
 
 // addCondition adds on which options of an earlier question a question depends.
-func addCondition(one *eventv1.Question, q *commandv1.NewQuestion, earlier []*eventv1.Question) error {
+func addCondition(question *eventv1.Question, q *commandv1.NewQuestion, earlier []*eventv1.Question) error {
 	if q.AskedIf == 0 && len(q.AnyOf) == 0 {
 		return nil
 	}
@@ -184,18 +188,29 @@ func addCondition(one *eventv1.Question, q *commandv1.NewQuestion, earlier []*ev
 		return decider.Refuse("command/malformed")
 	}
 
-	of := earlier[q.AskedIf-1]
+	condition := earlier[q.AskedIf-1]
 	for _, n := range q.AnyOf {
 		code := strconv.Itoa(int(n))
-		if !slices.ContainsFunc(optionsOf(decider.Fact{}, of), func(o Option) bool { return o.Code == code }) {
+		if !slices.ContainsFunc(foldOptions(decider.Fact{}, condition), func(o Option) bool { return o.Code == code }) {
 			return decider.Refuse("command/malformed")
 		}
-		one.AnyOf = append(one.AnyOf, code)
+		question.AnyOf = append(question.AnyOf, code)
 	}
 
-	one.AskedIf = of.Code
+	question.AskedIf = condition.Code
 	return nil
 }
 
-// days returns a duration in days, rounded up.
-func days(d time.Duration) int { return int((d + 24*time.Hour - 1) / (24 * time.Hour)) }
+// wholeDays returns a duration in days, rounded up.
+func wholeDays(d time.Duration) int { return int((d + 24*time.Hour - 1) / (24 * time.Hour)) }
+
+// replaceBox continues an open questionnaire with whole answers after its key was lost.
+func (s *State) replaceBox(box *commandv1.BoxWork) (proto.Message, error) {
+	switch {
+	case s.Phase != Open:
+		return nil, decider.Refuse("questionnaire/not-open")
+	case s.Terms.GetAnonymity() != eventv1.Anonymity_ANONYMITY_ANONYMOUS, box.GetBox() == nil:
+		return nil, decider.Refuse("command/malformed")
+	}
+	return &eventv1.AnswerBoxReplaced{Box: box.Box}, nil
+}

@@ -143,109 +143,110 @@ func (s *State) Over(now time.Time) bool {
 	return s.Phase == Closed || s.Phase == Open && s.Named() && !now.Before(s.ClosesAt)
 }
 
+// isOpen reports whether the questionnaire accepts answers.
+func (s *State) isOpen(now time.Time) bool { return s.Phase == Open && now.Before(s.ClosesAt) }
+
 // Decide returns the events that a command causes, or refuses the command.
 func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*eventv1.Event, error) {
 	at := timestamppb.New(now)
-	events := func(facts ...proto.Message) (all []*eventv1.Event) {
-		for _, fact := range facts {
-			if fact != nil {
-				all = append(all, eventv1.NewEvent(at, fact))
-			}
-		}
-		return all
-	}
-
 	if c := cmd.GetOpenQuestionnaire(); c != nil {
 		if s.Phase != Unknown {
 			return nil, decider.Refuse("questionnaire/already-open")
 		}
+
 		facts, err := open(c, cmd.Box.GetBox(), group, now)
-		return events(facts...), err
+		var events []*eventv1.Event
+		for _, fact := range facts {
+			events = append(events, eventv1.NewEvent(at, fact))
+		}
+		return events, err
 	}
 
 	if s.Phase == Unknown {
 		return nil, decider.Refuse("questionnaire/unknown")
 	}
 
+	fact, err := s.decideOpened(cmd, group, now)
+	if fact == nil || err != nil {
+		return nil, err
+	}
+
+	return []*eventv1.Event{eventv1.NewEvent(at, fact)}, nil
+}
+
+// decideOpened returns the one fact that a command causes after the opening, or nil if nothing changes.
+func (s *State) decideOpened(cmd *commandv1.Command, group Group, now time.Time) (proto.Message, error) {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SubmitAnswers:
-		fact, err := s.submit(c.SubmitAnswers, group, now)
-		if fact == nil || err != nil {
-			return nil, err
-		}
-		return events(fact), nil
+		return s.submit(c.SubmitAnswers, group, now)
 	case *commandv1.Command_SubmitSecretAnswers: // the ballots service stores them; the rules only check them
 		return nil, s.checkSecret(c.SubmitSecretAnswers, group, now)
 	case *commandv1.Command_AddRecipients:
-		fact, err := s.addRecipients(c.AddRecipients, group, now)
-		return events(fact), err
+		return s.addRecipients(c.AddRecipients, group, now)
 	case *commandv1.Command_GiveAnswerCodes:
-		fact, err := s.giveCodes(c.GiveAnswerCodes, group, now)
-		return events(fact), err
+		return s.giveCodes(c.GiveAnswerCodes, group, now)
 	case *commandv1.Command_MoveClosingTime:
-		closesAt := c.MoveClosingTime.ClosesAt
-		switch {
-		case s.Phase != Open || !now.Before(s.ClosesAt):
-			return nil, decider.Refuse("questionnaire/not-open")
-		case closesAt == nil || !closesAt.AsTime().After(now):
-			return nil, decider.Refuse("questionnaire/closing-time")
-		}
-
-		if err := checkPeriod(s.OpenedAt, closesAt.AsTime()); err != nil {
-			return nil, err
-		}
-
-		return events(&eventv1.ClosingTimeMoved{ClosesAt: closesAt}), nil
+		return s.moveClosingTime(c.MoveClosingTime.ClosesAt, now)
 	case *commandv1.Command_CloseQuestionnaire:
-		fact, err := s.close(cmd.Box.GetAnswers(), group)
-		if fact == nil || err != nil {
-			return nil, err
-		}
-		return events(fact), nil
+		return s.close(cmd.Box.GetAnswers(), group)
 	case *commandv1.Command_CancelQuestionnaire:
-		switch {
-		case s.Phase != Open:
-			return nil, decider.Refuse("questionnaire/not-open")
-		case !cmd.Box.GetKeyLost() && c.CancelQuestionnaire.Reason.GetSealed() == nil:
-			return nil, decider.Refuse("questionnaire/reason-missing")
-		}
-		return events(
-			&eventv1.QuestionnaireCancelled{Reason: c.CancelQuestionnaire.Reason.GetSealed(), KeyLost: cmd.Box.GetKeyLost()},
-		), nil
+		return s.cancel(c.CancelQuestionnaire, cmd.Box.GetKeyLost())
 	case *commandv1.Command_RecordThemes:
-		fact, err := s.recordThemes(c.RecordThemes, s.Over(now))
-		if err != nil {
-			return nil, err
-		}
-		return events(fact), nil
+		return s.recordThemes(c.RecordThemes, s.Over(now))
 	case *commandv1.Command_DeleteAnswerText:
-		fact, err := s.deleteText(c.DeleteAnswerText)
-		return events(fact), err
+		return s.deleteText(c.DeleteAnswerText)
 	case *commandv1.Command_ForgetAnswers:
-		fact, err := s.forget(now)
-		return events(fact), err
+		return s.forget(now)
 	case *commandv1.Command_ReplaceAnswerBox:
-		fact, err := s.replaceBox(cmd.Box)
-		if err != nil {
-			return nil, err
-		}
-		return events(fact), nil
+		return s.replaceBox(cmd.Box)
 	case *commandv1.Command_PublishReply:
-		r := c.PublishReply
-		_, err := time.Parse(time.DateOnly, r.Due)
-		switch {
-		case !s.Over(now):
-			return nil, decider.Refuse("questionnaire/reply-too-early")
-		case r.Reply == eventv1.AnswerReply_ANSWER_REPLY_UNSPECIFIED, r.Text.GetSealed() == nil:
-			return nil, decider.Refuse("questionnaire/reply-incomplete")
-		case r.Due != "" && err != nil:
-			return nil, decider.Refuse("command/malformed")
-		}
-
-		return events(&eventv1.ReplyPublished{Reply: r.Reply, Text: r.Text.GetSealed(), Due: r.Due}), nil
+		return s.publishReply(c.PublishReply, now)
 	}
 
 	return nil, decider.Refuse("questionnaire/not-its-command")
+}
+
+func (s *State) moveClosingTime(closesAt *timestamppb.Timestamp, now time.Time) (proto.Message, error) {
+	switch {
+	case !s.isOpen(now):
+		return nil, decider.Refuse("questionnaire/not-open")
+	case closesAt == nil || !closesAt.AsTime().After(now):
+		return nil, decider.Refuse("questionnaire/closing-time")
+	}
+	if err := checkPeriod(s.OpenedAt, closesAt.AsTime()); err != nil {
+		return nil, err
+	}
+
+	return &eventv1.ClosingTimeMoved{ClosesAt: closesAt}, nil
+}
+
+func (s *State) cancel(c *commandv1.CancelQuestionnaire, keyLost bool) (proto.Message, error) {
+	switch {
+	case s.Phase != Open:
+		return nil, decider.Refuse("questionnaire/not-open")
+	case !keyLost && c.Reason.GetSealed() == nil:
+		return nil, decider.Refuse("questionnaire/reason-missing")
+	}
+
+	return &eventv1.QuestionnaireCancelled{Reason: c.Reason.GetSealed(), KeyLost: keyLost}, nil
+}
+
+func (s *State) publishReply(c *commandv1.PublishReply, now time.Time) (proto.Message, error) {
+	switch {
+	case !s.Over(now):
+		return nil, decider.Refuse("questionnaire/reply-too-early")
+	case c.Reply == eventv1.AnswerReply_ANSWER_REPLY_UNSPECIFIED, c.Text.GetSealed() == nil:
+		return nil, decider.Refuse("questionnaire/reply-incomplete")
+	case !isOptionalDate(c.Due):
+		return nil, decider.Refuse("command/malformed")
+	}
+
+	return &eventv1.ReplyPublished{Reply: c.Reply, Text: c.Text.GetSealed(), Due: c.Due}, nil
+}
+
+func isOptionalDate(text string) bool {
+	_, err := time.Parse(time.DateOnly, text)
+	return text == "" || err == nil
 }
 
 // submit records or withdraws answers with a name. They can be withdrawn after the close too.
@@ -268,53 +269,51 @@ func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (
 		return &eventv1.AnswersWithdrawn{Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...)}, nil
 	}
 
-	fact, seen := &eventv1.AnswersSubmitted{
-		Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...),
-	}, map[string]bool{}
-	chosen := map[string][]string{}
-
+	fact := &eventv1.AnswersSubmitted{Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...)}
+	answered, chosen := map[string]bool{}, map[string][]string{}
 	for _, a := range c.Answers {
-		if a.By != c.Respondent || seen[a.Question] || !s.fits(a.Question, a.Options, a.Text.GetSealed() != nil, a.Number) {
+		fits := s.fitsQuestion(a.Question, a.Options, a.Text.GetSealed() != nil, a.Number)
+		if a.By != c.Respondent || answered[a.Question] || !fits {
 			return nil, decider.Refuse("questionnaire/answer-malformed")
 		}
-		seen[a.Question], chosen[a.Question] = true, a.Options
+		answered[a.Question], chosen[a.Question] = true, a.Options
 		fact.Answers = append(fact.Answers, &eventv1.NamedAnswer{
 			Question: a.Question, Options: a.Options, Text: a.Text.GetSealed(), By: a.By, Number: a.Number,
 		})
 	}
 
-	return fact, s.checkAsked(seen, chosen)
+	return fact, s.checkAsked(answered, chosen)
 }
 
 // checkSecret refuses answers that the box must not accept.
 func (s *State) checkSecret(c *commandv1.SubmitSecretAnswers, group Group, now time.Time) error {
-	if s.Named() {
+	switch {
+	case s.Named():
 		return decider.Refuse("questionnaire/with-names")
-	}
-	if s.Phase != Open || !now.Before(s.ClosesAt) {
+	case !s.isOpen(now):
 		return decider.Refuse("questionnaire/not-open")
-	}
-	if !s.MayAnswer(c.Respondent, group) {
+	case !s.MayAnswer(c.Respondent, group):
 		return decider.Refuse("questionnaire/not-asked")
 	}
 
-	bytes, seen, chosen := 0, map[string]bool{}, map[string][]string{}
+	textBytes := 0
+	answered, chosen := map[string]bool{}, map[string][]string{}
 	for _, a := range c.Answers {
-		if seen[a.Question] || !s.fits(a.Question, a.Options, a.Words != "", a.Number) {
+		if answered[a.Question] || !s.fitsQuestion(a.Question, a.Options, a.Words != "", a.Number) {
 			return decider.Refuse("questionnaire/answer-malformed")
 		}
-		seen[a.Question], chosen[a.Question] = true, a.Options
-		bytes += len(a.Words)
+		answered[a.Question], chosen[a.Question] = true, a.Options
+		textBytes += len(a.Words)
 		if over := utf8.RuneCountInString(a.Words) - MostCharacters; over > 0 {
 			return decider.Refuse("questionnaire/text-too-long", "over", strconv.Itoa(over))
 		}
 	}
 
-	if over := bytes - MostTextBytes; over > 0 {
+	if over := textBytes - MostTextBytes; over > 0 {
 		return decider.Refuse("questionnaire/texts-too-long", "over", strconv.Itoa(over))
 	}
 
-	return s.checkAsked(seen, chosen)
+	return s.checkAsked(answered, chosen)
 }
 
 // checkAsked refuses answers to questions that the other answers exclude.
@@ -328,14 +327,15 @@ func (s *State) checkAsked(answered map[string]bool, chosen map[string][]string)
 }
 
 // IsAsked reports whether a respondent who chose these options, by question, is asked the question.
-func (q *Question) IsAsked(chosen map[string][]string) bool {
-	return q.AskedIf == "" || slices.ContainsFunc(chosen[q.AskedIf], func(code string) bool {
-		return slices.Contains(q.AnyOf, code)
-	})
+func (q *Question) IsAsked(chosen map[string][]string) bool { return q.isAskedAfter(chosen[q.AskedIf]) }
+
+func (q *Question) isAskedAfter(options []string) bool {
+	isTrigger := func(code string) bool { return slices.Contains(q.AnyOf, code) }
+	return q.AskedIf == "" || slices.ContainsFunc(options, isTrigger)
 }
 
-// fits reports whether an answer has the form that its question asks for.
-func (s *State) fits(question string, chosen []string, text bool, number *uint32) bool {
+// fitsQuestion reports whether an answer has the form that its question asks for.
+func (s *State) fitsQuestion(question string, chosen []string, hasText bool, number *uint32) bool {
 	i := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Code == question })
 	if i < 0 {
 		return false
@@ -349,23 +349,18 @@ func (s *State) fits(question string, chosen []string, text bool, number *uint32
 		codes[code] = true
 	}
 
-	switch q.Kind {
-	case eventv1.QuestionKind_QUESTION_KIND_NOTE:
-		return false
-	case eventv1.QuestionKind_QUESTION_KIND_NUMBER:
-		return number != nil && *number <= MostNumber && !text && len(chosen) == 0
-	}
-
 	switch {
-	case number != nil:
+	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER:
+		return number != nil && *number <= MostNumber && !hasText && len(chosen) == 0
+	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE, number != nil:
 		return false
 	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT:
-		return text && len(chosen) == 0
+		return hasText && len(chosen) == 0
 	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
-		return !text && len(chosen) > 0 && (len(chosen) == 1 || !codes[NoneOfThese])
+		return !hasText && len(chosen) > 0 && (len(chosen) == 1 || !codes[NoneOfThese])
 	}
 
-	return !text && len(chosen) == 1
+	return !hasText && len(chosen) == 1
 }
 
 // close ends the questionnaire. Without names it refuses a command without the answers of the box, and the ballots
@@ -389,12 +384,12 @@ func (s *State) close(drawn *commandv1.DrawnAnswers, group Group) (proto.Message
 
 	switch s.Terms.Respondents { // people may have arrived since the opening, and the list may have grown
 	case eventv1.Respondents_RESPONDENTS_PRESENT:
-		closed.Asked = group.count(group.Present)
+		closed.Asked = group.countByConstituency(group.Present)
 	case eventv1.Respondents_RESPONDENTS_GROUP:
-		closed.Asked = group.count(group.Members)
+		closed.Asked = group.countByConstituency(group.Members)
 	case eventv1.Respondents_RESPONDENTS_LISTED:
-		all := &eventv1.RecipientsAdded{Participants: s.Participants, People: uint32(len(s.Outside))}
-		closed.Asked = countRecipients(all, group)
+		recipients := &eventv1.RecipientsAdded{Participants: s.Participants, People: uint32(len(s.Outside))}
+		closed.Asked = countRecipients(recipients, group)
 	}
 
 	return closed, nil
@@ -408,9 +403,10 @@ func Evolve(s *State, f decider.Fact) {
 		c := e.QuestionnaireCreated
 		s.Title, s.Item, s.Session, s.Repeats = f.Words("title", c.Title), c.Item, c.Session, c.Repeats
 	case *eventv1.Event_QuestionsSet:
-		s.Questions = questionsOf(f, e.QuestionsSet.Questions)
+		s.Questions = foldQuestions(f, e.QuestionsSet.Questions)
 	case *eventv1.Event_QuestionnaireOpened:
-		s.Phase, s.Terms, s.OpenedAt, s.ClosesAt = Open, e.QuestionnaireOpened, at, e.QuestionnaireOpened.ClosesAt.AsTime()
+		s.Phase, s.Terms = Open, e.QuestionnaireOpened
+		s.OpenedAt, s.ClosesAt = at, e.QuestionnaireOpened.ClosesAt.AsTime()
 		s.Link, s.ClosedSeq = f.Words("link", e.QuestionnaireOpened.Link), f.Seq
 	case *eventv1.Event_AnswerBoxReplaced:
 		s.Terms, s.BoxReplacedAt = proto.CloneOf(s.Terms), at
@@ -421,25 +417,11 @@ func Evolve(s *State, f decider.Fact) {
 		}
 		s.Themes[e.ThemesRecorded.Question] = FoldThemes(f)
 	case *eventv1.Event_AnswersSubmitted:
-		a := e.AnswersSubmitted
-		if s.Answers == nil {
-			s.Answers = map[string][]Answer{}
-		}
-		if _, again := s.Answers[a.Respondent]; !again {
-			s.Respondents = append(s.Respondents, a.Respondent)
-		}
-
-		answers := make([]Answer, len(a.Answers))
-		for i, x := range a.Answers {
-			answers[i] = Answer{x.Question, x.Options, f.Words("text", x.Text).By(a.Respondent), x.Number}
-		}
-
-		s.Answers[a.Respondent] = answers
+		s.foldAnswers(e.AnswersSubmitted, f)
 	case *eventv1.Event_AnswersWithdrawn:
-		delete(s.Answers, e.AnswersWithdrawn.Respondent)
-		s.Respondents = slices.DeleteFunc(
-			s.Respondents, func(who string) bool { return who == e.AnswersWithdrawn.Respondent },
-		)
+		withdrawn := e.AnswersWithdrawn.Respondent
+		delete(s.Answers, withdrawn)
+		s.Respondents = slices.DeleteFunc(s.Respondents, func(respondent string) bool { return respondent == withdrawn })
 	case *eventv1.Event_AnswerTextDeleted:
 		s.foldDeletedText(e.AnswerTextDeleted)
 	case *eventv1.Event_AnswersForgotten:
@@ -456,16 +438,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ClosingTimeMoved:
 		s.ClosesAt = e.ClosingTimeMoved.ClosesAt.AsTime()
 	case *eventv1.Event_QuestionnaireClosed:
-		s.Phase, s.Closing, s.Texts = Closed, e.QuestionnaireClosed, map[string][]decider.Words{}
-		s.Rows, s.ClosedSeq = f.Words("rows", e.QuestionnaireClosed.Rows), f.Seq
-		if at.Before(s.ClosesAt) {
-			s.ClosesAt = at
-		}
-		for _, r := range e.QuestionnaireClosed.Results {
-			for _, t := range r.Texts {
-				s.Texts[r.Question] = append(s.Texts[r.Question], f.Words("text", t.Text))
-			}
-		}
+		s.foldClosed(e.QuestionnaireClosed, f)
 	case *eventv1.Event_QuestionnaireCancelled:
 		s.Phase, s.KeyLost = Cancelled, e.QuestionnaireCancelled.KeyLost
 		s.CancelledBecause = f.Words("reason", e.QuestionnaireCancelled.Reason)
@@ -474,27 +447,58 @@ func Evolve(s *State, f decider.Fact) {
 	}
 }
 
-func questionsOf(f decider.Fact, questions []*eventv1.Question) (all []Question) {
-	for _, q := range questions {
-		all = append(all, Question{q.Code, q.Kind, f.Words("text", q.Text), optionsOf(f, q), q.AskedIf, q.AnyOf, q.SameAs})
+func (s *State) foldAnswers(e *eventv1.AnswersSubmitted, f decider.Fact) {
+	if s.Answers == nil {
+		s.Answers = map[string][]Answer{}
 	}
-	return all
+	if _, ok := s.Answers[e.Respondent]; !ok {
+		s.Respondents = append(s.Respondents, e.Respondent)
+	}
+
+	answers := make([]Answer, len(e.Answers))
+	for i, a := range e.Answers {
+		answers[i] = Answer{a.Question, a.Options, f.Words("text", a.Text).By(e.Respondent), a.Number}
+	}
+	s.Answers[e.Respondent] = answers
 }
 
-// optionsOf returns the options of a question, with those that its kind always has.
-func optionsOf(f decider.Fact, q *eventv1.Question) (all []Option) {
+func (s *State) foldClosed(e *eventv1.QuestionnaireClosed, f decider.Fact) {
+	s.Phase, s.Closing, s.ClosedSeq = Closed, e, f.Seq
+	s.Rows = f.Words("rows", e.Rows)
+	if at := f.Event.OccurredAt.AsTime(); at.Before(s.ClosesAt) {
+		s.ClosesAt = at
+	}
+
+	s.Texts = map[string][]decider.Words{}
+	for _, r := range e.Results {
+		for _, t := range r.Texts {
+			s.Texts[r.Question] = append(s.Texts[r.Question], f.Words("text", t.Text))
+		}
+	}
+}
+
+func foldQuestions(f decider.Fact, questions []*eventv1.Question) (folded []Question) {
+	for _, q := range questions {
+		text, options := f.Words("text", q.Text), foldOptions(f, q)
+		folded = append(folded, Question{q.Code, q.Kind, text, options, q.AskedIf, q.AnyOf, q.SameAs})
+	}
+	return folded
+}
+
+// foldOptions returns the options of a question, with those that its kind always has.
+func foldOptions(f decider.Fact, q *eventv1.Question) (options []Option) {
 	for _, o := range q.Options {
-		all = append(all, Option{o.Code, f.Words("title", o.Title), o.SameAs})
+		options = append(options, Option{o.Code, f.Words("title", o.Title), o.SameAs})
 	}
 
 	switch q.Kind {
 	case eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
-		all = append(all, Option{Code: NoneOfThese})
+		options = append(options, Option{Code: NoneOfThese})
 	case eventv1.QuestionKind_QUESTION_KIND_SCALE:
 		for i := range degrees {
-			all = append(all, Option{Code: strconv.Itoa(i + 1)})
+			options = append(options, Option{Code: strconv.Itoa(i + 1)})
 		}
 	}
 
-	return all
+	return options
 }

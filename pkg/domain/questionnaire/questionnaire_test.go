@@ -36,9 +36,9 @@ var (
 	box      = &eventv1.Box{Id: "box"}
 )
 
-// groupOf returns a group whose users have ids with a u, and whose professionals have ids with a p. The first two people
-// are at the meeting.
-func groupOf(members ...string) questionnaire.Group {
+// newGroup returns a group whose users have ids with a u, and whose professionals have ids with a p. The first two
+// people are at the meeting.
+func newGroup(members ...string) questionnaire.Group {
 	return questionnaire.Group{
 		Members: members, Present: members[:2],
 		Takes:  func(participant string) bool { return slices.Contains(members, participant) },
@@ -50,19 +50,19 @@ func groupOf(members ...string) questionnaire.Group {
 	}
 }
 
-var six = groupOf("u1", "u2", "u3", "p1", "p2", "p3")
+var groupOfSix = newGroup("u1", "u2", "u3", "p1", "p2", "p3")
 
 // scenario has a group of users and professionals: u1 to u3, and p1 to p3.
 func scenario(t *testing.T, now time.Time) decidertest.Scenario[questionnaire.State] {
 	return decidertest.For(t, decidertest.Rules[questionnaire.State]{
 		Decide: func(s *questionnaire.State, cmd *commandv1.Command) ([]*eventv1.Event, error) {
-			return questionnaire.Decide(s, cmd, six, now)
+			return questionnaire.Decide(s, cmd, groupOfSix, now)
 		},
 		Evolve: questionnaire.Evolve,
 	})
 }
 
-func ask(anonymity eventv1.Anonymity, respondents eventv1.Respondents) *commandv1.OpenQuestionnaire {
+func openCommand(anonymity eventv1.Anonymity, respondents eventv1.Respondents) *commandv1.OpenQuestionnaire {
 	return &commandv1.OpenQuestionnaire{
 		Title: words, Anonymity: anonymity, Respondents: respondents, ClosesAt: closesAt, Link: words,
 		Questions: []*commandv1.NewQuestion{{Kind: scale, Text: words}, {Kind: text, Text: words}},
@@ -94,10 +94,10 @@ func withBox(body proto.Message, work *commandv1.BoxWork) *commandv1.Command {
 func TestOpenQuestionnaire_ChecksTerms(t *testing.T) {
 	t.Parallel()
 
-	at := scenario(t, decidertest.Now)
-	at.When(ask(named, link)).Refused("questionnaire/link-with-names")
-	at.When(ask(totals, group)).Refused("decision/box-missing") // the ballots service adds the box
-	at.When(withBox(ask(totals, group), &commandv1.BoxWork{Box: box})).Then(&eventv1.QuestionnaireCreated{Title: sealed},
+	given := scenario(t, decidertest.Now)
+	given.When(openCommand(named, link)).Refused("questionnaire/link-with-names")
+	given.When(openCommand(totals, group)).Refused("decision/box-missing") // the ballots service adds the box
+	given.When(withBox(openCommand(totals, group), &commandv1.BoxWork{Box: box})).Then(&eventv1.QuestionnaireCreated{Title: sealed},
 		&eventv1.QuestionsSet{
 			Questions: []*eventv1.Question{{Code: "q1", Kind: scale, Text: sealed}, {Code: "q2", Kind: text, Text: sealed}},
 		},
@@ -106,38 +106,38 @@ func TestOpenQuestionnaire_ChecksTerms(t *testing.T) {
 				Constituency: "user", People: 3,
 			}}})
 
-	late, without, short := ask(named, group), ask(named, group), ask(named, group)
+	late, without, short := openCommand(named, group), openCommand(named, group), openCommand(named, group)
 	late.ClosesAt = timestamppb.New(decidertest.Now.Add(questionnaire.OpenFor + time.Second))
 	without.Questions = nil
 	short.Questions = []*commandv1.NewQuestion{{Kind: one, Text: words, Options: []*commandv1.NewOption{{Title: words}}}}
-	at.When(late).Refused("questionnaire/open-too-long")
-	at.When(without).Refused("questionnaire/how-many-questions")
-	at.When(short).Refused("questionnaire/how-many-options")
-	at.Given(opened(named)...).When(ask(named, group)).Refused("questionnaire/already-open")
-	past, untitled, blank := ask(named, group), ask(named, group), ask(named, group)
+	given.When(late).Refused("questionnaire/open-too-long")
+	given.When(without).Refused("questionnaire/how-many-questions")
+	given.When(short).Refused("questionnaire/how-many-options")
+	given.Given(opened(named)...).When(openCommand(named, group)).Refused("questionnaire/already-open")
+	past, untitled, blank := openCommand(named, group), openCommand(named, group), openCommand(named, group)
 	past.ClosesAt = timestamppb.New(decidertest.Now)
 	untitled.Title, blank.Questions[1].Text = nil, nil
-	at.When(past).Refused("questionnaire/closing-time")
-	at.When(untitled).Refused("questionnaire/title-missing")
-	at.When(blank).Refused("questionnaire/question-empty")
+	given.When(past).Refused("questionnaire/closing-time")
+	given.When(untitled).Refused("questionnaire/title-missing")
+	given.When(blank).Refused("questionnaire/question-empty")
 }
 
 // With four people in the group, totals would show who answered what.
 func TestOpenQuestionnaire_WithoutNamesNeedsFivePeople(t *testing.T) {
 	t.Parallel()
-	four := groupOf("u1", "u2", "u3", "u4")
+	four := newGroup("u1", "u2", "u3", "u4")
 
 	decide := func(s *questionnaire.State, cmd *commandv1.Command) ([]*eventv1.Event, error) {
 		return questionnaire.Decide(s, cmd, four, decidertest.Now)
 	}
 
-	at := decidertest.For(t, decidertest.Rules[questionnaire.State]{Decide: decide, Evolve: questionnaire.Evolve})
+	given := decidertest.For(t, decidertest.Rules[questionnaire.State]{Decide: decide, Evolve: questionnaire.Evolve})
 	withKey := &commandv1.BoxWork{Box: box}
-	at.When(withBox(ask(totals, group), withKey)).Refused("questionnaire/too-few-asked")
+	given.When(withBox(openCommand(totals, group), withKey)).Refused("questionnaire/too-few-asked")
 
-	for _, cmd := range []*commandv1.Command{withBox(ask(totals, link), withKey), decidertest.Command(ask(named, group))} {
+	for _, cmd := range []*commandv1.Command{withBox(openCommand(totals, link), withKey), decidertest.Command(openCommand(named, group))} {
 		if _, err := decide(&questionnaire.State{}, cmd); err != nil {
-			t.Errorf("%v: %v", cmd, err)
+			t.Errorf("Decide(%v) = %v, want no refusal", cmd, err)
 		}
 	}
 }
@@ -153,10 +153,10 @@ func TestSecretAnswers_FollowTheTerms(t *testing.T) {
 		return c
 	}
 
-	at := scenario(t, decidertest.Now)
-	at.When(write("No")).Refused("questionnaire/unknown")
-	at.Given(opened(named)...).When(write("No")).Refused("questionnaire/with-names")
-	at.Given(opened(totals)...).When(&commandv1.SubmitAnswers{Respondent: "u1"}).Refused("questionnaire/without-names")
+	given := scenario(t, decidertest.Now)
+	given.When(write("No")).Refused("questionnaire/unknown")
+	given.Given(opened(named)...).When(write("No")).Refused("questionnaire/with-names")
+	given.Given(opened(totals)...).When(&commandv1.SubmitAnswers{Respondent: "u1"}).Refused("questionnaire/without-names")
 
 	events := opened(totals)
 	set := &eventv1.QuestionsSet{Questions: []*eventv1.Question{{Code: "q1", Kind: scale, Text: sealed}}}
@@ -165,50 +165,49 @@ func TestSecretAnswers_FollowTheTerms(t *testing.T) {
 	}
 
 	events[1] = set
-	at = at.Given(events...)
+	given = given.Given(events...)
 	full := strings.Repeat("a", questionnaire.MostCharacters)
-	at.When(write(full, full, full, full)).Then()
-	at.When(write(full + "a")).Refused("questionnaire/text-too-long")
-	at.When(write(full, full, full, full, "a")).Refused("questionnaire/texts-too-long")
+	given.When(write(full, full, full, full)).Then()
+	given.When(write(full + "a")).Refused("questionnaire/text-too-long")
+	given.When(write(full, full, full, full, "a")).Refused("questionnaire/texts-too-long")
 }
 
 func TestCancel_NeedsAReason(t *testing.T) {
 	t.Parallel()
-	at := scenario(t, decidertest.Now).Given(opened(totals)...)
-	at.When(&commandv1.CancelQuestionnaire{}).Refused("questionnaire/reason-missing")
+	given := scenario(t, decidertest.Now).Given(opened(totals)...)
+	given.When(&commandv1.CancelQuestionnaire{}).Refused("questionnaire/reason-missing")
 	lost := &commandv1.BoxWork{KeyLost: true}
-	at.When(withBox(&commandv1.CancelQuestionnaire{}, lost)).Then(&eventv1.QuestionnaireCancelled{KeyLost: true})
-	at.When(&commandv1.CloseSession{}).Refused("questionnaire/not-its-command")
+	given.When(withBox(&commandv1.CancelQuestionnaire{}, lost)).Then(&eventv1.QuestionnaireCancelled{KeyLost: true})
+	given.When(&commandv1.CloseSession{}).Refused("questionnaire/not-its-command")
 }
 
 func TestNamedAnswers_CanBeReplacedAndWithdrawn(t *testing.T) {
 	t.Parallel()
 
-	answer := func(who string, answers ...*commandv1.GivenAnswer) *commandv1.SubmitAnswers {
-		return &commandv1.SubmitAnswers{Respondent: who, Answers: answers}
+	answer := func(respondent string, answers ...*commandv1.GivenAnswer) *commandv1.SubmitAnswers {
+		return &commandv1.SubmitAnswers{Respondent: respondent, Answers: answers}
 	}
 
-	said := &eventv1.AnswersSubmitted{
+	submitted := &eventv1.AnswersSubmitted{
 		Respondent: "u1", Answers: []*eventv1.NamedAnswer{{Question: "q2", Text: sealed, By: "u1"}},
 	}
-	at, degree := scenario(t, decidertest.Now).Given(opened(named)...), &commandv1.GivenAnswer{
-		Question: "q1", Options: []string{"4"}, By: "u1",
-	}
-	at.When(answer("u1", &commandv1.GivenAnswer{Question: "q2", Text: words, By: "u1"})).Then(said)
-	at.Given(said).When(answer("u1", degree)).Then(&eventv1.AnswersSubmitted{
+	degree := &commandv1.GivenAnswer{Question: "q1", Options: []string{"4"}, By: "u1"}
+	given := scenario(t, decidertest.Now).Given(opened(named)...)
+	given.When(answer("u1", &commandv1.GivenAnswer{Question: "q2", Text: words, By: "u1"})).Then(submitted)
+	given.Given(submitted).When(answer("u1", degree)).Then(&eventv1.AnswersSubmitted{
 		Respondent: "u1", Answers: []*eventv1.NamedAnswer{
 			{Question: "q1", Options: []string{"4"}, By: "u1"},
 		}, DestroyedKeys: [][]byte{sealed.KeyId},
 	})
-	at.When(
+	given.When(
 		answer("x9", &commandv1.GivenAnswer{Question: "q1", Options: []string{"4"}, By: "x9"}),
 	).Refused("questionnaire/not-asked")
-	at.When(answer("u2", degree)).Refused("questionnaire/answer-malformed") // the text or the choice is u1's
-	at.When(
+	given.When(answer("u2", degree)).Refused("questionnaire/answer-malformed") // the text or the choice is u1's
+	given.When(
 		answer("u1", &commandv1.GivenAnswer{Question: "q1", Options: []string{"6"}, By: "u1"}),
 	).Refused("questionnaire/answer-malformed")
 
-	later := scenario(t, closesAt.AsTime()).Given(opened(named)...).Given(said)
+	later := scenario(t, closesAt.AsTime()).Given(opened(named)...).Given(submitted)
 	later.When(answer("u1", degree)).Refused("questionnaire/not-open")
 	later.When(answer("u1")).Then(&eventv1.AnswersWithdrawn{Respondent: "u1", DestroyedKeys: [][]byte{sealed.KeyId}})
 }
@@ -219,9 +218,8 @@ func TestReply_WaitsForTheClose(t *testing.T) {
 	published := &eventv1.ReplyPublished{Reply: eventv1.AnswerReply_ANSWER_REPLY_PARTLY, Text: sealed, Due: "2026-04-01"}
 	scenario(t, decidertest.Now).Given(opened(named)...).When(reply).Refused("questionnaire/reply-too-early")
 	scenario(t, closesAt.AsTime()).Given(opened(named)...).When(reply).Then(published)
-	scenario(t, closesAt.AsTime()).Given(opened(totals)...).When(reply).Refused(
-		"questionnaire/reply-too-early",
-	) // not counted yet
+	uncounted := scenario(t, closesAt.AsTime()).Given(opened(totals)...)
+	uncounted.When(reply).Refused("questionnaire/reply-too-early")
 	closed := scenario(t, decidertest.Now).Given(opened(totals)...).Given(&eventv1.QuestionnaireClosed{})
 	closed.When(reply).Then(published)
 	closed.When(&commandv1.PublishReply{Text: words}).Refused("questionnaire/reply-incomplete")
@@ -229,9 +227,9 @@ func TestReply_WaitsForTheClose(t *testing.T) {
 
 func TestClose_NeedsTheAnswersOfItsOwnBox(t *testing.T) {
 	t.Parallel()
-	at := scenario(t, decidertest.Now).Given(opened(totals)...)
-	at.When(&commandv1.CloseQuestionnaire{}).Refused("decision/box-closed")
-	at.When(
+	given := scenario(t, decidertest.Now).Given(opened(totals)...)
+	given.When(&commandv1.CloseQuestionnaire{}).Refused("decision/box-closed")
+	given.When(
 		withBox(&commandv1.CloseQuestionnaire{}, &commandv1.BoxWork{Answers: &commandv1.DrawnAnswers{Box: "other"}}),
 	).Refused("decision/box-closed")
 }
@@ -241,23 +239,23 @@ func TestClose_CountsPeopleWhoJoinedLater(t *testing.T) {
 	t.Parallel()
 	events := opened(totals)
 	events[2].(*eventv1.QuestionnaireOpened).Asked = []*eventv1.ConstituencyCount{{Constituency: "user", People: 3}}
-	at := scenario(t, decidertest.Now).Given(events...)
+	given := scenario(t, decidertest.Now).Given(events...)
 	drawn := &commandv1.DrawnAnswers{Box: box.Id, Answered: 4}
-	at.When(withBox(&commandv1.CloseQuestionnaire{}, &commandv1.BoxWork{Answers: drawn})).Then(
-		&eventv1.QuestionnaireClosed{Answered: 4, Results: at.State().Release(drawn), Asked: []*eventv1.ConstituencyCount{
+	given.When(withBox(&commandv1.CloseQuestionnaire{}, &commandv1.BoxWork{Answers: drawn})).Then(
+		&eventv1.QuestionnaireClosed{Answered: 4, Results: given.State().Release(drawn), Asked: []*eventv1.ConstituencyCount{
 			{Constituency: "professional", People: 3, Employed: 3}, {Constituency: "user", People: 3},
 		}},
 	)
 }
 
 // answers returns one sealed answer to question q1 for each list of options.
-func answers(chosen ...[]string) (all []questionnaire.SealedAnswers) {
+func answers(chosen ...[]string) (sealedAnswers []questionnaire.SealedAnswers) {
 	for i, options := range chosen {
-		all = append(all, questionnaire.SealedAnswers{
+		sealedAnswers = append(sealedAnswers, questionnaire.SealedAnswers{
 			Respondent: strconv.Itoa(i), Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: options}},
 		})
 	}
-	return all
+	return sealedAnswers
 }
 
 func everyone(string) bool { return true }
@@ -265,7 +263,7 @@ func everyone(string) bool { return true }
 func TestRelease_ExposesNoRespondent(t *testing.T) {
 	t.Parallel()
 
-	repeat := func(n int, options ...string) (all [][]string) { return slices.Repeat([][]string{options}, n) }
+	repeat := func(n int, options ...string) (choices [][]string) { return slices.Repeat([][]string{options}, n) }
 	options := []questionnaire.Option{{Code: "1"}, {Code: "2"}, {Code: questionnaire.NoneOfThese}}
 	few, counts := eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW, eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
 	almost := eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL
@@ -302,7 +300,7 @@ func TestRelease_ExposesNoRespondent(t *testing.T) {
 		q := &questionnaire.State{Questions: []questionnaire.Question{{Code: "q1", Kind: c.kind, Options: options}}}
 		got := q.Release(q.Draw(answers(c.chosen...), everyone))
 		if len(got) != 1 || !proto.Equal(got[0], c.want) {
-			t.Errorf("%s: %v, want %v", name, got, c.want)
+			t.Errorf("%s: Release = %v, want %v", name, got, c.want)
 		}
 	}
 }
@@ -310,22 +308,22 @@ func TestRelease_ExposesNoRespondent(t *testing.T) {
 func TestDraw_IsTheSameWhenPeopleExchangeAnswers(t *testing.T) {
 	t.Parallel()
 
-	all := answers([]string{"1"}, []string{"2"}, []string{"2", "1"}, []string{"1"}, []string{"2"})
-	for i := range all {
-		all[i].Answers = append(all[i].Answers, &commandv1.SecretAnswer{Question: "q2", Words: "words " + strconv.Itoa(i)})
+	original := answers([]string{"1"}, []string{"2"}, []string{"2", "1"}, []string{"1"}, []string{"2"})
+	for i := range original {
+		original[i].Answers = append(original[i].Answers, &commandv1.SecretAnswer{Question: "q2", Words: "words " + strconv.Itoa(i)})
 	}
 
-	exchanged := slices.Clone(all)
-	exchanged[0].Answers, exchanged[1].Answers = all[1].Answers, all[0].Answers
+	exchanged := slices.Clone(original)
+	exchanged[0].Answers, exchanged[1].Answers = original[1].Answers, original[0].Answers
 	slices.Reverse(exchanged)
 	q := &questionnaire.State{}
 
-	was, now := q.Draw(all, everyone), q.Draw(exchanged, everyone)
-	if was.Answered != 5 || len(was.Texts) != 5 || !proto.Equal(was, now) {
-		t.Errorf("after two people exchange their answers: %v, before: %v", now, was)
+	before, after := q.Draw(original, everyone), q.Draw(exchanged, everyone)
+	if before.Answered != 5 || len(before.Texts) != 5 || !proto.Equal(before, after) {
+		t.Errorf("Draw after two people exchange their answers = %v, want %v", after, before)
 	}
 
-	forgotten := q.Draw(all, func(respondent string) bool { return respondent != "0" })
+	forgotten := q.Draw(original, func(respondent string) bool { return respondent != "0" })
 	if forgotten.Answered != 4 || len(forgotten.Texts) != 0 {
 		t.Errorf("without one of five: %v; want four answers, and no texts of fewer than five", forgotten)
 	}

@@ -1,7 +1,6 @@
 package questionnaire
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -50,21 +49,21 @@ type Group struct {
 	Roll decision.Roll
 }
 
-// count returns the number of people in each constituency.
-func (g Group) count(participants []string) (all []*eventv1.ConstituencyCount) {
+// countByConstituency returns the number of people in each constituency.
+func (g Group) countByConstituency(participants []string) (counts []*eventv1.ConstituencyCount) {
 	for _, participant := range participants {
 		capacity, _ := g.Roll(participant)
-		all = AddPerson(all, capacity)
+		counts = AddPerson(counts, capacity)
 	}
-	slices.SortFunc(all, func(a, b *eventv1.ConstituencyCount) int { return cmp.Compare(a.Constituency, b.Constituency) })
-	return all
+	slices.SortFunc(counts, compareConstituencies)
+	return counts
 }
 
 func (g Group) includes(participants []string, respondent string) bool {
 	return slices.ContainsFunc(participants, func(p string) bool { return g.Person(p) == g.Person(respondent) })
 }
 
-func sum(asked []*eventv1.ConstituencyCount) (people uint32) {
+func totalPeople(asked []*eventv1.ConstituencyCount) (people uint32) {
 	for _, c := range asked {
 		people += c.People
 	}
@@ -84,7 +83,7 @@ func (s *State) Asked() (people uint32) {
 	if s.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LISTED { // the list can grow
 		return uint32(len(s.Participants) + len(s.Outside))
 	}
-	return sum(s.AskedBy())
+	return totalPeople(s.AskedBy())
 }
 
 // OfOrganisations reports whether only organisations are asked. Their counts need no protection.
@@ -127,8 +126,9 @@ func newRecipients(s *State, c *commandv1.NewRecipients, group Group) (*eventv1.
 		if o.Name.GetSealed() == nil {
 			return nil, decider.Refuse("command/malformed")
 		}
-		if region, known := territory.Find(o.Region); o.Region != "" && (!known || region.It != o.Region) {
-			return nil, decider.Refuse("questionnaire/unknown-region") // the log stores it in clear, so it must not be any text
+		// The log stores the region in clear, so it must not be any text.
+		if region, ok := territory.Find(o.Region); o.Region != "" && (!ok || region.It != o.Region) {
+			return nil, decider.Refuse("questionnaire/unknown-region")
 		}
 		added.Organisations = append(added.Organisations, &eventv1.Organisation{
 			Name: o.Name.GetSealed(), Region: o.Region, Residents: o.Residents, WithoutTerritory: o.WithoutTerritory,
@@ -136,13 +136,13 @@ func newRecipients(s *State, c *commandv1.NewRecipients, group Group) (*eventv1.
 		})
 	}
 
-	more := len(added.Participants) + len(added.Organisations) + int(added.People)
-	if more == 0 {
+	additions := len(added.Participants) + len(added.Organisations) + int(added.People)
+	if additions == 0 {
 		return nil, decider.Refuse("questionnaire/no-recipients")
 	}
-	if found := len(s.Participants) + len(s.Outside) + more; found > MostRecipients {
+	if total := len(s.Participants) + len(s.Outside) + additions; total > MostRecipients {
 		return nil, decider.Refuse("questionnaire/too-many-recipients",
-			"most", strconv.Itoa(MostRecipients), "found", strconv.Itoa(found))
+			"most", strconv.Itoa(MostRecipients), "found", strconv.Itoa(total))
 	}
 
 	return added, nil
@@ -150,7 +150,7 @@ func newRecipients(s *State, c *commandv1.NewRecipients, group Group) (*eventv1.
 
 // countRecipients returns the number of recipients in each constituency. That of people outside the group is unknown.
 func countRecipients(added *eventv1.RecipientsAdded, group Group) []*eventv1.ConstituencyCount {
-	asked := group.count(added.Participants)
+	asked := group.countByConstituency(added.Participants)
 	if outside := added.People + uint32(len(added.Organisations)); outside > 0 {
 		if len(asked) == 0 || asked[0].Constituency != "" {
 			asked = slices.Insert(asked, 0, &eventv1.ConstituencyCount{})
@@ -163,7 +163,7 @@ func countRecipients(added *eventv1.RecipientsAdded, group Group) []*eventv1.Con
 
 func (s *State) addRecipients(c *commandv1.AddRecipients, group Group, now time.Time) (proto.Message, error) {
 	switch {
-	case s.Phase != Open || !now.Before(s.ClosesAt):
+	case !s.isOpen(now):
 		return nil, decider.Refuse("questionnaire/not-open")
 	case s.Terms.Respondents != eventv1.Respondents_RESPONDENTS_LISTED:
 		return nil, decider.Refuse("questionnaire/no-list")
@@ -171,18 +171,13 @@ func (s *State) addRecipients(c *commandv1.AddRecipients, group Group, now time.
 		return nil, decider.Refuse("questionnaire/link-with-names")
 	}
 
-	added, err := newRecipients(s, c.Recipients, group)
-	if err != nil {
-		return nil, err
-	}
-
-	return added, nil
+	return newRecipients(s, c.Recipients, group)
 }
 
 // giveCodes records that codes were printed. A participant answers with their name only when signed in, because the
 // person who prints a code could use it.
 func (s *State) giveCodes(c *commandv1.GiveAnswerCodes, group Group, now time.Time) (proto.Message, error) {
-	if s.Phase != Open || !now.Before(s.ClosesAt) {
+	if !s.isOpen(now) {
 		return nil, decider.Refuse("questionnaire/not-open")
 	}
 	if len(c.Respondents) == 0 || s.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {

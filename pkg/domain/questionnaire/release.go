@@ -32,27 +32,27 @@ type SealedAnswers struct {
 }
 
 // Draw separates answers from their respondents. It sorts each list, so that entries of different lists cannot be
-// matched, and omits texts that Release would not release. counts reports whether a respondent still counts: those of
-// an erased person do not.
-func (s *State) Draw(sealed []SealedAnswers, counts func(respondent string) bool) *commandv1.DrawnAnswers {
-	d := &commandv1.DrawnAnswers{Box: s.Terms.GetBox().GetId()}
+// matched, and omits texts that Release would not release. stillCounts reports whether a respondent's answers count:
+// those of an erased person do not.
+func (s *State) Draw(sealed []SealedAnswers, stillCounts func(respondent string) bool) *commandv1.DrawnAnswers {
+	drawn := &commandv1.DrawnAnswers{Box: s.Terms.GetBox().GetId()}
 	var rows []Row
-	by := map[string]*commandv1.ConstituencyAnswers{}
-	for _, x := range sealed {
-		if len(x.Answers) == 0 || !counts(x.Respondent) {
+	byConstituency := map[string]*commandv1.ConstituencyAnswers{}
+	for _, submission := range sealed {
+		if len(submission.Answers) == 0 || !stillCounts(submission.Respondent) {
 			continue
 		}
 
-		d.Answered++
-		if x.WithCode {
-			d.WithCode++
+		drawn.Answered++
+		if submission.WithCode {
+			drawn.WithCode++
 		}
 
-		row := Row{Constituency: x.Constituency, Answers: map[string]Given{}, evidenced: x.Evidenced}
-		for _, a := range x.Answers {
+		row := Row{Constituency: submission.Constituency, Answers: map[string]Given{}, evidenced: submission.Evidenced}
+		for _, a := range submission.Answers {
 			if a.Words != "" {
 				text := &commandv1.Text{Form: &commandv1.Text_Clear{Clear: a.Words}}
-				d.Texts = append(d.Texts, &commandv1.DrawnText{Question: a.Question, Text: text})
+				drawn.Texts = append(drawn.Texts, &commandv1.DrawnText{Question: a.Question, Text: text})
 				continue
 			}
 
@@ -60,45 +60,48 @@ func (s *State) Draw(sealed []SealedAnswers, counts func(respondent string) bool
 				Question: a.Question, Options: slices.Sorted(slices.Values(a.Options)), Number: a.Number,
 			}
 			row.Answers[a.Question] = Given{answer.Options, answer.Number}
-			d.Answers = append(d.Answers, answer)
+			drawn.Answers = append(drawn.Answers, answer)
 
-			if by[x.Constituency] == nil {
-				by[x.Constituency] = &commandv1.ConstituencyAnswers{Constituency: x.Constituency}
+			if byConstituency[row.Constituency] == nil {
+				byConstituency[row.Constituency] = &commandv1.ConstituencyAnswers{Constituency: row.Constituency}
 			}
-
-			by[x.Constituency].Answers = append(by[x.Constituency].Answers, answer)
+			constituency := byConstituency[row.Constituency]
+			constituency.Answers = append(constituency.Answers, answer)
 		}
 
 		rows = append(rows, row)
 	}
 
-	d.Roles = s.countRoles(rows)
-	fewest := s.fewest()
-	texts := map[string]int{}
-	for _, t := range d.Texts {
-		texts[t.Question]++
-	}
-
-	d.Texts = slices.DeleteFunc(d.Texts, func(t *commandv1.DrawnText) bool { return texts[t.Question] < fewest })
-	slices.SortFunc(d.Answers, compareMessages)
-	slices.SortFunc(d.Texts, compareMessages)
+	drawn.Roles = s.countRoles(rows)
+	drawn.Texts = dropRareTexts(drawn.Texts, s.minAnswers())
+	slices.SortFunc(drawn.Answers, compareMessages)
+	slices.SortFunc(drawn.Texts, compareMessages)
 
 	if s.Terms.GetBreakdown() != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED {
-		for _, code := range slices.Sorted(maps.Keys(by)) {
-			slices.SortFunc(by[code].Answers, compareMessages)
-			d.Constituencies = append(d.Constituencies, by[code])
+		for _, code := range slices.Sorted(maps.Keys(byConstituency)) {
+			slices.SortFunc(byConstituency[code].Answers, compareMessages)
+			drawn.Constituencies = append(drawn.Constituencies, byConstituency[code])
 		}
 	}
 
-	if s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS && len(rows) >= fewest {
-		d.Rows = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: s.rowsFile(rows)}}
+	if s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS && len(rows) >= s.minAnswers() {
+		drawn.Rows = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: s.rowsFile(rows)}}
 	}
 
-	return d
+	return drawn
 }
 
-// fewest returns how many answers a question needs so that readers see a result.
-func (s *State) fewest() int {
+// dropRareTexts deletes the texts of questions that have fewer than minAnswers.
+func dropRareTexts(texts []*commandv1.DrawnText, minAnswers int) []*commandv1.DrawnText {
+	counts := map[string]int{}
+	for _, t := range texts {
+		counts[t.Question]++
+	}
+	return slices.DeleteFunc(texts, func(t *commandv1.DrawnText) bool { return counts[t.Question] < minAnswers })
+}
+
+// minAnswers returns how many answers a question needs so that readers see a result.
+func (s *State) minAnswers() int {
 	if s.OfOrganisations() {
 		return 1
 	}
@@ -115,20 +118,20 @@ func compareMessages[M proto.Message](a, b M) int {
 
 // tally counts the answers to one question.
 type tally struct {
-	people  uint32
-	chose   map[string]uint32
-	numbers []uint32
+	people   uint32
+	byOption map[string]uint32
+	numbers  []uint32
 }
 
 func (q *Question) tally(answers []*commandv1.SecretAnswer) tally {
-	t := tally{chose: map[string]uint32{}}
+	t := tally{byOption: map[string]uint32{}}
 	for _, a := range answers {
 		if a.Question != q.Code {
 			continue
 		}
 		t.people++
 		for _, code := range a.Options {
-			t.chose[code]++
+			t.byOption[code]++
 		}
 		if a.Number != nil {
 			t.numbers = append(t.numbers, *a.Number)
@@ -139,7 +142,7 @@ func (q *Question) tally(answers []*commandv1.SecretAnswer) tally {
 }
 
 // Release returns everything that readers learn about answers without names (docs/rules/asking.md).
-func (s *State) Release(drawn *commandv1.DrawnAnswers) (all []*eventv1.QuestionResult) {
+func (s *State) Release(drawn *commandv1.DrawnAnswers) (results []*eventv1.QuestionResult) {
 	for _, q := range s.Questions {
 		if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE {
 			continue
@@ -154,55 +157,56 @@ func (s *State) Release(drawn *commandv1.DrawnAnswers) (all []*eventv1.QuestionR
 		}
 
 		t.people += uint32(len(texts))
-		r := q.release(t, s.fewest())
-		r.Texts = texts
-		constituencies := s.releaseConstituencies(&q, drawn)
+		result := q.release(t, s.minAnswers())
+		result.Texts = texts
+		constituencies := q.releaseConstituencies(drawn)
 
 		switch s.Terms.GetBreakdown() {
 		case eventv1.Breakdown_BREAKDOWN_TOTAL_FIRST:
 			// One constituency would be the total. A bound in the total must not follow from the parts.
-			exact := !slices.ContainsFunc(r.Counts, func(c *eventv1.OptionCount) bool { return c.Bound != 0 })
-			all := len(constituencies) == q.constituencies(drawn)
-			if all && exact && len(constituencies) > 1 && r.Telling == eventv1.AnswerTelling_ANSWER_TELLING_COUNTS {
-				r.Constituencies = constituencies
+			exact := result.Telling == eventv1.AnswerTelling_ANSWER_TELLING_COUNTS &&
+				!slices.ContainsFunc(result.Counts, func(c *eventv1.OptionCount) bool { return c.Bound != 0 })
+			complete := len(constituencies) == q.countConstituencies(drawn)
+			if complete && exact && len(constituencies) > 1 {
+				result.Constituencies = constituencies
 			}
 		case eventv1.Breakdown_BREAKDOWN_CONSTITUENCIES_ONLY:
-			if len(r.Texts) > 0 {
+			if len(result.Texts) > 0 {
 				break
 			}
-			r = &eventv1.QuestionResult{Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW}
+			result = &eventv1.QuestionResult{Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW}
 			if len(constituencies) > 0 {
-				r.Telling, r.Constituencies = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, constituencies
+				result.Telling, result.Constituencies = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, constituencies
 			}
 		}
 
-		all = append(all, r)
+		results = append(results, result)
 	}
 
-	return all
+	return results
 }
 
 // release returns the total of a question.
-func (q *Question) release(t tally, fewest int) *eventv1.QuestionResult {
-	if int(t.people) < fewest || t.people == 0 {
+func (q *Question) release(t tally, minAnswers int) *eventv1.QuestionResult {
+	if int(t.people) < minAnswers || t.people == 0 {
 		return &eventv1.QuestionResult{Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW}
 	}
 
-	r := &eventv1.QuestionResult{
+	result := &eventv1.QuestionResult{
 		Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, Answered: t.people,
 	}
-	protected := t.people < manyAnswers && fewest > 1
+	protected := t.people < manyAnswers && minAnswers > 1
 
 	if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-		r.Median = Quantile(t.numbers, 1, 2)
+		result.Median = Quantile(t.numbers, 1, 2)
 		if !protected {
-			r.LowerQuartile, r.UpperQuartile = Quantile(t.numbers, 1, 4), Quantile(t.numbers, 3, 4)
+			result.LowerQuartile, result.UpperQuartile = Quantile(t.numbers, 1, 4), Quantile(t.numbers, 3, 4)
 		}
-		return r
+		return result
 	}
 
 	for _, o := range q.Options {
-		c := &eventv1.OptionCount{Option: o.Code, People: t.chose[o.Code]}
+		c := &eventv1.OptionCount{Option: o.Code, People: t.byOption[o.Code]}
 		if protected {
 			switch several := q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL; {
 			case several && c.People <= 1:
@@ -210,22 +214,22 @@ func (q *Question) release(t tally, fewest int) *eventv1.QuestionResult {
 			case several && c.People >= t.people-1:
 				c.People, c.Bound = 0, eventv1.CountBound_COUNT_BOUND_ALMOST_ALL
 			case c.People >= t.people-1:
-				r.Telling, r.AlmostAll = eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL, o.Code
+				result.Telling, result.AlmostAll = eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL, o.Code
 			}
 		}
 
-		r.Counts = append(r.Counts, c)
+		result.Counts = append(result.Counts, c)
 	}
 
-	if r.AlmostAll != "" {
-		r.Counts = nil
+	if result.AlmostAll != "" {
+		result.Counts = nil
 	}
 
-	return r
+	return result
 }
 
-// constituencies returns the number of constituencies of which people answered the question.
-func (q *Question) constituencies(drawn *commandv1.DrawnAnswers) (n int) {
+// countConstituencies returns the number of constituencies of which people answered the question.
+func (q *Question) countConstituencies(drawn *commandv1.DrawnAnswers) (n int) {
 	for _, c := range drawn.Constituencies {
 		if q.tally(c.Answers).people > 0 {
 			n++
@@ -236,30 +240,33 @@ func (q *Question) constituencies(drawn *commandv1.DrawnAnswers) (n int) {
 
 // releaseConstituencies returns the constituencies that can be released: at least five people answered, and they do not
 // all, or all but one, agree.
-func (s *State) releaseConstituencies(q *Question, drawn *commandv1.DrawnAnswers) (all []*eventv1.ConstituencyResult) {
+func (q *Question) releaseConstituencies(drawn *commandv1.DrawnAnswers) (results []*eventv1.ConstituencyResult) {
 	for _, c := range drawn.Constituencies {
 		t := q.tally(c.Answers)
 		if t.people < fewestToRelease {
 			continue
 		}
 
-		r, exposes := &eventv1.ConstituencyResult{Constituency: c.Constituency, Answered: t.people}, false
+		result := &eventv1.ConstituencyResult{Constituency: c.Constituency, Answered: t.people}
 		if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-			r.Median = Quantile(t.numbers, 1, 2)
+			result.Median = Quantile(t.numbers, 1, 2)
 		}
 
+		exposes := false
 		for _, o := range q.Options {
-			people := t.chose[o.Code]
+			people := t.byOption[o.Code]
 			few := q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL && people <= 1 && t.people < manyAnswers
 			exposes = exposes || people >= t.people-1 || few
-			r.Counts = append(r.Counts, &eventv1.OptionCount{Option: o.Code, People: people})
+			result.Counts = append(result.Counts, &eventv1.OptionCount{Option: o.Code, People: people})
 		}
 
 		if !exposes {
-			all = append(all, r)
+			results = append(results, result)
 		}
 	}
 
-	slices.SortFunc(all, func(a, b *eventv1.ConstituencyResult) int { return cmp.Compare(a.Constituency, b.Constituency) })
-	return all
+	slices.SortFunc(results, func(a, b *eventv1.ConstituencyResult) int {
+		return cmp.Compare(a.Constituency, b.Constituency)
+	})
+	return results
 }

@@ -39,43 +39,43 @@ func (s *State) DepartmentsToCompare() []string {
 		return nil
 	}
 
-	found := map[string]bool{}
+	departments := map[string]bool{}
 	for _, r := range s.Outside {
 		if r.Department != "" {
-			found[r.Department] = true
+			departments[r.Department] = true
 		}
 	}
 
-	return slices.Sorted(maps.Keys(found))
+	return slices.Sorted(maps.Keys(departments))
 }
 
-// AddRoles adds to each answer the role that the record of its department proves. evidenced has the roles by department.
-// It adds none unless at least three organisations on the list have each role, and at least three or none have no role.
+// AddRoles adds to each answer the role that its department's record proves; evidenced has them by department. It
+// adds none unless at least three organisations on the list have each role, and at least three or none have no role.
 func (s *State) AddRoles(answers []SealedAnswers, evidenced map[string]string) {
-	listed, of, seen := map[string]int{}, map[string]string{}, map[string]bool{}
+	listedByRole, roleByRespondent, seen := map[string]int{}, map[string]string{}, map[string]bool{}
 	for i, r := range s.Outside {
-		found := evidenced[r.Department]
+		role := evidenced[r.Department]
 		if seen[r.Department] { // a department counts once
-			found = ""
+			role = ""
 		}
 		seen[r.Department] = true
-		listed[found]++
-		of[OutsideID(i)] = found
+		listedByRole[role]++
+		roleByRespondent[OutsideID(i)] = role
 	}
 
-	for _, n := range listed {
+	for _, n := range listedByRole {
 		if n < disclosure.RegionalDepartments {
 			return
 		}
 	}
 
 	for i := range answers {
-		answers[i].Evidenced = of[answers[i].Respondent]
+		answers[i].Evidenced = roleByRespondent[answers[i].Respondent]
 	}
 }
 
-// namesRoles reports whether whole answers can have the evidenced role: at least three respondents have each.
-func namesRoles(rows []Row) bool {
+// canShowRoles reports whether whole answers can have the evidenced role: at least three respondents have each.
+func canShowRoles(rows []Row) bool {
 	answered := map[string]int{}
 	for _, r := range rows {
 		answered[r.evidenced]++
@@ -93,7 +93,7 @@ func namesRoles(rows []Row) bool {
 // countRoles returns the departments by declared and evidenced role. Readers know the total of each option, and so the
 // sum of what is omitted. Therefore it omits each evidenced role that exposes a department, and others until the sum
 // exposes none either.
-func (s *State) countRoles(rows []Row) (all []*eventv1.RoleCount) {
+func (s *State) countRoles(rows []Row) (counts []*eventv1.RoleCount) {
 	q := s.roleQuestion()
 	if q == nil || !slices.ContainsFunc(rows, func(r Row) bool { return r.evidenced != "" }) {
 		return nil
@@ -108,20 +108,21 @@ func (s *State) countRoles(rows []Row) (all []*eventv1.RoleCount) {
 		return n
 	}
 
-	tally := func(roles ...string) (answered, most int) {
+	tally := func(roles ...string) (answered, largest int) {
 		for _, o := range q.Options {
 			n := count(o.Code, roles...)
-			answered, most = answered+n, max(most, n)
+			answered, largest = answered+n, max(largest, n)
 		}
-		return answered, most
+		return answered, largest
 	}
 
 	exposes := func(roles ...string) bool {
-		answered, most := tally(roles...)
-		return answered > 0 && (answered < disclosure.RegionalDepartments || most >= answered-1)
+		answered, largest := tally(roles...)
+		return answered > 0 && (answered < disclosure.RegionalDepartments || largest >= answered-1)
 	}
 
-	omitted, shown := []string{""}, []string(nil) // departments without a role are in no column
+	omitted := []string{""} // departments without a role are in no column
+	var shown []string
 	for _, evidenced := range evidencedRoles {
 		if exposes(evidenced) {
 			omitted = append(omitted, evidenced)
@@ -136,11 +137,11 @@ func (s *State) countRoles(rows []Row) (all []*eventv1.RoleCount) {
 
 	for _, evidenced := range shown {
 		for _, o := range q.Options {
-			all = append(all, &eventv1.RoleCount{
+			counts = append(counts, &eventv1.RoleCount{
 				Option: o.Code, Evidenced: evidenced, Departments: uint32(count(o.Code, evidenced)),
 			})
 		}
 	}
 
-	return all
+	return counts
 }

@@ -14,9 +14,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// declared is a survey of departments without names. Each letter of chosen is the option that one department declares,
+// declaredSurvey is a survey of departments without names. Each letter of chosen is the option that one department declares,
 // and the key is the role that its record proves, "" for an organisation without a record.
-func declared(a eventv1.Anonymity, chosen map[string]string) (
+func declaredSurvey(a eventv1.Anonymity, chosen map[string]string) (
 	q *questionnaire.State, answers []questionnaire.SealedAnswers, evidenced map[string]string,
 ) {
 	q = &questionnaire.State{
@@ -64,9 +64,9 @@ func TestRoles_DeclaredBesideEvidenced(t *testing.T) {
 		"no department keeps minutes here":  {map[string]string{"": "11221"}, ""},
 		"organisations without any records": {map[string]string{"": "1122", "decisive": "1122"}, "decisive 1:2 2:2"},
 	} {
-		q, answers, evidenced := declared(totals, c.chosen)
+		q, answers, evidenced := declaredSurvey(totals, c.chosen)
 		if got := q.DepartmentsToCompare(); len(got) != len(evidenced) {
-			t.Errorf("%s: the roles of %q are needed", name, got)
+			t.Errorf("%s: DepartmentsToCompare = %q, want %d", name, got, len(evidenced))
 		}
 
 		q.AddRoles(answers, evidenced)
@@ -79,14 +79,14 @@ func TestRoles_DeclaredBesideEvidenced(t *testing.T) {
 		}
 
 		if text := strings.Join(got, " "); text != c.want {
-			t.Errorf("%s: %q, want %q", name, text, c.want)
+			t.Errorf("%s: roles = %q, want %q", name, text, c.want)
 		}
 	}
 
-	q, _, _ := declared(totals, map[string]string{"none": "1122"})
+	q, _, _ := declaredSurvey(totals, map[string]string{"none": "1122"})
 	q.Terms.EvidencedRoles = false
 	if got := q.DepartmentsToCompare(); got != nil {
-		t.Errorf("respondents have not read that the roles of %q are added", got)
+		t.Errorf("DepartmentsToCompare without notice to respondents = %q, want none", got)
 	}
 }
 
@@ -95,13 +95,13 @@ func TestRoles_DeclaredBesideEvidenced(t *testing.T) {
 func TestRoles_InWholeAnswers(t *testing.T) {
 	t.Parallel()
 
-	q, answers, evidenced := declared(anonymous, map[string]string{"none": "1122", "consultative": "122"})
+	q, answers, evidenced := declaredSurvey(anonymous, map[string]string{"none": "1122", "consultative": "122"})
 	q.AddRoles(answers, evidenced)
 	drawn := q.Draw(answers, everyone)
 
 	want := "evidenced_role,q1\nconsultative,1\nconsultative,2\nconsultative,2\nnone,1\nnone,1\nnone,2\nnone,2\n"
 	if got := drawn.Rows.GetClear(); got != want {
-		t.Errorf("the file is\n%s", got)
+		t.Errorf("file of whole answers:\n%s\nwant:\n%s", got, want)
 	}
 
 	exchanged := slices.Clone(answers)
@@ -110,8 +110,8 @@ func TestRoles_InWholeAnswers(t *testing.T) {
 		t.Error("an exchange of answers changes the closing command")
 	}
 
-	withdrawn := func(respondent string) bool { return respondent != questionnaire.OutsideID(5) }
-	if got := q.Draw(answers, withdrawn).Rows.GetClear(); strings.Contains(got, "none") {
+	stillCounts := func(respondent string) bool { return respondent != questionnaire.OutsideID(5) }
+	if got := q.Draw(answers, stillCounts).Rows.GetClear(); strings.Contains(got, "none") {
 		t.Errorf("two departments with a role answered, and the file names it:\n%s", got)
 	}
 }

@@ -31,7 +31,7 @@ type Stated struct {
 func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
 	source := &eventv1.StatedSource{People: c.People, Title: c.Title.GetSealed(), ClosedAt: c.ClosedAt}
 	if len(c.Questions) > 0 {
-		set, err := questionsSet(c.Questions)
+		set, err := newQuestionsSet(c.Questions)
 		if err != nil {
 			return nil, err
 		}
@@ -39,34 +39,33 @@ func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
 	}
 
 	for _, q := range source.Questions {
-		at := slices.IndexFunc(c.Results, func(r *eventv1.QuestionResult) bool { return r.Question == q.Code })
-		if at < 0 {
-			continue
-		}
-		question := &Question{Code: q.Code, Kind: q.Kind, Options: optionsOf(decider.Fact{}, q)}
-		if released := question.ReleaseTotal(c.Results[at]); released != nil {
+		question := &Question{Code: q.Code, Kind: q.Kind, Options: foldOptions(decider.Fact{}, q)}
+		if released := question.releaseTotalFrom(c.Results); released != nil {
 			source.Results = append(source.Results, released)
 		}
 	}
 
 	if r := c.Reply; r != nil {
-		if _, err := time.Parse(time.DateOnly, r.Due); r.Due != "" && err != nil ||
-			r.Reply == eventv1.AnswerReply_ANSWER_REPLY_UNSPECIFIED {
+		if !isOptionalDate(r.Due) || r.Reply == eventv1.AnswerReply_ANSWER_REPLY_UNSPECIFIED {
 			return nil, decider.Refuse("command/malformed")
 		}
-		source.Reply, source.RepliedAt = &eventv1.ReplyPublished{Reply: r.Reply, Text: r.Text.GetSealed(), Due: r.Due}, r.At
+		source.Reply = &eventv1.ReplyPublished{Reply: r.Reply, Text: r.Text.GetSealed(), Due: r.Due}
+		source.RepliedAt = r.At
 	}
 
 	return source, nil
 }
 
 // FoldStated returns the sources of a SourcesStated event.
-func FoldStated(f decider.Fact) (all []Stated) {
+func FoldStated(f decider.Fact) (sources []Stated) {
 	e := f.Event.GetSourcesStated()
 	for _, source := range e.Sources {
 		s := &State{
-			Phase: Closed, Title: f.Words("title", source.Title), Questions: questionsOf(f, source.Questions), ClosedSeq: f.Seq,
-			Terms:   &eventv1.QuestionnaireOpened{Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Asked: source.People.Asked},
+			Phase: Closed, ClosedSeq: f.Seq,
+			Title: f.Words("title", source.Title), Questions: foldQuestions(f, source.Questions),
+			Terms: &eventv1.QuestionnaireOpened{
+				Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Asked: source.People.Asked,
+			},
 			Closing: &eventv1.QuestionnaireClosed{Answered: source.People.Answered, Results: source.Results},
 			Reply:   source.Reply, ReplyText: f.Words("text", source.Reply.GetText()),
 		}
@@ -78,42 +77,47 @@ func FoldStated(f decider.Fact) (all []Stated) {
 			s.RepliedAt = source.RepliedAt.AsTime()
 		}
 
-		all = append(all, Stated{e.Session, f.Event.OccurredAt.AsTime(), source.People, s})
+		sources = append(sources, Stated{e.Session, f.Event.OccurredAt.AsTime(), source.People, s})
 	}
 
-	return all
+	return sources
 }
 
 // ReleaseTotal applies the rules of Release to a total that was counted elsewhere. It returns nil for fewer than five
 // answers. A released total stays as it is. Of a number, only how many people answered is left.
 func (q *Question) ReleaseTotal(total *eventv1.QuestionResult) *eventv1.QuestionResult {
-	t := tally{people: total.GetAnswered(), chose: map[string]uint32{total.GetAlmostAll(): total.GetAnswered()}}
+	t := tally{people: total.GetAnswered(), byOption: map[string]uint32{total.GetAlmostAll(): total.GetAnswered()}}
 	if t.people < fewestToRelease {
 		return nil
 	}
 
 	for _, c := range total.Counts {
-		if t.chose[c.Option] = min(c.People, t.people); c.Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
-			t.chose[c.Option] = t.people
+		t.byOption[c.Option] = min(c.People, t.people)
+		if c.Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
+			t.byOption[c.Option] = t.people
 		}
 	}
 
 	return q.release(t, fewestToRelease)
 }
 
+// releaseTotalFrom is ReleaseTotal for the question's total in a list. It returns nil if the list has none.
+func (q *Question) releaseTotalFrom(totals []*eventv1.QuestionResult) *eventv1.QuestionResult {
+	if i := slices.IndexFunc(totals, func(r *eventv1.QuestionResult) bool { return r.Question == q.Code }); i >= 0 {
+		return q.ReleaseTotal(totals[i])
+	}
+	return nil
+}
+
 // Total returns the total of a question of a closed questionnaire as ReleaseTotal does, also if answers have names.
 func (s *State) Total(q *Question) *eventv1.QuestionResult {
 	if !s.Named() {
-		results := s.Closing.GetResults()
-		if at := slices.IndexFunc(results, func(r *eventv1.QuestionResult) bool { return r.Question == q.Code }); at >= 0 {
-			return q.ReleaseTotal(results[at])
-		}
-		return nil
+		return q.releaseTotalFrom(s.Closing.GetResults())
 	}
 
 	var answers []*commandv1.SecretAnswer
-	for _, of := range s.Answers {
-		for _, a := range of {
+	for _, submitted := range s.Answers {
+		for _, a := range submitted {
 			answers = append(answers, &commandv1.SecretAnswer{Question: a.Question, Options: a.Options})
 		}
 	}
@@ -127,5 +131,5 @@ func Outline(index int, kind eventv1.QuestionKind, options int) *Question {
 	for i := range options {
 		q.Options = append(q.Options, &eventv1.AnswerOption{Code: strconv.Itoa(i + 1)})
 	}
-	return &Question{Code: "q" + strconv.Itoa(index+1), Kind: kind, Options: optionsOf(decider.Fact{}, q)}
+	return &Question{Code: "q" + strconv.Itoa(index+1), Kind: kind, Options: foldOptions(decider.Fact{}, q)}
 }

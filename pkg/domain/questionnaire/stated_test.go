@@ -28,13 +28,13 @@ func TestNewStated_RecordsOnlyReleasedTotals(t *testing.T) {
 		Results:   []*eventv1.QuestionResult{total("q1", 1, 3), total("q2", 1, 7), total("q3", 1, 9), total("Ada Rossi", 5, 5)},
 	})
 	if err != nil || len(stated.Results) != 2 {
-		t.Fatalf("%v, %v", stated, err)
+		t.Fatalf("NewStated = %v, %v; want two results", stated, err)
 	}
 
 	if r := stated.Results[0]; r.Question != "q2" || r.AlmostAll != "5" || r.Counts != nil {
-		t.Errorf("seven of eight: %v", r)
+		t.Errorf("seven of eight: got %v, want q2 with almost all at 5 and no counts", r)
 	}
 	if r := stated.Results[1]; len(r.Counts) != 5 || r.Counts[0].People != 1 || r.Counts[4].People != 9 {
-		t.Errorf("nine of ten: %v", r)
+		t.Errorf("nine of ten: got %v, want the exact counts 1 and 9", r)
 	}
 }

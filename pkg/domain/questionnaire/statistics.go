@@ -5,8 +5,7 @@ import (
 	"slices"
 )
 
-// Statistics of answers (docs/rules/asking.md, "Figures"). A scale is given by its counts, from the lowest degree to the
-// highest.
+// Statistics of answers (docs/rules/asking.md, "Figures"). A scale is given by its counts, lowest degree first.
 
 type integer interface{ ~int | ~uint32 }
 
@@ -17,21 +16,21 @@ func Quantile[N integer](values []N, num, den int) float64 {
 	}
 
 	sorted := slices.Sorted(slices.Values(values))
-	at := (len(sorted) - 1) * num
-	low, rest := float64(sorted[at/den]), at%den
-	if rest == 0 {
+	position := (len(sorted) - 1) * num
+	low, remainder := float64(sorted[position/den]), position%den
+	if remainder == 0 {
 		return low
 	}
 
-	return low + (float64(sorted[at/den+1])-low)*float64(rest)/float64(den)
+	return low + (float64(sorted[position/den+1])-low)*float64(remainder)/float64(den)
 }
 
 // Degrees lists the answers of a scale, from 1.
-func Degrees(counts []int) (all []int) {
+func Degrees(counts []int) (answers []int) {
 	for i, people := range counts {
-		all = append(all, slices.Repeat([]int{i + 1}, people)...)
+		answers = append(answers, slices.Repeat([]int{i + 1}, people)...)
 	}
-	return all
+	return answers
 }
 
 func total(counts []int) (people int) {
@@ -43,14 +42,14 @@ func total(counts []int) (people int) {
 
 // Leik returns Leik's ordinal agreement, from 0 (half at each end) to 1 (all agree).
 func Leik(counts []int) float64 {
-	people, upTo, distance := total(counts), 0, 0
+	people, cumulative, distance := total(counts), 0, 0
 	if people == 0 || len(counts) < 2 {
 		return 0
 	}
 
 	for _, n := range counts {
-		upTo += n
-		distance += min(upTo, people-upTo)
+		cumulative += n
+		distance += min(cumulative, people-cumulative)
 	}
 
 	return 1 - 2*float64(distance)/float64(people*(len(counts)-1))
@@ -88,20 +87,21 @@ const (
 	NotAssessed Status = ""
 )
 
-// StatusOf returns agreed if at least 75 % chose one of the two highest of five degrees, and at most 15 % one of the two
-// lowest. It returns refused in the mirrored case.
+// StatusOf returns agreed if at least 75 % chose one of the two highest of five degrees, and at most 15 % one of the
+// two lowest. It returns refused in the mirrored case.
 func StatusOf(counts []int) Status {
 	people := total(counts)
 	if len(counts) != degrees || people < fewestToRelease {
 		return NotAssessed
 	}
 
-	for status, sides := range map[Status][2]int{
-		Agreed: {counts[3] + counts[4], counts[0] + counts[1]}, Refused: {counts[0] + counts[1], counts[3] + counts[4]},
-	} {
-		if 4*sides[0] >= 3*people && 20*sides[1] <= 3*people {
-			return status
-		}
+	prevails := func(side, opposite int) bool { return 100*side >= 75*people && 100*opposite <= 15*people }
+	low, high := counts[0]+counts[1], counts[3]+counts[4]
+	switch {
+	case prevails(high, low):
+		return Agreed
+	case prevails(low, high):
+		return Refused
 	}
 
 	return Undecided
@@ -116,8 +116,8 @@ const fewestInStratum = 5
 // normalQuantile is the standard normal quantile of a two-sided interval of 95 %.
 const normalQuantile = 1.959963984540054
 
-// Estimate returns which share of all organisations would choose an option, estimated by strata, with its 95 % interval.
-// ok is false without answers.
+// Estimate returns which share of all organisations would choose an option, estimated by strata, with its 95 %
+// interval. ok is false without answers.
 func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 	var merged []Stratum
 	for _, s := range strata {
@@ -130,7 +130,7 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 		merged = append(merged, s)
 	}
 
-	answered, asked, variance := 0, 0, 0.0
+	answered, asked := 0, 0
 	for _, s := range merged {
 		answered, asked = answered+s.Answered, asked+s.Asked
 	}
@@ -139,6 +139,7 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 		return 0, 0, 0, false
 	}
 
+	variance := 0.0
 	for _, s := range merged {
 		if s.Answered == 0 { // the only stratum with answers has absorbed all others
 			continue
@@ -165,24 +166,24 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 
 // wilson returns the score interval of a share for an effective number of answers.
 func wilson(share, answers float64) (low, high float64) {
-	z := normalQuantile * normalQuantile
-	middle := (share + z/(2*answers)) / (1 + z/answers)
-	half := normalQuantile / (1 + z/answers) * math.Sqrt(share*(1-share)/answers+z/(4*answers*answers))
-	return max(middle-half, 0), min(middle+half, 1)
+	zSquared := normalQuantile * normalQuantile
+	middle := (share + zSquared/(2*answers)) / (1 + zSquared/answers)
+	halfWidth := normalQuantile / (1 + zSquared/answers) * math.Sqrt(share*(1-share)/answers+zSquared/(4*answers*answers))
+	return max(middle-halfWidth, 0), min(middle+halfWidth, 1)
 }
 
-// differ is the distance between the medians of two constituencies from which they count as different.
-const differ = 2
+// minMedianDistance is the distance between the medians of two constituencies from which they count as different.
+const minMedianDistance = 2
 
 // ConstituenciesDiffer reports whether the medians of two constituencies are two or more degrees apart.
-func ConstituenciesDiffer(all [][]int) bool {
+func ConstituenciesDiffer(constituencies [][]int) bool {
 	lowest, highest := math.Inf(1), math.Inf(-1)
-	for _, counts := range all {
+	for _, counts := range constituencies {
 		if total(counts) > 0 {
 			median := Quantile(Degrees(counts), 1, 2)
 			lowest, highest = min(lowest, median), max(highest, median)
 		}
 	}
 
-	return highest-lowest >= differ
+	return highest-lowest >= minMedianDistance
 }

@@ -15,7 +15,7 @@ import (
 
 // The fixtures are 61 invented answers and 135 invented departments, whose tables are those of the survey of 2025.
 
-func readTable(t *testing.T, name string) (all []map[string]string) {
+func readTable(t *testing.T, name string) (rows []map[string]string) {
 	t.Helper()
 
 	f, err := os.Open(name)
@@ -34,13 +34,13 @@ func readTable(t *testing.T, name string) (all []map[string]string) {
 		for i, name := range lines[0] {
 			row[name] = line[i]
 		}
-		all = append(all, row)
+		rows = append(rows, row)
 	}
 
-	return all
+	return rows
 }
 
-func readQuestions(t *testing.T) (all []questionnaire.Question) {
+func readQuestions(t *testing.T) (result []questionnaire.Question) {
 	t.Helper()
 
 	data, err := os.ReadFile("../survey2025/questions.json")
@@ -61,17 +61,17 @@ func readQuestions(t *testing.T) (all []questionnaire.Question) {
 	}
 
 	for _, q := range questions {
-		one := questionnaire.Question{Code: q.ID, Kind: one, AskedIf: q.AskedIf.Question, AnyOf: q.AskedIf.AnyOf}
+		question := questionnaire.Question{Code: q.ID, Kind: one, AskedIf: q.AskedIf.Question, AnyOf: q.AskedIf.AnyOf}
 		if q.Kind == "several" {
-			one.Kind = several
+			question.Kind = several
 		}
 		for _, o := range q.Options {
-			one.Options = append(one.Options, questionnaire.Option{Code: o.Code})
+			question.Options = append(question.Options, questionnaire.Option{Code: o.Code})
 		}
-		all = append(all, one)
+		result = append(result, question)
 	}
 
-	return all
+	return result
 }
 
 func TestTables_MatchThePublishedSurvey(t *testing.T) {
@@ -121,27 +121,27 @@ func TestCoverage_MatchesThePublishedSurvey(t *testing.T) {
 		})
 	}
 
-	in := func(area string) questionnaire.Coverage {
+	coverage := func(area string) questionnaire.Coverage {
 		return questionnaire.CoverageOf(units, func(u questionnaire.Unit) bool {
 			return slices.Contains(append(strings.Fields(u.Area), "all"), area)
 		})
 	}
 
-	if c := in("all"); c.Answered != 61 || c.Listed != 135 || questionnaire.Percent(c.Answered, c.Listed) != 452 ||
+	if c := coverage("all"); c.Answered != 61 || c.Listed != 135 || questionnaire.Percent(c.Answered, c.Listed) != 452 ||
 		c.Covered != 30_932_942 || c.Residents != 59_813_887 {
-		t.Errorf("all: %+v", c)
+		t.Errorf("national coverage = %+v, want 61 of 135 with 30,932,942 of 59,813,887 residents", c)
 	}
 
 	for area, percent := range map[string]int{
 		"north_east": 63, "north_west": 54, "centre": 30, "south": 40, "islands": 18,
 	} {
-		if c := in(area); int(math.Floor(float64(c.Answered)*100/float64(c.Listed)+0.5)) != percent {
+		if c := coverage(area); int(math.Floor(float64(c.Answered)*100/float64(c.Listed)+0.5)) != percent {
 			t.Errorf("%s: %d of %d answered, want %d %%", area, c.Answered, c.Listed, percent)
 		}
 	}
 
 	for area, tenths := range map[string]int{"all": 517, "north": 649, "centre": 485, "south_islands": 387} {
-		if c := in(area); questionnaire.Percent(int(c.Covered), int(c.Residents)) != tenths {
+		if c := coverage(area); questionnaire.Percent(int(c.Covered), int(c.Residents)) != tenths {
 			t.Errorf("%s: %d of %d residents, want %d tenths of a percent", area, c.Covered, c.Residents, tenths)
 		}
 	}
@@ -162,21 +162,21 @@ func TestAgreement_MatchesPublishedFigures(t *testing.T) {
 			counts = append(counts, n)
 		}
 
-		all := questionnaire.Degrees(counts)
-		quartiles := questionnaire.Quantile(all, 3, 4) - questionnaire.Quantile(all, 1, 4)
-		if !near(questionnaire.Quantile(all, 1, 2), line["median"]) || !near(quartiles, line["iqr_type7"]) ||
+		answers := questionnaire.Degrees(counts)
+		quartiles := questionnaire.Quantile(answers, 3, 4) - questionnaire.Quantile(answers, 1, 4)
+		if !near(questionnaire.Quantile(answers, 1, 2), line["median"]) || !near(quartiles, line["iqr_type7"]) ||
 			!near(questionnaire.Leik(counts), line["leik"]) || !near(questionnaire.Consensus(counts), line["tastle_wierman"]) {
-			t.Errorf("%s: median %v, quartiles %v apart, Leik %v, consensus %v", line["name"],
-				questionnaire.Quantile(all, 1, 2), quartiles, questionnaire.Leik(counts), questionnaire.Consensus(counts))
+			t.Errorf("%s: median %v, quartiles %v apart, Leik %v, consensus %v; want %v", line["name"],
+				questionnaire.Quantile(answers, 1, 2), quartiles, questionnaire.Leik(counts), questionnaire.Consensus(counts), line)
 		}
 
 		if agreed := questionnaire.StatusOf(counts) == questionnaire.Agreed; agreed != (line["convergent_75_15"] == "yes") {
-			t.Errorf("%s: agreed is %v", line["name"], agreed)
+			t.Errorf("%s: agreed = %v, want %s", line["name"], agreed, line["convergent_75_15"])
 		}
 	}
 
 	if c := questionnaire.Consensus([]int{30, 40, 210, 130, 530, 50, 10}); !near(c, "0.7256876") { // R package agrmt
-		t.Errorf("consensus of seven options: %v", c)
+		t.Errorf("consensus of seven options = %v, want 0.7256876", c)
 	}
 }
 
@@ -196,13 +196,13 @@ func TestStatus_OfRatedStatements(t *testing.T) {
 		{users, questionnaire.Refused},
 	} {
 		if got := questionnaire.StatusOf(c.counts); got != c.want {
-			t.Errorf("%v is %q, want %q", c.counts, got, c.want)
+			t.Errorf("StatusOf(%v) = %q, want %q", c.counts, got, c.want)
 		}
 	}
 
 	if !questionnaire.ConstituenciesDiffer([][]int{users, others}) ||
 		questionnaire.ConstituenciesDiffer([][]int{others, others}) {
-		t.Error("medians of 1.5 and 4.5 differ, and equal ones do not")
+		t.Error("ConstituenciesDiffer is wrong: want true for the medians 1.5 and 4.5, and false for equal ones")
 	}
 }
 
@@ -223,11 +223,11 @@ func TestEstimate_ByStrata(t *testing.T) {
 	} {
 		share, low, high, ok := questionnaire.Estimate(c.strata)
 		if got := [3]int{rounded(share), rounded(low), rounded(high)}; !ok || got != c.want {
-			t.Errorf("%s: %v, want %v", name, got, c.want)
+			t.Errorf("%s: Estimate in thousandths = %v, want %v", name, got, c.want)
 		}
 	}
 
 	if _, _, _, ok := questionnaire.Estimate([]questionnaire.Stratum{{0, 0, 5}}); ok {
-		t.Error("there is an estimate without answers")
+		t.Error("Estimate without answers is ok, want not ok")
 	}
 }

@@ -34,14 +34,12 @@ type Given struct {
 	Number  *uint32
 }
 
-// asked reports whether the respondent was asked the question.
-func (r *Row) asked(q *Question) bool {
+// wasAsked reports whether the respondent was asked the question.
+func (r *Row) wasAsked(q *Question) bool {
 	if r.Shown != nil {
 		return r.Shown[q.Code]
 	}
-	return q.AskedIf == "" || slices.ContainsFunc(r.Answers[q.AskedIf].Options, func(code string) bool {
-		return slices.Contains(q.AnyOf, code)
-	})
+	return q.isAskedAfter(r.Answers[q.AskedIf].Options)
 }
 
 // Table is the table of one question.
@@ -70,37 +68,37 @@ func Percent(n, base int) int {
 func FormatPercent(tenths int) string { return strconv.Itoa(tenths/10) + "." + strconv.Itoa(tenths%10) }
 
 // Tables returns the table of each question with options.
-func Tables(questions []Question, rows []Row) (all []Table) {
+func Tables(questions []Question, rows []Row) (tables []Table) {
 	for i := range questions {
 		q := &questions[i]
 		if len(q.Options) == 0 {
 			continue
 		}
 
-		t, chose := Table{Question: q.Code}, map[string]int{}
+		table, chosen := Table{Question: q.Code}, map[string]int{}
 		for _, r := range rows {
 			given := r.Answers[q.Code].Options
 			switch {
-			case !r.asked(q):
-				t.NotAsked++
+			case !r.wasAsked(q):
+				table.NotAsked++
 			case len(given) == 0:
-				t.NotAnswered++
+				table.NotAnswered++
 			default:
-				t.Base++
+				table.Base++
 				for _, code := range given {
-					chose[code]++
+					chosen[code]++
 				}
 			}
 		}
 
 		for _, o := range q.Options {
-			t.Options = append(t.Options, TableLine{o.Code, chose[o.Code], Percent(chose[o.Code], t.Base)})
+			table.Options = append(table.Options, TableLine{o.Code, chosen[o.Code], Percent(chosen[o.Code], table.Base)})
 		}
 
-		all = append(all, t)
+		tables = append(tables, table)
 	}
 
-	return all
+	return tables
 }
 
 // Column is a column of the file of answers. Option is set for an option of a question of the kind SEVERAL, which has
@@ -116,20 +114,20 @@ func (c Column) Name() string {
 }
 
 // Columns returns the columns of the file of answers. It has no texts.
-func Columns(questions []Question) (all []Column) {
+func Columns(questions []Question) (columns []Column) {
 	for _, q := range questions {
 		switch q.Kind {
 		case eventv1.QuestionKind_QUESTION_KIND_NOTE, eventv1.QuestionKind_QUESTION_KIND_TEXT:
 		case eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
 			for _, o := range q.Options {
-				all = append(all, Column{q.Code, o.Code})
+				columns = append(columns, Column{q.Code, o.Code})
 			}
 		default:
-			all = append(all, Column{Question: q.Code})
+			columns = append(columns, Column{Question: q.Code})
 		}
 	}
 
-	return all
+	return columns
 }
 
 // Value returns the value of a column for one respondent.
@@ -137,7 +135,7 @@ func (r *Row) Value(questions []Question, c Column) int {
 	i := slices.IndexFunc(questions, func(q Question) bool { return q.Code == c.Question })
 	given, answered := r.Answers[c.Question]
 	switch {
-	case i < 0 || !r.asked(&questions[i]):
+	case i < 0 || !r.wasAsked(&questions[i]):
 		return NotAsked
 	case !answered:
 		return NotAnswered
@@ -168,34 +166,29 @@ func (s *State) NamesConstituency(code string) bool {
 // rowsFile writes whole answers as CSV, sorted by content. It names the constituency only if at least five people of
 // each were asked, and the evidenced role only if at least three departments of each answered.
 func (s *State) rowsFile(rows []Row) string {
-	columns, lines := Columns(s.Questions), [][]string{}
-	named := !slices.ContainsFunc(rows, func(r Row) bool { return !s.NamesConstituency(r.Constituency) })
-	roles := namesRoles(rows)
-	for _, r := range rows {
-		var line []string
-		if named {
-			line = append(line, r.Constituency)
+	withConstituency := !slices.ContainsFunc(rows, func(r Row) bool { return !s.NamesConstituency(r.Constituency) })
+	withRoles := canShowRoles(rows)
+	startLine := func(constituency, role string) (line []string) {
+		if withConstituency {
+			line = append(line, constituency)
 		}
-		if roles {
-			line = append(line, r.evidenced)
+		if withRoles {
+			line = append(line, role)
 		}
+		return line
+	}
 
+	columns, lines := Columns(s.Questions), [][]string{}
+	for _, r := range rows {
+		line := startLine(r.Constituency, r.evidenced)
 		for _, c := range columns {
 			line = append(line, strconv.Itoa(r.Value(s.Questions, c)))
 		}
-
 		lines = append(lines, line)
 	}
-
 	slices.SortFunc(lines, slices.Compare)
-	var heading []string
-	if named {
-		heading = append(heading, constituencyColumn)
-	}
-	if roles {
-		heading = append(heading, evidencedColumn)
-	}
 
+	heading := startLine(constituencyColumn, evidencedColumn)
 	for _, c := range columns {
 		heading = append(heading, c.Name())
 	}
@@ -220,38 +213,40 @@ type Coverage struct {
 	Covered, Residents uint64
 }
 
-// CoverageOf returns the coverage of the units for which in returns true.
-func CoverageOf(units []Unit, in func(Unit) bool) (c Coverage) {
+// CoverageOf returns the coverage of the units for which include returns true.
+func CoverageOf(units []Unit, include func(Unit) bool) (coverage Coverage) {
 	for _, u := range units {
-		if !in(u) {
+		if !include(u) {
 			continue
 		}
 
-		c.Listed++
+		coverage.Listed++
 		if u.Answered {
-			c.Answered++
+			coverage.Answered++
 		}
 
 		if !u.WithoutTerritory {
-			c.Residents += u.Residents
+			coverage.Residents += u.Residents
 			if u.Answered {
-				c.Covered += u.Residents
+				coverage.Covered += u.Residents
 			}
 		}
 	}
 
-	return c
+	return coverage
 }
 
 const (
-	// reminderInterval is the time between two reminders, and mostReminders their number.
-	reminderInterval, mostReminders = 14 * 24 * time.Hour, 3
+	reminderInterval = 14 * 24 * time.Hour
+	maxReminders     = 3
 )
 
 // Reminders returns when recipients who have not answered are reminded.
-func Reminders(opened, closes time.Time) (all []time.Time) {
-	for at := opened.Add(reminderInterval); at.Before(closes) && len(all) < mostReminders; at = at.Add(reminderInterval) {
-		all = append(all, at)
+func Reminders(opened, closes time.Time) (times []time.Time) {
+	for n := range time.Duration(maxReminders) {
+		if at := opened.Add((n + 1) * reminderInterval); at.Before(closes) {
+			times = append(times, at)
+		}
 	}
-	return all
+	return times
 }

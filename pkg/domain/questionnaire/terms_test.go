@@ -29,14 +29,14 @@ const (
 func TestNumbersAndNotes(t *testing.T) {
 	t.Parallel()
 
-	open := ask(named, group)
+	open := openCommand(named, group)
 	open.Questions = []*commandv1.NewQuestion{{Kind: note, Text: words}}
 	scenario(t, decidertest.Now).When(open).Refused("questionnaire/how-many-questions") // nothing to answer
 	events := opened(named)
 	events[1] = &eventv1.QuestionsSet{Questions: []*eventv1.Question{
 		{Code: "q1", Kind: note, Text: sealed}, {Code: "q2", Kind: number, Text: sealed},
 	}}
-	at := scenario(t, decidertest.Now).Given(events...)
+	given := scenario(t, decidertest.Now).Given(events...)
 
 	answer := func(question string, n uint32) *commandv1.SubmitAnswers {
 		return &commandv1.SubmitAnswers{Respondent: "u1", Answers: []*commandv1.GivenAnswer{
@@ -44,9 +44,9 @@ func TestNumbersAndNotes(t *testing.T) {
 		}}
 	}
 
-	at.When(answer("q1", 3)).Refused("questionnaire/answer-malformed")
-	at.When(answer("q2", questionnaire.MostNumber+1)).Refused("questionnaire/answer-malformed")
-	at.When(answer("q2", 0)).Then(&eventv1.AnswersSubmitted{Respondent: "u1", Answers: []*eventv1.NamedAnswer{
+	given.When(answer("q1", 3)).Refused("questionnaire/answer-malformed")
+	given.When(answer("q2", questionnaire.MostNumber+1)).Refused("questionnaire/answer-malformed")
+	given.When(answer("q2", 0)).Then(&eventv1.AnswersSubmitted{Respondent: "u1", Answers: []*eventv1.NamedAnswer{
 		{Question: "q2", Number: proto.Uint32(0), By: "u1"},
 	}})
 }
@@ -54,15 +54,15 @@ func TestNumbersAndNotes(t *testing.T) {
 func TestQuestionDependsOnAnEarlierOne(t *testing.T) {
 	t.Parallel()
 
-	open := ask(named, group)
+	open := openCommand(named, group)
 	open.Questions[1].AskedIf, open.Questions[1].AnyOf = 1, []uint32{4, 5}
-	at := scenario(t, decidertest.Now)
+	given := scenario(t, decidertest.Now)
 	set := &eventv1.QuestionsSet{Questions: []*eventv1.Question{
 		{Code: "q1", Kind: scale, Text: sealed},
 		{Code: "q2", Kind: text, Text: sealed, AskedIf: "q1", AnyOf: []string{"4", "5"}},
 	}}
 	terms := opened(named)
-	at.When(open).Then(terms[0], set, &eventv1.QuestionnaireOpened{
+	given.When(open).Then(terms[0], set, &eventv1.QuestionnaireOpened{
 		Anonymity: named, Respondents: group, ClosesAt: closesAt,
 		Asked: []*eventv1.ConstituencyCount{{Constituency: "professional", People: 3, Employed: 3}, {
 			Constituency: "user", People: 3,
@@ -77,21 +77,21 @@ func TestQuestionDependsOnAnEarlierOne(t *testing.T) {
 		}}
 	}
 
-	at.Given(terms...).When(answer("3")).Refused("questionnaire/answer-malformed")
-	if now := at.Given(terms...).State(); !now.Questions[1].IsAsked(map[string][]string{"q1": {"5"}}) {
+	given.Given(terms...).When(answer("3")).Refused("questionnaire/answer-malformed")
+	if state := given.Given(terms...).State(); !state.Questions[1].IsAsked(map[string][]string{"q1": {"5"}}) {
 		t.Error("q2 is not asked after the answer 5")
 	}
 
-	for _, wrong := range [][]uint32{{6}, nil} {
-		open.Questions[1].AnyOf = wrong
-		at.When(open).Refused("command/malformed")
+	for _, invalid := range [][]uint32{{6}, nil} {
+		open.Questions[1].AnyOf = invalid
+		given.When(open).Refused("command/malformed")
 	}
 }
 
 func TestPresentPeopleAnswer(t *testing.T) {
 	t.Parallel()
 
-	open := ask(named, present)
+	open := openCommand(named, present)
 	open.Session = "csm:s1"
 	events := opened(named)
 	events[0] = &eventv1.QuestionnaireCreated{Title: sealed, Session: "csm:s1"}
@@ -99,33 +99,33 @@ func TestPresentPeopleAnswer(t *testing.T) {
 		Anonymity: named, Respondents: present, ClosesAt: closesAt,
 		Asked: []*eventv1.ConstituencyCount{{Constituency: "user", People: 2}},
 	}
-	at := scenario(t, decidertest.Now)
-	at.When(open).Then(events...)
+	given := scenario(t, decidertest.Now)
+	given.When(open).Then(events...)
 
-	degree := func(who string) *commandv1.SubmitAnswers {
+	degree := func(respondent string) *commandv1.SubmitAnswers {
 		return &commandv1.SubmitAnswers{
-			Respondent: who, Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{"1"}, By: who}},
+			Respondent: respondent, Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{"1"}, By: respondent}},
 		}
 	}
 
-	at.Given(events...).When(degree("u3")).Refused("questionnaire/not-asked")
-	at.Given(events...).When(degree("u2")).Then(&eventv1.AnswersSubmitted{
+	given.Given(events...).When(degree("u3")).Refused("questionnaire/not-asked")
+	given.Given(events...).When(degree("u2")).Then(&eventv1.AnswersSubmitted{
 		Respondent: "u2", Answers: []*eventv1.NamedAnswer{{Question: "q1", Options: []string{"1"}, By: "u2"}},
 	})
-	at.When(withBox(ask(totals, present), &commandv1.BoxWork{Box: box})).Refused("questionnaire/too-few-asked")
+	given.When(withBox(openCommand(totals, present), &commandv1.BoxWork{Box: box})).Refused("questionnaire/too-few-asked")
 }
 
 // A facilitator asks two participants and four people outside the group, prints codes, and later adds another person.
 func TestListedPeopleAnswerWithCodes(t *testing.T) {
 	t.Parallel()
 
-	open := ask(totals, listed)
-	at := scenario(t, decidertest.Now)
-	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/no-recipients")
+	open := openCommand(totals, listed)
+	given := scenario(t, decidertest.Now)
+	given.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/no-recipients")
 	open.Recipients = &commandv1.NewRecipients{Organisations: []*commandv1.NewOrganisation{{Name: words, Region: "Maria"}}}
-	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/unknown-region")
+	given.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/unknown-region")
 	open.Recipients = &commandv1.NewRecipients{Participants: []string{"x9"}}
-	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/not-a-participant")
+	given.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/not-a-participant")
 	open.Recipients = &commandv1.NewRecipients{Participants: []string{"u1", "p1", "u1"}, People: 4}
 	added := &eventv1.RecipientsAdded{Participants: []string{"u1", "p1"}, People: 4}
 	events := opened(totals)
@@ -134,34 +134,36 @@ func TestListedPeopleAnswerWithCodes(t *testing.T) {
 			{People: 4}, {Constituency: "professional", People: 1, Employed: 1}, {Constituency: "user", People: 1},
 		},
 	}}
-	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Then(events...)
+	given.When(withBox(open, &commandv1.BoxWork{Box: box})).Then(events...)
 
-	at = at.Given(events...)
-	codes := func(who ...string) *commandv1.GiveAnswerCodes { return &commandv1.GiveAnswerCodes{Respondents: who} }
-	at.When(codes("u1", "#4")).Then(&eventv1.AnswerCodesGiven{Respondents: []string{"u1", "#4"}})
+	given = given.Given(events...)
+	codes := func(respondents ...string) *commandv1.GiveAnswerCodes {
+		return &commandv1.GiveAnswerCodes{Respondents: respondents}
+	}
+	given.When(codes("u1", "#4")).Then(&eventv1.AnswerCodesGiven{Respondents: []string{"u1", "#4"}})
 
-	for _, wrong := range []string{"#5", "#0", "#04", "u2", ""} {
-		at.When(codes(wrong)).Refused("questionnaire/not-asked")
+	for _, invalid := range []string{"#5", "#0", "#04", "u2", ""} {
+		given.When(codes(invalid)).Refused("questionnaire/not-asked")
 	}
 
-	at.When(codes("#1", "#1")).Refused("questionnaire/not-asked")
+	given.When(codes("#1", "#1")).Refused("questionnaire/not-asked")
 	more := &commandv1.AddRecipients{Recipients: &commandv1.NewRecipients{Participants: []string{"p1"}, People: 1}}
-	at = at.Given(&eventv1.RecipientsAdded{People: 1})
-	at.When(more).Then(&eventv1.RecipientsAdded{People: 1})
-	at.When(codes("#5")).Then(&eventv1.AnswerCodesGiven{Respondents: []string{"#5"}})
+	given = given.Given(&eventv1.RecipientsAdded{People: 1})
+	given.When(more).Then(&eventv1.RecipientsAdded{People: 1})
+	given.When(codes("#5")).Then(&eventv1.AnswerCodesGiven{Respondents: []string{"#5"}})
 
-	if asked := at.State().Asked(); asked != 7 {
+	if asked := given.State().Asked(); asked != 7 {
 		t.Errorf("%d people are asked, want 7", asked)
 	}
 
 	drawn := &commandv1.DrawnAnswers{Box: box.Id, Answered: 6}
-	at.When(withBox(&commandv1.CloseQuestionnaire{}, &commandv1.BoxWork{Answers: drawn})).Then(
-		&eventv1.QuestionnaireClosed{Answered: 6, Results: at.State().Release(drawn), Asked: []*eventv1.ConstituencyCount{
+	given.When(withBox(&commandv1.CloseQuestionnaire{}, &commandv1.BoxWork{Answers: drawn})).Then(
+		&eventv1.QuestionnaireClosed{Answered: 6, Results: given.State().Release(drawn), Asked: []*eventv1.ConstituencyCount{
 			{People: 5}, {Constituency: "professional", People: 1, Employed: 1}, {Constituency: "user", People: 1},
 		}},
 	)
 	more.Recipients.People = questionnaire.MostRecipients
-	at.When(more).Refused("questionnaire/too-many-recipients")
+	given.When(more).Refused("questionnaire/too-many-recipients")
 	scenario(t, decidertest.Now).Given(opened(totals)...).When(more).Refused("questionnaire/no-list")
 	scenario(t, decidertest.Now).Given(opened(named)...).When(codes("u1")).Refused("questionnaire/code-with-name")
 }
@@ -172,11 +174,11 @@ func TestClosingTimeCanMove(t *testing.T) {
 		return &commandv1.MoveClosingTime{ClosesAt: timestamppb.New(decidertest.Now.AddDate(0, 0, days))}
 	}
 
-	at := scenario(t, decidertest.Now).Given(opened(totals)...)
+	given := scenario(t, decidertest.Now).Given(opened(totals)...)
 	moved := &eventv1.ClosingTimeMoved{ClosesAt: move(10).ClosesAt}
-	at.When(move(10)).Then(moved)
-	at.When(move(0)).Refused("questionnaire/closing-time")
-	at.When(move(121)).Refused("questionnaire/open-too-long")
+	given.When(move(10)).Then(moved)
+	given.When(move(0)).Refused("questionnaire/closing-time")
+	given.When(move(121)).Refused("questionnaire/open-too-long")
 	later := scenario(t, decidertest.Now.AddDate(0, 0, 5))
 	later.Given(opened(totals)...).When(move(10)).Refused("questionnaire/not-open")
 	later.Given(opened(totals)...).Given(moved).When(move(12)).Then(&eventv1.ClosingTimeMoved{ClosesAt: move(12).ClosesAt})
@@ -184,37 +186,38 @@ func TestClosingTimeCanMove(t *testing.T) {
 
 func TestWholeAnswersNeedTwentyPeopleForTexts(t *testing.T) {
 	t.Parallel()
-	at := scenario(t, decidertest.Now)
-	open := ask(anonymous, group)
-	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/too-few-asked")
+	given := scenario(t, decidertest.Now)
+	open := openCommand(anonymous, group)
+	given.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/too-few-asked")
 
 	open.Questions = open.Questions[:1]
 	if _, err := questionnaire.Decide(
-		&questionnaire.State{}, withBox(open, &commandv1.BoxWork{Box: box}), six, decidertest.Now,
+		&questionnaire.State{}, withBox(open, &commandv1.BoxWork{Box: box}), groupOfSix, decidertest.Now,
 	); err != nil {
-		t.Error(err)
+		t.Errorf("open without text questions: %v, want no refusal", err)
 	}
 
 	open.Respondents, open.Breakdown = link, totalFirst
-	at.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/no-constituencies")
+	given.When(withBox(open, &commandv1.BoxWork{Box: box})).Refused("questionnaire/no-constituencies")
 }
 
-// byConstituency returns answers to a question with two options: in each constituency, dissent people choose the second.
-func byConstituency(people map[string]int, dissent int) (all []questionnaire.SealedAnswers) {
+// byConstituency returns answers to a question with two options: in each constituency, dissent people choose the
+// second.
+func byConstituency(people map[string]int, dissent int) (submissions []questionnaire.SealedAnswers) {
 	for code, n := range people {
 		for i := range n {
 			option := "1"
 			if i < dissent {
 				option = "2"
 			}
-			all = append(all, questionnaire.SealedAnswers{
+			submissions = append(submissions, questionnaire.SealedAnswers{
 				Respondent: code + string(rune('a'+i)), Constituency: code,
 				Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: []string{option}}},
 			})
 		}
 	}
 
-	return all
+	return submissions
 }
 
 // 14 users, 4 family members, 6 peer workers, 22 professionals and 5 directors answer.
@@ -233,10 +236,10 @@ func TestRelease_ByConstituency(t *testing.T) {
 	}
 
 	released := func(
-		breakdown eventv1.Breakdown, all []questionnaire.SealedAnswers,
+		breakdown eventv1.Breakdown, submissions []questionnaire.SealedAnswers,
 	) (total uint32, constituencies string) {
 		q := state(breakdown)
-		r := q.Release(q.Draw(all, everyone))[0]
+		r := q.Release(q.Draw(submissions, everyone))[0]
 		var codes []string
 		for _, c := range r.Constituencies {
 			codes = append(codes, c.Constituency)
@@ -268,8 +271,8 @@ func TestRelease_ByConstituency(t *testing.T) {
 
 	// Two people of one constituency exchange their answers.
 	for _, breakdown := range []eventv1.Breakdown{totalFirst, constituenciesOnly} {
-		all := byConstituency(people, 2)
-		exchanged := slices.Clone(all)
+		submissions := byConstituency(people, 2)
+		exchanged := slices.Clone(submissions)
 		slices.Reverse(exchanged)
 		i := slices.IndexFunc(exchanged, func(a questionnaire.SealedAnswers) bool { return a.Respondent == "usera" })
 
@@ -278,7 +281,7 @@ func TestRelease_ByConstituency(t *testing.T) {
 		})
 
 		exchanged[i].Answers, exchanged[j].Answers = exchanged[j].Answers, exchanged[i].Answers
-		if q := state(breakdown); !proto.Equal(q.Draw(all, everyone), q.Draw(exchanged, everyone)) {
+		if q := state(breakdown); !proto.Equal(q.Draw(submissions, everyone), q.Draw(exchanged, everyone)) {
 			t.Error("an exchange of answers changes the closing command")
 		}
 	}
@@ -289,14 +292,14 @@ func TestRelease_Numbers(t *testing.T) {
 
 	q := &questionnaire.State{Questions: []questionnaire.Question{{Code: "q1", Kind: number}}}
 
-	numbers := func(n int) (all []questionnaire.SealedAnswers) {
+	numbers := func(n int) (submissions []questionnaire.SealedAnswers) {
 		for i := range n {
 			answer := &commandv1.SecretAnswer{Question: "q1", Number: proto.Uint32(uint32(i * 10))}
-			all = append(all, questionnaire.SealedAnswers{
+			submissions = append(submissions, questionnaire.SealedAnswers{
 				Respondent: string(rune('a' + i)), Answers: []*commandv1.SecretAnswer{answer},
 			})
 		}
-		return all
+		return submissions
 	}
 
 	counts := eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
@@ -329,28 +332,28 @@ func TestDraw_WholeAnswers(t *testing.T) {
 		}},
 	}
 
-	all := byConstituency(map[string]int{"user": 3, "psw": 2}, 1)
-	for i := range all {
-		all[i].Answers = append(all[i].Answers, &commandv1.SecretAnswer{Question: "q4", Words: "zz"})
+	submissions := byConstituency(map[string]int{"user": 3, "psw": 2}, 1)
+	for i := range submissions {
+		submissions[i].Answers = append(submissions[i].Answers, &commandv1.SecretAnswer{Question: "q4", Words: "zz"})
 	}
 
 	want := "constituency,q1,q2_1,q2_0,q3\npsw,1,-8,-8,-7\npsw,2,-7,-7,-7\nuser,1,-8,-8,-7\nuser,1,-8,-8,-7\nuser,2,-7,-7,-7\n"
-	if got := q.Draw(all, everyone).Rows.GetClear(); got != want {
-		t.Errorf("the file is\n%s", got)
+	if got := q.Draw(submissions, everyone).Rows.GetClear(); got != want {
+		t.Errorf("file of whole answers:\n%s\nwant:\n%s", got, want)
 	}
 
-	later := slices.Clone(all)
+	later := slices.Clone(submissions)
 	later[0].Constituency = "family"
 	if got := q.Draw(later, everyone).Rows.GetClear(); strings.Contains(got, "family") {
 		t.Errorf("the file names the constituency of a person who joined later:\n%s", got)
 	}
 
 	q.Terms.Asked[0].People = 4
-	if got := q.Draw(all, everyone).Rows.GetClear(); strings.Contains(got, "user") {
+	if got := q.Draw(submissions, everyone).Rows.GetClear(); strings.Contains(got, "user") {
 		t.Errorf("the file names a constituency of four people:\n%s", got)
 	}
-	if q.Draw(all[:4], everyone).Rows != nil {
-		t.Error("there is a file of four answers")
+	if q.Draw(submissions[:4], everyone).Rows != nil {
+		t.Error("Draw of four answers has a file of whole answers, want none")
 	}
 }
 

@@ -30,9 +30,8 @@ type Theme struct {
 // NewThemes returns the event that records themes. Its caller checks the source of the texts.
 func NewThemes(c *commandv1.NewThemes, question string) (*eventv1.ThemesRecorded, error) {
 	if len(c.GetList()) == 0 || len(c.List) > MostThemes {
-		return nil, decider.Refuse(
-			"themes/how-many", "most", strconv.Itoa(MostThemes), "count", strconv.Itoa(len(c.GetList())),
-		)
+		return nil, decider.Refuse("themes/how-many",
+			"most", strconv.Itoa(MostThemes), "count", strconv.Itoa(len(c.GetList())))
 	}
 
 	e := &eventv1.ThemesRecorded{Question: question, Agreement: c.Agreement}
@@ -58,9 +57,9 @@ func FoldThemes(f decider.Fact) *Themes {
 }
 
 // recordThemes records the themes of the answers to a question with texts.
-func (s *State) recordThemes(c *commandv1.RecordThemes, over bool) (proto.Message, error) {
+func (s *State) recordThemes(c *commandv1.RecordThemes, isOver bool) (proto.Message, error) {
 	switch {
-	case !over:
+	case !isOver:
 		return nil, decider.Refuse("themes/too-early")
 	case !slices.ContainsFunc(s.Questions, func(q Question) bool {
 		return q.Code == c.Question && q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
@@ -69,15 +68,4 @@ func (s *State) recordThemes(c *commandv1.RecordThemes, over bool) (proto.Messag
 	}
 
 	return NewThemes(c.Themes, c.Question)
-}
-
-// replaceBox continues an open questionnaire with whole answers after its key was lost.
-func (s *State) replaceBox(box *commandv1.BoxWork) (proto.Message, error) {
-	switch {
-	case s.Phase != Open:
-		return nil, decider.Refuse("questionnaire/not-open")
-	case s.Terms.GetAnonymity() != eventv1.Anonymity_ANONYMITY_ANONYMOUS, box.GetBox() == nil:
-		return nil, decider.Refuse("command/malformed")
-	}
-	return &eventv1.AnswerBoxReplaced{Box: box.Box}, nil
 }

@@ -43,27 +43,27 @@ type Figure struct{ N, Base int }
 //go:embed questions.json figures.csv
 var files embed.FS
 
-var questions = func() (all []Question) {
-	must(json.Unmarshal(read("questions.json"), &all))
-	return all
+var questions = func() (parsed []Question) {
+	must(json.Unmarshal(readEmbedded("questions.json"), &parsed))
+	return parsed
 }()
 
 var figures = func() map[[2]string]Figure {
-	lines, err := csv.NewReader(bytes.NewReader(read("figures.csv"))).ReadAll()
+	lines, err := csv.NewReader(bytes.NewReader(readEmbedded("figures.csv"))).ReadAll()
 	must(err)
-	all := map[[2]string]Figure{}
+	parsed := map[[2]string]Figure{}
 	for _, line := range lines[1:] { // source, question, option, n, base, percent, printed
 		n, err := strconv.Atoi(line[3])
 		must(err)
 		base, err := strconv.Atoi(line[4])
 		must(err)
-		all[[2]string{line[1], line[2]}] = Figure{n, base}
+		parsed[[2]string{line[1], line[2]}] = Figure{n, base}
 	}
 
-	return all
+	return parsed
 }()
 
-func read(name string) []byte {
+func readEmbedded(name string) []byte {
 	data, err := files.ReadFile(name)
 	must(err)
 	return data
@@ -96,23 +96,24 @@ func Published(question, option string) (Figure, bool) {
 
 // Match returns the question with the same wording, in Italian or English, or false.
 func Match(text string) (Question, bool) {
-	want := letters(text)
+	want := normalise(text)
 	for _, q := range questions {
-		if want != "" && (letters(q.It) == want || letters(q.En) == want) {
+		if want != "" && (normalise(q.It) == want || normalise(q.En) == want) {
 			return q, true
 		}
 	}
 	return Question{}, false
 }
 
-// MatchOptions returns for each option the code of the one with the same wording, or "". If there are as many options, and
-// none of them has the wording of another one, it matches them by their order.
+// MatchOptions returns for each option the code of the one with the same wording, or "". If there are as many
+// options, and none of them has the wording of another one, it matches them by their order.
 func (q *Question) MatchOptions(options []string) []string {
 	codes, inOrder := make([]string, len(options)), len(options) == len(q.Options)
 	for i, text := range options {
 		for j, o := range q.Options {
-			if want := letters(text); want != "" && (letters(o.It) == want || letters(o.En) == want) {
-				codes[i], inOrder = o.Code, inOrder && i == j
+			if want := normalise(text); want != "" && (normalise(o.It) == want || normalise(o.En) == want) {
+				codes[i] = o.Code
+				inOrder = inOrder && i == j
 			}
 		}
 	}
@@ -126,8 +127,8 @@ func (q *Question) MatchOptions(options []string) []string {
 	return codes
 }
 
-// letters removes differences in capitals, spaces and punctuation. Signs such as < and > distinguish options.
-func letters(text string) string {
+// normalise removes differences in capitals, spaces and punctuation. Signs such as < and > distinguish options.
+func normalise(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '<' || r == '>' {
 			return unicode.ToLower(r)

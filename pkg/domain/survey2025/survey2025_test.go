@@ -13,8 +13,8 @@ func TestQuestions_HaveDistinctTextsAndPublishedFigures(t *testing.T) {
 	published := 0
 	for _, q := range survey2025.Questions() {
 		for _, text := range []string{q.It, q.En} {
-			if same, ok := survey2025.Match(text + " "); !ok || same.Code != q.Code {
-				t.Errorf("%q is the question %q, want %s", text, same.Code, q.Code)
+			if match, ok := survey2025.Match(text + " "); !ok || match.Code != q.Code {
+				t.Errorf("%q is the question %q, want %s", text, match.Code, q.Code)
 			}
 		}
 
@@ -27,7 +27,7 @@ func TestQuestions_HaveDistinctTextsAndPublishedFigures(t *testing.T) {
 		}
 
 		if !slices.Equal(q.MatchOptions(it), codes) || !slices.Equal(q.MatchOptions(en), codes) {
-			t.Errorf("%s: the options match %v and %v", q.Code, q.MatchOptions(it), q.MatchOptions(en))
+			t.Errorf("%s: the options match %v and %v, want %v", q.Code, q.MatchOptions(it), q.MatchOptions(en), codes)
 		}
 	}
 
@@ -41,7 +41,7 @@ func TestMatchOptions_ByOrderIfNoWordingFits(t *testing.T) {
 
 	role, _ := survey2025.Find("role")
 	if codes := role.MatchOptions([]string{"Nessuno", "Li sentiamo", "Decidono", "Altro"}); codes[1] != "consultative" {
-		t.Errorf("two other wordings: %v", codes)
+		t.Errorf("two other wordings: got %v, want consultative second", codes)
 	}
 
 	for want, options := range map[string][]string{
@@ -51,7 +51,7 @@ func TestMatchOptions_ByOrderIfNoWordingFits(t *testing.T) {
 		"":         {"Keine", "Beratend"},
 	} {
 		if codes := role.MatchOptions(options); codes[0] != want {
-			t.Errorf("%v: %v", options, codes)
+			t.Errorf("MatchOptions(%v) = %v, want %q first", options, codes, want)
 		}
 	}
 }

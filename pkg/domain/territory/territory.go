@@ -70,14 +70,13 @@ var regions = func() []Region {
 	return list.Regions
 }()
 
-// builtIn are the built-in partitions.
-var builtIn = func() (all Partitions) {
+var builtIn = func() (partitions Partitions) {
 	for _, name := range []string{Macro5, Macro3} {
 		p, err := Parse(readEmbedded(name))
 		must(err)
-		all = append(all, p)
+		partitions = append(partitions, p)
 	}
-	return all
+	return partitions
 }()
 
 // readEmbedded reads an embedded file. It panics on errors, which can only come from a broken build.
@@ -97,14 +96,15 @@ func must(err error) {
 func Regions() []Region { return slices.Clone(regions) }
 
 // Find returns the region with this name or code. ok is false if there is none.
-func Find(written string) (Region, bool) {
-	want := plain(written)
+func Find(name string) (Region, bool) {
+	want := normalise(name)
 	if want == "" {
 		return Region{}, false
 	}
 
+	matches := func(spelling string) bool { return normalise(spelling) == want }
 	for _, r := range regions {
-		if r.Code == want || plain(r.It) == want || plain(r.En) == want || slices.ContainsFunc(r.Also, func(a string) bool { return plain(a) == want }) {
+		if r.Code == want || matches(r.It) || matches(r.En) || slices.ContainsFunc(r.Also, matches) {
 			return r, true
 		}
 	}
@@ -112,8 +112,8 @@ func Find(written string) (Region, bool) {
 	return Region{}, false
 }
 
-// plain removes differences in spelling: capitals, hyphens, apostrophes, spaces, and the word "regione".
-func plain(name string) string {
+// normalise removes differences in spelling: capitals, hyphens, apostrophes, spaces, and the word "regione".
+func normalise(name string) string {
 	name = strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "regione ")
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -127,70 +127,78 @@ func plain(name string) string {
 type Partitions []*Partition
 
 // With returns the built-in partitions and the given ones. It refuses duplicate names.
-func With(more ...*Partition) (Partitions, error) {
-	all := slices.Clone(builtIn)
-	for _, p := range more {
-		if _, taken := all.Named(p.List); taken {
+func With(extra ...*Partition) (Partitions, error) {
+	partitions := slices.Clone(builtIn)
+	for _, p := range extra {
+		if _, taken := partitions.Named(p.List); taken {
 			return nil, decider.Refuse("territory/list-twice", "list", p.List)
 		}
-		all = append(all, p)
+		partitions = append(partitions, p)
 	}
 
-	return all, nil
+	return partitions, nil
 }
 
 // Named returns the partition with this name. ok is false if there is none.
-func (all Partitions) Named(list string) (p *Partition, ok bool) {
-	if i := slices.IndexFunc(all, func(p *Partition) bool { return p.List == list }); i >= 0 {
-		return all[i], true
+func (ps Partitions) Named(list string) (p *Partition, ok bool) {
+	if i := slices.IndexFunc(ps, func(p *Partition) bool { return p.List == list }); i >= 0 {
+		return ps[i], true
 	}
 	return nil, false
 }
 
-// code is the form of names for lists and areas, which appear
-// in URLs. There, "region" and "unknown" have other meanings.
-var code = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,30}$`)
+// codePattern is the form of names for lists and areas. They appear in URLs, which reserve "region" and "unknown".
+var codePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,30}$`)
 
 // Parse reads a partition. Each region must be in exactly one area, by code or by name.
 func Parse(data []byte) (*Partition, error) {
 	if text := bytes.ToValidUTF8(data, nil); len(text) < len(data) {
-		same := 0
-		for same < len(text) && text[same] == data[same] {
-			same++
+		validBytes := 0
+		for validBytes < len(text) && text[validBytes] == data[validBytes] {
+			validBytes++
 		}
-		return nil, decider.Refuse("territory/not-utf8", "line", lineAt(data, int64(same)))
+		return nil, decider.Refuse("territory/not-utf8", "line", lineAt(data, int64(validBytes)))
 	}
 
 	p := &Partition{}
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.DisallowUnknownFields()
 
-	if err := d.Decode(p); err != nil {
+	if err := decoder.Decode(p); err != nil {
 		return nil, parseError(err, data)
 	}
-	if !code.MatchString(p.List) || p.List == "region" {
+	if !codePattern.MatchString(p.List) || p.List == "region" {
 		return nil, decider.Refuse("territory/list-name", "list", p.List)
 	}
 	if p.Version < 1 {
 		return nil, decider.Refuse("territory/no-version")
 	}
 
+	if err := p.resolveRegions(); err != nil {
+		return nil, err
+	}
+
+	return p, nil
+}
+
+// resolveRegions replaces the names of regions by their codes, and checks that each region is in exactly one area.
+func (p *Partition) resolveRegions() error {
 	placed := map[string]bool{}
 	for i, a := range p.Areas {
-		if !code.MatchString(a.Code) || a.Code == "unknown" || a.It == "" || a.En == "" {
-			return nil, decider.Refuse("territory/area-incomplete", "number", strconv.Itoa(i+1))
+		if !codePattern.MatchString(a.Code) || a.Code == "unknown" || a.It == "" || a.En == "" {
+			return decider.Refuse("territory/area-incomplete", "number", strconv.Itoa(i+1))
 		}
 
-		for n, written := range a.Regions {
-			r, known := Find(written)
-			if !known && len(written) == 1 {
-				r, known = Find("0" + written) // spreadsheets drop the leading zero
+		for n, name := range a.Regions {
+			r, ok := Find(name)
+			if !ok && len(name) == 1 {
+				r, ok = Find("0" + name) // spreadsheets drop the leading zero
 			}
-			if !known {
-				return nil, decider.Refuse("territory/unknown-region", "region", written)
+			if !ok {
+				return decider.Refuse("territory/unknown-region", "region", name)
 			}
 			if placed[r.Code] {
-				return nil, decider.Refuse("territory/region-twice", "region", r.Code)
+				return decider.Refuse("territory/region-twice", "region", r.Code)
 			}
 
 			a.Regions[n], placed[r.Code] = r.Code, true
@@ -199,14 +207,14 @@ func Parse(data []byte) (*Partition, error) {
 
 	for _, r := range regions {
 		if !placed[r.Code] && !placed[r.Within] && !coveredByParts(r.Code, placed) {
-			return nil, decider.Refuse("territory/region-missing", "region", r.Code)
+			return decider.Refuse("territory/region-missing", "region", r.Code)
 		}
 		if placed[r.Code] && r.Within != "" && placed[r.Within] {
-			return nil, decider.Refuse("territory/region-twice", "region", r.Code)
+			return decider.Refuse("territory/region-twice", "region", r.Code)
 		}
 	}
 
-	return p, nil
+	return nil
 }
 
 // lineAt returns the number of the line that contains the byte at offset.
@@ -214,20 +222,20 @@ func lineAt(data []byte, offset int64) string {
 	return strconv.Itoa(1 + bytes.Count(data[:min(max(offset, 0), int64(len(data)))], []byte("\n")))
 }
 
-var unknownKey = regexp.MustCompile(`^json: unknown field "(.*)"$`)
+var unknownKeyPattern = regexp.MustCompile(`^json: unknown field "(.*)"$`)
 
 // parseError returns the refusal for a list that cannot be parsed: with the unknown key, the line with a value of the
 // wrong type, or the line with the syntax error.
 func parseError(err error, data []byte) error {
-	var syntax *json.SyntaxError
-	var kind *json.UnmarshalTypeError
-	switch m := unknownKey.FindStringSubmatch(err.Error()); {
-	case m != nil:
-		return decider.Refuse("territory/unknown-key", "key", m[1])
-	case errors.As(err, &kind) && kind.Field != "":
-		return decider.Refuse("territory/wrong-kind", "line", lineAt(data, kind.Offset-1), "key", kind.Field)
-	case errors.As(err, &syntax):
-		return decider.Refuse("territory/not-json", "line", lineAt(data, syntax.Offset-1))
+	var syntaxErr *json.SyntaxError
+	var typeErr *json.UnmarshalTypeError
+	switch match := unknownKeyPattern.FindStringSubmatch(err.Error()); {
+	case match != nil:
+		return decider.Refuse("territory/unknown-key", "key", match[1])
+	case errors.As(err, &typeErr) && typeErr.Field != "":
+		return decider.Refuse("territory/wrong-kind", "line", lineAt(data, typeErr.Offset-1), "key", typeErr.Field)
+	case errors.As(err, &syntaxErr):
+		return decider.Refuse("territory/not-json", "line", lineAt(data, syntaxErr.Offset-1))
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return decider.Refuse("territory/not-json", "line", lineAt(data, int64(len(data))-1))
 	}
@@ -252,9 +260,9 @@ func coveredByParts(region string, placed map[string]bool) bool {
 
 // Of returns the area of a region, given by name or code. ok is false if the region is unknown, or if its provinces
 // are in different areas.
-func (p *Partition) Of(written string) (Area, bool) {
-	r, known := Find(written)
-	if !known {
+func (p *Partition) Of(name string) (Area, bool) {
+	r, ok := Find(name)
+	if !ok {
 		return Area{}, false
 	}
 

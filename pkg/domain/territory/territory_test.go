@@ -14,23 +14,23 @@ import (
 func TestFindAcceptsDifferentSpellings(t *testing.T) {
 	t.Parallel()
 
-	for written, code := range map[string]string{
+	for name, code := range map[string]string{
 		"Emilia-Romagna": "08", "emilia romagna": "08", "08": "08", "Regione Emilia-Romagna": "08", "Tuscany": "09", "Toscana": "09", "Friuli Venezia Giulia": "06", "Friuli V.G.": "06", "P.A. Trento": "22",
 		"Valle d’Aosta": "02", "Valle d'Aosta": "02", "Vallée d'Aoste": "02", "Bolzano": "21", "Provincia autonoma di Trento": "22", "Trentino-Alto Adige": "04", " puglia ": "16", "Apulia": "16",
 	} {
-		if r, ok := territory.Find(written); !ok || r.Code != code {
-			t.Errorf("%q is %q %v, want %s", written, r.Code, ok, code)
+		if r, ok := territory.Find(name); !ok || r.Code != code {
+			t.Errorf("Find(%q) = %q, %v; want %s", name, r.Code, ok, code)
 		}
 	}
 
-	for _, written := range []string{"", "-", "Atlantide", "Nord"} {
-		if r, ok := territory.Find(written); ok {
-			t.Errorf("%q is %s", written, r.Code)
+	for _, name := range []string{"", "-", "Atlantide", "Nord"} {
+		if r, ok := territory.Find(name); ok {
+			t.Errorf("Find(%q) = %s, want no region", name, r.Code)
 		}
 	}
 
 	if n := len(territory.Regions()); n != 22 {
-		t.Errorf("%d regions and provinces", n)
+		t.Errorf("%d regions and provinces, want 22", n)
 	}
 }
 
@@ -38,22 +38,22 @@ func TestBuiltInPartitionsContainEveryRegion(t *testing.T) {
 	t.Parallel()
 
 	want := map[string]map[string]int{territory.Macro5: {"north_west": 4, "north_east": 6, "centre": 4, "south": 6, "islands": 2}, territory.Macro3: {"north": 10, "centre": 4, "south_islands": 8}}
-	shipped, err := territory.With()
+	builtIn, err := territory.With()
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	for list, areas := range want {
-		p, ok := shipped.Named(list)
+		p, ok := builtIn.Named(list)
 		if !ok {
-			t.Fatalf("no %s", list)
+			t.Fatalf("partition %s is missing", list)
 		}
 
 		got := map[string]int{}
 		for _, r := range territory.Regions() {
 			a, ok := p.Of(r.It)
 			if !ok {
-				t.Errorf("%s: %s is nowhere", p.Label(), r.It)
+				t.Errorf("%s: %s is in no area", p.Label(), r.It)
 			}
 			got[a.Code]++
 		}
@@ -65,11 +65,11 @@ func TestBuiltInPartitionsContainEveryRegion(t *testing.T) {
 		}
 	}
 
-	if p, _ := shipped.Named(territory.Macro3); p.Label() != "macro3/1" {
-		t.Errorf("label %s", p.Label())
+	if p, _ := builtIn.Named(territory.Macro3); p.Label() != "macro3/1" {
+		t.Errorf("Label = %s, want macro3/1", p.Label())
 	}
-	if _, ok := shipped.Named("macro4"); ok {
-		t.Error("a partition that nobody made")
+	if _, ok := builtIn.Named("macro4"); ok {
+		t.Error("Named(macro4) found a partition, want none")
 	}
 }
 
@@ -78,11 +78,11 @@ const allRegionsBut04 = `"01","02","03","05","06","07","08","09","10","11","12",
 
 // customList returns a list with the given areas, each as a list of regions.
 func customList(areas ...string) []byte {
-	var all []string
+	var encoded []string
 	for _, regions := range areas {
-		all = append(all, `{"code":"a`+strconv.Itoa(len(all))+`","it":"A","en":"A","regions":[`+regions+`]}`)
+		encoded = append(encoded, `{"code":"a`+strconv.Itoa(len(encoded))+`","it":"A","en":"A","regions":[`+regions+`]}`)
 	}
-	return []byte(`{"list":"mine","version":2,"areas":[` + strings.Join(all, ",") + `]}`)
+	return []byte(`{"list":"mine","version":2,"areas":[` + strings.Join(encoded, ",") + `]}`)
 }
 
 func TestParseCustomPartition(t *testing.T) {
@@ -94,8 +94,8 @@ func TestParseCustomPartition(t *testing.T) {
 
 	trento, _ := p.Of("Trento")
 	bolzano, _ := p.Of("Bolzano")
-	if _, one := p.Of("Trentino-Alto Adige"); trento.Code != "a1" || bolzano.Code != "a0" || one || p.Label() != "mine/2" {
-		t.Errorf("Trento %s, Bolzano %s, their region in one area: %v", trento.Code, bolzano.Code, one)
+	if _, inOneArea := p.Of("Trentino-Alto Adige"); trento.Code != "a1" || bolzano.Code != "a0" || inOneArea || p.Label() != "mine/2" {
+		t.Errorf("Trento %s, Bolzano %s, their region in one area: %v; want a1, a0, false", trento.Code, bolzano.Code, inOneArea)
 	}
 }
 
@@ -107,13 +107,13 @@ func TestPartitionNamesMustBeUniqueAndValid(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	all, err := territory.With(p)
-	if err != nil || len(all) != 3 {
-		t.Fatalf("%d partitions: %v", len(all), err)
+	partitions, err := territory.With(p)
+	if err != nil || len(partitions) != 3 {
+		t.Fatalf("With = %d partitions, %v; want 3", len(partitions), err)
 	}
 
-	if found, ok := all.Named("mine"); !ok || found != p {
-		t.Error("what was added is not there")
+	if found, ok := partitions.Named("mine"); !ok || found != p {
+		t.Error("Named(mine) does not return the added partition")
 	}
 
 	_, err = territory.With(p, p)
@@ -134,40 +134,40 @@ func TestPartitionNamesMustBeUniqueAndValid(t *testing.T) {
 
 func TestParseRequiresEveryRegionOnce(t *testing.T) {
 	t.Parallel()
-	read := func(list []byte) decidertest.Answer {
+	parse := func(list []byte) decidertest.Answer {
 		_, err := territory.Parse(list)
 		return decidertest.Answer{T: t, Err: err}
 	}
 
-	read(customList(allRegionsBut04)).Refused("territory/region-missing")
-	read(customList(allRegionsBut04 + `,"21"`)).Refused("territory/region-missing") // the other province is missing
-	read(customList(allRegionsBut04+`,"04"`, `"01"`)).Refused("territory/region-twice")
-	read(customList(allRegionsBut04+`,"04"`, `"22"`)).Refused("territory/region-twice") // province 22 lies in region 04
-	read(customList(`"99"`)).Refused("territory/unknown-region")
+	parse(customList(allRegionsBut04)).Refused("territory/region-missing")
+	parse(customList(allRegionsBut04 + `,"21"`)).Refused("territory/region-missing") // the other province is missing
+	parse(customList(allRegionsBut04+`,"04"`, `"01"`)).Refused("territory/region-twice")
+	parse(customList(allRegionsBut04+`,"04"`, `"22"`)).Refused("territory/region-twice") // province 22 lies in region 04
+	parse(customList(`"99"`)).Refused("territory/unknown-region")
 }
 
 func TestParseExplainsErrors(t *testing.T) {
 	t.Parallel()
 
-	read := func(list string) decidertest.Answer {
+	parse := func(list string) decidertest.Answer {
 		_, err := territory.Parse([]byte(list))
 		return decidertest.Answer{T: t, Err: err}
 	}
 
-	read(`{"list":"mine","areas":[]}`).Refused("territory/no-version")
-	read(`{"list":"mine","version":1,"colour":"red"}`).Refused("territory/unknown-key")
-	read(`{"list":"mine","version":1,"areas":[{"code":"a","regions":[]}]}`).Refused("territory/area-incomplete")
-	read("{\"list\":\"mine\",\n\"version\":\"one\"}").Refused("territory/wrong-kind")
-	read("{\"list\":\"mine\"\n\"version\":1}").Refused("territory/not-json")
-	read("{\"list\":\"mine\",\n").Refused("territory/not-json")
-	read("{\"list\":\"mi\xeane\",\"version\":1}").Refused("territory/not-utf8")
-	read("list: mine\nversion: 1\n").Refused("territory/not-json")
-	read("").Refused("territory/unreadable")
+	parse(`{"list":"mine","areas":[]}`).Refused("territory/no-version")
+	parse(`{"list":"mine","version":1,"colour":"red"}`).Refused("territory/unknown-key")
+	parse(`{"list":"mine","version":1,"areas":[{"code":"a","regions":[]}]}`).Refused("territory/area-incomplete")
+	parse("{\"list\":\"mine\",\n\"version\":\"one\"}").Refused("territory/wrong-kind")
+	parse("{\"list\":\"mine\"\n\"version\":1}").Refused("territory/not-json")
+	parse("{\"list\":\"mine\",\n").Refused("territory/not-json")
+	parse("{\"list\":\"mi\xeane\",\"version\":1}").Refused("territory/not-utf8")
+	parse("list: mine\nversion: 1\n").Refused("territory/not-json")
+	parse("").Refused("territory/unreadable")
 	_, err := territory.Parse([]byte("{\"list\":\"mine\"\n\"version\":1}"))
 
 	var r *decider.Refusal
 	if !errors.As(err, &r) || r.Args["line"] != "2" {
-		t.Errorf("a comma is missing before line 2: %v", err)
+		t.Errorf("Parse with a missing comma = %v, want a refusal at line 2", err)
 	}
 }
 
@@ -185,7 +185,7 @@ func TestParseAcceptsRegionNames(t *testing.T) {
 
 	for _, region := range []string{"Emilia-Romagna", "Piemonte", "Apulia"} {
 		if a, ok := p.Of(region); !ok || a.Code != "a0" {
-			t.Errorf("%s is in %q", region, a.Code)
+			t.Errorf("%s is in %q, want a0", region, a.Code)
 		}
 	}
 }
