@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -33,10 +32,7 @@ func TestAct_RunsAPICommandsAsOperator(t *testing.T) {
 		{"HandOver", "there is no act called \"HandOver\"", terminal.ExitRefused},
 	} {
 		args := strings.Split(c.typed, "|")
-		args = append(append([]string{"act", args[0], "workspace=dsm-esempio"}, args[1:]...), "--server", r.url, "--data", r.data)
-		var out, failed bytes.Buffer
-		if status := run(args, &out, &failed); status != c.status || !strings.Contains(out.String()+failed.String(), c.says) {
-			t.Errorf("%s: %d %s%s", c.typed, status, out.String(), failed.String())
-		}
+		command := []string{"act", args[0], "workspace=dsm-esempio", "--server", r.url, "--data", r.data}
+		expectCommand(t, c.status, c.says, append(command, args[1:]...)...)
 	}
 }

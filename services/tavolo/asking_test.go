@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/eventlog"
@@ -32,36 +32,22 @@ import (
 func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	t.Parallel()
 
-	said := &testServer{t: t, log: &bytes.Buffer{}}
-	logger := slog.New(slog.NewJSONHandler(said, &slog.HandlerOptions{Level: slog.LevelDebug}))
-	f := &feedTestServer{t: t, plan: node.Options{
-		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", Logger: logger,
-	}}
-	f.open()
-	t.Cleanup(func() { f.stop() })
-
-	room, err := bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{People: 11, Items: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	f.room = room
-	p := &exchangedVotes{feedTestServer: f, said: said}
+	logs := &logBuffer{}
+	p := startMeeting(t, node.Options{Logger: debugLogger(logs)}, bench.MeetingSize{People: 11, Items: 1})
+	room := p.room
 	p.enterEvaluatorAndMember()
 
 	const id = "casa:domande"
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	p.record(leads, &commandv1.Command{Of: &commandv1.Command_OpenQuestionnaire{
-		OpenQuestionnaire: &commandv1.OpenQuestionnaire{
-			Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
-			Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-			ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
-			Questions: []*commandv1.NewQuestion{
-				{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Apriamo il sabato?")},
-				{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")},
-			},
+	p.record(leads, &commandv1.OpenQuestionnaire{
+		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
+		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
+		ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+		Questions: []*commandv1.NewQuestion{
+			{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Apriamo il sabato?")},
+			{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")},
 		},
-	}})
+	})
 
 	opened := p.last()
 	texts := make([]string, len(room.People))
@@ -71,7 +57,7 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 			before := p.ownQuestionnaire(id)
 			p.answerOnPages(id, texts[i])
 			if after := p.ownQuestionnaire(id); !before.AsksYou || before.YouAnswered || !after.YouAnswered {
-				t.Errorf("the member's own answer is shown as %v, then %v", before.YouAnswered, after.YouAnswered)
+				t.Errorf("the member's own answer is shown as %v, then %v; want false, then true", before.YouAnswered, after.YouAnswered)
 			}
 			continue
 		}
@@ -86,16 +72,14 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	}
 
 	if at := p.last(); at != opened {
-		t.Errorf("%d commits were recorded while people answered", at-opened)
+		t.Errorf("%d commits were recorded while people answered, want 0", at-opened)
 	}
 
 	stolen, during := p.take(id), p.backupAndRestore()
-	p.record(leads, &commandv1.Command{Of: &commandv1.Command_CloseQuestionnaire{
-		CloseQuestionnaire: &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id},
-	}})
+	p.record(leads, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
 
 	if q := p.ownQuestionnaire(id); q.Answered != 12 || len(q.Questions[1].Texts) != 12 || q.YouAnswered {
-		t.Fatalf("the result is not released: %v", q)
+		t.Fatalf("closed questionnaire = %v, want 12 answers and texts, and no mark of the own one", q)
 	}
 
 	p.checkClosingCommit(id)
@@ -106,7 +90,7 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 		searchFiles(t, dir, id, texts)
 	}
 
-	logged := said.take()
+	logged := logs.take()
 	for _, text := range texts {
 		if strings.Contains(logged, text) {
 			t.Errorf("the services log the answer %s", text)
@@ -117,10 +101,9 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 // ownQuestionnaire returns a questionnaire as the member reads it. The pseudonym in the request must have no effect.
 func (p *exchangedVotes) ownQuestionnaire(id string) *apiv1.QuestionnaireView {
 	p.t.Helper()
-	return do[apiv1.ListQuestionnairesResponse](p.member, "QuestionnaireService/ListQuestionnaires",
-		&apiv1.ListQuestionnairesRequest{
-			Workspace: p.room.Workspace, Questionnaire: id, AtLeastSequence: p.last(), Participant: p.room.People[0],
-		}).Questionnaires[0]
+	return do[apiv1.ListQuestionnairesResponse](p.member, &apiv1.ListQuestionnairesRequest{
+		Workspace: p.room.Workspace, Questionnaire: id, AtLeastSequence: p.last(), Participant: p.room.People[0],
+	}).Questionnaires[0]
 }
 
 // answerOnPages answers both questions as the member, one page after the other.
@@ -142,13 +125,11 @@ func (p *exchangedVotes) answerOnPages(id, text string) {
 
 		status := 0
 		if body, _, status = p.member.page(address, form); status != http.StatusOK {
-			p.t.Fatalf("%d %s", status, body)
+			p.t.Fatalf("answer: status %d, want 200: %s", status, body)
 		}
 	}
 
-	if !strings.Contains(body, "Your answers have arrived") {
-		p.t.Fatal(body)
-	}
+	expectTexts(p.t, "the last page", body, "Your answers have arrived")
 }
 
 // checkClosingCommit checks that neither the closing commit nor the keys of its texts name a respondent.
@@ -162,7 +143,7 @@ func (p *exchangedVotes) checkClosingCommit(id string) {
 
 	commits, err := log.Load(p.t.Context(), p.room.Workspace, "questionnaire", id, 0)
 	if err != nil || len(commits) != 2 {
-		p.t.Fatalf("%d commits, %v", len(commits), err)
+		p.t.Fatalf("the questionnaire has %d commits, %v; want 2", len(commits), err)
 	}
 
 	closing := commits[1].Commit
@@ -191,31 +172,12 @@ func (p *exchangedVotes) checkClosingCommit(id string) {
 func searchFiles(t *testing.T, dir, id string, texts []string) {
 	t.Helper()
 
+	expectNoPlaintext(t, dir, texts)
+
 	found := false
-	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if errors.Is(err, fs.ErrNotExist) { // the running program replaces some of its files
-			return nil
-		}
-		if err != nil || !d.Type().IsRegular() {
-			return err
-		}
-
-		content, err := os.ReadFile(path)
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil
-		}
-
-		found = found || bytes.Contains(content, []byte(id))
-		for _, text := range texts {
-			if bytes.Contains(content, []byte(text)) {
-				t.Errorf("%s contains the answer %s", path, text)
-			}
-		}
-
-		return err
-	})
-	if err != nil || !found {
-		t.Fatalf("%s: the questionnaire was found: %v, %v", dir, found, err)
+	forEachFile(t, dir, func(_ string, content []byte) { found = found || bytes.Contains(content, []byte(id)) })
+	if !found {
+		t.Fatalf("no file in %s has the questionnaire %s, so the search proves nothing", dir, id)
 	}
 }
 
@@ -224,30 +186,17 @@ func searchFiles(t *testing.T, dir, id string, texts []string) {
 func TestWholeAnswersAreInBackups(t *testing.T) {
 	t.Parallel()
 
-	said := &testServer{t: t, log: &bytes.Buffer{}}
-	f := &feedTestServer{t: t, plan: node.Options{
-		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.NewJSONHandler(said, nil)),
-	}}
-	f.open()
-	t.Cleanup(func() { f.stop() })
+	p := startMeeting(t, node.Options{}, bench.MeetingSize{People: 12, Items: 1})
+	room := p.room
 
-	room, err := bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{People: 12, Items: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	f.room = room
-	p := &exchangedVotes{feedTestServer: f, said: said}
 	const id = "casa:ricerca"
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	p.record(leads, &commandv1.Command{Of: &commandv1.Command_OpenQuestionnaire{
-		OpenQuestionnaire: &commandv1.OpenQuestionnaire{
-			Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
-			Anonymity: eventv1.Anonymity_ANONYMITY_ANONYMOUS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-			ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
-			Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Va bene?")}},
-		},
-	}})
+	p.record(leads, &commandv1.OpenQuestionnaire{
+		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
+		Anonymity: eventv1.Anonymity_ANONYMITY_ANONYMOUS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
+		ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
+		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Va bene?")}},
+	})
 
 	answer := func(who, degree string) {
 		p.record(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
@@ -267,27 +216,25 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 		t.Fatalf("the backup has the keys of the answers: %v", err)
 	}
 
-	f.stop()
-	f.plan.Dir = restored
-	f.open()
+	p.stop()
+	p.plan.Dir = restored
+	p.open()
 
 	for _, who := range room.People[7:] {
 		answer(who, "2")
 	}
 
-	p.record(leads, &commandv1.Command{Of: &commandv1.Command_CloseQuestionnaire{
-		CloseQuestionnaire: &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id},
-	}})
-	all := &apiv1.ListQuestionnairesResponse{}
+	p.record(leads, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
 
 	req := &apiv1.ListQuestionnairesRequest{Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: p.last()}
-	if err := bus.Request(t.Context(), room.Ledger, "query.list_questionnaires", req, all); err != nil {
+	all, err := bus.Call(t.Context(), room.Ledger, query.ListQuestionnaires, req)
+	if err != nil {
 		t.Fatal(err)
 	}
 
 	q := all.Questionnaires[0]
 	others := uint32(len(room.People) - 7)
 	if o := q.Questions[0].Options; q.Answered != 7+others || o[3].People != 7 || o[1].People != others {
-		t.Errorf("released %v", q)
+		t.Errorf("result = %v, want the answers from before and after the restore", q)
 	}
 }

@@ -42,7 +42,7 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 	d := &bench.Device{Token: token}
 	defer d.Disconnect()
 
-	ask := func(method string, body proto.Message) (int, string) {
+	ask := func(body proto.Message) (int, string) {
 		t.Helper()
 
 		data, err := protojson.Marshal(body)
@@ -55,12 +55,12 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 		}
 
 		began := time.Now()
-		status, answer, err := d.Post(method, bench.NewCommandID(), data)
+		status, answer, err := d.Post(procedure(body), bench.NewCommandID(), data)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		t.Logf("%s: %d KB, answered after %s with %d KB", method, len(data)>>10, time.Since(began).Round(time.Millisecond), len(answer)>>10)
+		t.Logf("%T: %d KB, response after %s with %d KB", body, len(data)>>10, time.Since(began), len(answer)>>10)
 		return status, string(answer)
 	}
 
@@ -70,21 +70,16 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 	}
 
 	vote := r.Session + ":grande"
-	for _, step := range []struct {
-		method string
-		body   proto.Message
-	}{
-		{"DecisionService/PoseDecision", &commandv1.PoseDecision{
+	for _, request := range []proto.Message{
+		&commandv1.PoseDecision{
 			Workspace: r.Workspace, Decision: vote, Item: r.Item, Question: clearText("Tenere aperta la porta sul retro?"),
-		}},
-		{"RoleService/Power", &apiv1.PowerRequest{Rule: bench.SimpleMajority().Rule, Electors: electors}},
-		{"DecisionService/WriteCharter", &commandv1.WriteCharter{
-			Workspace: r.Workspace, Decision: vote, Charter: bench.SimpleMajority(), Electors: electors,
-		}},
-		{"DecisionService/OpenVoting", &commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: electors}},
+		},
+		&apiv1.PowerRequest{Rule: bench.SimpleMajority().Rule, Electors: electors},
+		&commandv1.WriteCharter{Workspace: r.Workspace, Decision: vote, Charter: bench.SimpleMajority(), Electors: electors},
+		&commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: electors},
 	} {
-		if status, answer := ask(step.method, step.body); status != http.StatusOK {
-			t.Fatalf("%s: %d %.300s", step.method, status, answer)
+		if status, answer := ask(request); status != http.StatusOK {
+			t.Fatalf("%T: status %d, want 200: %.300s", request, status, answer)
 		}
 	}
 
@@ -93,8 +88,8 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 	}
 
 	body := &commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: electors}
-	status, answer := ask("DecisionService/OpenVoting", body)
+	status, answer := ask(body)
 	if status != http.StatusRequestEntityTooLarge || !strings.Contains(answer, `"most":"1024"`) {
-		t.Errorf("%d %.300s", status, answer)
+		t.Errorf("too many electors: %d %.300s; want 413 with the limit 1024", status, answer)
 	}
 }

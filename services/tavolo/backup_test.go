@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,43 +12,34 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"tavolo/pkg/backup"
 	"tavolo/pkg/datadir"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/internal/apiclient"
 	"tavolo/services/tavolo/internal/monitor"
 	"tavolo/services/tavolo/internal/terminal"
 )
-
-// runCommand runs a command in this process, and returns its exit status and its output.
-func runCommand(args ...string) (status int, said string) {
-	var out bytes.Buffer
-	status = run(args, &out, &out)
-	return status, out.String()
-}
 
 // The server records items without a pause while backups run. The restored record must have every item that was
 // acknowledged before the first backup began, with its title.
 func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	t.Parallel()
 
-	dir := t.TempDir()
-	data, record, keys, restored := filepath.Join(dir, "data"), filepath.Join(dir, "record"), filepath.Join(dir, "keys"), filepath.Join(dir, "restored")
+	data, record, keys, restored := backupFolders(t)
 	cmd, base := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
-	operator := &http.Client{Transport: apiclient.Bearer(mustReadToken(t, data)), Timeout: time.Minute}
+	operator := operatorClient(t, data)
 	title := func(n int64) string { return fmt.Sprint("Proposta numero ", n) }
 	var proposed atomic.Int64
 
 	propose := func() bool {
 		n := proposed.Load() + 1
-		refusal, ok := call(operator, base, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: fmt.Sprint(orari, ":p", n), Title: clearText(title(n))}, &commandv1.Receipt{})
+		command := &commandv1.ProposeItem{Workspace: dsm, Item: fmt.Sprint(orari, ":p", n), Title: clearText(title(n))}
+		refusal, ok := call(operator, base, command, &commandv1.Receipt{})
 		if ok {
 			proposed.Store(n)
 		} else {
-			t.Errorf("proposal %d: %q", n, refusal)
+			t.Errorf("proposal %d failed with %q, want a receipt", n, refusal)
 		}
 		return ok
 	}
@@ -75,27 +65,19 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	for range 3 { // backups within one second have the same name, and all but the first are refused
 		if status, said := runCommand("backup", "--data", data, "--to", record, "--keys-to", keys); status != 0 &&
 			!strings.Contains(said, "backup/in-use") {
-			t.Fatal(said)
+			t.Fatalf("backup failed: %s", said)
 		}
 	}
 
 	close(end)
 	writing.Wait()
 
-	if status, said := runCommand(
-		"restore", "--from", record, "--keys-from", keys, "--data", data,
-	); status != terminal.ExitRefused || !strings.Contains(said, "backup/folder-not-empty") {
-		t.Errorf("a restore over data that are in use: %d %s", status, said)
-	}
-
-	if status, said := runCommand(
-		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--drill",
-	); status != 0 {
-		t.Errorf("the drill: %s", said)
-	}
+	restore := []string{"restore", "--from", record, "--keys-from", keys, "--data"}
+	expectCommand(t, terminal.ExitRefused, "backup/folder-not-empty", append(restore, data)...)
+	expectCommand(t, 0, "", append(restore, restored, "--drill")...)
 
 	if left, _ := filepath.Glob(restored + "*"); len(left) > 0 {
-		t.Errorf("the drill left %v", left)
+		t.Errorf("the drill left %v, want nothing", left)
 	}
 
 	propose()
@@ -109,18 +91,12 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	}
 
 	// Items that were signed after the backup are missing. The operator has to accept that.
-	if status, said := runCommand("restore", "--from", record, "--keys-from", keys, "--data", restored); status != 0 ||
-		!strings.Contains(said, "--accept-lost-log") {
-		t.Fatal(said)
-	}
+	expectCommand(t, 0, "--accept-lost-log", append(restore, restored)...)
 
 	_, base = serve(t, "--data", restored, "--listen", "127.0.0.1:0", "--accept-lost-log")
-	operator = &http.Client{Transport: apiclient.Bearer(mustReadToken(t, restored)), Timeout: time.Minute}
 
 	view := &apiv1.InitiativeView{}
-	if refusal, ok := call(operator, base, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, view); !ok {
-		t.Fatal(refusal)
-	}
+	mustCall(t, operatorClient(t, restored), base, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, view)
 
 	there := view.String()
 	for n := int64(1); n <= before; n++ {
@@ -134,17 +110,14 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	t.Parallel()
 
-	dir := t.TempDir()
-	data, record, keys, restored := filepath.Join(dir, "data"), filepath.Join(dir, "record"), filepath.Join(dir, "keys"), filepath.Join(dir, "restored")
+	data, record, keys, restored := backupFolders(t)
 	cmd, _ := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
 	_ = cmd.Process.Signal(os.Interrupt)
 	_ = cmd.Wait()
 
 	refuses := func(code string, args ...string) {
 		t.Helper()
-		if status, said := runCommand(args...); status != terminal.ExitRefused || !strings.Contains(said, code) {
-			t.Errorf("%v: %d %s", args, status, said)
-		}
+		expectCommand(t, terminal.ExitRefused, code, args...)
 	}
 
 	refuses("backup/same-place", "backup", "--data", data, "--to", record, "--keys-to", filepath.Join(record, "keys"))
@@ -160,9 +133,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	if err := errors.Join(os.MkdirAll(answers, 0o700), os.WriteFile(filepath.Join(answers, "old"), make([]byte, 100), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if status, said := runCommand("backup", "--data", data, "--to", record, "--keys-to", keys); status != 0 {
-		t.Fatal(said)
-	}
+	expectCommand(t, 0, "", "backup", "--data", data, "--to", record, "--keys-to", keys)
 	if _, err := os.Stat(filepath.Join(data, datadir.BallotsFolder, "votes.db")); err != nil {
 		t.Fatal(err)
 	}
@@ -171,7 +142,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	for _, folder := range []string{record, keys} {
 		lists, err := backup.Read(folder).Lists()
 		if err != nil || len(lists) != 1 || len(lists[0].Files) == 0 {
-			t.Fatal(lists, err)
+			t.Fatalf("backups in %s = %v, %v; want one with files", folder, lists, err)
 		}
 		for _, f := range lists[0].Files {
 			if strings.HasPrefix(f.Path, datadir.BallotsFolder) || strings.Contains(f.Path, "votes") {
@@ -186,11 +157,8 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	}
 
 	refuses("backup/answers-expired", "restore", "--from", record, "--keys-from", keys, "--data", restored)
-	if status, said := runCommand(
-		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--without-answers", "--drill",
-	); status != 0 {
-		t.Errorf("without answers: %d %s", status, said)
-	}
+	expectCommand(t, 0, "",
+		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--without-answers", "--drill")
 
 	blocks := 0
 	err = filepath.WalkDir(filepath.Join(record, "parts"), func(path string, d os.DirEntry, err error) error {
@@ -206,12 +174,12 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 		return err
 	})
 	if err != nil || blocks == 0 {
-		t.Fatal(blocks, err)
+		t.Fatalf("damaged %d blocks of the log, %v; want at least one", blocks, err)
 	}
 
 	refuses("backup/damaged", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 	if left, err := os.ReadDir(restored); err != nil || len(left) > 0 {
-		t.Errorf("a refused restore left %v, %v", left, err)
+		t.Errorf("a refused restore left %v, %v; want nothing", left, err)
 	}
 }
 
@@ -219,17 +187,21 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 func TestBackup_NotesFailure(t *testing.T) {
 	t.Parallel()
 
-	dir := t.TempDir()
-	data := filepath.Join(dir, "data")
+	data, _, keys, _ := backupFolders(t)
 	if err := os.MkdirAll(filepath.Join(data, datadir.FilesFolder), 0o700); err != nil {
 		t.Fatal(err)
 	}
 
 	// /dev/null is no folder, so nothing can be written below it.
-	status, said := runCommand(
-		"backup", "--data", data, "--to", "/dev/null/record", "--keys-to", filepath.Join(dir, "keys"),
-	)
-	if status == 0 || monitor.LastFailedBackup.ReadTime(data).IsZero() || !strings.Contains(said, "/dev/null") {
-		t.Errorf("%d %s, noted %v", status, said, monitor.LastFailedBackup.ReadTime(data))
+	expectCommand(t, terminal.ExitFailed, "/dev/null",
+		"backup", "--data", data, "--to", "/dev/null/record", "--keys-to", keys)
+	if monitor.LastFailedBackup.ReadTime(data).IsZero() {
+		t.Error("the failed backup is not noted for the status page")
 	}
+}
+
+// backupFolders returns the paths of a data folder, of the two halves of its backup, and of its restored copy.
+func backupFolders(t *testing.T) (data, record, keys, restored string) {
+	dir := t.TempDir()
+	return dir + "/data", dir + "/record", dir + "/keys", dir + "/restored"
 }

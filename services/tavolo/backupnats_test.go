@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"go.yaml.in/yaml/v3"
@@ -34,20 +33,7 @@ func startWithOutsideServer(t *testing.T) (server *bus.Server, plan node.Options
 	}
 	t.Cleanup(server.Shutdown)
 
-	secrets := map[string]string{}
-	for _, s := range bus.Services() {
-		secrets[s] = server.Password(s)
-	}
-
-	text, err := yaml.Marshal(secrets)
-	passwords = filepath.Join(dir, "secrets.yaml")
-	if err == nil {
-		err = os.WriteFile(passwords, text, 0o600)
-	}
-
-	if err != nil {
-		t.Fatal(err)
-	}
+	secrets, passwords := writeSecrets(t, server)
 
 	plan = node.Options{
 		Dir: filepath.Join(dir, "data"), Services: node.AllServices, NATS: server.URL(), Secrets: secrets, Listen: "127.0.0.1:0",
@@ -75,20 +61,20 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	server, plan, passwords, _ := startWithOutsideServer(t)
 	dir, data := t.TempDir(), plan.Dir
 
-	to := func(name string, more ...string) []string {
+	backupArgs := func(name string, more ...string) []string {
 		folders := []string{"--to", filepath.Join(dir, name, "record"), "--keys-to", filepath.Join(dir, name, "keys")}
 		return append(append([]string{"backup"}, folders...), more...)
 	}
 
-	status, said := runCommand(to("without", "--data", data)...)
-	if status != 0 || !strings.Contains(said, "without the record") || !monitor.LastBackup.ReadTime(data).IsZero() {
-		t.Errorf("a backup without the log: %d %s, noted %v", status, said, monitor.LastBackup.ReadTime(data))
+	expectCommand(t, 0, "without the record", backupArgs("without", "--data", data)...)
+	if noted := monitor.LastBackup.ReadTime(data); !noted.IsZero() {
+		t.Errorf("a backup without the log is noted at %v, want no note", noted)
 	}
 
 	outside := []string{"--nats", server.URL(), "--nats-secrets", passwords}
-	status, said = runCommand(to("whole", append(outside, "--data", data)...)...)
-	if status != 0 || !strings.Contains(said, "1 workspace") || monitor.LastBackup.ReadTime(data).IsZero() {
-		t.Fatalf("a backup with the log: %d %s", status, said)
+	expectCommand(t, 0, "1 workspace", backupArgs("whole", append(outside, "--data", data)...)...)
+	if monitor.LastBackup.ReadTime(data).IsZero() {
+		t.Fatal("a backup with the log is not noted")
 	}
 
 	// The next night's backup stores unchanged files only once, so a copy must always have the same bytes.
@@ -114,15 +100,9 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 		"--data", restored,
 	}
 
-	for _, args := range [][]string{append(from, "--drill"), from} {
-		if status, said := runCommand(args...); status != 0 {
-			t.Fatalf("%v: %d %s", args, status, said)
-		}
-	}
-
-	if status, said := runCommand("roles", "--data", restored); status != 0 || !strings.Contains(said, "Decisive") {
-		t.Errorf("the restored folder shows %d %s", status, said)
-	}
+	expectCommand(t, 0, "", append(from, "--drill")...)
+	expectCommand(t, 0, "", from...)
+	expectCommand(t, 0, "Decisive", "roles", "--data", restored)
 
 	// A gateway on a machine of its own has no keys of names. Its backup can still be tried.
 	gateway := filepath.Join(dir, "gateway")
@@ -132,15 +112,24 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if status, said := runCommand(to("of-gateway", append(outside, "--data", gateway)...)...); status != 0 {
-		t.Fatal(said)
+	expectCommand(t, 0, "", backupArgs("of-gateway", append(outside, "--data", gateway)...)...)
+	expectCommand(t, 0, "", "restore", "--from", filepath.Join(dir, "of-gateway", "record"),
+		"--keys-from", filepath.Join(dir, "of-gateway", "keys"), "--data", gateway, "--drill")
+}
+
+// writeSecrets returns the passwords of a server's users, and a file secrets.yaml with them.
+func writeSecrets(t *testing.T, server *bus.Server) (secrets map[string]string, file string) {
+	t.Helper()
+
+	secrets = map[string]string{}
+	for _, user := range bus.Services() {
+		secrets[user] = server.Password(user)
 	}
 
-	from = []string{
-		"restore", "--from", filepath.Join(dir, "of-gateway", "record"), "--keys-from",
-		filepath.Join(dir, "of-gateway", "keys"), "--data", gateway, "--drill",
+	text, err := yaml.Marshal(secrets)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if status, said := runCommand(from...); status != 0 {
-		t.Errorf("the drill of a gateway's backup: %d %s", status, said)
-	}
+
+	return secrets, writeFile(t, filepath.Join(t.TempDir(), "secrets.yaml"), text)
 }

@@ -36,9 +36,7 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 		return string(out), err
 	}
 
-	if status, said := runCommand(backup...); status != 0 {
-		t.Fatal(said)
-	}
+	expectCommand(t, 0, "", backup...)
 
 	// Backups of the same second have the same name.
 	for end := time.Now().Add(testTimeout); ; time.Sleep(100 * time.Millisecond) {
@@ -47,20 +45,20 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 			break
 		}
 		if !strings.Contains(said, "backup/in-use") || time.Now().After(end) {
-			t.Fatalf("the user's backup after one by root: %v %s", err, said)
+			t.Fatalf("the user's backup after one by root failed: %v %s", err, said)
 		}
 	}
 
 	if said, err := asUser(drill...); err != nil {
-		t.Errorf("the user's drill: %v %s", err, said)
+		t.Errorf("the user's drill failed: %v %s", err, said)
 	}
 	if left, _ := filepath.Glob(filepath.Join(data, backups.DrillPrefix+"*")); len(left) > 0 {
-		t.Errorf("the drill left %v", left)
+		t.Errorf("the drill left %v, want nothing", left)
 	}
 
 	lists, err := filepath.Glob(filepath.Join(record, "*.json"))
 	if err != nil || len(lists) != 2 {
-		t.Fatal(lists, err)
+		t.Fatalf("backups = %v, %v; want two", lists, err)
 	}
 
 	if err := os.Chown(lists[0], 0, 0); err != nil {
@@ -69,6 +67,6 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 
 	said, err := asUser(drill...)
 	if err == nil || !strings.Contains(said, lists[0]+" belongs to root") || strings.Contains(said, "damaged:") {
-		t.Errorf("a file of root in the backup: %v %s", err, said)
+		t.Errorf("drill with a file of root = %v, %s; want a refusal that names the owner", err, said)
 	}
 }

@@ -1,48 +1,124 @@
 package main
 
 import (
-	"bytes"
+	"context"
+	"fmt"
 	"io"
 	"net/http"
+	"net/http/cookiejar"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
+
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/tavolo/internal/apiclient"
 )
 
-// call sends a request to a server. ok is false if there is no response, or if the server refuses with the code
-// refusal.
-func call(client *http.Client, base, method string, req, answer proto.Message, headers ...string) (refusal string, ok bool) {
-	data, err := protojson.Marshal(req)
+// apiMethods returns every method of the API.
+var apiMethods = sync.OnceValue(func() []*rpc.Method {
+	methods, err := rpc.Methods()
 	if err != nil {
-		return err.Error(), false
+		panic(err)
 	}
+	return methods
+})
 
-	r, err := http.NewRequest(http.MethodPost, base+"/tavolo.api.v1."+method, bytes.NewReader(data))
+// procedure returns the path of the one method that takes a request of this type.
+func procedure(request proto.Message) string {
+	for _, method := range apiMethods() {
+		if method.Descriptor.Input().FullName() == proto.MessageName(request) {
+			return method.Procedure
+		}
+	}
+	panic(fmt.Sprintf("no method of the API takes a %T", request))
+}
+
+// newPhone returns a client that stores cookies and has connections of its own.
+func newPhone() *http.Client {
+	jar, _ := cookiejar.New(nil) // never returns an error
+	return &http.Client{Jar: jar, Timeout: time.Minute, Transport: &http.Transport{}}
+}
+
+// operatorClient returns a client that sends the operator's token of a data folder.
+func operatorClient(t *testing.T, dataDir string) *http.Client {
+	t.Helper()
+	return &http.Client{Transport: apiclient.Bearer(mustReadToken(t, dataDir)), Timeout: testTimeout}
+}
+
+// send sends a request, and returns the response and its body. headers are pairs of name and value; the body is JSON
+// unless they say otherwise.
+func send(
+	ctx context.Context, client *http.Client, method, url, body string, headers ...string,
+) (*http.Response, []byte, error) {
+	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {
-		return err.Error(), false
+		return nil, nil, err
 	}
 
-	r.Header.Set("Content-Type", "application/json")
-	r.Header.Set("Origin", base)
-
-	for i := 0; i+1 < len(headers); i += 2 {
-		r.Header.Set(headers[i], headers[i+1])
+	if method == http.MethodPost {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	for header := range slices.Chunk(headers, 2) {
+		request.Header.Set(header[0], header[1])
 	}
 
-	response, err := client.Do(r)
+	response, err := client.Do(request)
 	if err != nil {
-		return "", false
+		return nil, nil, err
 	}
-	defer func() { _ = response.Body.Close() }()
+	defer response.Body.Close()
 
-	body, err := io.ReadAll(response.Body)
+	data, err := io.ReadAll(response.Body)
+	return response, data, err
+}
+
+// mustSend is send for a server that must respond.
+func mustSend(t *testing.T, client *http.Client, method, url, body string, headers ...string) (*http.Response, []byte) {
+	t.Helper()
+	response, data, err := send(t.Context(), client, method, url, body, headers...)
 	if err != nil {
-		return "", false
+		t.Fatal(err)
+	}
+	return response, data
+}
+
+// tryCall calls the method that takes the request, as a page of the server at base does. It returns the code of a
+// refusal, or an error if there is neither a refusal nor a response.
+func tryCall(client *http.Client, base string, request, response proto.Message, headers ...string) (string, error) {
+	body, err := protojson.Marshal(request)
+	if err != nil {
+		return "", err
 	}
 
-	if response.StatusCode != http.StatusOK {
-		return response.Header.Get("Tavolo-Code"), false
+	headers = append(headers, "Origin", base)
+	result, data, err := send(context.Background(), client, http.MethodPost, base+procedure(request), string(body), headers...)
+	switch {
+	case err != nil:
+		return "", err
+	case result.StatusCode == http.StatusOK:
+		return "", protojson.Unmarshal(data, response)
+	case result.Header.Get("Tavolo-Code") == "":
+		return "", fmt.Errorf("%s without a code: %s", result.Status, data)
 	}
 
-	return "", protojson.Unmarshal(body, answer) == nil
+	return result.Header.Get("Tavolo-Code"), nil
+}
+
+// call is tryCall for a server that may be down. ok reports whether the call succeeded.
+func call(client *http.Client, base string, request, response proto.Message, headers ...string) (code string, ok bool) {
+	code, err := tryCall(client, base, request, response, headers...)
+	return code, code == "" && err == nil
+}
+
+// mustCall is tryCall for a call that must succeed.
+func mustCall(t *testing.T, client *http.Client, base string, request, response proto.Message) {
+	t.Helper()
+	if code, err := tryCall(client, base, request, response); code != "" || err != nil {
+		t.Fatalf("%T: refusal %q, error %v; want success", request, code, err)
+	}
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -49,19 +48,12 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 	s.must("cp", "-a", data, older)
 	r := s.start(data)
 
-	for _, item := range []string{"parcheggio", "giardino"} {
-		if status, body := r.ask(
-			"/tavolo.api.v1.ItemService/ProposeItem",
-			`{"workspace":"dsm-esempio","item":"csm-orari:`+item+`","title":{"clear":"Il posto"}}`,
-		); status != http.StatusOK {
-			t.Fatalf("%d %s", status, body)
-		}
-	}
+	r.propose("parcheggio", "giardino")
 
 	r.stop()
 	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 	if err != nil || last == nil {
-		t.Fatal(last, err)
+		t.Fatalf("last checkpoints = %v, %v; want some", last, err)
 	}
 
 	had := last.Of["dsm-esempio"]
@@ -77,7 +69,7 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		s.start(copied).stop() // an accepted loss is not reported again
 
 		if got := restoresIn(t, copied); len(got) != 1 || got[0].Kept != had.Size-2 || got[0].Checkpoint != had.Text {
-			t.Errorf("the record says %v; %d commits had been signed", got, had.Size)
+			t.Errorf("restore entries = %v, want one that keeps %d commits and cites the checkpoint", got, had.Size-2)
 		}
 	})
 
@@ -89,15 +81,7 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		s.must("cp", "-a", filepath.Join(older, datadir.CheckpointsFolder), copied)
 		r := s.start(copied)
 
-		for _, item := range []string{"orto", "cucina", "sala"} {
-			if status, body := r.ask(
-				"/tavolo.api.v1.ItemService/ProposeItem",
-				`{"workspace":"dsm-esempio","item":"csm-orari:`+item+`","title":{"clear":"Il posto"}}`,
-			); status != http.StatusOK {
-				t.Fatalf("%d %s", status, body)
-			}
-		}
-
+		r.propose("orto", "cucina", "sala")
 		r.stop()
 		s.must("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
 		s.must("cp", "-a", filepath.Join(data, datadir.CheckpointsFolder), copied)
@@ -105,7 +89,7 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		s.start(copied, "--accept-lost-log").stop()
 
 		if got := restoresIn(t, copied); len(got) != 1 || got[0].Checkpoint != had.Text {
-			t.Errorf("the record says %v", got)
+			t.Errorf("restore entries = %v, want one that cites the checkpoint", got)
 		}
 	})
 
@@ -116,35 +100,29 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		s.must("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
 		s.start(copied).stop()
 		if got := restoresIn(t, copied); len(got) != 1 || got[0].Kept != had.Size-2 || got[0].Checkpoint != "" {
-			t.Errorf("the record says %v", got)
+			t.Errorf("restore entries = %v, want one that keeps %d commits and cites no checkpoint", got, had.Size-2)
 		}
 	})
 
 	t.Run("the clock goes back and nothing is lost", func(t *testing.T) {
 		s := &starter{t, s.program, 0}
 		r := s.start(data, "--clock-behind", "9000h")
-		if status, body := r.ask(
-			"/tavolo.api.v1.ItemService/ProposeItem",
-			`{"workspace":"dsm-esempio","item":"csm-orari:orto","title":{"clear":"Il posto"}}`,
-		); status != http.StatusOK {
-			t.Fatalf("%d %s", status, body)
-		}
-
+		r.propose("orto")
 		r.stop()
 		now, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 		if err != nil || now.Of["dsm-esempio"].Size != had.Size+1 || now.Of["dsm-esempio"].At.Before(had.At) {
-			t.Errorf("%+v %v, after %+v", now, err, had)
+			t.Errorf("checkpoints = %+v, %v; want one commit more than %+v, and no earlier time", now, err, had)
 		}
 
 		s.start(data).stop()
 		if got := restoresIn(t, data); len(got) > 0 {
-			t.Errorf("nothing was lost, and the record says %v", got)
+			t.Errorf("restore entries = %v, want none", got)
 		}
 	})
 
 	if info, err := os.Stat(filepath.Join(data, datadir.KeysFolder, datadir.SigningKeyFile)); err != nil ||
 		info.Mode().Perm() != 0o600 || !strings.HasPrefix(last.Public, "tavolo+") {
-		t.Error(info, err, last.Public)
+		t.Errorf("signing key = %v, %v, %q; want mode 0600 and the prefix tavolo+", info, err, last.Public)
 	}
 }
 
@@ -162,6 +140,6 @@ func TestStart_SignsFirstCheckpointOfOldFolder(t *testing.T) {
 
 	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 	if err != nil || last == nil || last.Of["dsm-esempio"].Size == 0 || len(restoresIn(t, data)) > 0 {
-		t.Errorf("%+v %v %v", last, err, restoresIn(t, data))
+		t.Errorf("checkpoints = %+v, %v; restore entries = %v; want a checkpoint and no entry", last, err, restoresIn(t, data))
 	}
 }

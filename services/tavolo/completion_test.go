@@ -11,7 +11,8 @@ func TestCompletion_ListsMatchingCommands(t *testing.T) {
 	cmd := program(t)
 	cmd.Env = append(cmd.Environ(), "COMP_LINE=tavolo re", "COMP_POINT=9")
 	out, err := cmd.Output()
-	if got := slices.Sorted(strings.FieldsSeq(string(out))); err != nil || strings.Join(got, " ") != "replay report reset restore retention" {
-		t.Errorf("after `tavolo re`: %q, %v", got, err)
+	const want = "replay report reset restore retention"
+	if got := strings.Join(slices.Sorted(strings.FieldsSeq(string(out))), " "); err != nil || got != want {
+		t.Errorf("completions of `tavolo re` = %q, %v; want %q", got, err, want)
 	}
 }

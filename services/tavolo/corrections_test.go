@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,7 +10,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/internal/apiclient"
 )
 
 // Programs may send corrections without a reason. Every reader then learns that there is none.
@@ -19,15 +17,15 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 	t.Parallel()
 
 	h, giulia := withExample(t)
-	operator := &browser{h: h, client: &http.Client{Transport: apiclient.Bearer(mustReadToken(t, h.dir))}}
+	operator := h.operator()
 	session, decision := orari+":2026-03-05", orari+":2026-03-05:apertura"
 
 	correct := func(from, to, because string) uint64 {
-		file := do[apiv1.ExportMinutesResponse](operator, "MinutesService/ExportMinutes", &apiv1.ExportMinutesRequest{
+		file := do[apiv1.ExportMinutesResponse](operator, &apiv1.ExportMinutesRequest{
 			Workspace: dsm, Session: session,
 		}).File
 		changed := bytes.Replace(file, []byte(from), []byte(to), 1)
-		return do[commandv1.Receipt](operator, "MinutesService/ImportMinutes", &apiv1.ImportMinutesRequest{
+		return do[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{
 			Name: "minutes", File: changed, Because: because,
 		}).Sequence
 	}
@@ -36,15 +34,15 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 	correct("Tenere aperto", "Aprire sempre", "La domanda era scritta male.")
 	last := correct(`"charter": {`, `"charter": {"ratification": "merit",`, "Mancava la ratifica.")
 
-	d := do[apiv1.DecisionView](operator, "DecisionService/GetDecision", &apiv1.GetDecisionRequest{
+	d := do[apiv1.DecisionView](operator, &apiv1.GetDecisionRequest{
 		Workspace: dsm, Decision: decision, AtLeastSequence: last,
 	})
 	if c := d.RecordCorrections; len(c) != 3 || !c[0].WithoutReason || c[0].Reason != "" || c[1].WithoutReason ||
 		c[1].Reason != "La domanda era scritta male." {
-		t.Fatalf("corrections: %v", c)
+		t.Fatalf("corrections = %v, want three: the first without a reason, the second with one", c)
 	} else if last := c[2]; last.RuleChanged || last.RatificationBefore != eventv1.Ratification_RATIFICATION_NONE ||
 		last.RatificationAfter != eventv1.Ratification_RATIFICATION_MERIT {
-		t.Errorf("a correction of the ratification alone: %v", last)
+		t.Errorf("third correction = %v, want only the ratification changed from none to merit", last)
 	}
 
 	eva := giulia.evaluator("Eva")
@@ -64,10 +62,7 @@ func TestImport_SaysThatACorrectionNeedsAReason(t *testing.T) {
 	dir := t.TempDir()
 	data, file := filepath.Join(dir, "data"), filepath.Join(dir, "minutes.yaml")
 
-	text, err := os.ReadFile("../../examples/1-apertura-del-sabato.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := readFile(t, "../../examples/1-apertura-del-sabato.yaml")
 
 	for _, c := range []struct {
 		question string
@@ -79,12 +74,10 @@ func TestImport_SaysThatACorrectionNeedsAReason(t *testing.T) {
 		{"Adottare il regolamento nuovo", []string{"--because", "Era scritta male."}, false},
 	} {
 		changed := bytes.Replace(text, []byte("Adottare il regolamento"), []byte(c.question), 1)
-		if err := os.WriteFile(file, changed, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, file, changed)
 		status, said := runCommand(append([]string{"import", file, "--data", data}, c.because...)...)
 		if status != 0 || strings.Contains(said, "--because") != c.hint {
-			t.Errorf("%s: %d %s", c.question, status, said)
+			t.Errorf("import of %q = %d, %s; want 0 and the hint --because: %v", c.question, status, said, c.hint)
 		}
 	}
 }

@@ -307,7 +307,7 @@ func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 			c := faults.Cut{At: life.after(told), Lies: func(path string) bool { return strings.Contains("/"+path, store) }}
 			wrong := l.after(life, c)
 			if len(wrong) == 0 {
-				t.Errorf("nobody notices that %s is never synced", store)
+				t.Errorf("no violation is found although %s is never synced", store)
 				return
 			}
 			t.Logf("%s: %.150s", store, wrong[0])

@@ -72,7 +72,7 @@ func (l *laboratory) refusing(seed uint64) trial {
 		disk.Refuse(nil)
 
 		if !s.recovers(life) {
-			wrong = append(wrong, fmt.Sprintf("a minute after the disk takes writes again nothing is recorded: %.2000s", s.said))
+			wrong = append(wrong, fmt.Sprintf("no recovery within a minute after the disk accepts writes: %.2000s", s.said))
 		}
 
 		s.kill()
@@ -85,9 +85,9 @@ func (l *laboratory) refusing(seed uint64) trial {
 func (s *started) recovers(life *life) bool {
 	for end := time.Now().Add(recoveryTimeout); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		propose := &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":" + newID(), Title: clearText("Di nuovo")}
-		if _, ok := call(life.operator, life.base, "ItemService/ProposeItem", propose, &commandv1.Receipt{}); ok {
+		if _, ok := call(life.operator, life.base, propose, &commandv1.Receipt{}); ok {
 			made := &apiv1.InvitationMade{}
-			if _, ok := call(life.operator, life.base, "AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made); ok {
+			if _, ok := call(life.operator, life.base, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made); ok {
 				return true
 			}
 		}

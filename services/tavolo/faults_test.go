@@ -141,7 +141,7 @@ func (r *reopened) room() *apiv1.SessionView {
 		r.seen = &apiv1.SessionView{}
 		// The views may still be reading the record.
 		for end := time.Now().Add(caughtUpWithin); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-			if _, ok := call(r.operator, r.base, "SessionService/GetSession", &apiv1.GetSessionRequest{Workspace: dsm, Session: lifeSession, AtLeastSequence: r.sequence}, r.seen); ok || r.sequence == 0 {
+			if _, ok := call(r.operator, r.base, &apiv1.GetSessionRequest{Workspace: dsm, Session: lifeSession, AtLeastSequence: r.sequence}, r.seen); ok || r.sequence == 0 {
 				break
 			}
 		}
@@ -162,7 +162,7 @@ func (r *reopened) sessions() map[string]int {
 func (r *reopened) seats() map[string]int {
 	if r.members == nil {
 		view := &apiv1.InitiativeView{}
-		call(r.operator, r.base, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: r.sequence}, view)
+		call(r.operator, r.base, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: r.sequence}, view)
 		r.members, r.held = map[string]int{}, map[string]int{}
 		for _, s := range view.Sessions {
 			r.held[s.Id]++
@@ -213,7 +213,7 @@ func (l *laboratory) after(life *life, c faults.Cut) (wrong []string) {
 	data := filepath.Join(dir, "data")
 	s, _, err := l.serveOn(data, false)
 	if err != nil {
-		return []string{"it does not start: " + err.Error()}
+		return []string{"start failed: " + err.Error()}
 	}
 	defer s.kill()
 
@@ -246,7 +246,7 @@ func (l *laboratory) wrongWith(life *life, c faults.Cut, s *started, data string
 	}
 
 	if text := s.said.String(); strings.Contains(text, "goes on from a copy") {
-		wrong = append(wrong, "the record says that it lacks something: "+text)
+		wrong = append(wrong, "the record reports a loss: "+text)
 	}
 
 	return wrong

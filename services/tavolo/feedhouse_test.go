@@ -1,21 +1,26 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/bus"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/importer"
 	"tavolo/services/tavolo/internal/node"
 )
 
@@ -39,11 +44,7 @@ type feedTestServer struct {
 
 func startFeedTestServer(t *testing.T) *feedTestServer {
 	t.Helper()
-	f := &feedTestServer{t: t, plan: node.Options{
-		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", FeedsNATS: "127.0.0.1:0", Loopback: true,
-		Logger: slog.New(slog.DiscardHandler),
-	}}
-	f.open()
+	f := startServer(t, node.Options{FeedsNATS: "127.0.0.1:0", Loopback: true})
 
 	room, err := bench.OpenRoom(t.Context(), benchNode{f.h})
 	if err != nil {
@@ -51,8 +52,19 @@ func startFeedTestServer(t *testing.T) *feedTestServer {
 	}
 
 	f.room = room
-	t.Cleanup(func() { f.stop() })
+	return f
+}
 
+// startServer starts all services. The options need no folder and no logger.
+func startServer(t *testing.T, options node.Options) *feedTestServer {
+	t.Helper()
+	options.Dir = cmp.Or(options.Dir, t.TempDir())
+	options.Logger = cmp.Or(options.Logger, slog.New(slog.DiscardHandler))
+	options.Services, options.Listen = node.AllServices, "127.0.0.1:0"
+
+	f := &feedTestServer{t: t, plan: options}
+	f.open()
+	t.Cleanup(f.stop)
 	return f
 }
 
@@ -65,7 +77,7 @@ func (f *feedTestServer) open() {
 
 	f.h, f.url = h, "http://"+h.Gateway.Addr()
 	if f.room != nil {
-		if f.room.Ledger, err = h.Dial("operator"); err != nil {
+		if f.room.Ledger, err = h.Dial(bus.Operator); err != nil {
 			f.t.Fatal(err)
 		}
 	}
@@ -76,41 +88,42 @@ func (f *feedTestServer) stop() {
 		return
 	}
 	if err := f.h.Close(); err != nil {
-		f.t.Errorf("the house did not close: %v", err)
+		f.t.Errorf("close node: %v", err)
 	}
 	f.h = nil
 }
 
-// call calls a method of the API as the operator.
-func (f *feedTestServer) call(method, body string, into any) {
+// browser returns a new device without cookies.
+func (f *feedTestServer) browser() *browser {
+	return (&testServer{t: f.t, node: f.h, dir: f.plan.Dir}).browser()
+}
+
+// operator returns a device with the operator's token.
+func (f *feedTestServer) operator() *browser { return f.browser().h.operator() }
+
+func (f *feedTestServer) operatorToken() string { return mustReadToken(f.t, f.plan.Dir) }
+
+// call calls a procedure of the API as the operator, in JSON.
+func (f *feedTestServer) call(procedure, body string, into any) {
 	f.t.Helper()
 
-	token, err := node.OperatorToken(f.plan.Dir)
+	answer, data := mustSend(f.t, operatorClient(f.t, f.plan.Dir), http.MethodPost, f.url+procedure, body)
+	if err := json.Unmarshal(data, into); err != nil || answer.StatusCode != http.StatusOK {
+		f.t.Fatalf("%s = %s, %s, %v; want 200", procedure, answer.Status, data, err)
+	}
+}
+
+// importMinutes records a minutes file.
+func (f *feedTestServer) importMinutes(file []byte) {
+	f.t.Helper()
+
+	nc, err := f.h.Dial(bus.Operator)
+	if err == nil {
+		request := &apiv1.ImportMinutesRequest{Name: "m.yaml", File: file}
+		_, err = importer.Importer{Conn: nc}.ImportUpload(f.t.Context(), request, importer.PermitAll)
+	}
 	if err != nil {
-		f.t.Fatal(err)
-	}
-
-	r, err := http.NewRequestWithContext(f.t.Context(), http.MethodPost, f.url+"/tavolo.api.v1."+method, strings.NewReader(body))
-	if err != nil {
-		f.t.Fatal(err)
-	}
-
-	r.Header.Set("Authorization", "Bearer "+token)
-	r.Header.Set("Content-Type", "application/json")
-
-	answer, err := http.DefaultClient.Do(r)
-	if err != nil {
-		f.t.Fatal(err)
-	}
-	defer func() { _ = answer.Body.Close() }()
-
-	data, err := io.ReadAll(answer.Body)
-	if err != nil || answer.StatusCode != http.StatusOK {
-		f.t.Fatalf("%s: %s %s %v", method, answer.Status, data, err)
-	}
-
-	if err := json.Unmarshal(data, into); err != nil {
-		f.t.Fatal(err)
+		f.t.Fatalf("import: %v in\n%s", err, file)
 	}
 }
 
@@ -121,21 +134,20 @@ type subscribed struct {
 
 func (f *feedTestServer) subscribe(scope string) (s subscribed) {
 	f.t.Helper()
-	f.call("FeedService/CreateSubscription", `{"label":"Associazione","scope":`+scope+`}`, &s)
+	f.call(apiv1connect.FeedServiceCreateSubscriptionProcedure, `{"label":"Associazione","scope":`+scope+`}`, &s)
 	return s
 }
 
 func (f *feedTestServer) publish(public bool) {
 	f.t.Helper()
-	f.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{
-		SetPublication: &commandv1.SetPublication{Workspace: f.room.Workspace, Initiative: "csm-orari", Public: public},
-	}})
+	f.do(&commandv1.SetPublication{Workspace: f.room.Workspace, Initiative: "csm-orari", Public: public})
 }
 
-func (f *feedTestServer) do(commands ...*commandv1.Command) {
+// do records commands without the gateway.
+func (f *feedTestServer) do(commands ...proto.Message) {
 	f.t.Helper()
 	for _, c := range commands {
-		if _, err := f.room.Send(context.Background(), c); err != nil {
+		if _, err := f.room.Send(context.Background(), commandv1.NewCommand(c)); err != nil {
 			f.t.Fatal(err)
 		}
 	}
@@ -151,18 +163,24 @@ func (f *feedTestServer) decide() {
 	var electors []*eventv1.Elector
 
 	for _, p := range r.People {
-		electors = append(electors, &eventv1.Elector{Participant: p, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true})
+		electors = append(electors, bindingElector(p))
 	}
 
-	f.do(&commandv1.Command{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{
+	f.do(&commandv1.PoseDecision{
 		Workspace: r.Workspace, Decision: id, Item: r.Item, Question: clearText("Tenere aperta la porta?"),
-	}}},
-		&commandv1.Command{Of: &commandv1.Command_OpenVoting{OpenVoting: &commandv1.OpenVoting{
+	},
+		&commandv1.OpenVoting{
 			Workspace: r.Workspace, Decision: id, Electors: electors,
-		}}},
-		&commandv1.Command{Of: &commandv1.Command_CloseVoting{CloseVoting: &commandv1.CloseVoting{
+		},
+		&commandv1.CloseVoting{
 			Workspace: r.Workspace, Decision: id,
-		}}})
+		})
+}
+
+func bindingElector(participant string) *eventv1.Elector {
+	return &eventv1.Elector{
+		Participant: participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
+	}
 }
 
 // get fetches a path with a token.
@@ -176,27 +194,10 @@ func (f *feedTestServer) get(token, path string, headers ...string) (*http.Respo
 }
 
 func fetch(ctx context.Context, url, token string, headers ...string) (*http.Response, []byte, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return nil, nil, err
-	}
-
 	if token != "" {
-		r.Header.Set("Authorization", "Bearer "+token)
+		headers = append(headers, "Authorization", "Bearer "+token)
 	}
-
-	for p := range slices.Chunk(headers, 2) {
-		r.Header.Set(p[0], p[1])
-	}
-
-	answer, err := http.DefaultClient.Do(r)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer func() { _ = answer.Body.Close() }()
-
-	data, err := io.ReadAll(answer.Body)
-	return answer, data, err
+	return send(ctx, http.DefaultClient, http.MethodGet, url, "", headers...)
 }
 
 // numbered is a feed entry as readers receive it.
@@ -224,7 +225,7 @@ func (f *feedTestServer) all(token string, limit int) (raw []string) {
 		answer, data := f.get(token, path)
 		var p entriesPage
 		if err := json.Unmarshal(data, &p); err != nil || answer.StatusCode != http.StatusOK {
-			f.t.Fatalf("%s: %s %s %v", path, answer.Status, data, err)
+			f.t.Fatalf("%s = %s, %s, %v; want 200 with entries", path, answer.Status, data, err)
 		}
 
 		for _, e := range p.Entries {
@@ -249,6 +250,6 @@ func (f *feedTestServer) await(token string, n int) []string {
 		}
 	}
 
-	f.t.Fatalf("%d entries, want %d", len(got), n)
+	f.t.Fatalf("the feed has %d entries, want %d", len(got), n)
 	return nil
 }

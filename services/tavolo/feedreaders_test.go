@@ -126,7 +126,7 @@ func readEvents(r io.Reader, dispatch func(event) bool) error {
 		case "data":
 			data = append(data, value)
 		default:
-			return fmt.Errorf("a field %q", field)
+			return fmt.Errorf("unknown field %q", field)
 		}
 	}
 
@@ -152,14 +152,14 @@ func follow(ctx context.Context, url, token string, m *readerStore) error {
 	defer func() { _ = answer.Body.Close() }()
 
 	if answer.StatusCode != http.StatusOK || answer.Header.Get("Content-Type") != "text/event-stream" || answer.Header.Get("X-Accel-Buffering") != "no" {
-		return fmt.Errorf("events: %s %v", answer.Status, answer.Header)
+		return fmt.Errorf("open event stream: %s, headers %v", answer.Status, answer.Header)
 	}
 
 	var wrong error
 	err = readEvents(answer.Body, func(e event) bool {
 		var n numbered
 		if err := json.Unmarshal([]byte(e.data), &n); err != nil || e.kind != "" || e.id != n.N {
-			wrong = fmt.Errorf("event %q %q: %s %v", e.kind, e.id, e.data, err)
+			wrong = fmt.Errorf("malformed event %q %q: %s %v", e.kind, e.id, e.data, err)
 			return false
 		}
 		m.take(n)
@@ -272,7 +272,7 @@ func followNATS(ctx context.Context, url string, s subscribed, m *readerStore, t
 			Data numbered
 		}
 		if err := json.Unmarshal(message.Data, &c); err != nil || c.ID != c.Data.Entry.ID {
-			return fmt.Errorf("%s: %w", message.Data, err)
+			return fmt.Errorf("malformed message %s: %w", message.Data, err)
 		}
 
 		m.take(c.Data)

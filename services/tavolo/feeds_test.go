@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"io/fs"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -21,11 +20,12 @@ import (
 	"testing"
 	"time"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/internal/importer"
 )
 
 // Tests that follow the feeds of a whole server as associations do: over every channel, with readers that die, and
@@ -105,7 +105,7 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 	}
 
 	if !slices.Equal(m.ids, ids) || m.missedEntry {
-		t.Errorf("the reader has %d entries, %d are there; missed something: %v", len(m.ids), len(ids), m.missedEntry)
+		t.Errorf("the reader has %d entries, want %d; out of order: %v", len(m.ids), len(ids), m.missedEntry)
 	}
 
 	t.Logf("%d lives, %d killed, %d got something new; %d entries, %d came again and were known", lives, deaths, fed, len(m.ids), m.twice)
@@ -145,15 +145,17 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		}
 
 		if err := verify(body, r.Header, secret, public); err != nil {
-			t.Errorf("%s: %v", r.URL.Path, err)
+			t.Errorf("verify webhook %s: %v", r.URL.Path, err)
 		}
 
 		var c struct {
 			ID   string
 			Data numbered
 		}
-		if err := json.Unmarshal(body, &c); err != nil || c.ID != c.Data.Entry.ID || !strings.HasSuffix(c.ID, ",2026:"+r.Header.Get("webhook-id")) || r.Header.Get("Content-Type") != "application/cloudevents+json; charset=utf-8" {
-			t.Errorf("%s: %v", body, err)
+		err = json.Unmarshal(body, &c)
+		idsMatch := c.ID == c.Data.Entry.ID && strings.HasSuffix(c.ID, ",2026:"+r.Header.Get("webhook-id"))
+		if err != nil || !idsMatch || r.Header.Get("Content-Type") != "application/cloudevents+json; charset=utf-8" {
+			t.Errorf("webhook got %v, %s, %v; want a CloudEvent with the id of its entry", r.Header, body, err)
 		}
 
 		m.take(c.Data)
@@ -171,7 +173,7 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 			reading.Go(func() {
 				for m.has() < total && ctx.Err() == nil {
 					if err := read(m); err != nil && ctx.Err() == nil && m.has() < total {
-						t.Errorf("%s: %v", kind, err)
+						t.Errorf("read %s: %v", kind, err)
 						return
 					}
 				}
@@ -204,7 +206,7 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		begin("json", poll("/v1/feeds/json?limit=500", readJSONFeed))
 		path := "/hook/" + strconv.Itoa(i)
 		var added struct{ Secret, PublicKey string }
-		f.call("FeedService/AddWebhook", fmt.Sprintf(`{"subscription":%q,"url":%q}`, s.Subscription.ID, receiver.URL+path), &added)
+		f.call(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, s.Subscription.ID, receiver.URL+path), &added)
 		m := &readerStore{}
 		kinds["webhook"] = append(kinds["webhook"], m)
 		hooked.Add(1)
@@ -247,7 +249,7 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 
 	want := kinds["events"][0].ids
 	if len(want) != total || len(kinds) != 7 {
-		t.Fatalf("%d entries, want %d; %d kinds", len(want), total, len(kinds))
+		t.Fatalf("got %d entries, want %d; got %d kinds of readers, want 7", len(want), total, len(kinds))
 	}
 
 	for kind, all := range kinds {
@@ -275,7 +277,7 @@ func TestFeedOrderSurvivesRestartAndRebuild(t *testing.T) {
 
 	want := f.await(s.Token, 9)
 	if paged := f.all(s.Token, 2); !slices.Equal(paged, want) {
-		t.Error("pages of two have other entries than one page")
+		t.Error("pages of two entries differ from one page of all")
 	}
 
 	for _, what := range []string{"restarted", "rebuilt"} {
@@ -288,7 +290,7 @@ func TestFeedOrderSurvivesRestartAndRebuild(t *testing.T) {
 
 		f.open()
 		if got := f.await(s.Token, len(want)); !slices.Equal(got, want) {
-			t.Errorf("%s:\n%s\nwere\n%s", what, strings.Join(got, "\n"), strings.Join(want, "\n"))
+			t.Errorf("entries of the %s server:\n%s\nwant\n%s", what, strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
 
 		f.decide()
@@ -318,11 +320,13 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 	}
 
-	for path, headers := range map[string][]string{"/v1/feeds/entries": nil, "/v1/feeds/atom": nil, "/v1/feeds/json": nil, "/v1/feeds/events": nil, "/v1/feeds/calendar.ics": nil, "/v1/feeds/live": nil} {
-		for token, status := range map[string]int{"": http.StatusUnauthorized, "nobody's": http.StatusUnauthorized} {
-			answer, data := f.get(token, path, headers...)
-			if answer.StatusCode != status || !strings.Contains(string(data), `"message"`) || answer.Header.Get("WWW-Authenticate") == "" {
-				t.Errorf("%s with %q: %s %s", path, token, answer.Status, data)
+	for _, name := range []string{"entries", "atom", "json", "events", "calendar.ics", "live"} {
+		path := "/v1/feeds/" + name
+		for _, token := range []string{"", "nobody's"} {
+			answer, data := f.get(token, path)
+			challenges := answer.StatusCode == http.StatusUnauthorized && answer.Header.Get("WWW-Authenticate") != ""
+			if !challenges || !strings.Contains(string(data), `"message"`) {
+				t.Errorf("%s with the token %q = %s, %s; want 401 with a challenge and a message", path, token, answer.Status, data)
 			}
 		}
 		if answer, _ := f.get("", path+"?token="+all.Token); answer.StatusCode == http.StatusOK {
@@ -336,17 +340,18 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 	}
 
-	answer, data := f.get("", "/v1/feeds/entries?limit=1", "Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte("whoever:"+all.Token)))
+	basic := "Basic " + base64.StdEncoding.EncodeToString([]byte("whoever:"+all.Token))
+	answer, data := f.get("", "/v1/feeds/entries?limit=1", "Authorization", basic)
 	if answer.StatusCode != http.StatusOK {
-		t.Errorf("as the password of Basic: %s %s", answer.Status, data)
+		t.Errorf("token as the password of Basic = %s, %s; want 200", answer.Status, data)
 	}
 
 	first, data := f.get(all.Token, "/v1/feeds/atom")
 	if again, rest := f.get(all.Token, "/v1/feeds/atom", "If-None-Match", first.Header.Get("ETag")); again.StatusCode != http.StatusNotModified || len(rest) != 0 || len(data) == 0 {
-		t.Errorf("what is known is sent again: %s", again.Status)
+		t.Errorf("feed with its own ETag = %s, want 304 without a body", again.Status)
 	}
 	if answer, data := f.get(all.Token, "/v1/feeds/entries?aftr=1"); answer.StatusCode != http.StatusBadRequest {
-		t.Errorf("a misspelt parameter: %s %s", answer.Status, data)
+		t.Errorf("misspelt parameter = %s, %s; want 400", answer.Status, data)
 	}
 
 	// When a token is revoked, its stream ends and names the reason.
@@ -382,47 +387,47 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		select {
 		case <-seen:
 		case <-ctx.Done():
-			t.Fatal("the stream does not bring what is there")
+			t.Fatal("the stream did not deliver the existing entries")
 		}
 	}
 
-	f.call("FeedService/RevokeSubscription", fmt.Sprintf(`{"subscription":%q}`, all.Subscription.ID), &struct{}{})
+	f.call(apiv1connect.FeedServiceRevokeSubscriptionProcedure, fmt.Sprintf(`{"subscription":%q}`, all.Subscription.ID), &struct{}{})
 	select {
 	case e := <-ended:
 		if !strings.Contains(e.data, "feeds/token-revoked") {
-			t.Errorf("it ended with %s", e.data)
+			t.Errorf("the stream ended with %s, want feeds/token-revoked", e.data)
 		}
 	case <-ctx.Done():
-		t.Error("the stream goes on after its token was taken back")
+		t.Error("the stream goes on after its token was revoked")
 	}
 
 	if answer, data := f.get(all.Token, "/v1/feeds/entries"); answer.StatusCode != http.StatusForbidden {
-		t.Errorf("a revoked token: %s %s", answer.Status, data)
+		t.Errorf("revoked token = %s, %s; want 403", answer.Status, data)
 	}
 
 	var list struct {
 		Subscriptions []struct{ ID, Label, Uses, RevokedAt string }
 	}
-	f.call("FeedService/ListSubscriptions", `{}`, &list)
+	f.call(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &list)
 
 	for _, s := range list.Subscriptions {
 		if s.ID == all.Subscription.ID && (s.Uses == "0" || s.RevokedAt == "" || s.Label != "Associazione") {
-			t.Errorf("the use of the token is not visible: %+v", s)
+			t.Errorf("subscription = %+v, want its label, its uses and when it was revoked", s)
 		}
 	}
 
 	if len(list.Subscriptions) != 7 {
-		t.Errorf("%d subscriptions", len(list.Subscriptions))
+		t.Errorf("got %d subscriptions, want 7", len(list.Subscriptions))
 	}
 
 	fast := f.subscribe(`{}`)
 	var added struct{ Webhook struct{ ID string } }
-	f.call("FeedService/AddWebhook", fmt.Sprintf(`{"subscription":%q,"url":%q}`, fast.Subscription.ID, f.url+"/nothing-is-here"), &added)
-	f.call("FeedService/EndWebhook", fmt.Sprintf(`{"webhook":%q}`, added.Webhook.ID), &struct{}{})
+	f.call(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, fast.Subscription.ID, f.url+"/nothing-is-here"), &added)
+	f.call(apiv1connect.FeedServiceEndWebhookProcedure, fmt.Sprintf(`{"webhook":%q}`, added.Webhook.ID), &struct{}{})
 	var left struct {
 		Subscriptions []struct{ Webhooks []struct{ ID string } }
 	}
-	f.call("FeedService/ListSubscriptions", `{}`, &left)
+	f.call(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &left)
 
 	for _, s := range left.Subscriptions {
 		if len(s.Webhooks) != 0 {
@@ -447,7 +452,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 
 	hurrying.Wait()
 	if !refused.Load() {
-		t.Error("however fast one token is used, it is answered")
+		t.Error("requests with one token are never limited, want 429")
 	}
 
 	var noticed struct {
@@ -457,11 +462,11 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 	}
 
-	f.call("FeedService/ListSubscriptions", `{}`, &noticed)
+	f.call(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &noticed)
 	for _, s := range noticed.Subscriptions {
 		want := map[string]string{all.Subscription.ID: "NOTICE_KIND_AFTER_END", fast.Subscription.ID: "NOTICE_KIND_TOO_FAST"}[s.ID]
 		if got := s.Notices; len(got) != min(1, len(want)) || want != "" && (got[0].Kind != want || got[0].At == "" || got[0].Times == "" || got[0].Times == "0") {
-			t.Errorf("noticed of %s: %+v, want %q", s.ID, got, want)
+			t.Errorf("notices of %s = %+v, want %q", s.ID, got, want)
 		}
 	}
 }
@@ -471,10 +476,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 func TestFeedsHaveNoPersonalData(t *testing.T) {
 	t.Parallel()
 
-	text, err := os.ReadFile("../../examples/1-apertura-del-sabato.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := readFile(t, "../../examples/1-apertura-del-sabato.yaml")
 
 	replaced := [][2]string{{"name: Ada", "name: zzname"}, {"Il sabato siamo soli", "zzsaid"}, {"title: Apertura del sabato", "title: zzitem"}, {"title: Terzo incontro", "title: zzsession"},
 		{"Aprire il Centro diurno", "zzquestion"}, {"name: DSM Esempio", "name: zzdept"}, {"u3", "zzref"}, {"csm-orari", "csm-zz"}}
@@ -487,15 +489,11 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	}
 
 	f := startFeedTestServer(t)
-	if _, err := (importer.Importer{Conn: f.room.Ledger}).ImportUpload(
-		t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(marked)}, importer.PermitAll,
-	); err != nil {
-		t.Fatal(err)
-	}
+	f.importMinutes([]byte(marked))
 
-	f.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true}}},
-		&commandv1.Command{Of: &commandv1.Command_RecordAct{RecordAct: &commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura", Reason: clearText("zzreason"),
-			Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}}}})
+	f.do(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true},
+		&commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura", Reason: clearText("zzreason"),
+			Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}})
 	s := f.subscribe(`{}`)
 	f.await(s.Token, 3)
 	var hooked bytes.Buffer
@@ -507,12 +505,12 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	}))
 	defer receiver.Close()
 
-	f.call("FeedService/AddWebhook", fmt.Sprintf(`{"subscription":%q,"url":%q}`, s.Subscription.ID, receiver.URL+"/?zzurl"), &struct{}{})
+	f.call(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, s.Subscription.ID, receiver.URL+"/?zzurl"), &struct{}{})
 	for range 3 {
 		select {
 		case <-arrived:
 		case <-time.After(testTimeout):
-			t.Fatal("the webhook is sent nothing")
+			t.Fatal("the webhook got fewer than 3 entries")
 		}
 	}
 
@@ -525,12 +523,10 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 		out += string(data)
 	}
 
-	view := &apiv1.InitiativeView{}
-	if err := bus.Request(
-		t.Context(), f.room.Ledger, "query.get_initiative",
-		&apiv1.GetInitiativeRequest{Workspace: "dsm-esempio", Initiative: "csm-zz"}, view,
-	); err != nil || len(view.Participants) != 9 {
-		t.Fatalf("%d participants, %v", len(view.Participants), err)
+	request := &apiv1.GetInitiativeRequest{Workspace: "dsm-esempio", Initiative: "csm-zz"}
+	view, err := bus.Call(t.Context(), f.room.Ledger, query.GetInitiative, request)
+	if err != nil || len(view.Participants) != 9 {
+		t.Fatalf("got %d participants, %v; want 9", len(view.Participants), err)
 	}
 
 	canaries := []string{"zzname", "zzsaid", "zzitem", "zzsession", "zzref", "zzreason"}
@@ -540,25 +536,12 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 
 	for _, canary := range canaries {
 		if strings.Contains(out, canary) {
-			t.Errorf("%s came out", canary)
+			t.Errorf("a feed contains %s", canary)
 		}
 	}
 
 	f.stop()
 
-	err = filepath.WalkDir(filepath.Join(f.plan.Dir, "feeds"), func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-		content, err := os.ReadFile(path)
-		for _, canary := range []string{"zzquestion", "zzname", "zzurl", "whsec_", "Associazione", s.Token} {
-			if bytes.Contains(content, []byte(canary)) {
-				t.Errorf("%s is in %s", canary, path)
-			}
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	stored := []string{"zzquestion", "zzname", "zzurl", "whsec_", "Associazione", s.Token}
+	expectNoPlaintext(t, filepath.Join(f.plan.Dir, "feeds"), stored)
 }

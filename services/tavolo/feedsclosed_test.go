@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 // A public group publishes decisions and is then closed. A new reader gets none of them in any form. A reader who
@@ -35,7 +37,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	for _, path := range append(public, "/v1/feeds/atom") { // the server may cache these responses
 		if r, body := read(follows.Token, path); r.StatusCode != http.StatusOK ||
 			!strings.Contains(string(body), "csm-orari") {
-			t.Fatalf("%s while the group is public: %s", path, r.Status)
+			t.Fatalf("%s while the group is public = %s, want 200 with its decisions", path, r.Status)
 		}
 	}
 
@@ -43,7 +45,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 
 	until(t, "the group is closed", func() bool {
 		var now struct{ Public bool }
-		f.call("InitiativeService/GetInitiative", `{"workspace":"`+f.room.Workspace+`","initiative":"csm-orari"}`, &now)
+		f.call(apiv1connect.InitiativeServiceGetInitiativeProcedure, `{"workspace":"`+f.room.Workspace+`","initiative":"csm-orari"}`, &now)
 		return !now.Public
 	})
 
@@ -52,35 +54,35 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 		var p entriesPage
 		_, data := f.get(s.Token, "/v1/feeds/entries?after=0&limit=500")
 		if err := json.Unmarshal(data, &p); err != nil || len(p.Entries) != 0 || p.More {
-			t.Errorf("%d entries, %v", len(p.Entries), err)
+			t.Errorf("the closed group has %d entries, %v; want none", len(p.Entries), err)
 		}
 
 		for _, path := range append(public, "/v1/feeds/atom", "/v1/feeds/json", "/v1/feeds/calendar.ics") {
 			if r, body := read(s.Token, path); r.StatusCode != http.StatusOK || strings.Contains(string(body), "csm-orari") ||
 				strings.Contains(string(body), question) {
-				t.Errorf("%s: %s, tells of the closed group", path, r.Status)
+				t.Errorf("%s = %s, want 200 without the closed group", path, r.Status)
 			}
 		}
 	}
 
 	for _, path := range []string{"/public/dsm/feed.atom", "/open-data/dsm/download", "/public/dsm"} {
 		if r, _ := f.get("", strings.Replace(path, "dsm", f.room.Workspace, 1)); r.StatusCode != http.StatusNotFound {
-			t.Errorf("%s: %s", path, r.Status)
+			t.Errorf("%s = %s, want 404", path, r.Status)
 		}
 	}
 
 	var listed struct{ Entries []json.RawMessage }
-	f.call("FeedService/ListEntries", `{}`, &listed)
+	f.call(apiv1connect.FeedServiceListEntriesProcedure, `{}`, &listed)
 
 	if len(listed.Entries) != 0 {
-		t.Errorf("who manages the feeds sees %d entries go out", len(listed.Entries))
+		t.Errorf("ListEntries returned %d entries, want none", len(listed.Entries))
 	}
 
 	var sent atomic.Int32
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { sent.Add(1) }))
 	defer hook.Close()
 
-	f.call("FeedService/AddWebhook", `{"subscription":"`+late.Subscription.ID+`","url":"`+hook.URL+`"}`, &struct{}{})
+	f.call(apiv1connect.FeedServiceAddWebhookProcedure, `{"subscription":"`+late.Subscription.ID+`","url":"`+hook.URL+`"}`, &struct{}{})
 
 	until(t, "the webhook is past the closed entries", func() bool {
 		var all struct {
@@ -90,7 +92,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 			}
 		}
 
-		f.call("FeedService/ListSubscriptions", `{}`, &all)
+		f.call(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &all)
 		for _, s := range all.Subscriptions {
 			if s.ID == late.Subscription.ID {
 				return s.Webhooks[0].Cursor != "" && s.Webhooks[0].Cursor != "0"
@@ -101,7 +103,7 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	})
 
 	if n := sent.Load(); n != 0 {
-		t.Errorf("the webhook got %d entries", n)
+		t.Errorf("the webhook got %d entries, want none", n)
 	}
 
 	f.publish(true)

@@ -2,12 +2,12 @@ package main
 
 import (
 	"encoding/json"
-	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 // A department with its own machine sends its figures to the machine of the region, whose pages count both.
@@ -17,59 +17,39 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	s, dir := &starter{t, program(t).Path, 0}, t.TempDir()
 	there, here, file := filepath.Join(dir, "there"), filepath.Join(dir, "here"), filepath.Join(dir, "figures.txt")
 
-	says := func(status int, words string, args ...string) string {
-		t.Helper()
-		got, said := runCommand(args...)
-		if got != status || !strings.Contains(said, words) {
-			t.Errorf("%v: %d %s\nwant %d %s", args, got, said, status, words)
-		}
-		return said
-	}
-
-	page := func(r *running, path string, words ...string) {
-		t.Helper()
-		status, body := r.ask(path, "")
-		for _, w := range words {
-			want := !strings.HasPrefix(w, "!")
-			if status != http.StatusOK || strings.Contains(body, strings.TrimPrefix(w, "!")) != want {
-				t.Errorf("%s: %d, %q", path, status, w)
-			}
-		}
-	}
-
-	says(0, "2 departments", "generate", "--departments", "2", "--decisions", "40", "--data", here)
+	expectCommand(t, 0, "2 departments", "generate", "--departments", "2", "--decisions", "40", "--data", here)
 	sender, receiver := s.start(there, "--demo"), s.start(here)
 	write := []string{"figures", "write", file, "--server", sender.url, "--data", there}
-	_, key, _ := strings.Cut(says(0, "figures of 1 workspace", write...), "--key ")
+	_, key, _ := strings.Cut(expectCommand(t, 0, "figures of 1 workspace", write...), "--key ")
 	key, _, _ = strings.Cut(key, "`")
 	read := []string{"figures", "read", file, "--key", key, "--data", here}
 	checkNoPersonalData(t, sender, file)
 
-	page(receiver, "/report", " of 2 (", "!another machine", "! of 3 (")
-	says(0, "dsm-esempio: figures of", read...)
-	page(receiver, "/report", " of 3 (", "1 department of another machine counts too", "!/w/dsm-esempio")
-	page(receiver, "/report?from=2025-01-01", " of 2 (", "1 department of another machine does not count here")
-	page(receiver, "/report?departments=dsm-001", "!another machine")
-	page(receiver, "/report?place=region/01", " of 1 (", "!another machine")
-	page(receiver, "/report?place=region/08", "1 department of another machine counts too") // and none of this one
-	page(receiver, "/v1/export/table3.csv?place=nation", ",3,")
+	receiver.expectPage("/report", " of 2 (", "!another machine", "! of 3 (")
+	expectCommand(t, 0, "dsm-esempio: figures of", read...)
+	receiver.expectPage("/report", " of 3 (", "1 department of another machine counts too", "!/w/dsm-esempio")
+	receiver.expectPage("/report?from=2025-01-01", " of 2 (", "1 department of another machine does not count here")
+	receiver.expectPage("/report?departments=dsm-001", "!another machine")
+	receiver.expectPage("/report?place=region/01", " of 1 (", "!another machine")
+	receiver.expectPage("/report?place=region/08", "1 department of another machine counts too") // and none of this one
+	receiver.expectPage("/v1/export/table3.csv?place=nation", ",3,")
 
 	for method, request := range map[string]string{
-		"GetTable3":      `{"period":{"otherMachines":true}}`,
-		"ListRoleLedger": `{"level":"LEDGER_LEVEL_REGION","period":{"otherMachines":true,"regions":["08"]}}`,
+		apiv1connect.EvidenceServiceGetTable3Procedure: `{"period":{"otherMachines":true}}`,
+		apiv1connect.EvidenceServiceListRoleLedgerProcedure: `{"level":"LEDGER_LEVEL_REGION",` +
+			`"period":{"otherMachines":true,"regions":["08"]}}`,
 	} {
-		status, body := receiver.ask("/tavolo.api.v1.EvidenceService/"+method, request)
-		if status != http.StatusOK || strings.Count(body, "dsm-esempio") != 1 { // in received, and in no row
-			t.Errorf("%s: %d %s", method, status, body)
+		if body := receiver.mustPost(method, request); strings.Count(body, "dsm-esempio") != 1 {
+			t.Errorf("%s = %s, want the other department as received, and in no row", method, body)
 		}
 	}
 
-	says(0, "1 department of another machine counts too", "report", "--server", receiver.url, "--data", here)
-	says(0, "this Tavolo has the department itself", "figures", "read", file, "--key", key, "--data", there)
+	expectCommand(t, 0, "1 department of another machine counts too", "report", "--server", receiver.url, "--data", here)
+	expectCommand(t, 0, "this Tavolo has the department itself", "figures", "read", file, "--key", key, "--data", there)
 
-	says(0, "figures of 0 workspaces", append(write, "--without", "dsm-esempio")...)
-	says(0, "The file has no department", read...)
-	page(receiver, "/report", " of 2 (", "!another machine")
+	expectCommand(t, 0, "figures of 0 workspaces", append(write, "--without", "dsm-esempio")...)
+	expectCommand(t, 0, "The file has no department", read...)
+	receiver.expectPage("/report", " of 2 (", "!another machine")
 	sender.stop()
 	receiver.stop()
 }
@@ -79,17 +59,14 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 func checkNoPersonalData(t *testing.T, r *running, file string) {
 	t.Helper()
 
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	status, body := r.ask("/tavolo.api.v1.InitiativeService/GetInitiative", `{"workspace":"dsm-esempio","initiative":"csm-orari"}`)
+	text := readFile(t, file)
+	body := r.mustPost(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+		`{"workspace":"dsm-esempio","initiative":"csm-orari"}`)
 	var group struct {
 		Participants []struct{ Participant, Ref, Name string }
 	}
-	if err := json.Unmarshal([]byte(body), &group); err != nil || status != http.StatusOK {
-		t.Fatalf("%v: %d %s", err, status, body)
+	if err := json.Unmarshal([]byte(body), &group); err != nil {
+		t.Fatal(err)
 	}
 
 	var decisions []struct{ Initiative, Session, ID, Question string }

@@ -15,10 +15,10 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/history"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 // These tests do to a data folder what happens in practice: a restore by root, a forgotten part, a copy of a folder
@@ -129,7 +129,7 @@ func (r *running) stop() {
 		r.t.Fatal(err)
 	}
 	if err := r.cmd.Wait(); err != nil {
-		r.t.Fatalf("%v\n%s", err, r.said)
+		r.t.Fatalf("the server ended with %v:\n%s", err, r.said)
 	}
 }
 
@@ -144,23 +144,39 @@ func (r *running) ask(path, body string) (int, string) {
 		method = http.MethodPost
 	}
 
-	q, err := http.NewRequestWithContext(r.t.Context(), method, r.url+path, strings.NewReader(body))
-	if err != nil {
-		r.t.Fatal(err)
-	}
-
-	q.Header.Set("Content-Type", "application/json")
-	q.Header.Set("Accept-Language", "en")
-	q.Header.Set("Authorization", "Bearer "+mustReadToken(r.t, r.data))
-
-	a, err := (&http.Client{Timeout: time.Minute}).Do(q)
+	response, data, err := send(r.t.Context(), operatorClient(r.t, r.data), method, r.url+path, body)
 	if err != nil {
 		return 0, err.Error()
 	}
-	defer func() { _ = a.Body.Close() }()
 
-	data, _ := io.ReadAll(a.Body)
-	return a.StatusCode, string(data)
+	return response.StatusCode, string(data)
+}
+
+// mustPost sends a request as the operator, and returns the response, which must have the status 200.
+func (r *running) mustPost(path, request string) string {
+	r.t.Helper()
+	status, body := r.ask(path, request)
+	if status != http.StatusOK {
+		r.t.Fatalf("%s: status %d, want 200: %s", path, status, body)
+	}
+	return body
+}
+
+// expectPage returns a page as the operator reads it, and checks its texts (see expectTexts).
+func (r *running) expectPage(path string, texts ...string) string {
+	r.t.Helper()
+	body := r.mustPost(path, "")
+	expectTexts(r.t, path, body, texts...)
+	return body
+}
+
+// propose proposes items in the example group.
+func (r *running) propose(items ...string) {
+	r.t.Helper()
+	for _, item := range items {
+		r.mustPost(apiv1connect.ItemServiceProposeItemProcedure,
+			`{"workspace":"dsm-esempio","item":"csm-orari:`+item+`","title":{"clear":"Il posto"}}`)
+	}
 }
 
 // record returns the departments as the operator reads them, with their names.
@@ -169,9 +185,8 @@ func (r *running) record() string {
 	r.roles()
 	var all struct{ Workspaces []map[string]any }
 
-	status, body := r.ask("/v1/workspaces", "")
-	if err := json.Unmarshal([]byte(body), &all); err != nil || status != http.StatusOK {
-		r.t.Fatalf("%d %s", status, body)
+	if err := json.Unmarshal([]byte(r.expectPage("/v1/workspaces")), &all); err != nil {
+		r.t.Fatal(err)
 	}
 
 	out, _ := json.Marshal(all.Workspaces)
@@ -181,11 +196,11 @@ func (r *running) record() string {
 // roles returns who had which role in the example, after the views have read everything.
 func (r *running) roles() string {
 	r.t.Helper()
-	status, body := r.ask("/v1/workspaces/dsm-esempio/roles?caught_up=true", "")
+	body := r.expectPage("/v1/workspaces/dsm-esempio/roles?caught_up=true")
 
 	var a struct{ Decisions []map[string]any }
-	if err := json.Unmarshal([]byte(body), &a); err != nil || status != http.StatusOK || len(a.Decisions) == 0 {
-		r.t.Fatalf("%v: %d %s", err, status, body)
+	if err := json.Unmarshal([]byte(body), &a); err != nil || len(a.Decisions) == 0 {
+		r.t.Fatalf("roles = %s, %v; want decisions", body, err)
 	}
 
 	out, _ := json.Marshal(a.Decisions)
@@ -234,15 +249,11 @@ func (s *starter) expectRefusal(data, code string, words ...string) {
 	before := state(s.t, data)
 	out, err := s.command(data).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "("+code+")") {
-		s.t.Errorf("want %s, got %v\n%s", code, err, out)
+		s.t.Errorf("start = %v, %s; want the refusal %s", err, out, code)
 		return
 	}
 
-	for _, w := range words {
-		if !strings.Contains(string(out), w) {
-			s.t.Errorf("%s does not name %q:\n%s", code, w, out)
-		}
-	}
+	expectTexts(s.t, code, string(out), words...)
 
 	if after := state(s.t, data); after != before {
 		s.t.Errorf("%s changed the folder:\n%s\nwas\n%s", code, after, before)
@@ -262,9 +273,7 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 	s.must("cp", "-a", filepath.Join(data, "keys"), oldKeys)
 
 	second := s.start(data)
-	if status, body := second.ask("/tavolo.api.v1.ItemService/ProposeItem", `{"workspace":"dsm-esempio","item":"csm-orari:parcheggio","title":{"clear":"Il parcheggio"}}`); status != http.StatusOK {
-		t.Fatalf("%d %s", status, body)
-	}
+	second.propose("parcheggio")
 
 	until(t, "what was proposed is shown", func() bool {
 		_, body := second.ask("/v1/workspaces/dsm-esempio/initiatives/csm-orari", "")
@@ -275,33 +284,38 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 	second.stop()
 
 	chown := fmt.Sprintf("sudo chown -R %d ", unprivilegedUID)
+	const block, keysDB = department + "/msgs/1.blk", "keys/keys.db"
+	const lostLog, lostKeys = "--accept-lost-log", "--accept-lost-keys"
 	for _, c := range []struct {
 		name   string
-		harm   func(copied string)
+		harm   string // a shell command in the data folder
 		code   string
 		words  []string
 		accept string
 	}{
-		{"a file of the log is root's", func(d string) { s.must("chown", "root", filepath.Join(d, department, "msgs/1.blk")) }, "folder/not-permitted", []string{"msgs/1.blk", chown}, ""},
-		{"a file of the log has no rights", func(d string) { s.must("chmod", "000", filepath.Join(d, department, "msgs/1.blk")) }, "folder/not-permitted", []string{"msgs/1.blk", "chmod -R u+rwX"}, ""},
-		{"all was copied by root", func(d string) { s.must("chown", "-R", "root", d) }, "folder/not-permitted", []string{chown}, ""},
-		{"the keys are root's", func(d string) { s.must("chown", "root", filepath.Join(d, "keys/keys.db")) }, "folder/not-permitted", []string{"keys.db", chown}, ""},
-		{"the description of a department is gone", func(d string) { s.must("rm", filepath.Join(d, department, "meta.inf")) }, "folder/log-damaged", []string{"meta.inf"}, "--accept-lost-log"},
-		{"a department is gone", func(d string) { s.must("rm", "-r", filepath.Join(d, department)) }, "folder/log-shorter", []string{"LOG_dsm-esempio", "--accept-lost-log"}, "--accept-lost-log"},
-		{"the end of a department is gone", func(d string) { s.must("truncate", "-s", "-300", filepath.Join(d, department, "msgs/1.blk")) }, "folder/log-shorter", []string{"LOG_dsm-esempio"}, "--accept-lost-log"},
-		{"the middle of a department is damaged", func(d string) {
-			s.must("dd", "if=/dev/zero", "of="+filepath.Join(d, department, "msgs/1.blk"), "bs=1", "seek=5000", "count=20", "conv=notrunc")
-		}, "folder/log-damaged", []string{"LOG_dsm-esempio", "1.blk"}, "--accept-lost-log"},
-		{"the log is gone", func(d string) { s.must("rm", "-r", filepath.Join(d, "log")) }, "folder/log-missing", []string{"log", "--accept-lost-log"}, "--accept-lost-log"},
-		{"the keys are gone", func(d string) { s.must("rm", "-r", filepath.Join(d, "keys")) }, "folder/keys-missing", []string{"keys", "--accept-lost-keys"}, "--accept-lost-keys"},
-		{"the accounts are gone", func(d string) { s.must("rm", filepath.Join(d, "keys/accounts.db")) }, "folder/accounts-missing", []string{"accounts.db"}, "--accept-lost-accounts"},
+		{"a file of the log is root's", "chown root " + block, "folder/not-permitted", []string{"msgs/1.blk", chown}, ""},
+		{"a file of the log has no rights", "chmod 000 " + block,
+			"folder/not-permitted", []string{"msgs/1.blk", "chmod -R u+rwX"}, ""},
+		{"all was copied by root", "chown -R root .", "folder/not-permitted", []string{chown}, ""},
+		{"the keys are root's", "chown root " + keysDB, "folder/not-permitted", []string{"keys.db", chown}, ""},
+		{"the description of a department is gone", "rm " + department + "/meta.inf",
+			"folder/log-damaged", []string{"meta.inf"}, lostLog},
+		{"a department is gone", "rm -r " + department, "folder/log-shorter", []string{"LOG_dsm-esempio", lostLog}, lostLog},
+		{"the end of a department is gone", "truncate -s -300 " + block,
+			"folder/log-shorter", []string{"LOG_dsm-esempio"}, lostLog},
+		{"the middle of a department is damaged", "dd if=/dev/zero bs=1 seek=5000 count=20 conv=notrunc of=" + block,
+			"folder/log-damaged", []string{"LOG_dsm-esempio", "1.blk"}, lostLog},
+		{"the log is gone", "rm -r log", "folder/log-missing", []string{"log", lostLog}, lostLog},
+		{"the keys are gone", "rm -r keys", "folder/keys-missing", []string{"keys", lostKeys}, lostKeys},
+		{"the accounts are gone", "rm keys/accounts.db",
+			"folder/accounts-missing", []string{"accounts.db"}, "--accept-lost-accounts"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := &starter{t, s.program, s.uid}
 			copied := filepath.Join(home, "copy")
 			s.must("rm", "-rf", copied)
 			s.must("cp", "-a", data, copied)
-			c.harm(copied)
+			s.must("sh", "-c", `cd "$0" && `+c.harm, copied)
 			s.expectRefusal(copied, c.code, c.words...)
 
 			if c.accept != "" {
@@ -334,7 +348,7 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 
 		out, err := s.command(copied).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), "(folder/keys-older)") {
-			t.Fatalf("%v\n%s", err, out)
+			t.Fatalf("start = %v, %s; want the refusal folder/keys-older", err, out)
 		}
 
 		s.start(copied, "--accept-lost-keys").stop()
@@ -368,7 +382,7 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 	r := s.start(data, "--demo", "--keep-every", "200ms")
 	want := r.record()
 
-	until(t, "it is signed what there is", func() bool {
+	until(t, "the record is signed", func() bool {
 		last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 		return err == nil && last != nil && last.Of["dsm-esempio"].Size > 0
 	})
@@ -386,7 +400,7 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 
 	m := datadir.ReadManifest(path)
 	if m == nil || m.Stopped || m.IsOriginal() || len(m.Logs) > 0 {
-		t.Fatalf("the manifest of a copy: %+v", m)
+		t.Fatalf("manifest of a copy = %+v, want one of a running copy without logs", m)
 	}
 
 	m.Logs = map[string]uint64{"dsm-esempio": 1000, "dsm-nuovo": 2}
@@ -395,10 +409,7 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if err := os.WriteFile(path, newer, 0o600); err != nil {
-		t.Fatal(err)
-	}
-
+	writeFile(t, path, newer)
 	r.kill()
 
 	restored := filepath.Join(home, "restored")
@@ -409,10 +420,7 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 	s.must("rm", filepath.Join(old, "log", datadir.ManifestFile), filepath.Join(old, "releases.db"))
 	garbled := filepath.Join(home, "garbled")
 	s.must("cp", "-a", data, garbled)
-
-	if err := os.WriteFile(filepath.Join(garbled, "log", datadir.ManifestFile), []byte(`{"logs":`), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, filepath.Join(garbled, "log", datadir.ManifestFile), []byte(`{"logs":`))
 
 	beside := filepath.Join(home, "with-others-files")
 	s.must("cp", "-a", data, beside)
@@ -449,12 +457,8 @@ func TestClockSetBackHidesNothing(t *testing.T) {
 	if got := r.roles(); got != want {
 		t.Errorf("a year back:\n%s\nwant\n%s", got, want)
 	}
-	if status, body := r.ask("/readyz", ""); status != http.StatusOK || !strings.Contains(body, "The clock of this computer is wrong") {
-		t.Errorf("readyz: %d %s", status, body)
-	}
+	r.expectPage("/readyz", "The clock of this computer is wrong")
 
 	r.stop()
-	if !strings.Contains(r.said.String(), "clock") {
-		t.Errorf("the log says nothing of it: %s", r.said)
-	}
+	expectTexts(t, "the log", r.said.String(), "clock")
 }

@@ -7,11 +7,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
 
 	"tavolo/pkg/datadir"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 // smallDisk mounts a disk of size MiB.
@@ -41,16 +41,6 @@ func fillDisk(t *testing.T, path string) {
 	}
 }
 
-// until waits for a condition, for a minute at most.
-func until(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("not within a minute: %s", what)
-		}
-	}
-}
-
 // On a full disk the server refuses new records with an explanation. The record can still be read, even after a kill
 // and a restart. Once there is space, everything continues by itself.
 func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
@@ -63,7 +53,7 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 
 	propose := func(id string) (int, string) {
 		return r.ask(
-			"/tavolo.api.v1.ItemService/ProposeItem",
+			apiv1connect.ItemServiceProposeItemProcedure,
 			fmt.Sprintf(`{"workspace":"dsm-esempio","item":"csm-orari:%s","title":{"clear":"Il cortile"}}`, id),
 		)
 	}
@@ -73,24 +63,27 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 		return status == http.StatusOK && strings.Contains(body, "csm-orari:"+id)
 	}
 
-	if status, body := propose("prima"); status != http.StatusOK {
-		t.Fatalf("%d %s", status, body)
+	r.propose("prima")
+
+	expectDiskFull := func(what string, status int, body string) {
+		t.Helper()
+		if status != http.StatusServiceUnavailable || !strings.Contains(body, "The disk of the system is full") {
+			t.Errorf("%s = %d, %s; want 503 that names the full disk", what, status, body)
+		}
 	}
 
 	for round, restart := range []bool{false, true} {
 		fillDisk(t, filler)
 		id := fmt.Sprint("durante-", round)
-		if status, body := propose(id); status != http.StatusServiceUnavailable ||
-			!strings.Contains(body, "The disk of the system is full") {
-			t.Errorf("with a full disk: %d %s", status, body)
-		}
+		status, body := propose(id)
+		expectDiskFull("first command", status, body)
 
 		if restart {
 			for range 2 { // the second start needs the space that the first one has left over
 				r.kill()
 				fillDisk(t, filler+"2")
 				r = s.start(data, "--data-in-memory")
-				until(t, "a reserve is laid by", func() bool {
+				until(t, "the reserve exists", func() bool {
 					_, err := os.Stat(filepath.Join(data, datadir.ReserveFile))
 					return err == nil
 				})
@@ -98,26 +91,22 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 		}
 
 		if !shown("prima") {
-			t.Error("what is recorded cannot be read")
+			t.Error("the record cannot be read on a full disk")
 		}
-		if status, body := propose(id); status != http.StatusServiceUnavailable ||
-			!strings.Contains(body, "The disk of the system is full") {
-			t.Errorf("still full: %d %s", status, body)
-		}
-		if status, body := r.ask("/readyz", ""); status != http.StatusServiceUnavailable ||
-			!strings.Contains(body, "The disk of the system is full") {
-			t.Errorf("readyz: %d %s", status, body)
-		}
+		status, body = propose(id)
+		expectDiskFull("second command", status, body)
+		status, body = r.ask("/readyz", "")
+		expectDiskFull("/readyz", status, body)
 
 		for _, f := range []string{"", "2"} {
 			_ = os.Remove(filler + f)
 		}
 
-		until(t, "with room again it is recorded", func() bool { status, _ := propose(id); return status == http.StatusOK })
-		until(t, "and shown", func() bool { return shown(id) })
-		until(t, "and Tavolo is ready", func() bool { status, _ := r.ask("/readyz", ""); return status == http.StatusOK })
+		until(t, "the command is recorded", func() bool { status, _ := propose(id); return status == http.StatusOK })
+		until(t, "the item is shown", func() bool { return shown(id) })
+		until(t, "Tavolo is ready", func() bool { status, _ := r.ask("/readyz", ""); return status == http.StatusOK })
 
-		until(t, "and the reserve is whole", func() bool {
+		until(t, "the reserve is whole", func() bool {
 			info, err := os.Stat(filepath.Join(data, datadir.ReserveFile))
 			return err == nil && info.Size() == datadir.ReserveBytes
 		})

@@ -1,20 +1,17 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"io"
 	"log/slog"
 	"net/http"
 	"net/http/cookiejar"
 	"path/filepath"
-	"sync"
 	"testing"
 
 	"github.com/google/uuid"
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -28,32 +25,17 @@ type testServer struct {
 	t    *testing.T
 	node *node.Node
 	dir  string
-	log  *bytes.Buffer
-	mu   sync.Mutex
-}
-
-func (h *testServer) Write(p []byte) (int, error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.log.Write(p)
-}
-
-// take returns what was logged since the last call.
-func (h *testServer) take() string {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	defer h.log.Reset()
-	return h.log.String()
+	log  *logBuffer
 }
 
 func startTestServer(t *testing.T, dir string) *testServer {
 	t.Helper()
-	h := &testServer{t: t, dir: dir, log: &bytes.Buffer{}}
+	h := &testServer{t: t, dir: dir, log: &logBuffer{}}
 
 	var err error
 	if h.node, err = startNode(t.Context(), node.Options{
 		Dir: dir, Services: node.AllServices, Listen: "127.0.0.1:0", Temporary: true,
-		Logger: slog.New(slog.NewJSONHandler(h, nil)),
+		Logger: slog.New(slog.NewJSONHandler(h.log, nil)),
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -68,6 +50,11 @@ func (h *testServer) close() {
 		h.t.Error(err)
 	}
 }
+
+func (h *testServer) url() string { return "http://" + h.node.Gateway.Addr() }
+
+// operator returns a device with the operator's token.
+func (h *testServer) operator() *browser { return &browser{h: h, client: operatorClient(h.t, h.dir)} }
 
 // browser is the device of one person: it stores cookies, and sends the origin of the page.
 type browser struct {
@@ -84,57 +71,24 @@ func (h *testServer) browser() *browser {
 }
 
 // ask calls a method of the API. code is the error code of a refusal, or empty.
-func (b *browser) ask(method string, req, answer proto.Message) (code string) {
+func (b *browser) ask(req, answer proto.Message) (code string) {
 	b.h.t.Helper()
-
-	data, err := protojson.Marshal(req)
+	code, err := tryCall(b.client, b.h.url(), req, answer)
 	if err != nil {
-		b.h.t.Fatal(err)
+		b.h.t.Fatalf("%T: %v", req, err)
 	}
-
-	base := "http://" + b.h.node.Gateway.Addr()
-	r, err := http.NewRequestWithContext(b.h.t.Context(), http.MethodPost, base+"/tavolo.api.v1."+method, bytes.NewReader(data))
-	if err != nil {
-		b.h.t.Fatal(err)
-	}
-
-	r.Header.Set("Content-Type", "application/json")
-	r.Header.Set("Origin", base)
-
-	response, err := b.client.Do(r)
-	if err != nil {
-		b.h.t.Fatal(err)
-	}
-	defer func() { _ = response.Body.Close() }()
-
-	body, err := io.ReadAll(response.Body)
-	if err != nil {
-		b.h.t.Fatal(err)
-	}
-
-	if response.StatusCode != http.StatusOK {
-		if response.Header.Get("Tavolo-Code") == "" {
-			b.h.t.Fatalf("%s: %d %s", method, response.StatusCode, body)
-		}
-		return response.Header.Get("Tavolo-Code")
-	}
-
-	if err := protojson.Unmarshal(body, answer); err != nil {
-		b.h.t.Fatalf("%s: %v in %s", method, err, body)
-	}
-
-	return ""
+	return code
 }
 
 // do is ask for requests that must succeed.
 func do[A any, PA interface {
 	*A
 	proto.Message
-}](b *browser, method string, req proto.Message) PA {
+}](b *browser, req proto.Message) PA {
 	b.h.t.Helper()
 	answer := PA(new(A))
-	if code := b.ask(method, req, answer); code != "" {
-		b.h.t.Fatalf("%s refused: %s", method, code)
+	if code := b.ask(req, answer); code != "" {
+		b.h.t.Fatalf("%T was refused with %s, want success", req, code)
 	}
 	return answer
 }
@@ -155,9 +109,9 @@ func (h *testServer) inviteFirst() (secret string) {
 	}
 
 	secret, hash := rpc.NewInvitation()
-	var offered peoplev1.FirstResponse
-	if err := bus.Request(h.t.Context(), nc, "people.first", &peoplev1.FirstRequest{Secret: hash}, &offered); err != nil || !offered.Needed {
-		h.t.Fatal(err, "needed", offered.Needed)
+	response, err := bus.Call(h.t.Context(), nc, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: hash})
+	if err != nil || !response.Needed {
+		h.t.Fatalf("first invitation = %v, %v; want it to be needed", response, err)
 	}
 
 	return secret
@@ -172,7 +126,7 @@ func withExample(t *testing.T) (*testServer, *browser) {
 	}
 
 	giulia := h.browser()
-	do[apiv1.MeView](giulia, "AccountService/Enter", &apiv1.EnterRequest{
+	do[apiv1.MeView](giulia, &apiv1.EnterRequest{
 		Secret: h.inviteFirst(), Name: "Giulia", Id: newID(),
 	})
 
@@ -181,17 +135,17 @@ func withExample(t *testing.T) (*testServer, *browser) {
 
 func (b *browser) invite(grant apiv1.Grant) *apiv1.InvitationMade {
 	b.h.t.Helper()
-	return do[apiv1.InvitationMade](b, "AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Grant: grant})
+	return do[apiv1.InvitationMade](b, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Grant: grant})
 }
 
 func (b *browser) enter(secret, name string) *apiv1.MeView {
 	b.h.t.Helper()
-	return do[apiv1.MeView](b, "AccountService/Enter", &apiv1.EnterRequest{Secret: secret, Name: name, Constituency: "user", Id: newID()})
+	return do[apiv1.MeView](b, &apiv1.EnterRequest{Secret: secret, Name: name, Constituency: "user", Id: newID()})
 }
 
 func (b *browser) initiative() *apiv1.InitiativeView {
 	b.h.t.Helper()
-	return do[apiv1.InitiativeView](b, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari})
+	return do[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari})
 }
 
 // find returns a participant of the view, or an empty one.
@@ -212,10 +166,10 @@ func seen(t *testing.T, b *browser, what string, holds func(*apiv1.InitiativeVie
 		if holds(view) {
 			return
 		}
-		do[apiv1.InitiativeView](b, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: view.Sequence})
+		do[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: view.Sequence})
 	}
 
-	t.Fatalf("never seen: %s", what)
+	t.Fatalf("the views never showed %s", what)
 }
 
 // startNode starts a node with the version of the program.

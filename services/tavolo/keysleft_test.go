@@ -7,9 +7,6 @@ import (
 	"crypto/sha256"
 	"database/sql"
 	"encoding/hex"
-	"errors"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -108,7 +105,7 @@ func (p *exchangedVotes) take(decision string) *stolenVote {
 	}
 
 	if n := countOpened(p.t, v.key, []*stolenVote{v}, len(v.sealed)); n != len(p.room.People) || n != len(v.sealed) {
-		p.t.Fatalf("%s: of %d ballots its key opens %d", decision, len(v.sealed), n)
+		p.t.Fatalf("%s: of %d ballots its key opens %d, want one for each voter", decision, len(v.sealed), n)
 	}
 
 	return v
@@ -149,14 +146,9 @@ func (p *exchangedVotes) rows(path, query string, each func(scan func(...any) er
 // backupAndRestore makes a backup as the command does, and returns the folder restored from it.
 func (p *exchangedVotes) backupAndRestore() string {
 	p.t.Helper()
-	dir := p.t.TempDir()
-	record, keys, restored := filepath.Join(dir, "record"), filepath.Join(dir, "keys"), filepath.Join(dir, "restored")
-	if status, said := runCommand("backup", "--data", p.plan.Dir, "--to", record, "--keys-to", keys); status != 0 {
-		p.t.Fatal(said)
-	}
-	if status, said := runCommand("restore", "--from", record, "--keys-from", keys, "--data", restored); status != 0 {
-		p.t.Fatal(said)
-	}
+	_, record, keys, restored := backupFolders(p.t)
+	expectCommand(p.t, 0, "", "backup", "--data", p.plan.Dir, "--to", record, "--keys-to", keys)
+	expectCommand(p.t, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 
 	return restored
 }
@@ -190,19 +182,7 @@ func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 			})
 
 		files := 0
-		err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-			if errors.Is(err, fs.ErrNotExist) { // the running program replaces some of its files
-				return nil
-			}
-			if err != nil || !d.Type().IsRegular() {
-				return err
-			}
-
-			content, err := os.ReadFile(path)
-			if errors.Is(err, fs.ErrNotExist) {
-				return nil
-			}
-
+		forEachFile(p.t, dir, func(path string, content []byte) {
 			files++
 			for _, v := range votes {
 				if bytes.Contains(content, v.key[:]) || bytes.Contains(content, v.wrapped) {
@@ -218,17 +198,15 @@ func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 					}
 				}
 			}
-
-			return err
 		})
-		if err != nil || files < 10 {
-			p.t.Fatalf("%s: %d files, %v", dir, files, err)
+		if files < 10 {
+			p.t.Fatalf("searched %d files in %s, want at least 10", files, dir)
 		}
 	}
 
 	p.t.Logf("%d keys were tried", len(left))
 	if len(left) < 20 {
-		p.t.Errorf("only %d keys were tried", len(left))
+		p.t.Errorf("only %d keys were tried, want at least 20", len(left))
 	}
 
 	for key := range left {

@@ -5,9 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,6 +13,7 @@ import (
 	"testing"
 
 	"tavolo/examples"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 // Published figures stay the same after later corrections and late minutes, and the list of revisions gives the cause
@@ -29,23 +28,9 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	ask := func(method, address, body string) []byte {
 		t.Helper()
 
-		r, err := http.NewRequestWithContext(t.Context(), method, address, strings.NewReader(body))
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		r.Header.Set("Authorization", "Bearer "+token)
-		r.Header.Set("Content-Type", "application/json")
-
-		answer, err := http.DefaultClient.Do(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer func() { _ = answer.Body.Close() }()
-
-		all, err := io.ReadAll(answer.Body)
-		if err != nil || answer.StatusCode != http.StatusOK {
-			t.Fatalf("%s: %d %v %s", address, answer.StatusCode, err, all)
+		answer, all := mustSend(t, operatorClient(t, data), method, address, body)
+		if answer.StatusCode != http.StatusOK {
+			t.Fatalf("%s: status %d, want 200: %s", address, answer.StatusCode, all)
 		}
 
 		return all
@@ -57,10 +42,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(strings.NewReplacer(change...).Replace(string(text))), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		path := writeFile(t, filepath.Join(dir, name), []byte(strings.NewReplacer(change...).Replace(string(text))))
 		output(t, "import", path, "--server", url, "--token", token)
 	}
 
@@ -74,11 +56,11 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 
 	before := ask(http.MethodGet, s.File, "")
 	if sum := sha256.Sum256(before); hex.EncodeToString(sum[:]) != s.SHA256 || bytes.Count(before, []byte("\n")) != 3 || !strings.Contains(s.Citation, s.Name) {
-		t.Fatalf("%+v of\n%s", s, before)
+		t.Fatalf("snapshot = %+v, want its name in the citation and the hash of these 3 lines:\n%s", s, before)
 	}
 
 	ofLedger := `{"workspace":"dsm-esempio","level":"LEDGER_LEVEL_INITIATIVE","withDecisions":true,"period":{"knownAt":"` + s.KnownAt + `"}}`
-	ledger := ask(http.MethodPost, url+"/tavolo.api.v1.EvidenceService/ListRoleLedger", ofLedger)
+	ledger := ask(http.MethodPost, url+apiv1connect.EvidenceServiceListRoleLedgerProcedure, ofLedger)
 
 	record(first, "u1, standing: binding_vote, ballot: for", "u1, standing: binding_vote, ballot: against", "u2, standing: binding_vote, ballot: for", "u2, standing: binding_vote, ballot: against",
 		"instructed: false}, ballot: for", "instructed: false}, ballot: against", "closed_at: 2026-03-05T18:00:00", "closed_at: 2026-03-05T18:30:00")
@@ -87,22 +69,22 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	if after := ask(http.MethodGet, s.File, ""); !bytes.Equal(before, after) {
 		t.Errorf("the snapshot was\n%sand is\n%s", before, after)
 	}
-	if after := ask(http.MethodPost, url+"/tavolo.api.v1.EvidenceService/ListRoleLedger", ofLedger); !bytes.Equal(ledger, after) {
+	if after := ask(http.MethodPost, url+apiv1connect.EvidenceServiceListRoleLedgerProcedure, ofLedger); !bytes.Equal(ledger, after) {
 		t.Errorf("the ledger of then was\n%s\nand is\n%s", ledger, after)
 	}
 	if now := ask(http.MethodGet, url+"/v1/workspaces/dsm-esempio/export/decisions.csv", ""); bytes.Equal(before, now) {
-		t.Error("today's figures are those of then, though much was recorded since")
+		t.Error("the current figures equal the snapshot, want the later changes in them")
 	}
 
 	events := string(ask(http.MethodGet, url+"/v1/workspaces/dsm-esempio/export/events.csv", ""))
 	for _, once := range []string{"csm-orari:2026-03-05,session_opened,,2026-03-05T15:00:00Z", "csm-orari:2026-03-05,session_closed,,2026-03-05T17:30:00Z", "csm-orari:2026-03-05:apertura,csm-orari:2026-03-05,voting_closed"} {
 		if strings.Count(events, once) != 1 || strings.Count(events, "csm-orari:2026-03-05,session_closed") != 1 {
-			t.Errorf("%s is there %d times in\n%s", once, strings.Count(events, once), events)
+			t.Errorf("%s is there %d times, want once in\n%s", once, strings.Count(events, once), events)
 		}
 	}
 
 	if told := output(t, "roles", "--server", url, "--token", token, "--known-at", s.KnownAt, "--who", "users:strict"); strings.Count(told, "csm-orari:") != 2 || !strings.Contains(told, "known on "+s.KnownAt) {
-		t.Errorf("on the command line the record of then is\n%s", told)
+		t.Errorf("roles --known-at printed\n%s\nwant the 2 decisions of the snapshot, and its time", told)
 	}
 
 	var since struct {
@@ -112,7 +94,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 			Causes        []struct{ Events []string }
 		}
 	}
-	if err := json.Unmarshal(ask(http.MethodPost, url+"/tavolo.api.v1.EvidenceService/ListRevisions", `{"workspace":"dsm-esempio","since":"`+s.KnownAt+`"}`), &since); err != nil {
+	if err := json.Unmarshal(ask(http.MethodPost, url+apiv1connect.EvidenceServiceListRevisionsProcedure, `{"workspace":"dsm-esempio","since":"`+s.KnownAt+`"}`), &since); err != nil {
 		t.Fatal(err)
 	}
 
@@ -127,7 +109,7 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	}
 
 	if late != 2 || corrected != 1 || len(since.Revisions) != 3 {
-		t.Errorf("since then: %+v", since.Revisions)
+		t.Errorf("revisions = %+v, want 2 late decisions and 1 correction", since.Revisions)
 	}
 }
 
@@ -143,11 +125,7 @@ func TestImportOrderDoesNotChangeFindings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(change.Replace(string(text))), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		files = append(files, path)
+		files = append(files, writeFile(t, filepath.Join(dir, name), []byte(change.Replace(string(text)))))
 	}
 
 	slices.Sort(files)
@@ -165,6 +143,6 @@ func TestImportOrderDoesNotChangeFindings(t *testing.T) {
 	slices.Reverse(files)
 
 	if last := report(files); first != last || !strings.Contains(first, "advice_unanswered") {
-		t.Errorf("recorded in order\n%s\nin the other\n%s", first, last)
+		t.Errorf("report after imports in order:\n%s\nin reverse:\n%s\nwant the same, with advice_unanswered", first, last)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"net/http/cookiejar"
 	"slices"
 	"strings"
 	"sync"
@@ -38,7 +37,6 @@ type acknowledgedCommand struct {
 	begun    int // position of the disk when it was sent
 	from     int // position when it was acknowledged
 	client   *http.Client
-	method   string
 	id       string
 	request  proto.Message
 	sequence uint64
@@ -109,14 +107,14 @@ func begin(disk *faults.Disk, base, token string, seed uint64) *life {
 		return ""
 	})
 
-	l.do(l.operator, "SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: l.session, Title: clearText("Laboratorio")})
+	l.do(l.operator, &commandv1.PrepareSession{Workspace: dsm, Session: l.session, Title: clearText("Laboratorio")})
 	for i := range 2 {
 		l.items = append(l.items, fmt.Sprint(orari, ":punto-", i))
-		l.do(l.operator, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: l.items[i], Title: clearText(fmt.Sprint("Punto ", i))})
+		l.do(l.operator, &commandv1.ProposeItem{Workspace: dsm, Item: l.items[i], Title: clearText(fmt.Sprint("Punto ", i))})
 	}
 
-	l.do(l.operator, "SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: l.session, Items: l.items})
-	l.do(l.operator, "SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: l.session})
+	l.do(l.operator, &commandv1.SetAgenda{Workspace: dsm, Session: l.session, Items: l.items})
+	l.do(l.operator, &commandv1.OpenSession{Workspace: dsm, Session: l.session})
 	return l
 }
 
@@ -124,7 +122,7 @@ func differ(what, got, want string) string {
 	if got == want {
 		return ""
 	}
-	return fmt.Sprintf("%s is %q, and was %q", what, got, want)
+	return fmt.Sprintf("%s is %q, want %q", what, got, want)
 }
 
 // fact stores something that the server has just acknowledged.
@@ -146,10 +144,10 @@ func (l *life) endFact(f *fact) {
 }
 
 // do sends a command. ok: the server acknowledged it.
-func (l *life) do(client *http.Client, method string, request proto.Message) (receipt *commandv1.Receipt, ok bool) {
+func (l *life) do(client *http.Client, request proto.Message) (receipt *commandv1.Receipt, ok bool) {
 	id, begun := newID(), l.disk.Now()
 	receipt = &commandv1.Receipt{}
-	code, ok := call(client, l.base, method, request, receipt, "Tavolo-Command-Id", id)
+	code, ok := call(client, l.base, request, receipt, "Tavolo-Command-Id", id)
 	at := l.disk.Now()
 
 	l.mu.Lock()
@@ -157,12 +155,12 @@ func (l *life) do(client *http.Client, method string, request proto.Message) (re
 
 	if !ok {
 		if !l.patient {
-			l.faults = append(l.faults, fmt.Sprintf("%s: %q", method, code))
+			l.faults = append(l.faults, fmt.Sprintf("%T: %q", request, code))
 		}
 		return receipt, false
 	}
 
-	l.acknowledged = append(l.acknowledged, acknowledgedCommand{begun, at, client, method, id, request, receipt.Sequence})
+	l.acknowledged = append(l.acknowledged, acknowledgedCommand{begun, at, client, id, request, receipt.Sequence})
 	l.last = max(l.last, receipt.Sequence)
 	return receipt, true
 }
@@ -207,16 +205,15 @@ func (l *life) entersAgain(cut int, r *reopened) (wrong []string) {
 
 		accounts := map[string]bool{}
 		for range 2 {
-			jar, _ := cookiejar.New(nil) // never returns an error
 			me := &apiv1.MeView{}
-			if code, ok := call(&http.Client{Jar: jar, Timeout: time.Minute}, r.base, "AccountService/Enter", e.request, me); !ok {
-				wrong = append(wrong, fmt.Sprintf("%s had no answer, and is refused: %q", e.request.Name, code))
+			if code, ok := call(newPhone(), r.base, e.request, me); !ok {
+				wrong = append(wrong, fmt.Sprintf("%s got no response, and the retry is refused: %q", e.request.Name, code))
 			}
 			accounts[me.Account] = true
 		}
 
 		view, seats := &apiv1.InitiativeView{}, 0
-		call(r.operator, r.base, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, view)
+		call(r.operator, r.base, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, view)
 
 		for _, p := range view.Participants {
 			if p.Name == e.request.Name {
@@ -225,7 +222,7 @@ func (l *life) entersAgain(cut int, r *reopened) (wrong []string) {
 		}
 
 		if len(accounts) != 1 || seats > 1 {
-			wrong = append(wrong, fmt.Sprintf("%s had no answer, tried again, and is %d people with %d seats", e.request.Name, len(accounts), seats))
+			wrong = append(wrong, fmt.Sprintf("%s retried and has %d accounts and %d seats, want 1 and at most 1", e.request.Name, len(accounts), seats))
 		}
 	}
 
@@ -236,8 +233,8 @@ func (l *life) entersAgain(cut int, r *reopened) (wrong []string) {
 // before the cut or not.
 func (s acknowledgedCommand) retried(base string) string {
 	first := &commandv1.Receipt{}
-	if code, ok := call(s.client, base, s.method, s.request, first, "Tavolo-Command-Id", s.id); !ok {
-		return fmt.Sprintf("%s, which had no answer, is refused when it is sent again: %q", s.method, code)
+	if code, ok := call(s.client, base, s.request, first, "Tavolo-Command-Id", s.id); !ok {
+		return fmt.Sprintf("%T got no response, and the retry is refused: %q", s.request, code)
 	}
 	s.sequence = first.Sequence
 	return s.again(base)
@@ -245,12 +242,12 @@ func (s acknowledgedCommand) retried(base string) string {
 
 func (s acknowledgedCommand) again(base string) string {
 	receipt := &commandv1.Receipt{}
-	code, ok := call(s.client, base, s.method, s.request, receipt, "Tavolo-Command-Id", s.id)
+	code, ok := call(s.client, base, s.request, receipt, "Tavolo-Command-Id", s.id)
 	if code == "account/signed-out" { // its device has been signed out since
 		return ""
 	}
 	if !ok || receipt.Sequence != s.sequence {
-		return fmt.Sprintf("%s sent again is answered with %d %q, and was with %d", s.method, receipt.Sequence, code, s.sequence)
+		return fmt.Sprintf("repeated %T = sequence %d, refusal %q; want %d", s.request, receipt.Sequence, code, s.sequence)
 	}
 
 	return ""
@@ -282,11 +279,11 @@ func (l *life) at(cut int) (facts []*fact, told []acknowledgedCommand, sequence 
 func (l *life) sendUnchecked() {
 	for _, p := range l.people {
 		if !p.out {
-			call(p.client, l.base, "AccountService/Rename", &apiv1.RenameRequest{Name: p.name}, &apiv1.MeView{})
+			call(p.client, l.base, &apiv1.RenameRequest{Name: p.name}, &apiv1.MeView{})
 			break
 		}
 	}
-	call(l.operator, l.base, "ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":ultimo", Title: clearText("Ultimo")}, &commandv1.Receipt{})
+	call(l.operator, l.base, &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":ultimo", Title: clearText("Ultimo")}, &commandv1.Receipt{})
 }
 
 // after returns the position right after the first acknowledgement of a kind.
@@ -326,7 +323,7 @@ func (l *life) unexpectedRefusals() error {
 	if len(l.faults) == 0 {
 		return nil
 	}
-	return errors.New("with nothing wrong: " + strings.Join(l.faults, "; "))
+	return errors.New("refusals without a fault: " + strings.Join(l.faults, "; "))
 }
 
 // acknowledgements returns the positions right after an acknowledgement, where a lost write does most harm.

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
@@ -71,8 +71,8 @@ func runTogether(acts []func()) {
 func (l *life) enters(name string) func() {
 	return func() {
 		made, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
-		if code, ok := call(l.operator, l.base, "AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made); !ok {
-			l.refused("AccountService/Invite", code)
+		if code, ok := call(l.operator, l.base, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made); !ok {
+			l.refused("invite", code)
 			return
 		}
 
@@ -80,8 +80,8 @@ func (l *life) enters(name string) func() {
 		client := &http.Client{Jar: jar, Timeout: time.Minute}
 
 		came := entry{begun: l.disk.Now(), request: &apiv1.EnterRequest{Secret: made.Secret, Name: name, Constituency: "user", Id: newID()}}
-		if code, ok := call(client, l.base, "AccountService/Enter", came.request, me); !ok {
-			l.refused("AccountService/Enter", code)
+		if code, ok := call(client, l.base, came.request, me); !ok {
+			l.refused("enter", code)
 			return
 		}
 
@@ -97,7 +97,7 @@ func (l *life) enters(name string) func() {
 
 		l.fact("the seat of "+name, func(r *reopened) string {
 			if n := r.seats()[p.me]; n != 1 {
-				return fmt.Sprintf("%d seats", n)
+				return fmt.Sprintf("%d seats, want 1", n)
 			}
 			return ""
 		})
@@ -129,7 +129,7 @@ func (l *life) refused(method, code string) {
 func (l *life) named(p *person, name string) *fact {
 	return l.fact(name+" is in", func(r *reopened) string {
 		me := &apiv1.MeView{}
-		code, ok := call(p.client, r.base, "AccountService/GetMe", &apiv1.GetMeRequest{}, me)
+		code, ok := call(p.client, r.base, &apiv1.GetMeRequest{}, me)
 		if !ok {
 			return code
 		}
@@ -140,8 +140,8 @@ func (l *life) named(p *person, name string) *fact {
 func (l *life) renames(p *person) {
 	l.endFact(p.here)
 	name := p.name + " bis"
-	if code, ok := call(p.client, l.base, "AccountService/Rename", &apiv1.RenameRequest{Name: name}, &apiv1.MeView{}); !ok {
-		l.refused("AccountService/Rename", code)
+	if code, ok := call(p.client, l.base, &apiv1.RenameRequest{Name: name}, &apiv1.MeView{}); !ok {
+		l.refused("rename", code)
 		return
 	}
 	p.name, p.here = name, l.named(p, name)
@@ -151,15 +151,15 @@ func (l *life) renames(p *person) {
 func (l *life) leaves(p *person) {
 	l.endFact(p.here)
 	p.out = true
-	if code, ok := call(p.client, l.base, "AccountService/SignOut", &apiv1.SignOutRequest{}, &apiv1.MeView{}); !ok {
-		l.refused("AccountService/SignOut", code)
+	if code, ok := call(p.client, l.base, &apiv1.SignOutRequest{}, &apiv1.MeView{}); !ok {
+		l.refused("sign out", code)
 		return
 	}
 
 	l.fact(p.name+" signed out", func(r *reopened) string {
 		me := &apiv1.MeView{}
-		call(p.client, r.base, "AccountService/GetMe", &apiv1.GetMeRequest{}, me)
-		return differ("who is at their device", me.Account, "")
+		call(p.client, r.base, &apiv1.GetMeRequest{}, me)
+		return differ("account of the device", me.Account, "")
 	})
 }
 
@@ -172,14 +172,14 @@ func (l *life) speaks(p *person, item string, back bool) {
 
 	said := &commandv1.RecordContributions{Workspace: dsm, Session: l.session, Item: item, Contributions: []*commandv1.Contribution{
 		{By: p.me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(text)}}}
-	receipt, ok := l.do(p.client, "ItemService/RecordContributions", said)
+	receipt, ok := l.do(p.client, said)
 	if !ok {
 		return
 	}
 
 	there := l.fact(text, func(r *reopened) string {
 		if n := len(r.said(text)); n != 1 {
-			return fmt.Sprintf("there %d times", n)
+			return fmt.Sprintf("recorded %d times, want once", n)
 		}
 		return ""
 	})
@@ -189,14 +189,14 @@ func (l *life) speaks(p *person, item string, back bool) {
 	}
 
 	room := &apiv1.SessionView{}
-	if code, ok := call(l.operator, l.base, "SessionService/GetSession", &apiv1.GetSessionRequest{Workspace: dsm, Session: l.session, AtLeastSequence: receipt.Sequence}, room); !ok {
-		l.refused("SessionService/GetSession", code)
+	if code, ok := call(l.operator, l.base, &apiv1.GetSessionRequest{Workspace: dsm, Session: l.session, AtLeastSequence: receipt.Sequence}, room); !ok {
+		l.refused("read session", code)
 		return
 	}
 
 	for _, c := range contributionsWithText(room, text) {
 		l.endFact(there)
-		if _, ok := l.do(l.operator, "ItemService/ForgetContribution", &commandv1.ForgetContribution{Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clearText("Nomina qualcuno")}); ok {
+		if _, ok := l.do(l.operator, &commandv1.ForgetContribution{Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clearText("Nomina qualcuno")}); ok {
 			l.fact("forgotten: "+text, func(r *reopened) string {
 				if len(r.said(text)) > 0 {
 					return "can be read again"
@@ -222,12 +222,8 @@ func contributionsWithText(room *apiv1.SessionView, text string) (all []*apiv1.C
 // keepsCheckpoint stores a checkpoint, as a browser does. Every later record must begin with it.
 func (l *life) keepsCheckpoint() {
 	body, status := get(l.operator, l.base+"/v1/workspaces/"+dsm+"/checkpoint")
-	found, err := history.Find(
-		[]byte(strings.ReplaceAll(
-			bench.TextIn([]byte(body), "key")+"\n\n"+bench.TextIn([]byte(body), "checkpoint"), `\n`, "\n",
-		)),
-		"",
-	)
+	text := bench.TextIn([]byte(body), "key") + "\n\n" + bench.TextIn([]byte(body), "checkpoint")
+	found, err := history.Find([]byte(strings.ReplaceAll(text, `\n`, "\n")), "")
 	if status != http.StatusOK || err != nil {
 		l.refused("checkpoint", fmt.Sprint(status, " ", err, " ", body))
 		return
@@ -246,12 +242,10 @@ func (l *life) keepsCheckpoint() {
 }
 
 func get(client *http.Client, url string) (body string, status int) {
-	response, err := client.Get(url)
+	response, data, err := send(context.Background(), client, http.MethodGet, url, "")
 	if err != nil {
 		return err.Error(), 0
 	}
-	defer func() { _ = response.Body.Close() }()
-	data, _ := io.ReadAll(response.Body)
 	return string(data), response.StatusCode
 }
 
@@ -270,15 +264,15 @@ func (l *life) votes(nth int, secret bool) {
 	}
 
 	decision, rule := fmt.Sprint(l.session, ":voto-", nth), &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
-	l.do(l.operator, "DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: decision, Item: l.items[0], Question: clearText("Si fa?")})
-	l.do(l.operator, "DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret}})
+	l.do(l.operator, &commandv1.PoseDecision{Workspace: dsm, Decision: decision, Item: l.items[0], Question: clearText("Si fa?")})
+	l.do(l.operator, &commandv1.WriteCharter{Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret}})
 	open := &commandv1.OpenVoting{Workspace: dsm, Decision: decision}
 
 	for _, p := range voters {
-		open.Electors = append(open.Electors, &eventv1.Elector{Participant: p.me, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true, Weight: 1})
+		open.Electors = append(open.Electors, bindingElector(p.me))
 	}
 
-	if _, ok := l.do(l.operator, "DecisionService/OpenVoting", open); !ok {
+	if _, ok := l.do(l.operator, open); !ok {
 		return
 	}
 
@@ -296,7 +290,7 @@ func (l *life) votes(nth int, secret bool) {
 		l.endFact(p.own) // after the close a secret ballot cannot be attributed
 	}
 
-	if _, ok := l.do(l.operator, "DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: decision}); !ok {
+	if _, ok := l.do(l.operator, &commandv1.CloseVoting{Workspace: dsm, Decision: decision}); !ok {
 		return
 	}
 
@@ -309,7 +303,7 @@ func (l *life) votes(nth int, secret bool) {
 				}
 			}
 		}
-		return "not as it was told"
+		return "differs from the acknowledged result"
 	})
 }
 
@@ -317,9 +311,9 @@ func (l *life) casts(p *person, decision string, choice eventv1.Choice, secret b
 	var receipt *commandv1.Receipt
 	var ok bool
 	if secret {
-		receipt, ok = l.do(p.client, "DecisionService/CastSecretBallot", &commandv1.CastSecretBallot{Workspace: dsm, Decision: decision, Participant: p.me, Choice: choice})
+		receipt, ok = l.do(p.client, &commandv1.CastSecretBallot{Workspace: dsm, Decision: decision, Participant: p.me, Choice: choice})
 	} else {
-		receipt, ok = l.do(p.client, "DecisionService/CastBallots", &commandv1.CastBallots{Workspace: dsm, Decision: decision, Ballots: []*eventv1.BallotCast{{Participant: p.me, Choice: choice}}})
+		receipt, ok = l.do(p.client, &commandv1.CastBallots{Workspace: dsm, Decision: decision, Ballots: []*eventv1.BallotCast{{Participant: p.me, Choice: choice}}})
 	}
 
 	if !ok {
@@ -333,7 +327,7 @@ func (l *life) casts(p *person, decision string, choice eventv1.Choice, secret b
 
 	p.own = l.fact(what+p.name+" in "+decision, func(r *reopened) string {
 		own := &apiv1.GetOwnBallotsResponse{}
-		if code, ok := call(p.client, r.base, "DecisionService/GetOwnBallots", &apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: l.session, Participant: p.me, AtLeastSequence: r.sequence}, own); !ok {
+		if code, ok := call(p.client, r.base, &apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: l.session, Participant: p.me, AtLeastSequence: r.sequence}, own); !ok {
 			return code
 		}
 		for _, b := range own.Ballots {
@@ -341,6 +335,6 @@ func (l *life) casts(p *person, decision string, choice eventv1.Choice, secret b
 				return ""
 			}
 		}
-		return "not there"
+		return "missing"
 	})
 }

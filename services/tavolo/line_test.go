@@ -29,7 +29,7 @@ func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 		}
 		for _, c := range costs {
 			if c.Lines >= c.Limit() {
-				t.Errorf("%s: %s costs %d bytes", g.Name, c.Gesture, c.Lines)
+				t.Errorf("%s: %s costs %d bytes, want fewer than %d", g.Name, c.Gesture, c.Lines, c.Limit())
 			}
 		}
 	}

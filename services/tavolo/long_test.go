@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -32,8 +31,8 @@ const (
 func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
-	me := do[apiv1.MeView](giulia, "AccountService/BecomeParticipant", &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "user"})
+	_, giulia := withExample(t)
+	me := do[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "user"})
 	who := ""
 	for _, m := range me.Memberships {
 		if m.Initiative == orari {
@@ -43,22 +42,22 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 
 	seen(t, giulia, "her seat", func(v *apiv1.InitiativeView) bool { return find(v, who).Participant == who })
 
-	tell := func(method string, command proto.Message) uint64 {
+	tell := func(command proto.Message) uint64 {
 		t.Helper()
-		return do[commandv1.Receipt](giulia, method, command).Sequence
+		return do[commandv1.Receipt](giulia, command).Sequence
 	}
 
-	tell("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: longItem, Title: clearText("Lungo"), ProposedBy: who})
-	tell("ItemService/AdmitItem", &commandv1.AdmitItem{Workspace: dsm, Item: longItem, Reason: clearText("Sì")})
-	tell("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: longSession, Title: clearText("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
-	tell("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: longSession, Items: []string{longItem}})
-	tell("SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: longSession})
-	seated := tell("SessionService/SeatParticipants", &commandv1.SeatParticipants{
+	tell(&commandv1.ProposeItem{Workspace: dsm, Item: longItem, Title: clearText("Lungo"), ProposedBy: who})
+	tell(&commandv1.AdmitItem{Workspace: dsm, Item: longItem, Reason: clearText("Sì")})
+	tell(&commandv1.PrepareSession{Workspace: dsm, Session: longSession, Title: clearText("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
+	tell(&commandv1.SetAgenda{Workspace: dsm, Session: longSession, Items: []string{longItem}})
+	tell(&commandv1.OpenSession{Workspace: dsm, Session: longSession})
+	seated := tell(&commandv1.SeatParticipants{
 		Workspace: dsm, Session: longSession, Seats: []*eventv1.ParticipantSeated{{Participant: who}},
 	})
 
 	// Like the client, read the session before following it: a subscription does not wait for the views.
-	do[apiv1.SessionView](giulia, "SessionService/GetSession", &apiv1.GetSessionRequest{
+	do[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{
 		Workspace: dsm, Session: longSession, AtLeastSequence: seated,
 	})
 
@@ -70,7 +69,7 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 				By: who, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(text),
 			})
 		}
-		return tell("ItemService/RecordContributions", record)
+		return tell(record)
 	}
 
 	looking := watchTopic(t, giulia, "session:"+longSession)
@@ -84,19 +83,19 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		}
 		last = say(texts...)
 		if raw := looking.until("patch", fmt.Sprintf("%03d €", n)); len(raw) > 1<<20 {
-			t.Fatalf("after %d texts a patch has %d bytes", n, len(raw))
+			t.Fatalf("after %d texts a patch has %d bytes, want at most 1 MiB", n, len(raw))
 		}
 	}
 
-	view := do[apiv1.SessionView](giulia, "SessionService/GetSession", &apiv1.GetSessionRequest{Workspace: dsm, Session: longSession, AtLeastSequence: last})
+	view := do[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{Workspace: dsm, Session: longSession, AtLeastSequence: last})
 	said := view.Items[0].Contributions
 	if len(said) != longTexts {
-		t.Fatalf("%d contributions are shown", len(said))
+		t.Fatalf("%d contributions are shown, want %d", len(said), longTexts)
 	}
 
 	for i, c := range said {
 		if latest := i >= longTexts-4; c.TextLeftOut == latest || (c.Text != "") != latest {
-			t.Fatalf("number %d of %d: left out %v, %d bytes of text", c.Number, longTexts, c.TextLeftOut, len(c.Text))
+			t.Fatalf("number %d of %d: left out %v, %d bytes of text; want text in the last four only", c.Number, longTexts, c.TextLeftOut, len(c.Text))
 		}
 	}
 
@@ -104,20 +103,14 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	looking.until("patch", "Basta così")
 	watchTopic(t, giulia, "session:"+longSession).until("snapshot", "Basta così")
 
-	one := do[apiv1.ListContributionsResponse](giulia, "ItemService/ListContributions", &apiv1.ListContributionsRequest{Workspace: dsm, Item: longItem, Session: longSession, From: 7, Most: 1})
+	one := do[apiv1.ListContributionsResponse](giulia, &apiv1.ListContributionsRequest{Workspace: dsm, Item: longItem, Session: longSession, From: 7, Most: 1})
 	if len(one.Contributions) != 1 || one.Next != 8 || !strings.HasPrefix(one.Contributions[0].Text, "007 €") || len(one.Contributions[0].Text) < 59_000 {
-		t.Errorf("number 7 alone: %d contributions, next %d", len(one.Contributions), one.Next)
+		t.Errorf("number 7 alone: %d contributions, next %d; want its whole text, and next 8", len(one.Contributions), one.Next)
 	}
 
 	for _, path := range []string{"/w/" + dsm + "/s/" + longSession + "/minutes", "/v1/workspaces/" + dsm + "/sessions/" + longSession + "/minutes.md"} {
-		answer, err := giulia.client.Get("http://" + h.node.Gateway.Addr() + path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		body, err := io.ReadAll(answer.Body)
-		_ = answer.Body.Close()
-		if err != nil || answer.StatusCode != http.StatusOK || len(body) < longTexts*59_000 || !strings.Contains(string(body), "001 €") || !strings.Contains(string(body), "Basta così") {
-			t.Errorf("%s: %v, %d, %d bytes", path, err, answer.StatusCode, len(body))
+		if body := giulia.expectPage(path, nil, http.StatusOK, "001 €", "Basta così"); len(body) < longTexts*59_000 {
+			t.Errorf("%s has %d bytes, want every text in full", path, len(body))
 		}
 	}
 }
@@ -136,7 +129,7 @@ func watchTopic(t *testing.T, b *browser, topic string) *liveConnection {
 func watchTopicIn(t *testing.T, b *browser, workspace, topic string) *liveConnection {
 	t.Helper()
 
-	base := "http://" + b.h.node.Gateway.Addr()
+	base := b.h.url()
 	header := http.Header{"Origin": {base}}
 	for _, c := range b.client.Jar.Cookies(mustURL(t, b.h)) {
 		header.Add("Cookie", c.String())
@@ -188,7 +181,7 @@ func (w *liveConnection) until(sort, words string) string {
 			w.t.Fatalf("%v in %.200s", err, raw)
 		}
 		if _, told := m["error"]; told {
-			w.t.Fatalf("told: %s", raw)
+			w.t.Fatalf("the server sent an error: %s", raw)
 		}
 		if body, ok := m[sort]; ok && strings.Contains(string(body), words) {
 			return string(raw)

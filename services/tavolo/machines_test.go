@@ -1,14 +1,12 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"net/http/cookiejar"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,8 +18,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"tavolo/pkg/datadir"
 )
 
 // Three machines on loopback, each with its own processes and folders:
@@ -164,38 +160,13 @@ type service struct {
 	program string
 	args    []string
 	log     *os.File
-	said    *lines
+	said    *logBuffer
 
 	mu      sync.Mutex // guards the fields below
 	cmd     *exec.Cmd
 	stopped bool
 	running sync.WaitGroup
 	used    time.Duration // processor time of processes that ended
-}
-
-// lines collects output.
-type lines struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (l *lines) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(p)
-}
-
-func (l *lines) has(text string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return strings.Contains(l.text.String(), text)
-}
-
-// last returns where a text was last written, -1 for never.
-func (l *lines) last(text string) int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return strings.LastIndex(l.text.String(), text)
 }
 
 func (s *service) start() {
@@ -352,10 +323,7 @@ func startSite(t *testing.T) *site {
 	s.address = newWire(t, "")
 	for i, m := range s.machines {
 		config := filepath.Join(s.dir, fmt.Sprint("n", i+1), "nats-server.conf")
-		text, err := os.ReadFile(config)
-		if err != nil {
-			t.Fatal(err)
-		}
+		text := readFile(t, config)
 
 		servers := []string{fmt.Sprint("tls://127.0.0.1:", ports[i])}
 		// Servers tell each other their addresses. A direct connection would bypass the wires.
@@ -369,9 +337,7 @@ func startSite(t *testing.T) *site {
 			servers = append(servers, "tls://"+between(m, other, fmt.Sprint("127.0.0.1:", ports[j])).address())
 		}
 
-		if err := os.WriteFile(config, []byte(changed), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, config, []byte(changed))
 
 		folder := filepath.Join(s.dir, fmt.Sprint("machine", i+1))
 		m.add("nats-server", folder, "nats", "-c", config, "-sd", filepath.Join(folder, "nats"))
@@ -430,18 +396,7 @@ func startSite(t *testing.T) *site {
 	})
 
 	// As documented, the second gateway gets the signing key of the first.
-	key, err := os.ReadFile(filepath.Join(s.dir, "machine1", "front", datadir.KeysFolder, datadir.SigningKeyFile))
-	second := filepath.Join(s.dir, "machine2", "front", datadir.KeysFolder)
-	if err == nil {
-		err = os.MkdirAll(second, 0o700)
-	}
-
-	if err == nil {
-		err = os.WriteFile(filepath.Join(second, datadir.SigningKeyFile), key, 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	copySigningKey(t, filepath.Join(s.dir, "machine1", "front"), filepath.Join(s.dir, "machine2", "front"))
 
 	s.machines[1].starts[1].start()
 	s.machines[1].starts[2].start()
@@ -466,16 +421,12 @@ func (m *machine) add(program, folder, name string, args ...string) {
 		m.t.Fatal(err)
 	}
 
-	m.starts = append(m.starts, &service{program: testBinaryAs(m.t, program).Path, args: args, log: log, said: &lines{}})
+	m.starts = append(m.starts, &service{program: testBinaryAs(m.t, program).Path, args: args, log: log, said: &logBuffer{}})
 }
 
 func (s *site) until(what string, limit time.Duration, holds func() bool) {
 	s.t.Helper()
-	for end := time.Now().Add(limit); !holds(); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(end) {
-			s.t.Fatalf("%s: not within %v", what, limit)
-		}
-	}
+	untilWithin(s.t, what, limit, holds)
 }
 
 // balance sends phones to a gateway that responds, as a proxy or a common address does.
@@ -600,7 +551,8 @@ func (s *site) takeover(fault time.Time) string {
 	return strings.Join(all, "\n")
 }
 
-var leaderLine = regexp.MustCompile(`(new metadata leader|new stream leader for '(BOX|LOG > LOG_dsm-esempio)|this machine|another machine|did not start|voting goes on).*`)
+var leaderLine = regexp.MustCompile(`(new metadata leader|new stream leader for '(BOX|LOG > LOG_dsm-esempio)|` +
+	`this machine|another machine|failed to start|voting goes on).*`)
 
 // logTime returns the time of a line of nats-server or tavolo.
 func logTime(line string) time.Time {
@@ -613,9 +565,4 @@ func logTime(line string) time.Time {
 	text, _, _ := strings.Cut(strings.TrimPrefix(line, "time="), " ")
 	at, _ := time.Parse(time.RFC3339, text)
 	return at
-}
-
-func newPhone() *http.Client {
-	jar, _ := cookiejar.New(nil) // never returns an error
-	return &http.Client{Jar: jar, Timeout: 20 * time.Second, Transport: &http.Transport{}}
 }

@@ -1,12 +1,10 @@
 package main
 
 import (
-	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -14,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"go.yaml.in/yaml/v3"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/bus"
@@ -22,6 +19,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/tavolo/internal/natsconfig"
 )
 
 var (
@@ -69,10 +67,10 @@ type vote struct {
 }
 
 // send repeats a request with the same id until it is confirmed, as the client's outbox does.
-func (v *vote) send(p *voter, kind *requests, method string, request, response proto.Message) {
+func (v *vote) send(p *voter, kind *requests, request, response proto.Message) {
 	id, r := newID(), kind.begin()
 	for {
-		code, ok := call(p.client, v.s.url(), method, request, response, "Tavolo-Command-Id", id)
+		code, ok := call(p.client, v.s.url(), request, response, "Tavolo-Command-Id", id)
 		if ok {
 			kind.confirm(r)
 			return
@@ -80,7 +78,7 @@ func (v *vote) send(p *voter, kind *requests, method string, request, response p
 
 		kind.refuse(r, code)
 		if strings.HasPrefix(code, "decision/") { // a real phone would not send the ballot again
-			v.s.t.Errorf("%s was refused by a rule although the vote is open: %s", method, code)
+			v.s.t.Errorf("%T was refused by a rule although the vote is open: %s", request, code)
 		}
 
 		select {
@@ -99,17 +97,17 @@ func randomChoice() eventv1.Choice {
 }
 
 // must sends a command of the operator until it succeeds.
-func (s *site) must(client *http.Client, method string, request, response proto.Message) {
+func (s *site) must(client *http.Client, request, response proto.Message) {
 	s.t.Helper()
 	id, code := newID(), ""
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
 		ok := false
-		if code, ok = call(client, s.url(), method, request, response, "Tavolo-Command-Id", id); ok {
+		if code, ok = call(client, s.url(), request, response, "Tavolo-Command-Id", id); ok {
 			return
 		}
 	}
 
-	s.t.Fatalf("%s: %q", method, code)
+	s.t.Fatalf("%T still fails after a minute, with %q", request, code)
 }
 
 // openVote lets people enter, and opens an open and a secret vote for them.
@@ -122,45 +120,35 @@ func (s *site) openVote(phones int) *vote {
 	v := &vote{s: s, openID: lifeSession + ":aperto", secret: lifeSession + ":segreto", end: make(chan struct{})}
 	item, receipt := orari+":punto", &commandv1.Receipt{}
 
-	for _, step := range []struct {
-		method  string
-		request proto.Message
-	}{
-		{"SessionService/PrepareSession", &commandv1.PrepareSession{
-			Workspace: dsm, Session: lifeSession, Title: clearText("Laboratorio"),
-		}},
-		{"ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: item, Title: clearText("Punto")}},
-		{"SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: lifeSession, Items: []string{item}}},
-		{"SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: lifeSession}},
-	} {
-		s.must(operator, step.method, step.request, receipt)
-	}
+	s.must(operator, &commandv1.PrepareSession{Workspace: dsm, Session: lifeSession, Title: clearText("Laboratorio")}, receipt)
+	s.must(operator, &commandv1.ProposeItem{Workspace: dsm, Item: item, Title: clearText("Punto")}, receipt)
+	s.must(operator, &commandv1.SetAgenda{Workspace: dsm, Session: lifeSession, Items: []string{item}}, receipt)
+	s.must(operator, &commandv1.OpenSession{Workspace: dsm, Session: lifeSession}, receipt)
 
 	var electors []*eventv1.Elector
 	for i := range phones {
 		made, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
-		s.must(operator, "AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made)
+		s.must(operator, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made)
 		p := &voter{client: newPhone(), name: fmt.Sprint("Persona ", i)}
-		s.must(p.client, "AccountService/Enter", &apiv1.EnterRequest{
+		p.client.Timeout = 20 * time.Second
+		s.must(p.client, &apiv1.EnterRequest{
 			Secret: made.Secret, Name: p.name, Constituency: "user", Id: newID(),
 		}, me)
 		p.me = me.Memberships[0].Participant
 		v.voters = append(v.voters, p)
-		electors = append(electors, &eventv1.Elector{
-			Participant: p.me, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true, Weight: 1,
-		})
+		electors = append(electors, bindingElector(p.me))
 	}
 
 	for _, decision := range []string{v.openID, v.secret} {
-		s.must(operator, "DecisionService/PoseDecision", &commandv1.PoseDecision{
+		s.must(operator, &commandv1.PoseDecision{
 			Workspace: dsm, Decision: decision, Item: item, Question: clearText("Si fa?"),
 		}, receipt)
-		s.must(operator, "DecisionService/WriteCharter", &commandv1.WriteCharter{
+		s.must(operator, &commandv1.WriteCharter{
 			Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{
 				Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Boxed: decision == v.secret,
 			},
 		}, receipt)
-		s.must(operator, "DecisionService/OpenVoting", &commandv1.OpenVoting{
+		s.must(operator, &commandv1.OpenVoting{
 			Workspace: dsm, Decision: decision, Electors: electors,
 		}, receipt)
 	}
@@ -173,7 +161,7 @@ func (v *vote) run() {
 	for _, p := range v.voters {
 		v.loop(openInterval*time.Duration(len(v.voters)), func() {
 			choice, receipt := randomChoice(), &commandv1.Receipt{}
-			v.send(p, &v.openBallots, "DecisionService/CastBallots", &commandv1.CastBallots{
+			v.send(p, &v.openBallots, &commandv1.CastBallots{
 				Workspace: dsm, Decision: v.openID, Ballots: []*eventv1.BallotCast{{Participant: p.me, Choice: choice}},
 			}, receipt)
 			p.open = choice
@@ -190,7 +178,7 @@ func (v *vote) run() {
 	}
 
 	v.loop(screenPause, func() {
-		v.send(v.voters[0], &v.screen, "SessionService/GetSession", &apiv1.GetSessionRequest{
+		v.send(v.voters[0], &v.screen, &apiv1.GetSessionRequest{
 			Workspace: dsm, Session: lifeSession, AtLeastSequence: v.recorded.Load(),
 		}, &apiv1.SessionView{})
 	})
@@ -201,7 +189,7 @@ func (v *vote) run() {
 		renamed++
 		name := fmt.Sprint("Persona ", renamed, " bis")
 		// After an unclear response, either name is right.
-		if _, ok := call(p.client, v.s.url(), "AccountService/Rename", &apiv1.RenameRequest{Name: name}, &apiv1.MeView{}); ok {
+		if _, ok := call(p.client, v.s.url(), &apiv1.RenameRequest{Name: name}, &apiv1.MeView{}); ok {
 			p.name = name
 		} else {
 			p.name = ""
@@ -211,7 +199,7 @@ func (v *vote) run() {
 
 func (v *vote) castSecret(p *voter) {
 	choice := randomChoice()
-	v.send(p, &v.secretBallots, "DecisionService/CastSecretBallot", &commandv1.CastSecretBallot{
+	v.send(p, &v.secretBallots, &commandv1.CastSecretBallot{
 		Workspace: dsm, Decision: v.secret, Participant: p.me, Choice: choice,
 	}, &commandv1.Receipt{})
 	p.secret = choice
@@ -247,7 +235,7 @@ func (v *vote) check() {
 	operator := s.operator(s.machines[0])
 	closed := &commandv1.Receipt{}
 	for _, decision := range []string{v.openID, v.secret} {
-		s.must(operator, "DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: decision}, closed)
+		s.must(operator, &commandv1.CloseVoting{Workspace: dsm, Decision: decision}, closed)
 	}
 
 	if got, want := s.ballotsInLog(v.openID), v.openBallots.confirmed(); got != want {
@@ -259,14 +247,14 @@ func (v *vote) check() {
 		open[p.open]++
 		secret[p.secret]++
 		me := &apiv1.MeView{}
-		s.must(p.client, "AccountService/GetMe", &apiv1.GetMeRequest{}, me)
+		s.must(p.client, &apiv1.GetMeRequest{}, me)
 		if p.name != "" && me.Name != p.name {
-			s.t.Errorf("a confirmed name is lost: %q is %q", p.name, me.Name)
+			s.t.Errorf("name = %q, want the confirmed %q", me.Name, p.name)
 		}
 	}
 
 	last := &apiv1.SessionView{}
-	s.must(operator, "SessionService/GetSession", &apiv1.GetSessionRequest{
+	s.must(operator, &apiv1.GetSessionRequest{
 		Workspace: dsm, Session: lifeSession, AtLeastSequence: closed.Sequence,
 	}, last)
 
@@ -286,9 +274,8 @@ func (v *vote) check() {
 func (s *site) ballotsInLog(decision string) (n int) {
 	s.t.Helper()
 
-	secrets := map[string]string{}
-	data, err := os.ReadFile(filepath.Join(s.dir, "secrets.yaml"))
-	if err := errors.Join(err, yaml.Unmarshal(data, &secrets)); err != nil {
+	secrets, err := natsconfig.ReadSecrets(filepath.Join(s.dir, "secrets.yaml"))
+	if err != nil {
 		s.t.Fatal(err)
 	}
 
@@ -321,7 +308,7 @@ func (s *site) ballotsInLog(decision string) (n int) {
 func (s *site) foundDepartments(n int) {
 	s.t.Helper()
 	for i := range n {
-		s.must(s.operator(s.machines[0]), "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{
+		s.must(s.operator(s.machines[0]), &commandv1.FoundWorkspace{
 			Workspace: fmt.Sprint("dsm-", i), Name: clearText(fmt.Sprint("Dipartimento ", i)),
 		}, &commandv1.Receipt{})
 	}
@@ -401,7 +388,7 @@ func TestVoteSurvivesLossOfMachine(t *testing.T) {
 	v.run()
 
 	if o := v.suffer(s.leader(), machineFaults[0], 0, 0); o.longest() > busyResumeLimit {
-		t.Errorf("voting was interrupted for %v", o.longest())
+		t.Errorf("voting was interrupted for %v, want at most %v", o.longest(), busyResumeLimit)
 	}
 
 	v.check()

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -19,7 +18,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/internal/apiclient"
 )
 
 // Random meetings through every service: `tavolo audit` must find the same roles in the exported minutes as the
@@ -52,7 +50,7 @@ var pasted = []string{
 }
 
 // clear returns a text as a participant typed it. It stores the cleaned form, which the exported file must have.
-func (m *meeting) clearText(text string) *commandv1.Text {
+func (m *meeting) clear(text string) *commandv1.Text {
 	if m.paste.IntN(2) == 0 {
 		text += pasted[m.paste.IntN(len(pasted))] + pasted[m.paste.IntN(len(pasted))]
 	}
@@ -65,18 +63,18 @@ func (m *meeting) one() string             { return m.any(m.people...) }
 func (m *meeting) often(n int) bool        { return m.r.IntN(n) > 0 }
 
 // try sends a command that may be refused.
-func (m *meeting) try(method string, req proto.Message) bool {
+func (m *meeting) try(req proto.Message) bool {
 	m.chair.h.t.Helper()
 	receipt := &commandv1.Receipt{}
-	code := m.chair.ask(method, req, receipt)
+	code := m.chair.ask(req, receipt)
 	m.met[code]++
 	m.last = max(m.last, receipt.Sequence)
 	return code == ""
 }
 
-func (m *meeting) must(method string, req proto.Message) *commandv1.Receipt {
+func (m *meeting) must(req proto.Message) *commandv1.Receipt {
 	m.chair.h.t.Helper()
-	receipt := do[commandv1.Receipt](m.chair, method, req)
+	receipt := do[commandv1.Receipt](m.chair, req)
 	m.last = max(m.last, receipt.Sequence)
 	return receipt
 }
@@ -84,42 +82,42 @@ func (m *meeting) must(method string, req proto.Message) *commandv1.Receipt {
 // begin enrols three to seven people, some of whom refuse consents, and puts one or two items on the agenda.
 func (m *meeting) begin() (items []string) {
 	ws := dsm
-	m.must("InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: ws, Initiative: m.initiative, Title: m.clearText("Prova")})
+	m.must(&commandv1.OpenInitiative{Workspace: ws, Initiative: m.initiative, Title: m.clear("Prova")})
 	enrol := &commandv1.EnrolParticipants{Workspace: ws, Initiative: m.initiative}
 	for i := range 3 + m.r.IntN(5) {
 		side := m.any("user", "user", "professional", "professional", "family", "psw", "")
-		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Ref: clearText(fmt.Sprint("r", i)), Name: m.clearText(fmt.Sprint("Nome ", i)), Constituency: side, EmployedByDepartment: m.r.IntN(5) == 0})
+		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Ref: clearText(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: side, EmployedByDepartment: m.r.IntN(5) == 0})
 	}
 
-	sequence := m.must("InitiativeService/EnrolParticipants", enrol).Sequence
-	view := do[apiv1.InitiativeView](m.chair, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: ws, Initiative: m.initiative, AtLeastSequence: sequence})
+	sequence := m.must(enrol).Sequence
+	view := do[apiv1.InitiativeView](m.chair, &apiv1.GetInitiativeRequest{Workspace: ws, Initiative: m.initiative, AtLeastSequence: sequence})
 	for _, p := range view.Participants {
 		m.people = append(m.people, p.Participant)
 		m.sides[p.Participant] = p.Constituency
 		for _, consent := range []string{"name_in_minutes", "words_in_minutes"} {
 			if !m.often(4) {
-				m.must("InitiativeService/StateConsents", &commandv1.StateConsents{Workspace: ws, Initiative: m.initiative, Participant: p.Participant,
+				m.must(&commandv1.StateConsents{Workspace: ws, Initiative: m.initiative, Participant: p.Participant,
 					Consents: []*eventv1.ConsentStated{{Participant: p.Participant, Consent: consent, Version: 1}}})
 			}
 		}
 	}
 
-	m.must("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: ws, Session: m.session, Title: m.clearText("Incontro")})
+	m.must(&commandv1.PrepareSession{Workspace: ws, Session: m.session, Title: m.clear("Incontro")})
 	for i := range 1 + m.r.IntN(2) {
 		items = append(items, fmt.Sprint(m.initiative, ":i", i))
 		by := ""
 		if m.often(2) {
 			by = m.one()
 		}
-		m.must("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: ws, Item: items[i], Title: m.clearText("Punto"), ProposedBy: by})
+		m.must(&commandv1.ProposeItem{Workspace: ws, Item: items[i], Title: m.clear("Punto"), ProposedBy: by})
 	}
 
-	m.must("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: ws, Session: m.session, Items: items})
-	m.must("SessionService/OpenSession", &commandv1.OpenSession{Workspace: ws, Session: m.session})
+	m.must(&commandv1.SetAgenda{Workspace: ws, Session: m.session, Items: items})
+	m.must(&commandv1.OpenSession{Workspace: ws, Session: m.session})
 
 	for _, p := range m.people {
 		if m.often(5) { // the others are absent
-			m.must("SessionService/SeatParticipants", &commandv1.SeatParticipants{Workspace: ws, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p}}})
+			m.must(&commandv1.SeatParticipants{Workspace: ws, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p}}})
 		}
 	}
 
@@ -131,13 +129,13 @@ func (m *meeting) talk(item string) {
 	who := m.one()
 	kind := eventv1.ContributionKind(1 + m.r.IntN(6))
 	if m.often(2) {
-		m.try("ItemService/RaiseHand", &commandv1.RaiseHand{Workspace: dsm, Item: item, Session: m.session, Participant: who})
-		m.try("ItemService/GiveFloor", &commandv1.GiveFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who})
-		m.try("ItemService/ReturnFloor", &commandv1.ReturnFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.r.IntN(60)), Kind: kind, Text: m.clearText("Detto a voce")})
+		m.try(&commandv1.RaiseHand{Workspace: dsm, Item: item, Session: m.session, Participant: who})
+		m.try(&commandv1.GiveFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who})
+		m.try(&commandv1.ReturnFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.r.IntN(60)), Kind: kind, Text: m.clear("Detto a voce")})
 		return
 	}
 
-	c := &commandv1.Contribution{By: who, Kind: kind, Text: m.clearText("Scritto"), Seconds: uint32(m.r.IntN(60))}
+	c := &commandv1.Contribution{By: who, Kind: kind, Text: m.clear("Scritto"), Seconds: uint32(m.r.IntN(60))}
 	switch m.r.IntN(4) {
 	case 0:
 		c.Answers, c.Reply = uint32(m.r.IntN(3)), eventv1.Reply(m.r.IntN(4))
@@ -147,7 +145,7 @@ func (m *meeting) talk(item string) {
 		c.Amends = uint32(m.r.IntN(3))
 	}
 
-	m.try("ItemService/RecordContributions", &commandv1.RecordContributions{Workspace: dsm, Item: item, Session: m.session, Contributions: []*commandv1.Contribution{c}})
+	m.try(&commandv1.RecordContributions{Workspace: dsm, Item: item, Session: m.session, Contributions: []*commandv1.Contribution{c}})
 }
 
 func (m *meeting) rule() *eventv1.Rule {
@@ -182,7 +180,7 @@ func (m *meeting) rule() *eventv1.Rule {
 func (m *meeting) decide(item string) {
 	m.decisions++
 	id := fmt.Sprint(m.session, ":d", m.decisions)
-	m.must("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: item, Question: m.clearText("Si fa?")})
+	m.must(&commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: item, Question: m.clear("Si fa?")})
 
 	if !m.often(8) {
 		m.met["only posed"]++
@@ -222,13 +220,13 @@ func (m *meeting) decide(item string) {
 		}
 	}
 
-	write := m.try("DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: id, Charter: charter, Electors: electors})
+	write := m.try(&commandv1.WriteCharter{Workspace: dsm, Decision: id, Charter: charter, Electors: electors})
 	if !write || !m.often(10) {
 		m.met["never opened"]++
 		return
 	}
 
-	if !m.try("DecisionService/OpenVoting", &commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors}) {
+	if !m.try(&commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors}) {
 		m.met["never opened"]++
 		return
 	}
@@ -242,9 +240,9 @@ func (m *meeting) decide(item string) {
 		return
 	}
 
-	if !m.try("DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: id}) {
-		m.try("DecisionService/BeginRound", &commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
-		if !m.try("DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: id}) {
+	if !m.try(&commandv1.CloseVoting{Workspace: dsm, Decision: id}) {
+		m.try(&commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
+		if !m.try(&commandv1.CloseVoting{Workspace: dsm, Decision: id}) {
 			m.met["left open"]++
 			return
 		}
@@ -260,19 +258,19 @@ func (m *meeting) vote(id string) {
 	choice := eventv1.Choice(1 + m.r.IntN(3))
 	switch m.r.IntN(12) {
 	default:
-		m.try("DecisionService/CastBallots", &commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: who, Choice: choice}}})
+		m.try(&commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: who, Choice: choice}}})
 	case 0:
-		m.try("DecisionService/GiveAdvice", &commandv1.GiveAdvice{Workspace: dsm, Decision: id, Advice: []*eventv1.AdviceGiven{{Participant: who, Advice: choice}}})
+		m.try(&commandv1.GiveAdvice{Workspace: dsm, Decision: id, Advice: []*eventv1.AdviceGiven{{Participant: who, Advice: choice}}})
 	case 2:
 		kind := eventv1.ActKind_ACT_KIND_OBJECTION_RAISED + eventv1.ActKind(m.r.IntN(4))
-		m.try("DecisionService/RecordAct", &commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{Kind: kind, By: who, Objector: m.one()}, Reason: m.clearText("Perché sì")})
+		m.try(&commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{Kind: kind, By: who, Objector: m.one()}, Reason: m.clear("Perché sì")})
 	case 3:
-		m.try("DecisionService/AmendProposal", &commandv1.AmendProposal{Workspace: dsm, Decision: id, Text: m.clearText("Altrimenti")})
-		m.try("DecisionService/BeginRound", &commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
+		m.try(&commandv1.AmendProposal{Workspace: dsm, Decision: id, Text: m.clear("Altrimenti")})
+		m.try(&commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
 	case 4:
-		m.try("DecisionService/ClaimConsensus", &commandv1.ClaimConsensus{Workspace: dsm, Decision: id, Outcome: eventv1.Outcome_OUTCOME_ADOPTED})
+		m.try(&commandv1.ClaimConsensus{Workspace: dsm, Decision: id, Outcome: eventv1.Outcome_OUTCOME_ADOPTED})
 	case 5:
-		m.try("SessionService/UnseatParticipant", &commandv1.UnseatParticipant{Workspace: dsm, Session: m.session, Participant: who})
+		m.try(&commandv1.UnseatParticipant{Workspace: dsm, Session: m.session, Participant: who})
 	}
 }
 
@@ -280,18 +278,18 @@ func (m *meeting) vote(id string) {
 func (m *meeting) after(id string) {
 	switch m.r.IntN(6) {
 	case 0:
-		m.try("DecisionService/ContestMinutes", &commandv1.ContestMinutes{Workspace: dsm, Decision: id, By: m.one(), Text: m.clearText("Non è così")})
+		m.try(&commandv1.ContestMinutes{Workspace: dsm, Decision: id, By: m.one(), Text: m.clear("Non è così")})
 		m.met["contested"]++
 		// Only a proposal, because another participant contests.
-		m.try("DecisionService/SettleDispute", &commandv1.SettleDispute{
-			Workspace: dsm, Decision: id, By: m.one(), Text: m.clearText("Va bene"),
+		m.try(&commandv1.SettleDispute{
+			Workspace: dsm, Decision: id, By: m.one(), Text: m.clear("Va bene"),
 		})
 		m.contested[id] = true
 	case 1:
-		m.try("DecisionService/RecordAct", &commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{By: m.one(),
+		m.try(&commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{By: m.one(),
 			Kind: []eventv1.ActKind{eventv1.ActKind_ACT_KIND_REVERSED, eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT}[m.r.IntN(5)]}})
 	case 2:
-		if m.try("DecisionService/StrikeDecision", &commandv1.StrikeDecision{Workspace: dsm, Decision: id, Reason: m.clearText("Per errore")}) {
+		if m.try(&commandv1.StrikeDecision{Workspace: dsm, Decision: id, Reason: m.clear("Per errore")}) {
 			m.met["struck"]++
 		}
 	}
@@ -315,9 +313,9 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	var files []string
 
 	// The operator may enter things for others.
-	operator := &browser{h: h, client: &http.Client{Transport: apiclient.Bearer(mustReadToken(t, h.dir))}}
-	do[commandv1.Receipt](operator, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM Esempio")})
-	base := "http://" + h.node.Gateway.Addr()
+	operator := h.operator()
+	do[commandv1.Receipt](operator, &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM Esempio")})
+	base := h.url()
 	for n := range meetings {
 		m := &meeting{
 			r: rand.New(rand.NewPCG(seed, uint64(n))), chair: operator, met: met, initiative: fmt.Sprint("prova-", n),
@@ -335,36 +333,30 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 		}
 
 		if m.often(4) {
-			m.try("SessionService/CloseSession", &commandv1.CloseSession{Workspace: dsm, Session: m.session})
+			m.try(&commandv1.CloseSession{Workspace: dsm, Session: m.session})
 		}
 
-		response, err := operator.client.Get(base + "/v1/workspaces/" + dsm + "/sessions/" + m.session + "/minutes.json?at=" + strconv.FormatUint(m.last, 10))
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		body, err := io.ReadAll(response.Body)
-		_ = response.Body.Close()
-
-		if err != nil || response.StatusCode != http.StatusOK {
-			t.Fatalf("%v %s %s", err, response.Status, body)
-		}
-
+		path := fmt.Sprintf("/v1/workspaces/%s/sessions/%s/minutes.json?at=%d", dsm, m.session, m.last)
+		body := []byte(operator.expectPage(path, nil, http.StatusOK))
 		m.readAgain(body)
-		name := filepath.Join(dir, m.initiative+".json")
-		if err := os.WriteFile(name, body, 0o600); err != nil {
-			t.Fatal(err)
-		}
-
-		files = append(files, name)
+		files = append(files, writeFile(t, filepath.Join(dir, m.initiative+".json"), body))
 	}
 
 	t.Log(met)
-	audited, recorded := rolesByDecision(
-		t, output(t, append([]string{"audit", "--format", "json"}, files...)...),
-	), rolesByDecision(
-		t, output(t, "roles", "--server", base, "--data", h.dir, "--format", "json"),
-	)
+	audited := rolesByDecision(t, output(t, append([]string{"audit", "--format", "json"}, files...)...))
+	recorded := rolesByDecision(t, output(t, "roles", "--server", base, "--data", h.dir, "--format", "json"))
+	compareRoles(t, audited, recorded, contested)
+
+	for _, what := range []string{"closed", "contested", "struck", "only posed", "never opened", "left open"} {
+		if met[what] < meetings/40 {
+			t.Errorf("%d decisions were %s, want at least %d", met[what], what, meetings/40)
+		}
+	}
+}
+
+// compareRoles compares two results of rolesByDecision, except for what a minutes file cannot express.
+func compareRoles(t *testing.T, audited, recorded map[string]string, contested map[string]bool) {
+	t.Helper()
 
 	// The file seats people who spoke from outside the room or who are to implement a decision. So they have lines
 	// there, and count in the lines of their group.
@@ -383,7 +375,7 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 
 		if contested[strings.Fields(which)[0]] {
 			if strings.Contains(which, " ") && !strings.Contains(want, "minutes_disputed") {
-				t.Errorf("%s has a role, though somebody contests the minutes: %s", which, want)
+				t.Errorf("%s with contested minutes = %s, want the reason minutes_disputed", which, want)
 			}
 			continue
 		}
@@ -395,13 +387,7 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	}
 
 	if compared < len(recorded)/2 {
-		t.Errorf("only %d lines of %d were compared", compared, len(recorded))
-	}
-
-	for _, what := range []string{"closed", "contested", "struck", "only posed", "never opened", "left open"} {
-		if met[what] < meetings/40 {
-			t.Errorf("%s: %d times; the meetings drawn prove too little", what, met[what])
-		}
+		t.Errorf("only %d lines of %d were compared, want at least half", compared, len(recorded))
 	}
 }
 
@@ -432,7 +418,7 @@ func (m *meeting) readAgain(file []byte) {
 
 	for _, w := range words {
 		if w != "" && !m.typed[w] {
-			t.Errorf("%s: nobody typed %q", m.initiative, w)
+			t.Errorf("%s: the file has %q, which no participant typed", m.initiative, w)
 		}
 	}
 }
@@ -470,41 +456,49 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	t.Parallel()
 
 	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
-	operator := &browser{h: h, client: &http.Client{Transport: apiclient.Bearer(mustReadToken(t, h.dir))}}
-	do[commandv1.Receipt](operator, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM")})
+	operator := h.operator()
+	do[commandv1.Receipt](operator, &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM")})
 	m := &meeting{chair: operator, met: map[string]int{}, initiative: "orari", session: "orari:s"}
-	m.must("InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: dsm, Initiative: m.initiative, Title: clearText("Orari")})
-	m.must("InitiativeService/EnrolParticipants", &commandv1.EnrolParticipants{Workspace: dsm, Initiative: m.initiative, Enrolments: []*commandv1.Enrolment{
-		{Ref: clearText("Ada Néri"), Name: clearText("Ada"), Constituency: "user"}, {Ref: clearText("Ada-Neri"), Name: clearText("L'altra Ada"), Constituency: "user"}, {Ref: clearText("سارة"), Name: clearText("سارة"), Constituency: "family"},
+	m.must(&commandv1.OpenInitiative{Workspace: dsm, Initiative: m.initiative, Title: clearText("Orari")})
+	m.must(&commandv1.EnrolParticipants{Workspace: dsm, Initiative: m.initiative, Enrolments: []*commandv1.Enrolment{
+		{Ref: clearText("Ada Néri"), Name: clearText("Ada"), Constituency: "user"},
+		{Ref: clearText("Ada-Neri"), Name: clearText("L'altra Ada"), Constituency: "user"},
+		{Ref: clearText("سارة"), Name: clearText("سارة"), Constituency: "family"},
 	}})
-	m.must("SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: dsm, Session: m.session, Title: clearText("Primo")})
-	m.must("ItemService/ProposeItem", &commandv1.ProposeItem{Workspace: dsm, Item: "orari:i", Title: clearText("Punto")})
-	m.must("SessionService/SetAgenda", &commandv1.SetAgenda{Workspace: dsm, Session: m.session, Items: []string{"orari:i"}})
-	m.must("SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: m.session})
+	m.must(&commandv1.PrepareSession{Workspace: dsm, Session: m.session, Title: clearText("Primo")})
+	m.must(&commandv1.ProposeItem{Workspace: dsm, Item: "orari:i", Title: clearText("Punto")})
+	m.must(&commandv1.SetAgenda{Workspace: dsm, Session: m.session, Items: []string{"orari:i"}})
+	m.must(&commandv1.OpenSession{Workspace: dsm, Session: m.session})
 
 	of := func() *apiv1.InitiativeView {
-		return do[apiv1.InitiativeView](operator, "InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: m.initiative, AtLeastSequence: m.last})
+		return do[apiv1.InitiativeView](operator, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: m.initiative, AtLeastSequence: m.last})
 	}
 
 	var electors []*eventv1.Elector
 	for i, p := range of().Participants {
-		m.must("SessionService/SeatParticipants", &commandv1.SeatParticipants{Workspace: dsm, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p.Participant}}})
-		electors = append(electors, &eventv1.Elector{Participant: p.Participant, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Present: true, Weight: 1, Mandate: []string{"", "Associazione Sole", "Associazione Luna"}[i]})
+		m.must(&commandv1.SeatParticipants{Workspace: dsm, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p.Participant}}})
+		electors = append(electors, bindingElector(p.Participant))
+		electors[i].Mandate = []string{"", "Associazione Sole", "Associazione Luna"}[i]
 	}
 
 	id := m.session + ":d"
-	m.must("DecisionService/PoseDecision", &commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: "orari:i", Question: clearText("Si fa?")})
-	m.must("DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: id, Electors: electors, Charter: &eventv1.Charter{Rule: &eventv1.Rule{
-		Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}}, Ratification: eventv1.Ratification_RATIFICATION_NONE}})
-	m.must("DecisionService/OpenVoting", &commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors})
+	m.must(&commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: "orari:i", Question: clearText("Si fa?")})
+	m.must(&commandv1.WriteCharter{Workspace: dsm, Decision: id, Electors: electors, Charter: &eventv1.Charter{
+		Ratification: eventv1.Ratification_RATIFICATION_NONE,
+		Rule: &eventv1.Rule{
+			Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO,
+			Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}},
+		},
+	}})
+	m.must(&commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors})
 
 	for _, e := range electors {
-		m.must("DecisionService/CastBallots", &commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: e.Participant, Choice: eventv1.Choice_CHOICE_FOR}}})
+		m.must(&commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: e.Participant, Choice: eventv1.Choice_CHOICE_FOR}}})
 	}
 
-	m.must("DecisionService/CloseVoting", &commandv1.CloseVoting{Workspace: dsm, Decision: id})
-	m.must("SessionService/CloseSession", &commandv1.CloseSession{Workspace: dsm, Session: m.session})
-	file := do[apiv1.ExportMinutesResponse](operator, "MinutesService/ExportMinutes", &apiv1.ExportMinutesRequest{Workspace: dsm, Session: m.session, AtLeastSequence: m.last}).File
+	m.must(&commandv1.CloseVoting{Workspace: dsm, Decision: id})
+	m.must(&commandv1.CloseSession{Workspace: dsm, Session: m.session})
+	file := do[apiv1.ExportMinutesResponse](operator, &apiv1.ExportMinutesRequest{Workspace: dsm, Session: m.session, AtLeastSequence: m.last}).File
 
 	f, err := minutes.Parse("orari", file)
 	if err != nil {
@@ -523,10 +517,10 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	if got, want := strings.Join(ids, " "), "Ada-Neri-2 Ada-Neri x  Associazione-Sole Associazione-Luna"; got != want {
 		t.Errorf("ids %q, want %q", got, want)
 	}
-	if r := do[commandv1.Receipt](operator, "MinutesService/ImportMinutes", &apiv1.ImportMinutesRequest{Name: "orari", File: file}); r.Commits != 0 {
-		t.Errorf("its own file is %d commits of news", r.Commits)
+	if r := do[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "orari", File: file}); r.Commits != 0 {
+		t.Errorf("the import of the export made %d commits, want 0", r.Commits)
 	}
 	if n := len(of().Participants); n != len(electors) {
-		t.Errorf("%d people are %d after their own file came back", len(electors), n)
+		t.Errorf("got %d participants after the import, want %d", n, len(electors))
 	}
 }

@@ -31,17 +31,17 @@ func openEvening(t *testing.T) *evening {
 
 	h, giulia := withExample(t)
 	e := &evening{t, h, giulia, orari + ":sera", orari + ":sera:d1", 0}
-	do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{
+	do[commandv1.Receipt](giulia, &commandv1.PrepareSession{
 		Workspace: dsm, Session: e.session, Title: clearText("Sera"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
 	})
-	do[commandv1.Receipt](giulia, "ItemService/ProposeItem", &commandv1.ProposeItem{
+	do[commandv1.Receipt](giulia, &commandv1.ProposeItem{
 		Workspace: dsm, Item: orari + ":cucina", Title: clearText("La cucina"),
 	})
-	do[commandv1.Receipt](giulia, "SessionService/OpenSession", &commandv1.OpenSession{Workspace: dsm, Session: e.session})
-	do[commandv1.Receipt](giulia, "DecisionService/PoseDecision", &commandv1.PoseDecision{
+	do[commandv1.Receipt](giulia, &commandv1.OpenSession{Workspace: dsm, Session: e.session})
+	do[commandv1.Receipt](giulia, &commandv1.PoseDecision{
 		Workspace: dsm, Decision: e.decision, Item: orari + ":cucina", Question: clearText("Si fa la cucina?"),
 	})
-	do[commandv1.Receipt](giulia, "DecisionService/WriteCharter", &commandv1.WriteCharter{Workspace: dsm, Decision: e.decision, Charter: &eventv1.Charter{
+	do[commandv1.Receipt](giulia, &commandv1.WriteCharter{Workspace: dsm, Decision: e.decision, Charter: &eventv1.Charter{
 		Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
 		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
 
@@ -53,7 +53,7 @@ func (e *evening) sit(secret, name string) (b *browser, participant string) {
 	e.t.Helper()
 	b = e.h.browser()
 	participant = b.enter(secret, name).Memberships[0].Participant
-	do[commandv1.Receipt](b, "SessionService/SeatParticipants", &commandv1.SeatParticipants{
+	do[commandv1.Receipt](b, &commandv1.SeatParticipants{
 		Workspace: dsm, Session: e.session, Seats: []*eventv1.ParticipantSeated{{Participant: participant}},
 	})
 	return b, participant
@@ -63,7 +63,6 @@ func (e *evening) vote(b *browser, participant string, choice eventv1.Choice) (c
 	e.t.Helper()
 	receipt := &commandv1.Receipt{}
 	code = b.ask(
-		"DecisionService/CastBallots",
 		&commandv1.CastBallots{Workspace: dsm, Decision: e.decision, Ballots: []*eventv1.BallotCast{{
 			Participant: participant, Choice: choice,
 		}}},
@@ -77,8 +76,7 @@ func (e *evening) vote(b *browser, participant string, choice eventv1.Choice) (c
 func (e *evening) own(b *browser, participant string) *apiv1.OwnBallot {
 	e.t.Helper()
 	answer := do[apiv1.GetOwnBallotsResponse](
-		b, "DecisionService/GetOwnBallots",
-		&apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: e.session, Participant: participant, AtLeastSequence: e.voted},
+		b, &apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: e.session, Participant: participant, AtLeastSequence: e.voted},
 	)
 
 	for _, x := range answer.Ballots {
@@ -92,7 +90,7 @@ func (e *evening) own(b *browser, participant string) *apiv1.OwnBallot {
 
 func (e *evening) shown(after uint64) *apiv1.DecisionView {
 	e.t.Helper()
-	return do[apiv1.DecisionView](e.giulia, "DecisionService/GetDecision", &apiv1.GetDecisionRequest{
+	return do[apiv1.DecisionView](e.giulia, &apiv1.GetDecisionRequest{
 		Workspace: dsm, Decision: e.decision, AtLeastSequence: after,
 	})
 }
@@ -103,13 +101,13 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 	whatsapp, first := e.sit(made.Secret, "Anna")
 	wall, second := e.sit(made.Secret, "anna ")
 	bruno, his := e.sit(made.Secret, "Bruno")
-	do[commandv1.Receipt](e.giulia, "DecisionService/OpenVoting", &commandv1.OpenVoting{
+	do[commandv1.Receipt](e.giulia, &commandv1.OpenVoting{
 		Workspace: dsm, Decision: e.decision,
 	})
 
 	for _, code := range []string{e.vote(whatsapp, first, yes), e.vote(wall, second, no), e.vote(bruno, his, yes)} {
 		if code != "" {
-			t.Fatal(code)
+			t.Fatalf("a ballot was refused with %s", code)
 		}
 	}
 
@@ -119,74 +117,64 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 	})
 
 	if len(find(bruno.initiative(), second).Alike) != 0 {
-		t.Error("others read who may be one person")
+		t.Error("a participant can see likely duplicates")
 	}
 
 	both := &apiv1.MergeSeatsRequest{Workspace: dsm, Initiative: orari, Participant: second, With: first}
-	if code := bruno.ask("AccountService/MergeSeats", both, &apiv1.MergeSeatsResponse{}); code != "gateway/not-permitted" {
-		t.Errorf("Bruno merges others: %q", code)
-	}
+	expectCode(t, "Bruno merges others", bruno.ask(both, &apiv1.MergeSeatsResponse{}), "gateway/not-permitted")
 
-	do[apiv1.MergeSeatsResponse](e.giulia, "AccountService/MergeSeats", both)
+	do[apiv1.MergeSeatsResponse](e.giulia, both)
 	if v := e.shown(0); len(v.Electors) != 2 || len(v.Ballots) != 2 {
-		t.Fatalf("%d voters, %d ballots", len(v.Electors), len(v.Ballots))
+		t.Fatalf("after the merge: %d voters, %d ballots; want 2 of each", len(v.Electors), len(v.Ballots))
 	}
 
-	me := do[apiv1.MeView](wall, "AccountService/GetMe", &apiv1.GetMeRequest{})
+	me := do[apiv1.MeView](wall, &apiv1.GetMeRequest{})
 	if m := me.Memberships[0]; m.Participant != first || m.Second != second || !m.Unconfirmed ||
 		len(me.MergedSeats) != 1 || !me.MergedSeats[0].First {
-		t.Fatalf("the second browser is %v, told %v", m, me.MergedSeats)
+		t.Fatalf("second browser = %v with notices %v, want an unconfirmed merge into the first seat", m, me.MergedSeats)
 	}
-	if told := do[apiv1.MeView](whatsapp, "AccountService/GetMe", &apiv1.GetMeRequest{}).MergedSeats; len(told) != 1 ||
+	if told := do[apiv1.MeView](whatsapp, &apiv1.GetMeRequest{}).MergedSeats; len(told) != 1 ||
 		told[0].Participant != second || told[0].Name != "anna" || told[0].First {
-		t.Errorf("the first browser is told %v", told)
+		t.Errorf("notices of the first browser = %v, want one about the second seat", told)
 	}
 
 	// Anna chooses which ballot counts. Until she confirms the merge, the second browser cannot replace a ballot
 	// that the first one cast.
 	if b := e.own(whatsapp, first); b.Choice != yes || b.OtherChoice != no {
-		t.Errorf("her ballots: %v", b)
+		t.Errorf("her ballot = %v, want for, and against as the other choice", b)
 	}
-	if code := e.vote(wall, second, no); code != "gateway/voted-elsewhere" {
-		t.Errorf("the second browser replaces the ballot of the first: %q", code)
-	}
+	expectCode(t, "the second browser replaces the ballot of the first", e.vote(wall, second, no), "gateway/voted-elsewhere")
 
-	do[apiv1.MeView](whatsapp, "AccountService/KnowSeat", &apiv1.KnowSeatRequest{
+	do[apiv1.MeView](whatsapp, &apiv1.KnowSeatRequest{
 		Workspace: dsm, Initiative: orari, Participant: second,
 	})
 
-	if code := e.vote(wall, first, no); code != "" {
-		t.Errorf("after she confirmed it: %q", code)
-	}
+	expectCode(t, "after she confirmed it", e.vote(wall, first, no), "")
 	if b := e.own(whatsapp, first); b.Choice != no || b.OtherChoice != 0 {
-		t.Errorf("after she chose: %v", b)
+		t.Errorf("her ballot after she chose = %v, want against only", b)
 	}
 
 	// Either of the two can undo a wrong merge. Then both have a vote again.
 	undo := &apiv1.SplitSeatsRequest{Workspace: dsm, Initiative: orari, Participant: second, From: first}
-	if code := bruno.ask("AccountService/SplitSeats", undo, &apiv1.MergeSeatsResponse{}); code != "gateway/for-oneself" {
-		t.Errorf("Bruno undoes it: %q", code)
-	}
+	expectCode(t, "Bruno undoes it", bruno.ask(undo, &apiv1.MergeSeatsResponse{}), "gateway/for-oneself")
 
-	do[apiv1.MergeSeatsResponse](wall, "AccountService/SplitSeats", undo)
-	if m := do[apiv1.MeView](
-		wall, "AccountService/GetMe", &apiv1.GetMeRequest{},
-	).Memberships[0]; m.Participant != second || m.Second != "" {
-		t.Errorf("the second browser is still %v", m)
+	do[apiv1.MergeSeatsResponse](wall, undo)
+	if m := do[apiv1.MeView](wall, &apiv1.GetMeRequest{}).Memberships[0]; m.Participant != second || m.Second != "" {
+		t.Errorf("second browser after the split = %v, want only the seat %s", m, second)
 	}
 
 	if v := e.shown(0); len(v.Electors) != 3 || len(v.Ballots) != 3 {
-		t.Errorf("after the undoing: %d voters, %d ballots", len(v.Electors), len(v.Ballots))
+		t.Errorf("after the split: %d voters, %d ballots; want 3 of each", len(v.Electors), len(v.Ballots))
 	}
 
 	seen(t, e.giulia, "the two names again", func(v *apiv1.InitiativeView) bool { return len(find(v, second).Alike) == 1 })
-	do[apiv1.MergeSeatsResponse](e.giulia, "AccountService/MergeSeats", both)
+	do[apiv1.MergeSeatsResponse](e.giulia, both)
 
-	closed := do[commandv1.Receipt](e.giulia, "DecisionService/CloseVoting", &commandv1.CloseVoting{
+	closed := do[commandv1.Receipt](e.giulia, &commandv1.CloseVoting{
 		Workspace: dsm, Decision: e.decision,
 	})
 	if tally := e.shown(closed.Sequence).Tally; tally.For+tally.Against != 2 {
-		t.Errorf("two people voted, and the count is %v", tally)
+		t.Errorf("tally = %v, want 2 ballots", tally)
 	}
 }
 
@@ -197,40 +185,34 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 
 	ask := func(b *browser, secret, name string, askIfKnown bool) string {
 		return b.ask(
-			"AccountService/Enter", &apiv1.EnterRequest{Secret: secret, Name: name, Id: newID(), AskIfKnown: askIfKnown},
+			&apiv1.EnterRequest{Secret: secret, Name: name, Id: newID(), AskIfKnown: askIfKnown},
 			&apiv1.MeView{},
 		)
 	}
 
 	seen(t, e.giulia, "Anna", func(v *apiv1.InitiativeView) bool { return find(v, anna).Name != "" })
 	again, stranger := e.h.browser(), e.h.browser()
-	if code := ask(again, made.Secret, "anna  rossi", true); code != "account/name-known" {
-		t.Errorf("at the door: %q", code)
-	}
+	expectCode(t, "at the door", ask(again, made.Secret, "anna  rossi", true), "account/name-known")
 
 	// Only an invitation to take part reveals that a name exists.
-	if code := ask(stranger, "no-such-invitation-0000", "Anna Rossi", true); code != "account/invitation-unknown" {
-		t.Errorf("without an invitation: %q", code)
-	}
-	if code := ask(stranger, e.giulia.invite(apiv1.Grant_GRANT_READ).Secret, "Anna Rossi", true); code != "" {
-		t.Errorf("an invitation to read: %q", code)
-	}
+	expectCode(t, "without an invitation", ask(stranger, "no-such-invitation-0000", "Anna Rossi", true), "account/invitation-unknown")
+	expectCode(t, "an invitation to read", ask(stranger, e.giulia.invite(apiv1.Grant_GRANT_READ).Secret, "Anna Rossi", true), "")
 
 	// Her recovery words restore her first participant, and the seat that she took meanwhile is merged into it.
 	if code := ask(again, made.Secret, "Anna Rossi", false); code != "" {
 		t.Fatalf("somebody else of that name: %q", code)
 	}
 
-	second := do[apiv1.MeView](again, "AccountService/GetMe", &apiv1.GetMeRequest{}).Memberships[0].Participant
-	way := do[apiv1.WayBack](first, "AccountService/MakeWayBack", &apiv1.MakeWayBackRequest{})
+	second := do[apiv1.MeView](again, &apiv1.GetMeRequest{}).Memberships[0].Participant
+	way := do[apiv1.WayBack](first, &apiv1.MakeWayBackRequest{})
 	var words []string
 	for _, w := range way.Words {
 		words = append(words, w.It)
 	}
 
-	back := do[apiv1.MeView](again, "AccountService/ComeBack", &apiv1.ComeBackRequest{Words: strings.Join(words, " ")})
+	back := do[apiv1.MeView](again, &apiv1.ComeBackRequest{Words: strings.Join(words, " ")})
 	if back.Memberships[0].Participant != anna {
-		t.Errorf("she came back as %v", back.Memberships[0])
+		t.Errorf("she came back as %v, want the seat %s", back.Memberships[0], anna)
 	}
 
 	seen(t, e.giulia, "one person", func(v *apiv1.InitiativeView) bool { return find(v, second).MergedInto == anna })
@@ -239,18 +221,17 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 func TestTwoAnswersOfOnePersonAboutADayCountOnce(t *testing.T) {
 	h, giulia := withExample(t)
 	session := orari + ":autunno"
-	day, other := timestamppb.New(
-		time.Now().Add(48*time.Hour).Truncate(time.Hour),
-	), timestamppb.New(time.Now().Add(72*time.Hour).Truncate(time.Hour))
-	do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{
+	day := timestamppb.New(time.Now().Add(48 * time.Hour).Truncate(time.Hour))
+	other := timestamppb.New(time.Now().Add(72 * time.Hour).Truncate(time.Hour))
+	do[commandv1.Receipt](giulia, &commandv1.PrepareSession{
 		Workspace: dsm, Session: session, Title: clearText("Autunno"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
 	})
-	asked := do[commandv1.Receipt](giulia, "SessionService/AskDates", &commandv1.AskDates{
+	asked := do[commandv1.Receipt](giulia, &commandv1.AskDates{
 		Workspace: dsm, Session: session, StartsAt: []*timestamppb.Timestamp{day, other},
 	})
 
 	dates := func(after uint64) *apiv1.DatesView {
-		return do[apiv1.SessionView](giulia, "SessionService/GetSession", &apiv1.GetSessionRequest{
+		return do[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{
 			Workspace: dsm, Session: session, AtLeastSequence: after,
 		}).Dates
 	}
@@ -266,24 +247,23 @@ func TestTwoAnswersOfOnePersonAboutADayCountOnce(t *testing.T) {
 
 	before := dates(0) // both responses are visible
 	if before.Answered != 2 || len(before.Answers) != 2 || len(before.Answers[1].Alike) != 1 {
-		t.Fatalf("before: %v", before)
+		t.Fatalf("dates before the merge = %v, want two answers that look alike", before)
 	}
 
 	merge := &commandv1.MergeDatesAnswers{
 		Workspace: dsm, Session: session, Answer: before.Answers[1].Answer, Into: before.Answers[0].Answer,
 	}
 
-	merged := do[commandv1.Receipt](giulia, "SessionService/MergeDatesAnswers", merge)
+	merged := do[commandv1.Receipt](giulia, merge)
 	if d := dates(merged.Sequence); d.Answered != 1 || d.Dates[0].Can != 0 || d.Dates[1].Can != 1 {
-		t.Errorf("one person counts as %v", d)
+		t.Errorf("dates after the merge = %v, want only the later answer", d)
 	}
 
 	split := do[commandv1.Receipt](
-		giulia, "SessionService/MergeDatesAnswers",
-		&commandv1.MergeDatesAnswers{Workspace: dsm, Session: session, Answer: merge.Answer},
+		giulia, &commandv1.MergeDatesAnswers{Workspace: dsm, Session: session, Answer: merge.Answer},
 	)
 	if d := dates(split.Sequence); d.Answered != 2 || d.Dates[0].Can != 1 || d.Dates[1].Can != 1 {
-		t.Errorf("after the undoing: %v", d)
+		t.Errorf("dates after the split = %v, want both answers", d)
 	}
 }
 

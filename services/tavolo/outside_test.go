@@ -19,6 +19,7 @@ import (
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/internal/natsconfig"
 )
 
@@ -73,7 +74,7 @@ func startOutsideTestServer(t *testing.T, apart bool) *outsideTestServer {
 		args, h.readers = append(args, "--readers-apart"), freeAddress(t)
 	}
 	if said := output(t, args...); !strings.Contains(said, "nats-server -c "+filepath.Join(h.dir, "nats-server.conf")) || strings.Contains(said, "readers-server.conf") != apart {
-		t.Errorf("nats-config says %q", said)
+		t.Errorf("nats-config printed %q, want the server's command, and that of a second one: %v", said, apart)
 	}
 
 	all, err := natsconfig.ReadSecrets(filepath.Join(h.dir, "secrets.yaml"))
@@ -175,18 +176,12 @@ func (h *outsideTestServer) kill(names ...string) {
 
 func (h *outsideTestServer) until(what string, holds func() bool) {
 	h.t.Helper()
-	for end := time.Now().Add(testTimeout); !holds(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			h.t.Fatalf("%s: not within %v", what, testTimeout)
-		}
-	}
+	untilWithin(h.t, what, testTimeout, holds)
 }
 
 func (h *outsideTestServer) record(file string) {
 	h.t.Helper()
-	if out := output(h.t, "import", "--server", h.url, "--data", h.plan.Dir, file); !strings.Contains(out, "1 session recorded") {
-		h.t.Errorf("import says %q", out)
-	}
+	expectTexts(h.t, "import", output(h.t, "import", "--server", h.url, "--data", h.plan.Dir, file), "1 session recorded")
 }
 
 // connectReader connects a reader, and returns a channel that is closed when the server disconnects it.
@@ -194,11 +189,8 @@ func (h *outsideTestServer) connectReader(s subscribed) <-chan struct{} {
 	h.t.Helper()
 	out := make(chan struct{})
 
-	nc, err := nats.Connect("nats://"+h.readers, nats.Token(s.Token), nats.NoReconnect(), nats.Timeout(
-		testTimeout,
-	), nats.ClosedHandler(func(*nats.Conn) {
-		close(out)
-	}))
+	nc, err := nats.Connect("nats://"+h.readers, nats.Token(s.Token), nats.NoReconnect(), nats.Timeout(testTimeout),
+		nats.ClosedHandler(func(*nats.Conn) { close(out) }))
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -210,7 +202,7 @@ func (h *outsideTestServer) connectReader(s subscribed) <-chan struct{} {
 func (h *outsideTestServer) revoke(s subscribed) {
 	h.t.Helper()
 	var answer map[string]any
-	h.call("FeedService/RevokeSubscription", `{"subscription":"`+s.Subscription.ID+`"}`, &answer)
+	h.call(apiv1connect.FeedServiceRevokeSubscriptionProcedure, `{"subscription":"`+s.Subscription.ID+`"}`, &answer)
 }
 
 // compare reads all entries over NATS, from the cursor of m on, and over every other channel. Ids and order must be
@@ -258,15 +250,14 @@ func TestFeedReaderUsesOutsideNATSServer(t *testing.T) {
 func readOutside(t *testing.T, h *outsideTestServer) {
 	h.record("../../examples/1-apertura-del-sabato.yaml")
 	var receipt map[string]any
-	h.call("InitiativeService/SetPublication", `{"workspace":"`+dsm+`","initiative":"`+orari+`","public":true}`, &receipt)
+	h.call(apiv1connect.InitiativeServiceSetPublicationProcedure, `{"workspace":"`+dsm+`","initiative":"`+orari+`","public":true}`, &receipt)
 	s, other := h.subscribe(`{}`), h.subscribe(`{}`)
 
 	if _, page := h.get("", "/feeds"); strings.Count(string(page), "nats --server nats://"+h.readers+" --user association") != 1 {
 		t.Errorf("the page of the feeds does not show %s: %s", h.readers, page)
 	}
-	if _, page := h.get(s.Token, "/v1/feeds/entries"); !strings.Contains(string(page), `"subscription":"`+s.Subscription.ID+`"`) {
-		t.Errorf("who has the token is not told the id that is in its subjects: %s", page)
-	}
+	_, entries := h.get(s.Token, "/v1/feeds/entries")
+	expectTexts(t, "the entries", string(entries), `"subscription":"`+s.Subscription.ID+`"`)
 
 	m := &readerStore{}
 	h.compare(s, m, 2)
@@ -278,11 +269,10 @@ func readOutside(t *testing.T, h *outsideTestServer) {
 	h.record("../../examples/2-trasporto.yaml")
 	h.compare(s, m, before+2)
 
-	if nc, err := nats.Connect(
-		"nats://"+h.nats, nats.Token(s.Token), nats.Timeout(testTimeout),
-	); (err == nil) != (h.readers == h.nats) {
-		t.Errorf("the server that has the log lets a reader in: %v", err == nil)
-	} else if err == nil {
+	nc, err := nats.Connect("nats://"+h.nats, nats.Token(s.Token), nats.Timeout(testTimeout))
+	if got, want := err == nil, h.readers == h.nats; got != want {
+		t.Errorf("the server with the log admits a reader: %v, want %v", got, want)
+	} else if got {
 		nc.Close()
 	}
 
@@ -292,12 +282,12 @@ func readOutside(t *testing.T, h *outsideTestServer) {
 	select {
 	case <-gone:
 	case <-time.After(testTimeout):
-		t.Error("a reader whose token was revoked is still there")
+		t.Error("a reader whose token was revoked is still connected")
 	}
 
 	if nc, err := nats.Connect("nats://"+h.readers, nats.Token(s.Token), nats.Timeout(testTimeout)); err == nil {
 		nc.Close()
-		t.Error("a revoked token lets in")
+		t.Error("a revoked token can connect")
 	}
 
 	select {
@@ -324,9 +314,8 @@ func TestStart_RefusesOutsideServerWithoutLog(t *testing.T) {
 		return m != nil && m.Logs[dsm] > 0
 	}
 
-	if said := output(t, "witness", "write", filepath.Join(h.dir, "witness.zip"), "--server", h.url, "--data", h.plan.Dir); !strings.Contains(said, "1 workspace") {
-		t.Errorf("nothing is signed: %s", said)
-	}
+	said := output(t, "witness", "write", filepath.Join(h.dir, "witness.zip"), "--server", h.url, "--data", h.plan.Dir)
+	expectTexts(t, "witness write", said, "1 workspace")
 
 	h.until("both remember the log", func() bool { return known(bus.Ledger) && known(bus.Views) })
 	h.kill(slices.Collect(maps.Keys(h.running))...)
@@ -345,7 +334,7 @@ func TestStart_RefusesOutsideServerWithoutLog(t *testing.T) {
 	}
 
 	if said, err := program(t, append([]string{"serve"}, h.flags(bus.Gateway)...)...).CombinedOutput(); err == nil || !strings.Contains(string(said), "folder/outside-log-changed") {
-		t.Errorf("the gateway shows a record that lacks what it signed (%v): %s", err, said)
+		t.Errorf("start of the gateway = %v, %s; want the refusal folder/outside-log-changed", err, said)
 	}
 
 	h.kill("nats-server")

@@ -15,7 +15,7 @@ func TestServe_SaysHowToBuildMissingPages(t *testing.T) {
 		var out, errs bytes.Buffer
 		reportMissingPages(&terminal.Terminal{Out: &out, Err: &errs}, script)
 		if got := strings.Contains(errs.String(), "task build"); got != missing || out.Len() > 0 {
-			t.Errorf("with the script %q: %s%s", script, &out, &errs)
+			t.Errorf("with the script %q: stdout %q, stderr %q; want the hint on stderr: %v", script, &out, &errs, missing)
 		}
 	}
 }

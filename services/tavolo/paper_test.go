@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"fmt"
-	"log/slog"
 	"maps"
 	"net/http"
 	"net/url"
@@ -30,38 +28,22 @@ func hidden(body string) url.Values {
 func TestPaperCodeCastsSecretBallot(t *testing.T) {
 	t.Parallel()
 
-	said := &testServer{t: t, log: &bytes.Buffer{}}
-	f := &feedTestServer{t: t, plan: node.Options{
-		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0",
-		Logger: slog.New(slog.NewJSONHandler(said, &slog.HandlerOptions{Level: slog.LevelDebug})),
-	}}
-	f.open()
-	t.Cleanup(func() { f.stop() })
-
-	room, err := bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{People: 11, Items: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	f.room = room
-	p := &exchangedVotes{feedTestServer: f}
+	logs := &logBuffer{}
+	p := startMeeting(t, node.Options{Logger: debugLogger(logs)}, bench.MeetingSize{People: 11, Items: 1})
+	room := p.room
 	p.enterEvaluatorAndMember()
 	lead := p.enter("GRANT_FACILITATE", "Lia")
-	h := lead.h
-	h.log = said.log
+
 	const vote = "voto-0"
 	d := room.Session + ":" + vote
-	f.do(&commandv1.Command{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{
+	p.do(&commandv1.PoseDecision{
 		Workspace: room.Workspace, Decision: d, Item: "casa:punto-0", Question: clearText("Tenere aperta la porta?"),
-	}}},
-		&commandv1.Command{Of: &commandv1.Command_WriteCharter{WriteCharter: &commandv1.WriteCharter{Workspace: room.Workspace, Decision: d,
-			Charter: &eventv1.Charter{Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}}}})
+	},
+		&commandv1.WriteCharter{Workspace: room.Workspace, Decision: d,
+			Charter: &eventv1.Charter{Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
 
 	address := "/w/" + room.Workspace + "/d/" + d + "/codes"
-	page, _, status := lead.page(fmt.Sprint(address, "?at=", p.last()), nil)
-	if status != http.StatusOK || !strings.Contains(page, `name="who"`) {
-		t.Fatalf("%d %s", status, page)
-	}
+	page := lead.expectPage(fmt.Sprint(address, "?at=", p.last()), nil, http.StatusOK, `name="who"`)
 
 	ask := hidden(page)
 	ask.Set("do", "give")
@@ -70,81 +52,64 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 	others.Del("person") // names the person who opened the page
 
 	// Only facilitators may hand out codes.
-	if page, _, status := p.member.page(address, others); status != http.StatusForbidden {
-		t.Errorf("%d %s", status, page)
-	}
+	p.member.expectPage(address, others, http.StatusForbidden)
 
 	sheet, _, status := lead.page(address, ask)
 	codes := regexp.MustCompile(`<strong class="paper-code">([A-Z0-9 ]{9})</strong>`).FindAllStringSubmatch(sheet, -1)
 	if status != http.StatusOK || len(codes) != 3 {
-		t.Fatalf("%d %s", status, sheet)
+		t.Fatalf("sheet = %d, %s; want 200 with 3 codes", status, sheet)
 	}
 
 	// After a reload or a double tap the printed codes stay valid.
-	if again, _, _ := lead.page(address, ask); !strings.Contains(again, codes[0][1]) {
-		t.Error("the same form gives other codes")
-	}
+	lead.expectPage(address, ask, http.StatusOK, codes[0][1])
 
-	anybody := h.browser()
+	anybody := p.browser()
 	try := func(form url.Values) string { body, _, _ := anybody.page("/vote", form); return body }
-	if body := try(url.Values{"code": {codes[0][1]}}); !strings.Contains(body, "voting has not begun") {
-		t.Error(body)
-	}
+	expectTexts(t, "code before the vote", try(url.Values{"code": {codes[0][1]}}), "voting has not begun")
 
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	p.record(leads, &commandv1.Command{Of: &commandv1.Command_OpenVoting{
-		OpenVoting: &commandv1.OpenVoting{Workspace: room.Workspace, Decision: d},
-	}})
+	p.record(leads, &commandv1.OpenVoting{Workspace: room.Workspace, Decision: d})
 
 	slip := try(url.Values{"code": {strings.ToLower(strings.ReplaceAll(codes[0][1], " ", "-"))}})
-	if !strings.Contains(slip, "Tenere aperta la porta?") || !strings.Contains(slip, `value="against"`) {
-		t.Fatal(slip)
-	}
+	expectTexts(t, "ballot paper", slip, "Tenere aperta la porta?", `value="against"`)
 
 	form := hidden(slip)
-	if body := try(form); !strings.Contains(body, `role="alert"`) {
-		t.Errorf("nothing was chosen: %s", body)
-	}
+	expectTexts(t, "ballot without a choice", try(form), `role="alert"`)
 
 	form.Set("choice", "for")
 	receipt := regexp.MustCompile(`<code>([0-9a-f ]{19})</code>`)
 	done := receipt.FindStringSubmatch(try(form))
 	if done == nil {
-		t.Fatal(try(form))
+		t.Fatalf("the ballot got no receipt:\n%s", try(form))
 	}
 	if again := receipt.FindStringSubmatch(try(form)); again == nil || again[1] != done[1] {
-		t.Errorf("tapped twice: %v, the first time %v", again, done)
+		t.Errorf("receipt after a second tap = %v, want %v", again, done)
 	}
 
 	form.Set("choice", "against") // back in the browser, and another choice
 	if body := try(form); !strings.Contains(body, "already") || receipt.MatchString(body) {
-		t.Error(body)
+		t.Errorf("second choice:\n%s\nwant a refusal without a receipt", body)
 	}
 
 	form.Set("choice", "for")
 	for _, who := range room.People[3:9] {
-		p.record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{Of: &commandv1.Command_CastSecretBallot{
-			CastSecretBallot: &commandv1.CastSecretBallot{
-				Workspace: room.Workspace, Decision: d, Participant: who, Choice: eventv1.Choice_CHOICE_AGAINST,
-			}}})
+		p.record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.CastSecretBallot{
+			Workspace: room.Workspace, Decision: d, Participant: who, Choice: eventv1.Choice_CHOICE_AGAINST,
+		})
 	}
 
-	p.record(leads, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
-		CloseVoting: &commandv1.CloseVoting{Workspace: room.Workspace, Decision: d},
-	}})
+	p.record(leads, &commandv1.CloseVoting{Workspace: room.Workspace, Decision: d})
 
 	if late := receipt.FindStringSubmatch(try(form)); late == nil || late[1] != done[1] {
-		t.Errorf("sent again after the close: %v, the first time %v", late, done)
+		t.Errorf("receipt when sent again after the close = %v, want %v", late, done)
 	}
-	if body := try(url.Values{"code": {codes[1][1]}}); !strings.Contains(body, "does not work") {
-		t.Error(body)
-	}
+	expectTexts(t, "unused code after the close", try(url.Values{"code": {codes[1][1]}}), "does not work")
 
-	view := do[apiv1.DecisionView](p.member, "DecisionService/GetDecision", &apiv1.GetDecisionRequest{
+	view := do[apiv1.DecisionView](p.member, &apiv1.GetDecisionRequest{
 		Workspace: room.Workspace, Decision: d, AtLeastSequence: p.last(),
 	})
 	if len(view.PaperCodes) != 3 || view.PaperCodes[0].GivenBy == "" || view.GetBox().GetBallots() != 7 {
-		t.Errorf("%v %v", view.PaperCodes, view.Box)
+		t.Errorf("paper codes = %v, box = %v; want 3 codes with their giver, and 7 ballots", view.PaperCodes, view.Box)
 	}
 
 	// After ten wrong codes this address has to wait.
@@ -152,15 +117,9 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 		try(url.Values{"code": {"AAAA AAAA"}})
 	}
 
-	if body := try(url.Values{"code": {"AAAA AAAA"}}); !strings.Contains(body, "Too many wrong codes") {
-		t.Error(body)
-	}
+	expectTexts(t, "twelfth wrong code", try(url.Values{"code": {"AAAA AAAA"}}), "Too many wrong codes")
 
 	for _, c := range codes {
-		for _, form := range []string{c[1], strings.ReplaceAll(c[1], " ", "")} {
-			if strings.Contains(said.log.String(), form) {
-				t.Errorf("the log has the code %s", form)
-			}
-		}
+		expectTexts(t, "the log", logs.String(), "!"+c[1], "!"+strings.ReplaceAll(c[1], " ", ""))
 	}
 }

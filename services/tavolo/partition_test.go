@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,10 +13,7 @@ import (
 // A list of areas is accepted as Notepad saves it. A faulty one stops the start, with the name of the file and the
 // cause.
 func TestReadPartitions_AcceptsWindowsEncodings(t *testing.T) {
-	shipped, err := os.ReadFile("../../pkg/domain/territory/lists/macro3.json")
-	if err != nil {
-		t.Fatal(err)
-	}
+	shipped := readFile(t, "../../pkg/domain/territory/lists/macro3.json")
 
 	list := strings.NewReplacer("macro3", "bacini", "Sud e Isole", "Più a sud", `"01"`, `"Piemonte"`, "\n", "\r\n").Replace(string(shipped))
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(list)
@@ -27,31 +22,21 @@ func TestReadPartitions_AcceptsWindowsEncodings(t *testing.T) {
 	}
 
 	name := filepath.Join(t.TempDir(), "bacini.json")
-	write := func(text string) {
-		t.Helper()
-		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-
 	for how, text := range map[string]string{"UTF-8": list, "with a mark": "\ufeff" + list, "UTF-16": wide, "Windows": strings.ReplaceAll(list, "ù", "\xf9")} {
-		write(text)
+		writeFile(t, name, []byte(text))
 		all, err := readPartitions([]string{name})
 		if err != nil {
-			t.Errorf("%s: %v", how, err)
+			t.Errorf("read %s: %v", how, err)
 			continue
 		}
 		p, _ := all.Named("bacini")
 		if area, ok := p.Of("Sicilia"); !ok || area.It != "Più a sud" {
-			t.Errorf("%s: Sicily lies in %q", how, area.It)
+			t.Errorf("%s: Sicily lies in %q, want Più a sud", how, area.It)
 		}
 	}
 
 	t.Setenv("TAVOLO_LANG", "it")
-	write(strings.Replace(list, `"version": 1,`, `"version": 1`, 1))
-
-	var said bytes.Buffer
-	if status := run([]string{"serve", "--data", t.TempDir(), "--partition", name}, &said, &said); status != terminal.ExitRefused || !strings.Contains(said.String(), "bacini.json: L'elenco delle aree non è un JSON: si interrompe alla riga 4") {
-		t.Errorf("%d, %s", status, said.String())
-	}
+	writeFile(t, name, []byte(strings.Replace(list, `"version": 1,`, `"version": 1`, 1)))
+	expectCommand(t, terminal.ExitRefused, "bacini.json: L'elenco delle aree non è un JSON: si interrompe alla riga 4",
+		"serve", "--data", t.TempDir(), "--partition", name)
 }

@@ -1,16 +1,13 @@
 package main
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/csv"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -46,28 +43,14 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	t.Parallel()
 
 	noon := time.Now().UTC().Truncate(time.Second)
-	said := &testServer{t: t, log: &bytes.Buffer{}}
-
-	f := &feedTestServer{t: t, plan: node.Options{Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0",
-		Clock: func() time.Time {
-			return noon
-		}, Logger: slog.New(slog.NewTextHandler(said, &slog.HandlerOptions{Level: slog.LevelDebug}))}}
-
-	f.open()
-	t.Cleanup(func() { f.stop() })
-
-	room, err := bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{People: 11, Items: 4})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	f.room = room
-	p := &exchangedVotes{feedTestServer: f, said: said}
+	logs := &logBuffer{}
+	options := node.Options{Clock: func() time.Time { return noon }, Logger: debugLogger(logs)}
+	p := startMeeting(t, options, bench.MeetingSize{People: 11, Items: 4})
+	p.said = logs
+	room := p.room
 	p.enterEvaluatorAndMember()
-	f.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{
-		SetPublication: &commandv1.SetPublication{Workspace: room.Workspace, Initiative: "casa", Public: true},
-	}})
-	entries := f.subscribe(`{}`).Token
+	p.do(&commandv1.SetPublication{Workspace: room.Workspace, Initiative: "casa", Public: true})
+	entries := p.subscribe(`{}`).Token
 
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
@@ -77,22 +60,20 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	choices := slices.Concat(slices.Repeat([]int{0}, 7), slices.Repeat([]int{1}, 4), []int{2})
 	for nth, options := range [][]string{nil, {"sab", "dom"}} {
 		first, second := p.hold(2*nth, choices, options), p.hold(2*nth+1, shuffledUnlike(random, choices), options)
-		raw := f.await(entries, 2*nth+2)
+		raw := p.await(entries, 2*nth+2)
 		a, b := p.read(first, raw), p.read(second, raw)
 		for place, text := range a {
 			if len(text) < 40 && place != "what the services say" {
-				t.Errorf("%s says nothing: %q", place, text)
+				t.Errorf("%s has only %q, want at least 40 bytes to compare", place, text)
 			}
 		}
 
 		if diff := cmp.Diff(a, b); diff != "" {
-			t.Errorf("options %v: %s", options, diff)
+			t.Errorf("votes with the options %v (-first +second):\n%s", options, diff)
 		}
 
 		for place, text := range a { // nothingOpens searches the exports for keys, too
-			if err := os.WriteFile(filepath.Join(p.during, strings.ReplaceAll(place, " ", "-")), []byte(text), 0o600); err != nil {
-				t.Fatal(err)
-			}
+			writeFile(t, filepath.Join(p.during, strings.ReplaceAll(place, " ", "-")), []byte(text))
 		}
 	}
 
@@ -112,15 +93,28 @@ func shuffledUnlike(random *rand.Rand, choices []int) []int {
 type exchangedVotes struct {
 	*feedTestServer
 	member, evaluator *browser
-	said              *testServer // log output of the services
+	said              *logBuffer // log output of the services
 	taken             []*stolenVote
 	during            string // a backup that was made during an open vote
+}
+
+// startMeeting starts a server with an open meeting.
+func startMeeting(t *testing.T, options node.Options, size bench.MeetingSize) *exchangedVotes {
+	t.Helper()
+	server := startServer(t, options)
+
+	var err error
+	if server.room, err = bench.OpenMeeting(t.Context(), benchNode{server.h}, 0, size); err != nil {
+		t.Fatal(err)
+	}
+
+	return &exchangedVotes{feedTestServer: server}
 }
 
 func (p *exchangedVotes) enterEvaluatorAndMember() {
 	p.member, p.evaluator = p.enter("GRANT_TAKE_PART", "Ada"), p.enter("GRANT_READ", "Ivo")
 	if len(p.room.People) != 12 {
-		p.t.Fatalf("%d people vote", len(p.room.People))
+		p.t.Fatalf("%d people vote, want 12", len(p.room.People))
 	}
 }
 
@@ -128,39 +122,31 @@ func (p *exchangedVotes) enterEvaluatorAndMember() {
 func (p *exchangedVotes) enter(grant, name string) *browser {
 	p.t.Helper()
 
-	made := &apiv1.InvitationMade{}
-	var raw json.RawMessage
-	p.call(
-		"AccountService/Invite", fmt.Sprintf(`{"workspace":%q,"initiative":"casa","grant":%q}`, p.room.Workspace, grant),
-		&raw,
-	)
+	made := do[apiv1.InvitationMade](p.operator(), &apiv1.InviteRequest{
+		Workspace: p.room.Workspace, Initiative: "casa", Grant: apiv1.Grant(apiv1.Grant_value[grant]),
+	})
 
-	if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(raw, made); err != nil {
-		p.t.Fatal(err)
-	}
-
-	b := (&testServer{t: p.t, node: p.h, dir: p.plan.Dir}).browser()
+	b := p.browser()
 	me := b.enter(made.Secret, name)
 	if who := me.Memberships[0].Participant; who != "" {
 		p.room.People = append(p.room.People, who)
-		p.do(&commandv1.Command{Of: &commandv1.Command_SeatParticipants{
-			SeatParticipants: &commandv1.SeatParticipants{
-				Workspace: p.room.Workspace, Session: p.room.Session, Seats: []*eventv1.ParticipantSeated{{Participant: who}},
-			},
-		}})
+		p.do(&commandv1.SeatParticipants{
+			Workspace: p.room.Workspace, Session: p.room.Session, Seats: []*eventv1.ParticipantSeated{{Participant: who}},
+		})
 	}
 
 	return b
 }
 
 // record records a command for another person, without the authorization of the gateway.
-func (p *exchangedVotes) record(actor *eventv1.Actor, c *commandv1.Command) {
+func (p *exchangedVotes) record(actor *eventv1.Actor, command proto.Message) {
 	p.t.Helper()
 	nc, err := p.h.Dial(bus.Gateway)
 	if err != nil {
 		p.t.Fatal(err)
 	}
 
+	c := commandv1.NewCommand(command)
 	c.Id, c.Actor = newID(), actor
 	if err = sealing.Seal(p.t.Context(), p.room.Ledger, p.room.Workspace, c); err == nil {
 		_, err = bus.Record(p.t.Context(), nc, p.room.Workspace, c)
@@ -216,15 +202,11 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 		charter.Options = append(charter.Options, &commandv1.Option{Id: o, Title: clearText("Il giorno " + o)})
 	}
 
-	record(leads, &commandv1.Command{Of: &commandv1.Command_PoseDecision{
-		PoseDecision: &commandv1.PoseDecision{
-			Workspace: p.room.Workspace, Decision: v.decision, Item: v.item, Question: clearText("Tenere aperta la porta?"),
-		},
-	}})
-	record(leads, &commandv1.Command{Of: &commandv1.Command_WriteCharter{WriteCharter: charter}})
-	record(leads, &commandv1.Command{Of: &commandv1.Command_OpenVoting{
-		OpenVoting: &commandv1.OpenVoting{Workspace: p.room.Workspace, Decision: v.decision},
-	}})
+	record(leads, &commandv1.PoseDecision{
+		Workspace: p.room.Workspace, Decision: v.decision, Item: v.item, Question: clearText("Tenere aperta la porta?"),
+	})
+	record(leads, charter)
+	record(leads, &commandv1.OpenVoting{Workspace: p.room.Workspace, Decision: v.decision})
 
 	for i, who := range p.room.People {
 		b := &commandv1.CastSecretBallot{Workspace: p.room.Workspace, Decision: v.decision, Participant: who}
@@ -233,7 +215,7 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 		} else {
 			b.Selection = &eventv1.Selection{Marks: []*eventv1.Mark{{Option: append(slices.Clone(options), "none")[choices[i]], Number: 1}}}
 		}
-		record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{Of: &commandv1.Command_CastSecretBallot{CastSecretBallot: b}})
+		record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, b)
 	}
 
 	p.taken = append(p.taken, p.take(v.decision))
@@ -241,19 +223,43 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 		p.during = p.backupAndRestore()
 	}
 
-	record(leads, &commandv1.Command{Of: &commandv1.Command_CloseVoting{
-		CloseVoting: &commandv1.CloseVoting{Workspace: p.room.Workspace, Decision: v.decision},
-	}})
+	record(leads, &commandv1.CloseVoting{Workspace: p.room.Workspace, Decision: v.decision})
 	v.to, v.said = p.last(), p.said.take()
 
 	return v
 }
 
+// normalizer returns a function that replaces in a text what differs between any two votes: ids, keys, receipts and
+// sequences. commits are those of the vote's decision.
+func (v heldVote) normalizer(workspace string, commits []*eventv1.Commit) func(string) string {
+	pairs := []string{v.decision, "DECISION", v.item, "ITEM", v.shortID(), "DECISION", strings.TrimPrefix(v.item, "casa:"), "ITEM"}
+	for _, commit := range commits {
+		pairs = append(pairs, commit.Id, "COMMAND")
+		for _, event := range commit.Events {
+			if box := event.GetVotingOpened().GetBox(); box != nil {
+				pairs = append(pairs, box.Id, "BOX",
+					base64.StdEncoding.EncodeToString(box.Key), "KEY", hex.EncodeToString(box.Key), "KEY")
+			}
+			for _, receipt := range event.GetVotingClosed().GetBox().GetReceipts() {
+				code := hex.EncodeToString(receipt)
+				printed := strings.Join([]string{code[:4], code[4:8], code[8:12], code[12:16]}, " ")
+				pairs = append(pairs, code, "RECEIPT", printed, "RECEIPT", base64.StdEncoding.EncodeToString(receipt), "RECEIPT")
+			}
+		}
+	}
+
+	ids := strings.NewReplacer(pairs...)
+	numbers := regexp.MustCompile(`"(sequence|n|roomAsOf|version)": ?"?\d+"?|"proof":\[[^]]*\]|` + workspace + `:\d+`)
+	return func(text string) string { return numbers.ReplaceAllString(ids.Replace(text), "NUMBER") }
+}
+
+// shortID returns the last part of the decision's id.
+func (v heldVote) shortID() string { return v.decision[strings.LastIndex(v.decision, ":")+1:] }
+
 // read returns everything that can be read about a vote, by source, without what the test removes.
 func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 	p.t.Helper()
 
-	out := []string{v.decision, "DECISION", v.item, "ITEM", v.decision[strings.LastIndex(v.decision, ":")+1:], "DECISION", strings.TrimPrefix(v.item, "casa:"), "ITEM"}
 	log, err := eventlog.New(p.room.Ledger)
 	if err != nil {
 		p.t.Fatal(err)
@@ -267,24 +273,11 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 	opened, last := commits[len(commits)-2], commits[len(commits)-1]
 	closed := proto.CloneOf(last.Commit)
 
-	for _, r := range commits {
-		out = append(out, r.Commit.Id, "COMMAND")
-		for _, e := range r.Commit.Events {
-			if box := e.GetVotingOpened().GetBox(); box != nil {
-				out = append(out, box.Id, "BOX", base64.StdEncoding.EncodeToString(box.Key), "KEY", hex.EncodeToString(box.Key), "KEY")
-			}
-			for _, receipt := range e.GetVotingClosed().GetBox().GetReceipts() {
-				code := hex.EncodeToString(receipt)
-				out = append(out, code, "RECEIPT", strings.Join([]string{code[:4], code[4:8], code[8:12], code[12:16]}, " "), "RECEIPT", base64.StdEncoding.EncodeToString(receipt), "RECEIPT")
-			}
-		}
+	var decisionCommits []*eventv1.Commit
+	for _, record := range commits {
+		decisionCommits = append(decisionCommits, record.Commit)
 	}
-
-	numbers := regexp.MustCompile(
-		`"(sequence|n|roomAsOf|version)": ?"?\d+"?|"proof":\[[^]]*\]|` + p.room.Workspace + `:\d+`,
-	)
-	without := strings.NewReplacer(out...)
-	clean := func(text string) string { return numbers.ReplaceAllString(without.Replace(text), "NUMBER") }
+	clean := v.normalizer(p.room.Workspace, decisionCommits)
 
 	text := func(m proto.Message) string {
 		data, err := protojson.MarshalOptions{}.Marshal(m)
@@ -318,33 +311,37 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 
 	all["what the services say"] = strings.Join(lines, "\n")
 	asked := &apiv1.GetDecisionRequest{Workspace: p.room.Workspace, Decision: v.decision, AtLeastSequence: last.Seq}
-	all["to a participant"] = text(do[apiv1.DecisionView](p.member, "DecisionService/GetDecision", asked))
-	all["to an evaluator"] = text(do[apiv1.DecisionView](p.evaluator, "DecisionService/GetDecision", asked))
+	all["to a participant"] = text(do[apiv1.DecisionView](p.member, asked))
+	all["to an evaluator"] = text(do[apiv1.DecisionView](p.evaluator, asked))
 
 	for _, d := range do[apiv1.InitiativeView](
-		p.member, "InitiativeService/GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: p.room.Workspace, Initiative: "casa", AtLeastSequence: last.Seq},
+		p.member, &apiv1.GetInitiativeRequest{Workspace: p.room.Workspace, Initiative: "casa", AtLeastSequence: last.Seq},
 	).Decisions {
 		if d.Id != v.decision {
 			continue
 		}
 		all["the group's list"] = text(d)
 		if (d.Options > 0) != (len(d.WinnerTitles) == 1 && strings.HasPrefix(d.WinnerTitles[0], "Il giorno ")) {
-			p.t.Errorf("the list does not say what was chosen: %v", d)
+			p.t.Errorf("decision in the list = %v, want the chosen option if there were options", d)
 		}
 	}
 
-	token, err := node.OperatorToken(p.plan.Dir)
-	if err != nil {
-		p.t.Fatal(err)
+	for _, e := range entries {
+		if strings.Contains(e, v.decision) {
+			all["feed entry"] += clean(e) + "\n"
+		}
 	}
+
+	p.readFiles(v, clean, all)
+	return all
+}
+
+// readFiles adds to all what the minutes, the exports and the page have about a vote.
+func (p *exchangedVotes) readFiles(v heldVote, clean func(string) string, all map[string]string) {
+	p.t.Helper()
 
 	get := func(path string) string {
-		answer, data := p.get(token, path)
-		if answer.StatusCode != http.StatusOK {
-			p.t.Fatalf("%s: %s %s", path, answer.Status, data)
-		}
-		return string(data)
+		return p.operator().expectPage(path, nil, http.StatusOK)
 	}
 
 	var minutes struct{ Items []map[string]any }
@@ -378,15 +375,9 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 				// Positions in the log.
 				row = slices.DeleteFunc(row, func(x string) bool { _, err := strconv.Atoi(x); return err == nil })
 			}
-			if line := strings.Join(row, ";"); strings.Contains(line, v.decision[strings.LastIndex(v.decision, ":")+1:]) {
+			if line := strings.Join(row, ";"); strings.Contains(line, v.shortID()) {
 				all[table+" table"] += clean(line) + "\n"
 			}
-		}
-	}
-
-	for _, e := range entries {
-		if strings.Contains(e, v.decision) {
-			all["feed entry"] += clean(e) + "\n"
 		}
 	}
 
@@ -404,9 +395,7 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 	all["page"] = clean(get("/w/" + p.room.Workspace + "/d/" + v.decision + "/page?lang=en"))
 	for _, place := range []string{"minutes file", "decisions table", "roles table", "events table", "feed entry"} {
 		if all[place] == "" {
-			p.t.Errorf("%s: nothing of %s", place, v.decision)
+			p.t.Errorf("the %s has nothing about %s", place, v.decision)
 		}
 	}
-
-	return all
 }

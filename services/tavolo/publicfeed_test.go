@@ -17,7 +17,7 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 	own := "/public/" + f.room.Workspace + "/"
 	for _, file := range []string{"feed.atom", "feed.json", "calendar.ics"} {
 		if r, data := f.get("", own+file); r.StatusCode != http.StatusNotFound {
-			t.Errorf("%s of a department with nothing public: %d %s", file, r.StatusCode, data)
+			t.Errorf("%s of a department with nothing public = %d, %s; want 404", file, r.StatusCode, data)
 		}
 	}
 
@@ -33,32 +33,32 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 			Entry []string `xml:"entry>id"`
 		}
 		if err := xml.Unmarshal(data, &atom); err != nil || r.StatusCode != http.StatusOK || len(atom.Entry) == 0 {
-			t.Fatalf("%s: %d %v, %d entries\n%s", path, r.StatusCode, err, len(atom.Entry), data)
+			t.Fatalf("%s = %d, %v, %d entries; want 200 with entries:\n%s", path, r.StatusCode, err, len(atom.Entry), data)
 		}
 
 		_, subscribed := f.get(token, "/v1/feeds/atom")
 		for _, id := range atom.Entry {
 			if !strings.Contains(string(subscribed), id) {
-				t.Errorf("%s: %s is an id of no subscription", path, id)
+				t.Errorf("%s: the entry %s is missing from the subscribed feed", path, id)
 			}
 		}
 
 		if !strings.HasPrefix(atom.Title, "Decisions") || path == own && !strings.HasPrefix(atom.Title, "Decisions of ") {
-			t.Errorf("%s is called %q", path, atom.Title)
+			t.Errorf("%s is called %q, want Decisions, or Decisions of a department", path, atom.Title)
 		}
-		if r, data = f.get("", path+"calendar.ics", "Accept-Language", "en"); r.StatusCode != http.StatusOK || !strings.Contains(string(data), "X-WR-CALNAME:Public meetings") || !strings.Contains(string(data), "BEGIN:VEVENT") {
-			t.Errorf("%d %s", r.StatusCode, data)
-		}
+		f.browser().expectPage(path+"calendar.ics", nil, http.StatusOK, "X-WR-CALNAME:Public meetings", "BEGIN:VEVENT")
 	}
 
-	if r, data := f.get("", strings.TrimSuffix(own, "/")); r.StatusCode != http.StatusOK || !strings.Contains(string(data), `<link rel="alternate" type="application/atom+xml" href="`+own+`feed.atom">`) || strings.Count(string(data), own+"calendar.ics") != 1 {
-		t.Errorf("the page of the department: %d %s", r.StatusCode, data)
+	feedLink := `<link rel="alternate" type="application/atom+xml" href="` + own + `feed.atom">`
+	page := f.browser().expectPage(strings.TrimSuffix(own, "/"), nil, http.StatusOK, feedLink)
+	if n := strings.Count(page, own+"calendar.ics"); n != 1 {
+		t.Errorf("the department's page links its calendar %d times, want once", n)
 	}
 
 	f.publish(false)
 	for status := 0; status != http.StatusNotFound; time.Sleep(pollPause) { // the views learn of it a moment later
 		if t.Context().Err() != nil {
-			t.Fatal("of a department that closed itself there is still a feed")
+			t.Fatal("the feed of a department without public groups still exists")
 		}
 		r, _ := f.get("", own+"feed.atom")
 		status = r.StatusCode
@@ -67,7 +67,7 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 	// With another limit, because the previous pages may be cached.
 	for _, path := range []string{"/public/feed.atom?limit=49", "/public/feed.json?limit=49"} {
 		if r, data := f.get("", path); r.StatusCode != http.StatusOK || strings.Contains(string(data), f.room.Workspace+":") {
-			t.Errorf("%s after the group closed itself: %d %s", path, r.StatusCode, data)
+			t.Errorf("%s after the group closed itself = %d, %s; want 200 without it", path, r.StatusCode, data)
 		}
 	}
 }

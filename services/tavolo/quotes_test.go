@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/descriptorpb"
+	"google.golang.org/protobuf/types/dynamicpb"
 )
 
 // A quotation mark in any field of any query is a value like others. If it became a part of an SQL statement, the query
@@ -23,35 +24,22 @@ func TestQueriesTreatInputAsValues(t *testing.T) {
 	}
 	tried := 0
 
-	protoregistry.GlobalFiles.RangeFilesByPackage("tavolo.api.v1", func(file protoreflect.FileDescriptor) bool {
-		for i := range file.Services().Len() {
-			service := file.Services().Get(i)
-			for j := range service.Methods().Len() {
-				m := service.Methods().Get(j)
-				options, _ := m.Options().(*descriptorpb.MethodOptions)
-				if options.GetIdempotencyLevel() != descriptorpb.MethodOptions_NO_SIDE_EFFECTS {
-					continue
-				}
-
-				for _, req := range quotedRequests(t, m.Input(), valid) {
-					tried++
-					answer, err := protoregistry.GlobalTypes.FindMessageByName(m.Output().FullName())
-					if err != nil {
-						t.Fatal(err)
-					}
-					method := string(service.Name()) + "/" + string(m.Name())
-					if code := giulia.ask(method, req, answer.New().Interface()); strings.HasSuffix(code, "/internal") {
-						t.Errorf("%s %v: %s", method, req, code)
-					}
-				}
-			}
+	for _, method := range apiMethods() {
+		options, _ := method.Descriptor.Options().(*descriptorpb.MethodOptions)
+		if options.GetIdempotencyLevel() != descriptorpb.MethodOptions_NO_SIDE_EFFECTS {
+			continue
 		}
 
-		return true
-	})
+		for _, req := range quotedRequests(t, method.Descriptor.Input(), valid) {
+			tried++
+			if code := giulia.ask(req, dynamicpb.NewMessage(method.Descriptor.Output())); strings.HasSuffix(code, "/internal") {
+				t.Errorf("%s(%v) = %s, want no internal error", method.Procedure, req, code)
+			}
+		}
+	}
 
 	if tried < 100 || strings.Contains(h.log.String(), "SQL") {
-		t.Errorf("%d queries were tried; the log says %s", tried, h.log)
+		t.Errorf("%d queries were tried, want at least 100, and no SQL error in the log:\n%s", tried, h.log)
 	}
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -14,15 +13,15 @@ func TestFeedsPageShowsAddressOfEmbeddedNATS(t *testing.T) {
 	f := startFeedTestServer(t)
 	answer, body := f.get("", "/feeds")
 	if want := "nats --server " + f.h.Server.URL() + " --user association"; answer.StatusCode != http.StatusOK || strings.Count(string(body), want) != 1 {
-		t.Errorf("%s, not with %q: %s", answer.Status, want, body)
+		t.Errorf("/feeds = %s, want 200 with %q once: %s", answer.Status, want, body)
 	}
 }
 
-func TestCheckReadersURL_RefusesUnusableAddresses(t *testing.T) {
+func TestFeedsNATSURL_RefusesUnusableAddresses(t *testing.T) {
 	t.Parallel()
 	for _, address := range []string{"nats.example.it:4222", "https://nats.example.it", "tls://", "tls://me:word@nats.example.it", "tls://nats.example.it/x", "tls://nats.example.it?x=1"} {
 		if isNATSAddress(address) {
-			t.Errorf("%s is taken", address)
+			t.Errorf("isNATSAddress(%q) = true, want false", address)
 		}
 	}
 
@@ -30,8 +29,6 @@ func TestCheckReadersURL_RefusesUnusableAddresses(t *testing.T) {
 		t.Error("a usable address is refused")
 	}
 
-	err := (&serveCmd{Data: t.TempDir(), Listen: "127.0.0.1:0", LogFormat: "text", FeedsNATSURL: "tls://nats.example.it:4222"}).Run(t.Context(), &terminal.Terminal{Out: io.Discard, Err: io.Discard})
-	if err == nil || !strings.Contains(err.Error(), "--feeds-nats HOST:PORT") {
-		t.Errorf("nothing opens it: %v", err)
-	}
+	expectCommand(t, terminal.ExitRefused, "--feeds-nats HOST:PORT",
+		"serve", "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--feeds-nats-url", "tls://nats.example.it:4222")
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -38,20 +37,13 @@ func TestExportedFiguresAreRecomputedByAScript(t *testing.T) {
 	}
 
 	if out, err := recompute(); err != nil || !strings.Contains(out, "10 figures recomputed, 0 differ") {
-		t.Fatalf("%v\n%s", err, out)
+		t.Fatalf("recompute.py = %v, %s; want 10 figures, of which none differs", err, out)
 	}
 
 	// The script must notice a single changed role.
 	roles := filepath.Join(dir, "roles.csv")
-	text, err := os.ReadFile(roles)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	changed := strings.Replace(string(text), "users:strict,none", "users:strict,decisive", 1)
-	if err := os.WriteFile(roles, []byte(changed), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	changed := strings.Replace(string(readFile(t, roles)), "users:strict,none", "users:strict,decisive", 1)
+	writeFile(t, roles, []byte(changed))
 	if out, err := recompute(); err == nil {
 		t.Errorf("nothing differs after a role was changed:\n%s", out)
 	}

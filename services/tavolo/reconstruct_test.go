@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"regexp"
 	"slices"
@@ -19,8 +18,8 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/internal/importer"
 	"tavolo/services/tavolo/internal/node"
 )
 
@@ -31,13 +30,7 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	t.Parallel()
 
 	now := time.Now().UTC().Truncate(time.Second)
-	f := &feedTestServer{t: t, plan: node.Options{Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0",
-		Clock: func() time.Time {
-			return now
-		}, Logger: slog.New(slog.DiscardHandler)}}
-
-	f.open()
-	t.Cleanup(func() { f.stop() })
+	f := startServer(t, node.Options{Clock: func() time.Time { return now }})
 
 	e := &reconstruction{feedTestServer: f, departments: []string{"dsm-uno", "dsm-due", "dsm-tre"}}
 	for n, votes := range [][]string{
@@ -53,14 +46,16 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	e.enter()
 	first := e.read(e.departments[0])
 	for place, text := range first {
-		if len(text) < 3 && !strings.HasPrefix(place, "QuestionnaireService/") { // these meetings had no questionnaire
-			t.Errorf("%s says nothing: %q", place, text)
+		// These meetings had no questionnaire.
+		if len(text) < 3 && !strings.Contains(place, apiv1connect.QuestionnaireServiceName) {
+			t.Errorf("%s has only %q, want something to compare", place, text)
 		}
 	}
 
 	for place, want := range map[string]string{
-		"DecisionService/GetDecision 0": `"for": "5"`, "RoleService/Why 0": `"prevent"`,
-		"page of " + reconstructed + ":maggioranza": "For 5, against 4", "roles.csv": "decisive",
+		apiv1connect.DecisionServiceGetDecisionProcedure + " 0": `"for": "5"`,
+		apiv1connect.RoleServiceWhyProcedure + " 0":             `"prevent"`,
+		"page of " + reconstructed + ":maggioranza":             "For 5, against 4", "roles.csv": "decisive",
 	} {
 		if !strings.Contains(first[place], want) {
 			t.Errorf("%s does not say %s, which reveals no ballot:\n%s", place, want, first[place])
@@ -69,7 +64,7 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 
 	for _, department := range e.departments[1:] {
 		if diff := cmp.Diff(first, e.read(department)); diff != "" {
-			t.Errorf("%s: %s", department, diff)
+			t.Errorf("what an evaluator reads of %s (-first +this):\n%s", department, diff)
 		}
 	}
 }
@@ -131,38 +126,19 @@ func (e *reconstruction) record(department string, votes []string) {
 		})+
 			"        - {participant: p6, standing: binding_vote, ballot: for}\n")
 
-	nc, err := e.h.Dial("operator")
-	if err != nil {
-		e.t.Fatal(err)
-	}
-
-	if _, err := (importer.Importer{Conn: nc}).ImportUpload(
-		e.t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: []byte(file)}, importer.PermitAll,
-	); err != nil {
-		e.t.Fatalf("%v in\n%s", err, file)
-	}
+	e.importMinutes([]byte(file))
 }
 
 // enter admits the evaluator to the three departments, and maps the ids of each department to common names.
 func (e *reconstruction) enter() {
 	e.t.Helper()
 
-	made := &apiv1.InvitationMade{}
-	var raw json.RawMessage
-	e.call(
-		"AccountService/Invite",
-		fmt.Sprintf(
-			`{"workspace":%q,"also":[%q,%q],"grant":"GRANT_READ"}`, e.departments[0], e.departments[1], e.departments[2],
-		),
-		&raw,
-	)
-
-	if err := (protojson.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(raw, made); err != nil {
-		e.t.Fatal(err)
-	}
-
-	e.evaluator = (&testServer{t: e.t, node: e.h, dir: e.plan.Dir}).browser()
+	made := do[apiv1.InvitationMade](e.operator(), &apiv1.InviteRequest{
+		Workspace: e.departments[0], Also: e.departments[1:], Grant: apiv1.Grant_GRANT_READ,
+	})
+	e.evaluator = e.browser()
 	e.evaluator.enter(made.Secret, "Eva")
+
 	var ids []string
 	for _, department := range e.departments {
 		ids = append(ids, department, "DEPARTMENT")
@@ -172,7 +148,7 @@ func (e *reconstruction) enter() {
 		}
 
 		until(e.t, "the meeting of "+department+" is known", func() bool {
-			e.call("InitiativeService/GetInitiative", `{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
+			e.call(apiv1connect.InitiativeServiceGetInitiativeProcedure, `{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
 			return len(group.Decisions) == 6 && !slices.ContainsFunc(group.Decisions, func(d struct{ Phase string }) bool {
 				return d.Phase != "DECISION_PHASE_CLOSED"
 			})
@@ -203,83 +179,72 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 		)
 	}
 
-	q := map[string][]proto.Message{
-		"WorkspaceService/ListWorkspaces": {&apiv1.ListWorkspacesRequest{}},
-		"WorkspaceService/GetRetention":   {&apiv1.GetRetentionRequest{Workspace: department}},
-		"InitiativeService/GetInitiative": {
-			&apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"},
-			&apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo", WithoutLists: true},
-		},
-		"SessionService/GetSession": {
-			&apiv1.GetSessionRequest{Workspace: department, Session: reconstructed},
-			&apiv1.GetSessionRequest{Workspace: department, Session: reconstructed, WithoutLists: true},
-		},
-		"MinutesService/ExportMinutes": {&apiv1.ExportMinutesRequest{Workspace: department, Session: reconstructed}},
-		"RoleService/ListRoles":        {&apiv1.ListRolesRequest{Workspace: department}},
-		"RoleService/SummariseRoles": {&apiv1.SummariseRolesRequest{
-			Decisions: &apiv1.ListRolesRequest{Workspace: department},
-		}},
-		"RoleService/Power": {&apiv1.PowerRequest{
-			Rule:     &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
-			Electors: []*eventv1.Elector{{Participant: "a", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1}},
-		}},
-		"EvidenceService/CompareShares": {&apiv1.CompareSharesRequest{Pairs: []*apiv1.SharePair{{
-			First: &apiv1.TableShare{N: 1, Of: 2}, Second: &apiv1.TableShare{N: 1, Of: 3},
-		}}}},
-		"EvidenceService/CompareRoles": {&apiv1.CompareRolesRequest{
-			First:  &apiv1.ListRoleLedgerRequest{Workspace: department},
-			Second: &apiv1.ListRoleLedgerRequest{Workspace: department},
-		}},
-		"QuestionnaireService/ListQuestionnaires": {
-			&apiv1.ListQuestionnairesRequest{Workspace: department, Initiative: "gruppo"},
-		},
-		"QuestionnaireService/ListInfluence": {&apiv1.ListInfluenceRequest{Workspace: department}},
-		"EvidenceService/ListShares":         {&apiv1.ListSharesRequest{Workspace: department}},
-		"EvidenceService/ListEvents":         {&apiv1.ListEventsRequest{Workspace: department}},
-		"EvidenceService/ListRevisions":      {&apiv1.ListRevisionsRequest{Workspace: department, Since: day(6)}},
-		"EvidenceService/ListRoleLedger":     {&apiv1.ListRoleLedgerRequest{Workspace: department}},
-		"ItemService/ListContributions":      nil,
-		"DecisionService/GetDecision":        nil,
-		"RoleService/Why":                    nil,
-		"EvidenceService/GetTable3":          nil,
-		"EvidenceService/ListFindings":       nil,
-		"EvidenceService/GetFigures":         nil,
-		"EvidenceService/ListTrends":         nil,
+	q := map[string][]proto.Message{}
+	add := func(requests ...proto.Message) {
+		for _, request := range requests {
+			q[procedure(request)] = append(q[procedure(request)], request)
+		}
 	}
 
-	add := func(method string, m proto.Message) { q[method] = append(q[method], m) }
+	ledger := &apiv1.ListRoleLedgerRequest{Workspace: department}
+	add(
+		&apiv1.ListWorkspacesRequest{},
+		&apiv1.GetRetentionRequest{Workspace: department},
+		&apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"},
+		&apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo", WithoutLists: true},
+		&apiv1.GetSessionRequest{Workspace: department, Session: reconstructed},
+		&apiv1.GetSessionRequest{Workspace: department, Session: reconstructed, WithoutLists: true},
+		&apiv1.ExportMinutesRequest{Workspace: department, Session: reconstructed},
+		&apiv1.ListRolesRequest{Workspace: department},
+		&apiv1.SummariseRolesRequest{Decisions: &apiv1.ListRolesRequest{Workspace: department}},
+		&apiv1.PowerRequest{
+			Rule:     &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+			Electors: []*eventv1.Elector{{Participant: "a", Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1}},
+		},
+		&apiv1.CompareSharesRequest{Pairs: []*apiv1.SharePair{{
+			First: &apiv1.TableShare{N: 1, Of: 2}, Second: &apiv1.TableShare{N: 1, Of: 3},
+		}}},
+		&apiv1.CompareRolesRequest{First: ledger, Second: ledger},
+		&apiv1.ListQuestionnairesRequest{Workspace: department, Initiative: "gruppo"},
+		&apiv1.ListInfluenceRequest{Workspace: department},
+		&apiv1.ListSharesRequest{Workspace: department},
+		&apiv1.ListEventsRequest{Workspace: department},
+		&apiv1.ListRevisionsRequest{Workspace: department, Since: day(6)},
+		ledger,
+	)
+
 	for _, id := range decisions {
 		full := reconstructed + ":" + id
-		add("DecisionService/GetDecision", &apiv1.GetDecisionRequest{Workspace: department, Decision: full})
-		add("ItemService/ListContributions", &apiv1.ListContributionsRequest{
+		add(&apiv1.GetDecisionRequest{Workspace: department, Decision: full})
+		add(&apiv1.ListContributionsRequest{
 			Workspace: department, Item: "gruppo:" + id, Session: reconstructed,
 		})
-		add("RoleService/Power", &apiv1.PowerRequest{Recorded: &apiv1.GetDecisionRequest{
+		add(&apiv1.PowerRequest{Recorded: &apiv1.GetDecisionRequest{
 			Workspace: department, Decision: full,
 		}})
 
 		for _, who := range slices.Concat(
 			[]string{"users:strict", "users:broad", "constituency:user", "constituency:professional"}, e.people(department),
 		) {
-			add("RoleService/Why", &apiv1.WhyRequest{Workspace: department, Decision: full, Who: who})
-			add("RoleService/ListRoles", &apiv1.ListRolesRequest{Workspace: department, Decision: full, Who: who})
+			add(&apiv1.WhyRequest{Workspace: department, Decision: full, Who: who})
+			add(&apiv1.ListRolesRequest{Workspace: department, Decision: full, Who: who})
 		}
 	}
 
 	for _, p := range periods {
-		add("EvidenceService/GetTable3", &apiv1.GetTable3Request{Workspace: department, Period: p})
-		add("EvidenceService/ListFindings", &apiv1.ListFindingsRequest{Workspace: department, Period: p})
-		add("EvidenceService/GetFigures", &apiv1.GetFiguresRequest{Workspace: department, Period: p})
-		add("EvidenceService/GetFigures", &apiv1.GetFiguresRequest{Workspace: department, Period: p, Initiative: "gruppo"})
-		add("EvidenceService/GetFigures", &apiv1.GetFiguresRequest{Period: &apiv1.EvidencePeriod{
+		add(&apiv1.GetTable3Request{Workspace: department, Period: p})
+		add(&apiv1.ListFindingsRequest{Workspace: department, Period: p})
+		add(&apiv1.GetFiguresRequest{Workspace: department, Period: p})
+		add(&apiv1.GetFiguresRequest{Workspace: department, Period: p, Initiative: "gruppo"})
+		add(&apiv1.GetFiguresRequest{Period: &apiv1.EvidencePeriod{
 			Who: p.Who, Departments: []string{department},
 		}})
 
 		for _, step := range []apiv1.TrendStep{apiv1.TrendStep_TREND_STEP_MONTH, apiv1.TrendStep_TREND_STEP_QUARTER} {
-			add("EvidenceService/ListTrends", &apiv1.ListTrendsRequest{Workspace: department, Period: p, Step: step})
+			add(&apiv1.ListTrendsRequest{Workspace: department, Period: p, Step: step})
 		}
 
-		add("EvidenceService/ListRoleLedger", &apiv1.ListRoleLedgerRequest{
+		add(&apiv1.ListRoleLedgerRequest{
 			Workspace: department, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 100, WithRoles: true,
 			WithDecisions: true,
 		})
@@ -292,11 +257,8 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 func (e *reconstruction) people(department string) (all []string) {
 	e.t.Helper()
 	var group apiv1.InitiativeView
-	if refusal := e.patientlyAsk(
-		"InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"}, &group,
-	); refusal != "" {
-		e.t.Fatal(refusal)
-	}
+	request := &apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"}
+	expectCode(e.t, "the evaluator reads the group", e.patientlyAsk(request, &group), "")
 
 	for _, p := range group.Participants {
 		all = append(all, p.Participant)
@@ -306,10 +268,10 @@ func (e *reconstruction) people(department string) (all []string) {
 }
 
 // patientlyAsk retries while the server limits the rate of this device.
-func (e *reconstruction) patientlyAsk(method string, question, answer proto.Message) (refusal string) {
+func (e *reconstruction) patientlyAsk(question, answer proto.Message) (refusal string) {
 	e.t.Helper()
 	for {
-		if refusal = e.evaluator.ask(method, question, answer); refusal != "gateway/too-fast" {
+		if refusal = e.evaluator.ask(question, answer); refusal != "gateway/too-fast" {
 			return refusal
 		}
 		time.Sleep(pollPause)
@@ -321,14 +283,9 @@ func (e *reconstruction) read(department string) map[string]string {
 	e.t.Helper()
 
 	all, asked := map[string]string{}, e.questions(department)
-	protoregistry.GlobalFiles.RangeFilesByPackage("tavolo.api.v1", func(file protoreflect.FileDescriptor) bool {
-		for i := range file.Services().Len() {
-			for j := range file.Services().Get(i).Methods().Len() {
-				e.ask(file.Services().Get(i).Methods().Get(j), asked, all)
-			}
-		}
-		return true
-	})
+	for _, method := range apiMethods() {
+		e.ask(method.Descriptor, asked, all)
+	}
 
 	for _, path := range []string{
 		"/pages?workspace=%s&initiative=gruppo", "/w/%s/report", "/report?departments=%s", "/w/%s/coding", "/w/%s/readers",
@@ -337,7 +294,7 @@ func (e *reconstruction) read(department string) map[string]string {
 		all[path] = e.page(fmt.Sprintf(path, department))
 	}
 
-	for _, d := range asked["DecisionService/GetDecision"] {
+	for _, d := range asked[apiv1connect.DecisionServiceGetDecisionProcedure] {
 		id := d.(*apiv1.GetDecisionRequest).Decision
 		all["page of "+id] = e.page("/w/" + department + "/d/" + id + "/page")
 		all["live decision:"+id] = e.live(department, "decision:"+id)
@@ -369,9 +326,9 @@ func (e *reconstruction) ask(m protoreflect.MethodDescriptor, asked map[string][
 	e.t.Helper()
 
 	access, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
-	name := string(m.Parent().Name()) + "/" + string(m.Name())
-	if access.GetAnyone() && m.Parent().Name() != "AccountService" {
-		e.t.Errorf("%s is for anyone: what it tells of ballots is not looked at", name)
+	name := "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
+	if access.GetAnyone() && m.Parent().FullName() != apiv1connect.AccountServiceName {
+		e.t.Errorf("%s needs no sign-in, and this test does not check what it reveals about ballots", name)
 	}
 
 	// a command answers nothing about the record
@@ -391,7 +348,7 @@ func (e *reconstruction) ask(m protoreflect.MethodDescriptor, asked map[string][
 
 	for n, q := range questions {
 		got := answer.New().Interface()
-		text := e.patientlyAsk(name, q, got)
+		text := e.patientlyAsk(q, got)
 		if text == "" {
 			text = protojson.MarshalOptions{Multiline: true}.Format(got)
 		}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"archive/tar"
+	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
@@ -15,9 +16,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
-
-	"tavolo/services/tavolo/internal/apiclient"
 )
 
 // releasedFolders has data folders that a released version wrote, with its responses. Every later version must open
@@ -45,14 +43,14 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			unpack(t, filepath.Join(releasedFolders, folder.Name(), "data.tar.gz"), dir)
 			data := filepath.Join(dir, "data")
 			_, base := serve(t, "--data", data, "--listen", "127.0.0.1:0")
-			operator := &http.Client{Transport: apiclient.Bearer(mustReadToken(t, data)), Timeout: time.Minute}
+			operator := operatorClient(t, data)
 
 			var released map[string]any
 			if err := json.Unmarshal(packed(t, filepath.Join(releasedFolders, folder.Name(), "answers.json.gz")), &released); err != nil {
 				t.Fatal(err)
 			}
 			if len(released) < 100 {
-				t.Fatalf("only %d answers to compare", len(released))
+				t.Fatalf("only %d answers to compare, want at least 100", len(released))
 			}
 
 			for _, path := range slices.Sorted(maps.Keys(released)) {
@@ -147,13 +145,7 @@ func TestDifferences_ReportsMissingContent(t *testing.T) {
 func packed(t *testing.T, name string) []byte {
 	t.Helper()
 
-	file, err := os.Open(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = file.Close() }()
-
-	r, err := gzip.NewReader(file)
+	r, err := gzip.NewReader(bytes.NewReader(readFile(t, name)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"tavolo/pkg/bus"
@@ -14,11 +13,8 @@ import (
 func TestNATSConfig_ReachesAllStreamsWithKeepers(t *testing.T) {
 	t.Parallel()
 	server, _, passwords, _ := startWithOutsideServer(t)
-	status, said := runCommand("nats-config", filepath.Dir(passwords), "--replicas", "1", "--nats", server.URL())
-	if status != 0 || !strings.Contains(said, "1 workspace") {
-		t.Fatalf("%d %s", status, said)
-	}
+	expectCommand(t, 0, "1 workspace", "nats-config", filepath.Dir(passwords), "--replicas", "1", "--nats", server.URL())
 	if secrets, err := natsconfig.ReadSecrets(passwords); err != nil || secrets[bus.Replicas] != "1" || secrets[bus.Operator] == "" {
-		t.Errorf("the secrets file has %q replicas, %v", secrets[bus.Replicas], err)
+		t.Errorf("the secrets file has %q replicas, %v; want 1, and the passwords", secrets[bus.Replicas], err)
 	}
 }

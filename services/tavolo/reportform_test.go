@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
 )
 
 // A decision that closes at 23:30 UTC of 4 March belongs to 5 March in Italy.
@@ -20,19 +22,20 @@ func TestRoles_ReadDaysInItalianTime(t *testing.T) {
 	}
 
 	q := (&rolesCmd{From: &from, To: &to}).request()
-	if got := q.From.AsTime().Format(
-		time.RFC3339,
-	) + " " + q.To.AsTime().Format(time.RFC3339); got != "2026-03-04T23:00:00Z 2026-07-05T22:00:00Z" {
-		t.Error(got)
+	limits := func(from, to *timestamppb.Timestamp) string {
+		return from.AsTime().Format(time.RFC3339) + " " + to.AsTime().Format(time.RFC3339)
+	}
+	if got, want := limits(q.From, q.To), "2026-03-04T23:00:00Z 2026-07-05T22:00:00Z"; got != want {
+		t.Errorf("period of roles = %s, want %s", got, want)
 	}
 
 	if q = (&rolesCmd{From: &at}).request(); !q.From.AsTime().Equal(at.Time) {
-		t.Errorf("a moment is moved to %v", q.From.AsTime())
+		t.Errorf("start of a period from a moment = %v, want %v", q.From.AsTime(), at.Time)
 	}
 
-	scope := scopeFlags{From: &from, To: &to}
-	if p := scope.period(); p.From.AsTime().Hour() != 0 || p.To.AsTime().Format(time.RFC3339) != "2026-07-06T00:00:00Z" {
-		t.Errorf("files and reports count days in UTC, not %v", p)
+	period := (&scopeFlags{From: &from, To: &to}).period()
+	if got, want := limits(period.From, period.To), "2026-03-05T00:00:00Z 2026-07-06T00:00:00Z"; got != want {
+		t.Errorf("period of files and reports = %s, want %s", got, want)
 	}
 }
 
@@ -47,7 +50,7 @@ func TestReport_IsAFirstPageOrOneJSONDocument(t *testing.T) {
 		t.Fatal(err)
 	}
 	if rows, _ := all["departments"]["rows"].([]any); len(rows) != 3 || all["table3"] == nil || all["findings"] == nil {
-		t.Errorf("%d departments of 3 in %d parts", len(rows), len(all))
+		t.Errorf("the document has %d departments in %d parts, want 3, with table3 and findings", len(rows), len(all))
 	}
 
 	for _, c := range []struct{ option, value, sentence, address string }{

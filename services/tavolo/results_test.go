@@ -2,9 +2,7 @@ package main
 
 import (
 	"fmt"
-	"log/slog"
 	"net/http"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -23,21 +21,12 @@ import (
 func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 	t.Parallel()
 
-	f := &feedTestServer{t: t, plan: node.Options{
-		Dir: t.TempDir(), Services: node.AllServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-	}}
-	f.open()
-	t.Cleanup(func() { f.stop() })
+	p := startMeeting(t, node.Options{}, bench.MeetingSize{People: 12, Items: 1})
+	room := p.room
 
-	room, err := bench.OpenMeeting(t.Context(), benchNode{f.h}, 0, bench.MeetingSize{People: 12, Items: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	f.room = room
 	const id = "casa:domande"
-	p, leads := &exchangedVotes{feedTestServer: f}, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	p.record(leads, commandv1.NewCommand(&commandv1.OpenQuestionnaire{
+	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	p.record(leads, &commandv1.OpenQuestionnaire{
 		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{
@@ -46,17 +35,17 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 			}},
 			{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")},
 		},
-	}))
+	})
 
 	for i, option := range strings.Split("111111122233", "") {
-		p.record(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, commandv1.NewCommand(&commandv1.SubmitSecretAnswers{
+		p.record(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.SubmitSecretAnswers{
 			Workspace: room.Workspace, Questionnaire: id, Respondent: room.People[i], Answers: []*commandv1.SecretAnswer{
 				{Question: "q1", Options: []string{option}}, {Question: "q2", Words: fmt.Sprintf("Testo %02d", i)},
 			},
-		}))
+		})
 	}
 
-	p.record(leads, commandv1.NewCommand(&commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id}))
+	p.record(leads, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
 	facilitator, address := p.enter("GRANT_FACILITATE", "Marta"), "/w/"+room.Workspace+"/q/"+id
 
 	send := func(to string, fields ...string) string {
@@ -69,7 +58,7 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 
 		for range 2 { // a double tap
 			if body, _, status := facilitator.page(to, form); status >= http.StatusBadRequest {
-				t.Fatalf("%d %s", status, body)
+				t.Fatalf("post to %s: status %d, want success: %s", to, status, body)
 			}
 		}
 
@@ -77,31 +66,24 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 		return body
 	}
 
-	if body := send(address, "do", "delete", "which", "q2-3"); strings.Contains(body, "Testo 02") ||
-		!strings.Contains(body, "Testo 01") || !strings.Contains(body, "Testo 03") {
-		t.Errorf("after the third text was deleted:\n%s", body)
-	}
+	expectTexts(t, "page after deleting the third text", send(address, "do", "delete", "which", "q2-3"),
+		"Testo 01", "!Testo 02", "Testo 03")
 
 	send(address+"/item", "question", "q1")
-	group := do[apiv1.InitiativeView](facilitator, "InitiativeService/GetInitiative",
-		&apiv1.GetInitiativeRequest{Workspace: room.Workspace, Initiative: "casa", AtLeastSequence: p.last()})
+	group := do[apiv1.InitiativeView](facilitator, &apiv1.GetInitiativeRequest{Workspace: room.Workspace, Initiative: "casa", AtLeastSequence: p.last()})
 	if items := group.Items; len(items) != 2 || items[0].Title != "Quando?" && items[1].Title != "Quando?" {
-		t.Errorf("the items are %v", items)
+		t.Errorf("the items are %v, want 2 with the question as one of them", items)
 	}
 
-	var invitation struct{ Secret string }
-	f.call("AccountService/Invite", `{"workspace":`+strconv.Quote(room.Workspace)+`,"grant":"GRANT_READ"}`, &invitation)
-	evaluator := (&testServer{t: t, node: f.h, dir: f.plan.Dir}).browser()
+	invitation := do[apiv1.InvitationMade](p.operator(), &apiv1.InviteRequest{Workspace: room.Workspace, Grant: apiv1.Grant_GRANT_READ})
+	evaluator := p.browser()
 	evaluator.enter(invitation.Secret, "Ivo")
 
-	body, _, _ := evaluator.page(address, nil)
-	if !strings.Contains(body, "7 of 12") || strings.Count(body, "not shown") != 2 || strings.Contains(body, "Testo") ||
-		strings.Contains(body, "Delete a text") {
-		t.Errorf("the evaluator reads\n%s", body)
+	body := evaluator.expectPage(address, nil, http.StatusOK, "7 of 12", "!Testo", "!Delete a text")
+	if n := strings.Count(body, "not shown"); n != 2 {
+		t.Errorf("the evaluator's page hides %d counts, want 2:\n%s", n, body)
 	}
 
-	tables, _, _ := evaluator.page("/v1/workspaces/"+room.Workspace+"/questionnaires/"+id+"/tables.csv", nil)
-	if !strings.Contains(tables, "Mattina,7,12") || !strings.Contains(tables, "Sera,*,12") || !strings.Contains(tables, "Mai,*,12") {
-		t.Errorf("the evaluator downloads\n%s", tables)
-	}
+	tables := "/v1/workspaces/" + room.Workspace + "/questionnaires/" + id + "/tables.csv"
+	evaluator.expectPage(tables, nil, http.StatusOK, "Mattina,7,12", "Sera,*,12", "Mai,*,12")
 }

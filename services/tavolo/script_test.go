@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime/debug"
@@ -24,8 +23,11 @@ func TestMain(m *testing.M) {
 		// This process holds many servers. With the GOGC of `task go-tests`, which suits its children, it grows to 3 GB.
 		debug.SetGCPercent(100)
 	}
-	testscript.Main(m, map[string]func(){"tavolo": func() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }, "nats-server": natsServer,
-		"watched": func() { fmt.Fprintln(os.Stderr, faults.Launch(os.Args[1:])) }})
+	testscript.Main(m, map[string]func(){
+		"tavolo":      main,
+		"nats-server": natsServer,
+		"watched":     func() { fmt.Fprintln(os.Stderr, faults.Launch(os.Args[1:])) },
+	})
 }
 
 // Each file of testdata/script is a series of commands, as users type them.
@@ -50,7 +52,5 @@ func TestTheCommandLine(t *testing.T) {
 
 func TestRun_WithoutArgumentsShowsHelp(t *testing.T) {
 	t.Parallel()
-	if status := run(nil, io.Discard, io.Discard); status != 0 {
-		t.Errorf("status %d", status)
-	}
+	expectCommand(t, 0, "Usage: tavolo")
 }

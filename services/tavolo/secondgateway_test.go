@@ -18,17 +18,7 @@ func TestStart_SecondGatewayReportsNoLoss(t *testing.T) {
 	first := plan.Dir
 	plan.Dir, plan.Services = filepath.Join(t.TempDir(), "second"), []string{bus.Gateway}
 
-	key, err := os.ReadFile(filepath.Join(first, datadir.KeysFolder, datadir.SigningKeyFile))
-	if err == nil {
-		err = os.MkdirAll(filepath.Join(plan.Dir, datadir.KeysFolder), 0o700)
-	}
-
-	if err == nil {
-		err = os.WriteFile(filepath.Join(plan.Dir, datadir.KeysFolder, datadir.SigningKeyFile), key, 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	copySigningKey(t, first, plan.Dir)
 
 	start := func() {
 		t.Helper()
@@ -45,7 +35,7 @@ func TestStart_SecondGatewayReportsNoLoss(t *testing.T) {
 	start()
 
 	if got := restoresIn(t, store); len(got) > 0 {
-		t.Errorf("a new gateway made the record say %v", got)
+		t.Errorf("restore entries after a new gateway started = %v, want none", got)
 	}
 	if err := os.RemoveAll(filepath.Join(plan.Dir, datadir.CheckpointsFolder)); err != nil {
 		t.Fatal(err)
@@ -53,6 +43,13 @@ func TestStart_SecondGatewayReportsNoLoss(t *testing.T) {
 
 	start()
 	if got := restoresIn(t, store); len(got) != 1 {
-		t.Errorf("lost checkpoints made the record say %v", got)
+		t.Errorf("restore entries after the loss of checkpoints = %v, want one", got)
 	}
+}
+
+// copySigningKey copies the signing key from one data folder to another.
+func copySigningKey(t *testing.T, from, to string) {
+	t.Helper()
+	key := filepath.Join(datadir.KeysFolder, datadir.SigningKeyFile)
+	writeFile(t, filepath.Join(to, key), readFile(t, filepath.Join(from, key)))
 }

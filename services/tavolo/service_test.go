@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -18,10 +17,7 @@ import (
 func TestService_StaysOffAfterRefusedStart(t *testing.T) {
 	t.Parallel()
 
-	unit, err := os.ReadFile("../../deploy/package/tavolo.service")
-	if err != nil {
-		t.Fatal(err)
-	}
+	unit := readFile(t, "../../deploy/package/tavolo.service")
 
 	off := regexp.MustCompile(`(?m)^RestartPreventExitStatus=(\d+)$`).FindSubmatch(unit)
 	if off == nil || !strings.Contains(string(unit), "\nEnvironment=GOTRACEBACK=crash\n") {
@@ -29,19 +25,11 @@ func TestService_StaysOffAfterRefusedStart(t *testing.T) {
 	}
 
 	data := filepath.Join(t.TempDir(), "data")
-	if err := os.MkdirAll(filepath.Join(data, datadir.KeysFolder), 0o700); err != nil {
-		t.Fatal(err)
-	}
-
-	if err := os.WriteFile(
-		filepath.Join(data, datadir.KeysFolder, datadir.SigningKeyFile), []byte("damaged"), 0o600,
-	); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, filepath.Join(data, datadir.KeysFolder, datadir.SigningKeyFile), []byte("damaged"))
 
 	status, said := runCommand("serve", "--data", data, "--listen", "127.0.0.1:0")
 	if fmt.Sprint(status) != string(off[1]) {
-		t.Errorf("a refused start ends with %d: %s", status, said)
+		t.Errorf("a refused start ends with %d, want %s: %s", status, off[1], said)
 	}
 	if _, status := terminal.DescribeError(decider.Refuse("bus/sync-unknown")); fmt.Sprint(status) == string(off[1]) {
 		t.Error("the service stays off when the NATS server starts later")

@@ -7,20 +7,19 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"io/fs"
 	"net/http"
 	"net/url"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -33,24 +32,22 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 	t.Parallel()
 
 	h, giulia := withExample(t)
-	me := do[apiv1.MeView](giulia, "AccountService/GetMe", &apiv1.GetMeRequest{})
+	me := do[apiv1.MeView](giulia, &apiv1.GetMeRequest{})
 	if me.Name != "Giulia" || !me.Administers || len(me.Memberships) != 1 || me.Memberships[0].Workspace != dsm || me.Memberships[0].Grant != apiv1.Grant_GRANT_ADMINISTER {
-		t.Fatalf("%v", me)
+		t.Fatalf("first facilitator = %v, want Giulia, who administers the example department", me)
 	}
 
 	made := giulia.invite(0)
 	if made.Link != "http://"+h.node.Gateway.Addr()+"/enter#"+made.Secret || !strings.HasPrefix(made.QrSvg, "<svg ") {
-		t.Errorf("link %s", made.Link)
+		t.Errorf("invitation link = %s, want this server's with the secret, and a QR code", made.Link)
 	}
 
 	anna := h.browser()
-	looked := do[apiv1.InvitationView](anna, "AccountService/LookAtInvitation", &apiv1.LookAtInvitationRequest{Secret: strings.ToLower(made.Code[:3]) + "-" + made.Code[3:]})
+	looked := do[apiv1.InvitationView](anna, &apiv1.LookAtInvitationRequest{Secret: strings.ToLower(made.Code[:3]) + "-" + made.Code[3:]})
 	if looked.Department != "DSM Esempio" || looked.Title != "Orari del Centro diurno" || looked.Grant != apiv1.Grant_GRANT_TAKE_PART {
-		t.Errorf("%v", looked)
+		t.Errorf("invitation = %v, want the example's department and title, and the grant to take part", looked)
 	}
-	if code := anna.ask("InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, &apiv1.InitiativeView{}); code != "account/signed-out" {
-		t.Errorf("before entering: %q", code)
-	}
+	expectCode(t, "before entering", anna.ask(&apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, &apiv1.InitiativeView{}), "account/signed-out")
 
 	me = anna.enter(made.Code, "Anna")
 	p := me.Memberships[0].Participant
@@ -60,40 +57,38 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 		return a.Name == "Anna" && a.Ref == "t1" && a.Constituency == "user"
 	})
 
-	do[apiv1.MeView](anna, "AccountService/Rename", &apiv1.RenameRequest{Name: "Anna B."})
+	do[apiv1.MeView](anna, &apiv1.RenameRequest{Name: "Anna B."})
 	seen(t, anna, "her new name", func(v *apiv1.InitiativeView) bool { return find(v, p).Name == "Anna B." })
 
-	for method, req := range map[string]proto.Message{
-		"AccountService/Invite":     &apiv1.InviteRequest{Workspace: dsm, Initiative: orari},
-		"AccountService/ListGrants": &apiv1.ListGrantsRequest{Workspace: dsm, Initiative: orari},
-		"AccountService/SetGrant":   &apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account, Grant: apiv1.Grant_GRANT_FACILITATE},
+	for _, req := range []proto.Message{
+		&apiv1.InviteRequest{Workspace: dsm, Initiative: orari},
+		&apiv1.ListGrantsRequest{Workspace: dsm, Initiative: orari},
+		&apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account, Grant: apiv1.Grant_GRANT_FACILITATE},
 	} {
-		if code := anna.ask(method, req, &apiv1.MeView{}); code != "gateway/not-permitted" {
-			t.Errorf("%s: %q", method, code)
-		}
+		expectCode(t, procedure(req)+" by a participant", anna.ask(req, &apiv1.MeView{}), "gateway/not-permitted")
 	}
 
-	grants := do[apiv1.ListGrantsResponse](giulia, "AccountService/SetGrant", &apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account, Grant: apiv1.Grant_GRANT_FACILITATE}).Grants
+	grants := do[apiv1.ListGrantsResponse](giulia, &apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account, Grant: apiv1.Grant_GRANT_FACILITATE}).Grants
 	if len(grants) != 2 || grants[1].Name != "Anna B." || grants[1].Grant != apiv1.Grant_GRANT_FACILITATE || grants[1].Participant != p {
-		t.Errorf("%v", grants)
+		t.Errorf("grants = %v, want Anna B. as the second of two, with the grant to facilitate", grants)
 	}
 
 	bruno := h.browser()
 	bruno.enter(anna.invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Bruno")
 
-	if code := anna.ask("AccountService/Invite", &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Grant: apiv1.Grant_GRANT_ADMINISTER}, &apiv1.InvitationMade{}); code != "account/grant-beyond-own" {
-		t.Errorf("Anna invites an administrator: %q", code)
+	expectCode(t, "Anna invites an administrator", anna.ask(&apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Grant: apiv1.Grant_GRANT_ADMINISTER}, &apiv1.InvitationMade{}), "account/grant-beyond-own")
+
+	for req, want := range map[*apiv1.InviteRequest]string{
+		{Workspace: dsm, Initiative: "none"}:                          "initiative/unknown",
+		{Workspace: "none"}:                                           "workspace/unknown",
+		{Workspace: dsm, Initiative: orari, Session: orari + ":none"}: "session/unknown",
+		{Workspace: dsm, Initiative: orari, Hours: 2000}:              "account/hours-out-of-range",
+	} {
+		expectCode(t, req.String(), giulia.ask(req, &apiv1.InvitationMade{}), want)
 	}
 
-	for req, want := range map[*apiv1.InviteRequest]string{{Workspace: dsm, Initiative: "none"}: "initiative/unknown", {Workspace: "none"}: "workspace/unknown",
-		{Workspace: dsm, Initiative: orari, Session: orari + ":none"}: "session/unknown", {Workspace: dsm, Initiative: orari, Hours: 2000}: "account/hours-out-of-range"} {
-		if code := giulia.ask("AccountService/Invite", req, &apiv1.InvitationMade{}); code != want {
-			t.Errorf("%v: %q, want %s", req, code, want)
-		}
-	}
-
-	if me := do[apiv1.MeView](giulia, "AccountService/BecomeParticipant", &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "professional"}); len(me.Memberships) != 2 {
-		t.Errorf("%v", me)
+	if me := do[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "professional"}); len(me.Memberships) != 2 {
+		t.Errorf("Giulia with a seat = %v, want 2 memberships", me)
 	}
 }
 
@@ -103,23 +98,21 @@ func TestFounderCanInviteImmediately(t *testing.T) {
 
 	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
 	giulia := h.browser()
-	do[apiv1.MeView](giulia, "AccountService/Enter", &apiv1.EnterRequest{
+	do[apiv1.MeView](giulia, &apiv1.EnterRequest{
 		Secret: h.inviteFirst(), Name: "Giulia", Id: newID(),
 	})
 
 	for i := range 20 { // more requests would exceed the limit for one device
 		ws, initiative := fmt.Sprintf("dsm-%d", i), "orari"
-		do[commandv1.Receipt](giulia, "WorkspaceService/FoundWorkspace", &commandv1.FoundWorkspace{Workspace: ws, Name: clearText("Dipartimento"), Region: "emilia-romagna"})
-		do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: ws, Grant: apiv1.Grant_GRANT_FACILITATE})
-		do[commandv1.Receipt](giulia, "InitiativeService/OpenInitiative", &commandv1.OpenInitiative{Workspace: ws, Initiative: initiative, Title: clearText("Orari")})
-		do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Grant: apiv1.Grant_GRANT_TAKE_PART})
-		do[commandv1.Receipt](giulia, "SessionService/PrepareSession", &commandv1.PrepareSession{Workspace: ws, Session: initiative + ":s", Title: clearText("Incontro"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
-		do[apiv1.InvitationMade](giulia, "AccountService/Invite", &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Session: initiative + ":s", Grant: apiv1.Grant_GRANT_TAKE_PART})
+		do[commandv1.Receipt](giulia, &commandv1.FoundWorkspace{Workspace: ws, Name: clearText("Dipartimento"), Region: "emilia-romagna"})
+		do[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: ws, Grant: apiv1.Grant_GRANT_FACILITATE})
+		do[commandv1.Receipt](giulia, &commandv1.OpenInitiative{Workspace: ws, Initiative: initiative, Title: clearText("Orari")})
+		do[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Grant: apiv1.Grant_GRANT_TAKE_PART})
+		do[commandv1.Receipt](giulia, &commandv1.PrepareSession{Workspace: ws, Session: initiative + ":s", Title: clearText("Incontro"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
+		do[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Session: initiative + ":s", Grant: apiv1.Grant_GRANT_TAKE_PART})
 	}
 
-	if code := giulia.ask("AccountService/Invite", &apiv1.InviteRequest{Workspace: "dsm-none", Grant: apiv1.Grant_GRANT_READ}, &apiv1.InvitationMade{}); code != "workspace/unknown" {
-		t.Errorf("into a workspace that nobody founded: %q", code)
-	}
+	expectCode(t, "into a workspace that nobody founded", giulia.ask(&apiv1.InviteRequest{Workspace: "dsm-none", Grant: apiv1.Grant_GRANT_READ}, &apiv1.InvitationMade{}), "workspace/unknown")
 }
 
 // The consents that a person gives when entering are recorded with their seat, and shown to them and to facilitators.
@@ -130,13 +123,11 @@ func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 	made := giulia.invite(0)
 	anna, bruno := h.browser(), h.browser()
 	for _, bad := range [][]string{{"Research"}, {"research", "research"}, {"Anna Rossi"}} {
-		code := anna.ask("AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", ConsentsGiven: bad, ConsentsVersion: 1, Id: newID()}, &apiv1.MeView{})
-		if code != "account/consent-malformed" {
-			t.Errorf("%v: %q", bad, code)
-		}
+		code := anna.ask(&apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", ConsentsGiven: bad, ConsentsVersion: 1, Id: newID()}, &apiv1.MeView{})
+		expectCode(t, fmt.Sprint("consents ", bad), code, "account/consent-malformed")
 	}
 
-	me := do[apiv1.MeView](anna, "AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Constituency: "user", Id: newID(),
+	me := do[apiv1.MeView](anna, &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Constituency: "user", Id: newID(),
 		ConsentsGiven: []string{"research", "words_in_minutes"}, ConsentsRefused: []string{"name_in_minutes"}, ConsentsVersion: 1})
 	bruno.enter(made.Secret, "Bruno")
 	p := me.Memberships[0].Participant
@@ -153,12 +144,12 @@ func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 		seen(t, c.who, "Anna", func(v *apiv1.InitiativeView) bool { return find(v, p).Participant == p && find(v, p).Name == shown })
 		consents := find(c.who.initiative(), p).Consents
 		if len(consents) != c.want {
-			t.Errorf("%s sees %v", name, consents)
+			t.Errorf("%s sees the consents %v, want %d", name, consents, c.want)
 		}
 
 		for _, s := range consents {
 			if s.Given != (s.Consent != "name_in_minutes") || s.Version != 1 {
-				t.Errorf("%s sees %v", name, s)
+				t.Errorf("%s sees %v, want version 1, and only name_in_minutes refused", name, s)
 			}
 		}
 	}
@@ -171,7 +162,7 @@ func TestSignInSurvivesRestartUntilSignOut(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	h := startTestServer(t, dir)
 	giulia := h.browser()
-	do[apiv1.MeView](giulia, "AccountService/Enter", &apiv1.EnterRequest{
+	do[apiv1.MeView](giulia, &apiv1.EnterRequest{
 		Secret: h.inviteFirst(), Name: "Giulia", Id: newID(),
 	})
 	cookies := giulia.client.Jar.Cookies(mustURL(t, h))
@@ -183,27 +174,25 @@ func TestSignInSurvivesRestartUntilSignOut(t *testing.T) {
 		b.client.Jar.SetCookies(mustURL(t, h), cookies)
 	}
 
-	if me := do[apiv1.MeView](again, "AccountService/GetMe", &apiv1.GetMeRequest{}); me.Name != "Giulia" {
-		t.Fatalf("after a restart: %v", me)
+	if me := do[apiv1.MeView](again, &apiv1.GetMeRequest{}); me.Name != "Giulia" {
+		t.Fatalf("person after a restart = %v, want Giulia", me)
 	}
-	if devices := do[apiv1.ListDevicesResponse](again, "AccountService/ListDevices", &apiv1.ListDevicesRequest{}).Devices; len(devices) != 1 || !devices[0].Here {
-		t.Errorf("%v", devices)
+	if devices := do[apiv1.ListDevicesResponse](again, &apiv1.ListDevicesRequest{}).Devices; len(devices) != 1 || !devices[0].Here {
+		t.Errorf("devices = %v, want only this one", devices)
 	}
-	if me := do[apiv1.MeView](again, "AccountService/SignOut", &apiv1.SignOutRequest{}); me.Account != "" || me.Empty {
-		t.Errorf("%v", me)
+	if me := do[apiv1.MeView](again, &apiv1.SignOutRequest{}); me.Account != "" || me.Empty {
+		t.Errorf("person after signing out = %v, want no account on a server that is not empty", me)
 	}
 	if len(again.client.Jar.Cookies(mustURL(t, h))) != 0 {
-		t.Error("the cookie was left")
+		t.Error("the cookie remains after signing out")
 	}
 
-	if code := thief.ask("WorkspaceService/ListWorkspaces", &apiv1.ListWorkspacesRequest{}, &apiv1.ListWorkspacesResponse{}); code != "account/signed-out" {
-		t.Errorf("a copy of the cookie: %q", code)
-	}
+	expectCode(t, "a copy of the cookie", thief.ask(&apiv1.ListWorkspacesRequest{}, &apiv1.ListWorkspacesResponse{}), "account/signed-out")
 }
 
 func mustURL(t *testing.T, h *testServer) *url.URL {
 	t.Helper()
-	u, err := url.Parse("http://" + h.node.Gateway.Addr())
+	u, err := url.Parse(h.url())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -231,7 +220,7 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 	enter := &peoplev1.EnterRequest{Invitation: &peoplev1.LookRequest{Secret: sum(made.Secret)}, NewToken: sum("cookie"),
 		Entry: &apiv1.EnterRequest{Name: "Anna", Constituency: "family", Id: newID()}}
 	// The crash: no command to the record follows.
-	if err := bus.Request(t.Context(), nc, "people.enter", enter, &peoplev1.EnterResponse{}); err != nil {
+	if _, err := bus.Call(t.Context(), nc, peoplecall.Enter, enter); err != nil {
 		t.Fatal(err)
 	}
 
@@ -239,13 +228,13 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 	anna.client.Jar.SetCookies(mustURL(t, h), []*http.Cookie{{Name: "tavolo-device", Value: "cookie", Path: "/"}})
 	p := ""
 	for range 2 {
-		me := do[apiv1.MeView](anna, "AccountService/GetMe", &apiv1.GetMeRequest{})
+		me := do[apiv1.MeView](anna, &apiv1.GetMeRequest{})
 		p = me.Memberships[0].Participant
 	}
 
-	again := do[apiv1.MeView](h.browser(), "AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Constituency: "family", Id: enter.Entry.Id})
+	again := do[apiv1.MeView](h.browser(), &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Constituency: "family", Id: enter.Entry.Id})
 	if again.Memberships[0].Participant != p {
-		t.Errorf("entering again gave another seat: %v", again)
+		t.Errorf("entering again gave %v, want the seat %s", again, p)
 	}
 
 	seen(t, giulia, "Anna, once", func(v *apiv1.InitiativeView) bool {
@@ -265,49 +254,27 @@ func TestSharedDeviceActsForActivePersonOnly(t *testing.T) {
 	h, giulia := withExample(t)
 	made := giulia.invite(0)
 	tablet := h.browser()
-	anna := do[apiv1.MeView](tablet, "AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Shared: true, Id: newID()})
+	anna := do[apiv1.MeView](tablet, &apiv1.EnterRequest{Secret: made.Secret, Name: "Anna", Shared: true, Id: newID()})
 
 	bruno := tablet.enter(made.Secret, "Bruno")
 	if len(bruno.People) != 2 || bruno.Account == anna.Account || !bruno.Shared {
-		t.Fatalf("%v", bruno)
+		t.Fatalf("second person on the tablet = %v, want a second account on a shared device", bruno)
 	}
 
 	propose := func(item, by string) string {
-		r, err := http.NewRequest(http.MethodPost, "http://"+h.node.Gateway.Addr()+"/tavolo.api.v1.ItemService/ProposeItem",
-			strings.NewReader(fmt.Sprintf(`{"workspace":%q,"item":%q,"title":{"clear":"T"},"proposedBy":%q}`, dsm, orari+":"+item, by)))
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		r.Header.Set("Content-Type", "application/json")
-		r.Header.Set("Origin", "http://"+r.Host)
-
-		answer, err := tablet.client.Do(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		_ = answer.Body.Close()
-		return answer.Header.Get("Tavolo-Code")
+		command := &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":" + item, Title: clearText("T"), ProposedBy: by}
+		return tablet.ask(command, &commandv1.Receipt{})
 	}
 
 	a, b := anna.Memberships[0].Participant, bruno.Memberships[0].Participant
-	if code := propose("b1", b); code != "" {
-		t.Errorf("Bruno for himself: %q", code)
-	}
-	if code := propose("b2", a); code != "gateway/for-oneself" {
-		t.Errorf("Bruno for Anna: %q", code)
-	}
+	expectCode(t, "Bruno for himself", propose("b1", b), "")
+	expectCode(t, "Bruno for Anna", propose("b2", a), "gateway/for-oneself")
 
-	do[apiv1.MeView](tablet, "AccountService/SwitchPerson", &apiv1.SwitchPersonRequest{Account: anna.Account})
-	if code := propose("a1", a); code != "" {
-		t.Errorf("Anna for herself: %q", code)
-	}
+	do[apiv1.MeView](tablet, &apiv1.SwitchPersonRequest{Account: anna.Account})
+	expectCode(t, "Anna for herself", propose("a1", a), "")
 
-	do[apiv1.MeView](tablet, "AccountService/SwitchPerson", &apiv1.SwitchPersonRequest{})
-	if code := propose("n1", a); code != "account/signed-out" {
-		t.Errorf("nobody for Anna: %q", code)
-	}
+	do[apiv1.MeView](tablet, &apiv1.SwitchPersonRequest{})
+	expectCode(t, "nobody for Anna", propose("n1", a), "account/signed-out")
 }
 
 func TestWrongCodesAreLimitedAndLinksAreNot(t *testing.T) {
@@ -318,7 +285,7 @@ func TestWrongCodesAreLimitedAndLinksAreNot(t *testing.T) {
 	stranger := h.browser()
 
 	look := func(secret string) string {
-		return stranger.ask("AccountService/LookAtInvitation", &apiv1.LookAtInvitationRequest{Secret: secret}, &apiv1.InvitationView{})
+		return stranger.ask(&apiv1.LookAtInvitationRequest{Secret: secret}, &apiv1.InvitationView{})
 	}
 
 	for range 30 {
@@ -329,20 +296,12 @@ func TestWrongCodesAreLimitedAndLinksAreNot(t *testing.T) {
 
 	for i := range 10 {
 		wrong := "ZZZZZ" + string("23456789AB"[i])
-		if code := look(wrong); code != "account/invitation-unknown" {
-			t.Fatalf("wrong code %d: %q", i+1, code)
-		}
+		expectCode(t, fmt.Sprint("wrong code ", i+1), look(wrong), "account/invitation-unknown")
 	}
 
-	if code := look("ZZZZZZ"); code != "account/too-many-tries" {
-		t.Errorf("the eleventh: %q", code)
-	}
-	if code := stranger.ask("AccountService/Enter", &apiv1.EnterRequest{Secret: made.Code, Name: "Anna", Id: newID()}, &apiv1.MeView{}); code != "account/too-many-tries" {
-		t.Errorf("a right code from there: %q", code)
-	}
-	if code := look("a-link-that-nobody-made"); code != "account/invitation-unknown" {
-		t.Errorf("a wrong link: %q", code)
-	}
+	expectCode(t, "the eleventh", look("ZZZZZZ"), "account/too-many-tries")
+	expectCode(t, "a right code from there", stranger.ask(&apiv1.EnterRequest{Secret: made.Code, Name: "Anna", Id: newID()}, &apiv1.MeView{}), "account/too-many-tries")
+	expectCode(t, "a wrong link", look("a-link-that-nobody-made"), "account/invitation-unknown")
 
 	stranger.enter(made.Secret, "Anna")
 }
@@ -354,10 +313,7 @@ func TestImportMinutes_NeedsGrantForInitiative(t *testing.T) {
 	anna := h.browser()
 	anna.enter(giulia.invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Anna")
 
-	file, err := os.ReadFile("../../examples/1-apertura-del-sabato.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	file := readFile(t, "../../examples/1-apertura-del-sabato.yaml")
 
 	elsewhere := bytes.ReplaceAll(file, []byte("id: csm-orari"), []byte("id: altrove"))
 	// A facilitator of one initiative does not administer the department, so their import may not change its name or
@@ -373,10 +329,15 @@ func TestImportMinutes_NeedsGrantForInitiative(t *testing.T) {
 		who  *browser
 		data []byte
 		want string
-	}{"Anna at home": {anna, file, ""}, "Anna moves the department": {anna, region, "gateway/not-permitted"}, "Anna names the department": {anna, name, "gateway/not-permitted"}, "Anna elsewhere": {anna, elsewhere, "gateway/not-permitted"}, "Giulia elsewhere": {giulia, elsewhere, ""}, "nobody": {h.browser(), file, "account/signed-out"}} {
-		if code := c.who.ask("MinutesService/ImportMinutes", &apiv1.ImportMinutesRequest{Name: "m.yaml", File: c.data}, &commandv1.Receipt{}); code != c.want {
-			t.Errorf("%s: %q, want %q", name, code, c.want)
-		}
+	}{
+		"Anna at home":              {anna, file, ""},
+		"Anna moves the department": {anna, region, "gateway/not-permitted"},
+		"Anna names the department": {anna, name, "gateway/not-permitted"},
+		"Anna elsewhere":            {anna, elsewhere, "gateway/not-permitted"},
+		"Giulia elsewhere":          {giulia, elsewhere, ""},
+		"signed out":                {h.browser(), file, "account/signed-out"},
+	} {
+		expectCode(t, name, c.who.ask(&apiv1.ImportMinutesRequest{Name: "m.yaml", File: c.data}, &commandv1.Receipt{}), c.want)
 	}
 }
 
@@ -389,7 +350,7 @@ func TestSignInStoresNoPlaintext(t *testing.T) {
 	made := giulia.invite(0)
 	anna := h.browser()
 	me := anna.enter(made.Secret, "zzcanaryname")
-	do[apiv1.MeView](anna, "AccountService/Rename", &apiv1.RenameRequest{Name: "zzcanaryother"})
+	do[apiv1.MeView](anna, &apiv1.RenameRequest{Name: "zzcanaryother"})
 
 	seen(t, anna, "her name", func(v *apiv1.InitiativeView) bool {
 		return find(v, me.Memberships[0].Participant).Name == "zzcanaryother"
@@ -401,39 +362,19 @@ func TestSignInStoresNoPlaintext(t *testing.T) {
 	}
 
 	if len(canaries) != 5 {
-		t.Fatalf("%d things to look for", len(canaries))
+		t.Fatalf("got %d secrets to search for, want 5", len(canaries))
 	}
 
-	anna.ask("AccountService/Enter", &apiv1.EnterRequest{Secret: made.Secret, Name: strings.Repeat("zzcanaryname", 9), Id: newID()}, &apiv1.MeView{})
-	anna.ask("AccountService/Rename", &apiv1.RenameRequest{Name: strings.Repeat("zzcanaryname", 9)}, &apiv1.MeView{})
-	anna.ask("AccountService/SetGrant", &apiv1.SetGrantRequest{Workspace: "zzcanaryname"}, &apiv1.MeView{})
+	anna.ask(&apiv1.EnterRequest{Secret: made.Secret, Name: strings.Repeat("zzcanaryname", 9), Id: newID()}, &apiv1.MeView{})
+	anna.ask(&apiv1.RenameRequest{Name: strings.Repeat("zzcanaryname", 9)}, &apiv1.MeView{})
+	anna.ask(&apiv1.SetGrantRequest{Workspace: "zzcanaryname"}, &apiv1.MeView{})
 	h.close()
-	searched := 0
 
-	err := filepath.WalkDir(h.dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-
-		content, err := os.ReadFile(path)
-		searched += len(content)
-
-		for i, c := range canaries {
-			if bytes.Contains(content, []byte(c)) {
-				t.Errorf("thing %d is in %s", i, path)
-			}
-		}
-
-		return err
-	})
-	if err != nil || searched < 100_000 {
-		t.Errorf("searched %d bytes, %v", searched, err)
+	if searched := expectNoPlaintext(t, h.dir, canaries); searched < 100_000 {
+		t.Errorf("searched %d bytes, want at least 100,000", searched)
 	}
-
-	for i, c := range canaries {
-		if bytes.Contains(h.log.Bytes(), []byte(c)) {
-			t.Errorf("thing %d was logged: %s", i, h.log)
-		}
+	for _, canary := range canaries {
+		expectTexts(t, "the log", h.log.String(), "!"+canary)
 	}
 }
 
@@ -446,13 +387,13 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	start := func() (base, link string, stop func()) {
 		ctx, cancel := context.WithCancel(t.Context())
-		out, ended := &watched{more: make(chan struct{}, 1)}, make(chan error, 1)
+		out, ended := &logBuffer{}, make(chan error, 1)
 
 		go func() {
 			ended <- (&serveCmd{Data: data, Listen: "127.0.0.1:0", LogFormat: "text"}).Run(ctx, &terminal.Terminal{Out: out, Err: io.Discard})
 		}()
 
-		out.until(t, "Stop with Ctrl-C")
+		until(t, "the server is ready", func() bool { return out.has("Stop with Ctrl-C") })
 
 		return address.FindString(out.String()), firstLink.FindString(out.String()), func() {
 			cancel()
@@ -469,7 +410,7 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		r, err := http.Post(base+"/tavolo.api.v1.AccountService/Enter", "application/json", bytes.NewReader(body))
+		r, err := http.Post(base+apiv1connect.AccountServiceEnterProcedure, "application/json", bytes.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -483,54 +424,16 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 
 	base, two, stop := start()
 	if one == "" || two == "" || one == two {
-		t.Errorf("links %q and %q", one, two)
+		t.Errorf("two starts printed the links %q and %q, want two different ones", one, two)
 	}
-	if code := enter(base, one); code != "account/invitation-unknown" {
-		t.Errorf("the first link after the second start: %q", code)
-	}
-	if code := enter(base, two); code != "" {
-		t.Errorf("the second link: %q", code)
-	}
+	expectCode(t, "the first link after the second start", enter(base, one), "account/invitation-unknown")
+	expectCode(t, "the second link", enter(base, two), "")
 
 	stop()
 	_, three, stop := start()
 	stop()
 
 	if three != "" {
-		t.Errorf("a link is printed although somebody has entered: %s", three)
-	}
-}
-
-// watched collects output, and lets a test wait for it.
-type watched struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-	more chan struct{}
-}
-
-func (w *watched) Write(p []byte) (int, error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	select {
-	case w.more <- struct{}{}:
-	default:
-	}
-	return w.text.Write(p)
-}
-
-func (w *watched) String() string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.text.String()
-}
-
-func (w *watched) until(t *testing.T, what string) {
-	t.Helper()
-	for !strings.Contains(w.String(), what) {
-		select {
-		case <-w.more:
-		case <-t.Context().Done():
-			t.Fatalf("never printed %q", what)
-		}
+		t.Errorf("a link is printed although a person has entered: %s", three)
 	}
 }

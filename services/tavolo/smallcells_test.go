@@ -13,10 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	"tavolo/services/tavolo/internal/importer"
-	"tavolo/services/tavolo/internal/node"
 	"tavolo/services/tavolo/internal/terminal"
 )
 
@@ -187,24 +184,16 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 	t.Parallel()
 
 	f := startFeedTestServer(t)
-	if _, err := (importer.Importer{Conn: f.room.Ledger}).ImportUpload(
-		t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: groupMinutes()}, importer.PermitAll,
-	); err != nil {
-		t.Fatal(err)
-	}
+	f.importMinutes(groupMinutes())
 
-	f.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-gruppi", Public: true}}})
+	f.do(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-gruppi", Public: true})
 	fed := map[string]cells{}
 	for _, raw := range f.await(f.subscribe(`{}`).Token, 4) {
 		decision, all := feedCells(t, raw)
 		fed[decision] = all
 	}
 
-	operator, err := node.OperatorToken(f.plan.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-
+	operator := f.operatorToken()
 	_, open := f.get("", "/open-data/dsm-esempio/download?format=popolo")
 	_, read := f.get(operator, "/v1/workspaces/dsm-esempio/export/tavolo-votes.json")
 	files := map[string]map[string]cells{"open data": popoloCells(t, open), "the file of votes": popoloCells(t, read)}
@@ -220,19 +209,19 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 	} {
 		id := "csm-gruppi:2026-03-07:" + own
 		if got := fed[id]; !maps.Equal(got, want) {
-			t.Errorf("%s: the feed tells %v, want %v", own, got, want)
+			t.Errorf("%s: the feed shows %v, want %v", own, got, want)
 		}
 
 		_, page := f.get("", "/w/dsm-esempio/d/"+id+"/page?lang=en")
 		if got := pageCells(t, string(page)); !maps.Equal(got, want.only(func(name string) bool {
 			return !ballots(name) || !strings.Contains(name, " ")
 		})) {
-			t.Errorf("%s: the page tells %v, want %v", own, got, want)
+			t.Errorf("%s: the page shows %v, want %v", own, got, want)
 		}
 
 		for place, votes := range files {
 			if got, known := votes[id]; !known || !maps.Equal(got, want.only(ballots)) {
-				t.Errorf("%s: %s tells %v, want %v", own, place, got, want.only(ballots))
+				t.Errorf("%s: %s shows %v, want %v", own, place, got, want.only(ballots))
 			}
 		}
 	}
@@ -282,12 +271,12 @@ func checkOpenTables(t *testing.T, f *feedTestServer) {
 		tables = append(tables, x.Name)
 
 		if head != "workspace,region,initiative,session,decision,scope,area,stage,closed_on,outcome,who,role,rule,reason" || !strings.Contains(rows, ",tutti,") {
-			t.Errorf("%s: %s\n%s", x.Name, head, rows)
+			t.Errorf("%s has the columns %s, want only codes, names and dates, and the decision tutti:\n%s", x.Name, head, rows)
 		}
 	}
 
 	if !slices.Equal(tables, []string{"data/roles.csv"}) {
-		t.Errorf("tables %v", tables)
+		t.Errorf("tables = %v, want only data/roles.csv", tables)
 	}
 }
 
@@ -298,41 +287,26 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 
 	f := startFeedTestServer(t)
 	feed := f.subscribe(`{}`).Token
-
-	operator, err := node.OperatorToken(f.plan.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	operator := f.operatorToken()
 
 	set := func(threshold int) {
 		t.Helper()
-		status, said := runCommand(
-			"act", "SetSmallCells", "workspace=dsm-esempio", "threshold="+strconv.Itoa(threshold), "--server", f.url, "--data",
-			f.plan.Dir,
-		)
-		if status != 0 {
-			t.Fatalf("%d: %d %s", threshold, status, said)
-		}
+		expectCommand(t, 0, "", "act", "SetSmallCells", "workspace=dsm-esempio", "threshold="+strconv.Itoa(threshold),
+			"--server", f.url, "--data", f.plan.Dir)
 	}
 
 	record := func(initiative, day string) {
 		t.Helper()
-		if _, err := (importer.Importer{Conn: f.room.Ledger}).ImportUpload(
-			t.Context(), &apiv1.ImportMinutesRequest{Name: "m.yaml", File: groupMinutesOf(initiative, day)}, importer.PermitAll,
-		); err != nil {
-			t.Fatal(err)
-		}
-		f.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{
-			SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: initiative, Public: true},
-		}})
+		f.importMinutes(groupMinutesOf(initiative, day))
+		f.do(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: initiative, Public: true})
 	}
 
 	hidden := cells{"voters": 22, "voters professional": 7, "for": 14, "against": 8, "abstain": 0}
-	all := cells{"voters": 22, "voters family": 12, "voters professional": 7, "voters user": 3, "for": 14, "against": 8,
-		"abstain":    0,
-		"family for": 8, "family against": 4, "family abstain": 0, "professional for": 4, "professional against": 3,
-		"professional abstain": 0,
-		"user for":             2, "user against": 1, "user abstain": 0}
+	all := cells{
+		"voters": 22, "voters family": 12, "voters professional": 7, "voters user": 3, "for": 14, "against": 8, "abstain": 0,
+		"family for": 8, "family against": 4, "family abstain": 0, "user for": 2, "user against": 1, "user abstain": 0,
+		"professional for": 4, "professional against": 3, "professional abstain": 0,
+	}
 
 	// 3 users and 7 professionals are below 10, and their sum may be known.
 	large := cells{"voters": 22, "voters family": 12, "for": 14, "against": 8, "abstain": 0}
@@ -364,26 +338,23 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 
 	for id, want := range want {
 		if !maps.Equal(fed[id], want) {
-			t.Errorf("%s: the feed tells %v, want %v", id, fed[id], want)
+			t.Errorf("%s: the feed shows %v, want %v", id, fed[id], want)
 		}
 
 		_, page := f.get("", "/w/dsm-esempio/d/"+id+"/page?lang=en")
 		if got, want := pageCells(t, string(page)), want.only(func(name string) bool {
 			return !ballots(name) || !strings.Contains(name, " ")
 		}); !maps.Equal(got, want) {
-			t.Errorf("%s: the page tells %v, want %v", id, got, want)
+			t.Errorf("%s: the page shows %v, want %v", id, got, want)
 		}
 
 		for place, votes := range map[string]map[string]cells{"open data": public, "the file of votes": file} {
 			if !maps.Equal(votes[id], want.only(ballots)) {
-				t.Errorf("%s: %s tells %v, want %v", id, place, votes[id], want.only(ballots))
+				t.Errorf("%s: %s shows %v, want %v", id, place, votes[id], want.only(ballots))
 			}
 		}
 	}
 
-	if status, said := runCommand(
-		"act", "SetSmallCells", "workspace=dsm-esempio", "threshold=2", "--server", f.url, "--data", f.plan.Dir,
-	); status != terminal.ExitRefused || !strings.Contains(said, "from 3 to 10") {
-		t.Errorf("a threshold of 2: %d %s", status, said)
-	}
+	expectCommand(t, terminal.ExitRefused, "from 3 to 10",
+		"act", "SetSmallCells", "workspace=dsm-esempio", "threshold=2", "--server", f.url, "--data", f.plan.Dir)
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,11 +11,10 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
-	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/minutes"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/tavolo/internal/node"
 )
 
 const exampleWithSources = "../../examples/sources/questionario.yaml"
@@ -29,11 +27,7 @@ type sourcesServer struct {
 
 func startSourcesServer(t *testing.T) sourcesServer {
 	f := startFeedTestServer(t)
-	token, err := node.OperatorToken(f.plan.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return sourcesServer{f, token}
+	return sourcesServer{f, f.operatorToken()}
 }
 
 // importFile imports minutes through the gateway, and returns the number of commits.
@@ -41,7 +35,7 @@ func (s sourcesServer) importFile(file []byte) int {
 	s.t.Helper()
 	request, _ := json.Marshal(map[string]any{"name": "m.yaml", "file": file})
 	var receipt struct{ Commits int }
-	s.call("MinutesService/ImportMinutes", string(request), &receipt)
+	s.call(apiv1connect.MinutesServiceImportMinutesProcedure, string(request), &receipt)
 	s.findings()
 	return receipt.Commits
 }
@@ -50,7 +44,7 @@ func (s sourcesServer) importFile(file []byte) int {
 func (s sourcesServer) findings() string {
 	s.t.Helper()
 	var found json.RawMessage
-	s.call("EvidenceService/ListFindings", `{"workspace":"dsm-esempio","period":{"caughtUp":true}}`, &found)
+	s.call(apiv1connect.EvidenceServiceListFindingsProcedure, `{"workspace":"dsm-esempio","period":{"caughtUp":true}}`, &found)
 	return string(found)
 }
 
@@ -58,11 +52,7 @@ func (s sourcesServer) findings() string {
 func (s sourcesServer) mustShow(token, path string, texts ...string) {
 	s.t.Helper()
 	_, page := s.get(token, path)
-	for _, text := range texts {
-		if text, absent := strings.CutPrefix(text, "!"); strings.Contains(string(page), text) == absent {
-			s.t.Errorf("%s has %q: %v, want %v\n%s", path, text, absent, !absent, page)
-		}
-	}
+	expectTexts(s.t, path, string(page), texts...)
 }
 
 // auditOfExport exports a session, checks that the file changes nothing, and returns what `tavolo audit` says about it.
@@ -70,14 +60,10 @@ func (s sourcesServer) auditOfExport(session string) string {
 	s.t.Helper()
 	_, file := s.get(s.token, "/v1/workspaces/dsm-esempio/sessions/"+session+"/minutes.json")
 	if commits := s.importFile(file); commits != 0 {
-		s.t.Errorf("the export changes the record in %d commits:\n%s", commits, file)
+		s.t.Errorf("the export changes the record in %d commits, want 0:\n%s", commits, file)
 	}
 
-	name := filepath.Join(s.t.TempDir(), "minutes.json")
-	if err := os.WriteFile(name, file, 0o600); err != nil {
-		s.t.Fatal(err)
-	}
-
+	name := writeFile(s.t, filepath.Join(s.t.TempDir(), "minutes.json"), file)
 	return output(s.t, "audit", name, "--format", "json")
 }
 
@@ -101,13 +87,10 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	t.Parallel()
 
 	s := startSourcesServer(t)
-	file, err := os.ReadFile(exampleWithSources)
-	if err != nil {
-		t.Fatal(err)
-	}
+	file := readFile(t, exampleWithSources)
 
 	if first, second := s.importFile(file), s.importFile(file); first == 0 || second != 0 {
-		t.Errorf("the file gives %d commits, and then %d", first, second)
+		t.Errorf("the file gives %d commits, and then %d; want some, and then none", first, second)
 	}
 
 	const session, decision = "/v1/workspaces/dsm-esempio/sessions/mensa:2026-04-09", "/w/dsm-esempio/d/mensa:2026-04-09:d1"
@@ -119,26 +102,19 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	audit := output(t, "audit", exampleWithSources, "--format", "json")
 	if got := rolesIn(t, audit)["users:strict"]; got != "consultative advice_given" ||
 		answer(t, audit) != answer(t, s.auditOfExport("mensa:2026-04-09")) {
-		t.Errorf("the users are %s, or the export has other roles:\n%s", got, audit)
+		t.Errorf("the users are %s, want consultative advice_given, and the same roles from the export:\n%s", got, audit)
 	}
 
-	s.do(&commandv1.Command{Of: &commandv1.Command_SetPublication{
-		SetPublication: &commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "mensa", Public: true},
-	}})
+	s.do(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "mensa", Public: true})
 
 	entry := strings.ReplaceAll(s.await(s.subscribe(`{}`).Token, 1)[0], " ", "")
-	if !strings.Contains(entry, `"asked":["family","professional","user"]`) || strings.Contains(entry, "Tredomande") {
-		t.Errorf("the feed has %s", entry)
-	}
+	expectTexts(t, "the feed entry", entry, `"asked":["family","professional","user"]`, "!Tredomande")
 
 	s.mustShow("", decision+"/page?lang=en", "Where it comes from", "Focus group", "!Tre domande", "!17 of")
 
-	replied := s.findings()
+	expectTexts(t, "findings with a reply", s.findings(), "!reply_missing")
 	s.importFile([]byte(strings.Replace(string(file), "reply: {", "# {", 1)))
-
-	if found := s.findings(); strings.Contains(replied, "reply_missing") || !strings.Contains(found, "reply_missing") {
-		t.Errorf("findings with a reply: %s\nand without: %s", replied, found)
-	}
+	expectTexts(t, "findings without a reply", s.findings(), "reply_missing")
 
 	searchFiles(t, s.plan.Dir, "mensa:q1", []string{"Tre domande sul pranzo", "Che cosa manca", "Più verdura", "Da maggio si pranza"})
 }
@@ -151,30 +127,26 @@ func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 	s := startSourcesServer(t)
 	r, id := s.room, "csm-orari:q1"
 	who := r.People[0]
-	s.do(&commandv1.Command{Of: &commandv1.Command_OpenQuestionnaire{OpenQuestionnaire: &commandv1.OpenQuestionnaire{
+	s.do(&commandv1.OpenQuestionnaire{
 		Workspace: r.Workspace, Questionnaire: id, Title: clearText("La porta"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Fa freddo.")}},
-	}}}, &commandv1.Command{Of: &commandv1.Command_SubmitAnswers{SubmitAnswers: &commandv1.SubmitAnswers{
+	}, &commandv1.SubmitAnswers{
 		Workspace: r.Workspace, Questionnaire: id, Respondent: who,
 		Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{"4"}, By: who}},
-	}}}, &commandv1.Command{Of: &commandv1.Command_CloseQuestionnaire{
-		CloseQuestionnaire: &commandv1.CloseQuestionnaire{Workspace: r.Workspace, Questionnaire: id},
-	}}, &commandv1.Command{Of: &commandv1.Command_LinkSource{
-		LinkSource: &commandv1.LinkSource{Workspace: r.Workspace, Item: r.Item, Questionnaire: id},
-	}})
+	}, &commandv1.CloseQuestionnaire{Workspace: r.Workspace, Questionnaire: id}, &commandv1.LinkSource{Workspace: r.Workspace, Item: r.Item, Questionnaire: id})
 
 	vote := r.Session + ":d1"
-	voter := &eventv1.Elector{Participant: r.People[1], Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true}
-	s.do(decidertest.Command(&commandv1.PoseDecision{Workspace: r.Workspace, Decision: vote, Item: r.Item}),
-		decidertest.Command(&commandv1.WriteCharter{Workspace: r.Workspace, Decision: vote, Charter: &eventv1.Charter{
+	voter := bindingElector(r.People[1])
+	s.do(&commandv1.PoseDecision{Workspace: r.Workspace, Decision: vote, Item: r.Item},
+		&commandv1.WriteCharter{Workspace: r.Workspace, Decision: vote, Charter: &eventv1.Charter{
 			Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_SOLE, Holder: voter.Participant},
-		}}),
-		decidertest.Command(&commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: []*eventv1.Elector{voter}}),
-		decidertest.Command(&commandv1.CastBallots{Workspace: r.Workspace, Decision: vote, Ballots: []*eventv1.BallotCast{
+		}},
+		&commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: []*eventv1.Elector{voter}},
+		&commandv1.CastBallots{Workspace: r.Workspace, Decision: vote, Ballots: []*eventv1.BallotCast{
 			{Participant: voter.Participant, Choice: eventv1.Choice_CHOICE_FOR},
-		}}),
-		decidertest.Command(&commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote}))
+		}},
+		&commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote})
 
 	s.findings()
 	s.mustShow(s.token, "/v1/workspaces/dsm-esempio/sessions/"+r.Session+"/minutes.md?lang=en", "La porta", "Fa freddo. – Fewer than 5")
@@ -183,6 +155,6 @@ func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 
 	here, there := rolesIn(t, recorded), rolesIn(t, s.auditOfExport(r.Session))
 	if !maps.Equal(here, there) || here["u1"] != "consultative advice_given" || here["u3"] != "none not_invited" {
-		t.Errorf("the record says\n%v\nand its file\n%v", here, there)
+		t.Errorf("the record says\n%v\nand its file\n%v\nwant the same, with advice by u1 and u3 not invited", here, there)
 	}
 }

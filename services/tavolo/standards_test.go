@@ -81,7 +81,7 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 
 	name := regexp.MustCompile(`^[a-z0-9._-]+$`)
 	if d.Schema != "https://datapackage.org/profiles/2.0/datapackage.json" || d.Profile != "tabular-data-package" || !name.MatchString(d.Name) || d.Created.IsZero() || len(d.Resources) == 0 {
-		t.Errorf("the package: %q %q %q %v, %d resources", d.Schema, d.Profile, d.Name, d.Created, len(d.Resources))
+		t.Errorf("package = %q %q %q %v with %d resources, want a named, dated tabular package of version 2", d.Schema, d.Profile, d.Name, d.Created, len(d.Resources))
 	}
 
 	for _, l := range d.Licenses {
@@ -93,7 +93,7 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 	names := map[string]bool{}
 	for _, r := range d.Resources {
 		if !name.MatchString(r.Name) || names[r.Name] || r.Type != "table" || r.Profile != "tabular-data-resource" || r.Encoding != "utf-8" || r.Data != nil || !r.Dialect.Header || r.Dialect.LineTerminator != "\r\n" {
-			t.Errorf("the resource %+v", r)
+			t.Errorf("resource = %+v, want a uniquely named table in UTF-8, with a header and CRLF", r)
 		}
 		if names[r.Name] = true; path.IsAbs(r.Path) || path.Clean(r.Path) != r.Path || strings.HasPrefix(r.Path, ".") {
 			t.Errorf("%q is no path inside the package", r.Path)
@@ -109,7 +109,7 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 		for i, f := range r.Schema.Fields {
 			codes := slices.Sorted(slices.Values(f.Constraints.Enum))
 			if rows[0][i] != f.Name || validText[f.Type] == nil || len(slices.Compact(codes)) != len(f.Constraints.Enum) {
-				t.Fatalf("%s: the field %+v of the column %q", r.Name, f, rows[0][i])
+				t.Fatalf("%s: the field %+v of the column %q, want its name, a known type and unique codes", r.Name, f, rows[0][i])
 			}
 
 			for _, row := range rows[1:] {
@@ -146,7 +146,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 		for _, o := range all {
 			id, _ := o["id"].(string)
 			if known[class+" "+id] || id == "" {
-				t.Errorf("two have the id of the %s %q", class, id)
+				t.Errorf("the %s id %q is empty or occurs twice", class, id)
 			}
 			known[class+" "+id] = true
 		}
@@ -154,7 +154,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 
 	leads := func(o object, field, class string) {
 		if id, there := o[field]; there && !known[class+" "+id.(string)] {
-			t.Errorf("%s %v leads nowhere", field, id)
+			t.Errorf("%s %v refers to no object in the file", field, id)
 		}
 	}
 
@@ -167,7 +167,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 		for _, field := range []string{"date", "start_date", "end_date"} {
 			if text, there := o[field].(string); there {
 				if at, err := time.Parse(time.RFC3339, text); err != nil || at.Year() < 1900 {
-					t.Errorf("%s of %v: %q", field, o["id"], text)
+					t.Errorf("%s of %v = %q, want an RFC 3339 time after 1900", field, o["id"], text)
 				}
 			}
 		}
@@ -177,7 +177,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 		for _, x := range v["group_results"].([]any) {
 			leads(x.(object), "group_id", "organization")
 			if result, _ := x.(object)["result"].(string); !slices.Contains([]string{"pass", "fail", "split"}, result) {
-				t.Errorf("a group's result: %v", x)
+				t.Errorf("group result = %v, want pass, fail or split", x)
 			}
 			results++
 		}
@@ -186,7 +186,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 			leads(x.(object), "group_id", "organization")
 			n, counted := x.(object)["value"].(float64)
 			if option, _ := x.(object)["option"].(string); option == "" || !counted || n != float64(int(n)) {
-				t.Errorf("a count: %v", x)
+				t.Errorf("count = %v, want an option and a whole number", x)
 			}
 		}
 	}

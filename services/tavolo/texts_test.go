@@ -1,14 +1,11 @@
 package main
 
 import (
-	"encoding/json"
-	"log/slog"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -47,41 +44,28 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	files := "../../pkg/minutes/testdata/conference-2021-"
 	output(t, "import", "--data", data, files+"09-27.json", files+"11-10.json")
-	f := &feedTestServer{t: t, plan: node.Options{
-		Dir: data, Services: node.AllServices, Listen: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler),
-	}}
-	f.open()
-	t.Cleanup(f.stop)
-
-	ask := func(method string, req, into proto.Message) {
+	f := startServer(t, node.Options{Dir: data})
+	ask := func(req, into proto.Message) {
 		t.Helper()
-		body, err := protojson.Marshal(req)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var answer json.RawMessage
-		f.call(method, string(body), &answer)
-		if err := protojson.Unmarshal(answer, into); err != nil {
-			t.Fatal(err)
-		}
+		mustCall(t, operatorClient(t, data), f.url, req, into)
 	}
 
 	receipt, group := &commandv1.Receipt{}, &apiv1.InitiativeView{}
-	ask("InitiativeService/GetInitiative", &apiv1.GetInitiativeRequest{Workspace: conference, Initiative: charter}, group)
+	ask(&apiv1.GetInitiativeRequest{Workspace: conference, Initiative: charter}, group)
 	var organisations []string
 	authors := map[string]string{}
 
 	for _, p := range group.Participants {
 		if authors[p.Ref] = p.Participant; strings.HasPrefix(p.Ref, "org") {
 			organisations = append(organisations, p.Participant)
-			ask("InitiativeService/DeclareCapacity", &commandv1.DeclareCapacity{
+			ask(&commandv1.DeclareCapacity{
 				Workspace: conference, Initiative: charter, Participant: p.Participant, Constituency: "association",
 				Body: "association",
 			}, receipt)
 		}
 	}
 
-	ask("JointDocumentService/CreateJointDocument", &commandv1.CreateJointDocument{
+	ask(&commandv1.CreateJointDocument{
 		Workspace: conference, Jointdocument: consensusText, Title: clearText("Documento di consenso"),
 		Source: clearText("Prima conferenza nazionale, 2021"),
 	}, receipt)
@@ -89,7 +73,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	version := func(version uint32) *apiv1.JointDocumentView {
 		t.Helper()
 		all := &apiv1.ListJointDocumentsResponse{}
-		ask("JointDocumentService/ListJointDocuments", &apiv1.ListJointDocumentsRequest{
+		ask(&apiv1.ListJointDocumentsRequest{
 			Workspace: conference, Jointdocument: consensusText, Version: version, AtLeastSequence: receipt.Sequence,
 		}, all)
 		return all.Documents[0]
@@ -107,13 +91,13 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 			write.By = authors["u21"]
 		}
 
-		ask("JointDocumentService/WritePassage", write, receipt)
+		ask(write, receipt)
 		if now := version(0).Passages[i]; status(now) != p.status {
 			byHand++
 			write.Passage, write.Replaces = now.Passage, []uint32{now.Texts[0].Number}
 			write.Stated = eventv1.PassageStatus(eventv1.PassageStatus_value["PASSAGE_STATUS_"+p.status])
 			write.StatedIn = clearText("riga " + p.line)
-			ask("JointDocumentService/WritePassage", write, receipt)
+			ask(write, receipt)
 		}
 	}
 
@@ -121,7 +105,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 		t.Errorf("%d of %d statuses were entered by hand, want 2", byHand, len(passagesOf2021))
 	}
 
-	ask("JointDocumentService/PublishVersion", &commandv1.PublishVersion{
+	ask(&commandv1.PublishVersion{
 		Workspace: conference, Jointdocument: consensusText, Change: version(0).Change, EndorsedBy: organisations,
 	}, receipt)
 
@@ -140,16 +124,16 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	}
 
 	vote := &apiv1.DecisionView{}
-	ask("DecisionService/GetDecision", &apiv1.GetDecisionRequest{
+	ask(&apiv1.GetDecisionRequest{
 		Workspace: conference, Decision: charter + ":2021-11-10:adesione", AtLeastSequence: receipt.Sequence,
 	}, vote)
 
 	if yes != 43 || len(vote.Ballots) != 43 {
-		t.Errorf("%d organisations endorse the document, and %d consented", yes, len(vote.Ballots))
+		t.Errorf("%d organisations endorse the document, and %d consented; want 43 each", yes, len(vote.Ballots))
 	}
 
 	// Erasing the author of a passage removes its words from the published version.
-	ask("AccountService/ForgetPerson", &apiv1.ForgetPersonRequest{
+	ask(&apiv1.ForgetPersonRequest{
 		Workspace: conference, Initiative: charter, Participant: authors["u01"], Reason: "Chiesto per iscritto", AtOnce: true,
 	}, &apiv1.ForgetPersonResponse{})
 
@@ -160,6 +144,6 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	}
 
 	if p := version(1).Passages[1]; p.Texts[0].Text == "" || status(p) != "REFUSED" {
-		t.Errorf("the next passage is %v", p)
+		t.Errorf("the next passage is %v, want its text and the status REFUSED", p)
 	}
 }

@@ -2,9 +2,7 @@ package main
 
 import (
 	"encoding/json"
-	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,30 +13,15 @@ import (
 	"tavolo/examples"
 	"tavolo/pkg/natsfiles"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
-	"tavolo/services/gateway/rpc"
 )
 
 // request sends a request with a token and returns the status, the code of a refusal, and the body.
 func (r *running) request(method, path, token, body string) (status int, code, said string) {
 	r.t.Helper()
-
-	q, err := http.NewRequestWithContext(r.t.Context(), method, r.url+path, strings.NewReader(body))
-	if err != nil {
-		r.t.Fatal(err)
-	}
-
-	q.Header.Set("Content-Type", "application/json")
-	q.Header.Set("Authorization", "Bearer "+token)
-
-	a, err := (&http.Client{Timeout: time.Minute}).Do(q)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	defer func() { _ = a.Body.Close() }()
-
-	data, _ := io.ReadAll(a.Body)
+	a, data := mustSend(r.t, http.DefaultClient, method, r.url+path, body, "Authorization", "Bearer "+token)
 	return a.StatusCode, a.Header.Get("Tavolo-Code"), string(data)
 }
 
@@ -50,11 +33,6 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	r := s.start(data, "--demo")
 
-	methods, err := rpc.Methods()
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	tokens := map[apiv1.TokenRight]*apiv1.CreateTokenResponse{}
 	for _, right := range []apiv1.TokenRight{1, 2, 3} {
 		group := ""
@@ -63,15 +41,15 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 		}
 
 		until := time.Now().AddDate(0, 1, 0).UTC().Format(time.RFC3339)
-		status, body := r.ask("/tavolo.api.v1.AccountService/CreateToken",
+		body := r.mustPost(apiv1connect.AccountServiceCreateTokenProcedure,
 			`{"workspace":"dsm-esempio",`+group+`"name":"Gestionale","right":"`+right.String()+`","expiresAt":"`+until+`"}`)
 
 		made := &struct {
 			Token  struct{ ID string }
 			Secret string
 		}{}
-		if err := json.Unmarshal([]byte(body), made); err != nil || status != http.StatusOK {
-			t.Fatalf("%v: %d %s", right, status, body)
+		if err := json.Unmarshal([]byte(body), made); err != nil {
+			t.Fatal(err)
 		}
 
 		tokens[right] = &apiv1.CreateTokenResponse{Secret: made.Secret, Token: &apiv1.TokenView{Id: made.Token.ID}}
@@ -79,7 +57,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 
 	tried := 0
 	for right, token := range tokens {
-		for _, m := range methods {
+		for _, m := range apiMethods() {
 			_, code, body := r.request(http.MethodPost, m.Procedure, token.Secret, `{"workspace":"dsm-esempio"}`)
 			allowed := m.Token == right
 			if refused := code == "token/not-allowed" || strings.Contains(body, "token/not-allowed"); refused == allowed {
@@ -106,21 +84,21 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	}
 
 	if tried < 3*130 {
-		t.Errorf("only %d requests were tried", tried)
+		t.Errorf("only %d requests were tried, want every method with each token", tried)
 	}
 
 	figures, minutes := tokens[1], tokens[3]
 	if status, _, body := r.request(
-		http.MethodPost, "/tavolo.api.v1.EvidenceService/GetTable3", figures.Secret, `{"workspace":"dsm-esempio"}`,
+		http.MethodPost, apiv1connect.EvidenceServiceGetTable3Procedure, figures.Secret, `{"workspace":"dsm-esempio"}`,
 	); status != http.StatusOK {
-		t.Errorf("figures: %d %s", status, body)
+		t.Errorf("figures of the own department = %d, %s; want 200", status, body)
 	}
 
 	for _, body := range []string{`{}`, `{"workspace":"another"}`} {
 		if status, _, said := r.request(
-			http.MethodPost, "/tavolo.api.v1.EvidenceService/GetTable3", figures.Secret, body,
+			http.MethodPost, apiv1connect.EvidenceServiceGetTable3Procedure, figures.Secret, body,
 		); status == http.StatusOK {
-			t.Errorf("figures of other departments, %s: %s", body, said)
+			t.Errorf("figures of other departments, %s = %s; want a refusal", body, said)
 		}
 	}
 
@@ -140,7 +118,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 		status, _, said := r.request(
-			http.MethodPost, "/tavolo.api.v1.MinutesService/ImportMinutes", minutes.Secret, string(body),
+			http.MethodPost, apiv1connect.MinutesServiceImportMinutesProcedure, minutes.Secret, string(body),
 		)
 		return status, said
 	}
@@ -150,25 +128,21 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 		t.Fatalf("the example has another format: %.600s", file)
 	}
 	if status, said := imports(later); status != http.StatusOK || !strings.Contains(said, "sequence") {
-		t.Errorf("minutes of the group: %d %s", status, said)
+		t.Errorf("minutes of the group = %d, %s; want a receipt", status, said)
 	}
 	if status, said := imports(strings.ReplaceAll(later, "csm-orari", "csm-altro")); status == http.StatusOK {
-		t.Errorf("minutes of another group: %s", said)
+		t.Errorf("minutes of another group = %s, want a refusal", said)
 	}
-	if _, body := r.ask("/w/dsm-esempio/tokens?lang=en", ""); strings.Count(body, "Last used: ") != 3 ||
-		strings.Contains(body, minutes.Secret) {
-		t.Errorf("the page says: %s", body)
+	if body := r.expectPage("/w/dsm-esempio/tokens?lang=en", "!"+minutes.Secret); strings.Count(body, "Last used: ") != 3 {
+		t.Errorf("page of tokens:\n%s\nwant the last use of all 3", body)
 	}
 
 	for _, token := range tokens {
-		if status, body := r.ask("/tavolo.api.v1.AccountService/WithdrawToken",
-			`{"workspace":"dsm-esempio","token":"`+token.Token.Id+`"}`); status != http.StatusOK {
-			t.Fatal(status, body)
-		}
+		r.mustPost(apiv1connect.AccountServiceWithdrawTokenProcedure, `{"workspace":"dsm-esempio","token":"`+token.Token.Id+`"}`)
 	}
 
 	if status, said := imports(later); status == http.StatusOK || !strings.Contains(said, "withdrawn") {
-		t.Errorf("a withdrawn token: %d %s", status, said)
+		t.Errorf("import with a withdrawn token = %d, %s; want a refusal that says so", status, said)
 	}
 	if status, _, _ := r.request(http.MethodGet, "/v1/feeds/atom", tokens[2].Secret, ""); status == http.StatusOK {
 		t.Error("a withdrawn token reads the feed")
@@ -178,10 +152,8 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	if !recordedBy(t, data, minutes.Token.Id) {
 		t.Error("no entry in the record names the token")
 	}
-	if content, err := os.ReadFile(filepath.Join(data, "keys", "accounts.db")); err != nil ||
-		strings.Contains(string(content), "Gestionale") || strings.Contains(string(content), minutes.Secret) {
-		t.Error("the name or the secret of a token is stored in clear", err)
-	}
+	accounts := readFile(t, filepath.Join(data, "keys", "accounts.db"))
+	expectTexts(t, "accounts.db", string(accounts), "!Gestionale", "!"+minutes.Secret)
 }
 
 // recordedBy reports whether the record has an entry whose actor is a token, and no such entry names a person.

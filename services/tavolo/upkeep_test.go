@@ -2,9 +2,7 @@ package main
 
 import (
 	"encoding/json"
-	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -26,42 +24,22 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 		{"backup", "--data", data, "--to", record, "--keys-to", keys},
 		{"restore", "--from", record, "--keys-from", keys, "--data", data, "--drill"},
 	} {
-		if status, said := runCommand(args...); status != 0 {
-			t.Fatalf("%v: %d %s", args, status, said)
-		}
+		expectCommand(t, 0, "", args...)
 	}
 
 	r := s.start(data)
 	defer r.stop()
 
 	today := time.Now().Format("2 January 2006")
-	if status, body := r.ask("/status", ""); status != http.StatusOK || !strings.Contains(body, "The last backup is of "+today) || !strings.Contains(body, "went well on "+today) {
-		t.Errorf("%d %s", status, body)
+	r.expectPage("/status", "The last backup is of "+today, "went well on "+today)
+
+	token := strings.TrimSpace(string(readFile(t, filepath.Join(data, datadir.MetricsTokenFile))))
+	status, _, body := r.request(http.MethodGet, "/metrics", token, "")
+	if status != http.StatusOK {
+		t.Fatalf("/metrics: status %d, want 200", status)
 	}
 
-	token, err := os.ReadFile(filepath.Join(data, datadir.MetricsTokenFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	q, err := http.NewRequestWithContext(t.Context(), http.MethodGet, r.url+"/metrics", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	q.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
-	answer, err := http.DefaultClient.Do(q)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer answer.Body.Close()
-
-	body, err := io.ReadAll(answer.Body)
-	if err != nil || answer.StatusCode != http.StatusOK {
-		t.Fatal(answer.Status, err)
-	}
-
-	figures := regexp.MustCompile(`(?m)^[^#].*$`).FindAllString(string(body), -1)
+	figures := regexp.MustCompile(`(?m)^[^#].*$`).FindAllString(body, -1)
 	for _, line := range figures {
 		// Pkg/upkeep tests the names.
 		if !regexp.MustCompile(`^(tavolo|process)_[a-z_]+ [0-9.e+-]+$`).MatchString(line) {
@@ -69,18 +47,18 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 		}
 	}
 
-	if len(figures) < 15 || strings.Contains(string(body), "_backup_timestamp_seconds 0") {
-		t.Errorf("%s", body)
+	if len(figures) < 15 || strings.Contains(body, "_backup_timestamp_seconds 0") {
+		t.Errorf("metrics:\n%s\nwant at least 15, with the time of the backup", body)
 	}
 
 	var all struct{ Workspaces []struct{ ID string } }
 	if _, list := r.ask("/v1/workspaces", ""); json.Unmarshal([]byte(list), &all) != nil || len(all.Workspaces) != 3 {
-		t.Fatal(list)
+		t.Fatalf("workspaces = %s, want 3", list)
 	}
 
 	for _, w := range all.Workspaces {
-		if strings.Contains(string(body), w.ID) {
-			t.Errorf("%s stands in the figures", w.ID)
+		if strings.Contains(body, w.ID) {
+			t.Errorf("the metrics contain the id %s", w.ID)
 		}
 	}
 }

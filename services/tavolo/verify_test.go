@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -10,6 +9,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/datadir"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	"tavolo/services/tavolo/internal/terminal"
 )
 
@@ -24,29 +24,12 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 
 	get := func(name, path string) string {
 		t.Helper()
-		status, body := r.ask(path, "")
-		if status != http.StatusOK {
-			t.Fatalf("%s: %d %s", path, status, body)
-		}
-		file := filepath.Join(dir, name)
-		if err := os.WriteFile(file, []byte(body), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return file
-	}
-
-	propose := func(item string) {
-		t.Helper()
-		if status, body := r.ask("/tavolo.api.v1.ItemService/ProposeItem", `{"workspace":"dsm-esempio","item":"csm-orari:`+item+`","title":{"clear":"Il posto"}}`); status != http.StatusOK {
-			t.Fatalf("%d %s", status, body)
-		}
+		return writeFile(t, filepath.Join(dir, name), []byte(r.expectPage(path)))
 	}
 
 	says := func(status int, words string, args ...string) {
 		t.Helper()
-		if got, said := runCommand(append([]string{"verify"}, args...)...); got != status || !strings.Contains(said, words) {
-			t.Errorf("verify %v: %d %s\nwant %d %s", args, got, said, status, words)
-		}
+		expectCommand(t, status, words, append([]string{"verify"}, args...)...)
 	}
 
 	const history = "/v1/workspaces/dsm-esempio/export/history.txt"
@@ -55,7 +38,7 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	r.stop()
 	s.must("cp", "-a", data, older)
 	r = s.start(data)
-	propose("orto")
+	r.propose("orto")
 	now := get("history.txt", history)
 	csv := get("decisions.csv", "/v1/workspaces/dsm-esempio/export/decisions.csv")
 	var kept []string
@@ -64,25 +47,27 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 		kept = append(kept, get(name, "/v1/workspaces/dsm-esempio/export/"+name))
 	}
 
-	status, body := r.ask("/tavolo.api.v1.FeedService/CreateSubscription", `{"label":"Associazione","scope":{}}`)
+	body := r.mustPost(apiv1connect.FeedServiceCreateSubscriptionProcedure, `{"label":"Associazione","scope":{}}`)
 	var made struct{ Token string }
-	if err := json.Unmarshal([]byte(body), &made); err != nil || status != http.StatusOK || made.Token == "" {
-		t.Fatal(status, body)
+	if err := json.Unmarshal([]byte(body), &made); err != nil || made.Token == "" {
+		t.Fatalf("subscription = %s, %v; want a token", body, err)
 	}
-	if status, body := r.ask("/tavolo.api.v1.InitiativeService/SetPublication", `{"workspace":"dsm-esempio","initiative":"csm-orari","public":true}`); status != http.StatusOK {
-		t.Fatal(status, body)
-	}
+	r.mustPost(apiv1connect.InitiativeServiceSetPublicationProcedure,
+		`{"workspace":"dsm-esempio","initiative":"csm-orari","public":true}`)
 
 	for _, name := range []string{"atom", "json"} {
 		file := filepath.Join(dir, "feed."+name)
 		kept = append(kept, file)
 		until(t, "the feed has entries and a checkpoint", func() bool {
-			text := r.follow(name, made.Token)
+			status, _, text := r.request(http.MethodGet, "/v1/feeds/"+name, made.Token, "")
+			if status != http.StatusOK {
+				t.Fatalf("feed %s: status %d, want 200", name, status)
+			}
 			return strings.Contains(text, "tavolo/dsm-esempio") && os.WriteFile(file, []byte(text), 0o600) == nil
 		})
 	}
 
-	propose("cortile")
+	r.propose("cortile")
 	later := get("tomorrow.txt", history)
 	r.stop()
 
@@ -98,28 +83,22 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	says(terminal.ExitRefused, "history/other-record", minutes, "--earlier", now) // the two files in the wrong order
 	says(terminal.ExitRefused, "history/no-key", now, "--key", "tavolo")
 
-	text, err := os.ReadFile(now)
-	if err != nil {
-		t.Fatal(err)
-	}
-
+	text := readFile(t, now)
 	changed := filepath.Join(dir, "changed.txt")
 	for i := 0; i < len(text); i += 7 {
 		other := append([]byte{}, text...)
 		other[i] ^= 1
-		if err := os.WriteFile(changed, other, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, changed, other)
 		var said strings.Builder // without the parser of the command line, which costs more than the check
 		if (&verifyCmd{File: changed, Earlier: minutes}).Run(&terminal.Terminal{Out: &said, Err: &said}) == nil {
-			t.Fatalf("byte %d is %q in place of %q, and it says %s", i, other[i], text[i], said.String())
+			t.Fatalf("byte %d is %q in place of %q, and verify accepts it: %s", i, other[i], text[i], said.String())
 		}
 	}
 
 	// The administrator restores the earlier copy, deletes the checkpoints, and continues as if nothing had happened.
 	s.must("rm", "-r", filepath.Join(older, datadir.CheckpointsFolder))
 	r = s.start(older)
-	propose("parcheggio")
+	r.propose("parcheggio")
 	restored := get("restored.txt", history)
 	r.stop()
 	says(terminal.ExitRefused, "history/restored", restored, "--earlier", now)
@@ -133,32 +112,8 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	forked := get("forked.txt", history)
 	r.stop()
 	r = s.start(data)
-	propose("sala")
+	r.propose("sala")
 	later = get("later.txt", history)
 	r.stop()
 	says(terminal.ExitRefused, "history/other-record", later, "--earlier", forked)
-}
-
-// follow reads a feed as a subscriber does.
-func (r *running) follow(name, token string) string {
-	r.t.Helper()
-
-	q, err := http.NewRequestWithContext(r.t.Context(), http.MethodGet, r.url+"/v1/feeds/"+name, nil)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-
-	q.Header.Set("Authorization", "Bearer "+token)
-	answer, err := http.DefaultClient.Do(q)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	defer answer.Body.Close()
-
-	body, err := io.ReadAll(answer.Body)
-	if err != nil || answer.StatusCode != http.StatusOK {
-		r.t.Fatal(answer.Status, err)
-	}
-
-	return string(body)
 }

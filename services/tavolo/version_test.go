@@ -1,7 +1,6 @@
 package main
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -17,11 +16,7 @@ func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	source, err := os.ReadFile("version.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-
+	source := readFile(t, "version.go")
 	dir := t.TempDir()
 	do := func(name string, args ...string) string {
 		t.Helper()
@@ -34,16 +29,7 @@ func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 		return strings.TrimSpace(string(out))
 	}
 
-	write := func(name string, text []byte) {
-		t.Helper()
-		path := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, text, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	write := func(name string, text []byte) { writeFile(t, filepath.Join(dir, name), text) }
 
 	do("git", "init", "--quiet")
 	do("git", "config", "user.name", "test")

@@ -98,7 +98,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 
 		round(after)
 		if acknowledged.Load() == people {
-			t.Errorf("killed after %d answers, and nobody was left without one: this proves little", after)
+			t.Errorf("killed after %d answers, and every voter had one: this proves little", after)
 		}
 
 		_ = cmd.Wait()
@@ -143,7 +143,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 
 		if sequence, ok := told[r.Commit.Id]; ok {
 			if sequence != r.Seq {
-				t.Errorf("a ballot is at %d, and its sender was told %d", r.Seq, sequence)
+				t.Errorf("a ballot is at %d, and its receipt says %d", r.Seq, sequence)
 			}
 			delete(told, r.Commit.Id)
 		}

@@ -17,12 +17,10 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"go.yaml.in/yaml/v3"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/minutes"
-	"tavolo/services/tavolo/internal/apiclient"
 	"tavolo/services/tavolo/internal/node"
 )
 
@@ -104,11 +102,7 @@ func answer(t *testing.T, raw string) string {
 func cases(t *testing.T) []string {
 	t.Helper()
 
-	raw, err := os.ReadFile("../../pkg/domain/role/testdata/role-cases.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-
+	raw := readFile(t, "../../pkg/domain/role/testdata/role-cases.json")
 	var all []struct {
 		ID      string          `json:"id"`
 		Minutes json.RawMessage `json:"minutes"`
@@ -120,11 +114,7 @@ func cases(t *testing.T) []string {
 	dir := t.TempDir()
 	var files []string
 	for _, c := range all {
-		name := filepath.Join(dir, c.ID+".json")
-		if err := os.WriteFile(name, c.Minutes, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		files = append(files, name)
+		files = append(files, writeFile(t, filepath.Join(dir, c.ID+".json"), c.Minutes))
 	}
 
 	return files
@@ -136,18 +126,11 @@ func TestAuditOfExamplesMatchesGoldenFile(t *testing.T) {
 	got := output(t, "audit", "../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml", "--format", "json", "--as-of", "2026-11-22")
 	const golden = "testdata/examples.golden.json"
 	if *update {
-		if err := os.WriteFile(golden, []byte(got), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, golden, []byte(got))
 	}
 
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	if got != string(want) {
-		t.Errorf("the answer changed; look at the difference and run with -update if it is right:\n%s", got)
+	if diff := cmp.Diff(string(readFile(t, golden)), got); diff != "" {
+		t.Errorf("audit (-want +got); run with -update if the change is right:\n%s", diff)
 	}
 }
 
@@ -168,22 +151,22 @@ func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 			case d.ID == "adesione" && strings.HasPrefix(r.Who, "org"):
 				adhesions++
 				if r.Role != "decisive" || r.Reason != "consent" {
-					t.Errorf("%s: %s %s", r.Who, r.Role, r.Reason)
+					t.Errorf("%s is %s because of %s, want decisive because of consent", r.Who, r.Role, r.Reason)
 				}
 			case d.ID == "adesione" && r.Who == "users:strict" && r.Reason != "unattributable":
-				t.Errorf("adhesion by organisations, users: %s", r.Reason)
+				t.Errorf("reason of the users in the adhesion = %s, want unattributable", r.Reason)
 			case d.ID != "adesione" && r.Who == "users:strict":
 				statements++
 				open := d.ID == "volontariato-familiari" || d.ID == "selezione-formalizzata"
 				if open && r.Reason != "no_decision" || !open && r.Reason != "unverified_consensus" {
-					t.Errorf("%s: %s", d.ID, r.Reason)
+					t.Errorf("reason of the users in %s = %s, want no_decision if left open, else unverified_consensus", d.ID, r.Reason)
 				}
 			}
 		}
 	}
 
 	if statements != 12 || adhesions != 43 {
-		t.Errorf("%d statements, %d adhesions", statements, adhesions)
+		t.Errorf("%d statements, %d adhesions; want 12 and 43", statements, adhesions)
 	}
 }
 
@@ -229,12 +212,9 @@ func TestKilledImportCanBeRepeated(t *testing.T) {
 			if got := answer(t, output(t, "roles", "--data", data, "--format", "json")); got != want {
 				t.Fatalf("round %d: the record differs from an undisturbed import:\n%s", round, cmp.Diff(want, got))
 			}
-			if out := output(t, append([]string{"import", "--data", data}, files...)...); !strings.Contains(out, fmt.Sprintf("%d unchanged", len(files))) {
-				t.Errorf("round %d: importing once more says %q", round, out)
-			}
-			if out := output(t, "replay", "--data", data); !strings.Contains(out, "byte for byte") {
-				t.Errorf("round %d: %s", round, out)
-			}
+			again := output(t, append([]string{"import", "--data", data}, files...)...)
+			expectTexts(t, "repeated import", again, fmt.Sprintf("%d unchanged", len(files)))
+			expectTexts(t, "replay", output(t, "replay", "--data", data), "byte for byte")
 		}
 	}
 
@@ -299,20 +279,7 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 	}
 	t.Cleanup(outside.Shutdown)
 
-	passwords := map[string]string{}
-	for _, s := range bus.Services() {
-		passwords[s] = outside.Password(s)
-	}
-
-	secrets, err := yaml.Marshal(passwords)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	file := filepath.Join(t.TempDir(), "secrets.yaml")
-	if err := os.WriteFile(file, secrets, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	_, file := writeSecrets(t, outside)
 
 	url, data := "", ""
 	for _, s := range []string{bus.People, bus.Ledger, bus.Views, bus.Clerk, bus.Feeds, bus.Gateway} {
@@ -323,15 +290,12 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 		}
 	}
 
-	if out := output(t, append([]string{"import", "--server", url, "--data", data}, files...)...); !strings.Contains(out, "2 sessions recorded") {
-		t.Errorf("import says %q", out)
+	source := []string{"--server", url, "--data", data}
+	expectTexts(t, "import", output(t, slices.Concat([]string{"import"}, source, files)...), "2 sessions recorded")
+	if diff := cmp.Diff(want, answer(t, output(t, append([]string{"roles", "--format", "json"}, source...)...))); diff != "" {
+		t.Errorf("roles (-one process +separate services):\n%s", diff)
 	}
-	if got := answer(t, output(t, "roles", "--server", url, "--data", data, "--format", "json")); got != want {
-		t.Errorf("apart:\n%s\ntogether:\n%s", got, want)
-	}
-	if out := output(t, "why", "navetta", "users:strict", "--server", url, "--data", data); !strings.Contains(out, "R9 needs_ratification") {
-		t.Errorf("why says %s", out)
-	}
+	expectTexts(t, "why", output(t, append([]string{"why", "navetta", "users:strict"}, source...)...), "R9 needs_ratification")
 }
 
 // Exported minutes contain what was imported, as far as the format can express it: their import elsewhere gives the
@@ -342,30 +306,16 @@ func TestExportedSessionHasTheSameRoles(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	_, url := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
 	want := answer(t, output(t, "roles", "--server", url, "--data", data, "--format", "json"))
-	client := &http.Client{Transport: apiclient.Bearer(mustReadToken(t, data))}
+	client := operatorClient(t, data)
 	dir := t.TempDir()
 	var files []string
 
 	for _, session := range []string{"csm-orari:2026-03-05", "csm-orari:2026-05-07"} {
-		r, err := client.Get(url + "/v1/workspaces/dsm-esempio/sessions/" + session + "/minutes")
-		if err != nil {
-			t.Fatal(err)
+		body, status := get(client, url+"/v1/workspaces/dsm-esempio/sessions/"+session+"/minutes")
+		if status != http.StatusOK {
+			t.Fatalf("minutes of %s: status %d, want 200: %s", session, status, body)
 		}
-
-		var b bytes.Buffer
-		_, err = b.ReadFrom(r.Body)
-		_ = r.Body.Close()
-
-		if err != nil || r.StatusCode != http.StatusOK {
-			t.Fatalf("%s: %s %v %s", session, r.Status, err, b.String())
-		}
-
-		name := filepath.Join(dir, strings.ReplaceAll(session, ":", "-")+".json")
-		if err := os.WriteFile(name, b.Bytes(), 0o600); err != nil {
-			t.Fatal(err)
-		}
-
-		files = append(files, name)
+		files = append(files, writeFile(t, filepath.Join(dir, strings.ReplaceAll(session, ":", "-")+".json"), []byte(body)))
 	}
 
 	if got := answer(t, output(t, append([]string{"audit", "--format", "json"}, files...)...)); got != want {
@@ -377,10 +327,7 @@ func TestExportedSessionHasTheSameRoles(t *testing.T) {
 func TestStoredFilesHaveNoPlaintext(t *testing.T) {
 	t.Parallel()
 
-	text, err := os.ReadFile("../../examples/1-apertura-del-sabato.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := readFile(t, "../../examples/1-apertura-del-sabato.yaml")
 
 	canaries := []string{"zzcanaryname", "zzcanarytext", "zzcanarytitle", "zzcanaryquestion", "zzcanarydept", "zzcanaryref"}
 	marked := strings.NewReplacer("name: Ada", "name: zzcanaryname", "Il sabato siamo soli", "zzcanarytext", "title: Apertura del sabato", "title: zzcanarytitle",
@@ -391,48 +338,22 @@ func TestStoredFilesHaveNoPlaintext(t *testing.T) {
 		}
 	}
 
-	file := filepath.Join(t.TempDir(), "m.yaml")
-	if err := os.WriteFile(file, []byte(marked), 0o600); err != nil {
-		t.Fatal(err)
-	}
-
+	file := writeFile(t, filepath.Join(t.TempDir(), "m.yaml"), []byte(marked))
 	data := filepath.Join(t.TempDir(), "data")
 	cmd, url := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--log-format", "json")
 	output(t, "import", "--server", url, "--data", data, file)
 
-	if out := output(t, "roles", "--server", url, "--data", data); !strings.Contains(out, "zzcanaryref") || !strings.Contains(out, "zzcanaryquestion") {
-		t.Fatal("the answer does not show what was recorded: the search below would prove nothing")
-	}
+	// Otherwise the search below would prove nothing.
+	expectTexts(t, "roles", output(t, "roles", "--server", url, "--data", data), "zzcanaryref", "zzcanaryquestion")
 
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
-	searched := 0
 
-	err = filepath.WalkDir(data, func(path string, d os.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
-		}
-
-		content, err := os.ReadFile(path)
-		searched += len(content)
-
-		for _, c := range canaries {
-			if bytes.Contains(content, []byte(c)) {
-				t.Errorf("%s is in %s", c, path)
-			}
-		}
-
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
+	if searched := expectNoPlaintext(t, data, canaries); searched < 10_000 {
+		t.Errorf("searched %d bytes, want at least 10,000", searched)
 	}
-
-	if logged := cmd.Stderr.(*bytes.Buffer).String(); slices.ContainsFunc(canaries, func(c string) bool { return strings.Contains(logged, c) }) {
-		t.Errorf("logged: %s", logged)
-	}
-	if searched < 10_000 {
-		t.Errorf("only %d bytes were searched", searched)
+	for _, canary := range canaries {
+		expectTexts(t, "the log", cmd.Stderr.(*bytes.Buffer).String(), "!"+canary)
 	}
 }
 
@@ -442,6 +363,6 @@ func TestSecondProgramOnSameFolderIsRefused(t *testing.T) {
 	serve(t, "--data", data, "--listen", "127.0.0.1:0")
 	out, err := program(t, "roles", "--data", data).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "--server") {
-		t.Errorf("%v: %s", err, out)
+		t.Errorf("second program = %v, %s; want a refusal that suggests --server", err, out)
 	}
 }

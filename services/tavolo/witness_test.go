@@ -1,10 +1,8 @@
 package main
 
 import (
-	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"tavolo/pkg/datadir"
@@ -19,68 +17,50 @@ func TestWitness_DetectsRolledBackRecord(t *testing.T) {
 	s, dir := &starter{t, program(t).Path, 0}, t.TempDir()
 	theirs, ours, older, file := filepath.Join(dir, "theirs"), filepath.Join(dir, "ours"), filepath.Join(dir, "older"), filepath.Join(dir, "stick.zip")
 
-	says := func(status int, words string, args ...string) {
-		t.Helper()
-		if got, said := runCommand(args...); got != status || !strings.Contains(said, words) {
-			t.Errorf("%v: %d %s\nwant %d %s", args, got, said, status, words)
-		}
-	}
-
-	propose := func(r *running, item string) {
-		t.Helper()
-		if status, body := r.ask("/tavolo.api.v1.ItemService/ProposeItem", `{"workspace":"dsm-esempio","item":"csm-orari:`+item+`","title":{"clear":"Il posto"}}`); status != http.StatusOK {
-			t.Fatalf("%d %s", status, body)
-		}
-	}
-
 	send := func(r *running) {
 		t.Helper()
-		says(0, "what your record is now", "witness", "write", file, "--server", r.url, "--data", r.data)
+		expectCommand(t, 0, "what your record is now", "witness", "write", file, "--server", r.url, "--data", r.data)
 	}
 
 	keep := []string{"witness", "keep", file, "--data", ours}
 
 	s.start(theirs, "--demo").stop()
 	s.must("cp", "-a", theirs, older)
-	says(terminal.ExitRefused, "there is nothing in", keep...)
+	expectCommand(t, terminal.ExitRefused, "there is nothing in", keep...)
 
 	if err := os.Mkdir(ours, 0o700); err != nil {
 		t.Fatal(err)
 	}
 
-	says(terminal.ExitRefused, "cannot be read", keep...)
+	expectCommand(t, terminal.ExitRefused, "cannot be read", keep...)
 	r := s.start(theirs)
 	send(r)
-	says(0, "dsm-esempio: continues what you had", keep...)
-	says(0, "dsm-esempio: nothing new since", keep...)
-	propose(r, "orto")
+	expectCommand(t, 0, "dsm-esempio: continues what you had", keep...)
+	expectCommand(t, 0, "dsm-esempio: nothing new since", keep...)
+	r.propose("orto")
 	send(r)
-	says(0, "dsm-esempio: continues what you had", keep...)
+	expectCommand(t, 0, "dsm-esempio: continues what you had", keep...)
 	r.stop()
 
 	s.must("rm", "-r", filepath.Join(older, datadir.CheckpointsFolder))
 	r = s.start(older)
-	propose(r, "parcheggio")
+	r.propose("parcheggio")
 	send(r)
 	r.stop()
-	says(terminal.ExitRefused, "ATTENTION: the record of dsm-esempio is not what it was", keep...)
-	says(0, "a later record does not continue it", "witness", "list", "--data", ours)
+	expectCommand(t, terminal.ExitRefused, "ATTENTION: the record of dsm-esempio is not what it was", keep...)
+	expectCommand(t, 0, "a later record does not continue it", "witness", "list", "--data", ours)
 
 	kept, err := filepath.Glob(filepath.Join(ours, datadir.WitnessFolder, "*", "dsm-esempio*"))
 	if err != nil || len(kept) != 2 { // .other.txt and .txt: together they prove the change
-		t.Fatal(kept, err)
+		t.Fatalf("files of the witness = %v, %v; want 2", kept, err)
 	}
 
-	says(terminal.ExitRefused, "history/restored", "verify", kept[0], "--earlier", kept[1])
+	expectCommand(t, terminal.ExitRefused, "history/restored", "verify", kept[0], "--earlier", kept[1])
 	us := s.start(ours)
-	if status, body := us.ask("/status", ""); status != http.StatusOK || !strings.Contains(body, "The record of another department is not what it was") {
-		t.Errorf("%d %s", status, body)
-	}
+	us.expectPage("/status", "The record of another department is not what it was")
 
-	says(0, "dsm-esempio: continues", append(keep, "--after-restore")...)
-	if status, body := us.ask("/status", ""); status != http.StatusOK || !strings.Contains(body, "continue as before") {
-		t.Errorf("%d %s", status, body)
-	}
+	expectCommand(t, 0, "dsm-esempio: continues", append(keep, "--after-restore")...)
+	us.expectPage("/status", "continue as before")
 
 	us.stop()
 }
