@@ -13,12 +13,12 @@ import (
 func TestAct_RunsAPICommandsAsOperator(t *testing.T) {
 	t.Parallel()
 
-	s := &starter{t, program(t).Path, 0}
-	r := s.start(filepath.Join(t.TempDir(), "data"), "--demo")
-	defer r.stop()
+	launch := &launcher{t, program(t).Path, 0}
+	server := launch.start(filepath.Join(t.TempDir(), "data"), "--demo")
+	defer server.stop()
 
 	const session, decision = "csm-orari:s-cli", "csm-orari:s-cli:d"
-	for _, c := range []struct {
+	for _, test := range []struct {
 		typed, says string
 		status      int
 	}{
@@ -31,8 +31,8 @@ func TestAct_RunsAPICommandsAsOperator(t *testing.T) {
 		{"CancelVoting|why=x", "CancelVoting takes these, each as name=value: workspace, decision, reason.", terminal.ExitRefused},
 		{"HandOver", "there is no act called \"HandOver\"", terminal.ExitRefused},
 	} {
-		args := strings.Split(c.typed, "|")
-		command := []string{"act", args[0], "workspace=dsm-esempio", "--server", r.url, "--data", r.data}
-		expectCommand(t, c.status, c.says, append(command, args[1:]...)...)
+		args := strings.Split(test.typed, "|")
+		command := []string{"act", args[0], "workspace=dsm-esempio", "--server", server.url, "--data", server.data}
+		expectCommand(t, test.status, test.says, append(command, args[1:]...)...)
 	}
 }

@@ -19,30 +19,30 @@ import (
 func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 	// Not parallel: each large request must end within bus.RequestTimeout, also on a busy machine.
 	const people = 2000
-	h, err := benchProgram{}.Start(t.Context(), t.TempDir(), t.Output())
+	server, err := benchProgram{}.Start(t.Context(), t.TempDir(), t.Output())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := h.Close(); err != nil {
+		if err := server.Close(); err != nil {
 			t.Error(err)
 		}
 	}()
 
-	r, err := bench.OpenMeeting(t.Context(), h, 0, bench.MeetingSize{People: people, Items: 1})
+	room, err := bench.OpenMeeting(t.Context(), server, 0, bench.MeetingSize{People: people, Items: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	token, err := h.Token()
+	token, err := server.Token()
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	d := &bench.Device{Token: token}
-	defer d.Disconnect()
+	device := &bench.Device{Token: token}
+	defer device.Disconnect()
 
-	ask := func(body proto.Message) (int, string) {
+	post := func(body proto.Message) (int, string) {
 		t.Helper()
 
 		data, err := protojson.Marshal(body)
@@ -50,36 +50,36 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if err := d.Connect(t.Context(), h.Address()); err != nil {
+		if err := device.Connect(t.Context(), server.Address()); err != nil {
 			t.Fatal(err)
 		}
 
 		began := time.Now()
-		status, answer, err := d.Post(procedure(body), bench.NewCommandID(), data)
+		status, response, err := device.Post(procedure(body), bench.NewCommandID(), data)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		t.Logf("%T: %d KB, response after %s with %d KB", body, len(data)>>10, time.Since(began), len(answer)>>10)
-		return status, string(answer)
+		t.Logf("%T: %d KB, response after %s with %d KB", body, len(data)>>10, time.Since(began), len(response)>>10)
+		return status, string(response)
 	}
 
-	electors := r.Electors()
+	electors := room.Electors()
 	for i, e := range electors { // the longest form of an elector
 		e.Constituency = []string{"user", "family", "professional"}[i%3]
 	}
 
-	vote := r.Session + ":grande"
+	vote := room.Session + ":grande"
 	for _, request := range []proto.Message{
 		&commandv1.PoseDecision{
-			Workspace: r.Workspace, Decision: vote, Item: r.Item, Question: clearText("Tenere aperta la porta sul retro?"),
+			Workspace: room.Workspace, Decision: vote, Item: room.Item, Question: clearText("Tenere aperta la porta sul retro?"),
 		},
 		&apiv1.PowerRequest{Rule: bench.SimpleMajority().Rule, Electors: electors},
-		&commandv1.WriteCharter{Workspace: r.Workspace, Decision: vote, Charter: bench.SimpleMajority(), Electors: electors},
-		&commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: electors},
+		&commandv1.WriteCharter{Workspace: room.Workspace, Decision: vote, Charter: bench.SimpleMajority(), Electors: electors},
+		&commandv1.OpenVoting{Workspace: room.Workspace, Decision: vote, Electors: electors},
 	} {
-		if status, answer := ask(request); status != http.StatusOK {
-			t.Fatalf("%T: status %d, want 200: %.300s", request, status, answer)
+		if status, response := post(request); status != http.StatusOK {
+			t.Fatalf("%T: status %d, want 200: %.300s", request, status, response)
 		}
 	}
 
@@ -87,9 +87,9 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 		electors = append(electors, electors[:people]...)
 	}
 
-	body := &commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: electors}
-	status, answer := ask(body)
-	if status != http.StatusRequestEntityTooLarge || !strings.Contains(answer, `"most":"1024"`) {
-		t.Errorf("too many electors: %d %.300s; want 413 with the limit 1024", status, answer)
+	body := &commandv1.OpenVoting{Workspace: room.Workspace, Decision: vote, Electors: electors}
+	status, response := post(body)
+	if status != http.StatusRequestEntityTooLarge || !strings.Contains(response, `"most":"1024"`) {
+		t.Errorf("too many electors: %d %.300s; want 413 with the limit 1024", status, response)
 	}
 }

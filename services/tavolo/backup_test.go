@@ -48,28 +48,28 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 		propose()
 	}
 
-	end := make(chan struct{})
+	stop := make(chan struct{})
 	var writing sync.WaitGroup
 
 	writing.Go(func() {
 		for propose() {
 			select {
-			case <-end:
+			case <-stop:
 				return
 			default:
 			}
 		}
 	})
 
-	before := proposed.Load()
+	acknowledged := proposed.Load()
 	for range 3 { // backups within one second have the same name, and all but the first are refused
-		if status, said := runCommand("backup", "--data", data, "--to", record, "--keys-to", keys); status != 0 &&
-			!strings.Contains(said, "backup/in-use") {
-			t.Fatalf("backup failed: %s", said)
+		if status, printed := runCommand("backup", "--data", data, "--to", record, "--keys-to", keys); status != 0 &&
+			!strings.Contains(printed, "backup/in-use") {
+			t.Fatalf("backup failed: %s", printed)
 		}
 	}
 
-	close(end)
+	close(stop)
 	writing.Wait()
 
 	restore := []string{"restore", "--from", record, "--keys-from", keys, "--data"}
@@ -98,9 +98,9 @@ func TestBackupDuringWritesHasAcknowledgedCommands(t *testing.T) {
 	view := &apiv1.InitiativeView{}
 	mustCall(t, operatorClient(t, restored), base, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, view)
 
-	there := view.String()
-	for n := int64(1); n <= before; n++ {
-		if !regexp.MustCompile(title(n) + `\b`).MatchString(there) {
+	initiative := view.String()
+	for n := int64(1); n <= acknowledged; n++ {
+		if !regexp.MustCompile(title(n) + `\b`).MatchString(initiative) {
 			t.Fatalf("%q was acknowledged before the backup and is not in it", title(n))
 		}
 	}
@@ -115,13 +115,13 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 	_ = cmd.Process.Signal(os.Interrupt)
 	_ = cmd.Wait()
 
-	refuses := func(code string, args ...string) {
+	expectRefusal := func(code string, args ...string) {
 		t.Helper()
 		expectCommand(t, terminal.ExitRefused, code, args...)
 	}
 
-	refuses("backup/same-place", "backup", "--data", data, "--to", record, "--keys-to", filepath.Join(record, "keys"))
-	refuses("backup/none", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+	expectRefusal("backup/same-place", "backup", "--data", data, "--to", record, "--keys-to", filepath.Join(record, "keys"))
+	expectRefusal("backup/none", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 
 	const earlierKEK = datadir.KEKFile + "-2026-12-01"
 	if err := os.WriteFile(filepath.Join(data, earlierKEK), nil, 0o600); err != nil {
@@ -156,7 +156,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 		t.Errorf("the backup of the keys lacks an earlier KEK: %v, %v", lists, err)
 	}
 
-	refuses("backup/answers-expired", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+	expectRefusal("backup/answers-expired", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 	expectCommand(t, 0, "",
 		"restore", "--from", record, "--keys-from", keys, "--data", restored, "--without-answers", "--drill")
 
@@ -177,7 +177,7 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 		t.Fatalf("damaged %d blocks of the log, %v; want at least one", blocks, err)
 	}
 
-	refuses("backup/damaged", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+	expectRefusal("backup/damaged", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 	if left, err := os.ReadDir(restored); err != nil || len(left) > 0 {
 		t.Errorf("a refused restore left %v, %v; want nothing", left, err)
 	}

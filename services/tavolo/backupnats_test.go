@@ -20,7 +20,7 @@ import (
 
 // startWithOutsideServer starts all services in this process, with the log on a NATS server of its own and the example
 // minutes in it. passwords is the secrets file. The server stores its files in log/ of the folder store.
-func startWithOutsideServer(t *testing.T) (server *bus.Server, plan node.Options, passwords, store string) {
+func startWithOutsideServer(t *testing.T) (server *bus.Server, options node.Options, secretsFile, store string) {
 	t.Helper()
 
 	dir := t.TempDir()
@@ -33,24 +33,24 @@ func startWithOutsideServer(t *testing.T) (server *bus.Server, plan node.Options
 	}
 	t.Cleanup(server.Shutdown)
 
-	secrets, passwords := writeSecrets(t, server)
+	secrets, secretsFile := writeSecrets(t, server)
 
-	plan = node.Options{
+	options = node.Options{
 		Dir: filepath.Join(dir, "data"), Services: node.AllServices, NATS: server.URL(), Secrets: secrets, Listen: "127.0.0.1:0",
 		Logger: terminal.ErrorLogger(t.Output()),
 	}
 
-	h, err := startNode(t.Context(), plan)
+	started, err := startNode(t.Context(), options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = h.Close() })
+	t.Cleanup(func() { _ = started.Close() })
 
-	if err := recordExamples(t.Context(), h); err != nil {
+	if err := recordExamples(t.Context(), started); err != nil {
 		t.Fatal(err)
 	}
 
-	return server, plan, passwords, store
+	return server, options, secretsFile, store
 }
 
 // A department has its log on a NATS server of its own. The backup reads it while the server runs. A backup without the
@@ -58,8 +58,8 @@ func startWithOutsideServer(t *testing.T) (server *bus.Server, plan node.Options
 func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	t.Parallel()
 
-	server, plan, passwords, _ := startWithOutsideServer(t)
-	dir, data := t.TempDir(), plan.Dir
+	server, options, secretsFile, _ := startWithOutsideServer(t)
+	dir, data := t.TempDir(), options.Dir
 
 	backupArgs := func(name string, more ...string) []string {
 		folders := []string{"--to", filepath.Join(dir, name, "record"), "--keys-to", filepath.Join(dir, name, "keys")}
@@ -71,18 +71,18 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 		t.Errorf("a backup without the log is noted at %v, want no note", noted)
 	}
 
-	outside := []string{"--nats", server.URL(), "--nats-secrets", passwords}
+	outside := []string{"--nats", server.URL(), "--nats-secrets", secretsFile}
 	expectCommand(t, 0, "1 workspace", backupArgs("whole", append(outside, "--data", data)...)...)
 	if monitor.LastBackup.ReadTime(data).IsZero() {
 		t.Fatal("a backup with the log is not noted")
 	}
 
 	// The next night's backup stores unchanged files only once, so a copy must always have the same bytes.
-	c := backups.Backup{NATS: server.URL(), NATSSecrets: passwords}
+	source := backups.Backup{NATS: server.URL(), NATSSecrets: secretsFile}
 	var copies [2]map[string][]byte
 	for i := range copies {
 		copies[i] = map[string][]byte{}
-		if _, err := c.CopyLogs(t.Context(), func(path string, content []byte) error {
+		if _, err := source.CopyLogs(t.Context(), func(path string, content []byte) error {
 			copies[i][path] = slices.Clone(content)
 			return nil
 		}); err != nil {
@@ -95,13 +95,13 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	}
 
 	restored := filepath.Join(dir, "restored")
-	from := []string{
+	restoreArgs := []string{
 		"restore", "--from", filepath.Join(dir, "whole", "record"), "--keys-from", filepath.Join(dir, "whole", "keys"),
 		"--data", restored,
 	}
 
-	expectCommand(t, 0, "", append(from, "--drill")...)
-	expectCommand(t, 0, "", from...)
+	expectCommand(t, 0, "", append(restoreArgs, "--drill")...)
+	expectCommand(t, 0, "", restoreArgs...)
 	expectCommand(t, 0, "Decisive", "roles", "--data", restored)
 
 	// A gateway on a machine of its own has no keys of names. Its backup can still be tried.

@@ -17,9 +17,9 @@ import (
 func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 	t.Parallel()
 
-	s, home := unprivilegedStarter(t)
+	launch, home := unprivilegedLauncher(t)
 	data, record, keys := filepath.Join(home, "data"), filepath.Join(home, "record"), filepath.Join(home, "keys")
-	s.start(data, "--demo").stop()
+	launch.start(data, "--demo").stop()
 
 	if err := os.Chown(home, 0, 0); err != nil { // like /var/lib
 		t.Fatal(err)
@@ -29,7 +29,7 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 	drill := []string{"restore", "--from", record, "--keys-from", keys, "--data", data, "--drill"}
 
 	asUser := func(args ...string) (string, error) {
-		cmd := exec.Command(s.program, args...)
+		cmd := exec.Command(launch.program, args...)
 		cmd.Env, cmd.Dir = []string{"TAVOLO_LANG=en", inMemoryVariable + "=" + os.Getenv(inMemoryVariable)}, "/"
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: unprivilegedUID, Gid: unprivilegedUID}}
 		out, err := cmd.CombinedOutput()
@@ -40,20 +40,20 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 
 	// Backups of the same second have the same name.
 	for end := time.Now().Add(testTimeout); ; time.Sleep(100 * time.Millisecond) {
-		said, err := asUser(backup...)
+		printed, err := asUser(backup...)
 		if err == nil {
 			break
 		}
-		if !strings.Contains(said, "backup/in-use") || time.Now().After(end) {
-			t.Fatalf("the user's backup after one by root failed: %v %s", err, said)
+		if !strings.Contains(printed, "backup/in-use") || time.Now().After(end) {
+			t.Fatalf("the user's backup after one by root failed: %v %s", err, printed)
 		}
 	}
 
-	if said, err := asUser(drill...); err != nil {
-		t.Errorf("the user's drill failed: %v %s", err, said)
+	if printed, err := asUser(drill...); err != nil {
+		t.Errorf("the user's drill failed: %v %s", err, printed)
 	}
-	if left, _ := filepath.Glob(filepath.Join(data, backups.DrillPrefix+"*")); len(left) > 0 {
-		t.Errorf("the drill left %v, want nothing", left)
+	if leftovers, _ := filepath.Glob(filepath.Join(data, backups.DrillPrefix+"*")); len(leftovers) > 0 {
+		t.Errorf("the drill left %v, want nothing", leftovers)
 	}
 
 	lists, err := filepath.Glob(filepath.Join(record, "*.json"))
@@ -65,8 +65,8 @@ func TestBackup_WorksAsServiceUserAfterRoot(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	said, err := asUser(drill...)
-	if err == nil || !strings.Contains(said, lists[0]+" belongs to root") || strings.Contains(said, "damaged:") {
-		t.Errorf("drill with a file of root = %v, %s; want a refusal that names the owner", err, said)
+	printed, err := asUser(drill...)
+	if err == nil || !strings.Contains(printed, lists[0]+" belongs to root") || strings.Contains(printed, "damaged:") {
+		t.Errorf("drill with a file of root = %v, %s; want a refusal that names the owner", err, printed)
 	}
 }

@@ -14,8 +14,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// restoresIn returns the entries in which the record of a stopped Tavolo says that it continues from a copy.
-func restoresIn(t *testing.T, data string) (all []*eventv1.RestoreReported) {
+// restoreEntries returns the entries in which the record of a stopped Tavolo says that it continues from a copy.
+func restoreEntries(t *testing.T, data string) (entries []*eventv1.RestoreReported) {
 	t.Helper()
 
 	if _, err := natsfiles.Survey(filepath.Join(data, "log"), func(_ string, _ uint64, commit []byte) {
@@ -25,14 +25,14 @@ func restoresIn(t *testing.T, data string) (all []*eventv1.RestoreReported) {
 		}
 		for _, e := range c.Events {
 			if r := e.GetRestoreReported(); r != nil {
-				all = append(all, r)
+				entries = append(entries, r)
 			}
 		}
 	}); err != nil {
 		t.Fatal(err)
 	}
 
-	return all
+	return entries
 }
 
 // An attacker with access to the disk puts back an older copy of the record, so that a decision disappears, or
@@ -41,81 +41,81 @@ func restoresIn(t *testing.T, data string) (all []*eventv1.RestoreReported) {
 func TestStart_RefusesRolledBackRecord(t *testing.T) {
 	t.Parallel()
 
-	s := &starter{t, program(t).Path, 0}
+	launch := &launcher{t, program(t).Path, 0}
 	dir := t.TempDir()
 	data, older := filepath.Join(dir, "data"), filepath.Join(dir, "older")
-	s.start(data, "--demo").stop()
-	s.must("cp", "-a", data, older)
-	r := s.start(data)
+	launch.start(data, "--demo").stop()
+	launch.mustRun("cp", "-a", data, older)
+	server := launch.start(data)
 
-	r.propose("parcheggio", "giardino")
+	server.propose("parcheggio", "giardino")
 
-	r.stop()
+	server.stop()
 	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 	if err != nil || last == nil {
 		t.Fatalf("last checkpoints = %v, %v; want some", last, err)
 	}
 
-	had := last.Of["dsm-esempio"]
+	signed := last.Of["dsm-esempio"]
 
 	t.Run("an older copy", func(t *testing.T) {
-		s := &starter{t, s.program, 0}
+		launch := &launcher{t, launch.program, 0}
 		copied := filepath.Join(dir, "rolled-back")
-		s.must("cp", "-a", data, copied)
-		s.must("rm", "-r", filepath.Join(copied, "log"), filepath.Join(copied, "views"))
-		s.must("cp", "-a", filepath.Join(older, "log"), copied)
-		s.expectRefusal(copied, "folder/log-shorter", "--accept-lost-log")
-		s.start(copied, "--accept-lost-log").stop()
-		s.start(copied).stop() // an accepted loss is not reported again
+		launch.mustRun("cp", "-a", data, copied)
+		launch.mustRun("rm", "-r", filepath.Join(copied, "log"), filepath.Join(copied, "views"))
+		launch.mustRun("cp", "-a", filepath.Join(older, "log"), copied)
+		launch.expectRefusal(copied, "folder/log-shorter", "--accept-lost-log")
+		launch.start(copied, "--accept-lost-log").stop()
+		launch.start(copied).stop() // an accepted loss is not reported again
 
-		if got := restoresIn(t, copied); len(got) != 1 || got[0].Kept != had.Size-2 || got[0].Checkpoint != had.Text {
-			t.Errorf("restore entries = %v, want one that keeps %d commits and cites the checkpoint", got, had.Size-2)
+		if got := restoreEntries(t, copied); len(got) != 1 || got[0].Kept != signed.Size-2 || got[0].Checkpoint != signed.Text {
+			t.Errorf("restore entries = %v, want one that keeps %d commits and cites the checkpoint", got, signed.Size-2)
 		}
 	})
 
 	t.Run("an older copy that grew again", func(t *testing.T) {
-		s := &starter{t, s.program, 0}
+		launch := &launcher{t, launch.program, 0}
 		copied := filepath.Join(dir, "grown")
-		s.must("cp", "-a", older, copied)
-		s.must("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
-		s.must("cp", "-a", filepath.Join(older, datadir.CheckpointsFolder), copied)
-		r := s.start(copied)
+		launch.mustRun("cp", "-a", older, copied)
+		launch.mustRun("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
+		launch.mustRun("cp", "-a", filepath.Join(older, datadir.CheckpointsFolder), copied)
+		server := launch.start(copied)
 
-		r.propose("orto", "cucina", "sala")
-		r.stop()
-		s.must("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
-		s.must("cp", "-a", filepath.Join(data, datadir.CheckpointsFolder), copied)
-		s.expectRefusal(copied, "folder/log-changed", "--accept-lost-log")
-		s.start(copied, "--accept-lost-log").stop()
+		server.propose("orto", "cucina", "sala")
+		server.stop()
+		launch.mustRun("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
+		launch.mustRun("cp", "-a", filepath.Join(data, datadir.CheckpointsFolder), copied)
+		launch.expectRefusal(copied, "folder/log-changed", "--accept-lost-log")
+		launch.start(copied, "--accept-lost-log").stop()
 
-		if got := restoresIn(t, copied); len(got) != 1 || got[0].Checkpoint != had.Text {
+		if got := restoreEntries(t, copied); len(got) != 1 || got[0].Checkpoint != signed.Text {
 			t.Errorf("restore entries = %v, want one that cites the checkpoint", got)
 		}
 	})
 
 	t.Run("the checkpoints are taken away too", func(t *testing.T) {
-		s := &starter{t, s.program, 0}
+		launch := &launcher{t, launch.program, 0}
 		copied := filepath.Join(dir, "without")
-		s.must("cp", "-a", older, copied)
-		s.must("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
-		s.start(copied).stop()
-		if got := restoresIn(t, copied); len(got) != 1 || got[0].Kept != had.Size-2 || got[0].Checkpoint != "" {
-			t.Errorf("restore entries = %v, want one that keeps %d commits and cites no checkpoint", got, had.Size-2)
+		launch.mustRun("cp", "-a", older, copied)
+		launch.mustRun("rm", "-r", filepath.Join(copied, datadir.CheckpointsFolder))
+		launch.start(copied).stop()
+		if got := restoreEntries(t, copied); len(got) != 1 || got[0].Kept != signed.Size-2 || got[0].Checkpoint != "" {
+			t.Errorf("restore entries = %v, want one that keeps %d commits and cites no checkpoint", got, signed.Size-2)
 		}
 	})
 
 	t.Run("the clock goes back and nothing is lost", func(t *testing.T) {
-		s := &starter{t, s.program, 0}
-		r := s.start(data, "--clock-behind", "9000h")
-		r.propose("orto")
-		r.stop()
-		now, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
-		if err != nil || now.Of["dsm-esempio"].Size != had.Size+1 || now.Of["dsm-esempio"].At.Before(had.At) {
-			t.Errorf("checkpoints = %+v, %v; want one commit more than %+v, and no earlier time", now, err, had)
+		launch := &launcher{t, launch.program, 0}
+		server := launch.start(data, "--clock-behind", "9000h")
+		server.propose("orto")
+		server.stop()
+		latest, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
+		if err != nil || latest.Of["dsm-esempio"].Size != signed.Size+1 || latest.Of["dsm-esempio"].At.Before(signed.At) {
+			t.Errorf("checkpoints = %+v, %v; want one commit more than %+v, and no earlier time", latest, err, signed)
 		}
 
-		s.start(data).stop()
-		if got := restoresIn(t, data); len(got) > 0 {
+		launch.start(data).stop()
+		if got := restoreEntries(t, data); len(got) > 0 {
 			t.Errorf("restore entries = %v, want none", got)
 		}
 	})
@@ -129,17 +129,17 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 // A data folder from before checkpoints gets its first checkpoint at the next start, and its record reports no loss.
 func TestStart_SignsFirstCheckpointOfOldFolder(t *testing.T) {
 	t.Parallel()
-	s := &starter{t, program(t).Path, 0}
+	launch := &launcher{t, program(t).Path, 0}
 	data := filepath.Join(t.TempDir(), "data")
-	s.start(data, "--demo").stop()
-	s.must(
+	launch.start(data, "--demo").stop()
+	launch.mustRun(
 		"rm", "-r", filepath.Join(data, datadir.CheckpointsFolder),
 		filepath.Join(data, datadir.KeysFolder, datadir.SigningKeyFile),
 	)
-	s.start(data).stop()
+	launch.start(data).stop()
 
 	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
-	if err != nil || last == nil || last.Of["dsm-esempio"].Size == 0 || len(restoresIn(t, data)) > 0 {
-		t.Errorf("checkpoints = %+v, %v; restore entries = %v; want a checkpoint and no entry", last, err, restoresIn(t, data))
+	if err != nil || last == nil || last.Of["dsm-esempio"].Size == 0 || len(restoreEntries(t, data)) > 0 {
+		t.Errorf("checkpoints = %+v, %v; restore entries = %v; want a checkpoint and no entry", last, err, restoreEntries(t, data))
 	}
 }

@@ -16,16 +16,16 @@ import (
 func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
-	operator := h.operator()
+	server, giulia := startWithExample(t)
+	operator := server.operator()
 	session, decision := orari+":2026-03-05", orari+":2026-03-05:apertura"
 
 	correct := func(from, to, because string) uint64 {
-		file := do[apiv1.ExportMinutesResponse](operator, &apiv1.ExportMinutesRequest{
+		file := mustCallAs[apiv1.ExportMinutesResponse](operator, &apiv1.ExportMinutesRequest{
 			Workspace: dsm, Session: session,
 		}).File
 		changed := bytes.Replace(file, []byte(from), []byte(to), 1)
-		return do[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{
+		return mustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{
 			Name: "minutes", File: changed, Because: because,
 		}).Sequence
 	}
@@ -34,10 +34,10 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 	correct("Tenere aperto", "Aprire sempre", "La domanda era scritta male.")
 	last := correct(`"charter": {`, `"charter": {"ratification": "merit",`, "Mancava la ratifica.")
 
-	d := do[apiv1.DecisionView](operator, &apiv1.GetDecisionRequest{
+	view := mustCallAs[apiv1.DecisionView](operator, &apiv1.GetDecisionRequest{
 		Workspace: dsm, Decision: decision, AtLeastSequence: last,
 	})
-	if c := d.RecordCorrections; len(c) != 3 || !c[0].WithoutReason || c[0].Reason != "" || c[1].WithoutReason ||
+	if c := view.RecordCorrections; len(c) != 3 || !c[0].WithoutReason || c[0].Reason != "" || c[1].WithoutReason ||
 		c[1].Reason != "La domanda era scritta male." {
 		t.Fatalf("corrections = %v, want three: the first without a reason, the second with one", c)
 	} else if last := c[2]; last.RuleChanged || last.RatificationBefore != eventv1.Ratification_RATIFICATION_NONE ||
@@ -64,7 +64,7 @@ func TestImport_SaysThatACorrectionNeedsAReason(t *testing.T) {
 
 	text := readFile(t, "../../examples/1-apertura-del-sabato.yaml")
 
-	for _, c := range []struct {
+	for _, test := range []struct {
 		question string
 		because  []string
 		hint     bool
@@ -73,11 +73,11 @@ func TestImport_SaysThatACorrectionNeedsAReason(t *testing.T) {
 		{"Adottare il nuovo regolamento", nil, true},
 		{"Adottare il regolamento nuovo", []string{"--because", "Era scritta male."}, false},
 	} {
-		changed := bytes.Replace(text, []byte("Adottare il regolamento"), []byte(c.question), 1)
+		changed := bytes.Replace(text, []byte("Adottare il regolamento"), []byte(test.question), 1)
 		writeFile(t, file, changed)
-		status, said := runCommand(append([]string{"import", file, "--data", data}, c.because...)...)
-		if status != 0 || strings.Contains(said, "--because") != c.hint {
-			t.Errorf("import of %q = %d, %s; want 0 and the hint --because: %v", c.question, status, said, c.hint)
+		status, printed := runCommand(append([]string{"import", file, "--data", data}, test.because...)...)
+		if status != 0 || strings.Contains(printed, "--because") != test.hint {
+			t.Errorf("import of %q = %d, %s; want 0 and the hint --because: %v", test.question, status, printed, test.hint)
 		}
 	}
 }

@@ -16,41 +16,41 @@ import (
 )
 
 // page opens a page, or submits a form to it, and follows redirects. It returns the last page and its address.
-func (b *browser) page(address string, form url.Values) (body, at string, status int) {
-	b.h.t.Helper()
+func (b *browser) page(address string, form url.Values) (body, finalPath string, status int) {
+	b.server.t.Helper()
 
-	method, headers := http.MethodGet, []string{"Origin", b.h.url(), "Accept-Language", "en"}
+	method, headers := http.MethodGet, []string{"Origin", b.server.url(), "Accept-Language", "en"}
 	if form != nil {
 		method, headers = http.MethodPost, append(headers, "Content-Type", "application/x-www-form-urlencoded")
 	}
 
-	response, data := mustSend(b.h.t, b.client, method, b.h.url()+address, form.Encode(), headers...)
+	response, data := mustSend(b.server.t, b.client, method, b.server.url()+address, form.Encode(), headers...)
 	return string(data), response.Request.URL.RequestURI(), response.StatusCode
 }
 
 // expectPage opens a page or submits a form, checks the status and the texts (see expectTexts), and returns the page.
 func (b *browser) expectPage(address string, form url.Values, wantStatus int, texts ...string) string {
-	b.h.t.Helper()
+	b.server.t.Helper()
 	body, _, status := b.page(address, form)
 	if status != wantStatus {
-		b.h.t.Errorf("%s %v: status %d, want %d:\n%s", address, form, status, wantStatus, body)
+		b.server.t.Errorf("%s %v: status %d, want %d:\n%s", address, form, status, wantStatus, body)
 	}
-	expectTexts(b.h.t, address, body, texts...)
+	expectTexts(b.server.t, address, body, texts...)
 	return body
 }
 
 // evaluator admits a person who may read the department but is a member of no group.
 func (b *browser) evaluator(name string) *browser {
-	b.h.t.Helper()
-	made := do[apiv1.InvitationMade](b, &apiv1.InviteRequest{Workspace: dsm, Grant: apiv1.Grant_GRANT_READ})
-	e := b.h.browser()
-	do[apiv1.MeView](e, &apiv1.EnterRequest{Secret: made.Secret, Name: name, Id: newID()})
-	return e
+	b.server.t.Helper()
+	invitation := mustCallAs[apiv1.InvitationMade](b, &apiv1.InviteRequest{Workspace: dsm, Grant: apiv1.Grant_GRANT_READ})
+	evaluator := b.server.browser()
+	mustCallAs[apiv1.MeView](evaluator, &apiv1.EnterRequest{Secret: invitation.Secret, Name: name, Id: newID()})
+	return evaluator
 }
 
 var (
-	toJudge = regexp.MustCompile(`name="decision" value="([^"]+)"`)
-	names   = []string{"Ada", "Bruno", "Carla", "Giulia"}
+	decisionField    = regexp.MustCompile(`name="decision" value="([^"]+)"`)
+	participantNames = []string{"Ada", "Bruno", "Carla", "Giulia"}
 )
 
 // An evaluator judges decisions before reading how Tavolo judged them, and then compares. A second evaluator who
@@ -58,11 +58,11 @@ var (
 func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 	t.Parallel()
 
-	_, giulia := withExample(t)
+	_, giulia := startWithExample(t)
 	eva, ugo := giulia.evaluator("Eva"), giulia.evaluator("Ugo")
 
 	start := "/w/" + dsm + "/coding"
-	giulia.h.browser().expectPage(start, nil, http.StatusUnauthorized)
+	giulia.server.browser().expectPage(start, nil, http.StatusUnauthorized)
 	eva.expectPage(start, url.Values{"do": {"begin"}, "n": {"0"}, "who": {"users:strict"}}, http.StatusUnprocessableEntity)
 
 	body, sample, status := "", "", 0
@@ -78,24 +78,24 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 		t.Fatalf("the coding began with %d at %s, want 200 and a seed in the address:\n%s", status, sample, body)
 	}
 
-	var answers []string // the sentence for every reason
+	var reasons []string // the sentence for every reason
 	for _, code := range catalogue.Codes("en") {
 		if strings.HasPrefix(code, "reason/") {
-			answers = append(answers, catalogue.Sentence(code, "en", nil))
+			reasons = append(reasons, catalogue.Sentence(code, "en", nil))
 		}
 	}
 
 	judge := func(who *browser, body, role string) (decisions []string) {
 		for range 3 {
-			found := toJudge.FindStringSubmatch(body)
+			found := decisionField.FindStringSubmatch(body)
 			if found == nil {
 				t.Fatalf("nothing to judge in\n%s", body)
 			}
 
-			read := html.UnescapeString(body)
-			for _, answer := range slices.Concat(answers, names) {
-				if len(answer) > 2 && strings.Contains(read, answer) {
-					t.Errorf("the page to judge reveals %q", answer)
+			text := html.UnescapeString(body)
+			for _, word := range slices.Concat(reasons, participantNames) {
+				if len(word) > 2 && strings.Contains(text, word) {
+					t.Errorf("the page to judge reveals %q", word)
 				}
 			}
 
@@ -152,8 +152,8 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 func TestReadersPageListsWhatEvaluatorsOpened(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
-	eva, carla := giulia.evaluator("Eva"), h.browser()
+	server, giulia := startWithExample(t)
+	eva, carla := giulia.evaluator("Eva"), server.browser()
 	carla.enter(giulia.invite(apiv1.Grant_GRANT_TAKE_PART).Secret, "Carla")
 
 	readers := "/w/" + dsm + "/readers"
@@ -180,7 +180,7 @@ func TestReadersPageListsWhatEvaluatorsOpened(t *testing.T) {
 	}
 
 	eva.expectPage(readers, nil, http.StatusForbidden)
-	h.browser().expectPage(readers, nil, http.StatusUnauthorized)
+	server.browser().expectPage(readers, nil, http.StatusUnauthorized)
 }
 
 // One invitation admits an evaluator to several departments. Only an administrator of all of them can create it, but
@@ -188,19 +188,19 @@ func TestReadersPageListsWhatEvaluatorsOpened(t *testing.T) {
 func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
+	server, giulia := startWithExample(t)
 	for _, id := range []string{"dsm-a", "dsm-b"} {
-		do[commandv1.Receipt](giulia, &commandv1.FoundWorkspace{Workspace: id, Name: clearText("Department " + id), Region: "03"})
+		mustCallAs[commandv1.Receipt](giulia, &commandv1.FoundWorkspace{Workspace: id, Name: clearText("Department " + id), Region: "03"})
 	}
 
-	q := &apiv1.InviteRequest{Workspace: dsm, Also: []string{"dsm-a", "dsm-b"}, Grant: apiv1.Grant_GRANT_READ}
-	made := do[apiv1.InvitationMade](giulia, q)
-	if look := do[apiv1.InvitationView](h.browser(), &apiv1.LookAtInvitationRequest{Secret: made.Secret}); look.Also != 2 {
-		t.Errorf("invitation = %v, want 2 further departments", look)
+	request := &apiv1.InviteRequest{Workspace: dsm, Also: []string{"dsm-a", "dsm-b"}, Grant: apiv1.Grant_GRANT_READ}
+	made := mustCallAs[apiv1.InvitationMade](giulia, request)
+	if view := mustCallAs[apiv1.InvitationView](server.browser(), &apiv1.LookAtInvitationRequest{Secret: made.Secret}); view.Also != 2 {
+		t.Errorf("invitation = %v, want 2 further departments", view)
 	}
 
-	eva := h.browser()
-	me := do[apiv1.MeView](eva, &apiv1.EnterRequest{Secret: made.Secret, Name: "Eva", Id: newID()})
+	eva := server.browser()
+	me := mustCallAs[apiv1.MeView](eva, &apiv1.EnterRequest{Secret: made.Secret, Name: "Eva", Id: newID()})
 	var reads []string
 	for _, m := range me.Memberships {
 		if m.Initiative == "" && m.Grant == apiv1.Grant_GRANT_READ {
@@ -212,9 +212,9 @@ func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 		t.Errorf("Eva reads %v, want all three departments", reads)
 	}
 
-	only := h.browser()
-	invitation := do[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: "dsm-a", Grant: apiv1.Grant_GRANT_FACILITATE})
-	do[apiv1.MeView](only, &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Ugo", Id: newID()})
+	ugo := server.browser()
+	invitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: "dsm-a", Grant: apiv1.Grant_GRANT_FACILITATE})
+	mustCallAs[apiv1.MeView](ugo, &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Ugo", Id: newID()})
 
 	for _, file := range []string{"decisions.csv", "findings.csv", "tavolo.xlsx"} {
 		address := "/v1/export/" + file + "?departments=" + dsm + ",dsm-a"
@@ -222,19 +222,19 @@ func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 		if n := strings.Count(body, "\n"+dsm+","); file == "decisions.csv" && n != 4 {
 			t.Errorf("%s has %d rows of the example, want 4: %.300s", file, n, body)
 		}
-		only.expectPage(address, nil, http.StatusForbidden)
+		ugo.expectPage(address, nil, http.StatusForbidden)
 	}
 
 	for what, refused := range map[string]*apiv1.InviteRequest{
 		"another's department": {Workspace: "dsm-a", Also: []string{"dsm-b"}, Grant: apiv1.Grant_GRANT_READ},
 		"more than to read":    {Workspace: "dsm-a", Also: []string{"dsm-a"}, Grant: apiv1.Grant_GRANT_TAKE_PART},
 	} {
-		expectCode(t, what, only.ask(refused, &apiv1.InvitationMade{}), "account/grant-beyond-own")
+		expectCode(t, what, ugo.call(refused, &apiv1.InvitationMade{}), "account/grant-beyond-own")
 	}
 
-	remaining := do[apiv1.ListInvitationsResponse](only, &apiv1.RevokeInvitationRequest{Workspace: "dsm-a", Id: made.Id})
+	remaining := mustCallAs[apiv1.ListInvitationsResponse](ugo, &apiv1.RevokeInvitationRequest{Workspace: "dsm-a", Id: made.Id})
 	if slices.ContainsFunc(remaining.Invitations, func(i *apiv1.Invitation) bool { return i.Id == made.Id }) {
 		t.Error("the revoked invitation is still listed")
 	}
-	expectCode(t, "after its end", h.browser().ask(&apiv1.EnterRequest{Secret: made.Secret, Name: "Late", Id: newID()}, &apiv1.MeView{}), "account/invitation-ended")
+	expectCode(t, "after its end", server.browser().call(&apiv1.EnterRequest{Secret: made.Secret, Name: "Late", Id: newID()}, &apiv1.MeView{}), "account/invitation-ended")
 }

@@ -24,146 +24,146 @@ import (
 // requested, and writes its figures to docs/reliability.md.
 
 var (
-	faultsFor  = flag.Duration("faults", 0, "how long the fault laboratory goes on with new lives; 0: a small fixed choice")
-	faultsSeed = flag.Uint64("faults-seed", 1, "the first life of the fault laboratory; the next ones follow")
-	faultsTo   = flag.String("faults-report", "", "file whose table is written anew")
+	faultsDuration = flag.Duration("faults", 0, "how long the fault laboratory goes on with new lives; 0: a small fixed choice")
+	faultsSeed     = flag.Uint64("faults-seed", 1, "the first life of the fault laboratory; the next ones follow")
+	faultsReport   = flag.String("faults-report", "", "file whose table is written anew")
 )
 
 // trial is one fault of a disk and its check.
 type trial struct {
-	what string // describes the fault well enough to repeat it
-	do   func() (wrong []string)
+	description string // describes the fault well enough to repeat it
+	run         func() (violations []string)
 }
 
 // faultKind makes trials from a recorded life.
 type faultKind struct {
 	name string
-	// usual is the number of trials in the usual tests, more the number per life in `task faults`.
-	usual, more int
-	trials      func(l *laboratory, seed uint64, n int) ([]trial, error)
+	// usualTrials is the number of trials in the usual tests, more the number per life in `task faults`.
+	usualTrials, trialsPerLife int
+	trials                     func(l *laboratory, seed uint64, n int) ([]trial, error)
 }
 
 var faultKinds = []faultKind{
 	{"power cut", 40, 60, func(l *laboratory, seed uint64, n int) ([]trial, error) {
-		life, err := l.recorded(seed, 5)
+		life, err := l.sharedOrNewLife(seed, 5)
 		if err != nil {
 			return nil, err
 		}
 
-		draw, moments := rand.New(rand.NewPCG(seed, 1)), life.acknowledgements()
-		var all []trial
+		random, moments := rand.New(rand.NewPCG(seed, 1)), life.acknowledgements()
+		var trials []trial
 		for i := range n {
-			c := faults.Cut{At: moments[draw.IntN(len(moments))], Keep: faults.Keep(i % 2), Seed: uint64(i)}
+			cut := faults.Cut{At: moments[random.IntN(len(moments))], Keep: faults.Keep(i % 2), Seed: uint64(i)}
 			if i%4 == 3 { // also at moments that do not follow an acknowledgement
-				c.At = draw.IntN(life.disk.Now() + 1)
+				cut.At = random.IntN(life.disk.Now() + 1)
 			}
-			all = append(all, l.cut(life, c))
+			trials = append(trials, l.cutTrial(life, cut))
 		}
 
-		return all, nil
+		return trials, nil
 	}},
 	{"kill", 20, 60, func(l *laboratory, seed uint64, n int) ([]trial, error) {
-		life, err := l.recorded(seed+1, 5)
+		life, err := l.sharedOrNewLife(seed+1, 5)
 		if err != nil {
 			return nil, err
 		}
-		draw := rand.New(rand.NewPCG(seed, 2))
-		var all []trial
+		random := rand.New(rand.NewPCG(seed, 2))
+		var trials []trial
 		for range n {
-			all = append(all, l.cut(life, faults.Cut{At: draw.IntN(life.disk.Now() + 1), Keep: faults.All}))
+			trials = append(trials, l.cutTrial(life, faults.Cut{At: random.IntN(life.disk.Now() + 1), Keep: faults.All}))
 		}
-		return all, nil
+		return trials, nil
 	}},
 	{"power cut while starting after a power cut", 20, 40, func(l *laboratory, seed uint64, n int) ([]trial, error) {
-		first, err := l.recorded(seed+2, 3)
+		first, err := l.sharedOrNewLife(seed+2, 3)
 		if err != nil {
 			return nil, err
 		}
 
-		draw, moments := rand.New(rand.NewPCG(seed, 3)), first.acknowledgements()
-		var all []trial
-		for len(all) < n {
-			c := faults.Cut{At: moments[draw.IntN(len(moments))], Keep: faults.Some, Seed: draw.Uint64()}
-			second, err := l.again(first, c)
+		random, moments := rand.New(rand.NewPCG(seed, 3)), first.acknowledgements()
+		var trials []trial
+		for len(trials) < n {
+			cut := faults.Cut{At: moments[random.IntN(len(moments))], Keep: faults.Some, Seed: random.Uint64()}
+			second, err := l.recordRestart(first, cut)
 			if err != nil {
-				return nil, fmt.Errorf("%v: %w", c, err)
+				return nil, fmt.Errorf("%v: %w", cut, err)
 			}
 			for range min(n, 10) {
-				all = append(all, l.cut(second, faults.Cut{At: draw.IntN(second.disk.Now() + 1), Keep: faults.Keep(draw.IntN(3)), Seed: draw.Uint64()}))
+				trials = append(trials, l.cutTrial(second, faults.Cut{At: random.IntN(second.disk.Now() + 1), Keep: faults.Keep(random.IntN(3)), Seed: random.Uint64()}))
 			}
 		}
 
-		return all, nil
+		return trials, nil
 	}},
-	{"refused write or sync", 8, 20, func(l *laboratory, seed uint64, n int) (all []trial, _ error) {
+	{"refused write or sync", 8, 20, func(l *laboratory, seed uint64, n int) (trials []trial, _ error) {
 		for i := range n {
-			all = append(all, l.refusing(seed<<20+uint64(i)))
+			trials = append(trials, l.refusedWriteTrial(seed<<20+uint64(i)))
 		}
-		return all, nil
+		return trials, nil
 	}},
 	{"flipped bit", 30, 60, func(l *laboratory, seed uint64, n int) ([]trial, error) {
-		killed, err := l.recorded(seed+3, 4)
+		killed, err := l.sharedOrNewLife(seed+3, 4)
 		if err != nil {
 			return nil, err
 		}
 
-		stopped, err := l.record(seed+3, 4, true)
+		stopped, err := l.recordLife(seed+3, 4, true)
 		if err != nil {
 			return nil, err
 		}
 
-		var all []trial
+		var trials []trial
 		for i := range n {
-			all = append(all, l.bit([]*life{killed, stopped}[i%2], seed<<20+uint64(i)))
+			trials = append(trials, l.bitFlipTrial([]*life{killed, stopped}[i%2], seed<<20+uint64(i)))
 		}
 
-		return all, nil
+		return trials, nil
 	}},
 }
 
-func (l *laboratory) cut(life *life, c faults.Cut) trial {
-	return trial{c.String(), func() []string { return l.after(life, c) }}
+func (l *laboratory) cutTrial(life *life, c faults.Cut) trial {
+	return trial{c.String(), func() []string { return l.checkAfterCut(life, c) }}
 }
 
-// bit flips one bit in the files that a kill leaves. The start must be refused with an error code, or nothing may be
+// bitFlipTrial flips one bit in the files that a kill leaves. The start must be refused with an error code, or nothing may be
 // missing.
-func (l *laboratory) bit(life *life, seed uint64) trial {
-	return trial{fmt.Sprint("bit ", seed), func() (wrong []string) {
-		dir := filepath.Join(l.dir, fmt.Sprint("bit-", l.n.Add(1)))
+func (l *laboratory) bitFlipTrial(life *life, seed uint64) trial {
+	return trial{fmt.Sprint("bit ", seed), func() (violations []string) {
+		dir := filepath.Join(l.dir, fmt.Sprint("bit-", l.folders.Add(1)))
 		defer os.RemoveAll(dir)
 
-		c := faults.Cut{At: life.disk.Now(), Keep: faults.All, Seed: seed}
-		if err := errors.Join(os.Mkdir(dir, 0o700), life.disk.Leave(c, dir, reserved)); err != nil {
+		cut := faults.Cut{At: life.disk.Now(), Keep: faults.All, Seed: seed}
+		if err := errors.Join(os.Mkdir(dir, 0o700), life.disk.Leave(cut, dir, isReserve)); err != nil {
 			return []string{err.Error()}
 		}
 
-		where, err := flip(dir, seed)
+		position, err := flipBit(dir, seed)
 		if err != nil {
 			return []string{err.Error()}
 		}
 
 		data := filepath.Join(dir, "data")
-		s, _, err := l.serveOn(data, false)
+		server, _, err := l.serve(data, false)
 		if err != nil {
 			if !namesDamage(err.Error()) {
-				wrong = append(wrong, where+": "+err.Error())
+				violations = append(violations, position+": "+err.Error())
 			}
-			return wrong
+			return violations
 		}
 
-		defer s.kill()
+		defer server.kill()
 
-		for _, w := range l.wrongWith(life, c, s, data) {
-			wrong = append(wrong, where+": "+w)
+		for _, w := range l.findViolations(life, cut, server, data) {
+			violations = append(violations, position+": "+w)
 		}
 
-		return wrong
+		return violations
 	}}
 }
 
 // namesDamage reports whether the program named the damage with a documented error code.
-func namesDamage(said string) bool {
-	_, words, ok := strings.Cut(said, "tavolo: ")
+func namesDamage(message string) bool {
+	_, words, ok := strings.Cut(message, "tavolo: ")
 	for _, code := range []string{"folder/", "sqlite/", "people/", "feeds/"} {
 		ok = ok && !strings.Contains(words, "panic")
 		if ok && strings.Contains(words, "("+code) {
@@ -174,8 +174,8 @@ func namesDamage(said string) bool {
 	return false
 }
 
-// flip changes one bit in one file below a folder, selected by the seed, and returns its position.
-func flip(dir string, seed uint64) (where string, err error) {
+// flipBit changes one bit in one file below a folder, selected by the seed, and returns its position.
+func flipBit(dir string, seed uint64) (position string, err error) {
 	var files []string
 	err = filepath.WalkDir(dir, func(path string, e os.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -192,30 +192,30 @@ func flip(dir string, seed uint64) (where string, err error) {
 		return "", err
 	}
 
-	draw := rand.New(rand.NewPCG(seed, 4))
-	path := files[draw.IntN(len(files))]
+	random := rand.New(rand.NewPCG(seed, 4))
+	path := files[random.IntN(len(files))]
 	data, err := os.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
 
-	at, bit := draw.IntN(len(data)), draw.IntN(8)
-	data[at] ^= 1 << bit
-	below, _ := filepath.Rel(dir, path)
+	offset, bit := random.IntN(len(data)), random.IntN(8)
+	data[offset] ^= 1 << bit
+	relative, _ := filepath.Rel(dir, path)
 
-	return fmt.Sprintf("%s, byte %d of %d, bit %d", below, at, len(data), bit), os.WriteFile(path, data, 0o600)
+	return fmt.Sprintf("%s, byte %d of %d, bit %d", relative, offset, len(data), bit), os.WriteFile(path, data, 0o600)
 }
 
-// result has the outcome of all trials of one kind.
-type result struct {
-	kind   string
-	lives  int
-	trials int
-	wrong  []string
+// trialResults has the outcome of all trials of one kind.
+type trialResults struct {
+	kind       string
+	lives      int
+	trials     int
+	violations []string
 }
 
-// try runs trials in parallel.
-func (r *result) try(all []trial) {
+// runTrials runs trials in parallel.
+func (r *trialResults) runTrials(trials []trial) {
 	const sideBySide = 6 // a start mostly waits
 	var mu sync.Mutex
 	var workers sync.WaitGroup
@@ -223,11 +223,11 @@ func (r *result) try(all []trial) {
 
 	for range sideBySide {
 		workers.Go(func() {
-			for i := int(next.Add(1)) - 1; i < len(all); i = int(next.Add(1)) - 1 {
-				wrong := all[i].do()
+			for i := int(next.Add(1)) - 1; i < len(trials); i = int(next.Add(1)) - 1 {
+				violations := trials[i].run()
 				mu.Lock()
-				if r.trials++; len(wrong) > 0 {
-					r.wrong = append(r.wrong, all[i].what+":\n\t"+strings.Join(wrong, "\n\t"))
+				if r.trials++; len(violations) > 0 {
+					r.violations = append(r.violations, trials[i].description+":\n\t"+strings.Join(violations, "\n\t"))
 				}
 				mu.Unlock()
 			}
@@ -240,48 +240,48 @@ func (r *result) try(all []trial) {
 func TestAcknowledgedWritesSurviveDiskFaults(t *testing.T) {
 	t.Parallel()
 
-	l := openLaboratory(t)
-	var results []result
+	lab := openLaboratory(t)
+	var results []trialResults
 	for _, kind := range faultKinds {
 		t.Run(strings.ReplaceAll(kind.name, " ", "-"), func(t *testing.T) {
-			began, r := time.Now(), result{kind: kind.name}
+			began, r := time.Now(), trialResults{kind: kind.name}
 			for seed := *faultsSeed; ; seed += uint64(len(faultKinds)) {
-				n := kind.usual
-				if *faultsFor > 0 {
-					n = kind.more
+				n := kind.usualTrials
+				if *faultsDuration > 0 {
+					n = kind.trialsPerLife
 				}
 
-				all, err := kind.trials(l, seed, n)
+				trials, err := kind.trials(lab, seed, n)
 				if err != nil {
 					t.Fatalf("life %d: %v", seed, err)
 				}
 
 				r.lives++
-				before := len(r.wrong)
-				r.try(all)
+				before := len(r.violations)
+				r.runTrials(trials)
 
-				for _, w := range r.wrong[before:] {
+				for _, w := range r.violations[before:] {
 					t.Errorf("life %d, %s", seed, w)
 				}
 
-				if time.Since(began) > *faultsFor/time.Duration(len(faultKinds)) {
+				if time.Since(began) > *faultsDuration/time.Duration(len(faultKinds)) {
 					break
 				}
 			}
 
 			results = append(results, r)
-			t.Logf("%d lives, %d trials, %d violations, %v", r.lives, r.trials, len(r.wrong), time.Since(began).Round(time.Second))
+			t.Logf("%d lives, %d trials, %d violations, %v", r.lives, r.trials, len(r.violations), time.Since(began).Round(time.Second))
 		})
 	}
 
 	var used syscall.Rusage
 	// In the usual tests the time would include other tests.
-	if err := syscall.Getrusage(syscall.RUSAGE_CHILDREN, &used); err == nil && *faultsFor > 0 {
+	if err := syscall.Getrusage(syscall.RUSAGE_CHILDREN, &used); err == nil && *faultsDuration > 0 {
 		t.Logf("processor time: %v", time.Duration(used.Utime.Nano()+used.Stime.Nano()).Round(time.Second))
 	}
 
-	if *faultsTo != "" {
-		if err := writeFigures(*faultsTo, results, time.Now()); err != nil {
+	if *faultsReport != "" {
+		if err := writeFigures(*faultsReport, results, time.Now()); err != nil {
 			t.Error(err)
 		}
 	}
@@ -291,37 +291,37 @@ func TestAcknowledgedWritesSurviveDiskFaults(t *testing.T) {
 // reaches the disk, as if the program forgot to sync it.
 func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 	t.Parallel() // mostly waits for data that the server has lost
-	l := openLaboratory(t)
-	life, err := l.recorded(*faultsSeed, 3)
+	lab := openLaboratory(t)
+	life, err := lab.sharedOrNewLife(*faultsSeed, 3)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	var all sync.WaitGroup
-	for store, told := range map[string]string{
+	var trials sync.WaitGroup
+	for store, fact := range map[string]string{
 		"/LOG/streams/": "parole", "/keys.db": "parole", "/.kek": "parole", "/keys/.signing": "parole", "/accounts.db": " is in",
 		"/BOX/streams/": "secret ballot", "/votes.db": "secret ballot", "/checkpoints/": "parole",
 		"/." + datadir.OperatorTokenFile: "token",
 	} {
-		all.Go(func() {
-			c := faults.Cut{At: life.after(told), Lies: func(path string) bool { return strings.Contains("/"+path, store) }}
-			wrong := l.after(life, c)
-			if len(wrong) == 0 {
+		trials.Go(func() {
+			cut := faults.Cut{At: life.firstAcknowledgement(fact), Lies: func(path string) bool { return strings.Contains("/"+path, store) }}
+			violations := lab.checkAfterCut(life, cut)
+			if len(violations) == 0 {
 				t.Errorf("no violation is found although %s is never synced", store)
 				return
 			}
-			t.Logf("%s: %.150s", store, wrong[0])
+			t.Logf("%s: %.150s", store, violations[0])
 		})
 	}
 
-	all.Wait()
+	trials.Wait()
 }
 
 const figuresBegin, figuresEnd = "<!-- figures: task faults writes them -->\n", "<!-- end of figures -->\n"
 
 // writeFigures replaces the table in a document. If none of n trials failed, at most 3 in n fail, with 95 %
 // certainty.
-func writeFigures(path string, results []result, day time.Time) error {
+func writeFigures(path string, results []trialResults, day time.Time) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err
@@ -339,10 +339,10 @@ func writeFigures(path string, results []result, day time.Time) error {
 
 	for _, r := range results {
 		bound := "see above"
-		if len(r.wrong) == 0 {
+		if len(r.violations) == 0 {
 			bound = fmt.Sprintf("in %.2g of 100 cases", 300/float64(r.trials))
 		}
-		fmt.Fprintf(&b, "| %s | %d | %d | %d | %s |\n", r.kind, r.lives, r.trials, len(r.wrong), bound)
+		fmt.Fprintf(&b, "| %s | %d | %d | %d | %s |\n", r.kind, r.lives, r.trials, len(r.violations), bound)
 	}
 
 	return os.WriteFile(path, []byte(before+figuresBegin+b.String()+figuresEnd+after), 0o644)

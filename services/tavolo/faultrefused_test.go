@@ -23,19 +23,19 @@ import (
 // recoveryTimeout is how long the program may take to recover: it reopens all stores after a pause that grows.
 const recoveryTimeout = time.Minute
 
-func (l *laboratory) refusing(seed uint64) trial {
-	draw := rand.New(rand.NewPCG(seed, 5))
-	no := []syscall.Errno{syscall.EIO, syscall.ENOSPC}[draw.IntN(2)]
-	kind := []faults.Kind{faults.Write, faults.Sync, faults.Make, faults.Rename}[min(3, draw.IntN(6)/2)]
-	nth, lasting := int64(1+draw.IntN(60)), draw.IntN(3) == 0
+func (l *laboratory) refusedWriteTrial(seed uint64) trial {
+	random := rand.New(rand.NewPCG(seed, 5))
+	errno := []syscall.Errno{syscall.EIO, syscall.ENOSPC}[random.IntN(2)]
+	kind := []faults.Kind{faults.Write, faults.Sync, faults.Make, faults.Rename}[min(3, random.IntN(6)/2)]
+	nth, persistent := int64(1+random.IntN(60)), random.IntN(3) == 0
 
 	if kind == faults.Make || kind == faults.Rename {
 		nth = 1 + nth%6
 	}
 
-	how := fmt.Sprintf("life %d, %v number %d refused: %v, from then on %v", seed, kind, nth, no, lasting)
-	return trial{how, func() (wrong []string) {
-		dir := filepath.Join(l.dir, fmt.Sprint("refusing-", l.n.Add(1)))
+	description := fmt.Sprintf("life %d, %v number %d refused: %v, from then on %v", seed, kind, nth, errno, persistent)
+	return trial{description, func() (violations []string) {
+		dir := filepath.Join(l.dir, fmt.Sprint("refusing-", l.folders.Add(1)))
 		data := filepath.Join(dir, "data")
 		defer os.RemoveAll(dir)
 
@@ -43,23 +43,23 @@ func (l *laboratory) refusing(seed uint64) trial {
 			return []string{err.Error()}
 		}
 
-		s, disk, err := l.serveOn(data, true, "--demo")
+		server, disk, err := l.serve(data, true, "--demo")
 		if err != nil {
 			return []string{err.Error()}
 		}
-		defer s.kill()
+		defer server.kill()
 
-		life := begin(disk, s.base, tokenIn(data), seed)
-		life.arrive(leastInBox + 1)
-		life.patient = true
-		seen := atomic.Int64{}
+		life := beginLife(disk, server.base, readTokenOrEmpty(data), seed)
+		life.arrive(minSecretVoters + 1)
+		life.expectsRefusals = true
+		operations := atomic.Int64{}
 
 		disk.Refuse(func(o faults.Op) syscall.Errno {
 			if o.Kind != kind || strings.HasPrefix(filepath.Base(o.Path), datadir.ReserveFile) {
 				return 0
 			}
-			if n := seen.Add(1); n == nth || lasting && n > nth {
-				return no
+			if n := operations.Add(1); n == nth || persistent && n > nth {
+				return errno
 			}
 			return 0
 		})
@@ -68,26 +68,26 @@ func (l *laboratory) refusing(seed uint64) trial {
 			life.round()
 		}
 
-		life.votes(0, seed%2 == 0)
+		life.holdVote(0, seed%2 == 0)
 		disk.Refuse(nil)
 
-		if !s.recovers(life) {
-			wrong = append(wrong, fmt.Sprintf("no recovery within a minute after the disk accepts writes: %.2000s", s.said))
+		if !server.recovers(life) {
+			violations = append(violations, fmt.Sprintf("no recovery within a minute after the disk accepts writes: %.2000s", server.stderr))
 		}
 
-		s.kill()
-		c := faults.Cut{At: disk.Now(), Keep: faults.Keep(draw.IntN(3)), Seed: seed}
-		return append(wrong, l.after(life, c)...)
+		server.kill()
+		cut := faults.Cut{At: disk.Now(), Keep: faults.Keep(random.IntN(3)), Seed: seed}
+		return append(violations, l.checkAfterCut(life, cut)...)
 	}}
 }
 
 // recovers waits until the server records something again, or the program has ended. It returns false on a timeout.
-func (s *started) recovers(life *life) bool {
+func (s *labServer) recovers(life *life) bool {
 	for end := time.Now().Add(recoveryTimeout); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		propose := &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":" + newID(), Title: clearText("Di nuovo")}
 		if _, ok := call(life.operator, life.base, propose, &commandv1.Receipt{}); ok {
-			made := &apiv1.InvitationMade{}
-			if _, ok := call(life.operator, life.base, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made); ok {
+			invitation := &apiv1.InvitationMade{}
+			if _, ok := call(life.operator, life.base, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, invitation); ok {
 				return true
 			}
 		}

@@ -32,10 +32,10 @@ type readerStore struct {
 	seen        map[string]bool
 	last        uint64
 	saved       uint64 // cursor to continue from; it sometimes lags, as if the reader had died before it saved it
-	twice       int    // number of entries received again
+	duplicates  int    // number of entries received again
 	missedEntry bool
 
-	stored func() // called after each new entry; may be nil
+	onStore func() // called after each new entry; may be nil
 }
 
 // notifyAfter calls done as soon as n entries are stored.
@@ -43,17 +43,17 @@ func (m *readerStore) notifyAfter(n int, done func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	m.stored = func() {
+	m.onStore = func() {
 		if len(m.ids) >= n {
 			done()
 		}
 	}
 
-	m.stored()
+	m.onStore()
 }
 
-// take stores an entry, once.
-func (m *readerStore) take(n numbered) {
+// store stores an entry, once.
+func (m *readerStore) store(n feedEntry) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -65,7 +65,7 @@ func (m *readerStore) take(n numbered) {
 	}
 
 	if m.seen[n.Entry.ID] {
-		m.twice++
+		m.duplicates++
 		return
 	}
 
@@ -75,12 +75,12 @@ func (m *readerStore) take(n numbered) {
 
 	m.seen[n.Entry.ID], m.last = true, n.number()
 	m.ids = append(m.ids, n.Entry.ID)
-	if m.stored != nil {
-		m.stored()
+	if m.onStore != nil {
+		m.onStore()
 	}
 }
 
-func (m *readerStore) has() int {
+func (m *readerStore) count() int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return len(m.ids)
@@ -133,45 +133,45 @@ func readEvents(r io.Reader, dispatch func(event) bool) error {
 	return lines.Err()
 }
 
-// follow reads events from the cursor on, until ctx or the stream ends.
-func follow(ctx context.Context, url, token string, m *readerStore) error {
+// followEvents reads events from the cursor on, until ctx or the stream ends.
+func followEvents(ctx context.Context, url, token string, reader *readerStore) error {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/v1/feeds/events", nil)
 	if err != nil {
 		return err
 	}
 
 	r.Header.Set("Authorization", "Bearer "+token)
-	if n := m.cursor(); n > 0 {
+	if n := reader.cursor(); n > 0 {
 		r.Header.Set("Last-Event-ID", strconv.FormatUint(n, 10))
 	}
 
-	answer, err := http.DefaultClient.Do(r)
+	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = answer.Body.Close() }()
+	defer func() { _ = response.Body.Close() }()
 
-	if answer.StatusCode != http.StatusOK || answer.Header.Get("Content-Type") != "text/event-stream" || answer.Header.Get("X-Accel-Buffering") != "no" {
-		return fmt.Errorf("open event stream: %s, headers %v", answer.Status, answer.Header)
+	if response.StatusCode != http.StatusOK || response.Header.Get("Content-Type") != "text/event-stream" || response.Header.Get("X-Accel-Buffering") != "no" {
+		return fmt.Errorf("open event stream: %s, headers %v", response.Status, response.Header)
 	}
 
-	var wrong error
-	err = readEvents(answer.Body, func(e event) bool {
-		var n numbered
+	var malformed error
+	err = readEvents(response.Body, func(e event) bool {
+		var n feedEntry
 		if err := json.Unmarshal([]byte(e.data), &n); err != nil || e.kind != "" || e.id != n.N {
-			wrong = fmt.Errorf("malformed event %q %q: %s %v", e.kind, e.id, e.data, err)
+			malformed = fmt.Errorf("malformed event %q %q: %s %v", e.kind, e.id, e.data, err)
 			return false
 		}
-		m.take(n)
+		reader.store(n)
 		return true
 	})
 
-	return errors.Join(wrong, err)
+	return errors.Join(malformed, err)
 }
 
-// verify checks both signatures: v1 with the library of Standard Webhooks, v1a as the text of the standard defines
+// verifyWebhook checks both signatures: v1 with the library of Standard Webhooks, v1a as the text of the standard defines
 // it.
-func verify(body []byte, h http.Header, secret, public string) error {
+func verifyWebhook(body []byte, h http.Header, secret, public string) error {
 	w, err := standardwebhooks.NewWebhook(secret)
 	if err != nil {
 		return err
@@ -200,28 +200,28 @@ func verify(body []byte, h http.Header, secret, public string) error {
 }
 
 // followSocket reads a WebSocket until total entries are stored.
-func followSocket(ctx context.Context, url, token string, m *readerStore, total int) error {
-	conn, answer, err := websocket.DefaultDialer.DialContext(ctx, "ws"+strings.TrimPrefix(url, "http")+"/v1/feeds/live", http.Header{"Authorization": {"Bearer " + token}})
+func followSocket(ctx context.Context, url, token string, reader *readerStore, total int) error {
+	conn, response, err := websocket.DefaultDialer.DialContext(ctx, "ws"+strings.TrimPrefix(url, "http")+"/v1/feeds/live", http.Header{"Authorization": {"Bearer " + token}})
 	if err != nil {
 		return err
 	}
 
-	_ = answer.Body.Close()
+	_ = response.Body.Close()
 	defer func() { _ = conn.Close() }()
 
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 
-	if err := conn.WriteJSON(map[string]string{"after": strconv.FormatUint(m.cursor(), 10)}); err != nil {
+	if err := conn.WriteJSON(map[string]string{"after": strconv.FormatUint(reader.cursor(), 10)}); err != nil {
 		return err
 	}
 
-	for m.has() < total {
-		var n numbered
+	for reader.count() < total {
+		var n feedEntry
 		if err := conn.ReadJSON(&n); err != nil {
 			return err
 		}
-		m.take(n)
+		reader.store(n)
 	}
 
 	return nil
@@ -229,39 +229,39 @@ func followSocket(ctx context.Context, url, token string, m *readerStore, total 
 
 // followNATS reads over NATS as an association does: it requests the entries after its cursor, and again whenever a
 // request is complete, until total entries are stored.
-func followNATS(ctx context.Context, url string, s subscribed, m *readerStore, total int) error {
-	own := "feed." + s.Subscription.ID
-	nc, err := nats.Connect(url, nats.Token(s.Token), nats.CustomInboxPrefix(own), nats.Timeout(testTimeout))
+func followNATS(ctx context.Context, url string, s subscription, reader *readerStore, total int) error {
+	inbox := "feed." + s.Subscription.ID
+	nc, err := nats.Connect(url, nats.Token(s.Token), nats.CustomInboxPrefix(inbox), nats.Timeout(testTimeout))
 	if err != nil {
 		return err
 	}
 	defer nc.Close()
 
-	sub, err := nc.SubscribeSync(own + ".entries")
+	sub, err := nc.SubscribeSync(inbox + ".entries")
 	if err != nil {
 		return err
 	}
 
-	ask := func() error {
-		return nc.PublishRequest("ask."+s.Subscription.ID, sub.Subject, fmt.Appendf(nil, `{"after":"%d"}`, m.cursor()))
+	requestEntries := func() error {
+		return nc.PublishRequest("ask."+s.Subscription.ID, sub.Subject, fmt.Appendf(nil, `{"after":"%d"}`, reader.cursor()))
 	}
 
-	if err := ask(); err != nil {
+	if err := requestEntries(); err != nil {
 		return err
 	}
 
-	for m.has() < total {
+	for reader.count() < total {
 		message, err := sub.NextMsgWithContext(ctx)
 		if err != nil {
 			return err
 		}
 
-		if why := message.Header.Get("Nats-Service-Error-Code"); why != "" {
-			return errors.New(why)
+		if code := message.Header.Get("Nats-Service-Error-Code"); code != "" {
+			return errors.New(code)
 		}
 
 		if len(message.Data) == 0 { // the request is complete
-			if err := ask(); err != nil {
+			if err := requestEntries(); err != nil {
 				return err
 			}
 			continue
@@ -269,23 +269,23 @@ func followNATS(ctx context.Context, url string, s subscribed, m *readerStore, t
 
 		var c struct {
 			ID   string
-			Data numbered
+			Data feedEntry
 		}
 		if err := json.Unmarshal(message.Data, &c); err != nil || c.ID != c.Data.Entry.ID {
 			return fmt.Errorf("malformed message %s: %w", message.Data, err)
 		}
 
-		m.take(c.Data)
+		reader.store(c.Data)
 	}
 
 	return nil
 }
 
-// onNATS returns the first messages of a subscription as text.
-func (f *feedTestServer) onNATS(s subscribed, many int) (all string) {
+// readOverNATS returns the first messages of a subscription as text.
+func (f *nodeServer) readOverNATS(s subscription, count int) (text string) {
 	f.t.Helper()
 
-	nc, err := nats.Connect(f.h.Server.URL(), nats.UserInfo("association", s.Token), nats.Timeout(testTimeout))
+	nc, err := nats.Connect(f.node.Server.URL(), nats.UserInfo("association", s.Token), nats.Timeout(testTimeout))
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -300,38 +300,38 @@ func (f *feedTestServer) onNATS(s subscribed, many int) (all string) {
 		f.t.Fatal(err)
 	}
 
-	for range many {
+	for range count {
 		m, err := sub.NextMsg(testTimeout)
 		if err != nil {
 			f.t.Fatal(err)
 		}
-		all += fmt.Sprintln(m.Subject, m.Header, string(m.Data))
+		text += fmt.Sprintln(m.Subject, m.Header, string(m.Data))
 	}
 
-	if !strings.Contains(all, "zzquestion") {
+	if !strings.Contains(text, "zzquestion") {
 		f.t.Error("NATS does not have the question: the search below proves nothing")
 	}
 
-	return all
+	return text
 }
 
-func readEntries(m *readerStore, data []byte) error {
-	var p struct{ Entries []numbered }
+func readEntries(reader *readerStore, data []byte) error {
+	var p struct{ Entries []feedEntry }
 	if err := json.Unmarshal(data, &p); err != nil {
 		return err
 	}
 
 	for _, e := range p.Entries {
-		m.take(e)
+		reader.store(e)
 	}
 
 	return nil
 }
 
-func readJSONFeed(m *readerStore, data []byte) error {
+func readJSONFeed(reader *readerStore, data []byte) error {
 	var p struct {
 		Items []struct {
-			Tavolo numbered `json:"_tavolo"`
+			Tavolo feedEntry `json:"_tavolo"`
 		}
 	}
 	if err := json.Unmarshal(data, &p); err != nil {
@@ -339,14 +339,14 @@ func readJSONFeed(m *readerStore, data []byte) error {
 	}
 
 	for _, e := range slices.Backward(p.Items) {
-		m.take(e.Tavolo)
+		reader.store(e.Tavolo)
 	}
 
 	return nil
 }
 
 // readAtom reads the ids of an Atom feed. Atom has no numbers, so the order of the document replaces them.
-func readAtom(m *readerStore, data []byte) error {
+func readAtom(reader *readerStore, data []byte) error {
 	var p struct {
 		Entries []struct {
 			ID string `xml:"id"`
@@ -357,10 +357,10 @@ func readAtom(m *readerStore, data []byte) error {
 	}
 
 	for i, e := range slices.Backward(p.Entries) {
-		var n numbered
+		var n feedEntry
 		n.N = strconv.Itoa(len(p.Entries) - i)
 		n.Entry.ID = e.ID
-		m.take(n)
+		reader.store(n)
 	}
 
 	return nil

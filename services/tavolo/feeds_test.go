@@ -38,25 +38,25 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 	t.Parallel()
 
 	const lives, votes = 1000, 100
-	f := startFeedTestServer(t)
-	f.publish(true)
+	server := startWithRoom(t)
+	server.publish(true)
 	var tokens []string // a token allows few requests a second, and this reader sends many
 
 	for range 20 {
-		tokens = append(tokens, f.subscribe(`{}`).Token)
+		tokens = append(tokens, server.subscribe(`{}`).Token)
 	}
 
 	next, deciding := make(chan struct{}, votes), make(chan struct{})
 	go func() {
 		defer close(deciding)
 		for range next {
-			f.decide()
+			server.decide()
 		}
 	}()
 
-	m, deaths, fed := &readerStore{}, 0, 0
+	reader, deaths, fedLives := &readerStore{}, 0, 0
 	for life := range lives {
-		had := m.has()
+		before := reader.count()
 		ctx, kill := context.WithCancel(t.Context())
 		longest := time.Duration(rand.Int64N(int64(20 * time.Millisecond)))
 
@@ -66,16 +66,16 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 
 		if life%20 == 0 { // the decision that was just requested is still to come
 			longest = time.Minute
-			m.stored = func() { kill() }
+			reader.onStore = func() { kill() }
 		}
 
 		timer := time.AfterFunc(longest, kill)
-		err := follow(ctx, f.url, tokens[life%len(tokens)], m)
+		err := followEvents(ctx, server.url, tokens[life%len(tokens)], reader)
 		timer.Stop()
 
-		m.stored = nil
-		if m.has() > had {
-			fed++
+		reader.onStore = nil
+		if reader.count() > before {
+			fedLives++
 		}
 
 		if ctx.Err() != nil {
@@ -89,28 +89,28 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 
 	close(next)
 	<-deciding
-	want := f.await(f.subscribe(`{}`).Token, votes+4) // the example minutes have four decisions
+	want := server.awaitEntries(server.subscribe(`{}`).Token, votes+4) // the example minutes have four decisions
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 
-	m.notifyAfter(len(want), cancel)
-	_ = follow(ctx, f.url, f.subscribe(`{}`).Token, m) // ends when m has all entries
+	reader.notifyAfter(len(want), cancel)
+	_ = followEvents(ctx, server.url, server.subscribe(`{}`).Token, reader) // ends when m has all entries
 	var ids []string
 	for _, raw := range want {
-		var n numbered
+		var n feedEntry
 		if err := json.Unmarshal([]byte(raw), &n); err != nil {
 			t.Fatal(err)
 		}
 		ids = append(ids, n.Entry.ID)
 	}
 
-	if !slices.Equal(m.ids, ids) || m.missedEntry {
-		t.Errorf("the reader has %d entries, want %d; out of order: %v", len(m.ids), len(ids), m.missedEntry)
+	if !slices.Equal(reader.ids, ids) || reader.missedEntry {
+		t.Errorf("the reader has %d entries, want %d; out of order: %v", len(reader.ids), len(ids), reader.missedEntry)
 	}
 
-	t.Logf("%d lives, %d killed, %d got something new; %d entries, %d came again and were known", lives, deaths, fed, len(m.ids), m.twice)
-	if deaths < lives*8/10 || fed < 10 || m.twice == 0 {
-		t.Errorf("%d of %d readers were killed, %d got something, %d entries came again: the test proves little", deaths, lives, fed, m.twice)
+	t.Logf("%d lives, %d killed, %d got something new; %d entries, %d came again and were known", lives, deaths, fedLives, len(reader.ids), reader.duplicates)
+	if deaths < lives*8/10 || fedLives < 10 || reader.duplicates == 0 {
+		t.Errorf("%d of %d readers were killed, %d got something, %d entries came again: the test proves little", deaths, lives, fedLives, reader.duplicates)
 	}
 }
 
@@ -121,13 +121,13 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 
 	const readers, votes = 50, 12
 	const total = votes + 4
-	f := startFeedTestServer(t)
+	server := startWithRoom(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*testTimeout)
 	defer cancel()
 
 	var mu sync.Mutex
-	hooks := map[string]*readerStore{} // by path
-	secrets, publics := map[string]string{}, map[string]string{}
+	hookReaders := map[string]*readerStore{} // by path
+	secrets, publicKeys := map[string]string{}, map[string]string{}
 
 	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
@@ -136,7 +136,7 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		}
 
 		mu.Lock()
-		m, secret, public := hooks[r.URL.Path], secrets[r.URL.Path], publics[r.URL.Path]
+		m, secret, public := hookReaders[r.URL.Path], secrets[r.URL.Path], publicKeys[r.URL.Path]
 		mu.Unlock()
 
 		if m == nil { // the test does not have the secret yet: the sender must retry
@@ -144,13 +144,13 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 			return
 		}
 
-		if err := verify(body, r.Header, secret, public); err != nil {
+		if err := verifyWebhook(body, r.Header, secret, public); err != nil {
 			t.Errorf("verify webhook %s: %v", r.URL.Path, err)
 		}
 
 		var c struct {
 			ID   string
-			Data numbered
+			Data feedEntry
 		}
 		err = json.Unmarshal(body, &c)
 		idsMatch := c.ID == c.Data.Entry.ID && strings.HasSuffix(c.ID, ",2026:"+r.Header.Get("webhook-id"))
@@ -158,21 +158,21 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 			t.Errorf("webhook got %v, %s, %v; want a CloudEvent with the id of its entry", r.Header, body, err)
 		}
 
-		m.take(c.Data)
+		m.store(c.Data)
 	}))
 	defer receiver.Close()
 
 	kinds := map[string][]*readerStore{}
 	var reading, hooked sync.WaitGroup
 	for i := range readers {
-		s := f.subscribe(`{"places":[{"workspace":"dsm-esempio"}]}`)
+		subscriber := server.subscribe(`{"places":[{"workspace":"dsm-esempio"}]}`)
 
-		begin := func(kind string, read func(m *readerStore) error) {
-			m := &readerStore{}
-			kinds[kind] = append(kinds[kind], m)
+		startReader := func(kind string, read func(m *readerStore) error) {
+			reader := &readerStore{}
+			kinds[kind] = append(kinds[kind], reader)
 			reading.Go(func() {
-				for m.has() < total && ctx.Err() == nil {
-					if err := read(m); err != nil && ctx.Err() == nil && m.has() < total {
+				for reader.count() < total && ctx.Err() == nil {
+					if err := read(reader); err != nil && ctx.Err() == nil && reader.count() < total {
 						t.Errorf("read %s: %v", kind, err)
 						return
 					}
@@ -180,62 +180,62 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 			})
 		}
 
-		begin("events", func(m *readerStore) error {
+		startReader("events", func(m *readerStore) error {
 			ctx, done := context.WithCancel(ctx)
 			defer done()
 			m.notifyAfter(total, done)
-			return follow(ctx, f.url, s.Token, m)
+			return followEvents(ctx, server.url, subscriber.Token, m)
 		})
 
-		begin("live", func(m *readerStore) error { return followSocket(ctx, f.url, s.Token, m, total) })
-		begin("nats", func(m *readerStore) error { return followNATS(ctx, f.h.Server.URL(), s, m, total) })
+		startReader("live", func(m *readerStore) error { return followSocket(ctx, server.url, subscriber.Token, m, total) })
+		startReader("nats", func(m *readerStore) error { return followNATS(ctx, server.node.Server.URL(), subscriber, m, total) })
 
 		poll := func(path string, read func(m *readerStore, data []byte) error) func(m *readerStore) error {
 			return func(m *readerStore) error {
 				time.Sleep(3 * pollPause) // three kinds of readers share the token
-				answer, data, err := fetch(ctx, f.url+path, s.Token)
-				if err != nil || answer.StatusCode != http.StatusOK {
+				response, data, err := fetch(ctx, server.url+path, subscriber.Token)
+				if err != nil || response.StatusCode != http.StatusOK {
 					return fmt.Errorf("%s: %w %s", path, err, data)
 				}
 				return read(m, data)
 			}
 		}
 
-		begin("entries", poll("/v1/feeds/entries?limit=500", readEntries))
-		begin("atom", poll("/v1/feeds/atom?limit=500", readAtom))
-		begin("json", poll("/v1/feeds/json?limit=500", readJSONFeed))
+		startReader("entries", poll("/v1/feeds/entries?limit=500", readEntries))
+		startReader("atom", poll("/v1/feeds/atom?limit=500", readAtom))
+		startReader("json", poll("/v1/feeds/json?limit=500", readJSONFeed))
 		path := "/hook/" + strconv.Itoa(i)
 		var added struct{ Secret, PublicKey string }
-		f.call(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, s.Subscription.ID, receiver.URL+path), &added)
-		m := &readerStore{}
-		kinds["webhook"] = append(kinds["webhook"], m)
+		server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, subscriber.Subscription.ID, receiver.URL+path), &added)
+		reader := &readerStore{}
+		kinds["webhook"] = append(kinds["webhook"], reader)
 		hooked.Add(1)
-		m.notifyAfter(total, sync.OnceFunc(hooked.Done))
+		reader.notifyAfter(total, sync.OnceFunc(hooked.Done))
 
 		mu.Lock()
-		hooks[path], secrets[path], publics[path] = m, added.Secret, added.PublicKey
+		hookReaders[path], secrets[path], publicKeys[path] = reader, added.Secret, added.PublicKey
 		mu.Unlock()
 	}
 
-	deaf := f.subscribe(`{}`) // connects and reads nothing
+	idleSubscriber := server.subscribe(`{}`) // connects and reads nothing
 	for range 5 {
-		r, err := http.NewRequestWithContext(ctx, http.MethodGet, f.url+"/v1/feeds/events", nil)
+		r, err := http.NewRequestWithContext(ctx, http.MethodGet, server.url+"/v1/feeds/events", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Header.Set("Authorization", "Bearer "+deaf.Token)
-		answer, err := http.DefaultClient.Do(r)
+		r.Header.Set("Authorization", "Bearer "+idleSubscriber.Token)
+		response, err := http.DefaultClient.Do(r)
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer func() { _ = answer.Body.Close() }()
+		defer func() { _ = response.Body.Close() }()
 	}
 
 	began := time.Now()
-	f.publish(true)
+	server.publish(true)
 
 	for range votes {
-		f.decide()
+		server.decide()
 	}
 
 	reading.Wait()
@@ -252,8 +252,8 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		t.Fatalf("got %d entries, want %d; got %d kinds of readers, want 7", len(want), total, len(kinds))
 	}
 
-	for kind, all := range kinds {
-		for i, m := range all {
+	for kind, fullScope := range kinds {
+		for i, m := range fullScope {
 			if !slices.Equal(m.ids, want) || m.missedEntry {
 				t.Errorf("%s %d has %v, want %v", kind, i, m.ids, want)
 			}
@@ -267,34 +267,34 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 func TestFeedOrderSurvivesRestartAndRebuild(t *testing.T) {
 	t.Parallel()
 
-	f := startFeedTestServer(t)
-	s := f.subscribe(`{}`)
-	f.publish(true)
+	server := startWithRoom(t)
+	subscriber := server.subscribe(`{}`)
+	server.publish(true)
 
 	for range 5 {
-		f.decide()
+		server.decide()
 	}
 
-	want := f.await(s.Token, 9)
-	if paged := f.all(s.Token, 2); !slices.Equal(paged, want) {
+	want := server.awaitEntries(subscriber.Token, 9)
+	if paged := server.allEntries(subscriber.Token, 2); !slices.Equal(paged, want) {
 		t.Error("pages of two entries differ from one page of all")
 	}
 
 	for _, what := range []string{"restarted", "rebuilt"} {
-		f.stop()
+		server.stop()
 		if what == "rebuilt" {
-			if err := os.RemoveAll(filepath.Join(f.plan.Dir, "views")); err != nil {
+			if err := os.RemoveAll(filepath.Join(server.options.Dir, "views")); err != nil {
 				t.Fatal(err)
 			}
 		}
 
-		f.open()
-		if got := f.await(s.Token, len(want)); !slices.Equal(got, want) {
+		server.start()
+		if got := server.awaitEntries(subscriber.Token, len(want)); !slices.Equal(got, want) {
 			t.Errorf("entries of the %s server:\n%s\nwant\n%s", what, strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
 
-		f.decide()
-		longer := f.await(s.Token, len(want)+1)
+		server.decide()
+		longer := server.awaitEntries(subscriber.Token, len(want)+1)
 		if !slices.Equal(longer[:len(want)], want) {
 			t.Errorf("%s: a new entry changed those before it", what)
 		}
@@ -306,16 +306,16 @@ func TestFeedOrderSurvivesRestartAndRebuild(t *testing.T) {
 func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	t.Parallel()
 
-	f := startFeedTestServer(t)
-	f.publish(true)
-	all := f.subscribe(`{}`)
-	want := f.await(all.Token, 4)
+	server := startWithRoom(t)
+	server.publish(true)
+	fullScope := server.subscribe(`{}`)
+	want := server.awaitEntries(fullScope.Token, 4)
 
 	for scope, n := range map[string]int{
 		`{"places":[{"workspace":"dsm-esempio","initiative":"csm-orari"}]}`: 4, `{"places":[{"workspace":"dsm-altro"}]}`: 0, `{"areas":["AREA_REHABILITATION"]}`: 4,
 		`{"areas":["AREA_STAFF_TRAINING"]}`: 0, `{"outcomes":["OUTCOME_REJECTED"]}`: 0, `{"outcomes":["OUTCOME_ADOPTED"]}`: 4,
 	} {
-		if got := f.all(f.subscribe(scope).Token, 50); len(got) != n {
+		if got := server.allEntries(server.subscribe(scope).Token, 50); len(got) != n {
 			t.Errorf("%s: %d entries, want %d", scope, len(got), n)
 		}
 	}
@@ -323,35 +323,35 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	for _, name := range []string{"entries", "atom", "json", "events", "calendar.ics", "live"} {
 		path := "/v1/feeds/" + name
 		for _, token := range []string{"", "nobody's"} {
-			answer, data := f.get(token, path)
-			challenges := answer.StatusCode == http.StatusUnauthorized && answer.Header.Get("WWW-Authenticate") != ""
+			response, data := server.get(token, path)
+			challenges := response.StatusCode == http.StatusUnauthorized && response.Header.Get("WWW-Authenticate") != ""
 			if !challenges || !strings.Contains(string(data), `"message"`) {
-				t.Errorf("%s with the token %q = %s, %s; want 401 with a challenge and a message", path, token, answer.Status, data)
+				t.Errorf("%s with the token %q = %s, %s; want 401 with a challenge and a message", path, token, response.Status, data)
 			}
 		}
-		if answer, _ := f.get("", path+"?token="+all.Token); answer.StatusCode == http.StatusOK {
+		if response, _ := server.get("", path+"?token="+fullScope.Token); response.StatusCode == http.StatusOK {
 			t.Errorf("%s takes a token from the address", path)
 		}
 	}
 
 	for _, path := range []string{"/v1/workspaces", "/v1/workspaces/dsm-esempio/roles", "/w/dsm-esempio/s/csm-orari:2026-03-05/minutes"} {
-		if answer, _ := f.get(all.Token, path); answer.StatusCode == http.StatusOK {
+		if response, _ := server.get(fullScope.Token, path); response.StatusCode == http.StatusOK {
 			t.Errorf("the token of a feed opens %s", path)
 		}
 	}
 
-	basic := "Basic " + base64.StdEncoding.EncodeToString([]byte("whoever:"+all.Token))
-	answer, data := f.get("", "/v1/feeds/entries?limit=1", "Authorization", basic)
-	if answer.StatusCode != http.StatusOK {
-		t.Errorf("token as the password of Basic = %s, %s; want 200", answer.Status, data)
+	basic := "Basic " + base64.StdEncoding.EncodeToString([]byte("whoever:"+fullScope.Token))
+	response, data := server.get("", "/v1/feeds/entries?limit=1", "Authorization", basic)
+	if response.StatusCode != http.StatusOK {
+		t.Errorf("token as the password of Basic = %s, %s; want 200", response.Status, data)
 	}
 
-	first, data := f.get(all.Token, "/v1/feeds/atom")
-	if again, rest := f.get(all.Token, "/v1/feeds/atom", "If-None-Match", first.Header.Get("ETag")); again.StatusCode != http.StatusNotModified || len(rest) != 0 || len(data) == 0 {
+	first, data := server.get(fullScope.Token, "/v1/feeds/atom")
+	if again, rest := server.get(fullScope.Token, "/v1/feeds/atom", "If-None-Match", first.Header.Get("ETag")); again.StatusCode != http.StatusNotModified || len(rest) != 0 || len(data) == 0 {
 		t.Errorf("feed with its own ETag = %s, want 304 without a body", again.Status)
 	}
-	if answer, data := f.get(all.Token, "/v1/feeds/entries?aftr=1"); answer.StatusCode != http.StatusBadRequest {
-		t.Errorf("misspelt parameter = %s, %s; want 400", answer.Status, data)
+	if response, data := server.get(fullScope.Token, "/v1/feeds/entries?aftr=1"); response.StatusCode != http.StatusBadRequest {
+		t.Errorf("misspelt parameter = %s, %s; want 400", response.Status, data)
 	}
 
 	// When a token is revoked, its stream ends and names the reason.
@@ -362,19 +362,19 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	seen := make(chan struct{}, 100)
 
 	go func() {
-		r, err := http.NewRequestWithContext(ctx, http.MethodGet, f.url+"/v1/feeds/events", nil)
+		r, err := http.NewRequestWithContext(ctx, http.MethodGet, server.url+"/v1/feeds/events", nil)
 		if err != nil {
 			return
 		}
 
-		r.Header.Set("Authorization", "Bearer "+all.Token)
-		answer, err := http.DefaultClient.Do(r)
+		r.Header.Set("Authorization", "Bearer "+fullScope.Token)
+		response, err := http.DefaultClient.Do(r)
 		if err != nil {
 			return
 		}
-		defer func() { _ = answer.Body.Close() }()
+		defer func() { _ = response.Body.Close() }()
 
-		_ = readEvents(answer.Body, func(e event) bool { // the server ends the stream, as the test expects
+		_ = readEvents(response.Body, func(e event) bool { // the server ends the stream, as the test expects
 			if e.kind == "end" {
 				ended <- e
 			}
@@ -391,7 +391,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 	}
 
-	f.call(apiv1connect.FeedServiceRevokeSubscriptionProcedure, fmt.Sprintf(`{"subscription":%q}`, all.Subscription.ID), &struct{}{})
+	server.callJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure, fmt.Sprintf(`{"subscription":%q}`, fullScope.Subscription.ID), &struct{}{})
 	select {
 	case e := <-ended:
 		if !strings.Contains(e.data, "feeds/token-revoked") {
@@ -401,17 +401,17 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		t.Error("the stream goes on after its token was revoked")
 	}
 
-	if answer, data := f.get(all.Token, "/v1/feeds/entries"); answer.StatusCode != http.StatusForbidden {
-		t.Errorf("revoked token = %s, %s; want 403", answer.Status, data)
+	if response, data := server.get(fullScope.Token, "/v1/feeds/entries"); response.StatusCode != http.StatusForbidden {
+		t.Errorf("revoked token = %s, %s; want 403", response.Status, data)
 	}
 
 	var list struct {
 		Subscriptions []struct{ ID, Label, Uses, RevokedAt string }
 	}
-	f.call(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &list)
+	server.callJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &list)
 
 	for _, s := range list.Subscriptions {
-		if s.ID == all.Subscription.ID && (s.Uses == "0" || s.RevokedAt == "" || s.Label != "Associazione") {
+		if s.ID == fullScope.Subscription.ID && (s.Uses == "0" || s.RevokedAt == "" || s.Label != "Associazione") {
 			t.Errorf("subscription = %+v, want its label, its uses and when it was revoked", s)
 		}
 	}
@@ -420,51 +420,51 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		t.Errorf("got %d subscriptions, want 7", len(list.Subscriptions))
 	}
 
-	fast := f.subscribe(`{}`)
+	fast := server.subscribe(`{}`)
 	var added struct{ Webhook struct{ ID string } }
-	f.call(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, fast.Subscription.ID, f.url+"/nothing-is-here"), &added)
-	f.call(apiv1connect.FeedServiceEndWebhookProcedure, fmt.Sprintf(`{"webhook":%q}`, added.Webhook.ID), &struct{}{})
-	var left struct {
+	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, fast.Subscription.ID, server.url+"/nothing-is-here"), &added)
+	server.callJSON(apiv1connect.FeedServiceEndWebhookProcedure, fmt.Sprintf(`{"webhook":%q}`, added.Webhook.ID), &struct{}{})
+	var remaining struct {
 		Subscriptions []struct{ Webhooks []struct{ ID string } }
 	}
-	f.call(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &left)
+	server.callJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &remaining)
 
-	for _, s := range left.Subscriptions {
+	for _, s := range remaining.Subscriptions {
 		if len(s.Webhooks) != 0 {
 			t.Errorf("a webhook that was ended is listed: %+v", s)
 		}
 	}
 
-	hurry, done := context.WithTimeout(t.Context(), testTimeout)
+	floodCtx, done := context.WithTimeout(t.Context(), testTimeout)
 	defer done()
 
 	var refused atomic.Bool
-	var hurrying sync.WaitGroup
+	var flooders sync.WaitGroup
 	for range 16 { // until the server refuses one request
-		hurrying.Go(func() {
-			for hurry.Err() == nil && !refused.Load() {
-				if answer, _, err := fetch(hurry, f.url+"/v1/feeds/entries?limit=1", fast.Token); err == nil && answer.StatusCode == http.StatusTooManyRequests {
+		flooders.Go(func() {
+			for floodCtx.Err() == nil && !refused.Load() {
+				if response, _, err := fetch(floodCtx, server.url+"/v1/feeds/entries?limit=1", fast.Token); err == nil && response.StatusCode == http.StatusTooManyRequests {
 					refused.Store(true)
 				}
 			}
 		})
 	}
 
-	hurrying.Wait()
+	flooders.Wait()
 	if !refused.Load() {
 		t.Error("requests with one token are never limited, want 429")
 	}
 
-	var noticed struct {
+	var withNotices struct {
 		Subscriptions []struct {
 			ID      string
 			Notices []struct{ Kind, At, Times string }
 		}
 	}
 
-	f.call(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &noticed)
-	for _, s := range noticed.Subscriptions {
-		want := map[string]string{all.Subscription.ID: "NOTICE_KIND_AFTER_END", fast.Subscription.ID: "NOTICE_KIND_TOO_FAST"}[s.ID]
+	server.callJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &withNotices)
+	for _, s := range withNotices.Subscriptions {
+		want := map[string]string{fullScope.Subscription.ID: "NOTICE_KIND_AFTER_END", fast.Subscription.ID: "NOTICE_KIND_TOO_FAST"}[s.ID]
 		if got := s.Notices; len(got) != min(1, len(want)) || want != "" && (got[0].Kind != want || got[0].At == "" || got[0].Times == "" || got[0].Times == "0") {
 			t.Errorf("notices of %s = %+v, want %q", s.ID, got, want)
 		}
@@ -488,14 +488,14 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 		marked = strings.ReplaceAll(marked, r[0], r[1])
 	}
 
-	f := startFeedTestServer(t)
-	f.importMinutes([]byte(marked))
+	server := startWithRoom(t)
+	server.importMinutes([]byte(marked))
 
-	f.do(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true},
+	server.record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true},
 		&commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura", Reason: clearText("zzreason"),
 			Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}})
-	s := f.subscribe(`{}`)
-	f.await(s.Token, 3)
+	subscriber := server.subscribe(`{}`)
+	server.awaitEntries(subscriber.Token, 3)
 	var hooked bytes.Buffer
 	arrived := make(chan struct{}, 100)
 
@@ -505,7 +505,7 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	}))
 	defer receiver.Close()
 
-	f.call(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, s.Subscription.ID, receiver.URL+"/?zzurl"), &struct{}{})
+	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, subscriber.Subscription.ID, receiver.URL+"/?zzurl"), &struct{}{})
 	for range 3 {
 		select {
 		case <-arrived:
@@ -514,17 +514,17 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 		}
 	}
 
-	out := hooked.String() + f.onNATS(s, 3)
+	delivered := hooked.String() + server.readOverNATS(subscriber, 3)
 	for _, path := range []string{"/v1/feeds/entries", "/v1/feeds/atom", "/v1/feeds/json", "/v1/feeds/calendar.ics"} {
-		_, data := f.get(s.Token, path)
+		_, data := server.get(subscriber.Token, path)
 		if path != "/v1/feeds/calendar.ics" && !bytes.Contains(data, []byte("zzquestion")) {
 			t.Errorf("%s does not have the question: the search below proves nothing", path)
 		}
-		out += string(data)
+		delivered += string(data)
 	}
 
 	request := &apiv1.GetInitiativeRequest{Workspace: "dsm-esempio", Initiative: "csm-zz"}
-	view, err := bus.Call(t.Context(), f.room.Ledger, query.GetInitiative, request)
+	view, err := bus.Call(t.Context(), server.room.Ledger, query.GetInitiative, request)
 	if err != nil || len(view.Participants) != 9 {
 		t.Fatalf("got %d participants, %v; want 9", len(view.Participants), err)
 	}
@@ -535,13 +535,13 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	}
 
 	for _, canary := range canaries {
-		if strings.Contains(out, canary) {
+		if strings.Contains(delivered, canary) {
 			t.Errorf("a feed contains %s", canary)
 		}
 	}
 
-	f.stop()
+	server.stop()
 
-	stored := []string{"zzquestion", "zzname", "zzurl", "whsec_", "Associazione", s.Token}
-	expectNoPlaintext(t, filepath.Join(f.plan.Dir, "feeds"), stored)
+	stored := []string{"zzquestion", "zzname", "zzurl", "whsec_", "Associazione", subscriber.Token}
+	expectNoPlaintext(t, filepath.Join(server.options.Dir, "feeds"), stored)
 }

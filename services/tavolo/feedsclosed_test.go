@@ -15,44 +15,44 @@ import (
 // already follows the feed continues from its cursor.
 func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	const question = "Tenere aperta la porta?"
-	f := startFeedTestServer(t)
-	follows := f.subscribe(`{}`)
+	server := startWithRoom(t)
+	follower := server.subscribe(`{}`)
 	public := []string{"/public/feed.atom", "/public/feed.json", "/public/calendar.ics"}
-	f.publish(true)
-	f.decide()
+	server.publish(true)
+	server.decide()
 
 	until(t, "the decision goes out", func() bool {
-		return strings.Contains(strings.Join(f.all(follows.Token, 500), ""), question)
+		return strings.Contains(strings.Join(server.allEntries(follower.Token, 500), ""), question)
 	})
 
-	was := f.all(follows.Token, 500)
+	earlier := server.allEntries(follower.Token, 500)
 
 	read := func(token, path string) (*http.Response, []byte) {
 		if strings.HasPrefix(path, "/public/") { // needs no token
 			token = ""
 		}
-		return f.get(token, path)
+		return server.get(token, path)
 	}
 
 	for _, path := range append(public, "/v1/feeds/atom") { // the server may cache these responses
-		if r, body := read(follows.Token, path); r.StatusCode != http.StatusOK ||
+		if r, body := read(follower.Token, path); r.StatusCode != http.StatusOK ||
 			!strings.Contains(string(body), "csm-orari") {
 			t.Fatalf("%s while the group is public = %s, want 200 with its decisions", path, r.Status)
 		}
 	}
 
-	f.publish(false)
+	server.publish(false)
 
 	until(t, "the group is closed", func() bool {
-		var now struct{ Public bool }
-		f.call(apiv1connect.InitiativeServiceGetInitiativeProcedure, `{"workspace":"`+f.room.Workspace+`","initiative":"csm-orari"}`, &now)
-		return !now.Public
+		var group struct{ Public bool }
+		server.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure, `{"workspace":"`+server.room.Workspace+`","initiative":"csm-orari"}`, &group)
+		return !group.Public
 	})
 
-	late := f.subscribe(`{}`)
-	for _, s := range []subscribed{follows, late} {
+	newcomer := server.subscribe(`{}`)
+	for _, s := range []subscription{follower, newcomer} {
 		var p entriesPage
-		_, data := f.get(s.Token, "/v1/feeds/entries?after=0&limit=500")
+		_, data := server.get(s.Token, "/v1/feeds/entries?after=0&limit=500")
 		if err := json.Unmarshal(data, &p); err != nil || len(p.Entries) != 0 || p.More {
 			t.Errorf("the closed group has %d entries, %v; want none", len(p.Entries), err)
 		}
@@ -66,13 +66,13 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	}
 
 	for _, path := range []string{"/public/dsm/feed.atom", "/open-data/dsm/download", "/public/dsm"} {
-		if r, _ := f.get("", strings.Replace(path, "dsm", f.room.Workspace, 1)); r.StatusCode != http.StatusNotFound {
+		if r, _ := server.get("", strings.Replace(path, "dsm", server.room.Workspace, 1)); r.StatusCode != http.StatusNotFound {
 			t.Errorf("%s = %s, want 404", path, r.Status)
 		}
 	}
 
 	var listed struct{ Entries []json.RawMessage }
-	f.call(apiv1connect.FeedServiceListEntriesProcedure, `{}`, &listed)
+	server.callJSON(apiv1connect.FeedServiceListEntriesProcedure, `{}`, &listed)
 
 	if len(listed.Entries) != 0 {
 		t.Errorf("ListEntries returned %d entries, want none", len(listed.Entries))
@@ -82,19 +82,19 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { sent.Add(1) }))
 	defer hook.Close()
 
-	f.call(apiv1connect.FeedServiceAddWebhookProcedure, `{"subscription":"`+late.Subscription.ID+`","url":"`+hook.URL+`"}`, &struct{}{})
+	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure, `{"subscription":"`+newcomer.Subscription.ID+`","url":"`+hook.URL+`"}`, &struct{}{})
 
 	until(t, "the webhook is past the closed entries", func() bool {
-		var all struct {
+		var list struct {
 			Subscriptions []struct {
 				ID       string
 				Webhooks []struct{ Cursor json.Number }
 			}
 		}
 
-		f.call(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &all)
-		for _, s := range all.Subscriptions {
-			if s.ID == late.Subscription.ID {
+		server.callJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &list)
+		for _, s := range list.Subscriptions {
+			if s.ID == newcomer.Subscription.ID {
 				return s.Webhooks[0].Cursor != "" && s.Webhooks[0].Cursor != "0"
 			}
 		}
@@ -106,13 +106,13 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 		t.Errorf("the webhook got %d entries, want none", n)
 	}
 
-	f.publish(true)
-	f.decide()
-	until(t, "the next decision", func() bool { return len(f.all(follows.Token, 500)) > len(was) })
+	server.publish(true)
+	server.decide()
+	until(t, "the next decision", func() bool { return len(server.allEntries(follower.Token, 500)) > len(earlier) })
 
-	for i, e := range f.all(follows.Token, 500)[:len(was)] {
-		if e != was[i] {
-			t.Errorf("entry %d was\n%s\nand is\n%s", i, was[i], e)
+	for i, e := range server.allEntries(follower.Token, 500)[:len(earlier)] {
+		if e != earlier[i] {
+			t.Errorf("entry %d was\n%s\nand is\n%s", i, earlier[i], e)
 		}
 	}
 }

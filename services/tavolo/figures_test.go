@@ -14,15 +14,15 @@ import (
 func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	t.Parallel()
 
-	s, dir := &starter{t, program(t).Path, 0}, t.TempDir()
-	there, here, file := filepath.Join(dir, "there"), filepath.Join(dir, "here"), filepath.Join(dir, "figures.txt")
+	launch, dir := &launcher{t, program(t).Path, 0}, t.TempDir()
+	senderDir, receiverDir, file := filepath.Join(dir, "there"), filepath.Join(dir, "here"), filepath.Join(dir, "figures.txt")
 
-	expectCommand(t, 0, "2 departments", "generate", "--departments", "2", "--decisions", "40", "--data", here)
-	sender, receiver := s.start(there, "--demo"), s.start(here)
-	write := []string{"figures", "write", file, "--server", sender.url, "--data", there}
+	expectCommand(t, 0, "2 departments", "generate", "--departments", "2", "--decisions", "40", "--data", receiverDir)
+	sender, receiver := launch.start(senderDir, "--demo"), launch.start(receiverDir)
+	write := []string{"figures", "write", file, "--server", sender.url, "--data", senderDir}
 	_, key, _ := strings.Cut(expectCommand(t, 0, "figures of 1 workspace", write...), "--key ")
 	key, _, _ = strings.Cut(key, "`")
-	read := []string{"figures", "read", file, "--key", key, "--data", here}
+	read := []string{"figures", "read", file, "--key", key, "--data", receiverDir}
 	checkNoPersonalData(t, sender, file)
 
 	receiver.expectPage("/report", " of 2 (", "!another machine", "! of 3 (")
@@ -44,8 +44,8 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 		}
 	}
 
-	expectCommand(t, 0, "1 department of another machine counts too", "report", "--server", receiver.url, "--data", here)
-	expectCommand(t, 0, "this Tavolo has the department itself", "figures", "read", file, "--key", key, "--data", there)
+	expectCommand(t, 0, "1 department of another machine counts too", "report", "--server", receiver.url, "--data", receiverDir)
+	expectCommand(t, 0, "this Tavolo has the department itself", "figures", "read", file, "--key", key, "--data", senderDir)
 
 	expectCommand(t, 0, "figures of 0 workspaces", append(write, "--without", "dsm-esempio")...)
 	expectCommand(t, 0, "The file has no department", read...)
@@ -56,7 +56,7 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 
 // checkNoPersonalData searches a file for everything that the record of the example says about persons, groups and
 // decisions.
-func checkNoPersonalData(t *testing.T, r *running, file string) {
+func checkNoPersonalData(t *testing.T, r *serverProcess, file string) {
 	t.Helper()
 
 	text := readFile(t, file)

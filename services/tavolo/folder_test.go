@@ -27,15 +27,15 @@ import (
 // unprivilegedUID is the id of a user without any permissions.
 const unprivilegedUID = 54321
 
-// starter starts servers, as an ordinary user or as root.
-type starter struct {
+// launcher starts servers, as an ordinary user or as root.
+type launcher struct {
 	t       *testing.T
 	program string
 	uid     int
 }
 
-// unprivilegedStarter returns a starter for a user without permissions, and a folder that this user owns.
-func unprivilegedStarter(t *testing.T) (s *starter, dir string) {
+// unprivilegedLauncher returns a starter for a user without permissions, and a folder that this user owns.
+func unprivilegedLauncher(t *testing.T) (s *launcher, dir string) {
 	t.Helper()
 
 	if os.Geteuid() != 0 {
@@ -54,7 +54,7 @@ func unprivilegedStarter(t *testing.T) (s *starter, dir string) {
 		t.Fatal(err)
 	}
 
-	s = &starter{t, filepath.Join(dir, "bin", "tavolo"), unprivilegedUID}
+	s = &launcher{t, filepath.Join(dir, "bin", "tavolo"), unprivilegedUID}
 	home := filepath.Join(dir, "home")
 	for _, d := range []string{filepath.Dir(s.program), home} {
 		if err := os.Mkdir(d, 0o755); err != nil {
@@ -62,21 +62,21 @@ func unprivilegedStarter(t *testing.T) (s *starter, dir string) {
 		}
 	}
 
-	s.must("cp", self, s.program)
-	s.must("chmod", "755", s.program)
-	s.must("chown", fmt.Sprint(unprivilegedUID), home)
+	s.mustRun("cp", self, s.program)
+	s.mustRun("chmod", "755", s.program)
+	s.mustRun("chown", fmt.Sprint(unprivilegedUID), home)
 
 	return s, home
 }
 
-func (s *starter) must(name string, args ...string) {
+func (s *launcher) mustRun(name string, args ...string) {
 	s.t.Helper()
 	if out, err := exec.Command(name, args...).CombinedOutput(); err != nil {
 		s.t.Fatalf("%s %v: %v\n%s", name, args, err, out)
 	}
 }
 
-func (s *starter) command(data string, args ...string) *exec.Cmd {
+func (s *launcher) command(data string, args ...string) *exec.Cmd {
 	cmd := exec.Command(s.program, append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0"}, args...)...)
 	cmd.Env = []string{"TAVOLO_LANG=en", "PATH=" + os.Getenv("PATH"), inMemoryVariable + "=" + os.Getenv(inMemoryVariable)}
 	cmd.Dir = "/"
@@ -86,57 +86,57 @@ func (s *starter) command(data string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// running is a server that is ready.
-type running struct {
-	t    *testing.T
-	cmd  *exec.Cmd
-	url  string
-	data string
-	said *bytes.Buffer
+// serverProcess is a server that is ready.
+type serverProcess struct {
+	t      *testing.T
+	cmd    *exec.Cmd
+	url    string
+	data   string
+	stderr *bytes.Buffer
 }
 
-func (s *starter) start(data string, args ...string) *running {
+func (s *launcher) start(data string, args ...string) *serverProcess {
 	s.t.Helper()
 
-	r := &running{t: s.t, cmd: s.command(data, args...), data: data, said: &bytes.Buffer{}}
-	out, err := r.cmd.StdoutPipe()
+	server := &serverProcess{t: s.t, cmd: s.command(data, args...), data: data, stderr: &bytes.Buffer{}}
+	out, err := server.cmd.StdoutPipe()
 	if err != nil {
 		s.t.Fatal(err)
 	}
 
-	r.cmd.Stderr = r.said
-	if err := r.cmd.Start(); err != nil {
+	server.cmd.Stderr = server.stderr
+	if err := server.cmd.Start(); err != nil {
 		s.t.Fatal(err)
 	}
-	s.t.Cleanup(func() { _ = r.cmd.Process.Kill(); _ = r.cmd.Wait() })
+	s.t.Cleanup(func() { _ = server.cmd.Process.Kill(); _ = server.cmd.Wait() })
 
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "Tavolo is ready") {
-			r.url = address.FindString(lines.Text())
+			server.url = serverAddress.FindString(lines.Text())
 			go func() { _, _ = io.Copy(io.Discard, out) }()
-			return r
+			return server
 		}
 	}
 
-	_ = r.cmd.Wait()
-	s.t.Fatalf("the server did not get ready: %s", r.said)
+	_ = server.cmd.Wait()
+	s.t.Fatalf("the server did not get ready: %s", server.stderr)
 	return nil
 }
 
-func (r *running) stop() {
+func (r *serverProcess) stop() {
 	r.t.Helper()
 	if err := r.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		r.t.Fatal(err)
 	}
 	if err := r.cmd.Wait(); err != nil {
-		r.t.Fatalf("the server ended with %v:\n%s", err, r.said)
+		r.t.Fatalf("the server ended with %v:\n%s", err, r.stderr)
 	}
 }
 
-func (r *running) kill() { _ = r.cmd.Process.Kill(); _ = r.cmd.Wait() }
+func (r *serverProcess) kill() { _ = r.cmd.Process.Kill(); _ = r.cmd.Wait() }
 
-// ask sends a request as the operator, and returns the status and the body of the response.
-func (r *running) ask(path, body string) (int, string) {
+// operatorRequest sends a request as the operator, and returns the status and the body of the response.
+func (r *serverProcess) operatorRequest(path, body string) (int, string) {
 	r.t.Helper()
 
 	method := http.MethodGet
@@ -153,9 +153,9 @@ func (r *running) ask(path, body string) (int, string) {
 }
 
 // mustPost sends a request as the operator, and returns the response, which must have the status 200.
-func (r *running) mustPost(path, request string) string {
+func (r *serverProcess) mustPost(path, request string) string {
 	r.t.Helper()
-	status, body := r.ask(path, request)
+	status, body := r.operatorRequest(path, request)
 	if status != http.StatusOK {
 		r.t.Fatalf("%s: status %d, want 200: %s", path, status, body)
 	}
@@ -163,7 +163,7 @@ func (r *running) mustPost(path, request string) string {
 }
 
 // expectPage returns a page as the operator reads it, and checks its texts (see expectTexts).
-func (r *running) expectPage(path string, texts ...string) string {
+func (r *serverProcess) expectPage(path string, texts ...string) string {
 	r.t.Helper()
 	body := r.mustPost(path, "")
 	expectTexts(r.t, path, body, texts...)
@@ -171,7 +171,7 @@ func (r *running) expectPage(path string, texts ...string) string {
 }
 
 // propose proposes items in the example group.
-func (r *running) propose(items ...string) {
+func (r *serverProcess) propose(items ...string) {
 	r.t.Helper()
 	for _, item := range items {
 		r.mustPost(apiv1connect.ItemServiceProposeItemProcedure,
@@ -179,39 +179,39 @@ func (r *running) propose(items ...string) {
 	}
 }
 
-// record returns the departments as the operator reads them, with their names.
-func (r *running) record() string {
+// workspaces returns the departments as the operator reads them, with their names.
+func (r *serverProcess) workspaces() string {
 	r.t.Helper()
 	r.roles()
-	var all struct{ Workspaces []map[string]any }
+	var listing struct{ Workspaces []map[string]any }
 
-	if err := json.Unmarshal([]byte(r.expectPage("/v1/workspaces")), &all); err != nil {
+	if err := json.Unmarshal([]byte(r.expectPage("/v1/workspaces")), &listing); err != nil {
 		r.t.Fatal(err)
 	}
 
-	out, _ := json.Marshal(all.Workspaces)
+	out, _ := json.Marshal(listing.Workspaces)
 	return string(out)
 }
 
 // roles returns who had which role in the example, after the views have read everything.
-func (r *running) roles() string {
+func (r *serverProcess) roles() string {
 	r.t.Helper()
 	body := r.expectPage("/v1/workspaces/dsm-esempio/roles?caught_up=true")
 
-	var a struct{ Decisions []map[string]any }
-	if err := json.Unmarshal([]byte(body), &a); err != nil || len(a.Decisions) == 0 {
+	var roles struct{ Decisions []map[string]any }
+	if err := json.Unmarshal([]byte(body), &roles); err != nil || len(roles.Decisions) == 0 {
 		r.t.Fatalf("roles = %s, %v; want decisions", body, err)
 	}
 
-	out, _ := json.Marshal(a.Decisions)
+	out, _ := json.Marshal(roles.Decisions)
 	return string(out)
 }
 
-// state lists every file with its owner, permissions and content.
-func state(t *testing.T, dir string) string {
+// folderState lists every file with its owner, permissions and content.
+func folderState(t *testing.T, dir string) string {
 	t.Helper()
 
-	var all strings.Builder
+	var listing strings.Builder
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -231,22 +231,22 @@ func state(t *testing.T, dir string) string {
 			sum = sha256.Sum256(data)
 		}
 
-		fmt.Fprintf(&all, "%s %v %d %x\n", strings.TrimPrefix(path, dir), info.Mode(), datadir.Owner(path), sum[:6])
+		fmt.Fprintf(&listing, "%s %v %d %x\n", strings.TrimPrefix(path, dir), info.Mode(), datadir.Owner(path), sum[:6])
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	return all.String()
+	return listing.String()
 }
 
 // expectRefusal starts a server on a folder. The start must fail with this code and these words, and must not change the
 // folder.
-func (s *starter) expectRefusal(data, code string, words ...string) {
+func (s *launcher) expectRefusal(data, code string, words ...string) {
 	s.t.Helper()
 
-	before := state(s.t, data)
+	before := folderState(s.t, data)
 	out, err := s.command(data).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "("+code+")") {
 		s.t.Errorf("start = %v, %s; want the refusal %s", err, out, code)
@@ -255,38 +255,38 @@ func (s *starter) expectRefusal(data, code string, words ...string) {
 
 	expectTexts(s.t, code, string(out), words...)
 
-	if after := state(s.t, data); after != before {
+	if after := folderState(s.t, data); after != before {
 		s.t.Errorf("%s changed the folder:\n%s\nwas\n%s", code, after, before)
 	}
 }
 
-const department = "log/jetstream/LOG/streams/LOG_dsm-esempio"
+const exampleStream = "log/jetstream/LOG/streams/LOG_dsm-esempio"
 
 func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 	t.Parallel()
 
-	s, home := unprivilegedStarter(t)
+	launch, home := unprivilegedLauncher(t)
 	data := filepath.Join(home, "data")
-	first := s.start(data, "--demo")
+	first := launch.start(data, "--demo")
 	first.stop()
 	oldKeys := filepath.Join(home, "old-keys")
-	s.must("cp", "-a", filepath.Join(data, "keys"), oldKeys)
+	launch.mustRun("cp", "-a", filepath.Join(data, "keys"), oldKeys)
 
-	second := s.start(data)
+	second := launch.start(data)
 	second.propose("parcheggio")
 
 	until(t, "what was proposed is shown", func() bool {
-		_, body := second.ask("/v1/workspaces/dsm-esempio/initiatives/csm-orari", "")
+		_, body := second.operatorRequest("/v1/workspaces/dsm-esempio/initiatives/csm-orari", "")
 		return strings.Contains(body, "csm-orari:parcheggio")
 	})
 
-	want := second.record()
+	want := second.workspaces()
 	second.stop()
 
 	chown := fmt.Sprintf("sudo chown -R %d ", unprivilegedUID)
-	const block, keysDB = department + "/msgs/1.blk", "keys/keys.db"
+	const block, keysDB = exampleStream + "/msgs/1.blk", "keys/keys.db"
 	const lostLog, lostKeys = "--accept-lost-log", "--accept-lost-keys"
-	for _, c := range []struct {
+	for _, test := range []struct {
 		name   string
 		harm   string // a shell command in the data folder
 		code   string
@@ -298,9 +298,9 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 			"folder/not-permitted", []string{"msgs/1.blk", "chmod -R u+rwX"}, ""},
 		{"all was copied by root", "chown -R root .", "folder/not-permitted", []string{chown}, ""},
 		{"the keys are root's", "chown root " + keysDB, "folder/not-permitted", []string{"keys.db", chown}, ""},
-		{"the description of a department is gone", "rm " + department + "/meta.inf",
+		{"the description of a department is gone", "rm " + exampleStream + "/meta.inf",
 			"folder/log-damaged", []string{"meta.inf"}, lostLog},
-		{"a department is gone", "rm -r " + department, "folder/log-shorter", []string{"LOG_dsm-esempio", lostLog}, lostLog},
+		{"a department is gone", "rm -r " + exampleStream, "folder/log-shorter", []string{"LOG_dsm-esempio", lostLog}, lostLog},
 		{"the end of a department is gone", "truncate -s -300 " + block,
 			"folder/log-shorter", []string{"LOG_dsm-esempio"}, lostLog},
 		{"the middle of a department is damaged", "dd if=/dev/zero bs=1 seek=5000 count=20 conv=notrunc of=" + block,
@@ -310,66 +310,66 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 		{"the accounts are gone", "rm keys/accounts.db",
 			"folder/accounts-missing", []string{"accounts.db"}, "--accept-lost-accounts"},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			s := &starter{t, s.program, s.uid}
+		t.Run(test.name, func(t *testing.T) {
+			launch := &launcher{t, launch.program, launch.uid}
 			copied := filepath.Join(home, "copy")
-			s.must("rm", "-rf", copied)
-			s.must("cp", "-a", data, copied)
-			s.must("sh", "-c", `cd "$0" && `+c.harm, copied)
-			s.expectRefusal(copied, c.code, c.words...)
+			launch.mustRun("rm", "-rf", copied)
+			launch.mustRun("cp", "-a", data, copied)
+			launch.mustRun("sh", "-c", `cd "$0" && `+test.harm, copied)
+			launch.expectRefusal(copied, test.code, test.words...)
 
-			if c.accept != "" {
-				s.start(copied, c.accept).stop()
-				r := s.start(copied) // an accepted loss is not reported again
-				until(t, "Tavolo is ready", func() bool { status, _ := r.ask("/readyz", ""); return status == http.StatusOK })
-				r.stop()
+			if test.accept != "" {
+				launch.start(copied, test.accept).stop()
+				server := launch.start(copied) // an accepted loss is not reported again
+				until(t, "Tavolo is ready", func() bool { status, _ := server.operatorRequest("/readyz", ""); return status == http.StatusOK })
+				server.stop()
 				return
 			}
 
-			if c.code == "folder/not-permitted" { // the command in the message repairs the folder
-				s.must("chown", "-R", fmt.Sprint(unprivilegedUID), copied)
-				s.must("chmod", "-R", "u+rwX", copied)
-				r := s.start(copied)
-				if got := r.record(); got != want {
+			if test.code == "folder/not-permitted" { // the command in the message repairs the folder
+				launch.mustRun("chown", "-R", fmt.Sprint(unprivilegedUID), copied)
+				launch.mustRun("chmod", "-R", "u+rwX", copied)
+				server := launch.start(copied)
+				if got := server.workspaces(); got != want {
 					t.Errorf("after the remedy:\n%s\nwant\n%s", got, want)
 				}
-				r.stop()
+				server.stop()
 			}
 		})
 	}
 
 	t.Run("keys older than the log", func(t *testing.T) {
-		s := &starter{t, s.program, s.uid}
+		launch := &launcher{t, launch.program, launch.uid}
 		copied := filepath.Join(home, "copy")
-		s.must("rm", "-rf", copied)
-		s.must("cp", "-a", data, copied)
-		s.must("rm", "-r", filepath.Join(copied, "keys"))
-		s.must("cp", "-a", oldKeys, filepath.Join(copied, "keys"))
+		launch.mustRun("rm", "-rf", copied)
+		launch.mustRun("cp", "-a", data, copied)
+		launch.mustRun("rm", "-r", filepath.Join(copied, "keys"))
+		launch.mustRun("cp", "-a", oldKeys, filepath.Join(copied, "keys"))
 
-		out, err := s.command(copied).CombinedOutput()
+		out, err := launch.command(copied).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), "(folder/keys-older)") {
 			t.Fatalf("start = %v, %s; want the refusal folder/keys-older", err, out)
 		}
 
-		s.start(copied, "--accept-lost-keys").stop()
-		s.start(copied).stop() // an accepted loss is not reported again
+		launch.start(copied, "--accept-lost-keys").stop()
+		launch.start(copied).stop() // an accepted loss is not reported again
 	})
 
 	t.Run("root starts it", func(t *testing.T) {
-		(&starter{t, s.program, 0}).expectRefusal(data, "folder/other-owner", "--accept-other-owner", "sudo -u")
+		(&launcher{t, launch.program, 0}).expectRefusal(data, "folder/other-owner", "--accept-other-owner", "sudo -u")
 	})
 
 	t.Run("subscriptions gone from the folder itself", func(t *testing.T) {
-		s := &starter{t, s.program, s.uid}
+		launch := &launcher{t, launch.program, launch.uid}
 		aside := filepath.Join(home, "feeds")
-		s.must("mv", filepath.Join(data, "feeds"), aside)
-		s.expectRefusal(data, "folder/feeds-missing", "feeds.db")
-		s.must("mv", aside, filepath.Join(data, "feeds"))
-		r := s.start(data)
-		if got := r.record(); got != want {
+		launch.mustRun("mv", filepath.Join(data, "feeds"), aside)
+		launch.expectRefusal(data, "folder/feeds-missing", "feeds.db")
+		launch.mustRun("mv", aside, filepath.Join(data, "feeds"))
+		server := launch.start(data)
+		if got := server.workspaces(); got != want {
 			t.Errorf("with all in its place:\n%s\nwant\n%s", got, want)
 		}
-		r.stop()
+		server.stop()
 	})
 }
 
@@ -377,26 +377,26 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 	t.Parallel()
 
-	s, home := unprivilegedStarter(t)
+	launch, home := unprivilegedLauncher(t)
 	data := filepath.Join(home, "data")
-	r := s.start(data, "--demo", "--keep-every", "200ms")
-	want := r.record()
+	server := launch.start(data, "--demo", "--keep-every", "200ms")
+	want := server.workspaces()
 
 	until(t, "the record is signed", func() bool {
 		last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 		return err == nil && last != nil && last.Of["dsm-esempio"].Size > 0
 	})
 
-	running := filepath.Join(home, "copied-while-running")
-	s.must("cp", "-a", data, running)
+	copiedLive := filepath.Join(home, "copied-while-running")
+	launch.mustRun("cp", "-a", data, copiedLive)
 
 	// Before there were checkpoints, the manifest had the sizes of the logs. The copy of a log may be older than the
 	// copy of its manifest, by the commits in between.
-	s.must(
-		"rm", "-r", filepath.Join(running, datadir.CheckpointsFolder),
-		filepath.Join(running, datadir.KeysFolder, datadir.SigningKeyFile),
+	launch.mustRun(
+		"rm", "-r", filepath.Join(copiedLive, datadir.CheckpointsFolder),
+		filepath.Join(copiedLive, datadir.KeysFolder, datadir.SigningKeyFile),
 	)
-	path := filepath.Join(running, "log", datadir.ManifestFile)
+	path := filepath.Join(copiedLive, "log", datadir.ManifestFile)
 
 	m := datadir.ReadManifest(path)
 	if m == nil || m.Stopped || m.IsOriginal() || len(m.Logs) > 0 {
@@ -410,28 +410,28 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 	}
 
 	writeFile(t, path, newer)
-	r.kill()
+	server.kill()
 
 	restored := filepath.Join(home, "restored")
-	s.must("mkdir", restored)
-	s.must("cp", "-a", filepath.Join(data, "log"), filepath.Join(data, "keys"), restored)
+	launch.mustRun("mkdir", restored)
+	launch.mustRun("cp", "-a", filepath.Join(data, "log"), filepath.Join(data, "keys"), restored)
 	old := filepath.Join(home, "without-manifest")
-	s.must("cp", "-a", data, old)
-	s.must("rm", filepath.Join(old, "log", datadir.ManifestFile), filepath.Join(old, "releases.db"))
+	launch.mustRun("cp", "-a", data, old)
+	launch.mustRun("rm", filepath.Join(old, "log", datadir.ManifestFile), filepath.Join(old, "releases.db"))
 	garbled := filepath.Join(home, "garbled")
-	s.must("cp", "-a", data, garbled)
+	launch.mustRun("cp", "-a", data, garbled)
 	writeFile(t, filepath.Join(garbled, "log", datadir.ManifestFile), []byte(`{"logs":`))
 
-	beside := filepath.Join(home, "with-others-files")
-	s.must("cp", "-a", data, beside)
+	withForeignFiles := filepath.Join(home, "with-others-files")
+	launch.mustRun("cp", "-a", data, withForeignFiles)
 
 	// A separate disk has this folder, which belongs to root.
-	s.must("mkdir", "-m", "700", filepath.Join(beside, "lost+found"))
-	s.must("chown", "-R", fmt.Sprint(unprivilegedUID), restored)
+	launch.mustRun("mkdir", "-m", "700", filepath.Join(withForeignFiles, "lost+found"))
+	launch.mustRun("chown", "-R", fmt.Sprint(unprivilegedUID), restored)
 
-	for _, folder := range []string{data, running, restored, old, garbled, beside} {
-		again := s.start(folder)
-		got := again.record()
+	for _, folder := range []string{data, copiedLive, restored, old, garbled, withForeignFiles} {
+		restarted := launch.start(folder)
+		got := restarted.workspaces()
 		// A copy of log and keys has no checkpoints, so the record gets an entry that it continues from a copy.
 		if folder == restored {
 			got = strings.Replace(got, `"sequence":"46"`, `"sequence":"45"`, 1)
@@ -439,7 +439,7 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 		if got != want {
 			t.Errorf("%s:\n%s\nwant\n%s", filepath.Base(folder), got, want)
 		}
-		again.stop()
+		restarted.stop()
 	}
 }
 
@@ -447,18 +447,18 @@ func TestStart_AcceptsIntactFolderWithAnyManifest(t *testing.T) {
 func TestClockSetBackHidesNothing(t *testing.T) {
 	t.Parallel()
 
-	s := &starter{t, program(t).Path, 0}
+	launch := &launcher{t, program(t).Path, 0}
 	data := filepath.Join(t.TempDir(), "data")
-	r := s.start(data, "--demo")
-	want := r.roles()
-	r.stop()
+	server := launch.start(data, "--demo")
+	want := server.roles()
+	server.stop()
 
-	r = s.start(data, "--clock-behind", "9000h")
-	if got := r.roles(); got != want {
+	server = launch.start(data, "--clock-behind", "9000h")
+	if got := server.roles(); got != want {
 		t.Errorf("a year back:\n%s\nwant\n%s", got, want)
 	}
-	r.expectPage("/readyz", "The clock of this computer is wrong")
+	server.expectPage("/readyz", "The clock of this computer is wrong")
 
-	r.stop()
-	expectTexts(t, "the log", r.said.String(), "clock")
+	server.stop()
+	expectTexts(t, "the log", server.stderr.String(), "clock")
 }

@@ -48,22 +48,22 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 
 	disk := smallDisk(t, 128)
 	data, filler := filepath.Join(disk, "data"), filepath.Join(disk, "filler")
-	s := &starter{t, program(t).Path, 0}
-	r := s.start(data, "--data-in-memory", "--demo")
+	launch := &launcher{t, program(t).Path, 0}
+	server := launch.start(data, "--data-in-memory", "--demo")
 
 	propose := func(id string) (int, string) {
-		return r.ask(
+		return server.operatorRequest(
 			apiv1connect.ItemServiceProposeItemProcedure,
 			fmt.Sprintf(`{"workspace":"dsm-esempio","item":"csm-orari:%s","title":{"clear":"Il cortile"}}`, id),
 		)
 	}
 
-	shown := func(id string) bool {
-		status, body := r.ask("/v1/workspaces/dsm-esempio/initiatives/csm-orari", "")
+	isShown := func(id string) bool {
+		status, body := server.operatorRequest("/v1/workspaces/dsm-esempio/initiatives/csm-orari", "")
 		return status == http.StatusOK && strings.Contains(body, "csm-orari:"+id)
 	}
 
-	r.propose("prima")
+	server.propose("prima")
 
 	expectDiskFull := func(what string, status int, body string) {
 		t.Helper()
@@ -80,9 +80,9 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 
 		if restart {
 			for range 2 { // the second start needs the space that the first one has left over
-				r.kill()
+				server.kill()
 				fillDisk(t, filler+"2")
-				r = s.start(data, "--data-in-memory")
+				server = launch.start(data, "--data-in-memory")
 				until(t, "the reserve exists", func() bool {
 					_, err := os.Stat(filepath.Join(data, datadir.ReserveFile))
 					return err == nil
@@ -90,12 +90,12 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 			}
 		}
 
-		if !shown("prima") {
+		if !isShown("prima") {
 			t.Error("the record cannot be read on a full disk")
 		}
 		status, body = propose(id)
 		expectDiskFull("second command", status, body)
-		status, body = r.ask("/readyz", "")
+		status, body = server.operatorRequest("/readyz", "")
 		expectDiskFull("/readyz", status, body)
 
 		for _, f := range []string{"", "2"} {
@@ -103,8 +103,8 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 		}
 
 		until(t, "the command is recorded", func() bool { status, _ := propose(id); return status == http.StatusOK })
-		until(t, "the item is shown", func() bool { return shown(id) })
-		until(t, "Tavolo is ready", func() bool { status, _ := r.ask("/readyz", ""); return status == http.StatusOK })
+		until(t, "the item is shown", func() bool { return isShown(id) })
+		until(t, "Tavolo is ready", func() bool { status, _ := server.operatorRequest("/readyz", ""); return status == http.StatusOK })
 
 		until(t, "the reserve is whole", func() bool {
 			info, err := os.Stat(filepath.Join(data, datadir.ReserveFile))
@@ -112,5 +112,5 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 		})
 	}
 
-	r.stop()
+	server.stop()
 }

@@ -12,32 +12,32 @@ import (
 
 // Tests of people who try to exceed their permissions, with all services running.
 
-// atOnce runs do n times in parallel and counts the results.
-func atOnce(n int, do func(i int) string) map[string]int {
+// countParallelResults runs do n times in parallel and counts the results.
+func countParallelResults(n int, do func(i int) string) map[string]int {
 	var mu sync.Mutex
-	var all sync.WaitGroup
-	ended := map[string]int{}
+	var workers sync.WaitGroup
+	results := map[string]int{}
 	for i := range n {
-		all.Go(func() {
-			how := do(i)
+		workers.Go(func() {
+			result := do(i)
 			mu.Lock()
 			defer mu.Unlock()
-			ended[how]++
+			results[result]++
 		})
 	}
 
-	all.Wait()
-	return ended
+	workers.Wait()
+	return results
 }
 
 func TestWrongCodeLimitHoldsForParallelTries(t *testing.T) {
 	t.Parallel()
-	h, _ := withExample(t)
+	server, _ := startWithExample(t)
 	const letters = "ABCDEFGHJKMNPQRSTUVWXYZ"
 
-	got := atOnce(120, func(i int) string {
+	got := countParallelResults(120, func(i int) string {
 		wrong := "ZZZZ" + string(letters[i/len(letters)]) + string(letters[i%len(letters)])
-		return h.browser().ask(&apiv1.LookAtInvitationRequest{Secret: wrong}, &apiv1.InvitationView{})
+		return server.browser().call(&apiv1.LookAtInvitationRequest{Secret: wrong}, &apiv1.InvitationView{})
 	})
 	// The limit may allow one more try meanwhile.
 	if n := got["account/invitation-unknown"]; n < 10 || n > 11 || got["account/too-many-tries"] != 120-n {
@@ -47,11 +47,11 @@ func TestWrongCodeLimitHoldsForParallelTries(t *testing.T) {
 
 func TestInvitationForThreeAdmitsThree(t *testing.T) {
 	t.Parallel()
-	h, giulia := withExample(t)
-	made := do[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Uses: 3})
+	server, giulia := startWithExample(t)
+	invitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Uses: 3})
 
-	got := atOnce(20, func(i int) string {
-		return h.browser().ask(&apiv1.EnterRequest{Secret: made.Secret, Name: fmt.Sprint("P", i), Constituency: "user", Id: newID()}, &apiv1.MeView{})
+	got := countParallelResults(20, func(i int) string {
+		return server.browser().call(&apiv1.EnterRequest{Secret: invitation.Secret, Name: fmt.Sprint("P", i), Constituency: "user", Id: newID()}, &apiv1.MeView{})
 	})
 
 	if got[""] != 3 || got["account/invitation-ended"] != 17 {
@@ -63,21 +63,21 @@ func TestInvitationForThreeAdmitsThree(t *testing.T) {
 func TestFacilitatorCannotSetGrantsInOtherInitiatives(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
-	do[commandv1.Receipt](giulia, &commandv1.OpenInitiative{Workspace: dsm, Initiative: "altro", Title: clearText("Altro")})
-	whole := do[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: dsm, Grant: apiv1.Grant_GRANT_FACILITATE})
-	carla, bruno := h.browser(), h.browser()
-	me := do[apiv1.MeView](carla, &apiv1.EnterRequest{Secret: whole.Secret, Name: "Carla", Id: newID()})
+	server, giulia := startWithExample(t)
+	mustCallAs[commandv1.Receipt](giulia, &commandv1.OpenInitiative{Workspace: dsm, Initiative: "altro", Title: clearText("Altro")})
+	departmentInvitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: dsm, Grant: apiv1.Grant_GRANT_FACILITATE})
+	carla, bruno := server.browser(), server.browser()
+	me := mustCallAs[apiv1.MeView](carla, &apiv1.EnterRequest{Secret: departmentInvitation.Secret, Name: "Carla", Id: newID()})
 	bruno.enter(giulia.invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Bruno")
 
-	shut := &apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account}
-	expectCode(t, "Bruno, of one initiative, shuts Carla out of all", bruno.ask(shut, &apiv1.ListGrantsResponse{}), "account/grant-beyond-own")
-	if m := do[apiv1.MeView](carla, &apiv1.GetMeRequest{}).Memberships; len(m) != 1 || m[0].Grant != apiv1.Grant_GRANT_FACILITATE {
+	revoke := &apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account}
+	expectCode(t, "Bruno, of one initiative, shuts Carla out of all", bruno.call(revoke, &apiv1.ListGrantsResponse{}), "account/grant-beyond-own")
+	if m := mustCallAs[apiv1.MeView](carla, &apiv1.GetMeRequest{}).Memberships; len(m) != 1 || m[0].Grant != apiv1.Grant_GRANT_FACILITATE {
 		t.Errorf("Carla belongs to %v, want her one grant to facilitate", m)
 	}
 
-	do[apiv1.ListGrantsResponse](giulia, shut)
-	if m := do[apiv1.MeView](carla, &apiv1.GetMeRequest{}).Memberships; len(m) != 0 {
+	mustCallAs[apiv1.ListGrantsResponse](giulia, revoke)
+	if m := mustCallAs[apiv1.MeView](carla, &apiv1.GetMeRequest{}).Memberships; len(m) != 0 {
 		t.Errorf("after Giulia removed her, Carla belongs to %v, want nothing", m)
 	}
 }
@@ -87,25 +87,25 @@ func TestFacilitatorCannotSetGrantsInOtherInitiatives(t *testing.T) {
 func TestPersonWithoutSeatCannotWriteForOthers(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
-	anna := h.browser()
+	server, giulia := startWithExample(t)
+	anna := server.browser()
 	p := anna.enter(giulia.invite(0).Secret, "Anna").Memberships[0].Participant
 	session := orari + ":oggi"
 
-	do[commandv1.Receipt](giulia, &commandv1.PrepareSession{Workspace: dsm, Session: session, Title: clearText("Oggi")})
-	do[commandv1.Receipt](giulia, &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":nuovo", Title: clearText("Nuovo")})
+	mustCallAs[commandv1.Receipt](giulia, &commandv1.PrepareSession{Workspace: dsm, Session: session, Title: clearText("Oggi")})
+	mustCallAs[commandv1.Receipt](giulia, &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":nuovo", Title: clearText("Nuovo")})
 
-	said := &commandv1.RecordContributions{Workspace: dsm, Item: orari + ":nuovo", Session: session,
+	contribution := &commandv1.RecordContributions{Workspace: dsm, Item: orari + ":nuovo", Session: session,
 		Contributions: []*commandv1.Contribution{{By: p, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, Text: clearText("Mai detto")}}}
-	expectCode(t, "words of Anna by somebody without a seat", giulia.ask(said, &commandv1.Receipt{}), "gateway/without-seat")
+	expectCode(t, "words of Anna by somebody without a seat", giulia.call(contribution, &commandv1.Receipt{}), "gateway/without-seat")
 
-	own := do[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "professional"})
+	giuliaView := mustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "professional"})
 	seat := ""
-	for _, m := range own.Memberships {
+	for _, m := range giuliaView.Memberships {
 		seat += m.Participant
 	}
 
-	if code := giulia.ask(said, &commandv1.Receipt{}); code == "gateway/without-seat" || seat == "" {
+	if code := giulia.call(contribution, &commandv1.Receipt{}); code == "gateway/without-seat" || seat == "" {
 		t.Errorf("with the seat %q: refusal %q, want a seat and no gateway/without-seat", seat, code)
 	}
 }

@@ -16,38 +16,38 @@ func TestReset_ReturnsSeatAfterLostPhone(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
 	_, base := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
 
-	says := func(status int, words string, args ...string) string {
+	expect := func(status int, words string, args ...string) string {
 		t.Helper()
 		return expectCommand(t, status, words, append(args, "--server", base, "--data", data)...)
 	}
 
-	link := regexp.MustCompile(`/enter#(\S+)`).FindStringSubmatch(says(0, "/enter#", "invite", dsm, "--initiative", orari, "--may", "take-part", "--uses", "0"))
-	old, found := &apiv1.MeView{}, newPhone()
-	mustCall(t, newPhone(), base, &apiv1.EnterRequest{Secret: link[1], Name: "Marta", Constituency: "user", Id: newID()}, old)
+	link := regexp.MustCompile(`/enter#(\S+)`).FindStringSubmatch(expect(0, "/enter#", "invite", dsm, "--initiative", orari, "--may", "take-part", "--uses", "0"))
+	before, newDevice := &apiv1.MeView{}, newPhone()
+	mustCall(t, newPhone(), base, &apiv1.EnterRequest{Secret: link[1], Name: "Marta", Constituency: "user", Id: newID()}, before)
 
-	says(0, "Marta", "user", dsm, "--initiative", orari)
-	says(terminal.ExitRefused, "nobody waits", "reset", dsm, orari, "Marta")
-	says(terminal.ExitRefused, "has a seat there", "reset", dsm, orari, "Nessuna")
+	expect(0, "Marta", "user", dsm, "--initiative", orari)
+	expect(terminal.ExitRefused, "nobody waits", "reset", dsm, orari, "Marta")
+	expect(terminal.ExitRefused, "has a seat there", "reset", dsm, orari, "Nessuna")
 
-	mustCall(t, found, base, &apiv1.AskBackRequest{Secret: link[1], Name: "marta"}, &apiv1.MeView{})
-	says(0, "Marta has their seat back", "reset", dsm, orari, "Marta")
-	now := &apiv1.MeView{}
-	if refusal, ok := call(found, base, &apiv1.GetMeRequest{}, now); !ok || now.Account != old.Account || now.Account == "" {
-		t.Errorf("the new phone is %v (refusal %q), want the account of %v", now, refusal, old)
+	mustCall(t, newDevice, base, &apiv1.AskBackRequest{Secret: link[1], Name: "marta"}, &apiv1.MeView{})
+	expect(0, "Marta has their seat back", "reset", dsm, orari, "Marta")
+	after := &apiv1.MeView{}
+	if refusal, ok := call(newDevice, base, &apiv1.GetMeRequest{}, after); !ok || after.Account != before.Account || after.Account == "" {
+		t.Errorf("the new phone is %v (refusal %q), want the account of %v", after, refusal, before)
 	}
 
-	devices := regexp.MustCompile(`(?m)^(\S{6})  `).FindAllStringSubmatch(says(0, "last seen", "user", dsm, "Marta", "--initiative", orari), -1)
+	devices := regexp.MustCompile(`(?m)^(\S{6})  `).FindAllStringSubmatch(expect(0, "last seen", "user", dsm, "Marta", "--initiative", orari), -1)
 	if len(devices) != 2 {
 		t.Fatalf("devices = %v, want 2", devices)
 	}
 
-	says(terminal.ExitRefused, "no device", "user", dsm, "Marta", "--initiative", orari, "--sign-out", "nowhere")
-	says(0, "Marta is signed out of 1 device", "user", dsm, "Marta", "--initiative", orari, "--sign-out", devices[0][1])
-	says(0, "Marta is signed out of 1 device", "user", dsm, "marta", "--initiative", orari, "--sign-out", "all")
-	says(0, "signed in nowhere", "user", dsm, "Marta", "--initiative", orari)
+	expect(terminal.ExitRefused, "no device", "user", dsm, "Marta", "--initiative", orari, "--sign-out", "nowhere")
+	expect(0, "Marta is signed out of 1 device", "user", dsm, "Marta", "--initiative", orari, "--sign-out", devices[0][1])
+	expect(0, "Marta is signed out of 1 device", "user", dsm, "marta", "--initiative", orari, "--sign-out", "all")
+	expect(0, "signed in nowhere", "user", dsm, "Marta", "--initiative", orari)
 
 	stolen := &apiv1.MeView{}
-	if refusal, ok := call(found, base, &apiv1.GetMeRequest{}, stolen); !ok || stolen.Account != "" {
+	if refusal, ok := call(newDevice, base, &apiv1.GetMeRequest{}, stolen); !ok || stolen.Account != "" {
 		t.Errorf("the signed-out phone is %v (refusal %q), want no account", stolen, refusal)
 	}
 }
@@ -59,8 +59,8 @@ func TestInvite_LinkAdmitsOnePerson(t *testing.T) {
 	_, base := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
 	expectCommand(t, terminal.ExitRefused, "nowhere", "invite", "nowhere", "--server", base, "--data", data)
 
-	said := expectCommand(t, 0, "/enter#", "invite", dsm, "--initiative", orari, "--server", base, "--data", data)
-	link := regexp.MustCompile(`/enter#(\S+)`).FindStringSubmatch(said)
+	printed := expectCommand(t, 0, "/enter#", "invite", dsm, "--initiative", orari, "--server", base, "--data", data)
+	link := regexp.MustCompile(`/enter#(\S+)`).FindStringSubmatch(printed)
 
 	enter := func() (string, bool) {
 		request := &apiv1.EnterRequest{Secret: link[1], Name: "Marta", Constituency: "professional", Id: newID()}

@@ -24,17 +24,17 @@ import (
 
 // fact is something that the server acknowledged.
 type fact struct {
-	what string
+	description string
 	// from is the position of the disk at the acknowledgement. until is its position before the next request that
 	// changes the fact; 0: there was none. The fact holds at both positions, which may be the same.
 	from, until int
-	// holds returns what is wrong with the fact, or an empty string.
-	holds func(r *reopened) string
+	// check returns what is wrong with the fact, or an empty string.
+	check func(r *reopened) string
 }
 
 // acknowledgedCommand is an acknowledged command. If the client repeats it, the receipt must be the same.
 type acknowledgedCommand struct {
-	begun    int // position of the disk when it was sent
+	sentAt   int // position of the disk when it was sent
 	from     int // position when it was acknowledged
 	client   *http.Client
 	id       string
@@ -44,16 +44,16 @@ type acknowledgedCommand struct {
 
 // entry is a person who entered.
 type entry struct {
-	begun, from int
-	request     *apiv1.EnterRequest
+	sentAt, from int
+	request      *apiv1.EnterRequest
 }
 
 type person struct {
-	name, me string
-	client   *http.Client
-	here     *fact
-	out      bool
-	own      *fact // their last ballot
+	name, pseudonym string
+	client          *http.Client
+	signedIn        *fact
+	signedOut       bool
+	lastBallot      *fact // their last ballot
 }
 
 type life struct {
@@ -61,27 +61,27 @@ type life struct {
 	base     string
 	token    string
 	operator *http.Client
-	draw     *rand.Rand
+	random   *rand.Rand
 	session  string
 	items    []string
 
-	strangers int // number of people who entered, or tried to, after the first ones
+	latecomers int // number of people who entered, or tried to, after the first ones
 
 	mu           sync.Mutex // guards what follows
 	facts        []*fact
 	acknowledged []acknowledgedCommand
 	entries      []entry
 	people       []*person
-	words        int
-	last         uint64
-	faults       []string // refusals that should not have occurred
-	// patient: refusals are expected, because the disk refuses writes.
-	patient bool
+	textsWritten int
+	lastSequence uint64
+	refusals     []string // refusals that should not have occurred
+	// expectsRefusals: refusals are expected, because the disk refuses writes.
+	expectsRefusals bool
 }
 
 const (
-	lifeSession = orari + ":laboratorio"
-	leastInBox  = 5 // voters that a secret vote needs at least
+	lifeSession     = orari + ":laboratorio"
+	minSecretVoters = 5 // voters that a secret vote needs at least
 )
 
 // cookie always sends the cookie that a device got when its owner entered.
@@ -93,10 +93,10 @@ func (c cookie) RoundTrip(r *http.Request) (*http.Response, error) {
 	return http.DefaultTransport.RoundTrip(r)
 }
 
-// begin prepares a group for its first meeting.
-func begin(disk *faults.Disk, base, token string, seed uint64) *life {
-	l := &life{disk: disk, base: base, token: token, operator: &http.Client{Transport: apiclient.Bearer(token), Timeout: time.Minute}, draw: rand.New(rand.NewPCG(seed, 0)), session: lifeSession}
-	l.fact("the operator's token", func(r *reopened) string { return differ("token", tokenIn(r.dir), token) })
+// beginLife prepares a group for its first meeting.
+func beginLife(disk *faults.Disk, base, token string, seed uint64) *life {
+	l := &life{disk: disk, base: base, token: token, operator: &http.Client{Transport: apiclient.Bearer(token), Timeout: time.Minute}, random: rand.New(rand.NewPCG(seed, 0)), session: lifeSession}
+	l.fact("the operator's token", func(r *reopened) string { return describeMismatch("token", readTokenOrEmpty(r.dir), token) })
 
 	l.fact("the imported minutes", func(r *reopened) string {
 		for _, id := range []string{orari + ":2026-03-05", orari + ":2026-05-07"} {
@@ -107,18 +107,18 @@ func begin(disk *faults.Disk, base, token string, seed uint64) *life {
 		return ""
 	})
 
-	l.do(l.operator, &commandv1.PrepareSession{Workspace: dsm, Session: l.session, Title: clearText("Laboratorio")})
+	l.send(l.operator, &commandv1.PrepareSession{Workspace: dsm, Session: l.session, Title: clearText("Laboratorio")})
 	for i := range 2 {
 		l.items = append(l.items, fmt.Sprint(orari, ":punto-", i))
-		l.do(l.operator, &commandv1.ProposeItem{Workspace: dsm, Item: l.items[i], Title: clearText(fmt.Sprint("Punto ", i))})
+		l.send(l.operator, &commandv1.ProposeItem{Workspace: dsm, Item: l.items[i], Title: clearText(fmt.Sprint("Punto ", i))})
 	}
 
-	l.do(l.operator, &commandv1.SetAgenda{Workspace: dsm, Session: l.session, Items: l.items})
-	l.do(l.operator, &commandv1.OpenSession{Workspace: dsm, Session: l.session})
+	l.send(l.operator, &commandv1.SetAgenda{Workspace: dsm, Session: l.session, Items: l.items})
+	l.send(l.operator, &commandv1.OpenSession{Workspace: dsm, Session: l.session})
 	return l
 }
 
-func differ(what, got, want string) string {
+func describeMismatch(what, got, want string) string {
 	if got == want {
 		return ""
 	}
@@ -129,7 +129,7 @@ func differ(what, got, want string) string {
 func (l *life) fact(what string, holds func(*reopened) string) *fact {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	f := &fact{what: what, from: l.disk.Now(), holds: holds}
+	f := &fact{description: what, from: l.disk.Now(), check: holds}
 	l.facts = append(l.facts, f)
 	return f
 }
@@ -143,63 +143,63 @@ func (l *life) endFact(f *fact) {
 	}
 }
 
-// do sends a command. ok: the server acknowledged it.
-func (l *life) do(client *http.Client, request proto.Message) (receipt *commandv1.Receipt, ok bool) {
+// send sends a command. ok: the server acknowledged it.
+func (l *life) send(client *http.Client, request proto.Message) (receipt *commandv1.Receipt, ok bool) {
 	id, begun := newID(), l.disk.Now()
 	receipt = &commandv1.Receipt{}
 	code, ok := call(client, l.base, request, receipt, "Tavolo-Command-Id", id)
-	at := l.disk.Now()
+	position := l.disk.Now()
 
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	if !ok {
-		if !l.patient {
-			l.faults = append(l.faults, fmt.Sprintf("%T: %q", request, code))
+		if !l.expectsRefusals {
+			l.refusals = append(l.refusals, fmt.Sprintf("%T: %q", request, code))
 		}
 		return receipt, false
 	}
 
-	l.acknowledged = append(l.acknowledged, acknowledgedCommand{begun, at, client, id, request, receipt.Sequence})
-	l.last = max(l.last, receipt.Sequence)
+	l.acknowledged = append(l.acknowledged, acknowledgedCommand{begun, position, client, id, request, receipt.Sequence})
+	l.lastSequence = max(l.lastSequence, receipt.Sequence)
 	return receipt, true
 }
 
 // repeatOldCommand repeats a command that was acknowledged long ago.
 func (l *life) repeatOldCommand() {
 	l.mu.Lock()
-	s := l.acknowledged[l.draw.IntN(len(l.acknowledged))]
+	command := l.acknowledged[l.random.IntN(len(l.acknowledged))]
 	l.mu.Unlock()
 
-	if wrong := s.again(l.base); wrong != "" && !l.patient {
+	if problems := command.repeat(l.base); problems != "" && !l.expectsRefusals {
 		l.mu.Lock()
-		l.faults = append(l.faults, wrong)
+		l.refusals = append(l.refusals, problems)
 		l.mu.Unlock()
 	}
 }
 
 // unanswered returns the commands that were in flight at the cut.
-func (l *life) unanswered(cut int) (all []acknowledgedCommand) {
+func (l *life) unanswered(cut int) (list []acknowledgedCommand) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	for _, s := range l.acknowledged {
-		if s.begun <= cut && cut < s.from {
-			all = append(all, s)
+	for _, command := range l.acknowledged {
+		if command.sentAt <= cut && cut < command.from {
+			list = append(list, command)
 		}
 	}
 
-	return all
+	return list
 }
 
-// entersAgain repeats, twice, the request of each person who was entering at the cut. They must have one account, and
+// repeatEntries repeats, twice, the request of each person who was entering at the cut. They must have one account, and
 // one seat at most.
-func (l *life) entersAgain(cut int, r *reopened) (wrong []string) {
+func (l *life) repeatEntries(cut int, r *reopened) (problems []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	for _, e := range l.entries {
-		if e.begun > cut || cut >= e.from {
+		if e.sentAt > cut || cut >= e.from {
 			continue
 		}
 
@@ -207,7 +207,7 @@ func (l *life) entersAgain(cut int, r *reopened) (wrong []string) {
 		for range 2 {
 			me := &apiv1.MeView{}
 			if code, ok := call(newPhone(), r.base, e.request, me); !ok {
-				wrong = append(wrong, fmt.Sprintf("%s got no response, and the retry is refused: %q", e.request.Name, code))
+				problems = append(problems, fmt.Sprintf("%s got no response, and the retry is refused: %q", e.request.Name, code))
 			}
 			accounts[me.Account] = true
 		}
@@ -222,40 +222,40 @@ func (l *life) entersAgain(cut int, r *reopened) (wrong []string) {
 		}
 
 		if len(accounts) != 1 || seats > 1 {
-			wrong = append(wrong, fmt.Sprintf("%s retried and has %d accounts and %d seats, want 1 and at most 1", e.request.Name, len(accounts), seats))
+			problems = append(problems, fmt.Sprintf("%s retried and has %d accounts and %d seats, want 1 and at most 1", e.request.Name, len(accounts), seats))
 		}
 	}
 
-	return wrong
+	return problems
 }
 
-// retried sends a command twice that was in flight at the cut. It must be recorded once, whether it was recorded
+// retry sends a command twice that was in flight at the cut. It must be recorded once, whether it was recorded
 // before the cut or not.
-func (s acknowledgedCommand) retried(base string) string {
+func (command acknowledgedCommand) retry(base string) string {
 	first := &commandv1.Receipt{}
-	if code, ok := call(s.client, base, s.request, first, "Tavolo-Command-Id", s.id); !ok {
-		return fmt.Sprintf("%T got no response, and the retry is refused: %q", s.request, code)
+	if code, ok := call(command.client, base, command.request, first, "Tavolo-Command-Id", command.id); !ok {
+		return fmt.Sprintf("%T got no response, and the retry is refused: %q", command.request, code)
 	}
-	s.sequence = first.Sequence
-	return s.again(base)
+	command.sequence = first.Sequence
+	return command.repeat(base)
 }
 
-func (s acknowledgedCommand) again(base string) string {
+func (command acknowledgedCommand) repeat(base string) string {
 	receipt := &commandv1.Receipt{}
-	code, ok := call(s.client, base, s.request, receipt, "Tavolo-Command-Id", s.id)
+	code, ok := call(command.client, base, command.request, receipt, "Tavolo-Command-Id", command.id)
 	if code == "account/signed-out" { // its device has been signed out since
 		return ""
 	}
-	if !ok || receipt.Sequence != s.sequence {
-		return fmt.Sprintf("repeated %T = sequence %d, refusal %q; want %d", s.request, receipt.Sequence, code, s.sequence)
+	if !ok || receipt.Sequence != command.sequence {
+		return fmt.Sprintf("repeated %T = sequence %d, refusal %q; want %d", command.request, receipt.Sequence, code, command.sequence)
 	}
 
 	return ""
 }
 
-// at returns what must hold after a cut: the facts, the acknowledged commands, and the sequence that the record must
+// expectedAfter returns what must hold after a cut: the facts, the acknowledged commands, and the sequence that the record must
 // have reached.
-func (l *life) at(cut int) (facts []*fact, told []acknowledgedCommand, sequence uint64) {
+func (l *life) expectedAfter(cut int) (facts []*fact, commands []acknowledgedCommand, sequence uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -265,20 +265,20 @@ func (l *life) at(cut int) (facts []*fact, told []acknowledgedCommand, sequence 
 		}
 	}
 
-	for _, s := range l.acknowledged {
-		if s.from <= cut {
-			told, sequence = append(told, s), max(sequence, s.sequence)
+	for _, command := range l.acknowledged {
+		if command.from <= cut {
+			commands, sequence = append(commands, command), max(sequence, command.sequence)
 		}
 	}
 
-	return facts, told, sequence
+	return facts, commands, sequence
 }
 
 // sendUnchecked sends requests whose acknowledgements become no facts. After a crash no program can tell whether a bit
 // flipped in the very last write or whether it was cut off (docs/reliability.md).
 func (l *life) sendUnchecked() {
 	for _, p := range l.people {
-		if !p.out {
+		if !p.signedOut {
 			call(p.client, l.base, &apiv1.RenameRequest{Name: p.name}, &apiv1.MeView{})
 			break
 		}
@@ -286,13 +286,13 @@ func (l *life) sendUnchecked() {
 	call(l.operator, l.base, &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":ultimo", Title: clearText("Ultimo")}, &commandv1.Receipt{})
 }
 
-// after returns the position right after the first acknowledgement of a kind.
-func (l *life) after(what string) int {
+// firstAcknowledgement returns the position right after the first acknowledgement of a kind.
+func (l *life) firstAcknowledgement(what string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	for _, f := range l.facts {
-		if strings.Contains(f.what, what) {
+		if strings.Contains(f.description, what) {
 			return f.from
 		}
 	}
@@ -302,15 +302,15 @@ func (l *life) after(what string) int {
 
 // continueOn continues this life on another disk, which begins with what a cut left of the first one.
 func (l *life) continueOn(cut int, disk *faults.Disk) *life {
-	facts, told, _ := l.at(cut)
+	facts, commands, _ := l.expectedAfter(cut)
 	next := &life{disk: disk, token: l.token, session: l.session}
 	for _, f := range facts {
-		next.facts = append(next.facts, &fact{what: f.what, holds: f.holds})
+		next.facts = append(next.facts, &fact{description: f.description, check: f.check})
 	}
 
-	for _, s := range told {
-		s.from = 0
-		next.acknowledged = append(next.acknowledged, s)
+	for _, command := range commands {
+		command.from = 0
+		next.acknowledged = append(next.acknowledged, command)
 	}
 
 	return next
@@ -320,10 +320,10 @@ func (l *life) continueOn(cut int, disk *faults.Disk) *life {
 func (l *life) unexpectedRefusals() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.faults) == 0 {
+	if len(l.refusals) == 0 {
 		return nil
 	}
-	return errors.New("refusals without a fault: " + strings.Join(l.faults, "; "))
+	return errors.New("refusals without a fault: " + strings.Join(l.refusals, "; "))
 }
 
 // acknowledgements returns the positions right after an acknowledgement, where a lost write does most harm.
@@ -331,15 +331,15 @@ func (l *life) acknowledgements() []int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	var all []int
+	var list []int
 	for _, f := range l.facts {
-		all = append(all, f.from)
+		list = append(list, f.from)
 	}
 
-	for _, s := range l.acknowledged {
-		all = append(all, s.from)
+	for _, command := range l.acknowledged {
+		list = append(list, command.from)
 	}
 
-	slices.Sort(all)
-	return slices.Compact(all)
+	slices.Sort(list)
+	return slices.Compact(list)
 }

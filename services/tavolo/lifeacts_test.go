@@ -23,35 +23,35 @@ import (
 func (l *life) round() {
 	var acts []func()
 	busy := map[*person]bool{}
-	for range 1 + l.draw.IntN(5) {
+	for range 1 + l.random.IntN(5) {
 		var free []*person
 		for _, p := range l.people {
-			if !p.out && !busy[p] {
+			if !p.signedOut && !busy[p] {
 				free = append(free, p)
 			}
 		}
 
-		if len(free) < 3 || l.draw.IntN(6) == 0 {
-			l.strangers++
+		if len(free) < 3 || l.random.IntN(6) == 0 {
+			l.latecomers++
 			// A unique name, so that the checks can count its seats.
-			acts = append(acts, l.enters(fmt.Sprint("Persona ", l.strangers)))
+			acts = append(acts, l.enterAction(fmt.Sprint("Persona ", l.latecomers)))
 			continue
 		}
 
-		p := free[l.draw.IntN(len(free))]
+		p := free[l.random.IntN(len(free))]
 		busy[p] = true
-		switch l.draw.IntN(12) {
+		switch l.random.IntN(12) {
 		case 0:
-			acts = append(acts, func() { l.leaves(p) })
+			acts = append(acts, func() { l.signOut(p) })
 		case 1:
-			acts = append(acts, func() { l.renames(p) })
+			acts = append(acts, func() { l.rename(p) })
 		case 2:
-			acts = append(acts, l.keepsCheckpoint)
+			acts = append(acts, l.keepCheckpoint)
 		case 3:
 			acts = append(acts, l.repeatOldCommand)
 		default:
-			item, back := l.items[l.draw.IntN(len(l.items))], l.draw.IntN(5) == 0
-			acts = append(acts, func() { l.speaks(p, item, back) })
+			item, redact := l.items[l.random.IntN(len(l.items))], l.random.IntN(5) == 0
+			acts = append(acts, func() { l.speak(p, item, redact) })
 		}
 	}
 
@@ -59,146 +59,146 @@ func (l *life) round() {
 }
 
 func runTogether(acts []func()) {
-	var all sync.WaitGroup
+	var list sync.WaitGroup
 	for _, act := range acts {
-		all.Go(act)
+		list.Go(act)
 	}
-	all.Wait()
+	list.Wait()
 }
 
-// enters lets a new person enter. It adds two facts: their device is signed in under this name, and they have one
+// enterAction lets a new person enter. It adds two facts: their device is signed in under this name, and they have one
 // seat.
-func (l *life) enters(name string) func() {
+func (l *life) enterAction(name string) func() {
 	return func() {
-		made, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
-		if code, ok := call(l.operator, l.base, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made); !ok {
-			l.refused("invite", code)
+		invitation, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
+		if code, ok := call(l.operator, l.base, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, invitation); !ok {
+			l.noteRefusal("invite", code)
 			return
 		}
 
 		jar, _ := cookiejar.New(nil) // never returns an error
 		client := &http.Client{Jar: jar, Timeout: time.Minute}
 
-		came := entry{begun: l.disk.Now(), request: &apiv1.EnterRequest{Secret: made.Secret, Name: name, Constituency: "user", Id: newID()}}
-		if code, ok := call(client, l.base, came.request, me); !ok {
-			l.refused("enter", code)
+		arrival := entry{sentAt: l.disk.Now(), request: &apiv1.EnterRequest{Secret: invitation.Secret, Name: name, Constituency: "user", Id: newID()}}
+		if code, ok := call(client, l.base, arrival.request, me); !ok {
+			l.noteRefusal("enter", code)
 			return
 		}
 
-		came.from = l.disk.Now()
+		arrival.from = l.disk.Now()
 		base, _ := url.Parse(l.base)
-		var kept []string
+		var cookies []string
 		for _, c := range jar.Cookies(base) {
-			kept = append(kept, c.Name+"="+c.Value)
+			cookies = append(cookies, c.Name+"="+c.Value)
 		}
 
-		p := &person{name: name, me: me.Memberships[0].Participant, client: &http.Client{Transport: cookie{strings.Join(kept, "; ")}, Timeout: time.Minute}}
-		p.here = l.named(p, name)
+		newcomer := &person{name: name, pseudonym: me.Memberships[0].Participant, client: &http.Client{Transport: cookie{strings.Join(cookies, "; ")}, Timeout: time.Minute}}
+		newcomer.signedIn = l.addNameFact(newcomer, name)
 
 		l.fact("the seat of "+name, func(r *reopened) string {
-			if n := r.seats()[p.me]; n != 1 {
+			if n := r.seats()[newcomer.pseudonym]; n != 1 {
 				return fmt.Sprintf("%d seats, want 1", n)
 			}
 			return ""
 		})
 
 		l.mu.Lock()
-		l.entries = append(l.entries, came)
-		l.people = append(l.people, p)
+		l.entries = append(l.entries, arrival)
+		l.people = append(l.people, newcomer)
 		l.mu.Unlock()
 	}
 }
 
 // arrive lets the first people enter at the same time.
-func (l *life) arrive(many int) {
+func (l *life) arrive(count int) {
 	var acts []func()
-	for i := range many {
-		acts = append(acts, l.enters(fmt.Sprint("Prima ", i)))
+	for i := range count {
+		acts = append(acts, l.enterAction(fmt.Sprint("Prima ", i)))
 	}
 	runTogether(acts)
 }
 
-func (l *life) refused(method, code string) {
+func (l *life) noteRefusal(method, code string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.patient {
-		l.faults = append(l.faults, fmt.Sprintf("%s: %q", method, code))
+	if !l.expectsRefusals {
+		l.refusals = append(l.refusals, fmt.Sprintf("%s: %q", method, code))
 	}
 }
 
-func (l *life) named(p *person, name string) *fact {
+func (l *life) addNameFact(p *person, name string) *fact {
 	return l.fact(name+" is in", func(r *reopened) string {
 		me := &apiv1.MeView{}
 		code, ok := call(p.client, r.base, &apiv1.GetMeRequest{}, me)
 		if !ok {
 			return code
 		}
-		return differ("name", me.Name, name)
+		return describeMismatch("name", me.Name, name)
 	})
 }
 
-func (l *life) renames(p *person) {
-	l.endFact(p.here)
+func (l *life) rename(p *person) {
+	l.endFact(p.signedIn)
 	name := p.name + " bis"
 	if code, ok := call(p.client, l.base, &apiv1.RenameRequest{Name: name}, &apiv1.MeView{}); !ok {
-		l.refused("rename", code)
+		l.noteRefusal("rename", code)
 		return
 	}
-	p.name, p.here = name, l.named(p, name)
+	p.name, p.signedIn = name, l.addNameFact(p, name)
 }
 
-// leaves signs a device out. It must never get access again.
-func (l *life) leaves(p *person) {
-	l.endFact(p.here)
-	p.out = true
+// signOut signs a device out. It must never get access again.
+func (l *life) signOut(p *person) {
+	l.endFact(p.signedIn)
+	p.signedOut = true
 	if code, ok := call(p.client, l.base, &apiv1.SignOutRequest{}, &apiv1.MeView{}); !ok {
-		l.refused("sign out", code)
+		l.noteRefusal("sign out", code)
 		return
 	}
 
 	l.fact(p.name+" signed out", func(r *reopened) string {
 		me := &apiv1.MeView{}
 		call(p.client, r.base, &apiv1.GetMeRequest{}, me)
-		return differ("account of the device", me.Account, "")
+		return describeMismatch("account of the device", me.Account, "")
 	})
 }
 
-// speaks records a unique text. With back, the operator then has it redacted.
-func (l *life) speaks(p *person, item string, back bool) {
+// speak records a unique text. With back, the operator then has it redacted.
+func (l *life) speak(p *person, item string, redact bool) {
 	l.mu.Lock()
-	l.words++
-	text := fmt.Sprintf("parole %d di %s", l.words, p.me)
+	l.textsWritten++
+	text := fmt.Sprintf("parole %d di %s", l.textsWritten, p.pseudonym)
 	l.mu.Unlock()
 
-	said := &commandv1.RecordContributions{Workspace: dsm, Session: l.session, Item: item, Contributions: []*commandv1.Contribution{
-		{By: p.me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(text)}}}
-	receipt, ok := l.do(p.client, said)
+	command := &commandv1.RecordContributions{Workspace: dsm, Session: l.session, Item: item, Contributions: []*commandv1.Contribution{
+		{By: p.pseudonym, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(text)}}}
+	receipt, ok := l.send(p.client, command)
 	if !ok {
 		return
 	}
 
-	there := l.fact(text, func(r *reopened) string {
-		if n := len(r.said(text)); n != 1 {
+	textFact := l.fact(text, func(r *reopened) string {
+		if n := len(r.stderr(text)); n != 1 {
 			return fmt.Sprintf("recorded %d times, want once", n)
 		}
 		return ""
 	})
 
-	if !back {
+	if !redact {
 		return
 	}
 
 	room := &apiv1.SessionView{}
 	if code, ok := call(l.operator, l.base, &apiv1.GetSessionRequest{Workspace: dsm, Session: l.session, AtLeastSequence: receipt.Sequence}, room); !ok {
-		l.refused("read session", code)
+		l.noteRefusal("read session", code)
 		return
 	}
 
 	for _, c := range contributionsWithText(room, text) {
-		l.endFact(there)
-		if _, ok := l.do(l.operator, &commandv1.ForgetContribution{Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clearText("Nomina qualcuno")}); ok {
+		l.endFact(textFact)
+		if _, ok := l.send(l.operator, &commandv1.ForgetContribution{Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clearText("Nomina qualcuno")}); ok {
 			l.fact("forgotten: "+text, func(r *reopened) string {
-				if len(r.said(text)) > 0 {
+				if len(r.stderr(text)) > 0 {
 					return "can be read again"
 				}
 				return ""
@@ -207,32 +207,32 @@ func (l *life) speaks(p *person, item string, back bool) {
 	}
 }
 
-func contributionsWithText(room *apiv1.SessionView, text string) (all []*apiv1.ContributionView) {
+func contributionsWithText(room *apiv1.SessionView, text string) (list []*apiv1.ContributionView) {
 	for _, i := range room.Items {
 		for _, c := range i.Contributions {
 			if c.Text == text {
-				all = append(all, c)
+				list = append(list, c)
 			}
 		}
 	}
 
-	return all
+	return list
 }
 
-// keepsCheckpoint stores a checkpoint, as a browser does. Every later record must begin with it.
-func (l *life) keepsCheckpoint() {
+// keepCheckpoint stores a checkpoint, as a browser does. Every later record must begin with it.
+func (l *life) keepCheckpoint() {
 	body, status := get(l.operator, l.base+"/v1/workspaces/"+dsm+"/checkpoint")
 	text := bench.TextIn([]byte(body), "key") + "\n\n" + bench.TextIn([]byte(body), "checkpoint")
 	found, err := history.Find([]byte(strings.ReplaceAll(text, `\n`, "\n")), "")
 	if status != http.StatusOK || err != nil {
-		l.refused("checkpoint", fmt.Sprint(status, " ", err, " ", body))
+		l.noteRefusal("checkpoint", fmt.Sprint(status, " ", err, " ", body))
 		return
 	}
 
 	l.fact(fmt.Sprint("checkpoint of ", found.Checkpoint.Size), func(r *reopened) string {
-		now, err := r.history()
+		current, err := r.history()
 		if err == nil {
-			err = now.Begins(found.Checkpoint.Checkpoint)
+			err = current.Begins(found.Checkpoint.Checkpoint)
 		}
 		if err != nil {
 			return err.Error()
@@ -249,30 +249,30 @@ func get(client *http.Client, url string) (body string, status int) {
 	return string(data), response.StatusCode
 }
 
-// votes holds an open or a secret vote, with all ballots at the same time and the close right after them.
-func (l *life) votes(nth int, secret bool) {
+// holdVote holds an open or a secret vote, with all ballots at the same time and the close right after them.
+func (l *life) holdVote(nth int, secret bool) {
 	var voters []*person
 	for _, p := range l.people {
-		if !p.out {
+		if !p.signedOut {
 			voters = append(voters, p)
 		}
 	}
 
-	for len(voters) < leastInBox {
+	for len(voters) < minSecretVoters {
 		l.arrive(1)
 		voters = append(voters, l.people[len(l.people)-1])
 	}
 
 	decision, rule := fmt.Sprint(l.session, ":voto-", nth), &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
-	l.do(l.operator, &commandv1.PoseDecision{Workspace: dsm, Decision: decision, Item: l.items[0], Question: clearText("Si fa?")})
-	l.do(l.operator, &commandv1.WriteCharter{Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret}})
+	l.send(l.operator, &commandv1.PoseDecision{Workspace: dsm, Decision: decision, Item: l.items[0], Question: clearText("Si fa?")})
+	l.send(l.operator, &commandv1.WriteCharter{Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret}})
 	open := &commandv1.OpenVoting{Workspace: dsm, Decision: decision}
 
 	for _, p := range voters {
-		open.Electors = append(open.Electors, bindingElector(p.me))
+		open.Electors = append(open.Electors, bindingElector(p.pseudonym))
 	}
 
-	if _, ok := l.do(l.operator, open); !ok {
+	if _, ok := l.send(l.operator, open); !ok {
 		return
 	}
 
@@ -282,21 +282,21 @@ func (l *life) votes(nth int, secret bool) {
 		if i%3 == 0 {
 			choice = eventv1.Choice_CHOICE_AGAINST
 		}
-		acts = append(acts, func() { l.casts(p, decision, choice, secret) })
+		acts = append(acts, func() { l.castBallot(p, decision, choice, secret) })
 	}
 
 	runTogether(acts)
 	for _, p := range voters {
-		l.endFact(p.own) // after the close a secret ballot cannot be attributed
+		l.endFact(p.lastBallot) // after the close a secret ballot cannot be attributed
 	}
 
-	if _, ok := l.do(l.operator, &commandv1.CloseVoting{Workspace: dsm, Decision: decision}); !ok {
+	if _, ok := l.send(l.operator, &commandv1.CloseVoting{Workspace: dsm, Decision: decision}); !ok {
 		return
 	}
 
 	against := uint64((len(voters) + 2) / 3)
 	l.fact("the count of "+decision, func(r *reopened) string {
-		for _, i := range r.room().Items {
+		for _, i := range r.session().Items {
 			for _, d := range i.Decisions {
 				if d.Id == decision && d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && (secret || d.Tally.GetAgainst() == against) {
 					return ""
@@ -307,13 +307,13 @@ func (l *life) votes(nth int, secret bool) {
 	})
 }
 
-func (l *life) casts(p *person, decision string, choice eventv1.Choice, secret bool) {
+func (l *life) castBallot(p *person, decision string, choice eventv1.Choice, secret bool) {
 	var receipt *commandv1.Receipt
 	var ok bool
 	if secret {
-		receipt, ok = l.do(p.client, &commandv1.CastSecretBallot{Workspace: dsm, Decision: decision, Participant: p.me, Choice: choice})
+		receipt, ok = l.send(p.client, &commandv1.CastSecretBallot{Workspace: dsm, Decision: decision, Participant: p.pseudonym, Choice: choice})
 	} else {
-		receipt, ok = l.do(p.client, &commandv1.CastBallots{Workspace: dsm, Decision: decision, Ballots: []*eventv1.BallotCast{{Participant: p.me, Choice: choice}}})
+		receipt, ok = l.send(p.client, &commandv1.CastBallots{Workspace: dsm, Decision: decision, Ballots: []*eventv1.BallotCast{{Participant: p.pseudonym, Choice: choice}}})
 	}
 
 	if !ok {
@@ -325,13 +325,13 @@ func (l *life) casts(p *person, decision string, choice eventv1.Choice, secret b
 		what = "the secret ballot of "
 	}
 
-	p.own = l.fact(what+p.name+" in "+decision, func(r *reopened) string {
-		own := &apiv1.GetOwnBallotsResponse{}
-		if code, ok := call(p.client, r.base, &apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: l.session, Participant: p.me, AtLeastSequence: r.sequence}, own); !ok {
+	p.lastBallot = l.fact(what+p.name+" in "+decision, func(r *reopened) string {
+		response := &apiv1.GetOwnBallotsResponse{}
+		if code, ok := call(p.client, r.base, &apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: l.session, Participant: p.pseudonym, AtLeastSequence: r.sequence}, response); !ok {
 			return code
 		}
-		for _, b := range own.Ballots {
-			if b.Decision == decision && b.Participant == p.me && (secret && b.Receipt == receipt.GetBallot() || !secret && b.Choice == choice) {
+		for _, b := range response.Ballots {
+			if b.Decision == decision && b.Participant == p.pseudonym && (secret && b.Receipt == receipt.GetBallot() || !secret && b.Choice == choice) {
 				return ""
 			}
 		}

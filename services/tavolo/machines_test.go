@@ -31,7 +31,7 @@ import (
 // open, as when a cable is pulled.
 type wire struct {
 	listen net.Listener
-	to     string
+	target string
 
 	mu     sync.Mutex // guards the fields below
 	open   chan struct{}
@@ -46,7 +46,7 @@ func newWire(t *testing.T, to string) *wire {
 		t.Fatal(err)
 	}
 
-	w := &wire{listen: l, to: to, open: make(chan struct{}), closed: make(chan struct{})}
+	w := &wire{listen: l, target: to, open: make(chan struct{}), closed: make(chan struct{})}
 	close(w.open)
 	t.Cleanup(func() { _ = l.Close(); w.drop() })
 
@@ -102,7 +102,7 @@ func (w *wire) forward(in net.Conn) {
 	}
 
 	w.mu.Lock()
-	to := w.to
+	to := w.target
 	w.mu.Unlock()
 
 	out, err := net.DialTimeout("tcp", to, time.Second)
@@ -147,12 +147,12 @@ func (w *wire) forward(in net.Conn) {
 
 // machine is one of the three.
 type machine struct {
-	t       *testing.T
-	n       int // from 1
-	wires   []*wire
-	gateway string // address of its gateway
-	phones  *wire
-	starts  []*service
+	t        *testing.T
+	number   int // from 1
+	wires    []*wire
+	gateway  string // address of its gateway
+	phones   *wire
+	services []*service
 }
 
 // service is a process that is started again when it ends, as systemd does.
@@ -160,13 +160,13 @@ type service struct {
 	program string
 	args    []string
 	log     *os.File
-	said    *logBuffer
+	stdout  *logBuffer
 
 	mu      sync.Mutex // guards the fields below
 	cmd     *exec.Cmd
 	stopped bool
 	running sync.WaitGroup
-	used    time.Duration // processor time of processes that ended
+	cpuTime time.Duration // processor time of processes that ended
 }
 
 func (s *service) start() {
@@ -183,7 +183,7 @@ func (s *service) start() {
 			}
 
 			cmd := exec.Command(s.program, s.args...)
-			cmd.Stdout, cmd.Stderr = io.MultiWriter(s.said, s.log), s.log
+			cmd.Stdout, cmd.Stderr = io.MultiWriter(s.stdout, s.log), s.log
 			err := cmd.Start()
 			s.cmd = cmd
 			s.mu.Unlock()
@@ -196,13 +196,13 @@ func (s *service) start() {
 			s.mu.Lock()
 
 			if cmd.ProcessState != nil {
-				s.used += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+				s.cpuTime += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 			}
 
-			again := !s.stopped
+			restart := !s.stopped
 			s.mu.Unlock()
 
-			if again {
+			if restart {
 				time.Sleep(time.Second)
 			}
 		}
@@ -218,18 +218,18 @@ func (s *service) signal(sig syscall.Signal) {
 	}
 }
 
-func (m *machine) kill()   { m.each(syscall.SIGKILL) }
-func (m *machine) pause()  { m.each(syscall.SIGSTOP) }
-func (m *machine) resume() { m.each(syscall.SIGCONT) }
+func (m *machine) kill()   { m.signalAll(syscall.SIGKILL) }
+func (m *machine) pause()  { m.signalAll(syscall.SIGSTOP) }
+func (m *machine) resume() { m.signalAll(syscall.SIGCONT) }
 
 func (m *machine) start() {
-	for _, s := range m.starts {
+	for _, s := range m.services {
 		s.start()
 	}
 }
 
-func (m *machine) each(sig syscall.Signal) {
-	for _, s := range m.starts {
+func (m *machine) signalAll(sig syscall.Signal) {
+	for _, s := range m.services {
 		s.signal(sig)
 	}
 }
@@ -259,7 +259,7 @@ type site struct {
 // leader returns the machine that runs the services that run once, nil if none does.
 func (s *site) leader() *machine {
 	for _, m := range s.machines[:2] {
-		if m.starts[2].said.last("Tavolo is ready") > m.starts[2].said.last("Tavolo stands by") {
+		if m.services[2].stdout.last("Tavolo is ready") > m.services[2].stdout.last("Tavolo stands by") {
 			return m
 		}
 	}
@@ -268,146 +268,146 @@ func (s *site) leader() *machine {
 
 // freePorts returns ports whose partner, 2000 above, is free too. They are below those that the system gives to other
 // connections, because a server that is killed needs its port again.
-func freePorts(t *testing.T, many int) (all []int) {
+func freePorts(t *testing.T, count int) (list []int) {
 	t.Helper()
 
-	var held []net.Listener
+	var listeners []net.Listener
 	defer func() {
-		for _, l := range held {
+		for _, l := range listeners {
 			_ = l.Close()
 		}
 	}()
 
-	for len(all) < many {
+	for len(list) < count {
 		port := 10_000 + rand.N(18_000)
 		l, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port))
 		if err != nil {
 			continue
 		}
-		held = append(held, l)
+		listeners = append(listeners, l)
 		if other, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port+2000)); err == nil {
-			held = append(held, other)
-			all = append(all, port)
+			listeners = append(listeners, other)
+			list = append(list, port)
 		}
 	}
 
-	return all
+	return list
 }
 
 // startSite starts three machines as docs/operations.md says.
 func startSite(t *testing.T) *site {
 	t.Helper()
 
-	s := &site{t: t, dir: t.TempDir(), ended: make(chan struct{})}
+	cluster := &site{t: t, dir: t.TempDir(), ended: make(chan struct{})}
 	ports := freePorts(t, 7)
-	fixed := func(n int) string { return fmt.Sprint("127.0.0.1:", ports[n]) }
-	args := []string{"nats-config", s.dir}
+	addressAt := func(n int) string { return fmt.Sprint("127.0.0.1:", ports[n]) }
+	args := []string{"nats-config", cluster.dir}
 
 	for i, p := range ports[:3] {
 		args = append(args, "--node", fmt.Sprintf("n%d=127.0.0.1:%d", i+1, p))
 	}
 
-	output(t, args...)
+	runProgram(t, args...)
 	for i := range 3 {
-		s.machines = append(s.machines, &machine{t: t, n: i + 1})
+		cluster.machines = append(cluster.machines, &machine{t: t, number: i + 1})
 	}
 
-	between := func(a, b *machine, to string) *wire {
+	connect := func(a, b *machine, to string) *wire {
 		w := newWire(t, to)
 		a.wires, b.wires = append(a.wires, w), append(b.wires, w)
 		return w
 	}
 
-	s.nats = "tls://" + fixed(0)
-	standbys := []string{fixed(3), fixed(4)}
-	s.address = newWire(t, "")
-	for i, m := range s.machines {
-		config := filepath.Join(s.dir, fmt.Sprint("n", i+1), "nats-server.conf")
+	cluster.nats = "tls://" + addressAt(0)
+	standbys := []string{addressAt(3), addressAt(4)}
+	cluster.address = newWire(t, "")
+	for i, m := range cluster.machines {
+		config := filepath.Join(cluster.dir, fmt.Sprint("n", i+1), "nats-server.conf")
 		text := readFile(t, config)
 
 		servers := []string{fmt.Sprint("tls://127.0.0.1:", ports[i])}
 		// Servers tell each other their addresses. A direct connection would bypass the wires.
 		changed := strings.Replace(string(text), "  name: tavolo\n", "  name: tavolo\n  advertise: \"127.0.0.1:1\"\n", 1)
-		for j, other := range s.machines {
+		for j, other := range cluster.machines {
 			if i == j {
 				continue
 			}
-			route := between(m, other, fmt.Sprint("127.0.0.1:", ports[j]+2000))
+			route := connect(m, other, fmt.Sprint("127.0.0.1:", ports[j]+2000))
 			changed = strings.Replace(changed, fmt.Sprint("127.0.0.1:", ports[j]+2000), route.address(), 1)
-			servers = append(servers, "tls://"+between(m, other, fmt.Sprint("127.0.0.1:", ports[j])).address())
+			servers = append(servers, "tls://"+connect(m, other, fmt.Sprint("127.0.0.1:", ports[j])).address())
 		}
 
 		writeFile(t, config, []byte(changed))
 
-		folder := filepath.Join(s.dir, fmt.Sprint("machine", i+1))
+		folder := filepath.Join(cluster.dir, fmt.Sprint("machine", i+1))
 		m.add("nats-server", folder, "nats", "-c", config, "-sd", filepath.Join(folder, "nats"))
 
 		if i == 2 {
 			continue
 		}
 
-		m.gateway = fixed(5 + i)
+		m.gateway = addressAt(5 + i)
 		m.phones = newWire(t, m.gateway)
 		m.wires = append(m.wires, m.phones)
 		common := []string{
-			"serve", "--nats", strings.Join(servers, ","), "--nats-secrets", filepath.Join(s.dir, "secrets.yaml"),
-			"--public-url", "http://" + s.address.address(),
+			"serve", "--nats", strings.Join(servers, ","), "--nats-secrets", filepath.Join(cluster.dir, "secrets.yaml"),
+			"--public-url", "http://" + cluster.address.address(),
 		}
 		m.add("tavolo", folder, "front", append(
 			slices.Clone(common), "--services", "gateway,ledger", "--listen", m.gateway, "--data", filepath.Join(folder, "front"),
 		)...)
 		m.add("tavolo", folder, "single", append(
 			slices.Clone(common), "--services", "people,ballots,views,clerk,feeds", "--data", filepath.Join(folder, "single"),
-			"--standby", between(m, s.machines[1-i], standbys[1-i]).address(), "--standby-listen", standbys[i],
-			"--standby-key", filepath.Join(s.dir, "standby.pem"),
+			"--standby", connect(m, cluster.machines[1-i], standbys[1-i]).address(), "--standby-listen", standbys[i],
+			"--standby-key", filepath.Join(cluster.dir, "standby.pem"),
 		)...)
 	}
 
 	t.Cleanup(func() {
-		close(s.ended)
-		for _, m := range s.machines {
+		close(cluster.ended)
+		for _, m := range cluster.machines {
 			m.resume()
 			m.kill()
 		}
 
 		var used time.Duration
-		for _, m := range s.machines {
-			for _, p := range m.starts {
+		for _, m := range cluster.machines {
+			for _, p := range m.services {
 				p.running.Wait()
-				used += p.used
+				used += p.cpuTime
 			}
 		}
 
 		t.Logf("all machines used %v of processor time", used.Round(time.Second))
 		if t.Failed() {
-			s.showLogs()
+			cluster.showLogs()
 		}
 	})
 
-	for _, m := range s.machines {
-		m.starts[0].start()
+	for _, m := range cluster.machines {
+		m.services[0].start()
 	}
 
-	s.machines[0].starts[1].start()
-	s.machines[0].starts[2].start()
+	cluster.machines[0].services[1].start()
+	cluster.machines[0].services[2].start()
 
-	s.until("the first machine is ready", time.Minute, func() bool {
-		return s.machines[0].starts[1].said.has("Tavolo is ready") && s.machines[0].starts[2].said.has("Tavolo is ready")
+	cluster.until("the first machine is ready", time.Minute, func() bool {
+		return cluster.machines[0].services[1].stdout.has("Tavolo is ready") && cluster.machines[0].services[2].stdout.has("Tavolo is ready")
 	})
 
 	// As documented, the second gateway gets the signing key of the first.
-	copySigningKey(t, filepath.Join(s.dir, "machine1", "front"), filepath.Join(s.dir, "machine2", "front"))
+	copySigningKey(t, filepath.Join(cluster.dir, "machine1", "front"), filepath.Join(cluster.dir, "machine2", "front"))
 
-	s.machines[1].starts[1].start()
-	s.machines[1].starts[2].start()
+	cluster.machines[1].services[1].start()
+	cluster.machines[1].services[2].start()
 
-	s.until("the second machine is ready", time.Minute, func() bool {
-		return s.machines[1].starts[1].said.has("Tavolo is ready") && s.machines[1].starts[2].said.has("Tavolo stands by")
+	cluster.until("the second machine is ready", time.Minute, func() bool {
+		return cluster.machines[1].services[1].stdout.has("Tavolo is ready") && cluster.machines[1].services[2].stdout.has("Tavolo stands by")
 	})
 
-	go s.balance()
-	s.untilComplete()
-	return s
+	go cluster.balance()
+	cluster.untilComplete()
+	return cluster
 }
 
 func (m *machine) add(program, folder, name string, args ...string) {
@@ -421,12 +421,12 @@ func (m *machine) add(program, folder, name string, args ...string) {
 		m.t.Fatal(err)
 	}
 
-	m.starts = append(m.starts, &service{program: testBinaryAs(m.t, program).Path, args: args, log: log, said: &logBuffer{}})
+	m.services = append(m.services, &service{program: testBinaryAs(m.t, program).Path, args: args, log: log, stdout: &logBuffer{}})
 }
 
-func (s *site) until(what string, limit time.Duration, holds func() bool) {
+func (s *site) until(what string, limit time.Duration, condition func() bool) {
 	s.t.Helper()
-	untilWithin(s.t, what, limit, holds)
+	untilWithin(s.t, what, limit, condition)
 }
 
 // balance sends phones to a gateway that responds, as a proxy or a common address does.
@@ -460,7 +460,7 @@ func (s *site) balance() {
 		if next != "" && next != current {
 			current = next
 			s.address.mu.Lock()
-			s.address.to = next
+			s.address.target = next
 			s.address.mu.Unlock()
 			s.address.drop()
 		}
@@ -475,7 +475,7 @@ func (s *site) balance() {
 
 // operator returns a client of the gateway on a machine.
 func (s *site) operator(m *machine) *http.Client {
-	token := tokenIn(filepath.Join(s.dir, fmt.Sprint("machine", m.n), "front"))
+	token := readTokenOrEmpty(filepath.Join(s.dir, fmt.Sprint("machine", m.number), "front"))
 	direct := &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return (&net.Dialer{}).DialContext(ctx, "tcp", m.gateway)
 	}}
@@ -500,7 +500,7 @@ func (s *site) url() string { return "http://" + s.address.address() }
 func (s *site) untilComplete() {
 	s.t.Helper()
 	for _, m := range s.machines[:2] {
-		s.until(fmt.Sprint("the gateway of machine ", m.n, " is ready"), time.Minute, func() bool {
+		s.until(fmt.Sprint("the gateway of machine ", m.number, " is ready"), time.Minute, func() bool {
 			_, status := get(s.operator(m), s.url()+"/livez")
 			return status == http.StatusOK
 		})
@@ -523,32 +523,32 @@ func (s *site) status(m *machine) string {
 
 func (s *site) showLogs() {
 	for _, m := range s.machines {
-		for _, name := range []string{"nats", "front", "single"}[:len(m.starts)] {
-			data, _ := os.ReadFile(filepath.Join(s.dir, fmt.Sprint("machine", m.n), name+".log"))
-			all := strings.Split(strings.TrimSpace(string(data)), "\n")
-			s.t.Logf("%s of machine %d (%d lines):\n%s", name, m.n, len(all), strings.Join(all[max(0, len(all)-25):], "\n"))
+		for _, name := range []string{"nats", "front", "single"}[:len(m.services)] {
+			data, _ := os.ReadFile(filepath.Join(s.dir, fmt.Sprint("machine", m.number), name+".log"))
+			list := strings.Split(strings.TrimSpace(string(data)), "\n")
+			s.t.Logf("%s of machine %d (%d lines):\n%s", name, m.number, len(list), strings.Join(list[max(0, len(list)-25):], "\n"))
 		}
 	}
 }
 
 // takeover lists what the machines logged about leaders since a fault, with the seconds after it.
 func (s *site) takeover(fault time.Time) string {
-	var all []string
+	var list []string
 	for _, m := range s.machines {
-		for _, name := range []string{"nats", "single"}[:min(len(m.starts), 2)] {
-			data, _ := os.ReadFile(filepath.Join(s.dir, fmt.Sprint("machine", m.n), name+".log"))
+		for _, name := range []string{"nats", "single"}[:min(len(m.services), 2)] {
+			data, _ := os.ReadFile(filepath.Join(s.dir, fmt.Sprint("machine", m.number), name+".log"))
 			for line := range strings.Lines(string(data)) {
 				at := logTime(line)
 				if !leaderLine.MatchString(line) || at.Before(fault) {
 					continue
 				}
-				all = append(all, fmt.Sprintf("%04.1f machine %d: %s", at.Sub(fault).Seconds(), m.n, leaderLine.FindString(line)))
+				list = append(list, fmt.Sprintf("%04.1f machine %d: %s", at.Sub(fault).Seconds(), m.number, leaderLine.FindString(line)))
 			}
 		}
 	}
 
-	slices.Sort(all)
-	return strings.Join(all, "\n")
+	slices.Sort(list)
+	return strings.Join(list, "\n")
 }
 
 var leaderLine = regexp.MustCompile(`(new metadata leader|new stream leader for '(BOX|LOG > LOG_dsm-esempio)|` +

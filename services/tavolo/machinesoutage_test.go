@@ -17,8 +17,8 @@ const slowRequest = time.Second
 
 // requests notes when the phones began the requests of one kind, and when each was confirmed.
 type requests struct {
-	mu  sync.Mutex // guards all, and the fields of its elements
-	all []*repeatedRequest
+	mu   sync.Mutex // guards all, and the fields of its elements
+	list []*repeatedRequest
 }
 
 // repeatedRequest is one request with all its attempts.
@@ -31,7 +31,7 @@ func (k *requests) begin() *repeatedRequest {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	r := &repeatedRequest{begun: time.Now()}
-	k.all = append(k.all, r)
+	k.list = append(k.list, r)
 	return r
 }
 
@@ -48,12 +48,12 @@ func (k *requests) refuse(r *repeatedRequest, code string) {
 }
 
 // confirmedAfter returns the requests that were confirmed after a time.
-func (k *requests) confirmedAfter(at time.Time) (found []repeatedRequest) {
+func (k *requests) confirmedAfter(since time.Time) (found []repeatedRequest) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	for _, r := range k.all {
-		if r.confirmed.After(at) {
+	for _, r := range k.list {
+		if r.confirmed.After(since) {
 			found = append(found, *r)
 		}
 	}
@@ -64,15 +64,15 @@ func (k *requests) confirmedAfter(at time.Time) (found []repeatedRequest) {
 func (k *requests) confirmed() int { return len(k.confirmedAfter(time.Time{})) }
 
 // resumed reports whether all requests that began before a time, and a later one, are confirmed.
-func (k *requests) resumed(at time.Time) (later bool) {
+func (k *requests) resumed(since time.Time) (later bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	for _, r := range k.all {
-		if r.begun.Before(at) && r.confirmed.IsZero() {
+	for _, r := range k.list {
+		if r.begun.Before(since) && r.confirmed.IsZero() {
 			return false
 		}
-		later = later || r.begun.After(at) && !r.confirmed.IsZero()
+		later = later || r.begun.After(since) && !r.confirmed.IsZero()
 	}
 
 	return later
@@ -83,7 +83,7 @@ func (k *requests) waiting() (refusals [][]string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	for _, r := range k.all {
+	for _, r := range k.list {
 		if r.confirmed.IsZero() {
 			refusals = append(refusals, r.refusals)
 		}
@@ -103,8 +103,8 @@ func (k *requests) delayedUntil(fault time.Time) (last time.Duration) {
 }
 
 // longestWait returns the longest time from a first attempt to a confirmation after at.
-func (k *requests) longestWait(at time.Time) (longest time.Duration) {
-	for _, r := range k.confirmedAfter(at) {
+func (k *requests) longestWait(since time.Time) (longest time.Duration) {
+	for _, r := range k.confirmedAfter(since) {
 		longest = max(longest, r.confirmed.Sub(r.begun))
 	}
 	return longest
@@ -128,9 +128,9 @@ func (k *requests) delays(fault time.Time) string {
 
 // outage is what the phones noticed of one fault.
 type outage struct {
-	machine int
-	led     bool
-	fault   string
+	machine   int
+	wasLeader bool
+	fault     string
 	// open, secret and screen are the times from the fault to the last delayed confirmation.
 	open, secret, screen time.Duration
 	// afterReturn is the longest wait for a ballot while the machine returned.
@@ -142,7 +142,7 @@ func (o outage) longest() time.Duration { return max(o.open, o.secret, o.afterRe
 
 func (o outage) row() string {
 	machine := fmt.Sprint(o.machine)
-	if o.led {
+	if o.wasLeader {
 		machine += ", which led"
 	}
 

@@ -23,9 +23,9 @@ import (
 )
 
 var (
-	machinesAll    = flag.Bool("machines", false, "kill, pause and disconnect each of three machines; otherwise kill one")
-	machinesFaults = flag.String("machines-faults", "killed paused disconnected", "which of these faults")
-	machinesReport = flag.String("machines-report", "", "file whose table is written anew")
+	allMachineFaults = flag.Bool("machines", false, "kill, pause and disconnect each of three machines; otherwise kill one")
+	machinesFaults   = flag.String("machines-faults", "killed paused disconnected", "which of these faults")
+	machinesReport   = flag.String("machines-report", "", "file whose table is written anew")
 )
 
 const (
@@ -47,16 +47,16 @@ const (
 
 // voter is a person with a phone, who keeps changing an open and a secret ballot, and their name.
 type voter struct {
-	me     string
-	client *http.Client
-	name   string
+	pseudonym string
+	client    *http.Client
+	name      string
 
 	open, secret eventv1.Choice
 }
 
 // vote is the two decisions that are open during the faults.
 type vote struct {
-	s              *site
+	site           *site
 	openID, secret string
 	voters         []*voter
 	running        sync.WaitGroup
@@ -70,7 +70,7 @@ type vote struct {
 func (v *vote) send(p *voter, kind *requests, request, response proto.Message) {
 	id, r := newID(), kind.begin()
 	for {
-		code, ok := call(p.client, v.s.url(), request, response, "Tavolo-Command-Id", id)
+		code, ok := call(p.client, v.site.url(), request, response, "Tavolo-Command-Id", id)
 		if ok {
 			kind.confirm(r)
 			return
@@ -78,11 +78,11 @@ func (v *vote) send(p *voter, kind *requests, request, response proto.Message) {
 
 		kind.refuse(r, code)
 		if strings.HasPrefix(code, "decision/") { // a real phone would not send the ballot again
-			v.s.t.Errorf("%T was refused by a rule although the vote is open: %s", request, code)
+			v.site.t.Errorf("%T was refused by a rule although the vote is open: %s", request, code)
 		}
 
 		select {
-		case <-v.s.ended:
+		case <-v.site.ended:
 			return
 		case <-time.After(outboxPause/2 + rand.N(outboxPause)):
 		}
@@ -96,8 +96,8 @@ func randomChoice() eventv1.Choice {
 	return eventv1.Choice_CHOICE_AGAINST
 }
 
-// must sends a command of the operator until it succeeds.
-func (s *site) must(client *http.Client, request, response proto.Message) {
+// mustCall sends a command of the operator until it succeeds.
+func (s *site) mustCall(client *http.Client, request, response proto.Message) {
 	s.t.Helper()
 	id, code := newID(), ""
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(200 * time.Millisecond) {
@@ -115,40 +115,40 @@ func (s *site) openVote(phones int) *vote {
 	s.t.Helper()
 
 	operator := s.operator(s.machines[0])
-	output(s.t, "import", "--server", "http://"+s.machines[0].gateway, "--token", tokenIn(s.dir+"/machine1/front"),
+	runProgram(s.t, "import", "--server", "http://"+s.machines[0].gateway, "--token", readTokenOrEmpty(s.dir+"/machine1/front"),
 		"../../examples/1-apertura-del-sabato.yaml")
-	v := &vote{s: s, openID: lifeSession + ":aperto", secret: lifeSession + ":segreto", end: make(chan struct{})}
+	v := &vote{site: s, openID: lifeSession + ":aperto", secret: lifeSession + ":segreto", end: make(chan struct{})}
 	item, receipt := orari+":punto", &commandv1.Receipt{}
 
-	s.must(operator, &commandv1.PrepareSession{Workspace: dsm, Session: lifeSession, Title: clearText("Laboratorio")}, receipt)
-	s.must(operator, &commandv1.ProposeItem{Workspace: dsm, Item: item, Title: clearText("Punto")}, receipt)
-	s.must(operator, &commandv1.SetAgenda{Workspace: dsm, Session: lifeSession, Items: []string{item}}, receipt)
-	s.must(operator, &commandv1.OpenSession{Workspace: dsm, Session: lifeSession}, receipt)
+	s.mustCall(operator, &commandv1.PrepareSession{Workspace: dsm, Session: lifeSession, Title: clearText("Laboratorio")}, receipt)
+	s.mustCall(operator, &commandv1.ProposeItem{Workspace: dsm, Item: item, Title: clearText("Punto")}, receipt)
+	s.mustCall(operator, &commandv1.SetAgenda{Workspace: dsm, Session: lifeSession, Items: []string{item}}, receipt)
+	s.mustCall(operator, &commandv1.OpenSession{Workspace: dsm, Session: lifeSession}, receipt)
 
 	var electors []*eventv1.Elector
 	for i := range phones {
-		made, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
-		s.must(operator, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, made)
-		p := &voter{client: newPhone(), name: fmt.Sprint("Persona ", i)}
-		p.client.Timeout = 20 * time.Second
-		s.must(p.client, &apiv1.EnterRequest{
-			Secret: made.Secret, Name: p.name, Constituency: "user", Id: newID(),
+		invitation, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
+		s.mustCall(operator, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, invitation)
+		newcomer := &voter{client: newPhone(), name: fmt.Sprint("Persona ", i)}
+		newcomer.client.Timeout = 20 * time.Second
+		s.mustCall(newcomer.client, &apiv1.EnterRequest{
+			Secret: invitation.Secret, Name: newcomer.name, Constituency: "user", Id: newID(),
 		}, me)
-		p.me = me.Memberships[0].Participant
-		v.voters = append(v.voters, p)
-		electors = append(electors, bindingElector(p.me))
+		newcomer.pseudonym = me.Memberships[0].Participant
+		v.voters = append(v.voters, newcomer)
+		electors = append(electors, bindingElector(newcomer.pseudonym))
 	}
 
 	for _, decision := range []string{v.openID, v.secret} {
-		s.must(operator, &commandv1.PoseDecision{
+		s.mustCall(operator, &commandv1.PoseDecision{
 			Workspace: dsm, Decision: decision, Item: item, Question: clearText("Si fa?"),
 		}, receipt)
-		s.must(operator, &commandv1.WriteCharter{
+		s.mustCall(operator, &commandv1.WriteCharter{
 			Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{
 				Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Boxed: decision == v.secret,
 			},
 		}, receipt)
-		s.must(operator, &commandv1.OpenVoting{
+		s.mustCall(operator, &commandv1.OpenVoting{
 			Workspace: dsm, Decision: decision, Electors: electors,
 		}, receipt)
 	}
@@ -162,7 +162,7 @@ func (v *vote) run() {
 		v.loop(openInterval*time.Duration(len(v.voters)), func() {
 			choice, receipt := randomChoice(), &commandv1.Receipt{}
 			v.send(p, &v.openBallots, &commandv1.CastBallots{
-				Workspace: dsm, Decision: v.openID, Ballots: []*eventv1.BallotCast{{Participant: p.me, Choice: choice}},
+				Workspace: dsm, Decision: v.openID, Ballots: []*eventv1.BallotCast{{Participant: p.pseudonym, Choice: choice}},
 			}, receipt)
 			p.open = choice
 			v.recorded.Store(receipt.Sequence)
@@ -189,7 +189,7 @@ func (v *vote) run() {
 		renamed++
 		name := fmt.Sprint("Persona ", renamed, " bis")
 		// After an unclear response, either name is right.
-		if _, ok := call(p.client, v.s.url(), &apiv1.RenameRequest{Name: name}, &apiv1.MeView{}); ok {
+		if _, ok := call(p.client, v.site.url(), &apiv1.RenameRequest{Name: name}, &apiv1.MeView{}); ok {
 			p.name = name
 		} else {
 			p.name = ""
@@ -200,7 +200,7 @@ func (v *vote) run() {
 func (v *vote) castSecret(p *voter) {
 	choice := randomChoice()
 	v.send(p, &v.secretBallots, &commandv1.CastSecretBallot{
-		Workspace: dsm, Decision: v.secret, Participant: p.me, Choice: choice,
+		Workspace: dsm, Decision: v.secret, Participant: p.pseudonym, Choice: choice,
 	}, &commandv1.Receipt{})
 	p.secret = choice
 }
@@ -220,7 +220,7 @@ func (v *vote) loop(pause time.Duration, act func()) {
 
 // check ends the votes and compares the results with what the phones know.
 func (v *vote) check() {
-	s := v.s
+	s := v.site
 	s.t.Helper()
 
 	close(v.end)
@@ -235,7 +235,7 @@ func (v *vote) check() {
 	operator := s.operator(s.machines[0])
 	closed := &commandv1.Receipt{}
 	for _, decision := range []string{v.openID, v.secret} {
-		s.must(operator, &commandv1.CloseVoting{Workspace: dsm, Decision: decision}, closed)
+		s.mustCall(operator, &commandv1.CloseVoting{Workspace: dsm, Decision: decision}, closed)
 	}
 
 	if got, want := s.ballotsInLog(v.openID), v.openBallots.confirmed(); got != want {
@@ -247,14 +247,14 @@ func (v *vote) check() {
 		open[p.open]++
 		secret[p.secret]++
 		me := &apiv1.MeView{}
-		s.must(p.client, &apiv1.GetMeRequest{}, me)
+		s.mustCall(p.client, &apiv1.GetMeRequest{}, me)
 		if p.name != "" && me.Name != p.name {
 			s.t.Errorf("name = %q, want the confirmed %q", me.Name, p.name)
 		}
 	}
 
 	last := &apiv1.SessionView{}
-	s.must(operator, &apiv1.GetSessionRequest{
+	s.mustCall(operator, &apiv1.GetSessionRequest{
 		Workspace: dsm, Session: lifeSession, AtLeastSequence: closed.Sequence,
 	}, last)
 
@@ -263,9 +263,9 @@ func (v *vote) check() {
 		if d.Id == v.secret {
 			want = secret
 		}
-		for_, against := uint64(d.Tally.GetFor()), uint64(d.Tally.GetAgainst())
-		if for_ != want[eventv1.Choice_CHOICE_FOR] || against != want[eventv1.Choice_CHOICE_AGAINST] {
-			s.t.Errorf("%s has %d for and %d against; the phones have %v", d.Id, for_, against, want)
+		inFavour, against := uint64(d.Tally.GetFor()), uint64(d.Tally.GetAgainst())
+		if inFavour != want[eventv1.Choice_CHOICE_FOR] || against != want[eventv1.Choice_CHOICE_AGAINST] {
+			s.t.Errorf("%s has %d for and %d against; the phones have %v", d.Id, inFavour, against, want)
 		}
 	}
 }
@@ -308,7 +308,7 @@ func (s *site) ballotsInLog(decision string) (n int) {
 func (s *site) foundDepartments(n int) {
 	s.t.Helper()
 	for i := range n {
-		s.must(s.operator(s.machines[0]), &commandv1.FoundWorkspace{
+		s.mustCall(s.operator(s.machines[0]), &commandv1.FoundWorkspace{
 			Workspace: fmt.Sprint("dsm-", i), Name: clearText(fmt.Sprint("Dipartimento ", i)),
 		}, &commandv1.Receipt{})
 	}
@@ -328,96 +328,96 @@ var machineFaults = []fault{
 
 // awaitResumed waits until all requests that began before now, and a later one of each kind, are confirmed.
 func (v *vote) awaitResumed() {
-	v.s.t.Helper()
+	v.site.t.Helper()
 	now := time.Now()
 	for !v.openBallots.resumed(now) || !v.secretBallots.resumed(now) || !v.screen.resumed(now) {
 		if time.Since(now) > 2*busyResumeLimit {
-			v.s.t.Fatalf("voting does not resume; open ballots wait after %v, secret ones after %v, the screen after %v",
+			v.site.t.Fatalf("voting does not resume; open ballots wait after %v, secret ones after %v, the screen after %v",
 				v.openBallots.waiting(), v.secretBallots.waiting(), v.screen.waiting())
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
 }
 
-// suffer lets a machine fail and return, and measures what the phones notice. It observes the fault and the return for
+// injectFault lets a machine fail and return, and measures what the phones notice. It observes the fault and the return for
 // at least the given times.
-func (v *vote) suffer(m *machine, f fault, away, back time.Duration) outage {
-	s := v.s
+func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Duration) outage {
+	s := v.site
 	s.t.Helper()
 
-	o := outage{machine: m.n, led: s.leader() == m, fault: f.name}
+	result := outage{machine: m.number, wasLeader: s.leader() == m, fault: f.name}
 	failed := time.Now()
 	f.begin(m)
 	v.awaitResumed()
-	time.Sleep(time.Until(failed.Add(away)))
+	time.Sleep(time.Until(failed.Add(faultTime)))
 	v.awaitResumed()
-	o.open, o.secret = v.openBallots.delayedUntil(failed), v.secretBallots.delayedUntil(failed)
-	o.screen = v.screen.delayedUntil(failed)
+	result.open, result.secret = v.openBallots.delayedUntil(failed), v.secretBallots.delayedUntil(failed)
+	result.screen = v.screen.delayedUntil(failed)
 
 	s.until("/status reports the server that is away", time.Minute, func() bool {
-		return strings.Contains(s.status(s.machines[m.n%2]), serverAwayText)
+		return strings.Contains(s.status(s.machines[m.number%2]), serverAwayText)
 	})
 
 	returned := time.Now()
 	f.end(m)
 	s.untilComplete()
-	time.Sleep(back)
+	time.Sleep(returnTime)
 	v.awaitResumed()
-	o.afterReturn = max(v.openBallots.longestWait(returned), v.secretBallots.longestWait(returned))
-	s.t.Log(o.row())
+	result.afterReturn = max(v.openBallots.longestWait(returned), v.secretBallots.longestWait(returned))
+	s.t.Log(result.row())
 
 	if testing.Verbose() {
 		s.t.Logf("open ballots: %s\nsecret ballots: %s\nscreen: %s\n%s",
 			v.openBallots.delays(failed), v.secretBallots.delays(failed), v.screen.delays(failed), s.takeover(failed))
 	}
 
-	return o
+	return result
 }
 
 // A machine fails during a vote. Nothing confirmed is lost, every ballot counts once, and voting goes on. With -machines
 // each of the three fails in each way, and every waiting ballot must be confirmed within ten seconds.
 func TestVoteSurvivesLossOfMachine(t *testing.T) {
 	t.Parallel()
-	s := startSite(t)
-	if *machinesAll {
-		measureMachines(s)
+	cluster := startSite(t)
+	if *allMachineFaults {
+		measureMachines(cluster)
 		return
 	}
 
-	v := s.openVote(phonesUsual)
-	v.run()
+	voting := cluster.openVote(phonesUsual)
+	voting.run()
 
-	if o := v.suffer(s.leader(), machineFaults[0], 0, 0); o.longest() > busyResumeLimit {
+	if o := voting.injectFault(cluster.leader(), machineFaults[0], 0, 0); o.longest() > busyResumeLimit {
 		t.Errorf("voting was interrupted for %v, want at most %v", o.longest(), busyResumeLimit)
 	}
 
-	v.check()
+	voting.check()
 }
 
 func measureMachines(s *site) {
 	s.foundDepartments(otherDepartments)
-	v := s.openVote(phonesMeasured)
-	v.run()
-	var all []outage
+	voting := s.openVote(phonesMeasured)
+	voting.run()
+	var outages []outage
 
 	for _, f := range machineFaults {
 		if !strings.Contains(*machinesFaults, f.name) {
 			continue
 		}
 		for _, m := range s.machines {
-			o := v.suffer(m, f, faultDuration, returnDuration)
-			if all = append(all, o); max(o.open, o.secret) > resumeLimit || o.longest() > busyResumeLimit {
+			o := voting.injectFault(m, f, faultDuration, returnDuration)
+			if outages = append(outages, o); max(o.open, o.secret) > resumeLimit || o.longest() > busyResumeLimit {
 				s.t.Errorf("voting was interrupted for too long: %s", o.row())
 			}
 		}
 	}
 
-	v.check()
-	ballots := v.openBallots.confirmed() + v.secretBallots.confirmed()
+	voting.check()
+	ballots := voting.openBallots.confirmed() + voting.secretBallots.confirmed()
 	s.t.Logf("%d ballots confirmed", ballots)
 
 	if *machinesReport != "" {
-		if err := writeMachines(*machinesReport, all, ballots); err != nil {
+		if err := writeMachines(*machinesReport, outages, ballots); err != nil {
 			s.t.Error(err)
 		}
 	}

@@ -27,20 +27,20 @@ import (
 // meetings is how many are held in the usual tests. meetingsMore is how many if TAVOLO_MEETINGS selects others.
 const meetings, meetingsMore = 60, 200
 
-// meeting is a random meeting in an initiative of its own, so that meetings do not affect each other.
-type meeting struct {
-	r          *rand.Rand
-	chair      *browser
-	met        map[string]int
-	initiative string
-	session    string
-	people     []string // pseudonyms
-	sides      map[string]string
-	decisions  int
-	last       uint64 // sequence
-	paste      *rand.Rand
-	typed      map[string]bool
-	contested  map[string]bool // decisions with contested minutes, which a file cannot express
+// randomMeeting is a random meeting in an initiative of its own, so that meetings do not affect each other.
+type randomMeeting struct {
+	random         *rand.Rand
+	chair          *browser
+	outcomes       map[string]int
+	initiative     string
+	session        string
+	people         []string // pseudonyms
+	constituencies map[string]string
+	decisions      int
+	lastSequence   uint64 // sequence
+	paste          *rand.Rand
+	typed          map[string]bool
+	contested      map[string]bool // decisions with contested minutes, which a file cannot express
 }
 
 // pasted are texts that people paste from a terminal, a chat, a table or another alphabet.
@@ -50,7 +50,7 @@ var pasted = []string{
 }
 
 // clear returns a text as a participant typed it. It stores the cleaned form, which the exported file must have.
-func (m *meeting) clear(text string) *commandv1.Text {
+func (m *randomMeeting) clear(text string) *commandv1.Text {
 	if m.paste.IntN(2) == 0 {
 		text += pasted[m.paste.IntN(len(pasted))] + pasted[m.paste.IntN(len(pasted))]
 	}
@@ -58,44 +58,44 @@ func (m *meeting) clear(text string) *commandv1.Text {
 	return clearText(text)
 }
 
-func (m *meeting) any(of ...string) string { return of[m.r.IntN(len(of))] }
-func (m *meeting) one() string             { return m.any(m.people...) }
-func (m *meeting) often(n int) bool        { return m.r.IntN(n) > 0 }
+func (m *randomMeeting) pick(choices ...string) string { return choices[m.random.IntN(len(choices))] }
+func (m *randomMeeting) anyPerson() string             { return m.pick(m.people...) }
+func (m *randomMeeting) usually(n int) bool            { return m.random.IntN(n) > 0 }
 
 // try sends a command that may be refused.
-func (m *meeting) try(req proto.Message) bool {
-	m.chair.h.t.Helper()
+func (m *randomMeeting) try(request proto.Message) bool {
+	m.chair.server.t.Helper()
 	receipt := &commandv1.Receipt{}
-	code := m.chair.ask(req, receipt)
-	m.met[code]++
-	m.last = max(m.last, receipt.Sequence)
+	code := m.chair.call(request, receipt)
+	m.outcomes[code]++
+	m.lastSequence = max(m.lastSequence, receipt.Sequence)
 	return code == ""
 }
 
-func (m *meeting) must(req proto.Message) *commandv1.Receipt {
-	m.chair.h.t.Helper()
-	receipt := do[commandv1.Receipt](m.chair, req)
-	m.last = max(m.last, receipt.Sequence)
+func (m *randomMeeting) must(request proto.Message) *commandv1.Receipt {
+	m.chair.server.t.Helper()
+	receipt := mustCallAs[commandv1.Receipt](m.chair, request)
+	m.lastSequence = max(m.lastSequence, receipt.Sequence)
 	return receipt
 }
 
 // begin enrols three to seven people, some of whom refuse consents, and puts one or two items on the agenda.
-func (m *meeting) begin() (items []string) {
+func (m *randomMeeting) begin() (items []string) {
 	ws := dsm
 	m.must(&commandv1.OpenInitiative{Workspace: ws, Initiative: m.initiative, Title: m.clear("Prova")})
 	enrol := &commandv1.EnrolParticipants{Workspace: ws, Initiative: m.initiative}
-	for i := range 3 + m.r.IntN(5) {
-		side := m.any("user", "user", "professional", "professional", "family", "psw", "")
-		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Ref: clearText(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: side, EmployedByDepartment: m.r.IntN(5) == 0})
+	for i := range 3 + m.random.IntN(5) {
+		constituency := m.pick("user", "user", "professional", "professional", "family", "psw", "")
+		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Ref: clearText(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: constituency, EmployedByDepartment: m.random.IntN(5) == 0})
 	}
 
 	sequence := m.must(enrol).Sequence
-	view := do[apiv1.InitiativeView](m.chair, &apiv1.GetInitiativeRequest{Workspace: ws, Initiative: m.initiative, AtLeastSequence: sequence})
+	view := mustCallAs[apiv1.InitiativeView](m.chair, &apiv1.GetInitiativeRequest{Workspace: ws, Initiative: m.initiative, AtLeastSequence: sequence})
 	for _, p := range view.Participants {
 		m.people = append(m.people, p.Participant)
-		m.sides[p.Participant] = p.Constituency
+		m.constituencies[p.Participant] = p.Constituency
 		for _, consent := range []string{"name_in_minutes", "words_in_minutes"} {
-			if !m.often(4) {
+			if !m.usually(4) {
 				m.must(&commandv1.StateConsents{Workspace: ws, Initiative: m.initiative, Participant: p.Participant,
 					Consents: []*eventv1.ConsentStated{{Participant: p.Participant, Consent: consent, Version: 1}}})
 			}
@@ -103,11 +103,11 @@ func (m *meeting) begin() (items []string) {
 	}
 
 	m.must(&commandv1.PrepareSession{Workspace: ws, Session: m.session, Title: m.clear("Incontro")})
-	for i := range 1 + m.r.IntN(2) {
+	for i := range 1 + m.random.IntN(2) {
 		items = append(items, fmt.Sprint(m.initiative, ":i", i))
 		by := ""
-		if m.often(2) {
-			by = m.one()
+		if m.usually(2) {
+			by = m.anyPerson()
 		}
 		m.must(&commandv1.ProposeItem{Workspace: ws, Item: items[i], Title: m.clear("Punto"), ProposedBy: by})
 	}
@@ -116,7 +116,7 @@ func (m *meeting) begin() (items []string) {
 	m.must(&commandv1.OpenSession{Workspace: ws, Session: m.session})
 
 	for _, p := range m.people {
-		if m.often(5) { // the others are absent
+		if m.usually(5) { // the others are absent
 			m.must(&commandv1.SeatParticipants{Workspace: ws, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p}}})
 		}
 	}
@@ -125,32 +125,32 @@ func (m *meeting) begin() (items []string) {
 }
 
 // talk records a contribution: with a raised hand and a turn to speak, or in writing.
-func (m *meeting) talk(item string) {
-	who := m.one()
-	kind := eventv1.ContributionKind(1 + m.r.IntN(6))
-	if m.often(2) {
+func (m *randomMeeting) talk(item string) {
+	who := m.anyPerson()
+	kind := eventv1.ContributionKind(1 + m.random.IntN(6))
+	if m.usually(2) {
 		m.try(&commandv1.RaiseHand{Workspace: dsm, Item: item, Session: m.session, Participant: who})
 		m.try(&commandv1.GiveFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who})
-		m.try(&commandv1.ReturnFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.r.IntN(60)), Kind: kind, Text: m.clear("Detto a voce")})
+		m.try(&commandv1.ReturnFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.random.IntN(60)), Kind: kind, Text: m.clear("Detto a voce")})
 		return
 	}
 
-	c := &commandv1.Contribution{By: who, Kind: kind, Text: m.clear("Scritto"), Seconds: uint32(m.r.IntN(60))}
-	switch m.r.IntN(4) {
+	c := &commandv1.Contribution{By: who, Kind: kind, Text: m.clear("Scritto"), Seconds: uint32(m.random.IntN(60))}
+	switch m.random.IntN(4) {
 	case 0:
-		c.Answers, c.Reply = uint32(m.r.IntN(3)), eventv1.Reply(m.r.IntN(4))
+		c.Answers, c.Reply = uint32(m.random.IntN(3)), eventv1.Reply(m.random.IntN(4))
 	case 1:
-		c.TakesUp = uint32(m.r.IntN(3))
+		c.TakesUp = uint32(m.random.IntN(3))
 	case 2:
-		c.Amends = uint32(m.r.IntN(3))
+		c.Amends = uint32(m.random.IntN(3))
 	}
 
 	m.try(&commandv1.RecordContributions{Workspace: dsm, Item: item, Session: m.session, Contributions: []*commandv1.Contribution{c}})
 }
 
-func (m *meeting) rule() *eventv1.Rule {
-	r := &eventv1.Rule{Base: eventv1.Base(1 + m.r.IntN(3)), Tie: eventv1.Tie_TIE_STATUS_QUO, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}}
-	switch m.r.IntN(9) {
+func (m *randomMeeting) rule() *eventv1.Rule {
+	r := &eventv1.Rule{Base: eventv1.Base(1 + m.random.IntN(3)), Tie: eventv1.Tie_TIE_STATUS_QUO, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}}
+	switch m.random.IntN(9) {
 	case 0:
 		return &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY}
 	case 1, 2:
@@ -158,18 +158,18 @@ func (m *meeting) rule() *eventv1.Rule {
 	case 3:
 		return &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENSUS}
 	case 4:
-		return &eventv1.Rule{Method: eventv1.Method_METHOD_SOLE, Holder: m.one()}
+		return &eventv1.Rule{Method: eventv1.Method_METHOD_SOLE, Holder: m.anyPerson()}
 	case 5:
 		r.Method = eventv1.Method_METHOD_CONSTITUENCIES
-		for _, side := range []string{"user", "professional"} {
-			r.Constituencies = append(r.Constituencies, &eventv1.ConstituencyRule{Of: []string{side}, Threshold: r.Threshold, Base: r.Base})
+		for _, constituency := range []string{"user", "professional"} {
+			r.Constituencies = append(r.Constituencies, &eventv1.ConstituencyRule{Of: []string{constituency}, Threshold: r.Threshold, Base: r.Base})
 		}
 		return r
 	case 6:
-		r.Tie, r.Chair = eventv1.Tie_TIE_CHAIR, m.one()
+		r.Tie, r.Chair = eventv1.Tie_TIE_CHAIR, m.anyPerson()
 	case 7:
 		r.Threshold = &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}}}
-		r.Quorum = &eventv1.Quorum{Count: uint32(1 + m.r.IntN(4))}
+		r.Quorum = &eventv1.Quorum{Count: uint32(1 + m.random.IntN(4))}
 	}
 
 	r.Method = eventv1.Method_METHOD_MAJORITY
@@ -177,19 +177,19 @@ func (m *meeting) rule() *eventv1.Rule {
 }
 
 // decide poses a question. How far the decision gets is random.
-func (m *meeting) decide(item string) {
+func (m *randomMeeting) decide(item string) {
 	m.decisions++
 	id := fmt.Sprint(m.session, ":d", m.decisions)
 	m.must(&commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: item, Question: m.clear("Si fa?")})
 
-	if !m.often(8) {
-		m.met["only posed"]++
+	if !m.usually(8) {
+		m.outcomes["only posed"]++
 		return
 	}
 
-	charter := &eventv1.Charter{Rule: m.rule(), Ratification: eventv1.Ratification(m.r.IntN(3))}
-	if m.often(2) {
-		charter.Implementer, charter.Due = m.one(), "2099-01-01"
+	charter := &eventv1.Charter{Rule: m.rule(), Ratification: eventv1.Ratification(m.random.IntN(3))}
+	if m.usually(2) {
+		charter.Implementer, charter.Due = m.anyPerson(), "2099-01-01"
 	}
 
 	standing := eventv1.Standing_STANDING_BINDING_VOTE
@@ -199,71 +199,71 @@ func (m *meeting) decide(item string) {
 
 	var electors []*eventv1.Elector
 	for _, p := range m.people {
-		e := &eventv1.Elector{Participant: p, Standing: standing, Present: m.often(6), Weight: 1 + uint64(m.r.IntN(8)/7)}
+		e := &eventv1.Elector{Participant: p, Standing: standing, Present: m.usually(6), Weight: 1 + uint64(m.random.IntN(8)/7)}
 		if standing == eventv1.Standing_STANDING_BINDING_VOTE && m.paste.IntN(10) == 0 {
 			e.Mandate = []string{"sole", "Associazione Sole", "Associazióne sole"}[m.paste.IntN(3)]
 		}
 
-		switch m.r.IntN(10) {
+		switch m.random.IntN(10) {
 		case 0:
 			e.Standing, e.Mandate = eventv1.Standing_STANDING_CONSULTED, ""
 		case 1:
-			if to := m.one(); to != p {
-				e.Present, e.Proxy = false, &eventv1.Proxy{To: to, Instructed: m.often(2)}
+			if to := m.anyPerson(); to != p {
+				e.Present, e.Proxy = false, &eventv1.Proxy{To: to, Instructed: m.usually(2)}
 			}
 		case 2:
 			e.Recused = true
 		}
 
-		if m.often(12) {
+		if m.usually(12) {
 			electors = append(electors, e)
 		}
 	}
 
 	write := m.try(&commandv1.WriteCharter{Workspace: dsm, Decision: id, Charter: charter, Electors: electors})
-	if !write || !m.often(10) {
-		m.met["never opened"]++
+	if !write || !m.usually(10) {
+		m.outcomes["never opened"]++
 		return
 	}
 
 	if !m.try(&commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors}) {
-		m.met["never opened"]++
+		m.outcomes["never opened"]++
 		return
 	}
 
-	for range 4 + m.r.IntN(12) {
+	for range 4 + m.random.IntN(12) {
 		m.vote(id)
 	}
 
-	if !m.often(12) {
-		m.met["left open"]++
+	if !m.usually(12) {
+		m.outcomes["left open"]++
 		return
 	}
 
 	if !m.try(&commandv1.CloseVoting{Workspace: dsm, Decision: id}) {
 		m.try(&commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
 		if !m.try(&commandv1.CloseVoting{Workspace: dsm, Decision: id}) {
-			m.met["left open"]++
+			m.outcomes["left open"]++
 			return
 		}
 	}
 
-	m.met["closed"]++
-	m.after(id)
+	m.outcomes["closed"]++
+	m.followUp(id)
 }
 
 // vote does something random while a vote is open.
-func (m *meeting) vote(id string) {
-	who := m.one()
-	choice := eventv1.Choice(1 + m.r.IntN(3))
-	switch m.r.IntN(12) {
+func (m *randomMeeting) vote(id string) {
+	who := m.anyPerson()
+	choice := eventv1.Choice(1 + m.random.IntN(3))
+	switch m.random.IntN(12) {
 	default:
 		m.try(&commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: who, Choice: choice}}})
 	case 0:
 		m.try(&commandv1.GiveAdvice{Workspace: dsm, Decision: id, Advice: []*eventv1.AdviceGiven{{Participant: who, Advice: choice}}})
 	case 2:
-		kind := eventv1.ActKind_ACT_KIND_OBJECTION_RAISED + eventv1.ActKind(m.r.IntN(4))
-		m.try(&commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{Kind: kind, By: who, Objector: m.one()}, Reason: m.clear("Perché sì")})
+		kind := eventv1.ActKind_ACT_KIND_OBJECTION_RAISED + eventv1.ActKind(m.random.IntN(4))
+		m.try(&commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{Kind: kind, By: who, Objector: m.anyPerson()}, Reason: m.clear("Perché sì")})
 	case 3:
 		m.try(&commandv1.AmendProposal{Workspace: dsm, Decision: id, Text: m.clear("Altrimenti")})
 		m.try(&commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
@@ -274,23 +274,23 @@ func (m *meeting) vote(id string) {
 	}
 }
 
-// after does something random with a closed decision.
-func (m *meeting) after(id string) {
-	switch m.r.IntN(6) {
+// followUp does something random with a closed decision.
+func (m *randomMeeting) followUp(id string) {
+	switch m.random.IntN(6) {
 	case 0:
-		m.try(&commandv1.ContestMinutes{Workspace: dsm, Decision: id, By: m.one(), Text: m.clear("Non è così")})
-		m.met["contested"]++
+		m.try(&commandv1.ContestMinutes{Workspace: dsm, Decision: id, By: m.anyPerson(), Text: m.clear("Non è così")})
+		m.outcomes["contested"]++
 		// Only a proposal, because another participant contests.
 		m.try(&commandv1.SettleDispute{
-			Workspace: dsm, Decision: id, By: m.one(), Text: m.clear("Va bene"),
+			Workspace: dsm, Decision: id, By: m.anyPerson(), Text: m.clear("Va bene"),
 		})
 		m.contested[id] = true
 	case 1:
-		m.try(&commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{By: m.one(),
-			Kind: []eventv1.ActKind{eventv1.ActKind_ACT_KIND_REVERSED, eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT}[m.r.IntN(5)]}})
+		m.try(&commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{By: m.anyPerson(),
+			Kind: []eventv1.ActKind{eventv1.ActKind_ACT_KIND_REVERSED, eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT}[m.random.IntN(5)]}})
 	case 2:
 		if m.try(&commandv1.StrikeDecision{Workspace: dsm, Decision: id, Reason: m.clear("Per errore")}) {
-			m.met["struck"]++
+			m.outcomes["struck"]++
 		}
 	}
 }
@@ -298,7 +298,7 @@ func (m *meeting) after(id string) {
 func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	t.Parallel()
 
-	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
+	server := startTestServer(t, filepath.Join(t.TempDir(), "data"))
 	// The meetings are the same in every run, so that a different result has its cause in the code. TAVOLO_MEETINGS
 	// is a seed for other meetings.
 	seed, meetings := uint64(1), meetings
@@ -308,48 +308,48 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	}
 
 	t.Logf("seed %d", seed)
-	met, contested := map[string]int{}, map[string]bool{}
+	outcomes, contested := map[string]int{}, map[string]bool{}
 	dir := t.TempDir()
 	var files []string
 
 	// The operator may enter things for others.
-	operator := h.operator()
-	do[commandv1.Receipt](operator, &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM Esempio")})
-	base := h.url()
+	operator := server.operator()
+	mustCallAs[commandv1.Receipt](operator, &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM Esempio")})
+	base := server.url()
 	for n := range meetings {
-		m := &meeting{
-			r: rand.New(rand.NewPCG(seed, uint64(n))), chair: operator, met: met, initiative: fmt.Sprint("prova-", n),
-			session: fmt.Sprint("prova-", n, ":s"), sides: map[string]string{},
+		meeting := &randomMeeting{
+			random: rand.New(rand.NewPCG(seed, uint64(n))), chair: operator, outcomes: outcomes, initiative: fmt.Sprint("prova-", n),
+			session: fmt.Sprint("prova-", n, ":s"), constituencies: map[string]string{},
 			paste: rand.New(rand.NewPCG(seed, uint64(meetingsMore+n))), typed: map[string]bool{}, contested: contested,
 		}
-		items := m.begin()
+		items := meeting.begin()
 
-		for range m.r.IntN(6) { // before any decision, because contributions have no time in a file
-			m.talk(m.any(items...))
+		for range meeting.random.IntN(6) { // before any decision, because contributions have no time in a file
+			meeting.talk(meeting.pick(items...))
 		}
 
-		for range 1 + m.r.IntN(3) {
-			m.decide(m.any(items...))
+		for range 1 + meeting.random.IntN(3) {
+			meeting.decide(meeting.pick(items...))
 		}
 
-		if m.often(4) {
-			m.try(&commandv1.CloseSession{Workspace: dsm, Session: m.session})
+		if meeting.usually(4) {
+			meeting.try(&commandv1.CloseSession{Workspace: dsm, Session: meeting.session})
 		}
 
-		path := fmt.Sprintf("/v1/workspaces/%s/sessions/%s/minutes.json?at=%d", dsm, m.session, m.last)
+		path := fmt.Sprintf("/v1/workspaces/%s/sessions/%s/minutes.json?at=%d", dsm, meeting.session, meeting.lastSequence)
 		body := []byte(operator.expectPage(path, nil, http.StatusOK))
-		m.readAgain(body)
-		files = append(files, writeFile(t, filepath.Join(dir, m.initiative+".json"), body))
+		meeting.checkExportedTexts(body)
+		files = append(files, writeFile(t, filepath.Join(dir, meeting.initiative+".json"), body))
 	}
 
-	t.Log(met)
-	audited := rolesByDecision(t, output(t, append([]string{"audit", "--format", "json"}, files...)...))
-	recorded := rolesByDecision(t, output(t, "roles", "--server", base, "--data", h.dir, "--format", "json"))
+	t.Log(outcomes)
+	audited := rolesByDecision(t, runProgram(t, append([]string{"audit", "--format", "json"}, files...)...))
+	recorded := rolesByDecision(t, runProgram(t, "roles", "--server", base, "--data", server.dir, "--format", "json"))
 	compareRoles(t, audited, recorded, contested)
 
 	for _, what := range []string{"closed", "contested", "struck", "only posed", "never opened", "left open"} {
-		if met[what] < meetings/40 {
-			t.Errorf("%d decisions were %s, want at least %d", met[what], what, meetings/40)
+		if outcomes[what] < meetings/40 {
+			t.Errorf("%d decisions were %s, want at least %d", outcomes[what], what, meetings/40)
 		}
 	}
 }
@@ -361,28 +361,28 @@ func compareRoles(t *testing.T, audited, recorded map[string]string, contested m
 	// The file seats people who spoke from outside the room or who are to implement a decision. So they have lines
 	// there, and count in the lines of their group.
 	outside := map[string]bool{}
-	for which := range audited {
-		if _, known := recorded[which]; !known {
-			outside[strings.Fields(which)[0]] = true
+	for key := range audited {
+		if _, known := recorded[key]; !known {
+			outside[strings.Fields(key)[0]] = true
 		}
 	}
 
 	compared := 0
-	for which, want := range recorded {
-		if of := strings.Fields(which); len(of) == 2 && strings.Contains(of[1], ":") && outside[of[0]] {
+	for key, want := range recorded {
+		if choices := strings.Fields(key); len(choices) == 2 && strings.Contains(choices[1], ":") && outside[choices[0]] {
 			continue
 		}
 
-		if contested[strings.Fields(which)[0]] {
-			if strings.Contains(which, " ") && !strings.Contains(want, "minutes_disputed") {
-				t.Errorf("%s with contested minutes = %s, want the reason minutes_disputed", which, want)
+		if contested[strings.Fields(key)[0]] {
+			if strings.Contains(key, " ") && !strings.Contains(want, "minutes_disputed") {
+				t.Errorf("%s with contested minutes = %s, want the reason minutes_disputed", key, want)
 			}
 			continue
 		}
 
 		compared++
-		if got := audited[which]; got != want {
-			t.Errorf("%s: audited %q, recorded %q", which, got, want)
+		if got := audited[key]; got != want {
+			t.Errorf("%s: audited %q, recorded %q", key, got, want)
 		}
 	}
 
@@ -391,22 +391,22 @@ func compareRoles(t *testing.T, audited, recorded map[string]string, contested m
 	}
 }
 
-// readAgain checks that the exported file has only texts that a participant typed, letter by letter.
-func (m *meeting) readAgain(file []byte) {
-	t := m.chair.h.t
+// checkExportedTexts checks that the exported file has only texts that a participant typed, letter by letter.
+func (m *randomMeeting) checkExportedTexts(file []byte) {
+	t := m.chair.server.t
 	t.Helper()
 
-	f, err := minutes.Parse(m.initiative, file)
+	parsed, err := minutes.Parse(m.initiative, file)
 	if err != nil {
 		t.Fatalf("the meeting's own file is refused: %v", err)
 	}
 
-	words := []string{f.Initiative.Title, f.Session.Title}
-	for _, p := range f.Participants {
+	words := []string{parsed.Initiative.Title, parsed.Session.Title}
+	for _, p := range parsed.Participants {
 		words = append(words, p.Name)
 	}
 
-	for _, i := range f.Items {
+	for _, i := range parsed.Items {
 		words = append(words, i.Title)
 		for _, c := range i.Contributions {
 			words = append(words, c.Text)
@@ -433,21 +433,21 @@ func rolesByDecision(t *testing.T, raw string) map[string]string {
 		t.Fatal(err)
 	}
 
-	all := map[string]string{}
+	roles := map[string]string{}
 	for _, d := range a.Decisions {
 		id := d.Initiative + ":" + d.Session + ":" + d.ID
-		all[id] = fmt.Sprint(d.Outcome)
+		roles[id] = fmt.Sprint(d.Outcome)
 		for _, r := range d.Roles {
 			r.Evidence = nil
 			line, err := json.Marshal(r)
 			if err != nil {
 				t.Fatal(err)
 			}
-			all[id+" "+r.Who] = string(line)
+			roles[id+" "+r.Who] = string(line)
 		}
 	}
 
-	return all
+	return roles
 }
 
 // In a live meeting a short id or a mandate may be any text. The exported file has ids instead, and its import into
@@ -455,72 +455,72 @@ func rolesByDecision(t *testing.T, raw string) map[string]string {
 func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	t.Parallel()
 
-	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
-	operator := h.operator()
-	do[commandv1.Receipt](operator, &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM")})
-	m := &meeting{chair: operator, met: map[string]int{}, initiative: "orari", session: "orari:s"}
-	m.must(&commandv1.OpenInitiative{Workspace: dsm, Initiative: m.initiative, Title: clearText("Orari")})
-	m.must(&commandv1.EnrolParticipants{Workspace: dsm, Initiative: m.initiative, Enrolments: []*commandv1.Enrolment{
+	server := startTestServer(t, filepath.Join(t.TempDir(), "data"))
+	operator := server.operator()
+	mustCallAs[commandv1.Receipt](operator, &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM")})
+	meeting := &randomMeeting{chair: operator, outcomes: map[string]int{}, initiative: "orari", session: "orari:s"}
+	meeting.must(&commandv1.OpenInitiative{Workspace: dsm, Initiative: meeting.initiative, Title: clearText("Orari")})
+	meeting.must(&commandv1.EnrolParticipants{Workspace: dsm, Initiative: meeting.initiative, Enrolments: []*commandv1.Enrolment{
 		{Ref: clearText("Ada Néri"), Name: clearText("Ada"), Constituency: "user"},
 		{Ref: clearText("Ada-Neri"), Name: clearText("L'altra Ada"), Constituency: "user"},
 		{Ref: clearText("سارة"), Name: clearText("سارة"), Constituency: "family"},
 	}})
-	m.must(&commandv1.PrepareSession{Workspace: dsm, Session: m.session, Title: clearText("Primo")})
-	m.must(&commandv1.ProposeItem{Workspace: dsm, Item: "orari:i", Title: clearText("Punto")})
-	m.must(&commandv1.SetAgenda{Workspace: dsm, Session: m.session, Items: []string{"orari:i"}})
-	m.must(&commandv1.OpenSession{Workspace: dsm, Session: m.session})
+	meeting.must(&commandv1.PrepareSession{Workspace: dsm, Session: meeting.session, Title: clearText("Primo")})
+	meeting.must(&commandv1.ProposeItem{Workspace: dsm, Item: "orari:i", Title: clearText("Punto")})
+	meeting.must(&commandv1.SetAgenda{Workspace: dsm, Session: meeting.session, Items: []string{"orari:i"}})
+	meeting.must(&commandv1.OpenSession{Workspace: dsm, Session: meeting.session})
 
-	of := func() *apiv1.InitiativeView {
-		return do[apiv1.InitiativeView](operator, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: m.initiative, AtLeastSequence: m.last})
+	choices := func() *apiv1.InitiativeView {
+		return mustCallAs[apiv1.InitiativeView](operator, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: meeting.initiative, AtLeastSequence: meeting.lastSequence})
 	}
 
 	var electors []*eventv1.Elector
-	for i, p := range of().Participants {
-		m.must(&commandv1.SeatParticipants{Workspace: dsm, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p.Participant}}})
+	for i, p := range choices().Participants {
+		meeting.must(&commandv1.SeatParticipants{Workspace: dsm, Session: meeting.session, Seats: []*eventv1.ParticipantSeated{{Participant: p.Participant}}})
 		electors = append(electors, bindingElector(p.Participant))
 		electors[i].Mandate = []string{"", "Associazione Sole", "Associazione Luna"}[i]
 	}
 
-	id := m.session + ":d"
-	m.must(&commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: "orari:i", Question: clearText("Si fa?")})
-	m.must(&commandv1.WriteCharter{Workspace: dsm, Decision: id, Electors: electors, Charter: &eventv1.Charter{
+	id := meeting.session + ":d"
+	meeting.must(&commandv1.PoseDecision{Workspace: dsm, Decision: id, Item: "orari:i", Question: clearText("Si fa?")})
+	meeting.must(&commandv1.WriteCharter{Workspace: dsm, Decision: id, Electors: electors, Charter: &eventv1.Charter{
 		Ratification: eventv1.Ratification_RATIFICATION_NONE,
 		Rule: &eventv1.Rule{
 			Method: eventv1.Method_METHOD_MAJORITY, Base: eventv1.Base_BASE_CAST, Tie: eventv1.Tie_TIE_STATUS_QUO,
 			Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}},
 		},
 	}})
-	m.must(&commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors})
+	meeting.must(&commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors})
 
 	for _, e := range electors {
-		m.must(&commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: e.Participant, Choice: eventv1.Choice_CHOICE_FOR}}})
+		meeting.must(&commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: e.Participant, Choice: eventv1.Choice_CHOICE_FOR}}})
 	}
 
-	m.must(&commandv1.CloseVoting{Workspace: dsm, Decision: id})
-	m.must(&commandv1.CloseSession{Workspace: dsm, Session: m.session})
-	file := do[apiv1.ExportMinutesResponse](operator, &apiv1.ExportMinutesRequest{Workspace: dsm, Session: m.session, AtLeastSequence: m.last}).File
+	meeting.must(&commandv1.CloseVoting{Workspace: dsm, Decision: id})
+	meeting.must(&commandv1.CloseSession{Workspace: dsm, Session: meeting.session})
+	file := mustCallAs[apiv1.ExportMinutesResponse](operator, &apiv1.ExportMinutesRequest{Workspace: dsm, Session: meeting.session, AtLeastSequence: meeting.lastSequence}).File
 
-	f, err := minutes.Parse("orari", file)
+	parsed, err := minutes.Parse("orari", file)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	var ids []string
-	for _, p := range f.Participants {
+	for _, p := range parsed.Participants {
 		ids = append(ids, p.ID)
 	}
 
-	for _, e := range f.Items[0].Decisions[0].Electorate {
+	for _, e := range parsed.Items[0].Decisions[0].Electorate {
 		ids = append(ids, e.Mandate)
 	}
 
 	if got, want := strings.Join(ids, " "), "Ada-Neri-2 Ada-Neri x  Associazione-Sole Associazione-Luna"; got != want {
 		t.Errorf("ids %q, want %q", got, want)
 	}
-	if r := do[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "orari", File: file}); r.Commits != 0 {
+	if r := mustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "orari", File: file}); r.Commits != 0 {
 		t.Errorf("the import of the export made %d commits, want 0", r.Commits)
 	}
-	if n := len(of().Participants); n != len(electors) {
+	if n := len(choices().Participants); n != len(electors) {
 		t.Errorf("got %d participants after the import, want %d", n, len(electors))
 	}
 }

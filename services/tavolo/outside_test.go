@@ -47,9 +47,9 @@ func natsServer() {
 	s.WaitForShutdown()
 }
 
-// outsideTestServer is the whole system. The methods of feedTestServer call its gateway.
+// outsideTestServer is the whole system. The methods of nodeServer call its gateway.
 type outsideTestServer struct {
-	feedTestServer
+	nodeServer
 	// The data folder, and the addresses of the NATS servers: the same one, or a second one for readers.
 	dir, nats, readers string
 	running            map[string]*exec.Cmd
@@ -64,33 +64,33 @@ var servicePasswords = map[string][]string{
 func startOutsideTestServer(t *testing.T, apart bool) *outsideTestServer {
 	t.Helper()
 
-	h := &outsideTestServer{feedTestServer: feedTestServer{t: t}, dir: t.TempDir(), running: map[string]*exec.Cmd{}}
-	h.plan.Dir = filepath.Join(h.dir, bus.Gateway)
-	h.nats = freeAddress(t)
-	h.readers = h.nats
-	args := []string{"nats-config", h.dir}
+	server := &outsideTestServer{nodeServer: nodeServer{t: t}, dir: t.TempDir(), running: map[string]*exec.Cmd{}}
+	server.options.Dir = filepath.Join(server.dir, bus.Gateway)
+	server.nats = freeAddress(t)
+	server.readers = server.nats
+	args := []string{"nats-config", server.dir}
 
 	if apart {
-		args, h.readers = append(args, "--readers-apart"), freeAddress(t)
+		args, server.readers = append(args, "--readers-apart"), freeAddress(t)
 	}
-	if said := output(t, args...); !strings.Contains(said, "nats-server -c "+filepath.Join(h.dir, "nats-server.conf")) || strings.Contains(said, "readers-server.conf") != apart {
-		t.Errorf("nats-config printed %q, want the server's command, and that of a second one: %v", said, apart)
+	if printed := runProgram(t, args...); !strings.Contains(printed, "nats-server -c "+filepath.Join(server.dir, "nats-server.conf")) || strings.Contains(printed, "readers-server.conf") != apart {
+		t.Errorf("nats-config printed %q, want the server's command, and that of a second one: %v", printed, apart)
 	}
 
-	all, err := natsconfig.ReadSecrets(filepath.Join(h.dir, "secrets.yaml"))
+	secrets, err := natsconfig.ReadSecrets(filepath.Join(server.dir, "secrets.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	for service, users := range servicePasswords {
-		own := map[string]string{}
+		ownSecrets := map[string]string{}
 		for _, u := range users {
-			own[u] = all[u]
+			ownSecrets[u] = secrets[u]
 		}
 
-		data, err := yaml.Marshal(own)
+		data, err := yaml.Marshal(ownSecrets)
 		if err == nil {
-			err = os.WriteFile(filepath.Join(h.dir, service+".yaml"), data, 0o600)
+			err = os.WriteFile(filepath.Join(server.dir, service+".yaml"), data, 0o600)
 		}
 
 		if err != nil {
@@ -98,9 +98,9 @@ func startOutsideTestServer(t *testing.T, apart bool) *outsideTestServer {
 		}
 	}
 
-	h.startNATS()
-	h.startServices()
-	return h
+	server.startNATS()
+	server.startServices()
+	return server
 }
 
 // freeAddress returns an address of this machine with an unused port.
@@ -148,10 +148,10 @@ func (h *outsideTestServer) startServer(name, address string, args ...string) {
 func (h *outsideTestServer) startServices() {
 	h.t.Helper()
 	for _, s := range []string{bus.People, bus.Ledger, bus.Views, bus.Clerk, bus.Feeds, bus.Gateway} {
-		cmd, at := serve(h.t, h.flags(s)...)
+		cmd, url := serve(h.t, h.flags(s)...)
 		h.running[s] = cmd
-		if at != "" {
-			h.url = at
+		if url != "" {
+			h.url = url
 		}
 	}
 }
@@ -174,50 +174,50 @@ func (h *outsideTestServer) kill(names ...string) {
 	}
 }
 
-func (h *outsideTestServer) until(what string, holds func() bool) {
+func (h *outsideTestServer) until(what string, condition func() bool) {
 	h.t.Helper()
-	untilWithin(h.t, what, testTimeout, holds)
+	untilWithin(h.t, what, testTimeout, condition)
 }
 
-func (h *outsideTestServer) record(file string) {
+func (h *outsideTestServer) importFile(file string) {
 	h.t.Helper()
-	expectTexts(h.t, "import", output(h.t, "import", "--server", h.url, "--data", h.plan.Dir, file), "1 session recorded")
+	expectTexts(h.t, "import", runProgram(h.t, "import", "--server", h.url, "--data", h.options.Dir, file), "1 session recorded")
 }
 
 // connectReader connects a reader, and returns a channel that is closed when the server disconnects it.
-func (h *outsideTestServer) connectReader(s subscribed) <-chan struct{} {
+func (h *outsideTestServer) connectReader(s subscription) <-chan struct{} {
 	h.t.Helper()
-	out := make(chan struct{})
+	closed := make(chan struct{})
 
 	nc, err := nats.Connect("nats://"+h.readers, nats.Token(s.Token), nats.NoReconnect(), nats.Timeout(testTimeout),
-		nats.ClosedHandler(func(*nats.Conn) { close(out) }))
+		nats.ClosedHandler(func(*nats.Conn) { close(closed) }))
 	if err != nil {
 		h.t.Fatal(err)
 	}
 	h.t.Cleanup(nc.Close)
 
-	return out
+	return closed
 }
 
-func (h *outsideTestServer) revoke(s subscribed) {
+func (h *outsideTestServer) revoke(s subscription) {
 	h.t.Helper()
-	var answer map[string]any
-	h.call(apiv1connect.FeedServiceRevokeSubscriptionProcedure, `{"subscription":"`+s.Subscription.ID+`"}`, &answer)
+	var response map[string]any
+	h.callJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure, `{"subscription":"`+s.Subscription.ID+`"}`, &response)
 }
 
-// compare reads all entries over NATS, from the cursor of m on, and over every other channel. Ids and order must be
+// compareChannels reads all entries over NATS, from the cursor of m on, and over every other channel. Ids and order must be
 // the same.
-func (h *outsideTestServer) compare(s subscribed, m *readerStore, many int) {
+func (h *outsideTestServer) compareChannels(s subscription, m *readerStore, count int) {
 	h.t.Helper()
 
-	var want, told []string // told: the entries in Atom and JSON Feed, which show an update together with its decision
-	for _, raw := range h.await(s.Token, many) {
-		var n numbered
+	var want, shown []string // told: the entries in Atom and JSON Feed, which show an update together with its decision
+	for _, raw := range h.awaitEntries(s.Token, count) {
+		var n feedEntry
 		if err := json.Unmarshal([]byte(raw), &n); err != nil {
 			h.t.Fatal(err)
 		}
 		if !slices.Contains(want, n.Entry.About) {
-			told = append(told, n.Entry.ID)
+			shown = append(shown, n.Entry.ID)
 		}
 		want = append(want, n.Entry.ID)
 	}
@@ -233,8 +233,8 @@ func (h *outsideTestServer) compare(s subscribed, m *readerStore, many int) {
 		"/v1/feeds/atom": readAtom, "/v1/feeds/json": readJSONFeed,
 	} {
 		other := &readerStore{}
-		if _, data := h.get(s.Token, path); read(other, data) != nil || !slices.Equal(other.ids, told) {
-			h.t.Errorf("%s has %v, want %v", path, other.ids, told)
+		if _, data := h.get(s.Token, path); read(other, data) != nil || !slices.Equal(other.ids, shown) {
+			h.t.Errorf("%s has %v, want %v", path, other.ids, shown)
 		}
 	}
 }
@@ -247,56 +247,56 @@ func TestFeedReaderUsesOutsideNATSServer(t *testing.T) {
 	t.Run("one for readers", func(t *testing.T) { readOutside(t, startOutsideTestServer(t, true)) })
 }
 
-func readOutside(t *testing.T, h *outsideTestServer) {
-	h.record("../../examples/1-apertura-del-sabato.yaml")
+func readOutside(t *testing.T, server *outsideTestServer) {
+	server.importFile("../../examples/1-apertura-del-sabato.yaml")
 	var receipt map[string]any
-	h.call(apiv1connect.InitiativeServiceSetPublicationProcedure, `{"workspace":"`+dsm+`","initiative":"`+orari+`","public":true}`, &receipt)
-	s, other := h.subscribe(`{}`), h.subscribe(`{}`)
+	server.callJSON(apiv1connect.InitiativeServiceSetPublicationProcedure, `{"workspace":"`+dsm+`","initiative":"`+orari+`","public":true}`, &receipt)
+	subscriber, other := server.subscribe(`{}`), server.subscribe(`{}`)
 
-	if _, page := h.get("", "/feeds"); strings.Count(string(page), "nats --server nats://"+h.readers+" --user association") != 1 {
-		t.Errorf("the page of the feeds does not show %s: %s", h.readers, page)
+	if _, page := server.get("", "/feeds"); strings.Count(string(page), "nats --server nats://"+server.readers+" --user association") != 1 {
+		t.Errorf("the page of the feeds does not show %s: %s", server.readers, page)
 	}
-	_, entries := h.get(s.Token, "/v1/feeds/entries")
-	expectTexts(t, "the entries", string(entries), `"subscription":"`+s.Subscription.ID+`"`)
+	_, entries := server.get(subscriber.Token, "/v1/feeds/entries")
+	expectTexts(t, "the entries", string(entries), `"subscription":"`+subscriber.Subscription.ID+`"`)
 
-	m := &readerStore{}
-	h.compare(s, m, 2)
-	before := m.has()
+	reader := &readerStore{}
+	server.compareChannels(subscriber, reader, 2)
+	before := reader.count()
 
-	h.kill(slices.Collect(maps.Keys(h.running))...)
-	h.startNATS()
-	h.startServices()
-	h.record("../../examples/2-trasporto.yaml")
-	h.compare(s, m, before+2)
+	server.kill(slices.Collect(maps.Keys(server.running))...)
+	server.startNATS()
+	server.startServices()
+	server.importFile("../../examples/2-trasporto.yaml")
+	server.compareChannels(subscriber, reader, before+2)
 
-	nc, err := nats.Connect("nats://"+h.nats, nats.Token(s.Token), nats.Timeout(testTimeout))
-	if got, want := err == nil, h.readers == h.nats; got != want {
+	nc, err := nats.Connect("nats://"+server.nats, nats.Token(subscriber.Token), nats.Timeout(testTimeout))
+	if got, want := err == nil, server.readers == server.nats; got != want {
 		t.Errorf("the server with the log admits a reader: %v, want %v", got, want)
 	} else if got {
 		nc.Close()
 	}
 
-	gone, stays := h.connectReader(s), h.connectReader(other)
-	h.revoke(s)
+	revokedClosed, otherClosed := server.connectReader(subscriber), server.connectReader(other)
+	server.revoke(subscriber)
 
 	select {
-	case <-gone:
+	case <-revokedClosed:
 	case <-time.After(testTimeout):
 		t.Error("a reader whose token was revoked is still connected")
 	}
 
-	if nc, err := nats.Connect("nats://"+h.readers, nats.Token(s.Token), nats.Timeout(testTimeout)); err == nil {
+	if nc, err := nats.Connect("nats://"+server.readers, nats.Token(subscriber.Token), nats.Timeout(testTimeout)); err == nil {
 		nc.Close()
 		t.Error("a revoked token can connect")
 	}
 
 	select {
-	case <-stays:
+	case <-otherClosed:
 		t.Error("another reader was cut off too")
 	default:
 	}
 
-	h.compare(other, &readerStore{}, before+2)
+	server.compareChannels(other, &readerStore{}, before+2)
 }
 
 // The log of a department is missing on the outside server, because it was deleted or a restore left it out. The
@@ -305,44 +305,44 @@ func readOutside(t *testing.T, h *outsideTestServer) {
 func TestStart_RefusesOutsideServerWithoutLog(t *testing.T) {
 	t.Parallel()
 
-	h := startOutsideTestServer(t, false)
-	h.record("../../examples/1-apertura-del-sabato.yaml")
-	stream := filepath.Join(h.dir, "store", "jetstream", "LOG", "streams", "LOG_"+dsm)
+	server := startOutsideTestServer(t, false)
+	server.importFile("../../examples/1-apertura-del-sabato.yaml")
+	stream := filepath.Join(server.dir, "store", "jetstream", "LOG", "streams", "LOG_"+dsm)
 
-	known := func(service string) bool {
-		m := datadir.ReadManifest(filepath.Join(h.dir, service, datadir.OutsideFile))
+	hasLog := func(service string) bool {
+		m := datadir.ReadManifest(filepath.Join(server.dir, service, datadir.OutsideFile))
 		return m != nil && m.Logs[dsm] > 0
 	}
 
-	said := output(t, "witness", "write", filepath.Join(h.dir, "witness.zip"), "--server", h.url, "--data", h.plan.Dir)
-	expectTexts(t, "witness write", said, "1 workspace")
+	printed := runProgram(t, "witness", "write", filepath.Join(server.dir, "witness.zip"), "--server", server.url, "--data", server.options.Dir)
+	expectTexts(t, "witness write", printed, "1 workspace")
 
-	h.until("both remember the log", func() bool { return known(bus.Ledger) && known(bus.Views) })
-	h.kill(slices.Collect(maps.Keys(h.running))...)
+	server.until("both remember the log", func() bool { return hasLog(bus.Ledger) && hasLog(bus.Views) })
+	server.kill(slices.Collect(maps.Keys(server.running))...)
 
-	aside := filepath.Join(h.dir, "elsewhere")
+	aside := filepath.Join(server.dir, "elsewhere")
 	if err := os.Rename(stream, aside); err != nil {
 		t.Fatal(err)
 	}
 
-	h.startNATS()
+	server.startNATS()
 	for _, service := range []string{bus.Ledger, bus.Views} {
-		said, err := program(t, append([]string{"serve"}, h.flags(service)...)...).CombinedOutput()
-		if err == nil || !strings.Contains(string(said), "folder/outside-log-missing") || !strings.Contains(string(said), "LOG_"+dsm) {
-			t.Errorf("%s starts without the log of a department, or does not name it (%v): %s", service, err, said)
+		printed, err := program(t, append([]string{"serve"}, server.flags(service)...)...).CombinedOutput()
+		if err == nil || !strings.Contains(string(printed), "folder/outside-log-missing") || !strings.Contains(string(printed), "LOG_"+dsm) {
+			t.Errorf("%s starts without the log of a department, or does not name it (%v): %s", service, err, printed)
 		}
 	}
 
-	if said, err := program(t, append([]string{"serve"}, h.flags(bus.Gateway)...)...).CombinedOutput(); err == nil || !strings.Contains(string(said), "folder/outside-log-changed") {
-		t.Errorf("start of the gateway = %v, %s; want the refusal folder/outside-log-changed", err, said)
+	if printed, err := program(t, append([]string{"serve"}, server.flags(bus.Gateway)...)...).CombinedOutput(); err == nil || !strings.Contains(string(printed), "folder/outside-log-changed") {
+		t.Errorf("start of the gateway = %v, %s; want the refusal folder/outside-log-changed", err, printed)
 	}
 
-	h.kill("nats-server")
+	server.kill("nats-server")
 	if err := os.Rename(aside, stream); err != nil {
 		t.Fatal(err)
 	}
 
-	h.startNATS()
-	h.startServices()
-	h.record("../../examples/2-trasporto.yaml")
+	server.startNATS()
+	server.startServices()
+	server.importFile("../../examples/2-trasporto.yaml")
 }

@@ -12,10 +12,10 @@ import (
 func TestServe_SaysHowToBuildMissingPages(t *testing.T) {
 	t.Parallel()
 	for script, missing := range map[string]bool{"": true, "/assets/main.js": false} {
-		var out, errs bytes.Buffer
-		reportMissingPages(&terminal.Terminal{Out: &out, Err: &errs}, script)
-		if got := strings.Contains(errs.String(), "task build"); got != missing || out.Len() > 0 {
-			t.Errorf("with the script %q: stdout %q, stderr %q; want the hint on stderr: %v", script, &out, &errs, missing)
+		var stdout, stderr bytes.Buffer
+		reportMissingPages(&terminal.Terminal{Out: &stdout, Err: &stderr}, script)
+		if got := strings.Contains(stderr.String(), "task build"); got != missing || stdout.Len() > 0 {
+			t.Errorf("with the script %q: stdout %q, stderr %q; want the hint on stderr: %v", script, &stdout, &stderr, missing)
 		}
 	}
 }

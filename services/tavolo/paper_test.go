@@ -16,8 +16,8 @@ import (
 	"tavolo/services/tavolo/internal/node"
 )
 
-// hidden returns the hidden fields of the form on a page.
-func hidden(body string) url.Values {
+// hiddenFields returns the hidden fields of the form on a page.
+func hiddenFields(body string) url.Values {
 	form := url.Values{}
 	for _, m := range regexp.MustCompile(`<input type="hidden" name="([a-z]+)" value="([^"]*)">`).FindAllStringSubmatch(body, -1) {
 		form.Set(m[1], m[2])
@@ -29,84 +29,84 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 	t.Parallel()
 
 	logs := &logBuffer{}
-	p := startMeeting(t, node.Options{Logger: debugLogger(logs)}, bench.MeetingSize{People: 11, Items: 1})
-	room := p.room
-	p.enterEvaluatorAndMember()
-	lead := p.enter("GRANT_FACILITATE", "Lia")
+	meeting := startMeeting(t, node.Options{Logger: debugLogger(logs)}, bench.MeetingSize{People: 11, Items: 1})
+	room := meeting.room
+	meeting.enterEvaluatorAndMember()
+	lia := meeting.enter("GRANT_FACILITATE", "Lia")
 
 	const vote = "voto-0"
-	d := room.Session + ":" + vote
-	p.do(&commandv1.PoseDecision{
-		Workspace: room.Workspace, Decision: d, Item: "casa:punto-0", Question: clearText("Tenere aperta la porta?"),
+	decision := room.Session + ":" + vote
+	meeting.record(&commandv1.PoseDecision{
+		Workspace: room.Workspace, Decision: decision, Item: "casa:punto-0", Question: clearText("Tenere aperta la porta?"),
 	},
-		&commandv1.WriteCharter{Workspace: room.Workspace, Decision: d,
+		&commandv1.WriteCharter{Workspace: room.Workspace, Decision: decision,
 			Charter: &eventv1.Charter{Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
 
-	address := "/w/" + room.Workspace + "/d/" + d + "/codes"
-	page := lead.expectPage(fmt.Sprint(address, "?at=", p.last()), nil, http.StatusOK, `name="who"`)
+	address := "/w/" + room.Workspace + "/d/" + decision + "/codes"
+	page := lia.expectPage(fmt.Sprint(address, "?at=", meeting.lastSequence()), nil, http.StatusOK, `name="who"`)
 
-	ask := hidden(page)
-	ask.Set("do", "give")
-	ask["who"] = room.People[:3]
-	others := maps.Clone(ask)
-	others.Del("person") // names the person who opened the page
+	giveCodes := hiddenFields(page)
+	giveCodes.Set("do", "give")
+	giveCodes["who"] = room.People[:3]
+	memberForm := maps.Clone(giveCodes)
+	memberForm.Del("person") // names the person who opened the page
 
 	// Only facilitators may hand out codes.
-	p.member.expectPage(address, others, http.StatusForbidden)
+	meeting.member.expectPage(address, memberForm, http.StatusForbidden)
 
-	sheet, _, status := lead.page(address, ask)
+	sheet, _, status := lia.page(address, giveCodes)
 	codes := regexp.MustCompile(`<strong class="paper-code">([A-Z0-9 ]{9})</strong>`).FindAllStringSubmatch(sheet, -1)
 	if status != http.StatusOK || len(codes) != 3 {
 		t.Fatalf("sheet = %d, %s; want 200 with 3 codes", status, sheet)
 	}
 
 	// After a reload or a double tap the printed codes stay valid.
-	lead.expectPage(address, ask, http.StatusOK, codes[0][1])
+	lia.expectPage(address, giveCodes, http.StatusOK, codes[0][1])
 
-	anybody := p.browser()
-	try := func(form url.Values) string { body, _, _ := anybody.page("/vote", form); return body }
-	expectTexts(t, "code before the vote", try(url.Values{"code": {codes[0][1]}}), "voting has not begun")
+	visitor := meeting.browser()
+	submit := func(form url.Values) string { body, _, _ := visitor.page("/vote", form); return body }
+	expectTexts(t, "code before the vote", submit(url.Values{"code": {codes[0][1]}}), "voting has not begun")
 
-	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	p.record(leads, &commandv1.OpenVoting{Workspace: room.Workspace, Decision: d})
+	facilitator := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	meeting.recordAs(facilitator, &commandv1.OpenVoting{Workspace: room.Workspace, Decision: decision})
 
-	slip := try(url.Values{"code": {strings.ToLower(strings.ReplaceAll(codes[0][1], " ", "-"))}})
-	expectTexts(t, "ballot paper", slip, "Tenere aperta la porta?", `value="against"`)
+	ballotPage := submit(url.Values{"code": {strings.ToLower(strings.ReplaceAll(codes[0][1], " ", "-"))}})
+	expectTexts(t, "ballot paper", ballotPage, "Tenere aperta la porta?", `value="against"`)
 
-	form := hidden(slip)
-	expectTexts(t, "ballot without a choice", try(form), `role="alert"`)
+	form := hiddenFields(ballotPage)
+	expectTexts(t, "ballot without a choice", submit(form), `role="alert"`)
 
 	form.Set("choice", "for")
 	receipt := regexp.MustCompile(`<code>([0-9a-f ]{19})</code>`)
-	done := receipt.FindStringSubmatch(try(form))
-	if done == nil {
-		t.Fatalf("the ballot got no receipt:\n%s", try(form))
+	first := receipt.FindStringSubmatch(submit(form))
+	if first == nil {
+		t.Fatalf("the ballot got no receipt:\n%s", submit(form))
 	}
-	if again := receipt.FindStringSubmatch(try(form)); again == nil || again[1] != done[1] {
-		t.Errorf("receipt after a second tap = %v, want %v", again, done)
+	if again := receipt.FindStringSubmatch(submit(form)); again == nil || again[1] != first[1] {
+		t.Errorf("receipt after a second tap = %v, want %v", again, first)
 	}
 
 	form.Set("choice", "against") // back in the browser, and another choice
-	if body := try(form); !strings.Contains(body, "already") || receipt.MatchString(body) {
+	if body := submit(form); !strings.Contains(body, "already") || receipt.MatchString(body) {
 		t.Errorf("second choice:\n%s\nwant a refusal without a receipt", body)
 	}
 
 	form.Set("choice", "for")
 	for _, who := range room.People[3:9] {
-		p.record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.CastSecretBallot{
-			Workspace: room.Workspace, Decision: d, Participant: who, Choice: eventv1.Choice_CHOICE_AGAINST,
+		meeting.recordAs(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.CastSecretBallot{
+			Workspace: room.Workspace, Decision: decision, Participant: who, Choice: eventv1.Choice_CHOICE_AGAINST,
 		})
 	}
 
-	p.record(leads, &commandv1.CloseVoting{Workspace: room.Workspace, Decision: d})
+	meeting.recordAs(facilitator, &commandv1.CloseVoting{Workspace: room.Workspace, Decision: decision})
 
-	if late := receipt.FindStringSubmatch(try(form)); late == nil || late[1] != done[1] {
-		t.Errorf("receipt when sent again after the close = %v, want %v", late, done)
+	if late := receipt.FindStringSubmatch(submit(form)); late == nil || late[1] != first[1] {
+		t.Errorf("receipt when sent again after the close = %v, want %v", late, first)
 	}
-	expectTexts(t, "unused code after the close", try(url.Values{"code": {codes[1][1]}}), "does not work")
+	expectTexts(t, "unused code after the close", submit(url.Values{"code": {codes[1][1]}}), "does not work")
 
-	view := do[apiv1.DecisionView](p.member, &apiv1.GetDecisionRequest{
-		Workspace: room.Workspace, Decision: d, AtLeastSequence: p.last(),
+	view := mustCallAs[apiv1.DecisionView](meeting.member, &apiv1.GetDecisionRequest{
+		Workspace: room.Workspace, Decision: decision, AtLeastSequence: meeting.lastSequence(),
 	})
 	if len(view.PaperCodes) != 3 || view.PaperCodes[0].GivenBy == "" || view.GetBox().GetBallots() != 7 {
 		t.Errorf("paper codes = %v, box = %v; want 3 codes with their giver, and 7 ballots", view.PaperCodes, view.Box)
@@ -114,10 +114,10 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 
 	// After ten wrong codes this address has to wait.
 	for range 11 {
-		try(url.Values{"code": {"AAAA AAAA"}})
+		submit(url.Values{"code": {"AAAA AAAA"}})
 	}
 
-	expectTexts(t, "twelfth wrong code", try(url.Values{"code": {"AAAA AAAA"}}), "Too many wrong codes")
+	expectTexts(t, "twelfth wrong code", submit(url.Values{"code": {"AAAA AAAA"}}), "Too many wrong codes")
 
 	for _, c := range codes {
 		expectTexts(t, "the log", logs.String(), "!"+c[1], "!"+strings.ReplaceAll(c[1], " ", ""))

@@ -16,22 +16,22 @@ func TestReadPartitions_AcceptsWindowsEncodings(t *testing.T) {
 	shipped := readFile(t, "../../pkg/domain/territory/lists/macro3.json")
 
 	list := strings.NewReplacer("macro3", "bacini", "Sud e Isole", "Più a sud", `"01"`, `"Piemonte"`, "\n", "\r\n").Replace(string(shipped))
-	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(list)
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(list)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	name := filepath.Join(t.TempDir(), "bacini.json")
-	for how, text := range map[string]string{"UTF-8": list, "with a mark": "\ufeff" + list, "UTF-16": wide, "Windows": strings.ReplaceAll(list, "ù", "\xf9")} {
+	for encoding, text := range map[string]string{"UTF-8": list, "with a mark": "\ufeff" + list, "UTF-16": utf16, "Windows": strings.ReplaceAll(list, "ù", "\xf9")} {
 		writeFile(t, name, []byte(text))
-		all, err := readPartitions([]string{name})
+		partitions, err := readPartitions([]string{name})
 		if err != nil {
-			t.Errorf("read %s: %v", how, err)
+			t.Errorf("read %s: %v", encoding, err)
 			continue
 		}
-		p, _ := all.Named("bacini")
+		p, _ := partitions.Named("bacini")
 		if area, ok := p.Of("Sicilia"); !ok || area.It != "Più a sud" {
-			t.Errorf("%s: Sicily lies in %q, want Più a sud", how, area.It)
+			t.Errorf("%s: Sicily lies in %q, want Più a sud", encoding, area.It)
 		}
 	}
 

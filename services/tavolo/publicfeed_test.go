@@ -13,21 +13,21 @@ import (
 func TestPublicFeedsNeedNoToken(t *testing.T) {
 	t.Parallel()
 
-	f := startFeedTestServer(t)
-	own := "/public/" + f.room.Workspace + "/"
+	server := startWithRoom(t)
+	departmentPath := "/public/" + server.room.Workspace + "/"
 	for _, file := range []string{"feed.atom", "feed.json", "calendar.ics"} {
-		if r, data := f.get("", own+file); r.StatusCode != http.StatusNotFound {
+		if r, data := server.get("", departmentPath+file); r.StatusCode != http.StatusNotFound {
 			t.Errorf("%s of a department with nothing public = %d, %s; want 404", file, r.StatusCode, data)
 		}
 	}
 
-	f.publish(true)
-	f.decide()
-	token := f.subscribe(`{}`).Token
-	f.await(token, 3) // two of the example minutes and this one; more may follow
+	server.publish(true)
+	server.decide()
+	token := server.subscribe(`{}`).Token
+	server.awaitEntries(token, 3) // two of the example minutes and this one; more may follow
 
-	for _, path := range []string{own, "/public/"} {
-		r, data := f.get("", path+"feed.atom", "Accept-Language", "en")
+	for _, path := range []string{departmentPath, "/public/"} {
+		r, data := server.get("", path+"feed.atom", "Accept-Language", "en")
 		var atom struct {
 			Title string   `xml:"title"`
 			Entry []string `xml:"entry>id"`
@@ -36,37 +36,37 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 			t.Fatalf("%s = %d, %v, %d entries; want 200 with entries:\n%s", path, r.StatusCode, err, len(atom.Entry), data)
 		}
 
-		_, subscribed := f.get(token, "/v1/feeds/atom")
+		_, subscribed := server.get(token, "/v1/feeds/atom")
 		for _, id := range atom.Entry {
 			if !strings.Contains(string(subscribed), id) {
 				t.Errorf("%s: the entry %s is missing from the subscribed feed", path, id)
 			}
 		}
 
-		if !strings.HasPrefix(atom.Title, "Decisions") || path == own && !strings.HasPrefix(atom.Title, "Decisions of ") {
+		if !strings.HasPrefix(atom.Title, "Decisions") || path == departmentPath && !strings.HasPrefix(atom.Title, "Decisions of ") {
 			t.Errorf("%s is called %q, want Decisions, or Decisions of a department", path, atom.Title)
 		}
-		f.browser().expectPage(path+"calendar.ics", nil, http.StatusOK, "X-WR-CALNAME:Public meetings", "BEGIN:VEVENT")
+		server.browser().expectPage(path+"calendar.ics", nil, http.StatusOK, "X-WR-CALNAME:Public meetings", "BEGIN:VEVENT")
 	}
 
-	feedLink := `<link rel="alternate" type="application/atom+xml" href="` + own + `feed.atom">`
-	page := f.browser().expectPage(strings.TrimSuffix(own, "/"), nil, http.StatusOK, feedLink)
-	if n := strings.Count(page, own+"calendar.ics"); n != 1 {
+	feedLink := `<link rel="alternate" type="application/atom+xml" href="` + departmentPath + `feed.atom">`
+	page := server.browser().expectPage(strings.TrimSuffix(departmentPath, "/"), nil, http.StatusOK, feedLink)
+	if n := strings.Count(page, departmentPath+"calendar.ics"); n != 1 {
 		t.Errorf("the department's page links its calendar %d times, want once", n)
 	}
 
-	f.publish(false)
+	server.publish(false)
 	for status := 0; status != http.StatusNotFound; time.Sleep(pollPause) { // the views learn of it a moment later
 		if t.Context().Err() != nil {
 			t.Fatal("the feed of a department without public groups still exists")
 		}
-		r, _ := f.get("", own+"feed.atom")
+		r, _ := server.get("", departmentPath+"feed.atom")
 		status = r.StatusCode
 	}
 
 	// With another limit, because the previous pages may be cached.
 	for _, path := range []string{"/public/feed.atom?limit=49", "/public/feed.json?limit=49"} {
-		if r, data := f.get("", path); r.StatusCode != http.StatusOK || strings.Contains(string(data), f.room.Workspace+":") {
+		if r, data := server.get("", path); r.StatusCode != http.StatusOK || strings.Contains(string(data), server.room.Workspace+":") {
 			t.Errorf("%s after the group closed itself = %d, %s; want 200 without it", path, r.StatusCode, data)
 		}
 	}

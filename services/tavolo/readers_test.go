@@ -10,10 +10,10 @@ import (
 
 func TestFeedsPageShowsAddressOfEmbeddedNATS(t *testing.T) {
 	t.Parallel()
-	f := startFeedTestServer(t)
-	answer, body := f.get("", "/feeds")
-	if want := "nats --server " + f.h.Server.URL() + " --user association"; answer.StatusCode != http.StatusOK || strings.Count(string(body), want) != 1 {
-		t.Errorf("/feeds = %s, want 200 with %q once: %s", answer.Status, want, body)
+	server := startWithRoom(t)
+	response, body := server.get("", "/feeds")
+	if want := "nats --server " + server.node.Server.URL() + " --user association"; response.StatusCode != http.StatusOK || strings.Count(string(body), want) != 1 {
+		t.Errorf("/feeds = %s, want 200 with %q once: %s", response.Status, want, body)
 	}
 }
 

@@ -23,10 +23,10 @@ func TestExportedFiguresAreRecomputedByAScript(t *testing.T) {
 
 	dir := t.TempDir()
 	data := filepath.Join(dir, "data")
-	output(t, "generate", "--data", data, "--departments", "12", "--decisions", "240", "--seed", "7")
+	runProgram(t, "generate", "--data", data, "--departments", "12", "--decisions", "240", "--seed", "7")
 
 	for _, table := range []string{"roles", "departments", "table3"} {
-		output(t, "export", "--data", data, "--format", "csv", "--table", table, "--out", filepath.Join(dir, table+".csv"))
+		runProgram(t, "export", "--data", data, "--format", "csv", "--table", table, "--out", filepath.Join(dir, table+".csv"))
 	}
 
 	recompute := func() (string, error) {

@@ -30,9 +30,9 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	t.Parallel()
 
 	now := time.Now().UTC().Truncate(time.Second)
-	f := startServer(t, node.Options{Clock: func() time.Time { return now }})
+	server := startServer(t, node.Options{Clock: func() time.Time { return now }})
 
-	e := &reconstruction{feedTestServer: f, departments: []string{"dsm-uno", "dsm-due", "dsm-tre"}}
+	attempt := &reconstruction{nodeServer: server, departments: []string{"dsm-uno", "dsm-due", "dsm-tre"}}
 	for n, votes := range [][]string{
 		// Choices of u1 to u3 and p1 to p6 in the first three votes and in a nearly unanimous one, the objector, and
 		// the advice given.
@@ -40,30 +40,30 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 		{"AAAFFFFFA", "AFFFFFFFF", "p3", "FAF"},
 		{"FAAAAFFFF", "FFFAFFFFF", "u2", "AFF"},
 	} {
-		e.record(e.departments[n], votes)
+		attempt.importMeeting(attempt.departments[n], votes)
 	}
 
-	e.enter()
-	first := e.read(e.departments[0])
-	for place, text := range first {
+	attempt.enter()
+	first := attempt.read(attempt.departments[0])
+	for source, text := range first {
 		// These meetings had no questionnaire.
-		if len(text) < 3 && !strings.Contains(place, apiv1connect.QuestionnaireServiceName) {
-			t.Errorf("%s has only %q, want something to compare", place, text)
+		if len(text) < 3 && !strings.Contains(source, apiv1connect.QuestionnaireServiceName) {
+			t.Errorf("%s has only %q, want something to compare", source, text)
 		}
 	}
 
-	for place, want := range map[string]string{
+	for source, want := range map[string]string{
 		apiv1connect.DecisionServiceGetDecisionProcedure + " 0": `"for": "5"`,
 		apiv1connect.RoleServiceWhyProcedure + " 0":             `"prevent"`,
-		"page of " + reconstructed + ":maggioranza":             "For 5, against 4", "roles.csv": "decisive",
+		"page of " + reconstructedSession + ":maggioranza":      "For 5, against 4", "roles.csv": "decisive",
 	} {
-		if !strings.Contains(first[place], want) {
-			t.Errorf("%s does not say %s, which reveals no ballot:\n%s", place, want, first[place])
+		if !strings.Contains(first[source], want) {
+			t.Errorf("%s does not say %s, which reveals no ballot:\n%s", source, want, first[source])
 		}
 	}
 
-	for _, department := range e.departments[1:] {
-		if diff := cmp.Diff(first, e.read(department)); diff != "" {
+	for _, department := range attempt.departments[1:] {
+		if diff := cmp.Diff(first, attempt.read(department)); diff != "" {
 			t.Errorf("what an evaluator reads of %s (-first +this):\n%s", department, diff)
 		}
 	}
@@ -71,20 +71,20 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 
 // reconstruction is an evaluator with access to three departments.
 type reconstruction struct {
-	*feedTestServer
+	*nodeServer
 	departments []string
 	evaluator   *browser
-	alike       *strings.Replacer // ids that differ between the departments
+	commonNames *strings.Replacer // ids that differ between the departments
 }
 
-const reconstructed = "gruppo:2026-03-05"
+const reconstructedSession = "gruppo:2026-03-05"
 
-// record imports the meeting. F and A in votes are choices for and against, in the order of u1 to u3 and p1 to p6.
-func (e *reconstruction) record(department string, votes []string) {
+// importMeeting imports the meeting. F and A in votes are choices for and against, in the order of u1 to u3 and p1 to p6.
+func (e *reconstruction) importMeeting(department string, votes []string) {
 	e.t.Helper()
 
 	voters := []string{"u1", "u2", "u3", "p1", "p2", "p3", "p4", "p5", "p6"}
-	says := map[byte]string{'F': "for", 'A': "against"}
+	choiceNames := map[byte]string{'F': "for", 'A': "against"}
 
 	electorate := func(standing, pattern string, vote func(byte) string) (lines string) {
 		for i, who := range voters[:len(pattern)] {
@@ -93,7 +93,7 @@ func (e *reconstruction) record(department string, votes []string) {
 		return lines
 	}
 
-	ballot := func(c byte) string { return "ballot: " + says[c] }
+	ballot := func(c byte) string { return "ballot: " + choiceNames[c] }
 
 	item := func(id, charter, rest, electorate string) string {
 		return fmt.Sprintf(
@@ -122,7 +122,7 @@ func (e *reconstruction) record(department string, votes []string) {
 			"      amendments: [{text: Si fa per tre mesi., objector: "+votes[2]+"}]\n      acts: [{kind: objection_raised, objector: "+votes[2]+
 				"}, {kind: objection_integrated, objector: "+votes[2]+"}]\n", electorate("consent", "FFFFFFFFF", ballot)) +
 		item("parere", "{method: sole, holder: p6}", "", electorate("consulted", votes[3], func(c byte) string {
-			return "advice: " + says[c]
+			return "advice: " + choiceNames[c]
 		})+
 			"        - {participant: p6, standing: binding_vote, ballot: for}\n")
 
@@ -133,11 +133,11 @@ func (e *reconstruction) record(department string, votes []string) {
 func (e *reconstruction) enter() {
 	e.t.Helper()
 
-	made := do[apiv1.InvitationMade](e.operator(), &apiv1.InviteRequest{
+	invitation := mustCallAs[apiv1.InvitationMade](e.operator(), &apiv1.InviteRequest{
 		Workspace: e.departments[0], Also: e.departments[1:], Grant: apiv1.Grant_GRANT_READ,
 	})
 	e.evaluator = e.browser()
-	e.evaluator.enter(made.Secret, "Eva")
+	e.evaluator.enter(invitation.Secret, "Eva")
 
 	var ids []string
 	for _, department := range e.departments {
@@ -148,7 +148,7 @@ func (e *reconstruction) enter() {
 		}
 
 		until(e.t, "the meeting of "+department+" is known", func() bool {
-			e.call(apiv1connect.InitiativeServiceGetInitiativeProcedure, `{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
+			e.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure, `{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
 			return len(group.Decisions) == 6 && !slices.ContainsFunc(group.Decisions, func(d struct{ Phase string }) bool {
 				return d.Phase != "DECISION_PHASE_CLOSED"
 			})
@@ -159,12 +159,12 @@ func (e *reconstruction) enter() {
 		}
 	}
 
-	e.alike = strings.NewReplacer(ids...)
+	e.commonNames = strings.NewReplacer(ids...)
 }
 
-// questions returns the requests of an evaluator about a department, by method. Every method that a grant to read
+// requests returns the requests of an evaluator about a department, by method. Every method that a grant to read
 // allows must be there, or the test fails.
-func (e *reconstruction) questions(department string) map[string][]proto.Message {
+func (e *reconstruction) requests(department string) map[string][]proto.Message {
 	decisions := []string{"maggioranza", "lati", "scelta", "quasi-tutti", "consenso", "parere"}
 
 	day := func(n int) *timestamppb.Timestamp {
@@ -179,10 +179,10 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 		)
 	}
 
-	q := map[string][]proto.Message{}
+	byProcedure := map[string][]proto.Message{}
 	add := func(requests ...proto.Message) {
 		for _, request := range requests {
-			q[procedure(request)] = append(q[procedure(request)], request)
+			byProcedure[procedure(request)] = append(byProcedure[procedure(request)], request)
 		}
 	}
 
@@ -192,9 +192,9 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 		&apiv1.GetRetentionRequest{Workspace: department},
 		&apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"},
 		&apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo", WithoutLists: true},
-		&apiv1.GetSessionRequest{Workspace: department, Session: reconstructed},
-		&apiv1.GetSessionRequest{Workspace: department, Session: reconstructed, WithoutLists: true},
-		&apiv1.ExportMinutesRequest{Workspace: department, Session: reconstructed},
+		&apiv1.GetSessionRequest{Workspace: department, Session: reconstructedSession},
+		&apiv1.GetSessionRequest{Workspace: department, Session: reconstructedSession, WithoutLists: true},
+		&apiv1.ExportMinutesRequest{Workspace: department, Session: reconstructedSession},
 		&apiv1.ListRolesRequest{Workspace: department},
 		&apiv1.SummariseRolesRequest{Decisions: &apiv1.ListRolesRequest{Workspace: department}},
 		&apiv1.PowerRequest{
@@ -214,10 +214,10 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 	)
 
 	for _, id := range decisions {
-		full := reconstructed + ":" + id
+		full := reconstructedSession + ":" + id
 		add(&apiv1.GetDecisionRequest{Workspace: department, Decision: full})
 		add(&apiv1.ListContributionsRequest{
-			Workspace: department, Item: "gruppo:" + id, Session: reconstructed,
+			Workspace: department, Item: "gruppo:" + id, Session: reconstructedSession,
 		})
 		add(&apiv1.PowerRequest{Recorded: &apiv1.GetDecisionRequest{
 			Workspace: department, Decision: full,
@@ -250,28 +250,28 @@ func (e *reconstruction) questions(department string) map[string][]proto.Message
 		})
 	}
 
-	return q
+	return byProcedure
 }
 
 // people returns the pseudonyms in one department, in the order of its list of participants.
-func (e *reconstruction) people(department string) (all []string) {
+func (e *reconstruction) people(department string) (sources []string) {
 	e.t.Helper()
 	var group apiv1.InitiativeView
 	request := &apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"}
-	expectCode(e.t, "the evaluator reads the group", e.patientlyAsk(request, &group), "")
+	expectCode(e.t, "the evaluator reads the group", e.callWithRetry(request, &group), "")
 
 	for _, p := range group.Participants {
-		all = append(all, p.Participant)
+		sources = append(sources, p.Participant)
 	}
 
-	return all
+	return sources
 }
 
-// patientlyAsk retries while the server limits the rate of this device.
-func (e *reconstruction) patientlyAsk(question, answer proto.Message) (refusal string) {
+// callWithRetry retries while the server limits the rate of this device.
+func (e *reconstruction) callWithRetry(request, response proto.Message) (refusal string) {
 	e.t.Helper()
 	for {
-		if refusal = e.evaluator.ask(question, answer); refusal != "gateway/too-fast" {
+		if refusal = e.evaluator.call(request, response); refusal != "gateway/too-fast" {
 			return refusal
 		}
 		time.Sleep(pollPause)
@@ -282,47 +282,47 @@ func (e *reconstruction) patientlyAsk(question, answer proto.Message) (refusal s
 func (e *reconstruction) read(department string) map[string]string {
 	e.t.Helper()
 
-	all, asked := map[string]string{}, e.questions(department)
+	sources, byProcedure := map[string]string{}, e.requests(department)
 	for _, method := range apiMethods() {
-		e.ask(method.Descriptor, asked, all)
+		e.callMethod(method.Descriptor, byProcedure, sources)
 	}
 
 	for _, path := range []string{
 		"/pages?workspace=%s&initiative=gruppo", "/w/%s/report", "/report?departments=%s", "/w/%s/coding", "/w/%s/readers",
-		"/w/%s/data", "/w/%s/s/" + reconstructed + "/minutes",
+		"/w/%s/data", "/w/%s/s/" + reconstructedSession + "/minutes",
 	} {
-		all[path] = e.page(fmt.Sprintf(path, department))
+		sources[path] = e.page(fmt.Sprintf(path, department))
 	}
 
-	for _, d := range asked[apiv1connect.DecisionServiceGetDecisionProcedure] {
+	for _, d := range byProcedure[apiv1connect.DecisionServiceGetDecisionProcedure] {
 		id := d.(*apiv1.GetDecisionRequest).Decision
-		all["page of "+id] = e.page("/w/" + department + "/d/" + id + "/page")
-		all["live decision:"+id] = e.live(department, "decision:"+id)
+		sources["page of "+id] = e.page("/w/" + department + "/d/" + id + "/page")
+		sources["live decision:"+id] = e.live(department, "decision:"+id)
 	}
 
 	for _, name := range []string{
 		"roles.csv", "departments.csv", "table3.csv", "findings.csv", "decisions.csv", "events.csv", "decisions-it.csv",
 		"roles-it.csv", "events.xes", "tavolo-votes.json",
 	} {
-		all[name] = e.page("/v1/workspaces/" + department + "/export/" + name)
+		sources[name] = e.page("/v1/workspaces/" + department + "/export/" + name)
 	}
 
 	for _, topic := range []string{
-		"initiative:gruppo", "group:gruppo", "roles:gruppo", "session:" + reconstructed, "room:" + reconstructed,
+		"initiative:gruppo", "group:gruppo", "roles:gruppo", "session:" + reconstructedSession, "room:" + reconstructedSession,
 	} {
-		all["live "+topic] = e.live(department, topic)
+		sources["live "+topic] = e.live(department, topic)
 	}
 
 	signed := regexp.MustCompile(`"tavolo:checkpoints": ".*"`)
-	for place, text := range all {
-		all[place] = signed.ReplaceAllString(e.alike.Replace(text), "CHECKPOINTS")
+	for source, text := range sources {
+		sources[source] = signed.ReplaceAllString(e.commonNames.Replace(text), "CHECKPOINTS")
 	}
 
-	return all
+	return sources
 }
 
-// ask sends the requests of one method, if evaluators may call it.
-func (e *reconstruction) ask(m protoreflect.MethodDescriptor, asked map[string][]proto.Message, all map[string]string) {
+// callMethod sends the requests of one method, if evaluators may call it.
+func (e *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedure map[string][]proto.Message, sources map[string]string) {
 	e.t.Helper()
 
 	access, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
@@ -336,23 +336,23 @@ func (e *reconstruction) ask(m protoreflect.MethodDescriptor, asked map[string][
 		return
 	}
 
-	questions, known := asked[name]
-	if !known || len(questions) == 0 {
+	requests, known := byProcedure[name]
+	if !known || len(requests) == 0 {
 		e.t.Errorf("%s: evaluators may call it, and the test has no question for it", name)
 	}
 
-	answer, err := protoregistry.GlobalTypes.FindMessageByName(m.Output().FullName())
+	response, err := protoregistry.GlobalTypes.FindMessageByName(m.Output().FullName())
 	if err != nil {
 		e.t.Fatal(err)
 	}
 
-	for n, q := range questions {
-		got := answer.New().Interface()
-		text := e.patientlyAsk(q, got)
+	for n, byProcedure := range requests {
+		got := response.New().Interface()
+		text := e.callWithRetry(byProcedure, got)
 		if text == "" {
 			text = protojson.MarshalOptions{Multiline: true}.Format(got)
 		}
-		all[fmt.Sprint(name, " ", n)] = strings.ReplaceAll(text, ":  ", ": ") // protojson inserts spaces at random
+		sources[fmt.Sprint(name, " ", n)] = strings.ReplaceAll(text, ":  ", ": ") // protojson inserts spaces at random
 	}
 }
 

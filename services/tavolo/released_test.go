@@ -26,8 +26,8 @@ import (
 // shown, and the people present in a vote that is still open.
 const releasedFolders = "testdata/released"
 
-// answerTimes are fields that differ between responses: the time and the address of the request.
-var answerTimes = []string{"asOf", "next"}
+// volatileFields are fields that differ between responses: the time and the address of the request.
+var volatileFields = []string{"asOf", "next"}
 
 func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 	t.Parallel()
@@ -46,7 +46,7 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			operator := operatorClient(t, data)
 
 			var released map[string]any
-			if err := json.Unmarshal(packed(t, filepath.Join(releasedFolders, folder.Name(), "answers.json.gz")), &released); err != nil {
+			if err := json.Unmarshal(readGzip(t, filepath.Join(releasedFolders, folder.Name(), "answers.json.gz")), &released); err != nil {
 				t.Fatal(err)
 			}
 			if len(released) < 100 {
@@ -54,14 +54,14 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			}
 
 			for _, path := range slices.Sorted(maps.Keys(released)) {
-				differences(released[path], document(t, operator, base+path), path, func(at, what string) { t.Errorf("%s: %s", at, what) })
+				reportDifferences(released[path], fetchJSON(t, operator, base+path), path, func(path, what string) { t.Errorf("%s: %s", path, what) })
 			}
 		})
 	}
 }
 
-// document returns a response, or {"status": n} for a refusal.
-func document(t *testing.T, client *http.Client, url string) (answer any) {
+// fetchJSON returns a response, or {"status": n} for a refusal.
+func fetchJSON(t *testing.T, client *http.Client, url string) (answer any) {
 	t.Helper()
 	response, err := client.Get(url)
 	if err != nil {
@@ -79,43 +79,43 @@ func document(t *testing.T, client *http.Client, url string) (answer any) {
 	return answer
 }
 
-// differences calls tell wherever a response has less than the released one, or something else. More is allowed.
-func differences(released, now any, at string, tell func(at, what string)) {
+// reportDifferences calls tell wherever a response has less than the released one, or something else. More is allowed.
+func reportDifferences(released, current any, path string, report func(path, what string)) {
 	switch old := released.(type) {
 	case map[string]any:
-		if fields, ok := now.(map[string]any); ok {
+		if fields, ok := current.(map[string]any); ok {
 			for name, value := range old {
-				field, there := fields[name]
+				field, present := fields[name]
 				switch {
-				case slices.Contains(answerTimes, name):
-				case there:
-					differences(value, field, at+"."+name, tell)
-				case !empty(value):
-					tell(at+"."+name, fmt.Sprintf("gone, was %.80v", value))
+				case slices.Contains(volatileFields, name):
+				case present:
+					reportDifferences(value, field, path+"."+name, report)
+				case !isEmpty(value):
+					report(path+"."+name, fmt.Sprintf("gone, was %.80v", value))
 				}
 			}
 
 			return
 		}
 	case []any:
-		if entries, ok := now.([]any); ok {
+		if entries, ok := current.([]any); ok {
 			if len(old) != len(entries) {
-				tell(at, fmt.Sprintf("%d entries, were %d", len(entries), len(old)))
+				report(path, fmt.Sprintf("%d entries, were %d", len(entries), len(old)))
 			}
 			for i := range min(len(old), len(entries)) {
-				differences(old[i], entries[i], fmt.Sprintf("%s[%d]", at, i), tell)
+				reportDifferences(old[i], entries[i], fmt.Sprintf("%s[%d]", path, i), report)
 			}
 			return
 		}
 	}
 
-	if !reflect.DeepEqual(released, now) {
-		tell(at, fmt.Sprintf("%.80v, was %.80v", now, released))
+	if !reflect.DeepEqual(released, current) {
+		report(path, fmt.Sprintf("%.80v, was %.80v", current, released))
 	}
 }
 
-// empty reports whether JSON can leave a value out without a loss.
-func empty(value any) bool {
+// isEmpty reports whether JSON can leave a value out without a loss.
+func isEmpty(value any) bool {
 	switch v := value.(type) {
 	case map[string]any:
 		return len(v) == 0
@@ -129,20 +129,20 @@ func empty(value any) bool {
 func TestDifferences_ReportsMissingContent(t *testing.T) {
 	t.Parallel()
 	released := map[string]any{"roles": []any{map[string]any{"role": "decisive", "power": "5/16"}}, "asOf": "then", "flags": []any{}}
-	for want, now := range map[int]map[string]any{
+	for want, current := range map[int]map[string]any{
 		0: {"roles": []any{map[string]any{"role": "decisive", "power": "5/16", "more": true}}, "asOf": "now"},
 		1: {"roles": []any{map[string]any{"role": "none", "power": "5/16"}}},
 		2: {"roles": []any{map[string]any{}}},
 	} {
-		var told []string
-		differences(released, now, "", func(at, what string) { told = append(told, at+": "+what) })
-		if len(told) != want {
-			t.Errorf("%d differences, want %d: %s", len(told), want, strings.Join(told, "; "))
+		var differences []string
+		reportDifferences(released, current, "", func(path, what string) { differences = append(differences, path+": "+what) })
+		if len(differences) != want {
+			t.Errorf("%d differences, want %d: %s", len(differences), want, strings.Join(differences, "; "))
 		}
 	}
 }
 
-func packed(t *testing.T, name string) []byte {
+func readGzip(t *testing.T, name string) []byte {
 	t.Helper()
 
 	r, err := gzip.NewReader(bytes.NewReader(readFile(t, name)))
@@ -161,7 +161,7 @@ func packed(t *testing.T, name string) []byte {
 func unpack(t *testing.T, archive, dir string) {
 	t.Helper()
 
-	r := tar.NewReader(strings.NewReader(string(packed(t, archive))))
+	r := tar.NewReader(strings.NewReader(string(readGzip(t, archive))))
 	for {
 		entry, err := r.Next()
 		if errors.Is(err, io.EOF) {

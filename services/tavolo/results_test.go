@@ -21,12 +21,12 @@ import (
 func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 	t.Parallel()
 
-	p := startMeeting(t, node.Options{}, bench.MeetingSize{People: 12, Items: 1})
-	room := p.room
+	meeting := startMeeting(t, node.Options{}, bench.MeetingSize{People: 12, Items: 1})
+	room := meeting.room
 
 	const id = "casa:domande"
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	p.record(leads, &commandv1.OpenQuestionnaire{
+	meeting.recordAs(leads, &commandv1.OpenQuestionnaire{
 		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{
@@ -38,20 +38,20 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 	})
 
 	for i, option := range strings.Split("111111122233", "") {
-		p.record(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.SubmitSecretAnswers{
+		meeting.recordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.SubmitSecretAnswers{
 			Workspace: room.Workspace, Questionnaire: id, Respondent: room.People[i], Answers: []*commandv1.SecretAnswer{
 				{Question: "q1", Options: []string{option}}, {Question: "q2", Words: fmt.Sprintf("Testo %02d", i)},
 			},
 		})
 	}
 
-	p.record(leads, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
-	facilitator, address := p.enter("GRANT_FACILITATE", "Marta"), "/w/"+room.Workspace+"/q/"+id
+	meeting.recordAs(leads, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
+	facilitator, address := meeting.enter("GRANT_FACILITATE", "Marta"), "/w/"+room.Workspace+"/q/"+id
 
-	send := func(to string, fields ...string) string {
+	submit := func(to string, fields ...string) string {
 		t.Helper()
-		body, _, _ := facilitator.page(fmt.Sprint(address, "?at=", p.last()), nil)
-		form := hidden(body)
+		body, _, _ := facilitator.page(fmt.Sprint(address, "?at=", meeting.lastSequence()), nil)
+		form := hiddenFields(body)
 		for i := 0; i < len(fields); i += 2 {
 			form.Set(fields[i], fields[i+1])
 		}
@@ -62,21 +62,21 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 			}
 		}
 
-		body, _, _ = facilitator.page(fmt.Sprint(address, "?at=", p.last()), nil)
+		body, _, _ = facilitator.page(fmt.Sprint(address, "?at=", meeting.lastSequence()), nil)
 		return body
 	}
 
-	expectTexts(t, "page after deleting the third text", send(address, "do", "delete", "which", "q2-3"),
+	expectTexts(t, "page after deleting the third text", submit(address, "do", "delete", "which", "q2-3"),
 		"Testo 01", "!Testo 02", "Testo 03")
 
-	send(address+"/item", "question", "q1")
-	group := do[apiv1.InitiativeView](facilitator, &apiv1.GetInitiativeRequest{Workspace: room.Workspace, Initiative: "casa", AtLeastSequence: p.last()})
+	submit(address+"/item", "question", "q1")
+	group := mustCallAs[apiv1.InitiativeView](facilitator, &apiv1.GetInitiativeRequest{Workspace: room.Workspace, Initiative: "casa", AtLeastSequence: meeting.lastSequence()})
 	if items := group.Items; len(items) != 2 || items[0].Title != "Quando?" && items[1].Title != "Quando?" {
 		t.Errorf("the items are %v, want 2 with the question as one of them", items)
 	}
 
-	invitation := do[apiv1.InvitationMade](p.operator(), &apiv1.InviteRequest{Workspace: room.Workspace, Grant: apiv1.Grant_GRANT_READ})
-	evaluator := p.browser()
+	invitation := mustCallAs[apiv1.InvitationMade](meeting.operator(), &apiv1.InviteRequest{Workspace: room.Workspace, Grant: apiv1.Grant_GRANT_READ})
+	evaluator := meeting.browser()
 	evaluator.enter(invitation.Secret, "Ivo")
 
 	body := evaluator.expectPage(address, nil, http.StatusOK, "7 of 12", "!Testo", "!Delete a text")

@@ -24,8 +24,8 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// retained is the part of a GetRetention response that the test reads.
-type retained struct {
+// retentionResponse is the part of a GetRetention response that the test reads.
+type retentionResponse struct {
 	Rules []struct {
 		Data, Basis string
 		Months      int
@@ -41,12 +41,12 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	var ahead atomic.Int64
 	begin := time.Now()
 	clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
-	said := &logBuffer{}
-	options := node.Options{Clock: clock, Logger: slog.New(slog.NewTextHandler(said, nil))}
-	f := startMeeting(t, options, bench.MeetingSize{People: 3, Items: 1, Contributions: 2})
+	list := &logBuffer{}
+	options := node.Options{Clock: clock, Logger: slog.New(slog.NewTextHandler(list, nil))}
+	server := startMeeting(t, options, bench.MeetingSize{People: 3, Items: 1, Contributions: 2})
 
-	ws, author := f.room.Workspace, f.room.People[0]
-	f.do(&commandv1.OpenQuestionnaire{
+	ws, author := server.room.Workspace, server.room.People[0]
+	server.record(&commandv1.OpenQuestionnaire{
 		Workspace: ws, Questionnaire: "casa:q1", Title: clearText("Il sabato"), ClosesAt: timestamppb.New(begin.Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")}},
@@ -55,33 +55,33 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 		Answers: []*commandv1.GivenAnswer{{Question: "q1", Text: clearText("Un pulmino"), By: author}},
 	})
 
-	see := func() (kept retained, words, people int) {
+	observe := func() (retention retentionResponse, words, people int) {
 		t.Helper()
 
-		f.call(apiv1connect.WorkspaceServiceGetRetentionProcedure, fmt.Sprintf(`{"workspace":%q}`, ws), &kept)
-		var said struct{ Contributions []struct{ Text string } }
-		f.call(
+		server.callJSON(apiv1connect.WorkspaceServiceGetRetentionProcedure, fmt.Sprintf(`{"workspace":%q}`, ws), &retention)
+		var list struct{ Contributions []struct{ Text string } }
+		server.callJSON(
 			apiv1connect.ItemServiceListContributionsProcedure,
-			fmt.Sprintf(`{"workspace":%q,"item":%q,"session":%q}`, ws, f.room.Item, f.room.Session), &said,
+			fmt.Sprintf(`{"workspace":%q,"item":%q,"session":%q}`, ws, server.room.Item, server.room.Session), &list,
 		)
 
-		for _, c := range said.Contributions {
+		for _, c := range list.Contributions {
 			if c.Text != "" {
 				words++
 			}
 		}
 
-		var asked struct {
+		var surveys struct {
 			Questionnaires []struct{ Questions []struct{ Texts []string } }
 		}
-		f.call(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure, fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &asked)
+		server.callJSON(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure, fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &surveys)
 
-		for _, q := range asked.Questionnaires {
+		for _, q := range surveys.Questionnaires {
 			words += len(q.Questions[0].Texts)
 		}
 
 		var group struct{ Participants []struct{ Forgotten bool } }
-		f.call(apiv1connect.InitiativeServiceGetInitiativeProcedure, fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
+		server.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure, fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
 
 		for _, p := range group.Participants {
 			if !p.Forgotten {
@@ -89,69 +89,72 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 			}
 		}
 
-		return kept, words, people
+		return retention, words, people
 	}
 
-	until := func(what string, is func() bool) {
+	until := func(what string, condition func() bool) {
 		t.Helper()
-		for deadline := time.Now().Add(time.Minute); !is(); time.Sleep(100 * time.Millisecond) {
+		for deadline := time.Now().Add(time.Minute); !condition(); time.Sleep(100 * time.Millisecond) {
 			if time.Now().After(deadline) {
-				kept, words, people := see()
-				t.Fatalf("not within a minute: %s; %d words and %d people are there, %+v", what, words, people, kept)
+				retention, words, people := observe()
+				t.Fatalf("not within a minute: %s; %d words and %d people are there, %+v", what, words, people, retention)
 			}
 		}
 	}
 
 	// Neither a preview nor a list changes anything.
-	command := []string{"retention", "--server", f.url, "--data", f.plan.Dir, ws}
+	command := []string{"retention", "--server", server.url, "--data", server.options.Dir, ws}
 	expectCommand(t, 0, "Nothing was changed", append(command, "words", "--months", "6")...)
 	expectCommand(t, 0, "words: kept, nobody decided", command...)
 	expectCommand(t, terminal.ExitRefused, "6", append(command, "words", "--months", "3")...)
 
 	for _, data := range []string{"WORDS", "PEOPLE"} {
-		f.call(apiv1connect.WorkspaceServiceStateRetentionProcedure, fmt.Sprintf(`{"workspace":%q,"data":"PERSONAL_DATA_%s","months":6,"basis":{"clear":"Registro dei trattamenti, n. 7"}}`, ws, data), &struct{}{})
+		server.callJSON(apiv1connect.WorkspaceServiceStateRetentionProcedure, fmt.Sprintf(`{"workspace":%q,"data":"PERSONAL_DATA_%s","months":6,"basis":{"clear":"Registro dei trattamenti, n. 7"}}`, ws, data), &struct{}{})
 	}
 
-	until("all words are there", func() bool { _, words, people := see(); return words == 3 && people == 3 })
+	until("all words are there", func() bool { _, words, people := observe(); return words == 3 && people == 3 })
 
 	jump := func(to time.Time) {
 		t.Helper()
-		f.stop()
+		server.stop()
 		ahead.Store(int64(to.Sub(begin)))
-		f.open()
+		server.start()
 	}
 
 	jump(begin.AddDate(0, 7, 0))
-	until("the clock is doubted", func() bool { return strings.Contains(said.String(), "the clock is far ahead") })
+	until("the clock is doubted", func() bool { return strings.Contains(list.String(), "the clock is far ahead") })
 
-	if _, words, people := see(); words != 3 || people != 3 {
+	if _, words, people := observe(); words != 3 || people != 3 {
 		t.Fatalf("after a leap of the clock: %d texts and %d people, want 3 of each", words, people)
 	}
 
 	jump(begin.AddDate(0, 7, 8)) // after a week without a correction the clock counts as right
-	until("the texts are deleted, the people not yet", func() bool { _, words, people := see(); return words == 0 && people == 3 })
-	until("the deletion is recorded", func() bool { kept, _, _ := see(); return kept.Rules[0].Gone == 3 && kept.Rules[0].Due == 0 })
+	until("the texts are deleted, the people not yet", func() bool { _, words, people := observe(); return words == 0 && people == 3 })
+	until("the deletion is recorded", func() bool {
+		retention, _, _ := observe()
+		return retention.Rules[0].Gone == 3 && retention.Rules[0].Due == 0
+	})
 
-	if kept, _, _ := see(); !strings.Contains(kept.Rules[0].Basis, "n. 7") || kept.Rules[2].Due != 3 {
-		t.Errorf("retention = %+v, want the basis, and 3 people due", kept)
+	if retention, _, _ := observe(); !strings.Contains(retention.Rules[0].Basis, "n. 7") || retention.Rules[2].Due != 3 {
+		t.Errorf("retention = %+v, want the basis, and 3 people due", retention)
 	}
 
 	ahead.Add(int64(workspace.RetentionWarning))
-	until("inactive people are deleted", func() bool { kept, _, people := see(); return people == 0 && kept.Rules[2].Gone == 3 })
+	until("inactive people are deleted", func() bool { retention, _, people := observe(); return people == 0 && retention.Rules[2].Gone == 3 })
 }
 
-var commandIn = regexp.MustCompile(`name="command" value="([^"]+)"`)
+var commandField = regexp.MustCompile(`name="command" value="([^"]+)"`)
 
-// press fills in the form of a page, submits it, and checks the status and the texts of the response.
-func (b *browser) press(address, do, who, text string, wantStatus int, wantTexts ...string) {
-	b.h.t.Helper()
+// submit fills in the form of a page, submits it, and checks the status and the texts of the response.
+func (b *browser) submit(address, action, who, text string, wantStatus int, wantTexts ...string) {
+	b.server.t.Helper()
 	page, _, _ := b.page(address, nil)
-	found := commandIn.FindStringSubmatch(page)
+	found := commandField.FindStringSubmatch(page)
 	if found == nil {
-		b.h.t.Fatalf("%s has no form:\n%s", address, page)
+		b.server.t.Fatalf("%s has no form:\n%s", address, page)
 	}
 
-	form := url.Values{"command": {found[1]}, "do": {do}, "who": {who}, "text": {text}}
+	form := url.Values{"command": {found[1]}, "do": {action}, "who": {who}, "text": {text}}
 	b.expectPage(address, form, wantStatus, wantTexts...)
 }
 
@@ -160,37 +163,37 @@ func (b *browser) press(address, do, who, text string, wantStatus int, wantTexts
 func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
-	ada := h.browser()
+	server, giulia := startWithExample(t)
+	ada := server.browser()
 	me := ada.enter(giulia.invite(apiv1.Grant_GRANT_TAKE_PART).Secret, "Ada Terza").Memberships[0].Participant
 
 	data := "/w/" + dsm + "/data"
-	h.browser().expectPage(data, nil, http.StatusUnauthorized)
+	server.browser().expectPage(data, nil, http.StatusUnauthorized)
 
 	session := giulia.initiative().Sessions[0].Id // Giulia opens a group of which she is no member
-	item := do[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{Workspace: dsm, Session: session}).Items[0].Id
-	do[apiv1.ListGrantsResponse](giulia, &apiv1.ListGrantsRequest{Workspace: dsm, Initiative: orari})
+	item := mustCallAs[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{Workspace: dsm, Session: session}).Items[0].Id
+	mustCallAs[apiv1.ListGrantsResponse](giulia, &apiv1.ListGrantsRequest{Workspace: dsm, Initiative: orari})
 	ada.initiative() // and Ada opens her own
 	ada.expectPage(data, nil, http.StatusOK,
 		"Giulia", "the list of people", "the meeting", "Nobody decided an end", "!Ada Terza", "!Change the period")
 
 	period := data + "/words/24"
 	ada.expectPage(period, nil, http.StatusForbidden)
-	giulia.press(period, "retain", "words 24", "", http.StatusUnprocessableEntity, `role="alert"`)
-	giulia.press(period, "retain", "words 24", "Register <7>", http.StatusOK, "They are kept for 2 years")
+	giulia.submit(period, "retain", "words 24", "", http.StatusUnprocessableEntity, `role="alert"`)
+	giulia.submit(period, "retain", "words 24", "Register <7>", http.StatusOK, "They are kept for 2 years")
 	ada.expectPage(data, nil, http.StatusOK, "Register &lt;7&gt;")
 
 	threshold := data + "/small-cells/7"
 	ada.expectPage(data, nil, http.StatusOK, "no number of fewer than 5 people", "!small-cells/7")
 	ada.expectPage(threshold, nil, http.StatusForbidden)
 	giulia.expectPage(data+"/small-cells/11", nil, http.StatusNotFound)
-	giulia.press(threshold, "small-cells", "7", "", http.StatusOK, "no number of fewer than 7 people")
+	giulia.submit(threshold, "small-cells", "7", "", http.StatusOK, "no number of fewer than 7 people")
 	giulia.expectPage(data+"/small-cells/4", nil, http.StatusOK, "only to groups that begin from now on")
 
-	receipt := do[commandv1.Receipt](ada, &commandv1.RecordContributions{Workspace: dsm, Item: item, Session: session, Contributions: []*commandv1.Contribution{
+	receipt := mustCallAs[commandv1.Receipt](ada, &commandv1.RecordContributions{Workspace: dsm, Item: item, Session: session, Contributions: []*commandv1.Contribution{
 		{By: me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText("Of Ivo nobody speaks")}}})
-	said := do[apiv1.ListContributionsResponse](ada, &apiv1.ListContributionsRequest{Workspace: dsm, Item: item, Session: session, AtLeastSequence: receipt.Sequence}).Contributions
-	last := said[len(said)-1]
+	list := mustCallAs[apiv1.ListContributionsResponse](ada, &apiv1.ListContributionsRequest{Workspace: dsm, Item: item, Session: session, AtLeastSequence: receipt.Sequence}).Contributions
+	last := list[len(list)-1]
 	words := "/w/" + dsm + "/s/" + session + "/words"
 
 	// Screens that stay open meanwhile.
@@ -200,12 +203,12 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 
 	ada.expectPage("/me/words", nil, http.StatusOK, words)
 	ada.expectPage(words, nil, http.StatusOK, `!value="forget"`)
-	giulia.press(words, "forget", item+" "+strconv.Itoa(int(last.Number)), "It names somebody", http.StatusOK, "!Of Ivo")
+	giulia.submit(words, "forget", item+" "+strconv.Itoa(int(last.Number)), "It names somebody", http.StatusOK, "!Of Ivo")
 	ada.expectPage("/w/"+dsm+"/s/"+session+"/minutes", nil, http.StatusOK, "!Of Ivo")
 	expectTexts(t, "patch of the open meeting", meeting.until("patch", "WORDS_GONE_FORGOTTEN"), "!Of Ivo")
 
 	expectCommand(t, 0, "",
-		"forget", dsm, orari, me, "--reason", "Asked on paper", "--at-once", "--server", h.url(), "--data", h.dir)
+		"forget", dsm, orari, me, "--reason", "Asked on paper", "--at-once", "--server", server.url(), "--data", server.dir)
 	expectTexts(t, "patch of the open group", group.until("patch", `"forgotten":true`), "!Ada Terza")
 	expectTexts(t, "new snapshot", watchTopic(t, giulia, "initiative:"+orari).until("snapshot", "forgotten"), "!Ada Terza")
 }
@@ -214,13 +217,13 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 func TestDataPageOffersSuggestedPeriods(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
-	ada := h.browser()
+	server, giulia := startWithExample(t)
+	ada := server.browser()
 	ada.enter(giulia.invite(apiv1.Grant_GRANT_TAKE_PART).Secret, "Ada")
 	data := "/w/" + dsm + "/data"
 
 	periods := func() (all string) {
-		view := do[apiv1.RetentionView](giulia, &apiv1.GetRetentionRequest{Workspace: dsm})
+		view := mustCallAs[apiv1.RetentionView](giulia, &apiv1.GetRetentionRequest{Workspace: dsm})
 		for _, r := range view.Rules {
 			all += fmt.Sprintf("%d %q ", r.Months, r.Basis)
 		}
@@ -236,7 +239,7 @@ func TestDataPageOffersSuggestedPeriods(t *testing.T) {
 	}
 	ada.expectPage(data, nil, http.StatusOK, "!"+button)
 
-	giulia.press(data, "retain-suggested", "words documents people", "", http.StatusOK,
+	giulia.submit(data, "retain-suggested", "words documents people", "", http.StatusOK,
 		"!"+button, "They are kept for 2 years")
 
 	basis := workspace.Suggested().Basis

@@ -14,19 +14,19 @@ import (
 func TestStart_SecondGatewayReportsNoLoss(t *testing.T) {
 	t.Parallel()
 
-	_, plan, _, store := startWithOutsideServer(t)
-	first := plan.Dir
-	plan.Dir, plan.Services = filepath.Join(t.TempDir(), "second"), []string{bus.Gateway}
+	_, options, _, store := startWithOutsideServer(t)
+	first := options.Dir
+	options.Dir, options.Services = filepath.Join(t.TempDir(), "second"), []string{bus.Gateway}
 
-	copySigningKey(t, first, plan.Dir)
+	copySigningKey(t, first, options.Dir)
 
 	start := func() {
 		t.Helper()
-		h, err := startNode(t.Context(), plan)
+		started, err := startNode(t.Context(), options)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := h.Close(); err != nil {
+		if err := started.Close(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -34,15 +34,15 @@ func TestStart_SecondGatewayReportsNoLoss(t *testing.T) {
 	start()
 	start()
 
-	if got := restoresIn(t, store); len(got) > 0 {
+	if got := restoreEntries(t, store); len(got) > 0 {
 		t.Errorf("restore entries after a new gateway started = %v, want none", got)
 	}
-	if err := os.RemoveAll(filepath.Join(plan.Dir, datadir.CheckpointsFolder)); err != nil {
+	if err := os.RemoveAll(filepath.Join(options.Dir, datadir.CheckpointsFolder)); err != nil {
 		t.Fatal(err)
 	}
 
 	start()
-	if got := restoresIn(t, store); len(got) != 1 {
+	if got := restoreEntries(t, store); len(got) != 1 {
 		t.Errorf("restore entries after the loss of checkpoints = %v, want one", got)
 	}
 }

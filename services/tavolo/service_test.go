@@ -19,19 +19,19 @@ func TestService_StaysOffAfterRefusedStart(t *testing.T) {
 
 	unit := readFile(t, "../../deploy/package/tavolo.service")
 
-	off := regexp.MustCompile(`(?m)^RestartPreventExitStatus=(\d+)$`).FindSubmatch(unit)
-	if off == nil || !strings.Contains(string(unit), "\nEnvironment=GOTRACEBACK=crash\n") {
+	preventRestart := regexp.MustCompile(`(?m)^RestartPreventExitStatus=(\d+)$`).FindSubmatch(unit)
+	if preventRestart == nil || !strings.Contains(string(unit), "\nEnvironment=GOTRACEBACK=crash\n") {
 		t.Fatalf("the service restarts after a refusal, or not after a crash:\n%s", unit)
 	}
 
 	data := filepath.Join(t.TempDir(), "data")
 	writeFile(t, filepath.Join(data, datadir.KeysFolder, datadir.SigningKeyFile), []byte("damaged"))
 
-	status, said := runCommand("serve", "--data", data, "--listen", "127.0.0.1:0")
-	if fmt.Sprint(status) != string(off[1]) {
-		t.Errorf("a refused start ends with %d, want %s: %s", status, off[1], said)
+	status, printed := runCommand("serve", "--data", data, "--listen", "127.0.0.1:0")
+	if fmt.Sprint(status) != string(preventRestart[1]) {
+		t.Errorf("a refused start ends with %d, want %s: %s", status, preventRestart[1], printed)
 	}
-	if _, status := terminal.DescribeError(decider.Refuse("bus/sync-unknown")); fmt.Sprint(status) == string(off[1]) {
+	if _, status := terminal.DescribeError(decider.Refuse("bus/sync-unknown")); fmt.Sprint(status) == string(preventRestart[1]) {
 		t.Error("the service stays off when the NATS server starts later")
 	}
 }

@@ -29,9 +29,9 @@ var groups = []struct {
 }{{"f", "family", 12}, {"p", "professional", 7}, {"u", "user", 3}}
 
 // groupMinutes returns the minutes of 12 relatives, 7 professionals and 3 users, with four decisions.
-func groupMinutes() []byte { return groupMinutesOf("csm-gruppi", "2026-03-07") }
+func groupMinutes() []byte { return groupMinutesOn("csm-gruppi", "2026-03-07") }
 
-func groupMinutesOf(initiative, day string) []byte {
+func groupMinutesOn(initiative, day string) []byte {
 	var b strings.Builder
 	b.WriteString("format: tavolo-minutes/1\ndepartment: {id: dsm-esempio, name: DSM Esempio, region: Emilia-Romagna}\n" +
 		"initiative: {id: " + initiative + ", title: Gruppi, scope: area, area: rehabilitation, stage: design}\n" +
@@ -44,24 +44,24 @@ func groupMinutesOf(initiative, day string) []byte {
 	}
 
 	b.WriteString("items:\n")
-	for _, own := range []string{"tutti", "assenti", "pesi", "due"} {
+	for _, decisionID := range []string{"tutti", "assenti", "pesi", "due"} {
 		fmt.Fprintf(&b,
 			"  - id: i-%s-%s\n    title: Punto\n    proposed_by: f0\n    decision:\n      id: %s\n      question: Aprire il sabato?\n"+
-				"      charter: {rule: {method: majority, threshold: majority, base: cast}, ratification: none}\n      electorate:\n", own, day, own)
+				"      charter: {rule: {method: majority, threshold: majority, base: cast}, ratification: none}\n      electorate:\n", decisionID, day, decisionID)
 
 		for _, g := range groups {
 			for n := range g.people {
 				weight, ballot := "", "ballot: for"
 				switch {
-				case own == "due" && g.code == "user":
+				case decisionID == "due" && g.code == "user":
 					continue
-				case own == "assenti" && g.code == "family" && n < 2:
+				case decisionID == "assenti" && g.code == "family" && n < 2:
 					ballot = "present: false"
 				case n%3 == 0:
 					ballot = "ballot: against"
 				}
 
-				if own == "pesi" && g.code == "family" && n == 1 {
+				if decisionID == "pesi" && g.code == "family" && n == 1 {
 					weight = "weight: 2, "
 				}
 
@@ -102,9 +102,9 @@ func feedCells(t *testing.T, raw string) (decision string, all cells) {
 		all["voters "+code] = n
 	}
 
-	tally := func(of string, counts map[string]string) {
+	tally := func(prefix string, counts map[string]string) {
 		for choice, n := range counts {
-			all[of+choice], _ = strconv.Atoi(n)
+			all[prefix+choice], _ = strconv.Atoi(n)
 		}
 	}
 
@@ -120,24 +120,24 @@ func feedCells(t *testing.T, raw string) (decision string, all cells) {
 func pageCells(t *testing.T, page string) cells {
 	t.Helper()
 
-	all := cells{}
+	counts := cells{}
 	for words, name := range map[string]string{"Family members": "voters family", "Professionals": "voters professional", "People who use the services": "voters user", "<strong>In all</strong>": "voters"} {
 		row := regexp.MustCompile(regexp.QuoteMeta(words) + `</th><td role="cell"><span class="of" aria-hidden="true">With a vote</span>(?:<strong>)?([^<]+)<`).FindStringSubmatch(page)
 		if row == nil {
 			continue // this group has no voters
 		}
 		if n, err := strconv.Atoi(row[1]); err == nil {
-			all[name] = n
+			counts[name] = n
 		}
 	}
 
 	if x := regexp.MustCompile(`For (\d+), against (\d+), abstained (\d+)\.`).FindStringSubmatch(page); x != nil {
 		for i, choice := range []string{"for", "against", "abstain"} {
-			all[choice], _ = strconv.Atoi(x[i+1])
+			counts[choice], _ = strconv.Atoi(x[i+1])
 		}
 	}
 
-	return all
+	return counts
 }
 
 // popoloCells reads the counts in a file of votes, by decision.
@@ -160,22 +160,22 @@ func popoloCells(t *testing.T, data []byte) map[string]cells {
 
 	votes := map[string]cells{}
 	for _, v := range file.VoteEvents {
-		all := cells{}
+		counts := cells{}
 		for _, c := range v.Counts {
 			_, group, _ := strings.Cut(c.GroupID, "/constituency/")
-			all[strings.TrimSpace(group+" "+map[string]string{"yes": "for", "no": "against", "abstain": "abstain"}[c.Option])] = c.Value
+			counts[strings.TrimSpace(group+" "+map[string]string{"yes": "for", "no": "against", "abstain": "abstain"}[c.Option])] = c.Value
 		}
-		votes[strings.TrimPrefix(v.ID, "dsm-esempio/")] = all
+		votes[strings.TrimPrefix(v.ID, "dsm-esempio/")] = counts
 	}
 
 	return votes
 }
 
 // only keeps the cells for which a source has a field.
-func (c cells) only(room func(name string) bool) cells {
-	kept := maps.Clone(c)
-	maps.DeleteFunc(kept, func(name string, _ int) bool { return !room(name) })
-	return kept
+func (c cells) only(hasField func(name string) bool) cells {
+	filtered := maps.Clone(c)
+	maps.DeleteFunc(filtered, func(name string, _ int) bool { return !hasField(name) })
+	return filtered
 }
 
 // The feed, the page, the data packages and the votes in Popolo follow one rule: none of them shows a cell that
@@ -183,23 +183,23 @@ func (c cells) only(room func(name string) bool) cells {
 func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 	t.Parallel()
 
-	f := startFeedTestServer(t)
-	f.importMinutes(groupMinutes())
+	server := startWithRoom(t)
+	server.importMinutes(groupMinutes())
 
-	f.do(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-gruppi", Public: true})
-	fed := map[string]cells{}
-	for _, raw := range f.await(f.subscribe(`{}`).Token, 4) {
-		decision, all := feedCells(t, raw)
-		fed[decision] = all
+	server.record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-gruppi", Public: true})
+	inFeed := map[string]cells{}
+	for _, raw := range server.awaitEntries(server.subscribe(`{}`).Token, 4) {
+		decision, counts := feedCells(t, raw)
+		inFeed[decision] = counts
 	}
 
-	operator := f.operatorToken()
-	_, open := f.get("", "/open-data/dsm-esempio/download?format=popolo")
-	_, read := f.get(operator, "/v1/workspaces/dsm-esempio/export/tavolo-votes.json")
-	files := map[string]map[string]cells{"open data": popoloCells(t, open), "the file of votes": popoloCells(t, read)}
-	ballots := func(name string) bool { return !strings.HasPrefix(name, "voters") }
+	operator := server.operatorToken()
+	_, openData := server.get("", "/open-data/dsm-esempio/download?format=popolo")
+	_, exported := server.get(operator, "/v1/workspaces/dsm-esempio/export/tavolo-votes.json")
+	files := map[string]map[string]cells{"open data": popoloCells(t, openData), "the file of votes": popoloCells(t, exported)}
+	isBallotCount := func(name string) bool { return !strings.HasPrefix(name, "voters") }
 
-	for own, want := range map[string]cells{
+	for decisionID, want := range map[string]cells{
 		// 3 users are too few to be shown. The relatives are hidden too, because the total would reveal the users.
 		"tutti":   {"voters": 22, "voters professional": 7, "for": 14, "against": 8, "abstain": 0},
 		"assenti": {"for": 13, "against": 7, "abstain": 0},  // with 2 absent, the number of voters is hidden
@@ -207,52 +207,52 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 		"due": {"voters": 19, "voters family": 12, "voters professional": 7, "for": 12, "against": 7, "abstain": 0,
 			"family for": 8, "family against": 4, "family abstain": 0, "professional for": 4, "professional against": 3, "professional abstain": 0},
 	} {
-		id := "csm-gruppi:2026-03-07:" + own
-		if got := fed[id]; !maps.Equal(got, want) {
-			t.Errorf("%s: the feed shows %v, want %v", own, got, want)
+		id := "csm-gruppi:2026-03-07:" + decisionID
+		if got := inFeed[id]; !maps.Equal(got, want) {
+			t.Errorf("%s: the feed shows %v, want %v", decisionID, got, want)
 		}
 
-		_, page := f.get("", "/w/dsm-esempio/d/"+id+"/page?lang=en")
+		_, page := server.get("", "/w/dsm-esempio/d/"+id+"/page?lang=en")
 		if got := pageCells(t, string(page)); !maps.Equal(got, want.only(func(name string) bool {
-			return !ballots(name) || !strings.Contains(name, " ")
+			return !isBallotCount(name) || !strings.Contains(name, " ")
 		})) {
-			t.Errorf("%s: the page shows %v, want %v", own, got, want)
+			t.Errorf("%s: the page shows %v, want %v", decisionID, got, want)
 		}
 
-		for place, votes := range files {
-			if got, known := votes[id]; !known || !maps.Equal(got, want.only(ballots)) {
-				t.Errorf("%s: %s shows %v, want %v", own, place, got, want.only(ballots))
+		for source, votes := range files {
+			if got, known := votes[id]; !known || !maps.Equal(got, want.only(isBallotCount)) {
+				t.Errorf("%s: %s shows %v, want %v", decisionID, source, got, want.only(isBallotCount))
 			}
 		}
 	}
 
-	checkOpenTables(t, f)
-	for name, data := range map[string][]byte{"open data": open, "the file of votes": read} {
+	checkOpenTables(t, server)
+	for name, data := range map[string][]byte{"open data": openData, "the file of votes": exported} {
 		if checkPopolo(t, data) == 0 {
 			t.Errorf("%s: no group has a result", name)
 		}
 	}
 
-	for at, token := range map[string]string{"/open-data/dsm-esempio/download": "", "/v1/workspaces/dsm-esempio/export/tavolo-data.zip": operator} {
-		if _, data := f.get(token, at); checkDataPackage(t, data) < 50 {
-			t.Errorf("%s is nearly empty", at)
+	for path, token := range map[string]string{"/open-data/dsm-esempio/download": "", "/v1/workspaces/dsm-esempio/export/tavolo-data.zip": operator} {
+		if _, data := server.get(token, path); checkDataPackage(t, data) < 50 {
+			t.Errorf("%s is nearly empty", path)
 		}
 	}
 }
 
 // checkOpenTables checks that the tables of an open data package have only codes, names, dates and numbers of
 // rules.
-func checkOpenTables(t *testing.T, f *feedTestServer) {
+func checkOpenTables(t *testing.T, f *nodeServer) {
 	t.Helper()
 
 	_, data := f.get("", "/open-data/dsm-esempio/download")
-	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	var tables []string
-	for _, x := range z.File {
+	for _, x := range archive.File {
 		if !strings.HasPrefix(x.Name, "data/") {
 			continue
 		}
@@ -285,24 +285,24 @@ func checkOpenTables(t *testing.T, f *feedTestServer) {
 func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 	t.Parallel()
 
-	f := startFeedTestServer(t)
-	feed := f.subscribe(`{}`).Token
-	operator := f.operatorToken()
+	server := startWithRoom(t)
+	feed := server.subscribe(`{}`).Token
+	operator := server.operatorToken()
 
-	set := func(threshold int) {
+	setThreshold := func(threshold int) {
 		t.Helper()
 		expectCommand(t, 0, "", "act", "SetSmallCells", "workspace=dsm-esempio", "threshold="+strconv.Itoa(threshold),
-			"--server", f.url, "--data", f.plan.Dir)
+			"--server", server.url, "--data", server.options.Dir)
 	}
 
 	record := func(initiative, day string) {
 		t.Helper()
-		f.importMinutes(groupMinutesOf(initiative, day))
-		f.do(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: initiative, Public: true})
+		server.importMinutes(groupMinutesOn(initiative, day))
+		server.record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: initiative, Public: true})
 	}
 
 	hidden := cells{"voters": 22, "voters professional": 7, "for": 14, "against": 8, "abstain": 0}
-	all := cells{
+	counts := cells{
 		"voters": 22, "voters family": 12, "voters professional": 7, "voters user": 3, "for": 14, "against": 8, "abstain": 0,
 		"family for": 8, "family against": 4, "family abstain": 0, "user for": 2, "user against": 1, "user abstain": 0,
 		"professional for": 4, "professional against": 3, "professional abstain": 0,
@@ -313,48 +313,48 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 	want := map[string]cells{}
 	record("vecchio", "2026-03-07")
 	want["vecchio:2026-03-07:tutti"] = hidden
-	set(3)
+	setThreshold(3)
 	record("vecchio", "2026-03-08") // a lower one does not apply: the same people would be counted out
 	want["vecchio:2026-03-08:tutti"] = hidden
 	record("nuovo", "2026-03-09")
-	want["nuovo:2026-03-09:tutti"] = all
-	set(10)
+	want["nuovo:2026-03-09:tutti"] = counts
+	setThreshold(10)
 	record("nuovo", "2026-03-10")
 	want["nuovo:2026-03-10:tutti"] = large
-	set(5)
+	setThreshold(5)
 	record("nuovo", "2026-03-11")
 	want["nuovo:2026-03-11:tutti"] = large
 
-	fed := map[string]cells{}
-	for _, raw := range f.await(feed, 4*len(want)) {
-		decision, told := feedCells(t, raw)
-		fed[decision] = told
+	inFeed := map[string]cells{}
+	for _, raw := range server.awaitEntries(feed, 4*len(want)) {
+		decision, counts := feedCells(t, raw)
+		inFeed[decision] = counts
 	}
 
-	_, open := f.get("", "/open-data/dsm-esempio/download?format=popolo")
-	_, read := f.get(operator, "/v1/workspaces/dsm-esempio/export/tavolo-votes.json")
-	public, file := popoloCells(t, open), popoloCells(t, read)
-	ballots := func(name string) bool { return !strings.HasPrefix(name, "voters") }
+	_, openData := server.get("", "/open-data/dsm-esempio/download?format=popolo")
+	_, exported := server.get(operator, "/v1/workspaces/dsm-esempio/export/tavolo-votes.json")
+	public, file := popoloCells(t, openData), popoloCells(t, exported)
+	isBallotCount := func(name string) bool { return !strings.HasPrefix(name, "voters") }
 
 	for id, want := range want {
-		if !maps.Equal(fed[id], want) {
-			t.Errorf("%s: the feed shows %v, want %v", id, fed[id], want)
+		if !maps.Equal(inFeed[id], want) {
+			t.Errorf("%s: the feed shows %v, want %v", id, inFeed[id], want)
 		}
 
-		_, page := f.get("", "/w/dsm-esempio/d/"+id+"/page?lang=en")
+		_, page := server.get("", "/w/dsm-esempio/d/"+id+"/page?lang=en")
 		if got, want := pageCells(t, string(page)), want.only(func(name string) bool {
-			return !ballots(name) || !strings.Contains(name, " ")
+			return !isBallotCount(name) || !strings.Contains(name, " ")
 		}); !maps.Equal(got, want) {
 			t.Errorf("%s: the page shows %v, want %v", id, got, want)
 		}
 
-		for place, votes := range map[string]map[string]cells{"open data": public, "the file of votes": file} {
-			if !maps.Equal(votes[id], want.only(ballots)) {
-				t.Errorf("%s: %s shows %v, want %v", id, place, votes[id], want.only(ballots))
+		for source, votes := range map[string]map[string]cells{"open data": public, "the file of votes": file} {
+			if !maps.Equal(votes[id], want.only(isBallotCount)) {
+				t.Errorf("%s: %s shows %v, want %v", id, source, votes[id], want.only(isBallotCount))
 			}
 		}
 	}
 
 	expectCommand(t, terminal.ExitRefused, "from 3 to 10",
-		"act", "SetSmallCells", "workspace=dsm-esempio", "threshold=2", "--server", f.url, "--data", f.plan.Dir)
+		"act", "SetSmallCells", "workspace=dsm-esempio", "threshold=2", "--server", server.url, "--data", server.options.Dir)
 }

@@ -21,13 +21,13 @@ const exampleWithSources = "../../examples/sources/questionario.yaml"
 
 // sourcesServer is a server on which the operator imports, exports and reads minutes with sources.
 type sourcesServer struct {
-	*feedTestServer
+	*nodeServer
 	token string
 }
 
 func startSourcesServer(t *testing.T) sourcesServer {
-	f := startFeedTestServer(t)
-	return sourcesServer{f, f.operatorToken()}
+	server := startWithRoom(t)
+	return sourcesServer{server, server.operatorToken()}
 }
 
 // importFile imports minutes through the gateway, and returns the number of commits.
@@ -35,7 +35,7 @@ func (s sourcesServer) importFile(file []byte) int {
 	s.t.Helper()
 	request, _ := json.Marshal(map[string]any{"name": "m.yaml", "file": file})
 	var receipt struct{ Commits int }
-	s.call(apiv1connect.MinutesServiceImportMinutesProcedure, string(request), &receipt)
+	s.callJSON(apiv1connect.MinutesServiceImportMinutesProcedure, string(request), &receipt)
 	s.findings()
 	return receipt.Commits
 }
@@ -44,7 +44,7 @@ func (s sourcesServer) importFile(file []byte) int {
 func (s sourcesServer) findings() string {
 	s.t.Helper()
 	var found json.RawMessage
-	s.call(apiv1connect.EvidenceServiceListFindingsProcedure, `{"workspace":"dsm-esempio","period":{"caughtUp":true}}`, &found)
+	s.callJSON(apiv1connect.EvidenceServiceListFindingsProcedure, `{"workspace":"dsm-esempio","period":{"caughtUp":true}}`, &found)
 	return string(found)
 }
 
@@ -55,8 +55,8 @@ func (s sourcesServer) mustShow(token, path string, texts ...string) {
 	expectTexts(s.t, path, string(page), texts...)
 }
 
-// auditOfExport exports a session, checks that the file changes nothing, and returns what `tavolo audit` says about it.
-func (s sourcesServer) auditOfExport(session string) string {
+// auditExport exports a session, checks that the file changes nothing, and returns what `tavolo audit` says about it.
+func (s sourcesServer) auditExport(session string) string {
 	s.t.Helper()
 	_, file := s.get(s.token, "/v1/workspaces/dsm-esempio/sessions/"+session+"/minutes.json")
 	if commits := s.importFile(file); commits != 0 {
@@ -64,11 +64,11 @@ func (s sourcesServer) auditOfExport(session string) string {
 	}
 
 	name := writeFile(s.t, filepath.Join(s.t.TempDir(), "minutes.json"), file)
-	return output(s.t, "audit", name, "--format", "json")
+	return runProgram(s.t, "audit", name, "--format", "json")
 }
 
-// rolesIn returns the roles and reasons in the first decision of a JSON response.
-func rolesIn(t *testing.T, response string) map[string]string {
+// firstDecisionRoles returns the roles and reasons in the first decision of a JSON response.
+func firstDecisionRoles(t *testing.T, response string) map[string]string {
 	t.Helper()
 	var a minutes.Answer
 	if err := json.Unmarshal([]byte(response), &a); err != nil {
@@ -86,37 +86,37 @@ func rolesIn(t *testing.T, response string) map[string]string {
 func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	t.Parallel()
 
-	s := startSourcesServer(t)
+	server := startSourcesServer(t)
 	file := readFile(t, exampleWithSources)
 
-	if first, second := s.importFile(file), s.importFile(file); first == 0 || second != 0 {
+	if first, second := server.importFile(file), server.importFile(file); first == 0 || second != 0 {
 		t.Errorf("the file gives %d commits, and then %d; want some, and then none", first, second)
 	}
 
 	const session, decision = "/v1/workspaces/dsm-esempio/sessions/mensa:2026-04-09", "/w/dsm-esempio/d/mensa:2026-04-09:d1"
-	s.mustShow(s.token, session+"/minutes.md?lang=en", "Tre domande sul pranzo – 17 of 20 people answered.",
+	server.mustShow(server.token, session+"/minutes.md?lang=en", "Tre domande sul pranzo – 17 of 20 people answered.",
 		"Most chosen: Alle 13 (11 of 17)", "Da maggio si pranza alle 13", "Focus group, I familiari e il pranzo – 5 people spoke.")
-	s.mustShow(s.token, decision+"/page?lang=en", "Where it comes from", "Tre domande sul pranzo", "17 of 20 people answered.",
+	server.mustShow(server.token, decision+"/page?lang=en", "Where it comes from", "Tre domande sul pranzo", "17 of 20 people answered.",
 		"Advice was asked for and given")
 
-	audit := output(t, "audit", exampleWithSources, "--format", "json")
-	if got := rolesIn(t, audit)["users:strict"]; got != "consultative advice_given" ||
-		answer(t, audit) != answer(t, s.auditOfExport("mensa:2026-04-09")) {
+	audit := runProgram(t, "audit", exampleWithSources, "--format", "json")
+	if got := firstDecisionRoles(t, audit)["users:strict"]; got != "consultative advice_given" ||
+		normalizeRoles(t, audit) != normalizeRoles(t, server.auditExport("mensa:2026-04-09")) {
 		t.Errorf("the users are %s, want consultative advice_given, and the same roles from the export:\n%s", got, audit)
 	}
 
-	s.do(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "mensa", Public: true})
+	server.record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "mensa", Public: true})
 
-	entry := strings.ReplaceAll(s.await(s.subscribe(`{}`).Token, 1)[0], " ", "")
+	entry := strings.ReplaceAll(server.awaitEntries(server.subscribe(`{}`).Token, 1)[0], " ", "")
 	expectTexts(t, "the feed entry", entry, `"asked":["family","professional","user"]`, "!Tredomande")
 
-	s.mustShow("", decision+"/page?lang=en", "Where it comes from", "Focus group", "!Tre domande", "!17 of")
+	server.mustShow("", decision+"/page?lang=en", "Where it comes from", "Focus group", "!Tre domande", "!17 of")
 
-	expectTexts(t, "findings with a reply", s.findings(), "!reply_missing")
-	s.importFile([]byte(strings.Replace(string(file), "reply: {", "# {", 1)))
-	expectTexts(t, "findings without a reply", s.findings(), "reply_missing")
+	expectTexts(t, "findings with a reply", server.findings(), "!reply_missing")
+	server.importFile([]byte(strings.Replace(string(file), "reply: {", "# {", 1)))
+	expectTexts(t, "findings without a reply", server.findings(), "reply_missing")
 
-	searchFiles(t, s.plan.Dir, "mensa:q1", []string{"Tre domande sul pranzo", "Che cosa manca", "Più verdura", "Da maggio si pranza"})
+	searchFiles(t, server.options.Dir, "mensa:q1", []string{"Tre domande sul pranzo", "Che cosa manca", "Più verdura", "Da maggio si pranza"})
 }
 
 // A questionnaire is linked to the item after its opening, and one participant answers it by name before a vote in which
@@ -124,37 +124,37 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 	t.Parallel()
 
-	s := startSourcesServer(t)
-	r, id := s.room, "csm-orari:q1"
-	who := r.People[0]
-	s.do(&commandv1.OpenQuestionnaire{
-		Workspace: r.Workspace, Questionnaire: id, Title: clearText("La porta"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+	server := startSourcesServer(t)
+	room, id := server.room, "csm-orari:q1"
+	respondent := room.People[0]
+	server.record(&commandv1.OpenQuestionnaire{
+		Workspace: room.Workspace, Questionnaire: id, Title: clearText("La porta"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Fa freddo.")}},
 	}, &commandv1.SubmitAnswers{
-		Workspace: r.Workspace, Questionnaire: id, Respondent: who,
-		Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{"4"}, By: who}},
-	}, &commandv1.CloseQuestionnaire{Workspace: r.Workspace, Questionnaire: id}, &commandv1.LinkSource{Workspace: r.Workspace, Item: r.Item, Questionnaire: id})
+		Workspace: room.Workspace, Questionnaire: id, Respondent: respondent,
+		Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{"4"}, By: respondent}},
+	}, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id}, &commandv1.LinkSource{Workspace: room.Workspace, Item: room.Item, Questionnaire: id})
 
-	vote := r.Session + ":d1"
-	voter := bindingElector(r.People[1])
-	s.do(&commandv1.PoseDecision{Workspace: r.Workspace, Decision: vote, Item: r.Item},
-		&commandv1.WriteCharter{Workspace: r.Workspace, Decision: vote, Charter: &eventv1.Charter{
+	vote := room.Session + ":d1"
+	voter := bindingElector(room.People[1])
+	server.record(&commandv1.PoseDecision{Workspace: room.Workspace, Decision: vote, Item: room.Item},
+		&commandv1.WriteCharter{Workspace: room.Workspace, Decision: vote, Charter: &eventv1.Charter{
 			Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_SOLE, Holder: voter.Participant},
 		}},
-		&commandv1.OpenVoting{Workspace: r.Workspace, Decision: vote, Electors: []*eventv1.Elector{voter}},
-		&commandv1.CastBallots{Workspace: r.Workspace, Decision: vote, Ballots: []*eventv1.BallotCast{
+		&commandv1.OpenVoting{Workspace: room.Workspace, Decision: vote, Electors: []*eventv1.Elector{voter}},
+		&commandv1.CastBallots{Workspace: room.Workspace, Decision: vote, Ballots: []*eventv1.BallotCast{
 			{Participant: voter.Participant, Choice: eventv1.Choice_CHOICE_FOR},
 		}},
-		&commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote})
+		&commandv1.CloseVoting{Workspace: room.Workspace, Decision: vote})
 
-	s.findings()
-	s.mustShow(s.token, "/v1/workspaces/dsm-esempio/sessions/"+r.Session+"/minutes.md?lang=en", "La porta", "Fa freddo. – Fewer than 5")
-	s.mustShow(s.token, "/w/dsm-esempio/d/"+vote+"/page?lang=en", "/q/"+id)
-	recorded := output(t, "roles", "--server", s.url, "--data", s.plan.Dir, "--session", r.Session, "--format", "json")
+	server.findings()
+	server.mustShow(server.token, "/v1/workspaces/dsm-esempio/sessions/"+room.Session+"/minutes.md?lang=en", "La porta", "Fa freddo. – Fewer than 5")
+	server.mustShow(server.token, "/w/dsm-esempio/d/"+vote+"/page?lang=en", "/q/"+id)
+	recorded := runProgram(t, "roles", "--server", server.url, "--data", server.options.Dir, "--session", room.Session, "--format", "json")
 
-	here, there := rolesIn(t, recorded), rolesIn(t, s.auditOfExport(r.Session))
-	if !maps.Equal(here, there) || here["u1"] != "consultative advice_given" || here["u3"] != "none not_invited" {
-		t.Errorf("the record says\n%v\nand its file\n%v\nwant the same, with advice by u1 and u3 not invited", here, there)
+	inRecord, inFile := firstDecisionRoles(t, recorded), firstDecisionRoles(t, server.auditExport(room.Session))
+	if !maps.Equal(inRecord, inFile) || inRecord["u1"] != "consultative advice_given" || inRecord["u3"] != "none not_invited" {
+		t.Errorf("the record says\n%v\nand its file\n%v\nwant the same, with advice by u1 and u3 not invited", inRecord, inFile)
 	}
 }

@@ -56,13 +56,13 @@ var validText = map[string]func(text string) bool{
 func checkDataPackage(t *testing.T, data []byte) (cells int) {
 	t.Helper()
 
-	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	read := func(name string) []byte {
-		f, err := z.Open(name)
+		f, err := archive.Open(name)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,24 +74,24 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 		return text
 	}
 
-	var d descriptor
-	if err := json.Unmarshal(read("datapackage.json"), &d); err != nil {
+	var pkg descriptor
+	if err := json.Unmarshal(read("datapackage.json"), &pkg); err != nil {
 		t.Fatal(err)
 	}
 
 	name := regexp.MustCompile(`^[a-z0-9._-]+$`)
-	if d.Schema != "https://datapackage.org/profiles/2.0/datapackage.json" || d.Profile != "tabular-data-package" || !name.MatchString(d.Name) || d.Created.IsZero() || len(d.Resources) == 0 {
-		t.Errorf("package = %q %q %q %v with %d resources, want a named, dated tabular package of version 2", d.Schema, d.Profile, d.Name, d.Created, len(d.Resources))
+	if pkg.Schema != "https://datapackage.org/profiles/2.0/datapackage.json" || pkg.Profile != "tabular-data-package" || !name.MatchString(pkg.Name) || pkg.Created.IsZero() || len(pkg.Resources) == 0 {
+		t.Errorf("package = %q %q %q %v with %d resources, want a named, dated tabular package of version 2", pkg.Schema, pkg.Profile, pkg.Name, pkg.Created, len(pkg.Resources))
 	}
 
-	for _, l := range d.Licenses {
+	for _, l := range pkg.Licenses {
 		if l.Name == "" && l.Path == "" {
 			t.Error("a licence has neither name nor path")
 		}
 	}
 
 	names := map[string]bool{}
-	for _, r := range d.Resources {
+	for _, r := range pkg.Resources {
 		if !name.MatchString(r.Name) || names[r.Name] || r.Type != "table" || r.Profile != "tabular-data-resource" || r.Encoding != "utf-8" || r.Data != nil || !r.Dialect.Header || r.Dialect.LineTerminator != "\r\n" {
 			t.Errorf("resource = %+v, want a uniquely named table in UTF-8, with a header and CRLF", r)
 		}
@@ -99,9 +99,9 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 			t.Errorf("%q is no path inside the package", r.Path)
 		}
 
-		in := csv.NewReader(bytes.NewReader(read(r.Path)))
-		in.Comma = []rune(r.Dialect.Delimiter)[0]
-		rows, err := in.ReadAll()
+		reader := csv.NewReader(bytes.NewReader(read(r.Path)))
+		reader.Comma = []rune(r.Dialect.Delimiter)[0]
+		rows, err := reader.ReadAll()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -141,31 +141,31 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 		t.Fatal(err)
 	}
 
-	known := map[string]bool{}
-	for class, all := range map[string][]object{"organization": file.Organizations, "legislative_session": file.Events, "motion": file.Motions, "vote_event": file.VoteEvents} {
-		for _, o := range all {
+	ids := map[string]bool{}
+	for class, objects := range map[string][]object{"organization": file.Organizations, "legislative_session": file.Events, "motion": file.Motions, "vote_event": file.VoteEvents} {
+		for _, o := range objects {
 			id, _ := o["id"].(string)
-			if known[class+" "+id] || id == "" {
+			if ids[class+" "+id] || id == "" {
 				t.Errorf("the %s id %q is empty or occurs twice", class, id)
 			}
-			known[class+" "+id] = true
+			ids[class+" "+id] = true
 		}
 	}
 
-	leads := func(o object, field, class string) {
-		if id, there := o[field]; there && !known[class+" "+id.(string)] {
+	checkReference := func(o object, field, class string) {
+		if id, present := o[field]; present && !ids[class+" "+id.(string)] {
 			t.Errorf("%s %v refers to no object in the file", field, id)
 		}
 	}
 
 	for _, o := range slices.Concat(file.Organizations, file.Events, file.Motions, file.VoteEvents) {
-		leads(o, "parent_id", "organization")
-		leads(o, "organization_id", "organization")
-		leads(o, "legislative_session_id", "legislative_session")
-		leads(o, "motion_id", "motion")
+		checkReference(o, "parent_id", "organization")
+		checkReference(o, "organization_id", "organization")
+		checkReference(o, "legislative_session_id", "legislative_session")
+		checkReference(o, "motion_id", "motion")
 
 		for _, field := range []string{"date", "start_date", "end_date"} {
-			if text, there := o[field].(string); there {
+			if text, present := o[field].(string); present {
 				if at, err := time.Parse(time.RFC3339, text); err != nil || at.Year() < 1900 {
 					t.Errorf("%s of %v = %q, want an RFC 3339 time after 1900", field, o["id"], text)
 				}
@@ -175,7 +175,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 
 	for _, v := range file.VoteEvents {
 		for _, x := range v["group_results"].([]any) {
-			leads(x.(object), "group_id", "organization")
+			checkReference(x.(object), "group_id", "organization")
 			if result, _ := x.(object)["result"].(string); !slices.Contains([]string{"pass", "fail", "split"}, result) {
 				t.Errorf("group result = %v, want pass, fail or split", x)
 			}
@@ -183,7 +183,7 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 		}
 
 		for _, x := range v["counts"].([]any) {
-			leads(x.(object), "group_id", "organization")
+			checkReference(x.(object), "group_id", "organization")
 			n, counted := x.(object)["value"].(float64)
 			if option, _ := x.(object)["option"].(string); option == "" || !counted || n != float64(int(n)) {
 				t.Errorf("count = %v, want an option and a whole number", x)

@@ -19,19 +19,19 @@ import (
 )
 
 // request sends a request with a token and returns the status, the code of a refusal, and the body.
-func (r *running) request(method, path, token, body string) (status int, code, said string) {
+func (r *serverProcess) request(method, path, token, body string) (status int, code, responseBody string) {
 	r.t.Helper()
-	a, data := mustSend(r.t, http.DefaultClient, method, r.url+path, body, "Authorization", "Bearer "+token)
-	return a.StatusCode, a.Header.Get("Tavolo-Code"), string(data)
+	response, data := mustSend(r.t, http.DefaultClient, method, r.url+path, body, "Authorization", "Bearer "+token)
+	return response.StatusCode, response.Header.Get("Tavolo-Code"), string(data)
 }
 
 // Each token of a program allows the methods whose row names its right, and nothing else. A withdrawn one allows nothing.
 func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	t.Parallel()
 
-	s := &starter{t, program(t).Path, 0}
+	launch := &launcher{t, program(t).Path, 0}
 	data := filepath.Join(t.TempDir(), "data")
-	r := s.start(data, "--demo")
+	server := launch.start(data, "--demo")
 
 	tokens := map[apiv1.TokenRight]*apiv1.CreateTokenResponse{}
 	for _, right := range []apiv1.TokenRight{1, 2, 3} {
@@ -40,25 +40,25 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			group = `"initiative":"csm-orari",`
 		}
 
-		until := time.Now().AddDate(0, 1, 0).UTC().Format(time.RFC3339)
-		body := r.mustPost(apiv1connect.AccountServiceCreateTokenProcedure,
-			`{"workspace":"dsm-esempio",`+group+`"name":"Gestionale","right":"`+right.String()+`","expiresAt":"`+until+`"}`)
+		expiry := time.Now().AddDate(0, 1, 0).UTC().Format(time.RFC3339)
+		body := server.mustPost(apiv1connect.AccountServiceCreateTokenProcedure,
+			`{"workspace":"dsm-esempio",`+group+`"name":"Gestionale","right":"`+right.String()+`","expiresAt":"`+expiry+`"}`)
 
-		made := &struct {
+		created := &struct {
 			Token  struct{ ID string }
 			Secret string
 		}{}
-		if err := json.Unmarshal([]byte(body), made); err != nil {
+		if err := json.Unmarshal([]byte(body), created); err != nil {
 			t.Fatal(err)
 		}
 
-		tokens[right] = &apiv1.CreateTokenResponse{Secret: made.Secret, Token: &apiv1.TokenView{Id: made.Token.ID}}
+		tokens[right] = &apiv1.CreateTokenResponse{Secret: created.Secret, Token: &apiv1.TokenView{Id: created.Token.ID}}
 	}
 
 	tried := 0
 	for right, token := range tokens {
 		for _, m := range apiMethods() {
-			_, code, body := r.request(http.MethodPost, m.Procedure, token.Secret, `{"workspace":"dsm-esempio"}`)
+			_, code, body := server.request(http.MethodPost, m.Procedure, token.Secret, `{"workspace":"dsm-esempio"}`)
 			allowed := m.Token == right
 			if refused := code == "token/not-allowed" || strings.Contains(body, "token/not-allowed"); refused == allowed {
 				t.Errorf("%v, %s: allowed %v, and the response is %s %s", right, m.Procedure, allowed, code, body)
@@ -70,13 +70,13 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			"/v1/live", "/v1/workspaces", "/v1/workspaces/dsm-esempio/roles", "/w/dsm-esempio/data", "/status",
 			"/v1/workspaces/dsm-esempio/export/history.txt", "/v1/feeds/live", "/v1/feeds/events",
 		} {
-			if status, _, body := r.request(http.MethodGet, path, token.Secret, ""); status < 400 {
+			if status, _, body := server.request(http.MethodGet, path, token.Secret, ""); status < 400 {
 				t.Errorf("%v reads %s: %d %.200s", right, path, status, body)
 			}
 		}
 
 		for _, feed := range access.ProgramFeeds {
-			status, _, body := r.request(http.MethodGet, "/v1/feeds/"+feed, token.Secret, "")
+			status, _, body := server.request(http.MethodGet, "/v1/feeds/"+feed, token.Secret, "")
 			if (status == http.StatusOK) != (right == apiv1.TokenRight_TOKEN_RIGHT_FEEDS) {
 				t.Errorf("%v reads the feed %s: %d %.200s", right, feed, status, body)
 			}
@@ -88,17 +88,17 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	}
 
 	figures, minutes := tokens[1], tokens[3]
-	if status, _, body := r.request(
+	if status, _, body := server.request(
 		http.MethodPost, apiv1connect.EvidenceServiceGetTable3Procedure, figures.Secret, `{"workspace":"dsm-esempio"}`,
 	); status != http.StatusOK {
 		t.Errorf("figures of the own department = %d, %s; want 200", status, body)
 	}
 
 	for _, body := range []string{`{}`, `{"workspace":"another"}`} {
-		if status, _, said := r.request(
+		if status, _, responseBody := server.request(
 			http.MethodPost, apiv1connect.EvidenceServiceGetTable3Procedure, figures.Secret, body,
 		); status == http.StatusOK {
-			t.Errorf("figures of other departments, %s = %s; want a refusal", body, said)
+			t.Errorf("figures of other departments, %s = %s; want a refusal", body, responseBody)
 		}
 	}
 
@@ -112,43 +112,43 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	imports := func(text string) (int, string) {
+	importMinutes := func(text string) (int, string) {
 		body, err := json.Marshal(map[string]any{"name": "a.yaml", "file": []byte(text)})
 		if err != nil {
 			t.Fatal(err)
 		}
-		status, _, said := r.request(
+		status, _, responseBody := server.request(
 			http.MethodPost, apiv1connect.MinutesServiceImportMinutesProcedure, minutes.Secret, string(body),
 		)
-		return status, said
+		return status, responseBody
 	}
 
 	later := strings.Replace(string(file), "id: 2026-", "id: n2026-", 1)
 	if later == string(file) {
 		t.Fatalf("the example has another format: %.600s", file)
 	}
-	if status, said := imports(later); status != http.StatusOK || !strings.Contains(said, "sequence") {
-		t.Errorf("minutes of the group = %d, %s; want a receipt", status, said)
+	if status, responseBody := importMinutes(later); status != http.StatusOK || !strings.Contains(responseBody, "sequence") {
+		t.Errorf("minutes of the group = %d, %s; want a receipt", status, responseBody)
 	}
-	if status, said := imports(strings.ReplaceAll(later, "csm-orari", "csm-altro")); status == http.StatusOK {
-		t.Errorf("minutes of another group = %s, want a refusal", said)
+	if status, responseBody := importMinutes(strings.ReplaceAll(later, "csm-orari", "csm-altro")); status == http.StatusOK {
+		t.Errorf("minutes of another group = %s, want a refusal", responseBody)
 	}
-	if body := r.expectPage("/w/dsm-esempio/tokens?lang=en", "!"+minutes.Secret); strings.Count(body, "Last used: ") != 3 {
+	if body := server.expectPage("/w/dsm-esempio/tokens?lang=en", "!"+minutes.Secret); strings.Count(body, "Last used: ") != 3 {
 		t.Errorf("page of tokens:\n%s\nwant the last use of all 3", body)
 	}
 
 	for _, token := range tokens {
-		r.mustPost(apiv1connect.AccountServiceWithdrawTokenProcedure, `{"workspace":"dsm-esempio","token":"`+token.Token.Id+`"}`)
+		server.mustPost(apiv1connect.AccountServiceWithdrawTokenProcedure, `{"workspace":"dsm-esempio","token":"`+token.Token.Id+`"}`)
 	}
 
-	if status, said := imports(later); status == http.StatusOK || !strings.Contains(said, "withdrawn") {
-		t.Errorf("import with a withdrawn token = %d, %s; want a refusal that says so", status, said)
+	if status, responseBody := importMinutes(later); status == http.StatusOK || !strings.Contains(responseBody, "withdrawn") {
+		t.Errorf("import with a withdrawn token = %d, %s; want a refusal that says so", status, responseBody)
 	}
-	if status, _, _ := r.request(http.MethodGet, "/v1/feeds/atom", tokens[2].Secret, ""); status == http.StatusOK {
+	if status, _, _ := server.request(http.MethodGet, "/v1/feeds/atom", tokens[2].Secret, ""); status == http.StatusOK {
 		t.Error("a withdrawn token reads the feed")
 	}
 
-	r.stop()
+	server.stop()
 	if !recordedBy(t, data, minutes.Token.Id) {
 		t.Error("no entry in the record names the token")
 	}

@@ -17,7 +17,7 @@ import (
 func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 	t.Parallel()
 
-	s, dir := &starter{t, program(t).Path, 0}, t.TempDir()
+	launch, dir := &launcher{t, program(t).Path, 0}, t.TempDir()
 	data, record, keys := filepath.Join(dir, "data"), filepath.Join(dir, "record"), filepath.Join(dir, "keys")
 	for _, args := range [][]string{
 		{"generate", "--departments", "3", "--decisions", "120", "--data", data},
@@ -27,14 +27,14 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 		expectCommand(t, 0, "", args...)
 	}
 
-	r := s.start(data)
-	defer r.stop()
+	server := launch.start(data)
+	defer server.stop()
 
 	today := time.Now().Format("2 January 2006")
-	r.expectPage("/status", "The last backup is of "+today, "went well on "+today)
+	server.expectPage("/status", "The last backup is of "+today, "went well on "+today)
 
 	token := strings.TrimSpace(string(readFile(t, filepath.Join(data, datadir.MetricsTokenFile))))
-	status, _, body := r.request(http.MethodGet, "/metrics", token, "")
+	status, _, body := server.request(http.MethodGet, "/metrics", token, "")
 	if status != http.StatusOK {
 		t.Fatalf("/metrics: status %d, want 200", status)
 	}
@@ -51,12 +51,12 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 		t.Errorf("metrics:\n%s\nwant at least 15, with the time of the backup", body)
 	}
 
-	var all struct{ Workspaces []struct{ ID string } }
-	if _, list := r.ask("/v1/workspaces", ""); json.Unmarshal([]byte(list), &all) != nil || len(all.Workspaces) != 3 {
+	var workspaces struct{ Workspaces []struct{ ID string } }
+	if _, list := server.operatorRequest("/v1/workspaces", ""); json.Unmarshal([]byte(list), &workspaces) != nil || len(workspaces.Workspaces) != 3 {
 		t.Fatalf("workspaces = %s, want 3", list)
 	}
 
-	for _, w := range all.Workspaces {
+	for _, w := range workspaces.Workspaces {
 		if strings.Contains(body, w.ID) {
 			t.Errorf("the metrics contain the id %s", w.ID)
 		}

@@ -18,7 +18,7 @@ func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 
 	source := readFile(t, "version.go")
 	dir := t.TempDir()
-	do := func(name string, args ...string) string {
+	runTool := func(name string, args ...string) string {
 		t.Helper()
 		cmd := exec.Command(name, args...)
 		cmd.Dir = dir
@@ -31,27 +31,27 @@ func TestPackageVersion_RisesWithEachCommit(t *testing.T) {
 
 	write := func(name string, text []byte) { writeFile(t, filepath.Join(dir, name), text) }
 
-	do("git", "init", "--quiet")
-	do("git", "config", "user.name", "test")
-	do("git", "config", "user.email", "test@localhost")
+	runTool("git", "init", "--quiet")
+	runTool("git", "config", "user.name", "test")
+	runTool("git", "config", "user.email", "test@localhost")
 	write("services/tavolo/version.go", source)
 	versions := []string{version} // packages before commits were counted had this one
 
 	for _, text := range []string{"one", "two"} {
 		write("file", []byte(text))
-		do("git", "add", ".")
-		do("git", "commit", "--quiet", "--message", text)
-		versions = append(versions, do(script))
+		runTool("git", "add", ".")
+		runTool("git", "commit", "--quiet", "--message", text)
+		versions = append(versions, runTool(script))
 	}
 
-	if again := do(script); again != versions[2] {
+	if again := runTool(script); again != versions[2] {
 		t.Errorf("the same source has the versions %s and %s", versions[2], again)
 	}
 
 	write("file", []byte("three"))
-	versions = append(versions, do(script))
+	versions = append(versions, runTool(script))
 	for i := 1; i < len(versions); i++ { // as nfpm writes them: a hyphen becomes a tilde
 		before, after := strings.Replace(versions[i-1], "-", "~", 1), strings.Replace(versions[i], "-", "~", 1)
-		do("dpkg", "--compare-versions", after, "gt", before)
+		runTool("dpkg", "--compare-versions", after, "gt", before)
 	}
 }

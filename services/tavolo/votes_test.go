@@ -27,13 +27,13 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	cmd, base := serve(t, "--data", data, "--listen", "127.0.0.1:0")
 	address := strings.TrimPrefix(base, "http://")
 
-	h := &bench.VotingRoom{Address: address, Operator: mustReadToken(t, data)}
-	if err := h.Fill(t.Context(), people); err != nil {
+	room := &bench.VotingRoom{Address: address, Operator: mustReadToken(t, data)}
+	if err := room.Fill(t.Context(), people); err != nil {
 		t.Fatal(err)
 	}
 
-	told := map[string]uint64{} // by command: the sequence in its receipt
-	given := map[string]int{}   // by decision: the number of voters
+	receipts := map[string]uint64{} // by command: the sequence in its receipt
+	voters := map[string]int{}      // by decision: the number of voters
 
 	// After so many responses some ballots have certainly not been sent, because at most votersAtOnce are in flight.
 	const last = people - bench.VotersAtOnce - 16
@@ -46,7 +46,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	}
 
 	for _, after := range kills {
-		vote, err := h.OpenVote(t.Context())
+		vote, err := room.OpenVote(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -61,31 +61,31 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 
 		round := func(kill int64) {
 			acknowledged.Store(0)
-			if err := h.Connect(t.Context(), address); err != nil {
+			if err := room.Connect(t.Context(), address); err != nil {
 				t.Fatal(err)
 			}
 
-			_, _ = h.RunParallel(func(i int, d *bench.Device) error { // voters without a response retry below
+			_, _ = room.RunParallel(func(i int, d *bench.Device) error { // voters without a response retry below
 				mu.Lock()
-				_, done := told[ids[i]]
+				_, done := receipts[ids[i]]
 				mu.Unlock()
 
 				if done {
 					return nil
 				}
 
-				answer, err := d.Call(apiv1connect.DecisionServiceCastBallotsProcedure, ids[i], bench.BallotRequest(vote, d.Participant, i))
+				response, err := d.Call(apiv1connect.DecisionServiceCastBallotsProcedure, ids[i], bench.BallotRequest(vote, d.Participant, i))
 				if err != nil {
 					return err
 				}
 
-				sequence, err := strconv.ParseUint(bench.TextIn(answer, "sequence"), 10, 64)
+				sequence, err := strconv.ParseUint(bench.TextIn(response, "sequence"), 10, 64)
 				if err != nil {
 					return err
 				}
 
 				mu.Lock()
-				told[ids[i]] = sequence
+				receipts[ids[i]] = sequence
 				mu.Unlock()
 
 				if acknowledged.Add(1) == kill {
@@ -104,27 +104,27 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 		_ = cmd.Wait()
 		cmd, _ = serve(t, "--data", data, "--listen", address)
 		round(-1)
-		given[vote] = people
+		voters[vote] = people
 	}
 
-	if want := len(given) * people; len(told) != want {
-		t.Fatalf("%d ballots acknowledged in the end, want %d", len(told), want)
+	if want := len(voters) * people; len(receipts) != want {
+		t.Fatalf("%d ballots acknowledged in the end, want %d", len(receipts), want)
 	}
 
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
 
-	house, err := startNode(t.Context(), node.Options{Dir: data, Services: node.QueryServices, Logger: terminal.ErrorLogger(t.Output())})
+	restarted, err := startNode(t.Context(), node.Options{Dir: data, Services: node.QueryServices, Logger: terminal.ErrorLogger(t.Output())})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := house.Close(); err != nil {
+		if err := restarted.Close(); err != nil {
 			t.Error(err)
 		}
 	}()
 
-	nc, err := house.Dial(bus.Operator)
+	nc, err := restarted.Dial(bus.Operator)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,18 +134,18 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	t.Logf("killed %d times, %d ballots acknowledged", len(kills)+1, len(told))
+	t.Logf("killed %d times, %d ballots acknowledged", len(kills)+1, len(receipts))
 	cast := map[string]int{} // by decision and person
 	for r, err := range log.Read(t.Context(), bench.HallWorkspace, 1, 0) {
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		if sequence, ok := told[r.Commit.Id]; ok {
+		if sequence, ok := receipts[r.Commit.Id]; ok {
 			if sequence != r.Seq {
 				t.Errorf("a ballot is at %d, and its receipt says %d", r.Seq, sequence)
 			}
-			delete(told, r.Commit.Id)
+			delete(receipts, r.Commit.Id)
 		}
 
 		for _, e := range r.Commit.Events {
@@ -157,7 +157,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 		}
 	}
 
-	if len(told) > 0 || len(cast) != len(given)*people {
-		t.Errorf("%d acknowledged ballots are missing; %d are there, want %d", len(told), len(cast), len(given)*people)
+	if len(receipts) > 0 || len(cast) != len(voters)*people {
+		t.Errorf("%d acknowledged ballots are missing; %d are there, want %d", len(receipts), len(cast), len(voters)*people)
 	}
 }

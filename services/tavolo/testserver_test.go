@@ -30,19 +30,19 @@ type testServer struct {
 
 func startTestServer(t *testing.T, dir string) *testServer {
 	t.Helper()
-	h := &testServer{t: t, dir: dir, log: &logBuffer{}}
+	server := &testServer{t: t, dir: dir, log: &logBuffer{}}
 
 	var err error
-	if h.node, err = startNode(t.Context(), node.Options{
+	if server.node, err = startNode(t.Context(), node.Options{
 		Dir: dir, Services: node.AllServices, Listen: "127.0.0.1:0", Temporary: true,
-		Logger: slog.New(slog.NewJSONHandler(h.log, nil)),
+		Logger: slog.New(slog.NewJSONHandler(server.log, nil)),
 	}); err != nil {
 		t.Fatal(err)
 	}
 
-	t.Cleanup(h.close)
+	t.Cleanup(server.close)
 
-	return h
+	return server
 }
 
 func (h *testServer) close() {
@@ -54,11 +54,13 @@ func (h *testServer) close() {
 func (h *testServer) url() string { return "http://" + h.node.Gateway.Addr() }
 
 // operator returns a device with the operator's token.
-func (h *testServer) operator() *browser { return &browser{h: h, client: operatorClient(h.t, h.dir)} }
+func (h *testServer) operator() *browser {
+	return &browser{server: h, client: operatorClient(h.t, h.dir)}
+}
 
 // browser is the device of one person: it stores cookies, and sends the origin of the page.
 type browser struct {
-	h      *testServer
+	server *testServer
 	client *http.Client
 }
 
@@ -67,30 +69,30 @@ func (h *testServer) browser() *browser {
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	return &browser{h: h, client: &http.Client{Jar: jar}}
+	return &browser{server: h, client: &http.Client{Jar: jar}}
 }
 
-// ask calls a method of the API. code is the error code of a refusal, or empty.
-func (b *browser) ask(req, answer proto.Message) (code string) {
-	b.h.t.Helper()
-	code, err := tryCall(b.client, b.h.url(), req, answer)
+// call calls a method of the API. code is the error code of a refusal, or empty.
+func (b *browser) call(request, response proto.Message) (code string) {
+	b.server.t.Helper()
+	code, err := tryCall(b.client, b.server.url(), request, response)
 	if err != nil {
-		b.h.t.Fatalf("%T: %v", req, err)
+		b.server.t.Fatalf("%T: %v", request, err)
 	}
 	return code
 }
 
-// do is ask for requests that must succeed.
-func do[A any, PA interface {
+// mustCallAs is ask for requests that must succeed.
+func mustCallAs[A any, PA interface {
 	*A
 	proto.Message
-}](b *browser, req proto.Message) PA {
-	b.h.t.Helper()
-	answer := PA(new(A))
-	if code := b.ask(req, answer); code != "" {
-		b.h.t.Fatalf("%T was refused with %s, want success", req, code)
+}](b *browser, request proto.Message) PA {
+	b.server.t.Helper()
+	response := PA(new(A))
+	if code := b.call(request, response); code != "" {
+		b.server.t.Fatalf("%T was refused with %s, want success", request, code)
 	}
-	return answer
+	return response
 }
 
 const (
@@ -117,39 +119,39 @@ func (h *testServer) inviteFirst() (secret string) {
 	return secret
 }
 
-// withExample returns a server with the example minutes, and the browser of its first facilitator, Giulia.
-func withExample(t *testing.T) (*testServer, *browser) {
+// startWithExample returns a server with the example minutes, and the browser of its first facilitator, Giulia.
+func startWithExample(t *testing.T) (*testServer, *browser) {
 	t.Helper()
-	h := startTestServer(t, filepath.Join(t.TempDir(), "data"))
-	if err := recordExamples(t.Context(), h.node); err != nil {
+	server := startTestServer(t, filepath.Join(t.TempDir(), "data"))
+	if err := recordExamples(t.Context(), server.node); err != nil {
 		t.Fatal(err)
 	}
 
-	giulia := h.browser()
-	do[apiv1.MeView](giulia, &apiv1.EnterRequest{
-		Secret: h.inviteFirst(), Name: "Giulia", Id: newID(),
+	giulia := server.browser()
+	mustCallAs[apiv1.MeView](giulia, &apiv1.EnterRequest{
+		Secret: server.inviteFirst(), Name: "Giulia", Id: newID(),
 	})
 
-	return h, giulia
+	return server, giulia
 }
 
 func (b *browser) invite(grant apiv1.Grant) *apiv1.InvitationMade {
-	b.h.t.Helper()
-	return do[apiv1.InvitationMade](b, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Grant: grant})
+	b.server.t.Helper()
+	return mustCallAs[apiv1.InvitationMade](b, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Grant: grant})
 }
 
 func (b *browser) enter(secret, name string) *apiv1.MeView {
-	b.h.t.Helper()
-	return do[apiv1.MeView](b, &apiv1.EnterRequest{Secret: secret, Name: name, Constituency: "user", Id: newID()})
+	b.server.t.Helper()
+	return mustCallAs[apiv1.MeView](b, &apiv1.EnterRequest{Secret: secret, Name: name, Constituency: "user", Id: newID()})
 }
 
 func (b *browser) initiative() *apiv1.InitiativeView {
-	b.h.t.Helper()
-	return do[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari})
+	b.server.t.Helper()
+	return mustCallAs[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari})
 }
 
-// find returns a participant of the view, or an empty one.
-func find(view *apiv1.InitiativeView, participant string) *apiv1.ParticipantView {
+// findParticipant returns a participant of the view, or an empty one.
+func findParticipant(view *apiv1.InitiativeView, participant string) *apiv1.ParticipantView {
 	for _, p := range view.Participants {
 		if p.Participant == participant {
 			return p
@@ -158,15 +160,15 @@ func find(view *apiv1.InitiativeView, participant string) *apiv1.ParticipantView
 	return &apiv1.ParticipantView{}
 }
 
-// seen waits until the views show a change. It has to poll, because entering returns no sequence.
-func seen(t *testing.T, b *browser, what string, holds func(*apiv1.InitiativeView) bool) {
+// awaitView waits until the views show a change. It has to poll, because entering returns no sequence.
+func awaitView(t *testing.T, b *browser, what string, condition func(*apiv1.InitiativeView) bool) {
 	t.Helper()
 	for range 1000 {
 		view := b.initiative()
-		if holds(view) {
+		if condition(view) {
 			return
 		}
-		do[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: view.Sequence})
+		mustCallAs[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: view.Sequence})
 	}
 
 	t.Fatalf("the views never showed %s", what)

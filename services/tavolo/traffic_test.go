@@ -12,18 +12,18 @@ import (
 func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 	t.Parallel()
 
-	h, err := benchProgram{}.Start(t.Context(), t.TempDir(), io.Discard)
+	server, err := benchProgram{}.Start(t.Context(), t.TempDir(), io.Discard)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := h.Close(); err != nil {
+		if err := server.Close(); err != nil {
 			t.Error(err)
 		}
 	})
 
 	for i, g := range bench.MeetingSizes {
-		costs, err := bench.MeasureGestures(t.Context(), h, i, g)
+		costs, err := bench.MeasureGestures(t.Context(), server, i, g)
 		if err != nil {
 			t.Fatal(g.Name, ": ", err)
 		}

@@ -33,91 +33,91 @@ const (
 	pollPause = 300 * time.Millisecond
 )
 
-// feedTestServer is a server with the example minutes and an open session, and its operator.
-type feedTestServer struct {
-	t    *testing.T
-	plan node.Options
-	h    *node.Node
-	room *bench.Room
-	url  string
+// nodeServer is a server with the example minutes and an open session, and its operator.
+type nodeServer struct {
+	t       *testing.T
+	options node.Options
+	node    *node.Node
+	room    *bench.Room
+	url     string
 }
 
-func startFeedTestServer(t *testing.T) *feedTestServer {
+func startWithRoom(t *testing.T) *nodeServer {
 	t.Helper()
-	f := startServer(t, node.Options{FeedsNATS: "127.0.0.1:0", Loopback: true})
+	server := startServer(t, node.Options{FeedsNATS: "127.0.0.1:0", Loopback: true})
 
-	room, err := bench.OpenRoom(t.Context(), benchNode{f.h})
+	room, err := bench.OpenRoom(t.Context(), benchNode{server.node})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	f.room = room
-	return f
+	server.room = room
+	return server
 }
 
 // startServer starts all services. The options need no folder and no logger.
-func startServer(t *testing.T, options node.Options) *feedTestServer {
+func startServer(t *testing.T, options node.Options) *nodeServer {
 	t.Helper()
 	options.Dir = cmp.Or(options.Dir, t.TempDir())
 	options.Logger = cmp.Or(options.Logger, slog.New(slog.DiscardHandler))
 	options.Services, options.Listen = node.AllServices, "127.0.0.1:0"
 
-	f := &feedTestServer{t: t, plan: options}
-	f.open()
-	t.Cleanup(f.stop)
-	return f
+	server := &nodeServer{t: t, options: options}
+	server.start()
+	t.Cleanup(server.stop)
+	return server
 }
 
-func (f *feedTestServer) open() {
+func (f *nodeServer) start() {
 	f.t.Helper()
-	h, err := startNode(context.Background(), f.plan)
+	started, err := startNode(context.Background(), f.options)
 	if err != nil {
 		f.t.Fatal(err)
 	}
 
-	f.h, f.url = h, "http://"+h.Gateway.Addr()
+	f.node, f.url = started, "http://"+started.Gateway.Addr()
 	if f.room != nil {
-		if f.room.Ledger, err = h.Dial(bus.Operator); err != nil {
+		if f.room.Ledger, err = started.Dial(bus.Operator); err != nil {
 			f.t.Fatal(err)
 		}
 	}
 }
 
-func (f *feedTestServer) stop() {
-	if f.h == nil {
+func (f *nodeServer) stop() {
+	if f.node == nil {
 		return
 	}
-	if err := f.h.Close(); err != nil {
+	if err := f.node.Close(); err != nil {
 		f.t.Errorf("close node: %v", err)
 	}
-	f.h = nil
+	f.node = nil
 }
 
 // browser returns a new device without cookies.
-func (f *feedTestServer) browser() *browser {
-	return (&testServer{t: f.t, node: f.h, dir: f.plan.Dir}).browser()
+func (f *nodeServer) browser() *browser {
+	return (&testServer{t: f.t, node: f.node, dir: f.options.Dir}).browser()
 }
 
 // operator returns a device with the operator's token.
-func (f *feedTestServer) operator() *browser { return f.browser().h.operator() }
+func (f *nodeServer) operator() *browser { return f.browser().server.operator() }
 
-func (f *feedTestServer) operatorToken() string { return mustReadToken(f.t, f.plan.Dir) }
+func (f *nodeServer) operatorToken() string { return mustReadToken(f.t, f.options.Dir) }
 
-// call calls a procedure of the API as the operator, in JSON.
-func (f *feedTestServer) call(procedure, body string, into any) {
+// callJSON calls a procedure of the API as the operator, in JSON.
+func (f *nodeServer) callJSON(procedure, body string, result any) {
 	f.t.Helper()
 
-	answer, data := mustSend(f.t, operatorClient(f.t, f.plan.Dir), http.MethodPost, f.url+procedure, body)
-	if err := json.Unmarshal(data, into); err != nil || answer.StatusCode != http.StatusOK {
-		f.t.Fatalf("%s = %s, %s, %v; want 200", procedure, answer.Status, data, err)
+	response, data := mustSend(f.t, operatorClient(f.t, f.options.Dir), http.MethodPost, f.url+procedure, body)
+	if err := json.Unmarshal(data, result); err != nil || response.StatusCode != http.StatusOK {
+		f.t.Fatalf("%s = %s, %s, %v; want 200", procedure, response.Status, data, err)
 	}
 }
 
 // importMinutes records a minutes file.
-func (f *feedTestServer) importMinutes(file []byte) {
+func (f *nodeServer) importMinutes(file []byte) {
 	f.t.Helper()
 
-	nc, err := f.h.Dial(bus.Operator)
+	nc, err := f.node.Dial(bus.Operator)
 	if err == nil {
 		request := &apiv1.ImportMinutesRequest{Name: "m.yaml", File: file}
 		_, err = importer.Importer{Conn: nc}.ImportUpload(f.t.Context(), request, importer.PermitAll)
@@ -127,24 +127,24 @@ func (f *feedTestServer) importMinutes(file []byte) {
 	}
 }
 
-type subscribed struct {
+type subscription struct {
 	Subscription struct{ ID string }
 	Token        string
 }
 
-func (f *feedTestServer) subscribe(scope string) (s subscribed) {
+func (f *nodeServer) subscribe(scope string) (s subscription) {
 	f.t.Helper()
-	f.call(apiv1connect.FeedServiceCreateSubscriptionProcedure, `{"label":"Associazione","scope":`+scope+`}`, &s)
+	f.callJSON(apiv1connect.FeedServiceCreateSubscriptionProcedure, `{"label":"Associazione","scope":`+scope+`}`, &s)
 	return s
 }
 
-func (f *feedTestServer) publish(public bool) {
+func (f *nodeServer) publish(public bool) {
 	f.t.Helper()
-	f.do(&commandv1.SetPublication{Workspace: f.room.Workspace, Initiative: "csm-orari", Public: public})
+	f.record(&commandv1.SetPublication{Workspace: f.room.Workspace, Initiative: "csm-orari", Public: public})
 }
 
-// do records commands without the gateway.
-func (f *feedTestServer) do(commands ...proto.Message) {
+// record records commands without the gateway.
+func (f *nodeServer) record(commands ...proto.Message) {
 	f.t.Helper()
 	for _, c := range commands {
 		if _, err := f.room.Send(context.Background(), commandv1.NewCommand(c)); err != nil {
@@ -154,26 +154,26 @@ func (f *feedTestServer) do(commands ...proto.Message) {
 }
 
 // decide opens and closes a vote, which adds one entry to the feeds.
-func (f *feedTestServer) decide() {
+func (f *nodeServer) decide() {
 	f.t.Helper()
 
-	r := f.room
-	r.Votes++
-	id := r.Session + ":d" + strconv.Itoa(r.Votes)
+	room := f.room
+	room.Votes++
+	id := room.Session + ":d" + strconv.Itoa(room.Votes)
 	var electors []*eventv1.Elector
 
-	for _, p := range r.People {
+	for _, p := range room.People {
 		electors = append(electors, bindingElector(p))
 	}
 
-	f.do(&commandv1.PoseDecision{
-		Workspace: r.Workspace, Decision: id, Item: r.Item, Question: clearText("Tenere aperta la porta?"),
+	f.record(&commandv1.PoseDecision{
+		Workspace: room.Workspace, Decision: id, Item: room.Item, Question: clearText("Tenere aperta la porta?"),
 	},
 		&commandv1.OpenVoting{
-			Workspace: r.Workspace, Decision: id, Electors: electors,
+			Workspace: room.Workspace, Decision: id, Electors: electors,
 		},
 		&commandv1.CloseVoting{
-			Workspace: r.Workspace, Decision: id,
+			Workspace: room.Workspace, Decision: id,
 		})
 }
 
@@ -184,13 +184,13 @@ func bindingElector(participant string) *eventv1.Elector {
 }
 
 // get fetches a path with a token.
-func (f *feedTestServer) get(token, path string, headers ...string) (*http.Response, []byte) {
+func (f *nodeServer) get(token, path string, headers ...string) (*http.Response, []byte) {
 	f.t.Helper()
-	answer, data, err := fetch(f.t.Context(), f.url+path, token, headers...)
+	response, data, err := fetch(f.t.Context(), f.url+path, token, headers...)
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	return answer, data
+	return response, data
 }
 
 func fetch(ctx context.Context, url, token string, headers ...string) (*http.Response, []byte, error) {
@@ -200,15 +200,15 @@ func fetch(ctx context.Context, url, token string, headers ...string) (*http.Res
 	return send(ctx, http.DefaultClient, http.MethodGet, url, "", headers...)
 }
 
-// numbered is a feed entry as readers receive it.
-type numbered struct {
+// feedEntry is a feed entry as readers receive it.
+type feedEntry struct {
 	N     string `json:"n"`
 	Entry struct {
 		ID, About, Kind, Decision string
 	} `json:"entry"`
 }
 
-func (n numbered) number() uint64 { x, _ := strconv.ParseUint(n.N, 10, 64); return x }
+func (n feedEntry) number() uint64 { x, _ := strconv.ParseUint(n.N, 10, 64); return x }
 
 type entriesPage struct {
 	Entries    []json.RawMessage
@@ -217,15 +217,15 @@ type entriesPage struct {
 	Next       string
 }
 
-// all reads every entry, page by page, along the addresses in the pages.
-func (f *feedTestServer) all(token string, limit int) (raw []string) {
+// allEntries reads every entry, page by page, along the addresses in the pages.
+func (f *nodeServer) allEntries(token string, limit int) (raw []string) {
 	f.t.Helper()
 
 	for path := fmt.Sprintf("/v1/feeds/entries?after=0&limit=%d", limit); ; {
-		answer, data := f.get(token, path)
+		response, data := f.get(token, path)
 		var p entriesPage
-		if err := json.Unmarshal(data, &p); err != nil || answer.StatusCode != http.StatusOK {
-			f.t.Fatalf("%s = %s, %s, %v; want 200 with entries", path, answer.Status, data, err)
+		if err := json.Unmarshal(data, &p); err != nil || response.StatusCode != http.StatusOK {
+			f.t.Fatalf("%s = %s, %s, %v; want 200 with entries", path, response.Status, data, err)
 		}
 
 		for _, e := range p.Entries {
@@ -240,12 +240,12 @@ func (f *feedTestServer) all(token string, limit int) (raw []string) {
 	}
 }
 
-// await waits until a subscription has n entries.
-func (f *feedTestServer) await(token string, n int) []string {
+// awaitEntries waits until a subscription has n entries.
+func (f *nodeServer) awaitEntries(token string, n int) []string {
 	f.t.Helper()
 	var got []string
 	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(pollPause) {
-		if got = f.all(token, 500); len(got) >= n {
+		if got = f.allEntries(token, 500); len(got) >= n {
 			return got
 		}
 	}

@@ -56,27 +56,27 @@ func countOpened(t *testing.T, key vault.Key, votes []*stolenVote, ballots int) 
 	return n
 }
 
-// take copies the ballots of an open vote, and its key. The key must open all of them: otherwise the later attempts
+// stealVote copies the ballots of an open vote, and its key. The key must open all of them: otherwise the later attempts
 // would prove nothing.
-func (p *exchangedVotes) take(decision string) *stolenVote {
+func (p *meetingServer) stealVote(decision string) *stolenVote {
 	p.t.Helper()
 
-	v, id := &stolenVote{workspace: p.room.Workspace, decision: decision}, []byte(nil)
-	p.rows(filepath.Join(p.plan.Dir, datadir.BallotsFolder, "votes.db"),
+	vote, id := &stolenVote{workspace: p.room.Workspace, decision: decision}, []byte(nil)
+	p.queryCopy(filepath.Join(p.options.Dir, datadir.BallotsFolder, "votes.db"),
 		`SELECT box, key_id, wrapped FROM vote WHERE decision = '`+decision+`'`, func(scan func(...any) error) error {
-			return scan(&v.box, &id, &v.wrapped)
+			return scan(&vote.box, &id, &vote.wrapped)
 		})
 
-	kek, err := people.KEK(filepath.Join(p.plan.Dir, datadir.KeysFolder))
+	kek, err := people.KEK(filepath.Join(p.options.Dir, datadir.KeysFolder))
 	if err == nil {
-		v.key, err = kek.Unwrap(vault.Owner{Workspace: v.workspace, Record: "vote " + decision + " " + v.box}, vault.KeyID(id), v.wrapped)
+		vote.key, err = kek.Unwrap(vault.Owner{Workspace: vote.workspace, Record: "vote " + decision + " " + vote.box}, vault.KeyID(id), vote.wrapped)
 	}
 
 	if err != nil {
 		p.t.Fatal(err)
 	}
 
-	nc, err := p.h.Dial(bus.Box)
+	nc, err := p.node.Dial(bus.Box)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -91,7 +91,7 @@ func (p *exchangedVotes) take(decision string) *stolenVote {
 		p.t.Fatal(err)
 	}
 
-	info, err := s.Info(p.t.Context(), jetstream.WithSubjectFilter("box."+v.box+".b.*"))
+	info, err := s.Info(p.t.Context(), jetstream.WithSubjectFilter("box."+vote.box+".b.*"))
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -101,18 +101,18 @@ func (p *exchangedVotes) take(decision string) *stolenVote {
 		if err != nil {
 			p.t.Fatal(err)
 		}
-		v.sealed = append(v.sealed, m.Data)
+		vote.sealed = append(vote.sealed, m.Data)
 	}
 
-	if n := countOpened(p.t, v.key, []*stolenVote{v}, len(v.sealed)); n != len(p.room.People) || n != len(v.sealed) {
-		p.t.Fatalf("%s: of %d ballots its key opens %d, want one for each voter", decision, len(v.sealed), n)
+	if n := countOpened(p.t, vote.key, []*stolenVote{vote}, len(vote.sealed)); n != len(p.room.People) || n != len(vote.sealed) {
+		p.t.Fatalf("%s: of %d ballots its key opens %d, want one for each voter", decision, len(vote.sealed), n)
 	}
 
-	return v
+	return vote
 }
 
-// rows queries a copy of a database that is in use.
-func (p *exchangedVotes) rows(path, query string, each func(scan func(...any) error) error) {
+// queryCopy queries a copy of a database that is in use.
+func (p *meetingServer) queryCopy(path, query string, visit func(scan func(...any) error) error) {
 	p.t.Helper()
 
 	copied := filepath.Join(p.t.TempDir(), filepath.Base(path))
@@ -133,7 +133,7 @@ func (p *exchangedVotes) rows(path, query string, each func(scan func(...any) er
 	defer func() { _ = rows.Close() }()
 
 	for rows.Next() {
-		if err := each(rows.Scan); err != nil {
+		if err := visit(rows.Scan); err != nil {
 			p.t.Fatal(err)
 		}
 	}
@@ -144,31 +144,31 @@ func (p *exchangedVotes) rows(path, query string, each func(scan func(...any) er
 }
 
 // backupAndRestore makes a backup as the command does, and returns the folder restored from it.
-func (p *exchangedVotes) backupAndRestore() string {
+func (p *meetingServer) backupAndRestore() string {
 	p.t.Helper()
 	_, record, keys, restored := backupFolders(p.t)
-	expectCommand(p.t, 0, "", "backup", "--data", p.plan.Dir, "--to", record, "--keys-to", keys)
+	expectCommand(p.t, 0, "", "backup", "--data", p.options.Dir, "--to", record, "--keys-to", keys)
 	expectCommand(p.t, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 
 	return restored
 }
 
-// keyFileMost is the size, in bytes, up to which every position of a file is tried as a key.
-const keyFileMost = 256
+// maxKeyFileBytes is the size, in bytes, up to which every position of a file is tried as a key.
+const maxKeyFileBytes = 256
 
-// nothingOpens tries every key that is left on one ballot of each vote, because all ballots of a vote have the same
+// expectNoKeyLeft tries every key that is left on one ballot of each vote, because all ballots of a vote have the same
 // key. It also searches every file for that key.
-func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
+func (p *meetingServer) expectNoKeyLeft(votes []*stolenVote, copies ...string) {
 	p.t.Helper()
 
-	left := map[vault.Key]bool{}
-	for _, dir := range append(copies, p.plan.Dir) {
+	remainingKeys := map[vault.Key]bool{}
+	for _, dir := range append(copies, p.options.Dir) {
 		kek, err := people.KEK(filepath.Join(dir, datadir.KeysFolder))
 		if err != nil {
 			p.t.Fatal(err)
 		}
 
-		p.rows(filepath.Join(dir, datadir.KeysFolder, "keys.db"),
+		p.queryCopy(filepath.Join(dir, datadir.KeysFolder, "keys.db"),
 			`SELECT key_id, workspace, subject, record, wrapped_dek FROM key WHERE wrapped_dek IS NOT NULL`,
 			func(scan func(...any) error) error {
 				var id, wrapped []byte
@@ -177,7 +177,7 @@ func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 					return err
 				}
 				key, err := kek.Unwrap(owner, vault.KeyID(id), wrapped)
-				left[key] = true
+				remainingKeys[key] = true
 				return err
 			})
 
@@ -190,11 +190,11 @@ func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 				}
 			}
 
-			for i := 0; len(content) <= keyFileMost && i+len(vault.Key{}) <= len(content); i++ {
-				left[vault.Key(content[i:])] = true
+			for i := 0; len(content) <= maxKeyFileBytes && i+len(vault.Key{}) <= len(content); i++ {
+				remainingKeys[vault.Key(content[i:])] = true
 				if digits := content[i:]; len(digits) >= 2*len(vault.Key{}) {
 					if key, err := hex.DecodeString(string(digits[:2*len(vault.Key{})])); err == nil {
-						left[vault.Key(key)] = true
+						remainingKeys[vault.Key(key)] = true
 					}
 				}
 			}
@@ -204,12 +204,12 @@ func (p *exchangedVotes) nothingOpens(votes []*stolenVote, copies ...string) {
 		}
 	}
 
-	p.t.Logf("%d keys were tried", len(left))
-	if len(left) < 20 {
-		p.t.Errorf("only %d keys were tried, want at least 20", len(left))
+	p.t.Logf("%d keys were tried", len(remainingKeys))
+	if len(remainingKeys) < 20 {
+		p.t.Errorf("only %d keys were tried, want at least 20", len(remainingKeys))
 	}
 
-	for key := range left {
+	for key := range remainingKeys {
 		if n := countOpened(p.t, key, votes, 1); n > 0 {
 			p.t.Errorf("a key that is left opens ballots of %d votes", n)
 		}

@@ -53,67 +53,67 @@ func testBinaryAs(t *testing.T, name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-func output(t *testing.T, args ...string) string {
+func runProgram(t *testing.T, args ...string) string {
 	t.Helper()
-	var out, errs bytes.Buffer
+	var out, stderr bytes.Buffer
 	cmd := program(t, args...)
 
-	cmd.Stdout, cmd.Stderr = &out, &errs
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	if err := cmd.Run(); err != nil {
-		t.Fatalf("tavolo %s: %v\n%s", strings.Join(args[:min(3, len(args))], " "), err, errs.String())
+		t.Fatalf("tavolo %s: %v\n%s", strings.Join(args[:min(3, len(args))], " "), err, stderr.String())
 	}
 
 	return out.String()
 }
 
-// answer normalizes a JSON response. It removes what differs between runs: the time of the request, and positions in
+// normalizeRoles normalizes a JSON response. It removes what differs between runs: the time of the request, and positions in
 // the log.
-func answer(t *testing.T, raw string) string {
+func normalizeRoles(t *testing.T, raw string) string {
 	t.Helper()
 
-	var a minutes.Answer
-	if err := json.Unmarshal([]byte(raw), &a); err != nil {
+	var roles minutes.Answer
+	if err := json.Unmarshal([]byte(raw), &roles); err != nil {
 		t.Fatal(err)
 	}
 
-	a.AsOf = time.Time{}
-	for d := range a.Decisions {
-		for r := range a.Decisions[d].Roles {
-			if len(a.Decisions[d].Roles[r].Evidence) == 0 {
-				t.Errorf("%s %s: no evidence", a.Decisions[d].ID, a.Decisions[d].Roles[r].Who)
+	roles.AsOf = time.Time{}
+	for d := range roles.Decisions {
+		for r := range roles.Decisions[d].Roles {
+			if len(roles.Decisions[d].Roles[r].Evidence) == 0 {
+				t.Errorf("%s %s: no evidence", roles.Decisions[d].ID, roles.Decisions[d].Roles[r].Who)
 			}
-			a.Decisions[d].Roles[r].Evidence = nil
+			roles.Decisions[d].Roles[r].Evidence = nil
 		}
 	}
 
-	slices.SortFunc(a.Decisions, func(x, y minutes.AnswerDecision) int {
+	slices.SortFunc(roles.Decisions, func(x, y minutes.AnswerDecision) int {
 		return strings.Compare(x.Initiative+x.Session+x.ID, y.Initiative+y.Session+y.ID)
 	})
 
 	var b bytes.Buffer
-	if err := a.WriteJSON(&b); err != nil {
+	if err := roles.WriteJSON(&b); err != nil {
 		t.Fatal(err)
 	}
 
 	return b.String()
 }
 
-// cases writes the worked examples of the role rules to files.
-func cases(t *testing.T) []string {
+// writeRoleCases writes the worked examples of the role rules to files.
+func writeRoleCases(t *testing.T) []string {
 	t.Helper()
 
 	raw := readFile(t, "../../pkg/domain/role/testdata/role-cases.json")
-	var all []struct {
+	var examples []struct {
 		ID      string          `json:"id"`
 		Minutes json.RawMessage `json:"minutes"`
 	}
-	if err := json.Unmarshal(raw, &all); err != nil {
+	if err := json.Unmarshal(raw, &examples); err != nil {
 		t.Fatal(err)
 	}
 
 	dir := t.TempDir()
 	var files []string
-	for _, c := range all {
+	for _, c := range examples {
 		files = append(files, writeFile(t, filepath.Join(dir, c.ID+".json"), c.Minutes))
 	}
 
@@ -123,7 +123,7 @@ func cases(t *testing.T) []string {
 func TestAuditOfExamplesMatchesGoldenFile(t *testing.T) {
 	t.Parallel()
 
-	got := output(t, "audit", "../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml", "--format", "json", "--as-of", "2026-11-22")
+	got := runProgram(t, "audit", "../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml", "--format", "json", "--as-of", "2026-11-22")
 	const golden = "testdata/examples.golden.json"
 	if *update {
 		writeFile(t, golden, []byte(got))
@@ -139,13 +139,13 @@ func TestAuditOfExamplesMatchesGoldenFile(t *testing.T) {
 func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 	t.Parallel()
 
-	var a minutes.Answer
-	if err := json.Unmarshal([]byte(output(t, "audit", "../../pkg/minutes/testdata/conference-2021-09-27.json", "../../pkg/minutes/testdata/conference-2021-11-10.json", "--format", "json")), &a); err != nil {
+	var roles minutes.Answer
+	if err := json.Unmarshal([]byte(runProgram(t, "audit", "../../pkg/minutes/testdata/conference-2021-09-27.json", "../../pkg/minutes/testdata/conference-2021-11-10.json", "--format", "json")), &roles); err != nil {
 		t.Fatal(err)
 	}
 
 	statements, adhesions := 0, 0
-	for _, d := range a.Decisions {
+	for _, d := range roles.Decisions {
 		for _, r := range d.Roles {
 			switch {
 			case d.ID == "adesione" && strings.HasPrefix(r.Who, "org"):
@@ -175,12 +175,12 @@ func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 func TestKilledImportCanBeRepeated(t *testing.T) {
 	t.Parallel()
 
-	files := cases(t)
+	files := writeRoleCases(t)
 	clean := filepath.Join(t.TempDir(), "data")
 	start := time.Now()
-	output(t, append([]string{"import", "--data", clean}, files...)...)
-	whole := time.Since(start)
-	want := answer(t, output(t, "roles", "--data", clean, "--format", "json"))
+	runProgram(t, append([]string{"import", "--data", clean}, files...)...)
+	importTime := time.Since(start)
+	want := normalizeRoles(t, runProgram(t, "roles", "--data", clean, "--format", "json"))
 	data := filepath.Join(t.TempDir(), "data")
 	killed := 0
 	const rounds = 6
@@ -198,23 +198,23 @@ func TestKilledImportCanBeRepeated(t *testing.T) {
 		// Kill at six moments within the first seven tenths of the shortest import so far. An import that completes
 		// before its kill shows that the machine has become faster.
 		began := time.Now()
-		timer := time.AfterFunc(whole*time.Duration(round*5%rounds)*7/(10*rounds), func() { _ = cmd.Process.Kill() })
+		timer := time.AfterFunc(importTime*time.Duration(round*5%rounds)*7/(10*rounds), func() { _ = cmd.Process.Kill() })
 
 		if cmd.Wait() != nil {
 			killed++
 		} else {
-			whole = min(whole, time.Since(began))
+			importTime = min(importTime, time.Since(began))
 		}
 
 		timer.Stop()
 		if round%3 == 2 {
-			output(t, append([]string{"import", "--data", data}, files...)...)
-			if got := answer(t, output(t, "roles", "--data", data, "--format", "json")); got != want {
+			runProgram(t, append([]string{"import", "--data", data}, files...)...)
+			if got := normalizeRoles(t, runProgram(t, "roles", "--data", data, "--format", "json")); got != want {
 				t.Fatalf("round %d: the record differs from an undisturbed import:\n%s", round, cmp.Diff(want, got))
 			}
-			again := output(t, append([]string{"import", "--data", data}, files...)...)
+			again := runProgram(t, append([]string{"import", "--data", data}, files...)...)
 			expectTexts(t, "repeated import", again, fmt.Sprintf("%d unchanged", len(files)))
-			expectTexts(t, "replay", output(t, "replay", "--data", data), "byte for byte")
+			expectTexts(t, "replay", runProgram(t, "replay", "--data", data), "byte for byte")
 		}
 	}
 
@@ -223,7 +223,7 @@ func TestKilledImportCanBeRepeated(t *testing.T) {
 	}
 }
 
-var address = regexp.MustCompile(`http://[0-9.:]+`)
+var serverAddress = regexp.MustCompile(`http://[0-9.:]+`)
 
 // mustReadToken reads the operator's token of a data folder.
 func mustReadToken(t *testing.T, data string) string {
@@ -245,8 +245,8 @@ func serve(t *testing.T, args ...string) (cmd *exec.Cmd, url string) {
 		t.Fatal(err)
 	}
 
-	var errs bytes.Buffer
-	cmd.Stderr = &errs
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -258,11 +258,11 @@ func serve(t *testing.T, args ...string) (cmd *exec.Cmd, url string) {
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
 		if strings.HasPrefix(lines.Text(), "Tavolo is ready") {
-			return cmd, address.FindString(lines.Text())
+			return cmd, serverAddress.FindString(lines.Text())
 		}
 	}
 
-	t.Fatalf("the server did not get ready: %s", errs.String())
+	t.Fatalf("the server did not get ready: %s", stderr.String())
 	return nil, ""
 }
 
@@ -271,7 +271,7 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 	t.Parallel()
 
 	files := []string{"../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml"}
-	want := answer(t, output(t, append([]string{"audit", "--format", "json"}, files...)...))
+	want := normalizeRoles(t, runProgram(t, append([]string{"audit", "--format", "json"}, files...)...))
 
 	outside, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
 	if err != nil {
@@ -284,18 +284,18 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 	url, data := "", ""
 	for _, s := range []string{bus.People, bus.Ledger, bus.Views, bus.Clerk, bus.Feeds, bus.Gateway} {
 		dir := filepath.Join(t.TempDir(), s)
-		_, at := serve(t, "--services", s, "--nats", outside.URL(), "--nats-secrets", file, "--data", dir, "--listen", "127.0.0.1:0")
-		if at != "" {
-			url, data = at, dir
+		_, address := serve(t, "--services", s, "--nats", outside.URL(), "--nats-secrets", file, "--data", dir, "--listen", "127.0.0.1:0")
+		if address != "" {
+			url, data = address, dir
 		}
 	}
 
 	source := []string{"--server", url, "--data", data}
-	expectTexts(t, "import", output(t, slices.Concat([]string{"import"}, source, files)...), "2 sessions recorded")
-	if diff := cmp.Diff(want, answer(t, output(t, append([]string{"roles", "--format", "json"}, source...)...))); diff != "" {
+	expectTexts(t, "import", runProgram(t, slices.Concat([]string{"import"}, source, files)...), "2 sessions recorded")
+	if diff := cmp.Diff(want, normalizeRoles(t, runProgram(t, append([]string{"roles", "--format", "json"}, source...)...))); diff != "" {
 		t.Errorf("roles (-one process +separate services):\n%s", diff)
 	}
-	expectTexts(t, "why", output(t, append([]string{"why", "navetta", "users:strict"}, source...)...), "R9 needs_ratification")
+	expectTexts(t, "why", runProgram(t, append([]string{"why", "navetta", "users:strict"}, source...)...), "R9 needs_ratification")
 }
 
 // Exported minutes contain what was imported, as far as the format can express it: their import elsewhere gives the
@@ -305,7 +305,7 @@ func TestExportedSessionHasTheSameRoles(t *testing.T) {
 
 	data := filepath.Join(t.TempDir(), "data")
 	_, url := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--demo")
-	want := answer(t, output(t, "roles", "--server", url, "--data", data, "--format", "json"))
+	want := normalizeRoles(t, runProgram(t, "roles", "--server", url, "--data", data, "--format", "json"))
 	client := operatorClient(t, data)
 	dir := t.TempDir()
 	var files []string
@@ -318,7 +318,7 @@ func TestExportedSessionHasTheSameRoles(t *testing.T) {
 		files = append(files, writeFile(t, filepath.Join(dir, strings.ReplaceAll(session, ":", "-")+".json"), []byte(body)))
 	}
 
-	if got := answer(t, output(t, append([]string{"audit", "--format", "json"}, files...)...)); got != want {
+	if got := normalizeRoles(t, runProgram(t, append([]string{"audit", "--format", "json"}, files...)...)); got != want {
 		t.Errorf("exported:\n%s\nrecorded:\n%s", got, want)
 	}
 }
@@ -341,10 +341,10 @@ func TestStoredFilesHaveNoPlaintext(t *testing.T) {
 	file := writeFile(t, filepath.Join(t.TempDir(), "m.yaml"), []byte(marked))
 	data := filepath.Join(t.TempDir(), "data")
 	cmd, url := serve(t, "--data", data, "--listen", "127.0.0.1:0", "--log-format", "json")
-	output(t, "import", "--server", url, "--data", data, file)
+	runProgram(t, "import", "--server", url, "--data", data, file)
 
 	// Otherwise the search below would prove nothing.
-	expectTexts(t, "roles", output(t, "roles", "--server", url, "--data", data), "zzcanaryref", "zzcanaryquestion")
+	expectTexts(t, "roles", runProgram(t, "roles", "--server", url, "--data", data), "zzcanaryref", "zzcanaryquestion")
 
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()

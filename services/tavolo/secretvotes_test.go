@@ -45,12 +45,12 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	noon := time.Now().UTC().Truncate(time.Second)
 	logs := &logBuffer{}
 	options := node.Options{Clock: func() time.Time { return noon }, Logger: debugLogger(logs)}
-	p := startMeeting(t, options, bench.MeetingSize{People: 11, Items: 4})
-	p.said = logs
-	room := p.room
-	p.enterEvaluatorAndMember()
-	p.do(&commandv1.SetPublication{Workspace: room.Workspace, Initiative: "casa", Public: true})
-	entries := p.subscribe(`{}`).Token
+	meeting := startMeeting(t, options, bench.MeetingSize{People: 11, Items: 4})
+	meeting.logs = logs
+	room := meeting.room
+	meeting.enterEvaluatorAndMember()
+	meeting.record(&commandv1.SetPublication{Workspace: room.Workspace, Initiative: "casa", Public: true})
+	entries := meeting.subscribe(`{}`).Token
 
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
@@ -59,12 +59,12 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	// The total is published, because the twelve people did not all choose the same.
 	choices := slices.Concat(slices.Repeat([]int{0}, 7), slices.Repeat([]int{1}, 4), []int{2})
 	for nth, options := range [][]string{nil, {"sab", "dom"}} {
-		first, second := p.hold(2*nth, choices, options), p.hold(2*nth+1, shuffledUnlike(random, choices), options)
-		raw := p.await(entries, 2*nth+2)
-		a, b := p.read(first, raw), p.read(second, raw)
-		for place, text := range a {
-			if len(text) < 40 && place != "what the services say" {
-				t.Errorf("%s has only %q, want at least 40 bytes to compare", place, text)
+		first, second := meeting.holdSecretVote(2*nth, choices, options), meeting.holdSecretVote(2*nth+1, shuffledUnlike(random, choices), options)
+		raw := meeting.awaitEntries(entries, 2*nth+2)
+		a, b := meeting.readEverySource(first, raw), meeting.readEverySource(second, raw)
+		for source, text := range a {
+			if len(text) < 40 && source != "what the services say" {
+				t.Errorf("%s has only %q, want at least 40 bytes to compare", source, text)
 			}
 		}
 
@@ -72,12 +72,12 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 			t.Errorf("votes with the options %v (-first +second):\n%s", options, diff)
 		}
 
-		for place, text := range a { // nothingOpens searches the exports for keys, too
-			writeFile(t, filepath.Join(p.during, strings.ReplaceAll(place, " ", "-")), []byte(text))
+		for source, text := range a { // expectNoKeyLeft searches the exports for keys, too
+			writeFile(t, filepath.Join(meeting.backupDuringVote, strings.ReplaceAll(source, " ", "-")), []byte(text))
 		}
 	}
 
-	p.nothingOpens(p.taken, p.during, p.backupAndRestore())
+	meeting.expectNoKeyLeft(meeting.stolenVotes, meeting.backupDuringVote, meeting.backupAndRestore())
 }
 
 // shuffledUnlike shuffles the choices until the last one has changed, which belongs to the person who signs in.
@@ -89,29 +89,29 @@ func shuffledUnlike(random *rand.Rand, choices []int) []int {
 	return other
 }
 
-// exchangedVotes is the meeting of the twelve voters, one of whom reads on a device of their own, and an evaluator.
-type exchangedVotes struct {
-	*feedTestServer
+// meetingServer is the meeting of the twelve voters, one of whom reads on a device of their own, and an evaluator.
+type meetingServer struct {
+	*nodeServer
 	member, evaluator *browser
-	said              *logBuffer // log output of the services
-	taken             []*stolenVote
-	during            string // a backup that was made during an open vote
+	logs              *logBuffer // log output of the services
+	stolenVotes       []*stolenVote
+	backupDuringVote  string // a backup that was made during an open vote
 }
 
 // startMeeting starts a server with an open meeting.
-func startMeeting(t *testing.T, options node.Options, size bench.MeetingSize) *exchangedVotes {
+func startMeeting(t *testing.T, options node.Options, size bench.MeetingSize) *meetingServer {
 	t.Helper()
 	server := startServer(t, options)
 
 	var err error
-	if server.room, err = bench.OpenMeeting(t.Context(), benchNode{server.h}, 0, size); err != nil {
+	if server.room, err = bench.OpenMeeting(t.Context(), benchNode{server.node}, 0, size); err != nil {
 		t.Fatal(err)
 	}
 
-	return &exchangedVotes{feedTestServer: server}
+	return &meetingServer{nodeServer: server}
 }
 
-func (p *exchangedVotes) enterEvaluatorAndMember() {
+func (p *meetingServer) enterEvaluatorAndMember() {
 	p.member, p.evaluator = p.enter("GRANT_TAKE_PART", "Ada"), p.enter("GRANT_READ", "Ivo")
 	if len(p.room.People) != 12 {
 		p.t.Fatalf("%d people vote, want 12", len(p.room.People))
@@ -119,18 +119,18 @@ func (p *exchangedVotes) enterEvaluatorAndMember() {
 }
 
 // enter admits a person on a device of their own, and seats them if they are a participant.
-func (p *exchangedVotes) enter(grant, name string) *browser {
+func (p *meetingServer) enter(grant, name string) *browser {
 	p.t.Helper()
 
-	made := do[apiv1.InvitationMade](p.operator(), &apiv1.InviteRequest{
+	invitation := mustCallAs[apiv1.InvitationMade](p.operator(), &apiv1.InviteRequest{
 		Workspace: p.room.Workspace, Initiative: "casa", Grant: apiv1.Grant(apiv1.Grant_value[grant]),
 	})
 
 	b := p.browser()
-	me := b.enter(made.Secret, name)
+	me := b.enter(invitation.Secret, name)
 	if who := me.Memberships[0].Participant; who != "" {
 		p.room.People = append(p.room.People, who)
-		p.do(&commandv1.SeatParticipants{
+		p.record(&commandv1.SeatParticipants{
 			Workspace: p.room.Workspace, Session: p.room.Session, Seats: []*eventv1.ParticipantSeated{{Participant: who}},
 		})
 	}
@@ -138,10 +138,10 @@ func (p *exchangedVotes) enter(grant, name string) *browser {
 	return b
 }
 
-// record records a command for another person, without the authorization of the gateway.
-func (p *exchangedVotes) record(actor *eventv1.Actor, command proto.Message) {
+// recordAs records a command for another person, without the authorization of the gateway.
+func (p *meetingServer) recordAs(actor *eventv1.Actor, command proto.Message) {
 	p.t.Helper()
-	nc, err := p.h.Dial(bus.Gateway)
+	nc, err := p.node.Dial(bus.Gateway)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -156,8 +156,8 @@ func (p *exchangedVotes) record(actor *eventv1.Actor, command proto.Message) {
 	}
 }
 
-// last is the sequence of the last commit.
-func (p *exchangedVotes) last() uint64 {
+// lastSequence is the sequence of the last commit.
+func (p *meetingServer) lastSequence() uint64 {
 	p.t.Helper()
 	log, err := eventlog.New(p.room.Ledger)
 	if err != nil {
@@ -176,21 +176,21 @@ func (p *exchangedVotes) last() uint64 {
 type heldVote struct {
 	decision, item string
 	from, to       uint64 // the commits of the workspace during the vote
-	said           string // log output of the services during the vote
+	logs           string // log output of the services during the vote
 }
 
-// hold holds a secret vote on an item. Each person chooses yes, no or abstention, or one of the options or none of
+// holdSecretVote holds a secret vote on an item. Each person chooses yes, no or abstention, or one of the options or none of
 // them.
-func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote {
+func (p *meetingServer) holdSecretVote(nth int, choices []int, options []string) heldVote {
 	p.t.Helper()
 
-	v := heldVote{decision: fmt.Sprint(p.room.Session, ":voto-", nth), item: fmt.Sprint("casa:punto-", nth)}
-	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	record := p.record
-	p.said.take()
-	v.from = p.last() + 1
+	vote := heldVote{decision: fmt.Sprint(p.room.Session, ":voto-", nth), item: fmt.Sprint("casa:punto-", nth)}
+	facilitator := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	record := p.recordAs
+	p.logs.take()
+	vote.from = p.lastSequence() + 1
 	charter := &commandv1.WriteCharter{
-		Workspace: p.room.Workspace, Decision: v.decision,
+		Workspace: p.room.Workspace, Decision: vote.decision,
 		Charter: &eventv1.Charter{
 			Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
 			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
@@ -202,14 +202,14 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 		charter.Options = append(charter.Options, &commandv1.Option{Id: o, Title: clearText("Il giorno " + o)})
 	}
 
-	record(leads, &commandv1.PoseDecision{
-		Workspace: p.room.Workspace, Decision: v.decision, Item: v.item, Question: clearText("Tenere aperta la porta?"),
+	record(facilitator, &commandv1.PoseDecision{
+		Workspace: p.room.Workspace, Decision: vote.decision, Item: vote.item, Question: clearText("Tenere aperta la porta?"),
 	})
-	record(leads, charter)
-	record(leads, &commandv1.OpenVoting{Workspace: p.room.Workspace, Decision: v.decision})
+	record(facilitator, charter)
+	record(facilitator, &commandv1.OpenVoting{Workspace: p.room.Workspace, Decision: vote.decision})
 
 	for i, who := range p.room.People {
-		b := &commandv1.CastSecretBallot{Workspace: p.room.Workspace, Decision: v.decision, Participant: who}
+		b := &commandv1.CastSecretBallot{Workspace: p.room.Workspace, Decision: vote.decision, Participant: who}
 		if options == nil {
 			b.Choice = []eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN}[choices[i]]
 		} else {
@@ -218,15 +218,15 @@ func (p *exchangedVotes) hold(nth int, choices []int, options []string) heldVote
 		record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, b)
 	}
 
-	p.taken = append(p.taken, p.take(v.decision))
+	p.stolenVotes = append(p.stolenVotes, p.stealVote(vote.decision))
 	if nth == 0 {
-		p.during = p.backupAndRestore()
+		p.backupDuringVote = p.backupAndRestore()
 	}
 
-	record(leads, &commandv1.CloseVoting{Workspace: p.room.Workspace, Decision: v.decision})
-	v.to, v.said = p.last(), p.said.take()
+	record(facilitator, &commandv1.CloseVoting{Workspace: p.room.Workspace, Decision: vote.decision})
+	vote.to, vote.logs = p.lastSequence(), p.logs.take()
 
-	return v
+	return vote
 }
 
 // normalizer returns a function that replaces in a text what differs between any two votes: ids, keys, receipts and
@@ -256,8 +256,8 @@ func (v heldVote) normalizer(workspace string, commits []*eventv1.Commit) func(s
 // shortID returns the last part of the decision's id.
 func (v heldVote) shortID() string { return v.decision[strings.LastIndex(v.decision, ":")+1:] }
 
-// read returns everything that can be read about a vote, by source, without what the test removes.
-func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
+// readEverySource returns everything that can be read about a vote, by source, without what the test removes.
+func (p *meetingServer) readEverySource(v heldVote, entries []string) map[string]string {
 	p.t.Helper()
 
 	log, err := eventlog.New(p.room.Ledger)
@@ -292,16 +292,16 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 		return clean(string(data))
 	}
 
-	all := map[string]string{"closing commit": fmt.Sprint(last.Seq-opened.Seq, " after the opening: ", text(closed))}
+	sources := map[string]string{"closing commit": fmt.Sprint(last.Seq-opened.Seq, " after the opening: ", text(closed))}
 	sealed := regexp.MustCompile(`"(ciphertext|keyId)":"[^"]*"`) // questions and options, each with a key of its own
 	for r, err := range log.Read(p.t.Context(), p.room.Workspace, v.from, v.to) {
 		if err != nil {
 			p.t.Fatal(err)
 		}
-		all["everything recorded meanwhile"] += sealed.ReplaceAllString(text(r.Commit), "SEALED") + "\n"
+		sources["everything recorded meanwhile"] += sealed.ReplaceAllString(text(r.Commit), "SEALED") + "\n"
 	}
 
-	lines := strings.Split(regexp.MustCompile(`time=\S+|(took|duration|correlation|id)=\S+`).ReplaceAllString(clean(v.said), ""), "\n")
+	lines := strings.Split(regexp.MustCompile(`time=\S+|(took|duration|correlation|id)=\S+`).ReplaceAllString(clean(v.logs), ""), "\n")
 	slices.Sort(lines) // several services log at the same time
 
 	lines = slices.DeleteFunc(lines, func(l string) bool {
@@ -309,18 +309,18 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 		return l == "" || regexp.MustCompile(`"clerk: watermill: (Adding|Running|Starting)`).MatchString(l)
 	})
 
-	all["what the services say"] = strings.Join(lines, "\n")
-	asked := &apiv1.GetDecisionRequest{Workspace: p.room.Workspace, Decision: v.decision, AtLeastSequence: last.Seq}
-	all["to a participant"] = text(do[apiv1.DecisionView](p.member, asked))
-	all["to an evaluator"] = text(do[apiv1.DecisionView](p.evaluator, asked))
+	sources["what the services say"] = strings.Join(lines, "\n")
+	request := &apiv1.GetDecisionRequest{Workspace: p.room.Workspace, Decision: v.decision, AtLeastSequence: last.Seq}
+	sources["to a participant"] = text(mustCallAs[apiv1.DecisionView](p.member, request))
+	sources["to an evaluator"] = text(mustCallAs[apiv1.DecisionView](p.evaluator, request))
 
-	for _, d := range do[apiv1.InitiativeView](
+	for _, d := range mustCallAs[apiv1.InitiativeView](
 		p.member, &apiv1.GetInitiativeRequest{Workspace: p.room.Workspace, Initiative: "casa", AtLeastSequence: last.Seq},
 	).Decisions {
 		if d.Id != v.decision {
 			continue
 		}
-		all["the group's list"] = text(d)
+		sources["the group's list"] = text(d)
 		if (d.Options > 0) != (len(d.WinnerTitles) == 1 && strings.HasPrefix(d.WinnerTitles[0], "Il giorno ")) {
 			p.t.Errorf("decision in the list = %v, want the chosen option if there were options", d)
 		}
@@ -328,16 +328,16 @@ func (p *exchangedVotes) read(v heldVote, entries []string) map[string]string {
 
 	for _, e := range entries {
 		if strings.Contains(e, v.decision) {
-			all["feed entry"] += clean(e) + "\n"
+			sources["feed entry"] += clean(e) + "\n"
 		}
 	}
 
-	p.readFiles(v, clean, all)
-	return all
+	p.readFiles(v, clean, sources)
+	return sources
 }
 
 // readFiles adds to all what the minutes, the exports and the page have about a vote.
-func (p *exchangedVotes) readFiles(v heldVote, clean func(string) string, all map[string]string) {
+func (p *meetingServer) readFiles(v heldVote, clean func(string) string, sources map[string]string) {
 	p.t.Helper()
 
 	get := func(path string) string {
@@ -358,7 +358,7 @@ func (p *exchangedVotes) readFiles(v heldVote, clean func(string) string, all ma
 			if err != nil {
 				p.t.Fatal(err)
 			}
-			all["minutes file"] = clean(string(data))
+			sources["minutes file"] = clean(string(data))
 		}
 	}
 
@@ -376,26 +376,26 @@ func (p *exchangedVotes) readFiles(v heldVote, clean func(string) string, all ma
 				row = slices.DeleteFunc(row, func(x string) bool { _, err := strconv.Atoi(x); return err == nil })
 			}
 			if line := strings.Join(row, ";"); strings.Contains(line, v.shortID()) {
-				all[table+" table"] += clean(line) + "\n"
+				sources[table+" table"] += clean(line) + "\n"
 			}
 		}
 	}
 
-	written := get("/v1/workspaces/" + p.room.Workspace + "/sessions/" + p.room.Session + "/minutes.md")
+	markdown := get("/v1/workspaces/" + p.room.Workspace + "/sessions/" + p.room.Session + "/minutes.md")
 	// First one line for each vote, then one section for each.
-	parts := strings.Split(written, "Tenere aperta la porta?")
+	parts := strings.Split(markdown, "Tenere aperta la porta?")
 
 	nth, err := strconv.Atoi(v.decision[strings.LastIndex(v.decision, "-")+1:])
 	if err != nil || len(parts)%2 != 1 || len(parts)/2 <= nth {
-		p.t.Fatalf("vote %d is not in the minutes: %s", nth, written)
+		p.t.Fatalf("vote %d is not in the minutes: %s", nth, markdown)
 	}
 
-	about, _, _ := strings.Cut(parts[len(parts)/2+1+nth], "\n#")
-	all["minutes in words"] = clean(about)
-	all["page"] = clean(get("/w/" + p.room.Workspace + "/d/" + v.decision + "/page?lang=en"))
-	for _, place := range []string{"minutes file", "decisions table", "roles table", "events table", "feed entry"} {
-		if all[place] == "" {
-			p.t.Errorf("the %s has nothing about %s", place, v.decision)
+	section, _, _ := strings.Cut(parts[len(parts)/2+1+nth], "\n#")
+	sources["minutes in words"] = clean(section)
+	sources["page"] = clean(get("/w/" + p.room.Workspace + "/d/" + v.decision + "/page?lang=en"))
+	for _, source := range []string{"minutes file", "decisions table", "roles table", "events table", "feed entry"} {
+		if sources[source] == "" {
+			p.t.Errorf("the %s has nothing about %s", source, v.decision)
 		}
 	}
 }

@@ -33,13 +33,13 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	t.Parallel()
 
 	logs := &logBuffer{}
-	p := startMeeting(t, node.Options{Logger: debugLogger(logs)}, bench.MeetingSize{People: 11, Items: 1})
-	room := p.room
-	p.enterEvaluatorAndMember()
+	meeting := startMeeting(t, node.Options{Logger: debugLogger(logs)}, bench.MeetingSize{People: 11, Items: 1})
+	room := meeting.room
+	meeting.enterEvaluatorAndMember()
 
 	const id = "casa:domande"
-	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	p.record(leads, &commandv1.OpenQuestionnaire{
+	facilitator := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	meeting.recordAs(facilitator, &commandv1.OpenQuestionnaire{
 		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
@@ -49,44 +49,44 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 		},
 	})
 
-	opened := p.last()
+	opened := meeting.lastSequence()
 	texts := make([]string, len(room.People))
-	for i, who := range room.People {
+	for i, respondent := range room.People {
 		texts[i] = fmt.Sprintf("zzrisposta-%d-", i)
 		if i == len(room.People)-1 {
-			before := p.ownQuestionnaire(id)
-			p.answerOnPages(id, texts[i])
-			if after := p.ownQuestionnaire(id); !before.AsksYou || before.YouAnswered || !after.YouAnswered {
+			before := meeting.ownQuestionnaire(id)
+			meeting.answerOnPages(id, texts[i])
+			if after := meeting.ownQuestionnaire(id); !before.AsksYou || before.YouAnswered || !after.YouAnswered {
 				t.Errorf("the member's own answer is shown as %v, then %v; want false, then true", before.YouAnswered, after.YouAnswered)
 			}
 			continue
 		}
 
-		p.record(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
+		meeting.recordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
 			Of: &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: &commandv1.SubmitSecretAnswers{
-				Workspace: room.Workspace, Questionnaire: id, Respondent: who, Answers: []*commandv1.SecretAnswer{
+				Workspace: room.Workspace, Questionnaire: id, Respondent: respondent, Answers: []*commandv1.SecretAnswer{
 					{Question: "q1", Options: []string{strconv.Itoa(i%5 + 1)}}, {Question: "q2", Words: texts[i]},
 				},
 			}},
 		})
 	}
 
-	if at := p.last(); at != opened {
+	if at := meeting.lastSequence(); at != opened {
 		t.Errorf("%d commits were recorded while people answered, want 0", at-opened)
 	}
 
-	stolen, during := p.take(id), p.backupAndRestore()
-	p.record(leads, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
+	stolenCopy, during := meeting.stealVote(id), meeting.backupAndRestore()
+	meeting.recordAs(facilitator, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
 
-	if q := p.ownQuestionnaire(id); q.Answered != 12 || len(q.Questions[1].Texts) != 12 || q.YouAnswered {
-		t.Fatalf("closed questionnaire = %v, want 12 answers and texts, and no mark of the own one", q)
+	if questionnaire := meeting.ownQuestionnaire(id); questionnaire.Answered != 12 || len(questionnaire.Questions[1].Texts) != 12 || questionnaire.YouAnswered {
+		t.Fatalf("closed questionnaire = %v, want 12 answers and texts, and no mark of the own one", questionnaire)
 	}
 
-	p.checkClosingCommit(id)
-	after := p.backupAndRestore()
-	p.nothingOpens([]*stolenVote{stolen}, during, after)
+	meeting.checkClosingCommit(id)
+	after := meeting.backupAndRestore()
+	meeting.expectNoKeyLeft([]*stolenVote{stolenCopy}, during, after)
 
-	for _, dir := range []string{during, after, p.plan.Dir} {
+	for _, dir := range []string{during, after, meeting.options.Dir} {
 		searchFiles(t, dir, id, texts)
 	}
 
@@ -99,21 +99,21 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 }
 
 // ownQuestionnaire returns a questionnaire as the member reads it. The pseudonym in the request must have no effect.
-func (p *exchangedVotes) ownQuestionnaire(id string) *apiv1.QuestionnaireView {
+func (p *meetingServer) ownQuestionnaire(id string) *apiv1.QuestionnaireView {
 	p.t.Helper()
-	return do[apiv1.ListQuestionnairesResponse](p.member, &apiv1.ListQuestionnairesRequest{
-		Workspace: p.room.Workspace, Questionnaire: id, AtLeastSequence: p.last(), Participant: p.room.People[0],
+	return mustCallAs[apiv1.ListQuestionnairesResponse](p.member, &apiv1.ListQuestionnairesRequest{
+		Workspace: p.room.Workspace, Questionnaire: id, AtLeastSequence: p.lastSequence(), Participant: p.room.People[0],
 	}).Questionnaires[0]
 }
 
 // answerOnPages answers both questions as the member, one page after the other.
-func (p *exchangedVotes) answerOnPages(id, text string) {
+func (p *meetingServer) answerOnPages(id, text string) {
 	p.t.Helper()
 
-	address := "/ask/" + p.room.Workspace + "/" + id
-	body, _, _ := p.member.page(fmt.Sprint(address, "?at=", p.last()), nil)
+	path := "/ask/" + p.room.Workspace + "/" + id
+	body, _, _ := p.member.page(fmt.Sprint(path, "?at=", p.lastSequence()), nil)
 	for _, answer := range [][2]string{{"q1", "4"}, {"q2", text}} {
-		form := hidden(body)
+		form := hiddenFields(body)
 		for _, carried := range []string{"q1", "q2"} { // names with a digit
 			if _, value, ok := strings.Cut(body, `<input type="hidden" name="`+carried+`" value="`); ok {
 				form.Set(carried, value[:strings.Index(value, `"`)])
@@ -124,7 +124,7 @@ func (p *exchangedVotes) answerOnPages(id, text string) {
 		form.Set("do", "next")
 
 		status := 0
-		if body, _, status = p.member.page(address, form); status != http.StatusOK {
+		if body, _, status = p.member.page(path, form); status != http.StatusOK {
 			p.t.Fatalf("answer: status %d, want 200: %s", status, body)
 		}
 	}
@@ -133,7 +133,7 @@ func (p *exchangedVotes) answerOnPages(id, text string) {
 }
 
 // checkClosingCommit checks that neither the closing commit nor the keys of its texts name a respondent.
-func (p *exchangedVotes) checkClosingCommit(id string) {
+func (p *meetingServer) checkClosingCommit(id string) {
 	p.t.Helper()
 
 	log, err := eventlog.New(p.room.Ledger)
@@ -147,14 +147,14 @@ func (p *exchangedVotes) checkClosingCommit(id string) {
 	}
 
 	closing := commits[1].Commit
-	for _, who := range p.room.People {
-		if strings.Contains(prototext.Format(closing), who) {
-			p.t.Errorf("the closing commit names %s", who)
+	for _, respondent := range p.room.People {
+		if strings.Contains(prototext.Format(closing), respondent) {
+			p.t.Errorf("the closing commit names %s", respondent)
 		}
 	}
 
 	keys, query := 0, `SELECT subject FROM key WHERE record LIKE '`+closing.Id+`/%'`
-	p.rows(filepath.Join(p.plan.Dir, datadir.KeysFolder, "keys.db"), query, func(scan func(...any) error) error {
+	p.queryCopy(filepath.Join(p.options.Dir, datadir.KeysFolder, "keys.db"), query, func(scan func(...any) error) error {
 		var subject string
 		err := scan(&subject)
 		if keys++; subject != "" {
@@ -186,55 +186,55 @@ func searchFiles(t *testing.T, dir, id string, texts []string) {
 func TestWholeAnswersAreInBackups(t *testing.T) {
 	t.Parallel()
 
-	p := startMeeting(t, node.Options{}, bench.MeetingSize{People: 12, Items: 1})
-	room := p.room
+	meeting := startMeeting(t, node.Options{}, bench.MeetingSize{People: 12, Items: 1})
+	room := meeting.room
 
 	const id = "casa:ricerca"
-	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	p.record(leads, &commandv1.OpenQuestionnaire{
+	facilitator := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+	meeting.recordAs(facilitator, &commandv1.OpenQuestionnaire{
 		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_ANONYMOUS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
 		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Va bene?")}},
 	})
 
-	answer := func(who, degree string) {
-		p.record(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
+	answer := func(respondent, degree string) {
+		meeting.recordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
 			Of: &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: &commandv1.SubmitSecretAnswers{
-				Workspace: room.Workspace, Questionnaire: id, Respondent: who,
+				Workspace: room.Workspace, Questionnaire: id, Respondent: respondent,
 				Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: []string{degree}}},
 			}},
 		})
 	}
 
-	for _, who := range room.People[:7] {
-		answer(who, "4")
+	for _, respondent := range room.People[:7] {
+		answer(respondent, "4")
 	}
 
-	restored := p.backupAndRestore()
+	restored := meeting.backupAndRestore()
 	if _, err := os.Stat(filepath.Join(restored, datadir.BallotsFolder)); !errors.Is(err, fs.ErrNotExist) {
 		t.Fatalf("the backup has the keys of the answers: %v", err)
 	}
 
-	p.stop()
-	p.plan.Dir = restored
-	p.open()
+	meeting.stop()
+	meeting.options.Dir = restored
+	meeting.start()
 
-	for _, who := range room.People[7:] {
-		answer(who, "2")
+	for _, respondent := range room.People[7:] {
+		answer(respondent, "2")
 	}
 
-	p.record(leads, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
+	meeting.recordAs(facilitator, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
 
-	req := &apiv1.ListQuestionnairesRequest{Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: p.last()}
-	all, err := bus.Call(t.Context(), room.Ledger, query.ListQuestionnaires, req)
+	request := &apiv1.ListQuestionnairesRequest{Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: meeting.lastSequence()}
+	result, err := bus.Call(t.Context(), room.Ledger, query.ListQuestionnaires, request)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	q := all.Questionnaires[0]
+	questionnaire := result.Questionnaires[0]
 	others := uint32(len(room.People) - 7)
-	if o := q.Questions[0].Options; q.Answered != 7+others || o[3].People != 7 || o[1].People != others {
-		t.Errorf("result = %v, want the answers from before and after the restore", q)
+	if o := questionnaire.Questions[0].Options; questionnaire.Answered != 7+others || o[3].People != 7 || o[1].People != others {
+		t.Errorf("result = %v, want the answers from before and after the restore", questionnaire)
 	}
 }

@@ -43,40 +43,40 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 
 	data := filepath.Join(t.TempDir(), "data")
 	files := "../../pkg/minutes/testdata/conference-2021-"
-	output(t, "import", "--data", data, files+"09-27.json", files+"11-10.json")
-	f := startServer(t, node.Options{Dir: data})
-	ask := func(req, into proto.Message) {
+	runProgram(t, "import", "--data", data, files+"09-27.json", files+"11-10.json")
+	server := startServer(t, node.Options{Dir: data})
+	callAPI := func(request, response proto.Message) {
 		t.Helper()
-		mustCall(t, operatorClient(t, data), f.url, req, into)
+		mustCall(t, operatorClient(t, data), server.url, request, response)
 	}
 
 	receipt, group := &commandv1.Receipt{}, &apiv1.InitiativeView{}
-	ask(&apiv1.GetInitiativeRequest{Workspace: conference, Initiative: charter}, group)
+	callAPI(&apiv1.GetInitiativeRequest{Workspace: conference, Initiative: charter}, group)
 	var organisations []string
 	authors := map[string]string{}
 
 	for _, p := range group.Participants {
 		if authors[p.Ref] = p.Participant; strings.HasPrefix(p.Ref, "org") {
 			organisations = append(organisations, p.Participant)
-			ask(&commandv1.DeclareCapacity{
+			callAPI(&commandv1.DeclareCapacity{
 				Workspace: conference, Initiative: charter, Participant: p.Participant, Constituency: "association",
 				Body: "association",
 			}, receipt)
 		}
 	}
 
-	ask(&commandv1.CreateJointDocument{
+	callAPI(&commandv1.CreateJointDocument{
 		Workspace: conference, Jointdocument: consensusText, Title: clearText("Documento di consenso"),
 		Source: clearText("Prima conferenza nazionale, 2021"),
 	}, receipt)
 
 	version := func(version uint32) *apiv1.JointDocumentView {
 		t.Helper()
-		all := &apiv1.ListJointDocumentsResponse{}
-		ask(&apiv1.ListJointDocumentsRequest{
+		list := &apiv1.ListJointDocumentsResponse{}
+		callAPI(&apiv1.ListJointDocumentsRequest{
 			Workspace: conference, Jointdocument: consensusText, Version: version, AtLeastSequence: receipt.Sequence,
-		}, all)
-		return all.Documents[0]
+		}, list)
+		return list.Documents[0]
 	}
 
 	status := func(p *apiv1.PassageView) string { return strings.TrimPrefix(p.Status.String(), "PASSAGE_STATUS_") }
@@ -91,13 +91,13 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 			write.By = authors["u21"]
 		}
 
-		ask(write, receipt)
+		callAPI(write, receipt)
 		if now := version(0).Passages[i]; status(now) != p.status {
 			byHand++
 			write.Passage, write.Replaces = now.Passage, []uint32{now.Texts[0].Number}
 			write.Stated = eventv1.PassageStatus(eventv1.PassageStatus_value["PASSAGE_STATUS_"+p.status])
 			write.StatedIn = clearText("riga " + p.line)
-			ask(write, receipt)
+			callAPI(write, receipt)
 		}
 	}
 
@@ -105,7 +105,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 		t.Errorf("%d of %d statuses were entered by hand, want 2", byHand, len(passagesOf2021))
 	}
 
-	ask(&commandv1.PublishVersion{
+	callAPI(&commandv1.PublishVersion{
 		Workspace: conference, Jointdocument: consensusText, Change: version(0).Change, EndorsedBy: organisations,
 	}, receipt)
 
@@ -124,7 +124,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	}
 
 	vote := &apiv1.DecisionView{}
-	ask(&apiv1.GetDecisionRequest{
+	callAPI(&apiv1.GetDecisionRequest{
 		Workspace: conference, Decision: charter + ":2021-11-10:adesione", AtLeastSequence: receipt.Sequence,
 	}, vote)
 
@@ -133,7 +133,7 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 	}
 
 	// Erasing the author of a passage removes its words from the published version.
-	ask(&apiv1.ForgetPersonRequest{
+	callAPI(&apiv1.ForgetPersonRequest{
 		Workspace: conference, Initiative: charter, Participant: authors["u01"], Reason: "Chiesto per iscritto", AtOnce: true,
 	}, &apiv1.ForgetPersonResponse{})
 

@@ -16,7 +16,7 @@ import (
 func TestQueriesTreatInputAsValues(t *testing.T) {
 	t.Parallel()
 
-	h, giulia := withExample(t)
+	server, giulia := startWithExample(t)
 	view := giulia.initiative()
 	valid := map[string]string{
 		"workspace": dsm, "initiative": orari, "session": view.Sessions[0].Id, "decision": view.Decisions[0].Id,
@@ -30,33 +30,33 @@ func TestQueriesTreatInputAsValues(t *testing.T) {
 			continue
 		}
 
-		for _, req := range quotedRequests(t, method.Descriptor.Input(), valid) {
+		for _, request := range quotedRequests(t, method.Descriptor.Input(), valid) {
 			tried++
-			if code := giulia.ask(req, dynamicpb.NewMessage(method.Descriptor.Output())); strings.HasSuffix(code, "/internal") {
-				t.Errorf("%s(%v) = %s, want no internal error", method.Procedure, req, code)
+			if code := giulia.call(request, dynamicpb.NewMessage(method.Descriptor.Output())); strings.HasSuffix(code, "/internal") {
+				t.Errorf("%s(%v) = %s, want no internal error", method.Procedure, request, code)
 			}
 		}
 	}
 
-	if tried < 100 || strings.Contains(h.log.String(), "SQL") {
-		t.Errorf("%d queries were tried, want at least 100, and no SQL error in the log:\n%s", tried, h.log)
+	if tried < 100 || strings.Contains(server.log.String(), "SQL") {
+		t.Errorf("%d queries were tried, want at least 100, and no SQL error in the log:\n%s", tried, server.log)
 	}
 }
 
 // quotedRequests returns a request for each text field of a message, also of messages in it, with a quotation mark in
 // this field and valid ids in the others.
-func quotedRequests(t *testing.T, d protoreflect.MessageDescriptor, valid map[string]string) (all []proto.Message) {
+func quotedRequests(t *testing.T, message protoreflect.MessageDescriptor, valid map[string]string) (requests []proto.Message) {
 	t.Helper()
 
-	kind, err := protoregistry.GlobalTypes.FindMessageByName(d.FullName())
+	kind, err := protoregistry.GlobalTypes.FindMessageByName(message.FullName())
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	filled := func() protoreflect.Message {
 		m := kind.New()
-		for i := range d.Fields().Len() {
-			f := d.Fields().Get(i)
+		for i := range message.Fields().Len() {
+			f := message.Fields().Get(i)
 			if id := valid[string(f.Name())]; id != "" && f.Kind() == protoreflect.StringKind && !f.IsList() {
 				m.Set(f, protoreflect.ValueOfString(id))
 			}
@@ -65,8 +65,8 @@ func quotedRequests(t *testing.T, d protoreflect.MessageDescriptor, valid map[st
 	}
 
 	const quoted = `x' OR "x`
-	for i := range d.Fields().Len() {
-		switch f := d.Fields().Get(i); {
+	for i := range message.Fields().Len() {
+		switch f := message.Fields().Get(i); {
 		case f.IsMap():
 		case f.Kind() == protoreflect.StringKind:
 			m := filled()
@@ -75,15 +75,15 @@ func quotedRequests(t *testing.T, d protoreflect.MessageDescriptor, valid map[st
 			} else {
 				m.Set(f, protoreflect.ValueOfString(quoted))
 			}
-			all = append(all, m.Interface())
+			requests = append(requests, m.Interface())
 		case f.Kind() == protoreflect.MessageKind && !f.IsList() && f.Message().ParentFile().Package() == "tavolo.api.v1":
 			for _, inner := range quotedRequests(t, f.Message(), valid) {
 				m := filled()
 				m.Set(f, protoreflect.ValueOfMessage(inner.ProtoReflect()))
-				all = append(all, m.Interface())
+				requests = append(requests, m.Interface())
 			}
 		}
 	}
 
-	return all
+	return requests
 }

@@ -21,16 +21,16 @@ func TestRoles_ReadDaysInItalianTime(t *testing.T) {
 		}
 	}
 
-	q := (&rolesCmd{From: &from, To: &to}).request()
+	request := (&rolesCmd{From: &from, To: &to}).request()
 	limits := func(from, to *timestamppb.Timestamp) string {
 		return from.AsTime().Format(time.RFC3339) + " " + to.AsTime().Format(time.RFC3339)
 	}
-	if got, want := limits(q.From, q.To), "2026-03-04T23:00:00Z 2026-07-05T22:00:00Z"; got != want {
+	if got, want := limits(request.From, request.To), "2026-03-04T23:00:00Z 2026-07-05T22:00:00Z"; got != want {
 		t.Errorf("period of roles = %s, want %s", got, want)
 	}
 
-	if q = (&rolesCmd{From: &at}).request(); !q.From.AsTime().Equal(at.Time) {
-		t.Errorf("start of a period from a moment = %v, want %v", q.From.AsTime(), at.Time)
+	if request = (&rolesCmd{From: &at}).request(); !request.From.AsTime().Equal(at.Time) {
+		t.Errorf("start of a period from a moment = %v, want %v", request.From.AsTime(), at.Time)
 	}
 
 	period := (&scopeFlags{From: &from, To: &to}).period()
@@ -43,25 +43,25 @@ func TestReport_IsAFirstPageOrOneJSONDocument(t *testing.T) {
 	t.Parallel()
 
 	data := filepath.Join(t.TempDir(), "data")
-	output(t, "generate", "--data", data, "--departments", "3", "--decisions", "36", "--seed", "3")
+	runProgram(t, "generate", "--data", data, "--departments", "3", "--decisions", "36", "--seed", "3")
 
 	var all map[string]map[string]any
-	if err := json.Unmarshal([]byte(output(t, "report", "--data", data, "--format", "document")), &all); err != nil {
+	if err := json.Unmarshal([]byte(runProgram(t, "report", "--data", data, "--format", "document")), &all); err != nil {
 		t.Fatal(err)
 	}
 	if rows, _ := all["departments"]["rows"].([]any); len(rows) != 3 || all["table3"] == nil || all["findings"] == nil {
 		t.Errorf("the document has %d departments in %d parts, want 3, with table3 and findings", len(rows), len(all))
 	}
 
-	for _, c := range []struct{ option, value, sentence, address string }{
+	for _, test := range []struct{ option, value, sentence, address string }{
 		{"--to", "2025-12-31", "3 departments that count, users have", " /report?to=2025-12-31 "},
 		{"--region", "Piemonte", "In the only department that counts, users have", " /report?place=region%2F01 "},
 		{"--workspace", "dsm-001", "of the decisions", " /w/dsm-001/report "},
 	} {
-		page := output(t, "report", "--data", data, c.option, c.value)
-		for _, want := range []string{c.sentence, "Beside the survey", "Three things to act on\n  1. ", c.address} {
+		page := runProgram(t, "report", "--data", data, test.option, test.value)
+		for _, want := range []string{test.sentence, "Beside the survey", "Three things to act on\n  1. ", test.address} {
 			if !strings.Contains(page, want) || strings.Count(page, "\n") > 40 {
-				t.Errorf("%s: %q is missing, or the page is too long:\n%s", c.option, want, page)
+				t.Errorf("%s: %q is missing, or the page is too long:\n%s", test.option, want, page)
 			}
 		}
 	}
