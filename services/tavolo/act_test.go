@@ -27,8 +27,14 @@ func TestAct_RunsAPICommandsAsOperator(t *testing.T) {
 		{"CallOffSession|session=" + session, "It was so already.", 0},
 		{"ReopenSession|session=" + session, "Done: number ", 0},
 		{"CancelVoting|decision=" + decision + "|reason=x", "There is no such decision", terminal.ExitRefused},
-		{"AnswerSettlement|decision=" + decision + "|by=p|agreed=true", "only whoever raised it can end it", terminal.ExitRefused},
-		{"CancelVoting|why=x", "CancelVoting takes these, each as name=value: workspace, decision, reason.", terminal.ExitRefused},
+		{
+			"AnswerSettlement|decision=" + decision + "|by=p|agreed=true", "only whoever raised it can end it",
+			terminal.ExitRefused,
+		},
+		{
+			"CancelVoting|why=x", "CancelVoting takes these, each as name=value: workspace, decision, reason.",
+			terminal.ExitRefused,
+		},
 		{"HandOver", "there is no act called \"HandOver\"", terminal.ExitRefused},
 	} {
 		args := strings.Split(test.typed, "|")

@@ -72,10 +72,13 @@ func TestAnAssemblyOfTwoThousandDecides(t *testing.T) {
 	vote := room.Session + ":grande"
 	for _, request := range []proto.Message{
 		&commandv1.PoseDecision{
-			Workspace: room.Workspace, Decision: vote, Item: room.Item, Question: clearText("Tenere aperta la porta sul retro?"),
+			Workspace: room.Workspace, Decision: vote, Item: room.Item,
+			Question: clearText("Tenere aperta la porta sul retro?"),
 		},
 		&apiv1.PowerRequest{Rule: bench.SimpleMajority().Rule, Electors: electors},
-		&commandv1.WriteCharter{Workspace: room.Workspace, Decision: vote, Charter: bench.SimpleMajority(), Electors: electors},
+		&commandv1.WriteCharter{
+			Workspace: room.Workspace, Decision: vote, Charter: bench.SimpleMajority(), Electors: electors,
+		},
 		&commandv1.OpenVoting{Workspace: room.Workspace, Decision: vote, Electors: electors},
 	} {
 		if status, response := post(request); status != http.StatusOK {

@@ -120,7 +120,8 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 		expectCommand(t, terminal.ExitRefused, code, args...)
 	}
 
-	expectRefusal("backup/same-place", "backup", "--data", data, "--to", record, "--keys-to", filepath.Join(record, "keys"))
+	expectRefusal("backup/same-place", "backup", "--data", data, "--to", record, "--keys-to",
+		filepath.Join(record, "keys"))
 	expectRefusal("backup/none", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 
 	const earlierKEK = datadir.KEKFile + "-2026-12-01"
@@ -130,7 +131,8 @@ func TestRestore_RefusesDamagedBackup(t *testing.T) {
 
 	// An answer whose KEK was destroyed.
 	answers := filepath.Join(data, datadir.AnswersFolder, dsm, "csm:q1")
-	if err := errors.Join(os.MkdirAll(answers, 0o700), os.WriteFile(filepath.Join(answers, "old"), make([]byte, 100), 0o600)); err != nil {
+	if err := errors.Join(os.MkdirAll(answers, 0o700),
+		os.WriteFile(filepath.Join(answers, "old"), make([]byte, 100), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	expectCommand(t, 0, "", "backup", "--data", data, "--to", record, "--keys-to", keys)

@@ -36,7 +36,8 @@ func startWithOutsideServer(t *testing.T) (server *bus.Server, options node.Opti
 	secrets, secretsFile := writeSecrets(t, server)
 
 	options = node.Options{
-		Dir: filepath.Join(dir, "data"), Services: node.AllServices, NATS: server.URL(), Secrets: secrets, Listen: "127.0.0.1:0",
+		Dir: filepath.Join(dir, "data"), Services: node.AllServices, NATS: server.URL(), Secrets: secrets,
+		Listen: "127.0.0.1:0",
 		Logger: terminal.ErrorLogger(t.Output()),
 	}
 

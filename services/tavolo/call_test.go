@@ -96,7 +96,8 @@ func tryCall(client *http.Client, base string, request, response proto.Message, 
 	}
 
 	headers = append(headers, "Origin", base)
-	result, data, err := send(context.Background(), client, http.MethodPost, base+procedure(request), string(body), headers...)
+	result, data, err := send(context.Background(), client, http.MethodPost, base+procedure(request), string(body),
+		headers...)
 	switch {
 	case err != nil:
 		return "", err

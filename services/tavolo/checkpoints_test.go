@@ -68,7 +68,8 @@ func TestStart_RefusesRolledBackRecord(t *testing.T) {
 		launch.start(copied, "--accept-lost-log").stop()
 		launch.start(copied).stop() // an accepted loss is not reported again
 
-		if got := restoreEntries(t, copied); len(got) != 1 || got[0].Kept != signed.Size-2 || got[0].Checkpoint != signed.Text {
+		if got := restoreEntries(t, copied); len(got) != 1 || got[0].Kept != signed.Size-2 ||
+			got[0].Checkpoint != signed.Text {
 			t.Errorf("restore entries = %v, want one that keeps %d commits and cites the checkpoint", got, signed.Size-2)
 		}
 	})
@@ -140,6 +141,7 @@ func TestStart_SignsFirstCheckpointOfOldFolder(t *testing.T) {
 
 	last, err := history.ReadLast(filepath.Join(data, datadir.CheckpointsFolder))
 	if err != nil || last == nil || last.Of["dsm-esempio"].Size == 0 || len(restoreEntries(t, data)) > 0 {
-		t.Errorf("checkpoints = %+v, %v; restore entries = %v; want a checkpoint and no entry", last, err, restoreEntries(t, data))
+		t.Errorf("checkpoints = %+v, %v; restore entries = %v; want a checkpoint and no entry", last, err,
+			restoreEntries(t, data))
 	}
 }

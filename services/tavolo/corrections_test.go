@@ -50,7 +50,8 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 		"it": "Nessun motivo indicato.", "en": "No reason was given.", "it-x-facile": "Non si sa perché.",
 	} {
 		body, _, status := eva.page("/w/"+dsm+"/d/"+decision+"/page?lang="+lang, nil)
-		if status != http.StatusOK || strings.Count(body, sentence) != 1 || !strings.Contains(body, "La domanda era scritta male.") {
+		if status != http.StatusOK || strings.Count(body, sentence) != 1 ||
+			!strings.Contains(body, "La domanda era scritta male.") {
 			t.Errorf("%s: %d, %q is missing in\n%s", lang, status, sentence, body)
 		}
 	}

@@ -63,7 +63,9 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 
 	start := "/w/" + dsm + "/coding"
 	giulia.server.browser().expectPage(start, nil, http.StatusUnauthorized)
-	eva.expectPage(start, url.Values{"do": {"begin"}, "n": {"0"}, "who": {"users:strict"}}, http.StatusUnprocessableEntity)
+	eva.expectPage(start, url.Values{
+		"do": {"begin"}, "n": {"0"}, "who": {"users:strict"},
+	}, http.StatusUnprocessableEntity)
 
 	body, sample, status := "", "", 0
 	// Retry: the sample uses the record of a moment ago, and this server is new.
@@ -100,7 +102,9 @@ func TestCoding_HidesRolesUntilFinished(t *testing.T) {
 			}
 
 			decisions = append(decisions, found[1])
-			body, _, _ = who.page(sample, url.Values{"do": {"judge"}, "decision": {found[1]}, "role": {role}, "reason": {"Said by <" + role + ">"}})
+			body, _, _ = who.page(sample, url.Values{
+				"do": {"judge"}, "decision": {found[1]}, "role": {role}, "reason": {"Said by <" + role + ">"},
+			})
 		}
 
 		return decisions
@@ -171,7 +175,8 @@ func TestReadersPageListsWhatEvaluatorsOpened(t *testing.T) {
 		body := html.UnescapeString(reader.expectPage(readers, nil, http.StatusOK))
 		text := regexp.MustCompile(`<[^>]*>`).ReplaceAllString(body, "")
 		for _, want := range []string{
-			decision.Question, watched.Question, "the figures", "the file decisions.csv", "the group " + view.Initiative.Title,
+			decision.Question, watched.Question, "the figures", "the file decisions.csv",
+			"the group " + view.Initiative.Title,
 		} {
 			if n := strings.Count(text, want); n != 1 {
 				t.Errorf("the %s reads %q %d times, want once:\n%s", name, want, n, text)
@@ -190,12 +195,15 @@ func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 
 	server, giulia := startWithExample(t)
 	for _, id := range []string{"dsm-a", "dsm-b"} {
-		mustCallAs[commandv1.Receipt](giulia, &commandv1.FoundWorkspace{Workspace: id, Name: clearText("Department " + id), Region: "03"})
+		mustCallAs[commandv1.Receipt](giulia, &commandv1.FoundWorkspace{
+			Workspace: id, Name: clearText("Department " + id), Region: "03",
+		})
 	}
 
 	request := &apiv1.InviteRequest{Workspace: dsm, Also: []string{"dsm-a", "dsm-b"}, Grant: apiv1.Grant_GRANT_READ}
 	made := mustCallAs[apiv1.InvitationMade](giulia, request)
-	if view := mustCallAs[apiv1.InvitationView](server.browser(), &apiv1.LookAtInvitationRequest{Secret: made.Secret}); view.Also != 2 {
+	if view := mustCallAs[apiv1.InvitationView](server.browser(),
+		&apiv1.LookAtInvitationRequest{Secret: made.Secret}); view.Also != 2 {
 		t.Errorf("invitation = %v, want 2 further departments", view)
 	}
 
@@ -213,7 +221,9 @@ func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 	}
 
 	ugo := server.browser()
-	invitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: "dsm-a", Grant: apiv1.Grant_GRANT_FACILITATE})
+	invitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{
+		Workspace: "dsm-a", Grant: apiv1.Grant_GRANT_FACILITATE,
+	})
 	mustCallAs[apiv1.MeView](ugo, &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Ugo", Id: newID()})
 
 	for _, file := range []string{"decisions.csv", "findings.csv", "tavolo.xlsx"} {
@@ -232,9 +242,12 @@ func TestInvitationAdmitsEvaluatorToSeveralDepartments(t *testing.T) {
 		expectCode(t, what, ugo.call(refused, &apiv1.InvitationMade{}), "account/grant-beyond-own")
 	}
 
-	remaining := mustCallAs[apiv1.ListInvitationsResponse](ugo, &apiv1.RevokeInvitationRequest{Workspace: "dsm-a", Id: made.Id})
+	remaining := mustCallAs[apiv1.ListInvitationsResponse](ugo,
+		&apiv1.RevokeInvitationRequest{Workspace: "dsm-a", Id: made.Id})
 	if slices.ContainsFunc(remaining.Invitations, func(i *apiv1.Invitation) bool { return i.Id == made.Id }) {
 		t.Error("the revoked invitation is still listed")
 	}
-	expectCode(t, "after its end", server.browser().call(&apiv1.EnterRequest{Secret: made.Secret, Name: "Late", Id: newID()}, &apiv1.MeView{}), "account/invitation-ended")
+	expectCode(t, "after its end", server.browser().call(&apiv1.EnterRequest{
+		Secret: made.Secret, Name: "Late", Id: newID(),
+	}, &apiv1.MeView{}), "account/invitation-ended")
 }

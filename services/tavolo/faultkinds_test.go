@@ -24,9 +24,10 @@ import (
 // requested, and writes its figures to docs/reliability.md.
 
 var (
-	faultsDuration = flag.Duration("faults", 0, "how long the fault laboratory goes on with new lives; 0: a small fixed choice")
-	faultsSeed     = flag.Uint64("faults-seed", 1, "the first life of the fault laboratory; the next ones follow")
-	faultsReport   = flag.String("faults-report", "", "file whose table is written anew")
+	faultsDuration = flag.Duration("faults", 0,
+		"how long the fault laboratory goes on with new lives; 0: a small fixed choice")
+	faultsSeed   = flag.Uint64("faults-seed", 1, "the first life of the fault laboratory; the next ones follow")
+	faultsReport = flag.String("faults-report", "", "file whose table is written anew")
 )
 
 // trial is one fault of a disk and its check.
@@ -89,7 +90,9 @@ var faultKinds = []faultKind{
 				return nil, fmt.Errorf("%v: %w", cut, err)
 			}
 			for range min(n, 10) {
-				trials = append(trials, l.cutTrial(second, faults.Cut{At: random.IntN(second.disk.Now() + 1), Keep: faults.Keep(random.IntN(3)), Seed: random.Uint64()}))
+				trials = append(trials, l.cutTrial(second, faults.Cut{
+					At: random.IntN(second.disk.Now() + 1), Keep: faults.Keep(random.IntN(3)), Seed: random.Uint64(),
+				}))
 			}
 		}
 
@@ -270,7 +273,8 @@ func TestAcknowledgedWritesSurviveDiskFaults(t *testing.T) {
 			}
 
 			results = append(results, r)
-			t.Logf("%d lives, %d trials, %d violations, %v", r.lives, r.trials, len(r.violations), time.Since(began).Round(time.Second))
+			t.Logf("%d lives, %d trials, %d violations, %v", r.lives, r.trials, len(r.violations),
+				time.Since(began).Round(time.Second))
 		})
 	}
 
@@ -299,12 +303,15 @@ func TestFaultLaboratoryFindsUnsyncedStores(t *testing.T) {
 
 	var trials sync.WaitGroup
 	for store, fact := range map[string]string{
-		"/LOG/streams/": "parole", "/keys.db": "parole", "/.kek": "parole", "/keys/.signing": "parole", "/accounts.db": " is in",
+		"/LOG/streams/": "parole", "/keys.db": "parole", "/.kek": "parole", "/keys/.signing": "parole",
+		"/accounts.db":  " is in",
 		"/BOX/streams/": "secret ballot", "/votes.db": "secret ballot", "/checkpoints/": "parole",
 		"/." + datadir.OperatorTokenFile: "token",
 	} {
 		trials.Go(func() {
-			cut := faults.Cut{At: life.firstAcknowledgement(fact), Lies: func(path string) bool { return strings.Contains("/"+path, store) }}
+			cut := faults.Cut{
+				At: life.firstAcknowledgement(fact), Lies: func(path string) bool { return strings.Contains("/"+path, store) },
+			}
 			violations := lab.checkAfterCut(life, cut)
 			if len(violations) == 0 {
 				t.Errorf("no violation is found although %s is never synced", store)
@@ -334,7 +341,8 @@ func writeFigures(path string, results []trialResults, day time.Time) error {
 	}
 
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s, %s/%s, %d processors, lives from seed %d on:\n\n", day.Format(time.DateOnly), runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), *faultsSeed)
+	fmt.Fprintf(&b, "%s, %s/%s, %d processors, lives from seed %d on:\n\n", day.Format(time.DateOnly), runtime.GOOS,
+		runtime.GOARCH, runtime.NumCPU(), *faultsSeed)
 	b.WriteString("| fault | lives | trials | something was lost | so it happens at most |\n|---|---|---|---|---|\n")
 
 	for _, r := range results {

@@ -72,7 +72,8 @@ func (l *laboratory) refusedWriteTrial(seed uint64) trial {
 		disk.Refuse(nil)
 
 		if !server.recovers(life) {
-			violations = append(violations, fmt.Sprintf("no recovery within a minute after the disk accepts writes: %.2000s", server.stderr))
+			violations = append(violations, fmt.Sprintf("no recovery within a minute after the disk accepts writes: %.2000s",
+				server.stderr))
 		}
 
 		server.kill()
@@ -87,11 +88,13 @@ func (s *labServer) recovers(life *life) bool {
 		propose := &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":" + newID(), Title: clearText("Di nuovo")}
 		if _, ok := call(life.operator, life.base, propose, &commandv1.Receipt{}); ok {
 			invitation := &apiv1.InvitationMade{}
-			if _, ok := call(life.operator, life.base, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, invitation); ok {
+			if _, ok := call(life.operator, life.base, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari},
+				invitation); ok {
 				return true
 			}
 		}
-		if stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.cmd.Process.Pid)); err != nil || strings.Contains(string(stat), ") Z ") {
+		if stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.cmd.Process.Pid)); err != nil ||
+			strings.Contains(string(stat), ") Z ") {
 			return true
 		}
 	}

@@ -141,7 +141,9 @@ func (r *reopened) session() *apiv1.SessionView {
 		r.sessionView = &apiv1.SessionView{}
 		// The views may still be reading the record.
 		for end := time.Now().Add(catchUpTimeout); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-			if _, ok := call(r.operator, r.base, &apiv1.GetSessionRequest{Workspace: dsm, Session: lifeSession, AtLeastSequence: r.sequence}, r.sessionView); ok || r.sequence == 0 {
+			if _, ok := call(r.operator, r.base, &apiv1.GetSessionRequest{
+				Workspace: dsm, Session: lifeSession, AtLeastSequence: r.sequence,
+			}, r.sessionView); ok || r.sequence == 0 {
 				break
 			}
 		}
@@ -162,7 +164,9 @@ func (r *reopened) sessions() map[string]int {
 func (r *reopened) seats() map[string]int {
 	if r.seatCounts == nil {
 		view := &apiv1.InitiativeView{}
-		call(r.operator, r.base, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: r.sequence}, view)
+		call(r.operator, r.base, &apiv1.GetInitiativeRequest{
+			Workspace: dsm, Initiative: orari, AtLeastSequence: r.sequence,
+		}, view)
 		r.seatCounts, r.sessionCounts = map[string]int{}, map[string]int{}
 		for _, s := range view.Sessions {
 			r.sessionCounts[s.Id]++
@@ -222,7 +226,10 @@ func (l *laboratory) checkAfterCut(life *life, c faults.Cut) (violations []strin
 
 func (l *laboratory) findViolations(life *life, c faults.Cut, s *labServer, data string) (violations []string) {
 	facts, commands, sequence := life.expectedAfter(c.At)
-	restarted := &reopened{dir: data, base: s.base, operator: &http.Client{Transport: apiclient.Bearer(life.token), Timeout: time.Minute}, sequence: sequence}
+	restarted := &reopened{
+		dir: data, base: s.base, operator: &http.Client{Transport: apiclient.Bearer(life.token), Timeout: time.Minute},
+		sequence: sequence,
+	}
 	restarted.session() // the checks read this state of the record
 
 	for _, f := range facts {

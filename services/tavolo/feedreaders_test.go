@@ -151,7 +151,8 @@ func followEvents(ctx context.Context, url, token string, reader *readerStore) e
 	}
 	defer func() { _ = response.Body.Close() }()
 
-	if response.StatusCode != http.StatusOK || response.Header.Get("Content-Type") != "text/event-stream" || response.Header.Get("X-Accel-Buffering") != "no" {
+	if response.StatusCode != http.StatusOK || response.Header.Get("Content-Type") != "text/event-stream" ||
+		response.Header.Get("X-Accel-Buffering") != "no" {
 		return fmt.Errorf("open event stream: %s, headers %v", response.Status, response.Header)
 	}
 
@@ -189,7 +190,8 @@ func verifyWebhook(body []byte, h http.Header, secret, public string) error {
 	for _, s := range strings.Fields(h.Get("webhook-signature")) {
 		if version, signature, _ := strings.Cut(s, ","); version == "v1a" {
 			raw, err := base64.StdEncoding.DecodeString(signature)
-			if err != nil || !ed25519.Verify(key, []byte(h.Get("webhook-id")+"."+h.Get("webhook-timestamp")+"."+string(body)), raw) {
+			if err != nil ||
+				!ed25519.Verify(key, []byte(h.Get("webhook-id")+"."+h.Get("webhook-timestamp")+"."+string(body)), raw) {
 				return errors.New("v1a does not verify")
 			}
 			return nil
@@ -201,7 +203,8 @@ func verifyWebhook(body []byte, h http.Header, secret, public string) error {
 
 // followSocket reads a WebSocket until total entries are stored.
 func followSocket(ctx context.Context, url, token string, reader *readerStore, total int) error {
-	conn, response, err := websocket.DefaultDialer.DialContext(ctx, "ws"+strings.TrimPrefix(url, "http")+"/v1/feeds/live", http.Header{"Authorization": {"Bearer " + token}})
+	conn, response, err := websocket.DefaultDialer.DialContext(ctx,
+		"ws"+strings.TrimPrefix(url, "http")+"/v1/feeds/live", http.Header{"Authorization": {"Bearer " + token}})
 	if err != nil {
 		return err
 	}

@@ -108,9 +108,11 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 		t.Errorf("the reader has %d entries, want %d; out of order: %v", len(reader.ids), len(ids), reader.missedEntry)
 	}
 
-	t.Logf("%d lives, %d killed, %d got something new; %d entries, %d came again and were known", lives, deaths, fedLives, len(reader.ids), reader.duplicates)
+	t.Logf("%d lives, %d killed, %d got something new; %d entries, %d came again and were known", lives, deaths,
+		fedLives, len(reader.ids), reader.duplicates)
 	if deaths < lives*8/10 || fedLives < 10 || reader.duplicates == 0 {
-		t.Errorf("%d of %d readers were killed, %d got something, %d entries came again: the test proves little", deaths, lives, fedLives, reader.duplicates)
+		t.Errorf("%d of %d readers were killed, %d got something, %d entries came again: the test proves little", deaths,
+			lives, fedLives, reader.duplicates)
 	}
 }
 
@@ -188,7 +190,10 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		})
 
 		startReader("live", func(m *readerStore) error { return followSocket(ctx, server.url, subscriber.Token, m, total) })
-		startReader("nats", func(m *readerStore) error { return followNATS(ctx, server.node.Server.URL(), subscriber, m, total) })
+		startReader("nats", func(m *readerStore) error {
+			return followNATS(ctx, server.node.Server.URL(), subscriber, m,
+				total)
+		})
 
 		poll := func(path string, read func(m *readerStore, data []byte) error) func(m *readerStore) error {
 			return func(m *readerStore) error {
@@ -206,7 +211,8 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		startReader("json", poll("/v1/feeds/json?limit=500", readJSONFeed))
 		path := "/hook/" + strconv.Itoa(i)
 		var added struct{ Secret, PublicKey string }
-		server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, subscriber.Subscription.ID, receiver.URL+path), &added)
+		server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure,
+			fmt.Sprintf(`{"subscription":%q,"url":%q}`, subscriber.Subscription.ID, receiver.URL+path), &added)
 		reader := &readerStore{}
 		kinds["webhook"] = append(kinds["webhook"], reader)
 		hooked.Add(1)
@@ -260,7 +266,8 @@ func TestFiftyFeedReadersOfEachKind(t *testing.T) {
 		}
 	}
 
-	t.Logf("%d entries at %d readers of each of %d kinds after %s", total, readers, len(kinds), time.Since(began).Round(time.Millisecond))
+	t.Logf("%d entries at %d readers of each of %d kinds after %s", total, readers, len(kinds),
+		time.Since(began).Round(time.Millisecond))
 }
 
 // Numbers, ids and contents of entries stay the same when the server restarts, and when the views are rebuilt.
@@ -312,8 +319,10 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	want := server.awaitEntries(fullScope.Token, 4)
 
 	for scope, n := range map[string]int{
-		`{"places":[{"workspace":"dsm-esempio","initiative":"csm-orari"}]}`: 4, `{"places":[{"workspace":"dsm-altro"}]}`: 0, `{"areas":["AREA_REHABILITATION"]}`: 4,
-		`{"areas":["AREA_STAFF_TRAINING"]}`: 0, `{"outcomes":["OUTCOME_REJECTED"]}`: 0, `{"outcomes":["OUTCOME_ADOPTED"]}`: 4,
+		`{"places":[{"workspace":"dsm-esempio","initiative":"csm-orari"}]}`: 4,
+		`{"places":[{"workspace":"dsm-altro"}]}`:                            0, `{"areas":["AREA_REHABILITATION"]}`: 4,
+		`{"areas":["AREA_STAFF_TRAINING"]}`: 0, `{"outcomes":["OUTCOME_REJECTED"]}`: 0,
+		`{"outcomes":["OUTCOME_ADOPTED"]}`: 4,
 	} {
 		if got := server.allEntries(server.subscribe(scope).Token, 50); len(got) != n {
 			t.Errorf("%s: %d entries, want %d", scope, len(got), n)
@@ -326,7 +335,8 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 			response, data := server.get(token, path)
 			challenges := response.StatusCode == http.StatusUnauthorized && response.Header.Get("WWW-Authenticate") != ""
 			if !challenges || !strings.Contains(string(data), `"message"`) {
-				t.Errorf("%s with the token %q = %s, %s; want 401 with a challenge and a message", path, token, response.Status, data)
+				t.Errorf("%s with the token %q = %s, %s; want 401 with a challenge and a message", path, token,
+					response.Status, data)
 			}
 		}
 		if response, _ := server.get("", path+"?token="+fullScope.Token); response.StatusCode == http.StatusOK {
@@ -334,7 +344,9 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 	}
 
-	for _, path := range []string{"/v1/workspaces", "/v1/workspaces/dsm-esempio/roles", "/w/dsm-esempio/s/csm-orari:2026-03-05/minutes"} {
+	for _, path := range []string{
+		"/v1/workspaces", "/v1/workspaces/dsm-esempio/roles", "/w/dsm-esempio/s/csm-orari:2026-03-05/minutes",
+	} {
 		if response, _ := server.get(fullScope.Token, path); response.StatusCode == http.StatusOK {
 			t.Errorf("the token of a feed opens %s", path)
 		}
@@ -347,10 +359,12 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	}
 
 	first, data := server.get(fullScope.Token, "/v1/feeds/atom")
-	if again, rest := server.get(fullScope.Token, "/v1/feeds/atom", "If-None-Match", first.Header.Get("ETag")); again.StatusCode != http.StatusNotModified || len(rest) != 0 || len(data) == 0 {
+	if again, rest := server.get(fullScope.Token, "/v1/feeds/atom", "If-None-Match",
+		first.Header.Get("ETag")); again.StatusCode != http.StatusNotModified || len(rest) != 0 || len(data) == 0 {
 		t.Errorf("feed with its own ETag = %s, want 304 without a body", again.Status)
 	}
-	if response, data := server.get(fullScope.Token, "/v1/feeds/entries?aftr=1"); response.StatusCode != http.StatusBadRequest {
+	if response, data := server.get(fullScope.Token,
+		"/v1/feeds/entries?aftr=1"); response.StatusCode != http.StatusBadRequest {
 		t.Errorf("misspelt parameter = %s, %s; want 400", response.Status, data)
 	}
 
@@ -391,7 +405,8 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 	}
 
-	server.callJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure, fmt.Sprintf(`{"subscription":%q}`, fullScope.Subscription.ID), &struct{}{})
+	server.callJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure,
+		fmt.Sprintf(`{"subscription":%q}`, fullScope.Subscription.ID), &struct{}{})
 	select {
 	case e := <-ended:
 		if !strings.Contains(e.data, "feeds/token-revoked") {
@@ -422,8 +437,10 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 
 	fast := server.subscribe(`{}`)
 	var added struct{ Webhook struct{ ID string } }
-	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, fast.Subscription.ID, server.url+"/nothing-is-here"), &added)
-	server.callJSON(apiv1connect.FeedServiceEndWebhookProcedure, fmt.Sprintf(`{"webhook":%q}`, added.Webhook.ID), &struct{}{})
+	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure,
+		fmt.Sprintf(`{"subscription":%q,"url":%q}`, fast.Subscription.ID, server.url+"/nothing-is-here"), &added)
+	server.callJSON(apiv1connect.FeedServiceEndWebhookProcedure, fmt.Sprintf(`{"webhook":%q}`, added.Webhook.ID),
+		&struct{}{})
 	var remaining struct {
 		Subscriptions []struct{ Webhooks []struct{ ID string } }
 	}
@@ -443,7 +460,8 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	for range 16 { // until the server refuses one request
 		flooders.Go(func() {
 			for floodCtx.Err() == nil && !refused.Load() {
-				if response, _, err := fetch(floodCtx, server.url+"/v1/feeds/entries?limit=1", fast.Token); err == nil && response.StatusCode == http.StatusTooManyRequests {
+				if response, _, err := fetch(floodCtx, server.url+"/v1/feeds/entries?limit=1", fast.Token); err == nil &&
+					response.StatusCode == http.StatusTooManyRequests {
 					refused.Store(true)
 				}
 			}
@@ -464,8 +482,11 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 
 	server.callJSON(apiv1connect.FeedServiceListSubscriptionsProcedure, `{}`, &withNotices)
 	for _, s := range withNotices.Subscriptions {
-		want := map[string]string{fullScope.Subscription.ID: "NOTICE_KIND_AFTER_END", fast.Subscription.ID: "NOTICE_KIND_TOO_FAST"}[s.ID]
-		if got := s.Notices; len(got) != min(1, len(want)) || want != "" && (got[0].Kind != want || got[0].At == "" || got[0].Times == "" || got[0].Times == "0") {
+		want := map[string]string{
+			fullScope.Subscription.ID: "NOTICE_KIND_AFTER_END", fast.Subscription.ID: "NOTICE_KIND_TOO_FAST",
+		}[s.ID]
+		if got := s.Notices; len(got) != min(1, len(want)) || want != "" &&
+			(got[0].Kind != want || got[0].At == "" || got[0].Times == "" || got[0].Times == "0") {
 			t.Errorf("notices of %s = %+v, want %q", s.ID, got, want)
 		}
 	}
@@ -478,8 +499,10 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 
 	text := readFile(t, "../../examples/1-apertura-del-sabato.yaml")
 
-	replaced := [][2]string{{"name: Ada", "name: zzname"}, {"Il sabato siamo soli", "zzsaid"}, {"title: Apertura del sabato", "title: zzitem"}, {"title: Terzo incontro", "title: zzsession"},
-		{"Aprire il Centro diurno", "zzquestion"}, {"name: DSM Esempio", "name: zzdept"}, {"u3", "zzref"}, {"csm-orari", "csm-zz"}}
+	replaced := [][2]string{{"name: Ada", "name: zzname"}, {"Il sabato siamo soli", "zzsaid"},
+		{"title: Apertura del sabato", "title: zzitem"}, {"title: Terzo incontro", "title: zzsession"},
+		{"Aprire il Centro diurno", "zzquestion"}, {"name: DSM Esempio", "name: zzdept"}, {"u3", "zzref"}, {"csm-orari",
+			"csm-zz"}}
 	marked := string(text)
 	for _, r := range replaced {
 		if !strings.Contains(marked, r[0]) {
@@ -492,8 +515,9 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	server.importMinutes([]byte(marked))
 
 	server.record(&commandv1.SetPublication{Workspace: "dsm-esempio", Initiative: "csm-zz", Public: true},
-		&commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura", Reason: clearText("zzreason"),
-			Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}})
+		&commandv1.RecordAct{Workspace: "dsm-esempio", Decision: "csm-zz:2026-03-05:apertura",
+			Reason: clearText("zzreason"),
+			Act:    &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true}})
 	subscriber := server.subscribe(`{}`)
 	server.awaitEntries(subscriber.Token, 3)
 	var hooked bytes.Buffer
@@ -505,7 +529,8 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	}))
 	defer receiver.Close()
 
-	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure, fmt.Sprintf(`{"subscription":%q,"url":%q}`, subscriber.Subscription.ID, receiver.URL+"/?zzurl"), &struct{}{})
+	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure,
+		fmt.Sprintf(`{"subscription":%q,"url":%q}`, subscriber.Subscription.ID, receiver.URL+"/?zzurl"), &struct{}{})
 	for range 3 {
 		select {
 		case <-arrived:

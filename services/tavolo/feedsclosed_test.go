@@ -45,7 +45,8 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 
 	until(t, "the group is closed", func() bool {
 		var group struct{ Public bool }
-		server.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure, `{"workspace":"`+server.room.Workspace+`","initiative":"csm-orari"}`, &group)
+		server.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+			`{"workspace":"`+server.room.Workspace+`","initiative":"csm-orari"}`, &group)
 		return !group.Public
 	})
 
@@ -66,7 +67,8 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	}
 
 	for _, path := range []string{"/public/dsm/feed.atom", "/open-data/dsm/download", "/public/dsm"} {
-		if r, _ := server.get("", strings.Replace(path, "dsm", server.room.Workspace, 1)); r.StatusCode != http.StatusNotFound {
+		if r, _ := server.get("", strings.Replace(path, "dsm", server.room.Workspace,
+			1)); r.StatusCode != http.StatusNotFound {
 			t.Errorf("%s = %s, want 404", path, r.Status)
 		}
 	}
@@ -82,7 +84,8 @@ func TestFeedsOmitDecisionsOfClosedGroups(t *testing.T) {
 	hook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { sent.Add(1) }))
 	defer hook.Close()
 
-	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure, `{"subscription":"`+newcomer.Subscription.ID+`","url":"`+hook.URL+`"}`, &struct{}{})
+	server.callJSON(apiv1connect.FeedServiceAddWebhookProcedure,
+		`{"subscription":"`+newcomer.Subscription.ID+`","url":"`+hook.URL+`"}`, &struct{}{})
 
 	until(t, "the webhook is past the closed entries", func() bool {
 		var list struct {

@@ -15,7 +15,8 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 	t.Parallel()
 
 	launch, dir := &launcher{t, program(t).Path, 0}, t.TempDir()
-	senderDir, receiverDir, file := filepath.Join(dir, "there"), filepath.Join(dir, "here"), filepath.Join(dir, "figures.txt")
+	senderDir, receiverDir, file := filepath.Join(dir, "there"), filepath.Join(dir, "here"), filepath.Join(dir,
+		"figures.txt")
 
 	expectCommand(t, 0, "2 departments", "generate", "--departments", "2", "--decisions", "40", "--data", receiverDir)
 	sender, receiver := launch.start(senderDir, "--demo"), launch.start(receiverDir)
@@ -44,8 +45,10 @@ func TestFigures_PassBetweenMachinesWithoutPersonalData(t *testing.T) {
 		}
 	}
 
-	expectCommand(t, 0, "1 department of another machine counts too", "report", "--server", receiver.url, "--data", receiverDir)
-	expectCommand(t, 0, "this Tavolo has the department itself", "figures", "read", file, "--key", key, "--data", senderDir)
+	expectCommand(t, 0, "1 department of another machine counts too", "report", "--server", receiver.url, "--data",
+		receiverDir)
+	expectCommand(t, 0, "this Tavolo has the department itself", "figures", "read", file, "--key", key, "--data",
+		senderDir)
 
 	expectCommand(t, 0, "figures of 0 workspaces", append(write, "--without", "dsm-esempio")...)
 	expectCommand(t, 0, "The file has no department", read...)

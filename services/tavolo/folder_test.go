@@ -78,7 +78,9 @@ func (s *launcher) mustRun(name string, args ...string) {
 
 func (s *launcher) command(data string, args ...string) *exec.Cmd {
 	cmd := exec.Command(s.program, append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0"}, args...)...)
-	cmd.Env = []string{"TAVOLO_LANG=en", "PATH=" + os.Getenv("PATH"), inMemoryVariable + "=" + os.Getenv(inMemoryVariable)}
+	cmd.Env = []string{
+		"TAVOLO_LANG=en", "PATH=" + os.Getenv("PATH"), inMemoryVariable + "=" + os.Getenv(inMemoryVariable),
+	}
 	cmd.Dir = "/"
 	if s.uid != 0 {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(s.uid), Gid: uint32(s.uid)}}
@@ -300,7 +302,10 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 		{"the keys are root's", "chown root " + keysDB, "folder/not-permitted", []string{"keys.db", chown}, ""},
 		{"the description of a department is gone", "rm " + exampleStream + "/meta.inf",
 			"folder/log-damaged", []string{"meta.inf"}, lostLog},
-		{"a department is gone", "rm -r " + exampleStream, "folder/log-shorter", []string{"LOG_dsm-esempio", lostLog}, lostLog},
+		{
+			"a department is gone", "rm -r " + exampleStream, "folder/log-shorter", []string{"LOG_dsm-esempio", lostLog},
+			lostLog,
+		},
 		{"the end of a department is gone", "truncate -s -300 " + block,
 			"folder/log-shorter", []string{"LOG_dsm-esempio"}, lostLog},
 		{"the middle of a department is damaged", "dd if=/dev/zero bs=1 seek=5000 count=20 conv=notrunc of=" + block,
@@ -321,7 +326,11 @@ func TestStart_RefusesDamagedDataFolder(t *testing.T) {
 			if test.accept != "" {
 				launch.start(copied, test.accept).stop()
 				server := launch.start(copied) // an accepted loss is not reported again
-				until(t, "Tavolo is ready", func() bool { status, _ := server.operatorRequest("/readyz", ""); return status == http.StatusOK })
+				until(t, "Tavolo is ready", func() bool {
+					status,
+						_ := server.operatorRequest("/readyz", "")
+					return status == http.StatusOK
+				})
 				server.stop()
 				return
 			}

@@ -77,7 +77,9 @@ func (c *canary) sendCommand(client *http.Client, request proto.Message) {
 // awaitViews waits until the views have read the last command.
 func (c *canary) awaitViews() {
 	c.t.Helper()
-	c.mustCall(c.operator, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: c.lastSequence}, &apiv1.InitiativeView{})
+	c.mustCall(c.operator, &apiv1.GetInitiativeRequest{
+		Workspace: dsm, Initiative: orari, AtLeastSequence: c.lastSequence,
+	}, &apiv1.InitiativeView{})
 }
 
 func (c *canary) enter(name string) (client *http.Client, pseudonym string) {
@@ -86,7 +88,9 @@ func (c *canary) enter(name string) (client *http.Client, pseudonym string) {
 	c.mustCall(c.operator, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari}, invitation)
 
 	client = newPhone()
-	c.mustCall(client, &apiv1.EnterRequest{Secret: invitation.Secret, Name: name, Constituency: "user", Id: newID()}, view)
+	c.mustCall(client, &apiv1.EnterRequest{
+		Secret: invitation.Secret, Name: name, Constituency: "user", Id: newID(),
+	}, view)
 	return client, view.Memberships[0].Participant
 }
 
@@ -110,33 +114,60 @@ func (c *canary) fillEveryField() {
 	asOperator(&commandv1.AdmitItem{Workspace: dsm, Item: canaryItem, Reason: clearText("Serve")})
 	asOperator(&commandv1.SetAgenda{Workspace: dsm, Session: canarySession, Items: []string{canaryItem}})
 	asOperator(&commandv1.OpenSession{Workspace: dsm, Session: canarySession})
-	asOperator(&commandv1.SeatParticipants{Workspace: dsm, Session: canarySession, Seats: []*eventv1.ParticipantSeated{{Participant: c.pseudonym}, {Participant: adaID}, {Participant: bobID}}})
-	asPerson(&commandv1.ProposeItem{Workspace: dsm, Item: orari + ":uovo", Title: clearText(c.plantWord("proposta")), ProposedBy: c.pseudonym})
+	asOperator(&commandv1.SeatParticipants{
+		Workspace: dsm, Session: canarySession,
+		Seats: []*eventv1.ParticipantSeated{{Participant: c.pseudonym}, {Participant: adaID}, {Participant: bobID}},
+	})
+	asPerson(&commandv1.ProposeItem{
+		Workspace: dsm, Item: orari + ":uovo", Title: clearText(c.plantWord("proposta")), ProposedBy: c.pseudonym,
+	})
 
 	contribution := func(kind eventv1.ContributionKind, text string) *commandv1.Contribution {
 		return &commandv1.Contribution{By: c.pseudonym, Kind: kind, Seconds: 40, Text: clearText(text)}
 	}
 
-	asPerson(&commandv1.RecordContributions{Workspace: dsm, Item: canaryItem, Session: canarySession, Contributions: []*commandv1.Contribution{
-		contribution(eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, c.plantWord("parole")),
-		contribution(eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, c.plantWord("consiglio")),
-		contribution(eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, "prima"),
-	}})
-	asPerson(&commandv1.WordContribution{Workspace: dsm, Item: canaryItem, Session: canarySession, Number: 3, By: c.pseudonym, Text: clearText(c.plantWord("correzione"))})
-	asPerson(&commandv1.LinkAttachment{Workspace: dsm, Item: canaryItem, By: c.pseudonym, Title: clearText(c.plantWord("collegamento")), Url: clearText("https://example.org/zzcanarino-indirizzo")})
+	asPerson(&commandv1.RecordContributions{Workspace: dsm, Item: canaryItem, Session: canarySession,
+		Contributions: []*commandv1.Contribution{
+			contribution(eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, c.plantWord("parole")),
+			contribution(eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, c.plantWord("consiglio")),
+			contribution(eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, "prima"),
+		}})
+	asPerson(&commandv1.WordContribution{
+		Workspace: dsm, Item: canaryItem, Session: canarySession, Number: 3, By: c.pseudonym,
+		Text: clearText(c.plantWord("correzione")),
+	})
+	asPerson(&commandv1.LinkAttachment{
+		Workspace: dsm, Item: canaryItem, By: c.pseudonym, Title: clearText(c.plantWord("collegamento")),
+		Url: clearText("https://example.org/zzcanarino-indirizzo"),
+	})
 	c.planted = append(c.planted, "zzcanarino-indirizzo")
-	asPerson(&commandv1.ReportUnloggedDecision{Workspace: dsm, Initiative: orari, By: c.pseudonym, Text: clearText(c.plantWord("altrove"))})
-	asPerson(&commandv1.TakeTask{Workspace: dsm, Initiative: orari, Participant: c.pseudonym, Text: clearText(c.plantWord("compito"))})
+	asPerson(&commandv1.ReportUnloggedDecision{
+		Workspace: dsm, Initiative: orari, By: c.pseudonym, Text: clearText(c.plantWord("altrove")),
+	})
+	asPerson(&commandv1.TakeTask{
+		Workspace: dsm, Initiative: orari, Participant: c.pseudonym, Text: clearText(c.plantWord("compito")),
+	})
 	c.uploadPhoto(c.plantWord("foto"))
 
-	asOperator(&commandv1.PoseDecision{Workspace: dsm, Decision: canaryDecision, Item: canaryItem, Question: clearText("Si canta?")})
-	asOperator(&commandv1.WriteCharter{Workspace: dsm, Decision: canaryDecision, Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
-		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
+	asOperator(&commandv1.PoseDecision{
+		Workspace: dsm, Decision: canaryDecision, Item: canaryItem, Question: clearText("Si canta?"),
+	})
+	asOperator(&commandv1.WriteCharter{Workspace: dsm, Decision: canaryDecision,
+		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
 	asOperator(&commandv1.OpenVoting{Workspace: dsm, Decision: canaryDecision})
-	asPerson(&commandv1.CastBallots{Workspace: dsm, Decision: canaryDecision, Ballots: []*eventv1.BallotCast{{Participant: c.pseudonym, Choice: eventv1.Choice_CHOICE_FOR}}})
-	c.sendCommand(ada, &commandv1.CastBallots{Workspace: dsm, Decision: canaryDecision, Ballots: []*eventv1.BallotCast{{Participant: adaID, Choice: eventv1.Choice_CHOICE_AGAINST}}})
+	asPerson(&commandv1.CastBallots{
+		Workspace: dsm, Decision: canaryDecision,
+		Ballots: []*eventv1.BallotCast{{Participant: c.pseudonym, Choice: eventv1.Choice_CHOICE_FOR}},
+	})
+	c.sendCommand(ada, &commandv1.CastBallots{
+		Workspace: dsm, Decision: canaryDecision,
+		Ballots: []*eventv1.BallotCast{{Participant: adaID, Choice: eventv1.Choice_CHOICE_AGAINST}},
+	})
 	asOperator(&commandv1.CloseVoting{Workspace: dsm, Decision: canaryDecision})
-	asPerson(&commandv1.ContestMinutes{Workspace: dsm, Decision: canaryDecision, By: c.pseudonym, Text: clearText(c.plantWord("contestazione"))})
+	asPerson(&commandv1.ContestMinutes{
+		Workspace: dsm, Decision: canaryDecision, By: c.pseudonym, Text: clearText(c.plantWord("contestazione")),
+	})
 	asOperator(&commandv1.CloseSession{Workspace: dsm, Session: canarySession})
 }
 
@@ -158,7 +189,8 @@ func (c *canary) uploadPhoto(title string) {
 		c.t.Fatal(err)
 	}
 
-	r, err := http.NewRequest(http.MethodPost, c.base+"/v1/workspaces/"+dsm+"/sessions/"+canarySession+"/documents", &body)
+	r, err := http.NewRequest(http.MethodPost, c.base+"/v1/workspaces/"+dsm+"/sessions/"+canarySession+"/documents",
+		&body)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -193,7 +225,10 @@ func (c *canary) allResponses() string {
 	for _, query := range []struct{ req, answer proto.Message }{
 		{&apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, &apiv1.InitiativeView{}},
 		{&apiv1.GetSessionRequest{Workspace: dsm, Session: canarySession}, &apiv1.SessionView{}},
-		{&apiv1.ListContributionsRequest{Workspace: dsm, Item: canaryItem, Session: canarySession}, &apiv1.ListContributionsResponse{}},
+		{
+			&apiv1.ListContributionsRequest{Workspace: dsm, Item: canaryItem, Session: canarySession},
+			&apiv1.ListContributionsResponse{},
+		},
 		{&apiv1.GetDecisionRequest{Workspace: dsm, Decision: canaryDecision}, &apiv1.DecisionView{}},
 		{&apiv1.ListGrantsRequest{Workspace: dsm, Initiative: orari}, &apiv1.ListGrantsResponse{}},
 		{&apiv1.ExportMinutesRequest{Workspace: dsm, Session: canarySession}, &apiv1.ExportMinutesResponse{}},
@@ -211,7 +246,9 @@ func (c *canary) allResponses() string {
 		all.Write(text)
 	}
 
-	for _, page := range []string{"/w/" + dsm + "/s/" + canarySession + "/minutes", "/w/" + dsm + "/d/" + canaryDecision} {
+	for _, page := range []string{
+		"/w/" + dsm + "/s/" + canarySession + "/minutes", "/w/" + dsm + "/d/" + canaryDecision,
+	} {
 		all.WriteString(c.readBody(c.operator.Get(c.base + page)))
 	}
 
@@ -285,7 +322,8 @@ func (c *canary) countKeys(data string) (n int) {
 		c.t.Fatal(err)
 	}
 
-	err = db.Read().QueryRow(`SELECT count(*) FROM key WHERE subject = ? AND wrapped_dek IS NOT NULL`, c.pseudonym).Scan(&n)
+	err = db.Read().QueryRow(`SELECT count(*) FROM key WHERE subject = ? AND wrapped_dek IS NOT NULL`,
+		c.pseudonym).Scan(&n)
 	if err = errors.Join(err, db.Close()); err != nil {
 		c.t.Fatal(err)
 	}
@@ -298,7 +336,9 @@ func (c *canary) countKeys(data string) (n int) {
 func (c *canary) redactOneText() {
 	c.t.Helper()
 
-	forget := &commandv1.ForgetContribution{Workspace: dsm, Item: canaryItem, Session: canarySession, Number: 2, Reason: clearText("Nomina una persona")}
+	forget := &commandv1.ForgetContribution{
+		Workspace: dsm, Item: canaryItem, Session: canarySession, Number: 2, Reason: clearText("Nomina una persona"),
+	}
 	code, _ := call(c.client, c.base, forget, &commandv1.Receipt{})
 	expectCode(c.t, "redaction by a participant", code, "gateway/not-permitted")
 
@@ -309,14 +349,17 @@ func (c *canary) redactOneText() {
 		c.client, &apiv1.ListContributionsRequest{Workspace: dsm, Item: canaryItem, Session: canarySession}, contribution,
 	)
 
-	if x := contribution.Contributions[1]; x.Text != "" || x.WordsGone != apiv1.WordsGone_WORDS_GONE_FORGOTTEN || x.HiddenReason != "Nomina una persona" {
+	if x := contribution.Contributions[1]; x.Text != "" || x.WordsGone != apiv1.WordsGone_WORDS_GONE_FORGOTTEN ||
+		x.HiddenReason != "Nomina una persona" {
 		c.t.Errorf("contribution = %v, want no text, marked as forgotten, with the reason", x)
 	}
 	if n := c.countSealedFiles(); n != 1 {
 		c.t.Fatalf("got %d sealed files, want 1", n)
 	}
 
-	c.sendCommand(c.operator, &commandv1.ForgetDocument{Workspace: dsm, Session: canarySession, Number: 1, Reason: clearText("Si vede una persona")})
+	c.sendCommand(c.operator, &commandv1.ForgetDocument{
+		Workspace: dsm, Session: canarySession, Number: 1, Reason: clearText("Si vede una persona"),
+	})
 	if n := c.countSealedFiles(); n != 0 {
 		c.t.Errorf("%d files of the document are left, want 0", n)
 	}
@@ -328,9 +371,11 @@ func (c *canary) redactOneText() {
 func (c *canary) checkRedacted(label string) {
 	c.t.Helper()
 
-	expectTexts(c.t, "responses "+label, c.allResponses(), "!zzcanarino-consiglio", "!zzcanarino-foto", "zzcanarino-parole")
+	expectTexts(c.t, "responses "+label, c.allResponses(), "!zzcanarino-consiglio", "!zzcanarino-foto",
+		"zzcanarino-parole")
 
-	if r, err := c.operator.Get(c.base + "/w/" + dsm + "/s/" + canarySession + "/documents/1"); err != nil || r.StatusCode == http.StatusOK {
+	if r, err := c.operator.Get(c.base + "/w/" + dsm + "/s/" + canarySession + "/documents/1"); err != nil ||
+		r.StatusCode == http.StatusOK {
 		c.t.Errorf("%s: the picture still opens: %v", label, err)
 	} else {
 		_ = r.Body.Close()
@@ -362,7 +407,9 @@ func (c *canary) importOldMinutes(file []byte) {
 // forgetDuringKills has a person forgotten while the server dies again and again. Each restart must continue the erasure.
 func (c *canary) forgetDuringKills() {
 	c.t.Helper()
-	c.mustCall(c.operator, &apiv1.ForgetPersonRequest{Workspace: dsm, Initiative: orari, Participant: c.pseudonym, Reason: "Chiesto per iscritto", AtOnce: true}, &apiv1.ForgetPersonResponse{})
+	c.mustCall(c.operator, &apiv1.ForgetPersonRequest{
+		Workspace: dsm, Initiative: orari, Participant: c.pseudonym, Reason: "Chiesto per iscritto", AtOnce: true,
+	}, &apiv1.ForgetPersonResponse{})
 
 	for range 4 {
 		time.AfterFunc(time.Duration(rand.Int64N(int64(150*time.Millisecond))), func() { _ = c.cmd.Process.Kill() })
@@ -398,7 +445,8 @@ func (c *canary) figures(asOf time.Time) string {
 	}
 
 	for _, args := range [][]string{{"report", "--format", "json"}, {"export", "--format", "csv", "--out", "-"}} {
-		text.WriteString(runProgram(c.t, append(args, "--server", c.base, "--data", c.data, "--as-of", asOf.Format(time.RFC3339))...))
+		text.WriteString(runProgram(c.t, append(args, "--server", c.base, "--data", c.data, "--as-of",
+			asOf.Format(time.RFC3339))...))
 	}
 
 	decision := &apiv1.DecisionView{}
@@ -429,7 +477,8 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 	defer mailServer.Close()
 
 	erasureList := filepath.Join(t.TempDir(), "forgotten")
-	group := startCanary(t, "--forgotten", erasureList, "--smtp", "smtp://"+mailServer.Addr().String(), "--smtp-from", "tavolo@example.org")
+	group := startCanary(t, "--forgotten", erasureList, "--smtp", "smtp://"+mailServer.Addr().String(), "--smtp-from",
+		"tavolo@example.org")
 	group.fillEveryField()
 	before := group.allResponses()
 
@@ -480,7 +529,8 @@ func TestForgottenPersonStaysForgotten(t *testing.T) {
 				t.Errorf("%s: a response still contains %s", label, w)
 			}
 		}
-		if !strings.Contains(text, `"forgotten":true`) || !strings.Contains(text, "chiesto di essere dimenticata") && !strings.Contains(text, "asked to be forgotten") {
+		if !strings.Contains(text, `"forgotten":true`) || !strings.Contains(text, "chiesto di essere dimenticata") &&
+			!strings.Contains(text, "asked to be forgotten") {
 			t.Errorf("%s: no response mentions the erasure", label)
 		}
 	}

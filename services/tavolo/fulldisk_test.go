@@ -104,7 +104,11 @@ func TestFullDiskRefusesCommandsAndRecovers(t *testing.T) {
 
 		until(t, "the command is recorded", func() bool { status, _ := propose(id); return status == http.StatusOK })
 		until(t, "the item is shown", func() bool { return isShown(id) })
-		until(t, "Tavolo is ready", func() bool { status, _ := server.operatorRequest("/readyz", ""); return status == http.StatusOK })
+		until(t, "Tavolo is ready", func() bool {
+			status,
+				_ := server.operatorRequest("/readyz", "")
+			return status == http.StatusOK
+		})
 
 		until(t, "the reserve is whole", func() bool {
 			info, err := os.Stat(filepath.Join(data, datadir.ReserveFile))

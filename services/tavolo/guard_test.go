@@ -48,10 +48,14 @@ func TestWrongCodeLimitHoldsForParallelTries(t *testing.T) {
 func TestInvitationForThreeAdmitsThree(t *testing.T) {
 	t.Parallel()
 	server, giulia := startWithExample(t)
-	invitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Uses: 3})
+	invitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{
+		Workspace: dsm, Initiative: orari, Uses: 3,
+	})
 
 	got := countParallelResults(20, func(i int) string {
-		return server.browser().call(&apiv1.EnterRequest{Secret: invitation.Secret, Name: fmt.Sprint("P", i), Constituency: "user", Id: newID()}, &apiv1.MeView{})
+		return server.browser().call(&apiv1.EnterRequest{
+			Secret: invitation.Secret, Name: fmt.Sprint("P", i), Constituency: "user", Id: newID(),
+		}, &apiv1.MeView{})
 	})
 
 	if got[""] != 3 || got["account/invitation-ended"] != 17 {
@@ -64,15 +68,23 @@ func TestFacilitatorCannotSetGrantsInOtherInitiatives(t *testing.T) {
 	t.Parallel()
 
 	server, giulia := startWithExample(t)
-	mustCallAs[commandv1.Receipt](giulia, &commandv1.OpenInitiative{Workspace: dsm, Initiative: "altro", Title: clearText("Altro")})
-	departmentInvitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: dsm, Grant: apiv1.Grant_GRANT_FACILITATE})
+	mustCallAs[commandv1.Receipt](giulia, &commandv1.OpenInitiative{
+		Workspace: dsm, Initiative: "altro", Title: clearText("Altro"),
+	})
+	departmentInvitation := mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{
+		Workspace: dsm, Grant: apiv1.Grant_GRANT_FACILITATE,
+	})
 	carla, bruno := server.browser(), server.browser()
-	me := mustCallAs[apiv1.MeView](carla, &apiv1.EnterRequest{Secret: departmentInvitation.Secret, Name: "Carla", Id: newID()})
+	me := mustCallAs[apiv1.MeView](carla, &apiv1.EnterRequest{
+		Secret: departmentInvitation.Secret, Name: "Carla", Id: newID(),
+	})
 	bruno.enter(giulia.invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Bruno")
 
 	revoke := &apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account}
-	expectCode(t, "Bruno, of one initiative, shuts Carla out of all", bruno.call(revoke, &apiv1.ListGrantsResponse{}), "account/grant-beyond-own")
-	if m := mustCallAs[apiv1.MeView](carla, &apiv1.GetMeRequest{}).Memberships; len(m) != 1 || m[0].Grant != apiv1.Grant_GRANT_FACILITATE {
+	expectCode(t, "Bruno, of one initiative, shuts Carla out of all", bruno.call(revoke, &apiv1.ListGrantsResponse{}),
+		"account/grant-beyond-own")
+	if m := mustCallAs[apiv1.MeView](carla, &apiv1.GetMeRequest{}).Memberships; len(m) != 1 ||
+		m[0].Grant != apiv1.Grant_GRANT_FACILITATE {
 		t.Errorf("Carla belongs to %v, want her one grant to facilitate", m)
 	}
 
@@ -92,14 +104,23 @@ func TestPersonWithoutSeatCannotWriteForOthers(t *testing.T) {
 	p := anna.enter(giulia.invite(0).Secret, "Anna").Memberships[0].Participant
 	session := orari + ":oggi"
 
-	mustCallAs[commandv1.Receipt](giulia, &commandv1.PrepareSession{Workspace: dsm, Session: session, Title: clearText("Oggi")})
-	mustCallAs[commandv1.Receipt](giulia, &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":nuovo", Title: clearText("Nuovo")})
+	mustCallAs[commandv1.Receipt](giulia, &commandv1.PrepareSession{
+		Workspace: dsm, Session: session, Title: clearText("Oggi"),
+	})
+	mustCallAs[commandv1.Receipt](giulia, &commandv1.ProposeItem{
+		Workspace: dsm, Item: orari + ":nuovo", Title: clearText("Nuovo"),
+	})
 
 	contribution := &commandv1.RecordContributions{Workspace: dsm, Item: orari + ":nuovo", Session: session,
-		Contributions: []*commandv1.Contribution{{By: p, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, Text: clearText("Mai detto")}}}
-	expectCode(t, "words of Anna by somebody without a seat", giulia.call(contribution, &commandv1.Receipt{}), "gateway/without-seat")
+		Contributions: []*commandv1.Contribution{
+			{By: p, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE, Text: clearText("Mai detto")},
+		}}
+	expectCode(t, "words of Anna by somebody without a seat", giulia.call(contribution, &commandv1.Receipt{}),
+		"gateway/without-seat")
 
-	giuliaView := mustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "professional"})
+	giuliaView := mustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{
+		Workspace: dsm, Initiative: orari, Constituency: "professional",
+	})
 	seat := ""
 	for _, m := range giuliaView.Memberships {
 		seat += m.Participant

@@ -137,7 +137,8 @@ func TestHelpHasItalianTranslations(t *testing.T) {
 	check = func(command *kong.Node) {
 		status, help := runCommand(append(strings.Fields(command.Path()), "--help")...)
 		if english := findEnglish(help); status != 0 || english != "" {
-			t.Errorf("help of %s: status %d and the English word %q, want 0 and none:\n%s", command.Name, status, english, help)
+			t.Errorf("help of %s: status %d and the English word %q, want 0 and none:\n%s", command.Name, status, english,
+				help)
 		}
 
 		for _, child := range command.Children {

@@ -21,9 +21,12 @@ func TestReset_ReturnsSeatAfterLostPhone(t *testing.T) {
 		return expectCommand(t, status, words, append(args, "--server", base, "--data", data)...)
 	}
 
-	link := regexp.MustCompile(`/enter#(\S+)`).FindStringSubmatch(expect(0, "/enter#", "invite", dsm, "--initiative", orari, "--may", "take-part", "--uses", "0"))
+	link := regexp.MustCompile(`/enter#(\S+)`).FindStringSubmatch(expect(0, "/enter#", "invite", dsm, "--initiative",
+		orari, "--may", "take-part", "--uses", "0"))
 	before, newDevice := &apiv1.MeView{}, newPhone()
-	mustCall(t, newPhone(), base, &apiv1.EnterRequest{Secret: link[1], Name: "Marta", Constituency: "user", Id: newID()}, before)
+	mustCall(t, newPhone(), base, &apiv1.EnterRequest{
+		Secret: link[1], Name: "Marta", Constituency: "user", Id: newID(),
+	}, before)
 
 	expect(0, "Marta", "user", dsm, "--initiative", orari)
 	expect(terminal.ExitRefused, "nobody waits", "reset", dsm, orari, "Marta")
@@ -32,11 +35,13 @@ func TestReset_ReturnsSeatAfterLostPhone(t *testing.T) {
 	mustCall(t, newDevice, base, &apiv1.AskBackRequest{Secret: link[1], Name: "marta"}, &apiv1.MeView{})
 	expect(0, "Marta has their seat back", "reset", dsm, orari, "Marta")
 	after := &apiv1.MeView{}
-	if refusal, ok := call(newDevice, base, &apiv1.GetMeRequest{}, after); !ok || after.Account != before.Account || after.Account == "" {
+	if refusal, ok := call(newDevice, base, &apiv1.GetMeRequest{}, after); !ok || after.Account != before.Account ||
+		after.Account == "" {
 		t.Errorf("the new phone is %v (refusal %q), want the account of %v", after, refusal, before)
 	}
 
-	devices := regexp.MustCompile(`(?m)^(\S{6})  `).FindAllStringSubmatch(expect(0, "last seen", "user", dsm, "Marta", "--initiative", orari), -1)
+	devices := regexp.MustCompile(`(?m)^(\S{6})  `).FindAllStringSubmatch(expect(0, "last seen", "user", dsm, "Marta",
+		"--initiative", orari), -1)
 	if len(devices) != 2 {
 		t.Fatalf("devices = %v, want 2", devices)
 	}

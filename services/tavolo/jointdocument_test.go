@@ -134,7 +134,8 @@ func TestConferenceOf2021HasItsDocument(t *testing.T) {
 
 	// Erasing the author of a passage removes its words from the published version.
 	callAPI(&apiv1.ForgetPersonRequest{
-		Workspace: conference, Initiative: charter, Participant: authors["u01"], Reason: "Chiesto per iscritto", AtOnce: true,
+		Workspace: conference, Initiative: charter, Participant: authors["u01"], Reason: "Chiesto per iscritto",
+		AtOnce: true,
 	}, &apiv1.ForgetPersonResponse{})
 
 	for end := time.Now().Add(testTimeout); version(1).Passages[0].Texts[0].Text != ""; time.Sleep(pollPause) {

@@ -95,8 +95,15 @@ func (c cookie) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // beginLife prepares a group for its first meeting.
 func beginLife(disk *faults.Disk, base, token string, seed uint64) *life {
-	l := &life{disk: disk, base: base, token: token, operator: &http.Client{Transport: apiclient.Bearer(token), Timeout: time.Minute}, random: rand.New(rand.NewPCG(seed, 0)), session: lifeSession}
-	l.fact("the operator's token", func(r *reopened) string { return describeMismatch("token", readTokenOrEmpty(r.dir), token) })
+	l := &life{
+		disk: disk, base: base, token: token,
+		operator: &http.Client{Transport: apiclient.Bearer(token), Timeout: time.Minute},
+		random:   rand.New(rand.NewPCG(seed, 0)), session: lifeSession,
+	}
+	l.fact("the operator's token", func(r *reopened) string {
+		return describeMismatch("token", readTokenOrEmpty(r.dir),
+			token)
+	})
 
 	l.fact("the imported minutes", func(r *reopened) string {
 		for _, id := range []string{orari + ":2026-03-05", orari + ":2026-05-07"} {
@@ -110,7 +117,9 @@ func beginLife(disk *faults.Disk, base, token string, seed uint64) *life {
 	l.send(l.operator, &commandv1.PrepareSession{Workspace: dsm, Session: l.session, Title: clearText("Laboratorio")})
 	for i := range 2 {
 		l.items = append(l.items, fmt.Sprint(orari, ":punto-", i))
-		l.send(l.operator, &commandv1.ProposeItem{Workspace: dsm, Item: l.items[i], Title: clearText(fmt.Sprint("Punto ", i))})
+		l.send(l.operator, &commandv1.ProposeItem{
+			Workspace: dsm, Item: l.items[i], Title: clearText(fmt.Sprint("Punto ", i)),
+		})
 	}
 
 	l.send(l.operator, &commandv1.SetAgenda{Workspace: dsm, Session: l.session, Items: l.items})
@@ -207,7 +216,8 @@ func (l *life) repeatEntries(cut int, r *reopened) (problems []string) {
 		for range 2 {
 			me := &apiv1.MeView{}
 			if code, ok := call(newPhone(), r.base, e.request, me); !ok {
-				problems = append(problems, fmt.Sprintf("%s got no response, and the retry is refused: %q", e.request.Name, code))
+				problems = append(problems, fmt.Sprintf("%s got no response, and the retry is refused: %q", e.request.Name,
+					code))
 			}
 			accounts[me.Account] = true
 		}
@@ -222,7 +232,8 @@ func (l *life) repeatEntries(cut int, r *reopened) (problems []string) {
 		}
 
 		if len(accounts) != 1 || seats > 1 {
-			problems = append(problems, fmt.Sprintf("%s retried and has %d accounts and %d seats, want 1 and at most 1", e.request.Name, len(accounts), seats))
+			problems = append(problems, fmt.Sprintf("%s retried and has %d accounts and %d seats, want 1 and at most 1",
+				e.request.Name, len(accounts), seats))
 		}
 	}
 
@@ -247,7 +258,8 @@ func (command acknowledgedCommand) repeat(base string) string {
 		return ""
 	}
 	if !ok || receipt.Sequence != command.sequence {
-		return fmt.Sprintf("repeated %T = sequence %d, refusal %q; want %d", command.request, receipt.Sequence, code, command.sequence)
+		return fmt.Sprintf("repeated %T = sequence %d, refusal %q; want %d", command.request, receipt.Sequence, code,
+			command.sequence)
 	}
 
 	return ""
@@ -283,7 +295,9 @@ func (l *life) sendUnchecked() {
 			break
 		}
 	}
-	call(l.operator, l.base, &commandv1.ProposeItem{Workspace: dsm, Item: orari + ":ultimo", Title: clearText("Ultimo")}, &commandv1.Receipt{})
+	call(l.operator, l.base, &commandv1.ProposeItem{
+		Workspace: dsm, Item: orari + ":ultimo", Title: clearText("Ultimo"),
+	}, &commandv1.Receipt{})
 }
 
 // firstAcknowledgement returns the position right after the first acknowledgement of a kind.

@@ -79,7 +79,10 @@ func (l *life) enterAction(name string) func() {
 		jar, _ := cookiejar.New(nil) // never returns an error
 		client := &http.Client{Jar: jar, Timeout: time.Minute}
 
-		arrival := entry{sentAt: l.disk.Now(), request: &apiv1.EnterRequest{Secret: invitation.Secret, Name: name, Constituency: "user", Id: newID()}}
+		arrival := entry{
+			sentAt:  l.disk.Now(),
+			request: &apiv1.EnterRequest{Secret: invitation.Secret, Name: name, Constituency: "user", Id: newID()},
+		}
 		if code, ok := call(client, l.base, arrival.request, me); !ok {
 			l.noteRefusal("enter", code)
 			return
@@ -92,7 +95,10 @@ func (l *life) enterAction(name string) func() {
 			cookies = append(cookies, c.Name+"="+c.Value)
 		}
 
-		newcomer := &person{name: name, pseudonym: me.Memberships[0].Participant, client: &http.Client{Transport: cookie{strings.Join(cookies, "; ")}, Timeout: time.Minute}}
+		newcomer := &person{
+			name: name, pseudonym: me.Memberships[0].Participant,
+			client: &http.Client{Transport: cookie{strings.Join(cookies, "; ")}, Timeout: time.Minute},
+		}
 		newcomer.signedIn = l.addNameFact(newcomer, name)
 
 		l.fact("the seat of "+name, func(r *reopened) string {
@@ -170,8 +176,9 @@ func (l *life) speak(p *person, item string, redact bool) {
 	text := fmt.Sprintf("parole %d di %s", l.textsWritten, p.pseudonym)
 	l.mu.Unlock()
 
-	command := &commandv1.RecordContributions{Workspace: dsm, Session: l.session, Item: item, Contributions: []*commandv1.Contribution{
-		{By: p.pseudonym, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(text)}}}
+	command := &commandv1.RecordContributions{Workspace: dsm, Session: l.session, Item: item,
+		Contributions: []*commandv1.Contribution{
+			{By: p.pseudonym, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText(text)}}}
 	receipt, ok := l.send(p.client, command)
 	if !ok {
 		return
@@ -189,14 +196,18 @@ func (l *life) speak(p *person, item string, redact bool) {
 	}
 
 	room := &apiv1.SessionView{}
-	if code, ok := call(l.operator, l.base, &apiv1.GetSessionRequest{Workspace: dsm, Session: l.session, AtLeastSequence: receipt.Sequence}, room); !ok {
+	if code, ok := call(l.operator, l.base, &apiv1.GetSessionRequest{
+		Workspace: dsm, Session: l.session, AtLeastSequence: receipt.Sequence,
+	}, room); !ok {
 		l.noteRefusal("read session", code)
 		return
 	}
 
 	for _, c := range contributionsWithText(room, text) {
 		l.endFact(textFact)
-		if _, ok := l.send(l.operator, &commandv1.ForgetContribution{Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clearText("Nomina qualcuno")}); ok {
+		if _, ok := l.send(l.operator, &commandv1.ForgetContribution{
+			Workspace: dsm, Session: l.session, Item: item, Number: c.Number, Reason: clearText("Nomina qualcuno"),
+		}); ok {
 			l.fact("forgotten: "+text, func(r *reopened) string {
 				if len(r.stderr(text)) > 0 {
 					return "can be read again"
@@ -264,8 +275,12 @@ func (l *life) holdVote(nth int, secret bool) {
 	}
 
 	decision, rule := fmt.Sprint(l.session, ":voto-", nth), &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
-	l.send(l.operator, &commandv1.PoseDecision{Workspace: dsm, Decision: decision, Item: l.items[0], Question: clearText("Si fa?")})
-	l.send(l.operator, &commandv1.WriteCharter{Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret}})
+	l.send(l.operator, &commandv1.PoseDecision{
+		Workspace: dsm, Decision: decision, Item: l.items[0], Question: clearText("Si fa?"),
+	})
+	l.send(l.operator, &commandv1.WriteCharter{
+		Workspace: dsm, Decision: decision, Charter: &eventv1.Charter{Rule: rule, Boxed: secret},
+	})
 	open := &commandv1.OpenVoting{Workspace: dsm, Decision: decision}
 
 	for _, p := range voters {
@@ -298,7 +313,8 @@ func (l *life) holdVote(nth int, secret bool) {
 	l.fact("the count of "+decision, func(r *reopened) string {
 		for _, i := range r.session().Items {
 			for _, d := range i.Decisions {
-				if d.Id == decision && d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && (secret || d.Tally.GetAgainst() == against) {
+				if d.Id == decision && d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED &&
+					(secret || d.Tally.GetAgainst() == against) {
 					return ""
 				}
 			}
@@ -311,9 +327,13 @@ func (l *life) castBallot(p *person, decision string, choice eventv1.Choice, sec
 	var receipt *commandv1.Receipt
 	var ok bool
 	if secret {
-		receipt, ok = l.send(p.client, &commandv1.CastSecretBallot{Workspace: dsm, Decision: decision, Participant: p.pseudonym, Choice: choice})
+		receipt, ok = l.send(p.client, &commandv1.CastSecretBallot{
+			Workspace: dsm, Decision: decision, Participant: p.pseudonym, Choice: choice,
+		})
 	} else {
-		receipt, ok = l.send(p.client, &commandv1.CastBallots{Workspace: dsm, Decision: decision, Ballots: []*eventv1.BallotCast{{Participant: p.pseudonym, Choice: choice}}})
+		receipt, ok = l.send(p.client, &commandv1.CastBallots{
+			Workspace: dsm, Decision: decision, Ballots: []*eventv1.BallotCast{{Participant: p.pseudonym, Choice: choice}},
+		})
 	}
 
 	if !ok {
@@ -327,11 +347,14 @@ func (l *life) castBallot(p *person, decision string, choice eventv1.Choice, sec
 
 	p.lastBallot = l.fact(what+p.name+" in "+decision, func(r *reopened) string {
 		response := &apiv1.GetOwnBallotsResponse{}
-		if code, ok := call(p.client, r.base, &apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: l.session, Participant: p.pseudonym, AtLeastSequence: r.sequence}, response); !ok {
+		if code, ok := call(p.client, r.base, &apiv1.GetOwnBallotsRequest{
+			Workspace: dsm, Session: l.session, Participant: p.pseudonym, AtLeastSequence: r.sequence,
+		}, response); !ok {
 			return code
 		}
 		for _, b := range response.Ballots {
-			if b.Decision == decision && b.Participant == p.pseudonym && (secret && b.Receipt == receipt.GetBallot() || !secret && b.Choice == choice) {
+			if b.Decision == decision && b.Participant == p.pseudonym &&
+				(secret && b.Receipt == receipt.GetBallot() || !secret && b.Choice == choice) {
 				return ""
 			}
 		}

@@ -32,7 +32,9 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	t.Parallel()
 
 	_, giulia := startWithExample(t)
-	me := mustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "user"})
+	me := mustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{
+		Workspace: dsm, Initiative: orari, Constituency: "user",
+	})
 	seat := ""
 	for _, m := range me.Memberships {
 		if m.Initiative == orari {
@@ -40,7 +42,10 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		}
 	}
 
-	awaitView(t, giulia, "her seat", func(v *apiv1.InitiativeView) bool { return findParticipant(v, seat).Participant == seat })
+	awaitView(t, giulia, "her seat", func(v *apiv1.InitiativeView) bool {
+		return findParticipant(v,
+			seat).Participant == seat
+	})
 
 	tell := func(command proto.Message) uint64 {
 		t.Helper()
@@ -49,7 +54,9 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 
 	tell(&commandv1.ProposeItem{Workspace: dsm, Item: longItem, Title: clearText("Lungo"), ProposedBy: seat})
 	tell(&commandv1.AdmitItem{Workspace: dsm, Item: longItem, Reason: clearText("Sì")})
-	tell(&commandv1.PrepareSession{Workspace: dsm, Session: longSession, Title: clearText("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
+	tell(&commandv1.PrepareSession{
+		Workspace: dsm, Session: longSession, Title: clearText("Lunga"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
+	})
 	tell(&commandv1.SetAgenda{Workspace: dsm, Session: longSession, Items: []string{longItem}})
 	tell(&commandv1.OpenSession{Workspace: dsm, Session: longSession})
 	seated := tell(&commandv1.SeatParticipants{
@@ -87,7 +94,9 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 		}
 	}
 
-	view := mustCallAs[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{Workspace: dsm, Session: longSession, AtLeastSequence: last})
+	view := mustCallAs[apiv1.SessionView](giulia, &apiv1.GetSessionRequest{
+		Workspace: dsm, Session: longSession, AtLeastSequence: last,
+	})
 	contributions := view.Items[0].Contributions
 	if len(contributions) != longTexts {
 		t.Fatalf("%d contributions are shown, want %d", len(contributions), longTexts)
@@ -95,7 +104,8 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 
 	for i, c := range contributions {
 		if latest := i >= longTexts-4; c.TextLeftOut == latest || (c.Text != "") != latest {
-			t.Fatalf("number %d of %d: left out %v, %d bytes of text; want text in the last four only", c.Number, longTexts, c.TextLeftOut, len(c.Text))
+			t.Fatalf("number %d of %d: left out %v, %d bytes of text; want text in the last four only", c.Number, longTexts,
+				c.TextLeftOut, len(c.Text))
 		}
 	}
 
@@ -103,12 +113,19 @@ func TestLongSessionCanBeReadAndFollowed(t *testing.T) {
 	screen.until("patch", "Basta così")
 	watchTopic(t, giulia, "session:"+longSession).until("snapshot", "Basta così")
 
-	single := mustCallAs[apiv1.ListContributionsResponse](giulia, &apiv1.ListContributionsRequest{Workspace: dsm, Item: longItem, Session: longSession, From: 7, Most: 1})
-	if len(single.Contributions) != 1 || single.Next != 8 || !strings.HasPrefix(single.Contributions[0].Text, "007 €") || len(single.Contributions[0].Text) < 59_000 {
-		t.Errorf("number 7 alone: %d contributions, next %d; want its whole text, and next 8", len(single.Contributions), single.Next)
+	single := mustCallAs[apiv1.ListContributionsResponse](giulia, &apiv1.ListContributionsRequest{
+		Workspace: dsm, Item: longItem, Session: longSession, From: 7, Most: 1,
+	})
+	if len(single.Contributions) != 1 || single.Next != 8 || !strings.HasPrefix(single.Contributions[0].Text, "007 €") ||
+		len(single.Contributions[0].Text) < 59_000 {
+		t.Errorf("number 7 alone: %d contributions, next %d; want its whole text, and next 8", len(single.Contributions),
+			single.Next)
 	}
 
-	for _, path := range []string{"/w/" + dsm + "/s/" + longSession + "/minutes", "/v1/workspaces/" + dsm + "/sessions/" + longSession + "/minutes.md"} {
+	for _, path := range []string{
+		"/w/" + dsm + "/s/" + longSession + "/minutes",
+		"/v1/workspaces/" + dsm + "/sessions/" + longSession + "/minutes.md",
+	} {
 		if body := giulia.expectPage(path, nil, http.StatusOK, "001 €", "Basta così"); len(body) < longTexts*59_000 {
 			t.Errorf("%s has %d bytes, want every text in full", path, len(body))
 		}

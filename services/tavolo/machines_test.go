@@ -354,7 +354,8 @@ func startSite(t *testing.T) *site {
 			"--public-url", "http://" + cluster.address.address(),
 		}
 		m.add("tavolo", folder, "front", append(
-			slices.Clone(common), "--services", "gateway,ledger", "--listen", m.gateway, "--data", filepath.Join(folder, "front"),
+			slices.Clone(common), "--services", "gateway,ledger", "--listen", m.gateway, "--data",
+			filepath.Join(folder, "front"),
 		)...)
 		m.add("tavolo", folder, "single", append(
 			slices.Clone(common), "--services", "people,ballots,views,clerk,feeds", "--data", filepath.Join(folder, "single"),
@@ -392,7 +393,8 @@ func startSite(t *testing.T) *site {
 	cluster.machines[0].services[2].start()
 
 	cluster.until("the first machine is ready", time.Minute, func() bool {
-		return cluster.machines[0].services[1].stdout.has("Tavolo is ready") && cluster.machines[0].services[2].stdout.has("Tavolo is ready")
+		return cluster.machines[0].services[1].stdout.has("Tavolo is ready") &&
+			cluster.machines[0].services[2].stdout.has("Tavolo is ready")
 	})
 
 	// As documented, the second gateway gets the signing key of the first.
@@ -402,7 +404,8 @@ func startSite(t *testing.T) *site {
 	cluster.machines[1].services[2].start()
 
 	cluster.until("the second machine is ready", time.Minute, func() bool {
-		return cluster.machines[1].services[1].stdout.has("Tavolo is ready") && cluster.machines[1].services[2].stdout.has("Tavolo stands by")
+		return cluster.machines[1].services[1].stdout.has("Tavolo is ready") &&
+			cluster.machines[1].services[2].stdout.has("Tavolo stands by")
 	})
 
 	go cluster.balance()
@@ -421,7 +424,9 @@ func (m *machine) add(program, folder, name string, args ...string) {
 		m.t.Fatal(err)
 	}
 
-	m.services = append(m.services, &service{program: testBinaryAs(m.t, program).Path, args: args, log: log, stdout: &logBuffer{}})
+	m.services = append(m.services, &service{
+		program: testBinaryAs(m.t, program).Path, args: args, log: log, stdout: &logBuffer{},
+	})
 }
 
 func (s *site) until(what string, limit time.Duration, condition func() bool) {
@@ -526,7 +531,8 @@ func (s *site) showLogs() {
 		for _, name := range []string{"nats", "front", "single"}[:len(m.services)] {
 			data, _ := os.ReadFile(filepath.Join(s.dir, fmt.Sprint("machine", m.number), name+".log"))
 			list := strings.Split(strings.TrimSpace(string(data)), "\n")
-			s.t.Logf("%s of machine %d (%d lines):\n%s", name, m.number, len(list), strings.Join(list[max(0, len(list)-25):], "\n"))
+			s.t.Logf("%s of machine %d (%d lines):\n%s", name, m.number, len(list),
+				strings.Join(list[max(0, len(list)-25):], "\n"))
 		}
 	}
 }
@@ -542,7 +548,8 @@ func (s *site) takeover(fault time.Time) string {
 				if !leaderLine.MatchString(line) || at.Before(fault) {
 					continue
 				}
-				list = append(list, fmt.Sprintf("%04.1f machine %d: %s", at.Sub(fault).Seconds(), m.number, leaderLine.FindString(line)))
+				list = append(list, fmt.Sprintf("%04.1f machine %d: %s", at.Sub(fault).Seconds(), m.number,
+					leaderLine.FindString(line)))
 			}
 		}
 	}

@@ -23,9 +23,10 @@ import (
 )
 
 var (
-	allMachineFaults = flag.Bool("machines", false, "kill, pause and disconnect each of three machines; otherwise kill one")
-	machinesFaults   = flag.String("machines-faults", "killed paused disconnected", "which of these faults")
-	machinesReport   = flag.String("machines-report", "", "file whose table is written anew")
+	allMachineFaults = flag.Bool("machines", false,
+		"kill, pause and disconnect each of three machines; otherwise kill one")
+	machinesFaults = flag.String("machines-faults", "killed paused disconnected", "which of these faults")
+	machinesReport = flag.String("machines-report", "", "file whose table is written anew")
 )
 
 const (
@@ -115,12 +116,15 @@ func (s *site) openVote(phones int) *vote {
 	s.t.Helper()
 
 	operator := s.operator(s.machines[0])
-	runProgram(s.t, "import", "--server", "http://"+s.machines[0].gateway, "--token", readTokenOrEmpty(s.dir+"/machine1/front"),
+	runProgram(s.t, "import", "--server", "http://"+s.machines[0].gateway, "--token",
+		readTokenOrEmpty(s.dir+"/machine1/front"),
 		"../../examples/1-apertura-del-sabato.yaml")
 	v := &vote{site: s, openID: lifeSession + ":aperto", secret: lifeSession + ":segreto", end: make(chan struct{})}
 	item, receipt := orari+":punto", &commandv1.Receipt{}
 
-	s.mustCall(operator, &commandv1.PrepareSession{Workspace: dsm, Session: lifeSession, Title: clearText("Laboratorio")}, receipt)
+	s.mustCall(operator, &commandv1.PrepareSession{
+		Workspace: dsm, Session: lifeSession, Title: clearText("Laboratorio"),
+	}, receipt)
 	s.mustCall(operator, &commandv1.ProposeItem{Workspace: dsm, Item: item, Title: clearText("Punto")}, receipt)
 	s.mustCall(operator, &commandv1.SetAgenda{Workspace: dsm, Session: lifeSession, Items: []string{item}}, receipt)
 	s.mustCall(operator, &commandv1.OpenSession{Workspace: dsm, Session: lifeSession}, receipt)

@@ -45,7 +45,8 @@ type randomMeeting struct {
 
 // pasted are texts that people paste from a terminal, a chat, a table or another alphabet.
 var pasted = []string{
-	"\x1b[31mrosso\x1b[0m", "a\x00b", "riga\r\nriga\tcella", "\u0085\u009b31m", "\x7f", "שלום.", "أهلاً ٣", "\u202Eabc", "\u2066abc", "\u2028", "\uFEFF", "\uFFFE\uFFFF", `"virgolette" \ 'e' <b>&`, ": # - & * ! | >", "  ", "---",
+	"\x1b[31mrosso\x1b[0m", "a\x00b", "riga\r\nriga\tcella", "\u0085\u009b31m", "\x7f", "שלום.", "أهلاً ٣", "\u202Eabc",
+	"\u2066abc", "\u2028", "\uFEFF", "\uFFFE\uFFFF", `"virgolette" \ 'e' <b>&`, ": # - & * ! | >", "  ", "---",
 	"e\u0301\u0301", "\U0001F469\u200D\U0001F469\u200D\U0001F467", "\U0001F1EE\U0001F1F9",
 }
 
@@ -86,11 +87,16 @@ func (m *randomMeeting) begin() (items []string) {
 	enrol := &commandv1.EnrolParticipants{Workspace: ws, Initiative: m.initiative}
 	for i := range 3 + m.random.IntN(5) {
 		constituency := m.pick("user", "user", "professional", "professional", "family", "psw", "")
-		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Ref: clearText(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: constituency, EmployedByDepartment: m.random.IntN(5) == 0})
+		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{
+			Ref: clearText(fmt.Sprint("r", i)), Name: m.clear(fmt.Sprint("Nome ", i)), Constituency: constituency,
+			EmployedByDepartment: m.random.IntN(5) == 0,
+		})
 	}
 
 	sequence := m.must(enrol).Sequence
-	view := mustCallAs[apiv1.InitiativeView](m.chair, &apiv1.GetInitiativeRequest{Workspace: ws, Initiative: m.initiative, AtLeastSequence: sequence})
+	view := mustCallAs[apiv1.InitiativeView](m.chair, &apiv1.GetInitiativeRequest{
+		Workspace: ws, Initiative: m.initiative, AtLeastSequence: sequence,
+	})
 	for _, p := range view.Participants {
 		m.people = append(m.people, p.Participant)
 		m.constituencies[p.Participant] = p.Constituency
@@ -117,7 +123,9 @@ func (m *randomMeeting) begin() (items []string) {
 
 	for _, p := range m.people {
 		if m.usually(5) { // the others are absent
-			m.must(&commandv1.SeatParticipants{Workspace: ws, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p}}})
+			m.must(&commandv1.SeatParticipants{
+				Workspace: ws, Session: m.session, Seats: []*eventv1.ParticipantSeated{{Participant: p}},
+			})
 		}
 	}
 
@@ -131,7 +139,10 @@ func (m *randomMeeting) talk(item string) {
 	if m.usually(2) {
 		m.try(&commandv1.RaiseHand{Workspace: dsm, Item: item, Session: m.session, Participant: who})
 		m.try(&commandv1.GiveFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who})
-		m.try(&commandv1.ReturnFloor{Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.random.IntN(60)), Kind: kind, Text: m.clear("Detto a voce")})
+		m.try(&commandv1.ReturnFloor{
+			Workspace: dsm, Item: item, Session: m.session, Participant: who, Seconds: uint32(m.random.IntN(60)), Kind: kind,
+			Text: m.clear("Detto a voce"),
+		})
 		return
 	}
 
@@ -145,11 +156,16 @@ func (m *randomMeeting) talk(item string) {
 		c.Amends = uint32(m.random.IntN(3))
 	}
 
-	m.try(&commandv1.RecordContributions{Workspace: dsm, Item: item, Session: m.session, Contributions: []*commandv1.Contribution{c}})
+	m.try(&commandv1.RecordContributions{
+		Workspace: dsm, Item: item, Session: m.session, Contributions: []*commandv1.Contribution{c},
+	})
 }
 
 func (m *randomMeeting) rule() *eventv1.Rule {
-	r := &eventv1.Rule{Base: eventv1.Base(1 + m.random.IntN(3)), Tie: eventv1.Tie_TIE_STATUS_QUO, Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}}
+	r := &eventv1.Rule{
+		Base: eventv1.Base(1 + m.random.IntN(3)), Tie: eventv1.Tie_TIE_STATUS_QUO,
+		Threshold: &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}},
+	}
 	switch m.random.IntN(9) {
 	case 0:
 		return &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY}
@@ -162,13 +178,17 @@ func (m *randomMeeting) rule() *eventv1.Rule {
 	case 5:
 		r.Method = eventv1.Method_METHOD_CONSTITUENCIES
 		for _, constituency := range []string{"user", "professional"} {
-			r.Constituencies = append(r.Constituencies, &eventv1.ConstituencyRule{Of: []string{constituency}, Threshold: r.Threshold, Base: r.Base})
+			r.Constituencies = append(r.Constituencies, &eventv1.ConstituencyRule{
+				Of: []string{constituency}, Threshold: r.Threshold, Base: r.Base,
+			})
 		}
 		return r
 	case 6:
 		r.Tie, r.Chair = eventv1.Tie_TIE_CHAIR, m.anyPerson()
 	case 7:
-		r.Threshold = &eventv1.Threshold{Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}}}
+		r.Threshold = &eventv1.Threshold{
+			Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}},
+		}
 		r.Quorum = &eventv1.Quorum{Count: uint32(1 + m.random.IntN(4))}
 	}
 
@@ -199,7 +219,9 @@ func (m *randomMeeting) decide(item string) {
 
 	var electors []*eventv1.Elector
 	for _, p := range m.people {
-		e := &eventv1.Elector{Participant: p, Standing: standing, Present: m.usually(6), Weight: 1 + uint64(m.random.IntN(8)/7)}
+		e := &eventv1.Elector{
+			Participant: p, Standing: standing, Present: m.usually(6), Weight: 1 + uint64(m.random.IntN(8)/7),
+		}
 		if standing == eventv1.Standing_STANDING_BINDING_VOTE && m.paste.IntN(10) == 0 {
 			e.Mandate = []string{"sole", "Associazione Sole", "Associazióne sole"}[m.paste.IntN(3)]
 		}
@@ -258,12 +280,19 @@ func (m *randomMeeting) vote(id string) {
 	choice := eventv1.Choice(1 + m.random.IntN(3))
 	switch m.random.IntN(12) {
 	default:
-		m.try(&commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: who, Choice: choice}}})
+		m.try(&commandv1.CastBallots{
+			Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: who, Choice: choice}},
+		})
 	case 0:
-		m.try(&commandv1.GiveAdvice{Workspace: dsm, Decision: id, Advice: []*eventv1.AdviceGiven{{Participant: who, Advice: choice}}})
+		m.try(&commandv1.GiveAdvice{
+			Workspace: dsm, Decision: id, Advice: []*eventv1.AdviceGiven{{Participant: who, Advice: choice}},
+		})
 	case 2:
 		kind := eventv1.ActKind_ACT_KIND_OBJECTION_RAISED + eventv1.ActKind(m.random.IntN(4))
-		m.try(&commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{Kind: kind, By: who, Objector: m.anyPerson()}, Reason: m.clear("Perché sì")})
+		m.try(&commandv1.RecordAct{
+			Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{Kind: kind, By: who, Objector: m.anyPerson()},
+			Reason: m.clear("Perché sì"),
+		})
 	case 3:
 		m.try(&commandv1.AmendProposal{Workspace: dsm, Decision: id, Text: m.clear("Altrimenti")})
 		m.try(&commandv1.BeginRound{Workspace: dsm, Decision: id, Round: eventv1.Round_ROUND_CONSENT})
@@ -287,7 +316,11 @@ func (m *randomMeeting) followUp(id string) {
 		m.contested[id] = true
 	case 1:
 		m.try(&commandv1.RecordAct{Workspace: dsm, Decision: id, Act: &eventv1.ActRecorded{By: m.anyPerson(),
-			Kind: []eventv1.ActKind{eventv1.ActKind_ACT_KIND_REVERSED, eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT}[m.random.IntN(5)]}})
+			Kind: []eventv1.ActKind{
+				eventv1.ActKind_ACT_KIND_REVERSED, eventv1.ActKind_ACT_KIND_IMPLEMENTED,
+				eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, eventv1.ActKind_ACT_KIND_DEFERRED,
+				eventv1.ActKind_ACT_KIND_FINAL_ACT,
+			}[m.random.IntN(5)]}})
 	case 2:
 		if m.try(&commandv1.StrikeDecision{Workspace: dsm, Decision: id, Reason: m.clear("Per errore")}) {
 			m.outcomes["struck"]++
@@ -318,8 +351,9 @@ func TestExportedMeetingsHaveTheRolesOfTheRecord(t *testing.T) {
 	base := server.url()
 	for n := range meetings {
 		meeting := &randomMeeting{
-			random: rand.New(rand.NewPCG(seed, uint64(n))), chair: operator, outcomes: outcomes, initiative: fmt.Sprint("prova-", n),
-			session: fmt.Sprint("prova-", n, ":s"), constituencies: map[string]string{},
+			random: rand.New(rand.NewPCG(seed, uint64(n))), chair: operator, outcomes: outcomes,
+			initiative: fmt.Sprint("prova-", n),
+			session:    fmt.Sprint("prova-", n, ":s"), constituencies: map[string]string{},
 			paste: rand.New(rand.NewPCG(seed, uint64(meetingsMore+n))), typed: map[string]bool{}, contested: contested,
 		}
 		items := meeting.begin()
@@ -460,23 +494,28 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	mustCallAs[commandv1.Receipt](operator, &commandv1.FoundWorkspace{Workspace: dsm, Name: clearText("DSM")})
 	meeting := &randomMeeting{chair: operator, outcomes: map[string]int{}, initiative: "orari", session: "orari:s"}
 	meeting.must(&commandv1.OpenInitiative{Workspace: dsm, Initiative: meeting.initiative, Title: clearText("Orari")})
-	meeting.must(&commandv1.EnrolParticipants{Workspace: dsm, Initiative: meeting.initiative, Enrolments: []*commandv1.Enrolment{
-		{Ref: clearText("Ada Néri"), Name: clearText("Ada"), Constituency: "user"},
-		{Ref: clearText("Ada-Neri"), Name: clearText("L'altra Ada"), Constituency: "user"},
-		{Ref: clearText("سارة"), Name: clearText("سارة"), Constituency: "family"},
-	}})
+	meeting.must(&commandv1.EnrolParticipants{Workspace: dsm, Initiative: meeting.initiative,
+		Enrolments: []*commandv1.Enrolment{
+			{Ref: clearText("Ada Néri"), Name: clearText("Ada"), Constituency: "user"},
+			{Ref: clearText("Ada-Neri"), Name: clearText("L'altra Ada"), Constituency: "user"},
+			{Ref: clearText("سارة"), Name: clearText("سارة"), Constituency: "family"},
+		}})
 	meeting.must(&commandv1.PrepareSession{Workspace: dsm, Session: meeting.session, Title: clearText("Primo")})
 	meeting.must(&commandv1.ProposeItem{Workspace: dsm, Item: "orari:i", Title: clearText("Punto")})
 	meeting.must(&commandv1.SetAgenda{Workspace: dsm, Session: meeting.session, Items: []string{"orari:i"}})
 	meeting.must(&commandv1.OpenSession{Workspace: dsm, Session: meeting.session})
 
 	choices := func() *apiv1.InitiativeView {
-		return mustCallAs[apiv1.InitiativeView](operator, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: meeting.initiative, AtLeastSequence: meeting.lastSequence})
+		return mustCallAs[apiv1.InitiativeView](operator, &apiv1.GetInitiativeRequest{
+			Workspace: dsm, Initiative: meeting.initiative, AtLeastSequence: meeting.lastSequence,
+		})
 	}
 
 	var electors []*eventv1.Elector
 	for i, p := range choices().Participants {
-		meeting.must(&commandv1.SeatParticipants{Workspace: dsm, Session: meeting.session, Seats: []*eventv1.ParticipantSeated{{Participant: p.Participant}}})
+		meeting.must(&commandv1.SeatParticipants{
+			Workspace: dsm, Session: meeting.session, Seats: []*eventv1.ParticipantSeated{{Participant: p.Participant}},
+		})
 		electors = append(electors, bindingElector(p.Participant))
 		electors[i].Mandate = []string{"", "Associazione Sole", "Associazione Luna"}[i]
 	}
@@ -493,12 +532,17 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	meeting.must(&commandv1.OpenVoting{Workspace: dsm, Decision: id, Electors: electors})
 
 	for _, e := range electors {
-		meeting.must(&commandv1.CastBallots{Workspace: dsm, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: e.Participant, Choice: eventv1.Choice_CHOICE_FOR}}})
+		meeting.must(&commandv1.CastBallots{
+			Workspace: dsm, Decision: id,
+			Ballots: []*eventv1.BallotCast{{Participant: e.Participant, Choice: eventv1.Choice_CHOICE_FOR}},
+		})
 	}
 
 	meeting.must(&commandv1.CloseVoting{Workspace: dsm, Decision: id})
 	meeting.must(&commandv1.CloseSession{Workspace: dsm, Session: meeting.session})
-	file := mustCallAs[apiv1.ExportMinutesResponse](operator, &apiv1.ExportMinutesRequest{Workspace: dsm, Session: meeting.session, AtLeastSequence: meeting.lastSequence}).File
+	file := mustCallAs[apiv1.ExportMinutesResponse](operator, &apiv1.ExportMinutesRequest{
+		Workspace: dsm, Session: meeting.session, AtLeastSequence: meeting.lastSequence,
+	}).File
 
 	parsed, err := minutes.Parse("orari", file)
 	if err != nil {
@@ -517,7 +561,8 @@ func TestImportOfOwnExportChangesNothing(t *testing.T) {
 	if got, want := strings.Join(ids, " "), "Ada-Neri-2 Ada-Neri x  Associazione-Sole Associazione-Luna"; got != want {
 		t.Errorf("ids %q, want %q", got, want)
 	}
-	if r := mustCallAs[commandv1.Receipt](operator, &apiv1.ImportMinutesRequest{Name: "orari", File: file}); r.Commits != 0 {
+	if r := mustCallAs[commandv1.Receipt](operator,
+		&apiv1.ImportMinutesRequest{Name: "orari", File: file}); r.Commits != 0 {
 		t.Errorf("the import of the export made %d commits, want 0", r.Commits)
 	}
 	if n := len(choices().Participants); n != len(electors) {

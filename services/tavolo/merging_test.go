@@ -41,9 +41,10 @@ func openEvening(t *testing.T) *eveningVote {
 	mustCallAs[commandv1.Receipt](giulia, &commandv1.PoseDecision{
 		Workspace: dsm, Decision: e.decision, Item: orari + ":cucina", Question: clearText("Si fa la cucina?"),
 	})
-	mustCallAs[commandv1.Receipt](giulia, &commandv1.WriteCharter{Workspace: dsm, Decision: e.decision, Charter: &eventv1.Charter{
-		Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
-		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
+	mustCallAs[commandv1.Receipt](giulia, &commandv1.WriteCharter{Workspace: dsm, Decision: e.decision,
+		Charter: &eventv1.Charter{
+			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
 
 	return e
 }
@@ -76,7 +77,9 @@ func (e *eveningVote) vote(b *browser, participant string, choice eventv1.Choice
 func (e *eveningVote) ownBallot(b *browser, participant string) *apiv1.OwnBallot {
 	e.t.Helper()
 	response := mustCallAs[apiv1.GetOwnBallotsResponse](
-		b, &apiv1.GetOwnBallotsRequest{Workspace: dsm, Session: e.session, Participant: participant, AtLeastSequence: e.lastBallot},
+		b, &apiv1.GetOwnBallotsRequest{
+			Workspace: dsm, Session: e.session, Participant: participant, AtLeastSequence: e.lastBallot,
+		},
 	)
 
 	for _, x := range response.Ballots {
@@ -105,7 +108,9 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 		Workspace: dsm, Decision: evening.decision,
 	})
 
-	for _, code := range []string{evening.vote(whatsapp, first, yes), evening.vote(qrBrowser, second, no), evening.vote(bruno, brunoSeat, yes)} {
+	for _, code := range []string{
+		evening.vote(whatsapp, first, yes), evening.vote(qrBrowser, second, no), evening.vote(bruno, brunoSeat, yes),
+	} {
 		if code != "" {
 			t.Fatalf("a ballot was refused with %s", code)
 		}
@@ -143,7 +148,8 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 	if b := evening.ownBallot(whatsapp, first); b.Choice != yes || b.OtherChoice != no {
 		t.Errorf("her ballot = %v, want for, and against as the other choice", b)
 	}
-	expectCode(t, "the second browser replaces the ballot of the first", evening.vote(qrBrowser, second, no), "gateway/voted-elsewhere")
+	expectCode(t, "the second browser replaces the ballot of the first", evening.vote(qrBrowser, second, no),
+		"gateway/voted-elsewhere")
 
 	mustCallAs[apiv1.MeView](whatsapp, &apiv1.KnowSeatRequest{
 		Workspace: dsm, Initiative: orari, Participant: second,
@@ -159,7 +165,8 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 	expectCode(t, "Bruno undoes it", bruno.call(undo, &apiv1.MergeSeatsResponse{}), "gateway/for-oneself")
 
 	mustCallAs[apiv1.MergeSeatsResponse](qrBrowser, undo)
-	if m := mustCallAs[apiv1.MeView](qrBrowser, &apiv1.GetMeRequest{}).Memberships[0]; m.Participant != second || m.Second != "" {
+	if m := mustCallAs[apiv1.MeView](qrBrowser, &apiv1.GetMeRequest{}).Memberships[0]; m.Participant != second ||
+		m.Second != "" {
 		t.Errorf("second browser after the split = %v, want only the seat %s", m, second)
 	}
 
@@ -167,7 +174,8 @@ func TestTwoBrowsersOfOnePersonHaveOneVote(t *testing.T) {
 		t.Errorf("after the split: %d voters, %d ballots; want 3 of each", len(v.Electors), len(v.Ballots))
 	}
 
-	awaitView(t, evening.giulia, "the two names again", func(v *apiv1.InitiativeView) bool { return len(findParticipant(v, second).Alike) == 1 })
+	awaitView(t, evening.giulia, "the two names again",
+		func(v *apiv1.InitiativeView) bool { return len(findParticipant(v, second).Alike) == 1 })
 	mustCallAs[apiv1.MergeSeatsResponse](evening.giulia, merge)
 
 	closed := mustCallAs[commandv1.Receipt](evening.giulia, &commandv1.CloseVoting{
@@ -190,13 +198,18 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 		)
 	}
 
-	awaitView(t, evening.giulia, "Anna", func(v *apiv1.InitiativeView) bool { return findParticipant(v, anna).Name != "" })
+	awaitView(t, evening.giulia, "Anna", func(v *apiv1.InitiativeView) bool {
+		return findParticipant(v,
+			anna).Name != ""
+	})
 	secondBrowser, stranger := evening.server.browser(), evening.server.browser()
 	expectCode(t, "at the door", enter(secondBrowser, invitation.Secret, "anna  rossi", true), "account/name-known")
 
 	// Only an invitation to take part reveals that a name exists.
-	expectCode(t, "without an invitation", enter(stranger, "no-such-invitation-0000", "Anna Rossi", true), "account/invitation-unknown")
-	expectCode(t, "an invitation to read", enter(stranger, evening.giulia.invite(apiv1.Grant_GRANT_READ).Secret, "Anna Rossi", true), "")
+	expectCode(t, "without an invitation", enter(stranger, "no-such-invitation-0000", "Anna Rossi", true),
+		"account/invitation-unknown")
+	expectCode(t, "an invitation to read", enter(stranger, evening.giulia.invite(apiv1.Grant_GRANT_READ).Secret,
+		"Anna Rossi", true), "")
 
 	// Her recovery words restore her first participant, and the seat that she took meanwhile is merged into it.
 	if code := enter(secondBrowser, invitation.Secret, "Anna Rossi", false); code != "" {
@@ -215,7 +228,8 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 		t.Errorf("she came back as %v, want the seat %s", recovered.Memberships[0], anna)
 	}
 
-	awaitView(t, evening.giulia, "one person", func(v *apiv1.InitiativeView) bool { return findParticipant(v, second).MergedInto == anna })
+	awaitView(t, evening.giulia, "one person",
+		func(v *apiv1.InitiativeView) bool { return findParticipant(v, second).MergedInto == anna })
 }
 
 func TestTwoAnswersOfOnePersonAboutADayCountOnce(t *testing.T) {

@@ -73,7 +73,9 @@ func startOutsideTestServer(t *testing.T, apart bool) *outsideTestServer {
 	if apart {
 		args, server.readers = append(args, "--readers-apart"), freeAddress(t)
 	}
-	if printed := runProgram(t, args...); !strings.Contains(printed, "nats-server -c "+filepath.Join(server.dir, "nats-server.conf")) || strings.Contains(printed, "readers-server.conf") != apart {
+	if printed := runProgram(t, args...); !strings.Contains(printed,
+		"nats-server -c "+filepath.Join(server.dir, "nats-server.conf")) ||
+		strings.Contains(printed, "readers-server.conf") != apart {
 		t.Errorf("nats-config printed %q, want the server's command, and that of a second one: %v", printed, apart)
 	}
 
@@ -158,7 +160,8 @@ func (h *outsideTestServer) startServices() {
 
 // flags returns the options that start a service.
 func (h *outsideTestServer) flags(service string) []string {
-	flags := []string{"--services", service, "--nats", "nats://" + h.nats, "--nats-secrets", filepath.Join(h.dir, service+".yaml"), "--data", filepath.Join(h.dir, service),
+	flags := []string{"--services", service, "--nats", "nats://" + h.nats, "--nats-secrets",
+		filepath.Join(h.dir, service+".yaml"), "--data", filepath.Join(h.dir, service),
 		"--listen", "127.0.0.1:0", "--feeds-nats-url", "nats://" + h.readers, "--keep-every", "200ms"}
 	if h.readers != h.nats {
 		flags = append(flags, "--nats-readers", "nats://"+h.readers)
@@ -181,7 +184,8 @@ func (h *outsideTestServer) until(what string, condition func() bool) {
 
 func (h *outsideTestServer) importFile(file string) {
 	h.t.Helper()
-	expectTexts(h.t, "import", runProgram(h.t, "import", "--server", h.url, "--data", h.options.Dir, file), "1 session recorded")
+	expectTexts(h.t, "import", runProgram(h.t, "import", "--server", h.url, "--data", h.options.Dir, file),
+		"1 session recorded")
 }
 
 // connectReader connects a reader, and returns a channel that is closed when the server disconnects it.
@@ -250,10 +254,12 @@ func TestFeedReaderUsesOutsideNATSServer(t *testing.T) {
 func readOutside(t *testing.T, server *outsideTestServer) {
 	server.importFile("../../examples/1-apertura-del-sabato.yaml")
 	var receipt map[string]any
-	server.callJSON(apiv1connect.InitiativeServiceSetPublicationProcedure, `{"workspace":"`+dsm+`","initiative":"`+orari+`","public":true}`, &receipt)
+	server.callJSON(apiv1connect.InitiativeServiceSetPublicationProcedure,
+		`{"workspace":"`+dsm+`","initiative":"`+orari+`","public":true}`, &receipt)
 	subscriber, other := server.subscribe(`{}`), server.subscribe(`{}`)
 
-	if _, page := server.get("", "/feeds"); strings.Count(string(page), "nats --server nats://"+server.readers+" --user association") != 1 {
+	if _, page := server.get("", "/feeds"); strings.Count(string(page),
+		"nats --server nats://"+server.readers+" --user association") != 1 {
 		t.Errorf("the page of the feeds does not show %s: %s", server.readers, page)
 	}
 	_, entries := server.get(subscriber.Token, "/v1/feeds/entries")
@@ -285,7 +291,8 @@ func readOutside(t *testing.T, server *outsideTestServer) {
 		t.Error("a reader whose token was revoked is still connected")
 	}
 
-	if nc, err := nats.Connect("nats://"+server.readers, nats.Token(subscriber.Token), nats.Timeout(testTimeout)); err == nil {
+	if nc, err := nats.Connect("nats://"+server.readers, nats.Token(subscriber.Token),
+		nats.Timeout(testTimeout)); err == nil {
 		nc.Close()
 		t.Error("a revoked token can connect")
 	}
@@ -314,7 +321,8 @@ func TestStart_RefusesOutsideServerWithoutLog(t *testing.T) {
 		return m != nil && m.Logs[dsm] > 0
 	}
 
-	printed := runProgram(t, "witness", "write", filepath.Join(server.dir, "witness.zip"), "--server", server.url, "--data", server.options.Dir)
+	printed := runProgram(t, "witness", "write", filepath.Join(server.dir, "witness.zip"), "--server", server.url,
+		"--data", server.options.Dir)
 	expectTexts(t, "witness write", printed, "1 workspace")
 
 	server.until("both remember the log", func() bool { return hasLog(bus.Ledger) && hasLog(bus.Views) })
@@ -328,12 +336,15 @@ func TestStart_RefusesOutsideServerWithoutLog(t *testing.T) {
 	server.startNATS()
 	for _, service := range []string{bus.Ledger, bus.Views} {
 		printed, err := program(t, append([]string{"serve"}, server.flags(service)...)...).CombinedOutput()
-		if err == nil || !strings.Contains(string(printed), "folder/outside-log-missing") || !strings.Contains(string(printed), "LOG_"+dsm) {
+		if err == nil || !strings.Contains(string(printed), "folder/outside-log-missing") ||
+			!strings.Contains(string(printed), "LOG_"+dsm) {
 			t.Errorf("%s starts without the log of a department, or does not name it (%v): %s", service, err, printed)
 		}
 	}
 
-	if printed, err := program(t, append([]string{"serve"}, server.flags(bus.Gateway)...)...).CombinedOutput(); err == nil || !strings.Contains(string(printed), "folder/outside-log-changed") {
+	if printed, err := program(t, append([]string{"serve"},
+		server.flags(bus.Gateway)...)...).CombinedOutput(); err == nil ||
+		!strings.Contains(string(printed), "folder/outside-log-changed") {
 		t.Errorf("start of the gateway = %v, %s; want the refusal folder/outside-log-changed", err, printed)
 	}
 

@@ -15,7 +15,8 @@ func TestServe_SaysHowToBuildMissingPages(t *testing.T) {
 		var stdout, stderr bytes.Buffer
 		reportMissingPages(&terminal.Terminal{Out: &stdout, Err: &stderr}, script)
 		if got := strings.Contains(stderr.String(), "task build"); got != missing || stdout.Len() > 0 {
-			t.Errorf("with the script %q: stdout %q, stderr %q; want the hint on stderr: %v", script, &stdout, &stderr, missing)
+			t.Errorf("with the script %q: stdout %q, stderr %q; want the hint on stderr: %v", script, &stdout, &stderr,
+				missing)
 		}
 	}
 }

@@ -40,7 +40,10 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 		Workspace: room.Workspace, Decision: decision, Item: "casa:punto-0", Question: clearText("Tenere aperta la porta?"),
 	},
 		&commandv1.WriteCharter{Workspace: room.Workspace, Decision: decision,
-			Charter: &eventv1.Charter{Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}})
+			Charter: &eventv1.Charter{
+				Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+				Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+			}})
 
 	address := "/w/" + room.Workspace + "/d/" + decision + "/codes"
 	page := lia.expectPage(fmt.Sprint(address, "?at=", meeting.lastSequence()), nil, http.StatusOK, `name="who"`)
@@ -93,7 +96,9 @@ func TestPaperCodeCastsSecretBallot(t *testing.T) {
 
 	form.Set("choice", "for")
 	for _, who := range room.People[3:9] {
-		meeting.recordAs(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.CastSecretBallot{
+		meeting.recordAs(&eventv1.Actor{
+			Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT,
+		}, &commandv1.CastSecretBallot{
 			Workspace: room.Workspace, Decision: decision, Participant: who, Choice: eventv1.Choice_CHOICE_AGAINST,
 		})
 	}

@@ -15,14 +15,17 @@ import (
 func TestReadPartitions_AcceptsWindowsEncodings(t *testing.T) {
 	shipped := readFile(t, "../../pkg/domain/territory/lists/macro3.json")
 
-	list := strings.NewReplacer("macro3", "bacini", "Sud e Isole", "Più a sud", `"01"`, `"Piemonte"`, "\n", "\r\n").Replace(string(shipped))
+	list := strings.NewReplacer("macro3", "bacini", "Sud e Isole", "Più a sud", `"01"`, `"Piemonte"`, "\n",
+		"\r\n").Replace(string(shipped))
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(list)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	name := filepath.Join(t.TempDir(), "bacini.json")
-	for encoding, text := range map[string]string{"UTF-8": list, "with a mark": "\ufeff" + list, "UTF-16": utf16, "Windows": strings.ReplaceAll(list, "ù", "\xf9")} {
+	for encoding, text := range map[string]string{
+		"UTF-8": list, "with a mark": "\ufeff" + list, "UTF-16": utf16, "Windows": strings.ReplaceAll(list, "ù", "\xf9"),
+	} {
 		writeFile(t, name, []byte(text))
 		partitions, err := readPartitions([]string{name})
 		if err != nil {

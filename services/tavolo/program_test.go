@@ -123,7 +123,8 @@ func writeRoleCases(t *testing.T) []string {
 func TestAuditOfExamplesMatchesGoldenFile(t *testing.T) {
 	t.Parallel()
 
-	got := runProgram(t, "audit", "../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml", "--format", "json", "--as-of", "2026-11-22")
+	got := runProgram(t, "audit", "../../examples/1-apertura-del-sabato.yaml", "../../examples/2-trasporto.yaml",
+		"--format", "json", "--as-of", "2026-11-22")
 	const golden = "testdata/examples.golden.json"
 	if *update {
 		writeFile(t, golden, []byte(got))
@@ -140,7 +141,8 @@ func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 	t.Parallel()
 
 	var roles minutes.Answer
-	if err := json.Unmarshal([]byte(runProgram(t, "audit", "../../pkg/minutes/testdata/conference-2021-09-27.json", "../../pkg/minutes/testdata/conference-2021-11-10.json", "--format", "json")), &roles); err != nil {
+	if err := json.Unmarshal([]byte(runProgram(t, "audit", "../../pkg/minutes/testdata/conference-2021-09-27.json",
+		"../../pkg/minutes/testdata/conference-2021-11-10.json", "--format", "json")), &roles); err != nil {
 		t.Fatal(err)
 	}
 
@@ -159,7 +161,8 @@ func TestAuditOfConferenceMatchesPublication(t *testing.T) {
 				statements++
 				open := d.ID == "volontariato-familiari" || d.ID == "selezione-formalizzata"
 				if open && r.Reason != "no_decision" || !open && r.Reason != "unverified_consensus" {
-					t.Errorf("reason of the users in %s = %s, want no_decision if left open, else unverified_consensus", d.ID, r.Reason)
+					t.Errorf("reason of the users in %s = %s, want no_decision if left open, else unverified_consensus", d.ID,
+						r.Reason)
 				}
 			}
 		}
@@ -284,7 +287,8 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 	url, data := "", ""
 	for _, s := range []string{bus.People, bus.Ledger, bus.Views, bus.Clerk, bus.Feeds, bus.Gateway} {
 		dir := filepath.Join(t.TempDir(), s)
-		_, address := serve(t, "--services", s, "--nats", outside.URL(), "--nats-secrets", file, "--data", dir, "--listen", "127.0.0.1:0")
+		_, address := serve(t, "--services", s, "--nats", outside.URL(), "--nats-secrets", file, "--data", dir, "--listen",
+			"127.0.0.1:0")
 		if address != "" {
 			url, data = address, dir
 		}
@@ -292,10 +296,12 @@ func TestSeparateServicesRespondLikeOneProcess(t *testing.T) {
 
 	source := []string{"--server", url, "--data", data}
 	expectTexts(t, "import", runProgram(t, slices.Concat([]string{"import"}, source, files)...), "2 sessions recorded")
-	if diff := cmp.Diff(want, normalizeRoles(t, runProgram(t, append([]string{"roles", "--format", "json"}, source...)...))); diff != "" {
+	if diff := cmp.Diff(want, normalizeRoles(t,
+		runProgram(t, append([]string{"roles", "--format", "json"}, source...)...))); diff != "" {
 		t.Errorf("roles (-one process +separate services):\n%s", diff)
 	}
-	expectTexts(t, "why", runProgram(t, append([]string{"why", "navetta", "users:strict"}, source...)...), "R9 needs_ratification")
+	expectTexts(t, "why", runProgram(t, append([]string{"why", "navetta", "users:strict"}, source...)...),
+		"R9 needs_ratification")
 }
 
 // Exported minutes contain what was imported, as far as the format can express it: their import elsewhere gives the
@@ -329,8 +335,11 @@ func TestStoredFilesHaveNoPlaintext(t *testing.T) {
 
 	text := readFile(t, "../../examples/1-apertura-del-sabato.yaml")
 
-	canaries := []string{"zzcanaryname", "zzcanarytext", "zzcanarytitle", "zzcanaryquestion", "zzcanarydept", "zzcanaryref"}
-	marked := strings.NewReplacer("name: Ada", "name: zzcanaryname", "Il sabato siamo soli", "zzcanarytext", "title: Apertura del sabato", "title: zzcanarytitle",
+	canaries := []string{
+		"zzcanaryname", "zzcanarytext", "zzcanarytitle", "zzcanaryquestion", "zzcanarydept", "zzcanaryref",
+	}
+	marked := strings.NewReplacer("name: Ada", "name: zzcanaryname", "Il sabato siamo soli", "zzcanarytext",
+		"title: Apertura del sabato", "title: zzcanarytitle",
 		"Aprire il Centro", "zzcanaryquestion", "name: DSM Esempio", "name: zzcanarydept", "u3", "zzcanaryref").Replace(string(text))
 	for _, c := range canaries {
 		if !strings.Contains(marked, c) {

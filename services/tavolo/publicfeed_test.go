@@ -43,7 +43,8 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 			}
 		}
 
-		if !strings.HasPrefix(atom.Title, "Decisions") || path == departmentPath && !strings.HasPrefix(atom.Title, "Decisions of ") {
+		if !strings.HasPrefix(atom.Title, "Decisions") || path == departmentPath &&
+			!strings.HasPrefix(atom.Title, "Decisions of ") {
 			t.Errorf("%s is called %q, want Decisions, or Decisions of a department", path, atom.Title)
 		}
 		server.browser().expectPage(path+"calendar.ics", nil, http.StatusOK, "X-WR-CALNAME:Public meetings", "BEGIN:VEVENT")
@@ -66,7 +67,8 @@ func TestPublicFeedsNeedNoToken(t *testing.T) {
 
 	// With another limit, because the previous pages may be cached.
 	for _, path := range []string{"/public/feed.atom?limit=49", "/public/feed.json?limit=49"} {
-		if r, data := server.get("", path); r.StatusCode != http.StatusOK || strings.Contains(string(data), server.room.Workspace+":") {
+		if r, data := server.get("", path); r.StatusCode != http.StatusOK ||
+			strings.Contains(string(data), server.room.Workspace+":") {
 			t.Errorf("%s after the group closed itself = %d, %s; want 200 without it", path, r.StatusCode, data)
 		}
 	}

@@ -57,7 +57,8 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 			before := meeting.ownQuestionnaire(id)
 			meeting.answerOnPages(id, texts[i])
 			if after := meeting.ownQuestionnaire(id); !before.AsksYou || before.YouAnswered || !after.YouAnswered {
-				t.Errorf("the member's own answer is shown as %v, then %v; want false, then true", before.YouAnswered, after.YouAnswered)
+				t.Errorf("the member's own answer is shown as %v, then %v; want false, then true", before.YouAnswered,
+					after.YouAnswered)
 			}
 			continue
 		}
@@ -78,7 +79,8 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 	stolenCopy, during := meeting.stealVote(id), meeting.backupAndRestore()
 	meeting.recordAs(facilitator, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
 
-	if questionnaire := meeting.ownQuestionnaire(id); questionnaire.Answered != 12 || len(questionnaire.Questions[1].Texts) != 12 || questionnaire.YouAnswered {
+	if questionnaire := meeting.ownQuestionnaire(id); questionnaire.Answered != 12 ||
+		len(questionnaire.Questions[1].Texts) != 12 || questionnaire.YouAnswered {
 		t.Fatalf("closed questionnaire = %v, want 12 answers and texts, and no mark of the own one", questionnaire)
 	}
 
@@ -226,7 +228,9 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 
 	meeting.recordAs(facilitator, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id})
 
-	request := &apiv1.ListQuestionnairesRequest{Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: meeting.lastSequence()}
+	request := &apiv1.ListQuestionnairesRequest{
+		Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: meeting.lastSequence(),
+	}
 	result, err := bus.Call(t.Context(), room.Ledger, query.ListQuestionnaires, request)
 	if err != nil {
 		t.Fatal(err)
@@ -234,7 +238,8 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 
 	questionnaire := result.Questionnaires[0]
 	others := uint32(len(room.People) - 7)
-	if o := questionnaire.Questions[0].Options; questionnaire.Answered != 7+others || o[3].People != 7 || o[1].People != others {
+	if o := questionnaire.Questions[0].Options; questionnaire.Answered != 7+others || o[3].People != 7 ||
+		o[1].People != others {
 		t.Errorf("result = %v, want the answers from before and after the restore", questionnaire)
 	}
 }

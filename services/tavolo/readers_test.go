@@ -19,7 +19,10 @@ func TestFeedsPageShowsAddressOfEmbeddedNATS(t *testing.T) {
 
 func TestFeedsNATSURL_RefusesUnusableAddresses(t *testing.T) {
 	t.Parallel()
-	for _, address := range []string{"nats.example.it:4222", "https://nats.example.it", "tls://", "tls://me:word@nats.example.it", "tls://nats.example.it/x", "tls://nats.example.it?x=1"} {
+	for _, address := range []string{
+		"nats.example.it:4222", "https://nats.example.it", "tls://", "tls://me:word@nats.example.it",
+		"tls://nats.example.it/x", "tls://nats.example.it?x=1",
+	} {
 		if isNATSAddress(address) {
 			t.Errorf("isNATSAddress(%q) = true, want false", address)
 		}

@@ -26,7 +26,8 @@ func TestExportedFiguresAreRecomputedByAScript(t *testing.T) {
 	runProgram(t, "generate", "--data", data, "--departments", "12", "--decisions", "240", "--seed", "7")
 
 	for _, table := range []string{"roles", "departments", "table3"} {
-		runProgram(t, "export", "--data", data, "--format", "csv", "--table", table, "--out", filepath.Join(dir, table+".csv"))
+		runProgram(t, "export", "--data", data, "--format", "csv", "--table", table, "--out",
+			filepath.Join(dir, table+".csv"))
 	}
 
 	recompute := func() (string, error) {

@@ -148,7 +148,8 @@ func (e *reconstruction) enter() {
 		}
 
 		until(e.t, "the meeting of "+department+" is known", func() bool {
-			e.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure, `{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
+			e.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+				`{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
 			return len(group.Decisions) == 6 && !slices.ContainsFunc(group.Decisions, func(d struct{ Phase string }) bool {
 				return d.Phase != "DECISION_PHASE_CLOSED"
 			})
@@ -308,7 +309,8 @@ func (e *reconstruction) read(department string) map[string]string {
 	}
 
 	for _, topic := range []string{
-		"initiative:gruppo", "group:gruppo", "roles:gruppo", "session:" + reconstructedSession, "room:" + reconstructedSession,
+		"initiative:gruppo", "group:gruppo", "roles:gruppo", "session:" + reconstructedSession,
+		"room:" + reconstructedSession,
 	} {
 		sources["live "+topic] = e.live(department, topic)
 	}

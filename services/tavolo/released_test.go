@@ -46,7 +46,8 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			operator := operatorClient(t, data)
 
 			var released map[string]any
-			if err := json.Unmarshal(readGzip(t, filepath.Join(releasedFolders, folder.Name(), "answers.json.gz")), &released); err != nil {
+			if err := json.Unmarshal(readGzip(t, filepath.Join(releasedFolders, folder.Name(), "answers.json.gz")),
+				&released); err != nil {
 				t.Fatal(err)
 			}
 			if len(released) < 100 {
@@ -54,7 +55,8 @@ func TestReleasedDataFoldersGiveTheSameResponses(t *testing.T) {
 			}
 
 			for _, path := range slices.Sorted(maps.Keys(released)) {
-				reportDifferences(released[path], fetchJSON(t, operator, base+path), path, func(path, what string) { t.Errorf("%s: %s", path, what) })
+				reportDifferences(released[path], fetchJSON(t, operator, base+path), path,
+					func(path, what string) { t.Errorf("%s: %s", path, what) })
 			}
 		})
 	}
@@ -128,14 +130,17 @@ func isEmpty(value any) bool {
 
 func TestDifferences_ReportsMissingContent(t *testing.T) {
 	t.Parallel()
-	released := map[string]any{"roles": []any{map[string]any{"role": "decisive", "power": "5/16"}}, "asOf": "then", "flags": []any{}}
+	released := map[string]any{
+		"roles": []any{map[string]any{"role": "decisive", "power": "5/16"}}, "asOf": "then", "flags": []any{},
+	}
 	for want, current := range map[int]map[string]any{
 		0: {"roles": []any{map[string]any{"role": "decisive", "power": "5/16", "more": true}}, "asOf": "now"},
 		1: {"roles": []any{map[string]any{"role": "none", "power": "5/16"}}},
 		2: {"roles": []any{map[string]any{}}},
 	} {
 		var differences []string
-		reportDifferences(released, current, "", func(path, what string) { differences = append(differences, path+": "+what) })
+		reportDifferences(released, current, "",
+			func(path, what string) { differences = append(differences, path+": "+what) })
 		if len(differences) != want {
 			t.Errorf("%d differences, want %d: %s", len(differences), want, strings.Join(differences, "; "))
 		}

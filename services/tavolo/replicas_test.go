@@ -14,7 +14,8 @@ func TestNATSConfig_ReachesAllStreamsWithKeepers(t *testing.T) {
 	t.Parallel()
 	server, _, passwords, _ := startWithOutsideServer(t)
 	expectCommand(t, 0, "1 workspace", "nats-config", filepath.Dir(passwords), "--replicas", "1", "--nats", server.URL())
-	if secrets, err := natsconfig.ReadSecrets(passwords); err != nil || secrets[bus.Replicas] != "1" || secrets[bus.Operator] == "" {
+	if secrets, err := natsconfig.ReadSecrets(passwords); err != nil || secrets[bus.Replicas] != "1" ||
+		secrets[bus.Operator] == "" {
 		t.Errorf("the secrets file has %q replicas, %v; want 1, and the passwords", secrets[bus.Replicas], err)
 	}
 }

@@ -27,7 +27,8 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 	const id = "casa:domande"
 	leads := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	meeting.recordAs(leads, &commandv1.OpenQuestionnaire{
-		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+		Workspace: room.Workspace, Questionnaire: id, Title: clearText("Il sabato"),
+		ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
 		Questions: []*commandv1.NewQuestion{
 			{Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: clearText("Quando?"), Options: []*commandv1.NewOption{
@@ -70,12 +71,16 @@ func TestResultIsUsedByFacilitatorAndEvaluator(t *testing.T) {
 		"Testo 01", "!Testo 02", "Testo 03")
 
 	submit(address+"/item", "question", "q1")
-	group := mustCallAs[apiv1.InitiativeView](facilitator, &apiv1.GetInitiativeRequest{Workspace: room.Workspace, Initiative: "casa", AtLeastSequence: meeting.lastSequence()})
+	group := mustCallAs[apiv1.InitiativeView](facilitator, &apiv1.GetInitiativeRequest{
+		Workspace: room.Workspace, Initiative: "casa", AtLeastSequence: meeting.lastSequence(),
+	})
 	if items := group.Items; len(items) != 2 || items[0].Title != "Quando?" && items[1].Title != "Quando?" {
 		t.Errorf("the items are %v, want 2 with the question as one of them", items)
 	}
 
-	invitation := mustCallAs[apiv1.InvitationMade](meeting.operator(), &apiv1.InviteRequest{Workspace: room.Workspace, Grant: apiv1.Grant_GRANT_READ})
+	invitation := mustCallAs[apiv1.InvitationMade](meeting.operator(), &apiv1.InviteRequest{
+		Workspace: room.Workspace, Grant: apiv1.Grant_GRANT_READ,
+	})
 	evaluator := meeting.browser()
 	evaluator.enter(invitation.Secret, "Ivo")
 

@@ -47,9 +47,12 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 
 	ws, author := server.room.Workspace, server.room.People[0]
 	server.record(&commandv1.OpenQuestionnaire{
-		Workspace: ws, Questionnaire: "casa:q1", Title: clearText("Il sabato"), ClosesAt: timestamppb.New(begin.Add(time.Hour)),
+		Workspace: ws, Questionnaire: "casa:q1", Title: clearText("Il sabato"),
+		ClosesAt:  timestamppb.New(begin.Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")}},
+		Questions: []*commandv1.NewQuestion{
+			{Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT, Text: clearText("Che cosa manca?")},
+		},
 	}, &commandv1.SubmitAnswers{
 		Workspace: ws, Questionnaire: "casa:q1", Respondent: author,
 		Answers: []*commandv1.GivenAnswer{{Question: "q1", Text: clearText("Un pulmino"), By: author}},
@@ -74,14 +77,16 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 		var surveys struct {
 			Questionnaires []struct{ Questions []struct{ Texts []string } }
 		}
-		server.callJSON(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure, fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &surveys)
+		server.callJSON(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure,
+			fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &surveys)
 
 		for _, q := range surveys.Questionnaires {
 			words += len(q.Questions[0].Texts)
 		}
 
 		var group struct{ Participants []struct{ Forgotten bool } }
-		server.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure, fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
+		server.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+			fmt.Sprintf(`{"workspace":%q,"initiative":"casa"}`, ws), &group)
 
 		for _, p := range group.Participants {
 			if !p.Forgotten {
@@ -109,7 +114,8 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	expectCommand(t, terminal.ExitRefused, "6", append(command, "words", "--months", "3")...)
 
 	for _, data := range []string{"WORDS", "PEOPLE"} {
-		server.callJSON(apiv1connect.WorkspaceServiceStateRetentionProcedure, fmt.Sprintf(`{"workspace":%q,"data":"PERSONAL_DATA_%s","months":6,"basis":{"clear":"Registro dei trattamenti, n. 7"}}`, ws, data), &struct{}{})
+		server.callJSON(apiv1connect.WorkspaceServiceStateRetentionProcedure,
+			fmt.Sprintf(`{"workspace":%q,"data":"PERSONAL_DATA_%s","months":6,"basis":{"clear":"Registro dei trattamenti, n. 7"}}`, ws, data), &struct{}{})
 	}
 
 	until("all words are there", func() bool { _, words, people := observe(); return words == 3 && people == 3 })
@@ -129,7 +135,8 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	}
 
 	jump(begin.AddDate(0, 7, 8)) // after a week without a correction the clock counts as right
-	until("the texts are deleted, the people not yet", func() bool { _, words, people := observe(); return words == 0 && people == 3 })
+	until("the texts are deleted, the people not yet",
+		func() bool { _, words, people := observe(); return words == 0 && people == 3 })
 	until("the deletion is recorded", func() bool {
 		retention, _, _ := observe()
 		return retention.Rules[0].Gone == 3 && retention.Rules[0].Due == 0
@@ -140,7 +147,11 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	}
 
 	ahead.Add(int64(workspace.RetentionWarning))
-	until("inactive people are deleted", func() bool { retention, _, people := observe(); return people == 0 && retention.Rules[2].Gone == 3 })
+	until("inactive people are deleted", func() bool {
+		retention, _,
+			people := observe()
+		return people == 0 && retention.Rules[2].Gone == 3
+	})
 }
 
 var commandField = regexp.MustCompile(`name="command" value="([^"]+)"`)
@@ -190,9 +201,13 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	giulia.submit(threshold, "small-cells", "7", "", http.StatusOK, "no number of fewer than 7 people")
 	giulia.expectPage(data+"/small-cells/4", nil, http.StatusOK, "only to groups that begin from now on")
 
-	receipt := mustCallAs[commandv1.Receipt](ada, &commandv1.RecordContributions{Workspace: dsm, Item: item, Session: session, Contributions: []*commandv1.Contribution{
-		{By: me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText("Of Ivo nobody speaks")}}})
-	list := mustCallAs[apiv1.ListContributionsResponse](ada, &apiv1.ListContributionsRequest{Workspace: dsm, Item: item, Session: session, AtLeastSequence: receipt.Sequence}).Contributions
+	receipt := mustCallAs[commandv1.Receipt](ada,
+		&commandv1.RecordContributions{Workspace: dsm, Item: item, Session: session,
+			Contributions: []*commandv1.Contribution{
+				{By: me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: clearText("Of Ivo nobody speaks")}}})
+	list := mustCallAs[apiv1.ListContributionsResponse](ada, &apiv1.ListContributionsRequest{
+		Workspace: dsm, Item: item, Session: session, AtLeastSequence: receipt.Sequence,
+	}).Contributions
 	last := list[len(list)-1]
 	words := "/w/" + dsm + "/s/" + session + "/words"
 
@@ -210,7 +225,8 @@ func TestDataPageShowsAccessAndRetention(t *testing.T) {
 	expectCommand(t, 0, "",
 		"forget", dsm, orari, me, "--reason", "Asked on paper", "--at-once", "--server", server.url(), "--data", server.dir)
 	expectTexts(t, "patch of the open group", group.until("patch", `"forgotten":true`), "!Ada Terza")
-	expectTexts(t, "new snapshot", watchTopic(t, giulia, "initiative:"+orari).until("snapshot", "forgotten"), "!Ada Terza")
+	expectTexts(t, "new snapshot", watchTopic(t, giulia, "initiative:"+orari).until("snapshot", "forgotten"),
+		"!Ada Terza")
 }
 
 // A new department keeps everything until an administrator decides. One button accepts what Tavolo suggests.

@@ -59,7 +59,8 @@ func TestSecretVotesRevealNoIndividualChoice(t *testing.T) {
 	// The total is published, because the twelve people did not all choose the same.
 	choices := slices.Concat(slices.Repeat([]int{0}, 7), slices.Repeat([]int{1}, 4), []int{2})
 	for nth, options := range [][]string{nil, {"sab", "dom"}} {
-		first, second := meeting.holdSecretVote(2*nth, choices, options), meeting.holdSecretVote(2*nth+1, shuffledUnlike(random, choices), options)
+		first, second := meeting.holdSecretVote(2*nth, choices, options), meeting.holdSecretVote(2*nth+1,
+			shuffledUnlike(random, choices), options)
 		raw := meeting.awaitEntries(entries, 2*nth+2)
 		a, b := meeting.readEverySource(first, raw), meeting.readEverySource(second, raw)
 		for source, text := range a {
@@ -203,7 +204,8 @@ func (p *meetingServer) holdSecretVote(nth int, choices []int, options []string)
 	}
 
 	record(facilitator, &commandv1.PoseDecision{
-		Workspace: p.room.Workspace, Decision: vote.decision, Item: vote.item, Question: clearText("Tenere aperta la porta?"),
+		Workspace: p.room.Workspace, Decision: vote.decision, Item: vote.item,
+		Question: clearText("Tenere aperta la porta?"),
 	})
 	record(facilitator, charter)
 	record(facilitator, &commandv1.OpenVoting{Workspace: p.room.Workspace, Decision: vote.decision})
@@ -211,9 +213,13 @@ func (p *meetingServer) holdSecretVote(nth int, choices []int, options []string)
 	for i, who := range p.room.People {
 		b := &commandv1.CastSecretBallot{Workspace: p.room.Workspace, Decision: vote.decision, Participant: who}
 		if options == nil {
-			b.Choice = []eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN}[choices[i]]
+			b.Choice = []eventv1.Choice{
+				eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN,
+			}[choices[i]]
 		} else {
-			b.Selection = &eventv1.Selection{Marks: []*eventv1.Mark{{Option: append(slices.Clone(options), "none")[choices[i]], Number: 1}}}
+			b.Selection = &eventv1.Selection{
+				Marks: []*eventv1.Mark{{Option: append(slices.Clone(options), "none")[choices[i]], Number: 1}},
+			}
 		}
 		record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, b)
 	}
@@ -232,7 +238,9 @@ func (p *meetingServer) holdSecretVote(nth int, choices []int, options []string)
 // normalizer returns a function that replaces in a text what differs between any two votes: ids, keys, receipts and
 // sequences. commits are those of the vote's decision.
 func (v heldVote) normalizer(workspace string, commits []*eventv1.Commit) func(string) string {
-	pairs := []string{v.decision, "DECISION", v.item, "ITEM", v.shortID(), "DECISION", strings.TrimPrefix(v.item, "casa:"), "ITEM"}
+	pairs := []string{
+		v.decision, "DECISION", v.item, "ITEM", v.shortID(), "DECISION", strings.TrimPrefix(v.item, "casa:"), "ITEM",
+	}
 	for _, commit := range commits {
 		pairs = append(pairs, commit.Id, "COMMAND")
 		for _, event := range commit.Events {
@@ -243,7 +251,8 @@ func (v heldVote) normalizer(workspace string, commits []*eventv1.Commit) func(s
 			for _, receipt := range event.GetVotingClosed().GetBox().GetReceipts() {
 				code := hex.EncodeToString(receipt)
 				printed := strings.Join([]string{code[:4], code[4:8], code[8:12], code[12:16]}, " ")
-				pairs = append(pairs, code, "RECEIPT", printed, "RECEIPT", base64.StdEncoding.EncodeToString(receipt), "RECEIPT")
+				pairs = append(pairs, code, "RECEIPT", printed, "RECEIPT", base64.StdEncoding.EncodeToString(receipt),
+					"RECEIPT")
 			}
 		}
 	}

@@ -33,21 +33,27 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 
 	server, giulia := startWithExample(t)
 	me := mustCallAs[apiv1.MeView](giulia, &apiv1.GetMeRequest{})
-	if me.Name != "Giulia" || !me.Administers || len(me.Memberships) != 1 || me.Memberships[0].Workspace != dsm || me.Memberships[0].Grant != apiv1.Grant_GRANT_ADMINISTER {
+	if me.Name != "Giulia" || !me.Administers || len(me.Memberships) != 1 || me.Memberships[0].Workspace != dsm ||
+		me.Memberships[0].Grant != apiv1.Grant_GRANT_ADMINISTER {
 		t.Fatalf("first facilitator = %v, want Giulia, who administers the example department", me)
 	}
 
 	invitation := giulia.invite(0)
-	if invitation.Link != "http://"+server.node.Gateway.Addr()+"/enter#"+invitation.Secret || !strings.HasPrefix(invitation.QrSvg, "<svg ") {
+	if invitation.Link != "http://"+server.node.Gateway.Addr()+"/enter#"+invitation.Secret ||
+		!strings.HasPrefix(invitation.QrSvg, "<svg ") {
 		t.Errorf("invitation link = %s, want this server's with the secret, and a QR code", invitation.Link)
 	}
 
 	anna := server.browser()
-	view := mustCallAs[apiv1.InvitationView](anna, &apiv1.LookAtInvitationRequest{Secret: strings.ToLower(invitation.Code[:3]) + "-" + invitation.Code[3:]})
-	if view.Department != "DSM Esempio" || view.Title != "Orari del Centro diurno" || view.Grant != apiv1.Grant_GRANT_TAKE_PART {
+	view := mustCallAs[apiv1.InvitationView](anna, &apiv1.LookAtInvitationRequest{
+		Secret: strings.ToLower(invitation.Code[:3]) + "-" + invitation.Code[3:],
+	})
+	if view.Department != "DSM Esempio" || view.Title != "Orari del Centro diurno" ||
+		view.Grant != apiv1.Grant_GRANT_TAKE_PART {
 		t.Errorf("invitation = %v, want the example's department and title, and the grant to take part", view)
 	}
-	expectCode(t, "before entering", anna.call(&apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari}, &apiv1.InitiativeView{}), "account/signed-out")
+	expectCode(t, "before entering", anna.call(&apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari},
+		&apiv1.InitiativeView{}), "account/signed-out")
 
 	me = anna.enter(invitation.Code, "Anna")
 	seat := me.Memberships[0].Participant
@@ -58,7 +64,10 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 	})
 
 	mustCallAs[apiv1.MeView](anna, &apiv1.RenameRequest{Name: "Anna B."})
-	awaitView(t, anna, "her new name", func(v *apiv1.InitiativeView) bool { return findParticipant(v, seat).Name == "Anna B." })
+	awaitView(t, anna, "her new name", func(v *apiv1.InitiativeView) bool {
+		return findParticipant(v,
+			seat).Name == "Anna B."
+	})
 
 	for _, request := range []proto.Message{
 		&apiv1.InviteRequest{Workspace: dsm, Initiative: orari},
@@ -68,15 +77,20 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 		expectCode(t, procedure(request)+" by a participant", anna.call(request, &apiv1.MeView{}), "gateway/not-permitted")
 	}
 
-	grants := mustCallAs[apiv1.ListGrantsResponse](giulia, &apiv1.SetGrantRequest{Workspace: dsm, Initiative: orari, Account: me.Account, Grant: apiv1.Grant_GRANT_FACILITATE}).Grants
-	if len(grants) != 2 || grants[1].Name != "Anna B." || grants[1].Grant != apiv1.Grant_GRANT_FACILITATE || grants[1].Participant != seat {
+	grants := mustCallAs[apiv1.ListGrantsResponse](giulia, &apiv1.SetGrantRequest{
+		Workspace: dsm, Initiative: orari, Account: me.Account, Grant: apiv1.Grant_GRANT_FACILITATE,
+	}).Grants
+	if len(grants) != 2 || grants[1].Name != "Anna B." || grants[1].Grant != apiv1.Grant_GRANT_FACILITATE ||
+		grants[1].Participant != seat {
 		t.Errorf("grants = %v, want Anna B. as the second of two, with the grant to facilitate", grants)
 	}
 
 	bruno := server.browser()
 	bruno.enter(anna.invite(apiv1.Grant_GRANT_FACILITATE).Secret, "Bruno")
 
-	expectCode(t, "Anna invites an administrator", anna.call(&apiv1.InviteRequest{Workspace: dsm, Initiative: orari, Grant: apiv1.Grant_GRANT_ADMINISTER}, &apiv1.InvitationMade{}), "account/grant-beyond-own")
+	expectCode(t, "Anna invites an administrator", anna.call(&apiv1.InviteRequest{
+		Workspace: dsm, Initiative: orari, Grant: apiv1.Grant_GRANT_ADMINISTER,
+	}, &apiv1.InvitationMade{}), "account/grant-beyond-own")
 
 	for request, want := range map[*apiv1.InviteRequest]string{
 		{Workspace: dsm, Initiative: "none"}:                          "initiative/unknown",
@@ -87,7 +101,9 @@ func TestFirstFacilitatorInvitesParticipants(t *testing.T) {
 		expectCode(t, request.String(), giulia.call(request, &apiv1.InvitationMade{}), want)
 	}
 
-	if me := mustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{Workspace: dsm, Initiative: orari, Constituency: "professional"}); len(me.Memberships) != 2 {
+	if me := mustCallAs[apiv1.MeView](giulia, &apiv1.BecomeParticipantRequest{
+		Workspace: dsm, Initiative: orari, Constituency: "professional",
+	}); len(me.Memberships) != 2 {
 		t.Errorf("Giulia with a seat = %v, want 2 memberships", me)
 	}
 }
@@ -104,15 +120,28 @@ func TestFounderCanInviteImmediately(t *testing.T) {
 
 	for i := range 20 { // more requests would exceed the limit for one device
 		ws, initiative := fmt.Sprintf("dsm-%d", i), "orari"
-		mustCallAs[commandv1.Receipt](giulia, &commandv1.FoundWorkspace{Workspace: ws, Name: clearText("Dipartimento"), Region: "emilia-romagna"})
+		mustCallAs[commandv1.Receipt](giulia, &commandv1.FoundWorkspace{
+			Workspace: ws, Name: clearText("Dipartimento"), Region: "emilia-romagna",
+		})
 		mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: ws, Grant: apiv1.Grant_GRANT_FACILITATE})
-		mustCallAs[commandv1.Receipt](giulia, &commandv1.OpenInitiative{Workspace: ws, Initiative: initiative, Title: clearText("Orari")})
-		mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Grant: apiv1.Grant_GRANT_TAKE_PART})
-		mustCallAs[commandv1.Receipt](giulia, &commandv1.PrepareSession{Workspace: ws, Session: initiative + ":s", Title: clearText("Incontro"), Kind: eventv1.SessionKind_SESSION_KIND_MEETING})
-		mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{Workspace: ws, Initiative: initiative, Session: initiative + ":s", Grant: apiv1.Grant_GRANT_TAKE_PART})
+		mustCallAs[commandv1.Receipt](giulia, &commandv1.OpenInitiative{
+			Workspace: ws, Initiative: initiative, Title: clearText("Orari"),
+		})
+		mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{
+			Workspace: ws, Initiative: initiative, Grant: apiv1.Grant_GRANT_TAKE_PART,
+		})
+		mustCallAs[commandv1.Receipt](giulia, &commandv1.PrepareSession{
+			Workspace: ws, Session: initiative + ":s", Title: clearText("Incontro"),
+			Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
+		})
+		mustCallAs[apiv1.InvitationMade](giulia, &apiv1.InviteRequest{
+			Workspace: ws, Initiative: initiative, Session: initiative + ":s", Grant: apiv1.Grant_GRANT_TAKE_PART,
+		})
 	}
 
-	expectCode(t, "into a workspace that nobody founded", giulia.call(&apiv1.InviteRequest{Workspace: "dsm-none", Grant: apiv1.Grant_GRANT_READ}, &apiv1.InvitationMade{}), "workspace/unknown")
+	expectCode(t, "into a workspace that nobody founded", giulia.call(&apiv1.InviteRequest{
+		Workspace: "dsm-none", Grant: apiv1.Grant_GRANT_READ,
+	}, &apiv1.InvitationMade{}), "workspace/unknown")
 }
 
 // The consents that a person gives when entering are recorded with their seat, and shown to them and to facilitators.
@@ -123,11 +152,14 @@ func TestConsentsAreRecordedWithTheSeat(t *testing.T) {
 	invitation := giulia.invite(0)
 	anna, bruno := server.browser(), server.browser()
 	for _, bad := range [][]string{{"Research"}, {"research", "research"}, {"Anna Rossi"}} {
-		code := anna.call(&apiv1.EnterRequest{Secret: invitation.Secret, Name: "Anna", ConsentsGiven: bad, ConsentsVersion: 1, Id: newID()}, &apiv1.MeView{})
+		code := anna.call(&apiv1.EnterRequest{
+			Secret: invitation.Secret, Name: "Anna", ConsentsGiven: bad, ConsentsVersion: 1, Id: newID(),
+		}, &apiv1.MeView{})
 		expectCode(t, fmt.Sprint("consents ", bad), code, "account/consent-malformed")
 	}
 
-	me := mustCallAs[apiv1.MeView](anna, &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Anna", Constituency: "user", Id: newID(),
+	me := mustCallAs[apiv1.MeView](anna, &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Anna",
+		Constituency: "user", Id: newID(),
 		ConsentsGiven: []string{"research", "words_in_minutes"}, ConsentsRefused: []string{"name_in_minutes"}, ConsentsVersion: 1})
 	bruno.enter(invitation.Secret, "Bruno")
 	seat := me.Memberships[0].Participant
@@ -179,7 +211,8 @@ func TestSignInSurvivesRestartUntilSignOut(t *testing.T) {
 	if me := mustCallAs[apiv1.MeView](again, &apiv1.GetMeRequest{}); me.Name != "Giulia" {
 		t.Fatalf("person after a restart = %v, want Giulia", me)
 	}
-	if devices := mustCallAs[apiv1.ListDevicesResponse](again, &apiv1.ListDevicesRequest{}).Devices; len(devices) != 1 || !devices[0].Here {
+	if devices := mustCallAs[apiv1.ListDevicesResponse](again, &apiv1.ListDevicesRequest{}).Devices; len(devices) != 1 ||
+		!devices[0].Here {
 		t.Errorf("devices = %v, want only this one", devices)
 	}
 	if me := mustCallAs[apiv1.MeView](again, &apiv1.SignOutRequest{}); me.Account != "" || me.Empty {
@@ -189,7 +222,8 @@ func TestSignInSurvivesRestartUntilSignOut(t *testing.T) {
 		t.Error("the cookie remains after signing out")
 	}
 
-	expectCode(t, "a copy of the cookie", thief.call(&apiv1.ListWorkspacesRequest{}, &apiv1.ListWorkspacesResponse{}), "account/signed-out")
+	expectCode(t, "a copy of the cookie", thief.call(&apiv1.ListWorkspacesRequest{}, &apiv1.ListWorkspacesResponse{}),
+		"account/signed-out")
 }
 
 func mustURL(t *testing.T, server *testServer) *url.URL {
@@ -219,8 +253,9 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 		return h[:]
 	}
 
-	enter := &peoplev1.EnterRequest{Invitation: &peoplev1.LookRequest{Secret: sum(invitation.Secret)}, NewToken: sum("cookie"),
-		Entry: &apiv1.EnterRequest{Name: "Anna", Constituency: "family", Id: newID()}}
+	enter := &peoplev1.EnterRequest{Invitation: &peoplev1.LookRequest{Secret: sum(invitation.Secret)},
+		NewToken: sum("cookie"),
+		Entry:    &apiv1.EnterRequest{Name: "Anna", Constituency: "family", Id: newID()}}
 	// The crash: no command to the record follows.
 	if _, err := bus.Call(t.Context(), nc, peoplecall.Enter, enter); err != nil {
 		t.Fatal(err)
@@ -234,7 +269,9 @@ func TestGetMe_RecordsMissingSeat(t *testing.T) {
 		p = me.Memberships[0].Participant
 	}
 
-	again := mustCallAs[apiv1.MeView](server.browser(), &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Anna", Constituency: "family", Id: enter.Entry.Id})
+	again := mustCallAs[apiv1.MeView](server.browser(), &apiv1.EnterRequest{
+		Secret: invitation.Secret, Name: "Anna", Constituency: "family", Id: enter.Entry.Id,
+	})
 	if again.Memberships[0].Participant != p {
 		t.Errorf("entering again gave %v, want the seat %s", again, p)
 	}
@@ -256,7 +293,9 @@ func TestSharedDeviceActsForActivePersonOnly(t *testing.T) {
 	server, giulia := startWithExample(t)
 	invitation := giulia.invite(0)
 	tablet := server.browser()
-	anna := mustCallAs[apiv1.MeView](tablet, &apiv1.EnterRequest{Secret: invitation.Secret, Name: "Anna", Shared: true, Id: newID()})
+	anna := mustCallAs[apiv1.MeView](tablet, &apiv1.EnterRequest{
+		Secret: invitation.Secret, Name: "Anna", Shared: true, Id: newID(),
+	})
 
 	bruno := tablet.enter(invitation.Secret, "Bruno")
 	if len(bruno.People) != 2 || bruno.Account == anna.Account || !bruno.Shared {
@@ -302,7 +341,9 @@ func TestWrongCodesAreLimitedAndLinksAreNot(t *testing.T) {
 	}
 
 	expectCode(t, "the eleventh", look("ZZZZZZ"), "account/too-many-tries")
-	expectCode(t, "a right code from there", stranger.call(&apiv1.EnterRequest{Secret: invitation.Code, Name: "Anna", Id: newID()}, &apiv1.MeView{}), "account/too-many-tries")
+	expectCode(t, "a right code from there", stranger.call(&apiv1.EnterRequest{
+		Secret: invitation.Code, Name: "Anna", Id: newID(),
+	}, &apiv1.MeView{}), "account/too-many-tries")
 	expectCode(t, "a wrong link", look("a-link-that-nobody-made"), "account/invitation-unknown")
 
 	stranger.enter(invitation.Secret, "Anna")
@@ -339,7 +380,8 @@ func TestImportMinutes_NeedsGrantForInitiative(t *testing.T) {
 		"Giulia elsewhere":          {giulia, elsewhere, ""},
 		"signed out":                {server.browser(), file, "account/signed-out"},
 	} {
-		expectCode(t, name, test.who.call(&apiv1.ImportMinutesRequest{Name: "m.yaml", File: test.data}, &commandv1.Receipt{}), test.want)
+		expectCode(t, name, test.who.call(&apiv1.ImportMinutesRequest{Name: "m.yaml", File: test.data},
+			&commandv1.Receipt{}), test.want)
 	}
 }
 
@@ -367,7 +409,9 @@ func TestSignInStoresNoPlaintext(t *testing.T) {
 		t.Fatalf("got %d secrets to search for, want 5", len(canaries))
 	}
 
-	anna.call(&apiv1.EnterRequest{Secret: invitation.Secret, Name: strings.Repeat("zzcanaryname", 9), Id: newID()}, &apiv1.MeView{})
+	anna.call(&apiv1.EnterRequest{
+		Secret: invitation.Secret, Name: strings.Repeat("zzcanaryname", 9), Id: newID(),
+	}, &apiv1.MeView{})
 	anna.call(&apiv1.RenameRequest{Name: strings.Repeat("zzcanaryname", 9)}, &apiv1.MeView{})
 	anna.call(&apiv1.SetGrantRequest{Workspace: "zzcanaryname"}, &apiv1.MeView{})
 	server.close()
@@ -392,7 +436,9 @@ func TestServePrintsInvitationUntilFirstEntry(t *testing.T) {
 		out, ended := &logBuffer{}, make(chan error, 1)
 
 		go func() {
-			ended <- (&serveCmd{Data: data, Listen: "127.0.0.1:0", LogFormat: "text"}).Run(ctx, &terminal.Terminal{Out: out, Err: io.Discard})
+			ended <- (&serveCmd{
+				Data: data, Listen: "127.0.0.1:0", LogFormat: "text",
+			}).Run(ctx, &terminal.Terminal{Out: out, Err: io.Discard})
 		}()
 
 		until(t, "the server is ready", func() bool { return out.has("Stop with Ctrl-C") })

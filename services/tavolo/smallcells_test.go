@@ -121,7 +121,10 @@ func pageCells(t *testing.T, page string) cells {
 	t.Helper()
 
 	counts := cells{}
-	for words, name := range map[string]string{"Family members": "voters family", "Professionals": "voters professional", "People who use the services": "voters user", "<strong>In all</strong>": "voters"} {
+	for words, name := range map[string]string{
+		"Family members": "voters family", "Professionals": "voters professional",
+		"People who use the services": "voters user", "<strong>In all</strong>": "voters",
+	} {
 		row := regexp.MustCompile(regexp.QuoteMeta(words) + `</th><td role="cell"><span class="of" aria-hidden="true">With a vote</span>(?:<strong>)?([^<]+)<`).FindStringSubmatch(page)
 		if row == nil {
 			continue // this group has no voters
@@ -163,7 +166,9 @@ func popoloCells(t *testing.T, data []byte) map[string]cells {
 		counts := cells{}
 		for _, c := range v.Counts {
 			_, group, _ := strings.Cut(c.GroupID, "/constituency/")
-			counts[strings.TrimSpace(group+" "+map[string]string{"yes": "for", "no": "against", "abstain": "abstain"}[c.Option])] = c.Value
+			counts[strings.TrimSpace(group+" "+map[string]string{
+				"yes": "for", "no": "against", "abstain": "abstain",
+			}[c.Option])] = c.Value
 		}
 		votes[strings.TrimPrefix(v.ID, "dsm-esempio/")] = counts
 	}
@@ -196,7 +201,9 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 	operator := server.operatorToken()
 	_, openData := server.get("", "/open-data/dsm-esempio/download?format=popolo")
 	_, exported := server.get(operator, "/v1/workspaces/dsm-esempio/export/tavolo-votes.json")
-	files := map[string]map[string]cells{"open data": popoloCells(t, openData), "the file of votes": popoloCells(t, exported)}
+	files := map[string]map[string]cells{
+		"open data": popoloCells(t, openData), "the file of votes": popoloCells(t, exported),
+	}
 	isBallotCount := func(name string) bool { return !strings.HasPrefix(name, "voters") }
 
 	for decisionID, want := range map[string]cells{
@@ -205,7 +212,8 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 		"assenti": {"for": 13, "against": 7, "abstain": 0},  // with 2 absent, the number of voters is hidden
 		"pesi":    {"voters": 22, "voters professional": 7}, // weights are not people
 		"due": {"voters": 19, "voters family": 12, "voters professional": 7, "for": 12, "against": 7, "abstain": 0,
-			"family for": 8, "family against": 4, "family abstain": 0, "professional for": 4, "professional against": 3, "professional abstain": 0},
+			"family for": 8, "family against": 4, "family abstain": 0, "professional for": 4, "professional against": 3,
+			"professional abstain": 0},
 	} {
 		id := "csm-gruppi:2026-03-07:" + decisionID
 		if got := inFeed[id]; !maps.Equal(got, want) {
@@ -233,7 +241,9 @@ func TestSmallCellsAreHiddenInEverySource(t *testing.T) {
 		}
 	}
 
-	for path, token := range map[string]string{"/open-data/dsm-esempio/download": "", "/v1/workspaces/dsm-esempio/export/tavolo-data.zip": operator} {
+	for path, token := range map[string]string{
+		"/open-data/dsm-esempio/download": "", "/v1/workspaces/dsm-esempio/export/tavolo-data.zip": operator,
+	} {
 		if _, data := server.get(token, path); checkDataPackage(t, data) < 50 {
 			t.Errorf("%s is nearly empty", path)
 		}
@@ -270,8 +280,10 @@ func checkOpenTables(t *testing.T, f *nodeServer) {
 		head, rows, _ := strings.Cut(string(text), "\r\n")
 		tables = append(tables, x.Name)
 
-		if head != "workspace,region,initiative,session,decision,scope,area,stage,closed_on,outcome,who,role,rule,reason" || !strings.Contains(rows, ",tutti,") {
-			t.Errorf("%s has the columns %s, want only codes, names and dates, and the decision tutti:\n%s", x.Name, head, rows)
+		if head != "workspace,region,initiative,session,decision,scope,area,stage,closed_on,outcome,who,role,rule,reason" ||
+			!strings.Contains(rows, ",tutti,") {
+			t.Errorf("%s has the columns %s, want only codes, names and dates, and the decision tutti:\n%s", x.Name, head,
+				rows)
 		}
 	}
 
@@ -303,7 +315,8 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 
 	hidden := cells{"voters": 22, "voters professional": 7, "for": 14, "against": 8, "abstain": 0}
 	counts := cells{
-		"voters": 22, "voters family": 12, "voters professional": 7, "voters user": 3, "for": 14, "against": 8, "abstain": 0,
+		"voters": 22, "voters family": 12, "voters professional": 7, "voters user": 3, "for": 14, "against": 8,
+		"abstain":    0,
 		"family for": 8, "family against": 4, "family abstain": 0, "user for": 2, "user against": 1, "user abstain": 0,
 		"professional for": 4, "professional against": 3, "professional abstain": 0,
 	}

@@ -50,40 +50,51 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 	importChanged(first)
 
 	var snapshot struct{ Name, Address, File, SHA256, KnownAt, Citation string }
-	if err := json.Unmarshal(fetchOK(http.MethodGet, url+"/v1/workspaces/dsm-esempio/snapshot", ""), &snapshot); err != nil {
+	if err := json.Unmarshal(fetchOK(http.MethodGet, url+"/v1/workspaces/dsm-esempio/snapshot", ""),
+		&snapshot); err != nil {
 		t.Fatal(err)
 	}
 
 	before := fetchOK(http.MethodGet, snapshot.File, "")
-	if sum := sha256.Sum256(before); hex.EncodeToString(sum[:]) != snapshot.SHA256 || bytes.Count(before, []byte("\n")) != 3 || !strings.Contains(snapshot.Citation, snapshot.Name) {
+	if sum := sha256.Sum256(before); hex.EncodeToString(sum[:]) != snapshot.SHA256 ||
+		bytes.Count(before, []byte("\n")) != 3 || !strings.Contains(snapshot.Citation, snapshot.Name) {
 		t.Fatalf("snapshot = %+v, want its name in the citation and the hash of these 3 lines:\n%s", snapshot, before)
 	}
 
 	ledgerRequest := `{"workspace":"dsm-esempio","level":"LEDGER_LEVEL_INITIATIVE","withDecisions":true,"period":{"knownAt":"` + snapshot.KnownAt + `"}}`
 	ledger := fetchOK(http.MethodPost, url+apiv1connect.EvidenceServiceListRoleLedgerProcedure, ledgerRequest)
 
-	importChanged(first, "u1, standing: binding_vote, ballot: for", "u1, standing: binding_vote, ballot: against", "u2, standing: binding_vote, ballot: for", "u2, standing: binding_vote, ballot: against",
+	importChanged(first, "u1, standing: binding_vote, ballot: for", "u1, standing: binding_vote, ballot: against",
+		"u2, standing: binding_vote, ballot: for", "u2, standing: binding_vote, ballot: against",
 		"instructed: false}, ballot: for", "instructed: false}, ballot: against", "closed_at: 2026-03-05T18:00:00", "closed_at: 2026-03-05T18:30:00")
 	importChanged(second, "id: 2026-05-07,", "id: 2025-07-07,", "2026-05-07T", "2025-07-07T")
 
 	if after := fetchOK(http.MethodGet, snapshot.File, ""); !bytes.Equal(before, after) {
 		t.Errorf("the snapshot was\n%sand is\n%s", before, after)
 	}
-	if after := fetchOK(http.MethodPost, url+apiv1connect.EvidenceServiceListRoleLedgerProcedure, ledgerRequest); !bytes.Equal(ledger, after) {
+	if after := fetchOK(http.MethodPost, url+apiv1connect.EvidenceServiceListRoleLedgerProcedure,
+		ledgerRequest); !bytes.Equal(ledger, after) {
 		t.Errorf("the ledger of then was\n%s\nand is\n%s", ledger, after)
 	}
-	if now := fetchOK(http.MethodGet, url+"/v1/workspaces/dsm-esempio/export/decisions.csv", ""); bytes.Equal(before, now) {
+	if now := fetchOK(http.MethodGet, url+"/v1/workspaces/dsm-esempio/export/decisions.csv", ""); bytes.Equal(before,
+		now) {
 		t.Error("the current figures equal the snapshot, want the later changes in them")
 	}
 
 	events := string(fetchOK(http.MethodGet, url+"/v1/workspaces/dsm-esempio/export/events.csv", ""))
-	for _, event := range []string{"csm-orari:2026-03-05,session_opened,,2026-03-05T15:00:00Z", "csm-orari:2026-03-05,session_closed,,2026-03-05T17:30:00Z", "csm-orari:2026-03-05:apertura,csm-orari:2026-03-05,voting_closed"} {
+	for _, event := range []string{
+		"csm-orari:2026-03-05,session_opened,,2026-03-05T15:00:00Z",
+		"csm-orari:2026-03-05,session_closed,,2026-03-05T17:30:00Z",
+		"csm-orari:2026-03-05:apertura,csm-orari:2026-03-05,voting_closed",
+	} {
 		if strings.Count(events, event) != 1 || strings.Count(events, "csm-orari:2026-03-05,session_closed") != 1 {
 			t.Errorf("%s is there %d times, want once in\n%s", event, strings.Count(events, event), events)
 		}
 	}
 
-	if varying := runProgram(t, "roles", "--server", url, "--token", token, "--known-at", snapshot.KnownAt, "--who", "users:strict"); strings.Count(varying, "csm-orari:") != 2 || !strings.Contains(varying, "known on "+snapshot.KnownAt) {
+	if varying := runProgram(t, "roles", "--server", url, "--token", token, "--known-at", snapshot.KnownAt, "--who",
+		"users:strict"); strings.Count(varying, "csm-orari:") != 2 ||
+		!strings.Contains(varying, "known on "+snapshot.KnownAt) {
 		t.Errorf("roles --known-at printed\n%s\nwant the 2 decisions of the snapshot, and its time", varying)
 	}
 
@@ -94,7 +105,8 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 			Causes        []struct{ Events []string }
 		}
 	}
-	if err := json.Unmarshal(fetchOK(http.MethodPost, url+apiv1connect.EvidenceServiceListRevisionsProcedure, `{"workspace":"dsm-esempio","since":"`+snapshot.KnownAt+`"}`), &changes); err != nil {
+	if err := json.Unmarshal(fetchOK(http.MethodPost, url+apiv1connect.EvidenceServiceListRevisionsProcedure,
+		`{"workspace":"dsm-esempio","since":"`+snapshot.KnownAt+`"}`), &changes); err != nil {
 		t.Fatal(err)
 	}
 
@@ -103,7 +115,8 @@ func TestSnapshotUnchangedByCorrectionsAndLateMinutes(t *testing.T) {
 		switch {
 		case r.Before == nil && r.After != nil && strings.Contains(r.Decision, ":2025-07-07:"):
 			late++
-		case r.Decision == "csm-orari:2026-03-05:apertura" && r.Before.Outcome == "OUTCOME_ADOPTED" && r.After.Outcome == "OUTCOME_REJECTED" && len(r.Causes) == 1 && r.Causes[0].Events[0] == "decision_corrected":
+		case r.Decision == "csm-orari:2026-03-05:apertura" && r.Before.Outcome == "OUTCOME_ADOPTED" &&
+			r.After.Outcome == "OUTCOME_REJECTED" && len(r.Causes) == 1 && r.Causes[0].Events[0] == "decision_corrected":
 			corrected++
 		}
 	}
@@ -118,9 +131,13 @@ func TestImportOrderDoesNotChangeFindings(t *testing.T) {
 	t.Parallel()
 
 	dir := t.TempDir()
-	older := strings.NewReplacer("2026-05-07", "2025-11-06", "+02:00", "+01:00", "id: navetta", "id: navetta25", "id: turni", "id: turni25", "id: sabato", "id: sabato25", "item: sabato", "item: sabato25")
+	older := strings.NewReplacer("2026-05-07", "2025-11-06", "+02:00", "+01:00", "id: navetta", "id: navetta25",
+		"id: turni", "id: turni25", "id: sabato", "id: sabato25", "item: sabato", "item: sabato25")
 	var files []string
-	for name, change := range map[string]*strings.Replacer{"1-apertura-del-sabato.yaml": strings.NewReplacer(), "2-trasporto.yaml": strings.NewReplacer(), "2-older.yaml": older} {
+	for name, change := range map[string]*strings.Replacer{
+		"1-apertura-del-sabato.yaml": strings.NewReplacer(), "2-trasporto.yaml": strings.NewReplacer(),
+		"2-older.yaml": older,
+	} {
 		text, err := examples.Minutes.ReadFile(strings.Replace(name, "2-older", "2-trasporto", 1))
 		if err != nil {
 			t.Fatal(err)

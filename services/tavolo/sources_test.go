@@ -44,7 +44,8 @@ func (s sourcesServer) importFile(file []byte) int {
 func (s sourcesServer) findings() string {
 	s.t.Helper()
 	var found json.RawMessage
-	s.callJSON(apiv1connect.EvidenceServiceListFindingsProcedure, `{"workspace":"dsm-esempio","period":{"caughtUp":true}}`, &found)
+	s.callJSON(apiv1connect.EvidenceServiceListFindingsProcedure,
+		`{"workspace":"dsm-esempio","period":{"caughtUp":true}}`, &found)
 	return string(found)
 }
 
@@ -96,7 +97,8 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	const session, decision = "/v1/workspaces/dsm-esempio/sessions/mensa:2026-04-09", "/w/dsm-esempio/d/mensa:2026-04-09:d1"
 	server.mustShow(server.token, session+"/minutes.md?lang=en", "Tre domande sul pranzo – 17 of 20 people answered.",
 		"Most chosen: Alle 13 (11 of 17)", "Da maggio si pranza alle 13", "Focus group, I familiari e il pranzo – 5 people spoke.")
-	server.mustShow(server.token, decision+"/page?lang=en", "Where it comes from", "Tre domande sul pranzo", "17 of 20 people answered.",
+	server.mustShow(server.token, decision+"/page?lang=en", "Where it comes from", "Tre domande sul pranzo",
+		"17 of 20 people answered.",
 		"Advice was asked for and given")
 
 	audit := runProgram(t, "audit", exampleWithSources, "--format", "json")
@@ -116,7 +118,9 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	server.importFile([]byte(strings.Replace(string(file), "reply: {", "# {", 1)))
 	expectTexts(t, "findings without a reply", server.findings(), "reply_missing")
 
-	searchFiles(t, server.options.Dir, "mensa:q1", []string{"Tre domande sul pranzo", "Che cosa manca", "Più verdura", "Da maggio si pranza"})
+	searchFiles(t, server.options.Dir, "mensa:q1", []string{
+		"Tre domande sul pranzo", "Che cosa manca", "Più verdura", "Da maggio si pranza",
+	})
 }
 
 // A questionnaire is linked to the item after its opening, and one participant answers it by name before a vote in which
@@ -128,13 +132,18 @@ func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 	room, id := server.room, "csm-orari:q1"
 	respondent := room.People[0]
 	server.record(&commandv1.OpenQuestionnaire{
-		Workspace: room.Workspace, Questionnaire: id, Title: clearText("La porta"), ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
+		Workspace: room.Workspace, Questionnaire: id, Title: clearText("La porta"),
+		ClosesAt:  timestamppb.New(time.Now().Add(time.Hour)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		Questions: []*commandv1.NewQuestion{{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Fa freddo.")}},
+		Questions: []*commandv1.NewQuestion{
+			{Kind: eventv1.QuestionKind_QUESTION_KIND_SCALE, Text: clearText("Fa freddo.")},
+		},
 	}, &commandv1.SubmitAnswers{
 		Workspace: room.Workspace, Questionnaire: id, Respondent: respondent,
 		Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{"4"}, By: respondent}},
-	}, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id}, &commandv1.LinkSource{Workspace: room.Workspace, Item: room.Item, Questionnaire: id})
+	}, &commandv1.CloseQuestionnaire{Workspace: room.Workspace, Questionnaire: id}, &commandv1.LinkSource{
+		Workspace: room.Workspace, Item: room.Item, Questionnaire: id,
+	})
 
 	vote := room.Session + ":d1"
 	voter := bindingElector(room.People[1])
@@ -149,12 +158,16 @@ func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 		&commandv1.CloseVoting{Workspace: room.Workspace, Decision: vote})
 
 	server.findings()
-	server.mustShow(server.token, "/v1/workspaces/dsm-esempio/sessions/"+room.Session+"/minutes.md?lang=en", "La porta", "Fa freddo. – Fewer than 5")
+	server.mustShow(server.token, "/v1/workspaces/dsm-esempio/sessions/"+room.Session+"/minutes.md?lang=en", "La porta",
+		"Fa freddo. – Fewer than 5")
 	server.mustShow(server.token, "/w/dsm-esempio/d/"+vote+"/page?lang=en", "/q/"+id)
-	recorded := runProgram(t, "roles", "--server", server.url, "--data", server.options.Dir, "--session", room.Session, "--format", "json")
+	recorded := runProgram(t, "roles", "--server", server.url, "--data", server.options.Dir, "--session", room.Session,
+		"--format", "json")
 
 	inRecord, inFile := firstDecisionRoles(t, recorded), firstDecisionRoles(t, server.auditExport(room.Session))
-	if !maps.Equal(inRecord, inFile) || inRecord["u1"] != "consultative advice_given" || inRecord["u3"] != "none not_invited" {
-		t.Errorf("the record says\n%v\nand its file\n%v\nwant the same, with advice by u1 and u3 not invited", inRecord, inFile)
+	if !maps.Equal(inRecord, inFile) || inRecord["u1"] != "consultative advice_given" ||
+		inRecord["u3"] != "none not_invited" {
+		t.Errorf("the record says\n%v\nand its file\n%v\nwant the same, with advice by u1 and u3 not invited", inRecord,
+			inFile)
 	}
 }

@@ -32,7 +32,8 @@ func TestQueriesTreatInputAsValues(t *testing.T) {
 
 		for _, request := range quotedRequests(t, method.Descriptor.Input(), valid) {
 			tried++
-			if code := giulia.call(request, dynamicpb.NewMessage(method.Descriptor.Output())); strings.HasSuffix(code, "/internal") {
+			if code := giulia.call(request, dynamicpb.NewMessage(method.Descriptor.Output())); strings.HasSuffix(code,
+				"/internal") {
 				t.Errorf("%s(%v) = %s, want no internal error", method.Procedure, request, code)
 			}
 		}

@@ -80,8 +80,10 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 	}
 
 	name := regexp.MustCompile(`^[a-z0-9._-]+$`)
-	if pkg.Schema != "https://datapackage.org/profiles/2.0/datapackage.json" || pkg.Profile != "tabular-data-package" || !name.MatchString(pkg.Name) || pkg.Created.IsZero() || len(pkg.Resources) == 0 {
-		t.Errorf("package = %q %q %q %v with %d resources, want a named, dated tabular package of version 2", pkg.Schema, pkg.Profile, pkg.Name, pkg.Created, len(pkg.Resources))
+	if pkg.Schema != "https://datapackage.org/profiles/2.0/datapackage.json" || pkg.Profile != "tabular-data-package" ||
+		!name.MatchString(pkg.Name) || pkg.Created.IsZero() || len(pkg.Resources) == 0 {
+		t.Errorf("package = %q %q %q %v with %d resources, want a named, dated tabular package of version 2", pkg.Schema,
+			pkg.Profile, pkg.Name, pkg.Created, len(pkg.Resources))
 	}
 
 	for _, l := range pkg.Licenses {
@@ -92,7 +94,8 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 
 	names := map[string]bool{}
 	for _, r := range pkg.Resources {
-		if !name.MatchString(r.Name) || names[r.Name] || r.Type != "table" || r.Profile != "tabular-data-resource" || r.Encoding != "utf-8" || r.Data != nil || !r.Dialect.Header || r.Dialect.LineTerminator != "\r\n" {
+		if !name.MatchString(r.Name) || names[r.Name] || r.Type != "table" || r.Profile != "tabular-data-resource" ||
+			r.Encoding != "utf-8" || r.Data != nil || !r.Dialect.Header || r.Dialect.LineTerminator != "\r\n" {
 			t.Errorf("resource = %+v, want a uniquely named table in UTF-8, with a header and CRLF", r)
 		}
 		if names[r.Name] = true; path.IsAbs(r.Path) || path.Clean(r.Path) != r.Path || strings.HasPrefix(r.Path, ".") {
@@ -109,7 +112,8 @@ func checkDataPackage(t *testing.T, data []byte) (cells int) {
 		for i, f := range r.Schema.Fields {
 			codes := slices.Sorted(slices.Values(f.Constraints.Enum))
 			if rows[0][i] != f.Name || validText[f.Type] == nil || len(slices.Compact(codes)) != len(f.Constraints.Enum) {
-				t.Fatalf("%s: the field %+v of the column %q, want its name, a known type and unique codes", r.Name, f, rows[0][i])
+				t.Fatalf("%s: the field %+v of the column %q, want its name, a known type and unique codes", r.Name, f,
+					rows[0][i])
 			}
 
 			for _, row := range rows[1:] {
@@ -142,7 +146,10 @@ func checkPopolo(t *testing.T, data []byte) (results int) {
 	}
 
 	ids := map[string]bool{}
-	for class, objects := range map[string][]object{"organization": file.Organizations, "legislative_session": file.Events, "motion": file.Motions, "vote_event": file.VoteEvents} {
+	for class, objects := range map[string][]object{
+		"organization": file.Organizations, "legislative_session": file.Events, "motion": file.Motions,
+		"vote_event": file.VoteEvents,
+	} {
 		for _, o := range objects {
 			id, _ := o["id"].(string)
 			if ids[class+" "+id] || id == "" {

@@ -47,7 +47,8 @@ func countOpened(t *testing.T, key vault.Key, votes []*stolenVote, ballots int) 
 
 	for _, v := range votes {
 		for _, s := range v.sealed[:ballots] {
-			if _, err := hpke.Open(private, hpke.HKDFSHA256(), hpke.AES256GCM(), []byte("tavolo/ballot/1\x00"+v.workspace+"\x00"+v.decision+"\x00"+v.box), s); err == nil {
+			if _, err := hpke.Open(private, hpke.HKDFSHA256(), hpke.AES256GCM(),
+				[]byte("tavolo/ballot/1\x00"+v.workspace+"\x00"+v.decision+"\x00"+v.box), s); err == nil {
 				n++
 			}
 		}
@@ -69,7 +70,9 @@ func (p *meetingServer) stealVote(decision string) *stolenVote {
 
 	kek, err := people.KEK(filepath.Join(p.options.Dir, datadir.KeysFolder))
 	if err == nil {
-		vote.key, err = kek.Unwrap(vault.Owner{Workspace: vote.workspace, Record: "vote " + decision + " " + vote.box}, vault.KeyID(id), vote.wrapped)
+		vote.key, err = kek.Unwrap(vault.Owner{
+			Workspace: vote.workspace, Record: "vote " + decision + " " + vote.box,
+		}, vault.KeyID(id), vote.wrapped)
 	}
 
 	if err != nil {
@@ -104,7 +107,8 @@ func (p *meetingServer) stealVote(decision string) *stolenVote {
 		vote.sealed = append(vote.sealed, m.Data)
 	}
 
-	if n := countOpened(p.t, vote.key, []*stolenVote{vote}, len(vote.sealed)); n != len(p.room.People) || n != len(vote.sealed) {
+	if n := countOpened(p.t, vote.key, []*stolenVote{vote}, len(vote.sealed)); n != len(p.room.People) ||
+		n != len(vote.sealed) {
 		p.t.Fatalf("%s: of %d ballots its key opens %d, want one for each voter", decision, len(vote.sealed), n)
 	}
 

@@ -168,7 +168,9 @@ func awaitView(t *testing.T, b *browser, what string, condition func(*apiv1.Init
 		if condition(view) {
 			return
 		}
-		mustCallAs[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{Workspace: dsm, Initiative: orari, AtLeastSequence: view.Sequence})
+		mustCallAs[apiv1.InitiativeView](b, &apiv1.GetInitiativeRequest{
+			Workspace: dsm, Initiative: orari, AtLeastSequence: view.Sequence,
+		})
 	}
 
 	t.Fatalf("the views never showed %s", what)

@@ -127,21 +127,26 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	if later == string(file) {
 		t.Fatalf("the example has another format: %.600s", file)
 	}
-	if status, responseBody := importMinutes(later); status != http.StatusOK || !strings.Contains(responseBody, "sequence") {
+	if status, responseBody := importMinutes(later); status != http.StatusOK ||
+		!strings.Contains(responseBody, "sequence") {
 		t.Errorf("minutes of the group = %d, %s; want a receipt", status, responseBody)
 	}
-	if status, responseBody := importMinutes(strings.ReplaceAll(later, "csm-orari", "csm-altro")); status == http.StatusOK {
+	if status, responseBody := importMinutes(strings.ReplaceAll(later, "csm-orari",
+		"csm-altro")); status == http.StatusOK {
 		t.Errorf("minutes of another group = %s, want a refusal", responseBody)
 	}
-	if body := server.expectPage("/w/dsm-esempio/tokens?lang=en", "!"+minutes.Secret); strings.Count(body, "Last used: ") != 3 {
+	if body := server.expectPage("/w/dsm-esempio/tokens?lang=en", "!"+minutes.Secret); strings.Count(body,
+		"Last used: ") != 3 {
 		t.Errorf("page of tokens:\n%s\nwant the last use of all 3", body)
 	}
 
 	for _, token := range tokens {
-		server.mustPost(apiv1connect.AccountServiceWithdrawTokenProcedure, `{"workspace":"dsm-esempio","token":"`+token.Token.Id+`"}`)
+		server.mustPost(apiv1connect.AccountServiceWithdrawTokenProcedure,
+			`{"workspace":"dsm-esempio","token":"`+token.Token.Id+`"}`)
 	}
 
-	if status, responseBody := importMinutes(later); status == http.StatusOK || !strings.Contains(responseBody, "withdrawn") {
+	if status, responseBody := importMinutes(later); status == http.StatusOK ||
+		!strings.Contains(responseBody, "withdrawn") {
 		t.Errorf("import with a withdrawn token = %d, %s; want a refusal that says so", status, responseBody)
 	}
 	if status, _, _ := server.request(http.MethodGet, "/v1/feeds/atom", tokens[2].Secret, ""); status == http.StatusOK {

@@ -52,7 +52,8 @@ func TestStatusShowsBackupsAndMetricsHaveNoLabels(t *testing.T) {
 	}
 
 	var workspaces struct{ Workspaces []struct{ ID string } }
-	if _, list := server.operatorRequest("/v1/workspaces", ""); json.Unmarshal([]byte(list), &workspaces) != nil || len(workspaces.Workspaces) != 3 {
+	if _, list := server.operatorRequest("/v1/workspaces", ""); json.Unmarshal([]byte(list), &workspaces) != nil ||
+		len(workspaces.Workspaces) != 3 {
 		t.Fatalf("workspaces = %s, want 3", list)
 	}
 

@@ -80,7 +80,8 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	expectVerify(0, "Nothing is missing or changed: this is the record of dsm-esempio with its 46 commits", current)
 	expectVerify(0, "Nothing was changed: the record of dsm-esempio, with 46 commits", current, "--earlier", minutes)
 	expectVerify(terminal.ExitRefused, "history/no-checkpoint", csv)
-	expectVerify(terminal.ExitRefused, "history/other-record", minutes, "--earlier", current) // the two files in the wrong order
+	expectVerify(terminal.ExitRefused, "history/other-record", minutes, "--earlier",
+		current) // the two files in the wrong order
 	expectVerify(terminal.ExitRefused, "history/no-key", current, "--key", "tavolo")
 
 	text := readFile(t, current)

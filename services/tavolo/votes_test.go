@@ -74,7 +74,8 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 					return nil
 				}
 
-				response, err := d.Call(apiv1connect.DecisionServiceCastBallotsProcedure, ids[i], bench.BallotRequest(vote, d.Participant, i))
+				response, err := d.Call(apiv1connect.DecisionServiceCastBallotsProcedure, ids[i],
+					bench.BallotRequest(vote, d.Participant, i))
 				if err != nil {
 					return err
 				}
@@ -114,7 +115,9 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
 
-	restarted, err := startNode(t.Context(), node.Options{Dir: data, Services: node.QueryServices, Logger: terminal.ErrorLogger(t.Output())})
+	restarted, err := startNode(t.Context(), node.Options{
+		Dir: data, Services: node.QueryServices, Logger: terminal.ErrorLogger(t.Output()),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

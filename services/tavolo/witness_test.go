@@ -15,7 +15,8 @@ func TestWitness_DetectsRolledBackRecord(t *testing.T) {
 	t.Parallel()
 
 	launch, dir := &launcher{t, program(t).Path, 0}, t.TempDir()
-	theirDir, witnessDir, older, file := filepath.Join(dir, "theirs"), filepath.Join(dir, "ours"), filepath.Join(dir, "older"), filepath.Join(dir, "stick.zip")
+	theirDir, witnessDir, older, file := filepath.Join(dir, "theirs"), filepath.Join(dir, "ours"), filepath.Join(dir,
+		"older"), filepath.Join(dir, "stick.zip")
 
 	writeWitnessFile := func(r *serverProcess) {
 		t.Helper()
