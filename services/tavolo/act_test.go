@@ -38,7 +38,7 @@ func TestAct_RunsAPICommandsAsOperator(t *testing.T) {
 		{"HandOver", "there is no act called \"HandOver\"", terminal.ExitRefused},
 	} {
 		args := strings.Split(test.typed, "|")
-		command := []string{"act", args[0], "workspace=dsm-esempio", "--server", server.url, "--data", server.data}
-		expectCommand(t, test.status, test.says, append(command, args[1:]...)...)
+		command := append([]string{"act", args[0], "workspace=dsm-esempio"}, args[1:]...)
+		expectCommand(t, test.status, test.says, append(command, "--server", server.url, "--data", server.data)...)
 	}
 }

@@ -22,3 +22,23 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		DataDir: c.Data, RecordDir: c.To, KeysDir: c.KeysTo, Keep: c.Keep, NATS: c.NATS, NATSSecrets: c.NATSSecrets,
 	}.Run(ctx, t)
 }
+
+// restoreCmd restores a backup into an empty folder, or proves that it could.
+type restoreCmd struct {
+	From           string `required:"" type:"path"`
+	KeysFrom       string `name:"keys-from" required:"" type:"path"`
+	Data           string `default:"./tavolo-data" type:"path"`
+	Backup         string `placeholder:"NAME"`
+	WithoutAnswers bool   `name:"without-answers"`
+	Drill          bool
+}
+
+func (c *restoreCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	restore := backups.Restore{
+		RecordDir: c.From, KeysDir: c.KeysFrom, DataDir: c.Data, Name: c.Backup, WithoutAnswers: c.WithoutAnswers,
+	}
+	if c.Drill {
+		return restore.Drill(ctx, t, version)
+	}
+	return restore.Run(t)
+}

@@ -19,7 +19,7 @@ import (
 )
 
 // startWithOutsideServer starts all services in this process, with the log on a NATS server of its own and the example
-// minutes in it. passwords is the secrets file. The server stores its files in log/ of the folder store.
+// minutes in it. The server stores its files in log/ of the folder store.
 func startWithOutsideServer(t *testing.T) (server *bus.Server, options node.Options, secretsFile, store string) {
 	t.Helper()
 

@@ -26,7 +26,7 @@ func TestBench_EveryMeasurementRuns(t *testing.T) {
 		c.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
 		out, err := c.Output()
 		if failed, ok := err.(*exec.ExitError); ok {
-			t.Fatalf("tavolo %v: %v\n%s", args, err, failed.Stderr)
+			t.Fatalf("tavolo %v failed: %v\n%s", args, err, failed.Stderr)
 		}
 		var figures []bench.Figure
 		if args[0] == "bench" && (json.Unmarshal(out, &figures) != nil || len(figures) == 0) {

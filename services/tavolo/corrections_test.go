@@ -52,7 +52,7 @@ func TestCorrectionWithoutReasonSaysSo(t *testing.T) {
 		body, _, status := eva.page("/w/"+dsm+"/d/"+decision+"/page?lang="+lang, nil)
 		if status != http.StatusOK || strings.Count(body, sentence) != 1 ||
 			!strings.Contains(body, "La domanda era scritta male.") {
-			t.Errorf("%s: %d, %q is missing in\n%s", lang, status, sentence, body)
+			t.Errorf("page in %s = %d, want 200 with %q once and the reason:\n%s", lang, status, sentence, body)
 		}
 	}
 }

@@ -128,8 +128,8 @@ func (l *laboratory) cutTrial(life *life, c faults.Cut) trial {
 	return trial{c.String(), func() []string { return l.checkAfterCut(life, c) }}
 }
 
-// bitFlipTrial flips one bit in the files that a kill leaves. The start must be refused with an error code, or nothing may be
-// missing.
+// bitFlipTrial flips one bit in the files that a kill leaves. The start must be refused with an error code, or nothing
+// may be missing.
 func (l *laboratory) bitFlipTrial(life *life, seed uint64) trial {
 	return trial{fmt.Sprint("bit ", seed), func() (violations []string) {
 		dir := filepath.Join(l.dir, fmt.Sprint("bit-", l.folders.Add(1)))

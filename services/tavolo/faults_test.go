@@ -266,8 +266,8 @@ var sharedLife struct {
 	life *life
 }
 
-// sharedOrNewLife returns a life that ended with a kill: in the usual tests always the same one, otherwise a new one for
-// this seed.
+// sharedOrNewLife returns a life that ended with a kill: in the usual tests always the same one, otherwise a new one
+// for this seed.
 func (l *laboratory) sharedOrNewLife(seed uint64, rounds int) (*life, error) {
 	if *faultsDuration > 0 {
 		return l.recordLife(seed, rounds, false)
@@ -288,8 +288,8 @@ func (l *laboratory) sharedOrNewLife(seed uint64, rounds int) (*life, error) {
 	return life, err
 }
 
-// recordLife lets a group hold meetings on a watched disk, and returns this life. With gently, the program is stopped at
-// the end instead of killed.
+// recordLife lets a group hold meetings on a watched disk, and returns this life. With stopCleanly, the program is
+// stopped at the end instead of killed.
 func (l *laboratory) recordLife(seed uint64, rounds int, stopCleanly bool) (*life, error) {
 	data := filepath.Join(l.dir, fmt.Sprint("life-", l.folders.Add(1)), "data")
 	if err := os.Mkdir(filepath.Dir(data), 0o700); err != nil {

@@ -39,67 +39,67 @@ type readerStore struct {
 }
 
 // notifyAfter calls done as soon as n entries are stored.
-func (m *readerStore) notifyAfter(n int, done func()) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (s *readerStore) notifyAfter(n int, done func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	m.onStore = func() {
-		if len(m.ids) >= n {
+	s.onStore = func() {
+		if len(s.ids) >= n {
 			done()
 		}
 	}
 
-	m.onStore()
+	s.onStore()
 }
 
 // store stores an entry, once.
-func (m *readerStore) store(n feedEntry) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (s *readerStore) store(n feedEntry) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	if m.seen == nil {
-		m.seen = map[string]bool{}
+	if s.seen == nil {
+		s.seen = map[string]bool{}
 	}
 	if rand.IntN(4) > 0 {
-		m.saved = max(m.saved, n.number())
+		s.saved = max(s.saved, n.number())
 	}
 
-	if m.seen[n.Entry.ID] {
-		m.duplicates++
+	if s.seen[n.Entry.ID] {
+		s.duplicates++
 		return
 	}
 
-	if n.number() <= m.last {
-		m.missedEntry = true // an earlier entry came later, so the reader had missed it
+	if n.number() <= s.last {
+		s.missedEntry = true // an earlier entry came later, so the reader had missed it
 	}
 
-	m.seen[n.Entry.ID], m.last = true, n.number()
-	m.ids = append(m.ids, n.Entry.ID)
-	if m.onStore != nil {
-		m.onStore()
+	s.seen[n.Entry.ID], s.last = true, n.number()
+	s.ids = append(s.ids, n.Entry.ID)
+	if s.onStore != nil {
+		s.onStore()
 	}
 }
 
-func (m *readerStore) count() int {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return len(m.ids)
+func (s *readerStore) count() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.ids)
 }
 
-func (m *readerStore) cursor() uint64 {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.saved
+func (s *readerStore) cursor() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.saved
 }
 
-// event is one server-sent event.
-type event struct{ kind, id, data string }
+// serverEvent is one server-sent event.
+type serverEvent struct{ kind, id, data string }
 
 // readEvents parses a stream as the HTML standard (9.2.6) defines: fields, comments, dispatch at an empty line.
-func readEvents(r io.Reader, dispatch func(event) bool) error {
+func readEvents(r io.Reader, dispatch func(serverEvent) bool) error {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, 1<<20)
-	e := event{}
+	e := serverEvent{}
 	var data []string
 
 	for lines.Scan() {
@@ -111,7 +111,7 @@ func readEvents(r io.Reader, dispatch func(event) bool) error {
 					return nil
 				}
 			}
-			e, data = event{id: e.id}, nil
+			e, data = serverEvent{id: e.id}, nil
 			continue
 		}
 
@@ -157,7 +157,7 @@ func followEvents(ctx context.Context, url, token string, reader *readerStore) e
 	}
 
 	var malformed error
-	err = readEvents(response.Body, func(e event) bool {
+	err = readEvents(response.Body, func(e serverEvent) bool {
 		var n feedEntry
 		if err := json.Unmarshal([]byte(e.data), &n); err != nil || e.kind != "" || e.id != n.N {
 			malformed = fmt.Errorf("malformed event %q %q: %s %v", e.kind, e.id, e.data, err)
@@ -170,8 +170,8 @@ func followEvents(ctx context.Context, url, token string, reader *readerStore) e
 	return errors.Join(malformed, err)
 }
 
-// verifyWebhook checks both signatures: v1 with the library of Standard Webhooks, v1a as the text of the standard defines
-// it.
+// verifyWebhook checks both signatures: v1 with the library of Standard Webhooks, v1a as the text of the standard
+// defines it.
 func verifyWebhook(body []byte, h http.Header, secret, public string) error {
 	w, err := standardwebhooks.NewWebhook(secret)
 	if err != nil {
@@ -285,34 +285,34 @@ func followNATS(ctx context.Context, url string, s subscription, reader *readerS
 }
 
 // readOverNATS returns the first messages of a subscription as text.
-func (f *nodeServer) readOverNATS(s subscription, count int) (text string) {
-	f.t.Helper()
+func (srv *nodeServer) readOverNATS(s subscription, count int) (text string) {
+	srv.t.Helper()
 
-	nc, err := nats.Connect(f.node.Server.URL(), nats.UserInfo("association", s.Token), nats.Timeout(testTimeout))
+	nc, err := nats.Connect(srv.node.Server.URL(), nats.UserInfo("association", s.Token), nats.Timeout(testTimeout))
 	if err != nil {
-		f.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 	defer nc.Close()
 
 	sub, err := nc.SubscribeSync("feed." + s.Subscription.ID + ".>")
 	if err != nil {
-		f.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	if err := nc.Publish("ask."+s.Subscription.ID, nil); err != nil {
-		f.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	for range count {
 		m, err := sub.NextMsg(testTimeout)
 		if err != nil {
-			f.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 		text += fmt.Sprintln(m.Subject, m.Header, string(m.Data))
 	}
 
 	if !strings.Contains(text, "zzquestion") {
-		f.t.Error("NATS does not have the question: the search below proves nothing")
+		srv.t.Error("NATS does not have the question: the search below proves nothing")
 	}
 
 	return text

@@ -94,7 +94,7 @@ func TestFeedReaderMissesNothingAfterCrashes(t *testing.T) {
 	defer cancel()
 
 	reader.notifyAfter(len(want), cancel)
-	_ = followEvents(ctx, server.url, server.subscribe(`{}`).Token, reader) // ends when m has all entries
+	_ = followEvents(ctx, server.url, server.subscribe(`{}`).Token, reader) // ends when the reader has all entries
 	var ids []string
 	for _, raw := range want {
 		var n feedEntry
@@ -372,7 +372,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 
-	ended := make(chan event, 1)
+	ended := make(chan serverEvent, 1)
 	seen := make(chan struct{}, 100)
 
 	go func() {
@@ -388,7 +388,7 @@ func TestFeedToken_OpensOnlyItsScope(t *testing.T) {
 		}
 		defer func() { _ = response.Body.Close() }()
 
-		_ = readEvents(response.Body, func(e event) bool { // the server ends the stream, as the test expects
+		_ = readEvents(response.Body, func(e serverEvent) bool { // the server ends the stream, as the test expects
 			if e.kind == "end" {
 				ended <- e
 			}

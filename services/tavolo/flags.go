@@ -50,11 +50,11 @@ func (f sourceFlags) withRecord(ctx context.Context, t *terminal.Terminal, use f
 	if f.Server == "" && !localfile.Exists(f.Data) {
 		return terminal.Refuse("cli/no-data-folder-or-server", "folder", f.Data)
 	}
-	return f.withRecordOrNew(ctx, t, use)
+	return f.withNewRecord(ctx, t, use)
 }
 
-// withRecordOrNew is like withRecord, but creates a missing data folder.
-func (f sourceFlags) withRecordOrNew(ctx context.Context, t *terminal.Terminal, use func(apiclient.Record) error) error {
+// withNewRecord is like withRecord, but the record may be new: it creates a missing data folder.
+func (f sourceFlags) withNewRecord(ctx context.Context, t *terminal.Terminal, use func(apiclient.Record) error) error {
 	if f.Server != "" {
 		record, err := apiclient.Server{URL: f.Server, Token: f.Token, DataDir: f.Data}.Record()
 		if err != nil {

@@ -34,7 +34,7 @@ type launcher struct {
 	uid     int
 }
 
-// unprivilegedLauncher returns a starter for a user without permissions, and a folder that this user owns.
+// unprivilegedLauncher returns a launcher for a user without permissions, and a folder that this user owns.
 func unprivilegedLauncher(t *testing.T) (s *launcher, dir string) {
 	t.Helper()
 
@@ -69,21 +69,21 @@ func unprivilegedLauncher(t *testing.T) (s *launcher, dir string) {
 	return s, home
 }
 
-func (s *launcher) mustRun(name string, args ...string) {
-	s.t.Helper()
+func (l *launcher) mustRun(name string, args ...string) {
+	l.t.Helper()
 	if out, err := exec.Command(name, args...).CombinedOutput(); err != nil {
-		s.t.Fatalf("%s %v: %v\n%s", name, args, err, out)
+		l.t.Fatalf("%s %v failed: %v\n%s", name, args, err, out)
 	}
 }
 
-func (s *launcher) command(data string, args ...string) *exec.Cmd {
-	cmd := exec.Command(s.program, append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0"}, args...)...)
+func (l *launcher) command(data string, args ...string) *exec.Cmd {
+	cmd := exec.Command(l.program, append([]string{"serve", "--data", data, "--listen", "127.0.0.1:0"}, args...)...)
 	cmd.Env = []string{
 		"TAVOLO_LANG=en", "PATH=" + os.Getenv("PATH"), inMemoryVariable + "=" + os.Getenv(inMemoryVariable),
 	}
 	cmd.Dir = "/"
-	if s.uid != 0 {
-		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(s.uid), Gid: uint32(s.uid)}}
+	if l.uid != 0 {
+		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(l.uid), Gid: uint32(l.uid)}}
 	}
 	return cmd
 }
@@ -97,20 +97,20 @@ type serverProcess struct {
 	stderr *bytes.Buffer
 }
 
-func (s *launcher) start(data string, args ...string) *serverProcess {
-	s.t.Helper()
+func (l *launcher) start(data string, args ...string) *serverProcess {
+	l.t.Helper()
 
-	server := &serverProcess{t: s.t, cmd: s.command(data, args...), data: data, stderr: &bytes.Buffer{}}
+	server := &serverProcess{t: l.t, cmd: l.command(data, args...), data: data, stderr: &bytes.Buffer{}}
 	out, err := server.cmd.StdoutPipe()
 	if err != nil {
-		s.t.Fatal(err)
+		l.t.Fatal(err)
 	}
 
 	server.cmd.Stderr = server.stderr
 	if err := server.cmd.Start(); err != nil {
-		s.t.Fatal(err)
+		l.t.Fatal(err)
 	}
-	s.t.Cleanup(func() { _ = server.cmd.Process.Kill(); _ = server.cmd.Wait() })
+	l.t.Cleanup(func() { _ = server.cmd.Process.Kill(); _ = server.cmd.Wait() })
 
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "Tavolo is ready") {
@@ -121,32 +121,32 @@ func (s *launcher) start(data string, args ...string) *serverProcess {
 	}
 
 	_ = server.cmd.Wait()
-	s.t.Fatalf("the server did not get ready: %s", server.stderr)
+	l.t.Fatalf("the server did not get ready: %s", server.stderr)
 	return nil
 }
 
-func (r *serverProcess) stop() {
-	r.t.Helper()
-	if err := r.cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		r.t.Fatal(err)
+func (srv *serverProcess) stop() {
+	srv.t.Helper()
+	if err := srv.cmd.Process.Signal(syscall.SIGTERM); err != nil {
+		srv.t.Fatal(err)
 	}
-	if err := r.cmd.Wait(); err != nil {
-		r.t.Fatalf("the server ended with %v:\n%s", err, r.stderr)
+	if err := srv.cmd.Wait(); err != nil {
+		srv.t.Fatalf("the server ended with %v:\n%s", err, srv.stderr)
 	}
 }
 
-func (r *serverProcess) kill() { _ = r.cmd.Process.Kill(); _ = r.cmd.Wait() }
+func (srv *serverProcess) kill() { _ = srv.cmd.Process.Kill(); _ = srv.cmd.Wait() }
 
 // operatorRequest sends a request as the operator, and returns the status and the body of the response.
-func (r *serverProcess) operatorRequest(path, body string) (int, string) {
-	r.t.Helper()
+func (srv *serverProcess) operatorRequest(path, body string) (int, string) {
+	srv.t.Helper()
 
 	method := http.MethodGet
 	if body != "" {
 		method = http.MethodPost
 	}
 
-	response, data, err := send(r.t.Context(), operatorClient(r.t, r.data), method, r.url+path, body)
+	response, data, err := send(srv.t.Context(), operatorClient(srv.t, srv.data), method, srv.url+path, body)
 	if err != nil {
 		return 0, err.Error()
 	}
@@ -155,40 +155,40 @@ func (r *serverProcess) operatorRequest(path, body string) (int, string) {
 }
 
 // mustPost sends a request as the operator, and returns the response, which must have the status 200.
-func (r *serverProcess) mustPost(path, request string) string {
-	r.t.Helper()
-	status, body := r.operatorRequest(path, request)
+func (srv *serverProcess) mustPost(path, request string) string {
+	srv.t.Helper()
+	status, body := srv.operatorRequest(path, request)
 	if status != http.StatusOK {
-		r.t.Fatalf("%s: status %d, want 200: %s", path, status, body)
+		srv.t.Fatalf("%s: status %d, want 200: %s", path, status, body)
 	}
 	return body
 }
 
 // expectPage returns a page as the operator reads it, and checks its texts (see expectTexts).
-func (r *serverProcess) expectPage(path string, texts ...string) string {
-	r.t.Helper()
-	body := r.mustPost(path, "")
-	expectTexts(r.t, path, body, texts...)
+func (srv *serverProcess) expectPage(path string, texts ...string) string {
+	srv.t.Helper()
+	body := srv.mustPost(path, "")
+	expectTexts(srv.t, path, body, texts...)
 	return body
 }
 
 // propose proposes items in the example group.
-func (r *serverProcess) propose(items ...string) {
-	r.t.Helper()
+func (srv *serverProcess) propose(items ...string) {
+	srv.t.Helper()
 	for _, item := range items {
-		r.mustPost(apiv1connect.ItemServiceProposeItemProcedure,
+		srv.mustPost(apiv1connect.ItemServiceProposeItemProcedure,
 			`{"workspace":"dsm-esempio","item":"csm-orari:`+item+`","title":{"clear":"Il posto"}}`)
 	}
 }
 
 // workspaces returns the departments as the operator reads them, with their names.
-func (r *serverProcess) workspaces() string {
-	r.t.Helper()
-	r.roles()
+func (srv *serverProcess) workspaces() string {
+	srv.t.Helper()
+	srv.roles()
 	var listing struct{ Workspaces []map[string]any }
 
-	if err := json.Unmarshal([]byte(r.expectPage("/v1/workspaces")), &listing); err != nil {
-		r.t.Fatal(err)
+	if err := json.Unmarshal([]byte(srv.expectPage("/v1/workspaces")), &listing); err != nil {
+		srv.t.Fatal(err)
 	}
 
 	out, _ := json.Marshal(listing.Workspaces)
@@ -196,13 +196,13 @@ func (r *serverProcess) workspaces() string {
 }
 
 // roles returns who had which role in the example, after the views have read everything.
-func (r *serverProcess) roles() string {
-	r.t.Helper()
-	body := r.expectPage("/v1/workspaces/dsm-esempio/roles?caught_up=true")
+func (srv *serverProcess) roles() string {
+	srv.t.Helper()
+	body := srv.expectPage("/v1/workspaces/dsm-esempio/roles?caught_up=true")
 
 	var roles struct{ Decisions []map[string]any }
 	if err := json.Unmarshal([]byte(body), &roles); err != nil || len(roles.Decisions) == 0 {
-		r.t.Fatalf("roles = %s, %v; want decisions", body, err)
+		srv.t.Fatalf("roles = %s, %v; want decisions", body, err)
 	}
 
 	out, _ := json.Marshal(roles.Decisions)
@@ -243,22 +243,22 @@ func folderState(t *testing.T, dir string) string {
 	return listing.String()
 }
 
-// expectRefusal starts a server on a folder. The start must fail with this code and these words, and must not change the
-// folder.
-func (s *launcher) expectRefusal(data, code string, words ...string) {
-	s.t.Helper()
+// expectRefusal starts a server on a folder. The start must fail with this code and these words, and must not change
+// the folder.
+func (l *launcher) expectRefusal(data, code string, words ...string) {
+	l.t.Helper()
 
-	before := folderState(s.t, data)
-	out, err := s.command(data).CombinedOutput()
+	before := folderState(l.t, data)
+	out, err := l.command(data).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "("+code+")") {
-		s.t.Errorf("start = %v, %s; want the refusal %s", err, out, code)
+		l.t.Errorf("start = %v, %s; want the refusal %s", err, out, code)
 		return
 	}
 
-	expectTexts(s.t, code, string(out), words...)
+	expectTexts(l.t, code, string(out), words...)
 
-	if after := folderState(s.t, data); after != before {
-		s.t.Errorf("%s changed the folder:\n%s\nwas\n%s", code, after, before)
+	if after := folderState(l.t, data); after != before {
+		l.t.Errorf("%s changed the folder:\n%s\nwas\n%s", code, after, before)
 	}
 }
 

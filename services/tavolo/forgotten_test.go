@@ -367,7 +367,8 @@ func (c *canary) redactOneText() {
 	c.checkRedacted("at once")
 }
 
-// checkRedacted checks that no response has the redacted text and document, and that the other texts of the person remain.
+// checkRedacted checks that no response has the redacted text and document, and that the other texts of the person
+// remain.
 func (c *canary) checkRedacted(label string) {
 	c.t.Helper()
 
@@ -389,8 +390,8 @@ func (c *canary) countSealedFiles() (n int) {
 	return n
 }
 
-// importOldMinutes imports old minutes that name the forgotten person. The import is refused with the position of the name, and
-// succeeds once name and texts are removed.
+// importOldMinutes imports old minutes that name the forgotten person. The import is refused with the position of the
+// name, and succeeds once name and texts are removed.
 func (c *canary) importOldMinutes(file []byte) {
 	c.t.Helper()
 
@@ -404,7 +405,8 @@ func (c *canary) importOldMinutes(file []byte) {
 	expectCommand(c.t, 0, "", args...)
 }
 
-// forgetDuringKills has a person forgotten while the server dies again and again. Each restart must continue the erasure.
+// forgetDuringKills has a person forgotten while the server dies again and again. Each restart must continue the
+// erasure.
 func (c *canary) forgetDuringKills() {
 	c.t.Helper()
 	c.mustCall(c.operator, &apiv1.ForgetPersonRequest{

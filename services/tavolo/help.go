@@ -3,12 +3,12 @@ package main
 import (
 	"bytes"
 	"cmp"
-	"golang.org/x/term"
 	"os"
 	"regexp"
 	"strings"
 
 	"github.com/alecthomas/kong"
+	"golang.org/x/term"
 
 	"tavolo/pkg/catalogue"
 	"tavolo/services/tavolo/internal/terminal"

@@ -5,9 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/nats-io/nats.go"
+
 	"tavolo/pkg/minutes"
+	"tavolo/pkg/sample"
 	"tavolo/services/tavolo/internal/apiclient"
 	"tavolo/services/tavolo/internal/importer"
+	"tavolo/services/tavolo/internal/localfile"
+	"tavolo/services/tavolo/internal/node"
 	"tavolo/services/tavolo/internal/terminal"
 )
 
@@ -35,7 +40,7 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	var summary importer.Summary
-	err = c.withRecordOrNew(ctx, t, func(record apiclient.Record) (err error) {
+	err = c.withNewRecord(ctx, t, func(record apiclient.Record) (err error) {
 		summary, err = importer.ImportAll(ctx, t, files, record.Import)
 		return err
 	})
@@ -54,4 +59,55 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	return err
+}
+
+// generateCmd records a sample year.
+type generateCmd struct {
+	Departments int    `default:"61"`
+	Decisions   int    `default:"20000"`
+	Seed        uint64 `default:"1"`
+	Year        int    `default:"2025"`
+	Roles       []int  `placeholder:"NONE,CONSULTATIVE,DECISIVE,OTHER"`
+	Data        string `default:"./tavolo-sample" type:"path"`
+}
+
+func (c *generateCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	roles, err := c.roleProportions()
+	if err != nil {
+		return err
+	}
+
+	if minimum := c.Departments * sample.LeastPerDepartment; c.Departments < 1 || c.Decisions < minimum {
+		return terminal.Refuse("cli/generate-too-few",
+			"each", sample.LeastPerDepartment, "departments", c.Departments, "minimum", minimum)
+	}
+	if localfile.Exists(c.Data) {
+		return terminal.Refuse("cli/generate-folder-exists", "folder", c.Data)
+	}
+
+	year := sample.Year{Departments: c.Departments, Decisions: c.Decisions, Seed: c.Seed, Calendar: c.Year, Roles: roles}
+	var sessions int
+	err = node.With(ctx, localOptions(c.Data, t.Err, node.QueryServices...), func(nc *nats.Conn) (err error) {
+		sessions, err = importer.Importer{Conn: nc}.ImportYear(ctx, t, year)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	return t.Say("cli/generate-done", "folder", c.Data, "decisions", c.Decisions,
+		"sessions", terminal.Count("cli/n-sessions", sessions),
+		"departments", terminal.Count("cli/n-departments", c.Departments))
+}
+
+func (c *generateCmd) roleProportions() (sample.Roles, error) {
+	switch {
+	case len(c.Roles) == 0:
+		return sample.Survey, nil
+	case len(c.Roles) != 4:
+		return sample.Roles{}, terminal.Refuse("cli/generate-roles-count")
+	case slices.Min(c.Roles) < 0 || slices.Max(c.Roles) == 0:
+		return sample.Roles{}, terminal.Refuse("cli/generate-roles-invalid")
+	}
+	return sample.Roles{None: c.Roles[0], Consultative: c.Roles[1], Decisive: c.Roles[2], Other: c.Roles[3]}, nil
 }

@@ -19,8 +19,8 @@ const (
 	consensusText       = charter + ":documento"
 )
 
-// passagesOf2021 are the passages of the document of 2021 by agenda item. Where the text of the document is known, line is
-// its line and status what it says there.
+// passagesOf2021 are the passages of the document of 2021 by agenda item. Where the text of the document is known, line
+// is its line and status what it says there.
 var passagesOf2021 = []struct{ item, line, text, status string }{
 	{"sapere-esperienziale", "231", "sono stati condivisi gli elementi caratterizzanti", "AGREED"},
 	{"professionista", "260", "È stata rifiutata una definizione", "REFUSED"},

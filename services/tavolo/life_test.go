@@ -75,7 +75,7 @@ type life struct {
 	textsWritten int
 	lastSequence uint64
 	refusals     []string // refusals that should not have occurred
-	// expectsRefusals: refusals are expected, because the disk refuses writes.
+	// expectsRefusals is set while the disk refuses writes.
 	expectsRefusals bool
 }
 
@@ -265,8 +265,8 @@ func (command acknowledgedCommand) repeat(base string) string {
 	return ""
 }
 
-// expectedAfter returns what must hold after a cut: the facts, the acknowledged commands, and the sequence that the record must
-// have reached.
+// expectedAfter returns what must hold after a cut: the facts, the acknowledged commands, and the sequence that the
+// record must have reached.
 func (l *life) expectedAfter(cut int) (facts []*fact, commands []acknowledgedCommand, sequence uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -169,7 +169,7 @@ func (l *life) signOut(p *person) {
 	})
 }
 
-// speak records a unique text. With back, the operator then has it redacted.
+// speak records a unique text. With redact, the operator then has it redacted.
 func (l *life) speak(p *person, item string, redact bool) {
 	l.mu.Lock()
 	l.textsWritten++

@@ -195,7 +195,7 @@ func (w *liveConnection) until(kind, words string) string {
 
 		var m map[string]json.RawMessage
 		if err := json.Unmarshal(raw, &m); err != nil {
-			w.t.Fatalf("%v in %.200s", err, raw)
+			w.t.Fatalf("decode message: %v in %.200s", err, raw)
 		}
 		if _, told := m["error"]; told {
 			w.t.Fatalf("the server sent an error: %s", raw)

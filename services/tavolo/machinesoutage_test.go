@@ -17,7 +17,7 @@ const slowRequest = time.Second
 
 // requests notes when the phones began the requests of one kind, and when each was confirmed.
 type requests struct {
-	mu   sync.Mutex // guards all, and the fields of its elements
+	mu   sync.Mutex // guards list, and the fields of its elements
 	list []*repeatedRequest
 }
 
@@ -27,32 +27,32 @@ type repeatedRequest struct {
 	refusals         []string // code of each attempt that failed
 }
 
-func (k *requests) begin() *repeatedRequest {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (rs *requests) begin() *repeatedRequest {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
 	r := &repeatedRequest{begun: time.Now()}
-	k.list = append(k.list, r)
+	rs.list = append(rs.list, r)
 	return r
 }
 
-func (k *requests) confirm(r *repeatedRequest) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (rs *requests) confirm(r *repeatedRequest) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
 	r.confirmed = time.Now()
 }
 
-func (k *requests) refuse(r *repeatedRequest, code string) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (rs *requests) refuse(r *repeatedRequest, code string) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
 	r.refusals = append(r.refusals, cmp.Or(code, "no response"))
 }
 
 // confirmedAfter returns the requests that were confirmed after a time.
-func (k *requests) confirmedAfter(since time.Time) (found []repeatedRequest) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (rs *requests) confirmedAfter(since time.Time) (found []repeatedRequest) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
 
-	for _, r := range k.list {
+	for _, r := range rs.list {
 		if r.confirmed.After(since) {
 			found = append(found, *r)
 		}
@@ -61,14 +61,14 @@ func (k *requests) confirmedAfter(since time.Time) (found []repeatedRequest) {
 	return found
 }
 
-func (k *requests) confirmed() int { return len(k.confirmedAfter(time.Time{})) }
+func (rs *requests) confirmed() int { return len(rs.confirmedAfter(time.Time{})) }
 
 // resumed reports whether all requests that began before a time, and a later one, are confirmed.
-func (k *requests) resumed(since time.Time) (later bool) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (rs *requests) resumed(since time.Time) (later bool) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
 
-	for _, r := range k.list {
+	for _, r := range rs.list {
 		if r.begun.Before(since) && r.confirmed.IsZero() {
 			return false
 		}
@@ -79,11 +79,11 @@ func (k *requests) resumed(since time.Time) (later bool) {
 }
 
 // waiting returns the failed attempts of each request that is not confirmed.
-func (k *requests) waiting() (refusals [][]string) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (rs *requests) waiting() (refusals [][]string) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
 
-	for _, r := range k.list {
+	for _, r := range rs.list {
 		if r.confirmed.IsZero() {
 			refusals = append(refusals, r.refusals)
 		}
@@ -93,8 +93,8 @@ func (k *requests) waiting() (refusals [][]string) {
 }
 
 // delayedUntil returns how long after a fault the last request was confirmed that was refused or slow.
-func (k *requests) delayedUntil(fault time.Time) (last time.Duration) {
-	for _, r := range k.confirmedAfter(fault) {
+func (rs *requests) delayedUntil(fault time.Time) (last time.Duration) {
+	for _, r := range rs.confirmedAfter(fault) {
 		if len(r.refusals) > 0 || r.confirmed.Sub(r.begun) > slowRequest {
 			last = max(last, r.confirmed.Sub(fault))
 		}
@@ -103,8 +103,8 @@ func (k *requests) delayedUntil(fault time.Time) (last time.Duration) {
 }
 
 // longestWait returns the longest time from a first attempt to a confirmation after at.
-func (k *requests) longestWait(since time.Time) (longest time.Duration) {
-	for _, r := range k.confirmedAfter(since) {
+func (rs *requests) longestWait(since time.Time) (longest time.Duration) {
+	for _, r := range rs.confirmedAfter(since) {
 		longest = max(longest, r.confirmed.Sub(r.begun))
 	}
 	return longest
@@ -112,9 +112,9 @@ func (k *requests) longestWait(since time.Time) (longest time.Duration) {
 
 // delays counts the failed attempts since a fault by their codes, and the slow requests by the second of their
 // confirmation.
-func (k *requests) delays(fault time.Time) string {
+func (rs *requests) delays(fault time.Time) string {
 	counts, slow := map[string]int{}, map[int]int{}
-	for _, r := range k.confirmedAfter(fault) {
+	for _, r := range rs.confirmedAfter(fault) {
 		for _, code := range r.refusals {
 			counts[code]++
 		}

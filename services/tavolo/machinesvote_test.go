@@ -33,8 +33,8 @@ const (
 	// phonesUsual vote in the usual tests. phonesMeasured vote with -machines, beside otherDepartments, whose logs have
 	// elections of their own.
 	phonesUsual, phonesMeasured, otherDepartments = 12, 50, 20
-	// resumeLimit is how long voting may be interrupted. In the usual tests, which run beside others, a cluster may have to
-	// repeat an election.
+	// resumeLimit is how long voting may be interrupted. In the usual tests, which run beside others, a cluster may have
+	// to repeat an election.
 	resumeLimit, busyResumeLimit = 10 * time.Second, 25 * time.Second
 	// faultDuration is how long a machine stays away with -machines, and returnDuration how long its return is observed.
 	faultDuration, returnDuration = 15 * time.Second, 5 * time.Second
@@ -343,8 +343,8 @@ func (v *vote) awaitResumed() {
 	}
 }
 
-// injectFault lets a machine fail and return, and measures what the phones notice. It observes the fault and the return for
-// at least the given times.
+// injectFault lets a machine fail and return, and measures what the phones notice. It observes the fault and the return
+// for at least the given times.
 func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Duration) outage {
 	s := v.site
 	s.t.Helper()
@@ -378,8 +378,8 @@ func (v *vote) injectFault(m *machine, f fault, faultTime, returnTime time.Durat
 	return result
 }
 
-// A machine fails during a vote. Nothing confirmed is lost, every ballot counts once, and voting goes on. With -machines
-// each of the three fails in each way, and every waiting ballot must be confirmed within ten seconds.
+// A machine fails during a vote. Nothing confirmed is lost, every ballot counts once, and voting goes on. With
+// -machines each of the three fails in each way, and every waiting ballot must be confirmed within ten seconds.
 func TestVoteSurvivesLossOfMachine(t *testing.T) {
 	t.Parallel()
 	cluster := startSite(t)

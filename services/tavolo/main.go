@@ -1,21 +1,21 @@
 // Command tavolo is the whole program: it serves, audits and imports minutes files, and reports who had which role
 // and why.
 //
-// This package has the commands and their flags, each command in a file of its own; help.go says where their help
+// This package has the commands and their flags, a file for each topic; help.go says where their help
 // texts are. The packages below internal do the work, and internal/node connects the services to each other.
 package main
 
 import (
 	"context"
 	"fmt"
-	mangokong "github.com/alecthomas/mango-kong"
-	kongcompletion "github.com/jotaen/kong-completion"
 	"io"
 	"os"
 	"os/signal"
 	"syscall"
 
 	"github.com/alecthomas/kong"
+	mangokong "github.com/alecthomas/mango-kong"
+	kongcompletion "github.com/jotaen/kong-completion"
 
 	"tavolo/services/tavolo/internal/docreader"
 	"tavolo/services/tavolo/internal/terminal"

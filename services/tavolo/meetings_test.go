@@ -457,8 +457,8 @@ func (m *randomMeeting) checkExportedTexts(file []byte) {
 	}
 }
 
-// rolesByDecision returns the outcome of each decision, and each role in it, without times: in a file every vote closes with the
-// session.
+// rolesByDecision returns the outcome of each decision, and each role in it, without times: in a file every vote closes
+// with the session.
 func rolesByDecision(t *testing.T, raw string) map[string]string {
 	t.Helper()
 

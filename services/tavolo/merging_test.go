@@ -213,7 +213,7 @@ func TestTheDoorAsksWhetherSomebodyIsHereAlready(t *testing.T) {
 
 	// Her recovery words restore her first participant, and the seat that she took meanwhile is merged into it.
 	if code := enter(secondBrowser, invitation.Secret, "Anna Rossi", false); code != "" {
-		t.Fatalf("somebody else of that name: %q", code)
+		t.Fatalf("a second person of that name was refused with %q", code)
 	}
 
 	second := mustCallAs[apiv1.MeView](secondBrowser, &apiv1.GetMeRequest{}).Memberships[0].Participant

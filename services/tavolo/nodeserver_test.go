@@ -68,62 +68,62 @@ func startServer(t *testing.T, options node.Options) *nodeServer {
 	return server
 }
 
-func (f *nodeServer) start() {
-	f.t.Helper()
-	started, err := startNode(context.Background(), f.options)
+func (srv *nodeServer) start() {
+	srv.t.Helper()
+	started, err := startNode(context.Background(), srv.options)
 	if err != nil {
-		f.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
-	f.node, f.url = started, "http://"+started.Gateway.Addr()
-	if f.room != nil {
-		if f.room.Ledger, err = started.Dial(bus.Operator); err != nil {
-			f.t.Fatal(err)
+	srv.node, srv.url = started, "http://"+started.Gateway.Addr()
+	if srv.room != nil {
+		if srv.room.Ledger, err = started.Dial(bus.Operator); err != nil {
+			srv.t.Fatal(err)
 		}
 	}
 }
 
-func (f *nodeServer) stop() {
-	if f.node == nil {
+func (srv *nodeServer) stop() {
+	if srv.node == nil {
 		return
 	}
-	if err := f.node.Close(); err != nil {
-		f.t.Errorf("close node: %v", err)
+	if err := srv.node.Close(); err != nil {
+		srv.t.Errorf("close node: %v", err)
 	}
-	f.node = nil
+	srv.node = nil
 }
 
 // browser returns a new device without cookies.
-func (f *nodeServer) browser() *browser {
-	return (&testServer{t: f.t, node: f.node, dir: f.options.Dir}).browser()
+func (srv *nodeServer) browser() *browser {
+	return (&testServer{t: srv.t, node: srv.node, dir: srv.options.Dir}).browser()
 }
 
 // operator returns a device with the operator's token.
-func (f *nodeServer) operator() *browser { return f.browser().server.operator() }
+func (srv *nodeServer) operator() *browser { return srv.browser().server.operator() }
 
-func (f *nodeServer) operatorToken() string { return mustReadToken(f.t, f.options.Dir) }
+func (srv *nodeServer) operatorToken() string { return mustReadToken(srv.t, srv.options.Dir) }
 
 // callJSON calls a procedure of the API as the operator, in JSON.
-func (f *nodeServer) callJSON(procedure, body string, result any) {
-	f.t.Helper()
+func (srv *nodeServer) callJSON(procedure, body string, result any) {
+	srv.t.Helper()
 
-	response, data := mustSend(f.t, operatorClient(f.t, f.options.Dir), http.MethodPost, f.url+procedure, body)
+	response, data := mustSend(srv.t, operatorClient(srv.t, srv.options.Dir), http.MethodPost, srv.url+procedure, body)
 	if err := json.Unmarshal(data, result); err != nil || response.StatusCode != http.StatusOK {
-		f.t.Fatalf("%s = %s, %s, %v; want 200", procedure, response.Status, data, err)
+		srv.t.Fatalf("%s = %s, %s, %v; want 200", procedure, response.Status, data, err)
 	}
 }
 
 // importMinutes records a minutes file.
-func (f *nodeServer) importMinutes(file []byte) {
-	f.t.Helper()
+func (srv *nodeServer) importMinutes(file []byte) {
+	srv.t.Helper()
 
-	nc, err := f.node.Dial(bus.Operator)
+	nc, err := srv.node.Dial(bus.Operator)
 	if err == nil {
 		request := &apiv1.ImportMinutesRequest{Name: "m.yaml", File: file}
-		_, err = importer.Importer{Conn: nc}.ImportUpload(f.t.Context(), request, importer.PermitAll)
+		_, err = importer.Importer{Conn: nc}.ImportUpload(srv.t.Context(), request, importer.PermitAll)
 	}
 	if err != nil {
-		f.t.Fatalf("import: %v in\n%s", err, file)
+		srv.t.Fatalf("import: %v in\n%s", err, file)
 	}
 }
 
@@ -132,32 +132,32 @@ type subscription struct {
 	Token        string
 }
 
-func (f *nodeServer) subscribe(scope string) (s subscription) {
-	f.t.Helper()
-	f.callJSON(apiv1connect.FeedServiceCreateSubscriptionProcedure, `{"label":"Associazione","scope":`+scope+`}`, &s)
+func (srv *nodeServer) subscribe(scope string) (s subscription) {
+	srv.t.Helper()
+	srv.callJSON(apiv1connect.FeedServiceCreateSubscriptionProcedure, `{"label":"Associazione","scope":`+scope+`}`, &s)
 	return s
 }
 
-func (f *nodeServer) publish(public bool) {
-	f.t.Helper()
-	f.record(&commandv1.SetPublication{Workspace: f.room.Workspace, Initiative: "csm-orari", Public: public})
+func (srv *nodeServer) publish(public bool) {
+	srv.t.Helper()
+	srv.record(&commandv1.SetPublication{Workspace: srv.room.Workspace, Initiative: "csm-orari", Public: public})
 }
 
 // record records commands without the gateway.
-func (f *nodeServer) record(commands ...proto.Message) {
-	f.t.Helper()
+func (srv *nodeServer) record(commands ...proto.Message) {
+	srv.t.Helper()
 	for _, c := range commands {
-		if _, err := f.room.Send(context.Background(), commandv1.NewCommand(c)); err != nil {
-			f.t.Fatal(err)
+		if _, err := srv.room.Send(context.Background(), commandv1.NewCommand(c)); err != nil {
+			srv.t.Fatal(err)
 		}
 	}
 }
 
 // decide opens and closes a vote, which adds one entry to the feeds.
-func (f *nodeServer) decide() {
-	f.t.Helper()
+func (srv *nodeServer) decide() {
+	srv.t.Helper()
 
-	room := f.room
+	room := srv.room
 	room.Votes++
 	id := room.Session + ":d" + strconv.Itoa(room.Votes)
 	var electors []*eventv1.Elector
@@ -166,7 +166,7 @@ func (f *nodeServer) decide() {
 		electors = append(electors, bindingElector(p))
 	}
 
-	f.record(&commandv1.PoseDecision{
+	srv.record(&commandv1.PoseDecision{
 		Workspace: room.Workspace, Decision: id, Item: room.Item, Question: clearText("Tenere aperta la porta?"),
 	},
 		&commandv1.OpenVoting{
@@ -184,11 +184,11 @@ func bindingElector(participant string) *eventv1.Elector {
 }
 
 // get fetches a path with a token.
-func (f *nodeServer) get(token, path string, headers ...string) (*http.Response, []byte) {
-	f.t.Helper()
-	response, data, err := fetch(f.t.Context(), f.url+path, token, headers...)
+func (srv *nodeServer) get(token, path string, headers ...string) (*http.Response, []byte) {
+	srv.t.Helper()
+	response, data, err := fetch(srv.t.Context(), srv.url+path, token, headers...)
 	if err != nil {
-		f.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 	return response, data
 }
@@ -218,14 +218,14 @@ type entriesPage struct {
 }
 
 // allEntries reads every entry, page by page, along the addresses in the pages.
-func (f *nodeServer) allEntries(token string, limit int) (raw []string) {
-	f.t.Helper()
+func (srv *nodeServer) allEntries(token string, limit int) (raw []string) {
+	srv.t.Helper()
 
 	for path := fmt.Sprintf("/v1/feeds/entries?after=0&limit=%d", limit); ; {
-		response, data := f.get(token, path)
+		response, data := srv.get(token, path)
 		var p entriesPage
 		if err := json.Unmarshal(data, &p); err != nil || response.StatusCode != http.StatusOK {
-			f.t.Fatalf("%s = %s, %s, %v; want 200 with entries", path, response.Status, data, err)
+			srv.t.Fatalf("%s = %s, %s, %v; want 200 with entries", path, response.Status, data, err)
 		}
 
 		for _, e := range p.Entries {
@@ -236,20 +236,20 @@ func (f *nodeServer) allEntries(token string, limit int) (raw []string) {
 			return raw
 		}
 
-		path = strings.TrimPrefix(p.Next, f.url)
+		path = strings.TrimPrefix(p.Next, srv.url)
 	}
 }
 
 // awaitEntries waits until a subscription has n entries.
-func (f *nodeServer) awaitEntries(token string, n int) []string {
-	f.t.Helper()
+func (srv *nodeServer) awaitEntries(token string, n int) []string {
+	srv.t.Helper()
 	var got []string
 	for end := time.Now().Add(testTimeout); time.Now().Before(end); time.Sleep(pollPause) {
-		if got = f.allEntries(token, 500); len(got) >= n {
+		if got = srv.allEntries(token, 500); len(got) >= n {
 			return got
 		}
 	}
 
-	f.t.Fatalf("the feed has %d entries, want %d", len(got), n)
+	srv.t.Fatalf("the feed has %d entries, want %d", len(got), n)
 	return nil
 }

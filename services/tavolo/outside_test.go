@@ -116,29 +116,29 @@ func freeAddress(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func (h *outsideTestServer) startNATS() {
-	h.t.Helper()
-	h.startServer("nats-server", h.nats, "-sd", filepath.Join(h.dir, "store"))
-	if h.readers != h.nats {
-		h.startServer("readers-server", h.readers)
+func (srv *outsideTestServer) startNATS() {
+	srv.t.Helper()
+	srv.startServer("nats-server", srv.nats, "-sd", filepath.Join(srv.dir, "store"))
+	if srv.readers != srv.nats {
+		srv.startServer("readers-server", srv.readers)
 	}
 }
 
-func (h *outsideTestServer) startServer(name, address string, args ...string) {
-	h.t.Helper()
+func (srv *outsideTestServer) startServer(name, address string, args ...string) {
+	srv.t.Helper()
 
 	host, port, _ := net.SplitHostPort(address)
-	cmd := testBinaryAs(h.t, "nats-server", append(
-		args, "-c", filepath.Join(h.dir, name+".conf"), "-a", host, "-p", port, "-l", filepath.Join(h.dir, name+".log"),
+	cmd := testBinaryAs(srv.t, "nats-server", append(
+		args, "-c", filepath.Join(srv.dir, name+".conf"), "-a", host, "-p", port, "-l", filepath.Join(srv.dir, name+".log"),
 	)...)
 	if err := cmd.Start(); err != nil {
-		h.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
-	h.running[name] = cmd
-	h.t.Cleanup(func() { h.kill(name) })
+	srv.running[name] = cmd
+	srv.t.Cleanup(func() { srv.kill(name) })
 
-	h.until(name+" listens", func() bool {
+	srv.until(name+" listens", func() bool {
 		c, err := net.Dial("tcp", address)
 		if err == nil {
 			_ = c.Close()
@@ -147,78 +147,79 @@ func (h *outsideTestServer) startServer(name, address string, args ...string) {
 	})
 }
 
-func (h *outsideTestServer) startServices() {
-	h.t.Helper()
+func (srv *outsideTestServer) startServices() {
+	srv.t.Helper()
 	for _, s := range []string{bus.People, bus.Ledger, bus.Views, bus.Clerk, bus.Feeds, bus.Gateway} {
-		cmd, url := serve(h.t, h.flags(s)...)
-		h.running[s] = cmd
+		cmd, url := serve(srv.t, srv.flags(s)...)
+		srv.running[s] = cmd
 		if url != "" {
-			h.url = url
+			srv.url = url
 		}
 	}
 }
 
 // flags returns the options that start a service.
-func (h *outsideTestServer) flags(service string) []string {
-	flags := []string{"--services", service, "--nats", "nats://" + h.nats, "--nats-secrets",
-		filepath.Join(h.dir, service+".yaml"), "--data", filepath.Join(h.dir, service),
-		"--listen", "127.0.0.1:0", "--feeds-nats-url", "nats://" + h.readers, "--keep-every", "200ms"}
-	if h.readers != h.nats {
-		flags = append(flags, "--nats-readers", "nats://"+h.readers)
+func (srv *outsideTestServer) flags(service string) []string {
+	flags := []string{"--services", service, "--nats", "nats://" + srv.nats, "--nats-secrets",
+		filepath.Join(srv.dir, service+".yaml"), "--data", filepath.Join(srv.dir, service),
+		"--listen", "127.0.0.1:0", "--feeds-nats-url", "nats://" + srv.readers, "--keep-every", "200ms"}
+	if srv.readers != srv.nats {
+		flags = append(flags, "--nats-readers", "nats://"+srv.readers)
 	}
 	return flags
 }
 
 // kill ends processes without a shutdown, as a power cut does.
-func (h *outsideTestServer) kill(names ...string) {
+func (srv *outsideTestServer) kill(names ...string) {
 	for _, n := range names {
-		_ = h.running[n].Process.Kill()
-		_ = h.running[n].Wait()
+		_ = srv.running[n].Process.Kill()
+		_ = srv.running[n].Wait()
 	}
 }
 
-func (h *outsideTestServer) until(what string, condition func() bool) {
-	h.t.Helper()
-	untilWithin(h.t, what, testTimeout, condition)
+func (srv *outsideTestServer) until(what string, condition func() bool) {
+	srv.t.Helper()
+	untilWithin(srv.t, what, testTimeout, condition)
 }
 
-func (h *outsideTestServer) importFile(file string) {
-	h.t.Helper()
-	expectTexts(h.t, "import", runProgram(h.t, "import", "--server", h.url, "--data", h.options.Dir, file),
+func (srv *outsideTestServer) importFile(file string) {
+	srv.t.Helper()
+	expectTexts(srv.t, "import", runProgram(srv.t, "import", "--server", srv.url, "--data", srv.options.Dir, file),
 		"1 session recorded")
 }
 
 // connectReader connects a reader, and returns a channel that is closed when the server disconnects it.
-func (h *outsideTestServer) connectReader(s subscription) <-chan struct{} {
-	h.t.Helper()
+func (srv *outsideTestServer) connectReader(s subscription) <-chan struct{} {
+	srv.t.Helper()
 	closed := make(chan struct{})
 
-	nc, err := nats.Connect("nats://"+h.readers, nats.Token(s.Token), nats.NoReconnect(), nats.Timeout(testTimeout),
+	nc, err := nats.Connect("nats://"+srv.readers, nats.Token(s.Token), nats.NoReconnect(), nats.Timeout(testTimeout),
 		nats.ClosedHandler(func(*nats.Conn) { close(closed) }))
 	if err != nil {
-		h.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
-	h.t.Cleanup(nc.Close)
+	srv.t.Cleanup(nc.Close)
 
 	return closed
 }
 
-func (h *outsideTestServer) revoke(s subscription) {
-	h.t.Helper()
+func (srv *outsideTestServer) revoke(s subscription) {
+	srv.t.Helper()
 	var response map[string]any
-	h.callJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure, `{"subscription":"`+s.Subscription.ID+`"}`, &response)
+	srv.callJSON(apiv1connect.FeedServiceRevokeSubscriptionProcedure, `{"subscription":"`+s.Subscription.ID+`"}`,
+		&response)
 }
 
-// compareChannels reads all entries over NATS, from the cursor of m on, and over every other channel. Ids and order must be
-// the same.
-func (h *outsideTestServer) compareChannels(s subscription, m *readerStore, count int) {
-	h.t.Helper()
+// compareChannels reads all entries over NATS, from the reader's cursor on, and over every other channel. Ids and order
+// must be the same.
+func (srv *outsideTestServer) compareChannels(s subscription, m *readerStore, count int) {
+	srv.t.Helper()
 
-	var want, shown []string // told: the entries in Atom and JSON Feed, which show an update together with its decision
-	for _, raw := range h.awaitEntries(s.Token, count) {
+	var want, shown []string // shown: the entries in Atom and JSON Feed, which show an update together with its decision
+	for _, raw := range srv.awaitEntries(s.Token, count) {
 		var n feedEntry
 		if err := json.Unmarshal([]byte(raw), &n); err != nil {
-			h.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 		if !slices.Contains(want, n.Entry.About) {
 			shown = append(shown, n.Entry.ID)
@@ -226,19 +227,19 @@ func (h *outsideTestServer) compareChannels(s subscription, m *readerStore, coun
 		want = append(want, n.Entry.ID)
 	}
 
-	if err := followNATS(h.t.Context(), "nats://"+h.readers, s, m, len(want)); err != nil {
-		h.t.Fatal(err)
+	if err := followNATS(srv.t.Context(), "nats://"+srv.readers, s, m, len(want)); err != nil {
+		srv.t.Fatal(err)
 	}
 	if m.missedEntry || !slices.Equal(m.ids, want) {
-		h.t.Errorf("NATS has %v, want %v", m.ids, want)
+		srv.t.Errorf("NATS has %v, want %v", m.ids, want)
 	}
 
 	for path, read := range map[string]func(*readerStore, []byte) error{
 		"/v1/feeds/atom": readAtom, "/v1/feeds/json": readJSONFeed,
 	} {
 		other := &readerStore{}
-		if _, data := h.get(s.Token, path); read(other, data) != nil || !slices.Equal(other.ids, shown) {
-			h.t.Errorf("%s has %v, want %v", path, other.ids, shown)
+		if _, data := srv.get(s.Token, path); read(other, data) != nil || !slices.Equal(other.ids, shown) {
+			srv.t.Errorf("%s has %v, want %v", path, other.ids, shown)
 		}
 	}
 }

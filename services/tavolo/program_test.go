@@ -66,8 +66,8 @@ func runProgram(t *testing.T, args ...string) string {
 	return out.String()
 }
 
-// normalizeRoles normalizes a JSON response. It removes what differs between runs: the time of the request, and positions in
-// the log.
+// normalizeRoles normalizes a JSON response. It removes what differs between runs: the time of the request, and
+// positions in the log.
 func normalizeRoles(t *testing.T, raw string) string {
 	t.Helper()
 

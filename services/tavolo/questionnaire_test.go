@@ -63,12 +63,10 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 			continue
 		}
 
-		meeting.recordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
-			Of: &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: &commandv1.SubmitSecretAnswers{
-				Workspace: room.Workspace, Questionnaire: id, Respondent: respondent, Answers: []*commandv1.SecretAnswer{
-					{Question: "q1", Options: []string{strconv.Itoa(i%5 + 1)}}, {Question: "q2", Words: texts[i]},
-				},
-			}},
+		meeting.recordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.SubmitSecretAnswers{
+			Workspace: room.Workspace, Questionnaire: id, Respondent: respondent, Answers: []*commandv1.SecretAnswer{
+				{Question: "q1", Options: []string{strconv.Itoa(i%5 + 1)}}, {Question: "q2", Words: texts[i]},
+			},
 		})
 	}
 
@@ -101,19 +99,20 @@ func TestQuestionnaireWithoutNamesLeavesNoLinkToRespondents(t *testing.T) {
 }
 
 // ownQuestionnaire returns a questionnaire as the member reads it. The pseudonym in the request must have no effect.
-func (p *meetingServer) ownQuestionnaire(id string) *apiv1.QuestionnaireView {
-	p.t.Helper()
-	return mustCallAs[apiv1.ListQuestionnairesResponse](p.member, &apiv1.ListQuestionnairesRequest{
-		Workspace: p.room.Workspace, Questionnaire: id, AtLeastSequence: p.lastSequence(), Participant: p.room.People[0],
+func (srv *meetingServer) ownQuestionnaire(id string) *apiv1.QuestionnaireView {
+	srv.t.Helper()
+	return mustCallAs[apiv1.ListQuestionnairesResponse](srv.member, &apiv1.ListQuestionnairesRequest{
+		Workspace: srv.room.Workspace, Questionnaire: id, AtLeastSequence: srv.lastSequence(),
+		Participant: srv.room.People[0],
 	}).Questionnaires[0]
 }
 
 // answerOnPages answers both questions as the member, one page after the other.
-func (p *meetingServer) answerOnPages(id, text string) {
-	p.t.Helper()
+func (srv *meetingServer) answerOnPages(id, text string) {
+	srv.t.Helper()
 
-	path := "/ask/" + p.room.Workspace + "/" + id
-	body, _, _ := p.member.page(fmt.Sprint(path, "?at=", p.lastSequence()), nil)
+	path := "/ask/" + srv.room.Workspace + "/" + id
+	body, _, _ := srv.member.page(fmt.Sprint(path, "?at=", srv.lastSequence()), nil)
 	for _, answer := range [][2]string{{"q1", "4"}, {"q2", text}} {
 		form := hiddenFields(body)
 		for _, carried := range []string{"q1", "q2"} { // names with a digit
@@ -126,47 +125,48 @@ func (p *meetingServer) answerOnPages(id, text string) {
 		form.Set("do", "next")
 
 		status := 0
-		if body, _, status = p.member.page(path, form); status != http.StatusOK {
-			p.t.Fatalf("answer: status %d, want 200: %s", status, body)
+		if body, _, status = srv.member.page(path, form); status != http.StatusOK {
+			srv.t.Fatalf("answer: status %d, want 200: %s", status, body)
 		}
 	}
 
-	expectTexts(p.t, "the last page", body, "Your answers have arrived")
+	expectTexts(srv.t, "the last page", body, "Your answers have arrived")
 }
 
 // checkClosingCommit checks that neither the closing commit nor the keys of its texts name a respondent.
-func (p *meetingServer) checkClosingCommit(id string) {
-	p.t.Helper()
+func (srv *meetingServer) checkClosingCommit(id string) {
+	srv.t.Helper()
 
-	log, err := eventlog.New(p.room.Ledger)
+	log, err := eventlog.New(srv.room.Ledger)
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
-	commits, err := log.Load(p.t.Context(), p.room.Workspace, "questionnaire", id, 0)
+	commits, err := log.Load(srv.t.Context(), srv.room.Workspace, "questionnaire", id, 0)
 	if err != nil || len(commits) != 2 {
-		p.t.Fatalf("the questionnaire has %d commits, %v; want 2", len(commits), err)
+		srv.t.Fatalf("the questionnaire has %d commits, %v; want 2", len(commits), err)
 	}
 
 	closing := commits[1].Commit
-	for _, respondent := range p.room.People {
+	for _, respondent := range srv.room.People {
 		if strings.Contains(prototext.Format(closing), respondent) {
-			p.t.Errorf("the closing commit names %s", respondent)
+			srv.t.Errorf("the closing commit names %s", respondent)
 		}
 	}
 
 	keys, query := 0, `SELECT subject FROM key WHERE record LIKE '`+closing.Id+`/%'`
-	p.queryCopy(filepath.Join(p.options.Dir, datadir.KeysFolder, "keys.db"), query, func(scan func(...any) error) error {
-		var subject string
-		err := scan(&subject)
-		if keys++; subject != "" {
-			p.t.Errorf("a released text has a key of %s", subject)
-		}
-		return err
-	})
+	srv.queryCopy(filepath.Join(srv.options.Dir, datadir.KeysFolder, "keys.db"), query,
+		func(scan func(...any) error) error {
+			var subject string
+			err := scan(&subject)
+			if keys++; subject != "" {
+				srv.t.Errorf("a released text has a key of %s", subject)
+			}
+			return err
+		})
 
-	if keys != len(p.room.People) {
-		p.t.Errorf("%d texts have a key of their own, want %d", keys, len(p.room.People))
+	if keys != len(srv.room.People) {
+		srv.t.Errorf("%d texts have a key of their own, want %d", keys, len(srv.room.People))
 	}
 }
 
@@ -183,8 +183,8 @@ func searchFiles(t *testing.T, dir, id string, texts []string) {
 	}
 }
 
-// While twelve people answer a questionnaire with whole answers, the server is restored from a backup. The answers until
-// then are there, the other people answer, and the result has all of them.
+// While twelve people answer a questionnaire with whole answers, the server is restored from a backup. The answers
+// until then are there, the other people answer, and the result has all of them.
 func TestWholeAnswersAreInBackups(t *testing.T) {
 	t.Parallel()
 
@@ -201,11 +201,9 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 	})
 
 	answer := func(respondent, degree string) {
-		meeting.recordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.Command{
-			Of: &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: &commandv1.SubmitSecretAnswers{
-				Workspace: room.Workspace, Questionnaire: id, Respondent: respondent,
-				Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: []string{degree}}},
-			}},
+		meeting.recordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.SubmitSecretAnswers{
+			Workspace: room.Workspace, Questionnaire: id, Respondent: respondent,
+			Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: []string{degree}}},
 		})
 	}
 

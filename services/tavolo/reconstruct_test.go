@@ -79,9 +79,10 @@ type reconstruction struct {
 
 const reconstructedSession = "gruppo:2026-03-05"
 
-// importMeeting imports the meeting. F and A in votes are choices for and against, in the order of u1 to u3 and p1 to p6.
-func (e *reconstruction) importMeeting(department string, votes []string) {
-	e.t.Helper()
+// importMeeting imports the meeting. F and A in votes are choices for and against, in the order of u1 to u3 and p1 to
+// p6.
+func (rc *reconstruction) importMeeting(department string, votes []string) {
+	rc.t.Helper()
 
 	voters := []string{"u1", "u2", "u3", "p1", "p2", "p3", "p4", "p5", "p6"}
 	choiceNames := map[byte]string{'F': "for", 'A': "against"}
@@ -126,29 +127,29 @@ func (e *reconstruction) importMeeting(department string, votes []string) {
 		})+
 			"        - {participant: p6, standing: binding_vote, ballot: for}\n")
 
-	e.importMinutes([]byte(file))
+	rc.importMinutes([]byte(file))
 }
 
 // enter admits the evaluator to the three departments, and maps the ids of each department to common names.
-func (e *reconstruction) enter() {
-	e.t.Helper()
+func (rc *reconstruction) enter() {
+	rc.t.Helper()
 
-	invitation := mustCallAs[apiv1.InvitationMade](e.operator(), &apiv1.InviteRequest{
-		Workspace: e.departments[0], Also: e.departments[1:], Grant: apiv1.Grant_GRANT_READ,
+	invitation := mustCallAs[apiv1.InvitationMade](rc.operator(), &apiv1.InviteRequest{
+		Workspace: rc.departments[0], Also: rc.departments[1:], Grant: apiv1.Grant_GRANT_READ,
 	})
-	e.evaluator = e.browser()
-	e.evaluator.enter(invitation.Secret, "Eva")
+	rc.evaluator = rc.browser()
+	rc.evaluator.enter(invitation.Secret, "Eva")
 
 	var ids []string
-	for _, department := range e.departments {
+	for _, department := range rc.departments {
 		ids = append(ids, department, "DEPARTMENT")
 		var group struct {
 			Participants []struct{ Participant string }
 			Decisions    []struct{ Phase string }
 		}
 
-		until(e.t, "the meeting of "+department+" is known", func() bool {
-			e.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure,
+		until(rc.t, "the meeting of "+department+" is known", func() bool {
+			rc.callJSON(apiv1connect.InitiativeServiceGetInitiativeProcedure,
 				`{"workspace":"`+department+`","initiative":"gruppo"}`, &group)
 			return len(group.Decisions) == 6 && !slices.ContainsFunc(group.Decisions, func(d struct{ Phase string }) bool {
 				return d.Phase != "DECISION_PHASE_CLOSED"
@@ -160,12 +161,12 @@ func (e *reconstruction) enter() {
 		}
 	}
 
-	e.commonNames = strings.NewReplacer(ids...)
+	rc.commonNames = strings.NewReplacer(ids...)
 }
 
 // requests returns the requests of an evaluator about a department, by method. Every method that a grant to read
 // allows must be there, or the test fails.
-func (e *reconstruction) requests(department string) map[string][]proto.Message {
+func (rc *reconstruction) requests(department string) map[string][]proto.Message {
 	decisions := []string{"maggioranza", "lati", "scelta", "quasi-tutti", "consenso", "parere"}
 
 	day := func(n int) *timestamppb.Timestamp {
@@ -225,7 +226,7 @@ func (e *reconstruction) requests(department string) map[string][]proto.Message 
 		}})
 
 		for _, who := range slices.Concat(
-			[]string{"users:strict", "users:broad", "constituency:user", "constituency:professional"}, e.people(department),
+			[]string{"users:strict", "users:broad", "constituency:user", "constituency:professional"}, rc.people(department),
 		) {
 			add(&apiv1.WhyRequest{Workspace: department, Decision: full, Who: who})
 			add(&apiv1.ListRolesRequest{Workspace: department, Decision: full, Who: who})
@@ -255,11 +256,11 @@ func (e *reconstruction) requests(department string) map[string][]proto.Message 
 }
 
 // people returns the pseudonyms in one department, in the order of its list of participants.
-func (e *reconstruction) people(department string) (sources []string) {
-	e.t.Helper()
+func (rc *reconstruction) people(department string) (sources []string) {
+	rc.t.Helper()
 	var group apiv1.InitiativeView
 	request := &apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"}
-	expectCode(e.t, "the evaluator reads the group", e.callWithRetry(request, &group), "")
+	expectCode(rc.t, "the evaluator reads the group", rc.callWithRetry(request, &group), "")
 
 	for _, p := range group.Participants {
 		sources = append(sources, p.Participant)
@@ -269,10 +270,10 @@ func (e *reconstruction) people(department string) (sources []string) {
 }
 
 // callWithRetry retries while the server limits the rate of this device.
-func (e *reconstruction) callWithRetry(request, response proto.Message) (refusal string) {
-	e.t.Helper()
+func (rc *reconstruction) callWithRetry(request, response proto.Message) (refusal string) {
+	rc.t.Helper()
 	for {
-		if refusal = e.evaluator.call(request, response); refusal != "gateway/too-fast" {
+		if refusal = rc.evaluator.call(request, response); refusal != "gateway/too-fast" {
 			return refusal
 		}
 		time.Sleep(pollPause)
@@ -280,57 +281,57 @@ func (e *reconstruction) callWithRetry(request, response proto.Message) (refusal
 }
 
 // read returns everything that an evaluator can read about a department, by source.
-func (e *reconstruction) read(department string) map[string]string {
-	e.t.Helper()
+func (rc *reconstruction) read(department string) map[string]string {
+	rc.t.Helper()
 
-	sources, byProcedure := map[string]string{}, e.requests(department)
+	sources, byProcedure := map[string]string{}, rc.requests(department)
 	for _, method := range apiMethods() {
-		e.callMethod(method.Descriptor, byProcedure, sources)
+		rc.callMethod(method.Descriptor, byProcedure, sources)
 	}
 
 	for _, path := range []string{
 		"/pages?workspace=%s&initiative=gruppo", "/w/%s/report", "/report?departments=%s", "/w/%s/coding", "/w/%s/readers",
 		"/w/%s/data", "/w/%s/s/" + reconstructedSession + "/minutes",
 	} {
-		sources[path] = e.page(fmt.Sprintf(path, department))
+		sources[path] = rc.page(fmt.Sprintf(path, department))
 	}
 
 	for _, d := range byProcedure[apiv1connect.DecisionServiceGetDecisionProcedure] {
 		id := d.(*apiv1.GetDecisionRequest).Decision
-		sources["page of "+id] = e.page("/w/" + department + "/d/" + id + "/page")
-		sources["live decision:"+id] = e.live(department, "decision:"+id)
+		sources["page of "+id] = rc.page("/w/" + department + "/d/" + id + "/page")
+		sources["live decision:"+id] = rc.live(department, "decision:"+id)
 	}
 
 	for _, name := range []string{
 		"roles.csv", "departments.csv", "table3.csv", "findings.csv", "decisions.csv", "events.csv", "decisions-it.csv",
 		"roles-it.csv", "events.xes", "tavolo-votes.json",
 	} {
-		sources[name] = e.page("/v1/workspaces/" + department + "/export/" + name)
+		sources[name] = rc.page("/v1/workspaces/" + department + "/export/" + name)
 	}
 
 	for _, topic := range []string{
 		"initiative:gruppo", "group:gruppo", "roles:gruppo", "session:" + reconstructedSession,
 		"room:" + reconstructedSession,
 	} {
-		sources["live "+topic] = e.live(department, topic)
+		sources["live "+topic] = rc.live(department, topic)
 	}
 
 	signed := regexp.MustCompile(`"tavolo:checkpoints": ".*"`)
 	for source, text := range sources {
-		sources[source] = signed.ReplaceAllString(e.commonNames.Replace(text), "CHECKPOINTS")
+		sources[source] = signed.ReplaceAllString(rc.commonNames.Replace(text), "CHECKPOINTS")
 	}
 
 	return sources
 }
 
 // callMethod sends the requests of one method, if evaluators may call it.
-func (e *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedure map[string][]proto.Message, sources map[string]string) {
-	e.t.Helper()
+func (rc *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedure map[string][]proto.Message, sources map[string]string) {
+	rc.t.Helper()
 
 	access, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
 	name := "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
 	if access.GetAnyone() && m.Parent().FullName() != apiv1connect.AccountServiceName {
-		e.t.Errorf("%s needs no sign-in, and this test does not check what it reveals about ballots", name)
+		rc.t.Errorf("%s needs no sign-in, and this test does not check what it reveals about ballots", name)
 	}
 
 	// a command answers nothing about the record
@@ -340,17 +341,17 @@ func (e *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedure
 
 	requests, known := byProcedure[name]
 	if !known || len(requests) == 0 {
-		e.t.Errorf("%s: evaluators may call it, and the test has no question for it", name)
+		rc.t.Errorf("%s: evaluators may call it, and the test has no question for it", name)
 	}
 
 	response, err := protoregistry.GlobalTypes.FindMessageByName(m.Output().FullName())
 	if err != nil {
-		e.t.Fatal(err)
+		rc.t.Fatal(err)
 	}
 
 	for n, byProcedure := range requests {
 		got := response.New().Interface()
-		text := e.callWithRetry(byProcedure, got)
+		text := rc.callWithRetry(byProcedure, got)
 		if text == "" {
 			text = protojson.MarshalOptions{Multiline: true}.Format(got)
 		}
@@ -358,29 +359,29 @@ func (e *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedure
 	}
 }
 
-func (e *reconstruction) page(path string) string {
-	e.t.Helper()
-	body, _, status := e.evaluator.page(path, nil)
+func (rc *reconstruction) page(path string) string {
+	rc.t.Helper()
+	body, _, status := rc.evaluator.page(path, nil)
 	for status == http.StatusTooManyRequests {
 		time.Sleep(pollPause)
-		body, _, status = e.evaluator.page(path, nil)
+		body, _, status = rc.evaluator.page(path, nil)
 	}
 	return fmt.Sprint(status, " ", body)
 }
 
-func (e *reconstruction) live(department, topic string) string {
-	e.t.Helper()
-	watch := watchTopicIn(e.t, e.evaluator, department, topic)
+func (rc *reconstruction) live(department, topic string) string {
+	rc.t.Helper()
+	watch := watchTopicIn(rc.t, rc.evaluator, department, topic)
 	defer func() { _ = watch.conn.Close() }() // a device may have only 20 sockets
 
 	var parsed any
 	if err := json.Unmarshal([]byte(watch.until("snapshot", "")), &parsed); err != nil {
-		e.t.Fatal(err)
+		rc.t.Fatal(err)
 	}
 
 	data, err := json.MarshalIndent(parsed, "", " ")
 	if err != nil {
-		e.t.Fatal(err)
+		rc.t.Fatal(err)
 	}
 
 	return string(data)

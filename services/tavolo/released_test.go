@@ -75,7 +75,7 @@ func fetchJSON(t *testing.T, client *http.Client, url string) (answer any) {
 		return map[string]any{"status": float64(response.StatusCode)}
 	}
 	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil {
-		t.Fatalf("%s: %v", url, err)
+		t.Fatalf("decode %s: %v", url, err)
 	}
 
 	return answer

@@ -1,11 +1,21 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
+	"tavolo/pkg/domain/evidence"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/tavolo/internal/apiclient"
+	"tavolo/services/tavolo/internal/importer"
+	"tavolo/services/tavolo/internal/node"
 	"tavolo/services/tavolo/internal/printer"
 	"tavolo/services/tavolo/internal/terminal"
 )
@@ -68,4 +78,129 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	return printer.Roles(t.Out, c.Format, roles)
+}
+
+// whyCmd explains why a person or a group had a role in a decision.
+type whyCmd struct {
+	Decision string `arg:""`
+	Who      string `arg:""`
+	sourceFlags
+	Workspace string
+	AsOf      *moment `help:"help/shared/as-of"`
+	KnownAt   *moment `help:"help/shared/known-at"`
+	Format    string  `help:"help/shared/format" enum:"table,json" default:"table"`
+}
+
+func (c *whyCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	var decision *apiv1.DecisionRoles
+	var why *apiv1.WhyResponse
+	err := c.withRecord(ctx, t, func(record apiclient.Record) (err error) {
+		if decision, err = c.findDecision(ctx, record); err != nil {
+			return err
+		}
+
+		why, err = record.Why(ctx, &apiv1.WhyRequest{
+			Workspace: decision.Workspace, Decision: printer.DecisionID(decision), Who: c.Who,
+			AsOf: c.AsOf.timestamp(), KnownAt: c.KnownAt.timestamp(),
+		})
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	if c.Format == "json" {
+		return printer.WhyJSON(t.Out, why)
+	}
+	return printer.Why(t.Out, printer.DecisionID(decision), why)
+}
+
+// findDecision finds the decision by its full id, or by the last part of it if that is unique.
+func (c *whyCmd) findDecision(ctx context.Context, record apiclient.Record) (*apiv1.DecisionRoles, error) {
+	request := &apiv1.ListRolesRequest{Workspace: c.Workspace, Who: evidence.Strict, CaughtUp: true}
+	isFullID := strings.Count(c.Decision, ":") == 2
+	if isFullID {
+		request.Decision = c.Decision
+	}
+
+	list, err := record.ListRoles(ctx, request)
+	if err != nil {
+		return nil, err
+	}
+
+	isOther := func(decision *apiv1.DecisionRoles) bool { return !isFullID && decision.Id != c.Decision }
+	matches := slices.DeleteFunc(list.Decisions, isOther)
+	switch len(matches) {
+	case 0:
+		return nil, terminal.Refuse("cli/why-decision-unknown", "id", strconv.Quote(c.Decision))
+	case 1:
+		return matches[0], nil
+	}
+
+	var ids []string
+	for _, decision := range matches {
+		ids = append(ids, printer.DecisionID(decision))
+	}
+	slices.Sort(ids)
+
+	return nil, terminal.Refuse("cli/why-decision-ambiguous",
+		"id", strconv.Quote(c.Decision), "ids", strings.Join(slices.Compact(ids), ", "))
+}
+
+// auditCmd judges minutes files without an installation or a running server.
+type auditCmd struct {
+	Files  []string `arg:"" name:"file" help:"help/shared/minutes-files"`
+	AsOf   *moment  `help:"help/shared/as-of"`
+	Format string   `help:"help/shared/roles-format" enum:"table,json,csv" default:"table"`
+}
+
+func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	files, err := importer.ReadFiles(c.Files, t.Err)
+	if err != nil {
+		return err
+	}
+
+	dir, err := os.MkdirTemp(memoryFolder(), "tavolo-audit-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+
+	options := localOptions(dir, t.Err, node.QueryServices...)
+	options.Temporary = true
+
+	var roles *apiv1.ListRolesResponse
+	err = node.With(ctx, options, func(nc *nats.Conn) (err error) {
+		record := apiclient.OverNATS(nc)
+		if _, err := importer.ImportAll(ctx, t, files, record.Import); err != nil {
+			return err
+		}
+		roles, err = record.ListRoles(ctx, &apiv1.ListRolesRequest{AsOf: c.AsOf.timestamp(), CaughtUp: true})
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	roles.KnownAt = nil // a temporary record has no earlier state to compare with
+	return printer.Roles(t.Out, c.Format, roles)
+}
+
+// memoryFolder returns a folder that lies in memory, or "" if the machine has none. An audit keeps nothing, so it need
+// not wait for a disk.
+func memoryFolder() string {
+	const shm = "/dev/shm"
+	if info, err := os.Stat(shm); err == nil && info.IsDir() {
+		return shm
+	}
+	return ""
+}
+
+// rulesCmd prints the role rules.
+type rulesCmd struct {
+	Lang string `enum:"it,en," default:""`
+}
+
+func (c *rulesCmd) Run(t *terminal.Terminal) error {
+	return printer.Rules(t.Out, cmp.Or(c.Lang, terminal.Language()))
 }

@@ -112,27 +112,27 @@ func startMeeting(t *testing.T, options node.Options, size bench.MeetingSize) *m
 	return &meetingServer{nodeServer: server}
 }
 
-func (p *meetingServer) enterEvaluatorAndMember() {
-	p.member, p.evaluator = p.enter("GRANT_TAKE_PART", "Ada"), p.enter("GRANT_READ", "Ivo")
-	if len(p.room.People) != 12 {
-		p.t.Fatalf("%d people vote, want 12", len(p.room.People))
+func (srv *meetingServer) enterEvaluatorAndMember() {
+	srv.member, srv.evaluator = srv.enter("GRANT_TAKE_PART", "Ada"), srv.enter("GRANT_READ", "Ivo")
+	if len(srv.room.People) != 12 {
+		srv.t.Fatalf("%d people vote, want 12", len(srv.room.People))
 	}
 }
 
 // enter admits a person on a device of their own, and seats them if they are a participant.
-func (p *meetingServer) enter(grant, name string) *browser {
-	p.t.Helper()
+func (srv *meetingServer) enter(grant, name string) *browser {
+	srv.t.Helper()
 
-	invitation := mustCallAs[apiv1.InvitationMade](p.operator(), &apiv1.InviteRequest{
-		Workspace: p.room.Workspace, Initiative: "casa", Grant: apiv1.Grant(apiv1.Grant_value[grant]),
+	invitation := mustCallAs[apiv1.InvitationMade](srv.operator(), &apiv1.InviteRequest{
+		Workspace: srv.room.Workspace, Initiative: "casa", Grant: apiv1.Grant(apiv1.Grant_value[grant]),
 	})
 
-	b := p.browser()
+	b := srv.browser()
 	me := b.enter(invitation.Secret, name)
 	if who := me.Memberships[0].Participant; who != "" {
-		p.room.People = append(p.room.People, who)
-		p.record(&commandv1.SeatParticipants{
-			Workspace: p.room.Workspace, Session: p.room.Session, Seats: []*eventv1.ParticipantSeated{{Participant: who}},
+		srv.room.People = append(srv.room.People, who)
+		srv.record(&commandv1.SeatParticipants{
+			Workspace: srv.room.Workspace, Session: srv.room.Session, Seats: []*eventv1.ParticipantSeated{{Participant: who}},
 		})
 	}
 
@@ -140,34 +140,34 @@ func (p *meetingServer) enter(grant, name string) *browser {
 }
 
 // recordAs records a command for another person, without the authorization of the gateway.
-func (p *meetingServer) recordAs(actor *eventv1.Actor, command proto.Message) {
-	p.t.Helper()
-	nc, err := p.node.Dial(bus.Gateway)
+func (srv *meetingServer) recordAs(actor *eventv1.Actor, command proto.Message) {
+	srv.t.Helper()
+	nc, err := srv.node.Dial(bus.Gateway)
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	c := commandv1.NewCommand(command)
 	c.Id, c.Actor = newID(), actor
-	if err = sealing.Seal(p.t.Context(), p.room.Ledger, p.room.Workspace, c); err == nil {
-		_, err = bus.Record(p.t.Context(), nc, p.room.Workspace, c)
+	if err = sealing.Seal(srv.t.Context(), srv.room.Ledger, srv.room.Workspace, c); err == nil {
+		_, err = bus.Record(srv.t.Context(), nc, srv.room.Workspace, c)
 	}
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 }
 
 // lastSequence is the sequence of the last commit.
-func (p *meetingServer) lastSequence() uint64 {
-	p.t.Helper()
-	log, err := eventlog.New(p.room.Ledger)
+func (srv *meetingServer) lastSequence() uint64 {
+	srv.t.Helper()
+	log, err := eventlog.New(srv.room.Ledger)
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
-	at, err := log.Last(p.t.Context(), p.room.Workspace)
+	at, err := log.Last(srv.t.Context(), srv.room.Workspace)
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	return at
@@ -180,18 +180,18 @@ type heldVote struct {
 	logs           string // log output of the services during the vote
 }
 
-// holdSecretVote holds a secret vote on an item. Each person chooses yes, no or abstention, or one of the options or none of
-// them.
-func (p *meetingServer) holdSecretVote(nth int, choices []int, options []string) heldVote {
-	p.t.Helper()
+// holdSecretVote holds a secret vote on an item. Each person chooses yes, no or abstention, or one of the options or
+// none of them.
+func (srv *meetingServer) holdSecretVote(nth int, choices []int, options []string) heldVote {
+	srv.t.Helper()
 
-	vote := heldVote{decision: fmt.Sprint(p.room.Session, ":voto-", nth), item: fmt.Sprint("casa:punto-", nth)}
+	vote := heldVote{decision: fmt.Sprint(srv.room.Session, ":voto-", nth), item: fmt.Sprint("casa:punto-", nth)}
 	facilitator := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	record := p.recordAs
-	p.logs.take()
-	vote.from = p.lastSequence() + 1
+	record := srv.recordAs
+	srv.logs.take()
+	vote.from = srv.lastSequence() + 1
 	charter := &commandv1.WriteCharter{
-		Workspace: p.room.Workspace, Decision: vote.decision,
+		Workspace: srv.room.Workspace, Decision: vote.decision,
 		Charter: &eventv1.Charter{
 			Boxed: true, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
 			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
@@ -204,14 +204,14 @@ func (p *meetingServer) holdSecretVote(nth int, choices []int, options []string)
 	}
 
 	record(facilitator, &commandv1.PoseDecision{
-		Workspace: p.room.Workspace, Decision: vote.decision, Item: vote.item,
+		Workspace: srv.room.Workspace, Decision: vote.decision, Item: vote.item,
 		Question: clearText("Tenere aperta la porta?"),
 	})
 	record(facilitator, charter)
-	record(facilitator, &commandv1.OpenVoting{Workspace: p.room.Workspace, Decision: vote.decision})
+	record(facilitator, &commandv1.OpenVoting{Workspace: srv.room.Workspace, Decision: vote.decision})
 
-	for i, who := range p.room.People {
-		b := &commandv1.CastSecretBallot{Workspace: p.room.Workspace, Decision: vote.decision, Participant: who}
+	for i, who := range srv.room.People {
+		b := &commandv1.CastSecretBallot{Workspace: srv.room.Workspace, Decision: vote.decision, Participant: who}
 		if options == nil {
 			b.Choice = []eventv1.Choice{
 				eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN,
@@ -224,13 +224,13 @@ func (p *meetingServer) holdSecretVote(nth int, choices []int, options []string)
 		record(&eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, b)
 	}
 
-	p.stolenVotes = append(p.stolenVotes, p.stealVote(vote.decision))
+	srv.stolenVotes = append(srv.stolenVotes, srv.stealVote(vote.decision))
 	if nth == 0 {
-		p.backupDuringVote = p.backupAndRestore()
+		srv.backupDuringVote = srv.backupAndRestore()
 	}
 
-	record(facilitator, &commandv1.CloseVoting{Workspace: p.room.Workspace, Decision: vote.decision})
-	vote.to, vote.logs = p.lastSequence(), p.logs.take()
+	record(facilitator, &commandv1.CloseVoting{Workspace: srv.room.Workspace, Decision: vote.decision})
+	vote.to, vote.logs = srv.lastSequence(), srv.logs.take()
 
 	return vote
 }
@@ -266,17 +266,17 @@ func (v heldVote) normalizer(workspace string, commits []*eventv1.Commit) func(s
 func (v heldVote) shortID() string { return v.decision[strings.LastIndex(v.decision, ":")+1:] }
 
 // readEverySource returns everything that can be read about a vote, by source, without what the test removes.
-func (p *meetingServer) readEverySource(v heldVote, entries []string) map[string]string {
-	p.t.Helper()
+func (srv *meetingServer) readEverySource(v heldVote, entries []string) map[string]string {
+	srv.t.Helper()
 
-	log, err := eventlog.New(p.room.Ledger)
+	log, err := eventlog.New(srv.room.Ledger)
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
-	commits, err := log.Load(p.t.Context(), p.room.Workspace, "decision", v.decision, 0)
+	commits, err := log.Load(srv.t.Context(), srv.room.Workspace, "decision", v.decision, 0)
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	opened, last := commits[len(commits)-2], commits[len(commits)-1]
@@ -286,16 +286,16 @@ func (p *meetingServer) readEverySource(v heldVote, entries []string) map[string
 	for _, record := range commits {
 		decisionCommits = append(decisionCommits, record.Commit)
 	}
-	clean := v.normalizer(p.room.Workspace, decisionCommits)
+	clean := v.normalizer(srv.room.Workspace, decisionCommits)
 
 	text := func(m proto.Message) string {
 		data, err := protojson.MarshalOptions{}.Marshal(m)
 		if err != nil {
-			p.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 		var parsed any // protojson inserts spaces at random
 		if err := json.Unmarshal(data, &parsed); err != nil {
-			p.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 		data, _ = json.Marshal(parsed)
 		return clean(string(data))
@@ -303,9 +303,9 @@ func (p *meetingServer) readEverySource(v heldVote, entries []string) map[string
 
 	sources := map[string]string{"closing commit": fmt.Sprint(last.Seq-opened.Seq, " after the opening: ", text(closed))}
 	sealed := regexp.MustCompile(`"(ciphertext|keyId)":"[^"]*"`) // questions and options, each with a key of its own
-	for r, err := range log.Read(p.t.Context(), p.room.Workspace, v.from, v.to) {
+	for r, err := range log.Read(srv.t.Context(), srv.room.Workspace, v.from, v.to) {
 		if err != nil {
-			p.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 		sources["everything recorded meanwhile"] += sealed.ReplaceAllString(text(r.Commit), "SEALED") + "\n"
 	}
@@ -319,19 +319,21 @@ func (p *meetingServer) readEverySource(v heldVote, entries []string) map[string
 	})
 
 	sources["what the services say"] = strings.Join(lines, "\n")
-	request := &apiv1.GetDecisionRequest{Workspace: p.room.Workspace, Decision: v.decision, AtLeastSequence: last.Seq}
-	sources["to a participant"] = text(mustCallAs[apiv1.DecisionView](p.member, request))
-	sources["to an evaluator"] = text(mustCallAs[apiv1.DecisionView](p.evaluator, request))
+	request := &apiv1.GetDecisionRequest{Workspace: srv.room.Workspace, Decision: v.decision, AtLeastSequence: last.Seq}
+	sources["to a participant"] = text(mustCallAs[apiv1.DecisionView](srv.member, request))
+	sources["to an evaluator"] = text(mustCallAs[apiv1.DecisionView](srv.evaluator, request))
 
 	for _, d := range mustCallAs[apiv1.InitiativeView](
-		p.member, &apiv1.GetInitiativeRequest{Workspace: p.room.Workspace, Initiative: "casa", AtLeastSequence: last.Seq},
+		srv.member, &apiv1.GetInitiativeRequest{
+			Workspace: srv.room.Workspace, Initiative: "casa", AtLeastSequence: last.Seq,
+		},
 	).Decisions {
 		if d.Id != v.decision {
 			continue
 		}
 		sources["the group's list"] = text(d)
 		if (d.Options > 0) != (len(d.WinnerTitles) == 1 && strings.HasPrefix(d.WinnerTitles[0], "Il giorno ")) {
-			p.t.Errorf("decision in the list = %v, want the chosen option if there were options", d)
+			srv.t.Errorf("decision in the list = %v, want the chosen option if there were options", d)
 		}
 	}
 
@@ -341,23 +343,23 @@ func (p *meetingServer) readEverySource(v heldVote, entries []string) map[string
 		}
 	}
 
-	p.readFiles(v, clean, sources)
+	srv.readFiles(v, clean, sources)
 	return sources
 }
 
-// readFiles adds to all what the minutes, the exports and the page have about a vote.
-func (p *meetingServer) readFiles(v heldVote, clean func(string) string, sources map[string]string) {
-	p.t.Helper()
+// readFiles adds to sources what the minutes, the exports and the page have about a vote.
+func (srv *meetingServer) readFiles(v heldVote, clean func(string) string, sources map[string]string) {
+	srv.t.Helper()
 
 	get := func(path string) string {
-		return p.operator().expectPage(path, nil, http.StatusOK)
+		return srv.operator().expectPage(path, nil, http.StatusOK)
 	}
 
 	var minutes struct{ Items []map[string]any }
 	if err := json.Unmarshal(
-		[]byte(get("/v1/workspaces/"+p.room.Workspace+"/sessions/"+p.room.Session+"/minutes.json")), &minutes,
+		[]byte(get("/v1/workspaces/"+srv.room.Workspace+"/sessions/"+srv.room.Session+"/minutes.json")), &minutes,
 	); err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	for _, item := range minutes.Items {
@@ -365,7 +367,7 @@ func (p *meetingServer) readFiles(v heldVote, clean func(string) string, sources
 			delete(item, "title")
 			data, err := json.Marshal(item)
 			if err != nil {
-				p.t.Fatal(err)
+				srv.t.Fatal(err)
 			}
 			sources["minutes file"] = clean(string(data))
 		}
@@ -373,10 +375,10 @@ func (p *meetingServer) readFiles(v heldVote, clean func(string) string, sources
 
 	for _, table := range []string{"decisions", "roles", "events"} {
 		rows, err := csv.NewReader(strings.NewReader(get(
-			"/v1/workspaces/" + p.room.Workspace + "/export/" + table + ".csv",
+			"/v1/workspaces/" + srv.room.Workspace + "/export/" + table + ".csv",
 		))).ReadAll()
 		if err != nil {
-			p.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 
 		for _, row := range rows {
@@ -390,21 +392,21 @@ func (p *meetingServer) readFiles(v heldVote, clean func(string) string, sources
 		}
 	}
 
-	markdown := get("/v1/workspaces/" + p.room.Workspace + "/sessions/" + p.room.Session + "/minutes.md")
+	markdown := get("/v1/workspaces/" + srv.room.Workspace + "/sessions/" + srv.room.Session + "/minutes.md")
 	// First one line for each vote, then one section for each.
 	parts := strings.Split(markdown, "Tenere aperta la porta?")
 
 	nth, err := strconv.Atoi(v.decision[strings.LastIndex(v.decision, "-")+1:])
 	if err != nil || len(parts)%2 != 1 || len(parts)/2 <= nth {
-		p.t.Fatalf("vote %d is not in the minutes: %s", nth, markdown)
+		srv.t.Fatalf("vote %d is not in the minutes: %s", nth, markdown)
 	}
 
 	section, _, _ := strings.Cut(parts[len(parts)/2+1+nth], "\n#")
 	sources["minutes in words"] = clean(section)
-	sources["page"] = clean(get("/w/" + p.room.Workspace + "/d/" + v.decision + "/page?lang=en"))
+	sources["page"] = clean(get("/w/" + srv.room.Workspace + "/d/" + v.decision + "/page?lang=en"))
 	for _, source := range []string{"minutes file", "decisions table", "roles table", "events table", "feed entry"} {
 		if sources[source] == "" {
-			p.t.Errorf("the %s has nothing about %s", source, v.decision)
+			srv.t.Errorf("the %s has nothing about %s", source, v.decision)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/web"
+	"tavolo/services/tavolo/internal/apiclient"
 	"tavolo/services/tavolo/internal/importer"
 	"tavolo/services/tavolo/internal/node"
 	"tavolo/services/tavolo/internal/terminal"
@@ -153,4 +154,21 @@ func (c *serveCmd) printFirstInvitation(ctx context.Context, t *terminal.Termina
 	}
 
 	return t.Say("cli/serve-first-invitation", "link", rpc.EnterLink(c.baseURL(n), secret))
+}
+
+// healthyCmd is the health check of the container, which has no other HTTP client.
+type healthyCmd struct {
+	Server string `help:"help/operator/server" default:"http://127.0.0.1:8420"`
+}
+
+func (c *healthyCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	warning, err := apiclient.Server{URL: c.Server}.CheckReady(ctx)
+	if err != nil {
+		return err
+	}
+
+	if warning != "" {
+		return t.Say("cli/healthy-warning", "warning", warning)
+	}
+	return t.Say("cli/healthy-ready")
 }

@@ -331,7 +331,7 @@ func TestWrongCodesAreLimitedAndLinksAreNot(t *testing.T) {
 
 	for range 30 {
 		if code := look(invitation.Code); code != "" { // valid codes do not count
-			t.Fatalf("a right code: %q", code)
+			t.Fatalf("a valid code was refused with %q", code)
 		}
 	}
 

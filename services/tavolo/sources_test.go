@@ -123,8 +123,8 @@ func TestSourcesOnPaperReachEveryReader(t *testing.T) {
 	})
 }
 
-// A questionnaire is linked to the item after its opening, and one participant answers it by name before a vote in which
-// they have no voice.
+// A questionnaire is linked to the item after its opening, and one participant answers it by name before a vote in
+// which they have no voice.
 func TestSourcesHeldInTavoloAreInTheMinutesFile(t *testing.T) {
 	t.Parallel()
 

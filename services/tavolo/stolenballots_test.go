@@ -20,7 +20,7 @@ import (
 )
 
 // An attacker copied every sealed ballot while votes were open, and later has every disk, every backup and every
-// export (INV-15). services/ballots tests the same for its own store, at more moments; here it is the whole program.
+// export (INV-15). Package ballots tests the same for its own store, at more moments; here it is the whole program.
 
 // stolenVote is what an attacker can copy from an open vote.
 type stolenVote struct {
@@ -57,18 +57,18 @@ func countOpened(t *testing.T, key vault.Key, votes []*stolenVote, ballots int) 
 	return n
 }
 
-// stealVote copies the ballots of an open vote, and its key. The key must open all of them: otherwise the later attempts
-// would prove nothing.
-func (p *meetingServer) stealVote(decision string) *stolenVote {
-	p.t.Helper()
+// stealVote copies the ballots of an open vote, and its key. The key must open all of them: otherwise the later
+// attempts would prove nothing.
+func (srv *meetingServer) stealVote(decision string) *stolenVote {
+	srv.t.Helper()
 
-	vote, id := &stolenVote{workspace: p.room.Workspace, decision: decision}, []byte(nil)
-	p.queryCopy(filepath.Join(p.options.Dir, datadir.BallotsFolder, "votes.db"),
+	vote, id := &stolenVote{workspace: srv.room.Workspace, decision: decision}, []byte(nil)
+	srv.queryCopy(filepath.Join(srv.options.Dir, datadir.BallotsFolder, "votes.db"),
 		`SELECT box, key_id, wrapped FROM vote WHERE decision = '`+decision+`'`, func(scan func(...any) error) error {
 			return scan(&vote.box, &id, &vote.wrapped)
 		})
 
-	kek, err := people.KEK(filepath.Join(p.options.Dir, datadir.KeysFolder))
+	kek, err := people.KEK(filepath.Join(srv.options.Dir, datadir.KeysFolder))
 	if err == nil {
 		vote.key, err = kek.Unwrap(vault.Owner{
 			Workspace: vote.workspace, Record: "vote " + decision + " " + vote.box,
@@ -76,83 +76,83 @@ func (p *meetingServer) stealVote(decision string) *stolenVote {
 	}
 
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
-	nc, err := p.node.Dial(bus.Box)
+	nc, err := srv.node.Dial(bus.Box)
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	js, err := jetstream.New(nc)
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
-	s, err := js.Stream(p.t.Context(), "BOX")
+	s, err := js.Stream(srv.t.Context(), "BOX")
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
-	info, err := s.Info(p.t.Context(), jetstream.WithSubjectFilter("box."+vote.box+".b.*"))
+	info, err := s.Info(srv.t.Context(), jetstream.WithSubjectFilter("box."+vote.box+".b.*"))
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	for subject := range info.State.Subjects {
-		m, err := s.GetLastMsgForSubject(p.t.Context(), subject)
+		m, err := s.GetLastMsgForSubject(srv.t.Context(), subject)
 		if err != nil {
-			p.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 		vote.sealed = append(vote.sealed, m.Data)
 	}
 
-	if n := countOpened(p.t, vote.key, []*stolenVote{vote}, len(vote.sealed)); n != len(p.room.People) ||
+	if n := countOpened(srv.t, vote.key, []*stolenVote{vote}, len(vote.sealed)); n != len(srv.room.People) ||
 		n != len(vote.sealed) {
-		p.t.Fatalf("%s: of %d ballots its key opens %d, want one for each voter", decision, len(vote.sealed), n)
+		srv.t.Fatalf("%s: of %d ballots its key opens %d, want one for each voter", decision, len(vote.sealed), n)
 	}
 
 	return vote
 }
 
 // queryCopy queries a copy of a database that is in use.
-func (p *meetingServer) queryCopy(path, query string, visit func(scan func(...any) error) error) {
-	p.t.Helper()
+func (srv *meetingServer) queryCopy(path, query string, visit func(scan func(...any) error) error) {
+	srv.t.Helper()
 
-	copied := filepath.Join(p.t.TempDir(), filepath.Base(path))
-	if err := sqlite.Copy(p.t.Context(), path, copied); err != nil {
-		p.t.Fatal(err)
+	copied := filepath.Join(srv.t.TempDir(), filepath.Base(path))
+	if err := sqlite.Copy(srv.t.Context(), path, copied); err != nil {
+		srv.t.Fatal(err)
 	}
 
 	db, err := sqlite.Open(copied, sqlite.Options{})
 	if err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
 
 	var rows *sql.Rows
-	if rows, err = db.Read().QueryContext(p.t.Context(), query); err != nil {
-		p.t.Fatal(err)
+	if rows, err = db.Read().QueryContext(srv.t.Context(), query); err != nil {
+		srv.t.Fatal(err)
 	}
 	defer func() { _ = rows.Close() }()
 
 	for rows.Next() {
 		if err := visit(rows.Scan); err != nil {
-			p.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 	}
 
 	if err := rows.Err(); err != nil {
-		p.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 }
 
 // backupAndRestore makes a backup as the command does, and returns the folder restored from it.
-func (p *meetingServer) backupAndRestore() string {
-	p.t.Helper()
-	_, record, keys, restored := backupFolders(p.t)
-	expectCommand(p.t, 0, "", "backup", "--data", p.options.Dir, "--to", record, "--keys-to", keys)
-	expectCommand(p.t, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored)
+func (srv *meetingServer) backupAndRestore() string {
+	srv.t.Helper()
+	_, record, keys, restored := backupFolders(srv.t)
+	expectCommand(srv.t, 0, "", "backup", "--data", srv.options.Dir, "--to", record, "--keys-to", keys)
+	expectCommand(srv.t, 0, "", "restore", "--from", record, "--keys-from", keys, "--data", restored)
 
 	return restored
 }
@@ -162,17 +162,17 @@ const maxKeyFileBytes = 256
 
 // expectNoKeyLeft tries every key that is left on one ballot of each vote, because all ballots of a vote have the same
 // key. It also searches every file for that key.
-func (p *meetingServer) expectNoKeyLeft(votes []*stolenVote, copies ...string) {
-	p.t.Helper()
+func (srv *meetingServer) expectNoKeyLeft(votes []*stolenVote, copies ...string) {
+	srv.t.Helper()
 
 	remainingKeys := map[vault.Key]bool{}
-	for _, dir := range append(copies, p.options.Dir) {
+	for _, dir := range append(copies, srv.options.Dir) {
 		kek, err := people.KEK(filepath.Join(dir, datadir.KeysFolder))
 		if err != nil {
-			p.t.Fatal(err)
+			srv.t.Fatal(err)
 		}
 
-		p.queryCopy(filepath.Join(dir, datadir.KeysFolder, "keys.db"),
+		srv.queryCopy(filepath.Join(dir, datadir.KeysFolder, "keys.db"),
 			`SELECT key_id, workspace, subject, record, wrapped_dek FROM key WHERE wrapped_dek IS NOT NULL`,
 			func(scan func(...any) error) error {
 				var id, wrapped []byte
@@ -186,11 +186,11 @@ func (p *meetingServer) expectNoKeyLeft(votes []*stolenVote, copies ...string) {
 			})
 
 		files := 0
-		forEachFile(p.t, dir, func(path string, content []byte) {
+		forEachFile(srv.t, dir, func(path string, content []byte) {
 			files++
 			for _, v := range votes {
 				if bytes.Contains(content, v.key[:]) || bytes.Contains(content, v.wrapped) {
-					p.t.Errorf("the key of %s is still in %s", v.decision, path)
+					srv.t.Errorf("the key of %s is still in %s", v.decision, path)
 				}
 			}
 
@@ -204,18 +204,18 @@ func (p *meetingServer) expectNoKeyLeft(votes []*stolenVote, copies ...string) {
 			}
 		})
 		if files < 10 {
-			p.t.Fatalf("searched %d files in %s, want at least 10", files, dir)
+			srv.t.Fatalf("searched %d files in %s, want at least 10", files, dir)
 		}
 	}
 
-	p.t.Logf("%d keys were tried", len(remainingKeys))
+	srv.t.Logf("%d keys were tried", len(remainingKeys))
 	if len(remainingKeys) < 20 {
-		p.t.Errorf("only %d keys were tried, want at least 20", len(remainingKeys))
+		srv.t.Errorf("only %d keys were tried, want at least 20", len(remainingKeys))
 	}
 
 	for key := range remainingKeys {
-		if n := countOpened(p.t, key, votes, 1); n > 0 {
-			p.t.Errorf("a key that is left opens ballots of %d votes", n)
+		if n := countOpened(srv.t, key, votes, 1); n > 0 {
+			srv.t.Errorf("a key that is left opens ballots of %d votes", n)
 		}
 	}
 }

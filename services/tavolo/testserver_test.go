@@ -45,17 +45,17 @@ func startTestServer(t *testing.T, dir string) *testServer {
 	return server
 }
 
-func (h *testServer) close() {
-	if err := h.node.Close(); err != nil {
-		h.t.Error(err)
+func (srv *testServer) close() {
+	if err := srv.node.Close(); err != nil {
+		srv.t.Error(err)
 	}
 }
 
-func (h *testServer) url() string { return "http://" + h.node.Gateway.Addr() }
+func (srv *testServer) url() string { return "http://" + srv.node.Gateway.Addr() }
 
 // operator returns a device with the operator's token.
-func (h *testServer) operator() *browser {
-	return &browser{server: h, client: operatorClient(h.t, h.dir)}
+func (srv *testServer) operator() *browser {
+	return &browser{server: srv, client: operatorClient(srv.t, srv.dir)}
 }
 
 // browser is the device of one person: it stores cookies, and sends the origin of the page.
@@ -64,12 +64,12 @@ type browser struct {
 	client *http.Client
 }
 
-func (h *testServer) browser() *browser {
+func (srv *testServer) browser() *browser {
 	jar, err := cookiejar.New(nil)
 	if err != nil {
-		h.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
-	return &browser{server: h, client: &http.Client{Jar: jar}}
+	return &browser{server: srv, client: &http.Client{Jar: jar}}
 }
 
 // call calls a method of the API. code is the error code of a refusal, or empty.
@@ -77,12 +77,12 @@ func (b *browser) call(request, response proto.Message) (code string) {
 	b.server.t.Helper()
 	code, err := tryCall(b.client, b.server.url(), request, response)
 	if err != nil {
-		b.server.t.Fatalf("%T: %v", request, err)
+		b.server.t.Fatalf("call with %T: %v", request, err)
 	}
 	return code
 }
 
-// mustCallAs is ask for requests that must succeed.
+// mustCallAs is call for requests that must succeed.
 func mustCallAs[A any, PA interface {
 	*A
 	proto.Message
@@ -103,17 +103,17 @@ const (
 func newID() string { return uuid.Must(uuid.NewV7()).String() }
 
 // inviteFirst creates the invitation of the first facilitator, as serve does.
-func (h *testServer) inviteFirst() (secret string) {
-	h.t.Helper()
-	nc, err := h.node.Dial(bus.Operator)
+func (srv *testServer) inviteFirst() (secret string) {
+	srv.t.Helper()
+	nc, err := srv.node.Dial(bus.Operator)
 	if err != nil {
-		h.t.Fatal(err)
+		srv.t.Fatal(err)
 	}
 
 	secret, hash := rpc.NewInvitation()
-	response, err := bus.Call(h.t.Context(), nc, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: hash})
+	response, err := bus.Call(srv.t.Context(), nc, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: hash})
 	if err != nil || !response.Needed {
-		h.t.Fatalf("first invitation = %v, %v; want it to be needed", response, err)
+		srv.t.Fatalf("first invitation = %v, %v; want it to be needed", response, err)
 	}
 
 	return secret

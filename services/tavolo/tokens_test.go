@@ -19,13 +19,14 @@ import (
 )
 
 // request sends a request with a token and returns the status, the code of a refusal, and the body.
-func (r *serverProcess) request(method, path, token, body string) (status int, code, responseBody string) {
-	r.t.Helper()
-	response, data := mustSend(r.t, http.DefaultClient, method, r.url+path, body, "Authorization", "Bearer "+token)
+func (srv *serverProcess) request(method, path, token, body string) (status int, code, responseBody string) {
+	srv.t.Helper()
+	response, data := mustSend(srv.t, http.DefaultClient, method, srv.url+path, body, "Authorization", "Bearer "+token)
 	return response.StatusCode, response.Header.Get("Tavolo-Code"), string(data)
 }
 
-// Each token of a program allows the methods whose row names its right, and nothing else. A withdrawn one allows nothing.
+// Each token of a program allows the methods whose row names its right, and nothing else. A withdrawn one allows
+// nothing.
 func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	t.Parallel()
 
@@ -61,7 +62,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			_, code, body := server.request(http.MethodPost, m.Procedure, token.Secret, `{"workspace":"dsm-esempio"}`)
 			allowed := m.Token == right
 			if refused := code == "token/not-allowed" || strings.Contains(body, "token/not-allowed"); refused == allowed {
-				t.Errorf("%v, %s: allowed %v, and the response is %s %s", right, m.Procedure, allowed, code, body)
+				t.Errorf("%v, %s: want allowed = %v, got %s %s", right, m.Procedure, allowed, code, body)
 			}
 			tried++
 		}
@@ -71,14 +72,14 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			"/v1/workspaces/dsm-esempio/export/history.txt", "/v1/feeds/live", "/v1/feeds/events",
 		} {
 			if status, _, body := server.request(http.MethodGet, path, token.Secret, ""); status < 400 {
-				t.Errorf("%v reads %s: %d %.200s", right, path, status, body)
+				t.Errorf("%v reads %s: %d %.200s; want a refusal", right, path, status, body)
 			}
 		}
 
 		for _, feed := range access.ProgramFeeds {
 			status, _, body := server.request(http.MethodGet, "/v1/feeds/"+feed, token.Secret, "")
 			if (status == http.StatusOK) != (right == apiv1.TokenRight_TOKEN_RIGHT_FEEDS) {
-				t.Errorf("%v reads the feed %s: %d %.200s", right, feed, status, body)
+				t.Errorf("%v reads the feed %s: %d %.200s; want 200 for the right to feeds only", right, feed, status, body)
 			}
 		}
 	}

@@ -25,7 +25,7 @@ func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 	for i, g := range bench.MeetingSizes {
 		costs, err := bench.MeasureGestures(t.Context(), server, i, g)
 		if err != nil {
-			t.Fatal(g.Name, ": ", err)
+			t.Fatalf("measure %s: %v", g.Name, err)
 		}
 		for _, c := range costs {
 			if c.Lines >= c.Limit() {

@@ -15,8 +15,7 @@ import (
 
 // Queries are the queries of the commands that print roles, reports and exports.
 type Queries interface {
-	export.Asker
-	GetFigures(context.Context, *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error)
+	export.FigureAsker
 	SummariseRoles(context.Context, *apiv1.SummariseRolesRequest) (*apiv1.SummariseRolesResponse, error)
 	Why(context.Context, *apiv1.WhyRequest) (*apiv1.WhyResponse, error)
 }

@@ -55,7 +55,8 @@ func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFi
 
 	var mu sync.Mutex
 	var summary Summary
-	err := recordGroups(ctx, groupBy(files, File.initiativeKey), foundsWorkspace, func(ctx context.Context, file File) error {
+	initiatives := groupBy(files, File.initiativeKey)
+	err := recordGroups(ctx, initiatives, foundsWorkspace, func(ctx context.Context, file File) error {
 		receipt, err := importFile(ctx, file)
 		if err != nil {
 			return err

@@ -5,6 +5,7 @@ package localfile
 import (
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 
@@ -14,13 +15,7 @@ import (
 )
 
 // Read returns the content of a file.
-func Read(name string) ([]byte, error) {
-	data, err := os.ReadFile(name)
-	if err != nil {
-		return nil, refuseUnreadable(name, err)
-	}
-	return data, nil
-}
+func Read(name string) ([]byte, error) { return ReadAtMost(name, math.MaxInt64) }
 
 // ReadAtMost returns the content of a file, truncated to limit bytes.
 func ReadAtMost(name string, limit int64) ([]byte, error) {

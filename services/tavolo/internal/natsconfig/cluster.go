@@ -77,7 +77,8 @@ func WriteCluster(t *terminal.Terminal, dir string, nodes []string, readersApart
 	var urls []string
 	for _, server := range servers {
 		folder := filepath.Join(dir, server.Name)
-		_ = t.Say("cli/cluster-start-server", "host", server.Host, "folder", folder, "file", filepath.Join(folder, configFile))
+		_ = t.Say("cli/cluster-start-server",
+			"host", server.Host, "folder", folder, "file", filepath.Join(folder, configFile))
 		urls = append(urls, "tls://"+server.Address())
 	}
 

@@ -33,7 +33,9 @@ type lastTexts struct {
 //
 // accepted has, by workspace, the sequence up to which the operator has accepted missing keys. checkKeys returns it
 // with the losses that the operator accepts now.
-func (n *Node) checkKeys(ctx context.Context, log *eventlog.Log, accepted map[string]uint64) (map[string]uint64, error) {
+func (n *Node) checkKeys(
+	ctx context.Context, log *eventlog.Log, accepted map[string]uint64,
+) (map[string]uint64, error) {
 	workspaces, err := log.Workspaces(ctx)
 	if err != nil {
 		return nil, err

@@ -95,14 +95,14 @@ func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 
 // printCalculations prints the votes of a group beside those that the rule needed.
 func printCalculations(w io.Writer, why *apiv1.WhyResponse) {
-	constituencyLabel := func(code string) string { return terminal.Sentence("constituency/" + cmp.Or(code, "undeclared")) }
+	label := func(code string) string { return terminal.Sentence("constituency/" + cmp.Or(code, "undeclared")) }
 
 	for _, calculation := range why.Calculations {
 		total := fmt.Sprint(calculation.All)
 		if len(calculation.Of) > 0 {
 			var labels []string
 			for _, code := range calculation.Of {
-				labels = append(labels, constituencyLabel(code))
+				labels = append(labels, label(code))
 			}
 			total += " (" + strings.Join(labels, ", ") + ")"
 		}
@@ -110,7 +110,7 @@ func printCalculations(w io.Writer, why *apiv1.WhyResponse) {
 		printSentence(w, "why/votes", "votes", calculation.Votes, "all", total, "needed", calculation.Needed)
 		if calculation.People > 0 {
 			printSentence(w, "why/votes-others",
-				"n", calculation.People, "side", constituencyLabel(calculation.Constituency), "have", calculation.Have)
+				"n", calculation.People, "side", label(calculation.Constituency), "have", calculation.Have)
 		}
 	}
 }

@@ -1,16 +1,77 @@
+// Package natsconfig writes the configuration of outside NATS servers, and reads the passwords of their users.
 package natsconfig
 
 import (
+	"crypto/rand"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
+
+	"go.yaml.in/yaml/v3"
 
 	"tavolo/internal/atomicfile"
 	"tavolo/pkg/bus"
 	"tavolo/services/tavolo/internal/localfile"
 	"tavolo/services/tavolo/internal/terminal"
 )
+
+const (
+	secretsFile = "secrets.yaml"
+	configFile  = "nats-server.conf"
+)
+
+// ReadSecrets reads the passwords of the services' users. The file must not be readable by others.
+func ReadSecrets(name string) (map[string]string, error) {
+	if name == "" {
+		return nil, terminal.Refuse("cli/secrets-required")
+	}
+	if !localfile.Exists(name) {
+		return nil, terminal.Refuse("cli/secrets-unreadable", "file", name)
+	}
+	if err := localfile.CheckPrivate(name); err != nil {
+		return nil, err
+	}
+
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+
+	secrets := map[string]string{}
+	if err := yaml.Unmarshal(data, &secrets); err != nil {
+		return nil, terminal.Refuse("cli/secrets-malformed", "file", name)
+	}
+
+	return secrets, nil
+}
+
+// newSecrets creates dir, and returns new passwords for a server that stores the given number of replicas.
+func newSecrets(dir string, replicas int) (secrets map[string]string, err error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
+
+	secrets = map[string]string{}
+	for _, user := range bus.Services() {
+		secrets[user] = rand.Text()
+	}
+	if replicas > 1 {
+		secrets[bus.Replicas] = strconv.Itoa(replicas)
+	}
+
+	secrets[bus.Issuer], err = bus.NewIssuer()
+	return secrets, err
+}
+
+func writeSecrets(path string, secrets map[string]string) error {
+	text, err := yaml.Marshal(secrets)
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(path, text)
+}
 
 // WriteServer writes the configuration and the passwords of one server into dir, and prints the commands that use
 // them. With readersApart it also configures a second server for feed readers.
@@ -44,13 +105,13 @@ func WriteServer(t *terminal.Terminal, dir string, replicas int, readersApart bo
 	// Without -sd the log would lie in a temporary folder. Without -a every machine in the network could try
 	// passwords.
 	_, _ = fmt.Fprintf(t.Out, "nats-server -c %s -a 127.0.0.1 -sd %s\n", configPath, filepath.Join(dir, "log"))
-	readersFlag := ""
+	readers := ""
 	if readersApart {
 		_, _ = fmt.Fprintf(t.Out, "nats-server -c %s -a 127.0.0.1 -p 4223\n", readersPath)
-		readersFlag = " --nats-readers nats://127.0.0.1:4223"
+		readers = " --nats-readers nats://127.0.0.1:4223"
 	}
 
-	_, err = fmt.Fprintf(t.Out, "tavolo serve --nats nats://127.0.0.1:4222%s --nats-secrets %s\n", readersFlag, secretsPath)
+	_, err = fmt.Fprintf(t.Out, "tavolo serve --nats nats://127.0.0.1:4222%s --nats-secrets %s\n", readers, secretsPath)
 	return err
 }
 

@@ -124,3 +124,73 @@ func (c *userCmd) listOrSignOutDevices(ctx context.Context, t *terminal.Terminal
 
 // shortDeviceID returns the last six characters of an id, because the first ones encode the time.
 func shortDeviceID(id string) string { return id[max(0, len(id)-6):] }
+
+// inviteCmd creates an invitation as the operator: for the first facilitator of a department, or when all members are
+// locked out.
+type inviteCmd struct {
+	Workspace  string `arg:"" help:"help/shared/workspace"`
+	Initiative string `help:"help/shared/initiative" placeholder:"ID"`
+	May        string `enum:"read,take-part,facilitate,administer" default:"facilitate"`
+	Uses       uint32 `default:"1"`
+	Hours      uint32 `default:"24"`
+	operatorFlags
+}
+
+var grantsByName = map[string]apiv1.Grant{
+	"read":       apiv1.Grant_GRANT_READ,
+	"take-part":  apiv1.Grant_GRANT_TAKE_PART,
+	"facilitate": apiv1.Grant_GRANT_FACILITATE,
+	"administer": apiv1.Grant_GRANT_ADMINISTER,
+}
+
+func (c *inviteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	invitation := &apiv1.InvitationMade{}
+	err := c.server().Call(ctx, apiv1connect.AccountServiceInviteProcedure, &apiv1.InviteRequest{
+		Workspace: c.Workspace, Initiative: c.Initiative, Grant: grantsByName[c.May], Uses: c.Uses, Hours: c.Hours,
+	}, invitation)
+	if err != nil {
+		return err
+	}
+
+	return t.Say("cli/invite-done", "time", terminal.Minute(invitation.ExpiresAt.AsTime()),
+		"link", invitation.Link, "code", invitation.Code, "server", c.Server)
+}
+
+// resetCmd returns the seat of a person who lost their phone, when no facilitator can. The person asks for the seat
+// on the new phone, and the operator confirms who they are.
+type resetCmd struct {
+	Workspace  string `arg:"" help:"help/shared/workspace"`
+	Initiative string `arg:""`
+	Name       string `arg:""`
+	operatorFlags
+}
+
+func (c *resetCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	list, err := listGrants(ctx, c.server(), c.Workspace, c.Initiative)
+	if err != nil {
+		return err
+	}
+
+	seats := slices.DeleteFunc(list.Grants, func(member *apiv1.GrantLine) bool {
+		return member.Participant == "" || !sameName(member.Name, c.Name)
+	})
+	requests := slices.DeleteFunc(list.Returning, func(r *apiv1.Returning) bool { return !sameName(r.Name, c.Name) })
+
+	switch name := strconv.Quote(c.Name); {
+	case len(seats) == 0:
+		return terminal.Refuse("cli/reset-no-seat", "name", name, "workspace", c.Workspace, "initiative", c.Initiative)
+	case len(requests) == 0:
+		return terminal.Refuse("cli/reset-no-request", "name", name)
+	case len(seats) > 1 || len(requests) > 1:
+		return terminal.Refuse("cli/user-ambiguous", "name", name)
+	}
+
+	err = c.server().Call(ctx, apiv1connect.AccountServiceConfirmReturnProcedure, &apiv1.ConfirmReturnRequest{
+		Workspace: c.Workspace, Initiative: c.Initiative, ReturnId: requests[0].ReturnId, Participant: seats[0].Participant,
+	}, &apiv1.ConfirmReturnResponse{})
+	if err != nil {
+		return err
+	}
+
+	return t.Say("cli/reset-done", "name", seats[0].Name)
+}
