@@ -128,7 +128,7 @@ func TestRetentionDeletesTextsAndInactivePeople(t *testing.T) {
 	}
 
 	jump(begin.AddDate(0, 7, 0))
-	until("the clock is doubted", func() bool { return strings.Contains(list.String(), "the clock is far ahead") })
+	until("the clock is doubted", func() bool { return strings.Contains(list.String(), "the clock jumped far ahead") })
 
 	if _, words, people := observe(); words != 3 || people != 3 {
 		t.Fatalf("after a leap of the clock: %d texts and %d people, want 3 of each", words, people)
