@@ -2,7 +2,6 @@ package ballots
 
 import (
 	"context"
-	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -11,13 +10,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/internal/atomicfile"
-	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/erase"
@@ -31,162 +28,157 @@ import (
 // While a questionnaire with whole answers and no names is open, each respondent's answers are also in a file, which
 // backups include:
 //
-//	answers/<workspace>/<questionnaire>/<name>   2 bytes length | key, encrypted with the KEK | padded answers (vault.SealFile)
+//	answers/<workspace>/<questionnaire>/<name>
+//	2 bytes length | key, encrypted with the KEK | padded answers (vault.SealFile)
 //
 // The name is a MAC of the respondent under the key of the box, which no backup has. So after a restore every answer is
 // there, and no file tells whose it is. The name differs from the one in the box, whose messages have a time.
 //
-// A device that answers with the link has a random id, which the server stores nowhere. Its file has a hash of this id as
-// its name, so the device finds its answers again after a restore.
+// A device that answers with the link has a random id, which the server stores nowhere. Its file has a hash of this id
+// as its name, so the device finds its answers again after a restore.
 
+// answerFiles is the folder of these files.
 type answerFiles struct {
 	dir string
 	kek *vault.KEK
 	// mirror stores each file on a second machine too. Nil: there is none.
 	mirror sqlite.Mirror
 	// rewrapping is locked while a file is written again with the same answers, and read-locked by all other changes.
-	rewrapping *sync.RWMutex
+	rewrapping sync.RWMutex
 }
 
-// copied has the second machine store, or destroy, the same as this one.
-func (a *answerFiles) copied(path string) error {
+// answerFile identifies a file by its questionnaire and its name.
+type answerFile struct {
+	aggregateRef
+	name string
+}
+
+func (f answerFile) owner() vault.Owner {
+	return vault.Owner{Workspace: f.workspace, Record: "answers " + f.ID + " " + f.name}
+}
+
+func (a *answerFiles) folder(ref aggregateRef) string {
+	return filepath.Join(a.dir, ref.workspace, ref.ID)
+}
+
+func (a *answerFiles) path(file answerFile) string {
+	return filepath.Join(a.folder(file.aggregateRef), file.name)
+}
+
+// mirrorFile has the second machine store a file, or destroy it if it is gone here.
+func (a *answerFiles) mirrorFile(file answerFile) error {
 	if a.mirror == nil {
 		return nil
 	}
-	return a.mirror.File(path)
-}
-
-func (a *answerFiles) folder(ws, id string) string { return filepath.Join(a.dir, ws, id) }
-
-func answersOwner(ws, id, name string) vault.Owner {
-	return vault.Owner{Workspace: ws, Record: "answers " + id + " " + name}
+	return a.mirror.File(a.path(file))
 }
 
 // put replaces a respondent's answers, or removes them if there are none. size is the padded length.
-func (a *answerFiles) put(ws, id, name string, answers *ballotsv1.StoredAnswers, size int) error {
+func (a *answerFiles) put(file answerFile, answers *ballotsv1.StoredAnswers, size int) error {
 	a.rewrapping.RLock()
 	defer a.rewrapping.RUnlock()
 
-	folder := a.folder(ws, id)
-	path := filepath.Join(folder, name)
 	if len(answers.Answers) == 0 {
-		if err := erase.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("ballots: %w", err)
+		if err := erase.Remove(a.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("ballots: erase answer file: %w", err)
 		}
-		return a.copied(path)
+		return a.mirrorFile(file)
 	}
 
-	data, err := marshal(answers)
-	if err != nil || lengthBytes+len(data) > size {
-		return fmt.Errorf("ballots: answers do not fit: %w", errors.Join(err, decider.Refuse("command/malformed")))
+	padded, err := marshalPadded(answers, size)
+	if err != nil {
+		return err
 	}
 
-	padded := make([]byte, size)
-	binary.BigEndian.PutUint32(padded, uint32(len(data)))
-	copy(padded[lengthBytes:], data)
 	key := vault.NewKey()
-
-	wrapped := a.kek.Wrap(answersOwner(ws, id, name), key.ID(), key)
-	if err := a.write(folder, path, join(wrapped, vault.SealFile(key, ws, name, padded))); err != nil {
-		return fmt.Errorf("ballots: %w", err)
-	}
-
-	return a.copied(path)
-}
-
-// join returns the content of a file.
-func join(wrapped, sealed []byte) []byte {
-	return append(append(binary.BigEndian.AppendUint16(nil, uint16(len(wrapped))), wrapped...), sealed...)
+	return a.write(file, a.kek.Wrap(file.owner(), key.ID(), key), vault.SealFile(key, file.workspace, file.name, padded))
 }
 
 // write replaces a file. It is on disk when write returns, without the time at which that was.
-func (a *answerFiles) write(folder, path string, content []byte) error {
-	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return err
+func (a *answerFiles) write(file answerFile, wrappedKey, sealed []byte) error {
+	if err := os.MkdirAll(a.folder(file.aggregateRef), 0o700); err != nil {
+		return fmt.Errorf("ballots: create folder of answers: %w", err)
 	}
 
-	return atomicfile.WriteFunc(path, func(file *os.File) error {
-		_, err := file.Write(content)
-		return errors.Join(err, os.Chtimes(file.Name(), time.Unix(0, 0), time.Unix(0, 0)))
+	keyLength := binary.BigEndian.AppendUint16(nil, uint16(len(wrappedKey)))
+	err := atomicfile.WriteFunc(a.path(file), func(temporary *os.File) error {
+		_, err := temporary.Write(slices.Concat(keyLength, wrappedKey, sealed))
+		return errors.Join(err, os.Chtimes(temporary.Name(), time.Unix(0, 0), time.Unix(0, 0)))
 	})
+	if err != nil {
+		return fmt.Errorf("ballots: store answers: %w", err)
+	}
+
+	return a.mirrorFile(file)
 }
 
-// earlier returns the names of the files that do not belong to the given ones: those from before a restore.
-func (a *answerFiles) earlier(ws, id string, current map[string]bool) (names []string, err error) {
-	entries, err := os.ReadDir(a.folder(ws, id))
+// list returns the files of a questionnaire.
+func (a *answerFiles) list(ref aggregateRef) (files []answerFile, err error) {
+	entries, err := os.ReadDir(a.folder(ref))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("ballots: %w", err)
+		return nil, fmt.Errorf("ballots: list answer files: %w", err)
 	}
 
-	for _, e := range entries {
-		if !atomicfile.IsTemporary(e.Name()) && !current[e.Name()] {
-			names = append(names, e.Name())
+	for _, entry := range entries {
+		if !atomicfile.IsTemporary(entry.Name()) {
+			files = append(files, answerFile{ref, entry.Name()})
 		}
 	}
 
-	return names, nil
+	return files, nil
 }
 
-// split returns the parts of a file.
-func (a *answerFiles) split(ws, id, name string) (key vault.KeyID, wrapped, sealed []byte, err error) {
-	file, err := os.ReadFile(filepath.Join(a.folder(ws, id), name))
+// readParts returns the parts of a file, still encrypted.
+func (a *answerFiles) readParts(file answerFile) (keyID vault.KeyID, wrappedKey, sealed []byte, err error) {
+	content, err := os.ReadFile(a.path(file))
 	if err != nil {
-		return key, nil, nil, fmt.Errorf("ballots: %w", err)
+		return keyID, nil, nil, fmt.Errorf("ballots: read answer file: %w", err)
+	}
+	if len(content) < 2 {
+		return keyID, nil, nil, errDamaged
 	}
 
-	damaged := decider.Refuse("vault/does-not-open")
-	if len(file) < 2 || len(file) < 2+int(binary.BigEndian.Uint16(file)) {
-		return key, nil, nil, damaged
+	keyEnd := 2 + int(binary.BigEndian.Uint16(content))
+	if len(content) < keyEnd+1+len(keyID) { // the sealed part begins with a version and the id
+		return keyID, nil, nil, errDamaged
 	}
 
-	wrapped, sealed = file[2:][:binary.BigEndian.Uint16(file)], file[2+int(binary.BigEndian.Uint16(file)):]
-	if len(sealed) < 1+len(key) {
-		return key, nil, nil, damaged
-	}
-
-	return vault.KeyID(sealed[1 : 1+len(key)]), wrapped, sealed, nil
+	return vault.KeyID(content[keyEnd+1:]), content[2:keyEnd], content[keyEnd:], nil
 }
 
-func (a *answerFiles) read(ws, id, name string) (*ballotsv1.StoredAnswers, error) {
-	keyID, wrapped, sealed, err := a.split(ws, id, name)
+func (a *answerFiles) read(file answerFile) (*ballotsv1.StoredAnswers, error) {
+	keyID, wrappedKey, sealed, err := a.readParts(file)
 	if err != nil {
 		return nil, err
 	}
-
-	key, err := a.kek.Unwrap(answersOwner(ws, id, name), keyID, wrapped)
+	key, err := a.kek.Unwrap(file.owner(), keyID, wrappedKey)
 	if err != nil {
 		return nil, err
 	}
-
-	padded, err := vault.OpenFile(key, ws, name, sealed)
+	padded, err := vault.OpenFile(key, file.workspace, file.name, sealed)
 	if err != nil {
 		return nil, err
-	}
-
-	if len(padded) < lengthBytes || int(binary.BigEndian.Uint32(padded)) > len(padded)-lengthBytes {
-		return nil, decider.Refuse("vault/does-not-open")
 	}
 
 	answers := &ballotsv1.StoredAnswers{}
-	return answers, proto.Unmarshal(padded[lengthBytes:][:binary.BigEndian.Uint32(padded)], answers)
+	return answers, unmarshalPadded(padded, answers)
 }
 
-// remove erases the answers to a questionnaire that is over.
-func (a *answerFiles) remove(ws, id string) error {
+// removeAll erases the answers to a questionnaire that is over.
+func (a *answerFiles) removeAll(ref aggregateRef) error {
 	a.rewrapping.RLock()
 	defer a.rewrapping.RUnlock()
 
-	names, err := a.earlier(ws, id, nil)
+	files, err := a.list(ref)
 	if err != nil {
 		return err
 	}
-
-	if err := erase.RemoveAll(a.folder(ws, id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("ballots: %w", err)
+	if err := erase.RemoveAll(a.folder(ref)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("ballots: erase answer files: %w", err)
 	}
 
-	for _, name := range names {
-		if err := a.copied(filepath.Join(a.folder(ws, id), name)); err != nil {
+	for _, file := range files {
+		if err := a.mirrorFile(file); err != nil {
 			return err
 		}
 	}
@@ -194,161 +186,127 @@ func (a *answerFiles) remove(ws, id string) error {
 	return nil
 }
 
-// questionnaires calls each with every questionnaire that has files.
-func (a *answerFiles) questionnaires(each func(ws, id string) error) error {
+// eachQuestionnaire calls visit with every questionnaire that has files, also after an error.
+func (a *answerFiles) eachQuestionnaire(visit func(aggregateRef) error) error {
 	folders, err := filepath.Glob(filepath.Join(a.dir, "*", "*"))
 	for _, folder := range folders {
-		err = errors.Join(err, each(filepath.Base(filepath.Dir(folder)), filepath.Base(folder)))
+		key := aggregate.Key{Kind: aggregate.Questionnaire, ID: filepath.Base(folder)}
+		err = errors.Join(err, visit(aggregateRef{filepath.Base(filepath.Dir(folder)), key}))
 	}
 	return err
 }
 
 // storesWholeAnswers reports whether the answers to a questionnaire are also in files.
-func storesWholeAnswers(q *questionnaire.State) bool {
-	return q.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
+func storesWholeAnswers(form *questionnaire.State) bool {
+	return form.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 }
 
-// fileName returns the name of a respondent's file.
-func (s *secret) fileName(questionnaire, respondent string, device bool) string {
-	if device {
-		sum := sha256.Sum256([]byte("tavolo/answers/1\x00" + questionnaire + "\x00" + respondent))
-		return hex.EncodeToString(sum[:16])
-	}
-	mac := hmac.New(sha256.New, s.pseudonymKey)
-	mac.Write([]byte("answers\x00" + respondent))
-	return hex.EncodeToString(mac.Sum(nil)[:16])
-}
-
-// isDevice reports whether a respondent answers with the link and without a seat in the group.
-func isDevice(q *questionnaire.State, group *aggregate.Aggregate, respondent string) bool {
+// answerFileName returns the name of a respondent's file.
+func answerFileName(form snapshot, group *aggregate.Aggregate, box *box, respondent string) string {
 	_, enrolled := group.Initiative.Roll(respondent)
-	return q.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK && !enrolled
+	isDevice := form.Questionnaire.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK && !enrolled
+	if !isDevice {
+		return box.key.secret.pseudonym("answers\x00" + respondent)
+	}
+
+	sum := sha256.Sum256([]byte("tavolo/answers/1\x00" + form.ID + "\x00" + respondent))
+	return hex.EncodeToString(sum[:16])
 }
 
-// storeAnswers writes the file of a respondent whose answers are in the box.
-func (s *Service) storeAnswers(
-	ctx context.Context, ws string, of aggregate.Key, q *questionnaire.State, b *box, p *ballotsv1.Paper,
-) error {
-	last, err := s.folds.last(ctx, ws)
+// writeAnswerFile writes the file of a respondent whose answers are in the box.
+func (s *Service) writeAnswerFile(ctx context.Context, ref aggregateRef, box *box, paper *ballotsv1.Paper) error {
+	form, err := s.folds.current(ctx, ref)
+	if err != nil {
+		return err
+	}
+	group, err := form.loadGroup()
 	if err != nil {
 		return err
 	}
 
-	home, _ := of.InitiativeKey()
-	group, err := s.folds.foldAt(ctx, ws, home, last)
-	if err != nil {
-		return err
-	}
-
-	answers := &ballotsv1.StoredAnswers{Answers: p.Answers, WithCode: len(p.Code) > 0}
-	if capacity, _ := group.Initiative.Roll(p.Participant); q.NamesConstituency(capacity.Constituency) {
+	answers := &ballotsv1.StoredAnswers{Answers: paper.Answers, WithCode: len(paper.Code) > 0}
+	capacity, _ := group.Initiative.Roll(paper.Participant)
+	if form.Questionnaire.NamesConstituency(capacity.Constituency) {
 		answers.Constituency = capacity.Constituency
 	}
 
-	name := b.vote.secret.fileName(of.ID, p.Participant, isDevice(q, group, p.Participant))
 	defer crashPoint("answers stored")
-
-	return s.answers.put(ws, of.ID, name, answers, b.size)
+	return s.answers.put(answerFile{ref, answerFileName(form, group, box, paper.Participant)}, answers, box.size)
 }
 
-// earlierAnswers returns the names of the files from before a restore.
-func (s *Service) earlierAnswers(
-	ctx context.Context, ws string, of aggregate.Key, q *questionnaire.State, b *box,
-) ([]string, error) {
-	last, err := s.folds.last(ctx, ws)
-	if err != nil || q.BoxReplacedAt.IsZero() {
+// listRestoredAnswers returns the files from before a restore: those that belong to no entry of the box.
+func (s *Service) listRestoredAnswers(ctx context.Context, ref aggregateRef, box *box) ([]answerFile, error) {
+	form, err := s.folds.current(ctx, ref)
+	if err != nil || form.Questionnaire.BoxReplacedAt.IsZero() {
 		return nil, err
 	}
-
-	home, _ := of.InitiativeKey()
-	group, err := s.folds.foldAt(ctx, ws, home, last)
+	group, err := form.loadGroup()
+	if err != nil {
+		return nil, err
+	}
+	respondents, err := box.respondents(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	respondents, err := b.respondents(ctx)
-	if err != nil {
-		return nil, err
+	inBox := map[string]bool{}
+	for _, respondent := range respondents {
+		inBox[answerFileName(form, group, box, respondent)] = true
 	}
 
-	current := map[string]bool{}
-	for _, who := range respondents {
-		current[b.vote.secret.fileName(of.ID, who, isDevice(q, group, who))] = true
-	}
-
-	return s.answers.earlier(ws, of.ID, current)
+	files, err := s.answers.list(ref)
+	return slices.DeleteFunc(files, func(file answerFile) bool { return inBox[file.name] }), err
 }
 
-// sealedEarlier returns the answers from before a restore, without their respondents.
-func (s *Service) sealedEarlier(
-	ctx context.Context, ws string, of aggregate.Key, q *questionnaire.State, b *box,
-) (all []questionnaire.SealedAnswers, err error) {
-	names, err := s.earlierAnswers(ctx, ws, of, q, b)
-	if err != nil {
-		return nil, err
-	}
-
-	for _, name := range names {
-		a, err := s.answers.read(ws, of.ID, name)
+// readRestoredAnswers returns the answers from before a restore, without their respondents.
+func (s *Service) readRestoredAnswers(
+	ctx context.Context, ref aggregateRef, box *box,
+) (answers []questionnaire.SealedAnswers, err error) {
+	files, err := s.listRestoredAnswers(ctx, ref, box)
+	for _, file := range files {
+		stored, err := s.answers.read(file)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, questionnaire.SealedAnswers{
-			Constituency: a.Constituency, WithCode: a.WithCode, Answers: a.Answers,
+		answers = append(answers, questionnaire.SealedAnswers{
+			Constituency: stored.Constituency, WithCode: stored.WithCode, Answers: stored.Answers,
 		})
 	}
 
-	return all, nil
+	return answers, err
 }
 
-// replaceBox continues a questionnaire whose key is lost. The answers until then are in the files.
-func (s *Service) replaceBox(ctx context.Context, ws string, of aggregate.Key) error {
+// replaceBox continues an open questionnaire if its key is lost. The answers until then are in the files.
+func (s *Service) replaceBox(ctx context.Context, ref aggregateRef) error {
 	s.replacing.Lock()
 	defer s.replacing.Unlock()
 
-	last, err := s.folds.last(ctx, ws)
-	if err != nil {
+	form, err := s.folds.current(ctx, ref)
+	if err != nil || form.Questionnaire.Phase != questionnaire.Open {
 		return err
 	}
-
-	a, err := s.folds.foldAt(ctx, ws, of, last)
-	if err != nil || a.Questionnaire.Phase != questionnaire.Open {
-		return err
+	if key, err := s.keys.find(ctx, form.Questionnaire.Terms.GetBox().GetId()); err != nil || key != nil {
+		return err // the key is not lost, or another request has replaced it
 	}
 
-	if v, err := s.keys.find(ctx, a.Questionnaire.Terms.GetBox().GetId()); err != nil || v != nil {
-		return err // another request has replaced it
-	}
-
-	s.logger.Warn("ballots: the key of a questionnaire is lost; it continues with a new one", "questionnaire", of.ID)
-	_, err = s.open(ctx, ws, of, &commandv1.Command{
-		Id: newCommandID(), Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK},
-		Of: &commandv1.Command_ReplaceAnswerBox{
-			ReplaceAnswerBox: &commandv1.ReplaceAnswerBox{Workspace: ws, Questionnaire: of.ID},
-		},
-	})
+	s.logger.Warn("ballots: the key of a questionnaire is lost; it continues with a new one", "questionnaire", ref.ID)
+	_, err = s.openBox(ctx, ref, asClerk(&commandv1.Command{Of: &commandv1.Command_ReplaceAnswerBox{
+		ReplaceAnswerBox: &commandv1.ReplaceAnswerBox{Workspace: ref.workspace, Questionnaire: ref.ID},
+	}}))
 
 	return err
 }
 
 // reconcileAnswers removes the files of questionnaires that are over, and continues open ones after a restore.
 func (s *Service) reconcileAnswers(ctx context.Context) error {
-	return s.answers.questionnaires(func(ws, id string) error {
-		of := aggregate.Key{Kind: aggregate.Questionnaire, ID: id}
-		last, err := s.folds.last(ctx, ws)
+	return s.answers.eachQuestionnaire(func(ref aggregateRef) error {
+		form, err := s.folds.current(ctx, ref)
 		if err != nil {
 			return err
 		}
-
-		a, err := s.folds.foldAt(ctx, ws, of, last)
-		if err != nil {
-			return err
+		if form.Questionnaire.Phase != questionnaire.Open {
+			return s.answers.removeAll(ref)
 		}
-
-		if a.Questionnaire.Phase != questionnaire.Open {
-			return s.answers.remove(ws, id)
-		}
-
-		return s.replaceBox(ctx, ws, of)
+		return s.replaceBox(ctx, ref)
 	})
 }

@@ -1,166 +1,87 @@
 package ballots_test
 
 import (
-	"bytes"
 	"encoding/hex"
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 
+	"tavolo/internal/call/ledgercall"
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider/decidertest"
 	"tavolo/pkg/domain/decision"
+	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 func TestElevenPeopleVoteInSecret(t *testing.T) {
 	t.Parallel()
-
-	w := open(t, 1)
-	ok(t, w.openMeetingAndVote(majority))
+	s := startVote(t)
 	receipts, ids := map[string]string{}, map[string]string{}
-	for i, who := range people() {
-		ids[who] = newID()
-		var err error
-		receipts[who], err = w.cast(ids[who], who, []eventv1.Choice{yes, no}[i%2]) // six for, five against
-		ok(t, err)
+	for i, voter := range participants {
+		ids[voter] = newID()
+		receipts[voter] = must(s.cast(ids[voter], voter, []eventv1.Choice{yes, no}[i%2]))(t) // six for, five against
 	}
 
-	if again, err := w.cast(ids["u1"], "u1", yes); err != nil || again != receipts["u1"] {
-		t.Errorf("the same ballot again: %s, %v; the first time %s", again, err, receipts["u1"])
+	wantEqual(t, "receipt of a repeated ballot", must(s.cast(ids["u1"], "u1", yes))(t), receipts["u1"])
+	changed := must(s.cast(newID(), "u1", no))(t)
+	wantEqual(t, "receipt of a delayed copy of the replaced one", must(s.cast(ids["u1"], "u1", yes))(t), receipts["u1"])
+
+	noError(t, s.sendAll(seatCommand("u7")))
+	must(s.cast(newID(), "u7", no))(t)
+	wantEqual(t, "turnout", s.turnout(t, "u1", "u9"), &ballotsv1.TurnoutResponse{Ballots: 12, Receipts: []string{changed, ""}})
+	if open := s.replayVote(t); len(open.Ballots) > 0 || open.Secret != nil {
+		t.Errorf("the log has %v and %v before the close, want nothing of the ballots", open.Ballots, open.Secret)
 	}
 
-	changed, err := w.cast(newID(), "u1", no)
-	ok(t, err)
-
-	// a delayed copy of the replaced ballot changes nothing
-	if late, err := w.cast(ids["u1"], "u1", yes); err != nil || late != receipts["u1"] {
-		t.Errorf("%s, %v", late, err)
+	for range 2 { // closing again changes nothing
+		noError(t, s.closeVote(vote, newID()))
+	}
+	result := s.wantResult(t, 5, 7)
+	wantEqual(t, "outcome", result.Outcome, eventv1.Outcome_OUTCOME_REJECTED)
+	wantEqual(t, "people who took part", len(result.Opened.TookPart), 12)
+	if !slices.ContainsFunc(result.Opened.Receipts, func(r []byte) bool { return hex.EncodeToString(r) == changed }) {
+		t.Errorf("receipts = %x, want %s among them", result.Opened.Receipts, changed)
 	}
 
-	ok(t, w.doAll(&commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1", Seats: []*eventv1.ParticipantSeated{{Participant: "u7"}}}))
-	_, err = w.cast(newID(), "u7", no)
-	ok(t, err)
-	turnout, err := w.turnout("u1", "u9")
-	ok(t, err)
-
-	if turnout.Ballots != 12 || turnout.Receipts[0] != changed || turnout.Receipts[1] != "" {
-		t.Errorf("%v", turnout)
-	}
-
-	before, err := w.state()
-	ok(t, err)
-
-	if len(before.Ballots) > 0 || before.Secret != nil {
-		t.Error("the log knows something of the ballots")
-	}
-
-	ok(t, w.closeVote(newID()))
-	ok(t, w.closeVote(newID())) // closing again changes nothing
-	d, err := w.state()
-	ok(t, err)
-
-	if d.Phase != decision.Closed || d.Outcome != eventv1.Outcome_OUTCOME_REJECTED || d.Tally.For != 5 || d.Tally.Against != 7 || len(d.Opened.TookPart) != 12 {
-		t.Errorf("%v %v", d.Tally, d.Opened)
-	}
-
-	raw, _ := hex.DecodeString(changed)
-	if !slices.ContainsFunc(d.Opened.Receipts, func(r []byte) bool { return bytes.Equal(r, raw) }) {
-		t.Error("the receipt is not in the list")
-	}
-
-	// retried after the close, because the first response was lost
-	if again, err := w.cast(ids["u2"], "u2", no); err != nil || again != receipts["u2"] {
-		t.Errorf("%s, %v", again, err)
-	}
-
-	_, err = w.cast(newID(), "u2", yes)
-	wantRefusal(t, err, "decision/not-open")
-	checkNothingLeft(t, w)
-}
-
-// noKeyLeft reports whether no file of the key store contains a vote key.
-func noKeyLeft(w *world) bool { return noKeyOf(w, vote) }
-
-// noKeyOf does the same for another vote or a questionnaire.
-func noKeyOf(w *world, id string) bool {
-	files, _ := filepath.Glob(filepath.Join(w.dir, "ballots", "*"))
-	for _, f := range files {
-		if content, err := os.ReadFile(f); err != nil || bytes.Contains(content, []byte(id)) {
-			return false
-		}
-	}
-	return len(files) > 0
-}
-
-// checkNothingLeft fails the test if a ballot or a vote key is left.
-func checkNothingLeft(t *testing.T, w *world) {
-	t.Helper()
-	if !boxesEmpty(w) {
-		t.Error("ballots are left in the box")
-	}
-	eventually(t, func() bool { return noKeyLeft(w) })
+	wantEqual(t, "receipt of a ballot repeated after the close", must(s.cast(ids["u2"], "u2", no))(t), receipts["u2"])
+	wantRefusal(t, errorOf(s.cast(newID(), "u2", yes)), "decision/not-open")
+	s.wantNothingLeft(t)
 }
 
 func TestOnlyElectorsCanCastABallot(t *testing.T) {
 	t.Parallel()
+	s := startVote(t)
+	wantRefusal(t, errorOf(s.cast(newID(), "u7", yes)), "decision/not-in-electorate") // enrolled, but not present
 
-	w := open(t, 1)
-	ok(t, w.openMeetingAndVote(majority))
-	_, err := w.cast(newID(), "u7", yes) // enrolled, but not present
-	wantRefusal(t, err, "decision/not-in-electorate")
-	_, err = w.do(newID(), facilitator, &commandv1.CastSecretBallot{
-		Workspace: "dsm", Decision: vote, Participant: "u1", Choice: yes,
-	})
-	wantRefusal(t, err, "decision/not-your-ballot")
-	cmd := &commandv1.Command{Id: newID(), Actor: facilitator, Of: &commandv1.Command_CastSecretBallot{
-		CastSecretBallot: &commandv1.CastSecretBallot{Workspace: "dsm", Decision: vote, Participant: "p1", Choice: yes},
-	}}
-	wantRefusal(
-		t,
-		bus.Request(
-			t.Context(), w.gateway, "cmd.dsm", &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}},
-			&commandv1.Receipt{},
-		),
-		"command/not-for-the-log",
-	)
+	ballot := &commandv1.CastSecretBallot{Workspace: "dsm", Decision: vote, Participant: "u1", Choice: yes}
+	wantRefusal(t, errorOf(s.send(newID(), facilitator, ballot)), "decision/not-your-ballot")
+
+	toLedger := decidertest.Asked(asParticipant("u1"), ballot)
+	toLedger.Id = newID()
+	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{toLedger}}
+	wantRefusal(t, errorOf(bus.Call(t.Context(), s.gateway, ledgercall.Commands("dsm"), batch)), "command/not-for-the-log")
 }
 
 func TestCancellingAVoteDestroysItsKey(t *testing.T) {
 	t.Parallel()
-	w := open(t, 1)
-	ok(t, w.openMeetingAndVote(majority))
-	_, err := w.cast(newID(), "u1", yes)
-	ok(t, err)
-	ok(t, w.doAll(&commandv1.CancelVoting{Workspace: "dsm", Decision: vote, Reason: words}))
-	_, err = w.cast(newID(), "u2", yes)
-	wantRefusal(t, err, "decision/cancelled")
-	eventually(t, func() bool { return !t.Failed() && boxesEmpty(w) })
-	checkNothingLeft(t, w)
+	s := startVote(t)
+	must(s.cast(newID(), "u1", yes))(t)
+
+	noError(t, s.sendAll(&commandv1.CancelVoting{Workspace: "dsm", Decision: vote, Reason: sealedText}))
+	wantRefusal(t, errorOf(s.cast(newID(), "u2", yes)), "decision/cancelled")
+	waitUntil(t, "the ballots are purged", func() bool { return len(s.sealedBallots(t)) == 0 })
+	s.wantNothingLeft(t)
 }
 
 func TestVoteWithLostKeyIsAnnulled(t *testing.T) {
 	t.Parallel()
+	s := startVote(t)
+	must(s.cast(newID(), "u1", yes))(t)
 
-	w := open(t, 1)
-	ok(t, w.openMeetingAndVote(majority))
-	_, err := w.cast(newID(), "u1", yes)
-	ok(t, err)
-	dir := w.dir
-	w.close()
-	ok(t, os.RemoveAll(filepath.Join(dir, "ballots"))) // as after a disk failure or a restore from a backup
-	again, err := openWorld(dir, 1)
-	ok(t, err)
-	*w = *again
-	_, err = w.cast(newID(), "u2", yes)
-	wantRefusal(t, err, "ballots/key-lost")
-	d, err := w.state()
-	ok(t, err)
-
-	if d.Phase != decision.Cancelled || !d.KeyLost {
-		t.Errorf("%v, key lost %v", d.Phase, d.KeyLost)
-	}
-
-	checkNothingLeft(t, w)
+	s.loseKeys(t)
+	wantRefusal(t, errorOf(s.cast(newID(), "u2", yes)), "ballots/key-lost")
+	wantEqual(t, "phase", s.replayVote(t).Phase, decision.Cancelled)
+	wantEqual(t, "the log says that the key is lost", s.replayVote(t).KeyLost, true)
+	s.wantNothingLeft(t)
 }

@@ -6,33 +6,20 @@ import (
 	"time"
 )
 
-// BenchmarkSecretBallot measures one secret ballot, with the processor time of all services together.
+// BenchmarkSecretBallot measures one secret ballot, with the processor time of all services together. Use
+// -benchtime 400x at most: a participant can change a ballot forty times.
 func BenchmarkSecretBallot(b *testing.B) {
-	w, err := openWorld(b.TempDir(), 1)
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer w.close()
-
-	if err := w.openMeetingAndVote(majority); err != nil {
-		b.Fatal(err)
+	s := startVote(b)
+	before := processorTime()
+	for i := 0; b.Loop(); i++ {
+		must(s.cast(newID(), participants[i%len(participants)], yes))(b)
 	}
 
-	all, before := people(), processorTime()
-	n := 0
-	for b.Loop() {
-		// use -benchtime 400x at most: a participant can change a ballot forty times
-		if _, err := w.cast(newID(), all[n%len(all)], yes); err != nil {
-			b.Fatal(err)
-		}
-		n++
-	}
-
-	b.ReportMetric(float64((processorTime()-before).Microseconds())/float64(n), "cpu-µs/op")
+	b.ReportMetric(float64((processorTime()-before).Microseconds())/float64(b.N), "cpu-µs/op")
 }
 
 func processorTime() time.Duration {
-	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u)
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	var usage syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }

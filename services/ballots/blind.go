@@ -1,10 +1,9 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
-
-	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -18,97 +17,96 @@ import (
 // Blind votes. A ballot with a paper goes into the same box as any other, under the paper's serial instead of a name.
 //
 //	TakeBallotPaper ──► ledger: commit with the hash of the blinded paper ──► sign it
-//	ballots.paper ──► verify the signature ──► check the rules ──► encrypt ──► stream BOX
+//	CastPaper ──► verify the signature ──► check the rules ──► encrypt ──► stream BOX
 
 const (
-	// paperBytes is the room that a paper and its name in the box add to a ballot.
+	// paperBytes is the length that a paper and its name in the box add to a ballot.
 	paperBytes = 512
 	// shortestBallotID and longestBallotID limit the id that a device gives its ballot, in bytes.
 	shortestBallotID, longestBallotID = 16, 64
 )
 
-var (
-	errBlindOff     = decider.Refuse("ballots/blind-off")
-	errPaperInvalid = decider.Refuse("ballots/paper-invalid")
-)
-
 // issuePaper records that a voter's paper is taken, and then signs it. After a crash between the two steps the device
 // repeats its request.
-func (s *Service) issuePaper(ctx context.Context, ws string, of aggregate.Key, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	if _, _, err := s.vote(ctx, ws, of); err != nil { // annuls a vote whose key is lost
+func (s *Service) issuePaper(ctx context.Context, ref aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+	if _, _, err := s.loadVote(ctx, ref); err != nil { // annuls a vote whose key is lost
 		return nil, err
 	}
 
-	receipt, err := s.record(ctx, ws, cmd)
+	receipt, err := s.record(ctx, ref.workspace, cmd)
 	if err != nil {
 		return nil, err
 	}
-
 	crashPoint("paper taken")
-	d, b, err := s.vote(ctx, ws, of)
-	if err != nil || b == nil {
-		return nil, firstError(err, errOver)
+
+	vote, box, err := s.loadVote(ctx, ref)
+	if err != nil || box == nil {
+		return nil, cmp.Or(err, errVoteOver)
 	}
 
 	// The receipt is no proof: the ledger returns it for any command with a known id, whatever paper it contains.
-	c := cmd.GetTakeBallotPaper()
-	if !d.MaySign(c.Blinded) {
+	blinded := cmd.GetTakeBallotPaper().Blinded
+	if !vote.MaySign(blinded) {
 		return nil, decider.Refuse("decision/paper-taken")
 	}
 
-	receipt.BlindSignature, err = b.vote.secret.signPaper(d.Box.PaperKey, c.Blinded)
+	receipt.BlindSignature, err = box.key.secret.signPaper(vote.Box.PaperKey, blinded)
 	return receipt, err
 }
 
 // castPaper stores a ballot that carries a paper. A ballot that is already stored gets the same receipt again, even
 // after the close. The sender is unknown, so without a valid paper it learns nothing about the vote.
-func (s *Service) castPaper(ctx context.Context, q *apiv1.CastBallotPaperRequest) (*commandv1.Receipt, error) {
-	ws, of, err := aggregate.Of(&commandv1.Command{Of: &commandv1.Command_CastSecretBallot{
-		CastSecretBallot: &commandv1.CastSecretBallot{Workspace: q.Workspace, Decision: q.Decision},
+func (s *Service) castPaper(ctx context.Context, req *apiv1.CastBallotPaperRequest) (*commandv1.Receipt, error) {
+	ref, err := s.checkPaper(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	vote, box, err := s.loadVote(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+
+	name := "paper " + hex.EncodeToString(req.Paper.Serial) // no participant id contains a space
+	receipt := ballotReceipt(vote.Box.GetId(), name+" "+req.Id)
+	switch {
+	case wasCounted(vote, receipt):
+		return withBallotReceipt(receipt), nil
+	case vote.Phase == decision.Cancelled:
+		return nil, decider.Refuse("decision/cancelled")
+	case box == nil:
+		return nil, errVoteOver
+	}
+	if stored, err := box.has(ctx, name, receipt); err != nil || stored {
+		return withBallotReceipt(receipt), err
+	}
+
+	selection, err := vote.CheckPaperBallot(req.Choice, req.Selection, s.clock())
+	if err != nil {
+		return nil, err
+	}
+
+	paper := &eventv1.BallotPaper{Serial: req.Paper.Serial, Signature: req.Paper.Signature} // without unknown fields
+	return withBallotReceipt(receipt), s.putBallot(ctx, ref, box, &ballotsv1.Paper{
+		Participant: name, Choice: req.Choice, Selection: selection, Receipt: receipt, BallotPaper: paper,
+	})
+}
+
+// checkPaper checks the ids of a request and the signature of its paper, and returns its vote.
+func (s *Service) checkPaper(ctx context.Context, req *apiv1.CastBallotPaperRequest) (ref aggregateRef, err error) {
+	ref.workspace, ref.Key, err = aggregate.Of(&commandv1.Command{Of: &commandv1.Command_CastSecretBallot{
+		CastSecretBallot: &commandv1.CastSecretBallot{Workspace: req.Workspace, Decision: req.Decision},
 	}})
 	if err != nil {
-		return nil, err
+		return ref, err
+	}
+	if len(req.Id) < shortestBallotID || len(req.Id) > longestBallotID {
+		return ref, decider.Refuse("command/without-id")
 	}
 
-	if len(q.Id) < shortestBallotID || len(q.Id) > longestBallotID {
-		return nil, decider.Refuse("command/without-id")
-	}
-	if d, err := s.folds.decision(ctx, ws, of); err != nil || !isSigned(q.Paper, d.Box) {
-		return nil, firstError(err, errPaperInvalid)
+	vote, err := s.folds.decision(ctx, ref)
+	if err == nil && !isSigned(req.Paper, vote.Box) {
+		err = decider.Refuse("ballots/paper-invalid")
 	}
 
-	d, b, err := s.vote(ctx, ws, of)
-	if err != nil {
-		return nil, err
-	}
-
-	name := "paper " + hex.EncodeToString(q.Paper.Serial) // no participant id contains a space
-	receipt := ballotReceipt(d.Box.GetId(), name+" "+q.Id)
-	answer := &commandv1.Receipt{Ballot: proto.String(hex.EncodeToString(receipt))}
-	switch {
-	case wasCounted(d, receipt):
-		return answer, nil
-	case d.Phase == decision.Cancelled:
-		return nil, decider.Refuse("decision/cancelled")
-	case b == nil:
-		return nil, errOver
-	}
-
-	if there, err := b.has(ctx, name, receipt); err != nil || there {
-		return answer, err
-	}
-
-	selection, err := d.CheckPaperBallot(q.Choice, q.Selection, s.clock())
-	if err != nil {
-		return nil, err
-	}
-
-	paper := &eventv1.BallotPaper{Serial: q.Paper.Serial, Signature: q.Paper.Signature} // without unknown fields
-	ballot := &ballotsv1.Paper{Participant: name, Choice: q.Choice, Selection: selection, Receipt: receipt, BallotPaper: paper}
-	if err := b.put(ctx, ballot); err != nil {
-		return nil, err
-	}
-
-	s.announceBallot(ws, of)
-	return answer, nil
+	return ref, err
 }

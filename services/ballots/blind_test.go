@@ -7,6 +7,7 @@ import (
 	"crypto/rsa"
 	"crypto/sha256"
 	"crypto/sha512"
+	"errors"
 	"fmt"
 	"math/big"
 	"math/rand/v2"
@@ -16,62 +17,39 @@ import (
 	"testing"
 
 	"github.com/cloudflare/circl/blindsign/blindrsa"
-	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call/ballotcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// openBlindVote opens a meeting of the eleven and a blind vote among them.
-func (w *world) openBlindVote() error {
-	if err := w.openMeeting(); err != nil {
-		return err
-	}
+var unlockBox = &commandv1.UnlockBox{Workspace: "dsm", Decision: vote}
 
-	return w.doAll(
-		&commandv1.PoseDecision{Workspace: "dsm", Decision: vote, Item: "csm:i1", Question: words},
-		&commandv1.WriteCharter{Workspace: "dsm", Decision: vote, Charter: &eventv1.Charter{
-			Boxed: true, Rule: majority, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
-		}},
-		&commandv1.OpenVoting{Workspace: "dsm", Decision: vote, Blind: true},
-	)
+// openBlindVote opens a meeting of the eleven and a blind vote among them.
+func (s *testServer) openBlindVote() error {
+	open := &commandv1.OpenVoting{Workspace: "dsm", Decision: vote, Blind: true}
+	return errors.Join(s.openMeeting(), s.pose(vote, true), s.sendAll(open))
 }
 
-var unlock = &commandv1.UnlockBox{Workspace: "dsm", Decision: vote}
-
-func publicKey(b *eventv1.Box) *rsa.PublicKey {
-	return &rsa.PublicKey{N: new(big.Int).SetBytes(b.PaperKey.Modulus), E: 65537}
+func publicKey(box *eventv1.Box) *rsa.PublicKey {
+	return &rsa.PublicKey{N: new(big.Int).SetBytes(box.PaperKey.Modulus), E: 65537}
 }
 
 // takePaper does what a device does. The same device makes the same paper again, also in another process.
-func (w *world) takePaper(id, who, device string) (*eventv1.BallotPaper, error) {
-	d, err := w.state()
-	if err != nil {
-		return nil, err
-	}
-
-	random := rand.NewChaCha8(sha256.Sum256([]byte(who + device)))
-	client, err := blindrsa.NewClient(blindrsa.SHA384PSSRandomized, publicKey(d.Box))
-	if err != nil {
-		return nil, err
-	}
-
-	message, err := client.Prepare(random, []byte(d.Box.Id))
-	if err != nil {
-		return nil, err
-	}
-
+func (s *testServer) takePaper(t testing.TB, id, voter, device string) (*eventv1.BallotPaper, error) {
+	box := s.replayVote(t).Box
+	random := rand.NewChaCha8(sha256.Sum256([]byte(voter + device)))
+	client := must(blindrsa.NewClient(blindrsa.SHA384PSSRandomized, publicKey(box)))(t)
+	message := must(client.Prepare(random, []byte(box.Id)))(t)
 	blinded, state, err := client.Blind(random, message)
-	if err != nil {
-		return nil, err
-	}
+	noError(t, err)
 
-	receipt, err := w.do(id, &eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT},
-		&commandv1.TakeBallotPaper{Workspace: "dsm", Decision: vote, Participant: who, Blinded: blinded})
+	receipt, err := s.send(id, asParticipant(voter),
+		&commandv1.TakeBallotPaper{Workspace: "dsm", Decision: vote, Participant: voter, Blinded: blinded})
 	if err != nil {
 		return nil, err
 	}
@@ -81,179 +59,124 @@ func (w *world) takePaper(id, who, device string) (*eventv1.BallotPaper, error) 
 }
 
 // takePapers has the first people take their papers, with the same command ids every time.
-func (w *world) takePapers(n int) (papers []*eventv1.BallotPaper, err error) {
-	for _, who := range people()[:n] {
-		p, err := w.takePaper("the-paper-of-voter-"+who, who, "phone")
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", who, err)
-		}
-		papers = append(papers, p)
+func (s *testServer) takePapers(t testing.TB, count int) (papers []*eventv1.BallotPaper) {
+	for _, voter := range participants[:count] {
+		papers = append(papers, must(s.takePaper(t, "the-paper-of-voter-"+voter, voter, "phone"))(t))
 	}
-
-	return papers, nil
+	return papers
 }
 
-func (w *world) castPaper(id string, p *eventv1.BallotPaper, c eventv1.Choice) (string, error) {
-	receipt := &commandv1.Receipt{}
-	err := bus.Request(context.Background(), w.gateway, "ballots.paper",
-		&apiv1.CastBallotPaperRequest{Workspace: "dsm", Decision: vote, Id: id, Paper: p, Choice: c}, receipt)
+func (s *testServer) castPaper(id string, paper *eventv1.BallotPaper, choice eventv1.Choice) (string, error) {
+	receipt, err := bus.Call(context.Background(), s.gateway, ballotcall.CastPaper,
+		&apiv1.CastBallotPaperRequest{Workspace: "dsm", Decision: vote, Id: id, Paper: paper, Choice: choice})
 	return receipt.GetBallot(), err
 }
 
 func TestPeopleVoteWithAndWithoutPapers(t *testing.T) {
 	t.Parallel()
+	s := startServer(t, serverOptions{})
+	noError(t, s.openBlindVote())
+	papers := s.takePapers(t, 7)
+	wantRefusal(t, errorOf(s.castPaper(newID(), papers[0], yes)), "decision/box-locked")
+	wantRefusal(t, s.closeVote(vote, newID()), "decision/close-locked")
+	noError(t, s.sendAll(unlockBox))
 
-	w := open(t, 1)
-	ok(t, w.openBlindVote())
-	papers, err := w.takePapers(7)
-	ok(t, err)
-	_, err = w.castPaper(newID(), papers[0], yes)
-	wantRefusal(t, err, "decision/box-locked")
-	wantRefusal(t, w.closeVote(newID()), "decision/close-locked")
-	ok(t, w.doAll(unlock))
+	firstID := newID()
+	receipt := must(s.castPaper(firstID, papers[0], yes))(t)
+	for i, paper := range papers[:6] { // the first changes the choice, the seventh never votes
+		must(s.castPaper("one-id-for-all-ballots", paper, []eventv1.Choice{no, yes}[i%2]))(t)
+	}
+	wantEqual(t, "receipt of a delayed copy of a replaced ballot", must(s.castPaper(firstID, papers[0], yes))(t), receipt)
 
-	first := newID()
-	receipt, err := w.castPaper(first, papers[0], yes)
-	ok(t, err)
+	wantRefusal(t, errorOf(s.cast(newID(), "u1", yes)), "decision/paper-taken")
+	withoutPaper := must(s.cast(newID(), "p5", no))(t)
+	wantEqual(t, "turnout", s.turnout(t, "u1", "p5"),
+		&ballotsv1.TurnoutResponse{Ballots: 7, Receipts: []string{"", withoutPaper}})
 
-	for i, p := range papers[:6] { // the first changes the choice, the seventh never votes
-		_, err := w.castPaper("one-id-for-all-ballots", p, []eventv1.Choice{no, yes}[i%2])
-		ok(t, err)
+	noError(t, s.closeVote(vote, newID()))
+	result := s.wantResult(t, 3, 4)
+	wantEqual(t, "people who took part", len(result.Opened.TookPart), 8)
+	wantEqual(t, "papers that were cast", len(result.Opened.Papers), 6)
+	for _, paper := range result.Opened.Papers { // as an outsider would, without the library
+		hash := sha512.Sum384(slices.Concat(paper.Serial, []byte(result.Box.Id)))
+		noError(t, rsa.VerifyPSS(publicKey(result.Box), crypto.SHA384, hash[:], paper.Signature, &rsa.PSSOptions{SaltLength: 48}))
 	}
 
-	if late, err := w.castPaper(first, papers[0], yes); err != nil || late != receipt {
-		t.Errorf("a delayed copy of a replaced ballot: %s, %v", late, err)
-	}
-
-	_, err = w.cast(newID(), "u1", yes)
-	wantRefusal(t, err, "decision/paper-taken")
-	_, err = w.cast(newID(), "p5", no)
-	ok(t, err)
-
-	turnout, err := w.turnout("u1", "p5")
-	if err != nil || turnout.Ballots != 7 || turnout.Receipts[0] != "" || turnout.Receipts[1] == "" {
-		t.Errorf("the box must know p5 and not u1: %v, %v", turnout, err)
-	}
-
-	ok(t, w.closeVote(newID()))
-	d, err := w.state()
-	ok(t, err)
-
-	if d.Tally.GetFor() != 3 || d.Tally.GetAgainst() != 4 || len(d.Opened.TookPart) != 8 || len(d.Opened.Papers) != 6 {
-		t.Errorf("%v %v", d.Tally, d.Opened)
-	}
-
-	for _, p := range d.Opened.Papers { // as an outsider would, without the library
-		hash := sha512.Sum384(slices.Concat(p.Serial, []byte(d.Box.Id)))
-		ok(t, rsa.VerifyPSS(publicKey(d.Box), crypto.SHA384, hash[:], p.Signature, &rsa.PSSOptions{SaltLength: 48}))
-	}
-
-	_, err = w.castPaper("one-id-for-all-ballots", papers[1], yes) // its response was lost
-	ok(t, err)
-	_, err = w.castPaper(newID(), papers[6], yes)
-	wantRefusal(t, err, "decision/not-open")
-	checkNothingLeft(t, w)
+	must(s.castPaper("one-id-for-all-ballots", papers[1], yes))(t) // its response was lost
+	wantRefusal(t, errorOf(s.castPaper(newID(), papers[6], yes)), "decision/not-open")
+	s.wantNothingLeft(t)
 }
 
 func TestOneVoterGetsOneSignature(t *testing.T) {
 	t.Parallel()
+	s := startServer(t, serverOptions{secondService: true})
+	noError(t, s.openBlindVote())
+	firstID := newID()
+	paper := must(s.takePaper(t, firstID, "u1", "phone"))(t)
 
-	w := open(t, 2)
-	ok(t, w.openBlindVote())
-	id := newID()
-	paper, err := w.takePaper(id, "u1", "phone")
-	ok(t, err)
-
-	for _, id := range []string{id, newID()} {
-		if again, err := w.takePaper(id, "u1", "phone"); err != nil || !proto.Equal(again, paper) {
-			t.Errorf("the same request gave another paper: %v", err)
-		}
-		_, err = w.takePaper(id, "u1", "laptop")
-		wantRefusal(t, err, "decision/paper-taken")
+	for _, id := range []string{firstID, newID()} {
+		wantEqual(t, "paper of a repeated request", must(s.takePaper(t, id, "u1", "phone"))(t), paper)
+		wantRefusal(t, errorOf(s.takePaper(t, id, "u1", "laptop")), "decision/paper-taken")
 	}
 
 	var devices sync.WaitGroup
 	var signed atomic.Int32
 	for i := range 6 {
 		devices.Go(func() {
-			if _, err := w.takePaper(newID(), "u2", fmt.Sprint(i)); err == nil {
+			if _, err := s.takePaper(t, newID(), "u2", fmt.Sprint(i)); err == nil {
 				signed.Add(1)
 			}
 		})
 	}
+	devices.Wait()
+	wantEqual(t, "papers of six devices at once", signed.Load(), 1)
 
-	if devices.Wait(); signed.Load() != 1 {
-		t.Errorf("six devices at once got %d papers", signed.Load())
-	}
-
-	for name, p := range map[string]*eventv1.BallotPaper{
+	for name, invalid := range map[string]*eventv1.BallotPaper{
 		"none":           nil,
 		"another serial": {Serial: bytes.Repeat([]byte{1}, 32), Signature: paper.Signature},
 		"a short serial": {Serial: paper.Serial[:31], Signature: paper.Signature},
 		"no signature":   {Serial: paper.Serial},
 	} {
-		if _, err := w.castPaper(newID(), p, yes); decider.CodeOf(err) != "ballots/paper-invalid" {
-			t.Errorf("%s: %v", name, err)
-		}
+		wantEqual(t, "refusal of "+name, decider.CodeOf(errorOf(s.castPaper(newID(), invalid, yes))), "ballots/paper-invalid")
 	}
 }
 
 func TestBlindVoteOutlastsItsFlag(t *testing.T) {
 	t.Parallel()
+	s := startServer(t, serverOptions{})
+	noError(t, s.openBlindVote())
 
-	w := open(t, 1)
-	ok(t, w.openBlindVote())
-	w.close()
-	again, err := openWorldOn(w.dir, 1, kek, false)
-	ok(t, err)
-	*w = *again
-	ok(t, w.runBlindVote())
+	s.close()
+	s.commandsSent = 0 // the run repeats the opening
+	noError(t, s.start(serverOptions{blindOff: true}))
+	s.runBlindVote(t)
+
 	const next = "csm:s1:d2"
-	ok(t, w.doAll(
-		&commandv1.PoseDecision{Workspace: "dsm", Decision: next, Item: "csm:i1", Question: words},
-		&commandv1.WriteCharter{Workspace: "dsm", Decision: next, Charter: &eventv1.Charter{
-			Boxed: true, Rule: majority, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
-		}},
-	))
-
-	wantRefusal(t, w.doAll(&commandv1.OpenVoting{Workspace: "dsm", Decision: next, Blind: true}), "ballots/blind-off")
-	ok(t, w.doAll(&commandv1.OpenVoting{Workspace: "dsm", Decision: next}))
+	noError(t, s.pose(next, true))
+	wantRefusal(t, s.sendAll(&commandv1.OpenVoting{Workspace: "dsm", Decision: next, Blind: true}), "ballots/blind-off")
+	noError(t, s.sendAll(&commandv1.OpenVoting{Workspace: "dsm", Decision: next}))
 }
 
 // runBlindVote runs a blind vote of five people, with the same requests every time.
-func (w *world) runBlindVote() error {
-	if err := w.openBlindVote(); err != nil {
-		return err
-	}
+func (s *testServer) runBlindVote(t *testing.T) {
+	noError(t, s.openBlindVote())
+	papers := s.takePapers(t, 5)
+	noError(t, s.sendAll(unlockBox))
 
-	papers, err := w.takePapers(5)
-	if err != nil {
-		return err
+	for i, paper := range papers {
+		must(s.castPaper("the-first-ballot", paper, []eventv1.Choice{yes, no}[i%2]))(t)
 	}
-
-	if err := w.doAll(unlock); err != nil {
-		return err
-	}
-
-	for i, p := range papers {
-		if _, err := w.castPaper("the-first-ballot", p, []eventv1.Choice{yes, no}[i%2]); err != nil {
-			return err
-		}
-	}
-
-	return w.closeVote("the-close-of-the-vote")
+	noError(t, s.closeVote(vote, "the-close-of-the-vote"))
 }
 
 func TestBlindVoteSurvivesAKill(t *testing.T) {
 	t.Parallel()
-	killAtEveryStep(t, len(blindSteps)+1, func(step int, w *world) {
-		if err := w.runBlindVote(); err != nil {
-			t.Errorf("after step %d: %v", step, err)
-		}
-		d, err := w.state()
-		ok(t, err)
-		if d.Phase != decision.Closed || d.Tally.GetFor() != 3 || d.Tally.GetAgainst() != 2 || len(d.Papers) != 5 {
-			t.Errorf("after step %d: %v %v, %d papers", step, d.Phase, d.Tally, len(d.Papers))
-		}
-	}, childBlind+"=1")
+	killAtSteps(t, killPlan{
+		run:   (*testServer).runBlindVote,
+		steps: []string{"paper taken", "ballot"}, // few, because each child generates an RSA key
+		check: func(s *testServer, t *testing.T) {
+			s.runBlindVote(t)
+			wantEqual(t, "papers that were taken", len(s.wantResult(t, 3, 2).Papers), 5)
+		},
+	})
 }

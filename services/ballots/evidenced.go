@@ -1,49 +1,44 @@
 package ballots
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// viewsPatience is how long a close waits for the views. Then it goes on without evidenced roles, because respondents
-// were promised a result.
-const viewsPatience = 2 * time.Minute
+// maxWaitForViews is how long a close waits for the views. Then it goes on without evidenced roles, because
+// respondents were promised a result.
+const maxWaitForViews = 2 * time.Minute
 
 // evidencedRoles returns the role of service users that the record of each department on the list proves for the year
-// before the close. The caller must hold b.finishing.
-func (s *Service) evidencedRoles(ctx context.Context, q *questionnaire.State, b *box) (map[string]string, error) {
-	roles, now := map[string]string{}, s.clock()
-	to := q.ClosesAt
-	if now.Before(to) {
-		to = now
+// before the close. The caller must hold box.finishing.
+func (s *Service) evidencedRoles(ctx context.Context, survey *questionnaire.State, box *box) (map[string]string, error) {
+	now, end := s.clock(), survey.ClosesAt
+	if now.Before(end) {
+		end = now
 	}
+	year := &apiv1.EvidencePeriod{From: timestamppb.New(end.AddDate(-1, 0, 0)), To: timestamppb.New(end), CaughtUp: true}
 
-	for _, department := range q.DepartmentsToCompare() {
-		table := &apiv1.GetTable3Response{}
-		err := bus.Request(ctx, s.conn, "query.get_table3", &apiv1.GetTable3Request{
-			Workspace: department, Period: &apiv1.EvidencePeriod{
-				From: timestamppb.New(to.AddDate(-1, 0, 0)), To: timestamppb.New(to), CaughtUp: true,
-			},
-		}, table)
+	roles := map[string]string{}
+	for _, department := range survey.DepartmentsToCompare() {
+		table, err := bus.Call(ctx, s.conn, query.GetTable3, &apiv1.GetTable3Request{Workspace: department, Period: year})
 		if decider.CodeOf(err) == "workspace/unknown" { // the list names a department that is not in this Tavolo
 			continue
 		}
-
 		if err != nil {
-			if b.waitsSince.IsZero() {
-				b.waitsSince = now
-			}
-			if now.Sub(b.waitsSince) < viewsPatience {
+			box.waitingSince = cmp.Or(box.waitingSince, now)
+			if now.Sub(box.waitingSince) < maxWaitForViews {
 				return nil, err
 			}
-			s.logger.Error("ballots: a survey closes without evidenced roles, because the views do not respond", "error", err)
+			s.logger.Error("ballots: failed to read evidenced roles; the survey closes without them", "error", err)
 			return nil, nil
 		}
 

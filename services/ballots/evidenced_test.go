@@ -2,88 +2,52 @@ package ballots_test
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
-	"google.golang.org/protobuf/encoding/prototext"
-	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/timestamppb"
-
+	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
-	"tavolo/pkg/decider"
-	"tavolo/pkg/decider/decidertest"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// serveRoles stands in for the views: the records of the first four departments prove "none", the others "consultative".
-func (w *world) serveRoles(t *testing.T) {
-	t.Helper()
+// fakeTable3 stands in for the views: the records of the first four departments prove "none", the others
+// "consultative".
+func fakeTable3(_ context.Context, req *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
+	role := "consultative"
+	if req.Workspace <= "dsm-4" {
+		role = "none"
+	}
 
-	nc, err := w.server.Connect(bus.Views)
-	ok(t, err)
-
-	_, err = bus.Serve(nc, bus.Views, "0.0.1", map[string]bus.Handler{
-		"query.get_table3": bus.Typed(func(_ context.Context, q *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
-			role := "consultative"
-			if n, _ := strconv.Atoi(strings.TrimPrefix(q.Workspace, "dsm-")); n <= 4 {
-				role = "none"
-			}
-			return &apiv1.GetTable3Response{Rows: []*apiv1.Table3Row{
-				{Item: "role", Option: "decisive", Evidenced: &apiv1.TableShare{Of: 1}},
-				{Item: "role", Option: role, Evidenced: &apiv1.TableShare{N: 1, Of: 1}},
-			}}, nil
-		}, decider.Refuse("command/unreadable")),
-	})
-
-	ok(t, err)
+	return &apiv1.GetTable3Response{Rows: []*apiv1.Table3Row{
+		{Item: "role", Option: "decisive", Evidenced: &apiv1.TableShare{Of: 1}},
+		{Item: "role", Option: role, Evidenced: &apiv1.TableShare{N: 1, Of: 1}},
+	}}, nil
 }
 
 // surveyDepartments asks eight departments without names which role users have. Each digit is the answer of one.
-func (w *world) surveyDepartments(t *testing.T, chosen string) {
+func (s *testServer) surveyDepartments(t *testing.T, answers string) {
 	t.Helper()
+	open := scaleCommand(totalsOnly, askListed)
+	open.Questions = []*commandv1.NewQuestion{{
+		Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: sealedText, SameAs: "role",
+		Options: []*commandv1.NewOption{{Title: sealedText, SameAs: "none"}, {Title: sealedText, SameAs: "consultative"}},
+	}}
 
-	ok(t, w.openMeeting())
-	option := func(code string) *commandv1.NewOption { return &commandv1.NewOption{Title: words, SameAs: code} }
-	open := &commandv1.OpenQuestionnaire{
-		Workspace: "dsm", Questionnaire: questionnaireID, Title: words, ClosesAt: timestamppb.New(time.Now().Add(time.Hour)),
-		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_LISTED,
-		Questions: []*commandv1.NewQuestion{{
-			Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: words, SameAs: "role",
-			Options: []*commandv1.NewOption{option("none"), option("consultative")},
-		}},
-		Recipients: &commandv1.NewRecipients{},
+	open.Recipients = &commandv1.NewRecipients{}
+	var respondents []string
+	for i := range answers {
+		organisation := &commandv1.NewOrganisation{Name: sealedText, Department: fmt.Sprint("dsm-", i+1)}
+		open.Recipients.Organisations = append(open.Recipients.Organisations, organisation)
+		respondents = append(respondents, fmt.Sprint("#", i+1))
 	}
+	noError(t, s.sendAll(open))
 
-	give := &commandv1.GiveAnswerCodes{Workspace: "dsm", Questionnaire: questionnaireID}
-	hashes := &commandv1.BoxWork{}
-	for i := range chosen {
-		open.Recipients.Organisations = append(open.Recipients.Organisations, &commandv1.NewOrganisation{
-			Name: words, Department: fmt.Sprint("dsm-", i+1),
-		})
-		hash := sha256.Sum256([]byte{byte(i)})
-		give.Respondents, hashes.Codes = append(give.Respondents, fmt.Sprint("#", i+1)), append(hashes.Codes, hash[:])
-	}
-
-	ok(t, w.doAll(open))
-
-	send := func(body proto.Message, work *commandv1.BoxWork) {
-		cmd := decidertest.Asked(facilitator, body)
-		cmd.Id, cmd.Box = newID(), work
-		ok(t, bus.Request(context.Background(), w.gateway, "ballots.do", cmd, &commandv1.Receipt{}))
-	}
-
-	send(give, hashes)
-	for i, who := range give.Respondents {
-		send(&commandv1.SubmitSecretAnswers{
-			Workspace: "dsm", Questionnaire: questionnaireID, Respondent: who,
-			Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: []string{chosen[i : i+1]}}},
-		}, &commandv1.BoxWork{Code: hashes.Codes[i]})
+	s.issueAnswerCodes(t, respondents, respondents...) // the code is the id
+	for i, respondent := range respondents {
+		noError(t, s.answerWithCode(respondent, respondent, answers[i:i+1]))
 	}
 }
 
@@ -92,37 +56,29 @@ func (w *world) surveyDepartments(t *testing.T, chosen string) {
 func TestSurveyWithoutNames_ComparesDeclaredAndEvidencedRoles(t *testing.T) {
 	t.Parallel()
 
-	var first *eventv1.QuestionnaireClosed
-	for _, chosen := range []string{"11221122", "21121122"} { // the first and the third exchange their answers
-		w := open(t, 1)
-		w.surveyDepartments(t, chosen)
-		closing := &commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: questionnaireID}
-		if first == nil { // the close waits for the views
-			wantRefusal(t, w.doAll(closing), bus.CodeUnavailable)
+	var results []*eventv1.QuestionnaireClosed
+	for i, answers := range []string{"11221122", "21121122"} { // the first and the third exchange their answers
+		s := startMeeting(t)
+		s.surveyDepartments(t, answers)
+		if i == 0 { // the close waits for the views
+			wantRefusal(t, s.sendAll(closeQuestionnaire), bus.CodeUnavailable)
 		}
 
-		w.serveRoles(t)
-		ok(t, w.doAll(closing))
-		q, commit, err := w.questionnaire()
-		ok(t, err)
+		views := must(s.bus.Connect(bus.Views))(t)
+		must(bus.ServeEndpoints(views, bus.Views, "0.0.1", bus.Handle(query.GetTable3, fakeTable3)))(t)
+		results = append(results, s.closeAndRead(t))
 
-		if text := prototext.Format(commit); strings.Contains(text, "dsm-") || strings.Contains(text, `"#`) {
-			t.Errorf("the closing commit names a department:\n%s", text)
-		}
-		if first == nil {
-			first = q.Closing
-		}
-		if !proto.Equal(first, q.Closing) {
-			t.Errorf("after an exchange of answers: %v, before: %v", q.Closing, first)
+		_, commit := s.replayQuestionnaire(t)
+		if text := commit.String(); strings.Contains(text, "dsm-") || strings.Contains(text, `"#`) {
+			t.Errorf("the closing commit must not name a department:\n%s", text)
 		}
 	}
+	wantEqual(t, "result after an exchange of answers", results[1], results[0])
 
-	released := ""
-	for _, r := range first.Roles {
-		released += fmt.Sprint(r.Evidenced, " ", r.Option, ":", r.Departments, " ")
+	var got []string
+	for _, cell := range results[0].Roles {
+		got = append(got, fmt.Sprint(cell.Evidenced, " ", cell.Option, ":", cell.Departments))
 	}
-
-	if want := "none 1:2 none 2:2 consultative 1:2 consultative 2:2 "; released != want {
-		t.Errorf("released %q, want %q", released, want)
-	}
+	wantEqual(t, "departments by evidenced role and answer", got,
+		[]string{"none 1:2", "none 2:2", "consultative 1:2", "consultative 2:2"})
 }

@@ -2,13 +2,15 @@ package ballots
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/vault"
 )
 
-// Steps calls f at each point where a crash could interrupt the work.
-func Steps(f func(string)) { crashPoint = f }
+// SetCrashPoint calls f at each point where a crash could interrupt the work.
+func SetCrashPoint(f func(step string)) { crashPoint = f }
 
 // Wake makes the service look at its deadlines now instead of at its next interval.
 func (s *Service) Wake() { s.wake() }
@@ -32,25 +34,19 @@ func KeysIn(dir string, kek *vault.KEK) (keys []vault.Key, wrapped [][]byte, err
 	if err != nil {
 		return nil, nil, err
 	}
-	defer func() { err = errors.Join(err, store.close()) }()
+	defer func() { err = errors.Join(err, store.db.Close()) }()
 
-	rows, err := store.db.Read().QueryContext(context.Background(), `SELECT box, workspace, decision, key_id, wrapped FROM vote ORDER BY created, box`)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-
-	for rows.Next() {
-		v, id, w := &voteKey{}, []byte(nil), []byte(nil)
-		if err := rows.Scan(&v.box, &v.workspace, &v.decision, &id, &w); err != nil {
-			return nil, nil, err
+	query := sqlq.Read(context.Background(), store.db).Query(`SELECT box, workspace, decision, key_id, wrapped FROM vote`)
+	keys, err = sqlq.Values(query, func(row *sql.Rows, key *vault.Key) (err error) {
+		var vote voteKey
+		var id, wrappedKey []byte
+		if err := row.Scan(&vote.box, &vote.workspace, &vote.decision, &id, &wrappedKey); err != nil {
+			return err
 		}
-		key, err := kek.Unwrap(keyOwner(v), vault.KeyID(id), w)
-		if err != nil {
-			return nil, nil, err
-		}
-		keys, wrapped = append(keys, key), append(wrapped, w)
-	}
+		wrapped = append(wrapped, wrappedKey)
+		*key, err = store.unwrap(vote.owner(), id, wrappedKey)
+		return err
+	})
 
-	return keys, wrapped, rows.Err()
+	return keys, wrapped, err
 }

@@ -21,8 +21,8 @@ const maxFolds = 256
 type folds struct {
 	log *eventlog.Log
 
-	mu    sync.Mutex // guards known; cached folds are replaced, never modified
-	cache map[foldKey]fold
+	mu    sync.Mutex // guards cache; cached folds are replaced, never modified
+	cache map[aggregateRef]fold
 }
 
 // fold is an aggregate that includes all its commits up to the log sequence upTo.
@@ -31,106 +31,110 @@ type fold struct {
 	upTo uint64
 }
 
-type foldKey struct {
+// aggregateRef identifies an aggregate in any workspace.
+type aggregateRef struct {
 	workspace string
 	aggregate.Key
 }
 
-// last returns the last sequence of a workspace's log, or 0 if there is no log.
-func (f *folds) last(ctx context.Context, ws string) (uint64, error) {
-	last, err := f.log.Last(ctx, ws)
-	if decider.CodeOf(err) == eventlog.CodeNoWorkspace {
-		return 0, nil
-	}
-	return last, err
+// snapshot is an aggregate as of the end of the log. It loads other aggregates as of the same sequence.
+type snapshot struct {
+	*aggregate.Aggregate
+	load func(aggregate.Key) (*aggregate.Aggregate, error)
 }
 
-// foldAt returns an aggregate that includes its commits up to the log sequence last.
-func (f *folds) foldAt(ctx context.Context, ws string, k aggregate.Key, last uint64) (*aggregate.Aggregate, error) {
+// loadGroup returns the initiative to which the aggregate belongs.
+func (s snapshot) loadGroup() (*aggregate.Aggregate, error) {
+	initiativeKey, _ := s.InitiativeKey()
+	return s.load(initiativeKey)
+}
+
+// current returns an aggregate as of the end of the log. A workspace without a log counts as empty.
+func (f *folds) current(ctx context.Context, ref aggregateRef) (snapshot, error) {
+	last, err := f.log.Last(ctx, ref.workspace)
+	if decider.CodeOf(err) == eventlog.CodeNoWorkspace {
+		last = 0
+	} else if err != nil {
+		return snapshot{}, err
+	}
+
+	load := func(key aggregate.Key) (*aggregate.Aggregate, error) {
+		return f.foldUpTo(ctx, aggregateRef{ref.workspace, key}, last)
+	}
+	state, err := load(ref.Key)
+
+	return snapshot{state, load}, err
+}
+
+// foldUpTo returns an aggregate that includes its commits up to the log sequence last.
+func (f *folds) foldUpTo(ctx context.Context, ref aggregateRef, last uint64) (*aggregate.Aggregate, error) {
 	f.mu.Lock()
-	a, known := f.cache[foldKey{ws, k}]
+	cached, isCached := f.cache[ref]
 	f.mu.Unlock()
 
-	if known && a.upTo == last { // if the log is shorter than before, the query below fails
-		return a.Aggregate, nil
-	}
-	if !known {
-		a.Aggregate = aggregate.New(k)
+	state := cached.Aggregate
+	if !isCached {
+		state = aggregate.New(ref.Key)
+	} else if cached.upTo == last { // if the log is shorter than before, the query below fails
+		return state, nil
 	}
 
-	commits, err := f.log.Load(ctx, ws, string(k.Kind), k.ID, a.Seq)
+	commits, err := f.log.Load(ctx, ref.workspace, string(ref.Kind), ref.ID, state.Seq)
 	if err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
 		return nil, err
 	}
 
 	if len(commits) > 0 {
-		a.Aggregate = a.Clone()
+		state = state.Clone()
 	}
-
-	for _, r := range commits {
-		if err := a.Apply(r.Seq, r.Commit); err != nil {
+	for _, stored := range commits {
+		if err := state.Apply(stored.Seq, stored.Commit); err != nil {
 			return nil, err
 		}
 	}
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-
 	if f.cache == nil || len(f.cache) >= maxFolds {
-		f.cache = map[foldKey]fold{}
+		f.cache = map[aggregateRef]fold{}
 	}
+	f.cache[ref] = fold{state, last}
 
-	f.cache[foldKey{ws, k}] = fold{a.Aggregate, last}
-	return a.Aggregate, nil
+	return state, nil
 }
 
 // decision returns a decision. While its vote is open, the state includes who is present.
-func (f *folds) decision(ctx context.Context, ws string, k aggregate.Key) (*decision.State, error) {
-	last, err := f.last(ctx, ws)
+func (f *folds) decision(ctx context.Context, ref aggregateRef) (*decision.State, error) {
+	state, err := f.current(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	if state.Decision.Phase != decision.Open {
+		return state.Decision, nil
+	}
+
+	group, err := state.loadGroup()
+	if err != nil {
+		return nil, err
+	}
+	_, sessionID, _ := decision.Split(ref.ID)
+	session, err := state.load(aggregate.Key{Kind: aggregate.Session, ID: sessionID})
 	if err != nil {
 		return nil, err
 	}
 
-	a, err := f.foldAt(ctx, ws, k, last)
-	if err != nil {
-		return nil, err
-	}
-
-	if a.Decision.Phase != decision.Open {
-		return a.Decision, nil
-	}
-
-	home, _ := k.InitiativeKey()
-	_, in, _ := decision.Split(k.ID)
-
-	group, err := f.foldAt(ctx, ws, home, last)
-	if err != nil {
-		return nil, err
-	}
-
-	session, err := f.foldAt(ctx, ws, aggregate.Key{Kind: aggregate.Session, ID: in}, last)
-	if err != nil {
-		return nil, err
-	}
-
-	return a.In(aggregate.RoomOf(group, session)).Decision, nil
+	return state.In(aggregate.RoomOf(group, session)).Decision, nil
 }
 
-// decide checks a ballot against the rules, and returns the decision that they were applied to.
-func (f *folds) decide(ctx context.Context, ws string, k aggregate.Key, cmd *commandv1.Command, now time.Time) (*decision.State, error) {
-	last, err := f.last(ctx, ws)
+// decide checks a command against the rules. For a ballot, it returns the decision that they were applied to.
+func (f *folds) decide(
+	ctx context.Context, ref aggregateRef, cmd *commandv1.Command, now time.Time,
+) (*decision.State, error) {
+	state, err := f.current(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
 
-	a, err := f.foldAt(ctx, ws, k, last)
-	if err != nil {
-		return nil, err
-	}
-
-	_, err = aggregate.Decide(a, cmd, func(k aggregate.Key) (*aggregate.Aggregate, error) {
-		return f.foldAt(ctx, ws, k, last)
-	}, now)
-
-	return a.Decision, err
+	_, err = aggregate.Decide(state.Aggregate, cmd, state.load, now)
+	return state.Decision, err
 }

@@ -17,10 +17,12 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
 	ballotsv1 "tavolo/proto/tavolo/ballots/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // Each open vote has one secret. The service derives two keys from it: the key pair that encrypts ballots, and the
@@ -41,17 +43,33 @@ CREATE TABLE vote (
 // keysFile is the name of the database in the service's folder.
 const keysFile = "votes.db"
 
+// errDamaged refuses stored data that cannot be decrypted.
+var errDamaged = decider.Refuse("vault/does-not-open")
+
 type keyStore struct {
 	db  *sqlite.DB
 	kek *vault.KEK
 }
 
-// voteKey is a vote with its stored key.
+// voteKey is the stored key of a box.
 type voteKey struct {
-	box, workspace, decision string
-	created                  time.Time
-	secret                   *secret
+	box, workspace string
+	decision       string // or the id of the questionnaire; for perceived influence, that of the workspace
+	created        time.Time
+	secret         *secret
 }
+
+func (v *voteKey) owner() vault.Owner {
+	return vault.Owner{Workspace: v.workspace, Record: "vote " + v.decision + " " + v.box}
+}
+
+// publicBox returns the box as the log has it.
+func (v *voteKey) publicBox() *eventv1.Box {
+	return &eventv1.Box{Id: v.box, Key: v.secret.private.PublicKey().Bytes()}
+}
+
+// isOverdue reports whether the command that opens the key's box can no longer be under way.
+func (v *voteKey) isOverdue(now time.Time) bool { return now.Sub(v.created) > pendingKeyTTL }
 
 func openKeys(dir string, kek *vault.KEK, mirror sqlite.Mirror) (*keyStore, error) {
 	db, err := sqlite.Open(filepath.Join(dir, keysFile), sqlite.Options{
@@ -61,95 +79,74 @@ func openKeys(dir string, kek *vault.KEK, mirror sqlite.Mirror) (*keyStore, erro
 		return nil, err
 	}
 
-	k := &keyStore{db, kek}
-	return k, k.db.Write(context.Background(), func(tx *sql.Tx) error {
-		_, err := tx.Exec(codesSchema)
-		return err
+	return &keyStore{db, kek}, sqlq.Write(context.Background(), db, func(tx sqlq.Conn) error {
+		return tx.Exec(codesSchema)
 	})
 }
 
-func (k *keyStore) close() error { return k.db.Close() }
-
-func keyOwner(v *voteKey) vault.Owner {
-	return vault.Owner{Workspace: v.workspace, Record: "vote " + v.decision + " " + v.box}
-}
-
-// make creates the key of a vote. The key is on disk when make returns.
-func (k *keyStore) make(ctx context.Context, workspace, decision string, now time.Time) (*voteKey, error) {
-	v := &voteKey{box: rand.Text(), workspace: workspace, decision: decision, created: now}
+// create creates the key of a box. The key is on disk when create returns.
+func (k *keyStore) create(ctx context.Context, workspace, decision string, now time.Time) (_ *voteKey, err error) {
+	vote := &voteKey{box: rand.Text(), workspace: workspace, decision: decision, created: now}
 	key := vault.NewKey()
-
-	var err error
-	if v.secret, err = newSecret(key, v); err != nil {
+	if vote.secret, err = newSecret(key, vote); err != nil {
 		return nil, err
 	}
 
 	id := key.ID()
-	return v, k.db.Write(ctx, func(tx *sql.Tx) error {
-		_, err := tx.Exec(
-			`INSERT INTO vote (box, workspace, decision, key_id, wrapped, created) VALUES (?, ?, ?, ?, ?, ?)`, v.box, workspace,
-			decision, id[:], k.kek.Wrap(keyOwner(v), id, key), now.Unix(),
-		)
-		return err
+	return vote, sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error {
+		return tx.Exec(`INSERT INTO vote (box, workspace, decision, key_id, wrapped, created) VALUES (?, ?, ?, ?, ?, ?)`,
+			vote.box, workspace, decision, id[:], k.kek.Wrap(vote.owner(), id, key), now.Unix())
 	})
 }
 
 // find returns the key of a box, or nil if it is missing.
 func (k *keyStore) find(ctx context.Context, box string) (*voteKey, error) {
-	all, err := k.read(ctx, `WHERE box = ?`, box)
-	if err != nil || len(all) == 0 {
+	keys, err := k.read(ctx, `WHERE box = ?`, box)
+	if err != nil || len(keys) == 0 {
 		return nil, err
 	}
-	return all[0], nil
+	return keys[0], nil
 }
 
-func (k *keyStore) all(ctx context.Context) ([]*voteKey, error) {
+func (k *keyStore) list(ctx context.Context) ([]*voteKey, error) {
 	return k.read(ctx, `ORDER BY created, box`)
 }
 
-func (k *keyStore) read(ctx context.Context, which string, args ...any) (all []*voteKey, err error) {
-	rows, err := k.db.Read().QueryContext(ctx, `SELECT box, workspace, decision, key_id, wrapped, created FROM vote `+which, args...)
-	if err != nil {
-		return nil, err
+func (k *keyStore) read(ctx context.Context, clause string, args ...any) ([]*voteKey, error) {
+	query := sqlq.Read(ctx, k.db).Query(
+		`SELECT box, workspace, decision, key_id, wrapped, created FROM vote `+clause, args...)
+
+	return sqlq.Messages(query, func(row *sql.Rows, vote *voteKey) error {
+		var id, wrapped []byte
+		var created int64
+		if err := row.Scan(&vote.box, &vote.workspace, &vote.decision, &id, &wrapped, &created); err != nil {
+			return err
+		}
+		vote.created = time.Unix(created, 0)
+
+		key, err := k.unwrap(vote.owner(), id, wrapped)
+		if err == nil {
+			vote.secret, err = newSecret(key, vote)
+		}
+
+		return err
+	})
+}
+
+func (k *keyStore) unwrap(owner vault.Owner, id, wrapped []byte) (vault.Key, error) {
+	if len(id) != len(vault.KeyID{}) {
+		return vault.Key{}, errDamaged
 	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-
-	for rows.Next() {
-		v, id, wrapped, created := &voteKey{}, []byte(nil), []byte(nil), int64(0)
-		if err := rows.Scan(&v.box, &v.workspace, &v.decision, &id, &wrapped, &created); err != nil {
-			return nil, err
-		}
-		if len(id) != len(vault.KeyID{}) {
-			return nil, decider.Refuse("vault/does-not-open")
-		}
-
-		key, err := k.kek.Unwrap(keyOwner(v), vault.KeyID(id), wrapped)
-		if err != nil {
-			return nil, err
-		}
-
-		if v.secret, err = newSecret(key, v); err != nil {
-			return nil, err
-		}
-
-		v.created = time.Unix(created, 0)
-		all = append(all, v)
-	}
-
-	return all, rows.Err()
+	return k.kek.Unwrap(owner, vault.KeyID(id), wrapped)
 }
 
 // destroy deletes a key and overwrites its storage. It also rewrites the file of a few pages, because SQLite may
 // have left copies when it moved rows between pages.
 func (k *keyStore) destroy(ctx context.Context, box string) error {
-	err := k.db.Write(ctx, func(tx *sql.Tx) error {
-		_, err := tx.Exec(`DELETE FROM vote WHERE box = ?`, box)
-		return err
-	})
+	err := sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error { return tx.Exec(`DELETE FROM vote WHERE box = ?`, box) })
 	if err != nil {
 		return err
 	}
-
 	return k.db.Rewrite(ctx)
 }
 
@@ -160,13 +157,13 @@ type secret struct {
 	info         []byte // binds a ballot to this vote
 }
 
-func newSecret(key vault.Key, v *voteKey) (*secret, error) {
-	s := &secret{info: []byte("tavolo/ballot/1\x00" + v.workspace + "\x00" + v.decision + "\x00" + v.box)}
+func newSecret(key vault.Key, vote *voteKey) (*secret, error) {
+	s := &secret{info: []byte("tavolo/ballot/1\x00" + vote.workspace + "\x00" + vote.decision + "\x00" + vote.box)}
+
 	seed, err := hkdf.Key(sha256.New, key[:], nil, "tavolo/box/1 key pair", 64)
 	if err == nil {
 		s.private, err = hpke.MLKEM768X25519().DeriveKeyPair(seed)
 	}
-
 	if err == nil {
 		s.pseudonymKey, err = hkdf.Key(sha256.New, key[:], nil, "tavolo/box/1 places", sha256.Size)
 	}
@@ -174,10 +171,8 @@ func newSecret(key vault.Key, v *voteKey) (*secret, error) {
 	return s, err
 }
 
-func (s *secret) public() []byte { return s.private.PublicKey().Bytes() }
-
-// ballotKey returns the pseudonym under which a participant's ballot is stored. Without the key it reveals nothing.
-func (s *secret) ballotKey(participant string) string {
+// pseudonym returns the name under which a participant's ballot is stored. Without the key it reveals nothing.
+func (s *secret) pseudonym(participant string) string {
 	mac := hmac.New(sha256.New, s.pseudonymKey)
 	mac.Write([]byte(participant))
 	return hex.EncodeToString(mac.Sum(nil)[:16])
@@ -203,16 +198,38 @@ func paddedSize(options []string) int {
 	return (size + 255) &^ 255
 }
 
-func (s *secret) seal(p *ballotsv1.Paper, size int) ([]byte, error) {
-	data, err := marshal(p)
+// marshal encodes m deterministically, so that a repeated message has the same bytes.
+func marshal(m proto.Message) ([]byte, error) {
+	return proto.MarshalOptions{Deterministic: true}.Marshal(m)
+}
+
+// marshalPadded encodes a ballot or answers in exactly size bytes: length, message, zeros.
+func marshalPadded(m proto.Message, size int) ([]byte, error) {
+	data, err := marshal(m)
 	if err != nil || lengthBytes+len(data) > size {
-		return nil, fmt.Errorf("ballots: a ballot does not fit: %w", errors.Join(err, decider.Refuse("command/malformed")))
+		return nil, fmt.Errorf("ballots: pad to %d bytes: %w", size, errors.Join(err, decider.Refuse("command/malformed")))
 	}
 
 	padded := make([]byte, size)
 	binary.BigEndian.PutUint32(padded, uint32(len(data)))
 	copy(padded[lengthBytes:], data)
 
+	return padded, nil
+}
+
+func unmarshalPadded(padded []byte, m proto.Message) error {
+	if len(padded) < lengthBytes || int(binary.BigEndian.Uint32(padded)) > len(padded)-lengthBytes {
+		return errDamaged
+	}
+	return proto.Unmarshal(padded[lengthBytes:][:binary.BigEndian.Uint32(padded)], m)
+}
+
+// seal encrypts a ballot, padded to size bytes.
+func (s *secret) seal(paper *ballotsv1.Paper, size int) ([]byte, error) {
+	padded, err := marshalPadded(paper, size)
+	if err != nil {
+		return nil, err
+	}
 	return hpke.Seal(s.private.PublicKey(), hpke.HKDFSHA256(), hpke.AES256GCM(), s.info, padded)
 }
 
@@ -222,10 +239,6 @@ func (s *secret) open(sealed []byte) (*ballotsv1.Paper, error) {
 		return nil, err
 	}
 
-	if len(padded) < lengthBytes || int(binary.BigEndian.Uint32(padded)) > len(padded)-lengthBytes {
-		return nil, decider.Refuse("vault/does-not-open")
-	}
-
-	p := &ballotsv1.Paper{}
-	return p, proto.Unmarshal(padded[lengthBytes:][:binary.BigEndian.Uint32(padded)], p)
+	paper := &ballotsv1.Paper{}
+	return paper, unmarshalPadded(padded, paper)
 }

@@ -1,9 +1,9 @@
 package ballots_test
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -11,84 +11,48 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // Concurrent ballots and a close must be linearizable: each ballot takes effect at one moment, the last ballot of a
 // participant stays, and no ballot follows the close.
 
-type operation struct {
-	kind   string // cast, close
+// castOperation is a ballot of the participant under test. Its output is the refusal code, or "".
+type castOperation struct {
 	id     string
 	choice eventv1.Choice
 }
 
-// operationResult is the result of an operation.
-type operationResult struct {
-	code string // empty if accepted
-	// After a close: the counted votes of the one participant under test.
-	for_, against uint64
+// closeOperation closes the vote. Its output is the participant's choice as the totals show it.
+type closeOperation struct{}
+
+// boxState is the state of the participant's ballot.
+type boxState struct {
+	choice      eventv1.Choice
+	acceptedIDs string // each followed by a comma
+	closed      bool
 }
 
-// slot is the state of one participant's ballot, with the ids of all accepted ballots.
-type slot struct {
-	now    eventv1.Choice
-	seen   string // ids, each followed by a comma
-	closed bool
-}
+// boxModel is the expected behaviour. The service accepts a stored ballot again, also after the close.
+var boxModel = porcupine.Model{
+	Init: func() any { return boxState{} },
+	Step: func(state, input, output any) (possible bool, next any) {
+		box := state.(boxState)
+		ballot, isCast := input.(castOperation)
 
-// boxModel is the expected behaviour. The service accepts a known ballot again, also after the close.
-func boxModel() porcupine.Model {
-	return porcupine.Model{
-		Init: func() any { return slot{} },
-		Step: func(state, in, out any) (bool, any) {
-			s, q, a := state.(slot), in.(operation), out.(operationResult)
-			known := false
-			for id := range splitIDs(s.seen) {
-				known = known || id == q.id
-			}
-
-			if q.kind == "close" {
-				ok := a.for_ == countIf(s.now == yes) && a.against == countIf(s.now == no)
-				s.closed = true
-				return ok, s
-			}
-
-			switch {
-			case a.code == "" && known:
-				return true, s
-			case a.code == "":
-				if s.closed {
-					return false, s
-				}
-				s.now, s.seen = q.choice, s.seen+q.id+","
-				return true, s
-			default:
-				return s.closed, s
-			}
-		},
-		Equal: func(a, b any) bool { return a == b },
-	}
-}
-
-func splitIDs(list string) func(func(string) bool) {
-	return func(yield func(string) bool) {
-		for from, i := 0, 0; i < len(list); i++ {
-			if list[i] == ',' {
-				if !yield(list[from:i]) {
-					return
-				}
-				from = i + 1
-			}
+		switch {
+		case !isCast:
+			box.closed = true
+			return output == box.choice, box
+		case output != "":
+			return box.closed, box
+		case strings.Contains(box.acceptedIDs, ballot.id+","):
+			return true, box
+		default:
+			return !box.closed, boxState{ballot.choice, box.acceptedIDs + ballot.id + ",", box.closed}
 		}
-	}
-}
-
-func countIf(is bool) uint64 {
-	if is {
-		return 1
-	}
-	return 0
+	},
 }
 
 // Two services with separate caches accept ballots concurrently: only the server's sequence check keeps them
@@ -101,70 +65,60 @@ func TestBallotHistoriesAreLinearizable(t *testing.T) {
 		histories = 2
 	}
 
-	w := open(t, 2)
-	ok(t, w.openMeeting())
-
-	for h := range histories {
-		id := fmt.Sprintf("csm:s1:h%d", h)
-		ok(t, w.openVote(id, majority))
+	s := startServer(t, serverOptions{secondService: true})
+	noError(t, s.openMeeting())
+	for i := range histories {
 		seed := rand.Uint64()
-		t.Logf("seed %d", seed)
-		random := rand.New(rand.NewPCG(seed, 0))
-		var mu sync.Mutex
-		var operations []porcupine.Operation
-		var all sync.WaitGroup
-		began := time.Now()
-
-		note := func(client int, q operation, do func() operationResult) {
-			call := time.Since(began).Nanoseconds()
-			a := do()
-			mu.Lock()
-			defer mu.Unlock()
-			operations = append(operations, porcupine.Operation{ClientId: client, Input: q, Output: a, Call: call, Return: time.Since(began).Nanoseconds()})
-		}
-
-		// Ten other participants vote five to five and keep their votes, so that the totals reveal the vote of the
-		// participant under test.
-		for i, who := range people()[1:] {
-			_, err := w.castIn(id, newID(), who, []eventv1.Choice{yes, no}[i%2])
-			ok(t, err)
-		}
-
-		ids := []string{newID(), newID(), newID()}
-		for client := range 4 {
-			q := make([]operation, 5)
-			for i := range q { // repeated ballots have the same id and the same choice
-				n := random.IntN(len(ids))
-				q[i] = operation{"cast", ids[n], []eventv1.Choice{yes, no, yes}[n]}
-			}
-
-			all.Go(func() {
-				for _, q := range q {
-					note(client, q, func() operationResult {
-						_, err := w.castIn(id, q.id, "u1", q.choice)
-						return operationResult{code: decider.CodeOf(err)}
-					})
-				}
-			})
-		}
-
-		pause := time.Duration(random.IntN(20)) * time.Millisecond
-		all.Go(func() {
-			time.Sleep(pause) // close at a random moment between the ballots
-			note(9, operation{kind: "close"}, func() operationResult {
-				err := w.closeVoteOn(id, newID())
-				d, e := w.foldDecision(id)
-				if err = errors.Join(err, e); err != nil || d.Tally == nil {
-					t.Errorf("%v, %v", err, d.Tally)
-					return operationResult{code: "failed"}
-				}
-				return operationResult{for_: d.Tally.For - 5, against: d.Tally.Against - 5}
-			})
-		})
-
-		all.Wait()
-		if result := porcupine.CheckOperationsTimeout(boxModel(), operations, time.Minute); result != porcupine.Ok {
-			t.Errorf("no order explains this: %v\n%v", result, operations)
+		history := recordHistory(t, s, fmt.Sprint("csm:s1:h", i), rand.New(rand.NewPCG(seed, 0)))
+		if got := porcupine.CheckOperationsTimeout(boxModel, history, time.Minute); got != porcupine.Ok {
+			t.Errorf("seed %d: linearizability = %v, want %v, for %v", seed, got, porcupine.Ok, history)
 		}
 	}
+}
+
+// recordHistory runs a vote in which four clients cast ballots of u1 while a fifth closes it.
+func recordHistory(t *testing.T, s *testServer, voteID string, random *rand.Rand) (history []porcupine.Operation) {
+	// Ten other participants vote five to five, so that the totals reveal the vote of u1.
+	noError(t, s.openVote(voteID))
+	for i, voter := range participants[1:] {
+		must(s.castIn(voteID, newID(), voter, []eventv1.Choice{yes, no}[i%2]))(t)
+	}
+
+	var mu sync.Mutex
+	start := time.Now()
+	record := func(client int, input any, run func() (output any)) {
+		operation := porcupine.Operation{ClientId: client, Input: input, Call: int64(time.Since(start))}
+		operation.Output = run()
+		operation.Return = int64(time.Since(start))
+
+		mu.Lock()
+		defer mu.Unlock()
+		history = append(history, operation)
+	}
+
+	var clients sync.WaitGroup
+	possible := []castOperation{{newID(), yes}, {newID(), no}, {newID(), yes}} // a repetition has the same choice
+	for client := range 4 {
+		var ballots []castOperation
+		for range 5 {
+			ballots = append(ballots, possible[random.IntN(len(possible))])
+		}
+
+		clients.Go(func() {
+			for _, ballot := range ballots {
+				record(client, ballot, func() any { return decider.CodeOf(errorOf(s.castIn(voteID, ballot.id, "u1", ballot.choice))) })
+			}
+		})
+	}
+
+	time.Sleep(time.Duration(random.IntN(20)) * time.Millisecond) // close at a random moment between the ballots
+	record(4, closeOperation{}, func() any {
+		noError(t, s.closeVote(voteID, newID()))
+		state, _ := s.replay(t, aggregate.Decision, voteID)
+		totals := [2]uint64{state.Decision.Tally.GetFor(), state.Decision.Tally.GetAgainst()}
+		return map[[2]uint64]any{{5, 5}: eventv1.Choice_CHOICE_UNSPECIFIED, {6, 5}: yes, {5, 6}: no}[totals]
+	})
+	clients.Wait()
+
+	return history
 }

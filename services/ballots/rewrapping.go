@@ -5,8 +5,8 @@ import (
 	"database/sql"
 	"errors"
 	"io/fs"
-	"path/filepath"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/vault"
 )
@@ -20,29 +20,39 @@ func (s *Service) Rewrap(ctx context.Context) error {
 	return s.answers.rewrap()
 }
 
-// wrappedKey is a stored key with the statement that replaces it.
-type wrappedKey struct {
-	owner       vault.Owner
-	id, wrapped []byte
-	update      string
-}
-
 func (k *keyStore) rewrap(ctx context.Context) error {
-	return k.db.Write(ctx, func(tx *sql.Tx) error {
-		all, err := wrappedKeys(ctx, tx)
+	type storedKey struct {
+		table, workspace, decision string
+		name                       string // the box or the participant
+		id, wrapped                []byte
+	}
+
+	return sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error {
+		query := tx.Query(`SELECT 'vote', workspace, decision, box, key_id, wrapped FROM vote
+			UNION ALL SELECT 'code', workspace, decision, participant, key_id, wrapped FROM code`)
+		keys, err := sqlq.Values(query, func(row *sql.Rows, key *storedKey) error {
+			return row.Scan(&key.table, &key.workspace, &key.decision, &key.name, &key.id, &key.wrapped)
+		})
 		if err != nil {
 			return err
 		}
 
-		for _, w := range all {
-			if len(w.id) != len(vault.KeyID{}) {
+		for _, key := range keys {
+			if len(key.id) != len(vault.KeyID{}) {
 				continue
 			}
-			again, err := k.kek.Rewrap(w.owner, vault.KeyID(w.id), w.wrapped)
-			if err != nil || again == nil {
+
+			owner := (&voteKey{workspace: key.workspace, decision: key.decision, box: key.name}).owner()
+			if key.table == "code" {
+				owner = issuedCode{workspace: key.workspace, decision: key.decision, participant: key.name}.owner()
+			}
+			rewrapped, err := k.kek.Rewrap(owner, vault.KeyID(key.id), key.wrapped)
+			if err != nil || rewrapped == nil { // damaged, or done
 				continue
 			}
-			if _, err := tx.Exec(w.update, again, w.wrapped); err != nil {
+
+			err = tx.Exec(`UPDATE `+key.table+` SET wrapped = ? WHERE wrapped = ?`, rewrapped, key.wrapped)
+			if err != nil {
 				return err
 			}
 		}
@@ -51,69 +61,34 @@ func (k *keyStore) rewrap(ctx context.Context) error {
 	})
 }
 
-func wrappedKeys(ctx context.Context, tx *sql.Tx) (all []wrappedKey, err error) {
-	rows, err := tx.QueryContext(ctx, `SELECT 0, workspace, decision, box, key_id, wrapped FROM vote
-		UNION ALL SELECT 1, workspace, decision, participant, key_id, wrapped FROM code`)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-
-	for rows.Next() {
-		var code bool
-		var workspace, decision, of string
-
-		w := wrappedKey{update: `UPDATE vote SET wrapped = ? WHERE wrapped = ?`}
-		if err := rows.Scan(&code, &workspace, &decision, &of, &w.id, &w.wrapped); err != nil {
-			return nil, err
-		}
-
-		w.owner = keyOwner(&voteKey{workspace: workspace, decision: decision, box: of})
-		if code {
-			w.owner = (&codeRow{workspace: workspace, decision: decision, participant: of}).owner()
-			w.update = `UPDATE code SET wrapped = ? WHERE wrapped = ?`
-		}
-
-		all = append(all, w)
-	}
-
-	return all, rows.Err()
-}
-
 func (a *answerFiles) rewrap() error {
-	return a.each(func(ws, id, name string) error {
+	return a.eachFile(func(file answerFile) error {
 		a.rewrapping.Lock()
 		defer a.rewrapping.Unlock()
 
-		key, wrapped, sealed, err := a.split(ws, id, name)
-		if errors.Is(err, fs.ErrNotExist) || decider.CodeOf(err) != "" { // removed meanwhile, or damaged
+		keyID, wrappedKey, sealed, err := a.readParts(file)
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errDamaged) { // it may have been removed meanwhile
 			return nil
 		}
-
 		if err != nil {
 			return err
 		}
 
-		again, err := a.kek.Rewrap(answersOwner(ws, id, name), key, wrapped)
-		if err != nil || again == nil {
-			return nil // damaged, or done
+		rewrapped, err := a.kek.Rewrap(file.owner(), keyID, wrappedKey)
+		if err != nil || rewrapped == nil { // damaged, or done
+			return nil
 		}
 
-		path := filepath.Join(a.folder(ws, id), name)
-		if err := a.write(a.folder(ws, id), path, join(again, sealed)); err != nil {
-			return err
-		}
-
-		return a.copied(path)
+		return a.write(file, rewrapped, sealed)
 	})
 }
 
-// each calls do with every file.
-func (a *answerFiles) each(do func(ws, id, name string) error) error {
-	return a.questionnaires(func(ws, id string) error {
-		names, err := a.earlier(ws, id, nil)
-		for _, name := range names {
-			err = errors.Join(err, do(ws, id, name))
+// eachFile calls visit with every file, also after an error.
+func (a *answerFiles) eachFile(visit func(answerFile) error) error {
+	return a.eachQuestionnaire(func(ref aggregateRef) error {
+		files, err := a.list(ref)
+		for _, file := range files {
+			err = errors.Join(err, visit(file))
 		}
 		return err
 	})
@@ -121,13 +96,13 @@ func (a *answerFiles) each(do func(ws, id, name string) error) error {
 
 // CheckAnswers refuses a folder of answers whose KEK was destroyed (backup/answers-expired), as in an old backup.
 func CheckAnswers(dir string, kek *vault.KEK) error {
-	a := answerFiles{dir: dir, kek: kek}
-	return a.each(func(ws, id, name string) error {
-		key, wrapped, _, err := a.split(ws, id, name)
+	answers := &answerFiles{dir: dir, kek: kek}
+	return answers.eachFile(func(file answerFile) error {
+		keyID, wrappedKey, _, err := answers.readParts(file)
 		if err == nil {
-			_, err = kek.Unwrap(answersOwner(ws, id, name), key, wrapped)
+			_, err = kek.Unwrap(file.owner(), keyID, wrappedKey)
 		}
-		if decider.CodeOf(err) == "vault/does-not-open" {
+		if errors.Is(err, errDamaged) {
 			return decider.Refuse("backup/answers-expired")
 		}
 		return err

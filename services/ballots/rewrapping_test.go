@@ -1,54 +1,36 @@
 package ballots_test
 
 import (
+	"errors"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"tavolo/pkg/vault"
-	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/ballots"
 )
 
 // The KEK changes and is destroyed during a secret vote with a code on paper and a questionnaire with whole answers.
 func TestRewrap_KeepsBallotsCodesAndAnswers(t *testing.T) {
 	t.Parallel()
-
-	first, second := vault.NewKEK(1, vault.Key{1}), vault.Key{2}
-	dir, current := t.TempDir(), vault.NewKEK(1, vault.Key{1})
-	w, err := openWorldWith(dir, 1, current)
-	ok(t, err)
-	ok(t, w.openMeetingAndVote(majority))
-	ok(t, w.issueCodes(newID(), map[string]string{"u1": "one"}, "u1"))
-
-	for _, who := range people()[1:] {
-		_, err = w.cast(newID(), who, yes)
-		ok(t, err)
+	first, secondSecret, current := vault.NewKEK(1, vault.Key{1}), vault.Key{2}, vault.NewKEK(1, vault.Key{1})
+	s := startServer(t, serverOptions{kek: current})
+	noError(t, errors.Join(s.openMeeting(), s.openVote(vote), s.issueCodes(newID(), []string{"u1"}, "one")))
+	for _, voter := range participants[1:] {
+		must(s.cast(newID(), voter, yes))(t)
 	}
+	noError(t, s.sendAll(scaleCommand(wholeAnswers, askGroup)))
+	s.answerAll(t, "1", participants[:5]...)
 
-	ok(t, w.openScale(time.Hour, eventv1.Anonymity_ANONYMITY_ANONYMOUS, eventv1.Respondents_RESPONDENTS_GROUP))
-	for _, who := range people()[:5] {
-		ok(t, w.answer(newID(), who, "1"))
-	}
+	current.Become(vault.NewKEK(2, secondSecret, first))
+	noError(t, s.services[0].Rewrap(t.Context()))
+	s.close()
 
-	current.Become(vault.NewKEK(2, second, first))
-	ok(t, w.ballots[0].Rewrap(t.Context()))
-	w.close()
+	answersDir, secondOnly := filepath.Join(s.dir, "answers"), vault.NewKEK(2, secondSecret)
+	wantRefusal(t, ballots.CheckAnswers(answersDir, first), "backup/answers-expired")
+	noError(t, s.start(serverOptions{kek: secondOnly}))
+	noError(t, ballots.CheckAnswers(answersDir, secondOnly))
 
-	answers := filepath.Join(dir, "answers")
-	wantRefusal(t, ballots.CheckAnswers(answers, first), "backup/answers-expired")
-	again, err := openWorldWith(dir, 1, vault.NewKEK(2, second))
-	ok(t, err)
-	t.Cleanup(again.close)
-
-	ok(t, ballots.CheckAnswers(answers, vault.NewKEK(2, second)))
-	_, err = again.castWith(newID(), "one", "u1", yes)
-	ok(t, err)
-	ok(t, again.closeVote(newID()))
-	d, err := again.state()
-	ok(t, err)
-
-	if d.Tally == nil || int(d.Tally.For) != len(people()) {
-		t.Errorf("all voted in favour, and the result is %v", d.Tally)
-	}
+	must(s.castWithCode(newID(), "one", "u1", yes))(t)
+	noError(t, s.closeVote(vote, newID()))
+	s.wantResult(t, 11, 0)
 }

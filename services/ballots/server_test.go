@@ -1,21 +1,29 @@
 package ballots_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
-	"strconv"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/testing/protocmp"
 
+	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/decider/decidertest"
@@ -41,227 +49,368 @@ const (
 )
 
 var (
-	words       = &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{Ciphertext: []byte("words")}}}
+	sealedText  = &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{Ciphertext: []byte("words")}}}
 	facilitator = &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	// kek encrypts the keys in all tests; a killed process and its successor share it.
 	kek = vault.NewKEK(1, vault.Key{1})
+	// participants are the people in the meeting. u7 is enrolled but absent.
+	participants = []string{"u1", "u2", "u3", "u4", "u5", "u6", "p1", "p2", "p3", "p4", "p5"}
 )
 
-type world struct {
-	dir     string
-	server  *bus.Server
-	gateway *nats.Conn
-	log     *eventlog.Log
-	ledger  *ledger.Ledger
-	ballots []*ballots.Service
-	sent    int           // how many commands all has sent
-	ahead   *atomic.Int64 // how far the clock of the ballots service is ahead, in nanoseconds
+// testServer is a bus, a ledger and ballot services on a folder.
+type testServer struct {
+	dir          string
+	bus          *bus.Server
+	gateway      *nats.Conn
+	log          *eventlog.Log
+	services     []*ballots.Service
+	close        func()       // may be called more than once
+	commandsSent int          // by sendAll
+	clockOffset  atomic.Int64 // how far the clock of the ballots service is ahead, in nanoseconds
 }
 
-// now is the clock of the ballots service.
-func (w *world) now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
-
-// advanceClock moves the clock of the ballots service forward. A deadline then passes when the test is ready for it,
-// however slow the machine is.
-func (w *world) advanceClock(d time.Duration) { w.ahead.Add(int64(d)) }
-
-// openWorld starts a server, a ledger and the given number of ballot services on a folder.
-func openWorld(dir string, services int) (w *world, err error) {
-	return openWorldWith(dir, services, kek)
+// serverOptions differ from one service, with kek, that allows blind votes.
+type serverOptions struct {
+	secondService, blindOff bool
+	kek                     *vault.KEK
 }
 
-func openWorldWith(dir string, services int, kek *vault.KEK) (w *world, err error) {
-	return openWorldOn(dir, services, kek, true)
+func newServer(dir string, o serverOptions) (s *testServer, err error) {
+	s = &testServer{dir: dir}
+	return s, s.start(o)
 }
 
-func openWorldOn(dir string, services int, kek *vault.KEK, blind bool) (w *world, err error) {
-	w = &world{dir: dir, ahead: new(atomic.Int64)}
-	if w.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
-		return nil, err
-	}
+// startServer starts a server that ends with the test.
+func startServer(t testing.TB, o serverOptions) *testServer {
+	t.Helper()
+	s, err := newServer(t.TempDir(), o)
+	noError(t, err)
+	t.Cleanup(func() { s.close() })
+	return s
+}
 
-	connect := func(service string) *nats.Conn {
-		nc, e := w.server.Connect(service)
-		err = errors.Join(err, e)
-		return nc
-	}
+// startMeeting starts a server with an open meeting.
+func startMeeting(t testing.TB) *testServer {
+	t.Helper()
+	s := startServer(t, serverOptions{})
+	noError(t, s.openMeeting())
+	return s
+}
 
-	w.gateway = connect(bus.Gateway)
-	if err == nil {
-		w.log, err = eventlog.New(connect(bus.Operator))
-	}
+// startVote starts a server with an open meeting and an open secret vote.
+func startVote(t testing.TB) *testServer {
+	t.Helper()
+	s := startMeeting(t)
+	noError(t, s.openVote(vote))
+	return s
+}
 
-	if err == nil {
-		w.ledger, err = ledger.Start(ledger.Options{Conn: connect(bus.Ledger), Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
+func (s *testServer) start(o serverOptions) (err error) {
+	if s.bus, err = bus.Start(bus.Options{StoreDir: filepath.Join(s.dir, "log"), Temporary: true}); err != nil {
+		return err
 	}
-	if err == nil {
-		err = serveSealing(connect(bus.People))
-	}
-
-	for range services {
-		if err != nil {
-			return nil, err
+	conns := map[string]*nats.Conn{}
+	for _, user := range []string{bus.Gateway, bus.Operator, bus.Ledger, bus.People} {
+		if conns[user], err = s.bus.Connect(user); err != nil {
+			return err
 		}
-		var s *ballots.Service
-		s, err = ballots.Start(context.Background(), ballots.Options{Conn: connect(bus.Ballots), Box: connect(bus.Box), Dir: filepath.Join(dir, "ballots"), AnswersDir: filepath.Join(dir, "answers"), KEK: kek, Version: "0.0.1",
-			Clock: w.now, Blind: blind, Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))})
-		w.ballots = append(w.ballots, s)
 	}
 
-	return w, err
+	s.gateway, s.services = conns[bus.Gateway], nil
+	if s.log, err = eventlog.New(conns[bus.Operator]); err != nil {
+		return err
+	}
+	ledger, err := ledger.Start(
+		ledger.Options{Conn: conns[bus.Ledger], Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		return err
+	}
+	s.close = sync.OnceFunc(func() {
+		for _, service := range s.services {
+			_ = service.Stop()
+		}
+		ledger.Stop()
+		s.bus.Shutdown()
+	})
+
+	if _, err := bus.ServeEndpoints(conns[bus.People], bus.People, "0.0.1", bus.Handle(peoplecall.Seal, fakeSeal)); err != nil {
+		return err
+	}
+	if o.secondService {
+		err = s.startService(o)
+	}
+
+	return errors.Join(err, s.startService(o))
 }
 
-// serveSealing stands in for the people service. Its sealed texts can be read.
-func serveSealing(nc *nats.Conn) error {
-	_, err := bus.Serve(nc, bus.People, "0.0.1", map[string]bus.Handler{
-		"people.seal": bus.Typed(func(_ context.Context, q *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
-			resp := &peoplev1.SealResponse{}
-			for _, words := range q.Words {
-				resp.Sealed = append(resp.Sealed, &eventv1.Sealed{Ciphertext: []byte(words.Text)})
-			}
-			return resp, nil
-		}, decider.Refuse("people/request-unreadable")),
+func (s *testServer) startService(o serverOptions) error {
+	conn, connErr := s.bus.Connect(bus.Ballots)
+	boxConn, boxErr := s.bus.Connect(bus.Box)
+	if err := errors.Join(connErr, boxErr); err != nil {
+		return err
+	}
+	if o.kek == nil {
+		o.kek = kek
+	}
+
+	service, err := ballots.Start(context.Background(), ballots.Options{
+		Conn: conn, Box: boxConn, Dir: s.keysDir(), AnswersDir: filepath.Join(s.dir, "answers"), KEK: o.kek,
+		Version: "0.0.1", Blind: !o.blindOff,
+		Clock:  func() time.Time { return time.Now().Add(time.Duration(s.clockOffset.Load())) },
+		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
 	})
+	if err == nil {
+		s.services = append(s.services, service)
+	}
 
 	return err
 }
 
-func (w *world) close() {
-	for _, s := range w.ballots {
-		_ = s.Stop()
+// fakeSeal stands in for the people service. Its sealed texts can be read.
+func fakeSeal(_ context.Context, req *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
+	resp := &peoplev1.SealResponse{}
+	for _, text := range req.Words {
+		resp.Sealed = append(resp.Sealed, &eventv1.Sealed{Ciphertext: []byte(text.Text)})
 	}
-	w.ledger.Stop()
-	w.server.Shutdown()
+	return resp, nil
 }
 
-// open calls openWorld and closes the world when the test ends.
-func open(t *testing.T, services int) *world {
+func (s *testServer) keysDir() string { return filepath.Join(s.dir, "ballots") }
+
+// loseKeys starts again without the folder of keys, as after a disk failure or a restore from a backup.
+func (s *testServer) loseKeys(t *testing.T) {
 	t.Helper()
-	w, err := openWorld(t.TempDir(), services)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { w.close() })
-	return w
+	s.close()
+	noError(t, os.RemoveAll(s.keysDir()))
+	noError(t, s.start(serverOptions{}))
 }
 
-// do sends a command as the gateway does.
-func (w *world) do(id string, actor *eventv1.Actor, body proto.Message) (*commandv1.Receipt, error) {
-	cmd := decidertest.Asked(actor, body)
-	cmd.Id = id
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-	defer cancel()
-	return bus.Record(ctx, w.gateway, "dsm", cmd)
-}
+// advanceClock moves the clock of the ballots service forward. A deadline then passes when the test is ready for it,
+// however slow the machine is.
+func (s *testServer) advanceClock(d time.Duration) { s.clockOffset.Add(int64(d)) }
 
 func newID() string { return uuid.Must(uuid.NewV7()).String() }
 
-// people returns the participants in the meeting: u1 to u6 and p1 to p5. u7 is enrolled but absent.
-func people() (all []string) {
-	for i := 1; i <= 6; i++ {
-		all = append(all, "u"+strconv.Itoa(i))
-	}
-	for i := 1; i <= 5; i++ {
-		all = append(all, "p"+strconv.Itoa(i))
-	}
-	return all
+func asParticipant(id string) *eventv1.Actor {
+	return &eventv1.Actor{Participant: id, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 }
 
-// openMeetingAndVote opens a meeting of the eleven and a secret vote among those present.
-func (w *world) openMeetingAndVote(rule *eventv1.Rule, options ...string) error {
-	if err := w.openMeeting(); err != nil {
-		return err
-	}
-	return w.openVote(vote, rule, options...)
+// send sends a command as the gateway does.
+func (s *testServer) send(id string, actor *eventv1.Actor, body proto.Message) (*commandv1.Receipt, error) {
+	cmd := decidertest.Asked(actor, body)
+	cmd.Id = id
+
+	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	defer cancel()
+	return bus.Record(ctx, s.gateway, "dsm", cmd)
 }
 
-func (w *world) openMeeting() error {
-	enrol, seats := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm"}, &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
-	for _, who := range people() {
-		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: who, Constituency: map[byte]string{'u': "user", 'p': "professional"}[who[0]]})
-		seats.Seats = append(seats.Seats, &eventv1.ParticipantSeated{Participant: who})
-	}
-
-	enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: "u7", Constituency: "user"})
-	return w.doAll(&commandv1.FoundWorkspace{Workspace: "dsm"},
-		&commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"}, enrol,
-		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"}, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, seats,
-		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", Title: words})
+// sendWithCodes sends a command with the hashes of codes on paper, which only the ballots service may see.
+func (s *testServer) sendWithCodes(
+	id string, actor *eventv1.Actor, body proto.Message, codes *commandv1.BoxWork,
+) (*commandv1.Receipt, error) {
+	cmd := decidertest.Asked(actor, body)
+	cmd.Id, cmd.Box = id, codes
+	return bus.Call(context.Background(), s.gateway, ballotcall.Execute, cmd)
 }
 
-func (w *world) openVote(id string, rule *eventv1.Rule, options ...string) error {
-	charter := &commandv1.WriteCharter{Workspace: "dsm", Decision: id, Charter: &eventv1.Charter{Boxed: true, Rule: rule, Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}}}
-	for _, o := range options {
-		charter.Options = append(charter.Options, &commandv1.Option{Id: o, Title: words})
-	}
-
-	return w.doAll(
-		&commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1", Question: words}, charter,
-		&commandv1.OpenVoting{Workspace: "dsm", Decision: id},
-	)
-}
-
-func (w *world) doAll(bodies ...proto.Message) error {
+// sendAll sends commands as the facilitator. Their ids are the same in every run, so that a run after a crash repeats
+// the commands.
+func (s *testServer) sendAll(bodies ...proto.Message) error {
 	for _, body := range bodies {
-		w.sent++ // the same ids in every run, so that a run after a crash repeats the commands
-		if _, err := w.do(fmt.Sprintf("command-%012d", w.sent), facilitator, body); err != nil {
+		s.commandsSent++
+		if _, err := s.send(fmt.Sprintf("command-%012d", s.commandsSent), facilitator, body); err != nil {
 			return fmt.Errorf("%T: %w", body, err)
 		}
 	}
 	return nil
 }
 
+func (s *testServer) openMeeting() error {
+	enrol := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm"}
+	for _, id := range append(slices.Clone(participants), "u7") {
+		constituency := map[byte]string{'u': "user", 'p': "professional"}[id[0]]
+		enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{Participant: id, Constituency: constituency})
+	}
+
+	return s.sendAll(
+		&commandv1.FoundWorkspace{Workspace: "dsm"},
+		&commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"},
+		enrol,
+		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
+		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"},
+		seatCommand(participants...),
+		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1", Title: sealedText},
+	)
+}
+
+func seatCommand(ids ...string) *commandv1.SeatParticipants {
+	cmd := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
+	for _, id := range ids {
+		cmd.Seats = append(cmd.Seats, &eventv1.ParticipantSeated{Participant: id})
+	}
+	return cmd
+}
+
+// pose prepares a vote by majority among those present.
+func (s *testServer) pose(id string, secret bool) error {
+	return s.sendAll(
+		&commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1", Question: sealedText},
+		&commandv1.WriteCharter{Workspace: "dsm", Decision: id, Charter: &eventv1.Charter{
+			Boxed: secret, Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY},
+			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+		}},
+	)
+}
+
+func (s *testServer) openVote(id string) error {
+	return errors.Join(s.pose(id, true), s.sendAll(&commandv1.OpenVoting{Workspace: "dsm", Decision: id}))
+}
+
 // cast sends a ballot with the given command id, so that a test can repeat it.
-func (w *world) cast(id, who string, c eventv1.Choice) (string, error) {
-	return w.castIn(vote, id, who, c)
+func (s *testServer) cast(id, voter string, choice eventv1.Choice) (receipt string, err error) {
+	return s.castIn(vote, id, voter, choice)
 }
 
-func (w *world) castIn(decision, id, who string, c eventv1.Choice) (string, error) {
-	r, err := w.do(id, &eventv1.Actor{Participant: who, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, &commandv1.CastSecretBallot{Workspace: "dsm", Decision: decision, Participant: who, Choice: c})
-	return r.GetBallot(), err
+func (s *testServer) castIn(decision, id, voter string, choice eventv1.Choice) (receipt string, err error) {
+	resp, err := s.send(id, asParticipant(voter),
+		&commandv1.CastSecretBallot{Workspace: "dsm", Decision: decision, Participant: voter, Choice: choice})
+	return resp.GetBallot(), err
 }
 
-func (w *world) closeVote(id string) error { return w.closeVoteOn(vote, id) }
-
-func (w *world) closeVoteOn(decision, id string) error {
-	_, err := w.do(id, facilitator, &commandv1.CloseVoting{Workspace: "dsm", Decision: decision})
-	return err
+func (s *testServer) closeVote(decision, id string) error {
+	return errorOf(s.send(id, facilitator, &commandv1.CloseVoting{Workspace: "dsm", Decision: decision}))
 }
 
-// state replays the vote from the log.
-func (w *world) state() (*decision.State, error) { return w.foldDecision(vote) }
-
-func (w *world) foldDecision(id string) (*decision.State, error) {
-	a := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: id})
-	commits, err := w.log.Load(context.Background(), "dsm", "decision", id, 0)
-	for _, r := range commits {
-		err = errors.Join(err, a.Apply(r.Seq, r.Commit))
+// replay folds an aggregate from the log, and returns its last commit too.
+func (s *testServer) replay(t testing.TB, kind aggregate.Kind, id string) (*aggregate.Aggregate, *eventv1.Commit) {
+	t.Helper()
+	state, last := aggregate.New(aggregate.Key{Kind: kind, ID: id}), &eventv1.Commit{}
+	for _, stored := range must(s.log.Load(context.Background(), "dsm", string(kind), id, 0))(t) {
+		noError(t, state.Apply(stored.Seq, stored.Commit))
+		last = stored.Commit
 	}
-	return a.Decision, err
+	return state, last
 }
 
-func (w *world) turnout(participants ...string) (*ballotsv1.TurnoutResponse, error) {
-	nc, err := w.server.Connect(bus.Views)
-	if err != nil {
-		return nil, err
+func (s *testServer) replayVote(t testing.TB) *decision.State {
+	t.Helper()
+	state, _ := s.replay(t, aggregate.Decision, vote)
+	return state.Decision
+}
+
+// wantResult checks that the vote is closed with these numbers of votes, and returns it.
+func (s *testServer) wantResult(t *testing.T, inFavour, against uint64) *decision.State {
+	t.Helper()
+	result := s.replayVote(t)
+	wantEqual(t, "phase", result.Phase, decision.Closed)
+	wantEqual(t, "votes for and against", []uint64{result.Tally.GetFor(), result.Tally.GetAgainst()}, []uint64{inFavour, against})
+	return result
+}
+
+func (s *testServer) turnout(t *testing.T, voters ...string) *ballotsv1.TurnoutResponse {
+	t.Helper()
+	views := must(s.bus.Connect(bus.Views))(t)
+	defer views.Close()
+
+	req := &ballotsv1.TurnoutRequest{Workspace: "dsm", Decision: vote, Participants: voters}
+	return must(bus.Call(t.Context(), views, ballotcall.Turnout, req))(t)
+}
+
+// sealedBallots reads the encrypted ballots from the stream, by subject, as an attacker with access to the disk could.
+func (s *testServer) sealedBallots(t *testing.T) map[string][]byte {
+	t.Helper()
+	conn := must(s.bus.Connect(bus.Box))(t)
+	defer conn.Close()
+
+	stream := must(must(jetstream.New(conn))(t).Stream(t.Context(), "BOX"))(t)
+	sealed := map[string][]byte{}
+	for subject := range must(stream.Info(t.Context(), jetstream.WithSubjectFilter("box.*.b.*")))(t).State.Subjects {
+		sealed[subject] = nil
+		if msg, err := stream.GetLastMsgForSubject(t.Context(), subject); err == nil { // it may be purged meanwhile
+			sealed[subject] = msg.Data
+		}
 	}
-	defer nc.Close()
-	answer := &ballotsv1.TurnoutResponse{}
-	return answer, bus.Request(context.Background(), nc, "ballots.turnout", &ballotsv1.TurnoutRequest{Workspace: "dsm", Decision: vote, Participants: participants}, answer)
+
+	return sealed
 }
 
-var majority = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
+// keyIsGone reports whether no file of the key store mentions a vote, a questionnaire or a box.
+func (s *testServer) keyIsGone(id string) bool {
+	files, _ := filepath.Glob(filepath.Join(s.keysDir(), "*"))
+	for _, file := range files {
+		if content, err := os.ReadFile(file); err != nil || bytes.Contains(content, []byte(id)) {
+			return false
+		}
+	}
+	return len(files) > 0
+}
 
-func ok(t *testing.T, err error) {
+// wantNothingLeft checks that no ballot is left, and waits until the key of the vote is gone.
+func (s *testServer) wantNothingLeft(t *testing.T) {
+	t.Helper()
+	wantEqual(t, "ballots left in the stream", len(s.sealedBallots(t)), 0)
+	waitUntil(t, "the key of the vote is gone", func() bool { return s.keyIsGone(vote) })
+}
+
+// wantInNoFile checks that no file below dir contains one of the secrets, and returns the number of files.
+func wantInNoFile(t *testing.T, dir string, secrets ...[]byte) (files int) {
+	t.Helper()
+	noError(t, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
+			return err
+		}
+
+		files++
+		content, err := os.ReadFile(path)
+		for i, secret := range secrets {
+			if bytes.Contains(content, secret) {
+				t.Errorf("%s contains secret %d, want it in no file", path, i)
+			}
+		}
+		return err
+	}))
+
+	return files
+}
+
+func waitUntil(t *testing.T, what string, condition func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); !condition(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("waited a minute until %s", what)
+		}
+	}
+}
+
+func noError(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
+// must returns the result of a step that must succeed: must(os.Stat(name))(t).
+func must[T any](result T, err error) func(testing.TB) T {
+	return func(t testing.TB) T {
+		t.Helper()
+		noError(t, err)
+		return result
+	}
+}
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func wantEqual[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if diff := cmp.Diff(want, got, protocmp.Transform()); diff != "" {
+		t.Errorf("%s (-want +got):\n%s", what, diff)
+	}
+}
+
 func wantRefusal(t *testing.T, err error, code string) {
 	t.Helper()
 	if decider.CodeOf(err) != code {
-		t.Fatalf("want refused %s, got %v", code, err)
+		t.Fatalf("got error %v, want refusal %s", err, code)
 	}
 }
