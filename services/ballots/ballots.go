@@ -356,7 +356,9 @@ func (s *Service) discard(ctx context.Context, box string) error {
 }
 
 // turnout returns the number of ballots or answers, and the receipts of the requested participants.
-func (s *Service) turnout(ctx context.Context, req *ballotsv1.TurnoutRequest) (_ *ballotsv1.TurnoutResponse, err error) {
+func (s *Service) turnout(
+	ctx context.Context, req *ballotsv1.TurnoutRequest,
+) (_ *ballotsv1.TurnoutResponse, err error) {
 	var box *box
 	var restoredFiles []answerFile
 	if ref := boxOwner(req.Workspace, req.Decision); ref.Kind == aggregate.Decision {

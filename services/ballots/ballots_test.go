@@ -29,7 +29,8 @@ func TestElevenPeopleVoteInSecret(t *testing.T) {
 
 	noError(t, s.sendAll(seatCommand("u7")))
 	must(s.cast(newID(), "u7", no))(t)
-	wantEqual(t, "turnout", s.turnout(t, "u1", "u9"), &ballotsv1.TurnoutResponse{Ballots: 12, Receipts: []string{changed, ""}})
+	wantEqual(t, "turnout", s.turnout(t, "u1", "u9"),
+		&ballotsv1.TurnoutResponse{Ballots: 12, Receipts: []string{changed, ""}})
 	if open := s.replayVote(t); len(open.Ballots) > 0 || open.Secret != nil {
 		t.Errorf("the log has %v and %v before the close, want nothing of the ballots", open.Ballots, open.Secret)
 	}

@@ -28,7 +28,9 @@ const (
 
 // issuePaper records that a voter's paper is taken, and then signs it. After a crash between the two steps the device
 // repeats its request.
-func (s *Service) issuePaper(ctx context.Context, ref aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+func (s *Service) issuePaper(
+	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
+) (*commandv1.Receipt, error) {
 	if _, _, err := s.loadVote(ctx, ref); err != nil { // annuls a vote whose key is lost
 		return nil, err
 	}

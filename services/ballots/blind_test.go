@@ -99,7 +99,8 @@ func TestPeopleVoteWithAndWithoutPapers(t *testing.T) {
 	wantEqual(t, "papers that were cast", len(result.Opened.Papers), 6)
 	for _, paper := range result.Opened.Papers { // as an outsider would, without the library
 		hash := sha512.Sum384(slices.Concat(paper.Serial, []byte(result.Box.Id)))
-		noError(t, rsa.VerifyPSS(publicKey(result.Box), crypto.SHA384, hash[:], paper.Signature, &rsa.PSSOptions{SaltLength: 48}))
+		options := &rsa.PSSOptions{SaltLength: 48}
+		noError(t, rsa.VerifyPSS(publicKey(result.Box), crypto.SHA384, hash[:], paper.Signature, options))
 	}
 
 	must(s.castPaper("one-id-for-all-ballots", papers[1], yes))(t) // its response was lost

@@ -79,7 +79,9 @@ func (b *box) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error
 // remember notes a stored ballot, without its choice. The caller must hold b.mu.
 func (b *box) remember(p *ballotsv1.Paper, sequence uint64) {
 	b.last = sequence
-	b.papers[p.Participant] = &ballotsv1.Paper{InPerson: p.InPerson, Receipt: p.Receipt, Replaced: p.Replaced, Code: p.Code}
+	b.papers[p.Participant] = &ballotsv1.Paper{
+		InPerson: p.InPerson, Receipt: p.Receipt, Replaced: p.Replaced, Code: p.Code,
+	}
 }
 
 // load reads the box unless its state is current. It continues an interrupted read: after a takeover many requests wait

@@ -60,12 +60,15 @@ func (c issuedCode) owner() vault.Owner {
 
 // issueCodes records who gets codes before it stores their hashes. A repeated command must bring the same codes,
 // because new ones would invalidate those already printed.
-func (s *Service) issueCodes(ctx context.Context, ref aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+func (s *Service) issueCodes(
+	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
+) (*commandv1.Receipt, error) {
 	recipients, hashes := cmd.GetGivePaperCodes().GetParticipants(), cmd.Box.GetCodes()
 	if answerCodes := cmd.GetGiveAnswerCodes(); answerCodes != nil {
 		recipients = answerCodes.Respondents
 	}
-	if len(hashes) != len(recipients) || slices.ContainsFunc(hashes, func(h []byte) bool { return len(h) != sha256.Size }) {
+	isMalformed := func(hash []byte) bool { return len(hash) != sha256.Size }
+	if len(hashes) != len(recipients) || slices.ContainsFunc(hashes, isMalformed) {
 		return nil, decider.Refuse("command/malformed")
 	}
 

@@ -19,7 +19,8 @@ const periodLength = time.Hour
 var closeSession = &commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"}
 
 func (s *testServer) openPeriod() error {
-	return s.sendAll(&commandv1.OpenInfluencePeriod{Workspace: "dsm", ClosesAt: timestamppb.New(time.Now().Add(periodLength))})
+	end := timestamppb.New(time.Now().Add(periodLength))
+	return s.sendAll(&commandv1.OpenInfluencePeriod{Workspace: "dsm", ClosesAt: end})
 }
 
 func (s *testServer) submitInfluence(participant string, role eventv1.PerceivedRole, extent uint32) error {

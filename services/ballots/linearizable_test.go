@@ -106,7 +106,9 @@ func recordHistory(t *testing.T, s *testServer, voteID string, random *rand.Rand
 
 		clients.Go(func() {
 			for _, ballot := range ballots {
-				record(client, ballot, func() any { return decider.CodeOf(errorOf(s.castIn(voteID, ballot.id, "u1", ballot.choice))) })
+				record(client, ballot, func() any {
+					return decider.CodeOf(errorOf(s.castIn(voteID, ballot.id, "u1", ballot.choice)))
+				})
 			}
 		})
 	}

@@ -68,7 +68,8 @@ func (s *testServer) answerAll(t *testing.T, option string, respondents ...strin
 }
 
 func (s *testServer) answerWithCode(respondent, code, option string) error {
-	return errorOf(s.sendWithCodes(newID(), nil, answerCommand(respondent, option), &commandv1.BoxWork{Code: hashCode(code)}))
+	withCode := &commandv1.BoxWork{Code: hashCode(code)}
+	return errorOf(s.sendWithCodes(newID(), nil, answerCommand(respondent, option), withCode))
 }
 
 func (s *testServer) issueAnswerCodes(t *testing.T, respondents []string, codes ...string) {

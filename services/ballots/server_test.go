@@ -133,7 +133,8 @@ func (s *testServer) start(o serverOptions) (err error) {
 		s.bus.Shutdown()
 	})
 
-	if _, err := bus.ServeEndpoints(conns[bus.People], bus.People, "0.0.1", bus.Handle(peoplecall.Seal, fakeSeal)); err != nil {
+	_, err = bus.ServeEndpoints(conns[bus.People], bus.People, "0.0.1", bus.Handle(peoplecall.Seal, fakeSeal))
+	if err != nil {
 		return err
 	}
 	if o.secondService {
@@ -304,7 +305,8 @@ func (s *testServer) wantResult(t *testing.T, inFavour, against uint64) *decisio
 	t.Helper()
 	result := s.replayVote(t)
 	wantEqual(t, "phase", result.Phase, decision.Closed)
-	wantEqual(t, "votes for and against", []uint64{result.Tally.GetFor(), result.Tally.GetAgainst()}, []uint64{inFavour, against})
+	wantEqual(t, "votes in favour", result.Tally.GetFor(), inFavour)
+	wantEqual(t, "votes against", result.Tally.GetAgainst(), against)
 	return result
 }
 

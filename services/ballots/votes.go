@@ -39,8 +39,9 @@ func (s *Service) loadVote(ctx context.Context, ref aggregateRef) (*decision.Sta
 
 	s.logger.Error("ballots: the key of a secret vote is lost; the vote is annulled and has to be held again",
 		"decision", ref.ID)
-	cancel := &commandv1.CancelVoting{Workspace: ref.workspace, Decision: ref.ID}
-	return nil, nil, s.recordKeyLost(ctx, ref, &commandv1.Command{Of: &commandv1.Command_CancelVoting{CancelVoting: cancel}})
+	return nil, nil, s.recordKeyLost(ctx, ref, &commandv1.Command{Of: &commandv1.Command_CancelVoting{
+		CancelVoting: &commandv1.CancelVoting{Workspace: ref.workspace, Decision: ref.ID},
+	}})
 }
 
 // recordKeyLost records a command that cancels a vote or questionnaire without a key. It returns errKeyLost for the
@@ -180,7 +181,7 @@ func (s *Service) finishVote(ctx context.Context, ref aggregateRef, box *box) (*
 		closing.Box = &commandv1.BoxWork{Drawn: vote.Draw(ballots)}
 	}
 
-	receipt, err := s.record(ctx, ref.workspace, closing) // always the first closing command, whichever process finishes
+	receipt, err := s.record(ctx, ref.workspace, closing) // always the first closing command, in any process
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,8 @@ func TestFirstLinkWorksOnceAndForADay(t *testing.T) {
 
 	WantEqual(t, "the first person administers", giulia.Administers, true)
 	WantDifferent(t, "her account", giulia.Account, "")
-	WantEqual(t, "her view", s.Me(giulia.Device), &apiv1.MeView{Account: giulia.Account, Name: "Giulia", Administers: true})
+	WantEqual(t, "her view", s.Me(giulia.Device),
+		&apiv1.MeView{Account: giulia.Account, Name: "Giulia", Administers: true})
 }
 
 // When a whole group enters its code at once, each request must use only one of the few database connections. With

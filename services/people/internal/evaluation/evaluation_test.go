@@ -94,7 +94,8 @@ func TestAccessLogSurvivesTheAdministratorsErasure(t *testing.T) {
 		return &peoplev1.Opened{Workspace: "dsm", Initiative: initiative, Kind: "people", Administers: true}
 	}
 	accesses := func(initiatives ...string) []*peoplev1.Looked {
-		return Must(s, peoplecall.ListAdminAccesses, &peoplev1.LookedRequest{Workspace: "dsm", Initiatives: initiatives}).Looked
+		return Must(s, peoplecall.ListAdminAccesses,
+			&peoplev1.LookedRequest{Workspace: "dsm", Initiatives: initiatives}).Looked
 	}
 
 	for range 2 {
@@ -106,7 +107,8 @@ func TestAccessLogSurvivesTheAdministratorsErasure(t *testing.T) {
 	want.Day, want.At = "2026-03-05", timestamppb.New(s.Now())
 	WantEqual(t, "accesses to one group", accesses("mensa"), []*peoplev1.Looked{{Name: "Dina", Opened: want}})
 
-	Must(s, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{Account: dina.Account, Here: dina.Device, AtOnce: true})
+	Must(s, peoplecall.RequestErasure,
+		&peoplev1.AskToForgetRequest{Account: dina.Account, Here: dina.Device, AtOnce: true})
 	for _, erasure := range Must(s, peoplecall.BeginErasures, &peoplev1.LeavingRequest{}).People {
 		Must(s, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: erasure.Id})
 	}

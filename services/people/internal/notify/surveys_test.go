@@ -44,14 +44,14 @@ func (f *fixture) setSurvey(phase apiv1.QuestionnairePhase, answered string) {
 	f.survey.Store(survey)
 }
 
-func (f *fixture) inviteOrganisations(addresses ...*peoplev1.OrganisationAddress) ([]*peoplev1.OrganisationMail, error) {
+func (f *fixture) inviteToSurvey(addresses ...*peoplev1.OrganisationAddress) ([]*peoplev1.OrganisationMail, error) {
 	resp, err := Call(f.Server, peoplecall.InviteOrganisations,
 		&peoplev1.InviteOrganisationsRequest{Workspace: "ricerca", Questionnaire: "gruppo:q1", Addresses: addresses})
 	return resp.Organisations, err
 }
 
 func (f *fixture) organisations() []*peoplev1.OrganisationMail {
-	return OK(f.inviteOrganisations())(f.T)
+	return OK(f.inviteToSurvey())(f.T)
 }
 
 func department(number, address string) *peoplev1.OrganisationAddress {
@@ -63,9 +63,9 @@ func TestSurvey_InvitesAndRemindsThoseWhoHaveNotAnswered(t *testing.T) {
 	f := startWithSurvey(t)
 	const perugia, trento = "perugia@example.it", "trento@example.it"
 
-	OK(f.inviteOrganisations(department("1", perugia), department("2", trento)))(t)
+	OK(f.inviteToSurvey(department("1", perugia), department("2", trento)))(t)
 	f.waitForEmail(1)
-	OK(f.inviteOrganisations(department("1", perugia), department("2", trento)))(t) // the same form, sent again
+	OK(f.inviteToSurvey(department("1", perugia), department("2", trento)))(t) // the same form, sent again
 
 	invitation := f.waitForEmail(0)
 	WantContains(t, "invitation", invitation.text(t), "DSM Perugia", "«Indagine 2025» entro venerdì 28 febbraio",
@@ -101,11 +101,11 @@ func TestSurvey_ShowsWrongAddresses(t *testing.T) {
 	f := startWithSurvey(t)
 
 	f.mailServer.setHooks(mailHooks{onRecipient: func() error { return unknownRecipient }})
-	OK(f.inviteOrganisations(department("3", "barri@example.it")))(t)
+	OK(f.inviteToSurvey(department("3", "barri@example.it")))(t)
 	f.waitUntil("the address shows as wrong", func() bool { return f.organisations()[0].Wrong })
 
 	f.mailServer.setHooks(mailHooks{})
-	OK(f.inviteOrganisations(department("3", "bari@example.it")))(t)
+	OK(f.inviteToSurvey(department("3", "bari@example.it")))(t)
 	invitation := f.waitForEmail(0)
 	WantEqual(t, "recipient", invitation.to, "bari@example.it")
 	WantEqual(t, "state of the corrected address", f.organisations()[0],
@@ -114,5 +114,5 @@ func TestSurvey_ShowsWrongAddresses(t *testing.T) {
 	Must(f.Server, peoplecall.NewsLink, &peoplev1.NewsLinkRequest{Token: invitation.token(t), Stop: true})
 	WantEqual(t, "address after the link that ends the messages", f.organisations()[0].Address, "")
 
-	WantCode(t, ErrorOf(f.inviteOrganisations(department("1", "Ada <ada@example.it>"))), "account/mail-malformed")
+	WantCode(t, ErrorOf(f.inviteToSurvey(department("1", "Ada <ada@example.it>"))), "account/mail-malformed")
 }

@@ -91,7 +91,8 @@ func TestBlockedPersonCannotUseOlderInvitations(t *testing.T) {
 	OK(setGrant(s, Administer, "", anna, 0))(t)
 	WantCode(t, ErrorOf(s.TryEnter(Entry{Secret: "link", Token: "Anna"})), "account/shut-out")
 	seat := &apiv1.BecomeParticipantRequest{Workspace: "dsm", Initiative: "orari"}
-	WantCode(t, Try(s, peoplecall.JoinAsParticipant, &peoplev1.BecomeRequest{Account: anna, Seat: seat}), "account/shut-out")
+	WantCode(t, Try(s, peoplecall.JoinAsParticipant, &peoplev1.BecomeRequest{Account: anna, Seat: seat}),
+		"account/shut-out")
 	wantGrants(s, "Anna", nil)
 
 	OK(setGrant(s, Administer, "orari", anna, TakePart))(t)
@@ -137,7 +138,8 @@ func TestRightsEndAndAreWithdrawn(t *testing.T) {
 	wantRights(t, "at first", Must(s, peoplecall.ListRights, list),
 		"Giulia", "Ada", "Bruno +10", "Rita 2026-03-05 +10", "Elena orari")
 
-	renew := &apiv1.RenewRightRequest{Workspace: "dsm", Account: rita.Account, EndsAt: timestamppb.New(StartTime.Add(40 * Day))}
+	newEnd := timestamppb.New(StartTime.Add(40 * Day))
+	renew := &apiv1.RenewRightRequest{Workspace: "dsm", Account: rita.Account, EndsAt: newEnd}
 	wantRights(t, "after a renewal", Must(s, peoplecall.RenewRight, renew),
 		"Giulia", "Ada", "Bruno +10", "Rita 2026-03-05 +40", "Elena orari")
 
