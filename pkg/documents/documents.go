@@ -38,7 +38,7 @@ func Look(data []byte) (eventv1.DocumentKind, []byte, error) {
 	switch {
 	case bytes.HasPrefix(data, []byte("\xff\xd8\xff")):
 		kind, clean = eventv1.DocumentKind_DOCUMENT_KIND_JPEG, cleanJPEG
-	case bytes.HasPrefix(data, []byte(pngBegins)):
+	case bytes.HasPrefix(data, []byte(pngSignature)):
 		kind, clean = eventv1.DocumentKind_DOCUMENT_KIND_PNG, cleanPNG
 	case bytes.HasPrefix(data, []byte("%PDF-")):
 		// some programs append a few bytes after the end marker
@@ -51,8 +51,8 @@ func Look(data []byte) (eventv1.DocumentKind, []byte, error) {
 	}
 
 	data = clean(data)
-	is, _, err := image.DecodeConfig(bytes.NewReader(data))
-	if err != nil || is.Width <= 0 || is.Height <= 0 || is.Width > maxPixels/is.Height {
+	size, _, err := image.DecodeConfig(bytes.NewReader(data))
+	if err != nil || size.Width <= 0 || size.Height <= 0 || size.Width > maxPixels/size.Height {
 		return 0, nil, decider.Refuse("session/document-damaged")
 	}
 
@@ -71,64 +71,61 @@ const (
 // everything else, including the location (Exif, XMP), thumbnails that show the picture before it was cropped, and
 // data after the end, where some phones store a video. It returns nil for an incomplete picture.
 func cleanJPEG(data []byte) []byte {
-	out := make([]byte, 0, len(data))
-	out = append(out, 0xff, markerBegin)
-	for at := 2; ; {
-		for at < len(data) && data[at] == 0xff && at+1 < len(data) && data[at+1] == 0xff { // padding
-			at++
+	cleaned := make([]byte, 0, len(data))
+	cleaned = append(cleaned, 0xff, markerBegin)
+	for pos := 2; ; {
+		for bytes.HasPrefix(data[pos:], []byte{0xff, 0xff}) { // padding
+			pos++
 		}
-
-		if at+2 > len(data) || data[at] != 0xff {
+		if pos+2 > len(data) || data[pos] != 0xff {
 			return nil
 		}
 
-		marker := data[at+1]
+		marker := data[pos+1]
 		if marker == markerEnd {
-			return append(out, 0xff, markerEnd)
+			return append(cleaned, 0xff, markerEnd)
 		}
-		if at+4 > len(data) {
+		if pos+4 > len(data) {
 			return nil
 		}
 
-		end := at + 2 + int(binary.BigEndian.Uint16(data[at+2:]))
-		if end > len(data) || end < at+4 {
+		end := pos + 2 + int(binary.BigEndian.Uint16(data[pos+2:]))
+		if end > len(data) || end < pos+4 {
 			return nil
 		}
 
-		segment, content := data[at:end], data[at+4:end]
+		segment, content := data[pos:end], data[pos+4:end]
 		switch {
-		// without a thumbnail
+		// JFIF of this length has no thumbnail.
 		case marker == markerJFIF && bytes.HasPrefix(content, []byte("JFIF\x00")) && len(content) == 14,
 			marker == markerICC && bytes.HasPrefix(content, []byte("ICC_PROFILE\x00")), marker == markerAdobe:
-			out = append(out, segment...)
+			cleaned = append(cleaned, segment...)
 		case marker == markerExif:
-			out = append(out, orientationSegment(content)...)
-		case marker >= markerJFIF && marker <= markerLastApp, marker == markerComment:
+			cleaned = append(cleaned, orientationSegment(content)...)
+		case marker >= markerJFIF && marker <= markerLastApp, marker == markerComment: // metadata
 		default:
-			out = append(out, segment...)
+			cleaned = append(cleaned, segment...)
 		}
 
-		at = end
-		if marker != markerScan {
-			continue
+		pos = end
+		if marker == markerScan {
+			pos += scanLength(data[pos:])
+			cleaned = append(cleaned, data[end:pos]...)
+		}
+	}
+}
+
+// scanLength returns the length of the image data up to the next marker that does not belong to it, or of all data.
+func scanLength(data []byte) int {
+	for pos := 0; ; pos += 2 {
+		next := bytes.IndexByte(data[pos:], 0xff)
+		if pos += next; next < 0 || pos+1 == len(data) {
+			return len(data)
 		}
 
-		for { // the image data, up to the next marker that does not belong to it
-			next := bytes.IndexByte(data[at:], 0xff)
-			if next < 0 || at+next+1 >= len(data) {
-				return nil
-			}
-
-			m := data[at+next+1]
-			if m == 0 || m >= 0xd0 && m <= 0xd7 {
-				out = append(out, data[at:at+next+2]...)
-				at += next + 2
-				continue
-			}
-
-			out = append(out, data[at:at+next]...)
-			at += next
-			break
+		marker := data[pos+1]
+		if isEscape, isRestart := marker == 0, marker >= 0xd0 && marker <= 0xd7; !isEscape && !isRestart {
+			return pos
 		}
 	}
 }
@@ -146,36 +143,36 @@ func orientationSegment(exif []byte) []byte {
 		order = binary.LittleEndian
 	}
 
-	const entryBytes, orientation = 12, 0x0112
-	at := int(order.Uint32(body[4:]))
-	if at < 8 || at+2 > len(body) {
+	const entryBytes, orientationTag = 12, 0x0112
+	pos := int(order.Uint32(body[4:]))
+	if pos < 8 || pos+2 > len(body) {
 		return nil
 	}
 
-	for i, n := 0, int(order.Uint16(body[at:])); i < n; i++ {
-		entry := at + 2 + i*entryBytes
+	for i, n := 0, int(order.Uint16(body[pos:])); i < n; i++ {
+		entry := pos + 2 + i*entryBytes
 		if entry+entryBytes > len(body) {
 			return nil
 		}
-		if order.Uint16(body[entry:]) != orientation {
+		if order.Uint16(body[entry:]) != orientationTag {
 			continue
 		}
 
-		side := order.Uint16(body[entry+8:])
-		if side < 2 || side > 8 {
+		value := order.Uint16(body[entry+8:])
+		if value < 2 || value > 8 {
 			return nil
 		}
 
-		said := []byte("\xff\xe1\x00\x22Exif\x00\x00MM\x00\x2a\x00\x00\x00\x08\x00\x01\x01\x12\x00\x03\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00")
-		said[4+6+8+2+8+1] = byte(side)
-		return said
+		const headers = "\xff\xe1\x00\x22" + "Exif\x00\x00" + "MM\x00\x2a\x00\x00\x00\x08" // JPEG segment, Exif, TIFF
+		const oneEntry = "\x00\x01" + "\x01\x12\x00\x03\x00\x00\x00\x01\x00"               // up to the low byte of its value
+		return append([]byte(headers+oneEntry), byte(value), 0, 0, 0, 0, 0, 0)
 	}
 
 	return nil
 }
 
-// pngBegins is the signature at the start of every PNG.
-const pngBegins = "\x89PNG\r\n\x1a\n"
+// pngSignature is the signature at the start of every PNG.
+const pngSignature = "\x89PNG\r\n\x1a\n"
 
 // visibleChunks lists the PNG chunks that affect how a picture looks. The others contain texts, times, locations or
 // private data.
@@ -186,22 +183,23 @@ var visibleChunks = map[string]bool{
 
 // cleanPNG keeps only the chunks that are needed to show a picture. It returns nil for an incomplete picture.
 func cleanPNG(data []byte) []byte {
-	out := append(make([]byte, 0, len(data)), pngBegins...)
-	for at := len(pngBegins); at+12 <= len(data); {
-		length := int(binary.BigEndian.Uint32(data[at:]))
-		if length > len(data)-at-12 {
+	cleaned := append(make([]byte, 0, len(data)), pngSignature...)
+	const frameBytes = 12 // length, name and checksum
+	for pos := len(pngSignature); pos+frameBytes <= len(data); {
+		length := int(binary.BigEndian.Uint32(data[pos:]))
+		if length > len(data)-pos-frameBytes {
 			return nil
 		}
 
-		name, end := string(data[at+4:at+8]), at+12+length
+		name, end := string(data[pos+4:pos+8]), pos+frameBytes+length
 		if visibleChunks[name] {
-			out = append(out, data[at:end]...)
+			cleaned = append(cleaned, data[pos:end]...)
 		}
 		if name == "IEND" {
-			return out
+			return cleaned
 		}
 
-		at = end
+		pos = end
 	}
 
 	return nil

@@ -45,12 +45,21 @@ func segment(marker byte, content string) string {
 }
 
 // exif returns Exif data with an orientation and a location, in either byte order.
-func exif(order binary.AppendByteOrder, begins string, side uint16) string {
-	b := order.AppendUint32(append([]byte(begins), order.AppendUint16(nil, 42)...), 8)
-	b = order.AppendUint16(b, 2)
-	b = order.AppendUint32(order.AppendUint32(order.AppendUint16(order.AppendUint16(b, 0x8825), 4), 1), 38) // GPS
-	b = order.AppendUint16(order.AppendUint16(order.AppendUint32(order.AppendUint16(order.AppendUint16(b, 0x0112), 3), 1), side), 0)
-	return "Exif\x00\x00" + string(order.AppendUint32(b, 0)) + "N 45.65 E 13.77 SECRET"
+func exif(order binary.ByteOrder, orderMark string, orientation uint16) string {
+	type entry struct {
+		Tag, Type uint16
+		Count     uint32
+		Value     [2]uint16
+	}
+	tiff, _ := binary.Append([]byte(orderMark), order, struct {
+		Magic     uint16
+		Offset    uint32
+		Count     uint16
+		Entries   [2]entry // GPS, orientation
+		NextTable uint32
+	}{42, 8, 2, [2]entry{{0x8825, 4, 1, [2]uint16{0, 38}}, {0x0112, 3, 1, [2]uint16{orientation}}}, 0})
+
+	return "Exif\x00\x00" + string(tiff) + "N 45.65 E 13.77 SECRET"
 }
 
 // Look removes the metadata of a photo and keeps every pixel.
@@ -58,31 +67,33 @@ func TestLook_RemovesPhotoMetadata(t *testing.T) {
 	t.Parallel()
 
 	plain := asJPEG(t)
-	for name, more := range map[string]string{
-		"motorola order": segment(0xe1, exif(binary.BigEndian, "MM", 6)), "intel order": segment(0xe1, exif(binary.LittleEndian, "II", 6)),
+	for name, orientation := range map[string]string{
+		"motorola order": segment(0xe1, exif(binary.BigEndian, "MM", 6)),
+		"intel order":    segment(0xe1, exif(binary.LittleEndian, "II", 6)),
 	} {
-		data := "\xff\xd8" + more + segment(0xe1, "http://ns.adobe.com/xap/1.0/\x00SECRET") + segment(0xed, "SECRET") + segment(0xe2, "MPF\x00SECRET") + segment(0xfe, "SECRET") + string(plain[2:]) + "a film with a SECRET"
-		kind, kept, err := documents.Look([]byte(data))
+		data := "\xff\xd8" + orientation + segment(0xe1, "http://ns.adobe.com/xap/1.0/\x00SECRET") + segment(0xed, "SECRET") +
+			segment(0xe2, "MPF\x00SECRET") + segment(0xfe, "SECRET") + string(plain[2:]) + "a film with a SECRET"
+		kind, cleaned, err := documents.Look([]byte(data))
 		if err != nil || kind != eventv1.DocumentKind_DOCUMENT_KIND_JPEG {
-			t.Fatalf("%s: %v %v", name, kind, err)
+			t.Fatalf("%s: Look = %v, %v, want a JPEG", name, kind, err)
 		}
 
-		if bytes.Contains(kept, []byte("SECRET")) {
-			t.Errorf("%s: the photo still says what the phone wrote into it", name)
+		if bytes.Contains(cleaned, []byte("SECRET")) {
+			t.Errorf("%s: the photo has the phone's metadata, want it removed", name)
 		}
-		if !bytes.Contains(kept, []byte("\x01\x12\x00\x03\x00\x00\x00\x01\x00\x06")) {
-			t.Errorf("%s: it is not said any more which side is up", name)
+		if !bytes.Contains(cleaned, []byte("\x01\x12\x00\x03\x00\x00\x00\x01\x00\x06")) {
+			t.Errorf("%s: the photo has no orientation, want 6", name)
 		}
 
 		want, _ := jpeg.Decode(bytes.NewReader(plain))
-		got, err := jpeg.Decode(bytes.NewReader(kept))
-		if err != nil || !same(want, got) {
-			t.Errorf("%s: the photo shows something else: %v", name, err)
+		got, err := jpeg.Decode(bytes.NewReader(cleaned))
+		if err != nil || !samePixels(want, got) {
+			t.Errorf("%s: the cleaned photo has other pixels (%v), want the same", name, err)
 		}
 	}
 }
 
-func same(a, b image.Image) bool {
+func samePixels(a, b image.Image) bool {
 	for x := range a.Bounds().Dx() {
 		for y := range a.Bounds().Dy() {
 			if a.At(x, y) != b.At(x, y) {
@@ -101,14 +112,14 @@ func TestLook_RemovesPNGTexts(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	plain, said := b.Bytes(), []byte("tEXtAuthor\x00SECRET")
-	chunk := append(binary.BigEndian.AppendUint32(nil, uint32(len(said)-4)), said...)
-	chunk = binary.BigEndian.AppendUint32(chunk, crc32.ChecksumIEEE(said))
+	plain, text := b.Bytes(), []byte("tEXtAuthor\x00SECRET")
+	chunk := append(binary.BigEndian.AppendUint32(nil, uint32(len(text)-4)), text...)
+	chunk = binary.BigEndian.AppendUint32(chunk, crc32.ChecksumIEEE(text))
 	data := append(append(append(bytes.Clone(plain[:33]), chunk...), plain[33:]...), "SECRET"...)
 
-	kind, kept, err := documents.Look(data)
-	if err != nil || kind != eventv1.DocumentKind_DOCUMENT_KIND_PNG || !bytes.Equal(kept, plain) {
-		t.Errorf("%v %v, %d bytes instead of %d", kind, err, len(kept), len(plain))
+	kind, cleaned, err := documents.Look(data)
+	if err != nil || kind != eventv1.DocumentKind_DOCUMENT_KIND_PNG || !bytes.Equal(cleaned, plain) {
+		t.Errorf("Look = %v, %v, %d bytes, want the plain PNG of %d bytes", kind, err, len(cleaned), len(plain))
 	}
 }
 
@@ -128,13 +139,14 @@ func TestLook_AcceptsOnlyPicturesAndPDFs(t *testing.T) {
 		"a page that begins as photo": {"\xff\xd8\xff<script>alert(1)</script>", "session/document-damaged"},
 		"half a picture":              {"\x89PNG\r\n\x1a\n\xff\xff\xff\xffIHDR1234", "session/document-damaged"},
 	} {
-		if _, kept, err := documents.Look([]byte(c.data)); decider.CodeOf(err) != c.code || kept != nil {
-			t.Errorf("%s: %v", name, err)
+		if _, cleaned, err := documents.Look([]byte(c.data)); decider.CodeOf(err) != c.code || cleaned != nil {
+			t.Errorf("%s: Look = %d bytes, %v, want refusal %s", name, len(cleaned), err, c.code)
 		}
 	}
 
-	if kind, kept, err := documents.Look([]byte("%PDF-1.7\n%%EOF\n")); err != nil || kind != eventv1.DocumentKind_DOCUMENT_KIND_PDF || len(kept) == 0 {
-		t.Errorf("a PDF is refused: %v", err)
+	kind, cleaned, err := documents.Look([]byte("%PDF-1.7\n%%EOF\n"))
+	if err != nil || kind != eventv1.DocumentKind_DOCUMENT_KIND_PDF || len(cleaned) == 0 {
+		t.Errorf("Look = %v, %d bytes, %v, want the PDF", kind, len(cleaned), err)
 	}
 }
 
@@ -142,12 +154,18 @@ func TestLook_AcceptsOnlyPicturesAndPDFs(t *testing.T) {
 func TestLook_RefusesHugePictures(t *testing.T) {
 	t.Parallel()
 	photo := asJPEG(t)
-	at := bytes.Index(photo, []byte{0xff, 0xc0})
-	binary.BigEndian.PutUint16(photo[at+5:], 60000)
-	binary.BigEndian.PutUint16(photo[at+7:], 60000)
+	frame := bytes.Index(photo, []byte{0xff, 0xc0})
+	binary.BigEndian.PutUint16(photo[frame+5:], 60000)
+	binary.BigEndian.PutUint16(photo[frame+7:], 60000)
 
-	if _, _, err := documents.Look(photo); decider.CodeOf(err) != "session/document-damaged" {
-		t.Errorf("it is taken: %v", err)
+	_, _, err := documents.Look(photo)
+	wantRefusal(t, "huge picture", err, "session/document-damaged")
+}
+
+func wantRefusal(t *testing.T, what string, err error, code string) {
+	t.Helper()
+	if decider.CodeOf(err) != code {
+		t.Errorf("%s: got error %v, want refusal %s", what, err, code)
 	}
 }
 
@@ -159,13 +177,13 @@ func FuzzLook(f *testing.F) {
 	f.Add([]byte("\x89PNG\r\n\x1a\n\x00\x00\x00\x00IEND1234"))
 
 	f.Fuzz(func(t *testing.T, data []byte) {
-		kind, kept, err := documents.Look(data)
+		kind, cleaned, err := documents.Look(data)
 		if err != nil {
 			return
 		}
-		again, twice, err := documents.Look(kept)
-		if err != nil || again != kind || !bytes.Equal(kept, twice) {
-			t.Errorf("what was cleaned is not clean: %v", err)
+		again, twice, err := documents.Look(cleaned)
+		if err != nil || again != kind || !bytes.Equal(cleaned, twice) {
+			t.Errorf("second Look = %v, %d bytes, %v, want %v unchanged", again, len(twice), err, kind)
 		}
 	})
 }
@@ -174,51 +192,50 @@ func TestStore_OpensFileOnlyWithItsKey(t *testing.T) {
 	t.Parallel()
 
 	dir := filepath.Join(t.TempDir(), "files")
-	s, photo := documents.Open(dir, nil), asJPEG(t)
-	name, key, err := s.Put("dsm", "csm:s1", photo)
+	store, photo := documents.Open(dir, nil), asJPEG(t)
+	name, key, err := store.Put("dsm", "csm:s1", photo)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	other, otherKey, err := s.Put("dsm", "csm:s1", photo)
+	other, otherKey, err := store.Put("dsm", "csm:s1", photo)
 	if err != nil || other == name || otherKey == key {
-		t.Fatalf("%s %s, %v", other, name, err)
+		t.Fatalf("second Put = %s, %v, want another name than %s and another key", other, err, name)
 	}
 
-	if got, err := s.Get("dsm", "csm:s1", name, key); err != nil || !bytes.Equal(got, photo) {
-		t.Errorf("it does not come back: %v", err)
+	if got, err := store.Get("dsm", "csm:s1", name, key); err != nil || !bytes.Equal(got, photo) {
+		t.Errorf("Get = %d bytes, %v, want the photo", len(got), err)
 	}
 
 	for _, wrong := range []string{"", otherKey, "?"} {
-		if _, err := s.Get("dsm", "csm:s1", name, wrong); decider.CodeOf(err) != "vault/does-not-open" {
-			t.Errorf("with the key %q: %v", wrong, err)
-		}
+		_, err := store.Get("dsm", "csm:s1", name, wrong)
+		wantRefusal(t, "key "+wrong, err, "vault/does-not-open")
 	}
 
 	sealed, err := os.ReadFile(filepath.Join(dir, "dsm", "csm.s1", name))
 	if err != nil || bytes.Contains(sealed, photo[100:120]) {
-		t.Errorf("the photo lies in clear: %v", err)
+		t.Errorf("the stored file contains the photo (%v), want it encrypted", err)
 	}
 
 	if err := os.WriteFile(filepath.Join(dir, "dsm", "csm.s1", other), sealed, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Get("dsm", "csm:s1", other, key); decider.CodeOf(err) != "vault/does-not-open" {
-		t.Errorf("under the name of another it opens: %v", err)
-	}
-	if all, err := s.Sessions(); err != nil || len(all) != 1 || strings.Join(all["dsm"], " ") != "csm:s1" {
-		t.Errorf("%v %v", all, err)
+	_, err = store.Get("dsm", "csm:s1", other, key)
+	wantRefusal(t, "file under another name", err, "vault/does-not-open")
+
+	sessions, err := store.Sessions()
+	if err != nil || len(sessions) != 1 || strings.Join(sessions["dsm"], " ") != "csm:s1" {
+		t.Errorf("Sessions = %v, %v, want csm:s1 in dsm", sessions, err)
 	}
 
 	for range 2 {
-		if err := s.Remove("dsm", "csm:s1", name); err != nil {
-			t.Error(err)
+		if err := store.Remove("dsm", "csm:s1", name); err != nil {
+			t.Fatal(err)
 		}
 	}
 
-	if _, err := s.Get("dsm", "csm:s1", name, key); decider.CodeOf(err) != "session/document-lost" {
-		t.Errorf("removed it is still there: %v", err)
-	}
+	_, err = store.Get("dsm", "csm:s1", name, key)
+	wantRefusal(t, "removed file", err, "session/document-lost")
 }
 
 func TestPut_RefusesWhenDiskIsFull(t *testing.T) {
@@ -227,9 +244,9 @@ func TestPut_RefusesWhenDiskIsFull(t *testing.T) {
 
 	dir := filepath.Join(t.TempDir(), "files")
 	if _, _, err := documents.Open(dir, func() error { return full }).Put("dsm", "csm:s1", nil); !errors.Is(err, full) {
-		t.Error(err)
+		t.Errorf("Put: got error %v, want %v", err, full)
 	}
 	if _, err := os.Stat(dir); err == nil {
-		t.Error("there is a folder all the same")
+		t.Error("the refused Put created its folder, want none")
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -17,19 +18,19 @@ import (
 // Store is a folder of encrypted files, with a folder per workspace and below it one per session. It is safe for
 // concurrent use.
 type Store struct {
-	dir    string
-	enough func() error
+	dir        string
+	checkSpace func() error
 }
 
-// Open returns the store in dir, which Put creates when needed. enough returns an error when the disk has no space
+// Open returns the store in dir, which Put creates when needed. checkSpace fails when the disk has no space
 // for another file; nil disables the check.
-func Open(dir string, enough func() error) *Store { return &Store{dir, enough} }
+func Open(dir string, checkSpace func() error) *Store { return &Store{dir, checkSpace} }
 
 // Put encrypts a file under a new key and returns after it is on the disk. The name and the key are independent
 // random values.
 func (s *Store) Put(workspace, session string, content []byte) (name, key string, err error) {
-	if s.enough != nil {
-		if err := s.enough(); err != nil {
+	if s.checkSpace != nil {
+		if err := s.checkSpace(); err != nil {
 			return "", "", err
 		}
 	}
@@ -38,17 +39,17 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 	name = strings.ToLower(rand.Text())
 	path := s.path(workspace, session, name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return "", "", err
+		return "", "", fmt.Errorf("documents: create folder: %w", err)
 	}
-	if err := write(path, vault.SealFile(secret, workspace, name, content)); err != nil {
-		return "", "", errors.Join(err, remove(path))
+	if err := writeNew(path, vault.SealFile(secret, workspace, name, content)); err != nil {
+		return "", "", fmt.Errorf("documents: store file: %w", errors.Join(err, remove(path)))
 	}
 
 	for dir := filepath.Dir(path); ; dir = filepath.Dir(dir) { // the folders may be new and need a sync, too
 		if err := atomicfile.SyncDir(dir); err != nil {
 			return "", "", err
 		}
-		if dir == filepath.Clean(s.dir) || len(dir) <= len(filepath.Clean(s.dir)) {
+		if len(dir) <= len(filepath.Clean(s.dir)) {
 			return name, base64.RawURLEncoding.EncodeToString(secret[:]), nil
 		}
 	}
@@ -66,9 +67,8 @@ func (s *Store) Get(workspace, session, name, key string) ([]byte, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, decider.Refuse("session/document-lost")
 	}
-
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("documents: read file: %w", err)
 	}
 
 	return vault.OpenFile(vault.Key(secret), workspace, name, sealed)
@@ -81,37 +81,34 @@ func (s *Store) Remove(workspace, session, name string) error {
 
 // Sessions returns the sessions that have files, by workspace.
 func (s *Store) Sessions() (map[string][]string, error) {
-	all := map[string][]string{}
+	sessions := map[string][]string{}
 	folders, err := filepath.Glob(filepath.Join(s.dir, "*", "*"))
 	for _, folder := range folders {
 		workspace := filepath.Base(filepath.Dir(folder))
-		all[workspace] = append(all[workspace], strings.ReplaceAll(filepath.Base(folder), ".", ":"))
+		sessions[workspace] = append(sessions[workspace], strings.ReplaceAll(filepath.Base(folder), ".", ":"))
 	}
-	return all, err
+	return sessions, err
 }
 
 // path returns the path of a file. Ids contain no dot and no slash (checked in pkg/domain/aggregate).
 func (s *Store) path(workspace, session, name string) string {
-	return filepath.Join(s.dir, filepath.Base(workspace), filepath.Base(strings.ReplaceAll(session, ":", ".")), filepath.Base(name))
+	folder := filepath.Base(strings.ReplaceAll(session, ":", "."))
+	return filepath.Join(s.dir, filepath.Base(workspace), folder, filepath.Base(name))
 }
 
-func write(path string, data []byte) error {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+func writeNew(path string, data []byte) error {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 
-	_, err = f.Write(data)
-	if err == nil {
-		err = f.Sync()
-	}
-
-	return errors.Join(err, f.Close())
+	_, err = file.Write(data)
+	return errors.Join(err, file.Sync(), file.Close())
 }
 
 func remove(path string) error {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
+		return fmt.Errorf("documents: delete file: %w", err)
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ package erase
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"os"
@@ -21,35 +22,37 @@ func Remove(path string) error {
 // Replace renames a file to path, and overwrites what path contained. One of both is at path at any time.
 func Replace(file, path string) error {
 	old := path + ".old"
-	if err := Remove(old); err != nil && !errors.Is(err, fs.ErrNotExist) { // left by a crash
+	if err := ignoreMissing(Remove(old)); err != nil { // left by a crash
 		return err
 	}
-	if err := os.Link(path, old); err != nil && !errors.Is(err, fs.ErrNotExist) {
+
+	if err := ignoreMissing(os.Link(path, old)); err != nil {
 		return err
 	}
 	if err := os.Rename(file, path); err != nil {
 		return err
 	}
-	if err := Remove(old); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
 
-	return nil
+	return ignoreMissing(Remove(old))
 }
 
-// RemoveAll does the same for a folder and everything in it. A missing folder is not an error.
+func ignoreMissing(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+// RemoveAll is Remove for a folder and everything in it. A missing folder is not an error.
 func RemoveAll(folder string) error {
-	err := filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || !d.Type().IsRegular() {
+	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
 			return err
 		}
 		return Remove(path)
 	})
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
-	}
 
-	return errors.Join(err, os.RemoveAll(folder))
+	return errors.Join(ignoreMissing(err), os.RemoveAll(folder))
 }
 
 func overwrite(path string) error {
@@ -57,18 +60,17 @@ func overwrite(path string) error {
 	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
 		return nil // os.Remove reports an invalid path
 	}
-
-	if s, ok := info.Sys().(*syscall.Stat_t); ok && s.Nlink > 1 {
+	if stat, ok := info.Sys().(*syscall.Stat_t); ok && stat.Nlink > 1 {
 		return nil
 	}
 
-	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
-		return err
+		return fmt.Errorf("overwrite: %w", err)
 	}
 
-	_, err = io.CopyN(f, zeros{}, info.Size())
-	return errors.Join(err, f.Sync(), f.Close())
+	_, err = io.CopyN(file, zeros{}, info.Size())
+	return errors.Join(err, file.Sync(), file.Close())
 }
 
 type zeros struct{}

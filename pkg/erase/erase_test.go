@@ -23,7 +23,7 @@ func TestRemoveAll_LeavesNothingOnTheDisk(t *testing.T) {
 	write(t, filepath.Join(folder, "below", "kek"), content)
 
 	if !bytes.Contains(disk.Raw(t), content[:26]) {
-		t.Fatal("the content is not found while it is there: the test sees nothing")
+		t.Fatal("the raw disk lacks the content before it is erased, want it found")
 	}
 
 	for range 2 { // the second call finds no folder
@@ -32,8 +32,11 @@ func TestRemoveAll_LeavesNothingOnTheDisk(t *testing.T) {
 		}
 	}
 
-	if _, err := os.Stat(folder); !errors.Is(err, fs.ErrNotExist) || bytes.Contains(disk.Raw(t), content[:26]) {
-		t.Errorf("the content is still on the disk (%v)", err)
+	if _, err := os.Stat(folder); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("Stat of the erased folder: %v, want %v", err, fs.ErrNotExist)
+	}
+	if bytes.Contains(disk.Raw(t), content[:26]) {
+		t.Error("the raw disk has the content, want it erased")
 	}
 }
 
@@ -57,29 +60,29 @@ func TestPrune_ErasesRemovedKeyBackups(t *testing.T) {
 			err = store.Finish(backup.List{Name: names[i], Files: []backup.File{f}})
 		}
 		if err != nil || i == 0 && !bytes.Contains(disk.Raw(t), old[:26]) {
-			t.Fatalf("backup %d: %v, or the test sees nothing", i, err)
+			t.Fatalf("backup %d: error %v, want none, and its content on the raw disk", i, err)
 		}
 	}
 
 	if removed, err := store.Prune(1); err != nil || removed != 2 {
-		t.Fatalf("%d removed, %v", removed, err)
+		t.Fatalf("Prune = %d, %v, want 2", removed, err)
 	}
 	if bytes.Contains(disk.Raw(t), old[:26]) {
-		t.Error("the keys of a removed backup are still on the disk")
+		t.Error("the raw disk has the keys of a removed backup, want them erased")
 	}
 }
 
 func TestRemove_KeepsContentWithHardLink(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	one, other := filepath.Join(dir, "a"), filepath.Join(dir, "b")
-	write(t, one, []byte("kept"))
+	removed, other := filepath.Join(dir, "a"), filepath.Join(dir, "b")
+	write(t, removed, []byte("secret"))
 
-	if err := errors.Join(os.Link(one, other), erase.Remove(one)); err != nil {
+	if err := errors.Join(os.Link(removed, other), erase.Remove(removed)); err != nil {
 		t.Fatal(err)
 	}
-	if content, err := os.ReadFile(other); string(content) != "kept" {
-		t.Errorf("the other name has %q, %v", content, err)
+	if content, err := os.ReadFile(other); string(content) != "secret" {
+		t.Errorf("content under the other name = %q, %v, want secret", content, err)
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -56,23 +57,23 @@ type Signed struct {
 
 // text returns the signed text.
 func (c Checkpoint) text() string {
-	return origin + c.Workspace + "\n" + strconv.FormatUint(c.Size, 10) + "\n" + c.Root.String() + "\n" + c.At.UTC().Format(time.RFC3339) + "\n"
+	return fmt.Sprintf("%s%s\n%d\n%s\n%s\n", origin, c.Workspace, c.Size, c.Root, c.At.UTC().Format(time.RFC3339))
 }
 
-func parse(text string) (c Checkpoint, ok bool) {
+func parseCheckpoint(text string) (c Checkpoint, ok bool) {
 	lines := strings.Split(text, "\n")
 	if len(lines) != 5 || lines[4] != "" {
 		return c, false
 	}
 
-	var named bool
+	var hasOrigin bool
 	var errs [3]error
-	c.Workspace, named = strings.CutPrefix(lines[0], origin)
+	c.Workspace, hasOrigin = strings.CutPrefix(lines[0], origin)
 	c.Size, errs[0] = strconv.ParseUint(lines[1], 10, 63)
 	c.Root, errs[1] = tlog.ParseHash(lines[2])
 	c.At, errs[2] = time.Parse(time.RFC3339, lines[3])
 
-	return c, named && errors.Join(errs[:]...) == nil && c.text() == text
+	return c, hasOrigin && errors.Join(errs[:]...) == nil && c.text() == text
 }
 
 // Key signs the checkpoints of an installation (Ed25519).
@@ -92,19 +93,21 @@ func ReadKey(secret string) (*Key, error) {
 	secret = strings.TrimSpace(secret)
 	signer, err := note.NewSigner(secret)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("history: parse signing key: %w", err)
 	}
-	public, err := publicOf(secret)
+
+	public, err := derivePublicKey(secret)
 	return &Key{signer, public}, err
 }
 
-// publicOf derives the public key. The format of the secret is PRIVATE+KEY+name+hash+(kind and seed, in base64).
-func publicOf(secret string) (string, error) {
+// derivePublicKey derives the public key. The format of the secret is PRIVATE+KEY+name+hash+(kind and seed, in base64).
+func derivePublicKey(secret string) (string, error) {
 	parts := strings.SplitN(secret, "+", 5)
 	seed, err := base64.StdEncoding.DecodeString(parts[len(parts)-1])
 	if err != nil || len(seed) != 1+ed25519.SeedSize {
-		return "", errors.New("history: this is not the secret of a key")
+		return "", errors.New("history: parse signing key: invalid seed")
 	}
+
 	public, _ := ed25519.NewKeyFromSeed(seed[1:]).Public().(ed25519.PublicKey)
 	return note.NewEd25519VerifierKey(keyName, public)
 }
@@ -112,11 +115,13 @@ func publicOf(secret string) (string, error) {
 // Public returns the public key, one line, with which anyone can verify the checkpoints of this installation.
 func (k *Key) Public() string { return k.public }
 
+// Sign signs a checkpoint.
 func (k *Key) Sign(c Checkpoint) (Signed, error) {
 	text, err := note.Sign(&note.Note{Text: c.text()}, k.signer)
 	return Signed{c, string(text)}, err
 }
 
+// Refusals of Open and OpenText.
 const (
 	// CodeNoCheckpoint: the text contains no checkpoint. CodeUnsigned: the key did not sign the checkpoint, or the
 	// checkpoint was changed afterwards.
@@ -129,6 +134,7 @@ func (k *Key) SignText(text string) (string, error) {
 	if strings.HasPrefix(text, origin) {
 		return "", errors.New("history: a checkpoint is signed with Sign")
 	}
+
 	signed, err := note.Sign(&note.Note{Text: text}, k.signer)
 	return string(signed), err
 }
@@ -141,31 +147,31 @@ func OpenText(signed, public string) (string, error) {
 		return "", decider.Refuse("history/no-key")
 	}
 
-	n, err := note.Open([]byte(signed), note.VerifierList(verifier))
+	verified, err := note.Open([]byte(signed), note.VerifierList(verifier))
 	if err != nil {
 		return "", decider.Refuse(CodeUnsigned)
 	}
 
 	// the last base64 character contains unused bits; strict decoding rejects changes to them
-	for _, signature := range n.Sigs {
+	for _, signature := range verified.Sigs {
 		if _, err := base64.StdEncoding.Strict().DecodeString(signature.Base64); err != nil {
 			return "", decider.Refuse(CodeUnsigned)
 		}
 	}
 
-	return n.Text, nil
+	return verified.Text, nil
 }
 
 // Open parses a signed checkpoint and verifies its signature with a public key.
-func Open(text, public string) (s Signed, err error) {
+func Open(text, public string) (signed Signed, err error) {
 	checkpoint, err := OpenText(text, public)
 	if err != nil {
-		return s, err
+		return signed, err
 	}
 
-	c, ok := parse(checkpoint)
+	c, ok := parseCheckpoint(checkpoint)
 	if !ok {
-		return s, decider.Refuse(CodeNoCheckpoint)
+		return signed, decider.Refuse(CodeNoCheckpoint)
 	}
 
 	return Signed{c, text}, nil

@@ -31,33 +31,35 @@ type Standing struct {
 }
 
 // A history file contains the hash of every commit, so that it can be compared offline with every earlier
-// checkpoint. It is text: the public key, the newest checkpoint, a line for each restore from a backup, followed by its explanation if there is one, then one
-// hash per line in base64, with empty lines between the parts. It contains no texts, names or votes.
+// checkpoint. It is text: the public key, the newest checkpoint, a line for each restore from a backup and for its
+// explanation, then one hash per line in base64, with empty lines between the parts. It contains no texts, names or
+// votes.
 
 // WriteFile writes a history file.
-func WriteFile(w io.Writer, s *Standing, leaves []Hash) error {
-	b := bufio.NewWriter(w)
-	_, _ = b.WriteString(s.Key + "\n\n" + s.Checkpoint + "\n") // Flush returns the error, if any
+func WriteFile(w io.Writer, current *Standing, leaves []Hash) error {
+	buffered := bufio.NewWriter(w)
+	_, _ = buffered.WriteString(current.Key + "\n\n" + current.Checkpoint + "\n") // Flush returns the error, if any
 
-	for _, r := range s.Restores {
-		for entry := &r; entry != nil; entry = entry.explainedBy {
+	for _, restore := range current.Restores {
+		for entry := &restore; entry != nil; entry = entry.explainedBy {
 			line := strconv.FormatUint(entry.Sequence, 10) + " " + base64.StdEncoding.EncodeToString(entry.commit)
-			_, _ = b.WriteString("restored " + line + "\n")
+			_, _ = buffered.WriteString("restored " + line + "\n")
 		}
 	}
 
-	for _, l := range leaves {
-		_, _ = b.WriteString("\n" + l.String())
+	for _, leaf := range leaves {
+		_, _ = buffered.WriteString("\n" + leaf.String())
 	}
 
-	_, _ = b.WriteString("\n")
-	return b.Flush()
+	_, _ = buffered.WriteString("\n")
+	return buffered.Flush()
 }
 
 var (
 	// signedText matches a checkpoint within any text, such as a page of minutes, a letter or a history file.
-	signedText = regexp.MustCompile(`(?m)^[ \t]*` + origin + `\S+\n\d+\n[A-Za-z0-9+/]{43}=\n[0-9TZ:-]+\n\n— ` + keyName + ` [A-Za-z0-9+/=]+$`)
-	publicKey  = regexp.MustCompile(keyName + `\+[0-9a-f]{8}\+[A-Za-z0-9+/=]{20,}`)
+	signedText = regexp.MustCompile(
+		`(?m)^[ \t]*` + origin + `\S+\n\d+\n[A-Za-z0-9+/]{43}=\n[0-9TZ:-]+\n\n— ` + keyName + ` [A-Za-z0-9+/=]+$`)
+	publicKey = regexp.MustCompile(keyName + `\+[0-9a-f]{8}\+[A-Za-z0-9+/=]{20,}`)
 	// restoredLine has the sequence and the bytes of the commit that reports a restore.
 	restoredLine = regexp.MustCompile(`(?m)^restored (\d+) ([A-Za-z0-9+/=]+)$`)
 	hashLine     = regexp.MustCompile(`(?m)^[A-Za-z0-9+/]{43}=$`)
@@ -79,80 +81,79 @@ type Found struct {
 
 // Find reads checkpoints from a history file or from any other text, page, feed, workbook or package. public is
 // the trusted key; "" uses the key in the file.
-func Find(data []byte, public string) (f Found, err error) {
-	text := textOf(data)
-	f.Key = publicKey.FindString(text)
-	if public == "" {
-		public = f.Key
+func Find(data []byte, public string) (found Found, err error) {
+	text := extractText(data)
+	found.Key = publicKey.FindString(text)
+	public = cmp.Or(public, found.Key)
+
+	matches := signedText.FindAllStringIndex(text, -1)
+	if len(matches) == 0 {
+		return found, decider.Refuse(CodeNoCheckpoint)
 	}
 
-	all := signedText.FindAllStringIndex(text, -1)
-	if len(all) == 0 {
-		return f, decider.Refuse(CodeNoCheckpoint)
-	}
-
-	end := 0
-	for _, at := range all {
-		signed, refused := Open(strings.TrimLeft(text[at[0]:at[1]], " \t")+"\n", public)
-		if refused != nil {
-			err = refused
+	for _, match := range matches {
+		signed, refusal := Open(strings.TrimLeft(text[match[0]:match[1]], " \t")+"\n", public)
+		if refusal != nil {
+			err = refusal
 			continue
 		}
-		f.All = append(f.All, signed)
-		if signed.Size >= f.Checkpoint.Size {
-			f.Checkpoint, end = signed, at[1]
+
+		found.All = append(found.All, signed)
+		if signed.Size >= found.Checkpoint.Size {
+			found.Checkpoint = signed
 		}
 	}
-
-	if end == 0 || len(all) > 1 { // only a history file contains hashes, and it has exactly one checkpoint
-		return f, err
-	}
-	if f.leaves, err = hashes(text[end:]); err != nil || len(f.leaves) == 0 {
-		return f, err
+	if err != nil || len(matches) > 1 { // only a history file contains hashes, and it has exactly one checkpoint
+		return found, err
 	}
 
-	f.tree = treeOf(f.leaves)
-	root, err := f.tree.Root()
-	if err != nil || root != f.Checkpoint.Root || f.tree.Size() != f.Checkpoint.Size {
-		return f, decider.Refuse(CodeChanged)
+	if !found.readHistory(text[matches[0][1]:]) || found.Whole() && !found.isExactly(text, public) {
+		return found, decider.Refuse(CodeChanged)
 	}
 
-	for _, line := range restoredLine.FindAllStringSubmatch(text[end:], -1) {
+	return found, nil
+}
+
+// readHistory reads the hashes and restores that follow the checkpoint, if there are any. It reports whether they match
+// the checkpoint.
+func (f *Found) readHistory(text string) bool {
+	tree := &Tree{}
+	for _, line := range hashLine.FindAllString(text, -1) {
+		leaf, err := tlog.ParseHash(line)
+		if err != nil {
+			return false
+		}
+		f.leaves = append(f.leaves, leaf)
+		tree.Add(leaf)
+	}
+	if tree.Size() == 0 {
+		return true
+	}
+
+	f.tree = tree
+	if root, err := tree.Root(); err != nil || root != f.Checkpoint.Root || tree.Size() != f.Checkpoint.Size {
+		return false
+	}
+
+	for _, line := range restoredLine.FindAllStringSubmatch(text, -1) {
 		sequence, _ := strconv.ParseUint(line[1], 10, 63)
 		commit, _ := base64.StdEncoding.DecodeString(line[2])
-		r, ok := RestoredIn(sequence, commit)
-		if !ok || sequence == 0 || sequence > f.tree.Size() || f.leaves[sequence-1] != Leaf(commit) {
-			return f, decider.Refuse(CodeChanged)
+		restore, ok := RestoredIn(sequence, commit)
+		if !ok || sequence == 0 || sequence > tree.Size() || f.leaves[sequence-1] != Leaf(commit) {
+			return false
 		}
-		f.Restores = addRestored(f.Restores, r)
+		f.Restores = addRestored(f.Restores, restore)
 	}
 
-	var written strings.Builder // the signature covers nothing else, so nothing else may be in the file
-	if err := WriteFile(&written, &Standing{Key: f.Key, Checkpoint: f.Checkpoint.Text, Restores: f.Restores}, f.leaves); err != nil || written.String() != text || f.Key != public {
-		return f, decider.Refuse(CodeChanged)
-	}
-
-	return f, nil
+	return true
 }
 
-func hashes(text string) (all []Hash, err error) {
-	for _, line := range hashLine.FindAllString(text, -1) {
-		h, err := tlog.ParseHash(line)
-		if err != nil {
-			return nil, decider.Refuse(CodeChanged)
-		}
-		all = append(all, h)
-	}
-
-	return all, nil
-}
-
-func treeOf(leaves []Hash) *Tree {
-	t := &Tree{}
-	for _, l := range leaves {
-		t.Add(l)
-	}
-	return t
+// isExactly reports whether a history file has the trusted key and nothing but what was found in it. The signature
+// covers nothing else.
+func (f *Found) isExactly(text, public string) bool {
+	var rewritten strings.Builder
+	err := WriteFile(&rewritten, &Standing{Key: f.Key, Checkpoint: f.Checkpoint.Text, Restores: f.Restores}, f.leaves)
+	return err == nil && rewritten.String() == text && f.Key == public
 }
 
 // CodeChanged: the hashes of a history file do not match its signed checkpoint.
@@ -178,12 +179,13 @@ func (f Found) Begins(earlier Checkpoint) error { return f.BeginsWith([]Signed{{
 
 // BeginsWith returns a refusal for the smallest of several checkpoints with which this record does not begin. It
 // reads the hashes only once.
-func (f Found) BeginsWith(all []Signed) error {
-	all = slices.Clone(all)
-	slices.SortStableFunc(all, func(a, b Signed) int { return cmp.Compare(a.Size, b.Size) })
-	begun, next := &Tree{}, f.leaves
-	for _, c := range all {
-		earlier := c.Checkpoint
+func (f Found) BeginsWith(checkpoints []Signed) error {
+	checkpoints = slices.Clone(checkpoints)
+	slices.SortStableFunc(checkpoints, func(a, b Signed) int { return cmp.Compare(a.Size, b.Size) })
+
+	prefix := &Tree{} // of this record, as long as the checkpoint at hand
+	for _, signed := range checkpoints {
+		earlier := signed.Checkpoint
 		switch {
 		case earlier.Workspace != f.Checkpoint.Workspace:
 			return decider.Refuse(CodeOtherWorkspace, "workspace", f.Checkpoint.Workspace, "other", earlier.Workspace)
@@ -192,11 +194,10 @@ func (f Found) BeginsWith(all []Signed) error {
 		case earlier.Size < f.Checkpoint.Size && f.tree == nil:
 			return decider.Refuse(CodeNotComparable)
 		case earlier.Size < f.Checkpoint.Size:
-			for more := earlier.Size - begun.Size(); more > 0; more-- {
-				begun.Add(next[0])
-				next = next[1:]
+			for prefix.Size() < earlier.Size {
+				prefix.Add(f.leaves[prefix.Size()])
 			}
-			if root, err := begun.Root(); err == nil && root == earlier.Root {
+			if root, err := prefix.Root(); err == nil && root == earlier.Root {
 				continue
 			}
 		}
@@ -210,20 +211,18 @@ func (f Found) BeginsWith(all []Signed) error {
 // mismatch returns the refusal for an earlier checkpoint that does not match: CodeRestored if this record reports a
 // restore that explains it, else CodeOtherRecord.
 func (f Found) mismatch(earlier Checkpoint) error {
-	for _, r := range f.Restores {
-		if r.Kept < earlier.Size && !r.At.Before(earlier.At) {
-			return decider.Refuse(CodeRestored, "day", r.At.Format(time.DateOnly), "kept", strconv.FormatUint(r.Kept, 10), "n", strconv.FormatUint(earlier.Size, 10))
+	size := strconv.FormatUint(earlier.Size, 10)
+	for _, restore := range f.Restores {
+		if restore.Kept < earlier.Size && !restore.At.Before(earlier.At) {
+			day, commits := restore.At.Format(time.DateOnly), strconv.FormatUint(restore.Kept, 10)
+			return decider.Refuse(CodeRestored, "day", day, "kept", commits, "n", size)
 		}
 	}
-	return decider.Refuse(CodeOtherRecord, "day", earlier.At.Format(time.DateOnly), "n", strconv.FormatUint(earlier.Size, 10))
+
+	return decider.Refuse(CodeOtherRecord, "day", earlier.At.Format(time.DateOnly), "n", size)
 }
 
 // Of returns the checkpoints of one department.
-func (f Found) Of(workspace string) (all []Signed) {
-	for _, c := range f.All {
-		if c.Workspace == workspace {
-			all = append(all, c)
-		}
-	}
-	return all
+func (f Found) Of(workspace string) []Signed {
+	return slices.DeleteFunc(slices.Clone(f.All), func(c Signed) bool { return c.Workspace != workspace })
 }

@@ -12,31 +12,31 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// plain computes the hash of RFC 6962, section 2.1, literally and without the library that the product uses.
-func plain(commits [][]byte) [32]byte {
+// referenceRoot computes the hash of RFC 6962, section 2.1, literally and without the library that the product uses.
+func referenceRoot(commits [][]byte) [32]byte {
 	if len(commits) == 1 {
 		return sha256.Sum256(append([]byte{0}, commits[0]...))
 	}
 
-	k := 1
-	for 2*k < len(commits) {
-		k *= 2
+	split := 1
+	for 2*split < len(commits) {
+		split *= 2
 	}
 
-	left, right := plain(commits[:k]), plain(commits[k:])
+	left, right := referenceRoot(commits[:split]), referenceRoot(commits[split:])
 	return sha256.Sum256(append(append([]byte{1}, left[:]...), right[:]...))
 }
 
-func commits(n int) (all [][]byte) {
+func makeCommits(n int) (commits [][]byte) {
 	for i := range n {
-		all = append(all, binary.BigEndian.AppendUint64([]byte("commit"), uint64(i)))
+		commits = append(commits, binary.BigEndian.AppendUint64([]byte("commit"), uint64(i)))
 	}
-	return all
+	return commits
 }
 
-func grown(all [][]byte) *Tree {
+func buildTree(commits [][]byte) *Tree {
 	t := &Tree{}
-	for _, c := range all {
+	for _, c := range commits {
 		t.Add(Leaf(c))
 	}
 	return t
@@ -50,44 +50,43 @@ func TestTree_ProvesEarlierRecord(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		size := rapid.IntRange(1, 1400).Draw(t, "size")
 		earlier := rapid.IntRange(1, size).Draw(t, "earlier")
-		all := commits(size)
+		commits := makeCommits(size)
 
-		leaves := func(of [][]byte) Leaves {
+		leaves := func(commits [][]byte) Leaves {
 			return func(after, count uint64) (hashes []tlog.Hash, err error) {
-				for _, c := range of[after : after+count] {
+				for _, c := range commits[after : after+count] {
 					hashes = append(hashes, Leaf(c))
 				}
 				return hashes, nil
 			}
 		}
 
-		tree := grown(all)
+		tree := buildTree(commits)
 		root, err := tree.Root()
-		if err != nil || root != tlog.Hash(plain(all)) {
-			t.Fatalf("%d commits: %v %v", size, root, err)
+		if err != nil || root != tlog.Hash(referenceRoot(commits)) {
+			t.Fatalf("root of %d commits = %v, %v, want %x", size, root, err, referenceRoot(commits))
 		}
 
-		was := tlog.Hash(plain(all[:earlier]))
-		proof, err := tree.Prove(uint64(size), uint64(earlier), leaves(all))
+		earlierRoot := tlog.Hash(referenceRoot(commits[:earlier]))
+		proof, err := tree.Prove(uint64(size), uint64(earlier), leaves(commits))
 		if err == nil {
-			err = tlog.CheckTree(proof, int64(size), root, int64(earlier), was)
+			err = tlog.CheckTree(proof, int64(size), root, int64(earlier), earlierRoot)
 		}
-
 		if err != nil {
-			t.Fatalf("%d in %d: %v", earlier, size, err)
+			t.Fatalf("proof of %d commits in %d: %v, want it valid", earlier, size, err)
 		}
 
 		changed := rapid.IntRange(0, earlier-1).Draw(t, "changed")
-		all[changed] = append([]byte("other"), all[changed]...)
-		forged := grown(all)
+		commits[changed] = append([]byte("other"), commits[changed]...)
+		forged := buildTree(commits)
 		if root, err = forged.Root(); err != nil {
 			t.Fatal(err)
 		}
-		if proof, err = forged.Prove(uint64(size), uint64(earlier), leaves(all)); err == nil {
-			err = tlog.CheckTree(proof, int64(size), root, int64(earlier), was)
+		if proof, err = forged.Prove(uint64(size), uint64(earlier), leaves(commits)); err == nil {
+			err = tlog.CheckTree(proof, int64(size), root, int64(earlier), earlierRoot)
 		}
 		if err == nil {
-			t.Fatalf("commit %d of %d was changed, and nobody who knew %d noticed", changed+1, size, earlier)
+			t.Fatalf("commit %d of %d was changed, and the proof for %d is valid, want an error", changed+1, size, earlier)
 		}
 	})
 }
@@ -96,23 +95,24 @@ func TestOpen_RefusesChangedCheckpoint(t *testing.T) {
 	t.Parallel()
 
 	key, other := newKey(t), newKey(t)
-	c := Checkpoint{Workspace: "dsm-esempio", Size: 12, Root: Leaf([]byte("x")), At: time.Date(2026, 12, 20, 15, 0, 0, 0, time.UTC)}
+	signedAt := time.Date(2026, 12, 20, 15, 0, 0, 0, time.UTC)
+	c := Checkpoint{Workspace: "dsm-esempio", Size: 12, Root: Leaf([]byte("x")), At: signedAt}
 	signed, err := key.Sign(c)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	if got, err := Open(signed.Text, key.Public()); err != nil || got != signed {
-		t.Errorf("%+v %v\n%s", got, err, signed.Text)
+		t.Errorf("Open = %+v, %v, want %+v", got, err, signed)
 	}
 	if _, err := Open(signed.Text, other.Public()); decider.CodeOf(err) != CodeUnsigned {
-		t.Errorf("another installation's key: %v", err)
+		t.Errorf("Open with another installation's key: %v, want %s", err, CodeUnsigned)
 	}
 
 	for i := range len(signed.Text) - 1 {
 		changed := signed.Text[:i] + string(signed.Text[i]^1) + signed.Text[i+1:]
 		if got, err := Open(changed, key.Public()); err == nil {
-			t.Errorf("byte %d was changed, and it says %+v:\n%s", i, got, changed)
+			t.Errorf("byte %d was changed: Open = %+v, want an error:\n%s", i, got, changed)
 		}
 	}
 }
@@ -136,12 +136,12 @@ func newKey(t *testing.T) *Key {
 func BenchmarkHundredThousandCommits(b *testing.B) {
 	commit := make([]byte, 400)
 	for b.Loop() {
-		t := &Tree{}
+		tree := &Tree{}
 		for i := range 100_000 {
 			binary.BigEndian.PutUint64(commit, uint64(i))
-			t.Add(Leaf(commit))
+			tree.Add(Leaf(commit))
 		}
-		if _, err := t.Root(); err != nil {
+		if _, err := tree.Root(); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -2,6 +2,7 @@ package history
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -32,8 +33,8 @@ type Last struct {
 // match their signatures.
 func ReadLast(dir string) (*Last, error) {
 	for _, name := range []string{lastFile, copyFile} { // Write writes the copy second, so the copy is never newer
-		if l, err := readLast(filepath.Join(dir, name)); l != nil || err != nil {
-			return l, err
+		if last, err := readLast(filepath.Join(dir, name)); last != nil || err != nil {
+			return last, err
 		}
 	}
 	return nil, nil
@@ -44,27 +45,25 @@ func readLast(path string) (*Last, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("history: read last checkpoints: %w", err)
 	}
 
 	parts := strings.Split(strings.TrimSuffix(string(data), "\n"), "\n\n")
-	l := &Last{Public: parts[0], Of: map[string]Signed{}}
-
-	if len(parts)%2 == 0 {
+	last := &Last{Public: parts[0], Of: map[string]Signed{}}
+	if len(parts)%2 == 0 { // the key is followed by pairs of checkpoint and signature
 		return nil, nil
 	}
 
 	for i := 1; i < len(parts); i += 2 {
-		c, err := Open(parts[i]+"\n\n"+parts[i+1]+"\n", l.Public)
+		signed, err := Open(parts[i]+"\n\n"+parts[i+1]+"\n", last.Public)
 		if err != nil {
 			return nil, nil
 		}
-		l.Of[c.Workspace] = c
+		last.Of[signed.Workspace] = signed
 	}
 
-	return l, nil
+	return last, nil
 }
 
 // Write replaces each of the two files atomically and returns after both are on the disk.
@@ -75,7 +74,7 @@ func (l *Last) Write(dir string) error {
 	}
 
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
+		return fmt.Errorf("history: create folder of checkpoints: %w", err)
 	}
 
 	return errors.Join(WriteWhole(filepath.Join(dir, lastFile), text), WriteWhole(filepath.Join(dir, copyFile), text))
@@ -83,6 +82,4 @@ func (l *Last) Write(dir string) error {
 
 // WriteWhole creates or replaces a file, readable by its owner only. When it returns, the complete file is on the
 // disk; a crash before that leaves the old file unchanged.
-func WriteWhole(path, text string) error {
-	return atomicfile.Write(path, []byte(text))
-}
+func WriteWhole(path, text string) error { return atomicfile.Write(path, []byte(text)) }

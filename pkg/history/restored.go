@@ -28,43 +28,43 @@ type Restored struct {
 }
 
 // addRestored adds an entry: a restore, or the explanation of an earlier one, which replaces the last explanation.
-func addRestored(all []Restored, r Restored) []Restored {
-	if r.explains == 0 {
-		return append(all, r)
+func addRestored(restores []Restored, entry Restored) []Restored {
+	if entry.explains == 0 {
+		return append(restores, entry)
 	}
 
-	all = slices.Clone(all) // readers share the earlier list
-	for i := range all {
-		if all[i].Sequence == r.explains {
-			all[i].Explanation, all[i].explainedBy = r.Explanation, &r
+	restores = slices.Clone(restores) // readers share the earlier list
+	for i := range restores {
+		if restores[i].Sequence == entry.explains {
+			restores[i].Explanation, restores[i].explainedBy = entry.Explanation, &entry
 		}
 	}
 
-	return all
+	return restores
 }
 
 // RestoredIn reads a stored commit. ok is true only if the commit reports that the record continued from a backup.
-func RestoredIn(sequence uint64, commit []byte) (r Restored, ok bool) {
+func RestoredIn(sequence uint64, commit []byte) (entry Restored, ok bool) {
 	if !isWorkspaceCommit(commit) {
-		return r, false
+		return entry, false
 	}
 
-	c := &eventv1.Commit{}
-	if proto.Unmarshal(commit, c) != nil {
-		return r, false // the readers of the log report damaged commits
+	decoded := &eventv1.Commit{}
+	if proto.Unmarshal(commit, decoded) != nil {
+		return entry, false // the readers of the log report damaged commits
 	}
 
-	for _, e := range c.Events {
-		if said := e.GetRestoreReported(); said != nil {
-			_, explanation := catalogue.Coded(said.Explanation)
+	for _, event := range decoded.Events {
+		if report := event.GetRestoreReported(); report != nil {
+			_, explanation := catalogue.Coded(report.Explanation)
 			return Restored{
-				Kept: said.Kept, At: c.RecordedAt.AsTime(), Sequence: sequence, Explanation: explanation,
-				commit: bytes.Clone(commit), explains: said.Explains,
+				Kept: report.Kept, At: decoded.RecordedAt.AsTime(), Sequence: sequence, Explanation: explanation,
+				commit: bytes.Clone(commit), explains: report.Explains,
 			}, true
 		}
 	}
 
-	return r, false
+	return entry, false
 }
 
 // isWorkspaceCommit checks for the aggregate kind in the commit's second field without decoding. Decoding a million

@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"log/slog"
@@ -37,18 +38,18 @@ type RecordTree struct {
 }
 
 // Add adds a commit as it is stored.
-func (a *RecordTree) Add(commit []byte) {
-	a.tree.Add(Leaf(commit))
-	if r, ok := RestoredIn(a.tree.Size(), commit); ok {
-		a.restores = addRestored(a.restores, r)
+func (r *RecordTree) Add(commit []byte) {
+	r.tree.Add(Leaf(commit))
+	if restore, ok := RestoredIn(r.tree.Size(), commit); ok {
+		r.restores = addRestored(r.restores, restore)
 	}
 }
 
 // Size returns the number of commits in the tree.
-func (a *RecordTree) Size() uint64 { return a.tree.Size() }
+func (r *RecordTree) Size() uint64 { return r.tree.Size() }
 
 // Root returns the hash over all commits.
-func (a *RecordTree) Root() (Hash, error) { return a.tree.Root() }
+func (r *RecordTree) Root() (Hash, error) { return r.tree.Root() }
 
 // Signer signs checkpoints of the record of an installation.
 type Signer struct {
@@ -82,37 +83,37 @@ type SignerOptions struct {
 
 // NewSigner reads the key, or creates it for a new installation. It signs nothing yet.
 func NewSigner(o SignerOptions) (*Signer, error) {
-	n := &Signer{log: o.Log, dir: o.Dir, clock: o.Clock, logger: o.Logger, trees: o.Trees, last: o.Last}
-	if n.clock == nil {
-		n.clock = time.Now
+	s := &Signer{log: o.Log, dir: o.Dir, clock: o.Clock, logger: o.Logger, trees: o.Trees, last: o.Last}
+	if s.clock == nil {
+		s.clock = time.Now
 	}
 
 	var err error
-	if n.key, err = readKeyFile(o.KeyFile); err != nil {
+	if s.key, err = readKeyFile(o.KeyFile); err != nil {
 		return nil, err
 	}
 
-	if n.last == nil || n.last.Public == "" && n.key != nil { // an empty file counts as missing
-		for _, a := range n.trees {
-			a.Incomplete = n.key != nil && !o.NewGateway // the checkpoints are lost, so the record may lack commits
+	if s.last == nil || s.last.Public == "" && s.key != nil { // an empty file counts as missing
+		for _, record := range s.trees {
+			record.Incomplete = s.key != nil && !o.NewGateway // the checkpoints are lost, so the record may lack commits
 		}
-		n.last = &Last{Of: map[string]Signed{}}
+		s.last = &Last{Of: map[string]Signed{}}
 	}
 
-	if n.key == nil {
+	if s.key == nil {
 		// Write the folder of checkpoints before the key: a key without that folder means that the checkpoints were
 		// lost.
-		if n.last.Public == "" {
-			if err := n.last.Write(n.dir); err != nil {
+		if s.last.Public == "" {
+			if err := s.last.Write(s.dir); err != nil {
 				return nil, err
 			}
 		}
-		if n.key, err = createKeyFile(o.KeyFile); err != nil {
+		if s.key, err = createKeyFile(o.KeyFile); err != nil {
 			return nil, err
 		}
 	}
 
-	return n, nil
+	return s, nil
 }
 
 // readKeyFile returns the key of the installation, or nil if it has none yet.
@@ -121,9 +122,8 @@ func readKeyFile(path string) (*Key, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("history: read signing key: %w", err)
 	}
 
 	key, err := ReadKey(string(secret))
@@ -140,7 +140,6 @@ func createKeyFile(path string) (*Key, error) {
 	if err != nil {
 		return nil, err
 	}
-
 	if err := WriteWhole(path, secret+"\n"); err != nil {
 		return nil, err
 	}
@@ -150,199 +149,199 @@ func createKeyFile(path string) (*Key, error) {
 
 // ReportLosses calls report for each record that lacks commits, with its current size and its last checkpoint. report
 // appends a permanent entry to the record that says so. Nothing else may be appended before.
-func (n *Signer) ReportLosses(report func(workspace string, size uint64, last Signed) error) error {
-	for _, ws := range n.workspaces() {
-		a := n.treeFor(ws)
-		if !a.Incomplete {
+func (s *Signer) ReportLosses(report func(workspace string, size uint64, last Signed) error) error {
+	for _, workspace := range s.workspaces() {
+		record := s.recordTree(workspace)
+		if !record.Incomplete {
 			continue
 		}
-		if err := report(ws, a.Size(), n.last.Of[ws]); err != nil {
+		if err := report(workspace, record.Size(), s.last.Of[workspace]); err != nil {
 			return err
 		}
-		delete(n.last.Of, ws)
-		a.Incomplete = false
+		delete(s.last.Of, workspace)
+		record.Incomplete = false
 	}
 
 	return nil
 }
 
-func (n *Signer) workspaces() []string {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return slices.Sorted(maps.Keys(n.trees))
+func (s *Signer) workspaces() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Sorted(maps.Keys(s.trees))
 }
 
-// treeFor returns the hash tree of a department, and creates it for a new department.
-func (n *Signer) treeFor(ws string) *RecordTree {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.trees[ws] == nil {
-		n.trees[ws] = &RecordTree{}
+// recordTree returns the hash tree of a department, and creates it for a new department.
+func (s *Signer) recordTree(workspace string) *RecordTree {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.trees[workspace] == nil {
+		s.trees[workspace] = &RecordTree{}
 	}
-	return n.trees[ws]
+	return s.trees[workspace]
 }
 
 // updateTree extends the tree to the end of the log, and returns the number of commits and the root.
-func (n *Signer) updateTree(ctx context.Context, ws string) (size uint64, root Hash, err error) {
-	a := n.treeFor(ws)
-	a.mu.Lock()
-	defer a.mu.Unlock()
+func (s *Signer) updateTree(ctx context.Context, workspace string) (size uint64, root Hash, err error) {
+	record := s.recordTree(workspace)
+	record.mu.Lock()
+	defer record.mu.Unlock()
 
-	last, err := n.log.Last(ctx, ws)
-	if err != nil || a.Incomplete {
+	last, err := s.log.Last(ctx, workspace)
+	if err != nil || record.Incomplete {
 		return 0, root, err
 	}
 
-	if last != a.tree.Size() {
-		for r, err := range n.log.Read(ctx, ws, a.tree.Size()+1, last) {
+	if last != record.tree.Size() {
+		for commit, err := range s.log.Read(ctx, workspace, record.tree.Size()+1, last) {
 			if err != nil {
 				return 0, root, err
 			}
-			a.Add(r.Data)
+			record.Add(commit.Data)
 		}
 	}
 
-	root, err = a.tree.Root()
-	return a.tree.Size(), root, err
+	root, err = record.tree.Root()
+	return record.tree.Size(), root, err
 }
 
 // sign makes checkpoints for the departments that have new commits. It writes them to the disk before any client can
 // get one, because a client can hold this machine to a checkpoint.
-func (n *Signer) sign(ctx context.Context, workspaces ...string) error {
-	made := map[string]Signed{}
-	for _, ws := range workspaces {
-		size, root, err := n.updateTree(ctx, ws)
+func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
+	current := map[string]Signed{}
+	for _, workspace := range workspaces {
+		size, root, err := s.updateTree(ctx, workspace)
 		if err != nil {
 			return err
 		}
 		if size > 0 {
-			made[ws] = Signed{Checkpoint: Checkpoint{Workspace: ws, Size: size, Root: root}}
+			current[workspace] = Signed{Checkpoint: Checkpoint{Workspace: workspace, Size: size, Root: root}}
 		}
 	}
 
-	n.mu.Lock()
-	defer n.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	now := &Last{Public: n.key.Public(), Of: maps.Clone(n.last.Of)}
-	anew := n.last.Public != now.Public
-	if anew { // the keys were lost: the new key signs the old checkpoints again, because they match the log
-		for ws, c := range now.Of {
-			if _, newer := made[ws]; !newer {
-				made[ws] = c
+	next := &Last{Public: s.key.Public(), Of: maps.Clone(s.last.Of)}
+	keyChanged := s.last.Public != next.Public
+	if keyChanged { // the keys were lost: the new key signs the old checkpoints again, because they match the log
+		for workspace, checkpoint := range next.Of {
+			if _, newer := current[workspace]; !newer {
+				current[workspace] = checkpoint
 			}
 		}
 	}
 
-	changed := anew
-	maps.DeleteFunc(now.Of, func(ws string, _ Signed) bool { // the operator accepted that its record is lost
-		gone := n.trees[ws] == nil
+	changed := keyChanged
+	maps.DeleteFunc(next.Of, func(workspace string, _ Signed) bool { // the operator accepted that its record is lost
+		gone := s.trees[workspace] == nil
 		changed = changed || gone
 		return gone
 	})
 
-	for ws, c := range made {
-		was := now.Of[ws]
-		if c.Size < was.Size || c.Size == was.Size && !anew { // nothing is new, or a concurrent call was faster
-			continue
-		}
-		if c.At = n.clock().UTC().Truncate(time.Second); c.At.Before(was.At) { // the clock was set back
-			c.At = was.At
+	for workspace, checkpoint := range current {
+		previous := next.Of[workspace]
+		if checkpoint.Size < previous.Size || checkpoint.Size == previous.Size && !keyChanged {
+			continue // nothing is new, or a concurrent call was faster
 		}
 
-		signed, err := n.key.Sign(c.Checkpoint)
+		checkpoint.At = s.clock().UTC().Truncate(time.Second)
+		if checkpoint.At.Before(previous.At) { // the clock was set back
+			checkpoint.At = previous.At
+		}
+
+		signed, err := s.key.Sign(checkpoint.Checkpoint)
 		if err != nil {
 			return err
 		}
 
-		now.Of[ws], changed = signed, true
+		next.Of[workspace], changed = signed, true
 	}
 
 	if !changed {
 		return nil
 	}
-	if err := now.Write(n.dir); err != nil {
+	if err := next.Write(s.dir); err != nil {
 		return err
 	}
 
-	n.last = now
+	s.last = next
 	return nil
 }
 
 // SignAll signs what is new in all departments. An error, usually a full disk, is only logged: people can continue to
 // work.
-func (n *Signer) SignAll() {
+func (s *Signer) SignAll() {
 	ctx, cancel := context.WithTimeout(context.Background(), signTimeout)
 	defer cancel()
 
-	all, err := n.log.Workspaces(ctx)
+	workspaces, err := s.log.Workspaces(ctx)
 	if err == nil {
-		err = n.sign(ctx, all...)
+		err = s.sign(ctx, workspaces...)
 	}
 
-	if err != nil && !n.warned {
-		n.logger.Warn(
-			"serve: no checkpoint of the record could be signed; a change before the next one may go unnoticed", "error", err,
-		)
+	if err != nil && !s.warned {
+		s.logger.Warn("history: failed to sign checkpoints; a change before the next one may go unnoticed", "error", err)
 	}
 
-	n.warned = err != nil
+	s.warned = err != nil
 }
 
 // ProveCurrent signs the current record of a department, and proves that it begins with the record of the size since.
 // With since 0 there is no proof.
-func (n *Signer) ProveCurrent(ctx context.Context, ws string, since uint64) (*Standing, error) {
-	if err := n.sign(ctx, ws); err != nil {
+func (s *Signer) ProveCurrent(ctx context.Context, workspace string, since uint64) (*Standing, error) {
+	if err := s.sign(ctx, workspace); err != nil {
 		return nil, err
 	}
 
-	n.mu.Lock()
-	signed, public := n.last.Of[ws], n.last.Public
-	n.mu.Unlock()
+	s.mu.Lock()
+	signed, public := s.last.Of[workspace], s.last.Public
+	s.mu.Unlock()
 
 	if signed.Size == 0 {
 		return nil, decider.Refuse(CodeNoCheckpoint)
 	}
 
-	a := n.treeFor(ws)
-	a.mu.Lock()
-	defer a.mu.Unlock()
+	record := s.recordTree(workspace)
+	record.mu.Lock()
+	defer record.mu.Unlock()
 
-	s := &Standing{
-		Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: public, Restores: slices.Clone(a.restores),
+	proof := &Standing{
+		Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: public, Restores: slices.Clone(record.restores),
 	}
 	if since == 0 || since >= signed.Size {
-		return s, nil
+		return proof, nil
 	}
 
 	var err error
-	s.Proof, err = a.tree.Prove(signed.Size, since, func(after, count uint64) ([]Hash, error) {
-		return n.leaves(ctx, ws, after, count)
+	proof.Proof, err = record.tree.Prove(signed.Size, since, func(after, count uint64) ([]Hash, error) {
+		return s.leaves(ctx, workspace, after, count)
 	})
 
-	return s, err
+	return proof, err
 }
 
-func (n *Signer) leaves(ctx context.Context, ws string, after, count uint64) (all []Hash, err error) {
-	for r, err := range n.log.Read(ctx, ws, after+1, after+count) {
+func (s *Signer) leaves(ctx context.Context, workspace string, after, count uint64) (hashes []Hash, err error) {
+	for commit, err := range s.log.Read(ctx, workspace, after+1, after+count) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, Leaf(r.Data))
+		hashes = append(hashes, Leaf(commit.Data))
 	}
-	return all, nil
+	return hashes, nil
 }
 
 // WriteHistory writes the hashes of a department's commits, to be compared with a checkpoint that a client has kept.
-func (n *Signer) WriteHistory(ctx context.Context, ws string, w io.Writer) error {
-	s, err := n.ProveCurrent(ctx, ws, 0)
+func (s *Signer) WriteHistory(ctx context.Context, workspace string, w io.Writer) error {
+	current, err := s.ProveCurrent(ctx, workspace, 0)
 	if err != nil {
 		return err
 	}
 
-	leaves, err := n.leaves(ctx, ws, 0, s.Size)
+	leaves, err := s.leaves(ctx, workspace, 0, current.Size)
 	if err != nil {
 		return err
 	}
 
-	return WriteFile(w, s, leaves)
+	return WriteFile(w, current, leaves)
 }

@@ -22,18 +22,26 @@ const maxUnpackedBytes = 256 << 20
 
 var markup = regexp.MustCompile(`<[^<>]*>`)
 
-// textOf returns the text of a file of any kind; a plain text stays as it is.
-func textOf(data []byte) string {
-	if bytes.HasPrefix(data, []byte("PK\x03\x04")) {
-		return textOfPacked(data)
+// isPacked reports whether a file is a ZIP archive.
+func isPacked(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
+
+// extractText returns the text of a file of any kind; a plain text stays as it is.
+func extractText(data []byte) string {
+	if isPacked(data) { // a workbook, a written document or a data package; no text if it cannot be unpacked
+		var texts []string
+		files, _ := unpack(data, "", maxUnpackedBytes)
+		for _, content := range slices.DeleteFunc(files, isPacked) { // Tavolo writes no nested packages
+			texts = append(texts, extractText(content))
+		}
+		return strings.Join(texts, "\n")
 	}
 
 	if trimmed := bytes.TrimSpace(data); bytes.HasPrefix(trimmed, []byte("{")) || bytes.HasPrefix(trimmed, []byte("[")) {
-		var v any
-		if json.Unmarshal(trimmed, &v) == nil {
-			var b strings.Builder
-			textsIn(&b, v)
-			return b.String()
+		var value any
+		if json.Unmarshal(trimmed, &value) == nil {
+			var text strings.Builder
+			writeJSONStrings(&text, value)
+			return text.String()
 		}
 	}
 
@@ -45,81 +53,55 @@ func textOf(data []byte) string {
 	return text
 }
 
-// textOfPacked returns the text of a workbook, a written document or a data package, or "" if the file cannot be
-// unpacked.
-func textOfPacked(data []byte) string {
-	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
-	if err != nil {
-		return ""
-	}
-
-	var all []string
-	left := maxUnpackedBytes
-	for _, file := range r.File {
-		f, err := file.Open()
-		if err != nil {
-			return ""
-		}
-
-		content, err := io.ReadAll(io.LimitReader(f, int64(left)))
-		_ = f.Close()
-
-		if left -= len(content); err != nil || left <= 0 {
-			return ""
-		}
-		if !bytes.HasPrefix(content, []byte("PK\x03\x04")) { // Tavolo writes no nested packages
-			all = append(all, textOf(content))
-		}
-	}
-
-	return strings.Join(all, "\n")
-}
-
-func textsIn(b *strings.Builder, v any) {
-	switch v := v.(type) {
+func writeJSONStrings(text *strings.Builder, value any) {
+	switch v := value.(type) {
 	case string:
-		b.WriteString(v + "\n")
+		text.WriteString(v + "\n")
 	case []any:
-		for _, one := range v {
-			textsIn(b, one)
+		for _, element := range v {
+			writeJSONStrings(text, element)
 		}
 	case map[string]any:
 		for _, name := range slices.Sorted(maps.Keys(v)) {
-			textsIn(b, v[name])
+			writeJSONStrings(text, v[name])
 		}
 	}
 }
 
-// Parts returns the history files in a packed file, or a single file as it is. most limits the unpacked bytes.
-func Parts(data []byte, most int64) (all [][]byte, err error) {
-	if !bytes.HasPrefix(data, []byte("PK\x03\x04")) {
+// Parts returns the history files in a packed file, or a single file as it is. maxBytes limits the unpacked bytes.
+func Parts(data []byte, maxBytes int64) ([][]byte, error) {
+	if !isPacked(data) {
 		return [][]byte{data}, nil
 	}
+	return unpack(data, "history.txt", maxBytes)
+}
 
-	r, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+// unpack returns the files of an archive whose names end with suffix. It refuses an archive that is damaged, or in
+// which they reach maxBytes together (CodeChanged).
+func unpack(data []byte, suffix string, maxBytes int64) (files [][]byte, err error) {
+	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
 		return nil, decider.Refuse(CodeChanged)
 	}
 
-	for _, file := range r.File {
-		if !strings.HasSuffix(file.Name, "history.txt") {
+	for _, entry := range archive.File {
+		if !strings.HasSuffix(entry.Name, suffix) {
 			continue
 		}
 
-		f, err := file.Open()
+		file, err := entry.Open()
 		if err != nil {
 			return nil, decider.Refuse(CodeChanged)
 		}
+		content, err := io.ReadAll(io.LimitReader(file, maxBytes))
+		_ = file.Close()
 
-		content, err := io.ReadAll(io.LimitReader(f, most))
-		_ = f.Close()
-
-		if most -= int64(len(content)); err != nil || most <= 0 {
+		maxBytes -= int64(len(content))
+		if err != nil || maxBytes <= 0 {
 			return nil, decider.Refuse(CodeChanged)
 		}
-
-		all = append(all, content)
+		files = append(files, content)
 	}
 
-	return all, nil
+	return files, nil
 }

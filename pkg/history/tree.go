@@ -39,7 +39,8 @@ func (t *Tree) Size() uint64 { return t.size }
 // Add appends the leaf of the next commit.
 func (t *Tree) Add(leaf tlog.Hash) {
 	t.size++
-	if t.tail = append(t.tail, leaf); len(t.tail) < blockSize {
+	t.tail = append(t.tail, leaf)
+	if len(t.tail) < blockSize {
 		return
 	}
 
@@ -50,11 +51,11 @@ func (t *Tree) Add(leaf tlog.Hash) {
 			t.nodes = append(t.nodes, nil)
 		}
 		t.nodes[height] = append(t.nodes[height], node)
-		n := len(t.nodes[height])
-		if n%2 == 1 {
+		count := len(t.nodes[height])
+		if count%2 == 1 {
 			return
 		}
-		node = tlog.NodeHash(t.nodes[height][n-2], node)
+		node = tlog.NodeHash(t.nodes[height][count-2], node)
 	}
 }
 
@@ -73,43 +74,41 @@ func (t *Tree) Root() (tlog.Hash, error) { return tlog.TreeHash(int64(t.size), t
 // Prove returns the proof that the record of `size` commits begins with the record of `earlier` commits.
 func (t *Tree) Prove(size, earlier uint64, leaves Leaves) (tlog.TreeProof, error) {
 	if earlier == 0 || earlier > size || size > t.size {
-		return nil, errors.New("history: there is no proof for a size that the record does not have")
+		return nil, errors.New("history: prove: size is outside the record")
 	}
 	return tlog.ProveTree(int64(size), int64(earlier), t.reader(leaves))
 }
 
 func (t *Tree) reader(leaves Leaves) tlog.HashReader {
-	known := map[uint64][]tlog.Hash{t.size >> blockBits: t.tail} // leaves by block
+	blocks := map[uint64][]tlog.Hash{t.size >> blockBits: t.tail} // leaves by block
 	return tlog.HashReaderFunc(func(indexes []int64) ([]tlog.Hash, error) {
 		hashes := make([]tlog.Hash, len(indexes))
 		for i, index := range indexes {
-			height, n := tlog.SplitStoredHashIndex(index)
+			height, position := tlog.SplitStoredHashIndex(index)
 			if height >= blockBits {
-				hashes[i] = t.nodes[height-blockBits][n]
+				hashes[i] = t.nodes[height-blockBits][position]
 				continue
 			}
 
-			first := uint64(n) << height
+			first := uint64(position) << height
 			block := first >> blockBits
-			if known[block] == nil {
+			if blocks[block] == nil {
 				if leaves == nil {
-					return nil, errors.New("history: the commits are needed for this")
+					return nil, errors.New("history: read hashes: no source for the leaves of a complete block")
 				}
 
-				read, err := leaves(block<<blockBits, blockSize)
+				loaded, err := leaves(block<<blockBits, blockSize)
 				if err != nil {
 					return nil, err
 				}
-
-				if len(read) != blockSize {
-					return nil, errors.New("history: commits are missing")
+				if len(loaded) != blockSize {
+					return nil, errors.New("history: read hashes: a block lacks commits")
 				}
-
-				known[block] = read
+				blocks[block] = loaded
 			}
 
 			first -= block << blockBits
-			hashes[i] = subtreeHash(known[block][first : first+1<<height])
+			hashes[i] = subtreeHash(blocks[block][first : first+1<<height])
 		}
 
 		return hashes, nil

@@ -3,6 +3,7 @@ package history
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -19,7 +20,7 @@ import (
 //	DIR/<key>/<workspace>.other.txt       a history file with the same key that does not continue them, as evidence
 //	DIR/<key>/<workspace>.before-….txt    the checkpoints from before a restore that the witness accepted
 const (
-	checkpointSuffix, conflictSuffix, beforePart = ".txt", ".other.txt", ".before-"
+	checkpointSuffix, conflictSuffix, beforeRestoreInfix = ".txt", ".other.txt", ".before-"
 )
 
 // Kept describes what a witness has stored of one department.
@@ -32,67 +33,72 @@ type Kept struct {
 }
 
 // Keep adds the checkpoint of a history file to the folder of a witness if the file continues the stored ones.
-// With anew set it starts over, after a restore that was announced to the witness. more reports whether it stored
+// With startOver it replaces them, after a restore that was announced to the witness. added reports whether it stored
 // something; an outdated file changes nothing.
 //
 // Refusals: those of Find and Begins, and history/not-comparable for a file without hashes.
-func Keep(dir string, data []byte, anew bool) (k Kept, more bool, err error) {
-	f, err := Find(data, "")
-	if err == nil && !f.Whole() {
-		err = decider.Refuse(CodeNotComparable)
-	}
-
+func Keep(dir string, data []byte, startOver bool) (state Kept, added bool, err error) {
+	received, err := Find(data, "")
 	if err != nil {
-		return k, false, err
+		return state, false, err
+	}
+	stem, err := fileStem(dir, received)
+	if err != nil {
+		return state, false, err
 	}
 
-	// the key's name is the same for all installations, the hash after it is unique
-	_, hash, _ := strings.Cut(f.Key, "+")
-	hash, _, _ = strings.Cut(hash, "+")
-
-	name := filepath.Base(f.Checkpoint.Workspace)
-	// the workspace comes from outside and becomes a file name
-	if name != f.Checkpoint.Workspace || strings.HasPrefix(name, ".") {
-		return k, false, decider.Refuse(CodeChanged)
-	}
-
-	stem := filepath.Join(dir, hash, name)
-	k = Kept{Workspace: name, Newest: f.Checkpoint, File: stem + checkpointSuffix}
-	was, err := os.ReadFile(k.File)
+	checkpoint := received.Checkpoint
+	state = Kept{Workspace: checkpoint.Workspace, Newest: checkpoint, File: stem + checkpointSuffix}
+	content, err := os.ReadFile(state.File)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err = os.MkdirAll(filepath.Dir(stem), 0o700); err == nil {
-			err = WriteWhole(k.File, f.Key+"\n\n"+f.Checkpoint.Text)
+			err = WriteWhole(state.File, received.Key+"\n\n"+checkpoint.Text)
 		}
-		return k, true, err
+		return state, true, err
 	}
-
 	if err != nil {
-		return k, false, err
+		return state, false, fmt.Errorf("history: read witnessed checkpoints: %w", err)
 	}
-
-	kept, err := Find(was, f.Key)
+	stored, err := Find(content, received.Key)
 	if err != nil {
-		return k, false, err
+		return state, false, err
 	}
 
-	newest := newestOf(kept.All)
-	late := f.Checkpoint.Size < newest.Size && f.Checkpoint.At.Before(newest.At) // an outdated file that was sent again
-	all := slices.DeleteFunc(slices.Clone(kept.All), func(c Signed) bool { return late && c.Size > f.Checkpoint.Size })
-	if other := f.BeginsWith(all); other != nil {
-		if !anew {
-			k.Newest, k.Other = newest, stem+conflictSuffix
-			return k, false, errors.Join(other, WriteWhole(k.Other, string(data)))
+	latest := newest(stored.All)
+	outdated := checkpoint.Size < latest.Size && checkpoint.At.Before(latest.At) // an earlier file that was sent again
+	earlier := slices.DeleteFunc(stored.All, func(c Signed) bool { return outdated && c.Size > checkpoint.Size })
+
+	switch conflict := received.BeginsWith(earlier); {
+	case conflict != nil && !startOver:
+		state.Newest, state.Other = latest, stem+conflictSuffix
+		return state, false, errors.Join(conflict, WriteWhole(state.Other, string(data)))
+	case conflict != nil:
+		archive := stem + beforeRestoreInfix + checkpoint.At.Format("20060102T150405") + checkpointSuffix
+		if err := os.Rename(state.File, archive); err != nil {
+			return state, false, fmt.Errorf("history: archive witnessed checkpoints: %w", err)
 		}
-		if err := os.Rename(k.File, stem+beforePart+f.Checkpoint.At.Format("20060102T150405")+checkpointSuffix); err != nil {
-			return k, false, err
-		}
-		was = []byte(f.Key + "\n")
-	} else if late || f.Checkpoint.Size == newest.Size {
-		k.Newest = newest
-		return k, false, removeConflict(stem)
+		content = []byte(received.Key + "\n")
+	case outdated || checkpoint.Size == latest.Size:
+		state.Newest = latest
+		return state, false, removeConflict(stem)
 	}
 
-	return k, true, errors.Join(WriteWhole(k.File, string(was)+"\n"+f.Checkpoint.Text), removeConflict(stem))
+	return state, true, errors.Join(WriteWhole(state.File, string(content)+"\n"+checkpoint.Text), removeConflict(stem))
+}
+
+// fileStem returns the path, without a suffix, under which a witness stores a history file.
+func fileStem(dir string, received Found) (string, error) {
+	if !received.Whole() {
+		return "", decider.Refuse(CodeNotComparable)
+	}
+
+	workspace := received.Checkpoint.Workspace // comes from outside and becomes a file name
+	if filepath.Base(workspace) != workspace || strings.HasPrefix(workspace, ".") {
+		return "", decider.Refuse(CodeChanged)
+	}
+
+	keyHash := strings.Split(received.Key, "+")[1] // the name before it is the same for all installations
+	return filepath.Join(dir, keyHash, workspace), nil
 }
 
 // removeConflict removes the conflicting file, because the record continues the stored checkpoints again.
@@ -103,44 +109,43 @@ func removeConflict(stem string) error {
 	return nil
 }
 
-func newestOf(all []Signed) Signed {
-	return slices.MaxFunc(all, func(a, b Signed) int { return cmp.Compare(a.Size, b.Size) })
+func newest(checkpoints []Signed) Signed {
+	return slices.MaxFunc(checkpoints, func(a, b Signed) int { return cmp.Compare(a.Size, b.Size) })
 }
 
 // ReadKept returns what a witness has stored, nothing if the folder does not exist.
-func ReadKept(dir string) (all []Kept, err error) {
+func ReadKept(dir string) (departments []Kept, err error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*", "*"+checkpointSuffix))
 	if err != nil {
 		return nil, err
 	}
 
 	for _, file := range files {
-		if strings.HasSuffix(file, conflictSuffix) || strings.Contains(filepath.Base(file), beforePart) {
+		if strings.HasSuffix(file, conflictSuffix) || strings.Contains(filepath.Base(file), beforeRestoreInfix) {
 			continue
 		}
 
 		data, err := os.ReadFile(file)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("history: read witnessed checkpoints: %w", err)
 		}
-
-		f, err := Find(data, "")
+		found, err := Find(data, "")
 		if err != nil {
 			return nil, err
 		}
 
-		k := Kept{Workspace: f.Checkpoint.Workspace, Newest: newestOf(f.All), File: file}
-		if other := strings.TrimSuffix(file, checkpointSuffix) + conflictSuffix; exists(other) {
-			k.Other = other
+		department := Kept{Workspace: found.Checkpoint.Workspace, Newest: newest(found.All), File: file}
+		if other := strings.TrimSuffix(file, checkpointSuffix) + conflictSuffix; fileExists(other) {
+			department.Other = other
 		}
 
-		all = append(all, k)
+		departments = append(departments, department)
 	}
 
-	return all, nil
+	return departments, nil
 }
 
-func exists(path string) bool {
+func fileExists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
 }

@@ -4,35 +4,37 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
 	"tavolo/pkg/decider"
 )
 
-// fileOf returns the history file that an installation sends to its witness.
-func fileOf(t *testing.T, k *Key, workspace string, all [][]byte, at time.Time) []byte {
-	root, err := grown(all).Root()
+// historyFile returns the history file that an installation sends to its witness.
+func historyFile(t *testing.T, key *Key, workspace string, commits [][]byte, signedAt time.Time) []byte {
+	root, err := buildTree(commits).Root()
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	signed, err := k.Sign(Checkpoint{Workspace: workspace, Size: uint64(len(all)), Root: root, At: at})
+	signed, err := key.Sign(Checkpoint{Workspace: workspace, Size: uint64(len(commits)), Root: root, At: signedAt})
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	var leaves []Hash
-	for _, c := range all {
-		leaves = append(leaves, Leaf(c))
+	for _, commit := range commits {
+		leaves = append(leaves, Leaf(commit))
 	}
 
-	var b bytes.Buffer
-	if err := WriteFile(&b, &Standing{Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: k.Public()}, leaves); err != nil {
+	var file bytes.Buffer
+	current := &Standing{Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: key.Public()}
+	if err := WriteFile(&file, current, leaves); err != nil {
 		t.Fatal(err)
 	}
 
-	return b.Bytes()
+	return file.Bytes()
 }
 
 // The witness receives a file every day, some of them twice or late. It stores each state once and detects the
@@ -42,51 +44,58 @@ func TestKeep_AcceptsOnlyContinuedRecords(t *testing.T) {
 
 	key := newKey(t)
 	for seed := range uint64(20) { // each round writes a dozen files to the disk
-		r := rand.New(rand.NewPCG(seed, 0))
+		random := rand.New(rand.NewPCG(seed, 0))
 		dir := t.TempDir()
-		all, size, day := commits(400), 0, time.Date(2026, 1, 1, 3, 0, 0, 0, time.UTC)
+		commits, size, day := makeCommits(400), 0, time.Date(2026, 1, 1, 3, 0, 0, 0, time.UTC)
 		var sent [][]byte
 
-		for range 1 + r.IntN(5) {
-			more := r.IntN(60 + 1)
+		for range 1 + random.IntN(5) {
+			growth := random.IntN(60 + 1)
 			if size == 0 {
-				more++
+				growth++
 			}
 
-			size, day = size+more, day.AddDate(0, 0, 1)
-			sent = append(sent, fileOf(t, key, "dsm", all[:size], day))
-			if _, kept, err := Keep(dir, sent[len(sent)-1], false); err != nil || kept != (more > 0) {
-				t.Fatalf("seed %d: %d commits, %d more: kept %v, %v", seed, size, more, kept, err)
+			size, day = size+growth, day.AddDate(0, 0, 1)
+			sent = append(sent, historyFile(t, key, "dsm", commits[:size], day))
+			if _, added, err := Keep(dir, sent[len(sent)-1], false); err != nil || added != (growth > 0) {
+				t.Fatalf("seed %d: Keep with %d more commits = %v, %v, want %v", seed, growth, added, err, growth > 0)
 			}
-			if k, kept, err := Keep(dir, sent[r.IntN(len(sent))], false); err != nil || kept || k.Newest.Size != uint64(size) {
-				t.Fatalf("a file of before: %v %v %v", k, kept, err)
+			state, added, err := Keep(dir, sent[random.IntN(len(sent))], false)
+			if err != nil || added || state.Newest.Size != uint64(size) {
+				t.Fatalf("seed %d: Keep of an earlier file = %v, %v, %v, want size %d unchanged", seed, state, added, err, size)
 			}
 		}
 
-		forged := append([][]byte{}, all...)
-		at := r.IntN(size)
-		forged[at] = append([]byte("other"), forged[at]...)
-		later := []int{size, size + 1, 400}[r.IntN(3)]
+		forged := slices.Clone(commits)
+		changed := random.IntN(size)
+		forged[changed] = append([]byte("other"), forged[changed]...)
+		forgedSize := []int{size, size + 1, 400}[random.IntN(3)]
 
-		if r.IntN(2) == 0 {
-			forged = append(append([][]byte{}, all[:at]...), all[at+1:]...)
-			later = min(later, len(forged))
+		if random.IntN(2) == 0 {
+			forged = slices.Delete(forged, changed, changed+1)
+			forgedSize = min(forgedSize, len(forged))
 		}
 
-		k, kept, err := Keep(dir, fileOf(t, key, "dsm", forged[:later], day.AddDate(0, 0, 1)), false)
-		if decider.CodeOf(err) != CodeOtherRecord || kept {
-			t.Fatalf("commit %d of %d was changed, and the witness says %v", at, size, err)
+		state, added, err := Keep(dir, historyFile(t, key, "dsm", forged[:forgedSize], day.AddDate(0, 0, 1)), false)
+		if decider.CodeOf(err) != CodeOtherRecord || added {
+			t.Fatalf("commit %d of %d was changed: Keep = %v, %v, want %s", changed, size, added, err, CodeOtherRecord)
 		}
 
-		if there, err := ReadKept(dir); err != nil || len(there) != 1 || there[0].Other != k.Other || there[0].Newest.Size != uint64(size) {
-			t.Fatalf("%+v %v", there, err)
-		}
-		if _, _, err := Keep(dir, fileOf(t, key, "dsm", all[:size+1], day.AddDate(0, 0, 2)), false); err != nil {
+		wantStored(t, dir, size, state.Other)
+
+		if _, _, err := Keep(dir, historyFile(t, key, "dsm", commits[:size+1], day.AddDate(0, 0, 2)), false); err != nil {
 			t.Fatal(err)
 		}
-		if there, err := ReadKept(dir); err != nil || there[0].Other != "" || there[0].Newest.Size != uint64(size+1) {
-			t.Fatalf("the right record is back: %+v %v", there, err)
-		}
+		wantStored(t, dir, size+1, "")
+	}
+}
+
+// wantStored checks the size and the conflicting file of the only department of a witness.
+func wantStored(t *testing.T, dir string, size int, conflict string) {
+	t.Helper()
+	stored, err := ReadKept(dir)
+	if err != nil || len(stored) != 1 || stored[0].Other != conflict || stored[0].Newest.Size != uint64(size) {
+		t.Fatalf("ReadKept = %+v, %v, want one department of size %d with conflict %q", stored, err, size, conflict)
 	}
 }
 
@@ -95,34 +104,37 @@ func TestKeep_SeparatesInstallations(t *testing.T) {
 	t.Parallel()
 
 	dir, now := filepath.Join(t.TempDir(), "witness"), time.Now()
-	for _, k := range []*Key{newKey(t), newKey(t)} {
-		if _, kept, err := Keep(dir, fileOf(t, k, "dsm", commits(len(k.Public())%7+3), now), false); err != nil || !kept {
-			t.Fatal(kept, err)
+	for _, key := range []*Key{newKey(t), newKey(t)} {
+		file := historyFile(t, key, "dsm", makeCommits(len(key.Public())%7+3), now)
+		if _, added, err := Keep(dir, file, false); err != nil || !added {
+			t.Fatalf("Keep = %v, %v, want it added", added, err)
 		}
 		for _, name := range []string{"../dsm", "a/b", "..", ".dsm"} {
-			if _, kept, err := Keep(dir, fileOf(t, k, name, commits(3), now), false); err == nil || kept {
-				t.Errorf("%s was kept", name)
+			if _, added, err := Keep(dir, historyFile(t, key, name, makeCommits(3), now), false); err == nil || added {
+				t.Errorf("Keep of workspace %s = %v, %v, want a refusal", name, added, err)
 			}
 		}
 	}
 
-	if all, err := ReadKept(dir); err != nil || len(all) != 2 {
-		t.Error(all, err)
+	if stored, err := ReadKept(dir); err != nil || len(stored) != 2 {
+		t.Errorf("ReadKept = %v, %v, want two installations", stored, err)
 	}
 
 	key := newKey(t)
-	if _, _, err := Keep(dir, fileOf(t, key, "csm", commits(9), now), false); err != nil {
+	if _, _, err := Keep(dir, historyFile(t, key, "csm", makeCommits(9), now), false); err != nil {
 		t.Fatal(err)
 	}
 
-	restored := fileOf(t, key, "csm", append(commits(5), []byte("new")), now.Add(time.Hour))
+	restored := historyFile(t, key, "csm", append(makeCommits(5), []byte("new")), now.Add(time.Hour))
 	if _, _, err := Keep(dir, restored, false); decider.CodeOf(err) != CodeOtherRecord {
-		t.Error(err)
+		t.Errorf("Keep of a restored record: %v, want %s", err, CodeOtherRecord)
 	}
-	if k, kept, err := Keep(dir, restored, true); err != nil || !kept || k.Newest.Size != 6 {
-		t.Error(k, kept, err)
+	if state, added, err := Keep(dir, restored, true); err != nil || !added || state.Newest.Size != 6 {
+		t.Errorf("Keep that starts over = %v, %v, %v, want size 6 added", state, added, err)
 	}
-	if all, err := ReadKept(dir); err != nil || len(all) != 3 || all[0].Other+all[1].Other+all[2].Other != "" {
-		t.Error(all, err)
+
+	stored, err := ReadKept(dir)
+	if err != nil || len(stored) != 3 || stored[0].Other+stored[1].Other+stored[2].Other != "" {
+		t.Errorf("ReadKept = %v, %v, want three departments without a conflict", stored, err)
 	}
 }

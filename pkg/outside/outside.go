@@ -5,7 +5,6 @@
 package outside
 
 import (
-	"context"
 	"net"
 	"net/http"
 	"net/netip"
@@ -17,71 +16,70 @@ import (
 
 const (
 	// Within is the timeout of one request.
-	Within     = 15 * time.Second
-	dialWithin = 5 * time.Second
+	Within      = 15 * time.Second
+	dialTimeout = 5 * time.Second
 	// AnswerMost limits how much of a response is read, in bytes. The content is ignored.
 	AnswerMost  = 16 << 10
-	urlBytesMax = 2000
+	maxURLBytes = 2000
 )
 
 // notPublic lists the ranges outside the public internet that Go considers global unicast (IANA special-purpose
 // registries).
-var notPublic = prefixes("0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24", "192.0.2.0/24", "192.88.99.0/24",
-	"192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24", "224.0.0.0/3",
-	"::/96", "64:ff9b:1::/48", "100::/64", "2001::/23", "2001:db8::/32", "3fff::/20", "5f00::/16", "fc00::/7", "fe80::/10", "fec0::/10", "ff00::/8")
+var notPublic = mustParsePrefixes(
+	"0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",
+	"192.0.2.0/24", "192.88.99.0/24", "192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24",
+	"224.0.0.0/3", "::/96", "64:ff9b:1::/48", "100::/64", "2001::/23", "2001:db8::/32", "3fff::/20", "5f00::/16",
+	"fc00::/7", "fe80::/10", "fec0::/10", "ff00::/8")
 
 // embeddedIPv4 lists the IPv6 ranges that embed an IPv4 address, with its offset in bytes.
 var embeddedIPv4 = []struct {
 	prefix netip.Prefix
-	at     int
+	offset int
 }{{netip.MustParsePrefix("64:ff9b::/96"), 12}, {netip.MustParsePrefix("2002::/16"), 2}}
 
-func prefixes(all ...string) (p []netip.Prefix) {
-	for _, s := range all {
-		p = append(p, netip.MustParsePrefix(s))
+func mustParsePrefixes(texts ...string) (prefixes []netip.Prefix) {
+	for _, s := range texts {
+		prefixes = append(prefixes, netip.MustParsePrefix(s))
 	}
-	return p
+	return prefixes
 }
 
 // IsPublic reports whether an address belongs to the public internet.
-func IsPublic(a netip.Addr) bool {
-	if a.Zone() != "" {
+func IsPublic(addr netip.Addr) bool {
+	if addr.Zone() != "" {
 		return false
 	}
 
-	a = a.Unmap()
-	for _, w := range embeddedIPv4 {
-		if w.prefix.Contains(a) {
-			b := a.As16()
-			return IsPublic(netip.AddrFrom4([4]byte(b[w.at : w.at+4])))
+	addr = addr.Unmap()
+	for _, embedding := range embeddedIPv4 {
+		if embedding.prefix.Contains(addr) {
+			bytes := addr.As16()
+			return IsPublic(netip.AddrFrom4([4]byte(bytes[embedding.offset:])))
 		}
 	}
 
-	for _, p := range notPublic {
-		if p.Contains(a) {
-			return false
-		}
-	}
-
-	return a.IsGlobalUnicast()
+	return addr.IsGlobalUnicast() && !slices.ContainsFunc(notPublic, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
 // Reaches reports whether an address with port may be dialled: any public address, those that the operator has
 // allowed and, with loopback, this machine.
-func Reaches(address string, loopback bool, named ...netip.AddrPort) bool {
-	at, err := netip.ParseAddrPort(address)
-	return err == nil && (IsPublic(at.Addr()) || loopback && at.Addr().Unmap().IsLoopback() || isNamed(at, named))
+func Reaches(address string, loopback bool, allowed ...netip.AddrPort) bool {
+	target, err := netip.ParseAddrPort(address)
+	isThisMachine := loopback && target.Addr().Unmap().IsLoopback()
+	return err == nil && (IsPublic(target.Addr()) || isThisMachine || isAllowed(target, allowed))
 }
 
-func isNamed(at netip.AddrPort, named []netip.AddrPort) bool {
-	return slices.ContainsFunc(named, func(n netip.AddrPort) bool { return n.Port() == at.Port() && n.Addr().Unmap() == at.Addr().Unmap() })
+func isAllowed(target netip.AddrPort, allowed []netip.AddrPort) bool {
+	return slices.ContainsFunc(allowed, func(other netip.AddrPort) bool {
+		return other.Port() == target.Port() && other.Addr().Unmap() == target.Addr().Unmap()
+	})
 }
 
 // NewClient returns a client that connects only to public addresses and to those that the operator has allowed.
 // For others it fails with the error refused. Tests set loopback to allow this machine.
-func NewClient(loopback bool, refused error, named ...netip.AddrPort) *http.Client {
-	dialer := &net.Dialer{Timeout: dialWithin, Control: func(_, address string, _ syscall.RawConn) error {
-		if !Reaches(address, loopback, named...) {
+func NewClient(loopback bool, refused error, allowed ...netip.AddrPort) *http.Client {
+	dialer := &net.Dialer{Timeout: dialTimeout, Control: func(_, address string, _ syscall.RawConn) error {
+		if !Reaches(address, loopback, allowed...) {
 			return refused
 		}
 		return nil
@@ -91,31 +89,33 @@ func NewClient(loopback bool, refused error, named ...netip.AddrPort) *http.Clie
 		Timeout:       Within,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
-			Proxy: nil,
-			DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-				return dialer.DialContext(ctx, network, address)
-			},
-			TLSHandshakeTimeout: dialWithin, ResponseHeaderTimeout: Within, MaxResponseHeaderBytes: AnswerMost,
-			MaxConnsPerHost: 4, MaxIdleConnsPerHost: 1, MaxIdleConns: 64, IdleConnTimeout: time.Minute, DisableCompression: true,
+			Proxy: nil, DialContext: dialer.DialContext, DisableCompression: true,
+			TLSHandshakeTimeout: dialTimeout, ResponseHeaderTimeout: Within, MaxResponseHeaderBytes: AnswerMost,
+			MaxConnsPerHost: 4, MaxIdleConnsPerHost: 1, MaxIdleConns: 64, IdleConnTimeout: time.Minute,
 		},
 	}
 }
 
 // Check validates an address before any request. malformed: it is not an https address with a host, or it contains
-// a user name or password. inside: its host is a non-public IP address. An address that the operator has allowed
+// a user name or password. internal: its host is a non-public IP address. An address that the operator has allowed
 // is neither, even without TLS.
-func Check(text string, loopback bool, named ...netip.AddrPort) (malformed, inside bool) {
+func Check(text string, loopback bool, allowed ...netip.AddrPort) (malformed, internal bool) {
 	u, err := url.Parse(text)
-	if err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.User == nil && u.Fragment == "" && len(text) <= urlBytesMax {
-		if at, err := netip.ParseAddrPort(u.Host); err == nil && isNamed(at, named) {
-			return false, false
-		}
+	if err != nil || len(text) > maxURLBytes || u.Scheme != "https" && u.Scheme != "http" ||
+		u.Hostname() == "" || u.User != nil || u.Fragment != "" || u.Opaque != "" {
+		return true, false
 	}
-
-	if err != nil || len(text) > urlBytesMax || u.Scheme != "https" && (!loopback || u.Scheme != "http") || u.Hostname() == "" || u.User != nil || u.Fragment != "" || u.Opaque != "" {
+	if target, err := netip.ParseAddrPort(u.Host); err == nil && isAllowed(target, allowed) {
+		return false, false
+	}
+	if u.Scheme == "http" && !loopback {
 		return true, false
 	}
 
-	a, err := netip.ParseAddr(u.Hostname())
-	return false, err == nil && !IsPublic(a) && (!loopback || !a.IsLoopback()) || u.Hostname() == "localhost" && !loopback
+	addr, err := netip.ParseAddr(u.Hostname())
+	if err != nil { // a name, whose address the client checks when it dials
+		return false, u.Hostname() == "localhost" && !loopback
+	}
+
+	return false, !IsPublic(addr) && !(loopback && addr.IsLoopback())
 }

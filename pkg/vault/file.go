@@ -12,13 +12,13 @@ import "crypto/subtle"
 
 const labelFile = "tavolo/vault/1 file"
 
-// fileHead is the length of the part before the nonce.
-const fileHead = 1 + len(KeyID{})
+// fileHeaderBytes is the length of the part before the nonce.
+const fileHeaderBytes = 1 + len(KeyID{})
 
 // SealFile encrypts the content of a file, given its workspace and name.
 func SealFile(key Key, workspace, name string, content []byte) []byte {
 	id := key.ID()
-	sealed := make([]byte, 0, fileHead+len(content)+overhead)
+	sealed := make([]byte, 0, fileHeaderBytes+len(content)+overhead)
 	sealed = append(append(sealed, Version), id[:]...)
 	return newGCM(key).Seal(sealed, nil, content, fileContext(id, workspace, name))
 }
@@ -27,11 +27,12 @@ func SealFile(key Key, workspace, name string, content []byte) []byte {
 // changed since (vault/does-not-open).
 func OpenFile(key Key, workspace, name string, sealed []byte) ([]byte, error) {
 	id := key.ID()
-	if len(sealed) < fileHead || sealed[0] != Version || subtle.ConstantTimeCompare(id[:], sealed[1:fileHead]) != 1 {
+	if len(sealed) < fileHeaderBytes || sealed[0] != Version ||
+		subtle.ConstantTimeCompare(id[:], sealed[1:fileHeaderBytes]) != 1 {
 		return nil, doesNotOpen()
 	}
 
-	content, err := newGCM(key).Open(nil, nil, sealed[fileHead:], fileContext(id, workspace, name))
+	content, err := newGCM(key).Open(nil, nil, sealed[fileHeaderBytes:], fileContext(id, workspace, name))
 	if err != nil {
 		return nil, doesNotOpen()
 	}

@@ -67,11 +67,11 @@ func NewKey() (k Key) {
 
 // ID returns the key's public id: the first 16 bytes of HKDF-SHA256 of the key, without salt.
 func (k Key) ID() (id KeyID) {
-	out, err := hkdf.Key(sha256.New, k[:], nil, labelKeyID, len(id))
+	derived, err := hkdf.Key(sha256.New, k[:], nil, labelKeyID, len(id))
 	if err != nil {
 		panic("vault: " + err.Error()) // only for a length over 8,160 bytes
 	}
-	copy(id[:], out)
+	copy(id[:], derived)
 	return id
 }
 
@@ -96,25 +96,27 @@ func Seal(key Key, place Place, text string) (*eventv1.Sealed, error) {
 	if !utf8.ValidString(text) {
 		return nil, decider.Refuse("vault/not-text")
 	}
+
 	id := key.ID()
 	sealed := newGCM(key).Seal(nil, nil, pad(text), place.context(id))
+
 	return &eventv1.Sealed{KeyId: id[:], Version: Version, Ciphertext: sealed}, nil
 }
 
 // Open decrypts a text. It refuses a text that was encrypted for another position or key, or was changed since
 // (vault/does-not-open), and an unknown format version (vault/unknown-version). Any input is safe, and the refusal
 // reveals nothing more.
-func Open(key Key, place Place, s *eventv1.Sealed) (string, error) {
-	if s.GetVersion() != Version {
-		return "", decider.Refuse("vault/unknown-version", "version", strconv.FormatUint(uint64(s.GetVersion()), 10))
+func Open(key Key, place Place, sealed *eventv1.Sealed) (string, error) {
+	if sealed.GetVersion() != Version {
+		return "", decider.Refuse("vault/unknown-version", "version", strconv.FormatUint(uint64(sealed.GetVersion()), 10))
 	}
 
 	id := key.ID()
-	if subtle.ConstantTimeCompare(id[:], s.GetKeyId()) != 1 {
+	if subtle.ConstantTimeCompare(id[:], sealed.GetKeyId()) != 1 {
 		return "", doesNotOpen()
 	}
 
-	padded, err := newGCM(key).Open(nil, nil, s.GetCiphertext(), place.context(id))
+	padded, err := newGCM(key).Open(nil, nil, sealed.GetCiphertext(), place.context(id))
 	if err != nil {
 		return "", doesNotOpen()
 	}
@@ -134,24 +136,25 @@ func SealedSize(textBytes int) int { return (textBytes/padStep+1)*padStep + over
 
 // context returns the additional data of a text.
 func (p Place) context(id KeyID) []byte {
-	return bind(labelText, p.Workspace, p.Commit, p.Field, string(id[:]), string(binary.BigEndian.AppendUint32(nil, Version)))
+	version := binary.BigEndian.AppendUint32(nil, Version)
+	return bind(labelText, p.Workspace, p.Commit, p.Field, string(id[:]), string(version))
 }
 
 // bind joins parts, each preceded by its length in four bytes (big endian), so that different lists never give the
 // same bytes.
 func bind(parts ...string) []byte {
 	size := 0
-	for _, p := range parts {
-		size += 4 + len(p)
+	for _, part := range parts {
+		size += 4 + len(part)
 	}
 
-	b := make([]byte, 0, size)
-	for _, p := range parts {
-		b = binary.BigEndian.AppendUint32(b, uint32(len(p)))
-		b = append(b, p...)
+	joined := make([]byte, 0, size)
+	for _, part := range parts {
+		joined = binary.BigEndian.AppendUint32(joined, uint32(len(part)))
+		joined = append(joined, part...)
 	}
 
-	return b
+	return joined
 }
 
 // newGCM returns AES-256-GCM that puts a random nonce before the ciphertext.
@@ -172,16 +175,16 @@ func newGCM(key Key) cipher.AEAD {
 // pad adds 0x80 and zeros up to the next multiple of padStep (ISO/IEC 7816-4). It adds at least one byte, so that
 // unpad is unambiguous.
 func pad(text string) []byte {
-	b := make([]byte, (len(text)/padStep+1)*padStep)
-	copy(b, text)
-	b[len(text)] = 0x80
-	return b
+	padded := make([]byte, (len(text)/padStep+1)*padStep)
+	copy(padded, text)
+	padded[len(text)] = 0x80
+	return padded
 }
 
-func unpad(b []byte) (string, bool) {
-	b = bytes.TrimRight(b, "\x00")
-	if len(b) == 0 || b[len(b)-1] != 0x80 {
+func unpad(padded []byte) (string, bool) {
+	padded = bytes.TrimRight(padded, "\x00")
+	if len(padded) == 0 || padded[len(padded)-1] != 0x80 {
 		return "", false
 	}
-	return string(b[:len(b)-1]), true
+	return string(padded[:len(padded)-1]), true
 }

@@ -27,12 +27,13 @@ type epochKey struct {
 
 // NewKEK returns the KEK of an epoch, given its secret. It also unwraps what the earlier ones wrapped.
 func NewKEK(epoch uint32, secret Key, earlier ...*KEK) *KEK {
-	all := []epochKey{{epoch, newGCM(secret)}}
+	epochs := []epochKey{{epoch, newGCM(secret)}}
 	for _, k := range earlier {
-		all = append(all, *k.epochs.Load()...)
+		epochs = append(epochs, *k.epochs.Load()...)
 	}
+
 	k := &KEK{}
-	k.epochs.Store(&all)
+	k.epochs.Store(&epochs)
 	return k
 }
 
@@ -62,8 +63,8 @@ type Owner struct {
 // long as wrapping.
 func (k *KEK) Wrap(owner Owner, id KeyID, key Key) []byte { return k.current().wrap(owner, id, key) }
 
-// Unwrap decrypts a key. It refuses a key that was wrapped for another owner or id, or whose KEK does not exist any more
-// (vault/does-not-open).
+// Unwrap decrypts a key. It refuses a key that was wrapped for another owner or id, or whose KEK does not exist any
+// more (vault/does-not-open).
 func (k *KEK) Unwrap(owner Owner, id KeyID, wrapped []byte) (key Key, err error) {
 	for _, e := range *k.epochs.Load() {
 		if key, err = e.unwrap(owner, id, wrapped); err == nil {
@@ -97,12 +98,12 @@ func (e epochKey) unwrap(owner Owner, id KeyID, wrapped []byte) (key Key, err er
 	if err != nil || len(secret) != len(key) {
 		return Key{}, doesNotOpen()
 	}
-	copy(key[:], secret)
-	return key, nil
+	return Key(secret), nil
 }
 
-func (e epochKey) context(o Owner, id KeyID) []byte {
-	return bind(labelKey, string(id[:]), o.Workspace, o.Subject, o.Record, string(binary.BigEndian.AppendUint32(nil, e.epoch)))
+func (e epochKey) context(owner Owner, id KeyID) []byte {
+	epoch := binary.BigEndian.AppendUint32(nil, e.epoch)
+	return bind(labelKey, string(id[:]), owner.Workspace, owner.Subject, owner.Record, string(epoch))
 }
 
 // BlindIndex returns the 32 bytes under which the key store finds a participant's short id without storing it:

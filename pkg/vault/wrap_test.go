@@ -2,6 +2,7 @@ package vault_test
 
 import (
 	"bytes"
+	"fmt"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -10,57 +11,49 @@ import (
 	"tavolo/pkg/vault"
 )
 
-const wrappedElsewhere = "6465666768696a6b6c6d6e6fb56c8cd0dbb4f2cad45dd5d3861a9062d993f76d2adf785adb5974646b54393ca799f3eb9b3a48939d0d6e6250c655c8"
-
 func TestUnwrap_RefusesOtherOwner(t *testing.T) {
 	t.Parallel()
 
-	owner := vault.Owner{Workspace: "dsm-nord", Subject: "01980000-0000-7000-8000-00000000000a", Record: "r/1"}
+	owner := vault.Owner{Workspace: "dsm-nord", Subject: author, Record: "r/1"}
 	secret, key := vault.NewKey(), vault.NewKey()
 	kek := vault.NewKEK(1, secret)
 
 	wrapped := kek.Wrap(owner, key.ID(), key)
 	if len(wrapped) != 60 || bytes.Contains(wrapped, key[:8]) {
-		t.Fatalf("%d bytes", len(wrapped))
+		t.Fatalf("wrapped key = %x, want 60 bytes without the key", wrapped)
 	}
 	if got, err := kek.Unwrap(owner, key.ID(), wrapped); err != nil || got != key {
-		t.Fatalf("did not unwrap: %v", err)
+		t.Fatalf("Unwrap = %x, %v, want %x", got[:], err, key[:])
 	}
 
-	for name, try := range map[string]func() (vault.Key, error){
-		"workspace": func() (vault.Key, error) {
-			return kek.Unwrap(vault.Owner{Workspace: "dsm-sud", Subject: owner.Subject, Record: owner.Record}, key.ID(), wrapped)
-		},
-		"subject": func() (vault.Key, error) {
-			return kek.Unwrap(vault.Owner{Workspace: owner.Workspace, Record: owner.Record}, key.ID(), wrapped)
-		},
-		"record": func() (vault.Key, error) {
-			return kek.Unwrap(vault.Owner{Workspace: owner.Workspace, Subject: owner.Subject, Record: "r/2"}, key.ID(), wrapped)
-		},
-		"shifted borders": func() (vault.Key, error) {
-			return kek.Unwrap(vault.Owner{Workspace: owner.Workspace, Subject: owner.Subject + "r", Record: "/1"}, key.ID(), wrapped)
-		},
-		"key id": func() (vault.Key, error) { return kek.Unwrap(owner, vault.NewKey().ID(), wrapped) },
-		"epoch":  func() (vault.Key, error) { return vault.NewKEK(2, secret).Unwrap(owner, key.ID(), wrapped) },
-		"KEK":    func() (vault.Key, error) { return vault.NewKEK(1, vault.NewKey()).Unwrap(owner, key.ID(), wrapped) },
+	for name, c := range map[string]struct {
+		kek   *vault.KEK
+		owner vault.Owner
+		id    vault.KeyID
+	}{
+		"workspace":       {kek, vault.Owner{Workspace: "dsm-sud", Subject: author, Record: "r/1"}, key.ID()},
+		"subject":         {kek, vault.Owner{Workspace: "dsm-nord", Record: "r/1"}, key.ID()},
+		"record":          {kek, vault.Owner{Workspace: "dsm-nord", Subject: author, Record: "r/2"}, key.ID()},
+		"shifted borders": {kek, vault.Owner{Workspace: "dsm-nord", Subject: author + "r", Record: "/1"}, key.ID()},
+		"key id":          {kek, owner, vault.NewKey().ID()},
+		"epoch":           {vault.NewKEK(2, secret), owner, key.ID()},
+		"KEK":             {vault.NewKEK(1, vault.NewKey()), owner, key.ID()},
 	} {
-		if got, err := try(); decider.CodeOf(err) != "vault/does-not-open" || got != (vault.Key{}) {
-			t.Errorf("another %s: %v", name, err)
+		if got, err := c.kek.Unwrap(c.owner, c.id, wrapped); decider.CodeOf(err) != doesNotOpen || got != (vault.Key{}) {
+			t.Errorf("another %s: Unwrap = %x, %v, want no key and %s", name, got[:], err, doesNotOpen)
 		}
 	}
 
 	for i := range len(wrapped) * 8 {
 		wrapped[i/8] ^= 1 << (i % 8)
-		if _, err := kek.Unwrap(owner, key.ID(), wrapped); decider.CodeOf(err) != "vault/does-not-open" {
-			t.Errorf("bit %d: %v", i, err)
-		}
+		_, err := kek.Unwrap(owner, key.ID(), wrapped)
+		wantRefusal(t, fmt.Sprint("bit ", i), err, doesNotOpen)
 		wrapped[i/8] ^= 1 << (i % 8)
 	}
 
 	for n := range len(wrapped) {
-		if _, err := kek.Unwrap(owner, key.ID(), wrapped[:n]); decider.CodeOf(err) != "vault/does-not-open" {
-			t.Errorf("cut to %d bytes: %v", n, err)
-		}
+		_, err := kek.Unwrap(owner, key.ID(), wrapped[:n])
+		wantRefusal(t, fmt.Sprintf("cut to %d bytes", n), err, doesNotOpen)
 	}
 }
 
@@ -69,17 +62,17 @@ func TestBlindIndex_IsUniquePerShortID(t *testing.T) {
 	t.Parallel()
 
 	part := rapid.StringOfN(rapid.SampledFrom([]rune("uU1é")), 0, 3, -1)
-	key, other := keyOf(0), keyOf(1)
+	key, other := sequentialKey(0), sequentialKey(1)
 
 	rapid.Check(t, func(t *rapid.T) {
 		a := [3]string{part.Draw(t, "w"), part.Draw(t, "i"), part.Draw(t, "r")}
 		b := [3]string{part.Draw(t, "w2"), part.Draw(t, "i2"), part.Draw(t, "r2")}
-		one, two := vault.BlindIndex(key, a[0], a[1], a[2]), vault.BlindIndex(key, b[0], b[1], b[2])
-		if bytes.Equal(one, two) != (a == b) {
-			t.Fatalf("%q and %q: same index is %v", a, b, bytes.Equal(one, two))
+		indexA, indexB := vault.BlindIndex(key, a[0], a[1], a[2]), vault.BlindIndex(key, b[0], b[1], b[2])
+		if bytes.Equal(indexA, indexB) != (a == b) {
+			t.Fatalf("%q and %q have the same index: %v, want %v", a, b, bytes.Equal(indexA, indexB), a == b)
 		}
-		if bytes.Equal(one, vault.BlindIndex(other, a[0], a[1], a[2])) {
-			t.Fatal("the key changes nothing")
+		if bytes.Equal(indexA, vault.BlindIndex(other, a[0], a[1], a[2])) {
+			t.Fatalf("index of %q = %x under two keys, want different ones", a, indexA)
 		}
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"crypto/rand"
 	_ "embed"
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -29,18 +30,18 @@ const Length = 6
 type Word struct{ It, En string }
 
 //go:embed words.txt
-var listed string
+var wordsFile string
 
 var (
-	list      []Word
-	wordIndex = map[string]int{} // index in list by both forms, normalized by fold
+	wordList  []Word
+	wordIndex = map[string]int{} // index in wordList, by both normalized forms
 )
 
 func init() {
-	for line := range strings.Lines(listed) {
+	for line := range strings.Lines(wordsFile) {
 		it, en, _ := strings.Cut(strings.TrimSpace(line), " ")
-		wordIndex[fold(it)], wordIndex[fold(en)] = len(list), len(list)
-		list = append(list, Word{it, en})
+		wordIndex[normalize(it)], wordIndex[normalize(en)] = len(wordList), len(wordList)
+		wordList = append(wordList, Word{it, en})
 	}
 }
 
@@ -48,11 +49,11 @@ func init() {
 func New() ([]Word, error) {
 	words := make([]Word, Length)
 	for i := range words {
-		n, err := rand.Int(rand.Reader, big.NewInt(int64(len(list))))
+		n, err := rand.Int(rand.Reader, big.NewInt(int64(len(wordList))))
 		if err != nil {
 			return nil, err
 		}
-		words[i] = list[n.Int64()]
+		words[i] = wordList[n.Int64()]
 	}
 
 	return words, nil
@@ -60,15 +61,15 @@ func New() ([]Word, error) {
 
 // Secret returns the canonical form of the words, which is hashed.
 func Secret(words []Word) string {
-	its := make([]string, len(words))
+	italian := make([]string, len(words))
 	for i, w := range words {
-		its[i] = fold(w.It)
+		italian[i] = normalize(w.It)
 	}
-	return strings.Join(its, "-")
+	return strings.Join(italian, "-")
 }
 
 // articles are ignored before a word, since people may type "la mela" from their card.
-var articles = map[string]bool{"il": true, "lo": true, "la": true, "i": true, "gli": true, "le": true, "l": true, "un": true, "una": true, "the": true, "a": true, "an": true}
+var articles = []string{"il", "lo", "la", "i", "gli", "le", "l", "un", "una", "the", "a", "an"}
 
 // Read parses the words that a person typed. Refusals: account/words-number, and account/word-unknown with the
 // position of the word.
@@ -76,14 +77,15 @@ func Read(typed string) ([]Word, error) {
 	var words []Word
 	parts := strings.FieldsFunc(typed, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.Is(unicode.Mn, r) })
 	for _, part := range parts {
-		if part = fold(part); part == "" || articles[part] {
+		if part = normalize(part); part == "" || slices.Contains(articles, part) {
 			continue
 		}
-		at, ok := find(part)
+
+		index, ok := find(part)
 		if !ok && len(words) < Length {
 			return nil, decider.Refuse("account/word-unknown", "number", strconv.Itoa(len(words)+1))
 		}
-		words = append(words, list[at])
+		words = append(words, wordList[index])
 	}
 
 	if len(words) != Length {
@@ -94,53 +96,52 @@ func Read(typed string) ([]Word, error) {
 }
 
 // find returns the index of a word in the list. It accepts one typing error if only one word matches.
-func find(word string) (at int, ok bool) {
-	if at, ok = wordIndex[word]; ok {
-		return at, true
+func find(word string) (index int, ok bool) {
+	if index, ok = wordIndex[word]; ok {
+		return index, true
 	}
 
-	at = -1
-	for w, i := range wordIndex {
-		if i == at || !oneTypoApart(word, w) {
+	index = -1
+	for candidate, i := range wordIndex {
+		if i == index || !oneTypoApart(word, candidate) {
 			continue
 		}
-		if at >= 0 {
+		if index >= 0 {
 			return 0, false
 		}
-		at = i
+		index = i
 	}
 
-	return max(at, 0), at >= 0
+	return max(index, 0), index >= 0
 }
 
 // oneTypoApart reports whether two words differ by one extra, missing or wrong letter, or by two swapped neighbouring
 // letters.
 func oneTypoApart(a, b string) bool {
-	x, y := []rune(a), []rune(b)
-	if len(x) > len(y) {
-		x, y = y, x
+	short, long := []rune(a), []rune(b)
+	if len(short) > len(long) {
+		short, long = long, short
 	}
-	if len(y)-len(x) > 1 {
+	if len(long)-len(short) > 1 {
 		return false
 	}
 
-	i := 0
-	for i < len(x) && x[i] == y[i] {
-		i++
+	// Skip the common beginning; the typo must be right after it.
+	for len(short) > 0 && short[0] == long[0] {
+		short, long = short[1:], long[1:]
+	}
+	if len(short) < len(long) {
+		return slices.Equal(short, long[1:])
 	}
 
-	same := func(p, q []rune) bool { return string(p) == string(q) }
-	if len(x) < len(y) {
-		return same(x[i:], y[i+1:])
-	}
-
-	return i == len(x) || same(x[i+1:], y[i+1:]) || i+1 < len(x) && x[i] == y[i+1] && x[i+1] == y[i] && same(x[i+2:], y[i+2:])
+	swapped := len(short) > 1 && short[0] == long[1] && short[1] == long[0] && slices.Equal(short[2:], long[2:])
+	return len(short) == 0 || slices.Equal(short[1:], long[1:]) || swapped
 }
 
 // accentRemover removes accents that the list, or a keyboard's corrections, can contain.
-var accentRemover = strings.NewReplacer("à", "a", "á", "a", "è", "e", "é", "e", "ì", "i", "í", "i", "ò", "o", "ó",
-	"o", "ù", "u", "ú", "u",
+var accentRemover = strings.NewReplacer(
+	"à", "a", "á", "a", "è", "e", "é", "e", "ì", "i", "í", "i", "ò", "o", "ó", "o", "ù", "u", "ú", "u",
 	"\u0300", "", "\u0301", "") // combining accents, which some keyboards send
 
-// fold removes capitals and accents from a word.
-func fold(word string) string { return accentRemover.Replace(strings.ToLower(word)) }
+// normalize removes capitals and accents from a word.
+func normalize(word string) string { return accentRemover.Replace(strings.ToLower(word)) }

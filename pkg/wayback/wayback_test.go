@@ -15,20 +15,23 @@ func TestWordList_WordsDifferByTwoTypos(t *testing.T) {
 	for a, i := range wordIndex {
 		for b, j := range wordIndex {
 			if i != j && oneTypoApart(a, b) {
-				t.Errorf("%s and %s are one slip apart", a, b)
+				t.Errorf("%s and %s are one typo apart, want at least two", a, b)
 			}
 		}
 	}
 
-	if bits := Length * math.Log2(float64(len(list))); len(list) != 335 || bits < 50 {
-		t.Errorf("%d words give %.1f bits; SECURITY.md says 335 and 50", len(list), bits)
+	if bits := Length * math.Log2(float64(len(wordList))); len(wordList) != 335 || bits < 50 {
+		t.Errorf("%d words give %.1f bits; SECURITY.md says 335 and 50", len(wordList), bits)
 	}
 }
 
 func TestRead_AcceptsUsualSpellings(t *testing.T) {
 	t.Parallel()
 
-	want := []Word{{"mela", "apple"}, {"fiume", "river"}, {"tavolo", "table"}, {"lunedì", "monday"}, {"libro", "book"}, {"amico", "friend"}}
+	want := []Word{
+		{"mela", "apple"}, {"fiume", "river"}, {"tavolo", "table"}, {"lunedì", "monday"}, {"libro", "book"},
+		{"amico", "friend"},
+	}
 	for _, typed := range []string{
 		"mela fiume tavolo lunedì libro amico",
 		"  MELA, Fiume; tavolo\nlunedi'  libro – amico. ",
@@ -40,31 +43,28 @@ func TestRead_AcceptsUsualSpellings(t *testing.T) {
 	} {
 		got, err := Read(typed)
 		if err != nil || !slices.Equal(got, want) {
-			t.Errorf("%q is read as %v, %v", typed, got, err)
+			t.Errorf("Read(%q) = %v, %v, want %v", typed, got, err, want)
 		}
 	}
 
-	if Secret(want) != "mela-fiume-tavolo-lunedi-libro-amico" {
-		t.Errorf("the secret is %q", Secret(want))
+	if got, want := Secret(want), "mela-fiume-tavolo-lunedi-libro-amico"; got != want {
+		t.Errorf("Secret = %q, want %q", got, want)
 	}
 }
 
 func TestRead_RefusalNamesPosition(t *testing.T) {
 	t.Parallel()
 
-	for typed, want := range map[string]*decider.Refusal{
-		// either fiume or fumo
-		"mela fume tavolo lunedì libro amico":    {Code: "account/word-unknown", Args: map[string]string{"number": "2"}},
-		"mela fiume xylofono lunedì libro amico": {Code: "account/word-unknown", Args: map[string]string{"number": "3"}},
-		"mela fiume tavolo":                      {Code: "account/words-number", Args: map[string]string{"number": "3"}},
-		"":                                       {Code: "account/words-number", Args: map[string]string{"number": "0"}},
-		strings.Repeat("mela ", 7):               {Code: "account/words-number", Args: map[string]string{"number": "7"}},
-		"mela fiume tavolo lunedì libro amico eccoo": {Code: "account/words-number", Args: map[string]string{"number": "7"}},
+	for typed, want := range map[string]error{
+		"mela fume tavolo lunedì libro amico":    decider.Refuse("account/word-unknown", "number", "2"), // fiume or fumo
+		"mela fiume xylofono lunedì libro amico": decider.Refuse("account/word-unknown", "number", "3"),
+		"mela fiume tavolo":                      decider.Refuse("account/words-number", "number", "3"),
+		"":                                       decider.Refuse("account/words-number", "number", "0"),
+		strings.Repeat("mela ", 7):               decider.Refuse("account/words-number", "number", "7"),
+		"mela fiume tavolo lunedì libro amico eccoo": decider.Refuse("account/words-number", "number", "7"),
 	} {
-		_, err := Read(typed)
-		var r *decider.Refusal
-		if !errors.As(err, &r) || r.Error() != want.Error() {
-			t.Errorf("%q: %v, want %v", typed, err, want)
+		if _, err := Read(typed); !errors.Is(err, want) || err.Error() != want.Error() {
+			t.Errorf("Read(%q): got error %v, want %v", typed, err, want)
 		}
 	}
 }
@@ -86,7 +86,7 @@ func TestRead_AcceptsNewWordsInBothLanguages(t *testing.T) {
 
 		for _, typed := range [][]string{it, en} {
 			if got, err := Read(strings.Join(typed, " ")); err != nil || !slices.Equal(got, words) {
-				t.Fatalf("%v is read as %v, %v", typed, got, err)
+				t.Fatalf("Read(%v) = %v, %v, want %v", typed, got, err, words)
 			}
 		}
 
@@ -94,6 +94,6 @@ func TestRead_AcceptsNewWordsInBothLanguages(t *testing.T) {
 	}
 
 	if len(seen) != 200 {
-		t.Errorf("%d different of 200", len(seen))
+		t.Errorf("New gave %d different secrets, want 200", len(seen))
 	}
 }
