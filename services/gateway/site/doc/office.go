@@ -5,7 +5,10 @@ import (
 	"bytes"
 	"encoding/xml"
 	"io"
+	"regexp"
 	"strings"
+	"sync"
+	"text/template"
 
 	"tavolo/pkg/typed"
 )
@@ -14,25 +17,57 @@ import (
 // files. Tavolo needs so little of them that it writes them without a library. Headings, lists and tables are
 // semantic, so that screen readers and tables of contents find them.
 
-// ZipEntry is a file in the ZIP.
-type ZipEntry struct{ Name, Content string }
+// OfficeFormat is a ZIP of XML files, each of which is made from the template with its name.
+type OfficeFormat struct {
+	templates func() *template.Template
+	entries   []string
+}
 
-// WriteZip writes the entries in order. The entry mimetype of an OpenDocument file must be stored uncompressed, so
-// that programs find it at a fixed offset.
-func WriteZip(w io.Writer, entries []ZipEntry) error {
+// NewOfficeFormat returns the format with these entries, in order. The line breaks and the indentation of source do not
+// appear in files, so a line begins with a tag, an action or an attribute.
+func NewOfficeFormat(source string, entries ...string) OfficeFormat {
+	return OfficeFormat{entries: entries, templates: sync.OnceValue(func() *template.Template {
+		joined := regexp.MustCompile(`\s*\n\s*([<{])`).ReplaceAllString(source, "$1")
+		joined = regexp.MustCompile(`\s*\n\s*`).ReplaceAllString(joined, " ")
+
+		return template.Must(template.New("").Funcs(template.FuncMap{
+			"escape":        escapeXML,
+			"next":          func(i int) int { return i + 1 },
+			"numbers":       func(numbers ...int) []int { return numbers },
+			"odfNamespaces": func() string { return odfNamespaces },
+		}).Parse(joined))
+	})}
+}
+
+// Write writes a file with the data for its templates.
+func (f OfficeFormat) Write(w io.Writer, data any) error { return f.write(w, data, nil) }
+
+// write appends the pictures of a Word file to the entries.
+func (f OfficeFormat) write(w io.Writer, data any, pictures [][]byte) error {
 	archive := zip.NewWriter(w)
-	for _, entry := range entries {
-		method := zip.Deflate
-		if entry.Name == "mimetype" {
-			method = zip.Store
+	add := func(name string, method uint16, content []byte) error {
+		entry, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: method})
+		if err == nil {
+			_, err = entry.Write(content)
 		}
+		return err
+	}
 
-		f, err := archive.CreateHeader(&zip.FileHeader{Name: entry.Name, Method: method})
-		if err != nil {
+	for _, name := range f.entries {
+		content, method := bytes.NewBufferString(xmlDeclaration), zip.Deflate
+		if name == "mimetype" { // programs expect the type of an OpenDocument file at a fixed offset
+			content, method = &bytes.Buffer{}, zip.Store
+		}
+		if err := f.templates().ExecuteTemplate(content, name, data); err != nil {
 			return err
 		}
+		if err := add(name, method, content.Bytes()); err != nil {
+			return err
+		}
+	}
 
-		if _, err := io.WriteString(f, entry.Content); err != nil {
+	for i, picture := range pictures {
+		if err := add("word/media/picture"+Itoa(i+1)+".png", zip.Deflate, picture); err != nil {
 			return err
 		}
 	}
@@ -40,10 +75,10 @@ func WriteZip(w io.Writer, entries []ZipEntry) error {
 	return archive.Close()
 }
 
-const XMLHead = `<?xml version="1.0" encoding="UTF-8" standalone="yes"?>` + "\n"
+const xmlDeclaration = `<?xml version="1.0" encoding="UTF-8" standalone="yes"?>` + "\n"
 
-// EscapeXML escapes a text for XML and replaces characters that XML does not allow.
-func EscapeXML(text string) string {
+// escapeXML escapes a text for XML and replaces characters that XML does not allow.
+func escapeXML(text string) string {
 	var b bytes.Buffer
 	_ = xml.EscapeText(&b, []byte(text)) // writing to a buffer cannot fail
 	return b.String()
@@ -58,12 +93,38 @@ func (p Piece) isolated() string {
 	return p.Text
 }
 
-// officeLanguage returns the language for spell checking.
-func officeLanguage(loc Locale) (language, country string) {
-	if loc == "en" {
-		return "en", "GB"
+// officeDocument is the data for the templates of a document.
+type officeDocument struct {
+	// Language and Country are for spell checking.
+	Title, Language, Country string
+	Body                     *strings.Builder
+}
+
+func newOfficeDocument(loc Locale, document Document) officeDocument {
+	return officeDocument{
+		PlainText(document.Title), loc.InLanguage("it", "en"), loc.InLanguage("IT", "GB"), &strings.Builder{},
 	}
-	return "it", "IT"
+}
+
+// factLines returns a line for each value. The first one of a fact begins with its name.
+func factLines(facts []Fact) (lines []Line) {
+	for _, fact := range facts {
+		for i, line := range fact.Values {
+			if i == 0 {
+				line = append(Strong(fact.Name+": "), line...)
+			}
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// headings returns the first row of a table.
+func (t *Table) headings() (cells []Line) {
+	for _, column := range t.Columns {
+		cells = append(cells, Strong(column))
+	}
+	return cells
 }
 
 // splitLines splits a text at its line breaks.
@@ -80,7 +141,7 @@ type Format struct {
 // Formats has the formats by their file extension.
 var Formats = map[string]Format{
 	"docx": {"application/vnd.openxmlformats-officedocument.wordprocessingml.document", DOCX},
-	"odt":  {odtKind, ODT},
+	"odt":  {"application/vnd.oasis.opendocument.text", ODT},
 	"md": {"text/markdown; charset=utf-8", func(w io.Writer, _ Locale, document Document) error {
 		return Markdown(w, document)
 	}},

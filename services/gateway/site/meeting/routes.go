@@ -37,7 +37,7 @@ var templates embed.FS
 func spreadsheetRoute(extension string) site.Route {
 	return site.Route{Path: "/past-meeting." + extension, Kind: site.Asset, Get: func(r *site.Request) error {
 		format := spreadsheetFormats[extension]
-		return r.DownloadTranslated("tavolo", extension, format.Kind, func(w io.Writer) error {
+		return r.DownloadTranslated("tavolo", extension, format.ContentType, func(w io.Writer) error {
 			return format.Write(w, r.Locale())
 		})
 	}}

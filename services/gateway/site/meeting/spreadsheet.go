@@ -1,7 +1,7 @@
 package meeting
 
 import (
-	"fmt"
+	_ "embed"
 	"io"
 	"strings"
 
@@ -26,19 +26,24 @@ func templateRows(loc doc.Locale) [][]string {
 	}
 }
 
-const (
-	odsKind = "application/vnd.oasis.opendocument.spreadsheet"
-	// columnWidth is wide enough for a name, in characters.
-	columnWidth = 24
+var (
+	//go:embed ods.xml
+	odsTemplates string
+	//go:embed xlsx.xml
+	xlsxTemplates string
+
+	odsFormat  = doc.NewOfficeFormat(odsTemplates, "mimetype", "META-INF/manifest.xml", "content.xml")
+	xlsxFormat = doc.NewOfficeFormat(xlsxTemplates,
+		"[Content_Types].xml", "_rels/.rels", "xl/workbook.xml", "xl/_rels/workbook.xml.rels", "xl/worksheets/sheet1.xml")
 )
 
 // spreadsheetFormats maps a file extension to the format of the table.
 var spreadsheetFormats = map[string]struct {
-	Kind  string
-	Write func(w io.Writer, loc doc.Locale) error
+	ContentType string
+	Write       func(w io.Writer, loc doc.Locale) error
 }{
 	"csv":  {"text/csv; charset=utf-8", templateCSV},
-	"ods":  {odsKind, templateODS},
+	"ods":  {"application/vnd.oasis.opendocument.spreadsheet", templateODS},
 	"xlsx": {"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", templateXLSX},
 }
 
@@ -52,71 +57,6 @@ func templateCSV(w io.Writer, loc doc.Locale) error {
 	return err
 }
 
-func templateODS(w io.Writer, loc doc.Locale) error {
-	var cells strings.Builder
-	for _, row := range templateRows(loc) {
-		cells.WriteString("<table:table-row>")
-		for _, c := range row {
-			cells.WriteString(
-				`<table:table-cell office:value-type="string"><text:p>` + doc.EscapeXML(c) + `</text:p></table:table-cell>`,
-			)
-		}
-		if len(row) == 0 {
-			cells.WriteString("<table:table-cell/>")
-		}
-		cells.WriteString("</table:table-row>")
-	}
+func templateODS(w io.Writer, loc doc.Locale) error { return odsFormat.Write(w, templateRows(loc)) }
 
-	return doc.WriteZip(w, []doc.ZipEntry{
-		{Name: "mimetype", Content: odsKind},
-		{Name: "META-INF/manifest.xml", Content: doc.XMLHead +
-			`<manifest:manifest xmlns:manifest="urn:oasis:names:tc:opendocument:xmlns:manifest:1.0" manifest:version="1.3"><manifest:file-entry manifest:full-path="/" manifest:media-type="` + odsKind +
-			`"/><manifest:file-entry manifest:full-path="content.xml" manifest:media-type="text/xml"/></manifest:manifest>`},
-		{Name: "content.xml", Content: doc.XMLHead + `<office:document-content ` + doc.ODFNamespaces +
-			`><office:automatic-styles><style:style style:name="Wide" style:family="table-column"><style:table-column-properties style:column-width="5cm"/></style:style></office:automatic-styles>` +
-			`<office:body><office:spreadsheet><table:table table:name="Tavolo"><table:table-column table:style-name="Wide" table:number-columns-repeated="5"/>` + cells.String() + `</table:table></office:spreadsheet></office:body></office:document-content>`},
-	})
-}
-
-func templateXLSX(w io.Writer, loc doc.Locale) error {
-	const main = `xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"`
-	const office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
-	var cells strings.Builder
-	for i, row := range templateRows(loc) {
-		fmt.Fprintf(&cells, `<row r="%d">`, i+1)
-		for c, text := range row {
-			if text != "" {
-				fmt.Fprintf(&cells, `<c r="%c%d" t="inlineStr"><is><t>%s</t></is></c>`, 'A'+c, i+1, doc.EscapeXML(text))
-			}
-		}
-		cells.WriteString("</row>")
-	}
-
-	part := func(name, kind string) string {
-		return `<Override PartName="/` + name +
-			`" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.` + kind + `+xml"/>`
-	}
-
-	related := func(kind, target string) string {
-		return doc.XMLHead + `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships"><Relationship Id="rId1" Type="` + office + "/" + kind + `" Target="` + target + `"/></Relationships>`
-	}
-
-	return doc.WriteZip(w, []doc.ZipEntry{
-		{Name: "[Content_Types].xml", Content: doc.XMLHead +
-			`<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>` +
-			part("xl/workbook.xml", "sheet.main") + part("xl/worksheets/sheet1.xml", "worksheet") + `</Types>`},
-		{Name: "_rels/.rels", Content: related("officeDocument", "xl/workbook.xml")},
-		{
-			Name: "xl/workbook.xml",
-			Content: doc.XMLHead + `<workbook ` + main + ` xmlns:r="` + office +
-				`"><sheets><sheet name="Tavolo" sheetId="1" r:id="rId1"/></sheets></workbook>`,
-		},
-		{Name: "xl/_rels/workbook.xml.rels", Content: related("worksheet", "worksheets/sheet1.xml")},
-		{
-			Name: "xl/worksheets/sheet1.xml",
-			Content: doc.XMLHead + `<worksheet ` + main + `>` +
-				fmt.Sprintf(`<cols><col min="1" max="5" width="%d" customWidth="1"/></cols>`, columnWidth) + `<sheetData>` +
-				cells.String() + `</sheetData></worksheet>`,
-		},
-	})
-}
+func templateXLSX(w io.Writer, loc doc.Locale) error { return xlsxFormat.Write(w, templateRows(loc)) }

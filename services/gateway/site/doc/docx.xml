@@ -1,0 +1,143 @@
+{{define "[Content_Types].xml"}}
+<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types">
+  <Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>
+  <Default Extension="xml" ContentType="application/xml"/>
+  <Default Extension="png" ContentType="image/png"/>
+  <Override PartName="/word/document.xml"
+    ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.document.main+xml"/>
+  <Override PartName="/word/styles.xml"
+    ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.styles+xml"/>
+  <Override PartName="/word/numbering.xml"
+    ContentType="application/vnd.openxmlformats-officedocument.wordprocessingml.numbering+xml"/>
+  <Override PartName="/docProps/core.xml" ContentType="application/vnd.openxmlformats-package.core-properties+xml"/>
+</Types>
+{{end}}
+
+{{define "_rels/.rels"}}
+<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">
+  <Relationship Id="document" Type="http://schemas.openxmlformats.org/officeDocument/2006/relationships/officeDocument"
+    Target="word/document.xml"/>
+  <Relationship Id="core" Type="http://schemas.openxmlformats.org/package/2006/relationships/metadata/core-properties"
+    Target="docProps/core.xml"/>
+</Relationships>
+{{end}}
+
+{{define "docProps/core.xml"}}
+<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/core-properties"
+  xmlns:dc="http://purl.org/dc/elements/1.1/">
+  <dc:title>{{escape .Title}}</dc:title>
+  <dc:language>{{.Language}}-{{.Country}}</dc:language>
+</cp:coreProperties>
+{{end}}
+
+{{define "word/_rels/document.xml.rels"}}
+{{$types := "http://schemas.openxmlformats.org/officeDocument/2006/relationships"}}
+<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">
+  <Relationship Id="styles" Type="{{$types}}/styles" Target="styles.xml"/>
+  <Relationship Id="numbering" Type="{{$types}}/numbering" Target="numbering.xml"/>
+  {{range $i, $address := .Links}}
+    <Relationship Id="link{{next $i}}" Type="{{$types}}/hyperlink" Target="{{escape $address}}" TargetMode="External"/>
+  {{end}}
+  {{range $i, $_ := .Pictures}}
+    <Relationship Id="picture{{next $i}}" Type="{{$types}}/image" Target="media/picture{{next $i}}.png"/>
+  {{end}}
+</Relationships>
+{{end}}
+
+{{/* List 1 has bullets. Each numbered list has a number of its own, so that it restarts at 1. */}}
+{{define "word/numbering.xml"}}
+<w:numbering xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main">
+  <w:abstractNum w:abstractNumId="0">
+    <w:multiLevelType w:val="singleLevel"/>
+    <w:lvl w:ilvl="0">
+      <w:start w:val="1"/><w:numFmt w:val="bullet"/><w:lvlText w:val="•"/><w:lvlJc w:val="left"/>
+      <w:pPr><w:ind w:left="425" w:hanging="425"/></w:pPr>
+    </w:lvl>
+  </w:abstractNum>
+  <w:abstractNum w:abstractNumId="1">
+    <w:multiLevelType w:val="singleLevel"/>
+    <w:lvl w:ilvl="0">
+      <w:start w:val="1"/><w:numFmt w:val="decimal"/><w:lvlText w:val="%1."/><w:lvlJc w:val="left"/>
+      <w:pPr><w:ind w:left="425" w:hanging="425"/></w:pPr>
+    </w:lvl>
+  </w:abstractNum>
+  <w:num w:numId="1"><w:abstractNumId w:val="0"/></w:num>
+  {{range .NumberedLists}}
+    <w:num w:numId="{{.}}">
+      <w:abstractNumId w:val="1"/><w:lvlOverride w:ilvl="0"><w:startOverride w:val="1"/></w:lvlOverride>
+    </w:num>
+  {{end}}
+</w:numbering>
+{{end}}
+
+{{/* The styles have Word's built-in names. Font sizes are in half-points, distances in twentieths of a point. */}}
+{{define "word/styles.xml"}}
+<w:styles xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main">
+  <w:docDefaults>
+    <w:rPrDefault><w:rPr>
+      <w:rFonts w:ascii="Calibri" w:hAnsi="Calibri" w:cs="Calibri"/><w:sz w:val="22"/>
+      <w:lang w:val="{{.Language}}-{{.Country}}"/>
+    </w:rPr></w:rPrDefault>
+    <w:pPrDefault><w:pPr><w:spacing w:after="120" w:line="276" w:lineRule="auto"/></w:pPr></w:pPrDefault>
+  </w:docDefaults>
+  <w:style w:type="paragraph" w:default="1" w:styleId="Normal"><w:name w:val="Normal"/></w:style>
+  <w:style w:type="paragraph" w:styleId="Title">
+    <w:name w:val="Title"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/>
+    <w:pPr><w:spacing w:after="60"/></w:pPr><w:rPr><w:b/><w:sz w:val="36"/></w:rPr>
+  </w:style>
+  <w:style w:type="paragraph" w:styleId="Subtitle">
+    <w:name w:val="Subtitle"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/>
+    <w:pPr></w:pPr><w:rPr><w:color w:val="455A64"/></w:rPr>
+  </w:style>
+  {{range $level, $size := numbers 30 26 24 22 22 22}}
+    <w:style w:type="paragraph" w:styleId="Heading{{next $level}}">
+      <w:name w:val="heading {{next $level}}"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/>
+      <w:pPr><w:keepNext/><w:spacing w:before="240" w:after="80"/><w:outlineLvl w:val="{{$level}}"/></w:pPr>
+      <w:rPr><w:b/><w:sz w:val="{{$size}}"/></w:rPr>
+    </w:style>
+  {{end}}
+  <w:style w:type="paragraph" w:styleId="Caption">
+    <w:name w:val="caption"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/>
+    <w:pPr><w:keepNext/></w:pPr><w:rPr><w:i/></w:rPr>
+  </w:style>
+  <w:style w:type="paragraph" w:styleId="Notice">
+    <w:name w:val="Notice"/><w:basedOn w:val="Normal"/><w:next w:val="Normal"/>
+    <w:pPr><w:pBdr><w:left w:val="single" w:sz="18" w:space="8" w:color="A66300"/></w:pBdr></w:pPr><w:rPr></w:rPr>
+  </w:style>
+</w:styles>
+{{end}}
+
+{{define "word/document.xml"}}
+<w:document xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"
+  xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships">
+  <w:body>
+    {{.Body}}
+    <w:sectPr>
+      <w:pgSz w:w="11906" w:h="16838"/>
+      <w:pgMar w:top="1134" w:right="1134" w:bottom="1134" w:left="1134" w:header="567" w:footer="567" w:gutter="0"/>
+    </w:sectPr>
+  </w:body>
+</w:document>
+{{end}}
+
+{{define "picture"}}
+<w:r><w:drawing>
+  <wp:inline xmlns:wp="http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing"
+    distT="0" distB="0" distL="0" distR="0">
+    <wp:extent cx="{{.Width}}" cy="{{.Height}}"/>
+    <wp:docPr id="{{.Number}}" name="{{.Number}}" descr="{{escape .Description}}"/>
+    <a:graphic xmlns:a="http://schemas.openxmlformats.org/drawingml/2006/main">
+      <a:graphicData uri="http://schemas.openxmlformats.org/drawingml/2006/picture">
+        <pic:pic xmlns:pic="http://schemas.openxmlformats.org/drawingml/2006/picture">
+          <pic:nvPicPr><pic:cNvPr id="{{.Number}}" name="{{.Number}}"/><pic:cNvPicPr/></pic:nvPicPr>
+          <pic:blipFill><a:blip r:embed="picture{{.Number}}"/><a:stretch><a:fillRect/></a:stretch></pic:blipFill>
+          <pic:spPr>
+            <a:xfrm><a:off x="0" y="0"/><a:ext cx="{{.Width}}" cy="{{.Height}}"/></a:xfrm>
+            <a:prstGeom prst="rect"><a:avLst/></a:prstGeom>
+          </pic:spPr>
+        </pic:pic>
+      </a:graphicData>
+    </a:graphic>
+  </wp:inline>
+</w:drawing></w:r>
+{{end}}
