@@ -12,32 +12,32 @@ import (
 // docs/operations.md explains how to exclude it.
 
 // originalAddress returns the original address of a changed link, or "" if it was not changed.
-func originalAddress(uRL *url.URL) string {
-	to := &url.URL{Path: strings.TrimRight(uRL.Path, "/"), RawQuery: uRL.RawQuery}
+func originalAddress(link *url.URL) string {
+	original := &url.URL{Path: strings.TrimRight(link.Path, "/"), RawQuery: link.RawQuery}
 	for _, mark := range []string{"#", "%23"} { // encoded once or twice
-		if path, secret, found := strings.Cut(to.Path, mark); found && strings.TrimRight(path, "/") == "/enter" {
-			to.Path, to.Fragment = "/enter", secret
+		if path, secret, found := strings.Cut(original.Path, mark); found && strings.TrimRight(path, "/") == "/enter" {
+			original.Path, original.Fragment = "/enter", secret
 			break
 		}
 	}
 
-	if to.Path == "" || to.Path == uRL.Path {
+	if original.Path == "" || original.Path == link.Path {
 		return ""
 	}
 
-	return to.String()
+	return original.String()
 }
 
 // RedirectChangedLink redirects a request for a changed link. The response must not be
 // cached, because it contains the secret of an invitation.
 func RedirectChangedLink(w http.ResponseWriter, r *http.Request) bool {
-	to := originalAddress(r.URL)
-	if to == "" || r.Method != http.MethodGet && r.Method != http.MethodHead {
+	original := originalAddress(r.URL)
+	if original == "" || r.Method != http.MethodGet && r.Method != http.MethodHead {
 		return false
 	}
 
 	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("Location", to)
+	w.Header().Set("Location", original)
 	w.WriteHeader(http.StatusFound)
 
 	return true

@@ -107,12 +107,18 @@ func ActsRoute(path string, load LoadActs) Route {
 	return Route{Path: path, Get: load.show, Post: load.Take}
 }
 
-func (load LoadActs) show(r *Request) error {
+// withReader loads the reader of the page, and then its acts.
+func (load LoadActs) withReader(r *Request) (forms.Reader, Acts, error) {
 	reader, err := LoadReader(r)
 	if err != nil {
-		return err
+		return reader, Acts{}, err
 	}
 	acts, err := load(r, reader)
+	return reader, acts, err
+}
+
+func (load LoadActs) show(r *Request) error {
+	reader, acts, err := load.withReader(r)
 	if err != nil {
 		return err
 	}
@@ -147,11 +153,7 @@ func (load LoadActs) Take(r *Request) error {
 
 // submit sends the commands of a form. It shows problems of the input on the page and returns only other errors.
 func (load LoadActs) submit(r *Request, form forms.Submitted) error {
-	reader, err := LoadReader(r)
-	if err != nil {
-		return err
-	}
-	acts, err := load(r, reader)
+	reader, acts, err := load.withReader(r)
 	if err != nil {
 		return err
 	}

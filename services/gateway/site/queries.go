@@ -42,6 +42,11 @@ func LoadInitiative(r *Request, id string) (*apiv1.InitiativeView, error) {
 	return rpc.GetInitiative.Call(r.Context(), r.API, InitiativeRequest(r.Workspace(), id))
 }
 
+// LoadWholeInitiative is LoadInitiative in any workspace, without authorization and unredacted.
+func LoadWholeInitiative(r *Request, workspace, id string) (*apiv1.InitiativeView, error) {
+	return rpc.GetInitiative.Unredacted(r.Context(), r.API, InitiativeRequest(workspace, id))
+}
+
 // LoadSession returns the session in the path.
 func LoadSession(r *Request) (*apiv1.SessionView, error) {
 	return rpc.GetSession.Call(r.Context(), r.API, &apiv1.GetSessionRequest{

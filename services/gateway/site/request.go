@@ -44,7 +44,7 @@ func (r *Request) Locale() doc.Locale {
 }
 
 // Say returns a text in the reader's language.
-func (r *Request) Say(key string, pairs ...string) string { return r.Locale().Say(key, pairs...) }
+func (r *Request) Say(key string, pairs ...any) string { return r.Locale().Say(key, pairs...) }
 
 // Workspace returns the workspace in the path.
 func (r *Request) Workspace() string { return r.PathValue("workspace") }

@@ -65,12 +65,12 @@ type Meeting struct {
 }
 
 // DatedMeetings returns the sessions of an initiative that have a date.
-func DatedMeetings(workspace string, v *apiv1.InitiativeView) (meetings []Meeting) {
-	for _, s := range v.Sessions {
-		if s.StartsAt != nil {
+func DatedMeetings(workspace string, group *apiv1.InitiativeView) (meetings []Meeting) {
+	for _, session := range group.Sessions {
+		if session.StartsAt != nil {
 			meetings = append(meetings, Meeting{
-				UID: s.Id + "@" + workspace + ".tavolo", Sequence: v.Sequence, Initiative: v.GetInitiative().GetTitle(),
-				Starts: s.StartsAt.AsTime(), Minutes: s.Minutes, CalledOff: s.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF,
+				UID: session.Id + "@" + workspace + ".tavolo", Sequence: group.Sequence, Initiative: group.GetInitiative().GetTitle(),
+				Starts: session.StartsAt.AsTime(), Minutes: session.Minutes, CalledOff: session.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF,
 			})
 		}
 	}

@@ -1,12 +1,11 @@
 package admin
 
 import (
+	"cmp"
 	"net/http"
-	"slices"
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -37,24 +36,21 @@ type Reader struct {
 
 // readersPage builds the page.
 func readersPage(loc doc.Locale, input ReadersInput) doc.Document {
-	document := doc.Document{Kind: loc.Say("page/readers"), Title: doc.OwnWords(export.DepartmentName(input.Workspace))}
-	document.Blocks = []doc.Block{loc.Paragraph("page/readers-what")}
-	for i, r := range input.Readers {
+	document := departmentPage(loc, "page/readers", input.Workspace, loc.Paragraph("page/readers-what"))
+	for i, reader := range input.Readers {
 		status := "page/readers-may"
-		if !r.HasAccess {
+		if !reader.HasAccess {
 			status = "page/readers-may-not"
 		}
-		accesses := loc.BulletsOr(input.linesByDay(loc, r.Opened), "page/readers-nothing")
-		document.Blocks = append(
-			document.Blocks, doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(r.Name), loc.Note(status), accesses),
-		)
+		accesses := loc.BulletsOr(input.linesByDay(loc, reader.Opened), "page/readers-nothing")
+		document.Add(doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(reader.Name), loc.Note(status), accesses))
 	}
 
 	if len(input.Readers) == 0 {
-		document.Blocks = append(document.Blocks, loc.Empty("page/readers-none"))
+		document.Add(loc.Empty("page/readers-none"))
 	}
 
-	document.Blocks = append(document.Blocks, loc.Note("page/readers-kept"))
+	document.Add(loc.Note("page/readers-kept"))
 	doc.SetLevels(document.Blocks, 2)
 	return document
 }
@@ -86,20 +82,17 @@ func (in ReadersInput) describe(loc doc.Locale, opened *peoplev1.Opened) doc.Lin
 	case access.LogGroup:
 		title = group.GetInitiative().GetTitle()
 	case access.LogMeeting:
-		if index := slices.IndexFunc(group.GetSessions(), func(s *apiv1.SessionSummary) bool {
-			return s.Id == opened.About
-		}); index >= 0 {
-			s := group.Sessions[index]
-			title, href = s.Title, page+"/s/"+s.Id+"/minutes"
-			if title == "" {
-				title = loc.Date(doc.SessionStart(s))
+		for _, session := range group.GetSessions() {
+			if session.Id == opened.About {
+				title = cmp.Or(session.Title, loc.Date(doc.SessionStart(session)))
+				href = page + "/s/" + session.Id + "/minutes"
 			}
 		}
 	case access.LogDecision:
-		if index := slices.IndexFunc(group.GetDecisions(), func(d *apiv1.DecisionSummary) bool {
-			return d.Id == opened.About
-		}); index >= 0 {
-			title, href = group.Decisions[index].Question, page+"/d/"+opened.About+"/page"
+		for _, decision := range group.GetDecisions() {
+			if decision.Id == opened.About {
+				title, href = decision.Question, page+"/d/"+opened.About+"/page"
+			}
 		}
 	case access.LogFile:
 		title = opened.About

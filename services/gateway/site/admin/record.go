@@ -6,7 +6,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/catalogue"
-	"tavolo/pkg/export"
 	"tavolo/pkg/history"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site"
@@ -15,17 +14,14 @@ import (
 
 // recordPage builds the page about the record of a department: its size, where it went on from a copy and why, and how
 // to check it.
-func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, s *history.Standing) doc.Document {
-	document := doc.Document{Kind: loc.Say("page/record"), Title: doc.OwnWords(export.DepartmentName(department))}
-	document.Blocks = []doc.Block{loc.Paragraph("page/record-size", "n", doc.Itoa(s.Size))}
+func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, standing *history.Standing) doc.Document {
+	document := departmentPage(loc, "page/record", department, loc.Paragraph("page/record-size", "n", standing.Size))
 
 	var lines []doc.Line
-	for _, restored := range s.Restores {
+	for _, restored := range standing.Restores {
 		day := loc.Date(timestamppb.New(restored.At))
-		line := doc.Plain(
-			loc.Say("page/record-copied", "entry", doc.Itoa(restored.Sequence), "when", day, "kept", doc.Itoa(restored.Kept)) +
-				" ",
-		)
+		text := loc.Say("page/record-copied", "entry", restored.Sequence, "when", day, "kept", restored.Kept)
+		line := doc.Plain(text + " ")
 		if restored.Explanation == "" {
 			line = line.Add(loc.Say("page/record-unexplained"))
 		} else {
@@ -36,12 +32,12 @@ func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, s *history.Stan
 	}
 
 	if len(lines) == 0 {
-		document.Blocks = append(document.Blocks, loc.Note("page/record-whole"))
+		document.Add(loc.Note("page/record-whole"))
 	} else {
-		document.Blocks = append(document.Blocks, doc.Bullets(lines))
+		document.Add(doc.Bullets(lines))
 	}
 
-	document.Blocks = append(document.Blocks, loc.Section("check", "page/record-check",
+	document.Add(loc.Section("check", "page/record-check",
 		loc.Paragraph("page/record-how"),
 		doc.Paragraph(doc.Line{loc.Link("page/record-file", "/v1/workspaces/"+department.GetId()+"/export/history.txt")})))
 	doc.SetLevels(document.Blocks, 2)

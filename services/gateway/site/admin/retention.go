@@ -65,10 +65,7 @@ func dataCode(data eventv1.PersonalData) string {
 
 // dataPage builds the page.
 func dataPage(loc doc.Locale, input DataInput) doc.Document {
-	document := doc.Document{
-		Kind: loc.Say("page/data"), Title: doc.OwnWords(export.DepartmentName(input.Workspace)),
-		Blocks: []doc.Block{loc.Paragraph("page/data-what")},
-	}
+	document := departmentPage(loc, "page/data", input.Workspace, loc.Paragraph("page/data-what"))
 
 	for _, rule := range input.Retention.GetRules() {
 		blocks := []doc.Block{doc.Paragraph(doc.Plain(retentionText(loc, rule)))}
@@ -76,7 +73,7 @@ func dataPage(loc doc.Locale, input DataInput) doc.Document {
 			blocks = append(blocks, doc.Facts(loc.FactLines("page/data-basis", []doc.Line{doc.OwnWords(rule.Basis)})))
 		}
 		if rule.Gone > 0 {
-			blocks = append(blocks, loc.Note("page/data-gone", "n", doc.Itoa(rule.Gone), "when", loc.Date(rule.GoneAt)))
+			blocks = append(blocks, loc.Note("page/data-gone", "n", rule.Gone, "when", loc.Date(rule.GoneAt)))
 		}
 
 		if input.CanChange {
@@ -90,19 +87,17 @@ func dataPage(loc doc.Locale, input DataInput) doc.Document {
 			blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
 		}
 
-		document.Blocks = append(
-			document.Blocks, doc.NewSection(dataCode(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...),
-		)
+		document.Add(doc.NewSection(dataCode(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...))
 	}
 
 	link := func(key, page string) doc.Block {
 		return doc.Paragraph(doc.Line{loc.Link(key, "/w/"+input.Workspace.GetId()+page)})
 	}
-	document.Blocks = append(document.Blocks,
+	document.Add(
 		input.smallCells(loc), loc.Section("looked", "page/looked", input.administratorAccesses(loc)...),
 		link("page/record-link", "/record"))
 	if input.CanChange {
-		document.Blocks = append(document.Blocks, link("page/rights", "/rights"), link("page/tokens-link", "/tokens"))
+		document.Add(link("page/rights", "/rights"), link("page/tokens-link", "/tokens"))
 	}
 
 	doc.SetLevels(document.Blocks, 2)
@@ -112,9 +107,9 @@ func dataPage(loc doc.Locale, input DataInput) doc.Document {
 // Undecided returns the codes of the kinds of data for which the department has decided nothing, if the reader may
 // decide it.
 func (in DataInput) Undecided() (codes []string) {
-	for _, r := range in.Retention.GetRules() {
-		if in.CanChange && r.Months == 0 && r.Basis == "" {
-			codes = append(codes, dataCode(r.Data))
+	for _, rule := range in.Retention.GetRules() {
+		if in.CanChange && rule.Months == 0 && rule.Basis == "" {
+			codes = append(codes, dataCode(rule.Data))
 		}
 	}
 	return codes
@@ -126,8 +121,7 @@ func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput
 	document := dataPage(loc, input)
 	page := forms.Page{
 		Kind: document.Kind, Title: export.DepartmentName(input.Workspace), Problem: reader.Problem,
-		Blocks: document.Blocks[:1],
-		After:  document.Blocks[1:],
+		Blocks: document.Blocks[:1], After: document.Blocks[1:],
 	}
 
 	undecided, suggested := input.Undecided(), workspace.Suggested()
@@ -136,15 +130,14 @@ func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput
 	}
 
 	var periods []string
-	for _, r := range input.Retention.GetRules() {
-		if slices.Contains(undecided, dataCode(r.Data)) {
-			periods = append(periods, loc.Label(r.Data)+": "+monthsText(loc, suggested.For(r.Data)))
+	for _, rule := range input.Retention.GetRules() {
+		if slices.Contains(undecided, dataCode(rule.Data)) {
+			periods = append(periods, loc.Label(rule.Data)+": "+monthsText(loc, suggested.For(rule.Data)))
 		}
 	}
 
-	f := reader.Form(loc, actRetainSuggested, strings.Join(undecided, " "), "", "")
-	f.Explanation = loc.Say("page/data-suggested-what", "periods", strings.Join(periods, "; "), "basis", suggested.Basis)
-	page.Forms = []forms.Form{f}
+	page.Offer(loc, reader, actRetainSuggested, strings.Join(undecided, " "), "", "").Explanation = loc.Say(
+		"page/data-suggested-what", "periods", strings.Join(periods, "; "), "basis", suggested.Basis)
 
 	return page
 }
@@ -152,18 +145,15 @@ func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput
 func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
 	var lines []doc.Line
 	titles := ReadersInput{Workspace: in.Workspace, Initiatives: in.Initiatives}
-	for _, administratorAccess := range in.Accesses {
-		who := doc.Piece{Text: administratorAccess.Name, Verbatim: true}
-		if administratorAccess.Name == "" {
+	for _, entry := range in.Accesses {
+		who := doc.Piece{Text: entry.Name, Verbatim: true}
+		if entry.Name == "" {
 			who = doc.Piece{Text: loc.Say("page/looked-somebody")}
 		}
-		line := append(
-			doc.Line{who, {Text: ", " + loc.Moment(administratorAccess.At) + ": "}},
-			titles.describe(loc, administratorAccess.Opened)...,
-		)
-		if title := in.Initiatives[administratorAccess.Initiative].GetInitiative().GetTitle(); title != "" &&
-			administratorAccess.Kind != access.LogGroup {
-			line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: title, Verbatim: true})
+		line := doc.Line{who}.Add(", "+loc.Moment(entry.At)+": ", titles.describe(loc, entry.Opened)...)
+		title := in.Initiatives[entry.Initiative].GetInitiative().GetTitle()
+		if title != "" && entry.Kind != access.LogGroup {
+			line = line.Add(" – ", doc.OwnWords(title)...)
 		}
 		lines = append(lines, line)
 	}
@@ -175,11 +165,11 @@ func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
 }
 
 // retentionText describes a retention period and what it deletes next.
-func retentionText(loc doc.Locale, r *apiv1.RetentionRule) string {
-	if r.GetMonths() == 0 {
+func retentionText(loc doc.Locale, rule *apiv1.RetentionRule) string {
+	if rule.GetMonths() == 0 {
 		return loc.Say("page/data-kept")
 	}
-	return loc.Say("page/data-goes", "time", monthsText(loc, r.Months)) + " " + firstDeletion(loc, r)
+	return loc.Say("page/data-goes", "time", monthsText(loc, rule.Months)) + " " + firstDeletion(loc, rule)
 }
 
 // firstDeletion describes how much a period affects on its first day. People are notified on that day, and forgotten a
@@ -190,10 +180,10 @@ func firstDeletion(loc doc.Locale, rule *apiv1.RetentionRule) string {
 	case rule.GetDue() == 0:
 		return loc.Say("page/data-due-none", "when", when)
 	case rule.Data == eventv1.PersonalData_PERSONAL_DATA_PEOPLE:
-		return loc.Say("page/data-due-people", "n", doc.Itoa(rule.Due), "when", when)
+		return loc.Say("page/data-due-people", "n", rule.Due, "when", when)
 	}
 
-	return loc.Say("page/data-due", "n", doc.Itoa(rule.Due), "when", when)
+	return loc.Say("page/data-due", "n", rule.Due, "when", when)
 }
 
 // monthsText formats a number of months.
@@ -202,9 +192,9 @@ func monthsText(loc doc.Locale, months uint32) string {
 	case months == 0:
 		return loc.Say("page/data-no-end")
 	case months%12 == 0:
-		return loc.Say("page/data-years", "n", doc.Itoa(months/12))
+		return loc.Say("page/data-years", "n", months/12)
 	}
-	return loc.Say("page/data-months", "n", doc.Itoa(months))
+	return loc.Say("page/data-months", "n", months)
 }
 
 // retentionPage builds the page that sets a period and shows its effect.
@@ -216,16 +206,18 @@ func retentionPage(
 		Links: doc.Line{loc.Link("page/data-all", "/w/"+reader.Workspace+"/data")},
 	}
 
-	if index := slices.IndexFunc(view.GetRules(), func(r *apiv1.RetentionRule) bool {
-		return r.Data == data
-	}); index >= 0 {
-		page.Notes = append(page.Notes, loc.Say("page/data-now")+" "+retentionText(loc, view.Rules[index]))
-		if view.Rules[index].Months == months {
-			return page
+	for _, rule := range view.GetRules() {
+		if rule.Data == data {
+			page.Notes = append(page.Notes, loc.Say("page/data-now")+" "+retentionText(loc, rule))
+			if rule.Months == months {
+				return page
+			}
 		}
 	}
 
-	form := reader.Form(loc, actRetain, dataCode(data)+" "+doc.Itoa(months), "", "", "time", monthsText(loc, months))
+	form := page.Offer(
+		loc, reader, actRetain, dataCode(data)+" "+doc.Itoa(months), "", "", "time", monthsText(loc, months),
+	)
 	if months == 0 {
 		form.Explanation = loc.Say("page/data-no-more")
 	} else {
@@ -233,6 +225,5 @@ func retentionPage(
 		form.Explanation = effect + " " + firstDeletion(loc, view.GetTried()) + " " + loc.Say("page/data-told")
 	}
 
-	page.Forms = []forms.Form{form}
 	return page
 }

@@ -79,7 +79,7 @@ type RightLine struct {
 	Facts []string
 	// Note is what the administrator should know or do about it, or "".
 	Note string
-	// Act withdraws it; "" if the reader cannot. Button is the label, Who the subject of the form.
+	// Act withdraws it; "" if the reader cannot. Button is the label, and Subject that of the form.
 	Act, Button, Subject string
 	// LastDay is the value of the field that changes it, or "" if it cannot be changed.
 	LastDay string
@@ -89,7 +89,7 @@ type RightLine struct {
 func rightsPage(loc doc.Locale, input RightsInput) Rights {
 	page := Rights{
 		RightsInput: input, Title: export.DepartmentName(input.Workspace),
-		LastDay: input.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly),
+		LastDay: input.suggestedLastDay(),
 	}
 
 	if input.Link != "" {
@@ -109,34 +109,36 @@ func rightsPage(loc doc.Locale, input RightsInput) Rights {
 		groups[kind] = append(groups[kind], input.person(loc, right))
 	}
 
-	for _, t := range input.Tokens {
-		if t.WithdrawnAt == nil && t.ExpiresAt.AsTime().After(input.Now) {
-			groups["programs"] = append(groups["programs"], input.program(loc, t))
+	for _, token := range input.Tokens {
+		if token.WithdrawnAt == nil && token.ExpiresAt.AsTime().After(input.Now) {
+			groups["programs"] = append(groups["programs"], input.program(loc, token))
 		}
 	}
 
-	for _, i := range input.Invitations {
+	for _, invitation := range input.Invitations {
 		groups["invitations"] = append(groups["invitations"], RightLine{
-			Name: loc.Say(rightTitle(rightKinds[i.Grant])), Act: actRevoke, Button: loc.Say("page/right-revoke"), Subject: i.Id,
+			Name: loc.Say(rightTitle(rightKinds[invitation.Grant])), Act: actRevoke, Button: loc.Say("page/right-revoke"),
+			Subject: invitation.Id,
 			Facts: []string{
-				loc.Say("page/token-until", "when", loc.Date(i.ExpiresAt)), loc.Say("page/right-came", "n", doc.Itoa(i.Used)),
+				loc.Say("page/token-until", "when", loc.Date(invitation.ExpiresAt)),
+				loc.Say("page/right-came", "n", invitation.Used),
 			},
 		})
 	}
 
 	if soon > 0 {
-		page.Reminder = loc.Say("page/rights-soon", "n", doc.Itoa(soon))
+		page.Reminder = loc.Say("page/rights-soon", "n", soon)
 	}
 
 	for _, group := range rightGroups {
 		if len(groups[group.id]) == 0 && group.omitEmpty {
 			continue
 		}
-		g := RightGroup{ID: group.id, Title: loc.Say(group.title), Lines: groups[group.id]}
-		if group.explanation != "" && len(g.Lines) > 0 {
-			g.Explanation = loc.Say(group.explanation)
+		part := RightGroup{ID: group.id, Title: loc.Say(group.title), Lines: groups[group.id]}
+		if group.explanation != "" && len(part.Lines) > 0 {
+			part.Explanation = loc.Say(group.explanation)
 		}
-		page.Groups = append(page.Groups, g)
+		page.Groups = append(page.Groups, part)
 	}
 
 	return page
@@ -168,6 +170,10 @@ func rightTitle(id string) string {
 	return rightGroups[slices.IndexFunc(rightGroups, func(g rightGroup) bool { return g.id == id })].title
 }
 
+func (in RightsInput) suggestedLastDay() string {
+	return in.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly)
+}
+
 func (in RightsInput) person(loc doc.Locale, right *apiv1.RightView) RightLine {
 	line := RightLine{
 		Name: right.Name, Act: actWithdrawRight, Button: loc.Say("page/token-withdraw"), Subject: right.Account,
@@ -179,9 +185,9 @@ func (in RightsInput) person(loc doc.Locale, right *apiv1.RightView) RightLine {
 
 	if right.Initiative != "" {
 		line.Group, line.Subject, line.Facts = right.Initiative, right.Account+" "+right.Initiative, []string{used}
-		for _, i := range in.Workspace.GetInitiatives() {
-			if i.Id == right.Initiative {
-				line.Group = i.Title
+		for _, initiative := range in.Workspace.GetInitiatives() {
+			if initiative.Id == right.Initiative {
+				line.Group = initiative.Title
 			}
 		}
 		return line
@@ -208,18 +214,14 @@ func (in RightsInput) person(loc doc.Locale, right *apiv1.RightView) RightLine {
 	}
 
 	if right.Account != in.Me {
-		line.LastDay = in.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly)
+		line.LastDay = in.suggestedLastDay()
 	}
 
 	return line
 }
 
 func (in RightsInput) program(loc doc.Locale, token *apiv1.TokenView) RightLine {
-	used := loc.Say("page/token-unused")
-	if token.UsedAt != nil {
-		used = loc.Say("page/token-used", "when", loc.Date(token.UsedAt))
-	}
-
+	used := lastUse(loc, token)
 	return RightLine{
 		Name: token.Name, Act: actWithdrawToken, Button: loc.Say("page/token-withdraw"), Subject: token.Id,
 		Facts: []string{loc.Label(token.Right) + ".", loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt)), used},

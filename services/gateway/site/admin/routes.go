@@ -7,8 +7,11 @@ import (
 	"strings"
 
 	"tavolo/pkg/decider"
+	"tavolo/pkg/export"
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 
@@ -26,6 +29,12 @@ var Routes = []site.Route{
 
 //go:embed *.html
 var templates embed.FS
+
+// departmentPage begins a page about a department.
+func departmentPage(loc doc.Locale, kindKey string, department *apiv1.WorkspaceView, first doc.Block) doc.Document {
+	title := doc.OwnWords(export.DepartmentName(department))
+	return doc.Document{Kind: loc.Say(kindKey), Title: title, Blocks: []doc.Block{first}}
+}
 
 // requireAdministrator refuses a reader who does not administer the department, as the procedure would.
 func requireAdministrator(r *site.Request, procedure string) error {

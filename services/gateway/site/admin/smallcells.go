@@ -20,22 +20,20 @@ import (
 // actSmallCells sets the threshold for small counts.
 var actSmallCells = forms.DeclareAct("small-cells", forms.ActTexts{Title: "page/small-do", Button: "page/data-do-yes"})
 
-func smallCellThreshold(w *apiv1.WorkspaceView) uint32 {
-	return cmp.Or(w.GetSmallCells(), disclosure.People)
+func smallCellThreshold(department *apiv1.WorkspaceView) uint32 {
+	return cmp.Or(department.GetSmallCells(), disclosure.People)
 }
 
 func (in DataInput) smallCells(loc doc.Locale) doc.Block {
 	current := smallCellThreshold(in.Workspace)
-	blocks := []doc.Block{loc.Paragraph("page/small-what", "n", doc.Itoa(current))}
+	blocks := []doc.Block{loc.Paragraph("page/small-what", "n", current)}
 	if in.CanChange {
 		line := doc.Plain(loc.Say("page/small-change") + " ")
 		for threshold := uint32(disclosure.ThresholdLeast); threshold <= disclosure.ThresholdMost; threshold++ {
 			if threshold != current {
 				address := "/w/" + in.Workspace.GetId() + "/data/" + actSmallCells + "/" + doc.Itoa(threshold)
-				line = append(
-					line, doc.Piece{Text: loc.Say("page/small-people", "n", doc.Itoa(threshold)), Href: address},
-					doc.Piece{Text: " · "},
-				)
+				text := loc.Say("page/small-people", "n", threshold)
+				line = append(line, doc.Piece{Text: text, Href: address}).Add(" · ")
 			}
 		}
 		blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
@@ -49,19 +47,18 @@ func smallCellsPage(loc doc.Locale, reader forms.Reader, department *apiv1.Works
 	current := smallCellThreshold(department)
 	page := forms.Page{Kind: loc.Say("page/data"), Title: loc.Say("page/small"), Problem: reader.Problem,
 		Links: doc.Line{loc.Link("page/data-all", "/w/"+reader.Workspace+"/data")},
-		Notes: []string{loc.Say("page/small-what", "n", doc.Itoa(current))}}
+		Notes: []string{loc.Say("page/small-what", "n", current)}}
 
 	if threshold == current {
 		return page
 	}
 
-	f := reader.Form(loc, actSmallCells, doc.Itoa(threshold), "", "", "n", doc.Itoa(threshold))
-	f.Explanation = loc.Say("page/small-higher")
+	form := page.Offer(loc, reader, actSmallCells, doc.Itoa(threshold), "", "", "n", threshold)
+	form.Explanation = loc.Say("page/small-higher")
 	if threshold < current {
-		f.Explanation = loc.Say("page/small-lower")
+		form.Explanation = loc.Say("page/small-lower")
 	}
 
-	page.Forms = []forms.Form{f}
 	return page
 }
 

@@ -15,33 +15,29 @@ import (
 // The page for the operator: first what needs attention, with instructions.
 
 // statusPage builds the page.
-func statusPage(loc doc.Locale, s upkeep.State) doc.Document {
+func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: loc.Plain("page/status"), Blocks: []doc.Block{loc.Note("page/status-what")},
 	}
 	var todo []doc.Block
 	var rest []doc.Fact
 
-	for _, m := range s.Matters() {
-		topic, text := loc.Say(topicTitles[m.Of]), statusText(loc, m)
-		if m.Todo {
-			todo = append(
-				todo,
-				doc.NewSection("status-"+m.Of, doc.Plain(topic), doc.Block{
-					Para: &doc.Para{Line: emphasizeCommands(text), Class: "notice"},
-				}),
-			)
+	for _, matter := range state.Matters() {
+		topic, text := loc.Say(topicTitles[matter.Of]), statusText(loc, matter)
+		if matter.Todo {
+			notice := doc.Block{Para: &doc.Para{Line: emphasizeCommands(text), Class: "notice"}}
+			todo = append(todo, doc.NewSection("status-"+matter.Of, doc.Plain(topic), notice))
 		} else {
 			rest = append(rest, doc.Fact{Name: topic, Values: []doc.Line{emphasizeCommands(text)}})
 		}
 	}
 
 	if len(todo) > 0 {
-		document.Blocks = append(document.Blocks,
-			doc.NewSection("todo", loc.Plain("page/status-todo", "n", doc.Itoa(len(todo))), todo...),
+		document.Add(
+			doc.NewSection("todo", loc.Plain("page/status-todo", "n", len(todo)), todo...),
 			loc.Section("rest", "page/status-rest", doc.Facts(rest...)))
 	} else {
-		document.Blocks = append(document.Blocks, loc.Section("rest", "page/status-fine", doc.Facts(rest...)))
+		document.Add(loc.Section("rest", "page/status-fine", doc.Facts(rest...)))
 	}
 
 	doc.SetLevels(document.Blocks, 2)
@@ -49,10 +45,10 @@ func statusPage(loc doc.Locale, s upkeep.State) doc.Document {
 }
 
 // statusTodo returns only what needs attention, in one sentence each.
-func statusTodo(loc doc.Locale, s upkeep.State) []string {
+func statusTodo(loc doc.Locale, state upkeep.State) []string {
 	sentences := []string{}
-	for _, m := range s.Todo() {
-		sentences = append(sentences, doc.PlainText(emphasizeCommands(statusText(loc, m))))
+	for _, matter := range state.Todo() {
+		sentences = append(sentences, doc.PlainText(emphasizeCommands(statusText(loc, matter))))
 	}
 	return sentences
 }
@@ -65,12 +61,12 @@ func emphasizeCommands(text string) (line doc.Line) {
 	return line
 }
 
-func statusText(loc doc.Locale, m upkeep.Matter) string {
-	args := maps.Clone(m.Says.Args)
+func statusText(loc doc.Locale, matter upkeep.Matter) string {
+	args := maps.Clone(matter.Says.Args)
 	if day := args["day"]; day != "" {
 		args["day"] = loc.FormatDay(day)
 	}
-	return catalogue.Pages.Sentence(m.Says.Code, string(loc), args)
+	return catalogue.Pages.Sentence(matter.Says.Code, string(loc), args)
 }
 
 var topicTitles = map[string]string{

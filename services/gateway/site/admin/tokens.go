@@ -18,8 +18,8 @@ import (
 
 // Tokens of programs, for administrators of a department.
 
-// doWithdrawFromList is the act that withdraws a token on this page.
-const doWithdrawFromList = "withdraw"
+// actWithdrawListedToken is the act that withdraws a token on this page.
+const actWithdrawListedToken = "withdraw"
 
 // tokenOffer is an act that creates a token, with the token's right.
 type tokenOffer struct {
@@ -33,28 +33,26 @@ var tokenOffers = []tokenOffer{
 	{"minutes", apiv1.TokenRight_TOKEN_RIGHT_MINUTES},
 }
 
-// tokensPage lists the tokens and offers to create and withdraw them. made is a new one, nil if there is none.
+// tokensPage lists the tokens and offers to create and withdraw them. created is a new one, nil if there is none.
 func tokensPage(
 	loc doc.Locale, reader forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView,
-	response *apiv1.CreateTokenResponse,
-	now time.Time,
+	created *apiv1.CreateTokenResponse, now time.Time,
 ) forms.Page {
 	page := forms.Page{
 		Kind: loc.Say("page/tokens"), Title: doc.PlainText(doc.OwnWords(export.DepartmentName(department))),
-		Problem: reader.Problem,
-		Notes:   []string{loc.Say("page/tokens-what")},
+		Problem: reader.Problem, Notes: []string{loc.Say("page/tokens-what")},
 	}
 
 	var groups []forms.Option
 	titles := map[string]string{}
-	for _, i := range department.GetInitiatives() {
-		groups = append(groups, forms.Option{Value: i.Id, Text: i.Title})
-		titles[i.Id] = i.Title
+	for _, initiative := range department.GetInitiatives() {
+		groups = append(groups, forms.Option{Value: initiative.Id, Text: initiative.Title})
+		titles[initiative.Id] = initiative.Title
 	}
 
-	if response != nil {
-		page.Blocks = append(page.Blocks, loc.Notice("page/token-once", "name", response.Token.Name),
-			loc.Copyable("token", response.Secret))
+	if created != nil {
+		page.Blocks = append(page.Blocks, loc.Notice("page/token-once", "name", created.Token.Name),
+			loc.Copyable("token", created.Secret))
 	}
 
 	var lines []doc.Line
@@ -64,11 +62,7 @@ func tokensPage(
 			line = line.Add(" («" + titles[token.Initiative] + "»)")
 		}
 
-		used := loc.Say("page/token-unused")
-		if token.UsedAt != nil {
-			used = loc.Say("page/token-used", "when", loc.Date(token.UsedAt))
-		}
-
+		used := lastUse(loc, token)
 		switch {
 		case token.WithdrawnAt != nil:
 			used += " " + loc.Say("page/token-withdrawn", "when", loc.Date(token.WithdrawnAt))
@@ -78,7 +72,7 @@ func tokensPage(
 			used += " " + loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
 			page.Forms = append(page.Forms, forms.Form{
 				Title: token.Name, Explanation: loc.Say("page/token-withdraw-what"), Button: loc.Say("page/token-withdraw"),
-				Command: reader.NewCommandID(), Act: doWithdrawFromList, Subject: token.Id,
+				Command: reader.NewCommandID(), Act: actWithdrawListedToken, Subject: token.Id,
 			})
 		}
 
@@ -86,8 +80,15 @@ func tokensPage(
 	}
 
 	page.Blocks = append(page.Blocks, loc.BulletsOr(lines, "page/tokens-none"))
-	page.Forms = append(newTokenForms(loc, reader, groups, response == nil, now), page.Forms...)
+	page.Forms = append(newTokenForms(loc, reader, groups, created == nil, now), page.Forms...)
 	return page
+}
+
+func lastUse(loc doc.Locale, token *apiv1.TokenView) string {
+	if token.UsedAt == nil {
+		return loc.Say("page/token-unused")
+	}
+	return loc.Say("page/token-used", "when", loc.Date(token.UsedAt))
 }
 
 // newTokenForms returns a form for each right. With keepInput, the last form keeps what the administrator typed.
@@ -162,7 +163,7 @@ func changeTokens(r *site.Request) error {
 	var created *apiv1.CreateTokenResponse
 	offer := slices.IndexFunc(tokenOffers, func(offer tokenOffer) bool { return offer.Act == form.Act })
 	switch {
-	case form.Act == doWithdrawFromList:
+	case form.Act == actWithdrawListedToken:
 		request := &apiv1.WithdrawTokenRequest{Workspace: r.Workspace(), Token: form.Subject}
 		_, err = rpc.WithdrawToken.Call(r.Context(), r.API, request)
 	case offer >= 0:

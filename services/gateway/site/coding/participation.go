@@ -138,9 +138,7 @@ func (p Participation) facts(loc doc.Locale, who string) []doc.Block {
 
 	facts := []doc.Fact{
 		loc.Fact("page/coding-with-vote", doc.Itoa(p.WithVote)),
-		loc.Fact(
-			"page/coding-weight", loc.Say("page/coding-weight-of", "n", doc.Itoa(p.Weight), "all", doc.Itoa(p.AllWeight)),
-		),
+		loc.Fact("page/coding-weight", loc.Say("page/coding-weight-of", "n", p.Weight, "all", p.AllWeight)),
 		loc.Fact("page/coding-voted", voted),
 		loc.Fact("page/coding-proxy", doc.Itoa(p.ByProxy)),
 		loc.Fact("page/coding-proxy-outside", doc.Itoa(p.ProxyOutside)),

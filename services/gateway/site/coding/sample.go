@@ -1,6 +1,7 @@
 package coding
 
 import (
+	"cmp"
 	"io"
 	"strings"
 
@@ -113,19 +114,19 @@ func startPage(loc doc.Locale, workspace, name, problem string, own []OwnSample)
 	}
 
 	var lines []doc.Line
-	for _, o := range own {
-		progress := loc.Say("page/coding-so-far", "done", doc.Itoa(o.Done), "n", doc.Itoa(o.N))
-		if o.FinishedAt != nil {
-			progress = loc.Say("page/coding-finished-on", "day", loc.Date(o.FinishedAt))
+	for _, sample := range own {
+		progress := loc.Say("page/coding-so-far", "done", sample.Done, "n", sample.N)
+		if sample.FinishedAt != nil {
+			progress = loc.Say("page/coding-finished-on", "day", loc.Date(sample.FinishedAt))
 		}
-		title := loc.Say("page/coding-of-day", "day", loc.Date(o.BegunAt), "n", doc.Itoa(o.N))
+		title := loc.Say("page/coding-of-day", "day", loc.Date(sample.BegunAt), "n", sample.N)
 		lines = append(lines, doc.Line{
-			{Text: title, Href: "/w/" + workspace + "/coding?" + o.Query}, {Text: " – " + progress},
+			{Text: title, Href: "/w/" + workspace + "/coding?" + sample.Query}, {Text: " – " + progress},
 		})
 	}
 
 	if len(lines) > 0 {
-		page.Blocks = append(page.Blocks, loc.Section("own", "page/coding-own", doc.Bullets(lines)))
+		page.Add(loc.Section("own", "page/coding-own", doc.Bullets(lines)))
 	}
 
 	doc.SetLevels(page.Blocks, 2)
@@ -137,26 +138,23 @@ func (s Sample) describe(loc doc.Locale) []doc.Block {
 	period := loc.DayRange(s.From, s.To)
 	return []doc.Block{doc.Facts(
 		loc.Fact("page/report-whose", loc.Users(s.Users)),
-		loc.Fact(
-			"page/coding-sample", loc.Say("page/coding-drawn", "n", doc.Itoa(len(s.Decisions)), "all", doc.Itoa(s.Population)),
-		),
+		loc.Fact("page/coding-sample", loc.Say("page/coding-drawn", "n", len(s.Decisions), "all", s.Population)),
 		loc.Fact("page/report-period", period),
 		loc.Fact("page/report-known-at", loc.Moment(s.KnownAt)),
 		loc.Fact("page/coding-seed", s.Seed),
 	), loc.Note("page/coding-again")}
 }
 
-// decisionPage builds the page for judging a decision. at is its index in the sample.
+// decisionPage builds the page for judging the decision with an index in the sample.
 func decisionPage(
 	loc doc.Locale, sample Sample, index int, input decisions.Input, participation Participation, sent ManualJudgement,
 	problem string,
 ) Coding {
 	decision := input.Decision
-	p := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
-	text := decisions.Builder{People: p, Decision: decision}
+	builder := decisions.Builder{People: doc.NewGroupPeople(loc, input.Initiative.GetParticipants()), Decision: decision}
 	page := Coding{
 		Document: doc.Document{
-			Kind:  loc.Say("page/coding-at", "n", doc.Itoa(index+1), "all", doc.Itoa(len(sample.Decisions))),
+			Kind:  loc.Say("page/coding-at", "n", index+1, "all", len(sample.Decisions)),
 			Title: doc.OwnWords(decision.Question),
 		},
 		Problem: problem,
@@ -166,36 +164,32 @@ func decisionPage(
 		page.Title = loc.Plain("page/decision")
 	}
 
-	unnamed := text
+	unnamed := builder
 	unnamed.Anonymous = true // warnings without the texts, which are about persons
 	page.Blocks = append(unnamed.DisputeWarnings(),
-		doc.Facts(
-			loc.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(input.Initiative.GetInitiative().GetTitle()))),
-			loc.FactLines("page/session", doc.OptionalLine(decisions.SessionLine(loc, decision.Id, input))),
-			loc.Fact("page/state", text.State()),
-		),
-		loc.Section("outcome", "page/outcome", text.Outcome()...),
-		loc.Section("charter", "page/charter", text.Charter()),
+		builder.Overview(input),
+		loc.Section("outcome", "page/outcome", builder.Outcome()...),
+		loc.Section("charter", "page/charter", builder.Charter()),
 		// Without the list of people, which has no sides for evaluators.
-		loc.Section("electorate", "page/electorate", text.Electorate()[0]),
+		loc.Section("electorate", "page/electorate", builder.Electorate()[0]),
 		loc.Section("did", "page/coding-did", participation.facts(loc, sample.Users)...),
-		loc.Section("follow-up", "page/follow-up", text.Acts()...),
+		loc.Section("follow-up", "page/follow-up", builder.Acts()...),
 	)
 
-	j := &JudgeForm{Question: loc.Say("page/coding-asks"), Decision: decision.Id, Role: sent.Role, Reason: sent.Reason}
-	for _, code := range doc.RoleOrder {
-		j.Roles = append(j.Roles, RoleOption{code, loc.Say("role/" + code), loc.Say(roleExplanations[code])})
+	page.Judge = &JudgeForm{
+		Question: loc.Say("page/coding-asks"), Decision: decision.Id, Role: sent.Role, Reason: sent.Reason,
 	}
-
-	page.Judge = j
+	for _, code := range doc.RoleOrder {
+		page.Judge.Roles = append(page.Judge.Roles, RoleOption{
+			code, loc.Say("role/" + code), loc.Say(roleExplanations[code]),
+		})
+	}
 
 	var lines []doc.Line
 	done := 0
 	for _, decision := range sample.Decisions {
-		line := doc.Line{{
-			Text: questionOrID(decision),
-			Href: "/w/" + sample.Workspace + "/coding?" + sample.Query + "&decision=" + decision.ID,
-		}}
+		address := "/w/" + sample.Workspace + "/coding?" + sample.Query + "&decision=" + decision.ID
+		line := doc.Line{{Text: cmp.Or(decision.Question, decision.ID), Href: address}}
 		if own := decision.Judgements[0]; own.Role != "" {
 			done++
 			line = line.Add(" – " + judgedRole(loc, own.Role))
@@ -221,27 +215,20 @@ func judgedRole(loc doc.Locale, role string) string {
 	return loc.Say("role/" + role)
 }
 
-func questionOrID(d SampledDecision) string {
-	if d.Question == "" {
-		return d.ID
-	}
-	return d.Question
-}
-
 // tavoloJudge is the index that stands for Tavolo among the judges. Evaluators have theirs in Judgements.
 const tavoloJudge = -1
 
 // roleBy returns the role that a judge chose.
-func (d SampledDecision) roleBy(judge int) string {
+func (decision SampledDecision) roleBy(judge int) string {
 	if judge != tavoloJudge {
-		return d.Judgements[judge].Role
+		return decision.Judgements[judge].Role
 	}
-	return d.Tavolo.GetRole()
+	return decision.Tavolo.GetRole()
 }
 
 // judgedByBoth reports whether each of two judges judged the decision.
-func (d SampledDecision) judgedByBoth(first, other int) bool {
-	return d.roleBy(first) != notJudged && d.roleBy(other) != notJudged
+func (decision SampledDecision) judgedByBoth(first, other int) bool {
+	return decision.roleBy(first) != notJudged && decision.roleBy(other) != notJudged
 }
 
 // Agreement returns the agreement between two judges of the sample. Rows and columns of the
@@ -254,11 +241,11 @@ func (s Sample) Agreement(first, other int) (evidence.Agreement, [][]int) {
 		place[code] = i
 	}
 
-	for _, d := range s.Decisions {
-		if !d.judgedByBoth(first, other) {
+	for _, decision := range s.Decisions {
+		if !decision.judgedByBoth(first, other) {
 			continue
 		}
-		table[place[d.roleBy(first)]][place[d.roleBy(other)]]++
+		table[place[decision.roleBy(first)]][place[decision.roleBy(other)]]++
 	}
 
 	return evidence.Agree(table), table
@@ -271,24 +258,20 @@ func resultPage(loc doc.Locale, sample Sample, name string) Coding {
 		loc.Link("page/coding-as-csv", "/v1/workspaces/"+sample.Workspace+"/coding.csv?"+sample.Query),
 		loc.Link("page/coding-another", "/w/"+sample.Workspace+"/coding"),
 	}
-	page.Blocks = append(
-		page.Blocks, loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, 0, tavoloJudge)...),
-	)
+	page.Add(loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, 0, tavoloJudge)...))
 
-	hands := 0
+	evaluators := 0
 	if len(sample.Decisions) > 0 {
-		hands = len(sample.Decisions[0].Judgements)
+		evaluators = len(sample.Decisions[0].Judgements)
 	}
 
-	for k := 1; k < hands; k++ {
-		title := loc.Say("page/coding-with-other", "n", doc.Itoa(k+1))
-		page.Blocks = append(
-			page.Blocks, doc.NewSection("other-"+doc.Itoa(k), doc.Plain(title), sample.compare(loc, 0, k)...),
-		)
+	for judge := 1; judge < evaluators; judge++ {
+		title := loc.Say("page/coding-with-other", "n", judge+1)
+		page.Add(doc.NewSection("other-"+doc.Itoa(judge), doc.Plain(title), sample.compare(loc, 0, judge)...))
 	}
 
-	page.Blocks = append(
-		page.Blocks, loc.Section("sample", "page/coding-sample", sample.describe(loc)...),
+	page.Add(
+		loc.Section("sample", "page/coding-sample", sample.describe(loc)...),
 		loc.Section("method", "page/report-method", loc.Paragraph("page/coding-method")),
 	)
 	doc.SetLevels(page.Blocks, 2)
@@ -297,14 +280,14 @@ func resultPage(loc doc.Locale, sample Sample, name string) Coding {
 }
 
 // judgeName returns the name of a judge: Tavolo, the reader or another evaluator.
-func judgeName(loc doc.Locale, k int) string {
-	switch k {
+func judgeName(loc doc.Locale, judge int) string {
+	switch judge {
 	case tavoloJudge:
 		return "Tavolo"
 	case 0:
 		return loc.Say("page/coding-you")
 	}
-	return loc.Say("page/coding-other", "n", doc.Itoa(k+1))
+	return loc.Say("page/coding-other", "n", judge+1)
 }
 
 // wideInterval is the width of kappa's interval above which the sample is too small to tell moderate from good
@@ -314,16 +297,13 @@ const wideInterval = 0.4
 // compare shows how well two judges agree, and each decision on which they differ.
 func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
 	agreement, table := s.Agreement(first, other)
-	same := loc.Say("page/coding-same", "same", doc.Itoa(agreement.Same), "n", doc.Itoa(agreement.Cases))
+	same := loc.Say("page/coding-same", "same", agreement.Same, "n", agreement.Cases)
 	kappa := loc.Say("page/coding-no-kappa")
 	switch {
 	case agreement.Cases == 0:
 		return []doc.Block{loc.Empty("page/coding-none-shared")}
 	case agreement.Defined:
-		kappa = loc.Say(
-			"page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa), "low", loc.Hundredths(agreement.Low),
-			"high", loc.Hundredths(agreement.High),
-		)
+		kappa = kappaText(loc, agreement)
 		if agreement.Low <= 0 {
 			kappa += " " + loc.Say("page/coding-perhaps-chance")
 		} else if agreement.High-agreement.Low > wideInterval {
@@ -332,34 +312,34 @@ func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
 	}
 
 	blocks := []doc.Block{doc.Paragraph(doc.Strong(same).Add(" " + kappa))}
-	t := &doc.Table{
+	crossed := &doc.Table{
 		Caption: loc.Say("page/coding-crossed", "one", judgeName(loc, first), "other", judgeName(loc, other)),
 		Columns: []string{judgeName(loc, first)},
 	}
 	for _, code := range doc.RoleOrder {
-		t.Columns = append(t.Columns, judgeName(loc, other)+": "+strings.ToLower(loc.Say("role/"+code)))
+		crossed.Columns = append(crossed.Columns, judgeName(loc, other)+": "+strings.ToLower(loc.Say("role/"+code)))
 	}
 
 	for i, code := range doc.RoleOrder {
 		row := []doc.Line{loc.Plain("role/" + code)}
 		for j := range doc.RoleOrder {
-			row = append(row, doc.Plain(doc.Itoa(table[i][j])))
+			row = append(row, doc.Number(table[i][j]))
 		}
-		t.Rows = append(t.Rows, row)
+		crossed.Rows = append(crossed.Rows, row)
 	}
 
-	blocks = append(blocks, doc.Block{Table: t})
+	blocks = append(blocks, doc.Block{Table: crossed})
 
 	different := &doc.Table{
 		Caption: loc.Say("page/coding-differences"),
 		Columns: []string{loc.Say("page/decision"), judgeName(loc, first), judgeName(loc, other)},
 	}
-	for _, d := range s.Decisions {
-		if d.judgedByBoth(first, other) && d.roleBy(first) != d.roleBy(other) {
-			different.Rows = append(different.Rows, []doc.Line{
-				{{Text: questionOrID(d), Href: "/w/" + s.Workspace + "/d/" + d.ID + "/page"}}, d.judgementLine(loc, first),
-				d.judgementLine(loc, other),
-			})
+	for _, decision := range s.Decisions {
+		if decision.judgedByBoth(first, other) && decision.roleBy(first) != decision.roleBy(other) {
+			question := doc.Line{{
+				Text: cmp.Or(decision.Question, decision.ID), Href: doc.DecisionAddress(s.Workspace, decision.ID),
+			}}
+			different.AddRow(question, decision.judgementLine(loc, first), decision.judgementLine(loc, other))
 		}
 	}
 
@@ -370,35 +350,39 @@ func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
 	return append(blocks, doc.Block{Table: different})
 }
 
+// kappaText states Cohen's kappa with its interval.
+func kappaText(loc doc.Locale, agreement evidence.Agreement) string {
+	return loc.Say("page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa),
+		"low", loc.Hundredths(agreement.Low), "high", loc.Hundredths(agreement.High))
+}
+
 // judgementLine returns a judgement with its reason.
-func (d SampledDecision) judgementLine(loc doc.Locale, judge int) doc.Line {
-	line := doc.Strong(loc.Say("role/" + d.roleBy(judge)))
+func (decision SampledDecision) judgementLine(loc doc.Locale, judge int) doc.Line {
+	line := doc.Strong(loc.Say("role/" + decision.roleBy(judge)))
 	if judge != tavoloJudge {
-		return line.Add(". ", doc.OwnWords(d.Judgements[judge].Reason)...)
+		return line.Add(". ", doc.OwnWords(decision.Judgements[judge].Reason)...)
 	}
-	return line.Add(". " + loc.Say("reason/"+d.Tavolo.GetReason()))
+	return line.Add(". " + loc.Say("reason/"+decision.Tavolo.GetReason()))
 }
 
 // sampleTable returns a finished sample as a table, with a row for each decision and judge. It contains the
 // reasons of the evaluators, but no words of the group.
 func sampleTable(sample Sample) *export.Table {
-
 	table := export.NewTable("coding", []export.Column{
-		{Name: "decision"},
-		{Name: "rater", Kind: export.Integer},
-		{Name: "role", Kind: export.Code, Values: doc.RoleValues()},
-		{Name: "reason"},
-		{Name: "rule", Kind: export.Integer},
+		{Name: "decision"}, {Name: "rater", Kind: export.Integer},
+		{Name: "role", Kind: export.Code, Values: doc.RoleValues()}, {Name: "reason"}, {Name: "rule", Kind: export.Integer},
 	})
 
-	for _, d := range sample.Decisions {
-		table.Rows = append(table.Rows, []any{d.ID, 0, d.Tavolo.GetRole(), d.Tavolo.GetReason(), int(d.Tavolo.GetRule())})
-		for k, h := range d.Judgements {
+	for _, decision := range sample.Decisions {
+		table.Rows = append(table.Rows, []any{
+			decision.ID, 0, decision.Tavolo.GetRole(), decision.Tavolo.GetReason(), int(decision.Tavolo.GetRule()),
+		})
+		for judge, judgement := range decision.Judgements {
 			var role any
-			if h.Role != notJudged {
-				role = h.Role
+			if judgement.Role != notJudged {
+				role = judgement.Role
 			}
-			table.Rows = append(table.Rows, []any{d.ID, k + 1, role, h.Reason, nil})
+			table.Rows = append(table.Rows, []any{decision.ID, judge + 1, role, judgement.Reason, nil})
 		}
 	}
 

@@ -275,7 +275,7 @@ func loadDecisionToJudge(
 	if err != nil {
 		return input, counts, err
 	}
-	group, err := rpc.GetInitiative.Unredacted(r.Context(), r.API, site.InitiativeRequest(sample.Workspace, id))
+	group, err := site.LoadWholeInitiative(r, sample.Workspace, id)
 	if err != nil {
 		return input, counts, err
 	}

@@ -52,8 +52,8 @@ type Themes struct {
 	// Texts are the texts with the reader's themes, and Finish ends the assignment.
 	Texts  []doc.Link
 	Finish bool
-	// Alike asks which themes mean the same, and Discuss which theme each disputed text has. Records offers to record the
-	// list, and Agreed are its themes so far.
+	// Alike asks which themes mean the same, and Discuss which theme each disputed text has. CanRecord offers to record
+	// the list, and Agreed are its themes so far.
 	Alike     []forms.Option
 	Discuss   []DisputedText
 	CanRecord bool
@@ -86,7 +86,7 @@ func themesPage(loc doc.Locale, source ThemeSource) Themes {
 	page := Themes{Kind: loc.Say("page/themes"), Title: source.Title}
 	if source.Recorded != nil {
 		for _, t := range source.Recorded.Themes {
-			page.Recorded = append(page.Recorded, t.Text+": "+loc.Say("page/themes-texts", "n", doc.Itoa(t.Texts)))
+			page.Recorded = append(page.Recorded, t.Text+": "+loc.Say("page/themes-texts", "n", t.Texts))
 		}
 		if source.QuestionnaireAddress != "" {
 			page.Links = append(page.Links, doc.Link{loc.Say("page/themes-ask"), source.QuestionnaireAddress})
@@ -100,7 +100,7 @@ func themesPage(loc doc.Locale, source ThemeSource) Themes {
 	return page
 }
 
-// assignThemesPage builds the page with the form for a text. at is its index, or -1 for the first one without a theme.
+// assignThemesPage builds the page with the form for the text with an index, or with -1 the first one without a theme.
 func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, index int, typed string) Themes {
 	page := themesPage(loc, source)
 	switch {
@@ -108,7 +108,7 @@ func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, 
 		page.Notes = []string{loc.Say("page/themes-none")}
 		return page
 	case len(source.Texts) > maxThemedTexts:
-		page.Notes = []string{loc.Say("page/themes-too-many", "most", doc.Itoa(maxThemedTexts))}
+		page.Notes = []string{loc.Say("page/themes-too-many", "most", maxThemedTexts)}
 		return page
 	}
 
@@ -120,16 +120,16 @@ func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, 
 			missing = i
 		}
 
-		text := cmp.Or(theme, loc.Say("page/themes-leave"))
+		label := cmp.Or(theme, loc.Say("page/themes-leave"))
 		if !done {
-			text = loc.Say("page/themes-missing")
+			label = loc.Say("page/themes-missing")
 		}
 		if theme != "" {
 			counts[theme]++
 		}
 
 		page.Texts = append(page.Texts, doc.Link{
-			loc.Say("page/themes-text", "n", doc.Itoa(i+1)) + ": " + text, source.Path + "?text=" + doc.Itoa(i+1),
+			loc.Say("page/themes-text", "n", i+1) + ": " + label, source.Path + "?text=" + doc.Itoa(i+1),
 		})
 	}
 
@@ -147,7 +147,7 @@ func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, 
 	text := source.Texts[index]
 	page.Assign = &ThemeForm{
 		ID: text.ID, Text: text.Text, Typed: typed,
-		Position: loc.Say("page/ask-place", "n", doc.Itoa(index+1), "all", doc.Itoa(len(source.Texts))),
+		Position: loc.Say("page/ask-place", "n", index+1, "all", len(source.Texts)),
 	}
 
 	for _, name := range sortedThemes(counts) {
@@ -214,10 +214,10 @@ func (in ThemeSource) Compare(both []*peoplev1.Coding, alike []string) evidence.
 // discussedField is the name of the field for a disputed text.
 func discussedField(id string) string { return "theme-" + id }
 
-// discussedThemes returns the themes that a form gives to the disputed texts. whole is false if one is missing.
-func discussedThemes(c evidence.ThemeComparison, form url.Values) (themes map[string]int, complete bool) {
+// discussedThemes returns the themes that a form gives to the disputed texts. complete is false if one is missing.
+func discussedThemes(comparison evidence.ThemeComparison, form url.Values) (themes map[string]int, complete bool) {
 	themes, complete = map[string]int{}, true
-	for _, text := range c.Texts {
+	for _, text := range comparison.Texts {
 		if !text.Differs() {
 			continue
 		}
@@ -233,40 +233,41 @@ func discussedThemes(c evidence.ThemeComparison, form url.Values) (themes map[st
 }
 
 // recordedThemesPage builds the page with the recorded list.
-func recordedThemesPage(loc doc.Locale, source ThemeSource, records bool) Themes {
+func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) Themes {
 	page := themesPage(loc, source)
-	a := source.Recorded.GetAgreement()
+	agreement := source.Recorded.GetAgreement()
 	text := loc.Say("page/themes-before") + " " +
-		loc.Say("page/themes-same", "same", doc.Itoa(a.GetSame()), "n", doc.Itoa(a.GetTexts()))
+		loc.Say("page/themes-same", "same", agreement.GetSame(), "n", agreement.GetTexts())
 
-	if a.GetKappa() != "" {
+	if agreement.GetKappa() != "" {
 		text += " " + loc.Say(
-			"page/coding-kappa", "kappa", loc.Decimals(a.Kappa), "low", loc.Decimals(a.Low), "high", loc.Decimals(a.High),
+			"page/coding-kappa", "kappa", loc.Decimals(agreement.Kappa), "low", loc.Decimals(agreement.Low),
+			"high", loc.Decimals(agreement.High),
 		)
 	}
 
 	page.Notes = []string{text}
-	if records {
+	if canRecord {
 		page.Links = append(page.Links, doc.Link{loc.Say("page/themes-change"), source.Path + "?change=yes"})
 	}
 
 	return page
 }
 
-// comparisonPage builds the page on which two people compare their themes, and record one list if records is true.
+// comparisonPage builds the page on which two people compare their themes, and with canRecord record one list.
 func comparisonPage(
-	loc doc.Locale, source ThemeSource, comparison evidence.ThemeComparison, alike []string, form url.Values, records bool,
+	loc doc.Locale, source ThemeSource, comparison evidence.ThemeComparison, alike []string, form url.Values,
+	canRecord bool,
 ) Themes {
 	page := themesPage(loc, source)
-	page.Merged, page.CanRecord = alike, records
-	page.Notes = append(
-		page.Notes, loc.Say("page/themes-same", "same", doc.Itoa(comparison.Same), "n", doc.Itoa(comparison.Cases)),
-		kappaNote(loc, comparison.Agreement),
-	)
+	page.Merged, page.CanRecord = alike, canRecord
+	page.Notes = []string{
+		loc.Say("page/themes-same", "same", comparison.Same, "n", comparison.Cases), kappaNote(loc, comparison.Agreement),
+	}
 
-	text := map[string]string{}
+	textsByID := map[string]string{}
 	for _, t := range source.Texts {
-		text[t.ID] = t.Text
+		textsByID[t.ID] = t.Text
 	}
 
 	name := func(theme int) string {
@@ -277,37 +278,33 @@ func comparisonPage(
 	}
 
 	offered := map[string]bool{}
-	for _, themedText := range comparison.Texts {
-		if !themedText.Differs() {
+	for _, text := range comparison.Texts {
+		if !text.Differs() {
 			continue
 		}
 
-		disputedText := DisputedText{Field: discussedField(themedText.ID), Text: text[themedText.ID]}
-		chosen := strings.Join(form[disputedText.Field], "")
-		options := []int{themedText.One, themedText.Other}
-		if themedText.One >= 0 && themedText.Other >= 0 {
+		disputed := DisputedText{Field: discussedField(text.ID), Text: textsByID[text.ID]}
+		chosen := strings.Join(form[disputed.Field], "")
+		options := []int{text.One, text.Other}
+		if text.One >= 0 && text.Other >= 0 {
 			options = append(options, -1)
-			if pair := doc.Itoa(min(themedText.One, themedText.Other)) + "-" +
-				doc.Itoa(max(themedText.One, themedText.Other)); !offered[pair] {
+			pair := doc.Itoa(min(text.One, text.Other)) + "-" + doc.Itoa(max(text.One, text.Other))
+			if !offered[pair] {
 				offered[pair] = true
-				page.Alike = append(page.Alike, forms.Option{
-					Value: pair, Text: name(themedText.One) + " = " + name(themedText.Other),
-				})
+				page.Alike = append(page.Alike, forms.Option{Value: pair, Text: name(text.One) + " = " + name(text.Other)})
 			}
 		}
 
 		for _, theme := range options {
 			value := doc.Itoa(theme)
-			disputedText.Options = append(disputedText.Options, forms.Option{
-				Value: value, Text: name(theme), Chosen: chosen == value,
-			})
+			disputed.Options = append(disputed.Options, forms.Option{Value: value, Text: name(theme), Chosen: chosen == value})
 		}
 
-		page.Discuss = append(page.Discuss, disputedText)
+		page.Discuss = append(page.Discuss, disputed)
 	}
 
 	for _, t := range comparison.Count(map[string]int{}) {
-		page.Agreed = append(page.Agreed, t.Theme+": "+loc.Say("page/themes-texts", "n", doc.Itoa(t.Texts)))
+		page.Agreed = append(page.Agreed, t.Theme+": "+loc.Say("page/themes-texts", "n", t.Texts))
 	}
 
 	return page
@@ -319,10 +316,7 @@ func kappaNote(loc doc.Locale, agreement evidence.Agreement) string {
 		return loc.Say("page/themes-no-kappa")
 	}
 
-	text := loc.Say(
-		"page/coding-kappa", "kappa", loc.Hundredths(agreement.Kappa), "low", loc.Hundredths(agreement.Low),
-		"high", loc.Hundredths(agreement.High),
-	)
+	text := kappaText(loc, agreement)
 	if agreement.High-agreement.Low > wideInterval {
 		text += " " + loc.Say("page/themes-few")
 	}
@@ -330,11 +324,12 @@ func kappaNote(loc doc.Locale, agreement evidence.Agreement) string {
 }
 
 // coderAgreement returns how well two people agreed, as the record states it.
-func coderAgreement(a evidence.Agreement) *eventv1.CoderAgreement {
-	agreement := &eventv1.CoderAgreement{Texts: uint32(a.Cases), Same: uint32(a.Same)}
-	if a.Defined {
+func coderAgreement(measured evidence.Agreement) *eventv1.CoderAgreement {
+	agreement := &eventv1.CoderAgreement{Texts: uint32(measured.Cases), Same: uint32(measured.Same)}
+	if measured.Defined {
 		twoDecimals := func(v float64) string { return strconv.FormatFloat(v, 'f', 2, 64) }
-		agreement.Kappa, agreement.Low, agreement.High = twoDecimals(a.Kappa), twoDecimals(a.Low), twoDecimals(a.High)
+		agreement.Kappa = twoDecimals(measured.Kappa)
+		agreement.Low, agreement.High = twoDecimals(measured.Low), twoDecimals(measured.High)
 	}
 	return agreement
 }

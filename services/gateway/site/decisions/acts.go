@@ -53,11 +53,11 @@ func actsPage(
 	people := doc.NewGroupPeople(loc, group.GetParticipants())
 	page := forms.Page{
 		Kind: loc.Say("page/change-decision"), Title: decision.Question, Problem: reader.Problem,
-		Links: doc.Line{loc.Link("page/to-decision", "/w/"+reader.Workspace+"/d/"+decision.Id+"/page")},
+		Links: doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(reader.Workspace, decision.Id))},
 	}
 
-	add := func(do, who, about, value string, pairs ...string) {
-		page.Forms = append(page.Forms, reader.Form(loc, do, who, about, value, pairs...))
+	add := func(act, subject, quote, value string, pairs ...any) {
+		page.Offer(loc, reader, act, subject, quote, value, pairs...)
 	}
 
 	switch decision.Phase {
@@ -72,12 +72,12 @@ func actsPage(
 		}
 	}
 
-	own := false
+	disputed := false
 	for _, dispute := range decision.OpenDisputes {
 		text := doc.PlainText(people.Quote(dispute.By, dispute.Text))
 		switch {
 		case reader.Me != "" && dispute.By == reader.Me:
-			own = true
+			disputed = true
 			if dispute.ProposedAt != nil && !dispute.Declined {
 				add(actAgree, "", doc.PlainText(people.Quote(dispute.ProposedBy, dispute.Proposal)), "")
 				add(actDecline, "", "", "")
@@ -88,23 +88,22 @@ func actsPage(
 		}
 
 		if asksToConfirm(reader, dispute) {
-			c := Builder{People: people, Decision: decision}
-			pairs := []string{
-				"who", people.Name(dispute.By), "choice", c.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection),
+			builder := Builder{People: people, Decision: decision}
+			pairs := []any{
+				"who", people.Name(dispute.By), "choice", builder.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection),
 			}
-			add(actConfirm, dispute.By, c.claimText(dispute), "", pairs...)
+			add(actConfirm, dispute.By, builder.claimText(dispute), "", pairs...)
 			add(actDeny, dispute.By, "", "", pairs...)
 		}
 	}
 
-	if reader.Me != "" && !own && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		for _, b := range decision.Ballots {
+	if reader.Me != "" && !disputed && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+		for _, ballot := range decision.Ballots {
 			for _, value := range choiceValues {
-				if b.Participant == reader.Me && b.Choice != eventv1.Choice_CHOICE_UNSPECIFIED && b.Choice != choices[value] {
-					add(
-						actClaim, value, "", "", "choice", choiceName(loc, decision, choices[value]),
-						"counted", choiceName(loc, decision, b.Choice),
-					)
+				if ballot.Participant == reader.Me && ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED &&
+					ballot.Choice != choices[value] {
+					claimed, counted := choiceName(loc, decision, choices[value]), choiceName(loc, decision, ballot.Choice)
+					add(actClaim, value, "", "", "choice", claimed, "counted", counted)
 				}
 			}
 		}

@@ -46,7 +46,7 @@ func (b Ballot) Action() string { return strings.TrimSuffix(b.DecisionAddress, "
 type Slip struct {
 	// Index is the index of the slip on the page.
 	Index int
-	// Participant is the participant id of the voter, and Of their name as text.
+	// Participant is the participant id of the voter, and Title names them.
 	Participant, Title string
 	// Open reports that the ballot can be cast now.
 	Open bool
@@ -54,7 +54,7 @@ type Slip struct {
 	Status string
 	// Notes explain how to mark the slip and, in a secret vote, who will see what.
 	Notes []string
-	// Command is the id of this form; see CommandID.
+	// Command is the id of this form; see forms.CommandID.
 	Command string
 	// Consent reports that the decision is by consent, which changes the names of the choices.
 	Consent bool
@@ -112,8 +112,7 @@ func ballotPage(loc doc.Locale, input BallotInput) Ballot {
 
 	ballot := Ballot{
 		Question: Heading(decision), Proposal: decision.Proposal,
-		DecisionAddress: "/w/" + input.Workspace + "/d/" + decision.Id + "/page",
-		Problem:         input.Problem,
+		DecisionAddress: doc.DecisionAddress(input.Workspace, decision.Id), Problem: input.Problem,
 	}
 	if ballot.Proposal == ballot.Question {
 		ballot.Proposal = ""
@@ -180,13 +179,13 @@ func newSlip(people doc.People, input BallotInput, own *apiv1.OwnBallot) Slip {
 
 	slip.Consent, slip.Round = asksConsent(decision), decision.ConsentRound
 	for _, value := range choiceValues {
-		c := Choice{
+		choice := Choice{
 			Value: value, Text: choiceName(people.Locale, decision, choices[value]), Chosen: own.Choice == choices[value],
 		}
 		if slip.Consent {
-			c.Hint = people.Say("page/means-" + value)
+			choice.Hint = people.Say("page/means-" + value)
 		}
-		slip.Choices = append(slip.Choices, c)
+		slip.Choices = append(slip.Choices, choice)
 	}
 
 	return slip
@@ -228,7 +227,7 @@ func voterNotes(loc doc.Locale, decision *apiv1.DecisionView) (notes []string) {
 	case rule.GetMethod() == eventv1.Method_METHOD_APPROVAL:
 		notes = append(notes, loc.Say("page/mark-all"))
 	case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
-		notes = append(notes, loc.Say("page/mark-dots", "n", doc.Itoa(rule.Dots), "most", doc.Itoa(rule.Most)))
+		notes = append(notes, loc.Say("page/mark-dots", "n", rule.Dots, "most", rule.Most))
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
 		notes = append(notes, loc.Say("page/mark-order"))
 	}
@@ -265,10 +264,10 @@ func parseConsentRound(field string) uint32 {
 // unsentBallot builds the page for a ballot that could not be processed for the moment. It keeps the choice and the
 // command id, so that sending the ballot again counts once. It uses only the form, because services may be
 // unavailable. ok is false if the form is invalid.
-func unsentBallot(loc doc.Locale, workspace, decision string, sent SentBallot) (b Ballot, ok bool) {
+func unsentBallot(loc doc.Locale, workspace, decision string, sent SentBallot) (page Ballot, ok bool) {
 	_, chosen := choices[sent.Choice]
 	if _, valid := forms.CommandID(sent.Command, sent.Participant, sent.Choice); !chosen || !valid {
-		return b, false
+		return page, false
 	}
 
 	view := &apiv1.DecisionView{Id: decision}
@@ -289,7 +288,7 @@ func unsentBallot(loc doc.Locale, workspace, decision string, sent SentBallot) (
 	}
 
 	return Ballot{
-		Question: loc.Say("page/not-sent"), DecisionAddress: "/w/" + workspace + "/d/" + decision + "/page",
+		Question: loc.Say("page/not-sent"), DecisionAddress: doc.DecisionAddress(workspace, decision),
 		Problem: loc.Say("page/not-sent-what"), Slips: []Slip{slip},
 	}, true
 }
@@ -299,10 +298,10 @@ func recordedPage(loc doc.Locale, input BallotInput) doc.Document {
 	decision := input.Decision
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
 	document := doc.Document{Kind: loc.Say("page/ballot-page"), Title: loc.Plain("page/recorded"), Renews: true}
-	facts := []doc.Fact{loc.FactLines("page/question", doc.OptionalLine(doc.OwnWords(Heading(decision))))}
+	facts := []doc.Fact{loc.FactWords("page/question", Heading(decision))}
 
 	if decision.Proposal != "" && decision.Proposal != Heading(decision) {
-		facts = append(facts, loc.FactLines("page/proposal", doc.OptionalLine(doc.OwnWords(decision.Proposal))))
+		facts = append(facts, loc.FactWords("page/proposal", decision.Proposal))
 	}
 
 	page := "/w/" + input.Workspace + "/d/" + decision.Id
@@ -318,26 +317,28 @@ func recordedPage(loc doc.Locale, input BallotInput) doc.Document {
 	open, recorded := false, false
 	for _, own := range input.Own {
 		if own.Decision == decision.Id {
-			s := newSlip(people, BallotInput{Decision: decision, Me: input.Me, NewCommandID: func() string { return "" }}, own)
-			facts = append(facts, doc.Fact{Name: s.Title, Values: doc.OptionalLine(doc.Plain(s.Status))})
+			slip := newSlip(
+				people, BallotInput{Decision: decision, Me: input.Me, NewCommandID: func() string { return "" }}, own,
+			)
+			facts = append(facts, doc.Fact{Name: slip.Title, Values: doc.OptionalLine(doc.Plain(slip.Status))})
 			open = open || own.Open
 			recorded = recorded || hasBallot(own)
 		}
 	}
 
-	document.Blocks = append(document.Blocks, doc.Facts(facts...))
+	document.Add(doc.Facts(facts...))
 	if !recorded { // the reader opened the address without voting
 		document.Title = loc.Plain("page/nothing-recorded")
 	}
 
 	if input.Now != nil {
-		document.Blocks = append(document.Blocks, loc.Note("page/recorded-now", "time", doc.FormatClock(input.Now)))
+		document.Add(loc.Note("page/recorded-now", "time", doc.FormatClock(input.Now)))
 		document.Actions = append(document.Actions, loc.Link("page/look-again", page+"/ballot/recorded"))
 	}
 
 	switch {
 	case open && recorded:
-		document.Blocks = append(document.Blocks, loc.Paragraph("page/may-change"))
+		document.Add(loc.Paragraph("page/may-change"))
 		document.Actions = append(document.Actions, loc.Link("page/change-vote", page+"/ballot"))
 	case open:
 		document.Actions = append(document.Actions, loc.Link("page/vote", page+"/ballot"))

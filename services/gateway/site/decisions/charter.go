@@ -1,6 +1,7 @@
 package decisions
 
 import (
+	"cmp"
 	"slices"
 
 	"tavolo/pkg/domain/decision"
@@ -24,11 +25,9 @@ func (b Builder) Charter() doc.Block {
 		ballots = b.Say("page/ballots-secret")
 	}
 
-	var codes []doc.Line
+	var codes []string
 	if !b.Anonymous {
-		for _, given := range describeCodes(b.People, b.Decision) {
-			codes = append(codes, doc.Plain(given))
-		}
+		codes = describeCodes(b.People, b.Decision)
 	}
 
 	compares := ""
@@ -36,16 +35,13 @@ func (b Builder) Charter() doc.Block {
 		compares = b.Say("page/comparable")
 	}
 
-	ratification := b.Label(charter.Ratification)
-	if ratification == "" {
-		ratification = b.Say("ratification/none")
-	}
+	ratification := cmp.Or(b.Label(charter.Ratification), b.Say("ratification/none"))
 
 	return doc.Facts(
 		b.Fact("page/method", b.Label(rule.Method)),
 		b.FactLines("page/options", b.options()),
 		b.FactLines("page/conditions", b.optionConditions(rule)),
-		b.FactLines("page/standing-rule", b.standingRuleSource()),
+		b.FactLines("page/standing-rule", doc.OptionalLine(b.Quote("", b.Decision.GetStandingRule().GetSource()))),
 		b.Fact("page/who-votes", b.Label(charter.GetElectorate().GetRule())),
 		b.Fact("page/holder", b.optionalName(rule.Holder)),
 		b.FactLines("page/threshold", b.thresholds(rule)),
@@ -56,21 +52,12 @@ func (b Builder) Charter() doc.Block {
 		b.Fact("page/precommitted", b.optionalName(charter.PrecommittedBy)),
 		b.Fact("page/ballots", ballots),
 		b.Fact("page/comparable-name", compares),
-		b.FactLines("page/codes", codes),
+		b.FactLines("page/codes", plainLines(codes)),
 		b.Fact("page/role-promised", b.Label(charter.RolePromised)),
 		b.Fact("page/role-asked", b.Label(charter.RoleAsked)),
 		b.Fact("page/implementer", b.optionalName(charter.Implementer)),
 		b.Fact("page/due", b.FormatDay(charter.Due)),
 	)
-}
-
-// standingRuleSource returns the source of the standing rule that the decision follows.
-func (b Builder) standingRuleSource() []doc.Line {
-	source := b.Quote("", b.Decision.GetStandingRule().GetSource())
-	if source == nil {
-		return nil
-	}
-	return []doc.Line{source}
 }
 
 // ratification returns the type of ratification and the ratifier as written in the charter. A public page omits the
@@ -97,10 +84,9 @@ func usesThreshold(rule *eventv1.Rule) bool {
 }
 
 func (b Builder) thresholds(rule *eventv1.Rule) (lines []doc.Line) {
-	for _, each := range rule.Constituencies {
-		lines = append(
-			lines, doc.Plain(b.Constituencies(each.Of)+": "+ruletext.Threshold(string(b.Locale), each.Threshold, each.Base)),
-		)
+	for _, part := range rule.Constituencies {
+		threshold := ruletext.Threshold(string(b.Locale), part.Threshold, part.Base)
+		lines = append(lines, doc.Plain(b.Constituencies(part.Of)+": "+threshold))
 	}
 
 	byConstituency := rule.Method == eventv1.Method_METHOD_CONSTITUENCIES
@@ -131,7 +117,7 @@ func (b Builder) requiredQuorum(rule *eventv1.Rule) (lines []doc.Line) {
 
 	lines = append(b.addRequiredAttendance(rule, lines), b.Plain("page/second-call"))
 	if after := rule.SecondCall.AfterMinutes; after > 0 {
-		lines = append(lines, b.Plain("page/second-call-after", "n", doc.Itoa(after)))
+		lines = append(lines, b.Plain("page/second-call-after", "n", after))
 	}
 
 	second := b.quorumLines(rule.SecondCall.Quorum)
@@ -142,8 +128,8 @@ func (b Builder) requiredQuorum(rule *eventv1.Rule) (lines []doc.Line) {
 	return append(lines, second...)
 }
 
-func (b Builder) quorumLines(q *eventv1.Quorum) []doc.Line {
-	return plainLines(ruletext.Quorum(string(b.Locale), q, b.Constituency))
+func (b Builder) quorumLines(quorum *eventv1.Quorum) []doc.Line {
+	return plainLines(ruletext.Quorum(string(b.Locale), quorum, b.Constituency))
 }
 
 func plainLines(sentences []string) (lines []doc.Line) {
@@ -176,11 +162,7 @@ func (b Builder) tie(rule *eventv1.Rule) string {
 		return ""
 	}
 
-	tie := rule.Tie
-	if tie == eventv1.Tie_TIE_UNSPECIFIED {
-		tie = eventv1.Tie_TIE_STATUS_QUO
-	}
-
+	tie := cmp.Or(rule.Tie, eventv1.Tie_TIE_STATUS_QUO)
 	text := b.Label(tie)
 	if tie == eventv1.Tie_TIE_CHAIR && rule.Chair != "" && !b.Anonymous {
 		text += " (" + b.Name(rule.Chair) + ")"
@@ -198,19 +180,15 @@ func (b Builder) Acts() []doc.Block {
 		}
 		items = append(items, b.act(a))
 	}
-
-	if len(items) == 0 {
-		return []doc.Block{b.Empty("page/no-acts")}
-	}
-
-	return []doc.Block{doc.Bullets(items)}
+	return []doc.Block{b.BulletsOr(items, "page/no-acts")}
 }
 
 // objectionActs lists the acts about objections. A public page omits them and
 // their number, because an objection belongs to a person.
-var objectionActs = []eventv1.ActKind{eventv1.ActKind_ACT_KIND_OBJECTION_RAISED,
-	eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED,
-	eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN, eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED}
+var objectionActs = []eventv1.ActKind{
+	eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED,
+	eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN, eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED,
+}
 
 func (b Builder) act(view *apiv1.ActView) doc.Line {
 	act := view.Act
@@ -264,8 +242,8 @@ func (b Builder) act(view *apiv1.ActView) doc.Line {
 }
 
 // describeCodes describes each code that was given: to whom, by whom and when.
-func describeCodes(people doc.People, d *apiv1.DecisionView) (descriptions []string) {
-	for _, code := range d.PaperCodes {
+func describeCodes(people doc.People, decision *apiv1.DecisionView) (descriptions []string) {
+	for _, code := range decision.PaperCodes {
 		key, by := "page/code-given", people.Name(code.GivenBy)
 		if code.GivenBy == "" {
 			by = people.Say("page/code-by-operator")

@@ -48,42 +48,29 @@ func (b Builder) recordCorrections() (blocks []doc.Block) {
 	return []doc.Block{b.Section("corrections", "page/corrections", blocks...)}
 }
 
-func (b Builder) correctedFields(correction *apiv1.CorrectionView) *doc.Table {
+func (b Builder) correctedFields(c *apiv1.CorrectionView) *doc.Table {
 	table := b.Table("page/correction-what", "page/correction-field", "page/correction-before", "page/correction-after")
-
-	add := func(key string, changed bool, before, after doc.Line) {
-		for _, value := range []*doc.Line{&before, &after} {
-			if len(*value) == 0 || (*value)[0].Text == "" {
-				*value = doc.Plain("–")
+	add := func(key string, changed bool, format func(string) doc.Line, before, after string) {
+		cell := func(text string) doc.Line {
+			if text == "" {
+				return doc.Plain("–")
 			}
+			return format(text)
 		}
 		if changed {
-			table.Rows = append(table.Rows, []doc.Line{b.Plain(key), before, after})
+			table.AddRow(b.Plain(key), cell(before), cell(after))
 		}
 	}
 
-	add(
-		"page/correction-question", correction.QuestionBefore != correction.QuestionAfter,
-		doc.OwnWords(correction.QuestionBefore),
-		doc.OwnWords(correction.QuestionAfter),
-	)
-	add(
-		"page/outcome", correction.OutcomeBefore != correction.OutcomeAfter, doc.Plain(b.Label(correction.OutcomeBefore)),
-		doc.Plain(b.Label(correction.OutcomeAfter)),
-	)
-	add("page/votes", correction.TallyBefore != nil || correction.TallyAfter != nil,
-		doc.Plain(b.tallyText(correction.TallyBefore)),
-		doc.Plain(b.tallyText(correction.TallyAfter)))
-	add(
-		"page/charter", correction.RuleChanged, doc.Plain(b.ruleText(correction.RuleBefore)),
-		doc.Plain(b.ruleText(correction.RuleAfter)),
-	)
-	add("page/ratification", correction.RatificationBefore != correction.RatificationAfter,
-		doc.Plain(b.Label(correction.RatificationBefore)),
-		doc.Plain(b.Label(correction.RatificationAfter)))
-	add("page/precommitted", correction.PrecommittedBefore != correction.PrecommittedAfter,
-		doc.Plain(b.optionalName(correction.PrecommittedBefore)),
-		doc.Plain(b.optionalName(correction.PrecommittedAfter)))
+	add("page/correction-question", c.QuestionBefore != c.QuestionAfter, doc.OwnWords, c.QuestionBefore, c.QuestionAfter)
+	add("page/outcome", c.OutcomeBefore != c.OutcomeAfter, doc.Plain, b.Label(c.OutcomeBefore), b.Label(c.OutcomeAfter))
+	add("page/votes", c.TallyBefore != nil || c.TallyAfter != nil, doc.Plain,
+		b.tallyText(c.TallyBefore), b.tallyText(c.TallyAfter))
+	add("page/charter", c.RuleChanged, doc.Plain, b.ruleText(c.RuleBefore), b.ruleText(c.RuleAfter))
+	add("page/ratification", c.RatificationBefore != c.RatificationAfter, doc.Plain,
+		b.Label(c.RatificationBefore), b.Label(c.RatificationAfter))
+	add("page/precommitted", c.PrecommittedBefore != c.PrecommittedAfter, doc.Plain,
+		b.optionalName(c.PrecommittedBefore), b.optionalName(c.PrecommittedAfter))
 
 	return table
 }
@@ -124,12 +111,12 @@ func (b Builder) inquiries() []doc.Block {
 		return doc.Paragraph(append(l, doc.OwnWords(text)...))
 	}
 
-	for _, q := range b.Decision.Inquiries {
-		blocks = append(blocks, text(b.Say("page/inquiry-asked", "day", b.Date(q.AskedAt)), q.Text))
-		if q.AnsweredAt == nil {
+	for _, inquiry := range b.Decision.Inquiries {
+		blocks = append(blocks, text(b.Say("page/inquiry-asked", "day", b.Date(inquiry.AskedAt)), inquiry.Text))
+		if inquiry.AnsweredAt == nil {
 			blocks = append(blocks, b.Note("page/inquiry-waits"))
 		} else {
-			blocks = append(blocks, text(b.Say("page/inquiry-answer", "day", b.Date(q.AnsweredAt)), q.Answer))
+			blocks = append(blocks, text(b.Say("page/inquiry-answer", "day", b.Date(inquiry.AnsweredAt)), inquiry.Answer))
 		}
 	}
 

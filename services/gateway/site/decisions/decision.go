@@ -33,12 +33,12 @@ type Input struct {
 // Decision builds the page of a decision.
 func Decision(loc doc.Locale, input Input) doc.Document {
 	decision := input.Decision
-	p := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
-	p.Anonymous = input.Public
-	text := Builder{People: p, Decision: decision, Roles: input.Roles}
+	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
+	people.Anonymous = input.Public
+	builder := Builder{People: people, Decision: decision, Roles: input.Roles}
 
 	if input.Public {
-		text.Roles = access.PublicRoles(decision, input.Roles)
+		builder.Roles = access.PublicRoles(decision, input.Roles)
 	}
 
 	document := doc.Document{Kind: loc.Say("page/decision"), Title: doc.OwnWords(decision.Question)}
@@ -49,31 +49,27 @@ func Decision(loc doc.Locale, input Input) doc.Document {
 		document.Title = loc.Plain("page/decision")
 	}
 
-	document.Blocks = append(document.Blocks, doc.Facts(
-		loc.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(input.Initiative.GetInitiative().GetTitle()))),
-		loc.FactLines("page/session", doc.OptionalLine(SessionLine(loc, decision.Id, input))),
-		loc.Fact("page/state", text.State()),
-	))
+	document.Add(builder.Overview(input))
 
 	if input.Public {
-		document.Blocks = append(document.Blocks, loc.Note("page/public-what"))
+		document.Add(loc.Note("page/public-what"))
 	}
 
-	document.Blocks = append(document.Blocks, text.DisputeWarnings()...)
+	document.Add(builder.DisputeWarnings()...)
 	if decision.Proposal != "" && !input.Public {
-		document.Blocks = append(document.Blocks, text.Proposal("proposal"))
+		document.Add(builder.Proposal("proposal"))
 	}
 
-	document.Blocks = append(document.Blocks, loc.Section("outcome", "page/outcome", text.Outcome()...))
-	document.Blocks = append(document.Blocks, text.sources(input.Workspace)...)
-	document.Blocks = append(document.Blocks,
-		loc.Section("charter", "page/charter", text.Charter()),
-		loc.Section("electorate", "page/electorate", text.Electorate()...),
-		loc.Section("roles", "page/roles", text.GroupRoles(input.Me)...),
-		loc.Section("follow-up", "page/follow-up", text.Acts()...),
+	document.Add(loc.Section("outcome", "page/outcome", builder.Outcome()...))
+	document.Add(builder.sources(input.Workspace)...)
+	document.Add(
+		loc.Section("charter", "page/charter", builder.Charter()),
+		loc.Section("electorate", "page/electorate", builder.Electorate()...),
+		loc.Section("roles", "page/roles", builder.GroupRoles(input.Me)...),
+		loc.Section("follow-up", "page/follow-up", builder.Acts()...),
 	)
 
-	document.Blocks = slices.Concat(document.Blocks, text.recordCorrections(), text.inquiries())
+	document.Blocks = slices.Concat(document.Blocks, builder.recordCorrections(), builder.inquiries())
 
 	page := "/w/" + input.Workspace + "/d/" + decision.Id
 	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && input.Me != "" && !input.Public {
@@ -95,11 +91,20 @@ func Decision(loc doc.Locale, input Input) doc.Document {
 	return document
 }
 
-// SessionLine returns the title and date of the session. A public page shows
+// Overview returns the group, the session and the state of the decision.
+func (b Builder) Overview(input Input) doc.Block {
+	return doc.Facts(
+		b.FactWords("page/initiative", input.Initiative.GetInitiative().GetTitle()),
+		b.FactLines("page/session", doc.OptionalLine(sessionLine(b.Locale, input))),
+		b.Fact("page/state", b.State()),
+	)
+}
+
+// sessionLine returns the title and date of the session. A public page shows
 // only the date, because a title may name a person.
-func SessionLine(loc doc.Locale, decision string, input Input) doc.Line {
+func sessionLine(loc doc.Locale, input Input) doc.Line {
 	for _, session := range input.Initiative.GetSessions() {
-		if session.Id != doc.SessionOf(decision) {
+		if session.Id != doc.SessionOf(input.Decision.Id) {
 			continue
 		}
 
@@ -126,7 +131,6 @@ type Builder struct {
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.
 func (b Builder) Proposal(id string) doc.Block {
-	return b.Section(
-		id, "page/proposal", append([]doc.Block{doc.Paragraph(doc.OwnWords(b.Decision.Proposal))}, b.repeatNotes()...)...,
-	)
+	blocks := append([]doc.Block{doc.Paragraph(doc.OwnWords(b.Decision.Proposal))}, b.repeatNotes()...)
+	return b.Section(id, "page/proposal", blocks...)
 }

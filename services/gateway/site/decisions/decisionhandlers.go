@@ -72,9 +72,7 @@ func loadForPublic(r *site.Request) (input Input, err error) {
 	ctx, workspace, id := r.Context(), r.Workspace(), r.PathValue("decision")
 	input = Input{Workspace: workspace, Public: true}
 
-	if input.Initiative, err = rpc.GetInitiative.Unredacted(
-		ctx, r.API, site.InitiativeRequest(workspace, id),
-	); err != nil {
+	if input.Initiative, err = site.LoadWholeInitiative(r, workspace, id); err != nil {
 		return input, err
 	}
 	if !input.Initiative.Public {

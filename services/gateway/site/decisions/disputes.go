@@ -14,14 +14,14 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 			open = []*apiv1.OpenDisputeView{{By: b.Decision.ContestedBy, Text: b.Decision.Contest}}
 		}
 
-		l := b.Plain("page/contested")
+		warning := b.Plain("page/contested")
 		for _, dispute := range open {
 			if !b.Anonymous { // the texts are about persons
-				l = l.Add(" ", b.dispute(dispute)...)
+				warning = warning.Add(" ", b.dispute(dispute)...)
 			}
 		}
 
-		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: l, Class: "notice"}})
+		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: warning, Class: "notice"}})
 	}
 
 	blocks = append(blocks, b.correctedBallots()...)
@@ -30,9 +30,7 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 			break // the texts are about persons
 		}
 
-		line := append(
-			doc.Plain(b.Say("page/was-contested", "who", b.Name(dispute.By))+" "), b.Quote(dispute.By, dispute.Text)...,
-		)
+		line := b.attributed("page/was-contested", dispute.By, dispute.Text)
 		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
 			line = line.Add(" "+b.Say("page/was-settled")+" ", b.Quote(dispute.SettledBy, dispute.How)...)
 		}
@@ -44,17 +42,20 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 	}
 
 	if b.Decision.Corrections > 0 {
-		blocks = append(blocks, b.Note("page/corrected", "n", doc.Itoa(b.Decision.Corrections)))
+		blocks = append(blocks, b.Note("page/corrected", "n", b.Decision.Corrections))
 	}
 
 	return blocks
 }
 
+// attributed returns a text about a person, followed by their words.
+func (b Builder) attributed(key, author, words string) doc.Line {
+	return append(doc.Plain(b.Say(key, "who", b.Name(author))+" "), b.Quote(author, words)...)
+}
+
 // dispute describes an objection to the minutes and the proposed settlement.
 func (b Builder) dispute(dispute *apiv1.OpenDisputeView) doc.Line {
-	line := append(
-		doc.Plain(b.Say("page/contested-by", "who", b.Name(dispute.By))+" "), b.Quote(dispute.By, dispute.Text)...,
-	)
+	line := b.attributed("page/contested-by", dispute.By, dispute.Text)
 	if dispute.Ballot != nil {
 		line = append(doc.Plain(b.claimText(dispute)+" "), b.Quote(dispute.By, dispute.Text)...)
 	}

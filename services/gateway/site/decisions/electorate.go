@@ -1,6 +1,9 @@
 package decisions
 
 import (
+	"cmp"
+	"slices"
+
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -16,20 +19,18 @@ func (b Builder) Electorate() []doc.Block {
 
 	table := b.Table("page/electorate-caption", "page/constituency", "page/with-vote")
 	if !b.Anonymous {
-		for _, s := range MergeSmall(b.Decision.Sides) {
-			table.Rows = append(table.Rows, []doc.Line{doc.Plain(b.Constituencies(s.Codes)), doc.Plain(doc.Itoa(s.People))})
+		for _, side := range MergeSmall(b.Decision.Sides) {
+			table.AddRow(doc.Plain(b.Constituencies(side.Codes)), doc.Number(side.People))
 		}
-		table.Rows = append(table.Rows, []doc.Line{doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(len(voters)))})
+		table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(len(voters))))
 		return []doc.Block{{Table: table}, {Table: b.ballots()}}
 	}
 
 	var codes []string
-	heads := map[string]int{}
-	for _, e := range voters {
-		if heads[e.Constituency] == 0 {
-			codes = append(codes, e.Constituency)
+	for _, elector := range voters {
+		if !slices.Contains(codes, elector.Constituency) {
+			codes = append(codes, elector.Constituency)
 		}
-		heads[e.Constituency]++
 	}
 
 	figures, withheld := b.figures(), false
@@ -43,11 +44,11 @@ func (b Builder) Electorate() []doc.Block {
 
 	for _, code := range codes {
 		size, disclosed := figures.Sizes[code]
-		table.Rows = append(table.Rows, []doc.Line{doc.Plain(b.Constituency(code)), doc.Plain(format(size, disclosed))})
+		table.AddRow(doc.Plain(b.Constituency(code)), doc.Plain(format(size, disclosed)))
 	}
 
 	total := format(len(voters), figures.Voters != nil)
-	table.Rows = append(table.Rows, []doc.Line{doc.Strong(b.Say("page/total")), doc.Strong(total)})
+	table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(total))
 	blocks := []doc.Block{{Table: table}}
 	if withheld {
 		blocks = append(blocks, b.Note("page/withheld-why"))
@@ -64,8 +65,10 @@ func (b Builder) ballots() *doc.Table {
 		table.Columns = table.Columns[:2]
 	}
 
-	for _, e := range export.Electors(b.Decision) {
-		row := []doc.Line{doc.Plain(b.Name(e.Participant)), doc.Plain(b.entitlement(e)), doc.Plain(b.ballot(e))}
+	for _, elector := range export.Electors(b.Decision) {
+		row := []doc.Line{
+			doc.Plain(b.Name(elector.Participant)), doc.Plain(b.entitlement(elector)), doc.Plain(b.ballot(elector)),
+		}
 		table.Rows = append(table.Rows, row[:len(table.Columns)])
 	}
 
@@ -77,15 +80,12 @@ func (b Builder) entitlement(elector *eventv1.Elector) string {
 		return b.Say("page/recused")
 	}
 
-	text := b.Label(elector.Standing)
-	if text == "" {
-		text = b.Say("standing/none")
-	}
+	text := cmp.Or(b.Label(elector.Standing), b.Say("standing/none"))
 	if elector.Proxy.GetTo() != "" {
 		text += ". " + b.Say("page/proxy-to", "who", b.Name(elector.Proxy.To))
 	}
 	if elector.Weight > 1 {
-		text += ". " + b.Say("page/weight", "n", doc.Itoa(elector.Weight))
+		text += ". " + b.Say("page/weight", "n", elector.Weight)
 	}
 
 	return text
@@ -105,11 +105,7 @@ func (b Builder) ballot(elector *eventv1.Elector) string {
 	}
 
 	for _, ballot := range b.Decision.Ballots {
-		text := choiceName(b.Locale, b.Decision, ballot.Choice)
-		if ballot.Selection != nil {
-			text = selectionText(b.Locale, b.Decision, ballot.Selection)
-		}
-
+		text := b.ballotText(ballot.Choice, ballot.Selection)
 		switch {
 		case ballot.Participant != elector.Participant:
 		case b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN,
@@ -129,4 +125,49 @@ func (b Builder) ballot(elector *eventv1.Elector) string {
 	}
 
 	return b.Say("page/no-ballot")
+}
+
+// The side that a person sits for is health data, and minutes are printed and passed
+// on. So pages show the number of people for each side, not who they are. A side of one
+// or two people is merged with another, because the participants know who attended.
+
+// identifyingSize is the largest size of a side that would identify its people.
+const identifyingSize = 2
+
+// side is one or more constituencies with their total number of people.
+type side struct {
+	Codes  []string
+	People uint32
+}
+
+// MergeSmall merges small sides; if the result is still small, it merges that with the smallest other side. A single
+// side stays unchanged, because there is no other.
+func MergeSmall(views []*apiv1.SideView) (sides []side) {
+	small := side{}
+	for _, s := range views {
+		if s.People <= identifyingSize {
+			small.Codes = append(small.Codes, s.Constituency)
+			small.People += s.People
+		} else {
+			sides = append(sides, side{[]string{s.Constituency}, s.People})
+		}
+	}
+
+	if len(small.Codes) == 0 {
+		return sides
+	}
+
+	if (small.People <= identifyingSize || len(small.Codes) == 1) && len(sides) > 0 {
+		least := 0
+		for i := range sides {
+			if sides[i].People < sides[least].People {
+				least = i
+			}
+		}
+		sides[least].Codes = append(sides[least].Codes, small.Codes...)
+		sides[least].People += small.People
+		return sides
+	}
+
+	return append(sides, small)
 }

@@ -36,19 +36,19 @@ type Mark struct {
 	Chosen      bool
 }
 
-func optionTitle(loc doc.Locale, o *apiv1.OptionView) string {
-	if o.Id == noneOfThese {
+func optionTitle(loc doc.Locale, option *apiv1.OptionView) string {
+	if option.Id == noneOfThese {
 		return loc.Say("page/none-of-these")
 	}
-	return cmp.Or(o.Title, o.Id)
+	return cmp.Or(option.Title, option.Id)
 }
 
 // selectionText describes a selection as text, in the order of the slip or, for a ranking, by rank.
-func selectionText(loc doc.Locale, d *apiv1.DecisionView, selection *eventv1.Selection) string {
-	method := d.Charter.GetRule().GetMethod()
+func selectionText(loc doc.Locale, decision *apiv1.DecisionView, selection *eventv1.Selection) string {
+	method := decision.Charter.GetRule().GetMethod()
 
 	title := func(id string) string {
-		for _, o := range d.Options {
+		for _, o := range decision.Options {
 			if o.Id == id {
 				return optionTitle(loc, o)
 			}
@@ -61,19 +61,19 @@ func selectionText(loc doc.Locale, d *apiv1.DecisionView, selection *eventv1.Sel
 		slices.SortStableFunc(marks, func(a, b *eventv1.Mark) int { return cmp.Compare(a.Number, b.Number) })
 	}
 
-	var text []string
-	for _, m := range marks {
+	var parts []string
+	for _, mark := range marks {
 		switch method {
 		case eventv1.Method_METHOD_RANKED:
-			text = append(text, loc.Say("page/placed", "n", doc.Itoa(m.Number), "what", title(m.Option)))
+			parts = append(parts, loc.Say("page/placed", "n", mark.Number, "what", title(mark.Option)))
 		case eventv1.Method_METHOD_DOTS:
-			text = append(text, loc.Say("page/dotted", "n", doc.Itoa(m.Number), "what", title(m.Option)))
+			parts = append(parts, loc.Say("page/dotted", "n", mark.Number, "what", title(mark.Option)))
 		default:
-			text = append(text, title(m.Option))
+			parts = append(parts, title(mark.Option))
 		}
 	}
 
-	return strings.Join(text, ", ")
+	return strings.Join(parts, ", ")
 }
 
 // slipOptions returns the options of a slip.
@@ -129,8 +129,8 @@ func shuffle(options []SlipOption, slip string) []SlipOption {
 
 // parseSelection parses the selection in a form, and encodes it as a word for
 // CommandID. It returns nil if no option was selected.
-func parseSelection(d *apiv1.DecisionView, form url.Values) (selection *eventv1.Selection, word string) {
-	for _, option := range d.Options {
+func parseSelection(decision *apiv1.DecisionView, form url.Values) (selection *eventv1.Selection, word string) {
+	for _, option := range decision.Options {
 		number, _ := strconv.ParseUint(form.Get("mark-"+option.Id), 10, 16)
 		if slices.Contains(form["option"], option.Id) {
 			number = 1
@@ -169,9 +169,9 @@ func (b Builder) Result() (line doc.Line) {
 		switch b.Decision.Charter.GetRule().GetMethod() {
 		case eventv1.Method_METHOD_RANKED: // pairwise comparisons yield no single number
 		case eventv1.Method_METHOD_DOTS:
-			line = line.Add(" (" + b.Say("page/with-dots", "n", doc.Itoa(option.Votes)) + ")")
+			line = line.Add(" (" + b.Say("page/with-dots", "n", option.Votes) + ")")
 		default:
-			line = line.Add(" (" + b.Say("page/with-votes", "n", doc.Itoa(option.Votes)) + ")")
+			line = line.Add(" (" + b.Say("page/with-votes", "n", option.Votes) + ")")
 		}
 	}
 
@@ -198,7 +198,7 @@ func (b Builder) TiedOptions() doc.Line {
 		return nil
 	}
 
-	return append(doc.Plain(b.Say("page/level")+" "), doc.OwnWords(b.List(tied))...)
+	return b.Labelled("page/level", doc.OwnWords(b.List(tied))...)
 }
 
 // withholdingReason returns why the figures of a vote are withheld: the vote was secret, or the reader is an evaluator.
@@ -255,10 +255,10 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 
 		row := []doc.Line{title}
 		if voted || !advised {
-			row = append(row, doc.Plain(doc.Itoa(option.Votes)))
+			row = append(row, doc.Number(option.Votes))
 		}
 		if advised {
-			row = append(row, doc.Plain(doc.Itoa(option.Advised)))
+			row = append(row, doc.Number(option.Advised))
 		}
 
 		table.Rows = append(table.Rows, row)
@@ -279,13 +279,13 @@ func (b Builder) lot() (blocks []doc.Block) {
 		blocks = append(blocks, b.Paragraph("page/lot-yes-no"))
 		seed = "page/lot-seed-yes-no"
 	} else {
-		var level []string
+		var tied []string
 		for _, o := range b.Decision.Options {
 			if slices.Contains(lot.Among, o.Id) {
-				level = append(level, optionTitle(b.Locale, o))
+				tied = append(tied, optionTitle(b.Locale, o))
 			}
 		}
-		blocks = append(blocks, doc.Paragraph(append(doc.Plain(b.Say("page/lot-among")+" "), doc.OwnWords(b.List(level))...)))
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/lot-among", doc.OwnWords(b.List(tied))...)))
 	}
 
 	if lot.Seed != "" {
@@ -302,8 +302,7 @@ func sortByPlace(options []*apiv1.OptionView) []*apiv1.OptionView {
 }
 
 // options lists the options of the decision.
-func (b Builder) options() []doc.Line {
-	var lines []doc.Line
+func (b Builder) options() (lines []doc.Line) {
 	for _, o := range b.Decision.Options {
 		if o.Id != noneOfThese {
 			lines = append(lines, doc.OwnWords(optionTitle(b.Locale, o)))
@@ -322,10 +321,10 @@ func (b Builder) optionConditions(rule *eventv1.Rule) (lines []doc.Line) {
 		lines = append(lines, b.Plain("page/min-support", "share", doc.Itoa(f.Numerator)+"/"+doc.Itoa(f.Denominator)))
 	}
 	if rule.Dots > 0 {
-		lines = append(lines, b.Plain("page/dots", "n", doc.Itoa(rule.Dots), "most", doc.Itoa(rule.Most)))
+		lines = append(lines, b.Plain("page/dots", "n", rule.Dots, "most", rule.Most))
 	}
 	if rule.Places > 1 {
-		lines = append(lines, b.Plain("page/places", "n", doc.Itoa(rule.Places)))
+		lines = append(lines, b.Plain("page/places", "n", rule.Places))
 	}
 	if hash := b.Decision.GetLot().GetHash(); hash != "" {
 		lines = append(lines, b.Plain("page/lot-hash", "hash", hash))

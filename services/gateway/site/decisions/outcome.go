@@ -10,54 +10,53 @@ import (
 )
 
 // Outcome describes the result and all figures that it depends on.
-func (c Builder) Outcome() (blocks []doc.Block) {
-	decision := c.Decision
+func (b Builder) Outcome() (blocks []doc.Block) {
+	decision := b.Decision
 	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN {
-		return []doc.Block{c.Empty("page/no-count-yet")}
+		return []doc.Block{b.Empty("page/no-count-yet")}
 	}
 	if decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		return []doc.Block{c.Empty("page/no-outcome-yet")}
+		return []doc.Block{b.Empty("page/no-outcome-yet")}
 	}
 
-	line := c.Result()
+	line := b.Result()
 	if slices.ContainsFunc(decision.Options, func(o *apiv1.OptionView) bool { return o.Place > 0 }) {
-		line = append(doc.Plain(c.Say("page/chosen")+" "), line...)
+		line = append(doc.Plain(b.Say("page/chosen")+" "), line...)
 	}
-	if reason := OutcomeReason(c.Locale, decision); reason != "" {
+	if reason := OutcomeReason(b.Locale, decision); reason != "" {
 		line = line.Add(". " + reason + ".")
 	}
 
 	blocks = append(blocks, doc.Block{Para: &doc.Para{Line: line, Class: "outcome"}})
 	if len(decision.Options) > 0 {
-		blocks = append(blocks, c.optionResults()...)
+		blocks = append(blocks, b.optionResults()...)
 	} else {
-		blocks = append(blocks, c.lot()...)
+		blocks = append(blocks, b.lot()...)
 	}
 
-	if text := c.withholdingReason(); text != "" {
+	if text := b.withholdingReason(); text != "" {
 		blocks = append(blocks, doc.Paragraph(doc.Plain(text+".")))
 	}
 
 	var facts []doc.Fact
-	if t := decision.Tally; t.GetFor()+t.GetAgainst()+t.GetAbstain() > 0 {
-		text := c.tallyText(t)
-		if c.figures().Tally == nil {
-			text = c.Say("page/few")
+	if tally := decision.Tally; tally.GetFor()+tally.GetAgainst()+tally.GetAbstain() > 0 {
+		text := b.tallyText(tally)
+		if b.figures().Tally == nil {
+			text = b.Say("page/few")
 		}
-		facts = append(facts, c.Fact("page/votes", text))
+		facts = append(facts, b.Fact("page/votes", text))
 	}
 
 	if count := decision.Count; count != nil {
-		facts = append(
-			facts, c.FactLines("page/quorum", c.quorum(count)), c.FactLines("page/thresholds", c.conditions(count)),
-		)
+		facts = append(facts, b.FactLines("page/quorum", b.quorum(count)))
+		facts = append(facts, b.FactLines("page/thresholds", b.conditions(count)))
 		if count.Tie {
-			facts = append(facts, c.Fact("page/tie", c.Say("page/tie-was")))
+			facts = append(facts, b.Fact("page/tie", b.Say("page/tie-was")))
 		}
 	}
 
-	if b := doc.Facts(facts...); len(b.Facts) > 0 {
-		blocks = append(blocks, b)
+	if summary := doc.Facts(facts...); len(summary.Facts) > 0 {
+		blocks = append(blocks, summary)
 	}
 
 	return blocks
@@ -77,7 +76,7 @@ func (b Builder) quorum(count *apiv1.CountView) (lines []doc.Line) {
 		if byWeight {
 			key = "page/quorum-weight-was"
 		}
-		text := b.Say(key, "there", doc.Itoa(count.QuorumPresent), "needed", doc.Itoa(count.QuorumNeeded))
+		text := b.Say(key, "there", count.QuorumPresent, "needed", count.QuorumNeeded)
 
 		// weights can reveal who was absent
 		if byWeight && b.Anonymous || !b.showsPresence(count.QuorumPresent, b.figures().Voters) {
@@ -87,13 +86,13 @@ func (b Builder) quorum(count *apiv1.CountView) (lines []doc.Line) {
 		lines = append(lines, doc.Plain(text+reached(count.QuorumPresent, count.QuorumNeeded)))
 	}
 
-	for _, q := range count.Quorums {
-		who := b.Constituency(q.Constituency)
-		text := b.Say("page/quorum-was-of", "who", who, "there", doc.Itoa(q.Present), "needed", doc.Itoa(q.Needed))
-		if !b.showsPresence(q.Present, b.totalSize(q.Constituency)) {
-			text = b.Say("page/quorum-of", "who", who, "needed", doc.Itoa(q.Needed))
+	for _, quorum := range count.Quorums {
+		who := b.Constituency(quorum.Constituency)
+		text := b.Say("page/quorum-was-of", "who", who, "there", quorum.Present, "needed", quorum.Needed)
+		if !b.showsPresence(quorum.Present, b.totalSize(quorum.Constituency)) {
+			text = b.Say("page/quorum-of", "who", who, "needed", quorum.Needed)
 		}
-		lines = append(lines, doc.Plain(text+reached(q.Present, q.Needed)))
+		lines = append(lines, doc.Plain(text+reached(quorum.Present, quorum.Needed)))
 	}
 
 	if len(lines) == 0 {
@@ -115,21 +114,11 @@ func (b Builder) conditions(count *apiv1.CountView) (lines []doc.Line) {
 			text = b.Constituencies(condition.Of) + ": "
 		}
 
-		if !b.showsCondition(index, condition) {
-			lines = append(lines, doc.Plain(text+b.Say("page/few")+" "+passed))
-			continue
+		figures := b.Say("page/few")
+		if b.showsCondition(index, condition) {
+			figures = b.Say("page/threshold-was", "for", condition.For, "base", condition.Base, "needed", condition.Needed)
 		}
-
-		lines = append(
-			lines,
-			doc.Plain(
-				text+b.Say(
-					"page/threshold-was", "for", doc.Itoa(condition.For), "base", doc.Itoa(condition.Base),
-					"needed", doc.Itoa(condition.Needed),
-				)+
-					" "+passed,
-			),
-		)
+		lines = append(lines, doc.Plain(text+figures+" "+passed))
 	}
 
 	return lines
@@ -137,12 +126,12 @@ func (b Builder) conditions(count *apiv1.CountView) (lines []doc.Line) {
 
 // OutcomeReason returns whether the second call decided, and why there is no decision or how a tie was resolved; "" if
 // none of these applies.
-func OutcomeReason(loc doc.Locale, d *apiv1.DecisionView) string {
-	reason := loc.Label(d.OutcomeReason)
-	if d.Undecided != "" {
-		reason = loc.Say("outcome_reason/" + d.Undecided)
+func OutcomeReason(loc doc.Locale, view *apiv1.DecisionView) string {
+	reason := loc.Label(view.OutcomeReason)
+	if view.Undecided != "" {
+		reason = loc.Say("outcome_reason/" + view.Undecided)
 	}
-	if d.Charter.GetRule().GetCall() != decision.SecondCall || d.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+	if view.Charter.GetRule().GetCall() != decision.SecondCall || view.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 		return reason
 	}
 	if reason != "" {
@@ -178,9 +167,9 @@ func (b Builder) State() string {
 	return b.Say("page/not-open")
 }
 
-func (b Builder) tallyText(t *eventv1.Tally) string {
-	if t == nil {
+func (b Builder) tallyText(tally *eventv1.Tally) string {
+	if tally == nil {
 		return ""
 	}
-	return b.Say("page/tally", "for", doc.Itoa(t.For), "against", doc.Itoa(t.Against), "abstain", doc.Itoa(t.Abstain))
+	return b.Say("page/tally", "for", tally.For, "against", tally.Against, "abstain", tally.Abstain)
 }

@@ -17,10 +17,9 @@ import (
 // Paper is the page for voting with a code: it shows the field for the code, then the slip, then the receipt.
 type Paper struct {
 	Kind, Title, Problem string
-	// Code is the typed code. The form contains it, never an address.
-	// Of contains the ids of the workspace and the decision.
+	// Code is the typed code. The form contains it, never an address. Vote has the ids of the workspace and the decision.
 	Code, Vote string
-	// Slip is set if the code is valid; Proposal and Until describe its vote.
+	// Slip is set if the code is valid; Proposal and Deadline describe its vote.
 	Slip               *Slip
 	Proposal, Deadline string
 	// Receipt is set after the ballot was cast.
@@ -43,17 +42,15 @@ func codeEntryPage(loc doc.Locale, code, problem string) Paper {
 func paperSlipPage(loc doc.Locale, code string, input BallotInput) Paper {
 	decision := input.Decision
 	input.Own = []*apiv1.OwnBallot{{Decision: decision.Id, Participant: input.Me, Open: true}}
-	b := ballotPage(loc, input)
-	slip := b.Slips[0]
-	slip.Title = loc.Say(
-		"page/paper-slip", "who", doc.NewGroupPeople(loc, input.Initiative.GetParticipants()).Name(input.Me),
-	)
+	ballot := ballotPage(loc, input)
+	slip := ballot.Slips[0]
+	voter := doc.NewGroupPeople(loc, input.Initiative.GetParticipants()).Name(input.Me)
+	slip.Title = loc.Say("page/paper-slip", "who", voter)
 	slip.Status = loc.Say("page/paper-alone")
 
 	return Paper{
 		Kind: loc.Say("page/ballot-page"), Title: decision.Question, Problem: input.Problem, Code: code,
-		Vote: input.Workspace + " " + decision.Id,
-		Slip: &slip, Proposal: b.Proposal, Deadline: b.Deadline,
+		Vote: input.Workspace + " " + decision.Id, Slip: &slip, Proposal: ballot.Proposal, Deadline: ballot.Deadline,
 	}
 }
 
@@ -149,12 +146,12 @@ func codeRecipients(input CodesInput) (recipients []string) {
 		electors = input.Decision.PlannedElectors
 	}
 
-	for _, v := range input.Initiative.GetParticipants() {
+	for _, member := range input.Initiative.GetParticipants() {
 		votes := func(e *eventv1.Elector) bool {
-			return e.Participant == v.Participant && decision.Binding(e.Standing) && !e.Recused
+			return e.Participant == member.Participant && decision.Binding(e.Standing) && !e.Recused
 		}
-		if v.Body == "" && len(electors) == 0 || slices.ContainsFunc(electors, votes) {
-			recipients = append(recipients, v.Participant)
+		if member.Body == "" && len(electors) == 0 || slices.ContainsFunc(electors, votes) {
+			recipients = append(recipients, member.Participant)
 		}
 	}
 

@@ -105,9 +105,7 @@ func loadBallotOfCode(r *site.Request, code string) (input BallotInput, used boo
 		return input, false, err
 	}
 
-	initiative := site.InitiativeRequest(holder.Workspace, holder.Decision)
-	input.Initiative, err = rpc.GetInitiative.Unredacted(r.Context(), r.API, initiative)
-
+	input.Initiative, err = site.LoadWholeInitiative(r, holder.Workspace, holder.Decision)
 	return input, holder.Used, err
 }
 

@@ -34,8 +34,8 @@ func (b Builder) isSmall(n int) bool {
 	return n > 0 && n < export.Thresholds(b.Decision).Current()
 }
 
-// showsCondition reports whether the numbers of a condition may be shown. k is its index: first come the thresholds,
-// then the required number of members in favour, then the people whose vote the rule requires.
+// showsCondition reports whether the numbers of a condition may be shown. index is its position: first come the
+// thresholds, then the required number of members in favour, then the people whose vote the rule requires.
 func (b Builder) showsCondition(index int, condition *apiv1.ConditionView) bool {
 	if !b.Anonymous {
 		return true
@@ -57,8 +57,7 @@ func (b Builder) showsCondition(index int, condition *apiv1.ConditionView) bool 
 	switch {
 	case !hasTally || namesPeople:
 		return false
-	case uint64(condition.Base) == condition.For+condition.Against &&
-		index < thresholds: // the votes cast, which are disclosed
+	case uint64(condition.Base) == condition.For+condition.Against && index < thresholds: // the votes cast are disclosed
 		return true
 	}
 

@@ -15,32 +15,30 @@ import (
 
 // repeatNotes explains why there is a new round of voting, and what changed in the text.
 func (b Builder) repeatNotes() (blocks []doc.Block) {
-	again := b.Decision.AskedAgain
-	if again == nil || b.Anonymous {
+	round := b.Decision.AskedAgain
+	if round == nil || b.Anonymous {
 		return nil
 	}
 
 	title := "page/again-same"
-	if again.Before != "" {
+	if round.Before != "" {
 		title = "page/again-changed"
 	}
 
 	blocks = append(blocks, b.Notice(title))
-	for _, o := range again.Objections {
-		l := b.Plain("page/again-because", "who", b.Name(o.By))
-		if line := b.Quote(o.By, o.Reason); line != nil {
-			l = l.Add(" ", line...)
+	for _, objection := range round.Objections {
+		line := b.Plain("page/again-because", "who", b.Name(objection.By))
+		if words := b.Quote(objection.By, objection.Reason); words != nil {
+			line = line.Add(" ", words...)
 		}
-		blocks = append(blocks, doc.Paragraph(l))
+		blocks = append(blocks, doc.Paragraph(line))
 	}
 
-	if again.Removed != "" {
-		blocks = append(
-			blocks, doc.Paragraph(append(doc.Plain(b.Say("page/again-before")+" "), doc.OwnWords(again.Removed)...)),
-		)
+	if round.Removed != "" {
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-before", doc.OwnWords(round.Removed)...)))
 	}
-	if again.Added != "" {
-		blocks = append(blocks, doc.Paragraph(append(doc.Plain(b.Say("page/again-now")+" "), doc.OwnWords(again.Added)...)))
+	if round.Added != "" {
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-now", doc.OwnWords(round.Added)...)))
 	}
 
 	return blocks
@@ -70,16 +68,16 @@ func (b Builder) correctedBallots() (blocks []doc.Block) {
 }
 
 // ballotText describes the choice or selection of a ballot.
-func (b Builder) ballotText(choice eventv1.Choice, s *eventv1.Selection) string {
-	if s != nil {
-		return selectionText(b.Locale, b.Decision, s)
+func (b Builder) ballotText(choice eventv1.Choice, selection *eventv1.Selection) string {
+	if selection != nil {
+		return selectionText(b.Locale, b.Decision, selection)
 	}
 	return choiceName(b.Locale, b.Decision, choice)
 }
 
 // countText describes an outcome and its totals.
-func (b Builder) countText(o eventv1.Outcome, tally *eventv1.Tally, winners []string) string {
-	text := b.Label(o)
+func (b Builder) countText(outcome eventv1.Outcome, tally *eventv1.Tally, winners []string) string {
+	text := b.Label(outcome)
 	if len(winners) > 0 {
 		marks := &eventv1.Selection{}
 		for i, id := range winners {
@@ -104,22 +102,22 @@ func (b Builder) claimText(dispute *apiv1.OpenDisputeView) string {
 }
 
 // cancellationText returns that a vote was cancelled, and why.
-func cancellationText(loc doc.Locale, d *apiv1.DecisionView) string {
+func cancellationText(loc doc.Locale, decision *apiv1.DecisionView) string {
 	switch {
-	case d.KeyLost:
+	case decision.KeyLost:
 		return loc.Say("page/cancelled-key-lost")
-	case d.CancelledBecause != "":
-		return loc.Say("page/cancelled-why", "reason", d.CancelledBecause)
+	case decision.CancelledBecause != "":
+		return loc.Say("page/cancelled-why", "reason", decision.CancelledBecause)
 	}
 	return loc.Say("page/cancelled")
 }
 
 // repeatLink links to the open vote that repeats a cancelled one; nil if the reader has no vote in it.
-func repeatLink(loc doc.Locale, workspace, again string) doc.Line {
-	if again == "" {
+func repeatLink(loc doc.Locale, workspace, repeatID string) doc.Line {
+	if repeatID == "" {
 		return nil
 	}
-	return doc.Line{loc.Link("page/vote-again", "/w/"+workspace+"/d/"+again+"/ballot")}
+	return doc.Line{loc.Link("page/vote-again", "/w/"+workspace+"/d/"+repeatID+"/ballot")}
 }
 
 // maxHeadingLength is the maximum length, in characters, of a proposal that replaces the question as heading.
@@ -128,12 +126,13 @@ const maxHeadingLength = 160
 // Heading returns the heading of a decision: its question, or the proposal if it
 // was amended after the vote opened and fits on a line.
 func Heading(decision *apiv1.DecisionView) string {
-	a := decision.Amendments
-	replaced := len(a) > 0 && decision.OpenedAt != nil && a[0].At.AsTime().After(decision.OpenedAt.AsTime())
+	amendments := decision.Amendments
+	replaced := len(amendments) > 0 && decision.OpenedAt != nil &&
+		amendments[0].At.AsTime().After(decision.OpenedAt.AsTime())
 
-	line := decision.Proposal != "" && !strings.Contains(decision.Proposal, "\n") &&
+	fitsOnLine := decision.Proposal != "" && !strings.Contains(decision.Proposal, "\n") &&
 		utf8.RuneCountInString(decision.Proposal) <= maxHeadingLength
-	if replaced && line {
+	if replaced && fitsOnLine {
 		return decision.Proposal
 	}
 
@@ -141,8 +140,8 @@ func Heading(decision *apiv1.DecisionView) string {
 }
 
 // choiceName returns the name of a choice under the rule of the decision.
-func choiceName(loc doc.Locale, d *apiv1.DecisionView, choice eventv1.Choice) string {
-	if asksConsent(d) {
+func choiceName(loc doc.Locale, view *apiv1.DecisionView, choice eventv1.Choice) string {
+	if asksConsent(view) {
 		return loc.Say(map[eventv1.Choice]string{
 			eventv1.Choice_CHOICE_FOR: "page/consent", eventv1.Choice_CHOICE_AGAINST: "page/objection",
 			eventv1.Choice_CHOICE_ABSTAIN: "page/stand-aside",
@@ -152,6 +151,6 @@ func choiceName(loc doc.Locale, d *apiv1.DecisionView, choice eventv1.Choice) st
 }
 
 // asksConsent reports whether the rule asks for objections instead of votes.
-func asksConsent(d *apiv1.DecisionView) bool {
-	return decision.ByObjection(d.Charter.GetRule())
+func asksConsent(view *apiv1.DecisionView) bool {
+	return decision.ByObjection(view.Charter.GetRule())
 }

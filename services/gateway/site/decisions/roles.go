@@ -13,12 +13,12 @@ import (
 // GroupRoles returns the role of each group and of the reader, with reasons.
 func (b Builder) GroupRoles(me string) []doc.Block {
 	var rows [][]doc.Line
-	for _, j := range sortJudgements(b.Roles) {
+	for _, judgement := range sortJudgements(b.Roles) {
 		switch {
-		case j.Participant == "":
-			rows = append(rows, b.judgement(doc.Plain(b.Subject(j)), j))
-		case j.Participant == me && me != "":
-			rows = append(rows, b.judgement(doc.Strong(b.Say("page/me", "who", b.Name(me))), j))
+		case judgement.Participant == "":
+			rows = append(rows, b.judgement(doc.Plain(b.Subject(judgement)), judgement))
+		case judgement.Participant == me && me != "":
+			rows = append(rows, b.judgement(doc.Strong(b.Say("page/me", "who", b.Name(me))), judgement))
 		}
 	}
 
@@ -32,9 +32,9 @@ func (b Builder) GroupRoles(me string) []doc.Block {
 // PersonRoles returns the role of each person, with reasons.
 func (b Builder) PersonRoles() []doc.Block {
 	var rows [][]doc.Line
-	for _, j := range sortJudgements(b.Roles) {
-		if j.Participant != "" {
-			rows = append(rows, b.judgement(doc.Plain(b.Subject(j)), j))
+	for _, judgement := range sortJudgements(b.Roles) {
+		if judgement.Participant != "" {
+			rows = append(rows, b.judgement(doc.Plain(b.Subject(judgement)), judgement))
 		}
 	}
 
@@ -46,11 +46,8 @@ func (b Builder) PersonRoles() []doc.Block {
 }
 
 func (b Builder) roleTable(caption string, rows [][]doc.Line) doc.Block {
-	return doc.Block{
-		Table: &doc.Table{
-			Caption: caption, Columns: []string{b.Say("page/who"), b.Say("page/role"), b.Say("page/reason")}, Rows: rows,
-		},
-	}
+	columns := []string{b.Say("page/who"), b.Say("page/role"), b.Say("page/reason")}
+	return doc.Block{Table: &doc.Table{Caption: caption, Columns: columns, Rows: rows}}
 }
 
 func (b Builder) judgement(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
@@ -84,7 +81,7 @@ func sortJudgements(judgements []*apiv1.Judgement) []*apiv1.Judgement {
 		return 3
 	}
 
-	sorted := slices.Clone(judgements)
-	slices.SortStableFunc(sorted, func(a, b *apiv1.Judgement) int { return place(a) - place(b) })
-	return sorted
+	return slices.SortedStableFunc(slices.Values(judgements), func(a, b *apiv1.Judgement) int {
+		return place(a) - place(b)
+	})
 }

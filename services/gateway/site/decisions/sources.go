@@ -25,40 +25,40 @@ func SourceName(loc doc.Locale, source *apiv1.ItemSource, href string) doc.Line 
 	return doc.Line{title}
 }
 
-// RespondentCount says how many people answered, or spoke in a focus group. asked is 0 if it is unknown.
-func RespondentCount(loc doc.Locale, s *apiv1.ItemSource, answered, invited uint32) string {
+// RespondentCount says how many people answered, or spoke in a focus group. invited is 0 if it is unknown.
+func RespondentCount(loc doc.Locale, source *apiv1.ItemSource, answered, invited uint32) string {
 	switch {
-	case s.FocusGroup:
-		return loc.Say("page/ask-spoke", "n", doc.Itoa(answered))
+	case source.FocusGroup:
+		return loc.Say("page/ask-spoke", "n", answered)
 	case invited >= max(answered, 1):
-		return loc.Say("page/ask-answered-of", "n", doc.Itoa(answered), "asked", doc.Itoa(invited))
+		return loc.Say("page/ask-answered-of", "n", answered, "asked", invited)
 	}
-	return loc.Say("page/ask-answered", "n", doc.Itoa(answered))
+	return loc.Say("page/ask-answered", "n", answered)
 }
 
 // SourceAddress returns the page of a questionnaire, or the minutes that have a source. It returns "" if the reader may
 // not open them.
-func SourceAddress(workspace string, s *apiv1.ItemSource) string {
+func SourceAddress(workspace string, source *apiv1.ItemSource) string {
 	switch {
-	case s.Questionnaire != "":
-		return doc.QuestionnaireAddress(workspace, s.Questionnaire)
-	case s.Session == "":
+	case source.Questionnaire != "":
+		return doc.QuestionnaireAddress(workspace, source.Questionnaire)
+	case source.Session == "":
 		return ""
 	}
-	return doc.SessionAddress(workspace, s.Session) + "/minutes"
+	return doc.SessionAddress(workspace, source.Session) + "/minutes"
 }
 
 // sources returns the section with the sources that count for the roles, or nothing. A public page names only their
 // kinds, because a title may name a person.
 func (b Builder) sources(workspace string) []doc.Block {
 	var lines []doc.Line
-	for _, s := range b.Decision.Sources {
+	for _, source := range b.Decision.Sources {
 		if b.Anonymous {
-			lines = append(lines, SourceName(b.Locale, &apiv1.ItemSource{FocusGroup: s.FocusGroup}, ""))
+			lines = append(lines, SourceName(b.Locale, &apiv1.ItemSource{FocusGroup: source.FocusGroup}, ""))
 			continue
 		}
-		name := SourceName(b.Locale, s, SourceAddress(workspace, s))
-		lines = append(lines, name.Add(" – "+RespondentCount(b.Locale, s, s.Answered, s.Asked)))
+		name := SourceName(b.Locale, source, SourceAddress(workspace, source))
+		lines = append(lines, name.Add(" – "+RespondentCount(b.Locale, source, source.Answered, source.Asked)))
 	}
 
 	if len(lines) == 0 {

@@ -3,6 +3,8 @@ package doc
 import (
 	"net/url"
 	"strings"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 // Link is a link to another page.
@@ -16,6 +18,14 @@ func QuestionnaireAddress(workspace, id string) string {
 // SessionAddress returns the address of a meeting.
 func SessionAddress(workspace, id string) string {
 	return (&url.URL{Path: "/w/" + workspace + "/s/" + id}).EscapedPath()
+}
+
+// DecisionAddress returns the address of a decision's page.
+func DecisionAddress(workspace, id string) string { return "/w/" + workspace + "/d/" + id + "/page" }
+
+// FullID returns the id of a decision with its initiative and its session.
+func FullID(roles *apiv1.DecisionRoles) string {
+	return roles.Initiative + ":" + roles.Session + ":" + roles.Id
 }
 
 // SessionOf returns the full id of a decision's session: csm-orari:2026-03-05 for csm-orari:2026-03-05:apertura.

@@ -77,7 +77,7 @@ type Section struct {
 	ID     string
 	Title  Line
 	Blocks []Block
-	// Level is the level of the heading, 2 to 6. The function level sets it.
+	// Level is the level of the heading, 2 to 6. SetLevels sets it.
 	Level int
 }
 
@@ -107,6 +107,9 @@ type Table struct {
 	Rows    [][]Line
 }
 
+// AddRow appends a row.
+func (t *Table) AddRow(cells ...Line) { t.Rows = append(t.Rows, cells) }
+
 // Document is a document.
 type Document struct {
 	// Kind is the type of the document, shown above the title.
@@ -121,6 +124,9 @@ type Document struct {
 	Feed string
 }
 
+// Add appends blocks.
+func (d *Document) Add(blocks ...Block) { d.Blocks = append(d.Blocks, blocks...) }
+
 // Plain returns a line without formatting.
 func Plain(text string) Line { return Line{{Text: text}} }
 
@@ -129,6 +135,9 @@ func Strong(text string) Line { return Line{{Text: text, Strong: true}} }
 
 // OwnWords returns a line with a participant's own words.
 func OwnWords(text string) Line { return Line{{Text: text, Verbatim: true}} }
+
+// Number returns a line with a number.
+func Number[T uint32 | uint64 | int](number T) Line { return Plain(Itoa(number)) }
 
 // Paragraph returns a paragraph.
 func Paragraph(l Line) Block { return Block{Para: &Para{Line: l}} }
@@ -152,13 +161,7 @@ func NewSection(id string, title Line, blocks ...Block) Block {
 
 // Facts omits facts without a value.
 func Facts(facts ...Fact) Block {
-	var stated []Fact
-	for _, f := range facts {
-		if len(f.Values) > 0 {
-			stated = append(stated, f)
-		}
-	}
-	return Block{Facts: stated}
+	return Block{Facts: slices.DeleteFunc(slices.Clone(facts), func(fact Fact) bool { return len(fact.Values) == 0 })}
 }
 
 // SetLevels sets the levels of the headings, starting at the given level.
@@ -181,19 +184,19 @@ func (d Document) From(base string) Document {
 }
 
 func absoluteLinks(base string, blocks []Block) []Block {
-	line := func(l Line) Line {
-		l = slices.Clone(l)
-		for i := range l {
-			if strings.HasPrefix(l[i].Href, "/") {
-				l[i].Href = base + l[i].Href
+	absolute := func(line Line) Line {
+		line = slices.Clone(line)
+		for i := range line {
+			if strings.HasPrefix(line[i].Href, "/") {
+				line[i].Href = base + line[i].Href
 			}
 		}
-		return l
+		return line
 	}
 
-	lines := func(lines []Line) (texts []Line) {
-		for _, l := range lines {
-			texts = append(texts, line(l))
+	absoluteAll := func(absoluteAll []Line) (texts []Line) {
+		for _, line := range absoluteAll {
+			texts = append(texts, absolute(line))
 		}
 		return texts
 	}
@@ -203,29 +206,29 @@ func absoluteLinks(base string, blocks []Block) []Block {
 		block := &blocks[i]
 		switch {
 		case block.Section != nil:
-			s := *block.Section
-			s.Blocks, block.Section = absoluteLinks(base, s.Blocks), &s
+			section := *block.Section
+			section.Blocks, block.Section = absoluteLinks(base, section.Blocks), &section
 		case block.Fold != nil:
-			f := *block.Fold
-			f.Blocks, block.Fold = absoluteLinks(base, f.Blocks), &f
+			fold := *block.Fold
+			fold.Blocks, block.Fold = absoluteLinks(base, fold.Blocks), &fold
 		case block.Para != nil:
-			p := *block.Para
-			p.Line, block.Para = line(p.Line), &p
+			paragraph := *block.Para
+			paragraph.Line, block.Para = absolute(paragraph.Line), &paragraph
 		case block.List != nil:
-			l := *block.List
-			l.Items, block.List = lines(l.Items), &l
+			list := *block.List
+			list.Items, block.List = absoluteAll(list.Items), &list
 		case block.Table != nil:
-			t := *block.Table
-			t.Rows = slices.Clone(t.Rows)
-			for n := range t.Rows {
-				t.Rows[n] = lines(t.Rows[n])
+			table := *block.Table
+			table.Rows = slices.Clone(table.Rows)
+			for n := range table.Rows {
+				table.Rows[n] = absoluteAll(table.Rows[n])
 			}
-			block.Table = &t
+			block.Table = &table
 		}
 
 		block.Facts = slices.Clone(block.Facts)
 		for n := range block.Facts {
-			block.Facts[n].Values = lines(block.Facts[n].Values)
+			block.Facts[n].Values = absoluteAll(block.Facts[n].Values)
 		}
 	}
 

@@ -46,7 +46,7 @@ func HasCode(blocks []Block) bool {
 // Head is what the frame must know about the content of a page.
 type Head struct {
 	Title string
-	// Feed and Renews are those of Doc.
+	// Feed and Renews are those of Document.
 	Feed   string
 	Renews bool
 	// Script loads pages.js: to copy text, to read a code from the link, to use a passkey, or to reload.
@@ -110,10 +110,10 @@ type language struct {
 // Languages returns links to the page in every language.
 func (f Frame) Languages() (languages []language) {
 	for _, code := range catalogue.Languages() {
-		q := f.Here.Query()
-		q.Set("lang", code)
+		query := f.Here.Query()
+		query.Set("lang", code)
 		languages = append(languages, language{
-			code, Locale(code).Say("page/language"), f.Here.EscapedPath() + "?" + q.Encode(), code == string(f.Lang),
+			code, Locale(code).Say("page/language"), f.Here.EscapedPath() + "?" + query.Encode(), code == string(f.Lang),
 		})
 	}
 

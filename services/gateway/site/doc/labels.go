@@ -23,12 +23,12 @@ type listedDecision interface {
 // ListedOutcome returns the outcome for a list: the chosen options or the outcome
 // of the proposal. It is empty before the result.
 func (l Locale) ListedOutcome(decision listedDecision) Line {
-	titles := func(ids, called []string) Line { return OwnWords(l.List(apiv1.Titles(ids, called))) }
+	titles := func(ids, names []string) Line { return OwnWords(l.List(apiv1.Titles(ids, names))) }
 	switch {
 	case len(decision.GetWinners()) > 0:
 		return titles(decision.GetWinners(), decision.GetWinnerTitles())
 	case len(decision.GetTied()) > 0:
-		return append(Plain(l.Say("page/level")+" "), titles(decision.GetTied(), decision.GetTiedTitles())...)
+		return l.Labelled("page/level", titles(decision.GetTied(), decision.GetTiedTitles())...)
 	case decision.GetOptions() > 0 && decision.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
 		return l.Plain("page/chosen-nothing")
 	}
@@ -65,7 +65,7 @@ func (v enumValue) Number() protoreflect.EnumNumber         { return v.number }
 // RoleOrder lists the roles in the order of charts and tables.
 var RoleOrder = []string{"decisive", "consultative", "none", "other"}
 
-// EnumLabel is label for a value that was read by reflection.
+// EnumLabel is Label for a value that was read by reflection.
 func (l Locale) EnumLabel(enum protoreflect.EnumDescriptor, number protoreflect.EnumNumber) string {
 	return l.Label(enumValue{enum, number})
 }

@@ -93,7 +93,7 @@ func multiline(l Line, begin string) string {
 // oneLine replaces line breaks, which tables and headings do not support reliably.
 func oneLine(text string) string { return strings.ReplaceAll(text, "\n", " ") }
 
-// markdownLine writes a text; lines or oneLine convert the line breaks in it.
+// markdownLine writes a text; multiline or oneLine convert the line breaks in it.
 func markdownLine(l Line) string {
 	var text strings.Builder
 	for _, p := range l {

@@ -110,7 +110,9 @@ func (f *odt) table(table *Table) {
 		f.paragraph("Caption", Plain(table.Caption))
 	}
 
-	fmt.Fprintf(f.Body, `<table:table><table:table-column table:number-columns-repeated="%d"/>`, max(1, len(table.Columns)))
+	fmt.Fprintf(
+		f.Body, `<table:table><table:table-column table:number-columns-repeated="%d"/>`, max(1, len(table.Columns)),
+	)
 
 	row := func(cells []Line) {
 		f.Body.WriteString(`<table:table-row>`)

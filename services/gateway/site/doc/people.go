@@ -70,6 +70,13 @@ func (p People) Names(ids []string) string {
 	return p.List(names)
 }
 
+// Members returns the participants who are neither forgotten nor merged into another one.
+func Members(participants []*apiv1.ParticipantView) []*apiv1.ParticipantView {
+	return slices.DeleteFunc(slices.Clone(participants), func(participant *apiv1.ParticipantView) bool {
+		return participant.Forgotten || participant.MergedInto != ""
+	})
+}
+
 // Quote returns a participant's words, or a note that they are
 // withheld; nil if there are none, and on public pages.
 func (p People) Quote(by, text string) Line {

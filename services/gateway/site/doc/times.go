@@ -39,6 +39,7 @@ func (l Locale) Moment(instant *timestamppb.Timestamp) string {
 	return l.Say("page/moment", "day", l.Date(instant), "time", FormatClock(instant))
 }
 
+// FormatClock formats the time of day of an instant in Italy.
 func FormatClock(instant *timestamppb.Timestamp) string {
 	return instant.AsTime().In(Rome).Format("15:04")
 }
@@ -71,9 +72,8 @@ func (l Locale) DayRange(first, last string) string {
 
 // Duration formats seconds as minutes and seconds.
 func (l Locale) Duration(seconds uint32) string {
-	minutesText, secondsText := l.Say("page/minutes-n", "n", Itoa(seconds/60)), l.Say(
-		"page/seconds-n", "n", Itoa(seconds%60),
-	)
+	minutesText := l.Say("page/minutes-n", "n", seconds/60)
+	secondsText := l.Say("page/seconds-n", "n", seconds%60)
 	switch {
 	case seconds < 60:
 		return secondsText

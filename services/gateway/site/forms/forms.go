@@ -47,25 +47,23 @@ func (p Page) Render(w io.Writer, frame doc.Frame) error {
 
 // Form is an act that the reader may perform.
 type Form struct {
-	// Title is the heading, About a quotation that the act refers to, Says an
-	// explanation, and Button the label of the button.
+	// Title is the heading, Quote what the act refers to, and Button the label of the button.
 	Title, Quote, Explanation, Button string
 	// Time and Text are the fields to fill in; nil if there is none.
 	Time, Text *Field
-	// Choice lets the reader choose Who; nil if there is no choice.
+	// Choice lets the reader choose the subject; nil if there is no choice.
 	Choice *ChoiceField
 	// File lets the reader choose a file of the types in Accepts. Such a form is sent as multipart to Action.
 	File            *Field
 	Accepts, Action string
-	// Command is the command id of this form; Do and Who are its act and subject.
+	// Command is the command id of this form.
 	Command, Act, Subject string
 }
 
 // Field is a field of a form.
 type Field struct {
 	Label, Hint, Value string
-	// Required reports that the field is required.
-	Required bool
+	Required           bool
 }
 
 // ChoiceField is a field with options to choose from.
@@ -150,24 +148,25 @@ type Reader struct {
 
 // Form builds a form. value is the initial text, and pairs are the arguments of the title. If this form was
 // refused, its last input replaces value.
-func (r Reader) Form(loc doc.Locale, do, who, about, value string, pairs ...string) Form {
-	texts := actTexts[do]
+func (r Reader) Form(loc doc.Locale, act, subject, quote, value string, pairs ...any) Form {
+	texts := actTexts[act]
 	form := Form{
-		Title: loc.Say(texts.Title, pairs...), Quote: about, Button: loc.Say(texts.Button, pairs...), Act: do, Subject: who,
+		Title: loc.Say(texts.Title, pairs...), Quote: quote, Button: loc.Say(texts.Button, pairs...), Act: act,
+		Subject: subject,
 		Command: r.NewCommandID(),
 	}
 	if texts.Explanation != "" {
 		form.Explanation = loc.Say(texts.Explanation)
 	}
 
-	again := r.Problem != "" && r.Last.Act == do && r.Last.Subject == who
-	if again && r.Last.Command != "" {
+	refused := r.Problem != "" && r.Last.Act == act && r.Last.Subject == subject
+	if refused && r.Last.Command != "" {
 		form.Command = r.Last.Command
 	}
 
 	if texts.TimeLabel != "" {
 		form.Time = &Field{Label: loc.Say(texts.TimeLabel), Value: value, Required: true}
-		if again {
+		if refused {
 			form.Time.Value = r.Last.Time
 		}
 	}
@@ -177,7 +176,7 @@ func (r Reader) Form(loc doc.Locale, do, who, about, value string, pairs ...stri
 		if texts.TextHint != "" {
 			form.Text.Hint = loc.Say(texts.TextHint)
 		}
-		if again {
+		if refused {
 			form.Text.Value = r.Last.Text
 		}
 	}
@@ -211,6 +210,12 @@ func (p Page) NoteIfEmpty(loc doc.Locale) Page {
 	return p
 }
 
+// Offer adds the form for an act; the parameters are those of Reader.Form. It returns the form for further changes.
+func (p *Page) Offer(loc doc.Locale, reader Reader, act, subject, quote, value string, pairs ...any) *Form {
+	p.Forms = append(p.Forms, reader.Form(loc, act, subject, quote, value, pairs...))
+	return &p.Forms[len(p.Forms)-1]
+}
+
 // Option is an option of a form, or a hidden field.
 type Option struct {
 	Name, Value, Text, Hint string
@@ -234,9 +239,4 @@ func CommandID(form, participant, choice string) (id string, ok bool) {
 func (f Submitted) LastDay() (*timestamppb.Timestamp, bool) {
 	day, err := time.ParseInLocation(time.DateOnly, f.Time, doc.Rome)
 	return timestamppb.New(day.AddDate(0, 0, 1).Add(-time.Second)), err == nil
-}
-
-// MinutesLink returns the link from a page with forms to the minutes of its session.
-func MinutesLink(loc doc.Locale, workspace, session string) doc.Line {
-	return doc.Line{loc.Link("page/minutes", "/w/"+workspace+"/s/"+session+"/minutes")}
 }

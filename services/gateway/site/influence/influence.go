@@ -135,20 +135,20 @@ func thanksPage(loc doc.Locale, workspace, title string, influence *apiv1.Meetin
 func resultsPage(loc doc.Locale, name string, periods []*apiv1.InfluencePeriodView, mayBegin bool) Influence {
 	page := Influence{Kind: loc.Say("page/influence"), Title: name, Notes: []string{loc.Say("page/influence-what")}}
 	open := false
-	for _, p := range periods {
+	for _, period := range periods {
 		line := Period{Title: loc.Say(
-			"page/influence-period", "from", loc.Day(p.OpenedAt.AsTime()), "to", loc.Day(p.ClosesAt.AsTime()),
+			"page/influence-period", "from", loc.Day(period.OpenedAt.AsTime()), "to", loc.Day(period.ClosesAt.AsTime()),
 		)}
-		switch closed := p.Result; {
-		case closed == nil:
+		switch result := period.Result; {
+		case result == nil:
 			line.Summary = loc.Say("page/influence-open")
 			open = true
-		case len(closed.Results) == 0:
-			line.Summary = loc.Say("page/influence-too-few", "n", doc.Itoa(closed.People))
+		case len(result.Results) == 0:
+			line.Summary = loc.Say("page/influence-too-few", "n", result.People)
 		default:
-			line.Summary = loc.Say("page/influence-people", "n", doc.Itoa(closed.People))
-			for _, c := range closed.Results {
-				line.Constituencies = append(line.Constituencies, influenceLine(loc, c))
+			line.Summary = loc.Say("page/influence-people", "n", result.People)
+			for _, constituency := range result.Results {
+				line.Constituencies = append(line.Constituencies, influenceLine(loc, constituency))
 			}
 		}
 
@@ -174,8 +174,8 @@ func influenceLine(loc doc.Locale, result *eventv1.InfluenceResult) Line {
 		}
 
 		counts := loc.Say(
-			"page/influence-counts", "higher", doc.Itoa(result.Roles.Higher), "equal", doc.Itoa(result.Roles.Equal),
-			"lower", doc.Itoa(result.Roles.Lower),
+			"page/influence-counts", "higher", result.Roles.Higher, "equal", result.Roles.Equal,
+			"lower", result.Roles.Lower,
 		)
 		line.Notes = append(line.Notes, loc.Say(key), counts+" "+loc.Say("page/influence-gap", "gap", signedGap(loc, gap)))
 	}
@@ -184,10 +184,8 @@ func influenceLine(loc doc.Locale, result *eventv1.InfluenceResult) Line {
 		line.Notes = append(line.Notes, loc.Say("page/influence-extent")+" "+loc.Say(extentDegrees[int(result.Extent)-1]))
 	}
 
-	if s := result.Same; s != nil {
-		counts := loc.Say(
-			"page/influence-same-counts", "yes", doc.Itoa(s.Yes), "no", doc.Itoa(s.No), "unknown", doc.Itoa(s.DoNotKnow),
-		)
+	if same := result.Same; same != nil {
+		counts := loc.Say("page/influence-same-counts", "yes", same.Yes, "no", same.No, "unknown", same.DoNotKnow)
 		line.Notes = append(line.Notes, loc.Say("page/influence-same")+" "+counts)
 	}
 

@@ -1,6 +1,7 @@
 package jointdocument
 
 import (
+	"cmp"
 	"math"
 	"net/url"
 
@@ -51,14 +52,11 @@ func organisationsPage(loc doc.Locale, reader forms.Reader, group *apiv1.Initiat
 			name = doc.Piece{Text: name.Text, Href: here + "?of=" + url.QueryEscape(participant.Participant)}
 		}
 
-		delegates := builder.Names(participant.GetDelegation().GetDelegates())
-		if delegates == "" {
-			delegates = builder.Say("page/text-no-delegate")
-		}
+		delegates := cmp.Or(builder.Names(participant.GetDelegation().GetDelegates()), builder.Say("page/text-no-delegate"))
 
 		if seats := participant.GetDelegation().GetSeats(); seats > 0 {
 			taken := doc.Itoa(len(participant.Delegation.Delegates))
-			delegates += " (" + builder.Say("page/text-seats-taken", "n", taken, "seats", doc.Itoa(seats)) + ")"
+			delegates += " (" + builder.Say("page/text-seats-taken", "n", taken, "seats", seats) + ")"
 		}
 
 		lines = append(lines, doc.Line{name, {Text: ": " + delegates}})
@@ -67,12 +65,7 @@ func organisationsPage(loc doc.Locale, reader forms.Reader, group *apiv1.Initiat
 		}
 	}
 
-	if len(lines) == 0 {
-		builder.show(builder.Empty("page/text-no-bodies"))
-	} else {
-		builder.show(doc.Bullets(lines))
-	}
-
+	builder.show(builder.BulletsOr(lines, "page/text-no-bodies"))
 	if reader.Facilitates { // among few delegates, the numbers would tell the others who uses the services
 		builder.showBalance()
 	}
@@ -91,18 +84,18 @@ const plannedExperts = 3
 // showBalance shows the free seats of the organisations, and how many of their delegates are experts and professionals.
 func (t *textPage) showBalance() {
 	constituency := map[string]string{}
-	for _, p := range t.group.GetParticipants() {
-		constituency[p.Participant] = p.Constituency
+	for _, participant := range t.group.GetParticipants() {
+		constituency[participant.Participant] = participant.Constituency
 	}
 
 	experts, professionals, free := 0, 0, 0
-	for _, p := range t.group.GetParticipants() {
-		if p.Forgotten {
+	for _, participant := range t.group.GetParticipants() {
+		if participant.Forgotten {
 			continue
 		}
 
-		delegates := p.GetDelegation().GetDelegates()
-		free += max(0, int(p.GetDelegation().GetSeats())-len(delegates))
+		delegates := participant.GetDelegation().GetDelegates()
+		free += max(0, int(participant.GetDelegation().GetSeats())-len(delegates))
 
 		for _, who := range delegates {
 			switch constituency[who] {
@@ -115,7 +108,7 @@ func (t *textPage) showBalance() {
 	}
 
 	if free > 0 {
-		t.show(t.Paragraph("page/text-seats-free", "n", doc.Itoa(free)))
+		t.show(t.Paragraph("page/text-seats-free", "n", free))
 	}
 	if professionals == 0 {
 		return
@@ -123,57 +116,53 @@ func (t *textPage) showBalance() {
 
 	ratio := t.Decimal(math.Round(100*float64(experts)/float64(professionals)) / 100)
 	blocks := []doc.Block{t.Paragraph(
-		"page/text-experts-count", "experts", doc.Itoa(experts), "professionals", doc.Itoa(professionals), "ratio", ratio,
+		"page/text-experts-count", "experts", experts, "professionals", professionals, "ratio", ratio,
 	)}
 
 	if missing, changes := initiative.MissingExperts(experts, professionals, plannedExperts); missing > 0 {
-		blocks = append(blocks, t.Paragraph("page/text-experts-missing", "n", doc.Itoa(missing), "seats", doc.Itoa(changes)))
+		blocks = append(blocks, t.Paragraph("page/text-experts-missing", "n", missing, "seats", changes))
 	}
 
 	blocks = append(blocks, t.Note("page/text-experts-what"))
 	t.show(t.Section("experts", "page/text-experts", blocks...))
 }
 
-func groupsAddress(workspace, session string) string {
-	return "/w/" + workspace + "/s/" + session + "/groups"
-}
-
 // showPlenaries links to the working groups of the meetings that are not over.
 func (t *textPage) showPlenaries() {
 	var lines []doc.Line
-	for _, s := range t.group.GetSessions() {
-		notOver := s.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
-		if notOver && s.GetPartOf() == "" {
-			lines = append(lines, doc.Line{{Text: s.Title, Href: groupsAddress(t.reader.Workspace, s.Id)}})
+	for _, session := range t.group.GetSessions() {
+		notOver := session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED ||
+			session.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
+		if notOver && session.GetPartOf() == "" {
+			lines = append(lines, doc.Line{{
+				Text: session.Title, Href: "/w/" + t.reader.Workspace + "/s/" + session.Id + "/groups",
+			}})
 		}
 	}
 
-	if len(lines) > 0 {
-		t.show(t.Section("groups", "page/groups", doc.Bullets(lines)))
-	}
+	t.show(t.OptionalList("groups", "page/groups", lines)...)
 }
 
 // offerDelegates offers to change who represents an organisation. People who represent another one are omitted.
 func (t *textPage) offerDelegates(organisation *apiv1.ParticipantView) {
-	sent, who := map[string]bool{}, t.Name(organisation.Participant)
-	for _, p := range t.group.GetParticipants() {
-		for _, delegate := range p.GetDelegation().GetDelegates() {
-			sent[delegate] = true
+	represents, who := map[string]bool{}, t.Name(organisation.Participant)
+	for _, participant := range t.group.GetParticipants() {
+		for _, delegate := range participant.GetDelegation().GetDelegates() {
+			represents[delegate] = true
 		}
 	}
 
 	free := &forms.ChoiceField{Label: t.Say("page/text-person")}
-	for _, p := range t.group.GetParticipants() {
-		if p.Body == "" && p.Delegation == nil && !sent[p.Participant] && !p.Forgotten && p.MergedInto == "" {
+	for _, participant := range doc.Members(t.group.GetParticipants()) {
+		if participant.Body == "" && participant.Delegation == nil && !represents[participant.Participant] {
 			free.Options = append(free.Options, forms.Option{
-				Value: organisation.Participant + " " + p.Participant, Text: t.Name(p.Participant),
+				Value: organisation.Participant + " " + participant.Participant, Text: t.Name(participant.Participant),
 			})
 		}
 	}
 
 	if len(free.Options) > 0 {
-		t.offer(actSendDelegate, organisation.Participant, "", "who", who)
-		t.page.Forms[len(t.page.Forms)-1].Choice = free
+		t.offer(actSendDelegate, organisation.Participant, "", "who", who).Choice = free
 	}
 
 	seats := ""

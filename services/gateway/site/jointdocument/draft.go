@@ -76,22 +76,22 @@ type textPage struct {
 }
 
 func newTextPage(
-	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, d *apiv1.JointDocumentView, title string,
+	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, title string,
 ) *textPage {
 	return &textPage{
-		People: doc.NewGroupPeople(loc, group.GetParticipants()), reader: reader, group: group, document: d,
+		People: doc.NewGroupPeople(loc, group.GetParticipants()), reader: reader, group: group, document: document,
 		page: forms.Page{Kind: loc.Say("page/text"), Title: title, Problem: reader.Problem},
 	}
 }
 
-func (t *textPage) link(key, href string, pairs ...string) {
+func (t *textPage) link(key, href string, pairs ...any) {
 	t.page.Links = append(t.page.Links, doc.Piece{Text: t.Say(key, pairs...), Href: href})
 }
 
 func (t *textPage) show(blocks ...doc.Block) { t.page.Blocks = append(t.page.Blocks, blocks...) }
 
-func (t *textPage) offer(do, who, value string, pairs ...string) {
-	t.page.Forms = append(t.page.Forms, t.reader.Form(t.Locale, do, who, "", value, pairs...))
+func (t *textPage) offer(act, subject, value string, pairs ...any) *forms.Form {
+	return t.page.Offer(t.Locale, t.reader, act, subject, "", value, pairs...)
 }
 
 // build sets the levels of the headings, which begin below the title.
@@ -111,27 +111,21 @@ func listPage(
 	builder.link("page/text-bodies", doc.InitiativeAddress(reader.Workspace, id, "/organisations"))
 	builder.page.Notes = []string{builder.Say("page/texts-what")}
 
-	if len(documents) == 0 {
-		builder.show(builder.Empty("page/texts-none"))
-	}
-
 	var lines []doc.Line
-	for _, d := range documents {
-		last := uint32(len(d.Versions))
-		line := doc.Line{{Text: d.Title, Href: textAddress(reader.Workspace, d.Id, last)}, {Text: " – "}}
+	for _, document := range documents {
+		last := uint32(len(document.Versions))
+		line := doc.Line{{Text: document.Title, Href: textAddress(reader.Workspace, document.Id, last)}, {Text: " – "}}
 		if last == 0 {
 			line = line.Add(builder.Say("page/text-draft"))
 		} else {
 			line = line.Add(
-				builder.Say("page/text-version", "n", doc.Itoa(last)) + ", " + builder.endorsementCount(d.Versions[last-1]),
+				builder.Say("page/text-version", "n", last) + ", " + builder.endorsementCount(document.Versions[last-1]),
 			)
 		}
 		lines = append(lines, line)
 	}
 
-	if len(lines) > 0 {
-		builder.show(doc.Bullets(lines))
-	}
+	builder.show(builder.BulletsOr(lines, "page/texts-none"))
 	if reader.Facilitates {
 		builder.offer(actBeginText, "", "")
 	}
@@ -140,14 +134,14 @@ func listPage(
 }
 
 // endorsementCount returns how many organisations endorse a version.
-func (t *textPage) endorsementCount(v *apiv1.VersionView) string {
+func (t *textPage) endorsementCount(version *apiv1.VersionView) string {
 	yes := 0
-	for _, e := range v.Endorsements {
+	for _, e := range version.Endorsements {
 		if e.Endorsement == eventv1.Endorsement_ENDORSEMENT_YES {
 			yes++
 		}
 	}
-	return t.Say("page/text-endorsed", "n", doc.Itoa(yes))
+	return t.Say("page/text-endorsed", "n", yes)
 }
 
 // draftPage builds the page of a draft.
@@ -160,17 +154,17 @@ func draftPage(
 	builder.page.Notes = []string{builder.Say("page/text-draft-what")}
 
 	if last > 0 && document.Changed {
-		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-changed-since", "n", doc.Itoa(last)))
+		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-changed-since", "n", last))
 	}
 
 	ready := len(document.Passages) > 0
-	for i, p := range document.Passages {
-		ready = ready && !p.Disputed && len(p.Texts) == 1
+	for i, passage := range document.Passages {
+		ready = ready && !passage.Disputed && len(passage.Texts) == 1
 		change := doc.Piece{
-			Text: builder.Say("page/text-change", "n", doc.Itoa(i+1)),
-			Href: passageAddress(reader.Workspace, document.Id, p.Passage),
+			Text: builder.Say("page/text-change", "n", i+1),
+			Href: passageAddress(reader.Workspace, document.Id, passage.Passage),
 		}
-		builder.passage(i, p, append(builder.draftPassage(p), doc.Block{Link: &change}))
+		builder.passage(i, passage, append(builder.draftPassage(passage), doc.Block{Link: &change}))
 	}
 
 	if reader.Me != "" {
@@ -182,7 +176,7 @@ func draftPage(
 
 	switch {
 	case reader.Facilitates && ready:
-		builder.offer(actPublishText, doc.Itoa(document.Change), "", "n", doc.Itoa(last+1))
+		builder.offer(actPublishText, doc.Itoa(document.Change), "", "n", last+1)
 	case reader.Facilitates && len(document.Passages) > 0:
 		builder.show(builder.Notice("page/text-not-ready"))
 	}
@@ -191,12 +185,13 @@ func draftPage(
 }
 
 // undecidedPassages returns the numbers of the passages that the group has neither decided on nor brought to a meeting.
-func undecidedPassages(d *apiv1.JointDocumentView) (passages []uint32) {
-	waits := func(i *apiv1.PassageItem) bool { return !i.Withdrawn }
-	for _, p := range d.Passages {
-		open := p.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN && p.Decision == "" && len(p.Texts) == 1
-		if open && !slices.ContainsFunc(p.Items, waits) {
-			passages = append(passages, p.Passage)
+func undecidedPassages(document *apiv1.JointDocumentView) (passages []uint32) {
+	waits := func(item *apiv1.PassageItem) bool { return !item.Withdrawn }
+	for _, passage := range document.Passages {
+		open := passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN && passage.Decision == "" &&
+			len(passage.Texts) == 1
+		if open && !slices.ContainsFunc(passage.Items, waits) {
+			passages = append(passages, passage.Passage)
 		}
 	}
 
@@ -212,17 +207,17 @@ func (t *textPage) links() {
 		t.link("page/text-draft", textAddress(t.reader.Workspace, t.document.Id, 0))
 	}
 
-	for _, v := range slices.Backward(t.document.Versions) {
-		if v.Version != t.document.Version {
-			t.link("page/text-version", textAddress(t.reader.Workspace, t.document.Id, v.Version), "n", doc.Itoa(v.Version))
+	for _, version := range slices.Backward(t.document.Versions) {
+		if version.Version != t.document.Version {
+			t.link("page/text-version", textAddress(t.reader.Workspace, t.document.Id, version.Version), "n", version.Version)
 		}
 	}
 }
 
 // passage adds a passage, with the address that people cite.
-func (t *textPage) passage(place int, p *apiv1.PassageView, blocks []doc.Block) {
-	title := doc.Line{{Text: t.Say("page/text-passage", "n", doc.Itoa(place+1))}}
-	t.show(doc.NewSection("p"+doc.Itoa(p.Passage), title, blocks...))
+func (t *textPage) passage(place int, passage *apiv1.PassageView, blocks []doc.Block) {
+	title := doc.Line{{Text: t.Say("page/text-passage", "n", place+1)}}
+	t.show(doc.NewSection("p"+doc.Itoa(passage.Passage), title, blocks...))
 }
 
 // texts returns the texts of a passage, with a note if there are several.
@@ -244,28 +239,27 @@ func (t *textPage) wording(text *apiv1.PassageText) doc.Block {
 }
 
 // status returns what became of a passage, with the decision or the source behind it.
-func (t *textPage) status(p *apiv1.PassageView) doc.Block {
-	line := doc.Line{{Text: t.Label(p.Status), Strong: true}}
+func (t *textPage) status(passage *apiv1.PassageView) doc.Block {
+	line := doc.Line{{Text: t.Label(passage.Status), Strong: true}}
 	switch {
-	case p.StatedIn != "":
-		line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: p.StatedIn, Verbatim: true})
-	case p.Decision != "":
-		href := "/w/" + t.reader.Workspace + "/d/" + p.Decision + "/page"
-		line = append(line, doc.Piece{Text: " – "}, t.Link("page/text-decision", href))
+	case passage.StatedIn != "":
+		line = line.Add(" – ", doc.OwnWords(passage.StatedIn)...)
+	case passage.Decision != "":
+		line = line.Add(" – ", t.Link("page/text-decision", doc.DecisionAddress(t.reader.Workspace, passage.Decision)))
 	}
 
 	return doc.Paragraph(line)
 }
 
 // draftPassage returns the texts of a passage in the draft, its status and the open disputes.
-func (t *textPage) draftPassage(p *apiv1.PassageView) []doc.Block {
-	blocks := append(t.texts(p.Texts), t.status(p))
-	for _, i := range p.Items {
-		if !i.Disputes || i.Withdrawn || !p.Disputed {
+func (t *textPage) draftPassage(passage *apiv1.PassageView) []doc.Block {
+	blocks := append(t.texts(passage.Texts), t.status(passage))
+	for _, item := range passage.Items {
+		if !item.Disputes || item.Withdrawn || !passage.Disputed {
 			continue
 		}
-		line := doc.Line{{Text: t.Say("page/text-disputed", "who", t.Name(i.By)) + " "}}
-		blocks = append(blocks, doc.Paragraph(append(line, t.Quote(i.By, i.Objection)...)))
+		line := doc.Line{{Text: t.Say("page/text-disputed", "who", t.Name(item.By)) + " "}}
+		blocks = append(blocks, doc.Paragraph(append(line, t.Quote(item.By, item.Objection)...)))
 	}
 
 	return blocks
@@ -292,7 +286,7 @@ func passagePage(
 	}
 
 	read := formatTextNumbers(view)
-	if reader.Problem != "" && reader.Last.Act == actWritePassage { // keeps what the author typed, and which texts they had read
+	if reader.Problem != "" && reader.Last.Act == actWritePassage { // keeps the input, and which texts its author had read
 		read = reader.Last.Subject
 	}
 
@@ -323,8 +317,8 @@ func formatTextNumbers(p *apiv1.PassageView) string {
 }
 
 // parseTextNumbers returns the numbers of texts in a form.
-func parseTextNumbers(who string) (numbers []uint32) {
-	for _, field := range strings.Fields(who) {
+func parseTextNumbers(subject string) (numbers []uint32) {
+	for _, field := range strings.Fields(subject) {
 		if number, err := strconv.ParseUint(field, 10, 32); err == nil {
 			numbers = append(numbers, uint32(number))
 		}

@@ -41,7 +41,7 @@ func workingGroupsPage(
 
 	for i, group := range groups {
 		blocks := []doc.Block{builder.Paragraph(
-			"page/groups-people", "n", doc.Itoa(len(group.Participants)), "who", builder.Names(group.Participants),
+			"page/groups-people", "n", len(group.Participants), "who", builder.Names(group.Participants),
 		)}
 		if slices.Contains(group.Participants, reader.Me) && reader.Me != "" {
 			blocks = append([]doc.Block{doc.Paragraph(doc.Strong(builder.Say("page/groups-yours")))}, blocks...)
@@ -49,13 +49,9 @@ func workingGroupsPage(
 			choice.Options = append(choice.Options, forms.Option{Value: group.Session.Id, Text: group.Session.Title})
 		}
 
+		address := "/w/" + reader.Workspace + "/s/" + group.Session.Id
 		if group.Speaker == "" {
-			blocks = append(
-				blocks,
-				doc.Paragraph(doc.Line{builder.Link(
-					"page/groups-speaker-none", "/w/"+reader.Workspace+"/s/"+group.Session.Id+"/lead",
-				)}),
-			)
+			blocks = append(blocks, doc.Paragraph(doc.Line{builder.Link("page/groups-speaker-none", address+"/lead")}))
 		} else {
 			blocks = append(blocks, builder.Paragraph("page/groups-speaker", "who", builder.Name(group.Speaker)))
 		}
@@ -64,7 +60,7 @@ func workingGroupsPage(
 			blocks = append(blocks, doc.Paragraph(doc.OwnWords(group.Report)))
 		}
 
-		title := doc.Line{{Text: group.Session.Title, Href: "/w/" + reader.Workspace + "/s/" + group.Session.Id}}
+		title := doc.Line{{Text: group.Session.Title, Href: address}}
 		builder.show(doc.NewSection("g"+doc.Itoa(i+1), title, blocks...))
 
 		if reader.Me != "" && group.Speaker == reader.Me && item != "" && !isOver {
@@ -80,8 +76,7 @@ func workingGroupsPage(
 	}
 
 	if reader.Me != "" && len(choice.Options) > 0 {
-		builder.offer(actChooseGroup, "", "")
-		builder.page.Forms[len(builder.page.Forms)-1].Choice = choice
+		builder.offer(actChooseGroup, "", "").Choice = choice
 	}
 
 	if reader.Facilitates {

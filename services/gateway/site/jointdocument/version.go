@@ -25,22 +25,22 @@ func versionPage(
 ) forms.Page {
 	builder := newTextPage(loc, reader, group, document, document.Title)
 	version, last := document.Versions[document.Version-1], uint32(len(document.Versions))
-	versionName := builder.Say("page/text-version-of", "n", doc.Itoa(document.Version), "day", builder.Date(version.At))
+	versionName := builder.Say("page/text-version-of", "n", document.Version, "day", builder.Date(version.At))
 	builder.page.Kind += " – " + versionName
 	builder.links()
 	here := textAddress(reader.Workspace, document.Id, document.Version)
 
 	if since == 0 && document.Version > 1 {
-		builder.link("page/text-compare", here+"?since="+doc.Itoa(document.Version-1), "n", doc.Itoa(document.Version-1))
+		builder.link("page/text-compare", here+"?since="+doc.Itoa(document.Version-1), "n", document.Version-1)
 	}
 	if document.Source != "" {
 		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-source", "source", document.Source))
 	}
 	if last > document.Version {
-		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-newer", "n", doc.Itoa(last)))
+		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-newer", "n", last))
 	}
 	if since > 0 {
-		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-compared", "n", doc.Itoa(since)))
+		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-compared", "n", since))
 	}
 
 	place := 0
@@ -77,13 +77,13 @@ func versionPage(
 // endorsements shows the answers of the organisations, and offers a delegate to answer for their own.
 func (t *textPage) endorsements(version *apiv1.VersionView, latest bool) {
 	answers, lines := map[string]eventv1.Endorsement{}, []doc.Line{}
-	for _, e := range version.Endorsements {
-		answers[e.Organisation] = e.Endorsement
-		answer := t.Label(e.Endorsement) + ", " + t.Date(e.At)
-		if e.By != "" && e.By != e.Organisation {
-			answer = t.Say("page/text-endorsed-by", "says", answer, "who", t.Name(e.By))
+	for _, endorsement := range version.Endorsements {
+		answers[endorsement.Organisation] = endorsement.Endorsement
+		answer := t.Label(endorsement.Endorsement) + ", " + t.Date(endorsement.At)
+		if endorsement.By != "" && endorsement.By != endorsement.Organisation {
+			answer = t.Say("page/text-endorsed-by", "says", answer, "who", t.Name(endorsement.By))
 		}
-		lines = append(lines, doc.Line{{Text: t.Name(e.Organisation), Strong: true}, {Text: ": " + answer}})
+		lines = append(lines, doc.Line{{Text: t.Name(endorsement.Organisation), Strong: true}, {Text: ": " + answer}})
 	}
 
 	blocks := []doc.Block{doc.Paragraph(doc.Plain(t.endorsementCount(version)))}
@@ -92,9 +92,9 @@ func (t *textPage) endorsements(version *apiv1.VersionView, latest bool) {
 	}
 
 	var silent []string
-	for _, p := range t.group.GetParticipants() {
-		if _, answered := answers[p.Participant]; p.Body != "" && !p.Forgotten && !answered {
-			silent = append(silent, p.Participant)
+	for _, participant := range t.group.GetParticipants() {
+		if _, answered := answers[participant.Participant]; participant.Body != "" && !participant.Forgotten && !answered {
+			silent = append(silent, participant.Participant)
 		}
 	}
 

@@ -34,11 +34,8 @@ var (
 // changePage builds the page with the leader's acts on a session that does not go as announced.
 func changePage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	session := view.GetSession()
-	page := forms.Page{
-		Kind: loc.Say("page/change-session"), Title: session.GetTitle(), Problem: reader.Problem,
-		Links: forms.MinutesLink(loc, reader.Workspace, session.GetId()),
-	}
-	add := func(do, value string) { page.Forms = append(page.Forms, reader.Form(loc, do, "", "", value)) }
+	page := sessionPage(loc, "page/change-session", reader, session)
+	add := func(act, value string) { page.Offer(loc, reader, act, "", "", value) }
 
 	voted := slices.ContainsFunc(view.GetItems(), func(i *apiv1.ItemView) bool {
 		return slices.ContainsFunc(i.Decisions, func(d *apiv1.DecisionView) bool { return d.OpenedAt != nil })

@@ -33,41 +33,36 @@ var (
 // administrators of the data see all contributions.
 func contributionsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	people := doc.NewGroupPeople(loc, view.GetSeats())
-	page := forms.Page{
-		Kind: loc.Say("page/my-words"), Title: view.GetSession().GetTitle(), Problem: reader.Problem,
-		Links: forms.MinutesLink(loc, reader.Workspace, view.GetSession().GetId()),
-	}
+	page := sessionPage(loc, "page/my-words", reader, view.GetSession())
 
-	for _, i := range view.GetItems() {
-		for _, contribution := range i.Contributions {
+	for _, item := range view.GetItems() {
+		for _, contribution := range item.Contributions {
 			mine := reader.Me != "" && contribution.By == reader.Me
-			typed := reader.Me != "" && contribution.EnteredBy == reader.Me && !mine
+			typedByMe := reader.Me != "" && contribution.EnteredBy == reader.Me && !mine
 			hasWords := contribution.Text != "" || contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN ||
 				contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD
-			who := i.Id + " " + doc.Itoa(contribution.Number)
-			title := []string{"item", i.Title, "n", doc.Itoa(contribution.Number)}
+			subject := item.Id + " " + doc.Itoa(contribution.Number)
+			title := []any{"item", item.Title, "n", contribution.Number}
 
 			if reader.AdministersData && !mine && hasWords {
-				page.Forms = append(page.Forms, reader.Form(loc, actForgetWords, who, contribution.Text, "", title...))
+				page.Offer(loc, reader, actForgetWords, subject, contribution.Text, "", title...)
 			}
-			if !mine && (!typed || len(view.ApprovedBy) > 0) {
+			if !mine && (!typedByMe || len(view.ApprovedBy) > 0) {
 				continue
 			}
 
 			if contribution.Text != "" {
-				f := reader.Form(loc, actCorrect, who, "", contribution.Text, title...)
-				if typed {
-					f.Explanation = loc.Say("page/do-correct-typing", "who", people.Name(contribution.By))
+				form := page.Offer(loc, reader, actCorrect, subject, "", contribution.Text, title...)
+				if typedByMe {
+					form.Explanation = loc.Say("page/do-correct-typing", "who", people.Name(contribution.By))
 				}
-				page.Forms = append(page.Forms, f)
 			}
 
 			if mine && hasWords {
-				f := reader.Form(loc, actWithdraw, who, contribution.HiddenReason, "", title...)
+				form := page.Offer(loc, reader, actWithdraw, subject, contribution.HiddenReason, "", title...)
 				if missing := people.MissingWords(contribution.WordsGone); missing != "" {
-					f.Explanation = missing + " " + f.Explanation
+					form.Explanation = missing + " " + form.Explanation
 				}
-				page.Forms = append(page.Forms, f)
 			}
 		}
 	}

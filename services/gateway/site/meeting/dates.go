@@ -92,7 +92,7 @@ func datesPage(loc doc.Locale, input DatesInput) Dates {
 		page.Facts = append(page.Facts, session.Place)
 	}
 	if session.GetMinutes() > 0 {
-		page.Facts = append(page.Facts, loc.Say("page/minutes-n", "n", doc.Itoa(session.Minutes)))
+		page.Facts = append(page.Facts, loc.Say("page/minutes-n", "n", session.Minutes))
 	}
 
 	switch {
@@ -135,7 +135,7 @@ func datesPage(loc doc.Locale, input DatesInput) Dates {
 		datesDay := DatesDay{Value: dateValue(day.StartsAt), Text: startText(loc, day.StartsAt, input.Now)}
 		datesDay.Chosen = slices.Contains(can, datesDay.Value)
 		if day.Asked > 0 {
-			datesDay.Available = loc.Say("page/dates-can", "can", doc.Itoa(day.Can), "asked", doc.Itoa(day.Asked))
+			datesDay.Available = loc.Say("page/dates-can", "can", day.Can, "asked", day.Asked)
 		}
 		page.Days = append(page.Days, datesDay)
 	}
@@ -161,14 +161,12 @@ func startText(loc doc.Locale, instant *timestamppb.Timestamp, now time.Time) st
 		return ""
 	}
 
-	t := instant.AsTime().In(doc.Rome)
-	day := loc.Day(t)
-	if t.Year() == now.In(doc.Rome).Year() {
-		day = strings.TrimSuffix(day, " "+doc.Itoa(t.Year()))
+	start := instant.AsTime().In(doc.Rome)
+	day := loc.Day(start)
+	if start.Year() == now.In(doc.Rome).Year() {
+		day = strings.TrimSuffix(day, " "+doc.Itoa(start.Year()))
 	}
 
-	return loc.Say(
-		"page/dates-day", "weekday", loc.Say("page/weekday-"+doc.Itoa(int(t.Weekday()))), "day", day,
-		"time", doc.FormatClock(instant),
-	)
+	weekday := loc.Say("page/weekday-" + doc.Itoa(int(start.Weekday())))
+	return loc.Say("page/dates-day", "weekday", weekday, "day", day, "time", doc.FormatClock(instant))
 }

@@ -144,14 +144,8 @@ func loadDates(r *site.Request, minSequence uint64) (*datesVisit, error) {
 
 // participantName returns the name of a participant in their group, or "" if the query fails.
 func participantName(r *site.Request, group access.InitiativeRef, id string) string {
-	view, err := rpc.GetInitiative.Unredacted(
-		r.Context(), r.API, site.InitiativeRequest(group.Workspace, group.Initiative),
-	)
-	if err != nil {
-		return ""
-	}
-
-	for _, participant := range view.Participants {
+	view, _ := site.LoadWholeInitiative(r, group.Workspace, group.Initiative)
+	for _, participant := range view.GetParticipants() {
 		if participant.Participant == id {
 			return participant.Name
 		}

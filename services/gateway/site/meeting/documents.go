@@ -46,19 +46,15 @@ var (
 // documentsPage builds the page with the reader's acts on the documents of a session.
 func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	id := view.GetSession().GetId()
-	page := forms.Page{
-		Kind: loc.Say("page/documents"), Title: view.GetSession().GetTitle(), Problem: reader.Problem,
-		Links: forms.MinutesLink(loc, reader.Workspace, id),
-	}
+	page := sessionPage(loc, "page/documents", reader, view.GetSession())
 
 	if reader.Me != "" || reader.Facilitates {
-		f := reader.Form(loc, actAddDocument, "", "", "")
-		f.File = &forms.Field{
+		form := page.Offer(loc, reader, actAddDocument, "", "", "")
+		form.File = &forms.Field{
 			Label: loc.Say("page/document-file"),
 			Hint:  loc.Say("page/document-file-hint", "most", strconv.Itoa(session.DocumentBytesMost>>20)),
 		}
-		f.Accepts, f.Action = documentTypes, "/w/"+reader.Workspace+"/s/"+id+"/documents/add"
-		page.Forms = append(page.Forms, f)
+		form.Accepts, form.Action = documentTypes, "/w/"+reader.Workspace+"/s/"+id+"/documents/add"
 	}
 
 	for _, document := range view.GetDocuments() {
@@ -73,18 +69,18 @@ func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView)
 			})
 		}
 		if reader.Me != "" && document.By == reader.Me || reader.Facilitates && document.By == "" {
-			page.Forms = append(page.Forms, reader.Form(loc, actWithdrawDocument, number, document.Title, "", "n", number))
+			page.Offer(loc, reader, actWithdrawDocument, number, document.Title, "", "n", number)
 		}
 		if reader.AdministersData && document.By != reader.Me {
-			page.Forms = append(page.Forms, reader.Form(loc, actForgetDocument, number, document.Title, "", "n", number))
+			page.Offer(loc, reader, actForgetDocument, number, document.Title, "", "n", number)
 		}
 
 		switch {
 		case !reader.Facilitates:
 		case document.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN:
-			page.Forms = append(page.Forms, reader.Form(loc, actShowDocument, number, document.HiddenReason, "", "n", number))
+			page.Offer(loc, reader, actShowDocument, number, document.HiddenReason, "", "n", number)
 		default:
-			page.Forms = append(page.Forms, reader.Form(loc, actHideDocument, number, document.Title, "", "n", number))
+			page.Offer(loc, reader, actHideDocument, number, document.Title, "", "n", number)
 		}
 	}
 

@@ -24,11 +24,8 @@ const (
 // leadPage builds the page.
 func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	people := doc.NewGroupPeople(loc, view.GetSeats())
-	page := forms.Page{
-		Kind: loc.Say("page/lead"), Title: view.GetSession().GetTitle(),
-		Links: forms.MinutesLink(loc, reader.Workspace, view.GetSession().GetId()), Problem: reader.Problem,
-		Notes: []string{loc.Say("page/lead-usual")},
-	}
+	page := sessionPage(loc, "page/lead", reader, view.GetSession())
+	page.Notes = []string{loc.Say("page/lead-usual")}
 
 	leader := view.GetLead().GetParticipant()
 	if leader != "" {
@@ -40,53 +37,49 @@ func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) form
 		return page
 	}
 
-	form := func(do, who, explanation, button string) {
+	offer := func(act, subject, explanation, button string) {
 		page.Forms = append(page.Forms, forms.Form{
-			Explanation: explanation, Button: button, Command: reader.NewCommandID(), Act: do, Subject: who,
+			Explanation: explanation, Button: button, Command: reader.NewCommandID(), Act: act, Subject: subject,
 		})
 	}
 
-	present := func(id string) bool {
-		return slices.ContainsFunc(view.GetSeats(), func(participant *apiv1.ParticipantView) bool {
-			return participant.Participant == id && participant.Present
-		})
-	}
+	present := people.ByID[reader.Me].GetPresent()
 
 	leads := reader.Me != "" && leader == reader.Me
 	asks := view.GetLead().GetAsks()
-	own := slices.ContainsFunc(asks, func(a *apiv1.LeadAsk) bool { return a.Participant == reader.Me })
+	hasAsked := slices.ContainsFunc(asks, func(a *apiv1.LeadAsk) bool { return a.Participant == reader.Me })
 
 	for _, ask := range asks {
 		explanation := loc.Say(
-			"page/lead-asks", "who", people.Name(ask.Participant), "agreed", doc.Itoa(len(ask.Agreed)),
-			"needed", doc.Itoa(ask.Needed),
+			"page/lead-asks", "who", people.Name(ask.Participant), "agreed", len(ask.Agreed),
+			"needed", ask.Needed,
 		)
 		switch {
 		case reader.Facilitates:
-			form(actHandOver, "", explanation, loc.Say("page/lead-here"))
+			offer(actHandOver, "", explanation, loc.Say("page/lead-here"))
 		case slices.Contains(ask.Agreed, reader.Me):
-			form(actAgreeToLead, "", explanation, loc.Say("page/lead-back"))
+			offer(actAgreeToLead, "", explanation, loc.Say("page/lead-back"))
 		case slices.Contains(ask.Among, reader.Me):
-			form(actAgreeToLead, ask.Participant, explanation, loc.Say("page/lead-agree"))
+			offer(actAgreeToLead, ask.Participant, explanation, loc.Say("page/lead-agree"))
 		}
 	}
 
 	if (reader.Facilitates || leads) && leader != "" && len(asks) == 0 {
-		form(actHandOver, "", "", loc.Say("page/lead-give-back"))
+		offer(actHandOver, "", "", loc.Say("page/lead-give-back"))
 	}
 
 	if reader.Facilitates || leads {
 		for _, seat := range view.GetSeats() {
 			if seat.Present && seat.Participant != reader.Me && seat.Participant != leader {
-				form(actHandOver, seat.Participant, "", loc.Say("page/lead-to", "who", people.Name(seat.Participant)))
+				offer(actHandOver, seat.Participant, "", loc.Say("page/lead-to", "who", people.Name(seat.Participant)))
 			}
 		}
-	} else if present(reader.Me) && !own {
-		what := "page/lead-ask-what"
+	} else if present && !hasAsked {
+		explanationKey := "page/lead-ask-what"
 		if view.GetSession().GetPartOf() != "" {
-			what = "page/groups-lead-what"
+			explanationKey = "page/groups-lead-what"
 		}
-		form(actAskToLead, reader.Me, loc.Say(what), loc.Say("page/lead-ask"))
+		offer(actAskToLead, reader.Me, loc.Say(explanationKey), loc.Say("page/lead-ask"))
 	}
 
 	return page
@@ -99,14 +92,14 @@ func loadLeadActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 
 	return site.Acts{
 		Page: func(reader forms.Reader) forms.Page { return leadPage(r.Locale(), reader, view) },
-		Command: func(form forms.Submitted) proto.Message {
-			switch form.Act {
+		Command: func(offer forms.Submitted) proto.Message {
+			switch offer.Act {
 			case actHandOver:
-				return &commandv1.HandOverLead{Workspace: workspace, Session: id, Participant: form.Subject}
+				return &commandv1.HandOverLead{Workspace: workspace, Session: id, Participant: offer.Subject}
 			case actAskToLead:
 				return &commandv1.AskToLead{Workspace: workspace, Session: id, Participant: reader.Me}
 			case actAgreeToLead:
-				return &commandv1.AgreeToLead{Workspace: workspace, Session: id, Participant: reader.Me, With: form.Subject}
+				return &commandv1.AgreeToLead{Workspace: workspace, Session: id, Participant: reader.Me, With: offer.Subject}
 			}
 			return nil
 		},

@@ -48,14 +48,12 @@ func ownWordsPage(loc doc.Locale, groups []string, meetings map[string][]OwnMeet
 		}
 
 		if len(lines) > 0 {
-			document.Blocks = append(
-				document.Blocks, doc.NewSection("group-"+doc.Itoa(i+1), doc.OwnWords(group), doc.Bullets(lines)),
-			)
+			document.Add(doc.NewSection("group-"+doc.Itoa(i+1), doc.OwnWords(group), doc.Bullets(lines)))
 		}
 	}
 
 	if len(document.Blocks) == 1 {
-		document.Blocks = append(document.Blocks, loc.Empty("page/own-words-none"))
+		document.Add(loc.Empty("page/own-words-none"))
 	}
 
 	doc.SetLevels(document.Blocks, 2)

@@ -6,7 +6,10 @@ import (
 	"embed"
 	"io"
 
+	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
+	"tavolo/services/gateway/site/forms"
 )
 
 // Routes are the addresses of this package.
@@ -32,6 +35,14 @@ var DocumentRoutes = []site.Route{
 
 //go:embed *.html
 var templates embed.FS
+
+// sessionPage begins a page with forms about a session, which links to its minutes.
+func sessionPage(loc doc.Locale, kindKey string, reader forms.Reader, session *apiv1.SessionSummary) forms.Page {
+	return forms.Page{
+		Kind: loc.Say(kindKey), Title: session.GetTitle(), Problem: reader.Problem,
+		Links: doc.Line{loc.Link("page/minutes", "/w/"+reader.Workspace+"/s/"+session.GetId()+"/minutes")},
+	}
+}
 
 // spreadsheetRoute returns the route of the empty table for a past session, in one format.
 func spreadsheetRoute(extension string) site.Route {

@@ -12,14 +12,14 @@ import (
 // item returns the contributions and decisions on an agenda item.
 func (b builder) item(item *apiv1.ItemView) (blocks []doc.Block) {
 	blocks = b.sources(item)
-	for _, a := range item.Attachments {
-		link := doc.Line{{Text: a.Title, Verbatim: true}, {Text: " – "}, {Text: a.Url, Verbatim: true}}
+	for _, attachment := range item.Attachments {
+		link := doc.Line{{Text: attachment.Title, Verbatim: true}, {Text: " – "}, {Text: attachment.Url, Verbatim: true}}
 		blocks = append(blocks, doc.Paragraph(b.Plain("page/attachment").Add(" ", link...)))
 	}
 
 	var lines []doc.Line
-	for _, c := range item.Contributions {
-		lines = append(lines, b.contribution(c, item.Contributions))
+	for _, contribution := range item.Contributions {
+		lines = append(lines, b.contribution(contribution, item.Contributions))
 	}
 
 	if len(lines) > 0 {
@@ -28,8 +28,8 @@ func (b builder) item(item *apiv1.ItemView) (blocks []doc.Block) {
 		blocks = append(blocks, b.Empty("page/nothing-said"))
 	}
 
-	for _, d := range item.Decisions {
-		blocks = append(blocks, b.decision(d))
+	for _, decision := range item.Decisions {
+		blocks = append(blocks, b.decision(decision))
 	}
 
 	return blocks
@@ -53,7 +53,7 @@ func (b builder) contribution(contribution *apiv1.ContributionView, contribution
 
 	for _, to := range contributions {
 		if contribution.Answers > 0 && to.Number == contribution.Answers {
-			text := b.Say("page/answers", "n", doc.Itoa(to.Number), "who", b.Name(to.By))
+			text := b.Say("page/answers", "n", to.Number, "who", b.Name(to.By))
 			if reply := b.Label(contribution.Reply); reply != "" {
 				text += " " + reply + "."
 			}
@@ -62,10 +62,10 @@ func (b builder) contribution(contribution *apiv1.ContributionView, contribution
 	}
 
 	if contribution.Amends > 0 {
-		line = line.Add(" " + b.Say("page/amends", "n", doc.Itoa(contribution.Amends)))
+		line = line.Add(" " + b.Say("page/amends", "n", contribution.Amends))
 	}
 	if contribution.TakesUp > 0 {
-		line = line.Add(" " + b.Say("page/takes-up", "n", doc.Itoa(contribution.TakesUp)))
+		line = line.Add(" " + b.Say("page/takes-up", "n", contribution.TakesUp))
 	}
 	if contribution.EnteredBy != "" && contribution.EnteredBy != contribution.By {
 		line = line.Add(" " + b.Say("page/entered-by", "who", b.Name(contribution.EnteredBy)))
@@ -79,42 +79,48 @@ func (b builder) contribution(contribution *apiv1.ContributionView, contribution
 
 // decision returns everything about a decision, as on its own page, and the role of each person.
 func (b builder) decision(decision *apiv1.DecisionView) doc.Block {
-	text := decisions.Builder{People: b.People, Decision: decision}
-	for _, r := range b.input.Roles {
-		if r.Initiative+":"+r.Session+":"+r.Id == decision.Id {
-			text.Roles = r.Roles
-		}
-	}
+	details := decisions.Builder{People: b.People, Decision: decision}
+	details.Roles = b.roles(decision)
 
 	id := "decision-" + strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
 	title := append(doc.Plain(b.Say("page/decision")+": "), doc.OwnWords(decisions.Heading(decision))...)
 	blocks := slices.Concat(
-		[]doc.Block{doc.Facts(b.Fact("page/state", text.State()))}, text.DisputeWarnings(), b.unclearOpeningNote(decision),
+		[]doc.Block{doc.Facts(b.Fact("page/state", details.State()))}, details.DisputeWarnings(),
+		b.unclearOpeningNote(decision),
 	)
 	if decision.Proposal != "" {
-		blocks = append(blocks, text.Proposal(id+"-proposal"))
+		blocks = append(blocks, details.Proposal(id+"-proposal"))
 	}
 
-	for _, a := range decision.Amendments {
-		text := b.Say("page/amended", "when", b.Moment(a.At))
-		if a.TakesUp > 0 {
-			text += " " + b.Say("page/takes-up", "n", doc.Itoa(a.TakesUp))
+	for _, amendment := range decision.Amendments {
+		note := b.Say("page/amended", "when", b.Moment(amendment.At))
+		if amendment.TakesUp > 0 {
+			note += " " + b.Say("page/takes-up", "n", amendment.TakesUp)
 		}
-		if a.Objector != "" {
-			text += " " + b.Say("page/act-objector", "who", b.Name(a.Objector))
+		if amendment.Objector != "" {
+			note += " " + b.Say("page/act-objector", "who", b.Name(amendment.Objector))
 		}
-		blocks = append(blocks, doc.Note(text))
+		blocks = append(blocks, doc.Note(note))
 	}
 
+	roles := append(details.GroupRoles(""), details.PersonRoles()...)
 	blocks = append(blocks,
-		b.Section(id+"-outcome", "page/outcome", text.Outcome()...),
-		b.Section(id+"-charter", "page/charter", text.Charter()),
-		b.Section(id+"-electorate", "page/electorate", b.shortenTables(id+"-electorate", text.Electorate()...)...),
-		b.Section(
-			id+"-roles", "page/roles", b.shortenTables(id+"-roles", append(text.GroupRoles(""), text.PersonRoles()...)...)...,
-		),
-		b.Section(id+"-follow-up", "page/follow-up", text.Acts()...),
+		b.Section(id+"-outcome", "page/outcome", details.Outcome()...),
+		b.Section(id+"-charter", "page/charter", details.Charter()),
+		b.Section(id+"-electorate", "page/electorate", b.shortenTables(id+"-electorate", details.Electorate()...)...),
+		b.Section(id+"-roles", "page/roles", b.shortenTables(id+"-roles", roles...)...),
+		b.Section(id+"-follow-up", "page/follow-up", details.Acts()...),
 	)
 
 	return doc.NewSection(id, title, blocks...)
+}
+
+// roles returns the judgements about a decision.
+func (b builder) roles(decision *apiv1.DecisionView) []*apiv1.Judgement {
+	for _, judged := range b.input.Roles {
+		if doc.FullID(judged) == decision.Id {
+			return judged.Roles
+		}
+	}
+	return nil
 }

@@ -10,36 +10,30 @@ import (
 // The methods that gave every participant a say (rounds, silent writing and others), for the appendix of the
 // minutes. None of them is a vote. Of check-in and check-out rounds the minutes mention only that they took place.
 
-// forms lists the methods in order; nil if there are none.
-func (b builder) forms() []doc.Block {
+// methods lists the methods in order; nil if there are none.
+func (b builder) methods() []doc.Block {
 	var lines []doc.Line
-	for _, f := range b.input.Session.GetForms() {
-		text := doc.FormatClock(f.At) + ". " + b.form(f)
-		for _, i := range b.input.Session.GetItems() {
-			if i.Id == f.Item && f.Item != "" {
-				text += " " + b.Say("page/form-on", "title", i.Title)
+	for _, method := range b.input.Session.GetForms() {
+		text := doc.FormatClock(method.At) + ". " + b.methodText(method)
+		for _, item := range b.input.Session.GetItems() {
+			if item.Id == method.Item && method.Item != "" {
+				text += " " + b.Say("page/form-on", "title", item.Title)
 			}
 		}
 		lines = append(lines, doc.Plain(text))
 	}
 
-	if len(lines) == 0 {
-		return nil
-	}
-
-	return []doc.Block{b.Section("forms", "page/forms", doc.Bullets(lines))}
+	return b.OptionalList("forms", "page/forms", lines)
 }
 
-func (b builder) form(form *apiv1.FormView) string {
+func (b builder) methodText(form *apiv1.FormView) string {
 	switch form.Kind {
 	case "round":
-		return b.Say("page/form-round", "spoke", doc.Itoa(form.Spoke), "passed", doc.Itoa(form.Passed))
+		return b.Say("page/form-round", "spoke", form.Spoke, "passed", form.Passed)
 	case "writing":
-		return b.Say("page/form-writing", "n", doc.Itoa(form.Notes))
+		return b.Say("page/form-writing", "n", form.Notes)
 	case "thumbs":
-		return b.Say(
-			"page/form-thumbs", "up", doc.Itoa(form.Up), "between", doc.Itoa(form.Between), "down", doc.Itoa(form.Down),
-		)
+		return b.Say("page/form-thumbs", "up", form.Up, "between", form.Between, "down", form.Down)
 	case "break":
 		if form.Until != nil {
 			return b.Say("page/form-break", "until", doc.FormatClock(form.Until))

@@ -44,9 +44,9 @@ const maxShortRows = 50
 // buildMinutes builds the minutes of a session.
 func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	session := input.Session.GetSession()
-	p := doc.NewPeople(loc, input.Initiative.GetParticipants())
-	p.Unnamed = input.Initiative.GetMinutesWithoutNames()
-	builder := builder{People: p, input: input}
+	people := doc.NewPeople(loc, input.Initiative.GetParticipants())
+	people.Unnamed = input.Initiative.GetMinutesWithoutNames()
+	builder := builder{People: people, input: input}
 	document := doc.Document{
 		Kind: loc.Say("page/minutes"), Title: doc.OwnWords(session.GetTitle()),
 		Actions: append(builder.downloads(), builder.acts()...),
@@ -55,21 +55,21 @@ func buildMinutes(loc doc.Locale, input Input) doc.Document {
 		document.Title = loc.Plain("page/session")
 	}
 
-	document.Blocks = append(document.Blocks, builder.head())
+	document.Add(builder.head())
 	switch session.GetPhase() {
 	case apiv1.SessionPhase_SESSION_PHASE_PREPARED:
-		document.Blocks = append(document.Blocks, loc.Notice("page/session-prepared"))
+		document.Add(loc.Notice("page/session-prepared"))
 	case apiv1.SessionPhase_SESSION_PHASE_OPEN:
-		document.Blocks = append(document.Blocks, loc.Notice("page/session-open"))
+		document.Add(loc.Notice("page/session-open"))
 	case apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
-		document.Blocks = append(document.Blocks, loc.Notice("page/session-called-off"))
+		document.Add(loc.Notice("page/session-called-off"))
 		if reason := session.GetCalledOffBecause(); reason != "" {
-			document.Blocks = append(document.Blocks, doc.Paragraph(doc.OwnWords(reason)))
+			document.Add(doc.Paragraph(doc.OwnWords(reason)))
 		}
 	}
 
 	if moved := session.GetMovedFrom(); len(moved) > 0 && session.GetOpenedAt() == nil {
-		document.Blocks = append(document.Blocks, loc.Note("page/session-moved", "when", loc.Moment(moved[len(moved)-1])))
+		document.Add(loc.Note("page/session-moved", "when", loc.Moment(moved[len(moved)-1])))
 	}
 
 	phase := session.GetPhase()
@@ -85,7 +85,7 @@ func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	}
 
 	if input.Checkpoint != nil && session.GetClosedAt() != nil {
-		document.Blocks = append(document.Blocks, builder.checkpoint())
+		document.Add(builder.checkpoint())
 	}
 
 	doc.SetLevels(document.Blocks, 2)
@@ -102,7 +102,7 @@ func (b builder) details() []doc.Block {
 		blocks = append(blocks, doc.NewSection("item-"+doc.Itoa(i+1), title, b.item(item)...))
 	}
 
-	blocks = slices.Concat(blocks, b.forms(), b.documents())
+	blocks = slices.Concat(blocks, b.methods(), b.documents())
 	if table := b.speakingTime(); table != nil {
 		blocks = append(blocks, b.Section("talk", "page/talk", b.shortenTables("talk", doc.Block{Table: table})...))
 	}
@@ -184,30 +184,26 @@ func (b builder) head() doc.Block {
 		}
 	}
 
-	var facts []doc.Fact
-	if b.input.Department != "" {
-		facts = append(facts, b.FactLines("page/of-department", []doc.Line{doc.OwnWords(b.input.Department)}))
-	}
-
+	facts := []doc.Fact{b.FactWords("page/of-department", b.input.Department)}
 	if session.GetClosedAt() != nil {
-		came, approved := doc.Itoa(b.attendeeCount()), doc.Itoa(len(b.input.Session.GetApprovedBy()))
+		attendees, approved := doc.Itoa(b.attendeeCount()), doc.Itoa(len(b.input.Session.GetApprovedBy()))
 		facts = append(facts,
-			b.Fact("page/came", came),
-			b.Fact("page/approval", b.Say("page/approved-n", "n", approved, "all", came)))
+			b.Fact("page/came", attendees),
+			b.Fact("page/approval", b.Say("page/approved-n", "n", approved, "all", attendees)))
 	}
 
 	return doc.Facts(append(facts,
-		b.FactLines("page/initiative", doc.OptionalLine(doc.OwnWords(b.input.Initiative.GetInitiative().GetTitle()))),
+		b.FactWords("page/initiative", b.input.Initiative.GetInitiative().GetTitle()),
 		b.Fact("page/session-kind", b.Label(session.GetKind())),
 		b.Fact("page/when", when),
-		b.FactLines("page/where", doc.OptionalLine(doc.OwnWords(session.GetPlace()))),
+		b.FactWords("page/where", session.GetPlace()),
 	)...)
 }
 
 // attendeeCount counts the people who attended, because absent people cannot approve minutes.
 func (b builder) attendeeCount() (n int) {
-	for _, s := range b.input.Session.GetSeats() {
-		if !s.Absent {
+	for _, seat := range b.input.Session.GetSeats() {
+		if !seat.Absent {
 			n++
 		}
 	}
@@ -222,21 +218,17 @@ func (b builder) attendance() []doc.Block {
 	}
 
 	var lines []doc.Line
-	for _, s := range seats {
-		lines = append(lines, b.seat(s))
+	for _, seat := range seats {
+		lines = append(lines, b.seat(seat))
 	}
 
-	facts := []doc.Fact{{Name: sideCount(b.Say("page/who"), b.attendeeCount()), Values: lines}}
 	var sides []doc.Line
-	for _, s := range decisions.MergeSmall(b.input.Session.GetSides()) {
-		sides = append(sides, doc.Plain(sideCount(b.Constituencies(s.Codes), int(s.People))))
+	for _, side := range decisions.MergeSmall(b.input.Session.GetSides()) {
+		sides = append(sides, doc.Plain(b.Constituencies(side.Codes)+": "+doc.Itoa(side.People)))
 	}
 
-	if len(sides) > 0 {
-		facts = append(facts, b.FactLines("page/constituency", sides))
-	}
-
-	return append([]doc.Block{doc.Facts(facts...)}, b.leadChanges()...)
+	people := doc.Fact{Name: b.Say("page/who") + ": " + doc.Itoa(b.attendeeCount()), Values: lines}
+	return append([]doc.Block{doc.Facts(people, b.FactLines("page/constituency", sides))}, b.leadChanges()...)
 }
 
 // leadChanges lists the changes of the session's lead, because they can be disputed later.
@@ -248,12 +240,8 @@ func (b builder) leadChanges() []doc.Block {
 		case change.Participant == "":
 			lines = append(lines, b.Plain("page/led-usual", "at", clock))
 		case change.Agreed > 0:
-			lines = append(
-				lines,
-				b.Plain(
-					"page/led-agreed", "at", clock, "who", who, "agreed", doc.Itoa(change.Agreed), "present", doc.Itoa(change.Present),
-				),
-			)
+			lines = append(lines,
+				b.Plain("page/led-agreed", "at", clock, "who", who, "agreed", change.Agreed, "present", change.Present))
 		default:
 			lines = append(lines, b.Plain("page/led-handed", "at", clock, "who", who))
 		}
@@ -284,15 +272,15 @@ func (b builder) seat(participant *apiv1.ParticipantView) doc.Line {
 
 func (b builder) agenda() []doc.Block {
 	var items []doc.Line
-	for _, i := range b.input.Session.GetItems() {
-		l := doc.OwnWords(i.Title)
-		if i.ProposedBy != "" {
-			l = l.Add(" – " + b.Say("page/proposed-by", "who", b.Name(i.ProposedBy)))
+	for _, item := range b.input.Session.GetItems() {
+		line := doc.OwnWords(item.Title)
+		if item.ProposedBy != "" {
+			line = line.Add(" – " + b.Say("page/proposed-by", "who", b.Name(item.ProposedBy)))
 		}
-		if i.Minutes > 0 {
-			l = l.Add(" – " + b.Say("page/estimated", "time", b.Say("page/minutes-n", "n", doc.Itoa(i.Minutes))))
+		if item.Minutes > 0 {
+			line = line.Add(" – " + b.Say("page/estimated", "time", b.Say("page/minutes-n", "n", item.Minutes)))
 		}
-		items = append(items, l)
+		items = append(items, line)
 	}
 
 	if len(items) == 0 {
@@ -303,14 +291,14 @@ func (b builder) agenda() []doc.Block {
 }
 
 // shortenTables replaces long tables by their number of rows and a link to the same section with all names.
-func (m builder) shortenTables(part string, blocks ...doc.Block) []doc.Block {
-	for i, b := range blocks {
-		if !m.input.Short || b.Table == nil || len(b.Table.Rows) <= maxShortRows {
+func (b builder) shortenTables(part string, blocks ...doc.Block) []doc.Block {
+	for i, block := range blocks {
+		if !b.input.Short || block.Table == nil || len(block.Table.Rows) <= maxShortRows {
 			continue
 		}
-		blocks[i] = doc.Paragraph(append(doc.Plain(b.Table.Caption+": "), doc.Piece{
-			Text: m.Say("page/all-names", "n", doc.Itoa(len(b.Table.Rows))),
-			Href: "?all&lang=" + string(m.Locale) + "#" + part,
+		blocks[i] = doc.Paragraph(append(doc.Plain(block.Table.Caption+": "), doc.Piece{
+			Text: b.Say("page/all-names", "n", len(block.Table.Rows)),
+			Href: "?all&lang=" + string(b.Locale) + "#" + part,
 		}))
 	}
 
@@ -321,15 +309,13 @@ func (m builder) shortenTables(part string, blocks ...doc.Block) []doc.Block {
 func (b builder) speakingTime() *doc.Table {
 	table := b.Table("page/talk-caption", "page/who", "page/time", "page/contributions")
 	measured := false
-	for _, time := range b.input.Session.GetTalk() {
-		measured = measured || time.Seconds > 0
-		who := b.Subject(&apiv1.Judgement{Who: time.Who})
-		if b.ByID[time.Who] != nil {
-			who = b.Name(time.Who)
+	for _, talk := range b.input.Session.GetTalk() {
+		measured = measured || talk.Seconds > 0
+		who := b.Subject(&apiv1.Judgement{Who: talk.Who})
+		if b.ByID[talk.Who] != nil {
+			who = b.Name(talk.Who)
 		}
-		table.Rows = append(table.Rows, []doc.Line{
-			doc.Plain(who), doc.Plain(b.Duration(time.Seconds)), doc.Plain(doc.Itoa(time.Contributions)),
-		})
+		table.AddRow(doc.Plain(who), doc.Plain(b.Duration(talk.Seconds)), doc.Number(talk.Contributions))
 	}
 
 	if !measured {
@@ -341,21 +327,21 @@ func (b builder) speakingTime() *doc.Table {
 
 // approval returns who approved the minutes, and which decisions are contested.
 func (b builder) approval() (blocks []doc.Block) {
-	by := b.input.Session.GetApprovedBy()
-	if len(by) == 0 {
+	approvers := b.input.Session.GetApprovedBy()
+	if len(approvers) == 0 {
 		blocks = append(blocks, b.Empty("page/not-approved"))
 	} else {
 		blocks = append(
 			blocks,
-			b.Paragraph("page/approved-by", "n", doc.Itoa(len(by)), "all", doc.Itoa(b.attendeeCount()), "who", b.Names(by)),
+			b.Paragraph("page/approved-by", "n", len(approvers), "all", b.attendeeCount(), "who", b.Names(approvers)),
 		)
 	}
 
 	var contested []doc.Line
-	for _, i := range b.input.Session.GetItems() {
-		for _, d := range i.Decisions {
-			if d.Contested {
-				contested = append(contested, doc.OwnWords(decisions.Heading(d)))
+	for _, item := range b.input.Session.GetItems() {
+		for _, decision := range item.Decisions {
+			if decision.Contested {
+				contested = append(contested, doc.OwnWords(decisions.Heading(decision)))
 			}
 		}
 	}
@@ -364,7 +350,7 @@ func (b builder) approval() (blocks []doc.Block) {
 		blocks = append(blocks, b.Notice("page/contested-list"), doc.Bullets(contested))
 	}
 
-	return append(blocks, b.Note("page/up-to", "sequence", doc.Itoa(b.input.Session.GetSequence())))
+	return append(blocks, b.Note("page/up-to", "sequence", b.input.Session.GetSequence()))
 }
 
 // megabytes formats a size in MB, at least 0.1.
@@ -386,9 +372,7 @@ func (b builder) documents() []doc.Block {
 		}
 
 		href := doc.DocumentAddress(b.input.Workspace, b.input.Session.GetSession().GetId(), document.Number)
-		line := doc.Line{{Text: document.Title, Verbatim: true}, {
-			Text: " – " + b.Label(document.Kind) + ", " + megabytes(b.Locale, document.Bytes),
-		}}
+		line := doc.OwnWords(document.Title).Add(" – " + b.Label(document.Kind) + ", " + megabytes(b.Locale, document.Bytes))
 		if document.By != "" {
 			line = line.Add(" – " + b.Say("page/document-by", "who", who))
 		}
@@ -407,6 +391,3 @@ func (b builder) documents() []doc.Block {
 
 	return []doc.Block{b.Section("documents", "page/documents", blocks...)}
 }
-
-// sideCount returns the number of people present for a side.
-func sideCount(name string, heads int) string { return name + ": " + doc.Itoa(heads) }

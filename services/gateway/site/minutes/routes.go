@@ -49,10 +49,7 @@ func load(r *site.Request) (input Input, err error) {
 	input.Department = site.FindDepartment(departments, group.Workspace).Name
 
 	// The reader may read the session but not the consents of others, which the minutes depend on.
-	input.Initiative, err = rpc.GetInitiative.Unredacted(
-		ctx, r.API, site.InitiativeRequest(group.Workspace, group.Initiative),
-	)
-	if err != nil {
+	if input.Initiative, err = site.LoadWholeInitiative(r, group.Workspace, group.Initiative); err != nil {
 		return input, err
 	}
 	if input.Reader, err = site.LoadReader(r); err != nil {

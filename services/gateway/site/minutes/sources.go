@@ -14,7 +14,7 @@ import (
 	"tavolo/services/gateway/site/questionnaires"
 )
 
-// The sources of an agenda item in minutes, and those of a decision on its page.
+// The sources of an agenda item in minutes.
 
 // sources returns the questionnaires and focus groups that prepared an agenda item, with their results and replies.
 // Minutes are passed on, so they contain fewer numbers than the page of the questionnaire. What came after the end of
@@ -30,39 +30,31 @@ func (b builder) sources(item *apiv1.ItemView) (blocks []doc.Block) {
 			continue
 		}
 
-		state := b.Say("page/ask-answered", "n", doc.Itoa(view.Answered))
+		state := b.Say("page/ask-answered", "n", view.Answered)
 		if end == nil {
 			state = strings.Join(questionnaires.StateNotes(b.Locale, view), " ")
 		}
 
 		title := doc.Piece{Text: view.Title, Verbatim: true, Href: doc.QuestionnaireAddress(b.input.Workspace, view.Id)}
-		blocks = append(
-			blocks, doc.Paragraph(append(doc.Plain(b.Say("page/ask-source")+" "), title, doc.Piece{Text: " – " + state})),
-		)
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", title).Add(" – "+state)))
 		if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 			blocks = append(blocks, sourceResult(b.Locale, view, !later(view.Reply.GetAt()))...)
 		}
 	}
 
 	for _, source := range item.Sources {
-		line := doc.Plain(b.Say("page/ask-source") + " ")
 		switch view := source.Stated; {
 		case view != nil:
-			line = append(line, decisions.SourceName(b.Locale, source, "")...).Add(
-				" – " + decisions.RespondentCount(b.Locale, source, view.Answered, view.Asked),
-			)
+			line := b.Labelled("page/ask-source", decisions.SourceName(b.Locale, source, "")...)
+			line = line.Add(" – " + decisions.RespondentCount(b.Locale, source, view.Answered, view.Asked))
 			// Minutes state only the day of a reply.
 			instant := view.Reply.GetAt()
 			inTime := end == nil || instant == nil || instant.AsTime().Before(end.AsTime()) || b.Date(instant) == b.Date(end)
 			blocks = append(blocks, doc.Paragraph(line))
 			blocks = append(blocks, sourceResult(b.Locale, view, inTime)...)
 		case source.FocusGroup:
-			blocks = append(
-				blocks,
-				doc.Paragraph(append(
-					line, decisions.SourceName(b.Locale, source, decisions.SourceAddress(b.input.Workspace, source))...,
-				)),
-			)
+			name := decisions.SourceName(b.Locale, source, decisions.SourceAddress(b.input.Workspace, source))
+			blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", name...)))
 		}
 	}
 
@@ -98,9 +90,7 @@ func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 		return nil // the minutes state no counts
 	case question.Answered == 0 && len(question.Constituencies) > 0:
 		return doc.Plain(" – " + loc.Say("page/ask-only-constituencies"))
-	}
-
-	if question.Answered < disclosure.People { // 0 if the result is not released
+	case question.Answered < disclosure.People: // 0 if the result is not released
 		return doc.Plain(" – " + loc.Say("page/ask-too-few"))
 	}
 
@@ -124,12 +114,12 @@ func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 	}
 
 	if len(chosen) == 0 { // texts, or no option that several people chose
-		return doc.Plain(" – " + loc.Say("page/ask-answered", "n", doc.Itoa(question.Answered)))
+		return doc.Plain(" – " + loc.Say("page/ask-answered", "n", question.Answered))
 	}
 
 	line := append(doc.Plain(" – "+loc.Say("page/ask-most-chosen")+" "), chosen...)
 	if most >= disclosure.People && question.Answered >= disclosure.People+most {
-		line = line.Add(" (" + loc.Say("page/ask-people", "n", doc.Itoa(most), "all", doc.Itoa(question.Answered)) + ")")
+		line = line.Add(" (" + loc.Say("page/ask-people", "n", most, "all", question.Answered) + ")")
 	}
 
 	return line

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"slices"
 
 	"tavolo/pkg/domain/evidence"
@@ -15,54 +16,46 @@ import (
 // due dates, open questions, and the next session.
 
 func (b builder) summary() []doc.Block {
-	blocks := []doc.Block{b.Section("decided", "page/decided", b.decisions()...)}
-	blocks = append(blocks, b.tasks()...)
-	if open := b.openQuestions(); len(open) > 0 {
-		blocks = append(blocks, b.Section("open", "page/stays-open", doc.Bullets(open)))
-	}
-	return append(blocks, b.Section("next", "page/next-session", b.next()))
+	return slices.Concat(
+		[]doc.Block{b.Section("decided", "page/decided", b.decisions())}, b.tasks(),
+		b.OptionalList("open", "page/stays-open", b.openQuestions()),
+		[]doc.Block{b.Section("next", "page/next-session", b.next())},
+	)
 }
 
 // hasResult reports whether a decision is closed with a result.
-func hasResult(d *apiv1.DecisionView) bool {
-	return d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED && d.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION
+func hasResult(decision *apiv1.DecisionView) bool {
+	return decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED &&
+		decision.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION
 }
 
 // decisions lists each decision with its result and the role of users.
-func (b builder) decisions() []doc.Block {
+func (b builder) decisions() doc.Block {
 	var lines []doc.Line
-	for _, i := range b.input.Session.GetItems() {
-		for _, decision := range i.Decisions {
+	for _, item := range b.input.Session.GetItems() {
+		for _, decision := range item.Decisions {
 			if !hasResult(decision) {
 				continue
 			}
 
-			l := decisionSubject(decision).Add(
-				" – ", decisions.Builder{People: b.People, Decision: decision}.Result()...,
-			).Add(".")
+			result := decisions.Builder{People: b.People, Decision: decision}.Result()
+			line := decisionSubject(decision).Add(" – ", result...).Add(".")
 			if decision.Contested { // the role is withheld until the dispute is settled
-				l = l.Add(" " + b.Say("page/contested"))
+				line = line.Add(" " + b.Say("page/contested"))
 			} else if role := b.usersRole(decision); role != "" {
-				l = l.Add(" " + role)
+				line = line.Add(" " + role)
 			}
 
-			lines = append(lines, l)
+			lines = append(lines, line)
 		}
 	}
 
-	if len(lines) == 0 {
-		return []doc.Block{b.Empty("page/nothing-decided")}
-	}
-
-	return []doc.Block{doc.Bullets(lines)}
+	return b.BulletsOr(lines, "page/nothing-decided")
 }
 
 // decisionSubject returns the subject of a decision: the proposal that was voted on, or the question.
-func decisionSubject(d *apiv1.DecisionView) doc.Line {
-	if d.Proposal != "" {
-		return doc.OwnWords(d.Proposal)
-	}
-	return doc.OwnWords(d.Question)
+func decisionSubject(decision *apiv1.DecisionView) doc.Line {
+	return doc.OwnWords(cmp.Or(decision.Proposal, decision.Question))
 }
 
 // usersRoles maps the role of users to a sentence.
@@ -71,18 +64,12 @@ var usersRoles = map[string]string{
 	"other": "page/users-role-other",
 }
 
-func (b builder) usersRole(d *apiv1.DecisionView) string {
-	for _, r := range b.input.Roles {
-		if r.Initiative+":"+r.Session+":"+r.Id != d.Id {
-			continue
-		}
-		for _, j := range r.Roles {
-			if j.Who == evidence.Strict {
-				return b.Say(usersRoles[j.Role])
-			}
+func (b builder) usersRole(decision *apiv1.DecisionView) string {
+	for _, judgement := range b.roles(decision) {
+		if judgement.Who == evidence.Strict {
+			return b.Say(usersRoles[judgement.Role])
 		}
 	}
-
 	return ""
 }
 
@@ -110,20 +97,17 @@ func (b builder) tasks() []doc.Block {
 		lines = append(lines, line)
 	}
 
-	switch {
-	case len(lines) > 0:
-		return []doc.Block{b.Section("tasks", "page/tasks", doc.Bullets(lines))}
-	case b.input.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_PREPARED:
+	if len(lines) == 0 && b.input.Session.GetSession().GetPhase() == apiv1.SessionPhase_SESSION_PHASE_PREPARED {
 		return nil
 	}
-
-	return []doc.Block{b.Section("tasks", "page/tasks", b.Empty("page/no-tasks"))}
+	return []doc.Block{b.Section("tasks", "page/tasks", b.BulletsOr(lines, "page/no-tasks"))}
 }
 
 // taskOwner returns the name of a task's owner, or a few words if the minutes do not name the person. A short id would
 // not look like a person.
 func (b builder) taskOwner(id string) string {
-	if v := b.ByID[id]; v != nil && !v.Forgotten && v.Ref != "" && b.Name(id) == typed.Own(v.Ref) {
+	if participant := b.ByID[id]; participant != nil && !participant.Forgotten && participant.Ref != "" &&
+		b.Name(id) == typed.Own(participant.Ref) {
 		return b.Say("page/unnamed")
 	}
 	return b.Name(id)
@@ -132,11 +116,11 @@ func (b builder) taskOwner(id string) string {
 // emptyItemText describes an agenda item without contributions and decisions. The minutes
 // call it "not reached" only if the session is closed and recorded its progress
 // through the agenda. Otherwise people may have discussed the item without notes.
-func (b builder) emptyItemText(i *apiv1.ItemView) string {
+func (b builder) emptyItemText(item *apiv1.ItemView) string {
 	reached := func(item *apiv1.ItemView) bool { return item.ReachedAt != nil }
 	switch s := b.input.Session; {
-	case reached(i):
-		return b.Say("page/reached", "time", doc.FormatClock(i.ReachedAt))
+	case reached(item):
+		return b.Say("page/reached", "time", doc.FormatClock(item.ReachedAt))
 	case s.GetSession().GetClosedAt() != nil && slices.ContainsFunc(s.GetItems(), reached):
 		return b.Say("page/not-reached")
 	}
@@ -146,35 +130,35 @@ func (b builder) emptyItemText(i *apiv1.ItemView) string {
 
 // openQuestions lists questions without a result, and items without contributions and decisions.
 func (b builder) openQuestions() (lines []doc.Line) {
-	for _, i := range b.input.Session.GetItems() {
-		empty := len(i.Decisions) == 0 && len(i.Contributions) == 0 && i.EarlierContributions == 0
-		if empty && i.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
-			lines = append(lines, doc.OwnWords(i.Title).Add(" – "+b.emptyItemText(i)))
+	for _, item := range b.input.Session.GetItems() {
+		empty := len(item.Decisions) == 0 && len(item.Contributions) == 0 && item.EarlierContributions == 0
+		if empty && item.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
+			lines = append(lines, doc.OwnWords(item.Title).Add(" – "+b.emptyItemText(item)))
 		}
 
-		for _, decision := range i.Decisions {
-			repeated := slices.ContainsFunc(i.Decisions, func(other *apiv1.DecisionView) bool {
+		for _, decision := range item.Decisions {
+			repeated := slices.ContainsFunc(item.Decisions, func(other *apiv1.DecisionView) bool {
 				return other.Repeats == decision.Id
 			})
 			if hasResult(decision) || repeated || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
 				continue
 			}
 
-			text := decisions.Builder{People: b.People, Decision: decision}
-			why := text.State()
+			details := decisions.Builder{People: b.People, Decision: decision}
+			state := details.State()
 			if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-				why = b.Label(decision.Outcome) + "."
+				state = b.Label(decision.Outcome) + "."
 				if reason := decisions.OutcomeReason(b.Locale, decision); reason != "" {
-					why += " " + reason + "."
+					state += " " + reason + "."
 				}
 			}
 
-			l := decisionSubject(decision).Add(" – " + why)
-			if level := text.TiedOptions(); level != nil {
-				l = l.Add(" ", level...).Add(".")
+			line := decisionSubject(decision).Add(" – " + state)
+			if tied := details.TiedOptions(); tied != nil {
+				line = line.Add(" ", tied...).Add(".")
 			}
 
-			lines = append(lines, l)
+			lines = append(lines, line)
 		}
 	}
 
@@ -183,15 +167,15 @@ func (b builder) openQuestions() (lines []doc.Line) {
 
 // next returns the next planned session after this one.
 func (b builder) next() doc.Block {
-	here := doc.SessionStart(b.input.Session.GetSession())
+	start := doc.SessionStart(b.input.Session.GetSession())
 	var next *apiv1.SessionSummary
-	for _, s := range b.input.Initiative.GetSessions() {
-		later := s.StartsAt != nil && (here == nil || s.StartsAt.AsTime().After(here.AsTime()))
-		if !later || s.Forgotten || s.Phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
+	for _, session := range b.input.Initiative.GetSessions() {
+		later := session.StartsAt != nil && (start == nil || session.StartsAt.AsTime().After(start.AsTime()))
+		if !later || session.Forgotten || session.Phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
 			continue
 		}
-		if next == nil || s.StartsAt.AsTime().Before(next.StartsAt.AsTime()) {
-			next = s
+		if next == nil || session.StartsAt.AsTime().Before(next.StartsAt.AsTime()) {
+			next = session
 		}
 	}
 
@@ -199,12 +183,12 @@ func (b builder) next() doc.Block {
 		return b.Empty("page/no-next-session")
 	}
 
-	l := doc.Strong(b.Moment(next.StartsAt))
+	line := doc.Strong(b.Moment(next.StartsAt))
 	for _, text := range []string{next.Title, next.Place} {
 		if text != "" {
-			l = append(l, doc.Piece{Text: " – "}, doc.Piece{Text: text, Verbatim: true})
+			line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: text, Verbatim: true})
 		}
 	}
 
-	return doc.Paragraph(l)
+	return doc.Paragraph(line)
 }

@@ -24,9 +24,9 @@ func feedsPage(loc doc.Locale, base, readers string) doc.Document {
 		},
 	}
 
-	copied := loc.Copyable
-	curl := func(id, path, more string) doc.Block {
-		return copied(id, "curl "+more+"-H \"Authorization: Bearer $TOKEN\" \""+base+path+"\"")
+	copyable := loc.Copyable
+	curl := func(id, path, flags string) doc.Block {
+		return copyable(id, "curl "+flags+"-H \"Authorization: Bearer $TOKEN\" \""+base+path+"\"")
 	}
 
 	paragraph := loc.Paragraph
@@ -35,43 +35,34 @@ func feedsPage(loc doc.Locale, base, readers string) doc.Document {
 		// --password= allows tokens that begin with a dash. A request lasts
 		// up to 30 s and ends with an empty message.
 		nats := "nats --server " + readers + ` --user association --password="$TOKEN" --inbox-prefix "feed.$ID" --timeout 40s`
-		overNATS = []doc.Block{paragraph("page/feeds-nats"), copied("nats-id", "ID=..."),
-			copied("nats", nats+` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`),
+		overNATS = []doc.Block{paragraph("page/feeds-nats"), copyable("nats-id", "ID=..."),
+			copyable("nats", nats+` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`),
 			paragraph("page/feeds-nats-again")}
 	}
 
 	program := slices.Concat([]doc.Block{
+		copyable("token", "TOKEN=..."), paragraph("page/feeds-token"),
 		paragraph("page/feeds-entries"), curl("entries", "/v1/feeds/entries?after=0", ""),
 		paragraph("page/feeds-events"), curl("events", "/v1/feeds/events", "-N "),
-		paragraph("page/feeds-live"), copied("live", "{\"after\":\"0\"}"),
+		paragraph("page/feeds-live"), copyable("live", "{\"after\":\"0\"}"),
 	}, overNATS, []doc.Block{paragraph("page/feeds-webhooks"), curl("keys", "/v1/feeds/keys", "")})
 
+	ways := append([]doc.Block{paragraph("page/feeds-free")}, publicFeedLinks(loc, base, "/public")...)
+	promises := loc.Lines("page/feeds-promise-order", "page/feeds-promise-id", "page/feeds-promise-again",
+		"page/feeds-promise-people", "page/feeds-promise-recall")
+
 	document.Feed = "/public/feed.atom"
-	document.Blocks = []doc.Block{
+	document.Add(
 		paragraph("page/feeds-what"),
-		loc.Section(
-			"ways", "page/feeds-ways",
-			append([]doc.Block{paragraph("page/feeds-free")}, publicFeedLinks(loc, base, "/public")...)...,
-		),
+		loc.Section("ways", "page/feeds-ways", ways...),
 		loc.Section("code", "page/feeds-code", paragraph("page/feeds-code-why"),
 			doc.Numbered(loc.Lines("page/feeds-step-1", "page/feeds-step-2", "page/feeds-step-3")),
 			doc.Paragraph(doc.Line{loc.Link("page/feeds-code-give", "/following")})),
-		loc.Section(
-			"reader", "page/feeds-reader-code", paragraph("page/feeds-reader-how"), copied("atom", base+"/v1/feeds/atom"),
-			copied("json", base+"/v1/feeds/json"), paragraph("page/feeds-basic"),
-		),
-		loc.Section(
-			"program", "page/feeds-program",
-			append([]doc.Block{copied("token", "TOKEN=..."), paragraph("page/feeds-token")}, program...)...,
-		),
-		loc.Section(
-			"promises", "page/feeds-promises",
-			doc.Bullets(loc.Lines(
-				"page/feeds-promise-order", "page/feeds-promise-id", "page/feeds-promise-again", "page/feeds-promise-people",
-				"page/feeds-promise-recall",
-			)),
-		),
-	}
+		loc.Section("reader", "page/feeds-reader-code", paragraph("page/feeds-reader-how"),
+			copyable("atom", base+"/v1/feeds/atom"), copyable("json", base+"/v1/feeds/json"), paragraph("page/feeds-basic")),
+		loc.Section("program", "page/feeds-program", program...),
+		loc.Section("promises", "page/feeds-promises", doc.Bullets(promises)),
+	)
 
 	doc.SetLevels(document.Blocks, 2)
 	return document
@@ -80,14 +71,10 @@ func feedsPage(loc doc.Locale, base, readers string) doc.Document {
 // publicFeedLinks returns the three ways to follow public data without a token, with the addresses below path.
 func publicFeedLinks(loc doc.Locale, base, path string) []doc.Block {
 	return []doc.Block{
-		loc.Section(
-			"news", "page/feeds-reader", loc.Paragraph("page/feeds-reader-free"),
-			loc.Copyable("public-atom", base+path+"/feed.atom"),
-		),
-		loc.Section(
-			"calendar", "page/feeds-calendar", loc.Paragraph("page/feeds-calendar-free"),
-			loc.Copyable("public-ics", base+path+"/calendar.ics"),
-		),
+		loc.Section("news", "page/feeds-reader",
+			loc.Paragraph("page/feeds-reader-free"), loc.Copyable("public-atom", base+path+"/feed.atom")),
+		loc.Section("calendar", "page/feeds-calendar",
+			loc.Paragraph("page/feeds-calendar-free"), loc.Copyable("public-ics", base+path+"/calendar.ics")),
 		loc.Section("mail", "page/feeds-mail", loc.Paragraph("page/feeds-mail-how")),
 	}
 }

@@ -19,23 +19,21 @@ import (
 // indexPage lists what can be read without JavaScript: the minutes of every session and the page of every decision, by
 // initiative. With titlesOnly set, it lists only the initiatives, each with a link to its own index.
 func indexPage(
-	loc doc.Locale, workspaces []*apiv1.WorkspaceView, initiatives map[string][]*apiv1.InitiativeView, names bool,
+	loc doc.Locale, workspaces []*apiv1.WorkspaceView, initiatives map[string][]*apiv1.InitiativeView, titlesOnly bool,
 ) doc.Document {
 	document := doc.Document{Kind: "Tavolo", Title: loc.Plain("page/index")}
 	for _, department := range workspaces {
 		var blocks []doc.Block
-		for _, i := range initiatives[department.Id] {
-			id := department.Id + "-" + i.GetInitiative().GetId()
-			blocks = append(
-				blocks, doc.NewSection(id, doc.OwnWords(i.GetInitiative().GetTitle()), index(loc, department.Id, i)...),
-			)
+		for _, group := range initiatives[department.Id] {
+			id, title := department.Id+"-"+group.GetInitiative().GetId(), doc.OwnWords(group.GetInitiative().GetTitle())
+			blocks = append(blocks, doc.NewSection(id, title, groupIndex(loc, department.Id, group)...))
 		}
 
-		if names && len(department.Initiatives) > 0 {
+		if titlesOnly && len(department.Initiatives) > 0 {
 			var lines []doc.Line
-			for _, i := range department.Initiatives {
-				query := url.Values{"workspace": {department.Id}, "initiative": {i.Id}}
-				lines = append(lines, doc.Line{{Text: i.Title, Verbatim: true, Href: "/pages?" + query.Encode()}})
+			for _, group := range department.Initiatives {
+				query := url.Values{"workspace": {department.Id}, "initiative": {group.Id}}
+				lines = append(lines, doc.Line{{Text: group.Title, Verbatim: true, Href: "/pages?" + query.Encode()}})
 			}
 			blocks = append(blocks, doc.Bullets(lines))
 		}
@@ -44,9 +42,7 @@ func indexPage(
 			blocks = []doc.Block{loc.Empty("page/index-empty")}
 		}
 
-		document.Blocks = append(
-			document.Blocks, doc.NewSection(department.Id, doc.OwnWords(export.DepartmentName(department)), blocks...),
-		)
+		document.Add(doc.NewSection(department.Id, doc.OwnWords(export.DepartmentName(department)), blocks...))
 	}
 
 	if len(document.Blocks) == 0 {
@@ -57,19 +53,21 @@ func indexPage(
 	return document
 }
 
-func index(loc doc.Locale, workspace string, group *apiv1.InitiativeView) (blocks []doc.Block) {
+func groupIndex(loc doc.Locale, workspace string, group *apiv1.InitiativeView) (blocks []doc.Block) {
 	var sessions, decisions []doc.Line
-	for _, s := range group.Sessions {
+	for _, session := range group.Sessions {
 		sessions = append(sessions, doc.Line{{
-			Text: typed.Own(s.Title) + " – " + loc.Date(doc.SessionStart(s)),
-			Href: "/w/" + workspace + "/s/" + s.Id + "/minutes",
+			Text: typed.Own(session.Title) + " – " + loc.Date(doc.SessionStart(session)),
+			Href: "/w/" + workspace + "/s/" + session.Id + "/minutes",
 		}})
 	}
 
-	for _, d := range group.Decisions {
-		line := doc.Line{{Text: cmp.Or(typed.Own(d.Question), d.Id), Href: "/w/" + workspace + "/d/" + d.Id + "/page"}}
-		if d.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-			line = line.Add(" – ", loc.ListedOutcome(d)...)
+	for _, decision := range group.Decisions {
+		line := doc.Line{{
+			Text: cmp.Or(typed.Own(decision.Question), decision.Id), Href: doc.DecisionAddress(workspace, decision.Id),
+		}}
+		if decision.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+			line = line.Add(" – ", loc.ListedOutcome(decision)...)
 		}
 		decisions = append(decisions, line)
 	}

@@ -25,12 +25,14 @@ func departmentsPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Doc
 	document.Blocks = []doc.Block{loc.Paragraph("page/open-public-what")}
 
 	var lines []doc.Line
-	for _, d := range departments {
-		name := doc.Line{{Text: departmentName(d), Verbatim: d.Name != "", Href: "/public/" + d.Id}}
-		lines = append(lines, name.Add(" – "+loc.Say("page/open-public-groups", "n", doc.Itoa(len(d.Initiatives)))))
+	for _, department := range departments {
+		name := doc.Line{{
+			Text: departmentName(department), Verbatim: department.Name != "", Href: "/public/" + department.Id,
+		}}
+		lines = append(lines, name.Add(" – "+loc.Say("page/open-public-groups", "n", len(department.Initiatives))))
 	}
 
-	document.Blocks = append(document.Blocks, loc.BulletsOr(lines, "page/open-public-nothing"))
+	document.Add(loc.BulletsOr(lines, "page/open-public-nothing"))
 
 	return document
 }
@@ -40,11 +42,11 @@ func departmentsPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Doc
 func decisionsPage(
 	loc doc.Locale, base string, department *apiv1.WorkspaceView, initiatives []*apiv1.InitiativeView,
 ) doc.Document {
-	document := doc.Document{Kind: loc.Say("page/open-public"),
-		Title: doc.OwnWords(departmentName(department)), Actions: doc.Line{
-			{Text: loc.Say("page/open-public-all"), Href: "/public"}, loc.Link("page/feeds", "#follow"),
-			{Text: loc.Say("page/feeds-program"), Href: "/feeds"},
-		}}
+	document := doc.Document{Kind: loc.Say("page/open-public"), Title: doc.OwnWords(departmentName(department))}
+	document.Actions = doc.Line{
+		loc.Link("page/open-public-all", "/public"), loc.Link("page/feeds", "#follow"),
+		loc.Link("page/feeds-program", "/feeds"),
+	}
 	data := "/open-data/" + department.Id + "/download"
 
 	for _, group := range initiatives {
@@ -58,24 +60,19 @@ func decisionsPage(
 
 		for _, summary := range closed {
 			text := cmp.Or(typed.Own(summary.Question), summary.Id)
-			line := append(
-				doc.Line{{Text: text, Href: "/w/" + department.Id + "/d/" + summary.Id + "/page"}, {Text: " – "}},
-				loc.ListedOutcome(summary)...,
-			)
-			lines = append(lines, line.Add(", "+loc.Date(summary.ClosedAt)))
+			line := doc.Line{{Text: text, Href: doc.DecisionAddress(department.Id, summary.Id)}}
+			lines = append(lines, line.Add(" – ", loc.ListedOutcome(summary)...).Add(", "+loc.Date(summary.ClosedAt)))
 		}
 
 		list := loc.BulletsOr(lines, "page/report-no-decisions")
-		document.Blocks = append(
-			document.Blocks, doc.NewSection(group.GetInitiative().GetId(), doc.OwnWords(group.GetInitiative().GetTitle()), list),
-		)
+		document.Add(doc.NewSection(group.GetInitiative().GetId(), doc.OwnWords(group.GetInitiative().GetTitle()), list))
 	}
 
 	document.Feed = "/public/" + department.Id + "/feed.atom"
-	downloads := []doc.Line{{loc.Link("page/open-public-data-zip", data)}, {loc.Link(
-		"page/open-public-data-votes", data+"?format=popolo",
-	)}}
-	document.Blocks = append(document.Blocks,
+	downloads := []doc.Line{
+		{loc.Link("page/open-public-data-zip", data)}, {loc.Link("page/open-public-data-votes", data+"?format=popolo")},
+	}
+	document.Add(
 		loc.Section("follow", "page/feeds", publicFeedLinks(loc, base, "/public/"+department.Id)...),
 		loc.Section("data", "page/open-public-data", loc.Paragraph("page/open-public-data-what"), doc.Bullets(downloads)))
 	doc.SetLevels(document.Blocks, 2)
@@ -83,7 +80,9 @@ func decisionsPage(
 	return document
 }
 
-func departmentName(d *apiv1.WorkspaceView) string { return cmp.Or(d.Name, d.Id) }
+func departmentName(department *apiv1.WorkspaceView) string {
+	return cmp.Or(department.Name, department.Id)
+}
 
 // showPublicDecisions lists what anyone may read: the departments with public decisions, or the decisions of the
 // department in the path.
@@ -106,7 +105,7 @@ func showPublicDecisions(r *site.Request) error {
 
 	var views []*apiv1.InitiativeView
 	for _, initiative := range department.Initiatives {
-		view, err := rpc.GetInitiative.Unredacted(r.Context(), r.API, site.InitiativeRequest(department.Id, initiative.Id))
+		view, err := site.LoadWholeInitiative(r, department.Id, initiative.Id)
 		if err != nil {
 			return err
 		}

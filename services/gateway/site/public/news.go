@@ -22,7 +22,9 @@ const (
 // newsPage builds the page behind a link in a notice. It does not reveal the recipient.
 func newsPage(loc doc.Locale, linkValid, confirmed, stopped bool) forms.Page {
 	page := forms.Page{Kind: "Tavolo", Title: loc.Say("page/news")}
-	add := func(do, button string) { page.Forms = append(page.Forms, forms.Form{Act: do, Button: loc.Say(button)}) }
+	add := func(act, button string) {
+		page.Forms = append(page.Forms, forms.Form{Act: act, Button: loc.Say(button)})
+	}
 	switch {
 	case stopped:
 		page.Notes = []string{loc.Say("page/news-stopped")}

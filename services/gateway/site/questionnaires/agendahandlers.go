@@ -24,12 +24,9 @@ func proposeFromResult(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	view, _, err := Load(r, 0)
+	view, _, err := loadToFacilitate(r, 0, &commandv1.LinkSource{})
 	if err != nil {
 		return err
-	}
-	if !facilitates(r) {
-		return site.NotPermitted(&commandv1.LinkSource{})
 	}
 
 	title := view.Title
@@ -59,12 +56,9 @@ func voteOnStatements(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	view, group, err := Load(r, 0)
+	view, group, err := loadToFacilitate(r, 0, &commandv1.PoseDecision{})
 	if err != nil {
 		return err
-	}
-	if !facilitates(r) {
-		return site.NotPermitted(&commandv1.PoseDecision{})
 	}
 
 	var statements []string

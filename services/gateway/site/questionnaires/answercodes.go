@@ -34,10 +34,10 @@ type SlipQuestion struct {
 }
 
 // offersCodes reports whether people can get a code: not if everyone has the link, or participants answer with names.
-func offersCodes(q *apiv1.QuestionnaireView) bool {
-	outside := len(q.Recipients) > 0 && q.Recipients[len(q.Recipients)-1].Respondent[0] == '#'
-	named := q.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	return q.Respondents != eventv1.Respondents_RESPONDENTS_LINK && (!named || outside)
+func offersCodes(view *apiv1.QuestionnaireView) bool {
+	outside := len(view.Recipients) > 0 && view.Recipients[len(view.Recipients)-1].Respondent[0] == '#'
+	named := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	return view.Respondents != eventv1.Respondents_RESPONDENTS_LINK && (!named || outside)
 }
 
 // answerCodesPage builds the page. codes has the new codes by respondent; without them, it asks for whom to print.
@@ -61,21 +61,19 @@ func answerCodesPage(
 
 	named := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
 	if len(view.Recipients) == 0 {
-		for _, p := range participants {
-			if !p.Forgotten && p.MergedInto == "" {
-				add(p.Participant, people.Name(p.Participant), false)
-			}
+		for _, member := range doc.Members(participants) {
+			add(member.Participant, people.Name(member.Participant), false)
 		}
 	}
 
-	for _, r := range view.Recipients {
+	for _, recipient := range view.Recipients {
 		switch {
-		case r.Organisation != "":
-			add(r.Respondent, r.Organisation, !r.HasCode)
-		case r.Respondent[0] == '#':
-			add(r.Respondent, loc.Say("page/ask-person", "n", r.Respondent[1:]), !r.HasCode)
+		case recipient.Organisation != "":
+			add(recipient.Respondent, recipient.Organisation, !recipient.HasCode)
+		case recipient.Respondent[0] == '#':
+			add(recipient.Respondent, loc.Say("page/ask-person", "n", recipient.Respondent[1:]), !recipient.HasCode)
 		case !named:
-			add(r.Respondent, people.Name(r.Respondent), false)
+			add(recipient.Respondent, people.Name(recipient.Respondent), false)
 		}
 	}
 
@@ -85,8 +83,8 @@ func answerCodesPage(
 // writingLines is the number of lines for a text.
 const writingLines = 4
 
-func slipQuestions(loc doc.Locale, q *apiv1.QuestionnaireView) (questions []SlipQuestion) {
-	for _, question := range q.Questions {
+func slipQuestions(loc doc.Locale, view *apiv1.QuestionnaireView) (questions []SlipQuestion) {
+	for _, question := range view.Questions {
 		slipQuestion := SlipQuestion{Text: question.Text}
 		for _, o := range question.Options {
 			slipQuestion.Options = append(slipQuestion.Options, OptionText(loc, question.Kind, o))

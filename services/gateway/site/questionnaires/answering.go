@@ -27,7 +27,7 @@ func questionPage(loc doc.Locale, view *apiv1.QuestionnaireView, index int, give
 	page.Question = &QuestionForm{
 		Index: index, Last: nextQuestion(view, index, given) == len(view.Questions),
 		Code: question.Code, Text: question.Text, Typed: given.Get(question.Code), MaxLength: questionnaire.MostCharacters,
-		Position: loc.Say("page/ask-place", "n", doc.Itoa(index+1), "all", doc.Itoa(len(view.Questions))),
+		Position: loc.Say("page/ask-place", "n", index+1, "all", len(view.Questions)),
 		FreeText: question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT,
 		Several:  question.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
 		Number:   question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER,
@@ -67,7 +67,7 @@ func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (not
 	default:
 		notes = append(notes, loc.Say("page/ask-without-name"))
 		if !asksOrganisations(view) { // their counts need no protection
-			notes = append(notes, loc.Say("page/ask-hidden-result", "fewest", doc.Itoa(disclosure.People)))
+			notes = append(notes, loc.Say("page/ask-hidden-result", "fewest", disclosure.People))
 		}
 	}
 
@@ -87,17 +87,16 @@ func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (not
 
 // WarnOfRestore tells a respondent not to answer twice after a restore. The device of a respondent without a seat and
 // without a code finds its answers again, and needs no warning.
-func (p *Page) WarnOfRestore(loc doc.Locale, q *apiv1.QuestionnaireView) {
-	if q.BoxReplacedAt != nil {
-		loc := loc
-		p.Notes = append(p.Notes, loc.Say("page/ask-restored", "when", loc.Moment(q.BoxReplacedAt)))
+func (p *Page) WarnOfRestore(loc doc.Locale, view *apiv1.QuestionnaireView) {
+	if view.BoxReplacedAt != nil {
+		p.Notes = append(p.Notes, loc.Say("page/ask-restored", "when", loc.Moment(view.BoxReplacedAt)))
 	}
 }
 
 // firstMissing returns the index of the first question that the respondent is asked and has not answered, and the
 // number of all such questions. Without any, it returns 0, 0.
-func firstMissing(q *apiv1.QuestionnaireView, given url.Values) (index, missing int) {
-	for i, question := range q.Questions {
+func firstMissing(view *apiv1.QuestionnaireView, given url.Values) (index, missing int) {
+	for i, question := range view.Questions {
 		if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[question.Code]) > 0 ||
 			!isAsked(question, given) {
 			continue
@@ -114,14 +113,14 @@ func firstMissing(q *apiv1.QuestionnaireView, given url.Values) (index, missing 
 // answerFields returns the answers of a respondent as fields of the form.
 func answerFields(answers []*commandv1.SecretAnswer) url.Values {
 	given := url.Values{}
-	for _, a := range answers {
+	for _, answer := range answers {
 		switch {
-		case a.Number != nil:
-			given.Set(a.Question, doc.Itoa(*a.Number))
-		case a.Words != "":
-			given.Set(a.Question, a.Words)
+		case answer.Number != nil:
+			given.Set(answer.Question, doc.Itoa(*answer.Number))
+		case answer.Words != "":
+			given.Set(answer.Question, answer.Words)
 		default:
-			given[a.Question] = a.Options
+			given[answer.Question] = answer.Options
 		}
 	}
 
@@ -129,22 +128,22 @@ func answerFields(answers []*commandv1.SecretAnswer) url.Values {
 }
 
 // Continue says for which organisation a respondent answers, and how many questions are missing since they stopped.
-func (p *Page) Continue(loc doc.Locale, q *apiv1.QuestionnaireView, given url.Values, organisation string) {
+func (p *Page) Continue(loc doc.Locale, view *apiv1.QuestionnaireView, given url.Values, organisation string) {
 	if organisation != "" {
 		p.Notes = append([]string{loc.Say("page/ask-answer-for", "name", organisation)}, p.Notes...)
 	}
-	if _, missing := firstMissing(q, given); len(given) > 0 && missing > 0 {
-		p.Notes = append(p.Notes, loc.Say("page/ask-continues", "n", doc.Itoa(missing)))
+	if _, missing := firstMissing(view, given); len(given) > 0 && missing > 0 {
+		p.Notes = append(p.Notes, loc.Say("page/ask-continues", "n", missing))
 	}
 }
 
 // notAskedPage builds the page for a participant whom the questionnaire does not ask, or not yet.
-func notAskedPage(loc doc.Locale, q *apiv1.QuestionnaireView) Page {
+func notAskedPage(loc doc.Locale, view *apiv1.QuestionnaireView) Page {
 	key := "page/ask-not-listed"
-	if q.Session != "" {
+	if view.Session != "" {
 		key = "page/ask-not-here"
 	}
-	return Page{Kind: loc.Say("page/ask"), Title: q.Title, Notes: []string{loc.Say(key)}}
+	return Page{Kind: loc.Say("page/ask"), Title: view.Title, Notes: []string{loc.Say(key)}}
 }
 
 // isAsked reports whether a respondent who chose the options in a form is asked a question.
@@ -155,15 +154,15 @@ func isAsked(question *apiv1.QuestionView, given url.Values) bool {
 }
 
 // nextQuestion returns the index of the next question that the respondent is asked, or the number of questions.
-func nextQuestion(q *apiv1.QuestionnaireView, index int, given url.Values) int {
-	for index++; index < len(q.Questions) && !isAsked(q.Questions[index], given); index++ {
+func nextQuestion(view *apiv1.QuestionnaireView, index int, given url.Values) int {
+	for index++; index < len(view.Questions) && !isAsked(view.Questions[index], given); index++ {
 	}
 	return index
 }
 
 // previousQuestion returns the index of the previous question that the respondent is asked, or -1.
-func previousQuestion(q *apiv1.QuestionnaireView, index int, given url.Values) int {
-	for index--; index >= 0 && !isAsked(q.Questions[index], given); index-- {
+func previousQuestion(view *apiv1.QuestionnaireView, index int, given url.Values) int {
+	for index--; index >= 0 && !isAsked(view.Questions[index], given); index-- {
 	}
 	return index
 }

@@ -23,12 +23,9 @@ func showCodes(r *site.Request) error { return showCodesWith(r, http.StatusOK, "
 
 // showCodesWith shows the form with a problem, or the sheets for new codes.
 func showCodesWith(r *site.Request, status int, problem string, codes map[string]string) error {
-	view, group, err := Load(r, r.MinSequence())
+	view, group, err := loadToFacilitate(r, r.MinSequence(), &commandv1.GiveAnswerCodes{})
 	if err != nil {
 		return err
-	}
-	if !facilitates(r) {
-		return site.NotPermitted(&commandv1.GiveAnswerCodes{})
 	}
 
 	address := strings.TrimRight(r.Visit().Base, "/") + r.Locale().InLanguage("/rispondi", "/answer")
@@ -53,7 +50,7 @@ func printCodes(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	view, _, err := Load(r, 0)
+	view, _, err := loadToFacilitate(r, 0, &commandv1.GiveAnswerCodes{})
 	if err != nil {
 		return err
 	}
@@ -62,8 +59,6 @@ func printCodes(r *site.Request) error {
 	respondents := form["who"]
 	id, valid := forms.CommandID(form.Get("command"), "codes", strings.Join(respondents, "\n"))
 	switch {
-	case !facilitates(r):
-		return site.NotPermitted(&commandv1.GiveAnswerCodes{})
 	case len(respondents) == 0:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/codes-nobody"))
 	case !valid:

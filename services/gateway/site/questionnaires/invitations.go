@@ -145,12 +145,9 @@ func changeOrganisations(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	view, _, err := Load(r, 0)
+	view, _, err := loadToFacilitate(r, 0, &commandv1.AddRecipients{})
 	if err != nil {
 		return err
-	}
-	if !facilitates(r) {
-		return site.NotPermitted(&commandv1.AddRecipients{})
 	}
 
 	list, problems := readList(r.Locale(), form, file)

@@ -18,6 +18,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -25,42 +26,43 @@ import (
 
 // limeSurveyFiles returns a ZIP file with the answers, tables, codebook and questions of a survey in all formats, and
 // a text that lists the questions that Tavolo could not read.
-func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, instant time.Time) ([]byte, error) {
+func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, now time.Time) ([]byte, error) {
 	survey, err := answeredOnly(survey)
 	if err != nil {
 		return nil, err
 	}
 
-	q, rows := limeSurveyView(survey)
-	answers, err := limeSurveyAnswers(q, survey, rows)
+	view, rows := limeSurveyView(survey)
+	answers, err := limeSurveyAnswers(view, survey, rows)
 	if err != nil {
 		return nil, err
 	}
 
 	tables := map[string]*export.Table{
-		"answers": answers, "tables": tablesFile(q, rows), "codebook": codebookFile(q), "questions": questionsFile(q),
+		"answers": answers, "tables": tablesFile(view, rows), "codebook": codebookFile(view),
+		"questions": questionsFile(view),
 	}
 
 	var file bytes.Buffer
 	archive := zip.NewWriter(&file)
 	create := func(name string) (io.Writer, error) {
-		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: instant})
+		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: now})
 	}
 
-	labels := loc.InLanguage(export.Italian, export.English)
+	language := loc.InLanguage(export.Italian, export.English)
 
 	for _, name := range fileNames {
 		if err := tables[name].Check(); err != nil {
 			return nil, err
 		}
 
-		for _, end := range fileExtensions {
-			w, err := create(name + "." + end)
+		for _, extension := range fileExtensions {
+			w, err := create(name + "." + extension)
 			if err == nil {
-				err = tableFormats[end].write(w, tables[name], labels, instant)
+				err = tableFormats[extension].write(w, tables[name], language, now)
 			}
 			if err != nil {
-				return nil, fmt.Errorf("write %s.%s: %w", name, end, err)
+				return nil, fmt.Errorf("write %s.%s: %w", name, extension, err)
 			}
 		}
 	}
@@ -81,10 +83,10 @@ func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, instant time.Tim
 
 // missingQuestions lists the questions of a kind that Tavolo does not have. Conditions need no check, because the file
 // says who was asked.
-func missingQuestions(loc doc.Locale, s *limesurvey.Survey) (text string) {
-	for _, note := range s.Notes {
+func missingQuestions(loc doc.Locale, survey *limesurvey.Survey) (text string) {
+	for _, note := range survey.Notes {
 		if note.Reason == limesurvey.UnknownType {
-			text += loc.Say("page/ask-import-type", "n", doc.Itoa(note.At), "question", note.Question, "what", note.Detail) +
+			text += loc.Say("page/ask-import-type", "n", note.At, "question", note.Question, "what", note.Detail) +
 				"\r\n"
 		}
 	}
@@ -151,12 +153,12 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 
 // optionCodes returns the codes of a question's options, and then those that only the answers have, because the option
 // was deleted later.
-func optionCodes(s *limesurvey.Survey, question *limesurvey.Question) (codes []string) {
+func optionCodes(survey *limesurvey.Survey, question *limesurvey.Question) (codes []string) {
 	for _, o := range question.Options {
 		codes = append(codes, o.Code)
 	}
 
-	for _, answers := range s.Rows {
+	for _, answers := range survey.Rows {
 		for _, code := range answers[question.Code].Options {
 			if !slices.Contains(codes, code) {
 				codes = append(codes, code)
@@ -167,8 +169,8 @@ func optionCodes(s *limesurvey.Survey, question *limesurvey.Question) (codes []s
 	return codes
 }
 
-func addLimeCondition(view *apiv1.QuestionView, s *limesurvey.Survey, question *limesurvey.Question) {
-	parent := slices.IndexFunc(s.Questions, func(q limesurvey.Question) bool {
+func addLimeCondition(view *apiv1.QuestionView, survey *limesurvey.Survey, question *limesurvey.Question) {
+	parent := slices.IndexFunc(survey.Questions, func(q limesurvey.Question) bool {
 		return question.AskedIf != "" && q.Code == question.AskedIf
 	})
 	if parent < 0 {
@@ -176,7 +178,7 @@ func addLimeCondition(view *apiv1.QuestionView, s *limesurvey.Survey, question *
 	}
 
 	view.AskedIf = "q" + doc.Itoa(parent+1)
-	for i, o := range s.Questions[parent].Options {
+	for i, o := range survey.Questions[parent].Options {
 		if slices.Contains(question.AnyOf, o.Code) {
 			view.AnyOf = append(view.AnyOf, doc.Itoa(i+1))
 		}
@@ -185,10 +187,9 @@ func addLimeCondition(view *apiv1.QuestionView, s *limesurvey.Survey, question *
 
 // markPublished finds the question of 2025 with the same wording.
 func markPublished(view *apiv1.QuestionView) {
-	text := func(words string) *commandv1.Text { return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: words}} }
-	same := &commandv1.NewQuestion{Text: text(view.Text)}
-	for _, o := range view.Options {
-		same.Options = append(same.Options, &commandv1.NewOption{Title: text(o.Title)})
+	same := &commandv1.NewQuestion{Text: rpc.ClearText(view.Text)}
+	for _, option := range view.Options {
+		same.Options = append(same.Options, &commandv1.NewOption{Title: rpc.ClearText(option.Title)})
 	}
 
 	matchPublished(same, nil)
@@ -251,25 +252,25 @@ func limeSurveyAnswers(
 
 // answeredOnly returns the survey without the responses that have no answer. It refuses a survey without answers, and
 // numbers that mean a missing value in files.
-func answeredOnly(s *limesurvey.Survey) (*limesurvey.Survey, error) {
-	survey := *s
-	survey.Rows = nil
-	for _, r := range s.Rows {
+func answeredOnly(survey *limesurvey.Survey) (*limesurvey.Survey, error) {
+	answered := *survey
+	answered.Rows = nil
+	for _, r := range survey.Rows {
 		empty := true
 		for _, a := range r {
 			empty = empty && a.Empty()
 		}
 		if !empty {
-			survey.Rows = append(survey.Rows, r)
+			answered.Rows = append(answered.Rows, r)
 		}
 	}
 
-	if len(survey.Rows) == 0 {
+	if len(answered.Rows) == 0 {
 		return nil, decider.Refuse("limesurvey/no-answers")
 	}
 
-	for _, question := range survey.Questions {
-		for _, r := range survey.Rows {
+	for _, question := range answered.Questions {
+		for _, r := range answered.Rows {
 			number := r[question.Code].Number
 			if number != nil && (*number == questionnaire.NotAsked || *number == questionnaire.NotAnswered) {
 				return nil, decider.Refuse("limesurvey/reserved-number", "question", question.Code, "found", doc.Itoa(int(*number)))
@@ -277,5 +278,5 @@ func answeredOnly(s *limesurvey.Survey) (*limesurvey.Survey, error) {
 		}
 	}
 
-	return &survey, nil
+	return &answered, nil
 }

@@ -52,12 +52,11 @@ func newPage(loc doc.Locale, group *apiv1.InitiativeView, form url.Values) Page 
 	}
 
 	people := doc.NewGroupPeople(loc, group.GetParticipants())
-	for _, p := range group.GetParticipants() {
-		if !p.Forgotten && p.MergedInto == "" {
-			draft.People = append(draft.People, forms.Option{
-				Value: p.Participant, Text: people.Name(p.Participant), Chosen: slices.Contains(form["recipient"], p.Participant),
-			})
-		}
+	for _, member := range doc.Members(group.GetParticipants()) {
+		id := member.Participant
+		draft.People = append(draft.People, forms.Option{
+			Value: id, Text: people.Name(id), Chosen: slices.Contains(form["recipient"], id),
+		})
 	}
 
 	return Page{Kind: loc.Say("page/ask-new"), Title: group.GetInitiative().GetTitle(), New: draft}
@@ -79,15 +78,14 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
 
 	for i := range count {
 		question := NewQuestion{
-			N: i + 1, Position: loc.Say("page/ask-number", "n", doc.Itoa(i+1)), Text: value("text", i),
-			Options:   value("options", i),
-			Condition: value("condition", i),
+			N: i + 1, Position: loc.Say("page/ask-number", "n", i+1), Text: value("text", i),
+			Options: value("options", i), Condition: value("condition", i),
 		}
 		if i >= len(form["options"]) { // those of the most frequent question, which then needs no typing
 			question.Options = loc.Say("page/ask-options-usual")
 		}
 		if dependsOn, _ := parseCondition(question.Condition); dependsOn > 0 {
-			question.OnlyIf = loc.Say("page/ask-only-if", "n", doc.Itoa(dependsOn))
+			question.OnlyIf = loc.Say("page/ask-only-if", "n", dependsOn)
 		}
 		if form.Has("same") {
 			question.Same = sameOptions(loc, value("same", i))
@@ -130,9 +128,7 @@ func (d *NewQuestionnaire) addTerms(loc doc.Locale, form url.Values, inMeeting b
 
 	var durations []forms.Option
 	for _, days := range openDays {
-		durations = append(durations, forms.Option{
-			Value: doc.Itoa(days), Text: loc.Say("page/ask-days-n", "n", doc.Itoa(days)),
-		})
+		durations = append(durations, forms.Option{Value: doc.Itoa(days), Text: loc.Say("page/ask-days-n", "n", days)})
 	}
 
 	d.Terms = []NewTerm{
@@ -175,6 +171,14 @@ var respondentsField = map[eventv1.Respondents]string{
 	eventv1.Respondents_RESPONDENTS_LISTED: "listed", eventv1.Respondents_RESPONDENTS_LINK: "link",
 }
 
+// addQuestion adds the fields of a question to the form for a new questionnaire.
+func addQuestion(form url.Values, text string, kind eventv1.QuestionKind, options []string, condition string) {
+	form.Add("text", text)
+	form.Add("kind", doc.Itoa(int(kind)))
+	form.Add("options", strings.Join(options, "\n"))
+	form.Add("condition", condition)
+}
+
 // repeatForm returns the form that puts the questions of a questionnaire again, with the same terms.
 func repeatForm(view *apiv1.QuestionnaireView) url.Values {
 	form := url.Values{
@@ -213,18 +217,13 @@ func repeatForm(view *apiv1.QuestionnaireView) url.Values {
 			}
 		}
 
-		form.Add("text", question.Text)
-		form.Add("kind", doc.Itoa(int(question.Kind)))
-		form.Add("options", strings.Join(options, "\n"))
-
 		condition := ""
-		if index := slices.IndexFunc(view.Questions, func(other *apiv1.QuestionView) bool {
-			return other.Code == question.AskedIf
-		}); index >= 0 {
+		isParent := func(other *apiv1.QuestionView) bool { return other.Code == question.AskedIf }
+		if index := slices.IndexFunc(view.Questions, isParent); index >= 0 {
 			condition = doc.Itoa(index+1) + ":" + strings.Join(question.AnyOf, ",")
 		}
 
-		form.Add("condition", condition)
+		addQuestion(form, question.Text, question.Kind, options, condition)
 		if sameAs {
 			form.Add("same", question.SameAs)
 		}
@@ -248,43 +247,38 @@ func openingWarnings(
 	now time.Time,
 ) (warnings []string) {
 	recent := 0
-	for _, q := range earlier {
-		cancelled := q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
-		if !cancelled && q.OpenedAt.AsTime().After(now.AddDate(0, -1, 0)) &&
-			q.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
+	for _, view := range earlier {
+		cancelled := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
+		if !cancelled && view.OpenedAt.AsTime().After(now.AddDate(0, -1, 0)) &&
+			view.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
 			recent++
 		}
 	}
 
 	if len(command.Questions) > manyQuestions {
 		minutes := (len(command.Questions) + questionsPerMinute - 1) / questionsPerMinute
-		warnings = append(
-			warnings, loc.Say("page/ask-burden", "n", doc.Itoa(len(command.Questions)), "minutes", doc.Itoa(minutes)),
-		)
+		warnings = append(warnings, loc.Say("page/ask-burden", "n", len(command.Questions), "minutes", minutes))
 	}
 
 	if recent >= askedOften && command.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
-		warnings = append(warnings, loc.Say("page/ask-often", "n", doc.Itoa(recent)))
+		warnings = append(warnings, loc.Say("page/ask-often", "n", recent))
 	}
 	if command.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED ||
 		command.Respondents != eventv1.Respondents_RESPONDENTS_GROUP {
 		return warnings
 	}
 
-	people, sides := 0, map[string]int{}
-	for _, p := range group.GetParticipants() {
-		if !p.Forgotten && p.MergedInto == "" {
-			people++
-			sides[p.Constituency]++
-		}
+	members, sides := doc.Members(group.GetParticipants()), map[string]int{}
+	for _, member := range members {
+		sides[member.Constituency]++
 	}
 
-	writes := slices.ContainsFunc(command.Questions, func(q *commandv1.NewQuestion) bool {
-		return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
+	writes := slices.ContainsFunc(command.Questions, func(view *commandv1.NewQuestion) bool {
+		return view.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
 	})
 
-	if writes && people < 2*disclosure.People {
-		warnings = append(warnings, loc.Say("page/ask-recognized", "n", doc.Itoa(people)))
+	if writes && len(members) < 2*disclosure.People {
+		warnings = append(warnings, loc.Say("page/ask-recognized", "n", len(members)))
 	}
 
 	var small []string

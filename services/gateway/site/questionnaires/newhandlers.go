@@ -153,9 +153,8 @@ func loadWarnings(
 		return nil, err
 	}
 
-	warnings := append(
-		openingWarnings(r.Locale(), command, group, earlier, time.Now()), sharedAddresses(r.Locale(), list)...,
-	)
+	warnings := openingWarnings(r.Locale(), command, group, earlier, time.Now())
+	warnings = append(warnings, sharedAddresses(r.Locale(), list)...)
 	if !invitations.Mail && hasAddresses(list) {
 		warnings = append(warnings, r.Say("page/mail-unavailable"))
 	}

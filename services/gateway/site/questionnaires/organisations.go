@@ -31,16 +31,14 @@ var listFaults = map[questionnaire.ListFault]string{
 func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed, messages []string) {
 	list, problems := questionnaire.ReadList(splitList(text))
 	for _, p := range problems[:min(len(problems), maxProblems)] {
-		messages = append(messages, loc.Say(listFaults[p.Fault], "row", doc.Itoa(p.Row+1), "name", p.Name, "found", p.Found))
+		messages = append(messages, loc.Say(listFaults[p.Fault], "row", p.Row+1, "name", p.Name, "found", p.Found))
 	}
 
 	if more := len(problems) - maxProblems; more > 0 {
-		messages = append(messages, loc.Say("page/list-more", "n", doc.Itoa(more)))
+		messages = append(messages, loc.Say("page/list-more", "n", more))
 	}
 	if len(list) > questionnaire.MostRecipients {
-		messages = append(
-			messages, loc.Say("page/list-long", "n", doc.Itoa(len(list)), "most", doc.Itoa(questionnaire.MostRecipients)),
-		)
+		messages = append(messages, loc.Say("page/list-long", "n", len(list), "most", questionnaire.MostRecipients))
 	}
 	if len(messages) > 0 {
 		return nil, messages
@@ -104,8 +102,8 @@ func sameName(a, b string) bool {
 }
 
 // asksOrganisations reports whether a questionnaire asks only organisations.
-func asksOrganisations(q *apiv1.QuestionnaireView) bool {
-	return len(q.Recipients) > 0 && !slices.ContainsFunc(q.Recipients, func(r *apiv1.RecipientView) bool {
+func asksOrganisations(view *apiv1.QuestionnaireView) bool {
+	return len(view.Recipients) > 0 && !slices.ContainsFunc(view.Recipients, func(r *apiv1.RecipientView) bool {
 		return r.Organisation == ""
 	})
 }

@@ -24,7 +24,7 @@ type Page struct {
 	// Question is the question to answer; Carried are the answers to the other ones.
 	Question *QuestionForm
 	Carried  []forms.Option
-	// Thanks offers to change or withdraw answers; Others, to answer as another person on the same device.
+	// Thanks offers to change or withdraw answers; OffersOther, to answer as another person on the same device.
 	Thanks, OffersOther bool
 	Results             []QuestionResult
 	Reply               []string
@@ -114,10 +114,10 @@ func listPage(
 		page.Notes = append(page.Notes, loc.Say("page/ask-nothing"))
 	}
 
-	for _, q := range views {
-		line := ListEntry{Title: q.Title, Href: doc.QuestionnaireAddress(workspace, q.Id), Notes: StateNotes(loc, q)}
-		if q.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !q.ForEvaluators {
-			line.Answer = answerAddress(workspace, q)
+	for _, view := range views {
+		line := ListEntry{Title: view.Title, Href: doc.QuestionnaireAddress(workspace, view.Id), Notes: StateNotes(loc, view)}
+		if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !view.ForEvaluators {
+			line.Answer = answerAddress(workspace, view)
 		}
 		page.List = append(page.List, line)
 	}
@@ -126,18 +126,18 @@ func listPage(
 }
 
 // answerAddress returns the address at which people answer a questionnaire, with its link if it has one.
-func answerAddress(workspace string, q *apiv1.QuestionnaireView) string {
-	address := (&url.URL{Path: "/ask/" + workspace + "/" + q.Id}).EscapedPath()
-	if q.Link != "" {
-		address += "/" + q.Link
+func answerAddress(workspace string, view *apiv1.QuestionnaireView) string {
+	address := (&url.URL{Path: "/ask/" + workspace + "/" + view.Id}).EscapedPath()
+	if view.Link != "" {
+		address += "/" + view.Link
 	}
 	return address
 }
 
 // LinkToSession adds a link back to the meeting whose participants are asked.
-func (p *Page) LinkToSession(loc doc.Locale, workspace string, q *apiv1.QuestionnaireView) {
-	if q.Session != "" {
-		p.Links = append(p.Links, doc.Link{loc.Say("page/to-session"), doc.SessionAddress(workspace, q.Session)})
+func (p *Page) LinkToSession(loc doc.Locale, workspace string, view *apiv1.QuestionnaireView) {
+	if view.Session != "" {
+		p.Links = append(p.Links, doc.Link{loc.Say("page/to-session"), doc.SessionAddress(workspace, view.Session)})
 	}
 }
 
@@ -159,16 +159,16 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 	}
 
 	if view.Asked > 0 {
-		notes = append(notes, loc.Say("page/ask-answered-of", "n", doc.Itoa(view.Answered), "asked", doc.Itoa(view.Asked)))
+		notes = append(notes, loc.Say("page/ask-answered-of", "n", view.Answered, "asked", view.Asked))
 	} else {
-		notes = append(notes, loc.Say("page/ask-answered", "n", doc.Itoa(view.Answered)))
+		notes = append(notes, loc.Say("page/ask-answered", "n", view.Answered))
 	}
 
 	if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED && view.Reply == nil {
 		notes = append(notes, loc.Say("page/ask-reply-due"))
 	}
 	if view.WithCode > 0 {
-		notes = append(notes, loc.Say("page/ask-with-code", "n", doc.Itoa(view.WithCode)))
+		notes = append(notes, loc.Say("page/ask-with-code", "n", view.WithCode))
 	}
 
 	return notes

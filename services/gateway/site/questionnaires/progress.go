@@ -45,29 +45,30 @@ func surveyProgress(
 
 	progress := &Progress{}
 	var units []questionnaire.Unit
-	for _, r := range view.Recipients {
+	for _, recipient := range view.Recipients {
 		units = append(units, questionnaire.Unit{
-			Area: r.Region, Answered: r.Answered, WithoutTerritory: r.WithoutTerritory, Residents: uint64(r.Residents),
+			Area: recipient.Region, Answered: recipient.Answered, WithoutTerritory: recipient.WithoutTerritory,
+			Residents: uint64(recipient.Residents),
 		})
-		if !r.Answered {
-			progress.Waiting = append(progress.Waiting, waitingOrganisation(loc, r, mail))
+		if !recipient.Answered {
+			progress.Waiting = append(progress.Waiting, waitingOrganisation(loc, recipient, mail))
 		}
 	}
 
-	line := func(lines *[]ProgressLine, title string, inArea func(questionnaire.Unit) bool) {
-		c := questionnaire.CoverageOf(units, inArea)
-		line := ProgressLine{Area: title, Answered: shareWithPercent(loc, uint64(c.Answered), uint64(c.Listed))}
-		if c.Residents > 0 {
-			line.Covered = shareWithPercent(loc, c.Covered, c.Residents)
+	addLine := func(lines *[]ProgressLine, title string, inArea func(questionnaire.Unit) bool) {
+		coverage := questionnaire.CoverageOf(units, inArea)
+		line := ProgressLine{Area: title, Answered: shareWithPercent(loc, coverage.Answered, coverage.Listed)}
+		if coverage.Residents > 0 {
+			line.Covered = shareWithPercent(loc, coverage.Covered, coverage.Residents)
 		}
-		if c.Listed > 0 {
+		if coverage.Listed > 0 {
 			*lines = append(*lines, line)
 		}
 	}
 
-	line(&progress.Areas, loc.Say("page/ask-everywhere"), func(questionnaire.Unit) bool { return true })
+	addLine(&progress.Areas, loc.Say("page/ask-everywhere"), func(questionnaire.Unit) bool { return true })
 	for _, area := range surveyAreas.Areas {
-		line(&progress.Areas, loc.InLanguage(area.It, area.En), func(u questionnaire.Unit) bool {
+		addLine(&progress.Areas, loc.InLanguage(area.It, area.En), func(u questionnaire.Unit) bool {
 			return regionArea(u.Area) == area.Code
 		})
 	}
@@ -81,7 +82,7 @@ func surveyProgress(
 
 	slices.Sort(regions)
 	for _, region := range regions {
-		line(&progress.Regions, region, func(u questionnaire.Unit) bool { return u.Area == region })
+		addLine(&progress.Regions, region, func(u questionnaire.Unit) bool { return u.Area == region })
 	}
 
 	progress.Open = view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
@@ -93,9 +94,9 @@ func surveyProgress(
 }
 
 // reminderNote says on which days Tavolo sends reminders by e-mail, or else on which a person should.
-func reminderNote(loc doc.Locale, q *apiv1.QuestionnaireView, byMail bool) string {
+func reminderNote(loc doc.Locale, view *apiv1.QuestionnaireView, byMail bool) string {
 	var days []string
-	for _, day := range questionnaire.Reminders(q.OpenedAt.AsTime(), q.ClosesAt.AsTime()) {
+	for _, day := range questionnaire.Reminders(view.OpenedAt.AsTime(), view.ClosesAt.AsTime()) {
 		days = append(days, loc.Day(day))
 	}
 
@@ -156,9 +157,9 @@ func regionArea(region string) string {
 }
 
 // shareWithPercent writes a part of a whole with its percentage.
-func shareWithPercent(loc doc.Locale, part, total uint64) string {
-	return loc.Say("page/ask-people", "n", groupThousands(loc, part), "all", groupThousands(loc, total)) + " (" +
-		formatTenths(loc, questionnaire.Percent(int(part), int(total))) + " %)"
+func shareWithPercent[T int | uint32 | uint64](loc doc.Locale, part, total T) string {
+	share := loc.Say("page/ask-people", "n", groupThousands(loc, uint64(part)), "all", groupThousands(loc, uint64(total)))
+	return share + " (" + formatTenths(loc, questionnaire.Percent(int(part), int(total))) + " %)"
 }
 
 // groupThousands writes a number with separators between thousands, from 10,000 on.

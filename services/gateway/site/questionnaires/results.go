@@ -25,15 +25,15 @@ type QuestionResult struct {
 	Table *SurveyTable
 }
 
-// OptionCount is an option with its count. All is 0 if the number is not released.
+// OptionCount is an option with its count. Total is 0 if the number is not released.
 type OptionCount struct {
 	Text, Count, Names string
 	People, Total      uint32
 }
 
 // statementsToKeep returns the rated statements, with those chosen on which the group agrees.
-func statementsToKeep(q *apiv1.QuestionnaireView) (options []forms.Option) {
-	for _, question := range q.Questions {
+func statementsToKeep(view *apiv1.QuestionnaireView) (options []forms.Option) {
+	for _, question := range view.Questions {
 		if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
 			options = append(options, forms.Option{Value: question.Code, Text: question.Text, Chosen: isAgreed(question)})
 		}
@@ -76,7 +76,7 @@ func resultPage(loc doc.Locale, view *apiv1.QuestionnaireView, people []*apiv1.P
 	if organisations && !(view.ForEvaluators && named) {
 		addTables(loc, view, page.Results)
 		if named {
-			complete := shareWithPercent(loc, uint64(completeRespondents(view)), uint64(len(view.Recipients)))
+			complete := shareWithPercent(loc, completeRespondents(view), len(view.Recipients))
 			page.Notes = append(page.Notes, loc.Say("page/ask-complete", "share", complete))
 		}
 	}
@@ -124,14 +124,14 @@ func (r *QuestionResult) addAnswers(group doc.People, view *apiv1.QuestionnaireV
 	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
 		r.Summary = numberResult(group.Locale, question)
 	} else if len(question.Options) == 0 && len(question.Texts) == 0 { // the texts are deleted, or not for this reader
-		r.Summary = group.Say("page/ask-answered", "n", doc.Itoa(question.Answered))
+		r.Summary = group.Say("page/ask-answered", "n", question.Answered)
 	}
 
 	for _, o := range question.Options {
 		count := OptionCount{
 			Text: OptionText(group.Locale, question.Kind, o), People: o.People, Total: question.Answered,
 			Names: respondentNames(group, view, o.ChosenBy...),
-			Count: group.Say("page/ask-people", "n", doc.Itoa(o.People), "all", doc.Itoa(question.Answered)),
+			Count: group.Say("page/ask-people", "n", o.People, "all", question.Answered),
 		}
 		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
 			count.Count, count.Total = group.Label(o.Bound), 0
@@ -149,11 +149,11 @@ func (r *QuestionResult) addAnswers(group doc.People, view *apiv1.QuestionnaireV
 }
 
 // respondentNames joins the names of participants and organisations.
-func respondentNames(group doc.People, q *apiv1.QuestionnaireView, respondents ...string) string {
+func respondentNames(group doc.People, view *apiv1.QuestionnaireView, respondents ...string) string {
 	var names []string
 	for _, respondent := range respondents {
 		name := group.Name(respondent)
-		for _, r := range q.Recipients {
+		for _, r := range view.Recipients {
 			if r.Respondent == respondent && r.Organisation != "" {
 				name = r.Organisation
 			}
@@ -166,10 +166,10 @@ func respondentNames(group doc.People, q *apiv1.QuestionnaireView, respondents .
 
 // OfferToFacilitator adds to the result of a closed questionnaire the forms with which a facilitator deletes a text
 // without a name, and proposes an agenda item.
-func (p *Page) OfferToFacilitator(q *apiv1.QuestionnaireView) {
-	p.Topics = []forms.Option{{Text: q.Title}}
-	for i, question := range q.Questions {
-		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE && question.Text != q.Title {
+func (p *Page) OfferToFacilitator(view *apiv1.QuestionnaireView) {
+	p.Topics = []forms.Option{{Text: view.Title}}
+	for i, question := range view.Questions {
+		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE && question.Text != view.Title {
 			p.Topics = append(p.Topics, forms.Option{Value: question.Code, Text: question.Text})
 		}
 		for j, number := range question.TextNumbers {
@@ -232,7 +232,6 @@ func statementStatus(loc doc.Locale, question *apiv1.QuestionView) string {
 	for _, o := range question.Options {
 		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED || o.AlmostAll {
 			return ""
-
 		}
 		counts = append(counts, int(o.People))
 	}

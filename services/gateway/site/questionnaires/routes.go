@@ -6,6 +6,8 @@ package questionnaires
 import (
 	"embed"
 
+	"google.golang.org/protobuf/proto"
+
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
@@ -82,6 +84,17 @@ func Load(r *site.Request, minSequence uint64) (*apiv1.QuestionnaireView, *apiv1
 	}
 
 	view, err := loadByID(r, r.PathValue("questionnaire"), minSequence)
+	return view, group, err
+}
+
+// loadToFacilitate is Load for a page that leads to a command which only facilitators may send.
+func loadToFacilitate(
+	r *site.Request, minSequence uint64, command proto.Message,
+) (*apiv1.QuestionnaireView, *apiv1.InitiativeView, error) {
+	view, group, err := Load(r, minSequence)
+	if err == nil && !facilitates(r) {
+		err = site.NotPermitted(command)
+	}
 	return view, group, err
 }
 

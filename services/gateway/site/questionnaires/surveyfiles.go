@@ -21,8 +21,8 @@ import (
 // The files of a survey: answers, tables, codebook and questions.
 
 // domainQuestions returns the questions of a view with their options, as the rules read them.
-func domainQuestions(q *apiv1.QuestionnaireView) (questions []questionnaire.Question) {
-	for _, question := range q.Questions {
+func domainQuestions(view *apiv1.QuestionnaireView) (questions []questionnaire.Question) {
+	for _, question := range view.Questions {
 		converted := questionnaire.Question{
 			Code: question.Code, Kind: question.Kind, AskedIf: question.AskedIf, AnyOf: question.AnyOf,
 		}
@@ -37,12 +37,12 @@ func domainQuestions(q *apiv1.QuestionnaireView) (questions []questionnaire.Ques
 
 // namedRows returns the whole answers of a questionnaire with names, one row for each respondent.
 func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondents []string) {
-	by := map[string]questionnaire.Row{}
+	byRespondent := map[string]questionnaire.Row{}
 	set := func(respondent, question string, given func(questionnaire.Given) questionnaire.Given) {
-		row, found := by[respondent]
+		row, found := byRespondent[respondent]
 		if !found {
 			row = questionnaire.Row{Answers: map[string]questionnaire.Given{}}
-			by[respondent] = row
+			byRespondent[respondent] = row
 			respondents = append(respondents, respondent)
 		}
 		row.Answers[question] = given(row.Answers[question])
@@ -66,7 +66,7 @@ func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respond
 	}
 
 	for _, respondent := range respondents {
-		rows = append(rows, by[respondent])
+		rows = append(rows, byRespondent[respondent])
 	}
 
 	return rows, respondents
@@ -194,8 +194,8 @@ func addRegions(table *export.Table, view *apiv1.QuestionnaireView, respondents 
 }
 
 // answerColumn describes a column. Missing values have labels.
-func answerColumn(q *apiv1.QuestionnaireView, source questionnaire.Column) export.Column {
-	question := q.Questions[slices.IndexFunc(q.Questions, func(question *apiv1.QuestionView) bool {
+func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) export.Column {
+	question := view.Questions[slices.IndexFunc(view.Questions, func(question *apiv1.QuestionView) bool {
 		return question.Code == source.Question
 	})]
 	column := export.Column{
@@ -250,27 +250,27 @@ type FileLinks struct {
 }
 
 // downloadLinks returns the files that a reader can download. answers reports whether the answers are among them.
-func downloadLinks(loc doc.Locale, workspace, id string, answers bool) (linkss []FileLinks) {
+func downloadLinks(loc doc.Locale, workspace, id string, answers bool) (files []FileLinks) {
 	for _, name := range fileNames {
 		if name == "answers" && !answers {
 			continue
 		}
-		f := FileLinks{Text: loc.Say(surveyFileTexts[name])}
-		for _, end := range fileExtensions {
-			address := (&url.URL{Path: "/v1/workspaces/" + workspace + "/questionnaires/" + id + "/" + name + "." + end})
-			f.Links = append(f.Links, doc.Link{Text: "." + end, Href: address.EscapedPath()})
+		file := FileLinks{Text: loc.Say(surveyFileTexts[name])}
+		for _, extension := range fileExtensions {
+			address := (&url.URL{Path: "/v1/workspaces/" + workspace + "/questionnaires/" + id + "/" + name + "." + extension})
+			file.Links = append(file.Links, doc.Link{Text: "." + extension, Href: address.EscapedPath()})
 		}
-		linkss = append(linkss, f)
+		files = append(files, file)
 	}
 
-	return linkss
+	return files
 }
 
 // tableBuilders are the files apart from the answers, by name.
-var tableBuilders = map[string]func(q *apiv1.QuestionnaireView) *export.Table{
-	"tables": func(q *apiv1.QuestionnaireView) *export.Table {
-		rows, _ := namedRows(q)
-		return tablesFile(q, rows)
+var tableBuilders = map[string]func(view *apiv1.QuestionnaireView) *export.Table{
+	"tables": func(view *apiv1.QuestionnaireView) *export.Table {
+		rows, _ := namedRows(view)
+		return tablesFile(view, rows)
 	},
 	"codebook": codebookFile, "questions": questionsFile,
 }
@@ -279,16 +279,11 @@ var tableBuilders = map[string]func(q *apiv1.QuestionnaireView) *export.Table{
 // hides stay hidden. rows are the whole answers with names.
 func tablesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Table {
 	table := export.NewTable("tables", []export.Column{
-		{Name: "question"}, {Name: "text"},
-		{Name: "option"},
-		{Name: "n", Kind: export.Integer}, {Name: "base", Kind: export.Integer},
-		{Name: "percent", Kind: export.Decimal},
-		{Name: "not_asked", Kind: export.Integer},
-		{Name: "not_answered", Kind: export.Integer},
-		{Name: "lowest", Kind: export.Decimal},
-		{Name: "highest", Kind: export.Decimal},
-		{Name: "published_n", Kind: export.Integer},
-		{Name: "published_base", Kind: export.Integer},
+		{Name: "question"}, {Name: "text"}, {Name: "option"},
+		{Name: "n", Kind: export.Integer}, {Name: "base", Kind: export.Integer}, {Name: "percent", Kind: export.Decimal},
+		{Name: "not_asked", Kind: export.Integer}, {Name: "not_answered", Kind: export.Integer},
+		{Name: "lowest", Kind: export.Decimal}, {Name: "highest", Kind: export.Decimal},
+		{Name: "published_n", Kind: export.Integer}, {Name: "published_base", Kind: export.Integer},
 	})
 
 	percent := func(part, total int) any {
@@ -328,14 +323,13 @@ func tablesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export
 }
 
 // codebookFile returns a row for each value of each column of the file of answers.
-func codebookFile(q *apiv1.QuestionnaireView) *export.Table {
+func codebookFile(view *apiv1.QuestionnaireView) *export.Table {
 	table := export.NewTable("codebook", []export.Column{
-		{Name: "variable"}, {Name: "label"},
-		{Name: "value", Kind: export.Integer}, {Name: "value_label"},
+		{Name: "variable"}, {Name: "label"}, {Name: "value", Kind: export.Integer}, {Name: "value_label"},
 	})
 
-	for _, c := range questionnaire.Columns(domainQuestions(q)) {
-		column := answerColumn(q, c)
+	for _, c := range questionnaire.Columns(domainQuestions(view)) {
+		column := answerColumn(view, c)
 		for _, v := range column.Values {
 			code, _ := strconv.Atoi(v.Code) // all codes of answers are numbers
 			table.Rows = append(table.Rows, []any{column.Name, column.It, code, v.It})
@@ -360,12 +354,8 @@ func questionsFile(view *apiv1.QuestionnaireView) *export.Table {
 	}
 
 	table := export.NewTable("questions", []export.Column{
-		{Name: "question"}, kind,
-		{Name: "text"}, {Name: "option"},
-		{Name: "option_text"},
-		{Name: "asked_if"},
-		{Name: "any_of"},
-		{Name: "same_as"},
+		{Name: "question"}, kind, {Name: "text"}, {Name: "option"}, {Name: "option_text"},
+		{Name: "asked_if"}, {Name: "any_of"}, {Name: "same_as"},
 	})
 
 	for _, question := range view.Questions {

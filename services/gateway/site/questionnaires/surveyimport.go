@@ -51,10 +51,7 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 			condition = formatCondition(index+1, numbers)
 		}
 
-		form.Add("text", cmp.Or(question.Text, question.Code))
-		form.Add("kind", doc.Itoa(int(limeKinds[question.Kind])))
-		form.Add("options", strings.Join(options, "\n"))
-		form.Add("condition", condition)
+		addQuestion(form, cmp.Or(question.Text, question.Code), limeKinds[question.Kind], options, condition)
 		form.Add("same", same)
 	}
 
@@ -62,17 +59,17 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 }
 
 // importNotes says what a person must check after an import.
-func importNotes(loc doc.Locale, s *limesurvey.Survey) (notes []string) {
-	if len(s.Rows) > 0 {
-		notes = append(notes, loc.Say("page/ask-import-answers", "n", doc.Itoa(len(s.Rows))))
+func importNotes(loc doc.Locale, survey *limesurvey.Survey) (notes []string) {
+	if len(survey.Rows) > 0 {
+		notes = append(notes, loc.Say("page/ask-import-answers", "n", len(survey.Rows)))
 	}
 
-	for _, note := range s.Notes {
+	for _, note := range survey.Notes {
 		key := "page/ask-import-type"
 		if note.Reason == limesurvey.UnknownCondition {
 			key = "page/ask-import-condition"
 		}
-		notes = append(notes, loc.Say(key, "n", doc.Itoa(note.At), "question", note.Question, "what", note.Detail))
+		notes = append(notes, loc.Say(key, "n", note.At, "question", note.Question, "what", note.Detail))
 	}
 
 	return notes
@@ -87,7 +84,7 @@ func formatCondition(question int, options []int) string {
 	return doc.Itoa(question) + ":" + strings.Join(numbers, ",")
 }
 
-// parseCondition reads what Condition wrote. It returns 0 for anything else.
+// parseCondition reads what formatCondition wrote. It returns 0 for anything else.
 func parseCondition(text string) (question uint32, options []uint32) {
 	digits, list, _ := strings.Cut(text, ":")
 	number, err := strconv.ParseUint(digits, 10, 32)
@@ -121,9 +118,8 @@ func publishedForm(loc doc.Locale) url.Values {
 			kind = eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 		}
 
-		if parent := slices.IndexFunc(questions, func(x survey2025.Question) bool {
-			return x.Code == question.AskedIf.Question
-		}); parent >= 0 {
+		isParent := func(other survey2025.Question) bool { return other.Code == question.AskedIf.Question }
+		if parent := slices.IndexFunc(questions, isParent); parent >= 0 {
 			var numbers []int
 			for _, code := range question.AskedIf.AnyOf {
 				numbers = append(numbers, 1+slices.IndexFunc(questions[parent].Options, func(o survey2025.Option) bool {
@@ -133,10 +129,7 @@ func publishedForm(loc doc.Locale) url.Values {
 			condition = formatCondition(parent+1, numbers)
 		}
 
-		form.Add("text", loc.InLanguage(question.It, question.En))
-		form.Add("kind", doc.Itoa(int(kind)))
-		form.Add("options", strings.Join(options, "\n"))
-		form.Add("condition", condition)
+		addQuestion(form, loc.InLanguage(question.It, question.En), kind, options, condition)
 	}
 
 	return form

@@ -49,28 +49,28 @@ func addTables(loc doc.Locale, view *apiv1.QuestionnaireView, results []Question
 		}
 
 		base := int(question.Answered)
-		index := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == question.Code })
+		index := slices.IndexFunc(tables, func(table questionnaire.Table) bool { return table.Question == question.Code })
 		if named && index >= 0 {
-			t := tables[index]
+			table := tables[index]
 			results[i].Summary = loc.Say(
-				"page/ask-base", "n", doc.Itoa(t.Base), "unasked", doc.Itoa(t.NotAsked), "unanswered", doc.Itoa(t.NotAnswered),
+				"page/ask-base", "n", table.Base, "unasked", table.NotAsked, "unanswered", table.NotAnswered,
 			)
 		}
 
 		results[i].Table = surveyTable(loc, view, question, base)
 		results[i].Table.Named = named && base > 0
 		for j, o := range question.Options {
-			results[i].Options[j].Count = shareWithPercent(loc, uint64(o.People), uint64(base))
+			results[i].Options[j].Count = shareWithPercent(loc, int(o.People), base)
 		}
 	}
 }
 
 // completeRespondents returns how many respondents with names answered every question that they were asked.
-func completeRespondents(q *apiv1.QuestionnaireView) (complete int) {
-	questions := domainQuestions(q)
-	for _, recipient := range q.Recipients {
+func completeRespondents(view *apiv1.QuestionnaireView) (complete int) {
+	questions := domainQuestions(view)
+	for _, recipient := range view.Recipients {
 		chosen, answeredAll := map[string][]string{}, recipient.Answered
-		for i, question := range q.Questions {
+		for i, question := range view.Questions {
 			for _, o := range question.Options {
 				if slices.Contains(o.ChosenBy, recipient.Respondent) {
 					chosen[question.Code] = append(chosen[question.Code], o.Code)
@@ -105,7 +105,7 @@ func surveyTable(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.
 		if question.SameAs != "" {
 			cell := "–"
 			if f, ok := survey2025.Published(question.SameAs, option.SameAs); ok {
-				cell = shareWithPercent(loc, uint64(f.N), uint64(f.Base))
+				cell = shareWithPercent(loc, f.N, f.Base)
 			}
 			row.Cells = append(row.Cells, cell)
 		}
@@ -116,7 +116,7 @@ func surveyTable(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.
 		}
 	}
 
-	table.EstimatesTitle = loc.Say("page/ask-estimate", "n", doc.Itoa(len(view.Recipients)))
+	table.EstimatesTitle = loc.Say("page/ask-estimate", "n", len(view.Recipients))
 	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL {
 		slices.SortStableFunc(table.Rows, func(a, b SurveyRow) int { return cmp.Compare(b.people, a.people) })
 	}
@@ -141,15 +141,15 @@ func estimate(
 
 	areas = append(areas, "") // without a region
 	strata := make([]questionnaire.Stratum, len(areas))
-	for _, r := range view.Recipients {
-		s := &strata[slices.Index(areas, regionArea(r.Region))]
-		s.Asked++
-		chose := func(option *apiv1.OptionResult) bool { return slices.Contains(option.ChosenBy, r.Respondent) }
+	for _, recipient := range view.Recipients {
+		stratum := &strata[slices.Index(areas, regionArea(recipient.Region))]
+		stratum.Asked++
+		chose := func(option *apiv1.OptionResult) bool { return slices.Contains(option.ChosenBy, recipient.Respondent) }
 		if slices.ContainsFunc(question.Options, chose) {
-			s.Answered++
+			stratum.Answered++
 		}
 		if chose(option) {
-			s.Chose++
+			stratum.Chose++
 		}
 	}
 
@@ -170,8 +170,8 @@ type RolesCompared struct {
 }
 
 // roleQuestion returns the question about the role of users, as in the survey of 2025, or nil.
-func roleQuestion(q *apiv1.QuestionnaireView) *apiv1.QuestionView {
-	for _, question := range q.Questions {
+func roleQuestion(view *apiv1.QuestionnaireView) *apiv1.QuestionView {
+	for _, question := range view.Questions {
 		if question.SameAs == "role" {
 			return question
 		}
@@ -180,13 +180,13 @@ func roleQuestion(q *apiv1.QuestionnaireView) *apiv1.QuestionView {
 }
 
 // comparedDepartments returns the departments whose declared role can be compared with the evidenced one.
-func comparedDepartments(q *apiv1.QuestionnaireView) (workspaces []string) {
-	question := roleQuestion(q)
-	if question == nil || q.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
+func comparedDepartments(view *apiv1.QuestionnaireView) (workspaces []string) {
+	question := roleQuestion(view)
+	if question == nil || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 		return nil
 	}
 
-	for _, r := range q.Recipients {
+	for _, r := range view.Recipients {
 		if r.Department != "" && r.Answered {
 			workspaces = append(workspaces, r.Department)
 		}
@@ -269,6 +269,6 @@ func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, evidenced map[s
 		return nil
 	}
 
-	compared.Summary = loc.Say("page/ask-compared", "n", doc.Itoa(departments))
+	compared.Summary = loc.Say("page/ask-compared", "n", departments)
 	return compared
 }

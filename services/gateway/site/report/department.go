@@ -48,9 +48,9 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 	document := doc.Document{
 		Kind: builder.kind("page/report"), Title: doc.OwnWords(export.DepartmentName(input.Workspace)),
 	}
-	document.Blocks = append(document.Blocks, builder.replacementNotices()...)
+	document.Add(builder.replacementNotices()...)
 
-	document.Blocks = append(document.Blocks,
+	document.Add(
 		builder.Section("role", "page/report-role", builder.role()...),
 		builder.actionsSection(countByKind(input.Findings), func(code string) string {
 			return "/w/" + input.Workspace.GetId() + "/report" + input.Query + "#finding-" + code
@@ -90,7 +90,7 @@ func (r report) replacementNotices() (blocks []doc.Block) {
 		by := r.Say("page/report-replaced-operator")
 		switch {
 		case replacement.By > 0:
-			by = r.Say("page/report-replaced-person", "n", doc.Itoa(replacement.By))
+			by = r.Say("page/report-replaced-person", "n", replacement.By)
 		case replacement.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
 			by = r.Say("page/report-replaced-import")
 		}
@@ -179,13 +179,8 @@ func (r report) role() []doc.Block {
 	}
 
 	if row.GetMissing() > 0 && row.GetLowest() != "" {
-		blocks = append(
-			blocks,
-			r.Notice(
-				"page/report-missing", "n", doc.Itoa(row.Missing), "lowest", r.Say("role/"+row.Lowest),
-				"highest", r.Say("role/"+row.Highest),
-			),
-		)
+		lowest, highest := r.Say("role/"+row.Lowest), r.Say("role/"+row.Highest)
+		blocks = append(blocks, r.Notice("page/report-missing", "n", row.Missing, "lowest", lowest, "highest", highest))
 	}
 
 	return blocks
@@ -195,7 +190,7 @@ func (r report) role() []doc.Block {
 // excluded decisions, and the other definition of users.
 func (r report) roleDetails() []doc.Block {
 	ledgerRow := r.input.Department
-	basis := r.Say("page/report-stands-on", "n", doc.Itoa(ledgerRow.GetIncluded()))
+	basis := r.Say("page/report-stands-on", "n", ledgerRow.GetIncluded())
 	if !ledgerRow.GetTooFew() {
 		basis = strings.TrimSpace(r.frequentRolesText(ledgerRow) + " " + basis)
 	}
@@ -211,7 +206,7 @@ func (r report) roleDetails() []doc.Block {
 
 		for _, s := range ledgerRow.GetShares() {
 			row := []doc.Line{
-				r.RoleName(s.Role), doc.Plain(doc.Itoa(s.GetShare().GetN())), doc.Plain(r.percent(s.GetShare())),
+				r.RoleName(s.Role), doc.Number(s.GetShare().GetN()), doc.Plain(r.percent(s.GetShare())),
 				doc.Plain(r.interval(s.GetInterval())),
 			}
 			if ledgerRow.GetMissing() > 0 {
@@ -229,7 +224,7 @@ func (r report) roleDetails() []doc.Block {
 	blocks = append(blocks, r.exclusions(ledgerRow)...)
 	return append(blocks, r.Note("page/report-other-view",
 		"view", r.Users(otherUsers(r.input.Who)), "role", r.medianRole(r.input.Other),
-		"n", doc.Itoa(r.input.Other.GetIncluded())))
+		"n", r.input.Other.GetIncluded()))
 }
 
 // medianTexts maps a median role to the sentence that explains it.
@@ -254,10 +249,7 @@ func (r report) frequentRolesText(row *apiv1.LedgerRow) string {
 		key = "page/report-frequent-tied"
 	}
 
-	return r.Say(
-		key, "roles", strings.Join(roles, ", "), "n", doc.Itoa(row.Distribution[row.Frequent[0]]),
-		"all", doc.Itoa(row.Included),
-	)
+	return r.Say(key, "roles", strings.Join(roles, ", "), "n", row.Distribution[row.Frequent[0]], "all", row.Included)
 }
 
 func otherUsers(who string) string {
@@ -280,38 +272,36 @@ func (r report) extremeRole(code, decision string) []doc.Line {
 	return []doc.Line{{{Text: r.Say("role/"+code) + ": "}, {Text: r.question(id), Href: r.href(id)}}}
 }
 
-func (r report) href(decision string) string {
-	return "/w/" + r.input.Workspace.GetId() + "/d/" + decision + "/page"
-}
+func (r report) href(id string) string { return doc.DecisionAddress(r.input.Workspace.GetId(), id) }
 
 // question returns the question of a decision, or its id if it has none.
 func (r report) question(id string) string {
-	for _, d := range r.input.Decisions {
-		if d.Initiative+":"+d.Session+":"+d.Id == id && d.Question != "" {
-			return d.Question
+	for _, decision := range r.input.Decisions {
+		if doc.FullID(decision) == id && decision.Question != "" {
+			return decision.Question
 		}
 	}
 	return id
 }
 
-func (r report) percent(s *apiv1.TableShare) string {
-	if s.GetPercent() == "" {
+func (r report) percent(share *apiv1.TableShare) string {
+	if share.GetPercent() == "" {
 		return "–"
 	}
-	return r.Decimals(s.Percent) + "%"
+	return r.Decimals(share.Percent) + "%"
 }
 
-func (r report) interval(i *apiv1.TableInterval) string {
-	if i == nil {
+func (r report) interval(interval *apiv1.TableInterval) string {
+	if interval == nil {
 		return "–"
 	}
-	return r.Decimals(i.Low) + "–" + r.Decimals(i.High) + "%"
+	return r.Decimals(interval.Low) + "–" + r.Decimals(interval.High) + "%"
 }
 
-func (r report) exclusions(d *apiv1.LedgerRow) []doc.Block {
+func (r report) exclusions(row *apiv1.LedgerRow) []doc.Block {
 	var lines []doc.Line
-	for _, reason := range slices.Sorted(maps.Keys(d.GetExcluded())) {
-		lines = append(lines, doc.Plain(doc.Itoa(d.Excluded[reason])+": "+r.Say("reason/"+reason)))
+	for _, reason := range slices.Sorted(maps.Keys(row.GetExcluded())) {
+		lines = append(lines, doc.Plain(doc.Itoa(row.Excluded[reason])+": "+r.Say("reason/"+reason)))
 	}
 
 	if len(lines) == 0 {
@@ -321,24 +311,28 @@ func (r report) exclusions(d *apiv1.LedgerRow) []doc.Block {
 	return []doc.Block{r.Paragraph("page/report-excluded"), doc.Bullets(lines)}
 }
 
+// roleCountTable returns a table whose columns end with one for each role.
+func (r report) roleCountTable(captionKey string, columnKeys ...string) *doc.Table {
+	for _, code := range doc.RoleOrder {
+		columnKeys = append(columnKeys, "role/"+code)
+	}
+	return r.Table(captionKey, columnKeys...)
+}
+
 func (r report) trend() []doc.Block {
 	if len(r.input.Quarters) == 0 {
 		return []doc.Block{r.Empty("page/report-no-decisions")}
 	}
 
-	table := r.Table("page/report-trend-caption", "page/report-quarter", "page/report-n")
-	for _, code := range doc.RoleOrder {
-		table.Columns = append(table.Columns, r.Say("role/"+code))
-	}
-
+	table := r.roleCountTable("page/report-trend-caption", "page/report-quarter", "page/report-n")
 	table.Columns = append(table.Columns, r.Say("page/report-median-short"))
 	var bars []doc.Bar
 	for _, ledgerRow := range r.input.Quarters {
 		name := r.quarter(ledgerRow.Key)
 		bars = append(bars, doc.NewBar(name, r.parts(ledgerRow)...))
-		row := []doc.Line{doc.Plain(name), doc.Plain(doc.Itoa(ledgerRow.Included))}
+		row := []doc.Line{doc.Plain(name), doc.Number(ledgerRow.Included)}
 		for _, code := range doc.RoleOrder {
-			row = append(row, doc.Plain(doc.Itoa(ledgerRow.Distribution[code])))
+			row = append(row, doc.Number(ledgerRow.Distribution[code]))
 		}
 
 		median := r.medianRole(ledgerRow)
@@ -366,37 +360,35 @@ func (r report) findings() []doc.Block {
 
 	blocks := []doc.Block{r.Paragraph("page/report-findings-what")}
 	var codes []string
-	by := map[string][]*apiv1.FindingView{}
-	for _, f := range r.input.Findings {
-		if by[f.Code] == nil {
-			codes = append(codes, f.Code)
+	byCode := map[string][]*apiv1.FindingView{}
+	for _, finding := range r.input.Findings {
+		if byCode[finding.Code] == nil {
+			codes = append(codes, finding.Code)
 		}
-		by[f.Code] = append(by[f.Code], f)
+		byCode[finding.Code] = append(byCode[finding.Code], finding)
 	}
 
 	for _, code := range codes {
 		var lines []doc.Line
-		for _, f := range by[code] {
-			lines = append(lines, r.findingLine(f))
+		for _, finding := range byCode[code] {
+			lines = append(lines, r.findingLine(finding))
 		}
-		blocks = append(
-			blocks,
-			doc.NewSection("finding-"+code, doc.Plain(r.Say("finding/"+code)+" ("+doc.Itoa(len(lines))+")"), doc.Bullets(lines)),
-		)
+		title := doc.Plain(r.Say("finding/"+code) + " (" + doc.Itoa(len(lines)) + ")")
+		blocks = append(blocks, doc.NewSection("finding-"+code, title, doc.Bullets(lines)))
 	}
 
 	return blocks
 }
 
 // findingLine returns the date of a finding and its decisions or initiative.
-func (r report) findingLine(f *apiv1.FindingView) doc.Line {
-	line := doc.Plain(r.Date(f.At))
-	for _, d := range f.Decisions {
-		line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: r.question(d), Href: r.href(d)})
+func (r report) findingLine(finding *apiv1.FindingView) doc.Line {
+	line := doc.Plain(r.Date(finding.At))
+	for _, decision := range finding.Decisions {
+		line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: r.question(decision), Href: r.href(decision)})
 	}
 
-	if len(f.Decisions) == 0 {
-		line = line.Add(" – " + r.Say("page/report-in-initiative", "initiative", f.Initiative))
+	if len(finding.Decisions) == 0 {
+		line = line.Add(" – " + r.Say("page/report-in-initiative", "initiative", finding.Initiative))
 	}
 
 	return line
@@ -410,11 +402,13 @@ func (r report) decisions() []doc.Block {
 	table := r.Table(
 		"page/report-decisions-caption", "page/decision", "page/report-closed", "page/outcome", "page/role", "page/why",
 	)
-	for _, d := range r.input.Decisions {
-		id := d.Initiative + ":" + d.Session + ":" + d.Id
-		row := []doc.Line{{{Text: r.question(id), Href: r.href(id)}}, doc.Plain(r.Date(d.ClosedAt)), r.ListedOutcome(d)}
+	for _, decision := range r.input.Decisions {
+		id := doc.FullID(decision)
+		row := []doc.Line{
+			{{Text: r.question(id), Href: r.href(id)}}, doc.Plain(r.Date(decision.ClosedAt)), r.ListedOutcome(decision),
+		}
 		var judgement *apiv1.Judgement
-		for _, candidate := range d.Roles {
+		for _, candidate := range decision.Roles {
 			if candidate.Who == r.input.Who {
 				judgement = candidate
 			}

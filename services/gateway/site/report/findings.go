@@ -17,19 +17,24 @@ type findingKind struct {
 	count, departments uint32
 }
 
-// commonFindings returns the kinds of findings that most departments share; among equals those found most often, then
-// the weightiest, which the counts list first.
-func commonFindings(counts []*apiv1.FindingCount) (kinds []findingKind) {
-	for _, c := range counts {
-		i := slices.IndexFunc(kinds, func(a findingKind) bool { return a.code == c.Code })
+// findingKinds adds up the counts of departments, in their order.
+func findingKinds(counts []*apiv1.FindingCount) (kinds []findingKind) {
+	for _, count := range counts {
+		i := slices.IndexFunc(kinds, func(kind findingKind) bool { return kind.code == count.Code })
 		if i < 0 {
 			i = len(kinds)
-			kinds = append(kinds, findingKind{code: c.Code})
+			kinds = append(kinds, findingKind{code: count.Code})
 		}
-		kinds[i].count += c.N
+		kinds[i].count += count.N
 		kinds[i].departments++
 	}
+	return kinds
+}
 
+// commonFindings returns the kinds of findings that most departments share; among equals those found most often, then
+// the weightiest, which the counts list first.
+func commonFindings(counts []*apiv1.FindingCount) []findingKind {
+	kinds := findingKinds(counts)
 	slices.SortStableFunc(kinds, func(a, b findingKind) int {
 		return cmp.Or(cmp.Compare(b.departments, a.departments), cmp.Compare(b.count, a.count))
 	})
@@ -40,13 +45,13 @@ func commonFindings(counts []*apiv1.FindingCount) (kinds []findingKind) {
 // actionsSection lists what the first page asks its readers to do, each with a link to its evidence.
 func (r report) actionsSection(counts []*apiv1.FindingCount, href func(code string) string) doc.Block {
 	var lines []doc.Line
-	for _, a := range commonFindings(counts) {
-		found := r.Say("page/report-found", "n", doc.Itoa(a.count))
-		if a.departments > 1 {
-			found = r.Say("page/report-found-in", "n", doc.Itoa(a.count), "departments", doc.Itoa(a.departments))
+	for _, kind := range commonFindings(counts) {
+		found := r.Say("page/report-found", "n", kind.count)
+		if kind.departments > 1 {
+			found = r.Say("page/report-found-in", "n", kind.count, "departments", kind.departments)
 		}
 		lines = append(
-			lines, append(doc.Strong(r.Say("page/act-"+a.code)).Add(" "), doc.Piece{Text: found, Href: href(a.code)}),
+			lines, doc.Strong(r.Say("page/act-"+kind.code)).Add(" ", doc.Piece{Text: found, Href: href(kind.code)}),
 		)
 	}
 

@@ -136,10 +136,7 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	}
 	in.Decisions = roles.Decisions
 
-	period.Who = evidence.Strict // the other definition of users
-	if in.Who == evidence.Strict {
-		period.Who = evidence.Broad
-	}
+	period.Who = otherUsers(in.Who)
 	other, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
 	if err != nil {
 		return err
@@ -181,8 +178,8 @@ func loadTerritory(r *site.Request) (doc.Document, string, error) {
 	}
 
 	input.Name = r.Locale().InLanguage(place.It, place.En)
-	return buildTerritoryReport(r.Locale(), input), "tavolo-" +
-		strings.ReplaceAll(strings.ToLower(place.En), " ", "-"), nil
+	fileName := "tavolo-" + strings.ReplaceAll(strings.ToLower(place.En), " ", "-")
+	return buildTerritoryReport(r.Locale(), input), fileName, nil
 }
 
 // loadEvidence queries the figures and findings of the territory's departments.

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -48,7 +47,7 @@ func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 	builder := territoryReport{report{loc, input.Input}, input}
 	document := doc.Document{Kind: builder.kind("page/territory-report"), Title: doc.Plain(input.Name)}
 	document.Blocks = append([]doc.Block{builder.headline()}, builder.receivedDepartments()...)
-	document.Blocks = append(document.Blocks,
+	document.Add(
 		builder.surveySection(),
 		builder.actionsSection(input.Counts, func(code string) string {
 			return builder.pageAddress("findings", nil) + "#finding-" + code
@@ -72,17 +71,17 @@ func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 }
 
 // pageAddress returns the address of a page of the territory with the same filter, changed by parameters.
-func (r territoryReport) pageAddress(page string, more map[string]string) string {
-	return r.addressIn(r.input.Place, page, more)
+func (r territoryReport) pageAddress(page string, parameters map[string]string) string {
+	return r.addressIn(r.input.Place, page, parameters)
 }
 
-func (r territoryReport) addressIn(place, page string, more map[string]string) string {
+func (r territoryReport) addressIn(place, page string, parameters map[string]string) string {
 	form, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
 	for _, other := range []string{"place", "departments", "lang"} {
 		form.Del(other)
 	}
 
-	for name, value := range more {
+	for name, value := range parameters {
 		form.Set(name, value)
 	}
 
@@ -95,19 +94,18 @@ func (r territoryReport) addressIn(place, page string, more map[string]string) s
 }
 
 // territoryMedians maps the median role of departments to the sentence that explains it.
-var territoryMedians = map[string]string{"decisive": "page/territory-median-decisive",
-	"consultative": "page/territory-median-consultative",
-	"none":         "page/territory-median-none", "other": "page/territory-median-other"}
+var territoryMedians = map[string]string{
+	"decisive": "page/territory-median-decisive", "consultative": "page/territory-median-consultative",
+	"none": "page/territory-median-none", "other": "page/territory-median-other",
+}
 
 // headline begins the report.
 func (r territoryReport) headline() doc.Block {
-	d := r.input.Department
-	if d.GetIncluded() == 0 {
+	total := r.input.Department
+	if total.GetIncluded() == 0 {
 		return r.Notice("page/territory-too-few")
 	}
-	return doc.Paragraph(doc.Line{{
-		Text: r.Say(territoryMedians[cmp.Or(d.Role, "other")], "n", doc.Itoa(d.Included)), Strong: true,
-	}})
+	return doc.Paragraph(doc.Strong(r.Say(territoryMedians[cmp.Or(total.Role, "other")], "n", total.Included)))
 }
 
 func (r territoryReport) surveySection() doc.Block {
@@ -116,22 +114,11 @@ func (r territoryReport) surveySection() doc.Block {
 
 // survey shows the departments of the record beside those of the survey, and whether the difference can be chance.
 func (r territoryReport) survey() []doc.Block {
-	partsOf := func(share func(*apiv1.Table3Row) *apiv1.TableShare) (parts []doc.Part) {
-		for _, code := range doc.RoleOrder {
-			for _, row := range r.input.Table3.GetRows() {
-				if row.Item == "role" && row.Option == code {
-					parts = append(parts, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(share(row).GetN())})
-				}
-			}
-		}
-		return parts
-	}
-
 	record, published := r.Say("page/territory-record"), r.Say("page/territory-published")
-	table := &doc.Table{Caption: r.Say("page/territory-survey-caption"), Columns: []string{
-		r.Say("page/role"), record, published, r.Say("page/territory-chance"),
-	}}
+	table := r.Table("page/territory-survey-caption",
+		"page/role", "page/territory-record", "page/territory-published", "page/territory-chance")
 
+	var recordParts, publishedParts []doc.Part
 	hasEvidence := false
 	for _, code := range doc.RoleOrder {
 		for _, row := range r.input.Table3.GetRows() {
@@ -139,10 +126,12 @@ func (r territoryReport) survey() []doc.Block {
 				continue
 			}
 			hasEvidence = hasEvidence || row.GetEvidenced().GetOf() > 0
-			table.Rows = append(table.Rows, []doc.Line{
-				r.RoleName(code), doc.Plain(r.shareText(row.Evidenced)), doc.Plain(r.shareText(row.Published)),
-				doc.Plain(r.chanceText(row.Difference)),
-			})
+			table.AddRow(r.RoleName(code), doc.Plain(r.shareText(row.Evidenced)), doc.Plain(r.shareText(row.Published)),
+				doc.Plain(r.chanceText(row.Difference)))
+
+			name := r.Say("role/" + code)
+			recordParts = append(recordParts, doc.Part{Name: name, Style: code, Value: int(row.Evidenced.GetN())})
+			publishedParts = append(publishedParts, doc.Part{Name: name, Style: code, Value: int(row.Published.GetN())})
 		}
 	}
 
@@ -150,10 +139,7 @@ func (r territoryReport) survey() []doc.Block {
 		return []doc.Block{r.Empty("page/territory-no-planning")}
 	}
 
-	bars := r.chart(
-		doc.NewBar(record, partsOf((*apiv1.Table3Row).GetEvidenced)...),
-		doc.NewBar(published, partsOf((*apiv1.Table3Row).GetPublished)...),
-	)
+	bars := r.chart(doc.NewBar(record, recordParts...), doc.NewBar(published, publishedParts...))
 	return []doc.Block{bars, {Table: table}, r.Note("page/territory-chance-how")}
 }
 
@@ -180,7 +166,7 @@ func (r territoryReport) receivedDepartments() (blocks []doc.Block) {
 			lines = append(lines, doc.Plain(line))
 		}
 
-		title := r.Say("page/territory-received", "n", doc.Itoa(uint32(len(departments))))
+		title := r.Say("page/territory-received", "n", len(departments))
 		blocks = append(blocks, doc.Block{Fold: &doc.Fold{
 			Title: title, Unprinted: title,
 			Blocks: []doc.Block{r.Paragraph("page/territory-received-what"), doc.Bullets(lines)},
@@ -188,7 +174,7 @@ func (r territoryReport) receivedDepartments() (blocks []doc.Block) {
 	}
 
 	if left := r.input.ReceivedLeftOut; left > 0 {
-		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", doc.Itoa(left)))
+		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", left))
 	}
 
 	return blocks
@@ -223,19 +209,15 @@ func (r report) signedPoints(points string) string {
 
 // shares is the table of shares by region, area and quarter; each number leads to its decisions.
 func (r territoryReport) shares() []doc.Block {
-	table := r.Table("page/territory-shares-caption", "page/territory-group", "page/report-n")
-	for _, code := range doc.RoleOrder {
-		table.Columns = append(table.Columns, r.Say("role/"+code))
-	}
-
-	for _, g := range r.input.Shares {
-		if g.By == "region" && strings.HasPrefix(r.input.Place, "region/") {
+	table := r.roleCountTable("page/territory-shares-caption", "page/territory-group", "page/report-n")
+	for _, group := range r.input.Shares {
+		if group.By == "region" && strings.HasPrefix(r.input.Place, "region/") {
 			continue // the territory is this region
 		}
-		row := []doc.Line{doc.Plain(r.groupName(g)), r.count(g.Included, r.decisionsAddress(g, "counted"), "")}
-		for _, s := range g.Shares {
-			count := r.count(s.GetShare().GetN(), r.decisionsAddress(g, s.Role), " ("+r.percent(s.Share)+")")
-			row = append(row, count.Add(", "+r.interval(s.Interval)))
+		row := []doc.Line{doc.Plain(r.groupName(group)), r.count(group.Included, r.decisionsAddress(group, "counted"), "")}
+		for _, share := range group.Shares {
+			count := r.count(share.GetShare().GetN(), r.decisionsAddress(group, share.Role), " ("+r.percent(share.Share)+")")
+			row = append(row, count.Add(", "+r.interval(share.Interval)))
 		}
 		table.Rows = append(table.Rows, row)
 	}
@@ -277,52 +259,46 @@ func (r report) region(code string) string {
 
 // decisionsAddress returns the address of the decisions of a group with one role.
 func (r territoryReport) decisionsAddress(group *apiv1.ShareGroup, role string) string {
-	more := map[string]string{"role": role}
+	parameters := map[string]string{"role": role}
 	switch {
 	case group.By == "region":
-		return r.addressIn("region/"+group.Key, "ledger", more)
+		return r.addressIn("region/"+group.Key, "ledger", parameters)
 	case group.By == "area" && strings.HasPrefix(group.Key, "SCOPE_"):
-		more["scope"] = group.Key
+		parameters["scope"] = group.Key
 	case group.By == "area" && group.Key != "unknown":
-		more["area"] = group.Key
+		parameters["area"] = group.Key
 	case group.By == "quarter":
-		more["from"], more["to"] = quarterDays(group.Key)
-		more["from"] = max(more["from"], r.input.From)
+		parameters["from"], parameters["to"] = quarterDays(group.Key)
+		parameters["from"] = max(parameters["from"], r.input.From)
 		if r.input.To != "" {
-			more["to"] = min(more["to"], r.input.To)
+			parameters["to"] = min(parameters["to"], r.input.To)
 		}
 	}
 
-	return r.pageAddress("ledger", more)
+	return r.pageAddress("ledger", parameters)
 }
 
 // quarterDays returns the first and the last day of a quarter such as 2026-Q1.
 func quarterDays(key string) (from, to string) {
 	year, number, _ := strings.Cut(key, "-Q")
-	y, _ := strconv.Atoi(year)
-	q, _ := strconv.Atoi(number)
-	first := time.Date(y, time.Month(3*q-2), 1, 0, 0, 0, 0, time.UTC)
+	yearNumber, _ := strconv.Atoi(year)
+	quarter, _ := strconv.Atoi(number)
+	first := time.Date(yearNumber, time.Month(3*quarter-2), 1, 0, 0, 0, 0, time.UTC)
 	return first.Format(time.DateOnly), first.AddDate(0, 3, -1).Format(time.DateOnly)
 }
 
 // departments lists the departments by name, each with its role, its decisions and its own report.
 func (r territoryReport) departments() []doc.Block {
-	table := r.Table(
-		"page/territory-departments-caption", "page/territory-department", "page/report-region", "page/report-median-short",
-		"page/report-n",
-	)
+	table := r.roleCountTable("page/territory-departments-caption",
+		"page/territory-department", "page/report-region", "page/report-median-short", "page/report-n")
 
-	for _, code := range doc.RoleOrder {
-		table.Columns = append(table.Columns, r.Say("role/"+code))
-	}
-
-	q, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
-	q.Del("place")
-	q.Del("departments")
+	parameters, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
+	parameters.Del("place")
+	parameters.Del("departments")
 
 	query := ""
-	if len(q) > 0 {
-		query = "?" + q.Encode()
+	if len(parameters) > 0 {
+		query = "?" + parameters.Encode()
 	}
 
 	byName := func(a, b *apiv1.WorkspaceView) int {
@@ -340,17 +316,12 @@ func (r territoryReport) departments() []doc.Block {
 			role = r.Plain("page/territory-few")
 		}
 
-		row := []doc.Line{
-			{{
-				Text: export.DepartmentName(department), Verbatim: true,
-				Href: "/w/" + url.PathEscape(department.Id) + "/report" + query,
-			}},
-			doc.Plain(department.Region),
-			role, doc.Plain(doc.Itoa(ledgerRow.Included)),
-		}
+		address := "/w/" + url.PathEscape(department.Id) + "/report" + query
+		name := doc.Line{{Text: export.DepartmentName(department), Verbatim: true, Href: address}}
+		row := []doc.Line{name, doc.Plain(department.Region), role, doc.Number(ledgerRow.Included)}
 
 		for _, code := range doc.RoleOrder {
-			row = append(row, doc.Plain(doc.Itoa(ledgerRow.Distribution[code])))
+			row = append(row, doc.Number(ledgerRow.Distribution[code]))
 		}
 
 		table.Rows = append(table.Rows, row)
@@ -369,22 +340,11 @@ func (r territoryReport) findings() []doc.Block {
 		"page/territory-findings-caption", "page/territory-finding", "page/territory-times", "page/territory-departments",
 	)
 
-	times, where := map[string]uint32{}, map[string]uint32{}
-	var codes []string
-	for _, c := range r.input.Counts {
-		if times[c.Code] == 0 {
-			codes = append(codes, c.Code)
-		}
-		times[c.Code] += c.N
-		where[c.Code]++
-	}
-
-	for _, code := range codes {
-		table.Rows = append(table.Rows, []doc.Line{
-			{{Text: r.Say("finding/" + code), Href: r.pageAddress("findings", nil) + "#finding-" + code}},
-			doc.Plain(doc.Itoa(times[code])),
-			doc.Plain(doc.Itoa(where[code])),
-		})
+	for _, kind := range findingKinds(r.input.Counts) {
+		name := doc.Line{{
+			Text: r.Say("finding/" + kind.code), Href: r.pageAddress("findings", nil) + "#finding-" + kind.code,
+		}}
+		table.AddRow(name, doc.Number(kind.count), doc.Number(kind.departments))
 	}
 
 	return []doc.Block{r.Paragraph("page/report-findings-what"), {Table: table}}
@@ -401,10 +361,26 @@ func (r territoryReport) method() []doc.Block {
 
 	var blocks []doc.Block
 	if few := r.input.Department.GetExcluded()["too_few"]; few > 0 {
-		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", doc.Itoa(few)))
+		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", few))
 	}
 
 	blocks = append(blocks, doc.Paragraph(doc.Plain(r.Say("page/territory-method")+" "+r.Say("page/territory-act-how"))))
-	blocks = append(blocks, r.exclusions(&apiv1.LedgerRow{Excluded: maps.Clone(excluded)})...)
+	blocks = append(blocks, r.exclusions(&apiv1.LedgerRow{Excluded: excluded})...)
 	return append(blocks, r.methodNotes()...)
+}
+
+// FirstPage returns the first page of the report of a department, with its role beside the survey.
+func FirstPage(loc doc.Locale, input Input, table3 *apiv1.GetTable3Response) doc.Document {
+	document := departmentReport(loc, input)
+	act := slices.IndexFunc(document.Blocks, func(b doc.Block) bool { return b.Section != nil && b.Section.ID == "act" })
+	t := territoryReport{report{loc, input}, TerritoryInput{Input: input, Table3: table3}}
+	document.Blocks = slices.Insert(document.Blocks[:act+1], act, t.surveySection())
+	return document
+}
+
+// TerritoryFirstPage returns the report of a territory without its annexes.
+func TerritoryFirstPage(loc doc.Locale, input TerritoryInput) doc.Document {
+	document := buildTerritoryReport(loc, input)
+	document.Blocks = document.Blocks[:len(document.Blocks)-1]
+	return document
 }
