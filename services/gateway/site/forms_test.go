@@ -61,6 +61,13 @@ func TestActsWithoutJavaScript(t *testing.T) {
 		{Number: 4, By: "me", WordsGone: apiv1.WordsGone_WORDS_GONE_WITHDRAWN},
 	}
 	const change, meeting, mine = "/w/dsm/d/orari:s:d/change", "/w/dsm/s/orari:s/change", "/w/dsm/s/orari:s/words"
+	withWords := func(approvedBy ...string) *apiv1.SessionView {
+		items := []*apiv1.ItemView{{Id: "orari:i", Title: "Sabato", Contributions: contributions}}
+		return &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s"}, Items: items, ApprovedBy: approvedBy}
+	}
+	planned := inPhase(apiv1.SessionPhase_SESSION_PHASE_PREPARED)
+	planned.Session.Title, planned.Session.Minutes = "Lunedì", 90
+
 	for name, c := range map[string]struct {
 		page     string
 		decision *apiv1.DecisionView
@@ -115,9 +122,7 @@ func TestActsWithoutJavaScript(t *testing.T) {
 			as: "anna", send: "take-back", want: `withdraw_dispute:{workspace:"dsm" decision:"orari:s:d" by:"me"}`,
 		},
 		"a meeting to come": {
-			page:    meeting,
-			session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s", Phase: apiv1.SessionPhase_SESSION_PHASE_PREPARED, Title: "Lunedì", Minutes: 90}}, giulia: []string{"move", "call-off"},
-			as: "giulia", send: "move",
+			page: meeting, session: planned, giulia: []string{"move", "call-off"}, as: "giulia", send: "move",
 			want: `describe_session:{workspace:"dsm" session:"orari:s" title:{sealed} starts_at:{seconds:1772730000} minutes:90}`,
 		},
 		"one that is called off": {
@@ -138,14 +143,12 @@ func TestActsWithoutJavaScript(t *testing.T) {
 			as:     "elio", send: "not-begun", want: `take_back_opening:{workspace:"dsm" session:"orari:s"}`,
 		},
 		"own words": {
-			page:    mine,
-			session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s"}, Items: []*apiv1.ItemView{{Id: "orari:i", Title: "Sabato", Contributions: contributions}}}, anna: []string{"correct orari:i 1", "withdraw orari:i 1", "correct orari:i 3"},
+			page: mine, session: withWords(), anna: []string{"correct orari:i 1", "withdraw orari:i 1", "correct orari:i 3"},
 			as: "anna", send: "correct orari:i 1", text: "Meglio",
 			want: `word_contribution:{workspace:"dsm" item:"orari:i" session:"orari:s" number:1 by:"me" text:{sealed}}`,
 		},
 		"words taken back": {
-			page:    mine,
-			session: &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "orari:s"}, ApprovedBy: []string{"giulia"}, Items: []*apiv1.ItemView{{Id: "orari:i", Title: "Sabato", Contributions: contributions}}}, anna: []string{"correct orari:i 1", "withdraw orari:i 1"},
+			page: mine, session: withWords("giulia"), anna: []string{"correct orari:i 1", "withdraw orari:i 1"},
 			as: "anna", send: "withdraw orari:i 1",
 			want: `withdraw_contribution:{workspace:"dsm" item:"orari:i" session:"orari:s" number:1 by:"me"}`,
 		},
@@ -181,9 +184,9 @@ func TestActsWithoutJavaScript(t *testing.T) {
 				}
 			}
 
-			do, about, _ := strings.Cut(c.send, " ")
-			form := url.Values{"command": {id}, "do": {do}, "who": {about}, "text": {c.text}}
-			if do == "move" {
+			act, subject, _ := strings.Cut(c.send, " ")
+			form := url.Values{"command": {id}, "do": {act}, "who": {subject}, "text": {c.text}}
+			if act == "move" {
 				form.Set("when", "2026-03-05T18:00") // in Italian time
 			}
 

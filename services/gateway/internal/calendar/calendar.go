@@ -69,8 +69,10 @@ func DatedMeetings(workspace string, group *apiv1.InitiativeView) (meetings []Me
 	for _, session := range group.Sessions {
 		if session.StartsAt != nil {
 			meetings = append(meetings, Meeting{
-				UID: session.Id + "@" + workspace + ".tavolo", Sequence: group.Sequence, Initiative: group.GetInitiative().GetTitle(),
-				Starts: session.StartsAt.AsTime(), Minutes: session.Minutes, CalledOff: session.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF,
+				UID: session.Id + "@" + workspace + ".tavolo", Sequence: group.Sequence,
+				Initiative: group.GetInitiative().GetTitle(),
+				Starts:     session.StartsAt.AsTime(), Minutes: session.Minutes,
+				CalledOff: session.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF,
 			})
 		}
 	}

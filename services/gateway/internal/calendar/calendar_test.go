@@ -17,15 +17,15 @@ import (
 
 func appointment(t *testing.T, title string, sequence uint64) []byte {
 	t.Helper()
-	v := doctest.Session(t)
-	v.Session.Title, v.Sequence = title, sequence
+	view := doctest.Session(t)
+	view.Session.Title, view.Sequence = title, sequence
 
 	data, ok := Calendar(
-		"dsm-esempio", v, "http://127.0.0.1:8420/w/dsm-esempio/s/csm-orari:2026-03-05",
+		"dsm-esempio", view, "http://127.0.0.1:8420/w/dsm-esempio/s/csm-orari:2026-03-05",
 		time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC),
 	)
 	if !ok {
-		t.Fatal("no appointment")
+		t.Fatal("Calendar of a session with a date: got none, want an appointment")
 	}
 
 	return data
@@ -34,27 +34,16 @@ func appointment(t *testing.T, title string, sequence uint64) []byte {
 func TestAMeetingThatWasCalledOffStaysInCalendarsAsCancelled(t *testing.T) {
 	t.Parallel()
 
-	v := doctest.Session(t)
-	v.Session.Phase = apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
-	own, _ := Calendar("dsm-esempio", v, "http://127.0.0.1:8420/", time.Now())
-	public := Public(
-		"it", "",
-		DatedMeetings("dsm-esempio", &apiv1.InitiativeView{Sequence: 9, Sessions: []*apiv1.SessionSummary{v.Session}}),
-		time.Now(),
-	)
+	view := doctest.Session(t)
+	view.Session.Phase = apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
+	own, _ := Calendar("dsm-esempio", view, "http://127.0.0.1:8420/", time.Now())
+	group := &apiv1.InitiativeView{Sequence: 9, Sessions: []*apiv1.SessionSummary{view.Session}}
+	public := Public("it", "", DatedMeetings("dsm-esempio", group), time.Now())
 
-	for name, data := range map[string][]byte{"own": own, "public": public} {
-		if text := string(data); !strings.Contains(text, "STATUS:CANCELLED\r\n") || !strings.Contains(text, "SEQUENCE:") {
-			t.Errorf("%s: %s", name, text)
-		}
-	}
-
-	if !strings.Contains(string(public), "SUMMARY:Annullato: Incontro: ") { // Outlook ignores the status
-		t.Errorf("the title does not say that it is cancelled: %s", public)
-	}
-	if strings.Contains(string(appointment(t, "x", 1)), "STATUS") {
-		t.Error("one that takes place is cancelled")
-	}
+	doctest.WantTexts(t, "own calendar", string(own), "STATUS:CANCELLED\r\n", "SEQUENCE:")
+	doctest.WantTexts(t, "public calendar", string(public), "STATUS:CANCELLED\r\n", "SEQUENCE:",
+		"SUMMARY:Annullato: Incontro: ") // Outlook ignores the status
+	doctest.WantNoTexts(t, "a meeting that takes place", string(appointment(t, "x", 1)), "STATUS")
 }
 
 func TestCalendarFileParses(t *testing.T) {
@@ -67,7 +56,7 @@ func TestCalendarFileParses(t *testing.T) {
 	}
 
 	if len(calendar.Events()) != 1 {
-		t.Fatalf("%d events", len(calendar.Events()))
+		t.Fatalf("got %d events, want 1", len(calendar.Events()))
 	}
 
 	event := calendar.Events()[0]
@@ -76,13 +65,13 @@ func TestCalendarFileParses(t *testing.T) {
 		ics.ComponentPropertyDtStart: "20260305T150000Z", ics.ComponentPropertyDtEnd: "20260305T170000Z",
 		ics.ComponentPropertySummary: title, ics.ComponentPropertyLocation: "Sala grande, via Roma 1",
 	} {
-		p := event.GetProperty(property)
-		if p == nil {
-			t.Errorf("%s is missing", property)
+		field := event.GetProperty(property)
+		if field == nil {
+			t.Errorf("%s is missing, want %q", property, want)
 			continue
 		}
-		if got := ics.FromText(p.Value); got != want && p.Value != want {
-			t.Errorf("%s is %q, want %q", property, p.Value, want)
+		if got := ics.FromText(field.Value); got != want && field.Value != want {
+			t.Errorf("%s is %q, want %q", property, field.Value, want)
 		}
 	}
 
@@ -91,9 +80,7 @@ func TestCalendarFileParses(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if later.Events()[0].Id() != event.Id() {
-		t.Error("the same session has another UID later")
-	}
+	doctest.Want(t, "UID of the same session later", later.Events()[0].Id(), event.Id())
 }
 
 // contentLine is the grammar of an unfolded line in RFC 5545, section 3.1.
@@ -105,23 +92,18 @@ func TestCalendarFileFollowsRFC5545(t *testing.T) {
 	t.Parallel()
 
 	text := string(appointment(t, strings.Repeat("Perché è così – ", 20)+"\nfine", 1))
-	if strings.Contains(strings.ReplaceAll(text, "\r\n", ""), "\n") ||
-		strings.Contains(strings.ReplaceAll(text, "\r\n", ""), "\r") || !strings.HasSuffix(text, "\r\n") {
-		t.Error("a line does not end with CR LF")
-	}
+	doctest.WantNoTexts(t, "calendar without its CR LF", strings.ReplaceAll(text, "\r\n", ""), "\n", "\r")
+	doctest.Want(t, "the calendar ends with CR LF", strings.HasSuffix(text, "\r\n"), true)
 
 	for _, line := range strings.Split(strings.TrimSuffix(text, "\r\n"), "\r\n") {
-		if len(line) > 75 {
-			t.Errorf("a line of %d octets: %q", len(line), line)
-		}
-		if !utf8.ValidString(line) {
-			t.Errorf("a line is folded within a character: %q", line)
+		if len(line) > 75 || !utf8.ValidString(line) {
+			t.Errorf("got the line %q of %d octets, want at most 75 and whole characters", line, len(line))
 		}
 	}
 
 	for _, line := range strings.Split(strings.TrimSuffix(strings.ReplaceAll(text, "\r\n ", ""), "\r\n"), "\r\n") {
 		if !contentLine.MatchString(line) {
-			t.Errorf("not a content line: %q", line)
+			t.Errorf("got %q, want a content line", line)
 		}
 	}
 
@@ -142,12 +124,12 @@ func TestEmptyCalendarContainsATimeZone(t *testing.T) {
 func TestCalendar_NeedsADate(t *testing.T) {
 	t.Parallel()
 	if _, ok := Calendar("w", &apiv1.SessionView{Session: &apiv1.SessionSummary{Id: "i:s"}}, "http://x/", time.Now()); ok {
-		t.Error("it is")
+		t.Error("Calendar of a session without a date: got an appointment, want none")
 	}
 
 	view := doctest.Session(t)
 	view.Session.StartsAt = timestamppb.New(time.Date(2026, 3, 5, 15, 0, 0, 0, time.UTC))
 	if _, ok := Calendar("w", view, "http://x/", time.Now()); !ok {
-		t.Error("with one it is not")
+		t.Error("Calendar of a session with a date: got none, want an appointment")
 	}
 }

@@ -2,11 +2,14 @@
 package doctest
 
 import (
+	"archive/zip"
 	"bytes"
 	"embed"
 	"flag"
+	"io/fs"
 	"net/url"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -134,4 +137,32 @@ func WantUniqueIDs(t testing.TB, page string) {
 		}
 		found[id] = true
 	}
+}
+
+// Want reports a value that differs from the expected one.
+func Want[T any](t testing.TB, what string, got, want T) {
+	t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("%s = %+v, want %+v", what, got, want)
+	}
+}
+
+// Unzip returns the entries of an office file by name, and their names in order.
+func Unzip(t testing.TB, file []byte) (entries map[string]string, names []string) {
+	t.Helper()
+	archive, err := zip.NewReader(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	entries = map[string]string{}
+	for _, entry := range archive.File {
+		content, err := fs.ReadFile(archive, entry.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		entries[entry.Name], names = string(content), append(names, entry.Name)
+	}
+
+	return entries, names
 }

@@ -15,14 +15,14 @@ func TestPartaking_CountsEveryFactOfTheRoleRules(t *testing.T) {
 
 	vote := eventv1.Standing_STANDING_BINDING_VOTE
 
-	to := func(who, constituency string) *eventv1.Proxy {
+	proxyTo := func(who, constituency string) *eventv1.Proxy {
 		return &eventv1.Proxy{To: who, Constituency: constituency}
 	}
 
 	decision := &apiv1.DecisionView{
 		Electors: []*eventv1.Elector{
-			{Participant: "u1", Constituency: "user", Standing: vote, Weight: 1, Proxy: to("p1", "professional")},
-			{Participant: "u2", Constituency: "user", Standing: vote, Weight: 1, Proxy: to("u1", "user")},
+			{Participant: "u1", Constituency: "user", Standing: vote, Weight: 1, Proxy: proxyTo("p1", "professional")},
+			{Participant: "u2", Constituency: "user", Standing: vote, Weight: 1, Proxy: proxyTo("u1", "user")},
 			{Participant: "u3", Constituency: "user", Standing: vote, Weight: 1, Recused: true},
 			{Participant: "u4", Constituency: "user", Standing: vote, Weight: 1, EmployedByDepartment: true, Present: true},
 			{Participant: "p1", Constituency: "professional", Standing: vote, Weight: 7, Present: true},
@@ -31,7 +31,7 @@ func TestPartaking_CountsEveryFactOfTheRoleRules(t *testing.T) {
 		Ballots: []*eventv1.BallotCast{{Participant: "u1"}, {Participant: "p1"}},
 	}
 
-	roll := []*apiv1.ParticipantView{
+	members := []*apiv1.ParticipantView{
 		{Participant: "u1", Constituency: "user"}, {Participant: "u5", Constituency: "user"},
 		{Participant: "f1", Constituency: "family"},
 	}
@@ -41,17 +41,17 @@ func TestPartaking_CountsEveryFactOfTheRoleRules(t *testing.T) {
 		WithVote: 2, Voted: 1, Recused: 1, Weight: 2, AllWeight: 10, ByProxy: 2, ProxyOutside: 1,
 		Spoke: 2, SpokeWithoutVote: 1, Undeclared: 1,
 	}
-	if got := countParticipation(decision, roll, spoke, evidence.Strict); got != want {
+	if got := countParticipation(decision, members, spoke, evidence.Strict); got != want {
 		t.Errorf("strict\n got %+v\nwant %+v", got, want)
 	}
 
 	want.WithVote, want.Weight, want.Present, want.Spoke, want.SpokeWithoutVote = 3, 3, 1, 3, 2
-	if got := countParticipation(decision, roll, spoke, evidence.Broad); got != want {
+	if got := countParticipation(decision, members, spoke, evidence.Broad); got != want {
 		t.Errorf("broad\n got %+v\nwant %+v", got, want)
 	}
 
 	claimed := &apiv1.DecisionView{Electors: decision.Electors, StatedOutcome: eventv1.Outcome_OUTCOME_ADOPTED}
 	if got := countParticipation(claimed, nil, nil, evidence.Strict); !got.ConsensusClaimed || got.VotedUnknown {
-		t.Errorf("a claimed consensus: %+v", got)
+		t.Errorf("a stated outcome without votes: got %+v, want ConsensusClaimed and not VotedUnknown", got)
 	}
 }

@@ -10,11 +10,11 @@ import (
 	"tavolo/services/gateway/internal/doctest"
 )
 
-func ballot(d *apiv1.DecisionView, own ...*apiv1.OwnBallot) BallotInput {
-	for _, o := range own {
-		o.Decision = d.Id
+func ballotInput(decision *apiv1.DecisionView, own ...*apiv1.OwnBallot) BallotInput {
+	for _, ownBallot := range own {
+		ownBallot.Decision = decision.Id
 	}
-	return BallotInput{Workspace: "w", Decision: d, Me: "a", Own: own,
+	return BallotInput{Workspace: "w", Decision: decision, Me: "a", Own: own,
 		NewCommandID: func() string { return "01980000-0000-7000-8000-000000000000" },
 		Initiative: &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
 			{Participant: "a", Ref: "u1", Name: "Ada"}, {Participant: "b", Ref: "u2", Name: "Bruno"},
@@ -28,48 +28,40 @@ func TestBallotNamesChoicesByTheRule(t *testing.T) {
 		Id: "i:s:d", Question: "Si?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN,
 		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}},
 	}
-	b := ballotPage(
-		"it",
-		ballot(decision, &apiv1.OwnBallot{Participant: "a", Open: true}, &apiv1.OwnBallot{
-			Participant: "b", Open: true, Choice: eventv1.Choice_CHOICE_AGAINST,
-		}),
-	)
-	if len(b.Slips) != 2 || b.Slips[0].Choices[1].Text != "Obiezione motivata" || b.Slips[0].Choices[1].Hint == "" {
-		t.Fatalf("%+v", b.Slips)
+	slips := ballotPage("it", ballotInput(decision, &apiv1.OwnBallot{Participant: "a", Open: true},
+		&apiv1.OwnBallot{Participant: "b", Open: true, Choice: eventv1.Choice_CHOICE_AGAINST})).Slips
+	if len(slips) != 2 || slips[0].Choices[1].Text != "Obiezione motivata" || slips[0].Choices[1].Hint == "" {
+		t.Fatalf("slips = %+v, want two that offer an objection and explain it", slips)
 	}
-	if b.Slips[1].Title != "Il voto di Bruno, per delega" || !b.Slips[1].Choices[1].Chosen ||
-		b.Slips[1].Status != "È registrato: Obiezione motivata." {
-		t.Errorf("the slip of the proxy: %+v", b.Slips[1])
-	}
+	doctest.Want(t, "title of the proxy's slip", slips[1].Title, "Il voto di Bruno, per delega")
+	doctest.Want(t, "status of the proxy's slip", slips[1].Status, "È registrato: Obiezione motivata.")
+	doctest.Want(t, "the objection is marked", slips[1].Choices[1].Chosen, true)
 
 	decision.Charter.Rule.Method = eventv1.Method_METHOD_MAJORITY
-	if b := ballotPage("en", ballot(decision, &apiv1.OwnBallot{Participant: "a", Open: true})); b.Slips[0].Choices[0].Text != "For" || b.Slips[0].Choices[0].Hint != "" {
-		t.Errorf("%+v", b.Slips[0])
-	}
+	slip := ballotPage("en", ballotInput(decision, &apiv1.OwnBallot{Participant: "a", Open: true})).Slips[0]
+	doctest.Want(t, "first choice in a majority vote", slip.Choices[0], Choice{Value: "for", Text: "For"})
 
 	decision.Phase = apiv1.DecisionPhase_DECISION_PHASE_CLOSED
-	if b := ballotPage("en", ballot(decision, &apiv1.OwnBallot{Participant: "a"})); b.Slips[0].Open ||
-		b.Slips[0].Status != "Voting is closed and this vote was not cast." {
-		t.Errorf("%+v", b.Slips[0])
-	}
+	slip = ballotPage("en", ballotInput(decision, &apiv1.OwnBallot{Participant: "a"})).Slips[0]
+	doctest.Want(t, "open after the close", slip.Open, false)
+	doctest.Want(t, "status after the close", slip.Status, "Voting is closed and this vote was not cast.")
 }
 
 func TestRecordedPageDistinguishesMissingBallots(t *testing.T) {
 	t.Parallel()
-	d := &apiv1.DecisionView{Id: "i:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
-	none := recordedPage("en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true}))
-	document := recordedPage(
-		"en", ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR}),
-	)
-	if none.Title[0].Text != "No vote is recorded" || document.Title[0].Text != "The vote is recorded" {
-		t.Error(none.Title, document.Title)
+	decision := &apiv1.DecisionView{Id: "i:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
+	for choice, want := range map[eventv1.Choice]string{
+		eventv1.Choice_CHOICE_UNSPECIFIED: "No vote is recorded", eventv1.Choice_CHOICE_FOR: "The vote is recorded",
+	} {
+		page := recordedPage("en", ballotInput(decision, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: choice}))
+		doctest.Want(t, "title after "+choice.String(), page.Title[0].Text, want)
 	}
 }
 
 func TestRecordedPageShowsItsTime(t *testing.T) {
 	t.Parallel()
-	d := &apiv1.DecisionView{Id: "i:s:d", Question: "Una panca?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
-	input := ballot(d, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR})
+	decision := &apiv1.DecisionView{Id: "i:s:d", Question: "Una panca?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN}
+	input := ballotInput(decision, &apiv1.OwnBallot{Participant: "a", Open: true, Choice: eventv1.Choice_CHOICE_FOR})
 	input.Now = &timestamppb.Timestamp{Seconds: 1772726400}
 	page := doctest.HTML(t, "it", recordedPage("it", input))
 	doctest.WantTexts(t, "the page", page, "Così è alle 17:00.", "Guarda come sta adesso", "data-renews", "/pages.js")

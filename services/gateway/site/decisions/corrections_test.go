@@ -35,7 +35,7 @@ func TestDecisionPageShowsCorrectionsAndInquiries(t *testing.T) {
 		},
 	}
 
-	input := Input{Workspace: "w", Decision: decision, Initiative: ballot(decision).Initiative}
+	input := Input{Workspace: "w", Decision: decision, Initiative: ballotInput(decision).Initiative}
 	for lang, sentences := range map[doc.Locale][]string{
 		"it": {
 			"Il verbale era incompleto.", "A favore 3", "A favore 6", "14", "importando un verbale", "Nessun motivo indicato.",

@@ -41,31 +41,27 @@ func TestPublicPageNamesNobody(t *testing.T) {
 	}}
 	input.Decision.Acts[0].Reason = "Un motivo con parole"
 	input.Decision.Charter.Ratification, input.Decision.Ratifier = eventv1.Ratification_RATIFICATION_MERIT, "La dottoressa Neri"
-	within := doctest.HTML(
-		t, "it", Decision("it", Input{Workspace: input.Workspace, Initiative: input.Initiative, Decision: input.Decision}),
-	)
+	withinGroup := Input{Workspace: input.Workspace, Initiative: input.Initiative, Decision: input.Decision}
+	within := doctest.HTML(t, "it", Decision("it", withinGroup))
 
 	doctest.WantTexts(t, "page", within, "La dottoressa Neri", "Parole di prima", "Chiarito insieme")
 
 	for _, lang := range doctest.Locales() {
 		page := doctest.HTML(t, lang, Decision(lang, input))
-		for _, p := range input.Initiative.Participants {
-			for _, who := range []string{p.Name, p.Ref, p.Participant} {
-				if who != "" && strings.Contains(page, ">"+who) || p.Name != "" && strings.Contains(page, p.Name) ||
-					strings.Contains(page, p.Participant) {
-					t.Errorf("%s: %s is on the page", lang, who)
-				}
+		for _, participant := range input.Initiative.Participants {
+			doctest.WantNoTexts(t, string(lang), page, participant.Participant)
+			if participant.Name != "" {
+				doctest.WantNoTexts(t, string(lang), page, participant.Name)
+			}
+			if participant.Ref != "" {
+				doctest.WantNoTexts(t, string(lang), page, ">"+participant.Ref)
 			}
 		}
 
 		doctest.WantNoTexts(t, string(lang), page,
 			"Parole contestate", "Parole di prima", "Chiarito insieme", "Un motivo", "Neri", "dalle 9 alle 12", "Terzo incontro",
 		)
-
-		if !strings.Contains(page, "Aprire il Centro diurno il sabato mattina") ||
-			!strings.Contains(page, lang.Say("page/users-strict")) {
-			t.Errorf("%s: the question or the role of the users is missing", lang)
-		}
+		doctest.WantTexts(t, string(lang), page, "Aprire il Centro diurno il sabato mattina", lang.Say("page/users-strict"))
 	}
 }
 
@@ -75,10 +71,8 @@ func TestBallotsAreHiddenBeforeTheClose(t *testing.T) {
 	input := recordedDecision(t)
 	input.Decision.Phase = apiv1.DecisionPhase_DECISION_PHASE_OPEN
 	page := doctest.HTML(t, "it", Decision("it", input))
-	if strings.Contains(page, "A favore") || !strings.Contains(page, "Ha votato") ||
-		!strings.Contains(page, `href="/w/dsm-esempio/d/csm-orari:2026-03-05:apertura/ballot"`) {
-		t.Error("a choice shows, or who has voted does not, or the way to the ballot is missing")
-	}
+	doctest.WantNoTexts(t, "open vote", page, "A favore")
+	doctest.WantTexts(t, "open vote", page, "Ha votato", `href="/w/dsm-esempio/d/csm-orari:2026-03-05:apertura/ballot"`)
 }
 
 func TestRuleUsesThePresentTenseUntilTheClose(t *testing.T) {
@@ -124,7 +118,7 @@ func TestMinutesSayHowEachBallotCameIn(t *testing.T) {
 		"Scritto da " + input.Initiative.Participants[0].Name,
 	} {
 		if want == "" || !strings.Contains(page, want) {
-			t.Errorf("%q is not on the page", want)
+			t.Errorf("want a text %q in:\n%s", want, page)
 		}
 	}
 }

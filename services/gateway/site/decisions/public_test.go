@@ -13,17 +13,18 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/doc"
 )
 
 // voted returns a closed majority vote with these numbers for each constituency: for, against, abstained, absent.
-func voted(by map[string][4]int) *apiv1.DecisionView {
+func voted(votes map[string][4]int) *apiv1.DecisionView {
 	decision := &apiv1.DecisionView{
 		Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, Tally: &eventv1.Tally{},
 		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}},
 	}
-	for _, code := range slices.Sorted(maps.Keys(by)) {
-		for choice, n := range by[code] {
+	for _, code := range slices.Sorted(maps.Keys(votes)) {
+		for choice, n := range votes[code] {
 			for range n {
 				who := fmt.Sprint("p", len(decision.Electors))
 				decision.Electors = append(decision.Electors, &eventv1.Elector{
@@ -53,13 +54,9 @@ func voted(by map[string][4]int) *apiv1.DecisionView {
 }
 
 // publicText returns the public page of a decision as text.
-func publicText(t *testing.T, d *apiv1.DecisionView) string {
+func publicText(t *testing.T, decision *apiv1.DecisionView) string {
 	t.Helper()
-	var b strings.Builder
-	if err := doc.Markdown(&b, Decision("en", Input{Workspace: "w", Decision: d, Public: true})); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
+	return doctest.Markdown(t, Decision("en", Input{Workspace: "w", Decision: decision, Public: true}))
 }
 
 func TestPublicPageShowsTheFiguresOfFeeds(t *testing.T) {
@@ -71,33 +68,26 @@ func TestPublicPageShowsTheFiguresOfFeeds(t *testing.T) {
 	away := publicText(t, voted(map[string][4]int{"user": {4, 2, 0, 1}, "professional": {3, 3}}))
 
 	for name, got := range map[string]string{"three people voted": few, "all did the same": united} {
-		if strings.Contains(got, tally) || strings.Count(got, withheld) < 2 || strings.Contains(got, "for 2 of 3") ||
-			strings.Contains(got, "for 12 of 12") {
-			t.Errorf("%s:\n%s", name, got)
+		doctest.WantNoTexts(t, name, got, tally, "for 2 of 3", "for 12 of 12")
+		if count := strings.Count(got, withheld); count < 2 {
+			t.Errorf("%s: got %q %d times, want at least twice in:\n%s", name, withheld, count, got)
 		}
 	}
 
-	if !strings.Contains(away, tally) || strings.Contains(away, "| 7 |") || strings.Contains(away, "13") ||
-		strings.Contains(away, "12 people") {
-		t.Errorf("who stayed away can be counted:\n%s", away)
-	}
+	doctest.WantTexts(t, "one person was absent", away, tally)
+	doctest.WantNoTexts(t, "one person was absent", away, "| 7 |", "13", "12 people")
 
 	large := publicText(t, voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}}))
-	if strings.Contains(large, withheld) || !strings.Contains(large, tally) || !strings.Contains(large, "12 people") ||
-		!strings.Contains(large, "for 7 of 12") {
-		t.Errorf("nobody is to be protected here:\n%s", large)
-	}
+	doctest.WantTexts(t, "large groups", large, tally, "12 people", "for 7 of 12")
+	doctest.WantNoTexts(t, "large groups", large, withheld)
 
 	for name, change := range map[string]func(*apiv1.DecisionView){
-		"voting is open":   func(d *apiv1.DecisionView) { d.Phase = apiv1.DecisionPhase_DECISION_PHASE_OPEN },
-		"it was corrected": func(d *apiv1.DecisionView) { d.Corrections = 1 },
+		"voting is open":   func(decision *apiv1.DecisionView) { decision.Phase = apiv1.DecisionPhase_DECISION_PHASE_OPEN },
+		"it was corrected": func(decision *apiv1.DecisionView) { decision.Corrections = 1 },
 	} {
-		d := voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}})
-		change(d)
-		if got := publicText(t, d); strings.Contains(got, "12") || strings.Contains(got, "| 6 |") ||
-			strings.Contains(got, tally) {
-			t.Errorf("%s:\n%s", name, got)
-		}
+		decision := voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}})
+		change(decision)
+		doctest.WantNoTexts(t, name, publicText(t, decision), "12", "| 6 |", tally)
 	}
 }
 
@@ -106,25 +96,25 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 	t.Parallel()
 
 	rapid.Check(t, func(t *rapid.T) {
-		by := map[string][4]int{}
+		votes := map[string][4]int{}
 		sizes := map[string]int{}
 		for _, code := range []string{"family", "professional", "user"} {
-			by[code] = [4]int{
+			votes[code] = [4]int{
 				rapid.IntRange(0, 9).Draw(t, code+" for"), rapid.IntRange(0, 9).Draw(t, code+" against"), 0,
 				rapid.IntRange(0, 6).Draw(t, code+" away"),
 			}
-			if n := by[code][0] + by[code][1] + by[code][3]; n > 0 {
+			if n := votes[code][0] + votes[code][1] + votes[code][3]; n > 0 {
 				sizes[code] = n
 			}
 		}
 
-		d := voted(by)
-		figures := disclosure.Vote{Voters: sizes, All: export.Count(d).All, Parts: export.Count(d).Parts}.Figures(disclosure.People)
+		decision := voted(votes)
+		figures := disclosure.Vote{Voters: sizes, All: export.Count(decision).All, Parts: export.Count(decision).Parts}.Figures(disclosure.People)
 
-		got := Builder{People: doc.People{Anonymous: true}, Decision: d}.figures()
+		got := Builder{People: doc.People{Anonymous: true}, Decision: decision}.figures()
 		if !maps.Equal(got.Sizes, figures.Sizes) || (got.Tally == nil) != (figures.Tally == nil) ||
 			(got.Voters == nil) != (figures.Voters == nil) || !maps.Equal(got.Parts, figures.Parts) {
-			t.Fatalf("%v: the page tells %+v, the feeds %+v", by, got, figures)
+			t.Fatalf("%v: figures of the page = %+v, want those of the feeds, %+v", votes, got, figures)
 		}
 
 		total := 0
@@ -134,37 +124,37 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 
 		for code, n := range got.Sizes {
 			if n < disclosure.People {
-				t.Fatalf("%d people of %s show", n, code)
+				t.Fatalf("the page shows %d people of %s, want no small count", n, code)
 			}
 		}
 
 		if got.Voters != nil && len(sizes)-len(got.Sizes) == 1 {
-			t.Fatalf("%v: one size follows from the total %d", by, total)
+			t.Fatalf("%v: one size follows from the total %d, want a second one withheld", votes, total)
 		}
 	})
 }
 
 func TestPublicPageHidesRequiredVoters(t *testing.T) {
 	t.Parallel()
-	d := voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}})
-	d.Charter.Rule.RequiresFor, d.Charter.Rule.MinMembersFor = []string{"p0"}, 5
-	d.Count.Conditions = append(
-		d.Count.Conditions, &apiv1.ConditionView{For: 7, Base: 12, Needed: 5, Passed: true},
+	decision := voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}})
+	decision.Charter.Rule.RequiresFor, decision.Charter.Rule.MinMembersFor = []string{"p0"}, 5
+	decision.Count.Conditions = append(
+		decision.Count.Conditions, &apiv1.ConditionView{For: 7, Base: 12, Needed: 5, Passed: true},
 		&apiv1.ConditionView{For: 1, Base: 1, Needed: 1, Passed: true},
 	)
-	if got := publicText(t, d); strings.Contains(got, "for 1 of 1") || !strings.Contains(got, "for 7 of 12, needed 5") {
-		t.Error(got)
-	}
+	page := publicText(t, decision)
+	doctest.WantTexts(t, "public page", page, "for 7 of 12, needed 5")
+	doctest.WantNoTexts(t, "public page", page, "for 1 of 1")
 }
 
 func TestPublicPageHidesObjections(t *testing.T) {
 	t.Parallel()
-	d := voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}})
-	d.Acts = []*apiv1.ActView{
+	decision := voted(map[string][4]int{"user": {4, 2}, "professional": {3, 3}})
+	decision.Acts = []*apiv1.ActView{
 		{Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, Objector: "p0"}},
 		{Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED}},
 	}
-	if got := publicText(t, d); strings.Contains(got, "bjection") || !strings.Contains(got, "Carried out") {
-		t.Error(got)
-	}
+	page := publicText(t, decision)
+	doctest.WantTexts(t, "public page", page, "Carried out")
+	doctest.WantNoTexts(t, "public page", page, "bjection")
 }

@@ -1,8 +1,7 @@
 package decisions
 
 import (
-	"bytes"
-	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,7 +10,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/internal/doctest"
-	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
 
@@ -24,36 +22,23 @@ func TestCancelledVoteExplainsWhyAndLinksRepeat(t *testing.T) {
 	}
 	decision.Electors = []*eventv1.Elector{{Participant: "a", Standing: eventv1.Standing_STANDING_BINDING_VOTE}}
 
-	input := ballot(decision, &apiv1.OwnBallot{Participant: "a"})
-	if s := ballotPage("it", input).Slips[0]; s.Status != "Il voto è stato annullato e non ha deciso nulla." {
-		t.Errorf("a person who may have voted reads %q", s.Status)
-	}
+	input := ballotInput(decision, &apiv1.OwnBallot{Participant: "a"})
+	doctest.Want(t, "status", ballotPage("it", input).Slips[0].Status, "Il voto è stato annullato e non ha deciso nulla.")
 
-	for _, again := range []string{"", "i:s:e"} {
-		input.RepeatID = again
+	for _, repeatID := range []string{"", "i:s:e"} {
+		input.RepeatID = repeatID
 		ballot, recorded := ballotPage("it", input), doctest.Markdown(t, recordedPage("it", input))
 		doctest.WantTexts(t, "the ballot", ballot.Deadline, "Voto annullato: Domanda sbagliata.")
 		doctest.WantTexts(t, "the page of what is recorded", recorded, "Voto annullato: Domanda sbagliata.")
+		doctest.WantNoTexts(t, "the page of what is recorded", recorded, "Il voto è registrato")
+		doctest.Want(t, "the ballot links to the repeated vote", len(ballot.Repeat) > 0, repeatID != "")
 
-		if strings.Contains(recorded, "Il voto è registrato") {
-			t.Error("a page still says that the vote is recorded")
-		}
-
-		decision := doctest.HTML(
-			t, "it",
-			Decision("it", Input{
-				Workspace: "w", Decision: decision, Initiative: input.Initiative, Me: "a", RepeatID: again,
-			}),
-		)
-
-		doctest.WantTexts(t, "the decision", decision, "Voto annullato: Domanda sbagliata.")
-		if strings.Contains(decision, "Nessun voto") {
-			t.Error("the decision says that nobody voted")
-		}
-		if can := strings.Contains(decision, "Puoi votare di nuovo"); can != (again != "") ||
-			(len(ballot.Repeat) > 0) != can {
-			t.Errorf("with %q as the next vote it says that one can vote again: %v", again, can)
-		}
+		page := doctest.HTML(t, "it", Decision("it", Input{
+			Workspace: "w", Decision: decision, Initiative: input.Initiative, Me: "a", RepeatID: repeatID,
+		}))
+		doctest.WantTexts(t, "the decision", page, "Voto annullato: Domanda sbagliata.")
+		doctest.WantNoTexts(t, "the decision", page, "Nessun voto")
+		doctest.Want(t, "the decision links to it", strings.Contains(page, "Puoi votare di nuovo"), repeatID != "")
 	}
 }
 
@@ -69,32 +54,22 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 			Objections: []*apiv1.ObjectionView{{By: "b", Reason: "Mancano le chiavi."}},
 		}}
 
-	input := ballot(decision, &apiv1.OwnBallot{Participant: "a", Open: true})
+	input := ballotInput(decision, &apiv1.OwnBallot{Participant: "a", Open: true})
 	explanation := []string{
 		"Il testo è cambiato", "Bruno aveva un'obiezione.", "Mancano le chiavi.", "Prima c'era scritto:", "sei?",
 		"Adesso c'è scritto:", "due?",
 	}
 
-	if b := ballotPage("it", input); b.Question != "Aperto fino alle due?" {
-		t.Errorf("the ballot still asks %q", b.Question)
-	}
+	doctest.Want(t, "question of the ballot", ballotPage("it", input).Question, "Aperto fino alle due?")
 
 	decision.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
-	var form bytes.Buffer
-	if err := ballotPage("it", input).Render(&form, doc.Frame{Lang: "it", Here: &url.URL{Path: "/here"}}); err != nil {
-		t.Fatal(err)
-	}
-
-	if !strings.Contains(form.String(), `name="consent" value="2"`) || parseConsentRound("2") != 2 ||
-		parseConsentRound("yes") != 0 {
-		t.Errorf("the form does not state its round: %s", form.String())
-	}
+	doctest.WantTexts(t, "the form", doctest.HTML(t, "it", ballotPage("it", input)), `name="consent" value="2"`)
+	doctest.Want(t, "round in the field 2", parseConsentRound("2"), 2)
+	doctest.Want(t, "round in the field yes", parseConsentRound("yes"), 0)
 
 	text := ""
-	for _, l := range ballotPage("it", input).Changes {
-		for _, p := range l {
-			text += p.Text
-		}
+	for _, piece := range slices.Concat(ballotPage("it", input).Changes...) {
+		text += piece.Text
 	}
 
 	doctest.WantTexts(t, "the ballot", text, explanation...)
@@ -104,10 +79,9 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 
 	// The text changes once more, and the next round has not begun.
 	decision.Reworded, input.Own[0].Choice = true, eventv1.Choice_CHOICE_FOR
-	if s := ballotPage("it", input).Slips[0]; s.Open ||
-		s.Status != "Il testo è cambiato. Tra poco si chiede di nuovo a tutti." {
-		t.Errorf("a ballot about the earlier text: %+v", s)
-	}
+	slip := ballotPage("it", input).Slips[0]
+	doctest.Want(t, "a ballot about the earlier text is open", slip.Open, false)
+	doctest.Want(t, "its status", slip.Status, "Il testo è cambiato. Tra poco si chiede di nuovo a tutti.")
 }
 
 func TestCorrectedBallotIsAnonymousOnPublicPages(t *testing.T) {
@@ -118,10 +92,10 @@ func TestCorrectedBallotIsAnonymousOnPublicPages(t *testing.T) {
 		OutcomeBefore: eventv1.Outcome_OUTCOME_REJECTED, Outcome: eventv1.Outcome_OUTCOME_ADOPTED,
 		TallyBefore: &eventv1.Tally{For: 2, Against: 3}, Tally: &eventv1.Tally{For: 3, Against: 2},
 		At: &timestamppb.Timestamp{Seconds: 1772726400}}}
-	d := &apiv1.DecisionView{
+	decision := &apiv1.DecisionView{
 		Id: "i:s:d", Question: "Una panca?", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED, CorrectedBallots: corrected,
 	}
-	input := Input{Workspace: "w", Decision: d, Initiative: ballot(d).Initiative, Me: "a"}
+	input := Input{Workspace: "w", Decision: decision, Initiative: ballotInput(decision).Initiative, Me: "a"}
 	doctest.WantTexts(
 		t, "the decision", doctest.Markdown(t, Decision("it", input)), "Ada aveva votato «A favore», non «Contro».",
 		"Conto di prima: Respinta. A favore 2, contro 3", "Conto giusto: Approvata. A favore 3, contro 2",
@@ -129,10 +103,9 @@ func TestCorrectedBallotIsAnonymousOnPublicPages(t *testing.T) {
 	)
 
 	input.Public = true
-	if page := doctest.Markdown(t, Decision("it", input)); strings.Contains(page, "Ada") ||
-		strings.Contains(page, "Conto di prima") || !strings.Contains(page, "Un voto è stato corretto") {
-		t.Errorf("anybody reads:\n%s", page)
-	}
+	page := doctest.Markdown(t, Decision("it", input))
+	doctest.WantTexts(t, "public page", page, "Un voto è stato corretto")
+	doctest.WantNoTexts(t, "public page", page, "Ada", "Conto di prima")
 }
 
 func TestBallotClaimFormsWithoutJavaScript(t *testing.T) {
@@ -142,24 +115,20 @@ func TestBallotClaimFormsWithoutJavaScript(t *testing.T) {
 		Ballots: []*eventv1.BallotCast{{Participant: "a", Choice: eventv1.Choice_CHOICE_AGAINST}, {
 			Participant: "b", Choice: eventv1.Choice_CHOICE_FOR,
 		}}}
-	group := ballot(decision).Initiative
+	group := ballotInput(decision).Initiative
 
-	asks := func(me string) (does []string) {
-		for _, f := range actsPage("it", forms.Reader{Workspace: "w", Me: me, NewCommandID: func() string {
-			return "id"
-		}}, decision, group).Forms {
-			does = append(does, f.Act+" "+f.Subject)
+	offered := func(me string) (acts string) {
+		reader := forms.Reader{Workspace: "w", Me: me, NewCommandID: func() string { return "id" }}
+		for _, form := range actsPage("it", reader, decision, group).Forms {
+			acts += form.Act + " " + form.Subject + ", "
 		}
-		return does
+		return acts
 	}
 
-	doctest.WantTexts(t, "the form of the voter", strings.Join(asks("a"), ", "), "claim for", "claim abstain", "contest ")
+	doctest.WantTexts(t, "acts of the voter", offered("a"), "claim for", "claim abstain", "contest ")
 	decision.OpenDisputes = []*apiv1.OpenDisputeView{{By: "a", Ballot: &apiv1.BallotClaimView{
 		Counted: eventv1.Choice_CHOICE_AGAINST, Choice: eventv1.Choice_CHOICE_FOR, Asked: []string{"b"},
 	}}}
-	doctest.WantTexts(t, "the form of who was there", strings.Join(asks("b"), ", "), "claim-right a", "claim-wrong a")
-
-	if got := strings.Join(asks("a"), ", "); strings.Contains(got, "claim-right") {
-		t.Errorf("the voter confirms their own ballot: %s", got)
-	}
+	doctest.WantTexts(t, "acts of a witness", offered("b"), "claim-right a", "claim-wrong a")
+	doctest.WantNoTexts(t, "acts of the voter", offered("a"), "claim-right")
 }

@@ -2,45 +2,33 @@ package decisions
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/site/doc"
 )
 
 // Documents that leave the group merge sides of one or two people with another (ownership.md, 6).
 func TestASideOfOneOrTwoPeopleStandsWithAnother(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range []struct {
-		sides map[string]uint32
-		order []string
-		want  string
-	}{
-		{
-			map[string]uint32{"user": 5, "professional": 3}, []string{"user", "professional"}, "[{[user] 5} {[professional] 3}]",
-		},
-		{
-			map[string]uint32{"user": 1, "professional": 3, "director": 6}, []string{"user", "professional", "director"},
-			"[{[professional user] 4} {[director] 6}]",
-		},
-		{
-			map[string]uint32{"user": 2, "family": 1, "professional": 4}, []string{"user", "family", "professional"},
-			"[{[professional] 4} {[user family] 3}]",
-		},
-		{
-			map[string]uint32{"user": 1, "family": 1, "professional": 4}, []string{"user", "family", "professional"},
-			"[{[professional user family] 6}]",
-		},
-		{map[string]uint32{"user": 1, "family": 1}, []string{"user", "family"}, "[{[user family] 2}]"},
-		{map[string]uint32{"user": 2}, []string{"user"}, "[{[user] 2}]"},
-		{nil, nil, "[]"},
+	for sides, want := range map[string]string{
+		"user=5 professional=3":            "[{[user] 5} {[professional] 3}]",
+		"user=1 professional=3 director=6": "[{[professional user] 4} {[director] 6}]",
+		"user=2 family=1 professional=4":   "[{[professional] 4} {[user family] 3}]",
+		"user=1 family=1 professional=4":   "[{[professional user family] 6}]",
+		"user=1 family=1":                  "[{[user family] 2}]",
+		"user=2":                           "[{[user] 2}]",
+		"":                                 "[]",
 	} {
-		var sides []*apiv1.SideView
-		for _, code := range c.order {
-			sides = append(sides, &apiv1.SideView{Constituency: code, People: c.sides[code]})
+		var views []*apiv1.SideView
+		for side := range strings.FieldsSeq(sides) {
+			code, digits, _ := strings.Cut(side, "=")
+			people, _ := doc.ParseNumber(digits)
+			views = append(views, &apiv1.SideView{Constituency: code, People: people})
 		}
-		if got := fmt.Sprint(MergeSmall(sides)); got != c.want {
-			t.Errorf("%v: %s, want %s", c.sides, got, c.want)
-		}
+		doctest.Want(t, "MergeSmall("+sides+")", fmt.Sprint(MergeSmall(views)), want)
 	}
 }

@@ -54,10 +54,10 @@ func TestMarkdownInputRendersUnchanged(t *testing.T) {
 
 		flat := strings.ReplaceAll(want, "\n", " ") // in the table
 		if got := strings.Count(plain, want); got < 3 || strings.Count(strings.ReplaceAll(plain, "\n", " "), flat) != 4 {
-			t.Errorf("%q is read %d times in 4 places:\n%s", text, got, page)
+			t.Errorf("%q appears %d times, want it in all 4 places of:\n%s", text, got, page)
 		}
 		if strings.Count(page, "<ol>") != 1 || strings.Contains(page, "<ul>") || strings.Count(page, "<strong>") != 1 {
-			t.Errorf("%q makes a list, or breaks what stands out:\n%s", text, page)
+			t.Errorf("%q: want one numbered list, no other list and one emphasis in:\n%s", text, page)
 		}
 	}
 
@@ -66,7 +66,5 @@ func TestMarkdownInputRendersUnchanged(t *testing.T) {
 		Title: doc.Line{{Text: "x"}}, Kind: "x",
 		Blocks: []doc.Block{{Para: &doc.Para{Line: doc.Line{{Text: "Vedi " + link + ".", Verbatim: true}}}}},
 	})
-	if !strings.Contains(page, `<a href="`+stdhtml.EscapeString(link)+`">`+stdhtml.EscapeString(link)+`</a>.`) {
-		t.Errorf("the address is not the one that was written:\n%s", page)
-	}
+	doctest.WantTexts(t, "page", page, `<a href="`+stdhtml.EscapeString(link)+`">`+stdhtml.EscapeString(link)+`</a>.`)
 }

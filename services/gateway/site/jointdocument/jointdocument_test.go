@@ -49,9 +49,7 @@ func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 		"Experts missing to have three: 4.", "instead of a professional: 1.",
 	)
 
-	if strings.Contains(read(false), "Experts:") {
-		t.Error("participants read how many delegates use the services")
-	}
+	doctest.WantNoTexts(t, "page of a participant", read(false), "Experts:")
 }
 
 func TestVersionNamesOrganisationsWithoutAnswer(t *testing.T) {
@@ -62,18 +60,16 @@ func TestVersionNamesOrganisationsWithoutAnswer(t *testing.T) {
 		{Participant: "u1", Name: "Ada"},
 	}}
 	answer := &apiv1.EndorsementView{Organisation: "a1", Endorsement: eventv1.Endorsement_ENDORSEMENT_YES}
-	first, second := &apiv1.VersionView{Version: 1}, &apiv1.VersionView{
-		Version: 2, Endorsements: []*apiv1.EndorsementView{answer},
-	}
+	first := &apiv1.VersionView{Version: 1}
+	second := &apiv1.VersionView{Version: 2, Endorsements: []*apiv1.EndorsementView{answer}}
 
 	for version, want := range map[uint32]bool{1: false, 2: true} { // only the last version accepts answers
-		d := &apiv1.JointDocumentView{Id: "csm:t1", Version: version, Versions: []*apiv1.VersionView{first, second}}
-		page, err := json.Marshal(versionPage("en", forms.Reader{Workspace: "w"}, group, d, "", 0))
+		document := &apiv1.JointDocumentView{Id: "csm:t1", Version: version, Versions: []*apiv1.VersionView{first, second}}
+		page, err := json.Marshal(versionPage("en", forms.Reader{Workspace: "w"}, group, document, "", 0))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(string(page), "Have not answered yet: Mare.") != want {
-			t.Errorf("version %d: %s", version, page)
-		}
+		got := strings.Contains(string(page), "Have not answered yet: Mare.")
+		doctest.Want(t, "version "+strconv.Itoa(int(version))+" names who has not answered", got, want)
 	}
 }

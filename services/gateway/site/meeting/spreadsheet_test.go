@@ -15,32 +15,32 @@ import (
 func TestTemplateIsReadByPackageDraft(t *testing.T) {
 	t.Parallel()
 
-	for end, form := range spreadsheetFormats {
+	for extension, format := range spreadsheetFormats {
 		for lang, words := range map[doc.Locale][]string{
 			"it": {"Sala rossa", "utente", "favorevole", "assente"}, "en": {"Red room", "user", "for", "absent"},
 		} {
 			var empty bytes.Buffer
-			if err := form.Write(&empty, lang); err != nil {
+			if err := format.Write(&empty, lang); err != nil {
 				t.Fatal(err)
 			}
 
-			response, err := draft.Read("tavolo."+end, empty.Bytes())
-			if err != nil || response.Title != nil || response.Day != nil || len(response.People) > 0 ||
-				len(response.Items) > 0 {
-				t.Errorf("%s in %s, empty: %v, %v", end, lang, response, err)
+			parsed, err := draft.Read("tavolo."+extension, empty.Bytes())
+			if err != nil || parsed.Title != nil || parsed.Day != nil || len(parsed.People) > 0 ||
+				len(parsed.Items) > 0 {
+				t.Errorf("empty %s in %s: got %v, %v; want an empty draft", extension, lang, parsed, err)
 				continue
 			}
 
-			filled := strings.Split(response.Text, "\n")
+			filled := strings.Split(parsed.Text, "\n")
 			filled[1] += "\t05/03/2026"
 			filled[2] += "\t" + words[0]
 			filled = append(filled, "Ada Riva\t"+words[1]+"\t"+words[2], "Bruno Sasso\t\t"+words[3])
 
-			response, err = draft.Text(strings.Join(filled, "\n"))
-			if err != nil || response.Day.GetValue() != "2026-03-05" || response.Place.GetValue() != words[0] ||
-				len(response.People) != 2 ||
-				response.People[0].Constituency != "user" || !response.People[1].Absent || len(response.Items) != 1 {
-				t.Errorf("%s in %s, filled in: %v, %v", end, lang, response, err)
+			parsed, err = draft.Text(strings.Join(filled, "\n"))
+			if err != nil || parsed.Day.GetValue() != "2026-03-05" || parsed.Place.GetValue() != words[0] ||
+				len(parsed.People) != 2 ||
+				parsed.People[0].Constituency != "user" || !parsed.People[1].Absent || len(parsed.Items) != 1 {
+				t.Errorf("filled %s in %s: got %v, %v; want day, place, two people and one item", extension, lang, parsed, err)
 			}
 		}
 	}
@@ -59,6 +59,6 @@ func TestTemplateIsAValidWorkbook(t *testing.T) {
 	}
 
 	if cell, err := book.GetCellValue("Tavolo", "B5"); err != nil || cell != "Per chi siede" {
-		t.Errorf("B5 says %q, %v", cell, err)
+		t.Errorf("B5 = %q, %v; want Per chi siede", cell, err)
 	}
 }

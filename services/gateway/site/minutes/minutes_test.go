@@ -11,14 +11,12 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/site/decisions"
-	"tavolo/services/gateway/site/doc"
 )
 
 func demoInput(t *testing.T) Input {
 	return Input{
 		Workspace: "dsm-esempio", Department: "Salute mentale", Session: doctest.Session(t),
-		Initiative: doctest.Initiative(t),
-		Roles:      doctest.Roles(t),
+		Initiative: doctest.Initiative(t), Roles: doctest.Roles(t),
 	}
 }
 
@@ -36,25 +34,19 @@ func TestMinutesUseShortIDsForUnnamedPeople(t *testing.T) {
 
 	text := doctest.Markdown(t, buildMinutes("it", demoInput(t)))
 	doctest.WantNoTexts(t, "page", text, "Bruno", "pseudonym-of")
-
-	if !strings.Contains(text, "**u2** (Affermazione") || !strings.Contains(text, "Ada") {
-		t.Error("the short id of u2 or the name of u1 is missing")
-	}
+	doctest.WantTexts(t, "page", text, "**u2** (Affermazione", "Ada")
 
 	input := demoInput(t)
 	input.Initiative.MinutesWithoutNames = true
-	if strings.Contains(doctest.Markdown(t, buildMinutes("it", input)), "Ada") {
-		t.Error("Ada is named although the group chose minutes without names")
-	}
+	doctest.WantNoTexts(t, "minutes without names", doctest.Markdown(t, buildMinutes("it", input)), "Ada")
 }
 
 func TestMinutesOmitWordsWithoutConsent(t *testing.T) {
 	t.Parallel()
 	for _, lang := range doctest.Locales() {
 		text := doctest.HTML(t, lang, buildMinutes(lang, demoInput(t)))
-		if strings.Contains(text, "non devono comparire") || !strings.Contains(text, lang.Say("page/words-withheld")) {
-			t.Errorf("%s: the words of somebody who refused are there, or nothing says that they are not", lang)
-		}
+		doctest.WantTexts(t, string(lang), text, lang.Say("page/words-withheld"))
+		doctest.WantNoTexts(t, string(lang), text, "non devono comparire")
 	}
 }
 
@@ -62,12 +54,11 @@ func TestInputIsEscapedInHTML(t *testing.T) {
 	t.Parallel()
 	input := demoInput(t)
 	page, file := doctest.HTML(t, "it", buildMinutes("it", input)), doctest.Markdown(t, buildMinutes("it", input))
-	if strings.Contains(page, "<b>mesi") || !strings.Contains(page, "&lt;b&gt;mesi") {
-		t.Error("markup of a contribution is markup of the page")
-	}
-	if !strings.Contains(file, `\# Due \| tre \<b\>mesi\</b\>\`+"\n   "+`\- \*di\* prova \[qui\](<http://example.org>)`) {
-		t.Error("signs of Markdown in a contribution are not escaped")
-	}
+	doctest.WantTexts(t, "page", page, "&lt;b&gt;mesi")
+	doctest.WantNoTexts(t, "page", page, "<b>mesi")
+	doctest.WantTexts(
+		t, "file", file, `\# Due \| tre \<b\>mesi\</b\>\`+"\n   "+`\- \*di\* prova \[qui\](<http://example.org>)`,
+	)
 }
 
 // A right-to-left name with a directional override must not affect the page's own
@@ -94,24 +85,25 @@ func TestRightToLeftNamesAreIsolated(t *testing.T) {
 
 	for _, lang := range doctest.Locales() {
 		document := buildMinutes(lang, input)
-		for form, page := range map[string]string{
+		for format, page := range map[string]string{
 			"HTML": doctest.HTML(t, lang, document), "Markdown": doctest.Markdown(t, document),
 		} {
 			found := 0
-			for _, what := range []string{"סרה", "שלום"} {
-				for rest := page; strings.Contains(rest, what); found++ {
-					before, after, _ := strings.Cut(rest, what)
+			for _, word := range []string{"סרה", "שלום"} {
+				for rest := page; strings.Contains(rest, word); found++ {
+					before, after, _ := strings.Cut(rest, word)
 					apart := strings.HasSuffix(before, "\u2068") || strings.HasSuffix(before, `<span class="text">`) ||
 						regexp.MustCompile(`(^|\n)[#> -]*$`).MatchString(before)
 					if !apart {
-						t.Errorf("%s, %s: …%q turns what is before it", lang, form, before[max(0, len(before)-60):]+what)
+						t.Errorf("%s, %s: got …%q, want its last word isolated", lang, format, before[max(0, len(before)-60):]+word)
 					}
 					rest = after
 				}
 			}
 
-			if found < 20 || strings.Contains(page, "\u202e") {
-				t.Errorf("%s, %s: found %d times; a mark that turns: %v", lang, form, found, strings.Contains(page, "\u202e"))
+			doctest.WantNoTexts(t, format, page, "\u202e")
+			if found < 20 {
+				t.Errorf("%s, %s: found the words %d times, want at least 20", lang, format, found)
 			}
 		}
 	}
@@ -121,9 +113,7 @@ func TestMinutesOfAnOpenSessionSaySo(t *testing.T) {
 	t.Parallel()
 	input := demoInput(t)
 	input.Session.Session.Phase = apiv1.SessionPhase_SESSION_PHASE_OPEN
-	if !strings.Contains(doctest.HTML(t, "en", buildMinutes("en", input)), "these minutes grow") {
-		t.Error("nothing says so")
-	}
+	doctest.WantTexts(t, "minutes", doctest.HTML(t, "en", buildMinutes("en", input)), "these minutes grow")
 }
 
 func TestHeadingLevelsIncreaseByOne(t *testing.T) {
@@ -135,11 +125,11 @@ func TestHeadingLevelsIncreaseByOne(t *testing.T) {
 		if part[0] < '1' || part[0] > '6' {
 			continue
 		}
-		if level := int(part[0] - '0'); level > last+1 {
-			t.Fatalf("h%d follows h%d", level, last)
-		} else {
-			last = level
+		level := int(part[0] - '0')
+		if level > last+1 {
+			t.Fatalf("got h%d after h%d, want at most h%d", level, last, last+1)
 		}
+		last = level
 	}
 
 	doctest.WantUniqueIDs(t, page)
@@ -151,13 +141,13 @@ func TestMinutesShortenLargeTables(t *testing.T) {
 	t.Parallel()
 
 	input := demoInput(t)
-	d := input.Session.Items[0].Decisions[0]
+	decision := input.Session.Items[0].Decisions[0]
 	for i := range 300 {
 		who := fmt.Sprint("p-", i)
 		input.Initiative.Participants = append(input.Initiative.Participants, &apiv1.ParticipantView{
 			Participant: who, Name: fmt.Sprint("Persona ", i),
 		})
-		d.Electors = append(d.Electors, &eventv1.Elector{
+		decision.Electors = append(decision.Electors, &eventv1.Elector{
 			Participant: who, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
 		})
 	}
@@ -165,13 +155,9 @@ func TestMinutesShortenLargeTables(t *testing.T) {
 	for _, short := range []bool{false, true} {
 		input.Short = short
 		page := doctest.HTML(t, "it", buildMinutes("it", input))
-		if listed := strings.Contains(page, "Persona 299"); listed == short {
-			t.Errorf("short %v: somebody is there: %v", short, listed)
-		}
-		if way := strings.Contains(page, `href="?all&amp;lang=it#decision-`) &&
-			strings.Contains(page, ">tutte le 3"); way != short {
-			t.Errorf("short %v: the way to them: %v", short, way)
-		}
+		hasLink := strings.Contains(page, `href="?all&amp;lang=it#decision-`) && strings.Contains(page, ">tutte le 3")
+		doctest.Want(t, "the page lists all people", strings.Contains(page, "Persona 299"), !short)
+		doctest.Want(t, "the page links to them", hasLink, short)
 	}
 }
 
@@ -184,13 +170,9 @@ func TestMinutesApprovalCountsOnlyAttendees(t *testing.T) {
 		},
 	}
 
-	var b strings.Builder
-	if err := doc.Markdown(&b, buildMinutes("en", Input{Workspace: "w", Session: view})); err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(b.String(), "1 of 2") {
-		t.Error(b.String())
-	}
+	doctest.WantTexts(
+		t, "minutes", doctest.Markdown(t, buildMinutes("en", Input{Workspace: "w", Session: view})), "1 of 2",
+	)
 }
 
 func TestPagesContainNoTextKeys(t *testing.T) {

@@ -1,7 +1,6 @@
 package minutes
 
 import (
-	"archive/zip"
 	"bytes"
 	"encoding/xml"
 	"errors"
@@ -13,56 +12,30 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// parts checks that each part of an office file is valid XML, and returns the text of the document.
-func parts(t *testing.T, data []byte, document string) (words string, names []string) {
+// documentText checks that each entry of an office file is valid XML, and returns the text of one of them.
+func documentText(t *testing.T, entries map[string]string, document string) (text string) {
 	t.Helper()
 
-	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for _, file := range z.File {
-		names = append(names, file.Name)
-		r, err := file.Open()
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		raw, err := io.ReadAll(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		if file.Name == "mimetype" {
-			continue
-		}
-
-		d := xml.NewDecoder(bytes.NewReader(raw))
-		for {
-			token, err := d.Token()
+	for name, content := range entries {
+		for decoder := xml.NewDecoder(strings.NewReader(content)); name != "mimetype"; {
+			token, err := decoder.Token()
 			if errors.Is(err, io.EOF) {
 				break
 			}
-
 			if err != nil {
-				t.Fatalf("%s: %v", file.Name, err)
+				t.Fatalf("%s: got %v, want valid XML", name, err)
 			}
 
-			switch x := token.(type) {
-			case xml.CharData:
-				if file.Name == document {
-					words += string(x)
-				}
-			case xml.StartElement:
-				if x.Name.Local == "s" { // a space in OpenDocument
-					words += " "
-				}
+			if characters, ok := token.(xml.CharData); ok && name == document {
+				text += string(characters)
+			}
+			if element, ok := token.(xml.StartElement); ok && element.Name.Local == "s" { // a space in OpenDocument
+				text += " "
 			}
 		}
 	}
 
-	return words, names
+	return text
 }
 
 // Files for Word and LibreOffice contain the same words as the Markdown, and input stays text.
@@ -75,18 +48,18 @@ func TestOfficeFilesEqualTheMarkdownMinutes(t *testing.T) {
 	for name, write := range map[string]func(io.Writer, doc.Locale, doc.Document) error{
 		"word/document.xml": doc.DOCX, "content.xml": doc.ODT,
 	} {
-		var b bytes.Buffer
-		if err := write(&b, "it", d); err != nil {
+		var file bytes.Buffer
+		if err := write(&file, "it", d); err != nil {
 			t.Fatal(err)
 		}
 
-		got, names := parts(t, b.Bytes(), name)
-		doctest.WantTexts(t, name, strings.ReplaceAll(got, "  ", " "),
+		entries, names := doctest.Unzip(t, file.Bytes())
+		doctest.WantTexts(t, name, strings.ReplaceAll(documentText(t, entries, name), "  ", " "),
 			"Che cosa abbiamo deciso", `<w:p>&"Bilancio"`, "due spazi", "Prossimo incontro", "Quale ruolo hanno avuto i gruppi",
 		)
 
 		if name == "content.xml" && names[0] != "mimetype" {
-			t.Errorf("an OpenDocument file begins with its kind, not with %s", names[0])
+			t.Errorf("first entry of an OpenDocument file = %s, want mimetype", names[0])
 		}
 	}
 }

@@ -20,15 +20,16 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 	places := rule(eventv1.Method_METHOD_RANKED)
 	places.Rule.Places = 2
 	few := &apiv1.BoxView{Telling: eventv1.Telling_TELLING_OUTCOME}
-	adopted, rejected, undecided := eventv1.Outcome_OUTCOME_ADOPTED, eventv1.Outcome_OUTCOME_REJECTED, eventv1.Outcome_OUTCOME_NO_DECISION
+	const adopted, rejected = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.Outcome_OUTCOME_REJECTED
+	const undecided = eventv1.Outcome_OUTCOME_NO_DECISION
 
 	for name, c := range map[string]struct {
-		d     *apiv1.DecisionView
-		place [3]uint32
-		votes [3]uint64
-		tied  bool
-		says  []string
-		never string
+		decision *apiv1.DecisionView
+		place    [3]uint32
+		votes    [3]uint64
+		tied     bool
+		want     []string
+		unwanted string
 	}{
 		"one": {
 			&apiv1.DecisionView{Outcome: adopted, Charter: rule(eventv1.Method_METHOD_ONE)}, [3]uint32{1}, [3]uint64{3, 1, 0},
@@ -79,42 +80,36 @@ func TestMinutesNameTheChosenOption(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			input := demoInput(t)
-			decision := input.Session.Items[0].Decisions[0]
-			id := decision.Id
-			proto.Reset(decision)
-			proto.Merge(decision, c.d)
+			view := input.Session.Items[0].Decisions[0]
+			id := view.Id
+			proto.Reset(view)
+			proto.Merge(view, c.decision)
 
-			decision.Id, decision.Question, decision.Phase = id, "Quando?", apiv1.DecisionPhase_DECISION_PHASE_CLOSED
-			if c.d.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_MAJORITY {
+			view.Id, view.Question, view.Phase = id, "Quando?", apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+			if c.decision.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_MAJORITY {
 				for i, title := range []string{"Sabato", "Domenica", ""} {
-					decision.Options = append(decision.Options, &apiv1.OptionView{
+					view.Options = append(view.Options, &apiv1.OptionView{
 						Id: []string{"a", "b", "none"}[i], Title: title, Place: c.place[i], Votes: c.votes[i], Tied: c.tied && i < 2,
 					})
 				}
 			}
 
 			if name == "advice" {
-				decision.Options[0].Advised, decision.Options[1].Advised = 2, 1
+				view.Options[0].Advised, view.Options[1].Advised = 2, 1
 			}
 
 			input.Session.Items, input.Roles = input.Session.Items[:1], nil
 			input.Session.Items[0].Decisions = input.Session.Items[0].Decisions[:1]
 			page := doctest.Markdown(t, buildMinutes("it", input))
-			for _, want := range c.says {
-				if !strings.Contains(page, want) {
-					t.Errorf("it lacks %q:\n%s", want, page)
-				}
-			}
+			doctest.WantTexts(t, "minutes", page, c.want...)
+			doctest.WantNoTexts(t, "minutes", page, c.unwanted)
 
-			if won := `<span class="text"><strong>Sabato</strong></span>`; c.place[0] > 0 &&
-				!strings.Contains(doctest.HTML(t, "it", buildMinutes("it", input)), won) {
-				t.Error("what was chosen does not stand out on the page")
+			if c.place[0] > 0 {
+				html := doctest.HTML(t, "it", buildMinutes("it", input))
+				doctest.WantTexts(t, "page", html, `<span class="text"><strong>Sabato</strong></span>`)
 			}
-			if strings.Contains(page, c.never) {
-				t.Errorf("it says %q", c.never)
-			}
-			if strings.HasPrefix(name, "few") && strings.Contains(page, "| Opzione |") {
-				t.Error("figures that nobody is told stand there as nought")
+			if strings.HasPrefix(name, "few") { // withheld figures must not appear as 0
+				doctest.WantNoTexts(t, "minutes", page, "| Opzione |")
 			}
 		})
 	}

@@ -1,7 +1,6 @@
 package minutes
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -44,40 +43,28 @@ func TestMinutes_ShowResultsOnTheItemTheyWereFor(t *testing.T) {
 	end := input.Session.Session.ClosedAt.AsTime()
 	source.ClosesAt, source.Reply.At = timestamppb.New(end.Add(-time.Hour)), timestamppb.New(end.Add(-time.Minute))
 	input.Sources = []*apiv1.QuestionnaireView{source}
-	text := doctest.Markdown(t, buildMinutes("it", input))
+	minutes := func() string { return doctest.Markdown(t, buildMinutes("it", input)) }
 
-	doctest.WantTexts(t, "page", text,
+	doctest.WantTexts(t, "minutes", minutes(),
 		"Quando? – Più scelta: Mattina (8 su 14)", "Dove? – Più scelta: Qui\n", "Con chi? – Hanno risposto meno di 5",
 		"Ne facciamo una parte. Apriamo da maggio",
 	)
 
 	source.Reply.At = timestamppb.New(end.Add(time.Minute))
-	if text := doctest.Markdown(t, buildMinutes("it", input)); strings.Contains(text, "Apriamo da maggio") {
-		t.Error("a later reply changes the minutes")
-	}
+	doctest.WantNoTexts(t, "minutes after a later reply", minutes(), "Apriamo da maggio")
 
 	source.ClosesAt = source.Reply.At
-	if text := doctest.Markdown(t, buildMinutes("it", input)); strings.Contains(text, "Domande sugli orari") {
-		t.Error("a later result changes the minutes")
-	}
+	doctest.WantNoTexts(t, "minutes after a later result", minutes(), "Domande sugli orari")
 
 	source.ClosesAt = timestamppb.New(end.Add(-time.Hour))
 	source.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
-
-	if text := doctest.Markdown(t, buildMinutes("it", input)); strings.Contains(text, "Mattina") {
-		t.Error("the minutes show answers before the close")
-	}
+	doctest.WantNoTexts(t, "minutes before the close", minutes(), "Mattina")
 
 	source.Item = "csm:another"
-	if text := doctest.Markdown(t, buildMinutes("it", input)); strings.Contains(text, "Domande sugli orari") {
-		t.Error("the questions appear on another item")
-	}
+	doctest.WantNoTexts(t, "minutes without the item", minutes(), "Domande sugli orari")
 
-	item.Sources = []*apiv1.ItemSource{{Questionnaire: source.Id}, {
-		Session: "csm:f1", FocusGroup: true, Title: "I familiari",
-	}}
-	text = doctest.Markdown(t, buildMinutes("it", input))
-	if !strings.Contains(text, "Domande sugli orari") || !strings.Contains(text, "I familiari") {
-		t.Errorf("the minutes lack sources that were linked to the item:\n%s", text)
+	item.Sources = []*apiv1.ItemSource{
+		{Questionnaire: source.Id}, {Session: "csm:f1", FocusGroup: true, Title: "I familiari"},
 	}
+	doctest.WantTexts(t, "minutes with linked sources", minutes(), "Domande sugli orari", "I familiari")
 }

@@ -1,7 +1,6 @@
 package minutes
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -25,10 +24,9 @@ func TestMinutes_DescribeItemsWithoutRecords(t *testing.T) {
 	)
 
 	input.Session.Items[0].ReachedAt = nil // the session did not record its current item
-	if text = doctest.Markdown(t, buildMinutes("en", input)); strings.Contains(text, "did not come to it") ||
-		!strings.Contains(text, "Orto – nothing is written down about it.") {
-		t.Error("the minutes say more than the record")
-	}
+	text = doctest.Markdown(t, buildMinutes("en", input))
+	doctest.WantTexts(t, "minutes without progress", text, "Orto – nothing is written down about it.")
+	doctest.WantNoTexts(t, "minutes without progress", text, "did not come to it")
 }
 
 func TestMinutes_NameTheTaskOwner(t *testing.T) {

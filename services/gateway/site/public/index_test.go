@@ -1,8 +1,6 @@
 package public
 
 import (
-	"bytes"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -29,25 +27,14 @@ func TestIndex_OfManyInitiativesListsTitles(t *testing.T) {
 		}},
 	}
 
-	page := func(names bool) string {
-		var b bytes.Buffer
-		if err := indexPage("it", departments, views, names).Render(&b, doc.Frame{
-			Lang: "it", Here: &url.URL{Path: "/pages"},
-		}); err != nil {
-			t.Fatal(err)
-		}
-		return b.String()
-	}
+	titles := doctest.HTML(t, "it", indexPage("it", departments, views, true))
+	doctest.WantTexts(
+		t, "titles", titles, `<a href="/pages?initiative=pranzo&amp;workspace=dsm">Il pranzo &lt;insieme&gt;</a>`,
+	)
 
-	if got := page(true); !strings.Contains(
-		got, `<a href="/pages?initiative=pranzo&amp;workspace=dsm">Il pranzo &lt;insieme&gt;</a>`,
-	) {
-		t.Error(got)
-	}
-	if got := page(false); !strings.Contains(got, `<a href="/w/dsm/d/orari:s:d/page">Di sabato?</a>`) ||
-		strings.Contains(got, "initiative=") {
-		t.Error(got)
-	}
+	full := doctest.HTML(t, "it", indexPage("it", departments, views, false))
+	doctest.WantTexts(t, "full index", full, `<a href="/w/dsm/d/orari:s:d/page">Di sabato?</a>`)
+	doctest.WantNoTexts(t, "full index", full, "initiative=")
 }
 
 // Lists name the chosen options, by their ids if the titles were redacted.
@@ -77,17 +64,10 @@ func TestListsNameTheChosenOption(t *testing.T) {
 			"it", []*apiv1.WorkspaceView{department}, map[string][]*apiv1.InitiativeView{"dsm": {group}}, false,
 		),
 	} {
-		var buffer bytes.Buffer
-		if err := document.Render(&buffer, doc.Frame{Lang: "it", Here: &url.URL{Path: "/pages"}}); err != nil {
-			t.Fatal(err)
-		}
-
-		doctest.WantTexts(t, name, buffer.String(),
-			`Di &lt;sabato&gt; e dom`, `Sono in parità: `, `Qui e Là`, `Nessuna di queste opzioni è stata scelta`, `Approvata`,
-		)
-
-		if strings.Count(buffer.String(), "Approvata") != 1 || strings.Contains(buffer.String(), "Respinta") {
-			t.Errorf("%s calls a choice adopted or rejected: %s", name, buffer.String())
-		}
+		page := doctest.HTML(t, "it", document)
+		doctest.WantTexts(t, name, page,
+			`Di &lt;sabato&gt; e dom`, `Sono in parità: `, `Qui e Là`, `Nessuna di queste opzioni è stata scelta`)
+		doctest.WantNoTexts(t, name, page, "Respinta")
+		doctest.Want(t, name+": adopted decisions", strings.Count(page, "Approvata"), 1)
 	}
 }

@@ -17,6 +17,8 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway/internal/doctest"
+	"tavolo/services/gateway/rpc"
 )
 
 // departments is a survey of three departments. The second question is only for those that answered yes.
@@ -57,31 +59,29 @@ func TestSurvey_ProgressAndTables(t *testing.T) {
 
 	view := departments()
 	progress := surveyProgress("it", view, nil)
-	if len(progress.Areas) != 2 || len(progress.Regions) != 2 || progress.Areas[0].Answered != "2 su 3 (66,7 %)" ||
-		progress.Areas[0].Covered != "300 su 400 (75,0 %)" ||
-		progress.Areas[1].Area != "Centro" || !slices.Equal(progress.Waiting, []WaitingOrganisation{{Name: "DSM B"}}) {
-		t.Errorf("progress %+v", progress)
+	if len(progress.Areas) != 2 || len(progress.Regions) != 2 {
+		t.Fatalf("progress = %+v, want two areas and two regions", progress)
 	}
+	doctest.Want(t, "answered", progress.Areas[0].Answered, "2 su 3 (66,7 %)")
+	doctest.Want(t, "covered", progress.Areas[0].Covered, "300 su 400 (75,0 %)")
+	doctest.Want(t, "second area", progress.Areas[1].Area, "Centro")
+	doctest.Want(t, "waiting", progress.Waiting, []WaitingOrganisation{{Name: "DSM B"}})
 
 	results := resultPage("it", view, nil).Results
-	if results[1].Summary != "Base: 1. Non chiesto: 1. Senza risposta: 0." ||
-		results[0].Options[0].Count != "1 su 2 (50,0 %)" {
-		t.Errorf("results %+v", results)
-	}
+	doctest.Want(t, "summary", results[1].Summary, "Base: 1. Non chiesto: 1. Senza risposta: 0.")
+	doctest.Want(t, "count", results[0].Options[0].Count, "1 su 2 (50,0 %)")
 
-	view.Phase, view.OpenedAt = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, timestamppb.New(time.Date(
-		2025, 1, 15, 9, 0, 0, 0, time.UTC,
-	))
+	view.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
+	view.OpenedAt = timestamppb.New(time.Date(2025, 1, 15, 9, 0, 0, 0, time.UTC))
 	view.ClosesAt = timestamppb.New(time.Date(2025, 2, 28, 9, 0, 0, 0, time.UTC))
 	mail := &peoplev1.InviteOrganisationsResponse{Mail: true, Organisations: []*peoplev1.OrganisationMail{
 		{Respondent: "#2", Address: "b@example.it", Sent: 1, Wrong: true},
 	}}
 
 	progress = surveyProgress("it", view, mail)
-	if !progress.Waiting[0].Wrong || !strings.Contains(progress.Waiting[0].Mail, "Indirizzo sbagliato: b@example.it") ||
-		!strings.Contains(progress.Reminders, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025") {
-		t.Errorf("%+v", progress)
-	}
+	doctest.Want(t, "the address is wrong", progress.Waiting[0].Wrong, true)
+	doctest.WantTexts(t, "invitation", progress.Waiting[0].Mail, "Indirizzo sbagliato: b@example.it")
+	doctest.WantTexts(t, "reminders", progress.Reminders, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025")
 }
 
 // Of three departments, one answers everything, one skips a question, and one does not answer.
@@ -89,17 +89,12 @@ func TestSurvey_CountsCompleteAnswers(t *testing.T) {
 	t.Parallel()
 	view := departments()
 	view.Questions = view.Questions[:2]
-	if notes := resultPage("it", view, nil).Notes; !slices.Contains(
-		notes, "Hanno risposto a tutte le domande: 2 su 3 (66,7 %).",
-	) {
-		t.Errorf("a question that was not asked counts as skipped: %q", notes)
-	}
-
-	view.Questions[1].AskedIf = ""
-	if notes := resultPage("it", view, nil).Notes; !slices.Contains(
-		notes, "Hanno risposto a tutte le domande: 1 su 3 (33,3 %).",
-	) {
-		t.Errorf("%q", notes)
+	for askedIf, share := range map[string]string{"q1": "2 su 3 (66,7 %)", "": "1 su 3 (33,3 %)"} {
+		view.Questions[1].AskedIf = askedIf
+		want := "Hanno risposto a tutte le domande: " + share + "."
+		if notes := resultPage("it", view, nil).Notes; !slices.Contains(notes, want) {
+			t.Errorf("with the condition %q: notes = %q, want %q among them", askedIf, notes, want)
+		}
 	}
 }
 
@@ -113,19 +108,19 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 	results := resultPage("it", view, nil).Results
 
 	role, several := results[0].Table, results[1].Table
-	if want := []string{"1", "50,0", "4 su 61 (6,6 %)"}; !role.Named || !slices.Equal(role.Rows[0].Cells, want) ||
-		role.Rows[1].Cells[2] != "–" || several.Rows[0].Text != "Nessuna di queste" {
-		t.Errorf("%+v\n%+v", role, several)
-	}
+	doctest.Want(t, "the table has names", role.Named, true)
+	doctest.Want(t, "first row", role.Rows[0].Cells, []string{"1", "50,0", "4 su 61 (6,6 %)"})
+	doctest.Want(t, "cell without a published figure", role.Rows[1].Cells[2], "–")
+	doctest.Want(t, "longest bar", several.Rows[0].Text, "Nessuna di queste")
 	if len(role.Estimates) != 2 || !strings.HasPrefix(role.Estimates[0], "Sì: 50,0 % (tra ") || several.Estimates != nil {
-		t.Errorf("estimates %q and %q", role.Estimates, several.Estimates)
+		t.Errorf("estimates = %q and %q, want two that begin with 50 %% and none", role.Estimates, several.Estimates)
 	}
 
 	view.Recipients[0].Department, view.Recipients[2].Department = "dsm-a", "dsm-c"
 	compared := compareRoles("it", view, map[string]string{"dsm-a": "consultative"})
 	if row := compared.Rows[0]; !strings.HasPrefix(compared.Summary, "1 dipartimento") || row.Text != "Sì" ||
 		strings.Count(strings.Join(row.Cells, ""), "1") != 1 {
-		t.Errorf("%+v", compared)
+		t.Errorf("compared roles = %+v, want one department in the row Sì", compared)
 	}
 
 	for i, role := range []string{"none", "none", "consultative", "consultative"} { // without names
@@ -135,11 +130,10 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 	}
 
 	released := releasedRoles("it", view)
-	if !slices.Equal(released.Rows[0].Cells, []string{"4", "2"}) ||
-		!slices.Equal(released.Rows[1].Cells, []string{"5", "3"}) ||
-		len(released.Columns) != 3 {
-		t.Errorf("%+v", released)
-	}
+	doctest.Want(
+		t, "released rows", [][]string{released.Rows[0].Cells, released.Rows[1].Cells}, [][]string{{"4", "2"}, {"5", "3"}},
+	)
+	doctest.Want(t, "released columns", len(released.Columns), 3)
 }
 
 // Not asked and not answered stay different in files, and have labels.
@@ -155,26 +149,24 @@ func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 	if err := (export.CSV{}).Write(&file, table); err != nil {
 		t.Fatal(err)
 	}
-	if want := "q1,q2_1,q2_0,q3,region\r\n1,1,0,-7,10\r\n2,-8,-8,4,12\r\n"; file.String() != want {
-		t.Errorf("the file is %q, want %q", file.String(), want)
-	}
+	doctest.Want(t, "file", file.String(), "q1,q2_1,q2_0,q3,region\r\n1,1,0,-7,10\r\n2,-8,-8,4,12\r\n")
 	if err := export.WriteSAV(&file, table, export.Italian, time.Now()); err != nil ||
 		table.Columns[1].Values[0].It != "Non chiesto" {
-		t.Errorf("%v, %+v", err, table.Columns[1])
+		t.Errorf("WriteSAV: got %v and the column %+v, want the label Non chiesto", err, table.Columns[1])
 	}
 
 	roles, err := answersTable(departments(), "evidenced_role,q1,q2_1,q2_0,q3\n,2,-8,-8,7\nnone,1,0,1,7\n")
 	if err != nil || roles.Rows[0][0] != nil || roles.Rows[1][0] != "none" {
-		t.Errorf("%v: %+v", err, roles)
+		t.Errorf("with evidenced roles: got %+v, %v; want the roles nil and none", roles, err)
 	}
 
 	if removeEvidencedRoles(roles); len(roles.Columns) != 4 || roles.Rows[0][0] != "1" || roles.Check() != nil {
-		t.Errorf("without evidenced roles: %+v", roles)
+		t.Errorf("without evidenced roles: got %+v, want 4 valid columns, sorted again", roles)
 	}
 
 	withConstituency, err := answersTable(departments(), "constituency,q1,q2_1,q2_0,q3\nuser,2,-8,-8,7\n")
 	if err != nil || len(withConstituency.Columns) != 5 || withConstituency.Rows[0][4] != 7 {
-		t.Errorf("%v: %+v", err, withConstituency)
+		t.Errorf("with constituencies: got %+v, %v; want 5 columns that end with 7", withConstituency, err)
 	}
 }
 
@@ -187,16 +179,14 @@ func TestSurvey_QuestionsOfLimeSurvey(t *testing.T) {
 		}},
 		{Code: "b", Kind: limesurvey.Text, Text: "Perché no?", AskedIf: "a", AnyOf: []string{"n"}},
 	}})
-	if !slices.Equal(form["condition"], []string{"", "1:2"}) || form["options"][0] != "Sì\nNo" {
-		t.Errorf("the form is %v", form)
-	}
-	if question, anyOf := parseCondition("1:2,3"); question != 1 || !slices.Equal(anyOf, []uint32{2, 3}) {
-		t.Errorf("the condition is %d %v", question, anyOf)
-	}
+	doctest.Want(t, "conditions", form["condition"], []string{"", "1:2"})
+	doctest.Want(t, "options", form["options"][0], "Sì\nNo")
 
-	if question, _ := parseCondition("x:2"); question != 0 {
-		t.Error("a wrong condition is accepted")
-	}
+	question, anyOf := parseCondition("1:2,3")
+	doctest.Want(t, "question of 1:2,3", question, 1)
+	doctest.Want(t, "options of 1:2,3", anyOf, []uint32{2, 3})
+	question, _ = parseCondition("x:2")
+	doctest.Want(t, "question of x:2", question, 0)
 }
 
 func TestOrganisations_FromPastedLines(t *testing.T) {
@@ -209,20 +199,16 @@ func TestOrganisations_FromPastedLines(t *testing.T) {
 		list, problems := readOrganisations("it", text)
 		if len(list) != 2 || list[0].Name != "DSM A, Perugia" || list[0].Residents != 234414 || list[0].Region != "Umbria" ||
 			list[0].WithoutTerritory || !list[1].WithoutTerritory {
-			t.Errorf("%q: %v, %q", text, list, problems)
+			t.Errorf("%q: got %v, %q; want DSM A in Umbria and a hospital without a territory", text, list, problems)
 		}
 	}
 
 	_, problems := readOrganisations("it", "DSM A; Umbria\n\nDSM B; Ombria; b.it")
-	if want := []string{
-		"Riga 3, DSM B: non si capisce che cos'è «Ombria». Metti i titoli sopra le colonne.",
-	}; !slices.Equal(problems, want) {
-		t.Errorf("%q", problems)
-	}
+	want := []string{"Riga 3, DSM B: non si capisce che cos'è «Ombria». Metti i titoli sopra le colonne."}
+	doctest.Want(t, "problems", problems, want)
 
-	if _, problems := readOrganisations("it", strings.Repeat("x;1,5\n", 30)); len(problems) != 21 {
-		t.Errorf("%d problems are listed", len(problems))
-	}
+	_, problems = readOrganisations("it", strings.Repeat("x;1,5\n", 30))
+	doctest.Want(t, "problems listed of 30 wrong rows", len(problems), 21)
 }
 
 // The published questions of 2025 keep their conditions, and are recognised again when the survey opens.
@@ -230,33 +216,27 @@ func TestSurvey_PublishedQuestions(t *testing.T) {
 	t.Parallel()
 
 	form := publishedForm("it")
-	if len(form["text"]) != 25 || form["condition"][1] != "1:2" || form.Get("names") != "yes" {
-		t.Errorf("%d questions, conditions %q", len(form["text"]), form["condition"])
-	}
+	doctest.Want(t, "questions", len(form["text"]), 25)
+	doctest.Want(t, "second condition", form["condition"][1], "1:2")
+	doctest.Want(t, "names", form.Get("names"), "yes")
 
-	clear := func(text string) *commandv1.Text { return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}} }
 	question := func(text string, options ...string) *commandv1.NewQuestion {
-		q := &commandv1.NewQuestion{Text: clear(text)}
-		for _, o := range options {
-			q.Options = append(q.Options, &commandv1.NewOption{Title: clear(o)})
+		question := &commandv1.NewQuestion{Text: rpc.ClearText(text)}
+		for _, option := range options {
+			question.Options = append(question.Options, &commandv1.NewOption{Title: rpc.ClearText(option)})
 		}
-		return q
+		return question
 	}
 
 	same := question("Che ruolo hanno gli utenti nella programmazione strategica del dipartimento?", "Decisivo", "Nessuno")
 	matchPublished(same, nil)
-
-	if same.SameAs != "role" || same.Options[0].SameAs != "decisive" {
-		t.Errorf("%v", same)
-	}
+	doctest.Want(t, "match by wording", same.SameAs+" "+same.Options[0].SameAs, "role decisive")
 
 	named := question("Quanto contano?", "Niente", "Consultati", "Decidono", "Altro ancora")
-	if matchPublished(named, nil); named.SameAs != "" {
-		t.Errorf("another question is %q", named.SameAs)
-	}
-	if matchPublished(named, []string{"role"}); named.SameAs != "role" || named.Options[3].SameAs != "other" {
-		t.Errorf("%v", named)
-	}
+	matchPublished(named, nil)
+	doctest.Want(t, "match of another wording", named.SameAs, "")
+	matchPublished(named, []string{"role"})
+	doctest.Want(t, "match by choice", named.SameAs+" "+named.Options[3].SameAs, "role other")
 }
 
 // Each file can be written in each format.
@@ -272,23 +252,15 @@ func TestSurvey_Files(t *testing.T) {
 	} {
 		table := tableBuilders[name](view)
 		var file, other bytes.Buffer
-		if err := errors.Join(table.Check(), (export.CSV{}).Write(&file, table)); err != nil ||
-			!strings.Contains(file.String(), want) {
-			t.Errorf("%s: %v\n%s", name, err, file.String())
-		}
-
 		document := &export.Document{Name: name, Title: table.Labels, Tables: []export.Table{*table}}
-		if err := errors.Join(
-			export.WriteSAV(&other, table, export.Italian, time.Now()), export.WriteXLSX(&other, document, export.Italian, true),
-		); err != nil {
-			t.Errorf("%s: %v", name, err)
-		}
+		err := errors.Join(table.Check(), (export.CSV{}).Write(&file, table),
+			export.WriteSAV(&other, table, export.Italian, time.Now()), export.WriteXLSX(&other, document, export.Italian, true))
+		doctest.Want(t, "error of writing "+name, err, nil)
+		doctest.WantTexts(t, name, file.String(), want)
 	}
 
 	view.Questions[0].Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
-	if row := tableBuilders["tables"](view).Rows[0]; row[3] != any(export.Suppressed{}) {
-		t.Errorf("a hidden count is in the file: %v", row)
-	}
+	doctest.Want[any](t, "a hidden count", tableBuilders["tables"](view).Rows[0][3], export.Suppressed{})
 }
 
 // A long option must not disappear from a form. The limit for texts refuses what is too long, with a message.

@@ -1,11 +1,8 @@
 package report
 
 import (
-	"archive/zip"
 	"bytes"
 	"image/png"
-	"io"
-	"net/url"
 	"regexp"
 	"strings"
 	"testing"
@@ -66,32 +63,17 @@ func sampleReport() Input {
 
 func reportIn(t *testing.T, lang doc.Locale, input Input) string {
 	t.Helper()
-	var b bytes.Buffer
-	if err := departmentReport(lang, input).Render(&b, doc.Frame{
-		Lang: lang, Here: &url.URL{Path: "/w/dsm/report"},
-	}); err != nil {
-		t.Fatal(err)
-	}
-	return b.String()
+	return doctest.HTML(t, lang, departmentReport(lang, input))
 }
 
 func TestReportShowsChangedTextsAndMedianMargin(t *testing.T) {
 	t.Parallel()
 	input := sampleReport()
 	input.Figures.MedianMargin, input.Figures.WithMargin, input.Figures.Changed = 2, 3, shareOf(1, 2, "50.0")
-	whole := reportIn(t, "en", input)
-	input.Figures.MedianMargin = 1.5
-	half := reportIn(t, "en", input)
+	doctest.WantTexts(t, "report", reportIn(t, "en", input), "Texts changed", "1 of 2 (50.0%)", ">2, over 3 decisions")
 
-	for html, wants := range map[string][]string{
-		whole: {"Texts changed", "1 of 2 (50.0%)", ">2, over 3 decisions"}, half: {">1.5, over 3 decisions"},
-	} {
-		for _, want := range wants {
-			if !strings.Contains(html, want) {
-				t.Errorf("%q is missing", want)
-			}
-		}
-	}
+	input.Figures.MedianMargin = 1.5
+	doctest.WantTexts(t, "report", reportIn(t, "en", input), ">1.5, over 3 decisions")
 }
 
 func TestReportShowsItsBasisAndLinksDecisions(t *testing.T) {
@@ -106,9 +88,8 @@ func TestReportShowsItsBasisAndLinksDecisions(t *testing.T) {
 
 		doctest.WantNoTexts(t, string(lang), html, "style=", "<script", "{{", "%!")
 
-		if found := regexp.MustCompile(`>(page|role|reason|finding)/[a-z-]+<`).FindString(html); found != "" {
-			t.Errorf("%s: no words for %s", lang, found)
-		}
+		key := regexp.MustCompile(`>(page|role|reason|finding)/[a-z-]+<`).FindString(html)
+		doctest.Want(t, string(lang)+": key without a text", key, "")
 	}
 
 	it := reportIn(t, "it", sampleReport())
@@ -116,9 +97,7 @@ func TestReportShowsItsBasisAndLinksDecisions(t *testing.T) {
 		"33,3%", "6,1–79,2%", "1° trimestre 2026", "Servono 5 decisioni di questo tipo. Ce ne sono 2.", "62, in 2 decisioni",
 	)
 
-	if !strings.Contains(reportIn(t, "en", sampleReport()), "33.3%") {
-		t.Error("an English number has a point")
-	}
+	doctest.WantTexts(t, "English page", reportIn(t, "en", sampleReport()), "33.3%")
 }
 
 // The chart must match the table beside it: a third of the decisions takes a third of the bar.
@@ -126,15 +105,8 @@ func TestReportChartMatchesItsTable(t *testing.T) {
 	t.Parallel()
 	html := reportIn(t, "it", sampleReport())
 	widths := regexp.MustCompile(`class="role-(\w+)" x="(\d+)" width="(\d+)"`).FindAllStringSubmatch(html, -1)
-	var got []string
-
-	for _, w := range widths[:2] {
-		got = append(got, strings.Join(w[1:], " "))
-	}
-
-	if strings.Join(got, ", ") != "decisive 0 333, consultative 333 667" {
-		t.Errorf("%v", got)
-	}
+	doctest.Want(t, "first part", widths[0][1:], []string{"decisive", "0", "333"})
+	doctest.Want(t, "second part", widths[1][1:], []string{"consultative", "333", "667"})
 }
 
 // The median role and the most frequent one can differ. The headline states both, and the missing decisions.
@@ -143,9 +115,8 @@ func TestReportHeadlineStatesMedianAndMostFrequentRole(t *testing.T) {
 
 	input := sampleReport()
 	row := input.Department
-	row.Included, row.Distribution, row.Frequent = 6, map[string]uint32{
-		"none": 3, "consultative": 1, "decisive": 2,
-	}, []string{"none"}
+	row.Included, row.Frequent = 6, []string{"none"}
+	row.Distribution = map[string]uint32{"none": 3, "consultative": 1, "decisive": 2}
 	row.Missing, row.Lowest, row.Highest = 1, "none", "consultative"
 	row.Shares[0].Possible = &apiv1.TableInterval{Low: "28.6", High: "42.9"}
 	html := reportIn(t, "it", input)
@@ -156,9 +127,9 @@ func TestReportHeadlineStatesMedianAndMostFrequentRole(t *testing.T) {
 	)
 
 	row.Distribution, row.Frequent = map[string]uint32{"none": 3, "decisive": 3}, []string{"decisive", "none"}
-	if html := reportIn(t, "en", input); !strings.Contains(html, "Decisive, None, each in 3 of 6 decisions") {
-		t.Error("two roles were equally frequent")
-	}
+	doctest.WantTexts(
+		t, "two equally frequent roles", reportIn(t, "en", input), "Decisive, None, each in 3 of 6 decisions",
+	)
 }
 
 func TestReportBeginsWithSentenceBarAndCounts(t *testing.T) {
@@ -171,7 +142,7 @@ func TestReportBeginsWithSentenceBarAndCounts(t *testing.T) {
 		"Umbria", "roles/1"} {
 		found := strings.Index(html[position:], next)
 		if found < 0 {
-			t.Fatalf("%q does not follow in this order", next)
+			t.Fatalf("want %q next in:\n%s", next, html[position:])
 		}
 		position += found
 	}
@@ -187,10 +158,7 @@ func TestReportWithoutDecisionsSaysSo(t *testing.T) {
 		"Le decisioni sono meno di tre", "In questo periodo non ci sono decisioni.", "Nulla da segnalare",
 		"Tutto il registro",
 	)
-
-	if strings.Contains(html, "<rect class=\"role-decisive\" x=") {
-		t.Error("a picture of nothing")
-	}
+	doctest.WantNoTexts(t, "page", html, `<rect class="role-decisive" x=`)
 }
 
 // The report for a word processor contains the charts with alternative texts, and absolute links.
@@ -214,42 +182,18 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	z, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	pictures := 0
-	read := map[string]string{}
-	for _, file := range z.File {
-		r, err := file.Open()
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		data, err := io.ReadAll(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		if read[file.Name] = string(data); strings.HasSuffix(file.Name, ".png") {
-			if _, err := png.Decode(bytes.NewReader(data)); err != nil {
-				t.Errorf("%s: %v", file.Name, err)
-			}
+	entries, _ := doctest.Unzip(t, b.Bytes())
+	for name, content := range entries {
+		if strings.HasSuffix(name, ".png") {
+			_, err := png.Decode(strings.NewReader(content))
+			doctest.Want(t, "error of decoding "+name, err, nil)
 			pictures++
 		}
 	}
 
-	if want := 2 + 2*4; pictures != want { // a bar for the period and one for the quarter, each with a key of four
-		t.Errorf("%d pictures, want %d", pictures, want)
-	}
-	if !strings.Contains(read["word/document.xml"], `descr="Decisionale 1, Consultivo 3"`) ||
-		!strings.Contains(
-			read["word/_rels/document.xml.rels"], `Target="https://tavolo.example.org/w/dsm/d/orari:s:d/page"`,
-		) {
-		t.Errorf(
-			"a picture without words, or a link that leads nowhere:\n%s\n%s", read["word/document.xml"],
-			read["word/_rels/document.xml.rels"],
-		)
-	}
+	doctest.Want(t, "pictures", pictures, 2+2*4) // a bar for the period and one for the quarter, each with a key of four
+	doctest.WantTexts(t, "document", entries["word/document.xml"], `descr="Decisionale 1, Consultivo 3"`)
+	doctest.WantTexts(t, "links", entries["word/_rels/document.xml.rels"],
+		`Target="https://tavolo.example.org/w/dsm/d/orari:s:d/page"`)
 }

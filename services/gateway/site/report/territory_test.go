@@ -1,10 +1,7 @@
 package report
 
 import (
-	"archive/zip"
 	"bytes"
-	"io"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -56,10 +53,10 @@ func sampleTerritory() TerritoryInput {
 			{By: "quarter", Key: "2026-Q1", Included: 8, Shares: []*apiv1.LedgerShare{{
 				Role: "decisive", Share: shareOf(5, 8, "62.5"),
 			}}}},
-		Table3: &apiv1.GetTable3Response{Rows: []*apiv1.Table3Row{row(
-			"decisive", 1, 4, &apiv1.ShareDifference{Points: "43.4", Interval: between("7.3", "78.7")},
-		),
-			row("none", 1, 21, &apiv1.ShareDifference{Points: "-9.4", Interval: between("-33.4", "36.8"), CanBeChance: true})}},
+		Table3: &apiv1.GetTable3Response{Rows: []*apiv1.Table3Row{
+			row("decisive", 1, 4, &apiv1.ShareDifference{Points: "43.4", Interval: between("7.3", "78.7")}),
+			row("none", 1, 21, &apiv1.ShareDifference{Points: "-9.4", Interval: between("-33.4", "36.8"), CanBeChance: true}),
+		}},
 	}
 }
 
@@ -69,19 +66,14 @@ func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t
 	document := buildTerritoryReport("en", sampleTerritory())
 	if len(document.Blocks) != 4 || document.Blocks[0].Para == nil || document.Blocks[3].Fold == nil ||
 		!document.Blocks[3].Fold.Open {
-		t.Fatalf("%d blocks: the first page is followed by annexes that are printed", len(document.Blocks))
+		t.Fatalf("blocks = %+v, want three on the first page and then open annexes", document.Blocks)
 	}
-	if got := document.Blocks[0].Para.Line[0].Text; got != "In half or more of the 2 departments that count, users have at least a consultative role." {
-		t.Error(got)
-	}
+	doctest.Want(t, "headline", document.Blocks[0].Para.Line[0].Text,
+		"In half or more of the 2 departments that count, users have at least a consultative role.")
 
 	table := document.Blocks[1].Section.Blocks[1].Table
-	if got := table.Rows[0][3][0].Text; got != "It is hardly chance: +43.4 points (+7.3 to +78.7)" {
-		t.Error(got)
-	}
-	if got := table.Rows[1][3][0].Text; got != "It can be chance: −9.4 points (−33.4 to +36.8)" {
-		t.Error(got)
-	}
+	doctest.Want(t, "first difference", table.Rows[0][3][0].Text, "It is hardly chance: +43.4 points (+7.3 to +78.7)")
+	doctest.Want(t, "second difference", table.Rows[1][3][0].Text, "It can be chance: −9.4 points (−33.4 to +36.8)")
 
 	// Two departments come before one, and five findings before two.
 	want := []string{
@@ -91,7 +83,7 @@ func TestTerritoryReport_FirstPageHasOneSentenceTheSurveyAndThreeThingsToActOn(t
 
 	items := document.Blocks[2].Section.Blocks[0].List.Items
 	if len(items) != len(want) {
-		t.Fatalf("%d things to act on", len(items))
+		t.Fatalf("got %d things to act on, want %d", len(items), len(want))
 	}
 
 	for i, line := range items {
@@ -107,38 +99,22 @@ func TestTerritoryReport_InEachLanguageAndAsWordFile(t *testing.T) {
 
 	for _, lang := range doctest.Locales() {
 		document := buildTerritoryReport(lang, sampleTerritory())
-		var html, docx bytes.Buffer
-		if err := document.Render(&html, doc.Frame{Lang: lang, Here: &url.URL{Path: "/report"}}); err != nil {
-			t.Fatal(err)
-		}
-
-		doctest.WantTexts(t, string(lang), html.String(),
+		html := doctest.HTML(t, lang, document)
+		doctest.WantTexts(t, string(lang), html,
 			"DSM (Perugia)", `href="/w/b/report?from=2026-02-01"`, `/v1/report.docx?from=2026-02-01&amp;place=region%2F10`,
 			`href="/territory/region/10/ledger?area=AREA_STAFF_TRAINING&amp;from=2026-02-01&amp;role=decisive"`,
 			`href="/territory/region/10/ledger?from=2026-02-01&amp;role=decisive&amp;to=2026-03-31"`,
 		)
+		doctest.WantNoTexts(t, string(lang), html, "page/")
 
-		if strings.Contains(html.String(), "page/") {
-			t.Errorf("%s: a text is missing", lang)
-		}
+		var docx bytes.Buffer
 		if err := doc.DOCX(&docx, lang, document.From("https://tavolo.example")); err != nil {
 			t.Fatal(err)
 		}
-
-		file, err := zip.NewReader(bytes.NewReader(docx.Bytes()), int64(docx.Len()))
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		links, err := file.Open("word/_rels/document.xml.rels")
-		if err != nil {
-			t.Fatal(err)
-		}
-
-		text, err := io.ReadAll(links)
-		if err != nil || !strings.Contains(string(text), "https://tavolo.example/territory/region/10/findings") {
-			t.Errorf("%s: %v, the file does not link its evidence", lang, err)
-		}
+		entries, _ := doctest.Unzip(t, docx.Bytes())
+		doctest.WantTexts(
+			t, "links", entries["word/_rels/document.xml.rels"], "https://tavolo.example/territory/region/10/findings",
+		)
 	}
 }
 
@@ -149,9 +125,7 @@ func TestEveryFindingSaysWhatToDo(t *testing.T) {
 		input.Counts = []*apiv1.FindingCount{{Workspace: "a", Code: string(code), N: 1}}
 		for _, lang := range doctest.Locales() {
 			act := buildTerritoryReport(lang, input).Blocks[2].Section.Blocks[0].List.Items[0][0].Text
-			if strings.Contains(act, string(code)) {
-				t.Errorf("%s: nothing to do about %s", lang, code)
-			}
+			doctest.WantNoTexts(t, string(lang), act, string(code))
 		}
 	}
 }
