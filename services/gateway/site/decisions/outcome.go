@@ -173,3 +173,14 @@ func (b Builder) tallyText(tally *eventv1.Tally) string {
 	}
 	return b.Say("page/tally", "for", tally.For, "against", tally.Against, "abstain", tally.Abstain)
 }
+
+// cancellationText returns that a vote was cancelled, and why.
+func cancellationText(loc doc.Locale, decision *apiv1.DecisionView) string {
+	switch {
+	case decision.KeyLost:
+		return loc.Say("page/cancelled-key-lost")
+	case decision.CancelledBecause != "":
+		return loc.Say("page/cancelled-why", "reason", decision.CancelledBecause)
+	}
+	return loc.Say("page/cancelled")
+}

@@ -101,17 +101,6 @@ func (b Builder) claimText(dispute *apiv1.OpenDisputeView) string {
 	)
 }
 
-// cancellationText returns that a vote was cancelled, and why.
-func cancellationText(loc doc.Locale, decision *apiv1.DecisionView) string {
-	switch {
-	case decision.KeyLost:
-		return loc.Say("page/cancelled-key-lost")
-	case decision.CancelledBecause != "":
-		return loc.Say("page/cancelled-why", "reason", decision.CancelledBecause)
-	}
-	return loc.Say("page/cancelled")
-}
-
 // repeatLink links to the open vote that repeats a cancelled one; nil if the reader has no vote in it.
 func repeatLink(loc doc.Locale, workspace, repeatID string) doc.Line {
 	if repeatID == "" {

@@ -124,3 +124,21 @@ func (b builder) roles(decision *apiv1.DecisionView) []*apiv1.Judgement {
 	}
 	return nil
 }
+
+// maxShortRows is the number of rows above which Short replaces a table of people.
+const maxShortRows = 50
+
+// shortenTables replaces long tables by their number of rows and a link to the same section with all names.
+func (b builder) shortenTables(part string, blocks ...doc.Block) []doc.Block {
+	for i, block := range blocks {
+		if !b.input.Short || block.Table == nil || len(block.Table.Rows) <= maxShortRows {
+			continue
+		}
+		blocks[i] = doc.Paragraph(append(doc.Plain(block.Table.Caption+": "), doc.Piece{
+			Text: b.Say("page/all-names", "n", len(block.Table.Rows)),
+			Href: "?all&lang=" + string(b.Locale) + "#" + part,
+		}))
+	}
+
+	return blocks
+}

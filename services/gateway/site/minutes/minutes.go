@@ -38,9 +38,6 @@ type Input struct {
 	Checkpoint *doc.Checkpoint
 }
 
-// maxShortRows is the number of rows above which Short replaces a table of people.
-const maxShortRows = 50
-
 // buildMinutes builds the minutes of a session.
 func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	session := input.Session.GetSession()
@@ -288,21 +285,6 @@ func (b builder) agenda() []doc.Block {
 	}
 
 	return []doc.Block{doc.Numbered(items)}
-}
-
-// shortenTables replaces long tables by their number of rows and a link to the same section with all names.
-func (b builder) shortenTables(part string, blocks ...doc.Block) []doc.Block {
-	for i, block := range blocks {
-		if !b.input.Short || block.Table == nil || len(block.Table.Rows) <= maxShortRows {
-			continue
-		}
-		blocks[i] = doc.Paragraph(append(doc.Plain(block.Table.Caption+": "), doc.Piece{
-			Text: b.Say("page/all-names", "n", len(block.Table.Rows)),
-			Href: "?all&lang=" + string(b.Locale) + "#" + part,
-		}))
-	}
-
-	return blocks
 }
 
 // speakingTime returns the speaking time by person and by side; nil if none was measured.

@@ -76,15 +76,6 @@ func printCodes(r *site.Request) error {
 	return showCodesWith(r, http.StatusOK, "", codes)
 }
 
-// giveCodes creates codes for respondents of a questionnaire. The same command id gives the same codes.
-func giveCodes(r *site.Request, id, commandID string, respondents []string) (map[string]string, error) {
-	command := r.NewCommand(commandID, r.Caller().Actor(r.InitiativeOf(id)))
-	command.Of = &commandv1.Command_GiveAnswerCodes{GiveAnswerCodes: &commandv1.GiveAnswerCodes{
-		Workspace: r.Workspace(), Questionnaire: id, Respondents: respondents,
-	}}
-	return site.GiveCodes(r, command, respondents)
-}
-
 func askForCode(r *site.Request) error { return show(r, http.StatusOK, codePage(r.Locale(), "", "")) }
 
 // answerWithCode accepts a code, and then the answers.

@@ -1,7 +1,6 @@
 package questionnaires
 
 import (
-	"net/http"
 	"net/url"
 	"slices"
 
@@ -14,7 +13,6 @@ import (
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/forms"
 )
 
 // The organisations of a survey and their invitations by e-mail. The log has names and regions; the people service has
@@ -139,57 +137,11 @@ func replaceSentCodes(r *site.Request, id string, codes map[string]string) error
 	return storeAddresses(r, id, addresses)
 }
 
-// changeOrganisations adds organisations to an open survey, and corrects the addresses of those already listed.
-func changeOrganisations(r *site.Request) error {
-	form, file, err := readUpload(r)
-	if err != nil {
-		return err
-	}
-	view, _, err := loadToFacilitate(r, 0, &commandv1.AddRecipients{})
-	if err != nil {
-		return err
-	}
-
-	list, problems := readList(r.Locale(), form, file)
-	added := slices.DeleteFunc(slices.Clone(list), func(listed questionnaire.Listed) bool {
-		return slices.ContainsFunc(view.Recipients, func(recipient *apiv1.RecipientView) bool {
-			return sameName(recipient.Organisation, listed.Name)
-		})
-	})
-
-	id, valid := forms.CommandID(form.Get("command"), "organisations", form.Get("organisations"))
-	switch {
-	case len(problems) > 0:
-	case len(list) == 0:
-		problems = []string{r.Say("page/list-empty")}
-	case !valid:
-		problems = []string{r.Say("page/stale")}
-	default:
-		for _, listed := range added {
-			if listed.Region == "" { // a mistyped name must not become another organisation
-				problems = append(problems, r.Say("page/list-not-there", "name", listed.Name))
-			}
-		}
-	}
-	refused := refusedForm{problems: problems, list: form.Get("organisations")}
-	if len(problems) > 0 {
-		return showResultWith(r, http.StatusUnprocessableEntity, 0, refused)
-	}
-
-	var receipt *commandv1.Receipt
-	if len(added) > 0 {
-		receipt, err = r.API.Command(r.Context(), &commandv1.AddRecipients{
-			Workspace: r.Workspace(), Questionnaire: view.Id,
-			Recipients: &commandv1.NewRecipients{Organisations: newOrganisations(r, added)},
-		}, id)
-	}
-	if err == nil {
-		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", id)
-		err = invite(r, view.Id, receipt.GetSequence(), invitationsID, list)
-	}
-	if err != nil {
-		return r.Explain(err, http.StatusConflict, onResultPage(r, refused))
-	}
-
-	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), view.Id))
+// giveCodes creates codes for respondents of a questionnaire. The same command id gives the same codes.
+func giveCodes(r *site.Request, id, commandID string, respondents []string) (map[string]string, error) {
+	command := r.NewCommand(commandID, r.Caller().Actor(r.InitiativeOf(id)))
+	command.Of = &commandv1.Command_GiveAnswerCodes{GiveAnswerCodes: &commandv1.GiveAnswerCodes{
+		Workspace: r.Workspace(), Questionnaire: id, Respondents: respondents,
+	}}
+	return site.GiveCodes(r, command, respondents)
 }

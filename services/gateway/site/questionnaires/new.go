@@ -3,6 +3,7 @@ package questionnaires
 import (
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/questionnaire"
+	"tavolo/pkg/domain/survey2025"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -330,4 +332,41 @@ type NewQuestion struct {
 type NewTerm struct {
 	Name, Text string
 	Options    []forms.Option
+}
+
+// formatCondition writes on which options of which question another one depends, both counted from 1: "2:1,3".
+func formatCondition(question int, options []int) string {
+	var numbers []string
+	for _, o := range options {
+		numbers = append(numbers, doc.Itoa(o))
+	}
+	return doc.Itoa(question) + ":" + strings.Join(numbers, ",")
+}
+
+// parseCondition reads what formatCondition wrote. It returns 0 for anything else.
+func parseCondition(text string) (question uint32, options []uint32) {
+	digits, list, _ := strings.Cut(text, ":")
+	number, err := strconv.ParseUint(digits, 10, 32)
+	if err != nil {
+		return 0, nil
+	}
+
+	for option := range strings.SplitSeq(list, ",") {
+		o, err := strconv.ParseUint(option, 10, 32)
+		if err != nil {
+			return 0, nil
+		}
+		options = append(options, uint32(o))
+	}
+
+	return uint32(number), options
+}
+
+// sameOptions are the questions of 2025 to choose from, because an imported question can have another wording.
+func sameOptions(loc doc.Locale, chosen string) []forms.Option {
+	options := []forms.Option{{Text: loc.Say("page/ask-same-none")}}
+	for _, q := range survey2025.Questions() {
+		options = append(options, forms.Option{Value: q.Code, Text: loc.InLanguage(q.It, q.En), Chosen: q.Code == chosen})
+	}
+	return options
 }

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -205,4 +206,59 @@ func changeCommand(workspace, id string, form url.Values, text *commandv1.Text) 
 	}
 
 	return nil
+}
+
+// changeOrganisations adds organisations to an open survey, and corrects the addresses of those already listed.
+func changeOrganisations(r *site.Request) error {
+	form, file, err := readUpload(r)
+	if err != nil {
+		return err
+	}
+	view, _, err := loadToFacilitate(r, 0, &commandv1.AddRecipients{})
+	if err != nil {
+		return err
+	}
+
+	list, problems := readList(r.Locale(), form, file)
+	added := slices.DeleteFunc(slices.Clone(list), func(listed questionnaire.Listed) bool {
+		return slices.ContainsFunc(view.Recipients, func(recipient *apiv1.RecipientView) bool {
+			return sameName(recipient.Organisation, listed.Name)
+		})
+	})
+
+	id, valid := forms.CommandID(form.Get("command"), "organisations", form.Get("organisations"))
+	switch {
+	case len(problems) > 0:
+	case len(list) == 0:
+		problems = []string{r.Say("page/list-empty")}
+	case !valid:
+		problems = []string{r.Say("page/stale")}
+	default:
+		for _, listed := range added {
+			if listed.Region == "" { // a mistyped name must not become another organisation
+				problems = append(problems, r.Say("page/list-not-there", "name", listed.Name))
+			}
+		}
+	}
+	refused := refusedForm{problems: problems, list: form.Get("organisations")}
+	if len(problems) > 0 {
+		return showResultWith(r, http.StatusUnprocessableEntity, 0, refused)
+	}
+
+	var receipt *commandv1.Receipt
+	if len(added) > 0 {
+		receipt, err = r.API.Command(r.Context(), &commandv1.AddRecipients{
+			Workspace: r.Workspace(), Questionnaire: view.Id,
+			Recipients: &commandv1.NewRecipients{Organisations: newOrganisations(r, added)},
+		}, id)
+	}
+	if err == nil {
+		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", id)
+		err = invite(r, view.Id, receipt.GetSequence(), invitationsID, list)
+	}
+	if err != nil {
+		return r.Explain(err, http.StatusConflict, onResultPage(r, refused))
+	}
+
+	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), view.Id))
 }

@@ -281,14 +281,3 @@ func withoutNames(view *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
 
 	return view
 }
-
-// OptionText returns the text of an option. Degrees of a scale and "none of these" have words of their own.
-func OptionText(loc doc.Locale, kind eventv1.QuestionKind, o *apiv1.OptionResult) string {
-	switch {
-	case kind == eventv1.QuestionKind_QUESTION_KIND_SCALE:
-		return loc.ScaleDegree(o.Code)
-	case o.Code == questionnaire.NoneOfThese:
-		return loc.Say("page/ask-none")
-	}
-	return o.Title
-}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"tavolo/pkg/domain/survey2025"
@@ -12,7 +11,6 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
-	"tavolo/services/gateway/site/forms"
 )
 
 // Questions from LimeSurvey, and those of the survey of 2025.
@@ -75,34 +73,6 @@ func importNotes(loc doc.Locale, survey *limesurvey.Survey) (notes []string) {
 	return notes
 }
 
-// formatCondition writes on which options of which question another one depends, both counted from 1: "2:1,3".
-func formatCondition(question int, options []int) string {
-	var numbers []string
-	for _, o := range options {
-		numbers = append(numbers, doc.Itoa(o))
-	}
-	return doc.Itoa(question) + ":" + strings.Join(numbers, ",")
-}
-
-// parseCondition reads what formatCondition wrote. It returns 0 for anything else.
-func parseCondition(text string) (question uint32, options []uint32) {
-	digits, list, _ := strings.Cut(text, ":")
-	number, err := strconv.ParseUint(digits, 10, 32)
-	if err != nil {
-		return 0, nil
-	}
-
-	for option := range strings.SplitSeq(list, ",") {
-		o, err := strconv.ParseUint(option, 10, 32)
-		if err != nil {
-			return 0, nil
-		}
-		options = append(options, uint32(o))
-	}
-
-	return uint32(number), options
-}
-
 // publishedForm returns the form for a new survey with the published questions of 2025.
 func publishedForm(loc doc.Locale) url.Values {
 	questions := survey2025.Questions()
@@ -133,15 +103,6 @@ func publishedForm(loc doc.Locale) url.Values {
 	}
 
 	return form
-}
-
-// sameOptions are the questions of 2025 to choose from, because an imported question can have another wording.
-func sameOptions(loc doc.Locale, chosen string) []forms.Option {
-	options := []forms.Option{{Text: loc.Say("page/ask-same-none")}}
-	for _, q := range survey2025.Questions() {
-		options = append(options, forms.Option{Value: q.Code, Text: loc.InLanguage(q.It, q.En), Chosen: q.Code == chosen})
-	}
-	return options
 }
 
 // matchPublished says which question of 2025 a new question repeats: the one that the form names, or the one with the

@@ -284,20 +284,6 @@ func (r report) question(id string) string {
 	return id
 }
 
-func (r report) percent(share *apiv1.TableShare) string {
-	if share.GetPercent() == "" {
-		return "–"
-	}
-	return r.Decimals(share.Percent) + "%"
-}
-
-func (r report) interval(interval *apiv1.TableInterval) string {
-	if interval == nil {
-		return "–"
-	}
-	return r.Decimals(interval.Low) + "–" + r.Decimals(interval.High) + "%"
-}
-
 func (r report) exclusions(row *apiv1.LedgerRow) []doc.Block {
 	var lines []doc.Line
 	for _, reason := range slices.Sorted(maps.Keys(row.GetExcluded())) {

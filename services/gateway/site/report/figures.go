@@ -80,3 +80,17 @@ func (r report) strength() []doc.Block {
 
 	return []doc.Block{r.Paragraph("page/strength-intro"), {Table: table}}
 }
+
+func (r report) percent(share *apiv1.TableShare) string {
+	if share.GetPercent() == "" {
+		return "–"
+	}
+	return r.Decimals(share.Percent) + "%"
+}
+
+func (r report) interval(interval *apiv1.TableInterval) string {
+	if interval == nil {
+		return "–"
+	}
+	return r.Decimals(interval.Low) + "–" + r.Decimals(interval.High) + "%"
+}

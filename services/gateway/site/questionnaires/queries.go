@@ -1,0 +1,68 @@
+package questionnaires
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/gateway/access"
+	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site"
+)
+
+// groupInPath returns the initiative in the path, or that of the questionnaire in the path.
+func groupInPath(r *site.Request) access.InitiativeRef {
+	if initiative := r.PathValue("initiative"); initiative != "" {
+		return access.InitiativeRef{Workspace: r.Workspace(), Initiative: initiative}
+	}
+	return r.InitiativeOf(r.PathValue("questionnaire"))
+}
+
+// facilitates reports whether the caller facilitates the group in the path.
+func facilitates(r *site.Request) bool { return r.Caller().Facilitates(groupInPath(r)) }
+
+func loadGroup(r *site.Request) (*apiv1.InitiativeView, error) {
+	return rpc.GetInitiative.Call(r.Context(), r.API, &apiv1.GetInitiativeRequest{
+		Workspace: r.Workspace(), Initiative: groupInPath(r).Initiative, WithoutLists: true,
+	})
+}
+
+// loadByID returns a questionnaire as the caller may read it.
+func loadByID(r *site.Request, id string, minSequence uint64) (*apiv1.QuestionnaireView, error) {
+	list, err := rpc.ListQuestionnaires.Call(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
+		Workspace: r.Workspace(), Questionnaire: id, AtLeastSequence: minSequence,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return list.Questionnaires[0], nil
+}
+
+// Load returns the questionnaire in the path and its group, as the caller may read them.
+func Load(r *site.Request, minSequence uint64) (*apiv1.QuestionnaireView, *apiv1.InitiativeView, error) {
+	group, err := loadGroup(r)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	view, err := loadByID(r, r.PathValue("questionnaire"), minSequence)
+	return view, group, err
+}
+
+// loadToFacilitate is Load for a page that leads to a command which only facilitators may send.
+func loadToFacilitate(
+	r *site.Request, minSequence uint64, command proto.Message,
+) (*apiv1.QuestionnaireView, *apiv1.InitiativeView, error) {
+	view, group, err := Load(r, minSequence)
+	if err == nil && !facilitates(r) {
+		err = site.NotPermitted(command)
+	}
+	return view, group, err
+}
+
+// loadAll returns the questionnaires of the group in the path.
+func loadAll(r *site.Request, minSequence uint64) ([]*apiv1.QuestionnaireView, error) {
+	list, err := rpc.ListQuestionnaires.Call(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
+		Workspace: r.Workspace(), Initiative: r.PathValue("initiative"), AtLeastSequence: minSequence,
+	})
+	return list.GetQuestionnaires(), err
+}
