@@ -321,20 +321,20 @@ func (g *Gateway) newHandler() (http.Handler, error) {
 
 	g.site.Register(mux, PageRoutes(g.options.Documents != nil))
 	g.fileRoutes(mux)
-	g.upkeepRoutes(mux)
-	g.feedRoutes(mux)
+	g.files.FeedRoutes(mux)
 
 	for path, handler := range g.api.Reference() {
 		mux.Handle("GET "+path, g.edge.Limited(handler))
 	}
 
-	mux.Handle("GET /v1/live", g.guard.Authenticated(http.HandlerFunc(g.hub.ServeHTTP)))
-	mux.Handle("POST /v1/ballot-box", g.edge.Limited(http.HandlerFunc(g.api.BallotBox))) // never authenticated
+	mux.Handle("GET /v1/live", g.guard.Authenticated(g.replies.Serve(g.hub.Serve)))
+	mux.Handle("POST /v1/ballot-box", g.edge.Limited(g.replies.Serve(g.api.BallotBox))) // never authenticated
 
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
 		reply.WriteJSON(w, http.StatusOK, map[string]string{"status": "ok"})
 	})
-	mux.Handle("GET /readyz", g.edge.Limited(http.HandlerFunc(g.ready)))
+	mux.Handle("GET /readyz", g.edge.Limited(g.replies.Serve(g.ready)))
+	mux.Handle("GET /metrics", g.edge.Limited(g.replies.Serve(g.metrics())))
 	mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) {
 		reply.WriteJSON(w, http.StatusOK, map[string]string{"version": g.options.Version, "go": runtime.Version()})
 	})

@@ -4,8 +4,6 @@ import (
 	"net/http"
 	"slices"
 
-	"tavolo/pkg/feed"
-	"tavolo/services/gateway/files"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/admin"
@@ -34,7 +32,7 @@ func PageRoutes(storesDocuments bool) []site.Route {
 
 // fileRoutes adds the addresses of package files. They are limited and authenticated like pages.
 func (g *Gateway) fileRoutes(mux *http.ServeMux) {
-	handle := func(pattern string, serve func(http.ResponseWriter, *http.Request) error) {
+	handle := func(pattern string, serve reply.Handler) {
 		mux.Handle(pattern, g.site.Handler(site.File, func(r *site.Request) error { return serve(r.Writer, r.Request) }, nil))
 	}
 
@@ -56,25 +54,4 @@ func (g *Gateway) addDocument(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return reply.WriteMessage(w, receipt)
-}
-
-func (g *Gateway) feedRoutes(mux *http.ServeMux) {
-	handle := func(path string, handler files.FeedHandler) {
-		next := g.files.FeedReader(handler)
-		if path != "events" && path != "live" { // a stream must not occupy a slot
-			next = g.edge.Limited(next)
-		}
-		mux.Handle("GET /v1/feeds/"+path, next)
-	}
-
-	handle("entries", g.files.FeedEntries)
-	handle("atom", g.files.FeedDocument("application/atom+xml; charset=utf-8", feed.Atom))
-	handle("json", g.files.FeedDocument("application/feed+json; charset=utf-8", feed.JSONFeed))
-	handle("events", g.files.FeedEvents)
-	handle("live", g.files.FeedLive)
-	handle("calendar.ics", g.files.FeedCalendar)
-	mux.Handle("GET /v1/feeds/keys", g.edge.Limited(http.HandlerFunc(g.files.FeedKeys)))
-
-	mux.HandleFunc("GET /feeds/sample.atom", g.files.FeedSample("application/atom+xml; charset=utf-8", feed.Atom))
-	mux.HandleFunc("GET /feeds/sample.json", g.files.FeedSample("application/feed+json; charset=utf-8", feed.JSONFeed))
 }

@@ -27,20 +27,20 @@ import (
 //
 // Requests from the local machine need the token too, because behind a proxy all requests come from there.
 
-func (g *Gateway) upkeepRoutes(mux *http.ServeMux) {
+func (g *Gateway) metrics() reply.Handler {
 	metrics := upkeep.Metrics(func() upkeep.State { return g.state(context.Background()) })
-	mux.Handle("GET /metrics", g.edge.Limited(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return func(w http.ResponseWriter, r *http.Request) error {
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
-
 		switch {
 		case g.options.Upkeep == nil || g.options.MetricsToken == "":
-			g.notFound(w, r)
+			return decider.Refuse("gateway/not-found")
 		case !access.SameSecret(token, g.options.MetricsToken):
-			g.replies.Refuse(w, r, decider.Refuse("account/token-unknown"))
-		default:
-			metrics.ServeHTTP(w, r)
+			return decider.Refuse("account/token-unknown")
 		}
-	})))
+
+		metrics.ServeHTTP(w, r)
+		return nil
+	}
 }
 
 // stateFor returns the state to an administrator of all workspaces.
@@ -97,19 +97,17 @@ func (g *Gateway) checkLedger(ctx context.Context) error {
 
 // ready responds that the service is ready if the ledger can write and every view is current. Otherwise it returns
 // a refusal that names no person.
-func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) {
+func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) error {
 	ctx, cancel := context.WithTimeout(bus.WithCorrelation(r.Context(), uuid.Must(uuid.NewV7()).String()), readyTimeout)
 	defer cancel()
 
 	progress, err := g.viewProgress(ctx)
 	if err != nil {
-		g.replies.Refuse(w, r, err)
-		return
+		return err
 	}
 
 	if err := g.checkLedger(ctx); err != nil {
-		g.replies.Refuse(w, r, err)
-		return
+		return err
 	}
 
 	response, lang := map[string]string{"status": "ready"}, reply.Language(r.Header)
@@ -121,8 +119,7 @@ func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) {
 
 	for _, workspace := range progress.Standings {
 		if workspace.Unverified != "" || workspace.CurrentUntil != nil {
-			g.replies.Refuse(w, r, decider.Refuse("gateway/views-behind"))
-			return
+			return decider.Refuse("gateway/views-behind")
 		}
 		if workspace.ClockBehindSeconds > 0 { // everything works, but the operator should set the clock
 			sentence := g.replies.SentenceFor(decider.Refuse("gateway/clock-behind"), lang)
@@ -131,6 +128,7 @@ func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) {
 	}
 
 	reply.WriteJSON(w, http.StatusOK, response)
+	return nil
 }
 
 func (g *Gateway) notFound(w http.ResponseWriter, r *http.Request) {

@@ -16,29 +16,27 @@ import (
 
 // Body checks method and content type and reads the body within its limits, before Connect parses it.
 func (e *Edge) Body(allowGet bool, limit int, timeout time.Duration, next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return e.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
 		switch {
 		case r.Method == http.MethodGet && allowGet:
 			next.ServeHTTP(w, r)
-			return
+			return nil
 		case r.Method != http.MethodPost:
 			w.Header().Set("Allow", http.MethodPost)
-			e.Replies.Refuse(w, r, decider.Refuse("gateway/method-not-allowed"))
-			return
+			return decider.Refuse("gateway/method-not-allowed")
 		case !acceptedType(r.Header.Get("Content-Type")):
-			e.Replies.Refuse(w, r, decider.Refuse("gateway/content-type"))
-			return
+			return decider.Refuse("gateway/content-type")
 		}
 
 		data, err := e.Read(w, r, int64(limit), timeout)
 		if err != nil {
 			w.Header().Set("Connection", "close") // do not wait for the rest of the body
-			e.Replies.Refuse(w, r, err)
-			return
+			return err
 		}
 
 		r.Body = io.NopCloser(bytes.NewReader(data))
 		next.ServeHTTP(w, r)
+		return nil
 	})
 }
 

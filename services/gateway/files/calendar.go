@@ -23,15 +23,12 @@ const typeCalendar = "text/calendar; charset=utf-8"
 // CalendarOr serves the calendar file of a session and passes other requests to
 // next, because both addresses match the same pattern.
 func (fl *Files) CalendarOr(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		id, isCalendar := strings.CutSuffix(r.PathValue("session"), calendarSuffix)
-		if !isCalendar {
-			next.ServeHTTP(w, r)
-			return
+	return fl.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
+		if id, isCalendar := strings.CutSuffix(r.PathValue("session"), calendarSuffix); isCalendar {
+			return fl.serveCalendar(w, r, r.PathValue("workspace"), id)
 		}
-		if err := fl.serveCalendar(w, r, r.PathValue("workspace"), id); err != nil {
-			fl.Replies.Refuse(w, r, err)
-		}
+		next.ServeHTTP(w, r)
+		return nil
 	})
 }
 

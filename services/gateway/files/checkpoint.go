@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -33,7 +32,7 @@ import (
 const historyFile = "history.txt"
 
 // CheckpointRoutes registers the routes for checkpoints.
-func (fl *Files) CheckpointRoutes(handle func(pattern string, handler Handler)) {
+func (fl *Files) CheckpointRoutes(handle func(pattern string, handler reply.Handler)) {
 	queue := newExportQueue(exportsAtOnce, exportsWaiting)
 
 	handle("GET /v1/workspaces/{workspace}/checkpoint", func(w http.ResponseWriter, r *http.Request) error {
@@ -98,21 +97,32 @@ func (fl *Files) requireMember(r *http.Request) error {
 	return nil
 }
 
-// checkpoints returns the public key and a checkpoint of each department as
-// text. It returns "" if signing fails, so that the export succeeds anyway.
-func (fl *Files) checkpoints(ctx context.Context, workspaces []string) string {
+// currentCheckpoint returns the signed state of a department, or nil if signing fails, so that a file appears anyway.
+func (fl *Files) currentCheckpoint(ctx context.Context, workspace string) *history.Standing {
 	if fl.Checkpoint == nil {
-		return ""
+		return nil
 	}
 
-	text := ""
+	signed, err := fl.Checkpoint(ctx, workspace, 0)
+	if err != nil {
+		return nil
+	}
+
+	return signed
+}
+
+// checkpointText returns the public key and a checkpoint of each department, or "" unless the same key signs all.
+func checkpointText(
+	ctx context.Context, workspaces []string, sign func(context.Context, string) *history.Standing,
+) string {
+	var key, text string
 	for _, workspace := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
-		signed, err := fl.Checkpoint(ctx, workspace, 0)
-		if err != nil {
+		signed := sign(ctx, workspace)
+		if signed == nil || key != "" && signed.Key != key {
 			return ""
 		}
 		if text == "" {
-			text = signed.Key + "\n"
+			key, text = signed.Key, signed.Key+"\n"
 		}
 		text += "\n" + signed.Checkpoint
 	}
@@ -125,7 +135,7 @@ func (fl *Files) checkpoints(ctx context.Context, workspaces []string) string {
 type dailyCheckpoints struct {
 	mu           sync.Mutex // guards the fields below
 	day          string
-	byDepartment map[string]string // checkpoint by department
+	byDepartment map[string]*history.Standing
 }
 
 func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.NumberedEntry) string {
@@ -139,38 +149,21 @@ func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.Number
 	defer cache.mu.Unlock()
 
 	if today := time.Now().UTC().Format(time.DateOnly); cache.day != today {
-		cache.day, cache.byDepartment = today, map[string]string{}
+		cache.day, cache.byDepartment = today, map[string]*history.Standing{}
 	}
 
-	var key, text string
-	for _, workspace := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
-		if cache.byDepartment[workspace] == "" {
-			cache.byDepartment[workspace] = fl.checkpoints(ctx, []string{workspace})
+	return checkpointText(ctx, workspaces, func(ctx context.Context, workspace string) *history.Standing {
+		if cache.byDepartment[workspace] == nil {
+			cache.byDepartment[workspace] = fl.currentCheckpoint(ctx, workspace)
 		}
-
-		publicKey, signed, _ := strings.Cut(cache.byDepartment[workspace], "\n\n")
-		if signed == "" || key != "" && publicKey != key { // signing is not available
-			return ""
-		}
-		if key == "" {
-			key, text = publicKey, publicKey+"\n"
-		}
-
-		text += "\n" + signed
-	}
-
-	return text
+		return cache.byDepartment[workspace]
+	})
 }
 
-// MinutesCheckpoint returns the checkpoint that minutes show, or nil if signing fails, so that the minutes appear
-// anyway.
+// MinutesCheckpoint returns the checkpoint that minutes show, or nil.
 func (fl *Files) MinutesCheckpoint(r *http.Request, workspace string) *doc.Checkpoint {
-	if fl.Checkpoint == nil {
-		return nil
-	}
-
-	signed, err := fl.Checkpoint(r.Context(), workspace, 0)
-	if err != nil {
+	signed := fl.currentCheckpoint(r.Context(), workspace)
+	if signed == nil {
 		return nil
 	}
 

@@ -27,20 +27,15 @@ var progressID = regexp.MustCompile(`^[0-9a-f-]{36}$`)
 
 // follow removes ?progress= from a request and counts its steps until end is called.
 func (p *exportProgress) follow(r *http.Request) (stripped *http.Request, end func()) {
-	values := r.URL.Query()
-	id := values.Get("progress")
+	id := r.URL.Query().Get("progress")
 	if !progressID.MatchString(id) {
 		return r, func() {}
 	}
 
-	values.Del("progress")
-	address := *r.URL
-	address.RawQuery = values.Encode()
 	r = r.WithContext(export.WithProgress(r.Context(), func(done, all int) { p.set(id, exportSteps{done, all}) }))
-	r.URL = &address
 	p.set(id, exportSteps{})
 
-	return r, func() {
+	return withoutParameters(r, "progress"), func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		delete(p.running, id)

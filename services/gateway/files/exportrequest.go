@@ -48,11 +48,8 @@ func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 		Stage: eventv1.Stage(enum("stage", eventv1.Stage_value)),
 		Kind:  eventv1.SessionKind(enum("kind", eventv1.SessionKind_value)),
 	}
-	if err != nil {
-		return nil, err
-	}
 
-	return req, nil
+	return req, err
 }
 
 // exportParameters lists the parameters that files and reports accept. as_of is the former name of asOf.
@@ -102,4 +99,14 @@ func badParameter(name string) error {
 
 func unknownParameter(known []string) error {
 	return decider.Refuse("gateway/unknown-parameter", "known", strings.Join(known, ", "))
+}
+
+// withoutParameters returns a copy of a request whose address lacks some parameters.
+func withoutParameters(r *http.Request, names ...string) *http.Request {
+	stripped, values := r.Clone(r.Context()), r.URL.Query()
+	for _, name := range names {
+		values.Del(name)
+	}
+	stripped.URL.RawQuery = values.Encode()
+	return stripped
 }

@@ -73,11 +73,10 @@ var exportFiles = func() map[string]exportFile {
 		votesFile: {"application/json", "roles", func(w io.Writer, data *exportData) error {
 			return export.WritePopolo(w, data.votes)
 		}},
+		"events.xes": {"application/xml", "events", func(w io.Writer, data *exportData) error {
+			return export.WriteXES(w, data.table, data.lang)
+		}},
 	}
-
-	files["events.xes"] = exportFile{"application/xml", "events", func(w io.Writer, data *exportData) error {
-		return export.WriteXES(w, data.table, data.lang)
-	}}
 
 	for _, table := range exportTables {
 		files[table+".csv"] = exportFile{TypeCSV, table, func(w io.Writer, data *exportData) error {
@@ -110,7 +109,7 @@ const (
 )
 
 // ExportRoutes registers the routes for exports, snapshots and open data.
-func (fl *Files) ExportRoutes(handle func(pattern string, handler Handler)) {
+func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)) {
 	single := newExportQueue(exportsAtOnce, exportsWaiting)
 	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(single, ExportRequest, fl.serveExport))
 	handle("GET /v1/workspaces/{workspace}/snapshot", fl.queued(single, ExportRequest, fl.serveDepartmentSnapshot))
@@ -142,7 +141,7 @@ func (fl *Files) ExportRoutes(handle func(pattern string, handler Handler)) {
 func (fl *Files) queued(
 	queue *exportQueue, parse func(*http.Request) (*apiv1.ListRoleLedgerRequest, error),
 	serve func(http.ResponseWriter, *http.Request, *apiv1.ListRoleLedgerRequest) error,
-) Handler {
+) reply.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		req, err := parse(r)
 		if err != nil {
@@ -184,7 +183,7 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 	data.doc = evaluation.DocumentOf(file.table)
 	// The other formats cannot contain checkpoints.
 	if file.contentType == typeXLSX || file.contentType == typeZIP || name == votesFile {
-		data.doc.Sealed = fl.checkpoints(ctx, selectedDepartments(req))
+		data.doc.Sealed = checkpointText(ctx, selectedDepartments(req), fl.currentCheckpoint)
 		if data.votes != nil {
 			data.votes.Sealed = data.doc.Sealed
 		}

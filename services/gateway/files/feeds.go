@@ -45,20 +45,43 @@ const (
 // afterAllEntries is a cursor with which a request returns the scope of a subscription and no entries.
 const afterAllEntries = 1 << 62
 
-// FeedHandler serves a request with the hash of a subscription's token.
-type FeedHandler = func(w http.ResponseWriter, r *http.Request, token []byte) error
+// feedHandler serves a request with the hash of a subscription's token.
+type feedHandler func(w http.ResponseWriter, r *http.Request, token []byte) error
 
-// FeedWriter writes a page of a feed in one format.
-type FeedWriter = func(site feed.Site, lang string, page *feedv1.PullResponse, before, limit uint64) ([]byte, error)
+// feedFormat is a format for the pages of a feed.
+type feedFormat struct {
+	contentType string
+	write       func(site feed.Site, lang string, page *feedv1.PullResponse, before, limit uint64) ([]byte, error)
+}
 
-// FeedReader checks that the request has a token within its rate limit, and passes the token's hash to handle.
-func (fl *Files) FeedReader(handle FeedHandler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+// feedFormats has the formats by their name in addresses.
+var feedFormats = map[string]feedFormat{
+	"atom": {"application/atom+xml; charset=utf-8", feed.Atom},
+	"json": {"application/feed+json; charset=utf-8", feed.JSONFeed},
+}
+
+// FeedRoutes registers the routes for associations. Streams do not occupy a slot of the edge.
+func (fl *Files) FeedRoutes(mux *http.ServeMux) {
+	mux.Handle("GET /v1/feeds/entries", fl.Edge.Limited(fl.withFeedToken(fl.feedEntries)))
+	mux.Handle("GET /v1/feeds/calendar.ics", fl.Edge.Limited(fl.withFeedToken(fl.feedCalendar)))
+	mux.Handle("GET /v1/feeds/keys", fl.Edge.Limited(fl.Replies.Serve(fl.feedKeys)))
+	mux.Handle("GET /v1/feeds/events", fl.withFeedToken(fl.feedEvents))
+	mux.Handle("GET /v1/feeds/live", fl.withFeedToken(fl.feedLive))
+
+	for name, format := range feedFormats {
+		mux.Handle("GET /v1/feeds/"+name, fl.Edge.Limited(fl.withFeedToken(fl.feedDocument(format))))
+		mux.Handle("GET /feeds/sample."+name, fl.Replies.Serve(format.serveSample))
+	}
+}
+
+// withFeedToken checks that the request has a token within its rate limit, and passes the token's hash to handle.
+func (fl *Files) withFeedToken(handle feedHandler) http.Handler {
+	return fl.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
 		token, err := feedToken(r)
 		if err == nil && !fl.feedState.buckets.Allow(hex.EncodeToString(token)) {
 			w.Header().Set("Retry-After", "10")
 			fl.reportRefused(r.Context(), token)
-			err = decider.Refuse("feeds/too-fast")
+			return decider.Refuse("feeds/too-fast")
 		}
 
 		if err == nil {
@@ -67,16 +90,13 @@ func (fl *Files) FeedReader(handle FeedHandler) http.Handler {
 		if err == nil {
 			err = handle(w, r, token)
 		}
-		if err == nil {
-			return
-		}
 
 		if code := decider.CodeOf(err); code == "feeds/token-missing" || code == "feeds/token-unknown" {
 			w.Header().Add("WWW-Authenticate", `Bearer realm="Tavolo feeds"`)
 			w.Header().Add("WWW-Authenticate", `Basic realm="Tavolo feeds", charset="UTF-8"`)
 		}
 
-		fl.Replies.Refuse(w, r, err)
+		return err
 	})
 }
 
@@ -91,8 +111,8 @@ func (fl *Files) reportRefused(ctx context.Context, token []byte) {
 	}
 }
 
-// FeedEntries serves entries in order.
-func (fl *Files) FeedEntries(w http.ResponseWriter, r *http.Request, token []byte) error {
+// feedEntries serves entries in order.
+func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, token []byte) error {
 	after, limit, _, err := feedParameters(r, "after")
 	if err != nil {
 		return err
@@ -114,8 +134,8 @@ func (fl *Files) FeedEntries(w http.ResponseWriter, r *http.Request, token []byt
 	return nil
 }
 
-// FeedDocument serves the newest entries as a document, or with ?before= older ones.
-func (fl *Files) FeedDocument(contentType string, write FeedWriter) FeedHandler {
+// feedDocument serves the newest entries as a document, or with ?before= older ones.
+func (fl *Files) feedDocument(format feedFormat) feedHandler {
 	return func(w http.ResponseWriter, r *http.Request, token []byte) error {
 		before, limit, lang, err := feedParameters(r, "before")
 		if err != nil {
@@ -140,19 +160,19 @@ func (fl *Files) FeedDocument(contentType string, write FeedWriter) FeedHandler 
 			site.Sealed = fl.todaysCheckpoints(r.Context(), page.Entries)
 		}
 
-		data, err := write(site, lang, page, before, linkedLimit(r, limit))
+		data, err := format.write(site, lang, page, before, linkedLimit(r, limit))
 		if err != nil {
 			return err
 		}
 
 		w.Header().Set("Content-Language", lang)
-		reply.WriteWithETag(w, r, contentType, data)
+		reply.WriteWithETag(w, r, format.contentType, data)
 		return nil
 	}
 }
 
-// FeedCalendar serves the dates of meetings in the public initiatives of a subscription, without further details.
-func (fl *Files) FeedCalendar(w http.ResponseWriter, r *http.Request, token []byte) error {
+// feedCalendar serves the dates of meetings in the public initiatives of a subscription, without further details.
+func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, token []byte) error {
 	page, err := fl.pull(r.Context(), &feedv1.PullRequest{
 		Token: token, After: afterAllEntries, Limit: 1, Network: clientNetwork(r),
 	})
@@ -160,22 +180,10 @@ func (fl *Files) FeedCalendar(w http.ResponseWriter, r *http.Request, token []by
 		return err
 	}
 
-	initiatives, err := fl.publicMeetings(r.Context())
-	if err != nil {
-		return err
-	}
-
-	var meetings []calendar.Meeting
 	scope := &feedv1.FeedScope{Places: page.Scope.GetPlaces(), Areas: page.Scope.GetAreas()}
-	for _, initiative := range initiatives {
-		if feed.Matches(scope, initiative.Workspace, initiative.Initiative, initiative.area, 0) {
-			meetings = append(meetings, initiative.meetings...)
-		}
-	}
-
-	writePublicCalendar(w, r, fl.feedTitle(r.Context(), page.Scope), meetings)
-
-	return nil
+	return fl.servePublicMeetings(w, r, fl.feedTitle(r.Context(), page.Scope), func(i publicInitiative) bool {
+		return feed.Matches(scope, i.Workspace, i.Initiative, i.area, 0)
+	})
 }
 
 // meetingsTTL is how long the meetings of public initiatives are cached, however many calendars ask for them.
@@ -189,28 +197,23 @@ type publicInitiative struct {
 	meetings []calendar.Meeting
 }
 
-// FeedKeys serves the public keys of v1a signatures; with a token, those of its subscription.
-func (fl *Files) FeedKeys(w http.ResponseWriter, r *http.Request) {
-
+// feedKeys serves the public keys of v1a signatures; with a token, those of its subscription.
+func (fl *Files) feedKeys(w http.ResponseWriter, r *http.Request) error {
 	token, _ := feedToken(r) // the token is optional
 	keys, err := bus.Call(r.Context(), fl.Conn, feedcall.Keys, &feedv1.KeysRequest{Token: token})
-	if err != nil {
-		fl.Replies.Refuse(w, r, err)
-		return
+	if err == nil {
+		reply.WriteJSON(w, http.StatusOK, map[string][]string{"keys": keys.Keys})
 	}
-	reply.WriteJSON(w, http.StatusOK, map[string][]string{"keys": keys.Keys})
+	return err
 }
 
-// FeedSample serves the feed of an invented decision, to try a feed reader without a token.
-func (fl *Files) FeedSample(contentType string, write FeedWriter) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		data, err := write(feedSite(r, feed.SampleAuthority), reply.Language(r.Header), feed.Sample(), 0, 0)
-		if err != nil {
-			fl.Replies.Refuse(w, r, err)
-			return
-		}
-		reply.WriteWithETag(w, r, contentType, data)
+// serveSample serves the feed of an invented decision, to try a feed reader without a token.
+func (f feedFormat) serveSample(w http.ResponseWriter, r *http.Request) error {
+	data, err := f.write(feedSite(r, feed.SampleAuthority), reply.Language(r.Header), feed.Sample(), 0, 0)
+	if err == nil {
+		reply.WriteWithETag(w, r, f.contentType, data)
 	}
+	return err
 }
 
 // errDisconnected ends a stream whose client has disconnected.

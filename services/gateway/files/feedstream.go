@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -84,22 +85,29 @@ func (f *feedState) nextChange() <-chan struct{} {
 	return f.changed
 }
 
-// openStream registers a stream of a token. Refusal: feeds/too-many-streams.
-func (f *feedState) openStream(token []byte) (release func(), err error) {
-	key := hex.EncodeToString(token)
+// openStream registers a stream of a token. Its context ends with the request or when the gateway stops. Refusal:
+// feeds/too-many-streams.
+func (fl *Files) openStream(r *http.Request, token []byte) (ctx context.Context, release func(), err error) {
+	f, key := fl.feedState, hex.EncodeToString(token)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
 	if f.streams[key] >= streamsPerToken || f.open >= maxStreams {
-		return nil, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(streamsPerToken))
+		return nil, nil, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(streamsPerToken))
 	}
 
 	f.streams[key]++
 	f.open++
 	f.openStreams.Add(1)
 
-	return func() {
+	ctx, cancel := context.WithCancel(r.Context())
+	stop := context.AfterFunc(fl.Ctx, cancel)
+
+	return ctx, func() {
 		defer f.openStreams.Done()
+		stop()
+		cancel()
+
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.open--
@@ -115,16 +123,9 @@ func (fl *Files) StopListening() { _ = fl.feedState.subscription.Unsubscribe() }
 // WaitForStreams returns when all streams have ended.
 func (fl *Files) WaitForStreams() { fl.feedState.openStreams.Wait() }
 
-// streamContext returns a context that ends with the request or when the gateway stops.
-func (fl *Files) streamContext(r *http.Request) (context.Context, func()) {
-	ctx, cancel := context.WithCancel(r.Context())
-	stop := context.AfterFunc(fl.Ctx, cancel)
-	return ctx, func() { stop(); cancel() }
-}
-
-// FeedEvents serves server-sent events. The id is the number of the entry, which a client sends back as
+// feedEvents serves server-sent events. The id is the number of the entry, which a client sends back as
 // Last-Event-ID when it reconnects.
-func (fl *Files) FeedEvents(w http.ResponseWriter, r *http.Request, token []byte) error {
+func (fl *Files) feedEvents(w http.ResponseWriter, r *http.Request, token []byte) error {
 	after, _, _, err := feedParameters(r, "after")
 	if err != nil {
 		return err
@@ -136,23 +137,14 @@ func (fl *Files) FeedEvents(w http.ResponseWriter, r *http.Request, token []byte
 		}
 	}
 
-	release, err := fl.feedState.openStream(token)
+	ctx, release, err := fl.openStream(r, token)
 	if err != nil {
 		return err
 	}
 	defer release()
 
-	ctx, done := fl.streamContext(r)
-	defer done()
-
 	stream := &eventStream{w: w}
-	sendEntry := func(entry *feedv1.NumberedEntry) error {
-		data, err := feed.JSON(entry)
-		if err != nil {
-			return err
-		}
-		return stream.write("id: " + strconv.FormatUint(entry.N, 10) + "\ndata: " + string(data) + "\n\n")
-	}
+	sendEntry := func(n uint64, entry []byte) error { return stream.write(fmt.Sprintf("id: %d\ndata: %s\n\n", n, entry)) }
 
 	err = fl.followFeed(ctx, token, clientNetwork(r), after, sendEntry, func() error { return stream.write(":\n\n") })
 	if !stream.begun {
@@ -189,10 +181,16 @@ func (s *eventStream) write(text string) error {
 	if err := control.SetWriteDeadline(time.Now().Add(streamWriteTimeout)); err != nil {
 		return fmt.Errorf("set write deadline: %w", err)
 	}
-	if _, err := io.WriteString(s.w, text); err != nil || control.Flush() != nil {
+
+	_, err := io.WriteString(s.w, text)
+	return asDisconnected(cmp.Or(err, control.Flush()))
+}
+
+// asDisconnected returns errDisconnected for the error of a write.
+func asDisconnected(err error) error {
+	if err != nil {
 		return errDisconnected
 	}
-
 	return nil
 }
 
@@ -210,17 +208,14 @@ func (fl *Files) streamError(ctx context.Context, err error) *decider.Refusal {
 	return fl.Replies.RefusalFor(ctx, err)
 }
 
-// FeedLive serves the entries over a WebSocket. The client first sends its cursor, {"after":"n"}; the server then
+// feedLive serves the entries over a WebSocket. The client first sends its cursor, {"after":"n"}; the server then
 // sends one {"n":…,"entry":{…}} per frame.
-func (fl *Files) FeedLive(w http.ResponseWriter, r *http.Request, token []byte) error {
-	release, err := fl.feedState.openStream(token)
+func (fl *Files) feedLive(w http.ResponseWriter, r *http.Request, token []byte) error {
+	ctx, release, err := fl.openStream(r, token)
 	if err != nil {
 		return err
 	}
 	defer release()
-
-	ctx, done := fl.streamContext(r)
-	defer done()
 
 	// Refuse an invalid token while an HTTP response is still possible.
 	probe := &feedv1.PullRequest{
@@ -270,21 +265,12 @@ func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, token
 	defer reading.Wait()
 	defer func() { _ = conn.Close() }()
 
-	err = fl.followFeed(ctx, token, "", after, func(entry *feedv1.NumberedEntry) error {
-		data, err := feed.JSON(entry)
-		if err != nil {
-			return err
-		}
+	sendEntry := func(_ uint64, entry []byte) error {
 		_ = conn.SetWriteDeadline(time.Now().Add(streamWriteTimeout))
-		if conn.WriteMessage(websocket.TextMessage, data) != nil {
-			return errDisconnected
-		}
-		return nil
-	}, func() error {
-		if conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(streamWriteTimeout)) != nil {
-			return errDisconnected
-		}
-		return nil
+		return asDisconnected(conn.WriteMessage(websocket.TextMessage, entry))
+	}
+	err = fl.followFeed(ctx, token, "", after, sendEntry, func() error {
+		return asDisconnected(conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(streamWriteTimeout)))
 	})
 
 	switch reason := fl.streamError(ctx, err); {
@@ -331,7 +317,7 @@ func closeSocket(conn *websocket.Conn, code int, reason string) {
 // or expires, or the gateway stops. It calls idle after each heartbeat without entries. network is the client's.
 // It queues nothing: the next query follows only after send returns.
 func (fl *Files) followFeed(
-	ctx context.Context, token []byte, network string, after uint64, send func(*feedv1.NumberedEntry) error,
+	ctx context.Context, token []byte, network string, after uint64, send func(n uint64, entry []byte) error,
 	idle func() error,
 ) error {
 	heartbeat := time.NewTicker(heartbeatInterval)
@@ -351,7 +337,11 @@ func (fl *Files) followFeed(
 			return err
 		case err == nil:
 			for _, entry := range page.Entries {
-				if err := send(entry); err != nil {
+				data, err := feed.JSON(entry)
+				if err == nil {
+					err = send(entry.N, data)
+				}
+				if err != nil {
 					return err
 				}
 			}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"io"
 	"log/slog"
-	"net/http"
 
 	"github.com/nats-io/nats.go"
 
@@ -46,9 +45,6 @@ type Files struct {
 	publicFeeds      publicFeeds
 	exportProgress   exportProgress
 }
-
-// Handler serves a request, or returns the error with which the gateway refuses it.
-type Handler = func(http.ResponseWriter, *http.Request) error
 
 // New subscribes to new entries of the feeds. StopListening ends that.
 func New(config Config) (*Files, error) {

@@ -30,7 +30,7 @@ import (
 const maxOwnFileBytes = 32 << 20
 
 // OwnData serves the file as a page to read, or as JSON.
-func (fl *Files) OwnData(asPage bool) Handler {
+func (fl *Files) OwnData(asPage bool) reply.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		visit := access.FromContext(r.Context())
 		if visit.Account == "" {

@@ -53,18 +53,11 @@ func (fl *Files) PlaceRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, *P
 
 // placeRequest is PlaceRequest. If needsPlace is false, the departments of the request need no territory.
 func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRoleLedgerRequest, *Place, error) {
-	address := *r.URL
-	values := address.Query()
+	values := r.URL.Query()
 	code := strings.TrimPrefix(values.Get("place"), nation)
 	selected := strings.FieldsFunc(values.Get("departments"), func(c rune) bool { return c == ',' })
 
-	values.Del("place")
-	values.Del("departments")
-	address.RawQuery = values.Encode()
-	stripped := r.WithContext(r.Context())
-	stripped.URL = &address
-
-	req, err := ExportRequest(stripped)
+	req, err := ExportRequest(withoutParameters(r, "place", "departments"))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -12,7 +12,6 @@ import (
 	"tavolo/internal/call/feedcall"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/feed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
@@ -66,11 +65,12 @@ func (p *publicFeeds) store(key string, data []byte) {
 }
 
 // PublicFeedRoutes registers the routes for public feeds and calendars.
-func (fl *Files) PublicFeedRoutes(handle func(pattern string, handler Handler)) {
+func (fl *Files) PublicFeedRoutes(handle func(pattern string, handler reply.Handler)) {
 	queue := newExportQueue(openAtOnce, openWaiting)
 	for _, base := range []string{"/public/", "/public/{workspace}/"} {
-		handle("GET "+base+"feed.atom", fl.publicFeed(queue, "application/atom+xml; charset=utf-8", feed.Atom))
-		handle("GET "+base+"feed.json", fl.publicFeed(queue, "application/feed+json; charset=utf-8", feed.JSONFeed))
+		for name, format := range feedFormats {
+			handle("GET "+base+"feed."+name, fl.publicFeed(queue, format))
+		}
 		handle("GET "+base+"calendar.ics", fl.publicCalendar)
 	}
 }
@@ -112,7 +112,7 @@ func listPublic(workspaces []*apiv1.WorkspaceView) (public []access.InitiativeRe
 }
 
 // publicFeed serves the newest public decisions, or with ?before= older ones.
-func (fl *Files) publicFeed(queue *exportQueue, contentType string, write FeedWriter) Handler {
+func (fl *Files) publicFeed(queue *exportQueue, format feedFormat) reply.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		before, limit, lang, err := feedParameters(r, "before")
 		if err != nil {
@@ -139,7 +139,7 @@ func (fl *Files) publicFeed(queue *exportQueue, contentType string, write FeedWr
 			site := feedSite(r, page.Authority)
 			site.Path, _, _ = strings.Cut(r.URL.Path, ".")
 			site.Home, site.Of = strings.TrimSuffix(site.Path, "/feed"), department.Name
-			if data, err = write(site, lang, page, before, linkedLimit(r, limit)); err == nil {
+			if data, err = format.write(site, lang, page, before, linkedLimit(r, limit)); err == nil {
 				fl.publicFeeds.store(key, data)
 			}
 
@@ -153,7 +153,7 @@ func (fl *Files) publicFeed(queue *exportQueue, contentType string, write FeedWr
 		}
 
 		w.Header().Set("Content-Language", lang)
-		reply.WriteWithETag(w, r, contentType, data)
+		reply.WriteWithETag(w, r, format.contentType, data)
 
 		return nil
 	}
@@ -189,6 +189,16 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	return fl.servePublicMeetings(w, r, department.Name, func(i publicInitiative) bool {
+		return department.Id == "" || i.Workspace == department.Id
+	})
+}
+
+// servePublicMeetings serves the calendar of the public initiatives that selected accepts. It is stamped with the day,
+// so that its ETag stays the same until a meeting changes.
+func (fl *Files) servePublicMeetings(
+	w http.ResponseWriter, r *http.Request, title string, selected func(publicInitiative) bool,
+) error {
 	initiatives, err := fl.publicMeetings(r.Context())
 	if err != nil {
 		return err
@@ -196,20 +206,14 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 
 	var meetings []calendar.Meeting
 	for _, initiative := range initiatives {
-		if department.Id == "" || initiative.Workspace == department.Id {
+		if selected(initiative) {
 			meetings = append(meetings, initiative.meetings...)
 		}
 	}
 
-	writePublicCalendar(w, r, department.Name, meetings)
-
-	return nil
-}
-
-// writePublicCalendar stamps a calendar with the day, so that its ETag stays the same until a meeting changes.
-func writePublicCalendar(w http.ResponseWriter, r *http.Request, title string, meetings []calendar.Meeting) {
 	today := time.Now().UTC().Truncate(24 * time.Hour)
 	reply.WriteWithETag(w, r, typeCalendar, calendar.Public(reply.Language(r.Header), title, meetings, today))
+	return nil
 }
 
 // feedTitle returns the title of a feed: the names of up to three initiatives or departments of its subscription,

@@ -20,12 +20,11 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// ServeHTTP upgrades a request to a WebSocket and serves it until it closes.
-func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+// Serve upgrades a request to a WebSocket and serves it until it closes.
+func (h *Hub) Serve(w http.ResponseWriter, r *http.Request) error {
 	visit := access.FromContext(r.Context())
 	if !visit.Authenticated() {
-		h.Replies.Refuse(w, r, decider.Refuse("account/signed-out"))
-		return
+		return decider.Refuse("account/signed-out")
 	}
 
 	upgrader := websocket.Upgrader{
@@ -46,14 +45,13 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	release, err := h.reserve(visit.Device)
 	if err != nil {
-		h.Replies.Refuse(w, r, err)
-		return
+		return err
 	}
 	defer release()
 
 	conn, err := upgrader.Upgrade(w, r, nil)
 	if err != nil {
-		return // the upgrader has already responded
+		return nil // the upgrader has already responded
 	}
 
 	client := &socket{
@@ -62,6 +60,8 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		topics: map[topicKey]*topic{}, lastWritten: map[string]uint64{},
 	}
 	client.serve()
+
+	return nil
 }
 
 // sameOrigin reports whether a page of this server opens the socket: its origin must match the public address or

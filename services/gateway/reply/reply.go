@@ -15,3 +15,15 @@ type Replies struct {
 	// Refused, unless it is nil, is called for every refusal that Refuse writes.
 	Refused func(r *http.Request, err error)
 }
+
+// Handler serves a request, or returns the error with which the gateway refuses it.
+type Handler = func(http.ResponseWriter, *http.Request) error
+
+// Serve returns an HTTP handler that refuses a request with the error of handle.
+func (rp *Replies) Serve(handle Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if err := handle(w, r); err != nil {
+			rp.Refuse(w, r, err)
+		}
+	})
+}

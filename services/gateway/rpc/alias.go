@@ -62,10 +62,8 @@ func (api *API) Alias(alias apidoc.Alias) (http.Handler, error) {
 		}
 	}
 
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if err := api.serveAlias(w, r, method, pathFields); err != nil {
-			api.Replies.Refuse(w, r, err)
-		}
+	return api.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
+		return api.serveAlias(w, r, method, pathFields)
 	}), nil
 }
 

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"rsc.io/qr"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
+	"rsc.io/qr"
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"

@@ -13,13 +13,12 @@ import (
 func (api *API) Reference() map[string]http.Handler {
 	cached := func(contentType string, generate func() ([]byte, error)) http.Handler {
 		document := sync.OnceValues(generate)
-		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		return api.Replies.Serve(func(w http.ResponseWriter, _ *http.Request) error {
 			data, err := document()
-			if err != nil {
-				api.Replies.Refuse(w, r, err)
-				return
+			if err == nil {
+				reply.WriteBytes(w, http.StatusOK, contentType, data)
 			}
-			reply.WriteBytes(w, http.StatusOK, contentType, data)
+			return err
 		})
 	}
 
