@@ -219,7 +219,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	}
 
 	g.edge = edge.New(edge.Config{
-		Limits: limits, Replies: g.replies, Guard: g.guard, Logger: options.Logger, Public: public, Client: options.Client,
+		Limits: limits, Replies: g.replies, Guard: g.guard, Logger: options.Logger, Client: options.Client,
 	})
 	g.replies.Refused, g.guard.Identified = g.edge.LogProxyFault, g.edge.NoteDevice
 
@@ -237,7 +237,6 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	options := g.options
 	g.hub, err = live.New(live.Config{
 		Conn: options.Conn, Logger: options.Logger, Limits: limits.Live, Replies: g.replies, Guard: g.guard, API: g.api,
-		Public: g.guard.Public,
 	})
 	if err != nil {
 		return err

@@ -4,7 +4,6 @@ package edge
 
 import (
 	"log/slog"
-	"net/url"
 
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
@@ -16,8 +15,6 @@ type Config struct {
 	Replies *reply.Replies
 	Guard   *access.Guard
 	Logger  *slog.Logger
-	// Public is the public address; nil without one.
-	Public *url.URL
 	// Client is the version of the web client, which every response carries; "" for none.
 	Client string
 }

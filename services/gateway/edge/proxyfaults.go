@@ -49,8 +49,8 @@ func (p *proxyFaults) isDue(cause string) bool {
 // is empty for any other refusal.
 func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
 	publicURL := "--public-url"
-	if e.Public != nil {
-		publicURL = e.Public.String()
+	if e.Guard.Public != nil {
+		publicURL = e.Guard.Public.String()
 	}
 
 	origin, err := url.Parse(r.Header.Get("Origin"))
@@ -63,7 +63,7 @@ func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
 	case code == "gateway/not-a-socket" && r.Header.Get("Sec-Websocket-Key") != "":
 		return "a WebSocket request came without the header Upgrade",
 			"have the proxy pass on WebSockets (nginx: proxy_http_version 1.1, Upgrade and Connection as in the manual)"
-	case code == "gateway/wrong-host" && e.Public == nil:
+	case code == "gateway/wrong-host" && e.Guard.Public == nil:
 		return "requests are addressed to another machine than this one",
 			"start Tavolo with --public-url and the address that people type"
 	case code == "gateway/wrong-host":

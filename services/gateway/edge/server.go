@@ -105,8 +105,8 @@ type Edge struct {
 // New returns an edge.
 func New(config Config) *Edge {
 	origin := http.NewCrossOriginProtection()
-	if config.Public != nil { // trusts the public origin even if a proxy drops the port from Host
-		if err := origin.AddTrustedOrigin(access.BrowserOrigin(config.Public)); err != nil {
+	if public := config.Guard.Public; public != nil { // trusts the public origin even if a proxy drops the port from Host
+		if err := origin.AddTrustedOrigin(access.BrowserOrigin(public)); err != nil {
 			panic("gateway: trust public origin: " + err.Error()) // unreachable: the URL was parsed
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"runtime/debug"
 	"slices"
 	"strconv"
 	"sync"
@@ -360,19 +359,4 @@ func (h *Hub) newReader(key topicKey, kind topicKind, id string) reader {
 
 		return h.API.ReadFor(ctx, key.audience, kind.Request(key.workspace, id, minSequence), addSeats)
 	}
-}
-
-// runRecovered recovers from a panic in run, so that one document or socket does not end the program. It reports
-// whether run returned normally.
-func (h *Hub) runRecovered(operation string, run func()) (ok bool) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			h.Logger.Error("gateway: panicked",
-				"while", operation, "panic", fmt.Sprintf("%T", cause), "stack", string(debug.Stack()))
-		}
-	}()
-
-	run()
-
-	return true
 }

@@ -2,8 +2,9 @@
 package live
 
 import (
+	"fmt"
 	"log/slog"
-	"net/url"
+	"runtime/debug"
 
 	"github.com/nats-io/nats.go"
 
@@ -20,6 +21,19 @@ type Config struct {
 	Replies *reply.Replies
 	Guard   *access.Guard
 	API     *rpc.API
-	// Public is the public address; nil without one.
-	Public *url.URL
+}
+
+// runRecovered recovers from a panic in run, so that one document or socket does not end the program. It reports
+// whether run returned normally.
+func (h *Hub) runRecovered(operation string, run func()) (ok bool) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			h.Logger.Error("gateway: panicked",
+				"while", operation, "panic", fmt.Sprintf("%T", cause), "stack", string(debug.Stack()))
+		}
+	}()
+
+	run()
+
+	return true
 }

@@ -75,7 +75,8 @@ func (h *Hub) sameOrigin(r *http.Request, visit *access.RequestContext) bool {
 	if len(origins) == 0 {
 		return visit.Operator
 	}
-	if h.Public != nil && len(origins) == 1 && strings.EqualFold(origins[0], access.BrowserOrigin(h.Public)) {
+	public := h.Guard.Public
+	if public != nil && len(origins) == 1 && strings.EqualFold(origins[0], access.BrowserOrigin(public)) {
 		return true
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/call"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -70,42 +71,6 @@ func (api *API) addWorkspaces(ctx context.Context, me *apiv1.MeView) error {
 	}
 
 	return err
-}
-
-// enter redeems an invitation and signs the device in. If the process crashes between creating the account and
-// recording the seat, repeating the request or the next GetMe completes it.
-func (api *API) enter(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.EnterRequest,
-) (me *apiv1.MeView, err error) {
-	if err := checkCommandID(req.Id); err != nil {
-		return nil, err
-	}
-	if err := checkSeat(req.Constituency, req.ConsentsGiven, req.ConsentsRefused, req.ConsentsUnasked); err != nil {
-		return nil, err
-	}
-
-	lookup, entry := invitationLookup(req.Secret), proto.CloneOf(req)
-	entry.Secret = ""
-	if req.AskIfKnown {
-		if entry.AskIfKnown, err = api.hasMemberNamed(ctx, lookup, req.Name); err != nil {
-			return nil, err
-		}
-	}
-
-	token := NewToken()
-	entered, err := callWithInvitation(ctx, api, lookup, peoplecall.Enter, &peoplev1.EnterRequest{
-		Invitation: lookup, Entry: entry, Token: visit.TokenHash(), NewToken: access.HashSecret(token), Kind: visit.Kind,
-	})
-	if err != nil {
-		return nil, err
-	}
-
-	me, err = api.loadMe(ctx, entered.Device, failUnrecorded)
-	if err == nil && entered.TokenIsNew {
-		visit.SetToken(token)
-	}
-
-	return me, err
 }
 
 // becomeParticipant gives a seat to an account that runs an initiative.
@@ -220,4 +185,14 @@ func (api *API) trustDevice(
 	return changeAccount(ctx, api, peoplecall.ApproveDevice, &peoplev1.KnowRequest{
 		Account: visit.Account, Here: visit.Device, Device: req.Device,
 	})
+}
+
+// changeAccount sends a request to the people service, and returns the signed-in account afterwards.
+func changeAccount[Req, Resp proto.Message](
+	ctx context.Context, api *API, method call.Method[Req, Resp], req Req,
+) (*apiv1.MeView, error) {
+	if _, err := CallPeople(ctx, api, method, req); err != nil {
+		return nil, err
+	}
+	return api.getMe(ctx, access.FromContext(ctx), nil)
 }

@@ -122,3 +122,12 @@ func newCodeLimits(addresses int) *codeLimits {
 		total:     rate.NewLimiter(rate.Limit(wrongCodesInTotal/time.Minute.Seconds()), wrongCodesInTotal),
 	}
 }
+
+// NewInvitation creates the secret of a link and its hash for the people service, for the first facilitator.
+func NewInvitation() (secret string, hash []byte) {
+	secret = access.NewSecret(access.SecretBytes)
+	return secret, access.HashSecret(secret)
+}
+
+// NewToken creates the token of a device, a subscription or a program.
+func NewToken() string { return access.NewSecret(access.TokenBytes) }

@@ -25,15 +25,6 @@ const (
 	leaderInvitationHours = 24
 )
 
-// NewInvitation creates the secret of a link and its hash for the people service, for the first facilitator.
-func NewInvitation() (secret string, hash []byte) {
-	secret = access.NewSecret(access.SecretBytes)
-	return secret, access.HashSecret(secret)
-}
-
-// NewToken creates the token of a device, a subscription or a program.
-func NewToken() string { return access.NewSecret(access.TokenBytes) }
-
 // EnterLink returns the link of an invitation. The secret follows #, so browsers send it to no server or proxy.
 func EnterLink(base, secret string) string { return strings.TrimRight(base, "/") + "/enter#" + secret }
 
@@ -178,4 +169,40 @@ func DrawQR(text string) (string, error) {
 		`<path fill="#fff" d="M0 0h%[1]dv%[1]dh-%[1]dz"/><path d="%[2]s"/></svg>`
 
 	return fmt.Sprintf(svg, code.Size+2*margin, path.String()), nil
+}
+
+// enter redeems an invitation and signs the device in. If the process crashes between creating the account and
+// recording the seat, repeating the request or the next GetMe completes it.
+func (api *API) enter(
+	ctx context.Context, visit *access.RequestContext, req *apiv1.EnterRequest,
+) (me *apiv1.MeView, err error) {
+	if err := checkCommandID(req.Id); err != nil {
+		return nil, err
+	}
+	if err := checkSeat(req.Constituency, req.ConsentsGiven, req.ConsentsRefused, req.ConsentsUnasked); err != nil {
+		return nil, err
+	}
+
+	lookup, entry := invitationLookup(req.Secret), proto.CloneOf(req)
+	entry.Secret = ""
+	if req.AskIfKnown {
+		if entry.AskIfKnown, err = api.hasMemberNamed(ctx, lookup, req.Name); err != nil {
+			return nil, err
+		}
+	}
+
+	token := NewToken()
+	entered, err := callWithInvitation(ctx, api, lookup, peoplecall.Enter, &peoplev1.EnterRequest{
+		Invitation: lookup, Entry: entry, Token: visit.TokenHash(), NewToken: access.HashSecret(token), Kind: visit.Kind,
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	me, err = api.loadMe(ctx, entered.Device, failUnrecorded)
+	if err == nil && entered.TokenIsNew {
+		visit.SetToken(token)
+	}
+
+	return me, err
 }

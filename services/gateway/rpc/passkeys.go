@@ -16,34 +16,6 @@ import (
 
 // The people service verifies passkeys. The gateway knows the page's origin, which is part of each one.
 
-// checkPasskey refuses an action that concerns many people until the caller has used a passkey on this device, if they
-// have one or the workspace requires it. Refusals: account/passkey-needed, account/passkey-missing.
-func (api *API) checkPasskey(ctx context.Context, caller access.Caller, workspace string) error {
-	if caller.Account == "" {
-		return nil // programs have tokens
-	}
-
-	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
-		Account: caller.Account, Here: caller.Device, Workspace: workspace,
-	})
-
-	return err
-}
-
-// CheckNamesExport does the same for minutes with names. It concerns people who can export those of every group of a
-// workspace that requires passkeys.
-func (api *API) CheckNamesExport(ctx context.Context, caller access.Caller, workspace string) error {
-	if caller.Account == "" || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
-		return nil
-	}
-
-	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
-		Account: caller.Account, Here: caller.Device, Workspace: workspace, OnlyIfRequired: true,
-	})
-
-	return err
-}
-
 func pageOrigin(visit *access.RequestContext) string {
 	base, err := url.Parse(visit.Base)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"tavolo/internal/call"
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/bus"
-	apiv1 "tavolo/proto/tavolo/api/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 )
 
@@ -38,12 +38,30 @@ func toPeople[Req, Resp proto.Message](method call.Method[Req, Resp]) handler[Re
 	}
 }
 
-// changeAccount sends a request to the people service, and returns the signed-in account afterwards.
-func changeAccount[Req, Resp proto.Message](
-	ctx context.Context, api *API, method call.Method[Req, Resp], req Req,
-) (*apiv1.MeView, error) {
-	if _, err := CallPeople(ctx, api, method, req); err != nil {
-		return nil, err
+// checkPasskey refuses an action that concerns many people until the caller has used a passkey on this device, if they
+// have one or the workspace requires it. Refusals: account/passkey-needed, account/passkey-missing.
+func (api *API) checkPasskey(ctx context.Context, caller access.Caller, workspace string) error {
+	if caller.Account == "" {
+		return nil // programs have tokens
 	}
-	return api.getMe(ctx, access.FromContext(ctx), nil)
+
+	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
+		Account: caller.Account, Here: caller.Device, Workspace: workspace,
+	})
+
+	return err
+}
+
+// CheckNamesExport does the same for minutes with names. It concerns people who can export those of every group of a
+// workspace that requires passkeys.
+func (api *API) CheckNamesExport(ctx context.Context, caller access.Caller, workspace string) error {
+	if caller.Account == "" || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
+		return nil
+	}
+
+	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
+		Account: caller.Account, Here: caller.Device, Workspace: workspace, OnlyIfRequired: true,
+	})
+
+	return err
 }

@@ -1,0 +1,78 @@
+package gatewaytest
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/bus"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
+	"tavolo/services/gateway"
+)
+
+// Start starts a server. Each function changes the default limits.
+func Start(t testing.TB, changes ...func(*gateway.Limits)) *Server {
+	t.Helper()
+	return StartWith(t, gateway.Options{}, changes...)
+}
+
+// StartWith is like Start, with options for the gateway.
+func StartWith(t testing.TB, options gateway.Options, changes ...func(*gateway.Limits)) *Server {
+	t.Helper()
+
+	s := &Server{
+		T: t, Log: &Log{}, Devices: map[string]*peoplev1.IdentifyResponse{},
+		requests: map[string][]proto.Message{}, responses: map[string]func(proto.Message) (proto.Message, error){},
+	}
+
+	var err error
+	s.bus, err = bus.Start(bus.Options{StoreDir: t.TempDir(), Temporary: true, Listen: "127.0.0.1:0"})
+	s.must(err)
+	t.Cleanup(s.bus.Shutdown)
+	s.startFakes()
+
+	// Over the network, so that a test can interrupt the connection.
+	s.Conn, err = bus.Dial(s.bus.URL(), bus.Gateway, s.bus.Password(bus.Gateway))
+	s.must(err)
+	t.Cleanup(s.Conn.Close)
+
+	limits := gateway.DefaultLimits
+	for _, change := range changes {
+		change(&limits)
+	}
+
+	options.Conn, options.Listen, options.Limits = s.Conn, "127.0.0.1:0", &limits
+	s.Gateway, err = s.StartGateway(options)
+	s.must(err)
+
+	return s
+}
+
+// StartGateway starts a further gateway on the same bus. It fills in the options that every test needs, except Listen.
+func (s *Server) StartGateway(options gateway.Options) (*gateway.Gateway, error) {
+	if options.Conn == nil {
+		options.Conn = s.Connect(bus.Gateway)
+	}
+	options.Sentence, options.Version, options.OperatorToken = Sentence, "1.2.3", OperatorToken
+	options.Logger = slog.New(slog.NewTextHandler(s.Log, nil))
+
+	started, err := gateway.Start(options)
+	if err != nil {
+		return nil, err
+	}
+
+	s.T.Cleanup(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+		defer cancel()
+		if err := started.Stop(ctx); err != nil {
+			s.T.Errorf("stop gateway: %v", err)
+		}
+		http.DefaultClient.CloseIdleConnections()
+	})
+
+	return started, nil
+}
