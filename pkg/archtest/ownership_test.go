@@ -50,10 +50,10 @@ var ownershipTests = []struct{ rule, tests string }{
 
 	{"For whom somebody sits is asked", "TestASideOfOneOrTwoPeopleStandsWithAnother TestConsentsAreShownToWhoFacilitatesAndToOneself"},
 
-	{"Handing over the lead", "TestLeadIsHandedToAParticipantInTheRoom TestMoreThanHalfOfThosePresentGiveTheLead TestLeadNeedsASecondSupporter TestWhoLeadsOneMeetingLeadsThatOne TestNobodyAsksToLeadWhileSomebodyDoes"},
+	{"Handing over the lead", "TestLeadIsHandedToAParticipantInTheRoom TestMoreThanHalfOfThosePresentGiveTheLead TestLeadNeedsASecondSupporter TestTemporaryLeaderLeadsOnlyTheirSession TestLeadIsNotRequestedWhileALeaderIsPresent"},
 	{
 		"Everyone can make a way back",
-		"TestWhoHasTheirWordsIsThemselvesOnANewDevice TestWithoutWordsWhoeverLeadsSaysWhoSomebodyIs TestADeviceThatWasLetInIsNewForADay TestADeviceThatWasLetInLeavesOwnVotesAlone",
+		"TestWhoHasTheirWordsIsThemselvesOnANewDevice TestWithoutWordsWhoeverLeadsSaysWhoSomebodyIs TestADeviceThatWasLetInIsNewForADay TestConfirmedDeviceCannotChangeOwnVotes",
 	},
 	{
 		"On a shared device the next person",
