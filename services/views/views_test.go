@@ -35,7 +35,8 @@ func TestStartFailsIfAQueryHasNoHandler(t *testing.T) {
 	incomplete.endpoints = slices.DeleteFunc(incomplete.endpoints, func(e bus.Endpoint) bool {
 		return e.Method.Subject == query.Lot.Subject
 	})
-	viewstest.Equal(t, "error without a handler", fmt.Sprint(views.serve(t.Context(), incomplete)), "views: "+query.Lot.Subject+" has no handler")
+	viewstest.Equal(t, "error without a handler", fmt.Sprint(views.serve(t.Context(), incomplete)),
+		"views: "+query.Lot.Subject+" has no handler")
 	viewstest.Equal(t, "error with all handlers", views.Serve(t.Context()), nil)
 }
 
@@ -47,7 +48,9 @@ func TestTablesOfOtherVersionsAreRebuilt(t *testing.T) {
 	want := server.Session()
 	for name, spoil := range map[string]func(path string) error{
 		"another schema": func(path string) error {
-			db, err := sqlite.Open(path, sqlite.Options{Schema: "CREATE TABLE aggregate (id INTEGER PRIMARY KEY, kind TEXT, key TEXT) STRICT;"})
+			db, err := sqlite.Open(path, sqlite.Options{
+				Schema: "CREATE TABLE aggregate (id INTEGER PRIMARY KEY, kind TEXT, key TEXT) STRICT;",
+			})
 			if err != nil {
 				return err
 			}
@@ -99,7 +102,8 @@ func TestFacetsAreTheSameAfterARebuild(t *testing.T) {
 
 	server := viewstest.Departments(t)
 	var facets int
-	if err := server.CatchUp("dsm-b").DB.QueryRowContext(t.Context(), `SELECT count(*) FROM facet`).Scan(&facets); err != nil {
+	row := server.CatchUp("dsm-b").DB.QueryRowContext(t.Context(), `SELECT count(*) FROM facet`)
+	if err := row.Scan(&facets); err != nil {
 		t.Fatal(err)
 	}
 	viewstest.Equal(t, "facets of an initiative with one session", facets, 2)

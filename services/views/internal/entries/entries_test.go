@@ -31,7 +31,9 @@ func pseudonyms(sizes map[string]int) (electors []*eventv1.Elector) {
 }
 
 func act(localID string, kind eventv1.ActKind, sameAsOutcome bool) *commandv1.RecordAct {
-	return &commandv1.RecordAct{Workspace: "dsm", Decision: "csm:s1:" + localID, Act: &eventv1.ActRecorded{Kind: kind, By: "zz-user-2", SameAsOutcome: sameAsOutcome, Due: "2027-01-01", Objector: "zz-user-1"}}
+	return &commandv1.RecordAct{Workspace: "dsm", Decision: "csm:s1:" + localID, Act: &eventv1.ActRecorded{
+		Kind: kind, By: "zz-user-2", SameAsOutcome: sameAsOutcome, Due: "2027-01-01", Objector: "zz-user-1",
+	}}
 }
 
 // releasedEntries returns all released entries, page by page.
@@ -40,7 +42,6 @@ func releasedEntries(server *viewstest.Server) (result []*feedv1.Entry) {
 	req := &feedv1.FeedEntriesRequest{Workspace: "dsm", Limit: 2}
 	for {
 		page := viewstest.Call(server, query.FeedEntries, req)
-
 		if len(page.Entries) == 0 {
 			return result
 		}
@@ -53,7 +54,8 @@ func releasedEntries(server *viewstest.Server) (result []*feedv1.Entry) {
 }
 
 // describe formats entries as "decision kind about".
-func describe(entries []*feedv1.Entry, ids map[string]string) (result []string) {
+func describe(entries []*feedv1.Entry) (result []string) {
+	ids := map[string]string{}
 	for _, e := range entries {
 		_, localID, _ := strings.Cut(strings.TrimPrefix(e.Decision, "csm:"), ":")
 		about := "itself"
@@ -84,18 +86,24 @@ func TestFeedEntries_FollowPublicDecisions(t *testing.T) {
 
 	server.Do(viewstest.Publish(true)) // releases one entry for "before", and none for decisions that were never closed
 	server.Decide("after", viewstest.Majority(), electors, nil)
-	server.Do(act("after", eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, false), act("after", eventv1.ActKind_ACT_KIND_FINAL_ACT, true), act("after", eventv1.ActKind_ACT_KIND_IMPLEMENTED, false),
+	server.Do(act("after", eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, false),
+		act("after", eventv1.ActKind_ACT_KIND_FINAL_ACT, true), act("after", eventv1.ActKind_ACT_KIND_IMPLEMENTED, false),
 		&commandv1.ContestMinutes{Workspace: "dsm", Decision: "csm:s1:after", By: "zz-user-2", Text: viewstest.Sealed("k")},
-		decidertest.Asked(&eventv1.Actor{Participant: "zz-user-2"}, &commandv1.SettleDispute{Workspace: "dsm", Decision: "csm:s1:after", By: "zz-user-2", Text: viewstest.Sealed("k")}),
+		decidertest.Asked(&eventv1.Actor{Participant: "zz-user-2"},
+			&commandv1.SettleDispute{Workspace: "dsm", Decision: "csm:s1:after", By: "zz-user-2", Text: viewstest.Sealed("k")}),
 		act("after", eventv1.ActKind_ACT_KIND_REVERSED, false), viewstest.Publish(false),
 		act("before", eventv1.ActKind_ACT_KIND_IMPLEMENTED, false)) // not released now
 	server.Decide("hidden", viewstest.Majority(), electors, nil)
 	server.Do(viewstest.Publish(true)) // released now
-	server.Do(&commandv1.CorrectDecision{Workspace: "dsm", Decision: "csm:s1:hidden", Reason: viewstest.Sealed("k"), Steps: []*commandv1.Command{
-		{Of: &commandv1.Command_PoseDecision{PoseDecision: &commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:hidden", Item: "csm:i1"}}}}},
-		&commandv1.StrikeDecision{Workspace: "dsm", Decision: "csm:s1:hidden", Reason: viewstest.Sealed("k")})
-	got := describe(releasedEntries(server), map[string]string{})
 
+	const id = "csm:s1:hidden"
+	steps := []*commandv1.Command{{Of: &commandv1.Command_PoseDecision{
+		PoseDecision: &commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1"},
+	}}}
+	server.Do(&commandv1.CorrectDecision{Workspace: "dsm", Decision: id, Reason: viewstest.Sealed("k"), Steps: steps},
+		&commandv1.StrikeDecision{Workspace: "dsm", Decision: id, Reason: viewstest.Sealed("k")})
+
+	got := describe(releasedEntries(server))
 	want := []string{"before recorded of itself", "after recorded of itself", "after followed_up of after", "after followed_up of after", "after contested of after", "after settled of after",
 		"after reversed of after", "before followed_up of before", "hidden recorded of itself", "hidden corrected of hidden", "hidden struck of hidden"}
 	viewstest.Equal(t, "released entries", got, want)
@@ -116,18 +124,23 @@ func TestFeedEntriesIgnoreLaterCommits(t *testing.T) {
 	}
 
 	server.Do(act("d", eventv1.ActKind_ACT_KIND_REVERSED, false))
-	server.Do(&commandv1.DescribeInitiative{Workspace: "dsm", Initiative: "csm", Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING})
+	server.Do(
+		&commandv1.DescribeInitiative{Workspace: "dsm", Initiative: "csm", Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING},
+	)
 
 	entries := releasedEntries(server)
 	viewstest.Equal(t, "first entry after later commits", entries[0], first)
 
 	last := entries[1]
-	if last.Roles[0].Reason != "overridden" || last.Roles[0].RoleAtDecision != "decisive" || len(last.Became) != 1 || last.Scope != eventv1.Scope_SCOPE_AREA || last.About != first.Id {
+	if last.Roles[0].Reason != "overridden" || last.Roles[0].RoleAtDecision != "decisive" || len(last.Became) != 1 ||
+		last.Scope != eventv1.Scope_SCOPE_AREA || last.About != first.Id {
 		t.Errorf("second entry: got %v, want it about the first, overridden by one act, with the old scope", last)
 	}
 
-	requested := viewstest.Call(server, query.FeedEntries, &feedv1.FeedEntriesRequest{Workspace: "dsm", Sequences: []uint64{last.Sequence, 3, first.Sequence}})
-	if len(requested.Entries) != 2 || !proto.Equal(requested.Entries[0].Entry, last) || !proto.Equal(requested.Entries[1].Entry, first) {
+	requested := viewstest.Call(server, query.FeedEntries,
+		&feedv1.FeedEntriesRequest{Workspace: "dsm", Sequences: []uint64{last.Sequence, 3, first.Sequence}})
+	if len(requested.Entries) != 2 || !proto.Equal(requested.Entries[0].Entry, last) ||
+		!proto.Equal(requested.Entries[1].Entry, first) {
 		t.Errorf("entries by sequence: got %v, want the second and then the first", requested)
 	}
 }
@@ -145,17 +158,39 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 		want    string // of Figures
 		power   bool   // whether the power of the users is published
 	}{
-		{"two large groups", map[string]int{"professional": 6, "user": 7}, map[string]eventv1.Choice{"zz-user-1": against, "zz-professional-1": against, "zz-professional-2": abstain}, nil,
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:10 against:2 abstain:1} tally_by_constituency:{key:"professional" value:{for:4 against:1 abstain:1}} tally_by_constituency:{key:"user" value:{for:6 against:1}}`, true},
-		{"a unanimous group", map[string]int{"professional": 6, "user": 7}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:12 against:1}`, true},
-		{"a small group and one beside it", map[string]int{"professional": 6, "user": 3}, map[string]eventv1.Choice{"zz-user-1": against}, nil, `voters:9 tally:{for:8 against:1}`, false},
-		{"one person", map[string]int{"director": 1, "professional": 6, "user": 7}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
+		{"two large groups", map[string]int{"professional": 6, "user": 7}, map[string]eventv1.Choice{
+			"zz-user-1": against, "zz-professional-1": against, "zz-professional-2": abstain,
+		}, nil,
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:10 against:2 abstain:1} tally_by_constituency:{key:"professional" value:{for:4 against:1 abstain:1}} tally_by_constituency:{key:"user" value:{for:6 against:1}}`,
+			true},
+		{"a unanimous group", map[string]int{
+			"professional": 6, "user": 7,
+		}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:12 against:1}`,
+			true},
+		{
+			"a small group and one beside it", map[string]int{"professional": 6, "user": 3},
+			map[string]eventv1.Choice{"zz-user-1": against}, nil, `voters:9 tally:{for:8 against:1}`, false,
+		},
+		{"one person", map[string]int{
+			"director": 1, "professional": 6, "user": 7,
+		}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
 			`voters:14 voters_by_constituency:{key:"user" value:7} tally:{for:13 against:1}`, true},
-		{"all of one mind", map[string]int{"professional": 6, "user": 7}, nil, nil, `voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7}`, true},
-		{"one stayed away", map[string]int{"professional": 6, "user": 7}, map[string]eventv1.Choice{"zz-user-1": absent, "zz-user-2": against}, nil, `tally:{for:11 against:1}`, false},
-		{"four people", map[string]int{"professional": 2, "user": 2}, map[string]eventv1.Choice{"zz-user-1": against}, nil, ``, false},
-		{"weights", map[string]int{"professional": 6, "user": 7}, map[string]eventv1.Choice{"zz-user-1": against}, map[string]uint64{"zz-user-1": 3},
+		{
+			"all of one mind", map[string]int{"professional": 6, "user": 7}, nil, nil,
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7}`, true,
+		},
+		{
+			"one stayed away", map[string]int{"professional": 6, "user": 7},
+			map[string]eventv1.Choice{"zz-user-1": absent, "zz-user-2": against}, nil, `tally:{for:11 against:1}`, false,
+		},
+		{
+			"four people", map[string]int{"professional": 2, "user": 2}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
+			``, false,
+		},
+		{"weights", map[string]int{
+			"professional": 6, "user": 7,
+		}, map[string]eventv1.Choice{"zz-user-1": against}, map[string]uint64{"zz-user-1": 3},
 			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7}`, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -189,7 +224,8 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 			}
 
 			server.Do(act("d", eventv1.ActKind_ACT_KIND_IMPLEMENTED, false))
-			if later := releasedEntries(server)[1]; later.Figures != nil || slices.ContainsFunc(later.Roles, func(r *feedv1.GroupRole) bool { return r.Power != "" }) {
+			if later := releasedEntries(server)[1]; later.Figures != nil ||
+				slices.ContainsFunc(later.Roles, func(r *feedv1.GroupRole) bool { return r.Power != "" }) {
 				t.Errorf("second entry: got %v, want no figures and no power", later)
 			}
 		})
@@ -203,14 +239,17 @@ func TestFeedEntriesRevealNoIndividuals(t *testing.T) {
 
 	electors := pseudonyms(map[string]int{"director": 1, "professional": 5, "user": 6})
 	rule := viewstest.Majority()
-	rule.Tie, rule.Chair, rule.Veto, rule.RequiresFor = eventv1.Tie_TIE_CHAIR, "zz-director-1", []string{"zz-user-3", "zz-user-4"}, []string{"zz-professional-1"}
+	rule.Tie, rule.Chair, rule.Veto, rule.RequiresFor = eventv1.Tie_TIE_CHAIR, "zz-director-1", []string{
+		"zz-user-3", "zz-user-4",
+	}, []string{"zz-professional-1"}
 	var encodings []string
 
 	for _, against := range []string{"zz-user-1", "zz-user-6"} {
 		server := viewstest.Electorate(t, electors, features...)
 		server.Do(viewstest.Publish(true))
 		server.Decide("d", rule, electors, map[string]eventv1.Choice{against: eventv1.Choice_CHOICE_AGAINST})
-		server.Do(act("d", eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, false), &commandv1.ContestMinutes{Workspace: "dsm", Decision: "csm:s1:d", By: "zz-user-2", Text: viewstest.Sealed("k")})
+		server.Do(act("d", eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, false),
+			&commandv1.ContestMinutes{Workspace: "dsm", Decision: "csm:s1:d", By: "zz-user-2", Text: viewstest.Sealed("k")})
 		encoded := ""
 
 		for _, e := range releasedEntries(server) {

@@ -28,7 +28,9 @@ func BenchmarkRoleLedger(b *testing.B) {
 				n, fmt.Sprintf("csm:s%d", n/3), fmt.Sprint("d", n), int(decision.Closed), n+1, n+1, n); err != nil {
 				return err
 			}
-			if _, err := tx.Exec(`INSERT INTO ledger VALUES (?, ?, ?, 'csm', 0, 'decisive', 'binding_vote')`, evidence.Strict, n+1, n); err != nil {
+			if _, err := tx.Exec(
+				`INSERT INTO ledger VALUES (?, ?, ?, 'csm', 0, 'decisive', 'binding_vote')`, evidence.Strict, n+1, n,
+			); err != nil {
 				return err
 			}
 		}

@@ -29,7 +29,8 @@ func TestCompareRoles_LeavesTheDepartmentOutOfItsRegion(t *testing.T) {
 		First:  &apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: period("")},
 		Second: &apiv1.ListRoleLedgerRequest{Period: period("", "dsm-a", "dsm-b")}})
 
-	if d := resp.Differences[0]; d.Points != "50.0" || d.Second.N != 1 || d.Second.Of != 4 || resp.Method != "independent" ||
+	if d := resp.Differences[0]; d.Points != "50.0" || d.Second.N != 1 || d.Second.Of != 4 ||
+		resp.Method != "independent" ||
 		resp.Departments != 1 {
 		t.Errorf("got %v, want an independent difference of 50 points from 1 of 4 decisions in one other department", resp)
 	}
@@ -37,7 +38,8 @@ func TestCompareRoles_LeavesTheDepartmentOutOfItsRegion(t *testing.T) {
 	resp = viewstest.Call(server, query.CompareRoles, &apiv1.CompareRolesRequest{
 		First:  &apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: period("users:strict")},
 		Second: &apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: period("users:broad")}})
-	viewstest.Equal(t, "method and difference for two views of the users", []string{resp.Method, resp.Differences[0].Points}, []string{"paired", "0.0"})
+	viewstest.Equal(t, "method and difference for two views of the users",
+		[]string{resp.Method, resp.Differences[0].Points}, []string{"paired", "0.0"})
 }
 
 func TestRegion_FiguresOfAnEarlierDayStay(t *testing.T) {

@@ -37,10 +37,19 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 			return nil
 		}
 
-		req := &apiv1.ListRoleLedgerRequest{Workspace: ws, Initiative: rapid.SampledFrom([]string{"", "", "", "i", "csm", "nowhere"}).Draw(t, "initiative"),
-			Scope: eventv1.Scope(rapid.SampledFrom([]int32{0, 0, 0, 1}).Draw(t, "scope")), Kind: eventv1.SessionKind(rapid.SampledFrom([]int32{0, 0, 0, 1, 4}).Draw(t, "kind")),
-			Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: rapid.Uint32Range(1, 4).Draw(t, "limit"), Skip: rapid.Uint32Range(0, 3).Draw(t, "skip"), Role: rapid.SampledFrom([]string{"", "", "decisive", "other", "counted", "left_out"}).Draw(t, "role"),
-			Period: &apiv1.EvidencePeriod{CaughtUp: true, From: moment("from"), To: moment("to"), AsOf: moment("as of"), Who: rapid.SampledFrom([]string{evidence.Strict, evidence.Broad, "constituency:professional"}).Draw(t, "who")}}
+		draw := func(name string, values ...string) string { return rapid.SampledFrom(values).Draw(t, name) }
+		req := &apiv1.ListRoleLedgerRequest{
+			Workspace: ws, Initiative: draw("initiative", "", "", "", "i", "csm", "nowhere"),
+			Scope: rapid.SampledFrom([]eventv1.Scope{0, 0, 0, 1}).Draw(t, "scope"),
+			Kind:  rapid.SampledFrom([]eventv1.SessionKind{0, 0, 0, 1, 4}).Draw(t, "kind"),
+			Role:  draw("role", "", "", "decisive", "other", "counted", "left_out"),
+			Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
+			Limit: rapid.Uint32Range(1, 4).Draw(t, "limit"), Skip: rapid.Uint32Range(0, 3).Draw(t, "skip"),
+			Period: &apiv1.EvidencePeriod{
+				CaughtUp: true, From: moment("from"), To: moment("to"), AsOf: moment("as of"),
+				Who: draw("who", evidence.Strict, evidence.Broad, "constituency:professional"),
+			},
+		}
 
 		s, err := queries.newSelection(ctx, server.Store.Current(), req)
 		if err != nil {

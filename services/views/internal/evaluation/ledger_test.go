@@ -70,26 +70,87 @@ func TestListRoleLedger_AtEveryLevel(t *testing.T) {
 		filter *apiv1.ListRoleLedgerRequest
 		want   []string
 	}{
-		{"departments", 0, &apiv1.ListRoleLedgerRequest{}, []string{"dsm-a decisive 3: 0 1 2 0", "dsm-b consultative 3: 1 2 0 0 no_decision 1", "dsm-c consultative 4: 1 3 0 0", "dsm-d other 1: 0 0 1 0 no_decision 1"}},
-		{"before the reversals", 0, &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{AsOf: march(19), Regions: []string{"08"}}}, []string{"dsm-a decisive 3: 0 1 2 0", "dsm-c decisive 4: 1 0 3 0"}},
-		{"before everything", 0, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: &apiv1.EvidencePeriod{AsOf: march(1)}}, []string{"dsm-a other 0: 0 0 0 0"}},
-		{"initiatives", apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b"}, []string{"dsm-b/csm consultative 3: 1 2 0 0 no_decision 1"}},
-		{"decisions", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-d"}, []string{"dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1", "dsm-d/csm:s1:d1 decisive 1: 0 0 1 0"}},
-		{"focus groups", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION, &apiv1.ListRoleLedgerRequest{Kind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP}, []string{"dsm-b/csm:s1 consultative 3: 1 2 0 0 no_decision 1"}},
-		{"another area", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION, &apiv1.ListRoleLedgerRequest{Area: eventv1.Area_AREA_NEW_SERVICES}, nil},
-		{"the scope and the stage", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION, &apiv1.ListRoleLedgerRequest{Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, Stage: eventv1.Stage_STAGE_DESIGN, Workspace: "dsm-a"}, []string{"dsm-a/csm:s1 decisive 3: 0 1 2 0"}},
-		{"another period", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION, &apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{From: march(6)}}, nil},
-		{"the professionals", 0, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Period: &apiv1.EvidencePeriod{Who: "constituency:professional"}}, []string{"dsm-b decisive 3: 0 0 3 0 no_decision 1"}},
-		{"regions count departments", apiv1.LedgerLevel_LEDGER_LEVEL_REGION, &apiv1.ListRoleLedgerRequest{}, []string{"08 decisive 2: 0 1 1 0", "09 consultative 1: 0 1 0 0", "unknown other 0: 0 0 0 0 too_few 1"}},
-		{"macro areas", apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA, &apiv1.ListRoleLedgerRequest{}, []string{"centre consultative 1: 0 1 0 0", "north_east decisive 2: 0 1 1 0", "unknown other 0: 0 0 0 0 too_few 1"}},
-		{"decisions of one role", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Role: "none"}, []string{"dsm-b/csm:s1:d2 none 1: 1 0 0 0"}},
-		{"a decision that is left out is not among those that count as other", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-d", Role: "other"}, nil},
-		{"decisions that are left out", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-d", Role: "left_out"}, []string{"dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1"}},
-		{"the same, as a page", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, &apiv1.ListRoleLedgerRequest{Role: "left_out", Limit: 9}, []string{"dsm-b/csm:s1:d3 other 0: 0 0 0 0 no_decision 1", "dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1"}},
-		{"departments of one role", 0, &apiv1.ListRoleLedgerRequest{Role: "consultative"}, []string{"dsm-b consultative 3: 1 2 0 0 no_decision 1", "dsm-c consultative 4: 1 3 0 0"}},
-		{"departments with too few decisions", 0, &apiv1.ListRoleLedgerRequest{Role: "left_out"}, []string{"dsm-d other 1: 0 0 1 0 no_decision 1"}},
-		{"quarters", apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b"}, []string{"dsm-b/2026-Q1 consultative 3: 1 2 0 0 no_decision 1"}},
-		{"the nation", apiv1.LedgerLevel_LEDGER_LEVEL_NATION, &apiv1.ListRoleLedgerRequest{}, []string{" consultative 3: 0 2 1 0 too_few 1"}},
+		{"departments", 0, &apiv1.ListRoleLedgerRequest{}, []string{
+			"dsm-a decisive 3: 0 1 2 0", "dsm-b consultative 3: 1 2 0 0 no_decision 1", "dsm-c consultative 4: 1 3 0 0",
+			"dsm-d other 1: 0 0 1 0 no_decision 1",
+		}},
+		{
+			"before the reversals", 0,
+			&apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{AsOf: march(19), Regions: []string{"08"}}},
+			[]string{"dsm-a decisive 3: 0 1 2 0", "dsm-c decisive 4: 1 0 3 0"},
+		},
+		{
+			"before everything", 0,
+			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: &apiv1.EvidencePeriod{AsOf: march(1)}},
+			[]string{"dsm-a other 0: 0 0 0 0"},
+		},
+		{"initiatives", apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b"}, []string{
+			"dsm-b/csm consultative 3: 1 2 0 0 no_decision 1",
+		}},
+		{"decisions", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-d"}, []string{
+			"dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1", "dsm-d/csm:s1:d1 decisive 1: 0 0 1 0",
+		}},
+		{
+			"focus groups", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
+			&apiv1.ListRoleLedgerRequest{Kind: eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP},
+			[]string{"dsm-b/csm:s1 consultative 3: 1 2 0 0 no_decision 1"},
+		},
+		{
+			"another area", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
+			&apiv1.ListRoleLedgerRequest{Area: eventv1.Area_AREA_NEW_SERVICES}, nil,
+		},
+		{
+			"the scope and the stage", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
+			&apiv1.ListRoleLedgerRequest{
+				Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, Stage: eventv1.Stage_STAGE_DESIGN, Workspace: "dsm-a",
+			},
+			[]string{"dsm-a/csm:s1 decisive 3: 0 1 2 0"},
+		},
+		{
+			"another period", apiv1.LedgerLevel_LEDGER_LEVEL_SESSION,
+			&apiv1.ListRoleLedgerRequest{Period: &apiv1.EvidencePeriod{From: march(6)}}, nil,
+		},
+		{
+			"the professionals", 0,
+			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Period: &apiv1.EvidencePeriod{Who: "constituency:professional"}},
+			[]string{"dsm-b decisive 3: 0 0 3 0 no_decision 1"},
+		},
+		{"regions count departments", apiv1.LedgerLevel_LEDGER_LEVEL_REGION, &apiv1.ListRoleLedgerRequest{}, []string{
+			"08 decisive 2: 0 1 1 0", "09 consultative 1: 0 1 0 0", "unknown other 0: 0 0 0 0 too_few 1",
+		}},
+		{"macro areas", apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA, &apiv1.ListRoleLedgerRequest{}, []string{
+			"centre consultative 1: 0 1 0 0", "north_east decisive 2: 0 1 1 0", "unknown other 0: 0 0 0 0 too_few 1",
+		}},
+		{
+			"decisions of one role", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
+			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Role: "none"}, []string{"dsm-b/csm:s1:d2 none 1: 1 0 0 0"},
+		},
+		{
+			"a decision that is left out is not among those that count as other", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
+			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-d", Role: "other"}, nil,
+		},
+		{
+			"decisions that are left out", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
+			&apiv1.ListRoleLedgerRequest{Workspace: "dsm-d", Role: "left_out"},
+			[]string{"dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1"},
+		},
+		{
+			"the same, as a page", apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
+			&apiv1.ListRoleLedgerRequest{Role: "left_out", Limit: 9},
+			[]string{"dsm-b/csm:s1:d3 other 0: 0 0 0 0 no_decision 1", "dsm-d/csm:s1:d0 other 0: 0 0 0 0 no_decision 1"},
+		},
+		{"departments of one role", 0, &apiv1.ListRoleLedgerRequest{Role: "consultative"}, []string{
+			"dsm-b consultative 3: 1 2 0 0 no_decision 1", "dsm-c consultative 4: 1 3 0 0",
+		}},
+		{"departments with too few decisions", 0, &apiv1.ListRoleLedgerRequest{Role: "left_out"}, []string{
+			"dsm-d other 1: 0 0 1 0 no_decision 1",
+		}},
+		{"quarters", apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b"}, []string{
+			"dsm-b/2026-Q1 consultative 3: 1 2 0 0 no_decision 1",
+		}},
+		{"the nation", apiv1.LedgerLevel_LEDGER_LEVEL_NATION, &apiv1.ListRoleLedgerRequest{}, []string{
+			" consultative 3: 0 2 1 0 too_few 1",
+		}},
 	} {
 		viewstest.Equal(t, c.name, list(c.level, c.filter), c.want)
 	}
@@ -154,16 +215,25 @@ func TestListRoleLedger_PagesIncludeIndividualRoles(t *testing.T) {
 	server := viewstest.Departments(t, features...)
 	var keys []string
 	for skip := uint32(0); ; skip += 2 {
-		resp := viewstest.Call(server, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-b", Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 2, Skip: skip, WithRoles: true, Period: &apiv1.EvidencePeriod{CaughtUp: true}})
-
+		resp := viewstest.Call(
+			server, query.ListRoleLedger,
+			&apiv1.ListRoleLedgerRequest{
+				Workspace: "dsm-b", Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 2, Skip: skip, WithRoles: true,
+				Period: &apiv1.EvidencePeriod{CaughtUp: true},
+			},
+		)
 		if resp.Total != 4 || resp.Decisions != 4 {
 			t.Errorf("got a total of %d rows and %d decisions, want 4 and 4", resp.Total, resp.Decisions)
 		}
 
 		for _, row := range resp.Rows {
 			keys = append(keys, row.Key)
-			if row.Roles.GetClosedAt() == nil || len(row.Roles.Roles) < 6 || !slices.ContainsFunc(row.Roles.Roles, func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict && j.Role == row.Role }) {
-				t.Errorf("roles of %s: got %v, want a closing time and at least 6 roles, with the row's for strict users", row.Key, row.Roles)
+			if row.Roles.GetClosedAt() == nil || len(row.Roles.Roles) < 6 ||
+				!slices.ContainsFunc(row.Roles.Roles, func(j *apiv1.Judgement) bool {
+					return j.Who == evidence.Strict && j.Role == row.Role
+				}) {
+				t.Errorf("roles of %s: got %v, want a closing time and at least 6 roles, with the row's for strict users", row.Key,
+					row.Roles)
 			}
 		}
 
@@ -172,7 +242,9 @@ func TestListRoleLedger_PagesIncludeIndividualRoles(t *testing.T) {
 		}
 	}
 
-	viewstest.Equal(t, "keys of all pages", keys, []string{"dsm-b/csm:s1:d0", "dsm-b/csm:s1:d1", "dsm-b/csm:s1:d2", "dsm-b/csm:s1:d3"})
+	viewstest.Equal(t, "keys of all pages", keys, []string{
+		"dsm-b/csm:s1:d0", "dsm-b/csm:s1:d1", "dsm-b/csm:s1:d2", "dsm-b/csm:s1:d3",
+	})
 }
 
 // A page is a part of the complete response, at every level, for every role, now and at a past instant.
@@ -181,18 +253,30 @@ func TestListRoleLedger_PagesMatchTheCompleteList(t *testing.T) {
 
 	server := viewstest.Departments(t, features...)
 	comparedRows := 0
-	for _, level := range []apiv1.LedgerLevel{apiv1.LedgerLevel_LEDGER_LEVEL_SESSION, apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, apiv1.LedgerLevel_LEDGER_LEVEL_REGION} {
-		for _, asOf := range []time.Time{time.Date(2026, 3, 19, 0, 0, 0, 0, time.UTC), time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)} {
+	for _, level := range []apiv1.LedgerLevel{
+		apiv1.LedgerLevel_LEDGER_LEVEL_SESSION, apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE,
+		apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER, apiv1.LedgerLevel_LEDGER_LEVEL_REGION,
+	} {
+		for _, asOf := range []time.Time{
+			time.Date(2026, 3, 19, 0, 0, 0, 0, time.UTC), time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC),
+		} {
 			for _, roleFilter := range []string{"", "decisive", "consultative"} {
 				list := func(skip, limit uint32) *apiv1.ListRoleLedgerResponse {
-					return viewstest.Call(server, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Level: level, Role: roleFilter, Skip: skip, Limit: limit, Least: 1, Period: &apiv1.EvidencePeriod{CaughtUp: true, AsOf: timestamppb.New(asOf)}})
+					return viewstest.Call(
+						server, query.ListRoleLedger,
+						&apiv1.ListRoleLedgerRequest{
+							Level: level, Role: roleFilter, Skip: skip, Limit: limit, Least: 1,
+							Period: &apiv1.EvidencePeriod{CaughtUp: true, AsOf: timestamppb.New(asOf)},
+						},
+					)
 				}
 
 				whole := list(0, 0)
 				for skip := range whole.Total + 1 {
 					for limit := uint32(1); limit <= 3; limit++ {
 						got, want := list(skip, limit), whole.Rows[skip:min(skip+limit, whole.Total)]
-						if got.Total != whole.Total || got.Decisions != whole.Decisions || !slices.EqualFunc(got.Rows, want, func(a, b *apiv1.LedgerRow) bool { return proto.Equal(a, b) }) {
+						if got.Total != whole.Total || got.Decisions != whole.Decisions ||
+							!slices.EqualFunc(got.Rows, want, func(a, b *apiv1.LedgerRow) bool { return proto.Equal(a, b) }) {
 							t.Errorf("%s %q %s from %d: %v, want %v", level, roleFilter, asOf, skip, formatRows(got.Rows), formatRows(want))
 						}
 						comparedRows += len(want)
@@ -210,12 +294,15 @@ func TestListRoleLedger_PagesMatchTheCompleteList(t *testing.T) {
 func TestLedgerRowNamesBestAndWorstDecision(t *testing.T) {
 	t.Parallel()
 	server := viewstest.Departments(t, features...)
-	resp := viewstest.Call(server, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: &apiv1.EvidencePeriod{CaughtUp: true}})
+	resp := viewstest.Call(server, query.ListRoleLedger,
+		&apiv1.ListRoleLedgerRequest{Workspace: "dsm-a", Period: &apiv1.EvidencePeriod{CaughtUp: true}})
 
 	row := resp.Rows[0]
-	viewstest.Equal(t, "best and worst decision", []string{row.BestDecision, row.WorstDecision}, []string{"dsm-a/csm:s1:d0", "dsm-a/csm:s1:d2"})
+	viewstest.Equal(t, "best and worst decision", []string{row.BestDecision, row.WorstDecision},
+		[]string{"dsm-a/csm:s1:d0", "dsm-a/csm:s1:d2"})
 	viewstest.Equal(t, "first share", row.Shares[0], &apiv1.LedgerShare{
-		Role: "decisive", Share: &apiv1.TableShare{N: 2, Of: 3, Percent: "66.7"}, Interval: &apiv1.TableInterval{Low: "20.8", High: "93.9"},
+		Role: "decisive", Share: &apiv1.TableShare{N: 2, Of: 3, Percent: "66.7"},
+		Interval: &apiv1.TableInterval{Low: "20.8", High: "93.9"},
 	})
 }
 
@@ -225,7 +312,10 @@ func TestTablesMatchFolds(t *testing.T) {
 
 	server := viewstest.Departments(t, features...)
 	ctx := t.Context()
-	for _, asOf := range []time.Time{time.Date(2026, 3, 4, 0, 0, 0, 0, time.UTC), time.Date(2026, 3, 10, 0, 0, 0, 0, time.UTC), time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)} {
+	for _, asOf := range []time.Time{
+		time.Date(2026, 3, 4, 0, 0, 0, 0, time.UTC), time.Date(2026, 3, 10, 0, 0, 0, 0, time.UTC),
+		time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC),
+	} {
 		for _, who := range []string{evidence.Strict, evidence.Broad} {
 			s, err := New(server.Store, nil).newSelection(ctx, server.Store.Current(), &apiv1.ListRoleLedgerRequest{
 				Scope:  eventv1.Scope_SCOPE_STRATEGIC_PLANNING,
@@ -248,14 +338,16 @@ func TestTablesMatchFolds(t *testing.T) {
 				}
 
 				if asOf.Month() == time.December && len(got.Planning) < 1 || asOf.Day() == 4 && len(got.Planning) != 0 {
-					t.Errorf("%s as of %s: got %d tallies, want none before the meeting and some after it", d.ID, asOf, len(got.Planning))
+					t.Errorf("%s as of %s: got %d tallies, want none before the meeting and some after it", d.ID, asOf,
+						len(got.Planning))
 				}
 				if got.Region == "" { // before the workspace was founded, its record has no region
 					t.Errorf("%s: got no region, want one", d.ID)
 				}
 
 				want.Region = got.Region
-				viewstest.Equal(t, fmt.Sprint("answers of ", d.ID, " as of ", asOf), fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want))
+				viewstest.Equal(t, fmt.Sprint("answers of ", d.ID, " as of ", asOf), fmt.Sprintf("%+v", got),
+					fmt.Sprintf("%+v", want))
 			}
 		}
 	}
@@ -274,7 +366,11 @@ func TestEvaluatorsGetTable3FindingsAndFigures(t *testing.T) {
 	var lines []string
 	for _, row := range table.Rows {
 		if row.Evidenced != nil && row.Evidenced.N > 0 {
-			lines = append(lines, fmt.Sprintf("%s %s %d of %d %s, published %d", row.Item, row.Option, row.Evidenced.N, row.Evidenced.Of, row.Evidenced.Percent, row.Published.N))
+			lines = append(
+				lines,
+				fmt.Sprintf("%s %s %d of %d %s, published %d", row.Item, row.Option, row.Evidenced.N, row.Evidenced.Of,
+					row.Evidenced.Percent, row.Published.N),
+			)
 		}
 	}
 
@@ -286,13 +382,17 @@ func TestEvaluatorsGetTable3FindingsAndFigures(t *testing.T) {
 	after := timestamppb.New(time.Date(2026, 7, 1, 0, 0, 0, 0, time.UTC))
 	server.Import(strings.ReplaceAll(viewstest.Minutes("dsm-e", "Umbria", "focus_group", "DDD"), "2026-03", "2026-08"))
 
-	silent := viewstest.Call(server, query.GetTable3, &apiv1.GetTable3Request{Period: &apiv1.EvidencePeriod{CaughtUp: true, From: after}})
+	silent := viewstest.Call(server, query.GetTable3, &apiv1.GetTable3Request{
+		Period: &apiv1.EvidencePeriod{CaughtUp: true, From: after},
+	})
 
-	viewstest.Equal(t, "departments since July: all, silent, too few", []uint32{silent.Departments, silent.Silent, silent.TooFew}, []uint32{5, 4, 0})
+	viewstest.Equal(t, "departments since July: all, silent, too few",
+		[]uint32{silent.Departments, silent.Silent, silent.TooFew}, []uint32{5, 4, 0})
 
 	for _, row := range silent.Rows { // one department answers; the others are unknown
 		if row.Item == "role" && row.Option == "decisive" || row.Item != "role" && row.Option == "yes" {
-			if row.Evidenced.Percent != "100.0" || row.Missing != 4 || row.Possible.Low != "20.0" || row.Possible.High != "100.0" || row.WorstCase.Low != "0.7" {
+			if row.Evidenced.Percent != "100.0" || row.Missing != 4 || row.Possible.Low != "20.0" ||
+				row.Possible.High != "100.0" || row.WorstCase.Low != "0.7" {
 				t.Errorf("got row %v, want 100 %% evidenced, 4 missing, 20 to 100 %% possible, and a worst case from 0.7 %%", row)
 			}
 		} else if row.Option == "no" && (row.Evidenced.N != 0 || row.Possible.High != "80.0") {
@@ -304,9 +404,10 @@ func TestEvaluatorsGetTable3FindingsAndFigures(t *testing.T) {
 	viewstest.Refused(server, query.GetTable3, &apiv1.GetTable3Request{Period: constituency}, "evidence/users-only")
 
 	found := viewstest.Call(server, query.ListFindings, &apiv1.ListFindingsRequest{Period: period})
-
-	if len(found.Findings) != 3 || found.Findings[0].Workspace != "dsm-c" || found.Findings[0].Code != "overridden" || len(found.Findings[0].Evidence) == 0 || found.Findings[0].People != 2 {
-		t.Errorf("findings: got %v, want 3, first an overridden decision of 2 people in dsm-c with its evidence", found.Findings)
+	if len(found.Findings) != 3 || found.Findings[0].Workspace != "dsm-c" || found.Findings[0].Code != "overridden" ||
+		len(found.Findings[0].Evidence) == 0 || found.Findings[0].People != 2 {
+		t.Errorf("findings: got %v, want 3, first an overridden decision of 2 people in dsm-c with its evidence",
+			found.Findings)
 	}
 
 	counts := viewstest.Call(server, query.ListFindings, &apiv1.ListFindingsRequest{Period: period, Counted: true})
@@ -323,7 +424,8 @@ func TestEvaluatorsGetTable3FindingsAndFigures(t *testing.T) {
 
 	viewstest.Refused(server, query.GetFigures, &apiv1.GetFiguresRequest{}, "evidence/workspace-missing")
 
-	twoDepartments := viewstest.Call(server, query.GetTable3, &apiv1.GetTable3Request{Period: &apiv1.EvidencePeriod{Departments: []string{"dsm-a", "dsm-b"}}})
+	twoDepartments := viewstest.Call(server, query.GetTable3,
+		&apiv1.GetTable3Request{Period: &apiv1.EvidencePeriod{Departments: []string{"dsm-a", "dsm-b"}}})
 	viewstest.Equal(t, "selected departments", twoDepartments.Departments, 2)
 
 	figures := viewstest.Call(server, query.GetFigures, &apiv1.GetFiguresRequest{Workspace: "dsm-a"})
@@ -334,11 +436,16 @@ func TestEvaluatorsGetTable3FindingsAndFigures(t *testing.T) {
 		success, decided = success+single.Success.Of, decided+single.Agenda.Of
 	}
 
-	both := viewstest.Call(server, query.GetFigures, &apiv1.GetFiguresRequest{Period: &apiv1.EvidencePeriod{Departments: []string{"dsm-a", "dsm-c"}}})
-	viewstest.Equal(t, "decisions and items of two departments", []uint32{both.Success.Of, both.Agenda.Of}, []uint32{success, decided})
-	viewstest.Equal(t, "ids in figures of two departments", slices.Concat(both.Divergent, both.Overdue, both.ImplementationRefused), nil)
+	both := viewstest.Call(server, query.GetFigures, &apiv1.GetFiguresRequest{
+		Period: &apiv1.EvidencePeriod{Departments: []string{"dsm-a", "dsm-c"}},
+	})
+	viewstest.Equal(t, "decisions and items of two departments", []uint32{both.Success.Of, both.Agenda.Of},
+		[]uint32{success, decided})
+	viewstest.Equal(t, "ids in figures of two departments",
+		slices.Concat(both.Divergent, both.Overdue, both.ImplementationRefused), nil)
 
-	if figures.Success.N != 2 || figures.Success.Of != 2 || figures.ConditionalSuccess.Of != 0 || figures.Enough || figures.Voice != nil {
+	if figures.Success.N != 2 || figures.Success.Of != 2 || figures.ConditionalSuccess.Of != 0 || figures.Enough ||
+		figures.Voice != nil {
 		t.Errorf("figures of dsm-a: got %v, want success in 2 of 2, no divergent decision and no voice", figures)
 	}
 }
@@ -349,7 +456,8 @@ func TestEvaluatorsDoNotSeePeopleWhoRefuseResearch(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Meeting(t, features...)
-	server.Decide("d", viewstest.Majority(), []*eventv1.Elector{viewstest.Voter("u1", "user"), viewstest.Voter("p1", "professional")}, nil)
+	server.Decide("d", viewstest.Majority(),
+		[]*eventv1.Elector{viewstest.Voter("u1", "user"), viewstest.Voter("p1", "professional")}, nil)
 	parties := func(decision *apiv1.DecisionRoles) (names []string) {
 		for _, judgement := range decision.Roles {
 			names = append(names, judgement.Who)
@@ -366,7 +474,11 @@ func TestEvaluatorsDoNotSeePeopleWhoRefuseResearch(t *testing.T) {
 		t.Fatalf("parties before the refusal: got %v, want u1 and p1 among them", before)
 	}
 
-	server.Do(&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "u1", Consents: []*eventv1.ConsentStated{{Consent: "research"}}})
+	server.Do(
+		&commandv1.StateConsents{
+			Workspace: "dsm", Initiative: "csm", Participant: "u1", Consents: []*eventv1.ConsentStated{{Consent: "research"}},
+		},
+	)
 	withoutU1 := slices.DeleteFunc(slices.Clone(before), func(name string) bool { return name == "u1" })
 	viewstest.Equal(t, "parties for evaluators", listParties(true), withoutU1)
 	viewstest.Equal(t, "parties for the group", listParties(false), before)

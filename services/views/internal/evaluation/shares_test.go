@@ -24,7 +24,9 @@ func TestListShares_ByRegionAreaAndQuarter(t *testing.T) {
 
 	server.Import(training(viewstest.Minutes("dsm-a", "Emilia-Romagna", "meeting", "DDC")))
 	server.Import(viewstest.Minutes("dsm-b", "Toscana", "focus_group", "CCNX"))
-	server.Import(training(strings.ReplaceAll(viewstest.Minutes("dsm-c", "Emilia Romagna", "meeting", "NNNN"), "2026-03", "2026-05")))
+	server.Import(
+		training(strings.ReplaceAll(viewstest.Minutes("dsm-c", "Emilia Romagna", "meeting", "NNNN"), "2026-03", "2026-05")),
+	)
 
 	listShares := func(req *apiv1.ListSharesRequest) (lines []string) {
 		t.Helper()
@@ -102,7 +104,11 @@ func TestListRoles_UsersOnlyAreTheSameRoles(t *testing.T) {
 		for _, d := range resp.Decisions {
 			for _, j := range d.Roles {
 				if evidence.UserView(j.Who) {
-					lines = append(lines, fmt.Sprint(d.Workspace, d.Id, d.Outcome, d.ClosedAt.AsTime(), j.Who, j.Role, j.Reason, j.Power, "prevent="+j.Prevent, "initiate="+j.Initiate, j.Flags))
+					lines = append(
+						lines,
+						fmt.Sprint(d.Workspace, d.Id, d.Outcome, d.ClosedAt.AsTime(), j.Who, j.Role, j.Reason, j.Power,
+							"prevent="+j.Prevent, "initiate="+j.Initiate, j.Flags),
+					)
 				}
 				if req.UsersOnly && (!evidence.UserView(j.Who) || d.Question != "") {
 					t.Errorf("got %v, want only the roles of users and no question", d)

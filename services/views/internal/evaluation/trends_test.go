@@ -107,9 +107,12 @@ func TestListTrends_AtEveryLevel(t *testing.T) {
 	viewstest.Equal(t, "trend of a department", format(listTrends(&apiv1.ListTrendsRequest{Workspace: "dsm-a"})),
 		[]string{"dsm-a (1) 2026-03 n=3 66.7 33.3 0.0 0.0 20.8"})
 
-	regions := listTrends(&apiv1.ListTrendsRequest{Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_REGION})
+	regions := listTrends(&apiv1.ListTrendsRequest{
+		Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_REGION,
+	})
 	viewstest.Equal(t, "trends of regions", format(regions), []string{
-		"08 (2) 2026-Q1 n=7 28.6 57.1 14.3 0.0 8.2", "09 (1) 2026-Q1 n=3 0.0 66.7 33.3 0.0 0.0", "unknown (1) 2026-Q1 n=1 100.0 0.0 0.0 0.0 20.7",
+		"08 (2) 2026-Q1 n=7 28.6 57.1 14.3 0.0 8.2", "09 (1) 2026-Q1 n=3 0.0 66.7 33.3 0.0 0.0",
+		"unknown (1) 2026-Q1 n=1 100.0 0.0 0.0 0.0 20.7",
 	})
 
 	nation := listTrends(&apiv1.ListTrendsRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION})
@@ -117,16 +120,23 @@ func TestListTrends_AtEveryLevel(t *testing.T) {
 	viewstest.Equal(t, "deferred decisions of the nation", nation.Series[0].Points[0].Excluded["no_decision"], 2)
 
 	for partition, want := range map[string]string{"": "macro5/1", "macro3": "macro3/1"} {
-		if resp := listTrends(&apiv1.ListTrendsRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA, Partition: partition}); resp.Partition != want || len(resp.Series) < 2 {
+		resp := listTrends(&apiv1.ListTrendsRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA, Partition: partition})
+		if resp.Partition != want || len(resp.Series) < 2 {
 			t.Errorf("got partition %s with %d series, want %s with at least 2", resp.Partition, len(resp.Series), want)
 		}
 	}
 
 	// Before the reversals, only the rows can answer.
-	before := listTrends(&apiv1.ListTrendsRequest{Workspace: "dsm-c", Period: &apiv1.EvidencePeriod{AsOf: timestamppb.New(time.Date(2026, 3, 19, 0, 0, 0, 0, time.UTC))}})
-	viewstest.Equal(t, "trend before the reversals", format(before), []string{"dsm-c (1) 2026-03 n=4 75.0 0.0 25.0 0.0 30.1"})
+	before := listTrends(&apiv1.ListTrendsRequest{
+		Workspace: "dsm-c",
+		Period:    &apiv1.EvidencePeriod{AsOf: timestamppb.New(time.Date(2026, 3, 19, 0, 0, 0, 0, time.UTC))},
+	})
+	viewstest.Equal(t, "trend before the reversals", format(before), []string{
+		"dsm-c (1) 2026-03 n=4 75.0 0.0 25.0 0.0 30.1",
+	})
 
-	viewstest.Refused(server, query.ListTrends, &apiv1.ListTrendsRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_SESSION}, "evidence/no-trend-at-level")
+	viewstest.Refused(server, query.ListTrends, &apiv1.ListTrendsRequest{Level: apiv1.LedgerLevel_LEDGER_LEVEL_SESSION},
+		"evidence/no-trend-at-level")
 }
 
 func TestSignalsAreOfOneParticipant(t *testing.T) {
@@ -135,7 +145,9 @@ func TestSignalsAreOfOneParticipant(t *testing.T) {
 	server := viewstest.Departments(t, features...)
 	server.CatchUp("dsm-b")
 
-	resp := viewstest.Call(server, query.GetSignals, &apiv1.GetSignalsRequest{Workspace: "dsm-b", Initiative: "csm", Participant: "u1"})
+	resp := viewstest.Call(server, query.GetSignals, &apiv1.GetSignalsRequest{
+		Workspace: "dsm-b", Initiative: "csm", Participant: "u1",
+	})
 	viewstest.Equal(t, "signals of u1", resp.Signals, nil)
 
 	for want, req := range map[string]*apiv1.GetSignalsRequest{
@@ -146,7 +158,8 @@ func TestSignalsAreOfOneParticipant(t *testing.T) {
 		viewstest.Refused(server, query.GetSignals, req, want)
 	}
 
-	viewstest.Refused(server, query.GetSignals, &apiv1.GetSignalsRequest{Workspace: "dsm-b", Initiative: "csm"}, "evidence/signals-whose")
+	viewstest.Refused(server, query.GetSignals, &apiv1.GetSignalsRequest{Workspace: "dsm-b", Initiative: "csm"},
+		"evidence/signals-whose")
 }
 
 // Findings, figures, trends and roles use the same filters as the ledger. Disjoint filters add up to the total.
@@ -162,15 +175,23 @@ func TestEvidenceQueriesFilterAlike(t *testing.T) {
 		t.Helper()
 
 		for _, ws := range []string{"dsm-a", "dsm-b", "dsm-c"} {
-			roles := viewstest.Call(server, query.ListRoles, &apiv1.ListRolesRequest{Workspace: ws, Who: evidence.Strict, Scope: req.Scope, Area: req.Area, Stage: req.Stage, Kind: req.Kind})
+			roles := viewstest.Call(server, query.ListRoles, &apiv1.ListRolesRequest{
+				Workspace: ws, Who: evidence.Strict, Scope: req.Scope, Area: req.Area, Stage: req.Stage, Kind: req.Kind,
+			})
 
 			got.roles += len(roles.Decisions)
-			figures := viewstest.Call(server, query.GetFigures, &apiv1.GetFiguresRequest{Workspace: ws, Initiative: req.Initiative, Scope: req.Scope, Area: req.Area, Stage: req.Stage, Kind: req.Kind})
+			figures := viewstest.Call(
+				server, query.GetFigures,
+				&apiv1.GetFiguresRequest{
+					Workspace: ws, Initiative: req.Initiative, Scope: req.Scope, Area: req.Area, Stage: req.Stage, Kind: req.Kind,
+				},
+			)
 
 			got.decisions += int(figures.Success.Of)
 			got.items += int(figures.Turns.Of)
 
-			found := viewstest.Call(server, query.ListFindings, &apiv1.ListFindingsRequest{Workspace: ws, Initiative: "nowhere", Scope: req.Scope, Kind: req.Kind})
+			found := viewstest.Call(server, query.ListFindings,
+				&apiv1.ListFindingsRequest{Workspace: ws, Initiative: "nowhere", Scope: req.Scope, Kind: req.Kind})
 			viewstest.Equal(t, "findings of an unknown initiative", found.Findings, nil)
 		}
 
@@ -200,7 +221,9 @@ func TestEvidenceQueriesFilterAlike(t *testing.T) {
 	if kinds != total || scopes != total {
 		t.Errorf("got sums %v by kind and %v by scope, want %v", kinds, scopes, total)
 	}
-	if none := count(&apiv1.ListRoleLedgerRequest{Area: eventv1.Area_AREA_STAFF_TRAINING, Stage: eventv1.Stage_STAGE_ASSESS}); none != (totals{}) {
+
+	unusedArea := &apiv1.ListRoleLedgerRequest{Area: eventv1.Area_AREA_STAFF_TRAINING, Stage: eventv1.Stage_STAGE_ASSESS}
+	if none := count(unusedArea); none != (totals{}) {
 		t.Errorf("area without initiatives: got %v, want nothing", none)
 	}
 }

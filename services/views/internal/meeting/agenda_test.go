@@ -23,10 +23,13 @@ func recordWithContributions(sizesByItem ...[]int) *sessionRecord {
 	meeting := &aggregate.Aggregate{Key: aggregate.Key{Kind: aggregate.Session, ID: "csm:s1"}, Session: &session.State{}}
 	record := &sessionRecord{meeting: meeting, group: &aggregate.Aggregate{}}
 	for i, sizes := range sizesByItem {
-		topic := &aggregate.Aggregate{Key: aggregate.Key{Kind: aggregate.Item, ID: fmt.Sprint("csm:i", i+1)}, Item: &item.State{}}
+		topic := &aggregate.Aggregate{
+			Key: aggregate.Key{Kind: aggregate.Item, ID: fmt.Sprint("csm:i", i+1)}, Item: &item.State{},
+		}
 		for n, size := range sizes {
 			topic.Item.Contributions = append(topic.Item.Contributions, item.Contribution{
-				Seq: uint64(n*len(sizesByItem) + i + 1), Words: decider.Words{Sealed: &eventv1.Sealed{Ciphertext: make([]byte, size)}},
+				Seq:                  uint64(n*len(sizesByItem) + i + 1),
+				Words:                decider.Words{Sealed: &eventv1.Sealed{Ciphertext: make([]byte, size)}},
 				ContributionRecorded: &eventv1.ContributionRecorded{Session: meeting.ID, Number: uint32(n + 1)},
 			})
 		}
@@ -80,8 +83,12 @@ func TestAgendaKeepsOpenDecisionsComplete(t *testing.T) {
 	record := recordWithContributions(nil)
 	crowd := slices.Repeat([]*eventv1.Elector{viewstest.Voter(strings.Repeat("p", 36), "user")}, 300)
 	for i := range 400 {
-		vote := &decision.State{Phase: decision.Closed, Item: "csm:i1", FirstSeq: uint64(i + 1), Electors: crowd, Charter: &eventv1.Charter{}}
-		record.decisions = append(record.decisions, &aggregate.Aggregate{Key: aggregate.Key{Kind: aggregate.Decision}, Decision: vote})
+		vote := &decision.State{
+			Phase: decision.Closed, Item: "csm:i1", FirstSeq: uint64(i + 1), Electors: crowd, Charter: &eventv1.Charter{},
+		}
+		record.decisions = append(record.decisions, &aggregate.Aggregate{
+			Key: aggregate.Key{Kind: aggregate.Decision}, Decision: vote,
+		})
 	}
 	record.decisions[0].Decision.Phase = decision.Open
 

@@ -27,14 +27,20 @@ func TestOpenTasksAppearAtTheNextMeeting(t *testing.T) {
 	t.Parallel()
 
 	group := &initiative.State{Tasks: []initiative.Task{
-		{Number: 1, Session: "csm:s1", End: eventv1.TaskEnd_TASK_END_DONE}, {Number: 2, Session: "csm:s1"}, {Number: 3, Session: "csm:s2"},
+		{Number: 1, Session: "csm:s1", End: eventv1.TaskEnd_TASK_END_DONE}, {Number: 2, Session: "csm:s1"},
+		{Number: 3, Session: "csm:s2"},
 	}}
 	for _, c := range []struct {
 		session string
 		phase   session.Phase
 		want    []uint32
-	}{{"csm:s1", session.Closed, []uint32{1, 2}}, {"csm:s2", session.Prepared, []uint32{2, 3}}, {"csm:s2", session.Open, []uint32{2, 3}}, {"csm:s2", session.Closed, []uint32{3}}} {
-		meeting := &aggregate.Aggregate{Key: aggregate.Key{Kind: aggregate.Session, ID: c.session}, Session: &session.State{Phase: c.phase}}
+	}{
+		{"csm:s1", session.Closed, []uint32{1, 2}}, {"csm:s2", session.Prepared, []uint32{2, 3}},
+		{"csm:s2", session.Open, []uint32{2, 3}}, {"csm:s2", session.Closed, []uint32{3}},
+	} {
+		meeting := &aggregate.Aggregate{
+			Key: aggregate.Key{Kind: aggregate.Session, ID: c.session}, Session: &session.State{Phase: c.phase},
+		}
 		var got []uint32
 		for _, task := range meetingTasks(meeting, group) {
 			got = append(got, task.Number)
@@ -43,7 +49,7 @@ func TestOpenTasksAppearAtTheNextMeeting(t *testing.T) {
 	}
 }
 
-func TestDepartmentsOfOneName_AreToldApart(t *testing.T) {
+func TestDepartmentsOfOneName_AreDistinguished(t *testing.T) {
 	t.Parallel()
 	views := []*apiv1.WorkspaceView{
 		{Id: "a", Name: "DSM Nord", Region: "Umbria"}, {Id: "b", Name: "DSM Nord", Region: "Lazio"},
@@ -53,7 +59,7 @@ func TestDepartmentsOfOneName_AreToldApart(t *testing.T) {
 
 	for i, want := range []string{"Umbria", "b", "c", ""} {
 		if views[i].Apart != want {
-			t.Errorf("%s is told apart by %q, want %q", views[i].Id, views[i].Apart, want)
+			t.Errorf("distinction of %s: got %q, want %q", views[i].Id, views[i].Apart, want)
 		}
 	}
 }
@@ -61,13 +67,23 @@ func TestDepartmentsOfOneName_AreToldApart(t *testing.T) {
 func TestInitiativeShowsConsentsAndPublication(t *testing.T) {
 	t.Parallel()
 	server := viewstest.Meeting(t, features...)
-	server.Do(&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "u2", Consents: []*eventv1.ConsentStated{{Consent: "research", Version: 1, Given: true}, {Consent: "name_in_minutes", Version: 1}}},
-		&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "u2", Consents: []*eventv1.ConsentStated{{Consent: "research", Version: 2}}},
+	server.Do(&commandv1.StateConsents{
+		Workspace: "dsm", Initiative: "csm", Participant: "u2",
+		Consents: []*eventv1.ConsentStated{{Consent: "research", Version: 1, Given: true}, {
+			Consent: "name_in_minutes", Version: 1,
+		}},
+	},
+		&commandv1.StateConsents{Workspace: "dsm", Initiative: "csm", Participant: "u2", Consents: []*eventv1.ConsentStated{
+			{Consent: "research", Version: 2},
+		}},
 		&commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: true})
 
-	view := viewstest.Call(server, query.GetInitiative, &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq})
+	view := viewstest.Call(server, query.GetInitiative,
+		&apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq})
 
-	want := []*eventv1.ConsentStated{{Participant: "u2", Consent: "research", Version: 2}, {Participant: "u2", Consent: "name_in_minutes", Version: 1}}
+	want := []*eventv1.ConsentStated{{Participant: "u2", Consent: "research", Version: 2}, {
+		Participant: "u2", Consent: "name_in_minutes", Version: 1,
+	}}
 	viewstest.Equal(t, "consents of u2", view.Participants[1].Consents, want)
 	viewstest.Equal(t, "consents of u1", view.Participants[0].Consents, nil)
 	viewstest.Equal(t, "public", view.Public, true)
@@ -105,6 +121,8 @@ func TestEarlierWordingsOmitUnchangedTitles(t *testing.T) {
 	}
 
 	decrypt := func(w decider.Words) string { return strings.ToUpper(string(w.Sealed.GetCiphertext())) }
-	want := []*apiv1.WordingView{{Title: "BUS", Until: timestamppb.New(decidertest.Now.Add(2 * time.Hour))}, {Title: "SHUTTLE", Until: timestamppb.New(decidertest.Now.Add(4 * time.Hour))}}
+	want := []*apiv1.WordingView{{Title: "BUS", Until: timestamppb.New(decidertest.Now.Add(2 * time.Hour))}, {
+		Title: "SHUTTLE", Until: timestamppb.New(decidertest.Now.Add(4 * time.Hour)),
+	}}
 	viewstest.Equal(t, "earlier wordings", wordingViews(topic, decrypt), want)
 }

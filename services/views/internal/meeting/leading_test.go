@@ -29,14 +29,19 @@ func TestWhoeverLeadsSeesWhatWaits(t *testing.T) {
 	server := viewstest.Meeting(t, features...)
 	viewstest.Equal(t, "waiting while the only item is on the agenda", waiting(server), nil)
 
-	server.Do(&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i2", ProposedBy: "u1"}, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i3", ProposedBy: "p1"},
-		&commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1", "csm:i3"}}, &commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: "csm:i1"}, raise("u1"), raise("p1"))
+	server.Do(&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i2", ProposedBy: "u1"},
+		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i3", ProposedBy: "p1"},
+		&commandv1.SetAgenda{
+			Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1", "csm:i3"},
+		}, &commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: "csm:i1"}, raise("u1"), raise("p1"))
 
 	viewstest.Equal(t, "waiting while the hands are on the screen", waiting(server), []string{"PROPOSAL csm:i2 u1"})
 
 	// When the meeting continues with another item, hands stay up until their owners lower them, leave or speak.
 	server.Do(&commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: "csm:i3"})
-	viewstest.Equal(t, "waiting at the next item", waiting(server), []string{"HAND csm:i1 u1", "HAND csm:i1 p1", "PROPOSAL csm:i2 u1"})
+	viewstest.Equal(t, "waiting at the next item", waiting(server), []string{
+		"HAND csm:i1 u1", "HAND csm:i1 p1", "PROPOSAL csm:i2 u1",
+	})
 
 	server.Do(&commandv1.UnseatParticipant{Workspace: "dsm", Session: "csm:s1", Participant: "p1"})
 	viewstest.Equal(t, "waiting after p1 has left", waiting(server), []string{"HAND csm:i1 u1", "PROPOSAL csm:i2 u1"})
@@ -53,7 +58,8 @@ func TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly(t *testing.T) {
 
 	server := viewstest.Meeting(t, features...)
 	const id, withoutVote = viewstest.D1, "WITHOUT_VOTE csm:i1" + viewstest.D1 + " x1"
-	server.OpenVote(id, &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, viewstest.Voter("u1", ""), viewstest.Voter("p1", ""))
+	server.OpenVote(id, &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, viewstest.Voter("u1", ""),
+		viewstest.Voter("p1", ""))
 	viewstest.Equal(t, "waiting with u2 gone and x1 not an elector", waiting(server), []string{withoutVote})
 
 	facilitator := &eventv1.Actor{Participant: "p1", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
@@ -61,7 +67,8 @@ func TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly(t *testing.T) {
 	viewstest.Equal(t, "waiting after an entered ballot", waiting(server), []string{withoutVote})
 
 	server.Do(viewstest.As("u1", viewstest.Cast(id, viewstest.Ballot("u1", viewstest.No))))
-	viewstest.Equal(t, "waiting after u1 replaced it", waiting(server), []string{"ENTERED_REFUSED csm:i1" + id + " u1", withoutVote})
+	viewstest.Equal(t, "waiting after u1 replaced it", waiting(server),
+		[]string{"ENTERED_REFUSED csm:i1" + id + " u1", withoutVote})
 
 	server.Do(&commandv1.CloseVoting{Workspace: "dsm", Decision: id})
 	viewstest.Equal(t, "waiting after the close", waiting(server), nil)
@@ -103,7 +110,9 @@ func TestNamesakes_HaveStableNumbers(t *testing.T) {
 	group := &initiative.State{}
 	names := []string{"Dina", "Bruno", " dina", "", "", "Dina  Neri", "DINA", "dina neri "}
 	for i, name := range names {
-		group.Members = append(group.Members, initiative.Member{Participant: string(rune('a' + i)), Name: decider.Words{Commit: name, Sealed: &eventv1.Sealed{}}})
+		group.Members = append(group.Members, initiative.Member{
+			Participant: string(rune('a' + i)), Name: decider.Words{Commit: name, Sealed: &eventv1.Sealed{}},
+		})
 	}
 
 	for seated, want := range map[string]map[string]uint32{

@@ -30,17 +30,23 @@ func TestSessionShowsCurrentItemAndSpeaker(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Meeting(t, features...)
-	if view := server.Session(); view.CurrentItem != "" || view.Floor != nil || view.Session.Minutes != 90 || view.Items[0].Minutes != 20 {
+	if view := server.Session(); view.CurrentItem != "" || view.Floor != nil || view.Session.Minutes != 90 ||
+		view.Items[0].Minutes != 20 {
 		t.Errorf("new session: got %v, want no current item, no floor, and 90 and 20 planned minutes", view)
 	}
 
-	server.Do(&commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: "csm:i1"}, &commandv1.PauseSession{Workspace: "dsm", Session: "csm:s1"})
+	server.Do(&commandv1.SetCurrentItem{Workspace: "dsm", Session: "csm:s1", Item: "csm:i1"},
+		&commandv1.PauseSession{Workspace: "dsm", Session: "csm:s1"})
 	server.Do(turn("p1", 60)...)
-	server.Do(raise("p1"), raise("x1"), raise("u1"), &commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "x1"})
+	server.Do(raise("p1"), raise("x1"), raise("u1"),
+		&commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "x1"})
 	since := server.Now
 	view := server.Session()
 
-	want := &apiv1.FloorView{Speaking: "x1", Since: timestamppb.New(since), Hands: []string{"p1", "u1"}, Suggested: "u1", SuggestedBecause: string(item.PerspectiveHeardLess)}
+	want := &apiv1.FloorView{
+		Speaking: "x1", Since: timestamppb.New(since), Hands: []string{"p1", "u1"}, Suggested: "u1",
+		SuggestedBecause: string(item.PerspectiveHeardLess),
+	}
 	viewstest.Equal(t, "floor", view.Floor, want)
 	viewstest.Equal(t, "current item and pause", []any{view.CurrentItem, view.Paused}, []any{"csm:i1", true})
 
@@ -91,7 +97,8 @@ func TestMinutesApprovalEndsWhenMinutesChange(t *testing.T) {
 	checkApprovals := func(what string, since uint64, by ...string) {
 		t.Helper()
 		if view := server.Session(); view.MinutesSequence != since || !slices.Equal(view.ApprovedBy, by) {
-			t.Errorf("%s: minutes since %d approved by %v, want since %d by %v", what, view.MinutesSequence, view.ApprovedBy, since, by)
+			t.Errorf("%s: minutes since %d approved by %v, want since %d by %v", what, view.MinutesSequence, view.ApprovedBy,
+				since, by)
 		}
 	}
 
@@ -101,7 +108,10 @@ func TestMinutesApprovalEndsWhenMinutesChange(t *testing.T) {
 	checkApprovals("after something else", closed, "u2", "p1")
 
 	for _, change := range []proto.Message{
-		&commandv1.WordContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "p1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE},
+		&commandv1.WordContribution{
+			Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "p1",
+			Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE,
+		},
 		&commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s1:d1", Charter: &eventv1.Charter{}},
 		&commandv1.CorrectContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1"},
 	} {
@@ -111,7 +121,11 @@ func TestMinutesApprovalEndsWhenMinutesChange(t *testing.T) {
 		checkApprovals("approved again", server.Seq-1, "p1")
 	}
 
-	server.Do(&commandv1.CorrectSession{Workspace: "dsm", Session: "csm:s1", OpenedAt: timestamppb.New(server.Now), ClosedAt: timestamppb.New(server.Now)})
+	server.Do(
+		&commandv1.CorrectSession{
+			Workspace: "dsm", Session: "csm:s1", OpenedAt: timestamppb.New(server.Now), ClosedAt: timestamppb.New(server.Now),
+		},
+	)
 	checkApprovals("the session corrected", server.Seq)
 }
 

@@ -18,7 +18,7 @@ import (
 )
 
 // Personal data that is older than the department's retention period. The settings page shows how much will be
-// erased, and the clerk erases it. Data recorded within the last month stays whatever its age, so that old minutes
+// erased, and the clerk erases it. Data recorded within the last month stays even if it is old, so that old minutes
 // are not erased right after their import.
 
 const (

@@ -26,11 +26,20 @@ func TestOverdueDataMatchesThePreview(t *testing.T) {
 	server.ServePeople("Registro dei trattamenti, n. 7")
 
 	speak := func(who string) *commandv1.RecordContributions {
-		return &commandv1.RecordContributions{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Contributions: []*commandv1.Contribution{{By: who, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: viewstest.Sealed(who)}}}
+		return &commandv1.RecordContributions{
+			Workspace: "dsm", Item: "csm:i1", Session: "csm:s1",
+			Contributions: []*commandv1.Contribution{{
+				By: who, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, Text: viewstest.Sealed(who),
+			}},
+		}
 	}
 
-	photo := &commandv1.AddDocument{Workspace: "dsm", Session: "csm:s1", By: "u1", Title: viewstest.Sealed("t"), Kind: eventv1.DocumentKind_DOCUMENT_KIND_JPEG, Bytes: 1, File: "f", Key: viewstest.Sealed("k")}
-	server.Do(speak("u1"), speak("p1"), photo, &commandv1.WithdrawContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 2, By: "p1"})
+	photo := &commandv1.AddDocument{
+		Workspace: "dsm", Session: "csm:s1", By: "u1", Title: viewstest.Sealed("t"),
+		Kind: eventv1.DocumentKind_DOCUMENT_KIND_JPEG, Bytes: 1, File: "f", Key: viewstest.Sealed("k"),
+	}
+	server.Do(speak("u1"), speak("p1"), photo,
+		&commandv1.WithdrawContribution{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 2, By: "p1"})
 	old := server.Now
 	server.Now = server.Now.AddDate(0, 8, 0)
 	server.Do(speak("x1"))
@@ -74,12 +83,15 @@ func TestOverdueDataMatchesThePreview(t *testing.T) {
 	got := overdue()
 	viewstest.Equal(t, "overdue words", got.Words, []*apiv1.OverdueWords{{Item: "csm:i1", Session: "csm:s1", Number: 1}})
 	viewstest.Equal(t, "overdue documents", got.Documents, []*apiv1.OverdueDocument{{Session: "csm:s1", Number: 1}})
-	if len(got.Seats) != 4 || slices.ContainsFunc(got.Seats, func(s *apiv1.OverdueSeat) bool { return s.Participant == "x1" }) || got.Basis[int32(peopleData)] != "Registro dei trattamenti, n. 7" {
+	if len(got.Seats) != 4 ||
+		slices.ContainsFunc(got.Seats, func(s *apiv1.OverdueSeat) bool { return s.Participant == "x1" }) ||
+		got.Basis[int32(peopleData)] != "Registro dei trattamenti, n. 7" {
 		t.Errorf("overdue people: got %v on the basis %q, want all four but x1 on the stated basis", got.Seats, got.Basis)
 	}
 
 	server.Do(&commandv1.ReportRetention{Workspace: "dsm", Data: wordsData, Count: 1})
-	if rule := getRetention(&apiv1.GetRetentionRequest{}).Rules[0]; rule.Data != wordsData || rule.Gone != 1 || rule.GoneAt == nil {
+	if rule := getRetention(&apiv1.GetRetentionRequest{}).Rules[0]; rule.Data != wordsData || rule.Gone != 1 ||
+		rule.GoneAt == nil {
 		t.Errorf("rule after the erasure: got %v, want one erased text and its time", rule)
 	}
 }

@@ -176,7 +176,7 @@ func (b *batch) noteChange(initiativeID string, commit *eventv1.Commit) {
 	if !slices.Contains(b.Changed, initiativeID) {
 		b.Changed = append(b.Changed, initiativeID)
 	}
-	if !slices.ContainsFunc(commit.Events, isFrequent) || entryKind(commit) != noEntry {
+	if !b.Urgent[initiativeID] && (!slices.ContainsFunc(commit.Events, isFrequent) || entryKind(commit) != noEntry) {
 		b.Urgent[initiativeID] = true
 	}
 }

@@ -57,7 +57,9 @@ func TestExpensivePowerIsDeliveredLater(t *testing.T) {
 		&commandv1.CloseVoting{Workspace: "dsm", Decision: "csm:s1:d1"})
 
 	read := func() []*apiv1.Judgement {
-		resp := viewstest.Call(server, query.ListRoles, &apiv1.ListRolesRequest{Workspace: "dsm", AtLeastSequence: server.Seq})
+		resp := viewstest.Call(server, query.ListRoles, &apiv1.ListRolesRequest{
+			Workspace: "dsm", AtLeastSequence: server.Seq,
+		})
 		if len(resp.Decisions) != 1 {
 			t.Fatalf("got %d decisions, want 1", len(resp.Decisions))
 		}

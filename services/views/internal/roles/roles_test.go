@@ -25,7 +25,9 @@ var features = []viewstest.Feature{func(s *store.Store) []bus.Endpoint { return 
 func TestPowerOfTwoThousandVotersFitsAMessage(t *testing.T) {
 	t.Parallel()
 
-	req := &apiv1.PowerRequest{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY, Quorum: &eventv1.Quorum{Count: 2}}}
+	req := &apiv1.PowerRequest{Rule: &eventv1.Rule{
+		Method: eventv1.Method_METHOD_MAJORITY, Quorum: &eventv1.Quorum{Count: 2},
+	}}
 	for i := range 2000 {
 		voter := viewstest.Voter(fmt.Sprint("p", i), "user")
 		if i%500 == 0 {
@@ -54,7 +56,8 @@ func TestPowerOfTwoThousandVotersFitsAMessage(t *testing.T) {
 		if seat.SameAs > 0 {
 			source = once.Seats[seat.SameAs-1]
 		}
-		if seat.Who != whole.Seats[i].Who || source.Power != whole.Seats[i].Power || source.Shapley != whole.Seats[i].Shapley {
+		if seat.Who != whole.Seats[i].Who || source.Power != whole.Seats[i].Power ||
+			source.Shapley != whole.Seats[i].Shapley {
 			t.Fatalf("seat %d: got %v, want the figures of %v", i, seat, whole.Seats[i])
 		}
 	}
@@ -68,10 +71,12 @@ func TestPastRoleIgnoresLaterContributionKind(t *testing.T) {
 	server.Do(&commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u1"},
 		&commandv1.ReturnFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: "u1", Seconds: 60})
 	adviser := &eventv1.Elector{Participant: "u1", Standing: eventv1.Standing_STANDING_CONSULTED, Present: true, Weight: 1}
-	server.Decide("d1", viewstest.Majority(), []*eventv1.Elector{viewstest.Voter("p1", ""), adviser}, map[string]eventv1.Choice{"u1": 0})
+	server.Decide("d1", viewstest.Majority(), []*eventv1.Elector{viewstest.Voter("p1", ""), adviser},
+		map[string]eventv1.Choice{"u1": 0})
 	before := server.Now
 	server.Do(&commandv1.WordContribution{
-		Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1", Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE,
+		Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Number: 1, By: "u1",
+		Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE,
 	})
 
 	for asOf, reason := range map[time.Time]role.Reason{before: role.VoiceOnly, server.Now: role.AdviceGiven} {
@@ -79,6 +84,7 @@ func TestPastRoleIgnoresLaterContributionKind(t *testing.T) {
 			Workspace: "dsm", Decision: viewstest.D1, Who: "u1", AsOf: timestamppb.New(asOf), AtLeastSequence: server.Seq,
 		}).Decisions[0].Roles[0]
 		viewstest.Equal(t, fmt.Sprint("reason as of ", asOf), role.Reason(judgement.Reason), reason)
-		viewstest.Equal(t, fmt.Sprint("the change is evidence as of ", asOf), slices.Contains(judgement.Evidence, server.Seq), reason == role.AdviceGiven)
+		viewstest.Equal(t, fmt.Sprint("the change is evidence as of ", asOf),
+			slices.Contains(judgement.Evidence, server.Seq), reason == role.AdviceGiven)
 	}
 }

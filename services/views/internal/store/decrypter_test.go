@@ -80,7 +80,9 @@ func TestWordsRespectRequestAndResponseLimits(t *testing.T) {
 	}
 
 	long, screen, file := strings.Repeat("è", 1000), &Decrypter{maxBytes: 3000}, &Decrypter{}
-	got := []string{screen.truncate(long), screen.truncate(long), screen.truncate("breve"), file.truncate(long), file.truncate(long)}
+	got := []string{
+		screen.truncate(long), screen.truncate(long), screen.truncate("breve"), file.truncate(long), file.truncate(long),
+	}
 	if diff := cmp.Diff([]string{long, strings.Repeat("è", cutCharacters) + "…", "breve", long, long}, got); diff != "" {
 		t.Errorf("three texts for a screen and two for a file (-want +got):\n%s", diff)
 	}

@@ -56,7 +56,9 @@ func TestCachedFold_AddsNewBallotsToCopy(t *testing.T) {
 	if len(before.Decision.Ballots) != 2 || len(after.Decision.Ballots) != 3 {
 		t.Errorf("%d ballots before and %d after, want 2 and 3", len(before.Decision.Ballots), len(after.Decision.Ballots))
 	}
-	if after.Seq != whole.Seq || after.Version != whole.Version || !reflect.DeepEqual(after.Decision.Ballots, whole.Decision.Ballots) {
-		t.Errorf("ballots of the cached fold: got %+v, want those of a fresh one, %+v", after.Decision.Ballots, whole.Decision.Ballots)
+	if after.Seq != whole.Seq || after.Version != whole.Version ||
+		!reflect.DeepEqual(after.Decision.Ballots, whole.Decision.Ballots) {
+		t.Errorf("ballots of the cached fold: got %+v, want those of a fresh one, %+v", after.Decision.Ballots,
+			whole.Decision.Ballots)
 	}
 }

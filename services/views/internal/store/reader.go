@@ -53,7 +53,7 @@ func (r *Reader) AsOf(requested *timestamppb.Timestamp) time.Time {
 // Freshness says how far the tables must have read the log before a query reads them.
 type Freshness struct {
 	AtLeast  uint64
-	CaughtUp bool // to the end of the log, whatever AtLeast is
+	CaughtUp bool // to the end of the log; AtLeast is then ignored
 }
 
 // Workspace waits until the tables of a workspace are fresh enough, and returns them.

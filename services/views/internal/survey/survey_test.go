@@ -119,7 +119,8 @@ func TestTable3_HasTheDeclaredRoles(t *testing.T) {
 	}
 
 	server.Do(&commandv1.OpenQuestionnaire{
-		Workspace: "dsm", Questionnaire: "csm:q1", Title: viewstest.Sealed("q"), ClosesAt: timestamppb.New(server.Now.AddDate(0, 0, 7)),
+		Workspace: "dsm", Questionnaire: "csm:q1", Title: viewstest.Sealed("q"),
+		ClosesAt:  timestamppb.New(server.Now.AddDate(0, 0, 7)),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_LISTED,
 		Questions: []*commandv1.NewQuestion{question}, Recipients: recipients,
 	})

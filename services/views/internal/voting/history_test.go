@@ -25,7 +25,8 @@ func viewAfter(facts ...proto.Message) (*apiv1.DecisionView, *apiv1.DecisionSumm
 	}
 
 	decrypt := func(text decider.Words) string { return string(text.Sealed.GetCiphertext()) }
-	return voting.Prepare(vote, nil, nil).View(voting.Complete, uint64(len(facts)), decrypt), present.DecisionSummary(d1, vote.Decision)
+	return voting.Prepare(vote, nil, nil).View(voting.Complete, uint64(len(facts)),
+		decrypt), present.DecisionSummary(d1, vote.Decision)
 }
 
 // factTime is when the fact with an index occurs in viewAfter.
@@ -99,7 +100,8 @@ func TestACorrectedBallotIsShownWithBothCounts(t *testing.T) {
 	counted := &eventv1.VotingClosed{Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Tally: &eventv1.Tally{For: 2}}
 	view, summary = viewAfter(append(facts,
 		&eventv1.BallotCorrected{
-			Participant: "p1", Choice: yes, Count: counted, Agreed: []string{"u1"}, CorrectedAt: timestamppb.New(decidertest.Now),
+			Participant: "p1", Choice: yes, Count: counted, Agreed: []string{"u1"},
+			CorrectedAt: timestamppb.New(decidertest.Now),
 		},
 		&eventv1.DisputeSettled{By: "p1", ContestedBy: "p1", End: eventv1.DisputeEnd_DISPUTE_END_AGREED})...)
 
@@ -112,7 +114,8 @@ func TestACorrectedBallotIsShownWithBothCounts(t *testing.T) {
 	row := view.Ballots[len(view.Ballots)-1]
 	if view.Outcome != eventv1.Outcome_OUTCOME_ADOPTED || view.Tally.For != 2 || view.Count.Conditions[0].For != 2 ||
 		row.Participant != "p1" || row.Choice != yes || view.Contested {
-		t.Errorf("got outcome %v, tally %v and ballot %v, want it adopted by 2, with p1 for and no dispute", view.Outcome, view.Tally, row)
+		t.Errorf("got outcome %v, tally %v and ballot %v, want it adopted by 2, with p1 for and no dispute", view.Outcome,
+			view.Tally, row)
 	}
 	if summary.BallotCorrectedAt == nil || len(summary.ClaimAsks) != 0 {
 		t.Errorf("summary: got %v, want the time of the correction and no awaited witnesses", summary)

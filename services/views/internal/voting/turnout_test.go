@@ -12,7 +12,9 @@ import (
 
 // roomDecision returns the session's only decision as sent to every client in the room.
 func roomDecision(server *viewstest.Server) *apiv1.DecisionView {
-	return viewstest.Call(server, query.GetSession, &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: server.Seq, WithoutLists: true}).Items[0].Decisions[0]
+	return viewstest.Call(server, query.GetSession, &apiv1.GetSessionRequest{
+		Workspace: "dsm", Session: "csm:s1", AtLeastSequence: server.Seq, WithoutLists: true,
+	}).Items[0].Decisions[0]
 }
 
 // ownLines returns what the lists of open votes contain about one person.
@@ -28,15 +30,21 @@ func TestSessionHasTurnoutAndPeopleTheirOwnEntry(t *testing.T) {
 	checkTurnout := func(when string, want *apiv1.TurnoutView) {
 		t.Helper()
 		d := roomDecision(server)
-		viewstest.Equal(t, "entries of people "+when, len(d.Electors)+len(d.PlannedElectors)+len(d.Ballots)+len(d.Advice)+len(d.Arrived), 0)
+		viewstest.Equal(t, "entries of people "+when,
+			len(d.Electors)+len(d.PlannedElectors)+len(d.Ballots)+len(d.Advice)+len(d.Arrived), 0)
 		viewstest.Equal(t, "turnout "+when, d.Turnout, want)
 	}
 
 	server.Do(pose(d1), writeCharter(d1, &eventv1.Charter{Rule: majorityWithQuorum}, voters()...))
 	checkTurnout("before the vote", &apiv1.TurnoutView{Voters: 3, Awaited: 3, Consulted: 1, Proxies: 1})
-	server.Do(&commandv1.OpenVoting{Workspace: "dsm", Decision: d1}, viewstest.Cast(d1, viewstest.Ballot("u2", no), &eventv1.BallotCast{Participant: "p1", Choice: no, EnteredBy: "x1"}),
-		&commandv1.GiveAdvice{Workspace: "dsm", Decision: d1, Advice: []*eventv1.AdviceGiven{{Participant: "f1", Advice: yes}}})
-	checkTurnout("while it is open", &apiv1.TurnoutView{Voters: 3, Awaited: 1, Voted: 2, Consulted: 1, Advised: 1, Entered: 1, Proxies: 1})
+	server.Do(&commandv1.OpenVoting{Workspace: "dsm", Decision: d1},
+		viewstest.Cast(d1, viewstest.Ballot("u2", no), &eventv1.BallotCast{Participant: "p1", Choice: no, EnteredBy: "x1"}),
+		&commandv1.GiveAdvice{Workspace: "dsm", Decision: d1, Advice: []*eventv1.AdviceGiven{
+			{Participant: "f1", Advice: yes},
+		}})
+	checkTurnout("while it is open", &apiv1.TurnoutView{
+		Voters: 3, Awaited: 1, Voted: 2, Consulted: 1, Advised: 1, Entered: 1, Proxies: 1,
+	})
 
 	whole := getDecision(server, d1)
 	for who, want := range map[string]*apiv1.OwnLines{
@@ -63,12 +71,18 @@ func TestInitiativeWithoutListsIsUnchangedByBallots(t *testing.T) {
 	server := viewstest.Meeting(t, features...)
 	getInitiative := func(withoutLists bool) *apiv1.InitiativeView {
 		t.Helper()
-		view := viewstest.Call(server, query.GetInitiative, &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq, WithoutLists: withoutLists})
+		view := viewstest.Call(
+			server, query.GetInitiative,
+			&apiv1.GetInitiativeRequest{
+				Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq, WithoutLists: withoutLists,
+			},
+		)
 		view.Sequence = 0 // live updates do not count it as a change
 		return view
 	}
 
-	server.Do(pose(d1), writeCharter(d1, &eventv1.Charter{Rule: majorityWithQuorum}, voters()...), &commandv1.OpenVoting{Workspace: "dsm", Decision: d1})
+	server.Do(pose(d1), writeCharter(d1, &eventv1.Charter{Rule: majorityWithQuorum}, voters()...),
+		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1})
 	followed, whole := getInitiative(true), getInitiative(false)
 	if n := len(whole.Decisions[0].Awaited); n != 3 {
 		t.Fatalf("%d people are awaited, want 3", n)
@@ -87,7 +101,8 @@ func TestGetInitiative_ReturnsOnlyRequestedPeople(t *testing.T) {
 
 	getPeople := func(people ...string) *apiv1.InitiativeView {
 		t.Helper()
-		return viewstest.Call(server, query.GetInitiative, &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq, People: people})
+		return viewstest.Call(server, query.GetInitiative,
+			&apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm", AtLeastSequence: server.Seq, People: people})
 	}
 
 	whole := getPeople()
