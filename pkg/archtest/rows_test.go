@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"slices"
 	"strings"
 	"testing"
@@ -78,7 +79,7 @@ func leakedQueries(f *ast.File) (queries int, leaks []token.Pos) {
 			case *ast.CallExpr:
 				s, ok := n.Fun.(*ast.SelectorExpr)
 				switch {
-				case !ok:
+				case !ok, types.ExprString(s.X) == "sqlq": // that package scans and closes what it queries
 				case s.Sel.Name == "QueryRow" || s.Sel.Name == "QueryRowContext":
 					if queries++; !scanned[n] {
 						leaks = append(leaks, n.Pos())

@@ -85,7 +85,7 @@ func TestVerify_DetectsChangedRecordOffline(t *testing.T) {
 	expectVerify(terminal.ExitRefused, "history/no-key", current, "--key", "tavolo")
 
 	text := readFile(t, current)
-	changed := filepath.Join(dir, "changed.txt")
+	changed := filepath.Join(dir, "edited.txt")
 	for i := 0; i < len(text); i += 7 {
 		other := append([]byte{}, text...)
 		other[i] ^= 1

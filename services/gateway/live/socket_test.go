@@ -18,6 +18,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"tavolo/internal/call/announce"
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway"
@@ -140,7 +141,7 @@ func TestInvalidMessagesKeepTheSocketOpen(t *testing.T) {
 		}
 	}
 
-	for _, topic := range []string{"session", "session:", ":orari", "sessions:orari:s", "roles::x", ">", "changed.dsm.>"} {
+	for _, topic := range []string{"session", "session:", ":orari", "sessions:orari:s", "roles::x", ">", announce.Changed("dsm", ">")} {
 		socket.Subscribe(topic)
 		socket.ExpectError(topic, "gateway/topic")
 	}

@@ -1,0 +1,90 @@
+package archtest
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"os/exec"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+
+	"tavolo/internal/call"
+	"tavolo/internal/call/ballotcall"
+	"tavolo/internal/call/feedcall"
+	"tavolo/internal/call/peoplecall"
+	"tavolo/internal/call/query"
+	_ "tavolo/proto/tavolo/api/v1" // registers the services of the API
+)
+
+// testsWireFormat reports whether a file may spell subjects and method names: it declares them, or it tests that
+// they stay as other programs know them.
+func testsWireFormat(file string) bool {
+	return strings.HasPrefix(file, "internal/call/") || path.Base(file) == "wire_test.go" ||
+		strings.HasPrefix(file, "pkg/bus/") && isTest(file) || strings.HasPrefix(file, "pkg/archtest/")
+}
+
+// callNames returns a pattern for the subjects between services and the methods of the API, from their declarations.
+func callNames() *regexp.Regexp {
+	names := []string{`^(cmd|changed|left)\.`}
+
+	for _, service := range []*call.Service{query.Service, peoplecall.Service, feedcall.Service, ballotcall.Service} {
+		names = append(names, `^`+service.Prefix+`\.\*?$`)
+		for _, method := range service.Methods() {
+			names = append(names, `^`+regexp.QuoteMeta(method.Subject)+`$`)
+		}
+	}
+
+	protoregistry.GlobalFiles.RangeFilesByPackage("tavolo.api.v1", func(file protoreflect.FileDescriptor) bool {
+		for i := range file.Services().Len() {
+			names = append(names, `\b`+string(file.Services().Get(i).Name())+`[./]([A-Z]|$)`)
+		}
+		return true
+	})
+
+	return regexp.MustCompile(strings.Join(names, "|"))
+}
+
+func TestCallsAreNotNamedByLiterals(t *testing.T) {
+	t.Parallel()
+
+	names := callNames()
+	for _, planted := range []string{"query.why", "people.", "cmd.dsm", "RoleService.Why", "/tavolo.api.v1.RoleService/Why"} {
+		if !names.MatchString(planted) {
+			t.Errorf("the pattern misses %q, want a match", planted)
+		}
+	}
+
+	files := token.NewFileSet()
+	for _, file := range slices.DeleteFunc(projectFiles(t, ".go"), testsWireFormat) {
+		ast.Inspect(parseFile(t, files, file), func(node ast.Node) bool {
+			literal, ok := node.(*ast.BasicLit)
+			if ok && literal.Kind == token.STRING && names.MatchString(literal.Value[1:len(literal.Value)-1]) {
+				t.Errorf("%s: %.70s names a call, want its declaration", files.Position(literal.Pos()), literal.Value)
+			}
+			return true
+		})
+	}
+}
+
+// Each line of the package that ends in "wrong" must be a compile error, and no other.
+func TestWrongCallsDoNotCompile(t *testing.T) {
+	t.Parallel()
+
+	const file = "pkg/archtest/testdata/wrongcalls/wrongcalls.go"
+	build := exec.Command("go", "build", "-gcflags=-e", "./"+path.Dir(file))
+	build.Dir = root
+	output, _ := build.CombinedOutput()
+
+	for i, line := range strings.Split(readFile(t, file), "\n") {
+		got := strings.Contains(string(output), fmt.Sprintf("wrongcalls.go:%d:", i+1))
+		if want := strings.HasSuffix(line, "// wrong"); got != want {
+			t.Errorf("line %d is a compile error: %v, want %v\n%s", i+1, got, want, output)
+		}
+	}
+}
