@@ -33,12 +33,8 @@ import (
 //go:embed api.binpb
 var descriptorSet []byte
 
-const (
-	// apiPackage is the proto package with the services that the gateway serves.
-	apiPackage = "tavolo.api.v1"
-	// title is the title of all documents.
-	title = "Tavolo"
-)
+// apiPackage is the proto package with the services that the gateway serves.
+const apiPackage = "tavolo.api.v1"
 
 // Alias is a short address of a method, for people who type addresses.
 type Alias struct {
@@ -83,9 +79,7 @@ func apiServices() (descriptors []protoreflect.ServiceDescriptor, err error) {
 	}
 
 	files.RangeFilesByPackage(apiPackage, func(f protoreflect.FileDescriptor) bool {
-		for i := range f.Services().Len() {
-			descriptors = append(descriptors, f.Services().Get(i))
-		}
+		descriptors = append(descriptors, elements(f.Services())...)
 		return true
 	})
 
@@ -96,9 +90,15 @@ func apiServices() (descriptors []protoreflect.ServiceDescriptor, err error) {
 	return descriptors, nil
 }
 
-func methods(s protoreflect.ServiceDescriptor) (descriptors []protoreflect.MethodDescriptor) {
-	for i := range s.Methods().Len() {
-		descriptors = append(descriptors, s.Methods().Get(i))
+// descriptorList is a list of the contract, such as the methods of a service.
+type descriptorList[T any] interface {
+	Len() int
+	Get(int) T
+}
+
+func elements[T any](list descriptorList[T]) (descriptors []T) {
+	for i := range list.Len() {
+		descriptors = append(descriptors, list.Get(i))
 	}
 	return descriptors
 }
@@ -122,12 +122,9 @@ func isReadOnly(m protoreflect.MethodDescriptor) bool {
 // takesCommand reports whether a method's request is a command.
 func takesCommand(m protoreflect.MethodDescriptor) bool {
 	bodies := (*commandv1.Command)(nil).ProtoReflect().Descriptor().Oneofs().ByName("of").Fields()
-	for i := range bodies.Len() {
-		if bodies.Get(i).Message().FullName() == m.Input().FullName() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(elements(bodies), func(body protoreflect.FieldDescriptor) bool {
+		return body.Message().FullName() == m.Input().FullName()
+	})
 }
 
 // grant returns the lowest grant that a method requires, as the contract names it: read, take_part, facilitate,

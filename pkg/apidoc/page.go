@@ -58,7 +58,7 @@ func Page(version string, aliases []Alias) ([]byte, error) {
 
 	for _, descriptor := range services {
 		service := pageService{Name: string(descriptor.Name()), Description: comment(descriptor)}
-		for _, m := range methods(descriptor) {
+		for _, m := range elements(descriptor.Methods()) {
 			method, err := newPageMethod(m, aliases)
 			if err != nil {
 				return nil, err
@@ -102,8 +102,7 @@ func newPageMethod(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod
 
 func newPageMessage(m protoreflect.MessageDescriptor) pageMessage {
 	message := pageMessage{Name: string(m.Name()), Description: comment(m)}
-	for i := range m.Fields().Len() {
-		f := m.Fields().Get(i)
+	for _, f := range elements(m.Fields()) {
 		message.Fields = append(message.Fields, pageField{f.JSONName(), typeName(f), comment(f)})
 	}
 	return message

@@ -10,13 +10,13 @@ import (
 // object is a JSON object.
 type object = map[string]any
 
-// describedString returns the schema of a string with a description.
-func describedString(description string) object {
-	return object{"type": "string", "description": description}
+// member returns the object at a path of keys in an embedded outline.
+func member(parent object, path ...string) object {
+	for _, key := range path {
+		parent = parent[key].(object)
+	}
+	return parent
 }
-
-// jsonContent returns the content of a request or a response in JSON.
-func jsonContent(schema object) object { return object{"application/json": object{"schema": schema}} }
 
 // schemas collects the messages and enumerations that a document references.
 type schemas struct {
@@ -33,8 +33,8 @@ func (s *schemas) markInRequest(m protoreflect.MessageDescriptor) {
 	}
 
 	s.inRequests[m.FullName()] = true
-	for i := range m.Fields().Len() {
-		if inner := m.Fields().Get(i).Message(); inner != nil {
+	for _, field := range elements(m.Fields()) {
+		if inner := field.Message(); inner != nil {
 			s.markInRequest(inner)
 		}
 	}
@@ -60,8 +60,7 @@ func (s *schemas) ref(d protoreflect.Descriptor) object {
 
 func (s *schemas) message(message protoreflect.MessageDescriptor) object {
 	properties, required := object{}, []string{}
-	for i := range message.Fields().Len() {
-		f := message.Fields().Get(i)
+	for _, f := range elements(message.Fields()) {
 		properties[f.JSONName()] = s.field(f)
 		if !f.HasPresence() {
 			required = append(required, f.JSONName())
@@ -77,8 +76,8 @@ func (s *schemas) message(message protoreflect.MessageDescriptor) object {
 	}
 
 	var oneofs []any
-	for i := range message.Oneofs().Len() {
-		if oneof := message.Oneofs().Get(i); !oneof.IsSynthetic() {
+	for _, oneof := range elements(message.Oneofs()) {
+		if !oneof.IsSynthetic() {
 			oneofs = append(oneofs, atMostOne(oneof))
 		}
 	}
@@ -93,8 +92,8 @@ func (s *schemas) message(message protoreflect.MessageDescriptor) object {
 // atMostOne returns a schema that allows at most one field of a oneof.
 func atMostOne(oneof protoreflect.OneofDescriptor) object {
 	var alternatives []any
-	for i := range oneof.Fields().Len() {
-		alternatives = append(alternatives, object{"required": []string{oneof.Fields().Get(i).JSONName()}})
+	for _, field := range elements(oneof.Fields()) {
+		alternatives = append(alternatives, object{"required": []string{field.JSONName()}})
 	}
 
 	none := object{"not": object{"anyOf": alternatives}}
@@ -151,8 +150,7 @@ func (s *schemas) value(f protoreflect.FieldDescriptor) object {
 func enumSchema(e protoreflect.EnumDescriptor) object {
 	var names []string
 	description := comment(e)
-	for i := range e.Values().Len() {
-		v := e.Values().Get(i)
+	for _, v := range elements(e.Values()) {
 		names = append(names, string(v.Name()))
 		description += "\n* `" + string(v.Name()) + "`: " + comment(v)
 	}

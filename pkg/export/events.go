@@ -1,6 +1,8 @@
 package export
 
 import (
+	"cmp"
+	_ "embed"
 	"encoding/xml"
 	"io"
 	"slices"
@@ -61,39 +63,20 @@ func codesWithPrefix(prefix string) (codes []string) {
 	return codes
 }
 
+// xesHead opens the element log, and declares the extensions and the attributes that all traces and events have.
+//
+//go:embed xes-head.xml
+var xesHead string
+
 type (
-	xesLog struct {
-		XMLName    xml.Name       `xml:"log"`
-		Version    string         `xml:"xes.version,attr"`
-		Features   string         `xml:"xes.features,attr"`
-		Namespace  string         `xml:"xmlns,attr"`
-		Extensions []xesExtension `xml:"extension"`
-		Globals    []xesGlobal    `xml:"global"`
-		Classifier xesClassifier  `xml:"classifier"`
-		Name       xesAttribute   `xml:"string"`
-		Traces     []*xesTrace    `xml:"trace"`
-	}
-	xesExtension struct {
-		Name   string `xml:"name,attr"`
-		Prefix string `xml:"prefix,attr"`
-		URI    string `xml:"uri,attr"`
-	}
-	xesGlobal struct {
-		Scope  string         `xml:"scope,attr"`
-		String []xesAttribute `xml:"string"`
-		Date   []xesAttribute `xml:"date"`
-	}
-	xesClassifier struct {
-		Name string `xml:"name,attr"`
-		Keys string `xml:"keys,attr"`
-	}
 	xesAttribute struct {
 		Key   string `xml:"key,attr"`
 		Value string `xml:"value,attr"`
 	}
 	xesTrace struct {
-		String []xesAttribute `xml:"string"`
-		Events []xesEvent     `xml:"event"`
+		String  []xesAttribute `xml:"string"`
+		XMLName xml.Name       `xml:"trace"`
+		Events  []xesEvent     `xml:"event"`
 	}
 	xesEvent struct {
 		String     []xesAttribute `xml:"string"`
@@ -105,29 +88,13 @@ type (
 // Keys of the standard extensions of XES.
 const xesName, xesTimestamp = "concept:name", "time:timestamp"
 
-func newXESLog(title string) *xesLog {
-	unnamed := []xesAttribute{{xesName, ""}}
-	return &xesLog{
-		Version: "1849.2016", Namespace: "http://www.xes-standard.org/",
-		Extensions: []xesExtension{
-			{"Concept", "concept", "http://www.xes-standard.org/concept.xesext"},
-			{"Time", "time", "http://www.xes-standard.org/time.xesext"},
-		},
-		Globals: []xesGlobal{
-			{Scope: "trace", String: unnamed},
-			{Scope: "event", String: unnamed, Date: []xesAttribute{{xesTimestamp, formatUTC(time.Unix(0, 0))}}},
-		},
-		Classifier: xesClassifier{"Event", xesName}, Name: xesAttribute{xesName, title},
-	}
-}
-
 // WriteXES writes the table of events as an event log. Events have names in the given language and their stable
 // code. Events of sessions belong to no item and are omitted.
 func WriteXES(w io.Writer, t *Table, lang string) error {
 	itemColumn, eventColumn, actColumn := t.columnIndex("item"), t.columnIndex("event"), t.columnIndex("act")
 	timeColumn := t.columnIndex("occurred_at")
 
-	log := newXESLog(t.Labels.In(lang))
+	var ordered []*xesTrace
 	traces := map[string]*xesTrace{}
 	for _, row := range t.Rows {
 		item, _ := row[itemColumn].(string)
@@ -140,7 +107,7 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 		if trace == nil {
 			trace = &xesTrace{String: []xesAttribute{{xesName, caseID}}}
 			traces[caseID] = trace
-			log.Traces = append(log.Traces, trace)
+			ordered = append(ordered, trace)
 		}
 
 		code, occurredAt := row[eventColumn].(string), row[timeColumn].(time.Time)
@@ -160,15 +127,22 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 		trace.Events = append(trace.Events, xesEvent{attributes, timestamp, occurredAt})
 	}
 
-	for _, trace := range log.Traces { // chronological order, independent of when the events were recorded
+	for _, trace := range ordered { // chronological order, independent of when the events were recorded
 		slices.SortStableFunc(trace.Events, func(a, b xesEvent) int { return a.occurredAt.Compare(b.occurredAt) })
 	}
 
-	if _, err := io.WriteString(w, xml.Header); err != nil {
+	if _, err := io.WriteString(w, xesHead); err != nil {
 		return err
 	}
 
 	encoder := xml.NewEncoder(w)
-	encoder.Indent("", " ")
-	return encoder.Encode(log)
+	encoder.Indent(" ", " ")
+	title := xml.StartElement{Name: xml.Name{Local: "string"}}
+	err := cmp.Or(encoder.EncodeElement(xesAttribute{xesName, t.In(lang)}, title), encoder.Encode(ordered))
+	if err != nil {
+		return err
+	}
+
+	_, err = io.WriteString(w, "\n</log>")
+	return err
 }
