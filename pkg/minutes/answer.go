@@ -3,6 +3,7 @@ package minutes
 import (
 	"encoding/csv"
 	"encoding/json"
+	"fmt"
 	"io"
 	"strconv"
 	"strings"
@@ -71,9 +72,7 @@ func AnswerOf(response *apiv1.ListRolesResponse) *Answer {
 			Outcome: Outcome(Word(d.Outcome)), StatedOutcome: Outcome(Word(d.StatedOutcome)),
 			ClosedAt: d.ClosedAt.AsTime().UTC(), Winners: d.Winners, Tied: d.Tied, Roles: []AnswerRole{},
 		}
-		for _, judgement := range d.Roles {
-			decision.Roles = append(decision.Roles, RoleOf(judgement))
-		}
+		decision.Roles = append(decision.Roles, convert(d.Roles, RoleOf)...)
 		answer.Decisions = append(answer.Decisions, decision)
 	}
 
@@ -85,24 +84,16 @@ func RoleOf(judgement *apiv1.Judgement) AnswerRole {
 	role := AnswerRole{
 		Who: judgement.Who, Role: judgement.Role, Rule: judgement.Rule, Reason: judgement.Reason,
 		RoleAtDecision: judgement.RoleAtDecision, Power: judgement.Power, Shapley: judgement.Shapley,
-		Flags: judgement.Flags, CanStop: judgement.CanStop, Evidence: judgement.Evidence,
+		Flags: append([]string{}, judgement.Flags...), Evidence: append([]uint64{}, judgement.Evidence...), // never null
+		CanStop: judgement.CanStop,
 	}
 
 	switch judgement.Pivotal {
-	case "true":
-		role.Pivotal = true
-	case "false":
-		role.Pivotal = false
+	case "true", "false":
+		role.Pivotal = judgement.Pivotal == "true"
 	case "":
 	default:
 		role.Pivotal = judgement.Pivotal
-	}
-
-	if role.Flags == nil {
-		role.Flags = []string{}
-	}
-	if role.Evidence == nil {
-		role.Evidence = []uint64{}
 	}
 
 	return role
@@ -131,20 +122,13 @@ func (a *Answer) WriteCSV(w io.Writer) error {
 
 	rows := [][]string{header}
 	for _, decision := range a.Decisions {
-
 		for _, role := range decision.Roles {
 			pivotal := ""
-			switch value := role.Pivotal.(type) {
-			case bool:
-				pivotal = strconv.FormatBool(value)
-			case string:
-				pivotal = value
+			if role.Pivotal != nil {
+				pivotal = fmt.Sprint(role.Pivotal)
 			}
 
-			var evidence []string
-			for _, sequence := range role.Evidence {
-				evidence = append(evidence, strconv.FormatUint(sequence, 10))
-			}
+			evidence := convert(role.Evidence, func(sequence uint64) string { return strconv.FormatUint(sequence, 10) })
 
 			rows = append(rows, append([]string{
 				decision.Department, decision.Initiative, decision.Session, decision.ID, string(decision.Outcome),

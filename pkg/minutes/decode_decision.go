@@ -2,8 +2,6 @@ package minutes
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"time"
 )
 
@@ -23,7 +21,8 @@ var decisionObject = object[Decision]{
 		headCountField("present_count", func(d *Decision) **HeadCount { return &d.PresentCount }),
 		objectField("tally", &tallyObject, func(d *Decision) **Tally { return &d.Tally }),
 		constituencyMapField("tally_by_constituency", &tallyObject,
-			func(d *Decision) *map[Constituency]Tally { return &d.TallyByConstituency }, tallyObject.read, tallyObject.write),
+			func(d *Decision) *map[Constituency]Tally { return &d.TallyByConstituency },
+			tallyObject.read, func(t Tally) *node { return tallyObject.write(&t) }),
 		flagField("claimed_consensus", false, func(d *Decision) *bool { return &d.ClaimedConsensus }),
 		wordField("claimed_outcome", outcomes, "", func(d *Decision) *Outcome { return &d.ClaimedOutcome }),
 		wordField("stated_outcome", statedOutcomes, "", func(d *Decision) *Outcome { return &d.StatedOutcome }),
@@ -36,7 +35,7 @@ var decisionObject = object[Decision]{
 
 // constituencyMapField is a map from constituency codes to values.
 func constituencyMapField[T, V any](
-	key string, child shape, locate func(*T) *map[Constituency]V, read func(*reader, *node) V, write func(*V) *node,
+	key string, child shape, locate func(*T) *map[Constituency]V, read func(*reader, *node) V, write func(V) *node,
 ) field[T] {
 	return field[T]{
 		key: key, child: child,
@@ -62,20 +61,10 @@ func constituencyMapField[T, V any](
 			}
 		},
 		write: func(from *T) *node {
-			values := *locate(from)
-			if len(values) == 0 {
+			if len(*locate(from)) == 0 {
 				return nil
 			}
-
-			n := &node{kind: objectNode, inline: true}
-			for _, code := range slices.Sorted(maps.Keys(values)) {
-				value := values[code]
-				child := write(&value)
-				child.key = string(code)
-				n.children = append(n.children, child)
-			}
-
-			return n
+			return newMapNode(*locate(from), write)
 		},
 	}
 }
@@ -155,23 +144,16 @@ func ruleDefaults(r Rule) Rule {
 }
 
 func fractionField[T any](key string, locate func(*T) *Fraction) field[T] {
-	return field[T]{
-		key: key,
-		read: func(r *reader, n *node, into *T) {
-			f, ok := parseFraction(n.value)
-			if n.kind != textNode || !ok {
-				r.refuseType(n, "minutes/fraction")
-				return
-			}
-			*locate(into) = f
-		},
-		write: func(from *T) *node {
-			if *locate(from) == (Fraction{}) {
-				return nil
-			}
-			return newTextNode(locate(from).String())
-		},
+	return valueField(key, Fraction{}, locate, readFraction, func(f Fraction) *node { return newTextNode(f.String()) })
+}
+
+func readFraction(r *reader, n *node) Fraction {
+	f, ok := parseFraction(n.value)
+	if n.kind != textNode || !ok {
+		r.refuseType(n, "minutes/fraction")
+		return Fraction{}
 	}
+	return f
 }
 
 func thresholdField[T any](key string, locate func(*T) *Threshold, defaultValue func(*T) Threshold) field[T] {
@@ -193,7 +175,7 @@ func thresholdField[T any](key string, locate func(*T) *Threshold, defaultValue 
 
 func (r *reader) threshold(n *node) Threshold {
 	if n.kind == numberNode {
-		if votes, ok := r.wholeNumber(n, 1); ok {
+		if votes := r.wholeNumber(n, 1); votes > 0 {
 			return Threshold{Kind: ThresholdVotes, Votes: votes}
 		}
 		return Threshold{}
@@ -237,8 +219,7 @@ var quorumObject = object[Quorum]{
 		fractionField("fraction", func(q *Quorum) *Fraction { return &q.Fraction }),
 		numberField("count", 1, 0, func(q *Quorum) *int64 { return &q.Count }),
 		constituencyMapField("constituencies", nil, func(q *Quorum) *map[Constituency]int64 { return &q.Constituencies },
-			func(r *reader, n *node) int64 { v, _ := r.wholeNumber(n, 1); return v },
-			func(v *int64) *node { return newNumberNode(*v) }),
+			numberReader(1), newNumberNode),
 		flagField("by_weight", false, func(q *Quorum) *bool { return &q.ByWeight }),
 	},
 }
@@ -268,8 +249,8 @@ var electorObject = object[Elector]{
 		wordField("ballot_by", ballotsBy, "", func(e *Elector) *BallotBy { return &e.BallotBy }),
 		flagField("late", false, func(e *Elector) *bool { return &e.Late }),
 		flagField("left", false, func(e *Elector) *bool { return &e.Left }),
-		choicesField("choices", func(e *Elector) **Choices { return &e.Choices }),
-		rankingField("ranking", func(e *Elector) **Ranking { return &e.Ranking }),
+		optionalField("choices", func(e *Elector) **Choices { return &e.Choices }, readChoices, choicesNode),
+		optionalField("ranking", func(e *Elector) **Ranking { return &e.Ranking }, readRanking, rankingNode),
 	},
 }
 
@@ -300,20 +281,8 @@ var actObject = object[Act]{
 		idField("by", func(a *Act) *string { return &a.By }),
 		idField("objector", func(a *Act) *string { return &a.Objector }),
 		flagField("allowed_by_rule", false, func(a *Act) *bool { return &a.AllowedByRule }),
-		{
-			key: "same_as_outcome",
-			read: func(r *reader, n *node, into *Act) {
-				if v, ok := r.flag(n); ok {
-					into.SameAsOutcome = &v
-				}
-			},
-			write: func(from *Act) *node {
-				if from.SameAsOutcome == nil {
-					return nil
-				}
-				return newFlagNode(*from.SameAsOutcome)
-			},
-		},
+		optionalField("same_as_outcome", func(a *Act) **bool { return &a.SameAsOutcome },
+			readFlag, func(same *bool) *node { return newFlagNode(*same) }),
 		idField("owner", func(a *Act) *string { return &a.Owner }),
 		deadlineField("due", func(a *Act) *Deadline { return &a.Due }),
 		dayOrMoment("at", func(a *Act) (*time.Time, *bool) { return &a.At, &a.WholeDay }),

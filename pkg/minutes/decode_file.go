@@ -80,12 +80,8 @@ var participantObject = object[Participant]{
 		wordField("body", bodies, "", func(p *Participant) *Body { return &p.Body }),
 		codesField("speaks_for", nil, readConstituency, func(p *Participant) *[]Constituency { return &p.SpeaksFor }),
 		{
-			key: "present",
-			read: func(r *reader, n *node, into *Participant) {
-				if v, ok := r.flag(n); ok {
-					into.Absent = !v
-				}
-			},
+			key:  "present",
+			read: func(r *reader, n *node, into *Participant) { into.Absent = !readFlag(r, n) && n.kind == flagNode },
 			write: func(from *Participant) *node {
 				if !from.Absent || from.Excused {
 					return nil
@@ -129,11 +125,8 @@ var officeWords = toStrings(offices)
 func readOffice(r *reader, n *node) string { return r.word(n, officeWords) }
 
 func constituencyField[T any](key string, locate func(*T) *Constituency) field[T] {
-	return field[T]{
-		key:   key,
-		read:  func(r *reader, n *node, into *T) { *locate(into) = Constituency(readConstituency(r, n)) },
-		write: func(from *T) *node { return newTextNode(string(*locate(from))) },
-	}
+	read := func(r *reader, n *node) Constituency { return Constituency(readConstituency(r, n)) }
+	return valueField(key, "", locate, read, newTextNode)
 }
 
 var constituencyWords = toStrings(constituencies)

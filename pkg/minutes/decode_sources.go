@@ -40,19 +40,8 @@ var employedUsersObject = object[EmployedUsers]{
 	name: "employed_users", inline: true,
 	fields: []field[EmployedUsers]{
 		numberField("asked", 0, 0, func(e *EmployedUsers) *int64 { return &e.Asked }),
-		{
-			key: "answered",
-			read: func(r *reader, n *node, into *EmployedUsers) {
-				people, _ := r.wholeNumber(n, 0)
-				into.Answered = &people
-			},
-			write: func(from *EmployedUsers) *node {
-				if from.Answered == nil {
-					return nil
-				}
-				return newNumberNode(*from.Answered)
-			},
-		},
+		optionalField("answered", func(e *EmployedUsers) **int64 { return &e.Answered },
+			numberReader(0), func(people *int64) *node { return newNumberNode(*people) }),
 	},
 }
 
@@ -93,21 +82,11 @@ var sourceReplyObject = object[SourceReply]{
 // countedSourcesField lists sources by their ids. An empty list differs from an omitted one.
 var countedSourcesField = func() field[Decision] {
 	ids := codesField("sources", nil, readID, func(list *[]string) *[]string { return list }).writeEmpty()
-	return field[Decision]{
-		key: ids.key,
-		read: func(r *reader, n *node, into *Decision) {
-			list := []string{}
-			ids.read(r, n, &list)
-			list = append([]string{}, list...)
-			into.Sources = &list
-		},
-		write: func(from *Decision) *node {
-			if from.Sources == nil {
-				return nil
-			}
-			return ids.write(from.Sources)
-		},
+	read := func(r *reader, n *node) (list []string) {
+		ids.read(r, n, &list)
+		return append([]string{}, list...)
 	}
+	return optionalField(ids.key, func(d *Decision) **[]string { return &d.Sources }, read, ids.write)
 }()
 
 // wordingField is a required text that must not be empty.
@@ -126,22 +105,12 @@ func wordingField[T any](key string, locate func(*T) *string) field[T] {
 }
 
 func countField[T any](key string, locate func(*T) *Count) field[T] {
-	return field[T]{
-		key:  key,
-		read: func(r *reader, n *node, into *T) { *locate(into) = readCount(r, n) },
-		write: func(from *T) *node {
-			if *locate(from) == 0 {
-				return nil
-			}
-			return countNode(locate(from))
-		},
-	}
+	return valueField(key, 0, locate, readCount, func(c Count) *node { return countNode(&c) })
 }
 
 func readCount(r *reader, n *node) Count {
 	if n.kind == numberNode {
-		people, _ := r.wholeNumber(n, 0)
-		return Count(people)
+		return Count(r.wholeNumber(n, 0))
 	}
 
 	for count, word := range countWords {

@@ -64,21 +64,19 @@ var documentObject = object[Document]{
 	name: "document", inline: true,
 	fields: []field[Document]{
 		textField("title", func(d *Document) *string { return &d.Title }).asRequired(),
-		{
-			key: "url", required: true,
-			read: func(r *reader, n *node, into *Document) {
-				address, err := url.Parse(n.value)
-				isWebAddress := err == nil && address.Host != "" && (address.Scheme == "http" || address.Scheme == "https")
-				if n.kind != textNode || !isWebAddress {
-					r.refuseType(n, "minutes/url")
-					return
-				}
-				into.URL = n.value
-			},
-			write: func(from *Document) *node { return newTextNode(from.URL) },
-		},
+		valueField("url", "", func(d *Document) *string { return &d.URL }, readURL, newTextNode).asRequired(),
 		idField("by", func(d *Document) *string { return &d.By }),
 	},
+}
+
+func readURL(r *reader, n *node) string {
+	address, err := url.Parse(n.value)
+	isWebAddress := err == nil && address.Host != "" && (address.Scheme == "http" || address.Scheme == "https")
+	if n.kind != textNode || !isWebAddress {
+		r.refuseType(n, "minutes/url")
+		return ""
+	}
+	return n.value
 }
 
 var amendmentObject = object[Amendment]{

@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,11 +43,7 @@ func (o *object[T]) describe(visit func(object, key string, required bool, words
 }
 
 func (o *object[T]) keys() []string {
-	keys := make([]string, len(o.fields))
-	for i, f := range o.fields {
-		keys[i] = f.key
-	}
-	return keys
+	return convert(o.fields, func(f field[T]) string { return f.key })
 }
 
 func (o *object[T]) read(r *reader, n *node) T {
@@ -145,74 +142,90 @@ func (f field[T]) writeEmpty() field[T] {
 
 // Constructors of fields, one for each type of value. The function locate returns the address of the value in T.
 
-func textField[T any](key string, locate func(*T) *string) field[T] {
+// valueField is a key with one value. It is not written if it has the default.
+func valueField[T any, V comparable](
+	key string, defaultValue V, locate func(*T) *V, read func(*reader, *node) V, write func(V) *node,
+) field[T] {
 	return field[T]{
-		key: key,
-		read: func(r *reader, n *node, into *T) {
-			if n.kind != textNode && n.kind != numberNode {
-				r.refuseType(n, "minutes/expects-text")
-				return
+		key:  key,
+		read: func(r *reader, n *node, into *T) { *locate(into) = read(r, n) },
+		write: func(from *T) *node {
+			if *locate(from) == defaultValue {
+				return nil
 			}
-			if n.cutAtComment {
-				r.remarkAt(n.line, n.column, n.path(), "minutes/comment-in-text", "key", key)
-			}
-			*locate(into) = n.value
+			return write(*locate(from))
 		},
-		write: func(from *T) *node { return newTextNode(*locate(from)) },
+	}
+}
+
+// optionalField is a key whose absence differs from every value.
+func optionalField[T, V any](
+	key string, locate func(*T) **V, read func(*reader, *node) V, write func(*V) *node,
+) field[T] {
+	return valueField(key, nil, locate, func(r *reader, n *node) *V { return new(read(r, n)) }, write)
+}
+
+func textField[T any](key string, locate func(*T) *string) field[T] {
+	return valueField(key, "", locate, textReader(key), newTextNode)
+}
+
+func textReader(key string) func(*reader, *node) string {
+	return func(r *reader, n *node) string {
+		if n.kind != textNode && n.kind != numberNode {
+			r.refuseType(n, "minutes/expects-text")
+			return ""
+		}
+		if n.cutAtComment {
+			r.remarkAt(n.line, n.column, n.path(), "minutes/comment-in-text", "key", key)
+		}
+		return n.value
 	}
 }
 
 // textsField is a list of texts.
 func textsField[T any](key string, locate func(*T) *[]string) field[T] {
-	entryField := textField(key, func(s *string) *string { return s })
 	return field[T]{
-		key: key,
-		read: func(r *reader, n *node, into *T) {
-			*locate(into) = readList(r, n, func(r *reader, n *node) (s string) {
-				entryField.read(r, n, &s)
-				return s
-			})
+		key:  key,
+		read: func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, textReader(key)) },
+		write: func(from *T) *node {
+			return newListNode(*locate(from), true, func(s *string) *node { return newTextNode(*s) })
 		},
-		write: func(from *T) *node { return newListNode(*locate(from), true, entryField.write) },
 	}
 }
 
-func newTextNode(s string) *node {
+func newTextNode[W ~string](s W) *node {
 	if s == "" {
 		return nil
 	}
-	return &node{kind: textNode, value: s}
+	return &node{kind: textNode, value: string(s)}
+}
+
+// newCodeNode returns an id or a word as the entry of a list.
+func newCodeNode[W ~string](code *W) *node { return &node{kind: textNode, value: string(*code)} }
+
+// newDateNode returns a day or a time, which YAML has without quotes.
+func newDateNode[W ~string](date W) *node {
+	return &node{kind: textNode, value: string(date), bare: true}
 }
 
 func idField[T any](key string, locate func(*T) *string) field[T] {
-	return field[T]{
-		key:   key,
-		read:  func(r *reader, n *node, into *T) { *locate(into), _ = r.id(n) },
-		write: func(from *T) *node { return newTextNode(*locate(from)) },
-	}
+	return valueField(key, "", locate, readID, newTextNode)
 }
 
-// id reads an id. It accepts a number as written, because ids are text.
-func (r *reader) id(n *node) (id string, ok bool) {
+// readID reads an id. It accepts a number as written, because ids are text.
+func readID(r *reader, n *node) string {
 	if n.kind != textNode && n.kind != numberNode || !validID(n.value) {
 		r.refuseType(n, "minutes/id")
-		return "", false
+		return ""
 	}
-	return n.value, true
+	return n.value
 }
 
 func wordField[T any, W ~string](key string, words []W, defaultValue W, locate func(*T) *W) field[T] {
 	allowed := toStrings(words)
-	return field[T]{
-		key: key, words: allowed,
-		read: func(r *reader, n *node, into *T) { *locate(into) = W(r.word(n, allowed)) },
-		write: func(from *T) *node {
-			if *locate(from) == defaultValue {
-				return nil
-			}
-			return newTextNode(string(*locate(from)))
-		},
-	}
+	f := valueField(key, defaultValue, locate, func(r *reader, n *node) W { return W(r.word(n, allowed)) }, newTextNode)
+	f.words = allowed
+	return f
 }
 
 func toStrings[W ~string](words []W) []string {
@@ -240,27 +253,22 @@ func (r *reader) word(n *node, allowed []string) string {
 }
 
 func numberField[T any](key string, minimum, defaultValue int64, locate func(*T) *int64) field[T] {
-	return field[T]{
-		key:  key,
-		read: func(r *reader, n *node, into *T) { *locate(into), _ = r.wholeNumber(n, minimum) },
-		write: func(from *T) *node {
-			if *locate(from) == defaultValue {
-				return nil
-			}
-			return newNumberNode(*locate(from))
-		},
-	}
+	return valueField(key, defaultValue, locate, numberReader(minimum), newNumberNode)
+}
+
+func numberReader(minimum int64) func(*reader, *node) int64 {
+	return func(r *reader, n *node) int64 { return r.wholeNumber(n, minimum) }
 }
 
 func newNumberNode(v int64) *node { return &node{kind: numberNode, value: formatInt(v)} }
 
 func formatInt(v int64) string { return strconv.FormatInt(v, 10) }
 
-// wholeNumber reads a whole number from minimum to MaxNumber, written only with digits.
-func (r *reader) wholeNumber(n *node, minimum int64) (number int64, ok bool) {
+// wholeNumber reads a whole number from minimum to MaxNumber, written only with digits. It returns 0 if it refuses it.
+func (r *reader) wholeNumber(n *node, minimum int64) int64 {
 	if n.kind != numberNode || strings.Trim(n.value, "+-0123456789") != "" {
 		r.refuseType(n, "minutes/expects-whole-number")
-		return 0, false
+		return 0
 	}
 
 	number, err := strconv.ParseInt(n.value, 10, 64)
@@ -271,10 +279,10 @@ func (r *reader) wholeNumber(n *node, minimum int64) (number int64, ok bool) {
 	case err != nil || number > MaxNumber:
 		r.decodeProblem(n, "minutes/number-too-large", "found", shortenNumber(n.value), "most", strconv.Itoa(MaxNumber))
 	default:
-		return number, true
+		return number
 	}
 
-	return 0, false
+	return 0
 }
 
 // shortenNumber shortens a long number for a message.
@@ -287,43 +295,24 @@ func shortenNumber(s string) string {
 }
 
 func flagField[T any](key string, defaultValue bool, locate func(*T) *bool) field[T] {
-	return field[T]{
-		key:  key,
-		read: func(r *reader, n *node, into *T) { *locate(into), _ = r.flag(n) },
-		write: func(from *T) *node {
-			if *locate(from) == defaultValue {
-				return nil
-			}
-			return newFlagNode(*locate(from))
-		},
-	}
+	return valueField(key, defaultValue, locate, readFlag, newFlagNode)
 }
 
 func newFlagNode(v bool) *node { return &node{kind: flagNode, value: strconv.FormatBool(v)} }
 
-func (r *reader) flag(n *node) (v, ok bool) {
+func readFlag(r *reader, n *node) bool {
 	if n.kind != flagNode {
 		r.refuseType(n, "minutes/expects-true-or-false")
-		return false, false
+		return false
 	}
-	return strings.EqualFold(n.value, "true"), true
+	return strings.EqualFold(n.value, "true")
 }
 
 // objectField is an optional object.
 func objectField[T, E any](key string, o *object[E], locate func(*T) **E) field[T] {
-	return field[T]{
-		key: key, child: o,
-		read: func(r *reader, n *node, into *T) {
-			v := o.read(r, n)
-			*locate(into) = &v
-		},
-		write: func(from *T) *node {
-			if *locate(from) == nil {
-				return nil
-			}
-			return o.write(*locate(from))
-		},
-	}
+	f := optionalField(key, locate, o.read, o.write)
+	f.child = o
+	return f
 }
 
 // requiredObjectField is a required object.
@@ -371,6 +360,17 @@ func newListNode[E any](list []E, inline bool, write func(*E) *node) *node {
 	return n
 }
 
+// newMapNode returns an object on one line, with its keys sorted.
+func newMapNode[K ~string, V any](values map[K]V, write func(V) *node) *node {
+	n := &node{kind: objectNode, inline: true}
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		child := write(values[key])
+		child.key = string(key)
+		n.children = append(n.children, child)
+	}
+	return n
+}
+
 // codesField is a list of ids, words or constituencies without duplicates.
 func codesField[T any, W ~string](
 	key string, words []W, read func(*reader, *node) string, locate func(*T) *[]W,
@@ -388,13 +388,6 @@ func codesField[T any, W ~string](
 			}
 			*locate(into) = list
 		},
-		write: func(from *T) *node {
-			return newListNode(*locate(from), true, func(w *W) *node { return &node{kind: textNode, value: string(*w)} })
-		},
+		write: func(from *T) *node { return newListNode(*locate(from), true, newCodeNode) },
 	}
-}
-
-func readID(r *reader, n *node) string {
-	id, _ := r.id(n)
-	return id
 }

@@ -2,21 +2,19 @@ package minutes
 
 import (
 	"cmp"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 )
 
 // Fields for days, times and numbers of people.
 
-// moment reads a date with a time. It adds a remark if Italy did not have the stated offset then.
-func (r *reader) moment(n *node) (t time.Time, ok bool) {
+// readMoment reads a date with a time. It adds a remark if Italy did not have the stated offset then.
+func readMoment(r *reader, n *node) time.Time {
 	t, err := parseMoment(n.value)
 	if n.kind != textNode || err != nil {
 		r.refuseType(n, "minutes/time")
-		return time.Time{}, false
+		return time.Time{}
 	}
 
 	if italianOffset, isMistaken := hasOtherSeasonsOffset(t); isMistaken {
@@ -26,23 +24,19 @@ func (r *reader) moment(n *node) (t time.Time, ok bool) {
 		)
 	}
 
-	return t, true
+	return t
 }
 
 func momentNode(t time.Time) *node {
 	if t.IsZero() {
 		return nil
 	}
-	return &node{kind: textNode, value: formatMoment(t), bare: true}
+	return newDateNode(formatMoment(t))
 }
 
 // momentField is a date with a time.
 func momentField[T any](key string, locate func(*T) *time.Time) field[T] {
-	return field[T]{
-		key:   key,
-		read:  func(r *reader, n *node, into *T) { *locate(into), _ = r.moment(n) },
-		write: func(from *T) *node { return momentNode(*locate(from)) },
-	}
+	return valueField(key, time.Time{}, locate, readMoment, momentNode)
 }
 
 // isDay reports whether a node has a date without a time.
@@ -63,7 +57,7 @@ func dayOrMoment[T any](key string, locate func(*T) (moment *time.Time, wholeDay
 		read: func(r *reader, n *node, into *T) {
 			moment, wholeDay := locate(into)
 			if !isDay(n) {
-				*moment, _ = r.moment(n)
+				*moment = readMoment(r, n)
 				return
 			}
 
@@ -78,7 +72,7 @@ func dayOrMoment[T any](key string, locate func(*T) (moment *time.Time, wholeDay
 		write: func(from *T) *node {
 			moment, wholeDay := locate(from)
 			if *wholeDay && !moment.IsZero() {
-				return &node{kind: textNode, value: formatDay(*moment), bare: true}
+				return newDateNode(formatDay(*moment))
 			}
 			return momentNode(*moment)
 		},
@@ -89,26 +83,21 @@ var hourForm = regexp.MustCompile(`^([0-9]{1,2})[:.]([0-9]{2})$`)
 
 // clockField is a date with a time, or a time on the day of the session.
 func clockField[T any](key string, locate func(*T) *time.Time) field[T] {
-	return field[T]{
-		key: key,
-		read: func(r *reader, n *node, into *T) {
-			match := hourForm.FindStringSubmatch(n.value)
-			if match == nil || n.kind == flagNode {
-				*locate(into), _ = r.moment(n)
-				return
-			}
+	return valueField(key, time.Time{}, locate, readClock, momentNode)
+}
 
-			hour := strings.Repeat("0", 2-len(match[1])) + match[1] + ":" + match[2]
-			t, err := parseMoment(r.sessionDay(n) + "T" + hour)
-			if err != nil {
-				r.refuseType(n, "minutes/time")
-				return
-			}
-
-			*locate(into) = t
-		},
-		write: func(from *T) *node { return momentNode(*locate(from)) },
+func readClock(r *reader, n *node) time.Time {
+	match := hourForm.FindStringSubmatch(n.value)
+	if match == nil || n.kind == flagNode {
+		return readMoment(r, n)
 	}
+
+	hour := strings.Repeat("0", 2-len(match[1])) + match[1] + ":" + match[2]
+	t, err := parseMoment(r.sessionDay(n) + "T" + hour)
+	if err != nil {
+		r.refuseType(n, "minutes/time")
+	}
+	return t
 }
 
 // sessionDay returns the day on which the session began, as written. If it cannot be read, and so is already
@@ -134,23 +123,16 @@ func (r *reader) sessionDay(n *node) string {
 
 // deadlineField is a whole day, or a date with a time.
 func deadlineField[T any](key string, locate func(*T) *Deadline) field[T] {
-	return field[T]{
-		key: key,
-		read: func(r *reader, n *node, into *T) {
-			due, err := parseDeadline(n.value)
-			if n.kind != textNode || err != nil {
-				r.refuseType(n, "minutes/due")
-				return
-			}
-			*locate(into) = due
-		},
-		write: func(from *T) *node {
-			if *locate(from) == (Deadline{}) {
-				return nil
-			}
-			return &node{kind: textNode, value: locate(from).String(), bare: true}
-		},
+	return valueField(key, Deadline{}, locate, readDeadline, func(d Deadline) *node { return newDateNode(d.String()) })
+}
+
+func readDeadline(r *reader, n *node) Deadline {
+	due, err := parseDeadline(n.value)
+	if n.kind != textNode || err != nil {
+		r.refuseType(n, "minutes/due")
+		return Deadline{}
 	}
+	return due
 }
 
 // undeclared is the key for people whose constituency is unknown.
@@ -158,27 +140,22 @@ const undeclared = "undeclared"
 
 // headCountField is a number of people, or numbers by constituency.
 func headCountField[T any](key string, locate func(*T) **HeadCount) field[T] {
-	return field[T]{
-		key:  key,
-		read: func(r *reader, n *node, into *T) { *locate(into) = r.headCount(n) },
-		write: func(from *T) *node {
-			if *locate(from) == nil || len(**locate(from)) == 0 {
-				return nil
-			}
-			count := **locate(from)
-			if total, found := count[""]; found && len(count) == 1 {
-				return newNumberNode(total)
-			}
-			return count.node()
-		},
-	}
+	return valueField(key, nil, locate, (*reader).headCount, func(count *HeadCount) *node {
+		if len(*count) == 0 {
+			return nil
+		}
+		if total, found := (*count)[""]; found && len(*count) == 1 {
+			return newNumberNode(total)
+		}
+		return count.node()
+	})
 }
 
 // headCount reads a number of people, or numbers by constituency. It returns nil if there are no people.
 func (r *reader) headCount(n *node) *HeadCount {
 	count, total := HeadCount{}, int64(0)
 	add := func(code Constituency, entry *node) {
-		if people, ok := r.wholeNumber(entry, 0); ok && people > 0 {
+		if people := r.wholeNumber(entry, 0); people > 0 {
 			count[code] = people
 			total += people
 		}
@@ -212,11 +189,9 @@ func (r *reader) headCount(n *node) *HeadCount {
 
 // node writes the numbers by constituency.
 func (h HeadCount) node() *node {
-	n := &node{kind: objectNode, inline: true}
-	for _, code := range slices.Sorted(maps.Keys(h)) {
-		child := newNumberNode(h[code])
-		child.key = cmp.Or(string(code), undeclared)
-		n.children = append(n.children, child)
+	n := newMapNode(h, newNumberNode)
+	for _, child := range n.children {
+		child.key = cmp.Or(child.key, undeclared)
 	}
 	return n
 }

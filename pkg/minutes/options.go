@@ -61,95 +61,63 @@ var optionObject = object[Option]{
 	},
 }
 
-func choicesField(key string, locate func(*Elector) **Choices) field[Elector] {
-	return field[Elector]{
-		key: key,
-		read: func(r *reader, n *node, into *Elector) {
-			chosen := Choices{}
-			switch n.kind {
-			case objectNode:
-				for _, child := range n.children {
-					chosen[child.key], _ = r.wholeNumber(child, 1)
-				}
-			case listNode:
-				for _, child := range n.children {
-					id, _ := r.id(child)
-					if id != "" && chosen[id] > 0 {
-						r.decodeProblem(child, "minutes/duplicate-entry", "id", shorten(id))
-					}
-					chosen[id] = 1
-				}
-			default:
-				id, _ := r.id(n)
-				chosen[id] = 1
-			}
-
-			*locate(into) = &chosen
-		},
-		write: func(from *Elector) *node {
-			chosen := *locate(from)
-			if chosen == nil {
-				return nil
-			}
-
-			ids, hasDots := slices.Sorted(maps.Keys(*chosen)), false
-			for _, n := range *chosen {
-				hasDots = hasDots || n > 1
-			}
-
-			if !hasDots {
-				return newListNode(ids, true, func(id *string) *node { return &node{kind: textNode, value: *id} })
-			}
-
-			n := &node{kind: objectNode, inline: true}
-			for _, id := range ids {
-				child := newNumberNode((*chosen)[id])
-				child.key = id
-				n.children = append(n.children, child)
-			}
-
-			return n
-		},
+func readChoices(r *reader, n *node) Choices {
+	chosen := Choices{}
+	switch n.kind {
+	case objectNode:
+		for _, child := range n.children {
+			chosen[child.key] = r.wholeNumber(child, 1)
+		}
+	case listNode:
+		for _, id := range readList(r, n, distinctIDReader()) {
+			chosen[id] = 1
+		}
+	default:
+		chosen[readID(r, n)] = 1
 	}
+
+	return chosen
 }
 
-func rankingField(key string, locate func(*Elector) **Ranking) field[Elector] {
-	return field[Elector]{
-		key: key,
-		read: func(r *reader, n *node, into *Elector) {
-			seen := map[string]bool{}
-			readOption := func(r *reader, n *node) string {
-				id, _ := r.id(n)
-				if id != "" && seen[id] {
-					r.decodeProblem(n, "minutes/duplicate-entry", "id", shorten(id))
-				}
-				seen[id] = true
-				return id
-			}
+// choicesNode returns a list of the options, or their dots if any has more than one.
+func choicesNode(chosen *Choices) *node {
+	for _, dots := range *chosen {
+		if dots > 1 {
+			return newMapNode(*chosen, newNumberNode)
+		}
+	}
+	return newListNode(slices.Sorted(maps.Keys(*chosen)), true, newCodeNode)
+}
 
-			order := Ranking(readList(r, n, func(r *reader, place *node) []string {
-				if place.kind == listNode {
-					return readList(r, place, readOption)
-				}
-				return []string{readOption(r, place)}
-			}))
+func readRanking(r *reader, n *node) Ranking {
+	readOption := distinctIDReader()
+	return readList(r, n, func(r *reader, place *node) []string {
+		if place.kind == listNode {
+			return readList(r, place, readOption)
+		}
+		return []string{readOption(r, place)}
+	})
+}
 
-			*locate(into) = &order
-		},
-		write: func(from *Elector) *node {
-			order := *locate(from)
-			if order == nil {
-				return nil
-			}
+func rankingNode(order *Ranking) *node {
+	return newListNode(*order, true, func(place *[]string) *node {
+		if len(*place) == 1 {
+			return newCodeNode(&(*place)[0])
+		}
+		return newListNode(*place, true, newCodeNode)
+	})
+}
 
-			text := func(id *string) *node { return &node{kind: textNode, value: *id} }
-			return newListNode(*order, true, func(place *[]string) *node {
-				if len(*place) == 1 {
-					return text(&(*place)[0])
-				}
-				return newListNode(*place, true, text)
-			})
-		},
+// distinctIDReader returns a function like readID that refuses an id which it has read before.
+func distinctIDReader() func(*reader, *node) string {
+	seen := map[string]bool{}
+	return func(r *reader, n *node) string {
+		id := readID(r, n)
+		if id != "" && seen[id] {
+			r.decodeProblem(n, "minutes/duplicate-entry", "id", shorten(id))
+		}
+		seen[id] = true
+		return id
 	}
 }
 

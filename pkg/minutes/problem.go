@@ -32,11 +32,7 @@ func (ps Problems) Error() string { return ps.Text("en") }
 
 // Text returns one line for each problem in "it" or "en".
 func (ps Problems) Text(lang string) string {
-	lines := make([]string, len(ps))
-	for i, p := range ps {
-		lines[i] = p.Text(lang)
-	}
-	return strings.Join(lines, "\n")
+	return strings.Join(convert(ps, func(p Problem) string { return p.Text(lang) }), "\n")
 }
 
 // Error returns position, path and the English sentence on one line.

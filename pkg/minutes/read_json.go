@@ -1,6 +1,7 @@
 package minutes
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"strconv"
@@ -178,40 +179,32 @@ func unescape(s string) (text string, isValid bool) {
 		}
 
 		i++
-		switch s[i] {
-		case 'b':
-			builder.WriteByte('\b')
-		case 'f':
-			builder.WriteByte('\f')
-		case 'n':
-			builder.WriteByte('\n')
-		case 'r':
-			builder.WriteByte('\r')
-		case 't':
-			builder.WriteByte('\t')
-		case 'u':
-			c := parseHex4(s[i+1:])
-			i += 4
-			if utf16.IsSurrogate(c) {
-				second := rune(0)
-				if strings.HasPrefix(s[i+1:], `\u`) {
-					second = parseHex4(s[i+3:])
-				}
-				if c = utf16.DecodeRune(c, second); c == utf8.RuneError {
-					isValid = false
-				} else {
-					i += 6
-				}
-			}
-
-			builder.WriteRune(c)
-		default: // quotation mark, backslash, slash
-			builder.WriteByte(s[i])
+		if s[i] != 'u' {
+			builder.WriteByte(cmp.Or(escapedControls[s[i]], s[i]))
+			continue
 		}
+
+		c := parseHex4(s[i+1:])
+		i += 4
+		if utf16.IsSurrogate(c) {
+			second := rune(0)
+			if strings.HasPrefix(s[i+1:], `\u`) {
+				second = parseHex4(s[i+3:])
+			}
+			if c = utf16.DecodeRune(c, second); c == utf8.RuneError {
+				isValid = false
+			} else {
+				i += 6
+			}
+		}
+		builder.WriteRune(c)
 	}
 
 	return builder.String(), isValid
 }
+
+// escapedControls has the letters after a backslash. Quotation mark, backslash and slash stand for themselves.
+var escapedControls = map[byte]byte{'b': '\b', 'f': '\f', 'n': '\n', 'r': '\r', 't': '\t'}
 
 func parseHex4(s string) rune {
 	v, _ := strconv.ParseUint(s[:4], 16, 32)

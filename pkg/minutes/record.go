@@ -322,9 +322,7 @@ func (r *Record) participants(
 		if !refused(seat.Participant, initiative.NameInMinutes) {
 			participant.Name = open(names[seat.Participant])
 		}
-		for _, office := range seat.Offices {
-			participant.Appointed = append(participant.Appointed, Office(Word(office)))
-		}
+		participant.Appointed = convert(seat.Offices, func(office eventv1.Office) Office { return Office(Word(office)) })
 
 		participants = append(participants, participant)
 	}

@@ -373,9 +373,7 @@ func (p *stepPlan) seats() []*eventv1.ParticipantSeated {
 		seat := &eventv1.ParticipantSeated{
 			Participant: p.pseudonym[participant.ID], Absent: participant.Absent, Excused: participant.Excused,
 			CameAt: optionalTimestamp(participant.From), LeftAt: optionalTimestamp(participant.Until),
-		}
-		for _, o := range participant.Appointed {
-			seat.Offices = append(seat.Offices, enumValue[eventv1.Office](o))
+			Offices: convert(participant.Appointed, enumValue[eventv1.Office, Office]),
 		}
 		seats = append(seats, seat)
 	}
@@ -384,11 +382,7 @@ func (p *stepPlan) seats() []*eventv1.ParticipantSeated {
 }
 
 func (p *stepPlan) agenda() []string {
-	var items []string
-	for _, item := range p.file.Items {
-		items = append(items, p.itemID(item.ID))
-	}
-	return items
+	return convert(p.file.Items, func(item Item) string { return p.itemID(item.ID) })
 }
 
 func (p *stepPlan) contributions(stated []Contribution) (messages []*commandv1.Contribution) {
@@ -406,13 +400,7 @@ func headCountMap(h *HeadCount) map[string]uint32 {
 	if h == nil {
 		return nil
 	}
-
-	count := map[string]uint32{}
-	for code, n := range *h {
-		count[string(code)] = uint32(n)
-	}
-
-	return count
+	return convertCounts[string, uint32](*h)
 }
 
 func optionalTimestamp(t time.Time) *timestamppb.Timestamp {

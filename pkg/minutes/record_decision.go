@@ -179,12 +179,8 @@ func (p *decisionPlan) reportResult() {
 			report.TookPart = append(report.TookPart, p.pseudonym[elector.Participant])
 		}
 	}
-	for code, part := range d.TallyByConstituency {
-		if report.ByConstituency == nil {
-			report.ByConstituency = map[string]*eventv1.Tally{}
-		}
-		report.ByConstituency[string(code)] = tallyMessage(&part)
-	}
+	report.ByConstituency = convertByConstituency[string](d.TallyByConstituency,
+		func(part Tally) *eventv1.Tally { return tallyMessage(&part) })
 
 	if d.Tally != nil || len(report.TookPart) > 0 {
 		p.add(".tally", p.closed, &commandv1.ReportTally{Workspace: p.workspaceID(), Decision: p.id, Tally: report})

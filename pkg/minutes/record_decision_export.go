@@ -18,16 +18,11 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, open Open, end
 		Charter: exportCharter(d.Charter, shortIDs), Electorate: exportElectorate(d, shortIDs),
 		PresentCount: exportHeadCount(d.Unnamed()), StatedOutcome: Outcome(Word(d.StatedOutcome)),
 		Lot: exportLot(d.State), Disputes: exportDisputes(d, shortIDs, open),
+		TallyByConstituency: convertByConstituency[Constituency](d.Secret.GetByConstituency(), exportTally),
 	}
 
 	if total := d.Secret.GetTotal(); total != nil && len(d.Options) == 0 {
 		exported.Tally = new(exportTally(total))
-	}
-	for code, part := range d.Secret.GetByConstituency() {
-		if exported.TallyByConstituency == nil {
-			exported.TallyByConstituency = map[Constituency]Tally{}
-		}
-		exported.TallyByConstituency[Constituency(code)] = exportTally(part)
 	}
 
 	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED {
@@ -61,11 +56,7 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, open Open, end
 }
 
 func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate []Elector) {
-	var mandates []string
-	for _, elector := range d.Electors {
-		mandates = append(mandates, elector.Mandate)
-	}
-	mandateIDs := toIDs(mandates)
+	mandateIDs := toIDs(convert(d.Electors, (*eventv1.Elector).GetMandate))
 
 	for _, recorded := range d.Electors {
 		ballot, advice := d.Ballots[recorded.Participant], d.Advice[recorded.Participant]
@@ -155,22 +146,13 @@ func exportHeadCount(heads map[string]uint32) *HeadCount {
 	if len(heads) == 0 {
 		return nil
 	}
-
-	count := HeadCount{}
-	for code, n := range heads {
-		count[Constituency(code)] = int64(n)
-	}
-
-	return &count
+	return new(HeadCount(convertCounts[Constituency, int64](heads)))
 }
 
 func constituencyList(codes string) []Constituency { return toConstituencies(strings.Fields(codes)) }
 
-func toConstituencies(codes []string) (converted []Constituency) {
-	for _, code := range codes {
-		converted = append(converted, Constituency(code))
-	}
-	return converted
+func toConstituencies(codes []string) []Constituency {
+	return convert(codes, func(code string) Constituency { return Constituency(code) })
 }
 
 func exportCharter(c *eventv1.Charter, shortIDs map[string]string) *Charter {
@@ -194,17 +176,10 @@ func exportRule(r *eventv1.Rule, shortIDs map[string]string) *Rule {
 		Tie: Tie(Word(r.Tie)), Chair: shortIDs[r.Chair], Holder: shortIDs[r.Holder], MinMembersFor: int64(r.MinMembersFor),
 		Requires: toConstituencies(r.Requires), MinSupport: exportFraction(r.MinSupport),
 		Dots: int64(r.Dots), Most: int64(r.Most), Count: Counting(Word(r.Counting)), Places: int64(r.Places),
+		Veto: lookUp(shortIDs, r.Veto), RequiresFor: lookUp(shortIDs, r.RequiresFor),
 	}
 	if rule.Method.AmongOptions() && rule.Tie == "" {
 		rule.Tie = TieDefer
-	}
-
-	for _, id := range r.Veto {
-		rule.Veto = append(rule.Veto, shortIDs[id])
-	}
-
-	for _, id := range r.RequiresFor {
-		rule.RequiresFor = append(rule.RequiresFor, shortIDs[id])
 	}
 
 	for _, part := range r.Constituencies {
@@ -230,15 +205,10 @@ func exportQuorum(q *eventv1.Quorum) *Quorum {
 		return nil
 	}
 
-	quorum := &Quorum{Count: int64(q.Count), Fraction: exportFraction(q.Fraction), ByWeight: q.ByWeight}
-	for code, n := range q.Constituencies {
-		if quorum.Constituencies == nil {
-			quorum.Constituencies = map[Constituency]int64{}
-		}
-		quorum.Constituencies[Constituency(code)] = int64(n)
+	return &Quorum{
+		Count: int64(q.Count), Fraction: exportFraction(q.Fraction), ByWeight: q.ByWeight,
+		Constituencies: convertCounts[Constituency, int64](q.Constituencies),
 	}
-
-	return quorum
 }
 
 func exportThreshold(t *eventv1.Threshold) Threshold {

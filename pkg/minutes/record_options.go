@@ -109,11 +109,7 @@ func secretResult(options []Option) (votes []*eventv1.OptionFigure, winners []st
 	winning := slices.DeleteFunc(slices.Clone(options), func(o Option) bool { return o.Place == 0 })
 	slices.SortStableFunc(winning, func(a, b Option) int { return cmp.Compare(a.Place, b.Place) })
 
-	for _, o := range winning {
-		winners = append(winners, o.ID)
-	}
-
-	return votes, winners
+	return votes, convert(winning, func(o Option) string { return o.ID })
 }
 
 // optionCommands returns the options for a charter command. An option without a title gets its id as title.

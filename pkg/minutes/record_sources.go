@@ -146,9 +146,7 @@ func (p *stepPlan) consultedSource(source *Source) *eventv1.ConsultedSource {
 
 	people.Asked = constituencyCounts(source.Asked, employedAsked)
 	people.AnsweredBy = constituencyCounts(respondents, employedAnswered)
-	for _, id := range source.Respondents {
-		people.Respondents = append(people.Respondents, p.pseudonym[id])
-	}
+	people.Respondents = lookUp(p.pseudonym, source.Respondents)
 
 	return people
 }

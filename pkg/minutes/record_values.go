@@ -34,18 +34,8 @@ func (p *stepPlan) rule(r *Rule) *eventv1.Rule {
 		MinMembersFor: uint32(r.MinMembersFor), Chair: p.pseudonym[r.Chair], Holder: p.pseudonym[r.Holder],
 		MinSupport: fractionMessage(r.MinSupport), Dots: uint32(r.Dots), Most: uint32(r.Most),
 		Counting: enumValue[eventv1.Counting](r.Count), Places: uint32(r.Places),
-	}
-
-	for _, code := range r.Requires {
-		message.Requires = append(message.Requires, string(code))
-	}
-
-	for _, id := range r.Veto {
-		message.Veto = append(message.Veto, p.pseudonym[id])
-	}
-
-	for _, id := range r.RequiresFor {
-		message.RequiresFor = append(message.RequiresFor, p.pseudonym[id])
+		Requires: convert(r.Requires, func(code Constituency) string { return string(code) }),
+		Veto:     lookUp(p.pseudonym, r.Veto), RequiresFor: lookUp(p.pseudonym, r.RequiresFor),
 	}
 
 	for _, part := range r.Constituencies {
@@ -73,15 +63,10 @@ func quorumMessage(q *Quorum) *eventv1.Quorum {
 		return nil
 	}
 
-	message := &eventv1.Quorum{Count: uint32(q.Count), Fraction: fractionMessage(q.Fraction), ByWeight: q.ByWeight}
-	for code, n := range q.Constituencies {
-		if message.Constituencies == nil {
-			message.Constituencies = map[string]uint32{}
-		}
-		message.Constituencies[string(code)] = uint32(n)
+	return &eventv1.Quorum{
+		Count: uint32(q.Count), Fraction: fractionMessage(q.Fraction), ByWeight: q.ByWeight,
+		Constituencies: convertCounts[string, uint32](q.Constituencies),
 	}
-
-	return message
 }
 
 // lowerQuorum applies the record's rule for a second call.
@@ -107,6 +92,25 @@ func fractionMessage(f Fraction) *eventv1.Fraction {
 		return nil
 	}
 	return &eventv1.Fraction{Numerator: uint32(f.Num), Denominator: uint32(f.Den)}
+}
+
+// convertByConstituency converts a map between the format and the record. It returns nil for an empty one.
+func convertByConstituency[ToCode, FromCode ~string, From, To any](
+	values map[FromCode]From, conversion func(From) To,
+) map[ToCode]To {
+	if len(values) == 0 {
+		return nil
+	}
+
+	converted := map[ToCode]To{}
+	for code, value := range values {
+		converted[ToCode(code)] = conversion(value)
+	}
+	return converted
+}
+
+func convertCounts[ToCode ~string, To, From int64 | uint32, FromCode ~string](counts map[FromCode]From) map[ToCode]To {
+	return convertByConstituency[ToCode](counts, func(n From) To { return To(n) })
 }
 
 func tallyMessage(t *Tally) *eventv1.Tally {
@@ -154,4 +158,17 @@ func Word(e protoreflect.Enum) string {
 	}
 	prefix := strings.TrimSuffix(string(values.ByNumber(0).Name()), "UNSPECIFIED")
 	return strings.ToLower(strings.TrimPrefix(string(v.Name()), prefix))
+}
+
+// convert returns the result of conversion for each element, or nil if there are none.
+func convert[From, To any](list []From, conversion func(From) To) (converted []To) {
+	for _, element := range list {
+		converted = append(converted, conversion(element))
+	}
+	return converted
+}
+
+// lookUp translates short ids to pseudonyms, or the reverse.
+func lookUp(translations map[string]string, ids []string) []string {
+	return convert(ids, func(id string) string { return translations[id] })
 }

@@ -42,20 +42,13 @@ var standingRuleObject = object[StandingRule]{
 
 // dayField is a date.
 func dayField[T any](key string, locate func(*T) *Day) field[T] {
-	return field[T]{
-		key: key,
-		read: func(r *reader, n *node, into *T) {
-			if begins := Day(n.value).Begins(); n.kind != textNode || begins.Year() < firstYear {
-				r.refuseType(n, "minutes/day")
-				return
-			}
-			*locate(into) = Day(n.value)
-		},
-		write: func(from *T) *node {
-			if *locate(from) == "" {
-				return nil
-			}
-			return &node{kind: textNode, value: string(*locate(from)), bare: true}
-		},
+	return valueField(key, "", locate, readDay, newDateNode)
+}
+
+func readDay(r *reader, n *node) Day {
+	if n.kind != textNode || Day(n.value).Begins().Year() < firstYear {
+		r.refuseType(n, "minutes/day")
+		return ""
 	}
+	return Day(n.value)
 }

@@ -253,12 +253,7 @@ var standings = []Standing{StandingNone, StandingInformed, StandingConsulted, St
 
 // HasVote reports whether a standing gives a vote.
 func (s Standing) HasVote() bool {
-	switch s {
-	case StandingBindingVote, StandingConsent, StandingVeto, StandingDelegated:
-		return true
-	case StandingNone, StandingInformed, StandingConsulted:
-	}
-	return false
+	return s == StandingBindingVote || s == StandingConsent || s == StandingVeto || s == StandingDelegated
 }
 
 // ElectorateRule determines who has a vote.
