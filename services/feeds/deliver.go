@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/messaging"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
@@ -32,11 +33,8 @@ var errWebhookEnded = errors.New("feeds: this webhook has ended")
 // resumeDeliveries starts the deliveries of every webhook that still has its secret. If its subscription ended
 // meanwhile, the first step deletes the secret.
 func (s *Service) resumeDeliveries() error {
-	scan := func(rows *sql.Rows) (id string, err error) {
-		err = rows.Scan(&id)
-		return id, err
-	}
-	ids, err := queryRows(s.ctx, s.store.db.Read(), scan, `SELECT id FROM webhook WHERE length(secret) > 0`)
+	rows := s.store.query(s.ctx, `SELECT id FROM webhook WHERE length(secret) > 0`)
+	ids, err := sqlq.Values(rows, func(row *sql.Rows, id *string) error { return row.Scan(id) })
 	if err != nil {
 		return fmt.Errorf("feeds: list webhooks: %w", err)
 	}
@@ -159,11 +157,11 @@ func (s *Service) deliverNext(ctx context.Context, id string) (wait time.Duratio
 func (s *Service) resendDeadLetter(ctx context.Context, id string) (found bool, err error) {
 	var ref entryRef
 	var resendRequests uint64
-	err = s.store.db.Read().QueryRowContext(ctx, `SELECT e.n, e.workspace, e.seq, d.again
+	found, err = s.store.query(ctx, `SELECT e.n, e.workspace, e.seq, d.again
 		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? AND again > 0 ORDER BY d.n LIMIT 1`, id).
-		Scan(&ref.number, &ref.workspace, &ref.seq, &resendRequests)
-	if err != nil {
-		return false, wrap("find dead letter", ignoreNoRows(err))
+		Find(&ref.number, &ref.workspace, &ref.seq, &resendRequests)
+	if !found {
+		return false, wrap("find dead letter", err)
 	}
 
 	entries, covered, err := s.order.read(ctx, []entryRef{ref})
@@ -198,8 +196,8 @@ func (s *Service) attempt(ctx context.Context, id string, entry *feedv1.Numbered
 
 // wipeEnded deletes the secrets of all webhooks of an ended subscription. It returns errWebhookEnded.
 func (s *Service) wipeEnded(ctx context.Context, subscription, reason string) error {
-	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		_, err := s.wipeWebhooks(ctx, tx, subscription, reason)
+	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
+		_, err := s.wipeWebhooks(tx, subscription, reason)
 		return err
 	})
 	return cmp.Or(err, errWebhookEnded)
@@ -221,15 +219,11 @@ func (s *Service) loadTarget(ctx context.Context, id string) (target, error) {
 	webhook := target{id: id}
 	var sealedURL, sealedSecret []byte
 	var nextAttempt int64
-	err := s.store.db.Read().QueryRowContext(ctx,
-		`SELECT subscription, url, secret, enabled, cursor, failures, next_try FROM webhook WHERE id = ?`, id).Scan(
-		&webhook.subscription, &sealedURL, &sealedSecret, &webhook.enabled,
-		&webhook.cursor, &webhook.failures, &nextAttempt)
-	if errors.Is(err, sql.ErrNoRows) {
-		return webhook, decider.Refuse("feeds/unknown")
-	}
+	const query = `SELECT subscription, url, secret, enabled, cursor, failures, next_try FROM webhook WHERE id = ?`
+	err := s.store.query(ctx, query, id).ScanOr(decider.Refuse("feeds/unknown"),
+		&webhook.subscription, &sealedURL, &sealedSecret, &webhook.enabled, &webhook.cursor, &webhook.failures, &nextAttempt)
 	if err != nil {
-		return webhook, fmt.Errorf("feeds: read webhook: %w", err)
+		return webhook, err
 	}
 
 	webhook.nextAttempt = time.UnixMilli(nextAttempt)

@@ -1,13 +1,13 @@
 package feeds
 
 import (
-	"context"
 	"database/sql"
 	"slices"
 	"strconv"
 
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
@@ -48,22 +48,21 @@ func scopeWorkspaces(s *feedv1.FeedScope) map[string]bool {
 	return workspaces
 }
 
-func (s *Service) liveSubscriptions(ctx context.Context, tx *sql.Tx) ([]liveSubscription, error) {
-	scan := func(rows *sql.Rows) (subscription liveSubscription, err error) {
-		var encodedScope []byte
-		if err := rows.Scan(&subscription.id, &encodedScope, &subscription.webhooks); err != nil {
-			return subscription, err
-		}
-		scope := &feedv1.FeedScope{}
-		err = proto.Unmarshal(encodedScope, scope)
-		subscription.workspaces = scopeWorkspaces(scope)
-		return subscription, err
-	}
-
-	live, err := queryRows(ctx, tx, scan, `SELECT s.id, s.scope, count(w.id)
+func (s *Service) liveSubscriptions(tx sqlq.Conn) ([]liveSubscription, error) {
+	rows := tx.Query(`SELECT s.id, s.scope, count(w.id)
 		FROM subscription s LEFT JOIN webhook w ON w.subscription = s.id
 		WHERE s.revoked = 0 AND s.expires > ? GROUP BY s.id`, s.clock().Unix())
-	return live, wrap("list live subscriptions", err)
+
+	return sqlq.Values(rows, func(row *sql.Rows, subscription *liveSubscription) error {
+		var encodedScope []byte
+		if err := row.Scan(&subscription.id, &encodedScope, &subscription.webhooks); err != nil {
+			return err
+		}
+		scope := &feedv1.FeedScope{}
+		err := proto.Unmarshal(encodedScope, scope)
+		subscription.workspaces = scopeWorkspaces(scope)
+		return wrap("decode scope", err)
+	})
 }
 
 // highestUsage returns the most subscriptions and the most webhooks that any of the workspaces has.
@@ -86,8 +85,8 @@ func highestUsage(live []liveSubscription, workspaces map[string]bool) (maxSubsc
 // checkSubscriptionLimit checks the limits within the transaction that adds a subscription.
 //
 // Refusals: feeds/subscriptions-too-many.
-func (s *Service) checkSubscriptionLimit(ctx context.Context, tx *sql.Tx, scope *feedv1.FeedScope) error {
-	live, err := s.liveSubscriptions(ctx, tx)
+func (s *Service) checkSubscriptionLimit(tx sqlq.Conn, scope *feedv1.FeedScope) error {
+	live, err := s.liveSubscriptions(tx)
 	if subscriptions, _ := highestUsage(live, scopeWorkspaces(scope)); subscriptions >= subscriptionsPerWorkspace {
 		return decider.Refuse("feeds/subscriptions-too-many", "most", strconv.Itoa(subscriptionsPerWorkspace))
 	}
@@ -97,8 +96,8 @@ func (s *Service) checkSubscriptionLimit(ctx context.Context, tx *sql.Tx, scope 
 // checkWebhookLimit checks the limits within the transaction that adds a webhook.
 //
 // Refusals: feeds/subscription-ended, feeds/webhooks-too-many, feeds/webhooks-too-many-here.
-func (s *Service) checkWebhookLimit(ctx context.Context, tx *sql.Tx, subscription string) error {
-	live, err := s.liveSubscriptions(ctx, tx)
+func (s *Service) checkWebhookLimit(tx sqlq.Conn, subscription string) error {
+	live, err := s.liveSubscriptions(tx)
 	if err != nil {
 		return err
 	}

@@ -5,12 +5,12 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"database/sql"
+	_ "embed"
 	"path/filepath"
 	"sync"
 	"time"
 
-	"google.golang.org/protobuf/types/known/timestamppb"
-
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -21,30 +21,8 @@ import (
 
 const noticesFile = "notices.db"
 
-const noticesSchema = `
--- Networks that a token was used from, as keyed hashes.
-CREATE TABLE network (
-	subscription TEXT NOT NULL,
-	hash         BLOB NOT NULL,
-	PRIMARY KEY (subscription, hash)
-) STRICT, WITHOUT ROWID;
-
-CREATE TABLE day (
-	subscription TEXT NOT NULL,
-	day          INTEGER NOT NULL,  -- Unix days
-	uses         INTEGER NOT NULL,
-	PRIMARY KEY (subscription, day)
-) STRICT, WITHOUT ROWID;
-
-CREATE TABLE notice (
-	subscription TEXT NOT NULL,
-	day          INTEGER NOT NULL,
-	kind         INTEGER NOT NULL,  -- tavolo.feed.v1.NoticeKind
-	at           INTEGER NOT NULL,  -- Unix seconds, to the hour
-	times        INTEGER NOT NULL,
-	PRIMARY KEY (subscription, day, kind)
-) STRICT, WITHOUT ROWID;
-`
+//go:embed notices.sql
+var noticesSchema string
 
 const (
 	// A day has many uses if it has at least manyUsesMinimum, and manyUsesFactor times as many as any earlier day.
@@ -144,10 +122,10 @@ func (n *notices) write(ctx context.Context, now time.Time, usesByToken map[stri
 	}
 
 	day := now.Unix() / secondsPerDay
-	return n.db.Write(ctx, func(tx *sql.Tx) error {
+	return sqlq.Write(ctx, n.db, func(tx sqlq.Conn) error {
 		for id, hashes := range networks {
 			for hash := range hashes {
-				isNew, err := storeNetwork(ctx, tx, id, hash)
+				isNew, err := storeNetwork(tx, id, hash)
 				if err != nil {
 					return err
 				}
@@ -158,7 +136,7 @@ func (n *notices) write(ctx context.Context, now time.Time, usesByToken map[stri
 		}
 
 		for id, uses := range usesByToken {
-			many, err := addDailyUses(ctx, tx, id, day, uses.times)
+			many, err := addDailyUses(tx, id, day, uses.times)
 			if err != nil {
 				return err
 			}
@@ -168,7 +146,7 @@ func (n *notices) write(ctx context.Context, now time.Time, usesByToken map[stri
 		}
 
 		for use, times := range pending {
-			_, err := tx.ExecContext(ctx, `INSERT INTO notice (subscription, day, kind, at, times) VALUES (?, ?, ?, ?, ?)
+			err := tx.Exec(`INSERT INTO notice (subscription, day, kind, at, times) VALUES (?, ?, ?, ?, ?)
 				ON CONFLICT DO UPDATE SET times = times + excluded.times`,
 				use.subscription, day, int64(use.kind), now.Truncate(time.Hour).Unix(), int64(times))
 			if err != nil {
@@ -177,7 +155,7 @@ func (n *notices) write(ctx context.Context, now time.Time, usesByToken map[stri
 		}
 
 		for _, table := range []string{"notice", "day"} {
-			if _, err := tx.ExecContext(ctx, `DELETE FROM `+table+` WHERE day < ?`, day-noticeRetentionDays); err != nil {
+			if err := tx.Exec(`DELETE FROM `+table+` WHERE day < ?`, day-noticeRetentionDays); err != nil {
 				return err
 			}
 		}
@@ -187,16 +165,16 @@ func (n *notices) write(ctx context.Context, now time.Time, usesByToken map[stri
 }
 
 // storeNetwork stores a network and reports whether it is new. The first network of a subscription is not.
-func storeNetwork(ctx context.Context, tx *sql.Tx, id, hash string) (bool, error) {
+func storeNetwork(tx sqlq.Conn, id, hash string) (bool, error) {
 	var stored, matching int
 	const query = `SELECT count(*), count(*) FILTER (WHERE hash = ?) FROM network WHERE subscription = ?`
-	err := tx.QueryRowContext(ctx, query, []byte(hash), id).Scan(&stored, &matching)
+	err := tx.Query(query, []byte(hash), id).Scan(&stored, &matching)
 	if err != nil || matching > 0 {
 		return false, err
 	}
 
 	if stored < maxNetworks {
-		_, err = tx.ExecContext(ctx, `INSERT INTO network (subscription, hash) VALUES (?, ?)`, id, []byte(hash))
+		err = tx.Exec(`INSERT INTO network (subscription, hash) VALUES (?, ?)`, id, []byte(hash))
 	}
 
 	return stored > 0, err
@@ -204,15 +182,15 @@ func storeNetwork(ctx context.Context, tx *sql.Tx, id, hash string) (bool, error
 
 // addDailyUses adds uses to a day's count and reports whether this made them unusually many. The first day has no
 // earlier one to compare with.
-func addDailyUses(ctx context.Context, tx *sql.Tx, id string, day int64, times uint64) (bool, error) {
+func addDailyUses(tx sqlq.Conn, id string, day int64, times uint64) (bool, error) {
 	var busiest, today sql.NullInt64
-	err := tx.QueryRowContext(ctx, `SELECT max(uses) FILTER (WHERE day < ?), max(uses) FILTER (WHERE day = ?)
+	err := tx.Query(`SELECT max(uses) FILTER (WHERE day < ?), max(uses) FILTER (WHERE day = ?)
 		FROM day WHERE subscription = ?`, day, day, id).Scan(&busiest, &today)
 	if err != nil {
 		return false, err
 	}
 
-	_, err = tx.ExecContext(ctx, `INSERT INTO day (subscription, day, uses) VALUES (?, ?, ?)
+	err = tx.Exec(`INSERT INTO day (subscription, day, uses) VALUES (?, ?, ?)
 		ON CONFLICT DO UPDATE SET uses = uses + excluded.uses`, id, day, int64(times))
 	if err != nil {
 		return false, err
@@ -224,15 +202,10 @@ func addDailyUses(ctx context.Context, tx *sql.Tx, id string, day int64, times u
 
 // list returns the notices of a subscription, newest first.
 func (n *notices) list(ctx context.Context, subscription string) ([]*feedv1.Notice, error) {
-	scan := func(rows *sql.Rows) (*feedv1.Notice, error) {
-		notice := &feedv1.Notice{}
-		var hour int64
-		err := rows.Scan(&notice.Kind, &hour, &notice.Times)
-		notice.At = timestamppb.New(time.Unix(hour, 0))
-		return notice, err
-	}
-
-	list, err := queryRows(ctx, n.db.Read(), scan, `SELECT kind, at, times FROM notice
+	rows := sqlq.Read(ctx, n.db).Query(`SELECT kind, at, times FROM notice
 		WHERE subscription = ? ORDER BY day DESC, kind LIMIT ?`, subscription, maxNotices)
+	list, err := sqlq.Messages(rows, func(row *sql.Rows, notice *feedv1.Notice) error {
+		return row.Scan(&notice.Kind, sqlq.Time(&notice.At), &notice.Times)
+	})
 	return list, wrap("list notices", err)
 }

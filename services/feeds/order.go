@@ -2,7 +2,6 @@ package feeds
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"maps"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call/query"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
@@ -130,8 +130,7 @@ func (o *order) importWorkspace(ctx context.Context, ws string) (imported bool, 
 	for {
 		request := &feedv1.FeedEntriesRequest{Workspace: ws, Limit: pageSize}
 		const lastEntry = `SELECT released, seq FROM entry WHERE workspace = ? ORDER BY released DESC, seq DESC LIMIT 1`
-		err := o.store.db.Read().QueryRowContext(ctx, lastEntry, ws).Scan(&request.AfterReleased, &request.AfterSequence)
-		if ignoreNoRows(err) != nil {
+		if _, err := o.store.query(ctx, lastEntry, ws).Find(&request.AfterReleased, &request.AfterSequence); err != nil {
 			return imported, wrap("read last entry", err)
 		}
 
@@ -153,9 +152,9 @@ func (o *order) importWorkspace(ctx context.Context, ws string) (imported bool, 
 // assignNumbers numbers entries. They are on disk when it returns, because a published number must never be reused.
 func (o *order) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEntry) error {
 	numbers := make([]uint64, len(entries))
-	err := o.store.db.Write(ctx, func(tx *sql.Tx) error {
+	err := sqlq.Write(ctx, o.store.db, func(tx sqlq.Conn) error {
 		var last int64
-		if err := tx.QueryRowContext(ctx, `SELECT coalesce(max(n), 0) FROM entry`).Scan(&last); err != nil {
+		if err := tx.Query(`SELECT coalesce(max(n), 0) FROM entry`).Scan(&last); err != nil {
 			return err
 		}
 
@@ -164,15 +163,14 @@ func (o *order) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEnt
 			outcome := int64(entry.Outcome)
 			if entry.About != entry.Id { // a later entry has the outcome of the decision's first
 				const firstOutcome = `SELECT outcome FROM entry WHERE workspace = ? AND seq = ?`
-				err := tx.QueryRowContext(ctx, firstOutcome, entry.Workspace, firstSequence(entry)).Scan(&outcome)
-				if ignoreNoRows(err) != nil {
+				if _, err := tx.Query(firstOutcome, entry.Workspace, firstSequence(entry)).Find(&outcome); err != nil {
 					return err
 				}
 			}
 
 			last++
 			numbers[i] = uint64(last)
-			_, err := tx.ExecContext(ctx, `INSERT INTO entry (n, workspace, seq, released, initiative, area, outcome)
+			err := tx.Exec(`INSERT INTO entry (n, workspace, seq, released, initiative, area, outcome)
 				VALUES (?, ?, ?, ?, ?, ?, ?)`, last, entry.Workspace, int64(entry.Sequence), int64(released.Released),
 				entry.Initiative, int64(entry.Area), outcome)
 			if err != nil {
@@ -273,12 +271,12 @@ func (o *order) addStruckQuestions(ctx context.Context, entries []*feedv1.Number
 
 		first := entryRef{seq: firstSequence(entry), workspace: entry.Workspace}
 		const findNumber = `SELECT n FROM entry WHERE workspace = ? AND seq = ?`
-		err := o.store.db.Read().QueryRowContext(ctx, findNumber, first.workspace, first.seq).Scan(&first.number)
-		if errors.Is(err, sql.ErrNoRows) {
-			continue
-		}
+		isNumbered, err := o.store.query(ctx, findNumber, first.workspace, first.seq).Find(&first.number)
 		if err != nil {
 			return wrap("find first entry", err)
+		}
+		if !isNumbered {
+			continue
 		}
 
 		found, _, err := o.read(ctx, []entryRef{first})
@@ -300,7 +298,7 @@ func (o *order) findPage(
 ) (result refPage, err error) {
 	if before == 0 {
 		const nextNumber = `SELECT coalesce(max(n), 0) + 1 FROM entry`
-		if err := o.store.db.Read().QueryRowContext(ctx, nextNumber).Scan(&before); err != nil {
+		if err := o.store.query(ctx, nextNumber).Scan(&before); err != nil {
 			return result, wrap("read last number", err)
 		}
 	}

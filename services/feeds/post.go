@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"database/sql"
 	"errors"
 	"io"
 	"math/rand/v2"
@@ -18,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/messaging"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -147,16 +147,16 @@ func (s *Service) storeDeadLetter(ctx context.Context, msg *message.Message) err
 	}
 
 	var letters int
-	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		_, err := tx.ExecContext(ctx, `INSERT INTO dead_letter (webhook, n, status, at, again)
+	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
+		err := tx.Exec(`INSERT INTO dead_letter (webhook, n, status, at, again)
 			SELECT id, ?, ?, ?, 0 FROM webhook WHERE id = ? ON CONFLICT DO NOTHING`, number, status, s.clock().Unix(), id)
 		if err != nil {
 			return err
 		}
-		if _, err := tx.ExecContext(ctx, advanceCursorSQL, number, status, id); err != nil {
+		if err := tx.Exec(advanceCursorSQL, number, status, id); err != nil {
 			return err
 		}
-		return tx.QueryRowContext(ctx, `SELECT count(*) FROM dead_letter WHERE webhook = ?`, id).Scan(&letters)
+		return tx.Query(`SELECT count(*) FROM dead_letter WHERE webhook = ?`, id).Scan(&letters)
 	})
 	if err == nil && letters >= maxDeadLetters {
 		return s.disable(ctx, id, "feeds/webhook-refuses", status)

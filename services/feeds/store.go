@@ -6,7 +6,7 @@ import (
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
-	"database/sql"
+	_ "embed"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -22,6 +22,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/atomicfile"
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	"tavolo/pkg/vault"
@@ -29,59 +30,9 @@ import (
 )
 
 // schema of feeds.db. Times are Unix seconds.
-const schema = `
-CREATE TABLE fixed (
-	what  TEXT PRIMARY KEY,        -- authority: the name in tag: URIs; signing: the Ed25519 seed, sealed
-	value BLOB NOT NULL
-) STRICT, WITHOUT ROWID;
-
--- The order of this installation. What an entry says is not here.
-CREATE TABLE entry (
-	n          INTEGER PRIMARY KEY, -- 1, 2, 3 …
-	workspace  TEXT NOT NULL,
-	seq        INTEGER NOT NULL,    -- of the commit it tells of
-	released   INTEGER NOT NULL,    -- of the commit that released it
-	initiative TEXT NOT NULL,
-	area       INTEGER NOT NULL,
-	outcome    INTEGER NOT NULL,    -- of the first entry about the decision
-	UNIQUE (workspace, seq)
-) STRICT;
-CREATE INDEX entry_by_release ON entry (workspace, released, seq);
-
-CREATE TABLE subscription (
-	id      TEXT PRIMARY KEY,       -- UUIDv7
-	token   BLOB NOT NULL UNIQUE,   -- SHA-256
-	label   BLOB,                   -- sealed
-	scope   BLOB NOT NULL,          -- tavolo.feed.v1.FeedScope
-	created INTEGER NOT NULL,
-	expires INTEGER NOT NULL,
-	revoked INTEGER NOT NULL,       -- 0: not
-	used    INTEGER NOT NULL,       -- to the minute; 0: never
-	uses    INTEGER NOT NULL
-) STRICT, WITHOUT ROWID;
-
-CREATE TABLE webhook (
-	id           TEXT PRIMARY KEY,  -- UUIDv7
-	subscription TEXT NOT NULL REFERENCES subscription (id),
-	url          BLOB NOT NULL,     -- sealed: its parameters may be a secret
-	secret       BLOB NOT NULL,     -- sealed
-	enabled      INTEGER NOT NULL,
-	reason       TEXT NOT NULL,     -- why it is not
-	cursor       INTEGER NOT NULL,  -- the last n that was delivered or put aside
-	failures     INTEGER NOT NULL,  -- for the next one
-	next_try     INTEGER NOT NULL,  -- Unix ms; 0: at once
-	status       INTEGER NOT NULL
-) STRICT, WITHOUT ROWID;
-
-CREATE TABLE dead_letter (
-	webhook TEXT NOT NULL REFERENCES webhook (id),
-	n       INTEGER NOT NULL,
-	status  INTEGER NOT NULL,
-	at      INTEGER NOT NULL,
-	again   INTEGER NOT NULL,       -- how often it was asked that it be sent again; 0: it is not to be
-	PRIMARY KEY (webhook, n)
-) STRICT, WITHOUT ROWID;
-`
+//
+//go:embed feeds.sql
+var schema string
 
 const (
 	databaseFile = "feeds.db"
@@ -182,36 +133,12 @@ func (s *store) unseal(row, field string, data []byte) (string, error) {
 
 // exec runs one statement in a transaction of its own. operation names it in errors.
 func (s *store) exec(ctx context.Context, operation, statement string, args ...any) error {
-	return wrap(operation, s.db.Write(ctx, func(tx *sql.Tx) error {
-		_, err := tx.ExecContext(ctx, statement, args...)
-		return err
-	}))
+	return wrap(operation, sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error { return tx.Exec(statement, args...) }))
 }
 
-// querier is a database or a transaction.
-type querier interface {
-	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
-}
-
-// queryRows returns what scan makes of each row of a query.
-func queryRows[T any](
-	ctx context.Context, db querier, scan func(*sql.Rows) (T, error), query string, args ...any,
-) (values []T, err error) {
-	rows, err := db.QueryContext(ctx, query, args...)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, rows.Close()) }()
-
-	for rows.Next() {
-		value, err := scan(rows)
-		if err != nil {
-			return nil, err
-		}
-		values = append(values, value)
-	}
-
-	return values, rows.Err()
+// query returns a query on the read-only connections.
+func (s *store) query(ctx context.Context, statement string, args ...any) sqlq.Query {
+	return sqlq.Read(ctx, s.db).Query(statement, args...)
 }
 
 // wrap adds the failed operation to an error. It returns nil for nil.
@@ -220,13 +147,6 @@ func wrap(operation string, err error) error {
 		return nil
 	}
 	return fmt.Errorf("feeds: %s: %w", operation, err)
-}
-
-func ignoreNoRows(err error) error {
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil
-	}
-	return err
 }
 
 // getOrCreate returns a permanent value: the stored one or, the first time, the result of create.
@@ -238,16 +158,15 @@ func (s *store) getOrCreate(ctx context.Context, name string, create func() ([]b
 		return value, nil
 	}
 
-	err = s.db.Write(ctx, func(tx *sql.Tx) error {
-		err := tx.QueryRowContext(ctx, `SELECT value FROM fixed WHERE what = ?`, name).Scan(&value)
-		if !errors.Is(err, sql.ErrNoRows) {
+	err = sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error {
+		found, err := tx.Query(`SELECT value FROM fixed WHERE what = ?`, name).Find(&value)
+		if found || err != nil {
 			return err
 		}
 		if value, err = create(); err != nil {
 			return err
 		}
-		_, err = tx.ExecContext(ctx, `INSERT INTO fixed (what, value) VALUES (?, ?)`, name, value)
-		return err
+		return tx.Exec(`INSERT INTO fixed (what, value) VALUES (?, ?)`, name, value)
 	})
 	if err != nil {
 		return nil, wrap("store "+name, err)
@@ -266,8 +185,8 @@ func (s *store) lookup(ctx context.Context, name string) (value []byte, err erro
 		return value, nil
 	}
 
-	err = s.db.Read().QueryRowContext(ctx, `SELECT value FROM fixed WHERE what = ?`, name).Scan(&value)
-	return value, wrap("read "+name, ignoreNoRows(err))
+	_, err = s.query(ctx, `SELECT value FROM fixed WHERE what = ?`, name).Find(&value)
+	return value, wrap("read "+name, err)
 }
 
 // installationKey returns the installation's signing key.

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"net/url"
 	"time"
 
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -76,14 +75,13 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 	}
 
 	now := s.clock()
-	err = s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		if err := s.checkSubscriptionLimit(ctx, tx, scope); err != nil {
+	err = sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
+		if err := s.checkSubscriptionLimit(tx, scope); err != nil {
 			return err
 		}
-		_, err := tx.ExecContext(ctx, `INSERT INTO subscription
+		return tx.Exec(`INSERT INTO subscription
 			(id, token, label, scope, created, expires, revoked, used, uses) VALUES (?, ?, ?, ?, ?, ?, 0, 0, 0)`,
 			id, request.Token, sealedLabel, encodedScope, now.Unix(), now.AddDate(0, 0, int(days)).Unix())
-		return wrap("store subscription", err)
 	})
 	if err != nil {
 		return nil, err
@@ -129,10 +127,10 @@ func (s *Service) listSubscriptions(
 		return nil, err
 	}
 
-	subscriptions, err := queryRows(ctx, s.store.db.Read(), s.scanSubscription,
-		`SELECT id, label, scope, created, expires, revoked, used, uses FROM subscription
+	rows := s.store.query(ctx, `SELECT id, label, scope, created, expires, revoked, used, uses FROM subscription
 		WHERE (? = '' OR id = ?) AND (? = '' OR id = (SELECT subscription FROM webhook WHERE id = ?)) ORDER BY id`,
 		request.Id, request.Id, request.Webhook, request.Webhook)
+	subscriptions, err := sqlq.Messages(rows, s.scanSubscription)
 	if err != nil {
 		return nil, wrap("list subscriptions", err)
 	}
@@ -149,44 +147,29 @@ func (s *Service) listSubscriptions(
 	return &feedv1.SubscriptionsResponse{Subscriptions: subscriptions}, nil
 }
 
-func (s *Service) scanSubscription(rows *sql.Rows) (*feedv1.Subscription, error) {
-	var id string
+func (s *Service) scanSubscription(row *sql.Rows, subscription *feedv1.Subscription) error {
 	var sealedLabel, encodedScope []byte
-	var created, expires, revoked, used int64
-	var uses uint64
-	if err := rows.Scan(&id, &sealedLabel, &encodedScope, &created, &expires, &revoked, &used, &uses); err != nil {
-		return nil, err
-	}
-
-	label, err := s.store.unseal(id, "label", sealedLabel)
+	err := row.Scan(&subscription.Id, &sealedLabel, &encodedScope,
+		sqlq.Time(&subscription.CreatedAt), sqlq.Time(&subscription.ExpiresAt), sqlq.Time(&subscription.RevokedAt),
+		sqlq.Time(&subscription.UsedAt), &subscription.Uses)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
-	subscription := &feedv1.Subscription{
-		Id: id, Label: typed.Line(label), Scope: &feedv1.FeedScope{}, Uses: uses, UsedAt: toTimestamp(used),
-		CreatedAt: toTimestamp(created), ExpiresAt: toTimestamp(expires), RevokedAt: toTimestamp(revoked),
-	}
-	return subscription, proto.Unmarshal(encodedScope, subscription.Scope)
-}
-
-// toTimestamp converts Unix seconds to a timestamp, and 0 to nil.
-func toTimestamp(unix int64) *timestamppb.Timestamp {
-	if unix == 0 {
-		return nil
-	}
-	return timestamppb.New(time.Unix(unix, 0))
+	label, err := s.store.unseal(subscription.Id, "label", sealedLabel)
+	subscription.Label, subscription.Scope = typed.Line(label), &feedv1.FeedScope{}
+	return cmp.Or(err, proto.Unmarshal(encodedScope, subscription.Scope))
 }
 
 // revoke ends a subscription, deletes the secrets of its webhooks and closes its streams. Repeating it changes nothing.
 func (s *Service) revoke(ctx context.Context, request *feedv1.SubscriptionRequest) (*feedv1.Subscription, error) {
 	var webhooks []string
-	err := s.store.db.Write(ctx, func(tx *sql.Tx) (err error) {
+	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) (err error) {
 		const update = `UPDATE subscription SET revoked = ? WHERE id = ? AND revoked = 0`
-		if _, err := tx.ExecContext(ctx, update, s.clock().Unix(), request.Id); err != nil {
+		if err := tx.Exec(update, s.clock().Unix(), request.Id); err != nil {
 			return wrap("revoke subscription", err)
 		}
-		webhooks, err = s.wipeWebhooks(ctx, tx, request.Id, "feeds/token-revoked")
+		webhooks, err = s.wipeWebhooks(tx, request.Id, "feeds/token-revoked")
 		return err
 	})
 	if err != nil {
@@ -228,13 +211,11 @@ func (s *Service) readerByToken(ctx context.Context, tokenHash []byte) (reader, 
 func (s *Service) findReader(ctx context.Context, where string, arg any) (found reader, err error) {
 	var encodedScope []byte
 	var expires, revoked int64
-	query := `SELECT id, scope, expires, revoked FROM subscription WHERE ` + where
-	err = s.store.db.Read().QueryRowContext(ctx, query, arg).Scan(&found.id, &encodedScope, &expires, &revoked)
+	err = s.store.query(ctx, `SELECT id, scope, expires, revoked FROM subscription WHERE `+where, arg).
+		ScanOr(decider.Refuse("feeds/token-unknown"), &found.id, &encodedScope, &expires, &revoked)
 	switch {
-	case errors.Is(err, sql.ErrNoRows):
-		return found, decider.Refuse("feeds/token-unknown")
 	case err != nil:
-		return found, wrap("find subscription", err)
+		return found, err
 	case revoked != 0:
 		return found, decider.Refuse("feeds/token-revoked")
 	case s.clock().Unix() >= expires:
@@ -335,11 +316,11 @@ func (s *Service) flushUses(ctx context.Context) error {
 		return nil
 	}
 
-	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
+	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
 		const update = `UPDATE subscription SET uses = uses + ?, used = max(used, ?) WHERE id = ?`
 		for id, uses := range pending {
 			lastMinute := uses.last.Truncate(time.Minute).Unix()
-			if _, err := tx.ExecContext(ctx, update, int64(uses.times), lastMinute, id); err != nil {
+			if err := tx.Exec(update, int64(uses.times), lastMinute, id); err != nil {
 				return err
 			}
 		}

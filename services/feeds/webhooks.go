@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/internal/sqlq"
 	"tavolo/pkg/decider"
 	"tavolo/pkg/feed"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
@@ -46,15 +47,14 @@ func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest
 		return nil, err
 	}
 
-	err = s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		if err := s.checkWebhookLimit(ctx, tx, request.Subscription); err != nil {
+	err = sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
+		if err := s.checkWebhookLimit(tx, request.Subscription); err != nil {
 			return err
 		}
-		_, err := tx.ExecContext(ctx, `INSERT INTO webhook
+		return tx.Exec(`INSERT INTO webhook
 			(id, subscription, url, secret, enabled, reason, cursor, failures, next_try, status)
 			VALUES (?, ?, ?, ?, 1, '', ?, 0, 0, 0)`,
 			id, request.Subscription, sealedURL, sealedSecret, int64(min(request.After, maxNumber)))
-		return wrap("store webhook", err)
 	})
 	if err != nil {
 		return nil, err
@@ -78,20 +78,19 @@ func (s *Service) loadWebhook(ctx context.Context, id string) (*feedv1.Webhook, 
 }
 
 func (s *Service) listWebhooks(ctx context.Context, where string, arg any) ([]*feedv1.Webhook, error) {
-	webhooks, err := queryRows(ctx, s.store.db.Read(), s.scanWebhook,
-		`SELECT id, subscription, url, enabled, reason, cursor, failures, next_try, status,
+	rows := s.store.query(ctx, `SELECT id, subscription, url, enabled, reason, cursor, failures, next_try, status,
 		(SELECT count(*) FROM dead_letter WHERE webhook = webhook.id) FROM webhook WHERE `+where, arg)
+	webhooks, err := sqlq.Messages(rows, s.scanWebhook)
 	return webhooks, wrap("list webhooks", err)
 }
 
-func (s *Service) scanWebhook(rows *sql.Rows) (*feedv1.Webhook, error) {
-	webhook := &feedv1.Webhook{}
+func (s *Service) scanWebhook(rows *sql.Rows, webhook *feedv1.Webhook) error {
 	var sealedURL []byte
 	var nextAttempt int64
 	err := rows.Scan(&webhook.Id, &webhook.Subscription, &sealedURL, &webhook.Enabled, &webhook.Reason, &webhook.Cursor,
 		&webhook.Failures, &nextAttempt, &webhook.Status, &webhook.DeadLetters)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	if nextAttempt > 0 {
@@ -100,7 +99,7 @@ func (s *Service) scanWebhook(rows *sql.Rows) (*feedv1.Webhook, error) {
 	address, err := s.store.unseal(webhook.Id, "url", sealedURL)
 	webhook.Url = withoutParameters(address)
 
-	return webhook, err
+	return err
 }
 
 // loadLiveTarget returns a webhook whose subscription has not ended.
@@ -172,12 +171,11 @@ func (s *Service) endWebhook(ctx context.Context, request *feedv1.WebhookActRequ
 		return nil, err
 	}
 
-	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		if _, err := tx.ExecContext(ctx, `DELETE FROM dead_letter WHERE webhook = ?`, request.Webhook); err != nil {
+	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
+		if err := tx.Exec(`DELETE FROM dead_letter WHERE webhook = ?`, request.Webhook); err != nil {
 			return err
 		}
-		_, err := tx.ExecContext(ctx, `DELETE FROM webhook WHERE id = ?`, request.Webhook)
-		return err
+		return tx.Exec(`DELETE FROM webhook WHERE id = ?`, request.Webhook)
 	})
 	if err != nil {
 		return nil, wrap("delete webhook", err)
@@ -195,15 +193,11 @@ func (s *Service) deadLetters(
 		return nil, err
 	}
 
-	scan := func(rows *sql.Rows) (*feedv1.DeadLetter, error) {
-		letter := &feedv1.DeadLetter{}
-		var rejectedAt int64
-		err := rows.Scan(&letter.N, &letter.Status, &rejectedAt, &letter.Entry)
-		letter.At = toTimestamp(rejectedAt)
-		return letter, err
-	}
-	letters, err := queryRows(ctx, s.store.db.Read(), scan, `SELECT d.n, d.status, d.at, e.workspace || ':' || e.seq
+	rows := s.store.query(ctx, `SELECT d.n, d.status, d.at, e.workspace || ':' || e.seq
 		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? ORDER BY d.n`, request.Webhook)
+	letters, err := sqlq.Messages(rows, func(row *sql.Rows, letter *feedv1.DeadLetter) error {
+		return row.Scan(&letter.N, &letter.Status, sqlq.Time(&letter.At), &letter.Entry)
+	})
 
 	return &feedv1.DeadLettersResponse{DeadLetters: letters}, wrap("list dead letters", err)
 }
@@ -221,7 +215,7 @@ func (s *Service) replay(ctx context.Context, request *feedv1.WebhookActRequest)
 
 	where, args := `webhook = ?`, []any{request.Webhook}
 	if len(request.Numbers) > 0 {
-		where += ` AND n IN (` + strings.TrimSuffix(strings.Repeat("?,", len(request.Numbers)), ",") + `)`
+		where += ` AND n IN (` + sqlq.Repeat("?", len(request.Numbers)) + `)`
 		for _, n := range request.Numbers {
 			args = append(args, int64(n))
 		}
@@ -266,16 +260,15 @@ func (s *Service) site(ctx context.Context) (feed.Site, error) {
 // wipeWebhooks disables the webhooks of an ended subscription. It deletes their secrets and the parameters of their
 // addresses, which may be secret too; the rest of the address stays visible. It returns the ids of these webhooks,
 // and none when repeated.
-func (s *Service) wipeWebhooks(ctx context.Context, tx *sql.Tx, subscription, reason string) (ids []string, err error) {
-	scan := func(rows *sql.Rows) (webhook target, err error) {
+func (s *Service) wipeWebhooks(tx sqlq.Conn, subscription, reason string) (ids []string, err error) {
+	rows := tx.Query(`SELECT id, url FROM webhook WHERE subscription = ? AND length(secret) > 0`, subscription)
+	webhooks, err := sqlq.Values(rows, func(row *sql.Rows, webhook *target) (err error) {
 		var sealedURL []byte
-		if err = rows.Scan(&webhook.id, &sealedURL); err == nil {
+		if err = row.Scan(&webhook.id, &sealedURL); err == nil {
 			webhook.url, err = s.store.unseal(webhook.id, "url", sealedURL)
 		}
-		return webhook, err
-	}
-	webhooks, err := queryRows(ctx, tx, scan,
-		`SELECT id, url FROM webhook WHERE subscription = ? AND length(secret) > 0`, subscription)
+		return err
+	})
 	if err != nil {
 		return nil, wrap("list webhooks", err)
 	}
@@ -286,7 +279,7 @@ func (s *Service) wipeWebhooks(ctx context.Context, tx *sql.Tx, subscription, re
 			return nil, err
 		}
 
-		_, err = tx.ExecContext(ctx, `UPDATE webhook
+		err = tx.Exec(`UPDATE webhook
 			SET enabled = 0, reason = ?, next_try = 0, failures = 0, secret = x'', url = ? WHERE id = ?`,
 			reason, sealedURL, webhook.id)
 		if err != nil {
