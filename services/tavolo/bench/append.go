@@ -2,13 +2,10 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -35,15 +32,10 @@ const benchWorkspace = "bench"
 
 // benchAppend measures how many commands are acknowledged and synced per second, from one client and from many, and
 // how soon the view shows a command.
-func benchAppend(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	node, err := p.Start(ctx, filepath.Join(dir, "append"), progress, queryServices...)
-	if err != nil {
-		return nil, err
-	}
-
+func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
 	nc, err := node.Dial(bus.Operator)
 	if err != nil {
-		return nil, errors.Join(err, node.Close())
+		return nil, err
 	}
 
 	send := func(cmd *commandv1.Command) (uint64, error) {
@@ -51,13 +43,6 @@ func benchAppend(ctx context.Context, p Program, dir string, rounds int, progres
 		return record(ctx, nc, benchWorkspace, cmd)
 	}
 
-	figures, err := measureAppends(ctx, dir, rounds, nc, send)
-	return figures, errors.Join(err, node.Close())
-}
-
-func measureAppends(
-	ctx context.Context, dir string, rounds int, nc *nats.Conn, send func(*commandv1.Command) (uint64, error),
-) ([]Figure, error) {
 	for _, body := range []proto.Message{
 		&commandv1.FoundWorkspace{Workspace: benchWorkspace},
 		&commandv1.OpenInitiative{Workspace: benchWorkspace, Initiative: "i"},
@@ -192,8 +177,6 @@ func appendAndSync(name string, n int) ([]float64, error) {
 func manyClients(
 	send func(*commandv1.Command) (uint64, error), nextSession func() *commandv1.Command,
 ) (float64, error) {
-	var mu sync.Mutex
-	var failed error
 	commands := make([][]*commandv1.Command, clients)
 	for i := range commands {
 		for range appendsPerClient {
@@ -201,21 +184,15 @@ func manyClients(
 		}
 	}
 
-	var wg sync.WaitGroup
 	start := time.Now()
-
-	for _, ownCommands := range commands {
-		wg.Go(func() {
-			for _, c := range ownCommands {
-				if _, err := send(c); err != nil {
-					mu.Lock()
-					failed = err
-					mu.Unlock()
-				}
+	err := inParallel(clients, clients, func(client int) error {
+		for _, c := range commands[client] {
+			if _, err := send(c); err != nil {
+				return err
 			}
-		})
-	}
+		}
+		return nil
+	})
 
-	wg.Wait()
-	return float64(clients*appendsPerClient) / time.Since(start).Seconds(), failed
+	return float64(clients*appendsPerClient) / time.Since(start).Seconds(), err
 }

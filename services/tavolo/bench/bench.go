@@ -7,16 +7,22 @@
 package bench
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
+	"sync"
+	"sync/atomic"
 	"text/tabwriter"
 	"time"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/sample"
 )
 
@@ -47,14 +53,52 @@ type Figure struct {
 	Note   string  `json:"note,omitempty"`
 }
 
+// benchmark measures one subject. Its files go below dir.
+type benchmark func(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error)
+
 // measurements lists the benchmarks in the order of the table.
 var measurements = []struct {
 	name    string
-	measure func(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error)
+	measure benchmark
 }{
-	{"append", benchAppend}, {"projection", benchProjection}, {"ledger", benchLedger}, {"votes", benchVotes},
-	{"rooms", benchRooms}, {"screens", benchScreens}, {"line", benchLine}, {"feeds", benchFeeds}, {"power", benchPower},
-	{"process", benchProcess}, {"survey", benchSurvey},
+	{"append", onNode("append", benchAppend, queryServices...)},
+	{"projection", onNode("projection", benchProjection, bus.Ledger)},
+	{"ledger", benchLedger}, {"votes", benchVotes}, {"rooms", onNode("rooms", benchRooms)},
+	{"screens", onNode("screens", benchScreens)}, {"line", onNode("line", benchLine)},
+	{"feeds", onNode("feeds", benchFeeds)}, {"power", benchPower}, {"process", benchProcess},
+	{"survey", onNode("survey", benchSurvey)},
+}
+
+// onNode returns a benchmark that starts services in a folder of its own, measures them and stops them.
+func onNode(
+	folder string, measure func(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error),
+	services ...string,
+) benchmark {
+	return func(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
+		node, err := p.Start(ctx, filepath.Join(dir, folder), progress, services...)
+		if err != nil {
+			return nil, err
+		}
+		figures, err := measure(ctx, node, dir, rounds)
+		return figures, errors.Join(err, node.Close())
+	}
+}
+
+// inParallel calls do for the indexes below n, so many at once, and returns the error of the first that failed.
+func inParallel(n, atOnce int, do func(i int) error) error {
+	failed := make([]error, n)
+	var taken atomic.Int64
+	var working sync.WaitGroup
+	for range atOnce {
+		working.Go(func() {
+			for i := int(taken.Add(1)) - 1; i < n; i = int(taken.Add(1)) - 1 {
+				failed[i] = do(i)
+			}
+		})
+	}
+
+	working.Wait()
+	return cmp.Or(failed...)
 }
 
 // useSmallestSizes reduces every benchmark to the least work that still exercises it.
@@ -137,10 +181,7 @@ func formatNumber(value float64) string {
 	}
 }
 
-func median(values []float64) float64 {
-	sorted := slices.Sorted(slices.Values(values))
-	return sorted[len(sorted)/2]
-}
+func median(values []float64) float64 { return percentile(values, 0.5) }
 
 func percentile(values []float64, p float64) float64 {
 	sorted := slices.Sorted(slices.Values(values))

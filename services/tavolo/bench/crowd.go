@@ -26,25 +26,37 @@ type crowd struct {
 // sequenceMark occurs in every frame about a document.
 var sequenceMark = []byte(`"sequence":`)
 
-func newCrowd(ctx context.Context, screens int, url string, header http.Header, subscription string) (*crowd, error) {
+// operatorCrowd returns screens that already show a document. They use the operator's token: the gateway authorizes a
+// client only when it subscribes, so this does not change the figures.
+func operatorCrowd(ctx context.Context, node Node, screens int, subscription []byte) (*crowd, error) {
+	header, err := operatorHeader(node)
+	if err != nil {
+		return nil, err
+	}
+
+	c, err := newCrowd(ctx, screens, liveURL(node.Address()), header, subscription)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := c.waitForFrames(time.Now()); err != nil {
+		c.close()
+		return nil, err
+	}
+
+	return c, nil
+}
+
+func newCrowd(ctx context.Context, screens int, url string, header http.Header, subscription []byte) (*crowd, error) {
 	c := &crowd{receivedAt: make([]time.Time, screens)}
 	for i := range screens {
-		conn, response, err := websocket.DefaultDialer.DialContext(ctx, url, header)
+		viewer, err := openScreen(ctx, websocket.DefaultDialer, url, header, subscription)
 		if err != nil {
 			c.close()
 			return nil, fmt.Errorf("screen %d of %d: %w (each needs two open files)", i+1, screens, err)
 		}
 
-		_ = response.Body.Close()
-		c.conns = append(c.conns, conn)
-		if subscription != "" {
-			if err := conn.WriteMessage(websocket.TextMessage, []byte(subscription)); err != nil {
-				c.close()
-				return nil, err
-			}
-		}
-
-		c.reading.Go(func() { c.read(i, conn) })
+		c.conns = append(c.conns, viewer.conn)
+		c.reading.Go(func() { c.read(i, viewer.conn) })
 	}
 
 	return c, nil
@@ -100,23 +112,31 @@ func (c *crowd) waitUntilQuiet() {
 // each took, in ms.
 func (c *crowd) waitForFrames(began time.Time) ([]float64, error) {
 	took := make([]float64, len(c.conns))
+	missing := waitForAll(&c.mu, len(took), func(i int) bool {
+		took[i] = float64(c.receivedAt[i].Sub(began).Microseconds()) / 1000
+		return !c.receivedAt[i].IsZero()
+	})
+	if missing > 0 {
+		return nil, fmt.Errorf("%d of %d screens got nothing within %s", missing, len(took), benchTimeout)
+	}
+	return took, nil
+}
+
+// waitForAll calls isReady with mu locked, until it is true for all indexes below n. It returns for how many it is
+// still false after benchTimeout.
+func waitForAll(mu *sync.Mutex, n int, isReady func(i int) bool) (missing int) {
 	for end := time.Now().Add(benchTimeout); ; time.Sleep(time.Millisecond) {
-		c.mu.Lock()
-		missing := 0
-		for i, at := range c.receivedAt {
-			if at.IsZero() {
+		missing = 0
+		mu.Lock()
+		for i := range n {
+			if !isReady(i) {
 				missing++
 			}
-			took[i] = float64(at.Sub(began).Microseconds()) / 1000
 		}
+		mu.Unlock()
 
-		c.mu.Unlock()
-
-		if missing == 0 {
-			return took, nil
-		}
-		if time.Now().After(end) {
-			return nil, fmt.Errorf("%d of %d screens got nothing within %s", missing, len(took), benchTimeout)
+		if missing == 0 || time.Now().After(end) {
+			return missing
 		}
 	}
 }

@@ -4,12 +4,10 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"strings"
 	"sync"
 	"time"
@@ -28,16 +26,7 @@ var eventReaders = 50
 // program, a vote closes, and the clock runs from the acknowledgement of that command until each reader has the
 // entry. In between lie the transaction of the views, the durable number of the entry, and one query to feeds per
 // reader. The floor is a loop that writes the same bytes to as many streams.
-func benchFeeds(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	node, err := p.Start(ctx, filepath.Join(dir, "feeds"), progress)
-	if err != nil {
-		return nil, err
-	}
-	figures, err := measureFeeds(ctx, node, rounds)
-	return figures, errors.Join(err, node.Close())
-}
-
-func measureFeeds(ctx context.Context, node Node, rounds int) ([]Figure, error) {
+func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]Figure, error) {
 	room, err := OpenRoom(ctx, node)
 	if err != nil {
 		return nil, err
@@ -204,24 +193,14 @@ func (s *streams) read(i int, from io.Reader) {
 // ms.
 func (s *streams) waitForEvents(n int, since time.Time) ([]float64, error) {
 	took := make([]float64, eventReaders)
-	for end := time.Now().Add(benchTimeout); ; time.Sleep(time.Millisecond) {
-		s.mu.Lock()
-		missing := 0
-		for i, count := range s.count {
-			if count < n {
-				missing++
-			}
-			took[i] = max(0, float64(s.receivedAt[i].Sub(since).Microseconds())/1000)
-		}
-		s.mu.Unlock()
-
-		if missing == 0 {
-			return took, nil
-		}
-		if time.Now().After(end) {
-			return nil, fmt.Errorf("%d of %d readers did not get event %d within %s", missing, eventReaders, n, benchTimeout)
-		}
+	missing := waitForAll(&s.mu, eventReaders, func(i int) bool {
+		took[i] = max(0, float64(s.receivedAt[i].Sub(since).Microseconds())/1000)
+		return s.count[i] >= n
+	})
+	if missing > 0 {
+		return nil, fmt.Errorf("%d of %d readers did not get event %d within %s", missing, eventReaders, n, benchTimeout)
 	}
+	return took, nil
 }
 
 func (s *streams) last() string {

@@ -2,11 +2,7 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -41,17 +37,11 @@ const firstScreenTarget = 2048
 // benchLine measures how many bytes each phone in the room receives when one participant raises a hand, votes or
 // contributes. The floor is the same change as a merge patch, which sends lists whole. Bytes do not depend on the
 // machine.
-func benchLine(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	node, err := p.Start(ctx, filepath.Join(dir, "line"), progress)
-	if err != nil {
-		return nil, err
-	}
-
-	var figures []Figure
+func benchLine(ctx context.Context, node Node, _ string, rounds int) (figures []Figure, err error) {
 	for i, size := range MeetingSizes {
-		var costs []GestureCost
-		if costs, err = MeasureGestures(ctx, node, i, size); err != nil {
-			break
+		costs, err := MeasureGestures(ctx, node, i, size)
+		if err != nil {
+			return nil, err
 		}
 
 		for _, cost := range costs {
@@ -72,19 +62,13 @@ func benchLine(ctx context.Context, p Program, dir string, rounds int, progress 
 		}
 	}
 
-	if err == nil {
-		var result Figure
-		result, err = resultInRoom(ctx, node, rounds)
-		figures = append(figures, result)
+	result, err := resultInRoom(ctx, node, rounds)
+	if err != nil {
+		return nil, err
 	}
 
-	if err == nil {
-		var phone []Figure
-		phone, err = measurePhone(ctx, node, len(MeetingSizes)+1, rounds)
-		figures = append(figures, phone...)
-	}
-
-	return figures, errors.Join(err, node.Close())
+	phone, err := measurePhone(ctx, node, len(MeetingSizes)+1, rounds)
+	return append(append(figures, result), phone...), err
 }
 
 // resultScreens is the number of voters, and of screens, when a result is measured.
@@ -98,22 +82,11 @@ func resultInRoom(ctx context.Context, node Node, rounds int) (figure Figure, er
 		return figure, err
 	}
 
-	token, err := node.Token()
-	if err != nil {
-		return figure, err
-	}
-
-	viewers, err := newCrowd(ctx, resultScreens, "ws://"+node.Address()+"/v1/live",
-		http.Header{"Authorization": {"Bearer " + token}},
-		fmt.Sprintf(`{"subscribe":{"workspace":%q,"topic":"room:%s","lines":true}}`, room.Workspace, room.Session))
+	viewers, err := operatorCrowd(ctx, node, resultScreens, subscription(room.Workspace, "room:"+room.Session, true))
 	if err != nil {
 		return figure, err
 	}
 	defer viewers.close()
-
-	if _, err := viewers.waitForFrames(time.Now()); err != nil { // the snapshots
-		return figure, err
-	}
 
 	figure = Figure{
 		What: fmt.Sprintf("a result on %d screens after as many ballots, from the command acknowledged, p99", resultScreens),
@@ -169,58 +142,34 @@ func MeasureGestures(ctx context.Context, node Node, index int, size MeetingSize
 		return nil, err
 	}
 
-	token, err := node.Token()
+	header, err := operatorHeader(node)
 	if err != nil {
 		return nil, err
 	}
 
-	subscribe := func(topic, id, lines string) (*screen, error) {
-		conn, response, err := websocket.DefaultDialer.DialContext(
-			ctx, "ws://"+node.Address()+"/v1/live", http.Header{"Authorization": {"Bearer " + token}},
-		)
+	var lines, whole, group, names *screen
+	initiative, _, _ := strings.Cut(room.Session, ":")
+	for _, s := range []struct {
+		screen **screen
+		topic  string
+		lines  bool
+	}{
+		{&lines, "room:" + room.Session, true},
+		{&whole, "session:" + room.Session, false},
+		{&group, "group:" + initiative, true},      // outside the room
+		{&names, "initiative:" + initiative, true}, // the same with the names of those who have not voted yet
+	} {
+		request := subscription(room.Workspace, s.topic, s.lines)
+		viewer, err := openScreen(ctx, websocket.DefaultDialer, liveURL(node.Address()), header, request)
 		if err != nil {
 			return nil, err
 		}
+		defer viewer.close()
 
-		_ = response.Body.Close()
-		s := &screen{conn: conn}
-		return s, conn.WriteMessage(
-			websocket.TextMessage,
-			fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q%s}}`, room.Workspace, topic+":"+id, lines),
-		)
-	}
-
-	lines, err := subscribe("room", room.Session, `,"lines":true`)
-	if err != nil {
-		return nil, err
-	}
-	defer lines.close()
-
-	whole, err := subscribe("session", room.Session, "")
-	if err != nil {
-		return nil, err
-	}
-	defer whole.close()
-
-	// Two screens outside the room: the group's, and the same with the names of the participants who have not voted
-	// yet.
-	initiative, _, _ := strings.Cut(room.Session, ":")
-	group, err := subscribe("group", initiative, `,"lines":true`)
-	if err != nil {
-		return nil, err
-	}
-	defer group.close()
-
-	names, err := subscribe("initiative", initiative, `,"lines":true`)
-	if err != nil {
-		return nil, err
-	}
-	defer names.close()
-
-	for _, s := range []*screen{lines, whole, group, names} {
-		if _, err := s.next("snapshot"); err != nil {
+		if _, err := viewer.next("snapshot"); err != nil {
 			return nil, err
 		}
+		*s.screen = viewer
 	}
 
 	participant := room.People[len(room.People)-1]

@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,32 +19,17 @@ type livePages struct {
 	reading sync.WaitGroup
 }
 
-// roomSubscription returns the message with which the web client follows a room.
-func roomSubscription(workspace, session string) []byte {
-	return fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":"room:%s","lines":true}}`, workspace, session)
-}
-
 // open opens a page for each person, and returns when all of them show the room.
 func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
 	dialer := websocket.Dialer{EnableCompression: true}
-	subscription := roomSubscription(HallWorkspace, hallSession)
 	p.shown = make([]atomic.Uint64, len(room.people))
 	for i, device := range room.people {
-		conn, response, err := dialer.DialContext(ctx, "ws://"+room.Address+"/v1/live", http.Header{
-			"Cookie": {device.cookie}, "Origin": {"http://" + room.Address},
-		})
+		page, err := device.followRoom(ctx, &dialer, room.Address, HallWorkspace, hallSession)
 		if err != nil {
 			return fmt.Errorf("page %d of %d: %w", i+1, len(room.people), err)
 		}
 
-		_ = response.Body.Close()
-		page := &screen{conn: conn}
 		p.screens = append(p.screens, page)
-
-		if err := conn.WriteMessage(websocket.TextMessage, subscription); err != nil {
-			return err
-		}
-
 		p.reading.Go(func() {
 			for {
 				sequence, _, err := page.read(benchTimeout)

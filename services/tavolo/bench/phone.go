@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"net/http"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -80,20 +79,11 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 			return slow, conn.(*net.TCPConn).SetReadBuffer(16 << 10)
 		}}
 
-	conn, response, err := dialer.DialContext(ctx, "ws://"+node.Address()+"/v1/live", http.Header{
-		"Cookie": {guest.cookie}, "Origin": {"http://" + room.Address},
-	})
+	phone, err := guest.followRoom(ctx, &dialer, room.Address, meeting.Workspace, meeting.Session)
 	if err != nil {
 		return nil, err
 	}
-
-	_ = response.Body.Close()
-	phone := &screen{conn: conn}
 	defer phone.close()
-
-	if err := conn.WriteMessage(websocket.TextMessage, roomSubscription(meeting.Workspace, meeting.Session)); err != nil {
-		return nil, err
-	}
 
 	if _, err := phone.next("snapshot"); err != nil {
 		return nil, err

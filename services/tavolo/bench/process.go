@@ -55,12 +55,12 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 
 	var floorRSS, floorReady, rss, ready, floorAudit, audit, auditMany []float64
 	for i := range rounds {
-		floor, err := measureChild(ctx, p, self, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
+		floor, err := measureChild(ctx, p, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
 		if err != nil {
 			return nil, err
 		}
 
-		server, err := measureChild(ctx, p, self, "serve", filepath.Join(dir, fmt.Sprintf("idle-%d", i)))
+		server, err := measureChild(ctx, p, "serve", filepath.Join(dir, fmt.Sprintf("idle-%d", i)))
 		if err != nil {
 			return nil, err
 		}
@@ -133,24 +133,11 @@ func wholeProcess(ctx context.Context, self string, args ...string) (ms float64,
 type processFigures struct{ rss, ready, total float64 }
 
 // measureChild starts a process, waits until it prints "ready", measures it once it is idle, and stops it.
-func measureChild(ctx context.Context, p Program, self, kind, dir string) (figures processFigures, err error) {
-	cmd := exec.CommandContext(ctx, self, "bench", "--child", kind, "--dir", dir)
-	stdin, err := cmd.StdinPipe()
-	if err != nil {
-		return figures, err
-	}
-
-	stdout, err := cmd.StdoutPipe()
-	if err != nil {
-		return figures, err
-	}
-
+func measureChild(ctx context.Context, p Program, kind, dir string) (figures processFigures, err error) {
 	start := time.Now()
-	if err := cmd.Start(); err != nil {
+	child, err := startChild(ctx, kind, dir, nil)
+	if err != nil {
 		return figures, err
-	}
-	if _, err := io.ReadFull(stdout, make([]byte, len("ready\n"))); err != nil {
-		return figures, errors.Join(err, cmd.Wait())
 	}
 
 	figures.ready = millisecondsSince(start)
@@ -160,8 +147,8 @@ func measureChild(ctx context.Context, p Program, self, kind, dir string) (figur
 		time.Sleep(p.MemoryReleaseDelay() + time.Second) // by then it has returned the memory that only its start needed
 	}
 
-	figures.rss = residentMemory(cmd.Process.Pid)
-	err = errors.Join(stdin.Close(), cmd.Wait())
+	figures.rss = residentMemory(child.process.Process.Pid)
+	err = child.close()
 	figures.total = figures.ready + millisecondsSince(stopping)
 
 	return figures, err
@@ -183,14 +170,6 @@ func residentMemory(pid int) float64 {
 // RunChild is the main function of a measured process: it starts a server, prints "ready", and stops when its input
 // ends.
 func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writer) error {
-	wait := func() error {
-		if _, err := fmt.Fprintln(out, "ready"); err != nil {
-			return err
-		}
-		_, err := io.Copy(io.Discard, os.Stdin)
-		return err
-	}
-
 	notifyReady := func(address string) error {
 		if _, err := fmt.Fprintln(out, "ready", address); err != nil {
 			return err
@@ -199,7 +178,7 @@ func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writ
 	}
 
 	switch kind {
-	case "votes":
+	case "votes", "serve":
 		node, err := p.Start(ctx, dir, log)
 		if err != nil {
 			return err
@@ -211,12 +190,6 @@ func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writ
 		return serveFloor(dir, notifyReady)
 	case "votes-sql":
 		return serveSQL(dir, notifyReady)
-	case "serve":
-		node, err := p.Start(ctx, dir, log)
-		if err != nil {
-			return err
-		}
-		return errors.Join(wait(), node.Close())
 	}
 
 	server, err := bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true})
@@ -232,5 +205,5 @@ func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writ
 		return err
 	}
 
-	return errors.Join(wait(), db.Close())
+	return errors.Join(notifyReady(""), db.Close())
 }

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime/pprof"
@@ -29,16 +28,7 @@ import (
 var projected = 20_000
 
 // benchProjection measures a rebuild of the real views against a raw consumer with prepared inserts.
-func benchProjection(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	node, err := p.Start(ctx, filepath.Join(dir, "projection"), progress, bus.Ledger)
-	if err != nil {
-		return nil, err
-	}
-	figures, err := measureProjection(ctx, node, dir, rounds)
-	return figures, errors.Join(err, node.Close())
-}
-
-func measureProjection(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
+func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
 	writer, err := node.Dial(bus.Ledger)
 	if err != nil {
 		return nil, err
@@ -223,19 +213,16 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: id, Constituency: constituency})
 	}
 
-	setup := []func() error{
-		func() error { return put("workspace", "bench", &eventv1.WorkspaceFounded{}) },
-		func() error { return put("initiative", "i", &eventv1.InitiativeOpened{}) },
-		func() error { return put("initiative", "i", enrolled...) },
-		func() error { return put("item", "i:i1", &eventv1.ItemProposed{ProposedBy: "p0"}) },
+	if err := errors.Join(
+		put("workspace", "bench", &eventv1.WorkspaceFounded{}),
+		put("initiative", "i", &eventv1.InitiativeOpened{}),
+		put("initiative", "i", enrolled...),
+		put("item", "i:i1", &eventv1.ItemProposed{ProposedBy: "p0"}),
+	); err != nil {
+		return err
 	}
 
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
-	for _, f := range setup {
-		if err := f(); err != nil {
-			return err
-		}
-	}
 
 	for day := 0; count < n; day++ { // a meeting a day
 		now = timestamppb.New(now.AsTime().AddDate(0, 0, 1))

@@ -2,12 +2,8 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"path/filepath"
-	"sync"
+	"slices"
 	"time"
 
 	"tavolo/internal/call/query"
@@ -32,18 +28,12 @@ type roomCost struct{ ballot, screen, minutes []float64 }
 
 // benchRooms measures what a ballot, a screen and a page of the minutes cost per person, in large rooms and in a room
 // of a hundred. A ratio of about 1 shows that the cost grows with the room, not with its square.
-func benchRooms(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	node, err := p.Start(ctx, filepath.Join(dir, "rooms"), progress)
-	if err != nil {
-		return nil, err
-	}
-
-	var figures []Figure
+func benchRooms(ctx context.Context, node Node, _ string, rounds int) (figures []Figure, err error) {
 	var smallest roomCost
 	for index, people := range rooms {
-		var c roomCost
-		if c, err = measureRoom(ctx, node, index, people, rounds); err != nil {
-			break
+		c, err := measureRoom(ctx, node, index, people, rounds)
+		if err != nil {
+			return nil, err
 		}
 
 		if index == 0 {
@@ -52,11 +42,7 @@ func benchRooms(ctx context.Context, p Program, dir string, rounds int, progress
 		}
 
 		row := func(what string, inSmallest, measured []float64) {
-			floor := make([]float64, len(measured))
-			for i := range floor {
-				floor[i] = median(inSmallest)
-			}
-
+			floor := slices.Repeat([]float64{median(inSmallest)}, len(measured))
 			note := fmt.Sprintf("floor: the same with %d people", rooms[0])
 			what = fmt.Sprintf("%s, %d people", what, people)
 			figures = append(figures, besideFloor(what, "µs", "about 1 of the floor", note, floor, measured))
@@ -67,7 +53,7 @@ func benchRooms(ctx context.Context, p Program, dir string, rounds int, progress
 		row("the first page of the minutes, for one of them", smallest.minutes, c.minutes)
 	}
 
-	return figures, errors.Join(err, node.Close())
+	return figures, nil
 }
 
 // measureRoom holds votes in a room and reads its screen and its minutes.
@@ -107,8 +93,8 @@ func measureRoom(ctx context.Context, node Node, index, people, rounds int) (c r
 		c.screen = append(c.screen, perPerson(began, people))
 		began = time.Now()
 
-		address := "http://" + node.Address() + "/w/" + room.Workspace + "/s/" + room.Session + "/minutes"
-		if err := readPage(ctx, address, token); err != nil {
+		page := pageRequest{address: "/w/" + room.Workspace + "/s/" + room.Session + "/minutes"}
+		if _, err := sendRequest(ctx, "http://"+node.Address(), token, page); err != nil {
 			return c, err
 		}
 
@@ -123,59 +109,22 @@ func measureRoom(ctx context.Context, node Node, index, people, rounds int) (c r
 func (r *Room) voteInParallel(ctx context.Context, ballots int) (last uint64, took float64, err error) {
 	r.Votes++
 	vote := fmt.Sprint(r.Session, ":rush-", r.Votes)
-	if last, err = r.Record(ctx, r.openingCommands(vote)...); err != nil {
+	if _, err := r.Record(ctx, r.openingCommands(vote)...); err != nil {
 		return 0, 0, err
 	}
 	if err := r.awaitViews(ctx); err != nil {
 		return 0, 0, err
 	}
 
-	next := make(chan string, ballots)
-	for _, participant := range r.People[:ballots] {
-		next <- participant
-	}
-	close(next)
-
-	var working sync.WaitGroup
-	var mu sync.Mutex
+	sequences := make([]uint64, ballots)
 	began := time.Now()
-
-	for range VotersAtOnce {
-		working.Go(func() {
-			for participant := range next {
-				at, failed := r.Record(ctx, r.ballot(vote, participant, eventv1.Choice_CHOICE_FOR))
-				mu.Lock()
-				last, err = max(last, at), errors.Join(err, failed)
-				mu.Unlock()
-			}
-		})
-	}
-
-	working.Wait()
+	err = inParallel(ballots, VotersAtOnce, func(i int) (err error) {
+		sequences[i], err = r.Record(ctx, r.ballot(vote, r.People[i], eventv1.Choice_CHOICE_FOR))
+		return err
+	})
 	if err == nil {
 		err = r.awaitViews(ctx)
 	}
 
-	return last, float64(time.Since(began).Microseconds()) / float64(ballots), err
-}
-
-func readPage(ctx context.Context, address, token string) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-	if err != nil {
-		return err
-	}
-
-	request.Header.Set("Authorization", "Bearer "+token)
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = response.Body.Close() }()
-
-	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: %s", address, response.Status)
-	}
-
-	_, err = io.Copy(io.Discard, response.Body)
-	return err
+	return slices.Max(sequences), float64(time.Since(began).Microseconds()) / float64(ballots), err
 }

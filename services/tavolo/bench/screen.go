@@ -2,9 +2,11 @@ package bench
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"strconv"
 	"strings"
 	"time"
@@ -14,6 +16,44 @@ import (
 
 // screen is the live connection of one client.
 type screen struct{ conn *websocket.Conn }
+
+// openScreen connects and sends the subscription, if there is one.
+func openScreen(
+	ctx context.Context, dialer *websocket.Dialer, url string, header http.Header, subscription []byte,
+) (*screen, error) {
+	conn, response, err := dialer.DialContext(ctx, url, header)
+	if err != nil {
+		return nil, err
+	}
+	_ = response.Body.Close()
+
+	if subscription != nil {
+		if err := conn.WriteMessage(websocket.TextMessage, subscription); err != nil {
+			return nil, errors.Join(err, conn.Close())
+		}
+	}
+	return &screen{conn}, nil
+}
+
+func liveURL(address string) string { return "ws://" + address + "/v1/live" }
+
+func operatorHeader(node Node) (http.Header, error) {
+	token, err := node.Token()
+	return http.Header{"Authorization": {"Bearer " + token}}, err
+}
+
+// subscription returns the message with which a client follows a topic, by changed lines or by whole lists.
+func subscription(workspace, topic string, lines bool) []byte {
+	return fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q,"lines":%t}}`, workspace, topic, lines)
+}
+
+// followRoom opens a room on a person's device as the web client does.
+func (d *Device) followRoom(
+	ctx context.Context, dialer *websocket.Dialer, address, workspace, session string,
+) (*screen, error) {
+	header := http.Header{"Cookie": {d.cookie}, "Origin": {"http://" + address}}
+	return openScreen(ctx, dialer, liveURL(address), header, subscription(workspace, "room:"+session, true))
+}
 
 func (s *screen) close() { _ = s.conn.Close() }
 

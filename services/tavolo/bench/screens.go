@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -38,52 +36,26 @@ const (
 // a vote closes, and the clock runs until each of them has the outcome. The floor is a loop that writes the same
 // bytes, prepared once, to as many sockets. In both cases the screens share this process and its processors with the
 // server.
-func benchScreens(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	node, err := p.Start(ctx, filepath.Join(dir, "screens"), progress)
-	if err != nil {
-		return nil, err
-	}
-	figures, err := measureScreens(ctx, node, rounds)
-	return figures, errors.Join(err, node.Close())
-}
-
-func measureScreens(ctx context.Context, node Node, rounds int) ([]Figure, error) {
+func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figure, error) {
 	room, err := OpenRoom(ctx, node)
 	if err != nil {
 		return nil, err
 	}
 
-	raw, err := openRaw()
-	if err != nil {
-		return nil, err
-	}
+	raw := openRaw()
 	defer raw.close()
 
-	floor, err := newCrowd(ctx, screens, raw.url, nil, "")
+	floor, err := newCrowd(ctx, screens, raw.url, nil, nil)
 	if err != nil {
 		return nil, err
 	}
 	defer floor.close()
 
-	// The screens use the operator's token. The gateway authorizes a client only when it subscribes, so this does not
-	// change the figures.
-	subscription := fmt.Sprintf(`{"subscribe":{"workspace":%q,"topic":"session:%s"}}`, room.Workspace, room.Session)
-	token, err := node.Token()
-	if err != nil {
-		return nil, err
-	}
-
-	viewers, err := newCrowd(
-		ctx, screens, "ws://"+node.Address()+"/v1/live", http.Header{"Authorization": {"Bearer " + token}}, subscription,
-	)
+	viewers, err := operatorCrowd(ctx, node, screens, subscription(room.Workspace, "session:"+room.Session, false))
 	if err != nil {
 		return nil, err
 	}
 	defer viewers.close()
-
-	if _, err := viewers.waitForFrames(time.Now()); err != nil { // the snapshots
-		return nil, err
-	}
 
 	var floorTimes, fromAck, fromAnnouncement screenTimes
 	for range rounds {
@@ -146,7 +118,7 @@ type rawServer struct {
 	conns  []*websocket.Conn
 }
 
-func openRaw() (*rawServer, error) {
+func openRaw() *rawServer {
 	r := &rawServer{}
 	r.server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		conn, err := (&websocket.Upgrader{}).Upgrade(w, req, nil)
@@ -159,7 +131,7 @@ func openRaw() (*rawServer, error) {
 	}))
 
 	r.url = "ws" + strings.TrimPrefix(r.server.URL, "http")
-	return r, nil
+	return r
 }
 
 func (r *rawServer) close() {
@@ -172,16 +144,8 @@ func (r *rawServer) close() {
 // write sends the frame to every socket, and returns how long it took to reach each, in ms.
 func (r *rawServer) write(viewers *crowd, frame []byte) ([]float64, error) {
 	// A handler may store its connection a little after the client has it.
-	for end := time.Now().Add(benchTimeout); ; time.Sleep(time.Millisecond) {
-		r.mu.Lock()
-		complete := len(r.conns) == screens
-		r.mu.Unlock()
-		if complete {
-			break
-		}
-		if time.Now().After(end) {
-			return nil, errors.New("the floor server accepted too few sockets")
-		}
+	if waitForAll(&r.mu, screens, func(i int) bool { return i < len(r.conns) }) > 0 {
+		return nil, errors.New("the floor server accepted too few sockets")
 	}
 
 	prepared, err := websocket.NewPreparedMessage(websocket.TextMessage, frame)

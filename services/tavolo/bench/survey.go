@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"html"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -40,13 +38,7 @@ const (
 	millisecondsPerSecond = 1000
 )
 
-func benchSurvey(ctx context.Context, p Program, dir string, _ int, progress io.Writer) (figures []Figure, err error) {
-	node, err := p.Start(ctx, filepath.Join(dir, "survey"), progress)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, node.Close()) }()
-
+func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, error) {
 	room, err := OpenMeeting(ctx, node, 0, MeetingSize{People: 30, Items: 1})
 	if err != nil {
 		return nil, err
@@ -75,7 +67,7 @@ func benchSurvey(ctx context.Context, p Program, dir string, _ int, progress io.
 	var working sync.WaitGroup
 
 	working.Go(func() {
-		answerErr = s.answerAll(ctx)
+		answerErr = inParallel(len(s.codes), respondentsAtOnce, func(i int) error { return s.answer(ctx, s.codes[i]) })
 		finished.Store(true)
 	})
 
@@ -187,34 +179,6 @@ func (s *survey) open(ctx context.Context) error {
 	return nil
 }
 
-// answerAll answers all questions for each organisation.
-func (s *survey) answerAll(ctx context.Context) error {
-	next, failures := make(chan string, len(s.codes)), make(chan error, respondentsAtOnce)
-	for _, code := range s.codes {
-		next <- code
-	}
-
-	close(next)
-	for range respondentsAtOnce {
-		go func() {
-			for code := range next {
-				if err := s.answer(ctx, code); err != nil {
-					failures <- err
-					return
-				}
-			}
-			failures <- nil
-		}()
-	}
-
-	var joined error
-	for range respondentsAtOnce {
-		joined = errors.Join(joined, <-failures)
-	}
-
-	return joined
-}
-
 // formCommand finds the command id of a form.
 var formCommand = regexp.MustCompile(`name="command" value="([^"]+)"`)
 
@@ -249,20 +213,6 @@ func (s *survey) post(ctx context.Context, path string, form url.Values, token s
 	}
 
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	if token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
-	}
-
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = response.Body.Close() }()
-
-	page, err := io.ReadAll(response.Body)
-	if err == nil && response.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s: %s", path, response.Status)
-	}
-
+	page, err := fetch(request, token)
 	return string(page), err
 }

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -51,9 +52,9 @@ func benchVotes(ctx context.Context, p Program, dir string, rounds int, progress
 func measureVotes(
 	ctx context.Context, p Program, dir string, people, rounds int, progress io.Writer,
 ) (figures []Figure, err error) {
-	var servers [4]*voteServer
+	var servers [4]*childServer
 	for i, kind := range []string{"votes", "votes-floor", "votes-sql", "votes-libraries"} {
-		if servers[i], err = startVoteServer(ctx, kind, filepath.Join(dir, kind), progress); err != nil {
+		if servers[i], err = startChild(ctx, kind, filepath.Join(dir, kind), progress); err != nil {
 			return nil, err
 		}
 		defer func() { err = errors.Join(err, servers[i].close()) }()
@@ -114,7 +115,7 @@ type ballotFigures struct{ rate, p50, p99, cpu []float64 }
 // contender is a server that receives the ballots of a room.
 type contender struct {
 	name      string
-	server    *voteServer
+	server    *childServer
 	withPages bool // each voter follows the room on a live page
 	figures   *ballotFigures
 }
@@ -177,14 +178,14 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profile string
 	return room.closeVotes(ctx, votes)
 }
 
-// voteServer is a server in a process of its own.
-type voteServer struct {
+// childServer is a server in a process of its own.
+type childServer struct {
 	address string
 	process *exec.Cmd
 	in      io.WriteCloser
 }
 
-func startVoteServer(ctx context.Context, kind, dir string, progress io.Writer) (*voteServer, error) {
+func startChild(ctx context.Context, kind, dir string, progress io.Writer) (*childServer, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -194,7 +195,7 @@ func startVoteServer(ctx context.Context, kind, dir string, progress io.Writer) 
 		return nil, err
 	}
 
-	s := &voteServer{process: exec.CommandContext(ctx, self, "bench", "--child", kind, "--dir", dir)}
+	s := &childServer{process: exec.CommandContext(ctx, self, "bench", "--child", kind, "--dir", dir)}
 	s.process.Stderr = progress
 	in, err := s.process.StdinPipe()
 	if err != nil {
@@ -211,22 +212,24 @@ func startVoteServer(ctx context.Context, kind, dir string, progress io.Writer) 
 	}
 
 	s.in = in
-	if _, err := fmt.Fscanf(out, "ready %s\n", &s.address); err != nil {
+	line, err := bufio.NewReader(out).ReadString('\n')
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%s did not start: %w", kind, err), s.close())
 	}
+	s.address = strings.TrimSpace(strings.TrimPrefix(line, "ready"))
 
 	return s, nil
 }
 
 // close ends the input of the server, which stops it.
-func (s *voteServer) close() error { return errors.Join(s.in.Close(), s.process.Wait()) }
+func (s *childServer) close() error { return errors.Join(s.in.Close(), s.process.Wait()) }
 
 // profileTo is the environment variable that names a folder for CPU profiles, one per server and round, for `go tool
 // pprof`.
 const profileTo = "TAVOLO_BENCH_PROFILE"
 
 // profile makes the server write a CPU profile of that name, if profileTo names a folder. An empty name ends it.
-func (s *voteServer) profile(name string) error {
+func (s *childServer) profile(name string) error {
 	file := ""
 	if dir := os.Getenv(profileTo); dir != "" && name != "" {
 		file = filepath.Join(dir, name+".pprof")
@@ -238,7 +241,7 @@ func (s *voteServer) profile(name string) error {
 // msPerTick is the unit of processor time in /proc, in ms. It is the same on every Linux that Go runs on.
 const msPerTick = 10
 
-func (s *voteServer) cpu() float64 { return processorTime(s.process.Process.Pid) }
+func (s *childServer) cpu() float64 { return processorTime(s.process.Process.Pid) }
 
 // processorTime is the processor time that a process has used so far, in ms; 0 where there is no /proc.
 func processorTime(pid int) float64 {

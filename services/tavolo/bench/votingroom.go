@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protojson"
@@ -198,30 +197,10 @@ func (v *VotingRoom) Connect(ctx context.Context, address string) error {
 // RunParallel calls do for every device, VotersAtOnce at a time, and returns how long each call took, in ms.
 func (v *VotingRoom) RunParallel(do func(i int, device *Device) error) (took []float64, err error) {
 	took = make([]float64, len(v.people))
-	failed := make([]error, len(v.people))
-	next := make(chan int, len(v.people))
-	for i := range v.people {
-		next <- i
-	}
-
-	close(next)
-	var working sync.WaitGroup
-	for range VotersAtOnce {
-		working.Go(func() {
-			for i := range next {
-				began := time.Now()
-				failed[i] = do(i, v.people[i])
-				took[i] = float64(time.Since(began).Microseconds()) / 1000
-			}
-		})
-	}
-
-	working.Wait()
-	for _, err := range failed {
-		if err != nil {
-			return nil, err // the first error is enough
-		}
-	}
-
-	return took, nil
+	return took, inParallel(len(v.people), VotersAtOnce, func(i int) error {
+		began := time.Now()
+		err := do(i, v.people[i])
+		took[i] = millisecondsSince(began)
+		return err
+	})
 }

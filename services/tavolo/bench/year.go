@@ -25,8 +25,8 @@ import (
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
-// yearRequest is one request of a page: an API method with its message, or an address alone.
-type yearRequest struct {
+// pageRequest is one request of a page: an API method with its message, or an address alone.
+type pageRequest struct {
 	address string
 	message proto.Message
 }
@@ -34,7 +34,7 @@ type yearRequest struct {
 // yearPage is a page with the requests that it needs.
 type yearPage struct {
 	what, target string
-	requests     []yearRequest
+	requests     []pageRequest
 }
 
 // Targets of a warm page and of a file with all tables.
@@ -76,10 +76,10 @@ func measureYear(ctx context.Context, node Node, rounds int, only string) ([]Fig
 		return nil, err
 	}
 
-	send := func(r yearRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) }
+	send := func(r pageRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) }
 	list := &apiv1.ListWorkspacesResponse{}
 	if err := decodeResponse(
-		send, yearRequest{apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}}, list,
+		send, pageRequest{apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}}, list,
 	); err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ type measuredPage struct {
 
 // measurePage loads a page once, and then rounds times in turn with the floor.
 func measurePage(
-	p yearPage, rounds int, send func(yearRequest) ([]byte, error), sendFloor func(content []byte) error,
+	p yearPage, rounds int, send func(pageRequest) ([]byte, error), sendFloor func(content []byte) error,
 ) (measuredPage, error) {
 	load := func() (content []byte, took float64, err error) {
 		began := time.Now()
@@ -179,7 +179,7 @@ func measurePage(
 	return measuredPage{besideFloor(p.what, "ms", p.target, note, floor, measured), used}, done()
 }
 
-func sendRequest(ctx context.Context, base, token string, p yearRequest) ([]byte, error) {
+func sendRequest(ctx context.Context, base, token string, p pageRequest) ([]byte, error) {
 	method, sent := http.MethodGet, io.Reader(nil)
 	if p.message != nil {
 		encoded, err := protojson.Marshal(p.message)
@@ -194,9 +194,16 @@ func sendRequest(ctx context.Context, base, token string, p yearRequest) ([]byte
 		return nil, err
 	}
 
-	r.Header.Set("Authorization", "Bearer "+token)
 	if p.message != nil {
 		r.Header.Set("Content-Type", "application/json")
+	}
+	return fetch(r, token)
+}
+
+// fetch sends a request, with a token if there is one, and returns the body of the response.
+func fetch(r *http.Request, token string) ([]byte, error) {
+	if token != "" {
+		r.Header.Set("Authorization", "Bearer "+token)
 	}
 
 	response, err := http.DefaultClient.Do(r)
@@ -208,19 +215,18 @@ func sendRequest(ctx context.Context, base, token string, p yearRequest) ([]byte
 	var body bytes.Buffer
 	body.Grow(int(max(response.ContentLength, 0)) + bytes.MinRead)
 	_, err = body.ReadFrom(response.Body)
-	content := body.Bytes()
 
 	if err == nil && response.StatusCode != http.StatusOK {
 		var refusal struct{ Code, Message string }
-		_ = json.Unmarshal(content, &refusal)
-		err = fmt.Errorf("%s: %s", response.Status, cmp.Or(refusal.Message, refusal.Code))
+		_ = json.Unmarshal(body.Bytes(), &refusal)
+		err = fmt.Errorf("%s: %s: %s", r.URL.Path, response.Status, cmp.Or(refusal.Message, refusal.Code))
 	}
 
-	return content, err
+	return body.Bytes(), err
 }
 
 // yearPages lists the pages in the order in which an evaluator reads them: from the country down to one decision.
-func yearPages(departments []*apiv1.WorkspaceView, send func(yearRequest) ([]byte, error)) ([]yearPage, error) {
+func yearPages(departments []*apiv1.WorkspaceView, send func(pageRequest) ([]byte, error)) ([]yearPage, error) {
 	department := slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int {
 		return cmp.Compare(a.Sequence, b.Sequence)
 	}).Id
@@ -248,7 +254,7 @@ func yearPages(departments []*apiv1.WorkspaceView, send func(yearRequest) ([]byt
 
 // middleDecision returns a decision of a department with its time, which lies within the recorded year.
 func middleDecision(
-	department string, send func(yearRequest) ([]byte, error),
+	department string, send func(pageRequest) ([]byte, error),
 ) (id string, closedAt *timestamppb.Timestamp, err error) {
 	ledger := &apiv1.ListRoleLedgerResponse{}
 	if err := decodeResponse(send, ledgerRequest(&apiv1.ListRoleLedgerRequest{
@@ -263,15 +269,15 @@ func middleDecision(
 
 	id = strings.TrimPrefix(ledger.Rows[len(ledger.Rows)/2].Key, department+"/")
 	view := &apiv1.DecisionView{}
-	err = decodeResponse(send, yearRequest{
+	err = decodeResponse(send, pageRequest{
 		apiv1connect.DecisionServiceGetDecisionProcedure, &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
 	}, view)
 
 	return id, view.ClosedAt, err
 }
 
-func ledgerRequest(q *apiv1.ListRoleLedgerRequest) yearRequest {
-	return yearRequest{apiv1connect.EvidenceServiceListRoleLedgerProcedure, q}
+func ledgerRequest(q *apiv1.ListRoleLedgerRequest) pageRequest {
+	return pageRequest{apiv1connect.EvidenceServiceListRoleLedgerProcedure, q}
 }
 
 // withBroadUsers returns the same period with the broad view of users.
@@ -284,37 +290,37 @@ func withBroadUsers(p *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
 // territoryPages lists the pages of a territory. place is its address, empty for the country.
 func territoryPages(what, place string, departments []string, asOf *timestamppb.Timestamp) []yearPage {
 	p := &apiv1.EvidencePeriod{Who: evidence.Strict, Departments: departments, AsOf: asOf}
-	ledger := func(level apiv1.LedgerLevel) yearRequest {
+	ledger := func(level apiv1.LedgerLevel) pageRequest {
 		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Period: p, Level: level})
 	}
 
 	query := "?place=" + cmp.Or(place, "nation")
 	pages := []yearPage{
-		{what + ": roles", pageTarget, []yearRequest{
+		{what + ": roles", pageTarget, []pageRequest{
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_NATION), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE),
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_REGION), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA),
 			ledgerRequest(&apiv1.ListRoleLedgerRequest{
 				Period: withBroadUsers(p), Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}),
 		}},
-		{what + ": departments", pageTarget, []yearRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)}},
-		{what + ": decisions", pageTarget, []yearRequest{ledgerRequest(&apiv1.ListRoleLedgerRequest{
+		{what + ": departments", pageTarget, []pageRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)}},
+		{what + ": decisions", pageTarget, []pageRequest{ledgerRequest(&apiv1.ListRoleLedgerRequest{
 			Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
 			WithRoles: true,
 		})}},
-		{what + ": shares", pageTarget, []yearRequest{
+		{what + ": shares", pageTarget, []pageRequest{
 			{apiv1connect.EvidenceServiceListSharesProcedure, &apiv1.ListSharesRequest{Period: p}},
 		}},
-		{what + ": strength and trends", pageTarget, []yearRequest{
+		{what + ": strength and trends", pageTarget, []pageRequest{
 			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Period: p}},
 			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
 				Period: p, Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}},
 		}},
-		{what + ": findings", pageTarget, []yearRequest{
+		{what + ": findings", pageTarget, []pageRequest{
 			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Period: p, Counted: true}},
 		}},
-		{what + ": Table 3", pageTarget, []yearRequest{
+		{what + ": Table 3", pageTarget, []pageRequest{
 			{apiv1connect.EvidenceServiceGetTable3Procedure, &apiv1.GetTable3Request{Period: p, Regional: place != ""}},
 		}},
 	}
@@ -324,9 +330,9 @@ func territoryPages(what, place string, departments []string, asOf *timestamppb.
 	}
 
 	return append(pages,
-		yearPage{what + ": report", pageTarget, []yearRequest{{"/report" + query, nil}}},
-		yearPage{what + ": workbook", fileTarget, []yearRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
-		yearPage{what + ": data package", fileTarget, []yearRequest{{"/v1/export/tavolo-data.zip" + query, nil}}},
+		yearPage{what + ": report", pageTarget, []pageRequest{{"/report" + query, nil}}},
+		yearPage{what + ": workbook", fileTarget, []pageRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
+		yearPage{what + ": data package", fileTarget, []pageRequest{{"/v1/export/tavolo-data.zip" + query, nil}}},
 	)
 }
 
@@ -336,7 +342,7 @@ const decisionsPerPage = 20
 // departmentPages lists the pages of a department, and those of one of its decisions.
 func departmentPages(department, decision string) []yearPage {
 	p := &apiv1.EvidencePeriod{Who: evidence.Strict}
-	ledger := func(level apiv1.LedgerLevel) yearRequest {
+	ledger := func(level apiv1.LedgerLevel) pageRequest {
 		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: p, Level: level})
 	}
 
@@ -344,19 +350,19 @@ func departmentPages(department, decision string) []yearPage {
 		Workspace: department, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
 		WithRoles: true,
 	})
-	roles := yearRequest{apiv1connect.RoleServiceListRolesProcedure, &apiv1.ListRolesRequest{
+	roles := pageRequest{apiv1connect.RoleServiceListRolesProcedure, &apiv1.ListRolesRequest{
 		Workspace: department, Who: evidence.Strict,
 	}}
 
 	return []yearPage{
-		{"department: roles", pageTarget, []yearRequest{
+		{"department: roles", pageTarget, []pageRequest{
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER),
 			ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: withBroadUsers(p)}),
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE),
 		}},
-		{"department: decisions", pageTarget, []yearRequest{decisions}},
-		{"department: sessions", pageTarget, []yearRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_SESSION)}},
-		{"department: strength and trends", pageTarget, []yearRequest{
+		{"department: decisions", pageTarget, []pageRequest{decisions}},
+		{"department: sessions", pageTarget, []pageRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_SESSION)}},
+		{"department: strength and trends", pageTarget, []pageRequest{
 			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Workspace: department, Period: p}},
 			roles,
 			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
@@ -364,23 +370,23 @@ func departmentPages(department, decision string) []yearPage {
 				Level: apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
 			}},
 		}},
-		{"department: findings", pageTarget, []yearRequest{
+		{"department: findings", pageTarget, []pageRequest{
 			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Workspace: department, Period: p}},
 			roles,
 		}},
-		{"department: report", pageTarget, []yearRequest{{"/w/" + department + "/report", nil}}},
-		{"index of pages", pageTarget, []yearRequest{{"/pages", nil}}},
-		{"decision: page", pageTarget, []yearRequest{{"/w/" + department + "/d/" + decision + "/page", nil}}},
-		{"decision: why", pageTarget, []yearRequest{{apiv1connect.RoleServiceWhyProcedure, &apiv1.WhyRequest{
+		{"department: report", pageTarget, []pageRequest{{"/w/" + department + "/report", nil}}},
+		{"index of pages", pageTarget, []pageRequest{{"/pages", nil}}},
+		{"decision: page", pageTarget, []pageRequest{{"/w/" + department + "/d/" + decision + "/page", nil}}},
+		{"decision: why", pageTarget, []pageRequest{{apiv1connect.RoleServiceWhyProcedure, &apiv1.WhyRequest{
 			Workspace: department, Decision: decision, Who: evidence.Strict,
 		}}}},
 	}
 }
 
-func decodeResponse(send func(yearRequest) ([]byte, error), r yearRequest, response proto.Message) error {
+func decodeResponse(send func(pageRequest) ([]byte, error), r pageRequest, response proto.Message) error {
 	content, err := send(r)
 	if err != nil {
-		return fmt.Errorf("%s: %w", r.address, err)
+		return err
 	}
 	return protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(content, response)
 }
