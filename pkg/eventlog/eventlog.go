@@ -18,10 +18,12 @@
 package eventlog
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -212,21 +214,11 @@ func differences(want, got jetstream.StreamConfig) []string {
 	got.Metadata, got.Replicas = map[string]string{}, want.Replicas
 	wantSettings, gotSettings := settings(want), settings(got)
 
-	var names []string
-	for name := range wantSettings {
-		if string(wantSettings[name]) != string(gotSettings[name]) {
-			names = append(names, name)
-		}
-	}
-
-	for name := range gotSettings {
-		if _, ok := wantSettings[name]; !ok {
-			names = append(names, name)
-		}
-	}
-
-	slices.Sort(names)
-	return names
+	either := maps.Clone(wantSettings)
+	maps.Copy(either, gotSettings)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(either)), func(name string) bool {
+		return bytes.Equal(wantSettings[name], gotSettings[name])
+	})
 }
 
 func settings(config jetstream.StreamConfig) (values map[string]json.RawMessage) {

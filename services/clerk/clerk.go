@@ -28,6 +28,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -102,8 +103,8 @@ func Start(ctx context.Context, options Options) (*Clerk, error) {
 
 	ctx, c.cancel = context.WithCancel(ctx)
 	c.workers.Go(func() { c.consumeDueTimers(ctx) })
-	c.workers.Go(func() { c.runErasures(ctx) })
-	c.workers.Go(func() { c.runRetention(ctx) })
+	c.workers.Go(func() { c.repeat(ctx, erasures, c.eraseDuePeople) })
+	c.workers.Go(func() { c.repeat(ctx, retention, c.eraseAllOverdue) })
 	err = c.followNewWorkspaces(ctx)
 
 	go func() {
@@ -155,6 +156,23 @@ func (c *Clerk) followNewWorkspaces(ctx context.Context) error {
 	}
 
 	return nil
+}
+
+// schedule says when a task runs, how long one run may take, and what is logged if it fails.
+type schedule struct {
+	firstDelay, interval, timeout time.Duration
+	warning                       string
+}
+
+// repeat runs a task until ctx ends, each time with a new correlation id.
+func (c *Clerk) repeat(ctx context.Context, s schedule, task func(context.Context) error) {
+	for wait := s.firstDelay; sleep(ctx, wait); wait = s.interval {
+		runCtx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), s.timeout)
+		if err := task(runCtx); err != nil && ctx.Err() == nil {
+			c.logger.Warn(s.warning, "error", err)
+		}
+		cancel()
+	}
 }
 
 // sleep waits for the duration, and reports false if ctx ends first.

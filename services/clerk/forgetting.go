@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/google/uuid"
-
 	"tavolo/internal/call/peoplecall"
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
@@ -21,26 +19,13 @@ import (
 // command to each of their groups, with the keys of all their texts there, and then lets the people service delete
 // the rest. Interrupted work starts again from the beginning; erasing twice changes nothing.
 
-const (
-	// erasureInterval is the pause between two requests to the people service for due erasures.
-	erasureInterval = 5 * time.Second
-	// erasureTimeout is the timeout of one run. Reading a group with many years of records takes seconds.
-	erasureTimeout = 2 * time.Minute
-)
-
-// runErasures erases due people until ctx ends.
-func (c *Clerk) runErasures(ctx context.Context) {
-	for wait := time.Duration(0); sleep(ctx, wait); wait = erasureInterval {
-		if err := c.eraseDuePeople(ctx); err != nil && ctx.Err() == nil {
-			c.logger.Warn("clerk: failed to erase a person, retrying", "error", err)
-		}
-	}
+var erasures = schedule{
+	interval: 5 * time.Second,
+	timeout:  2 * time.Minute, // reading a group with many years of records takes seconds
+	warning:  "clerk: failed to erase a person, retrying",
 }
 
 func (c *Clerk) eraseDuePeople(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), erasureTimeout)
-	defer cancel()
-
 	due, err := bus.Call(ctx, c.conn, peoplecall.BeginErasures, &peoplev1.LeavingRequest{})
 	if decider.CodeOf(err) == bus.CodeUnavailable { // the people service is not running; the next run tries again
 		return nil

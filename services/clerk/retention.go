@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/google/uuid"
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/internal/call/peoplecall"
@@ -26,28 +25,14 @@ import (
 // them first, and forgetting.go erases those who do not return. After an interruption the remaining data is still
 // overdue; only the recorded count can then be too low.
 
-const (
-	// retentionInterval is the pause between runs: periods are months long.
-	retentionInterval = time.Hour
-	// retentionTimeout is the timeout of one run over all departments.
-	retentionTimeout = 30 * time.Minute
-	// firstRetentionDelay delays the first run, so that it does not slow down the start.
-	firstRetentionDelay = 2 * time.Second
-)
-
-// runRetention enforces the retention periods until ctx ends.
-func (c *Clerk) runRetention(ctx context.Context) {
-	for wait := firstRetentionDelay; sleep(ctx, wait); wait = retentionInterval {
-		if err := c.eraseAllOverdue(ctx); err != nil && ctx.Err() == nil {
-			c.logger.Warn("clerk: failed to erase overdue data, retrying", "error", err)
-		}
-	}
+var retention = schedule{
+	firstDelay: 2 * time.Second, // so that it does not slow down the start
+	interval:   time.Hour,       // periods are months long
+	timeout:    30 * time.Minute,
+	warning:    "clerk: failed to erase overdue data, retrying",
 }
 
 func (c *Clerk) eraseAllOverdue(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), retentionTimeout)
-	defer cancel()
-
 	workspaces, err := c.log.Workspaces(ctx)
 	if err != nil {
 		return err

@@ -41,6 +41,18 @@ type references struct {
 
 // check refuses a command that refers to an aggregate which does not exist or belongs to another initiative.
 func (r references) check(cmd *commandv1.Command) error {
+	switch r.target.Kind {
+	case Session:
+		return r.checkSessionCommand(cmd)
+	case Questionnaire, JointDocument:
+		return r.checkConsultationCommand(cmd)
+	case Item:
+		return r.checkItemCommand(cmd)
+	}
+	return r.checkDecisionCommand(cmd)
+}
+
+func (r references) checkSessionCommand(cmd *commandv1.Command) error {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PrepareSession:
 		return r.requireExistsIfNamed(Session, c.PrepareSession.PartOf)
@@ -60,7 +72,13 @@ func (r references) check(cmd *commandv1.Command) error {
 		if r.members.Tutor(c.CallTutor.Participant) == "" {
 			return decider.Refuse("initiative/nobody-beside")
 		}
+	}
 
+	return nil
+}
+
+func (r references) checkConsultationCommand(cmd *commandv1.Command) error {
+	switch c := cmd.Of.(type) {
 	case *commandv1.Command_OpenQuestionnaire:
 		return r.checkQuestionnaire(c.OpenQuestionnaire)
 	case *commandv1.Command_AddRecipients:
@@ -69,7 +87,13 @@ func (r references) check(cmd *commandv1.Command) error {
 		return r.requireExistsIfNamed(Item, c.WritePassage.Item)
 	case *commandv1.Command_TablePassage:
 		return r.requireExists(Item, c.TablePassage.Item)
+	}
 
+	return nil
+}
+
+func (r references) checkItemCommand(cmd *commandv1.Command) error {
+	switch c := cmd.Of.(type) {
 	case *commandv1.Command_LinkSource:
 		return r.checkSource(c.LinkSource)
 	case *commandv1.Command_RaiseHand:
@@ -94,7 +118,13 @@ func (r references) check(cmd *commandv1.Command) error {
 		return r.requireExists(Session, c.ForgetContribution.Session)
 	case *commandv1.Command_CorrectContributions:
 		return r.requireExists(Session, c.CorrectContributions.Session)
+	}
 
+	return nil
+}
+
+func (r references) checkDecisionCommand(cmd *commandv1.Command) error {
+	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision:
 		return r.checkPosed(c.PoseDecision)
 	case *commandv1.Command_AmendProposal:
