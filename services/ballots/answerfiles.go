@@ -65,7 +65,7 @@ func (a *answerFiles) path(file answerFile) string {
 	return filepath.Join(a.folder(file.aggregateRef), file.name)
 }
 
-// mirrorFile has the second machine store a file, or destroy it if it is gone here.
+// mirrorFile copies a file to the standby, or destroys the standby's copy if the file no longer exists here.
 func (a *answerFiles) mirrorFile(file answerFile) error {
 	if a.mirror == nil {
 		return nil
@@ -94,7 +94,7 @@ func (a *answerFiles) put(file answerFile, answers *ballotsv1.StoredAnswers, siz
 	return a.write(file, a.kek.Wrap(file.owner(), key.ID(), key), vault.SealFile(key, file.workspace, file.name, padded))
 }
 
-// write replaces a file. It is on disk when write returns, without the time at which that was.
+// write replaces a file durably. It resets the file's times, so that they do not reveal when the respondent answered.
 func (a *answerFiles) write(file answerFile, wrappedKey, sealed []byte) error {
 	if err := os.MkdirAll(a.folder(file.aggregateRef), 0o700); err != nil {
 		return fmt.Errorf("ballots: create folder of answers: %w", err)
@@ -134,16 +134,18 @@ func (a *answerFiles) readParts(file answerFile) (keyID vault.KeyID, wrappedKey,
 	if err != nil {
 		return keyID, nil, nil, fmt.Errorf("ballots: read answer file: %w", err)
 	}
-	if len(content) < 2 {
+	const keyStart = 2 // after the key's length
+	if len(content) < keyStart {
 		return keyID, nil, nil, errDamaged
 	}
 
-	keyEnd := 2 + int(binary.BigEndian.Uint16(content))
-	if len(content) < keyEnd+1+len(keyID) { // the sealed part begins with a version and the id
+	keyEnd := keyStart + int(binary.BigEndian.Uint16(content))
+	idStart := keyEnd + 1 // the sealed part begins with a version byte and the key id
+	if len(content) < idStart+len(keyID) {
 		return keyID, nil, nil, errDamaged
 	}
 
-	return vault.KeyID(content[keyEnd+1:]), content[2:keyEnd], content[keyEnd:], nil
+	return vault.KeyID(content[idStart:]), content[keyStart:keyEnd], content[keyEnd:], nil
 }
 
 func (a *answerFiles) read(file answerFile) (*ballotsv1.StoredAnswers, error) {
@@ -191,7 +193,8 @@ func (a *answerFiles) eachQuestionnaire(visit func(aggregateRef) error) error {
 	folders, err := filepath.Glob(filepath.Join(a.dir, "*", "*"))
 	for _, folder := range folders {
 		key := aggregate.Key{Kind: aggregate.Questionnaire, ID: filepath.Base(folder)}
-		err = errors.Join(err, visit(aggregateRef{filepath.Base(filepath.Dir(folder)), key}))
+		workspace := filepath.Base(filepath.Dir(folder))
+		err = errors.Join(err, visit(aggregateRef{workspace, key}))
 	}
 	return err
 }
@@ -276,7 +279,7 @@ func (s *Service) readRestoredAnswers(
 	return answers, err
 }
 
-// replaceBox continues an open questionnaire if its key is lost. The answers until then are in the files.
+// replaceBox gives an open questionnaire a new box if its key is lost. The earlier answers are still in the files.
 func (s *Service) replaceBox(ctx context.Context, ref aggregateRef) error {
 	s.replacing.Lock()
 	defer s.replacing.Unlock()

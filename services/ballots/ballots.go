@@ -68,7 +68,7 @@ type Options struct {
 	AnswersDir string
 	// KEK encrypts the vote keys and those answers.
 	KEK *vault.KEK
-	// Mirror stores the vote keys on a second machine before a vote opens. Nil: there is none.
+	// Mirror copies the vote keys to the standby before a vote opens. Nil: there is none.
 	Mirror sqlite.Mirror
 	// Clock returns the current time. Nil means the system clock.
 	Clock   func() time.Time
@@ -177,7 +177,8 @@ func (s *Service) wake() {
 func (s *Service) watch(ctx context.Context) {
 	defer close(s.done)
 
-	for ticks := time.Tick(reconcileInterval); ; {
+	ticks := time.Tick(reconcileInterval)
+	for {
 		select {
 		case <-ctx.Done():
 			return
@@ -203,7 +204,7 @@ func (s *Service) reconcileAll(ctx context.Context) error {
 		reconcile := s.reconcileVote
 		if isQuestionnaire(key.decision) {
 			reconcile = s.reconcileQuestionnaire
-		} else if key.decision == key.workspace {
+		} else if key.decision == key.workspace { // see voteKey.decision
 			reconcile = s.reconcileInfluence
 		}
 		firstErr = cmp.Or(firstErr, reconcile(ctx, key))
@@ -246,7 +247,8 @@ func (s *Service) execute(ctx context.Context, cmd *commandv1.Command) (*command
 		return nil, err
 	}
 
-	switch ref := (aggregateRef{workspace, key}); cmd.Of.(type) {
+	ref := aggregateRef{workspace, key}
+	switch cmd.Of.(type) {
 	case *commandv1.Command_OpenVoting, *commandv1.Command_OpenQuestionnaire, *commandv1.Command_OpenInfluencePeriod:
 		return s.openBox(ctx, ref, cmd)
 	case *commandv1.Command_CastSecretBallot:
@@ -274,7 +276,7 @@ func (s *Service) record(ctx context.Context, workspace string, cmd *commandv1.C
 	return bus.Call(ctx, s.conn, ledgercall.Commands(workspace), batch)
 }
 
-// asClerk completes a command that this service sends by itself.
+// asClerk gives a command that this service originates a new id, and the clerk as its actor.
 func asClerk(cmd *commandv1.Command) *commandv1.Command {
 	cmd.Id = uuid.Must(uuid.NewV7()).String()
 	cmd.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_CLERK}
@@ -361,10 +363,14 @@ func (s *Service) turnout(
 ) (_ *ballotsv1.TurnoutResponse, err error) {
 	var box *box
 	var restoredFiles []answerFile
-	if ref := boxOwner(req.Workspace, req.Decision); ref.Kind == aggregate.Decision {
+	ref := boxOwner(req.Workspace, req.Decision)
+	if ref.Kind == aggregate.Decision {
 		_, box, err = s.loadVote(ctx, ref)
-	} else if _, box, err = s.loadQuestionnaire(ctx, ref); box != nil {
-		restoredFiles, err = s.listRestoredAnswers(ctx, ref, box)
+	} else {
+		_, box, err = s.loadQuestionnaire(ctx, ref)
+		if box != nil {
+			restoredFiles, err = s.listRestoredAnswers(ctx, ref, box)
+		}
 	}
 	if err != nil || box == nil {
 		return &ballotsv1.TurnoutResponse{Receipts: make([]string, len(req.Participants))}, err
@@ -378,7 +384,7 @@ func (s *Service) turnout(
 	return resp, err
 }
 
-// isQuestionnaire reports whether an id is that of a questionnaire. It has two parts, that of a decision three.
+// isQuestionnaire reports whether an id is a questionnaire's, which has two parts. A decision's id has three.
 func isQuestionnaire(id string) bool { return strings.Count(id, ":") == 1 }
 
 // boxOwner returns the questionnaire or the decision with an id.

@@ -22,8 +22,8 @@ import (
 const (
 	// paperBytes is the length that a paper and its name in the box add to a ballot.
 	paperBytes = 512
-	// shortestBallotID and longestBallotID limit the id that a device gives its ballot, in bytes.
-	shortestBallotID, longestBallotID = 16, 64
+	// minBallotIDBytes and maxBallotIDBytes limit the id that a device gives its ballot.
+	minBallotIDBytes, maxBallotIDBytes = 16, 64
 )
 
 // issuePaper records that a voter's paper is taken, and then signs it. After a crash between the two steps the device
@@ -78,7 +78,7 @@ func (s *Service) castPaper(ctx context.Context, req *apiv1.CastBallotPaperReque
 	case box == nil:
 		return nil, errVoteOver
 	}
-	if stored, err := box.has(ctx, name, receipt); err != nil || stored {
+	if stored, err := box.hasReceipt(ctx, name, receipt); err != nil || stored {
 		return withBallotReceipt(receipt), err
 	}
 
@@ -101,7 +101,7 @@ func (s *Service) checkPaper(ctx context.Context, req *apiv1.CastBallotPaperRequ
 	if err != nil {
 		return ref, err
 	}
-	if len(req.Id) < shortestBallotID || len(req.Id) > longestBallotID {
+	if len(req.Id) < minBallotIDBytes || len(req.Id) > maxBallotIDBytes {
 		return ref, decider.Refuse("command/without-id")
 	}
 

@@ -33,23 +33,26 @@ type box struct {
 	waitingSince time.Time  // when the close first waited for the views; zero if it never did
 	storing      sync.Mutex // a respondent's answers reach the box and their file in the same order
 
-	mu      sync.Mutex // guards the fields below
-	loaded  bool
-	last    uint64 // sequence of the last message
-	papers  map[string]*ballotsv1.Paper
-	closing *commandv1.Command // nil while the box accepts ballots
+	mu           sync.Mutex // guards the fields below
+	loaded       bool
+	lastSequence uint64 // of the last message that was read or written
+	papers       map[string]*ballotsv1.Paper
+	closing      *commandv1.Command // nil while the box accepts ballots
 }
 
-// reset forgets what was read. The caller must hold b.mu.
+// reset discards the state that was read from the stream. The caller must hold b.mu.
 func (b *box) reset() {
-	b.loaded, b.last, b.papers, b.closing = false, 0, map[string]*ballotsv1.Paper{}, nil
+	b.loaded = false
+	b.lastSequence = 0
+	b.papers = map[string]*ballotsv1.Paper{}
+	b.closing = nil
 }
 
 // readNewer continues after the last message that was read, and passes each decrypted ballot to visit. The caller must
 // hold b.mu.
 func (b *box) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error {
 	for {
-		msg, err := b.stream.next(ctx, b.key.box, b.last+1)
+		msg, err := b.stream.next(ctx, b.key.box, b.lastSequence+1)
 		if errors.Is(err, jetstream.ErrMsgNotFound) {
 			b.loaded = true
 			return nil
@@ -63,7 +66,7 @@ func (b *box) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error
 			if err := proto.Unmarshal(msg.Data, closing); err != nil {
 				return fmt.Errorf("ballots: decode close marker: %w", err)
 			}
-			b.last, b.closing = msg.Sequence, closing
+			b.lastSequence, b.closing = msg.Sequence, closing
 			continue
 		}
 
@@ -78,7 +81,7 @@ func (b *box) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error
 
 // remember notes a stored ballot, without its choice. The caller must hold b.mu.
 func (b *box) remember(p *ballotsv1.Paper, sequence uint64) {
-	b.last = sequence
+	b.lastSequence = sequence
 	b.papers[p.Participant] = &ballotsv1.Paper{
 		InPerson: p.InPerson, Receipt: p.Receipt, Replaced: p.Replaced, Code: p.Code,
 	}
@@ -93,18 +96,18 @@ func (b *box) load(ctx context.Context) error {
 	return b.readNewer(ctx, func(*ballotsv1.Paper) {})
 }
 
-// holds reports whether the participant's current or an earlier ballot has this receipt. The caller must hold b.mu.
-func (b *box) holds(participant string, receipt []byte) bool {
+// hasReceiptLocked is hasReceipt for callers that hold b.mu.
+func (b *box) hasReceiptLocked(participant string, receipt []byte) bool {
 	paper := b.papers[participant]
 	return bytes.Equal(paper.GetReceipt(), receipt) || containsBytes(paper.GetReplaced(), receipt[:replacedBytes])
 }
 
-// has is holds for callers without the lock.
-func (b *box) has(ctx context.Context, participant string, receipt []byte) (bool, error) {
+// hasReceipt reports whether the participant's current or an earlier ballot has this receipt.
+func (b *box) hasReceipt(ctx context.Context, participant string, receipt []byte) (bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	err := b.load(ctx)
-	return err == nil && b.holds(participant, receipt), err
+	return err == nil && b.hasReceiptLocked(participant, receipt), err
 }
 
 // isCurrent reports whether the participant's last ballot has this receipt.
@@ -139,7 +142,7 @@ func (b *box) put(ctx context.Context, paper *ballotsv1.Paper) error {
 	defer b.mu.Unlock()
 
 	for range maxPutAttempts {
-		if err := b.load(ctx); err != nil || b.holds(paper.Participant, paper.Receipt) {
+		if err := b.load(ctx); err != nil || b.hasReceiptLocked(paper.Participant, paper.Receipt) {
 			return err
 		}
 		if b.closing != nil {
@@ -158,7 +161,7 @@ func (b *box) put(ctx context.Context, paper *ballotsv1.Paper) error {
 		}
 
 		subject := ballotSubject(b.key.box, b.key.secret.pseudonym(paper.Participant))
-		guard := jetstream.WithExpectLastSequenceForSubject(b.last, allSubjects(b.key.box))
+		guard := jetstream.WithExpectLastSequenceForSubject(b.lastSequence, allSubjects(b.key.box))
 		ack, err := b.stream.publish(ctx, subject, sealed, guard)
 		if err == nil {
 			b.remember(paper, ack.Sequence)

@@ -38,10 +38,10 @@ CREATE TABLE IF NOT EXISTS code (
 `
 
 const (
-	// resultShownFor is how long after the close a code of a questionnaire shows the result.
-	resultShownFor = 30 * 24 * time.Hour
-	// codeBytes is how much of a code's hash is stored with the ballot.
-	codeBytes = 8
+	// resultVisibility is how long after the close a code of a questionnaire shows the result.
+	resultVisibility = 30 * 24 * time.Hour
+	// codePrefixBytes is how much of a code's hash is stored with the ballot.
+	codePrefixBytes = 8
 )
 
 // errCodeUnknown refuses a code that is wrong, replaced, or for another person or vote.
@@ -80,7 +80,10 @@ func (s *Service) issueCodes(
 
 	codes := make([]issuedCode, len(hashes))
 	for i, hash := range hashes {
-		codes[i] = issuedCode{ref.workspace, ref.ID, recipients[i], receipt.Sequence, vault.Key(hash)}
+		codes[i] = issuedCode{
+			workspace: ref.workspace, decision: ref.ID, participant: recipients[i],
+			sequence: receipt.Sequence, hash: vault.Key(hash),
+		}
 	}
 
 	return receipt, s.keys.saveCodes(ctx, codes)
@@ -133,8 +136,8 @@ func (k *keyStore) readCodes(ctx context.Context, where string, args ...any) ([]
 // codeState is the state of a vote or a questionnaire that its codes depend on.
 type codeState struct {
 	notOpenYet, expired bool
-	// latest returns the commit that gave a person's valid code, or 0.
-	latest func(participant string) uint64
+	// latestCodeSequence returns the sequence of the commit that issued a person's valid code, or 0.
+	latestCodeSequence func(participant string) uint64
 }
 
 func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeState, error) {
@@ -143,8 +146,9 @@ func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeStat
 		if err != nil {
 			return codeState{}, err
 		}
-		posed := vote.Phase == decision.Posed
-		return codeState{notOpenYet: posed, expired: !posed && vote.Phase != decision.Open, latest: vote.PaperCodeOf}, nil
+		notOpenYet := vote.Phase == decision.Posed
+		expired := !notOpenYet && vote.Phase != decision.Open
+		return codeState{notOpenYet: notOpenYet, expired: expired, latestCodeSequence: vote.PaperCodeOf}, nil
 	}
 
 	state, err := s.folds.current(ctx, ref)
@@ -155,10 +159,11 @@ func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeStat
 	form, now := state.Questionnaire, s.clock()
 	expired := form.Phase != questionnaire.Open
 	if form.Over(now) {
-		expired = now.After(form.ClosesAt.Add(resultShownFor))
+		expired = now.After(form.ClosesAt.Add(resultVisibility))
 	}
 
-	return codeState{expired: expired, latest: func(respondent string) uint64 { return form.Codes[respondent] }}, nil
+	latestCodeSequence := func(respondent string) uint64 { return form.Codes[respondent] }
+	return codeState{expired: expired, latestCodeSequence: latestCodeSequence}, nil
 }
 
 // deleteFinishedCodes deletes the codes of votes and questionnaires that are over.
@@ -224,7 +229,7 @@ func (s *Service) findCode(ctx context.Context, hash []byte) (*issuedCode, error
 	switch {
 	case err != nil:
 		return nil, err
-	case state.latest(found.participant) != found.sequence:
+	case state.latestCodeSequence(found.participant) != found.sequence:
 		return nil, errCodeUnknown
 	case state.notOpenYet:
 		return nil, decider.Refuse("ballots/code-early")
@@ -256,8 +261,8 @@ func (s *Service) lookUpCode(ctx context.Context, req *ballotsv1.CodeRequest) (*
 	return resp, err
 }
 
-// checkCode returns what the box stores of a code, or nil if hash is empty. It refuses a code of another participant,
-// vote or questionnaire.
+// checkCode returns the prefix of a code's hash that is stored with the ballot, or nil if hash is empty. It refuses a
+// code of another participant, vote or questionnaire.
 func (s *Service) checkCode(ctx context.Context, ref aggregateRef, participant string, hash []byte) ([]byte, error) {
 	if len(hash) == 0 {
 		return nil, nil
@@ -271,7 +276,7 @@ func (s *Service) checkCode(ctx context.Context, ref aggregateRef, participant s
 		return nil, errCodeUnknown
 	}
 
-	return hash[:codeBytes], nil
+	return hash[:codePrefixBytes], nil
 }
 
 // checkBallotCode is checkCode for a vote, in which a code works only once.

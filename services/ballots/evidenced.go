@@ -18,12 +18,13 @@ import (
 // respondents were promised a result.
 const maxWaitForViews = 2 * time.Minute
 
-// evidencedRoles returns the role of service users that the record of each department on the list proves for the year
-// before the close. The caller must hold box.finishing.
+// evidencedRoles returns, for each department that a survey lists, the role of service users that its record proves
+// for the year before the close. The caller must hold box.finishing.
 func (s *Service) evidencedRoles(
 	ctx context.Context, survey *questionnaire.State, box *box,
 ) (map[string]string, error) {
-	now, end := s.clock(), survey.ClosesAt
+	now := s.clock()
+	end := survey.ClosesAt
 	if now.Before(end) {
 		end = now
 	}

@@ -75,7 +75,7 @@ func (f *folds) foldUpTo(ctx context.Context, ref aggregateRef, last uint64) (*a
 	state := cached.Aggregate
 	if !isCached {
 		state = aggregate.New(ref.Key)
-	} else if cached.upTo == last { // if the log is shorter than before, the query below fails
+	} else if cached.upTo == last { // not >=: if the log has shrunk, Load below must report it
 		return state, nil
 	}
 
@@ -126,7 +126,7 @@ func (f *folds) decision(ctx context.Context, ref aggregateRef) (*decision.State
 	return state.In(aggregate.RoomOf(group, session)).Decision, nil
 }
 
-// decide checks a command against the rules. For a ballot, it returns the decision that they were applied to.
+// decide checks a command against the rules, without recording it. For a ballot, it also returns the decision's state.
 func (f *folds) decide(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command, now time.Time,
 ) (*decision.State, error) {

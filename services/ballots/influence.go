@@ -54,7 +54,8 @@ func (s *Service) submitInfluence(
 	}
 
 	period, box, err := s.loadPeriod(ctx, session.workspace)
-	if keyLost := err == nil && period != nil && box == nil; keyLost {
+	isKeyLost := err == nil && period != nil && box == nil
+	if isKeyLost {
 		if err := s.restartPeriod(ctx, session.workspace, period); err != nil {
 			return nil, err
 		}
@@ -108,19 +109,22 @@ func (s *Service) reconcileInfluence(ctx context.Context, key *voteKey) error {
 	}
 
 	now := s.clock()
-	isItsKey := period != nil && period.Box == key.box
-	if !isItsKey && (key.isOverdue(now) || s.hadPeriod(ctx, key)) {
+	isCurrentKey := period != nil && period.Box == key.box
+	if !isCurrentKey && (key.isOverdue(now) || s.hadPeriod(ctx, key)) {
 		return s.discard(ctx, key.box)
 	}
-	if !isItsKey || box == nil {
+	if !isCurrentKey || box == nil {
 		return nil
 	}
 
 	closed, err := box.isClosed(ctx)
-	if err != nil || !closed && now.Before(period.ClosesAt) {
+	if err != nil {
 		return err
 	}
 	if !closed {
+		if now.Before(period.ClosesAt) {
+			return nil
+		}
 		if err := box.writeMarker(ctx, closePeriodCommand(key.workspace, nextEnd(period, now))); err != nil {
 			return err
 		}
@@ -138,7 +142,7 @@ func nextEnd(period *workspace.InfluencePeriod, now time.Time) time.Time {
 	return next
 }
 
-// addPeriod returns the time one period after from. A period of whole months stays one, although months differ.
+// addPeriod adds the period's length to from. A period of whole months is added as calendar months.
 func addPeriod(period *workspace.InfluencePeriod, from time.Time) time.Time {
 	const tolerance = 24 * time.Hour // a period begins when the last one was closed, which may be a little late
 	for months := 1; months <= 12; months++ {
@@ -190,8 +194,8 @@ func (s *Service) finishPeriod(ctx context.Context, box *box) error {
 	return s.discard(ctx, box.key.box)
 }
 
-// countInfluence counts the answers of a period, without those of erased people. Answers about meetings without a role
-// in the log count as far as they can be compared.
+// countInfluence counts the answers of a period, without those of erased people. An answer about a meeting without an
+// evidenced role is left out only of the comparisons with that role.
 func (s *Service) countInfluence(
 	ctx context.Context, workspaceID string, papers []*ballotsv1.Paper,
 ) (*eventv1.InfluencePeriodClosed, error) {

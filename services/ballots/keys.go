@@ -63,12 +63,12 @@ func (v *voteKey) owner() vault.Owner {
 	return vault.Owner{Workspace: v.workspace, Record: "vote " + v.decision + " " + v.box}
 }
 
-// publicBox returns the box as the log has it.
+// publicBox returns the box's id and public key, for the event log.
 func (v *voteKey) publicBox() *eventv1.Box {
 	return &eventv1.Box{Id: v.box, Key: v.secret.private.PublicKey().Bytes()}
 }
 
-// isOverdue reports whether the command that opens the key's box can no longer be under way.
+// isOverdue reports whether the key is so old that the command to open its box can no longer be in progress.
 func (v *voteKey) isOverdue(now time.Time) bool { return now.Sub(v.created) > pendingKeyTTL }
 
 func openKeys(dir string, kek *vault.KEK, mirror sqlite.Mirror) (*keyStore, error) {
@@ -181,9 +181,10 @@ func (s *secret) pseudonym(participant string) string {
 const (
 	// receiptBytes is the length of a receipt, long enough to rule out collisions.
 	receiptBytes = 16
-	// replacedBytes is how much of a replaced ballot's receipt is kept; maxReplaced is how many are kept, and so
-	// how often a participant can change a ballot.
-	replacedBytes, maxReplaced = 8, 40
+	// replacedBytes is the length of the prefix that is kept of a replaced ballot's receipt.
+	replacedBytes = 8
+	// maxReplaced is how often a participant can change a ballot.
+	maxReplaced = 40
 	// lengthBytes is the size of the length prefix; padding follows the ballot.
 	lengthBytes = 4
 )
@@ -191,11 +192,13 @@ const (
 // paddedSize returns the length in bytes to which all ballots of a vote are padded before encryption. It fits the
 // longest possible choice with the maximum number of changes.
 func paddedSize(options []string) int {
-	size := 512 + maxReplaced*(replacedBytes+2)
+	const fixedFieldBytes, bytesPerOption, blockBytes = 512, 16, 256
+
+	size := fixedFieldBytes + maxReplaced*(replacedBytes+2) // each has a protobuf tag and length
 	for _, id := range append(options, "none") {
-		size += len(id) + 16
+		size += len(id) + bytesPerOption
 	}
-	return (size + 255) &^ 255
+	return (size + blockBytes - 1) / blockBytes * blockBytes // rounded up
 }
 
 // marshal encodes m deterministically, so that a repeated message has the same bytes.
@@ -207,7 +210,8 @@ func marshal(m proto.Message) ([]byte, error) {
 func marshalPadded(m proto.Message, size int) ([]byte, error) {
 	data, err := marshal(m)
 	if err != nil || lengthBytes+len(data) > size {
-		return nil, fmt.Errorf("ballots: pad to %d bytes: %w", size, errors.Join(err, decider.Refuse("command/malformed")))
+		err = errors.Join(err, decider.Refuse("command/malformed"))
+		return nil, fmt.Errorf("ballots: pad message to %d bytes: %w", size, err)
 	}
 
 	padded := make([]byte, size)
@@ -221,7 +225,8 @@ func unmarshalPadded(padded []byte, m proto.Message) error {
 	if len(padded) < lengthBytes || int(binary.BigEndian.Uint32(padded)) > len(padded)-lengthBytes {
 		return errDamaged
 	}
-	return proto.Unmarshal(padded[lengthBytes:][:binary.BigEndian.Uint32(padded)], m)
+	length := binary.BigEndian.Uint32(padded)
+	return proto.Unmarshal(padded[lengthBytes:][:length], m)
 }
 
 // seal encrypts a ballot, padded to size bytes.

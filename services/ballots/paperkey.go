@@ -55,7 +55,7 @@ func (s *secret) signPaper(k *eventv1.PaperKey, blinded []byte) ([]byte, error) 
 	return blindrsa.NewSigner(key).BlindSign(blinded)
 }
 
-// isSigned reports whether a paper was signed for this box. It needs only the record.
+// isSigned reports whether a paper was signed for this box. It needs only the public key from the event log.
 func isSigned(p *eventv1.BallotPaper, box *eventv1.Box) bool {
 	if box.GetPaperKey() == nil || len(p.GetSerial()) != serialBytes {
 		return false

@@ -42,8 +42,8 @@ func answersSize(form *questionnaire.State) int {
 	return paddedSize(codes) + textBytes
 }
 
-// loadQuestionnaire returns a questionnaire and its open box. The box is nil if the questionnaire is over. If the key
-// of an open questionnaire is missing, it cancels it, or replaces the box if the answers are also in files.
+// loadQuestionnaire returns a questionnaire and its open box, which is nil if the questionnaire is over. If the key of
+// an open questionnaire is lost, it cancels the questionnaire, or replaces the box if the answers are also in files.
 func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*questionnaire.State, *box, error) {
 	for attempt := 1; ; attempt++ {
 		state, err := s.folds.current(ctx, ref)
@@ -59,7 +59,7 @@ func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*que
 			return form, box, err
 		}
 
-		if attempt == 1 { // a key is destroyed only after the log has the end, so read the log again
+		if attempt == 1 { // a key is destroyed only after the close is recorded, so read the event log again
 			continue
 		}
 		if !storesWholeAnswers(form) {
@@ -100,7 +100,7 @@ func (s *Service) submitAnswers(
 		return nil, errCodeUnknown
 	}
 
-	if box == nil {
+	if box == nil { // prefer the more specific refusal of the rules
 		_, err := s.folds.decide(ctx, ref, cmd, s.clock())
 		return nil, cmp.Or[error](err, errQuestionnaireOver)
 	}
@@ -126,7 +126,7 @@ func (s *Service) submitAnswers(
 func (s *Service) putAnswers(
 	ctx context.Context, ref aggregateRef, box *box, cmd *commandv1.Command, paper *ballotsv1.Paper,
 ) error {
-	if stored, err := box.has(ctx, paper.Participant, paper.Receipt); err != nil || stored {
+	if stored, err := box.hasReceipt(ctx, paper.Participant, paper.Receipt); err != nil || stored {
 		return err
 	}
 	if _, err := s.folds.decide(ctx, ref, cmd, s.clock()); err != nil {
@@ -209,18 +209,18 @@ func (s *Service) countAnswers(
 	}
 
 	var answers []questionnaire.SealedAnswers
-	for _, p := range slices.Backward(papers) { // of a person with two participants, the last answers count
+	for _, p := range slices.Backward(papers) { // if a person has two seats, their latest answers count
 		capacity, _ := group.Initiative.Roll(p.Participant)
 		answers = append(answers, questionnaire.SealedAnswers{
 			Respondent: p.Participant, Constituency: capacity.Constituency, WithCode: len(p.Code) > 0, Answers: p.Answers,
 		})
 	}
 
-	evidenced, err := s.evidencedRoles(ctx, state.Questionnaire, box)
+	rolesByDepartment, err := s.evidencedRoles(ctx, state.Questionnaire, box)
 	if err != nil {
 		return nil, err
 	}
-	state.Questionnaire.AddRoles(answers, evidenced)
+	state.Questionnaire.AddRoles(answers, rolesByDepartment)
 
 	restored, err := s.readRestoredAnswers(ctx, aggregateRef{box.key.workspace, state.Key}, box)
 	if err != nil {
@@ -228,7 +228,7 @@ func (s *Service) countAnswers(
 	}
 
 	counted := map[string]bool{}
-	counts := func(respondent string) bool {
+	shouldCount := func(respondent string) bool {
 		if respondent == "" { // from before a restore
 			return true
 		}
@@ -238,7 +238,7 @@ func (s *Service) countAnswers(
 		return isFirst && !group.Initiative.Forgot(respondent)
 	}
 
-	return &commandv1.BoxWork{Answers: state.Questionnaire.Draw(append(answers, restored...), counts)}, nil
+	return &commandv1.BoxWork{Answers: state.Questionnaire.Draw(append(answers, restored...), shouldCount)}, nil
 }
 
 // reconcileQuestionnaire closes a questionnaire at its closing time, completes an interrupted close, and discards the
@@ -252,11 +252,11 @@ func (s *Service) reconcileQuestionnaire(ctx context.Context, key *voteKey) erro
 
 	form := state.Questionnaire
 	isOver := form.Terms != nil && form.Phase != questionnaire.Open
-	isItsKey := form.Terms.GetBox().GetId() == key.box
-	if isOver || !isItsKey && key.isOverdue(s.clock()) {
+	isCurrentKey := form.Terms.GetBox().GetId() == key.box
+	if isOver || (!isCurrentKey && key.isOverdue(s.clock())) {
 		return s.discard(ctx, key.box)
 	}
-	if !isItsKey { // the opening, or the replacement of the box, may still be recorded
+	if !isCurrentKey { // the opening, or the replacement of the box, may still be recorded
 		return nil
 	}
 
@@ -265,9 +265,10 @@ func (s *Service) reconcileQuestionnaire(ctx context.Context, key *voteKey) erro
 		return err
 	}
 
-	switch closed, closedErr := box.isClosed(ctx); {
-	case closedErr != nil:
-		err = closedErr
+	closed, err := box.isClosed(ctx)
+	switch {
+	case err != nil:
+		return err
 	case closed:
 		_, err = s.finishQuestionnaire(ctx, ref, box)
 	case !s.clock().Before(form.ClosesAt):

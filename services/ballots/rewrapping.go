@@ -11,7 +11,7 @@ import (
 	"tavolo/pkg/vault"
 )
 
-// Rewrap wraps all keys with the current KEK. Until it has returned without an error, the earlier ones are needed. It
+// Rewrap wraps all keys with the current KEK. Until it has returned without an error, earlier KEKs are needed. It
 // leaves damaged keys as they are.
 func (s *Service) Rewrap(ctx context.Context) error {
 	if err := s.keys.rewrap(ctx); err != nil {
@@ -47,7 +47,7 @@ func (k *keyStore) rewrap(ctx context.Context) error {
 				owner = issuedCode{workspace: key.workspace, decision: key.decision, participant: key.name}.owner()
 			}
 			rewrapped, err := k.kek.Rewrap(owner, vault.KeyID(key.id), key.wrapped)
-			if err != nil || rewrapped == nil { // damaged, or done
+			if err != nil || rewrapped == nil { // damaged, or already wrapped with the current KEK
 				continue
 			}
 
@@ -75,7 +75,7 @@ func (a *answerFiles) rewrap() error {
 		}
 
 		rewrapped, err := a.kek.Rewrap(file.owner(), keyID, wrappedKey)
-		if err != nil || rewrapped == nil { // damaged, or done
+		if err != nil || rewrapped == nil { // damaged, or already wrapped with the current KEK
 			return nil
 		}
 

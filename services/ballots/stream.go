@@ -82,20 +82,22 @@ func (s *ballotStream) next(ctx context.Context, box string, from uint64) (*jets
 	})
 }
 
-// publish writes a message with a guard. In a cluster it repeats the write until a leader acknowledges or rejects it.
-// If an earlier attempt was stored without an acknowledgement, the guard makes the result a conflict.
+// publish writes a message if a precondition holds. In a cluster it retries until a leader acknowledges or rejects the
+// write. If an earlier attempt was stored without an acknowledgement, the precondition fails with a conflict.
 func (s *ballotStream) publish(
-	ctx context.Context, subject string, data []byte, guard jetstream.PublishOpt,
+	ctx context.Context, subject string, data []byte, precondition jetstream.PublishOpt,
 ) (*jetstream.PubAck, error) {
 	if !bus.InCluster(s.js.Conn()) {
-		return s.js.Publish(ctx, subject, data, guard)
+		return s.js.Publish(ctx, subject, data, precondition)
 	}
 
 	for {
 		attemptCtx, cancel := context.WithTimeout(ctx, clusterAckWait)
-		ack, err := s.js.Publish(attemptCtx, subject, data, guard, jetstream.WithRetryAttempts(0))
+		ack, err := s.js.Publish(attemptCtx, subject, data, precondition, jetstream.WithRetryAttempts(0))
 		cancel()
-		if !hasErrorCode(err, errCodeInProgress) && !bus.Leaderless(err) && !errors.Is(err, context.DeadlineExceeded) {
+		isRetryable := hasErrorCode(err, errCodeInProgress) || bus.Leaderless(err) ||
+			errors.Is(err, context.DeadlineExceeded)
+		if !isRetryable {
 			return ack, err
 		}
 
@@ -150,7 +152,8 @@ func (s *ballotStream) boxes(ctx context.Context) (map[string]bool, error) {
 
 	ids := map[string]bool{}
 	for subject := range info.State.Subjects {
-		ids[strings.Split(subject, ".")[1]] = true
+		boxID := strings.Split(subject, ".")[1]
+		ids[boxID] = true
 	}
 
 	return ids, nil

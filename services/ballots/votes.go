@@ -31,8 +31,8 @@ func (s *Service) loadVote(ctx context.Context, ref aggregateRef) (*decision.Sta
 		return vote, box, err
 	}
 
-	// The service destroys a key only after the log has the end of the vote. If the log still says "open" now, the
-	// key is lost.
+	// The service destroys a key only after the end of the vote is recorded. If the vote is still open in the event
+	// log, the key is lost.
 	if vote, err = s.folds.decision(ctx, ref); err != nil || vote.Phase != decision.Open {
 		return vote, nil, err
 	}
@@ -89,7 +89,8 @@ func (s *Service) cast(ctx context.Context, ref aggregateRef, cmd *commandv1.Com
 		return nil, err
 	}
 
-	ballot, receipt := cmd.GetCastSecretBallot(), ballotReceipt(vote.Box.GetId(), cmd.Id)
+	ballot := cmd.GetCastSecretBallot()
+	receipt := ballotReceipt(vote.Box.GetId(), cmd.Id)
 	if box == nil {
 		if wasCounted(vote, receipt) {
 			return withBallotReceipt(receipt), nil
@@ -97,7 +98,7 @@ func (s *Service) cast(ctx context.Context, ref aggregateRef, cmd *commandv1.Com
 		_, err := s.folds.decide(ctx, ref, cmd, s.clock())
 		return nil, cmp.Or(err, errVoteOver)
 	}
-	if stored, err := box.has(ctx, ballot.Participant, receipt); err != nil || stored {
+	if stored, err := box.hasReceipt(ctx, ballot.Participant, receipt); err != nil || stored {
 		return withBallotReceipt(receipt), err
 	}
 
@@ -128,7 +129,7 @@ func (s *Service) putBallot(ctx context.Context, ref aggregateRef, box *box, pap
 	initiativeKey, _ := ref.InitiativeKey()
 	announcement := nats.NewMsg(announce.Changed(ref.workspace, initiativeKey.ID))
 	announcement.Header.Set(bus.HeaderCalm, "1")
-	_ = s.conn.PublishMsg(announcement) // clients can do without it
+	_ = s.conn.PublishMsg(announcement) // best effort: it only refreshes the turnout
 
 	return nil
 }

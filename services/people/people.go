@@ -73,7 +73,7 @@ type Options struct {
 	Dir string
 	// ErasureListCopy is the path of a second copy of the list of erased people, on another disk. Empty: there is none.
 	ErasureListCopy string
-	// Mirror stores everything on a second machine before it is confirmed. Nil: there is none.
+	// Mirror copies each write to the standby before it is acknowledged. Nil: there is none.
 	Mirror sqlite.Mirror
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
@@ -172,7 +172,7 @@ func (s *Service) endpoints(o Options) []bus.Endpoint {
 	))
 }
 
-// startJobs starts the work that runs now, at every interval, and when a feature signals.
+// startJobs starts the background jobs. Each runs at once, at every interval, and when it is woken.
 func (s *Service) startJobs(interval time.Duration) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var jobs sync.WaitGroup
@@ -181,9 +181,10 @@ func (s *Service) startJobs(interval time.Duration) {
 		jobs.Wait()
 	}
 
-	repeat := func(name string, wake notify.Signal, job func(context.Context) error) {
+	startJob := func(name string, wake notify.Signal, job func(context.Context) error) {
 		jobs.Go(func() {
-			for ticks := time.Tick(interval); ctx.Err() == nil; {
+			ticks := time.Tick(interval)
+			for ctx.Err() == nil {
 				if err := job(ctx); err != nil && ctx.Err() == nil {
 					s.db.Log.Warn("people: failed to "+name+"; will retry", "error", err)
 				}
@@ -198,10 +199,10 @@ func (s *Service) startJobs(interval time.Duration) {
 	}
 
 	if news := s.notifier.News; news.Enabled() {
-		repeat("send news", news.Wake, news.Send)
+		startJob("send news", news.Wake, news.Send)
 	}
-	repeat("send invitations to a questionnaire", s.notifier.Surveys.Wake, s.notifier.Surveys.Send)
-	repeat("end expired rights", nil, func(ctx context.Context) error { return rights.EndExpired(ctx, s.db) })
+	startJob("send invitations to a questionnaire", s.notifier.Surveys.Wake, s.notifier.Surveys.Send)
+	startJob("end expired rights", nil, func(ctx context.Context) error { return rights.EndExpired(ctx, s.db) })
 }
 
 // Stop waits for requests in progress and closes the databases.

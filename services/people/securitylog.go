@@ -24,8 +24,8 @@ var securityEvents = []string{
 	peoplecall.StoreToken.Subject, peoplecall.WithdrawToken.Subject,
 }
 
-// logSecurityEvents makes the handlers of securityEvents log each request. An entry has the id of the request but no
-// person, because belonging to a group is health data. People see the sign-ins of their own account on their page.
+// logSecurityEvents wraps the handlers of securityEvents, so that they log each request. An entry has the request id
+// but no person, because belonging to a group is health data. People see their own sign-ins on their page.
 func logSecurityEvents(log *slog.Logger, endpoints []bus.Endpoint) []bus.Endpoint {
 	for i, endpoint := range endpoints {
 		if !slices.Contains(securityEvents, endpoint.Method.Subject) {

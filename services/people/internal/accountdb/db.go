@@ -41,7 +41,7 @@ var (
 	laterTables string
 )
 
-// Env is what the database and its features need from the service.
+// Env holds the dependencies that the service gives to the database and its features.
 type Env struct {
 	Keys *keys.Store
 	Bus  *nats.Conn

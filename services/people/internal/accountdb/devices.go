@@ -55,14 +55,16 @@ func (c Conn) SignedInDevices(account string) ([]string, error) {
 
 // CreateDevice creates a device on which no person is signed in yet, and returns its id.
 func (c Conn) CreateDevice(client Client) (string, error) {
-	id, now := NewID(), c.db.Now().Unix()
+	id := NewID()
+	now := c.db.Now().Unix()
 	return id, c.Exec(`INSERT INTO device (id, token, kind, shared, since, seen) VALUES (?, ?, ?, ?, ?, ?)`,
 		id, client.NewToken, client.Kind, client.Shared, now, now)
 }
 
 // SignIn signs an account in on a device, and creates the device if there is none.
 func (c Conn) SignIn(device Device, client Client, account string) (id string, isNew bool, err error) {
-	id, isNew = device.ID, device.ID == ""
+	id = device.ID
+	isNew = id == ""
 	if isNew {
 		if id, err = c.CreateDevice(client); err != nil {
 			return "", false, err

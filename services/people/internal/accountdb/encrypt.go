@@ -26,7 +26,7 @@ const (
 	FieldChannel       = "way"
 	FieldPushKey       = "push"
 	FieldTokenName     = "token"
-	// The respondent follows these two.
+	// Callers append the respondent's id to these two.
 	FieldOrganisationAddress = "address "
 	FieldOrganisationCode    = "code "
 )
@@ -38,7 +38,7 @@ type EncryptedColumn struct {
 	owner, field string
 }
 
-// EncryptedColumns lists the columns whose keys Rewrap wraps again.
+// EncryptedColumns lists the columns whose keys Rewrap rewraps.
 var EncryptedColumns = []EncryptedColumn{
 	{"account", "name", "id", quote(FieldName)},
 	{"membership", "owed", "account", quote(FieldPendingSeat)},
@@ -58,7 +58,7 @@ func quote(field string) string { return "'" + field + "'" }
 // The sealed text follows.
 const (
 	epochBytes  = 4
-	headerBytes = epochBytes + 12 + 32 + 16
+	headerBytes = epochBytes + 12 + 32 + 16 // nonce, key, tag
 )
 
 // Encrypt encrypts a text with a new key, which is part of the result. owner is the id of an account or of the row.
@@ -113,7 +113,7 @@ func splitValue(value []byte) (wrappedKey []byte, sealed *eventv1.Sealed, err er
 // no KEK opens.
 func (db *DB) Rewrap(ctx context.Context) (lost int, err error) {
 	epoch := binary.BigEndian.AppendUint32(nil, db.Keys.KEK.Epoch())
-	type cell struct {
+	type encryptedValue struct {
 		owner, field string
 		value        []byte
 	}
@@ -124,7 +124,7 @@ func (db *DB) Rewrap(ctx context.Context) (lost int, err error) {
 				`SELECT %s, %s, %s FROM %s WHERE length(%[3]s) > ? AND substr(%[3]s, 1, 4) <> ?`,
 				column.owner, column.field, column.Name, column.Table)
 			outdated, err := sqlq.Values(tx.Query(selectOutdated, headerBytes, epoch),
-				func(row *sql.Rows, c *cell) error { return row.Scan(&c.owner, &c.field, &c.value) })
+				func(row *sql.Rows, c *encryptedValue) error { return row.Scan(&c.owner, &c.field, &c.value) })
 			if err != nil {
 				return err
 			}
@@ -177,7 +177,8 @@ func (db *DB) checkEpochs(ctx context.Context) error {
 			return err
 		}
 
-		switch epoch := binary.BigEndian.Uint32(header); {
+		epoch := binary.BigEndian.Uint32(header)
+		switch {
 		case db.Keys.KEK.Has(epoch):
 			return nil
 		case epoch < db.Keys.KEK.Epoch():

@@ -9,8 +9,8 @@ import (
 // flushDelay is the delay before uses of devices are written. After a crash the uses of this time are lost.
 const flushDelay = time.Second
 
-// DeviceUses collects uses of devices and writes them together. At the start of each hour, every device in a room has
-// a new one. Times are Unix seconds.
+// DeviceUses buffers the times at which devices were last used, and writes them in batches, because all devices in a
+// meeting get a new time at the start of each hour. Times are Unix seconds.
 type DeviceUses struct {
 	db *DB
 
@@ -56,7 +56,7 @@ func (u *DeviceUses) Flush(ctx context.Context) error {
 	return u.Write(ctx, uses)
 }
 
-// Write writes uses at once. Gateways need not know, because sign-ins stay the same.
+// Write writes uses at once. It announces nothing to the gateways, because sign-ins stay the same.
 func (u *DeviceUses) Write(ctx context.Context, uses map[string]int64) error {
 	return u.db.Write(ctx, func(tx Conn) error {
 		for device, usedAt := range uses {

@@ -13,8 +13,8 @@ import (
 	"tavolo/services/people/internal/valid"
 )
 
-// sharedSignInIdle is after how long without activity a person is signed out of a shared device.
-const sharedSignInIdle = 30 * time.Minute
+// sharedIdleTimeout is the time without activity after which a person is signed out of a shared device.
+const sharedIdleTimeout = 30 * time.Minute
 
 // devices handles the requests about who is signed in where.
 type devices struct{ db *accountdb.DB }
@@ -36,13 +36,14 @@ func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*
 		return resp, err
 	}
 
-	now, shared := d.db.Now(), !resp.Personal
+	now := d.db.Now()
+	shared := !resp.Personal
 	lastUse = max(lastUse, d.db.Uses.Unwritten(resp.Device))
 	if accountdb.DeviceExpired(shared, created, lastUse, now) {
 		return &peoplev1.IdentifyResponse{}, d.db.DeleteExpiredDevices(ctx)
 	}
-	if shared && resp.Account != "" && now.Sub(time.Unix(lastUse, 0)) > sharedSignInIdle {
-		if err := d.endTurn(ctx, resp.Device, lastUse); err != nil {
+	if shared && resp.Account != "" && now.Sub(time.Unix(lastUse, 0)) > sharedIdleTimeout {
+		if err := d.signOutIdlePerson(ctx, resp.Device, lastUse); err != nil {
 			return nil, err
 		}
 		resp.Account, resp.Administers, resp.LetIn = "", false, false
@@ -62,8 +63,8 @@ func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*
 	return resp, err
 }
 
-// endTurn signs the current person out of a shared device, unless there was activity after lastUse.
-func (d devices) endTurn(ctx context.Context, device string, lastUse int64) error {
+// signOutIdlePerson signs the current person out of a shared device, unless there was activity after lastUse.
+func (d devices) signOutIdlePerson(ctx context.Context, device string, lastUse int64) error {
 	return d.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		tx.Announce(device)
 		return tx.Exec(`UPDATE device SET account = NULL WHERE id = ? AND seen = ?`, device, lastUse)

@@ -25,7 +25,7 @@ type entry struct {
 	tx         *accountdb.Tx
 	form       *apiv1.EnterRequest
 	client     accountdb.Client
-	device     accountdb.Device // that the client has already
+	device     accountdb.Device // the client's existing device, if any
 	invitation Invitation
 	resp       *peoplev1.EnterResponse
 }
@@ -93,7 +93,7 @@ func (e *entry) enterFirstTime(idHash []byte, now time.Time) error {
 	}
 
 	isNewMember := true
-	if e.invitation.isFirst() {
+	if e.invitation.isForFirstFacilitator() {
 		err = e.tx.Exec(`UPDATE account SET administers = 1 WHERE id = ?`, account)
 	} else {
 		isNewMember, err = e.addMembership(account)
@@ -115,10 +115,10 @@ func (e *entry) enterFirstTime(idHash []byte, now time.Time) error {
 		idHash, e.invitation.id, account, e.resp.Device, now.Unix())
 }
 
-// repeat signs in the account of the first request on the same device, and makes the new token valid. The repetition
-// can correct data that the log does not have yet.
+// repeat handles a repeated request: it signs the first request's account in on the same device, and makes the new
+// token valid. The request can correct seat data that is not in the event log yet.
 func (e *entry) repeat(account, firstDeviceID string) error {
-	if !e.invitation.isFirst() {
+	if !e.invitation.isForFirstFacilitator() {
 		if _, err := e.addMembership(account); err != nil {
 			return err
 		}
@@ -216,7 +216,8 @@ func (e *entry) raiseGrant(member accountdb.Membership) error {
 		return err
 	}
 
-	if ends := endAfterInvitation(current, term{e.invitation.grant, e.invitation.rightEnds}); ends != current.ends {
+	offeredTerm := term{grant: e.invitation.grant, ends: e.invitation.rightEnds}
+	if ends := endAfterInvitation(current, offeredTerm); ends != current.ends {
 		return e.tx.SetRightEnd(member, ends)
 	}
 
@@ -229,18 +230,18 @@ type term struct {
 	ends  int64
 }
 
-// endAfterInvitation returns the end of a right after its owner accepted an invitation. A higher right brings its own
-// end. An evaluator keeps the later of two. Administrators renew only the rights of others, so an invitation does not
-// change the end of their own.
-func endAfterInvitation(current, invited term) int64 {
+// endAfterInvitation returns when a right ends after its owner accepted an invitation. If the grants differ, the end
+// of the higher one applies. If they are equal, the later end applies, except for administrators: they must not extend
+// their own right with an invitation.
+func endAfterInvitation(currentTerm, offeredTerm term) int64 {
 	switch {
-	case current.grant < invited.grant:
-		return invited.ends
-	case current.grant > invited.grant, current.grant >= apiv1.Grant_GRANT_ADMINISTER:
-		return current.ends
-	case current.ends == 0 || invited.ends == 0:
+	case currentTerm.grant < offeredTerm.grant:
+		return offeredTerm.ends
+	case currentTerm.grant > offeredTerm.grant, currentTerm.grant >= apiv1.Grant_GRANT_ADMINISTER:
+		return currentTerm.ends
+	case currentTerm.ends == 0 || offeredTerm.ends == 0:
 		return 0
 	default:
-		return max(current.ends, invited.ends)
+		return max(currentTerm.ends, offeredTerm.ends)
 	}
 }

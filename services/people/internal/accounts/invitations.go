@@ -29,9 +29,9 @@ const (
 	maxHours = 1440
 )
 
-// inScope selects the invitations of workspace ?1 and initiative ?2. An invitation to several workspaces belongs to
-// each of them, so that each one's administrators can revoke it.
-const inScope = `workspace <> '' AND initiative = ?2
+// whereInScope selects the invitations of workspace ?1 and initiative ?2. An invitation to several workspaces belongs
+// to each of them, so that each one's administrators can revoke it.
+const whereInScope = `workspace <> '' AND initiative = ?2
 	AND (workspace = ?1 OR ?2 = '' AND id IN (SELECT invitation FROM invitation_place WHERE workspace = ?1))`
 
 // Invitation grants one permission in one initiative or workspace for a limited time. It has a secret for its link and
@@ -70,14 +70,15 @@ func hashCode(db *accountdb.DB, code []byte) []byte {
 
 // CheckValid refuses an invitation that is expired, used up or revoked (account/invitation-ended).
 func (i Invitation) CheckValid(now time.Time) error {
-	if i.revoked || now.Unix() >= i.expires || i.maxUses > 0 && i.uses >= i.maxUses {
+	isUsedUp := i.maxUses > 0 && i.uses >= i.maxUses
+	if i.revoked || now.Unix() >= i.expires || isUsedUp {
 		return decider.Refuse("account/invitation-ended")
 	}
 	return nil
 }
 
-// isFirst reports whether this is the invitation of the first facilitator, who administers every workspace.
-func (i Invitation) isFirst() bool { return i.Workspace == "" }
+// isForFirstFacilitator reports whether the invitation is for the first facilitator, who administers every workspace.
+func (i Invitation) isForFirstFacilitator() bool { return i.Workspace == "" }
 
 func (i Invitation) furtherWorkspaces(conn accountdb.Conn) ([]string, error) {
 	return conn.Query(`SELECT workspace FROM invitation_place WHERE invitation = ? ORDER BY workspace`, i.id).Strings()
@@ -110,7 +111,7 @@ func (i Invitation) insert(tx *accountdb.Tx, secret, code []byte, furtherWorkspa
 // RevokeUsedInvitations revokes the invitations that a member has used and that grant more than remaining.
 func RevokeUsedInvitations(tx *accountdb.Tx, member accountdb.Membership, remaining apiv1.Grant) error {
 	return tx.Exec(`UPDATE invitation SET revoked = 1, code = NULL
-		WHERE may > ?4 AND `+inScope+` AND id IN (SELECT invitation FROM entry WHERE account = ?3)`,
+		WHERE may > ?4 AND `+whereInScope+` AND id IN (SELECT invitation FROM entry WHERE account = ?3)`,
 		member.Workspace, member.Initiative, member.Account, remaining)
 }
 
@@ -145,7 +146,8 @@ func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*
 		return nil, valid.ErrUnreadable
 	}
 
-	now, code := h.db.Now(), hashCode(h.db, req.Code)
+	now := h.db.Now()
+	code := hashCode(h.db, req.Code)
 	invitation, err := newInvitation(req.Invitation, now)
 	if err != nil {
 		return nil, err
@@ -177,7 +179,9 @@ func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error)
 		return Invitation{}, decider.Refuse("account/hours-out-of-range", "found", strconv.Itoa(int(form.Hours)))
 	case !valid.ID(form.Workspace), slices.ContainsFunc(form.Also, func(id string) bool { return !valid.ID(id) }):
 		return Invitation{}, valid.Malformed("workspace", 0)
-	case form.Initiative != "" && (len(form.Also) > 0 || form.RightEndsAt != nil), len(form.Also) > maxFurtherWorkspaces:
+	case form.Initiative != "" && (len(form.Also) > 0 || form.RightEndsAt != nil): // only for whole workspaces
+		return Invitation{}, valid.ErrUnreadable
+	case len(form.Also) > maxFurtherWorkspaces:
 		return Invitation{}, valid.ErrUnreadable
 	}
 
@@ -194,7 +198,7 @@ func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error)
 	}, err
 }
 
-// view returns what a valid invitation grants.
+// view returns the scope, the grant and the expiry of a valid invitation.
 func (h invitations) view(ctx context.Context, req *peoplev1.LookRequest) (*peoplev1.LookResponse, error) {
 	invitation, err := FindInvitation(h.db, h.db.Read(ctx), req)
 	if err != nil {
@@ -217,7 +221,7 @@ func (h invitations) list(
 	ctx context.Context, req *apiv1.ListInvitationsRequest,
 ) (*apiv1.ListInvitationsResponse, error) {
 	query := h.db.Read(ctx).Query(`SELECT id, session, may, expires, used, uses FROM invitation
-		WHERE `+inScope+` AND NOT revoked AND expires > ?3 AND (uses = 0 OR used < uses) ORDER BY id DESC`,
+		WHERE `+whereInScope+` AND NOT revoked AND expires > ?3 AND (uses = 0 OR used < uses) ORDER BY id DESC`,
 		req.Workspace, req.Initiative, h.db.Now().Unix())
 	list, err := sqlq.Messages(query, func(row *sql.Rows, i *apiv1.Invitation) error {
 		return row.Scan(&i.Id, &i.Session, &i.Grant, sqlq.Time(&i.ExpiresAt), &i.Used, &i.Uses)
@@ -231,7 +235,7 @@ func (h invitations) revoke(
 	ctx context.Context, req *apiv1.RevokeInvitationRequest,
 ) (*apiv1.ListInvitationsResponse, error) {
 	err := h.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		return tx.Query(`UPDATE invitation SET revoked = 1, code = NULL WHERE id = ?3 AND `+inScope+` RETURNING 1`,
+		return tx.Query(`UPDATE invitation SET revoked = 1, code = NULL WHERE id = ?3 AND `+whereInScope+` RETURNING 1`,
 			req.Workspace, req.Initiative, strings.ToLower(req.Id)).
 			RequireRow(decider.Refuse("account/invitation-unknown"))
 	})

@@ -25,7 +25,7 @@ import (
 // merges handles the requests about merged seats.
 type merges struct{ db *accountdb.DB }
 
-// replace replaces the merges of an initiative by those in the log.
+// replace replaces the merges of an initiative with those in the request, which come from the event log.
 func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*peoplev1.SetMergedResponse, error) {
 	if !valid.ID(req.Workspace) || !valid.ID(req.Initiative) {
 		return nil, valid.ErrUnreadable

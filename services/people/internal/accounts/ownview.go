@@ -16,9 +16,10 @@ type ownView struct {
 	parts      []ViewPart
 }
 
-// get returns the view of the person on a device, and the data that the log does not have yet.
+// get returns the view of the person on a device, and their seat data that is not in the event log yet.
 func (v ownView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev1.MeResponse, error) {
-	read, me := v.db.Read(ctx), &apiv1.MeView{}
+	read := v.db.Read(ctx)
+	me := &apiv1.MeView{}
 	resp := &peoplev1.MeResponse{Me: me}
 
 	err := read.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&me.Empty)

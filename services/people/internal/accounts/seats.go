@@ -24,7 +24,7 @@ const shortIDLetter = "t"
 // seats handles the requests that create or change seats.
 type seats struct{ db *accountdb.DB }
 
-// seatForm is what people state about themselves when they take a seat.
+// seatForm is the form that people fill in when they take a seat.
 type seatForm interface {
 	GetConstituency() string
 	GetEmployedByDepartment() bool
@@ -66,15 +66,16 @@ func (s seats) join(ctx context.Context, req *peoplev1.BecomeRequest) (*peoplev1
 // (account/shut-out). Only an administrator can unblock them, not an earlier invitation. Grants that they received
 // after the block stay valid.
 func checkNotBlocked(tx *accountdb.Tx, member accountdb.Membership, grant apiv1.Grant) error {
-	inWorkspace, err := tx.Membership(member.Account, member.Workspace, "")
-	if err == nil && (member.Blocked() || inWorkspace.Blocked() && member.Grant < grant) {
+	workspaceMember, err := tx.Membership(member.Account, member.Workspace, "")
+	blockedByWorkspace := workspaceMember.Blocked() && member.Grant < grant
+	if err == nil && (member.Blocked() || blockedByWorkspace) {
 		return decider.Refuse("account/shut-out")
 	}
 	return err
 }
 
 // assign gives a membership without a seat a pseudonym and the next free short id. If the membership has a seat that
-// the log does not have yet, the form replaces its pending data.
+// is not in the event log yet, the form replaces its pending data.
 func (s seats) assign(ctx context.Context, tx *accountdb.Tx, member *accountdb.Membership, form seatForm) (err error) {
 	pending := &peoplev1.Owed{
 		Constituency: form.GetConstituency(), EmployedByDepartment: form.GetEmployedByDepartment(),
@@ -84,7 +85,7 @@ func (s seats) assign(ctx context.Context, tx *accountdb.Tx, member *accountdb.M
 
 	if member.Participant != "" {
 		earlier, err := s.readPending(*member)
-		if err != nil || earlier.Ref == "" {
+		if err != nil || earlier.Ref == "" { // without Ref, the seat is already in the event log
 			return err
 		}
 		pending.Id, pending.Ref, pending.Name = earlier.Id, earlier.Ref, earlier.Name
@@ -155,7 +156,7 @@ func (s seats) renameSeat(tx *accountdb.Tx, member accountdb.Membership, name st
 	return tx.SaveMembership(member)
 }
 
-// confirmRecorded deletes pending data that is now in the log. Data added since then stays.
+// confirmRecorded deletes pending data that is now in the event log. Data added since then stays.
 func (s seats) confirmRecorded(ctx context.Context, req *peoplev1.PaidRequest) (*peoplev1.PaidResponse, error) {
 	recorded := req.GetOwed()
 	return &peoplev1.PaidResponse{}, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {

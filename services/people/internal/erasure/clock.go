@@ -13,8 +13,8 @@ const (
 	minClockJump = 60 * 24 * time.Hour
 	// jumpPause is how long erasures pause after a jump.
 	jumpPause = 7 * 24 * time.Hour
-	// storeTimeEvery is how often the current time is stored.
-	storeTimeEvery = time.Hour
+	// storeInterval is how often the current time is stored.
+	storeInterval = time.Hour
 )
 
 // ClockCheck detects jumps of the system clock. If it jumps ahead, all retention periods would seem to have ended, and
@@ -42,15 +42,17 @@ func (c *ClockCheck) Paused(ctx context.Context, now time.Time) (bool, error) {
 	defer c.mu.Unlock()
 
 	pausedUntil := c.pausedUntil
-	switch elapsed := now.Sub(c.lastCheck); {
+	elapsed := now.Sub(c.lastCheck)
+	switch {
 	case c.lastCheck.IsZero(): // the first check only stores the time
-	case elapsed.Abs() < storeTimeEvery:
+	case elapsed.Abs() < storeInterval:
 		return now.Before(pausedUntil), nil
 	case elapsed < 0:
 		pausedUntil = time.Time{}
 	case elapsed > minClockJump:
 		pausedUntil = now.Add(jumpPause)
-		c.db.Log.Warn("people: the clock jumped far ahead, so erasures are paused; if it is wrong, set it before this day",
+		c.db.Log.Warn(
+			"people: the clock jumped far ahead, so erasures are paused; if it is wrong, correct it before the pause ends",
 			"days", int(elapsed/(24*time.Hour)), "until", pausedUntil.UTC().Format(time.DateOnly))
 	}
 

@@ -127,10 +127,10 @@ func (e *Eraser) decryptReason(p plan) *peoplev1.Leaving {
 	return reason
 }
 
-// mergedAccounts returns an account, and those that the person confirmed as theirs.
+// mergedAccounts returns an account and all others that the person confirmed as theirs, directly or indirectly.
 func mergedAccounts(conn accountdb.Conn, account string) ([]string, error) {
 	accounts := []string{account}
-	for i := 0; i < len(accounts); i++ {
+	for i := 0; i < len(accounts); i++ { // accounts grows in the loop
 		others, err := conn.Query(`SELECT DISTINCT theirs.account FROM membership AS own
 			JOIN merged AS s ON s.known AND s.workspace = own.workspace AND s.initiative = own.initiative
 				AND own.participant IN (s.participant, s.first)

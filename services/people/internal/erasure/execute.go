@@ -10,7 +10,8 @@ import (
 // begin returns the people to erase now. It first signs them out, so that they add nothing while their data is being
 // erased.
 func (e *Eraser) begin(ctx context.Context, _ *peoplev1.LeavingRequest) (*peoplev1.LeavingResponse, error) {
-	resp, now := &peoplev1.LeavingResponse{}, e.db.Now()
+	resp := &peoplev1.LeavingResponse{}
+	now := e.db.Now()
 	if paused, err := e.Clock.Paused(ctx, now); err != nil || paused {
 		return resp, err
 	}
@@ -132,8 +133,8 @@ func (e *Eraser) destroy(ctx context.Context, seats []*peoplev1.Seat, deleteRows
 	return e.db.Rewrite(ctx)
 }
 
-// deleteAccount deletes a person's memberships in one workspace or in all. It deletes the whole account when none is
-// left.
+// deleteAccount deletes a person's memberships in one workspace, or in all if workspace is empty. It deletes the whole
+// account when no membership is left.
 func deleteAccount(tx *accountdb.Tx, account, workspace string) error {
 	if account == "" {
 		return nil
@@ -148,7 +149,7 @@ func deleteAccount(tx *accountdb.Tx, account, workspace string) error {
 
 	belongsElsewhere, err := tx.Query(`SELECT 1 FROM membership WHERE account = ?1
 		UNION ALL SELECT 1 FROM account WHERE id = ?1 AND administers`, account).Exists()
-	if err != nil || workspace != "" && belongsElsewhere {
+	if err != nil || (workspace != "" && belongsElsewhere) {
 		return err
 	}
 

@@ -15,8 +15,8 @@ import (
 // recent entries in the log. This service also knows who opened Tavolo without contributing. The others get a
 // notice on their devices and by e-mail, and keep their account by opening Tavolo within a month.
 
-// returnPeriod is how long inactive people can still return after the notice.
-const returnPeriod = 30 * 24 * time.Hour
+// inactiveGracePeriod is how long inactive people can still return after the notice.
+const inactiveGracePeriod = 30 * 24 * time.Hour
 
 // scheduleInactive plans the erasure of inactive people, and cancels earlier plans for people who are active again.
 func (e *Eraser) scheduleInactive(ctx context.Context, req *peoplev1.UnusedRequest) (*peoplev1.UnusedResponse, error) {
@@ -33,15 +33,16 @@ func (e *Eraser) scheduleInactive(ctx context.Context, req *peoplev1.UnusedReque
 		if err != nil {
 			return err
 		}
-		existing, err := readPlans(tx.Conn, `workspace IN (?, '')`, req.Workspace)
+		existingPlans, err := readPlans(tx.Conn, `workspace IN (?, '')`, req.Workspace)
 		if err != nil {
 			return err
 		}
 
 		planned := map[string]bool{}
-		for _, p := range existing {
+		for _, p := range existingPlans {
 			planned[p.person()] = true
-			if _, stillInactive := inactive[p.person()]; stillInactive || p.begun || !e.decryptReason(p).Unused {
+			_, stillInactive := inactive[p.person()]
+			if stillInactive || p.begun || !e.decryptReason(p).Unused { // only plans for inactivity are cancelled
 				continue
 			}
 			if err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, p.id); err != nil {
@@ -57,7 +58,7 @@ func (e *Eraser) scheduleInactive(ctx context.Context, req *peoplev1.UnusedReque
 				continue
 			}
 
-			p.due = e.db.Now().Add(returnPeriod).Unix()
+			p.due = e.db.Now().Add(inactiveGracePeriod).Unix()
 			if err := e.insert(tx, p, &peoplev1.Leaving{Reason: req.Reason, Unused: true}); err != nil {
 				return err
 			}

@@ -68,7 +68,8 @@ func OpenList(dir, copyPath string, mirror sqlite.Mirror) (*List, error) {
 		missing := slices.DeleteFunc(slices.Clone(list.lines), func(line string) bool {
 			return slices.Contains(linesByPath[path], line)
 		})
-		if len(missing) == 0 && path != copyPath { // the copy is created now, which shows whether it is writable
+		// The copy is always opened, to check at the start that it is writable.
+		if len(missing) == 0 && path != copyPath {
 			continue
 		}
 		if err := appendLines(path, missing...); err != nil {
@@ -99,7 +100,8 @@ func (l *List) load(path string) (lines []string, err error) {
 		if err != nil || slices.ContainsFunc(entry.Seats, func(ids []string) bool { return len(ids) != 3 }) {
 			return nil, decider.Refuse("people/forgotten-damaged", "file", path)
 		}
-		l.lines, l.entries = append(l.lines, line), append(l.entries, entry)
+		l.lines = append(l.lines, line)
+		l.entries = append(l.entries, entry)
 	}
 
 	return lines, nil
@@ -107,7 +109,7 @@ func (l *List) load(path string) (lines []string, err error) {
 
 func completeLines(content []byte) []byte { return content[:bytes.LastIndexByte(content, '\n')+1] }
 
-// appendLines appends lines in place of an incomplete last one. They are on disk when it returns.
+// appendLines removes an incomplete last line from a file and appends lines. They are on disk when it returns.
 func appendLines(path string, lines ...string) error {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_RDWR, 0o600)
 	if err != nil {
@@ -134,9 +136,12 @@ func (l *List) Has(workspace, participant string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	isSeat := func(ids []string) bool { return ids[2] == participant && ids[0] == workspace }
-	return participant != "" &&
-		slices.ContainsFunc(l.entries, func(entry listEntry) bool { return slices.ContainsFunc(entry.Seats, isSeat) })
+	isSeat := func(ids []string) bool {
+		seatWorkspace, pseudonym := ids[0], ids[2]
+		return pseudonym == participant && seatWorkspace == workspace
+	}
+	hasSeat := func(entry listEntry) bool { return slices.ContainsFunc(entry.Seats, isSeat) }
+	return participant != "" && slices.ContainsFunc(l.entries, hasSeat)
 }
 
 func (l *List) snapshot() []listEntry {
@@ -178,6 +183,7 @@ func (l *List) add(account, workspace string, seats []*peoplev1.Seat) error {
 		}
 	}
 
-	l.lines, l.entries = append(l.lines, line), append(l.entries, entry)
+	l.lines = append(l.lines, line)
+	l.entries = append(l.entries, entry)
 	return nil
 }

@@ -66,13 +66,14 @@ func (e *Eraser) request(ctx context.Context, req *peoplev1.AskToForgetRequest) 
 // checkReason checks a request for another person and returns its reason. It returns nil for a person's own request.
 func checkReason(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error) {
 	reason := typed.Text(req.Reason)
-	switch over := typed.Over(reason, maxReasonCharacters); {
-	case req.Account != "":
+	excess := typed.Over(reason, maxReasonCharacters)
+	switch {
+	case req.Account != "": // the person's own request
 		return nil, nil
 	case reason == "":
 		return nil, decider.Refuse("account/reason-missing")
-	case over > 0:
-		return nil, decider.Refuse("account/reason-too-long", "over", strconv.Itoa(over))
+	case excess > 0:
+		return nil, decider.Refuse("account/reason-too-long", "over", strconv.Itoa(excess))
 	case !valid.ID(req.Workspace) || !valid.ID(req.Initiative) || !valid.UUID(req.Participant):
 		return nil, decider.Refuse("account/person-unknown")
 	}
@@ -80,12 +81,13 @@ func checkReason(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error) {
 	return &peoplev1.Leaving{Reason: reason, Actor: req.Actor}, nil
 }
 
-// requestedPlan returns whom a request erases, and checks that the request is allowed.
+// requestedPlan returns the erasure plan for a request, and checks that the request is allowed.
 func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (p plan, err error) {
 	if req.Account == "" {
 		p, err = planForSeat(tx, req.Workspace, req.Initiative, req.Participant)
 	} else {
-		p, err = plan{account: req.Account}, tx.RequireFullRights(req.Here, req.Account)
+		p = plan{account: req.Account}
+		err = tx.RequireFullRights(req.Here, req.Account)
 	}
 	if err != nil || req.AtOnce {
 		return p, err
@@ -104,13 +106,13 @@ func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (p plan, 
 // cancel cancels a person's erasure, from any of their devices. It refuses once the erasure has begun
 // (account/forgetting-begun).
 func (e *Eraser) cancel(ctx context.Context, req *peoplev1.StayRequest) (*peoplev1.StayResponse, error) {
-	tooLate := decider.Refuse("account/forgetting-begun")
+	errTooLate := decider.Refuse("account/forgetting-begun")
 	if req.Account == "" {
-		return nil, tooLate
+		return nil, errTooLate
 	}
 
 	return &peoplev1.StayResponse{}, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		err := tx.Query(`SELECT 1 FROM leaving WHERE account = ? AND begun`, req.Account).RequireNoRow(tooLate)
+		err := tx.Query(`SELECT 1 FROM leaving WHERE account = ? AND begun`, req.Account).RequireNoRow(errTooLate)
 		if err != nil {
 			return err
 		}
@@ -134,7 +136,9 @@ func (e *Eraser) AddToView(read accountdb.Conn, _ string, me *apiv1.MeView) erro
 
 	next := slices.MinFunc(plans, func(a, b plan) int { return cmp.Compare(a.due, b.due) })
 	reason := e.decryptReason(next)
-	me.ForgottenAt, me.ForgottenBecause, me.ForgottenUnused = sqlq.Timestamp(next.due), reason.Reason, reason.Unused
+	me.ForgottenAt = sqlq.Timestamp(next.due)
+	me.ForgottenBecause = reason.Reason
+	me.ForgottenUnused = reason.Unused
 
 	return nil
 }

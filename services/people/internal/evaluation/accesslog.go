@@ -48,7 +48,8 @@ func (l accessLog) record(ctx context.Context, req *peoplev1.OpenedRequest) (*pe
 
 // recordPage stores the first access of the day to a page, and deletes expired accesses.
 func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now time.Time) error {
-	today, oldestDay := now.Format(time.DateOnly), now.Add(-accessRetention).Format(time.DateOnly)
+	today := now.Format(time.DateOnly)
+	oldestDay := now.Add(-accessRetention).Format(time.DateOnly)
 
 	if page.Administers {
 		if err := tx.Exec(`DELETE FROM looked WHERE day < ?`, oldestDay); err != nil {
@@ -70,7 +71,7 @@ func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now ti
 		page.Workspace, account, oldestDay)
 }
 
-// listEvaluators returns the people who can only read the whole workspace, now or earlier, with the pages that they
+// listEvaluators returns the people who have or had read-only access to the whole workspace, with the pages that they
 // opened.
 func (l accessLog) listEvaluators(
 	ctx context.Context, req *peoplev1.EvaluatorsRequest,

@@ -28,14 +28,14 @@ const (
 	maxSamples = 100
 	// maxSampleDecisions is the maximum number of decisions in a sample.
 	maxSampleDecisions = 500
-	// skipped marks a decision that the evaluator skips. It needs no reason.
-	skipped = "left_out"
+	// markSkipped marks a decision that the evaluator skips. It needs no reason.
+	markSkipped = "left_out"
 )
 
-var roles = []string{"none", "consultative", "decisive", "other", skipped}
+var allowedRoles = []string{"none", "consultative", "decisive", "other", markSkipped}
 
-// ownSample selects the rows of an account, a workspace and a sample.
-const ownSample = `account = ? AND workspace = ? AND sample = ?`
+// whereOwnSample selects the rows of an account, a workspace and a sample.
+const whereOwnSample = `account = ? AND workspace = ? AND sample = ?`
 
 // Endpoints returns the handlers of this package.
 func Endpoints(db *accountdb.DB) []bus.Endpoint {
@@ -89,19 +89,20 @@ func (c codings) codeRoles(ctx context.Context, req *peoplev1.CodingRequest) (*p
 func checkRole(coded *peoplev1.Coded) error {
 	coded.Reason = strings.TrimSpace(typed.Text(coded.Reason))
 
-	switch over := typed.Over(coded.Reason, maxReasonCharacters); {
-	case !valid.ID(coded.Decision) || !slices.Contains(roles, coded.Role):
+	excess := typed.Over(coded.Reason, maxReasonCharacters)
+	switch {
+	case !valid.ID(coded.Decision) || !slices.Contains(allowedRoles, coded.Role):
 		return valid.ErrUnreadable
-	case coded.Reason == "" && coded.Role != skipped:
+	case coded.Reason == "" && coded.Role != markSkipped:
 		return decider.Refuse("coding/reason-missing")
-	case over > 0:
-		return decider.Refuse("coding/reason-too-long", "over", strconv.Itoa(over))
+	case excess > 0:
+		return decider.Refuse("coding/reason-too-long", "over", strconv.Itoa(excess))
 	}
 
 	return nil
 }
 
-// store checks and stores the classification of a request if it has one, and finishes the sample if it says so.
+// store checks and stores req.Put, if it is set, and then marks the sample as finished if req.Finish is set.
 func (c codings) store(ctx context.Context, req *peoplev1.CodingRequest, check func(*peoplev1.Coded) error) error {
 	if req.Put == nil && !req.Finish {
 		return nil
@@ -130,14 +131,15 @@ func (c codings) store(ctx context.Context, req *peoplev1.CodingRequest, check f
 			return nil
 		}
 
-		return tx.Exec(`UPDATE coding SET finished = ? WHERE `+ownSample,
+		return tx.Exec(`UPDATE coding SET finished = ? WHERE `+whereOwnSample,
 			c.db.Now().Unix(), req.Account, req.Workspace, req.Sample)
 	})
 }
 
 // startSample creates the person's row for a sample if it is missing, and reports whether they have finished it.
 func (c codings) startSample(tx accountdb.Conn, req *peoplev1.CodingRequest) (finished bool, err error) {
-	found, err := tx.Query(`SELECT finished > 0 FROM coding WHERE `+ownSample, req.Account, req.Workspace, req.Sample).
+	found, err := tx.Query(`SELECT finished > 0 FROM coding WHERE `+whereOwnSample,
+		req.Account, req.Workspace, req.Sample).
 		Find(&finished)
 	if err != nil || found {
 		return finished, err
@@ -154,7 +156,7 @@ func (c codings) startSample(tx accountdb.Conn, req *peoplev1.CodingRequest) (fi
 }
 
 func (c codings) storeDecision(tx accountdb.Conn, req *peoplev1.CodingRequest) error {
-	err := tx.Query(`SELECT count(*) FROM coded WHERE `+ownSample+` AND decision <> ?`,
+	err := tx.Query(`SELECT count(*) FROM coded WHERE `+whereOwnSample+` AND decision <> ?`,
 		req.Account, req.Workspace, req.Sample, req.Put.Decision).RequireBelow(maxSampleDecisions, valid.ErrUnreadable)
 	if err != nil {
 		return err
@@ -179,15 +181,16 @@ func (c codings) finishedCoders(ctx context.Context, req *peoplev1.CodingRequest
 
 // read returns an account's classifications of the request's sample. They are empty if the person has not started it.
 func (c codings) read(ctx context.Context, account string, req *peoplev1.CodingRequest) (*peoplev1.Coding, error) {
-	coding, key := &peoplev1.Coding{Sample: req.Sample}, []any{account, req.Workspace, req.Sample}
-	found, err := c.db.Read(ctx).Query(`SELECT finished, created FROM coding WHERE `+ownSample, key...).
+	coding := &peoplev1.Coding{Sample: req.Sample}
+	key := []any{account, req.Workspace, req.Sample}
+	found, err := c.db.Read(ctx).Query(`SELECT finished, created FROM coding WHERE `+whereOwnSample, key...).
 		Find(sqlq.Time(&coding.FinishedAt), sqlq.Time(&coding.BegunAt))
 	if err != nil || !found {
 		return coding, err
 	}
 
 	query := c.db.Read(ctx).Query(
-		`SELECT decision, role, reason, at FROM coded WHERE `+ownSample+` ORDER BY decision`, key...)
+		`SELECT decision, role, reason, at FROM coded WHERE `+whereOwnSample+` ORDER BY decision`, key...)
 	coding.Coded, err = sqlq.Messages(query, func(row *sql.Rows, coded *peoplev1.Coded) error {
 		var reason []byte
 		err := row.Scan(&coded.Decision, &coded.Role, &reason, sqlq.Time(&coded.At))

@@ -18,16 +18,16 @@ import (
 const (
 	// themesPrefix distinguishes samples of texts from those of decisions.
 	themesPrefix = "themes:"
-	// themed marks a text with a theme, which is in the field for the reason.
-	themed = "theme"
+	// markThemed marks a text that was given a theme. The theme is stored in the field Reason.
+	markThemed = "theme"
 	// maxThemeCharacters is the maximum length of a theme: a few words.
 	maxThemeCharacters = 80
-	// coders is the number of people who assign themes to the same texts.
-	coders = 2
+	// codersPerSample is the number of people who assign themes to the same texts.
+	codersPerSample = 2
 )
 
-// codeThemes stores a theme, if the request has one, and returns all that the person has assigned so far. After both
-// people have finished, it returns what they assigned to every reader.
+// codeThemes stores a theme, if the request has one, and returns the person's themes so far. After both coders have
+// finished, every reader also gets the themes of both.
 //
 // Refusals: coding/finished for a change after finishing; themes/done for a third person; themes/missing,
 // themes/too-long; coding/too-many.
@@ -43,7 +43,7 @@ func (c codings) codeThemes(ctx context.Context, req *peoplev1.CodingRequest) (*
 	}
 
 	if req.Put != nil || req.Finish {
-		if len(finished) == coders && !slices.Contains(finished, req.Account) {
+		if len(finished) == codersPerSample && !slices.Contains(finished, req.Account) {
 			return nil, decider.Refuse("themes/done")
 		}
 		if err := c.store(ctx, req, checkTheme); err != nil {
@@ -55,7 +55,8 @@ func (c codings) codeThemes(ctx context.Context, req *peoplev1.CodingRequest) (*
 	}
 
 	resp := &peoplev1.CodingResponse{Finished: uint32(len(finished))}
-	if resp.Own, err = c.read(ctx, req.Account, req); err == nil && len(finished) == coders {
+	resp.Own, err = c.read(ctx, req.Account, req)
+	if err == nil && len(finished) == codersPerSample {
 		resp.Compared, err = c.readAll(ctx, finished, req)
 	}
 
@@ -65,20 +66,22 @@ func (c codings) codeThemes(ctx context.Context, req *peoplev1.CodingRequest) (*
 // firstCoders returns the accounts that first finished a sample of texts, at most two.
 func (c codings) firstCoders(ctx context.Context, req *peoplev1.CodingRequest) ([]string, error) {
 	finished, err := c.finishedCoders(ctx, req)
-	return finished[:min(len(finished), coders)], err
+	return finished[:min(len(finished), codersPerSample)], err
 }
 
 // checkTheme checks the theme of a text, and removes superfluous spaces.
 func checkTheme(coded *peoplev1.Coded) error {
 	coded.Reason = typed.Line(coded.Reason)
 
-	switch over := typed.Over(coded.Reason, maxThemeCharacters); {
-	case !valid.ID(coded.Decision) || coded.Role != themed && coded.Role != skipped:
+	excess := typed.Over(coded.Reason, maxThemeCharacters)
+	isKnownMark := coded.Role == markThemed || coded.Role == markSkipped
+	switch {
+	case !valid.ID(coded.Decision) || !isKnownMark:
 		return valid.ErrUnreadable
-	case coded.Reason == "" && coded.Role == themed:
+	case coded.Reason == "" && coded.Role == markThemed:
 		return decider.Refuse("themes/missing")
-	case over > 0:
-		return decider.Refuse("themes/too-long", "over", strconv.Itoa(over))
+	case excess > 0:
+		return decider.Refuse("themes/too-long", "over", strconv.Itoa(excess))
 	}
 
 	return nil

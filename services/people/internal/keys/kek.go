@@ -31,9 +31,9 @@ const (
 	KEKFile = "kek"
 	// firstEpoch is the epoch of the KEK in a new store.
 	firstEpoch = 1
-	// retiredFor is how long a KEK is kept after its last day of use. With it, a copy of keys.db from the last weeks
+	// retiredKEKRetention is how long a KEK is kept after its last day of use. With it, a recent copy of keys.db
 	// can still be read.
-	retiredFor = 35 * 24 * time.Hour
+	retiredKEKRetention = 35 * 24 * time.Hour
 )
 
 // CrashPoint is called at each step where a crash could interrupt the change of the KEK. Tests kill the process there.
@@ -137,15 +137,16 @@ func (s *Store) ReplaceKEKIfDue(now time.Time) (replaced bool, err error) {
 		return false, err
 	}
 
-	thisMonth := func(t time.Time) bool { return t.Year() == now.Year() && t.Month() == now.Month() }
-	due := !thisMonth(info.ModTime().UTC())
+	isThisMonth := func(t time.Time) bool { return t.Year() == now.Year() && t.Month() == now.Month() }
+	due := !isThisMonth(info.ModTime().UTC())
 	for _, file := range files {
 		epoch, _, err := readKEKFile(file.path)
-		if leftByCrash := err == nil && epoch == s.KEK.Epoch(); leftByCrash {
+		isCrashLeftover := err == nil && epoch == s.KEK.Epoch() // the KEK was retired, but not replaced
+		if isCrashLeftover {
 			if err := s.destroyFile(file.path); err != nil {
 				return false, err
 			}
-		} else if thisMonth(file.lastUse) {
+		} else if isThisMonth(file.lastUse) {
 			due = false
 		}
 	}
@@ -164,7 +165,7 @@ func (s *Store) replaceKEK(now, fileTime time.Time) error {
 		return fmt.Errorf("retire KEK: %w", err)
 	}
 
-	// A second name instead of a copy: otherwise the blocks of the first file would keep the secret.
+	// Use a hard link, not a copy: otherwise the disk blocks of the original file would keep the secret.
 	retired := path + "-" + now.Format(time.DateOnly)
 	if err := errors.Join(os.Link(path, retired), atomicfile.SyncDir(s.dir), s.mirrorFile(retired)); err != nil {
 		return fmt.Errorf("retire KEK: %w", err)
@@ -191,7 +192,7 @@ func (s *Store) DestroyExpiredKEKs(now time.Time) error {
 	}
 
 	for _, file := range files {
-		if now.Sub(file.lastUse).Abs() <= retiredFor { // a day far ahead comes from a wrong clock
+		if now.Sub(file.lastUse).Abs() <= retiredKEKRetention { // a day far ahead comes from a wrong clock
 			continue
 		}
 		if err := s.destroyFile(file.path); err != nil {
@@ -210,7 +211,7 @@ func (s *Store) reloadKEK() error {
 	return err
 }
 
-// mirrorFile has the second machine store a file, or destroy it if it is gone here.
+// mirrorFile copies a file to the standby, or destroys the standby's copy if the file no longer exists here.
 func (s *Store) mirrorFile(path string) error {
 	if s.mirror == nil {
 		return nil

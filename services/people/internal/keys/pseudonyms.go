@@ -14,25 +14,25 @@ import (
 )
 
 // pseudonyms returns the pseudonym of each short id, and creates missing ones.
-func (s *Store) pseudonyms(ctx context.Context, workspace, initiative string, refs []string) ([]string, error) {
-	// A UUIDv7 reveals its creation time. In random order, the third one does not belong to the third short id.
-	shuffled := slices.Compact(slices.Sorted(slices.Values(refs)))
+func (s *Store) pseudonyms(ctx context.Context, workspace, initiative string, shortIDs []string) ([]string, error) {
+	// A UUIDv7 reveals its creation time. Shuffle, so that the order of pseudonyms does not reveal the short ids.
+	shuffled := slices.Compact(slices.Sorted(slices.Values(shortIDs)))
 	rand.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
 
-	byRef := map[string]string{}
+	byShortID := map[string]string{}
 	err := sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
-		register := register{tx, s.indexKey, workspace, initiative}
-		for _, ref := range shuffled {
-			if byRef[ref], _, err = register.enrol(ref); err != nil {
+		table := pseudonymTable{tx: tx, indexKey: s.indexKey, workspace: workspace, initiative: initiative}
+		for _, shortID := range shuffled {
+			if byShortID[shortID], _, err = table.enrol(shortID); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
 
-	pseudonyms := make([]string, len(refs))
-	for i, ref := range refs {
-		pseudonyms[i] = byRef[ref]
+	pseudonyms := make([]string, len(shortIDs))
+	for i, shortID := range shortIDs {
+		pseudonyms[i] = byShortID[shortID]
 	}
 
 	return pseudonyms, err
@@ -42,29 +42,32 @@ func (s *Store) pseudonyms(ctx context.Context, workspace, initiative string, re
 // for it.
 func (s *Store) NewParticipant(
 	ctx context.Context, workspace, initiative, letter string,
-) (ref, pseudonym string, err error) {
+) (shortID, pseudonym string, err error) {
 	err = sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
-		register := register{tx, s.indexKey, workspace, initiative}
-		for number, isNew := 1, false; !isNew && err == nil; number++ {
-			ref = letter + strconv.Itoa(number)
-			pseudonym, isNew, err = register.enrol(ref)
+		table := pseudonymTable{tx: tx, indexKey: s.indexKey, workspace: workspace, initiative: initiative}
+		for number := 1; ; number++ {
+			shortID = letter + strconv.Itoa(number)
+			var isNew bool
+			pseudonym, isNew, err = table.enrol(shortID)
+			if err != nil || isNew {
+				return err
+			}
 		}
-		return err
 	})
 
-	return ref, pseudonym, err
+	return shortID, pseudonym, err
 }
 
-// register has the pseudonyms of one initiative, within a transaction.
-type register struct {
+// pseudonymTable has the pseudonyms of one initiative, within a transaction.
+type pseudonymTable struct {
 	tx                    sqlq.Conn
 	indexKey              vault.Key
 	workspace, initiative string
 }
 
 // enrol returns the pseudonym of a short id, and creates it if there is none.
-func (r register) enrol(ref string) (pseudonym string, isNew bool, err error) {
-	index := vault.BlindIndex(r.indexKey, r.workspace, r.initiative, ref)
+func (r pseudonymTable) enrol(shortID string) (pseudonym string, isNew bool, err error) {
+	index := vault.BlindIndex(r.indexKey, r.workspace, r.initiative, shortID)
 	found, err := r.tx.Query(`SELECT pseudonym FROM participant
 		WHERE workspace = ? AND initiative = ? AND blind_index = ?`, r.workspace, r.initiative, index).Find(&pseudonym)
 	if err != nil || found {

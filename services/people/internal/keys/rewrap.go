@@ -55,7 +55,8 @@ func (s *Store) rewrapTextKeys(tx sqlq.Conn, epoch uint32) (rewrapped, lost int,
 		rowID int64
 	}
 
-	for lastRowID := int64(0); ; {
+	var lastRowID int64
+	for {
 		query := tx.Query(`SELECT rowid, key_id, workspace, subject, record, wrapped_dek FROM key
 			WHERE rowid > ? AND wrapped_dek IS NOT NULL AND kek_epoch <> ? AND length(key_id) = 16
 			ORDER BY rowid LIMIT ?`, lastRowID, epoch, maxRewrapBatch)

@@ -56,8 +56,8 @@ CREATE TABLE index_key (
 
 const (
 	keysFile = "keys.db"
-	// maxLookup is the maximum number of keys or seats per query.
-	maxLookup = 500
+	// maxLookupBatch is the maximum number of keys or seats per query.
+	maxLookupBatch = 500
 )
 
 // destroyKeysWhere is the start of the statement that destroys keys. With SecureDelete, SQLite overwrites the freed
@@ -95,7 +95,7 @@ type storedKey struct {
 // Open opens or creates the store in dir. It creates keys.db before the KEK, so a KEK without keys.db always means
 // that keys.db was lost.
 func Open(dir string, mirror sqlite.Mirror) (*Store, error) {
-	if missing(filepath.Join(dir, keysFile)) && !missing(filepath.Join(dir, KEKFile)) {
+	if fileMissing(filepath.Join(dir, keysFile)) && !fileMissing(filepath.Join(dir, KEKFile)) {
 		return nil, decider.Refuse("people/keys-missing", "file", keysFile)
 	}
 
@@ -114,7 +114,7 @@ func Open(dir string, mirror sqlite.Mirror) (*Store, error) {
 	return store, nil
 }
 
-func missing(path string) bool {
+func fileMissing(path string) bool {
 	_, err := os.Lstat(path)
 	return errors.Is(err, fs.ErrNotExist)
 }
@@ -135,7 +135,7 @@ func (s *Store) unlock(tx sqlq.Conn) error {
 	}
 
 	firstStart := !hasIndexKey && !hasKeys
-	if firstStart && missing(filepath.Join(s.dir, KEKFile)) {
+	if firstStart && fileMissing(filepath.Join(s.dir, KEKFile)) {
 		if err := createKEK(s.dir, firstEpoch, time.Time{}); err != nil {
 			return err
 		}
@@ -154,7 +154,7 @@ func (s *Store) unlock(tx sqlq.Conn) error {
 	if epoch < s.KEK.Epoch() && !s.KEK.Has(epoch) {
 		return decider.Refuse("people/kek-expired", "file", keysFile)
 	}
-	if s.indexKey, err = s.unwrap(storedKey{id, indexOwner, wrapped}); err != nil {
+	if s.indexKey, err = s.unwrap(storedKey{id: id, owner: indexOwner, wrapped: wrapped}); err != nil {
 		return decider.Refuse("people/kek-wrong", "file", KEKFile)
 	}
 
@@ -225,7 +225,7 @@ func (s *Store) add(ctx context.Context, keys []newKey) error {
 // at once.
 func (s *Store) find(ctx context.Context, ids [][]byte) (map[string]storedKey, error) {
 	stored := make(map[string]storedKey, len(ids))
-	for batch := range slices.Chunk(ids, maxLookup) {
+	for batch := range slices.Chunk(ids, maxLookupBatch) {
 		args := make([]any, len(batch))
 		for i, id := range batch {
 			args[i] = id
@@ -287,7 +287,7 @@ func (s *Store) DestroySeats(ctx context.Context, seats []*peoplev1.Seat) error 
 	destroyedAny := false
 	err := sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error {
 		// No index covers these columns, so one scan handles many people.
-		for batch := range slices.Chunk(seats, maxLookup) {
+		for batch := range slices.Chunk(seats, maxLookupBatch) {
 			args := []any{time.Now().Unix()}
 			for _, seat := range batch {
 				args = append(args, seat.Workspace, seat.Participant)

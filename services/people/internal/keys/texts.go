@@ -75,7 +75,7 @@ func (t texts) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.S
 
 		record := text.Commit + "/" + strconv.Itoa(i)
 		owner := vault.Owner{Workspace: req.Workspace, Subject: text.Subject, Record: record}
-		keys = append(keys, newKey{vault.KeyID(sealed.KeyId), key, owner})
+		keys = append(keys, newKey{id: vault.KeyID(sealed.KeyId), key: key, owner: owner})
 	}
 
 	if size := proto.Size(resp); size > bus.MaxPayload {
@@ -104,9 +104,9 @@ func checkSeal(req *peoplev1.SealRequest) error {
 			return decider.Refuse("people/text-empty", "number", strconv.Itoa(number))
 		}
 
-		if over := typed.Over(text.Text, maxTextCharacters); over > 0 {
+		if excess := typed.Over(text.Text, maxTextCharacters); excess > 0 {
 			return decider.Refuse("people/text-too-long",
-				"over", strconv.Itoa(over), "number", strconv.Itoa(number), "limit", strconv.Itoa(maxTextCharacters))
+				"over", strconv.Itoa(excess), "number", strconv.Itoa(number), "limit", strconv.Itoa(maxTextCharacters))
 		}
 	}
 
@@ -136,7 +136,8 @@ func (t texts) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.O
 	var failedIDs []string
 	for i, text := range req.Words {
 		row := stored[string(ids[i])]
-		opened := &peoplev1.OpenedWords{Gone: len(ids[i]) == len(vault.KeyID{}) && row.wrapped == nil}
+		isWellFormedID := len(ids[i]) == len(vault.KeyID{})
+		opened := &peoplev1.OpenedWords{Gone: isWellFormedID && row.wrapped == nil}
 		resp.Words[i] = opened
 		if opened.Gone {
 			continue
@@ -153,7 +154,7 @@ func (t texts) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.O
 	}
 
 	if len(failedIDs) > 0 {
-		t.log.ErrorContext(ctx, "people: failed to decrypt texts: the log or the key store was changed, "+
+		t.log.ErrorContext(ctx, "people: failed to decrypt texts: the event log or the key store was changed, "+
 			"or a newer version sealed them; compare with a backup", "correlation", bus.Correlation(ctx),
 			"texts", len(failedIDs), "keys", strings.Join(failedIDs[:min(len(failedIDs), maxLoggedKeys)], " "))
 	}

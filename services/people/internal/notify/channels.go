@@ -35,7 +35,7 @@ type channel struct {
 	id, account, address, language string
 	browser                        bool
 	confirmationSent, confirmed    bool
-	primed                         bool  // the news from before the channel existed is marked as sent
+	backlogSkipped                 bool  // the news from before the channel existed is marked as sent
 	lastMessage                    int64 // Unix seconds
 	created                        *timestamppb.Timestamp
 	// decryptErr is set if the address is lost, because its key was destroyed or changed.
@@ -49,7 +49,7 @@ func readChannels(db *accountdb.DB, conn accountdb.Conn, where string, args ...a
 	return sqlq.Values(query, func(row *sql.Rows, c *channel) error {
 		var address []byte
 		err := row.Scan(&c.id, &c.account, &c.browser, &address, &c.language, &c.confirmationSent, &c.confirmed,
-			&c.primed, &c.lastMessage, sqlq.Time(&c.created))
+			&c.backlogSkipped, &c.lastMessage, sqlq.Time(&c.created))
 		c.address, c.decryptErr = db.Decrypt(c.account, accountdb.FieldChannel, address)
 		return err
 	})
@@ -105,7 +105,7 @@ func (c *channels) update(ctx context.Context, req *peoplev1.NewsRequest) (*apiv
 	for _, channel := range stored {
 		way := &apiv1.NewsWay{Id: channel.id, Waits: !channel.confirmed, Since: channel.created}
 		switch {
-		case channel.browser:
+		case channel.browser: // has no address to show
 		case channel.decryptErr != nil:
 			return nil, channel.decryptErr
 		case req.Whole:
@@ -136,19 +136,20 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 		return err
 	}
 
-	browser, language := form.Browser != nil, languageOrItalian(form.Language)
+	isBrowser := form.Browser != nil
+	language := languageOrItalian(form.Language)
 	return c.db.Write(ctx, func(tx accountdb.Conn) error {
 		stored, err := readChannels(c.db, tx, `account = ?`, account)
 		if err != nil {
 			return err
 		}
-		if browser && form.Renews != "" {
+		if isBrowser && form.Renews != "" {
 			return renewSubscription(tx, stored, form.Renews, sealed)
 		}
 
 		var sameAddress []string
 		for _, other := range stored {
-			if other.address == address || browser && sameBrowser(other.address, address) {
+			if other.address == address || (isBrowser && sameBrowser(other.address, address)) {
 				sameAddress = append(sameAddress, other.id)
 			}
 		}
@@ -160,7 +161,7 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 			return tx.Exec(`INSERT INTO way
 				(id, account, browser, address, language, asked, confirmed, primed, told, failures, created)
 				VALUES (?1, ?2, ?3, ?4, ?5, 0, CASE WHEN ?3 THEN ?6 ELSE 0 END, 0, 0, 0, ?6)`,
-				accountdb.NewID(), account, browser, sealed, language, c.db.Now().Unix())
+				accountdb.NewID(), account, isBrowser, sealed, language, c.db.Now().Unix())
 		}
 
 		for _, id := range sameAddress { // a repeated request sends the confirmation link again
@@ -187,7 +188,8 @@ func (c *channels) checkAddress(account string, form *apiv1.AskForNewsRequest) (
 
 	address := strings.TrimSpace(form.Mail)
 	domain := address[strings.LastIndex(address, "@")+1:]
-	if !isMailAddress(address) || !strings.Contains(domain, ".") && !c.loopback {
+	isValidDomain := strings.Contains(domain, ".") || c.loopback
+	if !isMailAddress(address) || !isValidDomain {
 		return "", decider.Refuse("account/mail-malformed")
 	}
 	if !c.allowConfirmation(account) {

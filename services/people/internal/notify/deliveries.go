@@ -20,14 +20,14 @@ type Deliveries struct {
 type outcome int
 
 const (
-	sent             outcome = iota // the message was sent, or may have been
+	sentOrUnknown    outcome = iota // the message was sent, or may have been
 	retryLater                      // not sent; can be tried again
 	recipientUnknown                // not sent; the mail server does not know the address
 	channelGone                     // not sent; the browser's subscription has ended
 )
 
-// maxPause is the longest pause between two attempts, in intervals: an hour with the default interval.
-const maxPause = 12
+// maxBackoffIntervals is the longest pause between two attempts, in intervals: an hour with the default interval.
+const maxBackoffIntervals = 12
 
 // serverRefusal is a server's response to a message that it did not accept. It contains only status codes, because the
 // response text may contain the address.
@@ -60,7 +60,7 @@ func newDeliveryLog(interval time.Duration) *deliveryLog {
 	return &deliveryLog{interval: interval, failed: map[string]failedRecipient{}}
 }
 
-func (d *deliveryLog) medium(browser bool) *Deliveries {
+func (d *deliveryLog) statusByMedium(browser bool) *Deliveries {
 	if browser {
 		return &d.push
 	}
@@ -74,19 +74,20 @@ func (d *deliveryLog) record(to channel, result outcome, err error) {
 
 	now := time.Now()
 	if result != retryLater {
-		d.medium(to.browser).Sent = now
+		d.statusByMedium(to.browser).Sent = now
 		delete(d.failed, to.id)
 		return
 	}
 
 	attempts := d.failed[to.id].attempts
-	pause := d.interval * time.Duration(min(maxPause, 1<<min(attempts, maxPause)))
+	backoff := 1 << min(attempts, maxBackoffIntervals) // the limit prevents an overflow
+	pause := d.interval * time.Duration(min(backoff, maxBackoffIntervals))
 	recipient := failedRecipient{browser: to.browser, attempts: attempts + 1, nextAttempt: now.Add(pause)}
 	if refusal, ok := errors.AsType[serverRefusal](err); ok && refusal.permanent {
 		recipient.refusal = refusal.codes
 	}
 
-	d.medium(to.browser).Failed = now
+	d.statusByMedium(to.browser).Failed = now
 	d.failed[to.id] = recipient
 }
 
@@ -119,11 +120,14 @@ func (d *deliveryLog) retainFailures(channels []channel) {
 	d.failed = retained
 }
 
+func (d *deliveryLog) mailStatus() Deliveries { return d.status(false) }
+func (d *deliveryLog) pushStatus() Deliveries { return d.status(true) }
+
 func (d *deliveryLog) status(browser bool) Deliveries {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	status := *d.medium(browser)
+	status := *d.statusByMedium(browser)
 	for _, recipient := range d.failed {
 		if recipient.browser == browser {
 			status.Answer = max(status.Answer, recipient.refusal)

@@ -44,13 +44,17 @@ type smtpServer struct {
 // Check reports whether the addresses of server and sender are valid.
 func (m *Mail) Check() bool {
 	server, ok := m.parseServer()
-	isSender := strings.Contains(strings.Trim(m.From, "@"), "@") && !strings.ContainsAny(m.From, " <>\r\n")
-	return ok && server.host != "" && isSender
+	isValidSender := strings.Contains(strings.Trim(m.From, "@"), "@") && !strings.ContainsAny(m.From, " <>\r\n")
+	return ok && server.host != "" && isValidSender
 }
 
 func (m *Mail) parseServer() (server smtpServer, ok bool) {
 	u, err := url.Parse(m.Server)
-	if err != nil || u.Scheme != "smtp" && u.Scheme != "smtps" || u.User != nil || strings.Trim(u.Path, "/") != "" {
+	if err != nil {
+		return server, false
+	}
+	isSMTP := u.Scheme == "smtp" || u.Scheme == "smtps"
+	if !isSMTP || u.User != nil || strings.Trim(u.Path, "/") != "" {
 		return server, false
 	}
 
@@ -66,7 +70,7 @@ func (m *Mail) parseServer() (server smtpServer, ok bool) {
 
 func isLoopback(host string) bool {
 	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
+	return host == "localhost" || (ip != nil && ip.IsLoopback())
 }
 
 // tlsConfig returns the TLS configuration. It does not verify the certificate of a server on this machine: Debian's

@@ -36,7 +36,7 @@ func TestMailSend_CountsOnlyRefusalsOfTheRecipient(t *testing.T) {
 		want   outcome
 		codes  string
 	}{
-		"accepted":                               {refuser{}, sent, ""},
+		"accepted":                               {refuser{}, sentOrUnknown, ""},
 		"sender refused":                         {refuser{mail: reply(553, 5, 7, 1)}, retryLater, "553 5.7.1"},
 		"sender refused without a reason":        {refuser{mail: reply(550)}, retryLater, "550"},
 		"sender refused with a recipient's code": {refuser{mail: reply(550, 5, 1, 1)}, retryLater, "550 5.1.1"},

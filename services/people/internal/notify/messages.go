@@ -34,15 +34,15 @@ var rome = func() *time.Location {
 // message is the content of an e-mail or a browser notification.
 type message struct {
 	title, text string
-	// short is the text for a locked screen.
-	short string
+	// lockScreenText is the body of a browser notification.
+	lockScreenText string
 	// page is the path of the linked page, below the public address.
 	page string
 	// stopURL ends the notices with one tap. It is empty if there are none yet.
 	stopURL string
 }
 
-// links writes the messages, whose links lead to this installation.
+// links builds messages and their links to this installation.
 type links struct {
 	base string
 	keys *keys.Store
@@ -74,25 +74,26 @@ func (l links) channelURL(id string) string { return l.base + "/news/" + l.token
 
 // confirmationMessage returns the message that asks a person to confirm an address.
 func (l links) confirmationMessage(to channel) message {
-	say := sentences(to.language)
+	translate := translator(to.language)
 	link := l.channelURL(to.id) + "?lang=" + to.language
 	return message{
-		title: say("news/ask-title"), text: paragraphs(say("news/hello"), say("news/ask"), link, say("news/ask-not")),
+		title: translate("news/ask-title"),
+		text:  paragraphs(translate("news/hello"), translate("news/ask"), link, translate("news/ask-not")),
 	}
 }
 
 // newsMessage returns the message with a person's news.
 func (l links) newsMessage(to channel, notices []notice) message {
-	say := sentences(to.language)
+	translate := translator(to.language)
 
 	var lines []string
 	for _, n := range notices {
 		when := n.when
 		if n.kind == questionsWait { // people need the last day, not the day of the reminder
-			when = n.until
+			when = n.obsoleteAt
 		}
 
-		sentence := say("news/"+n.kind, "day", formatDay(to.language, when), "time", when.In(rome).Format("15:04"))
+		sentence := translate("news/"+n.kind, "day", formatDay(to.language, when), "time", when.In(rome).Format("15:04"))
 		lines = append(lines, "- "+sentence)
 		for _, page := range n.pages {
 			lines = append(lines, "  "+l.base+page)
@@ -104,12 +105,13 @@ func (l links) newsMessage(to channel, notices []notice) message {
 		page = notices[0].pages[0]
 	}
 
-	count, stopURL := strconv.Itoa(len(notices)), l.channelURL(to.id)
+	count := strconv.Itoa(len(notices))
+	stopURL := l.channelURL(to.id)
 	return message{
-		title: say("news/title"), short: say("news/short", "n", count), page: page, stopURL: stopURL,
+		title: translate("news/title"), lockScreenText: translate("news/short", "n", count), page: page, stopURL: stopURL,
 		text: paragraphs(
-			say("news/hello"), say("news/new", "n", count), strings.Join(lines, "\n"),
-			say("news/open"), l.base+"/", say("news/stop"), stopURL+"?lang="+to.language,
+			translate("news/hello"), translate("news/new", "n", count), strings.Join(lines, "\n"),
+			translate("news/open"), l.base+"/", translate("news/stop"), stopURL+"?lang="+to.language,
 		),
 	}
 }
@@ -117,9 +119,9 @@ func (l links) newsMessage(to channel, notices []notice) message {
 // surveyMessage returns the invitation or reminder for an organisation. Unlike news it names the topic, because the
 // recipient does not expect it.
 func (l links) surveyMessage(to organisation, name string, survey *apiv1.QuestionnaireView) message {
-	say := sentences(to.language)
+	translate := translator(to.language)
 	kind := "survey/invitation"
-	if to.sent > 0 {
+	if to.sentCount > 0 {
 		kind = "survey/reminder"
 	}
 
@@ -129,12 +131,13 @@ func (l links) surveyMessage(to organisation, name string, survey *apiv1.Questio
 	}
 
 	stopURL := l.channelURL(to.id)
-	return message{title: say(kind+"-title", "title", survey.Title), stopURL: stopURL, text: paragraphs(
-		say("survey/hello", "name", name),
-		say(kind, "title", survey.Title, "day", formatDay(to.language, survey.ClosesAt.AsTime())),
-		formURL+"?lang="+to.language+"#"+to.code, // the fragment never reaches the server, so no log contains the code
-		say("survey/code", "address", strings.TrimPrefix(formURL, "https://"), "code", groupByFour(to.code)),
-		say("survey/later"), say("survey/stop"), stopURL+"?lang="+to.language,
+	return message{title: translate(kind+"-title", "title", survey.Title), stopURL: stopURL, text: paragraphs(
+		translate("survey/hello", "name", name),
+		translate(kind, "title", survey.Title, "day", formatDay(to.language, survey.ClosesAt.AsTime())),
+		// The fragment never reaches the server, so no access log contains the code.
+		formURL+"?lang="+to.language+"#"+to.code,
+		translate("survey/code", "address", strings.TrimPrefix(formURL, "https://"), "code", groupByFour(to.code)),
+		translate("survey/later"), translate("survey/stop"), stopURL+"?lang="+to.language,
 	)}
 }
 
@@ -148,15 +151,16 @@ func groupByFour(code string) string {
 
 // formatDay writes a day without its year, in Italian time.
 func formatDay(language string, t time.Time) string {
-	say, local := sentences(language), t.In(rome)
+	translate := translator(language)
+	local := t.In(rome)
 	weekday, month := strconv.Itoa(int(local.Weekday())), strconv.Itoa(int(local.Month()))
-	return say("news/day-"+weekday) + " " + strconv.Itoa(local.Day()) + " " + say("news/month-"+month)
+	return translate("news/day-"+weekday) + " " + strconv.Itoa(local.Day()) + " " + translate("news/month-"+month)
 }
 
 func paragraphs(texts ...string) string { return strings.Join(texts, "\n\n") + "\n\n" }
 
-// sentences returns a function that looks up a text in a language, and fills in pairs of name and value.
-func sentences(language string) func(key string, pairs ...string) string {
+// translator returns a function that looks up a text in a language, and fills in pairs of name and value.
+func translator(language string) func(key string, pairs ...string) string {
 	return func(key string, pairs ...string) string { return catalogue.Notices.Say(language, key, pairs...) }
 }
 

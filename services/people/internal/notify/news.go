@@ -13,7 +13,7 @@ import (
 const (
 	// minMessageInterval is the minimum time between two messages, unless something is urgent.
 	minMessageInterval = 6 * time.Hour
-	// unconfirmedLifetime is after how long an unconfirmed address is deleted.
+	// unconfirmedLifetime is the age at which an unconfirmed address is deleted.
 	unconfirmedLifetime = 3 * 24 * time.Hour
 	// maxFailures is how often in a row a mail server may report an unknown recipient before the address is deleted.
 	maxFailures = 5
@@ -62,6 +62,7 @@ func (n *News) Send(ctx context.Context) error {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case !n.canSend(to.browser) || !n.deliveries.mayTry(to.id):
+			continue
 		case to.confirmed:
 			failures = errors.Join(failures, n.sendNews(ctx, to, source))
 		case !to.confirmationSent:
@@ -97,10 +98,10 @@ func (n *News) sendNews(ctx context.Context, to channel, source *noticeSource) e
 	var notices []notice
 	due := source.now.Sub(time.Unix(to.lastMessage, 0)) >= minMessageInterval
 	for _, key := range unsentKeys {
-		if !current[key].quiet {
+		if !current[key].suppressed {
 			notices = append(notices, current[key])
 		}
-		due = due || current[key].urgent(source.now)
+		due = due || current[key].isUrgent(source.now)
 	}
 	if !due {
 		return nil
@@ -123,7 +124,7 @@ func (n *News) sendNews(ctx context.Context, to channel, source *noticeSource) e
 		return n.db.Write(ctx, func(tx accountdb.Conn) error { return mark(tx, true) })
 	}
 
-	return n.deliver(ctx, to, n.links.newsMessage(to, digest(notices)), mark)
+	return n.deliver(ctx, to, n.links.newsMessage(to, sortAndDeduplicate(notices)), mark)
 }
 
 // syncNotices compares the stored notices of a channel with the current ones. It adds new ones, deletes obsolete ones,
@@ -134,11 +135,11 @@ func (n *News) syncNotices(
 	err = n.db.Write(ctx, func(tx accountdb.Conn) error {
 		for key, notice := range current {
 			var sentAt int64
-			if !to.primed && !notice.isReminder() {
+			if !to.backlogSkipped && !notice.isReminder() {
 				sentAt = now.Unix()
 			}
 			err := tx.Exec(`INSERT INTO tiding (way, key, until, told) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING`,
-				to.id, key, notice.until.Unix(), sentAt)
+				to.id, key, notice.obsoleteAt.Unix(), sentAt)
 			if err != nil {
 				return err
 			}
@@ -182,7 +183,7 @@ func (n *News) deliver(ctx context.Context, to channel, m message, mark func(acc
 	n.deliveries.record(to, result, err)
 
 	switch result {
-	case sent:
+	case sentOrUnknown:
 		if err != nil {
 			n.db.Log.Warn("people: failed to confirm the delivery of a message; it is not sent again",
 				"way", to.id, "error", err)

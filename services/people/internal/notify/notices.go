@@ -19,16 +19,16 @@ import (
 // notice is one news item. Each is sent once.
 type notice struct {
 	kind string
-	// about is the id of the meeting or the vote. It does not appear in messages.
-	about string
+	// subjectID is the id of the meeting or the vote. It does not appear in messages.
+	subjectID string
 	// when is the time of the event: its start, its end or its deadline.
 	when time.Time
-	// until is when the news becomes obsolete.
-	until time.Time
-	// pages are the linked pages, within the workspace until withAddresses completes them.
+	// obsoleteAt is when the news becomes obsolete.
+	obsoleteAt time.Time
+	// pages are the linked pages, within the workspace until withFullPaths completes them.
 	pages []string
-	// quiet marks a notice as sent without sending it. So the database does not reveal who has voted in a secret vote.
-	quiet bool
+	// suppressed marks a notice as sent without sending it, so the database does not reveal who voted in a secret vote.
+	suppressed bool
 }
 
 // The kinds of notices, as in the keys of their texts.
@@ -57,18 +57,19 @@ const (
 	agendaLead = 7 * 24 * time.Hour
 	// taskLead is how long before the end of its last day a task causes a reminder.
 	taskLead = 3 * 24 * time.Hour
-	// newFor is how long minutes, a proxy or the answer to a proposal count as new.
-	newFor = 7 * 24 * time.Hour
+	// recentNewsLifetime is how long minutes, a proxy or the answer to a proposal count as new.
+	recentNewsLifetime = 7 * 24 * time.Hour
 )
 
-// upcoming returns a notice that becomes obsolete when its event begins.
-func upcoming(kind, about string, when time.Time, pages ...string) notice {
-	return notice{kind: kind, about: about, when: when, until: when, pages: pages}
+// upcomingNotice returns a notice that becomes obsolete when its event begins.
+func upcomingNotice(kind, subjectID string, when time.Time, pages ...string) notice {
+	return notice{kind: kind, subjectID: subjectID, when: when, obsoleteAt: when, pages: pages}
 }
 
-// recent returns a notice about a past event.
-func recent(kind, about string, when time.Time, page string) notice {
-	return notice{kind: kind, about: about, when: when, until: when.Add(newFor), pages: []string{page}}
+// recentNotice returns a notice about a past event.
+func recentNotice(kind, subjectID string, when time.Time, page string) notice {
+	obsoleteAt := when.Add(recentNewsLifetime)
+	return notice{kind: kind, subjectID: subjectID, when: when, obsoleteAt: obsoleteAt, pages: []string{page}}
 }
 
 func groupPage(initiative *apiv1.InitiativeView) string {
@@ -80,11 +81,11 @@ func decisionPage(decision string) string { return "d/" + decision }
 
 // key identifies a notice. It contains the time, so that a meeting that moves again causes another one.
 func (n notice) key() string {
-	return n.kind + " " + n.about + " " + strconv.FormatInt(n.when.Unix(), 10)
+	return n.kind + " " + n.subjectID + " " + strconv.FormatInt(n.when.Unix(), 10)
 }
 
-// urgent reports whether a notice must not wait for the next regular message.
-func (n notice) urgent(now time.Time) bool {
+// isUrgent reports whether a notice must not wait for the next regular message.
+func (n notice) isUrgent(now time.Time) bool {
 	neverUrgent := []string{minutesReady, proposalAnswered, proposalDecided, adviceAnswered, questionsWait}
 	return !slices.Contains(neverUrgent, n.kind) && n.when.Sub(now) <= reminderLead
 }
@@ -94,13 +95,12 @@ func (n notice) isReminder() bool {
 	return slices.Contains([]string{meetingSoon, voteEnds, agendaReady, taskDue}, n.kind)
 }
 
-// withAddresses returns the notice with the full addresses of its pages in a workspace. An id that a person or a
-// program chose may reveal something in an e-mail; the notice then gets no address, and the message links to the start
-// page.
-func (n notice) withAddresses(workspace string) notice {
+// withFullPaths returns the notice with the workspace's path before each of its pages. An id that a person or a program
+// chose may reveal something in an e-mail; the notice then gets no pages, and the message links to the start page.
+func (n notice) withFullPaths(workspace string) notice {
 	pages := n.pages
 	n.pages = nil
-	if aggregate.MayTell(workspace) || slices.ContainsFunc(strings.Split(n.about, ":"), aggregate.MayTell) {
+	if aggregate.MayTell(workspace) || slices.ContainsFunc(strings.Split(n.subjectID, ":"), aggregate.MayTell) {
 		return n
 	}
 
@@ -117,20 +117,21 @@ func proposalNotices(initiative *apiv1.InitiativeView, participant string, now t
 	for _, item := range initiative.GetItems() {
 		ownItems[item.Id] = item.ProposedBy == participant
 		if ownItems[item.Id] && item.AnsweredAt != nil {
-			notices = append(notices, recent(proposalAnswered, item.Id, item.AnsweredAt.AsTime(), groupPage(initiative)))
+			answeredAt := item.AnsweredAt.AsTime()
+			notices = append(notices, recentNotice(proposalAnswered, item.Id, answeredAt, groupPage(initiative)))
 		}
 		if replied := lastReply(item, participant); !replied.IsZero() {
-			notices = append(notices, recent(adviceAnswered, item.Id, replied, pageDuring(initiative, replied)))
+			notices = append(notices, recentNotice(adviceAnswered, item.Id, replied, pageDuring(initiative, replied)))
 		}
 	}
 
 	for _, vote := range initiative.GetDecisions() {
 		if ownItems[vote.Item] && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-			notices = append(notices, recent(proposalDecided, vote.Id, vote.ClosedAt.AsTime(), decisionPage(vote.Id)))
+			notices = append(notices, recentNotice(proposalDecided, vote.Id, vote.ClosedAt.AsTime(), decisionPage(vote.Id)))
 		}
 	}
 
-	return slices.DeleteFunc(notices, func(n notice) bool { return !now.Before(n.until) })
+	return slices.DeleteFunc(notices, func(n notice) bool { return !now.Before(n.obsoleteAt) })
 }
 
 // lastReply returns when a participant's advice or proposal last got a reply in the discussion of an item, or zero.
@@ -166,8 +167,8 @@ func taskNotices(initiative *apiv1.InitiativeView, participant string, now time.
 
 		if deadline := lastDay.AddDate(0, 0, 1); deadline.After(now) && deadline.Sub(now) <= taskLead {
 			notices = append(notices, notice{
-				kind: taskDue, about: initiative.GetInitiative().GetId() + ":t" + strconv.Itoa(int(task.Number)),
-				when: lastDay, until: deadline, pages: []string{groupPage(initiative)},
+				kind: taskDue, subjectID: initiative.GetInitiative().GetId() + ":t" + strconv.Itoa(int(task.Number)),
+				when: lastDay, obsoleteAt: deadline, pages: []string{groupPage(initiative)},
 			})
 		}
 	}
@@ -189,7 +190,7 @@ func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []
 		isComing := session.StartsAt != nil && starts.After(now)
 		add := func(kind string, morePages ...string) {
 			pages := append([]string{meetingPage(session.Id)}, morePages...)
-			notices = append(notices, upcoming(kind, session.Id, starts, pages...))
+			notices = append(notices, upcomingNotice(kind, session.Id, starts, pages...))
 		}
 
 		switch {
@@ -209,8 +210,8 @@ func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []
 			add(meetingCalledOff)
 		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED:
 			hasTime := !session.WholeDay && session.ClosedAt != nil // for minutes on paper only the day is known
-			if closed := session.ClosedAt.AsTime(); hasTime && now.Sub(closed) < newFor {
-				notices = append(notices, recent(minutesReady, session.Id, closed, minutesPage(session.Id)))
+			if closed := session.ClosedAt.AsTime(); hasTime && now.Sub(closed) < recentNewsLifetime {
+				notices = append(notices, recentNotice(minutesReady, session.Id, closed, minutesPage(session.Id)))
 			}
 		}
 	}
@@ -223,7 +224,7 @@ func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []
 func deletionNotices(retention *apiv1.RetentionView, now time.Time) (notices []notice) {
 	for _, rule := range retention.GetRules() {
 		if begins := rule.BeginsAt.AsTime(); rule.BeginsAt != nil && begins.After(now) {
-			notices = append(notices, upcoming(dataDeleted, "k"+strconv.Itoa(int(rule.Data)), begins, "data"))
+			notices = append(notices, upcomingNotice(dataDeleted, "k"+strconv.Itoa(int(rule.Data)), begins, "data"))
 		}
 	}
 	return notices
@@ -242,7 +243,7 @@ func voteNotices(
 			continue
 		}
 
-		reminder := upcoming(voteEnds, vote.Id, ends, decisionPage(vote.Id))
+		reminder := upcomingNotice(voteEnds, vote.Id, ends, decisionPage(vote.Id))
 		if slices.Contains(vote.Awaited, participant) {
 			notices = append(notices, reminder)
 		}
@@ -250,7 +251,7 @@ func voteNotices(
 			continue
 		}
 
-		session := vote.Id[:max(0, strings.LastIndex(vote.Id, ":"))]
+		session := vote.Id[:max(0, strings.LastIndex(vote.Id, ":"))] // a vote's id begins with its session's id
 		own, err := ownBallots(session)
 		if err != nil {
 			return nil, err
@@ -262,7 +263,7 @@ func voteNotices(
 		for _, ballot := range own.GetBallots() {
 			castOpenly := ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil
 			if ballot.Decision == vote.Id && ballot.Participant == participant && ballot.Open && !castOpenly {
-				reminder.quiet = ballot.Receipt != "" || ballot.PaperTaken
+				reminder.suppressed = ballot.Receipt != "" || ballot.PaperTaken
 				notices = append(notices, reminder)
 			}
 		}
@@ -272,16 +273,17 @@ func voteNotices(
 }
 
 // questionNotices returns notices about questionnaires that wait for the participant: when they open, and then every
-// two weeks, at most three times. Those that the participant has answered are quiet, so that the database does not
+// two weeks, at most three times. Those that the participant has answered are suppressed, so the database does not
 // reveal who answered.
 func questionNotices(questionnaires []*apiv1.AwaitedAnswers, now time.Time) (notices []notice) {
 	for _, awaited := range questionnaires {
 		opened, closes := awaited.OpenedAt.AsTime(), awaited.ClosesAt.AsTime()
-		for _, when := range append([]time.Time{opened}, questionnaire.Reminders(opened, closes)...) {
+		noticeTimes := append([]time.Time{opened}, questionnaire.Reminders(opened, closes)...)
+		for _, when := range noticeTimes {
 			if !when.After(now) {
 				notices = append(notices, notice{
-					kind: questionsWait, about: awaited.Questionnaire, when: when, until: closes,
-					pages: []string{"q/" + awaited.Questionnaire}, quiet: awaited.Answered,
+					kind: questionsWait, subjectID: awaited.Questionnaire, when: when, obsoleteAt: closes,
+					pages: []string{"q/" + awaited.Questionnaire}, suppressed: awaited.Answered,
 				})
 			}
 		}
@@ -295,20 +297,22 @@ func proxyNotices(initiative *apiv1.InitiativeView, participant string) (notices
 	for _, vote := range initiative.GetDecisions() {
 		for _, proxy := range vote.RecordedProxies {
 			if proxy.Participant == participant && !vote.Stopped {
-				notices = append(notices, recent(proxyRecorded, vote.Id, proxy.At.AsTime(), decisionPage(vote.Id)))
+				notices = append(notices, recentNotice(proxyRecorded, vote.Id, proxy.At.AsTime(), decisionPage(vote.Id)))
 			}
 		}
 	}
 	return notices
 }
 
-// digest sorts the notices of one message and keeps one per meeting or vote, and one for a proxy in that vote.
-func digest(notices []notice) (distinct []notice) {
+// sortAndDeduplicate sorts notices by time and keeps the first about each meeting or vote. A notice about a proxy is
+// kept in addition to another one about the same vote.
+func sortAndDeduplicate(notices []notice) (distinct []notice) {
 	byTime := func(a, b notice) int { return cmp.Or(a.when.Compare(b.when), cmp.Compare(b.kind, a.kind)) }
 	for _, next := range slices.SortedFunc(slices.Values(notices), byTime) {
-		if !slices.ContainsFunc(distinct, func(earlier notice) bool {
-			return earlier.about == next.about && (earlier.kind == proxyRecorded) == (next.kind == proxyRecorded)
-		}) {
+		isDuplicate := func(earlier notice) bool {
+			return earlier.subjectID == next.subjectID && (earlier.kind == proxyRecorded) == (next.kind == proxyRecorded)
+		}
+		if !slices.ContainsFunc(distinct, isDuplicate) {
 			distinct = append(distinct, next)
 		}
 	}

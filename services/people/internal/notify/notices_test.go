@@ -27,8 +27,8 @@ func wantNotices(t *testing.T, notices []notice, want ...string) {
 	t.Helper()
 	var got []string
 	for _, n := range notices {
-		line := n.kind + " " + strings.TrimPrefix(n.about, group+":")
-		if n.urgent(now) {
+		line := n.kind + " " + strings.TrimPrefix(n.subjectID, group+":")
+		if n.isUrgent(now) {
 			line += "!"
 		}
 		got = append(got, line)
@@ -65,11 +65,11 @@ func TestAgendaAndMinutesAreSentAWeekBefore(t *testing.T) {
 	wantNotices(t, notices, "agenda s-0000000002")
 
 	const meetings = "/w/w-0000000001/s/" + group
-	wantMessage(t, []notice{notices[0].withAddresses("w-0000000001")}, meetings+":s-0000000002",
+	wantMessage(t, []notice{notices[0].withFullPaths("w-0000000001")}, meetings+":s-0000000002",
 		"L'incontro è sabato 7 marzo, alle 10:00. C'è già qualcosa da leggere.",
 		baseURL+meetings+":s-0000000002\n", baseURL+meetings+":s-0000000001/minutes\n")
 
-	if text := wantMessage(t, []notice{notices[0].withAddresses("dsm-trieste")}, "/"); strings.Contains(text, "trieste") {
+	if text := wantMessage(t, []notice{notices[0].withFullPaths("dsm-trieste")}, "/"); strings.Contains(text, "trieste") {
 		t.Errorf("the message must not name the department:\n%s", text)
 	}
 }
@@ -84,7 +84,7 @@ func TestFirstDeletionIsAnnounced(t *testing.T) {
 
 	notices := deletionNotices(retention, now)
 	wantNotices(t, notices, fmt.Sprintf("goes k%d", eventv1.PersonalData_PERSONAL_DATA_WORDS))
-	wantMessage(t, []notice{notices[0].withAddresses("w-0000000001")}, "/w/w-0000000001/data",
+	wantMessage(t, []notice{notices[0].withFullPaths("w-0000000001")}, "/w/w-0000000001/data",
 		"Da martedì 31 marzo si cancellano")
 	wantNotices(t, deletionNotices(retention, inDays(30).AsTime()))
 }
@@ -105,9 +105,9 @@ func TestProxies_AreToldToTheMember(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	notices := digest(append(votes, proxyNotices(initiative, "carla")...))
+	notices := sortAndDeduplicate(append(votes, proxyNotices(initiative, "carla")...))
 	wantNotices(t, notices, "proxy "+vote+"!", "closes "+vote+"!")
-	wantMessage(t, []notice{notices[0].withAddresses("w-0000000001")}, "/w/w-0000000001/d/"+group+":"+vote,
+	wantMessage(t, []notice{notices[0].withFullPaths("w-0000000001")}, "/w/w-0000000001/d/"+group+":"+vote,
 		"Un'altra persona vota per te")
 }
 
@@ -157,14 +157,14 @@ func TestQuestionsAreAnnouncedAndRemindedThreeTimes(t *testing.T) {
 	}
 
 	for today, want := range map[time.Time]int{day(1, 28): 1, day(1, 29): 2, day(2, 12): 3, day(2, 27): 4} {
-		if got := questionNotices(awaited, today); len(got) != want || got[want-1].quiet {
+		if got := questionNotices(awaited, today); len(got) != want || got[want-1].suppressed {
 			t.Errorf("notices on %v = %v, want %d that are not quiet", today, got, want)
 		}
 	}
 	wantMessage(t, questionNotices(awaited, day(2, 12))[2:], "q/csm:q1", "C'è tempo fino a venerdì 28 febbraio.")
 
 	awaited[0].Answered = true
-	if got := questionNotices(awaited, day(2, 27))[3]; !got.quiet {
+	if got := questionNotices(awaited, day(2, 27))[3]; !got.suppressed {
 		t.Errorf("reminder after answering = %+v, want it quiet", got)
 	}
 }

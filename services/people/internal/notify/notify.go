@@ -100,7 +100,7 @@ func (n *Notifier) followLink(ctx context.Context, req *peoplev1.NewsLinkRequest
 
 // MailStatus returns the status of e-mail.
 func (n *Notifier) MailStatus() Deliveries {
-	news, surveys := n.News.deliveries.status(false), n.Surveys.deliveries.status(false)
+	news, surveys := n.News.deliveries.mailStatus(), n.Surveys.deliveries.mailStatus()
 	return Deliveries{
 		Sent:   slices.MaxFunc([]time.Time{news.Sent, surveys.Sent}, time.Time.Compare),
 		Failed: slices.MaxFunc([]time.Time{news.Failed, surveys.Failed}, time.Time.Compare),
@@ -109,7 +109,7 @@ func (n *Notifier) MailStatus() Deliveries {
 }
 
 // PushStatus returns the status of browser notifications.
-func (n *Notifier) PushStatus() Deliveries { return n.News.deliveries.status(true) }
+func (n *Notifier) PushStatus() Deliveries { return n.News.deliveries.pushStatus() }
 
 // Signal tells the service that a sender has work before the next interval.
 type Signal chan struct{}
@@ -121,7 +121,7 @@ func (s Signal) send() {
 	}
 }
 
-// callViews sends a query under a correlation id of its own.
+// callViews sends a query to the views service, with a new correlation id.
 func callViews[Req, Resp proto.Message](
 	ctx context.Context, db *accountdb.DB, method call.Method[Req, Resp], req Req,
 ) (Resp, error) {

@@ -85,12 +85,15 @@ func encodeSubscription(browser *apiv1.PushBrowser, loopback bool) (string, erro
 	}
 
 	hasValidKeys := keyErr == nil && secretErr == nil && len(secret) == authBytes
-	if malformed || internal || !hasValidKeys || browser.Worker != "" && !valid.UUID(browser.Worker) {
+	hasValidWorker := browser.Worker == "" || valid.UUID(browser.Worker)
+	if malformed || internal || !hasValidKeys || !hasValidWorker {
 		return "", decider.Refuse("account/browser-malformed")
 	}
 
 	keys := webpush.Keys{Auth: browser.Auth, P256dh: browser.P256Dh}
-	text, err := json.Marshal(subscription{webpush.Subscription{Endpoint: browser.Endpoint, Keys: keys}, browser.Worker})
+	text, err := json.Marshal(subscription{
+		Subscription: webpush.Subscription{Endpoint: browser.Endpoint, Keys: keys}, Worker: browser.Worker,
+	})
 	return string(text), err
 }
 
@@ -106,12 +109,12 @@ func sameBrowser(first, second string) bool {
 	return okA && okB && a.Endpoint == b.Endpoint
 }
 
-// renewSubscription replaces a subscription that the browser has renewed by itself. earlier is its endpoint or the id
-// of its worker. The service does not send earlier news again. If the subscription no longer exists, nothing changes:
-// the person may have ended the notifications.
-func renewSubscription(tx accountdb.Conn, channels []channel, earlier string, sealed []byte) error {
+// renewSubscription replaces a subscription that the browser has renewed by itself. The service does not send earlier
+// news again. If the subscription no longer exists, nothing changes: the person may have ended the notifications.
+func renewSubscription(tx accountdb.Conn, channels []channel, oldEndpointOrWorker string, sealed []byte) error {
 	for _, c := range slices.Backward(channels) {
-		if old, ok := decodeSubscription(c.address); ok && (old.Endpoint == earlier || old.Worker == earlier) {
+		old, ok := decodeSubscription(c.address)
+		if ok && (old.Endpoint == oldEndpointOrWorker || old.Worker == oldEndpointOrWorker) {
 			return tx.Exec(`UPDATE way SET address = ?, failures = 0 WHERE id = ?`, sealed, c.id)
 		}
 	}
@@ -137,7 +140,7 @@ func (p *pusher) send(ctx context.Context, address string, m message, markSent f
 	if !ok {
 		return channelGone, nil
 	}
-	payload, err := json.Marshal(map[string]string{"title": m.title, "body": m.short, "page": m.page})
+	payload, err := json.Marshal(map[string]string{"title": m.title, "body": m.lockScreenText, "page": m.page})
 	if err != nil {
 		return retryLater, err
 	}
@@ -149,23 +152,26 @@ func (p *pusher) send(ctx context.Context, address string, m message, markSent f
 		HTTPClient: markingClient{p.client, markSent}, Subscriber: p.contact, TTL: pushTTL,
 		Urgency: webpush.UrgencyNormal, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,
 	})
-	if err != nil { // it quotes the address, and must not be returned
-		if netErr, ok := errors.AsType[*net.OpError](err); ok && netErr.Op == "dial" || decider.CodeOf(err) != "" {
+	if err != nil { // err quotes the browser's address, so it must not be returned
+		netErr, isNetErr := errors.AsType[*net.OpError](err)
+		dialFailed := isNetErr && netErr.Op == "dial"
+		if dialFailed || decider.CodeOf(err) != "" {
 			return retryLater, errors.New("people: failed to connect to a push service")
 		}
-		return sent, errors.New("people: no response from a push service")
+		return sentOrUnknown, errors.New("people: no response from a push service")
 	}
 
 	_, _ = io.CopyN(io.Discard, resp.Body, outside.AnswerMost) // so that the connection can be reused
 	_ = resp.Body.Close()
 
-	switch status := resp.StatusCode; {
+	status := resp.StatusCode
+	switch {
 	case status < 300:
-		return sent, nil
+		return sentOrUnknown, nil
 	case status == http.StatusNotFound, status == http.StatusGone: // only these two concern the browser itself
 		return channelGone, nil
 	default:
 		permanent := status != http.StatusTooManyRequests && status < 500
-		return retryLater, serverRefusal{"a push service", strconv.Itoa(status), permanent}
+		return retryLater, serverRefusal{server: "a push service", codes: strconv.Itoa(status), permanent: permanent}
 	}
 }

@@ -22,7 +22,10 @@ type noticeSource struct {
 }
 
 func newNoticeSource(db *accountdb.DB, eraser *erasure.Eraser) *noticeSource {
-	return &noticeSource{db, eraser, db.Now(), map[string]*apiv1.RetentionView{}, map[string]*apiv1.InitiativeView{}}
+	return &noticeSource{
+		db: db, eraser: eraser, now: db.Now(),
+		retentions: map[string]*apiv1.RetentionView{}, initiatives: map[string]*apiv1.InitiativeView{},
+	}
 }
 
 // current returns all notices of a person, by the key under which they are stored.
@@ -39,7 +42,7 @@ func (s *noticeSource) current(ctx context.Context, account string) (map[string]
 	current := map[string]notice{}
 	for id, due := range erasures {
 		if due.After(s.now) {
-			n := upcoming(accountDeleted, id, due)
+			n := upcomingNotice(accountDeleted, id, due)
 			current[n.key()] = n
 		}
 	}
@@ -54,7 +57,7 @@ func (s *noticeSource) current(ctx context.Context, account string) (map[string]
 			return nil, err
 		}
 		for _, n := range notices {
-			current[member.Workspace+" "+n.key()] = n.withAddresses(member.Workspace)
+			current[member.Workspace+" "+n.key()] = n.withFullPaths(member.Workspace)
 		}
 	}
 

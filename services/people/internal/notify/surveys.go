@@ -20,14 +20,14 @@ import (
 const (
 	// addressRetention is how long after the close addresses are kept.
 	addressRetention = 30 * 24 * time.Hour
-	// maxAddressAge is after how long addresses are deleted in any case.
+	// maxAddressAge is the age at which addresses are deleted in any case.
 	maxAddressAge = questionnaire.OpenFor + addressRetention
 	// minReminderInterval is the shortest time between two messages to an organisation that was added later.
 	minReminderInterval = 7 * 24 * time.Hour
 )
 
-// inSurvey selects the organisations of a workspace and a questionnaire.
-const inSurvey = `workspace = ? AND questionnaire = ?`
+// whereSurvey selects the organisations of a workspace and a questionnaire.
+const whereSurvey = `workspace = ? AND questionnaire = ?`
 
 // Surveys sends organisations invitations to a questionnaire, and reminders. The log has the organisations, this
 // service only their addresses and codes, encrypted, until 30 days after the close.
@@ -45,7 +45,7 @@ type organisation struct {
 	id, workspace, questionnaire, respondent string
 	address                                  string // "": the organisation wants no more messages
 	code, language                           string
-	sent                                     int   // how many messages were due when the last one left
+	sentCount                                int   // how many messages were due when the last one left
 	sentAt                                   int64 // Unix seconds
 	addressUnknown                           bool  // to the mail server
 }
@@ -58,7 +58,7 @@ func (s *Surveys) readOrganisations(ctx context.Context, where string, args ...a
 	return sqlq.Values(query, func(row *sql.Rows, o *organisation) error {
 		var address, code []byte
 		err := row.Scan(&o.id, &o.workspace, &o.questionnaire, &o.respondent, &address, &code, &o.language,
-			&o.sent, &o.sentAt, &o.addressUnknown)
+			&o.sentCount, &o.sentAt, &o.addressUnknown)
 		if err == nil && address != nil {
 			o.address, err = s.db.Decrypt(o.questionnaire, accountdb.FieldOrganisationAddress+o.respondent, address)
 		}
@@ -69,7 +69,7 @@ func (s *Surveys) readOrganisations(ctx context.Context, where string, args ...a
 	})
 }
 
-// invite stores addresses and returns what became of the messages.
+// invite stores the addresses of organisations, and returns the delivery status of each.
 //
 // Refusals: account/mail-malformed, account/news-unavailable.
 func (s *Surveys) invite(
@@ -87,10 +87,10 @@ func (s *Surveys) invite(
 	}
 
 	resp := &peoplev1.InviteOrganisationsResponse{Mail: s.mail != nil}
-	organisations, err := s.readOrganisations(ctx, inSurvey, req.Workspace, req.Questionnaire)
+	organisations, err := s.readOrganisations(ctx, whereSurvey, req.Workspace, req.Questionnaire)
 	for _, o := range organisations {
 		resp.Organisations = append(resp.Organisations, &peoplev1.OrganisationMail{
-			Respondent: o.respondent, Address: o.address, Sent: uint32(o.sent), Wrong: o.addressUnknown,
+			Respondent: o.respondent, Address: o.address, Sent: uint32(o.sentCount), Wrong: o.addressUnknown,
 		})
 	}
 
@@ -101,16 +101,17 @@ func (s *Surveys) storeAddresses(ctx context.Context, req *peoplev1.InviteOrgani
 	if s.mail == nil {
 		return decider.Refuse("account/news-unavailable")
 	}
-	stored, err := s.readOrganisations(ctx, inSurvey, req.Workspace, req.Questionnaire)
+	stored, err := s.readOrganisations(ctx, whereSurvey, req.Workspace, req.Questionnaire)
 	if err != nil {
 		return err
 	}
 
 	return s.db.Write(ctx, func(tx accountdb.Conn) error {
 		for _, entry := range req.Addresses {
-			if slices.ContainsFunc(stored, func(o organisation) bool { // the same form, sent again
+			isUnchanged := func(o organisation) bool {
 				return o.respondent == entry.Respondent && o.address == entry.Address && o.code == entry.Code
-			}) {
+			}
+			if slices.ContainsFunc(stored, isUnchanged) { // the same form, sent again
 				continue
 			}
 			if err := s.storeAddress(tx, req, entry); err != nil {
@@ -200,8 +201,9 @@ func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, 
 	survey := resp.Questionnaires[0]
 	isOpen := survey.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	isCancelled := survey.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
-	if isCancelled || !isOpen && now.After(survey.ClosesAt.AsTime().Add(addressRetention)) {
-		return s.db.Exec(ctx, `DELETE FROM organisation WHERE `+inSurvey, req.Workspace, req.Questionnaire)
+	retentionEnded := !isOpen && now.After(survey.ClosesAt.AsTime().Add(addressRetention))
+	if isCancelled || retentionEnded {
+		return s.db.Exec(ctx, `DELETE FROM organisation WHERE `+whereSurvey, req.Workspace, req.Questionnaire)
 	}
 	if !isOpen || s.mail == nil {
 		return nil
@@ -234,11 +236,11 @@ func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, 
 
 // needsMessage reports whether the organisation can be reached, has missed a message, and got none lately.
 func (o organisation) needsMessage(messagesDue int, now time.Time) bool {
-	gotOneLately := o.sent > 0 && now.Sub(time.Unix(o.sentAt, 0)) < minReminderInterval
-	return o.address != "" && !o.addressUnknown && o.sent < messagesDue && !gotOneLately
+	gotOneLately := o.sentCount > 0 && now.Sub(time.Unix(o.sentAt, 0)) < minReminderInterval
+	return o.address != "" && !o.addressUnknown && o.sentCount < messagesDue && !gotOneLately
 }
 
-// deliver sends one message, which counts for all that were due by now.
+// deliver sends one message to an organisation, and marks all messages that were due by now as sent.
 func (s *Surveys) deliver(ctx context.Context, to organisation, m message, messagesDue int, now time.Time) error {
 	storeState := func(sent int, sentAt int64, addressUnknown bool) error {
 		return s.db.Exec(context.WithoutCancel(ctx),
@@ -249,15 +251,15 @@ func (s *Surveys) deliver(ctx context.Context, to organisation, m message, messa
 	s.deliveries.record(channel{id: to.id}, result, err)
 
 	switch result {
-	case sent:
+	case sentOrUnknown:
 		if err != nil {
 			s.db.Log.Warn("people: failed to confirm the delivery of an invitation; it is not sent again", "error", err)
 		}
 		return nil
 	case recipientUnknown:
 		s.db.Log.Warn("people: the mail server refused the address of an organisation", "questionnaire", to.questionnaire)
-		return storeState(to.sent, to.sentAt, true)
+		return storeState(to.sentCount, to.sentAt, true)
 	default:
-		return errors.Join(err, storeState(to.sent, to.sentAt, false))
+		return errors.Join(err, storeState(to.sentCount, to.sentAt, false))
 	}
 }

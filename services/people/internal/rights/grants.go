@@ -75,26 +75,26 @@ func setGrant(tx *accountdb.Tx, req *peoplev1.SetGrantRequest) error {
 		return err
 	}
 
-	inWorkspace, err := tx.Membership(change.Account, change.Workspace, "")
+	workspaceMember, err := tx.Membership(change.Account, change.Workspace, "")
 	switch {
 	case err != nil:
 		return err
-	case !member.Exists && !inWorkspace.Exists:
+	case !member.Exists && !workspaceMember.Exists:
 		return decider.Refuse("account/person-unknown")
-	case max(change.Grant, member.Grant, inWorkspace.Grant) > req.Own:
+	case max(change.Grant, member.Grant, workspaceMember.Grant) > req.Own:
 		return errBeyondOwnGrant
 	}
 
-	if inWorkspace.Grant > change.Grant {
-		if inWorkspace.Grant > req.OwnInWorkspace {
+	if workspaceMember.Grant > change.Grant {
+		if workspaceMember.Grant > req.OwnInWorkspace {
 			return errBeyondOwnGrant
 		}
-		if err := requireAnotherAdministrator(tx, inWorkspace); err != nil {
+		if err := requireAnotherAdministrator(tx, workspaceMember); err != nil {
 			return err
 		}
 
-		inWorkspace.Grant = change.Grant
-		if err := tx.SaveMembership(inWorkspace); err != nil {
+		workspaceMember.Grant = change.Grant
+		if err := tx.SaveMembership(workspaceMember); err != nil {
 			return err
 		}
 	}
@@ -126,7 +126,7 @@ func (g grants) makeAdministrator(ctx context.Context, req *peoplev1.BelongReque
 	})
 }
 
-// saveGrant saves a membership with a new grant, and announces it to the person's devices.
+// saveGrant saves a membership with a new grant, and announces the change to the person's devices.
 func saveGrant(tx *accountdb.Tx, member accountdb.Membership, grant apiv1.Grant) error {
 	member.Grant = grant
 	if err := tx.SaveMembership(member); err != nil {

@@ -18,7 +18,7 @@ type term struct {
 	lastUse string // yyyy-mm-dd
 }
 
-// EndExpired ends the rights whose last day is over. The open pages of their owners end at once.
+// EndExpired ends the rights whose last day is over. Their owners' live connections restart at once.
 func EndExpired(ctx context.Context, db *accountdb.DB) error {
 	if expired, err := expiredRights(db.Read(ctx), db.Now().Unix()); err != nil || len(expired) == 0 {
 		return err
@@ -65,28 +65,31 @@ func expiredRights(conn accountdb.Conn, now int64) (expired []accountdb.Membersh
 	return expired, err
 }
 
-// endedTerms returns the rights of a workspace that end now. If it would have no administrator of its own, the one
-// whose right ends last keeps it, and of several the one who used it last.
+// endedTerms returns the rights of a workspace that end now. If no administrator would remain, it leaves one out: the
+// administrator whose right ends last or, in a tie, who used it last.
 func endedTerms(terms []term, now int64) (ended []term) {
 	var endedAdministrators []term
 	administratorRemains := false
 	for _, t := range terms {
-		isOver, administers := t.ends > 0 && t.ends <= now, t.grant >= apiv1.Grant_GRANT_ADMINISTER
+		isOver := t.ends > 0 && t.ends <= now
+		administers := t.grant >= apiv1.Grant_GRANT_ADMINISTER
 		if isOver {
 			ended = append(ended, t)
 		}
 		if isOver && administers {
 			endedAdministrators = append(endedAdministrators, t)
 		}
-		administratorRemains = administratorRemains || administers && !isOver
+		if administers && !isOver {
+			administratorRemains = true
+		}
 	}
 	if administratorRemains || len(endedAdministrators) == 0 {
 		return ended
 	}
 
-	last := slices.MaxFunc(endedAdministrators, func(a, b term) int {
+	keptAdministrator := slices.MaxFunc(endedAdministrators, func(a, b term) int {
 		return cmp.Or(cmp.Compare(a.ends, b.ends), cmp.Compare(a.lastUse, b.lastUse))
 	})
 
-	return slices.DeleteFunc(ended, func(t term) bool { return t == last })
+	return slices.DeleteFunc(ended, func(t term) bool { return t == keptAdministrator })
 }

@@ -162,7 +162,7 @@ func requireAnotherAdministrator(tx *accountdb.Tx, member accountdb.Membership) 
 		member.Workspace, apiv1.Grant_GRANT_ADMINISTER, member.Account).RequireRow(errLastAdministrator)
 }
 
-// remainingGrant returns what remains of a membership whose right ends: participants keep their seat.
+// remainingGrant returns the grant that a member has after their right ends: participants keep their seat.
 func remainingGrant(member accountdb.Membership) apiv1.Grant {
 	if member.Participant != "" {
 		return apiv1.Grant_GRANT_TAKE_PART

@@ -23,8 +23,8 @@ const (
 	maxTokenAge = 2 * 366 * 24 * time.Hour
 )
 
-// tokens handles the tokens with limited rights for programs. The gateway identifies the token of each request, so that
-// a withdrawal takes effect with the next one, and decides which requests a right covers.
+// tokens handles API tokens, which give programs limited rights. The gateway looks up the token of each request, so a
+// withdrawal takes effect at once. The gateway also decides which requests a right covers.
 type tokens struct{ db *accountdb.DB }
 
 // store stores a new token.
@@ -84,7 +84,7 @@ func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, 
 	}, nil
 }
 
-// identify returns what a token allows, without its name.
+// identify returns the token with a secret: its right and scope, but not its name.
 //
 // Refusals: account/token-unknown, token/withdrawn, token/expired.
 func (t tokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequest) (*apiv1.TokenView, error) {
@@ -107,7 +107,7 @@ func (t tokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequest
 
 	if hour := now.Truncate(time.Hour).Unix(); lastUse < hour {
 		err := t.db.Exec(ctx, `UPDATE token SET used = ?1 WHERE id = ?2 AND used < ?1`, hour, token.Id)
-		if err != nil { // a full disk stops no reader
+		if err != nil { // the request must succeed even if the disk is full
 			t.db.Log.Warn("people: failed to store the last use of a token", "error", err)
 		}
 	}

@@ -133,7 +133,7 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 			return err
 		}
 
-		if verdict.Participant == "" {
+		if verdict.Participant == "" { // the facilitator does not know the person
 			tx.Announce(verdict.ReturnId)
 			return tx.Exec(`UPDATE asked_back SET refused = 1 WHERE device = ?`, verdict.ReturnId)
 		}
@@ -172,26 +172,27 @@ func checkConfirmation(tx *accountdb.Tx, facilitator string, verdict *apiv1.Conf
 		return "", errors.Join(err, decider.Refuse("account/back-beyond-own"))
 	}
 
-	ofFacilitator, err := tx.ActiveMemberships(facilitator)
+	facilitatorMemberships, err := tx.ActiveMemberships(facilitator)
 	if err != nil {
 		return "", err
 	}
-	ofPerson, err := tx.ActiveMemberships(account)
+	personMemberships, err := tx.ActiveMemberships(account)
 	if err != nil {
 		return "", err
 	}
 
-	for _, member := range ofPerson {
-		required := member.Grant
+	for _, member := range personMemberships {
+		requiredGrant := member.Grant
 		// In this group the facilitator may lead only one meeting, which needs no grant.
 		if member.Workspace != verdict.Workspace || member.Initiative != verdict.Initiative {
-			required = max(required, apiv1.Grant_GRANT_FACILITATE)
+			requiredGrant = max(requiredGrant, apiv1.Grant_GRANT_FACILITATE)
 		}
 
-		if !slices.ContainsFunc(ofFacilitator, func(m *apiv1.Membership) bool {
+		sufficient := func(m *apiv1.Membership) bool {
 			coversGroup := m.Workspace == member.Workspace && (m.Initiative == "" || m.Initiative == member.Initiative)
-			return coversGroup && m.Grant >= required
-		}) {
+			return coversGroup && m.Grant >= requiredGrant
+		}
+		if !slices.ContainsFunc(facilitatorMemberships, sufficient) {
 			return "", decider.Refuse("account/back-beyond-own")
 		}
 	}

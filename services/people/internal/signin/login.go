@@ -37,10 +37,10 @@ const (
 	maxProviderCalls = 16
 )
 
-var byLogin = secretLookup{
-	query:   `SELECT account FROM login WHERE person = ?`,
-	unknown: decider.Refuse("account/login-unknown"),
-	how:     apiv1.Returned_RETURNED_BY_LOGIN,
+var lookupByLogin = secretLookup{
+	query:      `SELECT account FROM login WHERE person = ?`,
+	errUnknown: decider.Refuse("account/login-unknown"),
+	method:     apiv1.Returned_RETURNED_BY_LOGIN,
 }
 
 // Login is the OpenID provider of the department.
@@ -91,7 +91,7 @@ func (l logins) withProvider(
 	case l.slots <- struct{}{}:
 		defer func() { <-l.slots }()
 	default:
-		return l.refuseAsDown(errors.New("too many sign-ins wait for the provider"))
+		return l.refuseAsDown(errors.New("too many sign-ins are waiting for the provider"))
 	}
 
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, l.client), providerTimeout)
@@ -108,7 +108,7 @@ func (l logins) withProvider(
 	})
 }
 
-// refuseAsDown logs why the provider cannot be used. err must not contain what the provider says about a person.
+// refuseAsDown logs why the provider cannot be used. err must not contain personal data from the provider.
 func (l logins) refuseAsDown(err error) error {
 	l.db.Log.Warn("people: failed to use the department's login", "error", err)
 	return decider.Refuse("account/login-down")
@@ -162,31 +162,33 @@ func (l logins) use(ctx context.Context, req *peoplev1.UseLoginRequest) (*people
 			ScanOr(decider.Refuse("account/login-expired"), &nonce, &verifier, &account)
 	})
 
-	switch failure := params.Get("error"); {
+	errorCode := params.Get("error")
+	switch {
 	case err != nil:
 		return nil, err
 	case account != "" && account != req.Account:
 		return nil, decider.Refuse("account/login-expired")
-	case failure == "server_error" || failure == "temporarily_unavailable":
-		return nil, l.refuseAsDown(errors.New(failure))
-	case failure != "":
+	case errorCode == "server_error" || errorCode == "temporarily_unavailable":
+		return nil, l.refuseAsDown(errors.New(errorCode))
+	case errorCode != "":
 		return nil, decider.Refuse("account/login-refused")
 	}
 
-	person, err := l.exchangeCode(ctx, params.Get("code"), nonce, verifier)
+	subjectHash, err := l.exchangeCode(ctx, params.Get("code"), nonce, verifier)
 	if err != nil {
 		return nil, err
 	}
 
 	if account != "" {
-		return &peoplev1.ComeBackResponse{Device: req.Here}, l.link(ctx, account, person)
+		return &peoplev1.ComeBackResponse{Device: req.Here}, l.link(ctx, account, subjectHash)
 	}
 
-	return byLogin.signIn(ctx, l.db, person, req.Token, accountdb.Client{NewToken: req.NewToken, Kind: req.Kind})
+	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind}
+	return lookupByLogin.signIn(ctx, l.db, subjectHash, req.Token, client)
 }
 
-// exchangeCode exchanges a code for the keyed hash of a person. Nothing else of what the provider says is used.
-func (l logins) exchangeCode(ctx context.Context, code, nonce, verifier string) (person []byte, err error) {
+// exchangeCode redeems a code, and returns the keyed hash of the token's subject. It uses no other claim.
+func (l logins) exchangeCode(ctx context.Context, code, nonce, verifier string) (subjectHash []byte, err error) {
 	err = l.withProvider(ctx, func(ctx context.Context, provider *oidc.Provider, config *oauth2.Config) error {
 		tokens, err := config.Exchange(ctx, code, oauth2.VerifierOption(verifier))
 		var refusal *oauth2.RetrieveError
@@ -205,27 +207,27 @@ func (l logins) exchangeCode(ctx context.Context, code, nonce, verifier string) 
 			return l.refuseAsDown(err)
 		}
 		if token.Nonce != nonce || token.Subject == "" {
-			return l.refuseAsDown(errors.New("the provider's token has another nonce, or no subject"))
+			return l.refuseAsDown(errors.New("the provider's ID token has the wrong nonce or no subject"))
 		}
 
-		person = l.db.Keys.Hash("login "+token.Issuer, token.Subject)
+		subjectHash = l.db.Keys.Hash("login "+token.Issuer, token.Subject)
 		return nil
 	})
 
-	return person, err
+	return subjectHash, err
 }
 
 // link links a login to an account, instead of an earlier one.
-func (l logins) link(ctx context.Context, account string, person []byte) error {
+func (l logins) link(ctx context.Context, account string, subjectHash []byte) error {
 	return l.db.Write(ctx, func(tx accountdb.Conn) error {
-		err := tx.Query(`SELECT 1 FROM login WHERE person = ? AND account <> ?`, person, account).
+		err := tx.Query(`SELECT 1 FROM login WHERE person = ? AND account <> ?`, subjectHash, account).
 			RequireNoRow(decider.Refuse("account/login-taken"))
 		if err != nil {
 			return err
 		}
 
 		return tx.Exec(`INSERT INTO login (account, person) VALUES (?, ?)
-			ON CONFLICT (account) DO UPDATE SET person = excluded.person`, account, person)
+			ON CONFLICT (account) DO UPDATE SET person = excluded.person`, account, subjectHash)
 	})
 }
 

@@ -34,9 +34,9 @@ const (
 	maxPasskeys = 20
 	// challengeLifetime is how long a person has to use a passkey.
 	challengeLifetime = 5 * time.Minute
-	// confirmedFor is how long a device needs no further passkey. A copied cookie is worth no more than a participant's
-	// afterwards.
-	confirmedFor = 10 * time.Minute
+	// confirmationLifetime is how long after the use of a passkey a device needs no further one. Afterwards, a stolen
+	// cookie allows no more than a participant's cookie does.
+	confirmationLifetime = 10 * time.Minute
 )
 
 var errWrongPasskey error = decider.Refuse("account/wrong-passkey")
@@ -96,7 +96,7 @@ func relyingParty(origin string) (*webauthn.WebAuthn, error) {
 // begin creates the challenge for a passkey.
 //
 // Refusals: account/signed-out, account/device-new, account/no-passkeys-here, account/passkey-missing,
-// account/passkey-needed to add one to others, account/too-many-passkeys.
+// account/passkey-needed before a second passkey, account/too-many-passkeys.
 func (p passkeys) begin(ctx context.Context, req *peoplev1.AskPasskeyRequest) (*apiv1.PasskeyChallenge, error) {
 	options, session, err := p.newChallenge(p.db.Read(ctx), req)
 	if err != nil {
@@ -176,7 +176,7 @@ func (p passkeys) checkMayAdd(conn accountdb.Conn, device string, owner passkeyO
 // requireConfirmed refuses a device on which the person used no passkey lately (account/passkey-needed).
 func (p passkeys) requireConfirmed(conn accountdb.Conn, device, account string) error {
 	return conn.Query(`SELECT 1 FROM passkey_confirmed WHERE device = ? AND account = ? AND at > ?`,
-		device, account, p.db.Ago(confirmedFor)).RequireRow(decider.Refuse("account/passkey-needed"))
+		device, account, p.db.Ago(confirmationLifetime)).RequireRow(decider.Refuse("account/passkey-needed"))
 }
 
 // challenge is a stored challenge with the browser's response to it.
@@ -188,7 +188,8 @@ type challenge struct {
 	response []byte
 }
 
-// use verifies what the browser sent for a challenge, and does what the challenge was for.
+// use verifies the browser's response to a challenge. Depending on the challenge's purpose, it stores a new passkey,
+// confirms the device, or signs the person in.
 //
 // Refusals: those of begin; account/wrong-passkey if the passkey is unknown, expired or for another page.
 func (p passkeys) use(ctx context.Context, req *peoplev1.UsePasskeyRequest) (*peoplev1.ComeBackResponse, error) {
@@ -278,11 +279,11 @@ func (p passkeys) create(tx *accountdb.Tx, c challenge, req *peoplev1.UsePasskey
 
 	parsed, err := protocol.ParseCredentialCreationResponseBytes(c.response)
 	if err != nil {
-		return p.refuse(err)
+		return p.logAndRefuse(err)
 	}
 	credential, err := c.party.CreateCredential(owner, c.session, parsed)
 	if err != nil {
-		return p.refuse(err)
+		return p.logAndRefuse(err)
 	}
 
 	stored, err := json.Marshal(credential)
@@ -298,7 +299,7 @@ func (p passkeys) create(tx *accountdb.Tx, c challenge, req *peoplev1.UsePasskey
 func (p passkeys) verify(tx *accountdb.Tx, c challenge) (account string, err error) {
 	parsed, err := protocol.ParseCredentialRequestResponseBytes(c.response)
 	if err != nil {
-		return "", p.refuse(err)
+		return "", p.logAndRefuse(err)
 	}
 
 	err = tx.Query(`SELECT account FROM passkey WHERE id = ?`, parsed.RawID).ScanOr(errWrongPasskey, &account)
@@ -318,10 +319,10 @@ func (p passkeys) verify(tx *accountdb.Tx, c challenge) (account string, err err
 		_, credential, err = c.party.ValidatePasskeyLogin(findOwner, c.session, parsed)
 	}
 	if err != nil {
-		return "", p.refuse(err)
+		return "", p.logAndRefuse(err)
 	}
 	if credential.Authenticator.CloneWarning {
-		return "", p.refuse(errors.New("the authenticator's counter went back, so it may have been copied"))
+		return "", p.logAndRefuse(errors.New("the authenticator's counter went back, so it may have been copied"))
 	}
 
 	stored, err := json.Marshal(credential) // with the new counter
@@ -333,8 +334,8 @@ func (p passkeys) verify(tx *accountdb.Tx, c challenge) (account string, err err
 		stored, p.db.Now().Unix(), parsed.RawID)
 }
 
-// refuse logs why the library refused a passkey. Its messages name no person.
-func (p passkeys) refuse(err error) error {
+// logAndRefuse logs why the library refused a passkey. Its messages name no person.
+func (p passkeys) logAndRefuse(err error) error {
 	p.db.Log.Warn("people: failed to verify a passkey", "error", err)
 	return errWrongPasskey
 }
@@ -403,7 +404,8 @@ func (p passkeys) check(
 	}
 
 	setsRule := req.Required != nil
-	if needed := required || setsRule || hasPasskey && !req.OnlyIfRequired; needed && req.Account != "" {
+	needsPasskey := required || setsRule || (hasPasskey && !req.OnlyIfRequired)
+	if needsPasskey && req.Account != "" {
 		if !hasPasskey {
 			return nil, decider.Refuse("account/passkey-missing")
 		}

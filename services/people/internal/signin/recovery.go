@@ -25,10 +25,10 @@ import (
 // approves it. Meanwhile it cannot change the recovery words or sign out other devices. So a wrong confirmation
 // cannot lock out the real owner of the account.
 
-var byWords = secretLookup{
-	query:   `SELECT account FROM way_back WHERE secret = ?`,
-	unknown: decider.Refuse("account/words-unknown"),
-	how:     apiv1.Returned_RETURNED_BY_WORDS,
+var lookupByWords = secretLookup{
+	query:      `SELECT account FROM way_back WHERE secret = ?`,
+	errUnknown: decider.Refuse("account/words-unknown"),
+	method:     apiv1.Returned_RETURNED_BY_WORDS,
 }
 
 // Recovery handles recovery words, confirmations by a facilitator, and icons.
@@ -91,7 +91,7 @@ func (r Recovery) recover(ctx context.Context, req *peoplev1.ComeBackRequest) (*
 	}
 
 	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Shared}
-	return byWords.signIn(ctx, r.db, r.hashWords(req.Secret), req.Token, client)
+	return lookupByWords.signIn(ctx, r.db, r.hashWords(req.Secret), req.Token, client)
 }
 
 // approveDevice approves a new device of the person. Refusals: account/device-new if the approving device is new
@@ -121,14 +121,14 @@ func (r Recovery) AddToView(read accountdb.Conn, device string, me *apiv1.MeView
 
 	limited, err := read.HasLimitedRights(device, me.Account)
 	if err != nil || limited {
-		me.HasWayBack = true // the device cannot set words, so it must not offer to
+		me.HasWayBack = true // the device cannot set words, so the page must not offer that
 		return err
 	}
 	if me.HasWayBack, err = read.Query(`SELECT 1 FROM way_back WHERE account = ?`, me.Account).Exists(); err != nil {
 		return err
 	}
 
-	// A device asks only about devices that came after it.
+	// A device is asked to approve only devices that signed in after it.
 	query := read.Query(`SELECT device.id, kind, shared, returned.created, how
 		FROM returned JOIN device ON device.id = device JOIN device_person USING (device, account)
 		WHERE returned.account = ?1 AND NOT known AND device <> ?2 AND NOT EXISTS (SELECT 1 FROM returned AS own

@@ -11,15 +11,16 @@ import (
 	"tavolo/services/people/internal/accountdb"
 )
 
-// signInAs signs an account in on a device, and records how. If another account was signed in on a personal device, it
+// signInAs signs an account in on a device, and records the method. If a personal device had another account, that
 // was the same person's second account: signInAs removes it from the device and returns its seats as LeftBehind.
 // otherDevices are those on which the person was signed in before.
 func signInAs(
 	db *accountdb.DB, tx *accountdb.Tx, device accountdb.Device, client accountdb.Client, account string,
-	how apiv1.Returned,
+	method apiv1.Returned,
 ) (resp *peoplev1.ComeBackResponse, otherDevices []string, err error) {
 	resp = &peoplev1.ComeBackResponse{Device: device.ID}
-	if otherDevices, err = tx.SignedInDevices(account); err != nil || device.Account == account {
+	otherDevices, err = tx.SignedInDevices(account)
+	if err != nil || device.Account == account {
 		return resp, otherDevices, err
 	}
 
@@ -37,10 +38,10 @@ func signInAs(
 		return nil, nil, err
 	}
 
-	approved := len(otherDevices) == 0
+	approved := len(otherDevices) == 0 // no other device could approve this one
 	err = tx.Exec(`INSERT INTO returned (device, account, how, known, created) VALUES (?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET how = excluded.how, known = excluded.known, created = excluded.created`,
-		resp.Device, account, how, approved, db.Now().Unix())
+		resp.Device, account, method, approved, db.Now().Unix())
 
 	return resp, otherDevices, err
 }
@@ -48,27 +49,27 @@ func signInAs(
 // signInAndAnnounce is signInAs with an announcement to this device and the person's other ones.
 func signInAndAnnounce(
 	db *accountdb.DB, tx *accountdb.Tx, device accountdb.Device, client accountdb.Client, account string,
-	how apiv1.Returned,
+	method apiv1.Returned,
 ) (*peoplev1.ComeBackResponse, error) {
-	resp, otherDevices, err := signInAs(db, tx, device, client, account, how)
+	resp, otherDevices, err := signInAs(db, tx, device, client, account, method)
 	tx.Announce(append(otherDevices, resp.GetDevice())...)
 	return resp, err
 }
 
 // secretLookup finds an account by the hash of a secret.
 type secretLookup struct {
-	query   string // selects the account; its parameter is the hash
-	unknown error  // the refusal if there is none
-	how     apiv1.Returned
+	query      string // selects the account; its parameter is the hash
+	errUnknown error  // the refusal if there is none
+	method     apiv1.Returned
 }
 
-// signIn signs the device with a token, or a new device, in to the account that has the secret.
+// signIn signs in the account whose secret has this hash, on the device with this token or on a new device.
 func (l secretLookup) signIn(
 	ctx context.Context, db *accountdb.DB, hash, token []byte, client accountdb.Client,
 ) (resp *peoplev1.ComeBackResponse, err error) {
 	err = db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		var account string
-		if err := tx.Query(l.query, hash).ScanOr(l.unknown, &account); err != nil {
+		if err := tx.Query(l.query, hash).ScanOr(l.errUnknown, &account); err != nil {
 			return err
 		}
 		device, err := tx.DeviceByToken(token)
@@ -76,7 +77,7 @@ func (l secretLookup) signIn(
 			return err
 		}
 
-		resp, err = signInAndAnnounce(db, tx, device, client, account, l.how)
+		resp, err = signInAndAnnounce(db, tx, device, client, account, l.method)
 		return err
 	})
 

@@ -30,13 +30,13 @@ const (
 // ErrUnreadable refuses a request that a correct gateway does not send.
 var ErrUnreadable error = decider.Refuse("people/request-unreadable")
 
-// Malformed refuses an id without quoting it, because it may be a name. number is its position in a list, counted
-// from 1, or 0 if it is in no list.
-func Malformed(field string, number int) error {
-	if number == 0 {
+// Malformed returns the refusal for an invalid id. It does not quote the id, which may be a name. position is the id's
+// position in a list, counted from 1, or 0 if it is in no list.
+func Malformed(field string, position int) error {
+	if position == 0 {
 		return decider.Refuse("people/id-malformed", "what", field)
 	}
-	return decider.Refuse("people/id-malformed", "what", field, "number", strconv.Itoa(number))
+	return decider.Refuse("people/id-malformed", "what", field, "number", strconv.Itoa(position))
 }
 
 // ID reports whether s is neither empty nor too long for an id.
@@ -54,8 +54,8 @@ func Name(name string) (string, error) {
 	if line == "" || !utf8.ValidString(name) {
 		return "", decider.Refuse("account/name-missing")
 	}
-	if over := typed.Over(line, maxNameCharacters); over > 0 {
-		return "", decider.Refuse("account/name-too-long", "over", strconv.Itoa(over))
+	if excess := typed.Over(line, maxNameCharacters); excess > 0 {
+		return "", decider.Refuse("account/name-too-long", "over", strconv.Itoa(excess))
 	}
 
 	return line, nil
