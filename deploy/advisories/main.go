@@ -1,6 +1,6 @@
 // Advisories looks for known vulnerabilities in the Go modules of the program and the packages of the web client.
 //
-// What cannot be checked, for example without internet, is reported and does not fail the run. A vulnerable Go function
+// A check that cannot run, for example without internet, is reported and does not fail the run. A vulnerable function
 // in the program fails it if the advisory is in baselineDatabase. A newer one is only reported, so
 // that an unchanged source does not fail overnight; SECURITY.md says within how many days it must be fixed.
 package main
@@ -33,31 +33,31 @@ func main() {
 	}
 }
 
-// run writes what it found and reports whether the program and the client are free of known vulnerabilities.
+// run writes its findings to w and reports whether the program and the client are free of known vulnerabilities.
 func run(w io.Writer) bool {
-	ok := true
+	clean := true
 	if advisories, err := scanProgram(); err != nil {
 		fmt.Fprintln(w, "NOT CHECKED: Go modules:", err)
 	} else {
-		ok = report(w, advisories)
+		clean = report(w, advisories)
 	}
 
 	cmd := exec.Command("npm", "audit", "--omit=dev", "--json")
 	cmd.Dir = "services/gateway/web"
-	output, _ := cmd.Output() // the exit status does not tell a vulnerability from a registry without advisories
+	output, _ := cmd.Output() // the exit status is nonzero both for a vulnerability and for a registry error
 
-	found, err := clientVulnerabilities(output)
+	vulnerablePackages, err := clientVulnerabilities(output)
 	if err != nil {
 		fmt.Fprintln(w, "NOT CHECKED: packages of the web client:", err)
-		return ok
+		return clean
 	}
 
-	for _, name := range found {
+	for _, name := range vulnerablePackages {
 		fmt.Fprintln(w, "VULNERABLE: web client:", name)
 	}
 
-	fmt.Fprintf(w, "Packages of the web client: %d vulnerable\n", len(found))
-	return ok && len(found) == 0
+	fmt.Fprintf(w, "Packages of the web client: %d vulnerable\n", len(vulnerablePackages))
+	return clean && len(vulnerablePackages) == 0
 }
 
 // vulnerability is an advisory about a function in the program.
@@ -84,7 +84,7 @@ func scanProgram() ([]vulnerability, error) {
 	}
 	defer os.RemoveAll(folder)
 
-	program := filepath.Join(folder, "tavolo") // the released one has no names of functions
+	program := filepath.Join(folder, "tavolo") // built anew, because the release is stripped of function names
 	build := exec.Command("go", "build", "-ldflags=-w", "-o", program, "./services/tavolo")
 	if out, err := build.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("build program: %w: %s", err, out)
@@ -119,8 +119,10 @@ func download(module string) (string, error) {
 // programVulnerabilities reads the JSON messages of govulncheck. It leaves out advisories about modules whose
 // vulnerable functions are not in the program.
 func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
-	summaries, found := map[string]string{}, map[string]vulnerability{}
-	for decoder := json.NewDecoder(messages); ; {
+	summaries := map[string]string{}
+	found := map[string]vulnerability{}
+	decoder := json.NewDecoder(messages)
+	for {
 		var message struct {
 			OSV     *struct{ ID, Summary string }
 			Finding *struct {
@@ -154,10 +156,10 @@ func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
 	return advisories, nil
 }
 
-// report writes the advisories and reports whether the source is fine. A fault of Go's standard library is fixed by
+// report writes the advisories and reports whether the check passes. A flaw in Go's standard library is fixed by
 // building with a newer Go, not by changing the source.
 func report(w io.Writer, advisories []vulnerability) bool {
-	ok := true
+	clean := true
 	for _, v := range advisories {
 		verdict := "VULNERABLE"
 		switch {
@@ -166,7 +168,7 @@ func report(w io.Writer, advisories []vulnerability) bool {
 		case !v.inBaseline:
 			verdict = "NEW"
 		default:
-			ok = false
+			clean = false
 		}
 
 		fixedVersion := cmp.Or(v.fixedVersion, "no version yet")
@@ -174,7 +176,7 @@ func report(w io.Writer, advisories []vulnerability) bool {
 	}
 
 	fmt.Fprintf(w, "Go modules: %d advisories about functions in the program\n", len(advisories))
-	return ok
+	return clean
 }
 
 // clientVulnerabilities returns the vulnerable packages in the output of npm audit.
@@ -192,10 +194,10 @@ func clientVulnerabilities(output []byte) ([]string, error) {
 		return nil, fmt.Errorf("the registry has no advisories (%s)", status)
 	}
 
-	var found []string
+	var packages []string
 	for _, name := range slices.Sorted(maps.Keys(result.Vulnerabilities)) {
-		found = append(found, name+" ("+result.Vulnerabilities[name].Severity+")")
+		packages = append(packages, name+" ("+result.Vulnerabilities[name].Severity+")")
 	}
 
-	return found, nil
+	return packages, nil
 }

@@ -7,6 +7,7 @@
 package main
 
 import (
+	"crypto/sha512"
 	"debug/buildinfo"
 	"encoding/base64"
 	"encoding/hex"
@@ -81,14 +82,14 @@ func run(args []string, w io.Writer) error {
 		return err
 	}
 
-	sqlite, err := sqliteVersion()
+	sqliteRelease, err := sqliteVersion()
 	if err != nil {
 		return err
 	}
 
 	components := append(slices.Concat(goModules(info), client), component{
-		Type: "library", Ref: "sqlite", Name: "sqlite", Version: sqlite,
-		CPE: "cpe:2.3:a:sqlite:sqlite:" + sqlite + ":*:*:*:*:*:*:*",
+		Type: "library", Ref: "sqlite", Name: "sqlite", Version: sqliteRelease,
+		CPE: "cpe:2.3:a:sqlite:sqlite:" + sqliteRelease + ":*:*:*:*:*:*:*",
 	})
 
 	encoder := json.NewEncoder(w)
@@ -96,7 +97,7 @@ func run(args []string, w io.Writer) error {
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(bom{
 		Format: "CycloneDX", Spec: "1.6", Version: 1, Components: components,
-		Metadata: metadata{component{Type: "application", Ref: "tavolo", Name: "tavolo", Version: args[1]}},
+		Metadata: metadata{Component: component{Type: "application", Ref: "tavolo", Name: "tavolo", Version: args[1]}},
 	})
 }
 
@@ -131,20 +132,21 @@ func clientPackages(lock []byte) (components []component, err error) {
 	}
 
 	for path, pkg := range file.Packages {
-		_, name, ok := strings.Cut(path, "node_modules/")
-		if !ok || pkg.Dev && name != stylesPackage {
+		_, name, isDependency := strings.Cut(path, "node_modules/")
+		isShipped := !pkg.Dev || name == stylesPackage
+		if !isDependency || !isShipped {
 			continue
 		}
 
 		sum, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(pkg.Integrity, "sha512-"))
-		if err != nil || len(sum) != 64 {
+		if err != nil || len(sum) != sha512.Size {
 			return nil, fmt.Errorf("%s: %s has no SHA-512", lockFile, name)
 		}
 
 		purl := "pkg:npm/" + strings.Replace(name, "@", "%40", 1) + "@" + pkg.Version
 		components = append(components, component{
 			Type: "library", Ref: purl, Name: name, Version: pkg.Version, PURL: purl,
-			Hashes: []hash{{"SHA-512", hex.EncodeToString(sum)}},
+			Hashes: []hash{{Algorithm: "SHA-512", Content: hex.EncodeToString(sum)}},
 		})
 	}
 

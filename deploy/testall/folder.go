@@ -15,9 +15,9 @@ const requiredMemory = 2 << 30
 // of small writes, and a disk would make them wait. It returns the environment that makes programs use this folder.
 func dataFolder() (folder string, env []string, err error) {
 	var memory syscall.Statfs_t
-	const shared = "/dev/shm"
-	if syscall.Statfs(shared, &memory) == nil && memory.Bavail*uint64(memory.Bsize) >= requiredMemory {
-		if folder, err = createFolder(shared); err == nil {
+	const sharedMemory = "/dev/shm"
+	if syscall.Statfs(sharedMemory, &memory) == nil && memory.Bavail*uint64(memory.Bsize) >= requiredMemory {
+		if folder, err = createFolder(sharedMemory); err == nil {
 			return folder, append(os.Environ(), "TMPDIR="+folder, "TAVOLO_TEST_IN_MEMORY=1"), nil
 		}
 	}

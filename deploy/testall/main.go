@@ -23,7 +23,8 @@ type part struct {
 }
 
 func task(name string, args ...string) part {
-	return part{name, slices.Concat(batchModePrefix, []string{"go", "tool", "-modfile=deploy/tools.mod", "task"}, args)}
+	taskRunner := []string{"go", "tool", "-modfile=deploy/tools.mod", "task"}
+	return part{name: name, command: slices.Concat(batchModePrefix, taskRunner, args)}
 }
 
 // batchModePrefix starts a command whose threads do not interrupt each other whenever they wake up. It is empty if
@@ -70,7 +71,8 @@ func run(stages [][]part) error {
 
 	var table bytes.Buffer
 	var errs []error
-	start, atStart := time.Now(), readProcessorTime()
+	start := time.Now()
+	atStart := readProcessorTime()
 
 	for _, stage := range stages {
 		before := readProcessorTime()
@@ -126,5 +128,5 @@ func (p part) run(env []string, output io.Writer) result {
 	cmd.Env, cmd.Stdout, cmd.Stderr = env, output, output
 	start := time.Now()
 	err := cmd.Run()
-	return result{p.name, err, time.Since(start)}
+	return result{name: p.name, err: err, duration: time.Since(start)}
 }

@@ -26,7 +26,9 @@ func parseProcessorTime(stat string) processorTime {
 	if err != nil {
 		return processorTime{}
 	}
-	return processorTime{idle + disk, stolen, user + nice + system + idle + disk + interrupts + softInterrupts + stolen}
+	return processorTime{
+		idle: idle + disk, stolen: stolen, total: user + nice + system + idle + disk + interrupts + softInterrupts + stolen,
+	}
 }
 
 // since describes which shares of the time after an earlier reading were idle and stolen, or returns "" if unknown.
@@ -35,6 +37,7 @@ func (t processorTime) since(earlier processorTime) string {
 	if total <= 0 {
 		return ""
 	}
-	idle, stolen := 100*(t.idle-earlier.idle)/total, 100*(t.stolen-earlier.stolen)/total
+	idle := 100 * (t.idle - earlier.idle) / total
+	stolen := 100 * (t.stolen - earlier.stolen) / total
 	return fmt.Sprintf("processors idle %2.0f %%, used by other machines %2.0f %%", idle, stolen)
 }

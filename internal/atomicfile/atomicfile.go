@@ -23,7 +23,7 @@ func Write(path string, content []byte) error {
 	})
 }
 
-// WriteFunc creates or replaces the file at path with what fill writes into a temporary file beside it. If fill
+// WriteFunc creates or replaces the file at path with a temporary file beside it, which fill writes. If fill
 // fails, the file at path stays as it was.
 func WriteFunc(path string, fill func(*os.File) error) error {
 	pending, err := newPendingFile(path)
@@ -55,7 +55,7 @@ func WriteIfMissing(path string, content []byte) error {
 		return fmt.Errorf("write %s: %w", filepath.Base(path), err)
 	}
 
-	// Unlike a rename, a link never replaces a file. Some file systems have no links.
+	// Unlike a rename, a link never replaces a file. A file system without links gets the rename.
 	if err := os.Link(pending.Name(), path); err != nil && !errors.Is(err, fs.ErrExist) {
 		if err := pending.CloseAtomicallyReplace(); err != nil {
 			return fmt.Errorf("create %s: %w", filepath.Base(path), err)

@@ -31,7 +31,7 @@ type Trait uint
 const (
 	// Repeatable marks a method whose request may arrive twice. The bus sends it again if the response is late.
 	Repeatable Trait = 1 << iota
-	// ForGateway marks a method that the gateway may call, of a service where it may not call all.
+	// ForGateway marks a method that the gateway may call. Services that allow it every method do not use this.
 	ForGateway
 )
 

@@ -36,7 +36,7 @@ const (
 	maxDelay        = 30 * time.Second
 )
 
-// ErrPostponed marks the errors of Postpone, which are no failures.
+// ErrPostponed is wrapped by the errors of Postpone. It does not indicate a failure.
 var ErrPostponed = errors.New("postponed")
 
 // Postpone returns the error with which a handler of ConsumeQueue asks to get its message again after a delay, of
@@ -93,7 +93,7 @@ func redeliveryDelay(deliveries uint64) time.Duration {
 	return min(delay, maxDelay)
 }
 
-// FollowLog delivers the commits of a workspace from the sequence from on, in order, until ctx ends or an error
+// FollowLog delivers the commits of a workspace in order, starting at sequence from, until ctx ends or an error
 // occurs: a hole in the log (eventlog.CodeHole), a lost consumer, or a failure of the handler. It returns the
 // sequence at which to continue. Commits that wanted rejects are only checked for holes.
 func (s *Subscriber) FollowLog(

@@ -13,7 +13,7 @@ import (
 // Logger adapts a service's log to Watermill. It keeps only the names and counts among the fields, and only the type
 // of a panic, because messages and panic values may contain personal data.
 type Logger struct {
-	Service string // begins each line
+	Service string // prefix of each log message
 	Output  *slog.Logger
 }
 

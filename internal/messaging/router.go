@@ -79,7 +79,7 @@ func SetNumber(msg *message.Message, key string, n uint64) {
 	msg.Metadata.Set(key, strconv.FormatUint(n, 10))
 }
 
-// Number returns what SetNumber stored, or 0.
+// Number returns the number that SetNumber stored under key, or 0.
 func Number(msg *message.Message, key string) uint64 {
 	n, _ := strconv.ParseUint(msg.Metadata.Get(key), 10, 64)
 	return n

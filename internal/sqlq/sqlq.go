@@ -14,7 +14,7 @@ import (
 	"tavolo/pkg/sqlite"
 )
 
-// Conn is the read-only connections of a database, or a write transaction.
+// Conn runs statements either on the read-only connections of a database or in a write transaction.
 type Conn struct {
 	ctx context.Context
 	db  interface {
@@ -25,11 +25,11 @@ type Conn struct {
 }
 
 // Read returns the read-only connections of db.
-func Read(ctx context.Context, db *sqlite.DB) Conn { return Conn{ctx, db.Read()} }
+func Read(ctx context.Context, db *sqlite.DB) Conn { return Conn{ctx: ctx, db: db.Read()} }
 
 // Write runs fn in a write transaction. Its statements need no context, because the transaction ends with ctx.
 func Write(ctx context.Context, db *sqlite.DB, fn func(tx Conn) error) error {
-	return db.Write(ctx, func(tx *sql.Tx) error { return fn(Conn{context.Background(), tx}) })
+	return db.Write(ctx, func(tx *sql.Tx) error { return fn(Conn{ctx: context.Background(), db: tx}) })
 }
 
 // Exec runs a statement.
@@ -42,11 +42,11 @@ func (c Conn) Exec(statement string, args ...any) error {
 func (c Conn) Change(statement string, args ...any) (bool, error) {
 	result, err := c.db.ExecContext(c.ctx, statement, args...)
 	if err != nil {
-		return false, describe(statement, err)
+		return false, wrapWithStatement(statement, err)
 	}
 
 	count, err := result.RowsAffected()
-	return count > 0, describe(statement, err)
+	return count > 0, wrapWithStatement(statement, err)
 }
 
 // Query is a statement that returns rows. It runs when one of its methods is called.
@@ -57,11 +57,14 @@ type Query struct {
 }
 
 // Query returns a query with its arguments.
-func (c Conn) Query(statement string, args ...any) Query { return Query{c, statement, args} }
+func (c Conn) Query(statement string, args ...any) Query {
+	return Query{conn: c, statement: statement, args: args}
+}
 
 // Scan reads the first row. It fails if there is none.
 func (q Query) Scan(columns ...any) error {
-	return describe(q.statement, q.conn.db.QueryRowContext(q.conn.ctx, q.statement, q.args...).Scan(columns...))
+	row := q.conn.db.QueryRowContext(q.conn.ctx, q.statement, q.args...)
+	return wrapWithStatement(q.statement, row.Scan(columns...))
 }
 
 // Find reads the first row, if there is one.
@@ -111,7 +114,7 @@ func (q Query) RequireBelow(limit int, refusal error) error {
 func (q Query) Each(scan func(row *sql.Rows) error) error {
 	rows, err := q.conn.db.QueryContext(q.conn.ctx, q.statement, q.args...)
 	if err != nil {
-		return describe(q.statement, err)
+		return wrapWithStatement(q.statement, err)
 	}
 	defer rows.Close()
 
@@ -121,7 +124,7 @@ func (q Query) Each(scan func(row *sql.Rows) error) error {
 		}
 	}
 
-	return describe(q.statement, rows.Err())
+	return wrapWithStatement(q.statement, rows.Err())
 }
 
 // Strings returns the values of a query of one column.
@@ -171,8 +174,8 @@ func Repeat(placeholder string, count int) string {
 	return placeholder + strings.Repeat(", "+placeholder, count-1)
 }
 
-// describe adds the beginning of a statement to its error.
-func describe(statement string, err error) error {
+// wrapWithStatement adds the beginning of a statement to its error.
+func wrapWithStatement(statement string, err error) error {
 	if err == nil || err == sql.ErrNoRows {
 		return err
 	}

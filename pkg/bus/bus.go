@@ -75,17 +75,17 @@ type Server struct {
 // Refusals: bus/store-writable, bus/store-volatile, bus/store-in-use (see Options), bus/listen (an address that is
 // not host:port), bus/readers-in-clear and bus/certificate (see readersListen), bus/not-started (the error names
 // the reason).
-func Start(o Options) (*Server, error) {
-	lock, err := natsfiles.Lock(o.StoreDir, o.Temporary)
+func Start(options Options) (*Server, error) {
+	lock, err := natsfiles.Lock(options.StoreDir, options.Temporary)
 	if err != nil {
 		return nil, err
 	}
 
 	s := &Server{lock: lock, passwords: map[string]string{}, broken: make(chan error, 1)}
 
-	err = errors.Join(natsfiles.WriteMissingChecksums(o.StoreDir), natsfiles.DropDamaged(o.StoreDir))
+	err = errors.Join(natsfiles.WriteMissingChecksums(options.StoreDir), natsfiles.DropDamaged(options.StoreDir))
 	if err == nil {
-		err = s.start(o)
+		err = s.start(options)
 	}
 	if err != nil {
 		s.Shutdown()
@@ -146,7 +146,8 @@ func (s *Server) serverOptions(o Options) (opts *server.Options, err error) {
 		return nil, fmt.Errorf("bus: parse generated configuration: %w", err)
 	}
 
-	opts.ServerName, opts.StoreDir = "tavolo", o.StoreDir
+	opts.ServerName = "tavolo"
+	opts.StoreDir = o.StoreDir
 	opts.NoSigs = true // the program handles signals itself
 
 	// By default the server sends its first ping after 2 s, even before sign-in has finished. The Go client
@@ -162,7 +163,8 @@ func (s *Server) serverOptions(o Options) (opts *server.Options, err error) {
 	case o.Readers != "":
 		opts.Host, opts.Port, opts.TLSConfig, err = readersListen(o)
 		s.encrypted = opts.TLSConfig != nil
-		opts.TLS, opts.TLSTimeout = s.encrypted, admitTimeout
+		opts.TLS = s.encrypted
+		opts.TLSTimeout = admitTimeout
 	case o.Listen != "":
 		opts.Host, opts.Port, err = splitListen(o.Listen)
 	}
@@ -176,7 +178,8 @@ func splitListen(listen string) (host string, port int, err error) {
 		port, err = strconv.Atoi(portText)
 	}
 	if err != nil || port < 0 || port > math.MaxUint16 {
-		return "", 0, fmt.Errorf("%w: the address must be host:port, for example 127.0.0.1:4222", decider.Refuse("bus/listen"))
+		return "", 0, fmt.Errorf("%w: the address must be host:port, for example 127.0.0.1:4222",
+			decider.Refuse("bus/listen"))
 	}
 	if port == 0 {
 		port = server.RANDOM_PORT
@@ -193,7 +196,8 @@ func (s *Server) Connect(service string) (*nats.Conn, error) {
 		return nil, decider.Refuse("bus/no-such-service", "service", service)
 	}
 
-	nc, err := nats.Connect("", append(connectOptions(service, password), nats.InProcessServer(s.nats))...)
+	options := append(connectOptions(service, password), nats.InProcessServer(s.nats))
+	nc, err := nats.Connect("", options...)
 	if err != nil {
 		return nil, fmt.Errorf("bus: connect %s: %w", service, err)
 	}

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// CA is the line of the secrets file with the certificate that signed those of the cluster's servers.
+// CA is the key, in the secrets file, of the CA certificate that signed the certificates of the cluster's servers.
 const CA = "ca"
 
 const (
@@ -44,31 +44,31 @@ func (s ClusterServer) RouteAddress() string {
 // key.pem and ca.pem. Between services and servers everything is encrypted, and only servers with a certificate of the
 // same authority join.
 //
-// A server that does not respond is given up after about 4 seconds. By default that takes 4 minutes, in which the
+// The cluster drops a server that does not respond after about 4 seconds. By default that takes 4 minutes, in which the
 // others would send it a part of all requests.
 func WriteClusterConfig(
-	w io.Writer, passwords map[string]string, servers []ClusterServer, own int, folder string,
+	w io.Writer, passwords map[string]string, servers []ClusterServer, ownIndex int, folder string,
 ) error {
 	data := struct {
 		Own    ClusterServer
 		Others []ClusterServer
 		Folder string
-	}{Own: servers[own], Folder: folder}
+	}{Own: servers[ownIndex], Folder: folder}
 
 	for i, s := range servers {
-		if i != own {
+		if i != ownIndex {
 			data.Others = append(data.Others, s)
 		}
 	}
 
-	if err := clusterText.Execute(w, data); err != nil {
+	if err := clusterTemplate.Execute(w, data); err != nil {
 		return err
 	}
 
 	return WriteConfig(w, passwords)
 }
 
-var clusterText = template.Must(template.New("cluster").Parse(`server_name: {{.Own.Name}}
+var clusterTemplate = template.Must(template.New("cluster").Parse(`server_name: {{.Own.Name}}
 listen: "{{.Own.Address}}"
 tls { cert_file: "{{.Folder}}/cert.pem", key_file: "{{.Folder}}/key.pem", timeout: 5 }
 # A server or service that does not respond for 4 seconds is given up, so that another one gets its requests.
@@ -87,8 +87,8 @@ cluster {
 // Certificate is a certificate with its key, both in PEM.
 type Certificate struct{ Cert, Key []byte }
 
-// NewCertificates returns the certificate of a new authority, and one for each host that it signed. The key of the
-// authority is not kept.
+// NewCertificates creates a certificate authority. It returns the authority's certificate and, for each host, a
+// certificate signed by it. The authority's key is discarded.
 func NewCertificates(hosts []string) (authority []byte, certificates []Certificate, err error) {
 	now := time.Now()
 	root := &x509.Certificate{
@@ -135,8 +135,8 @@ func NewCertificates(hosts []string) (authority []byte, certificates []Certifica
 		}
 
 		certificates = append(certificates, Certificate{
-			pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: leafDER}),
-			pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: leafKeyDER}),
+			Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: leafDER}),
+			Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: leafKeyDER}),
 		})
 	}
 

@@ -22,8 +22,8 @@ const (
 	AnswerWithin = 2 * time.Minute
 	// maxFileStore is the server's limit for the size of its files, in bytes: 1 PiB.
 	maxFileStore = 1 << 50
-	// minPassword is the length of the shortest password accepted for a configuration, in bytes.
-	minPassword = 16
+	// minPasswordBytes is the length of the shortest password accepted for a configuration, in bytes.
+	minPasswordBytes = 16
 )
 
 // responseLimit equals AnswerWithin; tests shorten it.
@@ -41,8 +41,8 @@ var responseLimit = AnswerWithin
 // leaves out those users.
 func WriteConfig(w io.Writer, passwords map[string]string) error {
 	addedLater := []string{Ballots, Box, Standby, Keeper, TimersKeeper, BoxKeeper}
-	missing := func(s string) bool { return slices.Contains(addedLater, s) && passwords[s] == "" }
-	return writeConfig(w, passwords, slices.DeleteFunc(Services(), missing), false)
+	isOmitted := func(s string) bool { return slices.Contains(addedLater, s) && passwords[s] == "" }
+	return writeConfig(w, passwords, slices.DeleteFunc(Services(), isOmitted), false)
 }
 
 // WriteReadersConfig writes the configuration of a second server for outside readers, with the herald as its only
@@ -59,9 +59,10 @@ func WriteReadersConfig(w io.Writer, passwords map[string]string) error {
 // server's own process.
 func writeConfig(w io.Writer, passwords map[string]string, services []string, inProcessOnly bool) error {
 	for _, service := range services {
-		if password := passwords[service]; len(password) < minPassword || strings.ContainsFunc(password, notPrintable) {
+		password := passwords[service]
+		if len(password) < minPasswordBytes || strings.ContainsFunc(password, isForbiddenInPassword) {
 			return fmt.Errorf("%w: every service needs a password of at least %d printable ASCII characters, "+
-				"without quote or backslash", decider.Refuse("bus/password", "service", service), minPassword)
+				"without quote or backslash", decider.Refuse("bus/password", "service", service), minPasswordBytes)
 		}
 	}
 
@@ -80,7 +81,7 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 	}{
 		Log: logAccount, Services: servicesAccount, Readers: readersAccount, Box: boxAccount, Sys: systemAccount,
 		ServerState: serverState, Kick: kickSubject, LogAPI: LogAPI, Herald: Herald,
-		MaxPayload: MaxPayload, MaxFileStore: maxFileStore, ReadersMax: readersMax, AdmitWithin: admitTimeout,
+		MaxPayload: MaxPayload, MaxFileStore: maxFileStore, ReadersMax: maxReaders, AdmitWithin: admitTimeout,
 		Users: map[string][]user{}, Names: services, Exports: logExports,
 	}
 
@@ -92,16 +93,20 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 	}
 
 	for _, service := range services {
-		account := grants[service].account
-		data.Users[account] = append(data.Users[account], user{service, passwords[service], inProcessOnly, grants[service]})
+		grant := grants[service]
+		data.Users[grant.account] = append(data.Users[grant.account],
+			user{Name: service, Password: passwords[service], Inside: inProcessOnly, Grant: grant})
 	}
 
-	return configText.Execute(w, data)
+	return configTemplate.Execute(w, data)
 }
 
-func notPrintable(r rune) bool { return r <= ' ' || r >= 0x7f || slices.Contains([]rune(`"'\`), r) }
+// isForbiddenInPassword rejects spaces, quotes, backslashes and all characters outside printable ASCII.
+func isForbiddenInPassword(r rune) bool {
+	return r <= ' ' || r >= 0x7f || strings.ContainsRune(`"'\`, r)
+}
 
-var configText = template.Must(template.New("nats").Funcs(template.FuncMap{
+var configTemplate = template.Must(template.New("nats").Funcs(template.FuncMap{
 	"answerWithin": func() string { return responseLimit.String() },
 	"list": func(subjects []string) string {
 		quoted := make([]string, len(subjects))

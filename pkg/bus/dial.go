@@ -19,10 +19,10 @@ const (
 	// MinServer is the oldest accepted server version. Older ones can permanently store half of an atomic batch,
 	// and the oldest have known vulnerabilities in authorization and before sign-in (advisories of 2026).
 	MinServer = "2.14.6"
-	// stateWait limits how long CheckServer waits for the servers of the cluster to respond.
-	stateWait = 2 * time.Second
-	// awayAfter is how long a server of a cluster is silent before CheckServer does without its response.
-	awayAfter = 5 * time.Second
+	// stateTimeout limits how long CheckServer waits for the servers of the cluster to respond.
+	stateTimeout = 2 * time.Second
+	// offlineAfter is how long a server of a cluster is silent before CheckServer stops waiting for its response.
+	offlineAfter = 5 * time.Second
 	// connectTimeout limits one attempt to connect, including sign-in.
 	connectTimeout = 10 * time.Second
 	// nextServerTimeout is the same limit when there are other servers to try.
@@ -37,7 +37,7 @@ func Dial(url, service, password string) (*nats.Conn, error) {
 	return DialCluster(url, service, password, "")
 }
 
-// DialCluster is Dial for servers whose certificates ca signed (PEM). Without ca, the system's authorities count.
+// DialCluster is Dial for servers whose certificates are signed by ca (PEM). An empty ca means the system's roots.
 //
 // With a list of servers, the service uses the first that responds, and no others than those listed. It leaves a server
 // that has not responded for 4 seconds.
@@ -92,9 +92,8 @@ func connectOptions(service, password string) []nats.Option {
 
 // CheckServer refuses a server that is older than MinServer (bus/server-too-old) or does not sync every write
 // (bus/sync-off). It queries every server of a JetStream cluster and refuses the cluster if one does not respond
-// (bus/sync-unknown), unless the leader of the cluster has not heard from that server
-// for 5 seconds. The query needs the grant of the ledger or the operator, and the configuration that
-// WriteConfig writes.
+// (bus/sync-unknown), unless the leader of the cluster has not heard from that server for 5 seconds. The query needs
+// the grant of the ledger or the operator, and the configuration that WriteConfig writes.
 func CheckServer(nc *nats.Conn) error {
 	if version := nc.ConnectedServerVersion(); !versionAtLeast(version, MinServer) {
 		return errServerTooOld(version)
@@ -110,20 +109,21 @@ func CheckServer(nc *nats.Conn) error {
 		return fmt.Errorf("bus: request server states: %w", err)
 	}
 
-	until := time.Now().Add(stateWait)
-	offline := 0
-	for responses, servers := 0, 1; responses < servers-offline; responses++ {
-		response, err := sub.NextMsg(time.Until(until))
+	deadline := time.Now().Add(stateTimeout)
+	servers, offline := 1, 0 // until a response reports the size of the cluster
+	for responses := 0; responses < servers-offline; responses++ {
+		response, err := sub.NextMsg(time.Until(deadline))
 		if err != nil {
 			return fmt.Errorf("%w: only %d of %d servers reported whether they sync each write; "+
 				"start them from the configuration that tavolo writes", decider.Refuse("bus/sync-unknown"), responses, servers)
 		}
 
-		clusterSize, silent, err := checkState(response.Data)
+		clusterSize, reportedOffline, err := checkState(response.Data)
 		if err != nil {
 			return err
 		}
-		servers, offline = max(servers, clusterSize), max(offline, silent)
+		servers = max(servers, clusterSize)
+		offline = max(offline, reportedOffline)
 	}
 
 	return nil

@@ -14,8 +14,8 @@ import (
 // for its timeout would add that time to the election.
 
 const (
-	// leaderPatience is how long a request to a stream's leader waits before another one is sent beside it.
-	leaderPatience = 200 * time.Millisecond
+	// leaderResendInterval is how long a request to a stream's leader waits before it is sent again in parallel.
+	leaderResendInterval = 200 * time.Millisecond
 	// leaderTimeout limits AwaitLeader if its context has no deadline. It covers one election.
 	leaderTimeout = 12 * time.Second
 
@@ -36,13 +36,13 @@ func AwaitLeader[T any](ctx context.Context, nc *nats.Conn, request func(context
 		return request(ctx)
 	}
 
-	if _, limited := ctx.Deadline(); !limited {
+	if _, hasDeadline := ctx.Deadline(); !hasDeadline {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, leaderTimeout)
 		defer cancel()
 	}
 
-	return repeat(ctx, leaderPatience, Leaderless, request)
+	return repeat(ctx, leaderResendInterval, Leaderless, request)
 }
 
 // Leaderless reports whether a JetStream request failed because it reached no leader.

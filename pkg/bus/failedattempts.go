@@ -14,8 +14,8 @@ import (
 // may share the address, for example behind a proxy.
 
 const (
-	// failureBurst is how many wrong tokens of an address get a response at once; failureInterval is the interval at
-	// which one more does.
+	// failureBurst is how many wrong tokens from one address get an immediate response. The allowance grows by
+	// one every failureInterval.
 	failureBurst, failureInterval = 20, 10 * time.Second
 	// maxTrackedAddresses limits the number of tracked addresses.
 	maxTrackedAddresses = 4096

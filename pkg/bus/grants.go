@@ -125,19 +125,19 @@ var grants = map[string]Grant{
 			"$JS.API.DIRECT.GET.>",
 			serverState,
 		},
-		Subscribe: slices.Concat([]string{anyCommand, inbox(Ledger)}, discovery(Ledger)),
+		Subscribe: slices.Concat([]string{anyCommand, inbox(Ledger)}, discoverySubjects(Ledger)),
 		Answers:   true,
 	},
 	People: {
 		account: servicesAccount,
 		// With changed.* the service announces a person who waits to be recognized, because that makes no commit.
-		// With query.* it reads from the views what to notify subscribers about.
+		// With query.* it reads from the views the data for its notifications.
 		Publish: []string{
 			announce.AnyAccessChange, announce.AnyInitiative,
 			query.GetInitiative.Subject, query.GetOwnBallots.Subject, query.GetRetention.Subject,
 			query.AwaitedAnswers.Subject, query.ListQuestionnaires.Subject,
 		},
-		Subscribe: slices.Concat([]string{peoplecall.Service.Wildcard(), inbox(People)}, discovery(People)),
+		Subscribe: slices.Concat([]string{peoplecall.Service.Wildcard(), inbox(People)}, discoverySubjects(People)),
 		Answers:   true,
 	},
 	Views: {
@@ -146,7 +146,7 @@ var grants = map[string]Grant{
 			announce.AllChanges, ballotcall.Turnout.Subject,
 			peoplecall.Open.Subject, peoplecall.ListRecoveries.Subject, peoplecall.Destroy.Subject,
 		}),
-		Subscribe: slices.Concat([]string{query.Service.Wildcard(), inbox(Views)}, discovery(Views)),
+		Subscribe: slices.Concat([]string{query.Service.Wildcard(), inbox(Views)}, discoverySubjects(Views)),
 		Answers:   true,
 	},
 	// The server tracks every message delivered to a user who may respond, for as long as a response is allowed.
@@ -167,14 +167,14 @@ var grants = map[string]Grant{
 		Subscribe: []string{"timer.>", inbox(Clerk)},
 	},
 	// The service reads from the log who may vote and sends the result to the ledger. A new ballot makes no
-	// commit, so the service itself announces it to the meeting. It has the texts of answers without names encrypted
-	// when a questionnaire closes, and reads from the views which roles the records of the departments prove.
+	// commit, so the service itself announces it to the meeting. It asks the people service to encrypt anonymous
+	// answers when a questionnaire closes, and reads from the views which roles the departments' records prove.
 	Ballots: {
 		account: servicesAccount,
 		Publish: slices.Concat(readLogSubjects, []string{
 			anyCommand, announce.AnyInitiative, peoplecall.Seal.Subject, query.GetTable3.Subject,
 		}),
-		Subscribe: append(discovery(Ballots), ballotcall.Service.Wildcard(), announce.AnyInitiative, inbox(Ballots)),
+		Subscribe: append(discoverySubjects(Ballots), ballotcall.Service.Wildcard(), announce.AnyInitiative, inbox(Ballots)),
 		Answers:   true,
 	},
 	Box: {
@@ -187,10 +187,12 @@ var grants = map[string]Grant{
 	},
 	// The views provide everything that the feeds may publish. The feeds read neither the log nor encrypted texts.
 	Feeds: {
-		account:   servicesAccount,
-		Publish:   []string{query.FeedEntries.Subject, query.ListWorkspaces.Subject, announce.FeedEntries},
-		Subscribe: slices.Concat([]string{announce.AllChanges, feedcall.Service.Wildcard(), inbox(Feeds)}, discovery(Feeds)),
-		Answers:   true,
+		account: servicesAccount,
+		Publish: []string{query.FeedEntries.Subject, query.ListWorkspaces.Subject, announce.FeedEntries},
+		Subscribe: slices.Concat(
+			[]string{announce.AllChanges, feedcall.Service.Wildcard(), inbox(Feeds)}, discoverySubjects(Feeds),
+		),
+		Answers: true,
 	},
 	// The herald receives readers' requests, responds to them, authorizes their connections and closes them. It is
 	// in the readers' account, where no other service is.
@@ -209,7 +211,7 @@ var grants = map[string]Grant{
 		},
 		Subscribe: []string{inbox(Standby)},
 	},
-	// No service has the keepers: a process that may change a stream's settings could make the server drop commits. The
+	// No service connects as a keeper, because the right to change a stream's settings allows dropping commits. The
 	// log's account contains only logs; a wildcard cannot match the beginning of their names.
 	Keeper: {
 		account:   logAccount,
@@ -246,30 +248,30 @@ type export struct {
 }
 
 var logExports = []export{
-	{anyCommand, anyCommand, false},
-	{"$SRV.>", "$SRV.>", true},
-	{"$JS.API.STREAM.NAMES", LogAPI + ".STREAM.NAMES", false},
-	{"$JS.API.STREAM.LIST", LogAPI + ".STREAM.LIST", false},
-	{"$JS.API.STREAM.INFO.*", LogAPI + ".STREAM.INFO.*", false},
-	{"$JS.API.DIRECT.GET.>", LogAPI + ".DIRECT.GET.>", true},
-	{"$JS.API.CONSUMER.CREATE.>", LogAPI + ".CONSUMER.CREATE.>", false},
-	{"$JS.API.CONSUMER.INFO.*.*", LogAPI + ".CONSUMER.INFO.*.*", false},
-	{"$JS.API.CONSUMER.DELETE.*.*", LogAPI + ".CONSUMER.DELETE.*.*", false},
-	{"$JS.API.CONSUMER.MSG.NEXT.*.*", LogAPI + ".CONSUMER.MSG.NEXT.*.*", true},
+	{Subject: anyCommand, As: anyCommand},
+	{Subject: "$SRV.>", As: "$SRV.>", Many: true},
+	{Subject: "$JS.API.STREAM.NAMES", As: LogAPI + ".STREAM.NAMES"},
+	{Subject: "$JS.API.STREAM.LIST", As: LogAPI + ".STREAM.LIST"},
+	{Subject: "$JS.API.STREAM.INFO.*", As: LogAPI + ".STREAM.INFO.*"},
+	{Subject: "$JS.API.DIRECT.GET.>", As: LogAPI + ".DIRECT.GET.>", Many: true},
+	{Subject: "$JS.API.CONSUMER.CREATE.>", As: LogAPI + ".CONSUMER.CREATE.>"},
+	{Subject: "$JS.API.CONSUMER.INFO.*.*", As: LogAPI + ".CONSUMER.INFO.*.*"},
+	{Subject: "$JS.API.CONSUMER.DELETE.*.*", As: LogAPI + ".CONSUMER.DELETE.*.*"},
+	{Subject: "$JS.API.CONSUMER.MSG.NEXT.*.*", As: LogAPI + ".CONSUMER.MSG.NEXT.*.*", Many: true},
 }
 
 // Services returns the names of all users of the bus, sorted.
 func Services() []string { return slices.Sorted(maps.Keys(grants)) }
 
-// handlers maps the user of each service to the methods that it handles.
-var handlers = map[string]*call.Service{
+// serviceByUser maps the user of each service to the methods that it handles.
+var serviceByUser = map[string]*call.Service{
 	Ledger: ledgercall.Service, Views: query.Service, People: peoplecall.Service, Feeds: feedcall.Service,
 	Ballots: ballotcall.Service,
 }
 
-// serviceOf names the service that handles a subject, for the message that people read when it is unavailable.
-func serviceOf(subject string) string {
-	for name, service := range handlers {
+// serviceForSubject names the service that handles a subject, for the message that people read when it is unavailable.
+func serviceForSubject(subject string) string {
+	for name, service := range serviceByUser {
 		if service.Owns(subject) {
 			return name
 		}
@@ -288,9 +290,9 @@ func inboxPrefix(service string) string { return "_INBOX_" + service }
 
 func inbox(service string) string { return inboxPrefix(service) + ".>" }
 
-// discovery lists the subjects on which the micro framework responds for a service: all services, this service,
+// discoverySubjects lists the subjects on which the micro framework responds for a service: all services, this service,
 // this instance.
-func discovery(service string) []string {
+func discoverySubjects(service string) []string {
 	var subjects []string
 	for _, verb := range []string{"PING", "INFO", "STATS"} {
 		subjects = append(subjects, "$SRV."+verb, "$SRV."+verb+"."+service, "$SRV."+verb+"."+service+".*")

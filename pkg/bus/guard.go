@@ -8,22 +8,22 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// Guard makes every service on nc call check before it handles a request and again before it responds. While check
-// returns an error, callers get CodeUnavailable before, and CodeTimeout after the request was handled. It is for a
-// process whose services another machine may have taken over.
+// Guard makes every service on nc call check before it handles a request and again before it responds. If the first
+// check fails, the caller gets CodeUnavailable; if the second fails, CodeTimeout. Guard is for a process whose services
+// another machine may have taken over.
 func Guard(nc *nats.Conn, check func() error) { guards.Store(nc, check) }
 
 var guards sync.Map // *nats.Conn → func() error
 
-func guardOf(nc *nats.Conn) func() error {
+func lookUpGuard(nc *nats.Conn) func() error {
 	if check, ok := guards.Load(nc); ok {
 		return check.(func() error)
 	}
 	return nil
 }
 
-// guarded runs a handler between two checks.
-func (s *dispatcher) guarded(handle func() ([]byte, error)) ([]byte, error) {
+// runGuarded runs a handler between two checks.
+func (s *dispatcher) runGuarded(handle func() ([]byte, error)) ([]byte, error) {
 	if s.guard == nil {
 		return handle()
 	}

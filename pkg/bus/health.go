@@ -10,28 +10,28 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// clusterState is what the leader of a cluster knows about the other servers.
+// clusterState is the cluster leader's view of the other servers.
 type clusterState struct {
 	Size     int            `json:"cluster_size"`
 	Leader   string         `json:"leader"`
 	Replicas []replicaState `json:"replicas"`
 }
 
-// replicaState is what the leader of a cluster knows about one server.
+// replicaState is the cluster leader's view of one server.
 type replicaState struct {
 	Current bool          `json:"current"`
 	Offline bool          `json:"offline"`
 	Active  time.Duration `json:"active"` // since the leader last heard from it
 }
 
-func (s replicaState) unreachable() bool { return s.Offline || s.Active > awayAfter }
+func (s replicaState) unreachable() bool { return s.Offline || s.Active > offlineAfter }
 
 func (s replicaState) lagging() bool { return s.unreachable() || !s.Current }
 
 var errIncomplete = errors.New("bus: a server of the cluster is unreachable or behind")
 
-// ClusterComplete reports whether a cluster can bear the failure of a server: it has a leader, and all other servers
-// follow it. It asks until that holds or ctx ends, so ctx needs a deadline. A single server counts as complete. The
+// ClusterComplete reports whether a cluster can survive the failure of a server: it has a leader, and all other servers
+// follow it. It polls until that holds or ctx ends, so ctx needs a deadline. A single server counts as complete. The
 // query needs the grant of the ledger or the operator.
 func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
 	if !InCluster(nc) {
@@ -39,8 +39,8 @@ func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
 	}
 
 	retryAlways := func(error) bool { return true }
-	_, err := repeat(ctx, leaderPatience, retryAlways, func(ctx context.Context) (struct{}, error) {
-		state, err := askClusterLeader(ctx, nc)
+	_, err := repeat(ctx, leaderResendInterval, retryAlways, func(ctx context.Context) (struct{}, error) {
+		state, err := queryClusterLeader(ctx, nc)
 		if err == nil && slices.ContainsFunc(state.Replicas, replicaState.lagging) {
 			err = errIncomplete
 		}
@@ -50,8 +50,8 @@ func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
 	return err == nil
 }
 
-// askClusterLeader asks all servers for their state and returns that of the leader.
-func askClusterLeader(ctx context.Context, nc *nats.Conn) (clusterState, error) {
+// queryClusterLeader asks all servers for their state and returns that of the leader.
+func queryClusterLeader(ctx context.Context, nc *nats.Conn) (clusterState, error) {
 	sub, err := nc.SubscribeSync(nc.NewRespInbox())
 	if err != nil {
 		return clusterState{}, err
@@ -74,8 +74,11 @@ func askClusterLeader(ctx context.Context, nc *nats.Conn) (clusterState, error) 
 				Meta clusterState `json:"meta_cluster"`
 			}
 		}
-		if err := json.Unmarshal(m.Data, &response); err != nil || response.Data.Meta.Leader == response.Server.Name {
-			return response.Data.Meta, err
+		if err := json.Unmarshal(m.Data, &response); err != nil {
+			return clusterState{}, err
+		}
+		if response.Data.Meta.Leader == response.Server.Name {
+			return response.Data.Meta, nil
 		}
 	}
 }

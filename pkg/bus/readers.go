@@ -45,11 +45,11 @@ const (
 	Asks = requestPrefix + "*"
 	// admitSubject carries the server's authorization requests; kickSubject asks a server to close a connection.
 	admitSubject, kickSubject = "$SYS.REQ.USER.AUTH", "$SYS.REQ.SERVER.*.KICK"
-	// readersMax limits the readers connected at once, across all servers.
-	readersMax = 2000
-	// readerSubscriptions and readerPayload limit one reader, which needs only its own subject and sends only a
+	// maxReaders limits the readers connected at once, across all servers.
+	maxReaders = 2000
+	// maxReaderSubscriptions and maxReaderPayload limit one reader, which needs only its own subject and sends only a
 	// number.
-	readerSubscriptions, readerPayload = 16, 1024
+	maxReaderSubscriptions, maxReaderPayload = 16, 1024
 	// connectionLifetime is the longest lifetime of a connection; the reader then has to be authorized again. This also
 	// ends connections that an earlier run of the herald admitted, which Dismiss cannot close. maxTrackedConnections
 	// limits the tracked connections per reader; the latest are kept.
@@ -65,8 +65,8 @@ func NewIssuer() (seed string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("bus: create issuer: %w", err)
 	}
-	text, err := pair.Seed()
-	return string(text), err
+	encodedSeed, err := pair.Seed()
+	return string(encodedSeed), err
 }
 
 // publicIssuer returns the public key of a seed, which the server needs. An invalid seed is refused
@@ -74,12 +74,12 @@ func NewIssuer() (seed string, err error) {
 func publicIssuer(seed string) (string, error) {
 	pair, err := nkeys.FromSeed([]byte(seed))
 	if err != nil {
-		return "", fmt.Errorf("%w: the issuer is no NATS seed", decider.Refuse("bus/password", "service", Issuer))
+		return "", fmt.Errorf("%w: the issuer is not a NATS seed", decider.Refuse("bus/password", "service", Issuer))
 	}
 
 	public, err := pair.PublicKey()
 	if err != nil || !nkeys.IsValidPublicAccountKey(public) {
-		return "", fmt.Errorf("%w: the issuer is no account seed", decider.Refuse("bus/password", "service", Issuer))
+		return "", fmt.Errorf("%w: the issuer is not an account seed", decider.Refuse("bus/password", "service", Issuer))
 	}
 
 	return public, nil
@@ -91,12 +91,12 @@ func ReaderOf(subject string) string { return strings.TrimPrefix(subject, reques
 // TellSubject returns the subject for a response to a reader: the one that the reader named, or its default. ok is
 // false when the named subject is not the reader's own; otherwise one reader could make the herald publish to
 // another.
-func TellSubject(id, named string) (subject string, ok bool) {
-	if named == "" {
+func TellSubject(id, replySubject string) (subject string, ok bool) {
+	if replySubject == "" {
 		return feedPrefix + id + ".entries", true
 	}
-	rest, hasPrefix := strings.CutPrefix(named, feedPrefix+id+".")
-	return named, hasPrefix && rest != "" && !strings.ContainsAny(rest, "*> \t\r\n")
+	rest, hasPrefix := strings.CutPrefix(replySubject, feedPrefix+id+".")
+	return replySubject, hasPrefix && rest != "" && !strings.ContainsAny(rest, "*> \t\r\n")
 }
 
 // Newcomer is a client that asks to connect.
@@ -168,7 +168,7 @@ func (d *Door) authorize(m *nats.Msg) {
 
 	response := jwt.NewAuthorizationResponseClaims(request.UserNkey)
 	response.Audience = request.Server.ID
-	if response.Jwt, err = d.admittedUser(request); err != nil {
+	if response.Jwt, err = d.issueUserJWT(request); err != nil {
 		response.Jwt, response.Error = "", "refused"
 		if code := decider.CodeOf(err); code != "" {
 			if !d.failures.countFailure(request.ClientInformation.Host, time.Now()) {
@@ -178,24 +178,24 @@ func (d *Door) authorize(m *nats.Msg) {
 		}
 	}
 
-	text, err := response.Encode(d.key)
+	token, err := response.Encode(d.key)
 	if err == nil {
-		err = m.Respond([]byte(text))
+		err = m.Respond([]byte(token))
 	}
 	if err != nil {
 		slog.Error("bus: failed to respond to authorization request", "error", err)
 	}
 }
 
-// admittedUser creates the NATS user for a connection, as a signed JWT.
-func (d *Door) admittedUser(request *jwt.AuthorizationRequestClaims) (string, error) {
+// issueUserJWT creates the NATS user for a connection, as a signed JWT.
+func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), admitTimeout*time.Second)
 	defer cancel()
 
 	client := request.ClientInformation
 	newcomer := Newcomer{
 		Token: cmp.Or(request.ConnectOptions.Token, request.ConnectOptions.Password),
-		Host:  client.Host, InClear: request.TLS == nil && !loopback(client.Host),
+		Host:  client.Host, InClear: request.TLS == nil && !isLoopback(client.Host),
 	}
 	admission, err := d.admit(ctx, newcomer)
 	if err != nil {
@@ -209,18 +209,20 @@ func (d *Door) admittedUser(request *jwt.AuthorizationRequestClaims) (string, er
 	}
 
 	user := jwt.NewUserClaims(request.UserNkey)
-	user.Name, user.Audience, user.Expires = admission.ID, readersAccount, until.Unix()
+	user.Name = admission.ID
+	user.Audience = readersAccount
+	user.Expires = until.Unix()
 	user.Permissions.Pub.Allow = jwt.StringList{requestPrefix + admission.ID}
 	user.Permissions.Sub.Allow = jwt.StringList{feedPrefix + admission.ID + ".>"}
-	user.Limits.Subs, user.Limits.Payload = readerSubscriptions, readerPayload
+	user.Limits.Subs, user.Limits.Payload = maxReaderSubscriptions, maxReaderPayload
 	user.AllowedConnectionTypes = jwt.StringList{jwt.ConnectionTypeStandard}
 
-	text, err := user.Encode(d.key)
+	token, err := user.Encode(d.key)
 	if err == nil {
-		d.trackConnection(admission.ID, readerConnection{request.Server.ID, client.ID, until}, now)
+		d.trackConnection(admission.ID, readerConnection{server: request.Server.ID, client: client.ID, until: until}, now)
 	}
 
-	return text, err
+	return token, err
 }
 
 // trackConnection tracks a connection and drops expired ones.
@@ -244,7 +246,7 @@ func (d *Door) Dismiss(ctx context.Context, id string) error {
 	ctx, cancel := context.WithTimeout(ctx, dismissTimeout)
 	defer cancel()
 
-	var failed error
+	var kickErrs error
 	for _, connection := range connections {
 		data, err := json.Marshal(map[string]uint64{"cid": connection.client})
 		if err != nil {
@@ -252,13 +254,13 @@ func (d *Door) Dismiss(ctx context.Context, id string) error {
 		}
 		// a connection that is already closed is reported in the response, not as an error
 		_, err = d.nc.RequestWithContext(ctx, strings.Replace(kickSubject, "*", connection.server, 1), data)
-		failed = errors.Join(failed, err)
+		kickErrs = errors.Join(kickErrs, err)
 	}
 
-	return failed
+	return kickErrs
 }
 
-func loopback(host string) bool {
+func isLoopback(host string) bool {
 	ip := net.ParseIP(host)
 	return ip != nil && ip.IsLoopback()
 }
@@ -276,7 +278,7 @@ func readersListen(o Options) (host string, port int, config *tls.Config, err er
 	}
 
 	if o.ReadersCert == "" && o.ReadersKey == "" {
-		if host != "localhost" && !loopback(host) {
+		if host != "localhost" && !isLoopback(host) {
 			return "", 0, nil, decider.Refuse("bus/readers-in-clear", "address", o.Readers)
 		}
 		if host == "localhost" { // regardless of how this machine resolves the name

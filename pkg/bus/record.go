@@ -12,7 +12,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// route is the way of a command to the log.
+// route is the path that a command takes to the log.
 type route int
 
 const (
@@ -20,14 +20,14 @@ const (
 	toLedger route = iota
 	// toBallotBox is the route of secret ballots and answers without names. The ledger never sees them.
 	toBallotBox
-	// toLedgerUnlessSecret is the route of commands that open or close a vote or a questionnaire. Only the record knows
-	// whether that one is secret. If so, the ledger says that the command lacks its ballot box, which the ballots
-	// service adds. So clients need not know which votes are secret, and open votes work without that service.
+	// toLedgerUnlessSecret is the route of commands that open or close a vote or a questionnaire. Only the log knows
+	// whether it is secret. If it is, the ledger refuses the command for lack of a ballot box, and the ballots service
+	// adds the box. So clients need not know which votes are secret, and open votes work without that service.
 	toLedgerUnlessSecret
 )
 
-// boxRequired lists the codes with which the ledger says that a command lacks its ballot box.
-var boxRequired = []string{"decision/box-missing", "decision/box-closed"}
+// boxRequiredCodes lists the codes with which the ledger says that a command lacks its ballot box.
+var boxRequiredCodes = []string{"decision/box-missing", "decision/box-closed"}
 
 func commandRoute(cmd *commandv1.Command) route {
 	switch cmd.GetOf().(type) {
@@ -53,7 +53,7 @@ func Record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1
 
 	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}
 	receipt, err := Call(ctx, nc, ledgercall.Commands(workspace), batch)
-	if route == toLedgerUnlessSecret && slices.Contains(boxRequired, decider.CodeOf(err)) {
+	if route == toLedgerUnlessSecret && slices.Contains(boxRequiredCodes, decider.CodeOf(err)) {
 		return Call(ctx, nc, ballotcall.Execute, cmd)
 	}
 

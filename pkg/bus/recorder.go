@@ -13,21 +13,21 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// A room votes at once. Ballots that arrive while the ledger stores earlier ones of the same vote wait here, and go to
-// the ledger in one request:
+// A whole meeting votes at once. Ballots that arrive while the ledger stores earlier ones of the vote wait here,
+// and go to the ledger in one request:
 //
 //	A ──► request(A) ──► B C D wait ──► request(B, C, D) ──► one result for each
 //
 // The first ballot never waits.
 
 const (
-	// groupMax is the most ballots in one request, and ballotBytesMax the size up to which a ballot shares a request.
-	groupMax, ballotBytesMax = 256, 4 << 10
-	// crowdMin is the number of concurrent voters from which the next request waits for all of them. The log then stores
+	// maxGroupSize limits the ballots in one request. A ballot larger than maxBallotBytes gets a request of its own.
+	maxGroupSize, maxBallotBytes = 256, 4 << 10
+	// minCrowd is the number of concurrent voters from which the next request waits for all of them. The log then stores
 	// an atomic batch, whose cost hardly depends on its size.
-	crowdMin = 16
-	// That wait ends when no ballot has arrived for crowdIdle, and after crowdWaitMax at the latest.
-	crowdIdle, crowdWaitMax, crowdPoll = 3 * time.Millisecond, 20 * time.Millisecond, 500 * time.Microsecond
+	minCrowd = 16
+	// That wait ends when no ballot has arrived for crowdIdle, and after maxCrowdWait at the latest.
+	crowdIdle, maxCrowdWait, crowdPoll = 3 * time.Millisecond, 20 * time.Millisecond, 500 * time.Microsecond
 	// stalledAfter is how long a request can delay the next one, which may reach another ledger.
 	stalledAfter = 100 * time.Millisecond
 	// codeEmpty is how a ledger of an earlier version refuses several ballots in one request.
@@ -60,7 +60,7 @@ func NewRecorder(nc *nats.Conn) *Recorder {
 	return &Recorder{nc: nc, stalledAfter: stalledAfter, unsent: map[voteKey][]*queuedBallot{}}
 }
 
-// Record has the same results as the function Record.
+// Record records a command like the package-level Record, but may send ballots of one vote in a single request.
 func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	if !canShareRequest(cmd) {
 		return Record(ctx, r.nc, workspace, cmd)
@@ -88,7 +88,7 @@ func canShareRequest(cmd *commandv1.Command) bool {
 		return false
 	}
 	data, err := proto.Marshal(cmd) // fails for a text that is not UTF-8
-	return err == nil && len(data) <= ballotBytesMax
+	return err == nil && len(data) <= maxBallotBytes
 }
 
 func (r *Recorder) enqueue(vote voteKey, ballot *queuedBallot) {
@@ -105,7 +105,7 @@ func (r *Recorder) enqueue(vote voteKey, ballot *queuedBallot) {
 // sendAll sends the ballots of a vote until none waits.
 func (r *Recorder) sendAll(vote voteKey) {
 	crowd := 0 // estimate of the concurrent voters, which falls slowly
-	for group := r.take(vote); group != nil; group = r.take(vote) {
+	for group := r.takeGroup(vote); group != nil; group = r.takeGroup(vote) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
@@ -117,37 +117,40 @@ func (r *Recorder) sendAll(vote voteKey) {
 		case <-time.After(r.stalledAfter):
 		}
 
-		crowd = max(len(group)+r.waiting(vote), crowd-crowd/8)
-		if crowd >= crowdMin {
-			r.waitForCrowd(vote, min(crowd, groupMax))
+		crowd = max(len(group)+r.countWaiting(vote), crowd-crowd/8)
+		if crowd >= minCrowd {
+			r.waitForCrowd(vote, min(crowd, maxGroupSize))
 		}
 	}
 }
 
-// waitForCrowd returns when so many ballots of a vote wait, or when no more arrive.
+// waitForCrowd blocks until crowd ballots of the vote are queued, no more arrive, or maxCrowdWait has passed.
 func (r *Recorder) waitForCrowd(vote voteKey, crowd int) {
-	waiting, began := r.waiting(vote), time.Now()
-	for arrived := began; waiting < crowd && time.Since(arrived) < crowdIdle && time.Since(began) < crowdWaitMax; {
+	waiting := r.countWaiting(vote)
+	start := time.Now()
+	lastArrival := start
+	for waiting < crowd && time.Since(lastArrival) < crowdIdle && time.Since(start) < maxCrowdWait {
 		time.Sleep(crowdPoll)
-		if n := r.waiting(vote); n > waiting {
-			waiting, arrived = n, time.Now()
+		if n := r.countWaiting(vote); n > waiting {
+			waiting = n
+			lastArrival = time.Now()
 		}
 	}
 }
 
-func (r *Recorder) waiting(vote voteKey) int {
+func (r *Recorder) countWaiting(vote voteKey) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.unsent[vote])
 }
 
-// take removes the next ballots of a vote from unsent. If there are none, it removes the entry and returns nil.
-func (r *Recorder) take(vote voteKey) []*queuedBallot {
+// takeGroup removes the next ballots of a vote from unsent. If there are none, it removes the entry and returns nil.
+func (r *Recorder) takeGroup(vote voteKey) []*queuedBallot {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	waiting := r.unsent[vote]
-	n := min(len(waiting), groupMax)
+	n := min(len(waiting), maxGroupSize)
 	if n == 0 {
 		delete(r.unsent, vote)
 		return nil
@@ -184,7 +187,8 @@ func (r *Recorder) sendGroup(workspace string, group []*queuedBallot) {
 	}
 
 	for i, ballot := range sent {
-		if ballot.err = err; err == nil {
+		ballot.err = err
+		if err == nil {
 			ballot.receipt, ballot.err = unpackResult(response.Results[i])
 		}
 		close(ballot.done)

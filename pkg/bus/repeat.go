@@ -12,18 +12,18 @@ import (
 
 const (
 	// repeatAfter is how long a request waits before it is sent again. An instance that was paused or disconnected keeps
-	// its share of the requests until the server gives it up; the repetition reaches another one.
+	// its share of the requests until the server drops it; the repeated request reaches another instance.
 	repeatAfter = 3 * time.Second
 	// repeatSoonAfter replaces it in a cluster for the services people and ballots, whose requests are short. A standby
-	// can take over before the server has given up the former leader.
+	// can take over before the server has dropped the former leader.
 	repeatSoonAfter = time.Second
 	// retryPause is the pause after a request found no service or no leader.
 	retryPause = 100 * time.Millisecond
 )
 
-// repeatable reports whether a service may get the same request twice.
-func repeatable(subject string) bool {
-	service := handlers[serviceOf(subject)]
+// isRepeatable reports whether a service may get the same request twice.
+func isRepeatable(subject string) bool {
+	service := serviceByUser[serviceForSubject(subject)]
 	if service == nil {
 		return false
 	}
@@ -39,68 +39,73 @@ func repeatable(subject string) bool {
 // requestRepeatedly sends a request again until the first response arrives. In a cluster it also waits
 // for a service that is unavailable, because another machine is about to take it over.
 func requestRepeatedly(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, error) {
-	transient := func(err error) bool {
+	isTransient := func(err error) bool {
 		return decider.CodeOf(err) == CodeUnavailable && InCluster(nc) && !nc.IsClosed()
 	}
 
-	patience := repeatAfter
-	if service := serviceOf(m.Subject); (service == People || service == Ballots) && InCluster(nc) {
-		patience = repeatSoonAfter
+	resendAfter := repeatAfter
+	if service := serviceForSubject(m.Subject); (service == People || service == Ballots) && InCluster(nc) {
+		resendAfter = repeatSoonAfter
 	}
 
-	return repeat(ctx, patience, transient, func(ctx context.Context) (*nats.Msg, error) {
+	return repeat(ctx, resendAfter, isTransient, func(ctx context.Context) (*nats.Msg, error) {
 		return requestOnce(ctx, nc, &nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data}) // the client sets Reply
 	})
 }
 
-// repeat returns the first result of attempt that is not a transient error. It starts another attempt retryPause after a
-// transient error, and after each patience without a result. Earlier attempts go on, so a slow response still counts.
+// repeat returns the first result of attempt that is not a transient error. It starts another attempt retryPause after
+// a transient error, and whenever resendAfter passes without a result. A slow earlier attempt still counts.
 //
 // attempt must return when its context ends. When ctx ends, repeat returns the error of an attempt that was still
 // waiting, or else the last transient error.
 func repeat[T any](
-	ctx context.Context, patience time.Duration, transient func(error) bool, attempt func(context.Context) (T, error),
+	ctx context.Context, resendAfter time.Duration, isTransient func(error) bool, attempt func(context.Context) (T, error),
 ) (T, error) {
-	attempts, cancel := context.WithCancel(ctx)
+	attemptCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
 	type result struct {
 		value T
 		err   error
 	}
-	results, returned := make(chan result), make(chan struct{})
+	results := make(chan result)
+	returned := make(chan struct{})
 	defer close(returned)
 
-	start := func() {
-		value, err := attempt(attempts)
+	runAttempt := func() {
+		value, err := attempt(attemptCtx)
 		select {
 		case results <- result{value, err}:
 		case <-returned:
 		}
 	}
 
-	go start()
-	next := time.NewTimer(patience)
-	defer next.Stop()
+	go runAttempt()
+	nextAttempt := time.NewTimer(resendAfter)
+	defer nextAttempt.Stop()
 
 	var last result
-	for running, ended := 1, ctx.Done(); running > 0 || ended != nil; {
+	running := 1
+	ctxDone := ctx.Done() // nil once ctx has ended
+	for running > 0 || ctxDone != nil {
 		select {
 		case last = <-results:
-			if last.err == nil || !transient(last.err) {
+			if last.err == nil || !isTransient(last.err) {
 				return last.value, last.err
 			}
 			running--
-			next.Reset(retryPause)
-		case <-next.C:
+			nextAttempt.Reset(retryPause)
+		case <-nextAttempt.C:
 			// An attempt that starts at the deadline would turn a certain failure into an unknown outcome.
-			if deadline, limited := ctx.Deadline(); ctx.Err() == nil && (!limited || time.Until(deadline) > retryPause) {
+			deadline, hasDeadline := ctx.Deadline()
+			hasTimeLeft := !hasDeadline || time.Until(deadline) > retryPause
+			if ctx.Err() == nil && hasTimeLeft {
 				running++
-				go start()
-				next.Reset(patience)
+				go runAttempt()
+				nextAttempt.Reset(resendAfter)
 			}
-		case <-ended:
-			ended = nil
+		case <-ctxDone:
+			ctxDone = nil
 		}
 	}
 

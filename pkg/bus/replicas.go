@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// Replicas is the line of the secrets file that says on how many servers of a cluster each stream is stored.
+// Replicas is the key, in the secrets file, of the number of servers that store each stream.
 const Replicas = "replicas"
 
 // RaiseReplicas stores the logs, the timers, the sealed ballots and the lease on at least the given number of servers,
@@ -17,7 +17,7 @@ const Replicas = "replicas"
 func RaiseReplicas(
 	ctx context.Context, dial func(keeper string) (*nats.Conn, error), replicas int,
 ) (logs int, err error) {
-	raise := func(keeper string, streams func(jetstream.JetStream) ([]string, error)) (int, error) {
+	raise := func(keeper string, listStreams func(jetstream.JetStream) ([]string, error)) (int, error) {
 		nc, err := dial(keeper)
 		if err != nil {
 			return 0, err
@@ -29,7 +29,7 @@ func RaiseReplicas(
 			return 0, fmt.Errorf("bus: open JetStream: %w", err)
 		}
 
-		names, err := streams(js)
+		names, err := listStreams(js)
 		if err != nil {
 			return 0, fmt.Errorf("bus: list streams: %w", err)
 		}
@@ -79,7 +79,7 @@ func raiseStream(ctx context.Context, js jetstream.JetStream, stream string, rep
 
 	config.Replicas = replicas
 	if _, err := js.UpdateStream(ctx, config); err != nil {
-		return fmt.Errorf("bus: store %s on %d servers: %w", stream, replicas, err)
+		return fmt.Errorf("bus: raise the replicas of stream %s to %d: %w", stream, replicas, err)
 	}
 
 	return nil

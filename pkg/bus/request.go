@@ -29,8 +29,8 @@ const (
 	// headerTimeout carries how many milliseconds the caller still waits, so that the service does not work past
 	// that time.
 	headerTimeout = "Tavolo-Timeout"
-	// headerKnown carries the sequence of WithKnownSequence.
-	headerKnown = "Tavolo-Known"
+	// headerKnownSequence carries the sequence of WithKnownSequence.
+	headerKnownSequence = "Tavolo-Known"
 	// HeaderCalm marks an announcement of the views about frequent changes only, such as ballots and raised hands.
 	// Clients may delay it and show several together.
 	HeaderCalm = "Tavolo-Calm"
@@ -62,17 +62,17 @@ func Correlation(ctx context.Context) string {
 	return id
 }
 
-type knownKey struct{}
+type knownSequenceKey struct{}
 
-// WithKnownSequence returns a context whose requests say that the caller still has their response at a sequence of the
-// log. A handler may then omit parts that have not changed since.
+// WithKnownSequence returns a context whose requests tell the handler that the caller has cached the response as of
+// this sequence of the log. The handler may then omit parts that have not changed since.
 func WithKnownSequence(ctx context.Context, sequence uint64) context.Context {
-	return context.WithValue(ctx, knownKey{}, sequence)
+	return context.WithValue(ctx, knownSequenceKey{}, sequence)
 }
 
 // KnownSequence returns the sequence that WithKnownSequence or a received request put into ctx, or 0.
 func KnownSequence(ctx context.Context) uint64 {
-	sequence, _ := ctx.Value(knownKey{}).(uint64)
+	sequence, _ := ctx.Value(knownSequenceKey{}).(uint64)
 	return sequence
 }
 
@@ -89,38 +89,39 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 		return fmt.Errorf("bus: encode request for %s: %w", subject, err)
 	}
 
-	wait := RequestTimeout
+	timeout := RequestTimeout
 	if deadline, ok := ctx.Deadline(); ok {
-		wait = min(time.Until(deadline), AnswerWithin)
+		timeout = min(time.Until(deadline), AnswerWithin)
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, wait)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	m := nats.NewMsg(subject)
-	m.Data = data
-	m.Header.Set(headerTimeout, strconv.FormatInt(max(1, wait.Milliseconds()), 10))
+	msg := nats.NewMsg(subject)
+	msg.Data = data
+	msg.Header.Set(headerTimeout, strconv.FormatInt(max(1, timeout.Milliseconds()), 10))
 
 	if id := Correlation(ctx); id != "" {
-		m.Header.Set(headerCorrelation, id)
+		msg.Header.Set(headerCorrelation, id)
 	}
 	if sequence := KnownSequence(ctx); sequence > 0 {
-		m.Header.Set(headerKnown, strconv.FormatUint(sequence, 10))
+		msg.Header.Set(headerKnownSequence, strconv.FormatUint(sequence, 10))
 	}
 
 	send := requestOnce
-	if repeatable(subject) {
+	if isRepeatable(subject) {
 		send = requestRepeatedly
 	}
 
-	response, err := send(ctx, nc, m)
+	response, err := send(ctx, nc, msg)
 	if err != nil {
 		return err
 	}
 
 	if err := proto.Unmarshal(response.Data, resp); err != nil {
 		return fmt.Errorf("%w: decode the response to %s as %s",
-			decider.Refuse(CodeInternal, "service", serviceOf(subject)), subject, resp.ProtoReflect().Descriptor().Name())
+			decider.Refuse(CodeInternal, "service", serviceForSubject(subject)),
+			subject, resp.ProtoReflect().Descriptor().Name())
 	}
 
 	return nil
@@ -130,8 +131,10 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 func requestOnce(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, error) {
 	response, err := nc.RequestMsgWithContext(ctx, m)
 	if errors.Is(err, nats.ErrMaxPayload) {
-		return nil, fmt.Errorf("%w: %w", decider.Refuse(CodeTooLarge, "service", serviceOf(m.Subject),
-			"size", strconv.Itoa((m.Size()+1<<10-1)>>10), "most", strconv.Itoa(MaxPayload>>10)), err)
+		const kiB = 1 << 10
+		sizeKiB := (m.Size() + kiB - 1) / kiB // rounded up
+		return nil, fmt.Errorf("%w: %w", decider.Refuse(CodeTooLarge, "service", serviceForSubject(m.Subject),
+			"size", strconv.Itoa(sizeKiB), "most", strconv.Itoa(MaxPayload/kiB)), err)
 	}
 	if err != nil {
 		return nil, requestError(m.Subject, err)
@@ -150,7 +153,7 @@ func requestError(subject string, err error) error {
 		code = CodeUnavailable // nothing was sent
 	}
 
-	return fmt.Errorf("%w: %w", decider.Refuse(code, "service", serviceOf(subject)), err)
+	return fmt.Errorf("%w: %w", decider.Refuse(code, "service", serviceForSubject(subject)), err)
 }
 
 // writeRefusal writes a refusal into the headers of a response. The framework requires a description; the code

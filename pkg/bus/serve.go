@@ -29,11 +29,11 @@ const (
 	// 64 concurrent clients for which the log groups commits, and bounds memory to that many requests of at most
 	// MaxPayload.
 	Concurrency = 128
-	// waitingMessages limits the queue of an endpoint. The server drops requests beyond it and their callers time
+	// maxPendingMessages limits the queue of an endpoint. The server drops requests beyond it and their callers time
 	// out; a longer queue could not be served within RequestTimeout anyway.
-	waitingMessages = 4096
-	// waitingBytes is the same limit in bytes.
-	waitingBytes = 64 << 20
+	maxPendingMessages = 4096
+	// maxPendingBytes is the same limit in bytes.
+	maxPendingBytes = 64 << 20
 )
 
 // Handler handles one request. ctx ends when the caller stops waiting, and carries the request's Correlation and
@@ -43,12 +43,12 @@ type Handler func(ctx context.Context, data []byte) ([]byte, error)
 
 // Typed turns a function over messages into a Handler. It responds to a request that it cannot decode with
 // unreadable, because the decoder's own error could quote the request.
-func Typed[Q any, A proto.Message, PQ interface {
-	*Q
+func Typed[Req any, Resp proto.Message, ReqPtr interface {
+	*Req
 	proto.Message
-}](handle func(context.Context, PQ) (A, error), unreadable *decider.Refusal) Handler {
+}](handle func(context.Context, ReqPtr) (Resp, error), unreadable *decider.Refusal) Handler {
 	return func(ctx context.Context, data []byte) ([]byte, error) {
-		request := PQ(new(Q))
+		request := ReqPtr(new(Req))
 		if err := proto.Unmarshal(data, request); err != nil {
 			return nil, unreadable
 		}
@@ -78,7 +78,7 @@ func Subject(ctx context.Context) string {
 // reply subject is not an inbox is dropped: otherwise a caller could make this service publish where the caller
 // itself may not.
 func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (stop func(), err error) {
-	s := &dispatcher{nc: nc, name: name, slots: make(chan struct{}, Concurrency), guard: guardOf(nc)}
+	s := &dispatcher{nc: nc, name: name, slots: make(chan struct{}, Concurrency), guard: lookUpGuard(nc)}
 	if s.micro, err = micro.AddService(nc, micro.Config{Name: name, Version: version, QueueGroup: name}); err != nil {
 		return nil, fmt.Errorf("bus: serve %s: %w", name, err)
 	}
@@ -87,7 +87,7 @@ func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (s
 		handler := endpoints[subject]
 		start := micro.HandlerFunc(func(request micro.Request) { s.startRequest(request, handler) })
 		err := s.micro.AddEndpoint(endpointName(subject), start,
-			micro.WithEndpointSubject(subject), micro.WithEndpointPendingLimits(waitingMessages, waitingBytes))
+			micro.WithEndpointSubject(subject), micro.WithEndpointPendingLimits(maxPendingMessages, maxPendingBytes))
 		if err != nil {
 			_ = s.micro.Stop()
 			return nil, fmt.Errorf("bus: serve %s on %s: %w", name, subject, err)
@@ -123,30 +123,31 @@ type dispatcher struct {
 // framework's queue.
 func (s *dispatcher) startRequest(r micro.Request, handler Handler) {
 	if !isInbox(r.Reply()) {
-		slog.Warn("bus: dropped a request whose reply subject is no inbox", "service", s.name, "subject", r.Subject())
+		slog.Warn("bus: dropped a request whose reply subject is not an inbox", "service", s.name, "subject", r.Subject())
 		return
 	}
 
 	s.slots <- struct{}{}
-	if !s.begin() {
+	if !s.registerRequest() {
 		<-s.slots
 		s.respond(r, nil, decider.Refuse(CodeUnavailable, "service", s.name))
 		return
 	}
 
 	go func() {
-		defer s.done()
+		defer s.releaseRequest()
 		data, err := s.handle(parseMetadata(r), r.Data(), handler)
 		s.respond(r, data, err)
 	}()
 }
 
-func (s *dispatcher) done() {
+func (s *dispatcher) releaseRequest() {
 	<-s.slots
 	s.running.Done()
 }
 
-func (s *dispatcher) begin() bool {
+// registerRequest counts a request as running. It returns false if the service is stopping.
+func (s *dispatcher) registerRequest() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.stopping {
@@ -156,20 +157,20 @@ func (s *dispatcher) begin() bool {
 	return true
 }
 
-// metadata is what the headers of a request say. Its handler finds it in the context.
+// metadata holds the subject and the parsed headers of a request. Its handler finds it in the context.
 type metadata struct {
 	subject, correlation string
-	wait                 time.Duration // how long the caller still waits
+	timeout              time.Duration // how long the caller still waits
 	knownSequence        uint64
 }
 
 func parseMetadata(r micro.Request) metadata {
-	meta := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), wait: RequestTimeout}
-	if known := r.Headers().Get(headerKnown); known != "" {
-		meta.knownSequence, _ = strconv.ParseUint(known, 10, 64) // 0 if it is no number
+	meta := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), timeout: RequestTimeout}
+	if known := r.Headers().Get(headerKnownSequence); known != "" {
+		meta.knownSequence, _ = strconv.ParseUint(known, 10, 64) // 0 if it is not a number
 	}
 	if ms, err := strconv.ParseInt(r.Headers().Get(headerTimeout), 10, 32); err == nil && ms > 0 {
-		meta.wait = min(time.Duration(ms)*time.Millisecond, AnswerWithin)
+		meta.timeout = min(time.Duration(ms)*time.Millisecond, AnswerWithin)
 	}
 
 	return meta
@@ -189,7 +190,7 @@ func (c requestContext) Value(key any) any {
 		return c.subject
 	case correlationKey:
 		return c.correlation
-	case knownKey:
+	case knownSequenceKey:
 		return c.knownSequence
 	}
 
@@ -197,10 +198,10 @@ func (c requestContext) Value(key any) any {
 }
 
 func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (data []byte, err error) {
-	limited, cancel := context.WithTimeout(context.Background(), meta.wait)
+	timeoutCtx, cancel := context.WithTimeout(context.Background(), meta.timeout)
 	defer cancel()
 
-	ctx := requestContext{limited, meta}
+	ctx := requestContext{timeoutCtx, meta}
 	defer func() {
 		if p := recover(); p != nil {
 			// The panic's text may quote the request, so the log contains only its type and the stack.
@@ -210,7 +211,7 @@ func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (dat
 		}
 	}()
 
-	data, err = s.guarded(func() ([]byte, error) { return handler(ctx, request) })
+	data, err = s.runGuarded(func() ([]byte, error) { return handler(ctx, request) })
 	var refusal *decider.Refusal
 
 	switch {
@@ -218,7 +219,7 @@ func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (dat
 		return data, err
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
-	case limited.Err() != nil: // a database reports the deadline in its own words, for example as a closed transaction
+	case timeoutCtx.Err() != nil: // a database reports the deadline in its own words, for example as a closed transaction
 		slog.Warn("bus: handler ran out of time", "service", s.name, "subject", meta.subject,
 			"correlation", meta.correlation, "error", err)
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
@@ -272,8 +273,8 @@ func isInbox(reply string) bool {
 	if strings.HasPrefix(reply, "_R_.") {
 		return true
 	}
-	rest, ok := strings.CutPrefix(reply, inboxPrefix(""))
+	rest, hasInboxPrefix := strings.CutPrefix(reply, inboxPrefix(""))
 	service, _, hasToken := strings.Cut(rest, ".")
 	_, isUser := grants[service]
-	return ok && hasToken && isUser
+	return hasInboxPrefix && hasToken && isUser
 }

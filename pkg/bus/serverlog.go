@@ -18,8 +18,8 @@ const (
 	// plaintextWarning is a warning that does not apply: the passwords are random, valid for one run, and never
 	// leave the process.
 	plaintextWarning = "Plaintext passwords detected"
-	// writeError is part of every line with which nats-server 2.15 logs that the disk refused a write. The server
-	// does not respond to the publisher at all, so the log line is the only sign.
+	// writeError lacks its first letter to match both cases. It is part of every line with which nats-server 2.15
+	// logs that the disk refused a write. The server does not respond to the publisher, so that line is the only sign.
 	writeError = "ritical write error"
 	// jetStreamDisabled is part of the lines that report that the server has stopped storing messages in all streams.
 	jetStreamDisabled = "disabling JetStream"

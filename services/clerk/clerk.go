@@ -43,8 +43,8 @@ const (
 	discoverInterval = 2 * time.Second
 	// discoverTimeout is the timeout of that request.
 	discoverTimeout = 10 * time.Second
-	// firstPause and longestPause bound the wait after an error. The wait doubles each time.
-	firstPause, longestPause = 250 * time.Millisecond, 30 * time.Second
+	// minBackoff and maxBackoff bound the wait after an error. The wait doubles each time.
+	minBackoff, maxBackoff = 250 * time.Millisecond, 30 * time.Second
 )
 
 type Options struct {
@@ -103,8 +103,8 @@ func Start(ctx context.Context, options Options) (*Clerk, error) {
 
 	ctx, c.cancel = context.WithCancel(ctx)
 	c.workers.Go(func() { c.consumeDueTimers(ctx) })
-	c.workers.Go(func() { c.repeat(ctx, erasures, c.eraseDuePeople) })
-	c.workers.Go(func() { c.repeat(ctx, retention, c.eraseAllOverdue) })
+	c.workers.Go(func() { c.runPeriodically(ctx, erasureSchedule, c.eraseDuePeople) })
+	c.workers.Go(func() { c.runPeriodically(ctx, retentionSchedule, c.eraseAllOverdue) })
 	err = c.followNewWorkspaces(ctx)
 
 	go func() {
@@ -161,15 +161,15 @@ func (c *Clerk) followNewWorkspaces(ctx context.Context) error {
 // schedule says when a task runs, how long one run may take, and what is logged if it fails.
 type schedule struct {
 	firstDelay, interval, timeout time.Duration
-	warning                       string
+	failureMessage                string
 }
 
-// repeat runs a task until ctx ends, each time with a new correlation id.
-func (c *Clerk) repeat(ctx context.Context, s schedule, task func(context.Context) error) {
+// runPeriodically runs a task until ctx ends, each time with a new correlation id.
+func (c *Clerk) runPeriodically(ctx context.Context, s schedule, task func(context.Context) error) {
 	for wait := s.firstDelay; sleep(ctx, wait); wait = s.interval {
 		runCtx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), s.timeout)
 		if err := task(runCtx); err != nil && ctx.Err() == nil {
-			c.logger.Warn(s.warning, "error", err)
+			c.logger.Warn(s.failureMessage, "error", err)
 		}
 		cancel()
 	}
@@ -185,7 +185,7 @@ func sleep(ctx context.Context, duration time.Duration) bool {
 	}
 }
 
-// nextPause returns the wait after an error, from the previous wait or 0.
-func nextPause(previous time.Duration) time.Duration {
-	return min(max(firstPause, 2*previous), longestPause)
+// nextBackoff returns the wait after an error, from the previous wait or 0.
+func nextBackoff(previous time.Duration) time.Duration {
+	return min(max(minBackoff, 2*previous), maxBackoff)
 }

@@ -50,7 +50,7 @@ var errLogBehind = errors.New("clerk: the log does not contain the timer's commi
 // connection.
 func (c *Clerk) deadlinesHandler() messaging.Handler {
 	retry := middleware.Retry{
-		MaxRetries: 2, InitialInterval: 200 * time.Millisecond, Multiplier: 2, MaxInterval: longestPause,
+		MaxRetries: 2, InitialInterval: 200 * time.Millisecond, Multiplier: 2, MaxInterval: maxBackoff,
 		// A request and a read take at most bus.RequestTimeout each, so a delivery ends before ackWait.
 		MaxElapsedTime: 20 * time.Second,
 		ShouldRetry: func(attempt middleware.RetryParams) bool {
@@ -74,7 +74,7 @@ func (c *Clerk) consumeDueTimers(ctx context.Context) {
 		}
 
 		c.logger.Warn("clerk: failed to consume due timers, retrying", "error", err)
-		pause = nextPause(pause)
+		pause = nextBackoff(pause)
 		sleep(ctx, pause)
 	}
 }
@@ -101,15 +101,16 @@ func (c *Clerk) handleTimer(msg *message.Message) error {
 	}
 
 	receipt, err := c.sendCommand(msg.Context(), timer)
-	switch code := decider.CodeOf(err); {
+	code := decider.CodeOf(err)
+	switch {
 	case nothingToCloseCodes[code]:
-		logger.Debug("clerk: nothing to close", "code", code)
+		logger.Debug("clerk: dropped a timer that has no vote to close", "code", code)
 	case err != nil:
-		return fmt.Errorf("clerk: send command of %s: %w", timer.id(), err)
+		return fmt.Errorf("clerk: send the command for timer %s: %w", timer.id(), err)
 	case receipt.GetCommits() == 0:
 		logger.Debug("clerk: the vote was already closed")
 	default:
-		logger.Info("clerk: recorded the command of a timer",
+		logger.Info("clerk: a timer fired and its command was recorded",
 			"sequence", receipt.GetSequence(), "late", c.clock.Now().Sub(deadline))
 	}
 
@@ -120,25 +121,25 @@ func (c *Clerk) handleTimer(msg *message.Message) error {
 // open, the settlement is unanswered, or the tie awaits its lot.
 func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Time, applies bool, err error) {
 	commits, err := c.log.Load(ctx, timer.workspace, string(aggregate.Decision), timer.decision, 0)
-	switch code := decider.CodeOf(err); {
-	case code == eventlog.CodeNoWorkspace, code == eventlog.CodeMalformed:
+	if code := decider.CodeOf(err); code == eventlog.CodeNoWorkspace || code == eventlog.CodeMalformed {
 		return time.Time{}, false, nil
-	case err != nil:
+	}
+	if err != nil {
 		return time.Time{}, false, err
 	}
 
-	folded := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: timer.decision})
+	fold := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: timer.decision})
 	for _, recorded := range commits {
 		c.clock.Saw(recorded.Commit.GetRecordedAt().AsTime())
-		if err := folded.Apply(recorded.Seq, recorded.Commit); err != nil {
+		if err := fold.Apply(recorded.Seq, recorded.Commit); err != nil {
 			return time.Time{}, false, err
 		}
 	}
-	if folded.Seq < timer.sequence() {
+	if fold.Seq < timer.sequence() {
 		return time.Time{}, false, fmt.Errorf("%w: %s", errLogBehind, timer.id())
 	}
 
-	state := folded.Decision
+	state := fold.Decision
 	switch {
 	case timer.Proposed > 0:
 		for _, dispute := range state.Disputes {
@@ -148,7 +149,8 @@ func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Ti
 		}
 		return time.Time{}, false, nil
 	case timer.Closed > 0:
-		return state.ClosedAt, state.ClosedSeq == timer.Closed && state.AwaitsLot() && state.Lot.Seed.Sealed != nil, nil
+		tieAwaitsLot := state.ClosedSeq == timer.Closed && state.AwaitsLot() && state.Lot.Seed.Sealed != nil
+		return state.ClosedAt, tieAwaitsLot, nil
 	default:
 		sameVoteIsOpen := state.Phase == decision.Open && state.OpenedSeq == timer.Opened
 		return state.ClosesAt, sameVoteIsOpen && !state.ClosesAt.IsZero(), nil

@@ -19,10 +19,10 @@ import (
 // command to each of their groups, with the keys of all their texts there, and then lets the people service delete
 // the rest. Interrupted work starts again from the beginning; erasing twice changes nothing.
 
-var erasures = schedule{
-	interval: 5 * time.Second,
-	timeout:  2 * time.Minute, // reading a group with many years of records takes seconds
-	warning:  "clerk: failed to erase a person, retrying",
+var erasureSchedule = schedule{
+	interval:       5 * time.Second,
+	timeout:        2 * time.Minute, // reading a group with many years of records takes seconds
+	failureMessage: "clerk: failed to erase a person, retrying",
 }
 
 func (c *Clerk) eraseDuePeople(ctx context.Context) error {

@@ -34,7 +34,7 @@ const (
 func (c *Clerk) openingsHandler(log messaging.Logger) messaging.Handler {
 	const unlimited = -1
 	retry := middleware.Retry{
-		MaxRetries: unlimited, InitialInterval: firstPause, Multiplier: 2, MaxInterval: longestPause, Logger: log,
+		MaxRetries: unlimited, InitialInterval: minBackoff, Multiplier: 2, MaxInterval: maxBackoff, Logger: log,
 	}
 
 	return messaging.Handler{
@@ -50,15 +50,16 @@ func (c *Clerk) followLog(ctx context.Context, ws string) {
 		return (isDecision && eventTypes != ballotsOnly) || seq%positionInterval == 0
 	}
 
-	var next uint64 // 0 until the stored position is loaded
-	for pause := time.Duration(0); sleep(ctx, pause); pause = nextPause(pause) {
+	var nextSeq uint64 // 0 until the stored position is loaded
+	for pause := time.Duration(0); sleep(ctx, pause); pause = nextBackoff(pause) {
 		var err error
-		if next == 0 {
-			next, err = c.firstUnreadSequence(ctx, ws)
+		if nextSeq == 0 {
+			nextSeq, err = c.firstUnreadSequence(ctx, ws)
 		}
-		if from := next; err == nil {
-			next, err = c.commits.FollowLog(ctx, c.logAPI, ws, from, wanted)
-			if next > from {
+		if err == nil {
+			from := nextSeq
+			nextSeq, err = c.commits.FollowLog(ctx, c.logAPI, ws, from, wanted)
+			if nextSeq > from { // progress resets the backoff
 				pause = 0
 			}
 		}
@@ -70,8 +71,8 @@ func (c *Clerk) followLog(ctx context.Context, ws string) {
 		if decider.CodeOf(err) == eventlog.CodeHole {
 			level = slog.LevelError
 		}
-		c.logger.Log(ctx, level, "clerk: failed to read the log; later deadlines have no timer yet",
-			"workspace", ws, "next", next, "error", err)
+		c.logger.Log(ctx, level, "clerk: failed to read the event log; later deadlines have no timer yet",
+			"workspace", ws, "next", nextSeq, "error", err)
 	}
 }
 
@@ -102,7 +103,8 @@ func (c *Clerk) firstUnreadSequence(ctx context.Context, ws string) (uint64, err
 
 // handleCommit sets the timer that a commit calls for, and stores the position.
 func (c *Clerk) handleCommit(msg *message.Message) error {
-	ws, seq := msg.Metadata.Get(messaging.KeyWorkspace), messaging.Number(msg, messaging.KeySequence)
+	ws := msg.Metadata.Get(messaging.KeyWorkspace)
+	seq := messaging.Number(msg, messaging.KeySequence)
 	commit, err := eventlog.Decode(msg.Metadata.Get(messaging.KeySubject), msg.Payload)
 	if err != nil {
 		return fmt.Errorf("clerk: decode commit %s: %w", msg.UUID, err)

@@ -25,11 +25,11 @@ import (
 // them first, and forgetting.go erases those who do not return. After an interruption the remaining data is still
 // overdue; only the recorded count can then be too low.
 
-var retention = schedule{
-	firstDelay: 2 * time.Second, // so that it does not slow down the start
-	interval:   time.Hour,       // periods are months long
-	timeout:    30 * time.Minute,
-	warning:    "clerk: failed to erase overdue data, retrying",
+var retentionSchedule = schedule{
+	firstDelay:     2 * time.Second, // so that it does not slow down the start
+	interval:       time.Hour,       // periods are months long
+	timeout:        30 * time.Minute,
+	failureMessage: "clerk: failed to erase overdue data, retrying",
 }
 
 func (c *Clerk) eraseAllOverdue(ctx context.Context) error {
@@ -47,7 +47,7 @@ func (c *Clerk) eraseAllOverdue(ctx context.Context) error {
 		code := decider.CodeOf(err)
 		notReady := code == bus.CodeUnavailable || notRecordedCodes[code] // no service, or no record yet
 		if err != nil && !notReady {
-			return fmt.Errorf("workspace %s: %w", ws, err)
+			return fmt.Errorf("erase overdue data of workspace %s: %w", ws, err)
 		}
 	}
 
@@ -69,7 +69,8 @@ func (c *Clerk) eraseOverdue(ctx context.Context, ws string) (erased bool, err e
 		inactive.Seats = append(inactive.Seats,
 			&peoplev1.Seat{Workspace: ws, Initiative: seat.Initiative, Participant: seat.Participant})
 	}
-	if response, err := bus.Call(ctx, c.conn, peoplecall.ScheduleInactive, inactive); err != nil || response.Held {
+	scheduled, err := bus.Call(ctx, c.conn, peoplecall.ScheduleInactive, inactive)
+	if err != nil || scheduled.Held {
 		return false, err
 	}
 
@@ -107,8 +108,10 @@ func (c *Clerk) sendErasures(
 	var count uint32
 	for _, command := range commands {
 		receipt, err := c.record(ctx, ws, nil, command)
-		switch code := decider.CodeOf(err); {
-		case err != nil && (code == "" || code == bus.CodeUnavailable || ctx.Err() != nil):
+		code := decider.CodeOf(err)
+		mustStop := code == "" || code == bus.CodeUnavailable || ctx.Err() != nil
+		switch {
+		case err != nil && mustStop:
 			return count > 0, errors.Join(err, c.recordRetention(ctx, ws, data, count))
 		case err != nil:
 			c.logger.Error("clerk: the ledger refused to erase overdue data", "workspace", ws, "code", code)

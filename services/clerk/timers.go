@@ -29,11 +29,11 @@ import (
 // The ids are the same as in the subjects of the log.
 
 const (
-	streamTimers    = "TIMERS"
-	consumerDue     = "clerk"
-	subjectAt       = "timer.at."
-	subjectDue      = "timer.due."
-	subjectPosition = "timer.position."
+	streamTimers   = "TIMERS"
+	consumerDue    = "clerk"
+	pendingPrefix  = "timer.at."
+	duePrefix      = "timer.due."
+	positionPrefix = "timer.position."
 )
 
 const (
@@ -47,7 +47,7 @@ const (
 )
 
 const (
-	// ackWait is after how long the server redelivers a timer that a clerk took and did not acknowledge. It must
+	// ackWait is the time after which the server redelivers a timer that a clerk took and did not acknowledge. It must
 	// exceed all attempts of one delivery.
 	ackWait = time.Minute
 	// maxAckPending limits the unacknowledged timers, which include those that wait for a retry. With 1, a timer that
@@ -102,15 +102,16 @@ func (t timer) name() string {
 func (t timer) sequence() uint64 { return max(t.Opened, t.Proposed, t.Closed) }
 
 // id identifies the timer. Commits that it causes have it as their causation.
-func (t timer) id() string { return subjectDue + t.name() + "@" + strconv.FormatUint(t.sequence(), 10) }
+func (t timer) id() string { return duePrefix + t.name() + "@" + strconv.FormatUint(t.sequence(), 10) }
 
 // decodeTimer decodes a due timer.
 func decodeTimer(subject string, data []byte) (timer, error) {
-	ws, rest, hasDecision := strings.Cut(strings.TrimPrefix(subject, subjectDue), ".")
+	ws, rest, hasDecision := strings.Cut(strings.TrimPrefix(subject, duePrefix), ".")
 	decision, _, _ := strings.Cut(rest, ".")
 
 	t := timer{workspace: ws, decision: decision}
-	if !hasDecision || json.Unmarshal(data, &t) != nil || t.sequence() == 0 {
+	err := json.Unmarshal(data, &t)
+	if !hasDecision || err != nil || t.sequence() == 0 {
 		return timer{}, decider.Refuse(CodeTimerUnreadable, "subject", subject)
 	}
 
@@ -154,10 +155,10 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 
 	dueConfig := jetstream.ConsumerConfig{
 		Durable:       consumerDue,
-		FilterSubject: subjectDue + ">",
+		FilterSubject: duePrefix + ">",
 		AckPolicy:     jetstream.AckExplicitPolicy,
 		AckWait:       ackWait,
-		MaxDeliver:    -1,
+		MaxDeliver:    -1, // unlimited
 		MaxAckPending: maxAckPending,
 	}
 	t.due, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Consumer, error) {
@@ -205,11 +206,11 @@ func (ts *timers) set(ctx context.Context, t timer, deadline time.Time) error {
 		deadline = epoch
 	}
 
-	msg := nats.NewMsg(subjectAt + t.name())
+	msg := nats.NewMsg(pendingPrefix + t.name())
 	msg.Data = data
 	// The library's WithScheduleAt truncates to seconds, and so fires up to a second early.
 	msg.Header.Set(jetstream.ScheduleHeader, "@at "+deadline.UTC().Format(time.RFC3339Nano))
-	msg.Header.Set(jetstream.ScheduleTargetHeader, subjectDue+t.name())
+	msg.Header.Set(jetstream.ScheduleTargetHeader, duePrefix+t.name())
 
 	if _, err := ts.js.PublishMsg(ctx, msg); err != nil {
 		return fmt.Errorf("clerk: set timer %s: %w", t.id(), err)
@@ -224,8 +225,8 @@ func (ts *timers) storePosition(ctx context.Context, ws string, p position) erro
 		return fmt.Errorf("clerk: encode position: %w", err)
 	}
 
-	if _, err := ts.js.Publish(ctx, subjectPosition+ws, data); err != nil {
-		return fmt.Errorf("clerk: store position of %s: %w", ws, err)
+	if _, err := ts.js.Publish(ctx, positionPrefix+ws, data); err != nil {
+		return fmt.Errorf("clerk: store the event log position of workspace %s: %w", ws, err)
 	}
 
 	return nil
@@ -233,13 +234,16 @@ func (ts *timers) storePosition(ctx context.Context, ws string, p position) erro
 
 // loadPosition returns the stored position in a log, or the beginning if none is stored or it is unreadable.
 func (ts *timers) loadPosition(ctx context.Context, ws string) (position, error) {
-	msg, err := ts.stream.GetLastMsgForSubject(ctx, subjectPosition+ws)
-	if err != nil && !errors.Is(err, jetstream.ErrMsgNotFound) {
-		return position{}, fmt.Errorf("clerk: load position of %s: %w", ws, err)
+	msg, err := ts.stream.GetLastMsgForSubject(ctx, positionPrefix+ws)
+	if errors.Is(err, jetstream.ErrMsgNotFound) {
+		return position{}, nil
+	}
+	if err != nil {
+		return position{}, fmt.Errorf("clerk: load the event log position of workspace %s: %w", ws, err)
 	}
 
 	var stored position
-	if err != nil || json.Unmarshal(msg.Data, &stored) != nil {
+	if err := json.Unmarshal(msg.Data, &stored); err != nil {
 		return position{}, nil
 	}
 

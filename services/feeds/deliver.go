@@ -3,7 +3,6 @@ package feeds
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"time"
@@ -31,10 +30,9 @@ type delivery struct {
 var errWebhookEnded = errors.New("feeds: this webhook has ended")
 
 // resumeDeliveries starts the deliveries of every webhook that still has its secret. If its subscription ended
-// meanwhile, the first step deletes the secret.
+// meanwhile, the delivery's first step deletes the secret.
 func (s *Service) resumeDeliveries() error {
-	rows := s.store.query(s.ctx, `SELECT id FROM webhook WHERE length(secret) > 0`)
-	ids, err := sqlq.Values(rows, func(row *sql.Rows, id *string) error { return row.Scan(id) })
+	ids, err := s.store.query(s.ctx, `SELECT id FROM webhook WHERE length(secret) > 0`).Strings()
 	if err != nil {
 		return fmt.Errorf("feeds: list webhooks: %w", err)
 	}
@@ -60,13 +58,13 @@ func (s *Service) startDelivery(id string) {
 	}
 
 	ctx, cancel := context.WithCancel(s.ctx)
-	started := &delivery{wake: make(chan struct{}, 1), cancel: cancel, done: make(chan struct{})}
-	s.deliveries[id] = started
+	worker := &delivery{wake: make(chan struct{}, 1), cancel: cancel, done: make(chan struct{})}
+	s.deliveries[id] = worker
 
-	s.work.Go(func() {
-		defer close(started.done)
+	s.workers.Go(func() {
+		defer close(worker.done)
 		defer cancel()
-		s.runDelivery(ctx, id, started.wake)
+		s.runDelivery(ctx, id, worker.wake)
 
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -118,20 +116,21 @@ func (s *Service) deliverNext(ctx context.Context, id string) (wait time.Duratio
 
 	reader, err := s.readerByID(ctx, webhook.subscription)
 	if subscriptionEnded(err) {
-		return 0, s.wipeEnded(ctx, webhook.subscription, decider.CodeOf(err))
+		return 0, s.wipeEndedSubscription(ctx, webhook.subscription, decider.CodeOf(err))
 	}
 	if err != nil {
 		return 0, err
 	}
 
-	idle := min(longestRetry, reader.expires.Sub(s.clock())) // wakes up at the expiry, to delete the secret
+	idleWait := min(longestRetry, reader.expires.Sub(s.clock())) // wakes up at the expiry, to delete the secret
 	if !webhook.enabled {
-		return idle, nil
+		return idleWait, nil
 	}
 	if wait := webhook.nextAttempt.Sub(s.clock()); wait > 0 {
-		return min(wait, idle), nil
+		return min(wait, idleWait), nil
 	}
-	if found, err := s.resendDeadLetter(ctx, id); found || err != nil {
+	resent, err := s.resendDeadLetter(ctx, id)
+	if resent || err != nil {
 		return 0, err
 	}
 
@@ -140,7 +139,7 @@ func (s *Service) deliverNext(ctx context.Context, id string) (wait time.Duratio
 		return 0, err
 	}
 	if len(page.entries) > 0 {
-		return 0, s.attempt(ctx, id, page.entries[0], 0)
+		return 0, s.attemptDelivery(ctx, id, page.entries[0], 0)
 	}
 
 	if page.completeTo > webhook.cursor { // skips entries outside the subscription's scope
@@ -150,7 +149,7 @@ func (s *Service) deliverNext(ctx context.Context, id string) (wait time.Duratio
 		return 0, err
 	}
 
-	return idle, err
+	return idleWait, err
 }
 
 // resendDeadLetter resends the first dead letter that a manager asked for, and reports whether there was one.
@@ -172,12 +171,15 @@ func (s *Service) resendDeadLetter(ctx context.Context, id string) (found bool, 
 		return true, s.store.exec(ctx, "cancel resend",
 			`UPDATE dead_letter SET again = 0 WHERE webhook = ? AND n = ?`, id, int64(ref.number))
 	default:
-		return true, s.attempt(ctx, id, entries[0], resendRequests)
+		return true, s.attemptDelivery(ctx, id, entries[0], resendRequests)
 	}
 }
 
-// attempt passes an entry to the handler, which posts it and stores the outcome. resendRequests is 0 for a new entry.
-func (s *Service) attempt(ctx context.Context, id string, entry *feedv1.NumberedEntry, resendRequests uint64) error {
+// attemptDelivery passes an entry to the handler, which posts it and stores the outcome. resendRequests is 0 for a
+// new entry.
+func (s *Service) attemptDelivery(
+	ctx context.Context, id string, entry *feedv1.NumberedEntry, resendRequests uint64,
+) error {
 	payload, err := proto.Marshal(entry.Entry)
 	if err != nil {
 		return fmt.Errorf("encode entry %d: %w", entry.N, err)
@@ -188,14 +190,14 @@ func (s *Service) attempt(ctx context.Context, id string, entry *feedv1.Numbered
 	messaging.SetNumber(msg, keyNumber, entry.N)
 	messaging.SetNumber(msg, keyResendRequests, resendRequests)
 	if !s.attempts.Deliver(ctx, msg) {
-		return fmt.Errorf("the outcome of entry %d is not stored", entry.N)
+		return fmt.Errorf("failed to store the delivery result of entry %d", entry.N)
 	}
 
 	return nil
 }
 
-// wipeEnded deletes the secrets of all webhooks of an ended subscription. It returns errWebhookEnded.
-func (s *Service) wipeEnded(ctx context.Context, subscription, reason string) error {
+// wipeEndedSubscription deletes the secrets of all webhooks of an ended subscription. It returns errWebhookEnded.
+func (s *Service) wipeEndedSubscription(ctx context.Context, subscription, reason string) error {
 	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
 		_, err := s.wipeWebhooks(tx, subscription, reason)
 		return err

@@ -70,7 +70,7 @@ type Options struct {
 	Clock func() time.Time
 	// Retry returns the wait after the given number of failures. Nil means backoff.
 	Retry func(failures int) time.Duration
-	// Mirror stores subscriptions and numbers on a second machine before they are confirmed. Nil: there is none.
+	// Mirror stores subscriptions and numbers on a second machine before they are confirmed. It may be nil.
 	Mirror sqlite.Mirror
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
@@ -89,7 +89,7 @@ type Service struct {
 
 	ctx           context.Context // ends with Stop
 	cancel        context.CancelFunc
-	work          sync.WaitGroup
+	workers       sync.WaitGroup
 	changes       *nats.Subscription
 	stopEndpoints func()
 	stopRouter    func()
@@ -151,8 +151,8 @@ func (s *Service) startWork(ctx context.Context) (err error) {
 		return fmt.Errorf("feeds: subscribe to changes: %w", err)
 	}
 
-	s.work.Go(s.followViews)
-	s.work.Go(s.flushUsesPeriodically)
+	s.workers.Go(s.followViews)
+	s.workers.Go(s.flushUsesPeriodically)
 	if err := s.resumeDeliveries(); err != nil {
 		return err
 	}
@@ -183,7 +183,7 @@ func (s *Service) shutdown() error {
 	}
 
 	s.cancel()
-	s.work.Wait()
+	s.workers.Wait()
 	s.stopRouter()
 	s.client.CloseIdleConnections()
 
@@ -201,7 +201,7 @@ func (s *Service) followViews() {
 			s.log.Warn("feeds: failed to import entries from the views, retrying", "error", err)
 		}
 		if imported {
-			s.announce()
+			s.announceNewEntries()
 		}
 
 		select {
@@ -214,8 +214,8 @@ func (s *Service) followViews() {
 	}
 }
 
-// announce notifies waiting readers, here and in the gateway, of new entries.
-func (s *Service) announce() {
+// announceNewEntries notifies waiting readers, here and in the gateway, of new entries.
+func (s *Service) announceNewEntries() {
 	if err := s.options.Conn.Publish(announce.FeedEntries, nil); err != nil {
 		s.log.Warn("feeds: failed to announce new entries", "error", err)
 	}

@@ -27,7 +27,8 @@ func newClient(loopback bool, receivers ...netip.AddrPort) *http.Client {
 //
 // Refusals: feeds/webhook-url; feeds/webhook-address if the host is an internal address.
 func checkURL(address string, loopback bool, receivers ...netip.AddrPort) error {
-	switch malformed, internal := outside.Check(address, loopback, receivers...); {
+	malformed, internal := outside.Check(address, loopback, receivers...)
+	switch {
 	case malformed:
 		return decider.Refuse("feeds/webhook-url")
 	case internal:

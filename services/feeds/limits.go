@@ -26,7 +26,7 @@ const (
 	webhooksPerSubscription = 10
 )
 
-// liveSubscription is a live subscription with its number of webhooks.
+// liveSubscription is a subscription that is neither revoked nor expired, with its number of webhooks.
 type liveSubscription struct {
 	id         string
 	workspaces map[string]bool
@@ -87,10 +87,14 @@ func highestUsage(live []liveSubscription, workspaces map[string]bool) (maxSubsc
 // Refusals: feeds/subscriptions-too-many.
 func (s *Service) checkSubscriptionLimit(tx sqlq.Conn, scope *feedv1.FeedScope) error {
 	live, err := s.liveSubscriptions(tx)
+	if err != nil {
+		return err
+	}
+
 	if subscriptions, _ := highestUsage(live, scopeWorkspaces(scope)); subscriptions >= subscriptionsPerWorkspace {
 		return decider.Refuse("feeds/subscriptions-too-many", "most", strconv.Itoa(subscriptionsPerWorkspace))
 	}
-	return err
+	return nil
 }
 
 // checkWebhookLimit checks the limits within the transaction that adds a webhook.

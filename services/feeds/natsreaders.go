@@ -96,8 +96,8 @@ func (n *natsReaders) admit(ctx context.Context, newcomer bus.Newcomer) (bus.Adm
 		return bus.Admission{}, decider.Refuse("feeds/token-in-clear")
 	}
 
-	token := sha256.Sum256([]byte(newcomer.Token))
-	reader, err := n.service.readerByToken(ctx, token[:])
+	tokenHash := sha256.Sum256([]byte(newcomer.Token))
+	reader, err := n.service.readerByToken(ctx, tokenHash[:])
 	n.service.recordTokenUse(reader, feed.Network(newcomer.Host), err)
 
 	return bus.Admission{ID: reader.id, Until: reader.expires}, err
@@ -132,12 +132,13 @@ func (n *natsReaders) handleRequest(msg *nats.Msg) {
 	}
 
 	previous := n.requests[id][replySubject] // a new request on the same reply subject replaces the earlier one
+	atStreamLimit := len(n.requests[id]) >= requestsPerReader || n.activeRequests >= requestsInTotal
 	switch {
 	case !limiter.Allow():
 		n.service.notices.count(id, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
 		n.finish(replySubject, after, decider.Refuse("feeds/too-fast"))
 		return
-	case previous == nil && (len(n.requests[id]) >= requestsPerReader || n.activeRequests >= requestsInTotal):
+	case previous == nil && atStreamLimit:
 		n.finish(replySubject, after, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(requestsPerReader)))
 		return
 	case previous != nil:
@@ -153,7 +154,7 @@ func (n *natsReaders) handleRequest(msg *nats.Msg) {
 	}
 
 	n.requests[id][replySubject] = request
-	n.service.work.Go(func() {
+	n.service.workers.Go(func() {
 		defer n.release(id, replySubject, request)
 		n.streamEntries(ctx, id, replySubject, after)
 	})
@@ -227,7 +228,8 @@ func (n *natsReaders) streamEntries(ctx context.Context, id, replySubject string
 		}
 	}
 
-	if timedOut := ctx.Err() == context.DeadlineExceeded; timedOut && n.service.ctx.Err() == nil {
+	timedOut := ctx.Err() == context.DeadlineExceeded
+	if timedOut && n.service.ctx.Err() == nil {
 		n.finish(replySubject, after, nil)
 	}
 }
@@ -244,12 +246,12 @@ func (n *natsReaders) sendPage(ctx context.Context, id, replySubject string, aft
 		return page{}, err
 	}
 
-	next, err := n.service.order.pageAfter(ctx, reader.scope, after, limit)
+	nextPage, err := n.service.order.pageAfter(ctx, reader.scope, after, limit)
 	if err != nil || ctx.Err() != nil {
 		return page{}, cmp.Or(err, ctx.Err())
 	}
 
-	for _, entry := range next.entries {
+	for _, entry := range nextPage.entries {
 		msg := nats.NewMsg(replySubject)
 		msg.Header.Set("content-type", feed.CloudEventType) // lower case, as in the NATS binding of CloudEvents
 		if msg.Data, err = feed.CloudEvent(site, entry); err != nil {
@@ -260,7 +262,7 @@ func (n *natsReaders) sendPage(ctx context.Context, id, replySubject string, aft
 		}
 	}
 
-	return next, nil
+	return nextPage, nil
 }
 
 // finish ends a request: it sends the number after which to continue, or the reason why the reader cannot.
@@ -272,6 +274,6 @@ func (n *natsReaders) finish(replySubject string, after uint64, reason error) {
 	}
 
 	if err := n.nc.PublishMsg(msg); err != nil {
-		n.service.log.Warn("feeds: failed to end the request of a reader on NATS", "error", err)
+		n.service.log.Warn("feeds: failed to send the final message to a NATS reader", "error", err)
 	}
 }

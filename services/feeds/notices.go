@@ -90,10 +90,11 @@ func (n *notices) recordNetwork(subscription, network string) {
 	n.networks[subscription][hash] = true
 }
 
-// recordTokenUse records from which network a token was used, or that it was used after its end. err is the result
-// of readerByToken.
+// recordTokenUse records from which network a token was used, or that it was used after its revocation or expiry.
+// err is the result of readerByToken.
 func (s *Service) recordTokenUse(reader reader, network string, err error) {
-	switch code := decider.CodeOf(err); {
+	code := decider.CodeOf(err)
+	switch {
 	case err == nil:
 		s.notices.recordNetwork(reader.id, network)
 	case code == "feeds/token-revoked", code == "feeds/token-expired":
@@ -136,11 +137,11 @@ func (n *notices) write(ctx context.Context, now time.Time, usesByToken map[stri
 		}
 
 		for id, uses := range usesByToken {
-			many, err := addDailyUses(tx, id, day, uses.times)
+			becameUnusual, err := addDailyUses(tx, id, day, uses.times)
 			if err != nil {
 				return err
 			}
-			if many {
+			if becameUnusual {
 				pending[unusualUse{id, feedv1.NoticeKind_NOTICE_KIND_MANY_USES}]++
 			}
 		}
@@ -164,7 +165,7 @@ func (n *notices) write(ctx context.Context, now time.Time, usesByToken map[stri
 	})
 }
 
-// storeNetwork stores a network and reports whether it is new. The first network of a subscription is not.
+// storeNetwork stores a network and reports whether it is new. A subscription's first network does not count as new.
 func storeNetwork(tx sqlq.Conn, id, hash string) (bool, error) {
 	var stored, matching int
 	const query = `SELECT count(*), count(*) FILTER (WHERE hash = ?) FROM network WHERE subscription = ?`
@@ -183,9 +184,9 @@ func storeNetwork(tx sqlq.Conn, id, hash string) (bool, error) {
 // addDailyUses adds uses to a day's count and reports whether this made them unusually many. The first day has no
 // earlier one to compare with.
 func addDailyUses(tx sqlq.Conn, id string, day int64, times uint64) (bool, error) {
-	var busiest, today sql.NullInt64
+	var busiestEarlierDay, today sql.NullInt64
 	err := tx.Query(`SELECT max(uses) FILTER (WHERE day < ?), max(uses) FILTER (WHERE day = ?)
-		FROM day WHERE subscription = ?`, day, day, id).Scan(&busiest, &today)
+		FROM day WHERE subscription = ?`, day, day, id).Scan(&busiestEarlierDay, &today)
 	if err != nil {
 		return false, err
 	}
@@ -196,8 +197,9 @@ func addDailyUses(tx sqlq.Conn, id string, day int64, times uint64) (bool, error
 		return false, err
 	}
 
-	limit := max(manyUsesFactor*busiest.Int64, manyUsesMinimum)
-	return busiest.Valid && today.Int64 < limit && today.Int64+int64(times) >= limit, nil
+	threshold := max(manyUsesFactor*busiestEarlierDay.Int64, manyUsesMinimum)
+	crossedThreshold := today.Int64 < threshold && today.Int64+int64(times) >= threshold
+	return busiestEarlierDay.Valid && crossedThreshold, nil
 }
 
 // list returns the notices of a subscription, newest first.

@@ -31,11 +31,11 @@ import (
 const (
 	// pageSize is how many entries one request to the views returns, and how many a reader gets at once.
 	pageSize = 100
-	// cachedEntries is how many entries are cached for the many readers of the newest ones, and cacheTTL for how
-	// long. So an erasure takes effect after cacheTTL at the latest.
-	cachedEntries, cacheTTL = 4096, time.Minute
-	// cachedPages is how many pages of newest entries are cached, as references of at most 100 entries each.
-	cachedPages = 1024
+	// entryCacheSize is how many entries are cached for the many readers of the newest ones. cacheTTL limits how long,
+	// so an erasure takes effect after cacheTTL at the latest.
+	entryCacheSize, cacheTTL = 4096, time.Minute
+	// pageCacheSize is how many pages of newest entries are cached, as references of at most 100 entries each.
+	pageCacheSize = 1024
 	// maxNumber limits a reader's cursor, so that it fits SQLite's signed integers.
 	maxNumber = 1 << 62
 )
@@ -73,12 +73,12 @@ type refPage struct {
 func newOrder(
 	store *store, nc *nats.Conn, clock func() time.Time, authority func(context.Context) (string, error),
 ) (*order, error) {
-	entryCache, err := lru.New[uint64, cachedEntry](cachedEntries)
+	entryCache, err := lru.New[uint64, cachedEntry](entryCacheSize)
 	if err != nil {
 		return nil, err
 	}
 
-	pageCache, err := lru.New[string, refPage](cachedPages)
+	pageCache, err := lru.New[string, refPage](pageCacheSize)
 	return &order{
 		store: store, nc: nc, clock: clock, authority: authority, wake: make(chan struct{}, 1), entryCache: entryCache,
 		pageCache: pageCache, changed: map[string]bool{}, allChanged: true,
@@ -153,8 +153,8 @@ func (o *order) importWorkspace(ctx context.Context, ws string) (imported bool, 
 func (o *order) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEntry) error {
 	numbers := make([]uint64, len(entries))
 	err := sqlq.Write(ctx, o.store.db, func(tx sqlq.Conn) error {
-		var last int64
-		if err := tx.Query(`SELECT coalesce(max(n), 0) FROM entry`).Scan(&last); err != nil {
+		var lastNumber int64
+		if err := tx.Query(`SELECT coalesce(max(n), 0) FROM entry`).Scan(&lastNumber); err != nil {
 			return err
 		}
 
@@ -168,10 +168,10 @@ func (o *order) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEnt
 				}
 			}
 
-			last++
-			numbers[i] = uint64(last)
+			lastNumber++
+			numbers[i] = uint64(lastNumber)
 			err := tx.Exec(`INSERT INTO entry (n, workspace, seq, released, initiative, area, outcome)
-				VALUES (?, ?, ?, ?, ?, ?, ?)`, last, entry.Workspace, int64(entry.Sequence), int64(released.Released),
+				VALUES (?, ?, ?, ?, ?, ?, ?)`, lastNumber, entry.Workspace, int64(entry.Sequence), int64(released.Released),
 				entry.Initiative, int64(entry.Area), outcome)
 			if err != nil {
 				return err
@@ -181,12 +181,12 @@ func (o *order) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEnt
 		return nil
 	})
 	if err != nil {
-		return wrap("number entries", err)
+		return wrap("assign numbers to entries", err)
 	}
 
 	for i, released := range entries {
 		if !released.Withheld {
-			o.entryCache.Add(numbers[i], cachedEntry{released.Entry, o.clock()})
+			o.entryCache.Add(numbers[i], cachedEntry{entry: released.Entry, cachedAt: o.clock()})
 		}
 	}
 
@@ -196,7 +196,8 @@ func (o *order) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEnt
 // firstSequence returns the sequence of the first entry about the same decision. For a malformed id it returns 0,
 // which matches no entry.
 func firstSequence(entry *feedv1.Entry) uint64 {
-	seq, _ := strconv.ParseUint(entry.About[strings.LastIndex(entry.About, ":")+1:], 10, 63)
+	lastField := entry.About[strings.LastIndex(entry.About, ":")+1:]
+	seq, _ := strconv.ParseUint(lastField, 10, 63)
 	return seq
 }
 
@@ -216,7 +217,7 @@ type page struct {
 // pageAfter returns the entries of a scope after a number, in order. completeTo is the last number that the page
 // covers, even if no entry matched.
 func (o *order) pageAfter(ctx context.Context, scope *feedv1.FeedScope, after uint64, limit int) (page, error) {
-	refs, scanned, more, err := o.scan(ctx, scope, `n > ? ORDER BY n`, after, limit)
+	refs, lastScanned, more, err := o.scan(ctx, scope, `n > ? ORDER BY n`, after, limit)
 	if err != nil {
 		return page{}, err
 	}
@@ -229,10 +230,10 @@ func (o *order) pageAfter(ctx context.Context, scope *feedv1.FeedScope, after ui
 		return page{entries: entries, completeTo: refs[covered].number - 1, more: true}, nil
 	}
 
-	return page{entries: entries, completeTo: max(after, scanned), more: more}, nil
+	return page{entries: entries, completeTo: max(after, lastScanned), more: more}, nil
 }
 
-// pageBefore returns the newest entries of a scope below a number, newest first. 0 means the newest of all.
+// pageBefore returns the newest entries of a scope below a number, newest first. If before is 0, there is no bound.
 func (o *order) pageBefore(ctx context.Context, scope *feedv1.FeedScope, before uint64, limit int) (page, error) {
 	var collected []*feedv1.NumberedEntry
 	for { // withheld entries take no space in the page
@@ -299,7 +300,7 @@ func (o *order) findPage(
 	if before == 0 {
 		const nextNumber = `SELECT coalesce(max(n), 0) + 1 FROM entry`
 		if err := o.store.query(ctx, nextNumber).Scan(&before); err != nil {
-			return result, wrap("read last number", err)
+			return result, wrap("read the last entry number", err)
 		}
 	}
 
@@ -315,8 +316,10 @@ func (o *order) findPage(
 
 	// Scans without a match are skipped: an empty page would end the feed for the client.
 	result.more = true
-	for from := before; result.more && len(result.refs) == 0; {
-		if result.refs, from, result.more, err = o.scan(ctx, scope, `n < ? ORDER BY n DESC`, from, limit); err != nil {
+	from := before
+	for result.more && len(result.refs) == 0 {
+		result.refs, from, result.more, err = o.scan(ctx, scope, `n < ? ORDER BY n DESC`, from, limit)
+		if err != nil {
 			return result, err
 		}
 	}
@@ -328,7 +331,7 @@ func (o *order) findPage(
 // scan returns the entries of a scope, the last number it read, and whether there are more rows.
 func (o *order) scan(
 	ctx context.Context, scope *feedv1.FeedScope, where string, from uint64, limit int,
-) (refs []entryRef, scanned uint64, more bool, err error) {
+) (refs []entryRef, lastScanned uint64, more bool, err error) {
 	rows, err := o.store.db.Read().QueryContext(ctx,
 		`SELECT n, workspace, seq, initiative, area, outcome FROM entry WHERE `+where+` LIMIT ?`,
 		int64(min(from, maxNumber)), maxScanRows+1)
@@ -346,16 +349,17 @@ func (o *order) scan(
 		}
 
 		matches := feed.Matches(scope, ref.workspace, initiative, area, outcome)
-		if rowsRead == maxScanRows || matches && len(refs) == limit {
-			return refs, scanned, true, nil
+		pageIsFull := matches && len(refs) == limit
+		if rowsRead == maxScanRows || pageIsFull {
+			return refs, lastScanned, true, nil
 		}
 		if matches {
 			refs = append(refs, ref)
 		}
-		scanned = ref.number
+		lastScanned = ref.number
 	}
 
-	return refs, scanned, false, rows.Err()
+	return refs, lastScanned, false, rows.Err()
 }
 
 // read returns the content of entries with their public ids, without those whose initiative is not public. It asks
@@ -399,7 +403,8 @@ func (o *order) readWorkspace(
 ) error {
 	request := &feedv1.FeedEntriesRequest{Workspace: ws}
 	for _, i := range indexes {
-		if cached, ok := o.entryCache.Get(refs[i].number); ok && o.clock().Sub(cached.cachedAt) < cacheTTL {
+		cached, ok := o.entryCache.Get(refs[i].number)
+		if ok && o.clock().Sub(cached.cachedAt) < cacheTTL {
 			found[i] = &feedv1.ReleasedEntry{Entry: cached.entry}
 			request.Cached = append(request.Cached, refs[i].seq)
 			continue
@@ -424,7 +429,7 @@ func (o *order) readWorkspace(
 		}
 		found[i] = released
 		if !released.Withheld {
-			o.entryCache.Add(refs[i].number, cachedEntry{released.Entry, o.clock()})
+			o.entryCache.Add(refs[i].number, cachedEntry{entry: released.Entry, cachedAt: o.clock()})
 		}
 	}
 

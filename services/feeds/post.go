@@ -48,7 +48,7 @@ const (
 	keyWebhook        = "webhook"
 	keyNumber         = "number"
 	keyResendRequests = "resend_requests" // how often a manager asked to resend the dead letter; 0 for a new entry
-	keyStatus         = "status"          // with which the receiver rejected the entry
+	keyStatus         = "status"          // HTTP status with which the receiver rejected the entry
 )
 
 // errRejected sends a message to the poison queue, which is the table of dead letters.
@@ -56,7 +56,7 @@ var errRejected = errors.New("feeds: the receiver rejected the entry")
 
 func (s *Service) webhookHandler() messaging.Handler {
 	isRejected := func(err error) bool { return errors.Is(err, errRejected) }
-	// Only an empty topic is an error.
+	// The constructor fails only for an empty topic.
 	poisonQueue, _ := middleware.PoisonQueueWithFilter(deadLetterQueue{s}, "dead_letter", isRejected)
 
 	return messaging.Handler{
@@ -90,7 +90,8 @@ func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error
 
 	isResend := messaging.Number(msg, keyResendRequests) > 0
 	isLastAttempt := webhook.failures+1 >= maxAttempts
-	switch verdict := classify(response.status); {
+	verdict := classify(response.status)
+	switch {
 	case verdict == accepted && isResend:
 		return s.store.exec(ctx, "delete dead letter",
 			`DELETE FROM dead_letter WHERE webhook = ? AND n = ?`, webhook.id, int64(entry.N))
@@ -99,7 +100,7 @@ func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error
 	case verdict == rejected && (isResend || isLastAttempt):
 		messaging.SetNumber(msg, keyStatus, uint64(response.status))
 		return errRejected
-	case isLastAttempt, verdict == endpointGone && !isResend:
+	case isLastAttempt || (verdict == endpointGone && !isResend):
 		return s.disable(ctx, webhook.id, failureCode(response.status, postErr), response.status)
 	default:
 		nextAttempt := s.clock().Add(max(s.options.Retry(webhook.failures+1), response.retryAfter))
@@ -140,10 +141,10 @@ func (s *Service) storeDeadLetter(ctx context.Context, msg *message.Message) err
 	number := int64(messaging.Number(msg, keyNumber))
 	status := int(messaging.Number(msg, keyStatus))
 
-	if served := int64(messaging.Number(msg, keyResendRequests)); served > 0 { // later requests remain
+	if servedRequests := int64(messaging.Number(msg, keyResendRequests)); servedRequests > 0 { // later requests stay
 		return s.store.exec(ctx, "update dead letter",
 			`UPDATE dead_letter SET again = again - ?, status = ?, at = ? WHERE webhook = ? AND n = ?`,
-			served, status, s.clock().Unix(), id, number)
+			servedRequests, status, s.clock().Unix(), id, number)
 	}
 
 	var letters int
@@ -188,7 +189,7 @@ func (s *Service) postEntry(ctx context.Context, webhook target, entry *feedv1.N
 
 // post signs and posts a message. It returns the response, or an error if there was none.
 func (s *Service) post(ctx context.Context, webhook target, id string, body []byte) (response, error) {
-	keys, err := s.store.signers(ctx, webhook.id, webhook.subscription)
+	keys, err := s.store.signingKeys(ctx, webhook.id, webhook.subscription)
 	if err != nil {
 		return response{}, err
 	}
@@ -212,7 +213,8 @@ func (s *Service) post(ctx context.Context, webhook target, id string, body []by
 	}
 	_, _ = io.CopyN(io.Discard, reply.Body, maxResponseBytes)
 
-	return response{reply.StatusCode, parseRetryAfter(reply.Header.Get("Retry-After"), s.clock())}, reply.Body.Close()
+	retryAfter := parseRetryAfter(reply.Header.Get("Retry-After"), s.clock())
+	return response{status: reply.StatusCode, retryAfter: retryAfter}, reply.Body.Close()
 }
 
 // parseRetryAfter parses Retry-After, in seconds or as a date (RFC 9110, 10.2.3). It returns 0 if the value is invalid
@@ -229,7 +231,8 @@ func parseRetryAfter(header string, now time.Time) time.Duration {
 
 // backoff returns the wait after the given number of failures.
 func backoff(failures int) time.Duration {
-	wait := min(longestRetry, firstRetry<<min(failures-1, 20))
+	const maxDoublings = 20 // prevents an overflow
+	wait := min(longestRetry, firstRetry<<min(failures-1, maxDoublings))
 	return wait/2 + rand.N(wait/2)
 }
 
@@ -239,12 +242,12 @@ type verdict int
 const (
 	accepted     verdict = iota // 2xx
 	rejected                    // 4xx: the receiver rejects this message
-	failed                      // no response, 5xx, a redirect, or one of receiverNotReady
+	failed                      // no response, 5xx, a redirect, or one of receiverNotReadyStatuses
 	endpointGone                // 410: the receiver wants no more messages
 )
 
-// receiverNotReady lists the 4xx statuses that concern the receiver's setup or load, not the message.
-var receiverNotReady = []int{
+// receiverNotReadyStatuses lists the 4xx statuses that concern the receiver's setup or load, not the message.
+var receiverNotReadyStatuses = []int{
 	http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound, http.StatusRequestTimeout, http.StatusConflict,
 	http.StatusTooEarly, http.StatusTooManyRequests,
 }
@@ -255,7 +258,7 @@ func classify(status int) verdict {
 		return accepted
 	case status == http.StatusGone:
 		return endpointGone
-	case status >= 400 && status < 500 && !slices.Contains(receiverNotReady, status):
+	case status >= 400 && status < 500 && !slices.Contains(receiverNotReadyStatuses, status):
 		return rejected
 	default:
 		return failed
@@ -264,7 +267,8 @@ func classify(status int) verdict {
 
 // failureCode returns the stable code for a failed attempt, or "" if the receiver accepted the message.
 func failureCode(status int, err error) string {
-	switch verdict := classify(status); {
+	verdict := classify(status)
+	switch {
 	case verdict == accepted:
 		return ""
 	case verdict == endpointGone:

@@ -37,7 +37,7 @@ func publicKey(key ed25519.PrivateKey) string {
 	return publicPrefix + base64.StdEncoding.EncodeToString(public)
 }
 
-// sign adds the three headers. The first key must be the subscription's.
+// sign sets the id, timestamp and signature headers of Standard Webhooks. The first key must be the subscription's.
 func sign(
 	header http.Header, endpoint, id string, now time.Time, body []byte, secret string, keys ...ed25519.PrivateKey,
 ) error {
@@ -47,18 +47,18 @@ func sign(
 	}
 
 	timestamp := strconv.FormatInt(now.Unix(), 10)
-	signed := append([]byte(id+"."+timestamp+"."), body...)
+	signedText := append([]byte(id+"."+timestamp+"."), body...)
 	encode := base64.StdEncoding.EncodeToString
 
 	mac := hmac.New(sha256.New, secretKey)
-	mac.Write(signed)
+	mac.Write(signedText)
 	signatures := "v1," + encode(mac.Sum(nil))
 	if len(keys) > 0 {
-		digest := sha256.Sum256(append([]byte(endpoint+"."), signed...))
+		digest := sha256.Sum256(append([]byte(endpoint+"."), signedText...))
 		signatures += " v2a," + encode(ed25519.Sign(keys[0], digest[:]))
 	}
 	for _, key := range keys {
-		signatures += " v1a," + encode(ed25519.Sign(key, signed))
+		signatures += " v1a," + encode(ed25519.Sign(key, signedText))
 	}
 
 	header.Set("Webhook-Id", id)

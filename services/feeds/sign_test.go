@@ -52,7 +52,7 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	newer := uuid.Must(uuid.NewV7()).String()
 
 	keys := func(webhook, subscription string) (publicKeys []string) {
-		signers, err := store.signers(t.Context(), webhook, subscription)
+		signers, err := store.signingKeys(t.Context(), webhook, subscription)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -79,7 +79,7 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	}
 
 	header, body := http.Header{}, []byte(`{}`)
-	signers, err := store.signers(t.Context(), older, "one")
+	signers, err := store.signingKeys(t.Context(), older, "one")
 	if err != nil {
 		t.Fatal(err)
 	}

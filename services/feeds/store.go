@@ -44,7 +44,7 @@ type store struct {
 	key vault.Key
 
 	mu              sync.Mutex
-	permanentValues map[string][]byte // cache of the table fixed, whose values never change
+	permanentValues map[string][]byte // cache of the table "fixed", whose values never change
 }
 
 // openStore opens or creates the database and its key.
@@ -64,9 +64,8 @@ func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
 		return nil, err
 	}
 
-	if s.db, err = sqlite.Open(filepath.Join(dir, databaseFile), sqlite.Options{
-		Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror,
-	}); err != nil {
+	options := sqlite.Options{Durable: true, SecureDelete: true, Schema: schema, Mirror: mirror}
+	if s.db, err = sqlite.Open(filepath.Join(dir, databaseFile), options); err != nil {
 		return s, err
 	}
 
@@ -76,7 +75,7 @@ func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
 		[]byte(localAuthority))
 }
 
-// openKey reads the key. It creates one only if there is no database yet, which would need the earlier key.
+// openKey reads the key. It creates a missing key only if there is no database, whose content needs the old key.
 func openKey(path string, databaseExists bool) (key vault.Key, err error) {
 	info, err := os.Stat(path)
 	switch {
@@ -247,8 +246,8 @@ func (s *store) subscriptionKeysSince(ctx context.Context) (time.Time, error) {
 	return time.UnixMilli(millis), nil
 }
 
-// signers returns the keys that sign messages to a webhook, the subscription's first.
-func (s *store) signers(ctx context.Context, webhook, subscription string) ([]ed25519.PrivateKey, error) {
+// signingKeys returns the keys that sign messages to a webhook, the subscription's first.
+func (s *store) signingKeys(ctx context.Context, webhook, subscription string) ([]ed25519.PrivateKey, error) {
 	subscriptionKey, err := s.subscriptionKey(ctx, subscription)
 	if err != nil {
 		return nil, err
@@ -264,7 +263,8 @@ func (s *store) signers(ctx context.Context, webhook, subscription string) ([]ed
 		return nil, decider.Refuse("feeds/unknown")
 	}
 
-	if seconds, nanos := id.Time().UnixTime(); !time.Unix(seconds, nanos).Before(since) {
+	createdAt := time.Unix(id.Time().UnixTime()) // a version 7 UUID contains its creation time
+	if !createdAt.Before(since) {
 		return []ed25519.PrivateKey{subscriptionKey}, nil
 	}
 

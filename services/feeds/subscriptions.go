@@ -18,10 +18,10 @@ import (
 )
 
 const (
-	// defaultDays is the default lifetime of a token, and maxDays the maximum.
-	defaultDays, maxDays = 90, 366
-	maxLabelLength       = 80
-	maxPlaces            = 500
+	// defaultLifetimeDays and maxLifetimeDays apply to tokens.
+	defaultLifetimeDays, maxLifetimeDays = 90, 366
+	maxLabelLength                       = 80
+	maxPlaces                            = 500
 	// defaultEntries is the default number of entries in a response, and maxEntries the maximum.
 	defaultEntries, maxEntries = 50, 500
 	hashBytes                  = 32
@@ -40,17 +40,19 @@ type tokenUses struct {
 // Refusals: feeds/label-too-long, feeds/days-out-of-range, feeds/scope-too-large, feeds/scope-without-workspace,
 // feeds/scope-malformed, feeds/subscriptions-too-many.
 func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeRequest) (*feedv1.Subscription, error) {
-	days := cmp.Or(request.Days, defaultDays)
+	days := cmp.Or(request.Days, defaultLifetimeDays)
 	label := typed.Line(request.Label)
 	places := len(request.Scope.GetPlaces())
 
-	switch excess := typed.Over(label, maxLabelLength); {
+	excess := typed.Over(label, maxLabelLength)
+	switch {
 	case len(request.Token) != hashBytes:
 		return nil, decider.Refuse("query/unreadable")
 	case excess > 0:
 		return nil, decider.Refuse("feeds/label-too-long", "over", fmt.Sprint(excess), "most", fmt.Sprint(maxLabelLength))
-	case days > maxDays:
-		return nil, decider.Refuse("feeds/days-out-of-range", "found", fmt.Sprint(days), "most", fmt.Sprint(maxDays))
+	case days > maxLifetimeDays:
+		return nil, decider.Refuse("feeds/days-out-of-range",
+			"found", fmt.Sprint(days), "most", fmt.Sprint(maxLifetimeDays))
 	case places > maxPlaces:
 		return nil, decider.Refuse("feeds/scope-too-large", "found", fmt.Sprint(places), "most", fmt.Sprint(maxPlaces))
 	}
@@ -58,7 +60,7 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 	if err := checkScope(request.Scope); err != nil {
 		return nil, err
 	}
-	if _, err := s.authority(ctx); err != nil { // fix the authority now: from here on clients may read ids
+	if _, err := s.authority(ctx); err != nil { // store the authority now: from here on clients may read ids
 		return nil, err
 	}
 
@@ -157,7 +159,8 @@ func (s *Service) scanSubscription(row *sql.Rows, subscription *feedv1.Subscript
 	}
 
 	label, err := s.store.unseal(subscription.Id, "label", sealedLabel)
-	subscription.Label, subscription.Scope = typed.Line(label), &feedv1.FeedScope{}
+	subscription.Label = typed.Line(label)
+	subscription.Scope = &feedv1.FeedScope{}
 	return cmp.Or(err, proto.Unmarshal(encodedScope, subscription.Scope))
 }
 
@@ -180,7 +183,7 @@ func (s *Service) revoke(ctx context.Context, request *feedv1.SubscriptionReques
 		s.stopDelivery(id)
 	}
 
-	s.announce()
+	s.announceNewEntries()
 	if s.natsReaders != nil {
 		if err := s.natsReaders.door.Dismiss(ctx, request.Id); err != nil { // the reader gets no more entries in any case
 			s.log.Warn("feeds: failed to disconnect a revoked reader", "subscription", request.Id, "error", err)
@@ -222,7 +225,8 @@ func (s *Service) findReader(ctx context.Context, where string, arg any) (found 
 		return found, decider.Refuse("feeds/token-expired")
 	}
 
-	found.scope, found.expires = &feedv1.FeedScope{}, time.Unix(expires, 0)
+	found.scope = &feedv1.FeedScope{}
+	found.expires = time.Unix(expires, 0)
 	return found, proto.Unmarshal(encodedScope, found.scope)
 }
 
@@ -278,7 +282,8 @@ func (s *Service) readPage(
 		read = s.order.pageBefore
 	}
 
-	page, err := read(ctx, scope, cursor, int(min(cmp.Or(limit, defaultEntries), maxEntries)))
+	pageLimit := min(cmp.Or(limit, defaultEntries), maxEntries)
+	page, err := read(ctx, scope, cursor, int(pageLimit))
 	return &feedv1.PullResponse{Entries: page.entries, Scope: scope, CompleteTo: page.completeTo, More: page.more}, err
 }
 

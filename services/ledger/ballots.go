@@ -26,8 +26,9 @@ func (l *Ledger) handleBallots(ctx context.Context, batch *commandv1.CommandBatc
 			continue
 		}
 
-		target := aggregateRef{workspace, keys[0]}
-		if cmd.GetCastBallots() == nil || accepted != nil && target != vote {
+		target := aggregateRef{workspace: workspace, Key: keys[0]}
+		isAnotherVote := accepted != nil && target != vote
+		if cmd.GetCastBallots() == nil || isAnotherVote {
 			return nil, errNotACommand
 		}
 

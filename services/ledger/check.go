@@ -34,15 +34,15 @@ func checkBatch(batch *commandv1.CommandBatch) (workspace string, keys []aggrega
 			return "", nil, withCommandIndex(decider.Refuse("command/not-for-the-log"), i)
 		}
 
-		target, key, err := aggregate.Of(cmd)
+		cmdWorkspace, key, err := aggregate.Of(cmd)
 		if err != nil {
 			return "", nil, withCommandIndex(err, i)
 		}
 
 		if workspace == "" {
-			workspace = target
+			workspace = cmdWorkspace
 		}
-		if target != workspace {
+		if cmdWorkspace != workspace {
 			return "", nil, withCommandIndex(decider.Refuse("command/of-another-workspace"), i)
 		}
 		if hasClearText(cmd.ProtoReflect()) {
@@ -55,11 +55,11 @@ func checkBatch(batch *commandv1.CommandBatch) (workspace string, keys []aggrega
 	return workspace, keys, nil
 }
 
-var textName = (&commandv1.Text{}).ProtoReflect().Descriptor().FullName()
+var textMessageName = (&commandv1.Text{}).ProtoReflect().Descriptor().FullName()
 
 // hasClearText reports whether the command contains an unencrypted text. The log stores sealed texts only.
 func hasClearText(m protoreflect.Message) bool {
-	if m.Descriptor().FullName() == textName {
+	if m.Descriptor().FullName() == textMessageName {
 		t, ok := m.Interface().(*commandv1.Text)
 		return ok && t.GetSealed() == nil
 	}
@@ -67,7 +67,7 @@ func hasClearText(m protoreflect.Message) bool {
 	found := false
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
-		case f.Message() == nil || f.IsMap():
+		case f.Message() == nil || f.IsMap(): // scalars and maps contain no Text
 		case f.IsList():
 			for i := range v.List().Len() {
 				found = found || hasClearText(v.List().Get(i).Message())

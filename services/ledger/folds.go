@@ -59,7 +59,7 @@ func (f *foldCache) applyStored(
 
 	fold := cached.Clone()
 	for i, seq := range sequences {
-		if fold.Apply(seq, pending[i].Commit) != nil {
+		if err := fold.Apply(seq, pending[i].Commit); err != nil {
 			f.cache.Remove(foldKey{workspace, fold.Key})
 			return
 		}
@@ -73,8 +73,8 @@ const maxAtomicBatch = 1000
 
 // applyBatch applies new commits to the cached folds; last is the sequence of the last commit. Sequences of a batch
 // larger than maxAtomicBatch are not predictable: the folds are then evicted, and the next use replays them.
-func (f *foldCache) applyBatch(workspace string, pending []eventlog.Pending, last uint64) {
-	updated := map[foldKey]*aggregate.Aggregate{}
+func (f *foldCache) applyBatch(workspace string, pending []eventlog.Pending, lastSeq uint64) {
+	updated := map[foldKey]*aggregate.Aggregate{} // nil: evict the fold
 	for i, p := range pending {
 		key := foldKey{workspace, aggregate.Key{Kind: aggregate.Kind(p.Commit.Aggregate), ID: p.Commit.AggregateId}}
 		fold, seen := updated[key]
@@ -84,9 +84,11 @@ func (f *foldCache) applyBatch(workspace string, pending []eventlog.Pending, las
 			}
 		}
 
-		sequence := last - uint64(len(pending)-1-i)
-		if fold != nil && fold.Apply(sequence, p.Commit) != nil {
-			fold = nil
+		sequence := lastSeq - uint64(len(pending)-1-i)
+		if fold != nil {
+			if err := fold.Apply(sequence, p.Commit); err != nil {
+				fold = nil
+			}
 		}
 
 		updated[key] = fold

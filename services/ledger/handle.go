@@ -29,15 +29,15 @@ var (
 // conflict.
 const maxAttempts = 7
 
-// backOff waits before a further attempt. The first follows at once. In a cluster the server that responds to reads may
+// backOff waits after a failed attempt, except after the first. In a cluster the server that responds to reads may
 // lag behind the one that refused the append, by a moment, or by a second after it has restarted.
-func backOff(ctx context.Context, try int) {
-	if try == 1 {
+func backOff(ctx context.Context, attempt int) {
+	if attempt == 1 {
 		return
 	}
 	select {
 	case <-ctx.Done():
-	case <-time.After(firstBackOff << (try - 2)):
+	case <-time.After(firstBackOff << (attempt - 2)):
 	}
 }
 
@@ -64,7 +64,8 @@ func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*co
 		return nil, err
 	}
 
-	if len(batch.Commands) == 1 && !aggregate.Spreads(batch.Commands[0]) && keys[0].Kind != aggregate.Workspace {
+	isSingleAggregate := len(batch.Commands) == 1 && !aggregate.Spreads(batch.Commands[0])
+	if isSingleAggregate && keys[0].Kind != aggregate.Workspace {
 		if err := l.checkDiskSpace(); err != nil {
 			return nil, err
 		}
@@ -94,18 +95,22 @@ func (l *Ledger) handleBatch(
 	if err := l.checkDiskSpace(); err != nil {
 		return nil, err
 	}
-	defer l.writing.lock(slices.Compact(lockKeys))()
+	unlock := l.writeLocks.lock(slices.Compact(lockKeys))
+	defer unlock()
 
-	for try, firstTry := 1, true; ; try, firstTry = try+1, false {
+	isSingleAggregate := len(batch.Commands) == 1 && !aggregate.Spreads(batch.Commands[0])
+	firstTry := true
+	for attempt := 1; ; attempt++ {
 		receipt, err := l.decideAndAppend(ctx, workspace, batch, keys, firstTry)
-		if !isConflict(err) || try == maxAttempts {
+		if !isConflict(err) || attempt == maxAttempts {
 			return receipt, err
 		}
+		firstTry = false
 
-		backOff(ctx, try)
-		if len(batch.Commands) == 1 && !aggregate.Spreads(batch.Commands[0]) { // its queue waits meanwhile
-			if l.catchUp(ctx, aggregateRef{workspace, keys[0]}) {
-				try = 0
+		backOff(ctx, attempt)
+		if isSingleAggregate { // catching up is faster than a replay, and the aggregate's queue is waiting
+			if advanced := l.catchUp(ctx, aggregateRef{workspace, keys[0]}); advanced {
+				attempt = 0 // no server lags, so the backoff starts again
 			}
 			continue
 		}
@@ -132,11 +137,11 @@ func (l *Ledger) relatedAggregates(
 
 	related := slices.Clone(keys)
 	for i, cmd := range batch.Commands {
-		more, err := aggregate.Together(keys[i], cmd, load)
+		others, err := aggregate.Together(keys[i], cmd, load)
 		if err != nil {
 			return nil, err
 		}
-		related = append(related, more...)
+		related = append(related, others...)
 	}
 
 	return related, nil
@@ -157,7 +162,8 @@ func (l *Ledger) decideAndAppend(
 	receipt := &commandv1.Receipt{}
 
 	for i, cmd := range batch.Commands {
-		if firstTry && createsAggregate(cmd) && tx.folds[keys[i]] == nil && l.cache.get(workspace, keys[i]) == nil {
+		assumeNew := firstTry && createsAggregate(cmd)
+		if assumeNew && tx.folds[keys[i]] == nil && l.cache.get(workspace, keys[i]) == nil {
 			l.cache.put(workspace, keys[i], aggregate.New(keys[i]))
 		}
 
@@ -177,8 +183,10 @@ func (l *Ledger) decideAndAppend(
 		}
 
 		events, err := aggregate.Decide(state, cmd, tx.load, now)
-		if len(events) == 0 && firstTry && len(batch.Commands) == 1 && l.evictStaleFolds(ctx, workspace, tx.loadedAt) {
-			return nil, errConflict
+		if len(events) == 0 && firstTry && len(batch.Commands) == 1 { // a stale fold may explain the lack of events
+			if evicted := l.evictStaleFolds(ctx, workspace, tx.loadedAt); evicted {
+				return nil, errConflict
+			}
 		}
 		if err != nil {
 			return nil, withCommandIndex(err, i)
@@ -209,13 +217,13 @@ func (l *Ledger) decideAndAppend(
 		p.Commit.RecordedAt = timestamppb.New(now)
 	}
 
-	last, err := l.append(ctx, workspace, tx.pending)
+	lastSeq, err := l.append(ctx, workspace, tx.pending)
 	if err != nil {
 		return nil, err
 	}
 
-	l.cache.applyBatch(workspace, tx.pending, last)
-	receipt.Sequence = max(receipt.Sequence, last)
+	l.cache.applyBatch(workspace, tx.pending, lastSeq)
+	receipt.Sequence = max(receipt.Sequence, lastSeq)
 	receipt.Commits = uint32(len(tx.pending))
 
 	return receipt, nil
@@ -263,10 +271,13 @@ func commitAwaitsAnswer(a *aggregate.Aggregate, seq uint64) *bool {
 // evictStaleFolds evicts folds to which another ledger has appended meanwhile, and reports whether there were any. On
 // such a fold a command may be refused wrongly, or seem to change nothing. The log cannot detect that, because nothing
 // is appended. A fold that cannot be checked counts as stale.
-func (l *Ledger) evictStaleFolds(ctx context.Context, workspace string, loadedAt map[aggregate.Key]uint64) (evicted bool) {
+func (l *Ledger) evictStaleFolds(
+	ctx context.Context, workspace string, loadedAt map[aggregate.Key]uint64,
+) (evicted bool) {
 	for key, seq := range loadedAt {
 		newer, err := l.log.LoadLatest(ctx, workspace, string(key.Kind), key.ID, seq)
-		if len(newer) > 0 || err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
+		checkFailed := err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace
+		if len(newer) > 0 || checkFailed {
 			l.cache.evict(workspace, []aggregate.Key{key})
 			evicted = true
 		}

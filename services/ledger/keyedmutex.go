@@ -41,7 +41,8 @@ func (k *keyedMutex) lock(keys []string) (unlock func()) {
 		defer k.mu.Unlock()
 		for i, mutex := range locked {
 			mutex.Unlock()
-			if mutex.waiters--; mutex.waiters == 0 {
+			mutex.waiters--
+			if mutex.waiters == 0 {
 				delete(k.held, keys[i])
 			}
 		}

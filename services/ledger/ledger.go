@@ -46,7 +46,7 @@ type Ledger struct {
 	clock          func() time.Time
 	logger         *slog.Logger
 	cache          *foldCache
-	writing        keyedMutex
+	writeLocks     keyedMutex
 	queues         queues
 	times          recordedTimes
 	checkDiskSpace func() error

@@ -116,8 +116,10 @@ func (l *Ledger) takeQueued(target aggregateRef) []*queuedCommand {
 // serve decides the commands of one aggregate together. If that panics, it decides each one alone, so that only the
 // faulty command fails.
 func (l *Ledger) serve(target aggregateRef, commands []*queuedCommand) {
-	if len(commands) > 1 && l.runWithoutPanic(func() { l.serveTogether(target, commands) }) {
-		return
+	if len(commands) > 1 {
+		if ok := l.runRecovering(func() { l.serveTogether(target, commands) }); ok {
+			return
+		}
 	}
 
 	for _, queued := range commands {
@@ -127,15 +129,15 @@ func (l *Ledger) serve(target aggregateRef, commands []*queuedCommand) {
 
 		batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{queued.cmd}}
 		handle := func() { queued.finish(l.handleBatch(queued.ctx, target.workspace, batch, []aggregate.Key{target.Key})) }
-		if !l.runWithoutPanic(handle) {
+		if ok := l.runRecovering(handle); !ok {
 			queued.finish(nil, decider.Refuse(bus.CodeInternal, "service", bus.Ledger))
 		}
 	}
 }
 
-// runWithoutPanic runs f and reports whether it returned without a panic. It logs only the panic's type and stack,
+// runRecovering runs f and reports whether it returned without a panic. It logs only the panic's type and stack,
 // because the message may quote a command.
-func (l *Ledger) runWithoutPanic(f func()) (ok bool) {
+func (l *Ledger) runRecovering(f func()) (ok bool) {
 	defer func() {
 		if p := recover(); p != nil {
 			l.logger.Error("ledger: panic while deciding a command",
@@ -159,30 +161,33 @@ func (l *Ledger) serveTogether(target aggregateRef, commands []*queuedCommand) {
 		return
 	}
 
-	ctx, cancel := latestDeadline(commands)
+	ctx, cancel := contextUntilLatestDeadline(commands)
 	defer cancel()
-	defer l.writing.lock([]string{lockKey(target.workspace, target.Key)})()
+	unlock := l.writeLocks.lock([]string{lockKey(target.workspace, target.Key)})
+	defer unlock()
 
-	for try, firstTry := 1, true; len(commands) > 0; try, firstTry = try+1, false {
+	firstTry := true
+	for attempt := 1; len(commands) > 0; attempt++ {
 		unanswered, err := l.decideRound(ctx, target, commands, firstTry)
-		if !isConflict(err) || try == maxAttempts {
+		if !isConflict(err) || attempt == maxAttempts {
 			for _, queued := range unanswered {
 				queued.finish(nil, err)
 			}
 			return
 		}
+		firstTry = false
 
-		backOff(ctx, try)
-		if l.catchUp(ctx, target) { // no server lags: pauses would only let the other ledger win again
-			try = 0
+		backOff(ctx, attempt)
+		if advanced := l.catchUp(ctx, target); advanced {
+			attempt = 0 // no server lags, and longer pauses would only let the other ledger win again
 		}
 
 		commands = unanswered
 	}
 }
 
-// latestDeadline returns a context that ends at the latest deadline of all waiting clients.
-func latestDeadline(commands []*queuedCommand) (context.Context, context.CancelFunc) {
+// contextUntilLatestDeadline returns a context that ends at the latest deadline of all waiting clients.
+func contextUntilLatestDeadline(commands []*queuedCommand) (context.Context, context.CancelFunc) {
 	latest := time.Time{}
 	for _, queued := range commands {
 		deadline, ok := queued.ctx.Deadline()
@@ -214,10 +219,11 @@ func (l *Ledger) decideRound(
 	}
 	defer done()
 
-	trial, loadedAt := cached.Clone(), map[aggregate.Key]uint64{target.Key: cached.Seq}
+	trialFold := cached.Clone()
+	loadedAt := map[aggregate.Key]uint64{target.Key: cached.Seq}
 	load := func(key aggregate.Key) (*aggregate.Aggregate, error) {
 		if key == target.Key {
-			return trial, nil
+			return trialFold, nil
 		}
 		fold, err := l.fold(ctx, target.workspace, key)
 		if err == nil {
@@ -233,7 +239,7 @@ func (l *Ledger) decideRound(
 		queued.receipt, queued.err = &commandv1.Receipt{Sequence: cached.Seq}, nil
 		queued.commitsNeeded = len(pending)
 
-		if seq, already := cached.Holds(queued.cmd.Id); already {
+		if seq, repeated := cached.Holds(queued.cmd.Id); repeated {
 			queued.receipt.Sequence, queued.commitsNeeded = seq, 0
 			queued.receipt.AwaitsAnswer = commitAwaitsAnswer(cached, seq)
 			continue
@@ -244,9 +250,10 @@ func (l *Ledger) decideRound(
 			continue
 		}
 
-		events, err := aggregate.Decide(trial, queued.cmd, load, now)
+		events, err := aggregate.Decide(trialFold, queued.cmd, load, now)
 		if err != nil {
-			queued.err, anyWithoutCommit = withCommandIndex(err, 0), true
+			queued.err = withCommandIndex(err, 0)
+			anyWithoutCommit = true
 			continue
 		}
 
@@ -255,39 +262,42 @@ func (l *Ledger) decideRound(
 			continue
 		}
 
-		commit := nextCommit(trial, queued.cmd, queued.cmd.Id, queued.cmd.Causation, events)
+		commit := nextCommit(trialFold, queued.cmd, queued.cmd.Id, queued.cmd.Causation, events)
 		commit.RecordedAt = timestamppb.New(now)
 		pending = append(pending, eventlog.Pending{Commit: commit, After: cached.Seq})
 
-		if err := trial.Apply(cached.Seq, commit); err != nil {
+		if err := trialFold.Apply(cached.Seq, commit); err != nil {
 			return commands, err
 		}
 
-		queued.receipt.Commits, queued.receipt.AwaitsAnswer = 1, awaitsAnswer(events)
+		queued.receipt.Commits = 1
+		queued.receipt.AwaitsAnswer = awaitsAnswer(events)
 		queued.commitsNeeded = len(pending)
 		committedBy[queued.cmd.Id] = queued
 	}
 
-	if anyWithoutCommit && firstTry && l.evictStaleFolds(ctx, target.workspace, loadedAt) {
-		return commands, errConflict
+	if anyWithoutCommit && firstTry {
+		if evicted := l.evictStaleFolds(ctx, target.workspace, loadedAt); evicted {
+			return commands, errConflict
+		}
 	}
 
-	stored, err := l.log.AppendEach(ctx, target.workspace, pending)
-	l.cache.applyStored(target.workspace, cached, pending, stored)
+	storedSeqs, err := l.log.AppendEach(ctx, target.workspace, pending)
+	l.cache.applyStored(target.workspace, cached, pending, storedSeqs)
 
-	return finishStored(commands, stored), err
+	return finishStored(commands, storedSeqs), err
 }
 
 // finishStored replies to the commands whose commits are stored, at the given sequences, and returns the others.
-func finishStored(commands []*queuedCommand, stored []uint64) (unanswered []*queuedCommand) {
+func finishStored(commands []*queuedCommand, storedSeqs []uint64) (unanswered []*queuedCommand) {
 	for _, queued := range commands {
-		if queued.commitsNeeded > len(stored) {
+		if queued.commitsNeeded > len(storedSeqs) {
 			unanswered = append(unanswered, queued)
 			continue
 		}
 
 		if queued.commitsNeeded > 0 {
-			queued.receipt.Sequence = stored[queued.commitsNeeded-1]
+			queued.receipt.Sequence = storedSeqs[queued.commitsNeeded-1]
 		}
 		if queued.err != nil {
 			queued.receipt = nil

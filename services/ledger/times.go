@@ -30,7 +30,7 @@ func (l *Ledger) beginRecording(ctx context.Context, workspace string) (at time.
 	return l.times.begin(workspace, l.clock, func() (time.Time, error) { return l.log.Recorded(ctx, workspace) })
 }
 
-// begin calls lastRecorded once per workspace, for the latest time in the log.
+// begin implements beginRecording. It calls lastRecorded once per workspace, for the latest time in the log.
 func (t *recordedTimes) begin(
 	workspace string, clock func() time.Time, lastRecorded func() (time.Time, error),
 ) (at time.Time, done func(), err error) {
@@ -70,11 +70,14 @@ func (t *recordedTimes) begin(
 
 	shared.inFlight++
 
-	return shared.at, func() {
+	done = func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		if shared.inFlight--; shared.inFlight == 0 {
+		shared.inFlight--
+		if shared.inFlight == 0 {
 			shared.idle.Broadcast()
 		}
-	}, nil
+	}
+
+	return shared.at, done, nil
 }

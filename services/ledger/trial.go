@@ -16,7 +16,7 @@ type writeProbe struct {
 	err error
 }
 
-// probeWrite reports whether the ledger can record a command now.
+// probeWrite returns an error if the ledger cannot record a command now.
 func (l *Ledger) probeWrite(ctx context.Context) error {
 	if err := l.checkDiskSpace(); err != nil {
 		return err

@@ -8,7 +8,7 @@ const (
 	changed       = "changed."
 	accessChanged = "left."
 
-	// AllChanges matches every subject that begins as Changed does.
+	// AllChanges matches every subject with the prefix of Changed's subjects.
 	AllChanges = changed + ">"
 	// AnyInitiative matches exactly the subjects of Changed.
 	AnyInitiative = changed + "*.*"

@@ -103,7 +103,7 @@ var (
 		"invite_organisations", forGateway)
 )
 
-// Evaluators' work, and the log of who read what.
+// Evaluators' work, and the access log.
 var (
 	Coding            = declare[*peoplev1.CodingRequest, *peoplev1.CodingResponse]("coding", forGateway)
 	ListCodings       = declare[*peoplev1.CodingsRequest, *peoplev1.CodingsResponse]("codings", forGateway)
