@@ -68,7 +68,7 @@ func Replay(ctx context.Context, nc *nats.Conn, dir string) (ReplayReport, error
 			report.Equal, report.Difference = false, workspaceID+", "+difference
 		}
 
-		report.Workspaces = append(report.Workspaces, ReplayedWorkspace{workspaceID, commits})
+		report.Workspaces = append(report.Workspaces, ReplayedWorkspace{Workspace: workspaceID, Commits: commits})
 		report.Commits += commits
 	}
 
@@ -92,15 +92,15 @@ func firstDifference(a, b []byte) string {
 		return ""
 	}
 
-	equal := 0
-	for equal < min(len(a), len(b)) && a[equal] == b[equal] {
-		equal++
+	commonPrefixLen := 0
+	for commonPrefixLen < min(len(a), len(b)) && a[commonPrefixLen] == b[commonPrefixLen] {
+		commonPrefixLen++
 	}
 
-	return fmt.Sprintf("line %d of the dump", 1+bytes.Count(a[:equal], []byte("\n")))
+	return fmt.Sprintf("line %d of the dump", 1+bytes.Count(a[:commonPrefixLen], []byte("\n")))
 }
 
-// Rebuild folds a workspace's log into new tables in dir, which must not have them yet. It returns the number of commits.
+// Rebuild folds a workspace's log into new tables in dir, and returns the number of commits. The tables must not exist.
 func Rebuild(ctx context.Context, nc *nats.Conn, dir, workspaceID string) (uint64, error) {
 	log, err := eventlog.New(nc)
 	if err != nil {

@@ -64,15 +64,15 @@ func Follow(ctx context.Context, options Options) (*Views, error) {
 }
 
 // Serve answers queries until Stop. It fails if a method of package query has no handler.
-func (v *Views) Serve(ctx context.Context) error { return v.serve(ctx, route(v.store)) }
+func (v *Views) Serve(ctx context.Context) error { return v.serve(ctx, newRoutes(v.store)) }
 
-// routes are the queries of all features.
+// routes has the query endpoints of all features, and the function that fills their caches at the start.
 type routes struct {
 	endpoints []bus.Endpoint
 	warmUp    func(ctx context.Context, yield func())
 }
 
-func route(s *store.Store) routes {
+func newRoutes(s *store.Store) routes {
 	roleQueries := roles.New(s)
 	evaluationQueries := evaluation.New(s, roleQueries)
 

@@ -20,7 +20,7 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-var features = []viewstest.Feature{func(s *store.Store) []bus.Endpoint { return route(s).endpoints }}
+var features = []viewstest.Feature{func(s *store.Store) []bus.Endpoint { return newRoutes(s).endpoints }}
 
 func TestStartFailsIfAQueryHasNoHandler(t *testing.T) {
 	t.Parallel()
@@ -31,7 +31,7 @@ func TestStartFailsIfAQueryHasNoHandler(t *testing.T) {
 	}
 	defer func() { _ = views.Stop() }()
 
-	incomplete := route(views.store)
+	incomplete := newRoutes(views.store)
 	incomplete.endpoints = slices.DeleteFunc(incomplete.endpoints, func(e bus.Endpoint) bool {
 		return e.Method.Subject == query.Lot.Subject
 	})

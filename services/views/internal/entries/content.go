@@ -64,7 +64,7 @@ func readRecord(ctx context.Context, ws *store.Workspace, row entryRow) (*entryR
 	return record, errors.Join(errs, err, proto.Unmarshal(body, record.commit))
 }
 
-// entry returns what feeds may publish about the decision.
+// entry builds the feed entry from the publishable facts of the decision.
 func (r *entryRecord) entry(workspaceID string, decrypt present.Decrypt) *feedv1.Entry {
 	initiativeID, sessionID, _ := decision.Split(r.decisionID)
 	lastEvent := slices.MaxFunc(r.commit.Events, func(a, b *eventv1.Event) int {
@@ -136,7 +136,8 @@ func (r *entryRecord) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
 	}
 }
 
-// addRoles adds the roles of groups, and to the first entry the figures. A second version of them could be compared.
+// addRoles adds the roles of groups. Only the first entry gets the figures, because the difference between two versions
+// of them could reveal a vote.
 func (r *entryRecord) addRoles(entry *feedv1.Entry) {
 	published := &figures{}
 	if r.isFirst() {
@@ -161,8 +162,8 @@ func (r *entryRecord) addRoles(entry *feedv1.Entry) {
 	}
 }
 
-// isPublishable reports whether a group's role may be published: for users unless the group is one person, for a
-// constituency from the threshold for small counts on.
+// isPublishable reports whether a group's role may be published. That of the users may, unless they are exactly one
+// person. A constituency needs at least threshold members.
 func isPublishable(party *role.Party, threshold int) bool {
 	if party.Users {
 		return len(party.Members) != 1

@@ -107,9 +107,9 @@ func addChoice(tally disclosure.Tally, choice eventv1.Choice) disclosure.Tally {
 	return tally
 }
 
-// power returns the power of a group only if its size is published, because under a known rule each follows from the
-// other. For users in the strict sense it also checks that their power does not reveal how few of them the
-// department employs.
+// power formats the power of a group, or returns "" if it must stay hidden. Under a known rule, power and size follow
+// from each other, so the size must be published. For users in the strict sense, the power must also not reveal how few
+// of them the department employs.
 func (f *figures) power(party *role.Party, power *big.Rat) string {
 	isHidden := func(code string) bool {
 		_, published := f.publishedSizes[code]

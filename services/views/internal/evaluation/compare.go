@@ -112,7 +112,7 @@ func compareIndependent(ctx context.Context, first, second *selection, resp *api
 
 // distribution counts the decisions of a department by role.
 func (s *selection) distribution(ctx context.Context, d department) (map[role.Role]int, error) {
-	result, err := s.aggregate(ctx, d, aggregation{level: evidence.ByWorkspace, minDecisions: 1})
+	result, err := s.aggregate(ctx, d, aggregateOptions{level: evidence.ByWorkspace, minDecisions: 1})
 	if err != nil || len(result.totals) == 0 {
 		return nil, err
 	}

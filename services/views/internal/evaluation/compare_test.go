@@ -74,7 +74,7 @@ func TestRegion_FiguresOfAnEarlierDayStay(t *testing.T) {
 	}
 	defer release()
 	for id, want := range map[string]string{"dsm-new": "", "dsm-none": "workspace/unknown"} {
-		err := checkNames(past, &apiv1.EvidencePeriod{Departments: []string{id}}, nil)
+		err := checkPeriodFilters(past, &apiv1.EvidencePeriod{Departments: []string{id}}, nil)
 		viewstest.Equal(t, "refusal of "+id+" in an earlier state of knowledge", decider.CodeOf(err), want)
 	}
 

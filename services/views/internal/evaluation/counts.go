@@ -19,19 +19,19 @@ import (
 
 // countQuery selects the part of a department's ledger that the counts (table tally) can answer.
 type countQuery struct {
-	ws          *store.Workspace
-	who         string
-	initiatives []string // all that match the filter
-	filtered    bool     // true if others do not match
-	sessionKind int32
-	from, to    int64 // from is inclusive, to exclusive; unix ms
+	ws               *store.Workspace
+	who              string
+	initiatives      []string // all that match the filter
+	omitsInitiatives bool     // the filter excludes at least one initiative
+	sessionKind      int32
+	from, to         int64 // from is inclusive, to exclusive; unix ms
 }
 
 // farFuture is later than any closing time.
 const farFuture = int64(1) << 60
 
-// countQuery converts the selection for one department. It returns nil if the counts cannot answer: they cover only
-// the current state, and no single sessions.
+// countQuery converts the selection to a query of one department's counts. It returns nil if the counts cannot answer
+// the request: they cover only the current state, and no single sessions.
 func (s *selection) countQuery(ctx context.Context, d department) (*countQuery, error) {
 	if s.Session != "" || s.WithDecisions {
 		return nil, nil
@@ -59,7 +59,7 @@ func (s *selection) countQuery(ctx context.Context, d department) (*countQuery, 
 			matches(s.Stage, group.stage) {
 			c.initiatives = append(c.initiatives, group.id)
 		} else {
-			c.filtered = true
+			c.omitsInitiatives = true
 		}
 	}
 
@@ -82,7 +82,7 @@ func matches[T comparable](filter, value T) bool {
 	return filter == zero || filter == value
 }
 
-// ledgerExtent is what a department's ledger covers.
+// ledgerExtent has the initiatives and the latest times in a department's ledger.
 type ledgerExtent struct {
 	initiatives []initiativeFacets
 	// lastEvent is the latest event that the stored roles of closed decisions use, and lastClosed the latest decision
@@ -129,20 +129,21 @@ func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, 
 	}
 
 	firstMonth, endMonth := int64(0), farFuture // of the whole months; endMonth is exclusive
-	var partialMonths [][2]int64
+	type timeRange struct{ from, to int64 }
+	var partialMonths []timeRange
 	if c.from > 0 {
 		firstMonth = tables.MonthNumber(c.from-1) + 1
-		partialMonths = append(partialMonths, [2]int64{c.from, min(c.to, tables.MonthStart(firstMonth))})
+		partialMonths = append(partialMonths, timeRange{from: c.from, to: min(c.to, tables.MonthStart(firstMonth))})
 	}
 	if c.to < farFuture {
 		endMonth = max(tables.MonthNumber(c.to), firstMonth)
-		partialMonths = append(partialMonths, [2]int64{max(c.from, tables.MonthStart(endMonth)), c.to})
+		partialMonths = append(partialMonths, timeRange{from: max(c.from, tables.MonthStart(endMonth)), to: c.to})
 	}
 
 	initiativeColumn, monthColumn, tallyRows := "''", "0", "initiative <> ''"
 	if groupBy.initiative {
 		initiativeColumn = "initiative"
-	} else if !c.filtered {
+	} else if !c.omitsInitiatives {
 		tallyRows = "initiative = ''" // the rows that count all initiatives together
 	}
 	if groupBy.month {
@@ -153,7 +154,7 @@ func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, 
 		WHERE who = ? AND `+tallyRows+` AND month >= ? AND month < ?`, c.who, firstMonth, endMonth)
 
 	for _, partial := range partialMonths {
-		if from, to := partial[0], partial[1]; from < to && err == nil {
+		if from, to := partial.from, partial.to; from < to && err == nil {
 			var more []roleCount
 			more, err = c.sum(ctx, `SELECT `+initiativeColumn+`, ?, role, reason, count(*) FROM ledger
 				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, tables.MonthNumber(from), c.who, from, to)
@@ -167,7 +168,8 @@ func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, 
 // sum completes a query for the columns of roleCount with the filter and the grouping, and runs it.
 func (c *countQuery) sum(ctx context.Context, query string, args ...any) ([]roleCount, error) {
 	filter, filterArgs := c.filter()
-	query, args = query+filter+" GROUP BY 1, 2, 3, 4", append(args, filterArgs...)
+	query += filter + " GROUP BY 1, 2, 3, 4"
+	args = append(args, filterArgs...)
 
 	return store.Cached(c.ws, query+fmt.Sprint(args...), func() ([]roleCount, error) {
 		var row roleCount
@@ -178,14 +180,15 @@ func (c *countQuery) sum(ctx context.Context, query string, args ...any) ([]role
 
 // filter returns the SQL conditions for initiatives and kind of session, each with a leading AND.
 func (c *countQuery) filter() (conditions string, args []any) {
-	if c.filtered {
+	if c.omitsInitiatives {
 		conditions = " AND initiative IN (" + tables.Repeat("?", len(c.initiatives)) + ")"
 		for _, id := range c.initiatives {
 			args = append(args, id)
 		}
 	}
 	if c.sessionKind != 0 {
-		conditions, args = conditions+" AND kind = ?", append(args, c.sessionKind)
+		conditions += " AND kind = ?"
+		args = append(args, c.sessionKind)
 	}
 
 	return conditions, args
@@ -197,10 +200,10 @@ func (c roleCount) quarter() string {
 
 // aggregateCounts aggregates one department from the counts. ok is false if they cannot answer.
 func (s *selection) aggregateCounts(
-	ctx context.Context, d department, how aggregation,
+	ctx context.Context, d department, options aggregateOptions,
 ) (totals []evidence.Aggregate, ok bool, err error) {
-	groupBy := grouping{initiative: how.level == evidence.ByInitiative, month: how.level == evidence.ByQuarter}
-	if how.level != evidence.ByWorkspace && !groupBy.initiative && !groupBy.month {
+	groupBy := grouping{initiative: options.level == evidence.ByInitiative, month: options.level == evidence.ByQuarter}
+	if options.level != evidence.ByWorkspace && !groupBy.initiative && !groupBy.month {
 		return nil, false, nil
 	}
 
@@ -222,21 +225,22 @@ func (s *selection) aggregateCounts(
 		} else if groupBy.month {
 			key += "/" + count.quarter()
 		}
-		tallies[key], months[key] = append(tallies[key], count.Tally), append(months[key], count.month)
+		tallies[key] = append(tallies[key], count.Tally)
+		months[key] = append(months[key], count.month)
 	}
 
 	for _, key := range slices.Sorted(maps.Keys(tallies)) {
-		total := evidence.OverTallies(key, tallies[key], how.minDecisions)
-		if how.withExamples {
-			narrowed := *query
+		total := evidence.OverTallies(key, tallies[key], options.minDecisions)
+		if options.withExamples {
+			rowQuery := *query
 			if groupBy.initiative {
-				narrowed.initiatives = []string{strings.TrimPrefix(key, d.ID+"/")}
+				rowQuery.initiatives = []string{strings.TrimPrefix(key, d.ID+"/")}
 			} else if groupBy.month {
-				narrowed.from = max(query.from, tables.MonthStart(slices.Min(months[key])))
-				narrowed.to = min(query.to, tables.MonthStart(slices.Max(months[key])+1))
+				rowQuery.from = max(query.from, tables.MonthStart(slices.Min(months[key])))
+				rowQuery.to = min(query.to, tables.MonthStart(slices.Max(months[key])+1))
 			}
 
-			latest, err := narrowed.latestDecisions(ctx, total.Best, total.Worst)
+			latest, err := rowQuery.latestDecisions(ctx, total.Best, total.Worst)
 			if err != nil {
 				return nil, false, err
 			}
@@ -254,9 +258,11 @@ func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role)
 		return nil, nil
 	}
 
-	kindFilter, args := "", []any{c.who, c.from, c.to, string(best), string(worst)}
+	args := []any{c.who, c.from, c.to, string(best), string(worst)}
+	kindFilter := ""
 	if c.sessionKind != 0 {
-		kindFilter, args = " AND ledger.kind = ?6", append(args, c.sessionKind)
+		kindFilter = " AND ledger.kind = ?6"
+		args = append(args, c.sessionKind)
 	}
 	for _, id := range c.initiatives {
 		args = append(args, id)
@@ -295,7 +301,7 @@ type pagedDecision struct {
 // it adds nothing and returns false.
 func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleLedgerResponse) (ok bool, err error) {
 	var candidates []pagedDecision
-	var selected, matching int
+	var selectedCount, matchingCount int
 	for _, d := range s.departments {
 		query, err := s.countQuery(ctx, d)
 		if query == nil {
@@ -309,9 +315,9 @@ func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleL
 
 		var matchingCounts []roleCount
 		for _, count := range counts {
-			selected += count.N
+			selectedCount += count.N
 			if s.matchesRole(count.Role, !count.Reason.Excludes()) {
-				matching += count.N
+				matchingCount += count.N
 				matchingCounts = append(matchingCounts, count)
 			}
 		}
@@ -330,10 +336,10 @@ func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleL
 			return cmp.Or(cmp.Compare(b.closedAt, a.closedAt), cmp.Compare(a.workspace, b.workspace),
 				cmp.Compare(a.rowID, b.rowID))
 		})
-		candidates = page(candidates, s.Skip, s.Limit)
+		candidates = paginate(candidates, s.Skip, s.Limit)
 	}
 
-	resp.Decisions, resp.Total = uint32(selected), uint32(matching)
+	resp.Decisions, resp.Total = uint32(selectedCount), uint32(matchingCount)
 	for _, d := range candidates {
 		total := evidence.OverTallies(d.workspace+"/"+d.id, []evidence.Tally{d.Tally}, 1)
 		if total.Best != "" {
@@ -345,8 +351,8 @@ func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleL
 	return true, nil
 }
 
-// readPage reads the requested page of a single department; of several, each one's rows up to the end of the page.
-// counts are those that match the role filter, by month.
+// readPage reads one department's rows: the requested page if it is the only department, otherwise all rows up to the
+// end of that page. counts are the monthly counts that match the role filter.
 func (s *selection) readPage(ctx context.Context, query countQuery, counts []roleCount) ([]pagedDecision, error) {
 	byMonth, roles := map[int64]int{}, map[tables.GroupRole]bool{}
 	for _, count := range counts {
@@ -399,7 +405,8 @@ func (s *selection) roleCounts(ctx context.Context, d department, groupBy groupi
 	counts := make([]roleCount, len(lines))
 	for i, line := range lines {
 		tally := evidence.Tally{Role: line.Role, Reason: line.Reason, N: 1}
-		counts[i] = roleCount{line.Initiative, tables.MonthNumber(line.ClosedAt.UnixMilli()), tally}
+		month := tables.MonthNumber(line.ClosedAt.UnixMilli())
+		counts[i] = roleCount{initiative: line.Initiative, month: month, Tally: tally}
 	}
 
 	return counts, err

@@ -42,7 +42,7 @@ func New(s *store.Store, roleQueries *roles.Queries) *Queries {
 	return &Queries{
 		store: s, roles: roleQueries,
 		readings:  tables.NewCache[readingKey, cachedReading](maxReadings),
-		joined:    tables.NewCache[joinedKey, joinedReading](maxJoined),
+		joined:    tables.NewCache[joinedKey, joinedReading](maxJoinedReadings),
 		pastRoles: tables.NewCache[pastRoleKey, pastRole](maxPastRoles),
 	}
 }
@@ -73,19 +73,21 @@ func (q *Queries) WarmUp(ctx context.Context, yield func()) {
 		yield()
 		_, err := s.reading(ctx, department{Workspace: ws})
 		if err == nil {
-			_, err = s.aggregate(ctx, department{Workspace: ws}, aggregation{level: evidence.ByWorkspace, withExamples: true})
+			options := aggregateOptions{level: evidence.ByWorkspace, withExamples: true}
+			_, err = s.aggregate(ctx, department{Workspace: ws}, options)
 		}
 
 		if err != nil {
 			if ctx.Err() == nil {
-				q.store.Logger.Warn("views: failed to warm up a workspace", "workspace", ws.ID, "error", err)
+				q.store.Logger.Warn("views: failed to preload a workspace's caches", "workspace", ws.ID, "error", err)
 			}
 			return
 		}
 	}
 }
 
-// selection is what an evaluator's request selects. The ledger request has all filters; others use some of them.
+// selection is an evaluator's request, resolved to departments and times. Other requests are first converted to a
+// ledger request, which has every filter.
 type selection struct {
 	*apiv1.ListRoleLedgerRequest
 	queries        *Queries
@@ -153,7 +155,7 @@ func (q *Queries) newSelection(
 	if err != nil {
 		return nil, err
 	}
-	if err := checkNames(reader, period, workspaces); err != nil {
+	if err := checkPeriodFilters(reader, period, workspaces); err != nil {
 		return nil, err
 	}
 
@@ -164,12 +166,13 @@ func (q *Queries) newSelection(
 			continue
 		}
 
-		region, existed, err := s.locate(ctx, ws)
+		region, existed, err := s.regionInPeriod(ctx, ws)
 		if err != nil {
 			return nil, err
 		}
 		if existed && liesIn(region, period.Regions) {
-			s.departments, selected = append(s.departments, department{ws, region}), append(selected, ws)
+			s.departments = append(s.departments, department{Workspace: ws, region: region})
+			selected = append(selected, ws)
 		}
 	}
 
@@ -177,8 +180,8 @@ func (q *Queries) newSelection(
 	return s, err
 }
 
-// checkNames refuses a period that names an unknown department or region.
-func checkNames(reader *store.Reader, period *apiv1.EvidencePeriod, workspaces []*store.Workspace) error {
+// checkPeriodFilters refuses a period that names an unknown department or region.
+func checkPeriodFilters(reader *store.Reader, period *apiv1.EvidencePeriod, workspaces []*store.Workspace) error {
 	for _, id := range period.Departments {
 		foundedLater := reader.IsPast() && reader.Store.Has(id)
 		if !foundedLater && !slices.ContainsFunc(workspaces, func(ws *store.Workspace) bool { return ws.ID == id }) {
@@ -195,9 +198,9 @@ func checkNames(reader *store.Reader, period *apiv1.EvidencePeriod, workspaces [
 	return nil
 }
 
-// locate returns the region of a department at the end of the period, and whether it existed in the period. One that
-// the request names as its workspace always did.
-func (s *selection) locate(ctx context.Context, ws *store.Workspace) (region string, existed bool, err error) {
+// regionInPeriod returns the region of a department at the end of the period, and whether the department existed in
+// the period. A department that the request names as its workspace always counts as existing.
+func (s *selection) regionInPeriod(ctx context.Context, ws *store.Workspace) (region string, existed bool, err error) {
 	fold, err := store.Cached(ws, "workspace", func() (*aggregate.Aggregate, error) {
 		return ws.Find(ctx, aggregate.Workspace, ws.ID)
 	})
@@ -215,6 +218,7 @@ func (s *selection) locate(ctx context.Context, ws *store.Workspace) (region str
 	case s.Workspace != "":
 		existed = true
 	case placement.Closed && !s.from.IsZero() && !placement.From.After(s.from): // closed before the period began
+		existed = false
 	case !fold.Workspace.FoundedAt().After(end):
 		existed = true
 	default: // founded later; it counts if it has older minutes
@@ -228,10 +232,14 @@ func (s *selection) locate(ctx context.Context, ws *store.Workspace) (region str
 	return placement.Region, existed, err
 }
 
-// liesIn reports whether a region is one of others or lies within one. Without others, every region does.
-func liesIn(regionName string, others []string) bool {
+// liesIn reports whether a region is among regions or lies within one of them. An empty list matches every region.
+func liesIn(regionName string, regions []string) bool {
+	if len(regions) == 0 {
+		return true
+	}
+
 	region, found := territory.Find(regionName)
-	return len(others) == 0 || found && slices.ContainsFunc(others, func(name string) bool {
+	return found && slices.ContainsFunc(regions, func(name string) bool {
 		other, _ := territory.Find(name)
 		return other.Code == region.Code || other.Code == region.Within
 	})

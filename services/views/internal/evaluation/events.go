@@ -47,7 +47,8 @@ func eventsFreshness(req *apiv1.ListEventsRequest) store.Freshness {
 func listEvents(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListEventsRequest,
 ) (*apiv1.ListEventsResponse, error) {
-	asOf, from, to := ws.Reader.AsOf(req.Period.GetAsOf()), req.Period.GetFrom(), req.Period.GetTo()
+	asOf := ws.Reader.AsOf(req.Period.GetAsOf())
+	from, to := req.Period.GetFrom(), req.Period.GetTo()
 	events, err := readEvents(ctx, ws, req.Initiative)
 	if err != nil {
 		return nil, err
@@ -111,7 +112,7 @@ func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
 		return err
 	}
 
-	add := func(name string, occurredAt *timestamppb.Timestamp, act eventv1.ActKind) {
+	addEvent := func(name string, occurredAt *timestamppb.Timestamp, act eventv1.ActKind) {
 		if occurredAt != nil {
 			s.events = append(s.events, &apiv1.EventView{
 				Name: name, Act: act, OccurredAt: occurredAt, RecordedAt: recordedAt, Sequence: seq,
@@ -132,16 +133,16 @@ func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
 			s.events = slices.DeleteFunc(s.events, func(e *apiv1.EventView) bool {
 				return e.Name == sessionOpened || e.Name == sessionClosed
 			})
-			add(sessionOpened, correction.OpenedAt, 0)
-			add(sessionClosed, correction.ClosedAt, 0)
+			addEvent(sessionOpened, correction.OpenedAt, 0)
+			addEvent(sessionClosed, correction.ClosedAt, 0)
 		case actRecorded:
 			act := &eventv1.ActRecorded{}
 			if err := proto.Unmarshal(event.content, act); err != nil {
 				return err
 			}
-			add(event.name, event.occurredAt, act.Kind)
+			addEvent(event.name, event.occurredAt, act.Kind)
 		default:
-			add(event.name, event.occurredAt, 0)
+			addEvent(event.name, event.occurredAt, 0)
 		}
 	}
 

@@ -95,8 +95,8 @@ func findingViews(
 	})
 }
 
-// replacementView returns who replaced the rule or the votes after a vote, without their reason, or nil for another
-// finding. People are identified by their number on the roll.
+// replacementView describes how the rule or the votes were replaced after a vote, and by whom (their number on the
+// roll). The caller adds the decrypted reason. It returns nil for other kinds of finding.
 func replacementView(ctx context.Context, ws *store.Workspace, finding evidence.Finding) (*apiv1.Replacement, error) {
 	rewrite := finding.Rewrite
 	if rewrite == nil {
@@ -121,8 +121,8 @@ func replacementView(ctx context.Context, ws *store.Workspace, finding evidence.
 	return view, err
 }
 
-// getSignals returns what might keep a participant from taking part. The gateway has checked that the participant asks
-// about themselves.
+// getSignals returns signs of obstacles to a participant's involvement. The gateway has checked that the caller is that
+// participant.
 func getSignals(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetSignalsRequest,
 ) (*apiv1.GetSignalsResponse, error) {

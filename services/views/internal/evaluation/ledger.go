@@ -24,7 +24,7 @@ import (
 
 // The role ledger: the stored roles of one group, filtered in the tables and aggregated by package evidence.
 
-// levelsWithinDepartment lacks the levels that combine departments.
+// levelsWithinDepartment maps the API's levels to those of package evidence, except levels that combine departments.
 var levelsWithinDepartment = map[apiv1.LedgerLevel]evidence.Level{
 	apiv1.LedgerLevel_LEDGER_LEVEL_UNSPECIFIED: evidence.ByWorkspace,
 	apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE:   evidence.ByWorkspace,
@@ -34,9 +34,9 @@ var levelsWithinDepartment = map[apiv1.LedgerLevel]evidence.Level{
 	apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER:     evidence.ByQuarter,
 }
 
-// maxRolesByPage is the maximum number of decisions in one response that include everyone's role, because each is read
-// or folded separately.
-const maxRolesByPage = 100
+// maxDecisionsWithRoles is the maximum number of decisions in one response that include everyone's role, because each
+// is read or folded separately.
+const maxDecisionsWithRoles = 100
 
 func (q *Queries) listRoleLedger(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
@@ -47,9 +47,10 @@ func (q *Queries) listRoleLedger(
 	}
 
 	level, withinDepartment := levelsWithinDepartment[req.Level]
-	if req.WithRoles && (level != evidence.ByDecision || req.Limit == 0 || req.Limit > maxRolesByPage) {
-		return nil, decider.Refuse("evidence/roles-by-page", "found", strconv.Itoa(int(req.Limit)), "most",
-			strconv.Itoa(maxRolesByPage))
+	isSmallDecisionPage := level == evidence.ByDecision && req.Limit > 0 && req.Limit <= maxDecisionsWithRoles
+	if req.WithRoles && !isSmallDecisionPage {
+		return nil, decider.Refuse("evidence/roles-by-page",
+			"found", strconv.Itoa(int(req.Limit)), "most", strconv.Itoa(maxDecisionsWithRoles))
 	}
 
 	s, err := q.newSelection(ctx, reader, req)
@@ -89,19 +90,19 @@ func (q *Queries) listRoleLedger(
 func (s *selection) addDepartmentRows(
 	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level,
 ) error {
-	how := aggregation{level: level, minDecisions: int(s.Least), withExamples: true}
+	options := aggregateOptions{level: level, minDecisions: int(s.Least), withExamples: true}
 	if level == evidence.ByDecision {
-		how.minDecisions = max(how.minDecisions, 1)
+		options.minDecisions = max(options.minDecisions, 1)
 	}
 
 	isDecisionPage := level == evidence.ByDecision && s.Limit > 0
-	if isDecisionPage && how.minDecisions == 1 {
-		if ok, err := s.addPageFromCounts(ctx, resp); ok || err != nil {
+	if isDecisionPage && options.minDecisions == 1 {
+		if added, err := s.addPageFromCounts(ctx, resp); added || err != nil {
 			return err
 		}
 	}
 
-	results, err := s.aggregateAll(ctx, resp, how)
+	results, err := s.aggregateAll(ctx, resp, options)
 	if err != nil {
 		return err
 	}
@@ -114,7 +115,7 @@ func (s *selection) addDepartmentRows(
 	var rows []pendingRow
 	for _, result := range results {
 		for _, line := range result.lines {
-			positions[line.Workspace+"/"+line.Decision] = position{line.ClosedAt, len(positions)}
+			positions[line.Workspace+"/"+line.Decision] = position{closedAt: line.ClosedAt, index: len(positions)}
 		}
 		for _, total := range result.totals {
 			rows = append(rows, pendingRow{Aggregate: total})
@@ -137,12 +138,12 @@ func (s *selection) addDepartmentRows(
 func (s *selection) addTerritoryRows(
 	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, partition *territory.Partition,
 ) error {
-	how := aggregation{level: evidence.ByWorkspace}
-	if s.Least > 0 { // a territory rests on departments with enough decisions, even if the request accepts fewer
-		how.minDecisions = max(int(s.Least), role.LeastIncluded)
+	options := aggregateOptions{level: evidence.ByWorkspace}
+	if s.Least > 0 { // a territory counts only departments with enough decisions, even if the request accepts fewer
+		options.minDecisions = max(int(s.Least), role.LeastIncluded)
 	}
 
-	results, err := s.aggregateAll(ctx, resp, how)
+	results, err := s.aggregateAll(ctx, resp, options)
 	if err != nil {
 		return err
 	}
@@ -153,12 +154,12 @@ func (s *selection) addTerritoryRows(
 		territories[key] = append(territories[key], results[i].totals...)
 	}
 
-	remote, leftOut, err := s.remoteDepartments(s.isPartial() || how.minDecisions > role.LeastIncluded)
+	remote, omittedCount, err := s.remoteDepartments(s.isPartial() || options.minDecisions > role.LeastIncluded)
 	if err != nil {
 		return err
 	}
 
-	resp.ReceivedLeftOut = uint32(leftOut)
+	resp.ReceivedLeftOut = uint32(omittedCount)
 	resp.Received = remoteMessages(remote, func(d remoteDepartment) string { return string(d.Median) })
 	for _, d := range remote {
 		key := territoryKey(s.Level, partition, d.Region)
@@ -170,7 +171,7 @@ func (s *selection) addTerritoryRows(
 	var rows []pendingRow
 	for _, key := range slices.Sorted(maps.Keys(territories)) {
 		total, tooFew := evidence.OverDepartments(key, territories[key])
-		rows = append(rows, pendingRow{total, tooFew})
+		rows = append(rows, pendingRow{Aggregate: total, departmentsLeftOut: tooFew})
 	}
 
 	if s.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
@@ -181,32 +182,32 @@ func (s *selection) addTerritoryRows(
 	return nil
 }
 
-// aggregation says how to combine the decisions of a department.
-type aggregation struct {
+// aggregateOptions says how to combine the decisions of a department.
+type aggregateOptions struct {
 	level        evidence.Level
 	minDecisions int  // for a median; 0: the default
 	withExamples bool // the best and the worst decision, which only rows within a department show
 }
 
-// aggregated is one department's part of a response, with its ledger lines if the counts could not be used.
-type aggregated struct {
+// departmentTotals is one department's part of a response. lines is set only if the counts could not be used.
+type departmentTotals struct {
 	totals []evidence.Aggregate
 	lines  []evidence.Line
 }
 
 // aggregateAll aggregates every department, and adds the number of their decisions to the response.
 func (s *selection) aggregateAll(
-	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, how aggregation,
-) ([]aggregated, error) {
-	results, err := mapDepartments(ctx, s, func(ctx context.Context, d department) (aggregated, error) {
-		return s.aggregate(ctx, d, how)
+	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, options aggregateOptions,
+) ([]departmentTotals, error) {
+	results, err := mapDepartments(ctx, s, func(ctx context.Context, d department) (departmentTotals, error) {
+		return s.aggregate(ctx, d, options)
 	})
 	for i, result := range results {
 		for _, total := range result.totals {
 			resp.Decisions += uint32(total.Total())
 		}
-		if how.level == evidence.ByWorkspace && len(result.totals) == 0 { // a department without decisions has a row, too
-			results[i].totals = []evidence.Aggregate{evidence.Over(s.departments[i].ID, nil, how.minDecisions)}
+		if options.level == evidence.ByWorkspace && len(result.totals) == 0 { // a department without decisions has a row, too
+			results[i].totals = []evidence.Aggregate{evidence.Over(s.departments[i].ID, nil, options.minDecisions)}
 		}
 	}
 
@@ -214,25 +215,25 @@ func (s *selection) aggregateAll(
 }
 
 // aggregate combines the decisions of one department, from the counts if possible, otherwise from the ledger lines.
-func (s *selection) aggregate(ctx context.Context, d department, how aggregation) (aggregated, error) {
-	if totals, ok, err := s.aggregateCounts(ctx, d, how); ok || err != nil {
-		return aggregated{totals: totals}, err
+func (s *selection) aggregate(ctx context.Context, d department, options aggregateOptions) (departmentTotals, error) {
+	if totals, ok, err := s.aggregateCounts(ctx, d, options); ok || err != nil {
+		return departmentTotals{totals: totals}, err
 	}
 
-	if how.level != evidence.ByWorkspace || s.WithDecisions {
+	if options.level != evidence.ByWorkspace || s.WithDecisions {
 		lines, err := s.ledgerLines(ctx, d)
-		return aggregated{evidence.By(how.level, lines, how.minDecisions), lines}, err
+		return departmentTotals{totals: evidence.By(options.level, lines, options.minDecisions), lines: lines}, err
 	}
 
-	key := fmt.Sprint("aggregates ", s.who, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(), how.minDecisions,
-		s.Scope, s.Area, s.Stage, s.Kind, s.Initiative, " ", s.Session)
-	return store.Cached(d.Workspace, key, func() (aggregated, error) {
+	key := fmt.Sprint("aggregates ", s.who, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
+		options.minDecisions, s.Scope, s.Area, s.Stage, s.Kind, s.Initiative, " ", s.Session)
+	return store.Cached(d.Workspace, key, func() (departmentTotals, error) {
 		lines, err := s.ledgerLines(ctx, d)
-		totals := evidence.By(how.level, lines, how.minDecisions)
+		totals := evidence.By(options.level, lines, options.minDecisions)
 		for i := range totals {
 			totals[i].Decisions = nil
 		}
-		return aggregated{totals: totals}, err
+		return departmentTotals{totals: totals}, err
 	})
 }
 
@@ -264,7 +265,7 @@ func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []pendingRo
 	rows = slices.DeleteFunc(rows, func(row pendingRow) bool { return !s.matchesRole(row.Role, !row.TooFew) })
 	resp.Total = uint32(len(rows))
 
-	for _, pending := range page(rows, s.Skip, s.Limit) {
+	for _, pending := range paginate(rows, s.Skip, s.Limit) {
 		row := ledgerRow(pending.Aggregate)
 		if s.WithDecisions {
 			row.Decisions = pending.Decisions
@@ -276,8 +277,8 @@ func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []pendingRo
 	}
 }
 
-// page returns limit rows after the first skip ones, or all of them if limit is 0.
-func page[Row any](rows []Row, skip, limit uint32) []Row {
+// paginate returns limit rows after the first skip ones, or all of them if limit is 0.
+func paginate[Row any](rows []Row, skip, limit uint32) []Row {
 	rows = rows[min(int(skip), len(rows)):]
 	if limit > 0 {
 		rows = rows[:min(int(limit), len(rows))]
@@ -318,7 +319,7 @@ func (s *selection) ledgerLines(ctx context.Context, d department) (lines []evid
 	columns := []any{&line.Initiative, &line.Session, &localID, &closedAt, &lastEvent, &rowID, &line.Role, &line.Reason}
 	err = query.Each(ctx, d.DB, columns, func() error {
 		if lastEvent > s.asOf.UnixMilli() {
-			outdated = append(outdated, outdatedLine{len(lines), rowID})
+			outdated = append(outdated, outdatedLine{index: len(lines), rowID: rowID})
 		}
 		line.Decision, line.ClosedAt = line.Session+":"+localID, time.UnixMilli(closedAt).UTC()
 		lines = append(lines, line)
@@ -359,7 +360,7 @@ func (s *selection) judgeAgain(
 ) ([]evidence.Line, error) {
 	cache, seq := s.queries.pastRoles, d.Sequence()
 	cacheKey := func(line *evidence.Line) pastRoleKey {
-		return pastRoleKey{d.ID, line.Decision, s.who, s.asOf.UnixMilli()}
+		return pastRoleKey{workspace: d.ID, decision: line.Decision, who: s.who, unixMilli: s.asOf.UnixMilli()}
 	}
 	unjudged := map[string]bool{}
 	setRole := func(line *evidence.Line, past pastRole) {
@@ -374,7 +375,8 @@ func (s *selection) judgeAgain(
 		if past, cached := cache.Get(cacheKey(line)); cached && past.seq == seq {
 			setRole(line, past)
 		} else {
-			uncached, rowIDs = append(uncached, line), append(rowIDs, o.rowID)
+			uncached = append(uncached, line)
+			rowIDs = append(rowIDs, o.rowID)
 		}
 	}
 
@@ -388,7 +390,7 @@ func (s *selection) judgeAgain(
 		past := pastRole{seq: seq}
 		if roleCase != nil {
 			judgement, judged := role.JudgeOf(roleCase, s.who)
-			past = pastRole{tables.GroupRole{Role: judgement.Role, Reason: judgement.Reason}, judged, seq}
+			past.Role, past.Reason, past.judged = judgement.Role, judgement.Reason, judged
 		}
 		cache.Add(cacheKey(uncached[i]), past)
 		setRole(uncached[i], past)

@@ -23,7 +23,7 @@ func intervalMessage(interval evidence.Interval) *apiv1.TableInterval {
 	return &apiv1.TableInterval{Low: low, High: high}
 }
 
-// differenceMessage omits the difference itself unless it is defined.
+// differenceMessage converts a difference between two shares. It sets Points only if the difference is defined.
 func differenceMessage(
 	difference evidence.Difference, first, second evidence.Share, defined bool,
 ) *apiv1.ShareDifference {
@@ -38,7 +38,7 @@ func differenceMessage(
 	return message
 }
 
-// ledgerRow omits the list of decisions.
+// ledgerRow converts an aggregate to its API message, without the list of decisions.
 func ledgerRow(total evidence.Aggregate) *apiv1.LedgerRow {
 	row := &apiv1.LedgerRow{
 		Key: total.Key, Role: string(total.Role), Included: uint32(total.Included), TooFew: total.TooFew,

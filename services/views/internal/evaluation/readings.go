@@ -13,14 +13,14 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// Readings assembled from the parts that the projector stores. The cache holds one reading for each initiative until a
-// new commit arrives there. Responses share readings and must not change them.
+// A reading (evidence.Reading) has the facts from which figures are computed. It is assembled from the parts that the
+// projector stores, and cached until its initiative gets a new commit. Cached readings are shared and read-only.
 
 const (
 	// maxReadings is the maximum number of cached readings. A reading of a hundred decisions takes about 50 KB.
 	maxReadings = 4096
-	// maxJoined is the maximum number of cached readings of departments. Each is as large as its initiatives.
-	maxJoined = 1024
+	// maxJoinedReadings is the maximum number of cached readings of departments. Each is as large as its initiatives.
+	maxJoinedReadings = 1024
 )
 
 // readingKey is an initiative as of an instant, or in its current state if unixMilli is 0.
@@ -46,8 +46,8 @@ type joinedReading struct {
 	reading     *evidence.Reading
 }
 
-// pulse is the progress of an initiative.
-type pulse struct {
+// initiativeProgress is a row of the table pulse: the last commit and the latest event of an initiative.
+type initiativeProgress struct {
 	initiative string
 	seq        int64
 	lastEvent  int64 // unix ms
@@ -61,7 +61,7 @@ func (s *selection) reading(ctx context.Context, d department) (*evidence.Readin
 
 	query := tables.SQL("list pulses", `SELECT p.initiative, p.seq, p.last_at
 		FROM pulse p LEFT JOIN facet g ON g.key = p.initiative`+where.String()+` ORDER BY p.initiative`, where.Args...)
-	var row pulse
+	var row initiativeProgress
 	pulses, err := tables.Select(ctx, d.DB, query, &row, &row.initiative, &row.seq, &row.lastEvent)
 	if err != nil {
 		return nil, err
@@ -74,10 +74,11 @@ func (s *selection) reading(ctx context.Context, d department) (*evidence.Readin
 		}
 	}
 
-	key := joinedKey{d.ID, initiativeFacets{s.Initiative, s.Scope, s.Area, s.Stage}}
+	filter := initiativeFacets{id: s.Initiative, scope: s.Scope, area: s.Area, stage: s.Stage}
+	key := joinedKey{workspace: d.ID, filter: filter}
 	joined, cached := s.queries.joined.Get(key)
 	if !cached || !slices.Equal(joined.initiatives, initiatives) {
-		joined = joinedReading{initiatives, evidence.Join(initiatives...)}
+		joined = joinedReading{initiatives: initiatives, reading: evidence.Join(initiatives...)}
 		s.queries.joined.Add(key, joined)
 	}
 
@@ -85,7 +86,7 @@ func (s *selection) reading(ctx context.Context, d department) (*evidence.Readin
 }
 
 func (s *selection) initiativeReading(
-	ctx context.Context, ws *store.Workspace, progress pulse,
+	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
 ) (*evidence.Reading, error) {
 	key := readingKey{workspace: ws.ID, initiative: progress.initiative}
 	if progress.lastEvent > s.asOf.UnixMilli() { // cached too, because people load several pages about a past day
@@ -101,7 +102,7 @@ func (s *selection) initiativeReading(
 	}
 
 	reading := evidence.Assemble(parts)
-	s.queries.readings.Add(key, cachedReading{progress.seq, reading})
+	s.queries.readings.Add(key, cachedReading{seq: progress.seq, reading: reading})
 	return reading, nil
 }
 
@@ -121,7 +122,8 @@ func readParts(
 	var body sql.RawBytes
 	err = query.Each(ctx, ws.DB, []any{&rowID, &sessionID, &isOutdated, &body}, func() error {
 		if isOutdated {
-			outdatedIDs, outdatedSessions = append(outdatedIDs, rowID), append(outdatedSessions, sessionID)
+			outdatedIDs = append(outdatedIDs, rowID)
+			outdatedSessions = append(outdatedSessions, sessionID)
 			return nil
 		}
 
@@ -143,15 +145,15 @@ func readParts(
 	return parts, err
 }
 
-// visibleReading returns a department's reading as this request may see it. wholeQuarters is true if the response never
-// splits a quarter. If it does, or if it covers only part of the department, evaluators do not get figures based on
-// ballots, because the missing part could be computed by comparison with another response.
+// visibleReading returns a department's reading as this request may see it. Evaluators get figures based on ballots
+// only for whole quarters of a whole department, because they could otherwise compute the missing part by comparing two
+// responses. wholeQuarters is true if the response never splits a quarter.
 func (s *selection) visibleReading(reading *evidence.Reading, wholeQuarters bool) *evidence.Reading {
 	switch {
 	case !s.Period.GetForEvaluators():
 		return reading
 	case s.isPartial() || s.Period.GetKnownAt() != nil || !wholeQuarters:
-		return reading.ForEvaluators(s.from, s.to, time.Time{})
+		return reading.ForEvaluators(s.from, s.to, time.Time{}) // no quarter has ended by the zero time
 	default:
 		return reading.ForEvaluators(s.from, s.to, s.asOf)
 	}

@@ -20,9 +20,10 @@ type remoteDepartment struct {
 	rules string
 }
 
-// remoteDepartments returns the departments of other machines that a request counts, sorted by name. leftOut counts
-// those that it cannot, because their figures are about the whole record and the request is partial or has a period.
-func (s *selection) remoteDepartments(partial bool) (departments []remoteDepartment, leftOut int, err error) {
+// remoteDepartments returns the departments of other machines that a request counts, sorted by name. Their figures
+// cover their whole record, so they cannot serve a request that is partial, has a period or asks about the past.
+// omittedCount is the number of departments omitted for that reason.
+func (s *selection) remoteDepartments(isPartial bool) (departments []remoteDepartment, omittedCount int, err error) {
 	// A later file replaces an earlier one, so it cannot answer for the record as it was known earlier.
 	local := s.reader.Store
 	if !s.Period.GetOtherMachines() || s.Workspace != "" || local.Figures == "" || s.reader.IsPast() {
@@ -37,24 +38,26 @@ func (s *selection) remoteDepartments(partial bool) (departments []remoteDepartm
 		return nil, 0, err
 	}
 
-	partial = partial || !s.from.IsZero() || !s.to.IsZero()
+	isPartial = isPartial || !s.from.IsZero() || !s.to.IsZero()
 	for _, file := range files {
 		for _, d := range file.Departments {
 			figures, hasFigures := d.Figures[s.who]
-			switch {
-			case !hasFigures || !liesIn(d.Region, s.Period.GetRegions()) || local.Has(d.ID):
-			case partial || file.AsOf.After(s.asOf):
-				leftOut++
-			default:
-				departments = append(departments, remoteDepartment{d, figures, file.AsOf, file.Rules})
+			if !hasFigures || !liesIn(d.Region, s.Period.GetRegions()) || local.Has(d.ID) {
+				continue
 			}
+			if isPartial || file.AsOf.After(s.asOf) {
+				omittedCount++
+				continue
+			}
+			departments = append(departments,
+				remoteDepartment{Department: d, Figures: figures, asOf: file.AsOf, rules: file.Rules})
 		}
 	}
 
 	slices.SortFunc(departments, func(a, b remoteDepartment) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID))
 	})
-	return departments, leftOut, nil
+	return departments, omittedCount, nil
 }
 
 func (d remoteDepartment) table3Role() string {
@@ -65,7 +68,7 @@ func (d remoteDepartment) table3Role() string {
 	return d.Table3.Role
 }
 
-// remoteMessages lists departments, which are sorted by name, with the role that a response counts.
+// remoteMessages converts departments, which must be sorted by name. It adds the id to a name that is not unique.
 func remoteMessages(
 	departments []remoteDepartment, countedRole func(remoteDepartment) string,
 ) (messages []*apiv1.ReceivedDepartment) {
@@ -75,8 +78,9 @@ func remoteMessages(
 			Role: countedRole(d),
 		}
 
-		hasNamesake := i > 0 && departments[i-1].Name == d.Name || i+1 < len(departments) && departments[i+1].Name == d.Name
-		if hasNamesake {
+		sameAsPrevious := i > 0 && departments[i-1].Name == d.Name
+		sameAsNext := i+1 < len(departments) && departments[i+1].Name == d.Name
+		if sameAsPrevious || sameAsNext {
 			message.Name += " " + d.ID
 		}
 		if region, found := territory.Find(d.Region); found {

@@ -22,7 +22,7 @@ var shareDimensions = []string{"all", "region", "area", "quarter"}
 // shareGroup identifies a row of the table of shares.
 type shareGroup struct{ dimension, key string }
 
-// departmentRoles counts the decisions of one department in a group: by role, and those that do not count.
+// departmentRoles counts the decisions of one department in a group: by role, and those excluded from the figures.
 type departmentRoles struct {
 	distribution map[role.Role]int
 	excluded     int
@@ -42,7 +42,7 @@ func (q *Queries) listShares(
 		return nil, err
 	}
 
-	groups := map[shareGroup][]*departmentRoles{{dimension: "all"}: nil}
+	groups := map[shareGroup][]*departmentRoles{{dimension: "all"}: nil} // the total has a row even without decisions
 	for _, departmentGroups := range departments {
 		for group, counts := range departmentGroups {
 			groups[group] = append(groups[group], counts)
@@ -107,7 +107,8 @@ func (s *selection) countByShareGroup(ctx context.Context, d department) (map[sh
 	for _, count := range counts {
 		area := cmp.Or(areas[count.initiative], unknownKey)
 		quarter := evidence.Quarter(time.UnixMilli(tables.MonthStart(count.month)))
-		for _, group := range []shareGroup{{"all", ""}, {"region", region}, {"area", area}, {"quarter", quarter}} {
+		memberships := []shareGroup{{"all", ""}, {"region", region}, {"area", area}, {"quarter", quarter}}
+		for _, group := range memberships {
 			if groups[group] == nil {
 				groups[group] = &departmentRoles{distribution: map[role.Role]int{}}
 			}

@@ -31,7 +31,8 @@ func (q *Queries) getTable3(
 		return nil, err
 	}
 
-	remote, leftOut, err := s.remoteDepartments(req.Least != 0 && req.Least != role.LeastIncluded)
+	hasCustomMinimum := req.Least != 0 && req.Least != role.LeastIncluded
+	remote, omittedCount, err := s.remoteDepartments(hasCustomMinimum)
 	if err != nil {
 		return nil, err
 	}
@@ -39,9 +40,9 @@ func (q *Queries) getTable3(
 		departments = append(departments, evidence.Department{Workspace: d.ID, Region: d.Region, Answers: &d.Table3})
 	}
 
-	regional := req.Regional || len(req.Period.GetRegions()) > 0
+	isRegional := req.Regional || len(req.Period.GetRegions()) > 0
 	population := int(req.Population)
-	if population == 0 && !regional {
+	if population == 0 && !isRegional {
 		population = evidence.Departments
 	}
 
@@ -50,7 +51,7 @@ func (q *Queries) getTable3(
 		return nil, err
 	}
 
-	declared, err := s.declaredShares(ctx, regional)
+	declared, err := s.declaredShares(ctx, isRegional)
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +61,7 @@ func (q *Queries) getTable3(
 		Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
 		Departments: uint32(len(departments)), Population: uint32(population),
 		TooFew: uint32(table.TooFew), Silent: uint32(table.Silent),
-		Received: remoteMessages(remote, remoteDepartment.table3Role), ReceivedLeftOut: uint32(leftOut),
+		Received: remoteMessages(remote, remoteDepartment.table3Role), ReceivedLeftOut: uint32(omittedCount),
 	}
 	for _, row := range table.Rows {
 		row.Departments = slices.DeleteFunc(row.Departments, func(id string) bool {
@@ -72,7 +73,7 @@ func (q *Queries) getTable3(
 	return resp, nil
 }
 
-// surveyAnswers answers the survey's questions about a department from the tables.
+// surveyAnswers derives a department's answers to the questions of Table 3 from its record.
 func (s *selection) surveyAnswers(ctx context.Context, d department) (answers evidence.Department, err error) {
 	answers = evidence.Department{Workspace: d.ID, Region: d.region}
 	if answers.Planning, err = s.tallies(ctx, d); err != nil {
@@ -94,11 +95,11 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 	var area eventv1.Area
 	var strict, broad, undeclared bool
 	err = meetings.Each(ctx, d.DB, []any{&kind, &strict, &broad, &undeclared, &area}, func() error {
-		withUsers := s.who == evidence.Broad && broad || s.who == evidence.Strict && strict
+		withUsers := (s.who == evidence.Broad && broad) || (s.who == evidence.Strict && strict)
 		answers.Met = true
 		answers.Tools = answers.Tools || kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
 		answers.Engages = answers.Engages || withUsers
-		answers.Unsaid = answers.Unsaid || undeclared && !withUsers
+		answers.Unsaid = answers.Unsaid || (undeclared && !withUsers)
 		if withUsers && area != 0 && !slices.Contains(answers.Areas, area) {
 			answers.Areas = append(answers.Areas, area)
 		}
@@ -109,7 +110,7 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 		return answers, err
 	}
 
-	// A questionnaire that prepared a decision is a tool, too.
+	// A questionnaire that prepared a decision also counts as a tool of involvement.
 	respondents := evidence.AskedStrict
 	if s.who == evidence.Broad {
 		respondents = evidence.AskedBroad
@@ -145,11 +146,11 @@ func table3Row(row *evidence.Row) *apiv1.Table3Row {
 	return message
 }
 
-// declaredShares returns what directors declared in a survey that ended in the period: the one with the most answers to
-// the questions of Table 3. It returns nil for a single department.
+// declaredShares returns the shares that directors declared in a survey that ended in the period. Of several surveys,
+// it takes the one with the most answers to the questions of Table 3. It returns nil for a single department.
 func (s *selection) declaredShares(
-	ctx context.Context, regional bool,
-) (best map[evidence.DeclaredKey]evidence.Share, err error) {
+	ctx context.Context, isRegional bool,
+) (bestShares map[evidence.DeclaredKey]evidence.Share, err error) {
 	if s.Workspace != "" {
 		return nil, nil
 	}
@@ -160,7 +161,8 @@ func (s *selection) declaredShares(
 		return nil, err
 	}
 
-	mostAnswers, isSelected := 0, s.recipientFilter(regional, len(workspaces))
+	isSelected := s.recipientFilter(isRegional, len(workspaces))
+	mostAnswers := 0
 	for _, ws := range workspaces {
 		folds, err := ws.ListAll(ctx, aggregate.Questionnaire)
 		if err != nil {
@@ -177,20 +179,20 @@ func (s *selection) declaredShares(
 			shares := evidence.Declared(fold.Questionnaire, isSelected)
 			for _, share := range shares {
 				if share.Whole > mostAnswers {
-					best, mostAnswers = shares, share.Whole
+					bestShares, mostAnswers = shares, share.Whole
 				}
 			}
 		}
 	}
 
-	return best, nil
+	return bestShares, nil
 }
 
-// recipientFilter returns which organisations belong to the selected departments, or nil if all do. A territory has all
-// organisations of its regions, also those that do not use Tavolo.
-func (s *selection) recipientFilter(regional bool, totalDepartments int) func(questionnaire.Recipient) bool {
+// recipientFilter returns a predicate for the organisations of the selected departments, or nil to select all. A
+// regional request selects all organisations of its regions, also those that do not use Tavolo.
+func (s *selection) recipientFilter(isRegional bool, totalDepartments int) func(questionnaire.Recipient) bool {
 	switch {
-	case regional:
+	case isRegional:
 		regions := slices.Clone(s.Period.GetRegions())
 		for _, d := range s.departments {
 			regions = append(regions, d.region)

@@ -131,7 +131,8 @@ func (q *Queries) listTrends(
 		return nil, err
 	}
 
-	byQuarter, seriesByKey := req.Step == apiv1.TrendStep_TREND_STEP_QUARTER, map[string]series{}
+	byQuarter := req.Step == apiv1.TrendStep_TREND_STEP_QUARTER
+	seriesByKey := map[string]series{}
 	for i, d := range s.departments {
 		counts, err := s.roleCounts(ctx, d, grouping{month: true})
 		if err != nil {
@@ -143,9 +144,9 @@ func (q *Queries) listTrends(
 			key = territoryKey(req.Level, partition, d.region)
 		}
 		line := seriesByKey[key]
-		seriesByKey[key] = series{
-			append(line.counts, counts...), append(line.readings, s.visibleReading(readings[i], byQuarter)),
-		}
+		line.counts = append(line.counts, counts...)
+		line.readings = append(line.readings, s.visibleReading(readings[i], byQuarter))
+		seriesByKey[key] = line
 	}
 
 	resp := &apiv1.ListTrendsResponse{Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who}

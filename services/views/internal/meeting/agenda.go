@@ -69,7 +69,8 @@ func (r *sessionRecord) agenda(withoutLists bool) (agenda []*agendaItem) {
 		for _, c := range topic.Item.In(r.meeting.ID) {
 			entry.contributions = append(entry.contributions, &contribution{Contribution: c})
 		}
-		agenda, byID[id] = append(agenda, entry), entry
+		agenda = append(agenda, entry)
+		byID[id] = entry
 	}
 
 	detail := voting.Complete
@@ -79,7 +80,7 @@ func (r *sessionRecord) agenda(withoutLists bool) (agenda []*agendaItem) {
 	for _, vote := range r.decisions {
 		if entry := byID[vote.Decision.Item]; entry != nil {
 			prepared := voting.Prepare(vote, r.group.Initiative, r.jointDocuments)
-			entry.decisions = append(entry.decisions, &agendaDecision{prepared, detail})
+			entry.decisions = append(entry.decisions, &agendaDecision{prepared: prepared, detail: detail})
 		}
 	}
 
@@ -100,7 +101,8 @@ func limitContributions(agenda []*agendaItem) {
 
 	bytesLeft := maxWordBytes
 	for i, c := range latestFirst {
-		switch size := len(c.Words.Sealed.GetCiphertext()); {
+		size := len(c.Words.Sealed.GetCiphertext())
+		switch {
 		case i >= maxContributions:
 			c.omitted = true
 		case size > bytesLeft:
@@ -137,7 +139,7 @@ func limitDecisions(agenda []*agendaItem) {
 	slices.SortStableFunc(closed, latestFirst)
 
 	bytesLeft := maxDecisionBytes
-	for _, d := range append(pending, closed...) {
+	for _, d := range slices.Concat(pending, closed) {
 		if size := d.prepared.Size(d.detail); size > bytesLeft {
 			d.detail = voting.Brief
 		} else {
@@ -216,7 +218,7 @@ func listContributions(
 		}
 
 		bytesLeft -= len(c.Words.Sealed.GetCiphertext()) + bytesPerContribution
-		isFull := bytesLeft < 0 || req.Most > 0 && len(page) >= int(req.Most)
+		isFull := bytesLeft < 0 || (req.Most > 0 && len(page) >= int(req.Most))
 		if isFull && len(page) > 0 {
 			resp.Next = c.Number
 			break

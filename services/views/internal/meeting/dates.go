@@ -21,15 +21,15 @@ func datesView(meeting *session.State, group *initiative.State, decrypt present.
 		return nil
 	}
 
-	counted := poll.Counted(group.Person)
+	countedAnswers := poll.Counted(group.Person)
 	view := &apiv1.DatesView{
-		Answered: uint32(len(counted)), Open: meeting.DatesOpen(), Chosen: present.Time(poll.Chosen),
+		Answered: uint32(len(countedAnswers)), Open: meeting.DatesOpen(), Chosen: present.Time(poll.Chosen),
 		Link: decrypt(poll.Link),
 	}
 
 	for _, day := range poll.Days {
 		date := &apiv1.DateView{StartsAt: present.Time(day.StartsAt)}
-		for _, answer := range counted {
+		for _, answer := range countedAnswers {
 			if answer.Seq > day.Seq {
 				date.Asked++
 			}
@@ -48,8 +48,8 @@ func datesView(meeting *session.State, group *initiative.State, decrypt present.
 
 	for i, answer := range poll.Answers {
 		answerView := &apiv1.DatesAnswerView{Answer: answer.Answer, Name: names[i], MergedInto: answer.MergedInto}
-		if first := mergedInto(group, answer.Answer); first != "" {
-			answerView.MergedInto, answerView.BySeat = first, true
+		if mergeTarget := mergedInto(group, answer.Answer); mergeTarget != "" {
+			answerView.MergedInto, answerView.BySeat = mergeTarget, true
 		}
 		for _, j := range similar[i] {
 			answerView.Alike = append(answerView.Alike, poll.Answers[j].Answer)

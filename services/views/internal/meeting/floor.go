@@ -48,7 +48,7 @@ func (t *speakingTime) addTurn(speaker string, seconds uint64) {
 	t.turnsByConstituency[constituency]++
 }
 
-// measureSpeaking takes the constituency from the seat, or from the roll for people without a seat.
+// measureSpeaking sums the speaking time. A person's constituency comes from their seat, or without one from the roll.
 func (r *sessionRecord) measureSpeaking() *speakingTime {
 	speaking := &speakingTime{
 		Spoken: item.Spoken{

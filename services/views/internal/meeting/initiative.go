@@ -179,7 +179,7 @@ func taskViews(group *initiative.State, tasks []initiative.Task, decrypt present
 func meetingTasks(meeting *aggregate.Aggregate, group *initiative.State) (tasks []initiative.Task) {
 	ended := meeting.Session.Phase == session.Closed || meeting.Session.Phase == session.CalledOff
 	for _, task := range group.Tasks {
-		if task.Session == meeting.ID || !ended && task.Open() {
+		if task.Session == meeting.ID || (!ended && task.Open()) {
 			tasks = append(tasks, task)
 		}
 	}

@@ -54,7 +54,7 @@ func leadView(meeting *session.State) *apiv1.LeadView {
 	return view
 }
 
-// waitingList lists what waits for the facilitator.
+// waitingList lists the requests and problems that need the facilitator's attention.
 func (r *sessionRecord) waitingList(ctx context.Context, ws *store.Workspace) []*apiv1.Waiting {
 	if r.meeting.Session.Phase == session.Closed {
 		return r.raisedHands() // shown to the people who did not get to speak; nothing else waits after the close
@@ -143,8 +143,9 @@ func (r *sessionRecord) voteProblems() (list []*apiv1.Waiting) {
 // proposedItems lists the proposals that are neither on the agenda nor decided in another meeting, the oldest first.
 func (r *sessionRecord) proposedItems() (list []*apiv1.Waiting) {
 	proposed := slices.DeleteFunc(slices.Clone(r.items), func(topic *aggregate.Aggregate) bool {
-		return topic.Item.Phase != item.Proposed || slices.Contains(r.meeting.Session.Items, topic.ID) ||
-			slices.ContainsFunc(r.listings, func(listing present.Listing) bool { return listing.Summary.Item == topic.ID })
+		isOnAgenda := slices.Contains(r.meeting.Session.Items, topic.ID)
+		isAboutTopic := func(listing present.Listing) bool { return listing.Summary.Item == topic.ID }
+		return topic.Item.Phase != item.Proposed || isOnAgenda || slices.ContainsFunc(r.listings, isAboutTopic)
 	})
 	slices.SortStableFunc(proposed, func(a, b *aggregate.Aggregate) int {
 		return cmp.Compare(a.Item.ProposedSeq, b.Item.ProposedSeq)

@@ -70,7 +70,7 @@ func listWorkspaces(
 	return resp, nil
 }
 
-// workspaceView returns nil if the log of a workspace exists, but its first commit failed.
+// workspaceView returns the view of a department, or nil if its log exists but its first commit failed.
 func workspaceView(ctx context.Context, ws *store.Workspace, asOf time.Time) (*apiv1.WorkspaceView, error) {
 	department, err := ws.Find(ctx, aggregate.Workspace, ws.ID)
 	if err != nil || department == nil {
@@ -106,7 +106,7 @@ func workspaceView(ctx context.Context, ws *store.Workspace, asOf time.Time) (*a
 	return view, err
 }
 
-// distinguishNamesakes says what distinguishes departments that share a name: the region if possible, else the id.
+// distinguishNamesakes sets Apart for departments that share a name: to the region if that is unique, else to the id.
 func distinguishNamesakes(views []*apiv1.WorkspaceView) {
 	byName, byNameAndRegion := map[string]int{}, map[[2]string]int{}
 	for _, view := range views {
@@ -117,6 +117,7 @@ func distinguishNamesakes(views []*apiv1.WorkspaceView) {
 	for _, view := range views {
 		switch {
 		case view.Name == "" || byName[view.Name] == 1:
+			continue
 		case view.Region != "" && byNameAndRegion[[2]string{view.Name, view.Region}] == 1:
 			view.Apart = view.Region
 		default:

@@ -48,7 +48,7 @@ func exportMinutes(
 	return &apiv1.ExportMinutesResponse{File: encoded.Bytes(), Sequence: ws.Sequence()}, err
 }
 
-// getRecorded returns the recorded content that an import compares a file with. That of an unknown workspace is empty.
+// getRecorded returns the recorded content that an import compares a file with. It is empty for an unknown workspace.
 func getRecorded(
 	ctx context.Context, reader *store.Reader, req *apiv1.RecordedRequest,
 ) (*apiv1.RecordedResponse, error) {
@@ -77,7 +77,7 @@ func getRecorded(
 	return &apiv1.RecordedResponse{Recorded: encoded, Sequence: ws.Sequence()}, err
 }
 
-// readMinutes folds everything that the minutes file of a session contains. What does not exist stays nil.
+// readMinutes folds everything that the minutes file of a session contains. Missing aggregates stay nil in the record.
 func readMinutes(
 	ctx context.Context, ws *store.Workspace, initiativeID, localSessionID string,
 ) (*minutes.Record, error) {

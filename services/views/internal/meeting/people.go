@@ -118,9 +118,9 @@ func rollSides(group *initiative.State) []*apiv1.SideView {
 	return present.Sides(codes)
 }
 
-// numberNamesakes numbers people with the same name in order of enrolment, if more than one of them is listed (nil:
-// all are). A person has the same number in every list and sees it themselves. A short id would not do, because it
-// reveals the person's constituency.
+// numberNamesakes numbers people with the same name in order of enrolment, if more than one of them is listed. A nil
+// map lists everyone. A person has the same number in every list and sees it themselves. Their short id cannot serve
+// instead, because it reveals their constituency.
 func numberNamesakes(group *initiative.State, listed map[string]bool, decrypt present.Decrypt) map[string]uint32 {
 	byName := map[string][]string{}
 	for _, member := range group.Members {
@@ -197,13 +197,13 @@ func duplicatesInRoom(
 		})
 	}
 
-	for second, candidates := range possibleDuplicates(group, decrypt) {
-		if i := seatIndex(second); i < 0 || meeting.Seats[i].Left {
+	for later, candidates := range possibleDuplicates(group, decrypt) {
+		if i := seatIndex(later); i < 0 || meeting.Seats[i].Left {
 			continue
 		}
-		for _, first := range candidates {
-			if seatIndex(first) >= 0 && group.First(first, second) {
-				list = append(list, &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_TWICE, Participant: second, With: first})
+		for _, earlier := range candidates {
+			if seatIndex(earlier) >= 0 && group.First(earlier, later) {
+				list = append(list, &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_TWICE, Participant: later, With: earlier})
 				break
 			}
 		}
@@ -223,7 +223,8 @@ func tutoringFreshness(req *apiv1.GetTutoringRequest) store.Freshness {
 	return store.Freshness{AtLeast: req.AtLeastSequence, CaughtUp: req.CaughtUp}
 }
 
-// getTutoring relies on the gateway's check that the participant asks about themselves.
+// getTutoring returns a participant's tutor and tutees, and which of them call for help in a session. The gateway has
+// checked that the caller is that participant.
 func getTutoring(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetTutoringRequest,
 ) (*apiv1.GetTutoringResponse, error) {

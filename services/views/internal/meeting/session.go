@@ -51,8 +51,8 @@ func readSession(ctx context.Context, ws *store.Workspace, id string) (*sessionR
 	return r, cmp.Or(errs[:]...)
 }
 
-// getSession omits the seats, and the people who may be in the room twice, if the caller has them already
-// (bus.KnownSequence).
+// getSession returns the view of a session. It omits the seats and the possible duplicates among them if the caller
+// already has the current ones (bus.KnownSequence).
 func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
 	record, err := readSession(ctx, ws, req.Session)
 	if err != nil {
@@ -65,7 +65,9 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	}
 
 	meeting, group := record.meeting.Session, record.group.Initiative
-	agenda, waiting, now := record.agenda(req.WithoutLists), record.waitingList(ctx, ws), ws.Now()
+	agenda := record.agenda(req.WithoutLists)
+	waiting := record.waitingList(ctx, ws)
+	now := ws.Now()
 	view := record.viewWithoutTexts()
 
 	// Names are most of the cost in a large room, and ballots do not change them.
@@ -89,7 +91,8 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 			view.Waiting = slices.Concat(waiting, duplicatesInRoom(meeting, group, decrypt))
 		}
 
-		view.Questionnaires, view.Items = record.sources.ForSession(record.meeting.ID, decrypt, now), nil
+		view.Questionnaires = record.sources.ForSession(record.meeting.ID, decrypt, now)
+		view.Items = nil // Build calls this function twice
 		for _, entry := range agenda {
 			view.Items = append(view.Items, record.agendaItemView(entry, req.WithoutLists, decrypt, now))
 		}

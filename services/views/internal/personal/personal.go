@@ -1,5 +1,5 @@
-// Package personal answers the queries about personal data: what the record has about one person, and what has
-// outlived the department's retention periods.
+// Package personal answers the queries about personal data: all data about one person, and the data that has outlived
+// the department's retention periods.
 package personal
 
 import (
@@ -34,8 +34,8 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 	}
 }
 
-// listTextKeys returns the keys of all words that a participant owns in an initiative. The clerk needs them to erase
-// the person.
+// listTextKeys returns the encryption keys of all texts that a participant owns in an initiative. The clerk needs them
+// to erase the person.
 func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRequest) (*apiv1.WordsOfResponse, error) {
 	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
 	if err != nil {
@@ -123,7 +123,10 @@ func (s stream) personalEntries(participant string, isOther map[string]bool) (en
 			entry := &apiv1.OfOneEntry{
 				At: event.OccurredAt, Event: event.Name(), Kind: string(s.key.Kind), Id: s.key.ID, Facts: string(encoded),
 			}
-			entries = append(entries, personalEntry{entry, s.seqs[i], subject, texts, event.GetAnswersSubmitted().GetAnswers()})
+			entries = append(entries, personalEntry{
+				OfOneEntry: entry, seq: s.seqs[i], subject: subject,
+				texts: texts, answers: event.GetAnswersSubmitted().GetAnswers(),
+			})
 		}
 
 		if err := subject.Apply(s.seqs[i], commit); err != nil {
@@ -135,7 +138,7 @@ func (s stream) personalEntries(participant string, isOther map[string]bool) (en
 }
 
 // answerTexts returns each answered question with the chosen options. Degrees of a scale, "none of these" and numbers
-// are codes, which every client has words for.
+// are returned as codes, which the client translates.
 func answerTexts(
 	state *questionnaire.State, answers []*eventv1.NamedAnswer, decrypt present.Decrypt,
 ) (texts []*apiv1.OfOneText) {
@@ -150,6 +153,7 @@ func answerTexts(
 		for _, option := range state.Questions[i].Options {
 			switch {
 			case !slices.Contains(answer.Options, option.Code):
+				continue
 			case option.Title.Sealed != nil:
 				add("option", decrypt(option.Title))
 			case option.Code == questionnaire.NoneOfThese:
@@ -200,7 +204,7 @@ func eachStream(
 		}
 
 		commit := &eventv1.Commit{}
-		current = stream{key, append(current.seqs, seq), append(current.commits, commit)}
+		current = stream{key: key, seqs: append(current.seqs, seq), commits: append(current.commits, commit)}
 		return proto.Unmarshal(body, commit)
 	})
 	if err != nil || len(current.commits) == 0 {

@@ -55,7 +55,7 @@ func listData(ctx context.Context, ws *store.Workspace) (data []datum, err error
 	type member struct{ initiative, participant string }
 	lastActive := map[member]time.Time{}
 
-	err = eachStream(ctx, ws, func(s stream) error {
+	collect := func(s stream) error {
 		fold, recordedAt := aggregate.ToRead(s.key), map[uint64]time.Time{}
 		for i, commit := range s.commits {
 			recordedAt[s.seqs[i]] = commit.RecordedAt.AsTime()
@@ -75,7 +75,9 @@ func listData(ctx context.Context, ws *store.Workspace) (data []datum, err error
 
 		data = append(data, personalData(fold, recordedAt)...)
 		return nil
-	}, `kind IN (?, ?, ?, ?)`, aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Questionnaire)
+	}
+	err = eachStream(ctx, ws, collect, `kind IN (?, ?, ?, ?)`,
+		aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Questionnaire)
 
 	for i, d := range data {
 		if d.kind == peopleData {
@@ -133,7 +135,8 @@ func activePeople(commit *eventv1.Commit, event *eventv1.Event) []string {
 	return slices.DeleteFunc(participants, func(id string) bool { return id == "" })
 }
 
-// getRetention returns the retention periods with how much each will erase, and the same for a period on trial.
+// getRetention returns the retention periods with the amount of data that each will erase. If the request proposes a
+// period, Tried has the same for that one.
 func getRetention(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetRetentionRequest,
 ) (*apiv1.RetentionView, error) {
@@ -151,7 +154,8 @@ func getRetention(
 		return nil, err
 	}
 
-	view, periods, now := &apiv1.RetentionView{}, department.Workspace.Retention, ws.Now()
+	periods, now := department.Workspace.Retention, ws.Now()
+	view := &apiv1.RetentionView{}
 	for _, kind := range workspace.Retained() {
 		period := periods[kind]
 		view.Rules = append(view.Rules, &apiv1.RetentionRule{
@@ -177,7 +181,7 @@ func getRetention(
 	})
 }
 
-// countDue sets how much each rule with a period erases: now, or when it begins. A rule may be nil.
+// countDue sets each rule's Due to the amount of data that it erases now, or once it begins. It skips nil rules.
 func countDue(ctx context.Context, ws *store.Workspace, rules []*apiv1.RetentionRule, now time.Time) error {
 	rules = slices.DeleteFunc(rules, func(rule *apiv1.RetentionRule) bool { return rule.GetMonths() == 0 })
 	if len(rules) == 0 {
@@ -229,8 +233,11 @@ func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueReque
 	}
 
 	for _, d := range data {
+		if !slices.Contains(expiring, d.kind) || !d.isOverdue(periods[d.kind].Months, now) {
+			continue
+		}
+
 		switch {
-		case !slices.Contains(expiring, d.kind) || !d.isOverdue(periods[d.kind].Months, now):
 		case d.owner.Kind == aggregate.Questionnaire:
 			resp.Questionnaires = append(resp.Questionnaires, d.owner.ID)
 		case d.kind == wordsData && len(resp.Words) < maxOverdue:

@@ -14,14 +14,14 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// Listing is what a list shows of a decision. The projector stores it, so that a list does not fold each decision.
+// Listing is the data of a decision in a list. The projector stores it, so that a list does not fold each decision.
 type Listing struct {
 	Summary  *apiv1.DecisionSummary // without texts
 	Question decider.Words
 	Titles   OptionTitles
 }
 
-// StoredListing is a Listing as the table decision has it.
+// StoredListing is a Listing encoded as columns of the table decision.
 type StoredListing struct {
 	Summary, Question, Titles []byte
 	QuestionCommit            string
@@ -197,7 +197,7 @@ func Options(vote *decision.State, decrypt Decrypt) (views []*apiv1.OptionView) 
 	votes, advice := vote.Chosen(), vote.Advised(func(string) bool { return true })
 	for i, view := range views {
 		view.Votes, view.Advised = votes.Figure(i), advice.Figure(i)
-		view.Place = uint32(slices.Index(winners, view.Id) + 1)
+		view.Place = uint32(slices.Index(winners, view.Id) + 1) // from 1; 0 for an option that did not win
 		view.Tied = slices.Contains(vote.Tied, view.Id)
 	}
 

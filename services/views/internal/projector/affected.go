@@ -24,7 +24,7 @@ func (b *batch) markAffected(ctx context.Context, id int64, fold *aggregate.Aggr
 		return b.writeEnrolments(ctx, fold.ID, fold.Seq, commit)
 	case aggregate.Decision:
 		b.dirty[id] = true
-		return b.noteVote(ctx, tables.InitiativeID(fold.ID), commit)
+		return b.trackFirstVote(ctx, tables.InitiativeID(fold.ID), commit)
 	case aggregate.Session:
 		return b.markAffectedBySession(ctx, id, fold, commit)
 	case aggregate.Item:
@@ -73,8 +73,8 @@ func affectsRoles(event *eventv1.Event) bool {
 	return true
 }
 
-// markAffectedByItem does not let a contribution affect decisions of earlier meetings, so that the cost for
-// long-lived items stays constant.
+// markAffectedByItem marks the decisions on an item whose roles a commit may change. A contribution does not mark
+// decisions of earlier meetings, so that the cost for long-lived items stays constant.
 func (b *batch) markAffectedByItem(
 	ctx context.Context, id int64, topic *aggregate.Aggregate, commit *eventv1.Commit,
 ) error {

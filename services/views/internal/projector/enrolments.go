@@ -23,25 +23,27 @@ type declaration struct {
 	constituency string
 }
 
-// writeEnrolments stores who joined the roll, or whose seat shows that they belong to it.
+// writeEnrolments stores an enrolment for each person who joins the roll, or takes a seat for another constituency than
+// the one that they last declared.
 func (b *batch) writeEnrolments(ctx context.Context, initiativeID string, seq uint64, commit *eventv1.Commit) error {
 	for _, event := range commit.Events {
-		entered, isNew := evidence.Enters(seq, event)
+		enrolment, isNew := evidence.Enters(seq, event)
 		if !isNew {
 			seat, seated := evidence.Sits(seq, event)
 			if !seated {
 				continue
 			}
 
-			declared, err := b.declaredBy(ctx, member{initiativeID, seat.Participant}, seat.At.UnixNano())
+			declared, err := b.declarationAt(ctx, member{initiativeID, seat.Participant}, seat.At.UnixNano())
 			if err != nil {
 				return err
 			}
-			entered, isNew = seat, declared.constituency != seat.For
+			enrolment = seat
+			isNew = declared.constituency != seat.For
 		}
 
 		if isNew {
-			if err := b.writeEnrolment(ctx, initiativeID, seq, entered); err != nil {
+			if err := b.writeEnrolment(ctx, initiativeID, seq, enrolment); err != nil {
 				return err
 			}
 		}
@@ -50,13 +52,13 @@ func (b *batch) writeEnrolments(ctx context.Context, initiativeID string, seq ui
 	return nil
 }
 
-// writeEnrolment also marks the votes opened shortly after the enrolment for a new judgement, and those shortly after
-// the person's next known one: minutes recorded late may show that they had joined earlier.
-func (b *batch) writeEnrolment(ctx context.Context, initiativeID string, seq uint64, entered evidence.Entered) error {
+// writeEnrolment stores an enrolment and marks the votes opened shortly after it as dirty. It does the same for the
+// person's next enrolment, because minutes recorded late may show that they had joined earlier than was known.
+func (b *batch) writeEnrolment(ctx context.Context, initiativeID string, seq uint64, enrolment evidence.Entered) error {
 	const insert = `INSERT OR IGNORE INTO enrolment (initiative, at, seq, participant, sits_for) VALUES (?, ?, ?, ?, ?)`
-	participant, unixNano := entered.Participant, entered.At.UnixNano()
+	participant, unixNano := enrolment.Participant, enrolment.At.UnixNano()
 	err := tables.SQL("store enrolment", insert, initiativeID, unixNano, int64(seq), participant,
-		entered.For).Exec(ctx, b.tx)
+		enrolment.For).Exec(ctx, b.tx)
 	if err != nil {
 		return err
 	}
@@ -68,7 +70,7 @@ func (b *batch) writeEnrolment(ctx context.Context, initiativeID string, seq uin
 		return b.markDirty(ctx, `initiative = ? AND opened_at BETWEEN ? AND ?`,
 			initiativeID, t.UnixMilli(), t.Add(evidence.Shortly).UnixMilli())
 	}
-	if err := markVotesAfter(entered.At); err != nil {
+	if err := markVotesAfter(enrolment.At); err != nil {
 		return err
 	}
 
@@ -82,8 +84,8 @@ func (b *batch) writeEnrolment(ctx context.Context, initiativeID string, seq uin
 	return markVotesAfter(time.Unix(0, next.Int64))
 }
 
-// declaredBy returns a person's last declaration up to a time.
-func (b *batch) declaredBy(ctx context.Context, person member, unixNano int64) (latest declaration, err error) {
+// declarationAt returns a person's last declaration up to a time.
+func (b *batch) declarationAt(ctx context.Context, person member, unixNano int64) (latest declaration, err error) {
 	latest, cached := b.declarations.Get(person)
 	if !cached {
 		if latest, err = b.readDeclaration(ctx, person, math.MaxInt64); err != nil {
@@ -123,7 +125,7 @@ func (b *batch) lastEnrolment(ctx context.Context, initiativeID string) (unixNan
 	return unixNano, err
 }
 
-// RecentChanges returns what changed shortly before the vote on a decision: its rule, and the roll. firstVote returns
+// RecentChanges returns the changes of the rule and the roll shortly before the vote on a decision. firstVote returns
 // the result of FirstVote, and is called only if needed.
 func RecentChanges(
 	ctx context.Context, db tables.Querier, vote tables.Folded, firstVote func() (int64, error),

@@ -133,8 +133,8 @@ func (b *batch) releaseInitiative(ctx context.Context, id, commitSeq int64) erro
 	return nil
 }
 
-// releaseDecision releases the latest entry of a decision unless it is already released. It does not release that a
-// decision was struck or corrected away if no earlier entry was released.
+// releaseDecision releases the latest entry of a decision unless it is already released. If the decision is no longer
+// closed (struck or corrected) and none of its entries was ever released, it stays unpublished.
 func (b *batch) releaseDecision(ctx context.Context, id, commitSeq int64) error {
 	query := tables.SQL("read latest feed entry", `SELECT seq, stands, released,
 			(SELECT coalesce(min(about), 0) FROM entry WHERE decision = e.decision AND released > 0)
@@ -144,7 +144,9 @@ func (b *batch) releaseDecision(ctx context.Context, id, commitSeq int64) error 
 	if err := query.Scan(ctx, b.tx, &seq, &closed, &releasedBy, &firstReleased); err != nil {
 		return err
 	}
-	if releasedBy > 0 || firstReleased == 0 && !closed {
+	isReleased := releasedBy > 0
+	staysUnpublished := firstReleased == 0 && !closed
+	if isReleased || staysUnpublished {
 		return nil
 	}
 

@@ -26,15 +26,15 @@ import (
 //
 //	gather the facts ──► derive the roles, on all processors ──► write in order, while others are still being derived
 
-// dirtyDecision is a decision to judge: the facts that its rows depend on, and then the rows.
+// dirtyDecision is a decision whose rows are outdated. gatherFacts sets the first group of fields, derive the last.
 type dirtyDecision struct {
-	id, itemID     int64
-	unjudged       bool // the tables have no roles for it yet
-	games          *power.Memo
-	vote           tables.Folded
-	withAttendance *decision.State // differs from vote only while voting is open
-	topic, meeting *aggregate.Aggregate
-	recentChanges  evidence.Before
+	id, itemID       int64
+	hasNoStoredRoles bool
+	games            *power.Memo
+	vote             tables.Folded
+	withAttendance   *decision.State // differs from vote only while voting is open
+	topic, meeting   *aggregate.Aggregate
+	recentChanges    evidence.Before
 
 	once    sync.Once
 	derived bool // the fields below are set
@@ -51,7 +51,7 @@ type dirtyDecision struct {
 func (b *batch) judge(ctx context.Context) error {
 	decisions := make([]*dirtyDecision, 0, len(b.dirty))
 	for _, id := range slices.Sorted(maps.Keys(b.dirty)) {
-		dirty, err := b.gather(ctx, id)
+		dirty, err := b.gatherFacts(ctx, id)
 		if err != nil {
 			return err
 		}
@@ -85,11 +85,12 @@ func (b *batch) judge(ctx context.Context) error {
 	return counts.write(ctx, b.tx)
 }
 
-// deriveConcurrently derives rows on the other processors. stop waits for them.
+// deriveConcurrently starts workers that derive the rows ahead of the writer. stop ends them and waits for them.
 func deriveConcurrently(decisions []*dirtyDecision) (stop func()) {
 	var workers sync.WaitGroup
-	var next atomic.Int64 // the writer starts with the first one
-	for range min(runtime.GOMAXPROCS(0), len(decisions)) - 1 {
+	var next atomic.Int64 // the workers start at index 1, because the writer derives the first decision
+	workerCount := min(runtime.GOMAXPROCS(0), len(decisions)) - 1
+	for range workerCount {
 		workers.Go(func() {
 			for i := next.Add(1); i < int64(len(decisions)); i = next.Add(1) {
 				decisions[i].deriveAhead()
@@ -103,8 +104,8 @@ func deriveConcurrently(decisions []*dirtyDecision) (stop func()) {
 	}
 }
 
-// gather reads the facts that a decision depends on.
-func (b *batch) gather(ctx context.Context, id int64) (*dirtyDecision, error) {
+// gatherFacts reads the facts that a decision depends on.
+func (b *batch) gatherFacts(ctx context.Context, id int64) (*dirtyDecision, error) {
 	vote, err := b.foldDecision(ctx, id)
 	if err != nil {
 		return nil, err
@@ -112,8 +113,8 @@ func (b *batch) gather(ctx context.Context, id int64) (*dirtyDecision, error) {
 
 	initiativeID, sessionID, _ := decision.Split(vote.ID)
 	dirty := &dirtyDecision{
-		id: id, games: b.games, unjudged: b.created[id] || b.unjudged[id], vote: vote, withAttendance: vote.Decision,
-		topic: aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}),
+		id: id, games: b.games, hasNoStoredRoles: b.created[id] || b.unjudged[id],
+		vote: vote, withAttendance: vote.Decision, topic: aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}),
 	}
 
 	if vote.Decision.Item != "" { // a struck decision has no item
@@ -185,7 +186,8 @@ func (d *dirtyDecision) derive() {
 
 		roles := &apiv1.DecisionRoles{Roles: present.Judgements(d.judgements)}
 		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(roles)
-		d.roles, d.err = encoded, errors.Join(d.err, err)
+		d.roles = encoded
+		d.err = errors.Join(d.err, err)
 
 		part := evidence.OfDecision(d.vote.Aggregate, d.topic.Item, d.meeting.Session, roleCase, d.judgements,
 			d.recentChanges)
@@ -228,9 +230,9 @@ func (d *dirtyDecision) lastRelevantEvent() int64 {
 	return last
 }
 
-// dueEnd returns when an adopted decision becomes late, in unix ms. It returns 0 if no date is due, or if the
-// implementation was reported, explained or refused.
-func dueEnd(vote *decision.State) (due int64) {
+// implementationDeadline returns when the implementation of an adopted decision becomes late, in unix ms. It returns 0
+// if no date is due, or if the implementation was reported, explained or refused.
+func implementationDeadline(vote *decision.State) (due int64) {
 	if vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED {
 		return 0
 	}
@@ -263,7 +265,7 @@ const upsertDecision = `INSERT INTO decision (
 // writeDecision writes the rows of one decision, and adds its changes of the ledger to counts.
 func (b *batch) writeDecision(ctx context.Context, dirty *dirtyDecision, counts countChanges) (err error) {
 	var before ledgerContent
-	if !dirty.unjudged {
+	if !dirty.hasNoStoredRoles {
 		if before, err = b.readLedgerContent(ctx, dirty.id); err != nil {
 			return err
 		}
@@ -272,7 +274,8 @@ func (b *batch) writeDecision(ctx context.Context, dirty *dirtyDecision, counts 
 	vote, listing := dirty.vote.Decision, dirty.listing
 	initiativeID, sessionID, localID := decision.Split(dirty.vote.ID)
 	after := ledgerContent{
-		ledgerKey{initiative: initiativeID, closedAt: unixMilli(vote.ClosedAt)}, groupRoles(dirty.judgements),
+		ledgerKey: ledgerKey{initiative: initiativeID, closedAt: unixMilli(vote.ClosedAt)},
+		groups:    groupRoles(dirty.judgements),
 	}
 	if dirty.meeting.Session != nil {
 		after.sessionKind = int32(dirty.meeting.Session.Kind)
@@ -280,9 +283,9 @@ func (b *batch) writeDecision(ctx context.Context, dirty *dirtyDecision, counts 
 
 	err = tables.SQL("store decision", upsertDecision,
 		dirty.id, initiativeID, sessionID, localID, dirty.itemID, int(vote.Phase), int32(vote.Final()),
-		int32(vote.StatedOutcome), after.closedAt, dirty.lastEvent, dueEnd(vote), after.sessionKind, int64(vote.FirstSeq),
-		dirty.rules, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt), listing.Question, listing.QuestionCommit,
-		listing.Titles, listing.Summary, evidence.AskedUsers(vote)).Exec(ctx, b.tx)
+		int32(vote.StatedOutcome), after.closedAt, dirty.lastEvent, implementationDeadline(vote), after.sessionKind,
+		int64(vote.FirstSeq), dirty.rules, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt), listing.Question,
+		listing.QuestionCommit, listing.Titles, listing.Summary, evidence.AskedUsers(vote)).Exec(ctx, b.tx)
 	if err != nil {
 		return err
 	}
@@ -290,7 +293,7 @@ func (b *batch) writeDecision(ctx context.Context, dirty *dirtyDecision, counts 
 	if len(dirty.judgements) > 0 {
 		const upsert = `INSERT INTO judged (decision, roles) VALUES (?, ?) ON CONFLICT DO UPDATE SET roles = excluded.roles`
 		err = tables.SQL("store roles", upsert, dirty.id, dirty.roles).Exec(ctx, b.tx)
-	} else if !dirty.unjudged {
+	} else if !dirty.hasNoStoredRoles {
 		err = tables.SQL("delete roles", `DELETE FROM judged WHERE decision = ?`, dirty.id).Exec(ctx, b.tx)
 	}
 	if err != nil {

@@ -47,7 +47,7 @@ func groupRoles(judgements []role.Judgement) map[string]tables.GroupRole {
 	return groups
 }
 
-// readLedgerContent must run before the decision and its roles are written again.
+// readLedgerContent returns a decision's current ledger rows. It must run before the decision is written again.
 func (b *batch) readLedgerContent(ctx context.Context, id int64) (content ledgerContent, err error) {
 	query := tables.SQL("read stored roles", `SELECT d.initiative, d.closed_at, d.kind, j.roles
 		FROM decision d JOIN judged j ON j.decision = d.aggregate WHERE d.aggregate = ?`, id)
@@ -114,7 +114,7 @@ type countKey struct {
 	tables.GroupRole
 }
 
-// countChanges has what a batch adds to each count.
+// countChanges is the amount by which a batch changes each count.
 type countChanges map[countKey]int64
 
 // allInitiatives is the initiative of the rows that count a whole workspace. Most requests select no initiative and

@@ -15,8 +15,8 @@ import (
 
 // Parts of readings (evidence.Part), stored in the same transaction as the commits they derive from.
 
-// pulse is the progress of an initiative.
-type pulse struct {
+// initiativeProgress is a row of the table pulse.
+type initiativeProgress struct {
 	seq       int64
 	lastEvent int64 // unix ms
 	firstVote int64 // unix ns; 0: unchanged
@@ -53,38 +53,38 @@ func (b *batch) span(part partKey) span {
 	return emptySpan
 }
 
-// noteParts notes the progress of the initiative, and the parts of an aggregate that a commit changes.
-func (b *batch) noteParts(part partKey, seq uint64, commit *eventv1.Commit) {
-	progress := b.pulses[part.initiative]
+// trackChangedParts updates the initiative's progress, and marks the parts of an aggregate that a commit changes.
+func (b *batch) trackChangedParts(part partKey, seq uint64, commit *eventv1.Commit) {
+	progress := b.progress[part.initiative]
 	progress.seq = int64(seq)
 	progress.lastEvent = max(progress.lastEvent, emptySpan.including(commit).last)
-	b.pulses[part.initiative] = progress
+	b.progress[part.initiative] = progress
 
 	const wholeAggregate = ""
-	note := func(sessionID string) {
+	markChanged := func(sessionID string) {
 		part.session = sessionID
 		b.parts[part] = b.span(part).including(commit)
 	}
 
 	switch part.key.Kind {
 	case aggregate.Initiative, aggregate.Decision, aggregate.Questionnaire:
-		note(wholeAggregate)
+		markChanged(wholeAggregate)
 	case aggregate.Session:
 		if slices.ContainsFunc(commit.Events, changesSessionPart) {
-			note(wholeAggregate)
+			markChanged(wholeAggregate)
 		}
 	case aggregate.Item:
 		for _, event := range commit.Events {
 			switch fact := event.Fact.(type) {
 			case *eventv1.Event_ItemProposed, *eventv1.Event_ItemAdmitted, *eventv1.Event_ItemRefused,
 				*eventv1.Event_ItemWithdrawn, *eventv1.Event_SourcesStated:
-				note(wholeAggregate)
+				markChanged(wholeAggregate)
 			case *eventv1.Event_ContributionRecorded:
-				note(fact.ContributionRecorded.Session)
+				markChanged(fact.ContributionRecorded.Session)
 			case *eventv1.Event_ContributionsCorrected:
-				note(fact.ContributionsCorrected.Session)
+				markChanged(fact.ContributionsCorrected.Session)
 			case *eventv1.Event_ContributionWorded:
-				note(fact.ContributionWorded.Session)
+				markChanged(fact.ContributionWorded.Session)
 			}
 		}
 	}
@@ -94,9 +94,9 @@ func changesSessionPart(event *eventv1.Event) bool {
 	return affectsRoles(event) || event.GetSessionDescribed() != nil || event.GetDateChosen() != nil
 }
 
-// noteVote notes the opening of a vote. If it is earlier than the first known one, people who joined after it count as
-// added later, so the votes since then are judged again.
-func (b *batch) noteVote(ctx context.Context, initiativeID string, commit *eventv1.Commit) error {
+// trackFirstVote updates the time of the initiative's first vote if the commit opens an earlier one. People who joined
+// after that vote now count as added later, so it marks all votes since then as dirty.
+func (b *batch) trackFirstVote(ctx context.Context, initiativeID string, commit *eventv1.Commit) error {
 	for _, event := range commit.Events {
 		if event.GetVotingOpened() == nil {
 			continue
@@ -111,9 +111,9 @@ func (b *batch) noteVote(ctx context.Context, initiativeID string, commit *event
 			continue
 		}
 
-		progress := b.pulses[initiativeID]
+		progress := b.progress[initiativeID]
 		progress.firstVote = openedAt.UnixNano()
-		b.pulses[initiativeID] = progress
+		b.progress[initiativeID] = progress
 		b.firstVotes[initiativeID] = progress.firstVote
 
 		if err := b.markDirty(ctx, `initiative = ? AND opened_at >= ?`, initiativeID, openedAt.UnixMilli()); err != nil {
@@ -142,12 +142,12 @@ func FirstVote(ctx context.Context, db tables.Querier, initiativeID string) (uni
 	return unixNano, err
 }
 
-func (b *batch) writePulses(ctx context.Context) error {
+func (b *batch) writeProgress(ctx context.Context) error {
 	const upsert = `INSERT INTO pulse (initiative, seq, last_at, voted_at) VALUES (?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET seq = excluded.seq, last_at = max(last_at, excluded.last_at),
 			voted_at = iif(excluded.voted_at = 0, voted_at, excluded.voted_at)`
-	for _, id := range slices.Sorted(maps.Keys(b.pulses)) {
-		p := b.pulses[id]
+	for _, id := range slices.Sorted(maps.Keys(b.progress)) {
+		p := b.progress[id]
 		if err := tables.SQL("store pulse", upsert, id, p.seq, p.lastEvent, p.firstVote).Exec(ctx, b.tx); err != nil {
 			return err
 		}
@@ -195,8 +195,8 @@ func Part(fold *aggregate.Aggregate, sessionID string) evidence.Part {
 	return evidence.OfItem(fold)
 }
 
-// writePart stores a part. lastOutside is the latest event of other aggregates that it uses, in unix ms.
-func (b *batch) writePart(ctx context.Context, part partKey, lastOutside int64, body []byte) error {
+// writePart stores a part. lastForeignEvent is the latest event of other aggregates that it uses, in unix ms, or 0.
+func (b *batch) writePart(ctx context.Context, part partKey, lastForeignEvent int64, body []byte) error {
 	if body == nil { // the column is NOT NULL
 		body = []byte{}
 	}
@@ -205,5 +205,5 @@ func (b *batch) writePart(ctx context.Context, part partKey, lastOutside int64, 
 	return tables.SQL("store part", `INSERT INTO part (initiative, aggregate, session, since, last_at, beside_at, body)
 		VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET since = min(since, excluded.since),
 			last_at = max(last_at, excluded.last_at), beside_at = excluded.beside_at, body = excluded.body`,
-		part.initiative, part.id, part.session, events.first, events.last, lastOutside, body).Exec(ctx, b.tx)
+		part.initiative, part.id, part.session, events.first, events.last, lastForeignEvent, body).Exec(ctx, b.tx)
 }

@@ -31,23 +31,23 @@ const (
 type Projector struct {
 	// Changed has the initiatives that the last batch changed.
 	Changed []string
-	// Urgent marks those with changes other than the frequent actions of many people.
+	// Urgent marks the changed initiatives whose clients must be notified at once: see isFrequent.
 	Urgent map[string]bool
-	// DestroyedKeys are the keys of the words that the last batch corrected or withdrew.
+	// DestroyedKeys are the encryption keys of the texts that the last batch corrected or withdrew.
 	DestroyedKeys [][]byte
 
 	folds  *lru.Cache[int64, tables.Folded]
 	rowIDs *lru.Cache[aggregate.Key, int64]
 	// firstVotes and lastEnrolments are times in unix ns, by initiative.
 	firstVotes, lastEnrolments map[string]int64
-	// declarations has the latest one of each person.
+	// declarations caches the constituency that each person last declared.
 	declarations *lru.Cache[member, declaration]
 	// games caches the power games of voting rules, because a group mostly decides by the same rule.
 	games *power.Memo
 	// unjudged are decisions without stored roles, so that a ballot does not have to delete any.
 	unjudged map[int64]bool
-	// unwritten has the columns of folded commits that are not in the table yet. One statement inserts many of them.
-	unwritten []any
+	// pendingCommitColumns has the values of folded commits that are not inserted yet. One statement inserts many.
+	pendingCommitColumns []any
 }
 
 // New returns a projector with empty caches.
@@ -86,14 +86,14 @@ func (p *Projector) clearCaches() {
 // batch is one transaction of a projector, with the rows that it writes at its end.
 type batch struct {
 	*Projector
-	tx      *sql.Tx
-	created map[int64]bool // aggregates whose first commit is in the batch
-	dirty   map[int64]bool // decisions to judge again
-	parts   map[partKey]span
-	pulses  map[string]pulse // by initiative
+	tx       *sql.Tx
+	created  map[int64]bool // aggregates whose first commit is in the batch
+	dirty    map[int64]bool // decisions to judge again
+	parts    map[partKey]span
+	progress map[string]initiativeProgress // by initiative
 }
 
-func (p *Projector) apply(caller context.Context, tx *sql.Tx, _ string, commits []eventlog.Recorded) (err error) {
+func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, _ string, commits []eventlog.Recorded) (err error) {
 	defer func() {
 		if err != nil {
 			p.clearCaches()
@@ -101,16 +101,19 @@ func (p *Projector) apply(caller context.Context, tx *sql.Tx, _ string, commits 
 	}()
 
 	p.Changed, p.Urgent, p.DestroyedKeys = nil, map[string]bool{}, nil
-	p.unwritten = p.unwritten[:0]
-	b := &batch{p, tx, map[int64]bool{}, map[int64]bool{}, map[partKey]span{}, map[string]pulse{}}
+	p.pendingCommitColumns = p.pendingCommitColumns[:0]
+	b := &batch{
+		Projector: p, tx: tx, created: map[int64]bool{}, dirty: map[int64]bool{},
+		parts: map[partKey]span{}, progress: map[string]initiativeProgress{},
+	}
 
 	// The driver starts a goroutine for each statement with a cancellable context, which costs more than most
 	// statements. So the loop checks for cancellation instead.
-	ctx := context.WithoutCancel(caller)
+	ctx := context.WithoutCancel(callerCtx)
 	var id int64
 	var fold tables.Folded
 	for _, recorded := range commits {
-		if err := caller.Err(); err != nil {
+		if err := callerCtx.Err(); err != nil {
 			return err
 		}
 
@@ -130,17 +133,17 @@ func (p *Projector) apply(caller context.Context, tx *sql.Tx, _ string, commits 
 	if err := b.writeCommits(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(b.writePulses(ctx), b.writeParts(ctx)); err != nil {
+	if err := errors.Join(b.writeProgress(ctx), b.writeParts(ctx)); err != nil {
 		return err
 	}
 
 	return b.judge(ctx)
 }
 
-// project folds one commit into its aggregate, which has the row id id, and writes or notes what follows from it.
+// project folds one commit into the aggregate with the row id id, and updates or marks the rows that depend on it.
 func (b *batch) project(ctx context.Context, id int64, fold tables.Folded, recorded eventlog.Recorded) error {
 	seq, commit := recorded.Seq, recorded.Commit
-	b.unwritten = append(b.unwritten, id, int64(seq), recorded.Data)
+	b.pendingCommitColumns = append(b.pendingCommitColumns, id, int64(seq), recorded.Data)
 	if err := fold.Apply(seq, commit); err != nil {
 		return err
 	}
@@ -157,8 +160,8 @@ func (b *batch) project(ctx context.Context, id int64, fold tables.Folded, recor
 	}
 
 	if initiativeKey, ok := fold.InitiativeKey(); ok {
-		b.noteChange(initiativeKey.ID, commit)
-		b.noteParts(partKey{initiative: initiativeKey.ID, id: id, key: fold.Key}, seq, commit)
+		b.trackChangedInitiative(initiativeKey.ID, commit)
+		b.trackChangedParts(partKey{initiative: initiativeKey.ID, id: id, key: fold.Key}, seq, commit)
 	}
 
 	if err := b.markAffected(ctx, id, fold.Aggregate, commit); err != nil {
@@ -171,13 +174,14 @@ func (b *batch) project(ctx context.Context, id int64, fold tables.Folded, recor
 	return b.writeFacet(ctx, id, fold.Aggregate)
 }
 
-// noteChange notes that clients must be notified of a commit.
-func (b *batch) noteChange(initiativeID string, commit *eventv1.Commit) {
+// trackChangedInitiative adds an initiative to Changed. It is urgent unless the commit is a frequent action that makes
+// no feed entry.
+func (b *batch) trackChangedInitiative(initiativeID string, commit *eventv1.Commit) {
 	if !slices.Contains(b.Changed, initiativeID) {
 		b.Changed = append(b.Changed, initiativeID)
 	}
-	if !b.Urgent[initiativeID] && (!slices.ContainsFunc(commit.Events, isFrequent) || entryKind(commit) != noEntry) {
-		b.Urgent[initiativeID] = true
+	if !b.Urgent[initiativeID] {
+		b.Urgent[initiativeID] = !slices.ContainsFunc(commit.Events, isFrequent) || entryKind(commit) != noEntry
 	}
 }
 
@@ -206,14 +210,16 @@ func insertCommits(n int) string {
 // writeCommits inserts the folded commits. It must run before an aggregate is folded from the table.
 func (b *batch) writeCommits(ctx context.Context) error {
 	const columnsPerCommit = 3
-	values := b.unwritten
-	b.unwritten = b.unwritten[:0]
+	values := b.pendingCommitColumns
+	b.pendingCommitColumns = b.pendingCommitColumns[:0]
 
 	for _, insert := range commitInserts {
-		for n := insert.commits * columnsPerCommit; len(values) >= n; values = values[n:] {
-			if err := tables.SQL("store commits", insert.statement, values[:n]...).Exec(ctx, b.tx); err != nil {
+		valueCount := insert.commits * columnsPerCommit
+		for len(values) >= valueCount {
+			if err := tables.SQL("store commits", insert.statement, values[:valueCount]...).Exec(ctx, b.tx); err != nil {
 				return err
 			}
+			values = values[valueCount:]
 		}
 	}
 
@@ -225,7 +231,8 @@ func (b *batch) writeCommits(ctx context.Context) error {
 func (b *batch) loadOrCreate(
 	ctx context.Context, key aggregate.Key, recorded eventlog.Recorded,
 ) (int64, tables.Folded, error) {
-	if recorded.Commit.GetVersion() != 1 || b.rowIDs.Contains(key) { // an aggregate's first commit needs no lookup
+	mayExist := recorded.Commit.GetVersion() != 1 || b.rowIDs.Contains(key) // a first commit needs no lookup
+	if mayExist {
 		if id, fold, err := b.load(ctx, key); !errors.Is(err, sql.ErrNoRows) {
 			return id, fold, err
 		}
@@ -276,7 +283,7 @@ func (b *batch) fold(ctx context.Context, id int64, key aggregate.Key) (tables.F
 	return fold, err
 }
 
-// unixMilli returns 0 for the zero time.
+// unixMilli returns t in unix ms, or 0 for the zero time.
 func unixMilli(t time.Time) int64 {
 	if t.IsZero() {
 		return 0

@@ -71,7 +71,8 @@ func (q *Queries) readDecisions(
 		return nil, err
 	}
 
-	history, isWanted := ws.AsOf(asOf), wantedRoles(req)
+	history := ws.AsOf(asOf)
+	isWanted := roleFilter(req)
 	for i, row := range rows {
 		d, err := row.decode(ws.ID)
 		if err != nil {
@@ -80,14 +81,17 @@ func (q *Queries) readDecisions(
 
 		if row.lastEvent > asOf.UnixMilli() {
 			err = q.judgeAgain(ctx, ws, d, history)
-		} else if d.Roles, err = row.decodeRoles(isWanted, asOf); err == nil {
-			err = q.latePowers.complete(ctx, ws, d.fullID, d.Roles, nil)
+		} else {
+			d.Roles, err = row.decodeRoles(isWanted, asOf)
+			if err == nil {
+				err = q.latePowers.fillIn(ctx, ws, d.fullID, d.Roles, nil)
+			}
 		}
 		if err != nil {
 			return nil, err
 		}
 
-		rows[i].roles = nil // those of a year take much memory
+		rows[i].roles = nil // free the memory early: a year of encoded roles is large
 		if len(d.Roles) > 0 {
 			decisions = append(decisions, d)
 		}
@@ -126,12 +130,12 @@ func (q *Queries) judgeAgain(
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
 	d.Roles = present.Judgements(role.Judge(roleCase))
 
-	return q.latePowers.complete(ctx, ws, d.fullID, d.Roles, history)
+	return q.latePowers.fillIn(ctx, ws, d.fullID, d.Roles, history)
 }
 
-// wantedRoles returns which of the stored roles a request needs; nil for all. A person is found by their short id,
-// which is not stored with the roles.
-func wantedRoles(req *apiv1.ListRolesRequest) func(who string) bool {
+// roleFilter returns a predicate for the stored roles that a request needs, or nil for all. A request for one person
+// needs all, because it names their short id, which is not stored with the roles.
+func roleFilter(req *apiv1.ListRolesRequest) func(who string) bool {
 	switch {
 	case role.IsGroup(req.Who):
 		return func(who string) bool { return who == req.Who }
@@ -152,7 +156,7 @@ var (
 func (r decisionRow) decodeRoles(isWanted func(who string) bool, asOf time.Time) (roles []*apiv1.Judgement, err error) {
 	isLate := r.dueEnd != 0 && r.dueEnd <= asOf.UnixMilli()
 	err = tables.EachField(r.roles, func(number protowire.Number, encoded []byte) error {
-		if number != rolesField || isWanted != nil && !isWanted(peekWho(encoded)) {
+		if number != rolesField || (isWanted != nil && !isWanted(peekWho(encoded))) {
 			return nil
 		}
 

@@ -18,13 +18,13 @@ import (
 const (
 	// maxLatePowers is the maximum number of decisions with late figures in memory.
 	maxLatePowers = 1024
-	// maxLateRequests is the maximum number of decisions that wait. Further ones are requested by the next reader.
+	// maxLateRequests is the maximum number of queued decisions. A dropped request is repeated by the next query.
 	maxLateRequests = 64
 )
 
-// latePowers computes the power among options that takes too many steps for a projection or a response
-// (role.PowerLater). The first reader requests it, a single goroutine computes it, and then clients are notified to
-// read again.
+// latePowers computes voting power in the background where that takes too long for a projection or a response: in
+// votes among options, flagged role.PowerLater. The first query requests it, a single goroutine computes it, and then
+// clients are notified to read again.
 type latePowers struct {
 	store    *store.Store
 	figures  *lru.Cache[decisionState, map[string]latePower] // by Judgement.Who
@@ -58,14 +58,13 @@ func newLatePowers(s *store.Store) *latePowers {
 	}
 }
 
-// complete adds the figures to judgements that are flagged role.PowerLater, or requests them. history is the source of
-// the judgements, or nil if they are the stored ones.
-func (l *latePowers) complete(
+// fillIn adds the power to judgements that are flagged role.PowerLater, or requests it if it is not computed yet.
+// history is the source of the judgements, or nil if they are the stored ones.
+func (l *latePowers) fillIn(
 	ctx context.Context, ws *store.Workspace, decisionID string, judgements []*apiv1.Judgement, history *store.History,
 ) (err error) {
-	if !slices.ContainsFunc(judgements, func(j *apiv1.Judgement) bool {
-		return slices.Contains(j.Flags, role.PowerLater)
-	}) {
+	awaitsPower := func(j *apiv1.Judgement) bool { return slices.Contains(j.Flags, role.PowerLater) }
+	if !slices.ContainsFunc(judgements, awaitsPower) {
 		return nil
 	}
 
@@ -74,8 +73,11 @@ func (l *latePowers) complete(
 	if history == nil {
 		history = ws.AsOf(ws.Now().UTC())
 		_, key.lastSeq, err = ws.Locate(ctx, aggregate.Key{Kind: aggregate.Decision, ID: decisionID})
-	} else if vote, err = history.Find(ctx, aggregate.Decision, decisionID); vote != nil {
-		key.lastSeq = int64(vote.Seq)
+	} else {
+		vote, err = history.Find(ctx, aggregate.Decision, decisionID)
+		if vote != nil {
+			key.lastSeq = int64(vote.Seq)
+		}
 	}
 	if err != nil {
 		return err
@@ -83,7 +85,7 @@ func (l *latePowers) complete(
 
 	figures, computed := l.figures.Get(key)
 	if !computed {
-		return l.request(ctx, key, history)
+		return l.enqueue(ctx, key, history)
 	}
 
 	for _, j := range judgements {
@@ -96,7 +98,7 @@ func (l *latePowers) complete(
 	return nil
 }
 
-func (l *latePowers) request(ctx context.Context, key decisionState, history *store.History) error {
+func (l *latePowers) enqueue(ctx context.Context, key decisionState, history *store.History) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.pending[key] || len(l.pending) >= maxLateRequests {
@@ -132,7 +134,7 @@ func (l *latePowers) compute(ctx context.Context, req latePowerRequest) {
 		powerFlags := slices.DeleteFunc(slices.Clone(j.Flags), func(flag string) bool {
 			return flag != role.PowerEstimated && flag != role.Weak
 		})
-		figures[j.Who] = latePower{present.Fraction(j.Power), powerFlags}
+		figures[j.Who] = latePower{power: present.Fraction(j.Power), flags: powerFlags}
 	}
 	if ctx.Err() != nil {
 		return
@@ -143,5 +145,5 @@ func (l *latePowers) compute(ctx context.Context, req latePowerRequest) {
 	delete(l.pending, req.decisionState)
 	l.mu.Unlock()
 
-	l.store.AnnounceCalmly(req.workspace, tables.InitiativeID(req.decision))
+	l.store.AnnounceNonUrgent(req.workspace, tables.InitiativeID(req.decision))
 }

@@ -52,8 +52,8 @@ func (q *Queries) listRevisions(
 	}
 	defer releaseLater()
 
-	before, beforeErr := q.readKnowledge(ctx, earlier, filter)
-	after, afterErr := q.readKnowledge(ctx, later, filter)
+	before, beforeErr := q.readKnownDecisions(ctx, earlier, filter)
+	after, afterErr := q.readKnownDecisions(ctx, later, filter)
 	if err := cmp.Or(beforeErr, afterErr); err != nil {
 		return nil, err
 	}
@@ -68,30 +68,30 @@ func (q *Queries) listRevisions(
 		return nil, err
 	}
 
-	resp.Revisions, err = revisions(ctx, before, after)
+	resp.Revisions, err = changedDecisions(ctx, before, after)
 	return resp, err
 }
 
-// knowledge has the decisions of a workspace in one state of knowledge. The zero value is a workspace that did not
-// exist yet.
-type knowledge struct {
+// knownDecisions has the decisions of a workspace as they were known at one instant. The zero value stands for a
+// workspace that did not exist yet.
+type knownDecisions struct {
 	ws        *store.Workspace
 	seq       uint64
 	decisions map[int64]*judgedDecision // by row id
 }
 
-func (q *Queries) readKnowledge(
+func (q *Queries) readKnownDecisions(
 	ctx context.Context, reader *store.Reader, filter *apiv1.ListRolesRequest,
-) (knowledge, error) {
+) (knownDecisions, error) {
 	ws, err := reader.Workspace(ctx, filter.Workspace, store.Freshness{})
 	if decider.CodeOf(err) == store.CodeNothingKnown {
-		return knowledge{}, nil
+		return knownDecisions{}, nil
 	}
 	if err != nil {
-		return knowledge{}, err
+		return knownDecisions{}, err
 	}
 
-	state := knowledge{ws, ws.Sequence(), map[int64]*judgedDecision{}}
+	state := knownDecisions{ws: ws, seq: ws.Sequence(), decisions: map[int64]*judgedDecision{}}
 	decisions, err := q.readDecisions(ctx, ws, filter, filter.AsOf.AsTime())
 	for _, d := range decisions {
 		state.decisions[d.rowID] = d
@@ -100,8 +100,8 @@ func (q *Queries) readKnowledge(
 	return state, err
 }
 
-// message returns nil for a decision that this state of knowledge does not have.
-func (k knowledge) message(rowID int64) *apiv1.KnownDecision {
+// message converts the decision with a row id, or returns nil if it was not known.
+func (k knownDecisions) message(rowID int64) *apiv1.KnownDecision {
 	d := k.decisions[rowID]
 	if d == nil {
 		return nil
@@ -110,8 +110,8 @@ func (k knowledge) message(rowID int64) *apiv1.KnownDecision {
 	return &apiv1.KnownDecision{ClosedAt: d.ClosedAt, Outcome: d.Outcome, Role: d.Roles[0].Role, Reason: d.Roles[0].Reason}
 }
 
-// revisions lists the decisions that differ, in the order in which they were closed.
-func revisions(ctx context.Context, before, after knowledge) (views []*apiv1.RevisionView, err error) {
+// changedDecisions lists the decisions that differ, in the order in which they were closed.
+func changedDecisions(ctx context.Context, before, after knownDecisions) (views []*apiv1.RevisionView, err error) {
 	union := maps.Clone(after.decisions)
 	maps.Copy(union, before.decisions)
 	decisions := slices.SortedFunc(maps.Values(union), func(a, b *judgedDecision) int {
@@ -123,7 +123,7 @@ func revisions(ctx context.Context, before, after knowledge) (views []*apiv1.Rev
 		if proto.Equal(view.Before, view.After) {
 			continue
 		}
-		if view.Causes, err = causes(ctx, after.ws, d.rowID, before.seq); err != nil {
+		if view.Causes, err = readCauses(ctx, after.ws, d.rowID, before.seq); err != nil {
 			return nil, err
 		}
 		views = append(views, view)
@@ -132,9 +132,9 @@ func revisions(ctx context.Context, before, after knowledge) (views []*apiv1.Rev
 	return views, nil
 }
 
-// causes returns the commits about a decision after a sequence. If there are none, it returns those about its item
+// readCauses returns the commits about a decision after a sequence. If there are none, it returns those about its item
 // and its session.
-func causes(ctx context.Context, ws *store.Workspace, rowID int64, afterSeq uint64) ([]*apiv1.Proof, error) {
+func readCauses(ctx context.Context, ws *store.Workspace, rowID int64, afterSeq uint64) ([]*apiv1.Proof, error) {
 	const itemAndSession = `SELECT item FROM decision WHERE aggregate = ?1
 		UNION SELECT a.id FROM decision d JOIN aggregate a ON a.kind = 'session' AND a.key = d.session WHERE d.aggregate = ?1`
 

@@ -124,14 +124,17 @@ func addTexts(
 		d.WinnerTitles, d.TiedTitles = d.titles.Decrypt(len(d.Winners), decrypter.Text)
 
 		for _, j := range d.Roles {
-			if key := (memberKey{d.Initiative, j.Who}); !role.IsGroup(j.Who) {
-				j.Participant, j.Number, j.Who = j.Who, rollNumbers[key], cmp.Or(shortIDs[key], j.Who)
+			if !role.IsGroup(j.Who) {
+				key := memberKey{d.Initiative, j.Who}
+				j.Participant, j.Number = j.Who, rollNumbers[key]
+				j.Who = cmp.Or(shortIDs[key], j.Participant)
 			}
 		}
 
 		d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool {
 			refuses := req.ForResearch && j.Participant != "" && groups[d.Initiative].Refuses(j.Participant, initiative.Research)
-			return refuses || req.Who != "" && req.Who != j.Who && req.Who != j.Participant
+			isOtherParty := req.Who != "" && req.Who != j.Who && req.Who != j.Participant
+			return refuses || isOtherParty
 		})
 	}
 

@@ -26,7 +26,8 @@ func (q *Queries) why(ctx context.Context, ws *store.Workspace, req *apiv1.WhyRe
 		return nil, err
 	}
 
-	group, history := fold.Initiative, ws.AsOf(ws.Reader.AsOf(req.AsOf))
+	group := fold.Initiative
+	history := ws.AsOf(ws.Reader.AsOf(req.AsOf))
 	roleCase, err := history.Case(ctx, req.Decision)
 	if err != nil {
 		return nil, err
@@ -46,8 +47,9 @@ func (q *Queries) why(ctx context.Context, ws *store.Workspace, req *apiv1.WhyRe
 		return nil, decider.Refuse("role/not-judged")
 	}
 
-	party, resp := parties[index], explain(roleCase, parties, index)
-	if err := q.latePowers.complete(ctx, ws, req.Decision, []*apiv1.Judgement{resp.Judgement}, history); err != nil {
+	party := parties[index]
+	resp := explain(roleCase, parties, index)
+	if err := q.latePowers.fillIn(ctx, ws, req.Decision, []*apiv1.Judgement{resp.Judgement}, history); err != nil {
 		return nil, err
 	}
 	if !party.Group {
@@ -71,7 +73,7 @@ func (q *Queries) why(ctx context.Context, ws *store.Workspace, req *apiv1.WhyRe
 	return resp, err
 }
 
-// resolveParty finds what name refers to: a group, or a person by their pseudonym or their short id.
+// resolveParty resolves name, which is a group, or a person's pseudonym or short id. shortID is "" for a group.
 func resolveParty(
 	ctx context.Context, ws *store.Workspace, group *initiative.State, name string,
 ) (who, shortID string, err error) {
@@ -94,9 +96,10 @@ func resolveParty(
 	return "", "", decider.Refuse("role/not-judged")
 }
 
-// explain returns what the rules say about the party at an index.
+// explain returns the judgement of parties[index], with the rule, the calculations and the obstacles behind it.
 func explain(roleCase *role.Case, parties []role.Party, index int) *apiv1.WhyResponse {
-	vote, party, judgement := roleCase.Decision, parties[index], role.Judge(roleCase)[index]
+	vote, party := roleCase.Decision, parties[index]
+	judgement := role.Judge(roleCase)[index]
 	resp := &apiv1.WhyResponse{
 		Judgement: present.Judgements([]role.Judgement{judgement})[0],
 		Undecided: vote.Undecided(), Call: vote.Charter.GetRule().GetCall(),
@@ -114,10 +117,10 @@ func explain(roleCase *role.Case, parties []role.Party, index int) *apiv1.WhyRes
 	}
 
 	// If the rule was rewritten after the vote and the original one gives the role, the figures are those of the original.
-	settled := roleCase.Settled()
-	if settled != nil && slices.Contains(judgement.Flags, role.RuleRewritten) &&
-		role.Judge(settled)[index].Role == judgement.Role {
-		roleCase = settled
+	originalCase := roleCase.Settled()
+	if originalCase != nil && slices.Contains(judgement.Flags, role.RuleRewritten) &&
+		role.Judge(originalCase)[index].Role == judgement.Role {
+		roleCase = originalCase
 	}
 
 	if party.Group {

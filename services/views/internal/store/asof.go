@@ -30,7 +30,7 @@ type History struct {
 
 // AsOf returns the workspace without the events that occurred after an instant.
 func (w *Workspace) AsOf(asOf time.Time) *History {
-	return &History{asOf, w, map[aggregate.Key]tables.Folded{}, map[int64]aggregate.Key{}}
+	return &History{AsOf: asOf, ws: w, folds: map[aggregate.Key]tables.Folded{}, keys: map[int64]aggregate.Key{}}
 }
 
 // maxPreloaded is the number of aggregates preloaded at once, without the items and sessions that they refer to.
@@ -77,8 +77,10 @@ func (h *History) preload(ctx context.Context, rowIDs []int64) error {
 
 	return query.Each(ctx, h.ws.DB, []any{&id, &kind, &key, &seq, &body}, func() error {
 		if id != foldID {
-			foldID, fold = id, tables.NewFolded(aggregate.Key{Kind: aggregate.Kind(kind), ID: string(key)})
-			h.folds[fold.Key], h.keys[id] = fold, fold.Key
+			foldID = id
+			fold = tables.NewFolded(aggregate.Key{Kind: aggregate.Kind(kind), ID: string(key)})
+			h.folds[fold.Key] = fold
+			h.keys[id] = fold.Key
 		}
 
 		commit, err := tables.Apply(fold.Aggregate, uint64(seq), body, filter)
@@ -104,7 +106,7 @@ func (h *History) Find(ctx context.Context, kind aggregate.Kind, id string) (*ag
 	return fold, err
 }
 
-// Case returns what the role rules judge of a decision, or nil if it was not closed by then.
+// Case returns the facts from which the roles in a decision are judged, or nil if it was not closed by h.AsOf.
 func (h *History) Case(ctx context.Context, id string) (*role.Case, error) {
 	vote, err := h.Find(ctx, aggregate.Decision, id)
 	if err != nil || vote == nil || vote.Decision.Phase != decision.Closed {

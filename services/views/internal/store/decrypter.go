@@ -24,7 +24,7 @@ const (
 )
 
 // Decrypter decrypts all names and texts that leave the views, for pages, files, feeds and live updates. It checks
-// whether their owners allow that (see withheld).
+// whether their owners allow that (see isWithheld).
 //
 // It collects the sealed texts of one response and has the people service decrypt them with as few requests as
 // possible.
@@ -90,11 +90,11 @@ func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) erro
 	return nil
 }
 
-// withheld reports whether a text must not be shown: its speaker refuses that, or the facilitator has hidden it.
+// isWithheld reports whether a text must not be shown: its speaker refuses that, or the facilitator has hidden it.
 // Without the consents, no words with an owner are shown.
-func (d *Decrypter) withheld(text decider.Words) bool {
+func (d *Decrypter) isWithheld(text decider.Words) bool {
 	switch {
-	case d.unrestricted, text.Of == "" && !text.Hidden:
+	case d.unrestricted, text.Of == "" && !text.Hidden: // a text without an owner needs no consent
 		return false
 	case text.Hidden, d.consents == nil:
 		return true
@@ -108,7 +108,7 @@ func (d *Decrypter) withheld(text decider.Words) bool {
 // Add adds texts for the next Fetch. It ignores duplicates.
 func (d *Decrypter) Add(texts ...decider.Words) {
 	for _, text := range texts {
-		if text.Sealed == nil || d.withheld(text) {
+		if text.Sealed == nil || d.isWithheld(text) {
 			continue
 		}
 		if _, added := d.positions[newTextKey(text)]; !added {
@@ -168,7 +168,7 @@ func (d *Decrypter) truncate(text string) string {
 
 // Text returns a fetched text, or "" if it is missing, withheld or erased.
 func (d *Decrypter) Text(text decider.Words) string {
-	if text.Sealed == nil || d.withheld(text) {
+	if text.Sealed == nil || d.isWithheld(text) {
 		return ""
 	}
 	if i, added := d.positions[newTextKey(text)]; added && i < len(d.decrypted) {

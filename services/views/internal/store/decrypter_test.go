@@ -31,7 +31,7 @@ func TestAConsentThatIsWithdrawnTakesEffectWhereverWordsAreShown(t *testing.T) {
 	}
 	title := decider.Words{Sealed: &eventv1.Sealed{}}
 	check := func(what string, decrypter *Decrypter, text decider.Words, want bool) {
-		if got := decrypter.withheld(text); got != want {
+		if got := decrypter.isWithheld(text); got != want {
 			t.Errorf("%s: got withheld %v, want %v", what, got, want)
 		}
 	}

@@ -127,7 +127,7 @@ func (w *Workspace) listRange(
 	return folds, nil
 }
 
-// GetOrList returns the aggregate with an id, or without one all of an initiative.
+// GetOrList returns the aggregate with an id or, if id is "", all aggregates of the kind in an initiative.
 func (w *Workspace) GetOrList(
 	ctx context.Context, kind aggregate.Kind, id, initiativeID string,
 ) ([]*aggregate.Aggregate, error) {

@@ -23,15 +23,15 @@ type sequenceRequest interface {
 	GetAtLeastSequence() uint64
 }
 
-// WithReader gives a handler the state of knowledge that its request asks for with known_at, or the current one.
+// WithReader gives a handler a Reader of the record as it was known at the request's known_at, or else as it is now.
 func WithReader[Req proto.Message, Resp any](
 	s *Store, handle func(context.Context, *Reader, Req) (Resp, error),
 ) handler[Req, Resp] {
-	return func(ctx context.Context, req Req) (none Resp, err error) {
+	return func(ctx context.Context, req Req) (zero Resp, err error) {
 		workspaceID, knownAt := requestedKnowledge(req)
 		reader, release, err := s.AsKnownAt(ctx, workspaceID, knownAt)
 		if err != nil {
-			return none, err
+			return zero, err
 		}
 		defer release()
 
@@ -58,15 +58,15 @@ func CaughtUp[Req workspaceRequest, Resp any](
 func WithWorkspace[Req workspaceRequest, Resp any](
 	s *Store, freshness func(Req) Freshness, handle func(context.Context, *Workspace, Req) (Resp, error),
 ) handler[Req, Resp] {
-	return WithReader(s, func(ctx context.Context, reader *Reader, req Req) (none Resp, err error) {
-		var wanted Freshness
+	return WithReader(s, func(ctx context.Context, reader *Reader, req Req) (zero Resp, err error) {
+		var requiredFreshness Freshness
 		if freshness != nil {
-			wanted = freshness(req)
+			requiredFreshness = freshness(req)
 		}
 
-		ws, err := reader.Workspace(ctx, req.GetWorkspace(), wanted)
+		ws, err := reader.Workspace(ctx, req.GetWorkspace(), requiredFreshness)
 		if err != nil {
-			return none, err
+			return zero, err
 		}
 
 		return handle(ctx, ws, req)

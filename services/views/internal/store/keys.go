@@ -13,7 +13,7 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// Destruction of the keys of words that were corrected or withdrawn. The log names these keys, and the projector
+// Destruction of the encryption keys of corrected or withdrawn texts. The log names these keys, and the projector
 // stores them in the same transaction. The store asks the people service to destroy them before it announces the
 // change. It retries until that succeeds, and repeats it at each start in case an older key store was restored.
 
@@ -37,15 +37,15 @@ func (p *pendingKeys) add(keys [][]byte) {
 	p.keys = append(p.keys, keys...)
 }
 
-// destroyPromptly is destroy for destroyTimeout at most.
-func (s *Store) destroyPromptly(ctx context.Context, workspaceID string, pending *pendingKeys) {
+// destroyKeysWithTimeout runs destroyKeys for at most destroyTimeout.
+func (s *Store) destroyKeysWithTimeout(ctx context.Context, workspaceID string, pending *pendingKeys) {
 	ctx, cancel := context.WithTimeout(ctx, destroyTimeout)
 	defer cancel()
-	s.destroy(ctx, workspaceID, pending)
+	s.destroyKeys(ctx, workspaceID, pending)
 }
 
-// destroy asks the people service to destroy the pending keys. Keys whose request fails stay pending.
-func (s *Store) destroy(ctx context.Context, workspaceID string, pending *pendingKeys) {
+// destroyKeys asks the people service to destroy the pending keys. Keys whose request fails stay pending.
+func (s *Store) destroyKeys(ctx context.Context, workspaceID string, pending *pendingKeys) {
 	pending.mu.Lock()
 	defer pending.mu.Unlock()
 
@@ -53,7 +53,7 @@ func (s *Store) destroy(ctx context.Context, workspaceID string, pending *pendin
 		keys := pending.keys[:min(len(pending.keys), maxDestroyedKeys)]
 		if _, err := bus.Call(ctx, s.Conn, peoplecall.Destroy, &peoplev1.DestroyRequest{Keys: keys}); err != nil {
 			if s.ctx.Err() == nil {
-				s.Logger.Warn("views: failed to destroy the keys of withdrawn words; will retry",
+				s.Logger.Warn("views: failed to destroy the encryption keys of withdrawn texts; will retry",
 					"workspace", workspaceID, "keys", len(pending.keys), "error", err)
 			}
 			return

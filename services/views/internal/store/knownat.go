@@ -122,7 +122,8 @@ func (s *Store) AsKnownAt(
 	return reader, release, nil
 }
 
-// awaitMinimumAge waits until an instant is old enough. It replaces a future instant by the latest one that is.
+// awaitMinimumAge waits until knownAt is minimumAge old, and returns it. For an instant more than minimumAge in the
+// future, it returns the latest instant that is old enough, without waiting.
 func (s *Store) awaitMinimumAge(ctx context.Context, knownAt time.Time) (time.Time, error) {
 	now := s.Now()
 	if knownAt.Sub(now) > minimumAge {
@@ -149,12 +150,12 @@ func (s *Store) acquireAll(ctx context.Context, workspaceID string, knownAt time
 	}
 
 	for _, ws := range workspaces {
-		seq, err := s.lastCommitBy(ctx, ws.ID, knownAt)
+		seq, err := s.lastCommitRecordedBy(ctx, ws.ID, knownAt)
 		if err != nil {
 			return sets, err
 		}
 		if seq > 0 {
-			sets = append(sets, s.acquire(cutoff{ws.ID, seq}))
+			sets = append(sets, s.acquire(cutoff{workspace: ws.ID, seq: seq}))
 		}
 	}
 
@@ -187,9 +188,9 @@ func (r *Reader) pastWorkspaces(id string) ([]*Workspace, error) {
 // CodeNothingKnown refuses a workspace that did not exist at the instant of knowledge.
 const CodeNothingKnown = "evidence/nothing-known"
 
-// lastCommitBy returns the last commit of a workspace recorded by an instant, or 0. It bisects the log, because
+// lastCommitRecordedBy returns the last commit of a workspace recorded by an instant, or 0. It bisects the log, because
 // recording times never decrease.
-func (s *Store) lastCommitBy(ctx context.Context, workspaceID string, knownAt time.Time) (uint64, error) {
+func (s *Store) lastCommitRecordedBy(ctx context.Context, workspaceID string, knownAt time.Time) (uint64, error) {
 	key := instant{workspaceID, knownAt.UnixNano()}
 	if seq, cached := s.pastTables.lastCommits.Get(key); cached {
 		return seq, nil
@@ -200,8 +201,10 @@ func (s *Store) lastCommitBy(ctx context.Context, workspaceID string, knownAt ti
 		return 0, err
 	}
 
-	seq := uint64(sort.Search(int(last), func(n int) bool {
-		for recorded, readErr := range s.log.Read(ctx, workspaceID, uint64(n)+1, uint64(n)+1) {
+	// Sequences start at 1, so the index of the first later commit is the sequence of the commit before it.
+	seq := uint64(sort.Search(int(last), func(index int) bool {
+		probeSeq := uint64(index) + 1
+		for recorded, readErr := range s.log.Read(ctx, workspaceID, probeSeq, probeSeq) {
 			if readErr == nil {
 				return recorded.Commit.GetRecordedAt().AsTime().After(knownAt)
 			}
@@ -249,6 +252,7 @@ func (p *pastTables) release(released *tableSet) {
 	for key, set := range p.sets {
 		switch {
 		case set.readers > 0 || !set.isBuilt():
+			continue
 		case set.err != nil: // the next request tries again
 			delete(p.sets, key)
 		default:

@@ -72,7 +72,7 @@ func RulesVersion(ctx context.Context, workspaces ...*Workspace) (string, error)
 }
 
 // Turnout asks the ballots service about the box of a secret vote or a questionnaire, because the log has no ballots
-// before the count. It returns nil if the request fails, so that a response can do without.
+// before the count. It returns nil if the request fails; callers then omit the turnout.
 func (w *Workspace) Turnout(ctx context.Context, id string, participants ...string) *ballotsv1.TurnoutResponse {
 	req := &ballotsv1.TurnoutRequest{Workspace: w.ID, Decision: id, Participants: participants}
 	turnout, err := bus.Call(ctx, w.Reader.Store.Conn, ballotcall.Turnout, req)

@@ -50,7 +50,7 @@ func (r *Reader) AsOf(requested *timestamppb.Timestamp) time.Time {
 	return r.Now().UTC()
 }
 
-// Freshness says how far the tables must have read the log before a query reads them.
+// Freshness says how far the projection must have read the log before a query may read the tables.
 type Freshness struct {
 	AtLeast  uint64
 	CaughtUp bool // to the end of the log; AtLeast is then ignored
@@ -163,8 +163,8 @@ func (w *Workspace) Sequence() uint64 {
 // Now is Reader.Now.
 func (w *Workspace) Now() time.Time { return w.Reader.Now() }
 
-// Current returns the current tables of the workspace. Refusals of consent apply from now on, whichever past state is
-// read.
+// Current returns the current tables of the workspace. Queries about the past need them too, because a consent that is
+// refused today also applies to earlier states.
 func (w *Workspace) Current() *Workspace {
 	s := w.Reader.Store
 	return s.Current().workspace(w.ID, s.database(w.ID))

@@ -137,12 +137,12 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 	return s, nil
 }
 
-// Activate must run before the first response. It destroys the keys of withdrawn words again, because the operator may
-// have restored an older key store. From now on the store announces changes.
+// Activate must run before the first response. It destroys the encryption keys of withdrawn texts again, because the
+// operator may have restored an older key store. From now on the store announces changes.
 func (s *Store) Activate(ctx context.Context) {
 	s.serving.Store(true)
 	for id, d := range s.allDatabases() {
-		s.destroyPromptly(ctx, id, &d.pendingKeys)
+		s.destroyKeysWithTimeout(ctx, id, &d.pendingKeys)
 	}
 }
 
@@ -211,7 +211,7 @@ func (s *Store) maintain() {
 		}
 		if s.serving.Load() {
 			for id, d := range s.allDatabases() {
-				s.destroy(ctx, id, &d.pendingKeys)
+				s.destroyKeys(ctx, id, &d.pendingKeys)
 			}
 		}
 		cancel()
@@ -238,8 +238,9 @@ func (s *Store) followAll(ctx context.Context) error {
 		}
 
 		opening.Go(func() {
-			var d *database
-			if d, errs[i] = s.follow(id); errs[i] != nil {
+			d, err := s.follow(id)
+			if err != nil {
+				errs[i] = err
 				<-slots
 				return
 			}
@@ -265,7 +266,10 @@ func (s *Store) waitForCatchUp(id string, d *database) {
 	defer cancel()
 
 	last, err := s.log.Last(ctx, id)
-	if err == nil && d.runner.Wait(ctx, id, last) == nil { // a stopped projection has logged its own error
+	if err != nil {
+		return
+	}
+	if err := d.runner.Wait(ctx, id, last); err == nil { // a stopped projection has logged its own error
 		d.projector.Shrink(projector.IdleFolds)
 	}
 }
@@ -319,7 +323,7 @@ func (s *Store) follow(id string) (*database, error) {
 		s.steady.Saw(lastRecorded) // the clock may have been set back since
 	}
 
-	if d.runner, err = projection.Start(s.ctx, s.Reader, s.log, db, s.view(d), s.Logger); err != nil {
+	if d.runner, err = projection.Start(s.ctx, s.Reader, s.log, db, s.projectionView(d), s.Logger); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 	if err := d.runner.Follow(id); err != nil {
@@ -347,8 +351,8 @@ func (s *Store) openOrRecreate(id string) (*sqlite.DB, error) {
 	return tables.Open(s.Dir, id)
 }
 
-// view returns the projector of a database, with what the store does before and after each transaction.
-func (s *Store) view(d *database) projection.View {
+// projectionView returns the projector of a database, wrapped in the store's hooks before and after each transaction.
+func (s *Store) projectionView(d *database) projection.View {
 	view := d.projector.View()
 	apply := view.Apply
 
@@ -362,7 +366,7 @@ func (s *Store) view(d *database) projection.View {
 	view.After = func(id string, seq uint64) {
 		d.pendingKeys.add(d.projector.DestroyedKeys)
 		if len(d.projector.DestroyedKeys) > 0 && s.serving.Load() {
-			s.destroyPromptly(s.ctx, id, &d.pendingKeys)
+			s.destroyKeysWithTimeout(s.ctx, id, &d.pendingKeys)
 		}
 		s.announce(id, d.projector, seq)
 	}
@@ -382,16 +386,16 @@ func (s *Store) announce(workspaceID string, p *projector.Projector, seq uint64)
 	}
 }
 
-// AnnounceCalmly makes clients read an initiative again soon, although no commit has changed it.
-func (s *Store) AnnounceCalmly(workspaceID, initiativeID string) {
+// AnnounceNonUrgent tells clients to read an initiative again soon, although no commit has changed it.
+func (s *Store) AnnounceNonUrgent(workspaceID, initiativeID string) {
 	seq, _ := s.database(workspaceID).runner.Position(workspaceID)
 	s.publishChange(announce.Changed(workspaceID, initiativeID), seq, true)
 }
 
-func (s *Store) publishChange(subject string, seq uint64, calm bool) {
+func (s *Store) publishChange(subject string, seq uint64, canWait bool) {
 	msg := nats.NewMsg(subject)
 	msg.Data = strconv.AppendUint(nil, seq, 10)
-	if calm {
+	if canWait {
 		msg.Header.Set(bus.HeaderCalm, "1")
 	}
 

@@ -84,8 +84,8 @@ func questionView(
 	}
 
 	switch {
-	case state.Phase == questionnaire.Cancelled:
-	case state.OfOrganisations() && !state.Over(now): // the research team reads who has answered, not what
+	case state.Phase == questionnaire.Cancelled: // no results
+	case state.OfOrganisations() && !state.Over(now): // no results yet; the research team sees only who has answered
 	case state.Named():
 		addNamedAnswers(view, state, decrypt)
 	default:
@@ -96,7 +96,7 @@ func questionView(
 	return view
 }
 
-// addNamedAnswers adds who answered what.
+// addNamedAnswers adds the answers to a question together with their respondents.
 func addNamedAnswers(view *apiv1.QuestionView, state *questionnaire.State, decrypt present.Decrypt) {
 	view.Telling = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
 	for _, respondent := range state.Respondents {
@@ -124,7 +124,7 @@ func addNamedAnswers(view *apiv1.QuestionView, state *questionnaire.State, decry
 	view.Median = questionnaire.Quantile(view.Numbers, 1, 2)
 }
 
-// addReleasedResults adds what the close released of answers without names.
+// addReleasedResults adds the results of an anonymous questionnaire that were released at its close.
 func addReleasedResults(view *apiv1.QuestionView, state *questionnaire.State, decrypt present.Decrypt) {
 	for _, result := range state.Closing.GetResults() {
 		if result.Question != view.Code {

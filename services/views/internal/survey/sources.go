@@ -25,8 +25,8 @@ func ReadSources(
 ) (sources Sources, err error) {
 	for _, topic := range items {
 		for _, link := range topic.Item.Sources {
-			isRead := func(focusGroup *aggregate.Aggregate) bool { return focusGroup.ID == link.Session }
-			if link.Session == "" || slices.ContainsFunc(sources.focusGroups, isRead) {
+			isLinkTarget := func(focusGroup *aggregate.Aggregate) bool { return focusGroup.ID == link.Session }
+			if link.Session == "" || slices.ContainsFunc(sources.focusGroups, isLinkTarget) {
 				continue
 			}
 
@@ -46,7 +46,7 @@ func ReadSources(
 func (s Sources) ForItem(
 	topic, meeting *aggregate.Aggregate, decrypt present.Decrypt, now time.Time,
 ) (views []*apiv1.ItemSource) {
-	inTime := func(t time.Time) bool { return meeting.Session.ClosedAt.IsZero() || !t.After(meeting.Session.ClosedAt) }
+	isInTime := func(t time.Time) bool { return meeting.Session.ClosedAt.IsZero() || !t.After(meeting.Session.ClosedAt) }
 	isLinked := func(questionnaireID, sessionID string) bool {
 		return slices.ContainsFunc(topic.Item.Sources, func(link *eventv1.SourceLinked) bool {
 			return link.Questionnaire == questionnaireID && link.Session == sessionID
@@ -54,7 +54,7 @@ func (s Sources) ForItem(
 	}
 
 	for _, fold := range s.focusGroups {
-		if isLinked("", fold.ID) && inTime(fold.Session.OpenedAt) {
+		if isLinked("", fold.ID) && isInTime(fold.Session.OpenedAt) {
 			views = append(views, &apiv1.ItemSource{
 				Session: fold.ID, FocusGroup: true, Title: decrypt(fold.Session.Title), Open: !fold.Session.Over(),
 			})
@@ -63,14 +63,14 @@ func (s Sources) ForItem(
 
 	for _, fold := range s.questionnaires {
 		state := fold.Questionnaire
-		prepared := state.Item == topic.ID || isLinked(fold.ID, "")
-		if prepared && state.Phase != questionnaire.Cancelled && inTime(state.OpenedAt) {
+		isSource := state.Item == topic.ID || isLinked(fold.ID, "")
+		if isSource && state.Phase != questionnaire.Cancelled && isInTime(state.OpenedAt) {
 			views = append(views, &apiv1.ItemSource{Questionnaire: fold.ID, Title: decrypt(state.Title), Open: !state.Over(now)})
 		}
 	}
 
 	for _, stated := range topic.Item.StatedSources(meeting.ID) {
-		if stated.In == meeting.ID || inTime(stated.At) {
+		if stated.In == meeting.ID || isInTime(stated.At) {
 			views = append(views, &apiv1.ItemSource{
 				Session: stated.In, FocusGroup: stated.People.Session != "", Title: decrypt(stated.Result.Title),
 				Stated: questionnaireView("", stated.Result, "", decrypt, now),
@@ -96,7 +96,8 @@ func (s Sources) ForSession(sessionID string, decrypt present.Decrypt, now time.
 func (s Sources) AddTurnout(ctx context.Context, ws *store.Workspace, views []*apiv1.ItemSource) {
 	for _, view := range views {
 		i := slices.IndexFunc(s.questionnaires, func(fold *aggregate.Aggregate) bool { return fold.ID == view.Questionnaire })
-		switch state := s.questionnaires[i].Questionnaire; {
+		state := s.questionnaires[i].Questionnaire
+		switch {
 		case state.Named():
 			view.Answered = uint32(len(state.Answers))
 		case view.Open:

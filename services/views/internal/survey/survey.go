@@ -46,7 +46,8 @@ func listQuestionnaires(
 	}
 	slices.Reverse(folds)
 
-	views, now := make([]*apiv1.QuestionnaireView, len(folds)), ws.Now()
+	views := make([]*apiv1.QuestionnaireView, len(folds))
+	now := ws.Now()
 	err = ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, fold := range folds {
 			views[i] = questionnaireView(fold.ID, fold.Questionnaire, req.Respondent, decrypt, now)
@@ -72,9 +73,9 @@ func listQuestionnaires(
 	return &apiv1.ListQuestionnairesResponse{Questionnaires: views}, nil
 }
 
-// addOwnAnswer adds whether a participant is asked and has answered. The box knows it until the close, to replace
-// earlier answers, so nothing more is stored. If the ballots service does not respond, the participant counts as not
-// having answered: the page of the questions then says whether they have.
+// addOwnAnswer adds whether a participant is asked and has answered. For anonymous answers it asks the ballots service,
+// which knows that until the close. If the service does not respond, the participant counts as not having answered;
+// the page of the questions then says whether they have.
 func addOwnAnswer(
 	ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State,
 	group *initiative.State, participant string,
@@ -105,7 +106,8 @@ func addProgress(ctx context.Context, ws *store.Workspace, view *apiv1.Questionn
 	var ids []string
 	for _, recipient := range view.Recipients {
 		if recipient.Organisation != "" {
-			organisations, ids = append(organisations, recipient), append(ids, recipient.Respondent)
+			organisations = append(organisations, recipient)
+			ids = append(ids, recipient.Respondent)
 		}
 	}
 
@@ -185,7 +187,7 @@ func getOwnAnswers(
 	})
 }
 
-// getRows returns the whole answers without names. The gateway checks who reads them.
+// getRows returns the anonymous answers as one row for each respondent. The gateway authorizes the caller.
 func getRows(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListQuestionnairesRequest,
 ) (*apiv1.QuestionnaireRows, error) {

@@ -73,7 +73,7 @@ func Apply(target *aggregate.Aggregate, seq uint64, body []byte, filter EventFil
 	return commit, target.Apply(seq, commit)
 }
 
-// InitiativeID returns the initiative in the id of an aggregate that belongs to one.
+// InitiativeID returns the initiative's part of an aggregate id, which is the text before the first colon.
 func InitiativeID(id string) string {
 	initiativeID, _, _ := strings.Cut(id, ":")
 	return initiativeID

@@ -90,7 +90,8 @@ func (w *Where) Add(condition string, arg any) { w.AddIf(true, condition, arg) }
 // AddIf adds a condition if it applies.
 func (w *Where) AddIf(applies bool, condition string, arg any) {
 	if applies {
-		w.conditions, w.Args = append(w.conditions, condition), append(w.Args, arg)
+		w.conditions = append(w.conditions, condition)
+		w.Args = append(w.Args, arg)
 	}
 }
 

@@ -1,5 +1,5 @@
-// Package tables has what the writer and the readers of a workspace's database share: the schema, SQL statements,
-// and folds of the stored commits. Names and texts are stored only sealed.
+// Package tables has the code that the writer and the readers of a workspace's database share: the schema, SQL
+// statements, and folds of the stored commits. Names and texts are stored only sealed.
 package tables
 
 import (
@@ -59,7 +59,7 @@ func Position(ctx context.Context, db Querier, workspace string) (seq uint64, er
 	return seq, err
 }
 
-// GroupRole is the role of one group with its reason, as the tables ledger and tally have it.
+// GroupRole is the role of one group with its reason, as stored in the tables ledger and tally.
 type GroupRole struct {
 	Role   role.Role
 	Reason role.Reason

@@ -73,21 +73,25 @@ func getOwnBallots(
 			lines.Ballots, lines.Advice = ballotViews(vote, electors)
 			resp.Lines = append(resp.Lines, lines)
 		}
-		if vote.Charter.GetSecret() && (vote.Box == nil || vote.Phase != decision.Open) {
+		hasOpenBox := vote.Box != nil && vote.Phase == decision.Open
+		if vote.Charter.GetSecret() && !hasOpenBox {
 			continue
 		}
 
-		var boxed []*apiv1.OwnBallot
+		var ballotsInBox []*apiv1.OwnBallot
 		for _, elector := range electors {
 			if ballot := ownBallot(vote, elector, req.Participant, now); ballot != nil {
 				ballot.Decision = fold.ID
 				resp.Ballots = append(resp.Ballots, ballot)
 				if vote.Box != nil && decision.Binding(elector.Standing) {
-					boxed = append(boxed, ballot)
+					ballotsInBox = append(ballotsInBox, ballot)
 				}
 			}
 		}
-		if len(boxed) > 0 && !addReceipts(ctx, ws, fold.ID, boxed) {
+		if len(ballotsInBox) == 0 {
+			continue
+		}
+		if ok := addReceipts(ctx, ws, fold.ID, ballotsInBox); !ok {
 			resp.ReceiptsUnknown = true
 		}
 	}
@@ -155,7 +159,7 @@ func addReceipts(ctx context.Context, ws *store.Workspace, decisionID string, ba
 
 // boxView returns the published state of a secret vote's box, or nil if there is none.
 func boxView(vote *decision.State) *apiv1.BoxView {
-	if vote.Box == nil || vote.Phase != decision.Open && vote.Opened == nil {
+	if vote.Box == nil || (vote.Phase != decision.Open && vote.Opened == nil) {
 		return nil
 	}
 
@@ -173,8 +177,8 @@ func boxView(vote *decision.State) *apiv1.BoxView {
 	return view
 }
 
-// AddBoxes adds details to secret votes that their own log does not have: the number of ballots while voting is open,
-// and the earlier votes they can be compared with. It omits what it fails to read.
+// AddBoxes completes the views of secret votes with the number of ballots while voting is open, and with the earlier
+// votes they can be compared with. If either cannot be read, it is omitted.
 func AddBoxes(ctx context.Context, ws *store.Workspace, views ...*apiv1.DecisionView) {
 	for _, view := range views {
 		if view.GetBox() != nil && view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN {

@@ -18,7 +18,7 @@ import (
 	"tavolo/services/views/internal/present"
 )
 
-// Detail says how much a view has of a decision.
+// Detail is the level of detail of a decision's view.
 type Detail int
 
 const (
@@ -30,7 +30,7 @@ const (
 	Brief
 )
 
-// Decision is a decision with what its view needs besides texts.
+// Decision is a decision with all data for its view except the decrypted texts.
 type Decision struct {
 	*aggregate.Aggregate
 	group     *initiative.State
@@ -40,7 +40,7 @@ type Decision struct {
 
 // Prepare counts a decision. That is the most expensive part of its view, which is built twice (Decrypter.Build).
 func Prepare(vote *aggregate.Aggregate, group *initiative.State, documents []*aggregate.Aggregate) Decision {
-	return Decision{vote, group, documents, countView(vote.Decision)}
+	return Decision{Aggregate: vote, group: group, documents: documents, count: countView(vote.Decision)}
 }
 
 // View returns the view of the decision at a sequence. AddBoxes completes that of a secret vote.
@@ -177,7 +177,7 @@ func voterSides(vote *decision.State) []*apiv1.SideView {
 
 func quorumViews(vote *decision.State) (views []*apiv1.QuorumNowView) {
 	for _, quorum := range vote.QuorumsNow() {
-		view := &apiv1.QuorumNowView{Constituency: quorum.Constituency, Needed: clamp(quorum.Needed)}
+		view := &apiv1.QuorumNowView{Constituency: quorum.Constituency, Needed: clampToUint32(quorum.Needed)}
 		if vote.Phase == decision.Open { // before the opening, the attendance is unknown
 			view.Present = proto.Uint32(uint32(quorum.Present))
 		}
@@ -196,7 +196,8 @@ func countView(vote *decision.State) *apiv1.CountView {
 	}
 
 	view := &apiv1.CountView{
-		QuorumNeeded: clamp(count.Needed), QuorumPresent: clamp(count.Present), Quorate: count.Quorate, Tie: count.Tie,
+		QuorumNeeded: clampToUint32(count.Needed), QuorumPresent: clampToUint32(count.Present),
+		Quorate: count.Quorate, Tie: count.Tie,
 	}
 	for _, quorum := range count.Quorums {
 		view.Quorums = append(view.Quorums, &apiv1.QuorumView{
@@ -218,8 +219,8 @@ func countView(vote *decision.State) *apiv1.CountView {
 	return view
 }
 
-// clamp converts a number of people, or the weight of their votes. No real weight exceeds the limit.
-func clamp(n int) uint32 { return uint32(min(n, math.MaxUint32)) }
+// clampToUint32 converts a number of people, or the weight of their votes. No real weight exceeds the limit.
+func clampToUint32(n int) uint32 { return uint32(min(n, math.MaxUint32)) }
 
 // lotView returns the lot of a charter that has one: the hash before the vote, and the seed once it was used.
 func lotView(vote *decision.State) *apiv1.LotView {

@@ -12,7 +12,7 @@ import (
 	"tavolo/services/views/internal/present"
 )
 
-// addHistory adds what happened around the vote: amendments, disputes, corrections and acts (docs/rules/ownership.md).
+// addHistory adds the amendments, disputes, corrections and acts of a decision (docs/rules/ownership.md).
 func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.Decrypt) {
 	for _, a := range vote.Amendments {
 		view.Amendments = append(view.Amendments, &apiv1.AmendmentView{
@@ -137,7 +137,8 @@ func correctionViews(vote *decision.State, decrypt present.Decrypt) (views []*ap
 		if !proto.Equal(before.Tally, after.Tally) {
 			view.TallyBefore, view.TallyAfter = before.Tally, after.Tally
 		}
-		if view.RuleChanged = !proto.Equal(before.Charter.GetRule(), after.Charter.GetRule()); view.RuleChanged {
+		view.RuleChanged = !proto.Equal(before.Charter.GetRule(), after.Charter.GetRule())
+		if view.RuleChanged {
 			view.RuleBefore, view.RuleAfter = before.Charter.GetRule(), after.Charter.GetRule()
 		}
 

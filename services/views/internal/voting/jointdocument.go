@@ -72,7 +72,9 @@ type discussedDocument struct {
 func readDiscussions(
 	ctx context.Context, ws *store.Workspace, state *jointdocument.State, group *aggregate.Aggregate,
 ) (*discussedDocument, error) {
-	document := &discussedDocument{state, group.Initiative, map[string]*decision.State{}, map[string]bool{}}
+	document := &discussedDocument{
+		State: state, group: group.Initiative, decisions: map[string]*decision.State{}, withdrawnItems: map[string]bool{},
+	}
 	for _, passage := range state.Passages {
 		for _, id := range state.Items(passage) {
 			topic, err := ws.Get(ctx, aggregate.Item, id)

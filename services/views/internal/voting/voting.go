@@ -120,7 +120,7 @@ func consultedSources(
 			return nil, err
 		}
 
-		consulted := consultedSource{source, fold.Title(), source.Session}
+		consulted := consultedSource{ConsultedSource: source, title: fold.Title(), sessionID: source.Session}
 		if source.FromMinutes {
 			consulted.title, consulted.sessionID = decider.Words{}, sessionID
 			for _, stated := range fold.Item.StatedSources(sessionID) {
