@@ -28,11 +28,11 @@ func originalAddress(link *url.URL) string {
 	return original.String()
 }
 
-// RedirectChangedLink redirects a request for a changed link. The response must not be
-// cached, because it contains the secret of an invitation.
+// RedirectChangedLink redirects a request for a link that a mail program changed, and reports whether it did. The
+// response must not be cached, because it contains the secret of an invitation.
 func RedirectChangedLink(w http.ResponseWriter, r *http.Request) bool {
 	original := originalAddress(r.URL)
-	if original == "" || r.Method != http.MethodGet && r.Method != http.MethodHead {
+	if original == "" || (r.Method != http.MethodGet && r.Method != http.MethodHead) {
 		return false
 	}
 

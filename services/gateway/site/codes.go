@@ -26,7 +26,9 @@ const codeLength = 8
 func (s *Site) deriveCode(commandID, person string) string {
 	mac := hmac.New(sha256.New, s.CodeKey)
 	mac.Write([]byte(commandID + "\n" + person))
-	number, base, digit := new(big.Int).SetBytes(mac.Sum(nil)), big.NewInt(int64(len(rpc.CodeAlphabet))), new(big.Int)
+	number := new(big.Int).SetBytes(mac.Sum(nil))
+	base := big.NewInt(int64(len(rpc.CodeAlphabet)))
+	digit := new(big.Int)
 
 	code := make([]byte, codeLength)
 	for i := range code {
@@ -50,13 +52,13 @@ func GiveCodes(r *Request, command *commandv1.Command, people []string) (map[str
 	return codes, err
 }
 
-// HashCode returns the hash of a code as people type it.
+// HashCode returns the hash of a typed code, ignoring case, spaces and hyphens.
 func HashCode(code string) []byte {
 	isSeparator := func(r rune) bool { return r == ' ' || r == '-' || r == '\u00a0' }
 	return access.HashSecret(strings.ToUpper(strings.Join(strings.FieldsFunc(code, isSeparator), "")))
 }
 
-// LookUpCode returns for whom and for what a typed code is valid. It limits wrong codes like those of invitations.
+// LookUpCode returns the holder of a typed code and its vote or questionnaire. Wrong codes are rate-limited.
 func LookUpCode(r *Request, code string) (*ballotsv1.CodeResponse, error) {
 	return rpc.CallWithCode(r.Context(), r.API, ballotcall.LookUpCode, &ballotsv1.CodeRequest{Code: HashCode(code)})
 }

@@ -37,12 +37,13 @@ const (
 // NewFormID returns the value for the field "command" of a new form.
 func NewFormID() string { return uuid.Must(uuid.NewV7()).String() }
 
-// NewID returns the id, within its initiative, of what a command creates. A form sent twice gives the same id.
+// NewID derives the id of a new aggregate from the id of the command that creates it, so that a form sent twice gives
+// the same id. It is unique within an initiative.
 func NewID(prefix, commandID string) string {
-	return prefix + "-" + strings.ReplaceAll(commandID, "-", "")[22:]
+	return prefix + "-" + strings.ReplaceAll(commandID, "-", "")[22:] // the last 10 of 32 hex digits
 }
 
-// NewCommand returns an empty command, for those that the API has no method for.
+// NewCommand returns a command envelope without a payload. It is for commands that the API has no method for.
 func (r *Request) NewCommand(id string, actor *eventv1.Actor) *commandv1.Command {
 	return &commandv1.Command{Id: id, Actor: actor, Correlation: bus.Correlation(r.Context())}
 }
@@ -82,15 +83,15 @@ func (r *Request) CheckPerson(form url.Values) error {
 	return visit.ForPerson(visit.PageAccount)
 }
 
-// Acts is a page whose forms each become the command that the client would send, loaded for one reader.
+// Acts describes a page with forms, for one reader: how to build the page, and how to turn a form into a command.
 type Acts struct {
-	// Page builds the page. After a refusal, the reader has the problem and the last input.
+	// Page builds the page. After a refusal, forms.Reader has the problem and the last input.
 	Page func(forms.Reader) forms.Page
 	// Command returns the command for a form, or nil if the form does not belong to this page.
 	Command func(forms.Submitted) proto.Message
 	// Before sends the commands that must be recorded first. It may be nil.
 	Before func(form forms.Submitted, send SendCommand) error
-	// Check returns why a form makes no sense, or "". It may be nil.
+	// Check validates a form and returns the problem to show, or "". It may be nil.
 	Check func(forms.Submitted) string
 	// Next is the address of the page that follows, or "" for the same page.
 	Next string
@@ -99,7 +100,7 @@ type Acts struct {
 // SendCommand sends a further command of a form.
 type SendCommand func(proto.Message) error
 
-// LoadActs queries what a page with acts shows.
+// LoadActs loads the data of a page with forms, and returns its Acts.
 type LoadActs func(*Request, forms.Reader) (Acts, error)
 
 // ActsRoute returns the route of a page with acts.
@@ -107,8 +108,8 @@ func ActsRoute(path string, load LoadActs) Route {
 	return Route{Path: path, Get: load.show, Post: load.Take}
 }
 
-// withReader loads the reader of the page, and then its acts.
-func (load LoadActs) withReader(r *Request) (forms.Reader, Acts, error) {
+// loadWithReader loads the reader of the page, and then its acts.
+func (load LoadActs) loadWithReader(r *Request) (forms.Reader, Acts, error) {
 	reader, err := LoadReader(r)
 	if err != nil {
 		return reader, Acts{}, err
@@ -118,15 +119,15 @@ func (load LoadActs) withReader(r *Request) (forms.Reader, Acts, error) {
 }
 
 func (load LoadActs) show(r *Request) error {
-	reader, acts, err := load.withReader(r)
+	reader, acts, err := load.loadWithReader(r)
 	if err != nil {
 		return err
 	}
 	return r.Show(http.StatusOK, acts.Page(reader))
 }
 
-// Take handles a form of the page. A refused form returns with its input and the reason. If a service is unavailable,
-// it returns with the same command id, so that sending it again is safe.
+// Take handles the POST of a form. It shows a refused form again with its input and the reason. If a service is
+// unavailable, it shows the form with the same command id, so that sending it again is safe.
 func (load LoadActs) Take(r *Request) error {
 	values, err := r.ReadForm(TextForm)
 	if err != nil {
@@ -153,7 +154,7 @@ func (load LoadActs) Take(r *Request) error {
 
 // submit sends the commands of a form. It shows problems of the input on the page and returns only other errors.
 func (load LoadActs) submit(r *Request, form forms.Submitted) error {
-	reader, acts, err := load.withReader(r)
+	reader, acts, err := load.loadWithReader(r)
 	if err != nil {
 		return err
 	}

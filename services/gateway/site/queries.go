@@ -15,7 +15,7 @@ import (
 // Queries that the pages of several features send. They run with the caller's rights, unless their comment says
 // otherwise.
 
-// LoadDepartment returns the department in the path. It has only its id if the caller may not see it.
+// LoadDepartment returns the department in the path. If the caller may not see it, the view has only the id.
 func LoadDepartment(r *Request) (*apiv1.WorkspaceView, error) {
 	list, err := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
 	return FindDepartment(list, r.Workspace()), err
@@ -62,7 +62,8 @@ type contributionQuery func(
 // LoadContributions returns all contributions to an item in a session, which the views list a part at a time.
 func LoadContributions(r *Request, query contributionQuery, item, session string) ([]*apiv1.ContributionView, error) {
 	var contributions []*apiv1.ContributionView
-	for from := uint32(0); ; {
+	from := uint32(0)
+	for {
 		part, err := query(r.Context(), r.API, &apiv1.ListContributionsRequest{
 			Workspace: r.Workspace(), Item: item, Session: session, From: from,
 		})
@@ -71,9 +72,10 @@ func LoadContributions(r *Request, query contributionQuery, item, session string
 		}
 
 		contributions = append(contributions, part.Contributions...)
-		if from = part.Next; from == 0 {
+		if part.Next == 0 {
 			return contributions, nil
 		}
+		from = part.Next
 	}
 }
 
@@ -104,7 +106,7 @@ func LoadOmitted(r *Request, view *apiv1.SessionView) (err error) {
 	return nil
 }
 
-// LoadReader returns who reads the page of the subject in the path, and what they may do there.
+// LoadReader returns the caller's seat and permissions for the session, decision, document or initiative in the path.
 func LoadReader(r *Request) (forms.Reader, error) {
 	id := cmp.Or(r.PathValue("session"), r.PathValue("decision"), r.PathValue("jointdocument"), r.PathValue("initiative"))
 	caller, group := r.Caller(), r.InitiativeOf(id)
@@ -117,15 +119,15 @@ func LoadReader(r *Request) (forms.Reader, error) {
 		reader.Me = caller.ParticipantIn(group)
 	}
 
-	parts := strings.SplitN(id, ":", 3)
+	parts := strings.SplitN(id, ":", 3) // initiative, session, decision
 	if reader.Leads || reader.Me == "" || len(parts) < 2 {
 		return reader, nil
 	}
 
-	led, err := rpc.LedSessions.Unredacted(r.Context(), r.API, &apiv1.LeadsRequest{
+	ledSessions, err := rpc.LedSessions.Unredacted(r.Context(), r.API, &apiv1.LeadsRequest{
 		Workspace: group.Workspace, Initiative: group.Initiative, Participant: reader.Me,
 	})
-	reader.Leads = err == nil && slices.Contains(led.Sessions, parts[0]+":"+parts[1])
+	reader.Leads = err == nil && slices.Contains(ledSessions.Sessions, parts[0]+":"+parts[1])
 
 	return reader, err
 }

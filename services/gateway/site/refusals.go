@@ -27,13 +27,13 @@ func (r *Request) Refusal(err error) *decider.Refusal { return r.Replies.Refusal
 // IsTemporary reports whether the request may succeed when it is sent again.
 func (r *Request) IsTemporary(err error) bool { return reply.IsTemporary(r.Refusal(err).Code) }
 
-// Announce puts the code of a refusal into the header of the response, and returns its sentence.
+// Announce sets the code of a refusal as a response header, and returns the refusal's sentence for the reader.
 func (r *Request) Announce(refusal *decider.Refusal) string {
 	r.Writer.Header().Set(reply.HeaderCode, refusal.Code)
 	return r.Replies.SentenceFor(refusal, string(r.Locale()))
 }
 
-// Explain shows a refusal on its form. It returns a temporary error instead, which is no fault of the input.
+// Explain calls show with the sentence of a refusal. A temporary error is not the input's fault, so it is returned.
 func (r *Request) Explain(err error, status int, show ShowProblem) error {
 	refusal := r.Refusal(err)
 	if reply.IsTemporary(refusal.Code) {

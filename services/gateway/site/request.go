@@ -28,7 +28,7 @@ type Request struct {
 // Authenticate identifies the caller.
 func (r *Request) Authenticate() error { return r.Guard.Authenticate(r.Request, r.Visit()) }
 
-// Visit returns what the gateway knows about the request: the caller, the device and the address of this server.
+// Visit returns the context of the request: the caller, the device and the address of this server.
 func (r *Request) Visit() *access.RequestContext { return access.FromContext(r.Context()) }
 
 // Caller returns the sender of the request.
@@ -121,13 +121,13 @@ func (r *Request) DownloadDocument(name, extension string, document doc.Document
 	})
 }
 
-// Redirect leads to the next page after a form.
+// Redirect sends the browser to the next page after a form.
 func (r *Request) Redirect(address string) error {
 	http.Redirect(r.Writer, r.Request, address, http.StatusSeeOther)
 	return nil
 }
 
-// RedirectAfter leads to a page that shows the state after a command, or a later one.
+// RedirectAfter redirects to a page, and makes it wait until the views include the command of receipt.
 func (r *Request) RedirectAfter(receipt *commandv1.Receipt, path string) error {
 	return r.Redirect((&url.URL{Path: path, RawQuery: "at=" + doc.Itoa(receipt.GetSequence())}).String())
 }

@@ -19,7 +19,7 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// Site is what the pages need from the gateway.
+// Site has the parts of the gateway that the pages depend on.
 type Site struct {
 	Conn    *nats.Conn
 	Limits  edge.Limits
@@ -53,15 +53,15 @@ type Route struct {
 	RefusePost func(*Request, error)
 }
 
-// Kind says what happens before the handler of a route, and how its errors are answered.
+// Kind selects the middleware that runs before the handler of a route, and the format of its error responses.
 type Kind int
 
 const (
-	// Page passes the limits of the edge and is authenticated. A refusal is a page.
+	// Page is rate-limited and authenticated. A refusal is an HTML page.
 	Page Kind = iota
 	// File is like Page, but a refusal is JSON.
 	File
-	// OpenPage passes the limits of the edge. Its handler authenticates the request, if it needs the caller.
+	// OpenPage is rate-limited only. Its handler authenticates the request if it needs the caller.
 	OpenPage
 	// Asset is the same for every caller. It is neither limited nor authenticated.
 	Asset
@@ -79,10 +79,10 @@ func (s *Site) Register(mux *http.ServeMux, routes []Route) {
 	}
 }
 
-// Handler returns the HTTP handler for a route of some kind. refuse replaces the refusal of that kind, or is nil.
+// Handler returns the HTTP handler for a route. refuse writes error responses; nil selects the default of the kind.
 func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) http.Handler {
 	switch {
-	case refuse != nil:
+	case refuse != nil: // keep the route's own
 	case kind == Page, kind == OpenPage:
 		refuse = (*Request).RefuseAsPage
 	default:

@@ -15,12 +15,12 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// The evaluators of a department and what they opened, for the people whose decisions they read.
+// The page that shows the members of a department who its evaluators are, and which pages and files they opened.
 
 // ReadersInput is the data for the page.
 type ReadersInput struct {
 	Workspace *apiv1.WorkspaceView
-	// Initiatives provide the titles, by id. They contain only what the reader of the page may read.
+	// Initiatives provides the titles, by id. It has only those that the caller may read.
 	Initiatives map[string]*apiv1.InitiativeView
 	Readers     []Reader
 }
@@ -30,7 +30,7 @@ type Reader struct {
 	Name string
 	// HasAccess reports whether they still have access.
 	HasAccess bool
-	// Opened lists what they opened, the latest first.
+	// Opened lists their accesses, the latest first.
 	Opened []*peoplev1.Opened
 }
 
@@ -60,9 +60,9 @@ func (in ReadersInput) linesByDay(loc doc.Locale, accesses []*peoplev1.Opened) (
 	var line doc.Line
 	for i, access := range accesses {
 		if line == nil {
-			line = append(doc.Strong(loc.FormatDay(access.Day)+": "), in.describe(loc, access)...)
+			line = append(doc.Strong(loc.FormatDay(access.Day)+": "), in.describeAccess(loc, access)...)
 		} else {
-			line = line.Add("; ", in.describe(loc, access)...)
+			line = line.Add("; ", in.describeAccess(loc, access)...)
 		}
 
 		if lastOfDay := i+1 == len(accesses) || accesses[i+1].Day != access.Day; lastOfDay {
@@ -74,8 +74,8 @@ func (in ReadersInput) linesByDay(loc doc.Locale, accesses []*peoplev1.Opened) (
 	return lines
 }
 
-// describe describes what was opened.
-func (in ReadersInput) describe(loc doc.Locale, opened *peoplev1.Opened) doc.Line {
+// describeAccess names the page or file that was opened, with its title and a link if there are any.
+func (in ReadersInput) describeAccess(loc doc.Locale, opened *peoplev1.Opened) doc.Line {
 	group, page := in.Initiatives[opened.Initiative], "/w/"+in.Workspace.GetId()
 	title, href := "", ""
 	switch opened.Kind {
@@ -138,7 +138,8 @@ func showReaders(r *site.Request) (err error) {
 		reader := Reader{Name: evaluator.Name, HasAccess: evaluator.Reads}
 		for _, entry := range evaluator.Opened {
 			id, group := entry.Initiative, r.InitiativeOf(entry.Initiative)
-			if id != "" && (caller.GrantIn(group) < apiv1.Grant_GRANT_READ || caller.Evaluates(group)) {
+			mayReadGroup := caller.GrantIn(group) >= apiv1.Grant_GRANT_READ && !caller.Evaluates(group)
+			if id != "" && !mayReadGroup {
 				continue
 			}
 			if id != "" && input.Initiatives[id] == nil {

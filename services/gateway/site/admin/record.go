@@ -12,13 +12,13 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// recordPage builds the page about the record of a department: its size, where it went on from a copy and why, and how
-// to check it.
-func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, standing *history.Standing) doc.Document {
-	document := departmentPage(loc, "page/record", department, loc.Paragraph("page/record-size", "n", standing.Size))
+// recordPage builds the page about the record of a department: its size, when and why it was restored from a backup,
+// and how to verify it.
+func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, recordState *history.Standing) doc.Document {
+	document := departmentPage(loc, "page/record", department, loc.Paragraph("page/record-size", "n", recordState.Size))
 
 	var lines []doc.Line
-	for _, restored := range standing.Restores {
+	for _, restored := range recordState.Restores {
 		day := loc.Date(timestamppb.New(restored.At))
 		text := loc.Say("page/record-copied", "entry", restored.Sequence, "when", day, "kept", restored.Kept)
 		line := doc.Plain(text + " ")

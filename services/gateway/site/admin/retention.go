@@ -15,8 +15,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// Personal data in a department: how long each kind is kept and on what legal basis, and what administrators
-// opened. Every member may read it. Administrators set the periods, after a preview of the effect.
+// Personal data in a department: how long each kind is kept and on what legal basis, and the log of administrators'
+// accesses. Every member may read it. Administrators set the periods, after a preview of the effect.
 
 // DataInput is the data for the page.
 type DataInput struct {
@@ -84,28 +84,28 @@ func dataPage(loc doc.Locale, input DataInput) doc.Document {
 					line = append(line, doc.Piece{Text: monthsText(loc, months), Href: address}, doc.Piece{Text: " · "})
 				}
 			}
-			blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
+			blocks = append(blocks, doc.Paragraph(line[:len(line)-1])) // without the last separator
 		}
 
 		document.Add(doc.NewSection(dataCode(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...))
 	}
 
-	link := func(key, page string) doc.Block {
+	linkParagraph := func(key, page string) doc.Block {
 		return doc.Paragraph(doc.Line{loc.Link(key, "/w/"+input.Workspace.GetId()+page)})
 	}
 	document.Add(
-		input.smallCells(loc), loc.Section("looked", "page/looked", input.administratorAccesses(loc)...),
-		link("page/record-link", "/record"))
+		input.smallCellsSection(loc), loc.Section("looked", "page/looked", input.administratorAccesses(loc)...),
+		linkParagraph("page/record-link", "/record"))
 	if input.CanChange {
-		document.Add(link("page/rights", "/rights"), link("page/tokens-link", "/tokens"))
+		document.Add(linkParagraph("page/rights", "/rights"), linkParagraph("page/tokens-link", "/tokens"))
 	}
 
 	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 
-// Undecided returns the codes of the kinds of data for which the department has decided nothing, if the reader may
-// decide it.
+// Undecided returns the codes of the kinds of data that have no retention rule yet. It returns nil for a reader who
+// may not set one.
 func (in DataInput) Undecided() (codes []string) {
 	for _, rule := range in.Retention.GetRules() {
 		if in.CanChange && rule.Months == 0 && rule.Basis == "" {
@@ -121,7 +121,7 @@ func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput
 	document := dataPage(loc, input)
 	page := forms.Page{
 		Kind: document.Kind, Title: export.DepartmentName(input.Workspace), Problem: reader.Problem,
-		Blocks: document.Blocks[:1], After: document.Blocks[1:],
+		Blocks: document.Blocks[:1], After: document.Blocks[1:], // the form follows the introduction
 	}
 
 	undecided, suggested := input.Undecided(), workspace.Suggested()
@@ -136,8 +136,9 @@ func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput
 		}
 	}
 
-	page.Offer(loc, reader, actRetainSuggested, strings.Join(undecided, " "), "", "").Explanation = loc.Say(
-		"page/data-suggested-what", "periods", strings.Join(periods, "; "), "basis", suggested.Basis)
+	form := page.Offer(loc, reader, actRetainSuggested, strings.Join(undecided, " "), "", "")
+	form.Explanation = loc.Say("page/data-suggested-what",
+		"periods", strings.Join(periods, "; "), "basis", suggested.Basis)
 
 	return page
 }
@@ -150,7 +151,7 @@ func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
 		if entry.Name == "" {
 			who = doc.Piece{Text: loc.Say("page/looked-somebody")}
 		}
-		line := doc.Line{who}.Add(", "+loc.Moment(entry.At)+": ", titles.describe(loc, entry.Opened)...)
+		line := doc.Line{who}.Add(", "+loc.Moment(entry.At)+": ", titles.describeAccess(loc, entry.Opened)...)
 		title := in.Initiatives[entry.Initiative].GetInitiative().GetTitle()
 		if title != "" && entry.Kind != access.LogGroup {
 			line = line.Add(" – ", doc.OwnWords(title)...)
@@ -164,7 +165,7 @@ func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
 	}
 }
 
-// retentionText describes a retention period and what it deletes next.
+// retentionText describes a retention period and its next deletion.
 func retentionText(loc doc.Locale, rule *apiv1.RetentionRule) string {
 	if rule.GetMonths() == 0 {
 		return loc.Say("page/data-kept")
@@ -172,8 +173,8 @@ func retentionText(loc doc.Locale, rule *apiv1.RetentionRule) string {
 	return loc.Say("page/data-goes", "time", monthsText(loc, rule.Months)) + " " + firstDeletion(loc, rule)
 }
 
-// firstDeletion describes how much a period affects on its first day. People are notified on that day, and forgotten a
-// month later unless they return.
+// firstDeletion says how much data is due on the day when a period takes effect. People are notified on that day, and
+// erased a month later unless they return.
 func firstDeletion(loc doc.Locale, rule *apiv1.RetentionRule) string {
 	when := loc.Date(rule.GetBeginsAt())
 	switch {

@@ -38,22 +38,22 @@ func showData(r *site.Request) error {
 	return r.Show(http.StatusOK, suggestedRetentionPage(r.Locale(), reader, input))
 }
 
-// loadData returns the retention periods and accesses. Members of single groups get only the accesses to those,
-// administrators all.
+// loadData returns the retention periods and the log of administrators' accesses. Administrators get the whole log,
+// other members only the entries about their own groups.
 func loadData(r *site.Request) (input DataInput, err error) {
 	if !r.Caller().Authenticated() {
 		return input, decider.Refuse("account/signed-out")
 	}
 
 	input = DataInput{CanChange: r.Administers(), Initiatives: map[string]*apiv1.InitiativeView{}}
-	retention := &apiv1.GetRetentionRequest{Workspace: r.Workspace(), AtLeastSequence: r.MinSequence()}
-	accesses := &peoplev1.LookedRequest{Workspace: r.Workspace()}
+	retentionReq := &apiv1.GetRetentionRequest{Workspace: r.Workspace(), AtLeastSequence: r.MinSequence()}
+	accessesReq := &peoplev1.LookedRequest{Workspace: r.Workspace()}
 	if groups := ownGroups(r); !input.CanChange && len(groups) > 0 {
-		retention.Initiative = groups[len(groups)-1] // any of them authorizes the query
-		accesses.Initiatives = groups
+		retentionReq.Initiative = groups[len(groups)-1] // any of them authorizes the query
+		accessesReq.Initiatives = groups
 	}
 
-	if input.Retention, err = rpc.GetRetention.Call(r.Context(), r.API, retention); err != nil {
+	if input.Retention, err = rpc.GetRetention.Call(r.Context(), r.API, retentionReq); err != nil {
 		return input, err
 	}
 	if input.Workspace, err = site.LoadDepartment(r); err != nil {
@@ -64,10 +64,10 @@ func loadData(r *site.Request) (input DataInput, err error) {
 		input.Initiatives[initiative.Id] = &apiv1.InitiativeView{Initiative: initiative}
 	}
 
-	if !input.CanChange && len(accesses.Initiatives) == 0 {
+	if !input.CanChange && len(accessesReq.Initiatives) == 0 {
 		return input, nil
 	}
-	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListAdminAccesses, accesses)
+	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListAdminAccesses, accessesReq)
 	for _, entry := range list.GetLooked() {
 		input.Accesses = append(input.Accesses, AdministratorAccess{Name: entry.Name, Opened: entry.Opened})
 	}
@@ -75,7 +75,8 @@ func loadData(r *site.Request) (input DataInput, err error) {
 	return input, err
 }
 
-// loadSuggestedRetention accepts the suggested periods, with one command for each kind of data.
+// loadSuggestedRetention returns the acts of the form that accepts the suggested periods. The form yields one command
+// for each kind of data: Before sends all but the last, and Command returns the last.
 func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.Acts, error) {
 	commandsFor := func(form forms.Submitted) (commands []proto.Message) {
 		suggested := workspace.Suggested()
@@ -110,7 +111,7 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.Acts, error) 
 	}, err
 }
 
-// loadRetentionActs sets the retention period of one kind of data, or the threshold for small counts.
+// loadRetentionActs returns the act that sets the retention period of one kind of data, or the small-count threshold.
 func loadRetentionActs(r *site.Request, _ forms.Reader) (site.Acts, error) {
 	if !r.Administers() {
 		return site.Acts{}, site.NotPermitted(&commandv1.StateRetention{})

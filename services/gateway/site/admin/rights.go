@@ -11,7 +11,7 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// Who has which right in a department, until when, and when they last used it, for its administrators.
+// The page that shows administrators who has which right in a department, until when, and when they last used it.
 
 // The acts of the page.
 const (
@@ -22,11 +22,11 @@ const (
 	actWithdrawToken = "withdraw-token"
 )
 
-// rightsDefaultYears is the last day that the page suggests, in years from today. endsSoon is how long before it the
-// page reminds administrators, so that a monthly meeting can still decide about it.
+// rightsDefaultYears is the suggested duration of a new right. expiryWarning is how long before a right ends the page
+// reminds administrators, so that a monthly meeting can still decide about it.
 const (
 	rightsDefaultYears = 1
-	endsSoon           = 30 * 24 * time.Hour
+	expiryWarning      = 30 * 24 * time.Hour
 )
 
 // RightsInput is the data for the page.
@@ -38,14 +38,14 @@ type RightsInput struct {
 	// Me is the account of the reader, who cannot renew their own right.
 	Me  string
 	Now time.Time
-	// Done says what the last form did; Link is the new invitation.
+	// Done confirms the act of the last form. Link is the link of a new invitation.
 	Done, Link string
-	// Problem is why the last form was refused, and Last that form. Passkey is "needed" or "missing" if it lacked one.
+	// Last is the refused form and Problem the reason. Passkey is "needed" or "missing" if the reason is a passkey.
 	Problem, Passkey string
 	Last             forms.Submitted
 }
 
-// Rights is the page.
+// Rights is the template data of the page about rights.
 type Rights struct {
 	RightsInput
 	Title    string
@@ -77,11 +77,11 @@ type RightLine struct {
 	// Group is the group in which it applies, "" for the whole department.
 	Group string
 	Facts []string
-	// Note is what the administrator should know or do about it, or "".
+	// Note is a hint for the administrator, such as that the right ends soon; or "".
 	Note string
-	// Act withdraws it; "" if the reader cannot. Button is the label, and Subject that of the form.
+	// Act is the act that withdraws the right, or "" if the reader cannot. Button and Subject belong to its form.
 	Act, Button, Subject string
-	// LastDay is the value of the field that changes it, or "" if it cannot be changed.
+	// LastDay is the initial value of the field that changes the end of the right, or "" if it cannot be changed.
 	LastDay string
 }
 
@@ -96,29 +96,30 @@ func rightsPage(loc doc.Locale, input RightsInput) Rights {
 		page.Code = []doc.Block{loc.Copyable("link", input.Link)}
 	}
 
-	soon := 0
-	groups := map[string][]RightLine{}
+	expiringCount := 0
+	linesBySection := map[string][]RightLine{}
 	for _, right := range input.Rights {
-		kind := rightKinds[right.Grant]
+		kind := sectionByGrant[right.Grant]
 		if right.Initiative != "" {
 			kind = "groups"
 		}
-		if left := right.EndsAt.AsTime().Sub(input.Now); right.EndsAt != nil && left > 0 && left <= endsSoon {
-			soon++
+		timeLeft := right.EndsAt.AsTime().Sub(input.Now)
+		if right.EndsAt != nil && timeLeft > 0 && timeLeft <= expiryWarning {
+			expiringCount++
 		}
-		groups[kind] = append(groups[kind], input.person(loc, right))
+		linesBySection[kind] = append(linesBySection[kind], input.personLine(loc, right))
 	}
 
 	for _, token := range input.Tokens {
 		if token.WithdrawnAt == nil && token.ExpiresAt.AsTime().After(input.Now) {
-			groups["programs"] = append(groups["programs"], input.program(loc, token))
+			linesBySection["programs"] = append(linesBySection["programs"], input.programLine(loc, token))
 		}
 	}
 
 	for _, invitation := range input.Invitations {
-		groups["invitations"] = append(groups["invitations"], RightLine{
-			Name: loc.Say(rightTitle(rightKinds[invitation.Grant])), Act: actRevoke, Button: loc.Say("page/right-revoke"),
-			Subject: invitation.Id,
+		linesBySection["invitations"] = append(linesBySection["invitations"], RightLine{
+			Name: loc.Say(sectionTitle(sectionByGrant[invitation.Grant])),
+			Act:  actRevoke, Button: loc.Say("page/right-revoke"), Subject: invitation.Id,
 			Facts: []string{
 				loc.Say("page/token-until", "when", loc.Date(invitation.ExpiresAt)),
 				loc.Say("page/right-came", "n", invitation.Used),
@@ -126,37 +127,37 @@ func rightsPage(loc doc.Locale, input RightsInput) Rights {
 		})
 	}
 
-	if soon > 0 {
-		page.Reminder = loc.Say("page/rights-soon", "n", soon)
+	if expiringCount > 0 {
+		page.Reminder = loc.Say("page/rights-soon", "n", expiringCount)
 	}
 
-	for _, group := range rightGroups {
-		if len(groups[group.id]) == 0 && group.omitEmpty {
+	for _, group := range rightSections {
+		if len(linesBySection[group.id]) == 0 && group.omitEmpty {
 			continue
 		}
-		part := RightGroup{ID: group.id, Title: loc.Say(group.title), Lines: groups[group.id]}
-		if group.explanation != "" && len(part.Lines) > 0 {
-			part.Explanation = loc.Say(group.explanation)
+		section := RightGroup{ID: group.id, Title: loc.Say(group.title), Lines: linesBySection[group.id]}
+		if group.explanation != "" && len(section.Lines) > 0 {
+			section.Explanation = loc.Say(group.explanation)
 		}
-		page.Groups = append(page.Groups, part)
+		page.Groups = append(page.Groups, section)
 	}
 
 	return page
 }
 
-// rightKinds maps a right in the whole department to its part of the page.
-var rightKinds = map[apiv1.Grant]string{
+// sectionByGrant maps a right in the whole department to the id of its section on the page.
+var sectionByGrant = map[apiv1.Grant]string{
 	apiv1.Grant_GRANT_ADMINISTER: "administer", apiv1.Grant_GRANT_FACILITATE: "facilitate",
 	apiv1.Grant_GRANT_TAKE_PART: "take-part", apiv1.Grant_GRANT_READ: "read",
 }
 
-type rightGroup struct {
+type rightSection struct {
 	id, title, explanation string
 	omitEmpty              bool // left out while it is empty
 }
 
-// rightGroups are the parts of the page in their order.
-var rightGroups = []rightGroup{
+// rightSections are the sections of the page in their order.
+var rightSections = []rightSection{
 	{id: "administer", title: "page/rights-administer"},
 	{id: "facilitate", title: "page/rights-facilitate", omitEmpty: true},
 	{id: "take-part", title: "page/rights-take-part", omitEmpty: true},
@@ -166,25 +167,27 @@ var rightGroups = []rightGroup{
 	{id: "invitations", title: "page/rights-invitations", explanation: "page/rights-invitations-what", omitEmpty: true},
 }
 
-func rightTitle(id string) string {
-	return rightGroups[slices.IndexFunc(rightGroups, func(g rightGroup) bool { return g.id == id })].title
+func sectionTitle(id string) string {
+	return rightSections[slices.IndexFunc(rightSections, func(g rightSection) bool { return g.id == id })].title
 }
 
 func (in RightsInput) suggestedLastDay() string {
 	return in.Now.AddDate(rightsDefaultYears, 0, 0).In(doc.Rome).Format(time.DateOnly)
 }
 
-func (in RightsInput) person(loc doc.Locale, right *apiv1.RightView) RightLine {
+func (in RightsInput) personLine(loc doc.Locale, right *apiv1.RightView) RightLine {
 	line := RightLine{
 		Name: right.Name, Act: actWithdrawRight, Button: loc.Say("page/token-withdraw"), Subject: right.Account,
 	}
-	used := loc.Say("page/right-unknown")
+	lastUseText := loc.Say("page/right-unknown")
 	if right.UsedOn != "" {
-		used = loc.Say("page/token-used", "when", loc.FormatDay(right.UsedOn))
+		lastUseText = loc.Say("page/token-used", "when", loc.FormatDay(right.UsedOn))
 	}
 
 	if right.Initiative != "" {
-		line.Group, line.Subject, line.Facts = right.Initiative, right.Account+" "+right.Initiative, []string{used}
+		line.Group = right.Initiative // the id, unless a title is found
+		line.Subject = right.Account + " " + right.Initiative
+		line.Facts = []string{lastUseText}
 		for _, initiative := range in.Workspace.GetInitiatives() {
 			if initiative.Id == right.Initiative {
 				line.Group = initiative.Title
@@ -194,22 +197,25 @@ func (in RightsInput) person(loc doc.Locale, right *apiv1.RightView) RightLine {
 	}
 
 	if right.Everywhere {
-		line.Act, line.Facts, line.Note = "", []string{used}, loc.Say("page/right-everywhere")
+		line.Act = "" // this page cannot withdraw a right that applies to all departments
+		line.Facts = []string{lastUseText}
+		line.Note = loc.Say("page/right-everywhere")
 		return line
 	}
 
-	until, left := loc.Say("page/right-endless"), right.EndsAt.AsTime().Sub(in.Now)
+	timeLeft := right.EndsAt.AsTime().Sub(in.Now)
+	until := loc.Say("page/right-endless")
 	if right.EndsAt != nil {
 		until = loc.Say("page/token-until", "when", loc.Date(right.EndsAt))
 	}
 
-	line.Facts = []string{until, used}
+	line.Facts = []string{until, lastUseText}
 	switch {
-	case right.EndsAt != nil && left <= 0:
+	case right.EndsAt != nil && timeLeft <= 0:
 		line.Note = loc.Say("page/right-kept")
 	case right.EndsAt != nil && right.Account == in.Me:
 		line.Note = loc.Say("page/right-own")
-	case right.EndsAt != nil && left <= endsSoon:
+	case right.EndsAt != nil && timeLeft <= expiryWarning:
 		line.Note = loc.Say("page/right-soon")
 	}
 
@@ -220,10 +226,12 @@ func (in RightsInput) person(loc doc.Locale, right *apiv1.RightView) RightLine {
 	return line
 }
 
-func (in RightsInput) program(loc doc.Locale, token *apiv1.TokenView) RightLine {
-	used := lastUse(loc, token)
+func (in RightsInput) programLine(loc doc.Locale, token *apiv1.TokenView) RightLine {
+	lastUseText := lastUse(loc, token)
 	return RightLine{
 		Name: token.Name, Act: actWithdrawToken, Button: loc.Say("page/token-withdraw"), Subject: token.Id,
-		Facts: []string{loc.Label(token.Right) + ".", loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt)), used},
+		Facts: []string{
+			loc.Label(token.Right) + ".", loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt)), lastUseText,
+		},
 	}
 }

@@ -76,11 +76,11 @@ func changeRights(r *site.Request) error {
 	return showRightsWith(r, http.StatusOK, result)
 }
 
-// applyRightsForm does what a form says, and returns the page's report of it.
+// applyRightsForm performs the act of a form, and returns the confirmation to show on the page.
 func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput, err error) {
 	ctx, workspace := r.Context(), r.Workspace()
-	lastDay, dated := form.LastDay()
-	if (form.Act == actRenewRight || form.Act == actInviteRight) && !dated {
+	lastDay, hasLastDay := form.LastDay()
+	if (form.Act == actRenewRight || form.Act == actInviteRight) && !hasLastDay {
 		return result, decider.Refuse("account/last-day")
 	}
 

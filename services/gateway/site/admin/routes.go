@@ -30,13 +30,13 @@ var Routes = []site.Route{
 //go:embed *.html
 var templates embed.FS
 
-// departmentPage begins a page about a department.
-func departmentPage(loc doc.Locale, kindKey string, department *apiv1.WorkspaceView, first doc.Block) doc.Document {
+// departmentPage returns a page about a department that has only its title and an introduction.
+func departmentPage(loc doc.Locale, kindKey string, department *apiv1.WorkspaceView, intro doc.Block) doc.Document {
 	title := doc.OwnWords(export.DepartmentName(department))
-	return doc.Document{Kind: loc.Say(kindKey), Title: title, Blocks: []doc.Block{first}}
+	return doc.Document{Kind: loc.Say(kindKey), Title: title, Blocks: []doc.Block{intro}}
 }
 
-// requireAdministrator refuses a reader who does not administer the department, as the procedure would.
+// requireAdministrator refuses a caller who does not administer the department. The refusal names procedure.
 func requireAdministrator(r *site.Request, procedure string) error {
 	switch {
 	case !r.Caller().Authenticated():

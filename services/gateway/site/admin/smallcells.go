@@ -24,7 +24,7 @@ func smallCellThreshold(department *apiv1.WorkspaceView) uint32 {
 	return cmp.Or(department.GetSmallCells(), disclosure.People)
 }
 
-func (in DataInput) smallCells(loc doc.Locale) doc.Block {
+func (in DataInput) smallCellsSection(loc doc.Locale) doc.Block {
 	current := smallCellThreshold(in.Workspace)
 	blocks := []doc.Block{loc.Paragraph("page/small-what", "n", current)}
 	if in.CanChange {
@@ -36,7 +36,7 @@ func (in DataInput) smallCells(loc doc.Locale) doc.Block {
 				line = append(line, doc.Piece{Text: text, Href: address}).Add(" · ")
 			}
 		}
-		blocks = append(blocks, doc.Paragraph(line[:len(line)-1]))
+		blocks = append(blocks, doc.Paragraph(line[:len(line)-1])) // without the last separator
 	}
 
 	return loc.Section(actSmallCells, "page/small", blocks...)
@@ -62,7 +62,7 @@ func smallCellsPage(loc doc.Locale, reader forms.Reader, department *apiv1.Works
 	return page
 }
 
-// loadSmallCellsActs sets the threshold for small counts, which stands in the path in place of the months.
+// loadSmallCellsActs returns the act that sets the small-count threshold. The path value "months" has the threshold.
 func loadSmallCellsActs(r *site.Request) (site.Acts, error) {
 	threshold, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
 	if err != nil || disclosure.CheckThreshold(int(threshold)) != nil {

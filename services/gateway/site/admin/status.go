@@ -12,15 +12,15 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// The page for the operator: first what needs attention, with instructions.
+// The operator's status page. It first lists the problems that need attention, with instructions.
 
-// statusPage builds the page.
+// statusPage builds the status page from the state of the server.
 func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: loc.Plain("page/status"), Blocks: []doc.Block{loc.Note("page/status-what")},
 	}
 	var todo []doc.Block
-	var rest []doc.Fact
+	var healthyTopics []doc.Fact
 
 	for _, matter := range state.Matters() {
 		topic, text := loc.Say(topicTitles[matter.Of]), statusText(loc, matter)
@@ -28,23 +28,23 @@ func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 			notice := doc.Block{Para: &doc.Para{Line: emphasizeCommands(text), Class: "notice"}}
 			todo = append(todo, doc.NewSection("status-"+matter.Of, doc.Plain(topic), notice))
 		} else {
-			rest = append(rest, doc.Fact{Name: topic, Values: []doc.Line{emphasizeCommands(text)}})
+			healthyTopics = append(healthyTopics, doc.Fact{Name: topic, Values: []doc.Line{emphasizeCommands(text)}})
 		}
 	}
 
 	if len(todo) > 0 {
 		document.Add(
 			doc.NewSection("todo", loc.Plain("page/status-todo", "n", len(todo)), todo...),
-			loc.Section("rest", "page/status-rest", doc.Facts(rest...)))
+			loc.Section("rest", "page/status-rest", doc.Facts(healthyTopics...)))
 	} else {
-		document.Add(loc.Section("rest", "page/status-fine", doc.Facts(rest...)))
+		document.Add(loc.Section("rest", "page/status-fine", doc.Facts(healthyTopics...)))
 	}
 
 	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 
-// statusTodo returns only what needs attention, in one sentence each.
+// statusTodo returns one sentence for each problem that needs attention.
 func statusTodo(loc doc.Locale, state upkeep.State) []string {
 	sentences := []string{}
 	for _, matter := range state.Todo() {
@@ -53,7 +53,7 @@ func statusTodo(loc doc.Locale, state upkeep.State) []string {
 	return sentences
 }
 
-// emphasizeCommands emphasizes commands to type, which the sentences mark with backquotes for terminals.
+// emphasizeCommands turns the parts of a text between backquotes, which are shell commands, into bold text.
 func emphasizeCommands(text string) (line doc.Line) {
 	for i, part := range strings.Split(text, "`") {
 		line = append(line, doc.Piece{Text: part, Strong: i%2 == 1})
@@ -84,7 +84,7 @@ func showStatus(r *site.Request) error {
 	return r.Show(http.StatusOK, statusPage(r.Locale(), state))
 }
 
-// listStatusTodo serves what needs attention as data, which the client shows on the start page of administrators.
+// listStatusTodo serves the problems as JSON, which the client shows on the start page of administrators.
 func listStatusTodo(r *site.Request) error {
 	state, err := r.ServerState(r.Request)
 	if err != nil {

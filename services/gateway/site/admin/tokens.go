@@ -33,7 +33,7 @@ var tokenOffers = []tokenOffer{
 	{"minutes", apiv1.TokenRight_TOKEN_RIGHT_MINUTES},
 }
 
-// tokensPage lists the tokens and offers to create and withdraw them. created is a new one, nil if there is none.
+// tokensPage lists the tokens, with forms to create and withdraw them. created is the token just created, or nil.
 func tokensPage(
 	loc doc.Locale, reader forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView,
 	created *apiv1.CreateTokenResponse, now time.Time,
@@ -62,25 +62,26 @@ func tokensPage(
 			line = line.Add(" («" + titles[token.Initiative] + "»)")
 		}
 
-		used := lastUse(loc, token)
+		statusText := lastUse(loc, token)
 		switch {
 		case token.WithdrawnAt != nil:
-			used += " " + loc.Say("page/token-withdrawn", "when", loc.Date(token.WithdrawnAt))
+			statusText += " " + loc.Say("page/token-withdrawn", "when", loc.Date(token.WithdrawnAt))
 		case !token.ExpiresAt.AsTime().After(now):
-			used += " " + loc.Say("page/token-expired", "when", loc.Date(token.ExpiresAt))
+			statusText += " " + loc.Say("page/token-expired", "when", loc.Date(token.ExpiresAt))
 		default:
-			used += " " + loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
+			statusText += " " + loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
 			page.Forms = append(page.Forms, forms.Form{
 				Title: token.Name, Explanation: loc.Say("page/token-withdraw-what"), Button: loc.Say("page/token-withdraw"),
 				Command: reader.NewCommandID(), Act: actWithdrawListedToken, Subject: token.Id,
 			})
 		}
 
-		lines = append(lines, line.Add(". "+used))
+		lines = append(lines, line.Add(". "+statusText))
 	}
 
 	page.Blocks = append(page.Blocks, loc.BulletsOr(lines, "page/tokens-none"))
-	page.Forms = append(newTokenForms(loc, reader, groups, created == nil, now), page.Forms...)
+	keepInput := created == nil
+	page.Forms = append(newTokenForms(loc, reader, groups, keepInput, now), page.Forms...)
 	return page
 }
 
@@ -91,7 +92,7 @@ func lastUse(loc doc.Locale, token *apiv1.TokenView) string {
 	return loc.Say("page/token-used", "when", loc.Date(token.UsedAt))
 }
 
-// newTokenForms returns a form for each right. With keepInput, the last form keeps what the administrator typed.
+// newTokenForms returns a form for each right. With keepInput, the form that was submitted last keeps its input.
 func newTokenForms(
 	loc doc.Locale, reader forms.Reader, groups []forms.Option, keepInput bool, now time.Time,
 ) (offers []forms.Form) {
@@ -129,7 +130,7 @@ func showTokens(r *site.Request) error {
 
 // showTokensWith shows the tokens, with the problem and the input of a refused form, or with a new token.
 func showTokensWith(
-	r *site.Request, status int, problem string, last forms.Submitted, created *apiv1.CreateTokenResponse,
+	r *site.Request, status int, problem string, lastForm forms.Submitted, created *apiv1.CreateTokenResponse,
 ) error {
 	if err := requireAdministrator(r, apiv1connect.AccountServiceListTokensProcedure); err != nil {
 		return err
@@ -144,7 +145,7 @@ func showTokensWith(
 		return err
 	}
 
-	reader := forms.Reader{Problem: problem, Last: last, NewCommandID: site.NewFormID}
+	reader := forms.Reader{Problem: problem, Last: lastForm, NewCommandID: site.NewFormID}
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
 	return r.Show(status, tokensPage(r.Locale(), reader, department, list.Tokens, created, time.Now()))
@@ -161,15 +162,15 @@ func changeTokens(r *site.Request) error {
 	}
 
 	var created *apiv1.CreateTokenResponse
-	offer := slices.IndexFunc(tokenOffers, func(offer tokenOffer) bool { return offer.Act == form.Act })
+	offerIndex := slices.IndexFunc(tokenOffers, func(offer tokenOffer) bool { return offer.Act == form.Act })
 	switch {
 	case form.Act == actWithdrawListedToken:
 		request := &apiv1.WithdrawTokenRequest{Workspace: r.Workspace(), Token: form.Subject}
 		_, err = rpc.WithdrawToken.Call(r.Context(), r.API, request)
-	case offer >= 0:
+	case offerIndex >= 0:
 		expiry, _ := form.Instant()
 		created, err = rpc.CreateToken.Call(r.Context(), r.API, &apiv1.CreateTokenRequest{
-			Workspace: r.Workspace(), Initiative: form.Subject, Name: form.Text, Right: tokenOffers[offer].Right,
+			Workspace: r.Workspace(), Initiative: form.Subject, Name: form.Text, Right: tokenOffers[offerIndex].Right,
 			ExpiresAt: expiry,
 		})
 	default:

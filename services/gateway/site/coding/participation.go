@@ -10,8 +10,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// countParticipation counts what users did in a decision, without naming them. It covers every fact that the role
-// rules use. users is the definition of users.
+// countParticipation counts the actions of users in a decision, without naming them. It covers every fact that the
+// role rules use. users is evidence.Strict or evidence.Broad.
 func countParticipation(
 	decision *apiv1.DecisionView, members []*apiv1.ParticipantView, spoke map[string]bool, users string,
 ) (counts Participation) {
@@ -19,12 +19,12 @@ func countParticipation(
 	if users == evidence.Broad {
 		constituencies = append(constituencies, "family", "psw")
 	}
-	isOther := func(constituency string) bool { return !slices.Contains(constituencies, constituency) }
-	isUser := func(constituency string, speaksFor []string, employed bool) bool {
+	isNonUser := func(constituency string) bool { return !slices.Contains(constituencies, constituency) }
+	isUser := func(constituency string, speaksFor []string, isEmployed bool) bool {
 		if len(speaksFor) == 0 {
 			speaksFor = []string{constituency}
 		}
-		return !slices.ContainsFunc(speaksFor, isOther) && (users != evidence.Strict || !employed)
+		return !slices.ContainsFunc(speaksFor, isNonUser) && (users != evidence.Strict || !isEmployed)
 	}
 
 	voted := actualVoters(decision)
@@ -35,7 +35,7 @@ func countParticipation(
 
 	for constituency, people := range decision.Unnamed {
 		counts.AllWeight += uint64(people)
-		if !isOther(constituency) {
+		if !isNonUser(constituency) {
 			counts.WithVote += int(people)
 			counts.Weight += uint64(people)
 		}
@@ -60,7 +60,7 @@ func countParticipation(
 			counts.Weight += max(elector.Weight, 1)
 			countIf(&counts.Voted, voted[id])
 			countIf(&counts.ByProxy, proxy != nil)
-			countIf(&counts.ProxyOutside, proxy != nil && !proxy.Instructed && isOther(proxy.Constituency))
+			countIf(&counts.ProxyOutside, proxy != nil && !proxy.Instructed && isNonUser(proxy.Constituency))
 		}
 		if elector.Standing == eventv1.Standing_STANDING_CONSULTED {
 			counts.Asked++
@@ -108,7 +108,7 @@ func actualVoters(decision *apiv1.DecisionView) map[string]bool {
 	return voters
 }
 
-// Participation counts what the judged group did in a decision.
+// Participation counts the actions of the judged group in a decision.
 type Participation struct {
 	// WithVote counts those with a vote that counts, Voted those who used it.
 	WithVote, Voted int

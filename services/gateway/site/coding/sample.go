@@ -14,8 +14,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Judging by hand: an evaluator draws a sample of decisions and enters for each which role users had, and why.
-// Only then do the pages show Tavolo's judgements; before that they show only what the record contains.
+// Manual coding: an evaluator draws a sample of decisions and enters for each which role users had, and why. Only then
+// do the pages show Tavolo's judgements; before that they show only the recorded facts.
 
 // maxSampleSize is the maximum size of a sample. defaultSampleSize is the default, about a day's work.
 const (
@@ -107,7 +107,7 @@ var roleExplanations = map[string]string{
 func startPage(loc doc.Locale, workspace, name, problem string, own []OwnSample) Coding {
 	page := Coding{
 		Document: doc.Document{Kind: loc.Say("page/coding"), Title: doc.OwnWords(name)}, Problem: problem,
-		Begin: &BeginForm{defaultSampleSize, maxSampleSize},
+		Begin: &BeginForm{N: defaultSampleSize, Max: maxSampleSize},
 	}
 	page.Blocks = []doc.Block{
 		loc.Paragraph("page/coding-what"), loc.Paragraph("page/coding-blind"), loc.Note("page/coding-yours"),
@@ -164,9 +164,9 @@ func decisionPage(
 		page.Title = loc.Plain("page/decision")
 	}
 
-	unnamed := builder
-	unnamed.Anonymous = true // warnings without the texts, which are about persons
-	page.Blocks = append(unnamed.DisputeWarnings(),
+	anonymousBuilder := builder
+	anonymousBuilder.Anonymous = true // warnings without the texts, which are about persons
+	page.Blocks = append(anonymousBuilder.DisputeWarnings(),
 		builder.Overview(input),
 		loc.Section("outcome", "page/outcome", builder.Outcome()...),
 		loc.Section("charter", "page/charter", builder.Charter()),
@@ -181,27 +181,27 @@ func decisionPage(
 	}
 	for _, code := range doc.RoleOrder {
 		page.Judge.Roles = append(page.Judge.Roles, RoleOption{
-			code, loc.Say("role/" + code), loc.Say(roleExplanations[code]),
+			Code: code, Name: loc.Say("role/" + code), Hint: loc.Say(roleExplanations[code]),
 		})
 	}
 
 	var lines []doc.Line
-	done := 0
+	judgedCount := 0
 	for _, decision := range sample.Decisions {
 		address := "/w/" + sample.Workspace + "/coding?" + sample.Query + "&decision=" + decision.ID
 		line := doc.Line{{Text: cmp.Or(decision.Question, decision.ID), Href: address}}
 		if own := decision.Judgements[0]; own.Role != "" {
-			done++
+			judgedCount++
 			line = line.Add(" – " + judgedRole(loc, own.Role))
 		}
 		lines = append(lines, line)
 	}
 
 	page.Rest = []doc.Block{{Fold: &doc.Fold{
-		Title: loc.Say("page/coding-all"), Open: done == len(sample.Decisions),
+		Title: loc.Say("page/coding-all"), Open: judgedCount == len(sample.Decisions),
 		Blocks: append([]doc.Block{doc.Numbered(lines)}, sample.describe(loc)...),
 	}}}
-	page.Finish = done == len(sample.Decisions)
+	page.Finish = judgedCount == len(sample.Decisions)
 	doc.SetLevels(page.Blocks, 2)
 
 	return page
@@ -235,17 +235,18 @@ func (decision SampledDecision) judgedByBoth(first, other int) bool {
 // table are in the order of RoleOrder.
 func (s Sample) Agreement(first, other int) (evidence.Agreement, [][]int) {
 	table := make([][]int, len(doc.RoleOrder))
-	place := map[string]int{}
+	roleIndex := map[string]int{}
 	for i, code := range doc.RoleOrder {
 		table[i] = make([]int, len(doc.RoleOrder))
-		place[code] = i
+		roleIndex[code] = i
 	}
 
 	for _, decision := range s.Decisions {
 		if !decision.judgedByBoth(first, other) {
 			continue
 		}
-		table[place[decision.roleBy(first)]][place[decision.roleBy(other)]]++
+		row, column := roleIndex[decision.roleBy(first)], roleIndex[decision.roleBy(other)]
+		table[row][column]++
 	}
 
 	return evidence.Agree(table), table
@@ -297,7 +298,7 @@ const wideInterval = 0.4
 // compare shows how well two judges agree, and each decision on which they differ.
 func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
 	agreement, table := s.Agreement(first, other)
-	same := loc.Say("page/coding-same", "same", agreement.Same, "n", agreement.Cases)
+	agreementText := loc.Say("page/coding-same", "same", agreement.Same, "n", agreement.Cases)
 	kappa := loc.Say("page/coding-no-kappa")
 	switch {
 	case agreement.Cases == 0:
@@ -311,13 +312,13 @@ func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
 		}
 	}
 
-	blocks := []doc.Block{doc.Paragraph(doc.Strong(same).Add(" " + kappa))}
-	crossed := &doc.Table{
+	blocks := []doc.Block{doc.Paragraph(doc.Strong(agreementText).Add(" " + kappa))}
+	crossTable := &doc.Table{
 		Caption: loc.Say("page/coding-crossed", "one", judgeName(loc, first), "other", judgeName(loc, other)),
 		Columns: []string{judgeName(loc, first)},
 	}
 	for _, code := range doc.RoleOrder {
-		crossed.Columns = append(crossed.Columns, judgeName(loc, other)+": "+strings.ToLower(loc.Say("role/"+code)))
+		crossTable.Columns = append(crossTable.Columns, judgeName(loc, other)+": "+strings.ToLower(loc.Say("role/"+code)))
 	}
 
 	for i, code := range doc.RoleOrder {
@@ -325,12 +326,12 @@ func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
 		for j := range doc.RoleOrder {
 			row = append(row, doc.Number(table[i][j]))
 		}
-		crossed.Rows = append(crossed.Rows, row)
+		crossTable.Rows = append(crossTable.Rows, row)
 	}
 
-	blocks = append(blocks, doc.Block{Table: crossed})
+	blocks = append(blocks, doc.Block{Table: crossTable})
 
-	different := &doc.Table{
+	differenceTable := &doc.Table{
 		Caption: loc.Say("page/coding-differences"),
 		Columns: []string{loc.Say("page/decision"), judgeName(loc, first), judgeName(loc, other)},
 	}
@@ -339,15 +340,15 @@ func (s Sample) compare(loc doc.Locale, first, other int) []doc.Block {
 			question := doc.Line{{
 				Text: cmp.Or(decision.Question, decision.ID), Href: doc.DecisionAddress(s.Workspace, decision.ID),
 			}}
-			different.AddRow(question, decision.judgementLine(loc, first), decision.judgementLine(loc, other))
+			differenceTable.AddRow(question, decision.judgementLine(loc, first), decision.judgementLine(loc, other))
 		}
 	}
 
-	if len(different.Rows) == 0 {
+	if len(differenceTable.Rows) == 0 {
 		return append(blocks, loc.Empty("page/coding-no-difference"))
 	}
 
-	return append(blocks, doc.Block{Table: different})
+	return append(blocks, doc.Block{Table: differenceTable})
 }
 
 // kappaText states Cohen's kappa with its interval.
@@ -373,6 +374,7 @@ func sampleTable(sample Sample) *export.Table {
 		{Name: "role", Kind: export.Code, Values: doc.RoleValues()}, {Name: "reason"}, {Name: "rule", Kind: export.Integer},
 	})
 
+	// Rater 0 is Tavolo; the evaluators are numbered from 1.
 	for _, decision := range sample.Decisions {
 		table.Rows = append(table.Rows, []any{
 			decision.ID, 0, decision.Tavolo.GetRole(), decision.Tavolo.GetReason(), int(decision.Tavolo.GetRule()),

@@ -152,8 +152,8 @@ func (s *Sample) addJudgements(stored *peoplev1.CodingResponse) {
 	}
 }
 
-// index returns the index of a decision in the sample, or -1.
-func (s *Sample) index(id string) int {
+// indexOfDecision returns the index of a decision in the sample, or -1.
+func (s *Sample) indexOfDecision(id string) int {
 	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool { return decision.ID == id })
 }
 
@@ -223,17 +223,17 @@ func (s sampleStep) show(r *site.Request) error {
 		if s.sample != nil {
 			s.problem = cmp.Or(s.problem, r.Say("page/coding-nothing"))
 		}
-		earlier, err := loadOwnSamples(r)
+		ownSamples, err := loadOwnSamples(r)
 		if err != nil {
 			return err
 		}
-		return r.Show(status, startPage(r.Locale(), r.Workspace(), s.departmentName, s.problem, earlier))
+		return r.Show(status, startPage(r.Locale(), r.Workspace(), s.departmentName, s.problem, ownSamples))
 	}
 	if s.sample.Finished {
 		return r.Show(status, resultPage(r.Locale(), *s.sample, s.departmentName))
 	}
 
-	index := s.sample.index(s.decision)
+	index := s.sample.indexOfDecision(s.decision)
 	if index < 0 {
 		index = max(0, s.sample.firstUnjudged())
 	}
@@ -265,8 +265,8 @@ func loadOwnSamples(r *site.Request) (samples []OwnSample, err error) {
 	return samples, err
 }
 
-// loadDecisionToJudge returns a decision as evaluators read it, without its roles, and counts what the judged group
-// did in it.
+// loadDecisionToJudge returns a decision redacted for evaluators and without its roles, and the participation of the
+// judged group in it.
 func loadDecisionToJudge(
 	r *site.Request, sample *Sample, id string,
 ) (input decisions.Input, counts Participation, err error) {
@@ -312,7 +312,8 @@ func takeSampleForm(r *site.Request) error {
 
 	address := "/w/" + url.PathEscape(r.Workspace()) + "/coding?"
 	showProblem := func(problem, decision string, input ManualJudgement) error {
-		return sampleStep{sample, departmentName, decision, problem, input}.show(r)
+		step := sampleStep{sample: sample, departmentName: departmentName, decision: decision, problem: problem, input: input}
+		return step.show(r)
 	}
 
 	if sample == nil {
@@ -336,7 +337,7 @@ func takeSampleForm(r *site.Request) error {
 	request := &peoplev1.CodingRequest{Account: r.Caller().Account, Workspace: r.Workspace(), Sample: sample.Query}
 	switch form.Get("do") {
 	case "judge":
-		if sample.index(decision) < 0 || judgement.Role == "" {
+		if sample.indexOfDecision(decision) < 0 || judgement.Role == "" {
 			return showProblem(r.Say("page/coding-no-role"), decision, judgement)
 		}
 		request.Put = &peoplev1.Coded{Decision: decision, Role: judgement.Role, Reason: judgement.Reason}

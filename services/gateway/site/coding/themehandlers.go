@@ -27,23 +27,23 @@ import (
 // Only these handlers send the commands that record a list of themes, because only they know that two people have
 // finished, and how well they agreed.
 
-// theming is the state of one request about the themes in the answers to a question, or in a focus group.
-type theming struct {
+// themeRequest is the state of one request about the themes in the answers to a question, or in a focus group.
+type themeRequest struct {
 	ThemeSource
 	group access.InitiativeRef
-	// sample identifies the texts for the people service, and questionnaire, question and session in the record.
+	// sample identifies the texts for the people service. The other three identify them in the record.
 	sample, questionnaire, question, session string
-	// stored has what the reader has assigned, and what both people have after they finished.
+	// stored has the reader's assignments and, once both people have finished, those of both.
 	stored *peoplev1.CodingResponse
 }
 
 // loadTexts loads the texts of a request as the caller may read them.
-func loadTexts(r *site.Request) (*theming, error) {
+func loadTexts(r *site.Request) (*themeRequest, error) {
 	if r.Caller().Account == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
 
-	texts := &theming{session: r.PathValue("session"), question: r.PathValue("question")}
+	texts := &themeRequest{session: r.PathValue("session"), question: r.PathValue("question")}
 	texts.group = r.InitiativeOf(cmp.Or(texts.session, r.PathValue("questionnaire")))
 	load := texts.loadAnswers
 	if texts.session != "" {
@@ -67,7 +67,7 @@ func loadTexts(r *site.Request) (*theming, error) {
 }
 
 // loadAnswers loads the released answers to a question.
-func (t *theming) loadAnswers(r *site.Request) error {
+func (t *themeRequest) loadAnswers(r *site.Request) error {
 	view, _, err := questionnaires.Load(r, r.MinSequence())
 	if err != nil {
 		return err
@@ -103,7 +103,7 @@ func (t *theming) loadAnswers(r *site.Request) error {
 }
 
 // loadContributions loads the contributions to a focus group.
-func (t *theming) loadContributions(r *site.Request) error {
+func (t *themeRequest) loadContributions(r *site.Request) error {
 	view, err := rpc.GetSession.Call(r.Context(), r.API, &apiv1.GetSessionRequest{
 		Workspace: r.Workspace(), Session: t.session, WithoutLists: true, AtLeastSequence: r.MinSequence(),
 	})
@@ -137,8 +137,8 @@ func (t *theming) loadContributions(r *site.Request) error {
 	return nil
 }
 
-// sync stores an assignment, unless it is nil, or the end of the reader's work, and loads what is stored then.
-func (t *theming) sync(r *site.Request, assignment *peoplev1.Coded, finish bool) (err error) {
+// sync stores assignment unless it is nil, ends the reader's work if finish is set, and then reloads t.stored.
+func (t *themeRequest) sync(r *site.Request, assignment *peoplev1.Coded, finish bool) (err error) {
 	t.stored, err = rpc.CallPeople(r.Context(), r.API, peoplecall.Theming, &peoplev1.CodingRequest{
 		Account: r.Caller().Account, Workspace: r.Workspace(), Sample: t.sample, Put: assignment, Finish: finish,
 	})
@@ -146,7 +146,7 @@ func (t *theming) sync(r *site.Request, assignment *peoplev1.Coded, finish bool)
 }
 
 // loadTheming loads the texts of a request and the themes assigned to them.
-func loadTheming(r *site.Request) (*theming, error) {
+func loadTheming(r *site.Request) (*themeRequest, error) {
 	texts, err := loadTexts(r)
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func loadTheming(r *site.Request) (*theming, error) {
 }
 
 // mayRecord reports whether the reader may record the list: one of the two people, or a facilitator.
-func (t *theming) mayRecord(r *site.Request) bool {
+func (t *themeRequest) mayRecord(r *site.Request) bool {
 	return t.stored.Own.GetFinishedAt() != nil || r.Caller().Facilitates(t.group)
 }
 
@@ -175,13 +175,14 @@ func showThemes(r *site.Request) error {
 
 // show shows the current step, with the problem and the fields of a refused form. index is that of the text to assign
 // a theme to, or -1 for the first one without a theme.
-func (t *theming) show(r *site.Request, index int, problem string, form url.Values) error {
+func (t *themeRequest) show(r *site.Request, index int, problem string, form url.Values) error {
 	var page Themes
-	switch both, alike := t.stored.Compared, form["alike"]; {
+	codings, alike := t.stored.Compared, form["alike"]
+	switch {
 	case t.Recorded != nil && problem == "" && !form.Has("change") && !form.Has("alike"):
-		page = recordedThemesPage(r.Locale(), t.ThemeSource, len(both) > 1 && t.mayRecord(r))
-	case len(both) > 1:
-		page = comparisonPage(r.Locale(), t.ThemeSource, t.Compare(both, alike), alike, form, t.mayRecord(r))
+		page = recordedThemesPage(r.Locale(), t.ThemeSource, len(codings) > 1 && t.mayRecord(r))
+	case len(codings) > 1:
+		page = comparisonPage(r.Locale(), t.ThemeSource, t.Compare(codings, alike), alike, form, t.mayRecord(r))
 	case t.stored.Own.GetFinishedAt() != nil:
 		page = waitingPage(r.Locale(), r.Visit().Base, t.ThemeSource)
 	default:
@@ -208,12 +209,13 @@ func takeThemesForm(r *site.Request) error {
 
 	index := slices.IndexFunc(texts.Texts, func(text SourceText) bool { return text.ID == form.Get("text") })
 	var assignment *peoplev1.Coded
-	switch act := form.Get("do"); {
+	act := form.Get("do")
+	switch {
 	case act == "record":
 		return texts.record(r, form)
-	case act == "finish" && texts.Missing(texts.stored.Own):
+	case act == "finish" && texts.hasUnassignedText(texts.stored.Own):
 		return texts.show(r, -1, r.Say("page/themes-not-all"), url.Values{})
-	case act == "finish":
+	case act == "finish": // no assignment
 	case index < 0:
 		return texts.show(r, -1, r.Say("page/stale"), url.Values{})
 	case act == "leave":
@@ -223,7 +225,8 @@ func takeThemesForm(r *site.Request) error {
 		assignment = &peoplev1.Coded{Decision: texts.Texts[index].ID, Role: "theme", Reason: theme}
 	}
 
-	if err := texts.sync(r, assignment, assignment == nil); err != nil {
+	finish := assignment == nil
+	if err := texts.sync(r, assignment, finish); err != nil {
 		return r.Explain(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
 			if err := texts.sync(r, nil, false); err != nil {
 				return err
@@ -236,7 +239,7 @@ func takeThemesForm(r *site.Request) error {
 }
 
 // record records the list on which both people agreed.
-func (t *theming) record(r *site.Request, form url.Values) error {
+func (t *themeRequest) record(r *site.Request, form url.Values) error {
 	if len(t.stored.Compared) < 2 || !t.mayRecord(r) {
 		return site.NotPermitted(&commandv1.RecordThemes{})
 	}

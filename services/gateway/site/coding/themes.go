@@ -81,7 +81,7 @@ type DisputedText struct {
 	Options     []forms.Option
 }
 
-// themesPage begins a page with what all of them have.
+// themesPage returns a page with the parts that all steps share.
 func themesPage(loc doc.Locale, source ThemeSource) Themes {
 	page := Themes{Kind: loc.Say("page/themes"), Title: source.Title}
 	if source.Recorded != nil {
@@ -89,19 +89,20 @@ func themesPage(loc doc.Locale, source ThemeSource) Themes {
 			page.Recorded = append(page.Recorded, t.Text+": "+loc.Say("page/themes-texts", "n", t.Texts))
 		}
 		if source.QuestionnaireAddress != "" {
-			page.Links = append(page.Links, doc.Link{loc.Say("page/themes-ask"), source.QuestionnaireAddress})
+			page.Links = append(page.Links, doc.Link{Text: loc.Say("page/themes-ask"), Href: source.QuestionnaireAddress})
 		}
 	}
 
 	if len(source.Texts) > 0 {
-		page.Links = append(page.Links, doc.Link{loc.Say("page/themes-file"), source.File})
+		page.Links = append(page.Links, doc.Link{Text: loc.Say("page/themes-file"), Href: source.File})
 	}
 
 	return page
 }
 
-// assignThemesPage builds the page with the form for the text with an index, or with -1 the first one without a theme.
-func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, index int, typed string) Themes {
+// assignThemesPage builds the page with the form for the text at index. A negative index selects the first text
+// without a theme.
+func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, index int, typedTheme string) Themes {
 	page := themesPage(loc, source)
 	switch {
 	case len(source.Texts) == 0:
@@ -113,15 +114,15 @@ func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, 
 	}
 
 	themes, counts := assignedThemes(own), map[string]int{}
-	missing := -1
+	firstUnassigned := -1
 	for i, text := range source.Texts {
-		theme, done := themes[text.ID]
-		if !done && missing < 0 {
-			missing = i
+		theme, isAssigned := themes[text.ID]
+		if !isAssigned && firstUnassigned < 0 {
+			firstUnassigned = i
 		}
 
 		label := cmp.Or(theme, loc.Say("page/themes-leave"))
-		if !done {
+		if !isAssigned {
 			label = loc.Say("page/themes-missing")
 		}
 		if theme != "" {
@@ -129,16 +130,16 @@ func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, 
 		}
 
 		page.Texts = append(page.Texts, doc.Link{
-			loc.Say("page/themes-text", "n", i+1) + ": " + label, source.Path + "?text=" + doc.Itoa(i+1),
+			Text: loc.Say("page/themes-text", "n", i+1) + ": " + label, Href: source.Path + "?text=" + doc.Itoa(i+1),
 		})
 	}
 
-	page.Finish = missing < 0
+	page.Finish = firstUnassigned < 0
 	if index < 0 && page.Finish {
 		return page
 	}
 	if index < 0 || index >= len(source.Texts) {
-		index = max(missing, 0)
+		index = max(firstUnassigned, 0)
 	}
 	if len(themes) == 0 {
 		page.Notes = []string{loc.Say("page/themes-what")}
@@ -146,13 +147,13 @@ func assignThemesPage(loc doc.Locale, source ThemeSource, own *peoplev1.Coding, 
 
 	text := source.Texts[index]
 	page.Assign = &ThemeForm{
-		ID: text.ID, Text: text.Text, Typed: typed,
+		ID: text.ID, Text: text.Text, Typed: typedTheme,
 		Position: loc.Say("page/ask-place", "n", index+1, "all", len(source.Texts)),
 	}
 
-	for _, name := range sortedThemes(counts) {
+	for _, themeName := range sortedThemes(counts) {
 		page.Assign.Themes = append(page.Assign.Themes, forms.Option{
-			Value: name, Text: name, Chosen: themes[text.ID] == name,
+			Value: themeName, Text: themeName, Chosen: themes[text.ID] == themeName,
 		})
 	}
 
@@ -166,7 +167,8 @@ func sortedThemes(counts map[string]int) []string {
 	})
 }
 
-// assignedThemes returns a person's theme for each text, "" for a text without one.
+// assignedThemes returns a person's theme by text id, or "" for a text that they left without one. Themes are stored
+// like judgements: Decision has the id of the text, and Reason the theme.
 func assignedThemes(own *peoplev1.Coding) map[string]string {
 	themes := map[string]string{}
 	for _, c := range own.GetCoded() {
@@ -175,12 +177,12 @@ func assignedThemes(own *peoplev1.Coding) map[string]string {
 	return themes
 }
 
-// Missing reports whether the person still has to assign a theme to a text.
-func (in ThemeSource) Missing(own *peoplev1.Coding) bool {
+// hasUnassignedText reports whether the person still has to assign a theme to a text.
+func (in ThemeSource) hasUnassignedText(own *peoplev1.Coding) bool {
 	themes := assignedThemes(own)
 	return slices.ContainsFunc(in.Texts, func(t SourceText) bool {
-		_, done := themes[t.ID]
-		return !done
+		_, isAssigned := themes[t.ID]
+		return !isAssigned
 	})
 }
 
@@ -191,8 +193,8 @@ func waitingPage(loc doc.Locale, base string, source ThemeSource) Themes {
 	return page
 }
 
-// Compare compares the themes of both people. alike are pairs of themes that mean the same, such as 0-3.
-func (in ThemeSource) Compare(both []*peoplev1.Coding, alike []string) evidence.ThemeComparison {
+// Compare compares the codings of two people. alike are pairs of theme indexes that mean the same, such as "0-3".
+func (in ThemeSource) Compare(codings []*peoplev1.Coding, alike []string) evidence.ThemeComparison {
 	var ids []string
 	for _, t := range in.Texts {
 		ids = append(ids, t.ID)
@@ -208,8 +210,11 @@ func (in ThemeSource) Compare(both []*peoplev1.Coding, alike []string) evidence.
 		}
 	}
 
-	return evidence.CompareThemes(ids, assignedThemes(both[0]), assignedThemes(both[1]), pairs)
+	return evidence.CompareThemes(ids, assignedThemes(codings[0]), assignedThemes(codings[1]), pairs)
 }
+
+// noTheme is the theme index of a text without a theme.
+const noTheme = -1
 
 // discussedField is the name of the field for a disputed text.
 func discussedField(id string) string { return "theme-" + id }
@@ -222,8 +227,9 @@ func discussedThemes(comparison evidence.ThemeComparison, form url.Values) (them
 			continue
 		}
 		theme, err := strconv.Atoi(strings.Join(form[discussedField(text.ID)], ""))
-		if err != nil || theme != -1 && theme != text.One && theme != text.Other {
-			themes[text.ID], complete = -1, false
+		isOffered := theme == noTheme || theme == text.One || theme == text.Other
+		if err != nil || !isOffered {
+			themes[text.ID], complete = noTheme, false
 			continue
 		}
 		themes[text.ID] = theme
@@ -248,7 +254,7 @@ func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) Them
 
 	page.Notes = []string{text}
 	if canRecord {
-		page.Links = append(page.Links, doc.Link{loc.Say("page/themes-change"), source.Path + "?change=yes"})
+		page.Links = append(page.Links, doc.Link{Text: loc.Say("page/themes-change"), Href: source.Path + "?change=yes"})
 	}
 
 	return page
@@ -270,7 +276,7 @@ func comparisonPage(
 		textsByID[t.ID] = t.Text
 	}
 
-	name := func(theme int) string {
+	themeName := func(theme int) string {
 		if theme < 0 {
 			return loc.Say("page/themes-leave")
 		}
@@ -287,17 +293,19 @@ func comparisonPage(
 		chosen := strings.Join(form[disputed.Field], "")
 		options := []int{text.One, text.Other}
 		if text.One >= 0 && text.Other >= 0 {
-			options = append(options, -1)
+			options = append(options, noTheme)
 			pair := doc.Itoa(min(text.One, text.Other)) + "-" + doc.Itoa(max(text.One, text.Other))
 			if !offered[pair] {
 				offered[pair] = true
-				page.Alike = append(page.Alike, forms.Option{Value: pair, Text: name(text.One) + " = " + name(text.Other)})
+				label := themeName(text.One) + " = " + themeName(text.Other)
+				page.Alike = append(page.Alike, forms.Option{Value: pair, Text: label})
 			}
 		}
 
 		for _, theme := range options {
 			value := doc.Itoa(theme)
-			disputed.Options = append(disputed.Options, forms.Option{Value: value, Text: name(theme), Chosen: chosen == value})
+			option := forms.Option{Value: value, Text: themeName(theme), Chosen: chosen == value}
+			disputed.Options = append(disputed.Options, option)
 		}
 
 		page.Discuss = append(page.Discuss, disputed)
@@ -323,7 +331,7 @@ func kappaNote(loc doc.Locale, agreement evidence.Agreement) string {
 	return text
 }
 
-// coderAgreement returns how well two people agreed, as the record states it.
+// coderAgreement converts the agreement of two coders to its form in the record.
 func coderAgreement(measured evidence.Agreement) *eventv1.CoderAgreement {
 	agreement := &eventv1.CoderAgreement{Texts: uint32(measured.Cases), Same: uint32(measured.Same)}
 	if measured.Defined {

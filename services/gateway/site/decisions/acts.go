@@ -56,35 +56,35 @@ func actsPage(
 		Links: doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(reader.Workspace, decision.Id))},
 	}
 
-	add := func(act, subject, quote, value string, pairs ...any) {
+	offer := func(act, subject, quote, value string, pairs ...any) {
 		page.Offer(loc, reader, act, subject, quote, value, pairs...)
 	}
 
 	switch decision.Phase {
 	case apiv1.DecisionPhase_DECISION_PHASE_POSED:
 		if reader.Leads {
-			add(actReword, "", "", decision.Question)
-			add(actThrowAway, "", "", "")
+			offer(actReword, "", "", decision.Question)
+			offer(actThrowAway, "", "", "")
 		}
 	case apiv1.DecisionPhase_DECISION_PHASE_OPEN:
 		if reader.Leads {
-			add(actCancel, "", "", "")
+			offer(actCancel, "", "", "")
 		}
 	}
 
-	disputed := false
+	hasOwnDispute := false
 	for _, dispute := range decision.OpenDisputes {
 		text := doc.PlainText(people.Quote(dispute.By, dispute.Text))
 		switch {
 		case reader.Me != "" && dispute.By == reader.Me:
-			disputed = true
+			hasOwnDispute = true
 			if dispute.ProposedAt != nil && !dispute.Declined {
-				add(actAgree, "", doc.PlainText(people.Quote(dispute.ProposedBy, dispute.Proposal)), "")
-				add(actDecline, "", "", "")
+				offer(actAgree, "", doc.PlainText(people.Quote(dispute.ProposedBy, dispute.Proposal)), "")
+				offer(actDecline, "", "", "")
 			}
-			add(actTakeBack, "", text, "")
+			offer(actTakeBack, "", text, "")
 		case reader.Facilitates:
-			add(actSettle, dispute.By, text, "", "who", people.Name(dispute.By))
+			offer(actSettle, dispute.By, text, "", "who", people.Name(dispute.By))
 		}
 
 		if asksToConfirm(reader, dispute) {
@@ -92,22 +92,22 @@ func actsPage(
 			pairs := []any{
 				"who", people.Name(dispute.By), "choice", builder.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection),
 			}
-			add(actConfirm, dispute.By, builder.claimText(dispute), "", pairs...)
-			add(actDeny, dispute.By, "", "", pairs...)
+			offer(actConfirm, dispute.By, builder.claimText(dispute), "", pairs...)
+			offer(actDeny, dispute.By, "", "", pairs...)
 		}
 	}
 
-	if reader.Me != "" && !disputed && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+	if reader.Me != "" && !hasOwnDispute && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 		for _, ballot := range decision.Ballots {
 			for _, value := range choiceValues {
 				if ballot.Participant == reader.Me && ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED &&
 					ballot.Choice != choices[value] {
 					claimed, counted := choiceName(loc, decision, choices[value]), choiceName(loc, decision, ballot.Choice)
-					add(actClaim, value, "", "", "choice", claimed, "counted", counted)
+					offer(actClaim, value, "", "", "choice", claimed, "counted", counted)
 				}
 			}
 		}
-		add(actContest, "", "", "")
+		offer(actContest, "", "", "")
 	}
 
 	return page.NoteIfEmpty(loc)
@@ -119,5 +119,5 @@ func asksToConfirm(reader forms.Reader, dispute *apiv1.OpenDisputeView) bool {
 	if claim == nil || reader.Me == "" || dispute.By == reader.Me {
 		return false
 	}
-	return slices.Contains(claim.Asked, reader.Me) || reader.Facilitates && !claim.ChangesOutcome
+	return slices.Contains(claim.Asked, reader.Me) || (reader.Facilitates && !claim.ChangesOutcome)
 }

@@ -118,7 +118,8 @@ func ballotPage(loc doc.Locale, input BallotInput) Ballot {
 		ballot.Proposal = ""
 	}
 
-	for _, block := range (Builder{People: people, Decision: decision}).repeatNotes() {
+	builder := Builder{People: people, Decision: decision}
+	for _, block := range builder.repeatNotes() {
 		ballot.Changes = append(ballot.Changes, block.Para.Line)
 	}
 
@@ -151,7 +152,8 @@ func newSlip(people doc.People, input BallotInput, own *apiv1.OwnBallot) Slip {
 	slip.Status, slip.Open = slipStatus(people.Locale, decision, own)
 
 	title, button := "page/my-ballot", "page/vote"
-	switch byProxy := own.Participant != input.Me; {
+	byProxy := own.Participant != input.Me
+	switch {
 	case byProxy && hasBallot(own):
 		title, button = "page/proxy-ballot", "page/change-vote-for"
 	case byProxy:
@@ -191,7 +193,7 @@ func newSlip(people doc.People, input BallotInput, own *apiv1.OwnBallot) Slip {
 	return slip
 }
 
-// slipStatus says what is recorded of a ballot, and reports whether it can be cast on this page now.
+// slipStatus describes the recorded state of a ballot, and reports whether it can be cast on this page now.
 func slipStatus(loc doc.Locale, decision *apiv1.DecisionView, own *apiv1.OwnBallot) (status string, open bool) {
 	blind := decision.GetBox().GetBlind()
 
@@ -314,20 +316,19 @@ func recordedPage(loc doc.Locale, input BallotInput) doc.Document {
 		return document
 	}
 
-	open, recorded := false, false
+	canVote, hasRecordedBallot := false, false
 	for _, own := range input.Own {
 		if own.Decision == decision.Id {
-			slip := newSlip(
-				people, BallotInput{Decision: decision, Me: input.Me, NewCommandID: func() string { return "" }}, own,
-			)
+			slipInput := BallotInput{Decision: decision, Me: input.Me, NewCommandID: func() string { return "" }}
+			slip := newSlip(people, slipInput, own) // only for its title and status
 			facts = append(facts, doc.Fact{Name: slip.Title, Values: doc.OptionalLine(doc.Plain(slip.Status))})
-			open = open || own.Open
-			recorded = recorded || hasBallot(own)
+			canVote = canVote || own.Open
+			hasRecordedBallot = hasRecordedBallot || hasBallot(own)
 		}
 	}
 
 	document.Add(doc.Facts(facts...))
-	if !recorded { // the reader opened the address without voting
+	if !hasRecordedBallot { // the reader opened the address without voting
 		document.Title = loc.Plain("page/nothing-recorded")
 	}
 
@@ -337,10 +338,10 @@ func recordedPage(loc doc.Locale, input BallotInput) doc.Document {
 	}
 
 	switch {
-	case open && recorded:
+	case canVote && hasRecordedBallot:
 		document.Add(loc.Paragraph("page/may-change"))
 		document.Actions = append(document.Actions, loc.Link("page/change-vote", page+"/ballot"))
-	case open:
+	case canVote:
 		document.Actions = append(document.Actions, loc.Link("page/vote", page+"/ballot"))
 	}
 

@@ -74,7 +74,7 @@ func parseBallot(decision *apiv1.DecisionView, form url.Values) (ballot *eventv1
 	return ballot, form.Get("choice"), ok
 }
 
-// castBallot casts the ballot of a form, and leads to the page that shows what is recorded.
+// castBallot casts the ballot of a form, and redirects to the page with the recorded ballot.
 func castBallot(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {
@@ -92,13 +92,13 @@ func castBallot(r *site.Request) error {
 	}
 
 	decision := input.Decision
-	ballot, encoded, chosen := parseBallot(decision, form)
+	ballot, encoded, hasChosen := parseBallot(decision, form)
 	id, valid := forms.CommandID(form.Get("command"), ballot.Participant, encoded)
 	mayCast := slices.ContainsFunc(input.Own, func(own *apiv1.OwnBallot) bool {
 		return own.Decision == decision.Id && own.Participant == ballot.Participant
 	})
 	switch {
-	case !chosen:
+	case !hasChosen:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/choose"))
 	case !valid || !mayCast:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))

@@ -13,7 +13,7 @@ import (
 
 // A description of the charter of a decision, and what followed the decision.
 
-// Charter describes what was fixed before the vote.
+// Charter describes the rules that were fixed before the vote.
 func (b Builder) Charter() doc.Block {
 	charter, rule := b.Decision.Charter, b.Decision.Charter.GetRule()
 	if rule == nil {
@@ -30,9 +30,9 @@ func (b Builder) Charter() doc.Block {
 		codes = describeCodes(b.People, b.Decision)
 	}
 
-	compares := ""
+	comparableNote := ""
 	if len(b.Decision.Comparable) > 0 {
-		compares = b.Say("page/comparable")
+		comparableNote = b.Say("page/comparable")
 	}
 
 	ratification := cmp.Or(b.Label(charter.Ratification), b.Say("ratification/none"))
@@ -47,11 +47,11 @@ func (b Builder) Charter() doc.Block {
 		b.FactLines("page/threshold", b.thresholds(rule)),
 		b.FactLines("page/conditions", b.furtherConditions(rule)),
 		b.FactLines("page/quorum", b.requiredQuorum(rule)),
-		b.Fact("page/tie", b.tie(rule)),
+		b.Fact("page/tie", b.tieRuleText(rule)),
 		b.FactLines("page/ratification", []doc.Line{b.ratification(ratification)}),
 		b.Fact("page/precommitted", b.optionalName(charter.PrecommittedBy)),
 		b.Fact("page/ballots", ballots),
-		b.Fact("page/comparable-name", compares),
+		b.Fact("page/comparable-name", comparableNote),
 		b.FactLines("page/codes", plainLines(codes)),
 		b.Fact("page/role-promised", b.Label(charter.RolePromised)),
 		b.Fact("page/role-asked", b.Label(charter.RoleAsked)),
@@ -90,7 +90,7 @@ func (b Builder) thresholds(rule *eventv1.Rule) (lines []doc.Line) {
 	}
 
 	byConstituency := rule.Method == eventv1.Method_METHOD_CONSTITUENCIES
-	if rule.Method == eventv1.Method_METHOD_MAJORITY || byConstituency && rule.Threshold != nil {
+	if rule.Method == eventv1.Method_METHOD_MAJORITY || (byConstituency && rule.Threshold != nil) {
 		lines = append(lines, doc.Plain(ruletext.Threshold(string(b.Locale), rule.Threshold, rule.Base)))
 	}
 
@@ -120,12 +120,12 @@ func (b Builder) requiredQuorum(rule *eventv1.Rule) (lines []doc.Line) {
 		lines = append(lines, b.Plain("page/second-call-after", "n", after))
 	}
 
-	second := b.quorumLines(rule.SecondCall.Quorum)
-	if len(second) == 0 {
-		second = []doc.Line{b.Plain("page/quorum-none-now")}
+	secondQuorum := b.quorumLines(rule.SecondCall.Quorum)
+	if len(secondQuorum) == 0 {
+		secondQuorum = []doc.Line{b.Plain("page/quorum-none-now")}
 	}
 
-	return append(lines, second...)
+	return append(lines, secondQuorum...)
 }
 
 func (b Builder) quorumLines(quorum *eventv1.Quorum) []doc.Line {
@@ -141,9 +141,9 @@ func plainLines(sentences []string) (lines []doc.Line) {
 
 // addRequiredAttendance adds the attendance that each constituency needs, or says that no number is needed.
 func (b Builder) addRequiredAttendance(rule *eventv1.Rule, lines []doc.Line) []doc.Line {
-	for _, each := range rule.Constituencies {
-		if each.MinPresent > 0 && len(each.Of) > 0 {
-			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), b.Constituency(each.Of[0]), each.MinPresent)))
+	for _, part := range rule.Constituencies {
+		if part.MinPresent > 0 && len(part.Of) > 0 {
+			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), b.Constituency(part.Of[0]), part.MinPresent)))
 		}
 	}
 
@@ -157,7 +157,7 @@ func (b Builder) addRequiredAttendance(rule *eventv1.Rule, lines []doc.Line) []d
 	return []doc.Line{b.Plain("page/quorum-none-now")}
 }
 
-func (b Builder) tie(rule *eventv1.Rule) string {
+func (b Builder) tieRuleText(rule *eventv1.Rule) string {
 	if !usesThreshold(rule) {
 		return ""
 	}
@@ -178,7 +178,7 @@ func (b Builder) Acts() []doc.Block {
 		if b.Anonymous && slices.Contains(objectionActs, a.Act.GetKind()) {
 			continue
 		}
-		items = append(items, b.act(a))
+		items = append(items, b.actLine(a))
 	}
 	return []doc.Block{b.BulletsOr(items, "page/no-acts")}
 }
@@ -190,7 +190,7 @@ var objectionActs = []eventv1.ActKind{
 	eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN, eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED,
 }
 
-func (b Builder) act(view *apiv1.ActView) doc.Line {
+func (b Builder) actLine(view *apiv1.ActView) doc.Line {
 	act := view.Act
 	line := doc.Line{}
 	if view.At != nil {
@@ -198,36 +198,37 @@ func (b Builder) act(view *apiv1.ActView) doc.Line {
 	}
 
 	line = append(line, doc.Piece{Text: b.Label(act.GetKind()) + ".", Strong: true})
-	add := func(text string) { line = line.Add(" " + text) }
+	addSentence := func(text string) { line = line.Add(" " + text) }
 	if !b.Anonymous {
 		if act.GetBy() != "" {
-			add(b.Say("page/act-by", "who", b.Name(act.By)))
+			addSentence(b.Say("page/act-by", "who", b.Name(act.By)))
 		}
 		if act.GetObjector() != "" {
-			add(b.Say("page/act-objector", "who", b.Name(act.Objector)))
+			addSentence(b.Say("page/act-objector", "who", b.Name(act.Objector)))
 		}
 		if act.GetOwner() != "" {
-			add(b.Say("page/act-owner", "who", b.Name(act.Owner)))
+			addSentence(b.Say("page/act-owner", "who", b.Name(act.Owner)))
 		}
 	}
 
 	if act.GetByElectorate() {
-		add(b.Say("page/by-electorate"))
+		addSentence(b.Say("page/by-electorate"))
 	}
 
-	switch kind := act.GetKind(); {
+	kind := act.GetKind()
+	switch {
 	case kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && act.SameAsOutcome:
-		add(b.Say("page/act-same"))
+		addSentence(b.Say("page/act-same"))
 	case kind == eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		add(b.Say("page/act-other"))
+		addSentence(b.Say("page/act-other"))
 	case kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED && act.AllowedByRule:
-		add(b.Say("page/act-allowed"))
+		addSentence(b.Say("page/act-allowed"))
 	case kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		add(b.Say("page/act-not-allowed"))
+		addSentence(b.Say("page/act-not-allowed"))
 	}
 
 	if act.GetDue() != "" {
-		add(b.Say("page/act-due", "day", b.FormatDay(act.Due)))
+		addSentence(b.Say("page/act-due", "day", b.FormatDay(act.Due)))
 	}
 
 	author := act.GetBy()

@@ -50,7 +50,7 @@ func (b Builder) recordCorrections() (blocks []doc.Block) {
 
 func (b Builder) correctedFields(c *apiv1.CorrectionView) *doc.Table {
 	table := b.Table("page/correction-what", "page/correction-field", "page/correction-before", "page/correction-after")
-	add := func(key string, changed bool, format func(string) doc.Line, before, after string) {
+	addRow := func(key string, changed bool, format func(string) doc.Line, before, after string) {
 		cell := func(text string) doc.Line {
 			if text == "" {
 				return doc.Plain("–")
@@ -62,14 +62,15 @@ func (b Builder) correctedFields(c *apiv1.CorrectionView) *doc.Table {
 		}
 	}
 
-	add("page/correction-question", c.QuestionBefore != c.QuestionAfter, doc.OwnWords, c.QuestionBefore, c.QuestionAfter)
-	add("page/outcome", c.OutcomeBefore != c.OutcomeAfter, doc.Plain, b.Label(c.OutcomeBefore), b.Label(c.OutcomeAfter))
-	add("page/votes", c.TallyBefore != nil || c.TallyAfter != nil, doc.Plain,
+	addRow("page/correction-question", c.QuestionBefore != c.QuestionAfter, doc.OwnWords,
+		c.QuestionBefore, c.QuestionAfter)
+	addRow("page/outcome", c.OutcomeBefore != c.OutcomeAfter, doc.Plain, b.Label(c.OutcomeBefore), b.Label(c.OutcomeAfter))
+	addRow("page/votes", c.TallyBefore != nil || c.TallyAfter != nil, doc.Plain,
 		b.tallyText(c.TallyBefore), b.tallyText(c.TallyAfter))
-	add("page/charter", c.RuleChanged, doc.Plain, b.ruleText(c.RuleBefore), b.ruleText(c.RuleAfter))
-	add("page/ratification", c.RatificationBefore != c.RatificationAfter, doc.Plain,
+	addRow("page/charter", c.RuleChanged, doc.Plain, b.ruleText(c.RuleBefore), b.ruleText(c.RuleAfter))
+	addRow("page/ratification", c.RatificationBefore != c.RatificationAfter, doc.Plain,
 		b.Label(c.RatificationBefore), b.Label(c.RatificationAfter))
-	add("page/precommitted", c.PrecommittedBefore != c.PrecommittedAfter, doc.Plain,
+	addRow("page/precommitted", c.PrecommittedBefore != c.PrecommittedAfter, doc.Plain,
 		b.optionalName(c.PrecommittedBefore), b.optionalName(c.PrecommittedAfter))
 
 	return table
@@ -103,20 +104,21 @@ func (b Builder) inquiries() []doc.Block {
 
 	var blocks []doc.Block
 
-	text := func(label, text string) doc.Block {
-		l := doc.Plain(label + ": ")
+	labelledText := func(label, text string) doc.Block {
+		line := doc.Plain(label + ": ")
 		if text == "" {
-			return doc.Paragraph(l.Add(b.Say("page/inquiry-gone")))
+			return doc.Paragraph(line.Add(b.Say("page/inquiry-gone")))
 		}
-		return doc.Paragraph(append(l, doc.OwnWords(text)...))
+		return doc.Paragraph(append(line, doc.OwnWords(text)...))
 	}
 
 	for _, inquiry := range b.Decision.Inquiries {
-		blocks = append(blocks, text(b.Say("page/inquiry-asked", "day", b.Date(inquiry.AskedAt)), inquiry.Text))
+		blocks = append(blocks, labelledText(b.Say("page/inquiry-asked", "day", b.Date(inquiry.AskedAt)), inquiry.Text))
 		if inquiry.AnsweredAt == nil {
 			blocks = append(blocks, b.Note("page/inquiry-waits"))
 		} else {
-			blocks = append(blocks, text(b.Say("page/inquiry-answer", "day", b.Date(inquiry.AnsweredAt)), inquiry.Answer))
+			label := b.Say("page/inquiry-answer", "day", b.Date(inquiry.AnsweredAt))
+			blocks = append(blocks, labelledText(label, inquiry.Answer))
 		}
 	}
 

@@ -122,7 +122,7 @@ func sessionLine(loc doc.Locale, input Input) doc.Line {
 	return nil
 }
 
-// Builder is a decision on a page.
+// Builder builds the sections about one decision, for its own page and for the minutes.
 type Builder struct {
 	doc.People
 	Decision *apiv1.DecisionView

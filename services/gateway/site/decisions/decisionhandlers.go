@@ -32,7 +32,7 @@ func showDecision(r *site.Request) error {
 	return r.Show(http.StatusOK, Decision(r.Locale(), input))
 }
 
-// loadForMember returns what the caller may read of the decision.
+// loadForMember loads the decision with the caller's rights.
 func loadForMember(r *site.Request) (input Input, err error) {
 	ctx, workspace, id := r.Context(), r.Workspace(), r.PathValue("decision")
 	input = Input{
@@ -67,7 +67,7 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	return input, err
 }
 
-// loadForPublic returns what anyone may read. An unknown initiative and one that is not public get the same refusal.
+// loadForPublic loads the decision for a public page. An unknown initiative and a private one get the same refusal.
 func loadForPublic(r *site.Request) (input Input, err error) {
 	ctx, workspace, id := r.Context(), r.Workspace(), r.PathValue("decision")
 	input = Input{Workspace: workspace, Public: true}

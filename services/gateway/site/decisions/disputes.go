@@ -6,18 +6,18 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// DisputeWarnings returns what a reader must know first: disputes and corrections.
+// DisputeWarnings returns the notices about disputes and corrections for the top of the page.
 func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 	if b.Decision.Contested {
-		open := b.Decision.OpenDisputes
-		if len(open) == 0 && b.Decision.ContestedBy != "" {
-			open = []*apiv1.OpenDisputeView{{By: b.Decision.ContestedBy, Text: b.Decision.Contest}}
+		openDisputes := b.Decision.OpenDisputes
+		if len(openDisputes) == 0 && b.Decision.ContestedBy != "" {
+			openDisputes = []*apiv1.OpenDisputeView{{By: b.Decision.ContestedBy, Text: b.Decision.Contest}}
 		}
 
 		warning := b.Plain("page/contested")
-		for _, dispute := range open {
+		for _, dispute := range openDisputes {
 			if !b.Anonymous { // the texts are about persons
-				warning = warning.Add(" ", b.dispute(dispute)...)
+				warning = warning.Add(" ", b.disputeLine(dispute)...)
 			}
 		}
 
@@ -30,7 +30,7 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 			break // the texts are about persons
 		}
 
-		line := b.attributed("page/was-contested", dispute.By, dispute.Text)
+		line := b.attributedQuote("page/was-contested", dispute.By, dispute.Text)
 		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
 			line = line.Add(" "+b.Say("page/was-settled")+" ", b.Quote(dispute.SettledBy, dispute.How)...)
 		}
@@ -48,14 +48,14 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 	return blocks
 }
 
-// attributed returns a text about a person, followed by their words.
-func (b Builder) attributed(key, author, words string) doc.Line {
+// attributedQuote returns a text about a person, followed by their words.
+func (b Builder) attributedQuote(key, author, words string) doc.Line {
 	return append(doc.Plain(b.Say(key, "who", b.Name(author))+" "), b.Quote(author, words)...)
 }
 
-// dispute describes an objection to the minutes and the proposed settlement.
-func (b Builder) dispute(dispute *apiv1.OpenDisputeView) doc.Line {
-	line := b.attributed("page/contested-by", dispute.By, dispute.Text)
+// disputeLine describes an objection to the minutes and the proposed settlement.
+func (b Builder) disputeLine(dispute *apiv1.OpenDisputeView) doc.Line {
+	line := b.attributedQuote("page/contested-by", dispute.By, dispute.Text)
 	if dispute.Ballot != nil {
 		line = append(doc.Plain(b.claimText(dispute)+" "), b.Quote(dispute.By, dispute.Text)...)
 	}

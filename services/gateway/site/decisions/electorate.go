@@ -23,7 +23,7 @@ func (b Builder) Electorate() []doc.Block {
 			table.AddRow(doc.Plain(b.Constituencies(side.Codes)), doc.Number(side.People))
 		}
 		table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(len(voters))))
-		return []doc.Block{{Table: table}, {Table: b.ballots()}}
+		return []doc.Block{{Table: table}, {Table: b.electorTable()}}
 	}
 
 	var codes []string
@@ -33,10 +33,11 @@ func (b Builder) Electorate() []doc.Block {
 		}
 	}
 
-	figures, withheld := b.figures(), false
-	format := func(count int, disclosed bool) string {
+	figures := b.figures()
+	anyWithheld := false
+	formatCount := func(count int, disclosed bool) string {
 		if !disclosed {
-			withheld = true
+			anyWithheld = true
 			return b.Say("page/withheld")
 		}
 		return doc.Itoa(count)
@@ -44,22 +45,22 @@ func (b Builder) Electorate() []doc.Block {
 
 	for _, code := range codes {
 		size, disclosed := figures.Sizes[code]
-		table.AddRow(doc.Plain(b.Constituency(code)), doc.Plain(format(size, disclosed)))
+		table.AddRow(doc.Plain(b.Constituency(code)), doc.Plain(formatCount(size, disclosed)))
 	}
 
-	total := format(len(voters), figures.Voters != nil)
+	total := formatCount(len(voters), figures.Voters != nil)
 	table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(total))
 	blocks := []doc.Block{{Table: table}}
-	if withheld {
+	if anyWithheld {
 		blocks = append(blocks, b.Note("page/withheld-why"))
 	}
 
 	return blocks
 }
 
-// ballots lists the electors, with their votes once the vote is closed. The ballots of a cancelled vote are void, and
-// the table does not say who cast one.
-func (b Builder) ballots() *doc.Table {
+// electorTable lists the electors, with their votes once the vote is closed. The ballots of a cancelled vote are void,
+// and the table does not say who cast one.
+func (b Builder) electorTable() *doc.Table {
 	table := b.Table("page/electors-caption", "page/who", "page/standing", "page/ballot")
 	if b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		table.Columns = table.Columns[:2]
@@ -67,7 +68,8 @@ func (b Builder) ballots() *doc.Table {
 
 	for _, elector := range export.Electors(b.Decision) {
 		row := []doc.Line{
-			doc.Plain(b.Name(elector.Participant)), doc.Plain(b.entitlement(elector)), doc.Plain(b.ballot(elector)),
+			doc.Plain(b.Name(elector.Participant)), doc.Plain(b.entitlement(elector)),
+			doc.Plain(b.electorBallotText(elector)),
 		}
 		table.Rows = append(table.Rows, row[:len(table.Columns)])
 	}
@@ -91,7 +93,7 @@ func (b Builder) entitlement(elector *eventv1.Elector) string {
 	return text
 }
 
-func (b Builder) ballot(elector *eventv1.Elector) string {
+func (b Builder) electorBallotText(elector *eventv1.Elector) string {
 	for _, given := range b.Decision.Advice {
 		if given.Participant == elector.Participant {
 			if given.Selection != nil {
@@ -108,6 +110,7 @@ func (b Builder) ballot(elector *eventv1.Elector) string {
 		text := b.ballotText(ballot.Choice, ballot.Selection)
 		switch {
 		case ballot.Participant != elector.Participant:
+			continue
 		case b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN,
 			ballot.Selection == nil && ballot.Choice == eventv1.Choice_CHOICE_UNSPECIFIED:
 			return b.Say("page/has-voted")
@@ -149,7 +152,7 @@ func MergeSmall(views []*apiv1.SideView) (sides []side) {
 			small.Codes = append(small.Codes, s.Constituency)
 			small.People += s.People
 		} else {
-			sides = append(sides, side{[]string{s.Constituency}, s.People})
+			sides = append(sides, side{Codes: []string{s.Constituency}, People: s.People})
 		}
 	}
 
@@ -158,14 +161,14 @@ func MergeSmall(views []*apiv1.SideView) (sides []side) {
 	}
 
 	if (small.People <= identifyingSize || len(small.Codes) == 1) && len(sides) > 0 {
-		least := 0
+		smallest := 0
 		for i := range sides {
-			if sides[i].People < sides[least].People {
-				least = i
+			if sides[i].People < sides[smallest].People {
+				smallest = i
 			}
 		}
-		sides[least].Codes = append(sides[least].Codes, small.Codes...)
-		sides[least].People += small.People
+		sides[smallest].Codes = append(sides[smallest].Codes, small.Codes...)
+		sides[smallest].People += small.People
 		return sides
 	}
 

@@ -88,17 +88,17 @@ func slipOptions(loc doc.Locale, decision *apiv1.DecisionView, own *eventv1.Sele
 			}
 		}
 
-		most := uint32(0)
+		highestMark := uint32(0)
 		switch {
 		case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
-			most = uint32(len(decision.Options))
+			highestMark = uint32(len(decision.Options))
 		case rule.GetMethod() == eventv1.Method_METHOD_DOTS && option.Id == noneOfThese:
 			continue // giving no dots would mean the same, and an empty slip counts as a mistake
 		case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
-			most = rule.Most
+			highestMark = rule.Most
 		}
 
-		for i := uint32(0); most > 0 && i <= most; i++ {
+		for i := uint32(0); highestMark > 0 && i <= highestMark; i++ {
 			mark := Mark{Value: doc.Itoa(i), Text: doc.Itoa(i), Chosen: i == number}
 			if i == 0 {
 				mark.Text = "–"
@@ -115,7 +115,7 @@ func slipOptions(loc doc.Locale, decision *apiv1.DecisionView, own *eventv1.Sele
 // shuffle sorts the options of a slip in a stable pseudorandom order, so that no option benefits from being
 // first. "None of these" stays last.
 func shuffle(options []SlipOption, slip string) []SlipOption {
-	place := func(o SlipOption) string {
+	sortKey := func(o SlipOption) string {
 		if o.ID == noneOfThese {
 			return "last" // sorts after all hexadecimal digits
 		}
@@ -123,13 +123,13 @@ func shuffle(options []SlipOption, slip string) []SlipOption {
 		return hex.EncodeToString(sum[:])
 	}
 
-	slices.SortFunc(options, func(a, b SlipOption) int { return cmp.Compare(place(a), place(b)) })
+	slices.SortFunc(options, func(a, b SlipOption) int { return cmp.Compare(sortKey(a), sortKey(b)) })
 	return options
 }
 
-// parseSelection parses the selection in a form, and encodes it as a word for
-// CommandID. It returns nil if no option was selected.
-func parseSelection(decision *apiv1.DecisionView, form url.Values) (selection *eventv1.Selection, word string) {
+// parseSelection parses the selection in a form, and encodes it for forms.CommandID. It returns nil if no option was
+// selected.
+func parseSelection(decision *apiv1.DecisionView, form url.Values) (selection *eventv1.Selection, encoded string) {
 	for _, option := range decision.Options {
 		number, _ := strconv.ParseUint(form.Get("mark-"+option.Id), 10, 16)
 		if slices.Contains(form["option"], option.Id) {
@@ -143,19 +143,19 @@ func parseSelection(decision *apiv1.DecisionView, form url.Values) (selection *e
 		}
 
 		selection.Marks = append(selection.Marks, &eventv1.Mark{Option: option.Id, Number: uint32(number)})
-		word += option.Id + "=" + strconv.FormatUint(number, 10) + " "
+		encoded += option.Id + "=" + strconv.FormatUint(number, 10) + " "
 	}
 
-	return selection, word
+	return selection, encoded
 }
 
 // Result describes the outcome: the chosen options, with their votes if
 // these are disclosed, or the outcome of the proposal.
 func (b Builder) Result() (line doc.Line) {
-	won := slices.DeleteFunc(sortByPlace(b.Decision.Options), func(o *apiv1.OptionView) bool { return o.Place == 0 })
-	for i, option := range won {
+	winners := slices.DeleteFunc(sortByPlace(b.Decision.Options), func(o *apiv1.OptionView) bool { return o.Place == 0 })
+	for i, option := range winners {
 		switch {
-		case i > 0 && i == len(won)-1:
+		case i > 0 && i == len(winners)-1:
 			line = line.Add(" " + b.Say("page/and") + " ")
 		case i > 0:
 			line = line.Add(", ")
@@ -176,7 +176,7 @@ func (b Builder) Result() (line doc.Line) {
 	}
 
 	switch {
-	case len(won) > 0:
+	case len(winners) > 0:
 		return line
 	case len(b.Decision.Options) > 0 && b.Decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
 		return doc.Strong(b.Say("page/chosen-nothing"))
@@ -219,7 +219,7 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 		blocks = append(blocks, doc.Paragraph(l))
 	}
 
-	blocks = append(blocks, b.lot()...)
+	blocks = append(blocks, b.lotExplanation()...)
 	if b.Anonymous || b.withholdingReason() != "" {
 		return blocks
 	}
@@ -227,23 +227,23 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 	rule := b.Decision.Charter.GetRule()
 	inRounds := rule.GetPlaces() > 1 || rule.GetCounting() == eventv1.Counting_COUNTING_IRV ||
 		rule.GetCounting() == eventv1.Counting_COUNTING_STV
-	heading := "page/option-votes"
+	headingKey := "page/option-votes"
 	switch {
 	case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
-		heading = "page/option-dots"
+		headingKey = "page/option-dots"
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED && inRounds:
-		heading = "page/option-rounds"
+		headingKey = "page/option-rounds"
 	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
-		heading = "page/option-order"
+		headingKey = "page/option-order"
 	}
 
-	voted := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
-	advised := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
+	hasVotes := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
+	hasAdvice := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
 	table := b.Table("page/options-caption", "page/option")
-	if voted || !advised { // no votes are possible if the group gave only advice
-		table.Columns = append(table.Columns, b.Say(heading))
+	if hasVotes || !hasAdvice { // no votes are possible if the group gave only advice
+		table.Columns = append(table.Columns, b.Say(headingKey))
 	}
-	if advised {
+	if hasAdvice {
 		table.Columns = append(table.Columns, b.Say("page/option-advised"))
 	}
 
@@ -254,10 +254,10 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 		}
 
 		row := []doc.Line{title}
-		if voted || !advised {
+		if hasVotes || !hasAdvice {
 			row = append(row, doc.Number(option.Votes))
 		}
-		if advised {
+		if hasAdvice {
 			row = append(row, doc.Number(option.Advised))
 		}
 
@@ -267,17 +267,17 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 	return append(blocks, doc.Block{Table: table})
 }
 
-// lot explains a lot that was drawn, so that readers can draw again.
-func (b Builder) lot() (blocks []doc.Block) {
+// lotExplanation describes a lot that was drawn, with its seed, so that readers can verify the draw.
+func (b Builder) lotExplanation() (blocks []doc.Block) {
 	lot := b.Decision.Lot
 	if len(lot.GetAmong()) == 0 {
 		return nil
 	}
 
-	seed := "page/lot-seed"
+	seedKey := "page/lot-seed"
 	if len(b.Decision.Options) == 0 {
 		blocks = append(blocks, b.Paragraph("page/lot-yes-no"))
-		seed = "page/lot-seed-yes-no"
+		seedKey = "page/lot-seed-yes-no"
 	} else {
 		var tied []string
 		for _, o := range b.Decision.Options {
@@ -289,7 +289,7 @@ func (b Builder) lot() (blocks []doc.Block) {
 	}
 
 	if lot.Seed != "" {
-		blocks = append(blocks, b.Paragraph(seed, "seed", lot.Seed, "hash", lot.Hash))
+		blocks = append(blocks, b.Paragraph(seedKey, "seed", lot.Seed, "hash", lot.Hash))
 	}
 
 	return blocks

@@ -31,7 +31,7 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 	if len(decision.Options) > 0 {
 		blocks = append(blocks, b.optionResults()...)
 	} else {
-		blocks = append(blocks, b.lot()...)
+		blocks = append(blocks, b.lotExplanation()...)
 	}
 
 	if text := b.withholdingReason(); text != "" {
@@ -63,7 +63,7 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 }
 
 func (b Builder) quorum(count *apiv1.CountView) (lines []doc.Line) {
-	reached := func(present, needed uint32) string {
+	verdictText := func(present, needed uint32) string {
 		if present >= needed {
 			return " " + b.Say("page/quorum-met")
 		}
@@ -78,12 +78,12 @@ func (b Builder) quorum(count *apiv1.CountView) (lines []doc.Line) {
 		}
 		text := b.Say(key, "there", count.QuorumPresent, "needed", count.QuorumNeeded)
 
-		// weights can reveal who was absent
-		if byWeight && b.Anonymous || !b.showsPresence(count.QuorumPresent, b.figures().Voters) {
+		// On a public page, weights could reveal who was absent.
+		if (byWeight && b.Anonymous) || !b.showsPresence(count.QuorumPresent, b.figures().Voters) {
 			text = b.Say("page/few")
 		}
 
-		lines = append(lines, doc.Plain(text+reached(count.QuorumPresent, count.QuorumNeeded)))
+		lines = append(lines, doc.Plain(text+verdictText(count.QuorumPresent, count.QuorumNeeded)))
 	}
 
 	for _, quorum := range count.Quorums {
@@ -92,7 +92,7 @@ func (b Builder) quorum(count *apiv1.CountView) (lines []doc.Line) {
 		if !b.showsPresence(quorum.Present, b.totalSize(quorum.Constituency)) {
 			text = b.Say("page/quorum-of", "who", who, "needed", quorum.Needed)
 		}
-		lines = append(lines, doc.Plain(text+reached(quorum.Present, quorum.Needed)))
+		lines = append(lines, doc.Plain(text+verdictText(quorum.Present, quorum.Needed)))
 	}
 
 	if len(lines) == 0 {
@@ -104,9 +104,9 @@ func (b Builder) quorum(count *apiv1.CountView) (lines []doc.Line) {
 
 func (b Builder) conditions(count *apiv1.CountView) (lines []doc.Line) {
 	for index, condition := range count.Conditions {
-		passed := b.Say("page/threshold-missed")
+		verdict := b.Say("page/threshold-missed")
 		if condition.Passed {
-			passed = b.Say("page/threshold-met")
+			verdict = b.Say("page/threshold-met")
 		}
 
 		text := ""
@@ -118,7 +118,7 @@ func (b Builder) conditions(count *apiv1.CountView) (lines []doc.Line) {
 		if b.showsCondition(index, condition) {
 			figures = b.Say("page/threshold-was", "for", condition.For, "base", condition.Base, "needed", condition.Needed)
 		}
-		lines = append(lines, doc.Plain(text+figures+" "+passed))
+		lines = append(lines, doc.Plain(text+figures+" "+verdict))
 	}
 
 	return lines
@@ -174,7 +174,7 @@ func (b Builder) tallyText(tally *eventv1.Tally) string {
 	return b.Say("page/tally", "for", tally.For, "against", tally.Against, "abstain", tally.Abstain)
 }
 
-// cancellationText returns that a vote was cancelled, and why.
+// cancellationText returns the notice that a vote was cancelled, with the reason.
 func cancellationText(loc doc.Locale, decision *apiv1.DecisionView) string {
 	switch {
 	case decision.KeyLost:

@@ -126,9 +126,9 @@ func codesPage(loc doc.Locale, input CodesInput) Codes {
 
 	codes.Given = describeCodes(people, decision)
 
-	accepting := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !decision.Stopped
+	acceptsBallots := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !decision.Stopped
 	codes.CanCreate = input.Leads && decision.Charter.GetBoxed() &&
-		(accepting || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED)
+		(acceptsBallots || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED)
 	for _, who := range codeRecipients(input) {
 		codes.People = append(codes.People, CodeFor{Participant: who, Name: people.Name(who), HasCode: hasCode[who]})
 		if code := input.NewCodes[who]; code != "" {
@@ -147,10 +147,10 @@ func codeRecipients(input CodesInput) (recipients []string) {
 	}
 
 	for _, member := range input.Initiative.GetParticipants() {
-		votes := func(e *eventv1.Elector) bool {
+		isVotingMember := func(e *eventv1.Elector) bool {
 			return e.Participant == member.Participant && decision.Binding(e.Standing) && !e.Recused
 		}
-		if member.Body == "" && len(electors) == 0 || slices.ContainsFunc(electors, votes) {
+		if (member.Body == "" && len(electors) == 0) || slices.ContainsFunc(electors, isVotingMember) {
 			recipients = append(recipients, member.Participant)
 		}
 	}

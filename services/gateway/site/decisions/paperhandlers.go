@@ -64,7 +64,7 @@ func changeCodes(r *site.Request) error {
 	switch {
 	case len(voters) == 0:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/codes-nobody"))
-	case !valid || act != "give" && act != "take-back":
+	case !valid || (act != "give" && act != "take-back"):
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
@@ -93,7 +93,7 @@ func changeCodes(r *site.Request) error {
 }
 
 // loadBallotOfCode returns the ballot of a code, and whether the code was used. Who is signed in does not matter.
-func loadBallotOfCode(r *site.Request, code string) (input BallotInput, used bool, err error) {
+func loadBallotOfCode(r *site.Request, code string) (input BallotInput, isUsed bool, err error) {
 	holder, err := site.LookUpCode(r, code)
 	if err != nil {
 		return input, false, err
@@ -120,9 +120,10 @@ func voteWithCode(r *site.Request) error {
 		return err
 	}
 
-	code, casting := typed.Line(form.Get("code")), form.Get("command") != ""
-	input, used, err := loadBallotOfCode(r, code)
-	if casting && decider.CodeOf(err) == "ballots/code-unknown" {
+	code := typed.Line(form.Get("code"))
+	isCasting := form.Get("command") != "" // the first form has only the code, the second also the ballot
+	input, isUsed, err := loadBallotOfCode(r, code)
+	if isCasting && decider.CodeOf(err) == "ballots/code-unknown" {
 		if receipt := earlierReceipt(r, form, code); receipt != "" {
 			return r.Show(http.StatusOK, receiptPage(r.Locale(), receipt))
 		}
@@ -141,16 +142,16 @@ func voteWithCode(r *site.Request) error {
 	switch {
 	case err != nil:
 		return askAgain(err)
-	case !casting && used:
+	case !isCasting && isUsed:
 		return askAgain(decider.Refuse("ballots/code-used"))
-	case !casting:
+	case !isCasting:
 		return showSlip(http.StatusOK, "")
 	}
 
-	ballot, _, chosen := parseBallot(input.Decision, form)
+	ballot, _, hasChosen := parseBallot(input.Decision, form)
 	id, valid := paperCommandID(form, code)
 	switch {
-	case !chosen:
+	case !hasChosen:
 		return showSlip(http.StatusUnprocessableEntity, r.Say("page/choose"))
 	case !valid:
 		return showSlip(http.StatusUnprocessableEntity, r.Say("page/stale"))

@@ -19,7 +19,8 @@ func (b Builder) figures() disclosure.Figures {
 		return export.Figures(b.Decision)
 	}
 
-	count, voters := export.Count(b.Decision), 0
+	count := export.Count(b.Decision)
+	voters := 0
 	for _, size := range count.Voters {
 		voters += size
 	}
@@ -53,7 +54,7 @@ func (b Builder) showsCondition(index int, condition *apiv1.ConditionView) bool 
 
 	rule := b.Decision.Charter.GetRule()
 	thresholds := access.Thresholds(rule)
-	namesPeople := index > thresholds || index == thresholds && rule.GetMinMembersFor() == 0
+	namesPeople := index > thresholds || (index == thresholds && rule.GetMinMembersFor() == 0)
 	switch {
 	case !hasTally || namesPeople:
 		return false
@@ -67,13 +68,16 @@ func (b Builder) showsCondition(index int, condition *apiv1.ConditionView) bool 
 // showsPresence reports whether the number of people present may be shown. size
 // is the size of their group, or nil if it is withheld.
 func (b Builder) showsPresence(present uint32, size *int) bool {
-	return !b.Anonymous || size != nil && !b.isSmall(int(present)) && !b.isSmall(*size-int(present))
+	if !b.Anonymous {
+		return true
+	}
+	return size != nil && !b.isSmall(int(present)) && !b.isSmall(*size-int(present))
 }
 
 // totalSize returns the total size of constituencies whose codes are joined by "+"; nil if one of them is withheld.
-func (b Builder) totalSize(joined string) *int {
+func (b Builder) totalSize(joinedCodes string) *int {
 	figures, total := b.figures(), 0
-	for _, code := range strings.Split(joined, "+") {
+	for _, code := range strings.Split(joinedCodes, "+") {
 		size, disclosed := figures.Sizes[code]
 		if !disclosed {
 			return nil

@@ -10,8 +10,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// What people must know about a vote that did not go as they remember: a new round
-// began with a changed text, a counted ballot was corrected, or the vote was cancelled.
+// Notices about a vote that differs from how people remember it: a new round began with a changed text, a counted
+// ballot was corrected, or the vote was cancelled.
 
 // repeatNotes explains why there is a new round of voting, and what changed in the text.
 func (b Builder) repeatNotes() (blocks []doc.Block) {
@@ -116,12 +116,12 @@ const maxHeadingLength = 160
 // was amended after the vote opened and fits on a line.
 func Heading(decision *apiv1.DecisionView) string {
 	amendments := decision.Amendments
-	replaced := len(amendments) > 0 && decision.OpenedAt != nil &&
+	amendedAfterOpening := len(amendments) > 0 && decision.OpenedAt != nil &&
 		amendments[0].At.AsTime().After(decision.OpenedAt.AsTime())
 
 	fitsOnLine := decision.Proposal != "" && !strings.Contains(decision.Proposal, "\n") &&
 		utf8.RuneCountInString(decision.Proposal) <= maxHeadingLength
-	if replaced && fitsOnLine {
+	if amendedAfterOpening && fitsOnLine {
 		return decision.Proposal
 	}
 

@@ -16,9 +16,9 @@ func (b Builder) GroupRoles(me string) []doc.Block {
 	for _, judgement := range sortJudgements(b.Roles) {
 		switch {
 		case judgement.Participant == "":
-			rows = append(rows, b.judgement(doc.Plain(b.Subject(judgement)), judgement))
+			rows = append(rows, b.judgementRow(doc.Plain(b.Subject(judgement)), judgement))
 		case judgement.Participant == me && me != "":
-			rows = append(rows, b.judgement(doc.Strong(b.Say("page/me", "who", b.Name(me))), judgement))
+			rows = append(rows, b.judgementRow(doc.Strong(b.Say("page/me", "who", b.Name(me))), judgement))
 		}
 	}
 
@@ -34,7 +34,7 @@ func (b Builder) PersonRoles() []doc.Block {
 	var rows [][]doc.Line
 	for _, judgement := range sortJudgements(b.Roles) {
 		if judgement.Participant != "" {
-			rows = append(rows, b.judgement(doc.Plain(b.Subject(judgement)), judgement))
+			rows = append(rows, b.judgementRow(doc.Plain(b.Subject(judgement)), judgement))
 		}
 	}
 
@@ -50,7 +50,7 @@ func (b Builder) roleTable(caption string, rows [][]doc.Line) doc.Block {
 	return doc.Block{Table: &doc.Table{Caption: caption, Columns: columns, Rows: rows}}
 }
 
-func (b Builder) judgement(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
+func (b Builder) judgementRow(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
 	reason := b.Say("reason/" + judgement.Reason)
 	if judgement.Reason == "no_decision" && b.Decision.GetUndecided() != "" {
 		reason += " " + OutcomeReason(b.Locale, b.Decision) + "."
@@ -69,7 +69,7 @@ func (b Builder) judgement(who doc.Line, judgement *apiv1.Judgement) []doc.Line 
 
 // sortJudgements sorts judgements: users:strict, users:broad, constituencies, persons.
 func sortJudgements(judgements []*apiv1.Judgement) []*apiv1.Judgement {
-	place := func(j *apiv1.Judgement) int {
+	rank := func(j *apiv1.Judgement) int {
 		switch {
 		case j.Who == evidence.Strict:
 			return 0
@@ -82,6 +82,6 @@ func sortJudgements(judgements []*apiv1.Judgement) []*apiv1.Judgement {
 	}
 
 	return slices.SortedStableFunc(slices.Values(judgements), func(a, b *apiv1.Judgement) int {
-		return place(a) - place(b)
+		return rank(a) - rank(b)
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// SourceName returns the title of a source, as a link if href is not empty. It names the kind of a focus group, and of
-// a source without a title.
+// SourceName returns the title of a source, as a link if href is not empty. It prefixes the title of a focus group with
+// "focus group", and replaces a missing title by the kind of source.
 func SourceName(loc doc.Locale, source *apiv1.ItemSource, href string) doc.Line {
 	kind := loc.Say("page/ask")
 	if source.FocusGroup {
@@ -25,13 +25,13 @@ func SourceName(loc doc.Locale, source *apiv1.ItemSource, href string) doc.Line 
 	return doc.Line{title}
 }
 
-// RespondentCount says how many people answered, or spoke in a focus group. invited is 0 if it is unknown.
-func RespondentCount(loc doc.Locale, source *apiv1.ItemSource, answered, invited uint32) string {
+// RespondentCount says how many people answered, or spoke in a focus group. invitedCount is 0 if it is unknown.
+func RespondentCount(loc doc.Locale, source *apiv1.ItemSource, answered, invitedCount uint32) string {
 	switch {
 	case source.FocusGroup:
 		return loc.Say("page/ask-spoke", "n", answered)
-	case invited >= max(answered, 1):
-		return loc.Say("page/ask-answered-of", "n", answered, "asked", invited)
+	case invitedCount >= max(answered, 1):
+		return loc.Say("page/ask-answered-of", "n", answered, "asked", invitedCount)
 	}
 	return loc.Say("page/ask-answered", "n", answered)
 }

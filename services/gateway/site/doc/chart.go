@@ -48,7 +48,8 @@ func NewBar(name string, parts ...Part) Bar {
 			continue
 		}
 		cumulated += p.Value
-		p.From, p.Width = position, barWidth*cumulated/sum-position
+		p.From = position
+		p.Width = barWidth*cumulated/sum - position
 		position += p.Width
 		bar.Parts = append(bar.Parts, p)
 	}
@@ -65,8 +66,8 @@ const barWidth, barHeight = 1000, 40
 // chartStyles contains the colours of pages.css and the textures of doc.html.
 var chartStyles = map[string]struct {
 	colour color.NRGBA
-	// white reports whether a pixel belongs to the texture.
-	white func(x, y int) bool
+	// isWhite reports whether a pixel belongs to the white texture.
+	isWhite func(x, y int) bool
 }{
 	"decisive":     {color.NRGBA{0x00, 0x67, 0x4a, 0xff}, func(int, int) bool { return false }},
 	"consultative": {color.NRGBA{0xd4, 0x8a, 0x00, 0xff}, func(x, y int) bool { return (x+y)%17 < 7 }},
@@ -86,7 +87,7 @@ func drawBar(width int, parts ...Part) []byte {
 		picture.Palette = append(picture.Palette, style.colour)
 		for x := p.From; x < min(p.From+p.Width, width); x++ {
 			for y := range barHeight {
-				if style.white != nil && !style.white(x, y) {
+				if style.isWhite != nil && !style.isWhite(x, y) {
 					picture.SetColorIndex(x, y, colourIndex)
 				}
 			}

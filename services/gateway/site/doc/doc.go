@@ -118,7 +118,7 @@ type Document struct {
 	Blocks []Block
 	// Actions are links beside the title, to other formats and to possible acts. They are not printed.
 	Actions Line
-	// Renews reports that the content may change, so that the page reloads when the reader returns to it.
+	// Renews makes the page reload when the reader returns to it, because its content may have changed.
 	Renews bool
 	// Feed is the address of a feed on the same subject, which feed readers detect; "" if there is none.
 	Feed string
@@ -159,7 +159,7 @@ func NewSection(id string, title Line, blocks ...Block) Block {
 	return Block{Section: &Section{ID: id, Title: title, Blocks: blocks}}
 }
 
-// Facts omits facts without a value.
+// Facts returns a block of facts, without those that have no value.
 func Facts(facts ...Fact) Block {
 	return Block{Facts: slices.DeleteFunc(slices.Clone(facts), func(fact Fact) bool { return len(fact.Values) == 0 })}
 }
@@ -183,6 +183,7 @@ func (d Document) From(base string) Document {
 	return d
 }
 
+// absoluteLinks returns a copy of blocks in which every link that begins with "/" is prefixed with base.
 func absoluteLinks(base string, blocks []Block) []Block {
 	absolute := func(line Line) Line {
 		line = slices.Clone(line)
@@ -194,11 +195,11 @@ func absoluteLinks(base string, blocks []Block) []Block {
 		return line
 	}
 
-	absoluteAll := func(absoluteAll []Line) (texts []Line) {
-		for _, line := range absoluteAll {
-			texts = append(texts, absolute(line))
+	absoluteAll := func(lines []Line) (absoluteLines []Line) {
+		for _, line := range lines {
+			absoluteLines = append(absoluteLines, absolute(line))
 		}
-		return texts
+		return absoluteLines
 	}
 
 	blocks = slices.Clone(blocks)
@@ -207,16 +208,20 @@ func absoluteLinks(base string, blocks []Block) []Block {
 		switch {
 		case block.Section != nil:
 			section := *block.Section
-			section.Blocks, block.Section = absoluteLinks(base, section.Blocks), &section
+			section.Blocks = absoluteLinks(base, section.Blocks)
+			block.Section = &section
 		case block.Fold != nil:
 			fold := *block.Fold
-			fold.Blocks, block.Fold = absoluteLinks(base, fold.Blocks), &fold
+			fold.Blocks = absoluteLinks(base, fold.Blocks)
+			block.Fold = &fold
 		case block.Para != nil:
 			paragraph := *block.Para
-			paragraph.Line, block.Para = absolute(paragraph.Line), &paragraph
+			paragraph.Line = absolute(paragraph.Line)
+			block.Para = &paragraph
 		case block.List != nil:
 			list := *block.List
-			list.Items, block.List = absoluteAll(list.Items), &list
+			list.Items = absoluteAll(list.Items)
+			block.List = &list
 		case block.Table != nil:
 			table := *block.Table
 			table.Rows = slices.Clone(table.Rows)

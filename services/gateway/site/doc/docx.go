@@ -23,7 +23,7 @@ type docx struct {
 	// Links and Pictures are in the order of their relationships.
 	Links    []string
 	Pictures [][]byte
-	// NumberedLists has their ids, which follow bulletList.
+	// NumberedLists has the ids of the numbered lists, which start after bulletList.
 	NumberedLists []int
 }
 
@@ -39,13 +39,13 @@ func DOCX(w io.Writer, loc Locale, document Document) error {
 	return docxFormat.write(w, file, file.Pictures)
 }
 
-// paragraph writes a paragraph; more is added to its properties.
-func (f *docx) paragraph(style string, line Line, more string) {
+// paragraph writes a paragraph. extraProperties is XML for its element pPr.
+func (f *docx) paragraph(style string, line Line, extraProperties string) {
 	f.Body.WriteString(`<w:p><w:pPr>`)
 	if style != "" {
 		f.Body.WriteString(`<w:pStyle w:val="` + style + `"/>`)
 	}
-	f.Body.WriteString(more + `</w:pPr>`)
+	f.Body.WriteString(extraProperties + `</w:pPr>`)
 	f.line(line)
 	f.Body.WriteString(`</w:p>`)
 }
@@ -87,8 +87,10 @@ func (f *docx) blocks(blocks []Block) {
 		case block.Fold != nil:
 			f.paragraph("Subtitle", Plain(block.Fold.Title), `<w:pageBreakBefore/>`)
 			f.blocks(block.Fold.Blocks)
+		case block.Para != nil && block.Para.Class == "notice":
+			f.paragraph("Notice", block.Para.Line, "")
 		case block.Para != nil:
-			f.paragraph(map[string]string{"notice": "Notice"}[block.Para.Class], block.Para.Line, "")
+			f.paragraph("", block.Para.Line, "")
 		case block.List != nil:
 			number := bulletList
 			if block.List.Numbered {
@@ -162,13 +164,14 @@ func (f *docx) table(table *Table) {
 
 	f.Body.WriteString(`</w:tblBorders><w:tblCellMar><w:left w:w="85" w:type="dxa"/><w:right w:w="85" w:type="dxa"/>`)
 	f.Body.WriteString(`</w:tblCellMar><w:tblLook w:firstRow="1" w:firstColumn="1"/></w:tblPr><w:tblGrid>`)
+	const textWidth = 9638 // 17 cm in twentieths of a point
 	for range table.Columns {
-		fmt.Fprintf(f.Body, `<w:gridCol w:w="%d"/>`, 9638/max(1, len(table.Columns)))
+		fmt.Fprintf(f.Body, `<w:gridCol w:w="%d"/>`, textWidth/len(table.Columns))
 	}
 
 	f.Body.WriteString(`</w:tblGrid>`)
 
-	row := func(properties string, cells []Line) {
+	writeRow := func(properties string, cells []Line) {
 		f.Body.WriteString(`<w:tr><w:trPr><w:cantSplit/>` + properties + `</w:trPr>`)
 		for _, cell := range cells {
 			f.Body.WriteString(`<w:tc>`)
@@ -178,9 +181,9 @@ func (f *docx) table(table *Table) {
 		f.Body.WriteString(`</w:tr>`)
 	}
 
-	row(`<w:tblHeader/>`, table.headings())
+	writeRow(`<w:tblHeader/>`, table.headings())
 	for _, cells := range table.Rows {
-		row("", cells)
+		writeRow("", cells)
 	}
 
 	f.Body.WriteString(`</w:tbl><w:p/>`)

@@ -39,11 +39,11 @@ type Frame struct {
 // HasCode reports whether blocks contain a text to copy.
 func HasCode(blocks []Block) bool {
 	return slices.ContainsFunc(blocks, func(b Block) bool {
-		return b.Code != nil || b.Section != nil && HasCode(b.Section.Blocks) || b.Fold != nil && HasCode(b.Fold.Blocks)
+		return b.Code != nil || (b.Section != nil && HasCode(b.Section.Blocks)) || (b.Fold != nil && HasCode(b.Fold.Blocks))
 	})
 }
 
-// Head is what the frame must know about the content of a page.
+// Head is the data about a page that the frame puts into the HTML head.
 type Head struct {
 	Title string
 	// Feed and Renews are those of Document.
@@ -113,7 +113,8 @@ func (f Frame) Languages() (languages []language) {
 		query := f.Here.Query()
 		query.Set("lang", code)
 		languages = append(languages, language{
-			code, Locale(code).Say("page/language"), f.Here.EscapedPath() + "?" + query.Encode(), code == string(f.Lang),
+			Code: code, Name: Locale(code).Say("page/language"), Current: code == string(f.Lang),
+			Href: f.Here.EscapedPath() + "?" + query.Encode(),
 		})
 	}
 

@@ -20,15 +20,15 @@ type listedDecision interface {
 	GetTiedTitles() []string
 }
 
-// ListedOutcome returns the outcome for a list: the chosen options or the outcome
-// of the proposal. It is empty before the result.
+// ListedOutcome returns the outcome for a list: the chosen options or the outcome of the proposal. It is empty while
+// the decision has no result.
 func (l Locale) ListedOutcome(decision listedDecision) Line {
-	titles := func(ids, names []string) Line { return OwnWords(l.List(apiv1.Titles(ids, names))) }
+	titleLine := func(ids, names []string) Line { return OwnWords(l.List(apiv1.Titles(ids, names))) }
 	switch {
 	case len(decision.GetWinners()) > 0:
-		return titles(decision.GetWinners(), decision.GetWinnerTitles())
+		return titleLine(decision.GetWinners(), decision.GetWinnerTitles())
 	case len(decision.GetTied()) > 0:
-		return l.Labelled("page/level", titles(decision.GetTied(), decision.GetTiedTitles())...)
+		return l.Labelled("page/level", titleLine(decision.GetTied(), decision.GetTiedTitles())...)
 	case decision.GetOptions() > 0 && decision.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
 		return l.Plain("page/chosen-nothing")
 	}

@@ -11,7 +11,7 @@ import (
 // Locale is the language of a page.
 type Locale string
 
-// Say returns a text; its arguments are pairs of a name and a value, which is a string or an integer.
+// Say returns the catalogue text with a key. pairs are alternating names and values (strings or integers).
 func (l Locale) Say(key string, pairs ...any) string {
 	texts := make([]string, len(pairs))
 	for i, value := range pairs {
@@ -64,7 +64,7 @@ func (l Locale) Note(key string, pairs ...any) Block { return Note(l.Say(key, pa
 // Notice returns a text as a paragraph that stands out.
 func (l Locale) Notice(key string, pairs ...any) Block { return Notice(l.Say(key, pairs...)) }
 
-// Empty returns the paragraph that stands where there is nothing to show.
+// Empty returns the placeholder paragraph for a list or section without content.
 func (l Locale) Empty(key string) Block {
 	return Block{Para: &Para{Line: l.Plain(key), Class: "empty"}}
 }
@@ -85,7 +85,7 @@ func (l Locale) OptionalList(id, key string, items []Line) []Block {
 	return []Block{l.Section(id, key, Bullets(items))}
 }
 
-// Labelled returns a text that is followed by a space and more pieces.
+// Labelled returns the text with a key, followed by a space and more pieces.
 func (l Locale) Labelled(key string, more ...Piece) Line {
 	return append(Plain(l.Say(key)+" "), more...)
 }

@@ -85,9 +85,9 @@ func markdownHeading(l Line) string {
 
 var escapedNumber = regexp.MustCompile(`^([0-9]+)\\([.)])`)
 
-// multiline writes a text with its line breaks. begin starts each further line, to keep it in its list or quotation.
-func multiline(l Line, begin string) string {
-	return strings.ReplaceAll(markdownLine(l), "\n", "\\\n"+begin)
+// multiline formats a text with its line breaks. linePrefix starts each further line, to keep it in its list or quote.
+func multiline(l Line, linePrefix string) string {
+	return strings.ReplaceAll(markdownLine(l), "\n", "\\\n"+linePrefix)
 }
 
 // oneLine replaces line breaks, which tables and headings do not support reliably.
@@ -138,10 +138,10 @@ func escapeMarkdown(text string) string {
 		}
 
 		written := 0
-		for _, place := range webAddress.FindAllStringIndex(line, -1) {
-			escapeSigns(&builder, line[written:place[0]], written == 0)
-			builder.WriteString("<" + strings.ReplaceAll(line[place[0]:place[1]], "|", "%7C") + ">")
-			written = place[1]
+		for _, bounds := range webAddress.FindAllStringIndex(line, -1) {
+			escapeSigns(&builder, line[written:bounds[0]], written == 0)
+			builder.WriteString("<" + strings.ReplaceAll(line[bounds[0]:bounds[1]], "|", "%7C") + ">")
+			written = bounds[1]
 		}
 
 		escapeSigns(&builder, line[written:], written == 0)
@@ -150,13 +150,13 @@ func escapeMarkdown(text string) string {
 	return builder.String()
 }
 
-func escapeSigns(b *strings.Builder, text string, first bool) {
+func escapeSigns(b *strings.Builder, text string, atLineStart bool) {
 	for _, r := range text {
 		// At the start of a line these characters could begin a list, or turn the previous line into a heading.
-		if strings.ContainsRune(markdownSigns, r) || first && strings.ContainsRune("-+=", r) {
+		if strings.ContainsRune(markdownSigns, r) || (atLineStart && strings.ContainsRune("-+=", r)) {
 			b.WriteByte('\\')
 		}
-		first = first && r == ' '
+		atLineStart = atLineStart && r == ' '
 		b.WriteRune(r)
 	}
 }

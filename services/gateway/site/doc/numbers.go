@@ -8,7 +8,7 @@ import (
 	"tavolo/pkg/domain/questionnaire"
 )
 
-// ParseNumber reads a number as people type it.
+// ParseNumber parses a whole number that may have thousands separators. ok is false above questionnaire.MostNumber.
 func ParseNumber(text string) (number uint32, ok bool) {
 	text = strings.NewReplacer(" ", "", ".", "", "'", "").Replace(strings.TrimSpace(text))
 	parsed, err := strconv.ParseUint(text, 10, 32)
@@ -20,7 +20,7 @@ func (l Locale) Decimal(number float64) string {
 	return l.Decimals(strconv.FormatFloat(number, 'f', -1, 64))
 }
 
-// Decimals formats a number with the decimal separator of the language.
+// Decimals replaces the point in a formatted number by the decimal separator of the language.
 func (l Locale) Decimals(number string) string {
 	if l == "en" {
 		return number
@@ -28,7 +28,7 @@ func (l Locale) Decimals(number string) string {
 	return strings.ReplaceAll(number, ".", ",")
 }
 
-// Hundredths writes a number with two decimals.
+// Hundredths formats a number with two decimals.
 func (l Locale) Hundredths(v float64) string { return l.Decimals(strconv.FormatFloat(v, 'f', 2, 64)) }
 
 // Itoa formats a number that is not negative.

@@ -42,15 +42,16 @@ func (f *odt) paragraph(style string, line Line) {
 
 func (f *odt) line(line Line) {
 	for _, piece := range line {
-		open, close := "", ""
+		openTags, closeTags := "", ""
 		if piece.Strong {
-			open, close = `<text:span text:style-name="Strong">`, `</text:span>`
+			openTags, closeTags = `<text:span text:style-name="Strong">`, `</text:span>`
 		}
 		if strings.Contains(piece.Href, "://") {
-			open, close = open+`<text:a xlink:type="simple" xlink:href="`+escapeXML(piece.Href)+`">`, `</text:a>`+close
+			openTags += `<text:a xlink:type="simple" xlink:href="` + escapeXML(piece.Href) + `">`
+			closeTags = `</text:a>` + closeTags
 		}
 
-		f.Body.WriteString(open)
+		f.Body.WriteString(openTags)
 		for i, words := range splitLines(piece.isolated()) {
 			if i > 0 {
 				f.Body.WriteString(`<text:line-break/>`)
@@ -59,7 +60,7 @@ func (f *odt) line(line Line) {
 			f.Body.WriteString(strings.ReplaceAll(escapeXML(words), " ", `<text:s/>`))
 		}
 
-		f.Body.WriteString(close)
+		f.Body.WriteString(closeTags)
 	}
 }
 
@@ -114,7 +115,7 @@ func (f *odt) table(table *Table) {
 		f.Body, `<table:table><table:table-column table:number-columns-repeated="%d"/>`, max(1, len(table.Columns)),
 	)
 
-	row := func(cells []Line) {
+	writeRow := func(cells []Line) {
 		f.Body.WriteString(`<table:table-row>`)
 		for _, cell := range cells {
 			f.Body.WriteString(`<table:table-cell table:style-name="Cell" office:value-type="string">`)
@@ -125,11 +126,11 @@ func (f *odt) table(table *Table) {
 	}
 
 	f.Body.WriteString(`<table:table-header-rows>`)
-	row(table.headings())
+	writeRow(table.headings())
 	f.Body.WriteString(`</table:table-header-rows>`)
 
 	for _, cells := range table.Rows {
-		row(cells)
+		writeRow(cells)
 	}
 
 	f.Body.WriteString(`</table:table><text:p text:style-name="Standard"/>`)

@@ -23,8 +23,8 @@ type OfficeFormat struct {
 	entries   []string
 }
 
-// NewOfficeFormat returns the format with these entries, in order. The line breaks and the indentation of source do not
-// appear in files, so a line begins with a tag, an action or an attribute.
+// NewOfficeFormat returns the format with these ZIP entries, in order. source defines a template for each entry. Its
+// line breaks and indentation are removed, so each of its lines must begin with a tag, an action or an attribute.
 func NewOfficeFormat(source string, entries ...string) OfficeFormat {
 	return OfficeFormat{entries: entries, templates: sync.OnceValue(func() *template.Template {
 		joined := regexp.MustCompile(`\s*\n\s*([<{])`).ReplaceAllString(source, "$1")
@@ -42,7 +42,7 @@ func NewOfficeFormat(source string, entries ...string) OfficeFormat {
 // Write writes a file with the data for its templates.
 func (f OfficeFormat) Write(w io.Writer, data any) error { return f.write(w, data, nil) }
 
-// write appends the pictures of a Word file to the entries.
+// write writes the ZIP archive: the entries, followed by the pictures of a Word file.
 func (f OfficeFormat) write(w io.Writer, data any, pictures [][]byte) error {
 	archive := zip.NewWriter(w)
 	add := func(name string, method uint16, content []byte) error {
@@ -102,7 +102,8 @@ type officeDocument struct {
 
 func newOfficeDocument(loc Locale, document Document) officeDocument {
 	return officeDocument{
-		PlainText(document.Title), loc.InLanguage("it", "en"), loc.InLanguage("IT", "GB"), &strings.Builder{},
+		Title: PlainText(document.Title), Language: loc.InLanguage("it", "en"), Country: loc.InLanguage("IT", "GB"),
+		Body: &strings.Builder{},
 	}
 }
 

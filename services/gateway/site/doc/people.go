@@ -48,7 +48,7 @@ func (p People) Name(id string) string {
 	switch {
 	case !p.Anonymous && participant.GetForgotten():
 		return p.Say("page/forgotten")
-	case p.Anonymous || participant == nil || participant.Name == "" && participant.Ref == "":
+	case p.Anonymous || participant == nil || (participant.Name == "" && participant.Ref == ""):
 		return p.Say("page/somebody")
 	case participant.Name == "" || p.Unnamed || p.refusedConsent(participant, initiative.NameInMinutes):
 		return typed.Own(participant.Ref)
@@ -93,7 +93,8 @@ func (p People) Quote(by, text string) Line {
 // a question that was skipped counts as refused.
 func (p People) refusedConsent(v *apiv1.ParticipantView, code string) bool {
 	return slices.ContainsFunc(v.Consents, func(c *eventv1.ConsentStated) bool {
-		return c.Consent == code && !c.Given && !(p.withinGroup && c.Unasked)
+		isExcused := p.withinGroup && c.Unasked
+		return c.Consent == code && !c.Given && !isExcused
 	})
 }
 

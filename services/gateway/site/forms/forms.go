@@ -1,6 +1,6 @@
-// Package forms is the model of a page with forms for what a person may do. Each form is an act, which becomes the
-// command that the client would send. Pages omit forms that would certainly be refused; if another one is refused, the
-// page shows the reason and the input.
+// Package forms is the model of a page with forms. Each form performs one act, and becomes the same command that the
+// JavaScript client would send. Pages omit forms that would certainly be refused; if another one is refused, the page
+// shows the reason and the input.
 package forms
 
 import (
@@ -159,14 +159,14 @@ func (r Reader) Form(loc doc.Locale, act, subject, quote, value string, pairs ..
 		form.Explanation = loc.Say(texts.Explanation)
 	}
 
-	refused := r.Problem != "" && r.Last.Act == act && r.Last.Subject == subject
-	if refused && r.Last.Command != "" {
+	wasRefused := r.Problem != "" && r.Last.Act == act && r.Last.Subject == subject
+	if wasRefused && r.Last.Command != "" {
 		form.Command = r.Last.Command
 	}
 
 	if texts.TimeLabel != "" {
 		form.Time = &Field{Label: loc.Say(texts.TimeLabel), Value: value, Required: true}
-		if refused {
+		if wasRefused {
 			form.Time.Value = r.Last.Time
 		}
 	}
@@ -176,7 +176,7 @@ func (r Reader) Form(loc doc.Locale, act, subject, quote, value string, pairs ..
 		if texts.TextHint != "" {
 			form.Text.Hint = loc.Say(texts.TextHint)
 		}
-		if refused {
+		if wasRefused {
 			form.Text.Value = r.Last.Text
 		}
 	}
@@ -187,17 +187,18 @@ func (r Reader) Form(loc doc.Locale, act, subject, quote, value string, pairs ..
 // Unsent builds the page for a form that could not be processed for the moment. It keeps the input and the command
 // id, so that sending the form again counts once. It uses only the form, because services may be unavailable. ok
 // is false if the form is invalid.
-func Unsent(loc doc.Locale, back string, sent Submitted) (page Page, ok bool) {
+func Unsent(loc doc.Locale, backAddress string, sent Submitted) (page Page, ok bool) {
 	if _, valid := sent.ID(); !valid || actTexts[sent.Act].Title == "" {
 		return page, false
 	}
 
+	// Any non-empty Problem makes Reader.Form restore the last input.
 	reader := Reader{Problem: "again", Last: sent, NewCommandID: func() string { return sent.Command }}
 	f := reader.Form(loc, sent.Act, sent.Subject, "", "")
 	f.Button = loc.Say("page/send-again")
 
 	return Page{
-		Kind: "Tavolo", Title: loc.Say("page/unsent"), Links: doc.Line{loc.Link("page/unsent-back", back)},
+		Kind: "Tavolo", Title: loc.Say("page/unsent"), Links: doc.Line{loc.Link("page/unsent-back", backAddress)},
 		Problem: loc.Say("page/unsent-what"), Forms: []Form{f},
 	}, true
 }

@@ -42,7 +42,7 @@ type Period struct {
 	Constituencies []Line
 }
 
-// Line is what the people of a constituency answered.
+// Line has the results of one constituency.
 type Line struct {
 	Title string
 	Notes []string
@@ -54,10 +54,10 @@ var periodMonths = []int{3, 6, 12}
 // highestExtent is the highest degree of the second question.
 const highestExtent = 5
 
-// parseAnswers reads the answers so far. Each question can be answered once in a form.
+// parseAnswers reads the answers so far. They are numbered from 1; a missing or invalid one is 0.
 func parseAnswers(form url.Values) *commandv1.SubmitInfluence {
-	number := func(name string, most int) int {
-		for i := range most {
+	answerNumber := func(name string, highest int) int {
+		for i := range highest {
 			if form.Get(name) == doc.Itoa(i+1) {
 				return i + 1
 			}
@@ -66,9 +66,9 @@ func parseAnswers(form url.Values) *commandv1.SubmitInfluence {
 	}
 
 	return &commandv1.SubmitInfluence{
-		Role:   eventv1.PerceivedRole(number("role", len(eventv1.PerceivedRole_name)-1)),
-		Extent: uint32(number("extent", highestExtent)),
-		Same:   eventv1.SameWithout(number("same", len(eventv1.SameWithout_name)-1)),
+		Role:   eventv1.PerceivedRole(answerNumber("role", len(eventv1.PerceivedRole_name)-1)),
+		Extent: uint32(answerNumber("extent", highestExtent)),
+		Same:   eventv1.SameWithout(answerNumber("same", len(eventv1.SameWithout_name)-1)),
 	}
 }
 
@@ -77,9 +77,9 @@ func questionPage(loc doc.Locale, title string, form url.Values) (page Influence
 	answers := parseAnswers(form)
 	page = Influence{Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-who-reads")}}
 
-	options := func(e protoreflect.Enum) (options []forms.Option) {
+	enumOptions := func(e protoreflect.Enum) (options []forms.Option) {
 		values := e.Descriptor().Values()
-		for i := 1; i < values.Len(); i++ {
+		for i := 1; i < values.Len(); i++ { // 0 is UNSPECIFIED
 			options = append(options, forms.Option{
 				Value: doc.Itoa(i), Text: loc.EnumLabel(e.Descriptor(), protoreflect.EnumNumber(i)),
 			})
@@ -95,14 +95,14 @@ func questionPage(loc doc.Locale, title string, form url.Values) (page Influence
 
 	switch {
 	case answers.Role == 0:
-		page.Question, page.Field, page.Options = loc.Say("page/influence-role"), "role", options(answers.Role)
+		page.Question, page.Field, page.Options = loc.Say("page/influence-role"), "role", enumOptions(answers.Role)
 	case answers.Extent == 0:
 		page.Question, page.Field = loc.Say("page/influence-extent"), "extent"
 		for i := range highestExtent {
 			page.Options = append(page.Options, forms.Option{Value: doc.Itoa(i + 1), Text: loc.Say(extentDegrees[i])})
 		}
 	case answers.Same == 0:
-		page.Question, page.Field, page.Options = loc.Say("page/influence-same"), "same", options(answers.Same)
+		page.Question, page.Field, page.Options = loc.Say("page/influence-same"), "same", enumOptions(answers.Same)
 	default:
 		return page, true
 	}
@@ -124,7 +124,8 @@ func thanksPage(loc doc.Locale, workspace, title string, influence *apiv1.Meetin
 
 	for _, id := range influence.Decisions {
 		page.Links = append(page.Links, doc.Link{
-			loc.Say("page/influence-why"), "/w/" + url.PathEscape(workspace) + "/d/" + url.PathEscape(id) + "/page",
+			Text: loc.Say("page/influence-why"),
+			Href: "/w/" + url.PathEscape(workspace) + "/d/" + url.PathEscape(id) + "/page",
 		})
 	}
 
@@ -134,15 +135,16 @@ func thanksPage(loc doc.Locale, workspace, title string, influence *apiv1.Meetin
 // resultsPage builds the page of a department.
 func resultsPage(loc doc.Locale, name string, periods []*apiv1.InfluencePeriodView, mayBegin bool) Influence {
 	page := Influence{Kind: loc.Say("page/influence"), Title: name, Notes: []string{loc.Say("page/influence-what")}}
-	open := false
+	hasOpenPeriod := false
 	for _, period := range periods {
 		line := Period{Title: loc.Say(
 			"page/influence-period", "from", loc.Day(period.OpenedAt.AsTime()), "to", loc.Day(period.ClosesAt.AsTime()),
 		)}
-		switch result := period.Result; {
+		result := period.Result
+		switch {
 		case result == nil:
 			line.Summary = loc.Say("page/influence-open")
-			open = true
+			hasOpenPeriod = true
 		case len(result.Results) == 0:
 			line.Summary = loc.Say("page/influence-too-few", "n", result.People)
 		default:
@@ -155,7 +157,7 @@ func resultsPage(loc doc.Locale, name string, periods []*apiv1.InfluencePeriodVi
 		page.Periods = append(page.Periods, line)
 	}
 
-	if mayBegin && !open {
+	if mayBegin && !hasOpenPeriod {
 		page.Months = periodMonths
 	}
 
@@ -196,7 +198,7 @@ func influenceLine(loc doc.Locale, result *eventv1.InfluenceResult) Line {
 	return line
 }
 
-// signedGap writes a gap with two decimals and its sign.
+// signedGap formats a gap with two decimals and its sign.
 func signedGap(loc doc.Locale, gap float64) string {
 	sign, point := "", loc.InLanguage(",", ".")
 	if gap > 0 {

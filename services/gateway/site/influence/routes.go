@@ -37,7 +37,7 @@ func show(r *site.Request, status int, page Influence) error {
 	return r.Show(status, page)
 }
 
-// loadMeeting returns the title of the session in the path, and what the record proves about it.
+// loadMeeting returns the title of the session in the path, and the users' role in it according to the record.
 func loadMeeting(r *site.Request) (title string, evidence *apiv1.MeetingInfluence, err error) {
 	id := r.PathValue("session")
 	request := &apiv1.GetMeetingInfluenceRequest{Workspace: r.Workspace(), Session: id}
@@ -123,7 +123,7 @@ func showResultsWith(r *site.Request, status int, problem string) error {
 	return show(r, status, page)
 }
 
-// openPeriod begins to ask the participants of all meetings of a department.
+// openPeriod opens a period in which the participants of all meetings of a department are asked the questions.
 func openPeriod(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {

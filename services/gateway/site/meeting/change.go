@@ -35,26 +35,27 @@ var (
 func changePage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	session := view.GetSession()
 	page := sessionPage(loc, "page/change-session", reader, session)
-	add := func(act, value string) { page.Offer(loc, reader, act, "", "", value) }
+	offer := func(act, value string) { page.Offer(loc, reader, act, "", "", value) }
 
-	voted := slices.ContainsFunc(view.GetItems(), func(i *apiv1.ItemView) bool {
+	anyVoteOpened := slices.ContainsFunc(view.GetItems(), func(i *apiv1.ItemView) bool {
 		return slices.ContainsFunc(i.Decisions, func(d *apiv1.DecisionView) bool { return d.OpenedAt != nil })
 	})
 
-	switch phase := session.GetPhase(); {
+	phase := session.GetPhase()
+	switch {
 	case phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && reader.Facilitates:
 		when := ""
 		if session.StartsAt != nil {
 			when = session.StartsAt.AsTime().In(doc.Rome).Format(forms.MomentLayout)
 		}
-		add(actMove, when)
-		add(actCallOff, "")
+		offer(actMove, when)
+		offer(actCallOff, "")
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && reader.Facilitates:
-		add(actAnnounce, "")
+		offer(actAnnounce, "")
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED && reader.Facilitates:
-		add(actReopen, "")
-	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && reader.Leads && !voted:
-		add(actNotBegun, "")
+		offer(actReopen, "")
+	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && reader.Leads && !anyVoteOpened:
+		offer(actNotBegun, "")
 	}
 
 	return page.NoteIfEmpty(loc)

@@ -17,7 +17,7 @@ import (
 
 // The client's page of a session embeds the responses that the client requests first: the signed-in person and the
 // session. On a slow connection this saves a round trip. The responses come from the same methods with the same
-// authorization. The client requests what is missing because it was refused or late.
+// authorization. If one is refused or late, the client requests it itself.
 
 // embedTimeout limits how long a page waits for the embedded responses.
 const embedTimeout = time.Second
@@ -28,7 +28,8 @@ func serveClient(r *site.Request) error {
 	defer cancel()
 
 	request := r.Request
-	if r.Guard.Authenticate(request.WithContext(ctx), r.Visit()) == nil && r.Caller().Account != "" {
+	err := r.Guard.Authenticate(request.WithContext(ctx), r.Visit())
+	if err == nil && r.Caller().Account != "" {
 		request = web.WithResponses(request, embeddedResponses(ctx, r))
 	}
 	r.Web(r.Writer, request)

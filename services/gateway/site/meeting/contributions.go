@@ -37,29 +37,30 @@ func contributionsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionV
 
 	for _, item := range view.GetItems() {
 		for _, contribution := range item.Contributions {
-			mine := reader.Me != "" && contribution.By == reader.Me
-			typedByMe := reader.Me != "" && contribution.EnteredBy == reader.Me && !mine
+			isMine := reader.Me != "" && contribution.By == reader.Me
+			typedByMe := reader.Me != "" && contribution.EnteredBy == reader.Me && !isMine
 			hasWords := contribution.Text != "" || contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN ||
 				contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD
 			subject := item.Id + " " + doc.Itoa(contribution.Number)
-			title := []any{"item", item.Title, "n", contribution.Number}
+			titleArgs := []any{"item", item.Title, "n", contribution.Number}
 
-			if reader.AdministersData && !mine && hasWords {
-				page.Offer(loc, reader, actForgetWords, subject, contribution.Text, "", title...)
+			if reader.AdministersData && !isMine && hasWords {
+				page.Offer(loc, reader, actForgetWords, subject, contribution.Text, "", titleArgs...)
 			}
-			if !mine && (!typedByMe || len(view.ApprovedBy) > 0) {
+			mayCorrect := isMine || (typedByMe && len(view.ApprovedBy) == 0) // a typist only until the minutes are approved
+			if !mayCorrect {
 				continue
 			}
 
 			if contribution.Text != "" {
-				form := page.Offer(loc, reader, actCorrect, subject, "", contribution.Text, title...)
+				form := page.Offer(loc, reader, actCorrect, subject, "", contribution.Text, titleArgs...)
 				if typedByMe {
 					form.Explanation = loc.Say("page/do-correct-typing", "who", people.Name(contribution.By))
 				}
 			}
 
-			if mine && hasWords {
-				form := page.Offer(loc, reader, actWithdraw, subject, contribution.HiddenReason, "", title...)
+			if isMine && hasWords {
+				form := page.Offer(loc, reader, actWithdraw, subject, contribution.HiddenReason, "", titleArgs...)
 				if missing := people.MissingWords(contribution.WordsGone); missing != "" {
 					form.Explanation = missing + " " + form.Explanation
 				}
@@ -84,8 +85,10 @@ func loadContributionActs(r *site.Request, reader forms.Reader) (site.Acts, erro
 			item, contribution := findContribution(view, form.Subject)
 			number, speaker, text := contribution.GetNumber(), contribution.GetBy(), rpc.ClearText(form.Text)
 
+			if number == 0 {
+				return nil
+			}
 			switch {
-			case number == 0:
 			case form.Act == actCorrect:
 				return &commandv1.WordContribution{
 					Workspace: workspace, Item: item, Session: session, Number: number, By: speaker, Text: text,

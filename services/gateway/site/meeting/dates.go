@@ -53,7 +53,7 @@ const (
 	actNextPerson = "next"
 )
 
-// Dates is the page.
+// Dates is the template data of the page for finding a date.
 type Dates struct {
 	Kind, Title string
 	Facts       []string
@@ -107,7 +107,8 @@ func datesPage(loc doc.Locale, input DatesInput) Dates {
 		return page
 	}
 
-	page.Open, page.AsksName = true, input.Own == nil
+	page.Open = true
+	page.AsksName = input.Own == nil
 	page.Command, page.Name = input.Command, input.Name
 	page.Button = loc.Say("page/dates-send")
 	switch {
@@ -119,10 +120,10 @@ func datesPage(loc doc.Locale, input DatesInput) Dates {
 		page.Status = loc.Say("page/dates-gone")
 	}
 
-	can := dateValues(input.Own.GetCan())
-	page.None = input.Own != nil && len(can) == 0
+	chosenDays := dateValues(input.Own.GetCan())
+	page.None = input.Own != nil && len(chosenDays) == 0
 	if input.Refused != nil {
-		can, page.None, page.Name = input.Refused.Days, input.Refused.None, input.Refused.Name
+		chosenDays, page.None, page.Name = input.Refused.Days, input.Refused.None, input.Refused.Name
 	}
 	if input.SameName != "" {
 		page.Problem, page.SameButton = loc.Say("page/dates-same", "who", input.SameName), loc.Say("page/dates-same-yes")
@@ -133,7 +134,7 @@ func datesPage(loc doc.Locale, input DatesInput) Dates {
 			continue
 		}
 		datesDay := DatesDay{Value: dateValue(day.StartsAt), Text: startText(loc, day.StartsAt, input.Now)}
-		datesDay.Chosen = slices.Contains(can, datesDay.Value)
+		datesDay.Chosen = slices.Contains(chosenDays, datesDay.Value)
 		if day.Asked > 0 {
 			datesDay.Available = loc.Say("page/dates-can", "can", day.Can, "asked", day.Asked)
 		}

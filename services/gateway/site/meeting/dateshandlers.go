@@ -38,7 +38,7 @@ const (
 	sharedSuffix = ".shared"
 	// datesCookieSeconds is the lifetime of the cookie: half a year.
 	datesCookieSeconds = 180 * 24 * 60 * 60
-	// maxNameLength is the maximum length of a name in characters, the same as when entering.
+	// maxNameLength is the maximum length of a name in characters, the same as when a person joins a group.
 	maxNameLength = 80
 )
 
@@ -74,15 +74,15 @@ func (v *datesVisit) answerNamed(name string) *apiv1.DatesAnswerView {
 	return nil
 }
 
-// ownAnswer returns the answer to show on this device: that of the signed-in participant, or the last one first given
-// here.
+// ownAnswer returns the latest answer that belongs to this device or to the signed-in participant. It returns nil on a
+// shared device.
 func (v *datesVisit) ownAnswer() *apiv1.DatesAnswerView {
 	if v.shared {
 		return nil
 	}
 
 	for _, answer := range slices.Backward(v.response.Dates.Answers) {
-		if answer.Answer == v.answerID(answer.Name) || v.participant != "" && answer.Answer == v.participant {
+		if answer.Answer == v.answerID(answer.Name) || (v.participant != "" && answer.Answer == v.participant) {
 			return answer
 		}
 	}
@@ -111,8 +111,8 @@ func (v *datesVisit) show(r *site.Request, status int, input DatesInput) error {
 	return r.Show(status, datesPage(r.Locale(), input))
 }
 
-// loadDates loads the question behind a link. A missing session, a missing question and a wrong link all get the
-// refusal gateway/dates-link.
+// loadDates loads the poll behind a link. A missing session, a missing poll and a wrong link all get the refusal
+// gateway/dates-link.
 func loadDates(r *site.Request, minSequence uint64) (*datesVisit, error) {
 	response, err := rpc.Dates.Unredacted(r.Context(), r.API, &apiv1.DatesRequest{
 		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: minSequence,
@@ -181,7 +181,7 @@ func answerDates(r *site.Request) error {
 	}
 
 	command := r.NewCommand("", &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
-	content := act // what the command id depends on
+	idInput := act // the command id is derived from it
 	switch {
 	case act == actNextPerson:
 		visit.shared = true
@@ -202,14 +202,15 @@ func answerDates(r *site.Request) error {
 			return visit.show(r, http.StatusConflict, DatesInput{Refused: sent, SameName: earlier.Name})
 		}
 		command.Of = &commandv1.Command_AnswerDates{AnswerDates: answer}
-		content = strings.Join(append([]string{sent.Name}, sent.Days...), "\n")
+		idInput = strings.Join(append([]string{sent.Name}, sent.Days...), "\n")
 	}
 
 	var valid bool
-	if command.Id, valid = forms.CommandID(form.Get("command"), "dates", content); !valid {
+	command.Id, valid = forms.CommandID(form.Get("command"), "dates", idInput)
+	if !valid {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
-	if _, _, err := aggregate.Of(command); err != nil { // refuses ids that would change the subject
+	if _, _, err := aggregate.Of(command); err != nil { // refuses ids that are unsafe in a NATS subject
 		return err
 	}
 
@@ -237,7 +238,8 @@ func (v *datesVisit) parseAnswer(sent *DatesSent) (answer *commandv1.AnswerDates
 		answer.Can = append(answer.Can, timestamppb.New(day))
 	}
 
-	switch own := v.ownAnswer(); {
+	own := v.ownAnswer()
+	switch {
 	case len(sent.Days) == 0 && !sent.None:
 		return nil, "page/dates-lacks"
 	case len(sent.Days) > 0 && sent.None:

@@ -68,7 +68,8 @@ func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView)
 				Text: document.Title, Href: doc.DocumentAddress(reader.Workspace, id, document.Number),
 			})
 		}
-		if reader.Me != "" && document.By == reader.Me || reader.Facilitates && document.By == "" {
+		isOwn := (reader.Me != "" && document.By == reader.Me) || (reader.Facilitates && document.By == "")
+		if isOwn {
 			page.Offer(loc, reader, actWithdrawDocument, number, document.Title, "", "n", number)
 		}
 		if reader.AdministersData && document.By != reader.Me {
@@ -77,6 +78,7 @@ func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView)
 
 		switch {
 		case !reader.Facilitates:
+			continue
 		case document.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN:
 			page.Offer(loc, reader, actShowDocument, number, document.HiddenReason, "", "n", number)
 		default:
@@ -100,6 +102,7 @@ func loadDocumentActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 
 			switch {
 			case err != nil:
+				return nil
 			case form.Act == actWithdrawDocument:
 				return &commandv1.WithdrawDocument{Workspace: workspace, Session: session, Number: number}
 			case form.Act == actForgetDocument:
@@ -114,7 +117,7 @@ func loadDocumentActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 	}, err
 }
 
-// addDocument takes an upload. A refusal appears on the page with the title; the browser does not keep the file.
+// addDocument handles an upload. After a refusal, the form keeps its title, but the browser does not keep the file.
 func addDocument(r *site.Request) error {
 	receipt, upload, uploadErr := r.Files.AddDocument(r.Writer, r.Request)
 	if uploadErr == nil {
@@ -123,7 +126,7 @@ func addDocument(r *site.Request) error {
 
 	refusal := r.Refusal(uploadErr)
 	reader, err := site.LoadReader(r)
-	if err != nil || reader.Me == "" && !reader.Facilitates {
+	if err != nil || (reader.Me == "" && !reader.Facilitates) {
 		return uploadErr
 	}
 	view, err := site.LoadSession(r)

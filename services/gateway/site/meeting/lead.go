@@ -43,9 +43,9 @@ func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) form
 		})
 	}
 
-	present := people.ByID[reader.Me].GetPresent()
+	isPresent := people.ByID[reader.Me].GetPresent()
 
-	leads := reader.Me != "" && leader == reader.Me
+	isLeader := reader.Me != "" && leader == reader.Me
 	asks := view.GetLead().GetAsks()
 	hasAsked := slices.ContainsFunc(asks, func(a *apiv1.LeadAsk) bool { return a.Participant == reader.Me })
 
@@ -64,17 +64,17 @@ func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) form
 		}
 	}
 
-	if (reader.Facilitates || leads) && leader != "" && len(asks) == 0 {
+	if (reader.Facilitates || isLeader) && leader != "" && len(asks) == 0 {
 		offer(actHandOver, "", "", loc.Say("page/lead-give-back"))
 	}
 
-	if reader.Facilitates || leads {
+	if reader.Facilitates || isLeader {
 		for _, seat := range view.GetSeats() {
 			if seat.Present && seat.Participant != reader.Me && seat.Participant != leader {
 				offer(actHandOver, seat.Participant, "", loc.Say("page/lead-to", "who", people.Name(seat.Participant)))
 			}
 		}
-	} else if present && !hasAsked {
+	} else if isPresent && !hasAsked {
 		explanationKey := "page/lead-ask-what"
 		if view.GetSession().GetPartOf() != "" {
 			explanationKey = "page/groups-lead-what"
@@ -92,14 +92,14 @@ func loadLeadActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 
 	return site.Acts{
 		Page: func(reader forms.Reader) forms.Page { return leadPage(r.Locale(), reader, view) },
-		Command: func(offer forms.Submitted) proto.Message {
-			switch offer.Act {
+		Command: func(form forms.Submitted) proto.Message {
+			switch form.Act {
 			case actHandOver:
-				return &commandv1.HandOverLead{Workspace: workspace, Session: id, Participant: offer.Subject}
+				return &commandv1.HandOverLead{Workspace: workspace, Session: id, Participant: form.Subject}
 			case actAskToLead:
 				return &commandv1.AskToLead{Workspace: workspace, Session: id, Participant: reader.Me}
 			case actAgreeToLead:
-				return &commandv1.AgreeToLead{Workspace: workspace, Session: id, Participant: reader.Me, With: offer.Subject}
+				return &commandv1.AgreeToLead{Workspace: workspace, Session: id, Participant: reader.Me, With: form.Subject}
 			}
 			return nil
 		},

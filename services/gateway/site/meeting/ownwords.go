@@ -52,7 +52,7 @@ func ownWordsPage(loc doc.Locale, groups []string, meetings map[string][]OwnMeet
 		}
 	}
 
-	if len(document.Blocks) == 1 {
+	if len(document.Blocks) == 1 { // only the introduction
 		document.Add(loc.Empty("page/own-words-none"))
 	}
 
@@ -103,14 +103,17 @@ func ownMeetings(
 ) (meetings []OwnMeeting) {
 	hasWords, hasDocuments := map[string]bool{}, map[string]bool{}
 	for _, entry := range record.Entries {
-		contribution, document := &eventv1.ContributionRecorded{}, &eventv1.DocumentAdded{}
-		switch {
-		case entry.Event == "contribution_recorded" && protojson.Unmarshal([]byte(entry.Facts), contribution) == nil &&
-			contribution.By == seat.Participant:
-			hasWords[contribution.Session] = true
-		case entry.Event == "document_added" && protojson.Unmarshal([]byte(entry.Facts), document) == nil &&
-			document.By == seat.Participant:
-			hasDocuments[entry.Id] = true
+		switch entry.Event {
+		case "contribution_recorded":
+			contribution := &eventv1.ContributionRecorded{}
+			if err := protojson.Unmarshal([]byte(entry.Facts), contribution); err == nil && contribution.By == seat.Participant {
+				hasWords[contribution.Session] = true
+			}
+		case "document_added":
+			document := &eventv1.DocumentAdded{}
+			if err := protojson.Unmarshal([]byte(entry.Facts), document); err == nil && document.By == seat.Participant {
+				hasDocuments[entry.Id] = true
+			}
 		}
 	}
 

@@ -51,9 +51,9 @@ func (b builder) contribution(contribution *apiv1.ContributionView, contribution
 		line = line.Add(b.Say("page/no-words"))
 	}
 
-	for _, to := range contributions {
-		if contribution.Answers > 0 && to.Number == contribution.Answers {
-			text := b.Say("page/answers", "n", to.Number, "who", b.Name(to.By))
+	for _, original := range contributions {
+		if contribution.Answers > 0 && original.Number == contribution.Answers {
+			text := b.Say("page/answers", "n", original.Number, "who", b.Name(original.By))
 			if reply := b.Label(contribution.Reply); reply != "" {
 				text += " " + reply + "."
 			}
@@ -129,14 +129,14 @@ func (b builder) roles(decision *apiv1.DecisionView) []*apiv1.Judgement {
 const maxShortRows = 50
 
 // shortenTables replaces long tables by their number of rows and a link to the same section with all names.
-func (b builder) shortenTables(part string, blocks ...doc.Block) []doc.Block {
+func (b builder) shortenTables(sectionID string, blocks ...doc.Block) []doc.Block {
 	for i, block := range blocks {
 		if !b.input.Short || block.Table == nil || len(block.Table.Rows) <= maxShortRows {
 			continue
 		}
 		blocks[i] = doc.Paragraph(append(doc.Plain(block.Table.Caption+": "), doc.Piece{
 			Text: b.Say("page/all-names", "n", len(block.Table.Rows)),
-			Href: "?all&lang=" + string(b.Locale) + "#" + part,
+			Href: "?all&lang=" + string(b.Locale) + "#" + sectionID,
 		}))
 	}
 

@@ -46,13 +46,13 @@ func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	builder := builder{People: people, input: input}
 	document := doc.Document{
 		Kind: loc.Say("page/minutes"), Title: doc.OwnWords(session.GetTitle()),
-		Actions: append(builder.downloads(), builder.acts()...),
+		Actions: append(builder.downloads(), builder.actLinks()...),
 	}
 	if session.GetTitle() == "" {
 		document.Title = loc.Plain("page/session")
 	}
 
-	document.Add(builder.head())
+	document.Add(builder.keyFacts())
 	switch session.GetPhase() {
 	case apiv1.SessionPhase_SESSION_PHASE_PREPARED:
 		document.Add(loc.Notice("page/session-prepared"))
@@ -135,16 +135,16 @@ func (b builder) downloads() doc.Line {
 	return links
 }
 
-// acts returns links to what the reader may do with the session.
-func (b builder) acts() (links doc.Line) {
+// actLinks returns links to the pages on which the reader may act on the session.
+func (b builder) actLinks() (links doc.Line) {
 	reader, session := b.input.Reader, b.input.Session.GetSession()
 	page := "/w/" + b.input.Workspace + "/s/" + session.GetId()
 
-	mine := func(c *apiv1.ContributionView) bool {
-		return reader.AdministersData || reader.Me != "" && (c.By == reader.Me || c.EnteredBy == reader.Me)
+	mayEdit := func(c *apiv1.ContributionView) bool {
+		return reader.AdministersData || (reader.Me != "" && (c.By == reader.Me || c.EnteredBy == reader.Me))
 	}
-	hasOwnWords := func(item *apiv1.ItemView) bool { return slices.ContainsFunc(item.Contributions, mine) }
-	if slices.ContainsFunc(b.input.Session.GetItems(), hasOwnWords) {
+	hasEditableWords := func(item *apiv1.ItemView) bool { return slices.ContainsFunc(item.Contributions, mayEdit) }
+	if slices.ContainsFunc(b.input.Session.GetItems(), hasEditableWords) {
 		links = append(links, b.Link("page/to-words", page+"/words"))
 	}
 	isOver := session.GetClosedAt() != nil || session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
@@ -161,13 +161,13 @@ func (b builder) acts() (links doc.Line) {
 	return links
 }
 
-// builder is a session on a page.
+// builder builds the sections of the minutes of one session.
 type builder struct {
 	doc.People
 	input Input
 }
 
-func (b builder) head() doc.Block {
+func (b builder) keyFacts() doc.Block {
 	session := b.input.Session.GetSession()
 	when := b.Moment(session.GetStartsAt())
 	if session.GetOpenedAt() != nil {
@@ -216,7 +216,7 @@ func (b builder) attendance() []doc.Block {
 
 	var lines []doc.Line
 	for _, seat := range seats {
-		lines = append(lines, b.seat(seat))
+		lines = append(lines, b.seatLine(seat))
 	}
 
 	var sides []doc.Line
@@ -251,7 +251,7 @@ func (b builder) leadChanges() []doc.Block {
 	return []doc.Block{doc.Bullets(lines)}
 }
 
-func (b builder) seat(participant *apiv1.ParticipantView) doc.Line {
+func (b builder) seatLine(participant *apiv1.ParticipantView) doc.Line {
 	line := doc.Plain(b.Name(participant.Participant))
 	for _, o := range participant.Offices {
 		line = line.Add(". " + b.Label(o))
@@ -290,9 +290,9 @@ func (b builder) agenda() []doc.Block {
 // speakingTime returns the speaking time by person and by side; nil if none was measured.
 func (b builder) speakingTime() *doc.Table {
 	table := b.Table("page/talk-caption", "page/who", "page/time", "page/contributions")
-	measured := false
+	anyMeasured := false
 	for _, talk := range b.input.Session.GetTalk() {
-		measured = measured || talk.Seconds > 0
+		anyMeasured = anyMeasured || talk.Seconds > 0
 		who := b.Subject(&apiv1.Judgement{Who: talk.Who})
 		if b.ByID[talk.Who] != nil {
 			who = b.Name(talk.Who)
@@ -300,7 +300,7 @@ func (b builder) speakingTime() *doc.Table {
 		table.AddRow(doc.Plain(who), doc.Plain(b.Duration(talk.Seconds)), doc.Number(talk.Contributions))
 	}
 
-	if !measured {
+	if !anyMeasured {
 		return nil
 	}
 

@@ -102,8 +102,8 @@ func downloadAs(extension string) site.Handler {
 	}
 }
 
-// exportMinutes serves the session as a minutes file, tavolo-minutes/1. The views omit what people did not consent to
-// have in it.
+// exportMinutes serves the session as a minutes file, tavolo-minutes/1. The views omit names and words whose owners
+// did not consent.
 func exportMinutes(r *site.Request) error {
 	export, err := rpc.ExportMinutes.Call(r.Context(), r.API, &apiv1.ExportMinutesRequest{
 		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: r.MinSequence(),

@@ -17,16 +17,17 @@ import (
 // The sources of an agenda item in minutes.
 
 // sources returns the questionnaires and focus groups that prepared an agenda item, with their results and replies.
-// Minutes are passed on, so they contain fewer numbers than the page of the questionnaire. What came after the end of
-// the session is not in its minutes.
+// Minutes are passed on, so they contain fewer numbers than the page of the questionnaire. They omit results and
+// replies from after the end of the session.
 func (b builder) sources(item *apiv1.ItemView) (blocks []doc.Block) {
 	end := b.input.Session.GetSession().GetClosedAt()
-	later := func(instant *timestamppb.Timestamp) bool { return end != nil && instant.AsTime().After(end.AsTime()) }
+	isAfterEnd := func(instant *timestamppb.Timestamp) bool { return end != nil && instant.AsTime().After(end.AsTime()) }
 
 	for _, view := range b.input.Sources {
-		linked := view.Item == item.Id ||
+		isLinked := view.Item == item.Id ||
 			slices.ContainsFunc(item.Sources, func(s *apiv1.ItemSource) bool { return s.Questionnaire == view.Id })
-		if !linked || view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || later(view.ClosesAt) {
+		isCancelled := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
+		if !isLinked || isCancelled || isAfterEnd(view.ClosesAt) {
 			continue
 		}
 
@@ -38,12 +39,13 @@ func (b builder) sources(item *apiv1.ItemView) (blocks []doc.Block) {
 		title := doc.Piece{Text: view.Title, Verbatim: true, Href: doc.QuestionnaireAddress(b.input.Workspace, view.Id)}
 		blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", title).Add(" – "+state)))
 		if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
-			blocks = append(blocks, sourceResult(b.Locale, view, !later(view.Reply.GetAt()))...)
+			blocks = append(blocks, sourceResult(b.Locale, view, !isAfterEnd(view.Reply.GetAt()))...)
 		}
 	}
 
 	for _, source := range item.Sources {
-		switch view := source.Stated; {
+		view := source.Stated
+		switch {
 		case view != nil:
 			line := b.Labelled("page/ask-source", decisions.SourceName(b.Locale, source, "")...)
 			line = line.Add(" – " + decisions.RespondentCount(b.Locale, source, view.Answered, view.Asked))
@@ -82,8 +84,8 @@ func sourceResult(loc doc.Locale, view *apiv1.QuestionnaireView, withReply bool)
 	return blocks
 }
 
-// mostChosen says in one sentence what most people answered. It has a number only if that exposes no respondent
-// outside the group either.
+// mostChosen names the most frequent answer to a question. It adds the count only if both the count and the rest are
+// large enough to expose no respondent.
 func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 	switch {
 	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED && question.Answered == 0:
@@ -94,7 +96,8 @@ func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 		return doc.Plain(" – " + loc.Say("page/ask-too-few"))
 	}
 
-	most, chosen := uint32(0), doc.Line(nil)
+	var topCount uint32
+	var topOptions doc.Line
 	for _, option := range question.Options {
 		people := option.People
 		if option.AlmostAll || option.Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
@@ -102,24 +105,25 @@ func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 		}
 
 		switch {
-		case people == 0 || people < most:
+		case people == 0 || people < topCount:
 			continue
-		case people > most:
-			most, chosen = people, nil
+		case people > topCount:
+			topCount, topOptions = people, nil
 		default:
-			chosen = chosen.Add(", ")
+			topOptions = topOptions.Add(", ")
 		}
 
-		chosen = append(chosen, doc.Piece{Text: questionnaires.OptionText(loc, question.Kind, option), Verbatim: true})
+		text := questionnaires.OptionText(loc, question.Kind, option)
+		topOptions = append(topOptions, doc.Piece{Text: text, Verbatim: true})
 	}
 
-	if len(chosen) == 0 { // texts, or no option that several people chose
+	if len(topOptions) == 0 { // texts, or no option that several people chose
 		return doc.Plain(" – " + loc.Say("page/ask-answered", "n", question.Answered))
 	}
 
-	line := append(doc.Plain(" – "+loc.Say("page/ask-most-chosen")+" "), chosen...)
-	if most >= disclosure.People && question.Answered >= disclosure.People+most {
-		line = line.Add(" (" + loc.Say("page/ask-people", "n", most, "all", question.Answered) + ")")
+	line := append(doc.Plain(" – "+loc.Say("page/ask-most-chosen")+" "), topOptions...)
+	if topCount >= disclosure.People && question.Answered >= disclosure.People+topCount {
+		line = line.Add(" (" + loc.Say("page/ask-people", "n", topCount, "all", question.Answered) + ")")
 	}
 
 	return line

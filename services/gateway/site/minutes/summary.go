@@ -19,7 +19,7 @@ func (b builder) summary() []doc.Block {
 	return slices.Concat(
 		[]doc.Block{b.Section("decided", "page/decided", b.decisions())}, b.tasks(),
 		b.OptionalList("open", "page/stays-open", b.openQuestions()),
-		[]doc.Block{b.Section("next", "page/next-session", b.next())},
+		[]doc.Block{b.Section("next", "page/next-session", b.nextSession())},
 	)
 }
 
@@ -103,8 +103,8 @@ func (b builder) tasks() []doc.Block {
 	return []doc.Block{b.Section("tasks", "page/tasks", b.BulletsOr(lines, "page/no-tasks"))}
 }
 
-// taskOwner returns the name of a task's owner, or a few words if the minutes do not name the person. A short id would
-// not look like a person.
+// taskOwner returns the name of a task's owner. If the minutes would show only their short id, which readers would not
+// take for a person, it returns a placeholder.
 func (b builder) taskOwner(id string) string {
 	if participant := b.ByID[id]; participant != nil && !participant.Forgotten && participant.Ref != "" &&
 		b.Name(id) == typed.Own(participant.Ref) {
@@ -117,11 +117,12 @@ func (b builder) taskOwner(id string) string {
 // call it "not reached" only if the session is closed and recorded its progress
 // through the agenda. Otherwise people may have discussed the item without notes.
 func (b builder) emptyItemText(item *apiv1.ItemView) string {
-	reached := func(item *apiv1.ItemView) bool { return item.ReachedAt != nil }
-	switch s := b.input.Session; {
-	case reached(item):
+	wasReached := func(item *apiv1.ItemView) bool { return item.ReachedAt != nil }
+	session := b.input.Session
+	switch {
+	case wasReached(item):
 		return b.Say("page/reached", "time", doc.FormatClock(item.ReachedAt))
-	case s.GetSession().GetClosedAt() != nil && slices.ContainsFunc(s.GetItems(), reached):
+	case session.GetSession().GetClosedAt() != nil && slices.ContainsFunc(session.GetItems(), wasReached):
 		return b.Say("page/not-reached")
 	}
 
@@ -131,16 +132,16 @@ func (b builder) emptyItemText(item *apiv1.ItemView) string {
 // openQuestions lists questions without a result, and items without contributions and decisions.
 func (b builder) openQuestions() (lines []doc.Line) {
 	for _, item := range b.input.Session.GetItems() {
-		empty := len(item.Decisions) == 0 && len(item.Contributions) == 0 && item.EarlierContributions == 0
-		if empty && item.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
+		isEmpty := len(item.Decisions) == 0 && len(item.Contributions) == 0 && item.EarlierContributions == 0
+		if isEmpty && item.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
 			lines = append(lines, doc.OwnWords(item.Title).Add(" – "+b.emptyItemText(item)))
 		}
 
 		for _, decision := range item.Decisions {
-			repeated := slices.ContainsFunc(item.Decisions, func(other *apiv1.DecisionView) bool {
+			isRepeated := slices.ContainsFunc(item.Decisions, func(other *apiv1.DecisionView) bool {
 				return other.Repeats == decision.Id
 			})
-			if hasResult(decision) || repeated || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
+			if hasResult(decision) || isRepeated || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
 				continue
 			}
 
@@ -165,13 +166,13 @@ func (b builder) openQuestions() (lines []doc.Line) {
 	return lines
 }
 
-// next returns the next planned session after this one.
-func (b builder) next() doc.Block {
+// nextSession returns the next planned session after this one.
+func (b builder) nextSession() doc.Block {
 	start := doc.SessionStart(b.input.Session.GetSession())
 	var next *apiv1.SessionSummary
 	for _, session := range b.input.Initiative.GetSessions() {
-		later := session.StartsAt != nil && (start == nil || session.StartsAt.AsTime().After(start.AsTime()))
-		if !later || session.Forgotten || session.Phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
+		isLater := session.StartsAt != nil && (start == nil || session.StartsAt.AsTime().After(start.AsTime()))
+		if !isLater || session.Forgotten || session.Phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
 			continue
 		}
 		if next == nil || session.StartsAt.AsTime().Before(next.StartsAt.AsTime()) {

@@ -13,9 +13,8 @@ import (
 
 // The instructions for the feeds, for associations that have never used one. They are public.
 
-// feedsPage builds the page. base is the address of this server, and readers
-// that of its NATS, or "" if it is not accessible.
-func feedsPage(loc doc.Locale, base, readers string) doc.Document {
+// feedsPage builds the page. base is the URL of this server. natsURL is "" if feed readers cannot reach NATS.
+func feedsPage(loc doc.Locale, base, natsURL string) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: loc.Plain("page/feeds"),
 		Actions: doc.Line{
@@ -31,10 +30,10 @@ func feedsPage(loc doc.Locale, base, readers string) doc.Document {
 
 	paragraph := loc.Paragraph
 	overNATS := []doc.Block{paragraph("page/feeds-nats-closed")}
-	if readers != "" { // any user name works, except those of services
+	if natsURL != "" { // any user name works, except those of services
 		// --password= allows tokens that begin with a dash. A request lasts
 		// up to 30 s and ends with an empty message.
-		nats := "nats --server " + readers + ` --user association --password="$TOKEN" --inbox-prefix "feed.$ID" --timeout 40s`
+		nats := "nats --server " + natsURL + ` --user association --password="$TOKEN" --inbox-prefix "feed.$ID" --timeout 40s`
 		overNATS = []doc.Block{paragraph("page/feeds-nats"), copyable("nats-id", "ID=..."),
 			copyable("nats", nats+` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`),
 			paragraph("page/feeds-nats-again")}
@@ -99,7 +98,8 @@ func reachableNATS(readersURL, base string) string {
 		return ""
 	}
 
-	switch host := address.Hostname(); {
+	host := address.Hostname()
+	switch {
 	case host == "":
 		address.Host = net.JoinHostPort(server.Hostname(), address.Port())
 	case access.IsLoopback(host) && !access.IsLoopback(server.Hostname()): // the client is on another machine

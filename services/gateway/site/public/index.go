@@ -16,8 +16,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// indexPage lists what can be read without JavaScript: the minutes of every session and the page of every decision, by
-// initiative. With titlesOnly set, it lists only the initiatives, each with a link to its own index.
+// indexPage lists the pages that work without JavaScript, by initiative: the minutes of every session and the page of
+// every decision. With titlesOnly set, it lists only the initiatives, each with a link to its own index.
 func indexPage(
 	loc doc.Locale, workspaces []*apiv1.WorkspaceView, initiatives map[string][]*apiv1.InitiativeView, titlesOnly bool,
 ) doc.Document {
@@ -25,7 +25,8 @@ func indexPage(
 	for _, department := range workspaces {
 		var blocks []doc.Block
 		for _, group := range initiatives[department.Id] {
-			id, title := department.Id+"-"+group.GetInitiative().GetId(), doc.OwnWords(group.GetInitiative().GetTitle())
+			id := department.Id + "-" + group.GetInitiative().GetId()
+			title := doc.OwnWords(group.GetInitiative().GetTitle())
 			blocks = append(blocks, doc.NewSection(id, title, groupIndex(loc, department.Id, group)...))
 		}
 
@@ -100,11 +101,11 @@ func showIndex(r *site.Request) error {
 		})
 	}
 
-	count := 0
+	initiativeCount := 0
 	for _, department := range departments {
-		count += len(department.Initiatives)
+		initiativeCount += len(department.Initiatives)
 	}
-	if count > maxFullInitiatives {
+	if initiativeCount > maxFullInitiatives {
 		return r.Show(http.StatusOK, indexPage(r.Locale(), departments, nil, true))
 	}
 

@@ -47,7 +47,7 @@ func decisionsPage(
 		loc.Link("page/open-public-all", "/public"), loc.Link("page/feeds", "#follow"),
 		loc.Link("page/feeds-program", "/feeds"),
 	}
-	data := "/open-data/" + department.Id + "/download"
+	downloadPath := "/open-data/" + department.Id + "/download"
 
 	for _, group := range initiatives {
 		var lines []doc.Line
@@ -70,7 +70,8 @@ func decisionsPage(
 
 	document.Feed = "/public/" + department.Id + "/feed.atom"
 	downloads := []doc.Line{
-		{loc.Link("page/open-public-data-zip", data)}, {loc.Link("page/open-public-data-votes", data+"?format=popolo")},
+		{loc.Link("page/open-public-data-zip", downloadPath)},
+		{loc.Link("page/open-public-data-votes", downloadPath+"?format=popolo")},
 	}
 	document.Add(
 		loc.Section("follow", "page/feeds", publicFeedLinks(loc, base, "/public/"+department.Id)...),
@@ -84,8 +85,7 @@ func departmentName(department *apiv1.WorkspaceView) string {
 	return cmp.Or(department.Name, department.Id)
 }
 
-// showPublicDecisions lists what anyone may read: the departments with public decisions, or the decisions of the
-// department in the path.
+// showPublicDecisions lists the departments with public decisions or, if the path names one, its public decisions.
 func showPublicDecisions(r *site.Request) error {
 	list, err := rpc.ListWorkspaces.Unredacted(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
 	if err != nil {

@@ -62,5 +62,5 @@ func cookieLanguage(r *site.Request) string {
 // Safari on a Mac counts too.
 func isIOS(userAgent string) bool {
 	mentions := func(word string) bool { return strings.Contains(userAgent, word) }
-	return mentions("iPhone") || mentions("iPad") || mentions("Macintosh") && mentions("Version/")
+	return mentions("iPhone") || mentions("iPad") || (mentions("Macintosh") && mentions("Version/"))
 }

@@ -22,7 +22,7 @@ const (
 // newsPage builds the page behind a link in a notice. It does not reveal the recipient.
 func newsPage(loc doc.Locale, linkValid, confirmed, stopped bool) forms.Page {
 	page := forms.Page{Kind: "Tavolo", Title: loc.Say("page/news")}
-	add := func(act, button string) {
+	addButton := func(act, button string) {
 		page.Forms = append(page.Forms, forms.Form{Act: act, Button: loc.Say(button)})
 	}
 	switch {
@@ -32,11 +32,11 @@ func newsPage(loc doc.Locale, linkValid, confirmed, stopped bool) forms.Page {
 		page.Notes = []string{loc.Say("page/news-gone")}
 	case !confirmed:
 		page.Notes = []string{loc.Say("page/news-confirm")}
-		add(actConfirmNews, "page/news-confirm-yes")
-		add(actStopNews, "page/news-confirm-no")
+		addButton(actConfirmNews, "page/news-confirm-yes")
+		addButton(actStopNews, "page/news-confirm-no")
 	default:
 		page.Notes = []string{loc.Say("page/news-on")}
-		add(actStopNews, "page/news-stop-yes")
+		addButton(actStopNews, "page/news-stop-yes")
 	}
 
 	return page

@@ -46,7 +46,7 @@ type Input struct {
 func departmentReport(loc doc.Locale, input Input) doc.Document {
 	builder := report{loc, input}
 	document := doc.Document{
-		Kind: builder.kind("page/report"), Title: doc.OwnWords(export.DepartmentName(input.Workspace)),
+		Kind: builder.kindLine("page/report"), Title: doc.OwnWords(export.DepartmentName(input.Workspace)),
 	}
 	document.Add(builder.replacementNotices()...)
 
@@ -73,9 +73,9 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 	return document
 }
 
-// kind returns the line above the title: without period, group and filter the figures could be misread.
-func (r report) kind(what string) string {
-	parts := []string{r.Say(what), r.period(), r.Users(r.input.Who), r.filterText()}
+// kindLine returns the line above the title. It names period, group and filter, without which the figures mislead.
+func (r report) kindLine(kindKey string) string {
+	parts := []string{r.Say(kindKey), r.period(), r.Users(r.input.Who), r.filterText()}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " · ")
 }
 
@@ -149,7 +149,7 @@ type report struct {
 
 func (r report) period() string { return r.DayRange(r.input.From, r.input.To) }
 
-func (r report) parts(row *apiv1.LedgerRow) (parts []doc.Part) {
+func (r report) roleParts(row *apiv1.LedgerRow) (parts []doc.Part) {
 	for _, code := range doc.RoleOrder {
 		parts = append(parts, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(row.GetDistribution()[code])})
 	}
@@ -157,25 +157,25 @@ func (r report) parts(row *apiv1.LedgerRow) (parts []doc.Part) {
 }
 
 func (r report) chart(bars ...doc.Bar) doc.Block {
-	return doc.Block{Chart: &doc.Chart{Bars: bars, Key: r.parts(nil)}}
+	return doc.Block{Chart: &doc.Chart{Bars: bars, Key: r.roleParts(nil)}}
 }
 
-// role begins the report: one sentence, the bar and its counts. Everything else about it is in roleDetails.
+// role returns the opening of the report: one sentence and a bar with its counts. roleDetails has the rest.
 func (r report) role() []doc.Block {
 	row := r.input.Department
-	first := r.Notice("page/report-too-few")
+	headline := r.Notice("page/report-too-few")
 	if !row.GetTooFew() {
-		first = doc.Paragraph(doc.Line{{Text: r.Say(medianTexts[cmp.Or(row.GetRole(), "other")]), Strong: true}})
+		headline = doc.Paragraph(doc.Line{{Text: r.Say(medianTexts[cmp.Or(row.GetRole(), "other")]), Strong: true}})
 	}
 
-	blocks := []doc.Block{first}
+	blocks := []doc.Block{headline}
 	if row.GetIncluded() > 0 {
-		counted := r.chart(doc.NewBar("", r.parts(row)...))
-		counted.Chart.Key = r.parts(row)
-		for i, p := range counted.Chart.Key {
-			counted.Chart.Key[i].Name = p.Name + ": " + doc.Itoa(p.Value)
+		countChart := r.chart(doc.NewBar("", r.roleParts(row)...))
+		countChart.Chart.Key = r.roleParts(row)
+		for i, p := range countChart.Chart.Key {
+			countChart.Chart.Key[i].Name = p.Name + ": " + doc.Itoa(p.Value)
 		}
-		blocks = append(blocks, counted)
+		blocks = append(blocks, countChart)
 	}
 
 	if row.GetMissing() > 0 && row.GetLowest() != "" {
@@ -186,8 +186,8 @@ func (r report) role() []doc.Block {
 	return blocks
 }
 
-// roleDetails returns what the role is based on: the shares with their intervals, the best and the worst decision, the
-// excluded decisions, and the other definition of users.
+// roleDetails returns the evidence for the role: the shares with their intervals, the best and the worst decision, the
+// excluded decisions, and the role under the other definition of users.
 func (r report) roleDetails() []doc.Block {
 	ledgerRow := r.input.Department
 	basis := r.Say("page/report-stands-on", "n", ledgerRow.GetIncluded())
@@ -269,10 +269,12 @@ func (r report) extremeRole(code, decision string) []doc.Line {
 		return nil
 	}
 	_, id, _ := strings.Cut(decision, "/")
-	return []doc.Line{{{Text: r.Say("role/"+code) + ": "}, {Text: r.question(id), Href: r.href(id)}}}
+	return []doc.Line{{{Text: r.Say("role/"+code) + ": "}, {Text: r.question(id), Href: r.decisionAddress(id)}}}
 }
 
-func (r report) href(id string) string { return doc.DecisionAddress(r.input.Workspace.GetId(), id) }
+func (r report) decisionAddress(id string) string {
+	return doc.DecisionAddress(r.input.Workspace.GetId(), id)
+}
 
 // question returns the question of a decision, or its id if it has none.
 func (r report) question(id string) string {
@@ -315,7 +317,7 @@ func (r report) trend() []doc.Block {
 	var bars []doc.Bar
 	for _, ledgerRow := range r.input.Quarters {
 		name := r.quarter(ledgerRow.Key)
-		bars = append(bars, doc.NewBar(name, r.parts(ledgerRow)...))
+		bars = append(bars, doc.NewBar(name, r.roleParts(ledgerRow)...))
 		row := []doc.Line{doc.Plain(name), doc.Number(ledgerRow.Included)}
 		for _, code := range doc.RoleOrder {
 			row = append(row, doc.Number(ledgerRow.Distribution[code]))
@@ -370,7 +372,7 @@ func (r report) findings() []doc.Block {
 func (r report) findingLine(finding *apiv1.FindingView) doc.Line {
 	line := doc.Plain(r.Date(finding.At))
 	for _, decision := range finding.Decisions {
-		line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: r.question(decision), Href: r.href(decision)})
+		line = line.Add(" – ", doc.Piece{Text: r.question(decision), Href: r.decisionAddress(decision)})
 	}
 
 	if len(finding.Decisions) == 0 {
@@ -391,7 +393,8 @@ func (r report) decisions() []doc.Block {
 	for _, decision := range r.input.Decisions {
 		id := doc.FullID(decision)
 		row := []doc.Line{
-			{{Text: r.question(id), Href: r.href(id)}}, doc.Plain(r.Date(decision.ClosedAt)), r.ListedOutcome(decision),
+			{{Text: r.question(id), Href: r.decisionAddress(id)}}, doc.Plain(r.Date(decision.ClosedAt)),
+			r.ListedOutcome(decision),
 		}
 		var judgement *apiv1.Judgement
 		for _, candidate := range decision.Roles {
@@ -414,7 +417,7 @@ func (r report) decisions() []doc.Block {
 
 func (r report) method() []doc.Block { return append(r.roleDetails(), r.methodNotes()...) }
 
-// methodNotes says how the figures come about and which part of the record they cover.
+// methodNotes explains how the figures are computed and which part of the record they cover.
 func (r report) methodNotes() []doc.Block {
 	input := r.input
 	lines := r.Lines(

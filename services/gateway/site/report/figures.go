@@ -14,7 +14,7 @@ func (r report) shareText(s *apiv1.TableShare) string {
 	return r.Say("page/strength-of", "n", s.N, "all", s.Of, "percent", r.percent(s))
 }
 
-func (r report) number(v float64, digits int) string {
+func (r report) formatNumber(v float64, digits int) string {
 	return r.Decimals(strconv.FormatFloat(v, 'f', digits, 64))
 }
 
@@ -26,7 +26,7 @@ func (r report) strength() []doc.Block {
 		if decisions == 0 {
 			return r.Say("page/strength-nothing")
 		}
-		return r.Say("page/strength-over", "value", r.number(value, digits), "n", decisions)
+		return r.Say("page/strength-over", "value", r.formatNumber(value, digits), "n", decisions)
 	}
 
 	conditional := r.Say("page/strength-needs-five", "n", figures.GetConditionalSuccess().GetOf())
@@ -37,46 +37,46 @@ func (r report) strength() []doc.Block {
 
 	voice := r.Say("page/strength-nothing")
 	if figures != nil && figures.Voice != nil {
-		voice = r.number(figures.GetVoice(), 2)
+		voice = r.formatNumber(figures.GetVoice(), 2)
 	}
 
 	valueOrNone := func(value float64, digits int, cases uint32) string {
 		if cases == 0 {
 			return r.Say("page/strength-nothing")
 		}
-		return r.number(value, digits)
+		return r.formatNumber(value, digits)
 	}
 
 	pivotal := r.shareText(figures.GetPivotal())
-	margin := overDecisions(figures.GetMedianMargin(), -1, figures.GetWithMargin())
+	const asManyAsNeeded = -1 // decimals
+	margin := overDecisions(figures.GetMedianMargin(), asManyAsNeeded, figures.GetWithMargin())
 	if figures.GetBallotsWithheld() {
 		pivotal = r.Say("page/strength-withheld")
 		margin = pivotal
 	}
 
 	table := r.Table("page/strength-caption", "page/strength-measure", "page/strength-value", "page/strength-what")
-	add := func(nameKey, explanationKey, value string) {
+	addRow := func(nameKey, explanationKey, value string) {
 		table.AddRow(r.Plain(nameKey), doc.Plain(value), r.Plain(explanationKey))
 	}
 
 	power := overDecisions(figures.GetMedianPower()*100, 0, figures.GetWithPower())
 	gini := valueOrNone(figures.GetGini(), 2, figures.GetSeconds().GetOf())
 	days := valueOrNone(figures.GetMedianDays(), 1, figures.GetAnswered().GetN())
-	add("page/strength-power", "page/strength-power-means", power)
-	add("page/strength-pivotal", "page/strength-pivotal-means", pivotal)
-	add("page/strength-margin", "page/strength-margin-means", margin)
-	add("page/strength-conditional", "page/strength-conditional-means", conditional)
-	add("page/strength-agenda", "page/strength-agenda-means", r.shareText(figures.GetAgenda()))
-	add("page/strength-refused", "page/strength-refused-means", r.shareText(figures.GetRefused()))
-	add("page/strength-voice", "page/strength-voice-means", voice)
-	add("page/strength-gini", "page/strength-gini-means", gini)
-	add("page/strength-answered", "page/strength-answered-means", r.shareText(figures.GetAnswered()))
-	add("page/strength-days", "page/strength-days-means", days)
-	add("page/strength-changed", "page/strength-changed-means", r.shareText(figures.GetChanged()))
-	add("page/strength-implemented", "page/strength-implemented-means", r.shareText(figures.GetImplemented()))
-	add(
-		"page/strength-delay", "page/strength-delay-means", valueOrNone(figures.GetMedianDelay(), 1, figures.GetWithDate()),
-	)
+	delay := valueOrNone(figures.GetMedianDelay(), 1, figures.GetWithDate())
+	addRow("page/strength-power", "page/strength-power-means", power)
+	addRow("page/strength-pivotal", "page/strength-pivotal-means", pivotal)
+	addRow("page/strength-margin", "page/strength-margin-means", margin)
+	addRow("page/strength-conditional", "page/strength-conditional-means", conditional)
+	addRow("page/strength-agenda", "page/strength-agenda-means", r.shareText(figures.GetAgenda()))
+	addRow("page/strength-refused", "page/strength-refused-means", r.shareText(figures.GetRefused()))
+	addRow("page/strength-voice", "page/strength-voice-means", voice)
+	addRow("page/strength-gini", "page/strength-gini-means", gini)
+	addRow("page/strength-answered", "page/strength-answered-means", r.shareText(figures.GetAnswered()))
+	addRow("page/strength-days", "page/strength-days-means", days)
+	addRow("page/strength-changed", "page/strength-changed-means", r.shareText(figures.GetChanged()))
+	addRow("page/strength-implemented", "page/strength-implemented-means", r.shareText(figures.GetImplemented()))
+	addRow("page/strength-delay", "page/strength-delay-means", delay)
 
 	return []doc.Block{r.Paragraph("page/strength-intro"), {Table: table}}
 }

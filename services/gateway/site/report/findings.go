@@ -8,7 +8,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// maxActions is the number of things to act on that a first page names.
+// maxActions is the maximum number of recommended actions on the first page of a report.
 const maxActions = 3
 
 // findingKind is a kind of finding, with how often and in how many departments it was found.
@@ -31,8 +31,8 @@ func findingKinds(counts []*apiv1.FindingCount) (kinds []findingKind) {
 	return kinds
 }
 
-// commonFindings returns the kinds of findings that most departments share; among equals those found most often, then
-// the weightiest, which the counts list first.
+// commonFindings returns the maxActions kinds of findings that occur in most departments. Ties go to the kind found
+// most often, and then to the more serious one, which counts lists first.
 func commonFindings(counts []*apiv1.FindingCount) []findingKind {
 	kinds := findingKinds(counts)
 	slices.SortStableFunc(kinds, func(a, b findingKind) int {
@@ -42,7 +42,7 @@ func commonFindings(counts []*apiv1.FindingCount) []findingKind {
 	return kinds[:min(maxActions, len(kinds))]
 }
 
-// actionsSection lists what the first page asks its readers to do, each with a link to its evidence.
+// actionsSection lists the recommended actions, each with a link to its findings.
 func (r report) actionsSection(counts []*apiv1.FindingCount, href func(code string) string) doc.Block {
 	var lines []doc.Line
 	for _, kind := range commonFindings(counts) {
@@ -64,8 +64,8 @@ func (r report) actionsSection(counts []*apiv1.FindingCount, href func(code stri
 }
 
 // countByKind counts the findings of one department by kind.
-func countByKind(found []*apiv1.FindingView) (counts []*apiv1.FindingCount) {
-	for _, f := range found {
+func countByKind(findings []*apiv1.FindingView) (counts []*apiv1.FindingCount) {
+	for _, f := range findings {
 		i := slices.IndexFunc(counts, func(c *apiv1.FindingCount) bool { return c.Code == f.Code })
 		if i < 0 {
 			i = len(counts)

@@ -68,7 +68,7 @@ func onlyRow(ledger *apiv1.ListRoleLedgerResponse) *apiv1.LedgerRow {
 	return ledger.Rows[0]
 }
 
-// setHeadline takes the first response of a report, and fixes the instant of all further queries to its own.
+// setHeadline stores the first response of a report, and pins all further queries to the instant of that response.
 func (in *Input) setHeadline(ledger *apiv1.ListRoleLedgerResponse) {
 	in.Department, in.Rules = onlyRow(ledger), ledger.Rules
 	in.AsOf, in.KnownAt = ledger.AsOf, ledger.KnownAt
@@ -96,7 +96,8 @@ func loadDepartment(r *site.Request) (doc.Document, string, error) {
 
 // loadEvidence queries the figures, findings and decisions of the department in the path.
 func (in *Input) loadEvidence(r *site.Request) error {
-	ctx, workspace, filter, period := r.Context(), r.Workspace(), in.Filter, in.Filter.Period
+	ctx, workspace := r.Context(), r.Workspace()
+	filter, period := in.Filter, in.Filter.Period
 
 	department, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
 	if err != nil {

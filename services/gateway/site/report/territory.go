@@ -15,8 +15,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// The report of a region, a macro area or the country. Its first page has one sentence, the departments beside those of
-// the survey, and what to act on. Lists and methods are annexes. It shares its parts with the report of a department.
+// The report of a region, a macro area or the country. Its first page has a headline, a comparison with the survey, and
+// recommended actions. Lists and methods are annexes. It shares its parts with the report of a department.
 
 // TerritoryInput is the data for the report of a territory. All of it is read at the same instant.
 type TerritoryInput struct {
@@ -44,8 +44,8 @@ type territoryReport struct {
 
 // buildTerritoryReport builds the report of a territory.
 func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
-	builder := territoryReport{report{loc, input.Input}, input}
-	document := doc.Document{Kind: builder.kind("page/territory-report"), Title: doc.Plain(input.Name)}
+	builder := territoryReport{report: report{loc, input.Input}, input: input}
+	document := doc.Document{Kind: builder.kindLine("page/territory-report"), Title: doc.Plain(input.Name)}
 	document.Blocks = append([]doc.Block{builder.headline()}, builder.receivedDepartments()...)
 	document.Add(
 		builder.surveySection(),
@@ -99,7 +99,7 @@ var territoryMedians = map[string]string{
 	"none": "page/territory-median-none", "other": "page/territory-median-other",
 }
 
-// headline begins the report.
+// headline returns the first sentence of the report, which states the median role.
 func (r territoryReport) headline() doc.Block {
 	total := r.input.Department
 	if total.GetIncluded() == 0 {
@@ -173,8 +173,8 @@ func (r territoryReport) receivedDepartments() (blocks []doc.Block) {
 		}})
 	}
 
-	if left := r.input.ReceivedLeftOut; left > 0 {
-		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", left))
+	if omittedCount := r.input.ReceivedLeftOut; omittedCount > 0 {
+		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", omittedCount))
 	}
 
 	return blocks
@@ -207,16 +207,18 @@ func (r report) signedPoints(points string) string {
 	return "+" + r.Decimals(points)
 }
 
-// shares is the table of shares by region, area and quarter; each number leads to its decisions.
+// shares returns the table of shares by region, area and quarter. Each number links to its decisions.
 func (r territoryReport) shares() []doc.Block {
 	table := r.roleCountTable("page/territory-shares-caption", "page/territory-group", "page/report-n")
 	for _, group := range r.input.Shares {
 		if group.By == "region" && strings.HasPrefix(r.input.Place, "region/") {
 			continue // the territory is this region
 		}
-		row := []doc.Line{doc.Plain(r.groupName(group)), r.count(group.Included, r.decisionsAddress(group, "counted"), "")}
+		included := r.countLink(group.Included, r.decisionsAddress(group, "counted"), "")
+		row := []doc.Line{doc.Plain(r.groupName(group)), included}
 		for _, share := range group.Shares {
-			count := r.count(share.GetShare().GetN(), r.decisionsAddress(group, share.Role), " ("+r.percent(share.Share)+")")
+			percent := " (" + r.percent(share.Share) + ")"
+			count := r.countLink(share.GetShare().GetN(), r.decisionsAddress(group, share.Role), percent)
 			row = append(row, count.Add(", "+r.interval(share.Interval)))
 		}
 		table.Rows = append(table.Rows, row)
@@ -225,18 +227,18 @@ func (r territoryReport) shares() []doc.Block {
 	return []doc.Block{{Table: table}, r.Note("page/territory-shares-how")}
 }
 
-// count is a number that leads to what it counts.
-func (r territoryReport) count(count uint32, href, more string) doc.Line {
+// countLink returns count and suffix as a link to the counted decisions, or as plain text if count is 0.
+func (r territoryReport) countLink(count uint32, href, suffix string) doc.Line {
 	if count == 0 {
 		href = ""
 	}
-	return doc.Line{{Text: doc.Itoa(count) + more, Href: href}}
+	return doc.Line{{Text: doc.Itoa(count) + suffix, Href: href}}
 }
 
 func (r territoryReport) groupName(group *apiv1.ShareGroup) string {
 	switch group.By {
 	case "region":
-		return r.region(group.Key)
+		return r.regionName(group.Key)
 	case "area":
 		if name := r.Label(eventv1.Area(eventv1.Area_value[group.Key])); name != "" {
 			return name
@@ -249,7 +251,7 @@ func (r territoryReport) groupName(group *apiv1.ShareGroup) string {
 	return r.Say("page/territory-all")
 }
 
-func (r report) region(code string) string {
+func (r report) regionName(code string) string {
 	found, ok := territory.Find(code)
 	if !ok {
 		return r.Say("page/territory-region-unknown")
@@ -350,7 +352,7 @@ func (r territoryReport) findings() []doc.Block {
 	return []doc.Block{r.Paragraph("page/report-findings-what"), {Table: table}}
 }
 
-// method says how the figures come about, and what they leave out.
+// method explains how the figures are computed, and which decisions and departments they exclude.
 func (r territoryReport) method() []doc.Block {
 	excluded := map[string]uint32{}
 	for _, d := range r.input.Rows {
@@ -360,8 +362,8 @@ func (r territoryReport) method() []doc.Block {
 	}
 
 	var blocks []doc.Block
-	if few := r.input.Department.GetExcluded()["too_few"]; few > 0 {
-		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", few))
+	if tooFewCount := r.input.Department.GetExcluded()["too_few"]; tooFewCount > 0 {
+		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", tooFewCount))
 	}
 
 	blocks = append(blocks, doc.Paragraph(doc.Plain(r.Say("page/territory-method")+" "+r.Say("page/territory-act-how"))))
@@ -372,9 +374,11 @@ func (r territoryReport) method() []doc.Block {
 // FirstPage returns the first page of the report of a department, with its role beside the survey.
 func FirstPage(loc doc.Locale, input Input, table3 *apiv1.GetTable3Response) doc.Document {
 	document := departmentReport(loc, input)
-	act := slices.IndexFunc(document.Blocks, func(b doc.Block) bool { return b.Section != nil && b.Section.ID == "act" })
-	t := territoryReport{report{loc, input}, TerritoryInput{Input: input, Table3: table3}}
-	document.Blocks = slices.Insert(document.Blocks[:act+1], act, t.surveySection())
+	isActions := func(b doc.Block) bool { return b.Section != nil && b.Section.ID == "act" }
+	actionsIndex := slices.IndexFunc(document.Blocks, isActions)
+	builder := territoryReport{report: report{loc, input}, input: TerritoryInput{Input: input, Table3: table3}}
+	// Drop everything after the actions, and put the survey before them.
+	document.Blocks = slices.Insert(document.Blocks[:actionsIndex+1], actionsIndex, builder.surveySection())
 	return document
 }
 
