@@ -25,7 +25,7 @@ var (
 	latencySamples   = 300 // per round: commands that are timed until the view shows them
 )
 
-const clients = 64
+const concurrentClients = 64
 
 // benchWorkspace is the workspace of benchmarks that need no meeting.
 const benchWorkspace = "bench"
@@ -40,7 +40,7 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 
 	send := func(cmd *commandv1.Command) (uint64, error) {
 		cmd.Id = NewCommandID()
-		return record(ctx, nc, benchWorkspace, cmd)
+		return recordCommand(ctx, nc, benchWorkspace, cmd)
 	}
 
 	for _, body := range []proto.Message{
@@ -80,7 +80,7 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 
 		oneRate = append(oneRate, float64(singleAppends)/time.Since(start).Seconds())
 
-		rate, err := manyClients(send, nextSession)
+		rate, err := measureConcurrentRate(send, nextSession)
 		if err != nil {
 			return nil, err
 		}
@@ -101,7 +101,8 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 			visible = append(visible, millisecondsSince(start))
 		}
 
-		visibleP50, visibleP99 = append(visibleP50, median(visible)), append(visibleP99, percentile(visible, 0.99))
+		visibleP50 = append(visibleP50, median(visible))
+		visibleP99 = append(visibleP99, percentile(visible, 0.99))
 
 		took, err = appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencySamples)
 		if err != nil {
@@ -112,15 +113,15 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 	}
 
 	return []Figure{
-		besideFloor(
+		compareToFloor(
 			"commands acknowledged and synced, one client", "/s", ">= 0.9 of the floor", "floor: append and fsync of a file",
 			floorRate, oneRate,
 		),
-		besideFloor(
-			fmt.Sprintf("commands acknowledged and synced, %d clients", clients), "/s", ">= 3 x the floor", "", floorRate,
-			manyRate,
+		compareToFloor(
+			fmt.Sprintf("commands acknowledged and synced, %d clients", concurrentClients), "/s", ">= 3 x the floor", "",
+			floorRate, manyRate,
 		),
-		besideFloor(
+		compareToFloor(
 			"command to visible in the view, p50", "ms", "<= 2 x the floor",
 			fmt.Sprintf(
 				"floor: append and fsync; on a disk of any speed it is about that and %.1f ms",
@@ -128,8 +129,8 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 			),
 			floorLatency, visibleP50,
 		),
-		besideFloor("command to visible in the view, p99", "ms", "< 2 ms", "", floorLatency, visibleP99),
-		besideFloor(
+		compareToFloor("command to visible in the view, p99", "ms", "< 2 ms", "", floorLatency, visibleP99),
+		compareToFloor(
 			"the libraries alone: commit to row, p50", "ms", "", "append to the log, read it, insert it; no command or query",
 			floorLatency, libraries,
 		),
@@ -174,10 +175,11 @@ func appendAndSync(name string, n int) ([]float64, error) {
 	return took, nil
 }
 
-func manyClients(
+// measureConcurrentRate sends commands from many clients at once, and returns the commands per second.
+func measureConcurrentRate(
 	send func(*commandv1.Command) (uint64, error), nextSession func() *commandv1.Command,
 ) (float64, error) {
-	commands := make([][]*commandv1.Command, clients)
+	commands := make([][]*commandv1.Command, concurrentClients)
 	for i := range commands {
 		for range appendsPerClient {
 			commands[i] = append(commands[i], nextSession())
@@ -185,7 +187,7 @@ func manyClients(
 	}
 
 	start := time.Now()
-	err := inParallel(clients, clients, func(client int) error {
+	err := inParallel(concurrentClients, concurrentClients, func(client int) error {
 		for _, c := range commands[client] {
 			if _, err := send(c); err != nil {
 				return err
@@ -194,5 +196,5 @@ func manyClients(
 		return nil
 	})
 
-	return float64(clients*appendsPerClient) / time.Since(start).Seconds(), err
+	return float64(concurrentClients*appendsPerClient) / time.Since(start).Seconds(), err
 }

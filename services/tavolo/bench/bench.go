@@ -84,40 +84,45 @@ func onNode(
 	}
 }
 
-// inParallel calls do for the indexes below n, so many at once, and returns the error of the first that failed.
-func inParallel(n, atOnce int, do func(i int) error) error {
-	failed := make([]error, n)
-	var taken atomic.Int64
+// inParallel calls do for each index below n, on the given number of workers. It returns the error of the lowest index.
+func inParallel(n, workers int, do func(i int) error) error {
+	errs := make([]error, n)
+	var counter atomic.Int64
+	nextIndex := func() int { return int(counter.Add(1)) - 1 }
+
 	var working sync.WaitGroup
-	for range atOnce {
+	for range workers {
 		working.Go(func() {
-			for i := int(taken.Add(1)) - 1; i < n; i = int(taken.Add(1)) - 1 {
-				failed[i] = do(i)
+			for i := nextIndex(); i < n; i = nextIndex() {
+				errs[i] = do(i)
 			}
 		})
 	}
 
 	working.Wait()
-	return cmp.Or(failed...)
+	return cmp.Or(errs...)
 }
 
 // useSmallestSizes reduces every benchmark to the least work that still exercises it.
 func useSmallestSizes() {
 	singleAppends, appendsPerClient, latencySamples = 5, 1, 5
-	projected = 500
-	ledgerDecisions, ledgerQuestions, exportDecisions = 2000, 2, exportDepartments*sample.LeastPerDepartment
-	votersFew, votersMany, ballotsEach = 4, 8, 8
-	rooms, ballotLimit, votesInRoom = []int{5, 10}, 5, 1
-	screens, results = 5, 1
-	MeetingSizes, resultScreens = []MeetingSize{{"a small meeting", 5, 2, 4, 1}}, 5
+	replayCommits = 500
+	ledgerDecisions, ledgerQueries = 2000, 2
+	exportDecisions = exportDepartments * sample.LeastPerDepartment
+	smallRoomVoters, largeRoomVoters, ballotsPerRound = 4, 8, 8
+	roomSizes = []int{5, 10}
+	ballotLimit, votesInRoom = 5, 1
+	screenCount, resultsPerRound = 5, 1
+	MeetingSizes = []MeetingSize{{Name: "a small meeting", People: 5, Items: 2, Contributions: 4, votes: 1}}
+	resultScreens = 5
 	eventReaders, phoneVoters = 3, 5
-	sessionsMany = 20
-	surveyed, surveyQuestions, quietBallots = 3, 2, 3
+	auditSessions = 20
+	surveyOrganisations, surveyQuestions, quietBallots = 3, 2, 3
 }
 
-// Run measures what o says with a running p, and writes its progress.
+// Run runs the benchmarks that o selects, and writes the name of each finished one to progress.
 func Run(ctx context.Context, p Program, o Options, progress io.Writer) (figures []Figure, err error) {
-	projected = o.Commits
+	replayCommits = o.Commits
 	if o.Small {
 		useSmallestSizes()
 	}
@@ -136,11 +141,11 @@ func Run(ctx context.Context, p Program, o Options, progress io.Writer) (figures
 		if o.Only != "all" && o.Only != m.name {
 			continue
 		}
-		more, err := m.measure(ctx, p, dir, o.Rounds, progress)
+		newFigures, err := m.measure(ctx, p, dir, o.Rounds, progress)
 		if err != nil {
 			return nil, err
 		}
-		figures = append(figures, more...)
+		figures = append(figures, newFigures...)
 		_, _ = fmt.Fprintf(progress, "measured: %s\n", m.name)
 	}
 
@@ -188,15 +193,18 @@ func percentile(values []float64, p float64) float64 {
 	return sorted[min(len(sorted)-1, int(p*float64(len(sorted))))]
 }
 
-// besideFloor returns the medians of the rounds, and the median of their ratios.
-func besideFloor(what, unit, target, note string, floor, measured []float64) Figure {
+// compareToFloor returns a figure with the medians of the rounds, and the median of their ratios to the floor.
+func compareToFloor(what, unit, target, note string, floor, measured []float64) Figure {
 	ratios := make([]float64, len(measured))
 	for i := range measured {
 		if floor[i] > 0 { // a floor too short to measure gives no ratio
 			ratios[i] = measured[i] / floor[i]
 		}
 	}
-	return Figure{what, unit, median(floor), median(measured), median(ratios), target, note}
+	return Figure{
+		What: what, Unit: unit, Target: target, Note: note,
+		Floor: median(floor), Ours: median(measured), Ratio: median(ratios),
+	}
 }
 
 func millisecondsSince(since time.Time) float64 {

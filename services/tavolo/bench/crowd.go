@@ -17,14 +17,14 @@ type crowd struct {
 	conns   []*websocket.Conn
 	reading sync.WaitGroup
 
-	mu         sync.Mutex
-	receivedAt []time.Time // by screen: when the first frame since resetFrames came; zero: none has
-	latest     time.Time   // when any screen last received a frame
-	frame      []byte      // the last frame of the first screen
+	mu           sync.Mutex
+	firstFrameAt []time.Time // by screen: when the first frame since resetFrames came; zero: none has
+	lastFrameAt  time.Time   // when any screen last received a frame
+	sampleFrame  []byte      // the last frame of the first screen
 }
 
-// sequenceMark occurs in every frame about a document.
-var sequenceMark = []byte(`"sequence":`)
+// sequenceKey occurs in every frame about a document.
+var sequenceKey = []byte(`"sequence":`)
 
 // operatorCrowd returns screens that already show a document. They use the operator's token: the gateway authorizes a
 // client only when it subscribes, so this does not change the figures.
@@ -47,7 +47,7 @@ func operatorCrowd(ctx context.Context, node Node, screens int, subscription []b
 }
 
 func newCrowd(ctx context.Context, screens int, url string, header http.Header, subscription []byte) (*crowd, error) {
-	c := &crowd{receivedAt: make([]time.Time, screens)}
+	c := &crowd{firstFrameAt: make([]time.Time, screens)}
 	for i := range screens {
 		viewer, err := openScreen(ctx, websocket.DefaultDialer, url, header, subscription)
 		if err != nil {
@@ -70,18 +70,18 @@ func (c *crowd) read(i int, conn *websocket.Conn) {
 		}
 
 		now := time.Now()
-		if !bytes.Contains(data, sequenceMark) {
+		if !bytes.Contains(data, sequenceKey) {
 			continue // an error, or a message about something else: waitForFrames times out if no document follows
 		}
 
 		c.mu.Lock()
-		if c.receivedAt[i].IsZero() {
-			c.receivedAt[i] = now
+		if c.firstFrameAt[i].IsZero() {
+			c.firstFrameAt[i] = now
 		}
 
-		c.latest = now
+		c.lastFrameAt = now
 		if i == 0 {
-			c.frame = data
+			c.sampleFrame = data
 		}
 
 		c.mu.Unlock()
@@ -92,40 +92,41 @@ func (c *crowd) read(i int, conn *websocket.Conn) {
 func (c *crowd) resetFrames() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.receivedAt = make([]time.Time, len(c.receivedAt))
+	c.firstFrameAt = make([]time.Time, len(c.firstFrameAt))
 }
 
 // waitUntilQuiet waits until no screen has received anything for a while, so that all earlier changes are shown.
 func (c *crowd) waitUntilQuiet() {
 	for {
 		c.mu.Lock()
-		quiet := time.Since(c.latest)
+		idleTime := time.Since(c.lastFrameAt)
 		c.mu.Unlock()
-		if quiet >= quietPeriod {
+		if idleTime >= quietPeriod {
 			return
 		}
-		time.Sleep(quietPeriod - quiet)
+		time.Sleep(quietPeriod - idleTime)
 	}
 }
 
-// waitForFrames waits until every screen has received a frame since resetFrames, and returns how long after began
-// each took, in ms.
-func (c *crowd) waitForFrames(began time.Time) ([]float64, error) {
+// waitForFrames waits until every screen has received a frame since resetFrames. It returns each screen's delay after
+// start, in ms.
+func (c *crowd) waitForFrames(start time.Time) ([]float64, error) {
 	took := make([]float64, len(c.conns))
 	missing := waitForAll(&c.mu, len(took), func(i int) bool {
-		took[i] = float64(c.receivedAt[i].Sub(began).Microseconds()) / 1000
-		return !c.receivedAt[i].IsZero()
+		took[i] = float64(c.firstFrameAt[i].Sub(start).Microseconds()) / 1000
+		return !c.firstFrameAt[i].IsZero()
 	})
 	if missing > 0 {
-		return nil, fmt.Errorf("%d of %d screens got nothing within %s", missing, len(took), benchTimeout)
+		return nil, fmt.Errorf("%d of %d screens received no frame within %s", missing, len(took), benchTimeout)
 	}
 	return took, nil
 }
 
-// waitForAll calls isReady with mu locked, until it is true for all indexes below n. It returns for how many it is
-// still false after benchTimeout.
+// waitForAll polls isReady, with mu locked, until it is true for all indexes below n or benchTimeout has passed. It
+// returns the number of indexes that are not ready.
 func waitForAll(mu *sync.Mutex, n int, isReady func(i int) bool) (missing int) {
-	for end := time.Now().Add(benchTimeout); ; time.Sleep(time.Millisecond) {
+	deadline := time.Now().Add(benchTimeout)
+	for {
 		missing = 0
 		mu.Lock()
 		for i := range n {
@@ -135,17 +136,18 @@ func waitForAll(mu *sync.Mutex, n int, isReady func(i int) bool) (missing int) {
 		}
 		mu.Unlock()
 
-		if missing == 0 || time.Now().After(end) {
+		if missing == 0 || time.Now().After(deadline) {
 			return missing
 		}
+		time.Sleep(time.Millisecond)
 	}
 }
 
-// last returns the last frame of the first screen.
-func (c *crowd) last() []byte {
+// lastFrame returns the last frame of the first screen.
+func (c *crowd) lastFrame() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.frame
+	return c.sampleFrame
 }
 
 func (c *crowd) close() {

@@ -34,7 +34,8 @@ func (d *Device) Connect(ctx context.Context, address string) (err error) {
 	if d.conn, err = (&net.Dialer{}).DialContext(ctx, "tcp", address); err != nil {
 		return err
 	}
-	d.address, d.reader = address, bufio.NewReaderSize(d.conn, 2<<10)
+	d.address = address
+	d.reader = bufio.NewReaderSize(d.conn, 2<<10)
 	_, _, err = d.roundTrip("GET /livez HTTP/1.1\r\nHost: " + address + "\r\n\r\n")
 	return err
 }
@@ -60,14 +61,14 @@ func (d *Device) Call(procedure, id string, body any) ([]byte, error) {
 // callWithRetry is Call for the preparation of a benchmark: while the server is too busy, it retries under the same id,
 // so that the benchmark also completes on a slow machine.
 func (d *Device) callWithRetry(procedure, id string, body any) ([]byte, error) {
-	for try := 1; ; try++ {
+	for attempt := 1; ; attempt++ {
 		status, response, err := d.Post(procedure, id, body)
 		busy := status == http.StatusServiceUnavailable || status == http.StatusGatewayTimeout ||
 			status == http.StatusTooManyRequests
 
 		switch {
-		case err == nil && busy && try < maxAttempts:
-			time.Sleep(time.Duration(try) * time.Second)
+		case err == nil && busy && attempt < maxAttempts:
+			time.Sleep(time.Duration(attempt) * time.Second)
 		case err == nil && status != http.StatusOK:
 			return response, fmt.Errorf("%s: %d %s", procedure, status, response)
 		default:
@@ -76,7 +77,7 @@ func (d *Device) callWithRetry(procedure, id string, body any) ([]byte, error) {
 	}
 }
 
-// maxAttempts is the maximum number of tries.
+// maxAttempts is how often callWithRetry sends a request at most.
 const maxAttempts = 8
 
 // browserHeaders are the fixed headers of a phone's request.
@@ -84,10 +85,10 @@ const browserHeaders = "Content-Type: application/json\r\nUser-Agent: Mozilla/5.
 	"AppleWebKit/537.36 (KHTML, like Gecko) Chrome/139.0.0.0 Mobile Safari/537.36\r\nAccept: */*\r\n" +
 	"Accept-Language: it-IT,it;q=0.9\r\nSec-Fetch-Site: same-origin\r\nSec-Fetch-Mode: cors\r\n"
 
-// Post is Call that also returns the status of a refusal.
+// Post is like Call, but returns the HTTP status instead of turning a refusal into an error.
 func (d *Device) Post(procedure, id string, body any) (status int, response []byte, err error) {
-	data, encoded := body.([]byte)
-	if !encoded {
+	data, isEncoded := body.([]byte)
+	if !isEncoded {
 		if data, err = json.Marshal(body); err != nil {
 			return 0, nil, err
 		}
@@ -129,7 +130,7 @@ func (d *Device) roundTrip(request string) (status int, response []byte, err err
 		return 0, nil, fmt.Errorf("parse status line %q", statusLine)
 	}
 
-	length := 0
+	length, isChunked := 0, false
 	for {
 		line, err := d.reader.ReadSlice('\n')
 		if err != nil {
@@ -138,7 +139,7 @@ func (d *Device) roundTrip(request string) (status int, response []byte, err err
 
 		name, value, isHeader := bytes.Cut(bytes.TrimSpace(line), []byte(": "))
 		switch {
-		case !isHeader && length < 0:
+		case !isHeader && isChunked:
 			response, err = d.readChunked()
 			return status, response, err
 		case !isHeader:
@@ -150,7 +151,7 @@ func (d *Device) roundTrip(request string) (status int, response []byte, err err
 				return 0, nil, err
 			}
 		case string(name) == "Transfer-Encoding":
-			length = -1
+			isChunked = true
 		case string(name) == "Set-Cookie":
 			cookie, _, _ := bytes.Cut(value, []byte(";"))
 			d.cookie = string(cookie)

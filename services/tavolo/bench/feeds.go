@@ -38,14 +38,14 @@ func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]Figure,
 	}
 
 	readers, err := followEvents(ctx, "http://"+node.Address()+"/v1/feeds/events", func() (string, error) {
-		return benchToken(ctx, node)
+		return subscribeToFeeds(ctx, node)
 	})
 	if err != nil {
 		return nil, err
 	}
 	defer readers.close()
 
-	floor := openStreams()
+	floor := startStreamServer()
 	defer floor.Close()
 
 	floorReaders, err := followEvents(ctx, floor.URL, func() (string, error) { return "", nil })
@@ -54,26 +54,26 @@ func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]Figure,
 	}
 	defer floorReaders.close()
 
-	const released = 4 // decisions in the example minutes
-	if _, err := readers.waitForEvents(released, time.Now()); err != nil {
+	const exampleDecisions = 4 // each is one event
+	if _, err := readers.waitForEvents(exampleDecisions, time.Now()); err != nil {
 		return nil, err
 	}
 
 	var floorTimes, times screenTimes
-	for n := range rounds * results {
+	for n := range rounds * resultsPerRound {
 		acknowledged, err := room.timeClose(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		took, err := readers.waitForEvents(released+n+1, acknowledged)
+		took, err := readers.waitForEvents(exampleDecisions+n+1, acknowledged)
 		if err != nil {
 			return nil, err
 		}
 
 		times.add(took)
 		began := time.Now()
-		floor.write(readers.last())
+		floor.write(readers.lastEvent())
 
 		if took, err = floorReaders.waitForEvents(n+1, began); err != nil {
 			return nil, err
@@ -82,16 +82,16 @@ func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]Figure,
 		floorTimes.add(took)
 	}
 
-	what := fmt.Sprintf("a decision at %d readers of events, from the command acknowledged, ", eventReaders)
+	labelPrefix := fmt.Sprintf("a decision at %d readers of events, from the command acknowledged, ", eventReaders)
 	return []Figure{
-		besideFloor(what+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams",
+		compareToFloor(labelPrefix+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams",
 			floorTimes.p50, times.p50),
-		besideFloor(what+"p99", "ms", "", "", floorTimes.p99, times.p99),
+		compareToFloor(labelPrefix+"p99", "ms", "", "", floorTimes.p99, times.p99),
 	}, nil
 }
 
-// benchToken subscribes to all feeds and returns the token of the subscription.
-func benchToken(ctx context.Context, node Node) (string, error) {
+// subscribeToFeeds subscribes to all feeds and returns the token of the subscription.
+func subscribeToFeeds(ctx context.Context, node Node) (string, error) {
 	nc, err := node.Dial(bus.Gateway)
 	if err != nil {
 		return "", err
@@ -121,20 +121,20 @@ func (r *Room) timeClose(ctx context.Context) (acknowledged time.Time, err error
 	return time.Now(), err
 }
 
-// streams are the event readers, with the number of events and the time of the last one for each.
-type streams struct {
+// eventStreams are the readers of server-sent events, with each one's number of events and the time of its last.
+type eventStreams struct {
 	cancel  context.CancelFunc
 	reading sync.WaitGroup
 
-	mu         sync.Mutex
-	count      []int
-	receivedAt []time.Time
-	event      []byte
+	mu          sync.Mutex
+	eventCounts []int
+	receivedAt  []time.Time
+	sampleEvent []byte
 }
 
-func followEvents(ctx context.Context, url string, token func() (string, error)) (*streams, error) {
+func followEvents(ctx context.Context, url string, token func() (string, error)) (*eventStreams, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &streams{cancel: cancel, count: make([]int, eventReaders), receivedAt: make([]time.Time, eventReaders)}
+	s := &eventStreams{cancel: cancel, eventCounts: make([]int, eventReaders), receivedAt: make([]time.Time, eventReaders)}
 	client := &http.Client{Transport: &http.Transport{}}
 	for i := range eventReaders {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
@@ -166,8 +166,8 @@ func followEvents(ctx context.Context, url string, token func() (string, error))
 	return s, nil
 }
 
-func (s *streams) read(i int, from io.Reader) {
-	lines := bufio.NewReaderSize(from, 1<<20)
+func (s *eventStreams) read(i int, body io.Reader) {
+	lines := bufio.NewReaderSize(body, 1<<20)
 	for {
 		line, err := lines.ReadBytes('\n')
 		if err != nil {
@@ -180,22 +180,21 @@ func (s *streams) read(i int, from io.Reader) {
 
 		now := time.Now()
 		s.mu.Lock()
-		s.count[i]++
+		s.eventCounts[i]++
 		s.receivedAt[i] = now
 		if i == 0 {
-			s.event = line
+			s.sampleEvent = line
 		}
 		s.mu.Unlock()
 	}
 }
 
-// waitForEvents waits until every reader has n events, and returns how long after since each received its last one, in
-// ms.
-func (s *streams) waitForEvents(n int, since time.Time) ([]float64, error) {
+// waitForEvents waits until every reader has n events. It returns the delay of each reader's last event, in ms.
+func (s *eventStreams) waitForEvents(n int, since time.Time) ([]float64, error) {
 	took := make([]float64, eventReaders)
 	missing := waitForAll(&s.mu, eventReaders, func(i int) bool {
 		took[i] = max(0, float64(s.receivedAt[i].Sub(since).Microseconds())/1000)
-		return s.count[i] >= n
+		return s.eventCounts[i] >= n
 	})
 	if missing > 0 {
 		return nil, fmt.Errorf("%d of %d readers did not get event %d within %s", missing, eventReaders, n, benchTimeout)
@@ -203,13 +202,13 @@ func (s *streams) waitForEvents(n int, since time.Time) ([]float64, error) {
 	return took, nil
 }
 
-func (s *streams) last() string {
+func (s *eventStreams) lastEvent() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return string(s.event)
+	return string(s.sampleEvent)
 }
 
-func (s *streams) close() {
+func (s *eventStreams) close() {
 	s.cancel()
 	s.reading.Wait()
 }
@@ -221,7 +220,7 @@ type streamServer struct {
 	writers []http.ResponseWriter
 }
 
-func openStreams() *streamServer {
+func startStreamServer() *streamServer {
 	s := &streamServer{}
 	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")

@@ -28,7 +28,7 @@ import (
 
 var (
 	ledgerDecisions = 1_000_000
-	ledgerQuestions = 200 // per round
+	ledgerQueries   = 200 // per round
 	exportDecisions = 600
 )
 
@@ -37,7 +37,7 @@ const (
 	exportDepartments = 6
 )
 
-// benchLedger measures what evaluators wait for: the role ledger with a million decisions, and the export of a year.
+// benchLedger measures two queries of evaluators: the role ledger with a million decisions, and the export of a year.
 // Recording a million decisions would take hours, so it writes their rows straight into the tables of the views; the
 // queries go over the bus as usual.
 func benchLedger(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
@@ -66,8 +66,8 @@ func benchLedger(ctx context.Context, p Program, dir string, rounds int, progres
 	}
 
 	_ = os.RemoveAll(folder)
-	year, err := benchExport(ctx, p, filepath.Join(dir, "year"), rounds, progress)
-	return append(figures, year...), err
+	exportFigures, err := benchExport(ctx, p, filepath.Join(dir, "year"), rounds, progress)
+	return append(figures, exportFigures...), err
 }
 
 func foundInitiatives(ctx context.Context, nc *nats.Conn) error {
@@ -78,10 +78,11 @@ func foundInitiatives(ctx context.Context, nc *nats.Conn) error {
 		})
 	}
 
-	last, err := (&Room{Workspace: benchWorkspace, Ledger: nc}).Record(ctx, bodies...)
+	room := &Room{Workspace: benchWorkspace, Ledger: nc}
+	lastSequence, err := room.Record(ctx, bodies...)
 
-	// Not a query of the role ledger: the views would keep its counts, because fillLedger records no commit.
-	queryMissingInitiative(ctx, nc, last)
+	// Wait for the views without querying the role ledger: they would cache its counts from before fillLedger.
+	queryMissingInitiative(ctx, nc, lastSequence)
 
 	return err
 }
@@ -99,7 +100,9 @@ func fillLedger(ctx context.Context, name string) (err error) {
 		{"none", "informed_only"}, {"none", "not_invited"}, {"other", "no_decision"},
 	}
 	begin := time.Date(2016, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
-	interval, firstID, chunk := 10*365*24*3600*1000/ledgerDecisions, 1_000, min(50_000, ledgerDecisions)
+	const firstID, tenYearsMillis = 1_000, 10 * 365 * 24 * 3600 * 1000
+	interval := tenYearsMillis / ledgerDecisions
+	chunk := min(50_000, ledgerDecisions)
 	random := rand.New(rand.NewPCG(1, 1))
 
 	for from := 0; from < ledgerDecisions; from += chunk {
@@ -122,12 +125,17 @@ func fillLedger(ctx context.Context, name string) (err error) {
 			}
 
 			for n := from; n < from+chunk; n++ {
-				id, closedAt, kind := firstID+n, begin+int64(n*interval), kinds[random.IntN(len(kinds))]
+				id := firstID + n
+				closedAt := begin + int64(n*interval)
+				kind := kinds[random.IntN(len(kinds))]
 				initiative := fmt.Sprintf("i%02d", n%ledgerInitiatives)
 				session := fmt.Sprintf("%s:s%d", initiative, n)
-				for i, args := range [][]any{{id, session + ":d"}, {id, initiative, session, closedAt, closedAt, id}, {
-					closedAt, id, initiative, kind.role, kind.reason,
-				}} {
+				argsByStatement := [][]any{
+					{id, session + ":d"},
+					{id, initiative, session, closedAt, closedAt, id},
+					{closedAt, id, initiative, kind.role, kind.reason},
+				}
+				for i, args := range argsByStatement {
 					if _, err := statements[i].ExecContext(ctx, args...); err != nil {
 						return err
 					}
@@ -181,12 +189,12 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 		var floor, measured []float64
 		for range rounds {
 			var floorTook, took []float64
-			for range ledgerQuestions {
+			for range ledgerQueries {
 				start := time.Now()
 				queryMissingInitiative(ctx, nc, 0)
 				floorTook = append(floorTook, millisecondsSince(start))
-				start = time.Now()
 
+				start = time.Now()
 				if err := q.send(); err != nil {
 					return nil, err
 				}
@@ -194,12 +202,13 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 				took = append(took, millisecondsSince(start))
 			}
 
-			floor, measured = append(floor, percentile(floorTook, 0.99)), append(measured, percentile(took, 0.99))
+			floor = append(floor, percentile(floorTook, 0.99))
+			measured = append(measured, percentile(took, 0.99))
 		}
 
 		note := "floor: a question over the bus that looks up one row; " +
 			"the decisions were written into the tables, not recorded"
-		figures = append(figures, besideFloor(q.what+", p99", "ms", "< 20 ms", note, floor, measured))
+		figures = append(figures, compareToFloor(q.what+", p99", "ms", "< 20 ms", note, floor, measured))
 	}
 
 	return figures, nil
@@ -224,10 +233,10 @@ func benchExport(ctx context.Context, p Program, dir string, rounds int, progres
 func measureExport(
 	ctx context.Context, p Program, nc *nats.Conn, dir string, rounds int, progress io.Writer,
 ) ([]Figure, error) {
-	y := sample.Year{
+	year := sample.Year{
 		Departments: exportDepartments, Decisions: exportDecisions, Seed: 1, Calendar: 2025, Roles: sample.Survey,
 	}
-	if err := p.RecordYear(ctx, nc, y, progress); err != nil {
+	if err := p.RecordYear(ctx, nc, year, progress); err != nil {
 		return nil, err
 	}
 
@@ -251,8 +260,8 @@ func measureExport(
 		}
 
 		measured = append(measured, millisecondsSince(start))
-		start = time.Now()
 
+		start = time.Now()
 		if err := writeSynced(name, file.Bytes()); err != nil {
 			return nil, err
 		}
@@ -260,7 +269,7 @@ func measureExport(
 		floor = append(floor, millisecondsSince(start))
 	}
 
-	return []Figure{besideFloor(
+	return []Figure{compareToFloor(
 		fmt.Sprintf("export of a year as a data package, %d decisions of %d departments", exportDecisions, exportDepartments),
 		"ms", "-", "floor: writing and syncing the same bytes", floor, measured,
 	)}, nil

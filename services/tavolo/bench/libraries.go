@@ -23,14 +23,14 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// What Connect, NATS and SQLite cost without Tavolo's services: no sign-in, rule, view or page.
+// This file measures the cost of Connect, NATS and SQLite alone, without Tavolo's sign-in, rules, views and pages.
 
 // bareLog is a NATS server with a log that has the ballots of one vote.
 type bareLog struct {
-	server        *bus.Server
-	writer        *nats.Conn
-	log           *eventlog.Log
-	version, last uint64
+	server                *bus.Server
+	writer                *nats.Conn
+	log                   *eventlog.Log
+	version, lastSequence uint64
 }
 
 func startBareLog(ctx context.Context, dir string) (_ *bareLog, err error) {
@@ -39,12 +39,13 @@ func startBareLog(ctx context.Context, dir string) (_ *bareLog, err error) {
 		return nil, err
 	}
 
-	if bare.writer, err = bare.server.Connect(bus.Ledger); err == nil {
-		if bare.log, err = eventlog.New(bare.writer); err == nil {
-			err = bare.log.Create(ctx, HallWorkspace)
-		}
+	bare.writer, err = bare.server.Connect(bus.Ledger)
+	if err == nil {
+		bare.log, err = eventlog.New(bare.writer)
 	}
-
+	if err == nil {
+		err = bare.log.Create(ctx, HallWorkspace)
+	}
 	if err != nil {
 		bare.server.Shutdown()
 		return nil, err
@@ -55,10 +56,11 @@ func startBareLog(ctx context.Context, dir string) (_ *bareLog, err error) {
 
 // append stores a commit for each ballot, as the ledger does.
 func (b *bareLog) append(ctx context.Context, ballots ...*eventv1.BallotCast) error {
-	pending, now := make([]eventlog.Pending, len(ballots)), timestamppb.Now()
+	pending := make([]eventlog.Pending, len(ballots))
+	now := timestamppb.Now()
 	for i, ballot := range ballots {
 		b.version++
-		pending[i] = eventlog.Pending{After: b.last, Commit: &eventv1.Commit{
+		pending[i] = eventlog.Pending{After: b.lastSequence, Commit: &eventv1.Commit{
 			Id: NewCommandID(), Aggregate: "decision", AggregateId: hallSession + ":d", Version: b.version, Schema: 1,
 			RecordedAt: now, Events: []*eventv1.Event{{OccurredAt: now, Fact: &eventv1.Event_BallotCast{BallotCast: ballot}}},
 		}}
@@ -66,7 +68,7 @@ func (b *bareLog) append(ctx context.Context, ballots ...*eventv1.BallotCast) er
 
 	stored, err := b.log.AppendEach(ctx, HallWorkspace, pending)
 	if err == nil {
-		b.last = stored[len(stored)-1]
+		b.lastSequence = stored[len(stored)-1]
 	}
 
 	return err
@@ -75,7 +77,7 @@ func (b *bareLog) append(ctx context.Context, ballots ...*eventv1.BallotCast) er
 // waitingBallot is a ballot whose sender waits until it is stored.
 type waitingBallot struct {
 	ballot *eventv1.BallotCast
-	stored chan error
+	result chan error
 }
 
 // appendInRounds stores waiting ballots together until ctx ends. Like the ledger, it waits for half of the ballots in
@@ -85,13 +87,15 @@ func (b *bareLog) appendInRounds(ctx context.Context, queue <-chan waitingBallot
 		var round []waitingBallot
 		var ballots []*eventv1.BallotCast
 		var idle <-chan time.Time
-		for more := true; more && (len(round) < VotersAtOnce/2 || len(queue) > 0); {
+		timedOut := false
+		for !timedOut && (len(round) < VotersAtOnce/2 || len(queue) > 0) {
 			select {
 			case w := <-queue:
-				round, ballots = append(round, w), append(ballots, w.ballot)
+				round = append(round, w)
+				ballots = append(ballots, w.ballot)
 				idle = time.After(3 * time.Millisecond)
 			case <-idle:
-				more = false
+				timedOut = true
 			case <-ctx.Done():
 				return
 			}
@@ -99,7 +103,7 @@ func (b *bareLog) appendInRounds(ctx context.Context, queue <-chan waitingBallot
 
 		err := b.append(ctx, ballots...)
 		for _, w := range round {
-			w.stored <- err
+			w.result <- err
 		}
 	}
 }
@@ -120,9 +124,9 @@ func serveLibraries(ctx context.Context, dir string, wait func(string) error) er
 	go bare.appendInRounds(ctx, queue)
 
 	store := func(_ context.Context, c *commandv1.CastBallots) (*commandv1.Receipt, error) {
-		w := waitingBallot{c.Ballots[0], make(chan error, 1)}
+		w := waitingBallot{ballot: c.Ballots[0], result: make(chan error, 1)}
 		queue <- w
-		return &commandv1.Receipt{Sequence: 1, Commits: 1}, <-w.stored
+		return &commandv1.Receipt{Sequence: 1, Commits: 1}, <-w.result
 	}
 
 	// The request is the ballot itself, without the envelope of a command.

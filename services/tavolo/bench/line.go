@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,17 +23,17 @@ type MeetingSize struct {
 
 // MeetingSizes are a usual meeting, a large one, and a long one.
 var MeetingSizes = []MeetingSize{
-	{"15 people, 6 items, 60 contributions", 15, 6, 60, 1},
-	{"300 people, 6 items, 60 contributions", 300, 6, 60, 1},
-	{"150 people, 20 items, 1,000 contributions, 12 votes", 150, 20, 1000, 12},
+	{Name: "15 people, 6 items, 60 contributions", People: 15, Items: 6, Contributions: 60, votes: 1},
+	{Name: "300 people, 6 items, 60 contributions", People: 300, Items: 6, Contributions: 60, votes: 1},
+	{Name: "150 people, 20 items, 1,000 contributions, 12 votes", People: 150, Items: 20, Contributions: 1000, votes: 12},
 }
 
-// gestureTarget is the target for what one gesture sends to a phone, however large the meeting.
-const gestureTarget = 1024
+// gestureTargetBytes is the most that one action of a participant should send to a phone, however large the meeting.
+const gestureTargetBytes = 1024
 
-// firstScreenTarget is the target for what a whole vote sends to the first screen of a participant outside the room,
-// however many vote.
-const firstScreenTarget = 2048
+// firstScreenTargetBytes is the most that a whole vote should send to the start page of a participant outside the
+// room, however many people vote.
+const firstScreenTargetBytes = 2048
 
 // benchLine measures how many bytes each phone in the room receives when one participant raises a hand, votes or
 // contributes. The floor is the same change as a merge patch, which sends lists whole. Bytes do not depend on the
@@ -45,16 +46,16 @@ func benchLine(ctx context.Context, node Node, _ string, rounds int) (figures []
 		}
 
 		for _, cost := range costs {
-			figure := besideFloor(
+			figure := compareToFloor(
 				fmt.Sprintf("%s, to each phone: %s", cost.Gesture, size.Name), "bytes", "< "+strconv.Itoa(cost.Limit()), "",
-				[]float64{float64(cost.whole)}, []float64{float64(cost.Lines)},
+				[]float64{float64(cost.wholeListBytes)}, []float64{float64(cost.Lines)},
 			)
 
 			figure.Note = "floor: the same with lists sent whole"
 			switch {
-			case cost.Gesture == wholeVote:
+			case cost.Gesture == wholeVoteLabel:
 				figure.Note = "floor: the same with the names of who is awaited"
-			case cost.whole == 0:
+			case cost.wholeListBytes == 0:
 				figure.Floor, figure.Ratio, figure.Note = 0, 0, "one after the other"
 			}
 
@@ -62,27 +63,27 @@ func benchLine(ctx context.Context, node Node, _ string, rounds int) (figures []
 		}
 	}
 
-	result, err := resultInRoom(ctx, node, rounds)
+	result, err := measureResultLatency(ctx, node, rounds)
 	if err != nil {
 		return nil, err
 	}
 
 	phone, err := measurePhone(ctx, node, len(MeetingSizes)+1, rounds)
-	return append(append(figures, result), phone...), err
+	return slices.Concat(figures, []Figure{result}, phone), err
 }
 
 // resultScreens is the number of voters, and of screens, when a result is measured.
 var resultScreens = 500
 
-// resultInRoom measures how soon all participants in a large room see the result, once the command that closes the
-// vote is acknowledged. The server and all screens share the processors.
-func resultInRoom(ctx context.Context, node Node, rounds int) (figure Figure, err error) {
+// measureResultLatency measures how soon all participants in a large room see the result, once the command that closes
+// the vote is acknowledged. The server and all screens share the processors.
+func measureResultLatency(ctx context.Context, node Node, rounds int) (figure Figure, err error) {
 	room, err := OpenMeeting(ctx, node, len(MeetingSizes), MeetingSize{People: resultScreens, Items: 6, Contributions: 60})
 	if err != nil {
 		return figure, err
 	}
 
-	viewers, err := operatorCrowd(ctx, node, resultScreens, subscription(room.Workspace, "room:"+room.Session, true))
+	viewers, err := operatorCrowd(ctx, node, resultScreens, subscribeMessage(room.Workspace, "room:"+room.Session, true))
 	if err != nil {
 		return figure, err
 	}
@@ -115,27 +116,27 @@ func resultInRoom(ctx context.Context, node Node, rounds int) (figure Figure, er
 		p99s = append(p99s, percentile(took, 0.99))
 	}
 
-	figure.Ours, figure.Note = median(p99s), fmt.Sprint(len(viewers.last()), " bytes to each")
+	figure.Ours, figure.Note = median(p99s), fmt.Sprint(len(viewers.lastFrame()), " bytes to each")
 	return figure, nil
 }
 
 // GestureCost is the number of bytes that one gesture sends to a screen that receives changed lines, and to one
 // that receives whole lists.
 type GestureCost struct {
-	Gesture      string
-	Lines, whole int
-	times        int // number of gestures; whole is measured for a single gesture only
+	Gesture               string
+	Lines, wholeListBytes int
+	gestureCount          int // wholeListBytes is measured only if this is 1
 }
 
-// Limit is the target for what the gesture sends to a screen that receives the changed lines, in bytes.
+// Limit returns the target for Lines, in bytes.
 func (c GestureCost) Limit() int {
-	if c.Gesture == wholeVote {
-		return firstScreenTarget
+	if c.Gesture == wholeVoteLabel {
+		return firstScreenTargetBytes
 	}
-	return gestureTarget * c.times
+	return gestureTargetBytes * c.gestureCount
 }
 
-// MeasureGestures holds a meeting and measures what each gesture sends to its screens.
+// MeasureGestures holds a meeting and measures the bytes that each action of a participant sends to its screens.
 func MeasureGestures(ctx context.Context, node Node, index int, size MeetingSize) ([]GestureCost, error) {
 	room, err := OpenMeeting(ctx, node, index, size)
 	if err != nil {
@@ -147,26 +148,26 @@ func MeasureGestures(ctx context.Context, node Node, index int, size MeetingSize
 		return nil, err
 	}
 
-	var lines, whole, group, names *screen
+	var linesScreen, listsScreen, groupScreen, namesScreen *screen
 	initiative, _, _ := strings.Cut(room.Session, ":")
 	for _, s := range []struct {
 		screen **screen
 		topic  string
 		lines  bool
 	}{
-		{&lines, "room:" + room.Session, true},
-		{&whole, "session:" + room.Session, false},
-		{&group, "group:" + initiative, true},      // outside the room
-		{&names, "initiative:" + initiative, true}, // the same with the names of those who have not voted yet
+		{&linesScreen, "room:" + room.Session, true},
+		{&listsScreen, "session:" + room.Session, false},
+		{&groupScreen, "group:" + initiative, true},      // outside the room
+		{&namesScreen, "initiative:" + initiative, true}, // the same with the names of those who have not voted yet
 	} {
-		request := subscription(room.Workspace, s.topic, s.lines)
+		request := subscribeMessage(room.Workspace, s.topic, s.lines)
 		viewer, err := openScreen(ctx, websocket.DefaultDialer, liveURL(node.Address()), header, request)
 		if err != nil {
 			return nil, err
 		}
 		defer viewer.close()
 
-		if _, err := viewer.next("snapshot"); err != nil {
+		if _, err := viewer.awaitMessage("snapshot"); err != nil {
 			return nil, err
 		}
 		*s.screen = viewer
@@ -193,56 +194,57 @@ func MeasureGestures(ctx context.Context, node Node, index int, size MeetingSize
 			return nil, err
 		}
 
-		changeSize, err := lines.next("change")
+		changeSize, err := linesScreen.awaitMessage("change")
 		if err != nil {
 			return nil, err
 		}
 
-		patchSize, err := whole.next("patch")
+		patchSize, err := listsScreen.awaitMessage("patch")
 		if err != nil {
 			return nil, err
 		}
 
 		if step.gesture != "" {
-			costs = append(costs, GestureCost{step.gesture, changeSize, patchSize, 1})
+			costs = append(costs, GestureCost{
+				Gesture: step.gesture, Lines: changeSize, wholeListBytes: patchSize, gestureCount: 1,
+			})
 		}
 	}
 
-	whole.close() // a socket cannot buffer whole lists of a large room for a late reader
-	allBallots, err := measureBallots(ctx, room, vote, lines)
+	listsScreen.close() // a socket cannot buffer whole lists of a large room for a late reader
+	allBallots, err := measureBallots(ctx, room, vote, linesScreen)
 	if err != nil {
 		return nil, err
 	}
 
-	closed, err := room.closeVoting(ctx, vote)
+	closeSequence, err := room.closeVoting(ctx, vote)
 	if err != nil {
 		return nil, err
 	}
 
-	outsideRoom := GestureCost{Gesture: wholeVote, times: 1}
-	if outsideRoom.Lines, err = group.until(closed); err != nil {
+	outsideRoom := GestureCost{Gesture: wholeVoteLabel, gestureCount: 1}
+	if outsideRoom.Lines, err = groupScreen.readUntil(closeSequence); err != nil {
 		return nil, err
 	}
 
-	outsideRoom.whole, err = names.until(closed)
+	outsideRoom.wholeListBytes, err = namesScreen.readUntil(closeSequence)
 	return append(costs, allBallots, outsideRoom), err
 }
 
-// wholeVote is the label of a vote from question to result, on a screen outside the room.
-const wholeVote = "a vote of everybody, on the first screen"
+// wholeVoteLabel is the label of a vote from question to result, on a screen outside the room.
+const wholeVoteLabel = "a vote of everybody, on the first screen"
 
-// measureBallots casts the ballots that are still missing, one after the other, and returns what they send to one
-// screen.
+// measureBallots casts the remaining ballots, one after the other, and returns the bytes that they send to one screen.
 func measureBallots(ctx context.Context, room *Room, vote string, viewer *screen) (cost GestureCost, err error) {
-	last := uint64(0)
+	lastSequence := uint64(0)
 	voters := room.People[:len(room.People)-1]
 	for _, participant := range voters {
-		if last, err = room.Record(ctx, room.ballot(vote, participant, eventv1.Choice_CHOICE_FOR)); err != nil {
+		if lastSequence, err = room.Record(ctx, room.ballot(vote, participant, eventv1.Choice_CHOICE_FOR)); err != nil {
 			return cost, err
 		}
 	}
 
-	cost = GestureCost{Gesture: "the ballots of everybody", times: len(voters)}
-	cost.Lines, err = viewer.until(last)
+	cost = GestureCost{Gesture: "the ballots of everybody", gestureCount: len(voters)}
+	cost.Lines, err = viewer.readUntil(lastSequence)
 	return cost, err
 }

@@ -13,16 +13,16 @@ import (
 // livePages are the pages on which the people of a VotingRoom follow their meeting. Like the web client, each one
 // subscribes to changed lines and accepts compression.
 type livePages struct {
-	screens []*screen
-	shown   []atomic.Uint64       // by page: the sequence of its last message
-	failure atomic.Pointer[error] // why the first page stopped reading
-	reading sync.WaitGroup
+	screens        []*screen
+	shownSequences []atomic.Uint64       // by page: the sequence of its last message
+	failure        atomic.Pointer[error] // why the first page stopped reading
+	reading        sync.WaitGroup
 }
 
 // open opens a page for each person, and returns when all of them show the room.
 func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
 	dialer := websocket.Dialer{EnableCompression: true}
-	p.shown = make([]atomic.Uint64, len(room.people))
+	p.shownSequences = make([]atomic.Uint64, len(room.people))
 	for i, device := range room.people {
 		page, err := device.followRoom(ctx, &dialer, room.Address, HallWorkspace, hallSession)
 		if err != nil {
@@ -37,7 +37,7 @@ func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
 					p.failure.CompareAndSwap(nil, &err)
 					return
 				}
-				p.shown[i].Store(sequence)
+				p.shownSequences[i].Store(sequence)
 			}
 		})
 	}
@@ -47,14 +47,15 @@ func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
 
 // waitFor waits until every page shows the record up to a sequence.
 func (p *livePages) waitFor(sequence uint64) error {
-	end := time.Now().Add(benchTimeout)
-	for i := range p.shown {
-		for p.shown[i].Load() < sequence {
+	deadline := time.Now().Add(benchTimeout)
+	for i := range p.shownSequences {
+		for p.shownSequences[i].Load() < sequence {
 			if err := p.failure.Load(); err != nil {
 				return fmt.Errorf("a page stopped following the room: %w", *err)
 			}
-			if time.Now().After(end) {
-				return fmt.Errorf("page %d shows commit %d and not %d after %s", i+1, p.shown[i].Load(), sequence, benchTimeout)
+			if time.Now().After(deadline) {
+				return fmt.Errorf("page %d is at commit %d instead of %d after %s",
+					i+1, p.shownSequences[i].Load(), sequence, benchTimeout)
 			}
 			time.Sleep(time.Millisecond)
 		}

@@ -23,7 +23,7 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// enrol founds the workspace and enrols so many participants in it.
+// enrol founds the workspace and enrols the given number of participants in it.
 func (r *Room) enrol(ctx context.Context, people int) error {
 	initiative, _, _ := strings.Cut(r.Session, ":")
 	refs := make([]string, people)
@@ -39,7 +39,7 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 		return err
 	}
 
-	for chunk := range slices.Chunk(refs, enrolledAtOnce) {
+	for chunk := range slices.Chunk(refs, enrolBatchSize) {
 		request := &peoplev1.EnrolRequest{Workspace: r.Workspace, Initiative: initiative, Refs: chunk}
 		enrolled, err := bus.Call(ctx, r.Ledger, peoplecall.Enrol, request)
 		if err != nil {
@@ -65,8 +65,8 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 	return nil
 }
 
-// enrolledAtOnce keeps a commit below the size limit of the log: a sealed name and short id take some 300 bytes.
-const enrolledAtOnce = 1000
+// enrolBatchSize keeps a commit below the size limit of the log: a sealed name and short id take some 300 bytes.
+const enrolBatchSize = 1000
 
 // SimpleMajority is a charter under which more than half of the ballots decide.
 func SimpleMajority() *eventv1.Charter {
@@ -86,7 +86,8 @@ func (r *Room) Electors() (electors []*eventv1.Elector) {
 }
 
 func (r *Room) contribution(item, participant string, letters int) *commandv1.RecordContributions {
-	text := slices.Repeat([]byte("La porta sul retro. "), letters/20+1)[:letters]
+	const sentence = "La porta sul retro. "
+	text := slices.Repeat([]byte(sentence), letters/len(sentence)+1)[:letters]
 	return &commandv1.RecordContributions{
 		Workspace: r.Workspace, Item: item, Session: r.Session,
 		Contributions: []*commandv1.Contribution{{
@@ -122,7 +123,7 @@ func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*
 		commands = append(commands, room.contribution(items[i%len(items)], room.People[i%len(room.People)], 200))
 	}
 
-	last, err := room.Record(ctx, commands...)
+	lastSequence, err := room.Record(ctx, commands...)
 	if err != nil {
 		return nil, err
 	}
@@ -132,12 +133,12 @@ func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*
 		if err != nil {
 			return nil, err
 		}
-		if last, err = room.closeVoting(ctx, id); err != nil {
+		if lastSequence, err = room.closeVoting(ctx, id); err != nil {
 			return nil, err
 		}
 	}
 
-	return room, room.awaitSession(ctx, last)
+	return room, room.awaitSession(ctx, lastSequence)
 }
 
 // Room is an open session with its participants.
@@ -200,20 +201,20 @@ func OpenRoom(ctx context.Context, node Node) (*Room, error) {
 
 	commands := slices.Concat(room.sessionCommands("Quinto incontro"), room.itemCommands(room.Item, "La porta sul retro"))
 	agenda := &commandv1.SetAgenda{Workspace: room.Workspace, Session: room.Session, Items: []string{room.Item}}
-	last, err := room.Record(ctx, append(commands, agenda)...)
+	lastSequence, err := room.Record(ctx, append(commands, agenda)...)
 	if err != nil {
 		return nil, err
 	}
 
-	return room, room.awaitSession(ctx, last)
+	return room, room.awaitSession(ctx, lastSequence)
 }
 
 func clearText(text string) *commandv1.Text {
 	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
 }
 
-// record sends a command to the ledger and returns the sequence in its receipt.
-func record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (uint64, error) {
+// recordCommand sends a command to the ledger and returns the sequence in its receipt.
+func recordCommand(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (uint64, error) {
 	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}
 	receipt, err := bus.Call(ctx, nc, ledgercall.Commands(workspace), batch)
 
@@ -226,17 +227,17 @@ func (r *Room) Send(ctx context.Context, cmd *commandv1.Command) (uint64, error)
 	if err := sealing.Seal(ctx, r.Ledger, r.Workspace, cmd); err != nil {
 		return 0, err
 	}
-	return record(ctx, r.Ledger, r.Workspace, cmd)
+	return recordCommand(ctx, r.Ledger, r.Workspace, cmd)
 }
 
 // Record sends the bodies of commands one after the other, and returns the sequence of the last.
-func (r *Room) Record(ctx context.Context, bodies ...proto.Message) (last uint64, err error) {
+func (r *Room) Record(ctx context.Context, bodies ...proto.Message) (lastSequence uint64, err error) {
 	for _, body := range bodies {
-		if last, err = r.Send(ctx, commandv1.NewCommand(body)); err != nil {
+		if lastSequence, err = r.Send(ctx, commandv1.NewCommand(body)); err != nil {
 			return 0, err
 		}
 	}
-	return last, nil
+	return lastSequence, nil
 }
 
 // awaitSession returns when the views show the session at a sequence. A screen that subscribes earlier is refused.
@@ -305,7 +306,7 @@ func (r *Room) openVote(ctx context.Context) (id string, sequence uint64, err er
 
 	cast := &commandv1.CastBallots{Workspace: r.Workspace, Decision: id}
 	for i, participant := range r.People {
-		cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: participant, Choice: eventv1.Choice(1 + i%2)})
+		cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: participant, Choice: alternatingChoice(i)})
 	}
 
 	sequence, err = r.Record(ctx, append(r.openingCommands(id), cast)...)

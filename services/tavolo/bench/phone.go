@@ -25,9 +25,9 @@ type slowConn struct {
 	received atomic.Int64
 }
 
-func (l *slowConn) Read(p []byte) (int, error) {
-	n, err := l.Conn.Read(p[:min(len(p), mobileBytesPerSecond/100)])
-	l.received.Add(int64(n))
+func (c *slowConn) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p[:min(len(p), mobileBytesPerSecond/100)])
+	c.received.Add(int64(n))
 	time.Sleep(time.Duration(n) * time.Second / mobileBytesPerSecond)
 	return n, err
 }
@@ -47,7 +47,8 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 	}
 
 	// The phone belongs to a participant, because the server does not compress what it sends to facilitators.
-	room, guest := &VotingRoom{Address: node.Address(), Operator: token}, &Device{}
+	room := &VotingRoom{Address: node.Address(), Operator: token}
+	guest := &Device{}
 	initiative, _, _ := strings.Cut(meeting.Session, ":")
 	invitation, err := room.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure, map[string]any{
 		"workspace": meeting.Workspace, "initiative": initiative,
@@ -75,7 +76,7 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 				return nil, err
 			}
 			slow.Conn = conn
-			// A small buffer, because what the system holds has not reached the phone.
+			// Use a small buffer: bytes in the kernel's buffer have not reached the phone yet.
 			return slow, conn.(*net.TCPConn).SetReadBuffer(16 << 10)
 		}}
 
@@ -85,7 +86,7 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 	}
 	defer phone.close()
 
-	if _, err := phone.next("snapshot"); err != nil {
+	if _, err := phone.awaitMessage("snapshot"); err != nil {
 		return nil, err
 	}
 
@@ -96,7 +97,7 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 	}
 	arrivals := make(chan arrival, 1<<12) // more messages than one vote sends
 
-	go func() { // until the line is closed
+	go func() { // until the connection is closed
 		for {
 			sequence, _, err := phone.read(benchTimeout)
 			arrivals <- arrival{sequence, time.Now(), err}
@@ -108,41 +109,41 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 
 	var sizes, delays []float64
 	for range rounds {
-		before := slow.received.Load()
+		bytesBefore := slow.received.Load()
 		if _, _, err := meeting.voteInParallel(ctx, phoneVoters); err != nil {
 			return nil, err
 		}
 
-		closed, err := meeting.closeVoting(ctx, fmt.Sprint(meeting.Session, ":rush-", meeting.Votes))
+		closeSequence, err := meeting.closeVoting(ctx, fmt.Sprint(meeting.Session, ":rush-", meeting.Votes))
 		if err != nil {
 			return nil, err
 		}
 
 		acknowledged := time.Now()
-		last := arrival{}
-		for last.sequence < closed {
+		lastArrival := arrival{}
+		for lastArrival.sequence < closeSequence {
 			select {
-			case last = <-arrivals:
+			case lastArrival = <-arrivals:
 			case <-time.After(benchTimeout):
-				last.err = fmt.Errorf("the phone did not receive the result within %s", benchTimeout)
+				lastArrival.err = fmt.Errorf("the phone did not receive the result within %s", benchTimeout)
 			case <-ctx.Done():
-				last.err = ctx.Err()
+				lastArrival.err = ctx.Err()
 			}
-			if last.err != nil {
-				return nil, last.err
+			if lastArrival.err != nil {
+				return nil, lastArrival.err
 			}
 		}
 
-		sizes = append(sizes, float64(slow.received.Load()-before))
-		delays = append(delays, float64(last.at.Sub(acknowledged).Microseconds())/1000)
+		sizes = append(sizes, float64(slow.received.Load()-bytesBefore))
+		delays = append(delays, float64(lastArrival.at.Sub(acknowledged).Microseconds())/1000)
 	}
 
-	what := fmt.Sprintf("a vote of %d people at once, on a phone with 1 Mbit/s: ", phoneVoters)
+	labelPrefix := fmt.Sprintf("a vote of %d people at once, on a phone with 1 Mbit/s: ", phoneVoters)
 	return []Figure{
 		{
-			What: what + "all that is sent to it", Unit: "bytes", Ours: median(sizes),
+			What: labelPrefix + "all that is sent to it", Unit: "bytes", Ours: median(sizes),
 			Target: fmt.Sprint("< ", mobileBytesPerSecond, ", a second"), Note: "packed, from the question to the result",
 		},
-		{What: what + "it has the result after", Unit: "ms", Ours: median(delays), Target: "< 1,000 ms"},
+		{What: labelPrefix + "it has the result after", Unit: "ms", Ours: median(delays), Target: "< 1,000 ms"},
 	}, nil
 }

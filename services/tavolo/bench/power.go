@@ -17,12 +17,12 @@ import (
 func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer) ([]Figure, error) {
 	var electors []*eventv1.Elector
 	for i := range 120 {
-		constituency := "user"
-		if i >= 80 {
+		constituency := "professional"
+		switch {
+		case i < 80:
+			constituency = "user"
+		case i < 89:
 			constituency = "family"
-		}
-		if i >= 89 {
-			constituency = "professional"
 		}
 
 		electors = append(electors, &eventv1.Elector{
@@ -37,8 +37,7 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 	}
 
 	poll := decision.NewPoll(rule, electors)
-	choice := func(i int) eventv1.Choice { return eventv1.Choice(1 + i%2) }
-	var indices, allocated, pivotal []float64
+	var indicesMillis, allocatedMiB, pivotalMicros []float64
 	for range max(rounds, 5) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
@@ -49,21 +48,24 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 			return nil, err
 		}
 
-		indices = append(indices, millisecondsSince(start))
+		indicesMillis = append(indicesMillis, millisecondsSince(start))
 		runtime.ReadMemStats(&after)
-		allocated = append(allocated, float64(after.TotalAlloc-before.TotalAlloc)/(1<<20))
+		allocatedMiB = append(allocatedMiB, float64(after.TotalAlloc-before.TotalAlloc)/(1<<20))
 
 		start = time.Now()
-		poll.PivotalEach(choice)
-		pivotal = append(pivotal, float64(time.Since(start).Nanoseconds())/1000)
+		poll.PivotalEach(alternatingChoice)
+		pivotalMicros = append(pivotalMicros, float64(time.Since(start).Nanoseconds())/1000)
 	}
 
 	return []Figure{
 		{
-			What: "both power indices of 120 people in 3 constituencies, exact", Unit: "ms", Ours: median(indices),
+			What: "both power indices of 120 people in 3 constituencies, exact", Unit: "ms", Ours: median(indicesMillis),
 			Target: "< 5 ms",
 		},
-		{What: "the same, memory allocated", Unit: "MiB", Ours: median(allocated), Target: "< 1 MiB"},
-		{What: "who of 120 could have changed the outcome", Unit: "us", Ours: median(pivotal), Target: "< 100 us"},
+		{What: "the same, memory allocated", Unit: "MiB", Ours: median(allocatedMiB), Target: "< 1 MiB"},
+		{What: "who of 120 could have changed the outcome", Unit: "us", Ours: median(pivotalMicros), Target: "< 100 us"},
 	}, nil
 }
+
+// alternatingChoice returns "for" if i is even, and "against" otherwise.
+func alternatingChoice(i int) eventv1.Choice { return eventv1.Choice(1 + i%2) }

@@ -17,18 +17,18 @@ import (
 	"tavolo/pkg/sqlite"
 )
 
-var sessionsMany = 1000
+var auditSessions = 1000
 
-const initiativesMany = 20
+const auditInitiatives = 20
 
 // benchProcess measures whole processes: the idle program and the audit, beside an empty server and an empty database.
 func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.Writer) ([]Figure, error) {
-	self, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
 
-	info, err := os.Stat(self)
+	info, err := os.Stat(executable)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 		return nil, err
 	}
 
-	many, err := manySessions(filepath.Join(dir, "many"), minutes)
+	sessionFiles, err := writeSessionFiles(filepath.Join(dir, "many"), minutes)
 	if err != nil {
 		return nil, err
 	}
@@ -65,18 +65,21 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 			return nil, err
 		}
 
-		floorRSS, floorReady = append(floorRSS, floor.rss), append(floorReady, floor.ready)
-		floorAudit = append(floorAudit, floor.total)
-		rss, ready = append(rss, server.rss), append(ready, server.ready)
+		floorRSS = append(floorRSS, floor.rss)
+		floorReady = append(floorReady, floor.readyMillis)
+		floorAudit = append(floorAudit, floor.totalMillis)
+		rss = append(rss, server.rss)
+		ready = append(ready, server.readyMillis)
 
-		took, err := wholeProcess(ctx, self, "audit", file)
+		took, err := timeProcess(ctx, executable, "audit", file)
 		if err != nil {
 			return nil, err
 		}
 
 		audit = append(audit, took)
 		if i == 0 {
-			if took, err = wholeProcess(ctx, self, append([]string{"audit", "--format", "csv"}, many...)...); err != nil {
+			args := append([]string{"audit", "--format", "csv"}, sessionFiles...)
+			if took, err = timeProcess(ctx, executable, args...); err != nil {
 				return nil, err
 			}
 			auditMany = append(auditMany, took/1000)
@@ -84,31 +87,31 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 	}
 
 	return []Figure{
-		besideFloor("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite", floorRSS, rss),
-		besideFloor("idle: ready after", "ms", "< 500 ms", "", floorReady, ready),
+		compareToFloor("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite", floorRSS, rss),
+		compareToFloor("idle: ready after", "ms", "< 500 ms", "", floorReady, ready),
 		{What: "the program's size", Unit: "MB", Ours: float64(info.Size()) / 1e6, Target: "<= 45 MB"},
-		besideFloor(
+		compareToFloor(
 			"audit of a small file, whole process", "ms", "< 400 ms", "floor: empty NATS server and SQLite, start and stop",
 			floorAudit, audit,
 		),
 		{
-			What: fmt.Sprintf("audit of %d sessions, whole process", sessionsMany), Unit: "s", Ours: auditMany[0],
+			What: fmt.Sprintf("audit of %d sessions, whole process", auditSessions), Unit: "s", Ours: auditMany[0],
 			Target: "< 5 s", Note: "one run",
 		},
 	}, nil
 }
 
-// manySessions writes the same small session many times, each with an id of its own.
-func manySessions(dir string, minutes []byte) ([]string, error) {
+// writeSessionFiles writes the same small session many times, each with an id of its own.
+func writeSessionFiles(dir string, minutes []byte) ([]string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
 
 	var names []string
-	for i := range sessionsMany {
-		day := time.Date(2015, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, 4*(i/initiativesMany))
+	for i := range auditSessions {
+		day := time.Date(2015, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, 4*(i/auditInitiatives))
 		text := strings.NewReplacer(
-			"2026-03-05", day.Format(time.DateOnly), "csm-orari", fmt.Sprintf("iniziativa-%02d", i%initiativesMany),
+			"2026-03-05", day.Format(time.DateOnly), "csm-orari", fmt.Sprintf("iniziativa-%02d", i%auditInitiatives),
 		).Replace(string(minutes))
 		name := filepath.Join(dir, fmt.Sprintf("%04d.yaml", i))
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
@@ -120,17 +123,17 @@ func manySessions(dir string, minutes []byte) ([]string, error) {
 	return names, nil
 }
 
-func wholeProcess(ctx context.Context, self string, args ...string) (ms float64, err error) {
+func timeProcess(ctx context.Context, executable string, args ...string) (ms float64, err error) {
 	start := time.Now()
-	out, err := exec.CommandContext(ctx, self, args...).CombinedOutput()
+	out, err := exec.CommandContext(ctx, executable, args...).CombinedOutput()
 	if err != nil {
-		return 0, fmt.Errorf("%w: %s", err, out)
+		return 0, fmt.Errorf("run measured process: %w: %s", err, out)
 	}
 	return millisecondsSince(start), nil
 }
 
 // processFigures has a process's resident memory in MiB, and the ms until it was ready and until it had stopped.
-type processFigures struct{ rss, ready, total float64 }
+type processFigures struct{ rss, readyMillis, totalMillis float64 }
 
 // measureChild starts a process, waits until it prints "ready", measures it once it is idle, and stops it.
 func measureChild(ctx context.Context, p Program, kind, dir string) (figures processFigures, err error) {
@@ -140,7 +143,7 @@ func measureChild(ctx context.Context, p Program, kind, dir string) (figures pro
 		return figures, err
 	}
 
-	figures.ready = millisecondsSince(start)
+	figures.readyMillis = millisecondsSince(start)
 	stopping := time.Now()
 
 	if kind == "serve" {
@@ -149,7 +152,7 @@ func measureChild(ctx context.Context, p Program, kind, dir string) (figures pro
 
 	figures.rss = residentMemory(child.process.Process.Pid)
 	err = child.close()
-	figures.total = figures.ready + millisecondsSince(stopping)
+	figures.totalMillis = figures.readyMillis + millisecondsSince(stopping)
 
 	return figures, err
 }
@@ -192,6 +195,7 @@ func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writ
 		return serveSQL(dir, notifyReady)
 	}
 
+	// Any other kind is the floor: an empty NATS server and an empty database.
 	server, err := bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true})
 	if err != nil {
 		return err

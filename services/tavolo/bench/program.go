@@ -12,7 +12,7 @@ import (
 	"tavolo/pkg/sample"
 )
 
-// Program starts what is measured.
+// Program starts the Tavolo servers that the benchmarks measure.
 type Program interface {
 	// Start starts services in a temporary folder, which may lie in memory; without names it starts all. Errors are
 	// logged to progress.

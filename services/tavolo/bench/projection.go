@@ -24,8 +24,8 @@ import (
 	"tavolo/services/views"
 )
 
-// projected is how many commits are replayed.
-var projected = 20_000
+// replayCommits is how many commits are replayed.
+var replayCommits = 20_000
 
 // benchProjection measures a rebuild of the real views against a raw consumer with prepared inserts.
 func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
@@ -39,7 +39,7 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 		return nil, err
 	}
 
-	if err := fillLog(ctx, log, projected); err != nil {
+	if err := fillLog(ctx, log, replayCommits); err != nil {
 		return nil, err
 	}
 
@@ -50,58 +50,58 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 
 	var floorRates, measured, floorCPU, measuredCPU, took, memory []float64
 	for i := range rounds {
-		before := processorTime(os.Getpid())
-		rate, err := rawConsumer(ctx, reader, filepath.Join(dir, fmt.Sprintf("raw-%d.db", i)))
+		cpuBefore := processorTime(os.Getpid())
+		rate, err := measureRawConsumer(ctx, reader, filepath.Join(dir, fmt.Sprintf("raw-%d.db", i)))
 		if err != nil {
 			return nil, err
 		}
 
 		floorRates = append(floorRates, rate)
-		floorCPU = append(floorCPU, (processorTime(os.Getpid())-before)*1000/float64(projected))
+		floorCPU = append(floorCPU, (processorTime(os.Getpid())-cpuBefore)*1000/float64(replayCommits))
 
-		done, err := startProfile(fmt.Sprintf("projection-%d", i))
+		stopProfile, err := startProfile(fmt.Sprintf("projection-%d", i))
 		if err != nil {
 			return nil, err
 		}
 
 		start := time.Now()
-		before = processorTime(os.Getpid())
+		cpuBefore = processorTime(os.Getpid())
 		folder := filepath.Join(dir, fmt.Sprintf("views-%d", i))
 		peakMemory := watchMemory()
 		n, err := views.Rebuild(ctx, reader, folder, "bench")
-		took, memory = append(took, time.Since(start).Seconds()), append(memory, peakMemory())
-
+		took = append(took, time.Since(start).Seconds())
+		memory = append(memory, peakMemory())
 		if err != nil {
-			return nil, errors.Join(err, done())
+			return nil, errors.Join(err, stopProfile())
 		}
 
 		measured = append(measured, float64(n)/time.Since(start).Seconds())
-		measuredCPU = append(measuredCPU, (processorTime(os.Getpid())-before)*1000/float64(n))
+		measuredCPU = append(measuredCPU, (processorTime(os.Getpid())-cpuBefore)*1000/float64(n))
 
-		if err := done(); err != nil {
+		if err := stopProfile(); err != nil {
 			return nil, err
 		}
 
 		_ = os.RemoveAll(folder)
 	}
 
-	what := fmt.Sprintf("rebuild the views, %d commits of votes", projected)
+	label := fmt.Sprintf("rebuild the views, %d commits of votes", replayCommits)
 	return []Figure{
-		besideFloor(
-			what, "commits/s", ">= 0.5 of the floor",
+		compareToFloor(
+			label, "commits/s", ">= 0.5 of the floor",
 			"floor: raw consumer and one prepared insert a commit, 500 a transaction; ours also folds and judges",
 			floorRates, measured,
 		),
-		besideFloor(
-			what+": processor time of one", "µs", "<= 2 of the floor", "hardly changed by other work on the machine", floorCPU,
+		compareToFloor(
+			label+": processor time of one", "µs", "<= 2 of the floor", "hardly changed by other work on the machine", floorCPU,
 			measuredCPU,
 		),
 		{
-			What: what + ": all of them", Unit: "s", Ours: median(took), Target: "< 30 s for a million",
+			What: label + ": all of them", Unit: "s", Ours: median(took), Target: "< 30 s for a million",
 			Note: "--commits says how many",
 		},
 		{
-			What: what + ": memory of the process at most", Unit: "MiB", Ours: median(memory),
+			What: label + ": memory of the process at most", Unit: "MiB", Ours: median(memory),
 			Note: "with the server of the log in it",
 		},
 	}, nil
@@ -109,7 +109,9 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 
 // watchMemory samples this process until peak is called, which returns the highest resident memory in MiB.
 func watchMemory() (peak func() float64) {
-	tick, stop, result := time.NewTicker(50*time.Millisecond), make(chan struct{}), make(chan float64)
+	tick := time.NewTicker(50 * time.Millisecond)
+	stop := make(chan struct{})
+	result := make(chan float64)
 	go func() {
 		highest := residentMemory(os.Getpid())
 		for {
@@ -123,13 +125,17 @@ func watchMemory() (peak func() float64) {
 		}
 	}()
 
-	return func() float64 { tick.Stop(); close(stop); return <-result }
+	return func() float64 {
+		tick.Stop()
+		close(stop)
+		return <-result
+	}
 }
 
-// startProfile writes a CPU profile of this process into the folder that profileTo names, until done is called. Then it
-// also writes all allocations since the process began. Without that folder it does nothing.
-func startProfile(name string) (done func() error, err error) {
-	dir := os.Getenv(profileTo)
+// startProfile writes a CPU profile of this process until stopProfile is called, which also writes a profile of all
+// allocations. It does nothing unless profileDirEnv names a folder.
+func startProfile(name string) (stopProfile func() error, err error) {
+	dir := os.Getenv(profileDirEnv)
 	if dir == "" {
 		return func() error { return nil }, nil
 	}
@@ -159,22 +165,23 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 	type key struct{ kind, id string }
 	version := map[key]uint64{}
 	var batch []eventlog.Pending
-	count := 0
-	last := map[key]uint64{}
+	commitCount := 0
+	lastSequence := map[key]uint64{}
 
 	flush := func() error {
 		if len(batch) == 0 {
 			return nil
 		}
-		seq, err := log.AppendAll(ctx, "bench", batch)
+		batchEnd, err := log.AppendAll(ctx, "bench", batch)
 		for i, p := range batch {
-			last[key{p.Commit.Aggregate, p.Commit.AggregateId}] = seq - uint64(len(batch)-1-i)
+			commitsAfter := uint64(len(batch) - 1 - i)
+			lastSequence[key{p.Commit.Aggregate, p.Commit.AggregateId}] = batchEnd - commitsAfter
 		}
 		batch = batch[:0]
 		return err
 	}
 
-	put := func(kind, id string, events ...proto.Message) error {
+	addCommit := func(kind, id string, events ...proto.Message) error {
 		k := key{kind, id}
 		version[k]++
 		c := &eventv1.Commit{
@@ -186,8 +193,8 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 			c.Events = append(c.Events, eventv1.NewEvent(now, e))
 		}
 
-		batch = append(batch, eventlog.Pending{Commit: c, After: last[k]})
-		count++
+		batch = append(batch, eventlog.Pending{Commit: c, After: lastSequence[k]})
+		commitCount++
 
 		if len(batch) == 500 {
 			return flush()
@@ -214,17 +221,17 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 	}
 
 	if err := errors.Join(
-		put("workspace", "bench", &eventv1.WorkspaceFounded{}),
-		put("initiative", "i", &eventv1.InitiativeOpened{}),
-		put("initiative", "i", enrolled...),
-		put("item", "i:i1", &eventv1.ItemProposed{ProposedBy: "p0"}),
+		addCommit("workspace", "bench", &eventv1.WorkspaceFounded{}),
+		addCommit("initiative", "i", &eventv1.InitiativeOpened{}),
+		addCommit("initiative", "i", enrolled...),
+		addCommit("item", "i:i1", &eventv1.ItemProposed{ProposedBy: "p0"}),
 	); err != nil {
 		return err
 	}
 
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
 
-	for day := 0; count < n; day++ { // a meeting a day
+	for day := 0; commitCount < n; day++ { // a meeting a day
 		now = timestamppb.New(now.AsTime().AddDate(0, 0, 1))
 		session := "i:s" + strconv.Itoa(day)
 		id := session + ":d"
@@ -245,14 +252,13 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 			Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Tally: &eventv1.Tally{For: 10, Against: 5},
 		}})
 
-		if err := put("session", session, append([]proto.Message{
-			&eventv1.SessionPrepared{}, &eventv1.SessionOpened{},
-		}, seats...)...); err != nil {
+		sessionEvents := append([]proto.Message{&eventv1.SessionPrepared{}, &eventv1.SessionOpened{}}, seats...)
+		if err := addCommit("session", session, sessionEvents...); err != nil {
 			return err
 		}
 
 		for _, events := range steps {
-			if err := put("decision", id, events...); err != nil {
+			if err := addCommit("decision", id, events...); err != nil {
 				return err
 			}
 		}
@@ -273,8 +279,8 @@ func orderedConsumer(ctx context.Context, nc *nats.Conn, workspace string) (jets
 	return js.OrderedConsumer(ctx, eventlog.Stream(workspace), jetstream.OrderedConsumerConfig{})
 }
 
-// rawConsumer is the floor of a projection: it reads every message and inserts it, 500 per transaction.
-func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64, err error) {
+// measureRawConsumer measures the floor of a projection: it reads and inserts every message, 500 per transaction.
+func measureRawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64, err error) {
 	db, err := sqlite.Open(name, sqlite.Options{Schema: rawSchema})
 	if err != nil {
 		return 0, err
@@ -294,7 +300,7 @@ func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64,
 	defer messages.Stop()
 
 	n := 0
-	for remaining := true; remaining; {
+	for hasMore := true; hasMore; {
 		err := db.Write(ctx, func(tx *sql.Tx) error {
 			insert, err := tx.PrepareContext(ctx, `INSERT INTO raw (seq, body) VALUES (?, ?)`)
 			if err != nil {
@@ -319,7 +325,7 @@ func rawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64,
 
 				n++
 				if metadata.NumPending == 0 {
-					remaining = false
+					hasMore = false
 					return nil
 				}
 			}

@@ -12,8 +12,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// rooms are the numbers of people to measure. The first one is the floor of the others.
-var rooms = []int{100, 1000, 10_000}
+// roomSizes are the numbers of people to measure. The first one is the floor of the others.
+var roomSizes = []int{100, 1000, 10_000}
 
 var (
 	// ballotLimit limits the ballots of a round, so that the largest room takes seconds. Each ballot costs as much as
@@ -26,87 +26,87 @@ var (
 // roomCost holds the costs per person in one room, in µs.
 type roomCost struct{ ballot, screen, minutes []float64 }
 
-// benchRooms measures what a ballot, a screen and a page of the minutes cost per person, in large rooms and in a room
-// of a hundred. A ratio of about 1 shows that the cost grows with the room, not with its square.
+// benchRooms measures the cost per person of a ballot, a screen and a page of the minutes, in large rooms and in a room
+// of a hundred. A ratio of about 1 shows that the cost grows linearly with the room, not quadratically.
 func benchRooms(ctx context.Context, node Node, _ string, rounds int) (figures []Figure, err error) {
 	var smallest roomCost
-	for index, people := range rooms {
-		c, err := measureRoom(ctx, node, index, people, rounds)
+	for index, people := range roomSizes {
+		cost, err := measureRoom(ctx, node, index, people, rounds)
 		if err != nil {
 			return nil, err
 		}
 
 		if index == 0 {
-			smallest = c
+			smallest = cost
 			continue
 		}
 
-		row := func(what string, inSmallest, measured []float64) {
-			floor := slices.Repeat([]float64{median(inSmallest)}, len(measured))
-			note := fmt.Sprintf("floor: the same with %d people", rooms[0])
-			what = fmt.Sprintf("%s, %d people", what, people)
-			figures = append(figures, besideFloor(what, "µs", "about 1 of the floor", note, floor, measured))
+		addFigure := func(label string, smallestRoomCosts, measured []float64) {
+			floor := slices.Repeat([]float64{median(smallestRoomCosts)}, len(measured))
+			note := fmt.Sprintf("floor: the same with %d people", roomSizes[0])
+			label = fmt.Sprintf("%s, %d people", label, people)
+			figures = append(figures, compareToFloor(label, "µs", "about 1 of the floor", note, floor, measured))
 		}
 
-		row("one ballot of many, until it is in the view", smallest.ballot, c.ballot)
-		row("the room with who is awaited, for one of them", smallest.screen, c.screen)
-		row("the first page of the minutes, for one of them", smallest.minutes, c.minutes)
+		addFigure("one ballot of many, until it is in the view", smallest.ballot, cost.ballot)
+		addFigure("the room with who is awaited, for one of them", smallest.screen, cost.screen)
+		addFigure("the first page of the minutes, for one of them", smallest.minutes, cost.minutes)
 	}
 
 	return figures, nil
 }
 
 // measureRoom holds votes in a room and reads its screen and its minutes.
-func measureRoom(ctx context.Context, node Node, index, people, rounds int) (c roomCost, err error) {
+func measureRoom(ctx context.Context, node Node, index, people, rounds int) (cost roomCost, err error) {
 	room, err := OpenMeeting(ctx, node, index, MeetingSize{People: people, Items: 1})
 	if err != nil {
-		return c, err
+		return cost, err
 	}
 
 	token, err := node.Token()
 	if err != nil {
-		return c, err
+		return cost, err
 	}
 
 	perPerson := func(began time.Time, people int) float64 {
 		return float64(time.Since(began).Microseconds()) / float64(people)
 	}
 
-	last := uint64(0)
+	lastSequence := uint64(0)
 	for range votesInRoom {
 		var took float64
-		if last, took, err = room.voteInParallel(ctx, min(people, ballotLimit)); err != nil {
-			return c, err
+		if lastSequence, took, err = room.voteInParallel(ctx, min(people, ballotLimit)); err != nil {
+			return cost, err
 		}
-		c.ballot = append(c.ballot, took)
+		cost.ballot = append(cost.ballot, took)
 	}
 
 	for range rounds {
 		began := time.Now()
 		request := &apiv1.GetSessionRequest{
-			Workspace: room.Workspace, Session: room.Session, AtLeastSequence: last, WithoutLists: true,
+			Workspace: room.Workspace, Session: room.Session, AtLeastSequence: lastSequence, WithoutLists: true,
 		}
 		if _, err := bus.Call(ctx, room.Ledger, query.GetSession, request); err != nil {
-			return c, err
+			return cost, err
 		}
 
-		c.screen = append(c.screen, perPerson(began, people))
+		cost.screen = append(cost.screen, perPerson(began, people))
 		began = time.Now()
 
-		page := pageRequest{address: "/w/" + room.Workspace + "/s/" + room.Session + "/minutes"}
+		page := pageRequest{path: "/w/" + room.Workspace + "/s/" + room.Session + "/minutes"}
 		if _, err := sendRequest(ctx, "http://"+node.Address(), token, page); err != nil {
-			return c, err
+			return cost, err
 		}
 
-		c.minutes = append(c.minutes, perPerson(began, people))
+		cost.minutes = append(cost.minutes, perPerson(began, people))
 	}
 
-	return c, nil
+	return cost, nil
 }
 
 // voteInParallel opens a vote and casts ballots, VotersAtOnce at a time. took is the time per ballot until the view
 // shows all of them, in µs.
-func (r *Room) voteInParallel(ctx context.Context, ballots int) (last uint64, took float64, err error) {
+func (r *Room) voteInParallel(ctx context.Context, ballots int) (lastSequence uint64, took float64, err error) {
 	r.Votes++
 	vote := fmt.Sprint(r.Session, ":rush-", r.Votes)
 	if _, err := r.Record(ctx, r.openingCommands(vote)...); err != nil {

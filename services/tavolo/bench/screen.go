@@ -42,9 +42,9 @@ func operatorHeader(node Node) (http.Header, error) {
 	return http.Header{"Authorization": {"Bearer " + token}}, err
 }
 
-// subscription returns the message with which a client follows a topic, by changed lines or by whole lists.
-func subscription(workspace, topic string, lines bool) []byte {
-	return fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q,"lines":%t}}`, workspace, topic, lines)
+// subscribeMessage returns the message with which a client follows a topic, by changed lines or by whole lists.
+func subscribeMessage(workspace, topic string, changedLinesOnly bool) []byte {
+	return fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q,"lines":%t}}`, workspace, topic, changedLinesOnly)
 }
 
 // followRoom opens a room on a person's device as the web client does.
@@ -52,13 +52,13 @@ func (d *Device) followRoom(
 	ctx context.Context, dialer *websocket.Dialer, address, workspace, session string,
 ) (*screen, error) {
 	header := http.Header{"Cookie": {d.cookie}, "Origin": {"http://" + address}}
-	return openScreen(ctx, dialer, liveURL(address), header, subscription(workspace, "room:"+session, true))
+	return openScreen(ctx, dialer, liveURL(address), header, subscribeMessage(workspace, "room:"+session, true))
 }
 
 func (s *screen) close() { _ = s.conn.Close() }
 
-// next waits for the next message of a kind and returns its size.
-func (s *screen) next(kind string) (size int, err error) {
+// awaitMessage waits for the next message of a kind and returns its size.
+func (s *screen) awaitMessage(kind string) (size int, err error) {
 	if err := s.conn.SetReadDeadline(time.Now().Add(benchTimeout)); err != nil {
 		return 0, err
 	}
@@ -77,14 +77,15 @@ func (s *screen) next(kind string) (size int, err error) {
 // screenIdleTimeout is how long a screen that has received messages must receive none to count as up to date.
 const screenIdleTimeout = 5 * time.Second
 
-// until reads messages up to a sequence and returns their total size. The last message may already include changes
-// after the sequence that it names. Then no other message follows: until returns after a silence, and the screen
-// cannot be read again.
-func (s *screen) until(sequence uint64) (size int, err error) {
-	within := benchTimeout // for the first message
-	for reached := uint64(0); reached < sequence; within = screenIdleTimeout {
+// readUntil reads messages up to a sequence and returns their total size. The last message may already include changes
+// after the sequence that it names. Then no other message follows: readUntil returns after screenIdleTimeout, and the
+// screen cannot be read again.
+func (s *screen) readUntil(sequence uint64) (size int, err error) {
+	timeout := benchTimeout // for the first message
+	var currentSequence uint64
+	for currentSequence < sequence {
 		var messageSize int
-		reached, messageSize, err = s.read(within)
+		currentSequence, messageSize, err = s.read(timeout)
 
 		// The WebSocket library does not pass on os.ErrDeadlineExceeded.
 		if netErr, ok := errors.AsType[net.Error](err); ok && netErr.Timeout() && size > 0 {
@@ -95,19 +96,20 @@ func (s *screen) until(sequence uint64) (size int, err error) {
 		}
 
 		size += messageSize
+		timeout = screenIdleTimeout
 	}
 
 	return size, nil
 }
 
-// read waits for one message, at most for within, and returns its sequence and size.
-func (s *screen) read(within time.Duration) (sequence uint64, size int, err error) {
-	if err := s.conn.SetReadDeadline(time.Now().Add(within)); err != nil {
+// read waits for one message until the timeout, and returns its sequence and size.
+func (s *screen) read(timeout time.Duration) (sequence uint64, size int, err error) {
+	if err := s.conn.SetReadDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, 0, err
 	}
 
 	_, data, err := s.conn.ReadMessage()
-	// On a busy machine, messages in between say that a view is behind, or current again.
+	// Skip status messages, which say on a busy machine that a view is behind or current again.
 	for err == nil && bytes.HasPrefix(data, []byte(`{"standing"`)) {
 		_, data, err = s.conn.ReadMessage()
 	}
@@ -115,10 +117,10 @@ func (s *screen) read(within time.Duration) (sequence uint64, size int, err erro
 		return 0, 0, err
 	}
 
-	_, after, _ := bytes.Cut(data, sequenceMark)
+	_, after, _ := bytes.Cut(data, sequenceKey)
 	digits, _, _ := strings.Cut(strings.TrimPrefix(string(after), `"`), `"`)
 	if sequence, err = strconv.ParseUint(digits, 10, 64); err != nil {
-		return 0, 0, fmt.Errorf("find the sequence in a live message: %s", data[:min(200, len(data))])
+		return 0, 0, fmt.Errorf("live message has no valid sequence: %s", data[:min(200, len(data))])
 	}
 
 	return sequence, len(data), nil

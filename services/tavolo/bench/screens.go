@@ -15,10 +15,10 @@ import (
 )
 
 var (
-	// screens is how many clients follow the session.
-	screens = 2000
-	// results is how many votes are closed per round, and how many frames the floor writes.
-	results = 5
+	// screenCount is how many clients follow the session.
+	screenCount = 2000
+	// resultsPerRound is how many votes are closed per round, and how many frames the floor writes.
+	resultsPerRound = 5
 )
 
 const (
@@ -42,16 +42,16 @@ func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figur
 		return nil, err
 	}
 
-	raw := openRaw()
+	raw := startRawServer()
 	defer raw.close()
 
-	floor, err := newCrowd(ctx, screens, raw.url, nil, nil)
+	floor, err := newCrowd(ctx, screenCount, raw.url, nil, nil)
 	if err != nil {
 		return nil, err
 	}
 	defer floor.close()
 
-	viewers, err := operatorCrowd(ctx, node, screens, subscription(room.Workspace, "session:"+room.Session, false))
+	viewers, err := operatorCrowd(ctx, node, screenCount, subscribeMessage(room.Workspace, "session:"+room.Session, false))
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figur
 
 	var floorTimes, fromAck, fromAnnouncement screenTimes
 	for range rounds {
-		for range results {
+		for range resultsPerRound {
 			began, acknowledged, announced, err := room.closeVote(ctx, viewers)
 			if err != nil {
 				return nil, err
@@ -73,7 +73,7 @@ func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figur
 			fromAck.add(shiftTimes(took, began, acknowledged))
 			fromAnnouncement.add(shiftTimes(took, began, announced))
 
-			took, err = raw.write(floor, viewers.last())
+			took, err = raw.write(floor, viewers.lastFrame())
 			if err != nil {
 				return nil, err
 			}
@@ -82,15 +82,19 @@ func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figur
 		}
 	}
 
-	what := func(s string) string { return fmt.Sprintf("a result on every screen, %d clients, %s", screens, s) }
+	label := func(suffix string) string {
+		return fmt.Sprintf("a result on every screen, %d clients, %s", screenCount, suffix)
+	}
 	return []Figure{
-		besideFloor(
-			what("from its announcement, p50"), "ms", "", "floor: a loop writing the same prepared frame to as many sockets",
+		compareToFloor(
+			label("from its announcement, p50"), "ms", "", "floor: a loop writing the same prepared frame to as many sockets",
 			floorTimes.p50, fromAnnouncement.p50,
 		),
-		besideFloor(what("from its announcement, p99"), "ms", "<= 1.5 x the floor", "", floorTimes.p99, fromAnnouncement.p99),
-		besideFloor(what("from the command acknowledged, p50"), "ms", "", "", floorTimes.p50, fromAck.p50),
-		besideFloor(what("from the command acknowledged, p99"), "ms", "<= 1.5 x the floor", "", floorTimes.p99, fromAck.p99),
+		compareToFloor(label("from its announcement, p99"), "ms", "<= 1.5 x the floor", "",
+			floorTimes.p99, fromAnnouncement.p99),
+		compareToFloor(label("from the command acknowledged, p50"), "ms", "", "", floorTimes.p50, fromAck.p50),
+		compareToFloor(label("from the command acknowledged, p99"), "ms", "<= 1.5 x the floor", "",
+			floorTimes.p99, fromAck.p99),
 	}, nil
 }
 
@@ -98,7 +102,8 @@ func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figur
 type screenTimes struct{ p50, p99 []float64 }
 
 func (s *screenTimes) add(took []float64) {
-	s.p50, s.p99 = append(s.p50, median(took)), append(s.p99, percentile(took, 0.99))
+	s.p50 = append(s.p50, median(took))
+	s.p99 = append(s.p99, percentile(took, 0.99))
 }
 
 // shiftTimes converts times that were measured from one instant to times from a later one.
@@ -118,7 +123,7 @@ type rawServer struct {
 	conns  []*websocket.Conn
 }
 
-func openRaw() *rawServer {
+func startRawServer() *rawServer {
 	r := &rawServer{}
 	r.server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		conn, err := (&websocket.Upgrader{}).Upgrade(w, req, nil)
@@ -144,7 +149,8 @@ func (r *rawServer) close() {
 // write sends the frame to every socket, and returns how long it took to reach each, in ms.
 func (r *rawServer) write(viewers *crowd, frame []byte) ([]float64, error) {
 	// A handler may store its connection a little after the client has it.
-	if waitForAll(&r.mu, screens, func(i int) bool { return i < len(r.conns) }) > 0 {
+	missing := waitForAll(&r.mu, screenCount, func(i int) bool { return i < len(r.conns) })
+	if missing > 0 {
 		return nil, errors.New("the floor server accepted too few sockets")
 	}
 
@@ -177,7 +183,7 @@ func (r *Room) closeVote(
 	}
 
 	viewers.waitUntilQuiet()
-	for len(r.announced) > 0 {
+	for len(r.announced) > 0 { // discard earlier announcements
 		<-r.announced
 	}
 
@@ -190,14 +196,15 @@ func (r *Room) closeVote(
 		return began, acknowledged, announced, err
 	}
 
-	for end := time.After(benchTimeout); ; {
+	timeout := time.After(benchTimeout)
+	for {
 		select {
 		case a := <-r.announced:
 			if a.sequence >= sequence {
 				return began, acknowledged, a.receivedAt, nil
 			}
-		case <-end:
-			return began, acknowledged, announced, errors.New("the close of a vote was not announced")
+		case <-timeout:
+			return began, acknowledged, announced, errors.New("timed out waiting for the vote's result")
 		}
 	}
 }

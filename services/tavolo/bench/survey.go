@@ -25,8 +25,8 @@ import (
 // server votes. The floor is the same meeting before the survey opens.
 
 var (
-	// surveyed is the number of organisations, and surveyQuestions that of the questions.
-	surveyed, surveyQuestions = 1000, 8
+	// surveyOrganisations and surveyQuestions are the size of the survey.
+	surveyOrganisations, surveyQuestions = 1000, 8
 	// quietBallots is the number of ballots before the survey.
 	quietBallots = 50
 )
@@ -49,7 +49,7 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 		return nil, err
 	}
 
-	quiet, err := room.castSteadily(ctx, vote, func(cast int) bool { return cast < quietBallots })
+	quietLatencies, err := room.castSteadily(ctx, vote, func(cast int) bool { return cast < quietBallots })
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,9 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 		return nil, err
 	}
 
-	cpuBefore, began, finished := processorTime(os.Getpid()), time.Now(), atomic.Bool{}
+	cpuBefore := processorTime(os.Getpid())
+	began := time.Now()
+	var finished atomic.Bool
 	var answerErr error
 	var working sync.WaitGroup
 
@@ -71,7 +73,7 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 		finished.Store(true)
 	})
 
-	busy, err := room.castSteadily(ctx, vote, func(int) bool { return !finished.Load() })
+	busyLatencies, err := room.castSteadily(ctx, vote, func(int) bool { return !finished.Load() })
 	working.Wait()
 	took := time.Since(began)
 
@@ -81,19 +83,20 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 
 	return []Figure{
 		{
-			What: fmt.Sprintf("%d organisations answer %d questions with a code", surveyed, surveyQuestions), Unit: "s",
+			What: fmt.Sprintf("%d organisations answer %d questions with a code", surveyOrganisations, surveyQuestions),
+			Unit: "s",
 			Ours: took.Seconds(), Target: "< 60 s",
-			Note: fmt.Sprintf("%.0f pages per second", float64(surveyed*(surveyQuestions+1))/took.Seconds()),
+			Note: fmt.Sprintf("%.0f pages per second", float64(surveyOrganisations*(surveyQuestions+1))/took.Seconds()),
 		},
 		{
 			What: "the same, processor time of server and clients", Unit: "s",
 			Ours: (processorTime(os.Getpid()) - cpuBefore) / millisecondsPerSecond, Target: "< 100 s",
 			Note: "what a shared machine would need alone, times its processors",
 		},
-		besideFloor("a ballot in a meeting meanwhile, p50", "ms", "", "floor: before the survey",
-			[]float64{median(quiet)}, []float64{median(busy)}),
-		besideFloor("a ballot in a meeting meanwhile, p99", "ms", "< 500 ms", "floor: before the survey",
-			[]float64{percentile(quiet, 0.99)}, []float64{percentile(busy, 0.99)}),
+		compareToFloor("a ballot in a meeting meanwhile, p50", "ms", "", "floor: before the survey",
+			[]float64{median(quietLatencies)}, []float64{median(busyLatencies)}),
+		compareToFloor("a ballot in a meeting meanwhile, p99", "ms", "< 500 ms", "floor: before the survey",
+			[]float64{percentile(quietLatencies, 0.99)}, []float64{percentile(busyLatencies, 0.99)}),
 	}, nil
 }
 
@@ -102,7 +105,8 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 func (r *Room) castSteadily(ctx context.Context, vote string, proceed func(cast int) bool) (took []float64, err error) {
 	choices := []eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST}
 	for i := 0; proceed(i); i++ {
-		ballot := r.ballot(vote, r.People[i%len(r.People)], choices[i/len(r.People)%len(choices)])
+		voter, pass := r.People[i%len(r.People)], i/len(r.People)
+		ballot := r.ballot(vote, voter, choices[pass%len(choices)])
 
 		began := time.Now()
 		if _, err := r.Record(ctx, ballot); err != nil {
@@ -122,8 +126,8 @@ type survey struct {
 	codes       []string
 }
 
-// paperCode finds the codes on the printed sheets.
-var paperCode = regexp.MustCompile(`<strong class="paper-code">([^<]+)</strong>`)
+// paperCodePattern finds the codes on the printed sheets.
+var paperCodePattern = regexp.MustCompile(`<strong class="paper-code">([^<]+)</strong>`)
 
 // open opens the survey and prints a code for each organisation.
 func (s *survey) open(ctx context.Context) error {
@@ -145,7 +149,7 @@ func (s *survey) open(ctx context.Context) error {
 		questionnaire.Questions = append(questionnaire.Questions, question)
 	}
 
-	for i := range surveyed {
+	for i := range surveyOrganisations {
 		questionnaire.Recipients.Organisations = append(questionnaire.Recipients.Organisations, &commandv1.NewOrganisation{
 			Name: clearText("Dipartimento " + strconv.Itoa(i+1)), Region: "Lazio", Residents: 100_000,
 		})
@@ -159,7 +163,7 @@ func (s *survey) open(ctx context.Context) error {
 	}
 
 	form := url.Values{"command": {NewCommandID()}}
-	for i := range surveyed {
+	for i := range surveyOrganisations {
 		form.Add("who", "#"+strconv.Itoa(i+1))
 	}
 
@@ -168,19 +172,19 @@ func (s *survey) open(ctx context.Context) error {
 		return err
 	}
 
-	for _, found := range paperCode.FindAllStringSubmatch(page, -1) {
+	for _, found := range paperCodePattern.FindAllStringSubmatch(page, -1) {
 		s.codes = append(s.codes, html.UnescapeString(found[1]))
 	}
 
-	if len(s.codes) != surveyed {
-		return fmt.Errorf("%d codes were printed, not %d", len(s.codes), surveyed)
+	if len(s.codes) != surveyOrganisations {
+		return fmt.Errorf("the printed sheets have %d codes, want %d", len(s.codes), surveyOrganisations)
 	}
 
 	return nil
 }
 
-// formCommand finds the command id of a form.
-var formCommand = regexp.MustCompile(`name="command" value="([^"]+)"`)
+// commandIDPattern finds the command id of a form.
+var commandIDPattern = regexp.MustCompile(`name="command" value="([^"]+)"`)
 
 // answer sends one form for each question, as browsers do.
 func (s *survey) answer(ctx context.Context, code string) error {
@@ -191,9 +195,9 @@ func (s *survey) answer(ctx context.Context, code string) error {
 			return err
 		}
 
-		command := formCommand.FindStringSubmatch(page)
+		command := commandIDPattern.FindStringSubmatch(page)
 		if command == nil {
-			return fmt.Errorf("question %d has no form", i+1)
+			return fmt.Errorf("the page of question %d has no form", i+1)
 		}
 
 		form.Set("command", command[1])

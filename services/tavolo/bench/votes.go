@@ -19,7 +19,7 @@ import (
 // the room. All ballots come at once, VotersAtOnce in flight at a time. The same requests go to three other servers on
 // the same disk, in turn:
 //
-//	floor      answers each request after one append to a file and one sync
+//	floor      responds to each request after one append to a file and one sync
 //	libraries  passes the ballot through Connect, one NATS request and the log, without Tavolo's services
 //	SQL        looks up the device and the vote, and writes the ballot as a synced row into SQLite, as usual servers do
 //
@@ -29,21 +29,21 @@ import (
 const VotersAtOnce = 64
 
 var (
-	// votersFew and votersMany are the numbers of people in the room.
-	votersFew, votersMany = 200, 1000
-	// ballotsEach is how many ballots a round has: one vote of a thousand people, or five of two hundred.
-	ballotsEach = 1000
+	// smallRoomVoters and largeRoomVoters are the numbers of people in the room.
+	smallRoomVoters, largeRoomVoters = 200, 1000
+	// ballotsPerRound is how many ballots a round has: one vote of a thousand people, or five of two hundred.
+	ballotsPerRound = 1000
 )
 
 // benchVotes measures ballots over HTTP.
 func benchVotes(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
 	var figures []Figure
-	for _, people := range []int{votersFew, votersMany} {
-		more, err := measureVotes(ctx, p, filepath.Join(dir, fmt.Sprint("votes-", people)), people, rounds, progress)
+	for _, people := range []int{smallRoomVoters, largeRoomVoters} {
+		roomFigures, err := measureVotes(ctx, p, filepath.Join(dir, fmt.Sprint("votes-", people)), people, rounds, progress)
 		if err != nil {
 			return nil, err
 		}
-		figures = append(figures, more...)
+		figures = append(figures, roomFigures...)
 	}
 
 	return figures, nil
@@ -59,27 +59,31 @@ func measureVotes(
 		}
 		defer func() { err = errors.Join(err, servers[i].close()) }()
 	}
+	tavolo, floorServer, sqlServer, librariesServer := servers[0], servers[1], servers[2], servers[3]
 
 	token, err := p.OperatorToken(filepath.Join(dir, "votes"))
 	if err != nil {
 		return nil, err
 	}
 
-	room := &VotingRoom{Address: servers[0].address, Operator: token}
+	room := &VotingRoom{Address: tavolo.address, Operator: token}
 	if err := room.Fill(ctx, people); err != nil {
 		return nil, err
 	}
-	if err := room.register(ctx, servers[2].address); err != nil {
+	if err := room.register(ctx, sqlServer.address); err != nil {
 		return nil, err
 	}
 
 	var measured, withoutPages, floor, sql, libraries ballotFigures
+	contenders := []contender{
+		{name: "pages", server: tavolo, withPages: true, figures: &measured},
+		{name: "no-pages", server: tavolo, figures: &withoutPages},
+		{name: "floor", server: floorServer, figures: &floor},
+		{name: "sql", server: sqlServer, figures: &sql},
+		{name: "libraries", server: librariesServer, figures: &libraries},
+	}
 	for round := range rounds {
-		for _, c := range []contender{
-			{"pages", servers[0], true, &measured}, {"no-pages", servers[0], false, &withoutPages},
-			{"floor", servers[1], false, &floor}, {"sql", servers[2], false, &sql},
-			{"libraries", servers[3], false, &libraries},
-		} {
+		for _, c := range contenders {
 			if err := c.measure(ctx, room, fmt.Sprintf("votes-%d-%s-%d", people, c.name, round)); err != nil {
 				return nil, fmt.Errorf("%s: %w", c.name, err)
 			}
@@ -88,23 +92,22 @@ func measureVotes(
 
 	prefix := fmt.Sprintf("ballots of %d people with open pages, %d at a time, ", people, VotersAtOnce)
 
-	beside := func(withoutPages, libraries, sql []float64) string {
+	comparisonNote := func(withoutPages, libraries, sql []float64) string {
 		return "without pages: " + formatNumber(median(withoutPages)) +
 			"; the libraries alone: " + formatNumber(median(libraries)) +
 			"; SQL: " + formatNumber(median(sql))
 	}
 
 	return []Figure{
-		besideFloor(
-			prefix+"acknowledged and synced", "/s", "> 4,500/s",
-			beside(withoutPages.rate, libraries.rate, sql.rate)+"; floor: an append and a sync each", floor.rate, measured.rate,
-		),
-		besideFloor(prefix+"p50", "ms", "", beside(withoutPages.p50, libraries.p50, sql.p50), floor.p50, measured.p50),
-		besideFloor(prefix+"p99", "ms", "< 44 ms", beside(withoutPages.p99, libraries.p99, sql.p99), floor.p99, measured.p99),
-		besideFloor(
-			prefix+"processor time of the server for one", "ms", "< 0.25 ms", beside(withoutPages.cpu, libraries.cpu, sql.cpu),
-			floor.cpu, measured.cpu,
-		),
+		compareToFloor(prefix+"acknowledged and synced", "/s", "> 4,500/s",
+			comparisonNote(withoutPages.rate, libraries.rate, sql.rate)+"; floor: an append and a sync each",
+			floor.rate, measured.rate),
+		compareToFloor(prefix+"p50", "ms", "",
+			comparisonNote(withoutPages.p50, libraries.p50, sql.p50), floor.p50, measured.p50),
+		compareToFloor(prefix+"p99", "ms", "< 44 ms",
+			comparisonNote(withoutPages.p99, libraries.p99, sql.p99), floor.p99, measured.p99),
+		compareToFloor(prefix+"processor time of the server for one", "ms", "< 0.25 ms",
+			comparisonNote(withoutPages.cpu, libraries.cpu, sql.cpu), floor.cpu, measured.cpu),
 	}, nil
 }
 
@@ -122,11 +125,11 @@ type contender struct {
 
 // measure adds the figures of one round. The processor time includes showing the last ballot on every page.
 func (c contender) measure(ctx context.Context, room *VotingRoom, profile string) error {
-	votes := make([]string, ballotsEach/len(room.people))
-	recorded := c.server.address == room.Address // the other servers accept ballots for any vote
+	votes := make([]string, ballotsPerRound/len(room.people))
+	isTavolo := c.server.address == room.Address // the other servers accept ballots for any vote
 	for i := range votes {
 		votes[i] = fmt.Sprint(profile, "-", i)
-		if recorded {
+		if isTavolo {
 			var err error
 			if votes[i], err = room.OpenVote(ctx); err != nil {
 				return err
@@ -146,31 +149,34 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profile string
 	if err := room.Connect(ctx, c.server.address); err != nil { // before the clock starts
 		return err
 	}
-	if err := c.server.profile(profile); err != nil {
+	if err := c.server.switchProfile(profile); err != nil {
 		return err
 	}
 
-	before, began := c.server.cpu(), time.Now()
+	cpuBefore := c.server.cpuMillis()
+	began := time.Now()
 	var latencies []float64
-	var last uint64
+	var lastSequence uint64
 	for _, id := range votes {
-		took, sequence, err := room.vote(id)
+		took, sequence, err := room.castAllBallots(id)
 		if err != nil {
 			return err
 		}
-		latencies, last = append(latencies, took...), sequence
+		latencies = append(latencies, took...)
+		lastSequence = sequence
 	}
 
 	figures := c.figures
 	figures.rate = append(figures.rate, float64(len(latencies))/time.Since(began).Seconds())
-	figures.p50, figures.p99 = append(figures.p50, median(latencies)), append(figures.p99, percentile(latencies, 0.99))
+	figures.p50 = append(figures.p50, median(latencies))
+	figures.p99 = append(figures.p99, percentile(latencies, 0.99))
 
-	if err := pages.waitFor(last); err != nil {
+	if err := pages.waitFor(lastSequence); err != nil {
 		return err
 	}
 
-	figures.cpu = append(figures.cpu, (c.server.cpu()-before)/float64(len(latencies)))
-	if err := c.server.profile(""); err != nil || !recorded {
+	figures.cpu = append(figures.cpu, (c.server.cpuMillis()-cpuBefore)/float64(len(latencies)))
+	if err := c.server.switchProfile(""); err != nil || !isTavolo {
 		return err
 	}
 
@@ -182,7 +188,7 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profile string
 type childServer struct {
 	address string
 	process *exec.Cmd
-	in      io.WriteCloser
+	stdin   io.WriteCloser
 }
 
 func startChild(ctx context.Context, kind, dir string, progress io.Writer) (*childServer, error) {
@@ -197,12 +203,12 @@ func startChild(ctx context.Context, kind, dir string, progress io.Writer) (*chi
 
 	s := &childServer{process: exec.CommandContext(ctx, self, "bench", "--child", kind, "--dir", dir)}
 	s.process.Stderr = progress
-	in, err := s.process.StdinPipe()
+	stdin, err := s.process.StdinPipe()
 	if err != nil {
 		return nil, err
 	}
 
-	out, err := s.process.StdoutPipe()
+	stdout, err := s.process.StdoutPipe()
 	if err != nil {
 		return nil, err
 	}
@@ -211,37 +217,36 @@ func startChild(ctx context.Context, kind, dir string, progress io.Writer) (*chi
 		return nil, err
 	}
 
-	s.in = in
-	line, err := bufio.NewReader(out).ReadString('\n')
+	s.stdin = stdin
+	line, err := bufio.NewReader(stdout).ReadString('\n')
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("%s did not start: %w", kind, err), s.close())
+		return nil, errors.Join(fmt.Errorf("start child server %s: %w", kind, err), s.close())
 	}
 	s.address = strings.TrimSpace(strings.TrimPrefix(line, "ready"))
 
 	return s, nil
 }
 
-// close ends the input of the server, which stops it.
-func (s *childServer) close() error { return errors.Join(s.in.Close(), s.process.Wait()) }
+// close closes the server's standard input, which stops it, and waits for the process.
+func (s *childServer) close() error { return errors.Join(s.stdin.Close(), s.process.Wait()) }
 
-// profileTo is the environment variable that names a folder for CPU profiles, one per server and round, for `go tool
-// pprof`.
-const profileTo = "TAVOLO_BENCH_PROFILE"
+// profileDirEnv is the environment variable that names a folder for CPU profiles, one per server and round.
+const profileDirEnv = "TAVOLO_BENCH_PROFILE"
 
-// profile makes the server write a CPU profile of that name, if profileTo names a folder. An empty name ends it.
-func (s *childServer) profile(name string) error {
+// switchProfile makes the server start a CPU profile with this name, if profileDirEnv is set. An empty name stops it.
+func (s *childServer) switchProfile(name string) error {
 	file := ""
-	if dir := os.Getenv(profileTo); dir != "" && name != "" {
+	if dir := os.Getenv(profileDirEnv); dir != "" && name != "" {
 		file = filepath.Join(dir, name+".pprof")
 	}
-	_, err := fmt.Fprintln(s.in, file)
+	_, err := fmt.Fprintln(s.stdin, file)
 	return err
 }
 
 // msPerTick is the unit of processor time in /proc, in ms. It is the same on every Linux that Go runs on.
 const msPerTick = 10
 
-func (s *childServer) cpu() float64 { return processorTime(s.process.Process.Pid) }
+func (s *childServer) cpuMillis() float64 { return processorTime(s.process.Process.Pid) }
 
 // processorTime is the processor time that a process has used so far, in ms; 0 where there is no /proc.
 func processorTime(pid int) float64 {
@@ -250,13 +255,14 @@ func processorTime(pid int) float64 {
 		return 0
 	}
 
-	_, after, _ := bytes.Cut(stat, []byte(") ")) // the name of the process may contain anything
+	_, after, _ := bytes.Cut(stat, []byte(") "))  // the name of the process may contain anything
+	const userTimeField, systemTimeField = 11, 12 // counted from the field after the name
 	fields := strings.Fields(string(after))
-	if len(fields) < 13 {
+	if len(fields) <= systemTimeField {
 		return 0
 	}
 
-	user, _ := strconv.ParseFloat(fields[11], 64)
-	system, _ := strconv.ParseFloat(fields[12], 64)
+	user, _ := strconv.ParseFloat(fields[userTimeField], 64)
+	system, _ := strconv.ParseFloat(fields[systemTimeField], 64)
 	return (user + system) * msPerTick
 }

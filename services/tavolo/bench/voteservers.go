@@ -18,7 +18,7 @@ import (
 	"tavolo/pkg/sqlite"
 )
 
-// Two servers to compare the ballots of Tavolo with: the least that a ballot can cost, and the usual SQL server.
+// Two servers to compare Tavolo with: one that does the least possible work for a ballot, and a typical SQL server.
 
 // ballotRequest is the part of a request that the SQL server reads.
 type ballotRequest struct {
@@ -119,7 +119,7 @@ func castAsRow(r *http.Request, db *sqlite.DB) error {
 	}
 
 	return db.Write(context.WithoutCancel(r.Context()), func(tx *sql.Tx) error {
-		// No request opens a vote here.
+		// The benchmark sends no request that opens the vote, so the first ballot does.
 		if _, err := tx.Exec(`INSERT OR IGNORE INTO vote VALUES (?, 1)`, request.Decision); err != nil {
 			return err
 		}

@@ -18,7 +18,7 @@ import (
 type VotingRoom struct {
 	Address, Operator string
 	people            []*Device
-	votes             int
+	voteCount         int
 }
 
 // HallWorkspace is the workspace of a VotingRoom.
@@ -40,20 +40,20 @@ func (v *VotingRoom) sendCommand(ctx context.Context, procedure string, body any
 
 // Fill founds a group, invites people into it, and lets each of them enter on their own device and join the session.
 func (v *VotingRoom) Fill(ctx context.Context, people int) error {
-	type m = map[string]any
+	type object = map[string]any
 	for _, c := range []struct {
 		method string
-		body   m
+		body   object
 	}{
-		{apiv1connect.WorkspaceServiceFoundWorkspaceProcedure, m{"workspace": HallWorkspace}},
-		{apiv1connect.InitiativeServiceOpenInitiativeProcedure, m{
-			"workspace": HallWorkspace, "initiative": hallInitiative, "title": m{"clear": "Assemblea"},
+		{apiv1connect.WorkspaceServiceFoundWorkspaceProcedure, object{"workspace": HallWorkspace}},
+		{apiv1connect.InitiativeServiceOpenInitiativeProcedure, object{
+			"workspace": HallWorkspace, "initiative": hallInitiative, "title": object{"clear": "Assemblea"},
 		}},
-		{apiv1connect.SessionServicePrepareSessionProcedure, m{
+		{apiv1connect.SessionServicePrepareSessionProcedure, object{
 			"workspace": HallWorkspace, "session": hallSession, "kind": "SESSION_KIND_MEETING",
 		}},
-		{apiv1connect.SessionServiceOpenSessionProcedure, m{"workspace": HallWorkspace, "session": hallSession}},
-		{apiv1connect.ItemServiceProposeItemProcedure, m{"workspace": HallWorkspace, "item": hallItem, "title": m{
+		{apiv1connect.SessionServiceOpenSessionProcedure, object{"workspace": HallWorkspace, "session": hallSession}},
+		{apiv1connect.ItemServiceProposeItemProcedure, object{"workspace": HallWorkspace, "item": hallItem, "title": object{
 			"clear": "La porta sul retro",
 		}}},
 	} {
@@ -63,7 +63,7 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 	}
 
 	invitation, err := v.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
-		m{"workspace": HallWorkspace, "initiative": hallInitiative})
+		object{"workspace": HallWorkspace, "initiative": hallInitiative})
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 	}
 
 	_, err = v.RunParallel(func(i int, device *Device) error {
-		me, err := device.callWithRetry(apiv1connect.AccountServiceEnterProcedure, "", m{
+		me, err := device.callWithRetry(apiv1connect.AccountServiceEnterProcedure, "", object{
 			"secret": secret, "name": fmt.Sprint("Persona ", i+1), "constituency": "user", "id": NewCommandID(),
 		})
 		if err != nil {
@@ -87,8 +87,8 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 		}
 
 		device.Participant = TextIn(me, "participant")
-		_, err = device.callWithRetry(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), m{
-			"workspace": HallWorkspace, "session": hallSession, "seats": []m{{"participant": device.Participant}},
+		_, err = device.callWithRetry(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), object{
+			"workspace": HallWorkspace, "session": hallSession, "seats": []object{{"participant": device.Participant}},
 		})
 
 		return err
@@ -117,8 +117,8 @@ func (v *VotingRoom) register(ctx context.Context, address string) error {
 
 // OpenVote opens a vote for all people in the room, as the web client does.
 func (v *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
-	v.votes++
-	id = hallSession + ":d" + strconv.Itoa(v.votes)
+	v.voteCount++
+	id = hallSession + ":d" + strconv.Itoa(v.voteCount)
 	rule := SimpleMajority()
 	rule.Electorate = &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
 	charter, err := protojson.Marshal(&commandv1.WriteCharter{Workspace: HallWorkspace, Decision: id, Charter: rule})
@@ -126,16 +126,16 @@ func (v *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
 		return "", err
 	}
 
-	type m = map[string]any
+	type object = map[string]any
 	for _, c := range []struct {
 		method string
 		body   any
 	}{
-		{apiv1connect.DecisionServicePoseDecisionProcedure, m{
-			"workspace": HallWorkspace, "decision": id, "item": hallItem, "question": m{"clear": "Tenere aperta la porta?"},
+		{apiv1connect.DecisionServicePoseDecisionProcedure, object{
+			"workspace": HallWorkspace, "decision": id, "item": hallItem, "question": object{"clear": "Tenere aperta la porta?"},
 		}},
 		{apiv1connect.DecisionServiceWriteCharterProcedure, charter},
-		{apiv1connect.DecisionServiceOpenVotingProcedure, m{"workspace": HallWorkspace, "decision": id}},
+		{apiv1connect.DecisionServiceOpenVotingProcedure, object{"workspace": HallWorkspace, "decision": id}},
 	} {
 		if _, err := v.sendCommand(ctx, c.method, c.body); err != nil {
 			return "", err
@@ -145,9 +145,9 @@ func (v *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
 	return id, nil
 }
 
-// vote casts a ballot from every device to the server that it is connected to. It returns how long each took, in ms,
+// castAllBallots casts a ballot from every device to its connected server. It returns how long each took, in ms,
 // and the highest sequence that a response names.
-func (v *VotingRoom) vote(decision string) (took []float64, last uint64, err error) {
+func (v *VotingRoom) castAllBallots(decision string) (took []float64, lastSequence uint64, err error) {
 	sequences := make([]uint64, len(v.people))
 	took, err = v.RunParallel(func(i int, device *Device) error {
 		receipt, err := device.Call(apiv1connect.DecisionServiceCastBallotsProcedure, NewCommandID(),

@@ -25,15 +25,15 @@ import (
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
-// pageRequest is one request of a page: an API method with its message, or an address alone.
+// pageRequest is one request of a page: a call of an API method, or a GET of the path if message is nil.
 type pageRequest struct {
-	address string
+	path    string
 	message proto.Message
 }
 
 // yearPage is a page with the requests that it needs.
 type yearPage struct {
-	what, target string
+	name, target string
 	requests     []pageRequest
 }
 
@@ -59,18 +59,18 @@ func benchYear(ctx context.Context, p Program, o Options, progress io.Writer) ([
 // waitUntilIdle waits until this process uses little processor time, for a minute at most. After its first start with
 // a recorded year, services still read the log.
 func waitUntilIdle(ctx context.Context) {
-	const step, idle, most = 500 * time.Millisecond, 20, 120 // idle in ms per step
-	for used, n := processorTime(os.Getpid()), 0; n < most && ctx.Err() == nil; n++ {
-		time.Sleep(step)
-		now := processorTime(os.Getpid())
-		if now-used <= idle {
+	const interval, maxIdleCPUMillis, maxChecks = 500 * time.Millisecond, 20, 120
+
+	for check := 0; check < maxChecks && ctx.Err() == nil; check++ {
+		cpuBefore := processorTime(os.Getpid())
+		time.Sleep(interval)
+		if processorTime(os.Getpid())-cpuBefore <= maxIdleCPUMillis {
 			return
 		}
-		used = now
 	}
 }
 
-func measureYear(ctx context.Context, node Node, rounds int, only string) ([]Figure, error) {
+func measureYear(ctx context.Context, node Node, rounds int, nameFilter string) ([]Figure, error) {
 	token, err := node.Token()
 	if err != nil {
 		return nil, err
@@ -78,9 +78,8 @@ func measureYear(ctx context.Context, node Node, rounds int, only string) ([]Fig
 
 	send := func(r pageRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) }
 	list := &apiv1.ListWorkspacesResponse{}
-	if err := decodeResponse(
-		send, pageRequest{apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}}, list,
-	); err != nil {
+	listRequest := pageRequest{apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}}
+	if err := decodeResponse(send, listRequest, list); err != nil {
 		return nil, err
 	}
 
@@ -93,24 +92,24 @@ func measureYear(ctx context.Context, node Node, rounds int, only string) ([]Fig
 		return nil, err
 	}
 
-	pages = slices.DeleteFunc(pages, func(p yearPage) bool { return !strings.Contains(p.what, only) })
+	pages = slices.DeleteFunc(pages, func(p yearPage) bool { return !strings.Contains(p.name, nameFilter) })
 	var body []byte
 	floor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(body) }))
 	defer floor.Close()
 
 	measured := make([]measuredPage, len(pages))
-	for n, p := range pages {
-		measured[n], err = measurePage(p, rounds, send, func(content []byte) error {
+	for n, page := range pages {
+		measured[n], err = measurePage(page, rounds, send, func(content []byte) error {
 			body = content
-			_, err := sendRequest(ctx, floor.URL, token, p.requests[0])
+			_, err := sendRequest(ctx, floor.URL, token, page.requests[0])
 			return err
 		})
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", p.what, err)
+			return nil, fmt.Errorf("%s: %w", page.name, err)
 		}
 	}
 
-	slices.SortStableFunc(measured, func(a, b measuredPage) int { return cmp.Compare(b.processor, a.processor) })
+	slices.SortStableFunc(measured, func(a, b measuredPage) int { return cmp.Compare(b.cpuMillis, a.cpuMillis) })
 	figures := make([]Figure, len(measured))
 	for n, m := range measured {
 		figures[n] = m.Figure
@@ -121,83 +120,86 @@ func measureYear(ctx context.Context, node Node, rounds int, only string) ([]Fig
 
 type measuredPage struct {
 	Figure
-	processor float64 // ms for one page
+	cpuMillis float64 // ms for one page
 }
 
-// measurePage loads a page once, and then rounds times in turn with the floor.
+// measurePage loads a page once with empty caches, and then once per round, alternating with the floor.
 func measurePage(
-	p yearPage, rounds int, send func(pageRequest) ([]byte, error), sendFloor func(content []byte) error,
+	page yearPage, rounds int, send func(pageRequest) ([]byte, error), sendFloor func(content []byte) error,
 ) (measuredPage, error) {
 	load := func() (content []byte, took float64, err error) {
 		began := time.Now()
-		for _, r := range p.requests {
-			got, err := send(r)
+		for _, r := range page.requests {
+			part, err := send(r)
 			if err != nil {
 				return nil, 0, err
 			}
 			if content == nil {
-				content = got
+				content = part
 			} else {
-				content = append(content, got...)
+				content = append(content, part...)
 			}
 		}
 
 		return content, millisecondsSince(began), nil
 	}
 
-	content, first, err := load()
+	content, firstMillis, err := load()
 	if err != nil {
 		return measuredPage{}, err
 	}
 
-	done, err := startProfile("year-" + strings.ReplaceAll(p.what, " ", "-"))
+	stopProfile, err := startProfile("year-" + strings.ReplaceAll(page.name, " ", "-"))
 	if err != nil {
 		return measuredPage{}, err
 	}
 
 	var measured, floor []float64
-	var used float64
+	var cpuMillis float64
 	for range rounds {
 		before := processorTime(os.Getpid())
 		_, took, err := load()
 		if err != nil {
-			return measuredPage{}, errors.Join(err, done())
+			return measuredPage{}, errors.Join(err, stopProfile())
 		}
 
-		used += processorTime(os.Getpid()) - before
+		cpuMillis += processorTime(os.Getpid()) - before
 		began := time.Now()
 
 		if err := sendFloor(content); err != nil {
-			return measuredPage{}, errors.Join(err, done())
+			return measuredPage{}, errors.Join(err, stopProfile())
 		}
 
-		measured, floor = append(measured, took), append(floor, millisecondsSince(began))
+		measured = append(measured, took)
+		floor = append(floor, millisecondsSince(began))
 	}
 
-	used /= float64(rounds)
-	note := fmt.Sprintf("processor %.0f ms, first %s ms, %d KB", used, formatNumber(first), len(content)/1024)
-	return measuredPage{besideFloor(p.what, "ms", p.target, note, floor, measured), used}, done()
+	cpuMillis /= float64(rounds)
+	note := fmt.Sprintf("processor %.0f ms, first %s ms, %d KB", cpuMillis, formatNumber(firstMillis), len(content)/1024)
+	figure := compareToFloor(page.name, "ms", page.target, note, floor, measured)
+	return measuredPage{Figure: figure, cpuMillis: cpuMillis}, stopProfile()
 }
 
-func sendRequest(ctx context.Context, base, token string, p pageRequest) ([]byte, error) {
-	method, sent := http.MethodGet, io.Reader(nil)
-	if p.message != nil {
-		encoded, err := protojson.Marshal(p.message)
+func sendRequest(ctx context.Context, base, token string, request pageRequest) ([]byte, error) {
+	method := http.MethodGet
+	var requestBody io.Reader
+	if request.message != nil {
+		encoded, err := protojson.Marshal(request.message)
 		if err != nil {
 			return nil, err
 		}
-		method, sent = http.MethodPost, bytes.NewReader(encoded)
+		method, requestBody = http.MethodPost, bytes.NewReader(encoded)
 	}
 
-	r, err := http.NewRequestWithContext(ctx, method, base+p.address, sent)
+	httpRequest, err := http.NewRequestWithContext(ctx, method, base+request.path, requestBody)
 	if err != nil {
 		return nil, err
 	}
 
-	if p.message != nil {
-		r.Header.Set("Content-Type", "application/json")
+	if request.message != nil {
+		httpRequest.Header.Set("Content-Type", "application/json")
 	}
-	return fetch(r, token)
+	return fetch(httpRequest, token)
 }
 
 // fetch sends a request, with a token if there is one, and returns the body of the response.
@@ -234,7 +236,8 @@ func yearPages(departments []*apiv1.WorkspaceView, send func(pageRequest) ([]byt
 	var departmentIDs []string
 	regions := map[string][]string{}
 	for _, d := range departments {
-		departmentIDs, regions[d.RegionCode] = append(departmentIDs, d.Id), append(regions[d.RegionCode], d.Id)
+		departmentIDs = append(departmentIDs, d.Id)
+		regions[d.RegionCode] = append(regions[d.RegionCode], d.Id)
 	}
 
 	region := slices.MaxFunc(slices.Sorted(maps.Keys(regions)), func(a, b string) int {
@@ -247,12 +250,14 @@ func yearPages(departments []*apiv1.WorkspaceView, send func(pageRequest) ([]byt
 	}
 
 	return slices.Concat(
-		territoryPages("country", "", departmentIDs, nil), territoryPages("region", "region/"+region, regions[region], nil),
-		departmentPages(department, decision), territoryPages("country on a past day", "", departmentIDs, closedAt),
+		territoryPages("country", "", departmentIDs, nil),
+		territoryPages("region", "region/"+region, regions[region], nil),
+		departmentPages(department, decision),
+		territoryPages("country on a past day", "", departmentIDs, closedAt),
 	), nil
 }
 
-// middleDecision returns a decision of a department with its time, which lies within the recorded year.
+// middleDecision returns the decision in the middle of a department's role ledger, and when it closed.
 func middleDecision(
 	department string, send func(pageRequest) ([]byte, error),
 ) (id string, closedAt *timestamppb.Timestamp, err error) {
@@ -281,47 +286,47 @@ func ledgerRequest(q *apiv1.ListRoleLedgerRequest) pageRequest {
 }
 
 // withBroadUsers returns the same period with the broad view of users.
-func withBroadUsers(p *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
-	other := proto.CloneOf(p)
-	other.Who = evidence.Broad
-	return other
+func withBroadUsers(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
+	broadPeriod := proto.CloneOf(period)
+	broadPeriod.Who = evidence.Broad
+	return broadPeriod
 }
 
-// territoryPages lists the pages of a territory. place is its address, empty for the country.
-func territoryPages(what, place string, departments []string, asOf *timestamppb.Timestamp) []yearPage {
-	p := &apiv1.EvidencePeriod{Who: evidence.Strict, Departments: departments, AsOf: asOf}
+// territoryPages lists the pages of a territory. placePath identifies it in URLs, and is empty for the country.
+func territoryPages(name, placePath string, departments []string, asOf *timestamppb.Timestamp) []yearPage {
+	period := &apiv1.EvidencePeriod{Who: evidence.Strict, Departments: departments, AsOf: asOf}
 	ledger := func(level apiv1.LedgerLevel) pageRequest {
-		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Period: p, Level: level})
+		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Period: period, Level: level})
 	}
 
-	query := "?place=" + cmp.Or(place, "nation")
+	query := "?place=" + cmp.Or(placePath, "nation")
 	pages := []yearPage{
-		{what + ": roles", pageTarget, []pageRequest{
+		{name + ": roles", pageTarget, []pageRequest{
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_NATION), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE),
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_REGION), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA),
 			ledgerRequest(&apiv1.ListRoleLedgerRequest{
-				Period: withBroadUsers(p), Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
+				Period: withBroadUsers(period), Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}),
 		}},
-		{what + ": departments", pageTarget, []pageRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)}},
-		{what + ": decisions", pageTarget, []pageRequest{ledgerRequest(&apiv1.ListRoleLedgerRequest{
-			Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
+		{name + ": departments", pageTarget, []pageRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)}},
+		{name + ": decisions", pageTarget, []pageRequest{ledgerRequest(&apiv1.ListRoleLedgerRequest{
+			Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
 			WithRoles: true,
 		})}},
-		{what + ": shares", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceListSharesProcedure, &apiv1.ListSharesRequest{Period: p}},
+		{name + ": shares", pageTarget, []pageRequest{
+			{apiv1connect.EvidenceServiceListSharesProcedure, &apiv1.ListSharesRequest{Period: period}},
 		}},
-		{what + ": strength and trends", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Period: p}},
+		{name + ": strength and trends", pageTarget, []pageRequest{
+			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Period: period}},
 			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
-				Period: p, Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
+				Period: period, Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}},
 		}},
-		{what + ": findings", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Period: p, Counted: true}},
+		{name + ": findings", pageTarget, []pageRequest{
+			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Period: period, Counted: true}},
 		}},
-		{what + ": Table 3", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceGetTable3Procedure, &apiv1.GetTable3Request{Period: p, Regional: place != ""}},
+		{name + ": Table 3", pageTarget, []pageRequest{
+			{apiv1connect.EvidenceServiceGetTable3Procedure, &apiv1.GetTable3Request{Period: period, Regional: placePath != ""}},
 		}},
 	}
 
@@ -330,9 +335,9 @@ func territoryPages(what, place string, departments []string, asOf *timestamppb.
 	}
 
 	return append(pages,
-		yearPage{what + ": report", pageTarget, []pageRequest{{"/report" + query, nil}}},
-		yearPage{what + ": workbook", fileTarget, []pageRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
-		yearPage{what + ": data package", fileTarget, []pageRequest{{"/v1/export/tavolo-data.zip" + query, nil}}},
+		yearPage{name + ": report", pageTarget, []pageRequest{{"/report" + query, nil}}},
+		yearPage{name + ": workbook", fileTarget, []pageRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
+		yearPage{name + ": data package", fileTarget, []pageRequest{{"/v1/export/tavolo-data.zip" + query, nil}}},
 	)
 }
 
@@ -341,13 +346,13 @@ const decisionsPerPage = 20
 
 // departmentPages lists the pages of a department, and those of one of its decisions.
 func departmentPages(department, decision string) []yearPage {
-	p := &apiv1.EvidencePeriod{Who: evidence.Strict}
+	period := &apiv1.EvidencePeriod{Who: evidence.Strict}
 	ledger := func(level apiv1.LedgerLevel) pageRequest {
-		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: p, Level: level})
+		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: period, Level: level})
 	}
 
 	decisions := ledgerRequest(&apiv1.ListRoleLedgerRequest{
-		Workspace: department, Period: p, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
+		Workspace: department, Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
 		WithRoles: true,
 	})
 	roles := pageRequest{apiv1connect.RoleServiceListRolesProcedure, &apiv1.ListRolesRequest{
@@ -357,21 +362,23 @@ func departmentPages(department, decision string) []yearPage {
 	return []yearPage{
 		{"department: roles", pageTarget, []pageRequest{
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER),
-			ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: withBroadUsers(p)}),
+			ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: withBroadUsers(period)}),
 			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE),
 		}},
 		{"department: decisions", pageTarget, []pageRequest{decisions}},
 		{"department: sessions", pageTarget, []pageRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_SESSION)}},
 		{"department: strength and trends", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Workspace: department, Period: p}},
+			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Workspace: department, Period: period}},
 			roles,
 			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
-				Workspace: department, Period: p, Step: apiv1.TrendStep_TREND_STEP_QUARTER,
+				Workspace: department, Period: period, Step: apiv1.TrendStep_TREND_STEP_QUARTER,
 				Level: apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
 			}},
 		}},
 		{"department: findings", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Workspace: department, Period: p}},
+			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{
+				Workspace: department, Period: period,
+			}},
 			roles,
 		}},
 		{"department: report", pageTarget, []pageRequest{{"/w/" + department + "/report", nil}}},
