@@ -206,14 +206,14 @@ func (a *Aggregate) In(room decision.Room) *Aggregate {
 // maxPartLength is the maximum length of one part of an id.
 const maxPartLength = 64
 
-// isPart reports whether s is a valid part of an id. It may contain only characters that need no escaping in a NATS
-// subject or a URL, and must start with a letter or digit.
-func isPart(s string) bool {
+// isValidIDPart reports whether s is a valid part of an id. It may contain only characters that need no escaping in a
+// NATS subject or a URL, and must start with a letter or digit.
+func isValidIDPart(s string) bool {
 	for i := range len(s) {
-		switch c := s[i]; {
-		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9':
-		case (c == '-' || c == '_') && i > 0:
-		default:
+		c := s[i]
+		isAlphanumeric := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9')
+		isInnerSeparator := i > 0 && (c == '-' || c == '_')
+		if !isAlphanumeric && !isInnerSeparator {
 			return false
 		}
 	}
@@ -230,7 +230,7 @@ func (k Key) check() error {
 	parts, valid := 0, true
 	for part := range strings.SplitSeq(k.ID, ":") {
 		parts++
-		valid = valid && isPart(part)
+		valid = valid && isValidIDPart(part)
 	}
 
 	if !valid || parts != partCount[k.Kind] {
@@ -271,8 +271,8 @@ func (k Key) InitiativeKey() (key Key, ok bool) {
 
 // Of returns the workspace and the aggregate that a command addresses. It refuses malformed ids.
 //
-// The contract says which they are: field 1 of a command is the workspace, and field 2 the id of the aggregate, named
-// after its kind. A command without such a field addresses the workspace itself.
+// By convention, field 1 of a command is the workspace, and field 2 the id of the aggregate, named after its kind. A
+// command without such a field addresses the workspace itself.
 func Of(cmd *commandv1.Command) (workspaceID string, key Key, err error) {
 	envelope := cmd.ProtoReflect()
 	bodyField := envelope.WhichOneof(envelope.Descriptor().Oneofs().ByName("of"))
@@ -283,7 +283,7 @@ func Of(cmd *commandv1.Command) (workspaceID string, key Key, err error) {
 	body := envelope.Get(bodyField).Message()
 	fields := body.Descriptor().Fields()
 	workspaceID = body.Get(fields.ByNumber(1)).String()
-	if !isPart(workspaceID) {
+	if !isValidIDPart(workspaceID) {
 		return "", Key{}, decider.Refuse("id/malformed", "kind", string(Workspace))
 	}
 
@@ -330,7 +330,7 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 		if c := cmd.GetSubmitInfluence(); c != nil {
 			return nil, checkInfluence(a, c, department, load, now)
 		}
-		return session.Decide(a.Session, inDealingOrder(a.Session, cmd, group.Initiative), group.Initiative.Roll, now)
+		return session.Decide(a.Session, withPeopleToAssign(a.Session, cmd, group.Initiative), group.Initiative.Roll, now)
 	case Questionnaire:
 		respondents, err := questionnaireGroup(a, cmd, group.Initiative, load, now)
 		if err != nil {
@@ -338,7 +338,7 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 		}
 		return questionnaire.Decide(a.Questionnaire, cmd, respondents, now)
 	case JointDocument:
-		writers, err := writingGroup(a, cmd, group.Initiative, load)
+		writers, err := loadDocumentGroup(a, cmd, group.Initiative, load)
 		if err != nil {
 			return nil, err
 		}
@@ -387,7 +387,7 @@ func checkInInitiative(a *Aggregate, cmd *commandv1.Command, group *Aggregate, l
 }
 
 // decideDecision decides a command for a decision with the current state of its session. When a vote opens, it also
-// records what the sources of its item show.
+// records who was consulted in the sources of its item.
 func decideDecision(
 	a *Aggregate, cmd *commandv1.Command, department *workspace.State, group *Aggregate, load Load, now time.Time,
 ) ([]*eventv1.Event, error) {
@@ -405,7 +405,8 @@ func decideDecision(
 	room := RoomOf(group, meeting)
 	room.SmallCells = department.ThresholdsSince(group.Initiative.BegunSeq)
 	events, err := decision.DecideIn(a.Decision, cmd, room, now)
-	if err != nil || len(events) == 0 || cmd.GetOpenVoting() == nil || a.Decision.Item == "" || isImport(cmd) {
+	opensLiveVoteOnItem := cmd.GetOpenVoting() != nil && a.Decision.Item != "" && !isImport(cmd)
+	if err != nil || len(events) == 0 || !opensLiveVoteOnItem {
 		return events, err
 	}
 
@@ -432,7 +433,8 @@ func RoomOf(group, meeting *Aggregate) decision.Room {
 
 	facts := meeting.facts
 	facts.once.Do(func() {
-		facts.seats, facts.places = meeting.Session.Attendance(), decision.Places{}
+		facts.seats = meeting.Session.Attendance()
+		facts.places = decision.Places{}
 		for i, seat := range facts.seats {
 			facts.places[seat.Participant] = i
 		}

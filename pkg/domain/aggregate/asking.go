@@ -10,19 +10,19 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// questionnaireGroup loads what a questionnaire needs to know about its initiative and its meeting.
+// questionnaireGroup loads the members of a questionnaire's initiative, and the attendance of its meeting, if any.
 func questionnaireGroup(
 	a *Aggregate, cmd *commandv1.Command, members *initiative.State, load Load, now time.Time,
 ) (questionnaire.Group, error) {
-	id, openedAt := a.Questionnaire.Session, a.Questionnaire.OpenedAt
+	sessionID, openedAt := a.Questionnaire.Session, a.Questionnaire.OpenedAt
 	if c := cmd.GetOpenQuestionnaire(); c.GetRespondents() == eventv1.Respondents_RESPONDENTS_PRESENT {
-		id, openedAt = c.Session, now
+		sessionID, openedAt = c.Session, now
 	}
-	if id == "" {
+	if sessionID == "" {
 		return GroupOf(members, nil, openedAt), nil
 	}
 
-	meeting, err := load(Key{Session, id})
+	meeting, err := load(Key{Session, sessionID})
 	if err != nil {
 		return questionnaire.Group{}, err
 	}
@@ -30,8 +30,8 @@ func questionnaireGroup(
 	return GroupOf(members, meeting.Session, openedAt), nil
 }
 
-// GroupOf returns what a questionnaire needs to know about its initiative, and about its meeting or nil. People who had
-// left the meeting before the questionnaire opened are not asked.
+// GroupOf returns the people whom a questionnaire can ask. meeting is nil if it belongs to none. People who had left
+// the meeting before the questionnaire opened do not count as present.
 func GroupOf(members *initiative.State, meeting *session.State, openedAt time.Time) questionnaire.Group {
 	group := questionnaire.Group{
 		Members: members.Present(), Person: members.Person, Roll: members.Roll, Takes: takesPart(members),

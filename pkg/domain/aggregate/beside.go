@@ -185,7 +185,8 @@ func Together(key Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 	case *commandv1.Command_SetStandingRule:
 		var keys []Key
 		for _, id := range c.SetStandingRule.Decisions {
-			if vote := (Key{Decision, id}); vote.check() == nil {
+			vote := Key{Decision, id}
+			if vote.check() == nil {
 				keys = append(keys, vote)
 			}
 		}

@@ -31,8 +31,8 @@ const (
 	fieldBy, fieldParticipant owner = "by", "participant"
 )
 
-// owners has every sealed field of the protocol. A test finds missing ones.
-var owners = map[protoreflect.FullName]owner{
+// ownerByField has every sealed field of the protocol. A test finds missing ones.
+var ownerByField = map[protoreflect.FullName]owner{
 	"WorkspaceFounded.name": byGroup, "WorkspaceDescribed.name": byGroup, "RetentionStated.basis": byGroup,
 	"InitiativeOpened.title": byGroup, "InitiativeDescribed.title": byGroup, "StandingRuleSet.source": byGroup,
 	"ParticipantEnrolled.ref": fieldParticipant, "ParticipantEnrolled.name": fieldParticipant,
@@ -63,7 +63,8 @@ var owners = map[protoreflect.FullName]owner{
 // of the aggregate, in order.
 func WordsOf(participant string, commits []*eventv1.Commit) (keys [][]byte) {
 	speakers := map[contributionRef]string{}
-	proposer, admitted := "", false
+	var proposer string
+	var admitted bool
 	var titleKeys [][]byte
 
 	for _, commit := range commits {
@@ -160,7 +161,7 @@ func eachSealedText(m protoreflect.Message, visit func(textOwner owner, holder p
 		if sealed, ok := child.Interface().(*eventv1.Sealed); !ok || f.IsList() {
 			eachSealedText(child, visit)
 		} else if len(sealed.KeyId) > 0 {
-			visit(owners[protoreflect.FullName(m.Descriptor().Name()+"."+f.Name())], m, sealed.KeyId)
+			visit(ownerByField[protoreflect.FullName(m.Descriptor().Name()+"."+f.Name())], m, sealed.KeyId)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func TestEverySealedFieldHasAnOwner(t *testing.T) {
 				walk(f.Message())
 			default:
 				name := protoreflect.FullName(d.Name() + "." + f.Name())
-				textOwner, listed := owners[name]
+				textOwner, listed := ownerByField[name]
 				found[name] = true
 				if !listed {
 					t.Errorf("owners lacks the sealed field %s", name)
@@ -45,7 +45,7 @@ func TestEverySealedFieldHasAnOwner(t *testing.T) {
 	}
 
 	walk((&eventv1.Event{}).ProtoReflect().Descriptor())
-	for name := range owners {
+	for name := range ownerByField {
 		if !found[name] {
 			t.Errorf("owners lists %s, which is no sealed field", name)
 		}

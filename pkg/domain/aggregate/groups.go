@@ -13,25 +13,28 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// inDealingOrder adds the people in the room to a command that deals them out to working groups: sorted by
+// withPeopleToAssign adds the people present to a command that assigns them to working groups. It sorts them by
 // constituency, then by organisation, so that each group gets some of each.
-func inDealingOrder(s *session.State, cmd *commandv1.Command, group *initiative.State) *commandv1.Command {
+func withPeopleToAssign(s *session.State, cmd *commandv1.Command, group *initiative.State) *commandv1.Command {
 	if cmd.GetAssignWorkingGroups() == nil {
 		return cmd
 	}
 
-	type person struct{ constituency, organisation, who string }
-	sentBy := map[string]string{}
+	type person struct{ constituency, organisation, participant string }
+	organisationByDelegate := map[string]string{}
 	for organisation, delegation := range group.Delegations {
-		for _, who := range delegation.Delegates {
-			sentBy[who] = organisation
+		for _, delegate := range delegation.Delegates {
+			organisationByDelegate[delegate] = organisation
 		}
 	}
 
 	var people []person
 	for _, seat := range s.Seats {
 		if !seat.Left && !seat.Absent && seat.MergedInto == "" {
-			people = append(people, person{seat.Constituency, sentBy[seat.Participant], seat.Participant})
+			people = append(people, person{
+				constituency: seat.Constituency, organisation: organisationByDelegate[seat.Participant],
+				participant: seat.Participant,
+			})
 		}
 	}
 
@@ -42,7 +45,7 @@ func inDealingOrder(s *session.State, cmd *commandv1.Command, group *initiative.
 	cmd = proto.CloneOf(cmd)
 	cmd.GetAssignWorkingGroups().People = nil
 	for _, p := range people {
-		cmd.GetAssignWorkingGroups().People = append(cmd.GetAssignWorkingGroups().People, p.who)
+		cmd.GetAssignWorkingGroups().People = append(cmd.GetAssignWorkingGroups().People, p.participant)
 	}
 
 	return cmd

@@ -12,7 +12,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// checkInfluence refuses answers about a meeting whose participants are not asked, and answers of others.
+// checkInfluence refuses answers on perceived influence if no period is open, or if influence.Check refuses them.
 func checkInfluence(
 	meeting *Aggregate, c *commandv1.SubmitInfluence, department *workspace.State, load Load, now time.Time,
 ) error {

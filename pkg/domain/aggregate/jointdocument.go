@@ -8,9 +8,9 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// writingGroup returns what a joint document needs to know about its initiative, the items where the group discusses
-// its passages, and the decisions that a command names.
-func writingGroup(
+// loadDocumentGroup loads the context of a joint document: the initiative's members, the items where the group
+// discusses its passages, and the decisions that a command names.
+func loadDocumentGroup(
 	a *Aggregate, cmd *commandv1.Command, members *initiative.State, load Load,
 ) (jointdocument.Group, error) {
 	withdrawn := map[string]bool{}

@@ -30,16 +30,17 @@ func keysOfMerge(group Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 		if err != nil {
 			return nil, err
 		}
-		if current := (Key{Item, meeting.Session.CurrentItem}); current.check() == nil {
-			items = append(items, current)
+		currentItem := Key{Item, meeting.Session.CurrentItem}
+		if currentItem.check() == nil {
+			items = append(items, currentItem)
 		}
 	}
 
 	return append(sessions, items...), nil
 }
 
-// mergeInSessions returns the events that leave a merged person one seat and one raised hand in each session, and
-// those that undo this.
+// mergeInSessions returns the changes that a merge or split of participants causes in each session. After a merge, the
+// person has one seat and at most one raised hand.
 func mergeInSessions(
 	group *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load Load, at *timestamppb.Timestamp,
 ) (changes []Beside, err error) {
@@ -76,7 +77,7 @@ func lowerSecondHand(
 	meeting *Aggregate, merged *eventv1.SeatsMerged, load Load, at *timestamppb.Timestamp,
 ) ([]Beside, error) {
 	key := Key{Item, meeting.Session.CurrentItem}
-	if key.check() != nil {
+	if key.check() != nil { // the meeting has no current item
 		return nil, nil
 	}
 
@@ -104,7 +105,9 @@ func withRecordedParticipant(
 		return cmd
 	}
 
-	wasMergedInto := func(recorded, who string) bool { return recorded != who && group.Person(recorded) == who }
+	wasMergedInto := func(recorded, participant string) bool {
+		return recorded != participant && group.Person(recorded) == participant
+	}
 	replaceSpeaker := func(session string, number uint32, by *string) {
 		for _, c := range agendaItem.In(session) {
 			if c.Number == number && wasMergedInto(c.By, *by) {
@@ -113,14 +116,15 @@ func withRecordedParticipant(
 		}
 	}
 
-	replaceOnFloor := func(session string, who *string) {
+	replaceOnFloor := func(session string, participant *string) {
 		floor := agendaItem.Floor(session)
-		if floor.Speaking == *who || slices.Contains(floor.Hands, *who) {
+		if floor.Speaking == *participant || slices.Contains(floor.Hands, *participant) {
 			return
 		}
-		for _, recorded := range append([]string{floor.Speaking}, floor.Hands...) {
-			if wasMergedInto(recorded, *who) {
-				*who = recorded
+		onFloor := append([]string{floor.Speaking}, floor.Hands...)
+		for _, recorded := range onFloor {
+			if wasMergedInto(recorded, *participant) {
+				*participant = recorded
 				return
 			}
 		}

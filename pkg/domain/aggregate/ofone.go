@@ -33,21 +33,24 @@ func (a *Aggregate) Title() decider.Words {
 
 // OfOne returns the part of an event that concerns one person. involved is false if the person neither caused the
 // event nor appears in it. The returned fact lacks sealed texts and everything about the people in others. texts
-// are those that the person may read: texts of the group, and the person's own, whose keys are in own.
+// are those that the person may read: texts of the group, and the person's own, whose keys are in ownKeys.
 func OfOne(
-	participant string, c *eventv1.Commit, e *eventv1.Event, own [][]byte, others map[string]bool,
+	participant string, c *eventv1.Commit, e *eventv1.Event, ownKeys [][]byte, others map[string]bool,
 ) (fact proto.Message, texts []decider.Words, involved bool) {
 	event := proto.Clone(e).ProtoReflect()
 	factField := event.WhichOneof(event.Descriptor().Oneofs().ByName("fact"))
-	if factField == nil || c.Actor.GetParticipant() != participant && !mentions(event, participant) {
+	if factField == nil {
+		return nil, nil, false
+	}
+	if c.Actor.GetParticipant() != participant && !mentions(event, participant) {
 		return nil, nil, false
 	}
 
 	body := event.Mutable(factField).Message()
-	prune(body, participant, others)
+	removeOtherPeople(body, participant, others)
 
 	eachSealedText(body, func(textOwner owner, holder protoreflect.Message, key []byte) {
-		if textOwner != byGroup && !slices.ContainsFunc(own, func(k []byte) bool { return bytes.Equal(k, key) }) {
+		if textOwner != byGroup && !slices.ContainsFunc(ownKeys, func(k []byte) bool { return bytes.Equal(k, key) }) {
 			return
 		}
 
@@ -98,14 +101,15 @@ func containsValue(m protoreflect.Message, matches func(string) bool) (found boo
 	return found
 }
 
-// prune removes list entries about other people, and their pseudonyms elsewhere.
-func prune(m protoreflect.Message, participant string, others map[string]bool) {
+// removeOtherPeople removes list entries about other people, and their pseudonyms elsewhere.
+func removeOtherPeople(m protoreflect.Message, participant string, others map[string]bool) {
 	isOther := func(value string) bool { return others[value] }
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case f.IsMap():
 		case f.IsList():
-			list, length := m.Mutable(f).List(), 0
+			list := m.Mutable(f).List()
+			keptCount := 0
 			for i := range list.Len() {
 				element := list.Get(i)
 				switch {
@@ -113,18 +117,18 @@ func prune(m protoreflect.Message, participant string, others map[string]bool) {
 					if containsValue(element.Message(), isOther) && !mentions(element.Message(), participant) {
 						continue
 					}
-					prune(element.Message(), participant, others)
+					removeOtherPeople(element.Message(), participant, others)
 				case f.Kind() == protoreflect.StringKind && others[element.String()]:
 					continue
 				}
 
-				list.Set(length, element)
-				length++
+				list.Set(keptCount, element)
+				keptCount++
 			}
 
-			list.Truncate(length)
+			list.Truncate(keptCount)
 		case f.Message() != nil:
-			prune(m.Mutable(f).Message(), participant, others)
+			removeOtherPeople(m.Mutable(f).Message(), participant, others)
 		case f.Kind() == protoreflect.StringKind && others[v.String()]:
 			m.Clear(f)
 		}
@@ -133,8 +137,8 @@ func prune(m protoreflect.Message, participant string, others map[string]bool) {
 	})
 }
 
-// removeSealed removes sealed texts, which are of no use in encrypted
-// form. The caller returns the readable ones separately.
+// removeSealed removes sealed texts and the ids of destroyed keys from a message. The caller returns the readable texts
+// separately.
 func removeSealed(m protoreflect.Message) {
 	if keys := m.Descriptor().Fields().ByName("destroyed_keys"); keys != nil {
 		m.Clear(keys)

@@ -12,9 +12,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// loadWithin loads an aggregate. It refuses a key that is malformed or of another initiative than the key other.
-func loadWithin(other, key Key, load Load) (*Aggregate, error) {
-	if err := key.checkWithin(other); err != nil {
+// loadWithin loads an aggregate. It refuses a malformed key, and a key of another initiative than relatedKey's.
+func loadWithin(relatedKey, key Key, load Load) (*Aggregate, error) {
+	if err := key.checkWithin(relatedKey); err != nil {
 		return nil, err
 	}
 	return load(key)
@@ -24,7 +24,8 @@ func loadWithin(other, key Key, load Load) (*Aggregate, error) {
 func keysWithin(group Key, kind Kind, ids []string) (keys []Key) {
 	seen := map[string]bool{}
 	for _, id := range ids {
-		if key := (Key{kind, id}); !seen[id] && key.checkWithin(group) == nil {
+		key := Key{kind, id}
+		if !seen[id] && key.checkWithin(group) == nil {
 			keys = append(keys, key)
 		}
 		seen[id] = true
@@ -32,7 +33,7 @@ func keysWithin(group Key, kind Kind, ids []string) (keys []Key) {
 	return keys
 }
 
-// references checks what a command for the target aggregate says about other aggregates.
+// references checks the other aggregates to which a command for the target aggregate refers.
 type references struct {
 	target  *Aggregate
 	members *initiative.State
@@ -223,8 +224,8 @@ func (r references) checkPosed(c *commandv1.PoseDecision) error {
 		return err
 	}
 
-	over := earlier.Decision.Phase == decision.Cancelled || earlier.Decision.Phase == decision.Closed
-	if !over || earlier.Decision.Item != c.Item {
+	isOver := earlier.Decision.Phase == decision.Cancelled || earlier.Decision.Phase == decision.Closed
+	if !isOver || earlier.Decision.Item != c.Item {
 		return decider.Refuse("decision/repeats-nothing")
 	}
 

@@ -57,9 +57,9 @@ func applySecondCall(a *Aggregate, cmd *commandv1.Command, load Load, now time.T
 		}
 
 		rule := a.Decision.Charter.GetElectorate().GetRule()
-		votersByRule := rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE ||
+		isElectorateByRule := rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE ||
 			rule == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
-		if !votersByRule && !first.SameVoters(electors) {
+		if !isElectorateByRule && !first.SameVoters(electors) {
 			return nil, decider.Refuse("decision/second-call-differs")
 		}
 	}
@@ -91,8 +91,8 @@ func loadFirstCall(a *Aggregate, load Load) (*decision.State, error) {
 			if err != nil {
 				return nil, err
 			}
-			held := vote.Decision.Phase == decision.Open || vote.Decision.Phase == decision.Closed
-			if held && id != a.ID && vote.Decision.Repeats == firstKey.ID && vote.Decision.OnSecondCall() {
+			wasOpened := vote.Decision.Phase == decision.Open || vote.Decision.Phase == decision.Closed
+			if wasOpened && id != a.ID && vote.Decision.Repeats == firstKey.ID && vote.Decision.OnSecondCall() {
 				return nil, decider.Refuse("decision/no-third-call")
 			}
 		}

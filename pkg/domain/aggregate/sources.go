@@ -64,8 +64,8 @@ func ClosedSources(
 	return sources, nil
 }
 
-// consultedSources returns what the sources of an item show at a time: those that were closed by then, and those that
-// minutes state. It returns nil if there are none.
+// consultedSources returns who was asked and who answered in the sources of an item: those that were closed by now, and
+// those that minutes state. It returns nil if there are none.
 func consultedSources(
 	agendaItem *item.State, group *initiative.State, load Load, now time.Time,
 ) (*eventv1.SourcesConsulted, error) {
@@ -121,7 +121,7 @@ func focusGroupSource(meeting *Aggregate, load Load) (*eventv1.ConsultedSource, 
 
 // checkSource refuses a source of another initiative, one that does not exist, and a session that is no focus group.
 func (r references) checkSource(c *commandv1.LinkSource) error {
-	if (c.Questionnaire == "") == (c.Session == "") {
+	if (c.Questionnaire == "") == (c.Session == "") { // exactly one must be set
 		return decider.Refuse("command/malformed")
 	}
 	if c.Questionnaire != "" {
@@ -146,8 +146,8 @@ func linkSource(itemKey Key, questionnaireID string, load Load, at *timestamppb.
 	return []Beside{{itemKey, decider.Events(at, &eventv1.SourceLinked{Questionnaire: questionnaireID})}}, nil
 }
 
-// checkStatedSources refuses malformed sources in a command that minutes give rise to. The log stores their ids, codes
-// and pseudonyms in clear, so these must not be any text.
+// checkStatedSources refuses malformed sources in a command from imported minutes. The event log stores their ids,
+// codes and pseudonyms unencrypted, so these must not be free text.
 func checkStatedSources(group *Aggregate, cmd *commandv1.Command) error {
 	sources := cmd.GetOpenVoting().GetSources().GetSources()
 	for _, source := range cmd.GetStateSources().GetSources() {
@@ -168,7 +168,7 @@ func checkStatedSources(group *Aggregate, cmd *commandv1.Command) error {
 		duplicate := slices.ContainsFunc(sources[:i], func(earlier *eventv1.ConsultedSource) bool {
 			return decision.SourceID(earlier) == decision.SourceID(source)
 		})
-		if duplicate || !isStatedSource(group, source) {
+		if duplicate || !isValidStatedSource(group, source) {
 			return decider.Refuse("command/malformed")
 		}
 	}
@@ -176,21 +176,21 @@ func checkStatedSources(group *Aggregate, cmd *commandv1.Command) error {
 	return nil
 }
 
-func isStatedSource(group *Aggregate, source *eventv1.ConsultedSource) bool {
+func isValidStatedSource(group *Aggregate, source *eventv1.ConsultedSource) bool {
 	if (Key{Questionnaire, decision.SourceID(source)}).checkWithin(group.Key) != nil {
 		return false
 	}
 
-	malformed := func(c *eventv1.ConstituencyCount) bool {
+	isMalformed := func(c *eventv1.ConstituencyCount) bool {
 		return !initiative.IsConstituency(c.Constituency) || c.Employed > c.People || c.People > decision.MaxUnnamed
 	}
 
-	unknown := func(participant string) bool {
+	isUnknown := func(participant string) bool {
 		_, enrolled := group.Initiative.Roll(participant)
 		return !enrolled
 	}
 
 	return source.FromMinutes && (source.Questionnaire == "" || source.Session == "") &&
-		!slices.ContainsFunc(slices.Concat(source.Asked, source.AnsweredBy), malformed) &&
-		!slices.ContainsFunc(source.Respondents, unknown)
+		!slices.ContainsFunc(slices.Concat(source.Asked, source.AnsweredBy), isMalformed) &&
+		!slices.ContainsFunc(source.Respondents, isUnknown)
 }

@@ -12,6 +12,6 @@ var (
 	threeLetters = regexp.MustCompile(`[A-Za-z]{3}`)
 )
 
-// MayTell reports whether a part of an id contains a word, which may
-// reveal something. It may be wrong for harmless ids such as dsm.
+// MayTell reports whether a part of an id contains a word, and so may reveal personal data. It also returns true for
+// harmless words such as dsm.
 func MayTell(part string) bool { return threeLetters.MatchString(part) && !randomID.MatchString(part) }

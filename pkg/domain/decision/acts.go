@@ -84,9 +84,9 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll
 // settlesOwnBallot reports whether another participant tries to settle an objection that its owner cast as a ballot.
 // That would replace the ballot. Instead, the text can be amended and everyone asked again, or the group can dismiss
 // the objection, which the role rules examine.
-func (s *State) settlesOwnBallot(a *eventv1.ActRecorded, who string) bool {
+func (s *State) settlesOwnBallot(a *eventv1.ActRecorded, actorID string) bool {
 	return s.Phase == Open && (a.Kind == objectionWithdrawn || a.Kind == objectionIntegrated) &&
-		s.Ballots[a.Objector].Signed && !s.mayCastFor(who, a.Objector)
+		s.Ballots[a.Objector].Signed && !s.mayCastFor(actorID, a.Objector)
 }
 
 // checkActPhase refuses an act that the decision's phase does not allow yet.
@@ -109,17 +109,17 @@ func (s *State) checkActPhase(kind eventv1.ActKind) error {
 
 // checkActOwner refuses an act that this participant may not record. Participants record their own objections, those of
 // members whose proxy they hold, and the implementation that they are responsible for.
-func (s *State) checkActOwner(a *eventv1.ActRecorded, who string) error {
+func (s *State) checkActOwner(a *eventv1.ActRecorded, actorID string) error {
 	mayRecord := false
 	switch a.Kind {
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
 		owner, _ := s.Implementation()
-		mayRecord = owner == who
+		mayRecord = owner == actorID
 	case objectionRaised, objectionWithdrawn:
-		mayRecord = s.mayCastFor(who, a.Objector)
+		mayRecord = s.mayCastFor(actorID, a.Objector)
 	}
 
-	if !mayRecord || who == "" {
+	if !mayRecord || actorID == "" {
 		return decider.Refuse("decision/not-yours-to-record")
 	}
 	if a.Kind == objectionRaised && a.Reason == nil {

@@ -47,26 +47,26 @@ const (
 	originEntered   = eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED
 )
 
-// inPerson reports whether the voter cast or confirmed the ballot themselves.
-func inPerson(o eventv1.BallotOrigin) bool { return o == originOwn || o == originConfirmed }
+// isInPerson reports whether the voter cast or confirmed the ballot themselves.
+func isInPerson(o eventv1.BallotOrigin) bool { return o == originOwn || o == originConfirmed }
 
 // ballotOrigin derives the origin of a ballot from the actor. Imported minutes may state it.
 func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (origin eventv1.BallotOrigin, signed bool) {
-	who := actor.GetParticipant()
+	actorID := actor.GetParticipant()
 	switch {
 	case !inLiveMeeting(actor) && b.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED:
 		return b.Origin, false
 	case !inLiveMeeting(actor) && (b.EnteredBy == "" || b.EnteredBy == b.Participant):
 		return eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED, false
-	case !inLiveMeeting(actor) || who == "":
+	case !inLiveMeeting(actor) || actorID == "":
 		return originEntered, false
-	case who == b.Participant:
-		previous, cast := s.Ballots[who]
+	case actorID == b.Participant:
+		previous, cast := s.Ballots[actorID]
 		if cast && previous.Same(ballotContent(b)) && (!previous.Signed || previous.Origin == originConfirmed) {
 			return originConfirmed, true
 		}
 		return originOwn, true
-	case s.Standing(b.Participant).GetProxy().GetTo() == who:
+	case s.Standing(b.Participant).GetProxy().GetTo() == actorID:
 		return originProxy, true
 	}
 
@@ -76,7 +76,8 @@ func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (origi
 func castBallots(
 	s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roll Roll, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
-	switch roundErr := s.checkRound(c.ConsentRound); {
+	roundErr := s.checkRound(c.ConsentRound)
+	switch {
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case s.Reworded:
@@ -113,7 +114,7 @@ func castBallots(
 			}
 		}
 
-		if inPerson(origin) {
+		if isInPerson(origin) {
 			events = append(events, s.inPersonEvents(ballot.Participant, at)...)
 		}
 		events = append(events, eventv1.NewEvent(at, ballot))
@@ -124,14 +125,14 @@ func castBallots(
 
 // checkMayCast refuses a ballot of this origin that the actor may not cast for the voter.
 func (s *State) checkMayCast(voter string, origin eventv1.BallotOrigin, actor *eventv1.Actor) error {
-	if err := s.checkMayVote(voter, inPerson(origin)); err != nil {
+	if err := s.checkMayVote(voter, isInPerson(origin)); err != nil {
 		return err
 	}
 
 	previous := s.Ballots[voter]
 	bothByProxy := origin == originProxy && previous.Origin == originProxy
 	switch {
-	case previous.Signed && !inPerson(origin) && !bothByProxy:
+	case previous.Signed && !isInPerson(origin) && !bothByProxy:
 		return decider.Refuse("decision/own-ballot", "participant", voter)
 	case isOrdinaryParticipant(actor) && !s.mayCastFor(actor.Participant, voter):
 		return decider.Refuse("decision/not-your-ballot")
@@ -165,7 +166,8 @@ func (s *State) checkChoice(participant string, choice eventv1.Choice, selection
 // inPersonEvents returns the events caused by voting in person: the voter takes back their proxy or, if absent, is
 // marked present.
 func (s *State) inPersonEvents(participant string, at *timestamppb.Timestamp) []*eventv1.Event {
-	switch e := s.Standing(participant); {
+	e := s.Standing(participant)
+	switch {
 	case e.Proxy != nil:
 		return decider.Events(at, &eventv1.ProxyTakenBack{Participant: participant})
 	case !e.Present:
@@ -186,9 +188,10 @@ func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
 
 	s.clearOtherBallot(b.Participant)
 	replaced := s.Ballots[b.Participant]
+	refutesEntered := replaced.Origin == originEntered && origin == originOwn
 	s.setBallot(b.Participant, Ballot{
 		Choice: b.Choice, Selection: b.Selection, EnteredBy: b.EnteredBy, Seq: f.Seq, Acts: len(s.Acts),
-		Origin: origin, Signed: signed, Refuted: replaced.Refuted || replaced.Origin == originEntered && origin == originOwn,
+		Origin: origin, Signed: signed, Refuted: replaced.Refuted || refutesEntered,
 	})
 }
 

@@ -53,9 +53,10 @@ func takeBallotPaper(
 		return nil, err
 	}
 
-	who, modulus := actor.GetParticipant(), s.Box.PaperKey.Modulus
+	actorID := actor.GetParticipant()
+	modulus := s.Box.PaperKey.Modulus
 	switch {
-	case !inLiveMeeting(actor) || !s.mayCastFor(who, c.Participant):
+	case !inLiveMeeting(actor) || !s.mayCastFor(actorID, c.Participant):
 		return nil, decider.Refuse("decision/not-your-ballot")
 	case s.MaySign(c.Blinded):
 		if !s.HasPaper(c.Participant) { // a copy of another voter's request
@@ -70,13 +71,13 @@ func takeBallotPaper(
 		return nil, decider.Refuse("decision/paper-malformed")
 	}
 
-	if err := s.checkMayVote(c.Participant, who == c.Participant); err != nil {
+	if err := s.checkMayVote(c.Participant, actorID == c.Participant); err != nil {
 		return nil, err
 	}
 
 	var events []*eventv1.Event
-	if who == c.Participant {
-		events = s.inPersonEvents(who, at)
+	if actorID == c.Participant {
+		events = s.inPersonEvents(actorID, at)
 	}
 
 	hash := sha256.Sum256(c.Blinded)
@@ -100,7 +101,7 @@ func (s *State) checkBlindOpen(now time.Time) error {
 	return nil
 }
 
-// MaySign reports whether the log has this blinded paper. No other may be signed.
+// MaySign reports whether the event log has the hash of this blinded paper. No other may be signed.
 func (s *State) MaySign(blinded []byte) bool {
 	hash := sha256.Sum256(blinded)
 	return slices.ContainsFunc(s.Papers, func(p TakenPaper) bool { return bytes.Equal(p.RequestHash, hash[:]) })
@@ -154,11 +155,11 @@ func unlockBox(s *State, at time.Time) (proto.Message, error) {
 func (s *State) checkOnePaperEach() error {
 	seen := map[string]bool{}
 	for _, p := range s.Papers {
-		who := s.Person(p.Participant)
-		if seen[who] {
-			return decider.Refuse("decision/two-papers", "participant", who)
+		person := s.Person(p.Participant)
+		if seen[person] {
+			return decider.Refuse("decision/two-papers", "participant", person)
 		}
-		seen[who] = true
+		seen[person] = true
 	}
 
 	return nil
@@ -209,15 +210,16 @@ func (s *State) drawPapers(drawn *commandv1.Drawn, ballots []SecretBallot) (name
 		switch {
 		case b.Paper != nil:
 			drawn.Ballots = append(drawn.Ballots, &commandv1.DrawnBallot{Choice: b.Choice, Selection: b.Selection})
-			drawn.Receipts, drawn.Papers = append(drawn.Receipts, b.Receipt), append(drawn.Papers, b.Paper)
+			drawn.Receipts = append(drawn.Receipts, b.Receipt)
+			drawn.Papers = append(drawn.Papers, b.Paper)
 		case !s.HasPaper(b.Participant): // otherwise a merge joined this voter with one who has a paper
 			named = append(named, b)
 		}
 	}
 
 	for _, p := range s.Papers {
-		if who := s.Person(p.Participant); !slices.Contains(drawn.TookPart, who) {
-			drawn.TookPart = append(drawn.TookPart, who)
+		if person := s.Person(p.Participant); !slices.Contains(drawn.TookPart, person) {
+			drawn.TookPart = append(drawn.TookPart, person)
 		}
 	}
 
@@ -227,5 +229,6 @@ func (s *State) drawPapers(drawn *commandv1.Drawn, ballots []SecretBallot) (name
 
 func (s *State) foldPaperTaken(e *eventv1.BallotPaperTaken, f decider.Fact) {
 	// Clip makes append copy the slice, which cloned states share.
-	s.Papers = append(slices.Clip(s.Papers), TakenPaper{e.Participant, f.Actor.GetParticipant(), e.RequestHash})
+	paper := TakenPaper{Participant: e.Participant, By: f.Actor.GetParticipant(), RequestHash: e.RequestHash}
+	s.Papers = append(slices.Clip(s.Papers), paper)
 }

@@ -23,7 +23,8 @@ type Calculation struct {
 // Calculations returns a calculation for each threshold. If one person decides, that person has the only vote. A vote
 // among options has none.
 func (p *Poll) Calculations(party []int) (calculations []Calculation) {
-	switch method := p.rule.GetMethod(); {
+	method := p.rule.GetMethod()
+	switch {
 	case p.rule == nil || AmongOptions(method):
 		return nil
 	case method == eventv1.Method_METHOD_SOLE && slices.Contains(party, p.holder):
@@ -36,22 +37,23 @@ func (p *Poll) Calculations(party []int) (calculations []Calculation) {
 
 	for _, c := range p.conditions {
 		calculation := Calculation{Of: c.constituencies}
-		others := map[string][]uint64{}
+		otherWeights := map[string][]uint64{}
 		for i, v := range p.Voters {
-			if !c.covers[i] || !v.Here && c.base != eventv1.Base_BASE_MEMBERS {
+			isInBase := v.Here || c.base == eventv1.Base_BASE_MEMBERS
+			if !c.covers[i] || !isInBase {
 				continue
 			}
 			calculation.All += v.Weight
 			if slices.Contains(party, i) {
 				calculation.Votes += v.Weight
 			} else if v.Here {
-				others[v.Constituency] = append(others[v.Constituency], v.Weight)
+				otherWeights[v.Constituency] = append(otherWeights[v.Constituency], v.Weight)
 			}
 		}
 
 		calculation.Needed = c.needed(calculation.All)
-		for _, code := range slices.Sorted(maps.Keys(others)) {
-			people, have := enoughVoters(others[code], calculation.Needed)
+		for _, code := range slices.Sorted(maps.Keys(otherWeights)) {
+			people, have := enoughVoters(otherWeights[code], calculation.Needed)
 			if people > 0 && (calculation.People == 0 || people < calculation.People) {
 				calculation.People, calculation.Constituency, calculation.Have = people, code, have
 			}
@@ -67,7 +69,8 @@ func (p *Poll) Calculations(party []int) (calculations []Calculation) {
 // returns 0 if all of them do not reach it.
 func enoughVoters(weights []uint64, needed uint64) (people int, total uint64) {
 	for i, weight := range slices.Sorted(slices.Values(weights)) { // the smallest weights are the worst case
-		if total += weight; total >= needed {
+		total += weight
+		if total >= needed {
 			return i + 1, total
 		}
 	}

@@ -38,12 +38,15 @@ func writeCharter(
 	if err != nil {
 		return nil, err
 	}
-	if err := checkDue(charter.GetDue(), at); charter.GetDue() != "" && err != nil {
-		return nil, err
+	if due := charter.GetDue(); due != "" {
+		if err := checkDue(due, at); err != nil {
+			return nil, err
+		}
 	}
 
 	requested := withoutAbsentHolders(s.keepOwnProxies(charter, c.Electors, actor), &Room{})
-	planned, err := checkedElectors(charter, requested, nil, roll, true)
+	const beforeVote = true
+	planned, err := checkedElectors(charter, requested, nil, roll, beforeVote)
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +74,9 @@ func (s *State) foldCharter(e *eventv1.CharterWritten, f decider.Fact) {
 	s.Charter, s.CharterSeq, s.Planned = e.Charter, f.Seq, e.Electors
 	s.Stated, s.StandingSince, s.RuleRecordedAt = s.Charter, nil, f.RecordedAt
 
-	s.Options, s.Lot, s.Ratifier = nil, Lot{Hash: e.LotHash}, decider.Words{}
+	s.Options = nil
+	s.Lot = Lot{Hash: e.LotHash}
+	s.Ratifier = decider.Words{}
 	for _, option := range e.Options {
 		s.Options = append(s.Options, Option{option.Id, f.Words("title", option.Title)})
 	}
@@ -136,7 +141,8 @@ func checkRule(r *eventv1.Rule) error {
 		return nil
 	}
 
-	sole, byConstituency := r.Method == eventv1.Method_METHOD_SOLE, r.Method == eventv1.Method_METHOD_CONSTITUENCIES
+	sole := r.Method == eventv1.Method_METHOD_SOLE
+	byConstituency := r.Method == eventv1.Method_METHOD_CONSTITUENCIES
 	switch {
 	case r.Method == eventv1.Method_METHOD_UNSPECIFIED:
 		return decider.Refuse("decision/rule-without-method")
@@ -212,7 +218,9 @@ func checkSecretElectors(c *eventv1.Charter, electors []*eventv1.Elector) error 
 	}
 
 	needsName := func(e *eventv1.Elector) bool {
-		return e.Standing == eventv1.Standing_STANDING_VETO && !e.Recused || c.Rule.MinMembersFor > 0 && e.Weight > 1
+		hasVeto := e.Standing == eventv1.Standing_STANDING_VETO && !e.Recused
+		hidesHeadCount := c.Rule.MinMembersFor > 0 && e.Weight > 1
+		return hasVeto || hidesHeadCount
 	}
 
 	if slices.ContainsFunc(electors, needsName) {
@@ -330,7 +338,8 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 			e.Proxy.Constituency = capacity.Constituency
 		}
 
-		switch holder := byID[e.Proxy.To]; {
+		holder := byID[e.Proxy.To]
+		switch {
 		case !Binding(e.Standing):
 			return decider.Refuse("decision/proxy-without-vote", "participant", e.Participant)
 		case e.Proxy.To == e.Participant:

@@ -59,7 +59,7 @@ func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool
 		return nil
 	}
 
-	seen := map[string]bool{"": true, NoneOfThese: true}
+	seen := map[string]bool{"": true, NoneOfThese: true} // reserved ids
 	for _, o := range offered {
 		if seen[o.Id] {
 			return decider.Refuse("decision/option-id", "option", o.Id)
@@ -85,8 +85,9 @@ func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool
 // checkOptionRule refuses yes/no settings in a rule for several options, and option settings in any other rule.
 func checkOptionRule(r *eventv1.Rule) error {
 	if !AmongOptions(r.Method) {
-		if r.Options+r.Dots+r.Most+r.Places > 0 || len(r.Requires) > 0 || r.MinSupport != nil || r.Counting != 0 ||
-			r.Tie == eventv1.Tie_TIE_RUNOFF {
+		hasOptionSetting := r.Options+r.Dots+r.Most+r.Places > 0 || len(r.Requires) > 0 || r.MinSupport != nil ||
+			r.Counting != 0
+		if hasOptionSetting || r.Tie == eventv1.Tie_TIE_RUNOFF {
 			return decider.Refuse("decision/only-among-options")
 		}
 		return nil
@@ -144,11 +145,11 @@ func (s *State) checkSelection(given *eventv1.Selection) (*eventv1.Selection, er
 	}
 
 	rule := Choosing(s.Charter.GetRule(), len(s.Options))
-	none := numberByOption[NoneOfThese]
+	noneMark := numberByOption[NoneOfThese]
 	switch {
 	case len(numberByOption) == 0:
 		return nil, decider.Refuse("decision/nothing-selected")
-	case rule.Method != options.Ranked && none > 0 && (len(numberByOption) > 1 || none > 1):
+	case rule.Method != options.Ranked && noneMark > 0 && (len(numberByOption) > 1 || noneMark > 1):
 		return nil, decider.Refuse("decision/none-and-another")
 	case rule.Method == options.Ranked:
 		ranks := slices.Compact(slices.Sorted(maps.Values(numberByOption)))
@@ -201,7 +202,8 @@ func (s *State) Selected(p *Poll) (r options.Rule, ballots []options.Ballot, vot
 		if b, cast := s.Ballots[v.Participant]; cast {
 			ballot := s.countableBallot(b.Selection, r.Method)
 			ballot.Weight, ballot.Side = int64(v.Weight), v.Constituency
-			ballots, voters = append(ballots, ballot), append(voters, i)
+			ballots = append(ballots, ballot)
+			voters = append(voters, i)
 		}
 	}
 
@@ -217,13 +219,13 @@ func (s *State) Chosen() *options.Result {
 	return options.Count(r, ballots)
 }
 
-// Advised counts the advice on a choice among options, one vote for each adviser for whom includes returns true.
-func (s *State) Advised(includes func(participant string) bool) *options.Result {
+// Advised counts the advice on a choice among options, one vote for each adviser for whom isIncluded returns true.
+func (s *State) Advised(isIncluded func(participant string) bool) *options.Result {
 	r := Choosing(s.Charter.GetRule(), len(s.Options))
 	r.Consent = nil
 	var ballots []options.Ballot
 	for _, e := range s.Electors {
-		if a, gave := s.Advice[e.Participant]; gave && a.Selection != nil && includes(e.Participant) {
+		if a, gave := s.Advice[e.Participant]; gave && a.Selection != nil && isIncluded(e.Participant) {
 			ballots = append(ballots, s.countableBallot(a.Selection, r.Method))
 		}
 	}
@@ -249,8 +251,9 @@ func (s *State) optionOutcome(p *Poll) Result {
 	switch {
 	case rule == nil:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
-		if count.Adopted() && len(count.Winners) == 1 && count.Scores[count.Winners[0]] == count.Cast &&
-			sumScores(count.Scores) == count.Cast && s.fromMinutes {
+		isUnanimous := count.Adopted() && len(count.Winners) == 1 &&
+			count.Scores[count.Winners[0]] == count.Cast && sumScores(count.Scores) == count.Cast
+		if isUnanimous && s.fromMinutes {
 			result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 			result.Among.Winners = s.Names(count.Winners)
 		}
@@ -259,13 +262,15 @@ func (s *State) optionOutcome(p *Poll) Result {
 	case count.Cast == 0:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 	case len(count.Tied) > 0:
-		result.Reason, result.Among.Tied = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED, s.Names(count.Tied)
+		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
+		result.Among.Tied = s.Names(count.Tied)
 		// The lot assigns only the remaining places, and secret ballots cannot be counted again.
 		if s.Box != nil && rule.Tie == eventv1.Tie_TIE_LOT {
 			result.Among.Winners = s.Names(count.Winners)
 		}
 	case count.Adopted():
-		result.Outcome, result.Among.Winners = eventv1.Outcome_OUTCOME_ADOPTED, s.Names(count.Elected())
+		result.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
+		result.Among.Winners = s.Names(count.Elected())
 	default:
 		result.Outcome = eventv1.Outcome_OUTCOME_REJECTED
 	}

@@ -117,17 +117,18 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 		}
 	}
 
-	recount.Changes = result.Outcome != s.Outcome ||
-		result.Among != nil && !(slices.Equal(result.Among.Winners, s.Winners) && slices.Equal(result.Among.Tied, s.Tied))
+	optionsDiffer := result.Among != nil &&
+		(!slices.Equal(result.Among.Winners, s.Winners) || !slices.Equal(result.Among.Tied, s.Tied))
+	recount.Changes = result.Outcome != s.Outcome || optionsDiffer
 
-	var voted []string
+	var otherVoters []string
 	for _, e := range s.Electors {
 		if e.Participant == voter || e.Participant == claim.WrittenBy {
 			continue
 		}
 		_, cast := s.Ballots[e.Participant]
 		if cast {
-			voted = append(voted, e.Participant)
+			otherVoters = append(otherVoters, e.Participant)
 		}
 		if cast || e.Present {
 			recount.Asked = append(recount.Asked, e.Participant)
@@ -135,8 +136,9 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 	}
 
 	recount.Needed = 1
-	if recount.Changes && len(voted) > 0 {
-		recount.Asked, recount.Needed = voted, len(voted)/2+1
+	if recount.Changes && len(otherVoters) > 0 {
+		recount.Asked = otherVoters
+		recount.Needed = len(otherVoters)/2 + 1
 	}
 
 	return recount
@@ -164,7 +166,8 @@ func (s *State) openClaimIndex(voter string) int {
 func answerBallotClaim(
 	s *State, c *commandv1.AnswerBallotClaim, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
-	i, who := s.openClaimIndex(c.ClaimedBy), actor.GetParticipant()
+	actorID := actor.GetParticipant()
+	i := s.openClaimIndex(c.ClaimedBy)
 	if i < 0 {
 		return nil, decider.Refuse("decision/no-claim")
 	}
@@ -172,26 +175,28 @@ func answerBallotClaim(
 	claim := s.Disputes[i].Claim
 	recount := s.Recount(c.ClaimedBy, claim)
 	mayAnswerAsFacilitator := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR && !recount.Changes &&
-		who != c.ClaimedBy && who != claim.WrittenBy
-	if who == "" || who != c.By || !slices.Contains(recount.Asked, who) && !mayAnswerAsFacilitator {
+		actorID != c.ClaimedBy && actorID != claim.WrittenBy
+	mayAnswer := slices.Contains(recount.Asked, actorID) || mayAnswerAsFacilitator
+	if actorID == "" || actorID != c.By || !mayAnswer {
 		return nil, decider.Refuse("decision/claim-not-yours-to-answer")
 	}
 	if err := s.checkRecount(recount); err != nil {
 		return nil, err
 	}
 
-	answer := &eventv1.BallotClaimAnswered{By: who, ClaimedBy: c.ClaimedBy, Agreed: c.Agreed}
+	answer := &eventv1.BallotClaimAnswered{By: actorID, ClaimedBy: c.ClaimedBy, Agreed: c.Agreed}
 	events := decider.Events(at, answer)
 
 	agreed := slices.DeleteFunc(claim.withAnswer(answer).Agreed, func(id string) bool {
-		return id != who && !slices.Contains(recount.Asked, id)
+		return id != actorID && !slices.Contains(recount.Asked, id)
 	})
 
 	holder := "" // the holder of the proxy that cast the ballot must agree, too
 	if s.Ballots[c.ClaimedBy].Origin == originProxy {
 		holder = s.Standing(c.ClaimedBy).GetProxy().GetTo()
 	}
-	if len(agreed) < recount.Needed || holder != "" && !slices.Contains(agreed, holder) {
+	awaitsHolder := holder != "" && !slices.Contains(agreed, holder)
+	if len(agreed) < recount.Needed || awaitsHolder {
 		return events, nil
 	}
 
@@ -232,7 +237,8 @@ func (c *Claim) withAnswer(e *eventv1.BallotClaimAnswered) *Claim {
 func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact) {
 	before := s.Ballots[e.Participant]
 	after := before
-	after.Choice, after.Selection, after.Seq, after.Signed, after.EnteredBy = e.Choice, e.Selection, f.Seq, true, ""
+	after.Choice, after.Selection, after.Seq = e.Choice, e.Selection, f.Seq
+	after.Signed, after.EnteredBy = true, ""
 	if before.Origin == originEntered {
 		after.Origin = originConfirmed
 	}
@@ -242,7 +248,8 @@ func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact)
 		Outcome: s.Outcome, Reason: s.OutcomeReason, Tally: s.Tally, Winners: s.Winners, Tied: s.Tied,
 	}
 	s.CorrectedBallots = append(slices.Clone(s.CorrectedBallots), CorrectedBallot{
-		e.Participant, before, after, countBefore, e.Count, e.Agreed, e.CorrectedAt.AsTime(), f.Seq,
+		Participant: e.Participant, Before: before, After: after, CountedBefore: countBefore, CountedAfter: e.Count,
+		Agreed: e.Agreed, At: e.CorrectedAt.AsTime(), Seq: f.Seq,
 	})
 
 	s.Outcome, s.OutcomeReason, s.Tally = e.Count.GetOutcome(), e.Count.GetReason(), e.Count.GetTally()

@@ -39,7 +39,8 @@ func correct(
 	events := decider.Events(at, &eventv1.DecisionCorrected{
 		Reason: c.Reason.GetSealed(), KeepsDisputes: len(s.Disputes) > 0,
 	})
-	trial, withoutAttendance := &State{}, Room{Roll: room.Roll, StandingRule: room.StandingRule, Chair: room.Chair}
+	trial := &State{}
+	withoutAttendance := Room{Roll: room.Roll, StandingRule: room.StandingRule, Chair: room.Chair}
 	for _, step := range c.Steps {
 		if !isCorrectionStep(step) {
 			return nil, decider.Refuse("decision/not-its-command")

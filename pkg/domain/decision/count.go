@@ -62,7 +62,8 @@ func (s *State) Count() *Count {
 
 	if s.Opened != nil { // omit lines that would reveal unpublished totals
 		count.Conditions = slices.DeleteFunc(count.Conditions, func(line ConditionCount) bool {
-			return !s.Told() || len(line.Of) > 0 && s.Opened.ByConstituency == nil
+			isHiddenPart := len(line.Of) > 0 && s.Opened.ByConstituency == nil
+			return !s.Told() || isHiddenPart
 		})
 		count.Tie = count.Tie && s.Told()
 	}
@@ -127,7 +128,7 @@ func (p *Poll) CountOfTotals(t *eventv1.TallyReported) *Count {
 }
 
 // explain lists the parts of a count. silentWeight is the weight of the voters present who cast no ballot.
-func (p *Poll) explain(totals *sums, abstain []uint64, silentWeight uint64) *Count {
+func (p *Poll) explain(totals *runningCount, abstain []uint64, silentWeight uint64) *Count {
 	count := &Count{Needed: p.quorumNeeded(), Present: p.attendance(nil), Quorums: p.quorums(), Quorate: p.quorate}
 	tie, fails := false, false
 	for k := range p.conditions {
@@ -144,7 +145,8 @@ func (p *Poll) explain(totals *sums, abstain []uint64, silentWeight uint64) *Cou
 			line.Needed = c.needed(line.Base)
 			verdict := c.judge(totals.yes[k], totals.no[k])
 			line.Passed = verdict == passed
-			tie, fails = tie || verdict == tied, fails || verdict == failed
+			tie = tie || verdict == tied
+			fails = fails || verdict == failed
 		}
 
 		count.Conditions = append(count.Conditions, line)
@@ -194,13 +196,14 @@ func (p *Poll) quorums() []QuorumCount {
 	needed := p.rule.GetQuorum().GetConstituencies()
 	for _, code := range slices.Sorted(maps.Keys(needed)) {
 		present := p.countPresent(func(i int) bool { return p.Voters[i].Constituency == code })
-		lines = append(lines, QuorumCount{code, int(needed[code]), present})
+		lines = append(lines, QuorumCount{Constituency: code, Needed: int(needed[code]), Present: present})
 	}
 
 	for k := range p.conditions {
 		if c := &p.conditions[k]; c.minPresent > 0 {
 			present := p.countPresent(func(i int) bool { return c.covers[i] })
-			lines = append(lines, QuorumCount{strings.Join(c.constituencies, "+"), c.minPresent, present})
+			codes := strings.Join(c.constituencies, "+")
+			lines = append(lines, QuorumCount{Constituency: codes, Needed: c.minPresent, Present: present})
 		}
 	}
 
@@ -229,10 +232,10 @@ func (s *State) QuorumsNow() []QuorumCount {
 	return lines
 }
 
-// countPresent counts the voters present for whom includes returns true, by head.
-func (p *Poll) countPresent(includes func(i int) bool) (n int) {
+// countPresent counts the voters present for whom isIncluded returns true, by head.
+func (p *Poll) countPresent(isIncluded func(i int) bool) (n int) {
 	for i, v := range p.Voters {
-		if v.Here && includes(i) {
+		if v.Here && isIncluded(i) {
 			n++
 		}
 	}
@@ -240,16 +243,16 @@ func (p *Poll) countPresent(includes func(i int) bool) (n int) {
 }
 
 // attendance returns how much of the quorum over everyone is present: voters, or their weight if the quorum is by
-// weight. without(i) excludes a voter; nil excludes none.
-func (p *Poll) attendance(without func(i int) bool) int {
-	return p.measure(func(i int) bool { return p.Voters[i].Here && (without == nil || !without(i)) })
+// weight. isExcluded leaves a voter out; nil excludes none.
+func (p *Poll) attendance(isExcluded func(i int) bool) int {
+	return p.quorumUnits(func(i int) bool { return p.Voters[i].Here && (isExcluded == nil || !isExcluded(i)) })
 }
 
-// measure counts voters in the unit of the quorum over everyone.
-func (p *Poll) measure(includes func(i int) bool) (n int) {
+// quorumUnits counts the included voters as the overall quorum does: by weight or by head.
+func (p *Poll) quorumUnits(isIncluded func(i int) bool) (n int) {
 	for i, v := range p.Voters {
 		switch {
-		case !includes(i):
+		case !isIncluded(i):
 		case p.rule.GetQuorum().GetByWeight():
 			n += int(v.Weight)
 		default:
@@ -265,7 +268,7 @@ func (p *Poll) quorumNeeded() int {
 	q := p.rule.GetQuorum()
 	needed := int(q.GetCount())
 	if f := q.GetFraction(); f != nil {
-		if total := p.measure(func(int) bool { return true }); total > 0 {
+		if total := p.quorumUnits(func(int) bool { return true }); total > 0 {
 			needed = max(needed, int(shareOf(uint64(f.Numerator), uint64(total), uint64(f.Denominator))))
 		}
 	}

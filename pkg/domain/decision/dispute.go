@@ -67,7 +67,9 @@ func (d *Dispute) propose(by string, text decider.Words, at time.Time, seq uint6
 // archiveProposal moves the current proposal to the earlier ones.
 func (d *Dispute) archiveProposal() {
 	if !d.ProposedAt.IsZero() {
-		d.Earlier = append(slices.Clone(d.Earlier), Settlement{d.ProposedBy, d.ProposedAt, d.Proposal, d.Answer, d.Declined})
+		d.Earlier = append(slices.Clone(d.Earlier), Settlement{
+			By: d.ProposedBy, At: d.ProposedAt, Text: d.Proposal, Answer: d.Answer, Declined: d.Declined,
+		})
 	}
 	d.Declined, d.Answer = false, decider.Words{}
 }
@@ -106,8 +108,9 @@ func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor,
 
 // settleDispute ends the actor's own dispute, or proposes a settlement for that of another participant.
 func settleDispute(s *State, c *commandv1.SettleDispute, actor *eventv1.Actor, roll Roll) (proto.Message, error) {
-	who, i := actor.GetParticipant(), s.disputeIndex(c.ContestedBy)
-	if own := s.disputeIndex(who); c.ContestedBy == "" && own >= 0 {
+	actorID := actor.GetParticipant()
+	i := s.disputeIndex(c.ContestedBy)
+	if own := s.disputeIndex(actorID); c.ContestedBy == "" && own >= 0 {
 		i = own // a participant with an open dispute means their own
 	}
 	if i < 0 {
@@ -117,14 +120,15 @@ func settleDispute(s *State, c *commandv1.SettleDispute, actor *eventv1.Actor, r
 		return nil, err
 	}
 
-	switch dispute := s.Disputes[i]; {
-	case who == "" || dispute.By != who:
+	dispute := s.Disputes[i]
+	switch {
+	case actorID == "" || dispute.By != actorID:
 		return &eventv1.SettlementProposed{By: c.By, Text: c.Text.GetSealed(), ContestedBy: dispute.By}, nil
 	case dispute.ProposedAt.IsZero():
-		return endOwnDispute(who, c.Text, eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK), nil
+		return endOwnDispute(actorID, c.Text, eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK), nil
 	}
 
-	return endOwnDispute(who, c.Text, eventv1.DisputeEnd_DISPUTE_END_AGREED), nil
+	return endOwnDispute(actorID, c.Text, eventv1.DisputeEnd_DISPUTE_END_AGREED), nil
 }
 
 func endOwnDispute(by string, text *commandv1.Text, end eventv1.DisputeEnd) proto.Message {
@@ -182,7 +186,7 @@ func (s *State) importActsFor(by string, actor *eventv1.Actor) bool {
 func (s *State) ownDispute(by string, actor *eventv1.Actor) (Dispute, error) {
 	i := s.disputeIndex(by)
 	switch {
-	case by == "" || by != actor.GetParticipant() && !s.importActsFor(by, actor):
+	case by == "", by != actor.GetParticipant() && !s.importActsFor(by, actor):
 		return Dispute{}, decider.Refuse("decision/not-your-dispute")
 	case i < 0:
 		return Dispute{}, decider.Refuse("decision/not-contested")
@@ -193,7 +197,7 @@ func (s *State) ownDispute(by string, actor *eventv1.Actor) (Dispute, error) {
 
 func (s *State) foldDispute(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
-	open := slices.Clone(s.Disputes) // copies of the state share the slice
+	openDisputes := slices.Clone(s.Disputes) // copies of the state share the slice
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_MinutesContested:
 		by := e.MinutesContested.By
@@ -205,27 +209,28 @@ func (s *State) foldDispute(f decider.Fact) {
 				dispute.Claim.WrittenBy = who
 			}
 		}
-		open = append(open, dispute)
+		openDisputes = append(openDisputes, dispute)
 	case *eventv1.Event_BallotClaimAnswered:
 		if i := s.openClaimIndex(e.BallotClaimAnswered.ClaimedBy); i >= 0 {
-			open[i].Claim = open[i].Claim.withAnswer(e.BallotClaimAnswered)
+			openDisputes[i].Claim = openDisputes[i].Claim.withAnswer(e.BallotClaimAnswered)
 		}
 	case *eventv1.Event_SettlementProposed:
 		if i := s.disputeIndex(e.SettlementProposed.ContestedBy); i >= 0 {
-			open[i].propose(e.SettlementProposed.By, f.Words("text", e.SettlementProposed.Text), at, f.Seq)
+			openDisputes[i].propose(e.SettlementProposed.By, f.Words("text", e.SettlementProposed.Text), at, f.Seq)
 		}
 	case *eventv1.Event_SettlementDeclined:
 		if i := s.disputeIndex(e.SettlementDeclined.By); i >= 0 {
-			open[i].Declined, open[i].Answer = true, f.Words("text", e.SettlementDeclined.Text).By(e.SettlementDeclined.By)
+			openDisputes[i].Declined = true
+			openDisputes[i].Answer = f.Words("text", e.SettlementDeclined.Text).By(e.SettlementDeclined.By)
 		}
 	case *eventv1.Event_DisputeSettled:
 		if i := s.disputeIndex(e.DisputeSettled.ContestedBy); i >= 0 {
-			s.Settled = append(slices.Clone(s.Settled), open[i].withSettlement(e.DisputeSettled, f))
-			open = slices.Delete(open, i, i+1)
+			s.Settled = append(slices.Clone(s.Settled), openDisputes[i].withSettlement(e.DisputeSettled, f))
+			openDisputes = slices.Delete(openDisputes, i, i+1)
 		}
 	}
 
-	s.setDisputes(open)
+	s.setDisputes(openDisputes)
 }
 
 // withSettlement returns the dispute as it ended. After a proposal, the final text is the reply to it.
@@ -251,9 +256,11 @@ func (d Dispute) withSettlement(e *eventv1.DisputeSettled, f decider.Fact) Dispu
 }
 
 // setDisputes sets the open disputes and copies the oldest one to the single-dispute fields.
-func (s *State) setDisputes(open []Dispute) {
-	s.Disputes, s.Disputed, s.DisputedSeq, s.DisputedBy, s.Dispute = nil, false, 0, "", decider.Words{}
-	if len(open) > 0 {
-		s.Disputes, s.Disputed, s.DisputedSeq, s.DisputedBy, s.Dispute = open, true, open[0].Seq, open[0].By, open[0].Text
+func (s *State) setDisputes(openDisputes []Dispute) {
+	var oldest Dispute
+	s.Disputes, s.Disputed = nil, len(openDisputes) > 0
+	if s.Disputed {
+		s.Disputes, oldest = openDisputes, openDisputes[0]
 	}
+	s.DisputedSeq, s.DisputedBy, s.Dispute = oldest.Seq, oldest.By, oldest.Text
 }

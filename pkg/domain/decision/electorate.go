@@ -67,9 +67,8 @@ type Joined struct {
 
 // isPresent reports whether a person is in the room as any of their participants.
 func (r *Room) isPresent(participant string) bool {
-	if len(r.Merged) > 0 && slices.ContainsFunc(r.Seats, func(a Attendance) bool {
-		return a.Here && r.Merged[a.Participant] == participant
-	}) {
+	isSecondSeatHere := func(a Attendance) bool { return a.Here && r.Merged[a.Participant] == participant }
+	if len(r.Merged) > 0 && slices.ContainsFunc(r.Seats, isSecondSeatHere) {
 		return true
 	}
 
@@ -154,7 +153,7 @@ func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*even
 	}
 
 	var electorate []*eventv1.Elector
-	stated := map[string]bool{}
+	isHandled := map[string]bool{}
 	for _, e := range listed {
 		elector := proto.CloneOf(e)
 		elector.Present = room.isPresent(e.Participant)
@@ -162,14 +161,14 @@ func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*even
 			elector.Proxy = nil
 		}
 		electorate = append(electorate, elector)
-		stated[e.Participant] = true
+		isHandled[e.Participant] = true
 	}
 
 	add := func(participant string) {
-		if stated[participant] {
+		if isHandled[participant] {
 			return
 		}
-		stated[participant] = true
+		isHandled[participant] = true
 		if elector := s.electorFor(participant, room.isPresent(participant), room.Roll); elector != nil {
 			electorate = append(electorate, elector)
 		}
@@ -199,7 +198,7 @@ func (s *State) openingElectorate(listed []*eventv1.Elector, room Room) []*event
 
 	onlyPresent := s.Charter.Electorate.Rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE
 	return slices.DeleteFunc(electorate, func(e *eventv1.Elector) bool {
-		return isExcluded(e) || onlyPresent && !e.Present && e.Proxy == nil
+		return isExcluded(e) || (onlyPresent && !e.Present && e.Proxy == nil)
 	})
 }
 
@@ -210,30 +209,33 @@ func (s *State) attendanceEvents(room Room, at *timestamppb.Timestamp) (events [
 		s = s.withEvents(events, room)
 	}
 
-	since, recorded := s.recordedAtOpening(), map[string]bool{}
+	openingSeq := s.recordedAtOpening()
+	recorded := map[string]bool{}
 	for i := range room.Seats {
 		seat := &room.Seats[i]
-		who, here := seat.Participant, seat.Here
+		participant, here := seat.Participant, seat.Here
 		if len(room.Merged) > 0 {
-			if who = room.firstParticipant(who); recorded[who] {
+			participant = room.firstParticipant(participant)
+			if recorded[participant] {
 				continue
 			}
-			here = room.isPresent(who)
+			here = room.isPresent(participant)
 		}
 
-		if seat.Seq <= since || seat.Seq <= s.recordedPresence(who) || s.isPastDeadline(seat.At) {
+		if seat.Seq <= openingSeq || seat.Seq <= s.recordedPresence(participant) || s.isPastDeadline(seat.At) {
 			continue
 		}
 
-		switch e := s.Standing(who); {
+		e := s.Standing(participant)
+		switch {
 		case e != nil && e.Present != here:
-			noted := &eventv1.PresenceNoted{Participant: who, Present: here, RoomAsOf: seat.Seq}
+			noted := &eventv1.PresenceNoted{Participant: participant, Present: here, RoomAsOf: seat.Seq}
 			events = append(events, eventv1.NewEvent(at, noted))
-			recorded[who] = true
+			recorded[participant] = true
 		case e == nil && admitsArrivals(s.Charter):
-			if elector := s.electorFor(who, here, room.Roll); elector != nil {
+			if elector := s.electorFor(participant, here, room.Roll); elector != nil {
 				events = append(events, eventv1.NewEvent(at, &eventv1.ElectorJoined{Elector: elector, RoomAsOf: seat.Seq}))
-				recorded[who] = true
+				recorded[participant] = true
 			}
 		}
 	}
@@ -248,11 +250,11 @@ func (s *State) splitEvents(room Room, recorded map[string]bool, at *timestamppb
 		return nil
 	}
 
-	for _, who := range room.Members {
-		if room.Split[who] <= s.OpenedSeq || recorded[who] || s.Standing(who) != nil {
+	for _, participant := range room.Members {
+		if room.Split[participant] <= s.OpenedSeq || recorded[participant] || s.Standing(participant) != nil {
 			continue
 		}
-		if elector := s.electorFor(who, room.isPresent(who), room.Roll); elector != nil {
+		if elector := s.electorFor(participant, room.isPresent(participant), room.Roll); elector != nil {
 			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorJoined{Elector: elector}))
 		}
 	}
@@ -327,18 +329,21 @@ func (s *State) Arrived() []string {
 // older records, where attendance was only stated by hand.
 func (s *State) Moved(participant string) (late, left bool) {
 	e := s.Standing(participant)
-	if e == nil || e.Proxy != nil || s.Charter.GetElectorate() == nil && !s.tracksPresence {
+	presenceKnown := s.Charter.GetElectorate() != nil || s.tracksPresence
+	if e == nil || e.Proxy != nil || !presenceKnown {
 		return false, false
 	}
 
 	presentAtOpening := slices.ContainsFunc(s.AtOpening, func(o *eventv1.Elector) bool {
-		return o.Participant == participant && represented(s.AtOpening, o)
+		return o.Participant == participant && isRepresented(s.AtOpening, o)
 	})
 	_, voted := s.Ballots[participant]
 	arrived := slices.ContainsFunc(s.Joined, func(j Joined) bool { return j.Participant == participant && j.Was == nil })
 	came := e.Present || voted || arrived
 
-	return !presentAtOpening && came, !e.Present && (presentAtOpening || came)
+	late = !presentAtOpening && came
+	left = !e.Present && (presentAtOpening || came)
+	return late, left
 }
 
 // Note returns the event for a participant who declares their constituency during an open vote, or nil. A
@@ -346,12 +351,13 @@ func (s *State) Moved(participant string) (late, left bool) {
 // others can correct a mistake.
 func (s *State) Note(participant string, capacity Capacity) *eventv1.CapacityNoted {
 	e := s.Standing(participant)
-	if s.Phase != Open || e == nil || !s.hadNoConstituency(e) ||
-		e.Constituency == capacity.Constituency && e.EmployedByDepartment == capacity.EmployedByDepartment {
+	if s.Phase != Open || e == nil || !s.hadNoConstituency(e) {
 		return nil
 	}
-	if _, voted := s.Ballots[participant]; voted || s.HasPaper(participant) ||
-		slices.Contains(s.Secret.GetTookPart(), participant) {
+
+	isUnchanged := e.Constituency == capacity.Constituency && e.EmployedByDepartment == capacity.EmployedByDepartment
+	_, voted := s.Ballots[participant]
+	if isUnchanged || voted || s.HasPaper(participant) || slices.Contains(s.Secret.GetTookPart(), participant) {
 		return nil
 	}
 
@@ -396,7 +402,7 @@ func (s *State) foldCapacity(e *eventv1.CapacityNoted, f decider.Fact) {
 	s.Electors[i] = elector
 
 	if s.entryBeforeDeclaring(e.Participant) == nil {
-		s.Joined = append(s.Joined, Joined{e.Participant, f.Seq, previous})
+		s.Joined = append(s.Joined, Joined{Participant: e.Participant, Seq: f.Seq, Was: previous})
 	}
 }
 

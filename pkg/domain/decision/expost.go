@@ -10,8 +10,8 @@ import (
 
 // Ex-post power: could these voters have changed the outcome, and with how few ballots?
 
-// anyChoice lists the choices that a counterfactual tries.
-var anyChoice = []eventv1.Choice{
+// allChoices lists the choices that a counterfactual tries.
+var allChoices = []eventv1.Choice{
 	eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN,
 }
 
@@ -23,13 +23,15 @@ func (p *Poll) Pivotal(choice func(i int) eventv1.Choice, voters []int) bool {
 	return p.pivotalFrom(s, p.applyRule(s).Outcome, choice, voters)
 }
 
-func (p *Poll) pivotalFrom(s *sums, actual eventv1.Outcome, choice func(i int) eventv1.Choice, voters []int) bool {
+func (p *Poll) pivotalFrom(
+	s *runningCount, actual eventv1.Outcome, choice func(i int) eventv1.Choice, voters []int,
+) bool {
 	for _, i := range voters {
 		p.add(s, i, choice(i), -1)
 	}
 
 	pivotal := false
-	for _, c := range anyChoice {
+	for _, c := range allChoices {
 		for _, i := range voters {
 			p.add(s, i, c, +1)
 		}
@@ -50,16 +52,17 @@ func (p *Poll) pivotalFrom(s *sums, actual eventv1.Outcome, choice func(i int) e
 
 // voterClass holds everything that the rule distinguishes about a voter. Voters with equal values are interchangeable.
 type voterClass struct {
-	constituency string
-	weight       uint64
-	special      [5]bool
-	ballot       eventv1.Choice
+	constituency                                   string
+	weight                                         uint64
+	hasVeto, isRequired, isChair, isHolder, isHere bool
+	ballot                                         eventv1.Choice
 }
 
 func (p *Poll) classify(i int, ballot eventv1.Choice) voterClass {
 	v := p.Voters[i]
 	return voterClass{
-		v.Constituency, v.Weight, [5]bool{p.veto[i], p.required[i], i == p.chair, i == p.holder, v.Here}, ballot,
+		constituency: v.Constituency, weight: v.Weight, ballot: ballot,
+		hasVeto: p.veto[i], isRequired: p.required[i], isChair: i == p.chair, isHolder: i == p.holder, isHere: v.Here,
 	}
 }
 
@@ -89,7 +92,7 @@ func (p *Poll) PivotalEach(choice func(i int) eventv1.Choice) []bool {
 // PivotalOfTotals is Pivotal for whole constituencies of a secret ballot, computed from totals.
 func (p *Poll) PivotalOfTotals(t *eventv1.TallyReported, codes []string) bool {
 	actual := p.OutcomeOfTotals(t).Outcome
-	for _, c := range anyChoice {
+	for _, c := range allChoices {
 		trial := &eventv1.TallyReported{
 			Total: proto.CloneOf(t.Total), ByConstituency: map[string]*eventv1.Tally{}, TookPart: t.TookPart,
 		}
@@ -124,11 +127,11 @@ func (p *Poll) PivotalOfTotals(t *eventv1.TallyReported, codes []string) bool {
 	return false
 }
 
-// marginTries limits the search for one margin: enough for two constituencies of 250 people, or three of 40.
-const marginTries = 1 << 16
+// maxMarginTries limits the search for one margin: enough for two constituencies of 250 people, or three of 40.
+const maxMarginTries = 1 << 16
 
 // Margin returns the smallest number of these voters' ballots that would have changed the outcome, with every other
-// ballot unchanged. It returns 0 if they could not have changed it, or if the search exceeds marginTries.
+// ballot unchanged. It returns 0 if they could not have changed it, or if the search exceeds maxMarginTries.
 //
 // The search only changes ballots to all for, all against or all abstaining. If the rule is monotone, it starts with
 // the ballots farthest from the new choice among interchangeable voters. Otherwise it also groups voters by ballot.
@@ -136,14 +139,14 @@ func (p *Poll) Margin(choice func(i int) eventv1.Choice, voters []int) int {
 	search := marginSearch{poll: p, sums: p.sum(choice), choice: choice}
 	search.outcomeBefore = p.applyRule(search.sums).Outcome
 	fewest := 0
-	for _, to := range anyChoice {
-		search.newChoice, search.tries = to, 0
+	for _, newChoice := range allChoices {
+		search.newChoice, search.tries = newChoice, 0
 		search.groupVoters(voters)
 		for n := 1; n <= search.changeable && (fewest == 0 || n < fewest); n++ {
 			if search.canChangeOutcome(0, n) {
 				fewest = n
 			}
-			if search.tries > marginTries {
+			if search.tries > maxMarginTries {
 				return 0
 			}
 		}
@@ -154,7 +157,7 @@ func (p *Poll) Margin(choice func(i int) eventv1.Choice, voters []int) int {
 
 type marginSearch struct {
 	poll          *Poll
-	sums          *sums
+	sums          *runningCount
 	outcomeBefore eventv1.Outcome
 	choice        func(i int) eventv1.Choice
 	newChoice     eventv1.Choice
@@ -199,9 +202,10 @@ func (p *Poll) isNonMonotone() bool {
 	overWholeBase := func(c condition) bool {
 		return c.base == eventv1.Base_BASE_PRESENT || c.base == eventv1.Base_BASE_MEMBERS
 	}
-	return p.rule.GetMethod() == eventv1.Method_METHOD_SOLE || p.rule.GetTie() == eventv1.Tie_TIE_DEFER ||
-		p.rule.GetTie() == eventv1.Tie_TIE_LOT ||
-		p.rule.GetTie() == eventv1.Tie_TIE_CHAIR && slices.ContainsFunc(p.conditions, overWholeBase)
+	tie := p.rule.GetTie()
+	defersTie := tie == eventv1.Tie_TIE_DEFER || tie == eventv1.Tie_TIE_LOT
+	chairBreaksTie := tie == eventv1.Tie_TIE_CHAIR && slices.ContainsFunc(p.conditions, overWholeBase)
+	return p.rule.GetMethod() == eventv1.Method_METHOD_SOLE || defersTie || chairBreaksTie
 }
 
 func abstentionRank(c eventv1.Choice) int { return int(oneIf(c == eventv1.Choice_CHOICE_ABSTAIN)) }
@@ -212,7 +216,7 @@ func (m *marginSearch) canChangeOutcome(g, n int) bool {
 	if n == 0 {
 		return m.poll.applyRule(m.sums).Outcome != m.outcomeBefore
 	}
-	if g == len(m.groups) || m.tries > marginTries {
+	if g == len(m.groups) || m.tries > maxMarginTries {
 		return false
 	}
 

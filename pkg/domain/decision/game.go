@@ -92,7 +92,7 @@ func shareOf(num, whole, den uint64) int64 {
 
 // Contract returns the number of players and the player of each voter. Voters of one bloc share a player.
 func (p *Poll) Contract(blocs ...[]int) (count int, player []int) {
-
+	// Union-find: root leads from each voter to the representative of their bloc.
 	root := make([]int, len(p.Voters))
 	for i := range root {
 		root[i] = i
@@ -111,16 +111,17 @@ func (p *Poll) Contract(blocs ...[]int) (count int, player []int) {
 		}
 	}
 
-	number, player := map[int]int{}, make([]int, len(p.Voters))
+	playerByRoot := map[int]int{}
+	player = make([]int, len(p.Voters))
 	for i := range p.Voters {
 		r := find(i)
-		if _, ok := number[r]; !ok {
-			number[r] = len(number)
+		if _, ok := playerByRoot[r]; !ok {
+			playerByRoot[r] = len(playerByRoot)
 		}
-		player[i] = number[r]
+		player[i] = playerByRoot[r]
 	}
 
-	return len(number), player
+	return len(playerByRoot), player
 }
 
 // Power returns the power index of voters who act together, with each recorded bloc as one player and all others
@@ -147,7 +148,7 @@ func (p *Poll) Among(voted func(i int) bool) *Poll {
 	among := &Poll{rule: p.rule, requiredVoters: p.requiredVoters, index: map[string]int{}, quorate: p.quorate}
 	var original []int
 	for i, v := range p.Voters {
-		attended := v.Here || p.votedAndLeft != nil && p.votedAndLeft[i]
+		attended := v.Here || (p.votedAndLeft != nil && p.votedAndLeft[i])
 		if !voted(i) && !(countsPresent && attended) {
 			continue
 		}
@@ -162,7 +163,8 @@ func (p *Poll) Among(voted func(i int) bool) *Poll {
 	for _, c := range p.conditions {
 		allMembers := c.memberWeight
 		covered := c.covers
-		c.covers, c.members, c.memberWeight = make([]bool, len(original)), 0, 0
+		c.covers = make([]bool, len(original))
+		c.members, c.memberWeight = 0, 0
 		for j, i := range original {
 			if covered[i] && (voted(i) || c.base != eventv1.Base_BASE_CAST) {
 				c.covers[j] = true
@@ -183,13 +185,13 @@ func (p *Poll) Among(voted func(i int) bool) *Poll {
 
 // Sways reports whether a side that votes as one can pass or stop a proposal when all voters are present and all
 // others vote the other way.
-func (p *Poll) Sways(side func(v Voter) bool) (passes, stops bool) {
+func (p *Poll) Sways(isInSide func(v Voter) bool) (passes, stops bool) {
 	quorate := *p
 	quorate.quorate = true
 
 	outcome := func(sideChoice, othersChoice eventv1.Choice) eventv1.Outcome {
 		return quorate.Outcome(func(i int) eventv1.Choice {
-			if side(p.Voters[i]) {
+			if isInSide(p.Voters[i]) {
 				return sideChoice
 			}
 			return othersChoice
@@ -197,7 +199,9 @@ func (p *Poll) Sways(side func(v Voter) bool) (passes, stops bool) {
 	}
 
 	yes, no := eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST
-	return outcome(yes, no) == eventv1.Outcome_OUTCOME_ADOPTED, outcome(no, yes) != eventv1.Outcome_OUTCOME_ADOPTED
+	passes = outcome(yes, no) == eventv1.Outcome_OUTCOME_ADOPTED
+	stops = outcome(no, yes) != eventv1.Outcome_OUTCOME_ADOPTED
+	return passes, stops
 }
 
 func oneIf(condition bool) int64 {

@@ -58,7 +58,8 @@ func drawLot(s *State, c *commandv1.DrawLot, at *timestamppb.Timestamp) ([]*even
 	}
 
 	count := s.Chosen()
-	drawn, err := s.drawWinners(c, s.Tied, max(1, int(s.Charter.Rule.Places))-len(count.Winners))
+	freePlaces := max(1, int(s.Charter.Rule.Places)) - len(count.Winners)
+	drawn, err := s.drawWinners(c, s.Tied, freePlaces)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +78,7 @@ func (s *State) drawWinners(c *commandv1.DrawLot, tied []string, places int) ([]
 		return nil, decider.Refuse("decision/lot-among-others")
 	case byHand:
 		return slices.Clone(c.Drawn), nil
-	case c.Seed == "" || !s.fromMinutes && !bytes.Equal(options.SeedHash(c.Seed), s.Lot.Hash):
+	case c.Seed == "", !s.fromMinutes && !bytes.Equal(options.SeedHash(c.Seed), s.Lot.Hash):
 		return nil, decider.Refuse("decision/lot-seed")
 	}
 
@@ -94,7 +95,8 @@ func (s *State) closeByLot(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []*
 
 	var due []*eventv1.Event
 	if lot.Winners[0] == yesAndNo[0] {
-		closed.Outcome, due = eventv1.Outcome_OUTCOME_ADOPTED, s.dueWhenAdopted(at)
+		closed.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
+		due = s.dueWhenAdopted(at)
 	}
 
 	return append(decider.Events(timestamppb.New(s.ClosedAt), closed), due...)

@@ -26,18 +26,18 @@ func During(s *State, meeting Meeting, cmd *commandv1.Command) error {
 		return nil
 	}
 
-	late := false
+	isTooLate := false
 	switch cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting:
-		late = true
+		isTooLate = true
 	case *commandv1.Command_BeginRound, *commandv1.Command_AmendProposal, *commandv1.Command_ClaimConsensus,
 		*commandv1.Command_NotePresence:
-		late = s.Phase == Open // attendance and the question were settled in the meeting
+		isTooLate = s.Phase == Open // attendance and the question were settled in the meeting
 	default:
-		late = s.Phase == Open && s.ClosesAt.IsZero() && affectsOutcome(cmd)
+		isTooLate = s.Phase == Open && s.ClosesAt.IsZero() && affectsOutcome(cmd)
 	}
 
-	if late {
+	if isTooLate {
 		return decider.Refuse("decision/meeting-over")
 	}
 
@@ -62,7 +62,8 @@ func affectsOutcome(cmd *commandv1.Command) bool {
 // Stop returns the event that stops this vote when the meeting ends, or nil if the vote is not open or runs until
 // its own closing time.
 func (s *State) Stop() proto.Message {
-	if s.Phase != Open || s.Stopped || !s.ClosesAt.IsZero() && !s.Reworded {
+	runsUntilDeadline := !s.ClosesAt.IsZero() && !s.Reworded
+	if s.Phase != Open || s.Stopped || runsUntilDeadline {
 		return nil
 	}
 	return &eventv1.VotingStopped{}
@@ -97,6 +98,7 @@ func cancelVoting(s *State, c *commandv1.CancelVoting, keyLost bool) (proto.Mess
 // foldCancellation folds VotingCancelled. It drops the ballots, which have no effect and stay private.
 func (s *State) foldCancellation(e *eventv1.VotingCancelled, f decider.Fact) {
 	s.Phase, s.Stopped, s.KeyLost = Cancelled, false, e.KeyLost
-	s.CancelledAt, s.CancelledSeq, s.CancelledBecause = f.Event.OccurredAt.AsTime(), f.Seq, f.Words("reason", e.Reason)
+	s.CancelledAt, s.CancelledSeq = f.Event.OccurredAt.AsTime(), f.Seq
+	s.CancelledBecause = f.Words("reason", e.Reason)
 	s.Ballots, s.Advice = nil, nil
 }

@@ -60,11 +60,13 @@ func (s *State) Person(participant string) string {
 
 // mergeEvents returns events for merges that the initiative knows and this vote does not, and for merges undone since.
 func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
-	if room.AsOf == 0 || len(room.Merged) == 0 && len(s.Merged) == 0 { // without a room, merges are unknown
+	hasMerges := len(room.Merged) > 0 || len(s.Merged) > 0
+	if room.AsOf == 0 || !hasMerges { // without a room, merges are unknown
 		return nil
 	}
 
-	if i := slices.IndexFunc(s.Merged, func(m Merged) bool { return room.Merged[m.Participant] != m.Into }); i >= 0 {
+	isUndone := func(m Merged) bool { return room.Merged[m.Participant] != m.Into }
+	if i := slices.IndexFunc(s.Merged, isUndone); i >= 0 {
 		// In reverse, because each merge stores the state that the earlier ones left.
 		for _, m := range slices.Backward(s.Merged[i:]) {
 			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorSplit{Participant: m.Participant}))
@@ -81,15 +83,16 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 		candidates = append(candidates, a.Participant)
 	}
 
-	trial, seen := s, map[string]bool{}
-	for _, who := range candidates {
-		first := room.Merged[who]
-		if first == "" || seen[who] || trial.mergeTarget(who) != "" {
+	trial := s
+	seen := map[string]bool{}
+	for _, participant := range candidates {
+		first := room.Merged[participant]
+		if first == "" || seen[participant] || trial.mergeTarget(participant) != "" {
 			continue
 		}
-		seen[who] = true
+		seen[participant] = true
 		merged := eventv1.NewEvent(at, &eventv1.ElectorMerged{
-			Participant: who, Into: first, Elector: trial.mergedElector(who, first, room),
+			Participant: participant, Into: first, Elector: trial.mergedElector(participant, first, room),
 		})
 		events = append(events, merged)
 		trial = trial.withEvents([]*eventv1.Event{merged}, room)
@@ -191,12 +194,12 @@ func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 
 	for _, elector := range s.Electors {
 		switch {
-		case elector.Participant == e.Into || elector.Participant == e.Participant && merge.first.elector == nil:
+		case elector.Participant == e.Into, elector.Participant == e.Participant && merge.first.elector == nil:
 			if !placed && e.Elector != nil {
 				electors = append(electors, e.Elector)
 				placed = true
 			}
-		case elector.Participant == e.Participant:
+		case elector.Participant == e.Participant: // the second participant is dropped
 		case elector.Proxy.GetTo() == e.Participant:
 			merge.proxies = append(merge.proxies, elector.Participant)
 			elector = proto.CloneOf(elector)
@@ -301,7 +304,8 @@ func (s *State) foldSplit(participant string) {
 			continue
 		case elector.Participant == merge.Into:
 			restored := proto.CloneOf(merge.first.elector)
-			restored.Present, restored.Proxy = elector.Present, cmp.Or(elector.Proxy, restored.Proxy)
+			restored.Present = elector.Present
+			restored.Proxy = cmp.Or(elector.Proxy, restored.Proxy)
 			if restored.Present {
 				restored.Proxy = nil
 			}
@@ -322,8 +326,8 @@ func (s *State) foldSplit(participant string) {
 	s.Joined = append(slices.Clone(s.Joined), merge.second.joined...)
 	s.renameInActs(merge.second, participant)
 
-	// No ballot was cast since the merge.
-	if counted, _ := s.countingBallot(merge.first, merge.second); s.Ballots[merge.Into].Seq == counted.Seq {
+	counted, _ := s.countingBallot(merge.first, merge.second)
+	if s.Ballots[merge.Into].Seq == counted.Seq { // no ballot was cast since the merge
 		s.restoreBallot(merge.Into, merge.first.ballot, merge.first.voted)
 	}
 
@@ -347,7 +351,8 @@ func (s *State) clearMergedBallots() {
 	for i := range s.Merged {
 		m := &s.Merged[i]
 		m.Other = nil
-		m.first.ballot, m.first.voted, m.second.ballot, m.second.voted = Ballot{}, false, Ballot{}, false
+		m.first.ballot, m.first.voted = Ballot{}, false
+		m.second.ballot, m.second.voted = Ballot{}, false
 	}
 }
 
@@ -369,7 +374,8 @@ func (s *State) dropSecondBallots(ballots []SecretBallot) []SecretBallot {
 			if voted[first] {
 				continue
 			}
-			b.Participant, voted[first] = first, true
+			b.Participant = first
+			voted[first] = true
 		}
 		counted = append(counted, b)
 	}

@@ -37,23 +37,24 @@ func givePaperCodes(
 		return nil, decider.Refuse("decision/no-ballot")
 	}
 
-	for i, who := range c.Participants {
-		if slices.Contains(c.Participants[:i], who) {
-			return nil, decider.Refuse("decision/elector-twice", "participant", who)
+	for i, participant := range c.Participants {
+		if slices.Contains(c.Participants[:i], participant) {
+			return nil, decider.Refuse("decision/elector-twice", "participant", participant)
 		}
-		if err := checkEnrolled(roll, who); err != nil {
+		if err := checkEnrolled(roll, participant); err != nil {
 			return nil, err
 		}
 
-		switch e := s.Standing(who); {
+		e := s.Standing(participant)
+		switch {
 		case s.Phase == Posed: // the electorate is not final yet
 		case e == nil:
-			return nil, decider.Refuse("decision/not-in-electorate", "participant", who)
+			return nil, decider.Refuse("decision/not-in-electorate", "participant", participant)
 		case !hasVote(e):
-			return nil, decider.Refuse("decision/no-vote", "participant", who)
+			return nil, decider.Refuse("decision/no-vote", "participant", participant)
 		}
 
-		events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeGiven{Participant: who}))
+		events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeGiven{Participant: participant}))
 	}
 
 	return events, nil
@@ -62,9 +63,9 @@ func givePaperCodes(
 // takeBackPaperCodes ends codes. It ignores participants without one.
 func takeBackPaperCodes(s *State, c *commandv1.TakeBackPaperCodes, at *timestamppb.Timestamp) []*eventv1.Event {
 	var events []*eventv1.Event
-	for i, who := range c.Participants {
-		if s.PaperCodeOf(who) > 0 && !slices.Contains(c.Participants[:i], who) {
-			events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeTakenBack{Participant: who}))
+	for i, participant := range c.Participants {
+		if s.PaperCodeOf(participant) > 0 && !slices.Contains(c.Participants[:i], participant) {
+			events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeTakenBack{Participant: participant}))
 		}
 	}
 	return events

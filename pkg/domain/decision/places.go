@@ -36,8 +36,10 @@ func (s *State) indexOfElector(participant string) int {
 		return i
 	}
 
-	start := len(s.electorIndex)
-	if indexed || start > len(s.Electors) || start > 0 && s.electorIndex[s.Electors[start-1].Participant] != start-1 {
+	start := len(s.electorIndex) // search only the electors that were added after the indexing
+	isStale := indexed || start > len(s.Electors) ||
+		(start > 0 && s.electorIndex[s.Electors[start-1].Participant] != start-1)
+	if isStale {
 		start = 0
 	}
 

@@ -68,7 +68,9 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 			continue
 		}
 		p.index[e.Participant] = len(p.Voters)
-		p.Voters = append(p.Voters, Voter{e.Participant, e.Constituency, max(e.Weight, 1), represented(electors, e)})
+		p.Voters = append(p.Voters, Voter{
+			Participant: e.Participant, Constituency: e.Constituency, Weight: max(e.Weight, 1), Here: isRepresented(electors, e),
+		})
 		p.veto = append(p.veto, e.Standing == eventv1.Standing_STANDING_VETO || slices.Contains(r.GetVeto(), e.Participant))
 		p.required = append(p.required, slices.Contains(r.GetRequiresFor(), e.Participant))
 	}
@@ -97,8 +99,8 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 	return p
 }
 
-// represented reports whether an elector or the holder of their proxy is present; see HolderThere.
-func represented(electors []*eventv1.Elector, e *eventv1.Elector) bool {
+// isRepresented reports whether an elector or the holder of their proxy is present; see HolderThere.
+func isRepresented(electors []*eventv1.Elector, e *eventv1.Elector) bool {
 	if e.Present || e.Proxy == nil {
 		return e.Present
 	}
@@ -227,8 +229,8 @@ func (t Tally) message() *eventv1.Tally {
 	return &eventv1.Tally{For: t.For, Against: t.Against, Abstain: t.Abstain}
 }
 
-// sums is the running count of a set of ballots. It determines the outcome, and is cheap to update by one ballot.
-type sums struct {
+// runningCount holds the sums of a set of ballots. It determines the outcome, and is cheap to update by one ballot.
+type runningCount struct {
 	yes, no       []uint64 // weight, by condition
 	total         Tally
 	headsFor      int
@@ -239,10 +241,10 @@ type sums struct {
 	chair, holder eventv1.Choice
 }
 
-func (p *Poll) newSums() *sums {
+func (p *Poll) newSums() *runningCount {
 	n := len(p.conditions)
 	weights := make([]uint64, 2*n)
-	s := &sums{yes: weights[:n], no: weights[n:]}
+	s := &runningCount{yes: weights[:n], no: weights[n:]}
 	for _, v := range p.Voters {
 		if v.Here {
 			s.silent++
@@ -253,7 +255,7 @@ func (p *Poll) newSums() *sums {
 }
 
 // add counts (sign +1) or removes (sign -1) the ballot of voter i.
-func (p *Poll) add(s *sums, i int, c eventv1.Choice, sign int) {
+func (p *Poll) add(s *runningCount, i int, c eventv1.Choice, sign int) {
 	if c == eventv1.Choice_CHOICE_UNSPECIFIED {
 		return
 	}
@@ -305,7 +307,7 @@ func (p *Poll) addToConditions(sums []uint64, i int, weight uint64) {
 // Outcome counts open ballots. choice(i) is the ballot of Voters[i], unspecified if they cast none.
 func (p *Poll) Outcome(choice func(i int) eventv1.Choice) Result { return p.applyRule(p.sum(choice)) }
 
-func (p *Poll) sum(choice func(i int) eventv1.Choice) *sums {
+func (p *Poll) sum(choice func(i int) eventv1.Choice) *runningCount {
 	s := p.newSums()
 	for i := range p.Voters {
 		p.add(s, i, choice(i), +1)
@@ -317,7 +319,7 @@ func (p *Poll) sum(choice func(i int) eventv1.Choice) *sums {
 // it names.
 func (p *Poll) OutcomeOfTotals(t *eventv1.TallyReported) Result { return p.applyRule(p.sumTotals(t)) }
 
-func (p *Poll) sumTotals(t *eventv1.TallyReported) *sums {
+func (p *Poll) sumTotals(t *eventv1.TallyReported) *runningCount {
 	s := p.newSums()
 	s.total = Tally{For: t.GetTotal().GetFor(), Against: t.GetTotal().GetAgainst(), Abstain: t.GetTotal().GetAbstain()}
 	for k, c := range p.conditions {
@@ -339,7 +341,8 @@ func (p *Poll) sumTotals(t *eventv1.TallyReported) *sums {
 
 	// Totals give the number of people in favour only if every ballot weighs one; secret votes refuse
 	// min_members_for with weights.
-	s.headsFor, s.answered = int(s.total.For), len(t.GetTookPart())
+	s.headsFor = int(s.total.For)
+	s.answered = len(t.GetTookPart())
 	if s.answered == 0 { // old minutes that state only the totals of an open vote
 		s.answered = int(min(tallyWeight(t.GetTotal()), uint64(len(p.Voters))))
 		s.silent = max(0, s.silent-s.answered)
@@ -349,7 +352,7 @@ func (p *Poll) sumTotals(t *eventv1.TallyReported) *sums {
 }
 
 // applyRule applies the rule to a count: first the quorum, then vetoes, thresholds and the tie rule.
-func (p *Poll) applyRule(s *sums) Result {
+func (p *Poll) applyRule(s *runningCount) Result {
 	r := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Tally: s.total}
 	switch {
 	case p.rule == nil:
@@ -390,12 +393,12 @@ func (p *Poll) applyRule(s *sums) Result {
 }
 
 // lacksRequiredVotes reports whether too few people voted for, or a required vote for is missing.
-func (p *Poll) lacksRequiredVotes(s *sums) bool {
+func (p *Poll) lacksRequiredVotes(s *runningCount) bool {
 	return s.headsFor < int(p.rule.MinMembersFor) || s.requiredFor < p.requiredVoters
 }
 
 // applyThresholds applies every condition. If none fails but some are tied, it applies the tie rule.
-func (p *Poll) applyThresholds(s *sums) (eventv1.Outcome, eventv1.OutcomeReason) {
+func (p *Poll) applyThresholds(s *runningCount) (eventv1.Outcome, eventv1.OutcomeReason) {
 	if p.lacksRequiredVotes(s) { // rejected in any case, so a tie must not defer it
 		return eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 	}
@@ -441,7 +444,7 @@ func (c *condition) judge(yes, no uint64) verdict {
 	case atLeastVotes:
 		ok = yes >= c.num
 	case atLeastShare:
-		ok = yes > 0 && atLeast(c.den, yes, c.num, base)
+		ok = yes > 0 && productAtLeast(c.den, yes, c.num, base)
 	case everyVote:
 		ok = yes > 0 && yes == base
 	default:
@@ -470,30 +473,30 @@ func (c *condition) baseWeight(yes, no uint64) uint64 {
 	}
 }
 
-// atLeast reports whether a*b >= c*d, without overflow.
-func atLeast(a, b, c, d uint64) bool {
+// productAtLeast reports whether a*b >= c*d, without overflow.
+func productAtLeast(a, b, c, d uint64) bool {
 	leftHigh, leftLow := bits.Mul64(a, b)
 	rightHigh, rightLow := bits.Mul64(c, d)
-	return leftHigh > rightHigh || leftHigh == rightHigh && leftLow >= rightLow
+	return leftHigh > rightHigh || (leftHigh == rightHigh && leftLow >= rightLow)
 }
 
-// Quorate reports whether enough voters are present, by head unless the quorum is by weight. without(i) excludes a
-// voter; nil excludes none.
-func (p *Poll) Quorate(without func(i int) bool) bool {
-	remains := func(i int) bool { return without == nil || !without(i) }
+// Quorate reports whether enough voters are present, by head unless the quorum is by weight. isExcluded leaves a
+// voter out; nil excludes none.
+func (p *Poll) Quorate(isExcluded func(i int) bool) bool {
+	isCounted := func(i int) bool { return isExcluded == nil || !isExcluded(i) }
 	for k := range p.conditions {
 		c := &p.conditions[k]
-		if c.minPresent > 0 && p.countPresent(func(i int) bool { return c.covers[i] && remains(i) }) < c.minPresent {
+		if c.minPresent > 0 && p.countPresent(func(i int) bool { return c.covers[i] && isCounted(i) }) < c.minPresent {
 			return false
 		}
 	}
 
 	quorum := p.rule.GetQuorum()
 	for code, needed := range quorum.GetConstituencies() {
-		if p.countPresent(func(i int) bool { return p.Voters[i].Constituency == code && remains(i) }) < int(needed) {
+		if p.countPresent(func(i int) bool { return p.Voters[i].Constituency == code && isCounted(i) }) < int(needed) {
 			return false
 		}
 	}
 
-	return quorum == nil || p.attendance(without) >= p.quorumNeeded()
+	return quorum == nil || p.attendance(isExcluded) >= p.quorumNeeded()
 }

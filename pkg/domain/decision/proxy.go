@@ -22,7 +22,7 @@ func givenBySelf(e *eventv1.Elector) bool {
 	return e.Proxy != nil && e.Proxy.EnteredBy == e.Participant
 }
 
-// enterProxies sets the recorder of each new proxy and keeps that of an existing one. It changes the given electors.
+// enterProxies notes who entered each new proxy, and when. Existing proxies keep their values. It modifies electors.
 func (s *State) enterProxies(electors []*eventv1.Elector, actor *eventv1.Actor, at time.Time) error {
 	if !isLive(actor) { // imported minutes describe the past
 		return nil
@@ -224,7 +224,7 @@ func (s *State) foldProxyEnd(e *eventv1.ProxyTakenBack, f decider.Fact) {
 	}
 
 	if !e.WithoutVote {
-		s.foldPresence(e.Participant, true, 0, f)
+		s.foldPresence(e.Participant, true, 0, f) // present, not proven by a session commit
 		return
 	}
 

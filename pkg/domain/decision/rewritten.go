@@ -54,7 +54,7 @@ func (s *State) endRewrite() {
 	}
 }
 
-// Changed says what a rewrite replaced, from the decision as it stood after it.
+// Changed reports whether a rewrite replaced the rule or the votes. next is the decision after the rewrite.
 func (r *Rewrite) Changed(next *State) (rule, votes bool) {
 	return !sameTerms(r.Was.Charter, next.Charter), !r.Was.sameVotes(next)
 }
@@ -101,7 +101,8 @@ func (s *State) Under(charter *eventv1.Charter) *State {
 	}
 
 	trial := s.Clone()
-	trial.Rewrites, trial.Charter = nil, &eventv1.Charter{}
+	trial.Rewrites = nil
+	trial.Charter = &eventv1.Charter{}
 	if s.Charter != nil {
 		trial.Charter = proto.CloneOf(s.Charter)
 	}
@@ -109,7 +110,8 @@ func (s *State) Under(charter *eventv1.Charter) *State {
 	trial.Charter.Rule, trial.Charter.Ratification = rule, charter.GetRatification()
 	trial.Charter.PrecommittedBy = charter.GetPrecommittedBy()
 	trial.checkOpeningQuorum()
-	if trial.Secret == nil && trial.Box == nil || len(trial.Options) == 0 {
+	isSecret := trial.Secret != nil || trial.Box != nil
+	if !isSecret || len(trial.Options) == 0 { // a secret choice among options cannot be counted again
 		trial.setResult(trial.outcome(trial.StatedOutcome))
 	}
 

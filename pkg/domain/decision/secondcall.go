@@ -44,7 +44,9 @@ func (s *State) SecondCharter(wanted *eventv1.Charter, now time.Time) (*eventv1.
 	}
 
 	charter := proto.CloneOf(s.Charter)
-	charter.Rule.Quorum, charter.Rule.SecondCall, charter.Rule.Call = proto.CloneOf(second.Quorum), nil, SecondCall
+	charter.Rule.Quorum = proto.CloneOf(second.Quorum)
+	charter.Rule.SecondCall = nil
+	charter.Rule.Call = SecondCall
 	charter.Implementer, charter.Due = wanted.GetImplementer(), wanted.GetDue()
 
 	return charter, nil
@@ -54,9 +56,9 @@ func (s *State) SecondCharter(wanted *eventv1.Charter, now time.Time) (*eventv1.
 // Otherwise a facilitator could choose who decides after seeing who stayed away.
 func (s *State) SameVoters(electors []*eventv1.Elector) bool {
 	type vote struct {
-		who      string
-		standing eventv1.Standing
-		weight   uint64
+		participant string
+		standing    eventv1.Standing
+		weight      uint64
 	}
 
 	sortedVotes := func(list []*eventv1.Elector) (votes []vote) {
@@ -65,7 +67,7 @@ func (s *State) SameVoters(electors []*eventv1.Elector) bool {
 				votes = append(votes, vote{e.Participant, e.Standing, max(e.Weight, 1)})
 			}
 		}
-		slices.SortFunc(votes, func(a, b vote) int { return cmp.Compare(a.who, b.who) })
+		slices.SortFunc(votes, func(a, b vote) int { return cmp.Compare(a.participant, b.participant) })
 		return votes
 	}
 
@@ -99,7 +101,7 @@ func checkSecondCall(r *eventv1.Rule) error {
 // LowerQuorum reports whether a quorum asks for less than the first one in some part, and for more in none. A count
 // and a share cannot be compared before the electorate is known, so either may replace the other.
 func LowerQuorum(second, first *eventv1.Quorum) bool {
-	if first == nil || proto.Equal(second, first) || second != nil && second.ByWeight != first.ByWeight {
+	if first == nil || proto.Equal(second, first) || (second != nil && second.ByWeight != first.ByWeight) {
 		return false
 	}
 	if second.GetCount() > first.Count && first.Fraction == nil {
@@ -109,7 +111,8 @@ func LowerQuorum(second, first *eventv1.Quorum) bool {
 	if share, firstShare := second.GetFraction(), first.Fraction; share != nil {
 		higher := firstShare != nil &&
 			uint64(share.Numerator)*uint64(firstShare.Denominator) > uint64(firstShare.Numerator)*uint64(share.Denominator)
-		if higher || firstShare == nil && first.Count == 0 {
+		addsRequirement := firstShare == nil && first.Count == 0
+		if higher || addsRequirement {
 			return false
 		}
 	}

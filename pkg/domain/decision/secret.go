@@ -102,14 +102,14 @@ func refuseSmallConstituency(code string, voters int) error {
 // castSecretBallot accepts or refuses a ballot for the box. Only the voter or the holder of their proxy can cast it;
 // the facilitator cannot enter secret ballots for others.
 func castSecretBallot(s *State, c *commandv1.CastSecretBallot, actor *eventv1.Actor, at *timestamppb.Timestamp) error {
-	switch who := actor.GetParticipant(); {
+	switch {
 	case s.Phase != Open:
 		return decider.Refuse("decision/not-open")
 	case s.Box == nil:
 		return decider.Refuse("decision/no-box")
 	case s.isPastDeadline(at.AsTime()):
 		return decider.Refuse("decision/too-late")
-	case !inLiveMeeting(actor) || !s.mayCastFor(who, c.Participant):
+	case !inLiveMeeting(actor) || !s.mayCastFor(actor.GetParticipant(), c.Participant):
 		return decider.Refuse("decision/not-your-ballot")
 	}
 
@@ -150,9 +150,11 @@ func (s *State) SelectionKept(given *eventv1.Selection) (*eventv1.Selection, err
 // ended.
 func (s *State) Draw(ballots []SecretBallot) *commandv1.Drawn {
 	drawn := &commandv1.Drawn{Box: s.Box.GetId()}
-	for _, b := range s.dropSecondBallots(s.drawPapers(drawn, ballots)) {
+	namedBallots := s.dropSecondBallots(s.drawPapers(drawn, ballots))
+	for _, b := range namedBallots {
 		e := s.Standing(b.Participant)
-		if !hasVote(e) || !b.InPerson && s.proxiesEnded[b.Participant] {
+		isByEndedProxy := !b.InPerson && s.proxiesEnded[b.Participant]
+		if !hasVote(e) || isByEndedProxy {
 			continue
 		}
 		drawn.Ballots = append(drawn.Ballots, &commandv1.DrawnBallot{
@@ -179,21 +181,21 @@ func (s *State) Draw(ballots []SecretBallot) *commandv1.Drawn {
 	return drawn
 }
 
-// countBox counts the ballots of the box. before are the events that the count relies on: people who voted in person
-// count as present.
+// countBox counts the ballots of the box. presenceEvents must be recorded before the close, because the count relies on
+// them: people who voted in person count as present.
 func (s *State) countBox(
 	drawn *commandv1.Drawn, at *timestamppb.Timestamp,
-) (before []*eventv1.Event, result Result, published *eventv1.BoxOpened) {
+) (presenceEvents []*eventv1.Event, result Result, published *eventv1.BoxOpened) {
 	trial := s.Clone()
 	published = &eventv1.BoxOpened{
 		Receipts: drawn.Receipts, Papers: drawn.Papers, Telling: eventv1.Telling_TELLING_OUTCOME,
 	}
 	if len(drawn.Ballots) >= FewestInSecret {
 		published.TookPart = drawn.TookPart
-		for _, who := range drawn.CameForward {
-			before = append(before, s.inPersonEvents(who, at)...)
+		for _, participant := range drawn.CameForward {
+			presenceEvents = append(presenceEvents, s.inPersonEvents(participant, at)...)
 		}
-		for _, e := range before {
+		for _, e := range presenceEvents {
 			Evolve(trial, decider.Fact{Event: e})
 		}
 	}
@@ -209,12 +211,12 @@ func (s *State) countBox(
 		if result.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION {
 			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED // a tie would reveal the number of votes for
 		}
-		return before, result, published
+		return presenceEvents, result, published
 	}
 
-	backing, isBacked := trial.largestAgreement(drawn.Ballots)
+	agreeingBallots, isMajorityAnswer := trial.largestAgreement(drawn.Ballots)
 	switch {
-	case !nearlyUnanimous(backing, len(drawn.Ballots)):
+	case !nearlyUnanimous(agreeingBallots, len(drawn.Ballots)):
 		published.Telling = eventv1.Telling_TELLING_TOTALS
 		// If the rule does not count constituencies, publishing their totals only sometimes would reveal something
 		// about them.
@@ -223,29 +225,30 @@ func (s *State) countBox(
 			published.ByConstituency = trial.Secret.ByConstituency
 		}
 		published.Options = s.optionFigures(trial.optionCount)
-	case isBacked(result):
+	case isMajorityAnswer(result):
 		published.Telling = eventv1.Telling_TELLING_LARGE_MAJORITY
 	}
 
-	return before, result, published
+	return presenceEvents, result, published
 }
 
 // nearlyUnanimous reports whether a result is too close to unanimous to publish its totals. One differing ballot is not
 // enough to publish them: otherwise "a large majority" would always mean unanimity.
-func nearlyUnanimous(same, total int) bool { return total < fewBallots && same >= total-1 }
+func nearlyUnanimous(agreeing, total int) bool { return total < fewBallots && agreeing >= total-1 }
 
 // largestAgreement returns the largest number of ballots that back one answer, and a function that reports whether a
 // result is that answer.
-func (s *State) largestAgreement(ballots []*commandv1.DrawnBallot) (most int, isBacked func(Result) bool) {
+func (s *State) largestAgreement(ballots []*commandv1.DrawnBallot) (most int, isMajorityAnswer func(Result) bool) {
 	if len(s.Options) == 0 {
 		t := s.Secret.Total
 		return int(max(t.For, t.Against, t.Abstain)), func(r Result) bool {
-			return r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && t.For > t.Against+t.Abstain ||
-				r.Outcome == eventv1.Outcome_OUTCOME_REJECTED && t.Against > t.For+t.Abstain
+			return (r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && t.For > t.Against+t.Abstain) ||
+				(r.Outcome == eventv1.Outcome_OUTCOME_REJECTED && t.Against > t.For+t.Abstain)
 		}
 	}
 
-	ranked, backed := s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_RANKED, map[string]int{}
+	ranked := s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_RANKED
+	backed := map[string]int{}
 	for _, b := range ballots {
 		for _, m := range b.Selection.GetMarks() {
 			if !ranked || m.Number == 1 {
@@ -254,18 +257,18 @@ func (s *State) largestAgreement(ballots []*commandv1.DrawnBallot) (most int, is
 		}
 	}
 
-	first := ""
+	leadingOption := ""
 	for _, id := range append(s.OptionIDs(), NoneOfThese) {
 		if backed[id] > most {
-			most, first = backed[id], id
+			most, leadingOption = backed[id], id
 		}
 	}
 
 	return most, func(r Result) bool {
-		if first == NoneOfThese {
+		if leadingOption == NoneOfThese {
 			return r.Outcome == eventv1.Outcome_OUTCOME_REJECTED
 		}
-		return r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && slices.Contains(r.Among.Winners, first)
+		return r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && slices.Contains(r.Among.Winners, leadingOption)
 	}
 }
 
@@ -399,11 +402,11 @@ func (s *State) checkSecretCount(corrected *State) error {
 		return nil
 	}
 
-	same := corrected.Outcome == counted.Outcome && slices.Equal(corrected.Winners, counted.Winners)
+	isSameResult := corrected.Outcome == counted.Outcome && slices.Equal(corrected.Winners, counted.Winners)
 	if counted.Tally != nil {
-		same = same && proto.Equal(corrected.Tally, counted.Tally)
+		isSameResult = isSameResult && proto.Equal(corrected.Tally, counted.Tally)
 	}
-	if !same {
+	if !isSameResult {
 		return decider.Refuse("decision/secret-as-counted")
 	}
 

@@ -23,9 +23,9 @@ func AskedIn(source *eventv1.ConsultedSource) (counts []*eventv1.ConstituencyCou
 		case i < 0:
 			counts = append(counts, proto.CloneOf(c))
 		case IsComplete(source):
-			others := max(counts[i].People-counts[i].Employed, c.People-c.Employed)
+			notEmployed := max(counts[i].People-counts[i].Employed, c.People-c.Employed)
 			counts[i].Employed = max(counts[i].Employed, c.Employed)
-			counts[i].People = others + counts[i].Employed
+			counts[i].People = notEmployed + counts[i].Employed
 		default:
 			counts[i].People = max(counts[i].People, c.People)
 		}

@@ -94,21 +94,23 @@ func (s *State) MustHaveVoted(p *Poll, voters []int) uint64 {
 		return 0
 	}
 
-	party, partyByCode := uint64(0), map[string]uint64{}
+	var partyWeight uint64
+	partyByCode := map[string]uint64{}
 	for _, i := range voters {
 		if v := p.Voters[i]; v.Here {
-			party += v.Weight
+			partyWeight += v.Weight
 			partyByCode[v.Constituency] += v.Weight
 		}
 	}
 
 	present, presentByCode := p.presentWeight()
-	certain, parts := certainWeight(party, present, tallyWeight(s.Secret.Total)), uint64(0)
+	certainOverall := certainWeight(partyWeight, present, tallyWeight(s.Secret.Total))
+	var certainByParts uint64
 	for code, part := range s.Secret.ByConstituency {
-		parts += certainWeight(partyByCode[code], presentByCode[code], tallyWeight(part))
+		certainByParts += certainWeight(partyByCode[code], presentByCode[code], tallyWeight(part))
 	}
 
-	return max(certain, parts)
+	return max(certainOverall, certainByParts)
 }
 
 // presentWeight returns the weight of the voters present, in total and by constituency.
@@ -123,7 +125,7 @@ func (p *Poll) presentWeight() (total uint64, byConstituency map[string]uint64) 
 	return total, byConstituency
 }
 
-// certainWeight returns how much of a party's weight voted at least, if the weight voted of the total did.
+// certainWeight returns the least weight of a party that must have voted, given the total weight and the voted weight.
 func certainWeight(party, total, voted uint64) uint64 {
 	missing := total - min(voted, total)
 	return party - min(party, missing)

@@ -105,17 +105,18 @@ type Table struct {
 	Cells []Cell
 	// Names of the cells. They are stable, because releases are compared by them.
 	Names []string
-	lines []line
+	lines []sumLine
 	// signed: the counts are differences and can be negative.
 	signed bool
 }
 
-// line is a sum that every reader knows: the parts add up to the total. In a two-way table each cell is in two lines,
-// of opposite side.
-type line struct {
+// sumLine is a sum that every reader knows: the parts add up to the total.
+type sumLine struct {
 	total int
 	parts []int
-	side  bool
+	// partsArePositive is the sign of the line's balance: parts minus total, or the reverse. It is chosen so that each
+	// cell of a two-way table raises the balance of one of its lines and lowers that of the other.
+	partsArePositive bool
 }
 
 // Total names the total of a one-way table; in a two-way one it names the total of a row or a column.
@@ -123,8 +124,9 @@ const Total = "total"
 
 // OneWay returns a table of one row with its total. structural names the categories to which no person could belong.
 func OneWay(names []string, counts []int, structural ...string) *Table {
-	t, sum := &Table{}, 0
-	l := line{total: len(names)}
+	t := &Table{}
+	sum := 0
+	l := sumLine{total: len(names)}
 	for i, name := range names {
 		t.add(name, Cell{Count: counts[i], Structural: counts[i] == 0 && slices.Contains(structural, name)})
 		l.parts = append(l.parts, i)
@@ -132,7 +134,7 @@ func OneWay(names []string, counts []int, structural ...string) *Table {
 	}
 
 	t.add(Total, Cell{Count: sum})
-	t.lines = []line{l}
+	t.lines = []sumLine{l}
 	t.markStructuralTotals()
 
 	return t
@@ -161,7 +163,7 @@ func TwoWay(rows, columns []string, counts [][]int, structural ...string) *Table
 	}
 
 	for i := range len(rows) + 1 {
-		l := line{total: i*width + len(columns), side: i < len(rows)}
+		l := sumLine{total: i*width + len(columns), partsArePositive: i < len(rows)}
 		for j := range columns {
 			l.parts = append(l.parts, i*width+j)
 		}
@@ -169,7 +171,7 @@ func TwoWay(rows, columns []string, counts [][]int, structural ...string) *Table
 	}
 
 	for j := range width {
-		l := line{total: len(rows)*width + j, side: j == len(columns)}
+		l := sumLine{total: len(rows)*width + j, partsArePositive: j == len(columns)}
 		for i := range rows {
 			l.parts = append(l.parts, i*width+j)
 		}
@@ -190,11 +192,12 @@ func (t *Table) markStructuralTotals() {
 }
 
 func (t *Table) add(name string, c Cell) {
-	t.Names, t.Cells = append(t.Names, name), append(t.Cells, c)
+	t.Names = append(t.Names, name)
+	t.Cells = append(t.Cells, c)
 }
 
 // cells returns the cells of a line, the total last.
-func (l *line) cells() []int { return append(slices.Clone(l.parts), l.total) }
+func (l *sumLine) cells() []int { return append(slices.Clone(l.parts), l.total) }
 
 // Shown returns a count by its name. ok is false if the count is hidden or there is no such cell.
 func (t *Table) Shown(name string) (count int, ok bool) {
@@ -214,10 +217,10 @@ func (t *Table) Protect(threshold int) *Table {
 
 	for i := range protected.Cells {
 		c := &protected.Cells[i]
-		c.Hidden = c.Hidden || !c.Structural && c.Count < threshold
+		c.Hidden = c.Hidden || (!c.Structural && c.Count < threshold)
 	}
 
-	for protected.hideOneMore(threshold) {
+	for protected.hideOneMore(threshold) { // until the table is safe
 	}
 
 	return protected
@@ -250,17 +253,18 @@ func (t *Table) hideOneMore(threshold int) bool {
 // lineIsSafe reports whether the hidden cells of a line cannot be computed from it. Either no cell is hidden, or
 // several are. If the total is shown, the sum of the hidden cells must not be a small number, nor the largest sum that
 // small cells can have (two cells with the sum 8 under a threshold of 5 can only be 4 and 4).
-func (t *Table) lineIsSafe(l *line, threshold int) bool {
+func (t *Table) lineIsSafe(l *sumLine, threshold int) bool {
 	hidden, sum := t.hiddenParts(l)
 	if t.Cells[l.total].Hidden {
 		return hidden > 0
 	}
 
-	return hidden == 0 || hidden > 1 && sum >= threshold && sum != hidden*(threshold-1)
+	sumRevealsNothing := sum >= threshold && sum != hidden*(threshold-1)
+	return hidden == 0 || (hidden > 1 && sumRevealsNothing)
 }
 
 // hiddenParts returns the number of hidden parts of a line, and the sum of their counts.
-func (t *Table) hiddenParts(l *line) (hidden, sum int) {
+func (t *Table) hiddenParts(l *sumLine) (hidden, sum int) {
 	for _, i := range l.parts {
 		if t.Cells[i].Hidden {
 			hidden++
@@ -274,7 +278,7 @@ func (t *Table) hiddenParts(l *line) (hidden, sum int) {
 // from its end on to its beginning. If no part is left, it hides the total. The choice depends on the position and
 // not on the size, because a choice by size would reveal how large the hidden count can be. It reports whether there
 // was a cell to hide.
-func (t *Table) hideNextCell(l *line) bool {
+func (t *Table) hideNextCell(l *sumLine) bool {
 	first := max(slices.IndexFunc(l.parts, func(i int) bool { return t.Cells[i].Hidden }), 0)
 	for _, i := range slices.Concat(l.parts[first:], l.parts[:first], []int{l.total}) {
 		if c := &t.Cells[i]; !c.Hidden && !c.Structural {
@@ -305,15 +309,15 @@ func (t *Table) canLower(cell int) bool { return t.signed || t.Cells[cell].Count
 // openEnd is the end of edges whose cell is in one line only. It takes any surplus.
 const openEnd = -1
 
-// linesAround returns the lines of a cell: the one whose balance (parts less total, or the reverse on the other side)
-// grows when the cell is raised, and the one whose balance shrinks.
+// linesAround returns the two lines of a cell: the one whose balance grows when the cell is raised, and the one whose
+// balance shrinks.
 func (t *Table) linesAround(cell int) (grows, shrinks int) {
 	grows, shrinks = openEnd, openEnd
 	for n, l := range t.lines {
 		isPart, isTotal := slices.Contains(l.parts, cell), l.total == cell
 		switch {
 		case !isPart && !isTotal:
-		case isPart == l.side:
+		case isPart == l.partsArePositive:
 			grows = n
 		default:
 			shrinks = n

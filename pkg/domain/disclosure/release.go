@@ -39,7 +39,8 @@ func Compare(t *Table, earlier []*Table, threshold int) error {
 	return nil
 }
 
-// isolates checks the difference of two releases as a table of its own, which hides what either release hides.
+// isolates reports whether the difference of two releases reveals a small or hidden count. It checks the difference
+// as a table of its own, in which a cell is hidden if either release hides it.
 func (t *Table) isolates(old *Table, threshold int) bool {
 	difference := &Table{Names: t.Names, lines: t.lines, Cells: slices.Clone(t.Cells)}
 	isSmall := func(n int) bool { return n != 0 && n < threshold && n > -threshold }

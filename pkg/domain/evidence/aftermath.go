@@ -122,7 +122,7 @@ func median(values []float64) float64 {
 	return (values[middle-1] + values[middle]) / 2
 }
 
-// Changes counts what users changed in adopted decisions.
+// Changes counts the adopted decisions whose text users changed.
 type Changes struct {
 	// Traced is the share of adopted decisions whose text was changed because of a user's contribution or objection.
 	Traced Share
@@ -169,7 +169,7 @@ func amendedForUser(
 	})
 }
 
-// Implementation counts what happened to adopted decisions.
+// Implementation counts adopted decisions by the state of their implementation.
 type Implementation struct {
 	// Done is the share implemented of the decisions that are due, implemented or refused. Pending are due later.
 	Done    Share
@@ -201,7 +201,7 @@ func (r *Reading) Implementation(from, to, asOf time.Time) Implementation {
 		case progress.refused:
 			result.Done.addCase(false)
 			result.Refused = append(result.Refused, facts.id)
-		case progress.due.IsZero():
+		case progress.due.IsZero(): // without a due date, it is not counted
 		case asOf.Before(progress.due):
 			result.Pending++
 		case progress.explained:

@@ -52,7 +52,8 @@ func Agree(table [][]int) Agreement {
 	observed := float64(result.Same) / cases
 	result.Kappa = (observed - chance) / (1 - chance)
 	if result.Same == result.Cases {
-		result.Interval = Interval{(Share{result.Same, result.Cases}.Wilson().Low - chance) / (1 - chance), 1}
+		lowestAgreement := Share{result.Same, result.Cases}.Wilson().Low
+		result.Interval = Interval{Low: (lowestAgreement - chance) / (1 - chance), High: 1}
 		return result
 	}
 

@@ -17,7 +17,8 @@ func Clustered(departments []Share) (sum Share, interval Interval, method string
 	var withCases []Share
 	for _, d := range departments {
 		if d.Whole > 0 {
-			withCases, sum = append(withCases, d), sum.plus(d)
+			withCases = append(withCases, d)
+			sum = sum.plus(d)
 		}
 	}
 
@@ -28,20 +29,20 @@ func Clustered(departments []Share) (sum Share, interval Interval, method string
 	// As in the formula: n cases in k departments, of which the share p has the property.
 	n, k := float64(sum.Whole), float64(len(withCases))
 	p := sum.fraction()
-	effective := k // if all or none have the property, each department counts once
+	effectiveSize := k // if all or none have the property, each department counts once
 	if p > 0 && p < 1 {
 		squares := 0.0
 		for _, d := range withCases {
 			squares += math.Pow(float64(d.Part)-p*float64(d.Whole), 2)
 		}
 		variance := k / (k - 1) * squares / (n * n)
-		effective = n
+		effectiveSize = n
 		if variance > 0 {
-			effective = min(n, p*(1-p)/variance)
+			effectiveSize = min(n, p*(1-p)/variance)
 		}
 	}
 
-	return sum, wilson(sum, effective), MethodDepartments
+	return sum, wilson(sum, effectiveSize), MethodDepartments
 }
 
 // Apart compares two shares of different decisions, each by department. ok is false if one of them has no cases.
@@ -76,7 +77,8 @@ func (p Pairs) Less() (d Difference, ok bool) {
 
 	// As in the paper: n pairs, and the correlation phi of the two judgements.
 	n := float64(first.Whole)
-	phi, cross := 0.0, float64(p.Both*p.Neither-p.First*p.Second)
+	phi := 0.0
+	cross := float64(p.Both*p.Neither - p.First*p.Second)
 	margins := float64(first.Part) * (n - float64(first.Part)) * float64(second.Part) * (n - float64(second.Part))
 	if margins > 0 {
 		if cross > 0 {
@@ -88,7 +90,8 @@ func (p Pairs) Less() (d Difference, ok bool) {
 	x, y := first.fraction(), second.fraction()
 	a, b := first.Wilson(), second.Wilson()
 	width := func(u, v float64) float64 { return math.Sqrt(max(u*u-2*phi*u*v+v*v, 0)) }
-	return Difference{x - y, Interval{x - y - width(x-a.Low, b.High-y), x - y + width(a.High-x, y-b.Low)}}, true
+	below, above := width(x-a.Low, b.High-y), width(a.High-x, y-b.Low)
+	return Difference{By: x - y, Interval: Interval{Low: x - y - below, High: x - y + above}}, true
 }
 
 // PairedApart is Pairs.Less over several departments, with the department as the unit.
@@ -98,7 +101,10 @@ func PairedApart(departments []Pairs) (difference Difference, first, second Shar
 	for _, p := range departments {
 		if share, _ := p.Shares(); share.Whole > 0 {
 			withCases = append(withCases, p)
-			sum = Pairs{sum.Both + p.Both, sum.First + p.First, sum.Second + p.Second, sum.Neither + p.Neither}
+			sum.Both += p.Both
+			sum.First += p.First
+			sum.Second += p.Second
+			sum.Neither += p.Neither
 		}
 	}
 

@@ -218,7 +218,7 @@ func (c *coder) text(s *string) {
 func (c *coder) instant(t *time.Time) {
 	seconds, nanos := int64(0), 0
 	if !t.IsZero() {
-		seconds, nanos = t.Unix(), t.Nanosecond()+1
+		seconds, nanos = t.Unix(), t.Nanosecond()+1 // plus 1, because 0 encodes the zero time
 	}
 
 	codeNumber(c, &nanos)

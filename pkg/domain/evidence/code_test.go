@@ -16,11 +16,11 @@ func fullPart() Part {
 	return Part{
 		decision: &decisionFacts{id: "n:s:d", item: "i", closedAt: at, openedSeq: 7, closedSeq: 9, outcome: 2, undecided: true,
 			amended: true, implementation: implementationFacts{due: at, doneAt: at.Add(time.Hour), explained: true},
-			users: both[userInfluence]{
+			users: perView[userInfluence]{
 				{success: "yes", pivotal: "p", divergent: true, power: 0.25, margin: -3}, {power: -1, traced: true},
 			}, findings: found, actSeqs: []uint64{8}},
 		session: &sessionPart{id: "n:s", openedAt: at, kind: 2, seats: []memberViews{{
-			participant: "p1", isUser: both[bool]{true, false},
+			participant: "p1", isUser: perView[bool]{true, false},
 		}}},
 		item: &itemFacts{id: "i", proposer: "p1", proposedAt: at, refused: true},
 		discussion: &discussion{

@@ -11,11 +11,11 @@ const fewestDeclared = 3
 // DeclaredKey is an option of a question, by their codes in the survey of 2025.
 type DeclaredKey struct{ Item, Option string }
 
-// Declared returns what organisations answered to the questions that a survey repeats from that of 2025, relative to
+// Declared returns the organisations' answers to the questions that a survey repeats from that of 2025, relative to
 // those who answered each question. Only organisations for which include returns true count. Answers without names
 // are released as totals, so they can be used only if all organisations count: include is then nil.
 func Declared(survey *questionnaire.State, include func(questionnaire.Recipient) bool) map[DeclaredKey]Share {
-	if !survey.OfOrganisations() || include != nil && !survey.Named() {
+	if !survey.OfOrganisations() || (include != nil && !survey.Named()) {
 		return nil
 	}
 

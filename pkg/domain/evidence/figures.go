@@ -12,7 +12,7 @@ import (
 // LeastDivergent is how many divergent decisions conditional success requires. Fewer mostly show chance.
 const LeastDivergent = 5
 
-// Success is how often the outcome was what most users wanted.
+// Success is how often the outcome matched the majority of users.
 type Success struct {
 	// All is the share among decisions in which a majority of users wanted the same. It includes decisions on which
 	// everyone agreed, so it does not measure influence.
@@ -43,7 +43,8 @@ func (r *Reading) Success(view string, from, to time.Time) Success {
 		}
 	}
 
-	success.Interval, success.Enough = success.Divergent.Wilson(), success.Divergent.Whole >= LeastDivergent
+	success.Interval = success.Divergent.Wilson()
+	success.Enough = success.Divergent.Whole >= LeastDivergent
 	return success
 }
 
@@ -51,7 +52,8 @@ func (r *Reading) Success(view string, from, to time.Time) Success {
 func (s Success) Join(other Success) Success {
 	s.All, s.Divergent = s.All.plus(other.All), s.Divergent.plus(other.Divergent)
 	s.Decisions = append(slices.Clone(s.Decisions), other.Decisions...)
-	s.Interval, s.Enough = s.Divergent.Wilson(), s.Divergent.Whole >= LeastDivergent
+	s.Interval = s.Divergent.Wilson()
+	s.Enough = s.Divergent.Whole >= LeastDivergent
 	return s
 }
 
@@ -159,14 +161,14 @@ func AgendaOver(readings []*Reading, view string, from, to time.Time) Agenda {
 				agenda.Decided.addCase(byUser)
 			}
 
-			refused, waits := &agenda.RefusedOthers, &daysOthers
+			refused, waitingDays := &agenda.RefusedOthers, &daysOthers
 			if byUser {
-				refused, waits = &agenda.Refused, &days
+				refused, waitingDays = &agenda.Refused, &days
 			}
 
 			refused.addCase(item.refused)
 			if !item.admittedAt.IsZero() {
-				*waits = append(*waits, item.admittedAt.Sub(item.proposedAt).Hours()/24)
+				*waitingDays = append(*waitingDays, item.admittedAt.Sub(item.proposedAt).Hours()/24)
 			}
 			if byUser && item.refused {
 				agenda.RefusedItems = append(agenda.RefusedItems, item.id)
@@ -179,7 +181,7 @@ func AgendaOver(readings []*Reading, view string, from, to time.Time) Agenda {
 	return agenda
 }
 
-// Reach is what the users' votes could achieve: beforehand under the rule, and afterwards with the actual ballots.
+// Reach is the power of the users' votes: beforehand under the rule, and afterwards with the actual ballots.
 type Reach struct {
 	// Pivotal is the share of decisions with another outcome without the users' ballots, where that is known.
 	Pivotal Share

@@ -229,7 +229,7 @@ func earlyCloseFindings(d *aggregate.Aggregate) []Finding {
 // if the department employs them.
 func isStaff(p role.Participant) bool {
 	return p.Constituency == "professional" || p.Constituency == "director" ||
-		p.EmployedByDepartment && !inBroadView(p.Constituency)
+		(p.EmployedByDepartment && !inBroadView(p.Constituency))
 }
 
 // ballotFindings returns a finding if staff entered most of the users' ballots.
@@ -267,15 +267,15 @@ func ballotFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 	return []Finding{f}
 }
 
-// arrivalFindings returns a finding if people who arrived, or declared their constituency, during the vote changed what
-// a side could achieve.
+// arrivalFindings returns a finding if people who arrived, or declared their constituency, during the vote changed
+// whether a side could pass or stop the proposal.
 func arrivalFindings(d *aggregate.Aggregate) []Finding {
 	vote := d.Decision
 	if len(vote.Joined) == 0 || vote.Charter.GetRule() == nil {
 		return nil
 	}
 
-	var before []*eventv1.Elector
+	var originalElectors []*eventv1.Elector
 	for _, e := range vote.Electors {
 		earlier, arrived := e, false
 		for _, j := range vote.Joined {
@@ -285,23 +285,24 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 			}
 		}
 		if !arrived {
-			before = append(before, earlier)
+			originalElectors = append(originalElectors, earlier)
 		}
 	}
 
-	with, without := decision.NewPoll(vote.Charter.Rule, vote.Electors), decision.NewPoll(vote.Charter.Rule, before)
+	withArrivals := decision.NewPoll(vote.Charter.Rule, vote.Electors)
+	withoutArrivals := decision.NewPoll(vote.Charter.Rule, originalElectors)
 	sides := map[string]func(decision.Voter) bool{
 		Broad: func(v decision.Voter) bool { return inBroadView(v.Constituency) },
 	}
-	for _, v := range with.Voters {
+	for _, v := range withArrivals.Voters {
 		group := "constituency:" + cmp.Or(v.Constituency, "undeclared")
 		sides[group] = func(other decision.Voter) bool { return other.Constituency == v.Constituency }
 	}
 
 	f := newFinding(ArrivalTipped, d)
 	for _, name := range slices.Sorted(maps.Keys(sides)) {
-		canPass, canStop := with.Sways(sides[name])
-		couldPass, couldStop := without.Sways(sides[name])
+		canPass, canStop := withArrivals.Sways(sides[name])
+		couldPass, couldStop := withoutArrivals.Sways(sides[name])
 		if canPass != couldPass || canStop != couldStop {
 			f.Groups = append(f.Groups, name)
 		}
@@ -312,7 +313,7 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 	}
 
 	for _, j := range vote.Joined {
-		if with.Index(j.Participant) >= 0 {
+		if withArrivals.Index(j.Participant) >= 0 {
 			f.People++
 			f.Evidence = append(f.Evidence, j.Seq)
 		}
@@ -346,7 +347,7 @@ func (d *decisionFacts) rerunFinding(onItem []*decisionFacts) (f Finding, ok boo
 }
 
 func happenedBefore(a, b time.Time, seqA, seqB uint64) bool {
-	return a.Before(b) || a.Equal(b) && seqA < seqB
+	return a.Before(b) || (a.Equal(b) && seqA < seqB)
 }
 
 func (d *decisionFacts) hasOutcome() bool {
@@ -454,7 +455,8 @@ func (r *Reading) adviceFindings(from, to, asOf time.Time) []Finding {
 
 		f := &findings[positions[key]]
 		f.Evidence = append(f.Evidence, a.Seq)
-		if adviser := (Advice{Item: a.Item, Session: a.Session, By: a.By}); !counted[adviser] {
+		adviser := Advice{Item: a.Item, Session: a.Session, By: a.By}
+		if !counted[adviser] {
 			counted[adviser] = true
 			f.People++
 		}

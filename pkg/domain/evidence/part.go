@@ -16,8 +16,8 @@ import (
 // reading of a whole year. Facts that connect aggregates are added when the parts are assembled: who is a user in a
 // session, what was decided on an item, and which votes are reruns.
 
-// Part is what one aggregate contributes to a reading: a decision, a session, an item, the contributions on an item
-// in one session, or an initiative. The zero value contributes nothing.
+// Part holds one aggregate's facts for a reading: a decision, a session, an item, the contributions on an item in one
+// session, or an initiative. The zero value contributes nothing.
 type Part struct {
 	decision   *decisionFacts
 	session    *sessionPart
@@ -35,7 +35,7 @@ type decisionFacts struct {
 	adopted, undecided   bool            // after later acts
 	amended              bool
 	implementation       implementationFacts
-	users                both[userInfluence]
+	users                perView[userInfluence]
 	findings             []Finding
 	actSeqs              []uint64
 	kind                 eventv1.SessionKind // set when assembled
@@ -65,20 +65,20 @@ type sessionPart struct {
 // memberViews is a person on a roll or in a session, with the views in which they are a user.
 type memberViews struct {
 	participant string
-	isUser      both[bool]
+	isUser      perView[bool]
 }
 
 func newMemberViews(participant string, c decision.Capacity) memberViews {
-	return memberViews{participant, both[bool]{InView(Strict, c), InView(Broad, c)}}
+	return memberViews{participant, perView[bool]{InView(Strict, c), InView(Broad, c)}}
 }
 
-func (s *sessionPart) isUser(participant string) both[bool] {
+func (s *sessionPart) isUser(participant string) perView[bool] {
 	for i := range s.seats {
 		if s.seats[i].participant == participant {
 			return s.seats[i].isUser
 		}
 	}
-	return both[bool]{}
+	return perView[bool]{}
 }
 
 type itemFacts struct {
@@ -87,7 +87,7 @@ type itemFacts struct {
 	refused                bool
 	// The following fields are set when assembled.
 	decided        bool
-	proposedByUser both[bool]
+	proposedByUser perView[bool]
 	sessionKinds   uint64 // a bit for each kind of session that discussed or decided it
 }
 
@@ -98,7 +98,7 @@ type discussion struct {
 	advice        []adviceFacts
 }
 
-// speakerTotals is the amount that one person said.
+// speakerTotals is one person's number of turns and speaking time.
 type speakerTotals struct {
 	participant    string
 	turns, seconds int
@@ -111,7 +111,7 @@ type adviceFacts struct {
 	reply       eventv1.Reply
 	answerDelay time.Duration
 	// The following fields are set when assembled.
-	byUser    both[bool]
+	byUser    perView[bool]
 	decisions []string // decisions on the item in the same session
 	kind      eventv1.SessionKind
 }
@@ -207,7 +207,7 @@ func OfDecision(
 		influence := &facts.users[n]
 		for _, amendment := range vote.Amendments {
 			influence.traced = influence.traced || amendedForUser(view, agendaItem, s, sessionID, amendment)
-			amendment.Objector = ""
+			amendment.Objector = "" // on the loop's copy: test again without the objection
 			influence.takenUp = influence.takenUp || amendedForUser(view, agendaItem, s, sessionID, amendment)
 		}
 	}
@@ -228,7 +228,7 @@ func OfDecision(
 }
 
 // ballotInfluence returns the influence that each view of users had through its ballots.
-func ballotInfluence(vote *decision.State, c *role.Case, judgements []role.Judgement) (users both[userInfluence]) {
+func ballotInfluence(vote *decision.State, c *role.Case, judgements []role.Judgement) (users perView[userInfluence]) {
 	success, parties := map[string]string{}, map[string]role.Party{}
 	for _, p := range c.Parties() {
 		if p.Who != professionals && !UserView(p.Who) {
@@ -245,11 +245,12 @@ func ballotInfluence(vote *decision.State, c *role.Case, judgements []role.Judge
 		influence.success = success[view]
 		influence.contested = isContested(vote, parties[view])
 		if success[view] != "" && success[professionals] != "" {
-			influence.divergent = success[view] != success[professionals] ||
-				success[view] == "no" && c.LostApart(parties[view], parties[professionals])
+			lostApart := success[view] == "no" && success[professionals] == "no" &&
+				c.LostApart(parties[view], parties[professionals])
+			influence.divergent = success[view] != success[professionals] || lostApart
 		}
 
-		influence.power = -1
+		influence.power = -1 // undefined
 		for _, j := range judgements {
 			if j.Who != view {
 				continue

@@ -24,17 +24,17 @@ type Reading struct {
 	reports   []Finding
 }
 
-// both has a value for the strict and one for the broad view.
-type both[T any] [2]T
+// perView has a value for the strict and one for the broad view.
+type perView[T any] [2]T
 
-func (b both[T]) forView(view string) T {
+func (b perView[T]) forView(view string) T {
 	if view == Broad {
 		return b[1]
 	}
 	return b[0]
 }
 
-// userViews lists the views in the order of both.
+// userViews lists the views in the order of perView.
 var userViews = []string{Strict, Broad}
 
 // sessionFacts is a session that began.
@@ -43,8 +43,8 @@ type sessionFacts struct {
 	kind                     eventv1.SessionKind
 	seats, seconds, turns    int
 	speakingTimes            []int
-	users                    both[int] // number of users
-	usersSeconds, usersTurns both[int]
+	users                    perView[int] // number of users
+	usersSeconds, usersTurns perView[int]
 }
 
 // Reading computes the reading of a record. The timeline must cover the same events. If it is nil, changes shortly
@@ -87,11 +87,12 @@ func (r *Record) Reading(timeline *Timeline) *Reading {
 // Assemble combines parts of one or more initiatives, in any order.
 func Assemble(parts []Part) *Reading {
 	reading := &Reading{}
-	roll := map[scopedID]both[bool]{}
+	roll := map[scopedID]perView[bool]{}
 	sessions := map[string]*sessionPart{}
 	var discussions []*discussion
 	for i := range parts {
-		switch p := &parts[i]; {
+		p := &parts[i]
+		switch {
 		case p.decision != nil:
 			reading.decisions = append(reading.decisions, *p.decision)
 		case p.session != nil:
@@ -168,7 +169,8 @@ func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions
 	for _, talk := range discussions {
 		s := sessions[talk.session]
 		for _, a := range talk.advice {
-			a.Item, a.Session, a.decisions = talk.item, talk.session, decisionIDs[scopedID{talk.session, talk.item}]
+			a.Item, a.Session = talk.item, talk.session
+			a.decisions = decisionIDs[scopedID{talk.session, talk.item}]
 			if s != nil {
 				a.kind, a.byUser = s.kind, s.isUser(a.By)
 			}
@@ -301,7 +303,8 @@ func sortedBy[T any](facts []T, id func(*T) string) []T {
 		index int
 	}
 
-	keys, isSorted := make([]sortKey, len(facts)), true
+	keys := make([]sortKey, len(facts))
+	isSorted := true
 	for n := range facts {
 		keys[n] = sortKey{id(&facts[n]), n}
 		isSorted = isSorted && (n == 0 || keys[n-1].id <= keys[n].id)

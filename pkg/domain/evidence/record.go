@@ -126,7 +126,9 @@ func (r *Record) Department(view string, from, to time.Time) Department {
 		department.Met = true
 		department.Tools = department.Tools || s.Session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
 		hasUsers := slices.ContainsFunc(s.Session.Seats, func(seat session.Seat) bool { return InView(view, seat.Capacity) })
-		department.Unsaid = department.Unsaid || !hasUsers && Unsaid(s.Session)
+		if !hasUsers && Unsaid(s.Session) {
+			department.Unsaid = true
+		}
 
 		initiativeKey, _ := s.InitiativeKey()
 		if a := r.byKey[initiativeKey]; a != nil && hasUsers {

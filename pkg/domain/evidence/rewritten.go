@@ -51,7 +51,8 @@ func rewriteFindings(
 		}
 		replacement.Rule, replacement.Votes = rewrite.Changed(next)
 		for _, who := range userViews {
-			replacement.Roles = append(replacement.Roles, RoleChange{who, roleIn(before, who), roleIn(after, who)})
+			change := RoleChange{Who: who, Before: roleIn(before, who), After: roleIn(after, who)}
+			replacement.Roles = append(replacement.Roles, change)
 		}
 
 		f := newFinding(Rewritten, d, rewrite.Was.ClosedSeq, rewrite.Seq)

@@ -26,7 +26,7 @@ func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	redacted.decisions = slices.Clone(r.decisions)
 
 	type count struct{ contested, won int }
-	quarters := map[time.Time]both[count]{}
+	quarters := map[time.Time]perView[count]{}
 	for _, d := range redacted.decisions {
 		quarter := quarters[quarterStart(d.closedAt)]
 		for n, influence := range d.users {
@@ -47,8 +47,10 @@ func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 		isWholeQuarter := !begin.Before(from) && (to.IsZero() || !end.After(to)) && !end.After(asOf)
 
 		for n := range d.users {
-			influence, quarter := &d.users[n], quarters[begin][n]
-			influence.pivotal, influence.margin, influence.traced = "", 0, influence.takenUp
+			influence := &d.users[n]
+			quarter := quarters[begin][n]
+			influence.pivotal, influence.margin = "", 0
+			influence.traced = influence.takenUp // without objections, which are ballots
 			if !isWholeQuarter || quarter.contested < minContested || quarter.won == 0 || quarter.won == quarter.contested {
 				influence.success, influence.divergent = "", false
 			}

@@ -156,7 +156,7 @@ func (r *Record) unansweredAdvice(participant string) Signal {
 	return signal
 }
 
-// votesMissed counts back from the latest vote. Of a secret one the record does not say who voted, so it is left out.
+// votesMissed counts the latest votes in a row that a participant missed. It skips secret votes.
 func (r *Record) votesMissed(participant string) Signal {
 	signal := Signal{Code: VotesMissed}
 	votes := slices.Clone(r.Decisions)
@@ -176,7 +176,8 @@ func (r *Record) votesMissed(participant string) Signal {
 		}
 
 		signal.Count++
-		signal.Sessions = appendNew(signal.Sessions, d.ID[:strings.LastIndexByte(d.ID, ':')])
+		sessionID := d.ID[:strings.LastIndexByte(d.ID, ':')]
+		signal.Sessions = appendNew(signal.Sessions, sessionID)
 	}
 
 	if signal.Count < VotesMissedRunning {
@@ -224,8 +225,8 @@ func (r *Record) invitedLess(participant string) Signal {
 	}
 
 	var others []float64
-	for who, n := range invitations {
-		if who != participant {
+	for other, n := range invitations {
+		if other != participant {
 			others = append(others, float64(n))
 		}
 	}

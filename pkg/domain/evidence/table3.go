@@ -53,13 +53,15 @@ func (d Department) answers(planning Aggregate) *Answers {
 	answers := &Answers{Silent: !d.Met && planning.Total() == 0}
 
 	// A department that met without decisions on planning has too few decisions.
-	if planning.Total() > planning.Missing() || planning.Total() == 0 && d.Met {
+	hasKnownDecisions := planning.Total() > planning.Missing()
+	metWithoutDeciding := d.Met && planning.Total() == 0
+	if hasKnownDecisions || metWithoutDeciding {
 		answers.Role, answers.TooFew = string(planning.Role), planning.TooFew
 	}
 	if d.Met || d.Tools {
 		answers.Tools = yesNo(d.Tools)
 	}
-	if d.Engages || d.Met && !d.Unsaid {
+	if d.Engages || (d.Met && !d.Unsaid) {
 		answers.Engages = yesNo(d.Engages)
 	}
 
@@ -160,7 +162,8 @@ func Table3(departments []Department, population, minIncluded int) (*Table, erro
 		row.Departments = workspaces[text.item+"/"+text.code]
 		slices.Sort(row.Departments)
 
-		switch n := len(row.Departments); text.item {
+		n := len(row.Departments)
+		switch text.item {
 		case "extent": // comes from questionnaires only
 		case "areas":
 			row.setEvidence(Share{n, answered["areas"]}, 0, len(departments)-answered["engages"])
@@ -220,9 +223,11 @@ func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[s
 
 // setEvidence fills in the record's answer. population is the size of the item's own base, 0 if unknown.
 func (r *Row) setEvidence(share Share, population, missing int) {
-	r.Evidenced, r.Sampled, r.Missing = &share, share.Wilson(), missing
-	least, most := share.WorstCase(share.Whole + missing)
-	r.Possible = &Bounds{least, most}
+	r.Evidenced = &share
+	r.Sampled = share.Wilson()
+	r.Missing = missing
+	lowest, highest := share.WorstCase(share.Whole + missing)
+	r.Possible = &Bounds{lowest, highest}
 	if population > 0 {
 		finite := share.WilsonOf(population)
 		low, high := share.WorstCase(population)

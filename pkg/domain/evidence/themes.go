@@ -47,12 +47,13 @@ func CompareThemes(texts []string, first, second map[string]string, alike [][2]i
 	}
 
 	for _, id := range texts {
-		if t := (ThemedText{id, themeNumber(first[id]), themeNumber(second[id])}); t.One >= 0 || t.Other >= 0 {
+		t := ThemedText{ID: id, One: themeNumber(first[id]), Other: themeNumber(second[id])}
+		if t.One >= 0 || t.Other >= 0 {
 			comparison.Texts = append(comparison.Texts, t)
 		}
 	}
 
-	for _, pair := range alike {
+	for _, pair := range alike { // merge each pair into the theme with the lower number
 		if min(pair[0], pair[1]) < 0 || max(pair[0], pair[1]) >= len(comparison.Themes) {
 			continue
 		}
@@ -71,10 +72,11 @@ func CompareThemes(texts []string, first, second map[string]string, alike [][2]i
 
 	for i := range comparison.Texts {
 		t := &comparison.Texts[i]
-		for _, n := range []*int{&t.One, &t.Other} {
-			if *n >= 0 {
-				*n = comparison.Alike[*n]
-			}
+		if t.One >= 0 {
+			t.One = comparison.Alike[t.One]
+		}
+		if t.Other >= 0 {
+			t.Other = comparison.Alike[t.Other]
 		}
 		if t.One >= 0 && t.Other >= 0 {
 			table[t.One][t.Other]++

@@ -39,7 +39,9 @@ type charterVersion struct {
 func (c *Charters) Note(seq uint64, event *eventv1.Event) {
 	switch e := event.Fact.(type) {
 	case *eventv1.Event_CharterWritten:
-		c.versions = append(c.versions, charterVersion{event.OccurredAt.AsTime(), e.CharterWritten.Charter.GetRule(), seq})
+		c.versions = append(c.versions, charterVersion{
+			at: event.OccurredAt.AsTime(), rule: e.CharterWritten.Charter.GetRule(), seq: seq,
+		})
 	case *eventv1.Event_DecisionCorrected: // a correction fixes the record and is not a change of the rule
 		c.versions = nil
 	}
@@ -169,7 +171,8 @@ func (t *Timeline) Note(key aggregate.Key, fact decider.Fact) {
 
 	t.charters[key.ID].Note(fact.Seq, fact.Event)
 
-	at, firstVote := fact.Event.OccurredAt.AsTime(), t.firstVotes[initiativeKey.ID]
+	at := fact.Event.OccurredAt.AsTime()
+	firstVote := t.firstVotes[initiativeKey.ID]
 	if fact.Event.GetVotingOpened() != nil && (firstVote.IsZero() || at.Before(firstVote)) {
 		t.firstVotes[initiativeKey.ID] = at
 	}

@@ -19,9 +19,11 @@ func Points(from, to time.Time, quarters bool) []Point {
 	}
 
 	from = from.UTC()
-	start, months := time.Date(from.Year(), from.Month(), 1, 0, 0, 0, 0, time.UTC), 1
+	start := time.Date(from.Year(), from.Month(), 1, 0, 0, 0, 0, time.UTC)
+	months := 1
 	if quarters {
-		start, months = quarterStart(from), 3
+		start = quarterStart(from)
+		months = 3
 	}
 
 	var points []Point
@@ -78,7 +80,7 @@ func Cut(readings []*Reading, points []Point) []*Reading {
 	partAt := func(at time.Time) *Reading {
 		i := sort.Search(len(points), func(i int) bool { return at.Before(points[i].To) })
 		if at.IsZero() || i == len(points) || at.Before(points[i].From) {
-			return &Reading{}
+			return &Reading{} // discarded
 		}
 		return parts[i]
 	}

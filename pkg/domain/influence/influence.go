@@ -22,12 +22,12 @@ const (
 	AnswerFor = 7 * 24 * time.Hour
 	// fewestPeople is the smallest number of people of a constituency that any department releases.
 	fewestPeople = 5
-	// degrees is the number of degrees of the second question.
-	degrees = 5
+	// extentDegrees is the number of degrees of the second question.
+	extentDegrees = 5
 )
 
-// ranks orders the roles that answers can name.
-var ranks = map[role.Role]int{role.None: 1, role.Consultative: 2, role.Decisive: 3}
+// roleRanks orders the roles that answers can name.
+var roleRanks = map[role.Role]int{role.None: 1, role.Consultative: 2, role.Decisive: 3}
 
 // perceivedRanks has the same order for the answers.
 var perceivedRanks = map[eventv1.PerceivedRole]int{
@@ -39,40 +39,39 @@ var perceivedRanks = map[eventv1.PerceivedRole]int{
 // MeetingRole returns the role of users in a meeting from their roles in its decisions: the median, and of an even
 // number of decisions the lower one. It is Other if no decision has a comparable role, and "" without decisions.
 func MeetingRole(decisions []role.Role) role.Role {
-	comparable := slices.DeleteFunc(slices.Clone(decisions), func(r role.Role) bool { return ranks[r] == 0 })
+	rankedRoles := slices.DeleteFunc(slices.Clone(decisions), func(r role.Role) bool { return roleRanks[r] == 0 })
 	switch {
 	case len(decisions) == 0:
 		return ""
-	case len(comparable) == 0:
+	case len(rankedRoles) == 0:
 		return role.Other
 	}
 
-	slices.SortFunc(comparable, func(a, b role.Role) int { return cmp.Compare(ranks[a], ranks[b]) })
-	return comparable[(len(comparable)-1)/2]
+	slices.SortFunc(rankedRoles, func(a, b role.Role) int { return cmp.Compare(roleRanks[a], roleRanks[b]) })
+	return rankedRoles[(len(rankedRoles)-1)/2]
 }
 
-// AsksUntil returns when the participants of a meeting can no longer answer, or zero if they are not asked. decided
-// reports whether the meeting took a decision.
-func AsksUntil(meeting *session.State, decided bool, now time.Time) time.Time {
+// AsksUntil returns when the participants of a meeting can no longer answer, or zero if they are not asked.
+func AsksUntil(meeting *session.State, hasDecision bool, now time.Time) time.Time {
 	until := meeting.ClosedAt.Add(AnswerFor)
-	if meeting.Phase != session.Closed || !decided || !now.Before(until) {
+	if meeting.Phase != session.Closed || !hasDecision || !now.Before(until) {
 		return time.Time{}
 	}
 	return until
 }
 
 // Check refuses answers of a person who was not at the meeting, and answers outside the scales.
-func Check(c *commandv1.SubmitInfluence, meeting *session.State, decided bool, now time.Time) error {
+func Check(c *commandv1.SubmitInfluence, meeting *session.State, hasDecision bool, now time.Time) error {
 	wasPresent := slices.ContainsFunc(meeting.Seats, func(s session.Seat) bool {
 		return s.Participant == c.Participant && !s.Absent
 	})
 
 	switch {
-	case AsksUntil(meeting, decided, now).IsZero():
+	case AsksUntil(meeting, hasDecision, now).IsZero():
 		return decider.Refuse("influence/not-asked-now")
 	case !wasPresent:
 		return decider.Refuse("influence/not-at-the-meeting")
-	case c.Extent > degrees, c.Role == 0 && c.Extent == 0 && c.Same == 0:
+	case c.Extent > extentDegrees, c.Role == 0 && c.Extent == 0 && c.Same == 0:
 		return decider.Refuse("command/malformed")
 	}
 
@@ -89,12 +88,13 @@ type Answer struct {
 	Same      eventv1.SameWithout
 }
 
-// Count returns what readers learn: constituencies of which enough people answered, and of each question only if its
-// answers do not all, or all but one, agree. Five people are enough, or the department's threshold if that is higher. A
-// single hidden constituency follows from no total, because there is none.
+// Count returns the result that readers see. It includes a constituency only if enough of its people answered: five, or
+// the department's threshold if that is higher. It omits a question on which all of them, or all but one, agree. There
+// is no total, from which readers could derive a hidden constituency.
 func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
 	minPeople := max(fewestPeople, threshold)
-	people, byConstituency := map[string]bool{}, map[string][]Answer{}
+	people := map[string]bool{}
+	byConstituency := map[string][]Answer{}
 	for _, a := range answers {
 		people[a.Person] = true
 		byConstituency[a.Constituency] = append(byConstituency[a.Constituency], a)
@@ -112,19 +112,20 @@ func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
 
 func countConstituency(code string, answers []Answer, minPeople int) *eventv1.InfluenceResult {
 	people := map[string]bool{}
-	roles, same, extents := newChoiceCounts(), newChoiceCounts(), newChoiceCounts()
+	roleComparisons, sameOutcomeCounts, extentCounts := newChoiceCounts(), newChoiceCounts(), newChoiceCounts()
 	var degreesChosen []uint32
 	for _, a := range answers {
 		people[a.Person] = true
-		if perceived, evidenced := perceivedRanks[a.Role], ranks[a.Evidenced]; perceived > 0 && evidenced > 0 {
-			roles.add(cmp.Compare(perceived, evidenced), a.Person)
+		perceived, evidenced := perceivedRanks[a.Role], roleRanks[a.Evidenced]
+		if perceived > 0 && evidenced > 0 {
+			roleComparisons.add(cmp.Compare(perceived, evidenced), a.Person)
 		}
 		if a.Same != 0 {
-			same.add(int(a.Same), a.Person)
+			sameOutcomeCounts.add(int(a.Same), a.Person)
 		}
 
 		if a.Extent > 0 {
-			extents.add(int(a.Extent), a.Person)
+			extentCounts.add(int(a.Extent), a.Person)
 			degreesChosen = append(degreesChosen, a.Extent)
 		}
 	}
@@ -134,27 +135,29 @@ func countConstituency(code string, answers []Answer, minPeople int) *eventv1.In
 	}
 
 	result := &eventv1.InfluenceResult{Constituency: code, People: uint32(len(people)), Answers: uint32(len(answers))}
-	if roles.releasable(minPeople) {
+	if roleComparisons.isReleasable(minPeople) {
+		const higher, equal, lower = 1, 0, -1 // the results of cmp.Compare
 		result.Roles = &eventv1.PerceivedCounts{
-			Higher: roles.answers[1], Equal: roles.answers[0], Lower: roles.answers[-1],
+			Higher: roleComparisons.answers[higher], Equal: roleComparisons.answers[equal],
+			Lower: roleComparisons.answers[lower],
 		}
 	}
-	if extents.releasable(minPeople) {
+	if extentCounts.isReleasable(minPeople) {
 		result.Extent = questionnaire.Quantile(degreesChosen, 1, 2)
 	}
 
-	if same.releasable(minPeople) {
+	if sameOutcomeCounts.isReleasable(minPeople) {
 		result.Same = &eventv1.SameCounts{
-			Yes:       same.answers[int(eventv1.SameWithout_SAME_WITHOUT_YES)],
-			No:        same.answers[int(eventv1.SameWithout_SAME_WITHOUT_NO)],
-			DoNotKnow: same.answers[int(eventv1.SameWithout_SAME_WITHOUT_DO_NOT_KNOW)],
+			Yes:       sameOutcomeCounts.answers[int(eventv1.SameWithout_SAME_WITHOUT_YES)],
+			No:        sameOutcomeCounts.answers[int(eventv1.SameWithout_SAME_WITHOUT_NO)],
+			DoNotKnow: sameOutcomeCounts.answers[int(eventv1.SameWithout_SAME_WITHOUT_DO_NOT_KNOW)],
 		}
 	}
 
 	return result
 }
 
-// choiceCounts counts answers and people by what they chose.
+// choiceCounts counts answers and people by choice.
 type choiceCounts struct {
 	answers     map[int]uint32
 	people      map[int]map[string]bool
@@ -170,11 +173,12 @@ func (c *choiceCounts) add(chosen int, person string) {
 		c.people[chosen] = map[string]bool{}
 	}
 	c.answers[chosen]++
-	c.people[chosen][person], c.respondents[person] = true, true
+	c.people[chosen][person] = true
+	c.respondents[person] = true
 }
 
-// releasable reports whether enough people answered, and no choice is that of all people or of all but one.
-func (c *choiceCounts) releasable(minPeople int) bool {
+// isReleasable reports whether enough people answered, and no choice is that of all people or of all but one.
+func (c *choiceCounts) isReleasable(minPeople int) bool {
 	for _, people := range c.people {
 		if len(people) >= len(c.respondents)-1 {
 			return false

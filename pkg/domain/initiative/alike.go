@@ -22,9 +22,12 @@ func Alike(a, b string) bool { return len(AlikeAmong([]string{a, b})[0]) > 0 }
 
 // AlikeAmong returns for each name the indexes of the others that can belong to the same person.
 func AlikeAmong(names []string) [][]int {
-	words, alike, byInitials := make([][]string, len(names)), make([][]int, len(names)), map[string][]int{}
+	words := make([][]string, len(names))
+	alike := make([][]int, len(names))
+	byInitials := map[string][]int{}
 	for i, name := range names {
-		if words[i] = nameWords(name); len(words[i]) == 0 {
+		words[i] = nameWords(name)
+		if len(words[i]) == 0 {
 			continue
 		}
 
@@ -52,6 +55,7 @@ func AlikeAmong(names []string) [][]int {
 	return alike
 }
 
+// areAlike is Alike for the words of two names. Initials alone do not suffice: one whole word must be the same.
 func areAlike(x, y []string) bool {
 	if len(x) != len(y) || len(x) == 0 {
 		return false

@@ -37,16 +37,16 @@ func (s *State) setDelegation(c *commandv1.SetDelegation) (proto.Message, error)
 		return nil, decider.Refuse("initiative/not-organisation")
 	}
 
-	for i, who := range c.Delegates {
-		if err := s.checkMember(who); err != nil {
+	for i, delegate := range c.Delegates {
+		if err := s.checkMember(delegate); err != nil {
 			return nil, err
 		}
-		if s.Organisation(who) || slices.Contains(c.Delegates[:i], who) {
+		if s.Organisation(delegate) || slices.Contains(c.Delegates[:i], delegate) {
 			return nil, decider.Refuse("initiative/delegate-malformed")
 		}
 
 		for organisation := range s.Delegations {
-			if organisation != c.Organisation && s.Represents(who, organisation) {
+			if organisation != c.Organisation && s.Represents(delegate, organisation) {
 				return nil, decider.Refuse("initiative/delegate-of-another")
 			}
 		}
@@ -67,8 +67,8 @@ func (s *State) evolveDelegation(e *eventv1.DelegationSet) {
 	s.Delegations[e.Organisation] = Delegation{e.Seats, e.Delegates}
 }
 
-// MissingExperts returns how many experts are missing for a planned number of experts for each professional, and how
-// many seats would have to change from a professional to an expert instead.
+// MissingExperts compares a group with a planned ratio of experts per professional. missing is how many experts it
+// would have to add; changes is how many professionals it would have to replace by experts instead.
 func MissingExperts(experts, professionals, planned int) (missing, changes int) {
 	missing = max(0, planned*professionals-experts)
 	return missing, (missing + planned) / (planned + 1)

@@ -64,9 +64,11 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 		destroyed[string(key)] = true
 	}
 
-	member.Forgotten, member.Ref, member.Name, member.destroyed = true, decider.Words{}, decider.Words{}, destroyed
+	member.Forgotten = true
+	member.Ref, member.Name = decider.Words{}, decider.Words{}
+	member.destroyed = destroyed
 	s.anyForgotten = true
-	maps.DeleteFunc(s.tutors, func(who, tutor string) bool { return who == e.Participant || tutor == e.Participant })
+	maps.DeleteFunc(s.tutors, func(tutee, tutor string) bool { return tutee == e.Participant || tutor == e.Participant })
 
 	s.Tasks = slices.Clone(s.Tasks)
 	for n := range s.Tasks {

@@ -121,13 +121,13 @@ const (
 // of this consent, such as those from imported minutes, do not count as refusing.
 func (m *Member) Refuses(code string) bool {
 	i := m.consentIndex(code)
-	return m.Forgotten || i >= 0 && !m.Consents[i].Given
+	return m.Forgotten || (i >= 0 && !m.Consents[i].Given)
 }
 
 // SaysNo reports whether the member refused a consent explicitly.
 func (m *Member) SaysNo(code string) bool {
 	i := m.consentIndex(code)
-	return m.Forgotten || i >= 0 && !m.Consents[i].Given && !m.Consents[i].Unasked
+	return m.Forgotten || (i >= 0 && !m.Consents[i].Given && !m.Consents[i].Unasked)
 }
 
 // Gives reports whether the member gave a consent.
@@ -136,8 +136,7 @@ func (m *Member) Gives(code string) bool {
 	return !m.Forgotten && i >= 0 && m.Consents[i].Given
 }
 
-// Refuses reports whether a member refuses a consent; see
-// Member.Refuses. It returns false for people who are not members.
+// Refuses reports whether a member refuses a consent; see Member.Refuses. It returns false for non-members.
 func (s *State) Refuses(participant, code string) bool {
 	i, ok := s.index[participant]
 	return ok && s.Members[i].Refuses(code)
@@ -163,7 +162,9 @@ func (s *State) Clone() *State {
 
 	c.Tasks = slices.Clone(s.Tasks)
 	c.Delegations = maps.Clone(s.Delegations)
-	c.index, c.Unlogged, c.tutors = maps.Clone(s.index), slices.Clone(s.Unlogged), maps.Clone(s.tutors)
+	c.index = maps.Clone(s.index)
+	c.Unlogged = slices.Clone(s.Unlogged)
+	c.tutors = maps.Clone(s.tutors)
 
 	return &c
 }
@@ -273,7 +274,7 @@ func describe(c *commandv1.DescribeInitiative) proto.Message {
 	return &eventv1.InitiativeDescribed{Title: c.Title.GetSealed(), Scope: c.Scope, Area: c.Area, Stage: c.Stage}
 }
 
-// setPublication returns nil if nothing changes.
+// setPublication returns the event that changes the publication settings, or nil if nothing changes.
 func (s *State) setPublication(c *commandv1.SetPublication) proto.Message {
 	if c.MinutesWithoutNames != nil && *c.MinutesWithoutNames != s.MinutesWithoutNames {
 		return &eventv1.PublicationSet{Public: c.Public, MinutesWithoutNames: c.MinutesWithoutNames}
@@ -402,7 +403,7 @@ func (s *State) stateConsents(
 	trial := Member{Consents: slices.Clone(s.Members[s.index[c.Participant]].Consents)}
 	var events []*eventv1.Event
 	for _, answer := range c.Consents {
-		if !validCode.MatchString(answer.Consent) || answer.Given && answer.Unasked {
+		if !validCode.MatchString(answer.Consent) || (answer.Given && answer.Unasked) {
 			return nil, decider.Refuse("initiative/consent-malformed")
 		}
 		if answer.Unasked && trial.consentIndex(answer.Consent) >= 0 {
@@ -415,7 +416,8 @@ func (s *State) stateConsents(
 			return nil, decider.Refuse("initiative/consent-of-another")
 		}
 
-		if trial.setConsent(Consent{answer.Consent, answer.Version, answer.Given, answer.Unasked}) {
+		consent := Consent{Code: answer.Consent, Version: answer.Version, Given: answer.Given, Unasked: answer.Unasked}
+		if changed := trial.setConsent(consent); changed {
 			events = append(events, eventv1.NewEvent(at, &eventv1.ConsentStated{
 				Participant: c.Participant, Consent: answer.Consent, Version: answer.Version,
 				Given: answer.Given, Unasked: answer.Unasked,
@@ -511,10 +513,11 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ConsentStated:
 		c := e.ConsentStated
 		if i, ok := s.index[c.Participant]; ok {
-			s.Members[i].setConsent(Consent{c.Consent, c.Version, c.Given, c.Unasked})
+			s.Members[i].setConsent(Consent{Code: c.Consent, Version: c.Version, Given: c.Given, Unasked: c.Unasked})
 		}
 	case *eventv1.Event_UnloggedDecisionReported:
-		report, at := e.UnloggedDecisionReported, f.Event.OccurredAt.AsTime()
+		report := e.UnloggedDecisionReported
+		at := f.Event.OccurredAt.AsTime()
 		text := f.Words("text", report.Text).By(report.By)
 		s.Unlogged = append(s.Unlogged, Unlogged{By: report.By, Text: text, TakenOn: report.TakenOn, At: at, Seq: f.Seq})
 	case *eventv1.Event_TutorChosen:

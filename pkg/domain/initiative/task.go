@@ -57,8 +57,10 @@ func (s *State) editableTask(number uint32, actor *eventv1.Actor) (*Task, error)
 
 // takeTask changes the task with the command's number, or adds one if the number is 0.
 func (s *State) takeTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Message, error) {
-	if err := s.checkMember(c.Participant); c.Participant != "" && err != nil {
-		return nil, err
+	if c.Participant != "" {
+		if err := s.checkMember(c.Participant); err != nil {
+			return nil, err
+		}
 	}
 	if _, err := time.Parse(time.DateOnly, c.Due); c.Due != "" && err != nil {
 		return nil, decider.Refuse("initiative/task-day")
@@ -93,13 +95,13 @@ func (s *State) addTask(fact *eventv1.TaskTaken) (proto.Message, error) {
 		return nil, decider.Refuse("initiative/task-without-words")
 	}
 
-	open := 0
+	openTasks := 0
 	for i := range s.Tasks {
 		if s.Tasks[i].Open() {
-			open++
+			openTasks++
 		}
 	}
-	if open >= maxOpenTasks {
+	if openTasks >= maxOpenTasks {
 		return nil, decider.Refuse("initiative/task-too-many", "most", strconv.Itoa(maxOpenTasks))
 	}
 

@@ -56,7 +56,7 @@ func (s *State) In(session string) []Contribution {
 func (s *State) recordContributions(
 	c *commandv1.RecordContributions, roll decision.Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
-	if err := s.checkDiscussed(); err != nil {
+	if err := s.requireDiscussable(); err != nil {
 		return nil, err
 	}
 	if len(c.Contributions) == 0 {
@@ -91,7 +91,7 @@ func (s *State) correctContributions(
 		if err != nil {
 			return nil, err
 		}
-		if previous := s.existing(next); previous != nil && previous.Withdrawn {
+		if previous := s.findExisting(next); previous != nil && previous.Withdrawn {
 			next.Text = nil // importing a file does not restore a withdrawn text
 		}
 		fact.Contributions = append(fact.Contributions, next)
@@ -104,8 +104,8 @@ func (s *State) correctContributions(
 	return fact, nil
 }
 
-// checkDiscussed refuses items that cannot be on an agenda.
-func (s *State) checkDiscussed() error {
+// requireDiscussable refuses items that cannot be on an agenda.
+func (s *State) requireDiscussable() error {
 	if s.Phase == Withdrawn || s.Phase == Refused {
 		return decider.Refuse("item/not-on-any-agenda")
 	}
@@ -120,15 +120,15 @@ func (s *State) recordedIn(session string) []*eventv1.ContributionRecorded {
 	return recorded
 }
 
-// nextContribution returns the next contribution of a session, after those in before.
+// nextContribution checks a contribution, and numbers it after the earlier ones of its session.
 func nextContribution(
-	c *commandv1.Contribution, session string, before []*eventv1.ContributionRecorded, roll decision.Roll,
+	c *commandv1.Contribution, session string, earlier []*eventv1.ContributionRecorded, roll decision.Roll,
 ) (*eventv1.ContributionRecorded, error) {
 	if err := cmp.Or(checkEnrolled(roll, c.By), checkEnrolled(roll, c.EnteredBy)); err != nil {
 		return nil, err
 	}
 
-	number := len(before) + 1
+	number := len(earlier) + 1
 	switch {
 	case c.By == "":
 		return nil, decider.Refuse("item/nobody-said-it")
@@ -142,7 +142,7 @@ func nextContribution(
 		return nil, decider.Refuse("item/takes-up-nothing", "number", strconv.Itoa(int(c.TakesUp)))
 	case c.Amends != 0 && c.Kind != kindProposal:
 		return nil, decider.Refuse("item/amends-without-proposal")
-	case c.Amends != 0 && (int(c.Amends) >= number || before[c.Amends-1].Kind != kindProposal):
+	case c.Amends != 0 && (int(c.Amends) >= number || earlier[c.Amends-1].Kind != kindProposal):
 		return nil, decider.Refuse("item/amends-nothing", "number", strconv.Itoa(int(c.Amends)))
 	}
 
@@ -173,7 +173,7 @@ func (s *State) evolveContributions(f decider.Fact) {
 		contributions := slices.Clone(s.Contributions)
 		contributions = slices.DeleteFunc(contributions, func(c Contribution) bool { return c.Session == session })
 		for _, c := range e.ContributionsCorrected.Contributions {
-			contributions = append(contributions, newContribution(c, at, f).withHistoryOf(s.existing(c)))
+			contributions = append(contributions, newContribution(c, at, f).withHistoryOf(s.findExisting(c)))
 		}
 		s.Contributions = contributions
 	case *eventv1.Event_ContributionWorded:
@@ -228,10 +228,12 @@ func reworded(c Contribution, worded *eventv1.ContributionWorded, at time.Time, 
 
 	if worded.Text != nil {
 		if recorded.Text != nil || c.Withdrawn {
-			c.Corrections, c.CorrectedAt = c.Corrections+1, at
+			c.Corrections++
+			c.CorrectedAt = at
 		}
 		recorded.Text, recorded.EnteredBy = worded.Text, worded.EnteredBy
-		c.Words, c.OwnHand = f.Words("text", worded.Text).By(recorded.By), recordedBySpeaker(f, recorded.By)
+		c.Words = f.Words("text", worded.Text).By(recorded.By)
+		c.OwnHand = recordedBySpeaker(f, recorded.By)
 		c.Withdrawn, c.Hidden, c.Forgotten, c.Reason = false, false, false, decider.Words{}
 	}
 

@@ -44,7 +44,7 @@ func (s *State) floorIndex(session string) int {
 	return slices.IndexFunc(s.floors, func(f Floor) bool { return f.Session == session })
 }
 
-// raiseHand changes nothing if the hand is already raised or the person is speaking.
+// raiseHand adds a person to the speakers' list, unless they are already on it or speaking.
 func (s *State) raiseHand(c *commandv1.RaiseHand, roll decision.Roll) (proto.Message, error) {
 	floor := s.Floor(c.Session)
 	err := s.checkSpeaker(c.Participant, roll)
@@ -73,7 +73,7 @@ func (s *State) giveFloor(c *commandv1.GiveFloor, roll decision.Roll) (proto.Mes
 }
 
 func (s *State) checkSpeaker(participant string, roll decision.Roll) error {
-	if err := s.checkDiscussed(); err != nil {
+	if err := s.requireDiscussable(); err != nil {
 		return err
 	}
 	if participant == "" {
@@ -104,8 +104,9 @@ func (s *State) returnFloor(
 		return decider.Events(at, returned), nil
 	}
 	if c.Seconds > uint32(maxTurn/time.Second) {
-		found, most := strconv.Itoa(int((c.Seconds+59)/60)), strconv.Itoa(int(maxTurn/time.Minute))
-		return nil, decider.Refuse("item/turn-too-long", "found", found, "most", most)
+		foundMinutes := strconv.Itoa(int((c.Seconds + 59) / 60)) // rounded up
+		limitMinutes := strconv.Itoa(int(maxTurn / time.Minute))
+		return nil, decider.Refuse("item/turn-too-long", "found", foundMinutes, "most", limitMinutes)
 	}
 
 	seconds := cmp.Or(c.Seconds, turnSeconds(at.AsTime().Sub(floor.Since)))
@@ -123,7 +124,7 @@ func (s *State) textAfterTurn(c *commandv1.ReturnFloor, roll decision.Roll) (pro
 	if c.Text == nil || c.Mistaken {
 		return nil, nil
 	}
-	if err := s.checkDiscussed(); err != nil {
+	if err := s.requireDiscussable(); err != nil {
 		return nil, err
 	}
 	return s.turnContribution(c, 0, roll)

@@ -93,7 +93,8 @@ type Attachment struct {
 func (s *State) Clone() *State {
 	c := *s
 	c.Wordings, c.Attachments = slices.Clone(s.Wordings), slices.Clone(s.Attachments)
-	c.Contributions, c.SaidSeq, c.Sources = slices.Clone(s.Contributions), maps.Clone(s.SaidSeq), slices.Clone(s.Sources)
+	c.Contributions, c.Sources = slices.Clone(s.Contributions), slices.Clone(s.Sources)
+	c.SaidSeq = maps.Clone(s.SaidSeq)
 
 	c.floors = slices.Clone(s.floors)
 	for i := range c.floors {
@@ -278,7 +279,7 @@ func Evolve(s *State, f decider.Fact) {
 		link := e.AttachmentLinked
 		s.lastAttachment = link.Number
 		title, url := f.Words("title", link.Title), f.Words("url", link.Url)
-		s.Attachments = append(s.Attachments, Attachment{link.Number, title, url, link.By})
+		s.Attachments = append(s.Attachments, Attachment{Number: link.Number, Title: title, URL: url, By: link.By})
 	case *eventv1.Event_SourceLinked:
 		s.Sources = append(s.Sources, e.SourceLinked)
 	case *eventv1.Event_SourcesStated:

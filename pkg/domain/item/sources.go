@@ -12,7 +12,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// linkSource changes nothing if the item has the source already.
+// linkSource links a source to the item, unless it is already linked.
 func (s *State) linkSource(c *commandv1.LinkSource) (proto.Message, error) {
 	link := &eventv1.SourceLinked{Questionnaire: c.Questionnaire, Session: c.Session}
 	if slices.ContainsFunc(s.Sources, func(other *eventv1.SourceLinked) bool { return proto.Equal(other, link) }) {
@@ -51,7 +51,7 @@ func (s *State) StatedSources(session string) (sources []questionnaire.Stated) {
 		switch {
 		case i < 0:
 			sources = append(sources, stated)
-		case stated.In == session || sources[i].In != session && !stated.At.Before(sources[i].At):
+		case stated.In == session, sources[i].In != session && !stated.At.Before(sources[i].At):
 			sources[i] = stated
 		}
 	}

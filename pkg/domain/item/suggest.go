@@ -47,13 +47,13 @@ func Suggest(hands []string, spoken Spoken) (participant string, because Because
 	}
 
 	perspectiveTime := func(p string) Heard { return spoken.Heard[spoken.Perspective[p]] }
-	candidates := least(hands, func(a, b string) bool { return perspectiveTime(a).less(perspectiveTime(b)) })
+	candidates := minimalHands(hands, func(a, b string) bool { return perspectiveTime(a).less(perspectiveTime(b)) })
 	because = FirstToAsk
 	if len(candidates) < len(hands) {
 		because = PerspectiveHeardLess
 	}
 
-	quietest := least(candidates, func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] })
+	quietest := minimalHands(candidates, func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] })
 	if because == FirstToAsk && len(quietest) < len(candidates) {
 		because = PersonHeardLess
 	}
@@ -66,8 +66,8 @@ func (h Heard) less(other Heard) bool {
 	return h.Seconds*uint64(max(other.People, 1)) < other.Seconds*uint64(max(h.People, 1))
 }
 
-// least returns the minimal elements of hands, in their order.
-func least(hands []string, less func(a, b string) bool) []string {
+// minimalHands returns the minimal elements of hands, in their order.
+func minimalHands(hands []string, less func(a, b string) bool) []string {
 	var minimal []string
 	for _, hand := range hands {
 		if !slices.ContainsFunc(hands, func(other string) bool { return less(other, hand) }) {

@@ -27,7 +27,8 @@ func (s *State) wordContribution(c *commandv1.WordContribution, roll decision.Ro
 		return nil, err
 	}
 
-	kind, text := cmp.Or(c.Kind, contribution.Kind), c.Text.GetSealed()
+	kind := cmp.Or(c.Kind, contribution.Kind)
+	text := c.Text.GetSealed()
 	amended := slices.ContainsFunc(s.In(c.Session), func(other Contribution) bool { return other.Amends == c.Number })
 	byTypist := c.EnteredBy != "" && c.EnteredBy != contribution.By
 	typedByOther := contribution.Text != nil && contribution.EnteredBy != c.EnteredBy
@@ -68,8 +69,8 @@ func (s *State) hideContribution(c *commandv1.HideContribution) (proto.Message, 
 	switch {
 	case i < 0:
 		return nil, decider.Refuse("item/no-such-contribution", "number", strconv.Itoa(int(c.Number)))
-	case s.Contributions[i].Hidden != c.Show:
-		return nil, nil // no change
+	case s.Contributions[i].Hidden == !c.Show:
+		return nil, nil // already in the requested state
 	case s.Contributions[i].Text == nil:
 		return nil, decider.Refuse("item/no-words-to-hide", "number", strconv.Itoa(int(c.Number)))
 	case !c.Show && c.Reason.GetSealed() == nil:
@@ -113,7 +114,7 @@ func (s *State) contributionBy(session string, number uint32, by string) (*Contr
 }
 
 // checkReplaceable refuses a correction of all contributions of a session if it would change another person's text. An
-// import cannot change what participants wrote themselves, and a facilitator only what they typed themselves.
+// import cannot change texts that participants wrote themselves. A person can change only texts they spoke or typed.
 func (s *State) checkReplaceable(session string, actor *eventv1.Actor) error {
 	for _, c := range s.In(session) {
 		replaceable := !c.OwnHand
@@ -141,8 +142,8 @@ func recordedBySpeaker(f decider.Fact, by string) bool {
 	return false
 }
 
-// existing returns the existing contribution with the same number and speaker, or nil.
-func (s *State) existing(c *eventv1.ContributionRecorded) *Contribution {
+// findExisting returns the existing contribution with the same number and speaker, or nil.
+func (s *State) findExisting(c *eventv1.ContributionRecorded) *Contribution {
 	if i := s.contributionIndex(c.Session, c.Number); i >= 0 && s.Contributions[i].By == c.By {
 		return &s.Contributions[i]
 	}
@@ -155,8 +156,11 @@ func (c Contribution) withHistoryOf(previous *Contribution) Contribution {
 		return c
 	}
 	c.Corrections, c.CorrectedAt = previous.Corrections, previous.CorrectedAt
-	c.Withdrawn, c.Forgotten = previous.Withdrawn && c.Text == nil, previous.Forgotten && c.Text == nil
-	c.Hidden, c.Words.Hidden, c.Reason = previous.Hidden && c.Text != nil, previous.Hidden, previous.Reason
+	hasText := c.Text != nil
+	c.Withdrawn = previous.Withdrawn && !hasText
+	c.Forgotten = previous.Forgotten && !hasText
+	c.Hidden = previous.Hidden && hasText
+	c.Words.Hidden, c.Reason = previous.Hidden, previous.Reason
 	return c
 }
 

@@ -86,7 +86,7 @@ type Endorsement struct {
 	At time.Time
 }
 
-// Group is what a joint document needs to know about its initiative.
+// Group describes the members, items and decisions of the initiative that a joint document belongs to.
 type Group struct {
 	// Takes reports whether a pseudonym belongs to a participant, and Organisation whether it belongs to an organisation.
 	Takes, Organisation func(participant string) bool
@@ -116,7 +116,7 @@ func (s *State) passage(number uint32) *Passage {
 	return &s.Passages[i]
 }
 
-// Text returns the text with a number that an event contains.
+// Text returns the text with a number, counted from 1. The number must come from an event.
 func (s *State) Text(number uint32) Text { return s.Texts[number-1] }
 
 // Decide returns the events that a command causes, or refuses the command.
@@ -160,7 +160,7 @@ func decide(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, err
 	case *commandv1.Command_RemovePassage:
 		return s.remove(c.RemovePassage, group)
 	case *commandv1.Command_TablePassage:
-		return s.table(c.TablePassage, group)
+		return s.putOnAgenda(c.TablePassage, group)
 	case *commandv1.Command_PublishVersion:
 		return s.publish(c.PublishVersion, group)
 	case *commandv1.Command_StateEndorsement:
@@ -170,7 +170,7 @@ func decide(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, err
 	return nil, decider.Refuse("jointdocument/not-its-command")
 }
 
-// write accepts every text, also one whose author had not read the last one: both then remain.
+// write adds a text to a passage. If its author had not seen the latest text, both texts remain.
 func (s *State) write(c *commandv1.WritePassage, group Group) ([]proto.Message, error) {
 	p := s.passage(c.Passage)
 	isForeign := func(text uint32) bool { return !s.hasText(c.Passage, text) }
@@ -219,7 +219,7 @@ func (s *State) remove(c *commandv1.RemovePassage, group Group) ([]proto.Message
 	return []proto.Message{&eventv1.PassageRemoved{Passage: c.Passage, Texts: c.Texts, By: c.By}}, nil
 }
 
-func (s *State) table(c *commandv1.TablePassage, group Group) ([]proto.Message, error) {
+func (s *State) putOnAgenda(c *commandv1.TablePassage, group Group) ([]proto.Message, error) {
 	p := s.passage(c.Passage)
 	switch {
 	case !group.Takes(c.By):
@@ -255,7 +255,8 @@ func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Messa
 		})
 	}
 
-	switch last := len(s.Versions) - 1; {
+	last := len(s.Versions) - 1
+	switch {
 	case len(version.Passages) == 0:
 		return nil, decider.Refuse("jointdocument/empty")
 	case last >= 0 && slices.EqualFunc(version.Passages, s.Versions[last].Passages, samePassage):
@@ -302,7 +303,7 @@ func (s *State) endorse(c *commandv1.StateEndorsement, group Group) ([]proto.Mes
 	}
 
 	previous := s.Versions[c.Version-1].Endorsement(c.Organisation)
-	if previous == c.Endorsement || withdraws && previous == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED {
+	if previous == c.Endorsement || (withdraws && previous == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED) {
 		return nil, nil
 	}
 
@@ -405,7 +406,7 @@ func (s *State) Compare(earlier, later []uint32) (changes []Change) {
 	removedPassages := maps.Clone(before)
 	for _, text := range later {
 		passage := s.Text(text).Passage
-		changes = append(changes, Change{passage, before[passage], text})
+		changes = append(changes, Change{Passage: passage, Before: before[passage], After: text})
 		delete(removedPassages, passage)
 	}
 
@@ -413,7 +414,7 @@ func (s *State) Compare(earlier, later []uint32) (changes []Change) {
 	for _, text := range earlier {
 		passage := s.Text(text).Passage
 		if _, removed := removedPassages[passage]; removed {
-			changes = slices.Insert(changes, position, Change{passage, text, 0})
+			changes = slices.Insert(changes, position, Change{Passage: passage, Before: text})
 			position++
 			continue
 		}

@@ -9,7 +9,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// StatusOf returns what became of a passage with this decision; nil means that there was none.
+// StatusOf returns the status that a decision gives a passage. d is nil if there was no decision.
 func StatusOf(d *decision.State) eventv1.PassageStatus {
 	if d == nil || d.Disputed {
 		return eventv1.PassageStatus_PASSAGE_STATUS_OPEN
@@ -31,8 +31,8 @@ func StatusOf(d *decision.State) eventv1.PassageStatus {
 	return eventv1.PassageStatus_PASSAGE_STATUS_OPEN
 }
 
-// allInFavour reports whether there were votes, all in favour. Of a secret vote this is not said, because it would
-// reveal how each person voted. A consensus that the minutes only claim has no votes.
+// allInFavour reports whether there were votes, all in favour. It returns false for a secret vote, because unanimity
+// would reveal how each person voted. A consensus that the minutes only claim has no votes.
 func allInFavour(d *decision.State) bool {
 	secret := d.Charter.GetSecret() || d.Box != nil
 	return !secret && d.Tally.GetFor() > 0 && d.Tally.GetAgainst() == 0 && d.Tally.GetAbstain() == 0
@@ -76,13 +76,14 @@ func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (id s
 		return ""
 	}
 
-	text, items := s.Text(p.Texts[0]), s.Items(p)
+	text := s.Text(p.Texts[0])
+	items := s.Items(p)
 	var lastSeq uint64
 	for key, d := range decisions {
 		startSeq := voteStartSeq(d)
 		// An old text has the decision from its source, whenever that was entered.
 		isAboutText := startSeq > text.Seq || d.Item == text.Item
-		isLatest := startSeq > lastSeq || startSeq == lastSeq && key > id
+		isLatest := startSeq > lastSeq || (startSeq == lastSeq && key > id)
 		if hasEnded(d) && isAboutText && slices.Contains(items, d.Item) && isLatest {
 			id, lastSeq = key, startSeq
 		}
@@ -94,7 +95,8 @@ func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (id s
 // Disputed reports whether a participant objects to a passage of the draft and the group has not decided on it yet. One
 // decision settles every objection to the same text.
 func (s *State) Disputed(p Passage, decisions map[string]*decision.State, withdrawn func(item string) bool) bool {
-	items, writtenSeq := s.Items(p), uint64(0)
+	items := s.Items(p)
+	var writtenSeq uint64
 	for _, text := range p.Texts {
 		writtenSeq = max(writtenSeq, s.Text(text).Seq)
 	}
@@ -136,8 +138,9 @@ func (s *State) VotedOn(d *decision.State) (texts []uint32) {
 
 // hasEnded reports whether the group decided, or deferred the question.
 func hasEnded(d *decision.State) bool {
-	return d.Phase == decision.Closed || d.Phase != decision.Struck && d.Phase != decision.Cancelled &&
-		slices.ContainsFunc(d.Acts, func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
+	isDeferral := func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED }
+	isVoid := d.Phase == decision.Struck || d.Phase == decision.Cancelled
+	return d.Phase == decision.Closed || (!isVoid && slices.ContainsFunc(d.Acts, isDeferral))
 }
 
 // voteStartSeq returns the commit that opened the vote. After a correction it returns the one that posed the

@@ -79,19 +79,20 @@ type approvalCount struct {
 	spare                      big.Int
 }
 
-// optionMarks has what one option can get from the voters who mark freely.
+// optionMarks counts the ways in which one option can get each weight from the voters who mark freely.
 type optionMarks struct {
-	free          int          // number of these voters
-	currentSide   weightCounts // within the current side
-	without, with weightCounts // of all earlier sides that consent: without and with the side in question
-	none          weightCounts // of the ballots without a mark, by weight, with their signs
+	freeVoters            int          // number of these voters
+	currentSide           weightCounts // within the current side
+	withoutSide, withSide weightCounts // of all earlier sides that consent: without and with the side in question
+	unmarked              weightCounts // of the ballots without a mark, by weight, with their signs
 }
 
 // settledByApproval counts the profiles, or returns nil if that takes too many steps.
 func (e *electorate) settledByApproval() *big.Int {
-	steps, largest := e.weight+e.sideWeight, e.rule.Options
-	for _, k := range e.kinds {
-		largest = max(largest, k.players)
+	steps := e.weight + e.sideWeight
+	largestBinomial := e.rule.Options
+	for _, k := range e.classes {
+		largestBinomial = max(largestBinomial, k.players)
 		steps *= int64(k.players) + 1
 		if steps > maxExactEffort {
 			return nil
@@ -100,98 +101,103 @@ func (e *electorate) settledByApproval() *big.Int {
 
 	e.steps = int(steps) * approvalStepCost
 
-	a := &approvalCount{electorate: e, choose: binomials(largest)}
+	a := &approvalCount{electorate: e, choose: binomials(largestBinomial)}
 	noVoters := func() weightCounts { return weightCounts{*big.NewInt(1)} }
-	a.countFrom(0, 0, optionMarks{0, noVoters(), noVoters(), noVoters(), noVoters()}, big.NewInt(1))
+	marks := optionMarks{currentSide: noVoters(), withoutSide: noVoters(), withSide: noVoters(), unmarked: noVoters()}
+	a.countFrom(0, 0, marks, big.NewInt(1))
 
 	return &a.sum
 }
 
-// countFrom continues with the kinds from i on. The first of them may belong to a later side.
+// countFrom counts the profiles of the player classes from index i on. The first of them may belong to a later side.
 func (a *approvalCount) countFrom(i, side int, marks optionMarks, ways *big.Int) {
-	for ; side < len(a.sideConsentWeights) && (i == len(a.kinds) || a.kinds[i].side > side); side++ {
-		marks.without = marks.without.combine(marks.currentSide.consenting(0, a.consentWeights[side]))
-		marks.with = marks.with.combine(marks.currentSide.consenting(a.sideConsentWeights[side], a.consentWeights[side]))
+	// Complete each consenting side that has no more classes.
+	for ; side < len(a.sideConsentWeights) && (i == len(a.classes) || a.classes[i].side > side); side++ {
+		total := a.consentWeights[side]
+		marks.withoutSide = marks.withoutSide.combine(marks.currentSide.consenting(0, total))
+		marks.withSide = marks.withSide.combine(marks.currentSide.consenting(a.sideConsentWeights[side], total))
 		marks.currentSide = weightCounts{*big.NewInt(1)}
 	}
 
-	if i == len(a.kinds) {
+	if i == len(a.classes) {
 		a.addSelection(marks, ways)
 		return
 	}
 
-	kind := a.kinds[i]
-	none := marks.none.withVoters(kind.weight, -1, kind.players)
-	consents := side < len(a.sideConsentWeights)
+	class := a.classes[i]
+	unmarkedCounts := marks.unmarked.withVoters(class.weight, -1, class.players)
+	mustConsent := side < len(a.sideConsentWeights)
 
-	var currentSide, without, with []weightCounts
-	if consents {
-		currentSide = marks.currentSide.withVoters(kind.weight, 1, kind.players)
+	var currentSide, withoutSide, withSide []weightCounts
+	if mustConsent {
+		currentSide = marks.currentSide.withVoters(class.weight, 1, class.players)
 	} else {
-		without = marks.without.withVoters(kind.weight, 1, kind.players)
-		with = without
+		withoutSide = marks.withoutSide.withVoters(class.weight, 1, class.players)
+		withSide = withoutSide
 		if len(a.sideConsentWeights) > 0 {
-			with = marks.with.withVoters(kind.weight, 1, kind.players)
+			withSide = marks.withSide.withVoters(class.weight, 1, class.players)
 		}
 	}
 
-	for free := 0; free <= kind.players; free++ {
+	for free := 0; free <= class.players; free++ {
 		next := marks
-		next.free += free
-		next.none = none[kind.players-free]
-		if consents {
+		next.freeVoters += free
+		next.unmarked = unmarkedCounts[class.players-free]
+		if mustConsent {
 			next.currentSide = currentSide[free]
 		} else {
-			next.without, next.with = without[free], with[free]
+			next.withoutSide, next.withSide = withoutSide[free], withSide[free]
 		}
-		a.countFrom(i+1, side, next, new(big.Int).Mul(ways, a.choose[kind.players][free]))
+		a.countFrom(i+1, side, next, new(big.Int).Mul(ways, a.choose[class.players][free]))
 	}
 }
 
-// addSelection counts what the options can get, for one selection of ballots that certainly have no mark.
+// addSelection adds the settled profiles to a.sum, for one selection of ballots that certainly have no mark.
 func (a *approvalCount) addSelection(marks optionMarks, ways *big.Int) {
 	options, places := a.rule.Options, a.rule.places()
 	sideWeight, required := int(a.sideWeight), int(a.requiredSupport)
-	profiles := new(big.Int).Lsh(big.NewInt(1), uint(marks.free))
-	top := len(marks.with) + sideWeight // no option gets as much
+	profiles := new(big.Int).Lsh(big.NewInt(1), uint(marks.freeVoters))
+	weightLimit := len(marks.withSide) + sideWeight // no option gets as much
 
 	// passes[t]: an option gets t or more, and consent, without the votes of the side in question. fails[t]: even
 	// with them it gets less than t, or no consent.
-	a.passes, a.fails = marks.without.tailCounts(a.passes, 0, top), marks.with.tailCounts(a.fails, sideWeight, top)
+	a.passes = marks.withoutSide.tailCounts(a.passes, 0, weightLimit)
+	a.fails = marks.withSide.tailCounts(a.fails, sideWeight, weightLimit)
 	for t := range a.fails {
 		a.fails[t].Sub(profiles, &a.fails[t])
 	}
 
 	a.othersCache = a.othersCache[:0]
 	var noneAtMost, noneAbove big.Int // ways in which none of these has at most the current weight, and more
-	for i := range marks.none {
-		noneAbove.Add(&noneAbove, &marks.none[i])
+	for i := range marks.unmarked {
+		noneAbove.Add(&noneAbove, &marks.unmarked[i])
 	}
 
 	sum, term, next := &a.scratch[0], &a.scratch[1], &a.scratch[2]
 	sum.SetInt64(0)
 
-	for none := 0; max(none+1, required) < top; none++ {
-		if none < len(marks.none) {
-			noneAtMost.Add(&noneAtMost, &marks.none[none])
-			noneAbove.Sub(&noneAbove, &marks.none[none])
+	for noneWeight := 0; max(noneWeight+1, required) < weightLimit; noneWeight++ {
+		if noneWeight < len(marks.unmarked) {
+			noneAtMost.Add(&noneAtMost, &marks.unmarked[noneWeight])
+			noneAbove.Sub(&noneAbove, &marks.unmarked[noneWeight])
 		}
 
 		// As many options as there are places lead, and the last of them has t. None of these and all other options
 		// are too far behind to reach it.
-		t := none + sideWeight + 1
-		if t < top && t >= required && a.passes[t].Cmp(&a.passes[t+1]) != 0 {
+		t := noneWeight + sideWeight + 1
+		if t < weightLimit && t >= required && a.passes[t].Cmp(&a.passes[t+1]) != 0 {
 			term.Sub(a.power(term, &a.passes[t], places), a.power(next, &a.passes[t+1], places))
 			a.multiply(term, a.othersBelow(t), a.choose[options][places], &noneAtMost)
 			sum.Add(sum, term)
 		}
 
 		// Fewer options lead none of these by enough, and the others would not pass even with the side's support.
-		if none >= len(marks.none) || marks.none[none].Sign() == 0 {
+		if noneWeight >= len(marks.unmarked) || marks.unmarked[noneWeight].Sign() == 0 {
 			continue
 		}
 
-		leading, behind := min(top, max(none+sideWeight+1, required)), max(none+1, required)
+		leading := min(weightLimit, max(noneWeight+sideWeight+1, required))
+		behind := max(noneWeight+1, required)
 		term.SetInt64(0)
 
 		for lead := places - 1; lead >= 0; lead-- { // by Horner's rule
@@ -201,12 +207,12 @@ func (a *approvalCount) addSelection(marks optionMarks, ways *big.Int) {
 			term.Add(term, next)
 		}
 
-		a.multiply(term, &a.fails[behind], a.othersBelow(behind), &marks.none[none])
+		a.multiply(term, &a.fails[behind], a.othersBelow(behind), &marks.unmarked[noneWeight])
 		sum.Add(sum, term)
 	}
 
 	// If none of these has more than any option can get, nothing passes.
-	sum.Add(sum, noneAbove.Lsh(&noneAbove, uint(marks.free*options)))
+	sum.Add(sum, noneAbove.Lsh(&noneAbove, uint(marks.freeVoters*options)))
 	a.multiply(sum, ways)
 	a.sum.Add(&a.sum, sum)
 }
@@ -245,16 +251,16 @@ func (a *approvalCount) power(dst, x *big.Int, n int) *big.Int {
 	return dst
 }
 
-// tailCounts returns, for each t up to top, the ways in which a weight plus added reaches t. It reuses dst.
-func (s weightCounts) tailCounts(dst weightCounts, added, top int) weightCounts {
-	if cap(dst) <= top {
-		dst = make(weightCounts, top+1)
+// tailCounts returns, for each t up to weightLimit, the ways in which a weight plus added reaches t. It reuses dst.
+func (s weightCounts) tailCounts(dst weightCounts, added, weightLimit int) weightCounts {
+	if cap(dst) <= weightLimit {
+		dst = make(weightCounts, weightLimit+1)
 	}
 
-	dst = dst[:top+1]
-	dst[top].SetInt64(0)
+	dst = dst[:weightLimit+1]
+	dst[weightLimit].SetInt64(0)
 
-	for t := top - 1; t >= 0; t-- {
+	for t := weightLimit - 1; t >= 0; t-- {
 		dst[t].Set(&dst[t+1])
 		if i := t - added; i >= 0 && i < len(s) {
 			dst[t].Add(&dst[t], &s[i])

@@ -11,11 +11,11 @@ import (
 
 // settledByOne counts the profiles if all others have the same weight.
 func (e *electorate) settledByOne() *big.Int {
-	// n voters choose among the options.
-	n, options, places := e.players, e.rule.Options, e.rule.places()
+	n := e.players // the voters who choose among the options
+	options, places := e.rule.Options, e.rule.places()
 	voteWeight := int64(1)
 	if n > 0 {
-		voteWeight = e.kinds[0].weight
+		voteWeight = e.classes[0].weight
 	}
 
 	ways := &assignments{
@@ -34,31 +34,33 @@ func (e *electorate) settledByOne() *big.Int {
 	// As many options as there are places lead. The last of them has t votes. All other options, and none of these,
 	// have too few to reach it.
 	for t := 1; t <= n/places; t++ {
-		behind := votesThatFit(int64(t)*voteWeight-e.sideWeight-1, voteWeight)
-		if behind < 0 || int64(t)*voteWeight < e.requiredSupport {
+		maxTrailingVotes := votesThatFit(int64(t)*voteWeight-e.sideWeight-1, voteWeight)
+		if maxTrailingVotes < 0 || int64(t)*voteWeight < e.requiredSupport {
 			continue
 		}
 		for k := places * t; k <= n; k++ {
-			lead := new(big.Int).Sub(ways.atLeast(k, places, t), ways.atLeast(k, places, t+1))
-			addProduct(ways.choose[options][places], ways.choose[n][k], lead, ways.atMost(n-k, options-places+1, behind))
+			leaderWays := new(big.Int).Sub(ways.atLeast(k, places, t), ways.atLeast(k, places, t+1))
+			addProduct(ways.choose[options][places], ways.choose[n][k], leaderWays,
+				ways.atMost(n-k, options-places+1, maxTrailingVotes))
 		}
 	}
 
 	// Fewer options lead none of these by enough, and the others would not pass even with the side's votes.
-	for none := 0; none <= n; none++ {
-		behind := votesThatFit(max(int64(none)*voteWeight, e.requiredSupport-1)-e.sideWeight, voteWeight)
-		if behind < 0 {
+	for noneVotes := 0; noneVotes <= n; noneVotes++ {
+		maxTrailingVotes := votesThatFit(max(int64(noneVotes)*voteWeight, e.requiredSupport-1)-e.sideWeight, voteWeight)
+		if maxTrailingVotes < 0 {
 			continue
 		}
 
-		leading := int(max(int64(none)*voteWeight+e.sideWeight+1, e.requiredSupport)+voteWeight-1) / int(voteWeight)
-		for lead := 0; lead < places && lead*leading <= n-none; lead++ {
-			for k := lead * leading; k <= n-none; k++ {
-				if lead == 0 && k > 0 {
+		minLeadingWeight := max(int64(noneVotes)*voteWeight+e.sideWeight+1, e.requiredSupport)
+		minLeadingVotes := int(minLeadingWeight+voteWeight-1) / int(voteWeight) // rounded up
+		for leaders := 0; leaders < places && leaders*minLeadingVotes <= n-noneVotes; leaders++ {
+			for k := leaders * minLeadingVotes; k <= n-noneVotes; k++ {
+				if leaders == 0 && k > 0 {
 					break
 				}
-				addProduct(ways.choose[options][lead], ways.choose[n][none], ways.choose[n-none][k],
-					ways.atLeast(k, lead, leading), ways.atMost(n-none-k, options-lead, behind))
+				addProduct(ways.choose[options][leaders], ways.choose[n][noneVotes], ways.choose[n-noneVotes][k],
+					ways.atLeast(k, leaders, minLeadingVotes), ways.atMost(n-noneVotes-k, options-leaders, maxTrailingVotes))
 			}
 		}
 	}
@@ -139,11 +141,11 @@ type scoreState struct {
 // settledByOneWeighted counts the profiles if the others have different weights, or returns nil after too many steps.
 // It adds one vote after the other, and counts scores together that differ only in the order of the options.
 func (e *electorate) settledByOneWeighted() *big.Int {
-	states := map[string]scoreState{"": {make([]int64, e.rule.Options+1), big.NewInt(1)}}
+	states := map[string]scoreState{"": {scores: make([]int64, e.rule.Options+1), ways: big.NewInt(1)}}
 	steps := 0
 	defer func() { e.steps = steps * oneStepCost }()
 
-	for _, k := range slices.Backward(e.kinds) { // heavy votes first, while there are few different scores
+	for _, k := range slices.Backward(e.classes) { // heavy votes first, while there are few different scores
 		for range k.players {
 			next := map[string]scoreState{}
 			for _, s := range states {
@@ -170,16 +172,16 @@ func (e *electorate) settledByOneWeighted() *big.Int {
 
 // addVote adds a vote to each option in turn, and to none of these.
 func (s scoreState) addVote(weight int64, next map[string]scoreState) {
-	last := len(s.scores) - 1
-	for i := 0; i <= last; {
-		alike := 1 // options with equal scores are counted once
-		for i+alike < last && s.scores[i+alike] == s.scores[i] {
-			alike++
+	noneIndex := len(s.scores) - 1
+	for i := 0; i <= noneIndex; {
+		equalOptions := 1 // options with equal scores are counted once
+		for i+equalOptions < noneIndex && s.scores[i+equalOptions] == s.scores[i] {
+			equalOptions++
 		}
 
 		scores := slices.Clone(s.scores)
 		scores[i] += weight
-		for k := i; i < last && k > 0 && scores[k] > scores[k-1]; k-- {
+		for k := i; i < noneIndex && k > 0 && scores[k] > scores[k-1]; k-- { // keep the options sorted
 			scores[k], scores[k-1] = scores[k-1], scores[k]
 		}
 
@@ -188,13 +190,13 @@ func (s scoreState) addVote(weight int64, next map[string]scoreState) {
 			key = binary.AppendVarint(key, n)
 		}
 
-		ways := new(big.Int).Mul(s.ways, big.NewInt(int64(alike)))
+		ways := new(big.Int).Mul(s.ways, big.NewInt(int64(equalOptions)))
 		if state, ok := next[string(key)]; ok {
 			state.ways.Add(state.ways, ways)
 		} else {
 			next[string(key)] = scoreState{scores, ways}
 		}
 
-		i += alike
+		i += equalOptions
 	}
 }

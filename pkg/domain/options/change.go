@@ -11,9 +11,9 @@ import (
 // This file checks whether some voters could change the result: at all (Powerless), or in a vote that was held
 // (Pivotal). It also counts what they would have chosen on their own (Alone).
 
-// decisiveBallots returns the ballots that some voters could all cast and that can change most: for each option the
-// ballot that favours it most, and none of these. In a ranked vote that is the option before all others, which are
-// level, and also the same with one of the present winners last. For ranked votes another order might change more.
+// decisiveBallots returns the ballots with the greatest effect on the result: for each option the ballot that favours
+// it most, and the empty ballot. In a ranked vote, the option comes first and all others share the second rank; further
+// ballots also put one of the winners last. For ranked votes, another order might have a greater effect.
 func (r Rule) decisiveBallots(winners []int) (ballots [][]int) {
 	for i := range r.Options {
 		if r.Method != Ranked {
@@ -28,9 +28,9 @@ func (r Rule) decisiveBallots(winners []int) (ballots [][]int) {
 		ballots = append(ballots, marks)
 		for _, w := range winners {
 			if w != i {
-				last := slices.Clone(marks)
-				last[w] = 3
-				ballots = append(ballots, last)
+				winnerLast := slices.Clone(marks)
+				winnerLast[w] = 3
+				ballots = append(ballots, winnerLast)
 			}
 		}
 	}
@@ -56,7 +56,7 @@ func Pivotal(r Rule, ballots []Ballot, inSide func(i int) bool) bool {
 	return false
 }
 
-// Alone returns what a side's own ballots would have chosen by the same method.
+// Alone counts only the ballots of one side, by the same method.
 func Alone(r Rule, ballots []Ballot, side string) *Result {
 	var own []Ballot
 	for _, b := range ballots {
@@ -96,7 +96,7 @@ func PowerlessAmong(r Rule, side []Voter, others [][]Voter) (bool, error) {
 		}
 	}
 
-	supportsSeveral := r.Options > 1 && (r.Method == Approval || r.Method == Ranked || r.Method == Dots && r.Dots > 1)
+	supportsSeveral := r.Options > 1 && (r.Method == Approval || r.Method == Ranked || (r.Method == Dots && r.Dots > 1))
 	switch {
 	case sideWeight <= 0:
 		return true, nil
@@ -104,7 +104,7 @@ func PowerlessAmong(r Rule, side []Voter, others [][]Voter) (bool, error) {
 		return false, nil
 	// A tie decides nothing here: there is a place for each option.
 	case (supportsSeveral || r.Method == Approval) && r.places() == r.Options && r.hasRequirements():
-		share, _ := r.exact(side, others)
+		share, _ := r.exactShare(side, others)
 		if share == nil {
 			return false, decider.Refuse("options/too-large")
 		}
@@ -158,32 +158,35 @@ type splitSearch struct {
 
 // canDecide reports whether the weights from the i-th on can be distributed so that the side decides. The scores are
 // sorted, because all options are equivalent.
-func (s *splitSearch) canDecide(i int, scores []int64, none int64) bool {
-	first, second := scores[0], int64(0)
+func (s *splitSearch) canDecide(i int, scores []int64, noneScore int64) bool {
+	firstScore, secondScore := scores[0], int64(0)
 	if len(scores) > 1 {
-		second = scores[1]
+		secondScore = scores[1]
 	}
 
 	// With one place and no required support, only the distance between the first two matters.
 	leadDecides := s.rule.places() == 1 && s.rule.MinSupport.Of == 0
 	if i == len(s.weights) && !leadDecides {
-		return !resultIsFixed(scores, none, s.sideWeight, s.requiredSupport, s.rule.places())
+		return !resultIsFixed(scores, noneScore, s.sideWeight, s.requiredSupport, s.rule.places())
 	}
 
 	if i == len(s.weights) {
 		// On the second option, or on none of these, the side ends the lead of the first. On the first, it wins over
 		// none of these.
-		return first+s.sideWeight > none && first-max(second, none) <= s.sideWeight
+		return firstScore+s.sideWeight > noneScore && firstScore-max(secondScore, noneScore) <= s.sideWeight
 	}
 
 	// The remaining weights cannot come close enough.
-	tooFar := first-max(second, none)-s.remaining[i] > s.sideWeight || none-first-s.remaining[i] >= s.sideWeight
-	if leadDecides && tooFar {
+	leadTooLarge := firstScore-max(secondScore, noneScore)-s.remaining[i] > s.sideWeight
+	noneTooFarAhead := noneScore-firstScore-s.remaining[i] >= s.sideWeight
+	if leadDecides && (leadTooLarge || noneTooFarAhead) {
 		return false
 	}
 
 	key := make([]byte, 0, 8*(len(scores)+2))
-	for _, n := range append([]int64{int64(i), none}, scores...) {
+	key = binary.LittleEndian.AppendUint64(key, uint64(i))
+	key = binary.LittleEndian.AppendUint64(key, uint64(noneScore))
+	for _, n := range scores {
 		key = binary.LittleEndian.AppendUint64(key, uint64(n))
 	}
 
@@ -199,10 +202,10 @@ func (s *splitSearch) canDecide(i int, scores []int64, none int64) bool {
 		next := slices.Clone(scores)
 		next[k] += s.weights[i]
 		slices.SortFunc(next, func(a, b int64) int { return cmp.Compare(b, a) })
-		if s.canDecide(i+1, next, none) {
+		if s.canDecide(i+1, next, noneScore) {
 			return true
 		}
 	}
 
-	return s.canDecide(i+1, scores, none+s.weights[i])
+	return s.canDecide(i+1, scores, noneScore+s.weights[i])
 }

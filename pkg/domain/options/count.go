@@ -7,7 +7,7 @@ import (
 
 // This file counts methods whose marks can be added up: votes, approvals, dots.
 
-// noneWeight is what a ballot for none of these adds to its score: as much as one ballot can give to one option.
+// noneWeight returns the points of an empty ballot for "none of these": the most that one option can get from a ballot.
 func (r Rule) noneWeight() int64 { return int64(r.maxMark()) }
 
 func (r Rule) countScores(ballots []Ballot, result *Result) {
@@ -30,7 +30,7 @@ func (r Rule) countScores(ballots []Ballot, result *Result) {
 
 	var eligible []int
 	for i, score := range result.Scores {
-		if score > result.NoneScore && r.supported(support[i], result.Cast) && r.consented(ballots, i) {
+		if score > result.NoneScore && r.hasMinSupport(support[i], result.Cast) && r.hasConsent(ballots, i) {
 			eligible = append(eligible, i)
 		}
 	}
@@ -57,9 +57,9 @@ func (r Rule) countScores(ballots []Ballot, result *Result) {
 	slices.Sort(result.Tied)
 }
 
-// consented reports whether each side whose consent is required approves of an option with at least half of its
+// hasConsent reports whether each side whose consent is required approves of an option with at least half of its
 // ballots. A side without ballots blocks nothing.
-func (r Rule) consented(ballots []Ballot, option int) bool {
+func (r Rule) hasConsent(ballots []Ballot, option int) bool {
 	for _, side := range r.Consent {
 		approving, total := int64(0), int64(0)
 		for _, b := range ballots {

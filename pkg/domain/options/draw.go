@@ -55,7 +55,8 @@ func (r Rule) drawDots(marks []int, random func() uint64) {
 		target := randomFraction(random) * ways[remaining][dots]
 		for m := 0; m <= min(r.DotsOnOne, dots); m++ {
 			marks[i] = m
-			if target -= ways[remaining-1][dots-m]; target < 0 {
+			target -= ways[remaining-1][dots-m]
+			if target < 0 {
 				break
 			}
 		}
@@ -92,7 +93,8 @@ func (r Rule) drawOrder(b *Ballot, random func() uint64) {
 		target := randomFraction(random) * orders[len(remaining)]
 		shared := 1 // number of options at this place
 		for ; shared < len(remaining); shared++ {
-			if target -= choose(len(remaining), shared) * orders[len(remaining)-shared]; target < 0 {
+			target -= choose(len(remaining), shared) * orders[len(remaining)-shared]
+			if target < 0 {
 				break
 			}
 		}

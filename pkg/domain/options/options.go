@@ -29,7 +29,7 @@ const (
 	Ranked                     // the options in order
 )
 
-// Most and Fewest limit the number of options of a decision. A phone shows twenty lines on three screens.
+// Most and Fewest limit the number of options of a decision. Twenty options fill three screens of a phone.
 const (
 	Most   = 20
 	Fewest = 2
@@ -181,7 +181,7 @@ func (r Rule) Check(b Ballot) error {
 		return decider.Refuse("options/ballot-one")
 	case r.Method == Dots && sum > r.Dots:
 		return decider.Refuse("options/ballot-dots", "dots", itoa(r.Dots), "found", itoa(sum))
-	case b.None < 0 || b.None > r.Options+1 || b.None > 0 && r.Method != Ranked:
+	case b.None < 0, b.None > r.Options+1, b.None > 0 && r.Method != Ranked:
 		return decider.Refuse("options/ballot-mark", "found", itoa(b.None), "most", itoa(r.maxMark()))
 	}
 
@@ -222,7 +222,7 @@ func Count(r Rule, ballots []Ballot) *Result {
 	return result
 }
 
-// supported reports whether enough of the ballots cast support a winner.
-func (r Rule) supported(support, cast int64) bool {
+// hasMinSupport reports whether enough of the ballots cast support a winner.
+func (r Rule) hasMinSupport(support, cast int64) bool {
 	return r.MinSupport.Of == 0 || support*r.MinSupport.Of >= cast*r.MinSupport.Num
 }

@@ -45,24 +45,25 @@ const maxTries = 4096
 // options are too many.
 const maxEffort = 20_000_000
 
-// PowerOf returns the power of a side of so many voters among all. Weights are equal, and no consent is required.
-// random returns random numbers for an estimate.
+// PowerOf returns the power of a bloc. side is the number of its members, and voters the size of the whole electorate.
+// Weights are equal, and no consent is required. random returns random numbers for an estimate.
 func PowerOf(r Rule, voters, side int, random func() uint64) Power {
 	r.Consent = nil
 	voter := []Voter{{Weight: 1}}
-	members, others := slices.Repeat(voter, side), slices.Repeat([][]Voter{voter}, voters-side)
+	sideVoters := slices.Repeat(voter, side)
+	others := slices.Repeat([][]Voter{voter}, voters-side)
 
-	if share, _ := r.exact(members, others); share != nil {
+	if share, _ := r.exactShare(sideVoters, others); share != nil {
 		return exactPower(share)
 	}
 
-	return r.estimate(maxTries, members, others, random)
+	return r.estimate(maxTries, sideVoters, others, random)
 }
 
 // PowerAmong is PowerOf for voters with different weights and for rules that require consent. The members of each
 // group of the others vote alike. ok is false if an estimate would take too long.
 func PowerAmong(r Rule, side []Voter, others [][]Voter, random func() uint64) (p Power, ok bool) {
-	share, steps := r.exact(side, others)
+	share, steps := r.exactShare(side, others)
 	if share != nil {
 		p = exactPower(share)
 		p.Steps = steps
@@ -101,7 +102,7 @@ func exactPower(share *big.Rat) Power {
 }
 
 func (r Rule) estimate(tries int, side []Voter, others [][]Voter, random func() uint64) Power {
-	changed := 0
+	changedProfiles := 0
 	var ballots []Ballot
 	for range tries {
 		ballots = ballots[:0]
@@ -114,26 +115,26 @@ func (r Rule) estimate(tries int, side []Voter, others [][]Voter, random func() 
 		}
 
 		if r.canChange(ballots, side) {
-			changed++
+			changedProfiles++
 		}
 	}
 
-	share := float64(changed) / float64(tries)
+	share := float64(changedProfiles) / float64(tries)
 	return Power{Share: share, Error: math.Sqrt(share * (1 - share) / float64(tries))}
 }
 
 // canChange reports whether the voters of a side can change the result by voting alike.
 func (r Rule) canChange(others []Ballot, side []Voter) bool {
-	var first *Result
+	var firstResult *Result
 	for _, marks := range r.decisiveBallots(nil) {
 		ballots := others
 		for _, v := range side {
 			ballots = append(ballots, Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
 		}
 		result := Count(r, ballots)
-		if first == nil {
-			first = result
-		} else if !result.sameOutcome(first) {
+		if firstResult == nil {
+			firstResult = result
+		} else if !result.sameOutcome(firstResult) {
 			return true
 		}
 	}

@@ -5,20 +5,20 @@ import "slices"
 // This file compares the options in pairs: the method of Schulze, with winning votes. An option wins if no other has
 // a stronger chain of majorities over it than it has over the other.
 
-// place returns the place of an option in an order, behind all others if it has none. The last number is none of
-// these, which has the first place on an empty ballot.
-func (b Ballot) place(option int) int {
-	place := b.None
+// rank returns the rank of an option on the ballot; unranked options come last. The index after the last option stands
+// for "none of these", which ranks first on an empty ballot.
+func (b Ballot) rank(option int) int {
+	rank := b.None
 	if option < len(b.Marks) {
-		place = b.Marks[option]
-	} else if place == 0 && b.isEmpty() {
+		rank = b.Marks[option]
+	} else if rank == 0 && b.isEmpty() {
 		return 1
 	}
 
-	if place == 0 {
+	if rank == 0 {
 		return len(b.Marks) + 2
 	}
-	return place
+	return rank
 }
 
 func (b Ballot) isEmpty() bool {
@@ -27,14 +27,14 @@ func (b Ballot) isEmpty() bool {
 
 // addPreferences adds the weight of a ballot to each pair in which it prefers the first option to the second.
 func addPreferences(beats [][]int64, b Ballot) {
-	places := make([]int, len(beats))
-	for i := range places {
-		places[i] = b.place(i)
+	ranks := make([]int, len(beats))
+	for i := range ranks {
+		ranks[i] = b.rank(i)
 	}
 
 	for i := range beats {
 		for j := range beats {
-			if places[i] < places[j] {
+			if ranks[i] < ranks[j] {
 				beats[i][j] += b.Weight
 			}
 		}
@@ -63,7 +63,7 @@ func (r Rule) schulze(ballots []Ballot, result *Result) {
 
 	var eligible []int
 	for _, w := range winners {
-		if r.supported(r.rankedSupport(ballots, w), result.Cast) {
+		if r.hasMinSupport(r.rankedSupport(ballots, w), result.Cast) {
 			eligible = append(eligible, w)
 		}
 	}
@@ -78,7 +78,7 @@ func (r Rule) schulze(ballots []Ballot, result *Result) {
 // rankedSupport returns the weight of the ballots that put an option before none of these.
 func (r Rule) rankedSupport(ballots []Ballot, option int) (weight int64) {
 	for _, b := range ballots {
-		if b.place(option) < b.place(r.Options) {
+		if b.rank(option) < b.rank(r.Options) {
 			weight += b.Weight
 		}
 	}

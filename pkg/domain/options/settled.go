@@ -22,7 +22,7 @@ import (
 // number of people.
 const maxExactEffort = 2_000_000
 
-// One step of an exact count takes as long as so many steps of an estimate.
+// The cost of one step of an exact count, in steps of an estimate.
 const (
 	approvalStepCost = 15
 	oneStepCost      = 150
@@ -34,8 +34,8 @@ type player struct {
 	side   int // index in Rule.Consent, or len(Rule.Consent) for all other sides
 }
 
-// kind is the players with the same weight and the same side.
-type kind struct {
+// playerClass is the players with the same weight and the same side.
+type playerClass struct {
 	player
 	players int
 }
@@ -43,7 +43,7 @@ type kind struct {
 // electorate has the voters in the form that the counts use.
 type electorate struct {
 	rule               Rule
-	kinds              []kind
+	classes            []playerClass
 	players            int
 	weight             int64   // total weight of the players
 	sideWeight         int64   // weight of the side whose power is counted
@@ -53,8 +53,8 @@ type electorate struct {
 	steps              int     // effort of the count so far, in steps of an estimate
 }
 
-// exact returns the power as a fraction, or nil if it is not counted exactly, and the steps that this took.
-func (r Rule) exact(side []Voter, others [][]Voter) (share *big.Rat, steps int) {
+// exactShare returns the power as a fraction, or nil if it is not counted exactly, and the steps that this took.
+func (r Rule) exactShare(side []Voter, others [][]Voter) (share *big.Rat, steps int) {
 	if r.Method != One && r.Method != Approval {
 		return nil, 0
 	}
@@ -67,13 +67,13 @@ func (r Rule) exact(side []Voter, others [][]Voter) (share *big.Rat, steps int) 
 		return new(big.Rat), 0
 	}
 
-	ballots := big.NewInt(int64(r.Options) + 1)
+	possibleBallots := big.NewInt(int64(r.Options) + 1)
 	var settled *big.Int
 	switch {
 	case r.Method == Approval:
-		ballots.Lsh(big.NewInt(1), uint(r.Options))
+		possibleBallots.Lsh(big.NewInt(1), uint(r.Options))
 		settled = e.settledByApproval()
-	case len(e.kinds) <= 1:
+	case len(e.classes) <= 1:
 		settled = e.settledByOne()
 	default:
 		settled = e.settledByOneWeighted()
@@ -83,7 +83,7 @@ func (r Rule) exact(side []Voter, others [][]Voter) (share *big.Rat, steps int) 
 		return nil, e.steps
 	}
 
-	profiles := ballots.Exp(ballots, big.NewInt(int64(e.players)), nil)
+	profiles := possibleBallots.Exp(possibleBallots, big.NewInt(int64(e.players)), nil)
 	return new(big.Rat).SetFrac(settled.Sub(profiles, settled), profiles), e.steps
 }
 
@@ -111,7 +111,7 @@ func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok b
 
 	count := map[player]int{}
 	for _, group := range others {
-		p := player{side: -1}
+		p := player{side: -1} // -1 until the first voter with a weight
 		for _, v := range group {
 			if v.Weight == 0 {
 				continue
@@ -136,10 +136,10 @@ func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok b
 	}
 
 	for p, n := range count {
-		e.kinds = append(e.kinds, kind{p, n})
+		e.classes = append(e.classes, playerClass{player: p, players: n})
 	}
 
-	slices.SortFunc(e.kinds, func(a, b kind) int {
+	slices.SortFunc(e.classes, func(a, b playerClass) int {
 		return cmp.Or(cmp.Compare(a.side, b.side), cmp.Compare(a.weight, b.weight))
 	})
 	e.requiredSupport = r.requiredSupport(e.weight + e.sideWeight)
@@ -154,21 +154,23 @@ func (r Rule) requiredSupport(cast int64) int64 {
 	return (cast*r.MinSupport.Num + r.MinSupport.Of - 1) / r.MinSupport.Of
 }
 
-// resultIsFixed reports whether sideWeight changes nothing, if no consent is required. scores are in descending order.
-func resultIsFixed(scores []int64, none, sideWeight, required int64, places int) bool {
-	certain := 0
-	for certain < min(places, len(scores)) && scores[certain] > none+sideWeight && scores[certain] >= required {
-		certain++
+// resultIsFixed reports whether a side with sideWeight cannot change the result, if no consent is required. scores are
+// in descending order.
+func resultIsFixed(scores []int64, noneScore, sideWeight, requiredSupport int64, places int) bool {
+	passesAnyway := func(score int64) bool { return score > noneScore+sideWeight && score >= requiredSupport }
+	certainWinners := 0
+	for certainWinners < min(places, len(scores)) && passesAnyway(scores[certainWinners]) {
+		certainWinners++
 	}
 
 	switch {
-	case certain == len(scores):
+	case certainWinners == len(scores):
 		return true
-	case certain == places:
-		return scores[certain-1]-scores[certain] > sideWeight
+	case certainWinners == places:
+		return scores[certainWinners-1]-scores[certainWinners] > sideWeight
 	}
 
-	return scores[certain]+sideWeight <= max(none, required-1)
+	return scores[certainWinners]+sideWeight <= max(noneScore, requiredSupport-1)
 }
 
 // binomials returns the binomial coefficients choose[n][k], which are 0 for k > n.

@@ -43,11 +43,11 @@ type transferCount struct {
 
 // outcomes collects the results of the branches.
 type outcomes struct {
-	branches int
-	visited  map[string]bool // for one place: sets of remaining options that were counted already
-	chosen   map[string][]int
-	rounds   []Round
-	open     []bool // beyond maxBranches: what may still be chosen
+	branches  int
+	visited   map[string]bool // for one place: sets of remaining options that were counted already
+	chosen    map[string][]int
+	rounds    []Round
+	undecided []bool // beyond maxBranches: the options that may still be chosen
 }
 
 // newTransferCount combines equal ballots into piles, and gives each pile to its first options.
@@ -93,9 +93,10 @@ func (r Rule) transfer(ballots []Ballot, result *Result) {
 	}
 
 	for i := range r.Options {
-		switch open := results.open != nil && results.open[i]; {
-		case wins[i] == 0 && !open, !r.supported(r.rankedSupport(ballots, i), result.Cast):
-		case wins[i] == len(results.chosen) && results.open == nil:
+		isUndecided := results.undecided != nil && results.undecided[i]
+		switch {
+		case wins[i] == 0 && !isUndecided, !r.hasMinSupport(r.rankedSupport(ballots, i), result.Cast): // has lost
+		case wins[i] == len(results.chosen) && results.undecided == nil:
 			result.Winners = append(result.Winners, i)
 		default:
 			result.Tied = append(result.Tied, i)
@@ -111,30 +112,31 @@ func (r Rule) transfer(ballots []Ballot, result *Result) {
 
 // distribute gives part of the votes of a pile to the next open options in its order.
 func (tc *transferCount) distribute(p *pile, value *big.Rat) {
-	best, next := 0, []int(nil)
+	bestRank := 0 // 0 until an open option is found
+	var nextOptions []int
 	for i, open := range tc.open {
 		if !open {
 			continue
 		}
 
-		place := p.ballot.place(i)
-		if place > len(p.ballot.Marks)+1 { // not on the ballot
+		rank := p.ballot.rank(i)
+		if rank > len(p.ballot.Marks)+1 { // not on the ballot
 			continue
 		}
-		if best == 0 || place < best {
-			best, next = place, next[:0]
+		if bestRank == 0 || rank < bestRank {
+			bestRank, nextOptions = rank, nextOptions[:0]
 		}
-		if place == best {
-			next = append(next, i)
+		if rank == bestRank {
+			nextOptions = append(nextOptions, i)
 		}
 	}
 
-	if len(next) == 0 {
+	if len(nextOptions) == 0 {
 		return // the ballot names no other option that is still open
 	}
 
-	share := new(big.Rat).Quo(value, new(big.Rat).SetInt64(int64(len(next))))
-	for _, i := range next {
+	share := new(big.Rat).Quo(value, new(big.Rat).SetInt64(int64(len(nextOptions))))
+	for _, i := range nextOptions {
 		if p.votes[i] == nil {
 			p.votes[i] = new(big.Rat)
 		}
@@ -177,7 +179,9 @@ func (tc *transferCount) remove(option int, fraction *big.Rat) {
 
 func (tc *transferCount) clone() *transferCount {
 	clone := *tc
-	clone.open, clone.chosen, clone.rounds = slices.Clone(tc.open), slices.Clone(tc.chosen), slices.Clone(tc.rounds)
+	clone.open = slices.Clone(tc.open)
+	clone.chosen = slices.Clone(tc.chosen)
+	clone.rounds = slices.Clone(tc.rounds)
 	clone.piles = make([]pile, len(tc.piles))
 	for i, p := range tc.piles {
 		clone.piles[i] = pile{p.ballot, map[int]*big.Rat{}}
@@ -228,7 +232,7 @@ func (tc *transferCount) run(results *outcomes) {
 			continue
 		}
 
-		if len(weakest) > 1 {
+		if len(weakest) > 1 { // "none of these" is removed last
 			weakest = slices.DeleteFunc(weakest, func(i int) bool { return i == tc.rule.Options })
 		}
 
@@ -248,10 +252,10 @@ func (tc *transferCount) elect(votes Round, remaining []int, allFit bool) (ended
 	var elected []int
 	for _, i := range remaining {
 		// An option without votes gets no place, even if one stays free.
-		if votes[i].Sign() == 0 || !allFit && votes[i].Cmp(tc.quota) < 0 {
+		if votes[i].Sign() == 0 || (!allFit && votes[i].Cmp(tc.quota) < 0) {
 			break
 		}
-		if i == tc.rule.Options {
+		if i == tc.rule.Options { // "none of these"
 			ended = true
 			break
 		}
@@ -288,11 +292,11 @@ func (tc *transferCount) fork(results *outcomes, remaining, weakest []int) {
 	for _, i := range weakest {
 		results.branches++
 		if results.branches > maxBranches {
-			if results.open == nil {
-				results.open = make([]bool, len(tc.open))
+			if results.undecided == nil {
+				results.undecided = make([]bool, len(tc.open))
 			}
 			for _, k := range remaining {
-				results.open[k] = true
+				results.undecided[k] = true
 			}
 			return
 		}

@@ -1,12 +1,12 @@
 package power
 
 // This file converts a game to a box, and computes the indices from the box. As in the formulas, p is a polynomial
-// and k a condition or a kind.
+// and k a condition or a player class.
 //
-// Players are sorted into kinds (equal weights), and kinds into groups (weight in the same conditions). To compute
-// the power of one group's kinds, all other groups are combined first, and each condition is summed out as
-// soon as no remaining group has weight in it. Then the group itself is added with its own conditions open, and one
-// player of each kind is taken out in turn.
+// Players are sorted into classes (equal weights), and classes into groups (weight in the same conditions). To compute
+// the power of one group's classes, all other groups are combined first, and each condition is summed out as soon as
+// no remaining group has weight in it. Then the group itself is added with its own conditions open, and one player of
+// each class is taken out in turn.
 
 import (
 	"cmp"
@@ -21,29 +21,29 @@ const maxConditions = 64
 // maxPlayers limits the players of a game: above it, n! in the Shapley-Shubik index alone takes seconds.
 const maxPlayers = 10_000
 
-// kind is the players who have the same weight in every condition.
-type kind struct {
-	players []int
-	shift   []uint64 // what one player adds to a key: the weights, and 1 person
-	touched uint64   // bit k: has weight in condition k
+// playerClass is the players who have the same weight in every condition.
+type playerClass struct {
+	players       []int
+	shift         []uint64 // what one player adds to a key: the weights, and 1 person
+	conditionMask uint64   // bit k: has weight in condition k
 }
 
-// group is the kinds that have weight in the same conditions.
+// group is the player classes that have weight in the same conditions.
 type group struct {
-	kinds   []kind
-	touched uint64
-	alone   *cells // the group by itself, once computed; never changed afterwards
+	classes       []playerClass
+	conditionMask uint64
+	polynomial    *cells // the group by itself, once computed; never changed afterwards
 }
 
 // box is a game as a counting question: how many sets of people weigh, in every condition k, at most bounds[k]?
-// The sets are the complements of the winning coalitions or, when losing is set, the losing coalitions.
+// The sets are the complements of the winning coalitions or, when countsLosing is set, the losing coalitions.
 type box struct {
-	ring   ring
-	voters int
-	losing bool
-	bounds []uint64
-	fields []field // position of condition k in a key
-	groups []*group
+	ring         ring
+	voters       int
+	countsLosing bool
+	bounds       []uint64
+	fields       []field // position of condition k in a key
+	groups       []*group
 }
 
 // field is the bits of one condition in a key.
@@ -64,9 +64,9 @@ func newBox(g Game) (*box, error) {
 			len(g.Players), maxPlayers)
 	}
 
-	b := &box{voters: len(g.Players), losing: g.Any}
+	b := &box{voters: len(g.Players), countsLosing: g.Any}
 	if len(g.Quotas) == 1 && g.Quotas[0]-1 < g.total(0)-g.Quotas[0] {
-		b.losing = true // a single condition is all and any at once: take the smaller box
+		b.countsLosing = true // a single condition is all and any at once: take the smaller box
 	}
 
 	weights := b.reduce(g)
@@ -92,7 +92,7 @@ func (b *box) reduce(g Game) [][]uint64 {
 	vetoColumn := -1
 	for k, quota := range g.Quotas {
 		bound := g.total(k) - quota
-		if b.losing {
+		if b.countsLosing {
 			bound = quota - 1
 		}
 
@@ -138,7 +138,8 @@ func (b *box) layout() {
 	for k, bound := range b.bounds {
 		width := bits.Len64(bound) + 1
 		if used+width > 64 {
-			used, word = 0, word+1
+			used = 0
+			word++
 		}
 		b.fields[k] = field{word: word, shift: used, mask: (^uint64(0) >> (64 - width)) << used}
 		used += width
@@ -157,63 +158,63 @@ func (b *box) layout() {
 	}
 }
 
-// sortPlayers sorts the players into kinds and groups, by their reduced weights.
+// sortPlayers sorts the players into classes and groups, by their reduced weights.
 func (b *box) sortPlayers(weights [][]uint64) {
-	kinds := make([]kind, len(weights))
+	classes := make([]playerClass, len(weights))
 	for i, playerWeights := range weights {
-		k := kind{players: []int{i}, shift: make([]uint64, b.ring.keyWords)}
+		k := playerClass{players: []int{i}, shift: make([]uint64, b.ring.keyWords)}
 		k.shift[0] = 1
 		for c, w := range playerWeights {
 			k.shift[b.fields[c].word] |= w << b.fields[c].shift
 			if w > 0 {
-				k.touched |= 1 << c
+				k.conditionMask |= 1 << c
 			}
 		}
-		kinds[i] = k
+		classes[i] = k
 	}
 
-	slices.SortFunc(kinds, func(x, y kind) int {
-		return cmp.Or(cmp.Compare(x.touched, y.touched), slices.Compare(x.shift, y.shift),
+	slices.SortFunc(classes, func(x, y playerClass) int {
+		return cmp.Or(cmp.Compare(x.conditionMask, y.conditionMask), slices.Compare(x.shift, y.shift),
 			cmp.Compare(x.players[0], y.players[0]))
 	})
 
-	for _, k := range kinds { // equal kinds are adjacent now
-		if len(b.groups) == 0 || b.groups[len(b.groups)-1].touched != k.touched {
-			b.groups = append(b.groups, &group{touched: k.touched})
+	for _, k := range classes { // equal classes are adjacent now
+		if len(b.groups) == 0 || b.groups[len(b.groups)-1].conditionMask != k.conditionMask {
+			b.groups = append(b.groups, &group{conditionMask: k.conditionMask})
 		}
 		g := b.groups[len(b.groups)-1]
-		if last := len(g.kinds) - 1; last >= 0 && slices.Equal(g.kinds[last].shift, k.shift) {
-			g.kinds[last].players = append(g.kinds[last].players, k.players...)
+		if last := len(g.classes) - 1; last >= 0 && slices.Equal(g.classes[last].shift, k.shift) {
+			g.classes[last].players = append(g.classes[last].players, k.players...)
 		} else {
-			g.kinds = append(g.kinds, k)
+			g.classes = append(g.classes, k)
 		}
 	}
 }
 
-// find returns the group and the kind of a player, who must be in the game.
-func (b *box) find(player int) (*group, kind) {
+// find returns the group and the class of a player, who must be in the game.
+func (b *box) find(player int) (*group, playerClass) {
 	for _, g := range b.groups {
-		if i := slices.IndexFunc(g.kinds, func(k kind) bool { return slices.Contains(k.players, player) }); i >= 0 {
-			return g, g.kinds[i]
+		if i := slices.IndexFunc(g.classes, func(k playerClass) bool { return slices.Contains(k.players, player) }); i >= 0 {
+			return g, g.classes[i]
 		}
 	}
-	return nil, kind{}
+	return nil, playerClass{}
 }
 
 // build returns the polynomial of one group alone, with all its conditions open.
 func (b *box) build(g *group) cells {
-	if g.alone == nil {
-		first := g.kinds[0]
+	if g.polynomial == nil {
+		first := g.classes[0]
 		p := b.ring.equalPlayers(first.shift, len(first.players))
-		p = b.addPlayers(p, g.kinds[1:])
-		g.alone = &p
+		p = b.addPlayers(p, g.classes[1:])
+		g.polynomial = &p
 	}
-	return *g.alone
+	return *g.polynomial
 }
 
-// addPlayers adds the players of kinds to p, one by one. It reuses the memory of p.
-func (b *box) addPlayers(p cells, kinds []kind) cells {
-	for _, k := range kinds {
+// addPlayers adds the players of some classes to p, one by one. It reuses the memory of p.
+func (b *box) addPlayers(p cells, classes []playerClass) cells {
+	for _, k := range classes {
 		for range k.players {
 			p = b.ring.addPlayer(p, k.shift)
 		}
@@ -243,20 +244,21 @@ func (b *box) countOthers(target *group) cells {
 	remaining := slices.DeleteFunc(slices.Clone(b.groups), func(g *group) bool { return g == target })
 	stayOpen := uint64(0)
 	if target != nil {
-		stayOpen = target.touched
+		stayOpen = target.conditionMask
 	}
 
-	p, open := b.ring.emptySet(), uint64(0)
+	p := b.ring.emptySet()
+	var openMask uint64
 	for len(remaining) > 0 && !b.ring.exceeded {
-		next := b.cheapest(remaining, open, stayOpen)
+		next := b.cheapestGroup(remaining, openMask, stayOpen)
 		g := remaining[next]
 		remaining = slices.Delete(remaining, next, next+1)
 
-		later := stayOpen | touchedByOthers(remaining, g)
-		p = b.join(p, g, g.touched&^(open|later))
-		open |= g.touched
-		p = b.sumOut(p, open&^later)
-		open &= later
+		neededLater := stayOpen | touchedByOthers(remaining, g)
+		p = b.join(p, g, g.conditionMask&^(openMask|neededLater))
+		openMask |= g.conditionMask
+		p = b.sumOut(p, openMask&^neededLater)
+		openMask &= neededLater
 	}
 
 	return p
@@ -266,7 +268,7 @@ func (b *box) countOthers(target *group) cells {
 func touchedByOthers(groups []*group, except *group) (conditions uint64) {
 	for _, g := range groups {
 		if g != except {
-			conditions |= g.touched
+			conditions |= g.conditionMask
 		}
 	}
 	return conditions
@@ -280,7 +282,7 @@ func touchedByOthers(groups []*group, except *group) (conditions uint64) {
 func (b *box) join(p cells, g *group, ownConditions uint64) cells {
 	alone := b.sumOut(b.build(g), ownConditions)
 	people := 0
-	for _, k := range g.kinds {
+	for _, k := range g.classes {
 		people += len(k.players)
 	}
 
@@ -288,17 +290,17 @@ func (b *box) join(p cells, g *group, ownConditions uint64) cells {
 		return b.ring.multiply(p, alone)
 	}
 
-	return b.addPlayers(p, g.kinds)
+	return b.addPlayers(p, g.classes)
 }
 
-// cheapest returns the remaining group after which the fewest sums stay open, so that conditions close early.
-func (b *box) cheapest(remaining []*group, open, stayOpen uint64) int {
+// cheapestGroup returns the index of the remaining group after which the fewest sums stay open.
+func (b *box) cheapestGroup(remaining []*group, openMask, stayOpen uint64) int {
 	best, leastVolume := 0, 0.0
 	for i, g := range remaining {
-		later := stayOpen | touchedByOthers(remaining, g)
+		stillOpen := (openMask | g.conditionMask) & (stayOpen | touchedByOthers(remaining, g))
 		volume := 1.0
 		for k, bound := range b.bounds {
-			if (open|g.touched)&later>>k&1 == 1 {
+			if stillOpen>>k&1 == 1 {
 				volume *= float64(bound) + 1
 			}
 		}
@@ -317,15 +319,15 @@ type pivot struct{ base, rest cells }
 
 func (b *box) pivot(g *group) pivot {
 	others := b.countOthers(g)
-	if g.touched&touchedByOthers(b.groups, g) == 0 {
+	if g.conditionMask&touchedByOthers(b.groups, g) == 0 {
 		return pivot{base: b.build(g), rest: others}
 	}
 
 	return pivot{base: b.join(others, g, 0), rest: b.ring.emptySet()}
 }
 
-// computeIndex takes one player of kind k out of the count, and uses the sets that this player moves out of the box.
-func (b *box) computeIndex(around pivot, k kind) (Index, error) {
+// computeIndex takes one player of class k out of the count, and uses the sets that this player moves out of the box.
+func (b *box) computeIndex(around pivot, k playerClass) (Index, error) {
 	r := &b.ring
 	sizes := make([]uint64, r.keyWords)
 	sizes[0] = r.sizeMask
@@ -346,7 +348,7 @@ func (b *box) computeIndex(around pivot, k kind) (Index, error) {
 
 // winning converts the number of sets inside the box to the number of winning coalitions.
 func (b *box) winning(inside *big.Int) *big.Int {
-	if !b.losing {
+	if !b.countsLosing {
 		return inside
 	}
 	coalitions := new(big.Int).Lsh(big.NewInt(1), uint(b.voters))
@@ -356,19 +358,20 @@ func (b *box) winning(inside *big.Int) *big.Int {
 // shapley weighs the swings on s others by s!(n-s-1)!/n!, the share of orders in which just these s come first
 // (Shapley & Shubik 1954). The weight is the same for s and n-1-s, so it does not matter whose size the cells hold.
 func (b *box) shapley(swings cells) *big.Rat {
-	n, size := int64(b.voters), int64(-1)
+	n := int64(b.voters)
+	weightSize := int64(-1) // the number of others for which weight is computed; -1 before the first cell
 	orders, weight, term := new(big.Int), new(big.Int), new(big.Int)
 	for i := range b.ring.len(swings) {
 		s := int64(b.ring.key(swings, i)[0])
-		if size < 0 {
-			size = s
+		if weightSize < 0 {
+			weightSize = s
 			weight.MulRange(1, s)
 			weight.Mul(weight, term.MulRange(1, n-1-s))
 		}
 
-		for ; size < s; size++ {
-			weight.Mul(weight, term.SetInt64(size+1))
-			weight.Quo(weight, term.SetInt64(n-1-size))
+		for ; weightSize < s; weightSize++ {
+			weight.Mul(weight, term.SetInt64(weightSize+1))
+			weight.Quo(weight, term.SetInt64(n-1-weightSize))
 		}
 
 		count := new(big.Int).SetBits(b.ring.count(swings, i))

@@ -71,14 +71,16 @@ func (r *ring) merge(dst, a, b cells, shift []uint64) cells {
 	dst.keys, dst.counts = dst.keys[:0], dst.counts[:0]
 	i, j := 0, 0 // the next cells of a and b
 	lenA, lenB := r.len(a), r.len(b)
-	for hasMoved := false; !r.exceeded; r.exceeded = len(dst.keys)+len(dst.counts) > maxWords {
+	hasMoved := false // r.moved holds the shifted key of cell j
+	for !r.exceeded {
 		for !hasMoved && j < lenB {
-			if hasMoved = r.move(r.key(b, j), shift); !hasMoved {
+			hasMoved = r.move(r.key(b, j), shift)
+			if !hasMoved {
 				j++
 			}
 		}
 
-		order := -1
+		order := -1 // below 0: a's cell comes next; above 0: b's; 0: both have the same key
 		switch {
 		case i == lenA && !hasMoved:
 			r.addWork(len(dst.keys) + len(dst.counts))
@@ -102,8 +104,10 @@ func (r *ring) merge(dst, a, b cells, shift []uint64) cells {
 			add(dst.counts[len(dst.counts)-r.countWords:], r.count(b, j))
 		}
 		if order >= 0 {
-			j, hasMoved = j+1, false
+			j++
+			hasMoved = false
 		}
+		r.exceeded = len(dst.keys)+len(dst.counts) > maxWords
 	}
 
 	return dst
@@ -169,7 +173,8 @@ func (t *cellIndex) slot(p cells, key []uint64) int {
 		hash = (hash ^ w) * 0x9E3779B97F4A7C15 // 2^64 over the golden ratio: neighbouring keys spread over the top bits
 	}
 
-	slot := int(hash >> (65 - bits.Len(uint(len(t.slots)))))
+	slotBits := bits.Len(uint(len(t.slots))) - 1 // the number of slots is a power of two
+	slot := int(hash >> (64 - slotBits))
 	for t.slots[slot] != 0 && !slices.Equal(t.ring.key(p, int(t.slots[slot]-1)), key) {
 		slot = (slot + 1) & (len(t.slots) - 1)
 	}

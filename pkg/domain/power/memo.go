@@ -22,12 +22,12 @@ type Memo struct {
 	bytes   int
 }
 
-// All is the function All.
+// All is the package function All, with cached results.
 func (m *Memo) All(g Game) ([]Index, error) {
 	return m.lookup(g, "", func() ([]Index, error) { return All(g) })
 }
 
-// Of is the function Of.
+// Of is the package function Of, with cached results.
 func (m *Memo) Of(g Game, player int) (Index, error) {
 	indices, err := m.lookup(g, strconv.Itoa(player), func() ([]Index, error) {
 		index, err := Of(g, player)

@@ -84,8 +84,8 @@ func Of(g Game, player int) (Index, error) {
 		return Index{}, err
 	}
 
-	ownGroup, ownKind := b.find(player)
-	return b.computeIndex(b.pivot(ownGroup), ownKind)
+	ownGroup, ownClass := b.find(player)
+	return b.computeIndex(b.pivot(ownGroup), ownClass)
 }
 
 // All returns the power of every player, in the order of g.Players. Players with the same weights are computed once
@@ -99,7 +99,7 @@ func All(g Game) ([]Index, error) {
 	indices := make([]Index, len(g.Players))
 	for _, group := range b.groups {
 		around := b.pivot(group)
-		for _, k := range group.kinds {
+		for _, k := range group.classes {
 			index, err := b.computeIndex(around, k)
 			if err != nil {
 				return nil, err

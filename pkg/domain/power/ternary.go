@@ -28,7 +28,8 @@ func Ternary(
 	others := slices.Clone(counts)
 	others[voterType]--
 
-	voters, distinct := 0, 1.0
+	voters := 0
+	distinct := 1.0
 	for t, c := range counts {
 		if c < 0 {
 			return nil, nil, refuse(CodeNegativeCount, "type %d has %d voters; counts are 0 or more", t, c)

@@ -12,7 +12,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Deletion of what respondents wrote. The counts stay.
+// This file deletes the texts that respondents wrote. The counts stay.
 
 // deleteText deletes one released text. A text with a name belongs to its author, who can withdraw it.
 func (s *State) deleteText(c *commandv1.DeleteAnswerText) (proto.Message, error) {

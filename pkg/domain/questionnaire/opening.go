@@ -13,8 +13,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// open checks questions and terms. Without names it refuses a command without a box, and the ballots service then adds
-// one (bus.Record).
+// open checks questions and terms. For an anonymous questionnaire it refuses a command without a box; the ballots
+// service then adds one and sends the command again (bus.Record).
 func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now time.Time) ([]proto.Message, error) {
 	closesAt := c.ClosesAt.AsTime()
 	switch {
@@ -43,7 +43,8 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 	case eventv1.Respondents_RESPONDENTS_GROUP:
 		opened.Asked = group.countByConstituency(group.Members)
 	case eventv1.Respondents_RESPONDENTS_PRESENT:
-		created.Session, opened.Asked = c.Session, group.countByConstituency(group.Present)
+		created.Session = c.Session
+		opened.Asked = group.countByConstituency(group.Present)
 	case eventv1.Respondents_RESPONDENTS_LISTED:
 		added, err := newRecipients(&State{}, c.Recipients, group)
 		if err != nil {
@@ -52,7 +53,8 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 		facts = append(facts, added)
 		opened.Asked = countRecipients(added, group)
 	case eventv1.Respondents_RESPONDENTS_LINK:
-		if opened.Link = c.Link.GetSealed(); opened.Link == nil {
+		opened.Link = c.Link.GetSealed()
+		if opened.Link == nil {
 			return nil, decider.Refuse("command/malformed") // the gateway generates the link
 		}
 	default:
@@ -77,16 +79,16 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 // addBox checks and completes the terms of a questionnaire without names.
 func addBox(opened *eventv1.QuestionnaireOpened, c *commandv1.OpenQuestionnaire, box *eventv1.Box) error {
 	isText := func(q *commandv1.NewQuestion) bool { return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT }
-	fewest := FewestAsked
+	minAsked := FewestAsked
 	if c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS && slices.ContainsFunc(c.Questions, isText) {
-		fewest = FewestForTexts
+		minAsked = FewestForTexts
 	}
 
 	switch {
 	case c.Anonymity == eventv1.Anonymity_ANONYMITY_UNSPECIFIED:
 		return decider.Refuse("command/malformed")
-	case opened.Link == nil && totalPeople(opened.Asked) < uint32(fewest):
-		return decider.Refuse("questionnaire/too-few-asked", "fewest", strconv.Itoa(fewest))
+	case opened.Link == nil && totalPeople(opened.Asked) < uint32(minAsked):
+		return decider.Refuse("questionnaire/too-few-asked", "fewest", strconv.Itoa(minAsked))
 	case box == nil:
 		return decider.Refuse("decision/box-missing")
 	}
@@ -94,7 +96,7 @@ func addBox(opened *eventv1.QuestionnaireOpened, c *commandv1.OpenQuestionnaire,
 	opened.Box = box
 	opened.EvidencedRoles = len(c.Recipients.GetOrganisations()) > 0 &&
 		slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
-			return q.SameAs == roleOfUsers && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
+			return q.SameAs == roleQuestionCode && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
 		})
 
 	return nil
@@ -111,22 +113,24 @@ func checkPeriod(from, until time.Time) error {
 
 // newQuestionsSet checks the questions of a new questionnaire.
 func newQuestionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, error) {
-	set, answerable := &eventv1.QuestionsSet{}, 0
-	wrongCount := decider.Refuse("questionnaire/how-many-questions",
+	set := &eventv1.QuestionsSet{}
+	answerable := 0
+	errQuestionCount := decider.Refuse("questionnaire/how-many-questions",
 		"most", strconv.Itoa(MostQuestions), "found", strconv.Itoa(len(questions)))
 	if len(questions) > MostQuestions {
-		return nil, wrongCount
+		return nil, errQuestionCount
 	}
 
 	for i, q := range questions {
-		number, choice := strconv.Itoa(i+1), isChoice(q.Kind)
+		number := strconv.Itoa(i + 1)
+		needsOptions := hasOwnOptions(q.Kind)
 		question := &eventv1.Question{Code: "q" + number, Kind: q.Kind, Text: q.Text.GetSealed(), SameAs: q.SameAs}
 		switch {
-		case q.Kind == eventv1.QuestionKind_QUESTION_KIND_UNSPECIFIED, !choice && len(q.Options) > 0:
+		case q.Kind == eventv1.QuestionKind_QUESTION_KIND_UNSPECIFIED, !needsOptions && len(q.Options) > 0:
 			return nil, decider.Refuse("command/malformed")
 		case question.Text == nil:
 			return nil, decider.Refuse("questionnaire/question-empty", "number", number)
-		case choice && (len(q.Options) < fewestOptions || len(q.Options) > MostOptions):
+		case needsOptions && (len(q.Options) < fewestOptions || len(q.Options) > MostOptions):
 			return nil, decider.Refuse("questionnaire/how-many-options",
 				"number", number, "fewest", strconv.Itoa(fewestOptions), "most", strconv.Itoa(MostOptions),
 				"found", strconv.Itoa(len(q.Options)))
@@ -145,7 +149,7 @@ func newQuestionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet,
 			})
 		}
 
-		if !isPublished(q) {
+		if !hasValidSurveyCodes(q) {
 			return nil, decider.Refuse("command/malformed")
 		}
 
@@ -157,29 +161,29 @@ func newQuestionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet,
 	}
 
 	if answerable == 0 {
-		return nil, wrongCount
+		return nil, errQuestionCount
 	}
 
 	return set, nil
 }
 
-// isPublished reports whether the survey of 2025 has the question and the options that a new question repeats. The log
-// stores their codes in clear, so they must not be any text.
-func isPublished(q *commandv1.NewQuestion) bool {
-	published, ok := survey2025.Find(q.SameAs)
-	return (ok || q.SameAs == "") && !slices.ContainsFunc(q.Options, func(o *commandv1.NewOption) bool {
-		return o.SameAs != "" && !slices.ContainsFunc(published.Options, func(option survey2025.Option) bool {
-			return option.Code == o.SameAs
-		})
-	})
+// hasValidSurveyCodes reports whether the SameAs codes of a question and its options exist in the survey of 2025. The
+// event log stores them unencrypted, so they must not be free text.
+func hasValidSurveyCodes(q *commandv1.NewQuestion) bool {
+	published, found := survey2025.Find(q.SameAs)
+	isUnknownOption := func(o *commandv1.NewOption) bool {
+		hasCode := func(option survey2025.Option) bool { return option.Code == o.SameAs }
+		return o.SameAs != "" && !slices.ContainsFunc(published.Options, hasCode)
+	}
+	return (found || q.SameAs == "") && !slices.ContainsFunc(q.Options, isUnknownOption)
 }
 
-// isChoice reports whether a question has options of its own.
-func isChoice(kind eventv1.QuestionKind) bool {
+// hasOwnOptions reports whether a question has options of its own.
+func hasOwnOptions(kind eventv1.QuestionKind) bool {
 	return kind == eventv1.QuestionKind_QUESTION_KIND_ONE || kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 }
 
-// addCondition adds on which options of an earlier question a question depends.
+// addCondition makes a question depend on the options that a respondent chose in an earlier question.
 func addCondition(question *eventv1.Question, q *commandv1.NewQuestion, earlier []*eventv1.Question) error {
 	if q.AskedIf == 0 && len(q.AnyOf) == 0 {
 		return nil

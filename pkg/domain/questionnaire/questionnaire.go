@@ -35,8 +35,8 @@ const (
 	// MostCharacters limits a free text without a name, and MostTextBytes all those of one respondent, because all
 	// sealed answers of a questionnaire have the same length.
 	MostCharacters, MostTextBytes = 2000, 8000
-	// degrees is the number of degrees of a scale.
-	degrees = 5
+	// scaleDegrees is the number of degrees of a scale.
+	scaleDegrees = 5
 	// FewestForTexts is the smallest number of people who can be asked for texts with whole answers.
 	FewestForTexts = 20
 	// MostNumber is the largest number that people can answer.
@@ -129,9 +129,13 @@ type Answer struct {
 // Clone returns a copy, so that a trial fold does not modify the original.
 func (s *State) Clone() *State {
 	c := *s
-	c.Answers, c.Respondents, c.Texts = maps.Clone(s.Answers), slices.Clone(s.Respondents), maps.Clone(s.Texts)
+	c.Answers = maps.Clone(s.Answers)
+	c.Respondents = slices.Clone(s.Respondents)
+	c.Texts = maps.Clone(s.Texts)
 	c.Themes = maps.Clone(s.Themes)
-	c.Participants, c.Outside, c.Codes = slices.Clone(s.Participants), slices.Clone(s.Outside), maps.Clone(s.Codes)
+	c.Participants = slices.Clone(s.Participants)
+	c.Outside = slices.Clone(s.Outside)
+	c.Codes = maps.Clone(s.Codes)
 	return &c
 }
 
@@ -140,7 +144,7 @@ func (s *State) Named() bool { return s.Terms.GetAnonymity() == eventv1.Anonymit
 
 // Over reports whether the result can be read. Answers with names need no closing command: the closing time suffices.
 func (s *State) Over(now time.Time) bool {
-	return s.Phase == Closed || s.Phase == Open && s.Named() && !now.Before(s.ClosesAt)
+	return s.Phase == Closed || (s.Phase == Open && s.Named() && !now.Before(s.ClosesAt))
 }
 
 // isOpen reports whether the questionnaire accepts answers.
@@ -282,7 +286,7 @@ func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (
 		})
 	}
 
-	return fact, s.checkAsked(answered, chosen)
+	return fact, s.checkConditions(answered, chosen)
 }
 
 // checkSecret refuses answers that the box must not accept.
@@ -304,20 +308,20 @@ func (s *State) checkSecret(c *commandv1.SubmitSecretAnswers, group Group, now t
 		}
 		answered[a.Question], chosen[a.Question] = true, a.Options
 		textBytes += len(a.Words)
-		if over := utf8.RuneCountInString(a.Words) - MostCharacters; over > 0 {
-			return decider.Refuse("questionnaire/text-too-long", "over", strconv.Itoa(over))
+		if excess := utf8.RuneCountInString(a.Words) - MostCharacters; excess > 0 {
+			return decider.Refuse("questionnaire/text-too-long", "over", strconv.Itoa(excess))
 		}
 	}
 
-	if over := textBytes - MostTextBytes; over > 0 {
-		return decider.Refuse("questionnaire/texts-too-long", "over", strconv.Itoa(over))
+	if excess := textBytes - MostTextBytes; excess > 0 {
+		return decider.Refuse("questionnaire/texts-too-long", "over", strconv.Itoa(excess))
 	}
 
-	return s.checkAsked(answered, chosen)
+	return s.checkConditions(answered, chosen)
 }
 
-// checkAsked refuses answers to questions that the other answers exclude.
-func (s *State) checkAsked(answered map[string]bool, chosen map[string][]string) error {
+// checkConditions refuses answers to questions that the other answers exclude.
+func (s *State) checkConditions(answered map[string]bool, chosen map[string][]string) error {
 	for _, q := range s.Questions {
 		if answered[q.Code] && !q.IsAsked(chosen) {
 			return decider.Refuse("questionnaire/answer-malformed")
@@ -341,7 +345,8 @@ func (s *State) fitsQuestion(question string, chosen []string, hasText bool, num
 		return false
 	}
 
-	q, codes := s.Questions[i], map[string]bool{}
+	q := s.Questions[i]
+	codes := map[string]bool{}
 	for _, code := range chosen {
 		if codes[code] || !slices.ContainsFunc(q.Options, func(o Option) bool { return o.Code == code }) {
 			return false
@@ -363,8 +368,8 @@ func (s *State) fitsQuestion(question string, chosen []string, hasText bool, num
 	return !hasText && len(chosen) == 1
 }
 
-// close ends the questionnaire. Without names it refuses a command without the answers of the box, and the ballots
-// service then adds them (bus.Record).
+// close ends the questionnaire. If it is anonymous, close refuses a command without the answers from the box; the
+// ballots service then adds them and sends the command again (bus.Record).
 func (s *State) close(drawn *commandv1.DrawnAnswers, group Group) (proto.Message, error) {
 	switch {
 	case s.Phase == Closed:
@@ -409,7 +414,8 @@ func Evolve(s *State, f decider.Fact) {
 		s.OpenedAt, s.ClosesAt = at, e.QuestionnaireOpened.ClosesAt.AsTime()
 		s.Link, s.ClosedSeq = f.Words("link", e.QuestionnaireOpened.Link), f.Seq
 	case *eventv1.Event_AnswerBoxReplaced:
-		s.Terms, s.BoxReplacedAt = proto.CloneOf(s.Terms), at
+		s.BoxReplacedAt = at
+		s.Terms = proto.CloneOf(s.Terms)
 		s.Terms.Box = e.AnswerBoxReplaced.Box
 	case *eventv1.Event_ThemesRecorded:
 		if s.Themes == nil {
@@ -457,7 +463,9 @@ func (s *State) foldAnswers(e *eventv1.AnswersSubmitted, f decider.Fact) {
 
 	answers := make([]Answer, len(e.Answers))
 	for i, a := range e.Answers {
-		answers[i] = Answer{a.Question, a.Options, f.Words("text", a.Text).By(e.Respondent), a.Number}
+		answers[i] = Answer{
+			Question: a.Question, Options: a.Options, Text: f.Words("text", a.Text).By(e.Respondent), Number: a.Number,
+		}
 	}
 	s.Answers[e.Respondent] = answers
 }
@@ -479,8 +487,10 @@ func (s *State) foldClosed(e *eventv1.QuestionnaireClosed, f decider.Fact) {
 
 func foldQuestions(f decider.Fact, questions []*eventv1.Question) (folded []Question) {
 	for _, q := range questions {
-		text, options := f.Words("text", q.Text), foldOptions(f, q)
-		folded = append(folded, Question{q.Code, q.Kind, text, options, q.AskedIf, q.AnyOf, q.SameAs})
+		folded = append(folded, Question{
+			Code: q.Code, Kind: q.Kind, Text: f.Words("text", q.Text), Options: foldOptions(f, q),
+			AskedIf: q.AskedIf, AnyOf: q.AnyOf, SameAs: q.SameAs,
+		})
 	}
 	return folded
 }
@@ -488,14 +498,14 @@ func foldQuestions(f decider.Fact, questions []*eventv1.Question) (folded []Ques
 // foldOptions returns the options of a question, with those that its kind always has.
 func foldOptions(f decider.Fact, q *eventv1.Question) (options []Option) {
 	for _, o := range q.Options {
-		options = append(options, Option{o.Code, f.Words("title", o.Title), o.SameAs})
+		options = append(options, Option{Code: o.Code, Title: f.Words("title", o.Title), SameAs: o.SameAs})
 	}
 
 	switch q.Kind {
 	case eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
 		options = append(options, Option{Code: NoneOfThese})
 	case eventv1.QuestionKind_QUESTION_KIND_SCALE:
-		for i := range degrees {
+		for i := range scaleDegrees {
 			options = append(options, Option{Code: strconv.Itoa(i + 1)})
 		}
 	}

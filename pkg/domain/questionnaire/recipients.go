@@ -37,7 +37,7 @@ func OutsideID(index int) string { return outsidePrefix + strconv.Itoa(index+1) 
 // IsOutside reports whether a respondent id belongs to a recipient outside the group, who needs a code to answer.
 func IsOutside(respondent string) bool { return strings.HasPrefix(respondent, outsidePrefix) }
 
-// Group is what a questionnaire needs to know about the initiative.
+// Group describes the members of the initiative that a questionnaire belongs to.
 type Group struct {
 	// Members are the people of the group, and Present those who are or were at the meeting of the questionnaire.
 	Members, Present []string
@@ -126,8 +126,9 @@ func newRecipients(s *State, c *commandv1.NewRecipients, group Group) (*eventv1.
 		if o.Name.GetSealed() == nil {
 			return nil, decider.Refuse("command/malformed")
 		}
-		// The log stores the region in clear, so it must not be any text.
-		if region, ok := territory.Find(o.Region); o.Region != "" && (!ok || region.It != o.Region) {
+		// The event log stores the region unencrypted, so it must be a region's official name and not free text.
+		region, ok := territory.Find(o.Region)
+		if o.Region != "" && (!ok || region.It != o.Region) {
 			return nil, decider.Refuse("questionnaire/unknown-region")
 		}
 		added.Organisations = append(added.Organisations, &eventv1.Organisation{
@@ -152,7 +153,7 @@ func newRecipients(s *State, c *commandv1.NewRecipients, group Group) (*eventv1.
 func countRecipients(added *eventv1.RecipientsAdded, group Group) []*eventv1.ConstituencyCount {
 	asked := group.countByConstituency(added.Participants)
 	if outside := added.People + uint32(len(added.Organisations)); outside > 0 {
-		if len(asked) == 0 || asked[0].Constituency != "" {
+		if len(asked) == 0 || asked[0].Constituency != "" { // the unknown constituency sorts first
 			asked = slices.Insert(asked, 0, &eventv1.ConstituencyCount{})
 		}
 		asked[0].People += outside
@@ -203,7 +204,8 @@ func (s *State) foldRecipients(e *eventv1.RecipientsAdded, f decider.Fact) {
 	s.Outside = append(s.Outside, make([]Recipient, e.People)...)
 	for _, o := range e.Organisations {
 		s.Outside = append(s.Outside, Recipient{
-			f.Words("name", o.Name), o.Region, o.Residents, o.WithoutTerritory, o.Department,
+			Organisation: f.Words("name", o.Name), Region: o.Region, Residents: o.Residents,
+			WithoutTerritory: o.WithoutTerritory, Department: o.Department,
 		})
 	}
 }

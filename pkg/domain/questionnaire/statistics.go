@@ -17,7 +17,8 @@ func Quantile[N integer](values []N, num, den int) float64 {
 
 	sorted := slices.Sorted(slices.Values(values))
 	position := (len(sorted) - 1) * num
-	low, remainder := float64(sorted[position/den]), position%den
+	low := float64(sorted[position/den])
+	remainder := position % den
 	if remainder == 0 {
 		return low
 	}
@@ -25,7 +26,7 @@ func Quantile[N integer](values []N, num, den int) float64 {
 	return low + (float64(sorted[position/den+1])-low)*float64(remainder)/float64(den)
 }
 
-// Degrees lists the answers of a scale, from 1.
+// Degrees expands the counts of a scale into single answers, numbered from 1.
 func Degrees(counts []int) (answers []int) {
 	for i, people := range counts {
 		answers = append(answers, slices.Repeat([]int{i + 1}, people)...)
@@ -33,7 +34,7 @@ func Degrees(counts []int) (answers []int) {
 	return answers
 }
 
-func total(counts []int) (people int) {
+func sumCounts(counts []int) (people int) {
 	for _, n := range counts {
 		people += n
 	}
@@ -42,11 +43,12 @@ func total(counts []int) (people int) {
 
 // Leik returns Leik's ordinal agreement, from 0 (half at each end) to 1 (all agree).
 func Leik(counts []int) float64 {
-	people, cumulative, distance := total(counts), 0, 0
+	people := sumCounts(counts)
 	if people == 0 || len(counts) < 2 {
 		return 0
 	}
 
+	cumulative, distance := 0, 0
 	for _, n := range counts {
 		cumulative += n
 		distance += min(cumulative, people-cumulative)
@@ -57,11 +59,12 @@ func Leik(counts []int) float64 {
 
 // Consensus returns the consensus of Tastle and Wierman, from 0 to 1.
 func Consensus(counts []int) float64 {
-	people, mean := total(counts), 0.0
+	people := sumCounts(counts)
 	if people == 0 || len(counts) < 2 {
 		return 0
 	}
 
+	mean := 0.0
 	for i, n := range counts {
 		mean += float64(i*n) / float64(people)
 	}
@@ -90,8 +93,8 @@ const (
 // StatusOf returns agreed if at least 75 % chose one of the two highest of five degrees, and at most 15 % one of the
 // two lowest. It returns refused in the mirrored case.
 func StatusOf(counts []int) Status {
-	people := total(counts)
-	if len(counts) != degrees || people < fewestToRelease {
+	people := sumCounts(counts)
+	if len(counts) != scaleDegrees || people < fewestToRelease {
 		return NotAssessed
 	}
 
@@ -123,8 +126,9 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 	for _, s := range strata {
 		last := len(merged) - 1
 		if last >= 0 && (s.Answered < fewestInStratum || merged[last].Answered < fewestInStratum) {
-			m := &merged[last]
-			m.Chose, m.Answered, m.Asked = m.Chose+s.Chose, m.Answered+s.Answered, m.Asked+s.Asked
+			merged[last].Chose += s.Chose
+			merged[last].Answered += s.Answered
+			merged[last].Asked += s.Asked
 			continue
 		}
 		merged = append(merged, s)
@@ -132,7 +136,8 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 
 	answered, asked := 0, 0
 	for _, s := range merged {
-		answered, asked = answered+s.Answered, asked+s.Asked
+		answered += s.Answered
+		asked += s.Asked
 	}
 
 	if answered == 0 {
@@ -144,11 +149,12 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 		if s.Answered == 0 { // the only stratum with answers has absorbed all others
 			continue
 		}
-		weight, p := float64(s.Asked)/float64(asked), float64(s.Chose)/float64(s.Answered)
+		weight := float64(s.Asked) / float64(asked)
+		p := float64(s.Chose) / float64(s.Answered)
 		share += weight * p
 		if s.Answered > 1 {
-			unseen := 1 - float64(s.Answered)/float64(s.Asked)
-			variance += weight * weight * unseen * p * (1 - p) / float64(s.Answered-1)
+			finiteCorrection := 1 - float64(s.Answered)/float64(s.Asked)
+			variance += weight * weight * finiteCorrection * p * (1 - p) / float64(s.Answered-1)
 		}
 	}
 
@@ -179,7 +185,7 @@ const minMedianDistance = 2
 func ConstituenciesDiffer(constituencies [][]int) bool {
 	lowest, highest := math.Inf(1), math.Inf(-1)
 	for _, counts := range constituencies {
-		if total(counts) > 0 {
+		if sumCounts(counts) > 0 {
 			median := Quantile(Degrees(counts), 1, 2)
 			lowest, highest = min(lowest, median), max(highest, median)
 		}

@@ -58,12 +58,13 @@ func FoldThemes(f decider.Fact) *Themes {
 
 // recordThemes records the themes of the answers to a question with texts.
 func (s *State) recordThemes(c *commandv1.RecordThemes, isOver bool) (proto.Message, error) {
+	isThisTextQuestion := func(q Question) bool {
+		return q.Code == c.Question && q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
+	}
 	switch {
 	case !isOver:
 		return nil, decider.Refuse("themes/too-early")
-	case !slices.ContainsFunc(s.Questions, func(q Question) bool {
-		return q.Code == c.Question && q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
-	}):
+	case !slices.ContainsFunc(s.Questions, isThisTextQuestion):
 		return nil, decider.Refuse("themes/no-texts")
 	}
 

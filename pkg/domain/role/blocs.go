@@ -15,7 +15,7 @@ import (
 
 // blocs returns the recorded blocs as indexes of the poll's voters.
 func (c *Case) blocs() [][]int {
-	if c.brokenMandates != nil {
+	if c.brokenMandates != nil { // already computed
 		return c.blocCache
 	}
 
@@ -31,13 +31,15 @@ func (c *Case) blocs() [][]int {
 		if holder := c.poll().Index(b.name); holder >= 0 && !slices.Contains(b.members, holder) {
 			b.members = append(b.members, holder)
 		}
-		if b.members = c.withBallots(b.members); c.votedAlike(b.members) {
+		b.members = c.withBallots(b.members)
+		if c.votedAlike(b.members) {
 			c.blocCache = append(c.blocCache, b.members)
 		}
 	}
 
 	for _, b := range c.groupVoters((*eventv1.Elector).GetMandate) {
-		if b.members = c.withBallots(b.members); c.votedAlike(b.members) {
+		b.members = c.withBallots(b.members)
+		if c.votedAlike(b.members) {
 			c.blocCache = append(c.blocCache, b.members)
 		} else {
 			c.brokenMandates[b.name] = true
@@ -47,7 +49,7 @@ func (c *Case) blocs() [][]int {
 	return c.blocCache
 }
 
-// votingBloc is a group of voters with a common proxy holder or mandate, whose name it has.
+// votingBloc is a group of voters with a common proxy holder or mandate. name is that holder or mandate.
 type votingBloc struct {
 	name    string
 	members []int
@@ -96,6 +98,6 @@ func (c *Case) votedAlike(members []int) bool {
 
 // mandateBroken reports whether the members of a mandate voted differently.
 func (c *Case) mandateBroken(name string) bool {
-	c.blocs()
+	c.blocs() // fills brokenMandates
 	return c.brokenMandates[name]
 }

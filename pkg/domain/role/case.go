@@ -53,22 +53,23 @@ func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.Stat
 func (c *Case) addSeats(seats []session.Seat) {
 	c.Participants = make([]Participant, 0, max(len(seats), len(c.Decision.Electors)))
 	for _, seat := range seats {
-		who := c.Decision.Person(seat.Participant)
-		elector := c.findElector(who)
-		isSeatOfPerson := func(other session.Seat) bool { return other.Participant == who }
-		if who != seat.Participant && (elector != nil || slices.ContainsFunc(seats, isSeatOfPerson)) {
+		person := c.Decision.Person(seat.Participant)
+		elector := c.findElector(person)
+		isSeatOfPerson := func(other session.Seat) bool { return other.Participant == person }
+		if person != seat.Participant && (elector != nil || slices.ContainsFunc(seats, isSeatOfPerson)) {
 			continue // the person is listed as the participant into whom this one was merged
 		}
 
 		p := Participant{
-			ID: who, Constituency: seat.Constituency, EmployedByDepartment: seat.EmployedByDepartment, SpeaksFor: seat.Sides(),
+			ID: person, Constituency: seat.Constituency, EmployedByDepartment: seat.EmployedByDepartment,
+			SpeaksFor: seat.Sides(),
 		}
 		if elector != nil {
 			p = electorAsParticipant(elector)
 		}
 		p.Away = seat.Absent
 
-		c.index().participants[who] = nil
+		c.index().participants[person] = nil
 		c.Participants = append(c.Participants, p)
 	}
 }
@@ -88,9 +89,9 @@ func (c *Case) attributeMerged() {
 	c.ProposedBy = c.Decision.Person(c.ProposedBy)
 	c.Contributions = slices.Clone(c.Contributions)
 	for i, contribution := range c.Contributions {
-		if who := c.Decision.Person(contribution.By); who != contribution.By {
+		if person := c.Decision.Person(contribution.By); person != contribution.By {
 			c.Contributions[i].ContributionRecorded = proto.CloneOf(contribution.ContributionRecorded)
-			c.Contributions[i].By = who
+			c.Contributions[i].By = person
 		}
 	}
 }

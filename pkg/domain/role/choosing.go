@@ -138,13 +138,13 @@ func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) opti
 	}
 
 	select {
-	case <-c.Stop: // a nil channel never is ready
-		return optionPower{later: true}
+	case <-c.Stop: // a nil channel is never ready
+		return optionPower{postponed: true}
 	default:
 	}
 
 	if c.powerSteps > maxPowerSteps && !c.AllPower {
-		return optionPower{later: true}
+		return optionPower{postponed: true}
 	}
 
 	found := sharedPowers.getOrCompute(key, func() optionPower {
@@ -164,12 +164,12 @@ func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) opti
 	return found
 }
 
-// maxPowerSteps is after how many steps a case computes no further power among options, about a second. Roles, minutes
-// and pages wait for these figures.
+// maxPowerSteps limits the effort for power among options in one case to about a second, because roles, minutes and
+// pages wait for these figures.
 const maxPowerSteps = 60_000_000
 
-// partyPower returns the power of a party among options. It computes the figures in a fixed order, groups first, so
-// that which ones fit into the limit does not depend on who is asked about.
+// partyPower returns the power of a party among options. It computes the parties in a fixed order, groups first, so
+// that the same ones fit into maxPowerSteps whichever party the caller requests.
 func (c *Case) partyPower(who string) optionPower {
 	if c.partyPowers == nil {
 		c.partyPowers = map[string]optionPower{}
@@ -184,10 +184,10 @@ func (c *Case) partyPower(who string) optionPower {
 
 		next := c.powerOrder[0]
 		c.powerOrder = c.powerOrder[1:]
-		current := c.reusedFacts // in use by the caller
+		callerFacts := c.reusedFacts // in use by the caller
 		c.reusedFacts = facts{}
 		voters := c.facts(next).powerVoters()
-		c.reusedFacts = current
+		c.reusedFacts = callerFacts
 
 		var result optionPower
 		if len(voters) > 0 {
@@ -240,7 +240,7 @@ func groupsFirst(a, b Party) int {
 type optionPower struct {
 	share     *big.Rat
 	estimated bool
-	later     bool // the case had no steps left
+	postponed bool // the case had no steps left
 	steps     int
 }
 
@@ -283,7 +283,7 @@ func (f *facts) strengthAmongOptions(j *Judgement) {
 	power := f.input.partyPower(f.party.Who)
 	j.Power = power.share
 
-	if power.later {
+	if power.postponed {
 		f.addFlag(PowerLater)
 	}
 	if power.estimated {

@@ -44,7 +44,7 @@ func (c *Case) facts(party Party) *facts {
 		}
 
 		f.voters = append(f.voters, i)
-		if f.tookPart(id) || onlyClaimed && f.poll.Voters[i].Here {
+		if f.tookPart(id) || (onlyClaimed && f.poll.Voters[i].Here) {
 			f.active = append(f.active, i)
 		}
 	}
@@ -62,16 +62,17 @@ func (c *Case) facts(party Party) *facts {
 // their number is sufficient; for one person, it is certain only if everyone voted.
 func (f *facts) inferParticipants() {
 	f.cite(f.decision.SecretSeq)
-	certain, counted := f.decision.MustHaveVoted(f.poll, f.voters), uint64(0)
+	certainWeight := f.decision.MustHaveVoted(f.poll, f.voters)
+	var countedWeight uint64
 	for _, i := range f.voters {
 		v := f.poll.Voters[i]
 		if !v.Here {
 			continue
 		}
 		f.participationUnknown = true
-		if counted < certain {
+		if countedWeight < certainWeight {
 			f.active = append(f.active, i)
-			counted += v.Weight
+			countedWeight += v.Weight
 		}
 	}
 }
@@ -143,11 +144,13 @@ func (f *facts) reasonWithoutVote() Reason {
 		}
 
 		for _, contribution := range f.ownContributions(id) {
-			gaveAdvice = gaveAdvice || consulted && contribution.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE
+			if consulted && contribution.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE {
+				gaveAdvice = true
+			}
 		}
 
 		informed = informed || e.GetStanding() == eventv1.Standing_STANDING_INFORMED
-		present = present || e != nil && e.Present
+		present = present || e.GetPresent()
 	}
 
 	answered := f.answeredSources()
@@ -176,6 +179,7 @@ func (f *facts) adviceAdopted() bool {
 		return f.adviceAmongOptionsAdopted()
 	}
 
+	// A final act that differs from the outcome reverses it.
 	adopted := (f.outcome == eventv1.Outcome_OUTCOME_ADOPTED) == f.finalActAgrees()
 	var yes, no, accepted, given int
 	for _, id := range f.party.Members {
@@ -233,7 +237,8 @@ func (f *facts) ownContributions(participant string) []Contribution {
 	return own
 }
 
-func (f *facts) everyVote(matches func(i int) bool) bool {
+// allActiveVoters reports whether any of the party's voters took part, and all of those match.
+func (f *facts) allActiveVoters(matches func(i int) bool) bool {
 	return len(f.active) > 0 && !slices.ContainsFunc(f.active, func(i int) bool { return !matches(i) })
 }
 
@@ -254,12 +259,12 @@ func (f *facts) proxyOfOtherSide(i int) bool {
 		return false
 	}
 
-	holder := p.Constituency // the holder may be outside the room and the electorate
+	holderConstituency := p.Constituency // the holder may be outside the room and the electorate
 	if f.input.participant(p.To) != nil {
-		holder = f.input.constituency(p.To)
+		holderConstituency = f.input.constituency(p.To)
 	}
 
-	return !f.party.sitsFor(holder, f.poll.Voters[i].Constituency)
+	return !f.party.sitsFor(holderConstituency, f.poll.Voters[i].Constituency)
 }
 
 // isPowerless implements rule 8. If the votes needed depend on turnout, it repeats the test among those who took part,
@@ -278,12 +283,12 @@ func (f *facts) isPowerless() bool {
 	}
 
 	voted := func(i int) bool { return slices.Contains(f.active, i) || f.input.votedYesOrNo(i) }
-	among := f.poll.Among(voted)
+	turnoutPoll := f.poll.Among(voted)
 
 	reindex := func(voters []int) (indexes []int) {
 		for _, i := range voters {
 			if voted(i) {
-				indexes = append(indexes, among.Index(f.voterID(i)))
+				indexes = append(indexes, turnoutPoll.Index(f.voterID(i)))
 			}
 		}
 		return indexes
@@ -294,8 +299,8 @@ func (f *facts) isPowerless() bool {
 		blocs = append(blocs, reindex(bloc))
 	}
 
-	byParticipation, err := among.Power(reindex(f.active), blocs)
-	if decision.OutOfReach(err) || err == nil && byParticipation.Null() {
+	byParticipation, err := turnoutPoll.Power(reindex(f.active), blocs)
+	if decision.OutOfReach(err) || (err == nil && byParticipation.Null()) {
 		return true
 	}
 
@@ -303,8 +308,8 @@ func (f *facts) isPowerless() bool {
 	return false
 }
 
-// anyAct reports whether an act matches. Every matching act becomes evidence.
-func (f *facts) anyAct(matches func(a decision.Act) bool) bool {
+// citeMatchingActs adds every matching act to the evidence, and reports whether there was one.
+func (f *facts) citeMatchingActs(matches func(a decision.Act) bool) bool {
 	found := false
 	for _, a := range f.decision.Acts {
 		if matches(a) {
@@ -341,7 +346,8 @@ func (f *facts) byOwnElectorate(a decision.Act) bool {
 
 // replacesDecision reports whether an act reverses the decision or replaces it with another one.
 func replacesDecision(a decision.Act) bool {
-	return a.Kind == eventv1.ActKind_ACT_KIND_REVERSED || a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !a.SameAsOutcome
+	isDifferentFinalAct := a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !a.SameAsOutcome
+	return a.Kind == eventv1.ActKind_ACT_KIND_REVERSED || isDifferentFinalAct
 }
 
 // isOwnAct reports whether the party is the person who acted; people do not override themselves.
@@ -382,7 +388,7 @@ func (f *facts) decisiveReason() Reason {
 		return ByVeto
 	case f.decision.Charter.GetPrecommittedBy() != "":
 		return Precommitted
-	case f.everyVote(func(i int) bool { return f.elector(i).GetProxy() != nil }):
+	case f.allActiveVoters(func(i int) bool { return f.elector(i).GetProxy() != nil }):
 		return ThroughDelegate
 	default:
 		return BindingVote
@@ -401,7 +407,7 @@ func (f *facts) cite(seqs ...uint64) {
 func (f *facts) citing(seq uint64) ruleEffect { return func() { f.cite(seq) } }
 
 func (f *facts) citeActs(kind eventv1.ActKind) ruleEffect {
-	return func() { f.anyAct(hasKind(kind)) }
+	return func() { f.citeMatchingActs(hasKind(kind)) }
 }
 
 func (f *facts) flag(name string) ruleEffect { return func() { f.addFlag(name) } }

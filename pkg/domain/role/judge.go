@@ -137,11 +137,11 @@ type Participant struct {
 }
 
 // representsOnly reports whether a participant represents these constituencies. A body does if it represents no other.
-func (p *Participant) representsOnly(sits []string) bool {
+func (p *Participant) representsOnly(constituencies []string) bool {
 	if len(p.SpeaksFor) == 0 {
-		return slices.Contains(sits, p.Constituency)
+		return slices.Contains(constituencies, p.Constituency)
 	}
-	return !slices.ContainsFunc(p.SpeaksFor, func(code string) bool { return !slices.Contains(sits, code) })
+	return !slices.ContainsFunc(p.SpeaksFor, func(code string) bool { return !slices.Contains(constituencies, code) })
 }
 
 // Party is a person or a group that is judged.
@@ -158,9 +158,10 @@ type Party struct {
 
 func (p *Party) represents(constituency string) bool { return slices.Contains(p.Sits, constituency) }
 
-func (p *Party) sitsFor(constituency, own string) bool {
+// sitsFor reports whether the party represents a constituency. A person represents only ownConstituency.
+func (p *Party) sitsFor(constituency, ownConstituency string) bool {
 	if len(p.Sits) == 0 {
-		return constituency == own
+		return constituency == ownConstituency
 	}
 	return p.represents(constituency)
 }
@@ -193,7 +194,8 @@ func (c *Case) Parties() []Party {
 }
 
 func (c *Case) listParties() []Party {
-	parties, ids := make([]Party, 0, len(c.Participants)+8), make([]string, len(c.Participants))
+	parties := make([]Party, 0, len(c.Participants)+8) // with room for the groups
+	ids := make([]string, len(c.Participants))         // one backing array for the members of all one-person parties
 	strict := Party{Who: StrictUsers, Sits: []string{User}, Users: true, Group: true}
 	broad := Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
 	byCode := map[string]*Party{}
@@ -281,7 +283,8 @@ func (c *Case) judgeAsRecorded(p Party) Judgement {
 
 // addGeneralFlags adds the flags that do not depend on the role.
 func (f *facts) addGeneralFlags() {
-	if f.everyVote(func(i int) bool { return f.decision.Ballots[f.voterID(i)].Choice == eventv1.Choice_CHOICE_ABSTAIN }) {
+	abstained := func(i int) bool { return f.decision.Ballots[f.voterID(i)].Choice == eventv1.Choice_CHOICE_ABSTAIN }
+	if f.allActiveVoters(abstained) {
 		f.addFlag("abstained")
 	}
 
@@ -308,7 +311,7 @@ func (f *facts) addGeneralFlags() {
 	if f.isOverdue() {
 		f.addFlag("not_implemented")
 	}
-	if f.party.Group && !f.party.Undeclared && len(f.party.Members) > 0 && f.input.unknownCapacity() {
+	if f.party.Group && !f.party.Undeclared && len(f.party.Members) > 0 && f.input.hasUndeclaredPerson() {
 		f.addFlag("capacity_incomplete")
 	}
 }
@@ -319,8 +322,8 @@ func (f *facts) isOutvoted() bool {
 		return f.successAmongOptions() == "no"
 	}
 	yes, no := f.weights()
-	return f.outcome == eventv1.Outcome_OUTCOME_ADOPTED && no > yes ||
-		f.outcome == eventv1.Outcome_OUTCOME_REJECTED && yes > no
+	return (f.outcome == eventv1.Outcome_OUTCOME_ADOPTED && no > yes) ||
+		(f.outcome == eventv1.Outcome_OUTCOME_REJECTED && yes > no)
 }
 
 // weights returns the party's weight for and against.
@@ -383,7 +386,8 @@ func (c *Case) choice(i int) eventv1.Choice {
 
 // votedYesOrNo reports whether a voter voted for or against. For a secret ballot, it reports whether they took part.
 func (c *Case) votedYesOrNo(i int) bool {
-	switch voter := c.poll().Voters[i]; {
+	voter := c.poll().Voters[i]
+	switch {
 	case c.Decision.OnlyTotals():
 		return voter.Here // any of them may have voted
 	case c.Decision.Secret != nil:
@@ -398,11 +402,11 @@ func (c *Case) participant(id string) *Participant { return c.index().participan
 // constituency, weight and presence, the only properties that matter.
 func (c *Case) quorateWithout(voters []int) bool {
 	compute := func() bool {
-		without := make(map[int]bool, len(voters))
+		isExcluded := make(map[int]bool, len(voters))
 		for _, i := range voters {
-			without[i] = true
+			isExcluded[i] = true
 		}
-		return c.poll().Quorate(func(i int) bool { return without[i] })
+		return c.poll().Quorate(func(i int) bool { return isExcluded[i] })
 	}
 
 	if len(voters) != 1 {
@@ -430,9 +434,9 @@ func (c *Case) constituency(id string) string {
 	return ""
 }
 
-// unknownCapacity reports whether a person who was present or had a vote declared no constituency. They may belong
+// hasUndeclaredPerson reports whether a person who was present or had a vote declared no constituency. They may belong
 // to any group.
-func (c *Case) unknownCapacity() bool {
+func (c *Case) hasUndeclaredPerson() bool {
 	return slices.ContainsFunc(c.Participants, func(p Participant) bool {
 		if p.Constituency != "" || p.EmployedByDepartment || len(p.SpeaksFor) > 0 {
 			return false

@@ -66,12 +66,13 @@ func (r Reason) Excludes() bool {
 // rolesAscending lists the roles from lowest to highest.
 var rolesAscending = []Role{None, Consultative, Decisive}
 
-// Median returns the median role over decisions. A share of exactly one half counts for the higher role. If least is
-// 0, LeastIncluded applies.
-func Median(decisions []Weighted, least int) Summary {
-	least = cmp.Or(least, LeastIncluded)
+// Median returns the median role over decisions. A share of exactly one half counts for the higher role. If
+// minDecisions is 0, LeastIncluded applies.
+func Median(decisions []Weighted, minDecisions int) Summary {
+	minDecisions = cmp.Or(minDecisions, LeastIncluded)
 	summary := Summary{Role: Other, Distribution: map[Role]int{}, Excluded: map[Reason]int{}}
-	weight, total := map[Role]*big.Int{None: {}, Consultative: {}, Decisive: {}, Other: {}}, new(big.Int)
+	weight := map[Role]*big.Int{None: {}, Consultative: {}, Decisive: {}, Other: {}}
+	total := new(big.Int)
 	for _, d := range decisions {
 		if d.Reason.Excludes() {
 			summary.Excluded[d.Reason]++
@@ -86,14 +87,15 @@ func Median(decisions []Weighted, least int) Summary {
 
 	for _, r := range rolesAscending {
 		if summary.Distribution[r] > 0 {
-			summary.Worst, summary.Best = cmp.Or(summary.Worst, r), r
+			summary.Worst = cmp.Or(summary.Worst, r)
+			summary.Best = r
 		}
 	}
 
 	reachesHalf := func(w *big.Int) bool { return new(big.Int).Lsh(w, 1).Cmp(total) >= 0 }
 	consultativeOrHigher := new(big.Int).Add(weight[Consultative], weight[Decisive])
 	switch {
-	case summary.Included < max(least, 1), reachesHalf(weight[Other]): // the role stays Other
+	case summary.Included < max(minDecisions, 1), reachesHalf(weight[Other]): // the role stays Other
 	case reachesHalf(weight[Decisive]):
 		summary.Role = Decisive
 	case reachesHalf(consultativeOrHigher):

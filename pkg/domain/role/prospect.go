@@ -54,12 +54,12 @@ type Prospect struct {
 // fulfil. An electorate without voters is valid if people advise.
 func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, error) {
 	err := decision.CheckRule(rule, electors)
-	onlyAdvisers := decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, advises)
+	onlyAdvisers := decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, isAdviser)
 	if err != nil && !onlyAdvisers {
 		return nil, err
 	}
 
-	c := caseBefore(rule, electors)
+	c := caseBeforeVote(rule, electors)
 	prospect := &Prospect{}
 	var users *Party
 	parties := c.Parties()
@@ -96,7 +96,7 @@ func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, erro
 	return prospect, nil
 }
 
-func caseBefore(rule *eventv1.Rule, electors []*eventv1.Elector) *Case {
+func caseBeforeVote(rule *eventv1.Rule, electors []*eventv1.Elector) *Case {
 	d := &decision.State{Charter: &eventv1.Charter{Rule: rule}, Electors: electors}
 	if decision.AmongOptions(rule.GetMethod()) {
 		d.Options = make([]decision.Option, rule.Options)
@@ -104,7 +104,7 @@ func caseBefore(rule *eventv1.Rule, electors []*eventv1.Elector) *Case {
 	return NewCase(d, nil, nil, time.Time{})
 }
 
-func advises(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_CONSULTED }
+func isAdviser(e *eventv1.Elector) bool { return e.Standing == eventv1.Standing_STANDING_CONSULTED }
 
 // bareIndex returns an index that has only the power.
 func bareIndex(banzhaf *big.Rat) power.Index {
@@ -113,11 +113,11 @@ func bareIndex(banzhaf *big.Rat) power.Index {
 
 // adviserSeat returns the power of a party that only advises, which is zero.
 func adviserSeat(party Party) Seat {
-	none := bareIndex(new(big.Rat))
-	none.Shapley = new(big.Rat)
-	seat := Seat{Who: party.Who, Index: none}
+	zeroPower := bareIndex(new(big.Rat))
+	zeroPower.Shapley = new(big.Rat)
+	seat := Seat{Who: party.Who, Index: zeroPower}
 	if party.Group {
-		seat.AmongBlocs = &none
+		seat.AmongBlocs = &zeroPower
 	}
 	return seat
 }
@@ -135,7 +135,7 @@ func (c *Case) seat(party Party) (seat Seat, ok bool, err error) {
 	if len(voters) == 0 {
 		hasAdviser := slices.ContainsFunc(party.Members, func(id string) bool {
 			e := c.findElector(id)
-			return e != nil && advises(e) && !e.Recused
+			return e != nil && isAdviser(e) && !e.Recused
 		})
 		return adviserSeat(party), hasAdviser, nil
 	}
@@ -179,7 +179,8 @@ func (c *Case) seatAmongOptions(party Party, voters []int) Seat {
 
 	if amongSides := c.powerAmongSides(voters); amongSides.share != nil {
 		index := bareIndex(amongSides.share)
-		seat.AmongBlocs, seat.Estimated = &index, seat.Estimated || amongSides.estimated
+		seat.AmongBlocs = &index
+		seat.Estimated = seat.Estimated || amongSides.estimated
 	}
 
 	return seat
@@ -205,7 +206,7 @@ func (c *Case) singlePower(voter int) (power.Index, error) {
 // alternatives tries common rules, and returns those that give users more power than the current rule when the
 // others vote as blocs.
 func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) []Alternative {
-	current, ok, err := caseBefore(rule, electors).seat(users)
+	current, ok, err := caseBeforeVote(rule, electors).seat(users)
 	if !ok || err != nil {
 		return nil
 	}
@@ -219,7 +220,7 @@ func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) 
 		if proto.Equal(a.Rule, rule) || decision.CheckRule(a.Rule, electors) != nil {
 			continue
 		}
-		seat, ok, err := caseBefore(a.Rule, electors).seat(users)
+		seat, ok, err := caseBeforeVote(a.Rule, electors).seat(users)
 		if ok && err == nil && seat.AmongBlocs.Banzhaf.Cmp(current.AmongBlocs.Banzhaf) > 0 {
 			a.Users = seat
 			better = append(better, a)
@@ -274,7 +275,7 @@ func commonRules(electors []*eventv1.Elector) []Alternative {
 func withVotesForAdvisers(rule *eventv1.Rule, electors []*eventv1.Elector) []*eventv1.Elector {
 	voting := slices.Clone(electors)
 	for i, e := range voting {
-		if advises(e) && (e.Constituency == User || rule.GetMethod() == eventv1.Method_METHOD_SOLE) {
+		if isAdviser(e) && (e.Constituency == User || rule.GetMethod() == eventv1.Method_METHOD_SOLE) {
 			voting[i] = proto.CloneOf(e)
 			voting[i].Standing = eventv1.Standing_STANDING_BINDING_VOTE
 		}

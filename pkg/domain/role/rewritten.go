@@ -27,7 +27,8 @@ func (c *Case) Settled() *Case {
 
 	if d := c.Decision.Under(charter); d != nil {
 		c.settled = c.withDecision(d)
-		c.settled.Games, c.settled.AllPower, c.settled.settledDone = c.Games, c.AllPower, true
+		c.settled.Games, c.settled.AllPower = c.Games, c.AllPower
+		c.settled.settledDone = true
 	}
 
 	return c.settled

@@ -137,9 +137,8 @@ var Rules = []Rule{
 		return reasonIf(f.input.DrawnByLot || f.decision.Lot.Seq > 0, DrawnByLot, f.citing(f.decision.Lot.Seq))
 	}},
 	{0, "nobody is known to be of S, somebody said nothing", gives(Other, CapacityUndeclared), func(f *facts) Reason {
-		return reasonIf(
-			f.party.Undeclared || f.party.Group && len(f.party.Members) == 0 && f.input.unknownCapacity(), CapacityUndeclared,
-		)
+		mayBeHidden := f.party.Group && len(f.party.Members) == 0 && f.input.hasUndeclaredPerson()
+		return reasonIf(f.party.Undeclared || mayBeHidden, CapacityUndeclared)
 	}},
 	{0, "only mixed organisations voted, S was not there", gives(Other, Unattributable), func(f *facts) Reason {
 		return reasonIf(f.party.Users && len(f.party.Members) == 0 && f.onlyOrganisationsVoted(), Unattributable)
@@ -174,7 +173,7 @@ var Rules = []Rule{
 		return reasonIf(f.claimedOnly(), UnverifiedConsensus, f.citing(f.decision.ClaimedSeq), f.flag("consensus_unverified"))
 	}},
 	{7, "every vote of X was an uninstructed proxy outside", gives(Consultative, ProxyOutOfConstituency),
-		func(f *facts) Reason { return reasonIf(f.everyVote(f.proxyOfOtherSide), ProxyOutOfConstituency) }},
+		func(f *facts) Reason { return reasonIf(f.allActiveVoters(f.proxyOfOtherSide), ProxyOutOfConstituency) }},
 	{8, "under this rule X can never change the outcome", gives(Consultative, TokenVote), func(f *facts) Reason {
 		return reasonIf(f.isPowerless(), TokenVote, f.flag("zero_power"))
 	}},
@@ -185,13 +184,13 @@ var Rules = []Rule{
 		)
 	}},
 	{10, "S's objection was set aside by nobody empowered", gives(Consultative, ObjectionDismissed),
-		func(f *facts) Reason { return reasonIf(f.anyAct(f.dismissesObjection), ObjectionDismissed) }},
+		func(f *facts) Reason { return reasonIf(f.citeMatchingActs(f.dismissesObjection), ObjectionDismissed) }},
 	{11, "reversed or replaced by an authority outside", gives(Consultative, Overridden), func(f *facts) Reason {
-		f.anyAct(f.flagSuperseded)
-		return reasonIf(f.anyAct(f.overrides), Overridden, f.flag("overridden"))
+		f.citeMatchingActs(f.flagSuperseded)
+		return reasonIf(f.citeMatchingActs(f.overrides), Overridden, f.flag("overridden"))
 	}},
 	{12, "implementation formally refused", gives(Consultative, ImplementationRefused), func(f *facts) Reason {
-		return reasonIf(f.anyAct(f.refusesImplementation), ImplementationRefused, f.flag("implementation_refused"))
+		return reasonIf(f.citeMatchingActs(f.refusesImplementation), ImplementationRefused, f.flag("implementation_refused"))
 	}},
 	{13, "else", gives(Decisive, DelegatedPower, ByConsent, ByVeto, Precommitted, ThroughDelegate, BindingVote),
 		(*facts).decisiveReason},
@@ -211,8 +210,9 @@ func gives(r Role, reasons ...Reason) []Given {
 // ruleEffect records a flag or evidence when a rule applies.
 type ruleEffect func()
 
-func reasonIf(fires bool, reason Reason, effects ...ruleEffect) Reason {
-	if !fires {
+// reasonIf runs the effects and returns the reason if the rule applies, and returns "" otherwise.
+func reasonIf(applies bool, reason Reason, effects ...ruleEffect) Reason {
+	if !applies {
 		return ""
 	}
 	for _, e := range effects {

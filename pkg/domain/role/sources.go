@@ -17,7 +17,7 @@ const (
 	answeredYes
 )
 
-// answeredSources returns what the sources that were closed before voting opened show about the party.
+// answeredSources returns whether the party answered any source that was closed before voting opened.
 func (f *facts) answeredSources() answerStatus {
 	best := answeredNo
 	for _, source := range f.decision.Sources {
@@ -34,7 +34,8 @@ func (f *facts) answeredSource(source *eventv1.ConsultedSource) answerStatus {
 		return answeredNo
 	}
 
-	askedInParty, askedTotal := f.countInParty(source.Asked), uint32(0)
+	askedInParty := f.countInParty(source.Asked)
+	var askedTotal uint32
 	for _, c := range source.Asked {
 		askedTotal += c.People
 	}

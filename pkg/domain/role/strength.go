@@ -41,7 +41,8 @@ type Strength struct {
 
 // Strength returns the figures of a party.
 func (c *Case) Strength(party Party) Strength {
-	f, s := c.facts(party), Strength{}
+	f := c.facts(party)
+	var s Strength
 	for _, i := range f.active {
 		id := f.voterID(i)
 		if c.choice(i) != eventv1.Choice_CHOICE_UNSPECIFIED || f.decision.Ballots[id].Selection != nil ||
@@ -135,8 +136,8 @@ func (f *facts) objectionDismissed(objector string) bool {
 	return dismissed
 }
 
-// voice computes the share among the people present: everyone in the session whom the electorate does not mark as
-// absent.
+// voice returns the party's speaking time, everyone's, and Strength.Voice. Everyone in the session counts as present
+// unless the electorate marks them as absent.
 func (f *facts) voice() (seconds, total int, voice float64) {
 	for _, contribution := range f.input.Contributions {
 		total += int(contribution.Seconds)
@@ -173,10 +174,11 @@ func (f *facts) countAdvice() (given, answered int) {
 		}
 
 		given++
-		if slices.ContainsFunc(f.input.Replies, func(r Contribution) bool {
+		isTimelyAnswer := func(r Contribution) bool {
 			return r.Session == advice.Session && r.Answers == advice.Number && r.By != advice.By &&
 				r.At.Sub(advice.At) <= AnsweredWithin
-		}) {
+		}
+		if slices.ContainsFunc(f.input.Replies, isTimelyAnswer) {
 			answered++
 		}
 	}
@@ -319,17 +321,17 @@ func (c *Case) jointPower(voters []int) (power.Index, bool) {
 		c.playerPowers, c.playerCache = powers, player
 	}
 
-	first := c.playerCache[voters[0]]
-	if !slices.ContainsFunc(voters, func(i int) bool { return c.playerCache[i] != first }) {
-		return c.playerPowers[first], true
+	firstPlayer := c.playerCache[voters[0]]
+	if !slices.ContainsFunc(voters, func(i int) bool { return c.playerCache[i] != firstPlayer }) {
+		return c.playerPowers[firstPlayer], true
 	}
 
-	var digits []byte
+	var keyBytes []byte
 	for _, i := range voters {
-		digits = binary.AppendUvarint(digits, uint64(i))
+		keyBytes = binary.AppendUvarint(keyBytes, uint64(i))
 	}
 
-	key := string(digits)
+	key := string(keyBytes)
 	if index, cached := c.groupCache[key]; cached {
 		return index, true
 	}

@@ -23,8 +23,8 @@ type Obstacle struct {
 // maxObstacles limits the search: each rule can apply once.
 const maxObstacles = 14
 
-// Obstacles lists what prevented a decisive role, in the order of the rules, and whether the role would have been
-// decisive without it. A decisive role has no obstacles. It does not change the case.
+// Obstacles lists the reasons that prevented a decisive role, in the order of the rules, and whether the role would
+// have been decisive without them. A decisive role has no obstacles. It does not change the case.
 func (c *Case) Obstacles(party Party) (obstacles []Obstacle, decisiveWithout bool) {
 	trial := c.trialCopy()
 	for range maxObstacles {
@@ -38,7 +38,7 @@ func (c *Case) Obstacles(party Party) (obstacles []Obstacle, decisiveWithout boo
 			return obstacles, false
 		}
 
-		obstacles = append(obstacles, Obstacle{j.Rule, j.Reason, remedy})
+		obstacles = append(obstacles, Obstacle{Rule: j.Rule, Reason: j.Reason, Remedy: remedy})
 		trial = trial.trialCopy()
 	}
 
@@ -54,7 +54,8 @@ func (c *Case) trialCopy() *Case {
 	}
 
 	trial := c.withDecision(d)
-	trial.Participants, trial.onlyRoles = slices.Clone(c.Participants), true
+	trial.Participants = slices.Clone(c.Participants)
+	trial.onlyRoles = true
 	return trial
 }
 
@@ -83,7 +84,7 @@ func (c *Case) removeObstacle(j *Judgement, party *Party) string {
 		return "decision_reached"
 	}
 
-	switch j.Rule {
+	switch j.Rule { // the ids of the rules in the package comment
 	case 4:
 		return c.giveVotes(party)
 	case 5:
@@ -144,7 +145,9 @@ func (c *Case) giveVotes(party *Party) string {
 			e = &eventv1.Elector{Participant: id, Constituency: c.constituency(id)}
 			d.Electors = append(d.Electors, e)
 		}
-		e.Standing, e.Recused, e.Present, e.Weight = eventv1.Standing_STANDING_BINDING_VOTE, false, true, max(e.Weight, 1)
+		e.Standing = eventv1.Standing_STANDING_BINDING_VOTE
+		e.Recused, e.Present = false, true
+		e.Weight = max(e.Weight, 1)
 	}
 
 	c.addBallots(party)

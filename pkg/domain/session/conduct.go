@@ -47,7 +47,8 @@ func (s *State) evolveConduct(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_CurrentItemSet:
-		s.CurrentItem, s.Unclear, s.Circle = e.CurrentItemSet.Item, 0, nil
+		s.CurrentItem = e.CurrentItemSet.Item
+		s.Unclear, s.Circle = 0, nil
 		if _, reached := s.ReachedAt(s.CurrentItem); s.CurrentItem != "" && !reached {
 			s.Reached = append(s.Reached, Reached{s.CurrentItem, at})
 		}
@@ -69,7 +70,8 @@ func (s *State) evolveConduct(f decider.Fact) {
 
 // restoreCurrent restores the current item and the pause after a change, if session and agenda still allow them.
 func (s *State) restoreCurrent(item string, paused bool) {
-	s.CurrentItem, s.Paused = "", paused && s.Phase == Open
+	s.Paused = paused && s.Phase == Open
+	s.CurrentItem = ""
 	if s.Phase == Open && slices.Contains(s.Items, item) {
 		s.CurrentItem = item
 	}

@@ -79,11 +79,11 @@ func (d *Dates) Counted(person func(participant string) string) []DatesAnswer {
 	var latest []DatesAnswer
 	indexByPerson := map[string]int{}
 	for _, answer := range d.Answers {
-		who := personOf(answer)
-		i, counted := indexByPerson[who]
+		personID := personOf(answer)
+		i, counted := indexByPerson[personID]
 		switch {
 		case !counted:
-			indexByPerson[who] = len(latest)
+			indexByPerson[personID] = len(latest)
 			latest = append(latest, answer)
 		case answer.Seq > latest[i].Seq:
 			latest[i] = answer
@@ -174,7 +174,9 @@ func (s *State) mergeDatesAnswers(c *commandv1.MergeDatesAnswers) (proto.Message
 		return nil, nil
 	}
 
-	for other, hops := c.Into, 0; other != "" && hops <= len(s.Dates.Answers); hops++ {
+	// Follow the chain of merges from c.Into, to avoid a cycle.
+	other := c.Into
+	for hops := 0; other != "" && hops <= len(s.Dates.Answers); hops++ {
 		if other == c.Answer {
 			return nil, nil // already merged, in the other direction
 		}
@@ -223,7 +225,8 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 	}
 
 	if s.Dates == nil || s.Dates.Ended || c.NewLink {
-		if fact.Link = c.Link.GetSealed(); fact.Link == nil {
+		fact.Link = c.Link.GetSealed()
+		if fact.Link == nil {
 			return nil, decider.Refuse("command/malformed") // the gateway generates the link
 		}
 	} else if unchanged {
@@ -282,7 +285,8 @@ func (s *State) evolveDates(f decider.Fact) {
 	case *eventv1.Event_DatesAnswered:
 		s.editDates().evolveAnswered(e.DatesAnswered, f)
 	case *eventv1.Event_DatesAnswerTakenBack:
-		dates, id := s.editDates(), e.DatesAnswerTakenBack.Answer
+		dates := s.editDates()
+		id := e.DatesAnswerTakenBack.Answer
 		dates.Answers = slices.DeleteFunc(dates.Answers, func(a DatesAnswer) bool { return a.Answer == id })
 	case *eventv1.Event_DatesAnswerMerged:
 		dates := s.editDates()

@@ -38,12 +38,10 @@ type Document struct {
 	Bytes      uint32
 	File       string
 	At         time.Time
-	// Withdrawn means that the content was destroyed. Hidden
-	// means that the facilitator hid the document, with a Reason.
+	// Withdrawn means that the content was destroyed. Hidden means that the facilitator hid it, for a Reason.
 	Withdrawn, Hidden bool
 	Reason            decider.Words
-	// Forgotten means that the person responsible for the department's
-	// data had it destroyed, because it shows or names a person.
+	// Forgotten means that the department's data controller ordered it destroyed, because it shows or names a person.
 	Forgotten bool
 }
 
@@ -62,8 +60,8 @@ func (s *State) hideDocument(c *commandv1.HideDocument) (proto.Message, error) {
 		return nil, err
 	case document.Withdrawn:
 		return nil, decider.Refuse("session/document-withdrawn")
-	case document.Hidden != c.Show:
-		return nil, nil // no change
+	case document.Hidden == !c.Show:
+		return nil, nil // already in the requested state
 	case !c.Show && c.Reason.GetSealed() == nil:
 		return nil, decider.Refuse("session/document-reason-missing")
 	}
@@ -146,7 +144,7 @@ func (d *Document) erase() {
 
 // evolveDocuments folds the events about documents, and reports whether the event was one of them.
 func (s *State) evolveDocuments(f decider.Fact) bool {
-	change := func(number uint32, apply func(*Document)) {
+	updateDocument := func(number uint32, apply func(*Document)) {
 		if number > 0 && int(number) <= len(s.Documents) {
 			s.Documents = slices.Clone(s.Documents) // copy: other goroutines may be reading the previous state
 			apply(&s.Documents[number-1])
@@ -161,14 +159,14 @@ func (s *State) evolveDocuments(f decider.Fact) bool {
 			Kind: added.Kind, Bytes: added.Bytes, File: added.File, At: f.Event.OccurredAt.AsTime(),
 		})
 	case *eventv1.Event_DocumentWithdrawn:
-		change(e.DocumentWithdrawn.Number, (*Document).erase)
+		updateDocument(e.DocumentWithdrawn.Number, (*Document).erase)
 	case *eventv1.Event_DocumentForgotten:
-		change(e.DocumentForgotten.Number, func(d *Document) {
+		updateDocument(e.DocumentForgotten.Number, func(d *Document) {
 			d.erase()
 			d.Forgotten, d.Reason = true, f.Words("reason", e.DocumentForgotten.Reason)
 		})
 	case *eventv1.Event_DocumentHidden:
-		change(e.DocumentHidden.Number, func(d *Document) {
+		updateDocument(e.DocumentHidden.Number, func(d *Document) {
 			d.Hidden, d.Reason = !e.DocumentHidden.Shown, f.Words("reason", e.DocumentHidden.Reason)
 		})
 	default:

@@ -50,7 +50,7 @@ const (
 // maxThumbs limits the sum of a show of thumbs. No meeting has more people.
 const maxThumbs = 10_000
 
-// askClarity accepts as many signals as there are people, because the log does not record who sent one.
+// askClarity records an anonymous signal that the item is unclear. It accepts at most one signal per person present.
 func (s *State) askClarity() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || int(s.Unclear) >= len(s.peopleInRoom()) {
 		return nil, err
@@ -84,7 +84,7 @@ func (s *State) beginCircle(c *commandv1.BeginCircle) (proto.Message, error) {
 	return &eventv1.CircleBegun{Item: s.CurrentItem, Form: c.Form, Participants: speakers}, nil
 }
 
-// answerCircle changes nothing if the round is over or the person has spoken.
+// answerCircle records that a person spoke or passed. It changes nothing if the round does not await the person.
 func (s *State) answerCircle(c *commandv1.AnswerCircle) (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || !s.Circle.awaits(c.Participant) {
 		return nil, err
@@ -103,7 +103,7 @@ func (s *State) beginWriting() (proto.Message, error) {
 	return &eventv1.WritingBegun{Item: s.CurrentItem}, nil
 }
 
-// writeNote changes nothing if the writing is over or everyone has written a note.
+// writeNote counts a note. It changes nothing if the silent writing is over or everyone has written one.
 func (s *State) writeNote() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || s.Writing() == nil || int(s.Writing().Notes) >= len(s.peopleInRoom()) {
 		return nil, err
@@ -120,10 +120,15 @@ func (s *State) endWriting() (proto.Message, error) {
 
 // callTutor begins the call of a person in the room, or ends a call.
 func (s *State) callTutor(c *commandv1.CallTutor) (proto.Message, error) {
-	calling := slices.Contains(s.Calls, c.Participant)
-	begins, ends := !c.Over && !calling && s.isInRoom(c.Participant), c.Over && calling
-	if err := s.RequireOpen(); err != nil || !begins && !ends {
+	if err := s.RequireOpen(); err != nil {
 		return nil, err
+	}
+
+	isCalling := slices.Contains(s.Calls, c.Participant)
+	beginsCall := !c.Over && !isCalling && s.isInRoom(c.Participant)
+	endsCall := c.Over && isCalling
+	if !beginsCall && !endsCall {
+		return nil, nil
 	}
 	return &eventv1.TutorCalled{Participant: c.Participant, Over: c.Over}, nil
 }
@@ -200,7 +205,7 @@ func (s *State) evolveFacilitation(f decider.Fact) {
 	case *eventv1.Event_WritingEnded:
 		s.endForms(at, FormWriting)
 	case *eventv1.Event_TutorCalled:
-		s.Calls = without(s.Calls, e.TutorCalled.Participant)
+		s.Calls = withoutParticipant(s.Calls, e.TutorCalled.Participant)
 		if !e.TutorCalled.Over {
 			s.Calls = append(s.Calls, e.TutorCalled.Participant)
 		}
@@ -258,7 +263,7 @@ func (s *State) removeFromCircle(participant string) *Circle {
 	}
 
 	circle := *s.Circle
-	circle.Next = without(circle.Next, participant)
+	circle.Next = withoutParticipant(circle.Next, participant)
 	s.Circle = &circle
 	if len(circle.Next) == 0 {
 		s.Circle = nil
@@ -267,8 +272,8 @@ func (s *State) removeFromCircle(participant string) *Circle {
 	return &circle
 }
 
-// without returns a copy of people that lacks one participant.
-func without(people []string, participant string) []string {
+// withoutParticipant returns a copy of people that lacks one participant.
+func withoutParticipant(people []string, participant string) []string {
 	return slices.DeleteFunc(slices.Clone(people), func(p string) bool { return p == participant })
 }
 

@@ -35,33 +35,35 @@ func (s *State) assignGroups(c *commandv1.AssignWorkingGroups) (proto.Message, e
 		return nil, decider.Refuse("session/no-working-groups")
 	}
 
-	people := slices.DeleteFunc(slices.Clone(c.People), func(who string) bool { return s.Groups[who] != "" })
+	hasGroup := func(participant string) bool { return s.Groups[participant] != "" }
+	people := slices.DeleteFunc(slices.Clone(c.People), hasGroup)
 	if len(people) == 0 {
 		return nil, nil
 	}
 
-	return &eventv1.WorkingGroupsAssigned{Groups: dealOut(people, c.Groups, s.Groups)}, nil
+	return &eventv1.WorkingGroupsAssigned{Groups: distributeEvenly(people, c.Groups, s.Groups)}, nil
 }
 
-// dealOut puts each person into the smallest group, the first of several. Without earlier members this deals people
-// out in turn. chosen maps the earlier members to their groups.
-func dealOut(people, groups []string, chosen map[string]string) (dealt []*eventv1.WorkingGroup) {
+// distributeEvenly puts each person into the smallest group, or the first of several equally small ones. groupByMember
+// has the earlier members, who count towards the sizes.
+func distributeEvenly(people, groups []string, groupByMember map[string]string) (assignments []*eventv1.WorkingGroup) {
 	sizes := map[string]int{}
-	for _, group := range chosen {
+	for _, group := range groupByMember {
 		sizes[group]++
 	}
 
 	for _, group := range groups {
-		dealt = append(dealt, &eventv1.WorkingGroup{Session: group})
+		assignments = append(assignments, &eventv1.WorkingGroup{Session: group})
 	}
 
-	for _, who := range people {
-		smallest := slices.MinFunc(dealt, func(a, b *eventv1.WorkingGroup) int { return sizes[a.Session] - sizes[b.Session] })
-		smallest.Participants = append(smallest.Participants, who)
+	bySize := func(a, b *eventv1.WorkingGroup) int { return sizes[a.Session] - sizes[b.Session] }
+	for _, participant := range people {
+		smallest := slices.MinFunc(assignments, bySize)
+		smallest.Participants = append(smallest.Participants, participant)
 		sizes[smallest.Session]++
 	}
 
-	return slices.DeleteFunc(dealt, func(g *eventv1.WorkingGroup) bool { return len(g.Participants) == 0 })
+	return slices.DeleteFunc(assignments, func(g *eventv1.WorkingGroup) bool { return len(g.Participants) == 0 })
 }
 
 func (s *State) evolveGroups(e *eventv1.WorkingGroupsAssigned) {
@@ -71,8 +73,8 @@ func (s *State) evolveGroups(e *eventv1.WorkingGroupsAssigned) {
 	}
 
 	for _, group := range e.Groups {
-		for _, who := range group.Participants {
-			s.Groups[who] = group.Session
+		for _, participant := range group.Participants {
+			s.Groups[participant] = group.Session
 		}
 	}
 }

@@ -66,22 +66,23 @@ func (s *State) withLeadGiven(fact proto.Message, at *timestamppb.Timestamp) []*
 	return decider.Events(at, fact)
 }
 
-// handOverLead gives the lead to a participant, or back to the facilitators if to is empty.
-func (s *State) handOverLead(to string, roll decision.Roll) (proto.Message, error) {
-	if err := s.requireNotOver(); err != nil || to == s.Lead && len(s.Asks) == 0 {
+// handOverLead gives the lead to a participant, or back to the facilitators if newLead is empty.
+func (s *State) handOverLead(newLead string, roll decision.Roll) (proto.Message, error) {
+	isUnchanged := newLead == s.Lead && len(s.Asks) == 0
+	if err := s.requireNotOver(); err != nil || isUnchanged {
 		return nil, err
 	}
 
-	if to != "" {
-		if err := checkEnrolled(roll, to); err != nil {
+	if newLead != "" {
+		if err := checkEnrolled(roll, newLead); err != nil {
 			return nil, err
 		}
-		if s.Phase == Open && !s.isInRoom(to) {
+		if s.Phase == Open && !s.isInRoom(newLead) {
 			return nil, decider.Refuse("session/lead-not-here")
 		}
 	}
 
-	return &eventv1.LeadGiven{Participant: to}, nil
+	return &eventv1.LeadGiven{Participant: newLead}, nil
 }
 
 func (s *State) askIndex(candidate string) int {
@@ -144,17 +145,21 @@ func (s *State) agreeToLead(c *commandv1.AgreeToLead, at *timestamppb.Timestamp)
 func (s *State) evolveLead(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_LeadAsked:
-		s.withdrawSupport(e.LeadAsked.Participant)
-		s.Asks = append(s.Asks, Ask{e.LeadAsked.Participant, e.LeadAsked.Among, []string{e.LeadAsked.Participant}})
+		candidate := e.LeadAsked.Participant
+		s.withdrawSupport(candidate)
+		s.Asks = append(s.Asks, Ask{Participant: candidate, Among: e.LeadAsked.Among, Agreed: []string{candidate}})
 	case *eventv1.Event_LeadAgreed:
 		s.withdrawSupport(e.LeadAgreed.Participant)
 		if i := s.askIndex(e.LeadAgreed.With); i >= 0 {
 			s.Asks[i].Agreed = append(s.Asks[i].Agreed, e.LeadAgreed.Participant)
 		}
 	case *eventv1.Event_LeadGiven:
-		given, at := e.LeadGiven, f.Event.OccurredAt.AsTime()
+		given := e.LeadGiven
 		s.Lead, s.Asks = given.Participant, nil
-		s.Leads = append(s.Leads, LeadChange{given.Participant, at, given.Agreed, given.Present, f.Seq})
+		s.Leads = append(s.Leads, LeadChange{
+			Participant: given.Participant, At: f.Event.OccurredAt.AsTime(),
+			Agreed: given.Agreed, Present: given.Present, Seq: f.Seq,
+		})
 	}
 }
 
@@ -162,7 +167,7 @@ func (s *State) evolveLead(f decider.Fact) {
 func (s *State) withdrawSupport(participant string) {
 	s.Asks = slices.DeleteFunc(s.Asks, func(a Ask) bool { return a.Participant == participant })
 	for i := range s.Asks {
-		s.Asks[i].Agreed = without(s.Asks[i].Agreed, participant)
+		s.Asks[i].Agreed = withoutParticipant(s.Asks[i].Agreed, participant)
 	}
 }
 

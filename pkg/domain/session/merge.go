@@ -19,7 +19,8 @@ func (s *State) Merge(second, first string, roll decision.Roll) (facts []proto.M
 		return nil
 	}
 
-	secondSeat, firstIndex := s.Seats[i], s.seatIndex(first)
+	secondSeat := s.Seats[i]
+	firstIndex := s.seatIndex(first)
 	if !secondSeat.Left && !s.isInRoom(first) {
 		seat := &eventv1.ParticipantSeated{Participant: first, Offices: secondSeat.Offices, Elsewhere: secondSeat.Elsewhere}
 		if firstIndex >= 0 {
@@ -57,8 +58,8 @@ func (s *State) Split(second string) (facts []proto.Message) {
 	setCapacity(seated, seat.Capacity)
 	facts = []proto.Message{seated}
 
-	first := s.seatIndex(seat.MergedInto)
-	if first < 0 || s.Seats[first].Left || s.Seats[first].MovedSeq != seat.MovedSeq {
+	firstIndex := s.seatIndex(seat.MergedInto)
+	if firstIndex < 0 || s.Seats[firstIndex].Left || s.Seats[firstIndex].MovedSeq != seat.MovedSeq {
 		return facts
 	}
 	if s.Lead == seat.MergedInto {

@@ -183,7 +183,8 @@ func (s *State) evolveSeated(e *eventv1.ParticipantSeated, seq uint64, at time.T
 func (s *State) evolveLeft(e *eventv1.ParticipantLeft, seq uint64, at time.Time) {
 	if i := s.seatIndex(e.Participant); i >= 0 {
 		seat := &s.Seats[i]
-		seat.MergedInto, seat.MergedHere = e.MergedInto, e.MergedInto != "" && !seat.Left
+		seat.MergedInto = e.MergedInto
+		seat.MergedHere = e.MergedInto != "" && !seat.Left
 		seat.setLeft(true, seq, at)
 	}
 
@@ -192,7 +193,7 @@ func (s *State) evolveLeft(e *eventv1.ParticipantLeft, seq uint64, at time.Time)
 	}
 	s.Asks = slices.DeleteFunc(s.Asks, func(a Ask) bool { return a.Participant == e.Participant })
 	s.removeFromCircle(e.Participant)
-	s.Calls = without(s.Calls, e.Participant)
+	s.Calls = withoutParticipant(s.Calls, e.Participant)
 }
 
 // setLeft records an arrival or departure.

@@ -66,8 +66,8 @@ type State struct {
 	Items       []string
 	OpenedSeq   uint64
 	Corrections int
-	// CurrentItem is the item under discussion, or empty. Paused
-	// reports a break. Both are set only while the session is open.
+	// CurrentItem is the item under discussion, or empty. Paused reports a break. Both are set only while the session
+	// is open.
 	CurrentItem string
 	Paused      bool
 	// Reached are the items discussed so far, with the time of the first discussion.
@@ -376,7 +376,8 @@ func (s *State) evolveRecord(f decider.Fact) bool {
 		s.restoreCurrent("", false)
 	case *eventv1.Event_SessionClosed:
 		s.Phase, s.ClosedAt = Closed, at
-		s.Lead, s.Asks, s.Unclear, s.Circle, s.Calls = "", nil, 0, nil, nil
+		s.Lead, s.Asks = "", nil
+		s.Unclear, s.Circle, s.Calls = 0, nil, nil
 		s.endForms(at, FormUnclear, FormWriting, FormRound, FormCheckIn, FormCheckOut, FormBreak)
 		s.restoreCurrent("", false)
 	case *eventv1.Event_SessionCorrected:

@@ -108,7 +108,8 @@ func Match(text string) (Question, bool) {
 // MatchOptions returns for each option the code of the one with the same wording, or "". If there are as many
 // options, and none of them has the wording of another one, it matches them by their order.
 func (q *Question) MatchOptions(options []string) []string {
-	codes, inOrder := make([]string, len(options)), len(options) == len(q.Options)
+	codes := make([]string, len(options))
+	inOrder := len(options) == len(q.Options)
 	for i, text := range options {
 		for j, o := range q.Options {
 			if want := normalise(text); want != "" && (normalise(o.It) == want || normalise(o.En) == want) {

@@ -183,7 +183,7 @@ func Parse(data []byte) (*Partition, error) {
 
 // resolveRegions replaces the names of regions by their codes, and checks that each region is in exactly one area.
 func (p *Partition) resolveRegions() error {
-	placed := map[string]bool{}
+	isAssigned := map[string]bool{}
 	for i, a := range p.Areas {
 		if !codePattern.MatchString(a.Code) || a.Code == "unknown" || a.It == "" || a.En == "" {
 			return decider.Refuse("territory/area-incomplete", "number", strconv.Itoa(i+1))
@@ -197,19 +197,20 @@ func (p *Partition) resolveRegions() error {
 			if !ok {
 				return decider.Refuse("territory/unknown-region", "region", name)
 			}
-			if placed[r.Code] {
+			if isAssigned[r.Code] {
 				return decider.Refuse("territory/region-twice", "region", r.Code)
 			}
 
-			a.Regions[n], placed[r.Code] = r.Code, true
+			a.Regions[n] = r.Code
+			isAssigned[r.Code] = true
 		}
 	}
 
 	for _, r := range regions {
-		if !placed[r.Code] && !placed[r.Within] && !coveredByParts(r.Code, placed) {
+		if !isAssigned[r.Code] && !isAssigned[r.Within] && !coveredByParts(r.Code, isAssigned) {
 			return decider.Refuse("territory/region-missing", "region", r.Code)
 		}
-		if placed[r.Code] && r.Within != "" && placed[r.Within] {
+		if isAssigned[r.Code] && r.Within != "" && isAssigned[r.Within] {
 			return decider.Refuse("territory/region-twice", "region", r.Code)
 		}
 	}
@@ -229,7 +230,8 @@ var unknownKeyPattern = regexp.MustCompile(`^json: unknown field "(.*)"$`)
 func parseError(err error, data []byte) error {
 	var syntaxErr *json.SyntaxError
 	var typeErr *json.UnmarshalTypeError
-	switch match := unknownKeyPattern.FindStringSubmatch(err.Error()); {
+	match := unknownKeyPattern.FindStringSubmatch(err.Error())
+	switch {
 	case match != nil:
 		return decider.Refuse("territory/unknown-key", "key", match[1])
 	case errors.As(err, &typeErr) && typeErr.Field != "":
@@ -244,11 +246,11 @@ func parseError(err error, data []byte) error {
 }
 
 // coveredByParts reports whether all provinces of a region are listed. The region itself is then optional.
-func coveredByParts(region string, placed map[string]bool) bool {
+func coveredByParts(region string, isAssigned map[string]bool) bool {
 	parts := 0
 	for _, r := range regions {
 		if r.Within == region {
-			if !placed[r.Code] {
+			if !isAssigned[r.Code] {
 				return false
 			}
 			parts++
@@ -267,7 +269,7 @@ func (p *Partition) Of(name string) (Area, bool) {
 	}
 
 	for _, a := range p.Areas {
-		if slices.Contains(a.Regions, r.Code) || r.Within != "" && slices.Contains(a.Regions, r.Within) {
+		if slices.Contains(a.Regions, r.Code) || (r.Within != "" && slices.Contains(a.Regions, r.Within)) {
 			return a, true
 		}
 	}

@@ -84,7 +84,9 @@ func (s *State) evolveInfluence(f decider.Fact) {
 	case *eventv1.Event_InfluencePeriodClosed:
 		if n := len(s.InfluencePeriods); n > 0 {
 			s.InfluencePeriods = slices.Clone(s.InfluencePeriods) // cloned states share the slice
-			s.InfluencePeriods[n-1].Result, s.InfluencePeriods[n-1].ClosesAt = e.InfluencePeriodClosed, at
+			lastPeriod := &s.InfluencePeriods[n-1]
+			lastPeriod.Result = e.InfluencePeriodClosed
+			lastPeriod.ClosesAt = at
 		}
 	}
 }

@@ -17,11 +17,9 @@ import (
 // limit: they are the public record and contain no names.
 
 const (
-	// RetentionWarning is the time between the decision and the
-	// first deletion. Most groups have one meeting in a month.
+	// RetentionWarning is the time between the decision and the first deletion. Most groups meet once a month.
 	RetentionWarning = 30 * 24 * time.Hour
-	// minRetentionMonths and maxRetentionMonths are in months. In less than
-	// half a year, a group would lose data that it still needs.
+	// minRetentionMonths and maxRetentionMonths limit the period. With less, a group would lose data that it needs.
 	minRetentionMonths, maxRetentionMonths = 6, 600
 )
 
@@ -38,7 +36,8 @@ type Retention struct {
 
 // Over returns the time before which data is too old. ok is false if nothing is to be deleted.
 func (r Retention) Over(now time.Time) (before time.Time, ok bool) {
-	return now.AddDate(0, -int(r.Months), 0), r.Months > 0 && !now.Before(r.BeginsAt)
+	before = now.AddDate(0, -int(r.Months), 0)
+	return before, r.Months > 0 && !now.Before(r.BeginsAt)
 }
 
 // Retained returns the kinds of data that can have a period, in order.
@@ -49,8 +48,7 @@ func Retained() []eventv1.PersonalData {
 	}
 }
 
-// CheckPeriod refuses periods, in months, that are too short or too
-// long (workspace/retention-months). 0 means no limit and is valid.
+// CheckPeriod refuses a period that is too short or too long (workspace/retention-months). 0 means no limit.
 func CheckPeriod(months uint32) error {
 	if months != 0 && (months < minRetentionMonths || months > maxRetentionMonths) {
 		return decider.Refuse(
@@ -90,7 +88,9 @@ func (s *State) evolveRetention(f decider.Fact) {
 		stated := e.RetentionStated
 		if int(stated.Data) < len(s.Retention) {
 			retention := &s.Retention[stated.Data]
-			retention.Months, retention.Basis, retention.BeginsAt = stated.Months, f.Words("basis", stated.Basis), time.Time{}
+			retention.Months = stated.Months
+			retention.Basis = f.Words("basis", stated.Basis)
+			retention.BeginsAt = time.Time{}
 			if stated.BeginsAt != nil {
 				retention.BeginsAt = stated.BeginsAt.AsTime()
 			}

@@ -33,11 +33,11 @@ func (s *State) Threshold() int {
 
 // ThresholdsSince returns the thresholds that applied to an initiative until now: the one at its beginning, and each
 // higher one since. A lower one does not apply to it, because votes of the same people would reveal what was hidden.
-// begun is the sequence of the initiative's first commit, 0 if the current batch begins it.
-func (s *State) ThresholdsSince(begun uint64) disclosure.Thresholds {
+// initiativeSeq is the sequence of the initiative's first commit, 0 if the current batch begins it.
+func (s *State) ThresholdsSince(initiativeSeq uint64) disclosure.Thresholds {
 	thresholds := disclosure.Thresholds{disclosure.People}
 	for _, setting := range s.SmallCells {
-		if begun == 0 || setting.Seq < begun {
+		if initiativeSeq == 0 || setting.Seq < initiativeSeq {
 			thresholds[0] = setting.Threshold
 		} else {
 			thresholds = thresholds.AtLeast(setting.Threshold)
@@ -58,6 +58,6 @@ func (s *State) setSmallCells(c *commandv1.SetSmallCells) (proto.Message, error)
 }
 
 func (s *State) evolveSmallCells(e *eventv1.SmallCellsSet, f decider.Fact) {
-	set := SmallCells{int(e.Threshold), f.Event.OccurredAt.AsTime(), f.Seq}
-	s.SmallCells = append(slices.Clip(s.SmallCells), set) // copies of the state share the slice
+	setting := SmallCells{Threshold: int(e.Threshold), Since: f.Event.OccurredAt.AsTime(), Seq: f.Seq}
+	s.SmallCells = append(slices.Clip(s.SmallCells), setting) // copies of the state share the slice
 }

@@ -155,7 +155,10 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_WorkspaceDescribed:
 		described := e.WorkspaceDescribed
 		s.Name = f.Words("name", described.Name)
-		s.addPlace(Place{f.Event.OccurredAt.AsTime(), described.Region, described.Closed, described.MergedInto})
+		s.addPlace(Place{
+			From: f.Event.OccurredAt.AsTime(), Region: described.Region,
+			Closed: described.Closed, MergedInto: described.MergedInto,
+		})
 	case *eventv1.Event_RestoreReported:
 		s.evolveRestore(e.RestoreReported, f.Seq)
 	case *eventv1.Event_SmallCellsSet:
