@@ -160,7 +160,7 @@ const readyTimeout = 4 * time.Second
 // gateway/listen (invalid or in use), gateway/certificate, gateway/trusted-proxy.
 func Start(options Options) (*Gateway, error) {
 	if options.Conn == nil || options.Sentence == nil {
-		return nil, errors.New("gateway: Conn and Sentence are needed")
+		return nil, errors.New("gateway: Options.Conn and Options.Sentence are required")
 	}
 
 	options.Logger = cmp.Or(options.Logger, slog.Default())
@@ -221,7 +221,8 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	g.edge = edge.New(edge.Config{
 		Limits: limits, Replies: g.replies, Guard: g.guard, Logger: options.Logger, Client: options.Client,
 	})
-	g.replies.Refused, g.guard.Identified = g.edge.LogProxyFault, g.edge.NoteDevice
+	g.replies.Refused = g.edge.LogProxyFault
+	g.guard.Identified = g.edge.NoteDevice
 
 	g.api = rpc.New(rpc.Config{
 		Conn: options.Conn, Logger: options.Logger, Limits: limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
@@ -241,7 +242,8 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	if err != nil {
 		return err
 	}
-	g.guard.Sockets, g.api.SetFreshness = g.hub, g.hub.SetFreshness
+	g.guard.Sockets = g.hub
+	g.api.SetFreshness = g.hub.SetFreshness
 
 	g.files, err = files.New(files.Config{
 		Ctx: g.ctx, Conn: options.Conn, Logger: options.Logger, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
@@ -266,7 +268,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	g.server = g.edge.Server(handler)
 	g.serving.Go(func() {
 		if err := g.server.Serve(g.listener); !errors.Is(err, http.ErrServerClosed) {
-			options.Logger.Error("gateway: stopped listening", "error", err)
+			options.Logger.Error("gateway: HTTP server failed", "error", err)
 		}
 	})
 	g.serving.Go(g.files.RemoveAllWithdrawnDocuments)

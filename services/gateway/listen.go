@@ -46,7 +46,7 @@ func listenTCP(address string, loopbackOnly bool) (net.Listener, error) {
 
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
-		return nil, fmt.Errorf("%w: listen wants host:port, for example 127.0.0.1:8080", cannotListen)
+		return nil, fmt.Errorf("%w: the listen address must be host:port, for example 127.0.0.1:8080", cannotListen)
 	}
 	if loopbackOnly && !access.IsLoopback(host) {
 		return nil, fmt.Errorf("%w: without a public address the gateway listens on 127.0.0.1, [::1] or localhost only",
@@ -59,7 +59,8 @@ func listenTCP(address string, loopbackOnly bool) (net.Listener, error) {
 	}
 
 	// Localhost may resolve to another address.
-	if bound, ok := listener.Addr().(*net.TCPAddr); loopbackOnly && (!ok || !bound.IP.IsLoopback()) {
+	bound, isTCP := listener.Addr().(*net.TCPAddr)
+	if loopbackOnly && (!isTCP || !bound.IP.IsLoopback()) {
 		return nil, errors.Join(notLoopback, listener.Close())
 	}
 

@@ -21,7 +21,7 @@ import (
 
 // The state of the server, for the operator:
 //
-// /status     a page for administrators: what needs attention, and what to do
+// /status     a page for administrators: the problems that need attention, with instructions
 // /v1/status  the same list as data, which the client shows on their start page
 // /metrics    the figures for Prometheus, with a token that permits nothing else
 //
@@ -43,16 +43,16 @@ func (g *Gateway) metrics() reply.Handler {
 	}
 }
 
-// stateFor returns the state to an administrator of all workspaces.
-func (g *Gateway) stateFor(r *http.Request) (none upkeep.State, err error) {
+// stateFor returns the state of the server if the sender of a request administers all workspaces.
+func (g *Gateway) stateFor(r *http.Request) (zero upkeep.State, err error) {
 	caller := access.CallerFrom(r.Context())
 	switch {
 	case g.options.Upkeep == nil:
-		return none, decider.Refuse("gateway/not-found")
+		return zero, decider.Refuse("gateway/not-found")
 	case !caller.Authenticated():
-		return none, decider.Refuse("account/signed-out")
+		return zero, decider.Refuse("account/signed-out")
 	case !caller.AdministersWorkspace(""):
-		return none, decider.Refuse("gateway/not-permitted", "method", "Status")
+		return zero, decider.Refuse("gateway/not-permitted", "method", "Status")
 	}
 
 	return g.state(r.Context()), nil
@@ -110,7 +110,8 @@ func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	response, lang := map[string]string{"status": "ready"}, reply.Language(r.Header)
+	response := map[string]string{"status": "ready"}
+	lang := reply.Language(r.Header)
 	if g.options.Warn != nil {
 		if err := g.options.Warn(); err != nil {
 			response["warning"] = g.replies.SentenceFor(g.replies.RefusalFor(r.Context(), err), lang)

@@ -26,7 +26,7 @@ type Guard struct {
 	Proxies []netip.Prefix
 	// Sockets knows which sessions are open on a screen.
 	Sockets sockets
-	// Identified is called after the people service answered whose token it is. device reports that it has one.
+	// Identified is called after the people service has looked up a token. device reports that the token is valid.
 	Identified func(token string, device bool)
 
 	callers       callerCache
@@ -35,7 +35,7 @@ type Guard struct {
 	rightUses     rightUses
 }
 
-// sockets is what access needs of the live documents.
+// sockets is the part of live.Hub that this package uses.
 type sockets interface {
 	// HasOpen reports whether a device of the account shows a session.
 	HasOpen(account, workspace, session string) bool

@@ -14,9 +14,9 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// The access log. What evaluators open is listed for the groups concerned, at /w/{workspace}/readers: who, on which
-// day, what. What administrators open in groups that they do not belong to is listed at /w/{workspace}/data. The people
-// service stores both.
+// The access log. The groups concerned see at /w/{workspace}/readers which evaluator opened which page on which day.
+// /w/{workspace}/data lists the accesses of administrators to groups that they do not belong to. The people service
+// stores both.
 
 // Kinds of entry in the access log.
 const (
@@ -38,15 +38,15 @@ func (c Caller) ReadsAsAdministrator(target InitiativeRef) bool {
 		c.GrantIn(InitiativeRef{Workspace: target.Workspace}) > apiv1.Grant_GRANT_READ
 }
 
-// accessLog remembers what was logged today, so that each access is logged once.
+// accessLog remembers today's accesses, so that each is sent to the people service only once.
 type accessLog struct {
 	mu     sync.Mutex // guards the fields below
 	day    string
 	logged map[string]bool
 }
 
-// maxLoggedAccesses limits the entries in memory. Beyond this limit the log clears
-// them. The same accesses are then logged again, which has no effect.
+// maxLoggedAccesses limits the entries in memory. Beyond it they are cleared, and repeated accesses are sent again,
+// which is harmless.
 const maxLoggedAccesses = 50_000
 
 // notLogged returns the accesses that were not logged today.
@@ -78,7 +78,7 @@ func accessKey(account string, entry *peoplev1.Opened) string {
 // LogRead logs the request of an evaluator, and that of an administrator about people in a group that is not theirs.
 func (g *Guard) LogRead(ctx context.Context, req *Request) {
 	caller, method := req.sender, req.Method
-	if caller.Account == "" || method.LogEvaluator == "" && method.LogAdministrator == "" {
+	if caller.Account == "" || (method.LogEvaluator == "" && method.LogAdministrator == "") {
 		return
 	}
 
@@ -98,7 +98,7 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 			entry.Kind, entry.Administers = method.LogAdministrator, true
 		case method.LogEvaluator == "" || target.Workspace == "" || !caller.Evaluates(target):
 			continue
-		case method.LogEvaluator == LogFigures: // the whole department sees the figures, and so this entry
+		case method.LogEvaluator == LogFigures: // figures concern the whole department, so the entry names no group
 			entry = &peoplev1.Opened{Workspace: target.Workspace, Kind: LogFigures}
 		case method.LogEvaluator == LogFindings:
 			entry.Kind, entry.Initiative = LogFindings, ""

@@ -82,7 +82,7 @@ func ParsePublicURL(address string) (*url.URL, error) {
 	}
 
 	public, err := url.Parse(address)
-	if err != nil || public.Scheme != "http" && public.Scheme != "https" || public.Hostname() == "" ||
+	if err != nil || (public.Scheme != "http" && public.Scheme != "https") || public.Hostname() == "" ||
 		strings.Trim(public.Path, "/") != "" || public.RawQuery != "" || public.Fragment != "" || public.User != nil {
 		return nil, decider.Refuse("gateway/public-url")
 	}
@@ -93,8 +93,8 @@ func ParsePublicURL(address string) (*url.URL, error) {
 
 // BrowserOrigin returns the origin of a URL as a browser sends it: without the default port.
 func BrowserOrigin(u *url.URL) string {
-	if u.Scheme == "https" && u.Port() == "443" || u.Scheme == "http" && u.Port() == "80" {
-		return u.Scheme + "://" + u.Host[:len(u.Host)-len(u.Port())-1]
+	if (u.Scheme == "https" && u.Port() == "443") || (u.Scheme == "http" && u.Port() == "80") {
+		return u.Scheme + "://" + strings.TrimSuffix(u.Host, ":"+u.Port())
 	}
 	return u.Scheme + "://" + u.Host
 }
@@ -102,11 +102,11 @@ func BrowserOrigin(u *url.URL) string {
 // IsOwnHost reports whether the host of a request is this machine or the public address.
 func (g *Guard) IsOwnHost(host string) bool {
 	host = Hostname(host)
-	return IsLoopback(host) || g.Public != nil && host == g.Public.Hostname()
+	return IsLoopback(host) || (g.Public != nil && host == g.Public.Hostname())
 }
 
 // IsLoopback reports whether a host, without port or brackets, is a loopback address.
 func IsLoopback(host string) bool {
 	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
+	return host == "localhost" || (ip != nil && ip.IsLoopback())
 }

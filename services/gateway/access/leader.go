@@ -50,14 +50,14 @@ func (g *Guard) leadsSession(ctx context.Context, req *Request) bool {
 		return false
 	}
 
-	led, err := bus.Call(ctx, g.Conn, query.LedSessions, &apiv1.LeadsRequest{
+	ledSessions, err := bus.Call(ctx, g.Conn, query.LedSessions, &apiv1.LeadsRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant,
 	})
 	if err != nil { // the caller gets the first refusal, which must not depend on the availability of the views
 		return false
 	}
 
-	return len(led.Sessions) > 0 && containsAll(led.Sessions, namedSessions(req.Message.ProtoReflect()))
+	return len(ledSessions.Sessions) > 0 && containsAll(ledSessions.Sessions, namedSessions(req.Message.ProtoReflect()))
 }
 
 // asFacilitator returns a copy of the caller who facilitates an initiative.
@@ -89,8 +89,8 @@ type leaderKey struct {
 	target  InitiativeRef
 }
 
-// note records that an account leads now, and removes expired entries.
-func (l *recentLeaders) note(account string, target InitiativeRef, now time.Time) {
+// recordCommand records that an account leads now, and removes expired entries.
+func (l *recentLeaders) recordCommand(account string, target InitiativeRef, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -107,17 +107,17 @@ func (l *recentLeaders) note(account string, target InitiativeRef, now time.Time
 	l.lastCommand[leaderKey{account, target}] = now
 }
 
-func (l *recentLeaders) recently(account string, target InitiativeRef, now time.Time) bool {
+func (l *recentLeaders) ledRecently(account string, target InitiativeRef, now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last, ok := l.lastCommand[leaderKey{account, target}]
 	return ok && now.Sub(last) <= leaderPresence
 }
 
-// NoteLeader records a command that needs the rights of a leader.
+// NoteLeader records the time of a command that needs a leader's rights, so that its sender counts as present.
 func (g *Guard) NoteLeader(req *Request) {
 	if req.Caller.Account != "" && req.Method.Grant >= apiv1.Grant_GRANT_FACILITATE {
-		g.recentLeaders.note(req.Caller.Account, req.Target(), time.Now())
+		g.recentLeaders.recordCommand(req.Caller.Account, req.Target(), time.Now())
 	}
 }
 
@@ -146,15 +146,15 @@ func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *com
 
 	cmd.CanLead = nil
 	for _, member := range members.Grants {
-		leads := member.Participant != "" && member.Participant == view.GetLead().GetParticipant()
-		if member.Grant < apiv1.Grant_GRANT_FACILITATE && !leads {
+		isLeader := member.Participant != "" && member.Participant == view.GetLead().GetParticipant()
+		if member.Grant < apiv1.Grant_GRANT_FACILITATE && !isLeader {
 			continue
 		}
 
 		if member.Participant == req.Participant() {
 			return decider.Refuse("session/leads-already")
 		}
-		if !isWorkingGroup && g.recentLeaders.recently(member.Account, target, time.Now()) &&
+		if !isWorkingGroup && g.recentLeaders.ledRecently(member.Account, target, time.Now()) &&
 			g.Sockets.HasOpen(member.Account, cmd.Workspace, cmd.Session) {
 			return decider.Refuse("session/leader-here")
 		}

@@ -55,7 +55,7 @@ func NewMethod(descriptor protoreflect.MethodDescriptor, rules Rules) (*Method, 
 	case method.anyone == hasGrant:
 		return nil, errors.New("option (tavolo.api.v1.access) must declare either a grant or anyone")
 	case method.Grant == apiv1.Grant_GRANT_TAKE_PART && rules.Speaker == nil:
-		return nil, errors.New("participants may call it, but it has no speaker rule")
+		return nil, errors.New("the method is open to participants, but has no speaker rule")
 	}
 
 	return method, nil

@@ -26,8 +26,8 @@ type rightUse struct {
 	right   InitiativeRef
 }
 
-// first reports whether a right is used for the first time on this day.
-func (u *rightUses) first(use rightUse, day string) bool {
+// isFirstUseToday marks a right as used on a day, and reports whether it was not marked before.
+func (u *rightUses) isFirstUseToday(use rightUse, day string) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
@@ -58,29 +58,29 @@ func (c Caller) rightFor(target InitiativeRef) (right InitiativeRef, ok bool) {
 		return InitiativeRef{Workspace: target.Workspace}, true
 	}
 
-	var used *apiv1.Membership
+	var best *apiv1.Membership
 	for _, m := range c.Memberships {
 		covers := m.Workspace == target.Workspace && (m.Initiative == "" || m.Initiative == target.Initiative)
-		isBetter := used == nil || m.Grant > used.Grant || m.Grant == used.Grant && m.Initiative != ""
+		isBetter := best == nil || m.Grant > best.Grant || (m.Grant == best.Grant && m.Initiative != "")
 		if covers && isBetter {
-			used = m
+			best = m
 		}
 	}
 
-	if used == nil || used.Initiative != "" && used.Grant < apiv1.Grant_GRANT_FACILITATE {
+	if best == nil || (best.Initiative != "" && best.Grant < apiv1.Grant_GRANT_FACILITATE) {
 		return right, false
 	}
 
-	return InitiativeRef{used.Workspace, used.Initiative}, true
+	return InitiativeRef{best.Workspace, best.Initiative}, true
 }
 
-// NoteRights notes that the caller used their rights today. If that fails, the request still succeeds, and the next one
-// notes it.
+// NoteRights records that the caller used their rights today. If that fails, the request still succeeds, and the next
+// request tries again.
 func (g *Guard) NoteRights(ctx context.Context, req *Request) {
 	for _, target := range req.Targets {
 		right, ok := req.sender.rightFor(target)
 		use := rightUse{req.sender.Account, right}
-		if !ok || !g.rightUses.first(use, time.Now().UTC().Format(time.DateOnly)) {
+		if !ok || !g.rightUses.isFirstUseToday(use, time.Now().UTC().Format(time.DateOnly)) {
 			continue
 		}
 

@@ -44,7 +44,7 @@ type SpeakerRule struct {
 // participant, because they record what happened elsewhere, but cannot call methods marked InPerson.
 func (g *Guard) checkSpeaker(ctx context.Context, req *Request) (err error) {
 	rule := req.Method.Speaker
-	if rule == nil || req.Caller.Operator && !rule.InPerson {
+	if rule == nil || (req.Caller.Operator && !rule.InPerson) {
 		return nil
 	}
 
@@ -91,10 +91,10 @@ func findSpeakers(req *Request) (speakers []fieldRef, others []string) {
 
 	participant, earlierID := req.Participant(), req.Caller.SecondIn(req.Target())
 	for _, speaker := range speakers {
-		if speaker.names(earlierID) {
+		if speaker.isParticipant(earlierID) {
 			speaker.message.Set(speaker.field, protoreflect.ValueOfString(participant))
 		}
-		if !speaker.names(participant) {
+		if !speaker.isParticipant(participant) {
 			others = append(others, speaker.value())
 		}
 	}
@@ -112,7 +112,7 @@ func setTypist(speakers []fieldRef, participant string, entersForOthers bool) er
 		}
 
 		typist := ""
-		if entersForOthers && !speaker.names(participant) {
+		if entersForOthers && !speaker.isParticipant(participant) {
 			if participant == "" && speaker.value() != "" {
 				return decider.Refuse("gateway/without-seat")
 			}
@@ -136,8 +136,8 @@ type fieldRef struct {
 
 func (f fieldRef) value() string { return f.message.Get(f.field).String() }
 
-// names reports whether the field contains the given participant id; an empty id never matches.
-func (f fieldRef) names(participant string) bool {
+// isParticipant reports whether the field contains the given participant id; an empty id never matches.
+func (f fieldRef) isParticipant(participant string) bool {
 	return participant != "" && f.value() == participant
 }
 

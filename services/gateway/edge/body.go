@@ -7,7 +7,6 @@ import (
 	"io"
 	"mime"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -73,8 +72,8 @@ func acceptedType(contentType string) bool {
 	if contentType == "application/json" { // sent by the web client
 		return true
 	}
-	kind, params, err := mime.ParseMediaType(contentType)
+	mediaType, params, err := mime.ParseMediaType(contentType)
 	charset := strings.ToLower(params["charset"])
-	return err == nil && (kind == "application/json" && slices.Contains([]string{"", "utf-8"}, charset) ||
-		kind == "application/proto")
+	isUTF8 := charset == "" || charset == "utf-8"
+	return err == nil && (mediaType == "application/proto" || (mediaType == "application/json" && isUTF8))
 }

@@ -27,8 +27,8 @@ func NewBuckets(perSecond float64, burst, maxAddresses int) *Buckets {
 // Allow takes a token for the address (host:port) and reports whether there was one.
 func (b *Buckets) Allow(remote string) bool { return b.limiter(remote).Allow() }
 
-// Has reports whether the address has a token left, and takes none.
-func (b *Buckets) Has(remote string) bool { return b.limiter(remote).Tokens() >= 1 }
+// HasToken reports whether the address has a token left, and takes none.
+func (b *Buckets) HasToken(remote string) bool { return b.limiter(remote).Tokens() >= 1 }
 
 func (b *Buckets) limiter(remote string) *rate.Limiter {
 	host, _, err := net.SplitHostPort(remote)
@@ -51,8 +51,8 @@ func (b *Buckets) limiter(remote string) *rate.Limiter {
 	return limiter
 }
 
-// evict removes addresses with a full bucket, since a new one would be
-// equal. If none is full it removes all, to limit memory.
+// evict removes the addresses whose bucket is full, because a new bucket would be the same. If that frees no room, it
+// removes all addresses to limit memory.
 func (b *Buckets) evict() {
 	for host, limiter := range b.limiters {
 		if limiter.Tokens() >= float64(b.burst) {

@@ -9,7 +9,7 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// Config is what the edge needs from the gateway.
+// Config has the dependencies of the edge.
 type Config struct {
 	Limits  Limits
 	Replies *reply.Replies

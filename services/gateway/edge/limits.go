@@ -34,7 +34,7 @@ func (e *Edge) findDevice(token string) *deviceLimit {
 	return device
 }
 
-// NoteDevice records whether a token belongs to a device, which then has its own limits.
+// NoteDevice creates the limits of a device once its token is confirmed, and removes them if the token is invalid.
 func (e *Edge) NoteDevice(token string, isDevice bool) {
 	perSecond := rate.Limit(e.Limits.DevicePerSecond)
 	switch {
@@ -50,11 +50,11 @@ func (e *Edge) NoteDevice(token string, isDevice bool) {
 }
 
 // withinRate applies the rate limit of the request's device or address.
-func (e *Edge) withinRate(visit *access.RequestContext) bool {
-	if device := e.findDevice(visit.UnverifiedToken); device != nil {
+func (e *Edge) withinRate(reqCtx *access.RequestContext) bool {
+	if device := e.findDevice(reqCtx.UnverifiedToken); device != nil {
 		return device.requests.Allow()
 	}
-	return e.buckets.Allow(visit.Remote)
+	return e.buckets.Allow(reqCtx.Remote)
 }
 
 // requestQueue limits the requests in progress and those that wait for a slot.
@@ -68,10 +68,13 @@ type requestQueue struct {
 // enter waits for a slot. It returns false if too many requests wait or the time runs out.
 func (q *requestQueue) enter(ctx context.Context) bool {
 	defer q.waiting.Add(-1)
-	return q.waiting.Add(1) <= q.maxWaiting && waitFor(ctx, q.slots, q.timeout)
+	if q.waiting.Add(1) > q.maxWaiting {
+		return false
+	}
+	return acquireSlot(ctx, q.slots, q.timeout)
 }
 
-func waitFor(ctx context.Context, slots chan struct{}, timeout time.Duration) bool {
+func acquireSlot(ctx context.Context, slots chan struct{}, timeout time.Duration) bool {
 	select {
 	case slots <- struct{}{}:
 		return true
@@ -97,7 +100,10 @@ func (e *Edge) enter(ctx context.Context, isQuery bool) (release func(), err err
 	if device == nil { // the request counts by its address
 		device = &deviceLimit{queries: rate.NewLimiter(rate.Inf, 0), slots: make(chan struct{}, 1)}
 	}
-	if isQuery && !device.queries.Allow() || !waitFor(ctx, device.slots, e.Limits.DeviceWaitTimeout) {
+	if isQuery && !device.queries.Allow() {
+		return nil, decider.Refuse("gateway/too-fast")
+	}
+	if !acquireSlot(ctx, device.slots, e.Limits.DeviceWaitTimeout) {
 		return nil, decider.Refuse("gateway/too-fast")
 	}
 

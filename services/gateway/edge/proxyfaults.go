@@ -26,14 +26,14 @@ type proxyFaults struct {
 // LogProxyFault logs a refusal that a proxy or --public-url can cause, and ignores others.
 func (e *Edge) LogProxyFault(r *http.Request, err error) {
 	code := decider.CodeOf(err)
-	if cause, remedy := e.proxyFault(r, code); cause != "" && e.proxyFaults.isDue(cause) {
+	if cause, remedy := e.proxyFault(r, code); cause != "" && e.proxyFaults.claimLogTurn(cause) {
 		e.Logger.Warn("gateway: requests are refused by where they come from",
 			"code", code, "cause", cause, "remedy", remedy)
 	}
 }
 
-// isDue reports whether a cause may be logged now, and assumes that it is.
-func (p *proxyFaults) isDue(cause string) bool {
+// claimLogTurn reports whether a cause may be logged now. If so, it records the cause as logged.
+func (p *proxyFaults) claimLogTurn(cause string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -62,7 +62,7 @@ func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
 	switch {
 	case code == "gateway/not-a-socket" && r.Header.Get("Sec-Websocket-Key") != "":
 		return "a WebSocket request came without the header Upgrade",
-			"have the proxy pass on WebSockets (nginx: proxy_http_version 1.1, Upgrade and Connection as in the manual)"
+			"forward WebSockets in the proxy (nginx: proxy_http_version 1.1, Upgrade and Connection as in the manual)"
 	case code == "gateway/wrong-host" && e.Guard.Public == nil:
 		return "requests are addressed to another machine than this one",
 			"start Tavolo with --public-url and the address that people type"
@@ -73,17 +73,17 @@ func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
 		return "", ""
 	case pageHost == "":
 		return "a browser's request does not say which page it comes from",
-			"have the proxy pass on the headers Origin and Sec-Fetch-Site"
+			"configure the proxy to forward the headers Origin and Sec-Fetch-Site"
 	case pageHost == requestHost && origin.Port() != hostPort(r.Host):
 		return "the header Host has another port than the page",
-			"have the proxy pass on Host with its port (nginx: proxy_set_header Host $http_host), " +
+			"configure the proxy to forward Host with its port (nginx: proxy_set_header Host $http_host), " +
 				"and name the port in --public-url"
 	case pageHost == requestHost:
-		return "the page was opened over " + origin.Scheme + " and Tavolo does not know it",
+		return "the page was opened over " + origin.Scheme + ", but Tavolo expects another scheme",
 			"start Tavolo with --public-url and the address that people type, including its scheme"
 	case access.IsLoopback(requestHost):
 		return "the header Host names this machine and not the page's host",
-			"have the proxy pass on Host (nginx: proxy_set_header Host $http_host), " +
+			"configure the proxy to forward Host (nginx: proxy_set_header Host $http_host), " +
 				"and start Tavolo with --public-url"
 	default:
 		return "a page of another address sent the request",

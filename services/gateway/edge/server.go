@@ -68,7 +68,7 @@ const (
 	responseTimeout = 30 * time.Second
 )
 
-// contentSecurity allows what the web client needs from this origin, and no inline script or style.
+// contentSecurity allows the web client's resources from this origin only, and no inline script or style.
 const contentSecurity = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; " +
 	"font-src 'self'; connect-src 'self'; manifest-src 'self'; " +
 	"form-action 'self'; base-uri 'none'; object-src 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'"
@@ -152,14 +152,14 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 			w.Header().Set(headerClient, e.Client)
 		}
 
-		visit := e.Guard.NewRequestContext(r)
-		if visit.Secure {
+		reqCtx := e.Guard.NewRequestContext(r)
+		if reqCtx.Secure {
 			w.Header().Set("Strict-Transport-Security", strictTransport)
 		}
 
 		correlation := uuid.Must(uuid.NewV7()).String()
 		w.Header().Set(reply.HeaderCorrelation, correlation)
-		r = r.WithContext(access.NewContext(bus.WithCorrelation(r.Context(), correlation), visit))
+		r = r.WithContext(access.NewContext(bus.WithCorrelation(r.Context(), correlation), reqCtx))
 		defer e.recoverPanic(w, r)
 
 		if r.ContentLength != 0 { // limits the time for reading or discarding the body
@@ -172,7 +172,7 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 		}
 
 		next.ServeHTTP(w, r)
-		if !w.begun {
+		if !w.hasBegun {
 			w.WriteHeader(http.StatusOK)
 		}
 	})
@@ -211,14 +211,14 @@ func (e *Edge) recoverPanic(w *responseWriter, r *http.Request) {
 		"stack", string(debug.Stack()),
 	)
 
-	if w.begun {
+	if w.hasBegun {
 		panic(http.ErrAbortHandler) // the response has begun; only closing the connection signals the error
 	}
 
 	e.Replies.Refuse(w, r, decider.Refuse(reply.CodeInternal))
 }
 
-// Limited limits how many requests next handles at once; further requests queue without using it.
+// Limited limits how many requests next handles at once. Further requests wait in a queue.
 func (e *Edge) Limited(next http.Handler) http.Handler { return e.LimitedOr(e.Replies.Refuse, next) }
 
 // LimitedOr is like Limited, but calls refuse to write a refusal.
@@ -250,13 +250,13 @@ func (e *Edge) withSlot(
 // responseWriter records whether the response has begun, and sets the write deadline when it begins.
 type responseWriter struct {
 	http.ResponseWriter
-	begun bool
+	hasBegun bool
 }
 
 // WriteHeader sends the status and starts the write deadline.
 func (w *responseWriter) WriteHeader(status int) {
-	if !w.begun {
-		w.begun = true
+	if !w.hasBegun {
+		w.hasBegun = true
 		// Fails only for writers without deadlines, in tests.
 		_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(responseTimeout))
 	}
@@ -265,7 +265,7 @@ func (w *responseWriter) WriteHeader(status int) {
 
 // Write sends the status first if that has not happened.
 func (w *responseWriter) Write(p []byte) (int, error) {
-	if !w.begun {
+	if !w.hasBegun {
 		w.WriteHeader(http.StatusOK)
 	}
 	return w.ResponseWriter.Write(p)
@@ -273,7 +273,7 @@ func (w *responseWriter) Write(p []byte) (int, error) {
 
 // Hijack takes over the connection for a WebSocket.
 func (w *responseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	w.begun = true
+	w.hasBegun = true
 	return http.NewResponseController(w.ResponseWriter).Hijack()
 }
 

@@ -118,7 +118,7 @@ func checkpointText(
 	var key, text string
 	for _, workspace := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
 		signed := sign(ctx, workspace)
-		if signed == nil || key != "" && signed.Key != key {
+		if signed == nil || (key != "" && signed.Key != key) {
 			return ""
 		}
 		if text == "" {

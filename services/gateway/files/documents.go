@@ -122,13 +122,14 @@ type documentForm struct {
 // Refusals: session/document-too-large, session/document-missing, those of documents.Look and of the session.
 func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1.Receipt, documentForm, error) {
 	ctx, caller := r.Context(), access.CallerFrom(r.Context())
-	add := &commandv1.AddDocument{Workspace: r.PathValue("workspace"), Session: r.PathValue("session")}
-	target := access.Target(add)
+	addCmd := &commandv1.AddDocument{Workspace: r.PathValue("workspace"), Session: r.PathValue("session")}
+	target := access.Target(addCmd)
 	if !caller.Authenticated() {
 		return nil, documentForm{}, decider.Refuse("account/signed-out")
 	}
 	if caller.GrantIn(target) < apiv1.Grant_GRANT_TAKE_PART { // before the file is read
-		return nil, documentForm{}, decider.Refuse("gateway/not-permitted", "method", string(proto.MessageName(add).Name()))
+		return nil, documentForm{}, decider.Refuse("gateway/not-permitted",
+			"method", string(proto.MessageName(addCmd).Name()))
 	}
 
 	form, err := fl.readDocumentForm(w, r)
@@ -147,45 +148,46 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 		return nil, form, decider.Refuse("gateway/command-id")
 	}
 
-	add.By, add.Title = caller.ParticipantIn(target), rpc.ClearText(form.Title)
-	add.Kind, add.Bytes = kind, uint32(len(content))
+	addCmd.By, addCmd.Title = caller.ParticipantIn(target), rpc.ClearText(form.Title)
+	addCmd.Kind, addCmd.Bytes = kind, uint32(len(content))
 	receipt, err := fl.storeAndRecord(ctx, content, &commandv1.Command{
 		Id: id, Actor: caller.Actor(target), Correlation: bus.Correlation(ctx),
-		Of: &commandv1.Command_AddDocument{AddDocument: add},
+		Of: &commandv1.Command_AddDocument{AddDocument: addCmd},
 	})
 
 	return receipt, form, err
 }
 
-// storeAndRecord stores the content of a document and then records its command. It removes the file again unless the
-// record may name it.
+// storeAndRecord stores the content of a document and then records its command. It removes the file again if it is
+// certain that the record does not refer to it.
 func (fl *Files) storeAndRecord(
 	ctx context.Context, content []byte, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
-	if _, _, err := aggregate.Of(cmd); err != nil { // refuses ids that would change the path
+	if _, _, err := aggregate.Of(cmd); err != nil { // refuses ids that are unsafe in a file path
 		return nil, err
 	}
 
-	add := cmd.GetAddDocument()
-	file, key, err := fl.Documents.Put(add.Workspace, add.Session, content)
+	addCmd := cmd.GetAddDocument()
+	file, key, err := fl.Documents.Put(addCmd.Workspace, addCmd.Session, content)
 	if err != nil {
 		return nil, err
 	}
 
-	add.File, add.Key = file, rpc.ClearText(key)
-	receipt, err := fl.API.Send(ctx, add.Workspace, cmd)
+	addCmd.File, addCmd.Key = file, rpc.ClearText(key)
+	receipt, err := fl.API.Send(ctx, addCmd.Workspace, cmd)
 	if err != nil && reply.IsTemporary(fl.Replies.RefusalFor(ctx, err).Code) {
 		return nil, err // the command may have been recorded
 	}
 	if err != nil {
-		return nil, errors.Join(err, fl.Documents.Remove(add.Workspace, add.Session, file))
+		return nil, errors.Join(err, fl.Documents.Remove(addCmd.Workspace, addCmd.Session, file))
 	}
 
 	// A form sent twice is one command, and the record names the file of the first upload.
-	recorded, err := fl.queryDocument(ctx, add.Workspace, add.Session, 0)
+	recorded, err := fl.queryDocument(ctx, addCmd.Workspace, addCmd.Session, 0)
 	if err == nil && !slices.Contains(recorded.Files, file) {
-		if err := fl.Documents.Remove(add.Workspace, add.Session, file); err != nil {
-			fl.Logger.Warn("gateway: failed to remove the file of a repeated upload", "workspace", add.Workspace, "error", err)
+		if err := fl.Documents.Remove(addCmd.Workspace, addCmd.Session, file); err != nil {
+			fl.Logger.Warn("gateway: failed to remove the file of a repeated upload",
+				"workspace", addCmd.Workspace, "error", err)
 		}
 	}
 

@@ -10,8 +10,8 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// exportProgress tells readers how far the file is that they wait for. The reader chooses an id that no one can guess
-// (?progress=), and asks for it while the file is made.
+// exportProgress reports the progress of exports. The client chooses an unguessable id (?progress=), and polls for it
+// while the file is being made.
 type exportProgress struct {
 	mu      sync.Mutex
 	running map[string]exportSteps
@@ -25,8 +25,8 @@ type exportSteps struct {
 
 var progressID = regexp.MustCompile(`^[0-9a-f-]{36}$`)
 
-// follow removes ?progress= from a request and counts its steps until end is called.
-func (p *exportProgress) follow(r *http.Request) (stripped *http.Request, end func()) {
+// track removes ?progress= from a request and counts its steps until end is called.
+func (p *exportProgress) track(r *http.Request) (stripped *http.Request, end func()) {
 	id := r.URL.Query().Get("progress")
 	if !progressID.MatchString(id) {
 		return r, func() {}

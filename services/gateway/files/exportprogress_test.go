@@ -65,7 +65,7 @@ func TestExportProgressCountsAnsweredRequests(t *testing.T) {
 	}
 
 	unknown := progress()
-	r, end := tracker.follow(httptest.NewRequest(http.MethodGet, "/v1/export/findings.csv?place=nation&progress="+id, nil))
+	r, end := tracker.track(httptest.NewRequest(http.MethodGet, "/v1/export/findings.csv?place=nation&progress="+id, nil))
 	if r.URL.RawQuery != "place=nation" {
 		t.Errorf("query of the file = %q, want place=nation", r.URL.RawQuery)
 	}

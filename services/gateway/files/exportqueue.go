@@ -13,7 +13,7 @@ import (
 type exportQueue struct{ slots, waiting chan struct{} }
 
 func newExportQueue(atOnce, waiting int) *exportQueue {
-	return &exportQueue{make(chan struct{}, atOnce), make(chan struct{}, waiting)}
+	return &exportQueue{slots: make(chan struct{}, atOnce), waiting: make(chan struct{}, waiting)}
 }
 
 // run runs a function when the queue has a free slot. Refusals: gateway/exports-busy.

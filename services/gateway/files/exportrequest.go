@@ -34,7 +34,7 @@ func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 		return nil, err
 	}
 
-	enum := func(name string, codes map[string]int32) int32 {
+	parseEnum := func(name string, codes map[string]int32) int32 {
 		number, known := codes[parameters.Get(name)]
 		if !known && parameters.Get(name) != "" {
 			err = badParameter(name)
@@ -43,10 +43,10 @@ func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 	}
 	req := &apiv1.ListRoleLedgerRequest{
 		Workspace: r.PathValue("workspace"), Period: period, Initiative: parameters.Get("initiative"),
-		Scope: eventv1.Scope(enum("scope", eventv1.Scope_value)),
-		Area:  eventv1.Area(enum("area", eventv1.Area_value)),
-		Stage: eventv1.Stage(enum("stage", eventv1.Stage_value)),
-		Kind:  eventv1.SessionKind(enum("kind", eventv1.SessionKind_value)),
+		Scope: eventv1.Scope(parseEnum("scope", eventv1.Scope_value)),
+		Area:  eventv1.Area(parseEnum("area", eventv1.Area_value)),
+		Stage: eventv1.Stage(parseEnum("stage", eventv1.Stage_value)),
+		Kind:  eventv1.SessionKind(parseEnum("kind", eventv1.SessionKind_value)),
 	}
 
 	return req, err
@@ -57,11 +57,11 @@ var exportParameters = []string{
 	"from", "to", "asOf", "as_of", "knownAt", "who", "initiative", "scope", "area", "stage", "kind", "lang",
 }
 
-// parsePeriod parses the period of a file or a report: from and to are days in UTC, both included, or instants. The
-// record of a day is read at its last second, as on the command line: what holds from the next midnight is not in it.
+// parsePeriod parses the period of a file or a report: from and to are days in UTC, both included, or instants. A day
+// in asOf or knownAt means its last second, as on the command line, so changes at the next midnight are excluded.
 func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error) {
-	// instant parses a parameter. A day stands for its midnight plus intoDay.
-	instant := func(name string, intoDay time.Duration) *timestamppb.Timestamp {
+	// parseInstant parses a parameter. A day stands for its midnight plus dayOffset.
+	parseInstant := func(name string, dayOffset time.Duration) *timestamppb.Timestamp {
 		text := parameters.Get(name)
 		if text == "" {
 			return nil
@@ -72,7 +72,7 @@ func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error
 			err = badParameter(name)
 		}
 		if len(text) == len(time.DateOnly) {
-			parsed = parsed.Add(intoDay)
+			parsed = parsed.Add(dayOffset)
 		}
 
 		return timestamppb.New(parsed)
@@ -81,8 +81,9 @@ func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error
 	const endOfDay, lastSecond = 24 * time.Hour, 24*time.Hour - time.Second
 	period = &apiv1.EvidencePeriod{
 		Who: cmp.Or(parameters.Get("who"), evidence.Strict), CaughtUp: true,
-		From: instant("from", 0), To: instant("to", endOfDay),
-		AsOf: cmp.Or(instant("asOf", lastSecond), instant("as_of", lastSecond)), KnownAt: instant("knownAt", lastSecond),
+		From: parseInstant("from", 0), To: parseInstant("to", endOfDay),
+		AsOf:    cmp.Or(parseInstant("asOf", lastSecond), parseInstant("as_of", lastSecond)),
+		KnownAt: parseInstant("knownAt", lastSecond),
 	}
 
 	asOf, formerAsOf := parameters.Get("asOf"), parameters.Get("as_of")

@@ -110,23 +110,23 @@ const (
 
 // ExportRoutes registers the routes for exports, snapshots and open data.
 func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)) {
-	single := newExportQueue(exportsAtOnce, exportsWaiting)
-	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(single, ExportRequest, fl.serveExport))
-	handle("GET /v1/workspaces/{workspace}/snapshot", fl.queued(single, ExportRequest, fl.serveDepartmentSnapshot))
+	singleQueue := newExportQueue(exportsAtOnce, exportsWaiting)
+	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(singleQueue, ExportRequest, fl.serveExport))
+	handle("GET /v1/workspaces/{workspace}/snapshot", fl.queued(singleQueue, ExportRequest, fl.serveDepartmentSnapshot))
 
-	several := newExportQueue(multiDepartmentAtOnce, exportsWaiting)
+	multiQueue := newExportQueue(multiDepartmentAtOnce, exportsWaiting)
 	handle("GET /v1/table3/snapshot", func(w http.ResponseWriter, r *http.Request) error {
 		req, place, err := fl.PlaceRequest(r)
 		if err != nil {
 			return err
 		}
-		return several.run(w, r, func() error { return fl.servePlaceSnapshot(w, r, req, place) })
+		return multiQueue.run(w, r, func() error { return fl.servePlaceSnapshot(w, r, req, place) })
 	})
 
-	exportSeveral := fl.queued(several, fl.exportRequestForMany, fl.serveExport)
+	exportSeveral := fl.queued(multiQueue, fl.exportRequestForMany, fl.serveExport)
 	handle("GET /v1/export/progress/{id}", fl.exportProgress.show)
 	handle("GET /v1/export/{file}", func(w http.ResponseWriter, r *http.Request) error {
-		r, end := fl.exportProgress.follow(r)
+		r, end := fl.exportProgress.track(r)
 		defer end()
 		return exportSeveral(w, r)
 	})
@@ -158,8 +158,8 @@ func (fl *Files) queued(
 // serveExport writes and sends one file.
 func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest) error {
 	name := r.PathValue("file")
-	file, known := exportFiles[name]
-	if !known {
+	file, exists := exportFiles[name]
+	if !exists {
 		return decider.Refuse("gateway/not-found")
 	}
 
@@ -176,7 +176,7 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 		}
 	}
 
-	if err := fl.release(ctx, file, evaluation, data.votes); err != nil {
+	if err := fl.applyDisclosureRules(ctx, file, evaluation, data.votes); err != nil {
 		return err
 	}
 
@@ -222,9 +222,9 @@ func selectedDepartments(req *apiv1.ListRoleLedgerRequest) []string {
 	return req.Period.GetDepartments()
 }
 
-// release decides which counts of people a file shows, and records them before the file is sent. Files without
-// such a table release nothing.
-func (fl *Files) release(
+// applyDisclosureRules decides which counts of people a file may show, and records them as released before the file is
+// sent. It does nothing for files without such counts.
+func (fl *Files) applyDisclosureRules(
 	ctx context.Context, file exportFile, evaluation *export.Evaluation, votes *export.Published,
 ) error {
 	switch {

@@ -23,8 +23,8 @@ func clientNetwork(r *http.Request) string {
 	return feed.Network(address.String())
 }
 
-// feedToken returns the hash of the token in a request. Refusal: feeds/token-missing.
-func feedToken(r *http.Request) ([]byte, error) {
+// feedTokenHash returns the hash of the token in a request. Refusal: feeds/token-missing.
+func feedTokenHash(r *http.Request) ([]byte, error) {
 	token, err := readFeedToken(r)
 	if err != nil {
 		return nil, err
@@ -48,24 +48,24 @@ func readFeedToken(r *http.Request) (string, error) {
 	return token, nil
 }
 
-// feedParameters parses the parameters of a page. It refuses unknown ones,
+// feedParameters parses the parameters of a page. cursorName is "after" or "before". It refuses unknown parameters,
 // because ignoring a filter would give a wrong result.
-func feedParameters(r *http.Request, cursor string) (from uint64, limit uint32, lang string, err error) {
+func feedParameters(r *http.Request, cursorName string) (from uint64, limit uint32, lang string, err error) {
 	query, err := url.ParseQuery(r.URL.RawQuery)
-	known := []string{cursor, "limit", "lang"}
+	allowedNames := []string{cursorName, "limit", "lang"}
 	if err != nil {
-		return 0, 0, "", unknownParameter(known)
+		return 0, 0, "", unknownParameter(allowedNames)
 	}
 
 	limit, lang = defaultPageSize, reply.Language(r.Header)
 	for name, values := range query {
 		number, parseErr := strconv.ParseUint(values[0], 10, 63)
 		switch {
-		case len(values) != 1 || !slices.Contains(known, name):
-			return 0, 0, "", unknownParameter(known)
+		case len(values) != 1 || !slices.Contains(allowedNames, name):
+			return 0, 0, "", unknownParameter(allowedNames)
 		case name == "lang" && slices.Contains(catalogue.Languages(), values[0]):
 			lang = values[0]
-		case name == cursor && parseErr == nil:
+		case name == cursorName && parseErr == nil:
 			from = number
 		case name == "limit" && parseErr == nil && number > 0:
 			limit = uint32(min(number, maxPageSize))
@@ -81,6 +81,6 @@ func feedSite(r *http.Request, authority string) feed.Site {
 	return feed.Site{Base: access.FromContext(r.Context()).Base, Authority: authority}
 }
 
-// tokenInvalid reports whether the token is no longer valid. After any other error the
+// isTokenInvalid reports whether the token is no longer valid. After any other error the
 // stream retries, because the feeds service or NATS may be briefly unavailable.
-func tokenInvalid(err error) bool { return strings.HasPrefix(decider.CodeOf(err), "feeds/token-") }
+func isTokenInvalid(err error) bool { return strings.HasPrefix(decider.CodeOf(err), "feeds/token-") }

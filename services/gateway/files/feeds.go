@@ -46,7 +46,7 @@ const (
 const afterAllEntries = 1 << 62
 
 // feedHandler serves a request with the hash of a subscription's token.
-type feedHandler func(w http.ResponseWriter, r *http.Request, token []byte) error
+type feedHandler func(w http.ResponseWriter, r *http.Request, tokenHash []byte) error
 
 // feedFormat is a format for the pages of a feed.
 type feedFormat struct {
@@ -77,18 +77,18 @@ func (fl *Files) FeedRoutes(mux *http.ServeMux) {
 // withFeedToken checks that the request has a token within its rate limit, and passes the token's hash to handle.
 func (fl *Files) withFeedToken(handle feedHandler) http.Handler {
 	return fl.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
-		token, err := feedToken(r)
-		if err == nil && !fl.feedState.buckets.Allow(hex.EncodeToString(token)) {
+		tokenHash, err := feedTokenHash(r)
+		if err == nil && !fl.feedState.buckets.Allow(hex.EncodeToString(tokenHash)) {
 			w.Header().Set("Retry-After", "10")
-			fl.reportRefused(r.Context(), token)
+			fl.reportRefused(r.Context(), tokenHash)
 			return decider.Refuse("feeds/too-fast")
 		}
 
 		if err == nil {
-			r, err = fl.asProgram(r, token)
+			r, err = fl.withProgramScope(r, tokenHash)
 		}
 		if err == nil {
-			err = handle(w, r, token)
+			err = handle(w, r, tokenHash)
 		}
 
 		if code := decider.CodeOf(err); code == "feeds/token-missing" || code == "feeds/token-unknown" {
@@ -101,25 +101,25 @@ func (fl *Files) withFeedToken(handle feedHandler) http.Handler {
 }
 
 // reportRefused reports to the feeds service, at a limited rate, that a token exceeded its rate limit.
-func (fl *Files) reportRefused(ctx context.Context, token []byte) {
-	if !fl.feedState.refusalReports.Allow(hex.EncodeToString(token)) {
+func (fl *Files) reportRefused(ctx context.Context, tokenHash []byte) {
+	if !fl.feedState.refusalReports.Allow(hex.EncodeToString(tokenHash)) {
 		return
 	}
-	_, err := bus.Call(ctx, fl.Conn, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: token})
+	_, err := bus.Call(ctx, fl.Conn, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: tokenHash})
 	if err != nil && ctx.Err() == nil {
 		fl.Logger.Warn("gateway: failed to record refused feed token", "error", err)
 	}
 }
 
 // feedEntries serves entries in order.
-func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, token []byte) error {
+func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	after, limit, _, err := feedParameters(r, "after")
 	if err != nil {
 		return err
 	}
 
 	page, err := fl.pull(r.Context(), &feedv1.PullRequest{
-		Token: token, After: after, Limit: limit, Network: clientNetwork(r),
+		Token: tokenHash, After: after, Limit: limit, Network: clientNetwork(r),
 	})
 	if err != nil {
 		return err
@@ -136,16 +136,17 @@ func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, token []byt
 
 // feedDocument serves the newest entries as a document, or with ?before= older ones.
 func (fl *Files) feedDocument(format feedFormat) feedHandler {
-	return func(w http.ResponseWriter, r *http.Request, token []byte) error {
+	return func(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 		before, limit, lang, err := feedParameters(r, "before")
 		if err != nil {
 			return err
 		}
 
+		// Only the first pull is counted as a use of the subscription, and reports the client's network.
 		network, isLaterPage := clientNetwork(r), false
 		page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 			req := &feedv1.PullRequest{
-				Token: token, After: before, Limit: limit, NewestFirst: true, Network: network, Uncounted: isLaterPage,
+				Token: tokenHash, After: before, Limit: limit, NewestFirst: true, Network: network, Uncounted: isLaterPage,
 			}
 			network, isLaterPage = "", true
 			return fl.pull(r.Context(), req)
@@ -172,9 +173,9 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 }
 
 // feedCalendar serves the dates of meetings in the public initiatives of a subscription, without further details.
-func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, token []byte) error {
+func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	page, err := fl.pull(r.Context(), &feedv1.PullRequest{
-		Token: token, After: afterAllEntries, Limit: 1, Network: clientNetwork(r),
+		Token: tokenHash, After: afterAllEntries, Limit: 1, Network: clientNetwork(r),
 	})
 	if err != nil {
 		return err
@@ -190,7 +191,7 @@ func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, token []by
 // Whether an initiative is still public is checked at every request.
 const meetingsTTL = time.Minute
 
-// publicInitiative is what a calendar shows of an initiative.
+// publicInitiative is the data of an initiative for a public calendar.
 type publicInitiative struct {
 	access.InitiativeRef
 	area     int32
@@ -199,8 +200,8 @@ type publicInitiative struct {
 
 // feedKeys serves the public keys of v1a signatures; with a token, those of its subscription.
 func (fl *Files) feedKeys(w http.ResponseWriter, r *http.Request) error {
-	token, _ := feedToken(r) // the token is optional
-	keys, err := bus.Call(r.Context(), fl.Conn, feedcall.Keys, &feedv1.KeysRequest{Token: token})
+	tokenHash, _ := feedTokenHash(r) // the token is optional
+	keys, err := bus.Call(r.Context(), fl.Conn, feedcall.Keys, &feedv1.KeysRequest{Token: tokenHash})
 	if err == nil {
 		reply.WriteJSON(w, http.StatusOK, map[string][]string{"keys": keys.Keys})
 	}

@@ -53,7 +53,7 @@ type feedState struct {
 	mu          sync.Mutex
 	changed     chan struct{} // closed and replaced when there are new entries
 	streams     map[string]int
-	open        int
+	streamCount int
 	openStreams sync.WaitGroup
 }
 
@@ -92,12 +92,12 @@ func (fl *Files) openStream(r *http.Request, token []byte) (ctx context.Context,
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	if f.streams[key] >= streamsPerToken || f.open >= maxStreams {
+	if f.streams[key] >= streamsPerToken || f.streamCount >= maxStreams {
 		return nil, nil, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(streamsPerToken))
 	}
 
 	f.streams[key]++
-	f.open++
+	f.streamCount++
 	f.openStreams.Add(1)
 
 	ctx, cancel := context.WithCancel(r.Context())
@@ -110,7 +110,7 @@ func (fl *Files) openStream(r *http.Request, token []byte) (ctx context.Context,
 
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		f.open--
+		f.streamCount--
 		if f.streams[key]--; f.streams[key] == 0 {
 			delete(f.streams, key)
 		}
@@ -152,7 +152,7 @@ func (fl *Files) feedEvents(w http.ResponseWriter, r *http.Request, token []byte
 	}
 
 	if refusal := fl.streamError(ctx, err); refusal != nil {
-		end := streamEnd{refusal.Code, fl.Replies.SentenceFor(refusal, reply.Language(r.Header))}
+		end := streamEnd{Code: refusal.Code, Sentence: fl.Replies.SentenceFor(refusal, reply.Language(r.Header))}
 		if data, err := json.Marshal(end); err == nil {
 			_ = stream.write("event: end\ndata: " + string(data) + "\n\n") // the stream ends in any case
 		}
@@ -186,7 +186,7 @@ func (s *eventStream) write(text string) error {
 	return asDisconnected(cmp.Or(err, control.Flush()))
 }
 
-// asDisconnected returns errDisconnected for the error of a write.
+// asDisconnected converts any write error to errDisconnected.
 func asDisconnected(err error) error {
 	if err != nil {
 		return errDisconnected
@@ -273,7 +273,8 @@ func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, token
 		return asDisconnected(conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(streamWriteTimeout)))
 	})
 
-	switch reason := fl.streamError(ctx, err); {
+	reason := fl.streamError(ctx, err)
+	switch {
 	case reason != nil:
 		closeSocket(conn, websocket.ClosePolicyViolation, reason.Code)
 	case fl.Ctx.Err() != nil:
@@ -313,27 +314,27 @@ func closeSocket(conn *websocket.Conn, code int, reason string) {
 	_ = conn.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(code, reason), time.Now().Add(time.Second))
 }
 
-// followFeed sends the entries after a cursor, then new ones, until the client disconnects, the token is revoked
-// or expires, or the gateway stops. It calls idle after each heartbeat without entries. network is the client's.
-// It queues nothing: the next query follows only after send returns.
+// followFeed sends the entries after a cursor, then new ones, until the client disconnects, the token is revoked or
+// expires, or the gateway stops. network is the client's network prefix. It queues nothing: the next query follows only
+// after send returns.
 func (fl *Files) followFeed(
 	ctx context.Context, token []byte, network string, after uint64, send func(n uint64, entry []byte) error,
-	idle func() error,
+	sendHeartbeat func() error,
 ) error {
 	heartbeat := time.NewTicker(heartbeatInterval)
 	defer heartbeat.Stop()
 
-	for first := true; ; first = false {
+	for isFirstPull := true; ; isFirstPull = false {
 		changed := fl.feedState.nextChange() // before the query, so that no entry is missed
 		page, err := bus.Call(ctx, fl.Conn, feedcall.Pull, &feedv1.PullRequest{
-			Token: token, After: after, Limit: defaultPageSize, Uncounted: !first, Network: network,
+			Token: token, After: after, Limit: defaultPageSize, Uncounted: !isFirstPull, Network: network,
 		})
 		network = "" // reported only once
 
 		switch {
 		case ctx.Err() != nil:
 			return errDisconnected
-		case err != nil && (first || tokenInvalid(err)):
+		case err != nil && (isFirstPull || isTokenInvalid(err)):
 			return err
 		case err == nil:
 			for _, entry := range page.Entries {
@@ -345,15 +346,15 @@ func (fl *Files) followFeed(
 					return err
 				}
 			}
-			moved := page.CompleteTo > after // also if no entry matched this subscription
+			hasAdvanced := page.CompleteTo > after // also if no entry matched this subscription
 			after = max(after, page.CompleteTo)
-			if page.More && moved {
+			if page.More && hasAdvanced {
 				continue
 			}
 		}
 
-		if first {
-			if err := idle(); err != nil { // confirms the connection to the client
+		if isFirstPull {
+			if err := sendHeartbeat(); err != nil { // confirms the connection to the client
 				return err
 			}
 		}
@@ -363,7 +364,7 @@ func (fl *Files) followFeed(
 			return errDisconnected
 		case <-changed:
 		case <-heartbeat.C:
-			if err := idle(); err != nil {
+			if err := sendHeartbeat(); err != nil {
 				return err
 			}
 		}

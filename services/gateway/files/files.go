@@ -1,5 +1,5 @@
-// Package files serves what other programs and calendars read: exports, open data, documents of sessions, checkpoints,
-// calendars and the feeds for associations.
+// Package files serves data for other programs: exports, open data, documents of sessions, checkpoints, calendars and
+// the feeds for associations.
 package files
 
 import (
@@ -18,7 +18,7 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// Config is what files need from the gateway. Nil functions and stores switch their files off.
+// Config has the dependencies of Files. A nil function or store disables the files that need it.
 type Config struct {
 	// Ctx ends when the gateway stops.
 	Ctx     context.Context

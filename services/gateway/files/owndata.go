@@ -32,15 +32,15 @@ const maxOwnFileBytes = 32 << 20
 // OwnData serves the file as a page to read, or as JSON.
 func (fl *Files) OwnData(asPage bool) reply.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		visit := access.FromContext(r.Context())
-		if visit.Account == "" {
+		reqCtx := access.FromContext(r.Context())
+		if reqCtx.Account == "" {
 			return decider.Refuse("account/signed-out")
 		}
-		if err := visit.ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
+		if err := reqCtx.ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
 			return err
 		}
 
-		data, err := fl.collectOwnData(r.Context(), visit)
+		data, err := fl.collectOwnData(r.Context(), reqCtx)
 		if err != nil {
 			return err
 		}
@@ -65,7 +65,7 @@ func (fl *Files) OwnData(asPage bool) reply.Handler {
 	}
 }
 
-func (fl *Files) collectOwnData(ctx context.Context, visit *access.RequestContext) (*owndata.Data, error) {
+func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestContext) (*owndata.Data, error) {
 	me, err := rpc.GetMe.Call(ctx, fl.API, &apiv1.GetMeRequest{})
 	if err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func (fl *Files) collectOwnData(ctx context.Context, visit *access.RequestContex
 		return nil, err
 	}
 
-	news, err := rpc.CallPeople(ctx, fl.API, peoplecall.News, &peoplev1.NewsRequest{Account: visit.Account, Whole: true})
+	news, err := rpc.CallPeople(ctx, fl.API, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Whole: true})
 	if err != nil {
 		return nil, err
 	}
@@ -115,9 +115,11 @@ func (fl *Files) collectOwnSeat(
 	}
 
 	for i, entry := range seat.Record.Entries {
+		if entry.Event != "document_added" {
+			continue
+		}
 		added := &eventv1.DocumentAdded{}
-		if entry.Event != "document_added" || protojson.Unmarshal([]byte(entry.Facts), added) != nil ||
-			added.By != membership.Participant {
+		if err := protojson.Unmarshal([]byte(entry.Facts), added); err != nil || added.By != membership.Participant {
 			continue
 		}
 
@@ -187,7 +189,7 @@ func writeOwnData(content *bytes.Buffer, data *owndata.Data) error {
 		for i, fact := range ownSeat.Record.Entries {
 			entry.Entries = append(entry.Entries, encode(fact))
 			if attached, ok := ownSeat.Files[i]; ok {
-				entry.Files = append(entry.Files, file{i, attached.Type, attached.Content})
+				entry.Files = append(entry.Files, file{Entry: i, Type: attached.Type, Content: attached.Content})
 			}
 		}
 		document.Seats = append(document.Seats, entry)

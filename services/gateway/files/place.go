@@ -55,15 +55,15 @@ func (fl *Files) PlaceRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, *P
 func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRoleLedgerRequest, *Place, error) {
 	values := r.URL.Query()
 	code := strings.TrimPrefix(values.Get("place"), nation)
-	selected := strings.FieldsFunc(values.Get("departments"), func(c rune) bool { return c == ',' })
+	selectedIDs := strings.FieldsFunc(values.Get("departments"), func(c rune) bool { return c == ',' })
 
 	req, err := ExportRequest(withoutParameters(r, "place", "departments"))
 	if err != nil {
 		return nil, nil, err
 	}
 
-	if len(selected) > 0 {
-		req.Period.Departments = selected
+	if len(selectedIDs) > 0 {
+		req.Period.Departments = selectedIDs
 		err := fl.API.Permit(r.Context(), req)
 		if err != nil || !needsPlace {
 			return req, nil, err
@@ -76,11 +76,11 @@ func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRole
 		return nil, nil, err
 	}
 
-	if len(selected) > 0 {
+	if len(selectedIDs) > 0 {
 		place.Departments = slices.DeleteFunc(place.Departments, func(department *apiv1.WorkspaceView) bool {
-			return !slices.Contains(selected, department.Id)
+			return !slices.Contains(selectedIDs, department.Id)
 		})
-		if len(place.Departments) < len(selected) {
+		if len(place.Departments) < len(selectedIDs) {
 			return nil, nil, badParameter("departments")
 		}
 	}
@@ -89,7 +89,8 @@ func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRole
 		req.Period.Departments = append(req.Period.Departments, department.Id)
 	}
 
-	req.Period.Regions, req.Period.OtherMachines = place.Regions, len(selected) == 0 && place.hasOtherMachines()
+	req.Period.Regions = place.Regions
+	req.Period.OtherMachines = len(selectedIDs) == 0 && place.canHaveRemoteDepartments()
 	if len(place.Departments) == 0 {
 		req.Period.Departments = place.readable // none of them lies in these regions
 	}
@@ -97,9 +98,9 @@ func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRole
 	return req, place, nil
 }
 
-// hasOtherMachines reports whether departments of other machines can lie in the territory. Without regions, a place
-// other than the country has only this machine's departments whose region is unknown.
-func (p *Place) hasOtherMachines() bool { return p.Code == "" || len(p.Regions) > 0 }
+// canHaveRemoteDepartments reports whether departments of other machines can lie in the territory. Without regions, a
+// place other than the country has only this machine's departments whose region is unknown.
+func (p *Place) canHaveRemoteDepartments() bool { return p.Code == "" || len(p.Regions) > 0 }
 
 // findPlace returns a territory with the departments that belong to it. Refusals: account/signed-out,
 // gateway/not-permitted, gateway/bad-parameter.
@@ -123,7 +124,7 @@ func (fl *Files) findPlace(ctx context.Context, code string, period *apiv1.Evide
 		}
 
 		switch {
-		case !contains(department.RegionCode):
+		case !contains(department.RegionCode): // in another territory
 		case err != nil:
 			refusal = err
 		default:
@@ -131,16 +132,16 @@ func (fl *Files) findPlace(ctx context.Context, code string, period *apiv1.Evide
 		}
 	}
 
-	if len(place.Departments) == 0 && !fl.onlyOtherMachines(ctx, place) {
+	if len(place.Departments) == 0 && !fl.hasRemoteDepartments(ctx, place) {
 		return nil, cmp.Or(refusal, error(decider.Refuse("gateway/not-found")))
 	}
 
 	return place, nil
 }
 
-// onlyOtherMachines reports whether a territory without departments of this machine has some of other machines.
-func (fl *Files) onlyOtherMachines(ctx context.Context, place *Place) bool {
-	if !place.hasOtherMachines() {
+// hasRemoteDepartments reports whether departments of other machines lie in a territory.
+func (fl *Files) hasRemoteDepartments(ctx context.Context, place *Place) bool {
+	if !place.canHaveRemoteDepartments() {
 		return false
 	}
 
@@ -152,8 +153,8 @@ func (fl *Files) onlyOtherMachines(ctx context.Context, place *Place) bool {
 	return err == nil && len(ledger.Received) > 0
 }
 
-// newPlace names a territory, and contains reports whether a region lies in it. known is false if no territory has this
-// code.
+// newPlace returns the territory with a code, and a function that reports whether a region lies in it. known is false
+// if no territory has this code.
 func newPlace(code string, partitions []*apiv1.PartitionView) (place *Place, contains func(string) bool, known bool) {
 	country := export.LabelsFor("place/country")
 	place = &Place{Code: code, It: country.It, En: country.En}
@@ -173,7 +174,9 @@ func newPlace(code string, partitions []*apiv1.PartitionView) (place *Place, con
 		if found {
 			place.It, place.En, place.Regions = region.It, region.En, []string{id}
 		}
-		contains = func(code string) bool { return cmp.Or(code, unknownRegion) == id || found && parentRegion(code) == id }
+		contains = func(code string) bool {
+			return cmp.Or(code, unknownRegion) == id || (found && parentRegion(code) == id)
+		}
 		return place, contains, known || found
 	}
 
@@ -205,7 +208,7 @@ func parentRegion(code string) string {
 func findArea(areas []*apiv1.MacroAreaView, region string) string {
 	parent := parentRegion(region)
 	for _, area := range areas {
-		if slices.Contains(area.Regions, region) || parent != "" && slices.Contains(area.Regions, parent) {
+		if slices.Contains(area.Regions, region) || (parent != "" && slices.Contains(area.Regions, parent)) {
 			return area.Code
 		}
 	}

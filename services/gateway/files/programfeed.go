@@ -17,11 +17,11 @@ import (
 // Feeds for programs whose token allows only these (access/programs.go). They get the public decisions and meetings of
 // their department, in the formats of a subscription.
 
-type programScope struct{}
+type programScopeKey struct{}
 
-// asProgram returns the request with the scope of a program's token. It returns the requests of subscribers unchanged.
+// withProgramScope adds the scope of a program's token to the request. It returns a subscriber's request unchanged.
 // Refusals: those of access.Guard.IdentifyProgram, and token/not-allowed.
-func (fl *Files) asProgram(r *http.Request, hash []byte) (*http.Request, error) {
+func (fl *Files) withProgramScope(r *http.Request, hash []byte) (*http.Request, error) {
 	if token, err := readFeedToken(r); err != nil || !strings.HasPrefix(token, access.ProgramPrefix) {
 		return r, err
 	}
@@ -37,12 +37,12 @@ func (fl *Files) asProgram(r *http.Request, hash []byte) (*http.Request, error) 
 	}
 
 	scope := &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: program.Workspace}}}
-	return r.WithContext(context.WithValue(r.Context(), programScope{}, scope)), nil
+	return r.WithContext(context.WithValue(r.Context(), programScopeKey{}, scope)), nil
 }
 
 // pull reads a page of a subscription, or of the department of a program.
 func (fl *Files) pull(ctx context.Context, req *feedv1.PullRequest) (*feedv1.PullResponse, error) {
-	scope, ok := ctx.Value(programScope{}).(*feedv1.FeedScope)
+	scope, ok := ctx.Value(programScopeKey{}).(*feedv1.FeedScope)
 	if !ok {
 		return bus.Call(ctx, fl.Conn, feedcall.Pull, req)
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// recentPeriod is what the newest page of a feed covers, because many readers never request older pages.
+	// recentPeriod is the period that the newest page of a feed covers, because many readers never request older pages.
 	recentPeriod = 30 * 24 * time.Hour
 	// maxRecentEntries limits that page, of about 3 kB per entry. Readers find the others on the older pages.
 	maxRecentEntries = 1000
@@ -27,14 +27,14 @@ func recentEntries(
 
 	since := time.Now().Add(-recentPeriod)
 	isRecent := func(e *feedv1.NumberedEntry) bool { return e.Entry.RecordedAt.AsTime().After(since) }
-	last := page.Entries
-	for page.More && len(page.Entries) < maxRecentEntries && slices.ContainsFunc(last, isRecent) {
-		next, err := pull(last[len(last)-1].N)
+	lastBatch := page.Entries
+	for page.More && len(page.Entries) < maxRecentEntries && slices.ContainsFunc(lastBatch, isRecent) {
+		next, err := pull(lastBatch[len(lastBatch)-1].N)
 		if err != nil {
 			return nil, err
 		}
-		last = next.Entries
-		page.Entries, page.More = append(page.Entries, last...), next.More
+		lastBatch = next.Entries
+		page.Entries, page.More = append(page.Entries, lastBatch...), next.More
 	}
 
 	return page, nil

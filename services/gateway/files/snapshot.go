@@ -37,7 +37,7 @@ type snapshot struct {
 	Citation string `json:"citation"`
 }
 
-// snapshotSubject is what a snapshot is about. Its page and its file take the same parameters.
+// snapshotSubject is the department or territory of a snapshot. Its page and its file take the same parameters.
 type snapshotSubject struct {
 	// name begins the name of the snapshot; title is that of the department or territory.
 	name, title string
@@ -64,12 +64,12 @@ func (fl *Files) servePlaceSnapshot(
 	})
 }
 
-// serveSnapshot names the figures that an address selects.
+// serveSnapshot serves the snapshot of the figures that a request selects.
 func (fl *Files) serveSnapshot(
 	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, subject snapshotSubject,
 ) error {
 	period := req.Period
-	fixTimes(period)
+	pinTimes(period)
 
 	evaluation, err := export.GatherFor(r.Context(), rpc.Queries{API: fl.API}, req, subject.table)
 	if err != nil {
@@ -81,7 +81,8 @@ func (fl *Files) serveSnapshot(
 		return fmt.Errorf("hash table %s: %w", subject.table, err)
 	}
 
-	checksum, day := hex.EncodeToString(hash.Sum(nil)), period.KnownAt.AsTime().Format(time.DateOnly)
+	checksum := hex.EncodeToString(hash.Sum(nil))
+	day := period.KnownAt.AsTime().Format(time.DateOnly)
 	result := snapshot{
 		Name: subject.name + "-" + day + "-" + checksum[:8], SHA256: checksum,
 		AsOf: FormatTime(period.AsOf), KnownAt: FormatTime(period.KnownAt), Rules: evaluation.Departments.Rules,
@@ -103,9 +104,9 @@ func (fl *Files) serveSnapshot(
 	return nil
 }
 
-// fixTimes replaces missing and future times of a period by the current one, and drops fractions of a second, which an
+// pinTimes replaces missing and future times of a period by the current one, and drops fractions of a second, which an
 // address does not have.
-func fixTimes(period *apiv1.EvidencePeriod) {
+func pinTimes(period *apiv1.EvidencePeriod) {
 	nextSecond := time.Now().UTC().Truncate(time.Second).Add(time.Second)
 	if period.KnownAt == nil || period.KnownAt.AsTime().After(nextSecond) {
 		period.KnownAt = timestamppb.New(nextSecond) // the views wait for it, so that recent commits are included

@@ -15,18 +15,18 @@ func TestFrequentChangesWaitLongerInLargeRooms(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			document := &topic{
 				hub: &Hub{Config: Config{Limits: DefaultLimits}}, changed: make(chan struct{}, 1),
-				subscribers: map[*socket]struct{}{}, pushed: time.Now(),
+				subscribers: map[*socket]struct{}{}, lastPushAt: time.Now(),
 			}
 
 			for range pages {
 				document.subscribers[&socket{}] = struct{}{}
 			}
 
-			document.expect(1)
+			document.noteAnnounced(1)
 			document.wakeCalmly()
 			<-document.changed
 
-			if got := time.Since(document.pushed); got != want {
+			if got := time.Since(document.lastPushAt); got != want {
 				t.Errorf("%d pages: read after %s, want %s", pages, got, want)
 			}
 		})

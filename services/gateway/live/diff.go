@@ -11,7 +11,7 @@ func mergePatch(from, to map[string]any) map[string]any {
 	})
 }
 
-// diffObjects returns null for each removed field, each added field, and what diff returns for the others.
+// diffObjects returns null for each removed field, the value of each added one, and the result of diff for the others.
 func diffObjects(from, to map[string]any, diff func(name string, before, after any) (any, bool)) map[string]any {
 	changes := map[string]any{}
 	for name := range from {

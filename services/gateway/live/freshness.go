@@ -75,8 +75,8 @@ func (f *freshnessByWorkspace) update(report map[string]freshness) (changed map[
 	return changed
 }
 
-// markSilent records that the views did not respond. After silenceLimit,
-// everything they show counts as old as their last response.
+// markSilent records that the views did not respond. After silenceLimit, it marks every workspace as current only up
+// to their last response.
 func (f *freshnessByWorkspace) markSilent(code string) (changed map[string]freshness) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -88,7 +88,7 @@ func (f *freshnessByWorkspace) markSilent(code string) (changed map[string]fresh
 
 	for workspace, entry := range f.byWorkspace {
 		if entry.currentUntil.IsZero() {
-			changed[workspace] = freshness{f.lastResponse, code}
+			changed[workspace] = freshness{currentUntil: f.lastResponse, code: code}
 		}
 	}
 
@@ -131,7 +131,7 @@ func parseProgress(progress *apiv1.StandingResponse) map[string]freshness {
 	for _, standing := range progress.Standings {
 		entry := freshness{}
 		if standing.CurrentUntil != nil {
-			entry = freshness{standing.CurrentUntil.AsTime(), standing.Unverified}
+			entry = freshness{currentUntil: standing.CurrentUntil.AsTime(), code: standing.Unverified}
 		}
 		report[standing.Workspace] = entry
 	}

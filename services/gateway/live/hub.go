@@ -40,7 +40,7 @@ type Hub struct {
 	byInitiative    map[access.InitiativeRef]map[*topic]struct{} // the same topics, by initiative
 	sockets         map[*socket]struct{}
 	reserved        int
-	lastFullWarning time.Time      // when the log last said that no page can be opened
+	lastFullWarning time.Time      // when the hub last logged that it is full
 	byDevice        map[string]int // sockets by device
 	closed          bool
 	openSockets     sync.WaitGroup
@@ -69,7 +69,7 @@ func New(config Config) (*Hub, error) {
 
 	var err error
 	if h.changes, err = h.Conn.Subscribe(announce.AllChanges, func(m *nats.Msg) {
-		h.changed(m.Subject, m.Data, m.Header.Get(bus.HeaderCalm) != "")
+		h.handleChange(m.Subject, m.Data, m.Header.Get(bus.HeaderCalm) != "")
 	}); err != nil {
 		return nil, fmt.Errorf("gateway: subscribe to changes: %w", err)
 	}
@@ -137,8 +137,8 @@ func (h *Hub) recheck() {
 	}
 }
 
-// changed handles a notification of the views. calm reports that the commit has only acts that many people do at once.
-func (h *Hub) changed(subject string, data []byte, calm bool) {
+// handleChange handles a notification of the views. calm is true for frequent acts, such as ballots.
+func (h *Hub) handleChange(subject string, data []byte, calm bool) {
 	workspace, initiative := announce.ParseChanged(subject)
 	// If unreadable, the document changed up to an unknown sequence.
 	sequence, _ := strconv.ParseUint(string(data), 10, 64)
@@ -147,7 +147,7 @@ func (h *Hub) changed(subject string, data []byte, calm bool) {
 	defer h.mu.Unlock()
 
 	for t := range h.byInitiative[access.InitiativeRef{Workspace: workspace, Initiative: initiative}] {
-		t.expect(sequence)
+		t.noteAnnounced(sequence)
 		if calm && t.key.lines {
 			t.wakeCalmly()
 		} else {
@@ -173,7 +173,7 @@ func (h *Hub) reserve(device string) (release func(), err error) {
 	case h.reserved >= limits.Sockets:
 		if time.Since(h.lastFullWarning) > time.Minute {
 			h.lastFullWarning = time.Now()
-			h.Logger.Warn("gateway: no further page can be opened; raise --max-pages", "open", h.reserved)
+			h.Logger.Warn("gateway: refused a WebSocket because too many pages are open; raise --max-pages", "open", h.reserved)
 		}
 		return nil, decider.Refuse("gateway/busy")
 	}

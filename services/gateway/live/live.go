@@ -13,7 +13,7 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// Config is what live documents need from the gateway.
+// Config has the dependencies of the hub.
 type Config struct {
 	Conn    *nats.Conn
 	Logger  *slog.Logger
@@ -28,7 +28,7 @@ type Config struct {
 func (h *Hub) runRecovered(operation string, run func()) (ok bool) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			h.Logger.Error("gateway: panicked",
+			h.Logger.Error("gateway: a goroutine of the live hub panicked",
 				"while", operation, "panic", fmt.Sprintf("%T", cause), "stack", string(debug.Stack()))
 		}
 	}()

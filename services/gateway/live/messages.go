@@ -140,7 +140,8 @@ func parseClientMessage(data []byte) (message clientMessage, since uint64, err e
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
 
-	if decoder.Decode(&message) != nil || !errors.Is(decoder.Decode(&struct{}{}), io.EOF) || message.fieldsSet() != 1 {
+	decodeErr := decoder.Decode(&message)
+	if decodeErr != nil || !errors.Is(decoder.Decode(&struct{}{}), io.EOF) || message.fieldsSet() != 1 { // one value only
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
 	}
 	if message.Ping != nil {
@@ -154,14 +155,14 @@ func parseClientMessage(data []byte) (message clientMessage, since uint64, err e
 		}
 	}
 
-	if !validID(target.Workspace) || !validID(target.Topic) {
+	if !isValidID(target.Workspace) || !isValidID(target.Topic) {
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
 	}
 
 	return message, since, nil
 }
 
-func validID(id string) bool { return id != "" && len(id) <= maxIDLength && utf8.ValidString(id) }
+func isValidID(id string) bool { return id != "" && len(id) <= maxIDLength && utf8.ValidString(id) }
 
 // topicKind is a type of topic: the query whose response is the document.
 type topicKind struct {

@@ -66,7 +66,7 @@ func newDocument(response proto.Message, last *document) (*document, error) {
 		return nil, err
 	}
 
-	if lastMessage != nil {
+	if lastMessage != nil { // estimate from the growth of the binary encoding, which avoids encoding the JSON
 		doc.size = last.size * (len(doc.content) + 1) / (len(last.content) + 1)
 	} else {
 		doc.size = len(doc.json())

@@ -14,7 +14,7 @@ type knownSeats struct {
 }
 
 // complete caches the seats of a response, or adds the cached ones if the views have omitted them. It ignores
-// other documents than sessions.
+// documents other than sessions.
 func (k *knownSeats) complete(response proto.Message, mayOmit bool) {
 	view, ok := response.(*apiv1.SessionView)
 	switch {
@@ -26,7 +26,8 @@ func (k *knownSeats) complete(response proto.Message, mayOmit bool) {
 				parts.Waiting = append(parts.Waiting, waiting)
 			}
 		}
-		*k = knownSeats{view.Sequence, proto.CloneOf(parts)} // the caller removes what its audience may not see
+		// Clone them, because the caller goes on to redact the response.
+		*k = knownSeats{sequence: view.Sequence, parts: proto.CloneOf(parts)}
 	case mayOmit && k.sequence > 0 && view.Sequence >= k.sequence: // a session never loses its last seat
 		proto.Merge(view, k.parts)
 	default:

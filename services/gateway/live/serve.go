@@ -22,13 +22,13 @@ import (
 
 // Serve upgrades a request to a WebSocket and serves it until it closes.
 func (h *Hub) Serve(w http.ResponseWriter, r *http.Request) error {
-	visit := access.FromContext(r.Context())
-	if !visit.Authenticated() {
+	reqCtx := access.FromContext(r.Context())
+	if !reqCtx.Authenticated() {
 		return decider.Refuse("account/signed-out")
 	}
 
 	upgrader := websocket.Upgrader{
-		CheckOrigin: func(r *http.Request) bool { return h.sameOrigin(r, visit) },
+		CheckOrigin: func(r *http.Request) bool { return h.sameOrigin(r, reqCtx) },
 		Error: func(w http.ResponseWriter, r *http.Request, status int, _ error) {
 			code := "gateway/not-a-socket"
 			switch status {
@@ -39,11 +39,11 @@ func (h *Hub) Serve(w http.ResponseWriter, r *http.Request) error {
 			}
 			h.Replies.Refuse(w, r, decider.Refuse(code))
 		},
-		EnableCompression: true, // per message; topic.message chooses which are compressed
+		EnableCompression: true, // per message; topic.newMessage chooses which are compressed
 		HandshakeTimeout:  h.Limits.write,
 	}
 
-	release, err := h.reserve(visit.Device)
+	release, err := h.reserve(reqCtx.Device)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (h *Hub) Serve(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	client := &socket{
-		hub: h, conn: conn, caller: visit.Caller, token: visit.Token, lang: reply.Language(r.Header),
+		hub: h, conn: conn, caller: reqCtx.Caller, token: reqCtx.Token, lang: reply.Language(r.Header),
 		limiter: rate.NewLimiter(rate.Limit(h.Limits.PerSecond), h.Limits.Burst), wake: make(chan struct{}, 1),
 		topics: map[topicKey]*topic{}, lastWritten: map[string]uint64{},
 	}
@@ -66,14 +66,14 @@ func (h *Hub) Serve(w http.ResponseWriter, r *http.Request) error {
 
 // sameOrigin reports whether a page of this server opens the socket: its origin must match the public address or
 // the address of the request. A client without an Origin is not a browser, and must use the operator's token.
-func (h *Hub) sameOrigin(r *http.Request, visit *access.RequestContext) bool {
+func (h *Hub) sameOrigin(r *http.Request, reqCtx *access.RequestContext) bool {
 	if site := r.Header.Get("Sec-Fetch-Site"); site != "" && site != "same-origin" {
 		return false
 	}
 
 	origins := r.Header.Values("Origin")
 	if len(origins) == 0 {
-		return visit.Operator
+		return reqCtx.Operator
 	}
 	public := h.Guard.Public
 	if public != nil && len(origins) == 1 && strings.EqualFold(origins[0], access.BrowserOrigin(public)) {
@@ -81,7 +81,7 @@ func (h *Hub) sameOrigin(r *http.Request, visit *access.RequestContext) bool {
 	}
 
 	scheme := "http"
-	if visit.Secure {
+	if reqCtx.Secure {
 		scheme = "https"
 	}
 
@@ -130,7 +130,7 @@ func (s *socket) read() (disconnected bool) {
 		}
 		err := s.conn.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(time.Second))
 		var timeout net.Error
-		if errors.Is(err, websocket.ErrCloseSent) || errors.As(err, &timeout) && timeout.Timeout() {
+		if errors.Is(err, websocket.ErrCloseSent) || (errors.As(err, &timeout) && timeout.Timeout()) {
 			return nil
 		}
 		return err
@@ -212,7 +212,8 @@ func (s *socket) handle(data []byte) {
 
 // leave ends the subscription to a document in either form of its changes.
 func (s *socket) leave(key topicKey) {
-	for _, key.lines = range []bool{false, true} {
+	for _, byLines := range []bool{false, true} {
+		key.lines = byLines
 		if t := s.removeTopic(key); t != nil {
 			t.leave(s)
 		}

@@ -75,7 +75,7 @@ func (s *socket) recheck(ctx context.Context) {
 	}
 }
 
-var errTooFast = errors.New("gateway: too many frames")
+var errTooFast = errors.New("gateway: the client exceeded the frame rate limit")
 
 func (s *socket) isEnding() bool {
 	s.mu.Lock()
@@ -219,7 +219,8 @@ func (s *socket) next() (f *frame, ended bool) {
 	}
 
 	f = s.queue[0]
-	s.queue[0], s.queue = nil, s.queue[1:]
+	s.queue[0] = nil // lets the frame be collected
+	s.queue = s.queue[1:]
 	s.queuedBytes -= f.size
 
 	return f, false

@@ -39,7 +39,7 @@ type topic struct {
 	exactRead     bool // one read proves its sequence
 	read          reader
 	changed       chan struct{} // signals that the document may have changed
-	needsFullRead atomic.Bool   // there was another reason than a calm notification to read again
+	needsFullRead atomic.Bool   // the next read must not omit the seats, because not all notifications were calm
 
 	mu              sync.Mutex
 	announced       uint64 // the highest sequence in a notification
@@ -55,11 +55,11 @@ type topic struct {
 	subscribers     map[*socket]struct{}
 	waiting         map[*socket]uint64 // sockets that wait for the next read, with their last sequence
 	unusedSince     time.Time          // since when there are no subscribers
-	pushed          time.Time          // time of the last push
-	calmScheduled   bool               // a calm read is scheduled
+	lastPushAt      time.Time
+	calmScheduled   bool // a calm read is scheduled
 }
 
-// reader reads a document. calm says that all notifications since the last read were calm.
+// reader reads a document. calm says that all notifications since the last read were about frequent acts (HeaderCalm).
 type reader func(ctx context.Context, minSequence uint64, calm bool) (proto.Message, error)
 
 // version is a past version of the document: the range of its proven
@@ -89,7 +89,7 @@ func (t *topic) wakeCalmly() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	wait := time.Until(t.pushed.Add(t.hub.Limits.calmPause(len(t.subscribers))))
+	wait := time.Until(t.lastPushAt.Add(t.hub.Limits.calmPause(len(t.subscribers))))
 	switch {
 	case t.calmScheduled:
 	case wait <= 0:
@@ -100,15 +100,15 @@ func (t *topic) wakeCalmly() {
 			t.mu.Lock()
 			defer t.mu.Unlock()
 			t.calmScheduled = false
-			if t.announced > t.sequence || t.doc != nil && !t.doc.hasSequence {
+			if t.announced > t.sequence || (t.doc != nil && !t.doc.hasSequence) {
 				t.signal()
 			}
 		})
 	}
 }
 
-// expect records that the document may have changed up to a sequence.
-func (t *topic) expect(sequence uint64) {
+// noteAnnounced records that the document may have changed up to a sequence.
+func (t *topic) noteAnnounced(sequence uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.announced = max(t.announced, sequence)
@@ -120,7 +120,7 @@ func (t *topic) join(s *socket, since uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	if t.doc == nil || t.stale || t.reportedFailure || t.unproven(since) {
+	if t.doc == nil || t.stale || t.reportedFailure || t.needsSecondRead(since) {
 		t.waiting[s] = since
 		t.wake()
 		return
@@ -129,9 +129,9 @@ func (t *topic) join(s *socket, since uint64) {
 	t.deliver(s, since)
 }
 
-// unproven reports whether a second read could prove that a client with the sequence
-// since is current, which avoids sending the whole document. The caller holds t.mu.
-func (t *topic) unproven(since uint64) bool {
+// needsSecondRead reports whether a second read could prove that a client with the sequence since is current, which
+// avoids sending the whole document. The caller holds t.mu.
+func (t *topic) needsSecondRead(since uint64) bool {
 	return since > 0 && t.doc.hasSequence && t.from > t.until
 }
 
@@ -146,9 +146,9 @@ func (t *topic) leave(s *socket) {
 	}
 }
 
-// unused reports whether the topic has no subscribers and, unless
+// isIdle reports whether the topic has no subscribers and, unless
 // immediately is set, has had none for IdleLifetime.
-func (t *topic) unused(immediately bool) bool {
+func (t *topic) isIdle(immediately bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	expired := time.Since(t.unusedSince) >= t.hub.Limits.IdleLifetime
@@ -173,13 +173,13 @@ func (t *topic) run() {
 		case <-t.changed:
 		}
 
-		empty := true
-		if !t.hub.runRecovered("reading a document", func() { empty = t.refresh() }) {
+		hasNoDocument := true
+		if !t.hub.runRecovered("reading a document", func() { hasNoDocument = t.refresh() }) {
 			t.mu.Lock()
 			t.fail(decider.Refuse(reply.CodeInternal))
 			t.mu.Unlock()
 		}
-		if empty && t.hub.removeIdle(t, true) {
+		if hasNoDocument && t.hub.removeIdle(t, true) {
 			return
 		}
 
@@ -192,16 +192,16 @@ func (t *topic) run() {
 }
 
 // refresh reads the document and pushes its changes. It reports whether there is still no document.
-func (t *topic) refresh() (empty bool) {
+func (t *topic) refresh() (hasNoDocument bool) {
 	t.mu.Lock()
-	unused, announced := len(t.subscribers)+len(t.waiting) == 0, t.announced
-	if unused {
-		t.stale, empty = true, t.doc == nil
+	isUnused, announced := len(t.subscribers)+len(t.waiting) == 0, t.announced
+	if isUnused {
+		t.stale, hasNoDocument = true, t.doc == nil
 	}
 	t.mu.Unlock()
 
-	if unused {
-		return empty
+	if isUnused {
+		return hasNoDocument
 	}
 
 	doc, err := t.fetch(announced, t.last())
@@ -234,7 +234,8 @@ func (t *topic) fetch(minSequence uint64, last *document) (*document, error) {
 	}
 
 	ctx := bus.WithCorrelation(t.hub.ctx, uuid.Must(uuid.NewV7()).String())
-	response, err := t.read(ctx, minSequence, !t.needsFullRead.Swap(false))
+	calm := !t.needsFullRead.Swap(false)
+	response, err := t.read(ctx, minSequence, calm)
 	if err != nil {
 		t.needsFullRead.Store(true)
 		return nil, err
@@ -251,10 +252,10 @@ func (t *topic) accept(doc *document, announced uint64) error {
 		sequence = max(announced, t.sequence)
 	}
 
-	pushed := false // this read sent a message to the subscribers
-	first := t.doc == nil
+	didPush := false // this read sent a message to the subscribers
+	isFirstRead := t.doc == nil
 	switch {
-	case first:
+	case isFirstRead:
 		t.reset(doc, sequence)
 	case sequence < t.sequence && !t.regressed:
 		// An older sequence comes from an instance of views that is behind: try again. A second one means that the
@@ -264,7 +265,7 @@ func (t *topic) accept(doc *document, announced uint64) error {
 		return nil
 	case sequence < t.sequence:
 		t.reset(doc, sequence)
-		pushed = true
+		didPush = true
 		for s := range t.subscribers {
 			t.deliver(s, 0)
 		}
@@ -274,21 +275,21 @@ func (t *topic) accept(doc *document, announced uint64) error {
 			return err
 		}
 		if patch != nil {
-			pushed = true
-			t.change(doc, sequence, patch)
+			didPush = true
+			t.pushChange(doc, sequence, patch)
 		} else {
 			t.confirm(sequence)
 		}
 	}
 
 	t.regressed, t.stale = false, false
-	if t.reportedFailure && !pushed {
+	if t.reportedFailure && !didPush {
 		t.broadcast(t.newMessage("current", t.sequence, nil))
 	}
 
 	t.reportedFailure = false
 	for s, since := range t.waiting {
-		if first && t.unproven(since) {
+		if isFirstRead && t.needsSecondRead(since) {
 			t.wake()
 			continue
 		}
@@ -309,8 +310,8 @@ func (t *topic) reset(doc *document, sequence uint64) {
 	t.setCurrent(doc, sequence)
 }
 
-// change pushes the difference to the new version.
-func (t *topic) change(doc *document, sequence uint64, patch json.RawMessage) {
+// pushChange pushes the difference to the new version.
+func (t *topic) pushChange(doc *document, sequence uint64, patch json.RawMessage) {
 	kind := "patch"
 	if t.key.lines {
 		kind = "change"
@@ -320,13 +321,13 @@ func (t *topic) change(doc *document, sequence uint64, patch json.RawMessage) {
 	if doc.removedWords != t.doc.removedWords {
 		t.past = nil // a returning client must not receive removed words in an earlier patch
 	} else {
-		t.past = append(t.past, version{t.from, t.until, message})
+		t.past = append(t.past, version{from: t.from, until: t.until, next: message})
 	}
 
 	t.setCurrent(doc, sequence)
 	t.trimPast()
 	t.broadcast(message)
-	t.pushed = time.Now()
+	t.lastPushAt = time.Now()
 }
 
 // setCurrent sets the current version and schedules the second read. It schedules none if the document changed without
@@ -368,7 +369,7 @@ func (t *topic) trimPast() {
 	}
 }
 
-// deliver sends a socket what it lacks of the current version and subscribes it. The caller holds t.mu.
+// deliver sends a socket the frames that it lacks, and subscribes it. The caller holds t.mu.
 func (t *topic) deliver(s *socket, since uint64) {
 	for _, f := range t.framesSince(since) {
 		s.push(f)
@@ -463,7 +464,7 @@ func (h *Hub) removeIdle(t *topic, immediately bool) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	if !t.unused(immediately) {
+	if !t.isIdle(immediately) {
 		return false
 	}
 

@@ -19,12 +19,12 @@ import (
 // decodeMessage returns the decoded JSON of a message. previous is its last version, or nil, and previousJSON the
 // decoded JSON of that.
 func decodeMessage(message, previous protoreflect.Message, previousJSON map[string]any) (map[string]any, error) {
-	if same, err := sameEncoding(message, previous); same || err != nil {
+	if isUnchanged, err := sameEncoding(message, previous); isUnchanged || err != nil {
 		return previousJSON, err
 	}
 
 	shallow := message
-	if previous != nil { // its parts are handled one by one
+	if previous != nil { // encode only the scalar fields here; nested messages are decoded below
 		shallow = message.New()
 		message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 			if !isObject(field) {
@@ -97,7 +97,8 @@ func isObject(field protoreflect.FieldDescriptor) bool {
 // if it is empty, decodeList matches lines by index. If nothing changed, it returns previousJSON itself.
 func decodeList(key string, list, previous protoreflect.List, previousJSON []any) ([]any, error) {
 	if len(previousJSON) != previous.Len() {
-		return nil, fmt.Errorf("decode list: it has %d lines, but %d in JSON", previous.Len(), len(previousJSON))
+		return nil, fmt.Errorf("decode list: previous message has %d lines, but its JSON has %d",
+			previous.Len(), len(previousJSON))
 	}
 
 	position := map[string]int{}
@@ -105,7 +106,8 @@ func decodeList(key string, list, previous protoreflect.List, previousJSON []any
 		position[lineKey(key, previous.Get(i).Message())] = i
 	}
 
-	lines, same := make([]any, list.Len()), list.Len() == previous.Len()
+	lines := make([]any, list.Len())
+	isUnchanged := list.Len() == previous.Len()
 	for i := range lines {
 		line := list.Get(i).Message()
 		j, existed := i, i < previous.Len()
@@ -126,17 +128,17 @@ func decodeList(key string, list, previous protoreflect.List, previousJSON []any
 		}
 
 		lines[i] = lineJSON
-		same = same && existed && i == j && sameMap(lineJSON, decoded)
+		isUnchanged = isUnchanged && existed && i == j && sameMap(lineJSON, decoded)
 	}
 
-	if same {
+	if isUnchanged {
 		return previousJSON, nil
 	}
 
 	return lines, nil
 }
 
-// lineKey returns the field that identifies a line.
+// lineKey returns the value of the field that identifies a line.
 func lineKey(key string, line protoreflect.Message) string {
 	if field := line.Descriptor().Fields().ByJSONName(key); field != nil {
 		return line.Get(field).String()

@@ -124,7 +124,7 @@ func (rp *Replies) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 			debug, _ = EncodeJSON(value) // omitted if it cannot be encoded, because value contains the same
 		}
 		encoded := base64.RawStdEncoding.EncodeToString(detail.Bytes())
-		body.Details = append(body.Details, wireDetail{detail.Type(), encoded, debug})
+		body.Details = append(body.Details, wireDetail{Type: detail.Type(), Value: encoded, Debug: debug})
 	}
 
 	maps.Copy(w.Header(), refusal.Meta())

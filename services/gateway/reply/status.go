@@ -123,16 +123,16 @@ func statusForCode(code string) connectStatus {
 	}
 
 	area, name, _ := strings.Cut(code, "/")
-	malformed := strings.HasSuffix(name, "malformed")
+	isMalformed := strings.HasSuffix(name, "malformed")
 	switch {
 	case name == "conflict":
 		return connectStatus{code: connect.CodeAborted}
-	case slices.Contains(internalAreas, area) && !malformed:
+	case slices.Contains(internalAreas, area) && !isMalformed:
 		return connectStatus{code: connect.CodeUnknown}
 	case name == "unknown":
 		return connectStatus{code: connect.CodeNotFound}
 	case slices.Contains([]string{"command", "query", "id", "minutes", "gateway"}, area),
-		strings.Contains(name, "-without-"), strings.HasSuffix(name, "-missing"), malformed:
+		strings.Contains(name, "-without-"), strings.HasSuffix(name, "-missing"), isMalformed:
 		return connectStatus{code: connect.CodeInvalidArgument}
 	default:
 		return connectStatus{code: connect.CodeFailedPrecondition}

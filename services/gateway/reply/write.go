@@ -51,7 +51,7 @@ func WriteJSON(w http.ResponseWriter, status int, value any) {
 func WriteBytes(w http.ResponseWriter, status int, contentType string, data []byte) {
 	w.Header().Set("Content-Type", contentType)
 	w.WriteHeader(status)
-	_, _ = w.Write(data) // the client has disconnected
+	_, _ = w.Write(data)
 }
 
 // WriteWithETag writes a response with an ETag of its content, or 304 if the client has it already.
@@ -73,7 +73,7 @@ func WriteWithETag(w http.ResponseWriter, r *http.Request, contentType string, d
 	WriteBytes(w, http.StatusOK, contentType, data)
 }
 
-// SetAttachment makes the browser save a file under an id. It replaces what file names must not contain.
+// SetAttachment makes the browser save the response as id.extension. Characters unsafe in file names become hyphens.
 func SetAttachment(w http.ResponseWriter, id, extension string) {
 	name := strings.Map(func(r rune) rune {
 		if r == ':' || r == '"' || r == '\\' || r < ' ' || r > '~' {

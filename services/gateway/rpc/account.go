@@ -20,17 +20,19 @@ import (
 // shows, and records seats and names in the ledger (pending.go).
 
 // getMe returns the account that is signed in on this device.
-func (api *API) getMe(ctx context.Context, visit *access.RequestContext, _ *apiv1.GetMeRequest) (*apiv1.MeView, error) {
-	return api.loadMe(ctx, visit.Device, logUnrecorded)
+func (api *API) getMe(
+	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.GetMeRequest,
+) (*apiv1.MeView, error) {
+	return api.loadMe(ctx, reqCtx.Device, logPendingError)
 }
 
-// onUnrecorded says what loadMe does if the ledger does not record a pending seat or name.
-type onUnrecorded bool
+// pendingErrorMode says how loadMe handles the failure to record a pending seat or name in the ledger.
+type pendingErrorMode bool
 
-const logUnrecorded, failUnrecorded onUnrecorded = false, true
+const logPendingError, returnPendingError pendingErrorMode = false, true
 
 // loadMe returns the account that is signed in on a device, after recording its pending seats and names.
-func (api *API) loadMe(ctx context.Context, device string, mode onUnrecorded) (*apiv1.MeView, error) {
+func (api *API) loadMe(ctx context.Context, device string, mode pendingErrorMode) (*apiv1.MeView, error) {
 	response, err := CallPeople(ctx, api, peoplecall.Me, &peoplev1.MeRequest{Device: device})
 	if err != nil {
 		return nil, err
@@ -38,11 +40,12 @@ func (api *API) loadMe(ctx context.Context, device string, mode onUnrecorded) (*
 
 	for _, pending := range response.Owed {
 		err := api.recordPending(ctx, pending)
-		if err != nil && mode == failUnrecorded {
+		if err != nil && mode == returnPendingError {
 			return nil, err
 		}
 		if err != nil {
-			api.warn(ctx, "gateway: failed to record a seat or a name; the person's next visit retries", pending.Workspace, err)
+			api.warn(ctx, "gateway: failed to record a pending seat or name; will retry at the person's next request",
+				pending.Workspace, err)
 		}
 	}
 
@@ -55,8 +58,8 @@ func (api *API) loadMe(ctx context.Context, device string, mode onUnrecorded) (*
 	return me, nil
 }
 
-// addWorkspaces adds every workspace to the memberships of an administrator of the server, because readers of
-// memberships expect them listed.
+// addWorkspaces adds every workspace to the memberships of an administrator of the server, because clients expect to
+// find them there.
 func (api *API) addWorkspaces(ctx context.Context, me *apiv1.MeView) error {
 	workspaces, err := api.Workspaces(ctx)
 	for _, workspace := range workspaces {
@@ -75,7 +78,7 @@ func (api *API) addWorkspaces(ctx context.Context, me *apiv1.MeView) error {
 
 // becomeParticipant gives a seat to an account that runs an initiative.
 func (api *API) becomeParticipant(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.BecomeParticipantRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.BecomeParticipantRequest,
 ) (*apiv1.MeView, error) {
 	if err := checkSeat(req.Constituency, req.ConsentsGiven, req.ConsentsRefused, req.ConsentsUnasked); err != nil {
 		return nil, err
@@ -84,40 +87,40 @@ func (api *API) becomeParticipant(
 		return nil, err
 	}
 
-	seat := &peoplev1.BecomeRequest{Account: visit.Account, Seat: req}
+	seat := &peoplev1.BecomeRequest{Account: reqCtx.Account, Seat: req}
 	if _, err := CallPeople(ctx, api, peoplecall.JoinAsParticipant, seat); err != nil {
 		return nil, err
 	}
 
-	return api.loadMe(ctx, visit.Device, failUnrecorded)
+	return api.loadMe(ctx, reqCtx.Device, returnPendingError)
 }
 
 // rename changes the name of the signed-in person, and records it in each initiative where they have a seat.
 func (api *API) rename(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.RenameRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RenameRequest,
 ) (*apiv1.MeView, error) {
 	// A pending seat must be recorded under the old name first.
-	if _, err := api.loadMe(ctx, visit.Device, failUnrecorded); err != nil {
+	if _, err := api.loadMe(ctx, reqCtx.Device, returnPendingError); err != nil {
 		return nil, err
 	}
 
-	name := &peoplev1.RenameRequest{Account: visit.Account, Name: req.Name}
+	name := &peoplev1.RenameRequest{Account: reqCtx.Account, Name: req.Name}
 	if _, err := CallPeople(ctx, api, peoplecall.Rename, name); err != nil {
 		return nil, err
 	}
 
-	return api.loadMe(ctx, visit.Device, failUnrecorded)
+	return api.loadMe(ctx, reqCtx.Device, returnPendingError)
 }
 
 // switchPerson changes the active account on a shared device.
 func (api *API) switchPerson(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.SwitchPersonRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.SwitchPersonRequest,
 ) (*apiv1.MeView, error) {
-	if visit.Device == "" {
+	if reqCtx.Device == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
 	return changeAccount(ctx, api, peoplecall.SwitchPerson, &peoplev1.SwitchRequest{
-		Device: visit.Device, Account: req.Account,
+		Device: reqCtx.Device, Account: req.Account,
 	})
 }
 
@@ -137,53 +140,53 @@ func selectAccount(caller access.Caller, requested string) (string, error) {
 
 // signOut signs out a device of the caller. Without a signed-in device it clears the cookie and responds as GetMe does.
 func (api *API) signOut(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.SignOutRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.SignOutRequest,
 ) (*apiv1.MeView, error) {
 	if req.Account != "" {
-		if _, err := selectAccount(visit.Caller, req.Account); err != nil {
+		if _, err := selectAccount(reqCtx.Caller, req.Account); err != nil {
 			return nil, err
 		}
-		if visit.Operator {
+		if reqCtx.Operator {
 			device := &peoplev1.SignOutRequest{Account: req.Account, Device: req.Device}
 			_, err := CallPeople(ctx, api, peoplecall.SignOut, device)
 			return &apiv1.MeView{}, err
 		}
 	}
 
-	if visit.Device == "" {
-		visit.SetToken("")
-		return api.getMe(ctx, visit, nil)
+	if reqCtx.Device == "" {
+		reqCtx.SetToken("")
+		return api.getMe(ctx, reqCtx, nil)
 	}
 
 	response, err := CallPeople(ctx, api, peoplecall.SignOut, &peoplev1.SignOutRequest{
-		Account: visit.Account, Here: visit.Device, Device: cmp.Or(req.Device, visit.Device),
+		Account: reqCtx.Account, Here: reqCtx.Device, Device: cmp.Or(req.Device, reqCtx.Device),
 	})
 	if err != nil {
 		return nil, err
 	}
 	if response.Gone {
-		visit.SetToken("")
+		reqCtx.SetToken("")
 	}
 
-	return api.getMe(ctx, visit, nil)
+	return api.getMe(ctx, reqCtx, nil)
 }
 
 func (api *API) listDevices(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.ListDevicesRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ListDevicesRequest,
 ) (*apiv1.ListDevicesResponse, error) {
-	account, err := selectAccount(visit.Caller, req.Account)
+	account, err := selectAccount(reqCtx.Caller, req.Account)
 	if err != nil {
 		return nil, err
 	}
-	return CallPeople(ctx, api, peoplecall.ListDevices, &peoplev1.DevicesRequest{Account: account, Here: visit.Device})
+	return CallPeople(ctx, api, peoplecall.ListDevices, &peoplev1.DevicesRequest{Account: account, Here: reqCtx.Device})
 }
 
 // trustDevice marks another device as the account's own.
 func (api *API) trustDevice(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.KnowDeviceRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.KnowDeviceRequest,
 ) (*apiv1.MeView, error) {
 	return changeAccount(ctx, api, peoplecall.ApproveDevice, &peoplev1.KnowRequest{
-		Account: visit.Account, Here: visit.Device, Device: req.Device,
+		Account: reqCtx.Account, Here: reqCtx.Device, Device: req.Device,
 	})
 }
 

@@ -52,7 +52,7 @@ const HeaderSequence = "Tavolo-Sequence"
 func (api *API) Alias(alias apidoc.Alias) (http.Handler, error) {
 	i := slices.IndexFunc(api.Methods, func(m *Method) bool { return string(m.Descriptor.FullName()) == alias.Method })
 	if i < 0 || api.Methods[i].querySubject == "" {
-		return nil, fmt.Errorf("gateway: serve %s: %s is no query", alias.Path, alias.Method)
+		return nil, fmt.Errorf("gateway: serve %s: method %s is not a query", alias.Path, alias.Method)
 	}
 
 	method, pathFields := api.Methods[i], alias.Fields()
@@ -93,7 +93,7 @@ func (api *API) serveAlias(w http.ResponseWriter, r *http.Request, method *Metho
 // parseRequest fills a message from path and query parameters.
 func parseRequest(r *http.Request, pathFields []string, message protoreflect.Message) error {
 	fields := message.Descriptor().Fields()
-	set := func(field protoreflect.FieldDescriptor, texts ...string) error {
+	setField := func(field protoreflect.FieldDescriptor, texts ...string) error {
 		value, ok := parseParameter(field, texts[0])
 		if !ok || len(texts) != 1 {
 			return decider.Refuse("gateway/bad-parameter", "parameter", string(field.Name()))
@@ -103,7 +103,7 @@ func parseRequest(r *http.Request, pathFields []string, message protoreflect.Mes
 	}
 
 	for _, name := range pathFields {
-		if err := set(fields.ByName(protoreflect.Name(name)), r.PathValue(name)); err != nil {
+		if err := setField(fields.ByName(protoreflect.Name(name)), r.PathValue(name)); err != nil {
 			return err
 		}
 	}
@@ -118,7 +118,7 @@ func parseRequest(r *http.Request, pathFields []string, message protoreflect.Mes
 		if field == nil || field.IsList() || slices.Contains(pathFields, name) {
 			return unknownParameter(fields, pathFields)
 		}
-		if err := set(field, texts...); err != nil {
+		if err := setField(field, texts...); err != nil {
 			return err
 		}
 	}

@@ -66,7 +66,7 @@ func (c jsonCodec) Name() string { return c.name }
 // Marshal writes deterministic JSON.
 func (c jsonCodec) Marshal(message any) ([]byte, error) {
 	if response, ok := message.(*envelope); ok {
-		if receipt, ok := response.Message.(*commandv1.Receipt); ok && onlyPosition(receipt) {
+		if receipt, ok := response.Message.(*commandv1.Receipt); ok && hasOnlyPosition(receipt) {
 			return fmt.Appendf(nil, `{"sequence":"%d","commits":%d}`, receipt.Sequence, receipt.Commits), nil
 		}
 	}
@@ -82,9 +82,9 @@ func encode(response any, marshal func(proto.Message) ([]byte, error)) ([]byte, 
 	return marshal(message)
 }
 
-// onlyPosition reports whether a receipt contains only its position in the log. Most receipts do, and a whole meeting
+// hasOnlyPosition reports whether a receipt contains only its position in the log. Most do, and a whole meeting
 // gets them at once, so Marshal writes them without protojson.
-func onlyPosition(r *commandv1.Receipt) bool {
+func hasOnlyPosition(r *commandv1.Receipt) bool {
 	return r.Correction == nil && r.WordsKept == nil && r.AwaitsAnswer == nil && r.Ballot == nil && r.BlindSignature == nil
 }
 

@@ -45,7 +45,7 @@ func newCode() (string, error) {
 	return string(code), nil
 }
 
-// retryWhileTaken calls create again while the people service already has the code or phrase that create generated.
+// retryWhileTaken calls create again as long as the random code or phrase that it generates is already in use.
 func retryWhileTaken[T any](create func() (T, error)) (T, error) {
 	for attempt := 1; ; attempt++ {
 		created, err := create()
@@ -88,7 +88,7 @@ func CallWithCode[Req, Resp proto.Message](
 		return response, ctx.Err()
 	}
 
-	if !limits.byAddress.Has(remote) || limits.total.Tokens() < 1 {
+	if !limits.byAddress.HasToken(remote) || limits.total.Tokens() < 1 {
 		return response, decider.Refuse("account/too-many-tries")
 	}
 
@@ -99,8 +99,9 @@ func CallWithCode[Req, Resp proto.Message](
 	}
 
 	code := decider.CodeOf(err)
-	if strings.HasPrefix(code, "account/invitation-") || code == "account/words-unknown" ||
-		code == "ballots/code-unknown" {
+	isWrongGuess := strings.HasPrefix(code, "account/invitation-") || code == "account/words-unknown" ||
+		code == "ballots/code-unknown"
+	if isWrongGuess { // take one token from each limit
 		limits.byAddress.Allow(remote)
 		limits.total.Allow()
 	}

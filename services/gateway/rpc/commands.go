@@ -17,15 +17,15 @@ import (
 
 // Steps that the rows of single commands add to the pipeline.
 
-// removesDraft reports whether StrikeDecision only removes a draft question. With a reason it strikes a decision, which
-// outlasts the session.
+// removesDraft reports whether StrikeDecision only removes a draft question. With a reason, it strikes a recorded
+// decision instead, and that has effects beyond the session.
 func removesDraft(cmd *commandv1.StrikeDecision) bool { return cmd.Reason == nil }
 
 // requireWebAddress refuses a link that is not a web address (command/url), because other schemes could run code. The
 // gateway checks this because later services receive the address encrypted.
 func (*API) requireWebAddress(_ context.Context, _ *access.Request, cmd *commandv1.LinkAttachment) error {
 	address, err := url.Parse(cmd.GetUrl().GetClear())
-	if err != nil || address.Scheme != "http" && address.Scheme != "https" || address.Host == "" {
+	if err != nil || (address.Scheme != "http" && address.Scheme != "https") || address.Host == "" {
 		return decider.Refuse("command/url")
 	}
 	return nil
@@ -40,7 +40,7 @@ func (*API) setQuestionnaireLink(_ context.Context, _ *access.Request, cmd *comm
 	return nil
 }
 
-// setDatesLink does the same for a question about days.
+// setDatesLink sets a random secret as the link of a date poll, because only the link protects its page.
 func (*API) setDatesLink(_ context.Context, _ *access.Request, cmd *commandv1.AskDates) error {
 	cmd.Link = ClearText(access.NewSecret(access.SecretBytes))
 	return nil

@@ -67,8 +67,8 @@ func (api *API) serveConnect(
 		return nil, refuse(err)
 	}
 
-	visit := access.FromContext(ctx)
-	req := access.NewRequest(visit.Caller, method.Method, r.Msg.Message)
+	reqCtx := access.FromContext(ctx)
+	req := access.NewRequest(reqCtx.Caller, method.Method, r.Msg.Message)
 	message, err := api.run(ctx, method, req, id)
 	if err != nil {
 		return nil, refuse(err)
@@ -79,8 +79,8 @@ func (api *API) serveConnect(
 	if method.querySubject != "" {
 		api.SetFreshness(response.Header(), req.Target().Workspace)
 	}
-	if visit.Cookie != nil {
-		response.Header().Set("Set-Cookie", visit.Cookie.String())
+	if reqCtx.Cookie != nil {
+		response.Header().Set("Set-Cookie", reqCtx.Cookie.String())
 	}
 
 	return response, nil

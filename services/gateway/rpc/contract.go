@@ -13,15 +13,16 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// Methods returns all methods of the API. It fails if one lacks a decision, or if a row does not fit the contract.
+// Methods returns all methods of the API. It fails if a method has no redaction rule in methods.go, or if a row there
+// does not match the protobuf contract.
 func Methods() ([]*Method, error) { return bindRows(rows) }
 
 // bindRows combines each method of the contract with its row.
 func bindRows(rows map[protoreflect.FullName]*row) (methods []*Method, err error) {
-	unused := maps.Clone(rows)
+	unusedRows := maps.Clone(rows)
 	for descriptor := range contractMethods {
 		request := descriptor.Input().FullName()
-		delete(unused, request)
+		delete(unusedRows, request)
 
 		method, bindErr := bind(descriptor, rows[request])
 		if bindErr != nil {
@@ -31,8 +32,8 @@ func bindRows(rows map[protoreflect.FullName]*row) (methods []*Method, err error
 		methods = append(methods, method)
 	}
 
-	for request := range unused {
-		err = errors.Join(err, fmt.Errorf("gateway: rpc/methods.go has a row for %s, which no method takes", request))
+	for request := range unusedRows {
+		err = errors.Join(err, fmt.Errorf("gateway: rpc/methods.go has a row for unknown request type %s", request))
 	}
 
 	return methods, err
@@ -53,32 +54,34 @@ func contractMethods(yield func(protoreflect.MethodDescriptor) bool) {
 	})
 }
 
-// bind combines a method with its row, which is nil for a command that needs no decision.
-func bind(descriptor protoreflect.MethodDescriptor, declared *row) (*Method, error) {
+// bind combines a method with its row, which may be nil for a command.
+func bind(descriptor protoreflect.MethodDescriptor, methodRow *row) (*Method, error) {
 	field := commandField(descriptor.Input())
-	if field != nil && declared == nil {
+	if field != nil && methodRow == nil {
 		request := (&commandv1.Command{}).ProtoReflect().NewField(field).Message().Type()
-		declared = &row{steps: steps{request: request, response: (&commandv1.Receipt{}).ProtoReflect().Type()}}
+		receipt := (&commandv1.Receipt{}).ProtoReflect().Type()
+		methodRow = &row{steps: steps{request: request, response: receipt}}
 	}
-	if field == nil && (declared == nil || declared.redact == nil) {
-		return nil, errors.New("it has no row with a decision about redaction")
+	if field == nil && (methodRow == nil || methodRow.redact == nil) {
+		return nil, errors.New("the method has no row that declares its redaction")
 	}
 
-	method, err := access.NewMethod(descriptor, declared.Rules)
+	method, err := access.NewMethod(descriptor, methodRow.Rules)
 	if err != nil {
 		return nil, err
 	}
 
-	switch subject := declared.querySubject; {
-	case declared.response.Descriptor().FullName() != descriptor.Output().FullName():
-		return nil, fmt.Errorf("the response must be a %s", declared.response.Descriptor().FullName())
+	subject := methodRow.querySubject
+	switch {
+	case methodRow.response.Descriptor().FullName() != descriptor.Output().FullName():
+		return nil, fmt.Errorf("the response must be a %s", methodRow.response.Descriptor().FullName())
 	case field != nil && method.ReadOnly(), subject != "" && !method.ReadOnly():
 		return nil, errors.New("a query must be marked NO_SIDE_EFFECTS, and a command must not")
 	case subject != "" && subject != apidoc.Question(descriptor):
 		return nil, fmt.Errorf("the subject must be %s", apidoc.Question(descriptor))
 	}
 
-	return &Method{Method: method, steps: declared.steps, commandField: field}, nil
+	return &Method{Method: method, steps: methodRow.steps, commandField: field}, nil
 }
 
 // commandFields are the fields of tavolo.command.v1.Command, of which a command sets one.

@@ -19,7 +19,7 @@ import (
 // subscriptions. The gateway creates the token, returns it once and keeps only its hash, and authorizes the caller.
 // files/feeds.go serves the feeds.
 
-// requireManager refuses an unknown subscription and one that the caller may not manage with the same code.
+// requireManager refuses a caller who may not manage the selected subscription. An unknown one gets the same refusal.
 func (api *API) requireManager(ctx context.Context, filter *feedv1.SubscriptionsRequest) error {
 	if filter.Id == "" && filter.Webhook == "" { // an empty filter would return all subscriptions
 		return decider.Refuse("feeds/unknown")
@@ -47,9 +47,9 @@ func callOnWebhook[Resp proto.Message](
 }
 
 func (api *API) createSubscription(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.CreateSubscriptionRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.CreateSubscriptionRequest,
 ) (*apiv1.SubscriptionMade, error) {
-	if !visit.ManagesScope(req.Scope) {
+	if !reqCtx.ManagesScope(req.Scope) {
 		return nil, access.NotPermitted(apiv1connect.FeedServiceCreateSubscriptionProcedure)
 	}
 
@@ -120,9 +120,9 @@ func (api *API) replayDeadLetters(
 }
 
 func (api *API) listEntries(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.ListEntriesRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ListEntriesRequest,
 ) (*apiv1.ListEntriesResponse, error) {
-	if !visit.ManagesScope(req.Scope) {
+	if !reqCtx.ManagesScope(req.Scope) {
 		return nil, access.NotPermitted(apiv1connect.FeedServiceListEntriesProcedure)
 	}
 

@@ -15,28 +15,28 @@ import (
 // redacts the data.
 
 func (api *API) askToBeForgotten(
-	ctx context.Context, visit *access.RequestContext, _ *apiv1.AskToBeForgottenRequest,
+	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.AskToBeForgottenRequest,
 ) (*apiv1.MeView, error) {
 	return changeAccount(ctx, api, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{
-		Account: visit.Account, Here: visit.Device,
+		Account: reqCtx.Account, Here: reqCtx.Device,
 	})
 }
 
 func (api *API) cancelForgetting(
-	ctx context.Context, visit *access.RequestContext, _ *apiv1.StayRequest,
+	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.StayRequest,
 ) (*apiv1.MeView, error) {
-	return changeAccount(ctx, api, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: visit.Account})
+	return changeAccount(ctx, api, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: reqCtx.Account})
 }
 
 // forgetPerson requests that a participant be forgotten. Only administrators of the department may do so, not
 // facilitators of a group, and only the operator may skip the days in which the participant can object.
 func (api *API) forgetPerson(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.ForgetPersonRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ForgetPersonRequest,
 ) (*apiv1.ForgetPersonResponse, error) {
-	if !visit.AdministersWorkspace(req.Workspace) || req.AtOnce && !visit.Operator {
+	if !reqCtx.AdministersWorkspace(req.Workspace) || (req.AtOnce && !reqCtx.Operator) {
 		return nil, access.NotPermitted(apiv1connect.AccountServiceForgetPersonProcedure)
 	}
-	if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
+	if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {
 		return nil, err
 	}
 
@@ -55,7 +55,7 @@ func (api *API) forgetPerson(
 
 	erasure, err := CallPeople(ctx, api, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{
 		Workspace: req.Workspace, Initiative: req.Initiative, Participant: req.Participant, Reason: req.Reason,
-		AtOnce: req.AtOnce, Actor: visit.Actor(access.Target(req)),
+		AtOnce: req.AtOnce, Actor: reqCtx.Actor(access.Target(req)),
 	})
 
 	return &apiv1.ForgetPersonResponse{DueAt: erasure.DueAt}, err

@@ -35,20 +35,20 @@ func invitesToSession(req *apiv1.InviteRequest) bool {
 
 // invite creates an invitation. The gateway generates the secrets and sends only their hashes to the people service.
 func (api *API) invite(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.InviteRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.InviteRequest,
 ) (*apiv1.InvitationMade, error) {
 	invitation := proto.CloneOf(req)
 	invitation.Grant = cmp.Or(req.Grant, apiv1.Grant_GRANT_TAKE_PART)
 	invitation.Hours = cmp.Or(req.Hours, defaultInvitationHours)
 
 	target := access.InitiativeRef{Workspace: req.Workspace, Initiative: req.Initiative}
-	if invitation.Grant > visit.GrantIn(target) {
+	if invitation.Grant > reqCtx.GrantIn(target) {
 		return nil, decider.Refuse("account/grant-beyond-own")
 	}
-	if !visit.Facilitates(target) { // a temporary leader of this session
+	if !reqCtx.Facilitates(target) { // a temporary leader of this session
 		invitation.Hours = min(invitation.Hours, leaderInvitationHours)
 	}
-	if err := api.checkInvitation(ctx, visit.Caller, invitation); err != nil {
+	if err := api.checkInvitation(ctx, reqCtx.Caller, invitation); err != nil {
 		return nil, err
 	}
 
@@ -60,13 +60,13 @@ func (api *API) invite(
 		}
 
 		stored, err := CallPeople(ctx, api, peoplecall.Invite, &peoplev1.InviteRequest{
-			Account: visit.Account, Invitation: invitation, Secret: secretHash, Code: access.HashSecret(code),
+			Account: reqCtx.Account, Invitation: invitation, Secret: secretHash, Code: access.HashSecret(code),
 		})
 		if err != nil {
 			return nil, err
 		}
 
-		link := EnterLink(visit.Base, secret)
+		link := EnterLink(reqCtx.Base, secret)
 		picture, err := DrawQR(link)
 
 		return &apiv1.InvitationMade{
@@ -110,7 +110,7 @@ func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invit
 	})
 }
 
-// lookAtInvitation returns what an invitation is for, with the titles of the department, initiative and session.
+// lookAtInvitation returns the details of an invitation, with the titles of the department, initiative and session.
 func (api *API) lookAtInvitation(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.LookAtInvitationRequest,
 ) (*apiv1.InvitationView, error) {
@@ -153,7 +153,7 @@ func DrawQR(text string) (string, error) {
 
 	const margin = 4
 	var path strings.Builder
-	for y := range code.Size {
+	for y := range code.Size { // one rectangle for each horizontal run of black modules
 		for x := 0; x < code.Size; x++ {
 			start := x
 			for x < code.Size && code.Black(x, y) {
@@ -174,7 +174,7 @@ func DrawQR(text string) (string, error) {
 // enter redeems an invitation and signs the device in. If the process crashes between creating the account and
 // recording the seat, repeating the request or the next GetMe completes it.
 func (api *API) enter(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.EnterRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.EnterRequest,
 ) (me *apiv1.MeView, err error) {
 	if err := checkCommandID(req.Id); err != nil {
 		return nil, err
@@ -193,15 +193,15 @@ func (api *API) enter(
 
 	token := NewToken()
 	entered, err := callWithInvitation(ctx, api, lookup, peoplecall.Enter, &peoplev1.EnterRequest{
-		Invitation: lookup, Entry: entry, Token: visit.TokenHash(), NewToken: access.HashSecret(token), Kind: visit.Kind,
+		Invitation: lookup, Entry: entry, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token), Kind: reqCtx.Kind,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	me, err = api.loadMe(ctx, entered.Device, failUnrecorded)
+	me, err = api.loadMe(ctx, entered.Device, returnPendingError)
 	if err == nil && entered.TokenIsNew {
-		visit.SetToken(token)
+		reqCtx.SetToken(token)
 	}
 
 	return me, err

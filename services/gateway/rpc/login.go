@@ -13,21 +13,21 @@ import (
 // The department's own login. The people service talks to the provider; the gateway binds each attempt to the browser
 // that began it.
 
-// askLogin begins to sign in, or to link the login. Linking needs a passkey like new recovery words, because a copied
-// cookie could otherwise link the login of another person.
+// askLogin begins a sign-in with the department's login, or links that login to the account. Linking needs a passkey,
+// because a thief of the cookie could otherwise link their own login.
 func (api *API) askLogin(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.AskLoginRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskLoginRequest,
 ) (*apiv1.AskLoginResponse, error) {
 	secret := NewToken()
 	attempt := &peoplev1.AskLoginRequest{Browser: access.HashSecret(secret)}
 	if req.Link {
-		if visit.Account == "" {
+		if reqCtx.Account == "" {
 			return nil, decider.Refuse("account/signed-out")
 		}
-		if err := api.checkPasskey(ctx, visit.Caller, ""); err != nil {
+		if err := api.checkPasskey(ctx, reqCtx.Caller, ""); err != nil {
 			return nil, err
 		}
-		attempt.Account, attempt.Here = visit.Account, visit.Device
+		attempt.Account, attempt.Here = reqCtx.Account, reqCtx.Device
 	}
 
 	response, err := CallPeople(ctx, api, peoplecall.BeginLogin, attempt)
@@ -35,33 +35,33 @@ func (api *API) askLogin(
 		return nil, err
 	}
 
-	visit.SetLoginSecret(secret)
+	reqCtx.SetLoginSecret(secret)
 
 	return response, nil
 }
 
-// useLogin completes what askLogin began. It does not count as guessing: the codes are long, and a slow provider would
-// delay the people who enter with a short one.
+// useLogin completes the attempt that askLogin began. It bypasses the limits for guessing: the codes are long, and a
+// slow provider would block the people who enter with a short code.
 func (api *API) useLogin(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.UseLoginRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.UseLoginRequest,
 ) (*apiv1.MeView, error) {
 	token := NewToken()
 	signIn, err := CallPeople(ctx, api, peoplecall.UseLogin, &peoplev1.UseLoginRequest{
-		Query: req.Query, Account: visit.Account, Here: visit.Device, Browser: access.HashSecret(visit.LoginSecret),
-		Token: visit.TokenHash(), NewToken: access.HashSecret(token), Kind: visit.Kind,
+		Query: req.Query, Account: reqCtx.Account, Here: reqCtx.Device, Browser: access.HashSecret(reqCtx.LoginSecret),
+		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token), Kind: reqCtx.Kind,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	return api.completeSignIn(ctx, visit, token, signIn)
+	return api.completeSignIn(ctx, reqCtx, token, signIn)
 }
 
 func (api *API) removeLogin(
-	ctx context.Context, visit *access.RequestContext, _ *apiv1.RemoveLoginRequest,
+	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.RemoveLoginRequest,
 ) (*apiv1.MeView, error) {
-	if err := api.checkPasskey(ctx, visit.Caller, ""); err != nil {
+	if err := api.checkPasskey(ctx, reqCtx.Caller, ""); err != nil {
 		return nil, err
 	}
-	return changeAccount(ctx, api, peoplecall.RemoveLogin, &peoplev1.RemoveLoginRequest{Account: visit.Account})
+	return changeAccount(ctx, api, peoplecall.RemoveLogin, &peoplev1.RemoveLoginRequest{Account: reqCtx.Account})
 }

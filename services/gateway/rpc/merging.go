@@ -42,8 +42,8 @@ func (api *API) hasMemberNamed(ctx context.Context, lookup *peoplev1.LookRequest
 	}
 
 	return slices.ContainsFunc(group.Participants, func(p *apiv1.ParticipantView) bool {
-		return p.MergedInto == "" && !p.Forgotten && !access.HasConsent(p.Consents, initiative.NameInMinutes, false) &&
-			initiative.SameName(p.Name, name)
+		hidesName := access.HasConsent(p.Consents, initiative.NameInMinutes, false)
+		return p.MergedInto == "" && !p.Forgotten && !hidesName && initiative.SameName(p.Name, name)
 	}), nil
 }
 
@@ -66,10 +66,10 @@ func openSessions(group *apiv1.InitiativeView) (ids []string) {
 }
 
 func (api *API) mergeSeats(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.MergeSeatsRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.MergeSeatsRequest,
 ) (*apiv1.MergeSeatsResponse, error) {
 	target := access.Target(req)
-	return &apiv1.MergeSeatsResponse{}, api.merge(ctx, target, visit.Actor(target), req.Participant, req.With)
+	return &apiv1.MergeSeatsResponse{}, api.merge(ctx, target, reqCtx.Actor(target), req.Participant, req.With)
 }
 
 // merge records that two participants are one person. verified lists those whose owner has proved their identity, so
@@ -96,9 +96,9 @@ func (api *API) merge(
 //
 // Refusal: gateway/for-oneself.
 func (api *API) splitSeats(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.SplitSeatsRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.SplitSeatsRequest,
 ) (*apiv1.MergeSeatsResponse, error) {
-	if !visit.Authenticated() {
+	if !reqCtx.Authenticated() {
 		return nil, decider.Refuse("account/signed-out")
 	}
 
@@ -108,15 +108,15 @@ func (api *API) splitSeats(
 		return nil, err
 	}
 
-	ownIDs := []string{visit.ParticipantIn(target), visit.SecondIn(target)}
+	ownIDs := []string{reqCtx.ParticipantIn(target), reqCtx.SecondIn(target)}
 	namesCaller := ownIDs[0] != "" && (slices.Contains(ownIDs, req.Participant) || slices.Contains(ownIDs, req.From))
 	mergedID := func(id string) string { return cmp.Or(findParticipant(group, id).GetMergedInto(), id) }
 	undoesOwnMerge := namesCaller && mergedID(req.Participant) == mergedID(req.From)
-	if !visit.Facilitates(target) && !undoesOwnMerge {
+	if !reqCtx.Facilitates(target) && !undoesOwnMerge {
 		return nil, decider.Refuse("gateway/for-oneself")
 	}
 
-	cmd := newCommand(ctx, visit.Actor(target))
+	cmd := newCommand(ctx, reqCtx.Actor(target))
 	cmd.Of = &commandv1.Command_SplitSeats{SplitSeats: &commandv1.SplitSeats{
 		Workspace: target.Workspace, Initiative: target.Initiative, Participant: req.Participant, From: req.From,
 		Sessions: openSessions(group),
@@ -155,18 +155,18 @@ func (api *API) recordMerges(
 
 // confirmSeat confirms that another participant is the same person as the sender.
 func (api *API) confirmSeat(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.KnowSeatRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.KnowSeatRequest,
 ) (*apiv1.MeView, error) {
 	return changeAccount(ctx, api, peoplecall.ConfirmSeat, &peoplev1.KnowSeatRequest{
-		Account: visit.Account, Here: visit.Device, Seat: req,
+		Account: reqCtx.Account, Here: reqCtx.Device, Seat: req,
 	})
 }
 
-// mergeLeftBehind merges the seats that a person took under a new sign-in with their earlier seats. confirmer is the
-// leader who confirmed the person, or nil if the person proved their identity. Where there is no earlier seat, or the
-// merge fails, the new seat leaves the session. Failures are only logged: the facilitator still sees that the two names
-// are similar, and can remove the seat.
-func (api *API) mergeLeftBehind(
+// mergeAbandonedSeats merges the seats that a person took under a new sign-in with their earlier seats. confirmer is
+// the leader who confirmed the person, or nil if the person proved their identity. Where there is no earlier seat, or
+// the merge fails, the new seat leaves the session. Failures are only logged: the facilitator still sees that the two
+// names are similar, and can remove the seat.
+func (api *API) mergeAbandonedSeats(
 	ctx context.Context, confirmer *eventv1.Actor, earlier, leftBehind []*apiv1.Membership,
 ) {
 	for _, seat := range leftBehind {

@@ -26,7 +26,7 @@ func (api *API) readDocument(
 // importMinutes imports a minutes file. The file names its initiative, so Config.Import calls back to check the grant
 // there.
 func (api *API) importMinutes(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.ImportMinutesRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ImportMinutesRequest,
 ) (*commandv1.Receipt, error) {
 	if api.Import == nil {
 		return nil, decider.Refuse("gateway/no-import")
@@ -34,7 +34,7 @@ func (api *API) importMinutes(
 
 	method := api.method(req)
 	return api.Import(ctx, req, func(workspace, initiative string, commands ...*commandv1.Command) error {
-		if visit.GrantIn(access.InitiativeRef{Workspace: workspace, Initiative: initiative}) < method.Grant {
+		if reqCtx.GrantIn(access.InitiativeRef{Workspace: workspace, Initiative: initiative}) < method.Grant {
 			return access.NotPermitted(method.Procedure)
 		}
 

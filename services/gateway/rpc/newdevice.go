@@ -67,6 +67,7 @@ func (api *API) protectBallot(ctx context.Context, req *access.Request, cmd *com
 		return nil
 	}
 
+	// A merged sign-in may change a ballot that it cast itself, under its earlier id.
 	if earlierID := req.Caller.SecondIn(req.Target()); earlierID != "" {
 		ballots, err := api.queryOwnBallots(ctx, req, cmd.Decision)
 		if err != nil {

@@ -12,19 +12,19 @@ import (
 // Settings for notices by mail and other channels. The people service stores the addresses and sends the messages.
 
 func (api *API) getNews(
-	ctx context.Context, visit *access.RequestContext, _ *apiv1.GetNewsRequest,
+	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.GetNewsRequest,
 ) (*apiv1.NewsView, error) {
-	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: visit.Account})
+	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account})
 }
 
 func (api *API) askForNews(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.AskForNewsRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskForNewsRequest,
 ) (*apiv1.NewsView, error) {
-	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: visit.Account, Ask: req})
+	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Ask: req})
 }
 
 func (api *API) stopNews(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.StopNewsRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.StopNewsRequest,
 ) (*apiv1.NewsView, error) {
-	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: visit.Account, Stop: req.Id})
+	return CallPeople(ctx, api, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Stop: req.Id})
 }

@@ -14,10 +14,10 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// The people service verifies passkeys. The gateway knows the page's origin, which is part of each one.
+// The people service verifies passkeys. The gateway supplies the page's origin, to which each passkey is bound.
 
-func pageOrigin(visit *access.RequestContext) string {
-	base, err := url.Parse(visit.Base)
+func pageOrigin(reqCtx *access.RequestContext) string {
+	base, err := url.Parse(reqCtx.Base)
 	if err != nil {
 		return ""
 	}
@@ -25,34 +25,34 @@ func pageOrigin(visit *access.RequestContext) string {
 }
 
 func (api *API) askPasskey(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.AskPasskeyRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskPasskeyRequest,
 ) (*apiv1.PasskeyChallenge, error) {
 	return CallPeople(ctx, api, peoplecall.BeginPasskey, &peoplev1.AskPasskeyRequest{
-		Account: visit.Account, Here: visit.Device, Use: req.Use, Origin: pageOrigin(visit),
+		Account: reqCtx.Account, Here: reqCtx.Device, Use: req.Use, Origin: pageOrigin(reqCtx),
 	})
 }
 
-// usePasskey completes the use of a passkey. If it signs the device in, this works as with recovery words.
+// usePasskey verifies a passkey. If that signs the device in, it continues as after a recovery phrase.
 func (api *API) usePasskey(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.UsePasskeyRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.UsePasskeyRequest,
 ) (*apiv1.MeView, error) {
 	token := NewToken()
 	signIn, err := CallWithCode(ctx, api, peoplecall.UsePasskey, &peoplev1.UsePasskeyRequest{
-		Said: req, Account: visit.Account, Here: visit.Device, Origin: pageOrigin(visit),
-		Token: visit.TokenHash(), NewToken: access.HashSecret(token), Kind: visit.Kind,
+		Said: req, Account: reqCtx.Account, Here: reqCtx.Device, Origin: pageOrigin(reqCtx),
+		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token), Kind: reqCtx.Kind,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	return api.completeSignIn(ctx, visit, token, signIn)
+	return api.completeSignIn(ctx, reqCtx, token, signIn)
 }
 
 // listPasskeys returns the caller's passkeys, and the rules of the departments that they administer.
 func (api *API) listPasskeys(
-	ctx context.Context, visit *access.RequestContext, _ *apiv1.ListPasskeysRequest,
+	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.ListPasskeysRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
-	if visit.Account == "" {
+	if reqCtx.Account == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
 
@@ -61,9 +61,10 @@ func (api *API) listPasskeys(
 		return nil, err
 	}
 
-	req, names := &peoplev1.PasskeysRequest{Account: visit.Account}, map[string]string{}
+	req := &peoplev1.PasskeysRequest{Account: reqCtx.Account}
+	names := map[string]string{}
 	for _, workspace := range workspaces {
-		if visit.AdministersWorkspace(workspace.Id) {
+		if reqCtx.AdministersWorkspace(workspace.Id) {
 			req.Workspaces = append(req.Workspaces, workspace.Id)
 			names[workspace.Id] = workspace.Name
 		}
@@ -79,37 +80,37 @@ func (api *API) listPasskeys(
 
 // removePasskey removes a passkey of the caller. The operator can remove those of a person who lost theirs.
 func (api *API) removePasskey(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.RemovePasskeyRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RemovePasskeyRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
-	account, err := selectAccount(visit.Caller, req.Account)
+	account, err := selectAccount(reqCtx.Caller, req.Account)
 	if err != nil {
 		return nil, err
 	}
 
 	id, err := base64.RawURLEncoding.DecodeString(req.Id)
-	if err != nil || len(id) == 0 && !visit.Operator {
+	if err != nil || (len(id) == 0 && !reqCtx.Operator) {
 		return nil, decider.Refuse("account/wrong-passkey")
 	}
 
 	remaining, err := CallPeople(ctx, api, peoplecall.RemovePasskey, &peoplev1.RemovePasskeyRequest{
-		Account: account, Here: visit.Device, Id: id,
+		Account: account, Here: reqCtx.Device, Id: id,
 	})
-	if err != nil || visit.Operator {
+	if err != nil || reqCtx.Operator {
 		return remaining, err
 	}
 
-	return api.listPasskeys(ctx, visit, nil)
+	return api.listPasskeys(ctx, reqCtx, nil)
 }
 
 func (api *API) requirePasskeys(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.RequirePasskeysRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RequirePasskeysRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
 	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
-		Account: visit.Account, Here: visit.Device, Workspace: req.Workspace, Required: proto.Bool(req.Required),
+		Account: reqCtx.Account, Here: reqCtx.Device, Workspace: req.Workspace, Required: proto.Bool(req.Required),
 	})
-	if err != nil || visit.Operator {
+	if err != nil || reqCtx.Operator {
 		return &apiv1.ListPasskeysResponse{}, err
 	}
 
-	return api.listPasskeys(ctx, visit, nil)
+	return api.listPasskeys(ctx, reqCtx, nil)
 }

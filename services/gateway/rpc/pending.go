@@ -49,16 +49,16 @@ func (api *API) recordPending(ctx context.Context, pending *peoplev1.Owed) error
 
 // pendingCommands returns the command for a new name, or those for a new seat and its consents.
 func pendingCommands(id uuid.UUID, pending *peoplev1.Owed) []*commandv1.Command {
-	first := &commandv1.Command{Id: derivedID(id, "seat or name")}
+	seatOrName := &commandv1.Command{Id: derivedID(id, "seat or name")}
 	name := &commandv1.Text{Form: &commandv1.Text_Clear{Clear: pending.Name}}
 	if pending.Ref == "" {
-		first.Of = &commandv1.Command_NameParticipant{NameParticipant: &commandv1.NameParticipant{
+		seatOrName.Of = &commandv1.Command_NameParticipant{NameParticipant: &commandv1.NameParticipant{
 			Workspace: pending.Workspace, Initiative: pending.Initiative, Participant: pending.Participant, Name: name,
 		}}
-		return []*commandv1.Command{first}
+		return []*commandv1.Command{seatOrName}
 	}
 
-	first.Of = &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{
+	seatOrName.Of = &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{
 		Workspace: pending.Workspace, Initiative: pending.Initiative, Enrolments: []*commandv1.Enrolment{{
 			Participant: pending.Participant, Ref: ClearText(pending.Ref), Name: name, Constituency: pending.Constituency,
 			EmployedByDepartment: pending.EmployedByDepartment,
@@ -77,15 +77,15 @@ func pendingCommands(id uuid.UUID, pending *peoplev1.Owed) []*commandv1.Command 
 	addConsents(pending.ConsentsRefused, false, false)
 	addConsents(pending.ConsentsUnasked, false, true)
 	if len(consents) == 0 {
-		return []*commandv1.Command{first}
+		return []*commandv1.Command{seatOrName}
 	}
 
-	second := &commandv1.Command{Id: derivedID(id, "consents")}
-	second.Of = &commandv1.Command_StateConsents{StateConsents: &commandv1.StateConsents{
+	consentsCommand := &commandv1.Command{Id: derivedID(id, "consents")}
+	consentsCommand.Of = &commandv1.Command_StateConsents{StateConsents: &commandv1.StateConsents{
 		Workspace: pending.Workspace, Initiative: pending.Initiative, Participant: pending.Participant, Consents: consents,
 	}}
 
-	return []*commandv1.Command{first, second}
+	return []*commandv1.Command{seatOrName, consentsCommand}
 }
 
 // derivedID returns a UUIDv7 with the time of another one, and a hash in place of the random bits.
@@ -100,7 +100,7 @@ func derivedID(id uuid.UUID, purpose string) string {
 // codePattern matches the codes of constituencies and consents.
 var codePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
-// checkSeat refuses what the ledger would refuse, before the people service stores anything.
+// checkSeat refuses malformed codes before the people service stores them, because the ledger would refuse them later.
 func checkSeat(constituency string, consents ...[]string) error {
 	if constituency != "" && !codePattern.MatchString(constituency) {
 		return decider.Refuse("initiative/constituency-malformed")

@@ -20,8 +20,8 @@ var readOnlyPeopleCalls = []string{
 	peoplecall.ListPasskeys.Subject, peoplecall.BeginPasskey.Subject, peoplecall.CheckPasskey.Subject,
 }
 
-// CallPeople sends a request to the people service, without authorization. If it may change a sign-in or a permission,
-// the change holds from the next request on.
+// CallPeople sends a request to the people service, without authorization. After a request that may change a sign-in or
+// a permission, it clears the cache of callers, so that the change applies to the next request.
 func CallPeople[Req, Resp proto.Message](
 	ctx context.Context, api *API, method call.Method[Req, Resp], req Req,
 ) (Resp, error) {
@@ -52,7 +52,7 @@ func (api *API) checkPasskey(ctx context.Context, caller access.Caller, workspac
 	return err
 }
 
-// CheckNamesExport does the same for minutes with names. It concerns people who can export those of every group of a
+// CheckNamesExport is checkPasskey for the export of minutes with names. It applies only to facilitators of a whole
 // workspace that requires passkeys.
 func (api *API) CheckNamesExport(ctx context.Context, caller access.Caller, workspace string) error {
 	if caller.Account == "" || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {

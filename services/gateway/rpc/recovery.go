@@ -16,7 +16,7 @@ import (
 )
 
 // Signing in on a new device with a recovery phrase. The gateway creates and hashes the phrase, and the people service
-// stores only the hash. Wrong phrases count like wrong codes.
+// stores only the hash. Wrong phrases are rate-limited like wrong codes.
 
 const (
 	// recoveryPrefix precedes the phrase in a link, to distinguish it from an invitation.
@@ -29,9 +29,9 @@ const (
 
 // createRecoveryPhrase creates a recovery phrase for the signed-in account.
 func (api *API) createRecoveryPhrase(
-	ctx context.Context, visit *access.RequestContext, _ *apiv1.MakeWayBackRequest,
+	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.MakeWayBackRequest,
 ) (*apiv1.WayBack, error) {
-	if err := api.checkPasskey(ctx, visit.Caller, ""); err != nil {
+	if err := api.checkPasskey(ctx, reqCtx.Caller, ""); err != nil {
 		return nil, err
 	}
 
@@ -43,13 +43,13 @@ func (api *API) createRecoveryPhrase(
 
 		secret := wayback.Secret(words)
 		_, err = CallPeople(ctx, api, peoplecall.SetRecoveryWords, &peoplev1.KeepWayBackRequest{
-			Account: visit.Account, Here: visit.Device, Secret: access.HashSecret(secret),
+			Account: reqCtx.Account, Here: reqCtx.Device, Secret: access.HashSecret(secret),
 		})
 		if err != nil {
 			return nil, err
 		}
 
-		phrase := &apiv1.WayBack{Link: EnterLink(visit.Base, recoveryPrefix+secret)}
+		phrase := &apiv1.WayBack{Link: EnterLink(reqCtx.Base, recoveryPrefix+secret)}
 		for _, word := range words {
 			phrase.Words = append(phrase.Words, &apiv1.WayBackWord{It: word.It, En: word.En})
 		}
@@ -67,7 +67,7 @@ func (api *API) createRecoveryPhrase(
 
 // recoverAccount signs this device in to the account of a phrase, or of the secret in a home screen icon.
 func (api *API) recoverAccount(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.ComeBackRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ComeBackRequest,
 ) (*apiv1.MeView, error) {
 	iconLink, isIcon := strings.CutPrefix(req.Words, IconPrefix)
 	_, secret, _ := strings.Cut(iconLink, ".")
@@ -82,64 +82,64 @@ func (api *API) recoverAccount(
 	token := NewToken()
 	signIn, err := CallWithCode(ctx, api, peoplecall.Recover, &peoplev1.ComeBackRequest{
 		Secret: access.HashSecret(secret), Icon: isIcon, Shared: req.Shared,
-		Token: visit.TokenHash(), NewToken: access.HashSecret(token), Kind: visit.Kind,
+		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token), Kind: reqCtx.Kind,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	return api.completeSignIn(ctx, visit, token, signIn)
+	return api.completeSignIn(ctx, reqCtx, token, signIn)
 }
 
 // completeSignIn sets the cookie of a person who already has an account, and merges the seats that they took meanwhile.
 func (api *API) completeSignIn(
-	ctx context.Context, visit *access.RequestContext, token string, signIn *peoplev1.ComeBackResponse,
+	ctx context.Context, reqCtx *access.RequestContext, token string, signIn *peoplev1.ComeBackResponse,
 ) (*apiv1.MeView, error) {
 	if signIn.TokenIsNew {
-		visit.SetToken(token)
+		reqCtx.SetToken(token)
 	}
 
-	me, err := api.loadMe(ctx, signIn.Device, logUnrecorded)
+	me, err := api.loadMe(ctx, signIn.Device, logPendingError)
 	if err != nil || len(signIn.LeftBehind) == 0 {
 		return me, err
 	}
 
-	api.mergeLeftBehind(ctx, nil, me.Memberships, signIn.LeftBehind)
+	api.mergeAbandonedSeats(ctx, nil, me.Memberships, signIn.LeftBehind)
 
-	return api.loadMe(ctx, signIn.Device, logUnrecorded)
+	return api.loadMe(ctx, signIn.Device, logPendingError)
 }
 
-// askForConfirmation makes this device wait until a leader confirms the person at it.
+// askForConfirmation asks the group's leader to confirm the identity of the person at this device.
 func (api *API) askForConfirmation(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.AskBackRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskBackRequest,
 ) (*apiv1.MeView, error) {
 	lookup, token := invitationLookup(req.Secret), NewToken()
 	waiting, err := callWithInvitation(ctx, api, lookup, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
-		Invitation: lookup, Name: req.Name, Token: visit.TokenHash(), NewToken: access.HashSecret(token), Kind: visit.Kind,
+		Invitation: lookup, Name: req.Name, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token), Kind: reqCtx.Kind,
 	})
 	if err != nil {
 		return nil, err
 	}
 
 	if waiting.TokenIsNew {
-		visit.SetToken(token)
+		reqCtx.SetToken(token)
 	}
 
-	return api.loadMe(ctx, waiting.Device, logUnrecorded)
+	return api.loadMe(ctx, waiting.Device, logPendingError)
 }
 
-// confirmReturn confirms the person at a waiting device. It checks the request, records the confirmation and only
-// then signs the device in, so that every confirmation is on record.
+// confirmReturn confirms the identity of the person at a waiting device. It checks the request, records the
+// confirmation and only then signs the device in, so that every confirmation is on record.
 func (api *API) confirmReturn(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.ConfirmReturnRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ConfirmReturnRequest,
 ) (*apiv1.ConfirmReturnResponse, error) {
-	dryRun := &peoplev1.ConfirmRequest{By: visit.Account, Said: req, OnlyLook: true}
+	dryRun := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req, OnlyLook: true}
 	if _, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, dryRun); err != nil {
 		return nil, err
 	}
 
-	actor := visit.Actor(access.InitiativeRef{Workspace: req.Workspace, Initiative: req.Initiative})
-	if !visit.Operator {
+	actor := reqCtx.Actor(access.InitiativeRef{Workspace: req.Workspace, Initiative: req.Initiative})
+	if !reqCtx.Operator {
 		actor.Capacity = eventv1.Capacity_CAPACITY_FACILITATOR // also for the leader of a single session
 	}
 
@@ -153,13 +153,14 @@ func (api *API) confirmReturn(
 		}
 	}
 
-	signIn, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, &peoplev1.ConfirmRequest{By: visit.Account, Said: req})
+	confirmation := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req}
+	signIn, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, confirmation)
 	if err != nil {
 		return nil, err
 	}
 
 	earlierSeat := &apiv1.Membership{Workspace: req.Workspace, Initiative: req.Initiative, Participant: req.Participant}
-	api.mergeLeftBehind(ctx, actor, []*apiv1.Membership{earlierSeat}, signIn.LeftBehind)
+	api.mergeAbandonedSeats(ctx, actor, []*apiv1.Membership{earlierSeat}, signIn.LeftBehind)
 
 	return &apiv1.ConfirmReturnResponse{}, nil
 }

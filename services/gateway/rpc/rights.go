@@ -12,29 +12,29 @@ import (
 )
 
 func (api *API) setGrant(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.SetGrantRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.SetGrantRequest,
 ) (*apiv1.ListGrantsResponse, error) {
 	if req.Initiative == "" {
-		if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
+		if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {
 			return nil, err
 		}
 	}
 
 	return CallPeople(ctx, api, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
-		Change: req, Own: visit.GrantIn(access.Target(req)),
-		OwnInWorkspace: visit.GrantIn(access.InitiativeRef{Workspace: req.Workspace}),
+		Change: req, Own: reqCtx.GrantIn(access.Target(req)),
+		OwnInWorkspace: reqCtx.GrantIn(access.InitiativeRef{Workspace: req.Workspace}),
 	})
 }
 
 // withdrawRight withdraws a right at once, also on open pages. The response lists the rights of the whole department,
 // so administrators of a single group use SetGrant instead.
 func (api *API) withdrawRight(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.WithdrawRightRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.WithdrawRightRequest,
 ) (*apiv1.ListRightsResponse, error) {
-	if !visit.AdministersWorkspace(req.Workspace) {
+	if !reqCtx.AdministersWorkspace(req.Workspace) {
 		return nil, access.NotPermitted(apiv1connect.AccountServiceWithdrawRightProcedure)
 	}
-	if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
+	if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {
 		return nil, err
 	}
 
@@ -43,12 +43,12 @@ func (api *API) withdrawRight(
 
 // renewRight sets the last day of another person's right. Refusal: account/own-right.
 func (api *API) renewRight(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.RenewRightRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RenewRightRequest,
 ) (*apiv1.ListRightsResponse, error) {
-	if visit.Account != "" && req.Account == visit.Account {
+	if reqCtx.Account != "" && req.Account == reqCtx.Account {
 		return nil, decider.Refuse("account/own-right")
 	}
-	if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
+	if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {
 		return nil, err
 	}
 
@@ -57,9 +57,9 @@ func (api *API) renewRight(
 
 // createToken creates a token for a program. Only this response has its secret.
 func (api *API) createToken(
-	ctx context.Context, visit *access.RequestContext, req *apiv1.CreateTokenRequest,
+	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.CreateTokenRequest,
 ) (*apiv1.CreateTokenResponse, error) {
-	if err := api.checkPasskey(ctx, visit.Caller, req.Workspace); err != nil {
+	if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {
 		return nil, err
 	}
 

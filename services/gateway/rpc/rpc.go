@@ -1,6 +1,6 @@
-// Package rpc carries out the methods of the API, for Connect, short addresses, pages, files and live documents. One
-// pipeline (pipeline.go) does for each request what the row of its method says (methods.go). It sends commands to the
-// ledger, queries to the views, and requests about accounts and feeds to their services.
+// Package rpc carries out the methods of the API, for Connect, short addresses, pages, files and live documents. Every
+// request passes one pipeline (pipeline.go), which a table configures for each method (methods.go). It sends commands
+// to the ledger, queries to the views, and requests about accounts and feeds to their services.
 package rpc
 
 import (
@@ -19,7 +19,7 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// Config is what the API needs from the gateway.
+// Config has the dependencies of the API.
 type Config struct {
 	Conn    *nats.Conn
 	Logger  *slog.Logger

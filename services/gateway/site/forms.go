@@ -78,9 +78,9 @@ func (r *Request) ReadForm(limit int64) (url.Values, error) {
 
 // CheckPerson refuses a form whose page was rendered for another person than the one who now uses the device.
 func (r *Request) CheckPerson(form url.Values) error {
-	visit := r.Visit()
-	visit.PageAccount = form.Get(access.FieldPerson)
-	return visit.ForPerson(visit.PageAccount)
+	reqCtx := r.Visit()
+	reqCtx.PageAccount = form.Get(access.FieldPerson)
+	return reqCtx.ForPerson(reqCtx.PageAccount)
 }
 
 // Acts describes a page with forms, for one reader: how to build the page, and how to turn a form into a command.

@@ -87,8 +87,8 @@ func Style() string {
 	return strings.TrimPrefix(names[0], "dist")
 }
 
-// script matches the client's entry script in the page.
-var script = regexp.MustCompile(`<script type="module" src="(/assets/[^"]+)">`)
+// entryScriptPattern matches the client's entry script in the page.
+var entryScriptPattern = regexp.MustCompile(`<script type="module" src="(/assets/[^"]+)">`)
 
 // Script returns the address of the client's entry script; "" if the program was built without the client. The
 // address changes with every change of the client, so that an open page can detect an update.
@@ -98,7 +98,7 @@ func Script() string {
 		return ""
 	}
 
-	if found := script.FindSubmatch(page); found != nil {
+	if found := entryScriptPattern.FindSubmatch(page); found != nil {
 		return string(found[1])
 	}
 
@@ -130,7 +130,8 @@ func newHandler(client fs.FS) http.Handler {
 		files = map[string]file{"index.html": newFile("index.html", func() []byte { return []byte(notBuilt) })}
 	}
 
-	h, mux := &handler{files}, http.NewServeMux()
+	h := &handler{files: files}
+	mux := http.NewServeMux()
 	for address, screen := range screens {
 		mux.HandleFunc("GET "+address, func(w http.ResponseWriter, r *http.Request) {
 			h.servePage(w, r, screen, http.StatusOK)
@@ -237,9 +238,9 @@ func (h *handler) servePage(w http.ResponseWriter, r *http.Request, screen strin
 
 	page := h.screenPage(r, screen)
 	if responses := EmbeddedResponses(r); responses != nil {
-		if private, err := page.withResponses(responses); err == nil { // otherwise the client requests the data itself
+		if privatePage, err := page.withResponses(responses); err == nil { // otherwise the client requests the data itself
 			w.Header().Set("Cache-Control", noStore)
-			page = private
+			page = privatePage
 		}
 	}
 
@@ -282,12 +283,13 @@ func send(w http.ResponseWriter, r *http.Request, content file, status int) {
 	w.Header().Set("Content-Type", content.contentType)
 
 	var data []byte
-	accepted := r.Header.Get("Accept-Encoding")
-	for _, encoded := range []struct {
+	acceptEncoding := r.Header.Get("Accept-Encoding")
+	encodings := []struct {
 		encoding string
 		data     func() []byte
-	}{{"br", content.brotli}, {"gzip", content.gzip}} {
-		if encoded.data != nil && accepts(accepted, encoded.encoding) {
+	}{{"br", content.brotli}, {"gzip", content.gzip}}
+	for _, encoded := range encodings {
+		if encoded.data != nil && accepts(acceptEncoding, encoded.encoding) {
 			if data = encoded.data(); data != nil {
 				w.Header().Set("Content-Encoding", encoded.encoding)
 				break
@@ -303,7 +305,7 @@ func send(w http.ResponseWriter, r *http.Request, content file, status int) {
 	w.WriteHeader(status)
 
 	if r.Method != http.MethodHead {
-		_, _ = w.Write(data) // the client has disconnected
+		_, _ = w.Write(data) // fails only if the client has disconnected
 	}
 }
 
@@ -313,7 +315,7 @@ func accepts(header, encoding string) bool {
 		name, params, _ := strings.Cut(item, ";")
 		if strings.EqualFold(strings.TrimSpace(name), encoding) {
 			quality, err := strconv.ParseFloat(strings.TrimPrefix(strings.TrimSpace(params), "q="), 64)
-			return params == "" || err == nil && quality > 0
+			return params == "" || (err == nil && quality > 0)
 		}
 	}
 

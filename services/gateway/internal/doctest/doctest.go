@@ -27,9 +27,9 @@ var update = flag.Bool("update", false, "write the golden files anew")
 //go:embed testdata/*.json
 var responses embed.FS
 
-// recorded reads a response of the views for the demo session, extended with consents, a count, approvals and a
+// loadResponse reads a response of the views for the demo session, extended with consents, a count, approvals and a
 // contested decision.
-func recorded[M proto.Message](t *testing.T, name string, response M) M {
+func loadResponse[M proto.Message](t *testing.T, name string, response M) M {
 	t.Helper()
 	data, err := responses.ReadFile("testdata/" + name + ".json")
 	if err != nil {
@@ -43,26 +43,25 @@ func recorded[M proto.Message](t *testing.T, name string, response M) M {
 
 // Session returns the demo session.
 func Session(t *testing.T) *apiv1.SessionView {
-	return recorded(t, "session", &apiv1.SessionView{})
+	return loadResponse(t, "session", &apiv1.SessionView{})
 }
 
 // Initiative returns the initiative of the demo session.
 func Initiative(t *testing.T) *apiv1.InitiativeView {
-	return recorded(t, "initiative", &apiv1.InitiativeView{})
+	return loadResponse(t, "initiative", &apiv1.InitiativeView{})
 }
 
 // Roles returns the roles in the decisions of the demo session.
 func Roles(t *testing.T) []*apiv1.DecisionRoles {
-	return recorded(t, "roles", &apiv1.ListRolesResponse{}).Decisions
+	return loadResponse(t, "roles", &apiv1.ListRolesResponse{}).Decisions
 }
 
 // HTML renders a page.
 func HTML(t *testing.T, lang doc.Locale, page doc.Page) string {
 	t.Helper()
 	var text strings.Builder
-	if err := page.Render(&text, doc.Frame{
-		Lang: lang, Here: &url.URL{Path: "/here"}, Style: "/assets/app.css",
-	}); err != nil {
+	frame := doc.Frame{Lang: lang, Here: &url.URL{Path: "/here"}, Style: "/assets/app.css"}
+	if err := page.Render(&text, frame); err != nil {
 		t.Fatal(err)
 	}
 	return text.String()
@@ -99,21 +98,21 @@ func Golden(t *testing.T, name, got string) {
 }
 
 // WantTexts reports each text that a page lacks.
-func WantTexts(t testing.TB, what, page string, texts ...string) {
+func WantTexts(t testing.TB, label, page string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if !strings.Contains(page, text) {
-			t.Errorf("%s: want %q in:\n%s", what, text, page)
+			t.Errorf("%s: want %q in:\n%s", label, text, page)
 		}
 	}
 }
 
 // WantNoTexts reports each text that a page contains.
-func WantNoTexts(t testing.TB, what, page string, texts ...string) {
+func WantNoTexts(t testing.TB, label, page string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if strings.Contains(page, text) {
-			t.Errorf("%s: want no %q in:\n%s", what, text, page)
+			t.Errorf("%s: want no %q in:\n%s", label, text, page)
 		}
 	}
 }
@@ -140,10 +139,10 @@ func WantUniqueIDs(t testing.TB, page string) {
 }
 
 // Want reports a value that differs from the expected one.
-func Want[T any](t testing.TB, what string, got, want T) {
+func Want[T any](t testing.TB, label string, got, want T) {
 	t.Helper()
 	if !reflect.DeepEqual(got, want) {
-		t.Errorf("%s = %+v, want %+v", what, got, want)
+		t.Errorf("%s = %+v, want %+v", label, got, want)
 	}
 }
 

@@ -19,7 +19,8 @@ const OperatorToken = "operator-of-the-tests-0123456789"
 // Anonymous are the headers of a request with neither token nor cookie.
 var Anonymous = []string{"Authorization", ""}
 
-// Header returns the header for pairs of names and values. Without Authorization or Cookie, it is the operator's.
+// Header builds a header from alternating names and values. Without Authorization or Cookie, it adds the operator's
+// token. An empty Authorization prevents that.
 func Header(pairs ...string) http.Header {
 	header := http.Header{}
 	for pair := range slices.Chunk(pairs, 2) {

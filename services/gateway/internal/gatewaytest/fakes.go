@@ -57,7 +57,7 @@ func (s *Server) serve(service string, handlers map[string]bus.Handler) (conn *n
 	return conn, stop
 }
 
-// handlers returns a handler for each method of a service, which remembers the request and responds as the test set.
+// handlers returns a handler for each method of a service. Each records the request and calls the function of Respond.
 func (s *Server) handlers(service *call.Service) map[string]bus.Handler {
 	handlers := map[string]bus.Handler{}
 	for _, method := range service.Methods() {
@@ -106,7 +106,7 @@ func Return[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], r
 
 // Refuse makes a method fail with a code and pairs of arguments.
 func Refuse[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], code string, args ...string) {
-	Respond(s, method, func(Req) (none Resp, err error) { return none, decider.Refuse(code, args...) })
+	Respond(s, method, func(Req) (zero Resp, err error) { return zero, decider.Refuse(code, args...) })
 }
 
 // Hold makes the requests of a method wait until release is called. Each one is first announced on waiting.

@@ -25,9 +25,11 @@ const (
 
 // Member returns a membership in the workspace dsm: in its initiative orari, or in another one.
 func Member(grant apiv1.Grant, participant string, initiative ...string) *apiv1.Membership {
-	return &apiv1.Membership{
-		Workspace: "dsm", Initiative: append(initiative, "orari")[0], Participant: participant, Grant: grant,
+	id := "orari"
+	if len(initiative) > 0 {
+		id = initiative[0]
 	}
+	return &apiv1.Membership{Workspace: "dsm", Initiative: id, Participant: participant, Grant: grant}
 }
 
 // The browsers of the fixtures.

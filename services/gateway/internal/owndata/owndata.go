@@ -60,24 +60,24 @@ var ownDataPage = template.Must(template.ParseFS(templates, "owndata.html"))
 // HTML writes the data as a single file without external resources.
 func (d Data) HTML(w io.Writer, lang string) error {
 	loc := doc.Locale(lang)
-	since := func(what string, instant time.Time) ownLine {
+	sinceLine := func(what string, instant time.Time) ownLine {
 		return ownLine{Summary: loc.Say("page/own-data-since", "what", what, "when", loc.Day(instant))}
 	}
 
 	name := ownLine{Summary: loc.Say("page/own-data-name") + ": " + d.Account.GetName()}
-	who := ownPart{Title: loc.Say("page/own-data-account"), Lines: []ownLine{name}}
+	account := ownPart{Title: loc.Say("page/own-data-account"), Lines: []ownLine{name}}
 
 	devices := ownPart{Title: loc.Say("page/own-data-devices")}
 	for _, device := range d.Devices {
-		devices.Lines = append(devices.Lines, since(device.Kind, device.Since.AsTime()))
+		devices.Lines = append(devices.Lines, sinceLine(device.Kind, device.Since.AsTime()))
 	}
 
 	news := ownPart{Title: loc.Say("page/own-data-news")}
 	for _, way := range d.News {
-		news.Lines = append(news.Lines, since(cmp.Or(way.Mail, loc.Say("page/own-data-browser")), way.Since.AsTime()))
+		news.Lines = append(news.Lines, sinceLine(cmp.Or(way.Mail, loc.Say("page/own-data-browser")), way.Since.AsTime()))
 	}
 
-	parts := []ownPart{who, devices, news}
+	parts := []ownPart{account, devices, news}
 	for _, s := range d.Seats {
 		part := ownPart{Title: s.Record.Title}
 		for i, e := range s.Record.Entries {
@@ -130,12 +130,13 @@ func ownEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) ownLine {
 
 // choiceLabels returns the choices in an entry, such as a vote, a kind of contribution or a consent.
 func choiceLabels(loc doc.Locale, e *apiv1.OfOneEntry) (labels []string) {
-	f := (&eventv1.Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact").Fields().ByName(protoreflect.Name(e.Event))
-	if f == nil {
+	event := (&eventv1.Event{}).ProtoReflect()
+	factField := event.Descriptor().Oneofs().ByName("fact").Fields().ByName(protoreflect.Name(e.Event))
+	if factField == nil {
 		return nil
 	}
 
-	message := (&eventv1.Event{}).ProtoReflect().Mutable(f).Message()
+	message := event.Mutable(factField).Message()
 	if protojson.Unmarshal([]byte(e.Facts), message.Interface()) != nil {
 		return nil
 	}

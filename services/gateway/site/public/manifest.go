@@ -36,10 +36,10 @@ func buildManifest(start string) []byte {
 // browser's cookie.
 func serveManifest(r *site.Request) error {
 	start := "/"
-	if visit := r.Visit(); visit.Account != "" && isIOS(r.UserAgent()) {
+	if reqCtx := r.Visit(); reqCtx.Account != "" && isIOS(r.UserAgent()) {
 		secret := access.NewSecret(access.TokenBytes)
 		icon, err := rpc.CallPeople(r.Context(), r.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
-			Account: visit.Account, Device: visit.Device, Secret: access.HashSecret(secret),
+			Account: reqCtx.Account, Device: reqCtx.Device, Secret: access.HashSecret(secret),
 		})
 		if err == nil && icon.Made { // otherwise the icon asks for the recovery phrase
 			start = "/enter#" + rpc.IconPrefix + cookieLanguage(r) + "." + secret

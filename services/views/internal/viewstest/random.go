@@ -33,7 +33,10 @@ func RecordRandom(t *rapid.T, log *eventlog.Log, workspace string) {
 	ledger := newRecorder(t, log, workspace)
 	for i := range rapid.IntRange(1, 5).Draw(t, "sessions") {
 		file := randomMinutes(t, workspace)
-		s := randomSession{ledger, t, "i:" + file.Session.ID, "i:" + file.Items[0].ID, file.Session.OpenedAt}
+		s := randomSession{
+			recorder: ledger, t: t, sessionID: "i:" + file.Session.ID, itemID: "i:" + file.Items[0].ID,
+			openedAt: file.Session.OpenedAt,
+		}
 		s.importMinutes(file, i > 0)
 		s.changeLater()
 		s.decideByConsent()
@@ -75,7 +78,7 @@ func draw[T any](t *rapid.T, label string, values ...T) T {
 	return rapid.SampledFrom(values).Draw(t, label)
 }
 
-// try records commands that occurred at a time, or for the zero time at the import. Refusals have no effect.
+// try records commands that occurred at a time; the zero time means the time of the import. It ignores refusals.
 func (s randomSession) try(occurredAt time.Time, bodies ...proto.Message) {
 	for _, body := range bodies {
 		command := decidertest.Command(body)
@@ -84,8 +87,8 @@ func (s randomSession) try(occurredAt time.Time, bodies ...proto.Message) {
 	}
 }
 
-// importMinutes adds a turn to speak and a break before the close. With correct, it also corrects the decision, because
-// the ledger refuses what it has already.
+// importMinutes imports a file, and adds a turn to speak and a break before the close. With correct, it also sends a
+// correction of the decision, because the ledger refuses to record an existing decision again.
 func (s randomSession) importMinutes(file *minutes.File, correct bool) {
 	ws, speaker := s.workspace, draw(s.t, "speaker", randomPeople...).ID
 	turn := []proto.Message{

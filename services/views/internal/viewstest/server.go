@@ -164,11 +164,11 @@ func Refused[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], 
 	}
 }
 
-// Equal checks that a value, which what describes, is the wanted one.
-func Equal[T any](t testing.TB, what string, got, want T) {
+// Equal checks that got equals want. label names the value in the failure message.
+func Equal[T any](t testing.TB, label string, got, want T) {
 	t.Helper()
 	if diff := cmp.Diff(want, got, protocmp.Transform(), cmpopts.EquateEmpty()); diff != "" {
-		t.Errorf("%s (-want +got):\n%s", what, diff)
+		t.Errorf("%s (-want +got):\n%s", label, diff)
 	}
 }
 
