@@ -63,8 +63,7 @@ type Options struct {
 	// accepts requests for its host and builds links from it; with https it marks cookies as secure. If empty,
 	// only this machine reaches the gateway.
 	PublicURL string
-	// TrustedProxies are the addresses or networks (10.0.0.0/8) of
-	// proxies whose X-Forwarded-For the gateway trusts.
+	// TrustedProxies are the addresses or networks (10.0.0.0/8) of proxies whose X-Forwarded-For the gateway trusts.
 	TrustedProxies []string
 	// TLSCert and TLSKey are PEM files. If both are empty, the gateway does not serve TLS.
 	TLSCert, TLSKey string
@@ -83,9 +82,8 @@ type Options struct {
 	Sentence func(code, lang string, args map[string]string) string
 	// Releases record which counts of people were published in files. If nil, no file contains such counts.
 	Releases *releases.Store
-	// Checkpoint signs the current state of a workspace's record; unless since is 0, it also
-	// proves that the record extends its state at that size. History writes the hashes of
-	// all commits. If nil, checkpoints are not available.
+	// Checkpoint signs the current state of a workspace's record; unless since is 0, it also proves that the record
+	// extends its state at that size. History writes the hashes of all commits. If nil, checkpoints are not available.
 	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)
 	History    func(ctx context.Context, workspace string, w io.Writer) error
 	// Warn returns a problem that the operator should fix although Tavolo still works, such as a disk that is

@@ -1,5 +1,4 @@
-// Package views folds the log into tables and answers queries from them. Each response cites the commits that prove
-// it.
+// Package views folds the log into tables and answers queries from them. Each response cites the commits that prove it.
 //
 //	log ──► projection (batches, one transaction each) ──► SQLite ──► query.<name>
 //	                                                   └─► changed.<workspace>.<initiative>  (notifies clients)

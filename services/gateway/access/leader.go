@@ -18,10 +18,9 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// The temporary leader of a session. The ledger records the lead, which ends with the
-// session; it is not a grant of the people service. If a request is refused to the caller,
-// the gateway checks it again as the session's leader. The lead never covers anything
-// beyond the session, and gives no access to what participants said about themselves.
+// The temporary leader of a session. The ledger records the lead, which ends with the session; it is not a grant of the
+// people service. If a request is refused to the caller, the gateway checks it again as the session's leader. The lead
+// never covers anything beyond the session, and gives no access to what participants said about themselves.
 
 // namedSessions returns the sessions that a request names, directly or in the id of a decision.
 func namedSessions(message protoreflect.Message) (sessions []string) {

@@ -11,9 +11,8 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// Fair rate limits. Three hundred people in a hall share the address of its Wi-Fi or of a
-// proxy, so each signed-in device has its own limit, and one that exceeds it affects no
-// other. Requests of unknown devices count by address.
+// Fair rate limits. Three hundred people in a hall share the address of its Wi-Fi or of a proxy, so each signed-in
+// device has its own limit, and one that exceeds it affects no other. Requests of unknown devices count by address.
 //
 // A device is known once the people service has confirmed its token.
 // This affects only the rate limit: every request is authenticated anew.

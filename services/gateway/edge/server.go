@@ -182,8 +182,7 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 func (e *Edge) admit(w http.ResponseWriter, r *http.Request) error {
 	switch {
 	case !e.Guard.IsOwnHost(r.Host):
-		// With DNS rebinding, another site's name can point to this machine,
-		// so that its pages count as the same origin.
+		// With DNS rebinding, another site's name can point to this machine, so that its pages count as the same origin.
 		return decider.Refuse("gateway/wrong-host")
 	case !e.withinRate(access.FromContext(r.Context())):
 		w.Header().Set("Retry-After", "1")

@@ -143,8 +143,7 @@ func linesToInsert(remaining []string, index lineIndex) map[string]bool {
 		inserted[id] = true
 	}
 
-	// Patience sorting: ends holds the smallest end for each length of a
-	// subsequence; predecessor links back through it.
+	// Patience sorting: ends holds the smallest end for each length of a subsequence; predecessor links back through it.
 	var ends []int
 	predecessor := make([]int, len(remaining))
 	for i, id := range remaining {

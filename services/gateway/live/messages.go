@@ -167,8 +167,7 @@ func isValidID(id string) bool { return id != "" && len(id) <= maxIDLength && ut
 // topicKind is a type of topic: the query whose response is the document.
 type topicKind struct {
 	Request func(workspace, id string, minSequence uint64) proto.Message
-	// exactCommit reports that the response shows exactly the commit that it
-	// names, so that a single read is consistent.
+	// exactCommit reports that the response shows exactly the commit that it names, so that a single read is consistent.
 	exactCommit bool
 }
 

@@ -20,8 +20,7 @@ import (
 // A WebSocket has a goroutine that reads the client's messages and one that writes its queue; no other goroutine
 // waits for either. If the client is too slow, the gateway closes the socket with a cursor to resume from.
 
-// Close codes, in addition to those of RFC 6455 that the library sends
-// (1002 protocol error, 1009 message too big).
+// Close codes, in addition to those of RFC 6455 that the library sends (1002 protocol error, 1009 message too big).
 const (
 	CloseGoingAway = websocket.CloseGoingAway       // the gateway stops; the client may reconnect
 	closeNotText   = websocket.CloseUnsupportedData // a binary message
@@ -123,8 +122,7 @@ func (s *socket) sendError(refusal *decider.Refusal, key topicKey) {
 	s.push(newFrame(map[string]body{"error": {refusal.Code, sentence, key.workspace, key.name}}))
 }
 
-// push adds a frame to the queue without blocking. If the queue is full,
-// the client is too slow and the socket closes.
+// push adds a frame to the queue without blocking. If the queue is full, the client is too slow and the socket closes.
 func (s *socket) push(message *frame) {
 	limits := s.hub.Limits
 	s.mu.Lock()

@@ -146,8 +146,7 @@ func (t *topic) leave(s *socket) {
 	}
 }
 
-// isIdle reports whether the topic has no subscribers and, unless
-// immediately is set, has had none for IdleLifetime.
+// isIdle reports whether the topic has no subscribers and, unless immediately is set, has had none for IdleLifetime.
 func (t *topic) isIdle(immediately bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -244,8 +243,7 @@ func (t *topic) fetch(minSequence uint64, last *document) (*document, error) {
 	return newDocument(response, last)
 }
 
-// accept handles the result of a read: the first, an unchanged, a
-// changed or an older document. The caller holds t.mu.
+// accept handles the result of a read: the first, an unchanged, a changed or an older document. The caller holds t.mu.
 func (t *topic) accept(doc *document, announced uint64) error {
 	sequence := doc.sequence
 	if !doc.hasSequence {

@@ -84,6 +84,5 @@ func SetAttachment(w http.ResponseWriter, id, extension string) {
 	w.Header().Set("Content-Disposition", `attachment; filename="`+name+"."+extension+`"`)
 }
 
-// CompressFrom is the size in bytes from which responses are compressed;
-// for smaller ones the cost exceeds the benefit.
+// CompressFrom is the size in bytes from which responses are compressed; for smaller ones the cost exceeds the benefit.
 const CompressFrom = 1 << 10

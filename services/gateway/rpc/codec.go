@@ -19,8 +19,7 @@ import (
 // envelope carries any message through Connect, whose handlers need a concrete type.
 type envelope struct {
 	proto.Message
-	// unreadable is the decoding error. The handler returns it, so that it
-	// gets a code and a sentence like every refusal.
+	// unreadable is the decoding error. The handler returns it, so that it gets a code and a sentence like every refusal.
 	unreadable error
 }
 

@@ -42,8 +42,7 @@ func Calendar(workspace string, view *apiv1.SessionView, address string, now tim
 	return []byte(calendar.Serialize(ics.WithNewLineWindows)), true
 }
 
-// CalledOffTitle marks the title of a session as called off, because
-// Outlook ignores the STATUS of a subscribed event.
+// CalledOffTitle marks the title of a session as called off, because Outlook ignores the STATUS of a subscribed event.
 func CalledOffTitle(lang, title string) string {
 	loc := doc.Locale(lang)
 	if title == "" {

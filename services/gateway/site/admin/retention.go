@@ -63,7 +63,6 @@ func dataCode(data eventv1.PersonalData) string {
 	return code
 }
 
-// dataPage builds the page.
 func dataPage(loc doc.Locale, input DataInput) doc.Document {
 	document := departmentPage(loc, "page/data", input.Workspace, loc.Paragraph("page/data-what"))
 

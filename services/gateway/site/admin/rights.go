@@ -85,7 +85,6 @@ type RightLine struct {
 	LastDay string
 }
 
-// rightsPage builds the page.
 func rightsPage(loc doc.Locale, input RightsInput) Rights {
 	page := Rights{
 		RightsInput: input, Title: export.DepartmentName(input.Workspace),

@@ -77,8 +77,7 @@ func Members(participants []*apiv1.ParticipantView) []*apiv1.ParticipantView {
 	})
 }
 
-// Quote returns a participant's words, or a note that they are
-// withheld; nil if there are none, and on public pages.
+// Quote returns a participant's words, or a note that they are withheld; nil if there are none, and on public pages.
 func (p People) Quote(by, text string) Line {
 	switch {
 	case text == "" || p.Anonymous:

@@ -21,7 +21,6 @@ const (
 	actAgreeToLead = "agree"
 )
 
-// leadPage builds the page.
 func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	people := doc.NewGroupPeople(loc, view.GetSeats())
 	page := sessionPage(loc, "page/lead", reader, view.GetSession())

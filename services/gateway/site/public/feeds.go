@@ -31,8 +31,7 @@ func feedsPage(loc doc.Locale, base, natsURL string) doc.Document {
 	paragraph := loc.Paragraph
 	overNATS := []doc.Block{paragraph("page/feeds-nats-closed")}
 	if natsURL != "" { // any user name works, except those of services
-		// --password= allows tokens that begin with a dash. A request lasts
-		// up to 30 s and ends with an empty message.
+		// --password= allows tokens that begin with a dash. A request lasts up to 30 s and ends with an empty message.
 		nats := "nats --server " + natsURL + ` --user association --password="$TOKEN" --inbox-prefix "feed.$ID" --timeout 40s`
 		overNATS = []doc.Block{paragraph("page/feeds-nats"), copyable("nats-id", "ID=..."),
 			copyable("nats", nats+` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`),

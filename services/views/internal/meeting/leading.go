@@ -109,8 +109,7 @@ func (r *sessionRecord) raisedHands() (list []*apiv1.Waiting) {
 }
 
 // voteProblems lists people in the room who are not in the electorate of an open vote, and people who replaced the
-// ballot entered for them. Electors who only advise or stay out are not listed, because the charter provides for
-// them.
+// ballot entered for them. Electors who only advise or stay out are not listed, because the charter provides for them.
 func (r *sessionRecord) voteProblems() (list []*apiv1.Waiting) {
 	for _, fold := range r.decisions {
 		vote := fold.Decision

@@ -32,8 +32,7 @@ type largeFoldKey struct {
 	id        int64
 }
 
-// lastCommit is the SQL expression for the sequence of an aggregate's last commit, in a query over the table
-// aggregate.
+// lastCommit is the SQL expression for the sequence of an aggregate's last commit, in a query over the table aggregate.
 const lastCommit = `coalesce((SELECT max(seq) FROM record WHERE record.aggregate = aggregate.id), 0)`
 
 // Locate returns the row id of an aggregate and the sequence of its last commit. Both are 0 if it does not exist.
