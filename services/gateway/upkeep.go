@@ -89,7 +89,6 @@ func (g *Gateway) viewProgress(ctx context.Context) (*apiv1.StandingResponse, er
 	return bus.Call(ctx, g.options.Conn, query.Progress, &apiv1.StandingRequest{})
 }
 
-// checkLedger checks that the ledger can write.
 func (g *Gateway) checkLedger(ctx context.Context) error {
 	_, err := bus.Call(ctx, g.options.Conn, ledgercall.Trial, &commandv1.CommandBatch{Trial: true})
 	return err

@@ -12,7 +12,6 @@ import (
 // constant queries about one meeting would delay all others.
 const maxWarmUpDelay = 200 * time.Millisecond
 
-// queryCounter counts the running queries.
 type queryCounter struct {
 	mu      sync.Mutex // guards the fields below
 	running int

@@ -12,7 +12,6 @@ import (
 // does not identify the reader.
 const LanguageCookie = "tavolo-language"
 
-// languageCookieSeconds is the lifetime of the cookie in seconds: a year.
 const languageCookieSeconds = 365 * 24 * 60 * 60
 
 // PageLanguage returns the language of a page. It stores the value of

@@ -128,7 +128,6 @@ func containsAll(set, wanted []string) bool {
 	return !slices.ContainsFunc(wanted, func(element string) bool { return !slices.Contains(set, element) })
 }
 
-// fieldRef is a field in a message.
 type fieldRef struct {
 	message protoreflect.Message
 	field   protoreflect.FieldDescriptor

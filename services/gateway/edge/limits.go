@@ -17,7 +17,6 @@ import (
 // A device is known once the people service has confirmed its token.
 // This affects only the rate limit: every request is authenticated anew.
 
-// deviceLimit holds the limits of one device.
 type deviceLimit struct {
 	requests *rate.Limiter // all requests
 	queries  *rate.Limiter // requests other than for files

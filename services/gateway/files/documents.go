@@ -110,7 +110,6 @@ func (fl *Files) queryDocument(
 	})
 }
 
-// documentForm is an uploaded form.
 type documentForm struct {
 	Command, Title string
 	content        []byte
@@ -194,7 +193,6 @@ func (fl *Files) storeAndRecord(
 	return receipt, nil
 }
 
-// readDocumentForm parses a multipart form.
 func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form documentForm, err error) {
 	mediaType, params, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil || mediaType != "multipart/form-data" {

@@ -17,7 +17,6 @@ type exportProgress struct {
 	running map[string]exportSteps
 }
 
-// exportSteps counts the requests that a file needs.
 type exportSteps struct {
 	Done int `json:"done"`
 	All  int `json:"all"`

@@ -34,7 +34,6 @@ import (
 // file is complete before its first byte is sent, so that no client keeps half a file. Because a file is as large
 // as the decisions of its period, only a few are written at a time and only a few requests wait.
 
-// exportFile describes a file that can be downloaded.
 type exportFile struct {
 	contentType string
 	// table is the table in the file; "" means all tables.
@@ -42,7 +41,6 @@ type exportFile struct {
 	write func(w io.Writer, data *exportData) error
 }
 
-// exportData is the data for a file.
 type exportData struct {
 	doc   *export.Document
 	table *export.Table
@@ -61,7 +59,6 @@ const (
 // exportTables lists the tables that are also available as single files.
 var exportTables = []string{"roles", "departments", "table3", "findings", "decisions", "events", "strength", "trends"}
 
-// exportFiles maps file names to files.
 var exportFiles = func() map[string]exportFile {
 	files := map[string]exportFile{
 		"tavolo.xlsx": {typeXLSX, "", func(w io.Writer, data *exportData) error {
@@ -155,7 +152,6 @@ func (fl *Files) queued(
 	}
 }
 
-// serveExport writes and sends one file.
 func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest) error {
 	name := r.PathValue("file")
 	file, exists := exportFiles[name]

@@ -48,7 +48,6 @@ const afterAllEntries = 1 << 62
 // feedHandler serves a request with the hash of a subscription's token.
 type feedHandler func(w http.ResponseWriter, r *http.Request, tokenHash []byte) error
 
-// feedFormat is a format for the pages of a feed.
 type feedFormat struct {
 	contentType string
 	write       func(site feed.Site, lang string, page *feedv1.PullResponse, before, limit uint64) ([]byte, error)
@@ -111,7 +110,6 @@ func (fl *Files) reportRefused(ctx context.Context, tokenHash []byte) {
 	}
 }
 
-// feedEntries serves entries in order.
 func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	after, limit, _, err := feedParameters(r, "after")
 	if err != nil {

@@ -40,7 +40,6 @@ const (
 	reconnectDelay = 3000
 )
 
-// feedState is the state that all feed requests share.
 type feedState struct {
 	buckets        *edge.Buckets // limits the requests of a token
 	refusalReports *edge.Buckets // limits the refusals reported to the feeds service
@@ -194,7 +193,6 @@ func asDisconnected(err error) error {
 	return nil
 }
 
-// streamEnd is the last message of a stream.
 type streamEnd struct {
 	Code     string `json:"code"`
 	Sentence string `json:"sentence"`

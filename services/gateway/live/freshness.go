@@ -26,7 +26,6 @@ const (
 	silenceLimit      = 3 * freshnessInterval
 )
 
-// freshness is the freshness of a workspace's views.
 type freshness struct {
 	currentUntil time.Time // zero: they are current
 	code         string    // a stable code, or ""

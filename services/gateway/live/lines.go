@@ -31,7 +31,6 @@ var lineKeys = map[string]string{
 	"documents": "number", "talk": "who", "sides": "constituency",
 }
 
-// lineChange describes the changes of a list.
 type lineChange struct {
 	By       string         `json:"by,omitempty"`
 	Removed  []string       `json:"gone,omitempty"`
@@ -101,7 +100,6 @@ func listChange(key string, oldList, newList []any) (change any, differs bool) {
 	return changes, true
 }
 
-// lineIndex has the ids of the lines of a list.
 type lineIndex struct {
 	ids      []string
 	position map[string]int

@@ -112,7 +112,6 @@ type clientMessage struct {
 	Ping        *struct{}     `json:"ping"`
 }
 
-// fieldsSet counts the fields that are set.
 func (m *clientMessage) fieldsSet() (count int) {
 	for _, isSet := range []bool{m.Subscribe != nil, m.Unsubscribe != nil, m.Ping != nil} {
 		if isSet {
@@ -122,7 +121,6 @@ func (m *clientMessage) fieldsSet() (count int) {
 	return count
 }
 
-// subscription is the topic of a subscription.
 type subscription struct {
 	Workspace string `json:"workspace"`
 	Topic     string `json:"topic"`

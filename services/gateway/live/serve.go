@@ -195,7 +195,6 @@ func (s *socket) extendDeadline() {
 	}
 }
 
-// handle handles a message of the client.
 func (s *socket) handle(data []byte) {
 	message, since, err := parseClientMessage(data)
 	switch {

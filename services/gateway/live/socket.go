@@ -82,10 +82,8 @@ func (s *socket) isEnding() bool {
 	return s.ending
 }
 
-// pong answers a ping message.
 var pong = newFrame(map[string]struct{}{"pong": {}})
 
-// removeTopic removes the entry of a topic and returns it.
 func (s *socket) removeTopic(key topicKey) *topic {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -109,7 +107,6 @@ func (s *socket) subscriptions() (topics []*topic) {
 	return topics
 }
 
-// sendError sends an error for a request of the client.
 func (s *socket) sendError(refusal *decider.Refusal, key topicKey) {
 	type body struct {
 		Code      string `json:"code"`

@@ -135,7 +135,6 @@ func (t *topic) needsSecondRead(since uint64) bool {
 	return since > 0 && t.doc.hasSequence && t.from > t.until
 }
 
-// leave removes a subscriber.
 func (t *topic) leave(s *socket) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -430,7 +429,6 @@ func (t *topic) fail(err error) {
 	t.retryLater()
 }
 
-// retryLater schedules another read after a delay.
 func (t *topic) retryLater() { time.AfterFunc(t.hub.Limits.RetryDelay, t.wake) }
 
 func (t *topic) broadcast(f *frame) {
@@ -457,7 +455,6 @@ func (t *topic) newMessage(kind string, sequence uint64, data json.RawMessage) *
 	return message
 }
 
-// removeIdle removes a topic without subscribers.
 func (h *Hub) removeIdle(t *topic, immediately bool) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

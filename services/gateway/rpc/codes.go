@@ -109,7 +109,6 @@ func CallWithCode[Req, Resp proto.Message](
 	return response, err
 }
 
-// codeLimits counts wrong codes.
 type codeLimits struct {
 	turn      chan struct{} // lookups run one at a time, so that each sees the failures before it
 	byAddress *edge.Buckets

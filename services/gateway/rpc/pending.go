@@ -97,7 +97,6 @@ func derivedID(id uuid.UUID, purpose string) string {
 	return id.String()
 }
 
-// codePattern matches the codes of constituencies and consents.
 var codePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
 // checkSeat refuses malformed codes before the people service stores them, because the ledger would refuse them later.

@@ -108,7 +108,6 @@ func ActsRoute(path string, load LoadActs) Route {
 	return Route{Path: path, Get: load.show, Post: load.Take}
 }
 
-// loadWithReader loads the reader of the page, and then its acts.
 func (load LoadActs) loadWithReader(r *Request) (forms.Reader, Acts, error) {
 	reader, err := LoadReader(r)
 	if err != nil {

@@ -87,7 +87,6 @@ func Style() string {
 	return strings.TrimPrefix(names[0], "dist")
 }
 
-// entryScriptPattern matches the client's entry script in the page.
 var entryScriptPattern = regexp.MustCompile(`<script type="module" src="(/assets/[^"]+)">`)
 
 // Script returns the address of the client's entry script; "" if the program was built without the client. The
@@ -105,7 +104,6 @@ func Script() string {
 	return ""
 }
 
-// screens maps the addresses of the client to its screens.
 var screens = map[string]string{
 	"/{$}":                            "home",
 	"/enter":                          "enter",
@@ -123,7 +121,6 @@ var screens = map[string]string{
 	"/following":                      "following",
 }
 
-// newHandler returns the handler of a built client.
 func newHandler(client fs.FS) http.Handler {
 	files, err := indexFiles(client)
 	if _, built := files["index.html"]; err != nil || !built {

@@ -50,7 +50,6 @@ var (
 // retentionMonths lists the selectable periods in months; 0 means unlimited.
 var retentionMonths = []uint32{6, 12, 24, 60, 120, 0}
 
-// retentionEffects maps a kind of data to the effect of a period.
 var retentionEffects = map[eventv1.PersonalData]string{
 	eventv1.PersonalData_PERSONAL_DATA_WORDS:     "page/data-does-words",
 	eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS: "page/data-does-documents",
@@ -186,7 +185,6 @@ func firstDeletion(loc doc.Locale, rule *apiv1.RetentionRule) string {
 	return loc.Say("page/data-due", "n", rule.Due, "when", when)
 }
 
-// monthsText formats a number of months.
 func monthsText(loc doc.Locale, months uint32) string {
 	switch {
 	case months == 0:

@@ -155,7 +155,6 @@ type rightSection struct {
 	omitEmpty              bool // left out while it is empty
 }
 
-// rightSections are the sections of the page in their order.
 var rightSections = []rightSection{
 	{id: "administer", title: "page/rights-administer"},
 	{id: "facilitate", title: "page/rights-facilitate", omitEmpty: true},

@@ -17,7 +17,6 @@ import (
 
 // The threshold for small counts on the page of a department's data, and the page on which administrators set it.
 
-// actSmallCells sets the threshold for small counts.
 var actSmallCells = forms.DeclareAct("small-cells", forms.ActTexts{Title: "page/small-do", Button: "page/data-do-yes"})
 
 func smallCellThreshold(department *apiv1.WorkspaceView) uint32 {

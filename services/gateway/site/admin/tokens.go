@@ -18,7 +18,6 @@ import (
 
 // Tokens of programs, for administrators of a department.
 
-// actWithdrawListedToken is the act that withdraws a token on this page.
 const actWithdrawListedToken = "withdraw"
 
 // tokenOffer is an act that creates a token, with the token's right.
@@ -27,7 +26,6 @@ type tokenOffer struct {
 	Right apiv1.TokenRight
 }
 
-// tokenOffers lists the offers in the order of the page.
 var tokenOffers = []tokenOffer{
 	{"figures", apiv1.TokenRight_TOKEN_RIGHT_FIGURES}, {"feeds", apiv1.TokenRight_TOKEN_RIGHT_FEEDS},
 	{"minutes", apiv1.TokenRight_TOKEN_RIGHT_MINUTES},

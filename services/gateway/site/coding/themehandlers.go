@@ -238,7 +238,6 @@ func takeThemesForm(r *site.Request) error {
 	return r.Redirect(texts.Path)
 }
 
-// record records the list on which both people agreed.
 func (t *themeRequest) record(r *site.Request, form url.Values) error {
 	if len(t.stored.Compared) < 2 || !t.mayRecord(r) {
 		return site.NotPermitted(&commandv1.RecordThemes{})

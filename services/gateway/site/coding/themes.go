@@ -216,7 +216,6 @@ func (in ThemeSource) Compare(codings []*peoplev1.Coding, alike []string) eviden
 // noTheme is the theme index of a text without a theme.
 const noTheme = -1
 
-// discussedField is the name of the field for a disputed text.
 func discussedField(id string) string { return "theme-" + id }
 
 // discussedThemes returns the themes that a form gives to the disputed texts. complete is false if one is missing.
@@ -238,7 +237,6 @@ func discussedThemes(comparison evidence.ThemeComparison, form url.Values) (them
 	return themes, complete
 }
 
-// recordedThemesPage builds the page with the recorded list.
 func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) Themes {
 	page := themesPage(loc, source)
 	agreement := source.Recorded.GetAgreement()

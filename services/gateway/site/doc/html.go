@@ -101,7 +101,6 @@ func (d Document) Render(w io.Writer, frame Frame) error {
 	return frame.Write(w, docTemplate, head, d)
 }
 
-// language is a link to the page in another language.
 type language struct {
 	Code, Name, Href string
 	Current          bool

@@ -93,7 +93,6 @@ func (p Piece) isolated() string {
 	return p.Text
 }
 
-// officeDocument is the data for the templates of a document.
 type officeDocument struct {
 	// Language and Country are for spell checking.
 	Title, Language, Country string
@@ -128,7 +127,6 @@ func (t *Table) headings() (cells []Line) {
 	return cells
 }
 
-// splitLines splits a text at its line breaks.
 func splitLines(text string) []string {
 	return strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")
 }

@@ -48,7 +48,6 @@ type Line struct {
 	Notes []string
 }
 
-// periodMonths are the lengths of a period, in months.
 var periodMonths = []int{3, 6, 12}
 
 // highestExtent is the highest degree of the second question.
@@ -132,7 +131,6 @@ func thanksPage(loc doc.Locale, workspace, title string, influence *apiv1.Meetin
 	return page
 }
 
-// resultsPage builds the page of a department.
 func resultsPage(loc doc.Locale, name string, periods []*apiv1.InfluencePeriodView, mayBegin bool) Influence {
 	page := Influence{Kind: loc.Say("page/influence"), Title: name, Notes: []string{loc.Say("page/influence-what")}}
 	hasOpenPeriod := false

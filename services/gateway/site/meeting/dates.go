@@ -81,7 +81,6 @@ type DatesDay struct {
 	Chosen                 bool
 }
 
-// datesPage builds the page for a valid link.
 func datesPage(loc doc.Locale, input DatesInput) Dates {
 	session, dates := input.Response.GetSession(), input.Response.GetDates()
 	page := Dates{

@@ -42,7 +42,6 @@ const (
 	maxNameLength = 80
 )
 
-// datesVisit holds the state of one request to the page.
 type datesVisit struct {
 	workspace, session string
 	response           *apiv1.DatesResponse

@@ -37,7 +37,6 @@ var (
 		"[Content_Types].xml", "_rels/.rels", "xl/workbook.xml", "xl/_rels/workbook.xml.rels", "xl/worksheets/sheet1.xml")
 )
 
-// spreadsheetFormats maps a file extension to the format of the table.
 var spreadsheetFormats = map[string]struct {
 	ContentType string
 	Write       func(w io.Writer, loc doc.Locale) error

@@ -58,7 +58,6 @@ func decisionSubject(decision *apiv1.DecisionView) doc.Line {
 	return doc.OwnWords(cmp.Or(decision.Proposal, decision.Question))
 }
 
-// usersRoles maps the role of users to a sentence.
 var usersRoles = map[string]string{
 	"decisive": "page/users-role-decisive", "consultative": "page/users-role-consultative", "none": "page/users-role-none",
 	"other": "page/users-role-other",
@@ -166,7 +165,6 @@ func (b builder) openQuestions() (lines []doc.Line) {
 	return lines
 }
 
-// nextSession returns the next planned session after this one.
 func (b builder) nextSession() doc.Block {
 	start := doc.SessionStart(b.input.Session.GetSession())
 	var next *apiv1.SessionSummary

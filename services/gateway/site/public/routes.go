@@ -28,7 +28,6 @@ var Routes = []site.Route{
 //go:embed pages.css pages.js worker.js icon.png
 var assets embed.FS
 
-// asset returns the route of an embedded file.
 func asset(name, contentType string) site.Route {
 	return site.Route{Path: "/" + name, Kind: site.Asset, Get: func(r *site.Request) error {
 		content, err := assets.ReadFile(name)

@@ -63,7 +63,6 @@ func (r report) actionsSection(counts []*apiv1.FindingCount, href func(code stri
 	return doc.NewSection("act", title, doc.Numbered(lines))
 }
 
-// countByKind counts the findings of one department by kind.
 func countByKind(findings []*apiv1.FindingView) (counts []*apiv1.FindingCount) {
 	for _, f := range findings {
 		i := slices.IndexFunc(counts, func(c *apiv1.FindingCount) bool { return c.Code == f.Code })

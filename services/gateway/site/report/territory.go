@@ -36,13 +36,11 @@ type TerritoryInput struct {
 	ReceivedLeftOut uint32
 }
 
-// territoryReport is the report of a territory in a language.
 type territoryReport struct {
 	report
 	input TerritoryInput
 }
 
-// buildTerritoryReport builds the report of a territory.
 func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 	builder := territoryReport{report: report{loc, input.Input}, input: input}
 	document := doc.Document{Kind: builder.kindLine("page/territory-report"), Title: doc.Plain(input.Name)}

@@ -74,7 +74,6 @@ func listEntries(
 	})
 }
 
-// entryRow is a row of the table entry.
 type entryRow struct {
 	seq           int64
 	released      int64 // the commit that released the entry
@@ -84,7 +83,6 @@ type entryRow struct {
 	decisionID    string
 }
 
-// readRows reads the rows that a request selects.
 func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest) ([]entryRow, error) {
 	seqs := slices.Concat(req.Sequences, req.Cached)
 	if len(seqs) > maxEntries {

@@ -7,7 +7,6 @@ import (
 	"tavolo/services/views/internal/present"
 )
 
-// roleOrder is the order of the roles in responses.
 var roleOrder = []role.Role{role.Decisive, role.Consultative, role.None, role.Other}
 
 func shareMessage(share evidence.Share) *apiv1.TableShare {

@@ -19,7 +19,6 @@ import (
 // shareDimensions lists what ListShares groups decisions by, in the order of the response.
 var shareDimensions = []string{"all", "region", "area", "quarter"}
 
-// shareGroup identifies a row of the table of shares.
 type shareGroup struct{ dimension, key string }
 
 // departmentRoles counts the decisions of one department in a group: by role, and those excluded from the figures.

@@ -100,7 +100,6 @@ func clusteredShare(readings []*evidence.Reading, measure func(*evidence.Reading
 	return &apiv1.TrendShare{Share: shareMessage(sum), Interval: intervalMessage(interval), Method: method}
 }
 
-// series has the data of one trend line.
 type series struct {
 	counts   []roleCount
 	readings []*evidence.Reading // one for each department
