@@ -60,12 +60,12 @@ func (a Alias) Fields() (names []string) {
 var Files = sync.OnceValues(func() (*protoregistry.Files, error) {
 	var set descriptorpb.FileDescriptorSet
 	if err := proto.Unmarshal(descriptorSet, &set); err != nil {
-		return nil, fmt.Errorf("apidoc: decode api.binpb: %w; write it again with buf build", err)
+		return nil, fmt.Errorf("apidoc: decode api.binpb: %w; regenerate it with buf build", err)
 	}
 
 	files, err := protodesc.NewFiles(&set)
 	if err != nil {
-		return nil, fmt.Errorf("apidoc: resolve api.binpb: %w; write it again with buf build", err)
+		return nil, fmt.Errorf("apidoc: resolve api.binpb: %w; regenerate it with buf build", err)
 	}
 
 	return files, nil
@@ -109,11 +109,11 @@ func comment(d protoreflect.Descriptor) string {
 	return strings.Join(strings.Fields(location.LeadingComments), " ")
 }
 
-func procedure(m protoreflect.MethodDescriptor) string {
+func procedurePath(m protoreflect.MethodDescriptor) string {
 	return "/" + string(m.Parent().FullName()) + "/" + string(m.Name())
 }
 
-// isReadOnly reports whether a method is read-only.
+// isReadOnly reports whether the contract marks a method as free of side effects.
 func isReadOnly(m protoreflect.MethodDescriptor) bool {
 	o, ok := m.Options().(*descriptorpb.MethodOptions)
 	return ok && o.GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
@@ -127,9 +127,9 @@ func takesCommand(m protoreflect.MethodDescriptor) bool {
 	})
 }
 
-// grant returns the lowest grant that a method requires, as the contract names it: read, take_part, facilitate,
+// requiredGrant returns the lowest grant that a method requires, as the contract names it: read, take_part, facilitate,
 // administer, or anyone if none is required.
-func grant(m protoreflect.MethodDescriptor) string {
+func requiredGrant(m protoreflect.MethodDescriptor) string {
 	access, _ := proto.GetExtension(m.Options(), apiv1.E_Access).(*apiv1.Access)
 	if access.GetAnyone() {
 		return "anyone"

@@ -45,12 +45,12 @@ func AsyncAPI(version string) ([]byte, error) {
 	if err := json.Unmarshal([]byte(fillPlaceholders(asyncAPIOutline)), &outline); err != nil {
 		return nil, fmt.Errorf("apidoc: decode asyncapi.json: %w", err)
 	}
-	member(outline, "info")["version"] = orUnversioned(version)
+	nestedObject(outline, "info")["version"] = orUnversioned(version)
 
 	document := &asyncDocument{
-		schemas: schemas{named: member(outline, "components", "schemas")}, files: files,
-		channels: member(outline, "channels"), operations: member(outline, "operations"),
-		messages: member(outline, "components", "messages"),
+		schemas: schemas{named: nestedObject(outline, "components", "schemas")}, files: files,
+		channels: nestedObject(outline, "channels"), operations: nestedObject(outline, "operations"),
+		messages: nestedObject(outline, "components", "messages"),
 	}
 	document.addPayloads()
 	document.addSubjects(services)
@@ -83,18 +83,18 @@ type asyncDocument struct {
 	channels, operations, messages object
 	// files is the contract with its comments.
 	files *protoregistry.Files
-	// err reports the messages that files lacks.
+	// err collects an error for each message that is missing from files.
 	err error
 }
 
-// find returns a message of the contract with its comments. If there is none, it sets err and returns an empty message.
-func (a *asyncDocument) find(name protoreflect.FullName) protoreflect.MessageDescriptor {
+// findMessage returns a message with its comments. If there is none, it sets a.err and returns an empty message.
+func (a *asyncDocument) findMessage(name protoreflect.FullName) protoreflect.MessageDescriptor {
 	descriptor, _ := a.files.FindDescriptorByName(name)
 	if message, ok := descriptor.(protoreflect.MessageDescriptor); ok {
 		return message
 	}
 
-	a.err = errors.Join(a.err, fmt.Errorf("apidoc: find message %s: not in api.binpb", name))
+	a.err = errors.Join(a.err, fmt.Errorf("apidoc: message %s is missing from api.binpb", name))
 
 	return (*emptypb.Empty)(nil).ProtoReflect().Descriptor()
 }
@@ -126,11 +126,11 @@ var Topics = []Topic{
 func (a *asyncDocument) addPayloads() {
 	var documents []object
 	for _, topic := range Topics {
-		documents = append(documents, a.ref(a.find(protoreflect.FullName(topic.Message))))
+		documents = append(documents, a.ref(a.findMessage(protoreflect.FullName(topic.Message))))
 	}
-	member(a.messages, "snapshot", "payload", "properties", "snapshot", "properties", "data")["anyOf"] = documents
+	nestedObject(a.messages, "snapshot", "payload", "properties", "snapshot", "properties", "data")["anyOf"] = documents
 
-	a.ref(a.find("tavolo.feed.v1.NumberedEntry")) // the outline already refers to it
+	a.ref(a.findMessage("tavolo.feed.v1.NumberedEntry")) // the outline already refers to it
 }
 
 // addSubjects describes the requests over NATS.
@@ -139,9 +139,10 @@ func (a *asyncDocument) addSubjects(services []protoreflect.ServiceDescriptor) {
 	a.addRequest(ledgercall.Service.Prefix, commands.Subject,
 		commands.Request.Descriptor(), commands.Response.Descriptor())
 
-	for _, method := range []call.Description{
+	peopleMethods := []call.Description{
 		peoplecall.Seal.Description, peoplecall.Open.Description, peoplecall.Enrol.Description,
-	} {
+	}
+	for _, method := range peopleMethods {
 		a.addRequest(method.Subject, method.Subject, method.Request.Descriptor(), method.Response.Descriptor())
 	}
 
@@ -157,7 +158,7 @@ func (a *asyncDocument) addSubjects(services []protoreflect.ServiceDescriptor) {
 // addRequest describes a subject with requests and responses.
 func (a *asyncDocument) addRequest(name, address string, input, output protoreflect.MessageDescriptor) {
 	addMessage := func(compiled protoreflect.MessageDescriptor) object {
-		message := a.find(compiled.FullName())
+		message := a.findMessage(compiled.FullName())
 		fullName := string(message.FullName())
 		a.messages[fullName] = object{
 			"name": fullName, "title": firstSentence(comment(message)), "contentType": "application/protobuf",
@@ -180,7 +181,7 @@ func (a *asyncDocument) addRequest(name, address string, input, output protorefl
 
 	channelRef := "#/channels/" + name
 	a.operations[name] = object{
-		"action": "receive", "summary": firstSentence(comment(a.find(input.FullName()))),
+		"action": "receive", "summary": firstSentence(comment(a.findMessage(input.FullName()))),
 		"channel": object{"$ref": channelRef}, "messages": []object{{"$ref": channelRef + "/messages/request"}},
 		"reply": object{"messages": []object{{"$ref": channelRef + "/messages/answer"}}},
 	}

@@ -53,14 +53,17 @@ func exampleMessage(
 ) *dynamicpb.Message {
 	msg := dynamicpb.NewMessage(descriptor)
 	for _, field := range elements(descriptor.Fields()) {
-		oneof := field.ContainingOneof()
-		if oneof != nil && field.Name() != cmp.Or(examples().Oneofs[oneof.FullName()], oneof.Fields().Get(0).Name()) {
-			continue
+		if oneof := field.ContainingOneof(); oneof != nil {
+			chosenField := cmp.Or(examples().Oneofs[oneof.FullName()], oneof.Fields().Get(0).Name())
+			if field.Name() != chosenField {
+				continue
+			}
 		}
 
 		omitted := slices.Contains(examples().Omitted, string(field.Name())) ||
 			slices.Contains(examples().Omitted, qualifiedName(field))
-		if omitted || field.Message() != nil && depth == maxDepth {
+		tooDeep := field.Message() != nil && depth == maxDepth
+		if omitted || tooDeep {
 			continue
 		}
 
@@ -87,8 +90,8 @@ func qualifiedName(field protoreflect.FieldDescriptor) string {
 	return string(field.Parent().Name() + "." + field.Name())
 }
 
-// exampleValue returns a value for a field. valueName is the field name that determines the value, for the content of a
-// Text that of the containing field.
+// exampleValue returns a value for a field. valueName is the key in examples.json: the field's own name or, inside a
+// Text, the name of the field that contains the Text.
 func exampleValue(field protoreflect.FieldDescriptor, valueName protoreflect.Name, depth int) protoreflect.Value {
 	text := cmp.Or(examples().Values[qualifiedName(field)], examples().Values[string(valueName)])
 
@@ -114,7 +117,8 @@ func exampleValue(field protoreflect.FieldDescriptor, valueName protoreflect.Nam
 		if v := values.ByName(examples().Enums[field.Enum().FullName()]); v != nil {
 			return protoreflect.ValueOfEnum(v.Number())
 		}
-		return protoreflect.ValueOfEnum(values.Get(min(1, values.Len()-1)).Number())
+		firstSpecified := values.Get(min(1, values.Len()-1)) // index 0 is the unspecified value
+		return protoreflect.ValueOfEnum(firstSpecified.Number())
 	case protoreflect.MessageKind, protoreflect.GroupKind:
 		if field.Message().FullName() == timestampName {
 			return protoreflect.ValueOfMessage(timestamppb.New(time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC)).ProtoReflect())
@@ -125,7 +129,7 @@ func exampleValue(field protoreflect.FieldDescriptor, valueName protoreflect.Nam
 	}
 }
 
-// parseCount parses a number; anything else gives 1.
+// parseCount parses a positive number. It returns 1 for any other text.
 func parseCount(text string) uint64 {
 	count, _ := strconv.ParseUint(text, 10, 64)
 	return max(count, 1)

@@ -12,7 +12,7 @@ import (
 )
 
 // openAPIOutline has the parts of the document that the contract does not describe. A test of the gateway compares its
-// codes of errors with those of Connect.
+// error codes with those of Connect.
 //
 //go:embed openapi.json
 var openAPIOutline []byte
@@ -38,7 +38,9 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 		return nil, fmt.Errorf("apidoc: decode openapi.json: %w", err)
 	}
 
-	b.schemas = schemas{named: member(b.Document, "components", "schemas"), inRequests: map[protoreflect.FullName]bool{}}
+	b.schemas = schemas{
+		named: nestedObject(b.Document, "components", "schemas"), inRequests: map[protoreflect.FullName]bool{},
+	}
 	for _, service := range services {
 		for _, method := range elements(service.Methods()) {
 			b.markInRequest(method.Input())
@@ -53,7 +55,7 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 			if err != nil {
 				return nil, err
 			}
-			paths[procedure(method)] = operations
+			paths[procedurePath(method)] = operations
 			for _, alias := range aliases {
 				if alias.Method == string(method.FullName()) {
 					paths[alias.Path] = object{"get": b.aliasOperation(alias, method)}
@@ -63,7 +65,7 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 	}
 
 	b.Document["tags"], b.Document["paths"] = tags, paths
-	member(b.Document, "info")["version"] = orUnversioned(version)
+	nestedObject(b.Document, "info")["version"] = orUnversioned(version)
 	return json.MarshalIndent(b.Document, "", "  ")
 }
 
@@ -82,7 +84,7 @@ func (b *openAPIBuilder) operations(method protoreflect.MethodDescriptor) (objec
 		parameters = append(parameters, b.Parameters.CommandID)
 	}
 
-	post := b.operation(method, string(method.Name()))
+	post := b.baseOperation(method, string(method.Name()))
 	post["parameters"] = parameters
 	post["requestBody"] = object{"required": true, "content": object{
 		"application/json":  request,
@@ -95,7 +97,7 @@ func (b *openAPIBuilder) operations(method protoreflect.MethodDescriptor) (objec
 			"name": "message", "in": "query", "required": true, "description": "The request; base64url with base64=1.",
 			"content": object{"application/json": request},
 		}
-		get := b.operation(method, string(method.Name())+"ByGet")
+		get := b.baseOperation(method, string(method.Name())+"ByGet")
 		get["parameters"] = []object{b.Parameters.Encoding, message, b.Parameters.Base64, b.Parameters.Language}
 		operations["get"] = get
 	}
@@ -103,14 +105,14 @@ func (b *openAPIBuilder) operations(method protoreflect.MethodDescriptor) (objec
 	return operations, nil
 }
 
-// operation returns the parts that all operations of a method share.
-func (b *openAPIBuilder) operation(method protoreflect.MethodDescriptor, id string) object {
+// baseOperation returns the parts that all operations of a method share.
+func (b *openAPIBuilder) baseOperation(method protoreflect.MethodDescriptor, id string) object {
 	operation := object{
 		"operationId":    id,
 		"tags":           []string{string(method.Parent().Name())},
 		"summary":        firstSentence(comment(method)),
-		"description":    comment(method) + "\n\nLeast grant: " + grant(method) + ".",
-		"x-tavolo-grant": grant(method),
+		"description":    comment(method) + "\n\nLeast grant: " + requiredGrant(method) + ".",
+		"x-tavolo-grant": requiredGrant(method),
 		"responses": object{
 			"200": object{
 				"description": firstSentence(comment(method.Output())),
@@ -120,7 +122,7 @@ func (b *openAPIBuilder) operation(method protoreflect.MethodDescriptor, id stri
 		},
 	}
 
-	if grant(method) == "anyone" {
+	if requiredGrant(method) == "anyone" {
 		operation["security"] = []object{}
 	}
 
@@ -129,12 +131,12 @@ func (b *openAPIBuilder) operation(method protoreflect.MethodDescriptor, id stri
 
 // aliasOperation returns the operation of an alias.
 func (b *openAPIBuilder) aliasOperation(alias Alias, method protoreflect.MethodDescriptor) object {
-	operation := b.operation(method, string(method.Name())+"ByAddress")
+	operation := b.baseOperation(method, string(method.Name())+"ByAddress")
 	parameters := []object{b.Parameters.Language}
 	inPath := alias.Fields()
 	for _, field := range elements(method.Input().Fields()) {
 		parameter := object{
-			"name": string(field.Name()), "in": "query", "schema": b.value(field), "description": comment(field),
+			"name": string(field.Name()), "in": "query", "schema": b.valueSchema(field), "description": comment(field),
 		}
 		if slices.Contains(inPath, string(field.Name())) {
 			parameter["in"], parameter["required"] = "path", true

@@ -88,7 +88,8 @@ func newPageMethod(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod
 	}
 
 	method := pageMethod{
-		Name: string(m.Name()), Description: comment(m), Path: procedure(m), Grant: grant(m), ReadOnly: isReadOnly(m),
+		Name: string(m.Name()), Description: comment(m), Path: procedurePath(m),
+		Grant: requiredGrant(m), ReadOnly: isReadOnly(m),
 		Example: indented.String(), Request: newPageMessage(m.Input()), Response: newPageMessage(m.Output()),
 	}
 	for _, a := range aliases {
@@ -103,7 +104,8 @@ func newPageMethod(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod
 func newPageMessage(m protoreflect.MessageDescriptor) pageMessage {
 	message := pageMessage{Name: string(m.Name()), Description: comment(m)}
 	for _, f := range elements(m.Fields()) {
-		message.Fields = append(message.Fields, pageField{f.JSONName(), typeName(f), comment(f)})
+		field := pageField{Name: f.JSONName(), Type: typeName(f), Description: comment(f)}
+		message.Fields = append(message.Fields, field)
 	}
 	return message
 }

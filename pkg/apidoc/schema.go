@@ -10,8 +10,8 @@ import (
 // object is a JSON object.
 type object = map[string]any
 
-// member returns the object at a path of keys in an embedded outline.
-func member(parent object, path ...string) object {
+// nestedObject returns the object at a path of keys in an embedded outline.
+func nestedObject(parent object, path ...string) object {
 	for _, key := range path {
 		parent = parent[key].(object)
 	}
@@ -22,11 +22,11 @@ func member(parent object, path ...string) object {
 type schemas struct {
 	named object
 	// inRequests has the messages that clients send. All others come from the server, which writes every field that has a
-	// default. Nil: unknown.
+	// default. If it is nil, no field is marked as required.
 	inRequests map[protoreflect.FullName]bool
 }
 
-// markInRequest adds a message of a request, and those in it.
+// markInRequest adds a message and its nested messages to inRequests.
 func (s *schemas) markInRequest(m protoreflect.MessageDescriptor) {
 	if s.inRequests[m.FullName()] {
 		return
@@ -49,7 +49,7 @@ func (s *schemas) ref(d protoreflect.Descriptor) object {
 		s.named[name] = object{} // prevents endless recursion for messages that contain themselves
 		switch d := d.(type) {
 		case protoreflect.MessageDescriptor:
-			s.named[name] = s.message(d)
+			s.named[name] = s.messageSchema(d)
 		case protoreflect.EnumDescriptor:
 			s.named[name] = enumSchema(d)
 		}
@@ -58,17 +58,18 @@ func (s *schemas) ref(d protoreflect.Descriptor) object {
 	return object{"$ref": "#/components/schemas/" + name}
 }
 
-func (s *schemas) message(message protoreflect.MessageDescriptor) object {
+func (s *schemas) messageSchema(message protoreflect.MessageDescriptor) object {
 	properties, required := object{}, []string{}
 	for _, f := range elements(message.Fields()) {
-		properties[f.JSONName()] = s.field(f)
+		properties[f.JSONName()] = s.fieldSchema(f)
 		if !f.HasPresence() {
 			required = append(required, f.JSONName())
 		}
 	}
 
 	schema := object{"type": "object", "properties": properties, "additionalProperties": false}
-	if s.inRequests != nil && !s.inRequests[message.FullName()] && len(required) > 0 {
+	sentByServerOnly := s.inRequests != nil && !s.inRequests[message.FullName()]
+	if sentByServerOnly && len(required) > 0 {
 		schema["required"] = required
 	}
 	if c := comment(message); c != "" {
@@ -96,19 +97,19 @@ func atMostOne(oneof protoreflect.OneofDescriptor) object {
 		alternatives = append(alternatives, object{"required": []string{field.JSONName()}})
 	}
 
-	none := object{"not": object{"anyOf": alternatives}}
-	return object{"oneOf": append(alternatives, none)}
+	noFieldSet := object{"not": object{"anyOf": alternatives}}
+	return object{"oneOf": append(alternatives, noFieldSet)}
 }
 
-func (s *schemas) field(f protoreflect.FieldDescriptor) object {
+func (s *schemas) fieldSchema(f protoreflect.FieldDescriptor) object {
 	var schema object
 	switch {
 	case f.IsMap():
-		schema = object{"type": "object", "additionalProperties": s.value(f.MapValue())}
+		schema = object{"type": "object", "additionalProperties": s.valueSchema(f.MapValue())}
 	case f.IsList():
-		schema = object{"type": "array", "items": s.value(f)}
+		schema = object{"type": "array", "items": s.valueSchema(f)}
 	default:
-		schema = s.value(f)
+		schema = s.valueSchema(f)
 	}
 
 	if c := comment(f); c != "" {
@@ -118,7 +119,7 @@ func (s *schemas) field(f protoreflect.FieldDescriptor) object {
 	return schema
 }
 
-func (s *schemas) value(f protoreflect.FieldDescriptor) object {
+func (s *schemas) valueSchema(f protoreflect.FieldDescriptor) object {
 	switch f.Kind() {
 	case protoreflect.BoolKind:
 		return object{"type": "boolean"}

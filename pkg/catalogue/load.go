@@ -29,7 +29,7 @@ func embeddedBook(name string) Book {
 func newBook(files fs.FS, pattern func(lang string) string) Book {
 	italian := sync.OnceValue(func() *translation { return load(files, pattern(Italian), nil) })
 
-	return Book{map[string]func() *translation{
+	return Book{translations: map[string]func() *translation{
 		Italian:     italian,
 		English:     sync.OnceValue(func() *translation { return load(files, pattern(English), nil) }),
 		EasyItalian: sync.OnceValue(func() *translation { return load(files, pattern(EasyItalian), italian()) }),

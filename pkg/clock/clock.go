@@ -13,7 +13,7 @@ import (
 // differ by less.
 const Tolerated = time.Minute
 
-// Steady is a clock that never goes back behind the record. It is safe for concurrent use.
+// Steady is a clock that is never earlier than the latest record. It is safe for concurrent use.
 type Steady struct {
 	system func() time.Time
 	latest atomic.Int64 // time of the latest record in Unix nanoseconds, 0 for none

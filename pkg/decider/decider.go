@@ -35,7 +35,7 @@ type Refusal struct {
 	Told map[string]string
 }
 
-// Telling sets the arguments that only the sentence contains.
+// Telling sets Told from pairs of name and value, and returns r.
 func (r *Refusal) Telling(pairs ...string) *Refusal {
 	r.Told = Refuse("", pairs...).Args
 	return r
@@ -48,9 +48,10 @@ func (r *Refusal) ArgsIn(lang string) map[string]string {
 		args = map[string]string{}
 	}
 
-	main, _, _ := strings.Cut(lang, "-")
-	for name, value := range r.Told {
-		if name, language, _ := strings.Cut(name, "@"); language == "" || language == main {
+	baseLang, _, _ := strings.Cut(lang, "-")
+	for key, value := range r.Told {
+		name, language, _ := strings.Cut(key, "@")
+		if language == "" || language == baseLang {
 			args[name] = value
 		}
 	}

@@ -34,15 +34,15 @@ const maxPixels = 100_000_000
 // file.
 func Look(data []byte) (eventv1.DocumentKind, []byte, error) {
 	var kind eventv1.DocumentKind
-	var clean func([]byte) []byte
+	var stripMetadata func([]byte) []byte
 	switch {
 	case bytes.HasPrefix(data, []byte("\xff\xd8\xff")):
-		kind, clean = eventv1.DocumentKind_DOCUMENT_KIND_JPEG, cleanJPEG
+		kind, stripMetadata = eventv1.DocumentKind_DOCUMENT_KIND_JPEG, cleanJPEG
 	case bytes.HasPrefix(data, []byte(pngSignature)):
-		kind, clean = eventv1.DocumentKind_DOCUMENT_KIND_PNG, cleanPNG
+		kind, stripMetadata = eventv1.DocumentKind_DOCUMENT_KIND_PNG, cleanPNG
 	case bytes.HasPrefix(data, []byte("%PDF-")):
-		// some programs append a few bytes after the end marker
-		if !bytes.Contains(data[max(0, len(data)-2048):], []byte("%%EOF")) {
+		const trailerBytes = 2048 // some programs append a few bytes after the end marker
+		if !bytes.Contains(data[max(0, len(data)-trailerBytes):], []byte("%%EOF")) {
 			return kind, nil, decider.Refuse("session/document-damaged")
 		}
 		return eventv1.DocumentKind_DOCUMENT_KIND_PDF, data, nil
@@ -50,7 +50,7 @@ func Look(data []byte) (eventv1.DocumentKind, []byte, error) {
 		return kind, nil, decider.Refuse("session/document-kind")
 	}
 
-	data = clean(data)
+	data = stripMetadata(data)
 	size, _, err := image.DecodeConfig(bytes.NewReader(data))
 	if err != nil || size.Width <= 0 || size.Height <= 0 || size.Width > maxPixels/size.Height {
 		return 0, nil, decider.Refuse("session/document-damaged")
@@ -95,14 +95,17 @@ func cleanJPEG(data []byte) []byte {
 		}
 
 		segment, content := data[pos:end], data[pos+4:end]
+		const jfifBytesWithoutThumbnail = 14
+		isPlainJFIF := marker == markerJFIF && bytes.HasPrefix(content, []byte("JFIF\x00")) &&
+			len(content) == jfifBytesWithoutThumbnail
+		isColourProfile := marker == markerICC && bytes.HasPrefix(content, []byte("ICC_PROFILE\x00"))
+
 		switch {
-		// JFIF of this length has no thumbnail.
-		case marker == markerJFIF && bytes.HasPrefix(content, []byte("JFIF\x00")) && len(content) == 14,
-			marker == markerICC && bytes.HasPrefix(content, []byte("ICC_PROFILE\x00")), marker == markerAdobe:
+		case isPlainJFIF, isColourProfile, marker == markerAdobe:
 			cleaned = append(cleaned, segment...)
 		case marker == markerExif:
 			cleaned = append(cleaned, orientationSegment(content)...)
-		case marker >= markerJFIF && marker <= markerLastApp, marker == markerComment: // metadata
+		case marker >= markerJFIF && marker <= markerLastApp, marker == markerComment: // metadata is dropped
 		default:
 			cleaned = append(cleaned, segment...)
 		}
@@ -119,12 +122,18 @@ func cleanJPEG(data []byte) []byte {
 func scanLength(data []byte) int {
 	for pos := 0; ; pos += 2 {
 		next := bytes.IndexByte(data[pos:], 0xff)
-		if pos += next; next < 0 || pos+1 == len(data) {
+		if next < 0 {
+			return len(data)
+		}
+		pos += next
+		if pos+1 == len(data) {
 			return len(data)
 		}
 
 		marker := data[pos+1]
-		if isEscape, isRestart := marker == 0, marker >= 0xd0 && marker <= 0xd7; !isEscape && !isRestart {
+		isEscape := marker == 0
+		isRestart := marker >= 0xd0 && marker <= 0xd7
+		if !isEscape && !isRestart {
 			return pos
 		}
 	}
@@ -149,23 +158,24 @@ func orientationSegment(exif []byte) []byte {
 		return nil
 	}
 
-	for i, n := 0, int(order.Uint16(body[pos:])); i < n; i++ {
-		entry := pos + 2 + i*entryBytes
-		if entry+entryBytes > len(body) {
+	entryCount := int(order.Uint16(body[pos:]))
+	for i := range entryCount {
+		entryStart := pos + 2 + i*entryBytes
+		if entryStart+entryBytes > len(body) {
 			return nil
 		}
-		if order.Uint16(body[entry:]) != orientationTag {
+		if order.Uint16(body[entryStart:]) != orientationTag {
 			continue
 		}
 
-		value := order.Uint16(body[entry+8:])
-		if value < 2 || value > 8 {
+		orientation := order.Uint16(body[entryStart+8:])
+		if orientation < 2 || orientation > 8 { // 1 is the normal orientation, and Exif defines none above 8
 			return nil
 		}
 
 		const headers = "\xff\xe1\x00\x22" + "Exif\x00\x00" + "MM\x00\x2a\x00\x00\x00\x08" // JPEG segment, Exif, TIFF
 		const oneEntry = "\x00\x01" + "\x01\x12\x00\x03\x00\x00\x00\x01\x00"               // up to the low byte of its value
-		return append([]byte(headers+oneEntry), byte(value), 0, 0, 0, 0, 0, 0)
+		return append([]byte(headers+oneEntry), byte(orientation), 0, 0, 0, 0, 0, 0)
 	}
 
 	return nil
@@ -191,7 +201,8 @@ func cleanPNG(data []byte) []byte {
 			return nil
 		}
 
-		name, end := string(data[pos+4:pos+8]), pos+frameBytes+length
+		name := string(data[pos+4 : pos+8])
+		end := pos + frameBytes + length
 		if visibleChunks[name] {
 			cleaned = append(cleaned, data[pos:end]...)
 		}

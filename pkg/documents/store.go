@@ -24,7 +24,9 @@ type Store struct {
 
 // Open returns the store in dir, which Put creates when needed. checkSpace fails when the disk has no space
 // for another file; nil disables the check.
-func Open(dir string, checkSpace func() error) *Store { return &Store{dir, checkSpace} }
+func Open(dir string, checkSpace func() error) *Store {
+	return &Store{dir: dir, checkSpace: checkSpace}
+}
 
 // Put encrypts a file under a new key and returns after it is on the disk. The name and the key are independent
 // random values.
@@ -49,7 +51,7 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 		if err := atomicfile.SyncDir(dir); err != nil {
 			return "", "", err
 		}
-		if len(dir) <= len(filepath.Clean(s.dir)) {
+		if isRoot := len(dir) <= len(filepath.Clean(s.dir)); isRoot {
 			return name, base64.RawURLEncoding.EncodeToString(secret[:]), nil
 		}
 	}

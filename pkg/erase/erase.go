@@ -19,7 +19,7 @@ func Remove(path string) error {
 	return errors.Join(overwrite(path), os.Remove(path))
 }
 
-// Replace renames a file to path, and overwrites what path contained. One of both is at path at any time.
+// Replace renames file to path and overwrites the old content of path. At any time path has the old or the new file.
 func Replace(file, path string) error {
 	old := path + ".old"
 	if err := ignoreMissing(Remove(old)); err != nil { // left by a crash
@@ -66,7 +66,7 @@ func overwrite(path string) error {
 
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
-		return fmt.Errorf("overwrite: %w", err)
+		return fmt.Errorf("open file to overwrite it: %w", err)
 	}
 
 	_, err = io.CopyN(file, zeros{}, info.Size())

@@ -44,7 +44,7 @@ type encodedCommit struct {
 	after              uint64
 }
 
-func (l *Log) prepare(workspace string, commit *eventv1.Commit, after uint64) (*encodedCommit, error) {
+func (l *Log) prepareCommit(workspace string, commit *eventv1.Commit, after uint64) (*encodedCommit, error) {
 	if !isName(workspace, maxWorkspaceLength, "") {
 		return nil, malformedError("workspace")
 	}
@@ -60,7 +60,7 @@ func (l *Log) prepare(workspace string, commit *eventv1.Commit, after uint64) (*
 	}, nil
 }
 
-// checkFirstVersion checks that a commit has version 1 exactly if its caller has seen no commit of the aggregate.
+// checkFirstVersion requires version 1 if after is 0 (a new aggregate), and a later version otherwise.
 func checkFirstVersion(commit *eventv1.Commit, after uint64) error {
 	if (after == 0) != (commit.GetVersion() == 1) {
 		return fmt.Errorf("%w: the version must be 1 exactly when after is 0", malformedError("version"))
@@ -99,7 +99,7 @@ func Types(header nats.Header) string { return header.Get(headerEvents) }
 // CodeUnknownOutcome. If ctx ends after the commit was sent, the commit may be stored (CodeUnknownOutcome); if it
 // ends before, Append returns only ctx's error.
 func (l *Log) Append(ctx context.Context, workspace string, commit *eventv1.Commit, after uint64) (uint64, error) {
-	encoded, err := l.prepare(workspace, commit, after)
+	encoded, err := l.prepareCommit(workspace, commit, after)
 	if err != nil {
 		return 0, err
 	}
@@ -116,10 +116,10 @@ func (l *Log) Append(ctx context.Context, workspace string, commit *eventv1.Comm
 func (l *Log) retryUntilSettled(
 	ctx context.Context, commit *encodedCommit, send func(context.Context) (uint64, error),
 ) (uint64, error) {
-	retry := &appendRetry{log: l, commit: commit, deadline: time.Now().Add(retryTimeout), pause: firstPause}
+	retry := &appendRetry{log: l, commit: commit, deadline: time.Now().Add(retryTimeout), pause: minBackoff}
 	for {
 		seq, err := send(ctx)
-		seq, err, settled := retry.interpret(ctx, seq, err)
+		seq, err, settled := retry.classifyResult(ctx, seq, err)
 		if settled {
 			return seq, err
 		}
@@ -146,8 +146,8 @@ var errDuplicate = errors.New("eventlog: duplicate commit id")
 // errNotSent means that nothing left this process.
 var errNotSent = errors.New("eventlog: not sent")
 
-// interpret interprets the result of one attempt. If settled is false, err is the reason to retry.
-func (r *appendRetry) interpret(ctx context.Context, seq uint64, err error) (_ uint64, _ error, settled bool) {
+// classifyResult decides whether the result of one attempt is final. If settled is false, err is the reason to retry.
+func (r *appendRetry) classifyResult(ctx context.Context, seq uint64, err error) (_ uint64, _ error, settled bool) {
 	if err == nil {
 		return seq, nil, true
 	}
@@ -179,9 +179,9 @@ func (r *appendRetry) interpret(ctx context.Context, seq uint64, err error) (_ u
 	}
 }
 
-// resolveAfterGuard reads the commit that follows `after` in the aggregate: the guard allows this append nowhere
-// else. If nothing follows, final means that the append has failed for good.
-func (r *appendRetry) resolveAfterGuard(ctx context.Context, cause error, final bool) (uint64, error, bool) {
+// resolveAfterGuard finds out whether the commit was stored, by reading the aggregate's next commit after `after`: the
+// guard allows no other position. If there is none, it reports a conflict if conflictIfAbsent is set, or else retries.
+func (r *appendRetry) resolveAfterGuard(ctx context.Context, cause error, conflictIfAbsent bool) (uint64, error, bool) {
 	if ctx.Err() != nil {
 		return 0, cause, false
 	}
@@ -191,7 +191,7 @@ func (r *appendRetry) resolveAfterGuard(ctx context.Context, cause error, final 
 	switch {
 	case err != nil:
 		return 0, cause, false
-	case found == nil && final:
+	case found == nil && conflictIfAbsent:
 		return 0, r.commit.conflictError(), true
 	case found == nil:
 		return 0, cause, false
@@ -244,9 +244,9 @@ func (r *appendRetry) wait(ctx context.Context) bool {
 	case <-time.After(r.pause):
 	}
 
-	r.pause = min(2*r.pause, longestPause)
+	r.pause = min(2*r.pause, maxBackoff)
 	if bus.InCluster(r.log.nc) {
-		r.pause = min(r.pause, longestClusterPause)
+		r.pause = min(r.pause, maxClusterBackoff)
 	}
 
 	return true

@@ -82,34 +82,36 @@ func (l *Log) AppendAll(ctx context.Context, workspace string, batch []Pending) 
 // the following commits; err is the reason, and the failed commit itself may be stored.
 //
 // The refusals are those of Append.
-func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pending) (stored []uint64, err error) {
+func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pending) (storedSeqs []uint64, err error) {
 	if len(commits) == 0 {
 		return nil, nil
 	}
 
 	writer := l.writer(workspace)
-	if count := len(commits); count > 1 && count >= writer.costs.batchThreshold() && count <= maxBatchCommits {
+	count := len(commits)
+	useBatch := count > 1 && count >= writer.costs.batchThreshold() && count <= maxBatchCommits
+	if useBatch {
 		last, err := l.AppendAll(ctx, workspace, commits)
 		if err != nil {
 			return nil, err
 		}
 		for i := range commits {
-			stored = append(stored, last-uint64(count-1-i))
+			storedSeqs = append(storedSeqs, last-uint64(count-1-i))
 		}
-		return stored, nil
+		return storedSeqs, nil
 	}
 
 	after := commits[0].After
 	for _, commit := range commits {
 		start := time.Now()
 		if after, err = l.Append(ctx, workspace, commit.Commit, after); err != nil {
-			return stored, err
+			return storedSeqs, err
 		}
 		writer.costs.addSingle(time.Since(start))
-		stored = append(stored, after)
+		storedSeqs = append(storedSeqs, after)
 	}
 
-	return stored, nil
+	return storedSeqs, nil
 }
 
 func (l *Log) prepareAll(workspace string, batch []Pending) ([]batchItem, error) {
@@ -117,7 +119,7 @@ func (l *Log) prepareAll(workspace string, batch []Pending) ([]batchItem, error)
 	versions := map[string]uint64{} // by subject
 	ids := map[string]bool{}
 	for i, entry := range batch {
-		encoded, err := l.prepare(workspace, entry.Commit, entry.After)
+		encoded, err := l.prepareCommit(workspace, entry.Commit, entry.After)
 		if err != nil {
 			return nil, batchError(i, batch, err)
 		}
@@ -151,7 +153,7 @@ func batchError(i int, batch []Pending, err error) error {
 // appendBatch stores up to maxBatchCommits commits, all or none.
 func (l *Log) appendBatch(
 	ctx context.Context, items []batchItem, lastSeqBySubject map[string]uint64,
-) (last uint64, err error) {
+) (lastSeq uint64, err error) {
 	seen := map[string]bool{}
 	for i := range items {
 		item := &items[i]
@@ -169,12 +171,12 @@ func (l *Log) appendBatch(
 			return l.writer(first.workspace).append(ctx, first) // a batch of one takes ten times as long as a message
 		}
 
-		wait := ackTimeout
+		timeout := ackTimeout
 		if len(items) > largeBatch {
-			wait = wait * 5 / 2
+			timeout = timeout * 5 / 2
 		}
 
-		ctx, cancel := context.WithTimeout(ctx, wait)
+		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 
 		start := time.Now()
@@ -184,7 +186,8 @@ func (l *Log) appendBatch(
 			l.writer(first.workspace).costs.addBatch(time.Since(start))
 		}
 
-		return seq - uint64(len(items)-1), err
+		firstSeq := seq - uint64(len(items)-1)
+		return firstSeq, err
 	}
 
 	// The outcome of the first commit decides for all: the server stores all or none, with successive sequences.
@@ -193,13 +196,13 @@ func (l *Log) appendBatch(
 		return 0, l.findConflict(ctx, items, err)
 	}
 
-	last = seq + uint64(len(items)-1)
+	lastSeq = seq + uint64(len(items)-1)
 	if acknowledged {
-		return last, nil
+		return lastSeq, nil
 	}
 
 	// If an earlier call stored the first commit, that call may have had other commits after it.
-	lastStored, err := l.messageAt(ctx, first.workspace, last)
+	lastStored, err := l.messageAt(ctx, first.workspace, lastSeq)
 	if err != nil {
 		return 0, err
 	}
@@ -212,7 +215,7 @@ func (l *Log) appendBatch(
 		return 0, idReusedError(seq)
 	}
 
-	return last, nil
+	return lastSeq, nil
 }
 
 // findConflict finds the aggregate whose conflict made the server reject the batch; the server does not report it.
@@ -244,7 +247,7 @@ type batchAck struct {
 // that nothing was stored.
 func (l *Log) publishBatch(ctx context.Context, items []batchItem) (last uint64, err error) {
 	id := nuid.Next()
-	unstaged := 0
+	unstagedBytes := 0
 	for i, item := range items {
 		msg := item.message(item.guarded)
 		msg.Header.Set(headerBatchID, id)
@@ -255,11 +258,11 @@ func (l *Log) publishBatch(ctx context.Context, items []batchItem) (last uint64,
 			return l.commitBatch(ctx, msg, len(items))
 		}
 
-		unstaged += len(msg.Data)
-		if unstaged < stageBytes {
+		unstagedBytes += len(msg.Data)
+		if unstagedBytes < stageBytes {
 			err = l.nc.PublishMsg(msg)
 		} else {
-			unstaged = 0
+			unstagedBytes = 0
 			err = l.stage(ctx, msg)
 		}
 		if err != nil {
@@ -296,7 +299,7 @@ func (l *Log) commitBatch(ctx context.Context, msg *nats.Msg, size int) (last ui
 		return 0, err
 	}
 	if ack.Count != size || ack.Seq < uint64(size) {
-		return 0, fmt.Errorf("eventlog: a batch of %d was acknowledged as %d", size, ack.Count)
+		return 0, fmt.Errorf("eventlog: the server acknowledged %d of %d messages in the batch", ack.Count, size)
 	}
 
 	return ack.Seq, nil

@@ -40,8 +40,8 @@ func encode(commit *eventv1.Commit) ([]byte, error) {
 	if err != nil { // a string is not valid UTF-8
 		return nil, fmt.Errorf("%w: %w", malformedError("commit"), err)
 	}
-	if why := findUnknown(commit, data); why != "" {
-		return nil, fmt.Errorf("%w: %s", malformedError("events"), why)
+	if reason := findUnknown(commit, data); reason != "" {
+		return nil, fmt.Errorf("%w: %s", malformedError("events"), reason)
 	}
 	if len(data) > MaxCommit {
 		return nil, decider.Refuse(CodeTooLarge, "bytes", strconv.Itoa(len(data)), "most", strconv.Itoa(MaxCommit))
@@ -58,8 +58,8 @@ func Decode(subject string, data []byte) (*eventv1.Commit, error) {
 	if err := proto.Unmarshal(data, commit); err != nil {
 		return nil, unknownEventError("not a commit")
 	}
-	if why := findUnknown(commit, data); why != "" {
-		return nil, unknownEventError(why)
+	if reason := findUnknown(commit, data); reason != "" {
+		return nil, unknownEventError(reason)
 	}
 
 	rest, isLog := strings.CutPrefix(subject, "log.")
@@ -105,7 +105,7 @@ func eventTypes(commit *eventv1.Commit) string {
 // the characters in extra.
 func isName(s string, maxLength int, extra string) bool {
 	return s != "" && len(s) <= maxLength && !strings.ContainsFunc(s, func(r rune) bool {
-		alphanumeric := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
+		alphanumeric := ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') || ('0' <= r && r <= '9')
 		return !alphanumeric && r != '-' && r != '_' && !strings.ContainsRune(extra, r)
 	})
 }
@@ -114,7 +114,7 @@ func malformedError(field string) *decider.Refusal {
 	return decider.Refuse(CodeMalformed, "field", field)
 }
 
-func unknownEventError(why string) error {
+func unknownEventError(reason string) error {
 	return fmt.Errorf("%w: this version cannot read the record; upgrade the program",
-		decider.Refuse(CodeUnknownEvent, "why", why))
+		decider.Refuse(CodeUnknownEvent, "why", reason))
 }

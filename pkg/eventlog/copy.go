@@ -36,22 +36,22 @@ func (l *Log) Copy(
 
 	lasts = map[string]uint64{}
 	for _, workspace := range slices.Sorted(maps.Keys(currentLasts)) {
-		description, err := l.description(ctx, workspace)
+		description, err := l.encodeStreamConfig(ctx, workspace)
 		if err != nil {
 			return nil, err
 		}
 
 		messages := l.messages(ctx, workspace, currentLasts[workspace])
 		if lasts[workspace], err = natsfiles.EncodeLog(Stream(workspace), description, messages, put); err != nil {
-			return nil, fmt.Errorf("eventlog: copy of %s: %w", workspace, err)
+			return nil, fmt.Errorf("eventlog: copy workspace %s: %w", workspace, err)
 		}
 	}
 
 	return lasts, nil
 }
 
-// description returns a stream's settings as a single server stores them: with one copy, on any server.
-func (l *Log) description(ctx context.Context, workspace string) ([]byte, error) {
+// encodeStreamConfig returns a stream's settings as a single server stores them: with one copy, on any server.
+func (l *Log) encodeStreamConfig(ctx context.Context, workspace string) ([]byte, error) {
 	stream, err := l.js.Stream(ctx, Stream(workspace))
 	if err != nil {
 		return nil, l.translateError(workspace, err)
@@ -61,8 +61,9 @@ func (l *Log) description(ctx context.Context, workspace string) ([]byte, error)
 	stored := struct {
 		Created time.Time
 		jetstream.StreamConfig
-	}{info.Created, info.Config}
-	stored.Replicas, stored.Placement = 1, nil
+	}{Created: info.Created, StreamConfig: info.Config}
+	stored.Replicas = 1
+	stored.Placement = nil
 
 	return json.Marshal(stored)
 }

@@ -98,12 +98,12 @@ var (
 )
 
 const (
-	// firstPause and longestPause limit the pause between attempts, which doubles each time.
-	firstPause   = 20 * time.Millisecond
-	longestPause = time.Second
-	// longestClusterPause replaces longestPause in a cluster, where the pause adds to the time of an election.
-	longestClusterPause = 100 * time.Millisecond
-	// firstReadWait is how long a reader waits for the first message before it asks again in a cluster, because the
+	// minBackoff and maxBackoff limit the pause between attempts, which doubles each time.
+	minBackoff = 20 * time.Millisecond
+	maxBackoff = time.Second
+	// maxClusterBackoff replaces maxBackoff in a cluster, where the pause adds to the time of an election.
+	maxClusterBackoff = 100 * time.Millisecond
+	// firstReadWait is how long a reader in a cluster waits for the first message before it retries, because the
 	// request may have gone to a server that has failed. It doubles each time.
 	firstReadWait = 250 * time.Millisecond
 	// readTimeout limits how long a reader waits for the server's next message.
@@ -157,9 +157,9 @@ func Stream(workspace string) string { return streamPrefix + workspace }
 
 const streamPrefix = "LOG_"
 
-// config returns the required settings of a log's stream. It lists every field, because Create compares them one
+// streamConfig returns the required settings of a log's stream. It lists every field, because Create compares them one
 // by one.
-func (l *Log) config(workspace string) jetstream.StreamConfig {
+func (l *Log) streamConfig(workspace string) jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name:                 Stream(workspace),
 		Subjects:             []string{"log." + workspace + ".>"},
@@ -191,7 +191,7 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 		return malformedError("workspace")
 	}
 
-	want := l.config(workspace)
+	want := l.streamConfig(workspace)
 	stream, err := l.js.CreateStream(ctx, want)
 	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
 		stream, err = l.js.Stream(ctx, want.Name)
@@ -200,28 +200,29 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 		return l.translateError(workspace, err)
 	}
 
-	if different := differences(want, stream.CachedInfo().Config); len(different) > 0 {
+	if drifted := differingSettings(want, stream.CachedInfo().Config); len(drifted) > 0 {
 		return fmt.Errorf("%w: the stream %s has other settings; put them back, or restore it under its own name",
-			decider.Refuse(CodeDrift, "workspace", workspace, "settings", strings.Join(different, ",")), want.Name)
+			decider.Refuse(CodeDrift, "workspace", workspace, "settings", strings.Join(drifted, ",")), want.Name)
 	}
 
 	return nil
 }
 
-// differences returns the names of the settings in which two streams differ, as JetStream spells them, sorted. It
+// differingSettings returns the names of the settings in which two streams differ, as JetStream spells them, sorted. It
 // ignores the server's own metadata and the number of replicas, which the operator may change.
-func differences(want, got jetstream.StreamConfig) []string {
-	got.Metadata, got.Replicas = map[string]string{}, want.Replicas
-	wantSettings, gotSettings := settings(want), settings(got)
+func differingSettings(want, got jetstream.StreamConfig) []string {
+	got.Metadata = map[string]string{}
+	got.Replicas = want.Replicas
+	wantSettings, gotSettings := settingsByName(want), settingsByName(got)
 
-	either := maps.Clone(wantSettings)
-	maps.Copy(either, gotSettings)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(either)), func(name string) bool {
+	allSettings := maps.Clone(wantSettings)
+	maps.Copy(allSettings, gotSettings)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(allSettings)), func(name string) bool {
 		return bytes.Equal(wantSettings[name], gotSettings[name])
 	})
 }
 
-func settings(config jetstream.StreamConfig) (values map[string]json.RawMessage) {
+func settingsByName(config jetstream.StreamConfig) (values map[string]json.RawMessage) {
 	config.Metadata = nil
 	encoded, err := json.Marshal(config)
 	if err == nil {
@@ -237,18 +238,20 @@ func settings(config jetstream.StreamConfig) (values map[string]json.RawMessage)
 
 // SingleCopy reports whether a cluster stores a log on only one of its servers.
 func (l *Log) SingleCopy(ctx context.Context) (bool, error) {
-	single := false
+	hasSingleCopy := false
 	lister := l.js.ListStreams(ctx, jetstream.WithStreamListSubject("log.>"))
 	for info := range lister.Info() {
 		inCluster := info.Cluster != nil && info.Cluster.Name != ""
-		single = single || inCluster && info.Config.Replicas < 2
+		if inCluster && info.Config.Replicas < 2 {
+			hasSingleCopy = true
+		}
 	}
 
 	if err := lister.Err(); err != nil {
 		return false, l.translateError("", err)
 	}
 
-	return single, nil
+	return hasSingleCopy, nil
 }
 
 // Workspaces returns the names of the workspaces that have a log, sorted.
@@ -310,7 +313,7 @@ func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 // Recorded returns the time of the last commit of a workspace, the zero time for none.
 func (l *Log) Recorded(ctx context.Context, workspace string) (recordedAt time.Time, err error) {
 	seq, err := l.Last(ctx, workspace)
-	if decider.CodeOf(err) == CodeNoWorkspace || err == nil && seq == 0 {
+	if decider.CodeOf(err) == CodeNoWorkspace || (err == nil && seq == 0) {
 		return time.Time{}, nil
 	}
 	if err != nil {
@@ -379,19 +382,19 @@ func (l *Log) translateError(workspace string, err error) error {
 		errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, nats.ErrReconnectBufExceeded):
 		return fmt.Errorf("%w: %w", decider.Refuse(CodeUnavailable, "workspace", workspace), err)
 	default:
-		return fmt.Errorf("eventlog: request about log %q: %w", workspace, err)
+		return fmt.Errorf("eventlog: JetStream request for workspace %q: %w", workspace, err)
 	}
 }
 
 var noRoomCodes = []jetstream.ErrorCode{errNoResources, errAccountFull, errStorageFull}
 
 func noRoomError(err error) error {
-	return fmt.Errorf("%w: the server of the log has reached its limit: make room, or raise max_file_store: %w",
+	return fmt.Errorf("%w: the NATS server has reached its storage limit; free disk space, or raise max_file_store: %w",
 		decider.Refuse(CodeNoRoom), err)
 }
 
 func storageError(err error, reason string) error {
-	return fmt.Errorf("%w: the server does not store: look at its log and at the disk, then restart it: %w",
+	return fmt.Errorf("%w: the NATS server fails to store messages; check its output and the disk, then restart it: %w",
 		decider.Refuse(CodeStorage, "reason", reason), err)
 }
 

@@ -127,7 +127,7 @@ func (w *writer) append(ctx context.Context, commit *encodedCommit) (uint64, err
 		return awaitAck(ctx, future)
 	}
 
-	queued := &queuedAppend{commit, make(chan outcome, 1)}
+	queued := &queuedAppend{encodedCommit: commit, done: make(chan outcome, 1)}
 	w.queue = append(w.queue, queued)
 	w.mu.Unlock()
 
@@ -170,7 +170,8 @@ func (w *writer) dequeue(queued *queuedAppend) bool {
 
 // sendGroups sends groups until the queue is empty. It runs at most once at a time per workspace.
 func (w *writer) sendGroups() {
-	for lastGroupSize := 0; ; {
+	lastGroupSize := 0
+	for {
 		threshold := w.costs.batchThreshold()
 		if lastGroupSize >= threshold {
 			w.waitForCallers(lastGroupSize)
@@ -180,7 +181,11 @@ func (w *writer) sendGroups() {
 		if len(group) == 0 {
 			return
 		}
-		if len(group) < threshold || !w.sendBatch(group) {
+		sentAsBatch := false
+		if len(group) >= threshold {
+			sentAsBatch = w.sendBatch(group)
+		}
+		if !sentAsBatch {
 			w.sendSingly(group)
 		}
 
@@ -204,17 +209,18 @@ func updateMean(mean, newest time.Duration) time.Duration {
 	return mean + (newest-mean)/meanWindow
 }
 
-// waitForCallers yields to other goroutines until as many appends wait as the last batch had, or a small fraction of a
+// waitForCallers yields to other goroutines until lastGroupSize appends are queued, or a small fraction of a
 // batch's cost has passed.
 func (w *writer) waitForCallers(lastGroupSize int) {
 	deadline := time.Now().Add(w.costs.batchCost() / gatherFraction)
-	for ; time.Now().Before(deadline); runtime.Gosched() {
+	for time.Now().Before(deadline) {
 		w.mu.Lock()
 		waiting := len(w.queue)
 		w.mu.Unlock()
 		if waiting >= lastGroupSize {
 			return
 		}
+		runtime.Gosched()
 	}
 }
 
@@ -231,16 +237,16 @@ func (w *writer) nextGroup(threshold int) (group []*queuedAppend) {
 	}
 
 	var rest []*queuedAppend
-	var bytes int
+	var groupBytes int
 	taken := map[string]bool{} // subjects and ids
 	for _, queued := range w.queue {
-		full := len(group) == maxBatchCommits || bytes+len(queued.data) > maxBatchBytes
+		full := len(group) == maxBatchCommits || groupBytes+len(queued.data) > maxBatchBytes
 		if full || taken[queued.subject] || taken[queued.id] {
 			rest = append(rest, queued)
 			continue
 		}
 		taken[queued.subject], taken[queued.id] = true, true
-		bytes += len(queued.data)
+		groupBytes += len(queued.data)
 		group = append(group, queued)
 	}
 
@@ -253,7 +259,7 @@ func (w *writer) nextGroup(threshold int) (group []*queuedAppend) {
 func (w *writer) sendBatch(group []*queuedAppend) bool {
 	items := make([]batchItem, len(group))
 	for i, queued := range group {
-		items[i] = batchItem{queued.encodedCommit, true}
+		items[i] = batchItem{encodedCommit: queued.encodedCommit, guarded: true}
 	}
 
 	ctx, cancel := context.WithTimeout(context.Background(), ackTimeout)
@@ -271,7 +277,7 @@ func (w *writer) sendBatch(group []*queuedAppend) bool {
 	}
 
 	for i, queued := range group {
-		queued.done <- outcome{last - uint64(len(group)-1-i), err}
+		queued.done <- outcome{seq: last - uint64(len(group)-1-i), err: err}
 	}
 
 	return true
@@ -290,20 +296,20 @@ func (w *writer) sendSingly(group []*queuedAppend) {
 		futures[i] = future
 	}
 
-	stored := 0
+	storedCount := 0
 	for i, future := range futures {
 		if future == nil {
 			continue
 		}
 		seq, err := awaitAck(context.Background(), future)
-		group[i].done <- outcome{seq, err}
+		group[i].done <- outcome{seq: seq, err: err}
 		if err == nil {
-			stored++
+			storedCount++
 		}
 	}
 
-	if stored == len(group) { // a rejected message costs no sync and would distort the mean
-		w.costs.addSingle(time.Since(start) / time.Duration(stored))
+	if storedCount == len(group) { // a rejected message costs no sync and would distort the mean
+		w.costs.addSingle(time.Since(start) / time.Duration(storedCount))
 	}
 }
 

@@ -81,13 +81,13 @@ func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, a
 			return nil, withSequence(msg.Seq, err)
 		}
 
-		loaded = append(loaded, Recorded{msg.Seq, commit, msg.Data})
+		loaded = append(loaded, Recorded{Seq: msg.Seq, Commit: commit, Data: msg.Data})
 	}
 
 	return loaded, nil
 }
 
-// load tries again if the commit at `after` is missing on a server of a cluster that may lag behind.
+// load implements Load. In a cluster it retries if the commit at `after` is missing, because the server may lag.
 func (l *Log) load(ctx context.Context, workspace, subject string, after uint64, attempts int) ([]Recorded, error) {
 	var loaded []Recorded
 	version := uint64(0) // of the last commit read
@@ -100,7 +100,8 @@ func (l *Log) load(ctx context.Context, workspace, subject string, after uint64,
 				return err
 			}
 
-			switch isCursor := request.Seq == after; {
+			isCursor := request.Seq == after
+			switch {
 			case isCursor && seq != after:
 				return holeError(workspace, after, seq)
 			case isCursor: // the caller has it already
@@ -129,7 +130,7 @@ func (l *Log) load(ctx context.Context, workspace, subject string, after uint64,
 	select {
 	case <-ctx.Done():
 		return nil, ctx.Err()
-	case <-time.After(firstPause << attempts):
+	case <-time.After(minBackoff << attempts):
 		return l.load(ctx, workspace, subject, after, attempts+1)
 	}
 }
@@ -168,15 +169,15 @@ func (l *Log) Read(ctx context.Context, workspace string, from, upTo uint64) ite
 	}
 }
 
-// After returns up to most commits that directly follow a sequence, with one request that needs no leader in a
+// After returns up to limit commits that directly follow a sequence, with one request that needs no leader in a
 // cluster. A lagging server may omit the latest ones. It refuses a gap (CodeHole) and an unknown record
 // (CodeUnknownEvent).
-func (l *Log) After(ctx context.Context, workspace string, after uint64, most int) (found []Recorded, err error) {
+func (l *Log) After(ctx context.Context, workspace string, after uint64, limit int) (found []Recorded, err error) {
 	if !isName(workspace, maxWorkspaceLength, "") {
 		return nil, malformedError("workspace")
 	}
 
-	request := directGetRequest{Seq: after + 1, Batch: most, MaxBytes: maxReadBytes}
+	request := directGetRequest{Seq: after + 1, Batch: limit, MaxBytes: maxReadBytes}
 	_, err = l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
 		if next := request.Seq + uint64(len(found)); seq != next {
 			return holeError(workspace, next, seq)
@@ -201,14 +202,14 @@ func decodeRecorded(seq uint64, msg *nats.Msg) (Recorded, error) {
 	if err != nil {
 		return Recorded{}, withSequence(seq, err)
 	}
-	return Recorded{seq, commit, msg.Data}, nil
+	return Recorded{Seq: seq, Commit: commit, Data: msg.Data}, nil
 }
 
 // readMessages passes on the messages from next to upTo, and stops at the first gap (CodeHole).
 func (l *Log) readMessages(
 	ctx context.Context, workspace string, next, upTo uint64, handle func(seq uint64, msg *nats.Msg) error,
 ) error {
-	pause := firstPause
+	pause := minBackoff
 	maxEmptyReads := maxLaggingReads
 	if l.nc.ConnectedClusterName() != "" {
 		maxEmptyReads = maxClusterReads
@@ -294,7 +295,7 @@ func (l *Log) directGet(
 		case "404": // no matching message
 			return false, nil
 		default:
-			return false, fmt.Errorf("eventlog: read log: status %s %s", status, msg.Header.Get("Description"))
+			return false, fmt.Errorf("eventlog: direct get failed with status %s %s", status, msg.Header.Get("Description"))
 		}
 	}
 }

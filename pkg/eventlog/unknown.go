@@ -18,11 +18,11 @@ type shape struct {
 
 // fieldShape describes a field.
 type fieldShape struct {
-	wire     protowire.Type
-	packed   bool           // a repeated field that may be encoded in packed form
-	message  *shape         // for a message field, else nil
-	values   map[int32]bool // for an enumeration, else nil
-	enumName string
+	wireType   protowire.Type
+	packed     bool           // a repeated field that may be encoded in packed form
+	message    *shape         // for a message field, else nil
+	enumValues map[int32]bool // for an enumeration, else nil
+	enumName   string
 }
 
 // maxFieldNumber bounds the field numbers, and so the size of the table. Those of events are in the hundreds.
@@ -41,7 +41,7 @@ func buildShape(descriptor protoreflect.MessageDescriptor, built map[protoreflec
 	for i := range descriptor.Fields().Len() {
 		field := descriptor.Fields().Get(i)
 		if field.Number() >= maxFieldNumber {
-			panic("eventlog: the number of " + string(field.FullName()) + " is too large")
+			panic("eventlog: the field number of " + string(field.FullName()) + " is too large")
 		}
 		for len(result.fields) <= int(field.Number()) {
 			result.fields = append(result.fields, nil)
@@ -53,16 +53,17 @@ func buildShape(descriptor protoreflect.MessageDescriptor, built map[protoreflec
 }
 
 func buildFieldShape(field protoreflect.FieldDescriptor, built map[protoreflect.FullName]*shape) *fieldShape {
-	result := &fieldShape{wire: wireType(field.Kind())}
-	result.packed = field.IsList() && result.wire != protowire.BytesType
+	result := &fieldShape{wireType: wireType(field.Kind())}
+	result.packed = field.IsList() && result.wireType != protowire.BytesType
 	if field.Message() != nil {
 		result.message = buildShape(field.Message(), built)
 	}
 
 	if field.Enum() != nil {
-		result.values, result.enumName = map[int32]bool{}, string(field.Enum().Name())
+		result.enumName = string(field.Enum().Name())
+		result.enumValues = map[int32]bool{}
 		for i := range field.Enum().Values().Len() {
-			result.values[int32(field.Enum().Values().Get(i).Number())] = true
+			result.enumValues[int32(field.Enum().Values().Get(i).Number())] = true
 		}
 	}
 
@@ -104,9 +105,9 @@ func (s *shape) findUnknown(data []byte) string {
 			return "not a message"
 		}
 
-		if field.message != nil || field.values != nil {
-			if why := field.findUnknown(wire, data[:n]); why != "" {
-				return why
+		if field.message != nil || field.enumValues != nil {
+			if reason := field.findUnknown(wire, data[:n]); reason != "" {
+				return reason
 			}
 		}
 
@@ -117,7 +118,7 @@ func (s *shape) findUnknown(data []byte) string {
 }
 
 func (f *fieldShape) acceptsWireType(wire protowire.Type) bool {
-	return wire == f.wire || f.packed && wire == protowire.BytesType
+	return wire == f.wireType || (f.packed && wire == protowire.BytesType)
 }
 
 func (f *fieldShape) findUnknown(wire protowire.Type, value []byte) string {
@@ -130,7 +131,7 @@ func (f *fieldShape) findUnknown(wire protowire.Type, value []byte) string {
 
 	for len(value) > 0 {
 		number, n := protowire.ConsumeVarint(value)
-		if n < 0 || !f.values[int32(number)] {
+		if n < 0 || !f.enumValues[int32(number)] {
 			return "an unknown value of " + f.enumName
 		}
 		value = value[n:]

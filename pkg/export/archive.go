@@ -18,10 +18,10 @@ import (
 // archive is a ZIP file whose members are written and compressed at the same time, one on each processor. They are in
 // the order of their names, so that the same content gives the same bytes. It implements excelize.ZipWriter.
 type archive struct {
-	w          io.Writer
-	modified   time.Time // date of the members
-	members    []*member
-	compressed int // number of members that are already compressed
+	w               io.Writer
+	modified        time.Time // date of the members
+	members         []*member
+	compressedCount int // number of members that are already compressed
 }
 
 type member struct {
@@ -61,8 +61,8 @@ func (a *archive) AddFS(fs.FS) error { return errors.ErrUnsupported }
 
 // compress writes and compresses the members that were added since the last call.
 func (a *archive) compress() error {
-	pending := a.members[a.compressed:]
-	a.compressed = len(a.members)
+	pending := a.members[a.compressedCount:]
+	a.compressedCount = len(a.members)
 	return inParallel(len(pending), func(i int) error { return pending[i].compress() })
 }
 
@@ -107,7 +107,7 @@ func (a *archive) Close() error {
 	return zipWriter.Close()
 }
 
-// compress uses the lowest level, because readers wait for files of many departments.
+// compress writes the member at the fastest compression level, because a user is waiting for the download.
 func (m *member) compress() error {
 	compressor, err := flate.NewWriter(&m.compressed, flate.BestSpeed)
 	if err != nil {
@@ -120,7 +120,7 @@ func (m *member) compress() error {
 	return compressor.Close()
 }
 
-// Write counts and sums the uncompressed content.
+// Write updates the size and the checksums with uncompressed content.
 func (m *member) Write(p []byte) (int, error) {
 	if m.digest != nil {
 		_, _ = m.digest.Write(p) // a hash never fails
@@ -132,5 +132,7 @@ func (m *member) Write(p []byte) (int, error) {
 
 // dosTime returns a time as ZIP files store it, in steps of two seconds.
 func dosTime(t time.Time) (date, clock uint16) {
-	return uint16(t.Day() | int(t.Month())<<5 | (t.Year()-1980)<<9), uint16(t.Second()/2 | t.Minute()<<5 | t.Hour()<<11)
+	date = uint16(t.Day() | int(t.Month())<<5 | (t.Year()-1980)<<9)
+	clock = uint16(t.Second()/2 | t.Minute()<<5 | t.Hour()<<11)
+	return date, clock
 }

@@ -56,7 +56,7 @@ func (f CSV) Write(w io.Writer, t *Table) error {
 
 	for _, row := range t.Rows {
 		for i := range row {
-			record[i] = f.cell(&t.Columns[i], row[i])
+			record[i] = f.formatCell(&t.Columns[i], row[i])
 		}
 		if err := writer.Write(record); err != nil {
 			return err
@@ -67,7 +67,7 @@ func (f CSV) Write(w io.Writer, t *Table) error {
 	return writer.Error()
 }
 
-func (f CSV) cell(c *Column, cell any) string {
+func (f CSV) formatCell(c *Column, cell any) string {
 	switch value := cell.(type) {
 	case string:
 		if f.Labels {
@@ -103,7 +103,8 @@ func formatTime(c *Column, t time.Time) string {
 
 // escapeFormula adds an apostrophe to texts that a spreadsheet would treat as formulas.
 func escapeFormula(text string) string {
-	if strings.HasPrefix(text, "'") || strings.IndexAny(text, "=+-@\t\r\n＝＋－＠") == 0 {
+	startsLikeFormula := strings.IndexAny(text, "=+-@\t\r\n＝＋－＠") == 0
+	if startsLikeFormula || strings.HasPrefix(text, "'") {
 		return "'" + text
 	}
 	return text

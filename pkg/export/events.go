@@ -1,7 +1,6 @@
 package export
 
 import (
-	"cmp"
 	_ "embed"
 	"encoding/xml"
 	"io"
@@ -16,14 +15,14 @@ import (
 // The events of items and decisions for research, as a table and as an event log for process mining tools (XES,
 // IEEE 1849). A case is an agenda item, from its proposal to the follow-up of its decisions.
 
-func (e *Evaluation) events() Table {
+func (e *Evaluation) eventsTable() Table {
 	table := *NewTable("events", slices.Concat(
 		columns(Text, "workspace", "initiative", "item", "decision", "session"),
 		codeColumns(eventValues(), "event"), codeColumns(actValues(), "act"),
 		columns(Moment, "occurred_at", "recorded_at"), columns(Integer, "sequence"),
 	))
-	for i := range table.Columns[2:5] {
-		table.Columns[2+i].Longest = 0 // full ids
+	for _, name := range []string{"item", "decision", "session"} {
+		table.Columns[table.columnIndex(name)].Longest = 0 // full ids have no length limit
 	}
 
 	for _, department := range e.Events {
@@ -94,7 +93,7 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 	itemColumn, eventColumn, actColumn := t.columnIndex("item"), t.columnIndex("event"), t.columnIndex("act")
 	timeColumn := t.columnIndex("occurred_at")
 
-	var ordered []*xesTrace
+	var orderedTraces []*xesTrace
 	traces := map[string]*xesTrace{}
 	for _, row := range t.Rows {
 		item, _ := row[itemColumn].(string)
@@ -102,15 +101,17 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 			continue
 		}
 
-		caseID := row[0].(string) + "/" + item
+		workspace := row[0].(string)
+		caseID := workspace + "/" + item
 		trace := traces[caseID]
 		if trace == nil {
 			trace = &xesTrace{String: []xesAttribute{{xesName, caseID}}}
 			traces[caseID] = trace
-			ordered = append(ordered, trace)
+			orderedTraces = append(orderedTraces, trace)
 		}
 
-		code, occurredAt := row[eventColumn].(string), row[timeColumn].(time.Time)
+		code := row[eventColumn].(string)
+		occurredAt := row[timeColumn].(time.Time)
 		label := t.Columns[eventColumn].label(code, lang)
 		if act, ok := row[actColumn].(string); ok {
 			label += ": " + t.Columns[actColumn].label(act, lang)
@@ -124,10 +125,10 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 		}
 
 		timestamp := xesAttribute{xesTimestamp, formatUTC(occurredAt)}
-		trace.Events = append(trace.Events, xesEvent{attributes, timestamp, occurredAt})
+		trace.Events = append(trace.Events, xesEvent{String: attributes, Date: timestamp, occurredAt: occurredAt})
 	}
 
-	for _, trace := range ordered { // chronological order, independent of when the events were recorded
+	for _, trace := range orderedTraces { // chronological order, independent of when the events were recorded
 		slices.SortStableFunc(trace.Events, func(a, b xesEvent) int { return a.occurredAt.Compare(b.occurredAt) })
 	}
 
@@ -138,11 +139,13 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 	encoder := xml.NewEncoder(w)
 	encoder.Indent(" ", " ")
 	title := xml.StartElement{Name: xml.Name{Local: "string"}}
-	err := cmp.Or(encoder.EncodeElement(xesAttribute{xesName, t.In(lang)}, title), encoder.Encode(ordered))
-	if err != nil {
+	if err := encoder.EncodeElement(xesAttribute{xesName, t.In(lang)}, title); err != nil {
+		return err
+	}
+	if err := encoder.Encode(orderedTraces); err != nil {
 		return err
 	}
 
-	_, err = io.WriteString(w, "\n</log>")
+	_, err := io.WriteString(w, "\n</log>")
 	return err
 }

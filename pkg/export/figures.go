@@ -19,10 +19,10 @@ func Thresholds(decision *apiv1.DecisionView) disclosure.Thresholds {
 // Figures returns the counts of a vote that may be published (disclosure.Vote). There are none before the close,
 // and none for a corrected decision, because comparison with the earlier counts could reveal ballots.
 func Figures(view *apiv1.DecisionView) disclosure.Figures {
-	return figuresUnder(view, Thresholds(view))
+	return publishableFigures(view, Thresholds(view))
 }
 
-func figuresUnder(decision *apiv1.DecisionView, thresholds disclosure.Thresholds) disclosure.Figures {
+func publishableFigures(decision *apiv1.DecisionView, thresholds disclosure.Thresholds) disclosure.Figures {
 	if decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED || decision.Corrections > 0 {
 		return disclosure.Figures{}
 	}
@@ -69,7 +69,7 @@ func Voters(decision *apiv1.DecisionView) (voters []*eventv1.Elector) {
 }
 
 // countByConstituency counts ballots by constituency. It returns nil unless the counts are known for every
-// constituency. For a secret vote they are known where its thresholds state them.
+// constituency. For a secret vote, only the conditions of its count reveal them.
 func countByConstituency(decision *apiv1.DecisionView, voters []*eventv1.Elector) map[string]disclosure.Tally {
 	tallies := map[string]disclosure.Tally{}
 	if decision.Charter.GetSecret() {

@@ -34,7 +34,7 @@ func Gather(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest)
 	return GatherFor(ctx, api, filter, "")
 }
 
-// GatherFor collects only what one table of the document needs, or everything for "". The other tables stay empty.
+// GatherFor collects the data of the named table, and leaves the others empty. If table is "", it collects all.
 func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest, table string) (*Evaluation, error) {
 	period := filter.Period
 	e := &Evaluation{
@@ -57,9 +57,10 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	}
 
 	g.planDepartmentRequests(ctx)
-	for _, gather := range []func(context.Context) error{
+	steps := []func(context.Context) error{
 		g.gatherFindings, g.gatherEvents, g.gatherFigures, g.gatherWorkspaces, g.gatherRoles,
-	} {
+	}
+	for _, gather := range steps {
 		if err := gather(ctx); err != nil {
 			return nil, err
 		}
@@ -92,11 +93,13 @@ func perDepartment[T any](g *gatherer, table string, query func(workspace string
 	}
 
 	responses := make([]T, len(g.workspaceIDs))
-	return responses, inParallel(len(responses), func(i int) (err error) {
+	err := inParallel(len(responses), func(i int) (err error) {
 		responses[i], err = query(g.workspaceIDs[i])
 		g.progress.add(1)
 		return err
 	})
+
+	return responses, err
 }
 
 func (g *gatherer) planDepartmentRequests(ctx context.Context) {
@@ -136,7 +139,7 @@ func (g *gatherer) gatherFindings(ctx context.Context) error {
 	}
 
 	g.Findings = &apiv1.ListFindingsResponse{}
-	for _, list := range lists { // the last response receives the findings of all
+	for _, list := range lists { // the result is the last response, with the findings of all departments
 		list.Findings = append(g.Findings.Findings, list.Findings...)
 		g.Findings = list
 	}
@@ -157,7 +160,7 @@ func (g *gatherer) gatherFigures(ctx context.Context) (err error) {
 		return nil
 	}
 
-	// The gateway changes the period of an evaluator's request, so each has its own.
+	// The gateway changes the period of an evaluator's request, so each request gets its own copy.
 	g.strengths, err = perDepartment(g, "strength", func(workspace string) (departmentFigures, error) {
 		figures, err := api.GetFigures(ctx, &apiv1.GetFiguresRequest{
 			Workspace: workspace, Period: proto.CloneOf(g.departmentPeriod), Initiative: g.filter.Initiative,
@@ -204,8 +207,8 @@ func (g *gatherer) gatherRoles(ctx context.Context) error {
 	return nil
 }
 
-// PlacedAt returns the instant that decides to which region a department belongs: the end of the period, or of what is
-// read. It returns nil for the present state.
+// PlacedAt returns the instant at which a department's region is looked up: the earliest of the period's end, AsOf and
+// KnownAt. It returns nil, for the present state, if none of them applies.
 func PlacedAt(period *apiv1.EvidencePeriod, now time.Time) *timestamppb.Timestamp {
 	var ends []time.Time
 	if period.To != nil && period.To.AsTime().Before(now) {
@@ -250,10 +253,11 @@ func listAllEvents(ctx context.Context, api Asker, req *apiv1.ListEventsRequest)
 // describeFilter describes a filter with stable codes, or returns "" if it includes all decisions of the period.
 func describeFilter(filter *apiv1.ListRoleLedgerRequest) string {
 	var conditions []string
-	for _, field := range []struct{ name, code string }{
+	fields := []struct{ name, code string }{
 		{"initiative", filter.Initiative}, {"scope", enumCode(filter.Scope)}, {"area", enumCode(filter.Area)},
 		{"stage", enumCode(filter.Stage)}, {"session_kind", enumCode(filter.Kind)},
-	} {
+	}
+	for _, field := range fields {
 		if field.code != "" && field.code != "unspecified" {
 			conditions = append(conditions, field.name+" = "+field.code)
 		}
@@ -282,7 +286,8 @@ func Votes(ctx context.Context, api Asker, e *Evaluation, done func()) (*Publish
 		vote := VoteOf(decision, view)
 		if len(e.Departments.GetRows()) > 1 { // the largest threshold of all departments applies
 			thresholds := Thresholds(view).AtLeast(e.smallCells())
-			vote.Told, vote.SmallCells = figuresUnder(view, thresholds), thresholds.Current()
+			vote.Told = publishableFigures(view, thresholds)
+			vote.SmallCells = thresholds.Current()
 		}
 
 		published.Votes = append(published.Votes, vote)
@@ -324,12 +329,13 @@ func timeOrZero(t *timestamppb.Timestamp) time.Time {
 // flags and power, because some of them reveal how a group voted, and all other tables, because the figures of a
 // department would include decisions that are not public.
 func (e *Evaluation) Open() *Document {
-	roles := e.roles()
+	roles := e.rolesTable()
 	public := Table{Name: roles.Name, Labels: roles.Labels, Rows: make([][]any, len(roles.Rows))}
-	for _, name := range []string{
+	publicColumns := []string{
 		"workspace", "region", "initiative", "session", "decision", "scope", "area", "stage", "closed_on", "outcome",
 		"who", "role", "rule", "reason",
-	} {
+	}
+	for _, name := range publicColumns {
 		column := roles.columnIndex(name)
 		public.Columns = append(public.Columns, roles.Columns[column])
 		for i, row := range roles.Rows {

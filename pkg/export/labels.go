@@ -9,17 +9,18 @@ import (
 // LabelsFor returns a text of catalogue.Exports in both languages. The arguments are pairs of name and value, and are
 // inserted unchanged.
 func LabelsFor(key string, pairs ...string) Labels {
-	labels := Labels{catalogue.Exports.Template(Italian, key), catalogue.Exports.Template(English, key)}
+	labels := Labels{It: catalogue.Exports.Template(Italian, key), En: catalogue.Exports.Template(English, key)}
 	for i := 0; i+1 < len(pairs); i += 2 {
 		placeholder, value := "{{."+pairs[i]+"}}", pairs[i+1]
-		labels = Labels{strings.ReplaceAll(labels.It, placeholder, value), strings.ReplaceAll(labels.En, placeholder, value)}
+		labels.It = strings.ReplaceAll(labels.It, placeholder, value)
+		labels.En = strings.ReplaceAll(labels.En, placeholder, value)
 	}
 
 	return labels
 }
 
-// NewTable returns a table without rows, with texts from catalogue.Exports: table/<table> for the table, and for each
-// column without labels column/<table>.<column> or else column/<column>, and about/<table>.<column> if it exists.
+// NewTable returns a table without rows. Its label is the text table/<table> of catalogue.Exports. A column without
+// labels gets column/<table>.<column>, or else column/<column>, and the explanation about/<table>.<column>, if any.
 func NewTable(name string, columns []Column) *Table {
 	for i := range columns {
 		column := &columns[i]

@@ -58,16 +58,17 @@ func (e *Evaluation) Document() *Document { return e.DocumentOf("") }
 // DocumentOf returns the document with one table, or with all for "". Making a table takes as long as writing it.
 func (e *Evaluation) DocumentOf(table string) *Document {
 	document := e.newDocument("tavolo_evidence", "document/evidence")
-	roles := sync.OnceValue(e.roles)
+	roles := sync.OnceValue(e.rolesTable)
 	decisions := func() Table { return decisionsTable(roles()) }
 
-	for _, builder := range []struct {
+	builders := []struct {
 		name  string
 		build func() Table
 	}{
-		{"roles", roles}, {"departments", e.departments}, {"table3", e.table3}, {"findings", e.findings},
-		{"decisions", decisions}, {"events", e.events}, {"strength", e.strength}, {"trends", e.trends},
-	} {
+		{"roles", roles}, {"departments", e.departmentsTable}, {"table3", e.surveyTable3}, {"findings", e.findingsTable},
+		{"decisions", decisions}, {"events", e.eventsTable}, {"strength", e.strengthTable}, {"trends", e.trendsTable},
+	}
+	for _, builder := range builders {
 		if table == "" || table == builder.name {
 			document.Tables = append(document.Tables, builder.build())
 		}
@@ -77,7 +78,9 @@ func (e *Evaluation) DocumentOf(table string) *Document {
 }
 
 func (e *Evaluation) newDocument(name, titleKey string, tables ...Table) *Document {
-	return &Document{Name: name, Title: LabelsFor(titleKey), At: e.Roles.AsOf.AsTime(), Method: e.method(), Tables: tables}
+	return &Document{
+		Name: name, Title: LabelsFor(titleKey), At: e.Roles.AsOf.AsTime(), Method: e.methodParagraphs(), Tables: tables,
+	}
 }
 
 // The values below read the catalogue, so they are created on first use instead of at each start of the program.
@@ -137,7 +140,7 @@ var maxColumnBytes = map[string]int{
 	"workspace": 64, "region": 64, "initiative": 64, "session": 64, "decision": 64, "option": 64, "quarter": 8,
 }
 
-func (e *Evaluation) roles() Table {
+func (e *Evaluation) rolesTable() Table {
 	views := []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
 	areas := labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")
 	sessionKinds := labelledValues("session_kind/",
@@ -149,7 +152,7 @@ func (e *Evaluation) roles() Table {
 		columns(Day, "closed_on"), codeColumns(labelledValues("outcome/", "adopted", "rejected", "no_decision"), "outcome"),
 		codeColumns(views, "who"), codeColumns(roleValues(), "role", "role_at_decision"),
 		columns(Integer, "rule"), codeColumns(reasonValues(), "reason"), columns(Decimal, "power"), columns(Text, "flags"),
-		codeColumns(noOrYes(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
+		codeColumns(yesNoValues(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
 		codeColumns(sessionKinds, "session_kind"),
 	))
 	table.Columns[table.columnIndex("flags")].Words = flagValues()
@@ -165,17 +168,19 @@ func (e *Evaluation) roles() Table {
 	for _, decision := range e.Roles.Decisions {
 		workspace := e.workspace(decision.Workspace)
 		initiative := initiatives[[2]string{decision.Workspace, decision.Initiative}]
-		for _, j := range decision.Roles {
-			if !evidence.UserView(j.Who) {
+		for _, judgement := range decision.Roles {
+			if !evidence.UserView(judgement.Who) {
 				continue
 			}
 			table.Rows = append(table.Rows, []any{
 				decision.Workspace, workspace.GetRegion(), decision.Initiative, decision.Session, decision.Id,
 				enumCell(initiative.GetScope()), enumCell(initiative.GetArea()), enumCell(initiative.GetStage()),
 				decision.ClosedAt.AsTime(), enumCell(decision.Outcome),
-				j.Who, j.Role, j.RoleAtDecision, int(j.Rule), j.Reason, decimal(j.Power),
-				strings.Join(role.Observations(j.Flags, j.CanStop), " "), yesOrNo(!role.Reason(j.Reason).Excludes()),
-				certaintyCode(j.Prevent), certaintyCode(j.Initiate), decimal(j.Prevent), decimal(j.Initiate),
+				judgement.Who, judgement.Role, judgement.RoleAtDecision, int(judgement.Rule), judgement.Reason,
+				decimalCell(judgement.Power), strings.Join(role.Observations(judgement.Flags, judgement.CanStop), " "),
+				yesOrNo(!role.Reason(judgement.Reason).Excludes()),
+				certaintyCode(judgement.Prevent), certaintyCode(judgement.Initiate),
+				decimalCell(judgement.Prevent), decimalCell(judgement.Initiate),
 				enumCell(decision.SessionKind),
 			})
 		}
@@ -184,7 +189,7 @@ func (e *Evaluation) roles() Table {
 	return table
 }
 
-func noOrYes() []Value { return labelledValues("option/", "no", "yes") }
+func yesNoValues() []Value { return labelledValues("option/", "no", "yes") }
 
 func yesOrNo(yes bool) string {
 	if yes {
@@ -204,27 +209,27 @@ func certaintyCode(index string) any {
 // decisionsTable returns the same data as roles, with one row per decision and both views of the users side by side.
 func decisionsTable(roles Table) Table {
 	decisions := *NewTable("decisions", slices.Clone(roles.Columns[:decisionColumns]))
-	last := len(roles.Columns) - 1 // session_kind describes the decision too
+	sessionKindColumn := len(roles.Columns) - 1 // session_kind describes the decision too
 
 	for _, view := range []string{"strict", "broad"} {
 		viewLabels := LabelsFor("view/" + view + "-short")
-		for _, column := range roles.Columns[decisionColumns+1 : last] {
+		for _, column := range roles.Columns[decisionColumns+1 : sessionKindColumn] {
 			column.Name = view + "_" + column.Name
 			column.Labels = Labels{column.It + ", " + viewLabels.It, column.En + ", " + viewLabels.En}
 			decisions.Columns = append(decisions.Columns, column)
 		}
 	}
-	decisions.Columns = append(decisions.Columns, roles.Columns[last])
+	decisions.Columns = append(decisions.Columns, roles.Columns[sessionKindColumn])
 
-	columnsPerView := last - decisionColumns - 1
+	columnsPerView := sessionKindColumn - decisionColumns - 1
 	rowByID := map[[4]any]int{}
 	for _, row := range roles.Rows {
 		id := [4]any{row[0], row[2], row[3], row[4]} // workspace, initiative, session, decision
-		n, ok := rowByID[id]
+		rowIndex, ok := rowByID[id]
 		if !ok {
-			n = len(decisions.Rows)
-			rowByID[id] = n
-			cells := slices.Concat(row[:decisionColumns], make([]any, 2*columnsPerView), row[last:])
+			rowIndex = len(decisions.Rows)
+			rowByID[id] = rowIndex
+			cells := slices.Concat(row[:decisionColumns], make([]any, 2*columnsPerView), row[sessionKindColumn:])
 			decisions.Rows = append(decisions.Rows, cells)
 		}
 
@@ -232,7 +237,7 @@ func decisionsTable(roles Table) Table {
 		if row[decisionColumns] == evidence.Broad {
 			offset += columnsPerView
 		}
-		copy(decisions.Rows[n][offset:], row[decisionColumns+1:last])
+		copy(decisions.Rows[rowIndex][offset:], row[decisionColumns+1:sessionKindColumn])
 	}
 
 	return decisions
@@ -262,15 +267,17 @@ func enumCode(value fmt.Stringer) string {
 	return strings.ToLower(code)
 }
 
+// enumCell returns the cell for an enumeration value: its code, or nil if it is unspecified.
 func enumCell(value fmt.Stringer) any {
-	if number := value.String(); !strings.Contains(number, "_") { // from a newer program; Table.Check refuses it
+	// A value from a newer program has no name and prints as a number. Table.Check refuses it.
+	if number := value.String(); !strings.Contains(number, "_") {
 		return number
 	}
 	return nilIfEmpty(enumCode(value))
 }
 
-// decimal converts an exact fraction into a float64, or nil if there is none.
-func decimal(fraction string) any {
+// decimalCell converts an exact fraction into a float64, or nil if there is none.
+func decimalCell(fraction string) any {
 	r, ok := new(big.Rat).SetString(fraction)
 	if !ok {
 		return nil
@@ -279,11 +286,11 @@ func decimal(fraction string) any {
 	return f
 }
 
-func (e *Evaluation) departments() Table {
+func (e *Evaluation) departmentsTable() Table {
 	table := *NewTable("departments", slices.Concat(
 		columns(Text, "workspace", "name", "region"), codeColumns(roleValues(), "role", "best", "worst"),
 		columns(Integer, "included", "n_none", "n_consultative", "n_decisive", "n_other", "excluded"),
-		codeColumns(noOrYes(), "too_few"), codeColumns(roleValues(), "frequent"), columns(Integer, "missing"),
+		codeColumns(yesNoValues(), "too_few"), codeColumns(roleValues(), "frequent"), columns(Integer, "missing"),
 		codeColumns(roleValues(), "lowest", "highest"), columns(Text, "distinct_name"),
 	))
 
@@ -294,7 +301,10 @@ func (e *Evaluation) departments() Table {
 			excluded += int(n)
 		}
 
-		frequent := strings.Join(row.Frequent[:min(1, len(row.Frequent))], "") // the first, if any
+		frequent := ""
+		if len(row.Frequent) > 0 {
+			frequent = row.Frequent[0]
+		}
 		count := func(r role.Role) any { return int(row.Distribution[string(r)]) }
 		table.Rows = append(table.Rows, []any{
 			row.Key, workspace.GetName(), workspace.GetRegion(), row.Role, nilIfEmpty(row.Best), nilIfEmpty(row.Worst),
@@ -314,7 +324,7 @@ func nilIfEmpty(code string) any {
 	return code
 }
 
-func (e *Evaluation) table3() Table {
+func (e *Evaluation) surveyTable3() Table {
 	table := *NewTable("table3", slices.Concat(
 		columns(Text, "item", "option"), columns(Integer, "n", "base"),
 		columns(Decimal, "percent", "low", "high", "finite_low", "finite_high", "worst_low", "worst_high"),
@@ -322,7 +332,8 @@ func (e *Evaluation) table3() Table {
 		columns(Integer, "missing"), columns(Decimal, "possible_low", "possible_high"),
 		columns(Integer, "declared_n", "declared_base"), columns(Decimal, "declared_percent"),
 	))
-	table.Columns[0].Words, table.Columns[1].Words = itemValues(), optionValues()
+	table.Columns[table.columnIndex("item")].Words = itemValues()
+	table.Columns[table.columnIndex("option")].Words = optionValues()
 
 	for _, option := range e.Table3.GetRows() {
 		row := []any{option.Item, option.Option}
@@ -333,7 +344,7 @@ func (e *Evaluation) table3() Table {
 		}
 
 		for _, interval := range []*apiv1.TableInterval{option.Sampled, option.Finite, option.WorstCase} {
-			row = append(row, decimal(interval.GetLow()), decimal(interval.GetHigh()))
+			row = append(row, decimalCell(interval.GetLow()), decimalCell(interval.GetHigh()))
 		}
 
 		row = append(row, shareCells(option.Published)...)
@@ -342,8 +353,8 @@ func (e *Evaluation) table3() Table {
 			missing = int(option.Missing)
 		}
 
-		row = append(row, decimal(option.Printed), missing)
-		row = append(row, decimal(option.Possible.GetLow()), decimal(option.Possible.GetHigh()))
+		row = append(row, decimalCell(option.Printed), missing)
+		row = append(row, decimalCell(option.Possible.GetLow()), decimalCell(option.Possible.GetHigh()))
 		table.Rows = append(table.Rows, append(row, shareCells(option.Declared)...))
 	}
 
@@ -354,10 +365,10 @@ func shareCells(s *apiv1.TableShare) []any {
 	if s == nil {
 		return []any{nil, nil, nil}
 	}
-	return []any{int(s.N), int(s.Of), decimal(s.Percent)}
+	return []any{int(s.N), int(s.Of), decimalCell(s.Percent)}
 }
 
-func (e *Evaluation) findings() Table {
+func (e *Evaluation) findingsTable() Table {
 	table := *NewTable("findings", slices.Concat(
 		columns(Text, "workspace"), codeColumns(labelledValues("finding/", evidence.Codes...), "finding"),
 		columns(Day, "happened_on"), columns(Text, "decisions", "item"), columns(Integer, "people"),
@@ -389,7 +400,7 @@ func correctionReasonCode(r *apiv1.Replacement) any {
 	return "given"
 }
 
-// DepartmentName returns the name of a department, with what tells it from others of the same name.
+// DepartmentName returns the name of a department, with the suffix that distinguishes it from namesakes.
 func DepartmentName(w *apiv1.WorkspaceView) string {
 	if w.GetName() == "" {
 		return w.GetId()
@@ -400,7 +411,7 @@ func DepartmentName(w *apiv1.WorkspaceView) string {
 	return w.Name
 }
 
-func (e *Evaluation) method() []Labels {
+func (e *Evaluation) methodParagraphs() []Labels {
 	from, to := "…", "…"
 	if !e.From.IsZero() {
 		from = e.From.UTC().Format(time.DateOnly)
@@ -417,12 +428,14 @@ func (e *Evaluation) method() []Labels {
 		source = Labels{source.It + " " + filter.It, source.En + " " + filter.En}
 	}
 
-	const unseen = "codebook/unseen"
-	number := LabelsFor("number/" + strconv.Itoa(e.smallCells()))
+	threshold := LabelsFor("number/" + strconv.Itoa(e.smallCells()))
+	suppression := Labels{
+		It: LabelsFor("codebook/unseen", "number", threshold.It).It,
+		En: LabelsFor("codebook/unseen", "number", threshold.En).En,
+	}
 	paragraphs := []Labels{
 		source, LabelsFor("codebook/role"), LabelsFor("codebook/excluded"), LabelsFor("codebook/views"),
-		LabelsFor("codebook/percentages"),
-		{LabelsFor(unseen, "number", number.It).It, LabelsFor(unseen, "number", number.En).En},
+		LabelsFor("codebook/percentages"), suppression,
 	}
 
 	if received := e.Table3.GetReceived(); len(received) > 0 {

@@ -130,7 +130,8 @@ func WritePopolo(w io.Writer, p *Published) error {
 
 		sessionID := workspace + "/" + vote.Session
 		opened, closed := formatUTC(vote.Opened), formatUTC(vote.Closed)
-		if session, ok := sessions[sessionID]; !ok || opened < session.StartDate {
+		session, seen := sessions[sessionID]
+		if !seen || opened < session.StartDate { // a session starts with its first vote
 			sessions[sessionID] = popoloEvent{
 				ID: sessionID, Name: vote.Session, Classification: "session", OrganizationID: workspace, StartDate: opened,
 			}
@@ -145,7 +146,7 @@ func WritePopolo(w io.Writer, p *Published) error {
 
 		event := popoloVoteEvent{
 			ID: id, MotionID: id, OrganizationID: workspace, LegislativeSessionID: sessionID,
-			StartDate: opened, EndDate: closed, Result: result, UserRole: popoloRole{vote.Role, vote.Reason},
+			StartDate: opened, EndDate: closed, Result: result, UserRole: popoloRole{Role: vote.Role, Reason: vote.Reason},
 			GroupResults: []popoloGroupResult{}, Counts: []popoloCount{},
 		}
 		event.addTallies(&vote, organizations)
@@ -164,7 +165,8 @@ func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popolo
 
 	e.addCounts("", *vote.Told.Tally)
 	for _, code := range slices.Sorted(maps.Keys(vote.Told.Parts)) {
-		tally, name := vote.Told.Parts[code], cmp.Or(code, "undeclared")
+		tally := vote.Told.Parts[code]
+		name := cmp.Or(code, "undeclared")
 		group := vote.Workspace + "/constituency/" + name
 		organizations[group] = popoloOrganization{
 			ID: group, Name: name, Classification: "constituency", ParentID: vote.Workspace,
@@ -178,14 +180,17 @@ func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popolo
 			result, value = "fail", "rejected"
 		}
 
-		e.GroupResults = append(e.GroupResults, popoloGroupResult{group, result, value})
+		e.GroupResults = append(e.GroupResults, popoloGroupResult{GroupID: group, Result: result, Value: value})
 		e.addCounts(group, tally)
 	}
 }
 
+// addCounts adds the counts of a group, or those of the whole vote if group is "".
 func (e *popoloVoteEvent) addCounts(group string, tally disclosure.Tally) {
-	e.Counts = append(e.Counts, popoloCount{"yes", tally.For, group}, popoloCount{"no", tally.Against, group},
-		popoloCount{"abstain", tally.Abstain, group})
+	e.Counts = append(e.Counts,
+		popoloCount{Option: "yes", Value: tally.For, GroupID: group},
+		popoloCount{Option: "no", Value: tally.Against, GroupID: group},
+		popoloCount{Option: "abstain", Value: tally.Abstain, GroupID: group})
 }
 
 func formatUTC(t time.Time) string { return t.UTC().Format(time.RFC3339) }

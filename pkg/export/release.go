@@ -21,8 +21,8 @@ import (
 //
 // Without a call of Release, a document shows no counts of people.
 
-// smallCells returns the largest current threshold for small counts of the departments in the document. An initiative
-// can have a higher one from before.
+// smallCells returns the highest threshold for small counts that any department in the document has now. An older
+// initiative can still have a higher one.
 func (e *Evaluation) smallCells() int {
 	largest := 0
 	for _, w := range e.Workspaces.GetWorkspaces() {
@@ -130,8 +130,8 @@ func (e *Evaluation) findHiddenOptions() map[string]bool {
 
 		protected := disclosure.OneWay(options, counts[item], "do_not_know").Protect(disclosure.RegionalDepartments)
 		for _, option := range options {
-			_, ok := protected.Shown(option)
-			hidden[item+"/"+option] = !ok
+			_, isShown := protected.Shown(option)
+			hidden[item+"/"+option] = !isShown
 		}
 	}
 

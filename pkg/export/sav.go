@@ -52,7 +52,8 @@ type savVariable struct {
 	index         int // index of its first element, starting from 1
 }
 
-func (v *savVariable) elements() int { return max((v.width+7)/8, 1) }
+// elementCount returns how many elements of 8 bytes the variable occupies in a case.
+func (v *savVariable) elementCount() int { return max((v.width+7)/8, 1) }
 
 // savWriter collects records. Writing to it cannot fail.
 type savWriter struct{ bytes.Buffer }
@@ -135,10 +136,10 @@ func savVariables(t *Table) (variables []savVariable, elements int) {
 		v := savVariable{Column: &t.Columns[i], shortName: "V" + strconv.Itoa(i+1), index: elements + 1}
 		v.hasSuppressed = slices.ContainsFunc(t.Rows, func(row []any) bool { return row[i] == Suppressed{} })
 		if v.Kind == Text {
-			v.width = cmp.Or(v.Longest, maxTextBytes) // never from the texts: ADD FILES refuses different widths
+			v.width = cmp.Or(v.Longest, maxTextBytes) // fixed, because SPSS merges only files with equal widths
 		}
 
-		elements += v.elements()
+		elements += v.elementCount()
 		variables = append(variables, v)
 	}
 
@@ -151,13 +152,14 @@ func (s *savWriter) writeHeader(t *Table, lang string, date time.Time, elements 
 
 	// layout, elements per case, not compressed, no weight, cases
 	s.writeInts(2, int32(elements), 0, 0, int32(len(t.Rows)))
-	s.writeFloat(100)
+	s.writeFloat(100) // compression bias, unused
 	s.writeText(date.UTC().Format("02 Jan 06"), 9)
 	s.writeText(date.UTC().Format("15:04:05"), 8)
 	s.writeText(t.In(lang), 64)
-	s.Write(make([]byte, 3))
+	s.Write(make([]byte, 3)) // padding
 }
 
+// format returns the print format, packed as one byte each for the kind, the width and the decimals.
 func (v *savVariable) format() int32 {
 	kind, width, decimals := int32(formatF), int32(8), int32(0)
 	switch v.Kind {
@@ -175,31 +177,32 @@ func (v *savVariable) format() int32 {
 }
 
 func (s *savWriter) writeVariable(v *savVariable, lang string) {
-	missing := v.missing()
+	missing := v.missingValues()
 	label := truncate(v.In(lang), maxTextBytes)
-	s.writeInts(recordVariable, int32(v.width), 1, int32(len(missing)), v.format(), v.format())
+	const hasLabel = 1
+	s.writeInts(recordVariable, int32(v.width), hasLabel, int32(len(missing)), v.format(), v.format())
 	s.writeText(v.shortName, 8)
 	s.writeInts(int32(len(label)))
-	s.writeText(label, (len(label)+3)/4*4)
+	s.writeText(label, (len(label)+3)/4*4) // padded to a multiple of 4 bytes
 
 	for _, value := range missing {
 		s.writeFloat(value)
 	}
 
-	for range v.elements() - 1 { // continuation records of a long text
+	for range v.elementCount() - 1 { // continuation records of a long text
 		s.writeInts(recordVariable, -1, 0, 0, 0, 0)
 		s.writeText("", 8)
 	}
 }
 
-// missing returns the values that SPSS treats as missing, at most three.
-func (v *savVariable) missing() (values []float64) {
+// missingValues returns the values that SPSS treats as missing, at most three.
+func (v *savVariable) missingValues() (values []float64) {
 	if v.hasSuppressed && v.width == 0 {
 		values = append(values, hiddenCount)
 	}
 
 	for i := range v.Values {
-		if code := v.number(i); v.Numeric && code < 0 {
+		if code := v.numericCode(i); v.Numeric && code < 0 {
 			values = append(values, code)
 		}
 	}
@@ -207,8 +210,8 @@ func (v *savVariable) missing() (values []float64) {
 	return values
 }
 
-// number returns the number that represents a value: its own, or its position.
-func (v *savVariable) number(i int) float64 {
+// numericCode returns the number that SPSS stores for value i: a numeric code itself, or else its position.
+func (v *savVariable) numericCode(i int) float64 {
 	if v.Numeric {
 		code, _ := strconv.Atoi(v.Values[i].Code)
 		return float64(code)
@@ -223,7 +226,7 @@ func (s *savWriter) writeValueLabels(v *savVariable, lang string) {
 	}
 	var labels []labelled
 	for i, value := range v.Values {
-		labels = append(labels, labelled{v.number(i), value.In(lang)})
+		labels = append(labels, labelled{v.numericCode(i), value.In(lang)})
 	}
 
 	if v.hasSuppressed {
@@ -238,7 +241,7 @@ func (s *savWriter) writeValueLabels(v *savVariable, lang string) {
 		label := truncateWords(entry.label, maxLabelBytes)
 		s.writeFloat(entry.value)
 		s.WriteByte(byte(len(label)))
-		s.writeText(label, (len(label)+8)/8*8-1)
+		s.writeText(label, (len(label)+8)/8*8-1) // with the length byte, padded to a multiple of 8 bytes
 	}
 
 	s.writeInts(recordLabelledVariables, 1, int32(v.index))
@@ -247,15 +250,20 @@ func (s *savWriter) writeValueLabels(v *savVariable, lang string) {
 // writeExtensions writes the records that old programs skip: machine information, missing values, measurement levels,
 // long names, the encoding.
 func (s *savWriter) writeExtensions(variables []savVariable) {
-	const utf8CodePage = 65001
-	s.writeInts(recordExtension, 3, 4, 8, 1, 0, 0, -1, 1, 1, 2, utf8CodePage)
+	// Each record starts with its subtype, the size of an element and the number of elements.
+	const machineIntegers, machineFloats, displayParameters, longVariableNames, characterEncoding = 3, 4, 11, 13, 20
 
-	s.writeInts(recordExtension, 4, 8, 3)
+	const noMachineCode, ieee754, compressionCode, littleEndian, utf8CodePage = -1, 1, 1, 2, 65001
+	s.writeInts(recordExtension, machineIntegers, 4, 8)
+	s.writeInts(1, 0, 0) // version of the writing program
+	s.writeInts(noMachineCode, ieee754, compressionCode, littleEndian, utf8CodePage)
+
+	s.writeInts(recordExtension, machineFloats, 8, 3) // the system-missing, the highest and the lowest value
 	s.writeFloat(-math.MaxFloat64)
 	s.writeFloat(math.MaxFloat64)
 	s.writeFloat(math.Nextafter(-math.MaxFloat64, 0))
 
-	s.writeInts(recordExtension, 11, 4, int32(3*len(variables)))
+	s.writeInts(recordExtension, displayParameters, 4, int32(3*len(variables)))
 	var names []string
 	for i := range variables {
 		const nominal, scale, left, right = 1, 3, 0, 1
@@ -270,10 +278,10 @@ func (s *savWriter) writeExtensions(variables []savVariable) {
 	}
 
 	longNames := strings.Join(names, "\t")
-	s.writeInts(recordExtension, 13, 1, int32(len(longNames)))
+	s.writeInts(recordExtension, longVariableNames, 1, int32(len(longNames)))
 	s.WriteString(longNames)
 
-	s.writeInts(recordExtension, 20, 1, 5)
+	s.writeInts(recordExtension, characterEncoding, 1, int32(len("UTF-8")))
 	s.WriteString("UTF-8")
 }
 
@@ -281,10 +289,10 @@ func (s *savWriter) writeCell(v *savVariable, cell any) {
 	switch value := cell.(type) {
 	case string:
 		if v.Kind == Text {
-			s.writeText(truncate(value, v.width), 8*v.elements())
+			s.writeText(truncate(value, v.width), 8*v.elementCount())
 			return
 		}
-		s.writeFloat(v.number(v.valueIndex(value)))
+		s.writeFloat(v.numericCode(v.valueIndex(value)))
 	case int:
 		s.writeFloat(float64(value))
 	case float64:

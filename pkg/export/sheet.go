@@ -19,7 +19,7 @@ import (
 // excelize takes several times as long for them, and cannot write two sheets at the same time.
 
 // insertRows writes a sheet with further rows at the end of its data.
-func insertRows(w io.Writer, sheet []byte, rows func(w io.Writer) error) error {
+func insertRows(w io.Writer, sheet []byte, writeRows func(w io.Writer) error) error {
 	before, _, found := bytes.Cut(sheet, []byte("</sheetData>"))
 	if !found {
 		return errors.New("export: insert rows: sheet has no </sheetData>")
@@ -28,7 +28,7 @@ func insertRows(w io.Writer, sheet []byte, rows func(w io.Writer) error) error {
 	if _, err := w.Write(before); err != nil {
 		return err
 	}
-	if err := rows(w); err != nil {
+	if err := writeRows(w); err != nil {
 		return err
 	}
 
@@ -37,7 +37,7 @@ func insertRows(w io.Writer, sheet []byte, rows func(w io.Writer) error) error {
 }
 
 // writeRows writes the rows of a table below a header in the first row.
-func (b *workbook) writeRows(w io.Writer, t *Table, labels bool) error {
+func (b *workbook) writeRows(w io.Writer, t *Table, useLabels bool) error {
 	cellPrefixes := make([]string, len(t.Columns))
 	for i := range cellPrefixes {
 		name, err := excelize.ColumnNumberToName(i + 1)
@@ -50,12 +50,16 @@ func (b *workbook) writeRows(w io.Writer, t *Table, labels bool) error {
 	const flushSize = 64 << 10 // bytes
 	var buf []byte
 	for n, row := range t.Rows {
-		number := strconv.Itoa(n + 2)
-		buf = append(append(append(buf, `<row r="`...), number...), `">`...)
+		number := strconv.Itoa(n + 2) // rows count from 1, and the header is the first
+		buf = append(buf, `<row r="`...)
+		buf = append(buf, number...)
+		buf = append(buf, `">`...)
 		for i := range row {
 			if row[i] != nil {
-				buf = append(append(append(buf, cellPrefixes[i]...), number...), '"')
-				buf = b.appendCell(buf, &t.Columns[i], row[i], labels)
+				buf = append(buf, cellPrefixes[i]...)
+				buf = append(buf, number...)
+				buf = append(buf, '"')
+				buf = b.appendCell(buf, &t.Columns[i], row[i], useLabels)
 			}
 		}
 
@@ -73,10 +77,10 @@ func (b *workbook) writeRows(w io.Writer, t *Table, labels bool) error {
 }
 
 // appendCell appends the style, the type and the value of a cell.
-func (b *workbook) appendCell(buf []byte, c *Column, cell any, labels bool) []byte {
+func (b *workbook) appendCell(buf []byte, c *Column, cell any, useLabels bool) []byte {
 	switch value := cell.(type) {
 	case string:
-		if labels {
+		if useLabels {
 			value = c.label(value, b.lang)
 		}
 		return appendText(buf, value)
@@ -94,9 +98,12 @@ func (b *workbook) appendCell(buf []byte, c *Column, cell any, labels bool) []by
 		if c.Kind == Day { // the date as written, independent of the time zone
 			value = time.Date(value.Year(), value.Month(), value.Day(), 0, 0, 0, 0, time.UTC)
 		}
-		const day, unixEpoch = 24 * 60 * 60, 25569 // the day that spreadsheets give to 1 January 1970
-		buf = append(strconv.AppendInt(append(buf, ` s="`...), int64(b.dateStyles[c.Kind]), 10), `"><v>`...)
-		buf = strconv.AppendFloat(buf, unixEpoch+float64(value.Unix())/day, 'f', -1, 64)
+		const secondsPerDay = 24 * 60 * 60
+		const unixEpochSerial = 25569 // the day number that spreadsheets give to 1 January 1970
+		buf = append(buf, ` s="`...)
+		buf = strconv.AppendInt(buf, int64(b.dateStyles[c.Kind]), 10)
+		buf = append(buf, `"><v>`...)
+		buf = strconv.AppendFloat(buf, unixEpochSerial+float64(value.Unix())/secondsPerDay, 'f', -1, 64)
 	default: // Suppressed
 		return appendText(buf, hiddenMark)
 	}
@@ -110,7 +117,9 @@ var escapedInSheets = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 func appendText(buf []byte, text string) []byte {
 	buf = append(buf, ` t="inlineStr"><is><t`...)
 	if isPlainText(text) {
-		return append(append(append(buf, '>'), text...), `</t></is></c>`...)
+		buf = append(buf, '>')
+		buf = append(buf, text...)
+		return append(buf, `</t></is></c>`...)
 	}
 
 	if len(text) > excelize.TotalCellChars {
@@ -121,19 +130,22 @@ func appendText(buf []byte, text string) []byte {
 
 	var escaped bytes.Buffer
 	_ = xml.EscapeText(&escaped, []byte(escapedInSheets.ReplaceAllString(text, "_x005F$0"))) // a Buffer never fails
-	return append(append(append(buf, ` xml:space="preserve">`...), escaped.Bytes()...), `</t></is></c>`...)
+	buf = append(buf, ` xml:space="preserve">`...)
+	buf = append(buf, escaped.Bytes()...)
+	return append(buf, `</t></is></c>`...)
 }
 
 // isPlainText reports whether a sheet can contain a text as it is. Most cells are ids and codes.
 func isPlainText(text string) bool {
 	for i := range len(text) {
-		switch c := text[i]; {
-		case c < ' ' || c > '~' || c == '<' || c == '>' || c == '&' || c == '"' || c == '\'':
-			return false
-		case c == '_' && i+1 < len(text) && text[i+1] == 'x':
+		c := text[i]
+		needsXMLEscape := c < ' ' || c > '~' || c == '<' || c == '>' || c == '&' || c == '"' || c == '\''
+		startsCharacterCode := c == '_' && i+1 < len(text) && text[i+1] == 'x' // as in _x000A_
+		if needsXMLEscape || startsCharacterCode {
 			return false
 		}
 	}
 
-	return text == "" || len(text) <= excelize.TotalCellChars && text[0] != ' ' && text[len(text)-1] != ' '
+	hasOuterSpace := strings.HasPrefix(text, " ") || strings.HasSuffix(text, " ")
+	return len(text) <= excelize.TotalCellChars && !hasOuterSpace
 }

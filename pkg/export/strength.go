@@ -17,7 +17,7 @@ type FigureAsker interface {
 	ListTrends(context.Context, *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error)
 }
 
-// departmentFigures are those of one department.
+// departmentFigures is the response of GetFigures for one department.
 type departmentFigures struct {
 	workspace string
 	*apiv1.GetFiguresResponse
@@ -39,7 +39,7 @@ func shareColumns(names ...string) (columns []Column) {
 
 func countCells(s *apiv1.TableShare) []any { return []any{int(s.GetN()), int(s.GetOf())} }
 
-func (e *Evaluation) strength() Table {
+func (e *Evaluation) strengthTable() Table {
 	table := *NewTable("strength", slices.Concat(
 		columns(Text, "workspace", "region"), columns(Decimal, "median_power"),
 		columns(Integer, "with_power", "without_power"),
@@ -49,10 +49,11 @@ func (e *Evaluation) strength() Table {
 
 	for _, f := range e.strengths {
 		row := []any{f.workspace, e.workspace(f.workspace).GetRegion(), f.MedianPower, int(f.WithPower), int(f.WithoutPower)}
-		for _, share := range []*apiv1.TableShare{
+		shares := []*apiv1.TableShare{
 			f.ConditionalSuccess, f.Seconds, f.Turns, f.Agenda, f.Refused, f.RefusedOthers,
 			f.Answered, f.Implemented, f.Changed,
-		} {
+		}
+		for _, share := range shares {
 			row = append(row, countCells(share)...)
 		}
 		table.Rows = append(table.Rows, append(row, f.Gini, f.MedianDays, f.MedianDelay))
@@ -61,7 +62,7 @@ func (e *Evaluation) strength() Table {
 	return table
 }
 
-func (e *Evaluation) trends() Table {
+func (e *Evaluation) trendsTable() Table {
 	table := *NewTable("trends", slices.Concat(
 		columns(Text, "workspace", "quarter"),
 		columns(Integer, "included", "n_decisive", "n_consultative", "n_none", "n_other"),

@@ -73,7 +73,7 @@ type Column struct {
 	Words []Value
 	// About is an optional explanation in one or two sentences.
 	About Labels
-	// Longest is the limit of a text in bytes, for files with fixed widths, which cut longer ones. 0: that of the file.
+	// Longest is the width of a text in bytes, in files with fixed widths, which cut longer texts. 0 means the maximum.
 	Longest int
 }
 
@@ -157,7 +157,7 @@ func (c *Column) accepts(cell any) bool {
 	case nil, Suppressed:
 		return true
 	case string:
-		return c.Kind == Text || c.Kind == Code && c.valueIndex(value) >= 0
+		return c.Kind == Text || (c.Kind == Code && c.valueIndex(value) >= 0)
 	case int:
 		return c.Kind == Integer
 	case float64:

@@ -22,9 +22,9 @@ import (
 // maxSheetName is a limit of the format, in characters.
 const maxSheetName = 31
 
-// WriteXLSX writes a document. The header always has labels in the given language; with labels set, the cells
+// WriteXLSX writes a document. The header always has labels in the given language; with useLabels, the cells
 // contain labels instead of codes too.
-func WriteXLSX(w io.Writer, document *Document, lang string, labels bool) (err error) {
+func WriteXLSX(w io.Writer, document *Document, lang string, useLabels bool) (err error) {
 	file := excelize.NewFile()
 	defer func() { err = cmp.Or(err, file.Close()) }()
 
@@ -40,8 +40,10 @@ func WriteXLSX(w io.Writer, document *Document, lang string, labels bool) (err e
 	}
 
 	book := &workbook{File: file, headerStyle: bold, wrapStyle: wrap, lang: lang}
-	book.rows = map[string]func(io.Writer) error{}
-	file.SetZipWriter(func(w io.Writer) excelize.ZipWriter { return &sheetArchive{archive{w: w}, book.rowsByPath()} })
+	book.rowWriters = map[string]func(io.Writer) error{}
+	file.SetZipWriter(func(w io.Writer) excelize.ZipWriter {
+		return &sheetArchive{archive: archive{w: w}, rowWriters: book.rowsByPath()}
+	})
 
 	for kind, format := range dateFormats {
 		if book.dateStyles[kind], err = file.NewStyle(&excelize.Style{CustomNumFmt: &format}); err != nil {
@@ -62,7 +64,7 @@ func WriteXLSX(w io.Writer, document *Document, lang string, labels bool) (err e
 		if i == 0 {
 			sheet = LabelsFor("workbook/data").In(lang)
 		}
-		if err := book.addTable(sheet, t, labels); err != nil {
+		if err := book.addTable(sheet, t, useLabels); err != nil {
 			return fmt.Errorf("add sheet %s: %w", sheet, err)
 		}
 	}
@@ -85,16 +87,16 @@ func WriteXLSX(w io.Writer, document *Document, lang string, labels bool) (err e
 // sheetArchive is the file of a workbook. It adds the rows of its tables to their sheets.
 type sheetArchive struct {
 	archive
-	rows map[string]func(io.Writer) error
+	rowWriters map[string]func(io.Writer) error
 }
 
 func (a *sheetArchive) Create(path string) (io.Writer, error) {
-	rows := a.rows[path]
-	if rows == nil {
+	writeRows := a.rowWriters[path]
+	if writeRows == nil {
 		return a.archive.Create(path)
 	}
 	sheet := new(bytes.Buffer)
-	a.add(path, func(w io.Writer) error { return insertRows(w, sheet.Bytes(), rows) })
+	a.add(path, func(w io.Writer) error { return insertRows(w, sheet.Bytes(), writeRows) })
 	return sheet, nil
 }
 
@@ -102,7 +104,7 @@ func (a *sheetArchive) Create(path string) (io.Writer, error) {
 func (b *workbook) rowsByPath() map[string]func(io.Writer) error {
 	byPath := map[string]func(io.Writer) error{}
 	for id, name := range b.GetSheetMap() {
-		byPath["xl/worksheets/sheet"+strconv.Itoa(id)+".xml"] = b.rows[name]
+		byPath["xl/worksheets/sheet"+strconv.Itoa(id)+".xml"] = b.rowWriters[name]
 	}
 	return byPath
 }
@@ -140,8 +142,8 @@ type workbook struct {
 	headerStyle, wrapStyle int
 	dateStyles             [Moment + 1]int // styles by column type
 	lang                   string
-	// rows write the rows of tables, by the names of their sheets (writeRows).
-	rows map[string]func(io.Writer) error
+	// rowWriters write the rows of tables, by the names of their sheets (writeRows).
+	rowWriters map[string]func(io.Writer) error
 }
 
 // addSheet creates a sheet with a fixed header row and the given rows below it.
@@ -185,20 +187,21 @@ func (b *workbook) addSheet(name string, widths []float64, header []string, rows
 	return stream.Flush()
 }
 
-func (b *workbook) addTable(name string, t *Table, labels bool) error {
+func (b *workbook) addTable(name string, t *Table, useLabels bool) error {
 	header, widths := make([]string, len(t.Columns)), make([]float64, len(t.Columns))
 	for i, c := range t.Columns {
 		const narrow, wide = 14, 28
-		header[i], widths[i] = c.Name, narrow
-		if labels {
+		header[i] = c.Name
+		widths[i] = narrow
+		if useLabels {
 			header[i] = c.In(b.lang)
 		}
-		if c.Kind == Text || c.Kind == Code && labels {
+		if c.Kind == Text || (c.Kind == Code && useLabels) {
 			widths[i] = wide
 		}
 	}
 
-	b.rows[name] = func(w io.Writer) error { return b.writeRows(w, t, labels) }
+	b.rowWriters[name] = func(w io.Writer) error { return b.writeRows(w, t, useLabels) }
 	return b.addSheet(name, widths, header, nil)
 }
 
@@ -210,7 +213,8 @@ func (b *workbook) addDictionary(document *Document) error {
 	var rows [][]any
 	for _, table := range document.Tables {
 		for _, column := range table.Columns {
-			kind, about := LabelsFor(kindKeys[column.Kind]).In(b.lang), b.wrappedCell(column.About.In(b.lang))
+			kind := LabelsFor(kindKeys[column.Kind]).In(b.lang)
+			about := b.wrappedCell(column.About.In(b.lang))
 			rows = append(rows, []any{table.Name, column.Name, column.In(b.lang), kind, nil, about})
 			for _, value := range slices.Concat(column.Values, column.Words) {
 				rows = append(rows, []any{table.Name, column.Name, nil, nil, value.Code, b.wrappedCell(value.In(b.lang))})

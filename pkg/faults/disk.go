@@ -73,9 +73,9 @@ func (o Op) String() string {
 
 // node is a file or folder, independent of its name.
 type node struct {
-	folder  bool
-	mode    os.FileMode
-	initial []byte // content before the first operation
+	isFolder bool
+	mode     os.FileMode
+	initial  []byte // content before the first operation
 }
 
 // ErrNowhere is returned on systems where disk operations cannot be recorded.
@@ -104,8 +104,8 @@ func newDisk(root string) (*Disk, error) {
 			return err
 		}
 
-		n := &node{folder: info.IsDir(), mode: info.Mode().Perm()}
-		if !n.folder {
+		n := &node{isFolder: info.IsDir(), mode: info.Mode().Perm()}
+		if !n.isFolder {
 			if n.initial, err = os.ReadFile(path); err != nil {
 				return err
 			}
@@ -180,15 +180,15 @@ func (cut Cut) String() string {
 func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
 	ops := d.Ops()[:cut.At]
 	rng := rand.New(rand.NewPCG(cut.Seed, uint64(cut.At)))
-	durable := cut.At
+	durableOps := cut.At
 	if cut.Keep != All {
-		durable = durableNameChanges(ops, cut.Lies)
+		durableOps = durableNameChanges(ops, cut.Lies)
 		if cut.Keep == Some {
-			durable += rng.IntN(cut.At - durable + 1)
+			durableOps += rng.IntN(cut.At - durableOps + 1)
 		}
 	}
 
-	names := namesAfter(d.initialNames, ops[:durable])
+	names := namesAfter(d.initialNames, ops[:durableOps])
 	content := contentAfter(ops, cut, rng)
 	for _, path := range slices.Sorted(maps.Keys(names)) { // folders come before their content
 		entry := names[path]
@@ -198,7 +198,7 @@ func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
 
 		target := filepath.Join(dir, path)
 		var err error
-		if !entry.folder {
+		if !entry.isFolder {
 			err = os.WriteFile(target, content(entry), entry.mode)
 		} else if path != "." {
 			err = os.Mkdir(target, entry.mode|0o700)
@@ -228,17 +228,18 @@ func (d *Disk) Same(excused func(path string) bool) error {
 		path = d.relativePath(path)
 		seen[path] = true
 		entry := names[path]
-		if entry == nil || entry.folder != info.IsDir() {
+		if entry == nil || entry.isFolder != info.IsDir() {
 			errs = append(errs, fmt.Errorf("%s exists, but its creation was not recorded", path))
 			return nil
 		}
 
-		if entry.folder || excused(path) {
+		if entry.isFolder || excused(path) {
 			return nil
 		}
 
 		want := content(entry)
-		if got, err := os.ReadFile(filepath.Join(d.root, path)); err != nil || string(got) != string(want) {
+		got, err := os.ReadFile(filepath.Join(d.root, path))
+		if err != nil || string(got) != string(want) {
 			errs = append(errs, fmt.Errorf("%s differs from the recording: got %d bytes, want %d (read error: %v)",
 				path, len(got), len(want), err))
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Freed returns the content of the blocks that files released in the first operations, by truncating or removing.
+// Freed returns the content of the blocks that truncating or removing files released, up to the given operation.
 // A raw disk image contains it until the file system reuses the blocks. If the disk may hold an older version of a
 // page than the program wrote, the result contains both. A file that was removed and created again counts as
 // removed.

@@ -12,14 +12,16 @@ import (
 // durableNameChanges returns the number of operations whose changes of names survive a cut. Syncing a file or folder
 // preserves its last change of names and all earlier ones.
 func durableNameChanges(ops []Op, lies func(string) bool) (durable int) {
-	touched := map[*node]int{} // last change of a file's names, or of the names in a folder
+	lastNameChange := map[*node]int{} // by file or folder: the number of the operation
 	for i, op := range ops {
 		switch op.Kind {
 		case Make, Rename, Link, Remove:
-			touched[op.node], touched[op.parent], touched[op.targetParent] = i+1, i+1, i+1
+			for _, n := range []*node{op.node, op.parent, op.targetParent} {
+				lastNameChange[n] = i + 1
+			}
 		case Sync:
 			if !op.failed && (lies == nil || !lies(op.Path)) {
-				durable = max(durable, touched[op.node])
+				durable = max(durable, lastNameChange[op.node])
 			}
 		}
 	}
@@ -41,7 +43,7 @@ func namesAfter(initial map[string]*node, ops []Op) map[string]*node {
 		case Rename:
 			delete(names, op.Path)
 			names[op.To] = op.node
-			if op.node.folder {
+			if op.node.isFolder {
 				for path, n := range maps.Clone(names) {
 					if rest, inside := strings.CutPrefix(path, op.Path+"/"); inside {
 						delete(names, path)
@@ -67,7 +69,8 @@ type file struct {
 func contentAfter(ops []Op, cut Cut, rng *rand.Rand) func(*node) []byte {
 	files := filesAfter(ops, cut, rng, func([]byte) {})
 	return func(n *node) []byte {
-		switch f := files[n]; {
+		f := files[n]
+		switch {
 		case f == nil:
 			return n.initial
 		case cut.Keep == All:
@@ -82,7 +85,7 @@ func contentAfter(ops []Op, cut Cut, rng *rand.Rand) func(*node) []byte {
 func filesAfter(ops []Op, cut Cut, rng *rand.Rand, freed func([]byte)) map[*node]*file {
 	files := map[*node]*file{}
 	for _, op := range ops {
-		changesContent := op.Kind == Write || op.Kind == Truncate || op.Kind == Sync && !op.node.folder
+		changesContent := op.Kind == Write || op.Kind == Truncate || (op.Kind == Sync && !op.node.isFolder)
 		if !changesContent {
 			continue
 		}
@@ -101,7 +104,8 @@ func filesAfter(ops []Op, cut Cut, rng *rand.Rand, freed func([]byte)) map[*node
 		switch op.Kind {
 		case Write:
 			f.write(op.offset, op.data)
-			for page := op.offset / pageSize; cut.Keep == Some && page*pageSize < op.offset+int64(len(op.data)); page++ {
+			end := op.offset + int64(len(op.data))
+			for page := op.offset / pageSize; cut.Keep == Some && page*pageSize < end; page++ {
 				if rng.Float64() < f.writebackChance {
 					f.writeBack(page)
 				}

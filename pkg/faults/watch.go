@@ -61,12 +61,12 @@ var recordedCalls = []uint32{
 	unix.SYS_MKDIR, unix.SYS_MKDIRAT, unix.SYS_LINK, unix.SYS_LINKAT,
 }
 
-// unsupportedCalls lists further ones that fail as if the kernel did not support them; programs then use those above.
+// unsupportedCalls fail as if the kernel did not support them, so that programs fall back to recordedCalls.
 var unsupportedCalls = []uint32{unix.SYS_COPY_FILE_RANGE, unix.SYS_IO_URING_SETUP, unix.SYS_OPENAT2}
 
-// filter returns the BPF program with which the kernel selects the calls. It ignores files that are opened without
+// seccompFilter returns the BPF program that selects the calls to record. It ignores files that are opened without
 // O_CREAT and O_TRUNC.
-func filter() []unix.SockFilter {
+func seccompFilter() []unix.SockFilter {
 	ret := func(action uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: action}
 	}
@@ -78,7 +78,8 @@ func filter() []unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: nr, Jf: 1}
 	}
 
-	program := []unix.SockFilter{load(0)}
+	const syscallNumberOffset, openFlagsOffset = 0, 32 // in the kernel's struct seccomp_data
+	program := []unix.SockFilter{load(syscallNumberOffset)}
 	for _, nr := range recordedCalls {
 		program = append(program, skipUnless(nr), ret(unix.SECCOMP_RET_USER_NOTIF))
 	}
@@ -89,7 +90,7 @@ func filter() []unix.SockFilter {
 
 	return append(program,
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_OPENAT, Jf: 3},
-		load(32), // lower half of the flags
+		load(openFlagsOffset),
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: unix.O_CREAT | unix.O_TRUNC, Jf: 1},
 		ret(unix.SECCOMP_RET_USER_NOTIF),
 		ret(unix.SECCOMP_RET_ALLOW))
@@ -103,7 +104,7 @@ func Launch(args []string) error {
 		return fmt.Errorf("faults: drop new privileges: %w", err)
 	}
 
-	instructions := filter()
+	instructions := seccompFilter()
 	program := unix.SockFprog{Len: uint16(len(instructions)), Filter: &instructions[0]}
 	listener, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER,
 		unix.SECCOMP_FILTER_FLAG_NEW_LISTENER|unix.SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV,
@@ -194,13 +195,14 @@ func (w *watcher) watch() {
 		}
 
 		resp := response{id: call.id}
-		switch value, err := w.execute(&call); {
+		value, err := w.execute(&call)
+		switch {
 		case err == errResponded:
 			continue
 		case err == errOtherDisk:
 			resp.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
 		case err != nil:
-			errno := unix.EIO // unless err has its own
+			errno := unix.EIO // unless err wraps an error number
 			errors.As(err, &errno)
 			resp.err = -int32(errno)
 		default:
@@ -229,7 +231,7 @@ func (w *watcher) execute(call *notification) (int64, error) {
 
 	switch call.nr {
 	case unix.SYS_WRITE:
-		return w.executeOnProgramFile(call, Op{Kind: Write, offset: -1}, args[1], args[2])
+		return w.executeOnProgramFile(call, Op{Kind: Write, offset: -1}, args[1], args[2]) // -1: the file's position
 	case unix.SYS_TRUNCATE:
 		return w.truncate(call)
 	case unix.SYS_PWRITE64:
@@ -306,7 +308,8 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	if op.node = d.nodes[stat.Ino]; op.node == nil {
+	op.node = d.nodes[stat.Ino]
+	if op.node == nil {
 		return 0, errOtherDisk
 	}
 
@@ -329,7 +332,7 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address
 	if op.Kind == Sync {
 		return 0, d.recordSync(op)
 	}
-	if err := d.refusal(op); err != nil {
+	if err := d.injectedError(op); err != nil {
 		return 0, err
 	}
 
@@ -360,14 +363,14 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address
 
 // recordSync records a Sync, also a refused one, and returns its refusal. The caller holds the lock.
 func (d *Disk) recordSync(op Op) error {
-	err := d.refusal(op)
+	err := d.injectedError(op)
 	op.failed = err != nil
 	d.ops = append(d.ops, op)
 	return err
 }
 
-// refusal returns the error with which an operation must fail, if any. The caller holds the lock.
-func (d *Disk) refusal(op Op) error {
+// injectedError returns the error with which an operation must fail, if any. The caller holds the lock.
+func (d *Disk) injectedError(op Op) error {
 	if d.refuse != nil {
 		if errno := d.refuse(op); errno != 0 {
 			return errno
@@ -392,10 +395,11 @@ func (w *watcher) open(call *notification) (int64, error) {
 		return 0, errOtherDisk
 	}
 
-	flags, relative := int(call.args[2]), d.relativePath(path)
+	flags := int(call.args[2])
+	relative := d.relativePath(path)
 	before, statErr := os.Stat(path)
 	if statErr != nil {
-		if err := d.refusal(Op{Kind: Make, Path: relative}); err != nil {
+		if err := d.injectedError(Op{Kind: Make, Path: relative}); err != nil {
 			return 0, err
 		}
 	}
@@ -464,7 +468,7 @@ func (w *watcher) changeName(
 	if statErr == nil {
 		op.node = d.nodes[inode(info)]
 	}
-	if err := d.refusal(op); err != nil {
+	if err := d.injectedError(op); err != nil {
 		return 0, err
 	}
 
@@ -476,7 +480,8 @@ func (w *watcher) changeName(
 	case Link:
 		err = unix.Link(path, target)
 	case Remove:
-		if call.nr == unix.SYS_RMDIR || call.nr == unix.SYS_UNLINKAT && call.args[2]&unix.AT_REMOVEDIR != 0 {
+		removesFolder := call.nr == unix.SYS_RMDIR || (call.nr == unix.SYS_UNLINKAT && call.args[2]&unix.AT_REMOVEDIR != 0)
+		if removesFolder {
 			err = unix.Rmdir(path)
 		} else {
 			err = unix.Unlink(path)
@@ -491,7 +496,7 @@ func (w *watcher) changeName(
 		if err != nil {
 			return 0, err
 		}
-		op.node = &node{folder: true, mode: info.Mode().Perm()}
+		op.node = &node{isFolder: true, mode: info.Mode().Perm()}
 		d.nodes[inode(info)] = op.node
 	}
 
@@ -517,9 +522,12 @@ func (d *Disk) parentNode(path string) *node {
 // readPath reads a path from the program's memory and makes it absolute.
 func (w *watcher) readPath(dirFD int32, address uint64) (string, error) {
 	text := make([]byte, 0, 256)
-	for chunk := make([]byte, 64); len(text) < unix.PathMax; {
-		chunk = chunk[:64-(address+uint64(len(text)))%64] // never reads past the last mapped page
-		if err := w.readMemory(address+uint64(len(text)), chunk); err != nil {
+	const alignment = 64 // a chunk ends at a multiple of this, so that it never reaches past the last mapped page
+	chunk := make([]byte, alignment)
+	for len(text) < unix.PathMax {
+		position := address + uint64(len(text))
+		chunk = chunk[:alignment-position%alignment]
+		if err := w.readMemory(position, chunk); err != nil {
 			return "", err
 		}
 

@@ -84,23 +84,23 @@ func Atom(site Site, lang string, page *feedv1.PullResponse, before, limit uint6
 	document := atomFeed{
 		Lang: languageTag(lang), History: historyNamespace, ID: Tag(site.Authority, "feeds/"+page.Subscription),
 		Title: removeInvalidXML(site.title(lang)), Updated: formatTime(time.Unix(0, 0)),
-		Author: atomAuthor{"Tavolo"},
+		Author: atomAuthor{Name: "Tavolo"},
 		Links: []atomLink{
-			{"self", mediaType, pageURL(before)}, {"alternate", "text/html", site.link(homePath)},
-			{"current", mediaType, pageURL(0)},
+			{Rel: "self", Type: mediaType, Href: pageURL(before)},
+			{Rel: "alternate", Type: "text/html", Href: site.link(homePath)},
+			{Rel: "current", Type: mediaType, Href: pageURL(0)},
 		},
 	}
 	if before > 0 {
 		document.Archive = &struct{}{}
 	} else if site.Sealed != "" {
-		document.Checkpoints = &atomCheckpoints{checkpointsNamespace, "\n" + site.Sealed}
+		document.Checkpoints = &atomCheckpoints{Namespace: checkpointsNamespace, Text: "\n" + site.Sealed}
 	}
 
 	if page.More && len(page.Entries) > 0 {
 		older := pageURL(page.Entries[len(page.Entries)-1].N)
-		document.Links = append(
-			document.Links, atomLink{"prev-archive", mediaType, older}, atomLink{"next", mediaType, older},
-		)
+		document.Links = append(document.Links,
+			atomLink{Rel: "prev-archive", Type: mediaType, Href: older}, atomLink{Rel: "next", Type: mediaType, Href: older})
 	}
 
 	for _, combined := range combineFollowUps(page.Entries) {
@@ -122,12 +122,12 @@ func newAtomEntry(site Site, lang string, combined combinedEntry) atomEntry {
 	entry := atomEntry{
 		ID: source.Id, Title: removeInvalidXML(Title(lang, source)),
 		Updated: formatTime(combined.updated), Published: formatTime(combined.published),
-		Links:   []atomLink{{"alternate", "text/html", site.link(source.Page)}},
-		Content: atomText{"text", removeInvalidXML(contentText(lang, source))},
+		Links:   []atomLink{{Rel: "alternate", Type: "text/html", Href: site.link(source.Page)}},
+		Content: atomText{Type: "text", Text: removeInvalidXML(contentText(lang, source))},
 	}
 
 	if source.About != source.Id {
-		entry.Links = append(entry.Links, atomLink{"related", "", source.About})
+		entry.Links = append(entry.Links, atomLink{Rel: "related", Href: source.About})
 	}
 	for _, tag := range tags(source) {
 		entry.Categories = append(entry.Categories, atomCategory{tag})
@@ -139,7 +139,8 @@ func newAtomEntry(site Site, lang string, combined combinedEntry) atomEntry {
 // removeInvalidXML removes the characters that XML does not allow.
 func removeInvalidXML(text string) string {
 	return strings.Map(func(r rune) rune {
-		if r < 0x20 && r != '\t' && r != '\n' && r != '\r' || r == 0xFFFE || r == 0xFFFF {
+		isControl := r < 0x20 && r != '\t' && r != '\n' && r != '\r'
+		if isControl || r == 0xFFFE || r == 0xFFFF {
 			return -1
 		}
 		return r

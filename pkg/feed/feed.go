@@ -49,7 +49,7 @@ type Site struct {
 	Base string
 	// Authority is the host name in tag: URIs.
 	Authority string
-	// Of names what the feed covers, for its title. Empty: everything public.
+	// Of names the feed's subject, for its title. It is empty for a feed of all public decisions.
 	Of string
 	// Path is the address of a feed that needs no access code, without its extension, and Home the page that
 	// explains it. Empty for the feed of a subscription.

@@ -29,7 +29,7 @@ const (
 	// MaxBytes limits a file. One department takes about 400 bytes.
 	MaxBytes = 1 << 20
 
-	formatPrefix, format = "tavolo-figures/", 1
+	formatPrefix, formatVersion = "tavolo-figures/", 1
 
 	maxNameLength = 200 // bytes
 )
@@ -48,7 +48,7 @@ type File struct {
 
 // Department has the figures of one department.
 type Department struct {
-	// ID is the id of its workspace, Region the code of its region or what the department wrote.
+	// ID is the id of its workspace, Region the code of its region or a free text.
 	ID     string `json:"id"`
 	Name   string `json:"name"`
 	Region string `json:"region,omitempty"`
@@ -56,7 +56,7 @@ type Department struct {
 	Figures map[string]Figures `json:"figures"`
 }
 
-// Figures are those of one department for one view of the users.
+// Figures holds the figures of one department for one view of the users.
 type Figures struct {
 	// Median is the median role over all decisions. Empty: too few decisions.
 	Median role.Role        `json:"median,omitempty"`
@@ -100,7 +100,7 @@ func Sign(f File, key *history.Key) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("encode figures: %w", err)
 	}
-	return key.SignText(formatPrefix + strconv.Itoa(format) + "\n" + key.Public() + "\n" + string(content) + "\n")
+	return key.SignText(formatPrefix + strconv.Itoa(formatVersion) + "\n" + key.Public() + "\n" + string(content) + "\n")
 }
 
 // Open verifies the text of a file with the public key in it. Refusals: figures/unreadable, figures/newer-format,
@@ -114,7 +114,7 @@ func Open(text string) (file File, err error) {
 	switch {
 	case !hasPrefix || err != nil || version < 1:
 		return file, unreadable
-	case version > format:
+	case version > formatVersion:
 		return file, decider.Refuse("figures/newer-format")
 	}
 
@@ -125,7 +125,7 @@ func Open(text string) (file File, err error) {
 	}
 
 	content := strings.TrimPrefix(signed, firstLine+"\n"+key+"\n")
-	if json.Unmarshal([]byte(content), &file) != nil || !file.valid() {
+	if err := json.Unmarshal([]byte(content), &file); err != nil || !file.valid() {
 		return File{}, unreadable
 	}
 
@@ -144,7 +144,8 @@ func (f File) valid() bool {
 		seen[department.ID] = true
 
 		for _, figures := range department.Figures {
-			if figures.Median != "" && !evidence.IsAnswer("role", string(figures.Median)) || !validAnswers(figures.Table3) {
+			validMedian := figures.Median == "" || evidence.IsAnswer("role", string(figures.Median))
+			if !validMedian || !validAnswers(figures.Table3) {
 				return false
 			}
 		}

@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// suffix ends the name of a received file.
-	suffix = ".txt"
-	// maxAhead is how far the sender's clock may be ahead. A file from the future would block all later ones.
-	maxAhead = 10 * time.Minute
+	// fileSuffix ends the name of a received file.
+	fileSuffix = ".txt"
+	// maxClockSkew is how far the sender's clock may be ahead. A file from the future would block all later ones.
+	maxClockSkew = 10 * time.Minute
 )
 
 // Receive verifies the text of a file with the sender's public key, and stores it in a folder in place of the sender's
@@ -32,7 +32,7 @@ func Receive(dir, text, key string, now time.Time) (File, error) {
 		return file, err
 	case file.Key != strings.TrimSpace(key):
 		return file, decider.Refuse("figures/other-key")
-	case file.AsOf.After(now.Add(maxAhead)):
+	case file.AsOf.After(now.Add(maxClockSkew)):
 		return file, decider.Refuse("figures/future", "found", file.AsOf.Format(time.RFC3339))
 	}
 
@@ -68,15 +68,16 @@ func (f File) hasDepartment(id string) bool {
 	return slices.ContainsFunc(f.Departments, func(d Department) bool { return d.ID == id })
 }
 
-// senderPath returns where the file of a sender is stored. Its name is the number in the key: tavolo+3c98ef1d+Ac0f….
+// senderPath returns where the file of a sender is stored. Its name is the hash in the key tavolo+<hash>+<key>.
 func senderPath(dir, key string) string {
-	return filepath.Join(dir, strings.Split(key, "+")[1]+suffix)
+	keyHash := strings.Split(key, "+")[1]
+	return filepath.Join(dir, keyHash+fileSuffix)
 }
 
 // Received returns the newest file of each sender, and the paths of stored files that can no longer be verified. There
 // are none if the folder does not exist.
 func Received(dir string) (files []File, damaged []string, err error) {
-	paths, err := filepath.Glob(filepath.Join(dir, "*"+suffix))
+	paths, err := filepath.Glob(filepath.Join(dir, "*"+fileSuffix))
 	if err != nil {
 		return nil, nil, fmt.Errorf("list received figures: %w", err)
 	}

@@ -30,8 +30,8 @@ import (
 )
 
 const (
-	// origin starts the first line of a checkpoint; the workspace follows.
-	origin = "tavolo/"
+	// originPrefix starts the first line of a checkpoint; the workspace follows.
+	originPrefix = "tavolo/"
 	// keyName is the key name in signatures. It is the same for all installations; the hash of the key, which
 	// follows it, tells them apart.
 	keyName = "tavolo"
@@ -55,9 +55,9 @@ type Signed struct {
 	Text string
 }
 
-// text returns the signed text.
+// text returns the four lines that the signature covers.
 func (c Checkpoint) text() string {
-	return fmt.Sprintf("%s%s\n%d\n%s\n%s\n", origin, c.Workspace, c.Size, c.Root, c.At.UTC().Format(time.RFC3339))
+	return fmt.Sprintf("%s%s\n%d\n%s\n%s\n", originPrefix, c.Workspace, c.Size, c.Root, c.At.UTC().Format(time.RFC3339))
 }
 
 func parseCheckpoint(text string) (c Checkpoint, ok bool) {
@@ -67,13 +67,14 @@ func parseCheckpoint(text string) (c Checkpoint, ok bool) {
 	}
 
 	var hasOrigin bool
-	var errs [3]error
-	c.Workspace, hasOrigin = strings.CutPrefix(lines[0], origin)
-	c.Size, errs[0] = strconv.ParseUint(lines[1], 10, 63)
-	c.Root, errs[1] = tlog.ParseHash(lines[2])
-	c.At, errs[2] = time.Parse(time.RFC3339, lines[3])
+	var sizeErr, rootErr, timeErr error
+	c.Workspace, hasOrigin = strings.CutPrefix(lines[0], originPrefix)
+	c.Size, sizeErr = strconv.ParseUint(lines[1], 10, 63)
+	c.Root, rootErr = tlog.ParseHash(lines[2])
+	c.At, timeErr = time.Parse(time.RFC3339, lines[3])
 
-	return c, hasOrigin && errors.Join(errs[:]...) == nil && c.text() == text
+	isCanonical := c.text() == text
+	return c, hasOrigin && errors.Join(sizeErr, rootErr, timeErr) == nil && isCanonical
 }
 
 // Key signs the checkpoints of an installation (Ed25519).
@@ -97,7 +98,7 @@ func ReadKey(secret string) (*Key, error) {
 	}
 
 	public, err := derivePublicKey(secret)
-	return &Key{signer, public}, err
+	return &Key{signer: signer, public: public}, err
 }
 
 // derivePublicKey derives the public key. The format of the secret is PRIVATE+KEY+name+hash+(kind and seed, in base64).
@@ -118,7 +119,7 @@ func (k *Key) Public() string { return k.public }
 // Sign signs a checkpoint.
 func (k *Key) Sign(c Checkpoint) (Signed, error) {
 	text, err := note.Sign(&note.Note{Text: c.text()}, k.signer)
-	return Signed{c, string(text)}, err
+	return Signed{Checkpoint: c, Text: string(text)}, err
 }
 
 // Refusals of Open and OpenText.
@@ -131,8 +132,8 @@ const (
 
 // SignText signs the text of another kind of file. It must end with a newline and must not begin like a checkpoint.
 func (k *Key) SignText(text string) (string, error) {
-	if strings.HasPrefix(text, origin) {
-		return "", errors.New("history: a checkpoint is signed with Sign")
+	if strings.HasPrefix(text, originPrefix) {
+		return "", errors.New("history: SignText must not sign a checkpoint; use Sign")
 	}
 
 	signed, err := note.Sign(&note.Note{Text: text}, k.signer)
@@ -174,5 +175,5 @@ func Open(text, public string) (signed Signed, err error) {
 		return signed, decider.Refuse(CodeNoCheckpoint)
 	}
 
-	return Signed{c, text}, nil
+	return Signed{Checkpoint: c, Text: text}, nil
 }

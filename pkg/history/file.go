@@ -56,10 +56,10 @@ func WriteFile(w io.Writer, current *Standing, leaves []Hash) error {
 }
 
 var (
-	// signedText matches a checkpoint within any text, such as a page of minutes, a letter or a history file.
-	signedText = regexp.MustCompile(
-		`(?m)^[ \t]*` + origin + `\S+\n\d+\n[A-Za-z0-9+/]{43}=\n[0-9TZ:-]+\n\n— ` + keyName + ` [A-Za-z0-9+/=]+$`)
-	publicKey = regexp.MustCompile(keyName + `\+[0-9a-f]{8}\+[A-Za-z0-9+/=]{20,}`)
+	// checkpointPattern matches a checkpoint within any text, such as a page of minutes, a letter or a history file.
+	checkpointPattern = regexp.MustCompile(
+		`(?m)^[ \t]*` + originPrefix + `\S+\n\d+\n[A-Za-z0-9+/]{43}=\n[0-9TZ:-]+\n\n— ` + keyName + ` [A-Za-z0-9+/=]+$`)
+	publicKeyPattern = regexp.MustCompile(keyName + `\+[0-9a-f]{8}\+[A-Za-z0-9+/=]{20,}`)
 	// restoredLine has the sequence and the bytes of the commit that reports a restore.
 	restoredLine = regexp.MustCompile(`(?m)^restored (\d+) ([A-Za-z0-9+/=]+)$`)
 	hashLine     = regexp.MustCompile(`(?m)^[A-Za-z0-9+/]{43}=$`)
@@ -83,10 +83,10 @@ type Found struct {
 // the trusted key; "" uses the key in the file.
 func Find(data []byte, public string) (found Found, err error) {
 	text := extractText(data)
-	found.Key = publicKey.FindString(text)
+	found.Key = publicKeyPattern.FindString(text)
 	public = cmp.Or(public, found.Key)
 
-	matches := signedText.FindAllStringIndex(text, -1)
+	matches := checkpointPattern.FindAllStringIndex(text, -1)
 	if len(matches) == 0 {
 		return found, decider.Refuse(CodeNoCheckpoint)
 	}
@@ -107,7 +107,11 @@ func Find(data []byte, public string) (found Found, err error) {
 		return found, err
 	}
 
-	if !found.readHistory(text[matches[0][1]:]) || found.Whole() && !found.isExactly(text, public) {
+	afterCheckpoint := text[matches[0][1]:]
+	if consistent := found.readHistory(afterCheckpoint); !consistent {
+		return found, decider.Refuse(CodeChanged)
+	}
+	if found.Whole() && !found.reproducesFile(text, public) {
 		return found, decider.Refuse(CodeChanged)
 	}
 
@@ -148,9 +152,9 @@ func (f *Found) readHistory(text string) bool {
 	return true
 }
 
-// isExactly reports whether a history file has the trusted key and nothing but what was found in it. The signature
-// covers nothing else.
-func (f *Found) isExactly(text, public string) bool {
+// reproducesFile reports whether the key is the trusted one, and writing the parsed parts gives exactly text. Any other
+// content would not be covered by the signature.
+func (f *Found) reproducesFile(text, public string) bool {
 	var rewritten strings.Builder
 	err := WriteFile(&rewritten, &Standing{Key: f.Key, Checkpoint: f.Checkpoint.Text, Restores: f.Restores}, f.leaves)
 	return err == nil && rewritten.String() == text && f.Key == public
@@ -183,7 +187,7 @@ func (f Found) BeginsWith(checkpoints []Signed) error {
 	checkpoints = slices.Clone(checkpoints)
 	slices.SortStableFunc(checkpoints, func(a, b Signed) int { return cmp.Compare(a.Size, b.Size) })
 
-	prefix := &Tree{} // of this record, as long as the checkpoint at hand
+	prefix := &Tree{} // the first commits of this record, up to the current checkpoint's size
 	for _, signed := range checkpoints {
 		earlier := signed.Checkpoint
 		switch {
@@ -202,19 +206,20 @@ func (f Found) BeginsWith(checkpoints []Signed) error {
 			}
 		}
 
-		return f.mismatch(earlier)
+		return f.mismatchError(earlier)
 	}
 
 	return nil
 }
 
-// mismatch returns the refusal for an earlier checkpoint that does not match: CodeRestored if this record reports a
+// mismatchError returns the refusal for a checkpoint that does not match: CodeRestored if this record reports a
 // restore that explains it, else CodeOtherRecord.
-func (f Found) mismatch(earlier Checkpoint) error {
+func (f Found) mismatchError(earlier Checkpoint) error {
 	size := strconv.FormatUint(earlier.Size, 10)
 	for _, restore := range f.Restores {
 		if restore.Kept < earlier.Size && !restore.At.Before(earlier.At) {
-			day, commits := restore.At.Format(time.DateOnly), strconv.FormatUint(restore.Kept, 10)
+			day := restore.At.Format(time.DateOnly)
+			commits := strconv.FormatUint(restore.Kept, 10)
 			return decider.Refuse(CodeRestored, "day", day, "kept", commits, "n", size)
 		}
 	}

@@ -33,13 +33,15 @@ type Last struct {
 // match their signatures.
 func ReadLast(dir string) (*Last, error) {
 	for _, name := range []string{lastFile, copyFile} { // Write writes the copy second, so the copy is never newer
-		if last, err := readLast(filepath.Join(dir, name)); last != nil || err != nil {
+		last, err := readLast(filepath.Join(dir, name))
+		if last != nil || err != nil {
 			return last, err
 		}
 	}
 	return nil, nil
 }
 
+// readLast reads one file. It returns nil without an error if the file is missing or damaged.
 func readLast(path string) (*Last, error) {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

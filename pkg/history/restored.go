@@ -36,7 +36,8 @@ func addRestored(restores []Restored, entry Restored) []Restored {
 	restores = slices.Clone(restores) // readers share the earlier list
 	for i := range restores {
 		if restores[i].Sequence == entry.explains {
-			restores[i].Explanation, restores[i].explainedBy = entry.Explanation, &entry
+			restores[i].Explanation = entry.Explanation
+			restores[i].explainedBy = &entry
 		}
 	}
 
@@ -50,7 +51,7 @@ func RestoredIn(sequence uint64, commit []byte) (entry Restored, ok bool) {
 	}
 
 	decoded := &eventv1.Commit{}
-	if proto.Unmarshal(commit, decoded) != nil {
+	if err := proto.Unmarshal(commit, decoded); err != nil {
 		return entry, false // the readers of the log report damaged commits
 	}
 
@@ -70,5 +71,7 @@ func RestoredIn(sequence uint64, commit []byte) (entry Restored, ok bool) {
 // isWorkspaceCommit checks for the aggregate kind in the commit's second field without decoding. Decoding a million
 // commits to find a few would take two seconds.
 func isWorkspaceCommit(commit []byte) bool {
-	return bytes.Contains(commit[:min(len(commit), 64)], []byte("\x12\tworkspace"))
+	const headBytes = 64
+	const aggregateField = "\x12\tworkspace" // the tag of field 2, the length 9, the value
+	return bytes.Contains(commit[:min(len(commit), headBytes)], []byte(aggregateField))
 }

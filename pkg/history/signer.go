@@ -66,7 +66,7 @@ type Signer struct {
 	warned bool // used by signAll only
 }
 
-// SignerOptions are the files of a Signer, and what a start found in them.
+// SignerOptions names the files of a Signer, and holds the state that start-up read from them.
 type SignerOptions struct {
 	Log *eventlog.Log
 	// Dir is the folder of the last checkpoints, KeyFile the file with the key that signs them.
@@ -93,7 +93,8 @@ func NewSigner(o SignerOptions) (*Signer, error) {
 		return nil, err
 	}
 
-	if s.last == nil || s.last.Public == "" && s.key != nil { // an empty file counts as missing
+	checkpointsMissing := s.last == nil || (s.last.Public == "" && s.key != nil) // an empty file counts as missing
+	if checkpointsMissing {
 		for _, record := range s.trees {
 			record.Incomplete = s.key != nil && !o.NewGateway // the checkpoints are lost, so the record may lack commits
 		}
@@ -234,14 +235,15 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 
 	changed := keyChanged
 	maps.DeleteFunc(next.Of, func(workspace string, _ Signed) bool { // the operator accepted that its record is lost
-		gone := s.trees[workspace] == nil
-		changed = changed || gone
-		return gone
+		isLost := s.trees[workspace] == nil
+		changed = changed || isLost
+		return isLost
 	})
 
 	for workspace, checkpoint := range current {
 		previous := next.Of[workspace]
-		if checkpoint.Size < previous.Size || checkpoint.Size == previous.Size && !keyChanged {
+		alreadySigned := checkpoint.Size == previous.Size && !keyChanged
+		if checkpoint.Size < previous.Size || alreadySigned {
 			continue // nothing is new, or a concurrent call was faster
 		}
 
@@ -255,7 +257,8 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 			return err
 		}
 
-		next.Of[workspace], changed = signed, true
+		next.Of[workspace] = signed
+		changed = true
 	}
 
 	if !changed {
@@ -269,8 +272,8 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 	return nil
 }
 
-// SignAll signs what is new in all departments. An error, usually a full disk, is only logged: people can continue to
-// work.
+// SignAll signs a checkpoint for each department with new commits. It only logs an error, usually a full disk, so that
+// people can continue to work.
 func (s *Signer) SignAll() {
 	ctx, cancel := context.WithTimeout(context.Background(), signTimeout)
 	defer cancel()
@@ -281,14 +284,14 @@ func (s *Signer) SignAll() {
 	}
 
 	if err != nil && !s.warned {
-		s.logger.Warn("history: failed to sign checkpoints; a change before the next one may go unnoticed", "error", err)
+		s.logger.Warn("history: failed to sign checkpoints; tampering with recent commits may go unnoticed", "error", err)
 	}
 
 	s.warned = err != nil
 }
 
-// ProveCurrent signs the current record of a department, and proves that it begins with the record of the size since.
-// With since 0 there is no proof.
+// ProveCurrent signs the current record of a department, and proves that it extends the record that had `since`
+// commits. If since is 0, the result has no proof.
 func (s *Signer) ProveCurrent(ctx context.Context, workspace string, since uint64) (*Standing, error) {
 	if err := s.sign(ctx, workspace); err != nil {
 		return nil, err

@@ -22,21 +22,23 @@ const maxUnpackedBytes = 256 << 20
 
 var markup = regexp.MustCompile(`<[^<>]*>`)
 
-// isPacked reports whether a file is a ZIP archive.
-func isPacked(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
+// isZIP reports whether a file is a ZIP archive.
+func isZIP(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
 
 // extractText returns the text of a file of any kind; a plain text stays as it is.
 func extractText(data []byte) string {
-	if isPacked(data) { // a workbook, a written document or a data package; no text if it cannot be unpacked
+	if isZIP(data) { // a workbook, a written document or a data package; no text if it cannot be unpacked
 		var texts []string
 		files, _ := unpack(data, "", maxUnpackedBytes)
-		for _, content := range slices.DeleteFunc(files, isPacked) { // Tavolo writes no nested packages
+		for _, content := range slices.DeleteFunc(files, isZIP) { // Tavolo writes no nested packages
 			texts = append(texts, extractText(content))
 		}
 		return strings.Join(texts, "\n")
 	}
 
-	if trimmed := bytes.TrimSpace(data); bytes.HasPrefix(trimmed, []byte("{")) || bytes.HasPrefix(trimmed, []byte("[")) {
+	trimmed := bytes.TrimSpace(data)
+	looksLikeJSON := bytes.HasPrefix(trimmed, []byte("{")) || bytes.HasPrefix(trimmed, []byte("["))
+	if looksLikeJSON {
 		var value any
 		if json.Unmarshal(trimmed, &value) == nil {
 			var text strings.Builder
@@ -70,14 +72,14 @@ func writeJSONStrings(text *strings.Builder, value any) {
 
 // Parts returns the history files in a packed file, or a single file as it is. maxBytes limits the unpacked bytes.
 func Parts(data []byte, maxBytes int64) ([][]byte, error) {
-	if !isPacked(data) {
+	if !isZIP(data) {
 		return [][]byte{data}, nil
 	}
 	return unpack(data, "history.txt", maxBytes)
 }
 
-// unpack returns the files of an archive whose names end with suffix. It refuses an archive that is damaged, or in
-// which they reach maxBytes together (CodeChanged).
+// unpack returns the files of an archive whose names end with suffix. It refuses the archive (CodeChanged) if it is
+// damaged, or if the total size of these files reaches maxBytes.
 func unpack(data []byte, suffix string, maxBytes int64) (files [][]byte, err error) {
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {

@@ -79,6 +79,7 @@ func (t *Tree) Prove(size, earlier uint64, leaves Leaves) (tlog.TreeProof, error
 	return tlog.ProveTree(int64(size), int64(earlier), t.reader(leaves))
 }
 
+// reader returns the tree's hashes to tlog. It recomputes those below blockBits from the leaves of their block.
 func (t *Tree) reader(leaves Leaves) tlog.HashReader {
 	blocks := map[uint64][]tlog.Hash{t.size >> blockBits: t.tail} // leaves by block
 	return tlog.HashReaderFunc(func(indexes []int64) ([]tlog.Hash, error) {
@@ -90,8 +91,8 @@ func (t *Tree) reader(leaves Leaves) tlog.HashReader {
 				continue
 			}
 
-			first := uint64(position) << height
-			block := first >> blockBits
+			firstLeaf := uint64(position) << height
+			block := firstLeaf >> blockBits
 			if blocks[block] == nil {
 				if leaves == nil {
 					return nil, errors.New("history: read hashes: no source for the leaves of a complete block")
@@ -107,8 +108,9 @@ func (t *Tree) reader(leaves Leaves) tlog.HashReader {
 				blocks[block] = loaded
 			}
 
-			first -= block << blockBits
-			hashes[i] = subtreeHash(blocks[block][first : first+1<<height])
+			offset := firstLeaf - block<<blockBits
+			leafCount := uint64(1) << height
+			hashes[i] = subtreeHash(blocks[block][offset : offset+leafCount])
 		}
 
 		return hashes, nil

@@ -23,7 +23,7 @@ const (
 	checkpointSuffix, conflictSuffix, beforeRestoreInfix = ".txt", ".other.txt", ".before-"
 )
 
-// Kept describes what a witness has stored of one department.
+// Kept describes the checkpoints of one department that a witness has stored.
 type Kept struct {
 	Workspace string
 	// Newest is the last stored checkpoint.
@@ -64,11 +64,12 @@ func Keep(dir string, data []byte, startOver bool) (state Kept, added bool, err 
 		return state, false, err
 	}
 
-	latest := newest(stored.All)
+	latest := largestCheckpoint(stored.All)
 	outdated := checkpoint.Size < latest.Size && checkpoint.At.Before(latest.At) // an earlier file that was sent again
 	earlier := slices.DeleteFunc(stored.All, func(c Signed) bool { return outdated && c.Size > checkpoint.Size })
 
-	switch conflict := received.BeginsWith(earlier); {
+	conflict := received.BeginsWith(earlier)
+	switch {
 	case conflict != nil && !startOver:
 		state.Newest, state.Other = latest, stem+conflictSuffix
 		return state, false, errors.Join(conflict, WriteWhole(state.Other, string(data)))
@@ -109,11 +110,11 @@ func removeConflict(stem string) error {
 	return nil
 }
 
-func newest(checkpoints []Signed) Signed {
+func largestCheckpoint(checkpoints []Signed) Signed {
 	return slices.MaxFunc(checkpoints, func(a, b Signed) int { return cmp.Compare(a.Size, b.Size) })
 }
 
-// ReadKept returns what a witness has stored, nothing if the folder does not exist.
+// ReadKept lists the departments whose checkpoints a witness has stored, none if the folder does not exist.
 func ReadKept(dir string) (departments []Kept, err error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*", "*"+checkpointSuffix))
 	if err != nil {
@@ -134,7 +135,7 @@ func ReadKept(dir string) (departments []Kept, err error) {
 			return nil, err
 		}
 
-		department := Kept{Workspace: found.Checkpoint.Workspace, Newest: newest(found.All), File: file}
+		department := Kept{Workspace: found.Checkpoint.Workspace, Newest: largestCheckpoint(found.All), File: file}
 		if other := strings.TrimSuffix(file, checkpointSuffix) + conflictSuffix; fileExists(other) {
 			department.Other = other
 		}

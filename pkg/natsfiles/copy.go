@@ -51,7 +51,7 @@ func CopyLogs(dir string, put func(path string, content []byte) error) (lasts ma
 	return lasts, nil
 }
 
-func copyLog(name, folder string, put func(path string, content []byte) error) (last uint64, err error) {
+func copyLog(name, folder string, put func(path string, content []byte) error) (lastSeq uint64, err error) {
 	blocks, err := listBlocks(folder)
 	if err != nil || len(blocks) == 0 { // just created: still empty
 		return 0, err
@@ -61,8 +61,8 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		return 0, err
 	}
 
-	var heldBack [][]byte // files whose last commits may belong to a batch that is not complete yet
-	var firstHeld, completeBytes int
+	var heldBack [][]byte            // files whose last commits may belong to a batch that is not complete yet
+	var firstHeld, completeBytes int // index in blocks of heldBack[0], and where its last complete commit ends
 
 	flush := func() error {
 		for i, content := range heldBack {
@@ -84,7 +84,8 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 
 		var intactBytes, readEnd int
 		lastRead, intactBytes, readEnd = readRecords(blockKey(name, number), data, lastRead, func(uint64, []byte) {})
-		if readEnd == endGap || readEnd == endTorn && i < len(blocks)-1 {
+		isLastBlock := i == len(blocks)-1
+		if readEnd == endGap || (readEnd == endTorn && !isLastBlock) {
 			return 0, decider.Refuse("folder/log-damaged", "file", path)
 		}
 
@@ -92,17 +93,17 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 			if err := flush(); err != nil {
 				return 0, err
 			}
-			last, firstHeld, completeBytes = seq, i, offset
+			lastSeq, firstHeld, completeBytes = seq, i, offset
 		}
 
 		heldBack = append(heldBack, data[:intactBytes])
 	}
 
-	if last == 0 {
+	if lastSeq == 0 {
 		return 0, nil
 	}
 
-	return last, put(blockFile(blocks[firstHeld]), heldBack[0][:completeBytes])
+	return lastSeq, put(blockFile(blocks[firstHeld]), heldBack[0][:completeBytes])
 }
 
 func blockFile(n int) string { return filepath.Join("msgs", strconv.Itoa(n)+".blk") }
@@ -161,6 +162,7 @@ func inOpenBatch(record []byte) bool {
 	}
 
 	offset := recordHeadSize + int(le.Uint16(record[subjectSizeOffset:]))
-	headers := record[offset+4 : offset+4+int(le.Uint32(record[offset:]))]
+	headerSize := int(le.Uint32(record[offset:]))
+	headers := record[offset+4 : offset+4+headerSize]
 	return bytes.Contains(headers, []byte(headerBatch)) && !bytes.Contains(headers, []byte(headerBatchCommit))
 }

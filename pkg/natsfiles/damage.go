@@ -30,11 +30,13 @@ func damageWasAcknowledged(key string, data []byte, last uint64) bool {
 		}
 
 		record := data[offset : offset+size]
-		if _, intact, end := readRecords(key, record, seq-1, func(uint64, []byte) {}); end != endIntact || intact != size {
+		_, intactBytes, end := readRecords(key, record, seq-1, func(uint64, []byte) {})
+		if end != endIntact || intactBytes != size {
 			continue
 		}
 
-		if lengthField&hasHeadersFlag == 0 || batchStart(record, seq) > last+1 {
+		inLaterWrite := lengthField&hasHeadersFlag == 0 || batchStart(record, seq) > last+1 // not in the damaged batch
+		if inLaterWrite {
 			return true
 		}
 		offset += size - 1

@@ -19,9 +19,9 @@ type Message struct {
 	Data   []byte
 }
 
-// fullBlock is the size in bytes from which EncodeLog begins another file. The same log always gives the same files, so
+// fullBlockBytes is the size in bytes at which EncodeLog starts a new file. A log always gives the same files, so
 // that a backup stores only the last of them again.
-const fullBlock = 4 << 20
+const fullBlockBytes = 4 << 20
 
 // EncodeLog writes the messages of a log in the files of a server's store, like CopyLogs does for a log on this
 // machine. The copy never ends inside a batch. last is the sequence of its last message. description is the content of
@@ -31,29 +31,29 @@ func EncodeLog(
 ) (last uint64, err error) {
 	folder := filepath.Join("jetstream", LogAccount, "streams", stream)
 	var data []byte
-	number := 1
+	blockNumber := 1
 	for msg, err := range messages {
 		if err != nil {
 			return 0, err
 		}
 
 		start := len(data)
-		if data, err = appendRecord(data, blockKey(stream, number), msg); err != nil {
+		if data, err = appendRecord(data, blockKey(stream, blockNumber), msg); err != nil {
 			return 0, err
 		}
 
-		if len(data) >= fullBlock && !inOpenBatch(data[start:]) {
-			if err := put(filepath.Join(folder, blockFile(number)), data); err != nil {
+		if len(data) >= fullBlockBytes && !inOpenBatch(data[start:]) {
+			if err := put(filepath.Join(folder, blockFile(blockNumber)), data); err != nil {
 				return 0, err
 			}
 			last = msg.Seq
 			data = nil
-			number++
+			blockNumber++
 		}
 	}
 
 	if seq, end := lastCompleteCommit(data); seq > 0 {
-		if err := put(filepath.Join(folder, blockFile(number)), data[:end]); err != nil {
+		if err := put(filepath.Join(folder, blockFile(blockNumber)), data[:end]); err != nil {
 			return 0, err
 		}
 		last = seq
@@ -69,7 +69,7 @@ func EncodeLog(
 	return last, put(filepath.Join(folder, "meta.sum"), []byte(descriptionSum(stream, description)))
 }
 
-// appendRecord appends a message in the format of readRecords. key is the one of the file's checksums.
+// appendRecord appends a message in the format of readRecords. key is the file's checksum key.
 func appendRecord(data []byte, key string, msg Message) ([]byte, error) {
 	if len(msg.Subject) > math.MaxUint16 {
 		return nil, fmt.Errorf("natsfiles: subject of message %d is too long", msg.Seq)

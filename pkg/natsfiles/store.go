@@ -40,9 +40,11 @@ func Lock(dir string, temporary bool) (*os.File, error) {
 			decider.Refuse("bus/store-writable", "mode", fmt.Sprintf("%04o", mode)), dir)
 	}
 
-	if volatile, err := inMemory(dir); err != nil {
+	volatile, err := inMemory(dir)
+	if err != nil {
 		return nil, fmt.Errorf("bus: read file system of store: %w", err)
-	} else if volatile && !temporary && os.Getenv(memoryVariable) == "" {
+	}
+	if volatile && !temporary && os.Getenv(memoryVariable) == "" {
 		return nil, fmt.Errorf("%w: %s is in memory (tmpfs) and would not survive a power cut; choose one on a disk",
 			decider.Refuse("bus/store-volatile"), dir)
 	}

@@ -87,8 +87,9 @@ func survey(dir string, concurrency int, newEach func(stream string) Each) ([]St
 		return nil, err
 	}
 
-	found, errs := make([]*Stored, len(folders)), make([]error, len(folders))
-	var reading sync.WaitGroup
+	found := make([]*Stored, len(folders))
+	errs := make([]error, len(folders))
+	var readers sync.WaitGroup
 	buffers := make(chan []byte, concurrency) // one for each stream that is read at a time
 	for range concurrency {
 		buffers <- nil
@@ -102,13 +103,13 @@ func survey(dir string, concurrency int, newEach func(stream string) Each) ([]St
 
 		each := newEach(name)
 		buffer := <-buffers
-		reading.Go(func() {
+		readers.Go(func() {
 			defer func() { buffers <- buffer }()
 			found[i], errs[i] = surveyStream(folder, each, &buffer)
 		})
 	}
 
-	reading.Wait()
+	readers.Wait()
 	if err := errors.Join(errs...); err != nil {
 		return nil, fmt.Errorf("natsfiles: survey streams: %w", err)
 	}
@@ -125,7 +126,8 @@ func survey(dir string, concurrency int, newEach func(stream string) Each) ([]St
 
 // surveyStream reads each file of the stream into buffer, which it enlarges as needed.
 func surveyStream(folder string, each Each, buffer *[]byte) (stream *Stored, err error) {
-	name, account := filepath.Base(folder), filepath.Base(filepath.Dir(filepath.Dir(folder)))
+	name := filepath.Base(folder)
+	account := filepath.Base(filepath.Dir(filepath.Dir(folder))) // folder is <account>/streams/<name>
 	stream = &Stored{Name: name, Log: strings.HasPrefix(name, logStreamPrefix) && account == LogAccount, folder: folder}
 	if stream.blocks, err = listBlocks(folder); err != nil {
 		return nil, err
@@ -139,7 +141,7 @@ func surveyStream(folder string, each Each, buffer *[]byte) (stream *Stored, err
 		return nil, err
 	}
 	if stream.Log && stream.Fault == "" {
-		err = stream.read(each, buffer)
+		err = stream.checkMessages(each, buffer)
 	}
 
 	return stream, err
@@ -155,7 +157,8 @@ func listBlocks(folder string) (numbers []int, err error) {
 	for _, entry := range entries {
 		number, isBlock := strings.CutSuffix(entry.Name(), ".blk")
 		info, infoErr := entry.Info()
-		if n, parseErr := strconv.Atoi(number); isBlock && parseErr == nil && infoErr == nil && info.Size() > 0 {
+		n, parseErr := strconv.Atoi(number)
+		if isBlock && parseErr == nil && infoErr == nil && info.Size() > 0 {
 			numbers = append(numbers, n)
 		}
 	}
@@ -168,7 +171,7 @@ func listBlocks(folder string) (numbers []int, err error) {
 // messages, after a crash during its creation.
 func checkDescription(folder string, hasMessages bool) (fault string, err error) {
 	description, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
-	if errors.Is(err, fs.ErrNotExist) || err == nil && len(description) == 0 {
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(description) == 0) {
 		if hasMessages {
 			return filepath.Join(folder, "meta.inf"), nil
 		}
@@ -190,8 +193,8 @@ func checkDescription(folder string, hasMessages bool) (fault string, err error)
 	return "", err
 }
 
-// read checks all messages. Their sequences must have no gap, because a log never deletes messages.
-func (s *Stored) read(each Each, buffer *[]byte) error {
+// checkMessages checks all messages. Their sequences must have no gap, because a log never deletes messages.
+func (s *Stored) checkMessages(each Each, buffer *[]byte) error {
 	handle := func(seq uint64, body []byte) {
 		if each != nil {
 			each(s.Name, seq, body)
@@ -209,7 +212,8 @@ func (s *Stored) read(each Each, buffer *[]byte) error {
 		s.Last = last
 		if end != endIntact {
 			s.firstDamaged, s.intactBytes = i, int64(intactBytes)
-			if end == endGap || i < len(s.blocks)-1 || damageWasAcknowledged(key, data[intactBytes:], last) {
+			isLastBlock := i == len(s.blocks)-1
+			if end == endGap || !isLastBlock || damageWasAcknowledged(key, data[intactBytes:], last) {
 				s.Fault = s.blockPath(i)
 			}
 			return nil
@@ -298,17 +302,17 @@ const (
 	endGap    // stopped at a whole message whose predecessor is missing
 )
 
-// readRecords reads the messages of a file and passes each to handle. last is the sequence before the first one. It
+// readRecords reads the messages of a file and passes each to handle. lastSeq is the sequence before the first one. It
 // returns the sequence of the last message, the offset up to which the file is whole, and how the reading ended.
 func readRecords(
-	key string, data []byte, last uint64, handle func(seq uint64, body []byte),
+	key string, data []byte, lastSeq uint64, handle func(seq uint64, body []byte),
 ) (_ uint64, intactBytes, end int) {
 	le := binary.LittleEndian
 	hash := newHash(key)
 	var sum [checksumSize]byte
 	for len(data) > 0 {
 		if len(data) < recordHeadSize+checksumSize {
-			return last, intactBytes, endTorn
+			return lastSeq, intactBytes, endTorn
 		}
 
 		length := uint64(le.Uint32(data))
@@ -320,7 +324,7 @@ func readRecords(
 			bodyStart += 4 // the length of the headers
 		}
 		if length > uint64(len(data)) || bodyStart+checksumSize > length {
-			return last, intactBytes, endTorn
+			return lastSeq, intactBytes, endTorn
 		}
 
 		hash.Reset()
@@ -331,32 +335,35 @@ func readRecords(
 			_, _ = hash.Write(part) // a hash accepts every write
 		}
 		if !bytes.Equal(hash.Sum(sum[:0]), data[length-checksumSize:length]) {
-			return last, intactBytes, endTorn
+			return lastSeq, intactBytes, endTorn
 		}
 
-		switch seq := le.Uint64(data[sequenceOffset:]); {
-		case seq&(tombstoneFlag|erasedFlag) != 0:
-		case seq != last+1:
-			return last, intactBytes, endGap
+		seq := le.Uint64(data[sequenceOffset:])
+		switch {
+		case seq&(tombstoneFlag|erasedFlag) != 0: // the record contains no message
+		case seq != lastSeq+1:
+			return lastSeq, intactBytes, endGap
 		default:
-			last = seq
+			lastSeq = seq
 			message := data[bodyStart : length-checksumSize]
 			if hasHeaders {
-				message = message[min(int(le.Uint32(data[bodyStart-4:])), len(message)):]
+				headerSize := int(le.Uint32(data[bodyStart-4:]))
+				message = message[min(headerSize, len(message)):]
 			}
 			handle(seq, message)
 		}
 
-		data, intactBytes = data[length:], intactBytes+int(length)
+		data = data[length:]
+		intactBytes += int(length)
 	}
 
-	return last, intactBytes, endIntact
+	return lastSeq, intactBytes, endIntact
 }
 
 // blockKey returns the key of the checksums in a message file.
 func blockKey(stream string, number int) string { return fmt.Sprintf("%s-%d", stream, number) }
 
-// descriptionSum returns the content of meta.sum for that of meta.inf.
+// descriptionSum returns the checksum (meta.sum) of a stream's description (meta.inf).
 func descriptionSum(name string, description []byte) string {
 	return hex.EncodeToString(checksum(name, description))
 }

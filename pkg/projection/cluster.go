@@ -65,7 +65,7 @@ func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 	}
 }
 
-// lastLogSequence returns the last sequence of the log. A cluster that reports less than position is asked again.
+// lastLogSequence returns the last sequence of the log. If a cluster reports less than position, it asks again.
 func (f *follower) lastLogSequence(ctx context.Context, position uint64) (uint64, error) {
 	last, err := f.log.Last(ctx, f.ws)
 	if err != nil || last >= position || !bus.InCluster(f.js.Conn()) {

@@ -47,29 +47,29 @@ const (
 	CodeView = "projection/view"
 )
 
-func decimal(n uint64) string { return strconv.FormatUint(n, 10) }
+func formatUint(n uint64) string { return strconv.FormatUint(n, 10) }
 
 func unavailableError(ws string, err error) error {
 	return fmt.Errorf("%w: %w", decider.Refuse(eventlog.CodeUnavailable, "workspace", ws), err)
 }
 
 func stoppedError(ws string, state followerState) error {
-	return decider.Refuse(CodeStopped, "workspace", ws, "position", decimal(state.seq), "why", state.code())
+	return decider.Refuse(CodeStopped, "workspace", ws, "position", formatUint(state.seq), "why", state.code())
 }
 
 func holeError(ws string, expected, found uint64) error {
 	return fmt.Errorf("%w: the log is damaged; stop writing to this workspace and restore it from its archive",
-		decider.Refuse(CodeHole, "workspace", ws, "expected", decimal(expected), "found", decimal(found)))
+		decider.Refuse(CodeHole, "workspace", ws, "expected", formatUint(expected), "found", formatUint(found)))
 }
 
 func rewrittenError(ws string, seq uint64) error {
 	return fmt.Errorf("%w: the view was built from another log; find out which is right, then rebuild the view",
-		decider.Refuse(CodeRewritten, "workspace", ws, "seq", decimal(seq)))
+		decider.Refuse(CodeRewritten, "workspace", ws, "seq", formatUint(seq)))
 }
 
 func poisonedError(ws string, seq uint64, err error) error {
 	return fmt.Errorf("%w: the program cannot fold this commit; upgrade it: %w",
-		decider.Refuse(CodePoisoned, "workspace", ws, "seq", decimal(seq)), err)
+		decider.Refuse(CodePoisoned, "workspace", ws, "seq", formatUint(seq)), err)
 }
 
 // panicError describes where a panic happened. Panic values and the arguments in a stack trace may contain text
@@ -82,7 +82,9 @@ func panicError(value any) error {
 	}
 
 	var pcs [64]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])]) // starts at the caller of panic
+	const framesToSkip = 3 // Callers, panicError and the deferred function
+	frameCount := runtime.Callers(framesToSkip, pcs[:])
+	frames := runtime.CallersFrames(pcs[:frameCount])
 	var callers []string
 	for more := true; more; {
 		var frame runtime.Frame

@@ -24,9 +24,9 @@ const (
 	// prefetchBytes limits one request for messages, so that large commits do not pile up in memory. It must exceed
 	// the largest message.
 	prefetchBytes = 4 * eventlog.MaxCommit
-	// firstPause and longestPause limit the pause before the next attempt after an error; it doubles each time.
-	firstPause   = 50 * time.Millisecond
-	longestPause = time.Second
+	// minBackoff and maxBackoff limit the pause before the next attempt after an error; it doubles each time.
+	minBackoff = 50 * time.Millisecond
+	maxBackoff = time.Second
 	// burstSize is the batch size from which many people seem to be active. The next batch then waits up to burstWait
 	// for more commits, because each transaction, with its announcement, costs as much as ten ballots.
 	burstSize = 4
@@ -67,7 +67,8 @@ func (f *follower) startReading(ctx context.Context) error {
 
 	f.progress.advance(seq)
 	intake := newIntake(f.ws, f.view.Batch, seq, commitID)
-	f.intake, f.consumer, f.consuming = intake, nil, nil
+	f.intake = intake
+	f.consumer, f.consuming = nil, nil
 
 	lastSeq, err := f.lastLogSequence(ctx, seq)
 	switch {
@@ -90,8 +91,9 @@ func (f *follower) startReading(ctx context.Context) error {
 	}
 
 	onError := func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(intake, err) }
-	f.consuming, err = f.consumer.Consume(intake.receive, append(f.clusterOptions(),
-		jetstream.PullMaxMessagesWithBytesLimit(prefetchMessages, prefetchBytes), jetstream.ConsumeErrHandler(onError))...)
+	options := append(f.clusterOptions(),
+		jetstream.PullMaxMessagesWithBytesLimit(prefetchMessages, prefetchBytes), jetstream.ConsumeErrHandler(onError))
+	f.consuming, err = f.consumer.Consume(intake.receive, options...)
 	if err != nil {
 		return unavailableError(f.ws, err)
 	}
@@ -133,8 +135,13 @@ func (f *follower) applyNextBatch(ctx context.Context) error {
 		return err
 	}
 
+	appliedTogether := false
+	if len(batch) != 1 {
+		appliedTogether = f.apply(ctx, batch) == nil
+	}
+
 	// A failed batch is applied commit by commit, so that the view keeps everything before the failing one.
-	if len(batch) == 1 || f.apply(ctx, batch) != nil {
+	if !appliedTogether {
 		for i := range batch {
 			if err := f.applyUntilStored(ctx, batch[i:i+1]); err != nil {
 				return err
@@ -178,14 +185,14 @@ func (f *follower) waitForMore(ctx context.Context) {
 func (f *follower) restartReading(ctx context.Context) error {
 	f.stopReading()
 
-	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, longestPause) {
+	for pause := minBackoff; ctx.Err() == nil; pause = min(2*pause, maxBackoff) {
 		err := f.startReading(ctx)
 		if err == nil {
 			return nil
 		}
 
 		f.stopReading()
-		f.logger.Warn("projection: failed to read the log, retrying", "error", err)
+		f.logger.Warn("projection: failed to read the event log, retrying", "error", err)
 		sleep(ctx, pause)
 	}
 
@@ -194,7 +201,7 @@ func (f *follower) restartReading(ctx context.Context) error {
 
 // applyUntilStored applies a batch, and retries while the database refuses the transaction.
 func (f *follower) applyUntilStored(ctx context.Context, batch []eventlog.Recorded) error {
-	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, longestPause) {
+	for pause := minBackoff; ctx.Err() == nil; pause = min(2*pause, maxBackoff) {
 		err := f.apply(ctx, batch)
 		if decider.CodeOf(err) != CodeNotStored || ctx.Err() != nil {
 			return err
@@ -281,7 +288,7 @@ func (f *follower) announce(upTo uint64) {
 
 	defer func() {
 		if v := recover(); v != nil {
-			f.logger.Error("projection: After failed", "up_to", upTo, "error", panicError(v))
+			f.logger.Error("projection: the view's After callback panicked", "up_to", upTo, "error", panicError(v))
 		}
 	}()
 	f.view.After(f.ws, upTo)

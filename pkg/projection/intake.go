@@ -148,13 +148,14 @@ func (in *intake) fullOrEnded() bool {
 // no more, otherwise after a short wait. It returns an error if ctx ends or no further commits follow.
 func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 	var fillTimeout <-chan time.Time
-	for waited := false; ; {
-		batch, wait, err := in.tryTake(waited)
+	fillWaitOver := false
+	for {
+		batch, shouldWait, err := in.tryTake(fillWaitOver)
 		if batch != nil || err != nil {
 			return batch, err
 		}
 
-		if wait && fillTimeout == nil {
+		if shouldWait && fillTimeout == nil {
 			timer := time.NewTimer(fillWait)
 			defer timer.Stop()
 			fillTimeout = timer.C
@@ -164,7 +165,7 @@ func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 		case <-in.added:
 		case <-in.ended:
 		case <-fillTimeout:
-			waited = true
+			fillWaitOver = true
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -172,18 +173,19 @@ func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 }
 
 // tryTake returns the buffered commits without blocking, or reports that the batch should wait to fill.
-func (in *intake) tryTake(waited bool) (batch []eventlog.Recorded, wait bool, err error) {
+func (in *intake) tryTake(fillWaitOver bool) (batch []eventlog.Recorded, shouldWait bool, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 
 	switch {
 	case len(in.commits) == 0:
 		return nil, false, in.endErr
-	case in.morePending && !waited && in.endErr == nil && !in.full():
+	case in.morePending && !fillWaitOver && in.endErr == nil && !in.full():
 		return nil, true, nil
 	}
 
-	batch, in.commits, in.bytes = in.commits, nil, 0
+	batch = in.commits
+	in.commits, in.bytes = nil, 0
 	signal(in.taken)
 
 	return batch, false, nil

@@ -205,7 +205,7 @@ func (r *Runner) Wait(ctx context.Context, ws string, seq uint64) error {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			notYet := decider.Refuse(CodeNotYet, "workspace", ws, "seq", decimal(seq), "position", decimal(state.seq))
+			notYet := decider.Refuse(CodeNotYet, "workspace", ws, "seq", formatUint(seq), "position", formatUint(state.seq))
 			return fmt.Errorf("%w: %w", notYet, ctx.Err())
 		case <-r.ctx.Done():
 			return stoppedError(ws, state)
@@ -229,6 +229,6 @@ func (r *Runner) Stop() {
 	select {
 	case <-stopped:
 	case <-time.After(stopTimeout):
-		r.logger.Error("projection: an Apply still runs after Stop", "waited", stopTimeout)
+		r.logger.Error("projection: timed out waiting for the view's Apply to return after Stop", "waited", stopTimeout)
 	}
 }

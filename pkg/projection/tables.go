@@ -40,7 +40,7 @@ func prepareTables(ctx context.Context, db *sqlite.DB, view View) (tables, error
 		return tables{}, fmt.Errorf("projection: create position table of %s: %w", view.Name, err)
 	}
 
-	return tables{db, view}, nil
+	return tables{db: db, view: view}, nil
 }
 
 // position returns the sequence and the id of the last applied commit of a workspace.
@@ -86,7 +86,8 @@ func (t tables) advance(ctx context.Context, ws string, batch []eventlog.Recorde
 
 // movePosition advances the position, provided that it is at the commit before the batch.
 func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
-	previousSeq, last := batch[0].Seq-1, batch[len(batch)-1]
+	previousSeq := batch[0].Seq - 1
+	last := batch[len(batch)-1]
 	if expected := previousSeq + uint64(len(batch)); last.Seq != expected {
 		return holeError(ws, expected, last.Seq)
 	}
@@ -114,7 +115,8 @@ func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) e
 	}
 
 	return fmt.Errorf("%w: another program maintains the same view; run only one",
-		decider.Refuse(CodePositionMoved, "workspace", ws, "expected", decimal(previousSeq), "found", decimal(storedSeq)))
+		decider.Refuse(CodePositionMoved, "workspace", ws,
+			"expected", formatUint(previousSeq), "found", formatUint(storedSeq)))
 }
 
 // apply calls the view's Apply. It converts a panic into an error, so that a bad commit cannot crash the program.

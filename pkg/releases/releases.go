@@ -48,7 +48,7 @@ type Table struct {
 	// AsIs means that another rule, such as disclosure.Vote, has already decided what to show, so Publish hides no
 	// further cells.
 	AsIs bool
-	// Threshold replaces the one of the call. 0: it applies.
+	// Threshold overrides the threshold passed to Publish, unless it is 0.
 	Threshold int
 }
 
@@ -81,7 +81,7 @@ func (s *Store) Publish(ctx context.Context, tables []Table, threshold int) ([]*
 				return err
 			}
 
-			cells, err := json.Marshal(publishedTable{protected.Names, protected.Cells})
+			cells, err := json.Marshal(publishedTable{Names: protected.Names, Cells: protected.Cells})
 			if err != nil {
 				return fmt.Errorf("encode publication: %w", err)
 			}

@@ -10,7 +10,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Threshold says how many votes are needed, and of what.
+// Threshold returns the sentence on how many votes a proposal needs, and on which base they are counted.
 func Threshold(lang string, t *eventv1.Threshold, base eventv1.Base) string {
 	needed := catalogue.Rules.Say(lang, "rule/majority")
 	switch form := t.GetOf().(type) {
@@ -29,7 +29,7 @@ func Threshold(lang string, t *eventv1.Threshold, base eventv1.Base) string {
 	return needed + " " + catalogue.Rules.Say(lang, "rule/base", "base", label)
 }
 
-// Conditions says what a proposal needs besides the threshold. veto and requires name people or constituencies, and
+// Conditions returns a sentence for each further condition. veto and requires name people or constituencies, and
 // are empty if the rule has no such condition.
 func Conditions(lang, veto, requires string, membersFor uint32) (sentences []string) {
 	if veto != "" {
@@ -47,15 +47,15 @@ func Conditions(lang, veto, requires string, membersFor uint32) (sentences []str
 
 // Quorum says who must be present. It returns nil without a quorum.
 func Quorum(lang string, q *eventv1.Quorum, constituency func(code string) string) (sentences []string) {
-	byCount, byShare := "rule/quorum-count", "rule/quorum-share"
+	countKey, shareKey := "rule/quorum-count", "rule/quorum-share"
 	if q.GetByWeight() {
-		byCount, byShare = "rule/quorum-weight", "rule/quorum-weight-share"
+		countKey, shareKey = "rule/quorum-weight", "rule/quorum-weight-share"
 	}
 	if q.GetCount() > 0 {
-		sentences = append(sentences, catalogue.Rules.Say(lang, byCount, "n", formatUint(q.Count)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, countKey, "n", formatUint(q.Count)))
 	}
 	if f := q.GetFraction(); f != nil {
-		sentences = append(sentences, catalogue.Rules.Say(lang, byShare, "share", formatFraction(f)))
+		sentences = append(sentences, catalogue.Rules.Say(lang, shareKey, "share", formatFraction(f)))
 	}
 
 	for _, code := range slices.Sorted(maps.Keys(q.GetConstituencies())) {

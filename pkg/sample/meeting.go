@@ -18,7 +18,7 @@ type roster struct {
 // director is the participant with the final say, where a decision has one.
 const director = "dir"
 
-func newRoster(closed bool, rng *rand.Rand) roster {
+func newRoster(excludesUsers bool, rng *rand.Rand) roster {
 	var people roster
 	add := func(id string, constituency minutes.Constituency, employed bool) {
 		p := minutes.Participant{ID: id, Constituency: constituency, EmployedByDepartment: employed}
@@ -28,7 +28,7 @@ func newRoster(closed bool, rng *rand.Rand) roster {
 		people.participants = append(people.participants, p)
 	}
 
-	if !closed {
+	if !excludesUsers {
 		for n := range 3 + rng.IntN(4) {
 			id := fmt.Sprint("u", n+1)
 			people.users = append(people.users, id)
@@ -50,7 +50,8 @@ func newRoster(closed bool, rng *rand.Rand) roster {
 	}
 
 	add(director, minutes.ConstituencyDirector, true)
-	people.participants[len(people.participants)-2].Appointed = []minutes.Office{minutes.OfficeFacilitator}
+	lastProfessional := &people.participants[len(people.participants)-2] // the director is the last participant
+	lastProfessional.Appointed = []minutes.Office{minutes.OfficeFacilitator}
 	return people
 }
 
@@ -59,10 +60,10 @@ const maxDecisionsPerSession = 5
 // initiative generates the minutes of one initiative, session by session.
 func (y Year) initiative(department department, initiative minutes.Initiative, m mix, rng *rand.Rand) Initiative {
 	yearEnd := time.Date(y.Calendar+1, 1, 1, 0, 0, 0, 0, time.UTC)
-	g := &generator{roster: newRoster(department.closed, rng), rng: rng, yearEnd: yearEnd}
+	g := &generator{roster: newRoster(department.excludesUsers, rng), rng: rng, yearEnd: yearEnd}
 
 	var sessions [][]kind
-	for kinds := m.kinds(department.closed, rng); len(kinds) > 0; {
+	for kinds := m.kinds(department.excludesUsers, rng); len(kinds) > 0; {
 		n := min(len(kinds), 2+rng.IntN(maxDecisionsPerSession-1))
 		sessions = append(sessions, kinds[:n])
 		kinds = kinds[n:]
@@ -74,14 +75,15 @@ func (y Year) initiative(department department, initiative minutes.Initiative, m
 	gap := 340 * day / time.Duration(len(sessions))
 	for n, kinds := range sessions {
 		g.newcomer = ""
-		if n > 0 && !g.joined && g.chance(newcomerPercent) {
+		if n > 0 && !g.hasNewcomerJoined && g.chance(newcomerPercent) {
 			g.join()
 		}
 
-		g.openedAt = firstDay.Add(gap * time.Duration(n)).Truncate(day).Add(time.Duration(9+rng.IntN(9)) * time.Hour)
+		sessionDay := firstDay.Add(gap * time.Duration(n)).Truncate(day)
+		g.openedAt = sessionDay.Add(time.Duration(9+rng.IntN(9)) * time.Hour) // between 9:00 and 17:00
 		g.closedAt = g.openedAt.Add(2 * time.Hour)
 		file := &minutes.File{
-			Format: minutes.Format, Initiative: initiative, Participants: g.present(n == 0),
+			Format: minutes.Format, Initiative: initiative, Participants: g.drawPresent(n == 0),
 			Department: minutes.Department{
 				ID: department.id, Name: "Dipartimento di " + department.region + " (inventato)", Region: department.region,
 			},
@@ -136,18 +138,19 @@ type generator struct {
 	// earlierItems may return on a later agenda; returnedItems have returned in this session.
 	earlierItems  []minutes.Item
 	returnedItems map[string]bool
-	// joined means that a participant has joined since the first session, which happens at most once. newcomer is
-	// the one who joins in this session and so cannot have proposed an item before it.
-	joined   bool
-	newcomer string
+	// hasNewcomerJoined means that a participant has joined since the first session, which happens at most once.
+	// newcomer is the one who joins in this session and so cannot have proposed an item before it.
+	hasNewcomerJoined bool
+	newcomer          string
 }
 
 func (g *generator) chance(percent int) bool { return g.rng.IntN(100) < percent }
 
-// present returns the participants of a session: all in the first one, almost all later.
-func (g *generator) present(first bool) []minutes.Participant {
+// drawPresent returns the participants of a session: all in the first one, almost all later.
+func (g *generator) drawPresent(isFirstSession bool) []minutes.Participant {
 	return slices.DeleteFunc(slices.Clone(g.participants), func(p minutes.Participant) bool {
-		return !first && p.Name != "" && (p.ID == "f1" || p.ID == "s1") && g.chance(30)
+		mayBeAbsent := !isFirstSession && p.Name != "" && (p.ID == "f1" || p.ID == "s1") // family member, peer worker
+		return mayBeAbsent && g.chance(30)
 	})
 }
 
@@ -158,30 +161,32 @@ func (g *generator) item(session, index int, kind kind, gap time.Duration, retur
 	item := minutes.Item{ID: id, Title: pick(g.rng, texts().Topics).Title, ProposedBy: g.proposer()}
 
 	var ahead []Ahead
-	returns := false
+	isReturning := false
 	switch {
 	case returnable > 0 && g.chance(4):
 		earlier := pick(g.rng, g.earlierItems[:returnable])
 		item.Title, item.ProposedBy = earlier.Title, earlier.ProposedBy
 		if !g.returnedItems[earlier.ID] {
-			item.ID, returns = earlier.ID, true
+			item.ID, isReturning = earlier.ID, true
 		}
 		g.returnedItems[item.ID] = true
 	case session > 0 && item.ProposedBy != g.newcomer && g.chance(40):
 		ahead = append(ahead, g.proposeAhead(item, gap, false))
 	}
-	if !returns {
+	if !isReturning {
 		g.earlierItems = append(g.earlierItems, item)
 	}
 
-	if proposer := g.proposer(); session > 0 && proposer != g.newcomer && g.chance(6) {
+	proposer := g.proposer()
+	if session > 0 && proposer != g.newcomer && g.chance(6) {
 		refused := minutes.Item{ID: id + "x", Title: pick(g.rng, texts().Topics).Title, ProposedBy: proposer}
 		ahead = append(ahead, g.proposeAhead(refused, gap, true))
 	}
 
 	item.Contributions = g.contributions(kind)
 	item.Decisions = []minutes.Decision{g.decision(fmt.Sprint("d", index+1), kind)}
-	topic := texts().Topics[slices.IndexFunc(texts().Topics, func(t itemTopic) bool { return t.Title == item.Title })]
+	topicIndex := slices.IndexFunc(texts().Topics, func(t itemTopic) bool { return t.Title == item.Title })
+	topic := texts().Topics[topicIndex]
 	item.Decisions[0].Question = topic.Questions[session%len(topic.Questions)]
 
 	return item, ahead
@@ -201,7 +206,7 @@ func (g *generator) proposeAhead(item minutes.Item, gap time.Duration, refused b
 	return ahead
 }
 
-// proposer returns a user in one case out of four.
+// proposer draws the proposer of an item: a user in one case out of four, or else a professional.
 func (g *generator) proposer() string {
 	if len(g.users) > 0 && g.chance(25) {
 		return g.pick(g.users)
@@ -221,7 +226,8 @@ func (g *generator) contributions(kind kind) []minutes.Contribution {
 	}
 
 	add(g.pick(g.professionals), minutes.ContributionReport, 60, 240)
-	usersSilent := kind >= informed && kind <= notInvited || len(g.users) == 0
+	usersHaveNoRole := kind >= informed && kind <= notInvited
+	usersSilent := usersHaveNoRole || len(g.users) == 0
 	for range g.rng.IntN(4) {
 		speaker := g.pick(g.professionals)
 		if !usersSilent && g.chance(35) {
@@ -239,7 +245,8 @@ func (g *generator) contributions(kind kind) []minutes.Contribution {
 
 	if kind == advice || g.chance(15) {
 		add(g.pick(g.users), minutes.ContributionProposal, 20, 90).Text = "Proviamo per due mesi e poi vediamo."
-		if proposalNumber := len(list); g.chance(65) {
+		proposalNumber := len(list)
+		if g.chance(65) {
 			reply := pick(g.rng, []minutes.Reply{
 				minutes.ReplyAccepted, minutes.ReplyAccepted, minutes.ReplyPartly, minutes.ReplyRefused,
 			})

@@ -21,12 +21,12 @@ const undeterminedSize = 5
 
 // mix counts the decisions by the role of the users: they decide, are consulted or have no role. undecided counts
 // decisions without a result.
-type mix struct{ decide, consulted, undecided, none int }
+type mix struct{ decisive, consulted, undecided, none int }
 
 // mix divides n decisions so that the median role is the target. About one in twenty has no result.
 func (t target) mix(n int) mix {
 	if t == targetOther {
-		return mix{decide: 1, consulted: 1, undecided: n - 2}
+		return mix{decisive: 1, consulted: 1, undecided: n - 2}
 	}
 
 	m := mix{undecided: n / 20}
@@ -34,18 +34,18 @@ func (t target) mix(n int) mix {
 	half := (n + 1) / 2
 	switch t {
 	case targetDecisive:
-		m.decide = max(half, n*58/100)
-		m.consulted = min(n-m.decide, n*27/100)
+		m.decisive = max(half, n*58/100)
+		m.consulted = min(n-m.decisive, n*27/100)
 	case targetConsultative:
-		m.decide = min(n*22/100, (n-1)/2)
-		m.consulted = min(n-m.decide, max(n*48/100, half-m.decide))
+		m.decisive = min(n*22/100, (n-1)/2)
+		m.consulted = min(n-m.decisive, max(n*48/100, half-m.decisive))
 	default:
 		involved := min(n*32/100, (n-1)/2)
-		m.decide = involved / 6
-		m.consulted = involved - m.decide
+		m.decisive = involved / 6
+		m.consulted = involved - m.decisive
 	}
 
-	m.none = n - m.decide - m.consulted
+	m.none = n - m.decisive - m.consulted
 	return m
 }
 
@@ -81,8 +81,8 @@ const (
 )
 
 // weightedKinds lists the kinds for each role. A kind that appears more often is drawn more often.
-var weightedKinds = struct{ decide, consulted, none, undecided []kind }{
-	decide: []kind{
+var weightedKinds = struct{ decisive, consulted, none, undecided []kind }{
+	decisive: []kind{
 		doubleMajority, doubleMajority, doubleMajority, majority, majority, majority, consent, consent, delegated,
 		secretBallot, throughProxy,
 	},
@@ -94,19 +94,19 @@ var weightedKinds = struct{ decide, consulted, none, undecided []kind }{
 	undecided: []kind{deferred, deferred, noQuorum, noRule},
 }
 
-// kinds draws the decisions of a mix in random order. In a closed initiative, users are never invited.
-func (m mix) kinds(closed bool, rng *rand.Rand) (kinds []kind) {
+// kinds draws the decisions of a mix in random order. With excludesUsers, users are never invited.
+func (m mix) kinds(excludesUsers bool, rng *rand.Rand) (kinds []kind) {
 	draw := func(n int, pool []kind) {
 		for range n {
 			kinds = append(kinds, pick(rng, pool))
 		}
 	}
 
-	if closed {
-		draw(m.decide+m.consulted+m.none, []kind{notInvited})
+	if excludesUsers {
+		draw(m.decisive+m.consulted+m.none, []kind{notInvited})
 		draw(m.undecided, []kind{deferred})
 	} else {
-		draw(m.decide, weightedKinds.decide)
+		draw(m.decisive, weightedKinds.decisive)
 		draw(m.consulted, weightedKinds.consulted)
 		draw(m.none, weightedKinds.none)
 		draw(m.undecided, weightedKinds.undecided)

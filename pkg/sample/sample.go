@@ -75,8 +75,8 @@ type department struct {
 	id, region string
 	target     target
 	decisions  int
-	// closed means that no user takes part in any session.
-	closed bool
+	// excludesUsers means that no user takes part in any session.
+	excludesUsers bool
 }
 
 // Make generates the initiatives of all departments.
@@ -105,7 +105,7 @@ func (y Year) departments() []department {
 	for i := range departments {
 		departments[i] = department{
 			id: fmt.Sprintf("dsm-%03d", i+1), region: regions[i%len(regions)].It, target: targets[i],
-			decisions: LeastPerDepartment + sizes[i], closed: targets[i] == targetNone && rng.IntN(3) > 0,
+			decisions: LeastPerDepartment + sizes[i], excludesUsers: targets[i] == targetNone && rng.IntN(3) > 0,
 		}
 	}
 
@@ -130,11 +130,14 @@ func apportion(total int, weights []float64) []int {
 		sum += w
 	}
 
-	parts, remainders, order := make([]int, len(weights)), make([]float64, len(weights)), make([]int, len(weights))
+	parts := make([]int, len(weights))
+	remainders := make([]float64, len(weights))
+	order := make([]int, len(weights)) // indexes, sorted below by remainder
 	remaining := total
 	for i, w := range weights {
 		exact := float64(total) * w / sum
-		parts[i], order[i] = int(exact), i
+		parts[i] = int(exact)
+		order[i] = i
 		remainders[i] = exact - float64(parts[i])
 		remaining -= parts[i]
 	}
@@ -173,13 +176,15 @@ func (y Year) initiatives(department department, rng *rand.Rand) []Initiative {
 	}
 	initiatives := []Initiative{y.initiative(department, plan, department.target.mix(strategic), rng)}
 
-	order := rng.Perm(len(topics))[:1+rng.IntN(3)]
-	for n, size := range apportion(department.decisions-strategic, slices.Repeat([]float64{1}, len(order))) {
+	chosenTopics := rng.Perm(len(topics))[:1+rng.IntN(3)] // one to three indexes
+	equalWeights := slices.Repeat([]float64{1}, len(chosenTopics))
+	sizes := apportion(department.decisions-strategic, equalWeights)
+	for n, size := range sizes {
 		if size == 0 {
 			continue
 		}
 
-		topic := topics[order[n]]
+		topic := topics[chosenTopics[n]]
 		initiative := minutes.Initiative{
 			ID: topic.id, Title: topic.title, Scope: minutes.ScopeArea, Area: topic.area, Stage: pick(rng, stages),
 		}

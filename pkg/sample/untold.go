@@ -54,7 +54,8 @@ func (g *generator) addUntold(untold *Untold, d minutes.Decision, kind kind) {
 		if g.chance(60) {
 			objector = g.pick(g.users)
 		}
-		untold.Rounds = append(untold.Rounds, Rounds{d.ID, objector, g.pick(texts().AmendedProposals)})
+		amendedText := g.pick(texts().AmendedProposals)
+		untold.Rounds = append(untold.Rounds, Rounds{Decision: d.ID, Objector: objector, Text: amendedText})
 	}
 }
 
@@ -89,7 +90,8 @@ func (g *generator) join() {
 	}
 
 	g.participants = append(g.participants, p)
-	g.joined, g.newcomer = true, p.ID
+	g.hasNewcomerJoined = true
+	g.newcomer = p.ID
 }
 
 // Weave inserts the omitted events into the steps that record the minutes. pseudonyms maps the ids of the file.

@@ -57,7 +57,8 @@ func (g *generator) decision(id string, kind kind) minutes.Decision {
 	}
 
 	g.applyKind(&decision, kind)
-	if adopted && kind < deferred {
+	endsWithDecision := kind < deferred
+	if adopted && endsWithDecision {
 		g.addFollowUp(&decision, kind)
 	}
 
@@ -75,10 +76,12 @@ func doubleMajorityRule() *minutes.Rule {
 	return rule
 }
 
+// applyKind adds the ballots, proxies and acts that are particular to a kind of decision.
 func (g *generator) applyKind(decision *minutes.Decision, kind kind) {
 	switch kind {
 	case secretBallot:
-		decision.Charter.Secret, decision.Tally = true, &minutes.Tally{}
+		decision.Charter.Secret = true
+		decision.Tally = &minutes.Tally{}
 		for i := range decision.Electorate {
 			elector := &decision.Electorate[i]
 			switch elector.Ballot {
@@ -89,7 +92,8 @@ func (g *generator) applyKind(decision *minutes.Decision, kind kind) {
 			case minutes.ChoiceAbstain:
 				decision.Tally.Abstain++
 			}
-			elector.Cast, elector.Ballot = elector.Ballot != "", ""
+			elector.Cast = elector.Ballot != ""
+			elector.Ballot = ""
 		}
 	case throughProxy: // the last user gave a proxy to the first
 		elector := &decision.Electorate[len(g.users)-1]
@@ -114,9 +118,9 @@ func (g *generator) applyKind(decision *minutes.Decision, kind kind) {
 			decision.Electorate[i].Ballot = ""
 		}
 	case ratified, advice:
-		same := g.chance(75)
+		sameAsOutcome := g.chance(75)
 		decision.Acts = append(decision.Acts,
-			minutes.Act{Kind: minutes.ActFinalAct, By: director, SameAsOutcome: &same, At: g.daysAfter(2, 20)})
+			minutes.Act{Kind: minutes.ActFinalAct, By: director, SameAsOutcome: &sameAsOutcome, At: g.daysAfter(2, 20)})
 	case overridden:
 		decision.Acts = append(decision.Acts,
 			minutes.Act{Kind: minutes.ActReversed, By: director, At: g.daysAfter(3, 25)})
@@ -166,10 +170,11 @@ func (g *generator) addFollowUp(decision *minutes.Decision, kind kind) {
 		return
 	}
 
-	switch n := g.rng.IntN(100); {
-	case n < 70:
+	percentile := g.rng.IntN(100)
+	switch {
+	case percentile < 70:
 		decision.Acts = append(decision.Acts, minutes.Act{Kind: minutes.ActImplemented, At: doneAt})
-	case n < 84:
+	case percentile < 84:
 		decision.Acts = append(decision.Acts, minutes.Act{Kind: minutes.ActImplementationExplained, At: doneAt})
 	}
 }
@@ -196,7 +201,9 @@ func (g *generator) votesWithStanding(group []string, inFavour bool, standing mi
 
 // jointVotes makes users and professionals vote together. One time in four most users oppose the outcome.
 func (g *generator) jointVotes(adopted bool) []minutes.Elector {
-	return append(g.votes(g.users, adopted != g.chance(25)), g.votes(g.professionals, adopted)...)
+	usersOppose := g.chance(25)
+	usersInFavour := adopted != usersOppose
+	return append(g.votes(g.users, usersInFavour), g.votes(g.professionals, adopted)...)
 }
 
 // consenting asks users and professionals for consent. All give the same ballot.

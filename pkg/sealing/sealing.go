@@ -38,13 +38,13 @@ import (
 func Seal(ctx context.Context, nc *nats.Conn, workspace string, commands ...*commandv1.Command) error {
 	var collector textCollector
 	for _, cmd := range commands {
-		collector.commit = cmd.GetId()
+		collector.commitID = cmd.GetId()
 		if err := collector.visit(cmd.ProtoReflect()); err != nil {
 			return err
 		}
 	}
 
-	sealed, err := seal(ctx, nc, workspace, collector.words)
+	sealed, err := requestSealing(ctx, nc, workspace, collector.words)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,9 @@ func Seal(ctx context.Context, nc *nats.Conn, workspace string, commands ...*com
 	return nil
 }
 
-func seal(ctx context.Context, nc *nats.Conn, workspace string, words []*peoplev1.Words) ([]*eventv1.Sealed, error) {
+func requestSealing(
+	ctx context.Context, nc *nats.Conn, workspace string, words []*peoplev1.Words,
+) ([]*eventv1.Sealed, error) {
 	if len(words) == 0 {
 		return nil, nil
 	}
@@ -67,7 +69,7 @@ func seal(ctx context.Context, nc *nats.Conn, workspace string, words []*peoplev
 	resp, err := bus.Call(ctx, nc, peoplecall.Seal, &peoplev1.SealRequest{Workspace: workspace, Words: words})
 	if err == nil && len(resp.Sealed) != len(words) {
 		refusal := decider.Refuse(bus.CodeInternal, "service", bus.People)
-		err = fmt.Errorf("%w: people sealed %d of %d texts", refusal, len(resp.Sealed), len(words))
+		err = fmt.Errorf("%w: the people service encrypted %d of %d texts", refusal, len(resp.Sealed), len(words))
 	}
 
 	return resp.Sealed, err
@@ -76,7 +78,7 @@ func seal(ctx context.Context, nc *nats.Conn, workspace string, words []*peoplev
 // textCollector collects the texts in clear. It changes nothing, because the commands may change only after the people
 // service has responded.
 type textCollector struct {
-	commit      string
+	commitID    string
 	words       []*peoplev1.Words
 	texts       []*commandv1.Text // words[i] is the content of texts[i]
 	removeEmpty []func()          // each removes one empty text
@@ -105,7 +107,7 @@ func (c *textCollector) visit(message protoreflect.Message) (err error) {
 					return err == nil
 				})
 			}
-		case field.Message() == nil:
+		case field.Message() == nil: // a scalar contains no Text
 		case field.IsList():
 			for i := 0; i < value.List().Len() && err == nil; i++ {
 				err = c.visit(value.List().Get(i).Message())
@@ -138,7 +140,7 @@ func (c *textCollector) addText(
 	case content == "":
 		c.removeEmpty = append(c.removeEmpty, func() { parent.Clear(field) })
 		return nil
-	case c.commit == "":
+	case c.commitID == "":
 		return decider.Refuse("command/without-id")
 	}
 
@@ -146,14 +148,15 @@ func (c *textCollector) addText(
 	if ownerName, _ := proto.GetExtension(field.Options(), commandv1.E_WordsOf).(string); ownerName != "" {
 		ownerField := parent.Descriptor().Fields().ByName(protoreflect.Name(ownerName))
 		if ownerField == nil || ownerField.Kind() != protoreflect.StringKind {
-			return fmt.Errorf("sealing: %s: words_of names %q, which is no string field", field.FullName(), ownerName)
+			return fmt.Errorf("sealing: %s: words_of names %q, which is not a string field", field.FullName(), ownerName)
 		}
-		if subject = parent.Get(ownerField).String(); questionnaire.IsOutside(subject) {
+		subject = parent.Get(ownerField).String()
+		if questionnaire.IsOutside(subject) {
 			subject = "" // an organisation, not a person with data of their own
 		}
 	}
 
-	words := &peoplev1.Words{Subject: subject, Commit: c.commit, Field: string(field.Name()), Text: content}
+	words := &peoplev1.Words{Subject: subject, Commit: c.commitID, Field: string(field.Name()), Text: content}
 	c.words = append(c.words, words)
 	c.texts = append(c.texts, text)
 	return nil

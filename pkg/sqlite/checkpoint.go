@@ -74,7 +74,8 @@ func (b *backgroundCheckpointer) checkpoint() {
 		b.walPages = 0
 	}
 
-	b.pagesPerWrite, b.walPages = max(1, (pages-b.walPages)/writes), pages
+	b.pagesPerWrite = max(1, (pages-b.walPages)/writes)
+	b.walPages = pages
 }
 
 // stop waits for a running checkpoint and closes the connection.
@@ -92,7 +93,7 @@ func (b *backgroundCheckpointer) stop() error {
 }
 
 func newBackgroundCheckpointer(path string, options Options) *backgroundCheckpointer {
-	db := connect(path, url.Values{"mode": {"rw"}}, options.SecureDelete, pragmas(options, readerCacheKiB))
+	db := connect(path, url.Values{"mode": {"rw"}}, options.SecureDelete, connectionPragmas(options, readerCacheKiB))
 	db.SetMaxOpenConns(1)
 	db.SetConnMaxIdleTime(readerIdleTime)
 	return &backgroundCheckpointer{db: db}
@@ -139,14 +140,18 @@ func (d *delayedCheckpoint) run(db *DB) {
 
 	d.mu.Lock()
 	truncate := d.truncatePending
-	d.timer, d.truncatePending = nil, false
+	d.timer = nil
+	d.truncatePending = false
 	d.mu.Unlock()
 
 	if !truncate {
 		// A PASSIVE checkpoint does not wait for readers. The next one copies what this one could not, also after
 		// an error.
 		_, _, _ = runCheckpoint(context.Background(), db.writer, "PASSIVE")
-	} else if err := db.Checkpoint(context.Background()); err != nil {
+		return
+	}
+
+	if err := db.Checkpoint(context.Background()); err != nil {
 		d.requireTruncate()
 		d.schedule(db)
 	}

@@ -15,7 +15,7 @@ import (
 // would lose what is still in the write-ahead log.
 func Copy(ctx context.Context, from, to string) error {
 	if _, err := os.Stat(from); err != nil { // SQLite's own error would be less specific
-		return fmt.Errorf("sqlite: copy: %w", err)
+		return fmt.Errorf("sqlite: find database to copy: %w", err)
 	}
 
 	file, err := os.OpenFile(to, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
@@ -23,7 +23,7 @@ func Copy(ctx context.Context, from, to string) error {
 		err = file.Close()
 	}
 	if err != nil {
-		return fmt.Errorf("sqlite: copy: %w", err)
+		return fmt.Errorf("sqlite: create file for the copy: %w", err)
 	}
 
 	// Reading a write-ahead log requires write access to its index. The last connection to close deletes the log,
@@ -32,7 +32,7 @@ func Copy(ctx context.Context, from, to string) error {
 	_, err = db.ExecContext(ctx, "VACUUM INTO ?", to)
 	if err = errors.Join(err, db.Close()); err != nil {
 		_ = erase.Remove(to)
-		return openError(from, fmt.Errorf("copy: %w", err))
+		return openError(from, fmt.Errorf("copy database: %w", err))
 	}
 
 	return nil

@@ -21,7 +21,7 @@ import (
 func (db *DB) Dump(w io.Writer) error {
 	tx, err := db.readers.BeginTx(context.Background(), &sql.TxOptions{ReadOnly: true})
 	if err != nil {
-		return fmt.Errorf("sqlite: dump: %w", err)
+		return fmt.Errorf("sqlite: dump: begin transaction: %w", err)
 	}
 	defer tx.Rollback()
 

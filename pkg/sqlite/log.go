@@ -23,17 +23,17 @@ import (
 // Format of the file (sqlite.org/fileformat2.html#the_write_ahead_log): a header of 32 bytes, then frames, each a
 // page with a header of 24 bytes.
 const (
-	logMagic        = 0x377f0682 // the lowest bit is that of sumOrder
-	logHeaderSize   = 32
+	walMagic        = 0x377f0682 // the lowest bit gives the byte order of the checksums
+	walHeaderSize   = 32
 	frameHeaderSize = 24
-	logCheckTries   = 3 // attempts, because another process may be writing
-	logCheckDelay   = 20 * time.Millisecond
+	walCheckTries   = 3 // attempts, because another process may be writing
+	walCheckDelay   = 20 * time.Millisecond
 )
 
-// checkLog refuses a write-ahead log of which SQLite would silently drop committed transactions
+// checkWAL refuses a write-ahead log of which SQLite would silently drop committed transactions
 // (sqlite/log-damaged).
-func checkLog(path string) error {
-	for range logCheckTries {
+func checkWAL(path string) error {
+	for range walCheckTries {
 		data, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
@@ -41,47 +41,56 @@ func checkLog(path string) error {
 		if err != nil {
 			return fmt.Errorf("read write-ahead log: %w", err)
 		}
-		if !losesCommitted(data) {
+		if !wouldLoseCommits(data) {
 			return nil
 		}
 
-		time.Sleep(logCheckDelay)
+		time.Sleep(walCheckDelay)
 	}
 
 	return decider.Refuse("sqlite/log-damaged", "file", filepath.Base(path))
 }
 
-// losesCommitted reports whether committed data follows the point where SQLite would stop reading.
-func losesCommitted(data []byte) bool {
-	if len(data) < logHeaderSize+frameHeaderSize || bytes.HasPrefix(data, []byte(erasingBegun)) {
+// wouldLoseCommits reports whether committed data follows the point where SQLite would stop reading.
+func wouldLoseCommits(data []byte) bool {
+	if len(data) < walHeaderSize+frameHeaderSize || bytes.HasPrefix(data, []byte(erasingBegun)) {
 		return false
 	}
 
-	header := data[:logHeaderSize]
-	order, pageSize, salts := sumOrder(header), logPageSize(header), header[16:24]
-	sum := logSum{}
+	header := data[:walHeaderSize]
+	order := checksumByteOrder(header)
+	pageSize := walPageSize(header)
+	salts := header[16:24]
+	sum := walChecksum{}
 	sum.add(order, header[:24])
 
-	intact := binary.BigEndian.Uint32(header)&^1 == logMagic && sum == readSum(header[24:]) // up to the current frame
+	hasMagic := binary.BigEndian.Uint32(header)&^1 == walMagic
+	intact := hasMagic && sum == readChecksum(header[24:]) // up to the current frame
 
 	// If the header is damaged, take the salts from the first frame.
 	if !intact {
-		salts = frame(data[logHeaderSize:]).salts()
-		if pageSize < 512 || pageSize > 1<<16 || pageSize&(pageSize-1) != 0 {
+		salts = frame(data[walHeaderSize:]).salts()
+		isPowerOfTwo := pageSize&(pageSize-1) == 0
+		if pageSize < 512 || pageSize > 1<<16 || !isPowerOfTwo {
 			pageSize = defaultPageSize
 		}
 	}
 
 	afterLostCommit := false
-	for rest, size := data[logHeaderSize:], frameHeaderSize+pageSize; len(rest) >= size; rest = rest[size:] {
-		f := frame(rest[:size])
+	frameSize := frameHeaderSize + pageSize
+	for rest := data[walHeaderSize:]; len(rest) >= frameSize; rest = rest[frameSize:] {
+		f := frame(rest[:frameSize])
 		isCurrent := bytes.Equal(f.salts(), salts) // other frames are left over from an earlier use of the file
 		if afterLostCommit && isCurrent {
 			return true
 		}
 
-		intact = intact && isCurrent && sum.addFrame(order, f)
-		afterLostCommit = afterLostCommit || !intact && isCurrent && f.endsCommit()
+		if intact {
+			intact = isCurrent && sum.addFrame(order, f)
+		}
+		if !intact && isCurrent && f.endsCommit() {
+			afterLostCommit = true
+		}
 	}
 
 	return false
@@ -90,10 +99,10 @@ func losesCommitted(data []byte) bool {
 // defaultPageSize is the page size assumed when the header is damaged.
 const defaultPageSize = 4096
 
-func logPageSize(header []byte) int { return int(binary.BigEndian.Uint32(header[8:])) }
+func walPageSize(header []byte) int { return int(binary.BigEndian.Uint32(header[8:])) }
 
-// sumOrder returns the byte order of a log's checksums.
-func sumOrder(header []byte) binary.ByteOrder {
+// checksumByteOrder returns the byte order of a log's checksums.
+func checksumByteOrder(header []byte) binary.ByteOrder {
 	if binary.BigEndian.Uint32(header)&1 == 1 {
 		return binary.BigEndian
 	}
@@ -106,23 +115,23 @@ type frame []byte
 func (f frame) salts() []byte    { return f[8:16] }
 func (f frame) endsCommit() bool { return binary.BigEndian.Uint32(f[4:]) > 0 }
 
-// logSum is the checksum of a write-ahead log, which continues from page to page.
-type logSum [2]uint32
+// walChecksum is the checksum of a write-ahead log, which continues from page to page.
+type walChecksum [2]uint32
 
-func readSum(data []byte) logSum {
-	return logSum{binary.BigEndian.Uint32(data), binary.BigEndian.Uint32(data[4:])}
+func readChecksum(data []byte) walChecksum {
+	return walChecksum{binary.BigEndian.Uint32(data), binary.BigEndian.Uint32(data[4:])}
 }
 
-func (s *logSum) add(order binary.ByteOrder, data []byte) {
+func (s *walChecksum) add(order binary.ByteOrder, data []byte) {
 	for ; len(data) >= 8; data = data[8:] {
 		s[0] += order.Uint32(data) + s[1]
 		s[1] += order.Uint32(data[4:]) + s[0]
 	}
 }
 
-// addFrame continues the checksum and reports whether the frame has the result.
-func (s *logSum) addFrame(order binary.ByteOrder, f frame) bool {
+// addFrame adds a frame to the checksum and reports whether the result matches the frame's stored checksum.
+func (s *walChecksum) addFrame(order binary.ByteOrder, f frame) bool {
 	s.add(order, f[:8])
 	s.add(order, f[frameHeaderSize:])
-	return *s == readSum(f[16:])
+	return *s == readChecksum(f[16:])
 }

@@ -25,7 +25,7 @@ type Mirror interface {
 	// Append stores a part of the write-ahead log of a database at an offset. At offset 0 a new log begins, and
 	// everything before it is complete. When it returns without an error, the commit may be acknowledged.
 	Append(path string, at int64, part []byte) error
-	// Empty moves the log of the copy into its database, and destroys what was deleted.
+	// Empty checkpoints the copy's write-ahead log, which erases deleted content.
 	Empty(path string) error
 	// File stores a small file that is not a database, or destroys the copy if the file is gone.
 	File(path string) error
@@ -40,13 +40,13 @@ type mirrorState struct {
 	// file has the database open for copies. Closing it would release the locks that SQLite holds on the file in this
 	// process, so it stays open until the database is closed.
 	file *os.File
-	// following: the other machine has a copy that each commit continues.
+	// following is set while the other machine has a copy that each commit continues.
 	following bool
-	// copying: a snapshot keeps every checkpoint from succeeding, and SQLite would wait for it.
+	// copying is set while a Snapshot is open. It blocks every checkpoint, and SQLite would wait for it.
 	copying    bool
 	sentOffset int64 // end of the last commit in the log
 	salts      [8]byte
-	sum        logSum
+	sum        walChecksum
 }
 
 // writeAndSend runs a write and then sends what it committed.
@@ -93,26 +93,34 @@ func (m *mirrorState) readNewCommits() (offset int64, part []byte, err error) {
 	}
 	defer file.Close() // SQLite keeps no locks on this file
 
-	header := make([]byte, logHeaderSize)
+	header := make([]byte, walHeaderSize)
 	if _, err := file.ReadAt(header, 0); errors.Is(err, io.EOF) { // emptied, and not written since
 		return 0, nil, nil
 	} else if err != nil {
 		return 0, nil, err
 	}
 
-	salts, offset, sum := [8]byte(header[16:24]), m.sentOffset, m.sum
-	if offset == 0 || salts != m.salts { // the log has begun again
-		offset, part, sum = 0, slices.Clone(header), readSum(header[24:])
+	salts := [8]byte(header[16:24])
+	offset = m.sentOffset
+	sum := m.sum
+	if offset == 0 || salts != m.salts { // the write-ahead log has restarted
+		offset = 0
+		part = slices.Clone(header)
+		sum = readChecksum(header[24:])
 	}
 
 	committedBytes, committedSum := 0, sum
-	for f := make(frame, frameHeaderSize+logPageSize(header)); ; {
+	f := make(frame, frameHeaderSize+walPageSize(header))
+	for {
 		_, err := file.ReadAt(f, offset+int64(len(part)))
 		if err != nil && !errors.Is(err, io.EOF) {
 			return 0, nil, err
 		}
-		if err != nil || [8]byte(f.salts()) != salts || !sum.addFrame(sumOrder(header), f) {
+		if err != nil || [8]byte(f.salts()) != salts {
 			break // the end, or a frame from an earlier use of the file
+		}
+		if intact := sum.addFrame(checksumByteOrder(header), f); !intact {
+			break
 		}
 
 		part = append(part, f...)
@@ -122,7 +130,9 @@ func (m *mirrorState) readNewCommits() (offset int64, part []byte, err error) {
 	}
 
 	if committedBytes > 0 {
-		m.sentOffset, m.sum, m.salts = offset+int64(committedBytes), committedSum, salts
+		m.sentOffset = offset + int64(committedBytes)
+		m.sum = committedSum
+		m.salts = salts
 	}
 
 	return offset, part[:committedBytes], nil
@@ -161,12 +171,12 @@ func (db *DB) Snapshot(ctx context.Context) (*Snapshot, error) {
 
 	conn, err := db.readers.Conn(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("sqlite: snapshot: %w", err)
+		return nil, fmt.Errorf("sqlite: open connection for snapshot: %w", err)
 	}
 
 	snapshot := &Snapshot{db: db, conn: conn}
 	if err := snapshot.begin(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("sqlite: snapshot: %w", err), snapshot.endTransaction())
+		return nil, errors.Join(fmt.Errorf("sqlite: begin snapshot: %w", err), snapshot.endTransaction())
 	}
 	m.copying = true
 
@@ -203,7 +213,8 @@ func (s *Snapshot) Follow() error {
 	m.commitMu.Lock()
 	defer m.commitMu.Unlock()
 
-	m.following, m.sentOffset = true, 0
+	m.following = true
+	m.sentOffset = 0
 	return m.send()
 }
 
@@ -230,14 +241,14 @@ func (s *Snapshot) endTransaction() error {
 // that a Mirror made.
 func Settle(path string) error {
 	if _, err := os.Stat(path); err != nil {
-		return fmt.Errorf("sqlite: settle: %w", err)
+		return fmt.Errorf("sqlite: find mirrored database: %w", err)
 	}
 
-	settings := pragmas(Options{Durable: true, SecureDelete: true}, readerCacheKiB)
+	settings := connectionPragmas(Options{Durable: true, SecureDelete: true}, readerCacheKiB)
 	db := connect(path, url.Values{"mode": {"rw"}}, true, settings)
 	_, _, err := runCheckpoint(context.Background(), db, "TRUNCATE")
 	if err = errors.Join(err, db.Close()); err != nil {
-		return openError(path, fmt.Errorf("settle: %w", err))
+		return openError(path, fmt.Errorf("checkpoint mirrored database: %w", err))
 	}
 
 	return nil

@@ -47,5 +47,5 @@ var sqlComment = regexp.MustCompile(`--[^\n]*`)
 func fingerprint(schema string) int64 {
 	normalized := strings.Join(strings.Fields(sqlComment.ReplaceAllString(schema, " ")), " ")
 	sum := sha256.Sum256([]byte(normalized))
-	return int64(binary.BigEndian.Uint32(sum[:4])>>1) | 1
+	return int64(binary.BigEndian.Uint32(sum[:4])>>1) | 1 // never 0, which marks a new file
 }

@@ -60,9 +60,9 @@ const (
 	checkpointPages = 4000
 	// checkpointRetryDelay is the pause before EmptyLog retries when a reader blocks the checkpoint.
 	checkpointRetryDelay = 20 * time.Millisecond
-	// maxLogBytes is the size to which the write-ahead log shrinks after a checkpoint. A single long read can make
+	// maxWALBytes is the size to which the write-ahead log shrinks after a checkpoint. A single long read can make
 	// it grow beyond that.
-	maxLogBytes = 16 << 20
+	maxWALBytes = 16 << 20
 )
 
 // Options select the kind of database. The zero value is for a view.
@@ -107,16 +107,17 @@ func Open(path string, options Options) (*DB, error) {
 	}
 
 	if options.Durable {
-		if err := checkLog(path + "-wal"); err != nil {
+		if err := checkWAL(path + "-wal"); err != nil {
 			return nil, fmt.Errorf("sqlite: %w", err)
 		}
 	}
 
-	writerParams, readerParams := url.Values{"mode": {"rw"}, "_txlock": {"immediate"}}, url.Values{"mode": {"ro"}}
+	writerParams := url.Values{"mode": {"rw"}, "_txlock": {"immediate"}}
+	readerParams := url.Values{"mode": {"ro"}}
 	db := &DB{
 		path:    path,
-		writer:  connect(path, writerParams, options.SecureDelete, pragmas(options, writerCacheKiB)),
-		readers: connect(path, readerParams, options.SecureDelete, pragmas(options, readerCacheKiB)),
+		writer:  connect(path, writerParams, options.SecureDelete, connectionPragmas(options, writerCacheKiB)),
+		readers: connect(path, readerParams, options.SecureDelete, connectionPragmas(options, readerCacheKiB)),
 	}
 
 	if !options.Durable {
@@ -160,11 +161,11 @@ func (db *DB) initialize(options Options) error {
 			"the file system cannot hold a write-ahead log (journal mode %s): keep the data on a local disk", mode)
 	}
 
-	// The checkpoint removes the remains of an interrupted transaction before new ones follow, because checkLog
+	// The checkpoint removes the remains of an interrupted transaction before new ones follow, because checkWAL
 	// would mistake two such remains for damage.
 	if options.Durable {
 		if _, _, err := runCheckpoint(context.Background(), db.writer, "PASSIVE"); err != nil {
-			return fmt.Errorf("checkpoint: %w", err)
+			return fmt.Errorf("checkpoint write-ahead log: %w", err)
 		}
 		if err := db.checkIntegrity(); err != nil {
 			return err
@@ -242,7 +243,7 @@ func (db *DB) Write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 func (db *DB) write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	tx, err := db.writer.BeginTx(ctx, nil)
 	if err != nil {
-		return fmt.Errorf("sqlite: begin: %w", err)
+		return fmt.Errorf("sqlite: begin transaction: %w", err)
 	}
 	defer tx.Rollback() // has no effect after Commit
 
@@ -251,7 +252,7 @@ func (db *DB) write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	}
 	if err := tx.Commit(); err != nil {
 		// when ctx has ended, the driver reports only a closed transaction
-		return fmt.Errorf("sqlite: commit: %w", errors.Join(err, ctx.Err()))
+		return fmt.Errorf("sqlite: commit transaction: %w", errors.Join(err, ctx.Err()))
 	}
 
 	return nil
@@ -295,7 +296,7 @@ func (db *DB) Checkpoint(ctx context.Context) error {
 func (db *DB) checkpoint(ctx context.Context) error {
 	busy, _, err := runCheckpoint(ctx, db.writer, "TRUNCATE")
 	if err != nil {
-		return fmt.Errorf("sqlite: checkpoint: %w", err)
+		return fmt.Errorf("sqlite: checkpoint write-ahead log: %w", err)
 	}
 	if busy {
 		return decider.Refuse("sqlite/checkpoint-busy")
@@ -339,7 +340,7 @@ func (db *DB) Rewrite(ctx context.Context) error {
 		return err
 	}
 	if err := db.mirror.writeAndSend(vacuum); err != nil {
-		return fmt.Errorf("sqlite: rewrite: %w", err)
+		return fmt.Errorf("sqlite: rewrite database file: %w", err)
 	}
 
 	return db.EmptyLog(ctx)
@@ -362,8 +363,8 @@ func (db *DB) Close() error {
 	return err
 }
 
-// pragmas lists the settings of every new connection.
-func pragmas(options Options, cacheKiB int) []string {
+// connectionPragmas lists the settings of every new connection.
+func connectionPragmas(options Options, cacheKiB int) []string {
 	settings := []string{
 		"foreign_keys = ON",
 		"trusted_schema = OFF",
@@ -372,7 +373,7 @@ func pragmas(options Options, cacheKiB int) []string {
 		// Sorting may spill decrypted text, which must not reach a temporary folder.
 		"temp_store = MEMORY",
 		fmt.Sprintf("wal_autocheckpoint = %d", checkpointPages),
-		fmt.Sprintf("journal_size_limit = %d", maxLogBytes),
+		fmt.Sprintf("journal_size_limit = %d", maxWALBytes),
 		fmt.Sprintf("secure_delete = %t", options.SecureDelete),
 	}
 
@@ -394,7 +395,7 @@ func (c connector) Connect(context.Context) (driver.Conn, error) { return c.sqli
 func (c connector) Driver() driver.Driver                        { return c.sqlite }
 
 // connect returns a connection pool, which opens its first connection on first use. With erasing set, SQLite
-// overwrites what it truncates and deletes.
+// overwrites files before it truncates or deletes them.
 func connect(path string, query url.Values, erasing bool, pragmas []string) *sql.DB {
 	if erasing {
 		registerErasing()
@@ -414,7 +415,7 @@ func connect(path string, query url.Values, erasing bool, pragmas []string) *sql
 		return nil
 	}
 
-	return sql.OpenDB(connector{&sqlite3.SQLiteDriver{ConnectHook: hook}, name.String()})
+	return sql.OpenDB(connector{sqlite: &sqlite3.SQLiteDriver{ConnectHook: hook}, name: name.String()})
 }
 
 // prepareFile creates a missing file and checks the permissions of an existing one. It never opens an existing
@@ -432,7 +433,7 @@ func prepareFile(path string, options Options) error {
 		return fmt.Errorf("sqlite: create file: %w", err)
 	}
 
-	if !options.Durable || !options.SecureDelete {
+	if isKeyStore := options.Durable && options.SecureDelete; !isKeyStore {
 		return nil
 	}
 

@@ -22,7 +22,9 @@ import (
 // IsControl reports whether c is a control character that texts must not contain: C0 except tab and line ends,
 // DEL, and C1.
 func IsControl(c rune) bool {
-	return c < ' ' && c != '\n' && c != '\t' && c != '\r' || c >= 0x7f && c <= 0x9f
+	isC0 := c < ' ' && c != '\n' && c != '\t' && c != '\r'
+	isDELOrC1 := c >= 0x7f && c <= 0x9f
+	return isC0 || isDELOrC1
 }
 
 // Line breaks other than LF and CRLF, as word processors and other systems produce them. Vertical tab, form feed
@@ -84,7 +86,8 @@ const maxRunesPerCharacter = 10
 
 // Count returns the number of characters as people count them.
 func Count(s string) int {
-	return max(uniseg.GraphemeClusterCount(s), (utf8.RuneCountInString(s)+maxRunesPerCharacter-1)/maxRunesPerCharacter)
+	minCount := (utf8.RuneCountInString(s) + maxRunesPerCharacter - 1) / maxRunesPerCharacter // rounded up
+	return max(uniseg.GraphemeClusterCount(s), minCount)
 }
 
 // Over returns by how many characters a text exceeds a maximum, or 0.
@@ -109,8 +112,8 @@ var (
 	bidiMarkPattern = regexp.MustCompile(`[` + bidiMarks + `]`)
 )
 
-// Own isolates a text that a person wrote within a sentence of the program, if it would reorder the surrounding
-// words (Unicode's first strong isolate). Other texts, and already isolated ones, stay unchanged.
+// Own wraps a person's text in Unicode's first strong isolate if it could reorder the words of the sentence around it.
+// Other texts, and already isolated ones, stay unchanged.
 func Own(s string) string {
 	if !bidiPattern.MatchString(s) || !bidiPattern.MatchString(isolatedPattern.ReplaceAllString(s, "")) {
 		return s

@@ -1,6 +1,7 @@
 package upkeep
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -30,8 +31,11 @@ func ReadRooms(text string) (history Rooms) {
 		day, free, _ := strings.Cut(strings.TrimSpace(line), " ")
 		date, err := time.Parse(time.DateOnly, day)
 		bytes, freeErr := strconv.ParseUint(free, 10, 64)
-		if err == nil && freeErr == nil && (len(history) == 0 || date.After(history[len(history)-1].Day)) {
-			history = append(history, Room{date, bytes})
+		if err != nil || freeErr != nil {
+			continue
+		}
+		if len(history) == 0 || date.After(history[len(history)-1].Day) {
+			history = append(history, Room{Day: date, Free: bytes})
 		}
 	}
 
@@ -52,7 +56,7 @@ func (history Rooms) With(now time.Time, free uint64) (Rooms, bool) {
 	if len(history) > 0 && !today.After(history[len(history)-1].Day) {
 		return history, false
 	}
-	history = append(history[:len(history):len(history)], Room{today, free})
+	history = append(slices.Clip(history), Room{Day: today, Free: free})
 	return history[max(0, len(history)-maxDays):], true
 }
 
@@ -68,6 +72,7 @@ func (history Rooms) Lasts(now time.Time, free uint64) time.Duration {
 		return 0
 	}
 
-	daysLeft := float64(free) / (float64(history[0].Free-free) / days)
+	bytesPerDay := float64(history[0].Free-free) / days
+	daysLeft := float64(free) / bytesPerDay
 	return time.Duration(min(daysLeft, 36500)) * day // capped at a hundred years
 }

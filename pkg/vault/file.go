@@ -19,8 +19,9 @@ const fileHeaderBytes = 1 + len(KeyID{})
 func SealFile(key Key, workspace, name string, content []byte) []byte {
 	id := key.ID()
 	sealed := make([]byte, 0, fileHeaderBytes+len(content)+overhead)
-	sealed = append(append(sealed, Version), id[:]...)
-	return newGCM(key).Seal(sealed, nil, content, fileContext(id, workspace, name))
+	sealed = append(sealed, Version)
+	sealed = append(sealed, id[:]...)
+	return newGCM(key).Seal(sealed, nil, content, fileAdditionalData(id, workspace, name))
 }
 
 // OpenFile decrypts the content of a file. It refuses a file that was encrypted under another key or name, or was
@@ -29,17 +30,17 @@ func OpenFile(key Key, workspace, name string, sealed []byte) ([]byte, error) {
 	id := key.ID()
 	if len(sealed) < fileHeaderBytes || sealed[0] != Version ||
 		subtle.ConstantTimeCompare(id[:], sealed[1:fileHeaderBytes]) != 1 {
-		return nil, doesNotOpen()
+		return nil, decryptionError()
 	}
 
-	content, err := newGCM(key).Open(nil, nil, sealed[fileHeaderBytes:], fileContext(id, workspace, name))
+	content, err := newGCM(key).Open(nil, nil, sealed[fileHeaderBytes:], fileAdditionalData(id, workspace, name))
 	if err != nil {
-		return nil, doesNotOpen()
+		return nil, decryptionError()
 	}
 
 	return content, nil
 }
 
-func fileContext(id KeyID, workspace, name string) []byte {
-	return bind(labelFile, workspace, name, string(id[:]), string([]byte{Version}))
+func fileAdditionalData(id KeyID, workspace, name string) []byte {
+	return joinLengthPrefixed(labelFile, workspace, name, string(id[:]), string([]byte{Version}))
 }

@@ -98,7 +98,7 @@ func Seal(key Key, place Place, text string) (*eventv1.Sealed, error) {
 	}
 
 	id := key.ID()
-	sealed := newGCM(key).Seal(nil, nil, pad(text), place.context(id))
+	sealed := newGCM(key).Seal(nil, nil, pad(text), place.additionalData(id))
 
 	return &eventv1.Sealed{KeyId: id[:], Version: Version, Ciphertext: sealed}, nil
 }
@@ -113,36 +113,36 @@ func Open(key Key, place Place, sealed *eventv1.Sealed) (string, error) {
 
 	id := key.ID()
 	if subtle.ConstantTimeCompare(id[:], sealed.GetKeyId()) != 1 {
-		return "", doesNotOpen()
+		return "", decryptionError()
 	}
 
-	padded, err := newGCM(key).Open(nil, nil, sealed.GetCiphertext(), place.context(id))
+	padded, err := newGCM(key).Open(nil, nil, sealed.GetCiphertext(), place.additionalData(id))
 	if err != nil {
-		return "", doesNotOpen()
+		return "", decryptionError()
 	}
 
 	text, ok := unpad(padded)
 	if !ok || !utf8.ValidString(text) {
-		return "", doesNotOpen()
+		return "", decryptionError()
 	}
 
 	return text, nil
 }
 
-func doesNotOpen() error { return decider.Refuse("vault/does-not-open") }
+func decryptionError() error { return decider.Refuse("vault/does-not-open") }
 
 // SealedSize returns the length of the ciphertext for a text of textBytes bytes.
 func SealedSize(textBytes int) int { return (textBytes/padStep+1)*padStep + overhead }
 
-// context returns the additional data of a text.
-func (p Place) context(id KeyID) []byte {
+// additionalData returns the additional data of a text.
+func (p Place) additionalData(id KeyID) []byte {
 	version := binary.BigEndian.AppendUint32(nil, Version)
-	return bind(labelText, p.Workspace, p.Commit, p.Field, string(id[:]), string(version))
+	return joinLengthPrefixed(labelText, p.Workspace, p.Commit, p.Field, string(id[:]), string(version))
 }
 
-// bind joins parts, each preceded by its length in four bytes (big endian), so that different lists never give the
-// same bytes.
-func bind(parts ...string) []byte {
+// joinLengthPrefixed joins parts, each preceded by its length in four bytes (big endian), so that different lists
+// never give the same bytes.
+func joinLengthPrefixed(parts ...string) []byte {
 	size := 0
 	for _, part := range parts {
 		size += 4 + len(part)

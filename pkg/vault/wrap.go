@@ -25,7 +25,7 @@ type epochKey struct {
 	gcm   cipher.AEAD
 }
 
-// NewKEK returns the KEK of an epoch, given its secret. It also unwraps what the earlier ones wrapped.
+// NewKEK returns the KEK of an epoch, given its secret. It can also unwrap keys that the earlier KEKs wrapped.
 func NewKEK(epoch uint32, secret Key, earlier ...*KEK) *KEK {
 	epochs := []epochKey{{epoch, newGCM(secret)}}
 	for _, k := range earlier {
@@ -37,7 +37,7 @@ func NewKEK(epoch uint32, secret Key, earlier ...*KEK) *KEK {
 	return k
 }
 
-// Become makes all users of k use the keys of next.
+// Become atomically replaces the keys of k with those of next.
 func (k *KEK) Become(next *KEK) { k.epochs.Store(next.epochs.Load()) }
 
 // Epoch returns the epoch of the current KEK, starting at 1.
@@ -90,20 +90,20 @@ func (k *KEK) Rewrap(owner Owner, id KeyID, wrapped []byte) ([]byte, error) {
 }
 
 func (e epochKey) wrap(owner Owner, id KeyID, key Key) []byte {
-	return e.gcm.Seal(nil, nil, key[:], e.context(owner, id))
+	return e.gcm.Seal(nil, nil, key[:], e.additionalData(owner, id))
 }
 
 func (e epochKey) unwrap(owner Owner, id KeyID, wrapped []byte) (key Key, err error) {
-	secret, err := e.gcm.Open(nil, nil, wrapped, e.context(owner, id))
+	secret, err := e.gcm.Open(nil, nil, wrapped, e.additionalData(owner, id))
 	if err != nil || len(secret) != len(key) {
-		return Key{}, doesNotOpen()
+		return Key{}, decryptionError()
 	}
 	return Key(secret), nil
 }
 
-func (e epochKey) context(owner Owner, id KeyID) []byte {
+func (e epochKey) additionalData(owner Owner, id KeyID) []byte {
 	epoch := binary.BigEndian.AppendUint32(nil, e.epoch)
-	return bind(labelKey, string(id[:]), owner.Workspace, owner.Subject, owner.Record, string(epoch))
+	return joinLengthPrefixed(labelKey, string(id[:]), owner.Workspace, owner.Subject, owner.Record, string(epoch))
 }
 
 // BlindIndex returns the 32 bytes under which the key store finds a participant's short id without storing it:
@@ -111,6 +111,6 @@ func (e epochKey) context(owner Owner, id KeyID) []byte {
 // to guess. The index differs between initiatives and workspaces. Short ids are case-sensitive: u1 and U1 differ.
 func BlindIndex(key Key, workspace, initiative, ref string) []byte {
 	mac := hmac.New(sha256.New, key[:])
-	mac.Write(bind(labelIndex, workspace, initiative, ref))
+	mac.Write(joinLengthPrefixed(labelIndex, workspace, initiative, ref))
 	return mac.Sum(nil)
 }

@@ -40,8 +40,9 @@ var (
 func init() {
 	for line := range strings.Lines(wordsFile) {
 		it, en, _ := strings.Cut(strings.TrimSpace(line), " ")
-		wordIndex[normalize(it)], wordIndex[normalize(en)] = len(wordList), len(wordList)
-		wordList = append(wordList, Word{it, en})
+		wordIndex[normalize(it)] = len(wordList)
+		wordIndex[normalize(en)] = len(wordList)
+		wordList = append(wordList, Word{It: it, En: en})
 	}
 }
 
@@ -77,7 +78,8 @@ func Read(typed string) ([]Word, error) {
 	var words []Word
 	parts := strings.FieldsFunc(typed, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.Is(unicode.Mn, r) })
 	for _, part := range parts {
-		if part = normalize(part); part == "" || slices.Contains(articles, part) {
+		part = normalize(part)
+		if part == "" || slices.Contains(articles, part) {
 			continue
 		}
 
@@ -101,18 +103,18 @@ func find(word string) (index int, ok bool) {
 		return index, true
 	}
 
-	index = -1
+	found := false
 	for candidate, i := range wordIndex {
-		if i == index || !oneTypoApart(word, candidate) {
+		if !oneTypoApart(word, candidate) {
 			continue
 		}
-		if index >= 0 {
+		if found && i != index { // ambiguous; the two languages of one word have the same index
 			return 0, false
 		}
-		index = i
+		index, found = i, true
 	}
 
-	return max(index, 0), index >= 0
+	return index, found
 }
 
 // oneTypoApart reports whether two words differ by one extra, missing or wrong letter, or by two swapped neighbouring

@@ -117,7 +117,8 @@ func (s Scenario[S]) When(command proto.Message) Outcome {
 	}
 
 	cmd = roundTrip(s.t, cmd)
-	original, state := proto.CloneOf(cmd), s.State()
+	original := proto.CloneOf(cmd)
+	state := s.State()
 	outcome := Outcome{t: s.t, scenario: s.describe(cmd)}
 	outcome.events, outcome.err = s.rules.Decide(state, cmd)
 
@@ -140,7 +141,7 @@ func (outcome Outcome) Then(facts ...proto.Message) {
 	outcome.t.Helper()
 
 	if outcome.err != nil {
-		outcome.t.Fatalf("%srefused: %v", outcome.scenario, outcome.err)
+		outcome.t.Fatalf("%sgot the error %v, want the command to be accepted", outcome.scenario, outcome.err)
 	}
 
 	var want []*eventv1.Event
@@ -163,9 +164,9 @@ func (outcome Outcome) Refused(code string) {
 	var r *decider.Refusal
 	switch {
 	case outcome.err == nil:
-		outcome.t.Fatalf("%swant refused %s, got %s", outcome.scenario, code, eventNames(outcome.events))
+		outcome.t.Fatalf("%sgot the events %s, want the refusal %s", outcome.scenario, eventNames(outcome.events), code)
 	case !errors.As(outcome.err, &r) || r.Code != code:
-		outcome.t.Fatalf("%swant refused %s, got %v", outcome.scenario, code, outcome.err)
+		outcome.t.Fatalf("%sgot the error %v, want the refusal %s", outcome.scenario, outcome.err, code)
 	case len(outcome.events) > 0:
 		outcome.t.Fatalf("%srefused %s, but got the events %s, want none", outcome.scenario, code, eventNames(outcome.events))
 	}
@@ -182,7 +183,7 @@ func (a Answer) Refused(code string) {
 	a.T.Helper()
 	var r *decider.Refusal
 	if !errors.As(a.Err, &r) || r.Code != code {
-		a.T.Errorf("want refused %s, got %v", code, a.Err)
+		a.T.Errorf("got the error %v, want the refusal %s", a.Err, code)
 	}
 }
 

@@ -26,7 +26,7 @@ func Draws(t *testing.T, rounds int, property func(*rapid.T), uncovered func() s
 		uncovered = func() string { return "" }
 	}
 
-	for n := 0; n < rounds || n < maxRounds && uncovered() != ""; n++ {
+	for n := 0; n < rounds || (n < maxRounds && uncovered() != ""); n++ {
 		rapid.Check(t, property)
 	}
 
@@ -45,17 +45,17 @@ func Few(t *testing.T, n int, property func(*rapid.T)) {
 		return
 	}
 
-	// Only a flag of the whole program sets rapid's number of cases, so the remaining ones are left empty. After a case
-	// that did not pass, every call counts, because rapid repeats and shrinks that case.
-	begun, passed := 0, 0
+	// rapid's number of cases is a global flag, so this property returns at once after n cases. After a failure it runs
+	// every call, because rapid repeats and shrinks the failing case.
+	casesStarted, casesPassed := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
-		if begun == n && passed == n {
+		if casesStarted == n && casesPassed == n {
 			return
 		}
-		begun++
+		casesStarted++
 		property(t)
 		if !t.Failed() {
-			passed++
+			casesPassed++
 		}
 	})
 }

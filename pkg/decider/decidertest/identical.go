@@ -27,14 +27,16 @@ func identical(a, b reflect.Value, depth int) bool {
 	case reflect.Struct:
 		isMessage := a.NumField() > 0 && a.Field(0).Type() == reflect.TypeFor[protoimpl.MessageState]()
 		for i := range a.NumField() {
-			isCache := isMessage && (i == 0 || a.Field(i).Kind() == reflect.Int32 && a.Type().Field(i).Name == "sizeCache")
+			isSizeCache := isMessage && a.Field(i).Kind() == reflect.Int32 && a.Type().Field(i).Name == "sizeCache"
+			isCache := (isMessage && i == 0) || isSizeCache
 			if !isCache && !identical(a.Field(i), b.Field(i), depth+1) {
 				return false
 			}
 		}
 		return true
 	case reflect.Slice, reflect.Array:
-		if a.Len() != b.Len() || a.Kind() == reflect.Slice && a.IsNil() != b.IsNil() {
+		onlyOneIsNil := a.Kind() == reflect.Slice && a.IsNil() != b.IsNil()
+		if a.Len() != b.Len() || onlyOneIsNil {
 			return false
 		}
 		for i := range a.Len() {
