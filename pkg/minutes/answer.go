@@ -91,7 +91,7 @@ func RoleOf(judgement *apiv1.Judgement) AnswerRole {
 	switch judgement.Pivotal {
 	case "true", "false":
 		role.Pivotal = judgement.Pivotal == "true"
-	case "":
+	case "": // not stated
 	default:
 		role.Pivotal = judgement.Pivotal
 	}

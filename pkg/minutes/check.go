@@ -17,7 +17,7 @@ type checker struct {
 	participants map[string]*Participant
 }
 
-func check(r *reader, f *File) {
+func checkFile(r *reader, f *File) {
 	c := &checker{reader: r, file: f}
 	root := f.root
 	c.checkInitiative(root.get("initiative"))
@@ -49,7 +49,9 @@ func (c *checker) fillElectorate(d *Decision, electorate *node) {
 		elector := &d.Electorate[i]
 		participant := c.participants[elector.Participant]
 		voted := elector.Ballot != "" || elector.Cast || elector.hasChoice()
-		if participant != nil && participant.Absent && electorate.entry(i).get("present") == nil && !voted {
+		absentFromSession := participant != nil && participant.Absent
+		statesPresence := electorate.entry(i).get("present") != nil
+		if absentFromSession && !statesPresence && !voted {
 			elector.Present = false
 		}
 	}
@@ -102,7 +104,8 @@ func (c *checker) checkSession(n *node) {
 // idSet detects duplicate ids.
 type idSet map[string]*node
 
-func (ids idSet) check(c *checker, id string, n *node, code string) {
+// addOrRefuse adds the id of a node, or refuses the node with code if the set already has that id.
+func (ids idSet) addOrRefuse(c *checker, id string, n *node, code string) {
 	if first, taken := ids[id]; taken {
 		c.refuse(n, code, "id", shorten(id), "first_line", strconv.Itoa(first.line))
 		return
@@ -125,7 +128,7 @@ func (c *checker) checkParticipants(n *node) {
 			byID[participant.ID] = participant
 		}
 		if id := n.entry(i).get("id"); id != nil {
-			ids.check(c, participant.ID, id, "minutes/duplicate-participant")
+			ids.addOrRefuse(c, participant.ID, id, "minutes/duplicate-participant")
 		}
 	}
 
@@ -151,16 +154,16 @@ func (c *checker) checkParticipantList(ids []string, n *node) {
 	}
 }
 
-func (c *checker) checkItems(n, refused *node) {
+func (c *checker) checkItems(n, refusedNode *node) {
 	if n == nil || n.kind != listNode {
 		return
 	}
 
-	items, decisions := idSet{}, idSet{}
+	itemIDs, decisionIDs := idSet{}, idSet{}
 	for i := range c.file.Items {
 		item, itemNode := &c.file.Items[i], n.entry(i)
 		if id := itemNode.get("id"); id != nil {
-			items.check(c, item.ID, id, "minutes/duplicate-item")
+			itemIDs.addOrRefuse(c, item.ID, id, "minutes/duplicate-item")
 		}
 
 		c.checkItemAuthors(item, itemNode)
@@ -172,7 +175,7 @@ func (c *checker) checkItems(n, refused *node) {
 				break
 			}
 			if id := decisionNode.get("id"); id != nil {
-				decisions.check(c, item.Decisions[j].ID, id, "minutes/duplicate-decision")
+				decisionIDs.addOrRefuse(c, item.Decisions[j].ID, id, "minutes/duplicate-decision")
 			}
 			if isDecoded(decisionNode) {
 				c.checkDecision(&item.Decisions[j], decisionNode)
@@ -181,9 +184,9 @@ func (c *checker) checkItems(n, refused *node) {
 	}
 
 	for i := range c.file.Refused {
-		item, itemNode := &c.file.Refused[i], refused.entry(i)
+		item, itemNode := &c.file.Refused[i], refusedNode.entry(i)
 		if id := itemNode.get("id"); id != nil {
-			items.check(c, item.ID, id, "minutes/duplicate-item") // an item cannot be both on the agenda and refused
+			itemIDs.addOrRefuse(c, item.ID, id, "minutes/duplicate-item") // an item cannot be both on the agenda and refused
 		}
 		c.checkItemAuthors(item, itemNode)
 	}
@@ -215,12 +218,14 @@ func (c *checker) checkContributions(contributions []Contribution, n *node) {
 		contribution, entry := &contributions[i], n.entry(i)
 		c.checkParticipant(contribution.By, entry.get("by"))
 
-		number, target := int64(i)+1, formatInt(contribution.Answers)
-		switch answers := entry.get("answers"); {
+		ownNumber := int64(i) + 1
+		target := formatInt(contribution.Answers)
+		answers := entry.get("answers")
+		switch {
 		case contribution.Answers > int64(len(contributions)):
 			c.refuse(answers, "minutes/answers-unknown", "number", target, "last", strconv.Itoa(len(contributions)))
-		case contribution.Answers >= number:
-			c.refuse(answers, "minutes/answers-later", "number", target, "own", formatInt(number))
+		case contribution.Answers >= ownNumber:
+			c.refuse(answers, "minutes/answers-later", "number", target, "own", formatInt(ownNumber))
 		case answers == nil && contribution.Reply != "":
 			c.refuse(entry.get("reply"), "minutes/reply-without-answers")
 		}

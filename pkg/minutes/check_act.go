@@ -32,7 +32,8 @@ func (c *checker) checkActs(acts []Act, n *node) {
 		c.checkActKeys(act, actNode)
 		c.checkParticipant(act.Objector, actNode.get("objector"))
 		c.checkParticipant(act.Owner, actNode.get("owner"))
-		if act.By != Electorate || act.Kind != ActReversed && act.Kind != ActObjectionDismissed {
+		electorateMayAct := act.Kind == ActReversed || act.Kind == ActObjectionDismissed
+		if act.By != Electorate || !electorateMayAct {
 			c.checkParticipant(act.By, actNode.get("by"))
 		}
 		c.checkActTimes(act, actNode)
@@ -41,7 +42,9 @@ func (c *checker) checkActs(acts []Act, n *node) {
 
 func (c *checker) checkActKeys(act *Act, n *node) {
 	keys := actKeys[act.Kind]
-	allowed := slices.Compact(slices.Sorted(slices.Values(slices.Concat(commonActKeys, keys.required, keys.optional))))
+	allowed := slices.Concat(commonActKeys, keys.required, keys.optional)
+	slices.Sort(allowed)
+	allowed = slices.Compact(allowed)
 
 	for _, key := range keys.required {
 		if n.get(key) == nil {

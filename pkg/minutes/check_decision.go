@@ -27,14 +27,14 @@ func (c *checker) checkDecision(d *Decision, n *node) {
 	c.checkRatifierAndDisputes(d, n)
 }
 
-// checkElectorate returns the entries by participant.
+// checkElectorate refuses unknown and duplicate participants, and returns the electors by participant.
 func (c *checker) checkElectorate(electorate []Elector, n *node) map[string]*Elector {
 	ids := idSet{}
 	entries := make(map[string]*Elector, len(electorate))
 	for i := range electorate {
 		elector, idNode := &electorate[i], n.entry(i).get("participant")
 		c.checkParticipant(elector.Participant, idNode)
-		ids.check(c, elector.Participant, idNode, "minutes/duplicate-elector")
+		ids.addOrRefuse(c, elector.Participant, idNode, "minutes/duplicate-elector")
 		if entries[elector.Participant] == nil {
 			entries[elector.Participant] = elector
 		}
@@ -97,12 +97,13 @@ func (c *checker) checkProxy(elector *Elector, n *node, entries map[string]*Elec
 	holderNode := n.get("proxy").get("to")
 	c.checkParticipant(elector.Proxy.To, holderNode)
 	id, holderID := shorten(elector.Participant), shorten(elector.Proxy.To)
-	switch holder := entries[elector.Proxy.To]; {
+	holder := entries[elector.Proxy.To]
+	switch {
 	case !elector.Standing.HasVote():
 		c.refuse(n.get("proxy"), "minutes/proxy-without-vote", "id", id, "standing", string(elector.Standing))
 	case elector.Proxy.To == elector.Participant:
 		c.refuse(holderNode, "minutes/proxy-to-self", "id", id)
-	case holder == nil:
+	case holder == nil: // not in the electorate, so there is nothing more to check
 	case holder.Proxy != nil:
 		c.refuse(holderNode, "minutes/proxy-chain", "id", id, "holder", holderID)
 	case !holder.Present:

@@ -69,10 +69,10 @@ func (c *checker) countVoters(d *Decision) voterSet {
 }
 
 // addTo adds voters to a constituency, if the constituencies are known.
-func (v voterSet) addTo(code Constituency, count, weight int64) {
-	if v.byConstituency != nil {
-		part := v.byConstituency[code]
-		v.byConstituency[code] = voterCount{part.count + count, part.weight + weight}
+func (voters voterSet) addTo(code Constituency, count, weight int64) {
+	if voters.byConstituency != nil {
+		part := voters.byConstituency[code]
+		voters.byConstituency[code] = voterCount{count: part.count + count, weight: part.weight + weight}
 	}
 }
 
@@ -91,7 +91,8 @@ func (c *checker) checkRule(d *Decision, n *node) {
 		return
 	}
 
-	if d.Charter.Secret || d.Tally != nil && !d.hasBallots() {
+	hasOnlyTotals := d.Tally != nil && !d.hasBallots()
+	if d.Charter.Secret || hasOnlyTotals {
 		c.checkSecretRule(d, n)
 	}
 
@@ -132,8 +133,11 @@ func (c *checker) checkRule(d *Decision, n *node) {
 	if rule.Quorum != nil {
 		c.checkQuorum(rule.Quorum, voters, n.get("quorum"))
 	}
-	if second := n.get("second_call"); c.checkSecondCall(rule, second) && rule.SecondCall.Quorum != nil {
-		c.checkQuorum(rule.SecondCall.Quorum, voters, second.get("quorum"))
+
+	secondCallNode := n.get("second_call")
+	hasSecondCall := c.checkSecondCall(rule, secondCallNode)
+	if hasSecondCall && rule.SecondCall.Quorum != nil {
+		c.checkQuorum(rule.SecondCall.Quorum, voters, secondCallNode.get("quorum"))
 	}
 }
 
@@ -236,7 +240,7 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 	c.checkSecondCall(rule, n.get("second_call"))
 }
 
-// checkSecondCall reports whether a rule has a valid second call. It refuses one after a second call, and one whose
+// checkSecondCall reports whether a rule has a valid second call. It refuses a third call, and a second call whose
 // quorum is not lower.
 func (c *checker) checkSecondCall(rule *Rule, n *node) bool {
 	switch {
@@ -245,7 +249,7 @@ func (c *checker) checkSecondCall(rule *Rule, n *node) bool {
 	case rule.Call != "":
 		c.refuse(n, "minutes/third-call")
 		return false
-	case !lowerQuorum(rule.SecondCall.Quorum, rule.Quorum):
+	case !isLowerQuorum(rule.SecondCall.Quorum, rule.Quorum):
 		c.refuse(n, "minutes/second-quorum")
 		return false
 	}
@@ -321,7 +325,8 @@ func (c *checker) checkQuorum(quorum *Quorum, voters voterSet, n *node) {
 	if quorum.ByWeight {
 		possible = voters.weight
 	}
-	if c.checkQuorumStated(quorum, n) && quorum.Count > possible {
+	isStated := c.checkQuorumStated(quorum, n)
+	if isStated && quorum.Count > possible {
 		c.refuseUnreachable(n.get("count"), "minutes/quorum-unreachable", quorum.Count, possible)
 	}
 	if voters.byConstituency == nil {
@@ -330,7 +335,9 @@ func (c *checker) checkQuorum(quorum *Quorum, voters voterSet, n *node) {
 
 	for _, entry := range n.get("constituencies").list() {
 		code := Constituency(entry.key)
-		if wanted, possible := quorum.Constituencies[code], voters.total(code).count; wanted > possible {
+		wanted := quorum.Constituencies[code]
+		possible := voters.total(code).count
+		if wanted > possible {
 			c.refuseUnreachable(entry, "minutes/quorum-constituency-unreachable", wanted, possible,
 				"constituency", shorten(entry.key))
 		}

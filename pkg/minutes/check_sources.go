@@ -11,14 +11,16 @@ import (
 // The limits are those of the record (TestSourcesAtTheLimitsAreRecorded).
 const (
 	maxSources, maxQuestions, maxAnswerOptions = 100, 60, 30
-	// degrees is the number of ratings of a statement.
-	degrees = 5
-	// Counts are recorded from fewAnswers on, and are all exact from manyAnswers on.
-	fewAnswers, manyAnswers = 5, 10
+	// ratingLevels is the number of ratings of a statement.
+	ratingLevels = 5
+	// A question with fewer than minAnswersForCounts answers has no recorded counts. Below minAnswersForExactCounts,
+	// words replace the counts that would expose people.
+	minAnswersForCounts, minAnswersForExactCounts = 5, 10
 )
 
 func (c *checker) checkSources(item *Item, n *node) {
-	list, ids := n.get("sources"), idSet{}
+	list := n.get("sources")
+	ids := idSet{}
 	if list != nil && !isDecoded(list) {
 		return
 	}
@@ -28,7 +30,7 @@ func (c *checker) checkSources(item *Item, n *node) {
 	sessionDecoded := isDecoded(c.root().get("session"))
 	for i := range item.Sources {
 		source, sourceNode := &item.Sources[i], list.entry(i)
-		ids.check(c, source.ID, sourceNode.get("id"), "minutes/duplicate-source")
+		ids.addOrRefuse(c, source.ID, sourceNode.get("id"), "minutes/duplicate-source")
 		if sessionDecoded && source.ClosedOn > toDay(c.file.end()) {
 			c.refuse(sourceNode.get("closed_on"), "minutes/source-after-session")
 		}
@@ -42,7 +44,7 @@ func (c *checker) checkSources(item *Item, n *node) {
 	c.checkCountedSources(item, n, ids, sessionDecoded)
 }
 
-// checkCountedSources checks which sources count for each decision. A file must list them if their days do not tell.
+// checkCountedSources checks which sources count for each decision. A file must list them if the dates leave it open.
 func (c *checker) checkCountedSources(item *Item, n *node, ids idSet, sessionDecoded bool) {
 	for j, decisionNode := range decisionNodes(n) {
 		if j >= len(item.Decisions) || !isDecoded(decisionNode) {
@@ -60,26 +62,26 @@ func (c *checker) checkCountedSources(item *Item, n *node, ids idSet, sessionDec
 		}
 
 		for _, s := range item.Sources {
-			if sessionDecoded && c.file.closedWithin(s) && s.ClosedOn <= toDay(c.file.end()) {
+			if sessionDecoded && c.file.closedOnSessionDay(s) && s.ClosedOn <= toDay(c.file.end()) {
 				c.refuse(decisionNode, "minutes/source-same-day", "id", shorten(s.ID))
 			}
 		}
 	}
 }
 
-func (c *checker) checkLength(list *node, found, most int) {
-	if found > most {
-		c.refuse(list, "minutes/list-too-long", "found", strconv.Itoa(found), "most", strconv.Itoa(most))
+func (c *checker) checkLength(list *node, found, limit int) {
+	if found > limit {
+		c.refuse(list, "minutes/list-too-long", "found", strconv.Itoa(found), "most", strconv.Itoa(limit))
 	}
 }
 
-// checkWithin refuses a number of people that is larger than the one of which they are a part, and reports whether it
-// is not. whole names that number.
-func (c *checker) checkWithin(n *node, found, most int64, whole string) bool {
-	if found > most {
-		c.refuse(n, "minutes/more-than-all", "found", formatInt(found), "most", formatInt(most), "whole", whole)
+// checkAtMost refuses a number of people above limit, and reports whether it is within the limit. whole is the key from
+// which the limit comes.
+func (c *checker) checkAtMost(n *node, found, limit int64, whole string) bool {
+	if found > limit {
+		c.refuse(n, "minutes/more-than-all", "found", formatInt(found), "most", formatInt(limit), "whole", whole)
 	}
-	return found <= most
+	return found <= limit
 }
 
 // checkPeople checks who was asked and who answered.
@@ -91,14 +93,16 @@ func (c *checker) checkPeople(source *Source, n *node) {
 			return
 		}
 		respondents, respondentsNode = *source.AnsweredAtLeast, n.get("answered_at_least")
-		c.checkWithin(respondentsNode, respondents.sum(), source.Answered.Total, "answered")
+		c.checkAtMost(respondentsNode, respondents.sum(), source.Answered.Total, "answered")
 	}
 
-	if source.Asked != nil && c.checkWithin(n.get("answered"), source.Answered.Total, source.Asked.sum(), "asked") {
+	withinAsked := source.Asked != nil &&
+		c.checkAtMost(n.get("answered"), source.Answered.Total, source.Asked.sum(), "asked")
+	if withinAsked {
 		for _, code := range slices.Sorted(maps.Keys(respondents)) {
 			if code != "" { // people who were asked without a constituency may have stated one
 				asked := source.Asked.count(code) + source.Asked.count("")
-				c.checkWithin(respondentsNode.get(string(code)), respondents[code], asked, "asked."+string(code))
+				c.checkAtMost(respondentsNode.get(string(code)), respondents[code], asked, "asked."+string(code))
 			}
 		}
 	}
@@ -112,7 +116,7 @@ func (c *checker) checkPeople(source *Source, n *node) {
 	if len(source.Respondents) > 0 && !source.isComplete() {
 		c.refuse(n.get("respondents"), "minutes/needs-constituencies", "key", "respondents")
 	} else {
-		c.checkWithin(n.get("respondents"), int64(len(source.Respondents)), source.Answered.Total, "answered")
+		c.checkAtMost(n.get("respondents"), int64(len(source.Respondents)), source.Answered.Total, "answered")
 	}
 
 	if source.EmployedUsers != nil {
@@ -121,46 +125,62 @@ func (c *checker) checkPeople(source *Source, n *node) {
 }
 
 func (c *checker) checkEmployed(source *Source, n *node) {
-	employed, users := source.EmployedUsers, source.Answered.By[ConstituencyUser]
+	employed := source.EmployedUsers
+	answeredUsers := source.Answered.By[ConstituencyUser]
+	if ok := c.checkAtMost(n.get("asked"), employed.Asked, source.Asked.count(ConstituencyUser), "asked.user"); !ok {
+		return
+	}
+
 	switch {
-	case !c.checkWithin(n.get("asked"), employed.Asked, source.Asked.count(ConstituencyUser), "asked.user"):
 	case employed.Answered == nil:
-		if employed.Asked > 0 && users > 0 && source.isComplete() {
+		if employed.Asked > 0 && answeredUsers > 0 && source.isComplete() {
 			c.refuse(n, "minutes/employed-answered-missing")
 		}
 	case source.Answered.By == nil:
 		c.refuse(n.get("answered"), "minutes/needs-constituencies", "key", "employed_users.answered")
-	case c.checkWithin(n.get("answered"), *employed.Answered, users, "answered.user") && source.Asked != nil:
-		c.checkWithin(n.get("answered"), *employed.Answered, employed.Asked, "employed_users.asked")
+	default:
+		ok := c.checkAtMost(n.get("answered"), *employed.Answered, answeredUsers, "answered.user")
+		if ok && source.Asked != nil {
+			c.checkAtMost(n.get("answered"), *employed.Answered, employed.Asked, "employed_users.asked")
+		}
 	}
 }
 
 func (c *checker) checkQuestion(source *Source, question *SourceQuestion, n *node) {
-	hasRatings, options := n.get("ratings") != nil, len(question.Options)
-	if hasRatings && (len(question.Ratings) != degrees || options > 0) || options == 1 || options > maxAnswerOptions ||
-		question.Several && options == 0 || !question.Several && question.NoneOfThese != 0 {
+	options := len(question.Options)
+	badRatings := n.get("ratings") != nil && (len(question.Ratings) != ratingLevels || options > 0)
+	badOptions := options == 1 || options > maxAnswerOptions || (question.Several && options == 0)
+	badNoneOfThese := !question.Several && question.NoneOfThese != 0
+	if badRatings || badOptions || badNoneOfThese {
 		c.refuse(n, "minutes/question-form", "most", strconv.Itoa(maxAnswerOptions))
 		return
 	}
 
-	base, counts := question.base(source), question.counts()
+	if ok := c.checkAtMost(n.get("answered"), question.Answered, source.Answered.Total, "answered"); !ok {
+		return
+	}
+
+	base := question.respondentCount(source)
+	counts := question.counts()
 	people, exact := question.sum()
+	sumDiffers := people < base || (!question.Several && people > base)
 	switch {
-	case !c.checkWithin(n.get("answered"), question.Answered, source.Answered.Total, "answered"):
 	case base > source.Answered.Total:
 		c.refuse(n, "minutes/counts-over-total", "found", formatInt(base), "most", formatInt(source.Answered.Total))
 	case !exact && !question.hasProtectedForm(base):
 		c.refuse(n, "minutes/words-among-counts")
-	case question.Several && !c.checkWithin(n.get("options"), int64(slices.Max(counts)), base, "answered"):
-	case exact && len(counts) > 0 && (people < base || !question.Several && people > base):
+	case question.Several && int64(slices.Max(counts)) > base:
+		c.checkAtMost(n.get("options"), int64(slices.Max(counts)), base, "answered")
+	case exact && len(counts) > 0 && sumDiffers:
 		c.refuse(n, "minutes/counts-differ", "found", formatInt(people), "answered", formatInt(base))
-	case base > 0 && base < fewAnswers:
+	case base > 0 && base < minAnswersForCounts:
 		c.remarkAt(n.line, n.column, n.path(), "minutes/counts-not-recorded")
 	}
 }
 
-// hasProtectedForm reports whether Tavolo itself would write these words for so many answers.
+// hasProtectedForm reports whether Tavolo itself would replace counts by these words, given base answers.
 func (q *SourceQuestion) hasProtectedForm(base int64) bool {
 	others := slices.DeleteFunc(q.counts(), func(c Count) bool { return c == FewOrNone || c == 0 })
-	return base >= fewAnswers && base < manyAnswers && (q.Several || slices.Equal(others, []Count{AlmostAll}))
+	isSmallGroup := base >= minAnswersForCounts && base < minAnswersForExactCounts
+	return isSmallGroup && (q.Several || slices.Equal(others, []Count{AlmostAll}))
 }

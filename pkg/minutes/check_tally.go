@@ -6,10 +6,14 @@ import "slices"
 // voters present.
 
 func (c *checker) checkTallies(d *Decision, n *node, secret bool) {
-	tally, parts, count := n.get("tally"), n.get("tally_by_constituency"), n.get("present_count")
+	tally := n.get("tally")
+	parts := n.get("tally_by_constituency")
+	presentCount := n.get("present_count")
 	hasBallots := d.hasBallots()
 	namesVoters := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Cast })
 	possible, possibleByConstituency := c.possibleVotes(d, namesVoters)
+	hasResult := tally != nil || d.StatedOutcome != ""
+	exceedsPossible := tally != nil && d.Tally.Sum() > possible
 
 	switch {
 	case hasBallots && secret, namesVoters && !secret: // already refused elsewhere
@@ -17,21 +21,21 @@ func (c *checker) checkTallies(d *Decision, n *node, secret bool) {
 		c.refuse(tally, "minutes/tally-not-secret", "key", "tally")
 	case hasBallots && parts != nil:
 		c.refuse(parts, "minutes/tally-not-secret", "key", "tally_by_constituency")
-	case count != nil && (hasBallots || namesVoters || tally == nil && d.StatedOutcome == ""):
-		c.refuse(count, "minutes/count-without-totals")
-	// For a small group, only the outcome of a secret vote is published.
+	case presentCount != nil && (hasBallots || namesVoters || !hasResult):
+		c.refuse(presentCount, "minutes/count-without-totals")
 	case tally == nil && namesVoters && parts == nil && d.StatedOutcome != "":
+		// Valid: for a small group, only the outcome of a secret vote is published.
 	case tally == nil && (parts != nil || namesVoters):
 		c.refuse(n, "minutes/tally-missing")
+	case exceedsPossible && !namesVoters && !c.participantsValid():
 	// The list of participants has problems and is already refused.
-	case tally != nil && d.Tally.Sum() > possible && !namesVoters && !c.participantsValid():
-	case tally != nil && d.Tally.Sum() > possible && !namesVoters:
+	case exceedsPossible && !namesVoters:
 		c.refuseUnreachable(tally, "minutes/tally-beyond-voters", d.Tally.Sum(), possible)
-	case tally != nil && d.Tally.Sum() > possible:
+	case exceedsPossible:
 		c.refuseUnreachable(tally, "minutes/tally-too-large", d.Tally.Sum(), possible)
 	case tally != nil && c.participants != nil:
-		if c.checkParts(d, parts, possibleByConstituency) {
-			c.checkNeededParts(d, n, possibleByConstituency)
+		if ok := c.checkConstituencyTallies(d, parts, possibleByConstituency); ok {
+			c.checkRequiredTallies(d, n, possibleByConstituency)
 		}
 	}
 }
@@ -41,8 +45,11 @@ func (c *checker) possibleVotes(d *Decision, namesVoters bool) (total int64, byC
 	byConstituency = map[Constituency]int64{}
 	for i := range d.Electorate {
 		elector := &d.Electorate[i]
-		entitled := elector.Standing.HasVote() && !elector.Recused && (elector.Present || elector.Proxy != nil)
-		if namesVoters && !elector.Cast || !namesVoters && !entitled {
+		counts := elector.Cast
+		if !namesVoters {
+			counts = elector.Standing.HasVote() && !elector.Recused && (elector.Present || elector.Proxy != nil)
+		}
+		if !counts {
 			continue
 		}
 
@@ -62,8 +69,8 @@ func (c *checker) possibleVotes(d *Decision, namesVoters bool) (total int64, byC
 	return total, byConstituency
 }
 
-// checkNeededParts requires totals for every constituency that the rule refers to and that took part.
-func (c *checker) checkNeededParts(d *Decision, n *node, possible map[Constituency]int64) {
+// checkRequiredTallies requires totals for every constituency that the rule refers to and that took part.
+func (c *checker) checkRequiredTallies(d *Decision, n *node, possible map[Constituency]int64) {
 	if d.Charter == nil || d.Charter.Rule == nil || d.Tally.Sum() == 0 {
 		return
 	}
@@ -81,9 +88,9 @@ func (c *checker) checkNeededParts(d *Decision, n *node, possible map[Constituen
 	}
 }
 
-// checkParts compares the totals by constituency with the overall totals. They must add up to them if every
-// constituency that took part is listed, and must not exceed them otherwise.
-func (c *checker) checkParts(d *Decision, n *node, possible map[Constituency]int64) (ok bool) {
+// checkConstituencyTallies compares the totals by constituency with the overall totals. They must add up to them if
+// every constituency that took part is listed, and must not exceed them otherwise.
+func (c *checker) checkConstituencyTallies(d *Decision, n *node, possible map[Constituency]int64) (ok bool) {
 	if n == nil {
 		return true
 	}
@@ -102,22 +109,23 @@ func (c *checker) checkParts(d *Decision, n *node, possible map[Constituency]int
 		}
 	}
 
-	complete := true
+	allStated := true
 	for code := range possible {
 		if _, stated := d.TallyByConstituency[code]; !stated {
-			complete = false
+			allStated = false
 		}
 	}
 
-	for _, choice := range []struct {
+	comparisons := []struct {
 		word         Choice
 		parts, whole int64
 	}{
 		{ChoiceFor, sum.For, d.Tally.For},
 		{ChoiceAgainst, sum.Against, d.Tally.Against},
 		{ChoiceAbstain, sum.Abstain, d.Tally.Abstain},
-	} {
-		if choice.parts > choice.whole || complete && choice.parts != choice.whole {
+	}
+	for _, choice := range comparisons {
+		if choice.parts > choice.whole || (allStated && choice.parts != choice.whole) {
 			c.refuse(n, "minutes/tally-parts-differ", "choice", string(choice.word),
 				"parts", formatInt(choice.parts), "whole", formatInt(choice.whole))
 			return false

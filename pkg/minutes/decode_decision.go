@@ -51,7 +51,7 @@ func constituencyMapField[T, V any](
 					r.decodeProblem(entry, "minutes/nothing-written", "key", shorten(entry.key))
 					continue
 				}
-				if code := r.constituency(entry, entry.key); code != "" && entry.kind != unreadableNode {
+				if code := r.checkConstituency(entry, entry.key); code != "" && entry.kind != unreadableNode {
 					values[Constituency(code)] = read(r, entry)
 				}
 			}
@@ -159,9 +159,10 @@ func readFraction(r *reader, n *node) Fraction {
 func thresholdField[T any](key string, locate func(*T) *Threshold, defaultValue func(*T) Threshold) field[T] {
 	return field[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *locate(into) = r.threshold(n) },
+		read: func(r *reader, n *node, into *T) { *locate(into) = r.readThreshold(n) },
 		write: func(from *T) *node {
-			switch t := *locate(from); {
+			t := *locate(from)
+			switch {
 			case t == defaultValue(from) || t.Kind == ThresholdUnstated:
 				return nil
 			case t.Kind == ThresholdVotes:
@@ -173,9 +174,9 @@ func thresholdField[T any](key string, locate func(*T) *Threshold, defaultValue 
 	}
 }
 
-func (r *reader) threshold(n *node) Threshold {
+func (r *reader) readThreshold(n *node) Threshold {
 	if n.kind == numberNode {
-		if votes := r.wholeNumber(n, 1); votes > 0 {
+		if votes := r.readWholeNumber(n, 1); votes > 0 {
 			return Threshold{Kind: ThresholdVotes, Votes: votes}
 		}
 		return Threshold{}
@@ -285,7 +286,7 @@ var actObject = object[Act]{
 			readFlag, func(same *bool) *node { return newFlagNode(*same) }),
 		idField("owner", func(a *Act) *string { return &a.Owner }),
 		deadlineField("due", func(a *Act) *Deadline { return &a.Due }),
-		dayOrMoment("at", func(a *Act) (*time.Time, *bool) { return &a.At, &a.WholeDay }),
+		dayOrMomentField("at", func(a *Act) (*time.Time, *bool) { return &a.At, &a.WholeDay }),
 		textField("reason", func(a *Act) *string { return &a.Reason }),
 	},
 }

@@ -50,8 +50,8 @@ var sessionObject = object[Session]{
 		idField("id", func(s *Session) *string { return &s.ID }).asRequired(),
 		textField("title", func(s *Session) *string { return &s.Title }),
 		wordField("kind", sessionKinds, "", func(s *Session) *SessionKind { return &s.Kind }),
-		dayOrMoment("opened_at", func(s *Session) (*time.Time, *bool) { return &s.OpenedAt, &s.WholeDay }).asRequired(),
-		dayOrMoment("closed_at", func(s *Session) (*time.Time, *bool) { return &s.ClosedAt, &s.WholeDay }),
+		dayOrMomentField("opened_at", func(s *Session) (*time.Time, *bool) { return &s.OpenedAt, &s.WholeDay }).asRequired(),
+		dayOrMomentField("closed_at", func(s *Session) (*time.Time, *bool) { return &s.ClosedAt, &s.WholeDay }),
 		textField("place", func(s *Session) *string { return &s.Place }),
 		headCountField("present_count", func(s *Session) **HeadCount { return &s.PresentCount }),
 	},
@@ -122,7 +122,7 @@ var participantObject = object[Participant]{
 
 var officeWords = toStrings(offices)
 
-func readOffice(r *reader, n *node) string { return r.word(n, officeWords) }
+func readOffice(r *reader, n *node) string { return r.readWord(n, officeWords) }
 
 func constituencyField[T any](key string, locate func(*T) *Constituency) field[T] {
 	read := func(r *reader, n *node) Constituency { return Constituency(readConstituency(r, n)) }
@@ -137,17 +137,17 @@ func readConstituency(r *reader, n *node) string {
 		r.refuseType(n, "minutes/constituency")
 		return ""
 	}
-	return r.constituency(n, n.value)
+	return r.checkConstituency(n, n.value)
 }
 
-// constituency checks a constituency code. It accepts unknown codes as the department's own, unless they are so
-// similar to a known one that they are probably a typing error.
-func (r *reader) constituency(n *node, code string) string {
+// checkConstituency returns a valid code, or refuses it and returns "". It accepts unknown codes as the department's
+// own, unless they are so similar to a known one that they are probably a typing error.
+func (r *reader) checkConstituency(n *node, code string) string {
 	if slices.Contains(constituencyWords, code) {
 		return code
 	}
 
-	suggestion := r.nearest(code, constituencyWords)
+	suggestion := r.suggestWord(code, constituencyWords)
 	switch {
 	case suggestion != "":
 		r.decodeProblem(n, "minutes/constituency", "near", suggestion)
@@ -177,7 +177,9 @@ var refusedItemObject = object[Item]{name: "refused_item", fields: refusedItemFi
 func refusedItemFields() []field[Item] {
 	fields := slices.Clone(commonItemFields)
 	for i := range fields {
-		fields[i].required = fields[i].required || fields[i].key == "refused_because"
+		if fields[i].key == "refused_because" {
+			fields[i].required = true
+		}
 	}
 	return fields
 }

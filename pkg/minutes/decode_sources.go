@@ -15,7 +15,7 @@ var sourceObject = object[Source]{
 		{
 			key: "answered", required: true,
 			read: func(r *reader, n *node, into *Source) {
-				count := r.headCount(n)
+				count := r.readHeadCount(n)
 				into.Answered.Total = count.sum()
 				if count != nil && n.kind == objectNode {
 					into.Answered.By = *count
@@ -110,7 +110,7 @@ func countField[T any](key string, locate func(*T) *Count) field[T] {
 
 func readCount(r *reader, n *node) Count {
 	if n.kind == numberNode {
-		return Count(r.wholeNumber(n, 0))
+		return Count(r.readWholeNumber(n, 0))
 	}
 
 	for count, word := range countWords {

@@ -139,9 +139,11 @@ func (c *checker) checkRatifierAndDisputes(d *Decision, n *node) {
 		}
 
 		if dispute.Ended == "" || dispute.Ended == DisputeDeclined { // a participant can have only one open dispute
-			openDisputes.check(c, dispute.By, disputeNode.get("by"), "minutes/duplicate-dispute")
+			openDisputes.addOrRefuse(c, dispute.By, disputeNode.get("by"), "minutes/duplicate-dispute")
 		}
-		if dispute.Proposal == "" && dispute.ProposedBy == "" && dispute.Ended != "" && dispute.Ended != DisputeTakenBack {
+		hasProposal := dispute.Proposal != "" || dispute.ProposedBy != ""
+		endNeedsProposal := dispute.Ended != "" && dispute.Ended != DisputeTakenBack
+		if endNeedsProposal && !hasProposal {
 			c.refuse(disputeNode.get("ended"), "minutes/nothing-proposed", "ended", string(dispute.Ended))
 		}
 	}

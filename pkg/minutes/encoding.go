@@ -74,7 +74,8 @@ func isUTF16(data []byte) bool {
 	}
 
 	hasMark := bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff"))
-	return hasMark || (data[0] == 0) != (data[1] == 0)
+	hasOneNUL := (data[0] == 0) != (data[1] == 0)
+	return hasMark || hasOneNUL
 }
 
 // isWindowsText reports whether data that is not UTF-8 is Windows-1252, as Notepad and Excel save "ANSI". It
@@ -85,10 +86,10 @@ func isWindowsText(data []byte) bool {
 	hasEvidence := false
 	for i, c := range data {
 		switch {
-		case c == 0x92, c == 0xab, c == 0xbb:
+		case c == 0x92, c == 0xab, c == 0xbb: // ’ « »
 			hasEvidence = true
 		case c < 0x80, c == 0x80, c == 0x85, c >= 0x91 && c <= 0x97, c == 0x99, c >= 0xa0 && c < 0xc0: // € … ‘ “ ” • – — ™ °
-		case c >= 0xc0 && c != 0xc2 && c != 0xc3:
+		case c >= 0xc0 && c != 0xc2 && c != 0xc3: // accented letters, except Â and Ã
 			if char, _ := utf8.DecodeRune(data[i:]); char != utf8.RuneError {
 				return false
 			}
@@ -109,7 +110,7 @@ const (
 )
 
 var (
-	hardSpace = strings.NewReplacer("\u00a0", " ", "\u2007", " ", "\u202f", " ", "\u2009", " ")
+	hardSpaceReplacer = strings.NewReplacer("\u00a0", " ", "\u2007", " ", "\u202f", " ", "\u2009", " ")
 	// A value in curly quotation marks: after a colon, a dash, a comma or a bracket, up to the end of the value.
 	curlyQuoted = regexp.MustCompile(
 		`((?:^|[\[{:,-])[ ` + hardSpaces + `]*)` +
@@ -118,15 +119,16 @@ var (
 	)
 )
 
-// straighten replaces typographic quotation marks and spaces by those of YAML. It is only used for files that cannot
-// be read unchanged.
-func straighten(text []byte) []byte {
+// straightenTypography replaces typographic quotation marks and spaces by those of YAML. It is only used for files that
+// cannot be read unchanged.
+func straightenTypography(text []byte) []byte {
 	lines := strings.SplitAfter(string(text), "\n")
 	for i, line := range lines {
 		for range 8 { // the end of one value can be the start of the next match
 			next := curlyQuoted.ReplaceAllStringFunc(line, func(quotedValue string) string {
 				match := curlyQuoted.FindStringSubmatch(quotedValue)
-				return match[1] + `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(match[2]+match[3]) + `"` + match[4]
+				before, value, after := match[1], match[2]+match[3], match[4]
+				return before + `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(value) + `"` + after
 			})
 			if next == line {
 				break
@@ -134,7 +136,7 @@ func straighten(text []byte) []byte {
 			line = next
 		}
 
-		lines[i] = hardSpace.Replace(line)
+		lines[i] = hardSpaceReplacer.Replace(line)
 	}
 
 	return []byte(strings.Join(lines, ""))
@@ -142,24 +144,24 @@ func straighten(text []byte) []byte {
 
 var (
 	// A text in single quotes that contains an apostrophe: 'L'apertura'.
-	apostrophe = regexp.MustCompile(`(?:^|[\[{:,-])\s*'(?:[^']|'')*[\pL\pN]'[\pL\pN]`)
-	keyLine    = regexp.MustCompile(`^( *(?:- +)*)([A-Za-z_][A-Za-z0-9_-]*):(?: +(.*))?$`)
+	apostrophePattern = regexp.MustCompile(`(?:^|[\[{:,-])\s*'(?:[^']|'')*[\pL\pN]'[\pL\pN]`)
+	keyLinePattern    = regexp.MustCompile(`^( *(?:- +)*)([A-Za-z_][A-Za-z0-9_-]*):(?: +(.*))?$`)
 )
 
-// yamlCause searches the lines up to the given one for the actual cause of a YAML error, which the YAML reader often
-// reports further down. It returns line 0 if it finds none.
-func yamlCause(text []byte, lastLine int) (line int, code string) {
+// findYAMLErrorCause searches the lines up to lastLine for the actual cause of a YAML error, which the YAML reader
+// often reports further down. It returns line 0 if it finds none.
+func findYAMLErrorCause(text []byte, lastLine int) (line int, code string) {
 	lines := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
 	lines = lines[:min(lastLine, len(lines))]
 	for i, lineText := range lines {
-		if apostrophe.MatchString(lineText) {
+		if apostrophePattern.MatchString(lineText) {
 			return i + 1, "minutes/yaml-apostrophe"
 		}
 	}
 
 	previousIndent := -1 // column of the keys in the previous line if its value is complete, otherwise -1
 	for i, lineText := range lines {
-		match := keyLine.FindStringSubmatch(strings.TrimRight(lineText, " "))
+		match := keyLinePattern.FindStringSubmatch(strings.TrimRight(lineText, " "))
 		if match == nil {
 			if strings.TrimSpace(lineText) != "" && !strings.HasPrefix(strings.TrimSpace(lineText), "#") {
 				previousIndent = -1
@@ -167,12 +169,14 @@ func yamlCause(text []byte, lastLine int) (line int, code string) {
 			continue
 		}
 
-		if indent := len(match[1]); previousIndent >= 0 && indent > previousIndent && !strings.Contains(match[1], "-") {
+		indentation, value := match[1], match[3]
+		startsListEntry := strings.Contains(indentation, "-")
+		if previousIndent >= 0 && len(indentation) > previousIndent && !startsListEntry {
 			return i + 1, "minutes/yaml-indent"
 		}
 
-		previousIndent = len(match[1])
-		if match[3] == "" || strings.ContainsAny(match[3][:1], `|>#&[{"'`) {
+		previousIndent = len(indentation)
+		if value == "" || strings.ContainsAny(value[:1], `|>#&[{"'`) {
 			previousIndent = -1 // the value may continue or start on the next line
 		}
 	}

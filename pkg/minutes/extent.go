@@ -11,7 +11,8 @@ import (
 
 // jsonExtent returns the number of values in a JSON text and its nesting depth.
 func jsonExtent(text []byte) (values, depth int) {
-	values, nesting := 1, 0
+	values = 1
+	nesting := 0
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
 		case '"':
@@ -27,7 +28,8 @@ func jsonExtent(text []byte) (values, depth int) {
 			closing := text[i] + 2 // in ASCII, ] and } come two positions after [ and {
 			isEmpty := bytes.HasPrefix(bytes.TrimLeft(text[i+1:min(len(text), i+64)], " \t\r\n"), []byte{closing})
 			if !isEmpty {
-				values, depth = values+1, max(depth, nesting+1)
+				values++
+				depth = max(depth, nesting+1)
 			}
 		case ']', '}':
 			nesting--
@@ -41,14 +43,16 @@ func jsonExtent(text []byte) (values, depth int) {
 func findTooDeepBracket(limit int, text []byte) int {
 	nesting, quoted := 0, false
 	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
+		c := text[i]
+		switch {
 		case quoted && c == '\\':
 			i++
 		case c == '"':
 			quoted = !quoted
-		case quoted:
+		case quoted: // brackets in strings do not count
 		case c == '[', c == '{':
-			if nesting++; nesting > limit {
+			nesting++
+			if nesting > limit {
 				return i
 			}
 		case c == ']', c == '}':
@@ -59,21 +63,22 @@ func findTooDeepBracket(limit int, text []byte) int {
 	return -1
 }
 
-// yamlExtent returns the same for parsed YAML.
+// yamlExtent returns the number of values in parsed YAML and its nesting depth.
 func yamlExtent(n *yaml.Node) (values, depth int) {
 	for i, child := range n.Content {
 		if n.Kind == yaml.MappingNode && i%2 == 0 {
 			continue // a key
 		}
 		childValues, childDepth := yamlExtent(child)
-		values, depth = values+childValues, max(depth, childDepth)
+		values += childValues
+		depth = max(depth, childDepth)
 	}
 
 	return values + 1, depth + 1
 }
 
-// mebibytes rounds up, so that a size over the limit never looks allowed.
-func mebibytes(size int) string {
+// formatMiB rounds up, so that a size over the limit never looks allowed.
+func formatMiB(size int) string {
 	const mebibyte = 1 << 20
 	return strconv.Itoa((size+mebibyte-1)/mebibyte) + " MiB"
 }

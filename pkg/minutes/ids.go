@@ -14,10 +14,12 @@ import (
 // toIDs maps each text to a valid id. It keeps valid ids and transliterates other texts. Different texts get
 // different ids, and the same list always gives the same ids. The empty text stays empty.
 func toIDs(texts []string) map[string]string {
-	ids, taken := map[string]string{"": ""}, map[string]bool{}
+	ids := map[string]string{"": ""}
+	taken := map[string]bool{}
 	for _, text := range texts {
 		if validID(text) && text != Electorate {
-			ids[text], taken[text] = text, true
+			ids[text] = text
+			taken[text] = true
 		}
 	}
 
@@ -32,7 +34,8 @@ func toIDs(texts []string) map[string]string {
 			suffix := "-" + strconv.Itoa(n)
 			id = stem[:min(len(stem), MaxIDLength-len(suffix))] + suffix
 		}
-		ids[text], taken[id] = id, true
+		ids[text] = id
+		taken[id] = true
 	}
 
 	return ids
@@ -45,7 +48,7 @@ func transliterate(text string) string {
 	var builder strings.Builder
 	for _, c := range norm.NFKD.String(text) {
 		switch {
-		case unicode.Is(unicode.M, c):
+		case unicode.Is(unicode.M, c): // an accent is dropped
 		case isIDCharacter(c):
 			builder.WriteRune(c)
 		case !strings.HasSuffix(builder.String(), "-"):

@@ -61,8 +61,8 @@ func (o *object[T]) read(r *reader, n *node) T {
 		f := o.field(child.key)
 		switch {
 		case f == nil:
-			r.unknownKey(child, o.keys())
-		case child.kind == unreadableNode:
+			r.refuseUnknownKey(child, o.keys())
+		case child.kind == unreadableNode: // already refused
 		case child.kind == nullNode:
 			args := []string{"key", f.key}
 			if child.cutAtComment {
@@ -214,7 +214,8 @@ func idField[T any](key string, locate func(*T) *string) field[T] {
 
 // readID reads an id. It accepts a number as written, because ids are text.
 func readID(r *reader, n *node) string {
-	if n.kind != textNode && n.kind != numberNode || !validID(n.value) {
+	isScalar := n.kind == textNode || n.kind == numberNode
+	if !isScalar || !validID(n.value) {
 		r.refuseType(n, "minutes/id")
 		return ""
 	}
@@ -223,7 +224,8 @@ func readID(r *reader, n *node) string {
 
 func wordField[T any, W ~string](key string, words []W, defaultValue W, locate func(*T) *W) field[T] {
 	allowed := toStrings(words)
-	f := valueField(key, defaultValue, locate, func(r *reader, n *node) W { return W(r.word(n, allowed)) }, newTextNode)
+	read := func(r *reader, n *node) W { return W(r.readWord(n, allowed)) }
+	f := valueField(key, defaultValue, locate, read, newTextNode)
 	f.words = allowed
 	return f
 }
@@ -236,14 +238,14 @@ func toStrings[W ~string](words []W) []string {
 	return plain
 }
 
-func (r *reader) word(n *node, allowed []string) string {
+func (r *reader) readWord(n *node, allowed []string) string {
 	if n.kind == textNode && slices.Contains(allowed, n.value) {
 		return n.value
 	}
 
 	if n.kind != unreadableNode {
 		args := []string{"allowed", strings.Join(allowed, ", ")}
-		if suggestion := r.nearest(n.value, allowed); suggestion != "" {
+		if suggestion := r.suggestWord(n.value, allowed); suggestion != "" {
 			args = append(args, "near", suggestion)
 		}
 		r.decodeProblem(n, "minutes/unknown-word", args...)
@@ -257,23 +259,24 @@ func numberField[T any](key string, minimum, defaultValue int64, locate func(*T)
 }
 
 func numberReader(minimum int64) func(*reader, *node) int64 {
-	return func(r *reader, n *node) int64 { return r.wholeNumber(n, minimum) }
+	return func(r *reader, n *node) int64 { return r.readWholeNumber(n, minimum) }
 }
 
 func newNumberNode(v int64) *node { return &node{kind: numberNode, value: formatInt(v)} }
 
 func formatInt(v int64) string { return strconv.FormatInt(v, 10) }
 
-// wholeNumber reads a whole number from minimum to MaxNumber, written only with digits. It returns 0 if it refuses it.
-func (r *reader) wholeNumber(n *node, minimum int64) int64 {
+// readWholeNumber reads a number from minimum to MaxNumber, written only with digits. It returns 0 after a refusal.
+func (r *reader) readWholeNumber(n *node, minimum int64) int64 {
 	if n.kind != numberNode || strings.Trim(n.value, "+-0123456789") != "" {
 		r.refuseType(n, "minutes/expects-whole-number")
 		return 0
 	}
 
 	number, err := strconv.ParseInt(n.value, 10, 64)
-	switch negative := strings.HasPrefix(n.value, "-"); {
-	case negative && (err != nil || number < minimum), err == nil && number < minimum:
+	underflows := err != nil && strings.HasPrefix(n.value, "-")
+	switch {
+	case underflows, err == nil && number < minimum:
 		r.decodeProblem(n, "minutes/number-too-small",
 			"found", shortenNumber(n.value), "least", formatInt(minimum))
 	case err != nil || number > MaxNumber:

@@ -50,8 +50,8 @@ func noon(day time.Time) time.Time {
 	return t.In(time.FixedZone("", offset))
 }
 
-// dayOrMoment is a date with a time, or a date whose time is unknown.
-func dayOrMoment[T any](key string, locate func(*T) (moment *time.Time, wholeDay *bool)) field[T] {
+// dayOrMomentField is a date with a time, or a date whose time is unknown.
+func dayOrMomentField[T any](key string, locate func(*T) (moment *time.Time, wholeDay *bool)) field[T] {
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
@@ -79,7 +79,7 @@ func dayOrMoment[T any](key string, locate func(*T) (moment *time.Time, wholeDay
 	}
 }
 
-var hourForm = regexp.MustCompile(`^([0-9]{1,2})[:.]([0-9]{2})$`)
+var timeOfDayPattern = regexp.MustCompile(`^([0-9]{1,2})[:.]([0-9]{2})$`)
 
 // clockField is a date with a time, or a time on the day of the session.
 func clockField[T any](key string, locate func(*T) *time.Time) field[T] {
@@ -87,13 +87,13 @@ func clockField[T any](key string, locate func(*T) *time.Time) field[T] {
 }
 
 func readClock(r *reader, n *node) time.Time {
-	match := hourForm.FindStringSubmatch(n.value)
+	match := timeOfDayPattern.FindStringSubmatch(n.value)
 	if match == nil || n.kind == flagNode {
 		return readMoment(r, n)
 	}
 
-	hour := strings.Repeat("0", 2-len(match[1])) + match[1] + ":" + match[2]
-	t, err := parseMoment(r.sessionDay(n) + "T" + hour)
+	timeOfDay := strings.Repeat("0", 2-len(match[1])) + match[1] + ":" + match[2]
+	t, err := parseMoment(r.sessionDay(n) + "T" + timeOfDay)
 	if err != nil {
 		r.refuseType(n, "minutes/time")
 	}
@@ -140,7 +140,7 @@ const undeclared = "undeclared"
 
 // headCountField is a number of people, or numbers by constituency.
 func headCountField[T any](key string, locate func(*T) **HeadCount) field[T] {
-	return valueField(key, nil, locate, (*reader).headCount, func(count *HeadCount) *node {
+	return valueField(key, nil, locate, (*reader).readHeadCount, func(count *HeadCount) *node {
 		if len(*count) == 0 {
 			return nil
 		}
@@ -151,11 +151,12 @@ func headCountField[T any](key string, locate func(*T) **HeadCount) field[T] {
 	})
 }
 
-// headCount reads a number of people, or numbers by constituency. It returns nil if there are no people.
-func (r *reader) headCount(n *node) *HeadCount {
-	count, total := HeadCount{}, int64(0)
+// readHeadCount reads a number of people, or numbers by constituency. It returns nil if there are no people.
+func (r *reader) readHeadCount(n *node) *HeadCount {
+	count := HeadCount{}
+	var total int64
 	add := func(code Constituency, entry *node) {
-		if people := r.wholeNumber(entry, 0); people > 0 {
+		if people := r.readWholeNumber(entry, 0); people > 0 {
 			count[code] = people
 			total += people
 		}
@@ -165,7 +166,8 @@ func (r *reader) headCount(n *node) *HeadCount {
 		for _, entry := range n.children {
 			code := Constituency("")
 			if entry.key != undeclared {
-				if code = Constituency(r.constituency(entry, entry.key)); code == "" {
+				code = Constituency(r.checkConstituency(entry, entry.key))
+				if code == "" { // refused
 					continue
 				}
 			}

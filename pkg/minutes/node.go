@@ -142,7 +142,8 @@ func followPath(n *node, path string) (next *node, rest string) {
 	}
 
 	key, rest := path[:end], path[end:]
-	switch next = n.get(key); {
+	next = n.get(key)
+	switch {
 	case next == nil && key == "decision":
 		next = n.get("decisions").entry(0)
 	case next == nil && key == "decisions":

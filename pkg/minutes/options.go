@@ -66,7 +66,7 @@ func readChoices(r *reader, n *node) Choices {
 	switch n.kind {
 	case objectNode:
 		for _, child := range n.children {
-			chosen[child.key] = r.wholeNumber(child, 1)
+			chosen[child.key] = r.readWholeNumber(child, 1)
 		}
 	case listNode:
 		for _, id := range readList(r, n, distinctIDReader()) {
@@ -162,7 +162,7 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 
 	c.checkLot(d, rule, n)
 	if len(d.Options) == 0 {
-		c.checkYesOrNo(d, rule, n)
+		c.checkWithoutOptions(d, rule, n)
 		return
 	}
 
@@ -194,8 +194,8 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 	}
 }
 
-// checkYesOrNo refuses the keys and the methods for options in a decision that has none.
-func (c *checker) checkYesOrNo(d *Decision, rule *Rule, n *node) {
+// checkWithoutOptions refuses the keys and the methods for options in a decision that has none.
+func (c *checker) checkWithoutOptions(d *Decision, rule *Rule, n *node) {
 	if d.Lot != nil {
 		for _, id := range d.Lot.Drawn {
 			if id != string(ChoiceFor) && id != string(ChoiceAgainst) {
@@ -230,7 +230,7 @@ func (c *checker) checkOptionIDs(options []Option, n *node) idSet {
 		if option.ID == NoneOfThese {
 			c.refuse(idNode, "minutes/option-none")
 		}
-		ids.check(c, option.ID, idNode, "minutes/duplicate-option")
+		ids.addOrRefuse(c, option.ID, idNode, "minutes/duplicate-option")
 	}
 
 	return ids
@@ -281,9 +281,11 @@ func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *nod
 		c.checkVote(elector, choiceNode)
 	}
 
-	marks, sum, largest := elector.marks(), int64(0), int64(0)
+	marks := elector.marks()
+	var sum, largest int64
 	for _, id := range slices.Sorted(maps.Keys(marks)) {
-		sum, largest = sum+marks[id], max(largest, marks[id])
+		sum += marks[id]
+		largest = max(largest, marks[id])
 		if optionIDs[id] == nil && id != NoneOfThese {
 			c.refuse(choiceNode, "minutes/unknown-option", "id", shorten(id))
 			return
@@ -292,12 +294,13 @@ func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *nod
 
 	choseNone := marks[NoneOfThese] > 0
 	ranked := rule != nil && rule.Method == MethodRanked
+	hasRanking := elector.Ranking != nil
 	switch {
-	case (elector.Ranking != nil) != ranked || elector.Ranking != nil && elector.Choices != nil:
+	case hasRanking != ranked, hasRanking && elector.Choices != nil:
 		c.refuse(choiceNode, "minutes/choices-or-ranking", "key", key)
 	case len(marks) == 0, !ranked && choseNone && len(marks) > 1:
 		c.refuse(choiceNode, "minutes/choices-none", "key", key)
-	case ranked || rule == nil || rule.Method == MethodDots && rule.Dots == 0:
+	case ranked, rule == nil, rule.Method == MethodDots && rule.Dots == 0: // there is no limit to check
 	case rule.Method == MethodOne && sum > 1,
 		rule.Method == MethodApproval && sum > int64(len(marks)),
 		rule.Method == MethodDots && (sum > rule.Dots || largest > rule.Most):

@@ -101,18 +101,19 @@ func Codes() []string {
 	})
 }
 
-// maxEcho is the maximum length of an id or a key in a problem.
-const maxEcho = 40
+// maxQuotedLength is the maximum length of an id or a key in a problem.
+const maxQuotedLength = 40
 
 // shorten prepares an id, a key or a file name for a one-line message: it shortens it, and replaces quotation marks and
 // characters that do not print.
-func shorten(s string) string { return shortenTo(s, maxEcho) }
+func shorten(s string) string { return shortenTo(s, maxQuotedLength) }
 
 func shortenTo(s string, limit int) string {
 	var shortened strings.Builder
 	count := 0
 	for _, c := range s {
-		if count++; count > limit {
+		count++
+		if count > limit {
 			shortened.WriteRune('…')
 			break
 		}
@@ -125,17 +126,17 @@ func shortenTo(s string, limit int) string {
 	return shortened.String()
 }
 
-// maxCollected limits the stored problems of a file that is wrong everywhere.
-const maxCollected = 1000
+// maxCollectedProblems limits the stored problems of a file that is wrong everywhere.
+const maxCollectedProblems = 1000
 
 // reader collects the problems of one file during reading and checking.
 type reader struct {
-	file     string
-	problems Problems
-	remarks  Problems
-	lines    [][]byte   // of a YAML text with a "#"
-	values   int        // values read so far, see MaxValues
-	yaml     *yaml.Node // the YAML document, nil for JSON
+	file       string
+	problems   Problems
+	remarks    Problems
+	lines      [][]byte   // of a YAML text with a "#"
+	valueCount int        // values read so far, see MaxValues
+	yaml       *yaml.Node // the YAML document, nil for JSON
 }
 
 // refuse adds a problem at a node. args are pairs of names and values; the values must be safe to log.
@@ -144,7 +145,7 @@ func (r *reader) refuse(n *node, code string, args ...string) {
 }
 
 func (r *reader) refuseAt(line, column int, path, code string, args ...string) {
-	if len(r.problems) < maxCollected {
+	if len(r.problems) < maxCollectedProblems {
 		r.problems = append(r.problems, r.problem(line, column, path, code, args...))
 	}
 }

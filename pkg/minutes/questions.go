@@ -47,12 +47,16 @@ func Questions(f *File, recorded *Recorded, answers Answers) []Question {
 		member, known := recorded.Members[participant.ID]
 		if known && !sameName(member.Name, participant.Name) && !slices.Contains(answers.SamePerson, participant.ID) {
 			path := "participants[" + strconv.Itoa(i) + "]"
-			questions = append(questions, Question{OtherPerson, path, participant.ID, member.Name, participant.Name})
+			questions = append(questions, Question{
+				Kind: OtherPerson, Path: path, ID: participant.ID, Was: member.Name, Is: participant.Name,
+			})
 		}
 	}
 
 	if session := recorded.Session; session != nil && !answers.Replace && !sameMeeting(f, session) {
-		questions = append(questions, Question{OtherMeeting, "session", f.Session.ID, dayAndTitle(session), dayAndTitle(f)})
+		questions = append(questions, Question{
+			Kind: OtherMeeting, Path: "session", ID: f.Session.ID, Was: dayAndTitle(session), Is: dayAndTitle(f),
+		})
 	}
 
 	return questions
@@ -74,10 +78,14 @@ func sameMeeting(a, b *File) bool {
 		return true
 	}
 	if a.Session.Title != "" && b.Session.Title != "" {
-		return plainName(a.Session.Title) == plainName(b.Session.Title)
+		return normalizeName(a.Session.Title) == normalizeName(b.Session.Title)
 	}
 
-	return len(a.Items) == 0 && len(b.Items) == 0 || slices.ContainsFunc(a.Items, func(x Item) bool {
+	if len(a.Items) == 0 && len(b.Items) == 0 {
+		return true
+	}
+
+	return slices.ContainsFunc(a.Items, func(x Item) bool {
 		return slices.ContainsFunc(b.Items, func(y Item) bool { return x.ID == y.ID })
 	})
 }
@@ -85,15 +93,16 @@ func sameMeeting(a, b *File) bool {
 // sameName reports whether two names can belong to the same person: one is empty or contains the words of the other
 // ("Ada", "Ada Rossi"), ignoring typing errors, accents and case.
 func sameName(a, b string) bool {
-	short, long := strings.Fields(plainName(a)), strings.Fields(plainName(b))
+	short, long := strings.Fields(normalizeName(a)), strings.Fields(normalizeName(b))
 	if len(short) > len(long) {
 		short, long = long, short
 	}
 
 	for _, word := range short {
-		if !slices.ContainsFunc(long, func(other string) bool {
-			return distance(word, other) <= allowedErrors(min(len(word), len(other)))
-		}) {
+		isSimilar := func(other string) bool {
+			return editDistance(word, other) <= allowedTypos(min(len(word), len(other)))
+		}
+		if !slices.ContainsFunc(long, isSimilar) {
 			return false
 		}
 	}
@@ -101,8 +110,8 @@ func sameName(a, b string) bool {
 	return true
 }
 
-// plainName removes accents, case and punctuation.
-func plainName(s string) string {
+// normalizeName removes accents, case and punctuation.
+func normalizeName(s string) string {
 	removeAccents := transform.Chain(norm.NFD, runes.Remove(runes.In(unicode.Mn)), norm.NFC)
 	plain, _, err := transform.String(removeAccents, strings.ToLower(s))
 	if err != nil {

@@ -21,7 +21,7 @@ var byteOrderMark = []byte("\xef\xbb\xbf")
 func Parse(name string, data []byte) (*File, error) {
 	r := &reader{file: shortenTo(name, 200)}
 	if len(data) > MaxBytes {
-		r.refuseAt(1, 1, "", "minutes/too-large", "limit", mebibytes(MaxBytes), "size", mebibytes(len(data)))
+		r.refuseAt(1, 1, "", "minutes/too-large", "limit", formatMiB(MaxBytes), "size", formatMiB(len(data)))
 		return nil, r.err()
 	}
 
@@ -31,7 +31,7 @@ func Parse(name string, data []byte) (*File, error) {
 		return f, r.err()
 	}
 
-	if straightened := straighten(data); !bytes.Equal(straightened, data) {
+	if straightened := straightenTypography(data); !bytes.Equal(straightened, data) {
 		retry := &reader{file: r.file, remarks: r.remarks}
 		if f, isReadable := retry.parse(straightened); isReadable || isMinutes {
 			return f, retry.err()
@@ -41,16 +41,16 @@ func Parse(name string, data []byte) (*File, error) {
 	return nil, r.err()
 }
 
-// parse reads a text. It returns nil if there are problems; isMinutes then reports whether they concern the content.
+// parse returns nil if there are problems. isMinutes reports whether the text is a minutes file at all.
 func (r *reader) parse(text []byte) (f *File, isMinutes bool) {
-	root := r.tree(text)
-	if root == nil || !r.isMinutes(root) {
+	root := r.readTree(text)
+	if root == nil || !r.checkIsMinutes(root) {
 		return nil, false
 	}
 
 	file := fileObject.read(r, root)
 	file.root = root
-	check(r, &file)
+	checkFile(r, &file)
 
 	if len(r.problems) > 0 {
 		return nil, true
@@ -60,9 +60,9 @@ func (r *reader) parse(text []byte) (f *File, isMinutes bool) {
 	return &file, true
 }
 
-// tree reads a text into a tree. It returns nil if the text is not readable.
-func (r *reader) tree(data []byte) *node {
-	if !r.isText(data) {
+// readTree reads a text into a tree. It returns nil if the text is not readable.
+func (r *reader) readTree(data []byte) *node {
+	if !r.checkIsText(data) {
 		return nil
 	}
 
@@ -97,9 +97,9 @@ var officeFiles = []struct{ prefix, content, program string }{
 	{`{\rtf`, "", "Word (.rtf)"},
 }
 
-// isText refuses data that is not UTF-8 or contains a NUL, at the first such character. It accepts other control
+// checkIsText refuses data that is not UTF-8 or contains a NUL, at the first such character. It accepts other control
 // characters, which are removed as in all input (package typed), because authors cannot see them.
-func (r *reader) isText(data []byte) bool {
+func (r *reader) checkIsText(data []byte) bool {
 	for _, office := range officeFiles {
 		if bytes.HasPrefix(data, []byte(office.prefix)) && bytes.Contains(data, []byte(office.content)) {
 			if office.program == "" {
@@ -113,7 +113,8 @@ func (r *reader) isText(data []byte) bool {
 
 	for i := 0; i < len(data); {
 		c := data[i]
-		if c >= ' ' && c < 0x7f || c == '\n' || c == '\t' || c == '\r' {
+		isPrintableASCII := c >= ' ' && c < 0x7f
+		if isPrintableASCII || c == '\n' || c == '\t' || c == '\r' {
 			i++
 			continue
 		}
@@ -148,17 +149,20 @@ type position struct{ line, column int }
 // advance moves past a text. The text must not end between the two characters of a line break.
 func (p *position) advance(text string) {
 	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
-		case c == '\n', c == '\r' && !strings.HasPrefix(text[i+1:], "\n"):
-			p.line, p.column = p.line+1, 0
+		c := text[i]
+		isLoneCR := c == '\r' && !strings.HasPrefix(text[i+1:], "\n")
+		switch {
+		case c == '\n', isLoneCR:
+			p.line++
+			p.column = 0
 		case c != '\r' && utf8.RuneStart(c):
 			p.column++
 		}
 	}
 }
 
-// isMinutes refuses data that is not a minutes file, or that has another version of the format.
-func (r *reader) isMinutes(root *node) bool {
+// checkIsMinutes refuses data that is not a minutes file, or that has another version of the format.
+func (r *reader) checkIsMinutes(root *node) bool {
 	if root.kind != objectNode {
 		r.refuse(root, "minutes/not-minutes")
 		return false

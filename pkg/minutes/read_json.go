@@ -24,23 +24,24 @@ type jsonWalk struct {
 
 func (r *reader) readJSON(data []byte) *node {
 	var document json.RawMessage
-	var syntax *json.SyntaxError
-	if err := json.Unmarshal(data, &document); errors.As(err, &syntax) {
-		// Encoding/json has its own limit.
-		if offset := findTooDeepBracket(MaxDepth, data[:min(len(data), int(syntax.Offset))]); offset >= 0 {
+	var syntaxErr *json.SyntaxError
+	if err := json.Unmarshal(data, &document); errors.As(err, &syntaxErr) {
+		// encoding/json reports excessive nesting as a syntax error.
+		validPrefix := data[:min(len(data), int(syntaxErr.Offset))]
+		if offset := findTooDeepBracket(MaxDepth, validPrefix); offset >= 0 {
 			_, levels := jsonExtent(data)
 			r.refuseBytes(data[:offset], "minutes/too-deep", "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
 			return nil
 		}
 		// Offset includes the invalid byte.
-		r.refuseBytes(data[:max(0, int(syntax.Offset)-1)], "minutes/json-syntax")
+		r.refuseBytes(data[:max(0, int(syntaxErr.Offset)-1)], "minutes/json-syntax")
 		return nil
 	}
 
 	w := &jsonWalk{r: r, text: string(data)}
 	w.skip(" \t\r\n")
 	root := &node{line: 1, column: 1}
-	w.value(root, 1)
+	w.readValue(root, 1)
 
 	if w.failed {
 		return nil
@@ -49,8 +50,8 @@ func (r *reader) readJSON(data []byte) *node {
 	return root
 }
 
-// take moves past the next n bytes and updates the position.
-func (w *jsonWalk) take(n int) string {
+// consume moves past the next n bytes and updates the position.
+func (w *jsonWalk) consume(n int) string {
 	token := w.text[w.offset : w.offset+n]
 	w.pos.advance(token)
 	w.offset += n
@@ -62,15 +63,16 @@ func (w *jsonWalk) skip(characters string) {
 	for end < len(w.text) && strings.IndexByte(characters, w.text[end]) >= 0 {
 		end++
 	}
-	w.take(end - w.offset)
+	w.consume(end - w.offset)
 }
 
 // jsonSeparators has the characters between two values of valid JSON.
 const jsonSeparators = " \t\r\n,:"
 
-// value reads the next value into n, which already has its position.
-func (w *jsonWalk) value(n *node, depth int) {
-	if w.r.values++; depth > MaxDepth || w.r.values > MaxValues {
+// readValue reads the next value into n, which already has its position.
+func (w *jsonWalk) readValue(n *node, depth int) {
+	w.r.valueCount++
+	if depth > MaxDepth || w.r.valueCount > MaxValues {
 		if !w.failed {
 			w.refuseExtent(depth)
 		}
@@ -81,19 +83,22 @@ func (w *jsonWalk) value(n *node, depth int) {
 	switch c := w.text[w.offset]; c {
 	case '{':
 		n.kind = objectNode
-		w.members(n, depth)
+		w.readMembers(n, depth)
 	case '[':
 		n.kind = listNode
-		w.entries(n, depth)
+		w.readEntries(n, depth)
 	case '"':
-		n.kind, n.value = textNode, w.readString(n)
+		n.kind = textNode
+		n.value = w.readString(n)
 	case 't', 'f', 'n':
 		n.kind = flagNode
-		if n.value = w.take(wordLength(w.text[w.offset:])); n.value == "null" {
+		n.value = w.consume(wordLength(w.text[w.offset:]))
+		if n.value == "null" {
 			n.kind = nullNode
 		}
 	default:
-		n.kind, n.value = numberNode, w.take(wordLength(w.text[w.offset:]))
+		n.kind = numberNode
+		n.value = w.consume(wordLength(w.text[w.offset:]))
 	}
 }
 
@@ -106,30 +111,30 @@ func (w *jsonWalk) refuseExtent(depth int) {
 	w.r.refuseAt(w.pos.line+1, w.pos.column+1, "", code, "limit", strconv.Itoa(limit), "size", strconv.Itoa(size))
 }
 
-func (w *jsonWalk) members(n *node, depth int) {
-	w.take(1)
+func (w *jsonWalk) readMembers(n *node, depth int) {
+	w.consume(1)
 	keys := keySet{}
 	for w.skip(jsonSeparators); w.text[w.offset] != '}' && !w.failed; w.skip(jsonSeparators) {
 		child := &node{parent: n, line: w.pos.line + 1, column: w.pos.column + 1}
 		child.key = w.readString(child)
 		w.skip(jsonSeparators)
-		w.value(child, depth+1)
-		if keys.add(w.r, child) {
+		w.readValue(child, depth+1)
+		if isNew := keys.add(w.r, child); isNew {
 			n.children = append(n.children, child)
 		}
 	}
 
-	w.take(1)
+	w.consume(1)
 }
 
-func (w *jsonWalk) entries(n *node, depth int) {
-	w.take(1)
+func (w *jsonWalk) readEntries(n *node, depth int) {
+	w.consume(1)
 	for w.skip(jsonSeparators); w.text[w.offset] != ']' && !w.failed; w.skip(jsonSeparators) {
 		child := &node{parent: n, index: len(n.children), line: w.pos.line + 1, column: w.pos.column + 1}
-		w.value(child, depth+1)
+		w.readValue(child, depth+1)
 		n.children = append(n.children, child)
 	}
-	w.take(1)
+	w.consume(1)
 }
 
 func wordLength(text string) int {
@@ -151,7 +156,7 @@ func (w *jsonWalk) readString(n *node) string {
 		}
 	}
 
-	inner := w.take(end + 1 - w.offset)
+	inner := w.consume(end + 1 - w.offset)
 	inner = inner[1 : len(inner)-1]
 	if !escaped {
 		return inner
@@ -191,10 +196,11 @@ func unescape(s string) (text string, isValid bool) {
 			if strings.HasPrefix(s[i+1:], `\u`) {
 				second = parseHex4(s[i+3:])
 			}
-			if c = utf16.DecodeRune(c, second); c == utf8.RuneError {
+			c = utf16.DecodeRune(c, second)
+			if c == utf8.RuneError {
 				isValid = false
 			} else {
-				i += 6
+				i += len(`\uXXXX`) // the second half of the pair
 			}
 		}
 		builder.WriteRune(c)

@@ -43,7 +43,7 @@ func (r *reader) readYAML(data []byte) *node {
 
 	root := &node{line: 1, column: 1}
 	r.yaml = documents[0].Content[0]
-	if !r.convert(r.yaml, root, 1) {
+	if !r.convertYAML(r.yaml, root, 1) {
 		return nil
 	}
 
@@ -114,9 +114,10 @@ func maxYAMLValues(data []byte) int {
 	return count
 }
 
-// convert copies a YAML node into n, which already has its position. It returns false if the file exceeds a limit.
-func (r *reader) convert(source *yaml.Node, n *node, depth int) bool {
-	if r.values++; r.values > MaxValues {
+// convertYAML copies a YAML node into n, which has its position. It returns false if the file exceeds a limit.
+func (r *reader) convertYAML(source *yaml.Node, n *node, depth int) bool {
+	r.valueCount++
+	if r.valueCount > MaxValues {
 		values, _ := yamlExtent(r.yaml)
 		r.refuseAt(source.Line, source.Column, "", "minutes/too-many-values",
 			"limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(values))
@@ -130,7 +131,7 @@ func (r *reader) convert(source *yaml.Node, n *node, depth int) bool {
 		return false
 	}
 
-	if r.refuseReference(source, n) {
+	if refused := r.refuseReference(source, n); refused {
 		n.kind = unreadableNode
 		n.taint()
 		return true
@@ -146,21 +147,22 @@ func (r *reader) convert(source *yaml.Node, n *node, depth int) bool {
 		for i, entry := range source.Content {
 			child := &node{parent: n, index: i, line: entry.Line, column: entry.Column}
 			n.children = append(n.children, child)
-			if !r.convert(entry, child, depth+1) {
+			if !r.convertYAML(entry, child, depth+1) {
 				return false
 			}
 		}
 	default:
-		n.kind, n.value = scalarKind(source), typed.WithoutControls(source.Value)
-		n.cutAtComment = source.Style&quotedStyles == 0 && r.mayBeCut(source)
+		n.kind = scalarKind(source)
+		n.value = typed.WithoutControls(source.Value)
+		n.cutAtComment = source.Style&quotedStyles == 0 && r.mayBeCutByComment(source)
 	}
 
 	return true
 }
 
-// mayBeCut reports whether a "#" follows an unquoted value after a single space. Authors mostly leave more space before
-// a comment; if not, they may not know that the text ends there.
-func (r *reader) mayBeCut(source *yaml.Node) bool {
+// mayBeCutByComment reports whether a "#" follows an unquoted value after a single space. Authors mostly leave more
+// space before a comment; if not, they may not know that the text ends there.
+func (r *reader) mayBeCutByComment(source *yaml.Node) bool {
 	if source.Line < 1 || source.Line > len(r.lines) {
 		return false
 	}
@@ -172,7 +174,7 @@ func (r *reader) mayBeCut(source *yaml.Node) bool {
 	}
 
 	_, rest, found := bytes.Cut(line, []byte(source.Value))
-	return found && len(rest) > 1 && rest[0] == ' ' && rest[1] == '#'
+	return found && bytes.HasPrefix(rest, []byte(" #"))
 }
 
 func (r *reader) convertMembers(source *yaml.Node, n *node, depth int) bool {
@@ -187,7 +189,7 @@ func (r *reader) convertMembers(source *yaml.Node, n *node, depth int) bool {
 			continue
 		}
 
-		if r.refuseReference(key, child) {
+		if refused := r.refuseReference(key, child); refused {
 			n.taint()
 			continue
 		}
@@ -198,10 +200,10 @@ func (r *reader) convertMembers(source *yaml.Node, n *node, depth int) bool {
 			continue
 		}
 
-		if !r.convert(value, child, depth+1) {
+		if !r.convertYAML(value, child, depth+1) {
 			return false
 		}
-		if keys.add(r, child) {
+		if isNew := keys.add(r, child); isNew {
 			n.children = append(n.children, child)
 		}
 	}
@@ -245,7 +247,9 @@ func plainKind(value string) nodeKind {
 		return flagNode
 	}
 
-	if c := value[0]; (c >= '0' && c <= '9' || c == '-' || c == '+' || c == '.') && coreNumber.MatchString(value) {
+	c := value[0]
+	startsLikeNumber := (c >= '0' && c <= '9') || c == '-' || c == '+' || c == '.'
+	if startsLikeNumber && coreNumber.MatchString(value) {
 		return numberNode
 	}
 
@@ -288,7 +292,7 @@ func (r *reader) refuseYAML(data []byte, err error, linesRead int) {
 		}
 	}
 
-	if causeLine, code := yamlCause(data, max(line, linesRead)); causeLine > 0 {
+	if causeLine, code := findYAMLErrorCause(data, max(line, linesRead)); causeLine > 0 {
 		r.refuseAt(causeLine, 1, "", code)
 		return
 	}
@@ -301,7 +305,8 @@ func (r *reader) refuseYAML(data []byte, err error, linesRead int) {
 		}
 	}
 
-	if lines := bytes.SplitN(data, []byte("\n"), line+1); line <= len(lines) && tabIndent.Match(lines[line-1]) {
+	lines := bytes.SplitN(data, []byte("\n"), line+1)
+	if line <= len(lines) && tabIndent.Match(lines[line-1]) {
 		code = "minutes/yaml-tab"
 	}
 

@@ -65,7 +65,7 @@ func (r *Record) Recorded(open Open) *Recorded {
 		return recorded
 	}
 
-	initiative := r.initiative(open)
+	initiative := r.exportInitiative(open)
 	recorded.Initiative = &initiative
 	recorded.StandingRules = r.standingRules(open)
 	recorded.Decided = r.Decided
@@ -73,14 +73,15 @@ func (r *Record) Recorded(open Open) *Recorded {
 	shortIDs := r.shortIDs(open)
 	for _, member := range r.Initiative.Members {
 		recorded.Members[shortIDs[member.Participant]] = Member{
-			member.Participant, open(member.Name), Constituency(member.Constituency), member.EmployedByDepartment,
-			Body(member.Body), constituencyList(member.SpeaksFor),
+			Participant: member.Participant, Name: open(member.Name), Constituency: Constituency(member.Constituency),
+			EmployedByDepartment: member.EmployedByDepartment,
+			Body:                 Body(member.Body), SpeaksFor: constituencyList(member.SpeaksFor),
 		}
 	}
 
 	if r.Session != nil && r.Session.Phase != session.Unknown {
-		// A comparison needs all names and words.
-		recorded.Session = r.file(open, true, func(string, string) bool { return false })
+		neverRefused := func(string, string) bool { return false } // a comparison needs all names and words
+		recorded.Session = r.buildFile(open, true, neverRefused)
 	}
 
 	for _, item := range r.Items {
@@ -143,9 +144,10 @@ func (r *Recorded) addDecision(d DecisionRecord, shortIDs map[string]string) {
 
 func (r *Record) fullSessionID() string { return r.InitiativeID + ":" + r.SessionID }
 
+// ownID returns the last part of a full id: d1 for initiative:session:d1.
 func ownID(id string) string { return id[strings.LastIndexByte(id, ':')+1:] }
 
-func (r *Record) initiative(open Open) Initiative {
+func (r *Record) exportInitiative(open Open) Initiative {
 	return Initiative{
 		ID: r.InitiativeID, Title: open(r.Initiative.Title), Scope: Scope(Word(r.Initiative.Scope)),
 		Area: Area(Word(r.Initiative.Area)), Stage: Stage(Word(r.Initiative.Stage)),
@@ -159,7 +161,8 @@ func (r *Record) shortIDs(open Open) map[string]string {
 		texts[i] = cmp.Or(open(m.Ref), r.KnownAs[m.Participant], m.Participant)
 	}
 
-	shortIDs, ids := map[string]string{"": ""}, toIDs(texts)
+	ids := toIDs(texts)
+	shortIDs := map[string]string{"": ""} // an empty reference stays empty
 	for i, m := range r.Initiative.Members {
 		shortIDs[m.Participant] = ids[texts[i]]
 	}
@@ -172,16 +175,16 @@ func (r *Record) shortIDs(open Open) map[string]string {
 // on them. It also omits decisions that are not closed: their ballots are not public yet, and readers would take
 // them for decided.
 func (r *Record) File(open Open) *File {
-	return r.file(open, false, func(participant, consent string) bool {
-		return consent == initiative.NameInMinutes && r.Initiative.MinutesWithoutNames ||
-			r.Initiative.Refuses(participant, consent)
+	return r.buildFile(open, false, func(participant, consent string) bool {
+		groupOmitsNames := consent == initiative.NameInMinutes && r.Initiative.MinutesWithoutNames
+		return groupOmitsNames || r.Initiative.Refuses(participant, consent)
 	})
 }
 
 // isIncluded reports whether a file includes a decision. A comparison also includes the decisions
 // that are not closed.
 func (d DecisionRecord) isIncluded(forComparison bool) bool {
-	return d.Phase == decision.Closed || forComparison && d.Phase != decision.Struck
+	return d.Phase == decision.Closed || (forComparison && d.Phase != decision.Struck)
 }
 
 // absentSeats returns seats for members who did not take part in the session but appear in the file: absent voters and
@@ -205,7 +208,7 @@ func (r *Record) absentSeats(forComparison bool) []session.Seat {
 		}
 
 		mentioned[d.Charter.GetPrecommittedBy()], mentioned[d.Charter.GetImplementer()] = true, true
-		for _, e := range append(slices.Clone(d.Electors), d.Planned...) {
+		for _, e := range slices.Concat(d.Electors, d.Planned) {
 			mentioned[e.Participant], mentioned[e.Proxy.GetTo()] = true, true
 		}
 
@@ -243,20 +246,21 @@ func (r *Record) peopleWithSeat() []session.Seat {
 // consentRefused reports whether a participant refused a consent.
 type consentRefused func(participant, consent string) bool
 
-// file returns the complete session without what people refused. Except for a comparison, it also omits decisions that
-// are not closed.
-func (r *Record) file(open Open, forComparison bool, refused consentRefused) *File {
+// buildFile returns the session without the names and words whose authors refused their consent. Unless forComparison
+// is set, it also omits decisions that are not closed.
+func (r *Record) buildFile(open Open, forComparison bool, refused consentRefused) *File {
 	shortIDs := r.shortIDs(open)
+	seats := append(r.peopleWithSeat(), r.absentSeats(forComparison)...)
 	f := &File{
 		Format:     Format,
 		Department: Department{ID: r.WorkspaceID, Name: open(r.Workspace.Name), Region: r.Workspace.Region},
-		Initiative: r.initiative(open),
+		Initiative: r.exportInitiative(open),
 		Session: Session{
 			ID: r.SessionID, Title: open(r.Session.Title), Kind: SessionKind(Word(r.Session.Kind)),
 			OpenedAt: r.Session.OpenedAt, ClosedAt: r.Session.ClosedAt, WholeDay: r.Session.WholeDay,
 			Place: open(r.Session.Place), PresentCount: exportHeadCount(r.Session.Unnamed),
 		},
-		Participants: r.participants(append(r.peopleWithSeat(), r.absentSeats(forComparison)...), shortIDs, open, refused),
+		Participants: r.exportParticipants(seats, shortIDs, open, refused),
 	}
 	if f.Session.OpenedAt.IsZero() {
 		f.Session.OpenedAt = r.Session.StartsAt
@@ -302,8 +306,8 @@ func (r *Record) file(open Open, forComparison bool, refused consentRefused) *Fi
 	return f
 }
 
-// participants converts seats to the participants of a file.
-func (r *Record) participants(
+// exportParticipants converts seats to the participants of a file.
+func (r *Record) exportParticipants(
 	seats []session.Seat, shortIDs map[string]string, open Open, refused consentRefused,
 ) (participants []Participant) {
 	names, bodies := map[string]decider.Words{}, map[string]Body{}
@@ -387,9 +391,10 @@ func answeredNumber(earlier []item.Contribution, c item.Contribution) int64 {
 	}
 
 	number := cmp.Or(c.TakesUp, c.Amends)
-	if slices.ContainsFunc(earlier, func(b item.Contribution) bool {
-		return b.Answers == number && b.Reply != eventv1.Reply_REPLY_UNSPECIFIED
-	}) {
+	isReply := func(other item.Contribution) bool {
+		return other.Answers == number && other.Reply != eventv1.Reply_REPLY_UNSPECIFIED
+	}
+	if slices.ContainsFunc(earlier, isReply) {
 		return 0
 	}
 

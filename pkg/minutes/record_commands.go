@@ -86,12 +86,12 @@ func (p Participant) sameCapacity(other Participant) bool {
 
 // stepPlan collects the steps for one file.
 type stepPlan struct {
-	file      *File
-	recorded  *Recorded
-	pseudonym map[string]string
-	steps     []Step
-	opened    *timestamppb.Timestamp
-	closed    *timestamppb.Timestamp
+	file       *File
+	recorded   *Recorded
+	pseudonyms map[string]string
+	steps      []Step
+	openedAt   *timestamppb.Timestamp
+	closedAt   *timestamppb.Timestamp
 }
 
 // Steps returns the commands that bring the record in line with the file, or none if it already is. pseudonyms maps
@@ -100,8 +100,8 @@ type stepPlan struct {
 func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	f = normalize(f)
 	p := &stepPlan{
-		file: f, recorded: recorded, pseudonym: pseudonyms, opened: timestamppb.New(f.Session.OpenedAt),
-		closed: timestamppb.New(f.end()),
+		file: f, recorded: recorded, pseudonyms: pseudonyms, openedAt: timestamppb.New(f.Session.OpenedAt),
+		closedAt: timestamppb.New(f.end()),
 	}
 
 	p.recordDepartment()
@@ -157,7 +157,8 @@ func normalize(f *File) *File {
 func normalizeActs(acts []Act, end time.Time) []Act {
 	var before, after []Act
 	for _, act := range acts {
-		if act.At.IsZero() || act.WholeDay && formatDay(act.At) == formatDay(end) {
+		isOnLastDay := act.WholeDay && formatDay(act.At) == formatDay(end)
+		if act.At.IsZero() || isOnLastDay {
 			act.At = end
 		}
 		act.At = act.At.UTC()
@@ -187,7 +188,7 @@ func precedesClose(a Act, end time.Time) bool {
 func newStep(path string, occurredAt *timestamppb.Timestamp, body proto.Message) Step {
 	command := commandv1.NewCommand(body)
 	command.OccurredAt = occurredAt
-	return Step{path, command}
+	return Step{Path: path, Command: command}
 }
 
 func (p *stepPlan) add(path string, occurredAt *timestamppb.Timestamp, body proto.Message) {
@@ -201,7 +202,7 @@ func (p *stepPlan) itemID(own string) string { return p.file.Initiative.ID + ":"
 func (p *stepPlan) recordDepartment() {
 	stated, recorded := p.file.Department, p.recorded.Department
 	if recorded == nil {
-		p.add("department", p.opened, &commandv1.FoundWorkspace{
+		p.add("department", p.openedAt, &commandv1.FoundWorkspace{
 			Workspace: stated.ID, Name: clearText(stated.Name), Region: stated.Region,
 		})
 		return
@@ -209,11 +210,13 @@ func (p *stepPlan) recordDepartment() {
 
 	region := recorded.Region
 	if p.recorded.regionAt != nil { // the minutes say where the department belonged on their day
-		region = p.recorded.regionAt(p.opened.AsTime())
+		region = p.recorded.regionAt(p.openedAt.AsTime())
 	}
 
-	if stated.Name != "" && stated.Name != recorded.Name || stated.Region != "" && stated.Region != region {
-		p.add("department", p.opened, &commandv1.DescribeWorkspace{
+	nameChanged := stated.Name != "" && stated.Name != recorded.Name
+	regionChanged := stated.Region != "" && stated.Region != region
+	if nameChanged || regionChanged {
+		p.add("department", p.openedAt, &commandv1.DescribeWorkspace{
 			Workspace: stated.ID, Name: clearText(cmp.Or(stated.Name, recorded.Name)), Region: cmp.Or(stated.Region, region),
 		})
 	}
@@ -226,14 +229,15 @@ func (p *stepPlan) recordInitiative() {
 	area := enumValue[eventv1.Area](stated.Area)
 	stage := enumValue[eventv1.Stage](stated.Stage)
 
-	switch recorded := p.recorded.Initiative; {
+	recorded := p.recorded.Initiative
+	switch {
 	case recorded == nil:
-		p.add("initiative", p.opened, &commandv1.OpenInitiative{
+		p.add("initiative", p.openedAt, &commandv1.OpenInitiative{
 			Workspace: p.workspaceID(), Initiative: stated.ID, Title: clearText(stated.Title),
 			Scope: scope, Area: area, Stage: stage,
 		})
 	case *recorded != stated:
-		p.add("initiative", p.opened, &commandv1.DescribeInitiative{
+		p.add("initiative", p.openedAt, &commandv1.DescribeInitiative{
 			Workspace: p.workspaceID(), Initiative: stated.ID, Title: clearText(stated.Title),
 			Scope: scope, Area: area, Stage: stage,
 		})
@@ -254,7 +258,7 @@ func (p *stepPlan) recordMembers() {
 		member, enrolled := p.recorded.Members[stated.ID]
 		if !enrolled {
 			enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{
-				Participant: p.pseudonym[stated.ID], Ref: clearText(stated.ID), Name: clearText(stated.Name),
+				Participant: p.pseudonyms[stated.ID], Ref: clearText(stated.ID), Name: clearText(stated.Name),
 				Constituency: string(stated.Constituency), EmployedByDepartment: stated.EmployedByDepartment,
 				Body: string(stated.Body), SpeaksFor: toStrings(stated.SpeaksFor),
 			})
@@ -263,8 +267,9 @@ func (p *stepPlan) recordMembers() {
 
 		path := "participants[" + strconv.Itoa(i) + "]"
 		seat, seated := seats[stated.ID]
-		if unchanged := member.matches(stated) || seated && seat.sameCapacity(stated); !unchanged {
-			changes = append(changes, newStep(path, p.opened, &commandv1.DeclareCapacity{
+		unchanged := member.matches(stated) || (seated && seat.sameCapacity(stated))
+		if !unchanged {
+			changes = append(changes, newStep(path, p.openedAt, &commandv1.DeclareCapacity{
 				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
 				Constituency: string(stated.Constituency), EmployedByDepartment: stated.EmployedByDepartment,
 				Body: cmp.Or(string(stated.Body), initiative.Person), SpeaksFor: toStrings(stated.SpeaksFor),
@@ -272,7 +277,7 @@ func (p *stepPlan) recordMembers() {
 		}
 
 		if stated.Name != "" && stated.Name != member.Name {
-			changes = append(changes, newStep(path, p.opened, &commandv1.NameParticipant{
+			changes = append(changes, newStep(path, p.openedAt, &commandv1.NameParticipant{
 				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
 				Name: clearText(stated.Name),
 			}))
@@ -280,7 +285,7 @@ func (p *stepPlan) recordMembers() {
 	}
 
 	if len(enrol.Enrolments) > 0 {
-		p.add("participants", p.opened, enrol)
+		p.add("participants", p.openedAt, enrol)
 	}
 	p.steps = append(p.steps, changes...)
 }
@@ -294,30 +299,31 @@ func (f *File) participantsByID() map[string]Participant {
 }
 
 func (p *stepPlan) recordNewSession() {
-	session, workspaceID, sessionID := p.file.Session, p.workspaceID(), p.sessionID()
-	p.add("session", p.opened, &commandv1.PrepareSession{
+	session := p.file.Session
+	workspaceID, sessionID := p.workspaceID(), p.sessionID()
+	p.add("session", p.openedAt, &commandv1.PrepareSession{
 		Workspace: workspaceID, Session: sessionID, Title: clearText(session.Title),
-		Kind: enumValue[eventv1.SessionKind](session.Kind), StartsAt: p.opened, Place: clearText(session.Place),
+		Kind: enumValue[eventv1.SessionKind](session.Kind), StartsAt: p.openedAt, Place: clearText(session.Place),
 	})
-	p.add("session", p.opened, &commandv1.OpenSession{
+	p.add("session", p.openedAt, &commandv1.OpenSession{
 		Workspace: workspaceID, Session: sessionID, WholeDay: session.WholeDay, Unnamed: headCountMap(session.PresentCount),
 	})
 
 	if len(p.file.Participants) > 0 {
-		p.add("participants", p.opened, &commandv1.SeatParticipants{
+		p.add("participants", p.openedAt, &commandv1.SeatParticipants{
 			Workspace: workspaceID, Session: sessionID, Seats: p.seats(),
 		})
 	}
 	if len(p.file.Items) > 0 {
-		p.add("items", p.opened, &commandv1.SetAgenda{Workspace: workspaceID, Session: sessionID, Items: p.agenda()})
+		p.add("items", p.openedAt, &commandv1.SetAgenda{Workspace: workspaceID, Session: sessionID, Items: p.agenda()})
 	}
 
 	p.recordRefusedItems()
 	for i, item := range p.file.Items {
 		p.recordItem(item, itemPath(i))
-		p.stateSources(item, Item{}, itemPath(i)+".sources")
+		p.recordSources(item, Item{}, itemPath(i)+".sources")
 		if len(item.Contributions) > 0 {
-			p.add(itemPath(i)+".contributions", p.opened, &commandv1.RecordContributions{
+			p.add(itemPath(i)+".contributions", p.openedAt, &commandv1.RecordContributions{
 				Workspace: workspaceID, Item: p.itemID(item.ID), Session: sessionID,
 				Contributions: p.contributions(item.Contributions),
 			})
@@ -330,16 +336,17 @@ func (p *stepPlan) recordNewSession() {
 	}
 
 	if !session.ClosedAt.IsZero() {
-		p.add("session.closed_at", p.closed, &commandv1.CloseSession{Workspace: workspaceID, Session: sessionID})
+		p.add("session.closed_at", p.closedAt, &commandv1.CloseSession{Workspace: workspaceID, Session: sessionID})
 	}
 }
 
 // recordTitle proposes an item with its first title, or corrects its recorded title and proposer. For a known item it
 // does not change earlier titles or the reason for its admission.
 func (p *stepPlan) recordTitle(item Item, path string) {
-	workspaceID, itemID, proposer := p.workspaceID(), p.itemID(item.ID), p.pseudonym[item.ProposedBy]
+	workspaceID, itemID := p.workspaceID(), p.itemID(item.ID)
+	proposer := p.pseudonyms[item.ProposedBy]
 	describe := func(title string) {
-		p.add(path, p.opened, &commandv1.DescribeItem{
+		p.add(path, p.openedAt, &commandv1.DescribeItem{
 			Workspace: workspaceID, Item: itemID, Title: clearText(title), ProposedBy: proposer,
 		})
 	}
@@ -352,7 +359,7 @@ func (p *stepPlan) recordTitle(item Item, path string) {
 	}
 
 	titles := append(slices.Clone(item.EarlierTitles), item.Title)
-	p.add(path, p.opened, &commandv1.ProposeItem{
+	p.add(path, p.openedAt, &commandv1.ProposeItem{
 		Workspace: workspaceID, Item: itemID, Title: clearText(titles[0]), ProposedBy: proposer,
 	})
 	for _, title := range titles[1:] {
@@ -360,8 +367,8 @@ func (p *stepPlan) recordTitle(item Item, path string) {
 	}
 
 	if item.AdmittedBecause != "" {
-		p.refuse(item, path)
-		p.add(path+".admitted_because", p.opened, &commandv1.AdmitItem{
+		p.recordRefusal(item, path)
+		p.add(path+".admitted_because", p.openedAt, &commandv1.AdmitItem{
 			Workspace: workspaceID, Item: itemID, Reason: clearText(item.AdmittedBecause),
 		})
 	}
@@ -371,7 +378,7 @@ func (p *stepPlan) seats() []*eventv1.ParticipantSeated {
 	var seats []*eventv1.ParticipantSeated
 	for _, participant := range p.file.Participants {
 		seat := &eventv1.ParticipantSeated{
-			Participant: p.pseudonym[participant.ID], Absent: participant.Absent, Excused: participant.Excused,
+			Participant: p.pseudonyms[participant.ID], Absent: participant.Absent, Excused: participant.Excused,
 			CameAt: optionalTimestamp(participant.From), LeftAt: optionalTimestamp(participant.Until),
 			Offices: convert(participant.Appointed, enumValue[eventv1.Office, Office]),
 		}
@@ -388,7 +395,7 @@ func (p *stepPlan) agenda() []string {
 func (p *stepPlan) contributions(stated []Contribution) (messages []*commandv1.Contribution) {
 	for _, c := range stated {
 		messages = append(messages, &commandv1.Contribution{
-			By: p.pseudonym[c.By], Kind: enumValue[eventv1.ContributionKind](c.Kind), Seconds: uint32(c.Seconds),
+			By: p.pseudonyms[c.By], Kind: enumValue[eventv1.ContributionKind](c.Kind), Seconds: uint32(c.Seconds),
 			Text: clearText(c.Text), Answers: uint32(c.Answers), Reply: enumValue[eventv1.Reply](c.Reply),
 		})
 	}

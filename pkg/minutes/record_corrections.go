@@ -18,26 +18,27 @@ type recordedDecision struct {
 func (p *stepPlan) correctSession(recorded *File) {
 	p.correctSeatsAndAgenda(recorded)
 
-	// The items and decisions that the file has too are deleted from these maps.
-	items, decisions := map[string]Item{}, map[string]recordedDecision{}
+	// Each item and decision that the file also has is deleted from these maps.
+	unmatchedItems := map[string]Item{}
+	unmatchedDecisions := map[string]recordedDecision{}
 	for _, item := range recorded.Items {
-		items[item.ID] = item
+		unmatchedItems[item.ID] = item
 		for _, d := range item.Decisions {
-			decisions[d.ID] = recordedDecision{d, p.consulted(&item, &d)}
+			unmatchedDecisions[d.ID] = recordedDecision{Decision: d, consulted: p.consultedSources(&item, &d)}
 		}
 	}
 
 	p.recordRefusedItems()
 	for i, item := range p.file.Items {
 		p.recordItem(item, itemPath(i))
-		p.stateSources(item, items[item.ID], itemPath(i)+".sources")
-		p.correctContributions(item, items[item.ID], itemPath(i)+".contributions")
-		delete(items, item.ID)
+		p.recordSources(item, unmatchedItems[item.ID], itemPath(i)+".sources")
+		p.correctContributions(item, unmatchedItems[item.ID], itemPath(i)+".contributions")
+		delete(unmatchedItems, item.ID)
 
 		for j, d := range item.Decisions {
-			if recordedDecision, exists := decisions[d.ID]; exists {
+			if recordedDecision, exists := unmatchedDecisions[d.ID]; exists {
 				p.correctDecision(i, j, recordedDecision)
-				delete(decisions, d.ID)
+				delete(unmatchedDecisions, d.ID)
 			} else {
 				p.recordNewDecision(i, j)
 			}
@@ -47,14 +48,14 @@ func (p *stepPlan) correctSession(recorded *File) {
 	}
 
 	for _, item := range recorded.Items { // in the order of the record
-		if _, removed := items[item.ID]; removed {
-			p.stateSources(Item{ID: item.ID}, item, "items")
+		if _, removed := unmatchedItems[item.ID]; removed {
+			p.recordSources(Item{ID: item.ID}, item, "items")
 			p.correctContributions(Item{ID: item.ID}, item, "items")
 		}
 
 		for _, d := range item.Decisions {
-			if _, removed := decisions[d.ID]; removed && !slices.Contains(p.recorded.Unfinished, d.ID) {
-				p.add("items", p.opened, &commandv1.StrikeDecision{
+			if _, removed := unmatchedDecisions[d.ID]; removed && !slices.Contains(p.recorded.Unfinished, d.ID) {
+				p.add("items", p.openedAt, &commandv1.StrikeDecision{
 					Workspace: p.workspaceID(), Decision: p.decisionID(d.ID), Reason: clearText("not in the corrected minutes"),
 				})
 			}
@@ -73,20 +74,20 @@ func (p *stepPlan) correctSeatsAndAgenda(recorded *File) {
 
 	command := &commandv1.CorrectSession{
 		Workspace: p.workspaceID(), Session: p.sessionID(), Title: clearText(session.Title),
-		Kind: enumValue[eventv1.SessionKind](session.Kind), OpenedAt: p.opened, Seats: p.seats(), Items: p.agenda(),
+		Kind: enumValue[eventv1.SessionKind](session.Kind), OpenedAt: p.openedAt, Seats: p.seats(), Items: p.agenda(),
 		WholeDay: session.WholeDay, Unnamed: headCountMap(session.PresentCount), Place: clearText(session.Place),
 	}
 	if !session.ClosedAt.IsZero() {
-		command.ClosedAt = p.closed
+		command.ClosedAt = p.closedAt
 	}
 
-	p.add("session", p.opened, command)
+	p.add("session", p.openedAt, command)
 }
 
 func (p *stepPlan) correctContributions(item, recorded Item, path string) {
 	contributions, _ := p.recorded.withRecordedWords(item, recorded.Contributions)
 	if !equalJSON(contributions, recorded.Contributions) {
-		p.add(path, p.opened, &commandv1.CorrectContributions{
+		p.add(path, p.openedAt, &commandv1.CorrectContributions{
 			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID(),
 			Contributions: p.contributions(contributions),
 		})
@@ -98,7 +99,8 @@ func (p *stepPlan) correctDecision(itemIndex, decisionIndex int, recorded record
 	item := &p.file.Items[itemIndex]
 	stated := item.Decisions[decisionIndex]
 	sources := p.correctedSources(item, &stated, recorded.consulted)
-	newReasons := stated.CorrectedBecause[min(len(recorded.CorrectedBecause), len(stated.CorrectedBecause)):]
+	knownReasons := min(len(recorded.CorrectedBecause), len(stated.CorrectedBecause))
+	newReasons := stated.CorrectedBecause[knownReasons:]
 
 	stated = withRecordedOrigins(stated, recorded.Decision)
 	stated.Sources = recorded.Sources   // compared above
@@ -109,7 +111,7 @@ func (p *stepPlan) correctDecision(itemIndex, decisionIndex int, recorded record
 	}
 
 	if len(newReasons) == 0 {
-		newReasons = []string{""}
+		newReasons = []string{""} // one correction without a reason
 	}
 	steps := withSources(p.decisionSteps(itemIndex, decisionIndex), sources)
 	p.replaceDecision(itemIndex, decisionIndex, steps, newReasons)
@@ -119,10 +121,11 @@ func (p *stepPlan) correctDecision(itemIndex, decisionIndex int, recorded record
 func withRecordedOrigins(d, recorded Decision) Decision {
 	d.Electorate = slices.Clone(d.Electorate)
 	for i, e := range d.Electorate {
-		if index := slices.IndexFunc(recorded.Electorate, func(o Elector) bool {
+		index := slices.IndexFunc(recorded.Electorate, func(o Elector) bool {
 			return o.Participant == e.Participant && o.Ballot == e.Ballot && equalJSON(o.Choices, e.Choices) &&
 				equalJSON(o.Ranking, e.Ranking)
-		}); index >= 0 {
+		})
+		if index >= 0 {
 			d.Electorate[i].BallotBy = recorded.Electorate[index].BallotBy
 		}
 	}
@@ -134,7 +137,8 @@ func withRecordedOrigins(d, recorded Decision) Decision {
 // are not shown. differing is the number of contributions for which the file has other words.
 func (r *Recorded) withRecordedWords(item Item, recorded []Contribution) (contributions []Contribution, differing int) {
 	contributions = slices.Clone(item.Contributions)
-	for _, i := range append(slices.Clone(r.Unsaid[item.ID]), r.Mended[item.ID]...) {
+	fixedIndexes := slices.Concat(r.Unsaid[item.ID], r.Mended[item.ID])
+	for _, i := range fixedIndexes {
 		if i >= len(contributions) || i >= len(recorded) || contributions[i].By != recorded[i].By {
 			continue
 		}
@@ -177,9 +181,9 @@ func participantsWithoutNames(f *File) []Participant {
 }
 
 func equalJSON(a, b any) bool {
-	jsonA, errX := json.Marshal(a)
-	jsonB, errY := json.Marshal(b)
-	return errX == nil && errY == nil && string(jsonA) == string(jsonB)
+	jsonA, errA := json.Marshal(a)
+	jsonB, errB := json.Marshal(b)
+	return errA == nil && errB == nil && string(jsonA) == string(jsonB)
 }
 
 // sameCapacities reports whether the file states the constituency that each elector had when voting opened.

@@ -38,10 +38,10 @@ func (p *stepPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
 
 	plan.pose(item.ID)
 	plan.openVoting()
-	plan.notePresence(p.opened, true, func(e Elector) bool { return e.Late })
+	plan.notePresence(p.openedAt, true, func(e Elector) bool { return e.Late })
 	plan.castBallots()
 	plan.reportResult()
-	plan.notePresence(p.closed, false, func(e Elector) bool { return e.Left })
+	plan.notePresence(p.closedAt, false, func(e Elector) bool { return e.Left })
 
 	closeIndex := slices.IndexFunc(d.Acts, func(act Act) bool { return !precedesClose(act, p.file.end()) })
 	if closeIndex < 0 {
@@ -57,18 +57,18 @@ func (p *stepPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
 // pose adds the question, the charter and the amendments.
 func (p *decisionPlan) pose(item string) {
 	d := p.decision
-	p.add("", p.opened, &commandv1.PoseDecision{
+	p.add("", p.openedAt, &commandv1.PoseDecision{
 		Workspace: p.workspaceID(), Decision: p.id, Item: p.itemID(item), Question: clearText(d.Question),
 	})
 
 	if d.Charter != nil || len(d.Options) > 0 {
-		p.add(".charter", p.opened, p.charterCommand())
+		p.add(".charter", p.openedAt, p.charterCommand())
 	}
 
 	for i, amendment := range d.Amendments {
-		p.add(".amendments["+strconv.Itoa(i)+"]", p.opened, &commandv1.AmendProposal{
+		p.add(".amendments["+strconv.Itoa(i)+"]", p.openedAt, &commandv1.AmendProposal{
 			Workspace: p.workspaceID(), Decision: p.id, Text: clearText(amendment.Text),
-			TakesUp: uint32(amendment.TakesUp), Objector: p.pseudonym[amendment.Objector],
+			TakesUp: uint32(amendment.TakesUp), Objector: p.pseudonyms[amendment.Objector],
 		})
 	}
 }
@@ -102,11 +102,11 @@ func (d *Decision) joinsLater(e Elector) bool {
 
 func (p *stepPlan) elector(e Elector) *eventv1.Elector {
 	message := &eventv1.Elector{
-		Participant: p.pseudonym[e.Participant], Standing: enumValue[eventv1.Standing](e.Standing),
+		Participant: p.pseudonyms[e.Participant], Standing: enumValue[eventv1.Standing](e.Standing),
 		Weight: uint64(e.Weight), Present: e.Present, Recused: e.Recused, Mandate: e.Mandate,
 	}
 	if e.Proxy != nil {
-		message.Proxy = &eventv1.Proxy{To: p.pseudonym[e.Proxy.To], Instructed: e.Proxy.Instructed}
+		message.Proxy = &eventv1.Proxy{To: p.pseudonyms[e.Proxy.To], Instructed: e.Proxy.Instructed}
 	}
 
 	return message
@@ -123,7 +123,7 @@ func (p *decisionPlan) openVoting() {
 		}
 	}
 
-	p.add(".electorate", p.opened, command)
+	p.add(".electorate", p.openedAt, command)
 }
 
 // notePresence notes the arrival or the departure of the electors for whom moved is true.
@@ -131,7 +131,7 @@ func (p *decisionPlan) notePresence(occurredAt *timestamppb.Timestamp, present b
 	for _, elector := range p.decision.Electorate {
 		if moved(elector) {
 			p.add(".electorate", occurredAt, &commandv1.NotePresence{
-				Workspace: p.workspaceID(), Decision: p.id, Participant: p.pseudonym[elector.Participant], Present: present,
+				Workspace: p.workspaceID(), Decision: p.id, Participant: p.pseudonyms[elector.Participant], Present: present,
 			})
 		}
 	}
@@ -142,7 +142,7 @@ func (p *decisionPlan) castBallots() {
 	var advice []*eventv1.AdviceGiven
 	var ballots []*eventv1.BallotCast
 	for _, elector := range p.decision.Electorate {
-		pseudonym := p.pseudonym[elector.Participant]
+		pseudonym := p.pseudonyms[elector.Participant]
 		origin := enumValue[eventv1.BallotOrigin](elector.BallotBy)
 
 		if elector.Ballot != "" {
@@ -154,7 +154,8 @@ func (p *decisionPlan) castBallots() {
 			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Advice: choice})
 		}
 
-		if selection := elector.selection(); selection != nil && elector.Standing == StandingConsulted {
+		selection := elector.selection()
+		if selection != nil && elector.Standing == StandingConsulted {
 			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Selection: selection})
 		} else if selection != nil {
 			ballots = append(ballots, &eventv1.BallotCast{Participant: pseudonym, Selection: selection, Origin: origin})
@@ -162,10 +163,10 @@ func (p *decisionPlan) castBallots() {
 	}
 
 	if len(advice) > 0 {
-		p.add(".electorate", p.opened, &commandv1.GiveAdvice{Workspace: p.workspaceID(), Decision: p.id, Advice: advice})
+		p.add(".electorate", p.openedAt, &commandv1.GiveAdvice{Workspace: p.workspaceID(), Decision: p.id, Advice: advice})
 	}
 	if len(ballots) > 0 {
-		p.add(".electorate", p.closed, &commandv1.CastBallots{Workspace: p.workspaceID(), Decision: p.id, Ballots: ballots})
+		p.add(".electorate", p.closedAt, &commandv1.CastBallots{Workspace: p.workspaceID(), Decision: p.id, Ballots: ballots})
 	}
 }
 
@@ -176,17 +177,17 @@ func (p *decisionPlan) reportResult() {
 	report.Options, _ = secretResult(d.Options)
 	for _, elector := range d.Electorate {
 		if elector.Cast {
-			report.TookPart = append(report.TookPart, p.pseudonym[elector.Participant])
+			report.TookPart = append(report.TookPart, p.pseudonyms[elector.Participant])
 		}
 	}
 	report.ByConstituency = convertByConstituency[string](d.TallyByConstituency,
 		func(part Tally) *eventv1.Tally { return tallyMessage(&part) })
 
 	if d.Tally != nil || len(report.TookPart) > 0 {
-		p.add(".tally", p.closed, &commandv1.ReportTally{Workspace: p.workspaceID(), Decision: p.id, Tally: report})
+		p.add(".tally", p.closedAt, &commandv1.ReportTally{Workspace: p.workspaceID(), Decision: p.id, Tally: report})
 	}
 	if d.ClaimedConsensus {
-		p.add(".claimed_outcome", p.closed, &commandv1.ClaimConsensus{
+		p.add(".claimed_outcome", p.closedAt, &commandv1.ClaimConsensus{
 			Workspace: p.workspaceID(), Decision: p.id, Outcome: enumValue[eventv1.Outcome](d.ClaimedOutcome),
 		})
 	}
@@ -195,12 +196,12 @@ func (p *decisionPlan) reportResult() {
 func (p *decisionPlan) closeVoting() {
 	d := p.decision
 	_, winners := secretResult(d.Options)
-	p.add("", p.closed, &commandv1.CloseVoting{
+	p.add("", p.closedAt, &commandv1.CloseVoting{
 		Workspace: p.workspaceID(), Decision: p.id, Stated: enumValue[eventv1.Outcome](d.StatedOutcome), Winners: winners,
 	})
 
 	if d.Lot != nil {
-		p.add(".lot", p.closed, &commandv1.DrawLot{
+		p.add(".lot", p.closedAt, &commandv1.DrawLot{
 			Workspace: p.workspaceID(), Decision: p.id, Seed: d.Lot.Seed, Drawn: d.Lot.Drawn,
 		})
 	}
@@ -218,15 +219,15 @@ func (p *decisionPlan) recordActs(start, end int) {
 
 func (p *stepPlan) act(act Act) *eventv1.ActRecorded {
 	event := &eventv1.ActRecorded{
-		Kind: enumValue[eventv1.ActKind](act.Kind), Owner: p.pseudonym[act.Owner], Due: act.Due.stringOrEmpty(),
-		Objector: p.pseudonym[act.Objector], AllowedByRule: act.AllowedByRule, WholeDay: act.WholeDay,
+		Kind: enumValue[eventv1.ActKind](act.Kind), Owner: p.pseudonyms[act.Owner], Due: act.Due.stringOrEmpty(),
+		Objector: p.pseudonyms[act.Objector], AllowedByRule: act.AllowedByRule, WholeDay: act.WholeDay,
 		SameAsOutcome: act.SameAsOutcome != nil && *act.SameAsOutcome,
 	}
 
 	if act.By == Electorate {
 		event.ByElectorate = true
 	} else {
-		event.By = p.pseudonym[act.By]
+		event.By = p.pseudonyms[act.By]
 	}
 
 	return event
@@ -243,10 +244,10 @@ type CharterOf struct {
 
 // Charters returns the rule and the electorate of every decision in the file, including the constituencies.
 func Charters(f *File) []CharterOf {
-	p := &stepPlan{file: f, recorded: &Recorded{}, pseudonym: map[string]string{}}
+	p := &stepPlan{file: f, recorded: &Recorded{}, pseudonyms: map[string]string{}}
 	participants := f.participantsByID()
 	for id := range participants {
-		p.pseudonym[id] = id
+		p.pseudonyms[id] = id
 	}
 
 	var charters []CharterOf

@@ -26,7 +26,8 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, open Open, end
 	}
 
 	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		exported.ClaimedConsensus, exported.ClaimedOutcome = true, Outcome(Word(d.Claimed))
+		exported.ClaimedConsensus = true
+		exported.ClaimedOutcome = Outcome(Word(d.Claimed))
 	}
 	if d.Opened != nil && (len(d.Options) > 0 || !d.Told()) { // the count cannot be repeated from the file
 		exported.StatedOutcome = Outcome(Word(d.Outcome))
@@ -127,10 +128,11 @@ func actDate(act decision.Act, end time.Time) time.Time {
 	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN,
 		eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		switch after := act.At.After(end); {
-		case act.Late && !after:
+		isAfterEnd := act.At.After(end)
+		switch {
+		case act.Late && !isAfterEnd:
 			return end.Add(time.Second)
-		case !act.Late && after:
+		case !act.Late && isAfterEnd:
 			return end
 		}
 	}
@@ -176,7 +178,7 @@ func exportRule(r *eventv1.Rule, shortIDs map[string]string) *Rule {
 		Tie: Tie(Word(r.Tie)), Chair: shortIDs[r.Chair], Holder: shortIDs[r.Holder], MinMembersFor: int64(r.MinMembersFor),
 		Requires: toConstituencies(r.Requires), MinSupport: exportFraction(r.MinSupport),
 		Dots: int64(r.Dots), Most: int64(r.Most), Count: Counting(Word(r.Counting)), Places: int64(r.Places),
-		Veto: lookUp(shortIDs, r.Veto), RequiresFor: lookUp(shortIDs, r.RequiresFor),
+		Veto: translateIDs(shortIDs, r.Veto), RequiresFor: translateIDs(shortIDs, r.RequiresFor),
 	}
 	if rule.Method.AmongOptions() && rule.Tie == "" {
 		rule.Tie = TieDefer

@@ -29,7 +29,7 @@ func (e *Elector) selection() *eventv1.Selection {
 // setChoice sets an elector's choices from a recorded selection.
 func (e *Elector) setChoice(selection *eventv1.Selection, method eventv1.Method) {
 	switch {
-	case selection == nil:
+	case selection == nil: // the elector chose nothing
 	case method == eventv1.Method_METHOD_RANKED:
 		order := Ranking{}
 		for place := uint32(1); ; place++ {

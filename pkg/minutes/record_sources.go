@@ -23,26 +23,27 @@ var answerReplies = map[Reply]eventv1.AnswerReply{
 	ReplyRefused:  eventv1.AnswerReply_ANSWER_REPLY_NO,
 }
 
-// stateSources records the sources of an item if they differ from those of the recorded item. It leaves out those
+// recordSources records the sources of an item if they differ from those of the recorded item. It leaves out those
 // that the record has from elsewhere.
-func (p *stepPlan) stateSources(item, recorded Item, path string) {
-	command := func(sources []Source) *commandv1.StateSources {
+func (p *stepPlan) recordSources(item, recorded Item, path string) {
+	buildCommand := func(sources []Source) *commandv1.StateSources {
 		c := &commandv1.StateSources{Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID()}
 		for _, s := range sources {
 			if !slices.Contains(p.recorded.FixedSources[item.ID], s.ID) {
-				c.Sources = append(c.Sources, p.source(&s))
+				c.Sources = append(c.Sources, p.sourceCommand(&s))
 			}
 		}
 		return c
 	}
 
-	if c := command(item.Sources); !proto.Equal(c, command(recorded.Sources)) {
-		p.add(path, p.opened, c)
+	stated := buildCommand(item.Sources)
+	if !proto.Equal(stated, buildCommand(recorded.Sources)) {
+		p.add(path, p.openedAt, stated)
 	}
 }
 
-// consulted returns the sources that count for a decision, or nil if there are none.
-func (p *stepPlan) consulted(item *Item, d *Decision) *eventv1.SourcesConsulted {
+// consultedSources returns the sources that count for a decision, or nil if there are none.
+func (p *stepPlan) consultedSources(item *Item, d *Decision) *eventv1.SourcesConsulted {
 	sources := item.countedSources(d)
 	if len(sources) == 0 {
 		return nil
@@ -63,15 +64,15 @@ func (p *stepPlan) consulted(item *Item, d *Decision) *eventv1.SourcesConsulted 
 func (p *stepPlan) correctedSources(
 	item *Item, d *Decision, recorded *eventv1.SourcesConsulted,
 ) *eventv1.SourcesConsulted {
-	stated := p.consulted(item, d)
-	added := slices.ContainsFunc(stated.GetSources(), func(s *eventv1.ConsultedSource) bool {
+	stated := p.consultedSources(item, d)
+	addsSource := slices.ContainsFunc(stated.GetSources(), func(s *eventv1.ConsultedSource) bool {
 		return !slices.ContainsFunc(recorded.GetSources(), func(old *eventv1.ConsultedSource) bool {
 			return sameSource(old, s)
 		})
 	})
 
 	switch {
-	case proto.Equal(stated, recorded), !added && slices.Contains(p.recorded.HeldHere, d.ID):
+	case proto.Equal(stated, recorded), !addsSource && slices.Contains(p.recorded.HeldHere, d.ID):
 		return nil
 	case stated == nil:
 		return &eventv1.SourcesConsulted{}
@@ -90,8 +91,8 @@ func withSources(steps []Step, sources *eventv1.SourcesConsulted) []Step {
 	return steps
 }
 
-// source returns a source with the totals that the ledger will record, so that a second import finds no difference.
-func (p *stepPlan) source(source *Source) *commandv1.NewSource {
+// sourceCommand returns a source with the totals that the ledger will record, so that a second import changes nothing.
+func (p *stepPlan) sourceCommand(source *Source) *commandv1.NewSource {
 	command := &commandv1.NewSource{
 		People: p.consultedSource(source), Title: clearText(source.Title), ClosedAt: source.ClosedOn.noon(),
 	}
@@ -101,7 +102,7 @@ func (p *stepPlan) source(source *Source) *commandv1.NewSource {
 			question.Options = append(question.Options, &commandv1.NewOption{Title: clearText(o.Title)})
 		}
 
-		total := stated.total(i, stated.base(source))
+		total := stated.total(i, stated.respondentCount(source))
 		if total != nil {
 			command.Results = append(command.Results, total)
 		} else if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE { // as an export has it
@@ -125,7 +126,8 @@ func (p *stepPlan) consultedSource(source *Source) *eventv1.ConsultedSource {
 	people := &eventv1.ConsultedSource{
 		FromMinutes: true, Answered: uint32(source.Answered.Total), Complete: source.isComplete(),
 	}
-	if id := p.file.Initiative.ID + ":" + source.ID; source.Kind == SourceFocusGroup {
+	id := p.file.Initiative.ID + ":" + source.ID
+	if source.Kind == SourceFocusGroup {
 		people.Session = id
 	} else {
 		people.Questionnaire = id
@@ -146,7 +148,7 @@ func (p *stepPlan) consultedSource(source *Source) *eventv1.ConsultedSource {
 
 	people.Asked = constituencyCounts(source.Asked, employedAsked)
 	people.AnsweredBy = constituencyCounts(respondents, employedAnswered)
-	people.Respondents = lookUp(p.pseudonym, source.Respondents)
+	people.Respondents = translateIDs(p.pseudonyms, source.Respondents)
 
 	return people
 }
@@ -177,7 +179,7 @@ func (q *SourceQuestion) kind() eventv1.QuestionKind {
 	return eventv1.QuestionKind_QUESTION_KIND_TEXT
 }
 
-// total returns what readers may see of the counts of a question, or nil. index is its position in the source.
+// total returns the counts of a question that readers may see, or nil. index is its position in the source.
 func (q *SourceQuestion) total(index int, base int64) *eventv1.QuestionResult {
 	outline := questionnaire.Outline(index, q.kind(), len(q.Options))
 	total := &eventv1.QuestionResult{Answered: uint32(base)}

@@ -24,7 +24,7 @@ type SourceRecord struct {
 	Result *questionnaire.State
 }
 
-// addSources adds to the last item of a file its sources, and to its decisions which ones count. decisions are the
+// addSources adds the sources of the file's last item, and lists in each decision those that count. decisions are the
 // recorded forms of the item's decisions.
 //
 // A source has the people that it had when voting opened, because they prove the roles. If they differ between two
@@ -48,9 +48,10 @@ func (r *Record) addSources(
 
 	available := slices.Clone(r.Sources[record.ID])
 	for _, s := range record.StatedSources(sessionID) {
-		available = append(available, SourceRecord{s.People, s.Result.Title, s.Result.ClosesAt, s.Result})
+		source := SourceRecord{People: s.People, Title: s.Result.Title, ClosedAt: s.Result.ClosesAt, Result: s.Result}
+		available = append(available, source)
 		if s.In == sessionID {
-			add(available[len(available)-1])
+			add(source)
 		}
 	}
 
@@ -79,7 +80,8 @@ func (r *Record) addSources(
 	}
 
 	for i, d := range item.Decisions {
-		if len(*d.Sources) == len(item.Sources) && !slices.ContainsFunc(item.Sources, f.closedWithin) {
+		allCount := len(*d.Sources) == len(item.Sources)
+		if allCount && !slices.ContainsFunc(item.Sources, f.closedOnSessionDay) { // the default needs no list
 			item.Decisions[i].Sources = nil
 		}
 	}
@@ -103,7 +105,7 @@ func findSource(sources []SourceRecord, wanted *eventv1.ConsultedSource) SourceR
 // change. session is the recorded session as a file, or nil.
 func (r *Record) fixedSources(record ItemRecord, session *File) (ids []string) {
 	for _, link := range record.Sources {
-		ids = append(ids, ownID(link.Questionnaire+link.Session))
+		ids = append(ids, ownID(link.Questionnaire+link.Session)) // only one of the two is set
 	}
 
 	if session != nil {
@@ -165,7 +167,9 @@ func (f *File) exportSource(record SourceRecord, shortIDs map[string]string, ope
 
 	for outcome, reply := range answerReplies {
 		if r := record.Result.Reply; r.GetReply() == reply {
-			source.Reply = &SourceReply{outcome, open(record.Result.ReplyText), Day(r.Due), toDay(record.Result.RepliedAt)}
+			source.Reply = &SourceReply{
+				Outcome: outcome, Text: open(record.Result.ReplyText), Due: Day(r.Due), GivenOn: toDay(record.Result.RepliedAt),
+			}
 		}
 	}
 
@@ -180,7 +184,7 @@ func (s *Source) setPeople(people *eventv1.ConsultedSource) {
 		askedCounts = decision.AskedIn(people)
 	}
 
-	invited, employedAsked := exportConstituencyCounts(askedCounts)
+	asked, employedAsked := exportConstituencyCounts(askedCounts)
 	respondents, employedAnswered := exportConstituencyCounts(people.AnsweredBy)
 	s.Answered.Total = int64(people.Answered)
 	if employedAsked > 0 {
@@ -192,21 +196,21 @@ func (s *Source) setPeople(people *eventv1.ConsultedSource) {
 		if rest := s.Answered.Total - respondents.sum(); rest > 0 { // organisations have no constituency
 			respondents[""] += rest
 		}
-		if len(invited) > 0 && respondents[""] > invited[""] {
-			invited[""] = respondents[""]
+		if len(asked) > 0 && respondents[""] > asked[""] {
+			asked[""] = respondents[""]
 		}
 		s.Answered.By = respondents
 		if employedAsked+employedAnswered > 0 {
-			s.EmployedUsers = &EmployedUsers{employedAsked, &employedAnswered}
+			s.EmployedUsers = &EmployedUsers{Asked: employedAsked, Answered: &employedAnswered}
 		}
 	case len(respondents) > 0:
 		s.AnsweredAtLeast = &respondents
 	}
 
-	if len(invited) > 0 {
-		s.Asked = &invited
-		if s.Answered.Total > invited.sum() {
-			invited[""] += s.Answered.Total - invited.sum()
+	if len(asked) > 0 {
+		s.Asked = &asked
+		if s.Answered.Total > asked.sum() {
+			asked[""] += s.Answered.Total - asked.sum()
 		}
 	}
 }
@@ -230,11 +234,14 @@ func (q *SourceQuestion) setTotal(outline *questionnaire.Question, total *eventv
 
 	q.Answered = int64(total.Answered)
 	for i, o := range outline.Options {
+		hasCount := i < len(total.Counts)
+		isExact := hasCount && total.Counts[i].Bound == eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
+		isAlmostAll := hasCount && total.Counts[i].Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL
+
 		count := FewOrNone
-		if i < len(total.Counts) && total.Counts[i].Bound == eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
+		if isExact {
 			count = Count(total.Counts[i].People)
-		} else if o.Code == total.AlmostAll ||
-			i < len(total.Counts) && total.Counts[i].Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
+		} else if isAlmostAll || o.Code == total.AlmostAll {
 			count = AlmostAll
 		}
 

@@ -24,7 +24,7 @@ func (p *stepPlan) recordStandingRule() {
 	}
 
 	command := &commandv1.SetStandingRule{
-		Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Rule: p.rule(stated.Rule),
+		Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Rule: p.ruleMessage(stated.Rule),
 		Source: clearText(stated.Source), Decisions: p.recorded.Decided,
 	}
 
@@ -32,7 +32,7 @@ func (p *stepPlan) recordStandingRule() {
 		command.Since = timestamppb.New(stated.Since.Begins())
 	}
 
-	p.add("initiative.standing_rule", p.opened, command)
+	p.add("initiative.standing_rule", p.openedAt, command)
 }
 
 // defaultRule returns the standing rule that applies to decisions without their own rule, or nil if there is none.
@@ -41,7 +41,7 @@ func (p *stepPlan) defaultRule() *eventv1.Rule {
 	if s == nil || p.file.Session.OpenedAt.Before(s.Since.Begins()) {
 		return nil
 	}
-	return p.rule(s.Rule)
+	return p.ruleMessage(s.Rule)
 }
 
 // standingRules returns the recorded standing rules in the form of a file.

@@ -26,9 +26,9 @@ func (p *stepPlan) recordItem(item Item, path string) {
 			return linked.URL == document.URL && linked.Title == document.Title
 		})
 		if !isLinked {
-			p.add(path+".documents["+strconv.Itoa(i)+"]", p.opened, &commandv1.LinkAttachment{
+			p.add(path+".documents["+strconv.Itoa(i)+"]", p.openedAt, &commandv1.LinkAttachment{
 				Workspace: p.workspaceID(), Item: p.itemID(item.ID), Title: clearText(document.Title),
-				Url: clearText(document.URL), By: p.pseudonym[document.By],
+				Url: clearText(document.URL), By: p.pseudonyms[document.By],
 			})
 		}
 	}
@@ -46,9 +46,9 @@ func (p *stepPlan) recordRefusedItems() {
 	}
 }
 
-func (p *stepPlan) refuse(item Item, path string) {
+func (p *stepPlan) recordRefusal(item Item, path string) {
 	if item.RefusedBecause != "" {
-		p.add(path+".refused_because", p.opened, &commandv1.RefuseItem{
+		p.add(path+".refused_because", p.openedAt, &commandv1.RefuseItem{
 			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Reason: clearText(item.RefusedBecause),
 		})
 	}
@@ -58,7 +58,7 @@ func (p *stepPlan) refuse(item Item, path string) {
 // decisions, because a refused item accepts no more.
 func (p *stepPlan) refuseNewItem(item Item, path string) {
 	if _, known := p.recorded.Items[item.ID]; !known && item.AdmittedBecause == "" {
-		p.refuse(item, path)
+		p.recordRefusal(item, path)
 	}
 }
 
@@ -68,7 +68,7 @@ func (p *stepPlan) recordNewDecision(itemIndex, decisionIndex int) {
 	item := &p.file.Items[itemIndex]
 	d := &item.Decisions[decisionIndex]
 
-	steps := withSources(p.decisionSteps(itemIndex, decisionIndex), p.consulted(item, d))
+	steps := withSources(p.decisionSteps(itemIndex, decisionIndex), p.consultedSources(item, d))
 	if len(d.CorrectedBecause) > 0 {
 		p.steps = append(p.steps, steps[0])
 		p.replaceDecision(itemIndex, decisionIndex, steps, d.CorrectedBecause)
@@ -90,7 +90,7 @@ func (p *stepPlan) replaceDecision(itemIndex, decisionIndex int, steps []Step, r
 		for _, step := range steps {
 			command.Steps = append(command.Steps, step.Command)
 		}
-		p.add(p.file.DecisionPath(itemIndex, decisionIndex), p.opened, command)
+		p.add(p.file.DecisionPath(itemIndex, decisionIndex), p.openedAt, command)
 	}
 }
 
@@ -133,7 +133,8 @@ func (r *Record) isDuringSession(t time.Time) bool {
 	if t.Before(s.PreparedAt) {
 		return false
 	}
-	return !t.After(latest(s.OpenedAt, s.ClosedAt)) || s.ClosedAt.IsZero() && formatDay(t) == formatDay(s.OpenedAt)
+	isOnDayOfOpenSession := s.ClosedAt.IsZero() && formatDay(t) == formatDay(s.OpenedAt)
+	return !t.After(laterTime(s.OpenedAt, s.ClosedAt)) || isOnDayOfOpenSession
 }
 
 // removeOutsiders removes references to people who are not participants of the session, as authors of documents,
@@ -172,8 +173,9 @@ func (f *File) removeOutsiders() {
 
 func exportDocuments(state *item.State, shortIDs map[string]string, open Open) (documents []Document) {
 	for _, a := range state.Attachments {
-		if d := (Document{Title: open(a.Title), URL: open(a.URL), By: shortIDs[a.By]}); d.Title != "" && d.URL != "" {
-			documents = append(documents, d)
+		document := Document{Title: open(a.Title), URL: open(a.URL), By: shortIDs[a.By]}
+		if document.Title != "" && document.URL != "" { // erased texts are empty
+			documents = append(documents, document)
 		}
 	}
 	return documents
@@ -181,15 +183,16 @@ func exportDocuments(state *item.State, shortIDs map[string]string, open Open) (
 
 // recordDispute records a dispute about a new decision. No step is dated before the one that it follows.
 func (p *stepPlan) recordDispute(dispute Dispute, decisionID, path string) {
-	workspaceID, disputant := p.workspaceID(), p.pseudonym[dispute.By]
-	raisedAt := latest(dispute.At, p.file.end())
-	proposedAt := latest(dispute.ProposedAt, raisedAt)
-	endedAt := latest(dispute.EndedAt, proposedAt)
+	workspaceID := p.workspaceID()
+	disputant := p.pseudonyms[dispute.By]
+	raisedAt := laterTime(dispute.At, p.file.end())
+	proposedAt := laterTime(dispute.ProposedAt, raisedAt)
+	endedAt := laterTime(dispute.EndedAt, proposedAt)
 
 	add := func(t time.Time, body proto.Message) { p.add(path, timestamppb.New(t), body) }
 	propose := func(t time.Time, proposer, text string) {
 		add(t, &commandv1.SettleDispute{
-			Workspace: workspaceID, Decision: decisionID, By: p.pseudonym[proposer], Text: clearText(text),
+			Workspace: workspaceID, Decision: decisionID, By: p.pseudonyms[proposer], Text: clearText(text),
 			ContestedBy: disputant,
 		})
 	}
@@ -204,9 +207,9 @@ func (p *stepPlan) recordDispute(dispute Dispute, decisionID, path string) {
 	})
 
 	for _, earlier := range dispute.EarlierProposals {
-		propose(latest(earlier.At, raisedAt), earlier.By, earlier.Text)
+		propose(laterTime(earlier.At, raisedAt), earlier.By, earlier.Text)
 		if earlier.Declined {
-			reply(latest(earlier.At, raisedAt), false, earlier.Answer)
+			reply(laterTime(earlier.At, raisedAt), false, earlier.Answer)
 		}
 	}
 	if dispute.Proposal != "" || dispute.ProposedBy != "" {
@@ -225,7 +228,7 @@ func (p *stepPlan) recordDispute(dispute Dispute, decisionID, path string) {
 	}
 }
 
-func latest(a, b time.Time) time.Time {
+func laterTime(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}

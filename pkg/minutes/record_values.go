@@ -14,8 +14,8 @@ import (
 
 func (p *stepPlan) charter(charter *Charter) *eventv1.Charter {
 	message := &eventv1.Charter{
-		Rule: p.rule(charter.Rule), Ratification: enumValue[eventv1.Ratification](charter.Ratification),
-		Secret: charter.Secret, PrecommittedBy: p.pseudonym[charter.PrecommittedBy],
+		Rule: p.ruleMessage(charter.Rule), Ratification: enumValue[eventv1.Ratification](charter.Ratification),
+		Secret: charter.Secret, PrecommittedBy: p.pseudonyms[charter.PrecommittedBy],
 	}
 	if charter.Electorate != "" {
 		message.Electorate = &eventv1.Electorate{Rule: enumValue[eventv1.ElectorateRule](charter.Electorate)}
@@ -23,7 +23,7 @@ func (p *stepPlan) charter(charter *Charter) *eventv1.Charter {
 	return message
 }
 
-func (p *stepPlan) rule(r *Rule) *eventv1.Rule {
+func (p *stepPlan) ruleMessage(r *Rule) *eventv1.Rule {
 	if r == nil {
 		return nil
 	}
@@ -31,11 +31,11 @@ func (p *stepPlan) rule(r *Rule) *eventv1.Rule {
 	message := &eventv1.Rule{
 		Method: enumValue[eventv1.Method](r.Method), Threshold: thresholdMessage(r.Threshold),
 		Base: enumValue[eventv1.Base](r.Base), Tie: enumValue[eventv1.Tie](r.Tie),
-		MinMembersFor: uint32(r.MinMembersFor), Chair: p.pseudonym[r.Chair], Holder: p.pseudonym[r.Holder],
+		MinMembersFor: uint32(r.MinMembersFor), Chair: p.pseudonyms[r.Chair], Holder: p.pseudonyms[r.Holder],
 		MinSupport: fractionMessage(r.MinSupport), Dots: uint32(r.Dots), Most: uint32(r.Most),
 		Counting: enumValue[eventv1.Counting](r.Count), Places: uint32(r.Places),
 		Requires: convert(r.Requires, func(code Constituency) string { return string(code) }),
-		Veto:     lookUp(p.pseudonym, r.Veto), RequiresFor: lookUp(p.pseudonym, r.RequiresFor),
+		Veto:     translateIDs(p.pseudonyms, r.Veto), RequiresFor: translateIDs(p.pseudonyms, r.RequiresFor),
 	}
 
 	for _, part := range r.Constituencies {
@@ -69,8 +69,8 @@ func quorumMessage(q *Quorum) *eventv1.Quorum {
 	}
 }
 
-// lowerQuorum applies the record's rule for a second call.
-func lowerQuorum(second, first *Quorum) bool {
+// isLowerQuorum reports whether the quorum of a second call is lower than that of the first.
+func isLowerQuorum(second, first *Quorum) bool {
 	return decision.LowerQuorum(quorumMessage(second), quorumMessage(first))
 }
 
@@ -168,7 +168,7 @@ func convert[From, To any](list []From, conversion func(From) To) (converted []T
 	return converted
 }
 
-// lookUp translates short ids to pseudonyms, or the reverse.
-func lookUp(translations map[string]string, ids []string) []string {
+// translateIDs translates short ids to pseudonyms, or the reverse.
+func translateIDs(translations map[string]string, ids []string) []string {
 	return convert(ids, func(id string) string { return translations[id] })
 }

@@ -44,7 +44,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 	return json.Marshal(wire)
 }
 
-// UnmarshalJSON decodes it. It does not validate the session, which is already recorded.
+// UnmarshalJSON decodes the output of MarshalJSON. It does not validate the session, which is already recorded.
 func (r *Recorded) UnmarshalJSON(data []byte) error {
 	var wire recordedWire
 	if err := json.Unmarshal(data, &wire); err != nil {
@@ -62,7 +62,7 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 	}
 
 	parser := &reader{file: "recorded"}
-	root := parser.tree(wire.Session)
+	root := parser.readTree(wire.Session)
 	if root == nil {
 		return parser.err()
 	}

@@ -60,7 +60,7 @@ type SourceQuestion struct {
 	Text string `json:"text"`
 	// Several is true if people could choose several options.
 	Several bool `json:"several,omitempty"`
-	// Answered is the number of people who answered it; 0 = see base.
+	// Answered is the number of people who answered it; 0 = see respondentCount.
 	Answered    int64          `json:"answered,omitempty"`
 	Options     []SourceOption `json:"options,omitempty"`
 	NoneOfThese Count          `json:"none_of_these,omitempty"` // only with Several
@@ -119,27 +119,31 @@ func (q *SourceQuestion) counts() []Count {
 func (q *SourceQuestion) sum() (people int64, exact bool) {
 	exact = true
 	for _, c := range q.counts() {
-		people, exact = people+int64(max(c, 0)), exact && c >= 0
+		if c < 0 {
+			exact = false
+		} else {
+			people += int64(c)
+		}
 	}
 	return people, exact
 }
 
-// base returns the number of people who answered a question of a source, or 0 if the file has no totals of it. Unless
-// stated, it is the sum of the counts, or with several options all respondents of the source.
-func (q *SourceQuestion) base(source *Source) int64 {
+// respondentCount returns how many people answered a question, or 0 if the file has no totals of it. Unless stated, it
+// is the sum of the counts, or with several options all respondents of the source.
+func (q *SourceQuestion) respondentCount(source *Source) int64 {
 	people, exact := q.sum()
 	switch {
 	case q.Answered > 0:
 		return q.Answered
-	case !exact || q.Several && people > 0:
+	case !exact || (q.Several && people > 0):
 		return source.Answered.Total
 	}
 
 	return people
 }
 
-// isComplete reports whether the constituency of every respondent is known. It is not if more of them left it open
-// than were asked without one, because the others may belong to any constituency.
+// isComplete reports whether the constituency of every respondent is known. It is false if more respondents lack one
+// than were asked without one, because the extra respondents may belong to any constituency.
 func (s *Source) isComplete() bool {
 	return s.Answered.By != nil && (s.Asked == nil || s.Answered.By[""] <= s.Asked.count(""))
 }
@@ -151,11 +155,11 @@ func (item *Item) countedSources(d *Decision) []Source {
 	})
 }
 
-// closedWithin reports whether a source closed on a day of the session, so that the order of the two is unknown.
-func (f *File) closedWithin(s Source) bool { return s.ClosedOn >= toDay(f.Session.OpenedAt) }
+// closedOnSessionDay reports whether a source closed on a day of the session, so that their order is unknown.
+func (f *File) closedOnSessionDay(s Source) bool { return s.ClosedOn >= toDay(f.Session.OpenedAt) }
 
-// RemoveCapacities removes for which constituency each participant sits, and what would reveal it: the constituencies
-// of those who answered with their name.
+// RemoveCapacities removes the constituency of each participant, and the data of sources that would reveal the
+// constituencies of named respondents.
 func (f *File) RemoveCapacities() {
 	for i := range f.Participants {
 		f.Participants[i].Constituency, f.Participants[i].EmployedByDepartment = "", false

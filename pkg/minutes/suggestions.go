@@ -17,12 +17,12 @@ var italianWords = map[string]string{
 	"questionario": "questionnaire", "sondaggio": "questionnaire", "survey": "questionnaire", "fonti": "sources",
 }
 
-// nearest returns the known word that a wrong one probably stands for, or "". It ignores case, - and _, and a plural
-// s, recognizes Italian words, and allows a number of typing errors that grows with the length.
+// suggestWord returns the known word that a wrong one probably stands for, or "". It ignores case, - and _, and a
+// plural s, recognizes Italian words, and allows a number of typing errors that grows with the length.
 //
 // In a file with very many problems it returns "" at once.
-func (r *reader) nearest(input string, candidates []string) string {
-	if len(input) > MaxIDLength || len(r.problems) >= maxCollected {
+func (r *reader) suggestWord(input string, candidates []string) string {
+	if len(input) > MaxIDLength || len(r.problems) >= maxCollectedProblems {
 		return ""
 	}
 
@@ -33,8 +33,8 @@ func (r *reader) nearest(input string, candidates []string) string {
 		if plain == target || italianWords[strings.ToLower(input)] == word || plain == target+"s" {
 			return word
 		}
-		typos := distance(plain, target)
-		if typos <= allowedErrors(len(target)) && (best == "" || typos < bestDistance) {
+		typos := editDistance(plain, target)
+		if typos <= allowedTypos(len(target)) && (best == "" || typos < bestDistance) {
 			best, bestDistance = word, typos
 		}
 	}
@@ -46,8 +46,8 @@ var separators = strings.NewReplacer("_", "", "-", "", " ", "")
 
 func simplify(s string) string { return separators.Replace(strings.ToLower(s)) }
 
-// allowedErrors returns the allowed number of typing errors. Short words are too similar to each other to allow any.
-func allowedErrors(length int) int {
+// allowedTypos returns the allowed number of typing errors. Short words are too similar to each other to allow any.
+func allowedTypos(length int) int {
 	switch {
 	case length <= 3:
 		return 0
@@ -57,9 +57,9 @@ func allowedErrors(length int) int {
 	return 2
 }
 
-// distance returns the number of insertions, deletions, substitutions and swaps of adjacent letters between two
+// editDistance returns the number of insertions, deletions, substitutions and swaps of adjacent letters between two
 // words (optimal string alignment).
-func distance(a, b string) int {
+func editDistance(a, b string) int {
 	rowBeforeLast, lastRow, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range lastRow {
 		lastRow[j] = j
@@ -84,11 +84,11 @@ func distance(a, b string) int {
 	return lastRow[len(b)]
 }
 
-// unknownKey refuses an unknown key. It suggests a similar key, or the object where the key belongs, or else lists
+// refuseUnknownKey refuses a key. It suggests a similar key, or the object where the key belongs, or else lists
 // the valid keys.
-func (r *reader) unknownKey(n *node, keys []string) {
+func (r *reader) refuseUnknownKey(n *node, keys []string) {
 	args := []string{"key", shorten(n.key), "keys", strings.Join(keys, ", ")}
-	if suggestion := r.nearest(n.key, keys); suggestion != "" {
+	if suggestion := r.suggestWord(n.key, keys); suggestion != "" {
 		args = append(args, "near", suggestion)
 	} else if owners := keyOwners[n.key]; len(owners) > 0 && len(owners) <= maxKeyOwners {
 		args = append(args, "belongs", strings.Join(owners, ", "))

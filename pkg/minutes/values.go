@@ -188,7 +188,8 @@ func hasOtherSeasonsOffset(t time.Time) (italian string, isMistaken bool) {
 	const hour = 60 * 60
 	_, written := t.Zone()
 	_, actual := t.In(italianTime()).Zone()
-	return t.In(italianTime()).Format("-07:00"), written != actual && (written == hour || written == 2*hour)
+	isItalianOffset := written == hour || written == 2*hour
+	return t.In(italianTime()).Format("-07:00"), isItalianOffset && written != actual
 }
 
 func formatMoment(t time.Time) string { return t.Format(time.RFC3339Nano) }
@@ -217,7 +218,7 @@ func validID(s string) bool {
 }
 
 func isIDCharacter(c rune) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '_'
+	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_'
 }
 
 var constituencyForm = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)

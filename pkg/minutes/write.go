@@ -48,7 +48,7 @@ func newLine(w *bytes.Buffer, depth int) {
 // writeJSON writes a value. Inline objects are written on one line.
 func writeJSON(w *bytes.Buffer, n *node, depth int) {
 	switch n.kind {
-	case objectNode, listNode:
+	case objectNode, listNode: // written below
 	case textNode:
 		w.WriteString(quote(n.value))
 		return
@@ -124,7 +124,7 @@ func isFlat(n *node) bool {
 // writeFlow writes a value on one line of YAML. inFlow is true for values within a list or an object on that line.
 func writeFlow(w *bytes.Buffer, n *node, inFlow bool) {
 	switch n.kind {
-	case objectNode, listNode:
+	case objectNode, listNode: // written below
 	case textNode:
 		w.WriteString(yamlText(n, inFlow))
 		return
@@ -159,7 +159,8 @@ var (
 // yamlText writes text without quotes if every YAML reader reads it as text.
 func yamlText(n *node, inFlow bool) string {
 	hasIndicator := inFlow && strings.Contains(n.value, "?")
-	if n.bare || plainText.MatchString(n.value) && !nonTextInOtherReaders.MatchString(n.value) && !hasIndicator {
+	isPlain := plainText.MatchString(n.value) && !nonTextInOtherReaders.MatchString(n.value) && !hasIndicator
+	if n.bare || isPlain {
 		return n.value
 	}
 	return quote(n.value)
@@ -197,5 +198,6 @@ func needsEscape(c rune) bool {
 	if c > 0xffff {
 		return false // YAML has no surrogate pairs, so characters beyond the basic plane are written unescaped
 	}
-	return typed.IsControl(c) || c == 0xfeff || c >= 0xfffe || c != ' ' && unicode.IsSpace(c) || unicode.Is(unicode.Cf, c)
+	isUnusualSpace := c != ' ' && unicode.IsSpace(c)
+	return typed.IsControl(c) || c == 0xfeff || c >= 0xfffe || isUnusualSpace || unicode.Is(unicode.Cf, c)
 }
