@@ -71,8 +71,7 @@ func run(stages [][]part) error {
 
 	var table bytes.Buffer
 	var errs []error
-	start := time.Now()
-	atStart := readProcessorTime()
+	start, atStart := time.Now(), readProcessorTime()
 
 	for _, stage := range stages {
 		before := readProcessorTime()
@@ -92,7 +91,6 @@ func run(stages [][]part) error {
 	return errors.Join(errs...)
 }
 
-// rowFormat is the format of a line in the table of times.
 const rowFormat = "%-14s %4.0f s   %s\n"
 
 type result struct {
@@ -122,7 +120,6 @@ func runStage(parts []part, env []string, output io.Writer) []result {
 	return results
 }
 
-// run executes the command of a part and writes its output to output.
 func (p part) run(env []string, output io.Writer) result {
 	cmd := exec.Command(p.command[0], p.command[1:]...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = env, output, output

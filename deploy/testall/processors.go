@@ -37,7 +37,6 @@ func (t processorTime) since(earlier processorTime) string {
 	if total <= 0 {
 		return ""
 	}
-	idle := 100 * (t.idle - earlier.idle) / total
-	stolen := 100 * (t.stolen - earlier.stolen) / total
+	idle, stolen := 100*(t.idle-earlier.idle)/total, 100*(t.stolen-earlier.stolen)/total
 	return fmt.Sprintf("processors idle %2.0f %%, used by other machines %2.0f %%", idle, stolen)
 }

@@ -57,9 +57,7 @@ type Query struct {
 }
 
 // Query returns a query with its arguments.
-func (c Conn) Query(statement string, args ...any) Query {
-	return Query{conn: c, statement: statement, args: args}
-}
+func (c Conn) Query(statement string, args ...any) Query { return Query{c, statement, args} }
 
 // Scan reads the first row. It fails if there is none.
 func (q Query) Scan(columns ...any) error {

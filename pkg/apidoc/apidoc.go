@@ -119,7 +119,6 @@ func isReadOnly(m protoreflect.MethodDescriptor) bool {
 	return ok && o.GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
 }
 
-// takesCommand reports whether a method's request is a command.
 func takesCommand(m protoreflect.MethodDescriptor) bool {
 	bodies := (*commandv1.Command)(nil).ProtoReflect().Descriptor().Oneofs().ByName("of").Fields()
 	return slices.ContainsFunc(elements(bodies), func(body protoreflect.FieldDescriptor) bool {

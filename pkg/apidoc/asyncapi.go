@@ -77,7 +77,6 @@ func fillPlaceholders(outline string) string {
 	).Replace(outline)
 }
 
-// asyncDocument collects the parts of the document.
 type asyncDocument struct {
 	schemas
 	channels, operations, messages object

@@ -40,7 +40,6 @@ var examples = sync.OnceValue(func() (choices exampleChoices) {
 	return choices
 })
 
-// maxDepth limits the nesting of messages in an example.
 const maxDepth = 4
 
 // example returns an example request as JSON.

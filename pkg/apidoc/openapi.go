@@ -71,7 +71,6 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 
 func orUnversioned(version string) string { return cmp.Or(version, "unversioned") }
 
-// operations returns the HTTP operations of a method.
 func (b *openAPIBuilder) operations(method protoreflect.MethodDescriptor) (object, error) {
 	sample, err := example(method.Input())
 	if err != nil {
@@ -129,7 +128,6 @@ func (b *openAPIBuilder) baseOperation(method protoreflect.MethodDescriptor, id 
 	return operation
 }
 
-// aliasOperation returns the operation of an alias.
 func (b *openAPIBuilder) aliasOperation(alias Alias, method protoreflect.MethodDescriptor) object {
 	operation := b.baseOperation(method, string(method.Name())+"ByAddress")
 	parameters := []object{b.Parameters.Language}

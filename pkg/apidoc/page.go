@@ -110,7 +110,6 @@ func newPageMessage(m protoreflect.MessageDescriptor) pageMessage {
 	return message
 }
 
-// typeName names the type of a field.
 func typeName(f protoreflect.FieldDescriptor) string {
 	if f.IsMap() {
 		return "map of " + typeName(f.MapValue())

@@ -7,7 +7,6 @@ import (
 // The messages as JSON Schema (2020-12, the dialect of OpenAPI 3.1) in protobuf's JSON form: names in
 // lowerCamelCase, 64-bit numbers as strings, enumeration values by name, bytes as base64, timestamps in RFC 3339.
 
-// object is a JSON object.
 type object = map[string]any
 
 // nestedObject returns the object at a path of keys in an embedded outline.

@@ -146,8 +146,7 @@ func (s *Server) serverOptions(o Options) (opts *server.Options, err error) {
 		return nil, fmt.Errorf("bus: parse generated configuration: %w", err)
 	}
 
-	opts.ServerName = "tavolo"
-	opts.StoreDir = o.StoreDir
+	opts.ServerName, opts.StoreDir = "tavolo", o.StoreDir
 	opts.NoSigs = true // the program handles signals itself
 
 	// By default the server sends its first ping after 2 s, even before sign-in has finished. The Go client
@@ -163,8 +162,7 @@ func (s *Server) serverOptions(o Options) (opts *server.Options, err error) {
 	case o.Readers != "":
 		opts.Host, opts.Port, opts.TLSConfig, err = readersListen(o)
 		s.encrypted = opts.TLSConfig != nil
-		opts.TLS = s.encrypted
-		opts.TLSTimeout = admitTimeout
+		opts.TLS, opts.TLSTimeout = s.encrypted, admitTimeout
 	case o.Listen != "":
 		opts.Host, opts.Port, err = splitListen(o.Listen)
 	}

@@ -11,6 +11,7 @@ import (
 	"io"
 	"math/big"
 	"net"
+	"slices"
 	"strconv"
 	"text/template"
 	"time"
@@ -53,13 +54,7 @@ func WriteClusterConfig(
 		Own    ClusterServer
 		Others []ClusterServer
 		Folder string
-	}{Own: servers[ownIndex], Folder: folder}
-
-	for i, s := range servers {
-		if i != ownIndex {
-			data.Others = append(data.Others, s)
-		}
-	}
+	}{Own: servers[ownIndex], Others: slices.Concat(servers[:ownIndex], servers[ownIndex+1:]), Folder: folder}
 
 	if err := clusterTemplate.Execute(w, data); err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -46,9 +47,8 @@ func DialCluster(url, service, password, ca string) (*nats.Conn, error) {
 		return nil, decider.Refuse("bus/no-such-service", "service", service)
 	}
 
-	options := append(
-		connectOptions(service, password), nats.PingInterval(pingInterval), nats.MaxPingsOutstanding(unansweredPings),
-	)
+	options := append(connectOptions(service, password),
+		nats.PingInterval(pingInterval), nats.MaxPingsOutstanding(unansweredPings))
 	if ca != "" {
 		trusted := x509.NewCertPool()
 		if !trusted.AppendCertsFromPEM([]byte(ca)) {
@@ -122,8 +122,7 @@ func CheckServer(nc *nats.Conn) error {
 		if err != nil {
 			return err
 		}
-		servers = max(servers, clusterSize)
-		offline = max(offline, reportedOffline)
+		servers, offline = max(servers, clusterSize), max(offline, reportedOffline)
 	}
 
 	return nil
@@ -178,10 +177,8 @@ func versionAtLeast(version, oldest string) bool {
 		return false
 	}
 
-	for i := range got {
-		if got[i] != minimum[i] {
-			return got[i] > minimum[i]
-		}
+	if order := slices.Compare(got[:], minimum[:]); order != 0 {
+		return order > 0
 	}
 
 	return !strings.Contains(version, "-") // a release candidate is older than its release

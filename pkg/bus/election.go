@@ -47,8 +47,7 @@ func AwaitLeader[T any](ctx context.Context, nc *nats.Conn, request func(context
 
 // Leaderless reports whether a JetStream request failed because it reached no leader.
 func Leaderless(err error) bool {
-	var apiErr *jetstream.APIError
-	if errors.As(err, &apiErr) {
+	if apiErr, ok := errors.AsType[*jetstream.APIError](err); ok {
 		return apiErr.ErrorCode == errCodeNotAvailable || apiErr.ErrorCode == errCodeNotLeader
 	}
 

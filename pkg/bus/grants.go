@@ -240,7 +240,6 @@ var grants = map[string]Grant{
 	},
 }
 
-// export is a service export of the log's account.
 type export struct {
 	Subject string
 	As      string // the subject under which the services' account finds it

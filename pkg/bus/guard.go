@@ -22,7 +22,6 @@ func lookUpGuard(nc *nats.Conn) func() error {
 	return nil
 }
 
-// runGuarded runs a handler between two checks.
 func (s *dispatcher) runGuarded(handle func() ([]byte, error)) ([]byte, error) {
 	if s.guard == nil {
 		return handle()

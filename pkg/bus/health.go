@@ -74,11 +74,8 @@ func queryClusterLeader(ctx context.Context, nc *nats.Conn) (clusterState, error
 				Meta clusterState `json:"meta_cluster"`
 			}
 		}
-		if err := json.Unmarshal(m.Data, &response); err != nil {
-			return clusterState{}, err
-		}
-		if response.Data.Meta.Leader == response.Server.Name {
-			return response.Data.Meta, nil
+		if err := json.Unmarshal(m.Data, &response); err != nil || response.Data.Meta.Leader == response.Server.Name {
+			return response.Data.Meta, err
 		}
 	}
 }

@@ -209,9 +209,7 @@ func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, er
 	}
 
 	user := jwt.NewUserClaims(request.UserNkey)
-	user.Name = admission.ID
-	user.Audience = readersAccount
-	user.Expires = until.Unix()
+	user.Name, user.Audience, user.Expires = admission.ID, readersAccount, until.Unix()
 	user.Permissions.Pub.Allow = jwt.StringList{requestPrefix + admission.ID}
 	user.Permissions.Sub.Allow = jwt.StringList{feedPrefix + admission.ID + ".>"}
 	user.Limits.Subs, user.Limits.Payload = maxReaderSubscriptions, maxReaderPayload
@@ -225,7 +223,6 @@ func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, er
 	return token, err
 }
 
-// trackConnection tracks a connection and drops expired ones.
 func (d *Door) trackConnection(id string, connection readerConnection, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -68,8 +68,7 @@ func repeat[T any](
 		value T
 		err   error
 	}
-	results := make(chan result)
-	returned := make(chan struct{})
+	results, returned := make(chan result), make(chan struct{})
 	defer close(returned)
 
 	runAttempt := func() {

@@ -236,8 +236,7 @@ func (s *dispatcher) respond(r micro.Request, data []byte, err error) {
 	m := nats.NewMsg(r.Reply())
 	m.Data = data
 
-	var refusal *decider.Refusal
-	if errors.As(err, &refusal) {
+	if refusal, ok := errors.AsType[*decider.Refusal](err); ok {
 		m.Data = nil
 		writeRefusal(m.Header, refusal)
 	}

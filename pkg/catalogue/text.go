@@ -10,7 +10,6 @@ import (
 	"tavolo/pkg/typed"
 )
 
-// missingArgument replaces a missing argument in a sentence.
 const missingArgument = "…"
 
 var placeholderPattern = regexp.MustCompile(`\{\{\.([a-z_]+)\}\}`)

@@ -91,8 +91,7 @@ func (r *Refusal) Is(target error) bool {
 
 // CodeOf returns the code of a Refusal anywhere in the chain of err, or "".
 func CodeOf(err error) string {
-	var r *Refusal
-	if errors.As(err, &r) {
+	if r, ok := errors.AsType[*Refusal](err); ok {
 		return r.Code
 	}
 	return ""

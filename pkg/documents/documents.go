@@ -181,7 +181,6 @@ func orientationSegment(exif []byte) []byte {
 	return nil
 }
 
-// pngSignature is the signature at the start of every PNG.
 const pngSignature = "\x89PNG\r\n\x1a\n"
 
 // visibleChunks lists the PNG chunks that affect how a picture looks. The others contain texts, times, locations or
@@ -201,8 +200,7 @@ func cleanPNG(data []byte) []byte {
 			return nil
 		}
 
-		name := string(data[pos+4 : pos+8])
-		end := pos + frameBytes + length
+		name, end := string(data[pos+4:pos+8]), pos+frameBytes+length
 		if visibleChunks[name] {
 			cleaned = append(cleaned, data[pos:end]...)
 		}

@@ -24,9 +24,7 @@ type Store struct {
 
 // Open returns the store in dir, which Put creates when needed. checkSpace fails when the disk has no space
 // for another file; nil disables the check.
-func Open(dir string, checkSpace func() error) *Store {
-	return &Store{dir: dir, checkSpace: checkSpace}
-}
+func Open(dir string, checkSpace func() error) *Store { return &Store{dir, checkSpace} }
 
 // Put encrypts a file under a new key and returns after it is on the disk. The name and the key are independent
 // random values.

@@ -36,7 +36,6 @@ const (
 	errStorageFull        = 10047 // the storage limit does not allow a new stream
 )
 
-// encodedCommit is a commit that is ready to be appended.
 type encodedCommit struct {
 	workspace, subject string
 	id, types          string
@@ -129,7 +128,6 @@ func (l *Log) retryUntilSettled(
 	}
 }
 
-// appendRetry is the state of one append across its retries.
 type appendRetry struct {
 	log            *Log
 	commit         *encodedCommit

@@ -15,7 +15,6 @@ import (
 // Encoding and validation of stored commits. Writers and readers apply the same rules, so the log never contains a
 // commit that a reader would refuse.
 
-// aggregateSubject returns the subject of an aggregate's commits.
 func aggregateSubject(workspace, aggregate, id string) string {
 	return "log." + workspace + "." + aggregate + "." + id
 }

@@ -41,7 +41,6 @@ const (
 	maxPending = 4096
 )
 
-// writer queues the appends of one workspace.
 type writer struct {
 	log *Log
 
@@ -268,8 +267,7 @@ func (w *writer) sendBatch(group []*queuedAppend) bool {
 	start := time.Now()
 	last, err := w.log.publishBatch(ctx, items)
 
-	var apiErr *jetstream.APIError
-	if errors.As(err, &apiErr) {
+	if _, rejected := errors.AsType[*jetstream.APIError](err); rejected {
 		return false
 	}
 	if err == nil {

@@ -196,7 +196,6 @@ func (l *Log) After(ctx context.Context, workspace string, after uint64, limit i
 // errStop means that the caller ended the iteration.
 var errStop = errors.New("eventlog: stop")
 
-// decodeRecorded decodes a message of a direct get.
 func decodeRecorded(seq uint64, msg *nats.Msg) (Recorded, error) {
 	commit, err := Decode(lastValue(msg.Header, jetstream.SubjectHeader), msg.Data)
 	if err != nil {
@@ -383,7 +382,6 @@ func (s *storedMessage) id() string {
 	return header.Get(jetstream.MsgIDHeader)
 }
 
-// equals reports whether the message is exactly this commit.
 func (s *storedMessage) equals(commit *encodedCommit) bool {
 	return s.Subject == commit.subject && bytes.Equal(s.Data, commit.data)
 }

@@ -16,7 +16,6 @@ type shape struct {
 	fields []*fieldShape // by field number; nil for unknown fields
 }
 
-// fieldShape describes a field.
 type fieldShape struct {
 	wireType   protowire.Type
 	packed     bool           // a repeated field that may be encoded in packed form
@@ -60,8 +59,7 @@ func buildFieldShape(field protoreflect.FieldDescriptor, built map[protoreflect.
 	}
 
 	if field.Enum() != nil {
-		result.enumName = string(field.Enum().Name())
-		result.enumValues = map[int32]bool{}
+		result.enumValues, result.enumName = map[int32]bool{}, string(field.Enum().Name())
 		for i := range field.Enum().Values().Len() {
 			result.enumValues[int32(field.Enum().Values().Get(i).Number())] = true
 		}

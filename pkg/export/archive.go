@@ -132,7 +132,5 @@ func (m *member) Write(p []byte) (int, error) {
 
 // dosTime returns a time as ZIP files store it, in steps of two seconds.
 func dosTime(t time.Time) (date, clock uint16) {
-	date = uint16(t.Day() | int(t.Month())<<5 | (t.Year()-1980)<<9)
-	clock = uint16(t.Second()/2 | t.Minute()<<5 | t.Hour()<<11)
-	return date, clock
+	return uint16(t.Day() | int(t.Month())<<5 | (t.Year()-1980)<<9), uint16(t.Second()/2 | t.Minute()<<5 | t.Hour()<<11)
 }

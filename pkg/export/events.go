@@ -101,8 +101,7 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 			continue
 		}
 
-		workspace := row[0].(string)
-		caseID := workspace + "/" + item
+		caseID := row[0].(string) + "/" + item
 		trace := traces[caseID]
 		if trace == nil {
 			trace = &xesTrace{String: []xesAttribute{{xesName, caseID}}}
@@ -110,8 +109,7 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 			orderedTraces = append(orderedTraces, trace)
 		}
 
-		code := row[eventColumn].(string)
-		occurredAt := row[timeColumn].(time.Time)
+		code, occurredAt := row[eventColumn].(string), row[timeColumn].(time.Time)
 		label := t.Columns[eventColumn].label(code, lang)
 		if act, ok := row[actColumn].(string); ok {
 			label += ": " + t.Columns[actColumn].label(act, lang)

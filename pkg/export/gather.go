@@ -286,8 +286,7 @@ func Votes(ctx context.Context, api Asker, e *Evaluation, done func()) (*Publish
 		vote := VoteOf(decision, view)
 		if len(e.Departments.GetRows()) > 1 { // the largest threshold of all departments applies
 			thresholds := Thresholds(view).AtLeast(e.smallCells())
-			vote.Told = publishableFigures(view, thresholds)
-			vote.SmallCells = thresholds.Current()
+			vote.Told, vote.SmallCells = publishableFigures(view, thresholds), thresholds.Current()
 		}
 
 		published.Votes = append(published.Votes, vote)

@@ -41,7 +41,6 @@ func NewTable(name string, columns []Column) *Table {
 	return &Table{Name: name, Labels: LabelsFor("table/" + name), Columns: columns}
 }
 
-// labelledValues returns codes with their labels from the catalogue.
 func labelledValues[Code ~string](prefix string, codes ...Code) (values []Value) {
 	for _, code := range codes {
 		values = append(values, Value{string(code), LabelsFor(prefix + string(code))})

@@ -126,7 +126,6 @@ func columns(kind Kind, names ...string) (list []Column) {
 	return list
 }
 
-// codeColumns returns columns that have the same codes.
 func codeColumns(values []Value, names ...string) []Column {
 	list := columns(Code, names...)
 	for i := range list {
@@ -332,8 +331,7 @@ func (e *Evaluation) surveyTable3() Table {
 		columns(Integer, "missing"), columns(Decimal, "possible_low", "possible_high"),
 		columns(Integer, "declared_n", "declared_base"), columns(Decimal, "declared_percent"),
 	))
-	table.Columns[table.columnIndex("item")].Words = itemValues()
-	table.Columns[table.columnIndex("option")].Words = optionValues()
+	table.Columns[0].Words, table.Columns[1].Words = itemValues(), optionValues()
 
 	for _, option := range e.Table3.GetRows() {
 		row := []any{option.Item, option.Option}
@@ -389,7 +387,6 @@ func (e *Evaluation) findingsTable() Table {
 	return table
 }
 
-// correctionReasonCode returns whether a correction states its reason, or nil without a correction.
 func correctionReasonCode(r *apiv1.Replacement) any {
 	switch {
 	case r == nil:

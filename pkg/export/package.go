@@ -21,7 +21,6 @@ import (
 //
 // The same document always gives the same bytes.
 
-// licence is the licence of the published data.
 var licence = map[string]string{
 	"name": "CC-BY-4.0", "path": "https://creativecommons.org/licenses/by/4.0/",
 	"title": "Creative Commons Attribution 4.0",

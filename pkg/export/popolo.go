@@ -165,8 +165,7 @@ func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popolo
 
 	e.addCounts("", *vote.Told.Tally)
 	for _, code := range slices.Sorted(maps.Keys(vote.Told.Parts)) {
-		tally := vote.Told.Parts[code]
-		name := cmp.Or(code, "undeclared")
+		tally, name := vote.Told.Parts[code], cmp.Or(code, "undeclared")
 		group := vote.Workspace + "/constituency/" + name
 		organizations[group] = popoloOrganization{
 			ID: group, Name: name, Classification: "constituency", ParentID: vote.Workspace,

@@ -25,8 +25,7 @@ const (
 	// maxTextBytes and maxLabelBytes are limits of the format and of SPSS, in bytes.
 	maxTextBytes  = 255
 	maxLabelBytes = 120
-	// hiddenCount represents a hidden count.
-	hiddenCount = -9
+	hiddenCount   = -9
 )
 
 // Types of records.
@@ -43,7 +42,6 @@ const (
 // savEpoch is the start of time in SPSS, which counts seconds from it.
 var savEpoch = time.Date(1582, 10, 14, 0, 0, 0, 0, time.UTC).Unix()
 
-// savVariable is a column in SPSS form.
 type savVariable struct {
 	*Column
 	shortName     string

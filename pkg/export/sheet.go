@@ -50,10 +50,8 @@ func (b *workbook) writeRows(w io.Writer, t *Table, useLabels bool) error {
 	const flushSize = 64 << 10 // bytes
 	var buf []byte
 	for n, row := range t.Rows {
-		number := strconv.Itoa(n + 2) // rows count from 1, and the header is the first
-		buf = append(buf, `<row r="`...)
-		buf = append(buf, number...)
-		buf = append(buf, `">`...)
+		number := strconv.Itoa(n + 2)
+		buf = append(append(append(buf, `<row r="`...), number...), `">`...)
 		for i := range row {
 			if row[i] != nil {
 				buf = append(buf, cellPrefixes[i]...)
@@ -76,7 +74,6 @@ func (b *workbook) writeRows(w io.Writer, t *Table, useLabels bool) error {
 	return err
 }
 
-// appendCell appends the style, the type and the value of a cell.
 func (b *workbook) appendCell(buf []byte, c *Column, cell any, useLabels bool) []byte {
 	switch value := cell.(type) {
 	case string:
@@ -117,9 +114,7 @@ var escapedInSheets = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 func appendText(buf []byte, text string) []byte {
 	buf = append(buf, ` t="inlineStr"><is><t`...)
 	if isPlainText(text) {
-		buf = append(buf, '>')
-		buf = append(buf, text...)
-		return append(buf, `</t></is></c>`...)
+		return append(append(append(buf, '>'), text...), `</t></is></c>`...)
 	}
 
 	if len(text) > excelize.TotalCellChars {
@@ -130,9 +125,7 @@ func appendText(buf []byte, text string) []byte {
 
 	var escaped bytes.Buffer
 	_ = xml.EscapeText(&escaped, []byte(escapedInSheets.ReplaceAllString(text, "_x005F$0"))) // a Buffer never fails
-	buf = append(buf, ` xml:space="preserve">`...)
-	buf = append(buf, escaped.Bytes()...)
-	return append(buf, `</t></is></c>`...)
+	return append(append(append(buf, ` xml:space="preserve">`...), escaped.Bytes()...), `</t></is></c>`...)
 }
 
 // isPlainText reports whether a sheet can contain a text as it is. Most cells are ids and codes.

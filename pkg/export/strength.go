@@ -17,7 +17,6 @@ type FigureAsker interface {
 	ListTrends(context.Context, *apiv1.ListTrendsRequest) (*apiv1.ListTrendsResponse, error)
 }
 
-// departmentFigures is the response of GetFigures for one department.
 type departmentFigures struct {
 	workspace string
 	*apiv1.GetFiguresResponse

@@ -26,7 +26,6 @@ import (
 // Labels is a text in the languages of an export.
 type Labels struct{ It, En string }
 
-// Languages of an export.
 const (
 	Italian = "it"
 	English = "en"
@@ -147,7 +146,6 @@ func (t *Table) Check() error {
 	return nil
 }
 
-// columnIndex returns the index of a column, or -1.
 func (t *Table) columnIndex(name string) int {
 	return slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
 }
@@ -186,7 +184,6 @@ func (c *Column) label(text, lang string) string {
 	return strings.Join(labels, " ")
 }
 
-// valueIndex returns the index of a code among the column's values, or -1.
 func (c *Column) valueIndex(code string) int {
 	return slices.IndexFunc(c.Values, func(v Value) bool { return v.Code == code })
 }

@@ -191,8 +191,7 @@ func (b *workbook) addTable(name string, t *Table, useLabels bool) error {
 	header, widths := make([]string, len(t.Columns)), make([]float64, len(t.Columns))
 	for i, c := range t.Columns {
 		const narrow, wide = 14, 28
-		header[i] = c.Name
-		widths[i] = narrow
+		header[i], widths[i] = c.Name, narrow
 		if useLabels {
 			header[i] = c.In(b.lang)
 		}
@@ -213,8 +212,7 @@ func (b *workbook) addDictionary(document *Document) error {
 	var rows [][]any
 	for _, table := range document.Tables {
 		for _, column := range table.Columns {
-			kind := LabelsFor(kindKeys[column.Kind]).In(b.lang)
-			about := b.wrappedCell(column.About.In(b.lang))
+			kind, about := LabelsFor(kindKeys[column.Kind]).In(b.lang), b.wrappedCell(column.About.In(b.lang))
 			rows = append(rows, []any{table.Name, column.Name, column.In(b.lang), kind, nil, about})
 			for _, value := range slices.Concat(column.Values, column.Words) {
 				rows = append(rows, []any{table.Name, column.Name, nil, nil, value.Code, b.wrappedCell(value.In(b.lang))})

@@ -238,8 +238,7 @@ func (d *Disk) Same(excused func(path string) bool) error {
 		}
 
 		want := content(entry)
-		got, err := os.ReadFile(filepath.Join(d.root, path))
-		if err != nil || string(got) != string(want) {
+		if got, err := os.ReadFile(filepath.Join(d.root, path)); err != nil || string(got) != string(want) {
 			errs = append(errs, fmt.Errorf("%s differs from the recording: got %d bytes, want %d (read error: %v)",
 				path, len(got), len(want), err))
 		}

@@ -16,9 +16,7 @@ func durableNameChanges(ops []Op, lies func(string) bool) (durable int) {
 	for i, op := range ops {
 		switch op.Kind {
 		case Make, Rename, Link, Remove:
-			for _, n := range []*node{op.node, op.parent, op.targetParent} {
-				lastNameChange[n] = i + 1
-			}
+			lastNameChange[op.node], lastNameChange[op.parent], lastNameChange[op.targetParent] = i+1, i+1, i+1
 		case Sync:
 			if !op.failed && (lies == nil || !lies(op.Path)) {
 				durable = max(durable, lastNameChange[op.node])
@@ -29,7 +27,6 @@ func durableNameChanges(ops []Op, lies func(string) bool) (durable int) {
 	return durable
 }
 
-// namesAfter returns the files by path after some operations.
 func namesAfter(initial map[string]*node, ops []Op) map[string]*node {
 	names := maps.Clone(initial)
 	for _, op := range ops {

@@ -53,7 +53,6 @@ type addFD struct {
 	flags, src, fd, fdFlags uint32
 }
 
-// recordedCalls lists the recorded system calls that change a disk.
 var recordedCalls = []uint32{
 	unix.SYS_WRITE, unix.SYS_PWRITE64, unix.SYS_FSYNC, unix.SYS_FDATASYNC, unix.SYS_FTRUNCATE, unix.SYS_TRUNCATE,
 	unix.SYS_FALLOCATE,
@@ -268,7 +267,6 @@ func (w *watcher) execute(call *notification) (int64, error) {
 	return 0, errOtherDisk
 }
 
-// truncate changes the length of a file given by its path.
 func (w *watcher) truncate(call *notification) (int64, error) {
 	path, err := w.readPath(unix.AT_FDCWD, call.args[0])
 	if err != nil {
@@ -308,8 +306,7 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	op.node = d.nodes[stat.Ino]
-	if op.node == nil {
+	if op.node = d.nodes[stat.Ino]; op.node == nil {
 		return 0, errOtherDisk
 	}
 
@@ -395,8 +392,7 @@ func (w *watcher) open(call *notification) (int64, error) {
 		return 0, errOtherDisk
 	}
 
-	flags := int(call.args[2])
-	relative := d.relativePath(path)
+	flags, relative := int(call.args[2]), d.relativePath(path)
 	before, statErr := os.Stat(path)
 	if statErr != nil {
 		if err := d.injectedError(Op{Kind: Make, Path: relative}); err != nil {
@@ -554,7 +550,6 @@ func (w *watcher) absolutePath(dirFD int32, name string) (string, error) {
 	return filepath.Join(folder, name), err
 }
 
-// readMemory copies bytes from the program's memory.
 func (w *watcher) readMemory(address uint64, buf []byte) error {
 	for len(buf) > 0 {
 		local := []unix.Iovec{{Base: &buf[0]}}

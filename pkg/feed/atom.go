@@ -136,7 +136,6 @@ func newAtomEntry(site Site, lang string, combined combinedEntry) atomEntry {
 	return entry
 }
 
-// removeInvalidXML removes the characters that XML does not allow.
 func removeInvalidXML(text string) string {
 	return strings.Map(func(r rune) rune {
 		isControl := r < 0x20 && r != '\t' && r != '\n' && r != '\r'

@@ -14,8 +14,7 @@ const (
 	CloudEventType = "application/cloudevents+json; charset=utf-8"
 	// typePrefix and typeVersion surround the kind of the entry: it.tavolo.decision.recorded.v1.
 	typePrefix, typeVersion = "it.tavolo.decision.", ".v1"
-	// testType is the type of the event that tests a webhook.
-	testType = "it.tavolo.webhook.test.v1"
+	testType                = "it.tavolo.webhook.test.v1"
 )
 
 type cloudEvent struct {

@@ -67,7 +67,6 @@ func (s Site) paths(format string) (path, homePath string) {
 	return s.Path + "." + format, s.Home
 }
 
-// link returns the address of a path.
 func (s Site) link(path string) string { return s.Base + (&url.URL{Path: path}).EscapedPath() }
 
 // Query returns an address with parameters in the given order. Parameters are pairs of name and value; those with

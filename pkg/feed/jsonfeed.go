@@ -10,7 +10,6 @@ import (
 // JSON Feed 1.1 (jsonfeed.org/version/1.1), newest entry first; next_url leads to older ones. The extension
 // _tavolo contains the entry itself.
 
-// jsonFeedVersion identifies version 1.1 of JSON Feed.
 const jsonFeedVersion = "https://jsonfeed.org/version/1.1"
 
 type jsonFeed struct {

@@ -218,8 +218,7 @@ func (f Found) mismatchError(earlier Checkpoint) error {
 	size := strconv.FormatUint(earlier.Size, 10)
 	for _, restore := range f.Restores {
 		if restore.Kept < earlier.Size && !restore.At.Before(earlier.At) {
-			day := restore.At.Format(time.DateOnly)
-			commits := strconv.FormatUint(restore.Kept, 10)
+			day, commits := restore.At.Format(time.DateOnly), strconv.FormatUint(restore.Kept, 10)
 			return decider.Refuse(CodeRestored, "day", day, "kept", commits, "n", size)
 		}
 	}

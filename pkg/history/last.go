@@ -33,8 +33,7 @@ type Last struct {
 // match their signatures.
 func ReadLast(dir string) (*Last, error) {
 	for _, name := range []string{lastFile, copyFile} { // Write writes the copy second, so the copy is never newer
-		last, err := readLast(filepath.Join(dir, name))
-		if last != nil || err != nil {
+		if last, err := readLast(filepath.Join(dir, name)); last != nil || err != nil {
 			return last, err
 		}
 	}

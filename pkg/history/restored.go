@@ -36,8 +36,7 @@ func addRestored(restores []Restored, entry Restored) []Restored {
 	restores = slices.Clone(restores) // readers share the earlier list
 	for i := range restores {
 		if restores[i].Sequence == entry.explains {
-			restores[i].Explanation = entry.Explanation
-			restores[i].explainedBy = &entry
+			restores[i].Explanation, restores[i].explainedBy = entry.Explanation, &entry
 		}
 	}
 

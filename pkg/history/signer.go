@@ -257,8 +257,7 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 			return err
 		}
 
-		next.Of[workspace] = signed
-		changed = true
+		next.Of[workspace], changed = signed, true
 	}
 
 	if !changed {

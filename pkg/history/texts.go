@@ -22,7 +22,6 @@ const maxUnpackedBytes = 256 << 20
 
 var markup = regexp.MustCompile(`<[^<>]*>`)
 
-// isZIP reports whether a file is a ZIP archive.
 func isZIP(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")) }
 
 // extractText returns the text of a file of any kind; a plain text stays as it is.

@@ -23,7 +23,6 @@ var actKeys = map[ActKind]struct{ required, optional []string }{
 	ActImplementationExplained: {optional: []string{"owner"}},
 }
 
-// commonActKeys lists the keys that every kind allows.
 var commonActKeys = []string{"kind", "by", "at", "reason"}
 
 func (c *checker) checkActs(acts []Act, n *node) {

@@ -61,17 +61,13 @@ func (c *checker) checkElector(elector *Elector, n *node, secret bool) {
 	}
 
 	if elector.Mandate != "" && !elector.Standing.HasVote() {
-		c.refuse(
-			n.get("mandate"), "minutes/mandate-without-vote",
-			"id", shorten(elector.Participant), "standing", string(elector.Standing),
-		)
+		c.refuse(n.get("mandate"), "minutes/mandate-without-vote",
+			"id", shorten(elector.Participant), "standing", string(elector.Standing))
 	}
 
 	if elector.Advice != "" && elector.Standing != StandingConsulted {
-		c.refuse(
-			n.get("advice"), "minutes/advice-not-consulted",
-			"id", shorten(elector.Participant), "standing", string(elector.Standing),
-		)
+		c.refuse(n.get("advice"), "minutes/advice-not-consulted",
+			"id", shorten(elector.Participant), "standing", string(elector.Standing))
 	}
 }
 

@@ -68,7 +68,6 @@ func (c *checker) countVoters(d *Decision) voterSet {
 	return voters
 }
 
-// addTo adds voters to a constituency, if the constituencies are known.
 func (voters voterSet) addTo(code Constituency, count, weight int64) {
 	if voters.byConstituency != nil {
 		part := voters.byConstituency[code]
@@ -76,7 +75,6 @@ func (voters voterSet) addTo(code Constituency, count, weight int64) {
 	}
 }
 
-// total adds up the voters of some constituencies.
 func (voters voterSet) total(codes ...Constituency) (sum voterCount) {
 	for _, code := range codes {
 		sum.count += voters.byConstituency[code].count

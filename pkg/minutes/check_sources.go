@@ -19,8 +19,7 @@ const (
 )
 
 func (c *checker) checkSources(item *Item, n *node) {
-	list := n.get("sources")
-	ids := idSet{}
+	list, ids := n.get("sources"), idSet{}
 	if list != nil && !isDecoded(list) {
 		return
 	}

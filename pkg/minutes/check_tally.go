@@ -78,10 +78,8 @@ func (c *checker) checkRequiredTallies(d *Decision, n *node, possible map[Consti
 	for _, rule := range d.Charter.Rule.Constituencies {
 		for _, code := range rule.Of {
 			if _, stated := d.TallyByConstituency[code]; !stated && possible[code] > 0 {
-				c.refuseAt(
-					n.line, n.column, joinPath(n.path(), "tally_by_constituency"), "minutes/tally-part-missing",
-					"constituency", shorten(string(code)),
-				)
+				c.refuseAt(n.line, n.column, joinPath(n.path(), "tally_by_constituency"), "minutes/tally-part-missing",
+					"constituency", shorten(string(code)))
 				return
 			}
 		}

@@ -33,7 +33,6 @@ var decisionObject = object[Decision]{
 	},
 }
 
-// constituencyMapField is a map from constituency codes to values.
 func constituencyMapField[T, V any](
 	key string, child shape, locate func(*T) *map[Constituency]V, read func(*reader, *node) V, write func(V) *node,
 ) field[T] {

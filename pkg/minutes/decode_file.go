@@ -177,9 +177,7 @@ var refusedItemObject = object[Item]{name: "refused_item", fields: refusedItemFi
 func refusedItemFields() []field[Item] {
 	fields := slices.Clone(commonItemFields)
 	for i := range fields {
-		if fields[i].key == "refused_because" {
-			fields[i].required = true
-		}
+		fields[i].required = fields[i].required || fields[i].key == "refused_because"
 	}
 	return fields
 }

@@ -11,8 +11,7 @@ import (
 
 // jsonExtent returns the number of values in a JSON text and its nesting depth.
 func jsonExtent(text []byte) (values, depth int) {
-	values = 1
-	nesting := 0
+	values, nesting := 1, 0
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
 		case '"':
@@ -28,8 +27,7 @@ func jsonExtent(text []byte) (values, depth int) {
 			closing := text[i] + 2 // in ASCII, ] and } come two positions after [ and {
 			isEmpty := bytes.HasPrefix(bytes.TrimLeft(text[i+1:min(len(text), i+64)], " \t\r\n"), []byte{closing})
 			if !isEmpty {
-				values++
-				depth = max(depth, nesting+1)
+				values, depth = values+1, max(depth, nesting+1)
 			}
 		case ']', '}':
 			nesting--
@@ -70,8 +68,7 @@ func yamlExtent(n *yaml.Node) (values, depth int) {
 			continue // a key
 		}
 		childValues, childDepth := yamlExtent(child)
-		values += childValues
-		depth = max(depth, childDepth)
+		values, depth = values+childValues, max(depth, childDepth)
 	}
 
 	return values + 1, depth + 1

@@ -14,12 +14,10 @@ import (
 // toIDs maps each text to a valid id. It keeps valid ids and transliterates other texts. Different texts get
 // different ids, and the same list always gives the same ids. The empty text stays empty.
 func toIDs(texts []string) map[string]string {
-	ids := map[string]string{"": ""}
-	taken := map[string]bool{}
+	ids, taken := map[string]string{"": ""}, map[string]bool{}
 	for _, text := range texts {
 		if validID(text) && text != Electorate {
-			ids[text] = text
-			taken[text] = true
+			ids[text], taken[text] = text, true
 		}
 	}
 
@@ -34,8 +32,7 @@ func toIDs(texts []string) map[string]string {
 			suffix := "-" + strconv.Itoa(n)
 			id = stem[:min(len(stem), MaxIDLength-len(suffix))] + suffix
 		}
-		ids[text] = id
-		taken[id] = true
+		ids[text], taken[id] = id, true
 	}
 
 	return ids

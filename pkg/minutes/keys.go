@@ -182,7 +182,6 @@ func textReader(key string) func(*reader, *node) string {
 	}
 }
 
-// textsField is a list of texts.
 func textsField[T any](key string, locate func(*T) *[]string) field[T] {
 	return field[T]{
 		key:  key,
@@ -288,7 +287,6 @@ func (r *reader) readWholeNumber(n *node, minimum int64) int64 {
 	return 0
 }
 
-// shortenNumber shortens a long number for a message.
 func shortenNumber(s string) string {
 	const maxDigits = 20
 	if len(s) > maxDigits {
@@ -318,7 +316,6 @@ func objectField[T, E any](key string, o *object[E], locate func(*T) **E) field[
 	return f
 }
 
-// requiredObjectField is a required object.
 func requiredObjectField[T, E any](key string, o *object[E], locate func(*T) *E) field[T] {
 	return field[T]{
 		key: key, child: o, required: true,
@@ -363,7 +360,6 @@ func newListNode[E any](list []E, inline bool, write func(*E) *node) *node {
 	return n
 }
 
-// newMapNode returns an object on one line, with its keys sorted.
 func newMapNode[K ~string, V any](values map[K]V, write func(V) *node) *node {
 	n := &node{kind: objectNode, inline: true}
 	for _, key := range slices.Sorted(maps.Keys(values)) {

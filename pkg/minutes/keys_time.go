@@ -18,10 +18,8 @@ func readMoment(r *reader, n *node) time.Time {
 	}
 
 	if italianOffset, isMistaken := hasOtherSeasonsOffset(t); isMistaken {
-		r.remarkAt(
-			n.line, n.column, n.path(), "minutes/other-offset", "written", t.Format("-07:00"), "had", italianOffset,
-			"clock", t.In(italianTime()).Format("15:04"),
-		)
+		r.remarkAt(n.line, n.column, n.path(), "minutes/other-offset", "written", t.Format("-07:00"), "had", italianOffset,
+			"clock", t.In(italianTime()).Format("15:04"))
 	}
 
 	return t
@@ -34,7 +32,6 @@ func momentNode(t time.Time) *node {
 	return newDateNode(formatMoment(t))
 }
 
-// momentField is a date with a time.
 func momentField[T any](key string, locate func(*T) *time.Time) field[T] {
 	return valueField(key, time.Time{}, locate, readMoment, momentNode)
 }
@@ -166,8 +163,7 @@ func (r *reader) readHeadCount(n *node) *HeadCount {
 		for _, entry := range n.children {
 			code := Constituency("")
 			if entry.key != undeclared {
-				code = Constituency(r.checkConstituency(entry, entry.key))
-				if code == "" { // refused
+				if code = Constituency(r.checkConstituency(entry, entry.key)); code == "" {
 					continue
 				}
 			}
@@ -189,7 +185,6 @@ func (r *reader) readHeadCount(n *node) *HeadCount {
 	return &count
 }
 
-// node writes the numbers by constituency.
 func (h HeadCount) node() *node {
 	n := newMapNode(h, newNumberNode)
 	for _, child := range n.children {

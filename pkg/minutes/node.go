@@ -37,7 +37,6 @@ type node struct {
 	bare, inline bool
 }
 
-// get returns the value of a key of an object, or nil.
 func (n *node) get(key string) *node {
 	if n == nil || n.kind != objectNode {
 		return nil
@@ -52,7 +51,6 @@ func (n *node) get(key string) *node {
 	return nil
 }
 
-// entry returns an entry of a list, or nil.
 func (n *node) entry(index int) *node {
 	if n == nil || n.kind != listNode || index < 0 || index >= len(n.children) {
 		return nil

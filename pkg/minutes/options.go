@@ -214,7 +214,6 @@ func (c *checker) checkWithoutOptions(d *Decision, rule *Rule, n *node) {
 	}
 }
 
-// refuseKeys refuses each of the keys that an object has.
 func (c *checker) refuseKeys(n *node, code string, keys ...string) {
 	for _, key := range keys {
 		if child := n.get(key); child != nil {
@@ -261,7 +260,6 @@ func (c *checker) checkLot(d *Decision, rule *Rule, n *node) {
 	}
 }
 
-// checkChoices checks one person's choice.
 func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *node, optionIDs idSet) {
 	c.refuseKeys(n, "minutes/ballot-among-options", "ballot", "advice")
 	if !elector.hasChoice() {
@@ -281,11 +279,9 @@ func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *nod
 		c.checkVote(elector, choiceNode)
 	}
 
-	marks := elector.marks()
-	var sum, largest int64
+	marks, sum, largest := elector.marks(), int64(0), int64(0)
 	for _, id := range slices.Sorted(maps.Keys(marks)) {
-		sum += marks[id]
-		largest = max(largest, marks[id])
+		sum, largest = sum+marks[id], max(largest, marks[id])
 		if optionIDs[id] == nil && id != NoneOfThese {
 			c.refuse(choiceNode, "minutes/unknown-option", "id", shorten(id))
 			return

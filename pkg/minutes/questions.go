@@ -18,7 +18,6 @@ import (
 // QuestionKind is the kind of a question.
 type QuestionKind string
 
-// Questions.
 const (
 	OtherPerson QuestionKind = "other-person" // a known short id has another name: is it the same person?
 	// A known session id has another day and another title: does the file replace that meeting?

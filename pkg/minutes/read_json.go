@@ -88,8 +88,7 @@ func (w *jsonWalk) readValue(n *node, depth int) {
 		n.kind = listNode
 		w.readEntries(n, depth)
 	case '"':
-		n.kind = textNode
-		n.value = w.readString(n)
+		n.kind, n.value = textNode, w.readString(n)
 	case 't', 'f', 'n':
 		n.kind = flagNode
 		n.value = w.consume(wordLength(w.text[w.offset:]))
@@ -97,8 +96,7 @@ func (w *jsonWalk) readValue(n *node, depth int) {
 			n.kind = nullNode
 		}
 	default:
-		n.kind = numberNode
-		n.value = w.consume(wordLength(w.text[w.offset:]))
+		n.kind, n.value = numberNode, w.consume(wordLength(w.text[w.offset:]))
 	}
 }
 

@@ -305,8 +305,7 @@ func (r *reader) refuseYAML(data []byte, err error, linesRead int) {
 		}
 	}
 
-	lines := bytes.SplitN(data, []byte("\n"), line+1)
-	if line <= len(lines) && tabIndent.Match(lines[line-1]) {
+	if lines := bytes.SplitN(data, []byte("\n"), line+1); line <= len(lines) && tabIndent.Match(lines[line-1]) {
 		code = "minutes/yaml-tab"
 	}
 

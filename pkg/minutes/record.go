@@ -115,7 +115,6 @@ func (r *Record) addFixedParts(recorded *Recorded, item ItemRecord) {
 	}
 }
 
-// appendToMap appends a value to the list of a key, and creates the map if it is nil.
 func appendToMap[V any](lists *map[string][]V, key string, value V) {
 	if *lists == nil {
 		*lists = map[string][]V{}
@@ -161,8 +160,7 @@ func (r *Record) shortIDs(open Open) map[string]string {
 		texts[i] = cmp.Or(open(m.Ref), r.KnownAs[m.Participant], m.Participant)
 	}
 
-	ids := toIDs(texts)
-	shortIDs := map[string]string{"": ""} // an empty reference stays empty
+	shortIDs, ids := map[string]string{"": ""}, toIDs(texts)
 	for i, m := range r.Initiative.Members {
 		shortIDs[m.Participant] = ids[texts[i]]
 	}
@@ -243,7 +241,6 @@ func (r *Record) peopleWithSeat() []session.Seat {
 	return slices.DeleteFunc(slices.Clone(r.Session.Seats), func(s session.Seat) bool { return s.MergedInto != "" })
 }
 
-// consentRefused reports whether a participant refused a consent.
 type consentRefused func(participant, consent string) bool
 
 // buildFile returns the session without the names and words whose authors refused their consent. Unless forComparison
@@ -306,7 +303,6 @@ func (r *Record) buildFile(open Open, forComparison bool, refused consentRefused
 	return f
 }
 
-// exportParticipants converts seats to the participants of a file.
 func (r *Record) exportParticipants(
 	seats []session.Seat, shortIDs map[string]string, open Open, refused consentRefused,
 ) (participants []Participant) {

@@ -84,7 +84,6 @@ func (p Participant) sameCapacity(other Participant) bool {
 		p.Body == other.Body && slices.Equal(p.SpeaksFor, other.SpeaksFor)
 }
 
-// stepPlan collects the steps for one file.
 type stepPlan struct {
 	file       *File
 	recorded   *Recorded
@@ -184,7 +183,6 @@ func precedesClose(a Act, end time.Time) bool {
 	return false
 }
 
-// newStep returns the step with a command of the given body.
 func newStep(path string, occurredAt *timestamppb.Timestamp, body proto.Message) Step {
 	command := commandv1.NewCommand(body)
 	command.OccurredAt = occurredAt
@@ -343,8 +341,7 @@ func (p *stepPlan) recordNewSession() {
 // recordTitle proposes an item with its first title, or corrects its recorded title and proposer. For a known item it
 // does not change earlier titles or the reason for its admission.
 func (p *stepPlan) recordTitle(item Item, path string) {
-	workspaceID, itemID := p.workspaceID(), p.itemID(item.ID)
-	proposer := p.pseudonyms[item.ProposedBy]
+	workspaceID, itemID, proposer := p.workspaceID(), p.itemID(item.ID), p.pseudonyms[item.ProposedBy]
 	describe := func(title string) {
 		p.add(path, p.openedAt, &commandv1.DescribeItem{
 			Workspace: workspaceID, Item: itemID, Title: clearText(title), ProposedBy: proposer,

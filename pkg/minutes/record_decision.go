@@ -16,7 +16,6 @@ import (
 
 func (p *stepPlan) decisionID(own string) string { return p.sessionID() + ":" + own }
 
-// decisionPlan collects the commands of one decision.
 type decisionPlan struct {
 	*stepPlan
 	decision Decision
@@ -154,8 +153,7 @@ func (p *decisionPlan) castBallots() {
 			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Advice: choice})
 		}
 
-		selection := elector.selection()
-		if selection != nil && elector.Standing == StandingConsulted {
+		if selection := elector.selection(); selection != nil && elector.Standing == StandingConsulted {
 			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Selection: selection})
 		} else if selection != nil {
 			ballots = append(ballots, &eventv1.BallotCast{Participant: pseudonym, Selection: selection, Origin: origin})
@@ -207,7 +205,6 @@ func (p *decisionPlan) closeVoting() {
 	}
 }
 
-// recordActs adds the acts with the indexes from start to end-1.
 func (p *decisionPlan) recordActs(start, end int) {
 	for i := start; i < end; i++ {
 		act := p.decision.Acts[i]

@@ -26,8 +26,7 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, open Open, end
 	}
 
 	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		exported.ClaimedConsensus = true
-		exported.ClaimedOutcome = Outcome(Word(d.Claimed))
+		exported.ClaimedConsensus, exported.ClaimedOutcome = true, Outcome(Word(d.Claimed))
 	}
 	if d.Opened != nil && (len(d.Options) > 0 || !d.Told()) { // the count cannot be repeated from the file
 		exported.StatedOutcome = Outcome(Word(d.Outcome))

@@ -26,7 +26,6 @@ func (e *Elector) selection() *eventv1.Selection {
 	return selection
 }
 
-// setChoice sets an elector's choices from a recorded selection.
 func (e *Elector) setChoice(selection *eventv1.Selection, method eventv1.Method) {
 	switch {
 	case selection == nil: // the elector chose nothing

@@ -36,9 +36,8 @@ func (p *stepPlan) recordSources(item, recorded Item, path string) {
 		return c
 	}
 
-	stated := buildCommand(item.Sources)
-	if !proto.Equal(stated, buildCommand(recorded.Sources)) {
-		p.add(path, p.openedAt, stated)
+	if c := buildCommand(item.Sources); !proto.Equal(c, buildCommand(recorded.Sources)) {
+		p.add(path, p.openedAt, c)
 	}
 }
 
@@ -81,7 +80,6 @@ func (p *stepPlan) correctedSources(
 	return stated
 }
 
-// withSources sets the sources in the step that opens the voting.
 func withSources(steps []Step, sources *eventv1.SourcesConsulted) []Step {
 	for _, s := range steps {
 		if open := s.Command.GetOpenVoting(); open != nil {
@@ -126,8 +124,7 @@ func (p *stepPlan) consultedSource(source *Source) *eventv1.ConsultedSource {
 	people := &eventv1.ConsultedSource{
 		FromMinutes: true, Answered: uint32(source.Answered.Total), Complete: source.isComplete(),
 	}
-	id := p.file.Initiative.ID + ":" + source.ID
-	if source.Kind == SourceFocusGroup {
+	if id := p.file.Initiative.ID + ":" + source.ID; source.Kind == SourceFocusGroup {
 		people.Session = id
 	} else {
 		people.Questionnaire = id

@@ -27,7 +27,6 @@ type Source struct {
 // SourceKind is the kind of a source.
 type SourceKind string
 
-// Kinds of sources.
 const (
 	SourceQuestionnaire SourceKind = "questionnaire"
 	SourceFocusGroup    SourceKind = "focus_group"

@@ -23,7 +23,6 @@ func (d Day) Begins() time.Time {
 	return midnight.UTC()
 }
 
-// toDay returns the day of a time, or "" for the zero time.
 func toDay(t time.Time) Day {
 	if t.IsZero() {
 		return ""
@@ -40,7 +39,6 @@ var standingRuleObject = object[StandingRule]{
 	},
 }
 
-// dayField is a date.
 func dayField[T any](key string, locate func(*T) *Day) field[T] {
 	return valueField(key, "", locate, readDay, newDateNode)
 }

@@ -8,7 +8,6 @@ import "slices"
 // Scope says whether an initiative plans the whole department or works on one area.
 type Scope string
 
-// Scopes.
 const (
 	ScopeStrategicPlanning Scope = "strategic_planning"
 	ScopeArea              Scope = "area"
@@ -19,7 +18,6 @@ var scopes = []Scope{ScopeStrategicPlanning, ScopeArea}
 // Area is the subject of an initiative.
 type Area string
 
-// Areas.
 const (
 	AreaRehabilitation Area = "rehabilitation"
 	AreaCarePathways   Area = "care_pathways"
@@ -33,7 +31,6 @@ var areas = []Area{AreaRehabilitation, AreaCarePathways, AreaNewServices, AreaSt
 // Stage is the current part of an initiative's work.
 type Stage string
 
-// Stages.
 const (
 	StageCommission Stage = "commission"
 	StageDesign     Stage = "design"
@@ -46,7 +43,6 @@ var stages = []Stage{StageCommission, StageDesign, StageDeliver, StageAssess}
 // SessionKind is the form of a meeting.
 type SessionKind string
 
-// Session kinds.
 const (
 	SessionMeeting           SessionKind = "meeting"
 	SessionPlenary           SessionKind = "plenary"
@@ -64,7 +60,6 @@ var sessionKinds = []SessionKind{SessionMeeting, SessionPlenary, SessionWorkingG
 // their own.
 type Constituency string
 
-// The known constituencies.
 const (
 	ConstituencyUser         Constituency = "user"
 	ConstituencyFamily       Constituency = "family"
@@ -83,7 +78,6 @@ var constituencies = []Constituency{ConstituencyUser, ConstituencyFamily, Consti
 // Body is the kind of an organisation that takes part instead of a person.
 type Body string
 
-// Bodies.
 const (
 	BodyAssociation Body = "association"
 	BodyWard        Body = "ward"
@@ -99,7 +93,6 @@ var bodies = []Body{BodyAssociation, BodyWard, BodyService, BodyCooperative, Bod
 // Office is a task to which a person was appointed in the initiative. It does not affect votes.
 type Office string
 
-// Offices.
 const (
 	OfficeFacilitator Office = "facilitator"
 	OfficeChair       Office = "chair"
@@ -115,7 +108,6 @@ var offices = []Office{OfficeFacilitator, OfficeChair, OfficeSpeaker, OfficeObse
 // ContributionKind is the kind of a contribution.
 type ContributionKind string
 
-// Contribution kinds.
 const (
 	ContributionStatement ContributionKind = "statement"
 	ContributionQuestion  ContributionKind = "question"
@@ -131,7 +123,6 @@ var contributionKinds = []ContributionKind{ContributionStatement, ContributionQu
 // Reply is the reply of a contribution to the one that it answers.
 type Reply string
 
-// Replies.
 const (
 	ReplyAccepted Reply = "accepted"
 	ReplyPartly   Reply = "partly"
@@ -143,7 +134,6 @@ var replies = []Reply{ReplyAccepted, ReplyPartly, ReplyRefused}
 // Method is how a question is decided.
 type Method string
 
-// Methods.
 const (
 	MethodMajority       Method = "majority"
 	MethodUnanimity      Method = "unanimity"
@@ -171,7 +161,6 @@ func (m Method) AmongOptions() bool { return slices.Contains(optionMethods, m) }
 // Counting is how rankings are counted.
 type Counting string
 
-// Countings.
 const (
 	CountSchulze Counting = "schulze" // compares each pair of options; one winner
 	CountIRV     Counting = "irv"     // eliminates the weakest option in each round; one winner
@@ -191,7 +180,6 @@ var countings = []Counting{CountSchulze, CountIRV, CountSTV}
 // Base is the number of votes that a majority or a fraction refers to.
 type Base string
 
-// Bases.
 const (
 	BaseCast    Base = "cast"    // votes for and against
 	BasePresent Base = "present" // votes of everyone present: abstaining has the effect of voting against
@@ -203,7 +191,6 @@ var bases = []Base{BaseCast, BasePresent, BaseMembers}
 // Tie is what happens if the votes for and against are equal.
 type Tie string
 
-// Ties.
 const (
 	TieStatusQuo Tie = "status_quo" // not adopted
 	TieChair     Tie = "chair"      // the chair has the casting vote
@@ -214,7 +201,6 @@ const (
 
 var ties = []Tie{TieStatusQuo, TieChair, TieDefer, TieRunoff, TieLot}
 
-// allowedTies returns the valid tie rules for a method.
 func allowedTies(m Method) []Tie {
 	if m.AmongOptions() {
 		return []Tie{TieDefer, TieRunoff, TieLot}
@@ -225,7 +211,6 @@ func allowedTies(m Method) []Tie {
 // Ratification is the approval that a decision needs from an authority outside the electorate.
 type Ratification string
 
-// Ratifications.
 const (
 	RatificationNone     Ratification = "none"
 	RatificationLegality Ratification = "legality"
@@ -259,7 +244,6 @@ func (s Standing) HasVote() bool {
 // ElectorateRule determines who has a vote.
 type ElectorateRule string
 
-// Electorate rules.
 const (
 	ElectorateHere   ElectorateRule = "here"   // everyone who is present before the close
 	ElectorateGroup  ElectorateRule = "group"  // every member of the group
@@ -271,7 +255,6 @@ var electorateRules = []ElectorateRule{ElectorateHere, ElectorateGroup, Electora
 // BallotBy is how a ballot came into the record.
 type BallotBy string
 
-// Origins of a ballot.
 const (
 	BallotOwn       BallotBy = "own"       // cast by the person
 	BallotProxy     BallotBy = "proxy"     // cast by the holder of their proxy
@@ -284,7 +267,6 @@ var ballotsBy = []BallotBy{BallotOwn, BallotProxy, BallotConfirmed, BallotEntere
 // Choice is a ballot or advice.
 type Choice string
 
-// Choices.
 const (
 	ChoiceFor     Choice = "for"
 	ChoiceAgainst Choice = "against"
@@ -311,7 +293,6 @@ var (
 // ActKind is the kind of an act that follows from a decision.
 type ActKind string
 
-// Act kinds.
 const (
 	ActFinalAct                ActKind = "final_act"
 	ActDeferred                ActKind = "deferred"

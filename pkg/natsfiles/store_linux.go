@@ -2,7 +2,6 @@ package natsfiles
 
 import "golang.org/x/sys/unix"
 
-// inMemory reports whether a directory is on a file system in memory.
 func inMemory(dir string) (bool, error) {
 	var fs unix.Statfs_t
 	if err := unix.Statfs(dir, &fs); err != nil {

@@ -353,8 +353,7 @@ func readRecords(
 			handle(seq, message)
 		}
 
-		data = data[length:]
-		intactBytes += int(length)
+		data, intactBytes = data[length:], intactBytes+int(length)
 	}
 
 	return lastSeq, intactBytes, endIntact

@@ -67,8 +67,7 @@ func (f *follower) startReading(ctx context.Context) error {
 
 	f.progress.advance(seq)
 	intake := newIntake(f.ws, f.view.Batch, seq, commitID)
-	f.intake = intake
-	f.consumer, f.consuming = nil, nil
+	f.intake, f.consumer, f.consuming = intake, nil, nil
 
 	lastSeq, err := f.lastLogSequence(ctx, seq)
 	switch {
@@ -215,7 +214,6 @@ func (f *follower) applyUntilStored(ctx context.Context, batch []eventlog.Record
 	return ctx.Err()
 }
 
-// sleep waits until the duration is over or ctx ends.
 func sleep(ctx context.Context, duration time.Duration) {
 	select {
 	case <-time.After(duration):
@@ -223,7 +221,6 @@ func sleep(ctx context.Context, duration time.Duration) {
 	}
 }
 
-// stopReading stops reading and deletes the server's consumer.
 func (f *follower) stopReading() {
 	f.intake.fail(context.Canceled) // unblocks a delivery that waits for space
 	consuming, consumer := f.consuming, f.consumer

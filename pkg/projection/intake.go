@@ -184,8 +184,7 @@ func (in *intake) tryTake(fillWaitOver bool) (batch []eventlog.Recorded, shouldW
 		return nil, true, nil
 	}
 
-	batch = in.commits
-	in.commits, in.bytes = nil, 0
+	batch, in.commits, in.bytes = in.commits, nil, 0
 	signal(in.taken)
 
 	return batch, false, nil

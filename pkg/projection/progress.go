@@ -6,7 +6,6 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// followerState is the state of a view in a workspace.
 type followerState struct {
 	seq     uint64 // of the last applied commit
 	reason  error  // why the next commit is not applied, or nil

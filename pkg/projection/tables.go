@@ -24,7 +24,6 @@ const positionTable = `CREATE TABLE IF NOT EXISTS projection_position (
 	PRIMARY KEY (view, workspace)
 ) WITHOUT ROWID`
 
-// tables gives access to a view's tables and positions.
 type tables struct {
 	db   *sqlite.DB
 	view View
@@ -86,8 +85,7 @@ func (t tables) advance(ctx context.Context, ws string, batch []eventlog.Recorde
 
 // movePosition advances the position, provided that it is at the commit before the batch.
 func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
-	previousSeq := batch[0].Seq - 1
-	last := batch[len(batch)-1]
+	previousSeq, last := batch[0].Seq-1, batch[len(batch)-1]
 	if expected := previousSeq + uint64(len(batch)); last.Seq != expected {
 		return holeError(ws, expected, last.Seq)
 	}

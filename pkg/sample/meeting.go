@@ -9,7 +9,6 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// roster lists the participants of an initiative.
 type roster struct {
 	users, professionals []string
 	participants         []minutes.Participant

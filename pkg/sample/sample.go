@@ -70,7 +70,6 @@ type Ahead struct {
 	Reason            string
 }
 
-// department holds the random properties of a department.
 type department struct {
 	id, region string
 	target     target
@@ -136,8 +135,7 @@ func apportion(total int, weights []float64) []int {
 	remaining := total
 	for i, w := range weights {
 		exact := float64(total) * w / sum
-		parts[i] = int(exact)
-		order[i] = i
+		parts[i], order[i] = int(exact), i
 		remainders[i] = exact - float64(parts[i])
 		remaining -= parts[i]
 	}
@@ -215,5 +213,4 @@ var texts = sync.OnceValue(func() (pools struct {
 	return pools
 })
 
-// pick returns a random element.
 func pick[T any](rng *rand.Rand, pool []T) T { return pool[rng.IntN(len(pool))] }

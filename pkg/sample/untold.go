@@ -90,8 +90,7 @@ func (g *generator) join() {
 	}
 
 	g.participants = append(g.participants, p)
-	g.hasNewcomerJoined = true
-	g.newcomer = p.ID
+	g.hasNewcomerJoined, g.newcomer = true, p.ID
 }
 
 // Weave inserts the omitted events into the steps that record the minutes. pseudonyms maps the ids of the file.

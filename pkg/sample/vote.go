@@ -65,7 +65,6 @@ func (g *generator) decision(id string, kind kind) minutes.Decision {
 	return decision
 }
 
-// doubleMajorityRule requires a majority of the users and one of the professionals.
 func doubleMajorityRule() *minutes.Rule {
 	rule := &minutes.Rule{Method: minutes.MethodConstituencies, Tie: minutes.TieStatusQuo}
 	for _, group := range []minutes.Constituency{minutes.ConstituencyUser, minutes.ConstituencyProfessional} {
@@ -80,8 +79,7 @@ func doubleMajorityRule() *minutes.Rule {
 func (g *generator) applyKind(decision *minutes.Decision, kind kind) {
 	switch kind {
 	case secretBallot:
-		decision.Charter.Secret = true
-		decision.Tally = &minutes.Tally{}
+		decision.Charter.Secret, decision.Tally = true, &minutes.Tally{}
 		for i := range decision.Electorate {
 			elector := &decision.Electorate[i]
 			switch elector.Ballot {
@@ -179,7 +177,6 @@ func (g *generator) addFollowUp(decision *minutes.Decision, kind kind) {
 	}
 }
 
-// votes generates the binding ballots of a group.
 func (g *generator) votes(group []string, inFavour bool) []minutes.Elector {
 	return g.votesWithStanding(group, inFavour, minutes.StandingBindingVote)
 }
@@ -211,7 +208,6 @@ func (g *generator) consenting(ballot minutes.Choice) []minutes.Elector {
 	return attending(slices.Concat(g.users, g.professionals), minutes.StandingConsent, ballot)
 }
 
-// attending returns the members of a group as present electors.
 func attending(group []string, standing minutes.Standing, ballot minutes.Choice) (electors []minutes.Elector) {
 	for _, id := range group {
 		electors = append(electors,
@@ -231,7 +227,6 @@ func (g *generator) advisers() []minutes.Elector {
 	return electors
 }
 
-// absentUsers returns users who have a vote but did not come.
 func (g *generator) absentUsers() []minutes.Elector {
 	electors := g.votes(g.users, true)
 	for i := range electors {

@@ -124,7 +124,6 @@ func (c *textCollector) visit(message protoreflect.Message) (err error) {
 	return err
 }
 
-// addText collects the text in a field of parent.
 func (c *textCollector) addText(
 	parent protoreflect.Message, field protoreflect.FieldDescriptor, value protoreflect.Message,
 ) error {
@@ -150,8 +149,7 @@ func (c *textCollector) addText(
 		if ownerField == nil || ownerField.Kind() != protoreflect.StringKind {
 			return fmt.Errorf("sealing: %s: words_of names %q, which is not a string field", field.FullName(), ownerName)
 		}
-		subject = parent.Get(ownerField).String()
-		if questionnaire.IsOutside(subject) {
+		if subject = parent.Get(ownerField).String(); questionnaire.IsOutside(subject) {
 			subject = "" // an organisation, not a person with data of their own
 		}
 	}

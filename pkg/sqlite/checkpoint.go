@@ -122,7 +122,6 @@ func (d *delayedCheckpoint) requireTruncate() {
 	d.truncatePending = true
 }
 
-// schedule schedules a checkpoint unless one is already scheduled.
 func (d *delayedCheckpoint) schedule(db *DB) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -140,18 +139,14 @@ func (d *delayedCheckpoint) run(db *DB) {
 
 	d.mu.Lock()
 	truncate := d.truncatePending
-	d.timer = nil
-	d.truncatePending = false
+	d.timer, d.truncatePending = nil, false
 	d.mu.Unlock()
 
 	if !truncate {
 		// A PASSIVE checkpoint does not wait for readers. The next one copies what this one could not, also after
 		// an error.
 		_, _, _ = runCheckpoint(context.Background(), db.writer, "PASSIVE")
-		return
-	}
-
-	if err := db.Checkpoint(context.Background()); err != nil {
+	} else if err := db.Checkpoint(context.Background()); err != nil {
 		d.requireTruncate()
 		d.schedule(db)
 	}

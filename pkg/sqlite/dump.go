@@ -112,7 +112,6 @@ func valueText(v any) string {
 	}
 }
 
-// quoteName quotes any name as an identifier.
 func quoteName(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
 
 // queryTexts returns the values of a query with a single text column.

@@ -14,7 +14,6 @@ const erasingVFS = C.ERASING_NAME
 // of that log.
 const erasingBegun = C.ERASING_BEGUN
 
-// registerErasing registers the file layer with SQLite.
 var registerErasing = sync.OnceFunc(func() {
 	if code := C.tavolo_register_erasing(); code != 0 {
 		panic("sqlite: failed to register the erasing file layer") // happens only when memory is exhausted

@@ -101,7 +101,6 @@ const defaultPageSize = 4096
 
 func walPageSize(header []byte) int { return int(binary.BigEndian.Uint32(header[8:])) }
 
-// checksumByteOrder returns the byte order of a log's checksums.
 func checksumByteOrder(header []byte) binary.ByteOrder {
 	if binary.BigEndian.Uint32(header)&1 == 1 {
 		return binary.BigEndian

@@ -31,7 +31,6 @@ type Mirror interface {
 	File(path string) error
 }
 
-// mirrorState is the state of a mirrored database.
 type mirrorState struct {
 	// commitMu is held during each transaction and until its commit is on the other machine. Settled waits for it.
 	commitMu sync.RWMutex
@@ -49,7 +48,6 @@ type mirrorState struct {
 	sum        walChecksum
 }
 
-// writeAndSend runs a write and then sends what it committed.
 func (m *mirrorState) writeAndSend(write func() error) error {
 	if m == nil {
 		return write()
@@ -213,8 +211,7 @@ func (s *Snapshot) Follow() error {
 	m.commitMu.Lock()
 	defer m.commitMu.Unlock()
 
-	m.following = true
-	m.sentOffset = 0
+	m.following, m.sentOffset = true, 0
 	return m.send()
 }
 

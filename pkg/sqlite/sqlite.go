@@ -112,8 +112,7 @@ func Open(path string, options Options) (*DB, error) {
 		}
 	}
 
-	writerParams := url.Values{"mode": {"rw"}, "_txlock": {"immediate"}}
-	readerParams := url.Values{"mode": {"ro"}}
+	writerParams, readerParams := url.Values{"mode": {"rw"}, "_txlock": {"immediate"}}, url.Values{"mode": {"ro"}}
 	db := &DB{
 		path:    path,
 		writer:  connect(path, writerParams, options.SecureDelete, connectionPragmas(options, writerCacheKiB)),
@@ -217,7 +216,6 @@ func DiskRefused(err error) bool {
 	return hasCode(err, sqlite3.ErrFull, sqlite3.ErrIoErr, sqlite3.ErrCantOpen, sqlite3.ErrBusy)
 }
 
-// hasCode reports whether err is an error of SQLite with one of these codes.
 func hasCode(err error, codes ...sqlite3.ErrNo) bool {
 	sqliteErr, ok := errors.AsType[sqlite3.Error](err)
 	return ok && slices.Contains(codes, sqliteErr.Code)
@@ -363,7 +361,6 @@ func (db *DB) Close() error {
 	return err
 }
 
-// connectionPragmas lists the settings of every new connection.
 func connectionPragmas(options Options, cacheKiB int) []string {
 	settings := []string{
 		"foreign_keys = ON",

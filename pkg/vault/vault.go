@@ -134,7 +134,6 @@ func decryptionError() error { return decider.Refuse("vault/does-not-open") }
 // SealedSize returns the length of the ciphertext for a text of textBytes bytes.
 func SealedSize(textBytes int) int { return (textBytes/padStep+1)*padStep + overhead }
 
-// additionalData returns the additional data of a text.
 func (p Place) additionalData(id KeyID) []byte {
 	version := binary.BigEndian.AppendUint32(nil, Version)
 	return joinLengthPrefixed(labelText, p.Workspace, p.Commit, p.Field, string(id[:]), string(version))

@@ -40,9 +40,8 @@ var (
 func init() {
 	for line := range strings.Lines(wordsFile) {
 		it, en, _ := strings.Cut(strings.TrimSpace(line), " ")
-		wordIndex[normalize(it)] = len(wordList)
-		wordIndex[normalize(en)] = len(wordList)
-		wordList = append(wordList, Word{It: it, En: en})
+		wordIndex[normalize(it)], wordIndex[normalize(en)] = len(wordList), len(wordList)
+		wordList = append(wordList, Word{it, en})
 	}
 }
 
@@ -78,8 +77,7 @@ func Read(typed string) ([]Word, error) {
 	var words []Word
 	parts := strings.FieldsFunc(typed, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.Is(unicode.Mn, r) })
 	for _, part := range parts {
-		part = normalize(part)
-		if part == "" || slices.Contains(articles, part) {
+		if part = normalize(part); part == "" || slices.Contains(articles, part) {
 			continue
 		}
 

@@ -41,8 +41,7 @@ import (
 const (
 	// discoverInterval is how often the clerk checks for new workspaces, with one request for all.
 	discoverInterval = 2 * time.Second
-	// discoverTimeout is the timeout of that request.
-	discoverTimeout = 10 * time.Second
+	discoverTimeout  = 10 * time.Second
 	// minBackoff and maxBackoff bound the wait after an error. The wait doubles each time.
 	minBackoff, maxBackoff = 250 * time.Millisecond, 30 * time.Second
 )

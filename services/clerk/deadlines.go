@@ -63,7 +63,6 @@ func (c *Clerk) deadlinesHandler() messaging.Handler {
 	}
 }
 
-// consumeDueTimers delivers due timers to the handler until ctx ends.
 func (c *Clerk) consumeDueTimers(ctx context.Context) {
 	var pause time.Duration
 	for ctx.Err() == nil {
@@ -183,7 +182,6 @@ func (c *Clerk) sendCommand(ctx context.Context, timer timer) (*commandv1.Receip
 	return bus.Record(ctx, c.conn, ws, command)
 }
 
-// newCommand returns a command with a new id and the clerk as its actor.
 func newCommand(body proto.Message, correlation string) *commandv1.Command {
 	command := commandv1.NewCommand(body)
 	command.Id = uuid.Must(uuid.NewV7()).String()

@@ -103,8 +103,7 @@ func (c *Clerk) firstUnreadSequence(ctx context.Context, ws string) (uint64, err
 
 // handleCommit sets the timer that a commit calls for, and stores the position.
 func (c *Clerk) handleCommit(msg *message.Message) error {
-	ws := msg.Metadata.Get(messaging.KeyWorkspace)
-	seq := messaging.Number(msg, messaging.KeySequence)
+	ws, seq := msg.Metadata.Get(messaging.KeyWorkspace), messaging.Number(msg, messaging.KeySequence)
 	commit, err := eventlog.Decode(msg.Metadata.Get(messaging.KeySubject), msg.Payload)
 	if err != nil {
 		return fmt.Errorf("clerk: decode commit %s: %w", msg.UUID, err)

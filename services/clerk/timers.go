@@ -104,7 +104,6 @@ func (t timer) sequence() uint64 { return max(t.Opened, t.Proposed, t.Closed) }
 // id identifies the timer. Commits that it causes have it as their causation.
 func (t timer) id() string { return duePrefix + t.name() + "@" + strconv.FormatUint(t.sequence(), 10) }
 
-// decodeTimer decodes a due timer.
 func decodeTimer(subject string, data []byte) (timer, error) {
 	ws, rest, hasDecision := strings.Cut(strings.TrimPrefix(subject, duePrefix), ".")
 	decision, _, _ := strings.Cut(rest, ".")
@@ -124,7 +123,6 @@ type position struct {
 	Commit string `json:"commit"`
 }
 
-// timers gives access to the stream TIMERS.
 type timers struct {
 	js     jetstream.JetStream
 	stream jetstream.Stream

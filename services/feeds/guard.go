@@ -11,7 +11,6 @@ import (
 // pkg/outside keeps webhooks away from internal addresses.
 
 const (
-	// postTimeout is the timeout of one delivery.
 	postTimeout = outside.Within
 	// maxResponseBytes is how much of a response is read and discarded, so that the connection can be reused.
 	maxResponseBytes = outside.AnswerMost

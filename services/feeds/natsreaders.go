@@ -44,7 +44,6 @@ const (
 	headerCompleteTo, headerCode = "Tavolo-Complete-To", "Nats-Service-Error-Code"
 )
 
-// natsReaders serves the readers on NATS.
 type natsReaders struct {
 	service      *Service
 	nc           *nats.Conn
@@ -57,10 +56,8 @@ type natsReaders struct {
 	limiters       map[string]*rate.Limiter // by subscription; at most one each
 }
 
-// readerRequest is a request in progress.
 type readerRequest struct{ cancel context.CancelFunc }
 
-// startNATSReaders accepts connections and requests of readers.
 func startNATSReaders(service *Service) (*natsReaders, error) {
 	n := &natsReaders{
 		service: service, nc: service.options.Herald,
@@ -228,8 +225,7 @@ func (n *natsReaders) streamEntries(ctx context.Context, id, replySubject string
 		}
 	}
 
-	timedOut := ctx.Err() == context.DeadlineExceeded
-	if timedOut && n.service.ctx.Err() == nil {
+	if timedOut := ctx.Err() == context.DeadlineExceeded; timedOut && n.service.ctx.Err() == nil {
 		n.finish(replySubject, after, nil)
 	}
 }

@@ -37,13 +37,11 @@ const (
 	secondsPerDay = 24 * 60 * 60
 )
 
-// unusualUse is a kind of unusual use of a subscription.
 type unusualUse struct {
 	subscription string
 	kind         feedv1.NoticeKind
 }
 
-// notices records unusual uses.
 type notices struct {
 	db  *sqlite.DB
 	key []byte
@@ -64,7 +62,6 @@ func openNotices(dir string, key []byte) (*notices, error) {
 	return n, err
 }
 
-// count counts an unusual use.
 func (n *notices) count(subscription string, kind feedv1.NoticeKind) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -166,7 +166,6 @@ func (s *Service) storeDeadLetter(ctx context.Context, msg *message.Message) err
 	return wrap("add dead letter", err)
 }
 
-// response is the receiver's response.
 type response struct {
 	status     int           // 0 if there was no response
 	retryAfter time.Duration // the wait that the receiver asked for, or 0
@@ -229,14 +228,12 @@ func parseRetryAfter(header string, now time.Time) time.Duration {
 	return min(max(wait, 0), maxRetryAfter)
 }
 
-// backoff returns the wait after the given number of failures.
 func backoff(failures int) time.Duration {
 	const maxDoublings = 20 // prevents an overflow
 	wait := min(longestRetry, firstRetry<<min(failures-1, maxDoublings))
 	return wait/2 + rand.N(wait/2)
 }
 
-// verdict classifies the result of an attempt.
 type verdict int
 
 const (

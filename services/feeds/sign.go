@@ -22,8 +22,7 @@ import (
 const (
 	secretPrefix = "whsec_"
 	publicPrefix = "whpk_"
-	// secretBytes is the length of a secret.
-	secretBytes = 32
+	secretBytes  = 32
 )
 
 func newSecret() string {

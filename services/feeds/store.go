@@ -188,7 +188,6 @@ func (s *store) lookup(ctx context.Context, name string) (value []byte, err erro
 	return value, wrap("read "+name, err)
 }
 
-// installationKey returns the installation's signing key.
 func (s *store) installationKey(ctx context.Context) (ed25519.PrivateKey, error) {
 	const name = "signing"
 	sealed, err := s.getOrCreate(ctx, name, func() ([]byte, error) {

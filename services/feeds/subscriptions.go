@@ -159,8 +159,7 @@ func (s *Service) scanSubscription(row *sql.Rows, subscription *feedv1.Subscript
 	}
 
 	label, err := s.store.unseal(subscription.Id, "label", sealedLabel)
-	subscription.Label = typed.Line(label)
-	subscription.Scope = &feedv1.FeedScope{}
+	subscription.Label, subscription.Scope = typed.Line(label), &feedv1.FeedScope{}
 	return cmp.Or(err, proto.Unmarshal(encodedScope, subscription.Scope))
 }
 
@@ -225,8 +224,7 @@ func (s *Service) findReader(ctx context.Context, where string, arg any) (found 
 		return found, decider.Refuse("feeds/token-expired")
 	}
 
-	found.scope = &feedv1.FeedScope{}
-	found.expires = time.Unix(expires, 0)
+	found.scope, found.expires = &feedv1.FeedScope{}, time.Unix(expires, 0)
 	return found, proto.Unmarshal(encodedScope, found.scope)
 }
 
@@ -287,7 +285,6 @@ func (s *Service) readPage(
 	return &feedv1.PullResponse{Entries: page.entries, Scope: scope, CompleteTo: page.completeTo, More: page.more}, err
 }
 
-// countUse counts a use of a subscription's token.
 func (s *Service) countUse(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

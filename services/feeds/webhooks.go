@@ -36,8 +36,7 @@ func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest
 		return nil, err
 	}
 
-	id := uuid.Must(uuid.NewV7()).String()
-	secret := newSecret()
+	id, secret := uuid.Must(uuid.NewV7()).String(), newSecret()
 	sealedURL, err := s.store.seal(id, "url", request.Url)
 	if err != nil {
 		return nil, err
@@ -214,8 +213,7 @@ func (s *Service) replay(ctx context.Context, request *feedv1.WebhookActRequest)
 		return nil, decider.Refuse("feeds/replay-too-many", "found", strconv.Itoa(count), "most", strconv.Itoa(maxReplays))
 	}
 
-	where := `webhook = ?`
-	args := []any{request.Webhook}
+	where, args := `webhook = ?`, []any{request.Webhook}
 	if len(request.Numbers) > 0 {
 		where += ` AND n IN (` + sqlq.Repeat("?", len(request.Numbers)) + `)`
 		for _, n := range request.Numbers {

@@ -10,7 +10,6 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// minCommandID and maxCommandID bound the length of a command's id.
 const minCommandID, maxCommandID = 16, 64
 
 // checkBatch refuses a batch that is empty, too large, of several workspaces, without ids, or with an unencrypted text.

@@ -85,10 +85,8 @@ func (f *foldCache) applyBatch(workspace string, pending []eventlog.Pending, las
 		}
 
 		sequence := lastSeq - uint64(len(pending)-1-i)
-		if fold != nil {
-			if err := fold.Apply(sequence, p.Commit); err != nil {
-				fold = nil
-			}
+		if fold != nil && fold.Apply(sequence, p.Commit) != nil {
+			fold = nil
 		}
 
 		updated[key] = fold

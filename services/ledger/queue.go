@@ -33,13 +33,11 @@ type queues struct {
 	byAggregate map[aggregateRef]*[]*queuedCommand
 }
 
-// aggregateRef identifies an aggregate of a workspace.
 type aggregateRef struct {
 	workspace string
 	aggregate.Key
 }
 
-// queuedCommand is a queued command with its result.
 type queuedCommand struct {
 	ctx  context.Context
 	cmd  *commandv1.Command
@@ -270,8 +268,7 @@ func (l *Ledger) decideRound(
 			return commands, err
 		}
 
-		queued.receipt.Commits = 1
-		queued.receipt.AwaitsAnswer = awaitsAnswer(events)
+		queued.receipt.Commits, queued.receipt.AwaitsAnswer = 1, awaitsAnswer(events)
 		queued.commitsNeeded = len(pending)
 		committedBy[queued.cmd.Id] = queued
 	}
@@ -309,7 +306,6 @@ func finishStored(commands []*queuedCommand, storedSeqs []uint64) (unanswered []
 	return unanswered
 }
 
-// nextCommit returns the next commit of an aggregate.
 func nextCommit(
 	state *aggregate.Aggregate, cmd *commandv1.Command, id, causation string, events []*eventv1.Event,
 ) *eventv1.Commit {

@@ -9,7 +9,6 @@ import (
 // probeInterval is how long a trial's result is cached: readiness checks cause at most one small write in this time.
 const probeInterval = 5 * time.Second
 
-// writeProbe is the result of the last test write.
 type writeProbe struct {
 	mu  sync.Mutex // held during an attempt
 	at  time.Time

@@ -117,8 +117,7 @@ func (s Scenario[S]) When(command proto.Message) Outcome {
 	}
 
 	cmd = roundTrip(s.t, cmd)
-	original := proto.CloneOf(cmd)
-	state := s.State()
+	original, state := proto.CloneOf(cmd), s.State()
 	outcome := Outcome{t: s.t, scenario: s.describe(cmd)}
 	outcome.events, outcome.err = s.rules.Decide(state, cmd)
 
@@ -216,7 +215,6 @@ func Differ(want, got any, ignoredFields ...string) string {
 	return cmp.Diff(want, got, protocmp.Transform(), everyField, cmp.FilterPath(isIgnored, cmp.Ignore()))
 }
 
-// roundTrip encodes and decodes a message.
 func roundTrip[M proto.Message](t testing.TB, m M) M {
 	t.Helper()
 	raw, err := proto.Marshal(m)
@@ -232,7 +230,6 @@ func roundTrip[M proto.Message](t testing.TB, m M) M {
 	return decoded.(M)
 }
 
-// describe describes the scenario for failure messages.
 func (s Scenario[S]) describe(cmd *commandv1.Command) string {
 	var b strings.Builder
 	b.WriteString("\n")
