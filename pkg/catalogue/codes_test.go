@@ -98,6 +98,8 @@ func parseSource(t *testing.T) *source {
 			switch {
 			case d.IsDir() && (relative == skippedPackage || d.Name() == "testdata" || d.Name() == "node_modules"):
 				return filepath.SkipDir
+			case d.IsDir() && strings.HasSuffix(d.Name(), "test"): // helpers of tests, such as gatewaytest
+				return filepath.SkipDir
 			case d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
 				return nil
 			}

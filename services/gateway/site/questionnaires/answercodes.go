@@ -46,7 +46,7 @@ func answerCodesPage(
 	codes map[string]string,
 ) Page {
 	page := Page{Kind: loc.Say("page/ask-paper"), Title: view.Title, Sheet: &CodeSheet{}}
-	page.Links = []doc.Link{{loc.Say("page/ask-back-to"), doc.QuestionnaireAddress(workspace, view.Id)}}
+	page.Links = []doc.Link{{Text: loc.Say("page/ask-back-to"), Href: doc.QuestionnaireAddress(workspace, view.Id)}}
 	people := doc.NewGroupPeople(loc, participants)
 
 	add := func(respondent, name string, preselected bool) {

@@ -106,10 +106,10 @@ func listPage(
 ) Page {
 	here := doc.InitiativeAddress(workspace, initiative, "")
 	page := Page{Kind: loc.Say("page/ask"), Title: title, Notes: []string{loc.Say("page/ask-or-vote")}}
-	page.Links = append(page.Links, doc.Link{loc.Say("page/ask-to-group"), here})
+	page.Links = append(page.Links, doc.Link{Text: loc.Say("page/ask-to-group"), Href: here})
 
 	if facilitator {
-		page.Links = append(page.Links, doc.Link{loc.Say("page/ask-new"), here + "/questions/new"})
+		page.Links = append(page.Links, doc.Link{Text: loc.Say("page/ask-new"), Href: here + "/questions/new"})
 	}
 	if len(views) == 0 {
 		page.Notes = append(page.Notes, loc.Say("page/ask-nothing"))
@@ -138,7 +138,9 @@ func answerAddress(workspace string, view *apiv1.QuestionnaireView) string {
 // LinkToSession adds a link back to the meeting whose participants are asked.
 func (p *Page) LinkToSession(loc doc.Locale, workspace string, view *apiv1.QuestionnaireView) {
 	if view.Session != "" {
-		p.Links = append(p.Links, doc.Link{loc.Say("page/to-session"), doc.SessionAddress(workspace, view.Session)})
+		p.Links = append(p.Links, doc.Link{
+			Text: loc.Say("page/to-session"), Href: doc.SessionAddress(workspace, view.Session),
+		})
 	}
 }
 

@@ -14,8 +14,8 @@ func themeLinks(loc doc.Locale, workspace string, view *apiv1.QuestionnaireView)
 	for _, question := range view.Questions {
 		if len(question.Texts) > 0 && question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT {
 			links = append(links, doc.Link{
-				loc.Say("page/themes-find") + " " + typed.Own(question.Text),
-				doc.QuestionnaireAddress(workspace, view.Id) + "/themes/" + url.PathEscape(question.Code),
+				Text: loc.Say("page/themes-find") + " " + typed.Own(question.Text),
+				Href: doc.QuestionnaireAddress(workspace, view.Id) + "/themes/" + url.PathEscape(question.Code),
 			})
 		}
 	}
@@ -29,8 +29,8 @@ func focusGroupThemeLinks(loc doc.Locale, workspace string, group *apiv1.Initiat
 		if session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP &&
 			session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
 			links = append(links, doc.Link{
-				loc.Say("page/themes-find") + " " + typed.Own(session.Title),
-				doc.SessionAddress(workspace, session.Id) + "/themes",
+				Text: loc.Say("page/themes-find") + " " + typed.Own(session.Title),
+				Href: doc.SessionAddress(workspace, session.Id) + "/themes",
 			})
 		}
 	}
