@@ -112,7 +112,6 @@ func (a *answerFiles) write(file answerFile, wrappedKey, sealed []byte) error {
 	return a.mirrorFile(file)
 }
 
-// list returns the files of a questionnaire.
 func (a *answerFiles) list(ref aggregateRef) (files []answerFile, err error) {
 	entries, err := os.ReadDir(a.folder(ref))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -204,7 +203,6 @@ func storesWholeAnswers(form *questionnaire.State) bool {
 	return form.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 }
 
-// answerFileName returns the name of a respondent's file.
 func answerFileName(form snapshot, group *aggregate.Aggregate, box *box, respondent string) string {
 	_, enrolled := group.Initiative.Roll(respondent)
 	isDevice := form.Questionnaire.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK && !enrolled

@@ -270,7 +270,6 @@ func (s *Service) execute(ctx context.Context, cmd *commandv1.Command) (*command
 	}
 }
 
-// record sends a command to the ledger.
 func (s *Service) record(ctx context.Context, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}
 	return bus.Call(ctx, s.conn, ledgercall.Commands(workspace), batch)

@@ -42,8 +42,7 @@ type box struct {
 
 // reset discards the state that was read from the stream. The caller must hold b.mu.
 func (b *box) reset() {
-	b.loaded = false
-	b.lastSequence = 0
+	b.loaded, b.lastSequence = false, 0
 	b.papers = map[string]*ballotsv1.Paper{}
 	b.closing = nil
 }

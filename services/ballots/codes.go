@@ -47,7 +47,6 @@ const (
 // errCodeUnknown refuses a code that is wrong, replaced, or for another person or vote.
 var errCodeUnknown = decider.Refuse("ballots/code-unknown")
 
-// issuedCode is a code issued to a participant.
 type issuedCode struct {
 	workspace, decision, participant string
 	sequence                         uint64

@@ -43,7 +43,6 @@ type snapshot struct {
 	load func(aggregate.Key) (*aggregate.Aggregate, error)
 }
 
-// loadGroup returns the initiative to which the aggregate belongs.
 func (s snapshot) loadGroup() (*aggregate.Aggregate, error) {
 	initiativeKey, _ := s.InitiativeKey()
 	return s.load(initiativeKey)

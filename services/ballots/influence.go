@@ -28,7 +28,6 @@ var influenceSize = paddedSize([]string{string(make([]byte, 512))}) // ids of a 
 
 var errNoPeriod = decider.Refuse("influence/not-asked-now")
 
-// loadDepartment returns the aggregate of a workspace.
 func (s *Service) loadDepartment(ctx context.Context, id string) (snapshot, error) {
 	return s.folds.current(ctx, aggregateRef{id, aggregate.Key{Kind: aggregate.Workspace, ID: id}})
 }

@@ -63,7 +63,6 @@ func (v *voteKey) owner() vault.Owner {
 	return vault.Owner{Workspace: v.workspace, Record: "vote " + v.decision + " " + v.box}
 }
 
-// publicBox returns the box's id and public key, for the event log.
 func (v *voteKey) publicBox() *eventv1.Box {
 	return &eventv1.Box{Id: v.box, Key: v.secret.private.PublicKey().Bytes()}
 }

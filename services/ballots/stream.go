@@ -141,7 +141,6 @@ func (s *ballotStream) markClosed(ctx context.Context, box string, closing []byt
 	return nil
 }
 
-// boxes returns the ids of all boxes that contain ballots.
 func (s *ballotStream) boxes(ctx context.Context) (map[string]bool, error) {
 	info, err := bus.AwaitLeader(ctx, s.js.Conn(), func(ctx context.Context) (*jetstream.StreamInfo, error) {
 		return s.stream.Info(ctx, jetstream.WithSubjectFilter(ballotSubject("*", "*")))

@@ -203,7 +203,6 @@ func (a *Aggregate) In(room decision.Room) *Aggregate {
 	return &c
 }
 
-// maxPartLength is the maximum length of one part of an id.
 const maxPartLength = 64
 
 // isValidIDPart reports whether s is a valid part of an id. It may contain only characters that need no escaping in a
@@ -221,7 +220,6 @@ func isValidIDPart(s string) bool {
 	return s != "" && len(s) <= maxPartLength
 }
 
-// partCount is the number of parts in an id, by kind.
 var partCount = map[Kind]int{
 	Workspace: 1, Initiative: 1, Session: 2, Item: 2, Decision: 3, Questionnaire: 2, JointDocument: 2,
 }
@@ -254,7 +252,6 @@ func (k Key) checkWithin(other Key) error {
 	return nil
 }
 
-// sessionKey returns the key of a decision's session.
 func (k Key) sessionKey() Key {
 	_, id, _ := decision.Split(k.ID)
 	return Key{Session, id}

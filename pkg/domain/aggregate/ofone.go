@@ -76,7 +76,6 @@ var neverReadable = map[protoreflect.Name]string{
 	"rows": "only for evaluators",
 }
 
-// containsValue reports whether matches returns true for any string in a message.
 func containsValue(m protoreflect.Message, matches func(string) bool) (found bool) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {

@@ -148,7 +148,6 @@ func IsObjection(k eventv1.ActKind) bool {
 	return k == objectionRaised || endsObjection(k)
 }
 
-// endsObjection reports whether an act of this kind ends an objection.
 func endsObjection(k eventv1.ActKind) bool {
 	return k == objectionIntegrated || k == objectionWithdrawn || k == objectionDismissed
 }

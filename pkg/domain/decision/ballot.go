@@ -141,7 +141,6 @@ func (s *State) checkMayCast(voter string, origin eventv1.BallotOrigin, actor *e
 	return nil
 }
 
-// ballotContent returns the content of a ballot without its voter.
 func ballotContent(b *eventv1.BallotCast) Ballot {
 	return Ballot{Choice: b.Choice, Selection: b.Selection}
 }

@@ -210,8 +210,7 @@ func (s *State) drawPapers(drawn *commandv1.Drawn, ballots []SecretBallot) (name
 		switch {
 		case b.Paper != nil:
 			drawn.Ballots = append(drawn.Ballots, &commandv1.DrawnBallot{Choice: b.Choice, Selection: b.Selection})
-			drawn.Receipts = append(drawn.Receipts, b.Receipt)
-			drawn.Papers = append(drawn.Papers, b.Paper)
+			drawn.Receipts, drawn.Papers = append(drawn.Receipts, b.Receipt), append(drawn.Papers, b.Paper)
 		case !s.HasPaper(b.Participant): // otherwise a merge joined this voter with one who has a paper
 			named = append(named, b)
 		}

@@ -168,7 +168,6 @@ func (s *State) checkSelection(given *eventv1.Selection) (*eventv1.Selection, er
 	return normalized, rule.Check(s.countableBallot(normalized, rule.Method))
 }
 
-// countableBallot converts a selection to a ballot of package options.
 func (s *State) countableBallot(selection *eventv1.Selection, method options.Method) options.Ballot {
 	b := options.Ballot{Marks: make([]int, len(s.Options)), Weight: 1}
 	for _, m := range selection.GetMarks() {
@@ -202,8 +201,7 @@ func (s *State) Selected(p *Poll) (r options.Rule, ballots []options.Ballot, vot
 		if b, cast := s.Ballots[v.Participant]; cast {
 			ballot := s.countableBallot(b.Selection, r.Method)
 			ballot.Weight, ballot.Side = int64(v.Weight), v.Constituency
-			ballots = append(ballots, ballot)
-			voters = append(voters, i)
+			ballots, voters = append(ballots, ballot), append(voters, i)
 		}
 	}
 

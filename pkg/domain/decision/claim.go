@@ -137,8 +137,7 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 
 	recount.Needed = 1
 	if recount.Changes && len(otherVoters) > 0 {
-		recount.Asked = otherVoters
-		recount.Needed = len(otherVoters)/2 + 1
+		recount.Asked, recount.Needed = otherVoters, len(otherVoters)/2+1
 	}
 
 	return recount

@@ -72,7 +72,6 @@ func correct(
 	return events, nil
 }
 
-// isCorrectionStep reports whether a correction may contain a command.
 func isCorrectionStep(step *commandv1.Command) bool {
 	switch step.Of.(type) {
 	case *commandv1.Command_CorrectDecision, *commandv1.Command_StrikeDecision, *commandv1.Command_AnswerSettlement,

@@ -58,7 +58,6 @@ type Settlement struct {
 	Declined     bool
 }
 
-// propose replaces the proposed settlement.
 func (d *Dispute) propose(by string, text decider.Words, at time.Time, seq uint64) {
 	d.archiveProposal()
 	d.ProposedBy, d.Proposal, d.ProposedAt, d.ProposedSeq = by, text, at, seq

@@ -304,8 +304,7 @@ func (s *State) foldSplit(participant string) {
 			continue
 		case elector.Participant == merge.Into:
 			restored := proto.CloneOf(merge.first.elector)
-			restored.Present = elector.Present
-			restored.Proxy = cmp.Or(elector.Proxy, restored.Proxy)
+			restored.Present, restored.Proxy = elector.Present, cmp.Or(elector.Proxy, restored.Proxy)
 			if restored.Present {
 				restored.Proxy = nil
 			}

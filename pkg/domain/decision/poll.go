@@ -173,7 +173,6 @@ func (p *Poll) Index(participant string) int {
 	return -1
 }
 
-// countVoters counts the voters of a constituency.
 func (p *Poll) countVoters(constituency string) int {
 	n := 0
 	for _, v := range p.Voters {
@@ -208,7 +207,6 @@ type Result struct {
 	Among *Among
 }
 
-// closing returns the event that closes a vote with this result.
 func (r Result) closing(stated eventv1.Outcome) *eventv1.VotingClosed {
 	closed := &eventv1.VotingClosed{Outcome: r.Outcome, Reason: r.Reason, Stated: stated}
 	if r.Among != nil {
@@ -341,8 +339,7 @@ func (p *Poll) sumTotals(t *eventv1.TallyReported) *runningCount {
 
 	// Totals give the number of people in favour only if every ballot weighs one; secret votes refuse
 	// min_members_for with weights.
-	s.headsFor = int(s.total.For)
-	s.answered = len(t.GetTookPart())
+	s.headsFor, s.answered = int(s.total.For), len(t.GetTookPart())
 	if s.answered == 0 { // old minutes that state only the totals of an open vote
 		s.answered = int(min(tallyWeight(t.GetTotal()), uint64(len(p.Voters))))
 		s.silent = max(0, s.silent-s.answered)

@@ -241,7 +241,6 @@ func electorPosition(electors []*eventv1.Elector, participant string) int {
 	return slices.IndexFunc(electors, func(e *eventv1.Elector) bool { return e.Participant == participant })
 }
 
-// findElector returns the participant's entry, or nil.
 func findElector(electors []*eventv1.Elector, participant string) *eventv1.Elector {
 	if i := electorPosition(electors, participant); i >= 0 {
 		return electors[i]

@@ -65,7 +65,6 @@ func (s *State) Unnamed() map[string]uint32 {
 	return count
 }
 
-// withUnnamed returns the given electors and the unnamed voters.
 func (s *State) withUnnamed(named []*eventv1.Elector) []*eventv1.Elector {
 	if len(s.unnamed) == 0 {
 		return named

@@ -192,8 +192,7 @@ func (t *Table) markStructuralTotals() {
 }
 
 func (t *Table) add(name string, c Cell) {
-	t.Names = append(t.Names, name)
-	t.Cells = append(t.Cells, c)
+	t.Names, t.Cells = append(t.Names, name), append(t.Cells, c)
 }
 
 // cells returns the cells of a line, the total last.

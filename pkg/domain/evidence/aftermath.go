@@ -93,7 +93,6 @@ func timelyAnswer(i *item.State, advice item.Contribution) (reply eventv1.Reply,
 	return reply, delay, answered
 }
 
-// isUser reports whether a participant belonged to a view of users in a session.
 func isUser(view string, s *session.State, participant string) bool {
 	if s == nil {
 		return false

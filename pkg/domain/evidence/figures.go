@@ -43,8 +43,7 @@ func (r *Reading) Success(view string, from, to time.Time) Success {
 		}
 	}
 
-	success.Interval = success.Divergent.Wilson()
-	success.Enough = success.Divergent.Whole >= LeastDivergent
+	success.Interval, success.Enough = success.Divergent.Wilson(), success.Divergent.Whole >= LeastDivergent
 	return success
 }
 
@@ -52,8 +51,7 @@ func (r *Reading) Success(view string, from, to time.Time) Success {
 func (s Success) Join(other Success) Success {
 	s.All, s.Divergent = s.All.plus(other.All), s.Divergent.plus(other.Divergent)
 	s.Decisions = append(slices.Clone(s.Decisions), other.Decisions...)
-	s.Interval = s.Divergent.Wilson()
-	s.Enough = s.Divergent.Whole >= LeastDivergent
+	s.Interval, s.Enough = s.Divergent.Wilson(), s.Divergent.Whole >= LeastDivergent
 	return s
 }
 

@@ -135,7 +135,6 @@ func Assemble(parts []Part) *Reading {
 // scopedID identifies a participant, or an item, within an initiative or a session.
 type scopedID struct{ scope, id string }
 
-// connectDecisions connects decisions, contributions and items.
 func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions []*discussion) {
 	onItem := map[string][]*decisionFacts{}
 	decisionIDs := map[scopedID][]string{} // by session and item
@@ -252,7 +251,6 @@ func (r *Reading) In(kind eventv1.SessionKind) *Reading {
 	}
 }
 
-// filter returns the elements that match, in their order.
 func filter[T any](elements []T, matches func(*T) bool) (matching []T) {
 	for i := range elements {
 		if matches(&elements[i]) {

@@ -60,7 +60,6 @@ func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	return &redacted
 }
 
-// quarterStart returns the start of the quarter, in UTC.
 func quarterStart(at time.Time) time.Time {
 	at = at.UTC()
 	return time.Date(at.Year(), (at.Month()-1)/3*3+1, 1, 0, 0, 0, 0, time.UTC)

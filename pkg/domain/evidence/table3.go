@@ -223,8 +223,7 @@ func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[s
 
 // setEvidence fills in the record's answer. population is the size of the item's own base, 0 if unknown.
 func (r *Row) setEvidence(share Share, population, missing int) {
-	r.Evidenced = &share
-	r.Sampled = share.Wilson()
+	r.Evidenced, r.Sampled = &share, share.Wilson()
 	r.Missing = missing
 	lowest, highest := share.WorstCase(share.Whole + missing)
 	r.Possible = &Bounds{lowest, highest}

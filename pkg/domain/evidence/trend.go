@@ -22,8 +22,7 @@ func Points(from, to time.Time, quarters bool) []Point {
 	start := time.Date(from.Year(), from.Month(), 1, 0, 0, 0, 0, time.UTC)
 	months := 1
 	if quarters {
-		start = quarterStart(from)
-		months = 3
+		start, months = quarterStart(from), 3
 	}
 
 	var points []Point

@@ -93,8 +93,7 @@ type Answer struct {
 // is no total, from which readers could derive a hidden constituency.
 func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
 	minPeople := max(fewestPeople, threshold)
-	people := map[string]bool{}
-	byConstituency := map[string][]Answer{}
+	people, byConstituency := map[string]bool{}, map[string][]Answer{}
 	for _, a := range answers {
 		people[a.Person] = true
 		byConstituency[a.Constituency] = append(byConstituency[a.Constituency], a)
@@ -157,7 +156,6 @@ func countConstituency(code string, answers []Answer, minPeople int) *eventv1.In
 	return result
 }
 
-// choiceCounts counts answers and people by choice.
 type choiceCounts struct {
 	answers     map[int]uint32
 	people      map[int]map[string]bool

@@ -22,8 +22,7 @@ func Alike(a, b string) bool { return len(AlikeAmong([]string{a, b})[0]) > 0 }
 
 // AlikeAmong returns for each name the indexes of the others that can belong to the same person.
 func AlikeAmong(names []string) [][]int {
-	words := make([][]string, len(names))
-	alike := make([][]int, len(names))
+	words, alike := make([][]string, len(names)), make([][]int, len(names))
 	byInitials := map[string][]int{}
 	for i, name := range names {
 		words[i] = nameWords(name)

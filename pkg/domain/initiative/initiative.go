@@ -162,8 +162,7 @@ func (s *State) Clone() *State {
 
 	c.Tasks = slices.Clone(s.Tasks)
 	c.Delegations = maps.Clone(s.Delegations)
-	c.index = maps.Clone(s.index)
-	c.Unlogged = slices.Clone(s.Unlogged)
+	c.index, c.Unlogged = maps.Clone(s.index), slices.Clone(s.Unlogged)
 	c.tutors = maps.Clone(s.tutors)
 
 	return &c

@@ -157,8 +157,7 @@ func (c Contribution) withHistoryOf(previous *Contribution) Contribution {
 	}
 	c.Corrections, c.CorrectedAt = previous.Corrections, previous.CorrectedAt
 	hasText := c.Text != nil
-	c.Withdrawn = previous.Withdrawn && !hasText
-	c.Forgotten = previous.Forgotten && !hasText
+	c.Withdrawn, c.Forgotten = previous.Withdrawn && !hasText, previous.Forgotten && !hasText
 	c.Hidden = previous.Hidden && hasText
 	c.Words.Hidden, c.Reason = previous.Hidden, previous.Reason
 	return c

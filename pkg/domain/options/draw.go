@@ -13,7 +13,6 @@ func randomBelow(n uint64, random func() uint64) uint64 {
 	return hi
 }
 
-// randomFraction returns a random number in [0,1).
 func randomFraction(random func() uint64) float64 { return float64(random()>>11) / (1 << 53) }
 
 func (r Rule) draw(random func() uint64) Ballot {

@@ -50,8 +50,7 @@ const maxEffort = 20_000_000
 func PowerOf(r Rule, voters, side int, random func() uint64) Power {
 	r.Consent = nil
 	voter := []Voter{{Weight: 1}}
-	sideVoters := slices.Repeat(voter, side)
-	others := slices.Repeat([][]Voter{voter}, voters-side)
+	sideVoters, others := slices.Repeat(voter, side), slices.Repeat([][]Voter{voter}, voters-side)
 
 	if share, _ := r.exactShare(sideVoters, others); share != nil {
 		return exactPower(share)

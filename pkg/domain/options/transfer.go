@@ -179,8 +179,7 @@ func (tc *transferCount) remove(option int, fraction *big.Rat) {
 
 func (tc *transferCount) clone() *transferCount {
 	clone := *tc
-	clone.open = slices.Clone(tc.open)
-	clone.chosen = slices.Clone(tc.chosen)
+	clone.open, clone.chosen = slices.Clone(tc.open), slices.Clone(tc.chosen)
 	clone.rounds = slices.Clone(tc.rounds)
 	clone.piles = make([]pile, len(tc.piles))
 	for i, p := range tc.piles {

@@ -53,7 +53,6 @@ type field struct {
 	mask  uint64
 }
 
-// newBox converts a game to a box.
 func newBox(g Game) (*box, error) {
 	if err := g.Validate(); err != nil {
 		return nil, err

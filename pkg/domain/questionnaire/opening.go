@@ -111,7 +111,6 @@ func checkPeriod(from, until time.Time) error {
 	return nil
 }
 
-// newQuestionsSet checks the questions of a new questionnaire.
 func newQuestionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, error) {
 	set := &eventv1.QuestionsSet{}
 	answerable := 0
@@ -178,7 +177,6 @@ func hasValidSurveyCodes(q *commandv1.NewQuestion) bool {
 	return (found || q.SameAs == "") && !slices.ContainsFunc(q.Options, isUnknownOption)
 }
 
-// hasOwnOptions reports whether a question has options of its own.
 func hasOwnOptions(kind eventv1.QuestionKind) bool {
 	return kind == eventv1.QuestionKind_QUESTION_KIND_ONE || kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 }

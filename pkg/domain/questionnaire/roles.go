@@ -52,8 +52,7 @@ func (s *State) DepartmentsToCompare() []string {
 // AddRoles adds to each answer the role that its department's record proves; evidenced has them by department. It
 // adds none unless at least three organisations on the list have each role, and at least three or none have no role.
 func (s *State) AddRoles(answers []SealedAnswers, evidenced map[string]string) {
-	listedByRole := map[string]int{}
-	roleByRespondent := map[string]string{}
+	listedByRole, roleByRespondent := map[string]int{}, map[string]string{}
 	seen := map[string]bool{}
 	for i, r := range s.Outside {
 		role := evidenced[r.Department]
@@ -136,8 +135,7 @@ func (s *State) countRoles(rows []Row) (counts []*eventv1.RoleCount) {
 	}
 
 	for len(shown) > 0 && exposesDepartment(omitted...) {
-		omitted = append(omitted, shown[0])
-		shown = shown[1:]
+		omitted, shown = append(omitted, shown[0]), shown[1:]
 	}
 
 	for _, evidenced := range shown {

@@ -326,7 +326,6 @@ func (f *facts) isOutvoted() bool {
 		(f.outcome == eventv1.Outcome_OUTCOME_REJECTED && yes > no)
 }
 
-// weights returns the party's weight for and against.
 func (f *facts) weights() (yes, no uint64) {
 	for _, i := range f.active {
 		switch f.decision.Choice(f.voterID(i)) {
@@ -448,7 +447,6 @@ func (c *Case) hasUndeclaredPerson() bool {
 	})
 }
 
-// lastReply returns the last reply to a contribution.
 func (c *Case) lastReply(contribution Contribution) eventv1.Reply {
 	reply := eventv1.Reply_REPLY_UNSPECIFIED
 	for _, r := range c.Replies {

@@ -235,7 +235,6 @@ func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) 
 	return better
 }
 
-// commonRules returns the rules that are tried as alternatives.
 func commonRules(electors []*eventv1.Elector) []Alternative {
 	const cast, byMajority = eventv1.Base_BASE_CAST, eventv1.Method_METHOD_MAJORITY
 	majority := &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}

@@ -221,7 +221,6 @@ func reasonIf(applies bool, reason Reason, effects ...ruleEffect) Reason {
 	return reason
 }
 
-// roleFor returns the role that belongs to a reason of the rule.
 func (r *Rule) roleFor(reason Reason) Role {
 	for _, g := range r.Gives {
 		if g.Reason == reason {

@@ -104,7 +104,6 @@ func (s *State) approveMinutes(c *commandv1.ApproveMinutes) (proto.Message, erro
 	return &eventv1.MinutesApproved{Participant: c.Participant}, nil
 }
 
-// storeApproval stores the latest approval of each participant.
 func (s *State) storeApproval(participant string, seq uint64) {
 	if i := slices.IndexFunc(s.Approvals, func(a Approval) bool { return a.Participant == participant }); i >= 0 {
 		s.Approvals[i].Seq = seq

@@ -176,7 +176,6 @@ func (s *State) endForms(at time.Time, kinds ...string) {
 	}
 }
 
-// peopleInRoom returns the people in the room, in order of arrival.
 func (s *State) peopleInRoom() []string {
 	var people []string
 	for _, seat := range s.Seats {
@@ -272,7 +271,6 @@ func (s *State) removeFromCircle(participant string) *Circle {
 	return &circle
 }
 
-// withoutParticipant returns a copy of people that lacks one participant.
 func withoutParticipant(people []string, participant string) []string {
 	return slices.DeleteFunc(slices.Clone(people), func(p string) bool { return p == participant })
 }

@@ -183,8 +183,7 @@ func (s *State) evolveSeated(e *eventv1.ParticipantSeated, seq uint64, at time.T
 func (s *State) evolveLeft(e *eventv1.ParticipantLeft, seq uint64, at time.Time) {
 	if i := s.seatIndex(e.Participant); i >= 0 {
 		seat := &s.Seats[i]
-		seat.MergedInto = e.MergedInto
-		seat.MergedHere = e.MergedInto != "" && !seat.Left
+		seat.MergedInto, seat.MergedHere = e.MergedInto, e.MergedInto != "" && !seat.Left
 		seat.setLeft(true, seq, at)
 	}
 

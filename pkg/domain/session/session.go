@@ -424,7 +424,6 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 	s.restoreCurrent(old.CurrentItem, old.Paused)
 }
 
-// timeOrZero converts a timestamp, and nil to the zero time.
 func timeOrZero(at *timestamppb.Timestamp) time.Time {
 	if at == nil {
 		return time.Time{}

@@ -218,7 +218,6 @@ func (p *Partition) resolveRegions() error {
 	return nil
 }
 
-// lineAt returns the number of the line that contains the byte at offset.
 func lineAt(data []byte, offset int64) string {
 	return strconv.Itoa(1 + bytes.Count(data[:min(max(offset, 0), int64(len(data)))], []byte("\n")))
 }

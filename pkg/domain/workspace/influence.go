@@ -85,8 +85,7 @@ func (s *State) evolveInfluence(f decider.Fact) {
 		if n := len(s.InfluencePeriods); n > 0 {
 			s.InfluencePeriods = slices.Clone(s.InfluencePeriods) // cloned states share the slice
 			lastPeriod := &s.InfluencePeriods[n-1]
-			lastPeriod.Result = e.InfluencePeriodClosed
-			lastPeriod.ClosesAt = at
+			lastPeriod.Result, lastPeriod.ClosesAt = e.InfluencePeriodClosed, at
 		}
 	}
 }

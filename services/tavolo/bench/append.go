@@ -101,8 +101,7 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 			visible = append(visible, millisecondsSince(start))
 		}
 
-		visibleP50 = append(visibleP50, median(visible))
-		visibleP99 = append(visibleP99, percentile(visible, 0.99))
+		visibleP50, visibleP99 = append(visibleP50, median(visible)), append(visibleP99, percentile(visible, 0.99))
 
 		took, err = appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencySamples)
 		if err != nil {

@@ -143,7 +143,6 @@ func waitForAll(mu *sync.Mutex, n int, isReady func(i int) bool) (missing int) {
 	}
 }
 
-// lastFrame returns the last frame of the first screen.
 func (c *crowd) lastFrame() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()

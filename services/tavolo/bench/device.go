@@ -34,8 +34,7 @@ func (d *Device) Connect(ctx context.Context, address string) (err error) {
 	if d.conn, err = (&net.Dialer{}).DialContext(ctx, "tcp", address); err != nil {
 		return err
 	}
-	d.address = address
-	d.reader = bufio.NewReaderSize(d.conn, 2<<10)
+	d.address, d.reader = address, bufio.NewReaderSize(d.conn, 2<<10)
 	_, _, err = d.roundTrip("GET /livez HTTP/1.1\r\nHost: " + address + "\r\n\r\n")
 	return err
 }

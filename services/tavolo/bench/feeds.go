@@ -19,7 +19,6 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// eventReaders is the number of readers.
 var eventReaders = 50
 
 // benchFeeds measures how soon associations receive a decision: fifty readers of server-sent events follow the real

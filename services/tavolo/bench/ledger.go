@@ -202,8 +202,7 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 				took = append(took, millisecondsSince(start))
 			}
 
-			floor = append(floor, percentile(floorTook, 0.99))
-			measured = append(measured, percentile(took, 0.99))
+			floor, measured = append(floor, percentile(floorTook, 0.99)), append(measured, percentile(took, 0.99))
 		}
 
 		note := "floor: a question over the bus that looks up one row; " +

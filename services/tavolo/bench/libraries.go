@@ -91,8 +91,7 @@ func (b *bareLog) appendInRounds(ctx context.Context, queue <-chan waitingBallot
 		for !timedOut && (len(round) < VotersAtOnce/2 || len(queue) > 0) {
 			select {
 			case w := <-queue:
-				round = append(round, w)
-				ballots = append(ballots, w.ballot)
+				round, ballots = append(round, w), append(ballots, w.ballot)
 				idle = time.After(3 * time.Millisecond)
 			case <-idle:
 				timedOut = true

@@ -65,11 +65,9 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 			return nil, err
 		}
 
-		floorRSS = append(floorRSS, floor.rss)
-		floorReady = append(floorReady, floor.readyMillis)
+		floorRSS, floorReady = append(floorRSS, floor.rss), append(floorReady, floor.readyMillis)
 		floorAudit = append(floorAudit, floor.totalMillis)
-		rss = append(rss, server.rss)
-		ready = append(ready, server.readyMillis)
+		rss, ready = append(rss, server.rss), append(ready, server.readyMillis)
 
 		took, err := timeProcess(ctx, executable, "audit", file)
 		if err != nil {

@@ -42,5 +42,4 @@ type Node interface {
 	Close() error
 }
 
-// queryServices are the services that answer queries.
 var queryServices = []string{bus.People, bus.Ledger, bus.Views}

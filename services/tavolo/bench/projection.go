@@ -24,7 +24,6 @@ import (
 	"tavolo/services/views"
 )
 
-// replayCommits is how many commits are replayed.
 var replayCommits = 20_000
 
 // benchProjection measures a rebuild of the real views against a raw consumer with prepared inserts.
@@ -69,8 +68,7 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 		folder := filepath.Join(dir, fmt.Sprintf("views-%d", i))
 		peakMemory := watchMemory()
 		n, err := views.Rebuild(ctx, reader, folder, "bench")
-		took = append(took, time.Since(start).Seconds())
-		memory = append(memory, peakMemory())
+		took, memory = append(took, time.Since(start).Seconds()), append(memory, peakMemory())
 		if err != nil {
 			return nil, errors.Join(err, stopProfile())
 		}
@@ -110,8 +108,7 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 // watchMemory samples this process until peak is called, which returns the highest resident memory in MiB.
 func watchMemory() (peak func() float64) {
 	tick := time.NewTicker(50 * time.Millisecond)
-	stop := make(chan struct{})
-	result := make(chan float64)
+	stop, result := make(chan struct{}), make(chan float64)
 	go func() {
 		highest := residentMemory(os.Getpid())
 		for {
@@ -270,7 +267,6 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 // rawSchema is a table for commits that are not decoded.
 const rawSchema = `CREATE TABLE IF NOT EXISTS raw (seq INTEGER PRIMARY KEY, body BLOB) STRICT;`
 
-// orderedConsumer returns a consumer of a whole log.
 func orderedConsumer(ctx context.Context, nc *nats.Conn, workspace string) (jetstream.Consumer, error) {
 	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI)
 	if err != nil {

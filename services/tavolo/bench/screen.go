@@ -14,7 +14,6 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// screen is the live connection of one client.
 type screen struct{ conn *websocket.Conn }
 
 // openScreen connects and sends the subscription, if there is one.

@@ -102,8 +102,7 @@ func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figur
 type screenTimes struct{ p50, p99 []float64 }
 
 func (s *screenTimes) add(took []float64) {
-	s.p50 = append(s.p50, median(took))
-	s.p99 = append(s.p99, percentile(took, 0.99))
+	s.p50, s.p99 = append(s.p50, median(took)), append(s.p99, percentile(took, 0.99))
 }
 
 // shiftTimes converts times that were measured from one instant to times from a later one.

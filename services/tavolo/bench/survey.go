@@ -25,7 +25,6 @@ import (
 // server votes. The floor is the same meeting before the survey opens.
 
 var (
-	// surveyOrganisations and surveyQuestions are the size of the survey.
 	surveyOrganisations, surveyQuestions = 1000, 8
 	// quietBallots is the number of ballots before the survey.
 	quietBallots = 50
@@ -62,8 +61,7 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 		return nil, err
 	}
 
-	cpuBefore := processorTime(os.Getpid())
-	began := time.Now()
+	cpuBefore, began := processorTime(os.Getpid()), time.Now()
 	var finished atomic.Bool
 	var answerErr error
 	var working sync.WaitGroup

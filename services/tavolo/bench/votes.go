@@ -29,7 +29,6 @@ import (
 const VotersAtOnce = 64
 
 var (
-	// smallRoomVoters and largeRoomVoters are the numbers of people in the room.
 	smallRoomVoters, largeRoomVoters = 200, 1000
 	// ballotsPerRound is how many ballots a round has: one vote of a thousand people, or five of two hundred.
 	ballotsPerRound = 1000
@@ -153,8 +152,7 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profile string
 		return err
 	}
 
-	cpuBefore := c.server.cpuMillis()
-	began := time.Now()
+	cpuBefore, began := c.server.cpuMillis(), time.Now()
 	var latencies []float64
 	var lastSequence uint64
 	for _, id := range votes {
@@ -168,8 +166,7 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profile string
 
 	figures := c.figures
 	figures.rate = append(figures.rate, float64(len(latencies))/time.Since(began).Seconds())
-	figures.p50 = append(figures.p50, median(latencies))
-	figures.p99 = append(figures.p99, percentile(latencies, 0.99))
+	figures.p50, figures.p99 = append(figures.p50, median(latencies)), append(figures.p99, percentile(latencies, 0.99))
 
 	if err := pages.waitFor(lastSequence); err != nil {
 		return err
@@ -184,7 +181,6 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profile string
 	return room.closeVotes(ctx, votes)
 }
 
-// childServer is a server in a process of its own.
 type childServer struct {
 	address string
 	process *exec.Cmd

@@ -31,7 +31,6 @@ type pageRequest struct {
 	message proto.Message
 }
 
-// yearPage is a page with the requests that it needs.
 type yearPage struct {
 	name, target string
 	requests     []pageRequest
@@ -170,8 +169,7 @@ func measurePage(
 			return measuredPage{}, errors.Join(err, stopProfile())
 		}
 
-		measured = append(measured, took)
-		floor = append(floor, millisecondsSince(began))
+		measured, floor = append(measured, took), append(floor, millisecondsSince(began))
 	}
 
 	cpuMillis /= float64(rounds)
@@ -285,7 +283,6 @@ func ledgerRequest(q *apiv1.ListRoleLedgerRequest) pageRequest {
 	return pageRequest{apiv1connect.EvidenceServiceListRoleLedgerProcedure, q}
 }
 
-// withBroadUsers returns the same period with the broad view of users.
 func withBroadUsers(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
 	broadPeriod := proto.CloneOf(period)
 	broadPeriod.Who = evidence.Broad
@@ -344,7 +341,6 @@ func territoryPages(name, placePath string, departments []string, asOf *timestam
 // decisionsPerPage is how many decisions a page of the client shows.
 const decisionsPerPage = 20
 
-// departmentPages lists the pages of a department, and those of one of its decisions.
 func departmentPages(department, decision string) []yearPage {
 	period := &apiv1.EvidencePeriod{Who: evidence.Strict}
 	ledger := func(level apiv1.LedgerLevel) pageRequest {

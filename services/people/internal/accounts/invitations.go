@@ -170,7 +170,6 @@ func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*
 	})
 }
 
-// newInvitation checks a form and returns the invitation that it describes.
 func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error) {
 	switch {
 	case form.GetGrant() == apiv1.Grant_GRANT_UNSPECIFIED:

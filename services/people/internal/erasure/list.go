@@ -100,8 +100,7 @@ func (l *List) load(path string) (lines []string, err error) {
 		if err != nil || slices.ContainsFunc(entry.Seats, func(ids []string) bool { return len(ids) != 3 }) {
 			return nil, decider.Refuse("people/forgotten-damaged", "file", path)
 		}
-		l.lines = append(l.lines, line)
-		l.entries = append(l.entries, entry)
+		l.lines, l.entries = append(l.lines, line), append(l.entries, entry)
 	}
 
 	return lines, nil
@@ -183,7 +182,6 @@ func (l *List) add(account, workspace string, seats []*peoplev1.Seat) error {
 		}
 	}
 
-	l.lines = append(l.lines, line)
-	l.entries = append(l.entries, entry)
+	l.lines, l.entries = append(l.lines, line), append(l.entries, entry)
 	return nil
 }

@@ -48,8 +48,7 @@ func (l accessLog) record(ctx context.Context, req *peoplev1.OpenedRequest) (*pe
 
 // recordPage stores the first access of the day to a page, and deletes expired accesses.
 func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now time.Time) error {
-	today := now.Format(time.DateOnly)
-	oldestDay := now.Add(-accessRetention).Format(time.DateOnly)
+	today, oldestDay := now.Format(time.DateOnly), now.Add(-accessRetention).Format(time.DateOnly)
 
 	if page.Administers {
 		if err := tx.Exec(`DELETE FROM looked WHERE day < ?`, oldestDay); err != nil {

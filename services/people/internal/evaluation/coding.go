@@ -25,8 +25,7 @@ const (
 	// maxSampleBytes is the maximum length of a sample's name.
 	maxSampleBytes = 500
 	// maxSamples is the maximum number of samples per person and workspace.
-	maxSamples = 100
-	// maxSampleDecisions is the maximum number of decisions in a sample.
+	maxSamples         = 100
 	maxSampleDecisions = 500
 	// markSkipped marks a decision that the evaluator skips. It needs no reason.
 	markSkipped = "left_out"
@@ -34,7 +33,6 @@ const (
 
 var allowedRoles = []string{"none", "consultative", "decisive", "other", markSkipped}
 
-// whereOwnSample selects the rows of an account, a workspace and a sample.
 const whereOwnSample = `account = ? AND workspace = ? AND sample = ?`
 
 // Endpoints returns the handlers of this package.

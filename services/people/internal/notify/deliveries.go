@@ -98,7 +98,6 @@ func (d *deliveryLog) mayTry(id string) bool {
 	return !time.Now().Before(d.failed[id].nextAttempt)
 }
 
-// clearFailures clears the failures of a channel.
 func (d *deliveryLog) clearFailures(id string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -31,10 +31,8 @@ type Mail struct {
 	Roots *x509.CertPool
 }
 
-// mailTimeout is the timeout for one message.
 const mailTimeout = 30 * time.Second
 
-// smtpServer is a parsed Mail.Server.
 type smtpServer struct {
 	host        string
 	port        int

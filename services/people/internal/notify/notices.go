@@ -176,7 +176,6 @@ func taskNotices(initiative *apiv1.InitiativeView, participant string, now time.
 	return notices
 }
 
-// meetingNotices returns the notices about the meetings of an initiative.
 func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []notice) {
 	var lastMinutes []string // one page, or none
 	for _, session := range initiative.GetSessions() {

@@ -64,7 +64,6 @@ func (s *noticeSource) current(ctx context.Context, account string) (map[string]
 	return current, nil
 }
 
-// seatNotices returns the notices of one participant.
 func (s *noticeSource) seatNotices(ctx context.Context, seat *apiv1.Membership) (_ []notice, err error) {
 	if s.retentions[seat.Workspace] == nil {
 		retention, err := callViews(ctx, s.db, query.GetRetention,

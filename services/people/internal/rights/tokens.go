@@ -18,8 +18,7 @@ import (
 
 const (
 	// maxTokens is the maximum number of tokens of a workspace that are neither withdrawn nor expired.
-	maxTokens = 100
-	// maxTokenAge is the maximum lifetime of a token.
+	maxTokens   = 100
 	maxTokenAge = 2 * 366 * 24 * time.Hour
 )
 
@@ -54,7 +53,6 @@ func (t tokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*api
 	})
 }
 
-// newToken checks a request and returns the token that it describes.
 func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, error) {
 	form := req.Token
 	isKnownRight := form.GetRight() != 0 && apiv1.TokenRight_name[int32(form.Right)] != ""
