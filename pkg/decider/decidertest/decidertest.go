@@ -140,7 +140,7 @@ func (outcome Outcome) Then(facts ...proto.Message) {
 	outcome.t.Helper()
 
 	if outcome.err != nil {
-		outcome.t.Fatalf("%sgot the error %v, want the command to be accepted", outcome.scenario, outcome.err)
+		outcome.t.Fatalf("%sthe command was refused: %v", outcome.scenario, outcome.err)
 	}
 
 	var want []*eventv1.Event
@@ -163,9 +163,9 @@ func (outcome Outcome) Refused(code string) {
 	var r *decider.Refusal
 	switch {
 	case outcome.err == nil:
-		outcome.t.Fatalf("%sgot the events %s, want the refusal %s", outcome.scenario, eventNames(outcome.events), code)
+		outcome.t.Fatalf("%sgot %s, want the refusal %s", outcome.scenario, eventNames(outcome.events), code)
 	case !errors.As(outcome.err, &r) || r.Code != code:
-		outcome.t.Fatalf("%sgot the error %v, want the refusal %s", outcome.scenario, outcome.err, code)
+		outcome.t.Fatalf("%sgot %v, want the refusal %s", outcome.scenario, outcome.err, code)
 	case len(outcome.events) > 0:
 		outcome.t.Fatalf("%srefused %s, but got the events %s, want none", outcome.scenario, code, eventNames(outcome.events))
 	}
