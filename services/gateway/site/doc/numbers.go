@@ -31,8 +31,13 @@ func (l Locale) Decimals(number string) string {
 // Hundredths formats a number with two decimals.
 func (l Locale) Hundredths(v float64) string { return l.Decimals(strconv.FormatFloat(v, 'f', 2, 64)) }
 
-// Itoa formats a number that is not negative.
-func Itoa[T uint32 | uint64 | int](v T) string { return strconv.FormatUint(uint64(v), 10) }
+// Itoa formats a whole number.
+func Itoa[T uint32 | uint64 | int](v T) string {
+	if v < 0 {
+		return strconv.Itoa(int(v))
+	}
+	return strconv.FormatUint(uint64(v), 10)
+}
 
 // GroupByFour inserts a space after every four characters.
 func GroupByFour(code string) string {
