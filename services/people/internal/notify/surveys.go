@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -196,6 +197,9 @@ func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, 
 	resp, err := callViews(ctx, s.db, query.ListQuestionnaires, req)
 	if err != nil {
 		return err
+	}
+	if len(resp.Questionnaires) == 0 {
+		return fmt.Errorf("people: send invitations: the views have no questionnaire %s", req.Questionnaire)
 	}
 
 	survey := resp.Questionnaires[0]
