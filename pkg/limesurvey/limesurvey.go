@@ -105,6 +105,9 @@ func Read(data []byte) (*Survey, error) {
 		if !strings.HasSuffix(name, ".lss") && !strings.HasSuffix(name, "_responses.lsr") {
 			continue // among them the list of participants
 		}
+		if strings.HasPrefix(name, "__macosx/") { // attributes that macOS adds when it packs files
+			continue
+		}
 
 		content, err := unpack(f)
 		if err != nil {
@@ -121,7 +124,7 @@ func Read(data []byte) (*Survey, error) {
 	if survey == nil {
 		return nil, errUnreadable
 	}
-	if responses != nil {
+	if len(bytes.TrimSpace(responses)) > 0 {
 		survey.Rows, err = survey.readAnswers(responses)
 	}
 
@@ -164,13 +167,14 @@ func readTables(data []byte) (map[string][]record, error) {
 	var path []string // open elements
 	var row record
 	var text strings.Builder
+	hasElement := false
 
 	utf8 := unicode.BOMOverride(encoding.Nop.NewDecoder())
 	decoder := xml.NewDecoder(transform.NewReader(bytes.NewReader(data), utf8))
 	decoder.CharsetReader = decodeDeclared
 	for {
 		token, err := decoder.Token()
-		if errors.Is(err, io.EOF) && len(tables) > 0 {
+		if errors.Is(err, io.EOF) && hasElement { // an archive without responses has a table without rows
 			return tables, nil
 		}
 		if err != nil {
@@ -179,7 +183,7 @@ func readTables(data []byte) (map[string][]record, error) {
 
 		switch element := token.(type) {
 		case xml.StartElement:
-			path = append(path, element.Name.Local)
+			path, hasElement = append(path, element.Name.Local), true
 			text.Reset()
 			if element.Name.Local == "row" {
 				row = record{}

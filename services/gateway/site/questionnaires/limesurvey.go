@@ -4,7 +4,6 @@ import (
 	"archive/zip"
 	"bytes"
 	"cmp"
-	"encoding/csv"
 	"fmt"
 	"io"
 	"math"
@@ -203,24 +202,17 @@ func markPublished(view *apiv1.QuestionView) {
 func limeSurveyAnswers(
 	view *apiv1.QuestionnaireView, survey *limesurvey.Survey, rows []questionnaire.Row,
 ) (*export.Table, error) {
-	questions := domainQuestions(view)
-	var heading []string
-	for _, c := range questionnaire.Columns(questions) {
-		heading = append(heading, c.Name())
-	}
-
-	var lines bytes.Buffer
-	if err := csv.NewWriter(&lines).WriteAll(append([][]string{heading}, answerLines(questions, rows)...)); err != nil {
-		return nil, err
-	}
-
-	table, err := answersTable(view, lines.String())
+	table, err := codedAnswersTable(view, nil, answerLines(domainQuestions(view), rows))
 	if err != nil {
 		return nil, err
 	}
 
+	addTextColumns(table, view, func(row int, question *apiv1.QuestionView) string {
+		return survey.Rows[row][survey.Questions[slices.Index(view.Questions, question)].Code].Text
+	})
+
 	for index, question := range survey.Questions {
-		column := slices.Index(heading, "q"+doc.Itoa(index+1))
+		column := slices.IndexFunc(table.Columns, func(c export.Column) bool { return c.Name == view.Questions[index].Code })
 		if question.Kind != limesurvey.Number || column < 0 {
 			continue
 		}

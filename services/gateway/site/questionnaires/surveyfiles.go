@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/survey2025"
 	"tavolo/pkg/domain/territory"
@@ -75,33 +76,50 @@ func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respond
 // answersTable returns the answers for files, one row for each respondent. rows is the table of whole answers without
 // names (CSV), or "" if the answers have names.
 func answersTable(view *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
-	questions := domainQuestions(view)
-	table := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers")}
-	var lines [][]string
-	var respondents []string
-
 	if rows != "" {
-		records, err := csv.NewReader(strings.NewReader(rows)).ReadAll()
-		if err != nil {
-			return nil, fmt.Errorf("parse answers: %w", err)
-		}
-
-		for _, name := range records[0][:len(records[0])-len(questionnaire.Columns(questions))] {
-			column := export.Column{Name: name, Labels: export.LabelsFor("column/constituency")}
-			if name == evidencedColumn {
-				column = evidencedRoleColumn()
-			}
-			table.Columns = append(table.Columns, column)
-		}
-
-		lines = records[1:]
-	} else {
-		var answers []questionnaire.Row
-		answers, respondents = namedRows(view)
-		lines = answerLines(questions, answers)
+		return unnamedAnswersTable(view, rows)
 	}
 
-	for _, c := range questionnaire.Columns(questions) {
+	answers, respondents := namedRows(view)
+	table, err := codedAnswersTable(view, nil, answerLines(domainQuestions(view), answers))
+	if err != nil {
+		return nil, err
+	}
+	if respondents != nil && asksOrganisations(view) {
+		addRegions(table, view, respondents)
+	}
+
+	return table, table.Check()
+}
+
+// unnamedAnswersTable converts the table of whole answers without names (CSV).
+func unnamedAnswersTable(view *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
+	records, err := csv.NewReader(strings.NewReader(rows)).ReadAll()
+	if err != nil {
+		return nil, fmt.Errorf("parse answers: %w", err)
+	}
+	if len(records) == 0 { // all questions ask for texts, which this table never has
+		return nil, decider.Refuse("questionnaire/no-rows")
+	}
+
+	var leading []export.Column
+	for _, name := range records[0][:len(records[0])-len(questionnaire.Columns(domainQuestions(view)))] {
+		column := export.Column{Name: name, Labels: export.LabelsFor("column/constituency")}
+		if name == evidencedColumn {
+			column = evidencedRoleColumn()
+		}
+		leading = append(leading, column)
+	}
+
+	return codedAnswersTable(view, leading, records[1:])
+}
+
+// codedAnswersTable returns the table of options and numbers. Each line begins with the cells of the leading columns.
+func codedAnswersTable(
+	view *apiv1.QuestionnaireView, leading []export.Column, lines [][]string,
+) (*export.Table, error) {
+	table := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers"), Columns: leading}
+	for _, c := range questionnaire.Columns(domainQuestions(view)) {
 		table.Columns = append(table.Columns, answerColumn(view, c))
 	}
 
@@ -113,11 +131,36 @@ func answersTable(view *apiv1.QuestionnaireView, rows string) (*export.Table, er
 		table.Rows = append(table.Rows, row)
 	}
 
-	if respondents != nil && asksOrganisations(view) {
-		addRegions(table, view, respondents)
-	}
-
 	return table, table.Check()
+}
+
+// addTextColumns adds a column for each question that asks for a text. text returns what the respondent of a row wrote
+// for a question, or "".
+func addTextColumns(
+	table *export.Table, view *apiv1.QuestionnaireView, text func(row int, question *apiv1.QuestionView) string,
+) {
+	for _, question := range view.Questions {
+		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_TEXT {
+			continue
+		}
+
+		label := cmp.Or(question.Text, question.Code)
+		column := export.Column{Name: question.Code, Labels: export.Labels{It: label, En: label}}
+		addColumn(table, column, func(row int) any {
+			if written := text(row, question); written != "" {
+				return written
+			}
+			return nil
+		})
+	}
+}
+
+// addColumn appends a column, with the cell of each row.
+func addColumn(table *export.Table, column export.Column, cell func(row int) any) {
+	table.Columns = append(table.Columns, column)
+	for i := range table.Rows {
+		table.Rows[i] = append(table.Rows[i], cell(i))
+	}
 }
 
 // parseRow converts the cells of a line to the kinds of their columns.
