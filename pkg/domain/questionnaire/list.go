@@ -3,11 +3,11 @@ package questionnaire
 import (
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 
 	"tavolo/pkg/domain/territory"
+	"tavolo/pkg/typed"
 )
 
 // The list of organisations that a research team brings as a table: name, e-mail address, region, residents, and
@@ -220,7 +220,7 @@ func readRow(row []string, columns []column) (organisation Listed, fault ListFau
 				report(WrongRegion, cell)
 			}
 		case residentsColumn:
-			if organisation.Residents, ok = readResidents(cell); !ok {
+			if organisation.Residents, ok = typed.WholeNumber(cell, ".,"); !ok { // the table can be in any language
 				report(WrongResidents, cell)
 			}
 		case territoryColumn:
@@ -280,24 +280,6 @@ func yesOrNo(cell string) string {
 		return "no"
 	}
 	return ""
-}
-
-var (
-	plainNumber   = regexp.MustCompile(`^\d{1,9}$`)
-	groupedNumber = regexp.MustCompile(`^\d{1,3}(?:[.,' ]\d{3}){1,2}$`)
-)
-
-// readResidents reads a whole number, also with separators between thousands.
-func readResidents(cell string) (uint32, bool) {
-	if groupedNumber.MatchString(cell) {
-		cell = strings.NewReplacer(".", "", ",", "", "'", "", " ", "").Replace(cell)
-	}
-	if !plainNumber.MatchString(cell) {
-		return 0, false
-	}
-
-	number, err := strconv.ParseUint(cell, 10, 32)
-	return uint32(number), err == nil
 }
 
 // addressPattern is the form of an e-mail address. The people service checks it again.

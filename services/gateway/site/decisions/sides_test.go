@@ -26,7 +26,7 @@ func TestASideOfOneOrTwoPeopleStandsWithAnother(t *testing.T) {
 		var views []*apiv1.SideView
 		for side := range strings.FieldsSeq(sides) {
 			code, digits, _ := strings.Cut(side, "=")
-			people, _ := doc.ParseNumber(digits)
+			people, _ := doc.Locale("it").ParseNumber(digits)
 			views = append(views, &apiv1.SideView{Constituency: code, People: people})
 		}
 		doctest.Want(t, "MergeSmall("+sides+")", fmt.Sprint(MergeSmall(views)), want)

@@ -5,14 +5,12 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/pkg/domain/questionnaire"
+	"tavolo/pkg/typed"
 )
 
-// ParseNumber parses a whole number that may have thousands separators. ok is false above questionnaire.MostNumber.
-func ParseNumber(text string) (number uint32, ok bool) {
-	text = strings.NewReplacer(" ", "", ".", "", "'", "").Replace(strings.TrimSpace(text))
-	parsed, err := strconv.ParseUint(text, 10, 32)
-	return uint32(parsed), err == nil && parsed <= questionnaire.MostNumber
+// ParseNumber reads a whole number as people type it in the language: 2.500 is one in Italian, but not in English.
+func (l Locale) ParseNumber(text string) (number uint32, ok bool) {
+	return typed.WholeNumber(text, l.InLanguage(".", ","))
 }
 
 // Decimal formats a number with as many decimals as it has.

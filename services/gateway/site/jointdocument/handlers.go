@@ -238,7 +238,8 @@ func loadOrganisationActs(r *site.Request, reader forms.Reader) (site.Acts, erro
 			return organisationsPage(r.Locale(), reader, group, r.URL.Query().Get("of"))
 		},
 		Check: func(form forms.Submitted) string {
-			if _, isNumber := doc.ParseNumber(form.Text); form.Act == actSetSeats && form.Text != "" && !isNumber {
+			_, isNumber := r.Locale().ParseNumber(form.Text)
+			if form.Act == actSetSeats && form.Text != "" && !isNumber {
 				return r.Say("page/text-seats-lacks")
 			}
 			return ""
@@ -259,14 +260,16 @@ func loadOrganisationActs(r *site.Request, reader forms.Reader) (site.Acts, erro
 
 			return err
 		},
-		Command: func(form forms.Submitted) proto.Message { return changeDelegation(delegation, group, form) },
+		Command: func(form forms.Submitted) proto.Message {
+			return changeDelegation(r.Locale(), delegation, group, form)
+		},
 	}, err
 }
 
 // changeDelegation fills a command with the current delegation of an organisation, changed by a form. It returns nil
 // for an unknown act.
 func changeDelegation(
-	command *commandv1.SetDelegation, group *apiv1.InitiativeView, form forms.Submitted,
+	loc doc.Locale, command *commandv1.SetDelegation, group *apiv1.InitiativeView, form forms.Submitted,
 ) proto.Message {
 	if form.Act == actAddBody { // a new organisation has no delegates
 		return command
@@ -286,7 +289,7 @@ func changeDelegation(
 	case actRecallDelegate:
 		command.Delegates = slices.DeleteFunc(command.Delegates, func(delegate string) bool { return delegate == person })
 	case actSetSeats:
-		command.Seats, _ = doc.ParseNumber(form.Text) // an empty field removes the limit
+		command.Seats, _ = loc.ParseNumber(form.Text) // an empty field removes the limit
 	default:
 		return nil
 	}

@@ -207,7 +207,7 @@ func (p *respondent) onQuestion(r *site.Request, index int, form url.Values) sit
 
 // submit sends or withdraws the answers of a form. A refusal appears beside the question with the index.
 func (p *respondent) submit(r *site.Request, index int, form url.Values) error {
-	answers, withdraws := parseAnswers(p.view, form), form.Get("do") == "withdraw"
+	answers, withdraws := parseAnswers(r.Locale(), p.view, form), form.Get("do") == "withdraw"
 	if len(answers) == 0 && !withdraws {
 		return p.onQuestion(r, 0, form)(http.StatusUnprocessableEntity, r.Say("page/ask-lacks-all"))
 	}
@@ -232,13 +232,13 @@ func (p *respondent) submit(r *site.Request, index int, form url.Values) error {
 }
 
 // parseAnswers reads the answers of a form. It omits skipped questions, and those that other answers exclude.
-func parseAnswers(view *apiv1.QuestionnaireView, form url.Values) (answers []*commandv1.SecretAnswer) {
+func parseAnswers(loc doc.Locale, view *apiv1.QuestionnaireView, form url.Values) (answers []*commandv1.SecretAnswer) {
 	for _, question := range view.Questions {
 		values := form[question.Code]
 		switch {
 		case len(values) == 0 || !isAsked(question, form):
 		case question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER:
-			if number, ok := doc.ParseNumber(values[0]); ok {
+			if number, ok := loc.ParseNumber(values[0]); ok {
 				answers = append(answers, &commandv1.SecretAnswer{Question: question.Code, Number: &number})
 			}
 		case question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT:

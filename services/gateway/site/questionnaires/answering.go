@@ -176,7 +176,7 @@ func answerProblem(loc doc.Locale, question *apiv1.QuestionView, given url.Value
 	if answer == "" {
 		return loc.Say("page/ask-lacks")
 	}
-	if _, ok := doc.ParseNumber(answer); question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER && !ok {
+	if _, ok := loc.ParseNumber(answer); question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER && !ok {
 		return loc.Say("page/ask-lacks-number")
 	}
 

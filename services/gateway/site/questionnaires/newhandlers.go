@@ -1,6 +1,7 @@
 package questionnaires
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -104,7 +105,12 @@ func openQuestionnaire(r *site.Request) error {
 		return showForm(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	command := parseQuestionnaire(group, form)
+	people, isNumber := r.Locale().ParseNumber(cmp.Or(form.Get("people"), "0"))
+	if !isNumber {
+		return showForm(http.StatusUnprocessableEntity, r.Say("page/ask-outside")+" "+r.Say("page/ask-lacks-number"))
+	}
+
+	command := parseQuestionnaire(group, form, people)
 	command.Workspace, command.Questionnaire = r.Workspace(), r.PathValue("initiative")+":"+site.NewID("q", id)
 	command.ClosesAt = closingTime(time.Now(), days)
 	if len(list) > 0 {
@@ -162,8 +168,8 @@ func loadWarnings(
 	return warnings, nil
 }
 
-// parseQuestionnaire reads the terms and the questions of a form.
-func parseQuestionnaire(group *apiv1.InitiativeView, form url.Values) *commandv1.OpenQuestionnaire {
+// parseQuestionnaire reads the terms and the questions of a form. people is the number of those outside the group.
+func parseQuestionnaire(group *apiv1.InitiativeView, form url.Values, people uint32) *commandv1.OpenQuestionnaire {
 	command := &commandv1.OpenQuestionnaire{
 		Title: rpc.ClearText(typed.Line(form.Get("title"))), Item: form.Get("item"), Repeats: form.Get("repeats"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
@@ -184,9 +190,8 @@ func parseQuestionnaire(group *apiv1.InitiativeView, form url.Values) *commandv1
 		command.Respondents = eventv1.Respondents_RESPONDENTS_PRESENT
 		command.Session = currentSession(group, form.Get("session"))
 	case "listed":
-		people, _ := strconv.ParseUint(form.Get("people"), 10, 32)
 		command.Respondents = eventv1.Respondents_RESPONDENTS_LISTED
-		command.Recipients = &commandv1.NewRecipients{Participants: form["recipient"], People: uint32(people)}
+		command.Recipients = &commandv1.NewRecipients{Participants: form["recipient"], People: people}
 	}
 
 	if command.Respondents != eventv1.Respondents_RESPONDENTS_LINK {

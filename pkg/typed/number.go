@@ -1,0 +1,32 @@
+package typed
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+var (
+	digitsPattern = regexp.MustCompile(`^\d{1,9}$`)
+	// groupedPattern captures the separators between thousands.
+	groupedPattern = regexp.MustCompile(`^[1-9]\d{0,2}(\D)\d{3}(?:(\D)\d{3})?$`)
+)
+
+// thousandsMarks separate thousands in every language: spaces and apostrophes.
+const thousandsMarks = " \u00a0\u202f'’"
+
+// WholeNumber reads a number from 0 to 999,999,999. Thousands can be separated by a space, an apostrophe or one of
+// separators. It refuses decimals and other groups of digits, because dropping their marks would give another number.
+func WholeNumber(text, separators string) (number uint32, ok bool) {
+	text = strings.TrimSpace(text)
+	if marks := groupedPattern.FindStringSubmatch(text); marks != nil &&
+		strings.Contains(thousandsMarks+separators, marks[1]) && (marks[2] == "" || marks[2] == marks[1]) {
+		text = strings.ReplaceAll(text, marks[1], "")
+	}
+	if !digitsPattern.MatchString(text) {
+		return 0, false
+	}
+
+	parsed, err := strconv.ParseUint(text, 10, 32)
+	return uint32(parsed), err == nil
+}
