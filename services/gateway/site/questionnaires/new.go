@@ -3,7 +3,6 @@ package questionnaires
 import (
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/survey2025"
+	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -71,32 +71,23 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
 		count++
 	}
 
-	value := func(name string, i int) string {
-		if i < len(form[name]) {
-			return form[name][i]
-		}
-		return ""
-	}
-
 	for i := range count {
 		question := NewQuestion{
-			N: i + 1, Position: loc.Say("page/ask-number", "n", i+1), Text: value("text", i),
-			Options: value("options", i), Condition: value("condition", i),
+			N: i + 1, Position: loc.Say("page/ask-number", "n", i+1), Text: valueAt(form, "text", i),
+			Options: valueAt(form, "options", i), IfQuestion: valueAt(form, "if-question", i),
+			IfOptions: valueAt(form, "if-options", i),
 		}
 		if i >= len(form["options"]) { // those of the most frequent question, which then needs no typing
 			question.Options = loc.Say("page/ask-options-usual")
 		}
-		if dependsOn, _ := parseCondition(question.Condition); dependsOn > 0 {
-			question.OnlyIf = loc.Say("page/ask-only-if", "n", dependsOn)
-		}
 		if form.Has("same") {
-			question.Same = sameOptions(loc, value("same", i))
+			question.Same = sameOptions(loc, valueAt(form, "same", i))
 		}
 
 		for _, kind := range questionKinds {
 			code := doc.Itoa(int(kind))
 			question.Kinds = append(question.Kinds, forms.Option{
-				Value: code, Text: loc.Label(kind), Chosen: value("kind", i) == code,
+				Value: code, Text: loc.Label(kind), Chosen: valueAt(form, "kind", i) == code,
 			})
 		}
 
@@ -104,6 +95,24 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
 	}
 
 	return questions
+}
+
+// valueAt returns the value of a field that each question of the form has, or "".
+func valueAt(form url.Values, name string, index int) string {
+	if index < len(form[name]) {
+		return form[name][index]
+	}
+	return ""
+}
+
+// nonEmptyLines returns the lines of a field, without surrounding spaces.
+func nonEmptyLines(text string) (lines []string) {
+	for line := range strings.Lines(text) {
+		if line = typed.Line(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
 }
 
 // addTerms adds the choices about names, respondents, duration and what is released.
@@ -174,15 +183,18 @@ var respondentsField = map[eventv1.Respondents]string{
 }
 
 // addQuestion adds the fields of a question to the form for a new questionnaire.
-func addQuestion(form url.Values, text string, kind eventv1.QuestionKind, options []string, condition string) {
+func addQuestion(form url.Values, text string, kind eventv1.QuestionKind, options []string, askedIf condition) {
 	form.Add("text", text)
 	form.Add("kind", doc.Itoa(int(kind)))
 	form.Add("options", strings.Join(options, "\n"))
-	form.Add("condition", condition)
+
+	ifQuestion, ifOptions := askedIf.fields()
+	form.Add("if-question", ifQuestion)
+	form.Add("if-options", ifOptions)
 }
 
 // repeatForm returns the form that puts the questions of a questionnaire again, with the same terms.
-func repeatForm(view *apiv1.QuestionnaireView) url.Values {
+func repeatForm(loc doc.Locale, view *apiv1.QuestionnaireView) url.Values {
 	form := url.Values{
 		"title": {view.Title}, "repeats": {view.Id}, "session": {view.Session}, "item": {view.Item},
 		"who":       {respondentsField[view.Respondents]},
@@ -219,13 +231,7 @@ func repeatForm(view *apiv1.QuestionnaireView) url.Values {
 			}
 		}
 
-		condition := ""
-		isParent := func(other *apiv1.QuestionView) bool { return other.Code == question.AskedIf }
-		if index := slices.IndexFunc(view.Questions, isParent); index >= 0 {
-			condition = doc.Itoa(index+1) + ":" + strings.Join(question.AnyOf, ",")
-		}
-
-		addQuestion(form, question.Text, question.Kind, options, condition)
+		addQuestion(form, question.Text, question.Kind, options, existingCondition(loc, view, question))
 		if sameAs {
 			form.Add("same", question.SameAs)
 		}
@@ -321,9 +327,9 @@ type NewQuestionnaire struct {
 type NewQuestion struct {
 	N                       int
 	Position, Text, Options string
-	// Condition says on which options of another question it depends, for the form, and OnlyIf for people.
-	Condition, OnlyIf string
-	Kinds             []forms.Option
+	// IfQuestion is the number of the question on which it depends, and IfOptions the wording of its options.
+	IfQuestion, IfOptions string
+	Kinds                 []forms.Option
 	// Same are the questions of 2025 to choose from, if the questions were imported.
 	Same []forms.Option
 }
@@ -332,34 +338,6 @@ type NewQuestion struct {
 type NewTerm struct {
 	Name, Text string
 	Options    []forms.Option
-}
-
-// formatCondition writes on which options of which question another one depends, both counted from 1: "2:1,3".
-func formatCondition(question int, options []int) string {
-	var numbers []string
-	for _, o := range options {
-		numbers = append(numbers, doc.Itoa(o))
-	}
-	return doc.Itoa(question) + ":" + strings.Join(numbers, ",")
-}
-
-// parseCondition reads what formatCondition wrote. It returns 0 for anything else.
-func parseCondition(text string) (question uint32, options []uint32) {
-	digits, list, _ := strings.Cut(text, ":")
-	number, err := strconv.ParseUint(digits, 10, 32)
-	if err != nil {
-		return 0, nil
-	}
-
-	for option := range strings.SplitSeq(list, ",") {
-		o, err := strconv.ParseUint(option, 10, 32)
-		if err != nil {
-			return 0, nil
-		}
-		options = append(options, uint32(o))
-	}
-
-	return uint32(number), options
 }
 
 // sameOptions are the questions of 2025 to choose from, because an imported question can have another wording.

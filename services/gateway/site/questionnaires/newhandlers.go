@@ -43,7 +43,7 @@ func showNewForm(r *site.Request) error {
 		if err != nil {
 			return err
 		}
-		form = repeatForm(earlier)
+		form = repeatForm(r.Locale(), earlier)
 	}
 
 	return show(r, http.StatusOK, newPage(r.Locale(), group, form))
@@ -110,7 +110,12 @@ func openQuestionnaire(r *site.Request) error {
 		return showForm(http.StatusUnprocessableEntity, r.Say("page/ask-outside")+" "+r.Say("page/ask-lacks-number"))
 	}
 
-	command := parseQuestionnaire(group, form, people)
+	questions, problems := parseQuestions(r.Locale(), form)
+	if len(problems) > 0 {
+		return showForm(http.StatusUnprocessableEntity, problems...)
+	}
+
+	command := parseQuestionnaire(group, form, questions, people)
 	command.Workspace, command.Questionnaire = r.Workspace(), r.PathValue("initiative")+":"+site.NewID("q", id)
 	command.ClosesAt = closingTime(time.Now(), days)
 	if len(list) > 0 {
@@ -168,12 +173,14 @@ func loadWarnings(
 	return warnings, nil
 }
 
-// parseQuestionnaire reads the terms and the questions of a form. people is the number of those outside the group.
-func parseQuestionnaire(group *apiv1.InitiativeView, form url.Values, people uint32) *commandv1.OpenQuestionnaire {
+// parseQuestionnaire reads the terms of a form. people is the number of those outside the group.
+func parseQuestionnaire(
+	group *apiv1.InitiativeView, form url.Values, questions []*commandv1.NewQuestion, people uint32,
+) *commandv1.OpenQuestionnaire {
 	command := &commandv1.OpenQuestionnaire{
 		Title: rpc.ClearText(typed.Line(form.Get("title"))), Item: form.Get("item"), Repeats: form.Get("repeats"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		Questions: parseQuestions(form),
+		Questions: questions,
 	}
 
 	switch {
@@ -205,8 +212,8 @@ func parseQuestionnaire(group *apiv1.InitiativeView, form url.Values, people uin
 	return command
 }
 
-// parseQuestions reads the questions of a form and omits empty ones.
-func parseQuestions(form url.Values) (questions []*commandv1.NewQuestion) {
+// parseQuestions reads the questions of a form and omits empty ones. problems are those of their conditions.
+func parseQuestions(loc doc.Locale, form url.Values) (questions []*commandv1.NewQuestion, problems []string) {
 	numbers := map[uint32]uint32{} // maps the number of a question in the form to its number without the empty ones
 	for i, text := range form["text"] {
 		text = typed.Text(text)
@@ -218,17 +225,13 @@ func parseQuestions(form url.Values) (questions []*commandv1.NewQuestion) {
 		question := &commandv1.NewQuestion{Kind: eventv1.QuestionKind(kind), Text: rpc.ClearText(text)}
 		switch question.Kind {
 		case eventv1.QuestionKind_QUESTION_KIND_ONE, eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
-			for option := range strings.Lines(form["options"][i]) {
-				if option = typed.Line(option); option != "" {
-					question.Options = append(question.Options, &commandv1.NewOption{Title: rpc.ClearText(option)})
-				}
+			for _, option := range nonEmptyLines(form["options"][i]) {
+				question.Options = append(question.Options, &commandv1.NewOption{Title: rpc.ClearText(option)})
 			}
 		}
 
-		if i < len(form["condition"]) {
-			if dependsOn, anyOf := parseCondition(form["condition"][i]); numbers[dependsOn] > 0 {
-				question.AskedIf, question.AnyOf = numbers[dependsOn], anyOf
-			}
+		if problem := setCondition(loc, form, i, question, questions, numbers); problem != "" {
+			problems = append(problems, problem)
 		}
 		matchPublished(question, form["same"][min(i, len(form["same"])):])
 
@@ -236,5 +239,5 @@ func parseQuestions(form url.Values) (questions []*commandv1.NewQuestion) {
 		numbers[uint32(i+1)] = uint32(len(questions))
 	}
 
-	return questions
+	return questions, problems
 }

@@ -179,14 +179,42 @@ func TestSurvey_QuestionsOfLimeSurvey(t *testing.T) {
 		}},
 		{Code: "b", Kind: limesurvey.Text, Text: "Perché no?", AskedIf: "a", AnyOf: []string{"n"}},
 	}})
-	doctest.Want(t, "conditions", form["condition"], []string{"", "1:2"})
+	doctest.Want(t, "questions of the conditions", form["if-question"], []string{"", "1"})
+	doctest.Want(t, "options of the conditions", form["if-options"], []string{"", "No"})
 	doctest.Want(t, "options", form["options"][0], "Sì\nNo")
+}
 
-	question, anyOf := parseCondition("1:2,3")
-	doctest.Want(t, "question of 1:2,3", question, 1)
-	doctest.Want(t, "options of 1:2,3", anyOf, []uint32{2, 3})
-	question, _ = parseCondition("x:2")
-	doctest.Want(t, "question of x:2", question, 0)
+func TestCondition_FollowsItsOption(t *testing.T) {
+	t.Parallel()
+
+	parse := func(kind, options, ifQuestion, ifOptions string) ([]uint32, []string) {
+		questions, problems := parseQuestions("it", url.Values{
+			"text": {"", "Pari?", "Quanti?"}, "kind": {"1", kind, "5"}, "options": {"", options, ""},
+			"if-question": {"", "", ifQuestion}, "if-options": {"", "", ifOptions},
+		})
+		if len(problems) == 0 {
+			doctest.Want(t, "question of the condition", questions[1].AskedIf, 1)
+		}
+		return questions[1].AnyOf, problems
+	}
+
+	for name, c := range map[string]struct {
+		kind, options, ifQuestion, ifOptions string
+		want                                 []uint32
+	}{
+		"as written":        {"1", "Sì\nNo", "2", "Sì", []uint32{1}},
+		"reordered":         {"1", "No\r\nSì", "2", "sì\r\n", []uint32{2}},
+		"none of these":     {"2", "Sì\nNo", "2", "Nessuna di queste", []uint32{0}},
+		"degree in English": {"3", "", "2", "Fully agree", []uint32{5}},
+		"reworded":          {"1", "Certo\nNo", "2", "Sì", nil},
+		"empty question":    {"1", "Sì\nNo", "1", "Sì", nil},
+		"itself":            {"1", "Sì\nNo", "3", "Sì", nil},
+		"without options":   {"1", "Sì\nNo", "2", "", nil},
+	} {
+		got, problems := parse(c.kind, c.options, c.ifQuestion, c.ifOptions)
+		doctest.Want(t, name+": options", got, c.want)
+		doctest.Want(t, name+": refused", len(problems) > 0, c.want == nil)
+	}
 }
 
 func TestOrganisations_FromPastedLines(t *testing.T) {
@@ -217,7 +245,9 @@ func TestSurvey_PublishedQuestions(t *testing.T) {
 
 	form := publishedForm("it")
 	doctest.Want(t, "questions", len(form["text"]), 25)
-	doctest.Want(t, "second condition", form["condition"][1], "1:2")
+	questions, problems := parseQuestions("it", form)
+	doctest.Want(t, "problems", problems, nil)
+	doctest.Want(t, "second condition", append(questions[1].AnyOf, questions[1].AskedIf), []uint32{2, 1})
 	doctest.Want(t, "names", form.Get("names"), "yes")
 
 	question := func(text string, options ...string) *commandv1.NewQuestion {
@@ -267,7 +297,9 @@ func TestSurvey_Files(t *testing.T) {
 func TestLongOptionsOfAQuestionAreKept(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("a lungo ", 40)
-	got := parseQuestions(url.Values{"text": {"Quando?"}, "kind": {"1"}, "options": {"Di mattina\n" + long + "\n\n"}})
+	got, _ := parseQuestions("it", url.Values{
+		"text": {"Quando?"}, "kind": {"1"}, "options": {"Di mattina\n" + long + "\n\n"},
+	})
 	if len(got) != 1 || len(got[0].Options) != 2 || got[0].Options[1].Title.GetClear() != strings.TrimSpace(long) {
 		t.Errorf("parseQuestions = %v, want one question whose second option is the long one", got)
 	}

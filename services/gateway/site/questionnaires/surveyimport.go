@@ -31,25 +31,21 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 			options = append(options, cmp.Or(o.Text, o.Code))
 		}
 
-		condition, same := "", ""
+		same := ""
 		if published, ok := survey2025.Match(question.Text); ok {
 			same = published.Code
 		}
 
-		index := slices.IndexFunc(survey.Questions, func(other limesurvey.Question) bool {
-			return other.Code == question.AskedIf
-		})
-		if index >= 0 && question.AskedIf != "" {
-			var numbers []int
-			for _, code := range question.AnyOf {
-				numbers = append(numbers, 1+slices.IndexFunc(survey.Questions[index].Options, func(o limesurvey.Option) bool {
-					return o.Code == code
-				}))
+		var askedIf condition
+		for i, parent := range survey.Questions {
+			for _, o := range parent.Options {
+				if question.AskedIf != "" && parent.Code == question.AskedIf && slices.Contains(question.AnyOf, o.Code) {
+					askedIf = condition{i + 1, append(askedIf.options, cmp.Or(o.Text, o.Code))}
+				}
 			}
-			condition = formatCondition(index+1, numbers)
 		}
 
-		addQuestion(form, cmp.Or(question.Text, question.Code), limeKinds[question.Kind], options, condition)
+		addQuestion(form, cmp.Or(question.Text, question.Code), limeKinds[question.Kind], options, askedIf)
 		form.Add("same", same)
 	}
 
@@ -83,23 +79,21 @@ func publishedForm(loc doc.Locale) url.Values {
 			options = append(options, loc.InLanguage(o.It, o.En))
 		}
 
-		kind, condition := eventv1.QuestionKind_QUESTION_KIND_ONE, ""
+		kind := eventv1.QuestionKind_QUESTION_KIND_ONE
 		if question.Kind == "several" {
 			kind = eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 		}
 
-		isParent := func(other survey2025.Question) bool { return other.Code == question.AskedIf.Question }
-		if parent := slices.IndexFunc(questions, isParent); parent >= 0 {
-			var numbers []int
-			for _, code := range question.AskedIf.AnyOf {
-				numbers = append(numbers, 1+slices.IndexFunc(questions[parent].Options, func(o survey2025.Option) bool {
-					return o.Code == code
-				}))
+		var askedIf condition
+		for i, parent := range questions {
+			for _, o := range parent.Options {
+				if parent.Code == question.AskedIf.Question && slices.Contains(question.AskedIf.AnyOf, o.Code) {
+					askedIf = condition{i + 1, append(askedIf.options, loc.InLanguage(o.It, o.En))}
+				}
 			}
-			condition = formatCondition(parent+1, numbers)
 		}
 
-		addQuestion(form, loc.InLanguage(question.It, question.En), kind, options, condition)
+		addQuestion(form, loc.InLanguage(question.It, question.En), kind, options, askedIf)
 	}
 
 	return form

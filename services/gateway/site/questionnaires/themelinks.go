@@ -42,7 +42,7 @@ func focusGroupThemeLinks(loc doc.Locale, workspace string, group *apiv1.Initiat
 func themesForm(themes *apiv1.ThemesView) url.Values {
 	form := url.Values{"who": {"present"}}
 	for _, theme := range themes.GetThemes() {
-		addQuestion(form, theme.Text, eventv1.QuestionKind_QUESTION_KIND_SCALE, nil, "")
+		addQuestion(form, theme.Text, eventv1.QuestionKind_QUESTION_KIND_SCALE, nil, condition{})
 	}
 
 	return form
