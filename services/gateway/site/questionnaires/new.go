@@ -160,9 +160,15 @@ func (d *NewQuestionnaire) addTerms(loc doc.Locale, form url.Values, inMeeting b
 	}
 }
 
-// closingTime returns the closing time for a number of days.
+// closingTime returns the end of the day, in Italy, that comes some days after now. The longest period ends a day
+// earlier, because the rules count it from now.
 func closingTime(now time.Time, days int) *timestamppb.Timestamp {
-	return timestamppb.New(now.AddDate(0, 0, days))
+	year, month, day := now.In(doc.Rome).Date()
+	end := time.Date(year, month, day+days, 23, 59, 59, 0, doc.Rome)
+	for days <= slices.Max(openDays) && end.Sub(now) > questionnaire.OpenFor {
+		end = end.AddDate(0, 0, -1)
+	}
+	return timestamppb.New(end)
 }
 
 // currentSession returns the full id of the meeting that takes place now, or "". If there are several, it returns the

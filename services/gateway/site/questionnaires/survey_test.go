@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,7 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/internal/doctest"
 	"tavolo/services/gateway/rpc"
+	"tavolo/services/gateway/site/doc"
 )
 
 // departments is a survey of three departments. The second question is only for those that answered yes.
@@ -302,5 +304,35 @@ func TestLongOptionsOfAQuestionAreKept(t *testing.T) {
 	})
 	if len(got) != 1 || len(got[0].Options) != 2 || got[0].Options[1].Title.GetClear() != strings.TrimSpace(long) {
 		t.Errorf("parseQuestions = %v, want one question whose second option is the long one", got)
+	}
+}
+
+func TestClosingTime_IsTheEndOfADay(t *testing.T) {
+	t.Parallel()
+
+	now := time.Date(2027, 1, 17, 23, 30, 0, 0, time.UTC) // already the 18th in Italy
+	for days, want := range map[int]string{7: "2027-01-25 23:59:59", 120: "2027-05-17 23:59:59"} {
+		got := closingTime(now, days).AsTime().In(doc.Rome).Format(time.DateTime)
+		doctest.Want(t, "closing time after "+doc.Itoa(days)+" days", got, want)
+	}
+}
+
+// Enter in a field presses the first button of its form. It may only lead to a step that can be taken back.
+func TestEnterTakesNoIrreversibleStep(t *testing.T) {
+	t.Parallel()
+
+	source, err := templates.ReadFile("page.html")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	reversible := regexp.MustCompile(`page/paper-next|page/ask-next|page/ask-import-send`)
+	field := regexp.MustCompile(`<input type="(text|number|date|radio|checkbox|file|\{\{)`)
+	firstButton := regexp.MustCompile(`<button .*|\{\{template "noEnter"\}\}`)
+	for _, form := range regexp.MustCompile(`(?s)<form .*?</form>`).FindAllString(string(source), -1) {
+		button := firstButton.FindString(form)
+		if field.MatchString(form) && strings.HasPrefix(button, "<") && !reversible.MatchString(button) {
+			t.Errorf("Enter presses %s, want a reversible step or none", button)
+		}
 	}
 }

@@ -130,10 +130,11 @@ func (l links) surveyMessage(to organisation, name string, survey *apiv1.Questio
 		formURL = l.base + "/answer"
 	}
 
-	stopURL := l.channelURL(to.id)
+	stopURL, closes := l.channelURL(to.id), survey.ClosesAt.AsTime()
 	return message{title: translate(kind+"-title", "title", survey.Title), stopURL: stopURL, text: paragraphs(
 		translate("survey/hello", "name", name),
-		translate(kind, "title", survey.Title, "day", formatDay(to.language, survey.ClosesAt.AsTime())),
+		translate(kind, "title", survey.Title,
+			"day", formatDay(to.language, closes), "time", closes.In(rome).Format("15:04")),
 		// The fragment never reaches the server, so no access log contains the code.
 		formURL+"?lang="+to.language+"#"+to.code,
 		translate("survey/code", "address", strings.TrimPrefix(formURL, "https://"), "code", groupByFour(to.code)),

@@ -161,7 +161,7 @@ func TestQuestionsAreAnnouncedAndRemindedThreeTimes(t *testing.T) {
 			t.Errorf("notices on %v = %v, want %d that are not quiet", today, got, want)
 		}
 	}
-	wantMessage(t, questionNotices(awaited, day(2, 12))[2:], "q/csm:q1", "C'è tempo fino a venerdì 28 febbraio.")
+	wantMessage(t, questionNotices(awaited, day(2, 12))[2:], "q/csm:q1", "C'è tempo fino a venerdì 28 febbraio, ore ")
 
 	awaited[0].Answered = true
 	if got := questionNotices(awaited, day(2, 27))[3]; !got.suppressed {

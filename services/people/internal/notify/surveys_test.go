@@ -68,7 +68,8 @@ func TestSurvey_InvitesAndRemindsThoseWhoHaveNotAnswered(t *testing.T) {
 	OK(f.inviteToSurvey(department("1", perugia), department("2", trento)))(t) // the same form, sent again
 
 	invitation := f.waitForEmail(0)
-	WantContains(t, "invitation", invitation.text(t), "DSM Perugia", "«Indagine 2025» entro venerdì 28 febbraio",
+	WantContains(t, "invitation", invitation.text(t), "DSM Perugia",
+		"«Indagine 2025» entro venerdì 28 febbraio, ore 10:00",
 		publicURL+"/rispondi?lang=it#ABCDEFG1", "scrivi il codice ABCD EFG1")
 	WantContains(t, "List-Unsubscribe", invitation.header(t, "List-Unsubscribe"), publicURL+"/news/")
 
