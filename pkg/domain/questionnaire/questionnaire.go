@@ -300,13 +300,24 @@ func (s *State) checkSecret(c *commandv1.SubmitSecretAnswers, group Group, now t
 		return decider.Refuse("questionnaire/not-asked")
 	}
 
-	textBytes := 0
 	answered, chosen := map[string]bool{}, map[string][]string{}
 	for _, a := range c.Answers {
 		if answered[a.Question] || !s.fitsQuestion(a.Question, a.Options, a.Words != "", a.Number) {
 			return decider.Refuse("questionnaire/answer-malformed")
 		}
 		answered[a.Question], chosen[a.Question] = true, a.Options
+	}
+	if err := CheckTexts(c.Answers); err != nil {
+		return err
+	}
+
+	return s.checkConditions(answered, chosen)
+}
+
+// CheckTexts refuses texts without a name that are too long, alone or together.
+func CheckTexts(answers []*commandv1.SecretAnswer) error {
+	textBytes := 0
+	for _, a := range answers {
 		textBytes += len(a.Words)
 		if excess := utf8.RuneCountInString(a.Words) - MostCharacters; excess > 0 {
 			return decider.Refuse("questionnaire/text-too-long", "over", strconv.Itoa(excess))
@@ -317,7 +328,7 @@ func (s *State) checkSecret(c *commandv1.SubmitSecretAnswers, group Group, now t
 		return decider.Refuse("questionnaire/texts-too-long", "over", strconv.Itoa(excess))
 	}
 
-	return s.checkConditions(answered, chosen)
+	return nil
 }
 
 // checkConditions refuses answers to questions that the other answers exclude.
@@ -338,14 +349,14 @@ func (q *Question) isAskedAfter(options []string) bool {
 	return q.AskedIf == "" || slices.ContainsFunc(options, isTrigger)
 }
 
-// fitsQuestion reports whether an answer has the form that its question asks for.
+// fitsQuestion reports whether the questionnaire has a question that accepts an answer.
 func (s *State) fitsQuestion(question string, chosen []string, hasText bool, number *uint32) bool {
 	i := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Code == question })
-	if i < 0 {
-		return false
-	}
+	return i >= 0 && s.Questions[i].Accepts(chosen, hasText, number)
+}
 
-	q := s.Questions[i]
+// Accepts reports whether an answer has the form that the question asks for.
+func (q *Question) Accepts(chosen []string, hasText bool, number *uint32) bool {
 	codes := map[string]bool{}
 	for _, code := range chosen {
 		if codes[code] || !slices.ContainsFunc(q.Options, func(o Option) bool { return o.Code == code }) {

@@ -6,12 +6,9 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
@@ -171,25 +168,25 @@ func (p *respondent) answer(r *site.Request, form url.Values) error {
 		p.setCookie(r)
 		return r.Redirect(r.URL.EscapedPath())
 	case "back":
-		return goTo(max(0, previousQuestion(p.view, index, form)))
+		return goTo(previousQuestion(p.view, index, form))
 	case "skip":
 		form.Del(questions[index].Code)
 	case "withdraw":
 		for _, question := range questions {
 			form.Del(question.Code)
 		}
-		index = len(questions) - 1
+		return p.submit(r, index, form)
 	case "stop": // sends the answers so far
-		if answerProblem(r.Locale(), questions[index], form) != "" {
-			form.Del(questions[index].Code)
-		}
-		index = len(questions) - 1
+		return p.submit(r, index, form)
 	default:
-		if problem := answerProblem(r.Locale(), questions[index], form); problem != "" {
-			return p.onQuestion(r, index, form)(http.StatusUnprocessableEntity, problem)
+		if lacksAnswer(questions[index], form) {
+			return p.onQuestion(r, index, form)(http.StatusUnprocessableEntity, r.Say("page/ask-lacks"))
 		}
 	}
 
+	if _, problem := readAnswers(r.Locale(), p.view, form, index); problem != nil {
+		return p.onQuestion(r, problem.index, form)(http.StatusUnprocessableEntity, problem.sentence)
+	}
 	if next := nextQuestion(p.view, index, form); next < len(questions) {
 		return goTo(next)
 	}
@@ -207,7 +204,12 @@ func (p *respondent) onQuestion(r *site.Request, index int, form url.Values) sit
 
 // submit sends or withdraws the answers of a form. A refusal appears beside the question with the index.
 func (p *respondent) submit(r *site.Request, index int, form url.Values) error {
-	answers, withdraws := parseAnswers(r.Locale(), p.view, form), form.Get("do") == "withdraw"
+	answers, problem := readAnswers(r.Locale(), p.view, form, len(p.view.Questions))
+	if problem != nil {
+		return p.onQuestion(r, problem.index, form)(http.StatusUnprocessableEntity, problem.sentence)
+	}
+
+	withdraws := form.Get("do") == "withdraw"
 	if len(answers) == 0 && !withdraws {
 		return p.onQuestion(r, 0, form)(http.StatusUnprocessableEntity, r.Say("page/ask-lacks-all"))
 	}
@@ -218,6 +220,9 @@ func (p *respondent) submit(r *site.Request, index int, form url.Values) error {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 	receipt, err := p.send(r, answers, id)
+	if err != nil && !withdraws && r.IsTemporary(err) { // a page of its own would lose the answers
+		return showProblem(http.StatusServiceUnavailable, r.Announce(r.Refusal(err)))
+	}
 	if err != nil {
 		return r.Explain(err, http.StatusConflict, showProblem)
 	}
@@ -229,26 +234,4 @@ func (p *respondent) submit(r *site.Request, index int, form url.Values) error {
 
 	p.setCookie(r)
 	return r.RedirectAfter(receipt, r.URL.Path)
-}
-
-// parseAnswers reads the answers of a form. It omits skipped questions, and those that other answers exclude.
-func parseAnswers(loc doc.Locale, view *apiv1.QuestionnaireView, form url.Values) (answers []*commandv1.SecretAnswer) {
-	for _, question := range view.Questions {
-		values := form[question.Code]
-		switch {
-		case len(values) == 0 || !isAsked(question, form):
-		case question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER:
-			if number, ok := loc.ParseNumber(values[0]); ok {
-				answers = append(answers, &commandv1.SecretAnswer{Question: question.Code, Number: &number})
-			}
-		case question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT:
-			if text := strings.TrimSpace(typed.Text(values[0])); text != "" {
-				answers = append(answers, &commandv1.SecretAnswer{Question: question.Code, Words: text})
-			}
-		default:
-			answers = append(answers, &commandv1.SecretAnswer{Question: question.Code, Options: values})
-		}
-	}
-
-	return answers
 }

@@ -3,7 +3,6 @@ package questionnaires
 import (
 	"net/url"
 	"slices"
-	"strings"
 
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/questionnaire"
@@ -93,23 +92,6 @@ func (p *Page) WarnOfRestore(loc doc.Locale, view *apiv1.QuestionnaireView) {
 	}
 }
 
-// firstMissing returns the index of the first question that the respondent is asked and has not answered, and the
-// number of all such questions. Without any, it returns 0, 0.
-func firstMissing(view *apiv1.QuestionnaireView, given url.Values) (index, missing int) {
-	for i, question := range view.Questions {
-		if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE || len(given[question.Code]) > 0 ||
-			!isAsked(question, given) {
-			continue
-		}
-		if missing == 0 {
-			index = i
-		}
-		missing++
-	}
-
-	return index, missing
-}
-
 // answerFields returns the answers of a respondent as fields of the form.
 func answerFields(answers []*commandv1.SecretAnswer) url.Values {
 	given := url.Values{}
@@ -144,43 +126,6 @@ func notAskedPage(loc doc.Locale, view *apiv1.QuestionnaireView) Page {
 		key = "page/ask-not-here"
 	}
 	return Page{Kind: loc.Say("page/ask"), Title: view.Title, Notes: []string{loc.Say(key)}}
-}
-
-// isAsked reports whether a respondent who chose the options in a form is asked a question.
-func isAsked(question *apiv1.QuestionView, given url.Values) bool {
-	return question.AskedIf == "" || slices.ContainsFunc(given[question.AskedIf], func(code string) bool {
-		return slices.Contains(question.AnyOf, code)
-	})
-}
-
-// nextQuestion returns the index of the next question that the respondent is asked, or the number of questions.
-func nextQuestion(view *apiv1.QuestionnaireView, index int, given url.Values) int {
-	for index++; index < len(view.Questions) && !isAsked(view.Questions[index], given); index++ {
-	}
-	return index
-}
-
-// previousQuestion returns the index of the previous question that the respondent is asked, or -1.
-func previousQuestion(view *apiv1.QuestionnaireView, index int, given url.Values) int {
-	for index--; index >= 0 && !isAsked(view.Questions[index], given); index-- {
-	}
-	return index
-}
-
-// answerProblem says what is wrong with the answer to a question, or returns "".
-func answerProblem(loc doc.Locale, question *apiv1.QuestionView, given url.Values) string {
-	answer := strings.TrimSpace(strings.Join(given[question.Code], ""))
-	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE {
-		return ""
-	}
-	if answer == "" {
-		return loc.Say("page/ask-lacks")
-	}
-	if _, ok := loc.ParseNumber(answer); question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER && !ok {
-		return loc.Say("page/ask-lacks-number")
-	}
-
-	return ""
 }
 
 // codePage builds the page that asks for a code.

@@ -1,0 +1,190 @@
+package questionnaires_test
+
+import (
+	"fmt"
+	"html"
+	"math/rand/v2"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/domain/questionnaire"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	. "tavolo/services/gateway/internal/gatewaytest"
+)
+
+const (
+	one     = eventv1.QuestionKind_QUESTION_KIND_ONE
+	several = eventv1.QuestionKind_QUESTION_KIND_SEVERAL
+	number  = eventv1.QuestionKind_QUESTION_KIND_NUMBER
+	text    = eventv1.QuestionKind_QUESTION_KIND_TEXT
+
+	askPath = "/ask/dsm/orari:q1"
+)
+
+// newQuestion returns a question with two options, if its kind has any. askedIf is the code of the question whose first
+// option leads to it, or "".
+func newQuestion(position int, kind eventv1.QuestionKind, askedIf string) *apiv1.QuestionView {
+	question := &apiv1.QuestionView{Code: fmt.Sprint("q", position), Text: fmt.Sprint("Domanda ", position), Kind: kind}
+	if kind == one || kind == several {
+		question.Options = []*apiv1.OptionResult{{Code: "1", Title: "Sì"}, {Code: "2", Title: "No"}}
+	}
+	if kind == several {
+		question.Options = append(question.Options, &apiv1.OptionResult{Code: questionnaire.NoneOfThese})
+	}
+	if askedIf != "" {
+		question.AskedIf, question.AnyOf = askedIf, []string{"1"}
+	}
+	return question
+}
+
+// respondent is Ada, who answers with her name on the pages.
+type respondent struct {
+	server *Server
+	view   *apiv1.QuestionnaireView
+	page   Response
+}
+
+func startAnswering(server *Server, questions ...*apiv1.QuestionView) *respondent {
+	view := &apiv1.QuestionnaireView{
+		Id: "orari:q1", Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, Questions: questions,
+		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
+	}
+	Return(server, query.ListQuestionnaires, &apiv1.ListQuestionnairesResponse{
+		Questionnaires: []*apiv1.QuestionnaireView{view},
+	})
+	Return(server, query.OwnAnswers, &apiv1.OwnAnswersResponse{})
+	Return(server, query.AwaitedAnswers, &apiv1.AwaitedAnswersResponse{
+		Questionnaires: []*apiv1.AwaitedAnswers{{Questionnaire: view.Id}},
+	})
+
+	return &respondent{server, view, server.Get(askPath, Ada...).WantOK()}
+}
+
+var hiddenField = regexp.MustCompile(`<input type="hidden" name="([^"]*)" value="([^"]*)"`)
+
+// fields returns the hidden fields of the page.
+func (r *respondent) fields() url.Values {
+	form := url.Values{}
+	for _, match := range hiddenField.FindAllStringSubmatch(r.page.Body, -1) {
+		form.Add(match[1], html.UnescapeString(match[2]))
+	}
+	return form
+}
+
+// question returns the question on the page.
+func (r *respondent) question() *apiv1.QuestionView {
+	index, _ := strconv.Atoi(r.fields().Get("at"))
+	return r.view.Questions[index]
+}
+
+// press fills in the question on the page and presses a button.
+func (r *respondent) press(button string, values ...string) Response {
+	form := r.fields()
+	form[r.question().Code], form["do"] = values, []string{button}
+	r.page = r.server.Submit(askPath, form, Ada...)
+	return r.page
+}
+
+func TestAnswers_AreRefusedAtTheirQuestion(t *testing.T) {
+	t.Parallel()
+
+	server := StartVoting(t)
+	ada := startAnswering(server, newQuestion(1, several, ""), newQuestion(2, number, ""), newQuestion(3, one, ""))
+	ada.press("next", "1", "0").WantStatus(http.StatusUnprocessableEntity).WantBody("Domanda 1", "Togli una delle due")
+	ada.press("next", "1")
+	ada.press("stop", "2.5").WantStatus(http.StatusUnprocessableEntity).WantBody("Domanda 2", `value="2.5"`)
+	ada.press("next", "2")
+
+	server.RefuseCommands("bus/unavailable")
+	ada.press("next", "1").WantStatus(http.StatusServiceUnavailable).WantBody("Domanda 3", `name="q2" value="2"`)
+}
+
+func TestHiddenAnswerTriggersNothing(t *testing.T) {
+	t.Parallel()
+
+	server := StartVoting(t)
+	ada := startAnswering(server, newQuestion(1, one, ""), newQuestion(2, one, "q1"), newQuestion(3, number, "q2"))
+	ada.press("next", "1")
+	ada.press("next", "1")
+	ada.press("back", "5")
+	ada.press("back", "1")
+	ada.press("next", "2")
+
+	if got := server.WantCommands(1)[0].GetSubmitAnswers().Answers; len(got) != 1 {
+		t.Errorf("sent %v, want only the answer to the first question", got)
+	}
+}
+
+// Random respondents answer random questionnaires, with mistakes and changes of mind.
+func TestEveryPathOfThePagesIsAccepted(t *testing.T) {
+	t.Parallel()
+
+	inputs := map[eventv1.QuestionKind][][]string{
+		one: {{"1"}, {"1"}, {"2"}, nil}, several: {{"1"}, {"1", "2"}, {"0"}, {"1", "0"}, nil},
+		number: {{"3"}, {"1.000"}, {"2.5"}, {""}}, text: {{"Sì\r\ne no"}, {" "}, {strings.Repeat("a", 2001)}},
+	}
+
+	for seed := range uint64(20) {
+		random, server := rand.New(rand.NewPCG(seed, 0)), StartVoting(t)
+		var questions []*apiv1.QuestionView
+		parents := []string{""}
+		for position := 1; position <= 5; position++ {
+			kind := pick(random, []eventv1.QuestionKind{one, one, several, number, text})
+			questions = append(questions, newQuestion(position, kind, pick(random, parents)))
+			if kind == one || kind == several {
+				parents = append(parents, fmt.Sprint("q", position))
+			}
+		}
+
+		ada, given := startAnswering(server, questions...), url.Values{}
+		for step := 0; step < 60 && len(server.Recorded()) == 0; step++ {
+			question := ada.question()
+			button := pick(random, []string{"next", "next", "next", "next", "next", "back", "back", "skip"})
+			given[question.Code] = pick(random, inputs[question.Kind])
+			ada.press(button, given[question.Code]...)
+		}
+
+		for _, command := range server.Recorded() {
+			checkAccepted(t, questions, command, given)
+		}
+	}
+}
+
+func pick[T any](random *rand.Rand, values []T) T { return values[random.IntN(len(values))] }
+
+// checkAccepted fails unless the rules accept the answers of a command, and its options are those given last.
+func checkAccepted(t *testing.T, questions []*apiv1.QuestionView, command *commandv1.Command, given url.Values) {
+	t.Helper()
+
+	state := &questionnaire.State{
+		Phase: questionnaire.Open, ClosesAt: time.Unix(1, 0),
+		Terms: &eventv1.QuestionnaireOpened{Anonymity: eventv1.Anonymity_ANONYMITY_NAMED},
+	}
+	for i, view := range questions {
+		question := questionnaire.Outline(i, view.Kind, min(2, len(view.Options)))
+		question.AskedIf, question.AnyOf = view.AskedIf, view.AnyOf
+		state.Questions = append(state.Questions, *question)
+	}
+
+	group := questionnaire.Group{
+		Takes: func(string) bool { return true }, Person: func(participant string) string { return participant },
+	}
+	if _, err := questionnaire.Decide(state, command, group, time.Unix(0, 0)); err != nil {
+		t.Errorf("the rules refuse %v for %v: %v", command, questions, err)
+	}
+
+	for _, answer := range command.GetSubmitAnswers().Answers {
+		if want := given[answer.Question]; answer.Options != nil && !slices.Equal(answer.Options, want) {
+			t.Errorf("%s was sent as %v, want %v", answer.Question, answer.Options, want)
+		}
+	}
+}
