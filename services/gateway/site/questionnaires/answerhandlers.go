@@ -75,6 +75,9 @@ func (p *respondent) thanksPage(loc doc.Locale, answers url.Values) Page {
 		OffersOther: p.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK,
 	}
 
+	if !p.named() && p.done && len(p.view.Questions) > 1 {
+		page.Notes = append(page.Notes, loc.Say("page/ask-change-all"))
+	}
 	if p.named() && p.done {
 		if _, page.Missing = firstMissing(p.view, answers); page.Missing > 0 {
 			page.Notes = append(page.Notes, loc.Say("page/ask-stopped"))
@@ -99,6 +102,12 @@ func (p *respondent) questionPage(r *site.Request, index int, answers url.Values
 	}
 	if index == 0 && (p.seated || p.code != "") {
 		page.WarnOfRestore(r.Locale(), p.view)
+	}
+
+	// Without names, a participant or the holder of a code may have answered on another device.
+	mayHaveAnswered := p.done || index == 0 && !p.named() && (p.seated || p.code != "")
+	if mayHaveAnswered && len(p.view.Questions) > 1 {
+		page.Notes = append(page.Notes, r.Say("page/ask-replaces"))
 	}
 
 	return page

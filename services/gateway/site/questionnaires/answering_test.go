@@ -188,3 +188,15 @@ func checkAccepted(t *testing.T, questions []*apiv1.QuestionView, command *comma
 		}
 	}
 }
+
+func TestChangeWithoutNames_SaysThatAllIsReplaced(t *testing.T) {
+	t.Parallel()
+
+	server := StartVoting(t)
+	ada := startAnswering(server, newQuestion(1, one, ""), newQuestion(2, one, ""))
+	server.Mu.Lock()
+	ada.view.Anonymity = eventv1.Anonymity_ANONYMITY_TOTALS
+	server.Mu.Unlock()
+
+	ada.press("change").WantBody("Le risposte di prima si cancellano tutte.")
+}
