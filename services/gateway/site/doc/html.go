@@ -51,6 +51,17 @@ type Head struct {
 	Renews bool
 	// Script loads pages.js: to copy text, to read a code from the link, to use a passkey, or to reload.
 	Script bool
+	// Unsent is the form whose input a change of language must keep, or nil.
+	Unsent *UnsentForm
+}
+
+// UnsentForm is a form with the id "unsent". The frame offers languages as its buttons instead of links. They send it
+// with do=language, and its handler shows it again.
+type UnsentForm struct {
+	// Action is the address to which the form is sent.
+	Action string
+	// OnEnter is the value of "do" that Enter in a field sends; "" makes Enter do nothing.
+	OnEnter string
 }
 
 // Titled returns the head of a page of some kind, whose title a person wrote.

@@ -176,6 +176,8 @@ func (p *respondent) answer(r *site.Request, form url.Values) error {
 		p.device, p.done, p.guest = access.NewSecret(access.SecretBytes), false, true
 		p.setCookie(r)
 		return r.Redirect(r.URL.EscapedPath())
+	case "language":
+		return goTo(index)
 	case "back":
 		return goTo(previousQuestion(p.view, index, form))
 	case "skip":

@@ -200,3 +200,20 @@ func TestChangeWithoutNames_SaysThatAllIsReplaced(t *testing.T) {
 
 	ada.press("change").WantBody("Le risposte di prima si cancellano tutte.")
 }
+
+func TestChangeOfLanguage_KeepsUnsentInput(t *testing.T) {
+	t.Parallel()
+
+	server := StartVoting(t)
+	ada := startAnswering(server, newQuestion(1, one, ""), newQuestion(2, text, ""))
+	ada.press("next", "2").WantBody(`form="unsent" formaction="` + askPath + `?lang=en"`)
+
+	form := ada.fields()
+	form["q2"], form["do"] = []string{"A metà"}, []string{"language"}
+	server.Submit(askPath+"?lang=en", form, Ada...).WantBody("Send the answers", `name="q1" value="2"`, ">A metà<")
+
+	upload(server, "new?lang=en", "", "", "do", "language", "text", "Quando?").WantOK().WantBody(
+		"What do you ask?", ">Quando?<", `formaction="new?lang=it"`,
+	)
+	server.WantCommands(0)
+}

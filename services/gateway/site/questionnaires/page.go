@@ -64,6 +64,13 @@ var pageTemplate = doc.NewTemplate(templates, "page.html")
 func (p Page) Render(w io.Writer, frame doc.Frame) error {
 	head := doc.Titled(p.Kind, p.Title)
 	head.Script = p.AsksCode
+	switch {
+	case p.Question != nil:
+		head.Unsent = &doc.UnsentForm{Action: frame.Here.EscapedPath(), OnEnter: "next"}
+	case p.New != nil:
+		head.Unsent = &doc.UnsentForm{Action: "new"}
+	}
+
 	return frame.Write(w, pageTemplate, head, p)
 }
 
