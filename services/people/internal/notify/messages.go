@@ -12,6 +12,7 @@ import (
 
 	"tavolo/pkg/catalogue"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/people/internal/keys"
 )
 
@@ -130,6 +131,11 @@ func (l links) surveyMessage(to organisation, name string, survey *apiv1.Questio
 		formURL = l.base + "/answer"
 	}
 
+	continuing := "survey/at-once" // answers without names cannot be read again
+	if survey.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
+		continuing = "survey/later"
+	}
+
 	stopURL, closes := l.channelURL(to.id), survey.ClosesAt.AsTime()
 	return message{title: translate(kind+"-title", "title", survey.Title), stopURL: stopURL, text: paragraphs(
 		translate("survey/hello", "name", name),
@@ -138,7 +144,7 @@ func (l links) surveyMessage(to organisation, name string, survey *apiv1.Questio
 		// The fragment never reaches the server, so no access log contains the code.
 		formURL+"?lang="+to.language+"#"+to.code,
 		translate("survey/code", "address", strings.TrimPrefix(formURL, "https://"), "code", groupByFour(to.code)),
-		translate("survey/later"), translate("survey/stop"), stopURL+"?lang="+to.language,
+		translate(continuing), translate("survey/stop"), stopURL+"?lang="+to.language,
 	)}
 }
 
