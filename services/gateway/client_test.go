@@ -101,6 +101,9 @@ func TestLinksChangedByMailProgramsAreRedirected(t *testing.T) {
 	server := StartWith(t, gateway.Options{Web: client})
 	for path, want := range map[string]string{
 		"/enter%23aB3-_x":              "/enter#aB3-_x", // Outlook's Safe Links
+		"/rispondi?lang=it%23ABCD2345": "/rispondi?lang=it#ABCD2345",
+		"/answer?lang=en%2523ABCD2345": "/answer?lang=en#ABCD2345",
+		"/answer%23ABCD2345":           "/answer#ABCD2345",
 		"/enter%2523aB3-_x":            "/enter#aB3-_x",
 		"/enter/%23aB3-_x/":            "/enter#aB3-_x",
 		"/enter%23back-aB3?back=%2Fme": "/enter?back=%2Fme#back-aB3",

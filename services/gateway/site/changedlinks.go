@@ -3,6 +3,8 @@ package site
 import (
 	"net/http"
 	"net/url"
+	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -11,17 +13,29 @@ import (
 // secret to themselves. The request itself still contains it, and so does the access log of a proxy:
 // docs/operations.md explains how to exclude it.
 
+// pathsWithSecrets are the pages whose links have a secret after the #: invitations to a group and to a survey.
+var pathsWithSecrets = []string{"/enter", "/rispondi", "/answer"}
+
+var languageWithSecret = regexp.MustCompile(`^(lang=[a-z-]+)%(?:25)?23(\w*)/?$`)
+
 // originalAddress returns the original address of a changed link, or "" if it was not changed.
 func originalAddress(link *url.URL) string {
 	original := &url.URL{Path: strings.TrimRight(link.Path, "/"), RawQuery: link.RawQuery}
 	for _, mark := range []string{"#", "%23"} { // encoded once or twice
-		if path, secret, found := strings.Cut(original.Path, mark); found && strings.TrimRight(path, "/") == "/enter" {
-			original.Path, original.Fragment = "/enter", secret
+		path, secret, found := strings.Cut(original.Path, mark)
+		if path = strings.TrimRight(path, "/"); found && slices.Contains(pathsWithSecrets, path) {
+			original.Path, original.Fragment = path, secret
 			break
 		}
 	}
 
-	if original.Path == "" || original.Path == link.Path {
+	// The link to a survey has its language before the #, so the secret moves into that parameter.
+	if match := languageWithSecret.FindStringSubmatch(link.RawQuery); match != nil &&
+		slices.Contains(pathsWithSecrets, original.Path) {
+		original.RawQuery, original.Fragment = match[1], match[2]
+	}
+
+	if original.Path == "" || original.Path == link.Path && original.RawQuery == link.RawQuery {
 		return ""
 	}
 
