@@ -66,5 +66,5 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 	server.Mu.Lock()
 	questionnaire.Anonymity = eventv1.Anonymity_ANONYMITY_NAMED
 	server.Mu.Unlock()
-	check("the facilitator", "q1\r\n3\r\n")
+	check("the facilitator", "q1,respondent\r\n3,Ada\r\n")
 }

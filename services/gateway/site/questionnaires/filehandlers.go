@@ -20,6 +20,7 @@ import (
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
+	"tavolo/services/gateway/site/doc"
 )
 
 const (
@@ -171,9 +172,13 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 	view := list.Questionnaires[0]
 
 	var rows *apiv1.QuestionnaireRows
+	var group *apiv1.InitiativeView
 	if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
 		if !facilitates(r) || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 			return nil, nil, access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
+		}
+		if group, err = loadGroup(r); err != nil {
+			return nil, nil, err
 		}
 	} else {
 		if err := site.RequireEvaluator(r); err != nil {
@@ -185,7 +190,7 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 		r.API.LogRead(r.Context(), request)
 	}
 
-	table, err := answersTable(view, rows.GetRows())
+	table, err := answersTable(view, rows.GetRows(), doc.NewGroupPeople(r.Locale(), group.GetParticipants()))
 	if err == nil && !access.EvaluatesAll(r.Caller(), view) {
 		removeEvidencedRoles(table)
 	}

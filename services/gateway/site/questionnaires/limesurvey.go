@@ -51,6 +51,9 @@ func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, now time.Time) (
 	language := loc.InLanguage(export.Italian, export.English)
 
 	for _, name := range fileNames {
+		if tables[name] == nil { // the texts are in the file of answers
+			continue
+		}
 		if err := tables[name].Check(); err != nil {
 			return nil, err
 		}

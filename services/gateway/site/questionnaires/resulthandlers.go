@@ -66,7 +66,7 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form refuse
 		if view.HasRows {
 			readsAnswers = site.RequireEvaluator(r) == nil
 		}
-		page.Files = downloadLinks(r.Locale(), r.Workspace(), view.Id, readsAnswers)
+		page.Files = downloadLinks(r.Locale(), r.Workspace(), view, readsAnswers)
 		page.Links = append(page.Links, themeLinks(r.Locale(), r.Workspace(), view)...)
 	}
 

@@ -142,7 +142,8 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 	t.Parallel()
 
-	table, err := answersTable(departments(), "")
+	people := doc.NewGroupPeople("it", nil)
+	table, err := answersTable(departments(), "", people)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -151,13 +152,14 @@ func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 	if err := (export.CSV{}).Write(&file, table); err != nil {
 		t.Fatal(err)
 	}
-	doctest.Want(t, "file", file.String(), "q1,q2_1,q2_0,q3,region\r\n1,1,0,-7,10\r\n2,-8,-8,4,12\r\n")
+	doctest.Want(t, "file", file.String(),
+		"q1,q2_1,q2_0,q3,region,respondent\r\n1,1,0,-7,10,DSM A\r\n2,-8,-8,4,12,Ospedale\r\n")
 	if err := export.WriteSAV(&file, table, export.Italian, time.Now()); err != nil ||
 		table.Columns[1].Values[0].It != "Non chiesto" {
 		t.Errorf("WriteSAV: got %v and the column %+v, want the label Non chiesto", err, table.Columns[1])
 	}
 
-	roles, err := answersTable(departments(), "evidenced_role,q1,q2_1,q2_0,q3\n,2,-8,-8,7\nnone,1,0,1,7\n")
+	roles, err := answersTable(departments(), "evidenced_role,q1,q2_1,q2_0,q3\n,2,-8,-8,7\nnone,1,0,1,7\n", people)
 	if err != nil || roles.Rows[0][0] != nil || roles.Rows[1][0] != "none" {
 		t.Errorf("with evidenced roles: got %+v, %v; want the roles nil and none", roles, err)
 	}
@@ -166,7 +168,7 @@ func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 		t.Errorf("without evidenced roles: got %+v, want 4 valid columns, sorted again", roles)
 	}
 
-	withConstituency, err := answersTable(departments(), "constituency,q1,q2_1,q2_0,q3\nuser,2,-8,-8,7\n")
+	withConstituency, err := answersTable(departments(), "constituency,q1,q2_1,q2_0,q3\nuser,2,-8,-8,7\n", people)
 	if err != nil || len(withConstituency.Columns) != 5 || withConstituency.Rows[0][4] != 7 {
 		t.Errorf("with constituencies: got %+v, %v; want 5 columns that end with 7", withConstituency, err)
 	}
@@ -335,4 +337,24 @@ func TestEnterTakesNoIrreversibleStep(t *testing.T) {
 			t.Errorf("Enter presses %s, want a reversible step or none", button)
 		}
 	}
+}
+
+func TestFiles_HaveWrittenAnswersAndTheirRespondents(t *testing.T) {
+	t.Parallel()
+
+	view := departments()
+	view.Questions = append(view.Questions[:1], &apiv1.QuestionView{
+		Code: "q2", Text: "Perché?", Kind: eventv1.QuestionKind_QUESTION_KIND_TEXT,
+		Texts: []string{"Solo questo"}, Authors: []string{"#2"},
+	})
+
+	answers, err := answersTable(view, "", doc.NewGroupPeople("it", nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	doctest.Want(t, "answers", answers.Rows, [][]any{
+		{"1", "10", nil, "DSM A"}, {"2", "12", nil, "Ospedale"}, {"-7", "10", "Solo questo", "DSM B"},
+	})
+	doctest.Want(t, "texts", textsFile(view).Rows, [][]any{{"q2", "Perché?", "Solo questo"}})
+	doctest.Want(t, "error in the texts", textsFile(view).Check(), nil)
 }

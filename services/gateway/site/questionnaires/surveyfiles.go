@@ -64,6 +64,9 @@ func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respond
 				return questionnaire.Given{Number: &question.Numbers[i]}
 			})
 		}
+		for i := range min(len(question.Texts), len(question.Authors)) { // texts without names have no authors
+			set(question.Authors[i], question.Code, func(g questionnaire.Given) questionnaire.Given { return g })
+		}
 	}
 
 	for _, respondent := range respondents {
@@ -74,8 +77,8 @@ func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respond
 }
 
 // answersTable returns the answers for files, one row for each respondent. rows is the table of whole answers without
-// names (CSV), or "" if the answers have names.
-func answersTable(view *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
+// names (CSV), or "" if the answers have names, which people provides.
+func answersTable(view *apiv1.QuestionnaireView, rows string, people doc.People) (*export.Table, error) {
 	if rows != "" {
 		return unnamedAnswersTable(view, rows)
 	}
@@ -88,6 +91,16 @@ func answersTable(view *apiv1.QuestionnaireView, rows string) (*export.Table, er
 	if respondents != nil && asksOrganisations(view) {
 		addRegions(table, view, respondents)
 	}
+
+	addTextColumns(table, view, func(row int, question *apiv1.QuestionView) string {
+		if i := slices.Index(question.Authors, respondents[row]); i >= 0 {
+			return question.Texts[i]
+		}
+		return ""
+	})
+
+	name := export.Column{Name: "respondent", Labels: export.LabelsFor("column/respondent")}
+	addColumn(table, name, func(row int) any { return respondentNames(people, view, respondents[row]) })
 
 	return table, table.Check()
 }
@@ -277,13 +290,13 @@ func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) ex
 
 // fileNames are the files of a closed questionnaire, and fileExtensions their formats.
 var (
-	fileNames      = []string{"answers", "tables", "codebook", "questions"}
+	fileNames      = []string{"answers", "tables", "codebook", "questions", "texts"}
 	fileExtensions = []string{"csv", "sav", "xlsx"}
 )
 
 var surveyFileTexts = map[string]string{
 	"answers": "page/ask-file-answers", "tables": "page/ask-file-tables", "codebook": "page/ask-file-codebook",
-	"questions": "page/ask-file-questions",
+	"questions": "page/ask-file-questions", "texts": "page/ask-file-texts",
 }
 
 // FileLinks are the formats of one file.
@@ -293,9 +306,10 @@ type FileLinks struct {
 }
 
 // downloadLinks returns the files that a reader can download. answers reports whether the answers are among them.
-func downloadLinks(loc doc.Locale, workspace, id string, answers bool) (files []FileLinks) {
+func downloadLinks(loc doc.Locale, workspace string, view *apiv1.QuestionnaireView, answers bool) (files []FileLinks) {
+	id, hasTexts := view.Id, len(textsFile(view).Rows) > 0
 	for _, name := range fileNames {
-		if name == "answers" && !answers {
+		if name == "answers" && !answers || name == "texts" && !hasTexts {
 			continue
 		}
 		file := FileLinks{Text: loc.Say(surveyFileTexts[name])}
@@ -315,7 +329,18 @@ var tableBuilders = map[string]func(view *apiv1.QuestionnaireView) *export.Table
 		rows, _ := namedRows(view)
 		return tablesFile(view, rows)
 	},
-	"codebook": codebookFile, "questions": questionsFile,
+	"codebook": codebookFile, "questions": questionsFile, "texts": textsFile,
+}
+
+// textsFile returns the written answers that the reader may read, without their authors.
+func textsFile(view *apiv1.QuestionnaireView) *export.Table {
+	table := export.NewTable("texts", []export.Column{{Name: "question"}, {Name: "text"}, {Name: "written_answer"}})
+	for _, question := range view.Questions {
+		for _, text := range question.Texts {
+			table.Rows = append(table.Rows, []any{question.Code, question.Text, text})
+		}
+	}
+	return table
 }
 
 // tablesFile returns a row for each option, with the published figure of 2025 if there is one. Counts that the release

@@ -192,6 +192,12 @@ Ospedale;ospedale@example.it;Lazio;;no\n`;
       );
       assert.equal(download.status(), 200, `${name}.${end}`);
       if (name + end === "answerscsv")
-        assert.match(await download.text(), /^q1,q2,region\r\n2,-8,16\r\n2,-8,01\r\n3,5,22\r\n$/);
+        assert.deepEqual((await download.text()).split("\r\n"), [
+          "q1,q2,region,q3,respondent",
+          "2,-8,16,Sono nel consiglio,DSM Bari",
+          "2,-8,01,Sono nel consiglio,DSM Torino",
+          "3,5,22,Sono nel consiglio,DSM Trento",
+          "",
+        ]);
     }
 });
