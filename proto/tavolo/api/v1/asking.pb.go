@@ -283,6 +283,10 @@ type QuestionnaireView struct {
 	SmallCells uint32 `protobuf:"varint,55,opt,name=small_cells,json=smallCells,proto3" json:"small_cells,omitempty"`
 	// The caller is an evaluator. The result has no texts, no answers with names and no small counts of people.
 	ForEvaluators bool `protobuf:"varint,56,opt,name=for_evaluators,json=forEvaluators,proto3" json:"for_evaluators,omitempty"`
+	// Number of respondents with names who stopped to continue later. `answered` includes them only after the close.
+	Begun uint32 `protobuf:"varint,70,opt,name=begun,proto3" json:"begun,omitempty"`
+	// Organisations that answered without names, by area. Only after the close, and empty if it is unknown.
+	Areas         []*v1.AreaTurnout `protobuf:"bytes,71,rep,name=areas,proto3" json:"areas,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -520,6 +524,20 @@ func (x *QuestionnaireView) GetForEvaluators() bool {
 	return false
 }
 
+func (x *QuestionnaireView) GetBegun() uint32 {
+	if x != nil {
+		return x.Begun
+	}
+	return 0
+}
+
+func (x *QuestionnaireView) GetAreas() []*v1.AreaTurnout {
+	if x != nil {
+		return x.Areas
+	}
+	return nil
+}
+
 // RecipientView is a person or an organisation who can answer.
 type RecipientView struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -538,7 +556,9 @@ type RecipientView struct {
 	// A code was printed or sent.
 	HasCode bool `protobuf:"varint,7,opt,name=has_code,json=hasCode,proto3" json:"has_code,omitempty"`
 	// Id of its workspace, if the organisation is a department in this Tavolo. Empty: it is not.
-	Department    string `protobuf:"bytes,8,opt,name=department,proto3" json:"department,omitempty"`
+	Department string `protobuf:"bytes,8,opt,name=department,proto3" json:"department,omitempty"`
+	// The organisation stopped to continue later. `answered` is then set only after the close.
+	Begun         bool `protobuf:"varint,9,opt,name=begun,proto3" json:"begun,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -627,6 +647,13 @@ func (x *RecipientView) GetDepartment() string {
 		return x.Department
 	}
 	return ""
+}
+
+func (x *RecipientView) GetBegun() bool {
+	if x != nil {
+		return x.Begun
+	}
+	return false
 }
 
 // QuestionView is a question with its result.
@@ -1661,7 +1688,7 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"respondent\x12 \n" +
 	"\vparticipant\x18\x06 \x01(\tR\vparticipant\"f\n" +
 	"\x1aListQuestionnairesResponse\x12H\n" +
-	"\x0equestionnaires\x18\x01 \x03(\v2 .tavolo.api.v1.QuestionnaireViewR\x0equestionnaires\"\xb3\t\n" +
+	"\x0equestionnaires\x18\x01 \x03(\v2 .tavolo.api.v1.QuestionnaireViewR\x0equestionnaires\"\xfd\t\n" +
 	"\x11QuestionnaireView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x127\n" +
@@ -1695,7 +1722,9 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"\fyou_answered\x186 \x01(\bR\vyouAnswered\x12\x1f\n" +
 	"\vsmall_cells\x187 \x01(\rR\n" +
 	"smallCells\x12%\n" +
-	"\x0efor_evaluators\x188 \x01(\bR\rforEvaluators\"\x8d\x02\n" +
+	"\x0efor_evaluators\x188 \x01(\bR\rforEvaluators\x12\x14\n" +
+	"\x05begun\x18F \x01(\rR\x05begun\x122\n" +
+	"\x05areas\x18G \x03(\v2\x1c.tavolo.event.v1.AreaTurnoutR\x05areas\"\xa3\x02\n" +
 	"\rRecipientView\x12\x1e\n" +
 	"\n" +
 	"respondent\x18\x01 \x01(\tR\n" +
@@ -1708,7 +1737,8 @@ const file_tavolo_api_v1_asking_proto_rawDesc = "" +
 	"\bhas_code\x18\a \x01(\bR\ahasCode\x12\x1e\n" +
 	"\n" +
 	"department\x18\b \x01(\tR\n" +
-	"department\"\x94\x05\n" +
+	"department\x12\x14\n" +
+	"\x05begun\x18\t \x01(\bR\x05begun\"\x94\x05\n" +
 	"\fQuestionView\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x121\n" +
 	"\x04kind\x18\x02 \x01(\x0e2\x1d.tavolo.event.v1.QuestionKindR\x04kind\x12\x12\n" +
@@ -1847,27 +1877,28 @@ var file_tavolo_api_v1_asking_proto_goTypes = []any{
 	(v1.Breakdown)(0),                  // 22: tavolo.event.v1.Breakdown
 	(*v1.ConstituencyCount)(nil),       // 23: tavolo.event.v1.ConstituencyCount
 	(*v1.RoleCount)(nil),               // 24: tavolo.event.v1.RoleCount
-	(v1.QuestionKind)(0),               // 25: tavolo.event.v1.QuestionKind
-	(v1.AnswerTelling)(0),              // 26: tavolo.event.v1.AnswerTelling
-	(*v1.ConstituencyResult)(nil),      // 27: tavolo.event.v1.ConstituencyResult
-	(*ThemesView)(nil),                 // 28: tavolo.api.v1.ThemesView
-	(v1.CountBound)(0),                 // 29: tavolo.event.v1.CountBound
-	(v1.AnswerReply)(0),                // 30: tavolo.event.v1.AnswerReply
-	(*v1.InfluencePeriodClosed)(nil),   // 31: tavolo.event.v1.InfluencePeriodClosed
-	(*v11.SecretAnswer)(nil),           // 32: tavolo.command.v1.SecretAnswer
-	(*v11.OpenQuestionnaire)(nil),      // 33: tavolo.command.v1.OpenQuestionnaire
-	(*v11.SubmitAnswers)(nil),          // 34: tavolo.command.v1.SubmitAnswers
-	(*v11.SubmitSecretAnswers)(nil),    // 35: tavolo.command.v1.SubmitSecretAnswers
-	(*v11.CloseQuestionnaire)(nil),     // 36: tavolo.command.v1.CloseQuestionnaire
-	(*v11.CancelQuestionnaire)(nil),    // 37: tavolo.command.v1.CancelQuestionnaire
-	(*v11.PublishReply)(nil),           // 38: tavolo.command.v1.PublishReply
-	(*v11.DeleteAnswerText)(nil),       // 39: tavolo.command.v1.DeleteAnswerText
-	(*v11.ForgetAnswers)(nil),          // 40: tavolo.command.v1.ForgetAnswers
-	(*v11.AddRecipients)(nil),          // 41: tavolo.command.v1.AddRecipients
-	(*v11.MoveClosingTime)(nil),        // 42: tavolo.command.v1.MoveClosingTime
-	(*v11.OpenInfluencePeriod)(nil),    // 43: tavolo.command.v1.OpenInfluencePeriod
-	(*v11.SubmitInfluence)(nil),        // 44: tavolo.command.v1.SubmitInfluence
-	(*v11.Receipt)(nil),                // 45: tavolo.command.v1.Receipt
+	(*v1.AreaTurnout)(nil),             // 25: tavolo.event.v1.AreaTurnout
+	(v1.QuestionKind)(0),               // 26: tavolo.event.v1.QuestionKind
+	(v1.AnswerTelling)(0),              // 27: tavolo.event.v1.AnswerTelling
+	(*v1.ConstituencyResult)(nil),      // 28: tavolo.event.v1.ConstituencyResult
+	(*ThemesView)(nil),                 // 29: tavolo.api.v1.ThemesView
+	(v1.CountBound)(0),                 // 30: tavolo.event.v1.CountBound
+	(v1.AnswerReply)(0),                // 31: tavolo.event.v1.AnswerReply
+	(*v1.InfluencePeriodClosed)(nil),   // 32: tavolo.event.v1.InfluencePeriodClosed
+	(*v11.SecretAnswer)(nil),           // 33: tavolo.command.v1.SecretAnswer
+	(*v11.OpenQuestionnaire)(nil),      // 34: tavolo.command.v1.OpenQuestionnaire
+	(*v11.SubmitAnswers)(nil),          // 35: tavolo.command.v1.SubmitAnswers
+	(*v11.SubmitSecretAnswers)(nil),    // 36: tavolo.command.v1.SubmitSecretAnswers
+	(*v11.CloseQuestionnaire)(nil),     // 37: tavolo.command.v1.CloseQuestionnaire
+	(*v11.CancelQuestionnaire)(nil),    // 38: tavolo.command.v1.CancelQuestionnaire
+	(*v11.PublishReply)(nil),           // 39: tavolo.command.v1.PublishReply
+	(*v11.DeleteAnswerText)(nil),       // 40: tavolo.command.v1.DeleteAnswerText
+	(*v11.ForgetAnswers)(nil),          // 41: tavolo.command.v1.ForgetAnswers
+	(*v11.AddRecipients)(nil),          // 42: tavolo.command.v1.AddRecipients
+	(*v11.MoveClosingTime)(nil),        // 43: tavolo.command.v1.MoveClosingTime
+	(*v11.OpenInfluencePeriod)(nil),    // 44: tavolo.command.v1.OpenInfluencePeriod
+	(*v11.SubmitInfluence)(nil),        // 45: tavolo.command.v1.SubmitInfluence
+	(*v11.Receipt)(nil),                // 46: tavolo.command.v1.Receipt
 }
 var file_tavolo_api_v1_asking_proto_depIdxs = []int32{
 	3,  // 0: tavolo.api.v1.ListQuestionnairesResponse.questionnaires:type_name -> tavolo.api.v1.QuestionnaireView
@@ -1883,58 +1914,59 @@ var file_tavolo_api_v1_asking_proto_depIdxs = []int32{
 	23, // 10: tavolo.api.v1.QuestionnaireView.asked_by:type_name -> tavolo.event.v1.ConstituencyCount
 	21, // 11: tavolo.api.v1.QuestionnaireView.box_replaced_at:type_name -> google.protobuf.Timestamp
 	24, // 12: tavolo.api.v1.QuestionnaireView.roles:type_name -> tavolo.event.v1.RoleCount
-	25, // 13: tavolo.api.v1.QuestionView.kind:type_name -> tavolo.event.v1.QuestionKind
-	6,  // 14: tavolo.api.v1.QuestionView.options:type_name -> tavolo.api.v1.OptionResult
-	26, // 15: tavolo.api.v1.QuestionView.telling:type_name -> tavolo.event.v1.AnswerTelling
-	27, // 16: tavolo.api.v1.QuestionView.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
-	28, // 17: tavolo.api.v1.QuestionView.themes:type_name -> tavolo.api.v1.ThemesView
-	29, // 18: tavolo.api.v1.OptionResult.bound:type_name -> tavolo.event.v1.CountBound
-	30, // 19: tavolo.api.v1.ReplyView.reply:type_name -> tavolo.event.v1.AnswerReply
-	21, // 20: tavolo.api.v1.ReplyView.at:type_name -> google.protobuf.Timestamp
-	21, // 21: tavolo.api.v1.MeetingInfluence.asks_until:type_name -> google.protobuf.Timestamp
-	12, // 22: tavolo.api.v1.ListInfluenceResponse.periods:type_name -> tavolo.api.v1.InfluencePeriodView
-	21, // 23: tavolo.api.v1.InfluencePeriodView.opened_at:type_name -> google.protobuf.Timestamp
-	21, // 24: tavolo.api.v1.InfluencePeriodView.closes_at:type_name -> google.protobuf.Timestamp
-	31, // 25: tavolo.api.v1.InfluencePeriodView.result:type_name -> tavolo.event.v1.InfluencePeriodClosed
-	15, // 26: tavolo.api.v1.AwaitedAnswersResponse.questionnaires:type_name -> tavolo.api.v1.AwaitedAnswers
-	21, // 27: tavolo.api.v1.AwaitedAnswers.opened_at:type_name -> google.protobuf.Timestamp
-	21, // 28: tavolo.api.v1.AwaitedAnswers.closes_at:type_name -> google.protobuf.Timestamp
-	32, // 29: tavolo.api.v1.OwnAnswersResponse.answers:type_name -> tavolo.command.v1.SecretAnswer
-	33, // 30: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:input_type -> tavolo.command.v1.OpenQuestionnaire
-	34, // 31: tavolo.api.v1.QuestionnaireService.SubmitAnswers:input_type -> tavolo.command.v1.SubmitAnswers
-	35, // 32: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:input_type -> tavolo.command.v1.SubmitSecretAnswers
-	36, // 33: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:input_type -> tavolo.command.v1.CloseQuestionnaire
-	37, // 34: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:input_type -> tavolo.command.v1.CancelQuestionnaire
-	38, // 35: tavolo.api.v1.QuestionnaireService.PublishReply:input_type -> tavolo.command.v1.PublishReply
-	39, // 36: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:input_type -> tavolo.command.v1.DeleteAnswerText
-	40, // 37: tavolo.api.v1.QuestionnaireService.ForgetAnswers:input_type -> tavolo.command.v1.ForgetAnswers
-	41, // 38: tavolo.api.v1.QuestionnaireService.AddRecipients:input_type -> tavolo.command.v1.AddRecipients
-	42, // 39: tavolo.api.v1.QuestionnaireService.MoveClosingTime:input_type -> tavolo.command.v1.MoveClosingTime
-	43, // 40: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:input_type -> tavolo.command.v1.OpenInfluencePeriod
-	44, // 41: tavolo.api.v1.QuestionnaireService.SubmitInfluence:input_type -> tavolo.command.v1.SubmitInfluence
-	8,  // 42: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:input_type -> tavolo.api.v1.GetMeetingInfluenceRequest
-	10, // 43: tavolo.api.v1.QuestionnaireService.ListInfluence:input_type -> tavolo.api.v1.ListInfluenceRequest
-	1,  // 44: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:input_type -> tavolo.api.v1.ListQuestionnairesRequest
-	45, // 45: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	45, // 46: tavolo.api.v1.QuestionnaireService.SubmitAnswers:output_type -> tavolo.command.v1.Receipt
-	45, // 47: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:output_type -> tavolo.command.v1.Receipt
-	45, // 48: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	45, // 49: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:output_type -> tavolo.command.v1.Receipt
-	45, // 50: tavolo.api.v1.QuestionnaireService.PublishReply:output_type -> tavolo.command.v1.Receipt
-	45, // 51: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:output_type -> tavolo.command.v1.Receipt
-	45, // 52: tavolo.api.v1.QuestionnaireService.ForgetAnswers:output_type -> tavolo.command.v1.Receipt
-	45, // 53: tavolo.api.v1.QuestionnaireService.AddRecipients:output_type -> tavolo.command.v1.Receipt
-	45, // 54: tavolo.api.v1.QuestionnaireService.MoveClosingTime:output_type -> tavolo.command.v1.Receipt
-	45, // 55: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:output_type -> tavolo.command.v1.Receipt
-	45, // 56: tavolo.api.v1.QuestionnaireService.SubmitInfluence:output_type -> tavolo.command.v1.Receipt
-	9,  // 57: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:output_type -> tavolo.api.v1.MeetingInfluence
-	11, // 58: tavolo.api.v1.QuestionnaireService.ListInfluence:output_type -> tavolo.api.v1.ListInfluenceResponse
-	2,  // 59: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:output_type -> tavolo.api.v1.ListQuestionnairesResponse
-	45, // [45:60] is the sub-list for method output_type
-	30, // [30:45] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	25, // 13: tavolo.api.v1.QuestionnaireView.areas:type_name -> tavolo.event.v1.AreaTurnout
+	26, // 14: tavolo.api.v1.QuestionView.kind:type_name -> tavolo.event.v1.QuestionKind
+	6,  // 15: tavolo.api.v1.QuestionView.options:type_name -> tavolo.api.v1.OptionResult
+	27, // 16: tavolo.api.v1.QuestionView.telling:type_name -> tavolo.event.v1.AnswerTelling
+	28, // 17: tavolo.api.v1.QuestionView.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
+	29, // 18: tavolo.api.v1.QuestionView.themes:type_name -> tavolo.api.v1.ThemesView
+	30, // 19: tavolo.api.v1.OptionResult.bound:type_name -> tavolo.event.v1.CountBound
+	31, // 20: tavolo.api.v1.ReplyView.reply:type_name -> tavolo.event.v1.AnswerReply
+	21, // 21: tavolo.api.v1.ReplyView.at:type_name -> google.protobuf.Timestamp
+	21, // 22: tavolo.api.v1.MeetingInfluence.asks_until:type_name -> google.protobuf.Timestamp
+	12, // 23: tavolo.api.v1.ListInfluenceResponse.periods:type_name -> tavolo.api.v1.InfluencePeriodView
+	21, // 24: tavolo.api.v1.InfluencePeriodView.opened_at:type_name -> google.protobuf.Timestamp
+	21, // 25: tavolo.api.v1.InfluencePeriodView.closes_at:type_name -> google.protobuf.Timestamp
+	32, // 26: tavolo.api.v1.InfluencePeriodView.result:type_name -> tavolo.event.v1.InfluencePeriodClosed
+	15, // 27: tavolo.api.v1.AwaitedAnswersResponse.questionnaires:type_name -> tavolo.api.v1.AwaitedAnswers
+	21, // 28: tavolo.api.v1.AwaitedAnswers.opened_at:type_name -> google.protobuf.Timestamp
+	21, // 29: tavolo.api.v1.AwaitedAnswers.closes_at:type_name -> google.protobuf.Timestamp
+	33, // 30: tavolo.api.v1.OwnAnswersResponse.answers:type_name -> tavolo.command.v1.SecretAnswer
+	34, // 31: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:input_type -> tavolo.command.v1.OpenQuestionnaire
+	35, // 32: tavolo.api.v1.QuestionnaireService.SubmitAnswers:input_type -> tavolo.command.v1.SubmitAnswers
+	36, // 33: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:input_type -> tavolo.command.v1.SubmitSecretAnswers
+	37, // 34: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:input_type -> tavolo.command.v1.CloseQuestionnaire
+	38, // 35: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:input_type -> tavolo.command.v1.CancelQuestionnaire
+	39, // 36: tavolo.api.v1.QuestionnaireService.PublishReply:input_type -> tavolo.command.v1.PublishReply
+	40, // 37: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:input_type -> tavolo.command.v1.DeleteAnswerText
+	41, // 38: tavolo.api.v1.QuestionnaireService.ForgetAnswers:input_type -> tavolo.command.v1.ForgetAnswers
+	42, // 39: tavolo.api.v1.QuestionnaireService.AddRecipients:input_type -> tavolo.command.v1.AddRecipients
+	43, // 40: tavolo.api.v1.QuestionnaireService.MoveClosingTime:input_type -> tavolo.command.v1.MoveClosingTime
+	44, // 41: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:input_type -> tavolo.command.v1.OpenInfluencePeriod
+	45, // 42: tavolo.api.v1.QuestionnaireService.SubmitInfluence:input_type -> tavolo.command.v1.SubmitInfluence
+	8,  // 43: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:input_type -> tavolo.api.v1.GetMeetingInfluenceRequest
+	10, // 44: tavolo.api.v1.QuestionnaireService.ListInfluence:input_type -> tavolo.api.v1.ListInfluenceRequest
+	1,  // 45: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:input_type -> tavolo.api.v1.ListQuestionnairesRequest
+	46, // 46: tavolo.api.v1.QuestionnaireService.OpenQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	46, // 47: tavolo.api.v1.QuestionnaireService.SubmitAnswers:output_type -> tavolo.command.v1.Receipt
+	46, // 48: tavolo.api.v1.QuestionnaireService.SubmitSecretAnswers:output_type -> tavolo.command.v1.Receipt
+	46, // 49: tavolo.api.v1.QuestionnaireService.CloseQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	46, // 50: tavolo.api.v1.QuestionnaireService.CancelQuestionnaire:output_type -> tavolo.command.v1.Receipt
+	46, // 51: tavolo.api.v1.QuestionnaireService.PublishReply:output_type -> tavolo.command.v1.Receipt
+	46, // 52: tavolo.api.v1.QuestionnaireService.DeleteAnswerText:output_type -> tavolo.command.v1.Receipt
+	46, // 53: tavolo.api.v1.QuestionnaireService.ForgetAnswers:output_type -> tavolo.command.v1.Receipt
+	46, // 54: tavolo.api.v1.QuestionnaireService.AddRecipients:output_type -> tavolo.command.v1.Receipt
+	46, // 55: tavolo.api.v1.QuestionnaireService.MoveClosingTime:output_type -> tavolo.command.v1.Receipt
+	46, // 56: tavolo.api.v1.QuestionnaireService.OpenInfluencePeriod:output_type -> tavolo.command.v1.Receipt
+	46, // 57: tavolo.api.v1.QuestionnaireService.SubmitInfluence:output_type -> tavolo.command.v1.Receipt
+	9,  // 58: tavolo.api.v1.QuestionnaireService.GetMeetingInfluence:output_type -> tavolo.api.v1.MeetingInfluence
+	11, // 59: tavolo.api.v1.QuestionnaireService.ListInfluence:output_type -> tavolo.api.v1.ListInfluenceResponse
+	2,  // 60: tavolo.api.v1.QuestionnaireService.ListQuestionnaires:output_type -> tavolo.api.v1.ListQuestionnairesResponse
+	46, // [46:61] is the sub-list for method output_type
+	31, // [31:46] is the sub-list for method input_type
+	31, // [31:31] is the sub-list for extension type_name
+	31, // [31:31] is the sub-list for extension extendee
+	0,  // [0:31] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_asking_proto_init() }

@@ -36,7 +36,7 @@ type OpenQuestionnaire struct {
 	Title *Text `protobuf:"bytes,3,opt,name=title,proto3" json:"title,omitempty"`
 	// Full id of the agenda item that the answers are for. Empty: none.
 	Item string `protobuf:"bytes,4,opt,name=item,proto3" json:"item,omitempty"`
-	// The questions, in order: 1 to 60.
+	// The questions, in order: 1 to 500.
 	Questions []*NewQuestion `protobuf:"bytes,5,rep,name=questions,proto3" json:"questions,omitempty"`
 	// How anonymous answers are.
 	Anonymity v1.Anonymity `protobuf:"varint,6,opt,name=anonymity,proto3,enum=tavolo.event.v1.Anonymity" json:"anonymity,omitempty"`
@@ -525,7 +525,7 @@ type NewQuestion struct {
 	Kind v1.QuestionKind `protobuf:"varint,1,opt,name=kind,proto3,enum=tavolo.event.v1.QuestionKind" json:"kind,omitempty"`
 	// Wording.
 	Text *Text `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
-	// Options: 2 to 30 for the kinds ONE and SEVERAL, none for the others.
+	// Options: 2 to 300 for the kinds ONE and SEVERAL, none for the others.
 	Options []*NewOption `protobuf:"bytes,3,rep,name=options,proto3" json:"options,omitempty"`
 	// Number of an earlier question, from 1. Only respondents who chose one of `any_of` there are asked this one.
 	AskedIf uint32 `protobuf:"varint,4,opt,name=asked_if,json=askedIf,proto3" json:"asked_if,omitempty"`
@@ -675,7 +675,9 @@ type SubmitAnswers struct {
 	// Pseudonym of the respondent.
 	Respondent string `protobuf:"bytes,3,opt,name=respondent,proto3" json:"respondent,omitempty"`
 	// The answers, at most one for each question.
-	Answers       []*GivenAnswer `protobuf:"bytes,4,rep,name=answers,proto3" json:"answers,omitempty"`
+	Answers []*GivenAnswer `protobuf:"bytes,4,rep,name=answers,proto3" json:"answers,omitempty"`
+	// The respondent stops, to continue later, and still gets reminders.
+	Unfinished    bool `protobuf:"varint,5,opt,name=unfinished,proto3" json:"unfinished,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -736,6 +738,13 @@ func (x *SubmitAnswers) GetAnswers() []*GivenAnswer {
 		return x.Answers
 	}
 	return nil
+}
+
+func (x *SubmitAnswers) GetUnfinished() bool {
+	if x != nil {
+		return x.Unfinished
+	}
+	return false
 }
 
 // GivenAnswer is an answer with a name.
@@ -1041,7 +1050,9 @@ type DrawnAnswers struct {
 	// The whole answers as a table (CSV). Only with ANONYMOUS.
 	Rows *Text `protobuf:"bytes,7,opt,name=rows,proto3" json:"rows,omitempty"`
 	// Departments by declared and evidenced role, as far as they can be released.
-	Roles         []*v1.RoleCount `protobuf:"bytes,8,rep,name=roles,proto3" json:"roles,omitempty"`
+	Roles []*v1.RoleCount `protobuf:"bytes,8,rep,name=roles,proto3" json:"roles,omitempty"`
+	// Organisations that answered, by area.
+	Areas         []*v1.AreaTurnout `protobuf:"bytes,20,rep,name=areas,proto3" json:"areas,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1128,6 +1139,13 @@ func (x *DrawnAnswers) GetRows() *Text {
 func (x *DrawnAnswers) GetRoles() []*v1.RoleCount {
 	if x != nil {
 		return x.Roles
+	}
+	return nil
+}
+
+func (x *DrawnAnswers) GetAreas() []*v1.AreaTurnout {
+	if x != nil {
+		return x.Areas
 	}
 	return nil
 }
@@ -1879,14 +1897,17 @@ const file_tavolo_command_v1_questionnaire_proto_rawDesc = "" +
 	"\asame_as\x18\x06 \x01(\tR\x06sameAs\"S\n" +
 	"\tNewOption\x12-\n" +
 	"\x05title\x18\x01 \x01(\v2\x17.tavolo.command.v1.TextR\x05title\x12\x17\n" +
-	"\asame_as\x18\x02 \x01(\tR\x06sameAs\"\xad\x01\n" +
+	"\asame_as\x18\x02 \x01(\tR\x06sameAs\"\xcd\x01\n" +
 	"\rSubmitAnswers\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
 	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\x12\x1e\n" +
 	"\n" +
 	"respondent\x18\x03 \x01(\tR\n" +
 	"respondent\x128\n" +
-	"\aanswers\x18\x04 \x03(\v2\x1e.tavolo.command.v1.GivenAnswerR\aanswers\"\xb0\x01\n" +
+	"\aanswers\x18\x04 \x03(\v2\x1e.tavolo.command.v1.GivenAnswerR\aanswers\x12\x1e\n" +
+	"\n" +
+	"unfinished\x18\x05 \x01(\bR\n" +
+	"unfinished\"\xb0\x01\n" +
 	"\vGivenAnswer\x12\x1a\n" +
 	"\bquestion\x18\x01 \x01(\tR\bquestion\x12\x18\n" +
 	"\aoptions\x18\x02 \x03(\tR\aoptions\x123\n" +
@@ -1909,7 +1930,7 @@ const file_tavolo_command_v1_questionnaire_proto_rawDesc = "" +
 	"\a_number\"X\n" +
 	"\x12CloseQuestionnaire\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
-	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\"\xf7\x02\n" +
+	"\rquestionnaire\x18\x02 \x01(\tR\rquestionnaire\"\xab\x03\n" +
 	"\fDrawnAnswers\x12\x10\n" +
 	"\x03box\x18\x01 \x01(\tR\x03box\x12\x1a\n" +
 	"\banswered\x18\x02 \x01(\rR\banswered\x129\n" +
@@ -1918,7 +1939,8 @@ const file_tavolo_command_v1_questionnaire_proto_rawDesc = "" +
 	"\twith_code\x18\x05 \x01(\rR\bwithCode\x12N\n" +
 	"\x0econstituencies\x18\x06 \x03(\v2&.tavolo.command.v1.ConstituencyAnswersR\x0econstituencies\x12+\n" +
 	"\x04rows\x18\a \x01(\v2\x17.tavolo.command.v1.TextR\x04rows\x120\n" +
-	"\x05roles\x18\b \x03(\v2\x1a.tavolo.event.v1.RoleCountR\x05roles\"t\n" +
+	"\x05roles\x18\b \x03(\v2\x1a.tavolo.event.v1.RoleCountR\x05roles\x122\n" +
+	"\x05areas\x18\x14 \x03(\v2\x1c.tavolo.event.v1.AreaTurnoutR\x05areas\"t\n" +
 	"\x13ConstituencyAnswers\x12\"\n" +
 	"\fconstituency\x18\x01 \x01(\tR\fconstituency\x129\n" +
 	"\aanswers\x18\x02 \x03(\v2\x1f.tavolo.command.v1.SecretAnswerR\aanswers\"T\n" +
@@ -2008,8 +2030,9 @@ var file_tavolo_command_v1_questionnaire_proto_goTypes = []any{
 	(v1.Breakdown)(0),             // 29: tavolo.event.v1.Breakdown
 	(v1.QuestionKind)(0),          // 30: tavolo.event.v1.QuestionKind
 	(*v1.RoleCount)(nil),          // 31: tavolo.event.v1.RoleCount
-	(v1.AnswerReply)(0),           // 32: tavolo.event.v1.AnswerReply
-	(*v1.CoderAgreement)(nil),     // 33: tavolo.event.v1.CoderAgreement
+	(*v1.AreaTurnout)(nil),        // 32: tavolo.event.v1.AreaTurnout
+	(v1.AnswerReply)(0),           // 33: tavolo.event.v1.AnswerReply
+	(*v1.CoderAgreement)(nil),     // 34: tavolo.event.v1.CoderAgreement
 }
 var file_tavolo_command_v1_questionnaire_proto_depIdxs = []int32{
 	25, // 0: tavolo.command.v1.OpenQuestionnaire.title:type_name -> tavolo.command.v1.Text
@@ -2036,21 +2059,22 @@ var file_tavolo_command_v1_questionnaire_proto_depIdxs = []int32{
 	14, // 21: tavolo.command.v1.DrawnAnswers.constituencies:type_name -> tavolo.command.v1.ConstituencyAnswers
 	25, // 22: tavolo.command.v1.DrawnAnswers.rows:type_name -> tavolo.command.v1.Text
 	31, // 23: tavolo.command.v1.DrawnAnswers.roles:type_name -> tavolo.event.v1.RoleCount
-	11, // 24: tavolo.command.v1.ConstituencyAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
-	25, // 25: tavolo.command.v1.DrawnText.text:type_name -> tavolo.command.v1.Text
-	25, // 26: tavolo.command.v1.CancelQuestionnaire.reason:type_name -> tavolo.command.v1.Text
-	32, // 27: tavolo.command.v1.PublishReply.reply:type_name -> tavolo.event.v1.AnswerReply
-	25, // 28: tavolo.command.v1.PublishReply.text:type_name -> tavolo.command.v1.Text
-	20, // 29: tavolo.command.v1.RecordThemes.themes:type_name -> tavolo.command.v1.NewThemes
-	20, // 30: tavolo.command.v1.RecordGroupThemes.themes:type_name -> tavolo.command.v1.NewThemes
-	21, // 31: tavolo.command.v1.NewThemes.list:type_name -> tavolo.command.v1.NewTheme
-	33, // 32: tavolo.command.v1.NewThemes.agreement:type_name -> tavolo.event.v1.CoderAgreement
-	25, // 33: tavolo.command.v1.NewTheme.text:type_name -> tavolo.command.v1.Text
-	34, // [34:34] is the sub-list for method output_type
-	34, // [34:34] is the sub-list for method input_type
-	34, // [34:34] is the sub-list for extension type_name
-	34, // [34:34] is the sub-list for extension extendee
-	0,  // [0:34] is the sub-list for field type_name
+	32, // 24: tavolo.command.v1.DrawnAnswers.areas:type_name -> tavolo.event.v1.AreaTurnout
+	11, // 25: tavolo.command.v1.ConstituencyAnswers.answers:type_name -> tavolo.command.v1.SecretAnswer
+	25, // 26: tavolo.command.v1.DrawnText.text:type_name -> tavolo.command.v1.Text
+	25, // 27: tavolo.command.v1.CancelQuestionnaire.reason:type_name -> tavolo.command.v1.Text
+	33, // 28: tavolo.command.v1.PublishReply.reply:type_name -> tavolo.event.v1.AnswerReply
+	25, // 29: tavolo.command.v1.PublishReply.text:type_name -> tavolo.command.v1.Text
+	20, // 30: tavolo.command.v1.RecordThemes.themes:type_name -> tavolo.command.v1.NewThemes
+	20, // 31: tavolo.command.v1.RecordGroupThemes.themes:type_name -> tavolo.command.v1.NewThemes
+	21, // 32: tavolo.command.v1.NewThemes.list:type_name -> tavolo.command.v1.NewTheme
+	34, // 33: tavolo.command.v1.NewThemes.agreement:type_name -> tavolo.event.v1.CoderAgreement
+	25, // 34: tavolo.command.v1.NewTheme.text:type_name -> tavolo.command.v1.Text
+	35, // [35:35] is the sub-list for method output_type
+	35, // [35:35] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_command_v1_questionnaire_proto_init() }

@@ -1140,6 +1140,8 @@ type AnswersSubmitted struct {
 	Answers []*NamedAnswer `protobuf:"bytes,2,rep,name=answers,proto3" json:"answers,omitempty"`
 	// Ids of the keys of replaced texts, which are destroyed.
 	DestroyedKeys [][]byte `protobuf:"bytes,3,rep,name=destroyed_keys,json=destroyedKeys,proto3" json:"destroyed_keys,omitempty"`
+	// The respondent stopped, to continue later.
+	Unfinished    bool `protobuf:"varint,4,opt,name=unfinished,proto3" json:"unfinished,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1193,6 +1195,13 @@ func (x *AnswersSubmitted) GetDestroyedKeys() [][]byte {
 		return x.DestroyedKeys
 	}
 	return nil
+}
+
+func (x *AnswersSubmitted) GetUnfinished() bool {
+	if x != nil {
+		return x.Unfinished
+	}
+	return false
 }
 
 // NamedAnswer is one answer of a known participant.
@@ -1346,7 +1355,9 @@ type QuestionnaireClosed struct {
 	// The whole answers in a random order, as a table (CSV). Only with ANONYMOUS, and only for evaluators.
 	Rows *Sealed `protobuf:"bytes,5,opt,name=rows,proto3" json:"rows,omitempty"`
 	// Departments by the role of service users that they declared, and by the one that their record proves.
-	Roles         []*RoleCount `protobuf:"bytes,6,rep,name=roles,proto3" json:"roles,omitempty"`
+	Roles []*RoleCount `protobuf:"bytes,6,rep,name=roles,proto3" json:"roles,omitempty"`
+	// Organisations that answered without names, by area. Empty if a restore left answers whose area is unknown.
+	Areas         []*AreaTurnout `protobuf:"bytes,20,rep,name=areas,proto3" json:"areas,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1423,6 +1434,77 @@ func (x *QuestionnaireClosed) GetRoles() []*RoleCount {
 	return nil
 }
 
+func (x *QuestionnaireClosed) GetAreas() []*AreaTurnout {
+	if x != nil {
+		return x.Areas
+	}
+	return nil
+}
+
+// AreaTurnout is how many organisations of an area answered.
+type AreaTurnout struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Code of one of the five areas of Italy. Empty: organisations without a region.
+	Area string `protobuf:"bytes,1,opt,name=area,proto3" json:"area,omitempty"`
+	// Number of organisations that answered.
+	Answered uint32 `protobuf:"varint,2,opt,name=answered,proto3" json:"answered,omitempty"`
+	// Residents of their territories.
+	Residents     uint64 `protobuf:"varint,3,opt,name=residents,proto3" json:"residents,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AreaTurnout) Reset() {
+	*x = AreaTurnout{}
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AreaTurnout) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AreaTurnout) ProtoMessage() {}
+
+func (x *AreaTurnout) ProtoReflect() protoreflect.Message {
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AreaTurnout.ProtoReflect.Descriptor instead.
+func (*AreaTurnout) Descriptor() ([]byte, []int) {
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *AreaTurnout) GetArea() string {
+	if x != nil {
+		return x.Area
+	}
+	return ""
+}
+
+func (x *AreaTurnout) GetAnswered() uint32 {
+	if x != nil {
+		return x.Answered
+	}
+	return 0
+}
+
+func (x *AreaTurnout) GetResidents() uint64 {
+	if x != nil {
+		return x.Residents
+	}
+	return 0
+}
+
 // RoleCount is the number of departments with one declared and one evidenced role. An evidenced role that would expose
 // what a department answered is omitted.
 type RoleCount struct {
@@ -1439,7 +1521,7 @@ type RoleCount struct {
 
 func (x *RoleCount) Reset() {
 	*x = RoleCount{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[14]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1451,7 +1533,7 @@ func (x *RoleCount) String() string {
 func (*RoleCount) ProtoMessage() {}
 
 func (x *RoleCount) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[14]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1464,7 +1546,7 @@ func (x *RoleCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoleCount.ProtoReflect.Descriptor instead.
 func (*RoleCount) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{14}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *RoleCount) GetOption() string {
@@ -1517,7 +1599,7 @@ type QuestionResult struct {
 
 func (x *QuestionResult) Reset() {
 	*x = QuestionResult{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[15]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1529,7 +1611,7 @@ func (x *QuestionResult) String() string {
 func (*QuestionResult) ProtoMessage() {}
 
 func (x *QuestionResult) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[15]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1542,7 +1624,7 @@ func (x *QuestionResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuestionResult.ProtoReflect.Descriptor instead.
 func (*QuestionResult) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{15}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *QuestionResult) GetQuestion() string {
@@ -1632,7 +1714,7 @@ type ConstituencyResult struct {
 
 func (x *ConstituencyResult) Reset() {
 	*x = ConstituencyResult{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[16]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1644,7 +1726,7 @@ func (x *ConstituencyResult) String() string {
 func (*ConstituencyResult) ProtoMessage() {}
 
 func (x *ConstituencyResult) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[16]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1657,7 +1739,7 @@ func (x *ConstituencyResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConstituencyResult.ProtoReflect.Descriptor instead.
 func (*ConstituencyResult) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{16}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ConstituencyResult) GetConstituency() string {
@@ -1703,7 +1785,7 @@ type OptionCount struct {
 
 func (x *OptionCount) Reset() {
 	*x = OptionCount{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[17]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1715,7 +1797,7 @@ func (x *OptionCount) String() string {
 func (*OptionCount) ProtoMessage() {}
 
 func (x *OptionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[17]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1728,7 +1810,7 @@ func (x *OptionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OptionCount.ProtoReflect.Descriptor instead.
 func (*OptionCount) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{17}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *OptionCount) GetOption() string {
@@ -1763,7 +1845,7 @@ type ReleasedText struct {
 
 func (x *ReleasedText) Reset() {
 	*x = ReleasedText{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[18]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1775,7 +1857,7 @@ func (x *ReleasedText) String() string {
 func (*ReleasedText) ProtoMessage() {}
 
 func (x *ReleasedText) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[18]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1788,7 +1870,7 @@ func (x *ReleasedText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReleasedText.ProtoReflect.Descriptor instead.
 func (*ReleasedText) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{18}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReleasedText) GetText() *Sealed {
@@ -1811,7 +1893,7 @@ type QuestionnaireCancelled struct {
 
 func (x *QuestionnaireCancelled) Reset() {
 	*x = QuestionnaireCancelled{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[19]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1823,7 +1905,7 @@ func (x *QuestionnaireCancelled) String() string {
 func (*QuestionnaireCancelled) ProtoMessage() {}
 
 func (x *QuestionnaireCancelled) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[19]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1836,7 +1918,7 @@ func (x *QuestionnaireCancelled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuestionnaireCancelled.ProtoReflect.Descriptor instead.
 func (*QuestionnaireCancelled) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{19}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *QuestionnaireCancelled) GetReason() *Sealed {
@@ -1868,7 +1950,7 @@ type ReplyPublished struct {
 
 func (x *ReplyPublished) Reset() {
 	*x = ReplyPublished{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[20]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1880,7 +1962,7 @@ func (x *ReplyPublished) String() string {
 func (*ReplyPublished) ProtoMessage() {}
 
 func (x *ReplyPublished) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[20]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1893,7 +1975,7 @@ func (x *ReplyPublished) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplyPublished.ProtoReflect.Descriptor instead.
 func (*ReplyPublished) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{20}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ReplyPublished) GetReply() AnswerReply {
@@ -1929,7 +2011,7 @@ type SourcesConsulted struct {
 
 func (x *SourcesConsulted) Reset() {
 	*x = SourcesConsulted{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[21]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1941,7 +2023,7 @@ func (x *SourcesConsulted) String() string {
 func (*SourcesConsulted) ProtoMessage() {}
 
 func (x *SourcesConsulted) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[21]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1954,7 +2036,7 @@ func (x *SourcesConsulted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SourcesConsulted.ProtoReflect.Descriptor instead.
 func (*SourcesConsulted) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{21}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SourcesConsulted) GetSources() []*ConsultedSource {
@@ -1990,7 +2072,7 @@ type ConsultedSource struct {
 
 func (x *ConsultedSource) Reset() {
 	*x = ConsultedSource{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[22]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2002,7 +2084,7 @@ func (x *ConsultedSource) String() string {
 func (*ConsultedSource) ProtoMessage() {}
 
 func (x *ConsultedSource) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[22]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2015,7 +2097,7 @@ func (x *ConsultedSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConsultedSource.ProtoReflect.Descriptor instead.
 func (*ConsultedSource) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{22}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ConsultedSource) GetQuestionnaire() string {
@@ -2090,7 +2172,7 @@ type ThemesRecorded struct {
 
 func (x *ThemesRecorded) Reset() {
 	*x = ThemesRecorded{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[23]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2102,7 +2184,7 @@ func (x *ThemesRecorded) String() string {
 func (*ThemesRecorded) ProtoMessage() {}
 
 func (x *ThemesRecorded) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[23]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2115,7 +2197,7 @@ func (x *ThemesRecorded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThemesRecorded.ProtoReflect.Descriptor instead.
 func (*ThemesRecorded) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{23}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ThemesRecorded) GetQuestion() string {
@@ -2152,7 +2234,7 @@ type Theme struct {
 
 func (x *Theme) Reset() {
 	*x = Theme{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[24]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2164,7 +2246,7 @@ func (x *Theme) String() string {
 func (*Theme) ProtoMessage() {}
 
 func (x *Theme) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[24]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2177,7 +2259,7 @@ func (x *Theme) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Theme.ProtoReflect.Descriptor instead.
 func (*Theme) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{24}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Theme) GetText() *Sealed {
@@ -2213,7 +2295,7 @@ type CoderAgreement struct {
 
 func (x *CoderAgreement) Reset() {
 	*x = CoderAgreement{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[25]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2225,7 +2307,7 @@ func (x *CoderAgreement) String() string {
 func (*CoderAgreement) ProtoMessage() {}
 
 func (x *CoderAgreement) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[25]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2238,7 +2320,7 @@ func (x *CoderAgreement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoderAgreement.ProtoReflect.Descriptor instead.
 func (*CoderAgreement) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{25}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CoderAgreement) GetTexts() uint32 {
@@ -2288,7 +2370,7 @@ type AnswerBoxReplaced struct {
 
 func (x *AnswerBoxReplaced) Reset() {
 	*x = AnswerBoxReplaced{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[26]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2300,7 +2382,7 @@ func (x *AnswerBoxReplaced) String() string {
 func (*AnswerBoxReplaced) ProtoMessage() {}
 
 func (x *AnswerBoxReplaced) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[26]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2313,7 +2395,7 @@ func (x *AnswerBoxReplaced) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerBoxReplaced.ProtoReflect.Descriptor instead.
 func (*AnswerBoxReplaced) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{26}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *AnswerBoxReplaced) GetBox() *Box {
@@ -2338,7 +2420,7 @@ type AnswerTextDeleted struct {
 
 func (x *AnswerTextDeleted) Reset() {
 	*x = AnswerTextDeleted{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[27]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2350,7 +2432,7 @@ func (x *AnswerTextDeleted) String() string {
 func (*AnswerTextDeleted) ProtoMessage() {}
 
 func (x *AnswerTextDeleted) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[27]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2363,7 +2445,7 @@ func (x *AnswerTextDeleted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerTextDeleted.ProtoReflect.Descriptor instead.
 func (*AnswerTextDeleted) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{27}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *AnswerTextDeleted) GetQuestion() string {
@@ -2399,7 +2481,7 @@ type AnswersForgotten struct {
 
 func (x *AnswersForgotten) Reset() {
 	*x = AnswersForgotten{}
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[28]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2411,7 +2493,7 @@ func (x *AnswersForgotten) String() string {
 func (*AnswersForgotten) ProtoMessage() {}
 
 func (x *AnswersForgotten) ProtoReflect() protoreflect.Message {
-	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[28]
+	mi := &file_tavolo_event_v1_questionnaire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2424,7 +2506,7 @@ func (x *AnswersForgotten) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswersForgotten.ProtoReflect.Descriptor instead.
 func (*AnswersForgotten) Descriptor() ([]byte, []int) {
-	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{28}
+	return file_tavolo_event_v1_questionnaire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *AnswersForgotten) GetDestroyedKeys() [][]byte {
@@ -2486,13 +2568,16 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\x11ConstituencyCount\x12\"\n" +
 	"\fconstituency\x18\x01 \x01(\tR\fconstituency\x12\x16\n" +
 	"\x06people\x18\x02 \x01(\rR\x06people\x12\x1a\n" +
-	"\bemployed\x18\x03 \x01(\rR\bemployed\"\x91\x01\n" +
+	"\bemployed\x18\x03 \x01(\rR\bemployed\"\xb1\x01\n" +
 	"\x10AnswersSubmitted\x12\x1e\n" +
 	"\n" +
 	"respondent\x18\x01 \x01(\tR\n" +
 	"respondent\x126\n" +
 	"\aanswers\x18\x02 \x03(\v2\x1c.tavolo.event.v1.NamedAnswerR\aanswers\x12%\n" +
-	"\x0edestroyed_keys\x18\x03 \x03(\fR\rdestroyedKeys\"\xa8\x01\n" +
+	"\x0edestroyed_keys\x18\x03 \x03(\fR\rdestroyedKeys\x12\x1e\n" +
+	"\n" +
+	"unfinished\x18\x04 \x01(\bR\n" +
+	"unfinished\"\xa8\x01\n" +
 	"\vNamedAnswer\x12\x1a\n" +
 	"\bquestion\x18\x01 \x01(\tR\bquestion\x12\x18\n" +
 	"\aoptions\x18\x02 \x03(\tR\aoptions\x12+\n" +
@@ -2504,14 +2589,19 @@ const file_tavolo_event_v1_questionnaire_proto_rawDesc = "" +
 	"\n" +
 	"respondent\x18\x01 \x01(\tR\n" +
 	"respondent\x12%\n" +
-	"\x0edestroyed_keys\x18\x02 \x03(\fR\rdestroyedKeys\"\xa2\x02\n" +
+	"\x0edestroyed_keys\x18\x02 \x03(\fR\rdestroyedKeys\"\xd6\x02\n" +
 	"\x13QuestionnaireClosed\x12\x1a\n" +
 	"\banswered\x18\x01 \x01(\rR\banswered\x129\n" +
 	"\aresults\x18\x02 \x03(\v2\x1f.tavolo.event.v1.QuestionResultR\aresults\x12\x1b\n" +
 	"\twith_code\x18\x03 \x01(\rR\bwithCode\x128\n" +
 	"\x05asked\x18\x04 \x03(\v2\".tavolo.event.v1.ConstituencyCountR\x05asked\x12+\n" +
 	"\x04rows\x18\x05 \x01(\v2\x17.tavolo.event.v1.SealedR\x04rows\x120\n" +
-	"\x05roles\x18\x06 \x03(\v2\x1a.tavolo.event.v1.RoleCountR\x05roles\"c\n" +
+	"\x05roles\x18\x06 \x03(\v2\x1a.tavolo.event.v1.RoleCountR\x05roles\x122\n" +
+	"\x05areas\x18\x14 \x03(\v2\x1c.tavolo.event.v1.AreaTurnoutR\x05areas\"[\n" +
+	"\vAreaTurnout\x12\x12\n" +
+	"\x04area\x18\x01 \x01(\tR\x04area\x12\x1a\n" +
+	"\banswered\x18\x02 \x01(\rR\banswered\x12\x1c\n" +
+	"\tresidents\x18\x03 \x01(\x04R\tresidents\"c\n" +
 	"\tRoleCount\x12\x16\n" +
 	"\x06option\x18\x01 \x01(\tR\x06option\x12\x1c\n" +
 	"\tevidenced\x18\x02 \x01(\tR\tevidenced\x12 \n" +
@@ -2633,7 +2723,7 @@ func file_tavolo_event_v1_questionnaire_proto_rawDescGZIP() []byte {
 }
 
 var file_tavolo_event_v1_questionnaire_proto_enumTypes = make([]protoimpl.EnumInfo, 7)
-var file_tavolo_event_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
+var file_tavolo_event_v1_questionnaire_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_tavolo_event_v1_questionnaire_proto_goTypes = []any{
 	(QuestionKind)(0),              // 0: tavolo.event.v1.QuestionKind
 	(Anonymity)(0),                 // 1: tavolo.event.v1.Anonymity
@@ -2656,70 +2746,72 @@ var file_tavolo_event_v1_questionnaire_proto_goTypes = []any{
 	(*NamedAnswer)(nil),            // 18: tavolo.event.v1.NamedAnswer
 	(*AnswersWithdrawn)(nil),       // 19: tavolo.event.v1.AnswersWithdrawn
 	(*QuestionnaireClosed)(nil),    // 20: tavolo.event.v1.QuestionnaireClosed
-	(*RoleCount)(nil),              // 21: tavolo.event.v1.RoleCount
-	(*QuestionResult)(nil),         // 22: tavolo.event.v1.QuestionResult
-	(*ConstituencyResult)(nil),     // 23: tavolo.event.v1.ConstituencyResult
-	(*OptionCount)(nil),            // 24: tavolo.event.v1.OptionCount
-	(*ReleasedText)(nil),           // 25: tavolo.event.v1.ReleasedText
-	(*QuestionnaireCancelled)(nil), // 26: tavolo.event.v1.QuestionnaireCancelled
-	(*ReplyPublished)(nil),         // 27: tavolo.event.v1.ReplyPublished
-	(*SourcesConsulted)(nil),       // 28: tavolo.event.v1.SourcesConsulted
-	(*ConsultedSource)(nil),        // 29: tavolo.event.v1.ConsultedSource
-	(*ThemesRecorded)(nil),         // 30: tavolo.event.v1.ThemesRecorded
-	(*Theme)(nil),                  // 31: tavolo.event.v1.Theme
-	(*CoderAgreement)(nil),         // 32: tavolo.event.v1.CoderAgreement
-	(*AnswerBoxReplaced)(nil),      // 33: tavolo.event.v1.AnswerBoxReplaced
-	(*AnswerTextDeleted)(nil),      // 34: tavolo.event.v1.AnswerTextDeleted
-	(*AnswersForgotten)(nil),       // 35: tavolo.event.v1.AnswersForgotten
-	(*Sealed)(nil),                 // 36: tavolo.event.v1.Sealed
-	(*timestamppb.Timestamp)(nil),  // 37: google.protobuf.Timestamp
-	(*Box)(nil),                    // 38: tavolo.event.v1.Box
+	(*AreaTurnout)(nil),            // 21: tavolo.event.v1.AreaTurnout
+	(*RoleCount)(nil),              // 22: tavolo.event.v1.RoleCount
+	(*QuestionResult)(nil),         // 23: tavolo.event.v1.QuestionResult
+	(*ConstituencyResult)(nil),     // 24: tavolo.event.v1.ConstituencyResult
+	(*OptionCount)(nil),            // 25: tavolo.event.v1.OptionCount
+	(*ReleasedText)(nil),           // 26: tavolo.event.v1.ReleasedText
+	(*QuestionnaireCancelled)(nil), // 27: tavolo.event.v1.QuestionnaireCancelled
+	(*ReplyPublished)(nil),         // 28: tavolo.event.v1.ReplyPublished
+	(*SourcesConsulted)(nil),       // 29: tavolo.event.v1.SourcesConsulted
+	(*ConsultedSource)(nil),        // 30: tavolo.event.v1.ConsultedSource
+	(*ThemesRecorded)(nil),         // 31: tavolo.event.v1.ThemesRecorded
+	(*Theme)(nil),                  // 32: tavolo.event.v1.Theme
+	(*CoderAgreement)(nil),         // 33: tavolo.event.v1.CoderAgreement
+	(*AnswerBoxReplaced)(nil),      // 34: tavolo.event.v1.AnswerBoxReplaced
+	(*AnswerTextDeleted)(nil),      // 35: tavolo.event.v1.AnswerTextDeleted
+	(*AnswersForgotten)(nil),       // 36: tavolo.event.v1.AnswersForgotten
+	(*Sealed)(nil),                 // 37: tavolo.event.v1.Sealed
+	(*timestamppb.Timestamp)(nil),  // 38: google.protobuf.Timestamp
+	(*Box)(nil),                    // 39: tavolo.event.v1.Box
 }
 var file_tavolo_event_v1_questionnaire_proto_depIdxs = []int32{
-	36, // 0: tavolo.event.v1.QuestionnaireCreated.title:type_name -> tavolo.event.v1.Sealed
+	37, // 0: tavolo.event.v1.QuestionnaireCreated.title:type_name -> tavolo.event.v1.Sealed
 	9,  // 1: tavolo.event.v1.QuestionsSet.questions:type_name -> tavolo.event.v1.Question
 	0,  // 2: tavolo.event.v1.Question.kind:type_name -> tavolo.event.v1.QuestionKind
-	36, // 3: tavolo.event.v1.Question.text:type_name -> tavolo.event.v1.Sealed
+	37, // 3: tavolo.event.v1.Question.text:type_name -> tavolo.event.v1.Sealed
 	10, // 4: tavolo.event.v1.Question.options:type_name -> tavolo.event.v1.AnswerOption
-	36, // 5: tavolo.event.v1.AnswerOption.title:type_name -> tavolo.event.v1.Sealed
+	37, // 5: tavolo.event.v1.AnswerOption.title:type_name -> tavolo.event.v1.Sealed
 	12, // 6: tavolo.event.v1.RecipientsAdded.organisations:type_name -> tavolo.event.v1.Organisation
-	36, // 7: tavolo.event.v1.Organisation.name:type_name -> tavolo.event.v1.Sealed
-	37, // 8: tavolo.event.v1.ClosingTimeMoved.closes_at:type_name -> google.protobuf.Timestamp
+	37, // 7: tavolo.event.v1.Organisation.name:type_name -> tavolo.event.v1.Sealed
+	38, // 8: tavolo.event.v1.ClosingTimeMoved.closes_at:type_name -> google.protobuf.Timestamp
 	1,  // 9: tavolo.event.v1.QuestionnaireOpened.anonymity:type_name -> tavolo.event.v1.Anonymity
 	2,  // 10: tavolo.event.v1.QuestionnaireOpened.respondents:type_name -> tavolo.event.v1.Respondents
-	37, // 11: tavolo.event.v1.QuestionnaireOpened.closes_at:type_name -> google.protobuf.Timestamp
+	38, // 11: tavolo.event.v1.QuestionnaireOpened.closes_at:type_name -> google.protobuf.Timestamp
 	16, // 12: tavolo.event.v1.QuestionnaireOpened.asked:type_name -> tavolo.event.v1.ConstituencyCount
-	36, // 13: tavolo.event.v1.QuestionnaireOpened.link:type_name -> tavolo.event.v1.Sealed
-	38, // 14: tavolo.event.v1.QuestionnaireOpened.box:type_name -> tavolo.event.v1.Box
+	37, // 13: tavolo.event.v1.QuestionnaireOpened.link:type_name -> tavolo.event.v1.Sealed
+	39, // 14: tavolo.event.v1.QuestionnaireOpened.box:type_name -> tavolo.event.v1.Box
 	3,  // 15: tavolo.event.v1.QuestionnaireOpened.breakdown:type_name -> tavolo.event.v1.Breakdown
 	18, // 16: tavolo.event.v1.AnswersSubmitted.answers:type_name -> tavolo.event.v1.NamedAnswer
-	36, // 17: tavolo.event.v1.NamedAnswer.text:type_name -> tavolo.event.v1.Sealed
-	22, // 18: tavolo.event.v1.QuestionnaireClosed.results:type_name -> tavolo.event.v1.QuestionResult
+	37, // 17: tavolo.event.v1.NamedAnswer.text:type_name -> tavolo.event.v1.Sealed
+	23, // 18: tavolo.event.v1.QuestionnaireClosed.results:type_name -> tavolo.event.v1.QuestionResult
 	16, // 19: tavolo.event.v1.QuestionnaireClosed.asked:type_name -> tavolo.event.v1.ConstituencyCount
-	36, // 20: tavolo.event.v1.QuestionnaireClosed.rows:type_name -> tavolo.event.v1.Sealed
-	21, // 21: tavolo.event.v1.QuestionnaireClosed.roles:type_name -> tavolo.event.v1.RoleCount
-	4,  // 22: tavolo.event.v1.QuestionResult.telling:type_name -> tavolo.event.v1.AnswerTelling
-	24, // 23: tavolo.event.v1.QuestionResult.counts:type_name -> tavolo.event.v1.OptionCount
-	25, // 24: tavolo.event.v1.QuestionResult.texts:type_name -> tavolo.event.v1.ReleasedText
-	23, // 25: tavolo.event.v1.QuestionResult.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
-	24, // 26: tavolo.event.v1.ConstituencyResult.counts:type_name -> tavolo.event.v1.OptionCount
-	5,  // 27: tavolo.event.v1.OptionCount.bound:type_name -> tavolo.event.v1.CountBound
-	36, // 28: tavolo.event.v1.ReleasedText.text:type_name -> tavolo.event.v1.Sealed
-	36, // 29: tavolo.event.v1.QuestionnaireCancelled.reason:type_name -> tavolo.event.v1.Sealed
-	6,  // 30: tavolo.event.v1.ReplyPublished.reply:type_name -> tavolo.event.v1.AnswerReply
-	36, // 31: tavolo.event.v1.ReplyPublished.text:type_name -> tavolo.event.v1.Sealed
-	29, // 32: tavolo.event.v1.SourcesConsulted.sources:type_name -> tavolo.event.v1.ConsultedSource
-	16, // 33: tavolo.event.v1.ConsultedSource.asked:type_name -> tavolo.event.v1.ConstituencyCount
-	16, // 34: tavolo.event.v1.ConsultedSource.answered_by:type_name -> tavolo.event.v1.ConstituencyCount
-	31, // 35: tavolo.event.v1.ThemesRecorded.themes:type_name -> tavolo.event.v1.Theme
-	32, // 36: tavolo.event.v1.ThemesRecorded.agreement:type_name -> tavolo.event.v1.CoderAgreement
-	36, // 37: tavolo.event.v1.Theme.text:type_name -> tavolo.event.v1.Sealed
-	38, // 38: tavolo.event.v1.AnswerBoxReplaced.box:type_name -> tavolo.event.v1.Box
-	39, // [39:39] is the sub-list for method output_type
-	39, // [39:39] is the sub-list for method input_type
-	39, // [39:39] is the sub-list for extension type_name
-	39, // [39:39] is the sub-list for extension extendee
-	0,  // [0:39] is the sub-list for field type_name
+	37, // 20: tavolo.event.v1.QuestionnaireClosed.rows:type_name -> tavolo.event.v1.Sealed
+	22, // 21: tavolo.event.v1.QuestionnaireClosed.roles:type_name -> tavolo.event.v1.RoleCount
+	21, // 22: tavolo.event.v1.QuestionnaireClosed.areas:type_name -> tavolo.event.v1.AreaTurnout
+	4,  // 23: tavolo.event.v1.QuestionResult.telling:type_name -> tavolo.event.v1.AnswerTelling
+	25, // 24: tavolo.event.v1.QuestionResult.counts:type_name -> tavolo.event.v1.OptionCount
+	26, // 25: tavolo.event.v1.QuestionResult.texts:type_name -> tavolo.event.v1.ReleasedText
+	24, // 26: tavolo.event.v1.QuestionResult.constituencies:type_name -> tavolo.event.v1.ConstituencyResult
+	25, // 27: tavolo.event.v1.ConstituencyResult.counts:type_name -> tavolo.event.v1.OptionCount
+	5,  // 28: tavolo.event.v1.OptionCount.bound:type_name -> tavolo.event.v1.CountBound
+	37, // 29: tavolo.event.v1.ReleasedText.text:type_name -> tavolo.event.v1.Sealed
+	37, // 30: tavolo.event.v1.QuestionnaireCancelled.reason:type_name -> tavolo.event.v1.Sealed
+	6,  // 31: tavolo.event.v1.ReplyPublished.reply:type_name -> tavolo.event.v1.AnswerReply
+	37, // 32: tavolo.event.v1.ReplyPublished.text:type_name -> tavolo.event.v1.Sealed
+	30, // 33: tavolo.event.v1.SourcesConsulted.sources:type_name -> tavolo.event.v1.ConsultedSource
+	16, // 34: tavolo.event.v1.ConsultedSource.asked:type_name -> tavolo.event.v1.ConstituencyCount
+	16, // 35: tavolo.event.v1.ConsultedSource.answered_by:type_name -> tavolo.event.v1.ConstituencyCount
+	32, // 36: tavolo.event.v1.ThemesRecorded.themes:type_name -> tavolo.event.v1.Theme
+	33, // 37: tavolo.event.v1.ThemesRecorded.agreement:type_name -> tavolo.event.v1.CoderAgreement
+	37, // 38: tavolo.event.v1.Theme.text:type_name -> tavolo.event.v1.Sealed
+	39, // 39: tavolo.event.v1.AnswerBoxReplaced.box:type_name -> tavolo.event.v1.Box
+	40, // [40:40] is the sub-list for method output_type
+	40, // [40:40] is the sub-list for method input_type
+	40, // [40:40] is the sub-list for extension type_name
+	40, // [40:40] is the sub-list for extension extendee
+	0,  // [0:40] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_event_v1_questionnaire_proto_init() }
@@ -2736,7 +2828,7 @@ func file_tavolo_event_v1_questionnaire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_tavolo_event_v1_questionnaire_proto_rawDesc), len(file_tavolo_event_v1_questionnaire_proto_rawDesc)),
 			NumEnums:      7,
-			NumMessages:   29,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

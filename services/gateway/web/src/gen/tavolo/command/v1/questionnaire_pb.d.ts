@@ -5,7 +5,7 @@
 /* eslint-disable */
 
 import type { TextJson } from "./text_pb";
-import type { AnonymityJson, AnswerReplyJson, BreakdownJson, CoderAgreementJson, QuestionKindJson, RespondentsJson, RoleCountJson } from "../../event/v1/questionnaire_pb";
+import type { AnonymityJson, AnswerReplyJson, AreaTurnoutJson, BreakdownJson, CoderAgreementJson, QuestionKindJson, RespondentsJson, RoleCountJson } from "../../event/v1/questionnaire_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 
 /**
@@ -43,7 +43,7 @@ export declare type OpenQuestionnaireJson = {
   item?: string;
 
   /**
-   * The questions, in order: 1 to 60.
+   * The questions, in order: 1 to 500.
    *
    * @generated from field: repeated tavolo.command.v1.NewQuestion questions = 5;
    */
@@ -282,7 +282,7 @@ export declare type NewQuestionJson = {
   text?: TextJson;
 
   /**
-   * Options: 2 to 30 for the kinds ONE and SEVERAL, none for the others.
+   * Options: 2 to 300 for the kinds ONE and SEVERAL, none for the others.
    *
    * @generated from field: repeated tavolo.command.v1.NewOption options = 3;
    */
@@ -365,6 +365,13 @@ export declare type SubmitAnswersJson = {
    * @generated from field: repeated tavolo.command.v1.GivenAnswer answers = 4;
    */
   answers?: GivenAnswerJson[];
+
+  /**
+   * The respondent stops, to continue later, and still gets reminders.
+   *
+   * @generated from field: bool unfinished = 5;
+   */
+  unfinished?: boolean;
 };
 
 /**
@@ -563,6 +570,13 @@ export declare type DrawnAnswersJson = {
    * @generated from field: repeated tavolo.event.v1.RoleCount roles = 8;
    */
   roles?: RoleCountJson[];
+
+  /**
+   * Organisations that answered, by area.
+   *
+   * @generated from field: repeated tavolo.event.v1.AreaTurnout areas = 20;
+   */
+  areas?: AreaTurnoutJson[];
 };
 
 /**

@@ -358,6 +358,13 @@ export declare type AnswersSubmittedJson = {
    * @generated from field: repeated bytes destroyed_keys = 3;
    */
   destroyedKeys?: string[];
+
+  /**
+   * The respondent stopped, to continue later.
+   *
+   * @generated from field: bool unfinished = 4;
+   */
+  unfinished?: boolean;
 };
 
 /**
@@ -470,6 +477,41 @@ export declare type QuestionnaireClosedJson = {
    * @generated from field: repeated tavolo.event.v1.RoleCount roles = 6;
    */
   roles?: RoleCountJson[];
+
+  /**
+   * Organisations that answered without names, by area. Empty if a restore left answers whose area is unknown.
+   *
+   * @generated from field: repeated tavolo.event.v1.AreaTurnout areas = 20;
+   */
+  areas?: AreaTurnoutJson[];
+};
+
+/**
+ * AreaTurnout is how many organisations of an area answered.
+ *
+ * @generated from message tavolo.event.v1.AreaTurnout
+ */
+export declare type AreaTurnoutJson = {
+  /**
+   * Code of one of the five areas of Italy. Empty: organisations without a region.
+   *
+   * @generated from field: string area = 1;
+   */
+  area?: string;
+
+  /**
+   * Number of organisations that answered.
+   *
+   * @generated from field: uint32 answered = 2;
+   */
+  answered?: number;
+
+  /**
+   * Residents of their territories.
+   *
+   * @generated from field: uint64 residents = 3;
+   */
+  residents?: string;
 };
 
 /**
