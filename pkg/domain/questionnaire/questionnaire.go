@@ -76,6 +76,8 @@ type State struct {
 	// Answers with names, by respondent. Respondents has the order in which they first answered.
 	Answers     map[string][]Answer
 	Respondents []string
+	// submissions has, by respondent, how their answers were last sent.
+	submissions map[string]submission
 	// Closing is the released result, nil before the close.
 	Closing *eventv1.QuestionnaireClosed
 	// Rows are the whole answers without names, only for evaluators.
@@ -130,6 +132,7 @@ type Answer struct {
 func (s *State) Clone() *State {
 	c := *s
 	c.Answers = maps.Clone(s.Answers)
+	c.submissions = maps.Clone(s.submissions)
 	c.Respondents = slices.Clone(s.Respondents)
 	c.Texts = maps.Clone(s.Texts)
 	c.Themes = maps.Clone(s.Themes)
@@ -273,7 +276,9 @@ func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (
 		return &eventv1.AnswersWithdrawn{Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...)}, nil
 	}
 
-	fact := &eventv1.AnswersSubmitted{Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...)}
+	fact := &eventv1.AnswersSubmitted{
+		Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...), Unfinished: c.Unfinished,
+	}
 	answered, chosen := map[string]bool{}, map[string][]string{}
 	for _, a := range c.Answers {
 		fits := s.fitsQuestion(a.Question, a.Options, a.Text.GetSealed() != nil, a.Number)
@@ -438,6 +443,7 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_AnswersWithdrawn:
 		withdrawn := e.AnswersWithdrawn.Respondent
 		delete(s.Answers, withdrawn)
+		delete(s.submissions, withdrawn)
 		s.Respondents = slices.DeleteFunc(s.Respondents, func(respondent string) bool { return respondent == withdrawn })
 	case *eventv1.Event_AnswerTextDeleted:
 		s.foldDeletedText(e.AnswerTextDeleted)
@@ -468,6 +474,9 @@ func (s *State) foldAnswers(e *eventv1.AnswersSubmitted, f decider.Fact) {
 	if s.Answers == nil {
 		s.Answers = map[string][]Answer{}
 	}
+	if s.submissions == nil {
+		s.submissions = map[string]submission{}
+	}
 	if _, ok := s.Answers[e.Respondent]; !ok {
 		s.Respondents = append(s.Respondents, e.Respondent)
 	}
@@ -479,6 +488,7 @@ func (s *State) foldAnswers(e *eventv1.AnswersSubmitted, f decider.Fact) {
 		}
 	}
 	s.Answers[e.Respondent] = answers
+	s.submissions[e.Respondent] = submission{unfinished: e.Unfinished}
 }
 
 func (s *State) foldClosed(e *eventv1.QuestionnaireClosed, f decider.Fact) {

@@ -230,7 +230,9 @@ func (p *respondent) submit(r *site.Request, index int, form url.Values) error {
 	if !valid {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
-	receipt, err := p.send(r, answers, id)
+
+	_, missing := firstMissing(p.view, form)
+	receipt, err := p.send(r, answers, form.Get("do") == "stop" && missing > 0, id)
 	if err != nil && !withdraws && r.IsTemporary(err) { // a page of its own would lose the answers
 		return showProblem(http.StatusServiceUnavailable, r.Announce(r.Refusal(err)))
 	}

@@ -217,3 +217,13 @@ func TestChangeOfLanguage_KeepsUnsentInput(t *testing.T) {
 	)
 	server.WantCommands(0)
 }
+
+func TestStop_SendsAnswersAsUnfinished(t *testing.T) {
+	t.Parallel()
+
+	server := StartVoting(t)
+	startAnswering(server, newQuestion(1, one, ""), newQuestion(2, one, "")).press("stop", "1")
+	if got := server.WantCommands(1)[0].GetSubmitAnswers(); !got.Unfinished {
+		t.Errorf("sent %v, want unfinished answers", got)
+	}
+}

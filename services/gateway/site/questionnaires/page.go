@@ -174,6 +174,9 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 		notes = append(notes, loc.Say("page/ask-answered", "n", view.Answered))
 	}
 
+	if view.Begun > 0 {
+		notes = append(notes, loc.Say("page/ask-begun", "n", view.Begun))
+	}
 	if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED && view.Reply == nil {
 		notes = append(notes, loc.Say("page/ask-reply-due"))
 	}

@@ -32,6 +32,8 @@ type ProgressLine struct{ Area, Answered, Covered string }
 type WaitingOrganisation struct {
 	Name, Mail string
 	Wrong      bool
+	// Begun reports that it stopped, to continue later.
+	Begun bool
 }
 
 // surveyProgress returns the progress of a survey, or nil if people are asked. mail is the state of the invitations;
@@ -113,7 +115,7 @@ func reminderNote(loc doc.Locale, view *apiv1.QuestionnaireView, byMail bool) st
 func waitingOrganisation(
 	loc doc.Locale, recipient *apiv1.RecipientView, mail *peoplev1.InviteOrganisationsResponse,
 ) WaitingOrganisation {
-	organisation := WaitingOrganisation{Name: recipient.Organisation}
+	organisation := WaitingOrganisation{Name: recipient.Organisation, Begun: recipient.Begun}
 	if mail == nil || !mail.Mail {
 		return organisation
 	}

@@ -166,7 +166,10 @@ func (p *respondent) loadAnswers(r *site.Request, minSequence uint64) (url.Value
 }
 
 // send records the answers. Respondents without a seat have no rights, so the link or the code alone lets them answer.
-func (p *respondent) send(r *site.Request, answers []*commandv1.SecretAnswer, id string) (*commandv1.Receipt, error) {
+// unfinished reports that the respondent will continue later.
+func (p *respondent) send(
+	r *site.Request, answers []*commandv1.SecretAnswer, unfinished bool, id string,
+) (*commandv1.Receipt, error) {
 	command := r.NewCommand(id, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
 
 	if !p.named() {
@@ -184,7 +187,9 @@ func (p *respondent) send(r *site.Request, answers []*commandv1.SecretAnswer, id
 		return r.API.Send(r.Context(), p.workspace, command)
 	}
 
-	named := &commandv1.SubmitAnswers{Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id}
+	named := &commandv1.SubmitAnswers{
+		Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id, Unfinished: unfinished,
+	}
 	for _, answer := range answers {
 		named.Answers = append(named.Answers, &commandv1.GivenAnswer{
 			Question: answer.Question, Options: answer.Options, Text: rpc.ClearText(answer.Words), By: p.id,

@@ -119,11 +119,15 @@ func (l links) newsMessage(to channel, notices []notice) message {
 
 // surveyMessage returns the invitation or reminder for an organisation. Unlike news it names the topic, because the
 // recipient does not expect it.
-func (l links) surveyMessage(to organisation, name string, survey *apiv1.QuestionnaireView) message {
+func (l links) surveyMessage(to organisation, recipient *apiv1.RecipientView, survey *apiv1.QuestionnaireView) message {
 	translate := translator(to.language)
 	kind := "survey/invitation"
 	if to.sentCount > 0 {
 		kind = "survey/reminder"
+	}
+	request := kind
+	if recipient.Begun {
+		request = "survey/unfinished"
 	}
 
 	formURL := l.base + "/rispondi"
@@ -138,8 +142,8 @@ func (l links) surveyMessage(to organisation, name string, survey *apiv1.Questio
 
 	stopURL, closes := l.channelURL(to.id), survey.ClosesAt.AsTime()
 	return message{title: translate(kind+"-title", "title", survey.Title), stopURL: stopURL, text: paragraphs(
-		translate("survey/hello", "name", name),
-		translate(kind, "title", survey.Title,
+		translate("survey/hello", "name", recipient.Organisation),
+		translate(request, "title", survey.Title,
 			"day", formatDay(to.language, closes), "time", closes.In(rome).Format("15:04")),
 		// The fragment never reaches the server, so no access log contains the code.
 		formURL+"?lang="+to.language+"#"+to.code,

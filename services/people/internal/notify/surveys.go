@@ -230,7 +230,7 @@ func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, 
 		recipient := recipients[to.respondent]
 		canAnswer := recipient.GetHasCode() && !recipient.Answered
 		if canAnswer && to.needsMessage(messagesDue, now) && s.deliveries.mayTry(to.id) && ctx.Err() == nil {
-			content := s.links.surveyMessage(to, recipient.Organisation, survey)
+			content := s.links.surveyMessage(to, recipient, survey)
 			failures = errors.Join(failures, s.deliver(ctx, to, content, messagesDue, now))
 		}
 	}

@@ -23,13 +23,13 @@ func questionnaireView(
 		CancelledBecause: decrypt(state.CancelledBecause), KeyLost: state.KeyLost, HasRows: state.Rows.Sealed != nil,
 		BoxReplacedAt: present.Time(state.BoxReplacedAt), Asked: state.Asked(), AskedBy: state.AskedBy(),
 		Answered: state.Closing.GetAnswered(), WithCode: state.Closing.GetWithCode(),
-		Recipients: recipientViews(state, respondent, decrypt), Link: decrypt(state.Link),
+		Recipients: recipientViews(state, respondent, decrypt, now), Link: decrypt(state.Link),
 	}
 	if respondent == "" { // the gateway needs all recipients to decide who may read the roles
 		view.Roles = state.Closing.GetRoles()
 	}
 	if state.Named() {
-		view.Answered = uint32(len(state.Answers))
+		view.Answered, view.Begun = state.Turnout(now)
 	}
 
 	switch {
@@ -53,7 +53,7 @@ func questionnaireView(
 }
 
 func recipientViews(
-	state *questionnaire.State, respondent string, decrypt present.Decrypt,
+	state *questionnaire.State, respondent string, decrypt present.Decrypt, now time.Time,
 ) (views []*apiv1.RecipientView) {
 	for _, participant := range state.Participants {
 		views = append(views, &apiv1.RecipientView{Respondent: participant, HasCode: state.Codes[participant] > 0})
@@ -64,7 +64,7 @@ func recipientViews(
 			views = append(views, &apiv1.RecipientView{
 				Respondent: id, Organisation: decrypt(recipient.Organisation), Department: recipient.Department,
 				Region: recipient.Region, Residents: recipient.Residents, WithoutTerritory: recipient.WithoutTerritory,
-				HasCode: state.Codes[id] > 0, Answered: len(state.Answers[id]) > 0,
+				HasCode: state.Codes[id] > 0, Answered: state.HasAnswered(id, now), Begun: state.HasBegun(id),
 			})
 		}
 	}

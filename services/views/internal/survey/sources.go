@@ -99,7 +99,7 @@ func (s Sources) AddTurnout(ctx context.Context, ws *store.Workspace, views []*a
 		state := s.questionnaires[i].Questionnaire
 		switch {
 		case state.Named():
-			view.Answered = uint32(len(state.Answers))
+			view.Answered, _ = state.Turnout(ws.Now())
 		case view.Open:
 			view.Answered = ws.Turnout(ctx, view.Questionnaire).GetBallots()
 		default:

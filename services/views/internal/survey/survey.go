@@ -89,7 +89,7 @@ func addOwnAnswer(
 	}
 
 	if state.Named() {
-		view.YouAnswered = len(state.Answers[participant]) > 0
+		view.YouAnswered = state.HasAnswered(participant, ws.Now())
 	} else {
 		receipts := ws.Turnout(ctx, view.Id, participant).GetReceipts()
 		view.YouAnswered = len(receipts) > 0 && receipts[0] != ""
@@ -151,7 +151,7 @@ func listAwaitedAnswers(
 			continue
 		}
 
-		answered := len(state.Answers[req.Participant]) > 0 || !state.BoxReplacedAt.IsZero()
+		answered := state.HasAnswered(req.Participant, ws.Now()) || !state.BoxReplacedAt.IsZero()
 		if !answered && !state.Named() {
 			receipts := ws.Turnout(ctx, fold.ID, req.Participant).GetReceipts()
 			answered = len(receipts) == 0 || receipts[0] != ""

@@ -166,3 +166,45 @@ func TestTable3_HasTheDeclaredRoles(t *testing.T) {
 		viewstest.Equal(t, fmt.Sprint("declared shares in ", c.regions), declared(c.regions...), c.want)
 	}
 }
+
+// startAsking returns a server with an open questionnaire with names, whose question is a scale.
+func startAsking(t *testing.T) *viewstest.Server {
+	server := viewstest.Meeting(t, features...)
+	server.ServePeople("Quando?")
+	server.UseRecordTime()
+	server.Do(server.Questionnaire("csm:q1", eventv1.QuestionKind_QUESTION_KIND_SCALE))
+	return server
+}
+
+func rating(respondent, degree string) *commandv1.SubmitAnswers {
+	return &commandv1.SubmitAnswers{
+		Workspace: "dsm", Questionnaire: "csm:q1", Respondent: respondent,
+		Answers: []*commandv1.GivenAnswer{{Question: "q1", Options: []string{degree}, By: respondent}},
+	}
+}
+
+func readQuestionnaire(server *viewstest.Server) *apiv1.QuestionnaireView {
+	return viewstest.Call(server, query.ListQuestionnaires, &apiv1.ListQuestionnairesRequest{
+		Workspace: "dsm", Questionnaire: "csm:q1", AtLeastSequence: server.Seq,
+	}).Questionnaires[0]
+}
+
+func TestUnfinishedAnswersAreStillAwaited(t *testing.T) {
+	t.Parallel()
+
+	server, begun := startAsking(t), rating("u1", "4")
+	begun.Unfinished = true
+	server.Do(begun, rating("p1", "2"))
+
+	view := readQuestionnaire(server)
+	viewstest.Equal(t, "answered and begun", []uint32{view.Answered, view.Begun}, []uint32{1, 1})
+
+	awaited := viewstest.Call(server, query.AwaitedAnswers, &apiv1.AwaitedAnswersRequest{
+		Workspace: "dsm", Initiative: "csm", Participant: "u1",
+	})
+	viewstest.Equal(t, "counts as answered for reminders", awaited.Questionnaires[0].Answered, false)
+
+	server.Do(&commandv1.CloseQuestionnaire{Workspace: "dsm", Questionnaire: "csm:q1"})
+	view = readQuestionnaire(server)
+	viewstest.Equal(t, "answered and begun after the close", []uint32{view.Answered, view.Begun}, []uint32{2, 1})
+}
