@@ -70,3 +70,10 @@ func checkDepartments(recipients *commandv1.NewRecipients) error {
 
 	return nil
 }
+
+// OncePerPerson returns a questionnaire to read, in which a person whose seats were merged has answered once.
+func (a *Aggregate) OncePerPerson(members *initiative.State) *Aggregate {
+	counted := *a
+	counted.Questionnaire = a.Questionnaire.OncePerPerson(members.Person)
+	return &counted
+}

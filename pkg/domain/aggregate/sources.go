@@ -43,6 +43,7 @@ func ClosedSources(
 
 		switch {
 		case key.Kind == Questionnaire && source.Questionnaire.Over(now):
+			source.Aggregate = source.OncePerPerson(group)
 			source.ClosedAt = source.Questionnaire.ClosesAt
 			source.People = source.Questionnaire.Consulted(GroupOf(group, nil, now))
 			if source.People == nil {

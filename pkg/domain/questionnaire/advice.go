@@ -44,8 +44,9 @@ func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 
 	source := &eventv1.ConsultedSource{Asked: s.AskedBy(), Answered: s.Closing.GetAnswered()}
 	if s.Named() {
-		source.Answered = uint32(len(s.Respondents))
-		for _, respondent := range s.Respondents {
+		respondents := s.OncePerPerson(group.Person).Respondents
+		source.Answered = uint32(len(respondents))
+		for _, respondent := range respondents {
 			if !IsOutside(respondent) {
 				capacity, _ := group.Roll(respondent)
 				source.Respondents = append(source.Respondents, respondent)

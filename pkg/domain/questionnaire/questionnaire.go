@@ -174,11 +174,21 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 	}
 
 	fact, err := s.decideOpened(cmd, group, now)
-	if fact == nil || err != nil {
+	if err != nil {
 		return nil, err
 	}
 
-	return []*eventv1.Event{eventv1.NewEvent(at, fact)}, nil
+	var events []*eventv1.Event
+	if fact != nil {
+		events = append(events, eventv1.NewEvent(at, fact))
+	}
+	if c := cmd.GetSubmitAnswers(); c != nil && len(c.Answers) == 0 {
+		for _, other := range s.otherSeats(c.Respondent, group) { // their answers would count again
+			events = append(events, eventv1.NewEvent(at, s.withdrawal(other)))
+		}
+	}
+
+	return events, nil
 }
 
 // decideOpened returns the one fact that a command causes after the opening, or nil if nothing changes.
@@ -258,11 +268,6 @@ func isOptionalDate(text string) bool {
 
 // submit records or withdraws answers with a name. They can be withdrawn after the close too.
 func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (proto.Message, error) {
-	var texts []*eventv1.Sealed
-	for _, a := range s.Answers[c.Respondent] {
-		texts = append(texts, a.Text.Sealed)
-	}
-
 	switch {
 	case !s.Named():
 		return nil, decider.Refuse("questionnaire/without-names")
@@ -273,11 +278,11 @@ func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (
 	case len(c.Answers) == 0 && len(s.Answers[c.Respondent]) == 0:
 		return nil, nil
 	case len(c.Answers) == 0:
-		return &eventv1.AnswersWithdrawn{Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...)}, nil
+		return s.withdrawal(c.Respondent), nil
 	}
 
 	fact := &eventv1.AnswersSubmitted{
-		Respondent: c.Respondent, DestroyedKeys: decider.Keys(texts...), Unfinished: c.Unfinished,
+		Respondent: c.Respondent, DestroyedKeys: s.textKeys(c.Respondent), Unfinished: c.Unfinished,
 	}
 	answered, chosen := map[string]bool{}, map[string][]string{}
 	for _, a := range c.Answers {
@@ -292,6 +297,19 @@ func (s *State) submit(c *commandv1.SubmitAnswers, group Group, now time.Time) (
 	}
 
 	return fact, s.checkConditions(answered, chosen)
+}
+
+func (s *State) withdrawal(respondent string) *eventv1.AnswersWithdrawn {
+	return &eventv1.AnswersWithdrawn{Respondent: respondent, DestroyedKeys: s.textKeys(respondent)}
+}
+
+// textKeys returns the ids of the keys of a respondent's texts.
+func (s *State) textKeys(respondent string) [][]byte {
+	var texts []*eventv1.Sealed
+	for _, a := range s.Answers[respondent] {
+		texts = append(texts, a.Text.Sealed)
+	}
+	return decider.Keys(texts...)
 }
 
 // checkSecret refuses answers that the box must not accept.
@@ -393,7 +411,7 @@ func (s *State) close(drawn *commandv1.DrawnAnswers, group Group) (proto.Message
 	case s.Phase != Open:
 		return nil, decider.Refuse("questionnaire/not-open")
 	case s.Named():
-		return &eventv1.QuestionnaireClosed{Answered: uint32(len(s.Answers))}, nil
+		return &eventv1.QuestionnaireClosed{Answered: uint32(len(s.OncePerPerson(group.Person).Answers))}, nil
 	case drawn.GetBox() != s.Terms.Box.GetId():
 		return nil, decider.Refuse("decision/box-closed")
 	}
@@ -488,7 +506,7 @@ func (s *State) foldAnswers(e *eventv1.AnswersSubmitted, f decider.Fact) {
 		}
 	}
 	s.Answers[e.Respondent] = answers
-	s.submissions[e.Respondent] = submission{unfinished: e.Unfinished}
+	s.submissions[e.Respondent] = submission{seq: f.Seq, unfinished: e.Unfinished}
 }
 
 func (s *State) foldClosed(e *eventv1.QuestionnaireClosed, f decider.Fact) {

@@ -38,8 +38,17 @@ func ReadSources(
 		}
 	}
 
-	sources.questionnaires, err = ws.List(ctx, aggregate.Questionnaire, initiativeID)
-	return sources, err
+	folds, err := ws.List(ctx, aggregate.Questionnaire, initiativeID)
+	if err != nil || len(folds) == 0 {
+		return sources, err
+	}
+	group, err := ws.Get(ctx, aggregate.Initiative, initiativeID)
+	if err != nil {
+		return sources, err
+	}
+
+	sources.questionnaires = oncePerPerson(folds, group.Initiative)
+	return sources, nil
 }
 
 // ForItem returns the sources that prepared an agenda item of a session, without those that began after its end.

@@ -44,6 +44,7 @@ func listQuestionnaires(
 	if err != nil {
 		return nil, err
 	}
+	folds = oncePerPerson(folds, group.Initiative)
 	slices.Reverse(folds)
 
 	views := make([]*apiv1.QuestionnaireView, len(folds))
@@ -73,6 +74,14 @@ func listQuestionnaires(
 	return &apiv1.ListQuestionnairesResponse{Questionnaires: views}, nil
 }
 
+// oncePerPerson returns questionnaires in which a person whose seats were merged has answered once.
+func oncePerPerson(folds []*aggregate.Aggregate, group *initiative.State) (counted []*aggregate.Aggregate) {
+	for _, fold := range folds {
+		counted = append(counted, fold.OncePerPerson(group))
+	}
+	return counted
+}
+
 // addOwnAnswer adds whether a participant is asked and has answered. For anonymous answers it asks the ballots service,
 // which knows that until the close. If the service does not respond, the participant counts as not having answered;
 // the page of the questions then says whether they have.
@@ -89,7 +98,7 @@ func addOwnAnswer(
 	}
 
 	if state.Named() {
-		view.YouAnswered = state.HasAnswered(participant, ws.Now())
+		view.YouAnswered = state.HasAnswered(group.Person(participant), ws.Now())
 	} else {
 		receipts := ws.Turnout(ctx, view.Id, participant).GetReceipts()
 		view.YouAnswered = len(receipts) > 0 && receipts[0] != ""
@@ -134,7 +143,7 @@ func listAwaitedAnswers(
 	}
 
 	resp := &apiv1.AwaitedAnswersResponse{}
-	for _, fold := range folds {
+	for _, fold := range oncePerPerson(folds, group.Initiative) {
 		state := fold.Questionnaire
 		isOpen := state.Phase == questionnaire.Open && !state.Over(ws.Now())
 		if !isOpen || state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
@@ -151,7 +160,7 @@ func listAwaitedAnswers(
 			continue
 		}
 
-		answered := state.HasAnswered(req.Participant, ws.Now()) || !state.BoxReplacedAt.IsZero()
+		answered := state.HasAnswered(group.Initiative.Person(req.Participant), ws.Now()) || !state.BoxReplacedAt.IsZero()
 		if !answered && !state.Named() {
 			receipts := ws.Turnout(ctx, fold.ID, req.Participant).GetReceipts()
 			answered = len(receipts) == 0 || receipts[0] != ""
@@ -175,11 +184,16 @@ func getOwnAnswers(
 	if err != nil {
 		return nil, err
 	}
+	group, err := ws.Get(ctx, aggregate.Initiative, tables.InitiativeID(req.Questionnaire))
+	if err != nil {
+		return nil, err
+	}
+	answers := fold.OncePerPerson(group.Initiative).Questionnaire.Answers[group.Initiative.Person(req.Respondent)]
 
 	resp := &apiv1.OwnAnswersResponse{}
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Answers = nil
-		for _, answer := range fold.Questionnaire.Answers[req.Respondent] {
+		for _, answer := range answers {
 			resp.Answers = append(resp.Answers, &commandv1.SecretAnswer{
 				Question: answer.Question, Options: answer.Options, Words: decrypt(answer.Text), Number: answer.Number,
 			})

@@ -208,3 +208,18 @@ func TestUnfinishedAnswersAreStillAwaited(t *testing.T) {
 	view = readQuestionnaire(server)
 	viewstest.Equal(t, "answered and begun after the close", []uint32{view.Answered, view.Begun}, []uint32{2, 1})
 }
+
+func TestMergedPersonAnswersOnce(t *testing.T) {
+	t.Parallel()
+
+	server := startAsking(t)
+	server.Do(rating("u1", "1"), rating("u2", "2"), rating("u1", "5"),
+		&commandv1.MergeSeats{Workspace: "dsm", Initiative: "csm", Participant: "u2", With: "u1"})
+
+	view := readQuestionnaire(server)
+	viewstest.Equal(t, "respondents", []uint32{view.Answered, view.Questions[0].Answered}, []uint32{1, 1})
+	viewstest.Equal(t, "who chose the latest answer", view.Questions[0].Options[4].ChosenBy, []string{"u1"})
+
+	server.Do(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "u1"})
+	viewstest.Equal(t, "respondents after the withdrawal", readQuestionnaire(server).Answered, 0)
+}
