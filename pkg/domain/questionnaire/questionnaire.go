@@ -418,7 +418,7 @@ func (s *State) close(drawn *commandv1.DrawnAnswers, group Group) (proto.Message
 
 	closed := &eventv1.QuestionnaireClosed{
 		Answered: drawn.Answered, WithCode: drawn.WithCode, Results: s.Release(drawn), Rows: drawn.Rows.GetSealed(),
-		Roles: drawn.Roles,
+		Roles: drawn.Roles, Areas: drawn.Areas,
 	}
 
 	switch s.Terms.Respondents { // people may have arrived since the opening, and the list may have grown

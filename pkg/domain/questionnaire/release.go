@@ -37,6 +37,7 @@ type SealedAnswers struct {
 func (s *State) Draw(sealed []SealedAnswers, stillCounts func(respondent string) bool) *commandv1.DrawnAnswers {
 	drawn := &commandv1.DrawnAnswers{Box: s.Terms.GetBox().GetId()}
 	var rows []Row
+	var respondents []string
 	byConstituency := map[string]*commandv1.ConstituencyAnswers{}
 	for _, submission := range sealed {
 		if len(submission.Answers) == 0 || !stillCounts(submission.Respondent) {
@@ -44,6 +45,7 @@ func (s *State) Draw(sealed []SealedAnswers, stillCounts func(respondent string)
 		}
 
 		drawn.Answered++
+		respondents = append(respondents, submission.Respondent)
 		if submission.WithCode {
 			drawn.WithCode++
 		}
@@ -73,6 +75,7 @@ func (s *State) Draw(sealed []SealedAnswers, stillCounts func(respondent string)
 	}
 
 	drawn.Roles = s.countRoles(rows)
+	drawn.Areas = s.countAreas(respondents)
 	drawn.Texts = dropRareTexts(drawn.Texts, s.minAnswers())
 	slices.SortFunc(drawn.Answers, compareMessages)
 	slices.SortFunc(drawn.Texts, compareMessages)

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"tavolo/pkg/domain/questionnaire"
-	"tavolo/pkg/domain/territory"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/site/doc"
 )
@@ -57,23 +57,14 @@ func surveyProgress(
 		}
 	}
 
-	addLine := func(lines *[]ProgressLine, title string, inArea func(questionnaire.Unit) bool) {
-		coverage := questionnaire.CoverageOf(units, inArea)
-		line := ProgressLine{Area: title, Answered: shareWithPercent(loc, coverage.Answered, coverage.Listed)}
-		if coverage.Residents > 0 {
-			line.Covered = shareWithPercent(loc, coverage.Covered, coverage.Residents)
-		}
-		if coverage.Listed > 0 {
-			*lines = append(*lines, line)
-		}
+	progress.Open = view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
+	if !progress.Open && view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+		return &Progress{Areas: releasedAreas(loc, view, units)}
 	}
 
-	addLine(&progress.Areas, loc.Say("page/ask-everywhere"), func(questionnaire.Unit) bool { return true })
-	for _, area := range surveyAreas.Areas {
-		addLine(&progress.Areas, loc.InLanguage(area.It, area.En), func(u questionnaire.Unit) bool {
-			return regionArea(u.Area) == area.Code
-		})
-	}
+	progress.Areas = areaLines(loc, func(includes func(area string) bool) questionnaire.Coverage {
+		return coverageInAreas(units, includes)
+	})
 
 	var regions []string
 	for _, u := range units {
@@ -84,10 +75,10 @@ func surveyProgress(
 
 	slices.Sort(regions)
 	for _, region := range regions {
-		addLine(&progress.Regions, region, func(u questionnaire.Unit) bool { return u.Area == region })
+		coverage := questionnaire.CoverageOf(units, func(u questionnaire.Unit) bool { return u.Area == region })
+		progress.Regions = appendProgress(loc, progress.Regions, region, coverage)
 	}
 
-	progress.Open = view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	if progress.Open {
 		progress.Reminders = reminderNote(loc, view, len(mail.GetOrganisations()) > 0)
 	}
@@ -142,20 +133,56 @@ func waitingOrganisation(
 	return organisation
 }
 
-// surveyAreas are the five areas in which the survey of 2025 reported its response rate.
-var surveyAreas = func() *territory.Partition {
-	built, err := territory.With()
-	areas, ok := built.Named(territory.Macro5)
-	if err != nil || !ok {
-		panic("site: no partition " + territory.Macro5) // it is built in
+// releasedAreas returns the response rate and the coverage that the close of a survey without names has recorded.
+// Which organisations answered is no longer known.
+func releasedAreas(loc doc.Locale, view *apiv1.QuestionnaireView, units []questionnaire.Unit) (lines []ProgressLine) {
+	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
+		return nil
 	}
-	return areas
-}()
+	if len(view.Areas) == 0 && view.Answered > 0 { // closed by an earlier version, or after a restore
+		total := questionnaire.Coverage{Answered: int(view.Answered), Listed: len(units)}
+		return appendProgress(loc, nil, loc.Say("page/ask-everywhere"), total)
+	}
 
-// regionArea returns the code of a region's area, or "".
-func regionArea(region string) string {
-	area, _ := surveyAreas.Of(region)
-	return area.Code
+	return areaLines(loc, func(includes func(area string) bool) questionnaire.Coverage {
+		coverage := coverageInAreas(units, includes)
+		for _, turnout := range view.Areas {
+			if includes(turnout.Area) {
+				coverage.Answered += int(turnout.Answered)
+				coverage.Covered += turnout.Residents
+			}
+		}
+		return coverage
+	})
+}
+
+// areaLines returns a line for all areas together, and one for each.
+func areaLines(loc doc.Locale, coverage func(includes func(area string) bool) questionnaire.Coverage) []ProgressLine {
+	lines := appendProgress(loc, nil, loc.Say("page/ask-everywhere"), coverage(func(string) bool { return true }))
+	for _, area := range questionnaire.Areas.Areas {
+		inArea := coverage(func(code string) bool { return code == area.Code })
+		lines = appendProgress(loc, lines, loc.InLanguage(area.It, area.En), inArea)
+	}
+	return lines
+}
+
+func coverageInAreas(units []questionnaire.Unit, includes func(area string) bool) questionnaire.Coverage {
+	return questionnaire.CoverageOf(units, func(u questionnaire.Unit) bool {
+		return includes(questionnaire.AreaCode(u.Area))
+	})
+}
+
+// appendProgress appends the line of an area, unless no organisation is listed there.
+func appendProgress(loc doc.Locale, lines []ProgressLine, title string, c questionnaire.Coverage) []ProgressLine {
+	if c.Listed == 0 {
+		return lines
+	}
+
+	line := ProgressLine{Area: title, Answered: shareWithPercent(loc, c.Answered, c.Listed)}
+	if c.Residents > 0 {
+		line.Covered = shareWithPercent(loc, c.Covered, c.Residents)
+	}
+	return append(lines, line)
 }
 
 // shareWithPercent writes a part of a whole with its percentage.

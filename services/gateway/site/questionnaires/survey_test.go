@@ -12,6 +12,8 @@ import (
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/export"
 	"tavolo/pkg/limesurvey"
 	apiv1 "tavolo/proto/tavolo/api/v1"
@@ -357,4 +359,37 @@ func TestFiles_HaveWrittenAnswersAndTheirRespondents(t *testing.T) {
 	})
 	doctest.Want(t, "texts", textsFile(view).Rows, [][]any{{"q2", "Perché?", "Solo questo"}})
 	doctest.Want(t, "error in the texts", textsFile(view).Check(), nil)
+}
+
+func TestSurveyWithoutNames_KeepsItsCoverageAfterTheClose(t *testing.T) {
+	t.Parallel()
+
+	view, state := departments(), &questionnaire.State{}
+	for _, recipient := range view.Recipients {
+		recipient.Answered = false
+		state.Outside = append(state.Outside, questionnaire.Recipient{
+			Organisation: decider.Words{Sealed: &eventv1.Sealed{}}, Region: recipient.Region,
+			Residents: recipient.Residents, WithoutTerritory: recipient.WithoutTerritory,
+		})
+	}
+
+	closeWith := func(respondents ...string) *Progress {
+		var sealed []questionnaire.SealedAnswers
+		for _, respondent := range respondents {
+			sealed = append(sealed, questionnaire.SealedAnswers{
+				Respondent: respondent, Answers: []*commandv1.SecretAnswer{{Question: "q1", Options: []string{"1"}}},
+			})
+		}
+
+		drawn := state.Draw(sealed, func(string) bool { return true })
+		view.Anonymity, view.Answered, view.Areas = eventv1.Anonymity_ANONYMITY_TOTALS, drawn.Answered, drawn.Areas
+		return surveyProgress("it", view, nil)
+	}
+
+	doctest.Want(t, "progress", closeWith("#1", "#3"), &Progress{Areas: []ProgressLine{
+		{"Tutte", "2 su 3 (66,7 %)", "300 su 400 (75,0 %)"}, {"Centro", "2 su 3 (66,7 %)", "300 su 400 (75,0 %)"},
+	}})
+	doctest.Want(t, "progress after a restore", closeWith("#1", ""), &Progress{Areas: []ProgressLine{
+		{"Tutte", "2 su 3 (66,7 %)", ""},
+	}})
 }

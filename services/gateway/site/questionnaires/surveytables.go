@@ -135,14 +135,14 @@ func estimate(
 	}
 
 	var areas []string
-	for _, a := range surveyAreas.Areas {
+	for _, a := range questionnaire.Areas.Areas {
 		areas = append(areas, a.Code)
 	}
 
 	areas = append(areas, "") // without a region
 	strata := make([]questionnaire.Stratum, len(areas))
 	for _, recipient := range view.Recipients {
-		stratum := &strata[slices.Index(areas, regionArea(recipient.Region))]
+		stratum := &strata[slices.Index(areas, questionnaire.AreaCode(recipient.Region))]
 		stratum.Asked++
 		chose := func(option *apiv1.OptionResult) bool { return slices.Contains(option.ChosenBy, recipient.Respondent) }
 		if slices.ContainsFunc(question.Options, chose) {

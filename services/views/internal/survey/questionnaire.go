@@ -22,7 +22,7 @@ func questionnaireView(
 		OpenedAt: present.Time(state.OpenedAt), ClosesAt: present.Time(state.ClosesAt),
 		CancelledBecause: decrypt(state.CancelledBecause), KeyLost: state.KeyLost, HasRows: state.Rows.Sealed != nil,
 		BoxReplacedAt: present.Time(state.BoxReplacedAt), Asked: state.Asked(), AskedBy: state.AskedBy(),
-		Answered: state.Closing.GetAnswered(), WithCode: state.Closing.GetWithCode(),
+		Answered: state.Closing.GetAnswered(), WithCode: state.Closing.GetWithCode(), Areas: state.Closing.GetAreas(),
 		Recipients: recipientViews(state, respondent, decrypt, now), Link: decrypt(state.Link),
 	}
 	if respondent == "" { // the gateway needs all recipients to decide who may read the roles
