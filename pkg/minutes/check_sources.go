@@ -10,7 +10,7 @@ import (
 
 // The limits are those of the record (TestSourcesAtTheLimitsAreRecorded).
 const (
-	maxSources, maxQuestions, maxAnswerOptions = 100, 60, 30
+	maxSources, maxQuestions, maxAnswerOptions = 100, 500, 300
 	// ratingLevels is the number of ratings of a statement.
 	ratingLevels = 5
 	// A question with fewer than minAnswersForCounts answers has no recorded counts. Below minAnswersForExactCounts,

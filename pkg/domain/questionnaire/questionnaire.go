@@ -24,8 +24,9 @@ import (
 )
 
 const (
-	// MostQuestions and MostOptions limit a questionnaire. Longer ones are surveys, which other programs do better.
-	MostQuestions, MostOptions = 60, 30
+	// MostQuestions and MostOptions limit a questionnaire. Each row of a LimeSurvey array is a question, and a list of
+	// countries has about 250 options.
+	MostQuestions, MostOptions = 500, 300
 	// fewestOptions is the smallest number of options to choose from.
 	fewestOptions = 2
 	// OpenFor is the longest time that a questionnaire can be open.

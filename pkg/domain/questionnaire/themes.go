@@ -13,7 +13,7 @@ import (
 )
 
 // MostThemes limits a list of themes, because each can become a question.
-const MostThemes = MostQuestions
+const MostThemes = 60
 
 // Themes are the themes that two people found in texts.
 type Themes struct {
