@@ -1,8 +1,10 @@
 // Package limesurvey reads surveys of LimeSurvey: their questions (.lss) and archives that also have the answers
 // (.lsa). It never reads the list of participants in an archive.
 //
-//	questions.go  the questions, with what could not be taken over
-//	answers.go    the answers, one row for each respondent
+//	questions.go   the questions
+//	conditions.go  after which answers a question is asked
+//	losses.go      what could not be taken over
+//	answers.go     the answers, one row for each respondent
 package limesurvey
 
 import (
@@ -30,8 +32,11 @@ type Survey struct {
 	Questions []Question
 	// Notes say what a person must check, because Tavolo has nothing equal.
 	Notes []Note
-	// Rows are the answers, in the order of the file. They exist only in an archive.
-	Rows []Row
+	// Rows are the submitted responses, and Unsubmitted those that were begun and never sent, in the order of the file.
+	// They exist only in an archive.
+	Rows, Unsubmitted []Row
+	// version is the DBVersion of the file.
+	version int
 }
 
 // Kind is the kind of answer to a question.
@@ -55,23 +60,27 @@ type Question struct {
 	// AskedIf is the code of an earlier question, or "". The question is asked only after one of the options AnyOf.
 	AskedIf string
 	AnyOf   []string
-	// columns are the possible names of the column with the answers; an option of SEVERAL has columns of its own.
-	columns []string
+	// Source is the code of the question in LimeSurvey. The rows of an array and the boxes of a question share it.
+	Source string
+	// Box reports that this is a field for "other" or for a comment, which LimeSurvey shows within its source.
+	Box bool
+	// column has the answers; an option of SEVERAL has a column of its own.
+	column column
 }
 
 // Option is an option of a question.
 type Option struct {
 	Code, Text string
-	columns    []string
+	column     column
 }
 
 // Note is something that was not taken over as it was.
 type Note struct {
-	// Question is the code of the question, and At its position, from 1.
+	// Question is the code of the question, and At its position, from 1. A note on the whole survey has neither.
 	Question string
 	At       int
 	Reason   Reason
-	// Detail is the type or the expression.
+	// Detail is the type, the expression, or the names of the settings in LimeSurvey.
 	Detail string
 }
 
@@ -83,11 +92,26 @@ const (
 	UnknownType Reason = "type"
 	// UnknownCondition: the question is now asked of everyone.
 	UnknownCondition Reason = "condition"
+	// LostFilter: rows or options that depended on other answers are now always shown.
+	LostFilter Reason = "filter"
+	// LostLimit: a limit or a check of the answer, such as "at most three", no longer applies.
+	LostLimit Reason = "limit"
+	// LostOrder: a random or alphabetical order is now fixed.
+	LostOrder Reason = "order"
+	// LostExpression: a text had a computed part, which is now "[…]".
+	LostExpression Reason = "expression"
+	// LostContent: a help text, a picture, a link, a script or the like is missing.
+	LostContent Reason = "content"
+	// WholeNumbers: the question accepted decimals, and Tavolo does not.
+	WholeNumbers Reason = "whole"
+	// LostInSurvey: the whole survey had something that Tavolo does not, such as further languages or quotas.
+	LostInSurvey Reason = "survey"
 )
 
 var errUnreadable = decider.Refuse("limesurvey/unreadable")
 
-// Read reads a .lss or .lsa file. It refuses another file (limesurvey/unreadable).
+// Read reads a .lss or .lsa file. It refuses another file (limesurvey/unreadable), and a survey without questions
+// (limesurvey/no-questions).
 func Read(data []byte) (*Survey, error) {
 	if !bytes.HasPrefix(data, []byte("PK")) {
 		return readStructure(data)
@@ -125,7 +149,7 @@ func Read(data []byte) (*Survey, error) {
 		return nil, errUnreadable
 	}
 	if len(bytes.TrimSpace(responses)) > 0 {
-		survey.Rows, err = survey.readAnswers(responses)
+		err = survey.readAnswers(responses)
 	}
 
 	return survey, err
@@ -161,9 +185,13 @@ func decodeDeclared(label string, in io.Reader) (io.Reader, error) {
 	return nil, errUnreadable
 }
 
+// header is the name under which readTables returns what is in no table: one record with the elements of the document,
+// such as DBVersion, and with an empty entry for each field that a table declares, as "table.field".
+const header = ""
+
 // readTables reads the tables of a document: <table><rows><row><field>value</field>…
 func readTables(data []byte) (map[string][]record, error) {
-	tables := map[string][]record{}
+	tables := map[string][]record{header: {{}}}
 	var path []string // open elements
 	var row record
 	var text strings.Builder
@@ -199,6 +227,10 @@ func readTables(data []byte) (map[string][]record, error) {
 				row = nil
 			case row != nil && len(path) > 0 && path[len(path)-1] == "row":
 				row[element.Name.Local] = text.String()
+			case element.Name.Local == "fieldname" && len(path) >= 2:
+				tables[header][0][path[len(path)-2]+"."+strings.TrimSpace(text.String())] = ""
+			case len(path) == 1:
+				tables[header][0][element.Name.Local] = strings.TrimSpace(text.String())
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"errors"
+	reflect "reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -118,6 +119,7 @@ func checkQuestions(t *testing.T, survey *limesurvey.Survey) {
 	want := []limesurvey.Note{
 		{Question: "upload", At: 5, Reason: limesurvey.UnknownType, Detail: "|"},
 		{Question: "people", At: 3, Reason: limesurvey.UnknownCondition, Detail: "role.NAOK != 'no'"},
+		{Question: "people", At: 3, Reason: limesurvey.WholeNumbers},
 	}
 	if !slices.Equal(survey.Notes, want) {
 		t.Errorf("notes %v, want %v", survey.Notes, want)
@@ -250,8 +252,92 @@ func TestRead_OtherOptionAndConditionsOfGroups(t *testing.T) {
 			Question: "why", At: 5, Reason: limesurvey.UnknownCondition,
 			Detail: `((7X1X1.NAOK == "Y")) and role.NAOK == "A1"`,
 		},
+		{Question: "count", At: 4, Reason: limesurvey.WholeNumbers},
 	}
 	if !slices.Equal(survey.Notes, want) {
 		t.Errorf("notes %v, want %v", survey.Notes, want)
+	}
+}
+
+// readArchive reads an archive with a structure and a table of responses.
+func readArchive(t *testing.T, structure []byte, responses string) *limesurvey.Survey {
+	t.Helper()
+
+	var file bytes.Buffer
+	archive := zip.NewWriter(&file)
+	members := fstest.MapFS{"survey_7.lss": {Data: structure}, "survey_7_responses.lsr": {Data: document(responses)}}
+	if err := errors.Join(archive.AddFS(members), archive.Close()); err != nil {
+		t.Fatal(err)
+	}
+
+	survey, err := limesurvey.Read(file.Bytes())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return survey
+}
+
+// The code of each question is the id of another. Both forms have fields for "other" and for comments.
+func TestRead_ColumnsByVersion(t *testing.T) {
+	t.Parallel()
+
+	question := func(qid, parent, kind, code, other string) string {
+		return row("qid", qid, "parent_qid", parent, "sid", "7", "gid", "1", "type", kind, "title", code, "other", other)
+	}
+	tables := table("questions", question("1", "0", "O", "Q2", "N"), question("2", "0", "P", "Q1", "Y")) +
+		table("subquestions", question("21", "2", "T", "day", "N")) + table("answers", row("qid", "1", "code", "A1"))
+
+	for version, response := range map[string]string{
+		"700": row("Q1", "A1", "Q1_Ccomment", "a", "Q2_S21", "Y", "Q2_S21_Ccomment", "b", "Q2_Cother", "c",
+			"Q2_Cothercomment", "d"),
+		"640": row("_7X1X1", "A1", "_7X1X1comment", "a", "_7X1X2day", "Y", "_7X1X2daycomment", "b", "_7X1X2other", "c",
+			"_7X1X2othercomment", "d"),
+	} {
+		survey := readArchive(t, document("<DBVersion>"+version+"</DBVersion>", tables), table("responses", response))
+		want := []limesurvey.Row{{
+			"Q2": {Options: []string{"A1"}}, "Q2_comment": {Text: "a"}, "Q1": {Options: []string{"day", "-oth-"}},
+			"Q1_daycomment": {Text: "b"}, "Q1_other": {Text: "c"}, "Q1_othercomment": {Text: "d"},
+		}}
+		if !reflect.DeepEqual(survey.Rows, want) {
+			t.Errorf("version %s: rows = %v, want %v", version, survey.Rows, want)
+		}
+	}
+}
+
+func TestRead_NamesEachLoss(t *testing.T) {
+	t.Parallel()
+
+	text := `Ciao {if(age < 18, "tu", "lei")}<script>if (a) {b()}</script>, dove?`
+	survey, err := limesurvey.Read(document(
+		table("questions", row("qid", "1", "type", "M", "title", "where", "question", text, "mandatory", "Y")),
+		table("subquestions", row("qid", "2", "parent_qid", "1", "title", "day", "relevance", "age > 3")),
+		table("question_attributes", row("qid", "1", "attribute", "max_answers", "value", "2"),
+			row("qid", "1", "attribute", "random_order", "value", "0")),
+	))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if got, want := survey.Questions[0].Text, "Ciao […] , dove?"; got != want {
+		t.Errorf("text = %q, want %q", got, want)
+	}
+
+	want := []limesurvey.Note{
+		{Question: "where", At: 1, Reason: limesurvey.LostFilter, Detail: "day: age > 3"},
+		{Question: "where", At: 1, Reason: limesurvey.LostLimit, Detail: "max_answers = 2"},
+		{Question: "where", At: 1, Reason: limesurvey.LostExpression, Detail: `{if(age < 18, "tu", "lei")}`},
+		{Question: "where", At: 1, Reason: limesurvey.LostContent, Detail: "<script>"},
+		{Reason: limesurvey.LostInSurvey, Detail: "mandatory"},
+	}
+	if !slices.Equal(survey.Notes, want) {
+		t.Errorf("notes = %v, want %v", survey.Notes, want)
+	}
+}
+
+func TestRead_SurveyWithoutQuestionsIsNotDamaged(t *testing.T) {
+	t.Parallel()
+	_, err := limesurvey.Read(document(table("surveys", row("sid", "7"))))
+	if got, want := decider.CodeOf(err), "limesurvey/no-questions"; got != want {
+		t.Errorf("Read refuses with %q, want %q", got, want)
 	}
 }

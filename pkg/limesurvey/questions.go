@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"tavolo/pkg/catalogue"
+	"tavolo/pkg/decider"
 )
 
 // kinds maps the types of LimeSurvey to ours. Arrays have one question for each of their rows.
@@ -59,7 +60,10 @@ type structure struct {
 
 func readStructure(data []byte) (*Survey, error) {
 	tables, err := readTables(data)
-	if err != nil || len(tables["questions"]) == 0 {
+	switch {
+	case err == nil && len(tables["questions"]) == 0 && len(tables["surveys"]) > 0:
+		return nil, decider.Refuse("limesurvey/no-questions")
+	case err != nil || len(tables["questions"]) == 0:
 		return nil, errUnreadable
 	}
 
@@ -68,7 +72,7 @@ func readStructure(data []byte) (*Survey, error) {
 		file.language = surveys[0]["language"]
 	}
 
-	s := &Survey{}
+	s := &Survey{version: parseInt(tables[header][0]["DBVersion"])}
 	for _, r := range tables["surveys_languagesettings"] {
 		if s.Title == "" || r["surveyls_language"] == file.language {
 			s.Title = plainText(r["surveyls_title"])
@@ -80,6 +84,7 @@ func readStructure(data []byte) (*Survey, error) {
 	}
 
 	s.resolveConditions(&file)
+	s.noteLosses(&file)
 	return s, nil
 }
 
@@ -122,17 +127,38 @@ func (file *structure) children(rows []record, parents ...string) (questions []r
 	return questions
 }
 
-// text returns the wording of a question: in its own row, or since version 4 in a table of texts.
-func (file *structure) text(q record) string {
-	text := q["question"]
+// markup returns a text of a question, "question" or "help", as it is in the file: in the row of the question, or since
+// version 4 in a table of texts.
+func (file *structure) markup(q record, field string) string {
+	text := q[field]
 	for _, translation := range file.tables["question_l10ns"] {
-		if translation["qid"] == q["qid"] && (text == "" || translation["language"] == file.language) {
-			text = translation["question"]
+		if translation["qid"] == q["qid"] && !file.isTranslation(translation) {
+			text = cmp.Or(translation[field], text)
 		}
 	}
-	return plainText(text)
+	return text
 }
 
+// text returns the wording of a question.
+func (file *structure) text(q record) string { return plainText(file.markup(q, "question")) }
+
+// subquestions returns the rows of an array, or the options of a question with several answers.
+func (file *structure) subquestions(q record) []record {
+	return file.children(slices.Concat(file.tables["subquestions"], file.tables["questions"]), q["qid"])
+}
+
+// attributes returns the settings of a question, in the first language.
+func (file *structure) attributes(qid string) record {
+	attributes := record{}
+	for _, row := range file.tables["question_attributes"] {
+		if value := strings.TrimSpace(row["value"]); row["qid"] == qid && value != "" && !file.isTranslation(row) {
+			attributes[row["attribute"]] = value
+		}
+	}
+	return attributes
+}
+
+// options returns the options of a question with one answer. Their texts still have their markup.
 func (file *structure) options(qid string) (options []Option) {
 	rows, seen := slices.Clone(file.tables["answers"]), map[string]bool{}
 	slices.SortStableFunc(rows, byNumber("sortorder"))
@@ -150,13 +176,13 @@ func (file *structure) options(qid string) (options []Option) {
 			}
 		}
 
-		options = append(options, Option{Code: answer["code"], Text: plainText(text)})
+		options = append(options, Option{Code: answer["code"], Text: text})
 	}
 
 	return options
 }
 
-// addQuestion adds a question, or one for each row of an array.
+// addQuestion adds a question and its boxes, or one question for each row of an array.
 func (file *structure) addQuestion(survey *Survey, q record, position int) {
 	kind, ok := kinds[q["type"]]
 	if !ok {
@@ -164,151 +190,91 @@ func (file *structure) addQuestion(survey *Survey, q record, position int) {
 		return
 	}
 
-	column := q["sid"] + "X" + q["gid"] + "X" + q["qid"]
-	question := Question{Code: q["title"], Kind: kind, Text: file.text(q), columns: []string{q["title"], column}}
+	question := Question{Code: q["title"], Source: q["title"], Kind: kind, Text: file.text(q)}
+	question.column = column{code: q["title"], numbers: q["sid"] + "X" + q["gid"] + "X" + q["qid"], ids: "Q" + q["qid"]}
 	for _, o := range fixedOptions[q["type"]] {
 		question.Options = append(question.Options, Option{Code: o.Code, Text: file.translate(o.Text)})
 	}
 	if len(question.Options) == 0 && kind == One {
-		question.Options = file.options(q["qid"])
+		for _, o := range file.options(q["qid"]) {
+			question.Options = append(question.Options, Option{Code: o.Code, Text: plainText(o.Text)})
+		}
 	}
 
-	parts := file.children(slices.Concat(file.tables["subquestions"], file.tables["questions"]), q["qid"])
+	parts := file.subquestions(q)
 	switch {
 	case kind == Several:
 		for _, part := range parts {
-			title := part["title"]
-			columns := []string{question.Code + "_" + title, question.Code + "[" + title + "]", column + title}
-			question.Options = append(question.Options, Option{Code: title, Text: file.text(part), columns: columns})
+			option := Option{Code: part["title"], Text: file.text(part), column: question.column.part(part)}
+			question.Options = append(question.Options, option)
 		}
 	case strings.Contains(arrayTypes, q["type"]) && len(parts) > 0:
 		for _, part := range parts {
 			row := question
-			row.Code = question.Code + "_" + part["title"]
-			row.Text = strings.TrimSpace(question.Text + " " + file.text(part))
-			row.columns = []string{row.Code, question.Code + "[" + part["title"] + "]", column + part["title"]}
+			row.column = question.column.part(part)
+			row.Code, row.Text = row.column.code, strings.TrimSpace(question.Text+" "+file.text(part))
 			survey.Questions = append(survey.Questions, row)
 		}
 		return
 	}
 
-	if q["other"] == yes && (kind == One || kind == Several) {
-		columns := []string{question.Code + "_other", question.Code + "[other]", column + "other"}
-		question.Options = append(question.Options, Option{otherOption, file.otherText(q["qid"]), columns})
+	if q["other"] == yes && strings.Contains(otherTypes, q["type"]) {
+		text := cmp.Or(plainText(file.attributes(q["qid"])["other_replace_text"]), file.translate(otherText))
+		question.Options = append(question.Options, Option{otherOption, text, question.column.box("other")})
 	}
 
-	survey.Questions = append(survey.Questions, question)
+	survey.Questions = append(append(survey.Questions, question), file.boxes(question, q["type"])...)
 }
 
-// otherText returns the text of the option "Other", which a survey can replace.
-func (file *structure) otherText(qid string) string {
-	text := file.translate(otherText)
-	for _, attribute := range file.tables["question_attributes"] {
-		if attribute["qid"] != qid || attribute["attribute"] != "other_replace_text" {
-			continue
+// otherTypes are the types that can have the option "Other".
+const otherTypes = "L!MP"
+
+// boxes returns a question for each field of a question in which respondents write: for "Other", and for comments.
+func (file *structure) boxes(question Question, limeType string) (boxes []Question) {
+	add := func(c column, label string, after ...string) {
+		box := Question{
+			Code: c.code, Source: question.Source, Kind: Text, Text: question.Text + " – " + label, Box: true, column: c,
 		}
-		inLanguage := attribute["language"] == "" || attribute["language"] == file.language
-		if replacement := plainText(attribute["value"]); replacement != "" && inLanguage {
-			text = replacement
+		if len(after) > 0 {
+			box.AskedIf, box.AnyOf = question.Code, after
 		}
+		boxes = append(boxes, box)
 	}
 
-	return text
-}
-
-// expression returns on what a question depends: its own condition or that of its group. Both together are no condition
-// that Tavolo has. Hidden questions are for computed values.
-func (file *structure) expression(q record) string {
-	for _, attribute := range file.tables["question_attributes"] {
-		if attribute["qid"] == q["qid"] && attribute["attribute"] == "hidden" && attribute["value"] == "1" {
-			return "hidden"
+	comment := file.translate("Comment")
+	for _, option := range question.Options {
+		if option.Code == otherOption {
+			add(option.column, option.Text, option.Code)
+		}
+		if limeType == "P" { // several answers, with a comment on each
+			add(option.column.comment(), option.Text+": "+comment, option.Code)
 		}
 	}
-
-	own, group := strings.TrimSpace(q["relevance"]), ""
-	for _, g := range file.tables["groups"] {
-		if g["gid"] == q["gid"] {
-			group = strings.TrimSpace(g["grelevance"])
-		}
+	if limeType == "O" { // one answer, with a comment
+		add(question.column.box("comment"), comment)
 	}
 
-	always := func(expression string) bool { return expression == "" || expression == "1" }
-	switch {
-	case always(group):
-		return own
-	case always(own):
-		return group
-	}
-
-	return group + " and " + own
+	return boxes
 }
 
 var (
-	tagPattern   = regexp.MustCompile(`<[^>]*>`)
-	spacePattern = regexp.MustCompile(`\s+`)
-	// comparisonPattern is one comparison in an expression: code.NAOK == "value".
-	comparisonPattern = regexp.MustCompile(`^\(*\s*([A-Za-z0-9_]+)(?:\.NAOK|\.valueNAOK)?\s*==\s*["']([^"']*)["']\s*\)*$`)
-	orPattern         = regexp.MustCompile(`\s+(?:or|OR|\|\|)\s+`)
+	scriptPattern = regexp.MustCompile(`(?is)<script\b.*?</script>|<style\b.*?</style>|<!--.*?-->`)
+	// expressionPattern is an innermost expression. LimeSurvey leaves braces alone if a space follows the first.
+	expressionPattern = regexp.MustCompile(`\{[^\s{}][^{}]*\}`)
+	tagPattern        = regexp.MustCompile(`</?[A-Za-z][^>]*>`)
+	spacePattern      = regexp.MustCompile(`[\s\x{a0}]+`)
 )
 
-// plainText removes the markup of a text.
+// plainText removes the markup and the scripts of a text, and marks where it had an expression.
 func plainText(text string) string {
+	text = scriptPattern.ReplaceAllString(text, " ")
+	for depth := 0; depth < maxNesting && expressionPattern.MatchString(text); depth++ {
+		text = expressionPattern.ReplaceAllString(text, "[…]")
+	}
+
 	text = html.UnescapeString(tagPattern.ReplaceAllString(text, " "))
 	return strings.TrimSpace(spacePattern.ReplaceAllString(text, " "))
 }
 
-// resolveConditions reads on which options of one earlier question each question depends. Other expressions become
-// notes, and the question is then always asked.
-func (s *Survey) resolveConditions(file *structure) {
-	for position, row := range file.sortedQuestions() {
-		expression := file.expression(row)
-		if expression == "" || expression == "1" || kinds[row["type"]] == "" {
-			continue
-		}
-
-		askedIf, anyOf := s.parseCondition(expression, row["title"])
-		if askedIf == "" {
-			s.Notes = append(s.Notes, Note{row["title"], position + 1, UnknownCondition, expression})
-			continue
-		}
-
-		for i := range s.Questions {
-			if q := &s.Questions[i]; q.Code == row["title"] || slices.Contains(q.columns, row["title"]) ||
-				strings.HasPrefix(q.Code, row["title"]+"_") {
-				q.AskedIf, q.AnyOf = askedIf, anyOf
-			}
-		}
-	}
-}
-
-// parseCondition returns the question and its options in an expression, or "".
-func (s *Survey) parseCondition(expression, dependent string) (askedIf string, anyOf []string) {
-	for _, part := range orPattern.Split(expression, -1) {
-		match := comparisonPattern.FindStringSubmatch(strings.TrimSpace(part))
-		if match == nil {
-			return "", nil
-		}
-		question, option := s.findOption(match[1], match[2])
-		if question == "" || question == dependent || askedIf != "" && question != askedIf {
-			return "", nil
-		}
-		askedIf, anyOf = question, append(anyOf, option)
-	}
-
-	return askedIf, anyOf
-}
-
-// findOption returns the question and the option that a comparison names.
-func (s *Survey) findOption(name, value string) (question, option string) {
-	for _, q := range s.Questions {
-		for _, o := range q.Options {
-			isAnswer := q.Kind == One && slices.Contains(q.columns, name) && o.Code == value
-			isTicked := q.Kind == Several && slices.Contains(o.columns, name) && value == chosenOption
-			if isAnswer || isTicked {
-				return q.Code, o.Code
-			}
-		}
-	}
-
-	return "", ""
-}
+// maxNesting limits how deeply nested expressions are replaced.
+const maxNesting = 8

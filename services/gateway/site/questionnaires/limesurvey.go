@@ -24,15 +24,16 @@ import (
 // The answers in an archive of LimeSurvey become the same files as those of a survey in Tavolo. Nothing is stored.
 
 // limeSurveyFiles returns a ZIP file with the answers, tables, codebook and questions of a survey in all formats, and
-// a text that lists the questions that Tavolo could not read.
+// texts on the questions that Tavolo could not read and on responses that were never submitted.
 func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, now time.Time) ([]byte, error) {
 	survey, err := answeredOnly(survey)
 	if err != nil {
 		return nil, err
 	}
 
+	survey.Questions = boxesLast(survey.Questions)
 	view, rows := limeSurveyView(survey)
-	answers, err := limeSurveyAnswers(view, survey, rows)
+	answers, err := limeSurveyAnswers(survey)
 	if err != nil {
 		return nil, err
 	}
@@ -69,13 +70,23 @@ func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, now time.Time) (
 		}
 	}
 
-	if missing := missingQuestions(loc, survey); missing != "" {
-		w, err := create(loc.Say("page/ask-import-missing") + ".txt")
+	notes := [][2]string{{loc.Say("page/ask-import-missing"), missingQuestions(loc, survey)}}
+	if count := len(survey.Unsubmitted); count > 0 {
+		notes = append(notes, [2]string{loc.Say("page/ask-import-notes"), loc.Say("page/ask-import-unsubmitted", "n", count)})
+	}
+
+	for _, note := range notes {
+		name, text := note[0]+".txt", note[1]
+		if text == "" {
+			continue
+		}
+
+		w, err := create(name)
 		if err == nil {
-			_, err = io.WriteString(w, missing)
+			_, err = io.WriteString(w, text)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("write list of missing questions: %w", err)
+			return nil, fmt.Errorf("write %s: %w", name, err)
 		}
 	}
 
@@ -160,7 +171,7 @@ func optionCodes(survey *limesurvey.Survey, question *limesurvey.Question) (code
 		codes = append(codes, o.Code)
 	}
 
-	for _, answers := range survey.Rows {
+	for _, answers := range slices.Concat(survey.Rows, survey.Unsubmitted) {
 		for _, code := range answers[question.Code].Options {
 			if !slices.Contains(codes, code) {
 				codes = append(codes, code)
@@ -201,10 +212,29 @@ func markPublished(view *apiv1.QuestionView) {
 	}
 }
 
-// limeSurveyAnswers returns the file of answers. A column is decimal if one of its numbers is.
-func limeSurveyAnswers(
-	view *apiv1.QuestionnaireView, survey *limesurvey.Survey, rows []questionnaire.Row,
-) (*export.Table, error) {
+// limeSurveyAnswers returns the file of answers. Responses that were never submitted come last, and a column marks them.
+func limeSurveyAnswers(survey *limesurvey.Survey) (*export.Table, error) {
+	all := *survey
+	all.Rows, all.Unsubmitted = slices.Concat(survey.Rows, survey.Unsubmitted), nil
+	table, err := responsesTable(&all)
+	if err != nil || len(survey.Unsubmitted) == 0 {
+		return table, err
+	}
+
+	submitted := export.Column{Name: "submitted", Labels: export.LabelsFor("column/submitted"), Kind: export.Integer}
+	addColumn(table, submitted, func(row int) any {
+		if row < len(survey.Rows) {
+			return 1
+		}
+		return 0
+	})
+
+	return table, nil
+}
+
+// responsesTable returns a row for each of the survey's Rows. A column is decimal if one of its numbers is.
+func responsesTable(survey *limesurvey.Survey) (*export.Table, error) {
+	view, rows := limeSurveyView(survey)
 	table, err := codedAnswersTable(view, nil, answerLines(domainQuestions(view), rows))
 	if err != nil {
 		return nil, err
@@ -245,27 +275,39 @@ func limeSurveyAnswers(
 	return table, nil
 }
 
+// withoutEmpty returns the responses that have an answer.
+func withoutEmpty(responses []limesurvey.Row) []limesurvey.Row {
+	return slices.DeleteFunc(slices.Clone(responses), func(response limesurvey.Row) bool {
+		for _, answer := range response {
+			if !answer.Empty() {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// boxesLast returns the questions with the fields for "other" and comments at the end, so that these do not shift the
+// numbers of the other columns.
+func boxesLast(questions []limesurvey.Question) []limesurvey.Question {
+	return slices.Concat(
+		slices.DeleteFunc(slices.Clone(questions), func(q limesurvey.Question) bool { return q.Box }),
+		slices.DeleteFunc(slices.Clone(questions), func(q limesurvey.Question) bool { return !q.Box }),
+	)
+}
+
 // answeredOnly returns the survey without the responses that have no answer. It refuses a survey without answers, and
 // numbers that mean a missing value in files.
 func answeredOnly(survey *limesurvey.Survey) (*limesurvey.Survey, error) {
 	answered := *survey
-	answered.Rows = nil
-	for _, r := range survey.Rows {
-		empty := true
-		for _, a := range r {
-			empty = empty && a.Empty()
-		}
-		if !empty {
-			answered.Rows = append(answered.Rows, r)
-		}
-	}
-
-	if len(answered.Rows) == 0 {
+	answered.Rows, answered.Unsubmitted = withoutEmpty(survey.Rows), withoutEmpty(survey.Unsubmitted)
+	responses := slices.Concat(answered.Rows, answered.Unsubmitted)
+	if len(responses) == 0 {
 		return nil, decider.Refuse("limesurvey/no-answers")
 	}
 
 	for _, question := range answered.Questions {
-		for _, r := range answered.Rows {
+		for _, r := range responses {
 			number := r[question.Code].Number
 			if number != nil && (*number == questionnaire.NotAsked || *number == questionnaire.NotAnswered) {
 				return nil, decider.Refuse("limesurvey/reserved-number", "question", question.Code, "found", doc.Itoa(int(*number)))

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"html"
 	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -59,4 +60,21 @@ func TestLimeSurveyArchive_WithoutResponsesIsNotDamaged(t *testing.T) {
 	upload(server, "import", "survey.lsa", archive, "do", "files").WantBody(
 		html.EscapeString(Sentence("limesurvey/no-answers", "it", nil)),
 	)
+}
+
+func TestLimeSurveyArchive_MarksResponsesNeverSubmitted(t *testing.T) {
+	t.Parallel()
+
+	question := "<questions><rows>" + limeRow("qid", "1", "type", "Y", "title", "peer") + "</rows></questions>"
+	responses := limeRow("peer", "Y") + limeRow("submitdate", "2025-02-01 10:00:00", "peer", "N")
+	archive := limeArchive(t, question, "<rows>"+responses+"</rows>")
+	files := Unzip(t, upload(Start(t), "import", "survey.lsa", archive, "do", "files").WantOK().Body)
+
+	for name, want := range map[string]string{
+		"answers.csv": "q1,submitted\r\n2,1\r\n1,0\r\n", "tables.csv": "q1,peer,Yes,0,1,", "leggimi.txt": "mai inviate: 1",
+	} {
+		if !strings.Contains(files[name], want) {
+			t.Errorf("%s = %q, want %q in it", name, files[name], want)
+		}
+	}
 }

@@ -54,19 +54,33 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 
 // importNotes says what a person must check after an import.
 func importNotes(loc doc.Locale, survey *limesurvey.Survey) (notes []string) {
-	if len(survey.Rows) > 0 {
-		notes = append(notes, loc.Say("page/ask-import-answers", "n", len(survey.Rows)))
+	if responses := len(survey.Rows) + len(survey.Unsubmitted); responses > 0 {
+		notes = append(notes, loc.Say("page/ask-import-answers", "n", responses))
 	}
 
 	for _, note := range survey.Notes {
-		key := "page/ask-import-type"
-		if note.Reason == limesurvey.UnknownCondition {
-			key = "page/ask-import-condition"
+		number := note.At // a missing question has only its position in the file
+		isItsQuestion := func(q limesurvey.Question) bool { return note.Question != "" && q.Source == note.Question }
+		if index := slices.IndexFunc(survey.Questions, isItsQuestion); index >= 0 {
+			number = index + 1
 		}
-		notes = append(notes, loc.Say(key, "n", note.At, "question", note.Question, "what", note.Detail))
+		notes = append(notes, loc.Say(lossTexts[note.Reason], "n", number, "question", note.Question, "what", note.Detail))
 	}
 
 	return notes
+}
+
+// lossTexts are the sentences for what an import does not keep.
+var lossTexts = map[limesurvey.Reason]string{
+	limesurvey.UnknownType:      "page/ask-import-type",
+	limesurvey.UnknownCondition: "page/ask-import-condition",
+	limesurvey.LostFilter:       "page/ask-import-filter",
+	limesurvey.LostLimit:        "page/ask-import-limit",
+	limesurvey.LostOrder:        "page/ask-import-order",
+	limesurvey.LostExpression:   "page/ask-import-expression",
+	limesurvey.LostContent:      "page/ask-import-content",
+	limesurvey.WholeNumbers:     "page/ask-import-whole",
+	limesurvey.LostInSurvey:     "page/ask-import-survey",
 }
 
 // publishedForm returns the form for a new survey with the published questions of 2025.
