@@ -7,7 +7,6 @@ import (
 	"unicode"
 
 	"tavolo/pkg/domain/territory"
-	"tavolo/pkg/typed"
 )
 
 // The list of organisations that a research team brings as a table: name, e-mail address, region, residents, and
@@ -220,7 +219,7 @@ func readRow(row []string, columns []column) (organisation Listed, fault ListFau
 				report(WrongRegion, cell)
 			}
 		case residentsColumn:
-			if organisation.Residents, ok = typed.WholeNumber(cell, ".,"); !ok { // the table can be in any language
+			if organisation.Residents, ok = WholeNumber(cell, ".,"); !ok { // the table can be in any language
 				report(WrongResidents, cell)
 			}
 		case territoryColumn:

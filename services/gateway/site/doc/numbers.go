@@ -5,12 +5,15 @@ import (
 	"strconv"
 	"strings"
 
-	"tavolo/pkg/typed"
+	"tavolo/pkg/domain/questionnaire"
 )
 
 // ParseNumber reads a whole number as people type it in the language: 2.500 is one in Italian, but not in English.
 func (l Locale) ParseNumber(text string) (number uint32, ok bool) {
-	return typed.WholeNumber(text, l.InLanguage(".", ","))
+	if l == "en" {
+		return questionnaire.WholeNumber(text, ",")
+	}
+	return questionnaire.WholeNumber(text, ".")
 }
 
 // Decimal formats a number with as many decimals as it has.

@@ -97,3 +97,21 @@ func optionsWorded(question *commandv1.NewQuestion, wording string) (numbers []u
 
 	return nil
 }
+
+// valueAt returns the value of a field that each question of the form has, or "".
+func valueAt(form url.Values, name string, index int) string {
+	if index < len(form[name]) {
+		return form[name][index]
+	}
+	return ""
+}
+
+// nonEmptyLines returns the lines of a field, without surrounding spaces.
+func nonEmptyLines(text string) (lines []string) {
+	for line := range strings.Lines(text) {
+		if line = typed.Line(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}

@@ -66,5 +66,8 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 	server.Mu.Lock()
 	questionnaire.Anonymity = eventv1.Anonymity_ANONYMITY_NAMED
 	server.Mu.Unlock()
+	Return(server, query.GetInitiative, &apiv1.InitiativeView{
+		Participants: []*apiv1.ParticipantView{{Participant: "p-ada", Name: "Ada"}},
+	})
 	check("the facilitator", "q1,respondent\r\n3,Ada\r\n")
 }

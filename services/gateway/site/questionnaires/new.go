@@ -11,7 +11,6 @@ import (
 	"tavolo/pkg/domain/disclosure"
 	"tavolo/pkg/domain/questionnaire"
 	"tavolo/pkg/domain/survey2025"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -95,24 +94,6 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
 	}
 
 	return questions
-}
-
-// valueAt returns the value of a field that each question of the form has, or "".
-func valueAt(form url.Values, name string, index int) string {
-	if index < len(form[name]) {
-		return form[name][index]
-	}
-	return ""
-}
-
-// nonEmptyLines returns the lines of a field, without surrounding spaces.
-func nonEmptyLines(text string) (lines []string) {
-	for line := range strings.Lines(text) {
-		if line = typed.Line(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
-	return lines
 }
 
 // addTerms adds the choices about names, respondents, duration and what is released.

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"net/url"
 
-	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -230,15 +229,4 @@ func linkFocusGroup(r *site.Request) error {
 func show(r *site.Request, status int, page Page) error {
 	page.Command = site.NewFormID()
 	return r.Show(status, page)
-}
-
-// OptionText returns the text of an option. Degrees of a scale and "none of these" have words of their own.
-func OptionText(loc doc.Locale, kind eventv1.QuestionKind, o *apiv1.OptionResult) string {
-	switch {
-	case kind == eventv1.QuestionKind_QUESTION_KIND_SCALE:
-		return loc.ScaleDegree(o.Code)
-	case o.Code == questionnaire.NoneOfThese:
-		return loc.Say("page/ask-none")
-	}
-	return o.Title
 }

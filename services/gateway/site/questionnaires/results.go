@@ -148,22 +148,6 @@ func (r *QuestionResult) addAnswers(group doc.People, view *apiv1.QuestionnaireV
 	}
 }
 
-// respondentNames joins the names of participants and organisations.
-func respondentNames(group doc.People, view *apiv1.QuestionnaireView, respondents ...string) string {
-	var names []string
-	for _, respondent := range respondents {
-		name := group.Name(respondent)
-		for _, r := range view.Recipients {
-			if r.Respondent == respondent && r.Organisation != "" {
-				name = r.Organisation
-			}
-		}
-		names = append(names, name)
-	}
-
-	return strings.Join(names, ", ")
-}
-
 // OfferToFacilitator adds to the result of a closed questionnaire the forms with which a facilitator deletes a text
 // without a name, and proposes an agenda item.
 func (p *Page) OfferToFacilitator(view *apiv1.QuestionnaireView) {

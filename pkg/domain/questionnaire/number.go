@@ -1,4 +1,4 @@
-package typed
+package questionnaire
 
 import (
 	"regexp"
@@ -15,7 +15,7 @@ var (
 // thousandsMarks separate thousands in every language: spaces and apostrophes.
 const thousandsMarks = " \u00a0\u202f'’"
 
-// WholeNumber reads a number from 0 to 999,999,999. Thousands can be separated by a space, an apostrophe or one of
+// WholeNumber reads a number from 0 to MostNumber. Thousands can be separated by a space, an apostrophe or one of
 // separators. It refuses decimals and other groups of digits, because dropping their marks would give another number.
 func WholeNumber(text, separators string) (number uint32, ok bool) {
 	text = strings.TrimSpace(text)
