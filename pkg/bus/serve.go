@@ -63,6 +63,8 @@ func Typed[Req any, Resp proto.Message, ReqPtr interface {
 type subjectKey struct{}
 
 // Subject returns the subject of the request that a Handler received; it contains the workspace.
+//
+// Deprecated: Tavolo does not call it.
 func Subject(ctx context.Context) string {
 	s, _ := ctx.Value(subjectKey{}).(string)
 	return s

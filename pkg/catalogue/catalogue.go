@@ -64,6 +64,8 @@ func Codes(lang string) []string { return codeBook.Codes(lang) }
 
 // JSON returns the texts of all codes in a language, including fallbacks, as one object with sorted keys. The bytes
 // are always the same. For an unknown language it uses English.
+//
+// Deprecated: Tavolo does not call it.
 func JSON(lang string) []byte { return codeBook.translation(lang).json() }
 
 // Sentence returns the text of a code in a language. A regional variant (it-IT) uses its base language, an unknown

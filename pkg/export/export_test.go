@@ -335,7 +335,7 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 		return export.Vote{
 			Workspace: "dsm", Initiative: "csm", Session: "csm:s1", Decision: fmt.Sprint("csm:s1:d", n),
 			Question: "Aprire?", Rule: "majority", Outcome: "adopted", Role: "decisive", Reason: "binding_vote",
-			Opened: testTime, Closed: testTime.Add(time.Duration(n) * time.Minute), Told: counted.Figures(disclosure.People),
+			Opened: testTime, Closed: testTime.Add(time.Duration(n) * time.Minute), Told: counted.FiguresUnder(disclosure.Thresholds{disclosure.People}),
 		}
 	}
 

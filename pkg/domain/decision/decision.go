@@ -230,6 +230,8 @@ type Roll func(participant string) (Capacity, bool)
 
 // Decide returns the events that a command produces, or refuses it. It does not change s. now is the time of the
 // decision; a command with occurred_at dates its events then.
+//
+// Deprecated: use DecideIn.
 func Decide(s *State, cmd *commandv1.Command, roll Roll, now time.Time) ([]*eventv1.Event, error) {
 	return DecideIn(s, cmd, Room{Roll: roll}, now)
 }
@@ -496,6 +498,8 @@ func (s *State) Poll() *Poll {
 }
 
 // ID joins the ids of an initiative, a session and a decision.
+//
+// Deprecated: Tavolo does not call it.
 func ID(initiative, session, decision string) string {
 	return initiative + ":" + session + ":" + decision
 }

@@ -30,6 +30,8 @@ type Figures struct {
 }
 
 // Figures omits each count that, alone or with the others, reveals something about fewer people than the threshold.
+//
+// Deprecated: use FiguresUnder.
 func (v Vote) Figures(threshold int) Figures { return v.FiguresUnder(Thresholds{threshold}) }
 
 // FiguresUnder is Figures for a group with several thresholds. It publishes only what each of them permits.

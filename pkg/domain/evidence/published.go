@@ -35,6 +35,8 @@ type PublishedRow struct {
 }
 
 // Agrees reports whether the printed percentage matches the counts.
+//
+// Deprecated: Tavolo does not call it.
 func (r *PublishedRow) Agrees() bool {
 	printed, err := strconv.ParseFloat(r.Printed, 64)
 	n, ok := r.Thousandths()

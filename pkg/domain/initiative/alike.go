@@ -18,6 +18,8 @@ func sameWords(x, y []string) bool {
 
 // Alike reports whether two names can belong to one person: they are the same, or one has an initial in place of a
 // word, as in "Anna R." and "Anna Rossi".
+//
+// Deprecated: use AlikeAmong.
 func Alike(a, b string) bool { return len(AlikeAmong([]string{a, b})[0]) > 0 }
 
 // AlikeAmong returns for each name the indexes of the others that can belong to the same person.

@@ -57,6 +57,8 @@ func Pivotal(r Rule, ballots []Ballot, inSide func(i int) bool) bool {
 }
 
 // Alone counts only the ballots of one side, by the same method.
+//
+// Deprecated: Tavolo does not call it.
 func Alone(r Rule, ballots []Ballot, side string) *Result {
 	var own []Ballot
 	for _, b := range ballots {
@@ -77,6 +79,8 @@ const maxSplits = 200_000
 //
 // If voters can support several options, the others can make all options level, and then the lightest vote decides.
 // If each voter supports one option, heavy votes may be unable to come that close.
+//
+// Deprecated: Tavolo does not call it.
 func Powerless(r Rule, sideWeight int64, others []int64) (bool, error) {
 	r.Consent = nil
 	groups := make([][]Voter, len(others))

@@ -92,6 +92,8 @@ func (g Game) total(k int) int64 {
 // as one. The merged player takes the lowest position among its members, and the others keep their order. Merge
 // returns the new game and that position. g is not changed. Errors: those of [Game.Validate], power/no-players (no
 // members), power/no-such-player, power/repeated-player.
+//
+// Deprecated: Tavolo does not call it.
 func Merge(g Game, members []int) (Game, int, error) {
 	if err := g.Validate(); err != nil {
 		return Game{}, 0, err

@@ -115,6 +115,8 @@ func All(g Game) ([]Index, error) {
 
 // Winning counts the winning coalitions of g, out of 2^n; divided by 2^n it is Coleman's power of the body to act
 // (Coleman 1971). Errors: those of [Of].
+//
+// Deprecated: Tavolo does not call it.
 func Winning(g Game) (*big.Int, error) {
 	b, err := newBox(g)
 	if err != nil {

@@ -18,6 +18,8 @@ const maxProfiles = 1 << 24
 // can carry a proposal that staying away would stop. Cost: two outcomes for each distinct profile of the others,
 // prod (c+1)(c+2)/2 over their counts c. Errors: power/no-such-player (no voter of that type), power/negative-count,
 // power/too-large (more than 2^24 distinct profiles).
+//
+// Deprecated: Tavolo does not call it.
 func Ternary(
 	counts []int, outcome func(yes, no, abstain []int) bool, voterType int,
 ) (critical, profiles *big.Int, err error) {

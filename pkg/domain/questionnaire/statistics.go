@@ -42,6 +42,8 @@ func sumCounts(counts []int) (people int) {
 }
 
 // Leik returns Leik's ordinal agreement, from 0 (half at each end) to 1 (all agree).
+//
+// Deprecated: Tavolo does not call it.
 func Leik(counts []int) float64 {
 	people := sumCounts(counts)
 	if people == 0 || len(counts) < 2 {
@@ -58,6 +60,8 @@ func Leik(counts []int) float64 {
 }
 
 // Consensus returns the consensus of Tastle and Wierman, from 0 to 1.
+//
+// Deprecated: Tavolo does not call it.
 func Consensus(counts []int) float64 {
 	people := sumCounts(counts)
 	if people == 0 || len(counts) < 2 {

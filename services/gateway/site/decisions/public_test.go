@@ -109,7 +109,7 @@ func TestPublicPageHidesSizesWithheldInFeeds(t *testing.T) {
 		}
 
 		decision := voted(votes)
-		figures := disclosure.Vote{Voters: sizes, All: export.Count(decision).All, Parts: export.Count(decision).Parts}.Figures(disclosure.People)
+		figures := disclosure.Vote{Voters: sizes, All: export.Count(decision).All, Parts: export.Count(decision).Parts}.FiguresUnder(disclosure.Thresholds{disclosure.People})
 
 		got := Builder{People: doc.People{Anonymous: true}, Decision: decision}.figures()
 		if !maps.Equal(got.Sizes, figures.Sizes) || (got.Tally == nil) != (figures.Tally == nil) ||
