@@ -191,7 +191,7 @@ func clientVulnerabilities(output []byte) ([]string, error) {
 
 	if result.Vulnerabilities == nil {
 		status, _, _ := strings.Cut(result.Message, " - ") // the rest is the address of the registry
-		return nil, fmt.Errorf("the registry has no advisories (%s)", status)
+		return nil, fmt.Errorf("the registry does not serve advisories (%s)", status)
 	}
 
 	var packages []string

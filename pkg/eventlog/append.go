@@ -62,7 +62,7 @@ func (l *Log) prepareCommit(workspace string, commit *eventv1.Commit, after uint
 // checkFirstVersion requires version 1 if after is 0 (a new aggregate), and a later version otherwise.
 func checkFirstVersion(commit *eventv1.Commit, after uint64) error {
 	if (after == 0) != (commit.GetVersion() == 1) {
-		return fmt.Errorf("%w: the version must be 1 exactly when after is 0", malformedError("version"))
+		return fmt.Errorf("%w: only the first commit of an aggregate has version 1", malformedError("version"))
 	}
 	return nil
 }

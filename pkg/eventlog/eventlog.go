@@ -201,7 +201,7 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 	}
 
 	if drifted := differingSettings(want, stream.CachedInfo().Config); len(drifted) > 0 {
-		return fmt.Errorf("%w: the stream %s has other settings; put them back, or restore it under its own name",
+		return fmt.Errorf("%w: the settings of stream %s were changed; revert them, or restore it under its original name",
 			decider.Refuse(CodeDrift, "workspace", workspace, "settings", strings.Join(drifted, ",")), want.Name)
 	}
 

@@ -204,7 +204,7 @@ func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
 			err = os.Mkdir(target, entry.mode|0o700)
 		}
 		if err != nil {
-			return fmt.Errorf("faults: write the disk after a cut: %w", err)
+			return fmt.Errorf("faults: write the disk's state after a simulated power cut: %w", err)
 		}
 	}
 

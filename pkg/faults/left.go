@@ -63,14 +63,14 @@ type file struct {
 }
 
 // contentAfter returns a function that gives the content of a file after a cut.
-func contentAfter(ops []Op, cut Cut, rng *rand.Rand) func(*node) []byte {
-	files := filesAfter(ops, cut, rng, func([]byte) {})
+func contentAfter(ops []Op, powerCut Cut, rng *rand.Rand) func(*node) []byte {
+	files := filesAfter(ops, powerCut, rng, func([]byte) {})
 	return func(n *node) []byte {
 		f := files[n]
 		switch {
 		case f == nil:
 			return n.initial
-		case cut.Keep == All:
+		case powerCut.Keep == All:
 			return f.cached
 		default:
 			return f.onDisk
@@ -79,7 +79,7 @@ func contentAfter(ops []Op, cut Cut, rng *rand.Rand) func(*node) []byte {
 }
 
 // filesAfter returns both versions of each written file. It calls freed with the data that truncating removes.
-func filesAfter(ops []Op, cut Cut, rng *rand.Rand, freed func([]byte)) map[*node]*file {
+func filesAfter(ops []Op, powerCut Cut, rng *rand.Rand, freed func([]byte)) map[*node]*file {
 	files := map[*node]*file{}
 	for _, op := range ops {
 		changesContent := op.Kind == Write || op.Kind == Truncate || (op.Kind == Sync && !op.node.isFolder)
@@ -92,7 +92,7 @@ func filesAfter(ops []Op, cut Cut, rng *rand.Rand, freed func([]byte)) map[*node
 			f = &file{
 				cached: slices.Clone(op.node.initial), onDisk: slices.Clone(op.node.initial), dirty: map[int64]bool{}, shortest: -1,
 			}
-			if cut.Keep == Some {
+			if powerCut.Keep == Some {
 				f.writebackChance = []float64{0, 0.1, 0.5, 0.9}[rng.IntN(4)]
 			}
 			files[op.node] = f
@@ -102,7 +102,7 @@ func filesAfter(ops []Op, cut Cut, rng *rand.Rand, freed func([]byte)) map[*node
 		case Write:
 			f.write(op.offset, op.data)
 			end := op.offset + int64(len(op.data))
-			for page := op.offset / pageSize; cut.Keep == Some && page*pageSize < end; page++ {
+			for page := op.offset / pageSize; powerCut.Keep == Some && page*pageSize < end; page++ {
 				if rng.Float64() < f.writebackChance {
 					f.writeBack(page)
 				}
@@ -115,7 +115,7 @@ func filesAfter(ops []Op, cut Cut, rng *rand.Rand, freed func([]byte)) map[*node
 			switch {
 			case op.failed: // Linux then considers the pages written and does not retry
 				clear(f.dirty)
-			case cut.Lies == nil || !cut.Lies(op.Path):
+			case powerCut.Lies == nil || !powerCut.Lies(op.Path):
 				f.sync()
 			}
 		}

@@ -218,7 +218,7 @@ func (w *watcher) ioctl(request uintptr, arg unsafe.Pointer) syscall.Errno {
 }
 
 var (
-	errOtherDisk = errors.New("not on this disk")
+	errOtherDisk = errors.New("the path is outside the watched disk")
 	errResponded = errors.New("response already sent")
 )
 

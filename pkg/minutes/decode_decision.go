@@ -205,7 +205,7 @@ var constituencyRuleObject = object[ConstituencyRule]{
 	fields: []field[ConstituencyRule]{
 		codesField("of", nil, readConstituency, func(c *ConstituencyRule) *[]Constituency {
 			return &c.Of
-		}).asRequired().writeEmpty(),
+		}).asRequired().withEmptyList(),
 		thresholdField("threshold", func(c *ConstituencyRule) *Threshold { return &c.Threshold },
 			func(*ConstituencyRule) Threshold { return Majority }),
 		wordField("base", bases, DefaultBase, func(c *ConstituencyRule) *Base { return &c.Base }),

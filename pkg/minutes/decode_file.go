@@ -17,8 +17,8 @@ var fileObject = object[File]{
 		requiredObjectField("session", &sessionObject, func(f *File) *Session { return &f.Session }),
 		listField("participants", &participantObject, func(f *File) *[]Participant {
 			return &f.Participants
-		}).asRequired().writeEmpty(),
-		listField("items", &itemObject, func(f *File) *[]Item { return &f.Items }).asRequired().writeEmpty(),
+		}).asRequired().withEmptyList(),
+		listField("items", &itemObject, func(f *File) *[]Item { return &f.Items }).asRequired().withEmptyList(),
 		listField("refused_items", &refusedItemObject, func(f *File) *[]Item { return &f.Refused }),
 	},
 }

@@ -81,7 +81,7 @@ var sourceReplyObject = object[SourceReply]{
 
 // countedSourcesField lists sources by their ids. An empty list differs from an omitted one.
 var countedSourcesField = func() field[Decision] {
-	ids := codesField("sources", nil, readID, func(list *[]string) *[]string { return list }).writeEmpty()
+	ids := codesField("sources", nil, readID, func(list *[]string) *[]string { return list }).withEmptyList()
 	read := func(r *reader, n *node) (list []string) {
 		ids.read(r, n, &list)
 		return append([]string{}, list...)

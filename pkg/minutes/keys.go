@@ -127,8 +127,8 @@ func (f field[T]) asRequired() field[T] {
 	return f
 }
 
-// writeEmpty writes an empty list if there are no entries, for required keys.
-func (f field[T]) writeEmpty() field[T] {
+// withEmptyList returns a field that writes an empty list if it has no entries, for required keys.
+func (f field[T]) withEmptyList() field[T] {
 	write := f.write
 	f.write = func(from *T) *node {
 		if n := write(from); n != nil {

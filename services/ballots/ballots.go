@@ -132,7 +132,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 	if o.TakenOver { // one department whose log has no leader yet would delay all others
 		s.wake()
 	} else if err := s.reconcileAll(ctx); err != nil {
-		s.logger.Warn("ballots: failed to complete interrupted closes at the start; will retry", "error", err)
+		s.logger.Warn("ballots: failed to finish closing votes at startup; will retry", "error", err)
 	}
 	if err := s.purgeKeylessBoxes(ctx); err != nil {
 		return nil, fmt.Errorf("ballots: purge ballots without a key: %w", err)

@@ -52,7 +52,7 @@ func (c *Clerk) erasePerson(ctx context.Context, person *peoplev1.Leaving) error
 	}
 
 	if _, err := bus.Call(ctx, c.conn, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: person.Id}); err != nil {
-		return fmt.Errorf("complete erasure: %w", err)
+		return fmt.Errorf("finish erasure: %w", err)
 	}
 	if person.Again { // the first erasure was counted and logged
 		return nil

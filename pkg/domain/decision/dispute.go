@@ -162,7 +162,7 @@ func lapseDispute(s *State, c *commandv1.LapseDispute, actor *eventv1.Actor, now
 	}
 
 	expired := actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK && !now.Before(s.Disputes[i].LapsesAt())
-	if !expired && !s.importActsFor(c.ContestedBy, actor) {
+	if !expired && !s.importMayEndDispute(c.ContestedBy, actor) {
 		return nil, decider.Refuse("decision/answer-awaited")
 	}
 
@@ -174,9 +174,9 @@ func (s *State) Proposes(seq uint64) bool {
 	return seq != 0 && slices.ContainsFunc(s.Disputes, func(d Dispute) bool { return d.ProposedSeq == seq })
 }
 
-// importActsFor reports whether the actor is an import that may end a participant's dispute. Minutes may only end
+// importMayEndDispute reports whether the actor is an import that may end a participant's dispute. Minutes may only end
 // disputes that minutes raised.
-func (s *State) importActsFor(by string, actor *eventv1.Actor) bool {
+func (s *State) importMayEndDispute(by string, actor *eventv1.Actor) bool {
 	i := s.disputeIndex(by)
 	return by != "" && i >= 0 && s.Disputes[i].fromMinutes && isImport(actor)
 }
@@ -185,7 +185,7 @@ func (s *State) importActsFor(by string, actor *eventv1.Actor) bool {
 func (s *State) ownDispute(by string, actor *eventv1.Actor) (Dispute, error) {
 	i := s.disputeIndex(by)
 	switch {
-	case by == "", by != actor.GetParticipant() && !s.importActsFor(by, actor):
+	case by == "", by != actor.GetParticipant() && !s.importMayEndDispute(by, actor):
 		return Dispute{}, decider.Refuse("decision/not-your-dispute")
 	case i < 0:
 		return Dispute{}, decider.Refuse("decision/not-contested")

@@ -25,7 +25,7 @@ func Tallies(lines []Line) []Tally {
 	return Add(tallies)
 }
 
-// Add combines tallies of the same role and reason, sorted in that order. It drops empty ones.
+// Add sums the tallies of the same role and reason, and sorts the sums by role, then by reason.
 func Add(tallies []Tally) []Tally {
 	counts := map[Tally]int{}
 	for _, t := range tallies {

@@ -78,7 +78,7 @@ func (fl *Files) serveSnapshot(
 
 	hash := sha256.New()
 	if err := (export.CSV{}).Write(hash, &evaluation.DocumentOf(subject.table).Tables[0]); err != nil {
-		return fmt.Errorf("hash table %s: %w", subject.table, err)
+		return fmt.Errorf("compute the hash of table %s: %w", subject.table, err)
 	}
 
 	checksum := hex.EncodeToString(hash.Sum(nil))

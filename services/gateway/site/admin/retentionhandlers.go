@@ -31,11 +31,11 @@ func showData(r *site.Request) error {
 		return r.Show(http.StatusOK, dataPage(r.Locale(), input))
 	}
 
-	reader, err := site.LoadReader(r)
+	viewer, err := site.LoadReader(r)
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, suggestedRetentionPage(r.Locale(), reader, input))
+	return r.Show(http.StatusOK, suggestedRetentionPage(r.Locale(), viewer, input))
 }
 
 // loadData returns the retention periods and the log of administrators' accesses. Administrators get the whole log,
@@ -92,7 +92,7 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.Acts, error) 
 
 	input, err := loadData(r)
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return suggestedRetentionPage(r.Locale(), reader, input) },
+		Page: func(viewer forms.Reader) forms.Page { return suggestedRetentionPage(r.Locale(), viewer, input) },
 		Before: func(form forms.Submitted, send site.SendCommand) error {
 			commands := commandsFor(form)
 			for _, command := range commands[:len(commands)-1] {
@@ -132,7 +132,7 @@ func loadRetentionActs(r *site.Request, _ forms.Reader) (site.Acts, error) {
 		Workspace: r.Workspace(), Data: kind, Months: months, AtLeastSequence: r.MinSequence(),
 	})
 	return site.Acts{
-		Page: func(reader forms.Reader) forms.Page { return retentionPage(r.Locale(), reader, view, kind, months) },
+		Page: func(viewer forms.Reader) forms.Page { return retentionPage(r.Locale(), viewer, view, kind, months) },
 		Command: func(form forms.Submitted) proto.Message {
 			if form.Act != actRetain {
 				return nil

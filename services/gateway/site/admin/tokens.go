@@ -33,12 +33,12 @@ var tokenOffers = []tokenOffer{
 
 // tokensPage lists the tokens, with forms to create and withdraw them. created is the token just created, or nil.
 func tokensPage(
-	loc doc.Locale, reader forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView,
+	loc doc.Locale, viewer forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView,
 	created *apiv1.CreateTokenResponse, now time.Time,
 ) forms.Page {
 	page := forms.Page{
 		Kind: loc.Say("page/tokens"), Title: doc.PlainText(doc.OwnWords(export.DepartmentName(department))),
-		Problem: reader.Problem, Notes: []string{loc.Say("page/tokens-what")},
+		Problem: viewer.Problem, Notes: []string{loc.Say("page/tokens-what")},
 	}
 
 	var groups []forms.Option
@@ -70,7 +70,7 @@ func tokensPage(
 			statusText += " " + loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
 			page.Forms = append(page.Forms, forms.Form{
 				Title: token.Name, Explanation: loc.Say("page/token-withdraw-what"), Button: loc.Say("page/token-withdraw"),
-				Command: reader.NewCommandID(), Act: actWithdrawListedToken, Subject: token.Id,
+				Command: viewer.NewCommandID(), Act: actWithdrawListedToken, Subject: token.Id,
 			})
 		}
 
@@ -79,7 +79,7 @@ func tokensPage(
 
 	page.Blocks = append(page.Blocks, loc.BulletsOr(lines, "page/tokens-none"))
 	keepInput := created == nil
-	page.Forms = append(newTokenForms(loc, reader, groups, keepInput, now), page.Forms...)
+	page.Forms = append(newTokenForms(loc, viewer, groups, keepInput, now), page.Forms...)
 	return page
 }
 
@@ -92,12 +92,12 @@ func lastUse(loc doc.Locale, token *apiv1.TokenView) string {
 
 // newTokenForms returns a form for each right. With keepInput, the form that was submitted last keeps its input.
 func newTokenForms(
-	loc doc.Locale, reader forms.Reader, groups []forms.Option, keepInput bool, now time.Time,
+	loc doc.Locale, viewer forms.Reader, groups []forms.Option, keepInput bool, now time.Time,
 ) (offers []forms.Form) {
 	for _, offer := range tokenOffers {
 		form := forms.Form{
 			Title: loc.Say("page/token-new") + " " + loc.Label(offer.Right), Button: loc.Say("page/token-create"),
-			Command: reader.NewCommandID(), Act: offer.Act,
+			Command: viewer.NewCommandID(), Act: offer.Act,
 			Text: &forms.Field{Label: loc.Say("page/token-name"), Hint: loc.Say("page/token-name-hint"), Required: true},
 			Time: &forms.Field{
 				Label: loc.Say("page/token-last"), Value: now.AddDate(1, 0, 0).In(doc.Rome).Format(forms.MomentLayout),
@@ -112,8 +112,8 @@ func newTokenForms(
 			form.Choice = &forms.ChoiceField{Label: loc.Say("page/token-group"), Options: groups}
 		}
 
-		if reader.Last.Act == offer.Act && keepInput {
-			form.Text.Value, form.Time.Value = reader.Last.Text, reader.Last.Time
+		if viewer.Last.Act == offer.Act && keepInput {
+			form.Text.Value, form.Time.Value = viewer.Last.Text, viewer.Last.Time
 		}
 
 		offers = append(offers, form)
@@ -143,10 +143,10 @@ func showTokensWith(
 		return err
 	}
 
-	reader := forms.Reader{Problem: problem, Last: lastForm, NewCommandID: site.NewFormID}
+	viewer := forms.Reader{Problem: problem, Last: lastForm, NewCommandID: site.NewFormID}
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
-	return r.Show(status, tokensPage(r.Locale(), reader, department, list.Tokens, created, time.Now()))
+	return r.Show(status, tokensPage(r.Locale(), viewer, department, list.Tokens, created, time.Now()))
 }
 
 // changeTokens creates or withdraws a token. The secret of a new one appears only in this response.

@@ -44,7 +44,7 @@ type territoryReport struct {
 func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 	builder := territoryReport{report: report{loc, input.Input}, input: input}
 	document := doc.Document{Kind: builder.kindLine("page/territory-report"), Title: doc.Plain(input.Name)}
-	document.Blocks = append([]doc.Block{builder.headline()}, builder.receivedDepartments()...)
+	document.Blocks = append([]doc.Block{builder.headline()}, builder.remoteDepartmentsSection()...)
 	document.Add(
 		builder.surveySection(),
 		builder.actionsSection(input.Counts, func(code string) string {
@@ -141,8 +141,8 @@ func (r territoryReport) survey() []doc.Block {
 	return []doc.Block{bars, {Table: table}, r.Note("page/territory-chance-how")}
 }
 
-// receivedDepartments lists the departments of other machines that count, and says how many do not.
-func (r territoryReport) receivedDepartments() (blocks []doc.Block) {
+// remoteDepartmentsSection lists the departments of other machines that count, and says how many do not.
+func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
 	if departments := r.input.Received; len(departments) > 0 {
 		var lines []doc.Line
 		for _, department := range departments {

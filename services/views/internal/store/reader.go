@@ -70,7 +70,7 @@ func (r *Reader) Workspace(ctx context.Context, id string, freshness Freshness) 
 	return workspaces[0], nil
 }
 
-// Workspaces is Workspace for all workspaces if id is "".
+// Workspaces returns the workspace with this id, or all workspaces if id is empty.
 func (r *Reader) Workspaces(ctx context.Context, id string, freshness Freshness) ([]*Workspace, error) {
 	if r.IsPast() {
 		return r.pastWorkspaces(id)
