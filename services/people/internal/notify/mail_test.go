@@ -41,7 +41,7 @@ func TestMailSend_CountsOnlyRefusalsOfTheRecipient(t *testing.T) {
 		"sender refused without a reason":        {refuser{mail: reply(550)}, retryLater, "550"},
 		"sender refused with a recipient's code": {refuser{mail: reply(550, 5, 1, 1)}, retryLater, "550 5.1.1"},
 		"recipient unknown":                      {refuser{rcpt: reply(550, 5, 1, 1)}, recipientUnknown, "550 5.1.1"},
-		"recipient unknown, without a reason":    {refuser{rcpt: reply(550)}, recipientUnknown, "550"},
+		"relay denied as Exim does":              {refuser{rcpt: reply(550)}, retryLater, "550"},
 		"domain takes no mail":                   {refuser{rcpt: reply(556, 5, 1, 10)}, recipientUnknown, "556 5.1.10"},
 		"recipient unknown, after the text":      {refuser{data: reply(550, 5, 1, 1)}, recipientUnknown, "550 5.1.1"},
 		"relay denied":                           {refuser{rcpt: reply(550, 5, 7, 1)}, retryLater, "550 5.7.1"},

@@ -20,9 +20,6 @@ var smtpReplyPattern = regexp.MustCompile(`: ([45]\d\d)(?:[ -]"?(\d\.\d{1,3}\.\d
 // badRecipientCodes lists the enhanced codes for an address that does not exist or accepts no mail.
 var badRecipientCodes = []string{"5.1.1", "5.1.2", "5.1.3", "5.1.4", "5.1.5", "5.1.6", "5.1.10"}
 
-// mailboxUnavailable is the reply to RCPT TO for an unknown address.
-const mailboxUnavailable = 550
-
 // classifyMailError interprets the result of sending an e-mail. textSent is set if the whole text was sent.
 func classifyMailError(err error, textSent bool) (outcome, error) {
 	if err == nil {
@@ -42,14 +39,14 @@ func classifyMailError(err error, textSent bool) (outcome, error) {
 
 	codes := strings.TrimSpace(strconv.Itoa(code) + " " + enhanced)
 	refusal := serverRefusal{server: "the mail server", codes: codes, permanent: code >= 500}
+	// A reply without an enhanced code proves nothing: Exim sends a bare 550 also when it does not relay.
 	isBadRecipient := step != gomail.ErrSMTPMailFrom && refusal.permanent && slices.Contains(badRecipientCodes, enhanced)
-	isUnknownMailbox := step == gomail.ErrSMTPRcptTo && code == mailboxUnavailable && enhanced == ""
 	switch {
 	case textSent && step == gomail.ErrSMTPReset: // the server had accepted the message
 		return sentOrUnknown, nil
 	case textSent && code == 0: // no reply: the server may have accepted the message
 		return sentOrUnknown, refusal
-	case isBadRecipient, isUnknownMailbox:
+	case isBadRecipient:
 		return recipientUnknown, refusal
 	default:
 		return retryLater, refusal
