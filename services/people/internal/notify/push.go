@@ -29,6 +29,9 @@ const (
 	// pushTTL is how long, in seconds, a push service keeps a message for an offline browser: a day, after which urgent
 	// news is obsolete.
 	pushTTL = 24 * 60 * 60
+	// pushBytes is the size to which every message is padded. The standard allows 4,096 bytes, but Firefox on Android
+	// is reported to refuse that much.
+	pushBytes = 2048
 )
 
 // pusher sends browser notifications through the push service of the browser's vendor. This external service learns
@@ -149,7 +152,7 @@ func (p *pusher) send(ctx context.Context, address string, m message, markSent f
 	defer cancel()
 
 	resp, err := webpush.SendNotificationWithContext(ctx, payload, &to.Subscription, &webpush.Options{
-		HTTPClient: markingClient{p.client, markSent}, Subscriber: p.contact, TTL: pushTTL,
+		HTTPClient: markingClient{p.client, markSent}, Subscriber: p.contact, TTL: pushTTL, RecordSize: pushBytes,
 		Urgency: webpush.UrgencyNormal, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,
 	})
 	if err != nil { // err quotes the browser's address, so it must not be returned

@@ -104,6 +104,7 @@ func TestBrowserNotificationIsEncrypted(t *testing.T) {
 	push := <-browser.pushes
 	WantEqual(t, "notification", browser.decrypt(t, push.body),
 		`{"body":"Hai 5 novità da leggere.","page":"/","title":"C'è una novità"}`)
+	WantEqual(t, "bytes with padding", len(push.body), 2048)
 	WantEqual(t, "Content-Encoding", push.header.Get("Content-Encoding"), "aes128gcm")
 	scheme, credentials, _ := strings.Cut(push.header.Get("Authorization"), " ")
 	WantEqual(t, "scheme of Authorization", scheme, "vapid")
