@@ -36,7 +36,7 @@ const (
 	lockFile        = "lock"
 	listSuffix      = ".json"
 	temporaryPrefix = ".new-" // prefix of temporary files, which a killed process leaves behind
-	// nameLayout turns the time of a backup, in seconds, into its name. Names thus sort chronologically.
+	// nameLayout turns the time of a backup, in seconds, into its name.
 	nameLayout = "20060102T150405Z"
 )
 
@@ -55,6 +55,8 @@ type List struct {
 	Format  string    `json:"format"`
 	Name    string    `json:"name"`
 	TakenAt time.Time `json:"taken_at"`
+	// Rank orders backups: a later one has a higher rank, whatever the clock said. Earlier versions leave it out.
+	Rank int64 `json:"rank,omitempty"`
 	// Logs contains the sequence of the last included commit of each workspace.
 	Logs  map[string]uint64 `json:"logs,omitempty"`
 	Files []File            `json:"files"`
@@ -66,6 +68,30 @@ func (list List) Size() (bytes int64) {
 		bytes += file.Size
 	}
 	return bytes
+}
+
+// Commits returns the number of commits in all logs.
+func (list List) Commits() (commits uint64) {
+	for _, last := range list.Logs {
+		commits += last
+	}
+	return commits
+}
+
+// NextRank returns the rank of a backup that follows the given ones. It is the time in Unix seconds unless that would
+// be too low, so that ranks in different folders can be compared while the clock is right.
+func NextRank(start time.Time, earlier []List) int64 {
+	rank := max(1, start.Unix())
+	for _, list := range earlier {
+		rank = max(rank, list.Rank+1)
+	}
+	return rank
+}
+
+// newestFirst orders backups by rank, and those without one by the length of their record. The name decides last,
+// because the clock may have been wrong.
+func newestFirst(a, b List) int {
+	return cmp.Or(cmp.Compare(b.Rank, a.Rank), cmp.Compare(b.Commits(), a.Commits()), cmp.Compare(b.Name, a.Name))
 }
 
 // Store is a folder with backups. One returned by Make is locked by this process.
@@ -258,7 +284,7 @@ func (s *Store) Lists() ([]List, error) {
 		lists = append(lists, list)
 	}
 
-	slices.SortFunc(lists, func(a, b List) int { return cmp.Compare(b.Name, a.Name) })
+	slices.SortFunc(lists, newestFirst)
 	return lists, nil
 }
 

@@ -237,7 +237,7 @@ func (s State) backup() Matter {
 		return passed("backup", "upkeep/backup-first")
 	case s.Backup.IsZero():
 		return Matter{"backup", true, decider.Refuse("upkeep/backup-none")}
-	case s.At.Sub(s.Backup) > maxBackupAge:
+	case s.At.Sub(s.Backup).Abs() > maxBackupAge: // a date in the future must not hide that backups have ended
 		return Matter{"backup", true, decider.Refuse("upkeep/backup-old", "day", formatDay(s.Backup))}
 	}
 

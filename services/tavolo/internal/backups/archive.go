@@ -77,10 +77,7 @@ func copyFile(ctx context.Context, from, to string) error {
 
 // counts returns the numbers of commits and of workspaces in the archive, each with its noun.
 func (a *archive) counts() (commits, workspaces string) {
-	total := 0
-	for _, last := range a.list.Logs {
-		total += int(last)
-	}
+	total := int(a.list.Commits())
 	return terminal.Count("cli/n-commits", total), terminal.Count("cli/n-workspaces", len(a.list.Logs))
 }
 

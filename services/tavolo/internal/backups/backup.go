@@ -101,6 +101,14 @@ func (b Backup) write(ctx context.Context, t *terminal.Terminal) (err error) {
 	defer func() { err = errors.Join(err, keys.store.Close()) }()
 	keys.store.Erase = true
 
+	recordLists, recordErr := record.store.Lists()
+	keysLists, keysErr := keys.store.Lists()
+	if err := errors.Join(recordErr, keysErr); err != nil {
+		return err
+	}
+	record.list.Rank = backup.NextRank(startedAt, slices.Concat(recordLists, keysLists))
+	keys.list.Rank = record.list.Rank
+
 	finishProgress := b.showProgress(t, record.store, keys.store)
 	if err := b.copyRecord(ctx, record); err != nil {
 		return err
@@ -121,7 +129,7 @@ func (b Backup) write(ctx context.Context, t *terminal.Terminal) (err error) {
 	}
 
 	removed, recordErr := record.store.Prune(b.Keep)
-	_, keysErr := keys.store.Prune(b.Keep)
+	_, keysErr = keys.store.Prune(b.Keep)
 	if err = errors.Join(recordErr, keysErr); err == nil && removed > 0 {
 		_ = t.Say("cli/backup-pruned", "n", removed)
 	}

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"tavolo/pkg/backup"
@@ -66,51 +65,6 @@ func (r Restore) Run(t *terminal.Terminal) (err error) {
 		"time", terminal.Minute(record.list.TakenAt), "folder", r.DataDir, "commits", commits, "workspaces", workspaces)
 
 	return r.printNextStep(t, record.list)
-}
-
-// selectArchives returns the chosen backup of the record, and the newest backup of the keys.
-func (r Restore) selectArchives() (record, keys *archive, err error) {
-	if record, err = findArchive(r.RecordDir, r.Name); err != nil {
-		return nil, nil, err
-	}
-	if keys, err = findArchive(r.KeysDir, ""); err != nil {
-		return nil, nil, err
-	}
-	if keys.list.Name < record.list.Name {
-		return nil, nil, decider.Refuse("backup/keys-older",
-			"folder", r.KeysDir, "keys", keys.list.Name, "backup", record.list.Name)
-	}
-
-	if r.WithoutAnswers {
-		record.list.Files = slices.DeleteFunc(record.list.Files, func(file backup.File) bool {
-			return strings.HasPrefix(file.Path, datadir.AnswersFolder+"/")
-		})
-	}
-
-	return record, keys, nil
-}
-
-// findArchive returns the backup in dir with the given name, or the newest one if name is empty.
-func findArchive(dir, name string) (*archive, error) {
-	store := backup.Read(dir)
-	lists, err := store.Lists()
-	if err != nil {
-		return nil, err
-	}
-	if len(lists) == 0 {
-		return nil, decider.Refuse("backup/none", "folder", dir)
-	}
-
-	var names []string
-	for _, list := range lists { // newest first
-		if name == "" || list.Name == name {
-			return &archive{store, list}, nil
-		}
-		names = append(names, list.Name)
-	}
-
-	return nil, terminal.Refuse("cli/restore-backup-unknown",
-		"name", strconv.Quote(name), "folder", dir, "names", strings.Join(names, ", "))
 }
 
 // prepareFolder creates the folder if needed, and removes what a killed restore left there. It refuses a folder that

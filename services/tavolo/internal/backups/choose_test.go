@@ -1,0 +1,88 @@
+package backups
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"tavolo/pkg/backup"
+	"tavolo/pkg/datadir"
+	"tavolo/pkg/decider"
+	"tavolo/services/tavolo/internal/terminal"
+)
+
+var silent = &terminal.Terminal{Out: io.Discard, Err: io.Discard}
+
+// newBackup returns the backup of a folder with one small file for each half.
+func newBackup(t *testing.T) Backup {
+	t.Helper()
+
+	b := Backup{DataDir: t.TempDir(), RecordDir: t.TempDir(), KeysDir: t.TempDir()}
+	for _, file := range []string{datadir.KEKFile, datadir.FilesFolder + "/photo"} {
+		path := filepath.Join(b.DataDir, file)
+		if err := errors.Join(os.Mkdir(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(file), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	return b
+}
+
+// addLists adds a backup without files to both folders, and returns its name. Rank 0 is that of earlier versions.
+func addLists(t *testing.T, b Backup, at time.Time, rank int64, commits uint64) string {
+	t.Helper()
+
+	for dir, logs := range map[string]map[string]uint64{b.RecordDir: {"dsm": commits}, b.KeysDir: nil} {
+		list := backup.List{Name: backup.Name(at), TakenAt: at, Rank: rank, Logs: logs}
+		if err := backup.Read(dir).Finish(list); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	return backup.Name(at)
+}
+
+func TestBackupWithWrongYearIsSuperseded(t *testing.T) {
+	b, nextYear := newBackup(t), time.Now().AddDate(1, 0, 0)
+	wrong := addLists(t, b, nextYear, nextYear.Unix(), 10)
+	b.Keep = 1
+	if err := b.Run(t.Context(), silent); err != nil {
+		t.Fatal(err)
+	}
+
+	record, keys, err := Restore{RecordDir: b.RecordDir, KeysDir: b.KeysDir}.selectArchives()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if record.list.Name == wrong || keys.list.Name == wrong {
+		t.Errorf("record %s and keys %s were chosen, want those made after %s", record.list.Name, keys.list.Name, wrong)
+	}
+}
+
+func TestBackupsWithoutRankAreOrderedByRecord(t *testing.T) {
+	b, now := newBackup(t), time.Now()
+	wrong := addLists(t, b, now.AddDate(1, 0, 0), 0, 10)
+	newest := addLists(t, b, now, 0, 20)
+
+	for name, want := range map[string]string{"": newest, wrong: wrong} {
+		record, keys, err := Restore{RecordDir: b.RecordDir, KeysDir: b.KeysDir, Name: name}.selectArchives()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if record.list.Name != want || keys.list.Name != newest {
+			t.Errorf("--backup %q: record %s and keys %s, want %s and %s",
+				name, record.list.Name, keys.list.Name, want, newest)
+		}
+	}
+
+	if err := os.Remove(filepath.Join(b.KeysDir, newest+".json")); err != nil {
+		t.Fatal(err)
+	}
+	_, _, err := Restore{RecordDir: b.RecordDir, KeysDir: b.KeysDir}.selectArchives()
+	if decider.CodeOf(err) != "backup/keys-older" {
+		t.Errorf("without the newest keys: %v, want backup/keys-older", err)
+	}
+}
