@@ -105,17 +105,29 @@ func TestBackup_ReadsRunningOutsideServer(t *testing.T) {
 	expectCommand(t, 0, "", restoreArgs...)
 	expectCommand(t, 0, "Decisive", "roles", "--data", restored)
 
-	// A gateway on a machine of its own has no keys of names. Its backup can still be tried.
+	// A gateway on a machine of its own has no keys of names. Its backup counts after a drill with those of people.
 	gateway := filepath.Join(dir, "gateway")
-	if err := os.CopyFS(
-		filepath.Join(gateway, datadir.FilesFolder), os.DirFS(filepath.Join(data, monitor.NotesFolder)),
-	); err != nil {
+	if err := os.MkdirAll(filepath.Join(gateway, datadir.KeysFolder), 0o700); err != nil {
 		t.Fatal(err)
 	}
+	drill := func(keys string) []string {
+		return []string{
+			"restore", "--from", filepath.Join(dir, "of-gateway", "record"), "--keys-from", filepath.Join(dir, keys, "keys"),
+			"--data", gateway, "--drill",
+		}
+	}
 
-	expectCommand(t, 0, "", backupArgs("of-gateway", append(outside, "--data", gateway)...)...)
-	expectCommand(t, 0, "", "restore", "--from", filepath.Join(dir, "of-gateway", "record"),
-		"--keys-from", filepath.Join(dir, "of-gateway", "keys"), "--data", gateway, "--drill")
+	expectCommand(t, 0, "no keys of names", backupArgs("of-gateway", append(outside, "--data", gateway)...)...)
+	expectCommand(t, terminal.ExitRefused, "backup/without-keys", drill("of-gateway")...)
+	if noted := monitor.LastBackup.ReadTime(gateway); !noted.IsZero() {
+		t.Errorf("a backup without the keys is noted at %v, want no note", noted)
+	}
+
+	expectCommand(t, 0, "", backupArgs("of-people", "--data", data)...)
+	expectCommand(t, 0, "a name was decrypted", drill("of-people")...)
+	if monitor.LastBackup.ReadTime(gateway).IsZero() {
+		t.Error("the backup is not noted after a drill with its keys, want a note")
+	}
 }
 
 // writeSecrets returns the passwords of a server's users, and a file secrets.yaml with them.

@@ -101,12 +101,11 @@ func (b Backup) write(ctx context.Context, t *terminal.Terminal) (err error) {
 	defer func() { err = errors.Join(err, keys.store.Close()) }()
 	keys.store.Erase = true
 
-	recordLists, recordErr := record.store.Lists()
-	keysLists, keysErr := keys.store.Lists()
-	if err := errors.Join(recordErr, keysErr); err != nil {
+	earlier, err := b.checkDestinations(t)
+	if err != nil {
 		return err
 	}
-	record.list.Rank = backup.NextRank(startedAt, slices.Concat(recordLists, keysLists))
+	record.list.Rank = backup.NextRank(startedAt, earlier)
 	keys.list.Rank = record.list.Rank
 
 	finishProgress := b.showProgress(t, record.store, keys.store)
@@ -129,7 +128,7 @@ func (b Backup) write(ctx context.Context, t *terminal.Terminal) (err error) {
 	}
 
 	removed, recordErr := record.store.Prune(b.Keep)
-	_, keysErr = keys.store.Prune(b.Keep)
+	_, keysErr := keys.store.Prune(b.Keep)
 	if err = errors.Join(recordErr, keysErr); err == nil && removed > 0 {
 		_ = t.Say("cli/backup-pruned", "n", removed)
 	}
@@ -209,8 +208,8 @@ func (b Backup) copyKeys(ctx context.Context, keys *archive) error {
 	return err
 }
 
-// reportSuccess prints the size of the backup. Only a backup with the log counts on the status page; a folder of
-// separate services has no log of its own.
+// reportSuccess prints the size of the backup. Only a backup with the log and the keys of names counts on the status
+// page. With separate services they are two backups, which count after a drill with both.
 func (b Backup) reportSuccess(t *terminal.Terminal, record, keys *archive) {
 	name := record.list.Name
 	size := megabytes(record.list.Size() + keys.list.Size())
@@ -222,12 +221,15 @@ func (b Backup) reportSuccess(t *terminal.Terminal, record, keys *archive) {
 		return
 	}
 
-	if err := monitor.LastBackup.WriteTime(b.DataDir, record.list.TakenAt); err != nil {
-		t.Warn("cli/backup-not-noted", "error", err)
-	}
-
 	commits, workspaces := record.counts()
 	_ = t.Say("cli/backup-done", "name", name, "commits", commits, "workspaces", workspaces, "size", size, "added", added)
+	_ = t.Say("cli/backup-never-has")
+
+	if !keys.hasNameKeys() {
+		_ = t.Say("cli/backup-keys-elsewhere")
+	} else if err := monitor.LastBackup.WriteTime(b.DataDir, record.list.TakenAt); err != nil {
+		t.Warn("cli/backup-not-noted", "error", err)
+	}
 }
 
 func megabytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }

@@ -14,11 +14,11 @@ import (
 // selectArchives returns the chosen backup of the record, and the newest backup of the keys.
 func (r Restore) selectArchives() (record, keys *archive, err error) {
 	record, keys = &archive{store: backup.Read(r.RecordDir)}, &archive{store: backup.Read(r.KeysDir)}
-	recordLists, err := readLists(r.RecordDir)
+	recordLists, err := readLists(r.RecordDir, kindRecord)
 	if err != nil {
 		return nil, nil, err
 	}
-	keysLists, err := readLists(r.KeysDir)
+	keysLists, err := readLists(r.KeysDir, kindKeys)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -47,13 +47,17 @@ func (r Restore) selectArchives() (record, keys *archive, err error) {
 	return record, keys, nil
 }
 
-// readLists returns the backups in a folder, newest first. It refuses a folder without any.
-func readLists(dir string) ([]backup.List, error) {
+// readLists returns the backups of one kind in a folder, newest first. It refuses a folder without any.
+func readLists(dir string, want kind) ([]backup.List, error) {
 	lists, err := backup.Read(dir).Lists()
-	if err == nil && len(lists) == 0 {
+	if err != nil {
+		return nil, err
+	}
+	if len(lists) == 0 {
 		return nil, decider.Refuse("backup/none", "folder", dir)
 	}
-	return lists, err
+
+	return listsOfKind(dir, lists, want)
 }
 
 // newestKeys returns the newest backup of the keys. Those of earlier versions have neither rank nor commits, and are

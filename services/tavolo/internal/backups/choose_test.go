@@ -86,3 +86,25 @@ func TestBackupsWithoutRankAreOrderedByRecord(t *testing.T) {
 		t.Errorf("without the newest keys: %v, want backup/keys-older", err)
 	}
 }
+
+func TestSwappedFoldersAreRefused(t *testing.T) {
+	b := newBackup(t)
+	if err := b.Run(t.Context(), silent); err != nil {
+		t.Fatal(err)
+	}
+
+	for want, folders := range map[string][2]string{
+		"backup/has-keys":   {b.KeysDir, b.RecordDir},
+		"backup/has-record": {t.TempDir(), b.RecordDir},
+	} {
+		swapped := Backup{DataDir: b.DataDir, RecordDir: folders[0], KeysDir: folders[1]}
+		if err := swapped.Run(t.Context(), silent); decider.CodeOf(err) != want {
+			t.Errorf("backup = %v, want %s", err, want)
+		}
+	}
+
+	err := Restore{RecordDir: b.KeysDir, KeysDir: b.RecordDir, DataDir: b.DataDir}.Drill(t.Context(), silent, "test")
+	if decider.CodeOf(err) != "backup/has-keys" {
+		t.Errorf("drill = %v, want backup/has-keys", err)
+	}
+}

@@ -1,17 +1,26 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go"
 
+	"tavolo/internal/call/peoplecall"
+	"tavolo/pkg/backup"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/eventlog"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/tavolo/internal/apiclient"
 	"tavolo/services/tavolo/internal/localfile"
 	"tavolo/services/tavolo/internal/monitor"
@@ -26,14 +35,19 @@ const (
 	maxDrillTime = 24 * time.Hour
 )
 
-// Drill restores the backup into a temporary folder, opens the copy as a start would, reads all of it and removes it.
-// It does not start the services that contact other machines. version is that of the program.
+// Drill restores the backup into a temporary folder, opens the copy as a start would, reads all of it, decrypts a
+// name and removes the copy. It does not start the services that contact other machines.
+// version is that of the program.
 func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string) (err error) {
 	defer func() { err = explainPermission(err, r.RecordDir, r.KeysDir, r.DataDir) }()
 
 	record, keys, err := r.selectArchives()
 	if err != nil {
 		return err
+	}
+
+	if !keys.hasNameKeys() {
+		return decider.Refuse("backup/without-keys", "folder", r.KeysDir)
 	}
 
 	dir, err := createDrillFolder(r.DataDir)
@@ -48,23 +62,96 @@ func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string
 	}
 
 	options := node.Options{Dir: dir, Services: node.QueryServices, Version: version, Logger: terminal.ErrorLogger(t.Err)}
-	if !keys.hasNameKeys() { // the backup of a gateway on a machine of its own
-		options.Services = []string{bus.Ledger, bus.Views}
-	}
-	if err := node.With(ctx, options, func(nc *nats.Conn) error { return apiclient.AwaitViews(ctx, nc) }); err != nil {
+	var decrypted bool
+	err = node.With(ctx, options, func(nc *nats.Conn) (err error) {
+		if err := apiclient.AwaitViews(ctx, nc); err != nil {
+			return err
+		}
+		decrypted, err = r.decryptName(ctx, nc, record.list)
+		return err
+	})
+	if err != nil {
 		return err
 	}
 
-	// A drill on another machine has no data folder to note it in.
-	if localfile.Exists(filepath.Join(r.DataDir, datadir.KeysFolder)) {
-		if err := monitor.LastDrill.WriteTime(r.DataDir, startedAt); err != nil {
-			t.Warn("cli/drill-not-noted", "error", err)
-		}
+	if err := r.noteDrill(record.list, startedAt); err != nil {
+		t.Warn("cli/drill-not-noted", "error", err)
 	}
 
 	commits, workspaces := record.counts()
-	return t.Say("cli/drill-done", "time", terminal.Minute(record.list.TakenAt),
+	_ = t.Say("cli/drill-done", "time", terminal.Minute(record.list.TakenAt),
 		"commits", commits, "workspaces", workspaces, "seconds", int(time.Since(startedAt).Seconds()+1))
+	if decrypted {
+		_ = t.Say("cli/drill-name-decrypted")
+	} else {
+		_ = t.Say("cli/drill-without-names")
+	}
+
+	return t.Say("cli/backup-never-has")
+}
+
+// decryptName decrypts the first name in the record that was not erased, and reports whether there is one. It refuses
+// keys that fail to decrypt it (backup/keys-wrong).
+func (r Restore) decryptName(ctx context.Context, nc *nats.Conn, record backup.List) (found bool, err error) {
+	log, err := eventlog.New(nc)
+	if err != nil {
+		return false, err
+	}
+
+	for _, workspace := range slices.Sorted(maps.Keys(record.Logs)) {
+		for recorded, err := range log.Read(ctx, workspace, 1, 0) {
+			if err != nil {
+				return false, err
+			}
+
+			request := &peoplev1.OpenRequest{Workspace: workspace, Words: sealedNames(recorded.Commit)}
+			if len(request.Words) == 0 {
+				continue
+			}
+			response, err := bus.Call(ctx, nc, peoplecall.Open, request)
+			if err != nil {
+				return false, err
+			}
+
+			for _, name := range response.Words {
+				if name.Text != "" {
+					return true, nil
+				}
+				if !name.Gone {
+					return false, decider.Refuse("backup/keys-wrong", "folder", r.KeysDir)
+				}
+			}
+		}
+	}
+
+	return false, nil
+}
+
+// sealedNames returns the encrypted names of participants in a commit.
+func sealedNames(commit *eventv1.Commit) (names []*peoplev1.SealedWords) {
+	for _, event := range commit.Events {
+		if name := cmp.Or(event.GetParticipantEnrolled().GetName(), event.GetParticipantNamed().GetName()); name != nil {
+			names = append(names, &peoplev1.SealedWords{Commit: commit.Id, Field: "name", Sealed: name})
+		}
+	}
+	return names
+}
+
+// noteDrill notes a successful drill for the status page. In the folder of a separate gateway it also notes the backup,
+// which only the drill has seen together with its keys.
+func (r Restore) noteDrill(record backup.List, startedAt time.Time) error {
+	if !localfile.Exists(filepath.Join(r.DataDir, datadir.KeysFolder)) { // a drill on another machine
+		return nil
+	}
+
+	isGateway := !localfile.Exists(filepath.Join(r.DataDir, datadir.KeysPart))
+	if isGateway && r.Name == "" {
+		if err := monitor.LastBackup.WriteTime(r.DataDir, record.TakenAt); err != nil {
+			return err
+		}
+	}
+
+	return monitor.LastDrill.WriteTime(r.DataDir, startedAt)
 }
 
 // createDrillFolder creates a folder in the data folder, because the service's user can write only there, or beside it

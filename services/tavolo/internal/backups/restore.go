@@ -63,6 +63,7 @@ func (r Restore) Run(t *terminal.Terminal) (err error) {
 	commits, workspaces := record.counts()
 	_ = t.Say("cli/restore-done",
 		"time", terminal.Minute(record.list.TakenAt), "folder", r.DataDir, "commits", commits, "workspaces", workspaces)
+	_ = t.Say("cli/backup-never-has")
 
 	return r.printNextStep(t, record.list)
 }
