@@ -73,6 +73,9 @@ type Options struct {
 	Dir string
 	// ErasureListCopy is the path of a second copy of the list of erased people, on another disk. Empty: there is none.
 	ErasureListCopy string
+	// RecordedErasures returns the participants of an initiative whose erasure is in the log. Start repeats those that
+	// the list lacks. Nil: the log is not consulted.
+	RecordedErasures erasure.Recorded
 	// Mirror copies each write to the standby before it is acknowledged. Nil: there is none.
 	Mirror sqlite.Mirror
 	// Logger defaults to slog.Default.
@@ -137,7 +140,7 @@ func (s *Service) serve(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
-	if s.eraser, err = erasure.Open(ctx, s.db, list); err != nil {
+	if s.eraser, err = erasure.Open(ctx, s.db, list, o.RecordedErasures); err != nil {
 		return err
 	}
 

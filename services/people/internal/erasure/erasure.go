@@ -34,14 +34,21 @@ type Eraser struct {
 	db *accountdb.DB
 }
 
-// Open reads the state of the erasures, and repeats those in the list. Call it before the service handles requests.
-func Open(ctx context.Context, db *accountdb.DB, list *List) (*Eraser, error) {
+// Open reads the state of the erasures, and repeats those in the list and in the log. recorded can be nil. Call it
+// before the service handles requests.
+func Open(ctx context.Context, db *accountdb.DB, list *List, recorded Recorded) (*Eraser, error) {
 	clock, err := readClockCheck(ctx, db)
 	if err != nil {
 		return nil, err
 	}
 
 	eraser := &Eraser{List: list, Clock: clock, db: db}
+	if recorded != nil {
+		if err := eraser.listRecorded(ctx, recorded); err != nil {
+			return nil, err
+		}
+	}
+
 	return eraser, eraser.repeatListed(ctx)
 }
 
@@ -81,8 +88,8 @@ func readPlans(conn accountdb.Conn, where string, args ...any) ([]plan, error) {
 }
 
 // planForSeat returns the plan that erases the owner of a seat in its workspace, or the seat alone if it has none.
-func planForSeat(tx *accountdb.Tx, workspace, initiative, participant string) (plan, error) {
-	account, err := tx.SeatOwner(workspace, initiative, participant)
+func planForSeat(conn accountdb.Conn, workspace, initiative, participant string) (plan, error) {
+	account, err := conn.SeatOwner(workspace, initiative, participant)
 	if account != "" {
 		return plan{account: account, workspace: workspace}, nil
 	}

@@ -96,10 +96,8 @@ func (e *Eraser) complete(ctx context.Context, req *peoplev1.ForgetRequest) (*pe
 	}
 
 	if !p.repeated { // a repeated erasure is already in the list
-		for _, account := range accounts {
-			if err := e.List.add(account, p.workspace, seats); err != nil {
-				return nil, err
-			}
+		if err := e.addToList(p, accounts, seats); err != nil {
+			return nil, err
 		}
 	}
 
@@ -120,6 +118,16 @@ func (e *Eraser) complete(ctx context.Context, req *peoplev1.ForgetRequest) (*pe
 
 		return tx.Exec(`DELETE FROM leaving WHERE id = ?`, p.id)
 	})
+}
+
+// addToList adds the scope of a plan to the list of erased people.
+func (e *Eraser) addToList(p plan, accounts []string, seats []*peoplev1.Seat) error {
+	for _, account := range accounts {
+		if err := e.List.add(account, p.workspace, seats); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // destroy destroys the keys of seats, runs deleteRows, and rewrites the database, in which SQLite may have left copies.

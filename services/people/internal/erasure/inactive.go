@@ -87,7 +87,7 @@ func findInactive(tx *accountdb.Tx, req *peoplev1.UnusedRequest) (map[string]pla
 
 	plans := map[string]plan{}
 	for _, seat := range req.Seats {
-		p, err := planForSeat(tx, req.Workspace, seat.Initiative, seat.Participant)
+		p, err := planForSeat(tx.Conn, req.Workspace, seat.Initiative, seat.Participant)
 		if err != nil {
 			return nil, err
 		}

@@ -84,7 +84,7 @@ func checkReason(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error) {
 // requestedPlan returns the erasure plan for a request, and checks that the request is allowed.
 func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (p plan, err error) {
 	if req.Account == "" {
-		p, err = planForSeat(tx, req.Workspace, req.Initiative, req.Participant)
+		p, err = planForSeat(tx.Conn, req.Workspace, req.Initiative, req.Participant)
 	} else {
 		p = plan{account: req.Account}
 		err = tx.RequireFullRights(req.Here, req.Account)

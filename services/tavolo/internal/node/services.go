@@ -94,7 +94,7 @@ func (n *Node) startService(ctx context.Context, service string) error {
 
 	switch service {
 	case bus.People:
-		return n.startPeople(nc)
+		return n.startPeople(ctx, nc)
 	case bus.Ledger:
 		return n.startLedger(nc)
 	case bus.Views:
@@ -110,12 +110,18 @@ func (n *Node) startService(ctx context.Context, service string) error {
 	}
 }
 
-func (n *Node) startPeople(nc *nats.Conn) (err error) {
+func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
+	recordedErasures, err := n.recordedErasures(ctx)
+	if err != nil {
+		return err
+	}
+
 	o := n.options
 	n.people, err = people.Start(people.Options{
 		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: o.Clock, Mirror: n.mirror(),
 		PublicURL: cmp.Or(o.PublicURL, "http://"+o.Listen), Mail: o.Mail, Login: o.Login,
 		Loopback: o.Loopback, NewsInterval: o.NewsInterval, ErasureListCopy: o.ErasureListCopy,
+		RecordedErasures: recordedErasures,
 	})
 	if err != nil {
 		return err

@@ -1,0 +1,52 @@
+package node
+
+import (
+	"context"
+	"slices"
+
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/eventlog"
+	"tavolo/pkg/standby"
+)
+
+// recordedErasures returns the function with which the people service finds erasures in the log. It returns nil if
+// this process cannot read the log, or if the lease proves that the list of erased people is complete.
+func (n *Node) recordedErasures(ctx context.Context) (func(context.Context, string, string) ([]string, error), error) {
+	if n.options.Temporary || n.tookOver() {
+		return nil, nil
+	}
+	if n.leadership != nil {
+		standby.AwaitStreams(ctx, n.leadership.spareConns[bus.Reader], nil)
+	}
+
+	log, _, err := n.openLogReader()
+	if err != nil || log == nil {
+		return nil, err
+	}
+
+	return func(ctx context.Context, workspace, initiative string) (participants []string, err error) {
+		commits, err := log.Load(ctx, workspace, string(aggregate.Initiative), initiative, 0)
+		if slices.Contains(unreadableLogCodes, decider.CodeOf(err)) {
+			return nil, nil
+		}
+
+		for _, recorded := range commits {
+			for _, event := range recorded.Commit.Events {
+				if forgotten := event.GetParticipantForgotten(); forgotten != nil {
+					participants = append(participants, forgotten.Participant)
+				}
+			}
+		}
+
+		return participants, err
+	}, nil
+}
+
+// unreadableLogCodes are the refusals for a missing or damaged log. The check of the record or a stopped view reports
+// it, with the remedy.
+var unreadableLogCodes = []string{
+	eventlog.CodeNoWorkspace, eventlog.CodeHole, eventlog.CodeUnknownEvent, eventlog.CodeVersionGap,
+	eventlog.CodeMalformed, eventlog.CodeStorage,
+}
