@@ -238,6 +238,9 @@ func (l *Leader) copyAll(ctx context.Context) error {
 	}
 
 	hello, err := newLink.send(message{Kind: kindHello})
+	if err == nil && hello.ID == l.lease.id { // it is unknown which of the two has the better copy
+		err = errors.New("standby: the other machine has this machine's id; one data folder is a clone of the other")
+	}
 	if err == nil {
 		l.mu.Lock()
 		err = l.retractCopy(ctx) // the old copy is about to be replaced

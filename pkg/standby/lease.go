@@ -23,6 +23,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
 )
 
 const (
@@ -41,6 +42,9 @@ const (
 	renewalRetry = 100 * time.Millisecond
 	// pollInterval is how often the standby reads the lease.
 	pollInterval = 100 * time.Millisecond
+	// twinRenewals is how many renewals under this machine's id prove that another process has it. One may be the last
+	// write of this machine's previous process.
+	twinRenewals = 2
 	// requestTimeout limits one request to JetStream. During an election there is no response.
 	requestTimeout = 900 * time.Millisecond
 )
@@ -92,6 +96,7 @@ type Lease struct {
 	state state
 	seq   uint64
 
+	id        string // of this machine
 	inherited bool
 
 	validUntil   atomic.Int64 // how long the lease is valid, as uptime
@@ -151,6 +156,7 @@ type leaseWatch struct {
 	sighting
 	writtenBy   time.Time // the write of the lease had begun by then
 	interrupted bool      // the previous read failed
+	renewals    int       // how often the present term was seen to write again
 }
 
 // observe records a read that began at readStart, and reports whether the lease has expired.
@@ -159,6 +165,10 @@ func (w *leaseWatch) observe(lease state, seq uint64, readStart time.Time, leade
 		previous := w.sighting
 		w.sighting = sighting{lease, seq, time.Now()}
 		w.writtenBy = w.readAt
+		w.renewals++
+		if lease.Term != previous.Term {
+			w.renewals = 0
+		}
 		if w.interrupted && leaderSilent() {
 			w.writtenBy = w.begunBy(previous)
 		}
@@ -174,9 +184,11 @@ func (w *leaseWatch) observe(lease state, seq uint64, readStart time.Time, leade
 	return readStart.Sub(w.writtenBy) >= takeoverAfter
 }
 
-// Acquire waits until this machine may lead.
+// Acquire waits until this machine may lead. It refuses if a running process holds the lease under the same id, because
+// one of the two folders is then a clone of the other (standby/twin).
 func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 	lease := &Lease{logger: c.Logger, lost: make(chan struct{})}
+	term := rand.Text()
 	var watch leaseWatch
 	var begun, warned bool
 
@@ -197,6 +209,16 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			continue
 		}
 
+		expired := watch.observe(current, seq, readStart, c.Silent)
+		ended := watch.Released || expired
+		claimedHere := watch.Term == term // the response to the claim was lost
+		if watch.Leader == c.ID && !claimedHere && !ended {
+			if watch.renewals >= twinRenewals {
+				return nil, decider.Refuse("standby/twin")
+			}
+			continue
+		}
+
 		if !begun {
 			if err := c.Begin(seq > 0 && current.Leader != c.ID); err != nil {
 				return nil, err
@@ -204,10 +226,8 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			begun = true
 		}
 
-		expired := watch.observe(current, seq, readStart, c.Silent)
-		// This machine's own lease is free, because the folder's lock keeps a second process out.
 		free := seq == 0 || watch.Leader == c.ID || c.TakeOver
-		inherited := !free && watch.Copy == c.ID && (watch.Released || expired)
+		inherited := !free && watch.Copy == c.ID && ended
 		if !free && !inherited {
 			if expired && !warned {
 				warned = true
@@ -217,7 +237,7 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 		}
 
 		c.Prepare()
-		if err = lease.claim(ctx, c.ID, seq, inherited); err == nil {
+		if err = lease.claim(ctx, state{Leader: c.ID, Term: term}, seq, inherited); err == nil {
 			return lease, nil
 		}
 		c.Logger.Debug("standby: failed to acquire the lease", "error", err)
@@ -227,14 +247,14 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 	return nil, ctx.Err()
 }
 
-// claim replaces the lease with the sequence seq by one of the machine id, and starts renewing it.
-func (l *Lease) claim(ctx context.Context, id string, seq uint64, inherited bool) (err error) {
-	next := state{Leader: id, Term: rand.Text(), Begun: uptime()}
+// claim replaces the lease with the sequence seq by next, and starts renewing it.
+func (l *Lease) claim(ctx context.Context, next state, seq uint64, inherited bool) (err error) {
+	next.Begun = uptime()
 	if l.seq, err = l.publish(ctx, next, seq); err != nil {
 		return err
 	}
 
-	l.state, l.inherited = next, inherited
+	l.id, l.state, l.inherited = next.Leader, next, inherited
 	l.validUntil.Store(int64(next.Begun + leaseTTL))
 	l.logger.Info("standby: this machine leads", "lease", l.seq)
 

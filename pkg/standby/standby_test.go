@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
 	"tavolo/pkg/standby"
 )
@@ -380,5 +381,31 @@ func TestFollower_RefusesOtherKey(t *testing.T) {
 	eventually(t, "a connection is refused", func() bool { return strings.Contains(second.log.String(), "was refused") })
 	if entries, err := os.ReadDir(second.root); err != nil || len(entries) > 0 || first.leader.Complete() {
 		t.Errorf("the standby has the files %v (%v), want none and no complete copy", entries, err)
+	}
+}
+
+// A machine that was cloned from the leader has its id. It does not lead while the leader runs.
+func TestAcquire_RefusesTwinOfRunningLeader(t *testing.T) {
+	t.Parallel()
+
+	pair := newPair(t)
+	first, clone := pair.machine(), pair.machine()
+	pair.lead(first, clone)
+
+	twin := pair.candidate(clone)
+	twin.ID, twin.Begin = first.address, func(bool) error { return nil }
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
+	defer cancel()
+
+	if _, err := twin.Acquire(ctx); decider.CodeOf(err) != "standby/twin" {
+		t.Fatalf("Acquire beside the running leader = %v, want standby/twin", err)
+	}
+	if err := first.leader.Check(); err != nil {
+		t.Errorf("Check of the leader = %v, want nil", err)
+	}
+
+	first.lease.Pause() // the same id now means a restart after a crash
+	if _, err := twin.Acquire(ctx); err != nil {
+		t.Errorf("Acquire after the leader's crash = %v, want the lease", err)
 	}
 }

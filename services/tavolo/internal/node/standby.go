@@ -74,6 +74,7 @@ func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) err
 
 		// JetStream may be electing a leader.
 		o.Logger.Warn("serve: failed to start the services; retrying", "error", err)
+		_ = leadership.release() // otherwise the next process waits until the lease expires
 		time.Sleep(retryPause)
 		return restartProcess()
 	}
@@ -92,11 +93,13 @@ func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) err
 	case <-ctx.Done():
 	}
 
-	err = n.Close()
-	releaseCtx, cancel := context.WithTimeout(context.Background(), stopTimeout)
-	defer cancel()
+	return errors.Join(n.Close(), leadership.release())
+}
 
-	return errors.Join(err, leadership.lease.Release(releaseCtx))
+func (l *leadership) release() error {
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+	return l.lease.Release(ctx)
 }
 
 // isPermanent reports whether a start was refused because of the data folder, so that another attempt cannot succeed.
