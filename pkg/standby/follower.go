@@ -132,7 +132,7 @@ func (f *Follower) serve(listener net.Listener, conn net.Conn) {
 		return
 	}
 
-	receiver := &receiver{root: f.root, logs: map[string]*os.File{}}
+	receiver := &receiver{root: f.root, logs: map[string]*os.File{}, databases: map[string]fs.FileInfo{}}
 	defer receiver.close()
 
 	decoder, encoder := gob.NewDecoder(conn), gob.NewEncoder(conn)
@@ -191,7 +191,15 @@ func (f *Follower) store(conn net.Conn, r *receiver, msg message) error {
 		return net.ErrClosed
 	}
 
-	return r.store(msg)
+	// Before, because storing may hide a change; after, because the confirmation must be true.
+	if err := r.checkUnchanged(); err != nil {
+		return err
+	}
+	if err := r.store(msg); err != nil {
+		return err
+	}
+
+	return r.checkUnchanged()
 }
 
 // receiver stores the messages of one connection.
@@ -199,7 +207,8 @@ type receiver struct {
 	root        string
 	currentCopy *os.File
 	copyPaths   []string
-	logs        map[string]*os.File // open write-ahead logs
+	logs        map[string]*os.File    // open write-ahead logs
+	databases   map[string]fs.FileInfo // as the receiver left them, by path
 }
 
 func (r *receiver) close() {
@@ -256,6 +265,9 @@ func (r *receiver) store(msg message) error {
 }
 
 func (r *receiver) beginCopy(path string) error {
+	if err := markAsCopy(r.root); err != nil {
+		return err
+	}
 	if err := r.finishCopy(); err != nil {
 		return err
 	}
@@ -300,7 +312,7 @@ func (r *receiver) swap() error {
 		if err := os.Rename(path+newSuffix, path); err != nil {
 			return err
 		}
-		if err := atomicfile.SyncDir(filepath.Dir(path)); err != nil {
+		if err := errors.Join(atomicfile.SyncDir(filepath.Dir(path)), r.remember(path)); err != nil {
 			return err
 		}
 	}
@@ -355,7 +367,11 @@ func (r *receiver) settle(path string) error {
 			return err
 		}
 	}
-	return sqlite.Settle(path)
+	if err := sqlite.Settle(path); err != nil {
+		return err
+	}
+
+	return r.remember(path)
 }
 
 func remove(path string) error {

@@ -96,8 +96,9 @@ type Lease struct {
 	state state
 	seq   uint64
 
-	id        string // of this machine
-	inherited bool
+	id             string // of this machine
+	inherited      bool
+	previousLeader string // the other machine, if the lease came from it
 
 	validUntil   atomic.Int64 // how long the lease is valid, as uptime
 	lost         chan struct{}
@@ -234,6 +235,10 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 				c.Logger.Warn("standby: the leader has stopped, and this machine has no complete copy; start the leader again")
 			}
 			continue
+		}
+
+		if watch.Leader != c.ID {
+			lease.previousLeader = watch.Leader
 		}
 
 		c.Prepare()
@@ -398,4 +403,24 @@ func (l *Lease) Release(ctx context.Context) error {
 	err := l.write(ctx, func(s *state) { s.Released = true })
 	l.lose()
 	return err
+}
+
+// GiveBack returns the lease to the machine from which it came, after this one failed to start with its copy. That
+// machine can then lead again, and this one only by force. It does nothing if the lease came from no other
+// machine.
+func (l *Lease) GiveBack(ctx context.Context) error {
+	if l.previousLeader == "" {
+		return nil
+	}
+
+	l.stopRenewing()
+	defer l.lose()
+
+	for { // JetStream may be electing a leader
+		err := l.write(ctx, func(s *state) { s.Leader, s.Copy, s.Released = l.previousLeader, "", true })
+		if err == nil || errors.Is(err, ErrLost) || ctx.Err() != nil {
+			return err
+		}
+		sleep(ctx, renewalRetry)
+	}
 }

@@ -409,3 +409,78 @@ func TestAcquire_RefusesTwinOfRunningLeader(t *testing.T) {
 		t.Errorf("Acquire after the leader's crash = %v, want the lease", err)
 	}
 }
+
+// standBy lets m store copies, and returns the function that waits for its lease.
+func (p *pair) standBy(m *machine) (awaitLease func() *standby.Lease) {
+	candidate := p.candidate(m)
+	acquired := make(chan *standby.Lease, 1)
+	go func() {
+		ctx, cancel := context.WithTimeout(p.t.Context(), 3*waitTimeout)
+		defer cancel()
+		lease, _ := candidate.Acquire(ctx)
+		acquired <- lease
+	}()
+
+	return func() *standby.Lease {
+		p.t.Helper()
+		lease := <-acquired
+		if lease == nil {
+			p.t.Fatal("the standby has no lease, want it to take over")
+		}
+		return lease
+	}
+}
+
+// Another program opens the standby's database, so that SQLite removes the write-ahead log.
+func TestStandby_NoticesChangedCopy(t *testing.T) {
+	t.Parallel()
+
+	pair := newPair(t)
+	first, second := pair.machine(), pair.machine()
+	pair.lead(first, second)
+	awaitLease := pair.standBy(second)
+	eventually(t, "the copy is complete", first.leader.Complete)
+	if !standby.IsCopy(second.root) || standby.IsCopy(first.root) {
+		t.Error("IsCopy is wrong, want it true for the standby only")
+	}
+
+	err := errors.Join(
+		first.add("before"),
+		sqlite.Copy(t.Context(), filepath.Join(second.root, "keys", "keys.db"), filepath.Join(t.TempDir(), "backup.db")),
+		first.add("after"),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	eventually(t, "the copy is complete again", first.leader.Complete)
+	if err := first.lease.Release(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	pair.open(second, first, awaitLease())
+	if got := second.rows(); got != 2 {
+		t.Errorf("the standby has %d rows, want the 2 confirmed ones", got)
+	}
+}
+
+func TestGiveBack_LetsFormerLeaderLeadAgain(t *testing.T) {
+	t.Parallel()
+
+	pair := newPair(t)
+	first, second := pair.machine(), pair.machine()
+	pair.lead(first, second)
+	awaitLease := pair.standBy(second)
+	eventually(t, "the copy is complete", first.leader.Complete)
+
+	if err := first.lease.Release(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if err := awaitLease().GiveBack(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := pair.standBy(first)().Valid(); err != nil {
+		t.Errorf("lease of the former leader: %v, want it valid", err)
+	}
+}

@@ -16,6 +16,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/eventlog"
 	"tavolo/pkg/natsfiles"
+	"tavolo/pkg/standby"
 	"tavolo/services/tavolo/internal/localfile"
 	"tavolo/services/tavolo/internal/monitor"
 	"tavolo/services/tavolo/internal/natsconfig"
@@ -52,6 +53,9 @@ func (b Backup) Run(ctx context.Context, t *terminal.Terminal) error {
 	exists := func(part string) bool { return localfile.Exists(filepath.Join(b.DataDir, part)) }
 	if !slices.ContainsFunc(includedParts(), exists) {
 		return terminal.Refuse("cli/no-data-folder", "folder", b.DataDir)
+	}
+	if standby.IsCopy(b.DataDir) {
+		return decider.Refuse("backup/standby", "folder", b.DataDir)
 	}
 	if overlap(b.RecordDir, b.KeysDir) || overlap(b.DataDir, b.RecordDir) || overlap(b.DataDir, b.KeysDir) {
 		return decider.Refuse("backup/same-place", "folder", b.RecordDir, "keys", b.KeysDir)

@@ -108,3 +108,14 @@ func TestSwappedFoldersAreRefused(t *testing.T) {
 		t.Errorf("drill = %v, want backup/has-keys", err)
 	}
 }
+
+func TestBackup_RefusesCopyOfStandby(t *testing.T) {
+	b := newBackup(t)
+	if err := os.WriteFile(filepath.Join(b.DataDir, "standby-copy"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := b.Run(t.Context(), silent); decider.CodeOf(err) != "backup/standby" {
+		t.Errorf("backup = %v, want backup/standby", err)
+	}
+}

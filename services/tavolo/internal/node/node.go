@@ -16,6 +16,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/history"
+	"tavolo/pkg/standby"
 	"tavolo/services/gateway"
 	"tavolo/services/people"
 )
@@ -53,6 +54,9 @@ func start(ctx context.Context, options Options, leadership *leadership) (*Node,
 	}
 	if err == nil {
 		err = n.startServices(ctx)
+	}
+	if err == nil && n.people != nil {
+		err = standby.Adopt(options.Dir)
 	}
 	if err != nil {
 		return nil, errors.Join(err, n.Close())

@@ -31,8 +31,12 @@ import (
 // A machine that loses the lease replaces its process by a new one, as if it had crashed: no service, cache or open
 // file of the former leader can survive that.
 
-// retryPause is the pause before a machine without a connection to NATS tries again.
-const retryPause = 500 * time.Millisecond
+const (
+	// retryPause is the pause before a machine without a connection to NATS tries again.
+	retryPause = 500 * time.Millisecond
+	// giveBackTimeout limits the attempts to give the lease back. It covers an election in JetStream.
+	giveBackTimeout = 20 * time.Second
+)
 
 // Standby describes how this machine and the other one reach each other.
 type Standby struct {
@@ -68,8 +72,11 @@ func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) err
 
 	n, err := start(ctx, o, leadership)
 	if err != nil {
-		if isPermanent(err) || ctx.Err() != nil {
+		if ctx.Err() != nil {
 			return err
+		}
+		if isPermanent(err) {
+			return leadership.giveBack(o.Logger, err)
 		}
 
 		// JetStream may be electing a leader.
@@ -94,6 +101,23 @@ func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) err
 	}
 
 	return errors.Join(n.Close(), leadership.release())
+}
+
+// giveBack returns the lease after a refused start, and the error for the operator. After a takeover that is not the
+// refusal itself: its advice to accept a loss would make this machine overwrite the other one's better copy.
+func (l *leadership) giveBack(logger *slog.Logger, refusal error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), giveBackTimeout)
+	defer cancel()
+
+	if err := l.lease.GiveBack(ctx); err != nil {
+		logger.Error("serve: failed to give the lease back; start the other machine once with --standby-take-over",
+			"error", err)
+	}
+	if !l.lease.Inherited() {
+		return refusal
+	}
+
+	return decider.Refuse("standby/take-over-refused", "cause", decider.CodeOf(refusal))
 }
 
 func (l *leadership) release() error {
