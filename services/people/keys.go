@@ -15,6 +15,9 @@ func HasSealed(dir string) (bool, error) { return keys.HasSealed(dir) }
 // people/kek-missing, people/key-file-open, people/kek-damaged.
 func KEK(dir string) (*vault.KEK, error) { return keys.ReadKEK(dir) }
 
+// HasSealed reports whether the running service has ever encrypted a text.
+func (s *Service) HasSealed(ctx context.Context) (bool, error) { return s.keys.HasSealed(ctx) }
+
 // Lacks reports whether any of these keys is unknown to the store. The store is then older than the event log, or
 // belongs to another installation. Destroyed keys still count as known.
 func (s *Service) Lacks(ctx context.Context, ids [][]byte) (bool, error) {

@@ -7,8 +7,12 @@ import (
 	"path/filepath"
 	"testing"
 
+	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
+	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/services/tavolo/internal/node"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // These tests make an operator's slips. Afterwards nothing is lost and every erasure holds, or Tavolo refuses.
@@ -40,5 +44,34 @@ func TestStart_RepeatsErasuresOfTheLog(t *testing.T) {
 	me := &apiv1.MeView{}
 	if group.mustCall(group.client, &apiv1.GetMeRequest{}, me); me.Account != "" {
 		t.Errorf("the erased person is signed in as %q, want her signed out", me.Name)
+	}
+}
+
+// The keys were restored, but the outside server has no record: a cluster has deleted the restored streams.
+func TestStart_RefusesKeysWithoutOutsideRecord(t *testing.T) {
+	t.Parallel()
+
+	data := filepath.Join(t.TempDir(), "data")
+	expectCommand(t, 0, "", "import", "--data", data, "../../examples/1-apertura-del-sabato.yaml")
+	if err := os.RemoveAll(filepath.Join(data, datadir.LogFolder)); err != nil {
+		t.Fatal(err)
+	}
+
+	server, err := bus.Start(bus.Options{StoreDir: t.TempDir(), Listen: "127.0.0.1:0", Temporary: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Shutdown()
+
+	secrets, _ := writeSecrets(t, server)
+	started, err := startNode(t.Context(), node.Options{
+		Dir: data, Services: []string{bus.People}, NATS: server.URL(), Secrets: secrets,
+		Logger: terminal.ErrorLogger(t.Output()),
+	})
+	if err == nil {
+		_ = started.Close()
+	}
+	if decider.CodeOf(err) != "folder/outside-log-empty" {
+		t.Errorf("start = %v, want folder/outside-log-empty", err)
 	}
 }

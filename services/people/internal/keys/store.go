@@ -175,6 +175,11 @@ func HasSealed(dir string) (bool, error) {
 	return sealed, errors.Join(err, db.Close())
 }
 
+// HasSealed reports whether the store has ever encrypted a text.
+func (s *Store) HasSealed(ctx context.Context) (bool, error) {
+	return sqlq.Read(ctx, s.db).Query(`SELECT 1 FROM key`).Exists()
+}
+
 // Lacks reports whether the store has no row for one of these keys. Destroyed keys still have a row.
 func (s *Store) Lacks(ctx context.Context, ids [][]byte) (bool, error) {
 	stored, err := s.find(ctx, ids)

@@ -166,12 +166,17 @@ func (n *Node) openLog(user string) (*eventlog.Log, error) {
 	return eventlog.New(nc)
 }
 
-// checkOutsideLog refuses an outside server that lacks the log of a department in the manifest.
+// checkOutsideLog refuses an outside server that lacks the log of a department in the manifest, or that has no
+// log at all although this folder comes from an installation with one.
 func (n *Node) checkOutsideLog(ctx context.Context, log *eventlog.Log) error {
 	// By name, because a cluster leaves a log out of its list while it elects a leader for it.
 	lastSequences, err := log.LastsByName(ctx)
 	if err != nil || n.options.Accept.LostLog {
 		return err
+	}
+
+	if n.manifest == nil && len(lastSequences) == 0 {
+		return n.checkFolderIsNew(ctx)
 	}
 
 	for _, workspace := range n.manifest.Workspaces() {
@@ -180,5 +185,21 @@ func (n *Node) checkOutsideLog(ctx context.Context, log *eventlog.Log) error {
 		}
 	}
 
+	return nil
+}
+
+// checkFolderIsNew refuses a folder that has keys of texts, or the manifest of a restored record.
+func (n *Node) checkFolderIsNew(ctx context.Context) (err error) {
+	restored := datadir.ReadManifest(n.options.path(datadir.LogFolder, datadir.ManifestFile))
+	hadRecord := len(restored.Workspaces()) > 0
+	if !hadRecord && n.people != nil {
+		if hadRecord, err = n.people.HasSealed(ctx); err != nil {
+			return err
+		}
+	}
+
+	if hadRecord {
+		return decider.Refuse("folder/outside-log-empty", "folder", n.options.Dir)
+	}
 	return nil
 }
