@@ -39,6 +39,7 @@ type serveCmd struct {
 	SMTPLogin          string   `name:"smtp-login" type:"path"`
 	AlertTo            string   `name:"alert-to" placeholder:"ADDRESS"`
 	ErasureListCopy    string   `name:"forgotten" placeholder:"FILE" type:"path"`
+	ConfirmDate        string   `name:"confirm-date" placeholder:"YYYY-MM-DD"`
 	Demo               bool
 	Receivers          []string               `name:"webhook-receiver" placeholder:"ADDRESS:PORT"`
 	Loopback           bool                   `name:"webhooks-to-this-machine" hidden:""`

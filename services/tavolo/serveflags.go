@@ -32,6 +32,7 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 
 	options = node.Options{
 		Dir: c.Data, Services: c.Services, Version: version, Accept: c.Accept,
+		NoteTime: true, ConfirmedDate: c.ConfirmDate,
 		Logger: slog.New(slog.NewTextHandler(stderr, nil)),
 		NATS:   c.NATS, NATSReaders: c.NATSReaders, FeedsNATS: c.FeedsNATS, FeedsNATSURL: c.FeedsNATSURL,
 		Listen: c.Listen, PublicURL: c.PublicURL, Proxies: c.Proxies, TLSCert: c.TLSCert, TLSKey: c.TLSKey,
@@ -45,7 +46,9 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 	if c.LogFormat == "json" {
 		options.Logger = slog.New(slog.NewJSONHandler(stderr, nil))
 	}
-	if c.ClockBehind > 0 {
+
+	options.Clock = node.GuardedClock(c.Data, options.Logger)
+	if c.ClockBehind != 0 {
 		options.Clock = func() time.Time { return time.Now().Add(-c.ClockBehind) }
 	}
 

@@ -1,11 +1,15 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
+	"time"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
@@ -74,4 +78,27 @@ func TestStart_RefusesKeysWithoutOutsideRecord(t *testing.T) {
 	if decider.CodeOf(err) != "folder/outside-log-empty" {
 		t.Errorf("start = %v, want folder/outside-log-empty", err)
 	}
+}
+
+func TestStart_RefusesDateFarAheadUntilConfirmed(t *testing.T) {
+	t.Parallel()
+
+	launch, data := &launcher{t, program(t).Path, 0}, filepath.Join(t.TempDir(), "data")
+	const day = 24 * time.Hour
+	ahead := func(d time.Duration) string { return "--clock-behind=" + (-d).String() }
+	launch.start(data).stop()
+
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
+	defer cancel()
+	refused := launch.command(data, ahead(365*day))
+	context.AfterFunc(ctx, func() { _ = refused.Process.Kill() })
+	printed, _ := refused.CombinedOutput()
+	confirmation := regexp.MustCompile(`--confirm-date [0-9-]+`).FindString(string(printed))
+	if confirmation == "" {
+		t.Fatalf("a start with next year's date printed %q, want a refusal with --confirm-date", printed)
+	}
+
+	launch.start(data, ahead(31*day)).stop() // the machine was off for a month
+	launch.start(data, append(strings.Fields(confirmation), ahead(365*day))...).stop()
+	launch.start(data, ahead(366*day)).stop()
 }

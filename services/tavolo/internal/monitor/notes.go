@@ -10,7 +10,8 @@ import (
 	"tavolo/services/tavolo/internal/localfile"
 )
 
-// Note names a small file in the data folder with one fact for the status page. Backups leave the notes out.
+// Note names a small file in the data folder with one fact for the status page or the next start.
+// Backups leave the notes out.
 type Note string
 
 // The notes.
@@ -18,6 +19,7 @@ const (
 	LastBackup       Note = "backup"
 	LastFailedBackup Note = "backup-failed"
 	LastDrill        Note = "drill"
+	LastRun          Note = "running"
 	freeSpaceHistory Note = "disk"
 	sentAlerts       Note = "alerts"
 )

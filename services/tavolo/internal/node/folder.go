@@ -21,6 +21,9 @@ func (n *Node) openFolder() (err error) {
 		if n.lock, err = lockFolder(o); err != nil {
 			return err
 		}
+		if err := o.checkDate(); err != nil {
+			return err
+		}
 	}
 
 	if o.embedsNATS() && !o.Temporary {

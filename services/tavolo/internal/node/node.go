@@ -62,6 +62,10 @@ func start(ctx context.Context, options Options, leadership *leadership) (*Node,
 		return nil, errors.Join(err, n.Close())
 	}
 
+	if options.NoteTime {
+		options.noteTime() // before the start is reported, so that a confirmed date holds
+		n.runInBackground(options.noteTimeRegularly)
+	}
 	if n.disk != nil {
 		n.runInBackground(n.disk.Watch)
 	}

@@ -33,6 +33,12 @@ type Options struct {
 	Temporary bool
 	// Accept lists the losses that the operator accepts.
 	Accept datadir.AcceptedLosses
+	// NoteTime makes the node note the time in the folder, so that a later start notices a clock that is far ahead.
+	NoteTime bool
+	// ConfirmedDate is today's date as yyyy-mm-dd, if the operator has confirmed it.
+	ConfirmedDate string
+	// Clock returns the current time. Nil: the system clock.
+	Clock func() time.Time
 
 	// NATS is the address of an outside server, and Secrets has the passwords of its users. Without an address the
 	// server is embedded.
@@ -69,12 +75,11 @@ type Options struct {
 
 	// The remaining options are for tests.
 
-	Clock              func() time.Time // nil: the system clock
-	InMemory           bool             // the folder may lie in memory, but is treated like any other
-	Loopback           bool             // allows webhooks, push messages and a login provider on this machine
-	RetryImmediately   bool             // retries webhooks without the usual backoff
-	NewsInterval       time.Duration    // how often the people service looks for news to send
-	CheckpointInterval time.Duration    // how often the record is signed and the manifest written
+	InMemory           bool          // the folder may lie in memory, but is treated like any other
+	Loopback           bool          // allows webhooks, push messages and a login provider on this machine
+	RetryImmediately   bool          // retries webhooks without the usual backoff
+	NewsInterval       time.Duration // how often the people service looks for news to send
+	CheckpointInterval time.Duration // how often the record is signed and the manifest written
 }
 
 func (o Options) runs(service string) bool { return slices.Contains(o.Services, service) }

@@ -142,6 +142,16 @@ func (s Standby) awaitLeadership(
 	}
 	defer lock.Close() // the services take it next
 
+	if err := o.checkDate(); err != nil {
+		return nil, err
+	}
+
+	// A machine may stand by for years, and must then pass the check of the date again.
+	o.noteTime()
+	standingBy, stopNoting := context.WithCancel(ctx)
+	defer stopNoting()
+	go o.noteTimeRegularly(standingBy)
+
 	machineID, isNewMachine, err := standby.ID(o.Dir)
 	if err != nil {
 		return nil, err

@@ -73,6 +73,7 @@ var transientCodes = []connect.Code{connect.CodeUnavailable, connect.CodeDeadlin
 // after a boot. They exit with ExitFailed, so that the service manager starts the program again.
 var transientRefusals = []string{
 	"bus/sync-unknown", "bus/store-in-use", "clerk/timers-unavailable", "eventlog/unavailable", "gateway/listen",
+	"clock/far-ahead",
 }
 
 // DescribeError returns the message and the exit status for the error that ended a command.
