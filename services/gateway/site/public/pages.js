@@ -38,13 +38,31 @@ lacking?.addEventListener("submit", async (event) => {
   says.textContent = "";
   try {
     const { options } = await ask("AskPasskey", { use: create ? "PASSKEY_USE_CREATE" : "PASSKEY_USE_CONFIRM" });
-    const { publicKey } = JSON.parse(options);
-    const made = await (create
-      ? navigator.credentials.create({ publicKey: PublicKeyCredential.parseCreationOptionsFromJSON(publicKey) })
-      : navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(publicKey) }));
-    await ask("UsePasskey", { credential: JSON.stringify(made) });
+    const publicKey = decodeOptions(JSON.parse(options).publicKey);
+    const made = await (create ? navigator.credentials.create({ publicKey }) : navigator.credentials.get({ publicKey }));
+    await ask("UsePasskey", { credential: encodeCredential(made) });
     lacking.submit();
   } catch {
     says.textContent = says.dataset.failed;
   }
 });
+
+// decodeOptions and encodeCredential convert the binary fields of WebAuthn, as web/src/entering/webauthn.ts does.
+function decodeOptions(json) {
+  const decode = (text) => Uint8Array.from(atob(text.replace(/-/g, "+").replace(/_/g, "/")), (c) => c.charCodeAt(0));
+  const decodeId = (value) => ({ ...value, id: decode(value.id) });
+  return {
+    ...json, challenge: decode(json.challenge), user: json.user && decodeId(json.user),
+    allowCredentials: json.allowCredentials?.map(decodeId), excludeCredentials: json.excludeCredentials?.map(decodeId),
+  };
+}
+
+function encodeCredential({ id, type, response: source }) {
+  const response = { transports: source.getTransports?.() };
+  for (const field of ["clientDataJSON", "attestationObject", "authenticatorData", "signature", "userHandle"]) {
+    if (!source[field]) continue;
+    const base64 = btoa(String.fromCharCode(...new Uint8Array(source[field])));
+    response[field] = base64.replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
+  }
+  return JSON.stringify({ id, rawId: id, type, response });
+}

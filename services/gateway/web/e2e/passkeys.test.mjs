@@ -21,6 +21,13 @@ after(async () => {
 // phone is a device with an authenticator; credentials are those that it has already.
 async function phone(credentials = []) {
   const context = await browser.newContext({ viewport, reducedMotion: "reduce" });
+  // Like browsers before Safari 18.4 and Chrome 129, it has no JSON helpers for passkeys.
+  await context.addInitScript(() => {
+    const credential = globalThis.PublicKeyCredential;
+    delete credential?.parseCreationOptionsFromJSON;
+    delete credential?.parseRequestOptionsFromJSON;
+    delete credential?.prototype.toJSON;
+  });
   const withKeys = async (page) => {
     const cdp = await context.newCDPSession(page);
     await cdp.send("WebAuthn.enable");

@@ -10,23 +10,21 @@ import { Button, Check, Refused, useSending } from "../parts/form";
 import { Problem, Section } from "../parts/screen";
 import { dayAndTime, t } from "../words";
 import { kind } from "./device";
+import { decodeOptions, encodeCredential, type OptionsJson } from "./webauthn";
 
 export * from "./login"; // a file of its own would make every screen heavier
 
 // passkey has the browser create or use a passkey, and returns who is signed in then.
 export async function passkey(use: PasskeyUseJson): Promise<MeViewJson> {
-  const browser = globalThis.PublicKeyCredential;
-  if (!browser?.parseCreationOptionsFromJSON) throw new Refusal({ key: "web/passkey-not-here" });
+  if (!globalThis.PublicKeyCredential) throw new Refusal({ key: "web/passkey-not-here" });
   const { options = "" } = await ask("AccountService/AskPasskey", { use });
-  const { publicKey } = JSON.parse(options) as {
-    publicKey: PublicKeyCredentialCreationOptionsJSON & PublicKeyCredentialRequestOptionsJSON;
-  };
+  const publicKey = decodeOptions((JSON.parse(options) as { publicKey: OptionsJson }).publicKey);
   const made = await (use === "PASSKEY_USE_CREATE"
-    ? navigator.credentials.create({ publicKey: browser.parseCreationOptionsFromJSON(publicKey) })
-    : navigator.credentials.get({ publicKey: browser.parseRequestOptionsFromJSON(publicKey) })
+    ? navigator.credentials.create({ publicKey })
+    : navigator.credentials.get({ publicKey })
   ).catch(() => null); // the person stopped it, or the device has no passkey for this site
   if (!made) throw new Refusal({ key: "web/passkey-stopped" });
-  return ask("AccountService/UsePasskey", { credential: JSON.stringify(made) });
+  return ask("AccountService/UsePasskey", { credential: encodeCredential(made as PublicKeyCredential) });
 }
 
 // Confirm asks for the passkey that an action lacks: "needed", or "missing" if the person has none yet. Then it sends the
