@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
@@ -31,6 +32,8 @@ import (
 const (
 	// attemptLifetime is how long a person has to sign in at the provider.
 	attemptLifetime = 10 * time.Minute
+	// clockTolerance is how far the provider's clock may be behind.
+	clockTolerance = 2 * time.Minute
 	// providerTimeout limits all requests to the provider for one step. It is shorter than bus.RequestTimeout.
 	providerTimeout = 5 * time.Second
 	// maxProviderCalls limits the steps that wait for the provider, so that a slow one does not delay other requests.
@@ -128,7 +131,10 @@ func (l logins) begin(ctx context.Context, req *peoplev1.AskLoginRequest) (*apiv
 	resp := &apiv1.AskLoginResponse{}
 	err := l.withProvider(ctx, func(_ context.Context, _ *oidc.Provider, config *oauth2.Config) error {
 		alwaysPrompt := oauth2.SetAuthURLParam("prompt", "login") // another person may have used this browser before
-		resp.Address = config.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier), alwaysPrompt)
+		// With max_age, the provider must state when the person signed in.
+		maxAge := oauth2.SetAuthURLParam("max_age", strconv.Itoa(int(attemptLifetime.Seconds())))
+		resp.Address = config.AuthCodeURL(
+			state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier), alwaysPrompt, maxAge)
 		return nil
 	})
 	if err != nil {
@@ -156,10 +162,11 @@ func (l logins) use(ctx context.Context, req *peoplev1.UseLoginRequest) (*people
 	}
 
 	var nonce, verifier, account string
+	var expires int64
 	err = l.db.Write(ctx, func(tx accountdb.Conn) error {
 		return tx.Query(`DELETE FROM login_attempt WHERE state = ? AND browser = ? AND expires >= ?
-			RETURNING nonce, verifier, account`, params.Get("state"), req.Browser, l.db.Now().Unix()).
-			ScanOr(decider.Refuse("account/login-expired"), &nonce, &verifier, &account)
+			RETURNING nonce, verifier, account, expires`, params.Get("state"), req.Browser, l.db.Now().Unix()).
+			ScanOr(decider.Refuse("account/login-expired"), &nonce, &verifier, &account, &expires)
 	})
 
 	errorCode := params.Get("error")
@@ -174,7 +181,8 @@ func (l logins) use(ctx context.Context, req *peoplev1.UseLoginRequest) (*people
 		return nil, decider.Refuse("account/login-refused")
 	}
 
-	subjectHash, err := l.exchangeCode(ctx, params.Get("code"), nonce, verifier)
+	begunAt := time.Unix(expires, 0).Add(-attemptLifetime)
+	subjectHash, err := l.exchangeCode(ctx, params.Get("code"), nonce, verifier, begunAt)
 	if err != nil {
 		return nil, err
 	}
@@ -187,8 +195,11 @@ func (l logins) use(ctx context.Context, req *peoplev1.UseLoginRequest) (*people
 	return lookupByLogin.signIn(ctx, l.db, subjectHash, req.Token, client)
 }
 
-// exchangeCode redeems a code, and returns the keyed hash of the token's subject. It uses no other claim.
-func (l logins) exchangeCode(ctx context.Context, code, nonce, verifier string) (subjectHash []byte, err error) {
+// exchangeCode redeems a code, and returns the keyed hash of the token's subject. The person must have signed in
+// at the provider after begunAt.
+func (l logins) exchangeCode(
+	ctx context.Context, code, nonce, verifier string, begunAt time.Time,
+) (subjectHash []byte, err error) {
 	err = l.withProvider(ctx, func(ctx context.Context, provider *oidc.Provider, config *oauth2.Config) error {
 		tokens, err := config.Exchange(ctx, code, oauth2.VerifierOption(verifier))
 		var refusal *oauth2.RetrieveError
@@ -209,12 +220,31 @@ func (l logins) exchangeCode(ctx context.Context, code, nonce, verifier string) 
 		if token.Nonce != nonce || token.Subject == "" {
 			return l.refuseAsDown(errors.New("the provider's ID token has the wrong nonce or no subject"))
 		}
+		if err := l.checkAuthTime(token, begunAt); err != nil {
+			return err
+		}
 
 		subjectHash = l.db.Keys.Hash("login "+token.Issuer, token.Subject)
 		return nil
 	})
 
 	return subjectHash, err
+}
+
+// checkAuthTime refuses a token from an earlier session at the provider. The parameter prompt alone does not exclude
+// it: a person at the browser can remove it from the address.
+func (l logins) checkAuthTime(token *oidc.IDToken, begunAt time.Time) error {
+	var claims struct {
+		AuthTime float64 `json:"auth_time"`
+	}
+	if err := token.Claims(&claims); err != nil || claims.AuthTime == 0 {
+		return l.refuseAsDown(errors.New("the provider's ID token has no auth_time"))
+	}
+	if time.Unix(int64(claims.AuthTime), 0).Before(begunAt.Add(-clockTolerance)) {
+		return decider.Refuse("account/login-expired")
+	}
+
+	return nil
 }
 
 // link links a login to an account, instead of an earlier one.

@@ -20,7 +20,8 @@ import (
 	. "tavolo/services/people/internal/peopletest"
 )
 
-// startProvider starts a provider on this machine. Its codes are a person and a nonce.
+// startProvider starts a provider on this machine. Its codes are a person and a nonce. All people signed in there
+// at StartTime.
 func startProvider(t *testing.T) *people.Login {
 	key := OK(rsa.GenerateKey(rand.Reader, 2048))(t)
 	publicKey := oidctest.PublicKey{PublicKey: key.Public(), KeyID: "k", Algorithm: "RS256"}
@@ -35,8 +36,8 @@ func startProvider(t *testing.T) *people.Login {
 	mux.HandleFunc("POST /token", func(w http.ResponseWriter, r *http.Request) {
 		person, nonce, _ := strings.Cut(r.FormValue("code"), " ")
 		claims := fmt.Sprintf(
-			`{"iss": %q, "aud": "tavolo", "sub": %q, "nonce": %q, "exp": %d}`, server.URL, person, nonce,
-			time.Now().Add(time.Hour).Unix(),
+			`{"iss": %q, "aud": "tavolo", "sub": %q, "nonce": %q, "exp": %d, "auth_time": %d}`, server.URL, person, nonce,
+			time.Now().Add(time.Hour).Unix(), StartTime.Unix(),
 		)
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(map[string]string{
@@ -92,6 +93,10 @@ func TestLoginSignsInOnlyThePersonWhoLinkedIt(t *testing.T) {
 	late := beginLogin(s, signedOut)
 	s.AdvanceClock(11 * time.Minute)
 	WantCode(t, late.complete("giulia", "browser"), "account/login-expired")
+
+	// The provider did not ask again, and relies on its session of eleven minutes ago.
+	WantCode(t, beginLogin(s, signedOut).complete("giulia", "browser"), "account/login-expired")
+	s.SetClock(StartTime)
 
 	NoError(t, newKeyHolder(s, "Giulia").use(toCreate))
 	attempt := beginLogin(s, signedOut)
