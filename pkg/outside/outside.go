@@ -1,7 +1,7 @@
 // Package outside sends requests to addresses that people entered: webhooks and the push services of browsers.
 // Such an address could point to an internal machine that only this server can reach. Therefore the client checks
 // the IP address that it actually dials, after name resolution, so a changed DNS record cannot bypass the check.
-// It follows no redirects, uses no proxy, and checks IPv4 addresses embedded in IPv6 as IPv4.
+// It follows no redirects, uses no proxy unless WithProxy adds one, and checks IPv4 addresses embedded in IPv6 as IPv4.
 package outside
 
 import (

@@ -33,6 +33,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -86,6 +87,8 @@ type Options struct {
 	PublicURL string
 	// Login is the department's own login. Nil: there is none.
 	Login *Login
+	// OutboundProxy is the proxy for the login and for browser notifications. Nil: there is none.
+	OutboundProxy *url.URL
 	// Loopback allows browser notifications to this machine, and a login there. For tests only.
 	Loopback bool
 	// NewsInterval is the interval between checks for news. 0 means five minutes.
@@ -145,7 +148,7 @@ func (s *Service) serve(ctx context.Context, o Options) error {
 	}
 
 	s.notifier, err = notify.Open(ctx, s.db, s.eraser, notify.Options{
-		Mail: o.Mail, PublicURL: o.PublicURL, Loopback: o.Loopback, Interval: o.NewsInterval,
+		Mail: o.Mail, PublicURL: o.PublicURL, Loopback: o.Loopback, Interval: o.NewsInterval, Proxy: o.OutboundProxy,
 	})
 	if err != nil {
 		return err
@@ -167,7 +170,7 @@ func (s *Service) endpoints(o Options) []bus.Endpoint {
 		accounts.Endpoints(s.db, loginLabel, recovery.AddToView, s.eraser.AddToView),
 		recovery.Endpoints(),
 		signin.PasskeyEndpoints(s.db),
-		signin.LoginEndpoints(s.db, o.Login, o.PublicURL, o.Loopback),
+		signin.LoginEndpoints(s.db, o.Login, o.PublicURL, o.Loopback, o.OutboundProxy),
 		rights.Endpoints(s.db, recovery),
 		s.eraser.Endpoints(),
 		s.notifier.Endpoints(),

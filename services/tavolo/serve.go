@@ -25,6 +25,7 @@ type serveCmd struct {
 	Listen             string   `default:"127.0.0.1:8420"`
 	PublicURL          string   `name:"public-url" placeholder:"URL"`
 	Proxies            []string `name:"trusted-proxy" placeholder:"CIDR"`
+	OutboundProxy      string   `name:"outbound-proxy" placeholder:"URL"`
 	TLSCert            string   `name:"tls-cert" type:"path"`
 	TLSKey             string   `name:"tls-key" type:"path"`
 	Services           []string

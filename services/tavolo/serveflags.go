@@ -60,6 +60,9 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 		options.Receivers = append(options.Receivers, address)
 	}
 
+	if options.OutboundProxy, err = parseProxy(c.OutboundProxy); err != nil {
+		return options, err
+	}
 	if options.Mail, err = c.mailServer(); err != nil {
 		return options, err
 	}
@@ -110,6 +113,21 @@ func isNATSAddress(address string) bool {
 	u, err := url.Parse(address)
 	return err == nil && (u.Scheme == "tls" || u.Scheme == "nats") && u.Hostname() != "" &&
 		u.User == nil && u.Path == "" && u.RawQuery == "" && u.Fragment == ""
+}
+
+// parseProxy returns the address of the outbound proxy, or nil without one. Its error omits the address, which may have
+// a password.
+func parseProxy(address string) (*url.URL, error) {
+	if address == "" {
+		return nil, nil
+	}
+
+	proxy, err := url.Parse(address)
+	if err != nil || (proxy.Scheme != "http" && proxy.Scheme != "https") || proxy.Hostname() == "" {
+		return nil, terminal.Refuse("cli/serve-proxy-invalid")
+	}
+
+	return proxy, nil
 }
 
 // mailServer returns the configured mail server, or nil without one. The password is not a flag, because all users of

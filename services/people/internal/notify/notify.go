@@ -11,6 +11,7 @@ package notify
 
 import (
 	"context"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -34,6 +35,8 @@ type Options struct {
 	PublicURL string
 	// Loopback allows browser notifications and mail domains on this machine.
 	Loopback bool
+	// Proxy is the outbound proxy for browser notifications. Nil: there is none.
+	Proxy *url.URL
 	// Interval is the time between two checks. Pauses after a failure are multiples of it.
 	Interval time.Duration
 }

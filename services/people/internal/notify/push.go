@@ -44,7 +44,8 @@ type pusher struct {
 
 // openPusher reads or creates the installation's key.
 func openPusher(ctx context.Context, db *accountdb.DB, o Options) (*pusher, error) {
-	p := &pusher{contact: o.PublicURL, client: outside.NewClient(o.Loopback, decider.Refuse("account/browser-malformed"))}
+	client := outside.NewClient(o.Loopback, decider.Refuse("account/browser-malformed"))
+	p := &pusher{contact: o.PublicURL, client: outside.WithProxy(client, o.Proxy)}
 	if !strings.HasPrefix(p.contact, "https:") {
 		p.contact = "https://localhost"
 	}
@@ -157,7 +158,7 @@ func (p *pusher) send(ctx context.Context, address string, m message, markSent f
 	})
 	if err != nil { // err quotes the browser's address, so it must not be returned
 		netErr, isNetErr := errors.AsType[*net.OpError](err)
-		dialFailed := isNetErr && netErr.Op == "dial"
+		dialFailed := isNetErr && (netErr.Op == "dial" || netErr.Op == "proxyconnect")
 		if dialFailed || decider.CodeOf(err) != "" {
 			return retryLater, errors.New("people: failed to connect to a push service")
 		}

@@ -67,11 +67,12 @@ type logins struct {
 }
 
 // LoginEndpoints returns the handlers for the department's login. provider can be nil. loopback allows a provider on
-// this machine.
-func LoginEndpoints(db *accountdb.DB, provider *Login, publicURL string, loopback bool) []bus.Endpoint {
+// this machine. proxy is the outbound proxy, or nil.
+func LoginEndpoints(db *accountdb.DB, provider *Login, publicURL string, loopback bool, proxy *url.URL) []bus.Endpoint {
 	l := logins{db: db, provider: provider, redirect: publicURL + "/enter", slots: make(chan struct{}, maxProviderCalls)}
 	if provider != nil {
-		l.client = outside.NewClient(loopback, errors.New("the provider's address is not public"), provider.Internal...)
+		client := outside.NewClient(loopback, errors.New("the provider's address is not public"), provider.Internal...)
+		l.client = outside.WithProxy(client, proxy)
 	}
 
 	return []bus.Endpoint{

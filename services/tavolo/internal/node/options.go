@@ -3,6 +3,7 @@ package node
 import (
 	"log/slog"
 	"net/netip"
+	"net/url"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -70,6 +71,8 @@ type Options struct {
 	AlertTo string
 	// Login is the department's own login. Nil: none.
 	Login *people.Login
+	// OutboundProxy is the proxy for the login and for browser notices. Nil: none.
+	OutboundProxy *url.URL
 	// ErasureListCopy is the file for a second copy of the list of forgotten people. Empty: none.
 	ErasureListCopy string
 

@@ -121,7 +121,7 @@ func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
 		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: o.Clock, Mirror: n.mirror(),
 		PublicURL: cmp.Or(o.PublicURL, "http://"+o.Listen), Mail: o.Mail, Login: o.Login,
 		Loopback: o.Loopback, NewsInterval: o.NewsInterval, ErasureListCopy: o.ErasureListCopy,
-		RecordedErasures: recordedErasures,
+		RecordedErasures: recordedErasures, OutboundProxy: o.OutboundProxy,
 	})
 	if err != nil {
 		return err
