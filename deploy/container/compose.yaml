@@ -12,6 +12,8 @@ services:
     ports: ["127.0.0.1:8420:8420"]
     environment:
       TAVOLO_PUBLIC_URL: ${TAVOLO_PUBLIC_URL:-http://localhost:8420}
+      # The proxy on the host arrives from the gateway of the network below. Without this all visitors share one limit.
+      TAVOLO_TRUSTED_PROXY: ${TAVOLO_NETWORK:-172.30.84}.1
       TAVOLO_LANG: ${TAVOLO_LANG:-it}
     volumes:
       - data:/var/lib/tavolo
@@ -22,6 +24,12 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     ulimits: {core: 0, nofile: 65536}
+networks:
+  default:
+    ipam:
+      config:
+        - subnet: ${TAVOLO_NETWORK:-172.30.84}.0/24
+          gateway: ${TAVOLO_NETWORK:-172.30.84}.1
 volumes:
   data:
   # Put these two on other disks.
