@@ -16,7 +16,7 @@ import (
 
 // The help texts are in the catalogue (cli-help.json). The key of a command is help/<command>, and that of a flag or
 // an argument help/<command>/<name>. A flag or argument that several commands share has its key in the tag `help`, and
-// a group of flags in the tag `group`.
+// a group of flags or commands in the tag `group`.
 
 // fillHelp sets the help texts of a command and all its subcommands. text returns the text of a key.
 func fillHelp(command *kong.Node, text func(key string, args ...any) string) {
@@ -25,6 +25,9 @@ func fillHelp(command *kong.Node, text func(key string, args ...any) string) {
 		commandKey = "help/" + command.Parent.Name + "-" + command.Name
 	}
 	command.Help = text(commandKey)
+	if command.Group != nil {
+		command.Group.Title = text(command.Group.Key)
+	}
 
 	fillValue := func(value *kong.Value) {
 		key := commandKey + "/" + value.Name

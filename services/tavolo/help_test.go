@@ -186,3 +186,16 @@ func TestCommandLineErrorsAreInItalian(t *testing.T) {
 		}
 	}
 }
+
+func TestHelp_GroupsCommandsByTask(t *testing.T) {
+	t.Parallel()
+
+	for _, command := range kong.Must(&commands{}).Model.Children {
+		if !command.Hidden && command.Group == nil {
+			t.Errorf("the command %s has no group, want one", command.Name)
+		}
+	}
+
+	expectCommand(t, 0, "Run Tavolo and let people in:\n  serve", "--help")
+	expectCommand(t, 0, version, "--version")
+}

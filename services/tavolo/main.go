@@ -21,37 +21,42 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// commands defines the command line.
+// commands defines the command line. The help shows the groups in this order.
 type commands struct {
-	Serve      serveCmd      `cmd:""`
-	Audit      auditCmd      `cmd:""`
-	Import     importCmd     `cmd:""`
-	Act        actCmd        `cmd:""`
-	Invite     inviteCmd     `cmd:""`
-	Forget     forgetCmd     `cmd:""`
-	Retention  retentionCmd  `cmd:""`
-	Token      tokenCmd      `cmd:""`
-	User       userCmd       `cmd:""`
-	Reset      resetCmd      `cmd:""`
-	Roles      rolesCmd      `cmd:""`
-	Why        whyCmd        `cmd:""`
-	Report     reportCmd     `cmd:""`
-	Export     exportCmd     `cmd:""`
-	Generate   generateCmd   `cmd:""`
-	Power      powerCmd      `cmd:""`
-	Rules      rulesCmd      `cmd:""`
-	Replay     replayCmd     `cmd:""`
-	Backup     backupCmd     `cmd:""`
-	Restore    restoreCmd    `cmd:""`
-	Verify     verifyCmd     `cmd:""`
-	Explain    explainCmd    `cmd:"" name:"explain-copy"`
-	Witness    witnessCmd    `cmd:""`
-	Figures    figuresCmd    `cmd:""`
-	IDs        idsCmd        `cmd:"" name:"ids"`
-	Bench      benchCmd      `cmd:""`
-	NatsConfig natsConfigCmd `cmd:"" name:"nats-config"`
-	Healthy    healthyCmd    `cmd:""`
-	Version    versionCmd    `cmd:""`
+	Serve   serveCmd   `cmd:"" group:"help/group/everyday"`
+	Invite  inviteCmd  `cmd:"" group:"help/group/everyday"`
+	User    userCmd    `cmd:"" group:"help/group/everyday"`
+	Reset   resetCmd   `cmd:"" group:"help/group/everyday"`
+	Backup  backupCmd  `cmd:"" group:"help/group/everyday"`
+	Restore restoreCmd `cmd:"" group:"help/group/everyday"`
+
+	Import importCmd `cmd:"" group:"help/group/minutes"`
+	Audit  auditCmd  `cmd:"" group:"help/group/minutes"`
+	Act    actCmd    `cmd:"" group:"help/group/minutes"`
+
+	Roles   rolesCmd   `cmd:"" group:"help/group/evaluate"`
+	Why     whyCmd     `cmd:"" group:"help/group/evaluate"`
+	Report  reportCmd  `cmd:"" group:"help/group/evaluate"`
+	Export  exportCmd  `cmd:"" group:"help/group/evaluate"`
+	Power   powerCmd   `cmd:"" group:"help/group/evaluate"`
+	Rules   rulesCmd   `cmd:"" group:"help/group/evaluate"`
+	Figures figuresCmd `cmd:"" group:"help/group/evaluate"`
+
+	Forget    forgetCmd    `cmd:"" group:"help/group/personal-data"`
+	Retention retentionCmd `cmd:"" group:"help/group/personal-data"`
+	IDs       idsCmd       `cmd:"" name:"ids" group:"help/group/personal-data"`
+
+	Verify  verifyCmd  `cmd:"" group:"help/group/evidence"`
+	Witness witnessCmd `cmd:"" group:"help/group/evidence"`
+	Explain explainCmd `cmd:"" name:"explain-copy" group:"help/group/evidence"`
+	Replay  replayCmd  `cmd:"" group:"help/group/evidence"`
+
+	Token      tokenCmd      `cmd:"" group:"help/group/setup"`
+	NatsConfig natsConfigCmd `cmd:"" name:"nats-config" group:"help/group/setup"`
+	Healthy    healthyCmd    `cmd:"" group:"help/group/setup"`
+	Generate   generateCmd   `cmd:"" group:"help/group/setup"`
+	Bench      benchCmd      `cmd:"" group:"help/group/setup"`
+	Version    versionCmd    `cmd:"" group:"help/group/setup"`
 
 	Man          mangokong.ManFlag `hidden:""`
 	ReadDocument readDocumentCmd   `cmd:"" name:"read-document" hidden:""`
@@ -80,6 +85,10 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 	if len(args) == 0 {
 		args = []string{"--help"}
 	}
+	if args[0] == "--version" { // not a flag, which would also be read from TAVOLO_VERSION
+		args = []string{"version"}
+	}
+
 	command, err := parser.Parse(args)
 	if exited { // the help was printed
 		return status
