@@ -24,6 +24,7 @@ import (
 // commands defines the command line. The help shows the groups in this order.
 type commands struct {
 	Serve   serveCmd   `cmd:"" group:"help/group/everyday"`
+	Doctor  doctorCmd  `cmd:"" group:"help/group/everyday"`
 	Invite  inviteCmd  `cmd:"" group:"help/group/everyday"`
 	User    userCmd    `cmd:"" group:"help/group/everyday"`
 	Reset   resetCmd   `cmd:"" group:"help/group/everyday"`
