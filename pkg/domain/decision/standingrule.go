@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -16,7 +17,8 @@ import (
 //	later              only for old minutes, which could not fix a rule in this record beforehand.
 //	                   A vote opened here without a rule keeps none: the rule must not be chosen after the ballots.
 //
-// A rule that this electorate could never fulfil is not applied, nor is any rule without known voters.
+// A rule that this electorate could never fulfil is not applied, nor is any rule without known voters. If the ledger
+// builds the electorate of a live vote, it refuses the opening instead.
 
 // StandingRule is how a group decides where a decision states no rule, and since when.
 type StandingRule struct {
@@ -57,13 +59,13 @@ func withChair(r *eventv1.Rule, chair string) *eventv1.Rule {
 }
 
 // standingRuleEvent returns the event that applies the group's rule to the decision, or nil if the decision states a
-// rule or the group's cannot apply.
+// rule or the group has none. The error says why the group's rule cannot apply.
 func (s *State) standingRuleEvent(
 	standing *StandingRule, electors []*eventv1.Elector, chair string,
-) *eventv1.StandingRuleApplied {
+) (*eventv1.StandingRuleApplied, error) {
 	// A standing rule does not cover several options.
 	if s.Stated.GetRule() != nil || standing == nil || len(s.Options) > 0 {
-		return nil
+		return nil, nil
 	}
 	if !hasVote(findElector(electors, chair)) {
 		chair = ""
@@ -75,9 +77,9 @@ func (s *State) standingRuleEvent(
 	}
 
 	charter.Rule = withChair(standing.Rule, chair)
-	if checkSecret(charter) != nil || checkFulfillable(charter.Rule, electors) != nil ||
-		checkSecretElectors(charter, electors) != nil {
-		return nil
+	err := cmp.Or(checkSecret(charter), checkFulfillable(charter.Rule, electors), checkSecretElectors(charter, electors))
+	if err != nil {
+		return nil, err
 	}
 
 	applied := &eventv1.StandingRuleApplied{Rule: charter.Rule}
@@ -85,7 +87,7 @@ func (s *State) standingRuleEvent(
 		applied.Since = timestamppb.New(standing.Since)
 	}
 
-	return applied
+	return applied, nil
 }
 
 // Rest returns the event that updates an imported decision after its group stated its past rule, or nil if nothing
@@ -95,7 +97,7 @@ func (s *State) Rest(room Room) *eventv1.StandingRuleApplied {
 		return nil
 	}
 
-	applied := s.standingRuleEvent(room.standingRule(s.OpenedAt), s.withUnnamed(s.Electors), room.Chair)
+	applied, _ := s.standingRuleEvent(room.standingRule(s.OpenedAt), s.withUnnamed(s.Electors), room.Chair)
 	if applied == nil {
 		if s.Charter.GetRule() == nil {
 			return nil

@@ -46,9 +46,21 @@ func openVoting(
 	}
 
 	rule, facts := s.Charter.GetRule(), []proto.Message{opened}
-	applied := s.standingRuleEvent(room.standingRule(at.AsTime()), slices.Concat(opened.Electors, unnamed), room.Chair)
+	standing, buildsElectorate := room.standingRule(at.AsTime()), isLive(actor) && admitsArrivals(s.Charter)
+	applied, err := s.standingRuleEvent(standing, slices.Concat(opened.Electors, unnamed), room.Chair)
+	if err != nil && buildsElectorate {
+		return nil, err
+	}
 	if applied != nil {
 		rule, facts = applied.Rule, []proto.Message{applied, opened}
+	}
+
+	// The default standing depends on the rule, which was unknown when the electorate was built.
+	if applied != nil && buildsElectorate && len(c.Electors)+len(s.Planned) == 0 {
+		charter := &eventv1.Charter{Rule: rule, Electorate: s.Charter.Electorate}
+		for _, elector := range opened.Electors {
+			elector.Standing = defaultStanding(charter, elector.Constituency)
+		}
 	}
 
 	if err := checkBlind(s.Charter, rule); c.Blind && err != nil {

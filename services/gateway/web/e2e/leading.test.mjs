@@ -62,6 +62,17 @@ test("The lead is handed over in two taps, and works at once on the open screens
   await press(bruno.page, "Lascia stare");
   const [posed] = (await view()).items.flatMap((i) => i.decisions ?? []);
   await tavolo.call("DecisionService/StrikeDecision", { workspace, decision: posed.id });
+  // The short form applies the group's rule, although he may not read who sits for whom.
+  const rule = { method: "METHOD_CONSTITUENCIES", constituencies: [{ of: ["user"], threshold: { majority: true }, base: "BASE_CAST" }], threshold: { majority: true }, base: "BASE_CAST" };
+  await tavolo.call("InitiativeService/SetStandingRule", { workspace, initiative, rule, source: { clear: "Regolamento" } });
+  await press(bruno.page, "Decidere su questo punto");
+  await sees(bruno.page, "Maggioranza di tutti, e di chi usa i servizi.");
+  await bruno.page.locator(".sides li").first().waitFor();
+  await photograph(bruno.page, "lead-short-form");
+  await press(bruno.page, "Apri il voto");
+  const opened = await until("the vote to open", async () => (await view()).items.flatMap((i) => i.decisions ?? []).find((d) => d.phase === "DECISION_PHASE_OPEN"));
+  assert.deepEqual([opened.charter.rule.method, opened.charter.standingRule, opened.electors.length], [rule.method, true, 5]);
+  await tavolo.call("DecisionService/StrikeDecision", { workspace, decision: opened.id, reason: { clear: "Una prova." } });
   await press(giulia.page, "Guido di nuovo io");
   await becomes(() => leads(bruno.page).count(), 0, "Bruno leads no longer");
   await bruno.page.getByText("Ora guidi tu questo incontro").waitFor({ state: "detached" });

@@ -4,20 +4,22 @@ import { useRef, useState } from "preact/hooks";
 import { ask, tell, useAsked } from "../api";
 import { Blindly } from "../blind/later";
 import { now } from "../clock";
-import type { ItemViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { InitiativeViewJson, ItemViewJson, SessionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { RuleJson } from "../gen/tavolo/event/v1/decision_pb";
+import { runs } from "../me";
 import { standing } from "../meeting/said";
 import { announce } from "../parts/announce";
 import { Button, Field, Form, Notice } from "../parts/form";
+import { Loading, Problem } from "../parts/screen";
 import { initiativeOf } from "../route";
 import { t } from "../words";
 import { newId } from "../uuid";
 import { votes } from "./desk";
-import { type Plan, canBeSecret, charterOf, electorsOf, firstPlan, lackOf, linesOf, ruleOf, withRule } from "./plan";
+import { canBeSecret, firstPlan, withRule } from "./plan";
 import { PowerPanel } from "./power";
 import { ruleNames } from "./rulenames";
 import { Sides, sideSays, sidesOfVote } from "./sides";
-import { rollOf } from "./totals";
+import { shortForm } from "./shortform";
 import { Secretly } from "../choosing/secretly";
 
 interface Props {
@@ -29,13 +31,20 @@ interface Props {
   close: () => void;
 }
 
-export function Decide({ workspace, view, item, more, close }: Props) {
-  const session = view.session?.id ?? "",
-    initiative = initiativeOf(session),
-    seats = view.seats ?? [];
+export function Decide(props: Props) {
+  const { workspace, view } = props,
+    initiative = initiativeOf(view.session?.id ?? "");
   const asked = useAsked(`rule ${initiative}`, (signal) =>
     ask("InitiativeService/GetInitiative", { workspace, initiative }, signal),
   );
+  // No vote opens before the group's rule is known.
+  if (!asked.data) return asked.problem ? <Problem asked={asked} /> : <Loading />;
+  return <Sheet {...props} group={asked.data} />;
+}
+
+function Sheet({ workspace, view, item, more, close, group }: Props & { group: InitiativeViewJson }) {
+  const session = view.session?.id ?? "",
+    reads = runs(workspace, initiativeOf(session));
   const proposal = standing(item.contributions ?? []).at(-1),
     [question, set] = useState(item.title ?? ""),
     [decision] = useState(() => `${session}:${newId("d")}`),
@@ -44,24 +53,8 @@ export function Decide({ workspace, view, item, more, close }: Props) {
     [blind, setBlind] = useState(false),
     [shared, share] = useState<RuleJson>(), // a proposed rule, chosen instead of the standing rule
     posed = useRef(false);
-  // The standing rule that holds today. Without one, a simple majority of the people present decides.
-  const own = (asked.data?.standingRules ?? []).filter((r) => !r.since || Date.parse(r.since) <= now()).at(-1)?.rule;
-  // A quorum refers to the whole group, so absent members belong to the electorate too.
-  const whole = own?.quorum !== undefined,
-    roll = whole
-      ? rollOf(
-          seats,
-          (asked.data?.participants ?? []).filter((p) => !p.forgotten),
-        )
-      : seats,
-    from: Plan = whole ? { ...firstPlan, who: "enrolled" } : firstPlan,
-    wanted = shared ? { ...shared, ...(own?.quorum && { quorum: own.quorum }) } : own,
-    kept = wanted ? withRule(from, wanted, electorsOf(from, roll)) : from,
-    lack = lackOf(kept, electorsOf(kept, roll)),
-    plan = lack && lack !== "count" ? firstPlan : kept; // the server reports how many are missing
-  const electors = electorsOf(plan, roll),
-    rule = ruleOf(plan, electors);
-  const may = canBeSecret(rule, electors.filter(votes).length);
+  const { charter, plan, rule, electors } = shortForm({ view, group, reads, chosen: shared, now: now() });
+  const may = canBeSecret({ ...rule, tie: plan.tie }, electors.filter(votes).length);
   const power = useAsked(JSON.stringify([rule, electors]), (signal) =>
     electors.length > 0 ? ask("RoleService/Power", { rule, electors, once: true }, signal) : Promise.resolve(undefined),
   );
@@ -80,8 +73,7 @@ export function Decide({ workspace, view, item, more, close }: Props) {
       await tell("DecisionService/AmendProposal", { ...of, text: { clear: text }, takesUp: proposal?.number ?? 0 });
     await tell("DecisionService/WriteCharter", {
       ...of,
-      charter: { ...charterOf(plan, electors), ...(secret && may ? { boxed: true } : {}) },
-      electors: linesOf(plan, roll),
+      charter: { ...charter, ...(secret && may ? { boxed: true } : {}) },
     });
     await tell("DecisionService/OpenVoting", { ...of, ...(secret && may && blind && { blind }) });
     announce({ key: "web/decide-opened" });
@@ -108,7 +100,7 @@ export function Decide({ workspace, view, item, more, close }: Props) {
           <Notice>
             <p>{t("web/decide-alone")}</p>
             <Button look="plain" onClick={() => share(fairer)}>
-              {t("web/decide-share", { rule: t(ruleNames[withRule(from, fairer, electors).rule]) })}
+              {t("web/decide-share", { rule: t(ruleNames[withRule(firstPlan, fairer, electors).rule]) })}
             </Button>
           </Notice>
         )}

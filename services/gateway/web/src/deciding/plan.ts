@@ -1,6 +1,6 @@
 // The guided choice of a rule, and what follows from it: the rule, the electorate and the charter as the contract has them (decision-rules, minutes), and
 // back again, so that what is written can be changed until voting opens. Pure: nothing is asked or sent here.
-import type { DecisionViewJson, ParticipantViewJson } from "../gen/tavolo/api/v1/record_pb";
+import type { DecisionViewJson, ParticipantViewJson, SideViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type {
   BaseJson, CharterJson, ConstituencyRuleJson, ElectorJson, ElectorateJson, QuorumJson, RatificationJson, SecondCallJson, RoleJson, RuleJson, StandingJson, ThresholdJson, TieJson,
 } from "../gen/tavolo/event/v1/decision_pb";
@@ -135,10 +135,10 @@ export function sidesOf(plan: Plan, electors: ElectorJson[]): { users: string[];
   return { users: codes.filter(ours), others: codes.filter((c) => !ours(c)) };
 }
 
-// ruleOf gives the rule of a plan.
-export function ruleOf(plan: Plan, electors: ElectorJson[]): RuleJson {
+// ruleOf gives the rule of a plan. attended are the constituencies of everyone who came: a leader who may not read them by person knows only these.
+export function ruleOf(plan: Plan, electors: ElectorJson[], attended: SideViewJson[] = []): RuleJson {
   const rest: Partial<RuleJson> = { ...(hasTie(plan.rule) ? tieOf(plan) : {}), ...(hasQuorum(plan.rule) ? quorumOf(plan) : {}) };
-  const { users, others } = sidesOf(plan, electors);
+  const { users, others } = sidesOf(plan, [...attended.map(({ constituency = "" }): ElectorJson => ({ constituency, standing: "STANDING_BINDING_VOTE" })), ...electors]);
   const own: ConstituencyRuleJson = { of: users.length > 0 ? users : ["user"], threshold: majority, base: "BASE_CAST" };
   switch (plan.rule) {
     case "simple": case "users": return { method: "METHOD_MAJORITY", threshold: majority, base: "BASE_CAST", ...rest };
@@ -173,9 +173,9 @@ const secondCallOf = (needed: number, after = 0, byWeight = false): SecondCallJs
 });
 
 // charterOf gives the charter of a plan.
-export function charterOf(plan: Plan, electors: ElectorJson[]): CharterJson {
+export function charterOf(plan: Plan, electors: ElectorJson[], attended: SideViewJson[] = []): CharterJson {
   return {
-    rule: ruleOf(plan, electors), ratification: plan.ratification, electorate: electorateOf(plan),
+    rule: ruleOf(plan, electors, attended), ratification: plan.ratification, electorate: electorateOf(plan),
     ...(plan.precommitted ? { precommittedBy: plan.precommitted } : {}),
     ...(plan.promised !== "ROLE_UNSPECIFIED" ? { rolePromised: plan.promised } : {}), ...(plan.asked !== "ROLE_UNSPECIFIED" ? { roleAsked: plan.asked } : {}),
     ...(plan.implementer ? { implementer: plan.implementer } : {}), ...(plan.due ? { due: plan.due } : {}),

@@ -54,7 +54,7 @@ export function Wizard(props: WizardProps) {
   });
   const reads = runs(workspace, initiative), came = new Set(seats.filter((s) => !s.absent).map((s) => s.participant));
   const counted = reads ? roll : withTotals(roll, came, { room: props.sides, enrolled: asked.data?.sides ?? [] });
-  const plan = draft.plan, electors = electorsOf(plan, counted), rule = ruleOf(plan, electors), lack = lackOf(plan, electors);
+  const plan = draft.plan, electors = electorsOf(plan, counted), rule = ruleOf(plan, electors, props.sides), lack = lackOf(plan, electors);
   const setPlan = (by: Partial<Plan>) => change({ plan: { ...plan, ...by } });
   const heading = useRef<HTMLHeadingElement>(null), at = steps.indexOf(draft.step);
   useEffect(() => heading.current?.focus(), [draft.step]);
@@ -70,7 +70,7 @@ export function Wizard(props: WizardProps) {
       const text = draft.text.trim();
       if (ok && text && text !== posed?.proposal) ok = await doing.tell("DecisionService/AmendProposal", { ...of, text: { clear: text }, ...(draft.takesUp ? { takesUp: draft.takesUp } : {}) });
     } else {
-      ok = await doing.tell("DecisionService/WriteCharter", { ...of, charter: charterOf(plan, electors), electors: linesOf(plan, roll).filter((e) => reads || !bySide(plan, e.participant)), ...ratifierOf(plan) });
+      ok = await doing.tell("DecisionService/WriteCharter", { ...of, charter: charterOf(plan, electors, props.sides), electors: linesOf(plan, roll).filter((e) => reads || !bySide(plan, e.participant)), ...ratifierOf(plan) });
     }
     if (!ok) return;
     if (to === "done") { clear(); close(); } else change({ decision, step: to });

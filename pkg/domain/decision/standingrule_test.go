@@ -1,0 +1,63 @@
+package decision_test
+
+import (
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/decision"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// openUnderStandingRule opens a live vote whose charter names neither a rule nor voters.
+func openUnderStandingRule(t *testing.T, rule *eventv1.Rule, seated ...string) ([]*eventv1.Event, error) {
+	t.Helper()
+
+	room := decision.Room{Roll: roll, AsOf: 1, StandingRule: func(time.Time) *decision.StandingRule {
+		return &decision.StandingRule{Rule: rule}
+	}}
+	for _, participant := range seated {
+		room.Seats = append(room.Seats, decision.Attendance{Participant: participant, Here: true, Seq: 1})
+	}
+
+	here := &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
+	state := given(t, &eventv1.CharterWritten{Charter: &eventv1.Charter{Electorate: here}}).State()
+	command := decidertest.Command(&commandv1.OpenVoting{})
+	command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
+
+	return decision.DecideIn(state, command, room, decidertest.Now)
+}
+
+func TestLedgerBuildsRuleAndElectorate(t *testing.T) {
+	t.Parallel()
+
+	double := &eventv1.Rule{Method: constituencies, Constituencies: []*eventv1.ConstituencyRule{
+		{Of: []string{"user"}}, {Of: []string{"professional"}},
+	}}
+	for rule, standing := range map[*eventv1.Rule]eventv1.Standing{
+		{Method: majority}: binding, {Method: unanimity}: binding, double: binding,
+		{Method: consent}: consenting, {Method: consensus}: consenting,
+	} {
+		events, err := openUnderStandingRule(t, rule, "u1", "p1")
+		if err != nil {
+			t.Fatalf("open under %v: %v", rule, err)
+		}
+
+		if got := events[0].GetStandingRuleApplied().GetRule(); !proto.Equal(got, rule) {
+			t.Errorf("rule = %v, want %v", got, rule)
+		}
+		got := events[1].GetVotingOpened().Electors
+		if len(got) != 2 || got[0].Constituency != "user" || got[0].Standing != standing {
+			t.Errorf("electors under %v = %v, want a user and a professional with %v", rule, got, standing)
+		}
+	}
+
+	_, err := openUnderStandingRule(t, double, "p1", "p2")
+	if got, want := decider.CodeOf(err), "decision/constituency-without-voters"; got != want {
+		t.Errorf("double majority without users is refused with %q, want %q", got, want)
+	}
+}
