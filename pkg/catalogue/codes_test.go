@@ -20,6 +20,7 @@ import (
 
 	"tavolo/pkg/catalogue"
 	"tavolo/pkg/domain/aggregate"
+	"tavolo/pkg/domain/decision"
 	"tavolo/pkg/domain/role"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -492,6 +493,10 @@ func recordCodes(s *source) []string {
 			add("role", string(g.Role))
 			add("reason", string(g.Reason))
 		}
+	}
+
+	for _, status := range decision.Statuses() {
+		add("outcome", string(status))
 	}
 
 	for flag := range s.flags {

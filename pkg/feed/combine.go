@@ -29,6 +29,9 @@ func (c *combinedEntry) amend(correction *feedv1.Entry) {
 	amended := proto.CloneOf(correction)
 	amended.Id, amended.About, amended.Page = c.Entry.Id, c.Entry.About, c.Entry.Page
 	amended.Question = cmp.Or(correction.Question, c.Entry.Question)
+	if amended.Summary != nil && amended.Summary.Wording == "" {
+		amended.Summary.Wording, amended.Summary.Amended = feedv1.Wording(c.Entry), c.Entry.Summary.GetAmended()
+	}
 
 	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: amended}
 	c.updated = correction.RecordedAt.AsTime()
@@ -45,7 +48,7 @@ func (c *combinedEntry) accepts(e *feedv1.Entry) bool {
 func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 	merged := proto.CloneOf(c.Entry)
 	merged.Became, merged.Roles, merged.Proof = followUp.Became, followUp.Roles, followUp.Proof
-	merged.Outcome, merged.Contested = followUp.Outcome, followUp.Contested
+	merged.Outcome, merged.Contested, merged.Summary = followUp.Outcome, followUp.Contested, followUp.Summary
 	if followUp.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED {
 		merged.Kind = followUp.Kind
 	}

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -78,18 +79,40 @@ func (l textLanguage) result(e *feedv1.Entry) string {
 	return l.label(e.Outcome)
 }
 
+// laterState returns the name of the state if it says more than the outcome of the vote, or "".
+func (l textLanguage) laterState(e *feedv1.Entry) string {
+	_, outcome := catalogue.Coded(e.Outcome)
+	if state := feedv1.State(e); outcome != "" && state != outcome {
+		return l.text("outcome/" + state)
+	}
+	return ""
+}
+
+// headline returns what an entry reports: a result, a new state, or another event.
+func (l textLanguage) headline(e *feedv1.Entry) string {
+	state := l.laterState(e)
+	switch e.Kind {
+	case feedv1.EntryKind_ENTRY_KIND_RECORDED:
+		if state != "" && len(e.Chosen) > 0 {
+			return l.result(e) + " (" + state + ")"
+		}
+		return cmp.Or(state, l.result(e), l.label(e.Kind))
+	case feedv1.EntryKind_ENTRY_KIND_REVERSED:
+		return cmp.Or(state, l.label(e.Kind))
+	case feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP:
+		if len(e.Became) > 0 {
+			return cmp.Or(state, l.label(e.Became[len(e.Became)-1].Kind))
+		}
+	}
+
+	return l.label(e.Kind)
+}
+
 // Title describes an entry in one line.
 func Title(lang string, entry *feedv1.Entry) string {
-	locale := textLanguage(lang)
-	title := locale.label(entry.Kind)
-	if entry.Kind == feedv1.EntryKind_ENTRY_KIND_RECORDED && entry.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		title = locale.result(entry)
-	}
-	if entry.Kind == feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP && len(entry.Became) > 0 {
-		title = locale.label(entry.Became[len(entry.Became)-1].Kind)
-	}
-	if entry.Question != "" {
-		title += ": " + typed.Own(entry.Question)
+	title := textLanguage(lang).headline(entry)
+	if wording := feedv1.Wording(entry); wording != "" {
+		title += ": " + typed.Own(wording)
 	}
 	if origin := groupAndDepartment(entry); origin != "" {
 		title += " – " + origin
@@ -143,6 +166,9 @@ func contentText(lang string, entry *feedv1.Entry) string {
 // Lines describes an entry in sentences: outcome, rule, the role of each group with its reason, and the follow-up.
 func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 	locale := textLanguage(lang)
+	if state := locale.laterState(entry); state != "" {
+		lines = append(lines, state+".")
+	}
 	if sentence := Decided(lang, entry); sentence != "" {
 		lines = append(lines, sentence)
 	}

@@ -286,6 +286,9 @@ func (o *order) addStruckQuestions(ctx context.Context, entries []*feedv1.Number
 		}
 		if len(found) > 0 {
 			entry.Question = found[0].Entry.Question
+			if summary := found[0].Entry.Summary; summary != nil && entry.Summary != nil {
+				entry.Summary.Wording, entry.Summary.Amended = summary.Wording, summary.Amended
+			}
 		}
 	}
 

@@ -11,7 +11,8 @@
 // the close. Decisions by consent have rounds.
 //
 // Files: charter.go (charter), voting.go (vote), rounds.go (consent rounds), acts.go (acts), count.go (explanation
-// of a count), meeting.go (end of the meeting), dispute.go (disputes about the minutes).
+// of a count), meeting.go (end of the meeting), dispute.go (disputes about the minutes),
+// summary.go (current wording and state).
 //
 // Invariants: the charter is frozen once voting opens (INV-11). Each participant has one ballot, the last one cast
 // (INV-08), and none is accepted after the close (INV-09). The frozen charter, the electorate and the ballots
@@ -175,6 +176,8 @@ type State struct {
 	electorIndex Places
 	// room is the current context, nil while only the decision's own events are folded; see In.
 	room *Room
+	// questionReplaced is true if the text was changed in a round of consent, so that the question is outdated.
+	questionReplaced bool
 	// fromMinutes is true if imported minutes opened the vote.
 	fromMinutes bool
 	// unnamed has one elector for each voter whom the minutes do not name.

@@ -172,6 +172,7 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 		s.Proposal, e.TakesUp, e.Objector, f.Event.OccurredAt.AsTime(), f.Seq, s.ConsentRound,
 	})
 	s.Reworded = s.Phase == Open
+	s.questionReplaced = s.questionReplaced || s.Reworded || s.Round != eventv1.Round_ROUND_UNSPECIFIED
 }
 
 // Again explains why everyone was asked again.

@@ -13,6 +13,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/reply"
 	"tavolo/services/gateway/rpc"
@@ -243,7 +244,7 @@ func (fl *Files) publicEvidence(
 			roles.Roles = access.PublicRoles(view, roles.Roles)
 			evaluation.Roles.Decisions = append(evaluation.Roles.Decisions, roles)
 			vote := export.VoteOf(roles, view)
-			vote.Question = view.Question
+			vote.Question = feedv1.Wording(view)
 			votes.Votes = append(votes.Votes, vote)
 		}
 	}

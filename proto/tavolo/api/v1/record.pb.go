@@ -15,6 +15,7 @@ import (
 	reflect "reflect"
 	sync "sync"
 	v1 "tavolo/proto/tavolo/event/v1"
+	v11 "tavolo/proto/tavolo/feed/v1"
 	unsafe "unsafe"
 )
 
@@ -4201,7 +4202,9 @@ type DecisionView struct {
 	// Thresholds for small counts, in ascending order; the last one applies to this vote. Empty: 5.
 	SmallCells []uint32 `protobuf:"varint,280,rep,packed,name=small_cells,json=smallCells,proto3" json:"small_cells,omitempty"`
 	// Only in GetDecision: the sources of the item that were closed before voting opened.
-	Sources       []*ItemSource `protobuf:"bytes,393,rep,name=sources,proto3" json:"sources,omitempty"`
+	Sources []*ItemSource `protobuf:"bytes,393,rep,name=sources,proto3" json:"sources,omitempty"`
+	// Current wording and state. Show these instead of `question` and `outcome`.
+	Summary       *v11.Summary `protobuf:"bytes,440,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4624,6 +4627,13 @@ func (x *DecisionView) GetSmallCells() []uint32 {
 func (x *DecisionView) GetSources() []*ItemSource {
 	if x != nil {
 		return x.Sources
+	}
+	return nil
+}
+
+func (x *DecisionView) GetSummary() *v11.Summary {
+	if x != nil {
+		return x.Summary
 	}
 	return nil
 }
@@ -7358,7 +7368,9 @@ type DecisionSummary struct {
 	// Proxies that a leader wrote down for members, until the vote is closed.
 	RecordedProxies []*RecordedProxy `protobuf:"bytes,340,rep,name=recorded_proxies,json=recordedProxies,proto3" json:"recorded_proxies,omitempty"`
 	// An inquiry about the record waits for an answer.
-	InquiryOpen   bool `protobuf:"varint,420,opt,name=inquiry_open,json=inquiryOpen,proto3" json:"inquiry_open,omitempty"`
+	InquiryOpen bool `protobuf:"varint,420,opt,name=inquiry_open,json=inquiryOpen,proto3" json:"inquiry_open,omitempty"`
+	// Current wording and state. Show these instead of `question` and `outcome`.
+	Summary       *v11.Summary `protobuf:"bytes,440,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7566,6 +7578,13 @@ func (x *DecisionSummary) GetInquiryOpen() bool {
 		return x.InquiryOpen
 	}
 	return false
+}
+
+func (x *DecisionSummary) GetSummary() *v11.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
 }
 
 // RecordedProxy says for which member a leader wrote a proxy down.
@@ -8933,7 +8952,7 @@ var File_tavolo_api_v1_record_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\n" +
-	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa8\x01\n" +
+	"\x1atavolo/api/v1/record.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/asking.proto\x1a\x19tavolo/api/v1/blind.proto\x1a\x1atavolo/api/v1/themes.proto\x1a\x1ctavolo/event/v1/commit.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1atavolo/event/v1/item.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xa8\x01\n" +
 	"\x15ListWorkspacesRequest\x12'\n" +
 	"\x0fwith_partitions\x18\x01 \x01(\bR\x0ewithPartitions\x125\n" +
 	"\bknown_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\x12/\n" +
@@ -9268,7 +9287,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1a\n" +
 	"\bdecision\x18\x02 \x01(\tR\bdecision\x12*\n" +
 	"\x11at_least_sequence\x18\x03 \x01(\x04R\x0fatLeastSequence\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\x92\x15\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc6\x15\n" +
 	"\fDecisionView\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -9334,7 +9353,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x12record_corrections\x18\xa5\x03 \x03(\v2\x1d.tavolo.api.v1.CorrectionViewR\x11recordCorrections\x12 \n" +
 	"\vsmall_cells\x18\x98\x02 \x03(\rR\n" +
 	"smallCells\x124\n" +
-	"\asources\x18\x89\x03 \x03(\v2\x19.tavolo.api.v1.ItemSourceR\asources\x1a:\n" +
+	"\asources\x18\x89\x03 \x03(\v2\x19.tavolo.api.v1.ItemSourceR\asources\x122\n" +
+	"\asummary\x18\xb8\x03 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x1a:\n" +
 	"\fUnnamedEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\rR\x05value:\x028\x01\"\xc5\x01\n" +
@@ -9560,7 +9580,7 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"J\n" +
 	"\x10RecordedResponse\x12\x1a\n" +
 	"\brecorded\x18\x01 \x01(\fR\brecorded\x12\x1a\n" +
-	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\xdd\a\n" +
+	"\bsequence\x18\x02 \x01(\x04R\bsequence\"\x91\b\n" +
 	"\x0fDecisionSummary\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04item\x18\x02 \x01(\tR\x04item\x12\x1a\n" +
@@ -9589,7 +9609,8 @@ const file_tavolo_api_v1_record_proto_rawDesc = "" +
 	"\x13ballot_corrected_at\x18\xec\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x11ballotCorrectedAt\x12>\n" +
 	"\fcancelled_at\x18\xed\x01 \x01(\v2\x1a.google.protobuf.TimestampR\vcancelledAt\x12H\n" +
 	"\x10recorded_proxies\x18\xd4\x02 \x03(\v2\x1c.tavolo.api.v1.RecordedProxyR\x0frecordedProxies\x12\"\n" +
-	"\finquiry_open\x18\xa4\x03 \x01(\bR\vinquiryOpen\"]\n" +
+	"\finquiry_open\x18\xa4\x03 \x01(\bR\vinquiryOpen\x122\n" +
+	"\asummary\x18\xb8\x03 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"]\n" +
 	"\rRecordedProxy\x12 \n" +
 	"\vparticipant\x18\x01 \x01(\tR\vparticipant\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"U\n" +
@@ -9877,16 +9898,17 @@ var file_tavolo_api_v1_record_proto_goTypes = []any{
 	(v1.OutcomeReason)(0),             // 118: tavolo.event.v1.OutcomeReason
 	(*v1.Tally)(nil),                  // 119: tavolo.event.v1.Tally
 	(v1.Round)(0),                     // 120: tavolo.event.v1.Round
-	(v1.Capacity)(0),                  // 121: tavolo.event.v1.Capacity
-	(v1.Ratification)(0),              // 122: tavolo.event.v1.Ratification
-	(v1.Telling)(0),                   // 123: tavolo.event.v1.Telling
-	(*BlindView)(nil),                 // 124: tavolo.api.v1.BlindView
-	(v1.Choice)(0),                    // 125: tavolo.event.v1.Choice
-	(*v1.Selection)(nil),              // 126: tavolo.event.v1.Selection
-	(v1.DisputeEnd)(0),                // 127: tavolo.event.v1.DisputeEnd
-	(*v1.ActRecorded)(nil),            // 128: tavolo.event.v1.ActRecorded
-	(v1.CircleForm)(0),                // 129: tavolo.event.v1.CircleForm
-	(v1.BallotOrigin)(0),              // 130: tavolo.event.v1.BallotOrigin
+	(*v11.Summary)(nil),               // 121: tavolo.feed.v1.Summary
+	(v1.Capacity)(0),                  // 122: tavolo.event.v1.Capacity
+	(v1.Ratification)(0),              // 123: tavolo.event.v1.Ratification
+	(v1.Telling)(0),                   // 124: tavolo.event.v1.Telling
+	(*BlindView)(nil),                 // 125: tavolo.api.v1.BlindView
+	(v1.Choice)(0),                    // 126: tavolo.event.v1.Choice
+	(*v1.Selection)(nil),              // 127: tavolo.event.v1.Selection
+	(v1.DisputeEnd)(0),                // 128: tavolo.event.v1.DisputeEnd
+	(*v1.ActRecorded)(nil),            // 129: tavolo.event.v1.ActRecorded
+	(v1.CircleForm)(0),                // 130: tavolo.event.v1.CircleForm
+	(v1.BallotOrigin)(0),              // 131: tavolo.event.v1.BallotOrigin
 }
 var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	98,  // 0: tavolo.api.v1.ListWorkspacesRequest.known_at:type_name -> google.protobuf.Timestamp
@@ -10015,81 +10037,83 @@ var file_tavolo_api_v1_record_proto_depIdxs = []int32{
 	44,  // 123: tavolo.api.v1.DecisionView.inquiries:type_name -> tavolo.api.v1.InquiryView
 	45,  // 124: tavolo.api.v1.DecisionView.record_corrections:type_name -> tavolo.api.v1.CorrectionView
 	37,  // 125: tavolo.api.v1.DecisionView.sources:type_name -> tavolo.api.v1.ItemSource
-	98,  // 126: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
-	98,  // 127: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
-	98,  // 128: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
-	121, // 129: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
-	117, // 130: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	117, // 131: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
-	119, // 132: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
-	119, // 133: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
-	103, // 134: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
-	103, // 135: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
-	122, // 136: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
-	122, // 137: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
-	47,  // 138: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
-	98,  // 139: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
-	123, // 140: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
-	124, // 141: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
-	98,  // 142: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
-	98,  // 143: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
-	98,  // 144: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
-	54,  // 145: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
-	125, // 146: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
-	126, // 147: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
-	125, // 148: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
-	126, // 149: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
-	117, // 150: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
-	125, // 151: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
-	126, // 152: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
-	125, // 153: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
-	126, // 154: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
-	117, // 155: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
-	117, // 156: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
-	119, // 157: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
-	119, // 158: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
-	98,  // 159: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
-	98,  // 160: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
-	127, // 161: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
-	128, // 162: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
-	98,  // 163: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
-	108, // 164: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
-	23,  // 165: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
-	26,  // 166: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
-	69,  // 167: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
-	98,  // 168: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
-	70,  // 169: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
-	97,  // 170: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
-	4,   // 171: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
-	117, // 172: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
-	98,  // 173: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
-	98,  // 174: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
-	5,   // 175: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
-	98,  // 176: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
-	98,  // 177: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
-	78,  // 178: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
-	98,  // 179: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
-	98,  // 180: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
-	129, // 181: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
-	98,  // 182: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
-	98,  // 183: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
-	86,  // 184: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
-	88,  // 185: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
-	94,  // 186: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
-	93,  // 187: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
-	114, // 188: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
-	115, // 189: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
-	116, // 190: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
-	125, // 191: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
-	130, // 192: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
-	126, // 193: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
-	125, // 194: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
-	126, // 195: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
-	196, // [196:196] is the sub-list for method output_type
-	196, // [196:196] is the sub-list for method input_type
-	196, // [196:196] is the sub-list for extension type_name
-	196, // [196:196] is the sub-list for extension extendee
-	0,   // [0:196] is the sub-list for field type_name
+	121, // 126: tavolo.api.v1.DecisionView.summary:type_name -> tavolo.feed.v1.Summary
+	98,  // 127: tavolo.api.v1.InquiryView.asked_at:type_name -> google.protobuf.Timestamp
+	98,  // 128: tavolo.api.v1.InquiryView.answered_at:type_name -> google.protobuf.Timestamp
+	98,  // 129: tavolo.api.v1.CorrectionView.recorded_at:type_name -> google.protobuf.Timestamp
+	122, // 130: tavolo.api.v1.CorrectionView.capacity:type_name -> tavolo.event.v1.Capacity
+	117, // 131: tavolo.api.v1.CorrectionView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	117, // 132: tavolo.api.v1.CorrectionView.outcome_after:type_name -> tavolo.event.v1.Outcome
+	119, // 133: tavolo.api.v1.CorrectionView.tally_before:type_name -> tavolo.event.v1.Tally
+	119, // 134: tavolo.api.v1.CorrectionView.tally_after:type_name -> tavolo.event.v1.Tally
+	103, // 135: tavolo.api.v1.CorrectionView.rule_before:type_name -> tavolo.event.v1.Rule
+	103, // 136: tavolo.api.v1.CorrectionView.rule_after:type_name -> tavolo.event.v1.Rule
+	123, // 137: tavolo.api.v1.CorrectionView.ratification_before:type_name -> tavolo.event.v1.Ratification
+	123, // 138: tavolo.api.v1.CorrectionView.ratification_after:type_name -> tavolo.event.v1.Ratification
+	47,  // 139: tavolo.api.v1.AskedAgainView.objections:type_name -> tavolo.api.v1.ObjectionView
+	98,  // 140: tavolo.api.v1.PaperCodeView.at:type_name -> google.protobuf.Timestamp
+	124, // 141: tavolo.api.v1.BoxView.telling:type_name -> tavolo.event.v1.Telling
+	125, // 142: tavolo.api.v1.BoxView.blind:type_name -> tavolo.api.v1.BlindView
+	98,  // 143: tavolo.api.v1.OpenDisputeView.at:type_name -> google.protobuf.Timestamp
+	98,  // 144: tavolo.api.v1.OpenDisputeView.proposed_at:type_name -> google.protobuf.Timestamp
+	98,  // 145: tavolo.api.v1.OpenDisputeView.lapses_at:type_name -> google.protobuf.Timestamp
+	54,  // 146: tavolo.api.v1.OpenDisputeView.ballot:type_name -> tavolo.api.v1.BallotClaimView
+	126, // 147: tavolo.api.v1.BallotClaimView.counted:type_name -> tavolo.event.v1.Choice
+	127, // 148: tavolo.api.v1.BallotClaimView.counted_selection:type_name -> tavolo.event.v1.Selection
+	126, // 149: tavolo.api.v1.BallotClaimView.choice:type_name -> tavolo.event.v1.Choice
+	127, // 150: tavolo.api.v1.BallotClaimView.selection:type_name -> tavolo.event.v1.Selection
+	117, // 151: tavolo.api.v1.BallotClaimView.outcome:type_name -> tavolo.event.v1.Outcome
+	126, // 152: tavolo.api.v1.CorrectedBallotView.counted:type_name -> tavolo.event.v1.Choice
+	127, // 153: tavolo.api.v1.CorrectedBallotView.counted_selection:type_name -> tavolo.event.v1.Selection
+	126, // 154: tavolo.api.v1.CorrectedBallotView.choice:type_name -> tavolo.event.v1.Choice
+	127, // 155: tavolo.api.v1.CorrectedBallotView.selection:type_name -> tavolo.event.v1.Selection
+	117, // 156: tavolo.api.v1.CorrectedBallotView.outcome_before:type_name -> tavolo.event.v1.Outcome
+	117, // 157: tavolo.api.v1.CorrectedBallotView.outcome:type_name -> tavolo.event.v1.Outcome
+	119, // 158: tavolo.api.v1.CorrectedBallotView.tally_before:type_name -> tavolo.event.v1.Tally
+	119, // 159: tavolo.api.v1.CorrectedBallotView.tally:type_name -> tavolo.event.v1.Tally
+	98,  // 160: tavolo.api.v1.CorrectedBallotView.at:type_name -> google.protobuf.Timestamp
+	98,  // 161: tavolo.api.v1.DisputeView.at:type_name -> google.protobuf.Timestamp
+	128, // 162: tavolo.api.v1.DisputeView.end:type_name -> tavolo.event.v1.DisputeEnd
+	129, // 163: tavolo.api.v1.ActView.act:type_name -> tavolo.event.v1.ActRecorded
+	98,  // 164: tavolo.api.v1.ActView.at:type_name -> google.protobuf.Timestamp
+	108, // 165: tavolo.api.v1.DocumentResponse.kind:type_name -> tavolo.event.v1.DocumentKind
+	23,  // 166: tavolo.api.v1.DatesResponse.session:type_name -> tavolo.api.v1.SessionSummary
+	26,  // 167: tavolo.api.v1.DatesResponse.dates:type_name -> tavolo.api.v1.DatesView
+	69,  // 168: tavolo.api.v1.OfOneResponse.entries:type_name -> tavolo.api.v1.OfOneEntry
+	98,  // 169: tavolo.api.v1.OfOneEntry.at:type_name -> google.protobuf.Timestamp
+	70,  // 170: tavolo.api.v1.OfOneEntry.texts:type_name -> tavolo.api.v1.OfOneText
+	97,  // 171: tavolo.api.v1.RecordedRequest.known_as:type_name -> tavolo.api.v1.RecordedRequest.KnownAsEntry
+	4,   // 172: tavolo.api.v1.DecisionSummary.phase:type_name -> tavolo.api.v1.DecisionPhase
+	117, // 173: tavolo.api.v1.DecisionSummary.outcome:type_name -> tavolo.event.v1.Outcome
+	98,  // 174: tavolo.api.v1.DecisionSummary.closes_at:type_name -> google.protobuf.Timestamp
+	98,  // 175: tavolo.api.v1.DecisionSummary.closed_at:type_name -> google.protobuf.Timestamp
+	5,   // 176: tavolo.api.v1.DecisionSummary.follow_up:type_name -> tavolo.api.v1.FollowUp
+	98,  // 177: tavolo.api.v1.DecisionSummary.ballot_corrected_at:type_name -> google.protobuf.Timestamp
+	98,  // 178: tavolo.api.v1.DecisionSummary.cancelled_at:type_name -> google.protobuf.Timestamp
+	78,  // 179: tavolo.api.v1.DecisionSummary.recorded_proxies:type_name -> tavolo.api.v1.RecordedProxy
+	121, // 180: tavolo.api.v1.DecisionSummary.summary:type_name -> tavolo.feed.v1.Summary
+	98,  // 181: tavolo.api.v1.RecordedProxy.at:type_name -> google.protobuf.Timestamp
+	98,  // 182: tavolo.api.v1.WordingView.until:type_name -> google.protobuf.Timestamp
+	130, // 183: tavolo.api.v1.CircleView.form:type_name -> tavolo.event.v1.CircleForm
+	98,  // 184: tavolo.api.v1.FloorView.since:type_name -> google.protobuf.Timestamp
+	98,  // 185: tavolo.api.v1.AmendmentView.at:type_name -> google.protobuf.Timestamp
+	86,  // 186: tavolo.api.v1.CountView.quorums:type_name -> tavolo.api.v1.QuorumView
+	88,  // 187: tavolo.api.v1.CountView.conditions:type_name -> tavolo.api.v1.ConditionView
+	94,  // 188: tavolo.api.v1.GetOwnBallotsResponse.ballots:type_name -> tavolo.api.v1.OwnBallot
+	93,  // 189: tavolo.api.v1.GetOwnBallotsResponse.lines:type_name -> tavolo.api.v1.OwnLines
+	114, // 190: tavolo.api.v1.OwnLines.electors:type_name -> tavolo.event.v1.Elector
+	115, // 191: tavolo.api.v1.OwnLines.ballots:type_name -> tavolo.event.v1.BallotCast
+	116, // 192: tavolo.api.v1.OwnLines.advice:type_name -> tavolo.event.v1.AdviceGiven
+	126, // 193: tavolo.api.v1.OwnBallot.choice:type_name -> tavolo.event.v1.Choice
+	131, // 194: tavolo.api.v1.OwnBallot.origin:type_name -> tavolo.event.v1.BallotOrigin
+	127, // 195: tavolo.api.v1.OwnBallot.selection:type_name -> tavolo.event.v1.Selection
+	126, // 196: tavolo.api.v1.OwnBallot.other_choice:type_name -> tavolo.event.v1.Choice
+	127, // 197: tavolo.api.v1.OwnBallot.other_selection:type_name -> tavolo.event.v1.Selection
+	198, // [198:198] is the sub-list for method output_type
+	198, // [198:198] is the sub-list for method input_type
+	198, // [198:198] is the sub-list for extension type_name
+	198, // [198:198] is the sub-list for extension extendee
+	0,   // [0:198] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_record_proto_init() }

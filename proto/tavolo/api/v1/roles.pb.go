@@ -16,6 +16,7 @@ import (
 	reflect "reflect"
 	sync "sync"
 	v1 "tavolo/proto/tavolo/event/v1"
+	v11 "tavolo/proto/tavolo/feed/v1"
 	unsafe "unsafe"
 )
 
@@ -324,7 +325,9 @@ type DecisionRoles struct {
 	// Titles of `tied`, in the same order. A title is empty if its text was deleted.
 	TiedTitles []string `protobuf:"bytes,192,rep,name=tied_titles,json=tiedTitles,proto3" json:"tied_titles,omitempty"`
 	// The kind of session in which the decision was taken. Unset: not recorded.
-	SessionKind   v1.SessionKind `protobuf:"varint,193,opt,name=session_kind,json=sessionKind,proto3,enum=tavolo.event.v1.SessionKind" json:"session_kind,omitempty"`
+	SessionKind v1.SessionKind `protobuf:"varint,193,opt,name=session_kind,json=sessionKind,proto3,enum=tavolo.event.v1.SessionKind" json:"session_kind,omitempty"`
+	// Current wording and state. Show these instead of `question` and `outcome`.
+	Summary       *v11.Summary `protobuf:"bytes,440,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -462,6 +465,13 @@ func (x *DecisionRoles) GetSessionKind() v1.SessionKind {
 		return x.SessionKind
 	}
 	return v1.SessionKind(0)
+}
+
+func (x *DecisionRoles) GetSummary() *v11.Summary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
 }
 
 // Judgement is the role of one participant or group in a decision, by docs/rules/roles.md.
@@ -1846,7 +1856,7 @@ var File_tavolo_api_v1_roles_proto protoreflect.FileDescriptor
 
 const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\"\xa1\x05\n" +
+	"\x19tavolo/api/v1/roles.proto\x12\rtavolo.api.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1atavolo/api/v1/record.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1dtavolo/event/v1/session.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xa1\x05\n" +
 	"\x10ListRolesRequest\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -1873,7 +1883,7 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\x05rules\x18\x01 \x01(\tR\x05rules\x12/\n" +
 	"\x05as_of\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04asOf\x12:\n" +
 	"\tdecisions\x18\x03 \x03(\v2\x1c.tavolo.api.v1.DecisionRolesR\tdecisions\x125\n" +
-	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xc4\x04\n" +
+	"\bknown_at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\aknownAt\"\xf8\x04\n" +
 	"\rDecisionRoles\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12\x1e\n" +
 	"\n" +
@@ -1893,7 +1903,8 @@ const file_tavolo_api_v1_roles_proto_rawDesc = "" +
 	"\rwinner_titles\x18\xbf\x01 \x03(\tR\fwinnerTitles\x12 \n" +
 	"\vtied_titles\x18\xc0\x01 \x03(\tR\n" +
 	"tiedTitles\x12@\n" +
-	"\fsession_kind\x18\xc1\x01 \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\vsessionKind\"\xbd\x03\n" +
+	"\fsession_kind\x18\xc1\x01 \x01(\x0e2\x1c.tavolo.event.v1.SessionKindR\vsessionKind\x122\n" +
+	"\asummary\x18\xb8\x03 \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\"\xbd\x03\n" +
 	"\tJudgement\x12\x10\n" +
 	"\x03who\x18\x01 \x01(\tR\x03who\x12 \n" +
 	"\vparticipant\x18\x02 \x01(\tR\vparticipant\x12\x12\n" +
@@ -2055,11 +2066,12 @@ var file_tavolo_api_v1_roles_proto_goTypes = []any{
 	(v1.Stage)(0),                  // 22: tavolo.event.v1.Stage
 	(v1.SessionKind)(0),            // 23: tavolo.event.v1.SessionKind
 	(v1.Outcome)(0),                // 24: tavolo.event.v1.Outcome
-	(*StandingRuleView)(nil),       // 25: tavolo.api.v1.StandingRuleView
-	(v1.BallotOrigin)(0),           // 26: tavolo.event.v1.BallotOrigin
-	(*v1.Rule)(nil),                // 27: tavolo.event.v1.Rule
-	(*v1.Elector)(nil),             // 28: tavolo.event.v1.Elector
-	(*GetDecisionRequest)(nil),     // 29: tavolo.api.v1.GetDecisionRequest
+	(*v11.Summary)(nil),            // 25: tavolo.feed.v1.Summary
+	(*StandingRuleView)(nil),       // 26: tavolo.api.v1.StandingRuleView
+	(v1.BallotOrigin)(0),           // 27: tavolo.event.v1.BallotOrigin
+	(*v1.Rule)(nil),                // 28: tavolo.event.v1.Rule
+	(*v1.Elector)(nil),             // 29: tavolo.event.v1.Elector
+	(*GetDecisionRequest)(nil),     // 30: tavolo.api.v1.GetDecisionRequest
 }
 var file_tavolo_api_v1_roles_proto_depIdxs = []int32{
 	19, // 0: tavolo.api.v1.ListRolesRequest.from:type_name -> google.protobuf.Timestamp
@@ -2078,36 +2090,37 @@ var file_tavolo_api_v1_roles_proto_depIdxs = []int32{
 	3,  // 13: tavolo.api.v1.DecisionRoles.roles:type_name -> tavolo.api.v1.Judgement
 	24, // 14: tavolo.api.v1.DecisionRoles.stated_outcome:type_name -> tavolo.event.v1.Outcome
 	23, // 15: tavolo.api.v1.DecisionRoles.session_kind:type_name -> tavolo.event.v1.SessionKind
-	19, // 16: tavolo.api.v1.WhyRequest.as_of:type_name -> google.protobuf.Timestamp
-	19, // 17: tavolo.api.v1.WhyRequest.known_at:type_name -> google.protobuf.Timestamp
-	3,  // 18: tavolo.api.v1.WhyResponse.judgement:type_name -> tavolo.api.v1.Judgement
-	7,  // 19: tavolo.api.v1.WhyResponse.proof:type_name -> tavolo.api.v1.Proof
-	8,  // 20: tavolo.api.v1.WhyResponse.obstacles:type_name -> tavolo.api.v1.Obstacle
-	9,  // 21: tavolo.api.v1.WhyResponse.strength:type_name -> tavolo.api.v1.Strength
-	25, // 22: tavolo.api.v1.WhyResponse.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
-	6,  // 23: tavolo.api.v1.WhyResponse.calculations:type_name -> tavolo.api.v1.Calculation
-	19, // 24: tavolo.api.v1.WhyResponse.rule_recorded_at:type_name -> google.protobuf.Timestamp
-	19, // 25: tavolo.api.v1.Proof.occurred_at:type_name -> google.protobuf.Timestamp
-	19, // 26: tavolo.api.v1.Proof.recorded_at:type_name -> google.protobuf.Timestamp
-	26, // 27: tavolo.api.v1.Proof.ballots:type_name -> tavolo.event.v1.BallotOrigin
-	27, // 28: tavolo.api.v1.PowerRequest.rule:type_name -> tavolo.event.v1.Rule
-	28, // 29: tavolo.api.v1.PowerRequest.electors:type_name -> tavolo.event.v1.Elector
-	29, // 30: tavolo.api.v1.PowerRequest.recorded:type_name -> tavolo.api.v1.GetDecisionRequest
-	12, // 31: tavolo.api.v1.PowerResponse.seats:type_name -> tavolo.api.v1.SeatPower
-	12, // 32: tavolo.api.v1.PowerResponse.groups:type_name -> tavolo.api.v1.SeatPower
-	13, // 33: tavolo.api.v1.PowerResponse.proposals:type_name -> tavolo.api.v1.Proposal
-	27, // 34: tavolo.api.v1.Proposal.rule:type_name -> tavolo.event.v1.Rule
-	0,  // 35: tavolo.api.v1.SummariseRolesRequest.decisions:type_name -> tavolo.api.v1.ListRolesRequest
-	19, // 36: tavolo.api.v1.SummariseRolesResponse.as_of:type_name -> google.protobuf.Timestamp
-	16, // 37: tavolo.api.v1.SummariseRolesResponse.summaries:type_name -> tavolo.api.v1.RoleSummary
-	19, // 38: tavolo.api.v1.SummariseRolesResponse.known_at:type_name -> google.protobuf.Timestamp
-	17, // 39: tavolo.api.v1.RoleSummary.distribution:type_name -> tavolo.api.v1.RoleSummary.DistributionEntry
-	18, // 40: tavolo.api.v1.RoleSummary.excluded:type_name -> tavolo.api.v1.RoleSummary.ExcludedEntry
-	41, // [41:41] is the sub-list for method output_type
-	41, // [41:41] is the sub-list for method input_type
-	41, // [41:41] is the sub-list for extension type_name
-	41, // [41:41] is the sub-list for extension extendee
-	0,  // [0:41] is the sub-list for field type_name
+	25, // 16: tavolo.api.v1.DecisionRoles.summary:type_name -> tavolo.feed.v1.Summary
+	19, // 17: tavolo.api.v1.WhyRequest.as_of:type_name -> google.protobuf.Timestamp
+	19, // 18: tavolo.api.v1.WhyRequest.known_at:type_name -> google.protobuf.Timestamp
+	3,  // 19: tavolo.api.v1.WhyResponse.judgement:type_name -> tavolo.api.v1.Judgement
+	7,  // 20: tavolo.api.v1.WhyResponse.proof:type_name -> tavolo.api.v1.Proof
+	8,  // 21: tavolo.api.v1.WhyResponse.obstacles:type_name -> tavolo.api.v1.Obstacle
+	9,  // 22: tavolo.api.v1.WhyResponse.strength:type_name -> tavolo.api.v1.Strength
+	26, // 23: tavolo.api.v1.WhyResponse.standing_rule:type_name -> tavolo.api.v1.StandingRuleView
+	6,  // 24: tavolo.api.v1.WhyResponse.calculations:type_name -> tavolo.api.v1.Calculation
+	19, // 25: tavolo.api.v1.WhyResponse.rule_recorded_at:type_name -> google.protobuf.Timestamp
+	19, // 26: tavolo.api.v1.Proof.occurred_at:type_name -> google.protobuf.Timestamp
+	19, // 27: tavolo.api.v1.Proof.recorded_at:type_name -> google.protobuf.Timestamp
+	27, // 28: tavolo.api.v1.Proof.ballots:type_name -> tavolo.event.v1.BallotOrigin
+	28, // 29: tavolo.api.v1.PowerRequest.rule:type_name -> tavolo.event.v1.Rule
+	29, // 30: tavolo.api.v1.PowerRequest.electors:type_name -> tavolo.event.v1.Elector
+	30, // 31: tavolo.api.v1.PowerRequest.recorded:type_name -> tavolo.api.v1.GetDecisionRequest
+	12, // 32: tavolo.api.v1.PowerResponse.seats:type_name -> tavolo.api.v1.SeatPower
+	12, // 33: tavolo.api.v1.PowerResponse.groups:type_name -> tavolo.api.v1.SeatPower
+	13, // 34: tavolo.api.v1.PowerResponse.proposals:type_name -> tavolo.api.v1.Proposal
+	28, // 35: tavolo.api.v1.Proposal.rule:type_name -> tavolo.event.v1.Rule
+	0,  // 36: tavolo.api.v1.SummariseRolesRequest.decisions:type_name -> tavolo.api.v1.ListRolesRequest
+	19, // 37: tavolo.api.v1.SummariseRolesResponse.as_of:type_name -> google.protobuf.Timestamp
+	16, // 38: tavolo.api.v1.SummariseRolesResponse.summaries:type_name -> tavolo.api.v1.RoleSummary
+	19, // 39: tavolo.api.v1.SummariseRolesResponse.known_at:type_name -> google.protobuf.Timestamp
+	17, // 40: tavolo.api.v1.RoleSummary.distribution:type_name -> tavolo.api.v1.RoleSummary.DistributionEntry
+	18, // 41: tavolo.api.v1.RoleSummary.excluded:type_name -> tavolo.api.v1.RoleSummary.ExcludedEntry
+	42, // [42:42] is the sub-list for method output_type
+	42, // [42:42] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_api_v1_roles_proto_init() }

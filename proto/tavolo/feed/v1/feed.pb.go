@@ -166,7 +166,9 @@ type Entry struct {
 	Undecided string `protobuf:"bytes,181,opt,name=undecided,proto3" json:"undecided,omitempty"`
 	// Codes of the constituencies that a questionnaire or a focus group had asked before voting opened, sorted. A
 	// constituency is left out if fewer people of it were asked than the threshold for small counts.
-	Asked         []string `protobuf:"bytes,32,rep,name=asked,proto3" json:"asked,omitempty"`
+	Asked []string `protobuf:"bytes,32,rep,name=asked,proto3" json:"asked,omitempty"`
+	// Wording and state after this commit. Show these instead of `question` and `outcome`.
+	Summary       *Summary `protobuf:"bytes,33,opt,name=summary,proto3" json:"summary,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -414,6 +416,13 @@ func (x *Entry) GetUndecided() string {
 func (x *Entry) GetAsked() []string {
 	if x != nil {
 		return x.Asked
+	}
+	return nil
+}
+
+func (x *Entry) GetSummary() *Summary {
+	if x != nil {
+		return x.Summary
 	}
 	return nil
 }
@@ -924,7 +933,8 @@ var File_tavolo_feed_v1_feed_proto protoreflect.FileDescriptor
 
 const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"\n" +
-	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\"\xf9\t\n" +
+	"\x19tavolo/feed/v1/feed.proto\x12\x0etavolo.feed.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1etavolo/event/v1/decision.proto\x1a tavolo/event/v1/initiative.proto\x1a\x1ctavolo/feed/v1/summary.proto\"\xac\n" +
+	"\n" +
 	"\x05Entry\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05about\x18\x02 \x01(\tR\x05about\x12-\n" +
@@ -964,7 +974,8 @@ const file_tavolo_feed_v1_feed_proto_rawDesc = "" +
 	"department\x12\x14\n" +
 	"\x05group\x18\x1f \x01(\tR\x05group\x12\x1d\n" +
 	"\tundecided\x18\xb5\x01 \x01(\tR\tundecided\x12\x14\n" +
-	"\x05asked\x18  \x03(\tR\x05asked\x1a>\n" +
+	"\x05asked\x18  \x03(\tR\x05asked\x121\n" +
+	"\asummary\x18! \x01(\v2\x17.tavolo.feed.v1.SummaryR\asummary\x1a>\n" +
 	"\x10RuleInWordsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xda\x05\n" +
@@ -1058,16 +1069,17 @@ var file_tavolo_feed_v1_feed_proto_goTypes = []any{
 	(*timestamppb.Timestamp)(nil), // 13: google.protobuf.Timestamp
 	(v1.Outcome)(0),               // 14: tavolo.event.v1.Outcome
 	(v1.OutcomeReason)(0),         // 15: tavolo.event.v1.OutcomeReason
-	(v1.Method)(0),                // 16: tavolo.event.v1.Method
-	(*v1.Threshold)(nil),          // 17: tavolo.event.v1.Threshold
-	(v1.Base)(0),                  // 18: tavolo.event.v1.Base
-	(v1.Tie)(0),                   // 19: tavolo.event.v1.Tie
-	(*v1.Quorum)(nil),             // 20: tavolo.event.v1.Quorum
-	(*v1.ConstituencyRule)(nil),   // 21: tavolo.event.v1.ConstituencyRule
-	(v1.Ratification)(0),          // 22: tavolo.event.v1.Ratification
-	(v1.Role)(0),                  // 23: tavolo.event.v1.Role
-	(*v1.Tally)(nil),              // 24: tavolo.event.v1.Tally
-	(v1.ActKind)(0),               // 25: tavolo.event.v1.ActKind
+	(*Summary)(nil),               // 16: tavolo.feed.v1.Summary
+	(v1.Method)(0),                // 17: tavolo.event.v1.Method
+	(*v1.Threshold)(nil),          // 18: tavolo.event.v1.Threshold
+	(v1.Base)(0),                  // 19: tavolo.event.v1.Base
+	(v1.Tie)(0),                   // 20: tavolo.event.v1.Tie
+	(*v1.Quorum)(nil),             // 21: tavolo.event.v1.Quorum
+	(*v1.ConstituencyRule)(nil),   // 22: tavolo.event.v1.ConstituencyRule
+	(v1.Ratification)(0),          // 23: tavolo.event.v1.Ratification
+	(v1.Role)(0),                  // 24: tavolo.event.v1.Role
+	(*v1.Tally)(nil),              // 25: tavolo.event.v1.Tally
+	(v1.ActKind)(0),               // 26: tavolo.event.v1.ActKind
 }
 var file_tavolo_feed_v1_feed_proto_depIdxs = []int32{
 	0,  // 0: tavolo.feed.v1.Entry.kind:type_name -> tavolo.feed.v1.EntryKind
@@ -1084,27 +1096,28 @@ var file_tavolo_feed_v1_feed_proto_depIdxs = []int32{
 	3,  // 11: tavolo.feed.v1.Entry.roles:type_name -> tavolo.feed.v1.GroupRole
 	4,  // 12: tavolo.feed.v1.Entry.figures:type_name -> tavolo.feed.v1.Figures
 	5,  // 13: tavolo.feed.v1.Entry.became:type_name -> tavolo.feed.v1.Became
-	16, // 14: tavolo.feed.v1.DecisionRule.method:type_name -> tavolo.event.v1.Method
-	17, // 15: tavolo.feed.v1.DecisionRule.threshold:type_name -> tavolo.event.v1.Threshold
-	18, // 16: tavolo.feed.v1.DecisionRule.base:type_name -> tavolo.event.v1.Base
-	19, // 17: tavolo.feed.v1.DecisionRule.tie:type_name -> tavolo.event.v1.Tie
-	20, // 18: tavolo.feed.v1.DecisionRule.quorum:type_name -> tavolo.event.v1.Quorum
-	21, // 19: tavolo.feed.v1.DecisionRule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
-	22, // 20: tavolo.feed.v1.DecisionRule.ratification:type_name -> tavolo.event.v1.Ratification
-	23, // 21: tavolo.feed.v1.DecisionRule.role_promised:type_name -> tavolo.event.v1.Role
-	23, // 22: tavolo.feed.v1.DecisionRule.role_asked:type_name -> tavolo.event.v1.Role
-	8,  // 23: tavolo.feed.v1.Figures.voters_by_constituency:type_name -> tavolo.feed.v1.Figures.VotersByConstituencyEntry
-	24, // 24: tavolo.feed.v1.Figures.tally:type_name -> tavolo.event.v1.Tally
-	9,  // 25: tavolo.feed.v1.Figures.tally_by_constituency:type_name -> tavolo.feed.v1.Figures.TallyByConstituencyEntry
-	25, // 26: tavolo.feed.v1.Became.kind:type_name -> tavolo.event.v1.ActKind
-	13, // 27: tavolo.feed.v1.Became.at:type_name -> google.protobuf.Timestamp
-	1,  // 28: tavolo.feed.v1.NumberedEntry.entry:type_name -> tavolo.feed.v1.Entry
-	24, // 29: tavolo.feed.v1.Figures.TallyByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
-	30, // [30:30] is the sub-list for method output_type
-	30, // [30:30] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	16, // 14: tavolo.feed.v1.Entry.summary:type_name -> tavolo.feed.v1.Summary
+	17, // 15: tavolo.feed.v1.DecisionRule.method:type_name -> tavolo.event.v1.Method
+	18, // 16: tavolo.feed.v1.DecisionRule.threshold:type_name -> tavolo.event.v1.Threshold
+	19, // 17: tavolo.feed.v1.DecisionRule.base:type_name -> tavolo.event.v1.Base
+	20, // 18: tavolo.feed.v1.DecisionRule.tie:type_name -> tavolo.event.v1.Tie
+	21, // 19: tavolo.feed.v1.DecisionRule.quorum:type_name -> tavolo.event.v1.Quorum
+	22, // 20: tavolo.feed.v1.DecisionRule.constituencies:type_name -> tavolo.event.v1.ConstituencyRule
+	23, // 21: tavolo.feed.v1.DecisionRule.ratification:type_name -> tavolo.event.v1.Ratification
+	24, // 22: tavolo.feed.v1.DecisionRule.role_promised:type_name -> tavolo.event.v1.Role
+	24, // 23: tavolo.feed.v1.DecisionRule.role_asked:type_name -> tavolo.event.v1.Role
+	8,  // 24: tavolo.feed.v1.Figures.voters_by_constituency:type_name -> tavolo.feed.v1.Figures.VotersByConstituencyEntry
+	25, // 25: tavolo.feed.v1.Figures.tally:type_name -> tavolo.event.v1.Tally
+	9,  // 26: tavolo.feed.v1.Figures.tally_by_constituency:type_name -> tavolo.feed.v1.Figures.TallyByConstituencyEntry
+	26, // 27: tavolo.feed.v1.Became.kind:type_name -> tavolo.event.v1.ActKind
+	13, // 28: tavolo.feed.v1.Became.at:type_name -> google.protobuf.Timestamp
+	1,  // 29: tavolo.feed.v1.NumberedEntry.entry:type_name -> tavolo.feed.v1.Entry
+	25, // 30: tavolo.feed.v1.Figures.TallyByConstituencyEntry.value:type_name -> tavolo.event.v1.Tally
+	31, // [31:31] is the sub-list for method output_type
+	31, // [31:31] is the sub-list for method input_type
+	31, // [31:31] is the sub-list for extension type_name
+	31, // [31:31] is the sub-list for extension extendee
+	0,  // [0:31] is the sub-list for field type_name
 }
 
 func init() { file_tavolo_feed_v1_feed_proto_init() }
@@ -1112,6 +1125,7 @@ func file_tavolo_feed_v1_feed_proto_init() {
 	if File_tavolo_feed_v1_feed_proto != nil {
 		return
 	}
+	file_tavolo_feed_v1_summary_proto_init()
 	file_tavolo_feed_v1_feed_proto_msgTypes[3].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

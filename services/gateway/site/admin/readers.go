@@ -8,6 +8,7 @@ import (
 	"tavolo/pkg/decider"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
@@ -91,7 +92,7 @@ func (in ReadersInput) describeAccess(loc doc.Locale, opened *peoplev1.Opened) d
 	case access.LogDecision:
 		for _, decision := range group.GetDecisions() {
 			if decision.Id == opened.About {
-				title, href = decision.Question, page+"/d/"+opened.About+"/page"
+				title, href = feedv1.Wording(decision), page+"/d/"+opened.About+"/page"
 			}
 		}
 	case access.LogFile:

@@ -10,6 +10,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 )
@@ -155,12 +156,12 @@ func decisionPage(
 	page := Coding{
 		Document: doc.Document{
 			Kind:  loc.Say("page/coding-at", "n", index+1, "all", len(sample.Decisions)),
-			Title: doc.OwnWords(decision.Question),
+			Title: doc.OwnWords(feedv1.Wording(decision)),
 		},
 		Problem: problem,
 	}
 
-	if decision.Question == "" {
+	if feedv1.Wording(decision) == "" {
 		page.Title = loc.Plain("page/decision")
 	}
 

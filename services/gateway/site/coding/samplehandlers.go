@@ -18,6 +18,7 @@ import (
 	"tavolo/pkg/domain/evidence"
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/files"
@@ -117,7 +118,7 @@ func (s *Sample) draw(r *site.Request, size int) error {
 		if i := slices.IndexFunc(decision.Roles, func(role *apiv1.Judgement) bool { return role.Who == s.Users }); i >= 0 {
 			id := decision.Initiative + ":" + decision.Session + ":" + decision.Id
 			ids = append(ids, id)
-			byID[id] = SampledDecision{ID: id, Question: decision.Question, Tavolo: decision.Roles[i]}
+			byID[id] = SampledDecision{ID: id, Question: feedv1.Wording(decision), Tavolo: decision.Roles[i]}
 		}
 	}
 

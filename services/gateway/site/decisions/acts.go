@@ -5,6 +5,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
@@ -52,7 +53,7 @@ func actsPage(
 ) forms.Page {
 	people := doc.NewGroupPeople(loc, group.GetParticipants())
 	page := forms.Page{
-		Kind: loc.Say("page/change-decision"), Title: decision.Question, Problem: reader.Problem,
+		Kind: loc.Say("page/change-decision"), Title: feedv1.Wording(decision), Problem: reader.Problem,
 		Links: doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(reader.Workspace, decision.Id))},
 	}
 

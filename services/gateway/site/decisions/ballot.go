@@ -9,6 +9,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
@@ -111,7 +112,7 @@ func ballotPage(loc doc.Locale, input BallotInput) Ballot {
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
 
 	ballot := Ballot{
-		Question: Heading(decision), Proposal: decision.Proposal,
+		Question: feedv1.Wording(decision), Proposal: decision.Proposal,
 		DecisionAddress: doc.DecisionAddress(input.Workspace, decision.Id), Problem: input.Problem,
 	}
 	if ballot.Proposal == ballot.Question {
@@ -300,9 +301,9 @@ func recordedPage(loc doc.Locale, input BallotInput) doc.Document {
 	decision := input.Decision
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
 	document := doc.Document{Kind: loc.Say("page/ballot-page"), Title: loc.Plain("page/recorded"), Renews: true}
-	facts := []doc.Fact{loc.FactWords("page/question", Heading(decision))}
+	facts := []doc.Fact{loc.FactWords("page/question", feedv1.Wording(decision))}
 
-	if decision.Proposal != "" && decision.Proposal != Heading(decision) {
+	if decision.Proposal != "" && decision.Proposal != feedv1.Wording(decision) {
 		facts = append(facts, loc.FactWords("page/proposal", decision.Proposal))
 	}
 

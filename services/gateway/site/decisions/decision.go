@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/site/doc"
 )
@@ -41,14 +42,14 @@ func Decision(loc doc.Locale, input Input) doc.Document {
 		builder.Roles = access.PublicRoles(decision, input.Roles)
 	}
 
-	document := doc.Document{Kind: loc.Say("page/decision"), Title: doc.OwnWords(decision.Question)}
-	if !input.Public {
-		document.Title = doc.OwnWords(Heading(decision))
-	}
-	if decision.Question == "" {
+	document := doc.Document{Kind: loc.Say("page/decision"), Title: doc.OwnWords(feedv1.Wording(decision))}
+	if feedv1.Wording(decision) == "" {
 		document.Title = loc.Plain("page/decision")
 	}
 
+	if state := loc.LaterState(decision); state != "" {
+		document.Add(doc.Block{Para: &doc.Para{Line: doc.Strong(state), Class: "outcome"}})
+	}
 	document.Add(builder.Overview(input))
 
 	if input.Public {

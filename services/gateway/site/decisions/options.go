@@ -177,12 +177,12 @@ func (b Builder) Result() (line doc.Line) {
 
 	switch {
 	case len(winners) > 0:
-		return line
+		return b.WithLaterState(line, b.Decision)
 	case len(b.Decision.Options) > 0 && b.Decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
 		return doc.Strong(b.Say("page/chosen-nothing"))
 	}
 
-	return doc.Strong(b.Label(b.Decision.Outcome))
+	return doc.Strong(b.DecisionState(b.Decision))
 }
 
 // TiedOptions names the tied options that leave the vote undecided; nil if there are none.

@@ -7,6 +7,7 @@ import (
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
 )
@@ -49,7 +50,7 @@ func paperSlipPage(loc doc.Locale, code string, input BallotInput) Paper {
 	slip.Status = loc.Say("page/paper-alone")
 
 	return Paper{
-		Kind: loc.Say("page/ballot-page"), Title: decision.Question, Problem: input.Problem, Code: code,
+		Kind: loc.Say("page/ballot-page"), Title: feedv1.Wording(decision), Problem: input.Problem, Code: code,
 		Vote: input.Workspace + " " + decision.Id, Slip: &slip, Proposal: ballot.Proposal, Deadline: ballot.Deadline,
 	}
 }
@@ -113,7 +114,7 @@ func codesPage(loc doc.Locale, input CodesInput) Codes {
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
 	page := "/w/" + input.Workspace + "/d/" + decision.Id
 	codes := Codes{
-		Title: decision.Question, Problem: input.Problem, Links: doc.Line{loc.Link("page/to-decision", page+"/page")},
+		Title: feedv1.Wording(decision), Problem: input.Problem, Links: doc.Line{loc.Link("page/to-decision", page+"/page")},
 		Command: input.NewCommandID(), Address: input.Address,
 	}
 

@@ -1,9 +1,6 @@
 package decisions
 
 import (
-	"strings"
-	"unicode/utf8"
-
 	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -107,25 +104,6 @@ func repeatLink(loc doc.Locale, workspace, repeatID string) doc.Line {
 		return nil
 	}
 	return doc.Line{loc.Link("page/vote-again", "/w/"+workspace+"/d/"+repeatID+"/ballot")}
-}
-
-// maxHeadingLength is the maximum length, in characters, of a proposal that replaces the question as heading.
-const maxHeadingLength = 160
-
-// Heading returns the heading of a decision: its question, or the proposal if it
-// was amended after the vote opened and fits on a line.
-func Heading(decision *apiv1.DecisionView) string {
-	amendments := decision.Amendments
-	amendedAfterOpening := len(amendments) > 0 && decision.OpenedAt != nil &&
-		amendments[0].At.AsTime().After(decision.OpenedAt.AsTime())
-
-	fitsOnLine := decision.Proposal != "" && !strings.Contains(decision.Proposal, "\n") &&
-		utf8.RuneCountInString(decision.Proposal) <= maxHeadingLength
-	if amendedAfterOpening && fitsOnLine {
-		return decision.Proposal
-	}
-
-	return decision.Question
 }
 
 // choiceName returns the name of a choice under the rule of the decision.

@@ -8,11 +8,12 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // listedDecision is a decision in a list.
 type listedDecision interface {
-	GetOutcome() eventv1.Outcome
+	feedv1.Summarized
 	GetOptions() uint32
 	GetWinners() []string
 	GetWinnerTitles() []string
@@ -20,20 +21,43 @@ type listedDecision interface {
 	GetTiedTitles() []string
 }
 
-// ListedOutcome returns the outcome for a list: the chosen options or the outcome of the proposal. It is empty while
-// the decision has no result.
+// DecisionState returns the name of a decision's state, or "" if it is unknown.
+func (l Locale) DecisionState(decision feedv1.Summarized) string {
+	if state := feedv1.State(decision); state != "" {
+		return l.Say("outcome/" + state)
+	}
+	return ""
+}
+
+// LaterState returns the name of a decision's state if it says more than the outcome of the vote, or "".
+func (l Locale) LaterState(decision feedv1.Summarized) string {
+	if _, outcome := catalogue.Coded(decision.GetOutcome()); outcome == "" || outcome == feedv1.State(decision) {
+		return ""
+	}
+	return l.DecisionState(decision)
+}
+
+// WithLaterState adds to the chosen options what became of them.
+func (l Locale) WithLaterState(chosen Line, decision feedv1.Summarized) Line {
+	if state := l.LaterState(decision); state != "" {
+		return chosen.Add(" – " + state)
+	}
+	return chosen
+}
+
+// ListedOutcome returns the state of a decision for a list, with the chosen options.
 func (l Locale) ListedOutcome(decision listedDecision) Line {
 	titleLine := func(ids, names []string) Line { return OwnWords(l.List(apiv1.Titles(ids, names))) }
 	switch {
 	case len(decision.GetWinners()) > 0:
-		return titleLine(decision.GetWinners(), decision.GetWinnerTitles())
+		return l.WithLaterState(titleLine(decision.GetWinners(), decision.GetWinnerTitles()), decision)
 	case len(decision.GetTied()) > 0:
 		return l.Labelled("page/level", titleLine(decision.GetTied(), decision.GetTiedTitles())...)
 	case decision.GetOptions() > 0 && decision.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
 		return l.Plain("page/chosen-nothing")
 	}
 
-	return Plain(l.Label(decision.GetOutcome()))
+	return Plain(l.DecisionState(decision))
 }
 
 // wordsGone maps the reason why words are missing to its text.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 )
@@ -83,7 +84,7 @@ func (b builder) decision(decision *apiv1.DecisionView) doc.Block {
 	details.Roles = b.roles(decision)
 
 	id := "decision-" + strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
-	title := append(doc.Plain(b.Say("page/decision")+": "), doc.OwnWords(decisions.Heading(decision))...)
+	title := append(doc.Plain(b.Say("page/decision")+": "), doc.OwnWords(feedv1.Wording(decision))...)
 	blocks := slices.Concat(
 		[]doc.Block{doc.Facts(b.Fact("page/state", details.State()))}, details.DisputeWarnings(),
 		b.unclearOpeningNote(decision),

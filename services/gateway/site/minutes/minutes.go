@@ -7,6 +7,7 @@ import (
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/decisions"
 	"tavolo/services/gateway/site/doc"
 	"tavolo/services/gateway/site/forms"
@@ -323,7 +324,7 @@ func (b builder) approval() (blocks []doc.Block) {
 	for _, item := range b.input.Session.GetItems() {
 		for _, decision := range item.Decisions {
 			if decision.Contested {
-				contested = append(contested, doc.OwnWords(decisions.Heading(decision)))
+				contested = append(contested, doc.OwnWords(feedv1.Wording(decision)))
 			}
 		}
 	}

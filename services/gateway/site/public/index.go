@@ -10,7 +10,7 @@ import (
 	"tavolo/pkg/export"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -65,9 +65,9 @@ func groupIndex(loc doc.Locale, workspace string, group *apiv1.InitiativeView) (
 
 	for _, decision := range group.Decisions {
 		line := doc.Line{{
-			Text: cmp.Or(typed.Own(decision.Question), decision.Id), Href: doc.DecisionAddress(workspace, decision.Id),
+			Text: cmp.Or(typed.Own(feedv1.Wording(decision)), decision.Id), Href: doc.DecisionAddress(workspace, decision.Id),
 		}}
-		if decision.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+		if feedv1.State(decision) != "" {
 			line = line.Add(" – ", loc.ListedOutcome(decision)...)
 		}
 		decisions = append(decisions, line)

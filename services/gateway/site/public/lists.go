@@ -8,6 +8,7 @@ import (
 	"tavolo/pkg/decider"
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site"
 	"tavolo/services/gateway/site/doc"
@@ -59,7 +60,7 @@ func decisionsPage(
 		})
 
 		for _, summary := range closed {
-			text := cmp.Or(typed.Own(summary.Question), summary.Id)
+			text := cmp.Or(typed.Own(feedv1.Wording(summary)), summary.Id)
 			line := doc.Line{{Text: text, Href: doc.DecisionAddress(department.Id, summary.Id)}}
 			lines = append(lines, line.Add(" – ", loc.ListedOutcome(summary)...).Add(", "+loc.Date(summary.ClosedAt)))
 		}

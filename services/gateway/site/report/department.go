@@ -13,6 +13,7 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/gateway/site/doc"
 )
 
@@ -276,11 +277,11 @@ func (r report) decisionAddress(id string) string {
 	return doc.DecisionAddress(r.input.Workspace.GetId(), id)
 }
 
-// question returns the question of a decision, or its id if it has none.
+// question returns the wording of a decision, or its id if it has none.
 func (r report) question(id string) string {
 	for _, decision := range r.input.Decisions {
-		if doc.FullID(decision) == id && decision.Question != "" {
-			return decision.Question
+		if doc.FullID(decision) == id && feedv1.Wording(decision) != "" {
+			return feedv1.Wording(decision)
 		}
 	}
 	return id

@@ -348,6 +348,9 @@ test("Consent: the steps, an objection with its reason, integrated, and everyone
   await asLead("CloseVoting", decision);
   await where.getByText("Approvata", { exact: true }).waitFor();
   await where.locator(".own-role", { hasText: "Decisionale" }).waitFor();
+  const listed = await group.at("ada", "it", `/w/${workspace}/i/${initiative}`);
+  await listed.getByRole("link", { name: "Si prova un orto nel giardino, vicino al rubinetto." }).waitFor();
+  await listed.close();
 });
 
 test("Who holds a proxy gives the reason of an objection; the charter names who ratifies and who carries it out; one vote at a time on an item", async () => {
@@ -403,6 +406,20 @@ test("Whoever carries a decision out says what became of it", async () => {
   await where.getByRole("radio", { name: "È fatta" }).check();
   await press(where, "Registra");
   await card(lead, question).locator(".state.follow", { hasText: /Fatt[ao]/ }).waitFor();
+});
+
+test("A decision says on top that it waits for the management, and that the management refused it", async () => {
+  const question = "Aprire la domenica?";
+  const decision = await prepare("domenica", question, { ratification: "RATIFICATION_MERIT" });
+  await call("OpenVoting", { decision });
+  await ballots(decision, { giulia: "FOR", bruno: "FOR" });
+  await asLead("CloseVoting", decision);
+  const result = card(ada, question).locator(".came-out");
+  await result.getByText("Aspetta la direzione").waitFor();
+  await call("RecordAct", { decision, act: { kind: "ACT_KIND_FINAL_ACT", by: group.of.franco }, reason: { clear: "Manca il personale." } });
+  await result.getByText("Rifiutata dalla direzione").waitFor();
+  await result.getByText("Manca il personale.").waitFor();
+  assert.doesNotMatch(await result.innerText(), /Approvata|è passata/);
 });
 
 test("The roles on the screen are those of the exported minutes", async () => {

@@ -15,6 +15,7 @@ import (
 	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/tavolo/internal/terminal"
 )
 
@@ -39,9 +40,12 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 		}
 
 		details := list.Decisions[i]
-		_, _ = fmt.Fprintf(w, "%s  %s\n", DecisionID(details), typed.Own(details.Question))
+		_, _ = fmt.Fprintf(w, "%s  %s\n", DecisionID(details), typed.Own(feedv1.Wording(details)))
 		_, _ = fmt.Fprintf(w, "%s, %s\n",
 			outcomeText(details, string(decision.Outcome)), decision.ClosedAt.Format(time.DateOnly))
+		if state := details.Summary.GetState(); state != "" && state != string(decision.Outcome) {
+			printSentence(w, "outcome/"+state)
+		}
 		if stated := decision.StatedOutcome; stated != "" && stated != decision.Outcome {
 			printSentence(w, "cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+string(stated)))
 		}

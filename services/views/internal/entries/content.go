@@ -83,7 +83,11 @@ func (r *entryRecord) entry(workspaceID string, decrypt present.Decrypt) *feedv1
 		entry.Kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
 	}
 
-	if r.vote.Phase == decision.Closed {
+	switch r.vote.Phase {
+	case decision.Struck:
+		entry.Summary = present.StoredSummary(r.vote.Summary())
+	case decision.Closed:
+		entry.Summary = present.Summary(r.vote, entry.OccurredAt.AsTime(), decrypt)
 		r.addResult(entry, decrypt)
 		r.addRoles(entry)
 	}

@@ -79,7 +79,7 @@ func (r *sessionRecord) agenda(withoutLists bool) (agenda []*agendaItem) {
 	}
 	for _, vote := range r.decisions {
 		if entry := byID[vote.Decision.Item]; entry != nil {
-			prepared := voting.Prepare(vote, r.group.Initiative, r.jointDocuments)
+			prepared := voting.Prepare(vote, r.group.Initiative, r.jointDocuments, r.now)
 			entry.decisions = append(entry.decisions, &agendaDecision{prepared: prepared, detail: detail})
 		}
 	}

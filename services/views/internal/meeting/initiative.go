@@ -71,7 +71,7 @@ func getInitiative(
 			if req.WithoutLists { // clients that follow a group do not get an update for every ballot
 				listing.Summary.Awaited = nil
 			}
-			view.Decisions = append(view.Decisions, listing.Decrypt(decrypt))
+			view.Decisions = append(view.Decisions, listing.Decrypt(now, decrypt))
 		}
 
 		for _, rule := range group.StandingRules {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"tavolo/pkg/bus"
 	"tavolo/pkg/domain/aggregate"
@@ -18,6 +19,7 @@ import (
 // after it.
 type sessionRecord struct {
 	seq            uint64
+	now            time.Time
 	meeting, group *aggregate.Aggregate
 	decisions      []*aggregate.Aggregate // of the session, with its current attendance
 	smallCells     uint32
@@ -35,7 +37,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string) (*sessionR
 	}
 	defer end()
 
-	r := &sessionRecord{seq: seq}
+	r := &sessionRecord{seq: seq, now: ws.Now()}
 	if r.meeting, r.group, err = ws.GetWithInitiative(ctx, aggregate.Session, id); err != nil {
 		return nil, err
 	}

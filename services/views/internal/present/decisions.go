@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -16,9 +17,10 @@ import (
 
 // Listing is the data of a decision in a list. The projector stores it, so that a list does not fold each decision.
 type Listing struct {
-	Summary  *apiv1.DecisionSummary // without texts
-	Question decider.Words
-	Titles   OptionTitles
+	Summary   *apiv1.DecisionSummary // without texts
+	Question  decider.Words
+	Amendment decider.Words // the text that replaced the question, if there is one
+	Titles    OptionTitles
 }
 
 // StoredListing is a Listing encoded as columns of the table decision.
@@ -37,9 +39,13 @@ func (l Listing) Encode() (stored StoredListing, err error) {
 		}
 	}
 
-	if len(l.Titles) > 0 {
+	texts := l.Titles
+	if l.Amendment.Sealed != nil {
+		texts = append(slices.Clone(texts), l.Amendment)
+	}
+	if len(texts) > 0 {
 		titles := &peoplev1.OpenRequest{}
-		for _, t := range l.Titles {
+		for _, t := range texts {
 			titles.Words = append(titles.Words, &peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 		}
 		if stored.Titles, err = encoder.Marshal(titles); err != nil {
@@ -62,6 +68,9 @@ func (s StoredListing) Decode() (Listing, error) {
 	for _, t := range titles.Words {
 		listing.Titles = append(listing.Titles, decider.Words{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 	}
+	if last := len(listing.Titles) - 1; last >= 0 && listing.Summary.Summary.GetAmended() {
+		listing.Titles, listing.Amendment = listing.Titles[:last], listing.Titles[last]
+	}
 	if s.Question != nil {
 		listing.Question.Sealed = &eventv1.Sealed{}
 		err = errors.Join(err, proto.Unmarshal(s.Question, listing.Question.Sealed))
@@ -70,8 +79,9 @@ func (s StoredListing) Decode() (Listing, error) {
 	return listing, err
 }
 
-// Decrypt adds the texts to the summary and returns it.
-func (l Listing) Decrypt(decrypt Decrypt) *apiv1.DecisionSummary {
+// Decrypt adds the texts and the state at an instant to the summary, and returns it.
+func (l Listing) Decrypt(now time.Time, decrypt Decrypt) *apiv1.DecisionSummary {
+	CompleteSummary(l.Summary.Summary, l.Question, l.Amendment, now, decrypt)
 	l.Summary.Question = decrypt(l.Question)
 	l.Summary.WinnerTitles, l.Summary.TiedTitles = l.Titles.Decrypt(len(l.Summary.Winners), decrypt)
 	return l.Summary
@@ -85,6 +95,7 @@ func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
 		Options: uint32(len(vote.Options)), Winners: Winners(vote), Tied: vote.Tied,
 		Awaited: vote.Awaited(), RecordedProxies: recordedProxies(vote),
 		FollowUp: followUp(vote), Contested: vote.Disputed, InquiryOpen: vote.InquiryOpen(),
+		Summary: StoredSummary(vote.Summary()),
 	}
 	summary.Implementer, summary.Due = vote.Implementation()
 	if n := len(vote.CorrectedBallots); n > 0 {

@@ -176,7 +176,7 @@ func (d *dirtyDecision) derive() {
 	d.lastEvent = d.lastRelevantEvent()
 	d.listing, d.err = present.Listing{
 		Summary:  present.DecisionSummary(d.vote.ID, d.withAttendance),
-		Question: vote.Question, Titles: present.SealedTitles(vote),
+		Question: vote.Question, Amendment: vote.Summary().Amendment, Titles: present.SealedTitles(vote),
 	}.Encode()
 
 	if vote.Phase == decision.Closed {

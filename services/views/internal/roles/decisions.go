@@ -23,10 +23,11 @@ import (
 // judgedDecision is a closed decision with its roles. Its texts are still sealed, and its people are pseudonyms.
 type judgedDecision struct {
 	*apiv1.DecisionRoles
-	rowID    int64
-	fullID   string
-	question decider.Words
-	titles   present.OptionTitles
+	rowID               int64
+	fullID              string
+	question, amendment decider.Words
+	asOf                time.Time
+	titles              present.OptionTitles
 }
 
 // decisionRow is a row of the table decision with its stored roles. Times are in unix ms.
@@ -74,7 +75,7 @@ func (q *Queries) readDecisions(
 	history := ws.AsOf(asOf)
 	isWanted := roleFilter(req)
 	for i, row := range rows {
-		d, err := row.decode(ws.ID)
+		d, err := row.decode(ws.ID, asOf)
 		if err != nil {
 			return nil, err
 		}
@@ -101,17 +102,19 @@ func (q *Queries) readDecisions(
 }
 
 // decode returns the decision without its roles.
-func (r decisionRow) decode(workspaceID string) (*judgedDecision, error) {
+func (r decisionRow) decode(workspaceID string, asOf time.Time) (*judgedDecision, error) {
 	listing, err := r.listing.Decode()
 	initiativeID, localSessionID, _ := strings.Cut(r.sessionID, ":")
 
 	return &judgedDecision{
 		rowID: r.id, fullID: r.sessionID + ":" + r.localID, question: listing.Question, titles: listing.Titles,
+		amendment: listing.Amendment, asOf: asOf,
 		DecisionRoles: &apiv1.DecisionRoles{
 			Workspace: workspaceID, Initiative: initiativeID, Session: localSessionID, Id: r.localID,
 			Outcome: r.outcome, StatedOutcome: r.statedOutcome, SessionKind: r.sessionKind,
 			ClosedAt: timestamppb.New(time.UnixMilli(r.closedAt)),
 			Winners:  listing.Summary.Winners, Tied: listing.Summary.Tied, Options: listing.Summary.Options,
+			Summary: listing.Summary.Summary,
 		},
 	}, err
 }
@@ -128,6 +131,7 @@ func (q *Queries) judgeAgain(
 	vote := roleCase.Decision
 	d.Outcome, d.StatedOutcome = vote.Final(), vote.StatedOutcome
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
+	d.Summary, d.amendment = present.StoredSummary(vote.Summary()), vote.Summary().Amendment
 	d.Roles = present.Judgements(role.Judge(roleCase))
 
 	return q.latePowers.fillIn(ctx, ws, d.fullID, d.Roles, history)

@@ -103,7 +103,7 @@ func addTexts(
 				decrypter.Add(member.Ref)
 			}
 		}
-		decrypter.Add(d.question)
+		decrypter.Add(d.question, d.amendment)
 		decrypter.Add(d.titles...)
 	}
 	if err := decrypter.Fetch(ctx); err != nil {
@@ -121,6 +121,7 @@ func addTexts(
 
 	for _, d := range decisions {
 		d.Question = decrypter.Text(d.question)
+		present.CompleteSummary(d.Summary, d.question, d.amendment, d.asOf, decrypter.Text)
 		d.WinnerTitles, d.TiedTitles = d.titles.Decrypt(len(d.Winners), decrypter.Text)
 
 		for _, j := range d.Roles {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -36,11 +37,14 @@ type Decision struct {
 	group     *initiative.State
 	documents []*aggregate.Aggregate // the joint documents of the group
 	count     *apiv1.CountView
+	now       time.Time
 }
 
 // Prepare counts a decision. That is the most expensive part of its view, which is built twice (Decrypter.Build).
-func Prepare(vote *aggregate.Aggregate, group *initiative.State, documents []*aggregate.Aggregate) Decision {
-	return Decision{Aggregate: vote, group: group, documents: documents, count: countView(vote.Decision)}
+func Prepare(
+	vote *aggregate.Aggregate, group *initiative.State, documents []*aggregate.Aggregate, now time.Time,
+) Decision {
+	return Decision{Aggregate: vote, group: group, documents: documents, count: countView(vote.Decision), now: now}
 }
 
 // View returns the view of the decision at a sequence. AddBoxes completes that of a secret vote.
@@ -50,6 +54,7 @@ func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv
 		Id: d.ID, Item: vote.Item, Sequence: seq, Shortened: detail != Complete, Phase: apiv1.DecisionPhase(vote.Phase),
 		Question: decrypt(vote.Question), Proposal: d.votedText(decrypt), Options: present.Options(vote, decrypt),
 		Reworded: vote.Phase == decision.Open && vote.Reworded, Repeats: vote.Repeats,
+		Summary: present.Summary(vote, d.now, decrypt),
 
 		Charter: vote.Charter, Ratifier: decrypt(vote.Ratifier), SmallCells: vote.SmallCells.Numbers(),
 		StandingRule: present.StandingRule(present.AppliedStandingRule(vote, d.group), decrypt),

@@ -45,7 +45,7 @@ func getDecision(ctx context.Context, ws *store.Workspace, req *apiv1.GetDecisio
 	}
 
 	var view *apiv1.DecisionView
-	prepared := Prepare(vote, group.Initiative, documents)
+	prepared := Prepare(vote, group.Initiative, documents, ws.Now())
 	err = ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		view = prepared.View(Complete, seq, decrypt)
 		for _, source := range sources {

@@ -82,7 +82,7 @@ function Rows({ departments, rows, persons, at }: { departments: WorkspaceViewJs
         return [
           <Row key={key}>
             <Head>
-              <A id={`question-${n}`} href={address.decision(workspace, id)}>{d.question || id}</A>
+              <A id={`question-${n}`} href={address.decision(workspace, id)}>{d.summary?.wording || id}</A>
               <span class="note d-block">{departments && `${departments.find((w) => w.id === workspace)?.name || workspace}. `}{d.closedAt && day(d.closedAt)} <Came d={d} /></span>
             </Head>
             <Cell of={columns[1]!}>{or(group("users:strict"))}</Cell>

@@ -6,7 +6,7 @@ import { initiativeOf } from "../route";
 // A few of them at a time would be more requests than all of them at once; what is not there is said by its id.
 export async function questions(workspace: string, then: Pick<EvidencePeriodJson, "asOf" | "knownAt">, signal: AbortSignal): Promise<Map<string, string>> {
   const { decisions = [] } = await ask("RoleService/ListRoles", { workspace, who: "users:strict", ...then }, signal);
-  return new Map(decisions.map((d) => [`${d.initiative}:${d.session}:${d.id}`, d.question ?? ""]));
+  return new Map(decisions.map((d) => [`${d.initiative}:${d.session}:${d.id}`, d.summary?.wording ?? ""]));
 }
 
 export interface Refused { title: string; reason: string }

@@ -1,25 +1,25 @@
 // After the vote: what became of the decision, told by those who carry it out or facilitate, and minutes that somebody contests.
 import { useId, useState } from "preact/hooks";
-import { now } from "../clock";
 import type { ActKindJson } from "../gen/tavolo/event/v1/decision_pb";
 import { Act, Trouble, useDoing } from "../meeting/doing";
 import { Acts } from "../parts/acts";
+import { FollowUp } from "../parts/followup";
 import { Choice, Field, Form, Select } from "../parts/form";
+import { laterState, pending } from "../parts/summary";
 import { type Key, t } from "../words";
 import { type Desk, of } from "./desk";
 import { Contest } from "./dispute";
 import { someone } from "./someone";
-import { followUpOf, followUpName } from "./followups";
 
 // Objections are told above, each with what became of it; why the group set one aside stands here.
 const told = ["ACT_KIND_OBJECTION_RAISED", "ACT_KIND_OBJECTION_INTEGRATED", "ACT_KIND_OBJECTION_WITHDRAWN"];
 
 export function After({ desk }: { desk: Desk }) {
   const { d } = desk, implements_ = desk.takesPart && d.charter?.implementer === desk.mine || desk.takesPart && (d.acts ?? []).some((a) => a.act?.kind === "ACT_KIND_IMPLEMENTATION_DUE" && a.act.owner === desk.mine);
-  const state = followUpOf(d, new Date(now()).toISOString()), acts = (d.acts ?? []).filter((a) => !told.includes(String(a.act?.kind)));
+  const state = laterState(d) || pending(d), acts = (d.acts ?? []).filter((a) => !told.includes(String(a.act?.kind)));
   return (
     <div class="after">
-      {state && <p>{t("web/follow-up")} <span class={`state follow ${state}`}>{t(followUpName[state])}</span></p>}
+      {state && <p>{t("web/follow-up")} <FollowUp d={d} /></p>}
       {acts.length > 0 && <Acts d={{ ...d, acts }} all={desk.all} />}
       {(desk.facilitates || implements_ && state) && <Tell desk={desk} />}
       <Contest desk={desk} />

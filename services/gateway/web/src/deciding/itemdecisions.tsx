@@ -11,7 +11,7 @@ import { Above } from "../parts/heading";
 import { A } from "../parts/screen";
 import { address, initiativeOf } from "../route";
 import { t } from "../words";
-import { asks } from "./asks";
+import { asks } from "../parts/summary";
 import { deskOf } from "./desk";
 import { Decide, Wizard } from "./later";
 import { useLists, useStrangers } from "./listing";

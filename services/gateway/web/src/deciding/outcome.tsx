@@ -3,18 +3,21 @@ import type { ConditionViewJson, CountViewJson, DecisionViewJson } from "../gen/
 import { tallied, untold } from "../parts/result";
 import { whyOutcome } from "../parts/sentence";
 import { Head, Row, Table } from "../parts/table";
+import { laterState } from "../parts/summary";
 import { type Key, constituency, label, list, number, t } from "../words";
 import { Chosen, Lot, Receipts, several } from "../choosing/later";
-import { OutcomeName } from "../parts/badges";
+import { Later, StateName } from "../parts/badges";
 
 const whats: Record<string, Key> = { OUTCOME_ADOPTED: "web/outcome-adopted-what", OUTCOME_REJECTED: "web/outcome-rejected-what", OUTCOME_NO_DECISION: "web/outcome-none-what" };
 
 export function Outcome({ d }: { d: DecisionViewJson }) {
-  const reason = whyOutcome(d), what = whats[String(d.outcome)];
+  const reason = whyOutcome(d), what = laterState(d) ? "web/outcome-group-yes" : whats[String(d.outcome)];
+  const answer = d.summary?.state === "refused" && d.acts?.findLast((a) => a.act?.kind === "ACT_KIND_FINAL_ACT")?.reason;
   return (
     <div class="came-out">
-      {several(d) ? <Chosen d={d} /> : <p class="big"><OutcomeName outcome={d.outcome} /></p>}
+      {several(d) ? <><Chosen d={d} /><Later d={d} /></> : <p class="big"><StateName d={d} /></p>}
       {what && !several(d) && <p>{reason && d.outcome === "OUTCOME_NO_DECISION" ? "" : t(what)}{reason && ` ${reason}.`}</p>}
+      {answer && <q class="text d-block">{answer}</q>}
       {tallied(d) && <p>{t("web/tally", { for: n(d.tally?.for), against: n(d.tally?.against), abstain: n(d.tally?.abstain) })}</p>}
       {untold(d) && !several(d) && <p>{untold(d)}</p>}
       {d.count && <Count d={d} count={d.count} />}

@@ -35,10 +35,11 @@ export function Proposal({ desk }: { desk: Desk }) {
       <AskedAgain desk={desk} />
       <p class="note d-block">{t(changes.length > 1 ? "web/proposal-changed" : "web/proposal")}</p>
       <blockquote class="text">{d.proposal}</blockquote>
-      {changes.length > 1 && (
+      {(changes.length > 1 || d.summary?.amended) && (
         <details class="fold">
-          <summary>{t("web/proposal-before", { n: changes.length })}</summary>
+          <summary>{t("web/proposal-before", { n: changes.length + (d.summary?.amended ? 1 : 0) })}</summary>
           <ol class="lines">
+            {d.summary?.amended && <li><span class="text">{d.question}</span></li>}
             {changes.map((a) => (
               <li key={a.sequence}>
                 <span class="text">{a.text}</span>

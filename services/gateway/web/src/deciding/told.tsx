@@ -4,13 +4,13 @@ import { ask, useAsked } from "../api";
 import { Chosen, several } from "../choosing/later";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import type { Here } from "../meeting/here";
-import { OutcomeName, RoleName } from "../parts/badges";
+import { Later, RoleName, StateName } from "../parts/badges";
 import { A } from "../parts/screen";
 import { sentence, whyOutcome } from "../parts/sentence";
 import { address } from "../route";
 import { own } from "../typed";
 import { t } from "../words";
-import { asks, replaced } from "./asks";
+import { asks } from "../parts/summary";
 import { Unconfirmed } from "./unconfirmed";
 import { whoLeads } from "./voting";
 
@@ -30,8 +30,17 @@ export function Told({ here, d }: { here: Here; d: DecisionViewJson }) {
       <p class="asks">
         <A href={address.decision(workspace, id)}>{own(asks(d))}</A>
       </p>
-      {replaced(d) && d.proposal && d.proposal !== asks(d) && <p class="text clipped">{own(d.proposal)}</p>}
-      <div class="big">{several(d) ? <Chosen d={d} /> : <OutcomeName outcome={d.outcome} />}</div>
+      {d.summary?.amended && d.proposal && d.proposal !== asks(d) && <p class="text clipped">{own(d.proposal)}</p>}
+      <div class="big">
+        {several(d) ? (
+          <>
+            <Chosen d={d} />
+            <Later d={d} />
+          </>
+        ) : (
+          <StateName d={d} />
+        )}
+      </div>
       {judged && (
         <p>
           {t("web/own-role")} <RoleName role={judged.role} />{" "}

@@ -10,6 +10,7 @@ import { outbox } from "../outbox";
 import { Loaded } from "../parts/loaded";
 import { A } from "../parts/screen";
 import { address } from "../route";
+import { asks } from "../parts/summary";
 import { t, withWords } from "../words";
 import { type Here, current } from "./here";
 import { KeptHands } from "./kepthands";
@@ -46,7 +47,7 @@ export function Aside({ here }: { here: Here }) {
       {elsewhere && (
         <p>
           <A href={address.decision(here.workspace, elsewhere.id ?? "")}>
-            {t("web/hint-vote-elsewhere", { title: elsewhere.question || elsewhere.id || "" })}
+            {t("web/hint-vote-elsewhere", { title: asks(elsewhere) })}
           </A>
         </p>
       )}

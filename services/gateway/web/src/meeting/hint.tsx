@@ -6,6 +6,7 @@ import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { type Unsent, outbox } from "../outbox";
 import { A } from "../parts/screen";
 import { address } from "../route";
+import { asks } from "../parts/summary";
 import { type Key, t } from "../words";
 import { type Here, current, nextItem } from "./here";
 
@@ -14,7 +15,7 @@ export function Hint({ here }: { here: Here }) {
   return (
     <>
       {key && <p class="hint-now"><strong>{t("web/hint-now")}</strong> {t(key)}</p>}
-      {elsewhere && <p class="hint-now"><A href={address.decision(here.workspace, elsewhere.id ?? "")}>{t("web/hint-vote-elsewhere", { title: elsewhere.question || elsewhere.id || "" })}</A></p>}
+      {elsewhere && <p class="hint-now"><A href={address.decision(here.workspace, elsewhere.id ?? "")}>{t("web/hint-vote-elsewhere", { title: asks(elsewhere) })}</A></p>}
     </>
   );
 }

@@ -3,12 +3,13 @@
 import { ask, groupOf, useAsked } from "../api";
 import type { DecisionSummaryJson, InitiativeViewJson, SessionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
 import { Came } from "../parts/badges";
-import { FollowUp } from "../parts/followup";
+import { Due } from "../parts/followup";
 import { named } from "../parts/people";
 import { A, Section } from "../parts/screen";
 import { moment } from "../parts/sessions";
 import { address, sessionOf } from "../route";
 import { own } from "../typed";
+import { asks } from "../parts/summary";
 import { day, t } from "../words";
 import type { Here } from "./here";
 
@@ -30,15 +31,12 @@ function Decided({ workspace, list }: { workspace: string; list: DecisionSummary
     <>
       {list.slice(0, most).map((d) => (
         <li key={d.id}>
-          <A href={address.decision(workspace, d.id ?? "")}>{own(d.question || d.id || "")}</A> <Came d={d} />{" "}
-          <FollowUp d={d} />
+          <A href={address.decision(workspace, d.id ?? "")}>{own(asks(d))}</A> <Came d={d} /> <Due d={d} />
         </li>
       ))}
     </>
   );
 }
-
-const pending = ["FOLLOW_UP_DUE", "FOLLOW_UP_EXPLAINED"];
 
 // LastDecisions is for the start page: the last session of all groups in which something was decided. Decisions that
 // are still to be carried out have their own section there.
@@ -47,7 +45,7 @@ export function LastDecisions({ groups }: { groups: { workspace: string; view: I
     .map(({ workspace, view }) => ({
       workspace,
       session: lastOf(view),
-      list: decidedIn(view, lastOf(view)).filter((d) => !pending.includes(String(d.followUp))),
+      list: decidedIn(view, lastOf(view)).filter((d) => !d.summary?.waitsFor),
     }))
     .filter(({ list }) => list.length > 0)
     .sort((a, b) => (moment(a.session) ?? "").localeCompare(moment(b.session) ?? ""))

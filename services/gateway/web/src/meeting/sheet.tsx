@@ -3,7 +3,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { Choosing, Secret, several } from "../choosing/later";
 import { Ballot, choiceName, useOwn } from "../deciding/voting";
-import { asks } from "../deciding/asks";
+import { asks } from "../parts/summary";
 import { boxed } from "../deciding/box";
 import { castBy, type Given } from "../deciding/ballots";
 import { besideName, useUnasked } from "../entering/unasked";

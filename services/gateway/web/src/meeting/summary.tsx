@@ -1,5 +1,5 @@
 // A closed session on one phone screen: its decisions and the person's own tasks. Everything else is below.
-import { asks } from "../deciding/asks";
+import { asks } from "../parts/summary";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { Came } from "../parts/badges";
 import { A, Section } from "../parts/screen";
@@ -25,6 +25,7 @@ export function Summary({ here }: { here: Here }) {
       <Came
         d={{
           ...(d.outcome && { outcome: d.outcome }),
+          ...(d.summary && { summary: d.summary }),
           options: d.options?.length ?? 0,
           winners: won(d).map((o) => o.id ?? ""),
           winnerTitles: won(d).map((o) => o.title ?? ""),

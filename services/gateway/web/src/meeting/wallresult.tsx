@@ -1,6 +1,6 @@
 // The result of a vote for and against on the projector. Its code is loaded when the vote closes.
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
-import { OutcomeName } from "../parts/badges";
+import { StateName } from "../parts/badges";
 import { tallied, untold } from "../parts/result";
 import { whyOutcome } from "../parts/sentence";
 import { number, t } from "../words";
@@ -13,7 +13,7 @@ export function WallResult({ d }: { d: DecisionViewJson }) {
   return (
     <>
       <p class="wall-count">
-        <OutcomeName outcome={d.outcome} />
+        <StateName d={d} />
       </p>
       {reason && <p>{reason}</p>}
       {withheld && <p>{withheld}</p>}

@@ -1,5 +1,6 @@
 // Small words with a look of their own. The look never says more than the word.
 import { own } from "../typed";
+import { type Summarized, laterState } from "./summary";
 import { label, list, t } from "../words";
 
 const phases: Record<string, string> = { SESSION_PHASE_OPEN: "on", DECISION_PHASE_OPEN: "on", SESSION_PHASE_PREPARED: "soon", DECISION_PHASE_POSED: "soon" };
@@ -24,9 +25,17 @@ export function OutcomeName({ outcome }: { outcome: string | number | undefined 
   return word === undefined ? null : <strong class={`outcome ${String(outcome).slice(8).toLowerCase()}`}>{word}</strong>;
 }
 
+// StateName is the one label of a closed decision.
+export const StateName = ({ d }: { d: Summarized }) => {
+  const later = laterState(d);
+  return <OutcomeName outcome={later ? `OUTCOME_${later}` : d.outcome} />;
+};
+
+// Later is the state beside chosen options, if it says more than that they were chosen.
+export const Later = ({ d }: { d: Summarized }) => laterState(d) ? <> <StateName d={d} /></> : null;
+
 // Listed is a decision in a list.
-interface Listed {
-  outcome?: string | number;
+interface Listed extends Summarized {
   options?: number;
   winners?: string[];
   winnerTitles?: string[];
@@ -42,10 +51,10 @@ export const chosen = (d: Listed): string => named(d.winners, d.winnerTitles);
 
 // Came says what came out of it: what was chosen, where people chose among options, or what became of the proposal.
 export function Came({ d }: { d: Listed }) {
-  if (d.winners?.length) return <strong class="outcome adopted">{chosen(d)}</strong>;
+  if (d.winners?.length) return <><strong class="outcome adopted">{chosen(d)}</strong><Later d={d} /></>;
   if (d.tied?.length)
     return <strong class="outcome no_decision">{t("web/came-level", { what: named(d.tied, d.tiedTitles) })}</strong>;
   if (d.options && d.outcome === "OUTCOME_REJECTED")
     return <strong class="outcome rejected">{t("web/came-nothing")}</strong>;
-  return <OutcomeName outcome={d.outcome} />;
+  return <StateName d={d} />;
 }

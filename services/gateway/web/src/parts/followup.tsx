@@ -1,6 +1,5 @@
 // What became of a decision, in a word and a day.
-import { now } from "../clock";
-import type { DecisionSummaryJson } from "../gen/tavolo/api/v1/record_pb";
+import { type Summarized, laterState, pending } from "./summary";
 import { day, label, t } from "../words";
 
 // isLate tells whether a last day (yyyy-mm-dd) or a moment is over, as the record's own rule has it for the roles: a day ends where it ends in UTC, wherever
@@ -11,17 +10,11 @@ export function isLate(due: string, now: string): boolean {
   return due !== "" && end <= new Date(now);
 }
 
-// late tells whether what is to be done is overdue now.
-export const late = (d: DecisionSummaryJson, at = new Date(now()).toISOString()): boolean => d.followUp === "FOLLOW_UP_DUE" && isLate(d.due ?? "", at);
-
-export function FollowUp({ d }: { d: DecisionSummaryJson }) {
-  const word = label("phase", d.followUp);
-  if (word === undefined) return null;
-  const open = d.followUp === "FOLLOW_UP_DUE" || d.followUp === "FOLLOW_UP_EXPLAINED";
-  return (
-    <>
-      <span class={`state ${late(d) ? "late" : open ? "soon" : ""}`}>{late(d) ? t("web/follow-up-late") : word}</span>
-      {open && d.due && <span class="note">{t("web/act-due", { day: day(d.due) })}</span>}
-    </>
-  );
+// FollowUp says what became of an adopted decision; nothing if there is nothing to say.
+export function FollowUp({ d }: { d: Summarized }) {
+  const later = laterState(d);
+  return later || pending(d) ? <span class={`state follow ${later ?? "soon"}`}>{label("outcome", later) ?? t("web/follow-up-due")}</span> : null;
 }
+
+// Due is the last day of a decision that waits to be carried out.
+export const Due = ({ d }: { d: Summarized }) => pending(d) && d.summary?.until ? <span class="note">{t("web/act-due", { day: day(d.summary.until) })}</span> : null;

@@ -16,11 +16,11 @@ export function newsOf(before: SessionViewJson, after: SessionViewJson, mine?: s
   if (said.length > 1) news.push({ key: "web/news-said-n", with: { n: said.length } });
   for (const d of decisions(after)) {
     const old = decisions(before).find((o) => o.id === d.id), was = old?.phase;
-    if (old && (d.correctedBallots ?? []).length > (old.correctedBallots ?? []).length) news.push({ key: "web/news-corrected", with: { question: d.question ?? "" } });
+    if (old && (d.correctedBallots ?? []).length > (old.correctedBallots ?? []).length) news.push({ key: "web/news-corrected", with: { question: d.summary?.wording ?? d.question ?? "" } });
     if (d.phase === was) continue;
-    if (d.phase === "DECISION_PHASE_CANCELLED") news.push({ key: "web/news-cancelled", with: { question: d.question ?? "" } });
-    if (d.phase === "DECISION_PHASE_OPEN") news.push({ key: "web/news-open", with: { question: d.question ?? "" } });
-    if (d.phase === "DECISION_PHASE_CLOSED") news.push({ key: "web/news-closed", with: { question: d.question ?? "" } });
+    if (d.phase === "DECISION_PHASE_CANCELLED") news.push({ key: "web/news-cancelled", with: { question: d.summary?.wording ?? d.question ?? "" } });
+    if (d.phase === "DECISION_PHASE_OPEN") news.push({ key: "web/news-open", with: { question: d.summary?.wording ?? d.question ?? "" } });
+    if (d.phase === "DECISION_PHASE_CLOSED") news.push({ key: "web/news-closed", with: { question: d.summary?.wording ?? d.question ?? "" } });
   }
   const there = present(after), was = present(before);
   if (there !== was) news.push({ key: "web/news-there", with: { n: there } });

@@ -2,7 +2,7 @@
 import { votedN } from "../deciding/box";
 import type { DecisionViewJson } from "../gen/tavolo/api/v1/record_pb";
 import { label, number, t } from "../words";
-import { OutcomeName } from "./badges";
+import { StateName } from "./badges";
 import { whyOutcome } from "./sentence";
 
 export function Result({ d }: { d: DecisionViewJson }) {
@@ -12,7 +12,7 @@ export function Result({ d }: { d: DecisionViewJson }) {
   }
   return (
     <>
-      <p><OutcomeName outcome={d.outcome} />{reason && <span class="note">{reason}</span>}</p>
+      <p><StateName d={d} />{reason && <span class="note">{reason}</span>}</p>
       {tallied(d) && <p>{t("web/tally", tally(d))}</p>}
       {untold(d) && <p>{untold(d)}</p>}
     </>

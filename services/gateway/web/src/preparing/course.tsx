@@ -13,6 +13,7 @@ import { Button, Choice, Field, Form, type Problems, Refused, useSending } from 
 import { Loaded } from "../parts/loaded";
 import { A } from "../parts/screen";
 import { address } from "../route";
+import { asks } from "../parts/summary";
 import { type Key, dayAndTime, t } from "../words";
 import { Fold } from "./fold";
 import { InviteHere } from "./invite";
@@ -23,7 +24,7 @@ export const openVotes = (here: Here): DecisionViewJson[] => (here.view.items ??
 // EndWithVotes asks of each open vote what is to become of it, and then closes the meeting.
 export function EndWithVotes({ here, leave }: { here: Here; leave: () => void }) {
   const votes = openVotes(here), [chosen, set] = useState<Record<string, string>>({});
-  const check = (): Problems => Object.fromEntries(votes.filter((d) => !chosen[d.id ?? ""]).map((d) => [`end-${d.id}`, { key: "web/end-lacks" as Key, with: { title: d.question ?? "" } }]));
+  const check = (): Problems => Object.fromEntries(votes.filter((d) => !chosen[d.id ?? ""]).map((d) => [`end-${d.id}`, { key: "web/end-lacks" as Key, with: { title: asks(d) } }]));
   const send = async () => {
     for (const d of votes) {
       const of = { workspace: here.workspace, decision: d.id ?? "" };
@@ -36,7 +37,7 @@ export function EndWithVotes({ here, leave }: { here: Here; leave: () => void })
     <Form check={check} send={send} action={t("web/end-close")} cancel={leave} label={t("web/end-votes")}>
       <p>{t("web/end-votes")}</p>
       {votes.map((d) => (
-        <Choice key={d.id} id={`end-${d.id}`} label={d.question || d.id || ""} value={chosen[d.id ?? ""]} set={(how) => set({ ...chosen, [d.id ?? ""]: how })} options={[
+        <Choice key={d.id} id={`end-${d.id}`} label={asks(d)} value={chosen[d.id ?? ""]} set={(how) => set({ ...chosen, [d.id ?? ""]: how })} options={[
           { value: "count", label: t("web/end-count"), hint: t("web/end-count-what") }, { value: "cancel", label: t("web/end-cancel"), hint: t("web/end-cancel-what") },
           ...d.closesAt ? [{ value: "run", label: t("web/end-run", { when: dayAndTime(d.closesAt) }) }] : [],
         ]} />

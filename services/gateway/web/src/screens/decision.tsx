@@ -1,6 +1,6 @@
 // A decision: the question, what came out, the rule, who could vote and did, what became of it, and who had which role.
 import { ask, groupOf, roomOf, useAsked, useSlowly } from "../api";
-import { asks } from "../deciding/asks";
+import { asks } from "../parts/summary";
 import { deskOf, planned } from "../deciding/desk";
 import { After } from "../deciding/later";
 import { Standing } from "../deciding/stands";

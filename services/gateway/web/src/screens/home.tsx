@@ -13,7 +13,7 @@ import { owed } from "../meeting/owed";
 import { chosen, Phase } from "../parts/badges";
 import { closes } from "../parts/closes";
 import { distinct } from "../parts/distinct";
-import { FollowUp, late } from "../parts/followup";
+import { Due, FollowUp } from "../parts/followup";
 import { LiveNote } from "../parts/livenote";
 import { Loaded } from "../parts/loaded";
 import { A, Empty, Screen, Section } from "../parts/screen";
@@ -21,6 +21,7 @@ import { moment, subject } from "../parts/sessions";
 import { Fold } from "../preparing/fold";
 import { address, initiativeOf, sessionOf } from "../route";
 import { own } from "../typed";
+import { asks, pending } from "../parts/summary";
 import { day, dayAndTime, t, withWords } from "../words";
 
 interface Department {
@@ -113,8 +114,8 @@ function Inside({ list: asked, turn, again }: { list: Department[]; turn: number
   const inquiries = from<DecisionSummaryJson>((v) => (v.decisions ?? []).filter((d) => d.inquiryOpen)).filter((d) => leads(d.workspace, d.id));
   const cancelled = from<DecisionSummaryJson>((v, mine) => (v.decisions ?? []).filter((d) => mine !== undefined && Date.parse(d.cancelledAt ?? "") > now() - cancelledFor));
   const corrected = from<DecisionSummaryJson>((v) => (v.decisions ?? []).filter((d) => Date.parse(d.ballotCorrectedAt ?? "") > now() - correctedFor));
-  const due = from<DecisionSummaryJson & { mine: boolean }>((v, mine) => (v.decisions ?? []).filter((d) => d.followUp === "FOLLOW_UP_DUE" || d.followUp === "FOLLOW_UP_EXPLAINED")
-    .map((d) => ({ ...d, mine: mine !== undefined && d.implementer === mine }))).sort((a, b) => Number(b.mine) - Number(a.mine) || (a.due ?? "9").localeCompare(b.due ?? "9"));
+  const due = from<DecisionSummaryJson & { mine: boolean }>((v, mine) => (v.decisions ?? []).filter((d) => pending(d) || d.summary?.waitsFor === "management")
+    .map((d) => ({ ...d, mine: mine !== undefined && d.implementer === mine && pending(d) }))).sort((a, b) => Number(b.mine) - Number(a.mine) || (a.due ?? "9").localeCompare(b.due ?? "9"));
   const tasks = all.flatMap(({ workspace, view }) => owed(view.tasks, seat(workspace, view.initiative?.id ?? ""))
     .map((task) => ({ ...task, workspace, initiative: view.initiative?.id ?? "", of: view.initiative?.title ?? "" }))).sort((a, b) => (a.due || "9").localeCompare(b.due || "9"));
   const proposed = all.map(({ workspace, view }) => ({ workspace, view, mine: seat(workspace, view.initiative?.id ?? "") }));
@@ -128,9 +129,9 @@ function Inside({ list: asked, turn, again }: { list: Department[]; turn: number
         <Section id="votes" title={t("web/votes-now")}>
           <ul class="lines">{votes.map((d, i) => (
             <li key={d.id}>
-              <span><A href={address.decision(d.workspace, d.id ?? "")}>{d.question || d.id}</A> <Phase phase={d.phase} /></span>
+              <span><A href={address.decision(d.workspace, d.id ?? "")}>{asks(d)}</A> <Phase phase={d.phase} /></span>
               <span class="under">{[own(d.of), closes(d)].filter(Boolean).join(" · ")}</span>
-              <A class={i === 0 ? "btn btn-primary w-100" : ""} href={address.decision(d.workspace, d.id ?? "")}>{t("web/vote-now")}<span class="visually-hidden">: {own(d.question ?? "")}</span></A>
+              <A class={i === 0 ? "btn btn-primary w-100" : ""} href={address.decision(d.workspace, d.id ?? "")}>{t("web/vote-now")}<span class="visually-hidden">: {own(asks(d))}</span></A>
             </li>
           ))}</ul>
         </Section>
@@ -146,30 +147,30 @@ function Inside({ list: asked, turn, again }: { list: Department[]; turn: number
       )}
       {disputes.length > 0 && (
         <Section id="disputes" title={t("web/home-disputes")}>
-          <ul class="lines">{disputes.map((d) => <li key={d.id}><span><A href={address.decision(d.workspace, d.id ?? "")}>{d.question || d.id}</A></span><span class="under">{t(d.asked ? "web/home-claim-asks" : d.mine ? "web/home-dispute-yours" : (d.answerAwaited ?? []).length > 0 ? "web/home-dispute-answer" : "web/home-dispute-waits")}</span></li>)}</ul>
+          <ul class="lines">{disputes.map((d) => <li key={d.id}><span><A href={address.decision(d.workspace, d.id ?? "")}>{asks(d)}</A></span><span class="under">{t(d.asked ? "web/home-claim-asks" : d.mine ? "web/home-dispute-yours" : (d.answerAwaited ?? []).length > 0 ? "web/home-dispute-answer" : "web/home-dispute-waits")}</span></li>)}</ul>
         </Section>
       )}
       {inquiries.length > 0 && (
         <Section id="inquiries" title={t("web/home-inquiries")}>
-          <ul class="lines">{inquiries.map((d) => <li key={d.id}><span><A href={address.decision(d.workspace, d.id ?? "")}>{d.question || d.id}</A></span><span class="under">{t("web/home-inquiry-waits")}</span></li>)}</ul>
+          <ul class="lines">{inquiries.map((d) => <li key={d.id}><span><A href={address.decision(d.workspace, d.id ?? "")}>{asks(d)}</A></span><span class="under">{t("web/home-inquiry-waits")}</span></li>)}</ul>
         </Section>
       )}
       {cancelled.length > 0 && (
         <Section id="cancelled" title={t("web/home-cancelled")}>
-          <ul class="lines">{cancelled.map((d) => <li key={d.id}><span><A href={address.decision(d.workspace, d.id ?? "")}>{d.question || d.id}</A></span><span class="under">{t("web/home-cancelled-what")}</span></li>)}</ul>
+          <ul class="lines">{cancelled.map((d) => <li key={d.id}><span><A href={address.decision(d.workspace, d.id ?? "")}>{asks(d)}</A></span><span class="under">{t("web/home-cancelled-what")}</span></li>)}</ul>
         </Section>
       )}
       {corrected.length > 0 && (
         <Section id="corrected" title={t("web/home-corrected")}>
-          <ul class="lines">{corrected.map((d) => <li key={d.id}><span><A href={address.decision(d.workspace, d.id ?? "")}>{d.question || d.id}</A></span><span class="under">{t("web/home-corrected-what", { day: day(d.ballotCorrectedAt ?? "") })}</span></li>)}</ul>
+          <ul class="lines">{corrected.map((d) => <li key={d.id}><span><A href={address.decision(d.workspace, d.id ?? "")}>{asks(d)}</A></span><span class="under">{t("web/home-corrected-what", { day: day(d.ballotCorrectedAt ?? "") })}</span></li>)}</ul>
         </Section>
       )}
       {due.length > 0 && (
         <Section id="due" title={t("web/follow-ups")}>
           <ul class="lines">{due.slice(0, 10).map((d) => (
             <li key={d.id}>
-              <span><A href={address.decision(d.workspace, d.id ?? "")}>{d.question || d.id}</A>{chosen(d) && <strong> {chosen(d)}</strong>}</span>
-              <span class="under"><FollowUp d={d} />{d.mine && <strong class="yours">{t(late(d) ? "web/follow-up-yours-late" : "web/follow-up-yours")}</strong>}</span>
+              <span><A href={address.decision(d.workspace, d.id ?? "")}>{asks(d)}</A>{chosen(d) && <strong> {chosen(d)}</strong>}</span>
+              <span class="under"><FollowUp d={d} /><Due d={d} />{d.mine && <strong class="yours">{t(d.summary?.state === "overdue" ? "web/follow-up-yours-late" : "web/follow-up-yours")}</strong>}</span>
             </li>
           ))}</ul>
         </Section>

@@ -6,7 +6,7 @@ import type { DecisionRolesJson, RoleSummaryJson } from "../gen/tavolo/api/v1/ro
 import { useGroup } from "../live";
 import { Came, ItemPhase, RoleName } from "../parts/badges";
 import { Bar } from "../parts/bar";
-import { FollowUp } from "../parts/followup";
+import { Due, FollowUp } from "../parts/followup";
 import { Loaded } from "../parts/loaded";
 import { LiveNote } from "../parts/livenote";
 import { Median } from "../parts/median";
@@ -17,6 +17,7 @@ import { Cell, Head, Row, Table } from "../parts/table";
 import { Fold } from "../preparing/fold";
 import { address } from "../route";
 import { own } from "../typed";
+import { asks, laterState, pending } from "../parts/summary";
 import { type Key, has, label, t, withWords } from "../words";
 
 export function Initiative({ workspace, id }: { workspace: string; id: string }) {
@@ -114,7 +115,7 @@ function Meetings({ workspace, id, view }: { workspace: string; id: string; view
 function Roles({ workspace, id, view }: { workspace: string; id: string; view: InitiativeViewJson }) {
   const sequence = view.sequence ?? "0";
   const of = { workspace, initiative: id, atLeastSequence: sequence };
-  const asked = useAsked(`${id} ${(view.decisions ?? []).map((d) => [d.phase, d.outcome, d.followUp, d.contested, d.closedAt]).join()}`, async (signal) => {
+  const asked = useAsked(`${id} ${(view.decisions ?? []).map((d) => [d.phase, d.summary?.state, d.summary?.until, d.followUp, d.contested, d.closedAt]).join()}`, async (signal) => {
     const [summary, list] = await Promise.all([
       ask("RoleService/SummariseRoles", { decisions: of }, signal), ask("RoleService/ListRoles", { ...of, who: "users:strict" }, signal),
     ]);
@@ -129,7 +130,7 @@ function Roles({ workspace, id, view }: { workspace: string; id: string; view: I
           : <div class="pair">{asked.data.summaries.map((s) => <Summary key={s.who} summary={s} />)}</div>}
       </Section>
       {asked.data && asked.data.decisions.length > 0 && (
-        <Section id="decisions" title={t("web/decisions")}><Decisions workspace={workspace} view={view} decisions={asked.data.decisions} /></Section>
+        <Section id="decisions" title={t("web/decisions")}><Decisions workspace={workspace} decisions={asked.data.decisions} /></Section>
       )}
     </>
   );
@@ -173,18 +174,18 @@ function reasonOf(code: string): string {
   return has(key) ? t(key) : code;
 }
 
-function Decisions({ workspace, view, decisions }: { workspace: string; view: InitiativeViewJson; decisions: DecisionRolesJson[] }) {
+function Decisions({ workspace, decisions }: { workspace: string; decisions: DecisionRolesJson[] }) {
   const columns = [t("web/question"), t("web/outcome"), t("web/users-role"), t("web/what-became")];
   return (
     <Table caption={t("web/decisions-caption")} columns={columns}>
       {[...decisions].reverse().map((d) => {
-        const id = `${d.initiative}:${d.session}:${d.id}`, became = view.decisions?.find((s) => s.id === id);
+        const id = `${d.initiative}:${d.session}:${d.id}`;
         return (
           <Row key={id}>
-            <Head><A href={address.decision(workspace, id)}>{d.question || d.id}</A></Head>
+            <Head><A href={address.decision(workspace, id)}>{asks(d)}</A></Head>
             <Cell of={columns[1]!}><Came d={d} /></Cell>
             <Cell of={columns[2]!}><RoleName role={d.roles?.[0]?.role} /></Cell>
-            <Cell of={columns[3]!}>{label("phase", became?.followUp) ? <FollowUp d={became!} /> : t("web/none-yet")}</Cell>
+            <Cell of={columns[3]!}>{laterState(d) || pending(d) ? <><FollowUp d={d} /><Due d={d} /></> : t("web/none-yet")}</Cell>
           </Row>
         );
       })}

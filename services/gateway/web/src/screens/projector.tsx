@@ -1,5 +1,5 @@
 // The session on a wall, for everybody in the room: the item, who speaks, the vote, and how to come in. It follows the record and has one control.
-import { asks } from "../deciding/asks";
+import { asks } from "../parts/summary";
 import { useEffect, useState } from "preact/hooks";
 import type { InvitationMadeJson } from "../gen/tavolo/api/v1/account_pb";
 import { votedN } from "../deciding/box";

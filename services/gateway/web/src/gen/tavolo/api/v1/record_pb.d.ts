@@ -11,6 +11,7 @@ import type { CircleFormJson, DocumentKindJson, OfficeJson, SessionKindJson } fr
 import type { ThemesViewJson } from "./themes_pb";
 import type { ContributionKindJson, ItemPurposeJson, ReplyJson } from "../../event/v1/item_pb";
 import type { QuestionnaireViewJson } from "./asking_pb";
+import type { SummaryJson } from "../../feed/v1/summary_pb";
 import type { CapacityJson } from "../../event/v1/commit_pb";
 import type { BlindViewJson } from "./blind_pb";
 
@@ -2468,6 +2469,13 @@ export declare type DecisionViewJson = {
    * @generated from field: repeated tavolo.api.v1.ItemSource sources = 393;
    */
   sources?: ItemSourceJson[];
+
+  /**
+   * Current wording and state. Show these instead of `question` and `outcome`.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 440;
+   */
+  summary?: SummaryJson;
 };
 
 /**
@@ -4018,6 +4026,13 @@ export declare type DecisionSummaryJson = {
    * @generated from field: bool inquiry_open = 420;
    */
   inquiryOpen?: boolean;
+
+  /**
+   * Current wording and state. Show these instead of `question` and `outcome`.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 440;
+   */
+  summary?: SummaryJson;
 };
 
 /**

@@ -9,6 +9,7 @@ import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { SessionKindJson } from "../../event/v1/session_pb";
 import type { BallotOriginJson, ElectorJson, OutcomeJson, RuleJson } from "../../event/v1/decision_pb";
+import type { SummaryJson } from "../../feed/v1/summary_pb";
 import type { GetDecisionRequestJson, StandingRuleViewJson } from "./record_pb";
 
 /**
@@ -285,6 +286,13 @@ export declare type DecisionRolesJson = {
    * @generated from field: tavolo.event.v1.SessionKind session_kind = 193;
    */
   sessionKind?: SessionKindJson;
+
+  /**
+   * Current wording and state. Show these instead of `question` and `outcome`.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 440;
+   */
+  summary?: SummaryJson;
 };
 
 /**

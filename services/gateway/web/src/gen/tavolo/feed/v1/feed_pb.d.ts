@@ -9,6 +9,7 @@
 import type { AreaJson, ScopeJson, StageJson } from "../../event/v1/initiative_pb";
 import type { TimestampJson } from "@bufbuild/protobuf/wkt";
 import type { ActKindJson, BaseJson, ConstituencyRuleJson, MethodJson, OutcomeJson, OutcomeReasonJson, QuorumJson, RatificationJson, RoleJson, TallyJson, ThresholdJson, TieJson } from "../../event/v1/decision_pb";
+import type { SummaryJson } from "./summary_pb";
 
 /**
  * Entry reports one commit of a decision, with everything that was true when the commit was recorded. It never
@@ -234,6 +235,13 @@ export declare type EntryJson = {
    * @generated from field: repeated string asked = 32;
    */
   asked?: string[];
+
+  /**
+   * Wording and state after this commit. Show these instead of `question` and `outcome`.
+   *
+   * @generated from field: tavolo.feed.v1.Summary summary = 33;
+   */
+  summary?: SummaryJson;
 };
 
 /**

@@ -1,0 +1,67 @@
+package decision_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"tavolo/pkg/domain/decision"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+func TestSummaryHasTheFirstStateThatApplies(t *testing.T) {
+	t.Parallel()
+
+	acts := map[string]*eventv1.ActRecorded{
+		"confirm": {Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT, SameAsOutcome: true},
+		"differ":  {Kind: eventv1.ActKind_ACT_KIND_FINAL_ACT},
+		"replace": {Kind: eventv1.ActKind_ACT_KIND_REVERSED, ByElectorate: true},
+		"reverse": {Kind: eventv1.ActKind_ACT_KIND_REVERSED, By: "d1"},
+		"due":     {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: "2026-07-02"},
+		"past":    {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Due: "2026-07-01"},
+		"explain": {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED},
+		"do":      {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED},
+		"decline": {Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED},
+		"defer":   {Kind: eventv1.ActKind_ACT_KIND_DEFERRED},
+	}
+	for life, want := range map[string]decision.Status{
+		"": "adopted", "due": "adopted", "past": "overdue", "past due": "adopted", "past explain": "overdue",
+		"due explain": "in_progress", "past do": "done", "past decline": "not_done", "defer": "no_decision",
+		"do replace": "replaced", "reverse": "reversed", "differ": "reversed",
+		"ratified past": "awaiting_management", "ratified confirm": "adopted", "ratified past confirm": "overdue",
+		"ratified past differ": "refused", "ratified differ confirm": "adopted", "ratified confirm differ": "reversed",
+	} {
+		vote := &decision.State{Phase: decision.Closed, Outcome: adopted}
+		for _, step := range strings.Fields(life) {
+			if step == "ratified" {
+				vote.Charter = &eventv1.Charter{Ratification: eventv1.Ratification_RATIFICATION_MERIT}
+			} else {
+				vote.Acts = append(vote.Acts, decision.Act{ActRecorded: acts[step]})
+			}
+		}
+
+		if got := vote.Summary().At(time.Date(2026, 7, 2, 0, 0, 0, 0, time.UTC)).Status; got != want {
+			t.Errorf("state after %q = %s, want %s", life, got, want)
+		}
+	}
+}
+
+func TestOnlyARoundReplacesTheQuestion(t *testing.T) {
+	t.Parallel()
+
+	amended := &eventv1.ProposalAmended{Text: sealed}
+	before := given(t, charter(&eventv1.Rule{Method: consent}), amended)
+	if got := before.State().Summary().Amendment.Sealed; got != nil {
+		t.Errorf("amendment before the rounds = %v, want none", got)
+	}
+	after := before.Given(&eventv1.RoundBegun{Round: eventv1.Round_ROUND_AMEND}, amended)
+	if after.State().Summary().Amendment.Sealed == nil {
+		t.Error("got no amendment after a round, want the changed text")
+	}
+
+	got := decision.Headline("è\n" + strings.Repeat("così ", 50))
+	if !strings.HasPrefix(got, "è così") || utf8.RuneCountInString(got) != 160 {
+		t.Errorf("Headline = %q, want one line of 160 characters", got)
+	}
+}

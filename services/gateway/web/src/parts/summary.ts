@@ -1,0 +1,18 @@
+// Reads the summary of a decision, which the server computes (docs/rules/decision-rules.md).
+import type { SummaryJson } from "../gen/tavolo/feed/v1/summary_pb";
+
+export interface Summarized {
+  id?: string;
+  outcome?: string | number;
+  summary?: SummaryJson;
+}
+
+// asks returns the current wording, or the id if the text was deleted.
+export const asks = (d: Summarized): string => d.summary?.wording || d.id || "";
+
+// laterState returns the state of a closed decision if it says more than the outcome of the vote.
+export const laterState = ({ outcome, summary }: Summarized): string | undefined =>
+  outcome === "OUTCOME_ADOPTED" && summary?.state !== "adopted" ? summary?.state : undefined;
+
+// pending reports whether the decision waits to be carried out.
+export const pending = (d: Summarized): boolean => d.summary?.waitsFor === "implementation";
