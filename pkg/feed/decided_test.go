@@ -24,7 +24,7 @@ func TestDecided_NamesDecidingGroup(t *testing.T) {
 		change func(*feedv1.Entry)
 		want   string
 	}{
-		{func(*feedv1.Entry) {}, "decided together"},
+		{func(*feedv1.Entry) {}, "had a vote that could change the result"},
 		{func(e *feedv1.Entry) { e.Roles[0].Reason = "delegated_power" }, "The people who use the services decided."},
 		{func(e *feedv1.Entry) { e.Roles[0].Role = "consultative" }, "not the last word"},
 		{func(e *feedv1.Entry) { e.Roles[0].Role = "none" }, "without the people who use the services"},

@@ -127,7 +127,8 @@ func groupAndDepartment(entry *feedv1.Entry) string {
 	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == "" }), ", ")
 }
 
-// Decided says in one sentence who decided. It returns "" if nothing was decided or the deciding group is unknown.
+// Decided says in one sentence what part service users had. It claims only what their role means, not that they agreed.
+// It returns "" if nothing was decided or their role is unknown.
 func Decided(lang string, entry *feedv1.Entry) string {
 	locale := textLanguage(lang)
 	isDecided := entry.Outcome == eventv1.Outcome_OUTCOME_ADOPTED || entry.Outcome == eventv1.Outcome_OUTCOME_REJECTED
