@@ -235,20 +235,23 @@ func (s *State) putOnAgenda(c *commandv1.TablePassage, group Group) ([]proto.Mes
 	}, nil
 }
 
-// publish refuses a draft that the facilitator has not read, and disputed passages until the group has decided.
+// publish refuses a draft that the facilitator has not read, and disputed passages until the group has decided. It
+// leaves out rejected passages, except those kept as dissent.
 func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Message, error) {
 	if c.Change != s.Change {
 		return nil, decider.Refuse("jointdocument/changed")
 	}
 
 	version := &eventv1.VersionPublished{Version: uint32(len(s.Versions) + 1)}
-	for _, p := range s.Draft() {
-		position := strconv.Itoa(len(version.Passages) + 1)
+	for i, p := range s.Draft() {
+		position := strconv.Itoa(i + 1)
 		switch {
 		case len(p.Texts) > 1:
 			return nil, decider.Refuse("jointdocument/several-texts", "passage", position)
 		case s.Disputed(p, group.Decisions, group.Withdrawn):
 			return nil, decider.Refuse("jointdocument/disputed", "passage", position)
+		case s.Rejected(p, group.Decisions) && !slices.Contains(c.Dissent, p.Number):
+			continue
 		}
 		version.Passages = append(version.Passages, &eventv1.PublishedPassage{
 			Text: p.Texts[0], Decision: s.DecidedBy(p, group.Decisions),

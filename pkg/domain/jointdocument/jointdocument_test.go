@@ -220,6 +220,19 @@ func TestPublishRefusesWhatWasNotReadOrIsDisputed(t *testing.T) {
 		Then(published(1, 1, 2)) // the proposer withdrew the item
 }
 
+func TestVersionLeavesOutRejectedPassages(t *testing.T) {
+	t.Parallel()
+
+	votes := map[string]*decision.State{"d1": vote("i1", 5, eventv1.Outcome_OUTCOME_REJECTED)}
+	given := scenario(t, testGroup(votes)).
+		Given(created, written(1, 1), written(2, 2), &eventv1.PassageTabled{Passage: 2, Item: "i1", By: "u2"})
+	given.When(&commandv1.PublishVersion{Change: 2}).Then(published(1, 1))
+
+	withDissent := published(1, 1, 2)
+	withDissent.Passages[1].Decision = "d1"
+	given.When(&commandv1.PublishVersion{Change: 2, Dissent: []uint32{2}}).Then(withDissent)
+}
+
 func deferred(item string, startSeq uint64) *decision.State {
 	act := decision.Act{ActRecorded: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_DEFERRED}}
 	return &decision.State{Phase: decision.Posed, Item: item, FirstSeq: startSeq, Acts: []decision.Act{act}}

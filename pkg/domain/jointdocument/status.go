@@ -92,6 +92,12 @@ func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (id s
 	return id
 }
 
+// Rejected reports whether the group rejected a passage of the draft, so that a version leaves it out. A document with
+// a source keeps all its passages.
+func (s *State) Rejected(p Passage, decisions map[string]*decision.State) bool {
+	return !s.Old() && StatusOf(decisions[s.DecidedBy(p, decisions)]) == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED
+}
+
 // Disputed reports whether a participant objects to a passage of the draft and the group has not decided on it yet. One
 // decision settles every objection to the same text.
 func (s *State) Disputed(p Passage, decisions map[string]*decision.State, withdrawn func(item string) bool) bool {

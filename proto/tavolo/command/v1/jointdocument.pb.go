@@ -410,7 +410,9 @@ type PublishVersion struct {
 	// client's value.
 	Decisions []string `protobuf:"bytes,4,rep,name=decisions,proto3" json:"decisions,omitempty"`
 	// Pseudonyms of the organisations that endorsed the text. Only for documents with a source that says so.
-	EndorsedBy    []string `protobuf:"bytes,5,rep,name=endorsed_by,json=endorsedBy,proto3" json:"endorsed_by,omitempty"`
+	EndorsedBy []string `protobuf:"bytes,5,rep,name=endorsed_by,json=endorsedBy,proto3" json:"endorsed_by,omitempty"`
+	// Numbers of the rejected passages that the group asks to keep as recorded dissent. The others are left out.
+	Dissent       []uint32 `protobuf:"varint,6,rep,packed,name=dissent,proto3" json:"dissent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -476,6 +478,13 @@ func (x *PublishVersion) GetDecisions() []string {
 func (x *PublishVersion) GetEndorsedBy() []string {
 	if x != nil {
 		return x.EndorsedBy
+	}
+	return nil
+}
+
+func (x *PublishVersion) GetDissent() []uint32 {
+	if x != nil {
+		return x.Dissent
 	}
 	return nil
 }
@@ -605,14 +614,15 @@ const file_tavolo_command_v1_jointdocument_proto_rawDesc = "" +
 	"\apassage\x18\x03 \x01(\rR\apassage\x12\x12\n" +
 	"\x04item\x18\x04 \x01(\tR\x04item\x12\x0e\n" +
 	"\x02by\x18\x05 \x01(\tR\x02by\x12=\n" +
-	"\tobjection\x18\x06 \x01(\v2\x17.tavolo.command.v1.TextB\x06\xca\xf3\x18\x02byR\tobjection\"\xab\x01\n" +
+	"\tobjection\x18\x06 \x01(\v2\x17.tavolo.command.v1.TextB\x06\xca\xf3\x18\x02byR\tobjection\"\xc5\x01\n" +
 	"\x0ePublishVersion\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
 	"\rjointdocument\x18\x02 \x01(\tR\rjointdocument\x12\x16\n" +
 	"\x06change\x18\x03 \x01(\rR\x06change\x12\x1c\n" +
 	"\tdecisions\x18\x04 \x03(\tR\tdecisions\x12\x1f\n" +
 	"\vendorsed_by\x18\x05 \x03(\tR\n" +
-	"endorsedBy\"\xe4\x01\n" +
+	"endorsedBy\x12\x18\n" +
+	"\adissent\x18\x06 \x03(\rR\adissent\"\xe4\x01\n" +
 	"\x10StateEndorsement\x12\x1c\n" +
 	"\tworkspace\x18\x01 \x01(\tR\tworkspace\x12$\n" +
 	"\rjointdocument\x18\x02 \x01(\tR\rjointdocument\x12\x18\n" +

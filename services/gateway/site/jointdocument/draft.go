@@ -176,12 +176,35 @@ func draftPage(
 
 	switch {
 	case reader.Facilitates && ready:
-		builder.offer(actPublishText, doc.Itoa(document.Change), "", "n", last+1)
+		builder.offer(actPublishText, doc.Itoa(document.Change), "", "n", last+1).Choice = builder.dissentChoice()
 	case reader.Facilitates && len(document.Passages) > 0:
 		builder.show(builder.Notice("page/text-not-ready"))
 	}
 
 	return builder.build()
+}
+
+// dissentChoice asks what becomes of rejected passages, or is nil if there are none. Each value is the number of the
+// draft's last change, followed by the passages to keep.
+func (t *textPage) dissentChoice() *forms.ChoiceField {
+	change := doc.Itoa(t.document.Change)
+	options, all := []forms.Option{{Value: change, Text: t.Say("page/text-leave-out")}}, change
+	for i, passage := range t.document.Passages {
+		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED && t.document.Source == "" {
+			number := " " + doc.Itoa(passage.Passage)
+			options = append(options, forms.Option{Value: change + number, Text: t.Say("page/text-keep", "n", i+1)})
+			all += number
+		}
+	}
+
+	switch {
+	case len(options) == 1:
+		return nil
+	case len(options) > 2:
+		options = append(options, forms.Option{Value: all, Text: t.Say("page/text-keep-all")})
+	}
+
+	return &forms.ChoiceField{Label: t.Say("page/text-rejected"), Options: options}
 }
 
 // undecidedPassages returns the numbers of the passages that the group has neither decided on nor brought to a meeting.

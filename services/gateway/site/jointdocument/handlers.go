@@ -125,8 +125,11 @@ func loadDraftActs(r *site.Request, reader forms.Reader) (site.Acts, error) {
 			case form.Act == actTableText && len(undecided) > 0:
 				return table(form, undecided[0])
 			case form.Act == actPublishText:
-				change, _ := strconv.ParseUint(form.Subject, 10, 32)
-				return &commandv1.PublishVersion{Workspace: workspace, Jointdocument: draft.Id, Change: uint32(change)}
+				first, dissent, _ := strings.Cut(form.Subject, " ")
+				change, _ := strconv.ParseUint(first, 10, 32)
+				return &commandv1.PublishVersion{
+					Workspace: workspace, Jointdocument: draft.Id, Change: uint32(change), Dissent: parseTextNumbers(dissent),
+				}
 			}
 			return nil
 		},

@@ -73,3 +73,17 @@ func TestVersionNamesOrganisationsWithoutAnswer(t *testing.T) {
 		doctest.Want(t, "version "+strconv.Itoa(int(version))+" names who has not answered", got, want)
 	}
 }
+
+func TestPublishingAsksAboutRejectedPassages(t *testing.T) {
+	t.Parallel()
+
+	texts := []*apiv1.PassageText{{Text: "Testo"}}
+	draft := &apiv1.JointDocumentView{Id: "csm:t1", Change: 7, Passages: []*apiv1.PassageView{
+		{Passage: 1, Texts: texts}, {Passage: 4, Texts: texts, Status: eventv1.PassageStatus_PASSAGE_STATUS_REFUSED},
+	}}
+	reader := forms.Reader{Workspace: "w", Facilitates: true, NewCommandID: func() string { return "id" }}
+
+	options := draftPage("en", reader, &apiv1.InitiativeView{}, draft).Forms[0].Choice.Options
+	doctest.Want(t, "default", options[0], forms.Option{Value: "7", Text: "No, leave them out"})
+	doctest.Want(t, "dissent", options[1], forms.Option{Value: "7 4", Text: "Yes, passage 2"})
+}

@@ -62,6 +62,10 @@ func versionPage(
 			continue
 		}
 
+		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED {
+			blocks = append(blocks, builder.Notice("page/text-dissent"))
+		}
+
 		builder.passage(place, passage, append(append(blocks, builder.texts(passage.Texts)...), builder.status(passage)))
 		place++
 	}

@@ -151,6 +151,7 @@ func (d *discussedDocument) addPassages(
 	if req.Version == draftVersion {
 		view.Decisions = slices.Sorted(maps.Keys(d.decisions))
 		view.Passages = d.draftPassages(decrypt)
+		view.Changed = view.Changed && d.differsFromLastVersion()
 	} else {
 		for _, passage := range d.Versions[req.Version-1].Passages {
 			view.Passages = append(view.Passages, d.passageView([]uint32{passage.Text}, passage.Decision, decrypt))
@@ -160,6 +161,23 @@ func (d *discussedDocument) addPassages(
 	if req.Since != 0 {
 		view.Passages = d.markChanges(view.Passages, req.Since, req.Version, decrypt)
 	}
+}
+
+// differsFromLastVersion reports whether the draft differs in more than the rejected passages that were left out.
+func (d *discussedDocument) differsFromLastVersion() bool {
+	if len(d.Versions) == 0 {
+		return true
+	}
+
+	published := textNumbers(d.State, uint32(len(d.Versions)))
+	var texts []uint32
+	for _, passage := range d.Draft() {
+		if !d.Rejected(passage, d.decisions) || slices.Contains(published, passage.Texts[0]) {
+			texts = append(texts, passage.Texts...)
+		}
+	}
+
+	return !slices.Equal(texts, published)
 }
 
 func (d *discussedDocument) draftPassages(decrypt present.Decrypt) (views []*apiv1.PassageView) {

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
@@ -97,7 +95,7 @@ func TestPublishedVersionsKeepTheirStatus(t *testing.T) {
 		}
 	}
 
-	publish := func(change uint32, decisions ...string) proto.Message {
+	publish := func(change uint32, decisions ...string) *commandv1.PublishVersion {
 		return &commandv1.PublishVersion{Workspace: "dsm", Jointdocument: "csm:t1", Change: change, Decisions: decisions}
 	}
 
@@ -120,7 +118,9 @@ func TestPublishedVersionsKeepTheirStatus(t *testing.T) {
 		"u1": eventv1.Choice_CHOICE_AGAINST, "p1": eventv1.Choice_CHOICE_AGAINST,
 	})
 	expect(0, 0, "REFUSED ok; OPEN ok; OPEN ok")
-	server.Do(publish(4, "csm:s1:d1", "csm:s1:d2"))
+	withDissent := publish(4, "csm:s1:d1", "csm:s1:d2")
+	withDissent.Dissent = []uint32{1}
+	server.Do(withDissent)
 	expect(1, 0, "UNANIMOUS ok; OPEN ok")
 	expect(2, 0, "REFUSED ok; OPEN ok; OPEN ok")
 

@@ -251,6 +251,13 @@ export declare type PublishVersionJson = {
    * @generated from field: repeated string endorsed_by = 5;
    */
   endorsedBy?: string[];
+
+  /**
+   * Numbers of the rejected passages that the group asks to keep as recorded dissent. The others are left out.
+   *
+   * @generated from field: repeated uint32 dissent = 6;
+   */
+  dissent?: number[];
 };
 
 /**
