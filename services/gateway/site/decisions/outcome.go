@@ -115,7 +115,12 @@ func (b Builder) conditions(count *apiv1.CountView) (lines []doc.Line) {
 		}
 
 		figures := b.Say("page/few")
-		if b.showsCondition(index, condition) {
+		switch {
+		case !b.showsCondition(index, condition):
+		case decision.ByObjection(b.Decision.Charter.GetRule()) && index == 0:
+			silent := condition.Base - condition.For - condition.Against - condition.Abstain
+			figures = b.Say("page/consent-was", "for", condition.For, "against", condition.Against, "silent", silent)
+		default:
 			figures = b.Say("page/threshold-was", "for", condition.For, "base", condition.Base, "needed", condition.Needed)
 		}
 		lines = append(lines, doc.Plain(text+figures+" "+verdict))

@@ -422,6 +422,20 @@ test("A decision says on top that it waits for the management, and that the mana
   assert.doesNotMatch(await result.innerText(), /Approvata|è passata/);
 });
 
+test("Closing a vote by consent says that silence is no agreement", async () => {
+  const question = "Cambiare la sala?";
+  const decision = await prepare("silenzio", question, { rule: { method: "METHOD_CONSENT" } });
+  await call("OpenVoting", { decision });
+  await ballots(decision, { giulia: "FOR", bruno: "FOR" });
+  const desk = card(lead, question);
+  await desk.locator(".tally", { hasText: /\b2\b/ }).waitFor();
+  await press(desk, "Chiudi il voto");
+  await desk.getByText("Se si chiude ora, non c'è accordo").waitFor();
+  await photograph(lead, "close-silence");
+  await asLead("CloseVoting", decision);
+  await desk.getByText("Sì: 2. Obiezioni: 0.").waitFor({ state: "attached" });
+});
+
 test("The roles on the screen are those of the exported minutes", async () => {
   const { file } = await tavolo.call("MinutesService/ExportMinutes", { workspace, session: group.session });
   const dir = mkdtempSync(join(tmpdir(), "tavolo-minutes-")), path = join(dir, "minutes.json");

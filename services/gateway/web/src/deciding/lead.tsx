@@ -19,6 +19,7 @@ import { putAgain } from "./again";
 import { awaited } from "./ballots";
 import { missing } from "./missing";
 import { boxed, votedN } from "./box";
+import { type Effect, closingEffect } from "./closing";
 import { type Desk, followsRoom, inRounds, of, roundOf, votes } from "./desk";
 import { Listed } from "./listing";
 import { objectionsOf, standing } from "./objections";
@@ -79,14 +80,18 @@ function SureToOpen({ desk, closes: [closes, setCloses], notYet }: { desk: Desk;
   );
 }
 
+const warnings: Partial<Record<Effect, Key>> = { "no-quorum": "web/close-no-quorum", objection: "web/close-objection", silence: "web/close-silence", "missing-is-no": "web/close-missing-no" };
+
 function CloseVote({ desk }: { desk: Desk }) {
   const doing = useDoing(), [sure, setSure] = useState(false), id = useId(), { d } = desk, n = turnoutOf(d), inPlace = useInPlace();
+  const effect = closingEffect(d, n.awaited), warning = effect && warnings[effect];
   if (!sure) return <div key="ask" class="acts" ref={inPlace}><Act look={n.awaited === 0 ? "main" : "plain"} onClick={() => setSure(true)}>{t("web/close-vote")}</Act></div>;
   return (
     <div key="sure" class="sure" role="group" aria-labelledby={id}>
       <Heading id={id}>{t("web/close-sure")}</Heading>
+      {warning && <p><strong>{t(warning)}</strong></p>}
       {n.awaited === 0 ? <p>{t("web/close-all")}</p> : boxed(d) ? <p>{t("web/close-secret", { n: n.voted, all: n.voted + n.awaited })}</p> : (
-        <Listed desk={desk}>{({ d: { electors = [], ballots = [] }, all }) => <p>{t("web/close-awaited", { n: n.awaited, who: missing(awaited(electors, ballots), all) })}</p>}</Listed>
+        <Listed desk={desk}>{({ d: { electors = [], ballots = [] }, all }) => <p>{t(effect === "missing-is-lost" ? "web/close-awaited" : "web/close-silent", { n: n.awaited, who: missing(awaited(electors, ballots), all) })}</p>}</Listed>
       )}
       <Trouble of={doing} all={desk.all} />
       <div class="acts" ref={inPlace}><Act look="main" busy={doing.busy} onClick={() => void doing.tell("DecisionService/CloseVoting", of(desk))}>{t("web/close-yes")}</Act><Act look="small" onClick={() => setSure(false)}>{t("web/not-yet")}</Act></div>

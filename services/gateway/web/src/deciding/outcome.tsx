@@ -7,6 +7,7 @@ import { laterState } from "../parts/summary";
 import { type Key, constituency, label, list, number, t } from "../words";
 import { Chosen, Lot, Receipts, several } from "../choosing/later";
 import { Later, StateName } from "../parts/badges";
+import { inRounds } from "./desk";
 
 const whats: Record<string, Key> = { OUTCOME_ADOPTED: "web/outcome-adopted-what", OUTCOME_REJECTED: "web/outcome-rejected-what", OUTCOME_NO_DECISION: "web/outcome-none-what" };
 
@@ -37,10 +38,16 @@ function Count({ d, count }: { d: DecisionViewJson; count: CountViewJson }) {
       {(count.quorumNeeded ?? 0) > 0 && <p>{t("web/count-quorum", { needed: count.quorumNeeded ?? 0, present: count.quorumPresent ?? 0 })}</p>}
       {quorums.map((q) => <p key={q.constituency}>{t("web/count-quorum-of", { who: constituency(q.constituency), needed: q.needed ?? 0, present: q.present ?? 0 })}</p>)}
       {(count.quorumNeeded ?? 0) === 0 && quorums.length === 0 ? <p>{t("web/quorum-none")}</p> : <p><strong>{t(count.quorate ? "web/count-quorate" : "web/count-not-quorate")}</strong></p>}
-      {conditions.map((c) => <Condition key={(c.of ?? []).join()} c={c} base={baseOf(d, c)} />)}
+      {conditions.map((c) => inRounds(d.charter?.rule) && !Number(c.needed ?? 0) ? <Consent key="consent" c={c} /> : <Condition key={(c.of ?? []).join()} c={c} base={baseOf(d, c)} />)}
       {count.tie && <p><strong>{t("web/count-tie")}</strong> {label("tie", d.charter?.rule?.tie) ?? label("tie", "TIE_STATUS_QUO")}.</p>}
     </details>
   );
+}
+
+// Consent needs no number of votes in favour, but an answer from everyone and no objection.
+function Consent({ c }: { c: ConditionViewJson }) {
+  const silent = Number(c.base ?? 0) - Number(c.for ?? 0) - Number(c.against ?? 0) - Number(c.abstain ?? 0);
+  return c.base ? <p>{t("web/count-consent", { for: n(c.for), against: n(c.against), silent: n(silent) })}</p> : null;
 }
 
 function baseOf(d: DecisionViewJson, c: ConditionViewJson): string | undefined {

@@ -11,7 +11,7 @@ import { Loading, Problem } from "../parts/screen";
 import { Cell, Head, Row, Table } from "../parts/table";
 import { tone } from "../parts/tone";
 import { type Key, constituency, t } from "../words";
-import { type Desk, votes } from "./desk";
+import { type Desk, inRounds, votes } from "./desk";
 import { type Hundred, gain, hundredOf, inHundred, width } from "./hundred";
 import { firstPlan, withRule } from "./plan";
 import { ruleNames } from "./rulenames";
@@ -65,8 +65,8 @@ function Panel({ of, rule, electors, use }: { of: PowerResponseJson; rule: RuleJ
       {users && <p class="power-says">{usersSay(users, sides, all, rule, electors)}</p>}
       {never && <div class="notice bad" role="status"><p><strong>{t("web/power-warning")}</strong> {t(users ? "web/power-never-what" : rule.method === "METHOD_SOLE" ? "web/power-advice-what" : "web/power-no-users")}</p></div>}
       {onlyTogether && <div class="notice" role="status"><p>{t("web/power-blocs-warning")}</p></div>}
-      {sides.length > 0 && <Picture sides={sides} />}
-      <Seats seats={of.seats ?? []} electors={electors} />
+      {sides.length > 0 && !eachCanStop(rule) && <Picture sides={sides} />}
+      {!eachCanStop(rule) && <Seats seats={of.seats ?? []} electors={electors} />}
       {(of.proposals ?? []).length > 0 && (
         <>
           <Heading down={2} class="h6">{t("web/power-others")}</Heading>
@@ -89,6 +89,8 @@ function Panel({ of, rule, electors, use }: { of: PowerResponseJson; rule: RuleJ
   );
 }
 
+const eachCanStop = (rule: RuleJson): boolean => inRounds(rule) || rule.method === "METHOD_UNANIMITY";
+
 // when says in which case a proposal gives the users more. Once the others vote as one it always does: that is why it is proposed.
 const when: Record<ReturnType<typeof gain>, Key> = { more: "web/power-more", same: "web/power-more-same", less: "web/power-more-blocs" };
 
@@ -103,6 +105,8 @@ function usersSay(u: Side, sides: Side[], all: number, rule: RuleJson, electors:
   const name = t(ruleNames[withRule(firstPlan, rule, electors).rule]);
   const others = sides.filter((s) => s.who.startsWith("constituency:") && s.who !== "constituency:user"), only = others.length === 1 ? others[0] : undefined;
   const says = [t("web/power-who", { n: u.voters, all, rule: name })];
+  // How seldom a vote changes a random result says nothing where each person can stop the proposal.
+  if (eachCanStop(rule)) return [...says, t("web/power-stops"), t("web/power-each-stops")].join(" ");
   if (u.alone === "never") says.push(t("web/power-never"));
   else if (u.alone === "always") says.push(t("web/power-always"));
   else says.push(t("web/power-change", { n: inHundred(u.alone) }));
