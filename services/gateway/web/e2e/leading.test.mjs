@@ -54,8 +54,9 @@ test("The lead is handed over in two taps, and works at once on the open screens
   await photograph(bruno.page, "lead-handed");
   // For whom people sit he may not read; how many votes the users have he is told all the same.
   await press(bruno.page, "Decidere su questo punto");
-  await press(bruno.page, "Altro modo di decidere");
   await bruno.page.getByLabel("La domanda").fill("Aprire prima?");
+  await press(bruno.page, "Altro modo di decidere");
+  await becomes(() => bruno.page.locator("#plan-question").inputValue(), "Aprire prima?", "the guide keeps the question");
   await press(bruno.page, "Salva e vai avanti");
   await bruno.page.locator(".power-says", { hasText: /^5 / }).waitFor();
   await photograph(bruno.page, "lead-power");

@@ -254,6 +254,7 @@ test("notices arrive by browser push; the worker caches no page", async (t) => {
     .or(bruno.getByRole("button", { name: /^Esci/ }))
     .first()
     .click();
+  await bruno.getByRole("button", { name: "Esci ora" }).click(); // he has no recovery words
   await until("nothing of it is left", () =>
     bruno.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length === 0),
   );

@@ -253,3 +253,10 @@ test("An objection that somebody else said names whose it is and who said it", (
   const raised = (by: string, objector: string, sequence: string) => ({ act: { kind: "ACT_KIND_OBJECTION_RAISED" as const, by, objector }, sequence });
   assert.deepEqual(objectionsOf({ acts: [raised("ada", "carla", "1"), raised("ada", "ada", "2")] }).map((o) => [o.by, o.said]), [["carla", "ada"], ["ada", undefined]]);
 });
+
+test("The guide writes a secret vote where the rule allows one, and reads it back", () => {
+  const voters = ["a", "b", "c", "d", "e"].map((participant) => ({ participant, present: true }));
+  const plan = { ...firstPlan, secret: true }, charter = charterOf(plan, electorsOf(plan, voters));
+  assert.deepEqual([charter.boxed, planOf({ charter }, voters).secret], [true, true]);
+  assert.equal(charterOf({ ...plan, rule: "consent" }, electorsOf(plan, voters)).boxed, undefined);
+});

@@ -26,8 +26,8 @@ interface Props {
   workspace: string;
   view: SessionViewJson;
   item: ItemViewJson;
-  // more opens the guide, which offers every rule.
-  more: () => void;
+  // more opens the guide, which offers every rule, with what was entered here.
+  more: (begun: { question: string; secret: boolean }) => void;
   close: () => void;
 }
 
@@ -109,7 +109,7 @@ function Sheet({ workspace, view, item, more, close, group }: Props & { group: I
         </Secretly>
       </Form>
       <div class="acts">
-        <Button look="small" onClick={more}>
+        <Button look="small" onClick={() => more({ question, secret })}>
           {t("web/decide-more")}
         </Button>
         <Button look="small" expanded={figures} onClick={() => show(!figures)}>

@@ -39,13 +39,13 @@ export function ItemDecisions({ workspace, view, item, arrange = (cards, begin) 
 // NewDecision: an item may have several decisions, one after the other. While one is voted on no other is offered, so that nobody votes on the
 // wrong one. The record would take it: two texts may be put to the vote side by side where minutes were written elsewhere.
 function NewDecision({ workspace, view, item, posing, decisions }: { workspace: string; view: SessionViewJson; item: ItemViewJson; posing: (decision: string | undefined) => void; decisions: DecisionViewJson[] }) {
-  const [open, setOpen] = useState<"" | "sheet" | "guide">(""), [among, setAmong] = useState(false), tied = decisions.at(-1)?.outcome === "OUTCOME_NO_DECISION" && !decisions.at(-1)?.lot?.awaited && decisions.at(-1)?.options?.some((o) => o.tied) ? decisions.at(-1) : undefined;
+  const [open, setOpen] = useState<"" | "sheet" | { question: string; secret: boolean }>(""), [among, setAmong] = useState(false), tied = decisions.at(-1)?.outcome === "OUTCOME_NO_DECISION" && !decisions.at(-1)?.lot?.awaited && decisions.at(-1)?.options?.some((o) => o.tied) ? decisions.at(-1) : undefined;
   if (among) return <Begin workspace={workspace} session={view.session?.id ?? ""} item={item.id ?? ""} voters={(view.seats ?? []).filter((s) => s.present).length} users={[...view.seats ?? [], ...view.sides ?? []].some((s) => s.constituency === "user")} {...(tied ? { again: tied } : {})} close={() => setAmong(false)} />;
   if (!open && decisions.some((d) => d.phase === "DECISION_PHASE_OPEN")) return <p class="note d-block">{t("web/decide-after")}</p>;
   const close = () => { setOpen(""); posing(undefined); };
-  if (open === "sheet") return <Decide workspace={workspace} view={view} item={item} more={() => setOpen("guide")} close={close} />;
+  if (open === "sheet") return <Decide workspace={workspace} view={view} item={item} more={setOpen} close={close} />;
   return open
-    ? <Wizard workspace={workspace} session={view.session?.id ?? ""} item={item.id ?? ""} seats={view.seats ?? []} sides={view.sides ?? []} said={item.contributions ?? []} posing={posing} close={close} />
+    ? <Wizard workspace={workspace} session={view.session?.id ?? ""} item={item.id ?? ""} seats={view.seats ?? []} sides={view.sides ?? []} said={item.contributions ?? []} begun={open} posing={posing} close={close} />
     : <div class="acts new-one"><Act onClick={() => setOpen("sheet")}>{t(decisions.length > 0 ? "web/decide-another" : "web/decide-new")}</Act> <Act onClick={() => setAmong(true)}>{t(tied ? "web/decide-again-among" : "web/decide-among")}</Act></div>;
 }
 

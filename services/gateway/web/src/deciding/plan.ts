@@ -57,6 +57,8 @@ export interface Plan {
   // yyyy-mm-dd. Empty: not fixed.
   due: string;
   written?: RuleJson | undefined;
+  // The leader asks for a secret vote. Not every rule allows one.
+  secret?: boolean | undefined;
 }
 
 export const firstPlan: Plan = {
@@ -174,8 +176,10 @@ const secondCallOf = (needed: number, after = 0, byWeight = false): SecondCallJs
 
 // charterOf gives the charter of a plan.
 export function charterOf(plan: Plan, electors: ElectorJson[], attended: SideViewJson[] = []): CharterJson {
+  const rule = ruleOf(plan, electors, attended);
   return {
-    rule: ruleOf(plan, electors, attended), ratification: plan.ratification, electorate: electorateOf(plan),
+    rule, ratification: plan.ratification, electorate: electorateOf(plan),
+    ...(plan.secret && canBeSecret(rule, electors.filter(votes).length) ? { boxed: true } : {}),
     ...(plan.precommitted ? { precommittedBy: plan.precommitted } : {}),
     ...(plan.promised !== "ROLE_UNSPECIFIED" ? { rolePromised: plan.promised } : {}), ...(plan.asked !== "ROLE_UNSPECIFIED" ? { roleAsked: plan.asked } : {}),
     ...(plan.implementer ? { implementer: plan.implementer } : {}), ...(plan.due ? { due: plan.due } : {}),
@@ -251,7 +255,7 @@ export function planOf(d: DecisionViewJson, roll: ParticipantViewJson[]): Plan {
     ...firstPlan, who: rule === "ELECTORATE_RULE_LISTED" ? "listed" : enrolled ? "enrolled" : "room", chairs,
     ratification: (c.ratification && c.ratification !== "RATIFICATION_UNSPECIFIED" ? c.ratification : "RATIFICATION_NONE") as Plan["ratification"],
     ratifier: d.ratifier ?? "", precommitted: c.precommittedBy ?? "", promised: (c.rolePromised ?? "ROLE_UNSPECIFIED") as Plan["promised"], asked: (c.roleAsked ?? "ROLE_UNSPECIFIED") as Plan["asked"],
-    implementer: c.implementer ?? "", due: c.due ?? "",
+    implementer: c.implementer ?? "", due: c.due ?? "", ...(c.boxed ? { secret: true } : {}),
   };
   return c.rule ? withRule(plan, c.rule, electors) : plan;
 }

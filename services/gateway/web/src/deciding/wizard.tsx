@@ -16,7 +16,7 @@ import { type Key, constituency, t } from "../words";
 import { votes } from "./desk";
 import { People } from "./wizardpeople";
 import { SecondCallPlan } from "./secondcallplan";
-import { type Lack, type Plan, choices, charterOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, bySide, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
+import { type Lack, type Plan, canBeSecret, choices, charterOf, electorsOf, firstPlan, hasBase, hasQuorum, hasSides, hasTie, lackOf, bySide, linesOf, planOf, ratifierOf, ruleOf, sidesOf, withRule } from "./plan";
 import { PowerPanel } from "./power";
 import { someone } from "./someone";
 import { ruleNames, ruleWhats } from "./rulenames";
@@ -34,6 +34,8 @@ export interface WizardProps {
   said: ContributionViewJson[];
   // The decision, when it is there already.
   posed?: DecisionViewJson;
+  // What the leader entered in the short form.
+  begun?: { question: string; secret: boolean };
   // Told the full id of a new decision, as soon as it has one.
   posing?: (decision: string) => void;
   close: () => void;
@@ -50,13 +52,15 @@ export function Wizard(props: WizardProps) {
   const asked = useAsked(`${initiative} enrolled`, (signal) => ask("InitiativeService/GetInitiative", { workspace, initiative }, signal));
   const roll = rollOf(seats, (asked.data?.participants ?? []).filter((p) => !p.forgotten && !p.mergedInto)), all = people(roll), doing = useDoing();
   const [draft, change, clear] = useDraft<Draft>(`charter:${posed?.id ?? `${session}:${item}`}`, {
-    decision: posed?.id ?? "", question: posed?.question ?? "", text: posed?.proposal ?? "", takesUp: 0, plan: posed ? planOf(posed, seats) : firstPlan, step: posed ? "rule" : "question",
+    decision: posed?.id ?? "", question: posed?.question ?? props.begun?.question ?? "", text: posed?.proposal ?? "", takesUp: 0, plan: posed ? planOf(posed, seats) : firstPlan, step: posed ? "rule" : "question",
   });
   const reads = runs(workspace, initiative), came = new Set(seats.filter((s) => !s.absent).map((s) => s.participant));
   const counted = reads ? roll : withTotals(roll, came, { room: props.sides, enrolled: asked.data?.sides ?? [] });
   const plan = draft.plan, electors = electorsOf(plan, counted), rule = ruleOf(plan, electors, props.sides), lack = lackOf(plan, electors);
+  const mayBeSecret = canBeSecret(rule, electors.filter(votes).length);
   const setPlan = (by: Partial<Plan>) => change({ plan: { ...plan, ...by } });
   const heading = useRef<HTMLHeadingElement>(null), at = steps.indexOf(draft.step);
+  useEffect(() => { if (props.begun && !draft.decision) change({ question: props.begun.question, plan: { ...plan, secret: props.begun.secret } }); }, []);
   useEffect(() => heading.current?.focus(), [draft.step]);
   useEffect(() => { if (draft.decision) props.posing?.(draft.decision); }, [draft.decision]);
 
@@ -83,7 +87,7 @@ export function Wizard(props: WizardProps) {
         {steps.map((s, i) => <li key={s} aria-current={s === draft.step ? "step" : undefined}>{t(titles[s])}{i < at && <span class="visually-hidden"> {t("web/step-done")}</span>}</li>)}
       </ol>
       <Heading id="wizard-title" class="h4" at={heading} tabIndex={-1}>{t("web/step-of", { n: at + 1, all: steps.length, what: t(titles[draft.step]) })}</Heading>
-      <Form key={draft.step} check={() => check(draft.step, draft, lack)} send={() => save(next)} action={t(next === "done" ? "web/wizard-save" : "web/wizard-next")} cancel={close}>
+      <Form key={draft.step} check={() => draft.step === "rest" && plan.secret && !mayBeSecret ? { "plan-secret": { key: "web/secret-cannot" } } : check(draft.step, draft, lack)} send={() => save(next)} action={t(next === "done" ? "web/wizard-save" : "web/wizard-next")} cancel={close}>
         {draft.step === "question" && <Question draft={draft} change={change} said={props.said} posed={posed !== undefined} />}
         {draft.step === "rule" && (
           <>
@@ -92,7 +96,7 @@ export function Wizard(props: WizardProps) {
           </>
         )}
         {draft.step === "people" && <People plan={plan} set={setPlan} roll={roll} all={all} mine={seat(workspace, initiative)} reads={reads} />}
-        {draft.step === "rest" && <Rest plan={plan} set={setPlan} roll={roll} />}
+        {draft.step === "rest" && <Rest mayBeSecret={mayBeSecret} plan={plan} set={setPlan} roll={roll} />}
         <Trouble of={doing} all={all} />
       </Form>
       {at > 0 && !(posed && draft.step === "rule") && <Act look="small" onClick={() => change({ step: steps[at - 1]! })}>{t("web/wizard-back")}</Act>}
@@ -168,7 +172,7 @@ function Rule({ plan, set, roll, electors }: PlanProps & { electors: ReturnType<
 const roles = ["ROLE_UNSPECIFIED", "ROLE_CONSULTATIVE", "ROLE_DECISIVE"] as const;
 const roleKeys: Record<typeof roles[number], Key> = { ROLE_UNSPECIFIED: "web/role-unsaid", ROLE_CONSULTATIVE: "role/consultative", ROLE_DECISIVE: "role/decisive" };
 
-function Rest({ plan, set, roll }: PlanProps) {
+function Rest({ plan, set, roll, mayBeSecret }: PlanProps & { mayBeSecret: boolean }) {
   const said = roles.map((r) => ({ value: r, label: t(roleKeys[r]) }));
   return (
     <>
@@ -182,7 +186,8 @@ function Rest({ plan, set, roll }: PlanProps) {
       <Choice id="plan-asked" label={t("web/role-asked")} value={plan.asked} set={(r) => set({ asked: r as Plan["asked"] })} options={said} />
       <Select id="plan-implementer" label={t("web/plan-implementer")} value={plan.implementer} set={(implementer) => set({ implementer })} options={someone(roll, "web/not-fixed")} />
       <Field id="plan-due" type="date" label={t("web/plan-due")} value={plan.due} set={(due) => set({ due })} />
-      <p class="note d-block">{t("web/plan-open-only")}</p>
+      {mayBeSecret || plan.secret ? <Check id="plan-secret" label={t("web/secret-vote")} hint={t("web/secret-what")} value={plan.secret ?? false} set={(secret) => set({ secret })} /> : <p class="note d-block">{t("web/secret-cannot")}</p>}
+      {!plan.secret && <p class="note d-block">{t("web/plan-open-only")}</p>}
     </>
   );
 }

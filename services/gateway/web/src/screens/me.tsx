@@ -116,7 +116,7 @@ function SeatForms({ m, view }: { m: MembershipJson; view: InitiativeViewJson })
 }
 
 function Devices() {
-  const [turn, next] = useState(0);
+  const [turn, next] = useState(0), [leaving, setLeaving] = useState<DeviceJson>();
   const asked = useAsked(`devices ${turn}`, (signal) => ask("AccountService/ListDevices", {}, signal)), sending = useSending();
   if (asked.problem) return <Problem asked={asked} />;
   if (!asked.data) return <Loading />;
@@ -138,10 +138,16 @@ function Devices() {
               <span class="under d-block">{d.since && t("web/device-since", { when: dayAndTime(d.since) })}</span>
               {came(d) && <span class="under d-block">{came(d)}</span>}
             </div>
-            <Button look={d.here ? "plain" : "away"} name={d.here ? undefined : t("web/device-out-of", { kind: kind(d.kind) })} onClick={() => out(d)}>{t(d.here ? "web/device-out-here" : "web/device-out")}</Button>
+            <Button look={d.here ? "plain" : "away"} name={d.here ? undefined : t("web/device-out-of", { kind: kind(d.kind) })} onClick={() => d.here && !me.value?.hasWayBack ? setLeaving(d) : out(d)}>{t(d.here ? "web/device-out-here" : "web/device-out")}</Button>
           </li>
         ))}
       </ul>
+      {leaving && (
+        <div class="notice" role="alert">
+          {!me.value?.hasWayBack && <><p>{t("web/device-out-no-words")}</p><WayBack /></>}
+          <Button look="away" onClick={() => out(leaving)}>{t("web/device-out-anyway")}</Button>
+        </div>
+      )}
       <Refused sending={sending} />
     </>
   );
