@@ -388,6 +388,7 @@ test("Who holds a proxy gives the reason of an objection; the charter names who 
   await press(other, "Conferma il voto");
   const objection = card(lead, question).locator("li", { hasText: "Lì impara un mestiere." });
   await objection.getByText("Carla", { exact: true }).waitFor();
+  await ada.locator(".on-table .notice", { hasText: "Lì impara un mestiere." }).waitFor();
   await objection.getByText("L'ha detta per conto suo Ada.").waitFor();
   await asLead("CloseVoting", decision);
   await lead.getByRole("button", { name: "Un'altra decisione" }).waitFor();

@@ -13,6 +13,7 @@ import { standing } from "./said";
 
 const told = () => import("../deciding/told"),
   cancelled = () => withWords(import("../deciding/cancelled"), "charter"),
+  terms = () => import("../deciding/terms"),
   writing = () => withWords(import("./writing"), "entering");
 
 export function OnTable({ here, item }: { here: Here; item: ItemViewJson | undefined }) {
@@ -36,6 +37,9 @@ export function OnTable({ here, item }: { here: Here; item: ItemViewJson | undef
       ) : (
         <Text item={item} d={d} />
       )}
+      {d?.phase === "DECISION_PHASE_OPEN" && d.consentRound ? (
+        <Loaded file={terms}>{(m) => <m.OpenObjections d={d} all={here.all} />}</Loaded>
+      ) : null}
     </div>
   );
 }

@@ -19,6 +19,7 @@ import { type Here, current } from "./here";
 import { type Vote, noteCast } from "./one";
 
 const sides = () => import("../deciding/ownside"),
+  terms = () => import("../deciding/terms"),
   again = () => withWords(import("../deciding/askedagain"), "charter");
 const soon = 700; // milliseconds that the choices wait for the text above them
 
@@ -77,6 +78,7 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
       </div>
     );
   }
+  const rule = <Loaded file={terms}>{(m) => <m.Terms d={d} />}</Loaded>;
   const secret = boxed(d) && e.standing !== "STANDING_CONSULTED";
   if (secret || several(d)) {
     return (
@@ -87,6 +89,7 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
         ) : (
           <Choosing desk={desk} at={vote.owes ? e.participant : undefined} />
         )}
+        {rule}
         <p class="buttons">
           <Button look="plain" onClick={close}>
             {t("web/room-back")}
@@ -106,6 +109,7 @@ export function Sheet({ here, vote, close }: { here: Here; vote: Vote; close: ()
       {begun !== "below" && side}
       {begun && <Ballot desk={desk} e={e} own={ballot} advice={advice} answers={asked.answers} done={done} />}
       {begun === "below" && side}
+      {begun && rule}
     </div>
   );
 }

@@ -17,7 +17,7 @@ import { Shown } from "../parts/shown";
 import { own } from "../typed";
 import { t, withWords } from "../words";
 
-const questions = () => withWords(import("../meeting/questions"), "tasks"), joining = () => import("../meeting/joining"), result = () => import("../meeting/wallresult");
+const questions = () => withWords(import("../meeting/questions"), "tasks"), joining = () => import("../meeting/joining"), result = () => import("../meeting/wallresult"), terms = () => import("../deciding/terms");
 
 export function Projector({ workspace, id }: { workspace: string; id: string }) {
   const asked = useRoom(workspace, id);
@@ -92,6 +92,7 @@ function Vote({ d }: { d: DecisionViewJson }) {
     <section class="wall-vote">
       {open && <p class="wall-speaks">{t("web/wall-vote")}</p>}
       <h3 class={open ? "wall-item" : undefined}>{asks(d)}</h3>
+      {open && <Loaded file={terms}>{(m) => <m.Terms d={d} />}</Loaded>}
       {open && several(d) && <ol class="wall-next wall-options">{(d.options ?? []).filter((o) => o.id !== "none").map((o) => <li key={o.id}>{own(o.title || o.id || "")}</li>)}</ol>}
       {open ? <p class="wall-count">{t("web/room-voted-of", { n, all })}{d.closesAt && <span class="wall-small d-block">{closes(d)}</span>}</p> : several(d) ? <Chosen d={d} /> : <Loaded file={result}>{(m) => <m.WallResult d={d} />}</Loaded>}
     </section>
