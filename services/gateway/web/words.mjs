@@ -9,8 +9,8 @@ const areas = [
   "ratification", "reason", "reply", "role", "scope", "session_kind", "stage", "standing", "telling", "tie", "why",
 ];
 const single = ["workspace/unknown", "initiative/unknown", "session/unknown", "decision/unknown", "decision/not-closed"];
-// Refusals of these areas that only a program, or whoever installs Tavolo, can meet.
-const inside = /^(bus\/(?!internal|timeout|unavailable)|gateway\/(command-id|content-type|cross-origin|listen|loopback-only|method-not-allowed|no-import|not-a-socket|unreadable))/;
+// Refusals of these areas that only a program, or whoever installs Tavolo, can meet; and states for which the client shows the phase.
+const inside = /^(outcome\/(preparing|voting|struck)$|bus\/(?!internal|timeout|unavailable)|gateway\/(command-id|content-type|cross-origin|listen|loopback-only|method-not-allowed|no-import|not-a-socket|unreadable))/;
 
 // Refusals that whoever takes part can meet, in voting and in the room, also on a line that breaks just then; the others come when they are met.
 const voting = /^decision\/(absent|already-contested|ballot-without-choice|no-ballot|no-vote|not-asked|not-closed|not-contested|not-in-electorate|not-open|own-ballot|recused|too-late|unknown)$/;
@@ -67,7 +67,7 @@ export const wordsApart = (language, part) => overItalian(language, (l) => part 
 export const ownWordsOf = own;
 
 // Keys that the client makes from codes of the contract, or that browsers keep while Tavolo is updated: the build leaves them as they are.
-export const longKeys = /^web\/(finding-|t3-(no|yes|do-not-know|not-at-all|a-little|moderately|a-lot|very-much)$|(session|item|decision)-phase-|follow-up-(due|done|refused|reversed|explained)$|error-|older$)/;
+export const longKeys = /^web\/(finding-|t3-(no|yes|do-not-know|not-at-all|a-little|moderately|a-lot|very-much)$|(session|item|decision)-phase-|error-|older$)/;
 
 // shortKeys gives the client's other keys as built files have them: the letter of their part and their position in it. A fifth of the words were keys.
 const parts = [undefined, ...partsApart];

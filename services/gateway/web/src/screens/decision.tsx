@@ -21,7 +21,7 @@ import { address, initiativeOf, sessionOf } from "../route";
 import { dayAndTime, t, withWords } from "../words";
 
 const inquiries = () => withWords(import("../deciding/inquiries"), "inquiring");
-const electorate = () => import("../deciding/electorate");
+const electorate = () => withWords(import("../deciding/electorate"), "inquiring");
 
 export function Decision({ workspace, id, why }: { workspace: string; id: string; why?: string | undefined }) {
   const asked = useLive("DecisionService/GetDecision", { workspace, decision: id }, workspace, `decision:${id}`);

@@ -18,7 +18,7 @@ import { Fold } from "../preparing/fold";
 import { address } from "../route";
 import { own } from "../typed";
 import { asks, laterState, pending } from "../parts/summary";
-import { type Key, has, label, t, withWords } from "../words";
+import { type Key, has, t, withWords } from "../words";
 
 export function Initiative({ workspace, id }: { workspace: string; id: string }) {
   const asked = useGroup(workspace, id);
