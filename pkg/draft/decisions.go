@@ -1,252 +1,260 @@
 package draft
 
 import (
+	"cmp"
+	"slices"
 	"strings"
-	"unicode"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Recognition of decisions: sentences with typical words for decisions, and the votes.
+// maxWords is the length of a decision in the form, in characters.
+const maxWords = 2_000
 
-var (
-	decides = lazy(`(?i)\b(si (?:decide|delibera|approva|stabilisce|concorda|conviene)|(?:si è|è stato|è stata|viene|vengono|sono stati) (?:deciso|decisa|stabilit\w|approvat\w|concordat\w|elett\w|respint\w|accolt\w|accettat\w|bocciat\w)` +
-		`|decid(?:e|ono) (?:di|che|all)|delibera(?:no)?\b|approva(?:no)?\b|approvat[oaie]\b|accolt[oaie]\b|(?:abbiamo|hanno|ha) (?:deciso|approvato|scelto|stabilito|accettato)\b|accett(?:a|ano)\b|respint[oaie]|respinge|bocciat[oaie]|(?:ri)?elett[oaie]\b|(?:ri)?elegg(?:e|ono)|tutti d'accordo|ok per tutti|^\W*(?:decisione|deciso|delibera|decision)\s*:` +
-		`|(?:it was|was|were) (?:agreed|decided|resolved|approved|carried|rejected|elected)|(?:all|everyone|members|we) agreed|agreed (?:to|that|by)|resolved (?:to|that)|carried|approved|parere (?:favorevole|contrario|sfavorevole|negativo))`)
-	agreed = lazy(
-		`(?i)unanim|tutti d'accordo|ok per tutti|d'accordo tutti|all agreed|everyone agreed|by consensus|per consenso|it was agreed|were agreed|si concorda|si conviene|di comune accordo|deciso tutti insieme|approvat[oaie] da tutti|approved by all`,
-	)
-	refuses = lazy(`(?i)respin|bocci|\bnon\s+(?:(?:è|sono|viene|vengono|si|ha|hanno|stat[oaie]|ancora|l'assemblea)\s+)*(?:approv|accett|accol|pass[ao]|raggiunge la maggioranza)` +
-		`|parere (?:contrario|sfavorevole|negativo)|rejected|defeated|not\s+(?:been\s+)?(?:carried|approved|agreed|adopted|accepted)|did not (?:agree|approve|carry|pass)`)
-	postponed = lazy(
-		`(?i)(?:\brinvi(?:a|ano)\b|non (?:si )?raggiung\pL+ un accordo|(?:viene|è|sono|è stat[oa]) rinviat[oaie]|si decide di rinviare|deferred|postponed)`,
-	)
-	planned = lazy(
-		`(?i)\b(?:propone|chiede|vorrebbe|dovrebbe|potrebbe|da approvare|si vot(?:erà|a la prossima)|deciderà|approverà)\b`,
-	)
-	sides4           = `(vot\pL+ contro|contro\s?[:.,;)]|voti? (?:favorevol[ei]|contrari[o]?|astenuti)|favorevol[ei]|a favore|contrar[ioae]+|astenut[oiae]|astension[ei]|in favou?r|for|against|abstentions?|abstained)`
-	voted            = lazy(`(?i)\b` + sides4 + `(?:$|[^\pL])`)
-	numberBeforeWord = lazy(
-		`(?i)([\pL\d]+)\s+(?:vot[oi]\s+|persone\s+|soci\s+|people\s+)?` + sides4 + `(?:$|[^\pL])`,
-	)
-	numberAfterWord = lazy(`(?i)\b` + sides4 + `\s*(?:n\.?|:|=|\(|-)?\s*([\pL\d]+)`)
-	outOf           = lazy(`(?i)\bcon\s+([\pL\d]+)\s+(?:voti|preferenze)\s+su\s+([\pL\d]+)`)
-	yesAndNo        = lazy(
-		`(?i)([\pL\d]+)\s+(?:s[iì]|yes)[^\pL]+(?:e\s+|and\s+)?([\pL\d]+)\s+no(?:$|[^\pL])`,
-	)
-	none = lazy(`(?i)nessun[oa]?\s+(?:voto\s+)?(contrari|astenut|astension)`)
-)
+// candidate is a run of sentences about one decision: its proposal, its totals and its result.
+type candidate struct {
+	sentences []sentence
+	line      int // of the first sentence with a vote or a deciding verb
+	statement statement
+	votes     votes
+}
 
-// sentences splits a paragraph into sentences. It does not split after abbreviations such as "dott." or "n.".
-func sentences(s string) (all []string) {
-	r, from := []rune(s), 0
-	for i := 0; i+2 < len(r); i++ {
-		if !strings.ContainsRune(".!?", r[i]) || r[i+1] != ' ' || !unicode.IsUpper(r[i+2]) && !strings.ContainsRune(`"«`, r[i+2]) {
+// isSupported reports whether the document supports filling in the decision.
+func (c *candidate) isSupported() bool {
+	return c.statement.certainty == stated || c.statement.certainty != elsewhere && c.votes.isVote()
+}
+
+// absorb adds the next sentence if it continues the same decision, with further totals or with the result.
+func (c *candidate) absorb(next *candidate, hasSubject bool) bool {
+	isResult := next.statement.certainty == stated
+	switch {
+	case c.votes.overlaps(next.votes), next.statement.certainty == elsewhere:
+		return false
+	case !hasSubject && !next.votes.isEmpty():
+	case isResult && next.votes.isEmpty() && !c.votes.isEmpty() && next.statement.judges &&
+		(!hasSubject || c.statement.certainty != stated):
+	default:
+		return false
+	}
+
+	c.sentences = append(c.sentences, next.sentences...)
+	c.votes.merge(next.votes)
+
+	switch {
+	case isResult && c.statement.certainty == stated:
+		c.statement.conflict = c.statement.conflict || c.statement.outcome != next.statement.outcome
+	case isResult && c.statement.certainty != elsewhere:
+		c.statement = next.statement
+	}
+
+	return true
+}
+
+// findCandidates returns the possible decisions of a section.
+func findCandidates(sentences []sentence, meeting body, people *roster) (candidates []*candidate) {
+	var open *candidate // the candidate of the previous sentence
+
+	for i, s := range sentences {
+		p := newPhrase(s.text)
+		next := &candidate{sentences: []sentence{s}, line: s.line, votes: parseVotes(p, people)}
+		next.statement = parseStatement(p, meeting, len(next.votes.counts) > 0 || open != nil && !hasSubject(p))
+
+		if next.votes.isEmpty() && next.statement.certainty == noStatement {
+			open = nil
 			continue
 		}
-		word := i
-		for word > from && unicode.IsLetter(r[word-1]) {
-			word--
-		}
-		if short := strings.ToLower(string(r[word:i])); r[i] == '.' && (i-word == 1 || strings.Contains(" dott sig sigg prof art avv ing pag dr ssa ra ", " "+short+" ")) {
+		if open != nil && open.absorb(next, hasSubject(p)) {
 			continue
 		}
-		all, from = append(all, strings.TrimSpace(string(r[from:i+1]))), i+2
+
+		if open == nil && i > 0 && !hasSubject(p) { // the proposal is in the sentence before
+			next.sentences = []sentence{sentences[i-1], s}
+		}
+		candidates, open = append(candidates, next), next
 	}
-	return append(all, strings.TrimSpace(string(r[from:])))
+
+	return candidates
 }
 
-// decisionIn returns the decision in a sentence, or nil if there is none.
-func decisionIn(d *apiv1.ReadDocumentResponse, s string, line int) *apiv1.GuessedDecision {
-	said := decides().MatchString(s) || refuses().MatchString(s)
-	x := &apiv1.GuessedDecision{Words: s, Line: uint32(line)}
-	counts := readVotes(d, opinion().ReplaceAllString(s, ""), x)
+// readDecisions fills in the supported decisions and suggests the other candidates.
+func (b *builder) readDecisions(doc outline, meeting body) {
+	voters, topics := countVoters(b.draft), indexTopics(doc.items)
+
+	for _, part := range doc.sections {
+		if part.kind != sectionOpening && part.kind != sectionDiscussion {
+			continue
+		}
+
+		for _, found := range findCandidates(part.sentences, meeting, b.roster) {
+			if !found.isSupported() {
+				for _, s := range found.sentences {
+					b.suggest(s)
+				}
+				continue
+			}
+
+			decision, isWhole := found.decision(voters)
+			for _, s := range found.sentences {
+				if !isWhole && !parseVotes(newPhrase(s.text), b.roster).isEmpty() {
+					b.suggest(s)
+				}
+				b.settled[s] = true
+			}
+
+			item := part.item
+			if item == noItem {
+				item = topics.match(decision.Words)
+			}
+			b.addDecision(item, decision)
+		}
+	}
+}
+
+// addDecision adds a decision to an item, or else to a new item with the decision as its title.
+func (b *builder) addDecision(item int, decision *apiv1.GuessedDecision) {
+	if item == noItem {
+		title := shorten(strings.TrimRight(decision.Words, " .;"), derivedTitle)
+		item, b.draft.Items = len(b.draft.Items), append(b.draft.Items, &apiv1.GuessedItem{Title: title, Line: decision.Line})
+	}
+
+	b.draft.Items[item].Decisions = append(b.draft.Items[item].Decisions, decision)
+}
+
+// decision converts a supported candidate. isWhole is false if the text has votes that the decision does not.
+func (c *candidate) decision(voters uint64) (decision *apiv1.GuessedDecision, isWhole bool) {
+	var texts []string
+	for _, s := range c.sentences {
+		texts = append(texts, s.text)
+	}
+	decision = &apiv1.GuessedDecision{Words: shorten(strings.Join(texts, " "), maxWords), Line: uint32(c.line)}
+
+	if c.statement.certainty == stated {
+		decision.Outcome = c.statement.outcome
+	}
+	if c.statement.conflict {
+		decision.Doubts = append(decision.Doubts, apiv1.Doubt_DOUBT_WORDS_UNCLEAR)
+	}
+
+	// A unanimous rejection has no votes in favour, so only an adoption is agreed.
+	isAgreed := c.statement.unanimous && c.statement.outcome == adopted
 	switch {
-	case postponed().MatchString(s):
-		x.Outcome = eventv1.Outcome_OUTCOME_NO_DECISION
-		return x
-	case !said && !counts, !counts && planned().MatchString(s):
-		return nil
-	case refuses().MatchString(s):
-		x.Outcome = eventv1.Outcome_OUTCOME_REJECTED
-	case said:
-		x.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
+	case len(c.votes.counts) == 0 && len(c.votes.names[choiceFor]) > 0 && !c.votes.unclear:
+		decision.How, decision.Ballots = apiv1.HowDecided_HOW_DECIDED_NAMED, c.ballots()
+	case len(c.votes.counts) > 0:
+		decision.How, decision.Tally = apiv1.HowDecided_HOW_DECIDED_COUNTED, c.votes.tally(voters, isAgreed)
+	case isAgreed && c.votes.isEmpty(), c.votes.isEmpty() && agreement().MatchString(decision.Words):
+		decision.How = apiv1.HowDecided_HOW_DECIDED_AGREED
 	}
-	if x.How == apiv1.HowDecided_HOW_DECIDED_UNSPECIFIED && agreed().MatchString(s) {
-		x.How = apiv1.HowDecided_HOW_DECIDED_AGREED
-	}
-	// "All agree, except Bruno Sasso, who abstains."
-	if x.How == apiv1.HowDecided_HOW_DECIDED_AGREED && exception().MatchString(s) {
-		x.Doubts = append(x.Doubts, apiv1.Doubt_DOUBT_WORDS_UNCLEAR)
-	}
-	// In "with three abstentions", all others voted for.
-	if x.How == apiv1.HowDecided_HOW_DECIDED_COUNTED && x.Tally.For == 0 && x.Outcome == eventv1.Outcome_OUTCOME_ADOPTED {
-		if there := uint64(peoplePresent(d)); there > x.Tally.Against+x.Tally.Abstain {
-			x.Tally.For = there - x.Tally.Against - x.Tally.Abstain
-		}
-	}
-	return x
+
+	return decision, c.votes.isEmpty() || decision.Tally != nil || decision.Ballots != nil
 }
 
-var exception = lazy(`(?i)\b(?:eccezione|eccetto|tranne|salvo|si (?:è )?astien\pL+|except|apart from)\b`)
+// agreement matches verbs that state a consensus.
+var agreement = lazy(`(?i)\b(?:it was agreed|were agreed|si concorda|si conviene)\b`)
 
-// opinion matches "parere favorevole", which is an opinion and not a vote.
-var opinion = lazy(`(?i)\bparere (?:favorevole|contrario)\b`)
-
-// peoplePresent returns the known number of people present.
-func peoplePresent(d *apiv1.ReadDocumentResponse) int {
-	n := 0
-	for _, p := range d.People {
-		if !p.Absent || p.ByProxy {
-			n++
+func (c *candidate) ballots() (ballots []*apiv1.GuessedBallot) {
+	for choice, people := range c.votes.names {
+		for _, person := range people {
+			ballots = append(ballots, &apiv1.GuessedBallot{Person: uint32(person), Choice: choice})
 		}
 	}
-	return max(n, int(d.Present))
+
+	slices.SortFunc(ballots, func(a, b *apiv1.GuessedBallot) int {
+		return cmp.Or(cmp.Compare(a.Person, b.Person), cmp.Compare(a.Choice, b.Choice))
+	})
+	return ballots
 }
 
-func parseChoice(word string) eventv1.Choice {
-	word = strings.TrimPrefix(strings.TrimPrefix(strings.ToLower(word), "voti "), "voto ")
-	switch {
-	case strings.Contains(word, "contr"), word == "against":
-		return eventv1.Choice_CHOICE_AGAINST
-	case strings.HasPrefix(word, "ast"), strings.HasPrefix(word, "abst"):
-		return eventv1.Choice_CHOICE_ABSTAIN
+// topics has the agenda items by the stems of their words.
+type topics map[string][]int
+
+func indexTopics(titles []sentence) topics {
+	index := topics{}
+	for item, title := range titles {
+		for stem := range stems(title.text) {
+			index[stem] = append(index[stem], item)
+		}
 	}
-	return eventv1.Choice_CHOICE_FOR
+	return index
 }
 
-// readVotes reads totals, or each person's vote, into the decision. It reports whether it found any.
-func readVotes(d *apiv1.ReadDocumentResponse, s string, x *apiv1.GuessedDecision) bool {
-	t, counted := &eventv1.Tally{}, map[eventv1.Choice]bool{}
-	found := false
-	put := func(c eventv1.Choice, n uint64) {
-		found, counted[c] = true, true
-		switch c {
-		case eventv1.Choice_CHOICE_FOR:
-			t.For = n
-		case eventv1.Choice_CHOICE_AGAINST:
-			t.Against = n
-		case eventv1.Choice_CHOICE_ABSTAIN:
-			t.Abstain = n
+// match returns the item whose words a text repeats most, or noItem if there is none or a tie. Only words that belong
+// to one item count.
+func (t topics) match(text string) int {
+	shared := map[int]int{}
+	for stem := range stems(text) {
+		if items := t[stem]; len(items) == 1 {
+			shared[items[0]]++
 		}
 	}
-	if m := outOf().FindStringSubmatch(s); m != nil {
-		n, ok := number(m[1])
-		if all, known := number(m[2]); ok && known && n <= all {
-			put(eventv1.Choice_CHOICE_FOR, n)
+
+	best, most := noItem, 0
+	for item, count := range shared {
+		if count > most {
+			best, most = item, count
+		} else if count == most {
+			best = noItem
 		}
 	}
-	if m := yesAndNo().FindStringSubmatch(s); m != nil {
-		yes, ok := number(m[1])
-		no, too := number(m[2])
-		if ok && too {
-			put(eventv1.Choice_CHOICE_FOR, yes)
-			put(eventv1.Choice_CHOICE_AGAINST, no)
-			return finishCount(x, t, true)
-		}
-	}
-	word := voted().FindStringIndex(s)
-	if word == nil {
-		return finishCount(x, t, found)
-	}
-	first, second, order := numberBeforeWord, numberAfterWord, [2]int{1, 2}
-	// The word precedes its number.
-	if m := numberBeforeWord().FindStringSubmatchIndex(s); m == nil || !isNumber(s[m[2]:m[3]]) || m[4] > word[0] {
-		first, second, order = numberAfterWord, numberBeforeWord, [2]int{2, 1}
-	}
-	read := func(re pattern, n, of int) {
-		for _, m := range re().FindAllStringSubmatch(s, -1) {
-			if v, ok := number(m[n]); ok && !(strings.EqualFold(m[of], "for") && !agreedCount().MatchString(s)) {
-				put(parseChoice(m[of]), v)
-			}
-		}
-	}
-	read(first, order[0], order[1])
-	if !found {
-		read(second, order[1], order[0])
-	}
-	if m := none().FindStringSubmatch(s); m != nil {
-		put(parseChoice(m[1]), 0)
-	}
-	if !found && readNamedVotes(d, s, x) {
-		return true
-	}
-	if found { // "favorevoli 5, contrario Carlo Neri"
-		for _, v := range votersIn(d, s) {
-			if !counted[v.choice] && len(v.people) > 0 {
-				put(v.choice, uint64(len(v.people)))
-			}
-		}
-	}
-	return finishCount(x, t, found)
+
+	return best
 }
 
-// agreedCount identifies sentences in which the English word "for" is a vote: "5 for, 2 against".
-var agreedCount = lazy(`(?i)against|abst`)
+func stems(text string) wordSet {
+	const length = 6 // letters, so that endings do not count
 
-func isNumber(s string) bool {
-	_, ok := number(s)
-	return ok
-}
-
-func finishCount(x *apiv1.GuessedDecision, t *eventv1.Tally, found bool) bool {
-	if found {
-		x.How, x.Tally = apiv1.HowDecided_HOW_DECIDED_COUNTED, t
+	all := wordSet{}
+	for _, word := range foldedWords(text) {
+		if len(word) >= length && !strings.HasPrefix(word, "approv") && !strings.HasPrefix(word, "assemb") {
+			all[word[:length]] = true
+		}
 	}
-	return found
-}
 
-// voters are the people who are named with one choice.
-type voters struct {
-	choice eventv1.Choice
-	people []int // indexes in the draft
-}
-
-// votersIn finds the known people after each word for a choice.
-func votersIn(d *apiv1.ReadDocumentResponse, s string) (all []voters) {
-	at := voted().FindAllStringSubmatchIndex(s, -1)
-	for i, m := range at {
-		end := len(s)
-		if i+1 < len(at) {
-			end = at[i+1][0]
-		}
-		v := voters{choice: parseChoice(s[m[2]:m[3]])}
-		list := strings.TrimLeft(s[m[3]:end], " :(")
-		for _, word := range []string{"di ", "sono ", "è ", "by "} {
-			list = strings.TrimPrefix(list, word)
-		}
-		for _, p := range peopleIn(strings.TrimRight(list, " .)"), 0) {
-			if who := find(d, p.Name); who >= 0 {
-				v.people = append(v.people, who)
-			}
-		}
-		all = append(all, v)
-	}
 	return all
 }
 
-// readNamedVotes reads each person's vote: "favorevoli: Ada, Bruno; contrario Carlo". If only votes against and
-// abstentions are named, all others voted for.
-func readNamedVotes(d *apiv1.ReadDocumentResponse, s string, x *apiv1.GuessedDecision) bool {
-	ballots, stated := map[int]eventv1.Choice{}, false
-	for _, v := range votersIn(d, s) {
-		for _, who := range v.people {
-			ballots[who], stated = v.choice, stated || v.choice == eventv1.Choice_CHOICE_FOR
+// markDoubts removes each outcome that the votes or other words contradict, so that a person decides.
+func markDoubts(draft *apiv1.ReadDocumentResponse) {
+	voters := countVoters(draft)
+
+	for _, item := range draft.Items {
+		for _, decision := range item.Decisions {
+			tally := sumVotes(decision)
+			if tally != nil && contradicts(tally, decision) {
+				decision.Doubts = append(decision.Doubts, apiv1.Doubt_DOUBT_VOTES_AGAINST_WORDS)
+			}
+			if len(decision.Doubts) > 0 {
+				decision.Outcome = eventv1.Outcome_OUTCOME_UNSPECIFIED
+			}
+
+			if voters > 0 && tally.GetFor()+tally.GetAgainst()+tally.GetAbstain() > voters {
+				decision.Doubts = append(decision.Doubts, apiv1.Doubt_DOUBT_MORE_VOTES_THAN_PEOPLE)
+			}
 		}
 	}
-	if len(ballots) == 0 {
-		return false
+}
+
+func contradicts(tally *eventv1.Tally, decision *apiv1.GuessedDecision) bool {
+	if decision.Outcome == rejected {
+		return tally.For > tally.Against
 	}
-	for i, p := range d.People {
-		c, named := ballots[i]
-		if !named && !stated && !p.Absent {
-			c, named = eventv1.Choice_CHOICE_FOR, true
-		}
-		if named {
-			x.Ballots = append(x.Ballots, &apiv1.GuessedBallot{Person: uint32(i), Choice: c})
-		}
+
+	isUnanimous := strings.Contains(strings.ToLower(decision.Words), "unanim")
+	return decision.Outcome == adopted && (tally.For > 0 && tally.Against >= tally.For ||
+		tally.Against > 0 && (isUnanimous || tally.For == 0))
+}
+
+// sumVotes returns the totals of a vote, computed from the ballots if necessary, or nil if there was none.
+func sumVotes(decision *apiv1.GuessedDecision) *eventv1.Tally {
+	if decision.Tally != nil || len(decision.Ballots) == 0 {
+		return decision.Tally
 	}
-	x.How = apiv1.HowDecided_HOW_DECIDED_NAMED
-	return true
+
+	counts := map[eventv1.Choice]uint64{}
+	for _, ballot := range decision.Ballots {
+		counts[ballot.Choice]++
+	}
+
+	return &eventv1.Tally{For: counts[choiceFor], Against: counts[choiceAgainst], Abstain: counts[choiceAbstain]}
 }

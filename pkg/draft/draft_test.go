@@ -67,8 +67,7 @@ func told(d *apiv1.ReadDocumentResponse) string {
 	return b.String()
 }
 
-// The files have the formats of real minutes, with invented names and texts. The expected drafts are what a person
-// understands.
+// The files have the formats of real minutes, with invented names and texts. The expected drafts are model-labelled.
 func TestRead_RealMinutes(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("testdata/*")
@@ -170,14 +169,17 @@ func onePage(lines []string) []byte {
 	return pageOf(page.String())
 }
 
-// pageOf is a PDF of one page with these operators.
-func pageOf(page string) []byte {
+// pageOf is a PDF of one page with these operators. The page can use a further object as X1.
+func pageOf(page string, more ...string) []byte {
 	objects := []string{
 		"<< /Type /Catalog /Pages 2 0 R >>", "<< /Type /Pages /Kids [3 0 R] /Count 1 >>",
-		"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] /Contents 4 0 R /Resources << /Font << /F1 5 0 R >> >> >>",
+		"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] /Contents 4 0 R " +
+			"/Resources << /Font << /F1 5 0 R >> /XObject << /X1 6 0 R >> >> >>",
 		fmt.Sprintf("<< /Length %d >>\nstream\n%s\nendstream", len(page), page),
 		"<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica /Encoding /WinAnsiEncoding /FirstChar 32 /LastChar 255 /Widths [" + strings.Repeat("500 ", 224) + "] >>",
 	}
+	objects = append(objects, more...)
+
 	b, at := "%PDF-1.4\n", []int(nil)
 	for i, o := range objects {
 		at = append(at, len(b))
@@ -310,7 +312,9 @@ func TestRead_RefusesUnreadableFilesWithReason(t *testing.T) {
 		{"nothing", nil, "draft/no-text"},
 		{"spaces", []byte(" \n "), "draft/no-text"},
 		{"a file beyond the limit", make([]byte, draft.MaxBytes+1), "draft/too-large"},
-		{"a book", []byte(strings.Repeat("parole e ancora parole\n", 10_000)), "draft/too-long"},
+		{"a book", []byte(strings.Repeat("parole e ancora parole\n", 10_000)), "draft/too-many-characters"},
+		{"too many rows", []byte(strings.Repeat("a\tb\n", 20_001)), "draft/too-many-rows"},
+		{"too many columns", []byte(strings.Repeat(strings.Repeat("a\t", 200)+"a\n", 3)), "draft/too-many-columns"},
 		{"a zip that grows", bomb("word/document.xml"), "draft/too-large"},
 		{"a zip cut off", zipped(t, map[string]string{"content.xml": "<a/>"})[:40], "draft/broken"},
 		{"XML cut off", zipped(t, map[string]string{"word/document.xml": "<a><b>"}), "draft/broken"},

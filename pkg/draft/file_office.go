@@ -7,10 +7,7 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
-
-	"github.com/xuri/excelize/v2"
 )
 
 // Reading of current word processor and spreadsheet files, which are zip archives with XML.
@@ -32,7 +29,7 @@ func openOffice(data []byte, sheet string) (*document, error) {
 	case part("xl/workbook.xml") != nil:
 		return openExcel(data, sheet)
 	case part("word/document.xml") != nil:
-		return wordProcessed(part("word/document.xml"))
+		return openWord(z, part("word/document.xml"))
 	case content != nil && part("META-INF/manifest.xml") != nil && encrypted(part("META-INF/manifest.xml")):
 		return nil, errEncrypted
 	case content != nil:
@@ -96,19 +93,19 @@ func (w *writer) box(ticked bool) {
 
 // cell ends a table cell that spans the given number of columns. A cell that continues the one above gets the same
 // text.
-func (w *writer) cell(columns int, goesOn, continued bool) {
+func (w *writer) cell(columns int, startsMerge, continued bool) {
 	line := w.line.String()
-	said := strings.TrimSpace(line[w.cellStart:])
-	if continued && said == "" {
-		said = w.mergedText[w.cellColumn]
+	text := strings.TrimSpace(line[w.cellStart:])
+	if continued && text == "" {
+		text = w.mergedText[w.cellColumn]
 	}
-	if goesOn || continued {
-		w.mergedText[w.cellColumn] = said
+	if startsMerge || continued {
+		w.mergedText[w.cellColumn] = text
 	} else {
 		delete(w.mergedText, w.cellColumn)
 	}
 	w.line.Reset()
-	w.line.WriteString(line[:w.cellStart] + said + strings.Repeat("\t", columns))
+	w.line.WriteString(line[:w.cellStart] + text + strings.Repeat("\t", columns))
 	w.cellStart, w.cellColumn = w.line.Len(), w.cellColumn+columns
 }
 
@@ -126,12 +123,17 @@ func (w *writer) end() {
 }
 
 func (w *writer) row() {
-	w.lines = append(w.lines, linesOf(w.line.String())...)
+	w.lines = append(w.lines, splitLines(w.line.String())...)
 	w.line.Reset()
 }
 
-// walk calls start and end for the elements of a part, without deleted revisions.
-func walk(f *zip.File, w *writer, start func(e xml.StartElement), end func(name string), inText func(depth []string) bool) error {
+// skippedElements have deleted revisions, comments, tab stops, and second copies of text boxes for old programs.
+var skippedElements = newWordSet("del moveFrom tracked-changes annotation tabs Fallback")
+
+// walk calls start and end for the elements of a part, and writes the text for which inText is true.
+func walk(
+	f *zip.File, w *writer, start func(xml.StartElement), end func(name string), inText func(within []string) bool,
+) error {
 	data, err := unpacked(f)
 	if err != nil {
 		return err
@@ -146,11 +148,11 @@ func walk(f *zip.File, w *writer, start func(e xml.StartElement), end func(name 
 		case err != nil:
 			return errBroken
 		case w.size > 4*maxText:
-			return tooManyCharacters(w.size / 4)
+			return tooManyCharacters(maxText + 1)
 		}
 		switch t := token.(type) {
 		case xml.StartElement:
-			if t.Name.Local == "del" || t.Name.Local == "tracked-changes" || t.Name.Local == "annotation" {
+			if skippedElements[t.Name.Local] {
 				if d.Skip() != nil {
 					return errBroken
 				}
@@ -167,93 +169,6 @@ func walk(f *zip.File, w *writer, start func(e xml.StartElement), end func(name 
 			}
 		}
 	}
-}
-
-// wordProcessed reads WordprocessingML (.docx).
-func wordProcessed(f *zip.File) (*document, error) {
-	w := &writer{}
-	numbered, goesOn, continued, columns := false, false, false, 1
-	box, ticked := "", false // the kind and the state of the checkbox whose properties are being read
-	err := walk(f, w, func(e xml.StartElement) {
-		switch e.Name.Local {
-		case "tab":
-			if w.tableDepth > 0 || strings.TrimSpace(w.line.String()) != "" {
-				w.write(" ")
-			}
-		case "br", "cr":
-			w.write(" ")
-		case "numPr":
-			numbered = true
-		case "tbl":
-			if w.tableDepth == 0 {
-				w.mergedText = map[int]string{}
-			}
-		case "tr":
-			if w.tableDepth++; w.tableDepth == 1 {
-				w.cellStart, w.cellColumn = w.line.Len(), 0
-			}
-		case "tc":
-			if w.tableDepth == 1 {
-				goesOn, continued, columns = false, false, 1
-			}
-		case "vMerge":
-			goesOn = attribute(e, "val") == "restart"
-			continued = !goesOn
-		case "gridSpan":
-			if n, err := strconv.Atoi(attribute(e, "val")); err == nil {
-				columns = min(max(n, 1), maxColumns)
-			}
-		case "p":
-			numbered = false
-		case "r":
-			w.font = ""
-		case "rFonts":
-			w.font = attribute(e, "ascii")
-		case "sym":
-			if code, err := strconv.ParseUint(attribute(e, "char"), 16, 32); err == nil && w.muted == 0 {
-				if sign, ok := dingbat(attribute(e, "font"), rune(code)); ok {
-					w.write(string(sign) + " ")
-				}
-			}
-		case "checkBox", "checkbox": // in a form, or in a content control
-			box, ticked = e.Name.Local, false
-		case "default", "checked":
-			if box != "" {
-				ticked = !strings.Contains(" 0 false off ", " "+attribute(e, "val")+" ") || attribute(e, "val") == ""
-			}
-		case "sdtContent":
-			if box == "checkbox" || w.muted > 0 {
-				w.muted++
-			}
-			if box == "checkbox" {
-				w.box(ticked)
-				box = ""
-			}
-		case "t":
-			if numbered && w.tableDepth == 0 && w.line.Len() == 0 {
-				w.write("- ") // the document does not contain the number itself
-			}
-		}
-	}, func(name string) {
-		switch name {
-		case "p":
-			w.end()
-		case "checkBox":
-			w.box(ticked)
-			box = ""
-		case "sdtContent":
-			w.muted = max(0, w.muted-1)
-		case "tc":
-			if w.tableDepth == 1 {
-				w.cell(columns, goesOn, continued)
-			}
-		case "tr":
-			if w.tableDepth--; w.tableDepth == 0 {
-				w.row()
-			}
-		}
-	}, func(within []string) bool { return len(within) > 0 && within[len(within)-1] == "t" })
-	return &document{lines: w.lines}, err
 }
 
 func attribute(e xml.StartElement, name string) string {
@@ -287,240 +202,4 @@ func selectSheet(all []sheet, wanted string) *document {
 		d.sheets, d.sheet = nil, ""
 	}
 	return d
-}
-
-// odf is the state of reading an OpenDocument file.
-type odf struct {
-	writer
-	isSheet  bool
-	sheets   []sheet
-	row      []string
-	spanned  map[int]span
-	repeated int
-	rows     int // rows that the cell spans
-	items    int
-	fonts    map[string]string // by style name
-	style    string            // name of the style being read
-	within   []string          // fonts of the enclosing elements
-	boxes    map[string]bool   // checkboxes of the form, by id
-}
-
-// span is the text of a merged cell, with the number of further rows that it covers.
-type span struct {
-	text string
-	left int
-}
-
-// openDocument reads OpenDocument texts and spreadsheets (.odt, .ods).
-func openDocument(f *zip.File, wanted string) (*document, error) {
-	o := &odf{fonts: map[string]string{}, boxes: map[string]bool{}, spanned: map[int]span{}}
-	err := walk(f, &o.writer, o.start, o.end, func(within []string) bool {
-		return slices.Contains(within, "p") || slices.Contains(within, "h")
-	})
-	if o.isSheet {
-		return selectSheet(o.sheets, wanted), err
-	}
-	return &document{lines: o.lines}, err
-}
-
-func (o *odf) start(e xml.StartElement) {
-	font := o.font
-	if own, ok := o.fonts[attribute(e, "style-name")]; ok {
-		font = own
-	}
-	o.within, o.font = append(o.within, o.font), font
-	switch e.Name.Local {
-	case "spreadsheet":
-		o.isSheet = true
-	case "style":
-		o.style = attribute(e, "name")
-	case "text-properties":
-		if name := attribute(e, "font-name") + attribute(e, "font-family"); name != "" {
-			o.fonts[o.style] = strings.TrimRight(name, "0123456789")
-			if dingbats[strings.ToLower(name)] != nil {
-				o.fonts[o.style] = name
-			}
-		}
-	case "checkbox":
-		o.boxes[attribute(e, "id")] = attribute(e, "current-state") == "checked"
-	case "control":
-		if ticked, ok := o.boxes[attribute(e, "control")]; ok {
-			o.box(ticked)
-		}
-	case "param": // a form field converted from Word
-		if attribute(e, "name") == "Checkbox_Checked" {
-			o.box(attribute(e, "value") == "true")
-		}
-	case "content-control":
-		if attribute(e, "checkbox") == "true" {
-			o.box(attribute(e, "checked") == "true")
-			o.muted++
-		}
-	case "s", "tab", "line-break":
-		o.write(" ")
-	case "list-item":
-		o.items++
-	case "p", "h":
-		if o.items > 0 && o.tableDepth == 0 && o.line.Len() == 0 {
-			o.write("- ")
-		}
-	case "table":
-		o.spanned = map[int]span{}
-		if o.isSheet {
-			o.sheets = append(o.sheets, sheet{name: attribute(e, "name")})
-		}
-	case "table-row":
-		o.tableDepth++
-		o.row = nil
-	case "table-cell", "covered-table-cell":
-		o.repeated, o.rows = 1, 1
-		if n, err := strconv.Atoi(attribute(e, "number-columns-repeated")); err == nil {
-			o.repeated = min(max(n, 1), maxColumns)
-		}
-		if n, err := strconv.Atoi(attribute(e, "number-rows-spanned")); err == nil {
-			o.rows = min(max(n, 1), maxRows)
-		}
-	}
-}
-
-func (o *odf) end(name string) {
-	if n := len(o.within); n > 0 {
-		o.font, o.within = o.within[n-1], o.within[:n-1]
-	}
-	switch name {
-	case "p", "h":
-		o.writer.end()
-	case "content-control":
-		o.muted = max(0, o.muted-1)
-	case "list-item":
-		o.items--
-	case "table-cell", "covered-table-cell":
-		o.endCell()
-	case "table-row":
-		o.tableDepth--
-		if row := clean(o.row); !o.isSheet {
-			o.lines = append(o.lines, strings.Join(row, "\t"))
-		} else if last := len(o.sheets) - 1; last >= 0 && strings.Join(row, "") != "" && len(o.sheets[last].rows) < maxRows {
-			o.sheets[last].rows = append(o.sheets[last].rows, row)
-		}
-	}
-}
-
-// endCell adds the cell to its row, repeated as often as stated.
-func (o *odf) endCell() {
-	said := o.line.String()
-	o.line.Reset()
-	for range o.repeated {
-		column := len(o.row)
-		if column >= maxColumns {
-			return
-		}
-		text := said
-		if above := o.spanned[column]; above.left > 0 {
-			if strings.TrimSpace(said) == "" {
-				text = above.text
-			}
-			o.spanned[column] = span{above.text, above.left - 1}
-		} else if o.rows > 1 {
-			o.spanned[column] = span{said, o.rows - 1}
-		}
-		o.row = append(o.row, text)
-	}
-}
-
-// openExcel reads one sheet of a workbook.
-func openExcel(data []byte, wanted string) (*document, error) {
-	book, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{UnzipSizeLimit: 2 * maxUnpacked, UnzipXMLSizeLimit: maxUnpacked, ShortDatePattern: "yyyy-mm-dd"})
-	if err != nil {
-		return nil, errBroken
-	}
-	defer func() { _ = book.Close() }()
-	var all []sheet
-	for _, name := range book.GetSheetList() {
-		rows, err := excelRows(book, name)
-		if err != nil {
-			return nil, errBroken
-		}
-		all = append(all, sheet{name, rows})
-	}
-	d := selectSheet(all, wanted)
-	if len(d.rows) == 0 {
-		return nil, errNoText
-	}
-	return d, nil
-}
-
-func excelRows(book *excelize.File, name string) ([][]string, error) {
-	all, err := book.Rows(name)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = all.Close() }()
-	var rows [][]string
-	said := 0
-	for all.Next() && said < maxRows && len(rows) < 10*maxRows {
-		row, err := all.Columns()
-		if err != nil {
-			return nil, err
-		}
-		if row = clean(row); strings.Join(row, "") != "" {
-			said++
-		}
-		rows = append(rows, row)
-	}
-	if said == 0 {
-		return nil, nil
-	}
-	merged, err := book.GetMergeCells(name)
-	if err != nil {
-		return nil, err
-	}
-	for _, m := range merged {
-		column, first, err := excelize.CellNameToCoordinates(m.GetStartAxis())
-		_, last, wrong := excelize.CellNameToCoordinates(m.GetEndAxis())
-		if err != nil || wrong != nil || column > maxColumns || first > len(rows) {
-			continue
-		}
-		said := cellAt(rows[first-1], column-1)
-		for r := first; said != "" && r < min(last, len(rows)); r++ {
-			for len(rows[r]) < column {
-				rows[r] = append(rows[r], "")
-			}
-			rows[r][column-1] = said
-		}
-	}
-	for r, row := range rows {
-		for c, cell := range row {
-			if sign := []rune(cell); len(sign) == 1 && couldBeBox(sign[0]) {
-				row[c] = toUnicode(fontOf(book, name, c+1, r+1), cell)
-			}
-		}
-	}
-	return slices.DeleteFunc(rows, func(r []string) bool { return strings.Join(r, "") == "" }), nil
-}
-
-// couldBeBox reports whether a character is a box or a tick in one of the symbol fonts.
-func couldBeBox(c rune) bool {
-	for font := range dingbats {
-		if _, ok := dingbat(font, c); ok {
-			return true
-		}
-	}
-	return false
-}
-
-func fontOf(book *excelize.File, sheet string, column, row int) string {
-	cell, err := excelize.CoordinatesToCellName(column, row)
-	if err != nil {
-		return ""
-	}
-	id, err := book.GetCellStyle(sheet, cell)
-	if err != nil {
-		return ""
-	}
-	style, err := book.GetStyle(id)
-	if err != nil || style.Font == nil {
-		return ""
-	}
-	return style.Font.Family
 }

@@ -3,135 +3,103 @@ package draft
 import (
 	"bytes"
 	"errors"
-	"sort"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/ledongthuc/pdf"
 )
 
-// maxPages is the maximum number of pages in a PDF.
-const maxPages = 200
+// pdfPadding has the bytes that web servers put before a PDF.
+const pdfPadding = " \t\r\n\ufeff"
 
-// openPDF reads the text of a PDF by lines. Scanned pages have no text. The library panics on broken files, which
+// openPDF reads the text of a PDF by lines. The library finds the objects of the file; it panics on broken ones, which
 // openPDF converts to an error.
-func openPDF(data []byte) (d *document, err error) {
+func openPDF(data []byte) (doc *document, err error) {
 	defer func() {
 		if recover() != nil {
-			d, err = nil, errBroken
+			doc, err = nil, errBroken
 		}
 	}()
-	r, err := pdf.NewReader(bytes.NewReader(data), int64(len(data)))
+
+	data = normalizePDF(data)
+	reader, err := pdf.NewReader(bytes.NewReader(data), int64(len(data)))
 	switch {
-	case errors.Is(err, pdf.ErrInvalidPassword):
+	case errors.Is(err, pdf.ErrInvalidPassword), err != nil && bytes.Contains(data, []byte("/Encrypt")):
 		return nil, errEncrypted
 	case err != nil:
 		return nil, errBroken
-	case r.NumPage() > maxPages:
-		return nil, tooLong(r.NumPage(), maxPages)
+	case reader.NumPage() > maxPages:
+		return nil, tooManyPages(reader.NumPage())
 	}
-	d = &document{gaps: true}
-	size := 0
-	for n := 1; n <= r.NumPage(); n++ {
-		p := r.Page(n)
-		if p.V.IsNull() {
-			continue
+
+	doc = &document{inferredCells: true}
+	length, failed := 0, false
+	for number := 1; number <= reader.NumPage(); number++ {
+		lines, ok := readPage(reader.Page(number))
+		failed = failed || !ok
+
+		for _, line := range lines {
+			doc.lines = append(doc.lines, splitLines(line)...)
+			length += utf8.RuneCountInString(strings.ReplaceAll(line, unreadable, ""))
 		}
-		for _, l := range linesOfPage(characters(p), widthOf(p)) {
-			d.lines = append(d.lines, linesOf(l)...)
-			size += len(l)
-		}
-		if size > 4*maxText {
-			return nil, tooManyCharacters(size / 4)
+		if length > maxText {
+			return nil, tooManyCharacters(length)
 		}
 	}
-	if size == 0 {
-		return nil, errNoText
+
+	if length == 0 && failed {
+		return nil, errBroken
 	}
-	return d, nil
+	return doc, nil
 }
 
-// minFullLine is the minimum length of a full line, as a share of the page width. Pages with only short lines have no
-// full lines.
-const minFullLine = 0.7
+// normalizePDF removes what viewers accept and the library does not: bytes around the file, version 2.0, and a space
+// after the version. Offsets within the file stay the same.
+func normalizePDF(data []byte) []byte {
+	const header = "%PDF-1.7\n"
 
-// widthOf returns the width of a page, which it can inherit from its parent, or that of A4 if none is stated.
-func widthOf(p pdf.Page) float64 {
-	for v := p.V; v.Kind() == pdf.Dict; v = v.Key("Parent") {
-		if box := v.Key("MediaBox"); box.Len() == 4 {
-			return box.Index(2).Float64() - box.Index(0).Float64()
-		}
+	data = bytes.Clone(bytes.TrimLeft(data, pdfPadding))
+	if len(data) > len(header) {
+		copy(data, header)
 	}
-	return 595
+	if end := bytes.LastIndex(data, []byte("%%EOF")); end >= 0 {
+		data = data[:end+len("%%EOF")]
+	}
+
+	return data
 }
 
-// pdfLine has the characters at about the same height.
-type pdfLine struct {
-	y, size float64
-	signs   []character
+// readPage returns the lines of a page. If the page is a picture, or breaks off, the last line is unreadable. ok is
+// false if it breaks off.
+func readPage(page pdf.Page) (lines []string, ok bool) {
+	painter := newPainter()
+	ok = painter.paintPage(page)
+
+	lines = layOutPage(painter.characters, pageWidth(page))
+	if !ok || painter.hasPicture && len(lines) == 0 {
+		lines = append(lines, "", unreadable, "")
+	}
+
+	return lines, ok
 }
 
-// linesOfPage combines the characters of a page into lines, from left to right. A wide gap separates table columns,
-// and a narrow one words. A line that only continues a full line is joined to it.
-func linesOfPage(signs []character, width float64) (lines []string) {
-	var all []*pdfLine
-	for _, s := range signs {
-		var at *pdfLine
-		for i := len(all) - 1; i >= 0 && i >= len(all)-8 && at == nil; i-- {
-			if off := all[i].y - s.y; off < s.size/3 && -off < s.size/3 {
-				at = all[i]
-			}
-		}
-		if at == nil {
-			at = &pdfLine{y: s.y, size: s.size}
-			all = append(all, at)
-		}
-		at.signs = append(at.signs, s)
+// inherited returns an attribute of a page, which it can inherit from its parents.
+func inherited(page pdf.Page, key string) pdf.Value {
+	const maxDepth = 32
+
+	node := page.V
+	for depth := 0; depth < maxDepth && node.Kind() == pdf.Dict && node.Key(key).IsNull(); depth++ {
+		node = node.Key("Parent")
 	}
-	sort.SliceStable(all, func(i, j int) bool { return all[i].y > all[j].y })
-	edge := 0.0 // right edge of the text on the page
-	for _, l := range all {
-		sort.SliceStable(l.signs, func(i, j int) bool { return l.signs[i].x < l.signs[j].x })
-		last := l.signs[len(l.signs)-1]
-		edge = max(edge, last.x+last.w)
-	}
-	above, end, columns := 0.0, 0.0, false
-	for _, l := range all {
-		text, word := l.read()
-		apart := above > 0 && above-l.y > 1.9*l.size
-		// The line above had no space left for its first word.
-		goesOn := above > 0 && !apart && !columns && end > minFullLine*width && !strings.Contains(text, "\t") &&
-			end+0.2*l.size+word > edge
-		switch {
-		case goesOn:
-			lines[len(lines)-1] += " " + text
-		case apart:
-			lines = append(lines, "", text)
-		default:
-			lines = append(lines, text)
-		}
-		last := l.signs[len(l.signs)-1]
-		above, end, columns = l.y, last.x+last.w, strings.Contains(text, "\t")
-	}
-	return lines
+
+	return node.Key(key)
 }
 
-// read returns the text of a line and the width of its first word.
-func (l *pdfLine) read() (text string, word float64) {
-	var b strings.Builder
-	end, begin, whole := l.signs[0].x, l.signs[0].x, false
-	for _, s := range l.signs {
-		gap := s.x - end
-		switch {
-		case gap > 2.5*l.size && b.Len() > 0:
-			b.WriteByte('\t')
-		case gap > 0.2*l.size && b.Len() > 0:
-			b.WriteByte(' ')
-		}
-		if whole = whole || s.text == " " || gap > 0.2*l.size; !whole {
-			word = s.x + s.w - begin
-		}
-		b.WriteString(s.text)
-		end = s.x + s.w
+func pageWidth(page pdf.Page) float64 {
+	const a4 = 595 // points
+
+	if box := inherited(page, "MediaBox"); box.Len() == 4 {
+		return box.Index(2).Float64() - box.Index(0).Float64()
 	}
-	return strings.TrimRight(b.String(), " "), word
+	return a4
 }

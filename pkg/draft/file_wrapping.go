@@ -17,14 +17,14 @@ const (
 var (
 	listMark = lazy(`^(?:[-*•·▪◦–—#>|☐☒☑✓✗]` +
 		`|\(?\d{1,3}[.)](?:\s|$)|\(?[a-z][.)]\s|\d{1,3}\s*[-–]\s|(?i:punto|item)\s+\d)`)
-	labelMark = lazy(`^\p{Lu}[\pL' ]{1,40}:(?:\s|$)`)
-	openWord  = lazy(`(?i)(?:^|\s)(?:i|il|la|le|lo|gli|l'|un|una|di|de[il]|del?la|delle|degli|da|dal?la|dai|a|al|alla|ai` +
-		`|in|nel?la|con|per|su|sul?la|e|ed|the|of|and|with|by|to|in|for)$`)
+	labelMark   = lazy(`^\p{Lu}[\pL' ]{1,40}:(?:\s|$)`)
+	linkingWord = lazy(`(?i)(?:^|\s)(?:i|il|la|le|lo|gli|l'|un|una|di|de[il]|del?la|delle|degli|da|dal?la|dai` +
+		`|a|al|alla|ai|in|nel?la|con|per|su|sul?la|e|ed|the|of|and|with|by|to|in|for)$`)
 	openEnding = lazy(`(?i)(?:^|\s)(?:dott|sig|sigg|prof|art|avv|ing|pag|dr|ssa|ra|n|nr|on|\pL)\.$`)
 )
 
-// paragraphs joins lines that were only broken at the page width. It keeps tables, lists and short lines.
-func paragraphs(lines []string) []string {
+// joinWrappedLines joins lines that were only broken at the page width. It keeps tables, lists and short lines.
+func joinWrappedLines(lines []string) []string {
 	width := 0
 	for _, l := range lines {
 		if n := utf8.RuneCountInString(strings.TrimSpace(l)); n <= maxPageWidth && !strings.Contains(l, "\t") {
@@ -36,7 +36,7 @@ func paragraphs(lines []string) []string {
 	}
 	broken := false // a line ends within a sentence, so the text has the line breaks of a page
 	for i := 1; i < len(lines) && !broken; i++ {
-		broken = continues(lines[i-1], lines[i], width) && startsSmall(lines[i])
+		broken = continues(lines[i-1], lines[i], width) && startsLower(lines[i])
 	}
 	if !broken {
 		return lines
@@ -48,7 +48,7 @@ func paragraphs(lines []string) []string {
 			continue
 		}
 		above, l := all[len(all)-1], strings.TrimSpace(l)
-		if cut := strings.TrimSuffix(above, "-"); cut != above && startsSmall(l) && !strings.HasSuffix(cut, " ") {
+		if cut := strings.TrimSuffix(above, "-"); cut != above && startsLower(l) && !strings.HasSuffix(cut, " ") {
 			all[len(all)-1] = cut + l // a hyphenated word
 		} else {
 			all[len(all)-1] = above + " " + l
@@ -57,7 +57,7 @@ func paragraphs(lines []string) []string {
 	return all
 }
 
-func startsSmall(l string) bool {
+func startsLower(l string) bool {
 	c, _ := utf8.DecodeRuneInString(strings.TrimSpace(l))
 	return unicode.IsLower(c)
 }
@@ -66,7 +66,7 @@ func startsSmall(l string) bool {
 // word.
 func continues(above, l string, width int) bool {
 	above, l = strings.TrimSpace(above), strings.TrimSpace(l)
-	starts := (listMark().MatchString(l) || labelMark().MatchString(l)) && !openWord().MatchString(above)
+	starts := (listMark().MatchString(l) || labelMark().MatchString(l)) && !linkingWord().MatchString(above)
 	if above == "" || l == "" || starts || strings.Contains(above+l, "\t") || strings.ContainsAny(above[:1], "#|") {
 		return false
 	}

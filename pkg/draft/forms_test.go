@@ -145,7 +145,7 @@ func odt(t *testing.T, body string) []byte {
 
 const register = "- Ada Riva\n- Bruno Sasso, away\n- Carlo Neri\n"
 
-// The expected drafts were written by a person before the program read the files.
+// The expected drafts are model-labelled.
 func TestRead_RealForms(t *testing.T) {
 	t.Parallel()
 	box := func(on, off string) []byte {
@@ -521,7 +521,8 @@ func TestRowsOfAPDFWithAnEmptyCellAreListed(t *testing.T) {
 		}
 	}
 	d, err := draft.Read("x.pdf", pageOf(page+"ET"))
-	if err != nil || len(d.People) != 2 || len(d.Unused) != 2 || d.Unused[1].Words != "Bruno Sasso X" {
+	if err != nil || len(d.People) != 2 || len(d.Unused) != 2 || d.Unused[1].Words != "Bruno Sasso X" ||
+		!d.People[1].Absent {
 		t.Errorf("%v, %v", d, err)
 	}
 }

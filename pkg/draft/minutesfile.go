@@ -16,9 +16,9 @@ var (
 		`|refused_because|admitted_because|disputes|lot)["']?:`)
 )
 
-// draftFromMinutes converts a minutes file (package minutes) that a person opens in the form. It returns nil if the
+// readMinutesFile converts a minutes file (package minutes) that a person opens in the form. It returns nil if the
 // data is not such a file.
-func draftFromMinutes(name string, data []byte, lines []string) (*apiv1.ReadDocumentResponse, error) {
+func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocumentResponse, error) {
 	if !minutesFile().MatchString(strings.Join(lines[:min(len(lines), 20)], "\n")) {
 		return nil, nil
 	}
@@ -57,29 +57,32 @@ func draftFromMinutes(name string, data []byte, lines []string) (*apiv1.ReadDocu
 			d.Until = guess(s.ClosedAt.Format("15:04"), "closed_at")
 		}
 	}
-	places := map[string]uint32{}
+	indexes := map[string]uint32{}
 	for _, p := range f.Participants {
-		x := &apiv1.GuessedPerson{Name: p.Name, Constituency: string(p.Constituency), Absent: p.Absent, Line: lineWith(p.ID)}
-		if x.Name == "" {
-			x.Name = p.ID
+		converted := &apiv1.GuessedPerson{
+			Name: p.Name, Constituency: string(p.Constituency), Absent: p.Absent, Line: lineWith(p.ID),
+		}
+		if converted.Name == "" {
+			converted.Name = p.ID
 		}
 		for _, o := range p.Appointed {
-			x.Offices = append(x.Offices, eventv1.Office(eventv1.Office_value["OFFICE_"+strings.ToUpper(string(o))]))
+			office := eventv1.Office_value["OFFICE_"+strings.ToUpper(string(o))]
+			converted.Offices = append(converted.Offices, eventv1.Office(office))
 		}
-		places[p.ID] = uint32(len(d.People))
-		d.People = append(d.People, x)
+		indexes[p.ID] = uint32(len(d.People))
+		d.People = append(d.People, converted)
 	}
 	if s.PresentCount != nil {
 		more := int64(0)
 		for _, n := range *s.PresentCount {
 			more += n
 		}
-		d.Present = uint32(peoplePresent(d)) + uint32(more)
+		d.Present = uint32(countVoters(d)) + uint32(more)
 	}
 	for _, i := range f.Items {
 		item := &apiv1.GuessedItem{Title: i.Title, Line: lineWith(i.ID)}
-		for _, x := range i.Decisions {
-			item.Decisions = append(item.Decisions, decisionOf(&x, places, lineWith(x.ID)))
+		for _, decision := range i.Decisions {
+			item.Decisions = append(item.Decisions, convertDecision(&decision, indexes, lineWith(decision.ID)))
 		}
 		d.Items = append(d.Items, item)
 	}
@@ -91,20 +94,22 @@ func draftFromMinutes(name string, data []byte, lines []string) (*apiv1.ReadDocu
 	return d, nil
 }
 
-func decisionOf(x *minutes.Decision, places map[string]uint32, line uint32) *apiv1.GuessedDecision {
-	d := &apiv1.GuessedDecision{Words: x.Question, Line: line}
-	stated := x.StatedOutcome
-	for _, e := range x.Electorate {
+func convertDecision(decision *minutes.Decision, indexes map[string]uint32, line uint32) *apiv1.GuessedDecision {
+	d := &apiv1.GuessedDecision{Words: decision.Question, Line: line}
+	stated := decision.StatedOutcome
+	for _, e := range decision.Electorate {
 		if c := eventv1.Choice_value["CHOICE_"+strings.ToUpper(string(e.Ballot))]; e.Ballot != "" {
-			d.Ballots = append(d.Ballots, &apiv1.GuessedBallot{Person: places[e.Participant], Choice: eventv1.Choice(c)})
+			d.Ballots = append(d.Ballots, &apiv1.GuessedBallot{Person: indexes[e.Participant], Choice: eventv1.Choice(c)})
 		}
 	}
 	switch {
-	case x.ClaimedConsensus:
-		d.How, stated = apiv1.HowDecided_HOW_DECIDED_AGREED, x.ClaimedOutcome
-	case x.Tally != nil:
+	case decision.ClaimedConsensus:
+		d.How, stated = apiv1.HowDecided_HOW_DECIDED_AGREED, decision.ClaimedOutcome
+	case decision.Tally != nil:
 		d.How = apiv1.HowDecided_HOW_DECIDED_COUNTED
-		d.Tally = &eventv1.Tally{For: uint64(x.Tally.For), Against: uint64(x.Tally.Against), Abstain: uint64(x.Tally.Abstain)}
+		d.Tally = &eventv1.Tally{
+			For: uint64(decision.Tally.For), Against: uint64(decision.Tally.Against), Abstain: uint64(decision.Tally.Abstain),
+		}
 	case len(d.Ballots) > 0:
 		d.How = apiv1.HowDecided_HOW_DECIDED_NAMED
 	}

@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// pattern returns a regular expression, which it compiles at the first call. Compiling the hundred of this package takes
-// 12 ms and 3 MB. Every start of the program would pay for that, although few read a document.
+// pattern returns a regular expression, which it compiles at the first call. Otherwise every start of the program
+// would compile all patterns of this package, although few starts read a document.
 type pattern func() *regexp.Regexp
 
 // allPatterns lets a test compile each pattern.

@@ -2,126 +2,117 @@ package draft
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
+// unreadable stands in the text for a character or a page that could not be read.
+const unreadable = "\ufffd"
+
 var (
-	anyDigit   = lazy(`(?:^|[^\pL\d])\d`)
+	fullName   = lazy(`\p{Lu}(?:\.\s?|[\pL']+\s+)\p{Lu}[\pL']+`)
 	titledName = lazy(`(?i:\b(?:dott|prof|sig|avv|ing|dr|mr|mrs|ms)[\pL.]*)\s+\p{Lu}\p{Ll}`)
-	wholeName  = lazy(`(?:^|[^\pL.])((?:\p{Lu}\.\s?)+\p{Lu}\p{Ll}[\pL']*|\p{Lu}[\p{Ll}']+\s+\p{Lu}[\pL']+)`)
-	// capitals matches a name in capitals within a sentence.
-	capitals = lazy(`\p{Ll}.*\p{Lu}{3,}[\s']+\p{Lu}{3,}`)
-	// aboutVotes matches words that a decision could have, also where the sentence as a whole is not understood.
-	aboutVotes = lazy(`(?i)\b(?:deci[ds]|vot[aio]|votaz|approv|d'accord|d’accord|un accordo|astien|asten|contrar|favorevol` +
-		`|accett|accolg|rinvi|agree|vote|motion|postpone|defer|object)`)
-	noPerson = lazy(`^(?:Comune|Centro|Consiglio|Comitato|Azienda|Asl|Ospedale|Casa|Piano|Sala|Regione|Via|Piazza|Ordine` +
-		`|Servizi\pL*|Dipartimento|Il|La|Lo|Gli|Le|The|Un|Una|Si|Dopo|Del\pL*|Al\pL*|Sul\pL*|Per)\b`)
-	anyClock    = lazy(`(?i)((?:(?:alle|dalle|ore|h\.?|at|from)\s+)*)` + clock)
-	smallNumber = lazy(`(?i)^(?:due|tre|quattro|cinque|sei|sette|otto|nove|dieci` +
-		`|two|three|four|five|six|seven|eight|nine|ten)$`)
-	leadingMark = lazy(`(?i)^\W*(?:(?:punto|item)\s+)?(?:n\.?\s*)?\d{1,3}\s*(?:[.):°-]|$)`)
+	anyHour    = lazy(`(?i)\b` + clock)
+
+	// aboutDecisions matches words that a decision could have, also where the sentence is not understood.
+	aboutDecisions = lazy(`(?i)\b(?:deci[ds]|vot[aio]|approv|d'accord|un accordo|astien|asten|contrar|favorevol` +
+		`|rinvi|delibera|unanim|agree|vote|motion|resol[uv]|postpone|defer|object|consensus)`)
 )
 
-// hasInformation reports whether a text has information that a draft should contain: a number, a name or a decision.
+// hasInformation reports whether a text has something that a draft could need: a number, a name or a decision.
 func hasInformation(text string) bool {
-	for _, re := range []pattern{anyDigit, titledName, capitals, decides, refuses, postponed, aboutVotes} {
-		if re().MatchString(text) {
-			return true
-		}
-	}
-	if voted().MatchString(text) && !strings.Contains(text, " for ") {
+	if strings.ContainsAny(text, "0123456789"+unreadable) || aboutDecisions().MatchString(text) ||
+		titledName().MatchString(text) {
 		return true
 	}
-	for _, m := range wholeName().FindAllStringSubmatch(text, -1) {
-		if !noPerson().MatchString(m[1]) {
-			return true
-		}
+
+	isName := func(words string) bool { return !startsWithNoun(words) && !articles[cellAt(foldedWords(words), 0)] }
+	isCount := func(word string) bool {
+		count, ok := parseNumber(word)
+		return ok && count > 1
 	}
-	return slices.ContainsFunc(strings.Fields(text), func(w string) bool {
-		n, ok := number(w)
-		return ok && n > 10 || smallNumber().MatchString(strings.Trim(w, ".,;:()"))
-	})
+	return slices.ContainsFunc(fullName().FindAllString(text, -1), isName) ||
+		slices.ContainsFunc(strings.Fields(text), isCount)
 }
 
-// listUnused lists the sentences with information that the draft does not contain.
-func (p *proseReader) listUnused(lines []string) {
-	own := map[uint32]bool{p.d.Title.GetLine(): true} // lines that are titles
-	var words []string
-	for _, i := range p.d.Items {
-		own[i.Line] = true
-		for _, x := range i.Decisions {
-			words = append(words, x.Words)
+// suggestRemainder suggests the sentences that have information which the draft lacks. It also suggests the last
+// sentence of each item without a decision, because a decision in any words usually stands there.
+func (b *builder) suggestRemainder(doc outline) {
+	lastOfItem := map[int]sentence{}
+
+	for _, part := range doc.sections {
+		sentences := part.sentences
+		if part.kind == sectionAttendance && len(sentences) > 0 && sentences[0].line == part.label.line {
+			sentences = append([]sentence{part.label}, sentences[1:]...) // the label has the whole first line
+		}
+
+		for _, s := range sentences {
+			isTitle := uint32(s.line) == b.draft.Title.GetLine() && (b.draft.Day != nil || dayIn(s.text) == "")
+			if part.kind == sectionAttendance && b.hasLostEntry(s, part) ||
+				!b.settled[s] && !isTitle && hasInformation(b.removeFilled(s.text)) {
+				b.suggest(s)
+			}
+			if part.kind == sectionDiscussion && part.item != noItem {
+				lastOfItem[part.item] = s
+			}
 		}
 	}
-	for n, l := range lines {
-		if p.tables[n+1] {
-			continue
+
+	for item, title := range doc.items {
+		if len(b.draft.Items[item].Decisions) == 0 {
+			b.suggest(lastOfItem[item])
 		}
-		bare := strings.TrimSpace(strings.ReplaceAll(headedLine().ReplaceAllString(strings.TrimSpace(l), "$1"), "**", ""))
-		for _, s := range sentences(bare) {
-			said := strings.TrimSpace(leadingMark().ReplaceAllString(s, ""))
-			decided := func(words string) bool { return strings.Contains(words, said) }
-			if said == "" || p.used[s] || p.used[said] || slices.ContainsFunc(words, decided) {
-				continue
-			}
-			if own[uint32(n+1)] && (s == bare || !hasInformation(p.withoutKnown(said))) {
-				continue
-			}
-			if hasInformation(p.withoutKnown(said)) {
-				p.d.Unused = append(p.d.Unused, &apiv1.UnusedText{Line: uint32(n + 1), Words: s})
-			}
+		if strings.Contains(title.text, unreadable) {
+			b.suggest(title)
 		}
 	}
 }
 
-// withoutKnown removes from a sentence what the draft contains: people, day, times and the number of people present.
-func (p *proseReader) withoutKnown(s string) string {
-	for _, re := range []pattern{isoDay, shortDay, wordsDay, monthDay, spelledOut} {
-		s = re().ReplaceAllStringFunc(s, func(day string) string {
-			if p.d.Day != nil && dayIn(day) == p.d.Day.Value {
-				return " "
-			}
-			return day
-		})
+// hasLostEntry reports whether a line of a list has an entry that looks like a name and gave no person.
+func (b *builder) hasLostEntry(s sentence, list *section) bool {
+	if s == list.label {
+		s = list.sentences[0]
 	}
-	s = anyClock().ReplaceAllStringFunc(s, func(at string) string {
-		m := anyClock().FindStringSubmatch(at)
-		if h := formatTime(m[2], m[3], m[4]); h != "" && m[1]+m[3]+m[4] != "" && (h == p.d.From.GetValue() ||
-			h == p.d.Until.GetValue()) {
+
+	names := 0
+	for _, entry := range splitEntries(s.text) {
+		if parsePerson(entry) != nil {
+			names++
+		}
+	}
+
+	return names > len(parseEntries(s.text))
+}
+
+// removeFilled removes from a text what the draft contains: the day, the hours, the place, the people and their number.
+func (b *builder) removeFilled(text string) string {
+	if found, ok := findDate(text); ok && found.day == b.draft.Day.GetValue() {
+		text = text[:found.start] + text[found.end:]
+	}
+	if place := b.draft.Place.GetValue(); place != "" {
+		text = strings.ReplaceAll(text, place, " ")
+	}
+
+	text = anyHour().ReplaceAllStringFunc(text, func(hour string) string {
+		match := anyHour().FindStringSubmatch(hour)
+		value := formatTime(match[1], match[2], match[3])
+		isHour := func(filled *apiv1.Guess) bool { return filled != nil && filled.Value == value }
+		if isHour(b.draft.From) || isHour(b.draft.Until) {
 			return " "
 		}
-		return at
+		return hour
 	})
-	for _, g := range []*apiv1.Guess{p.d.Place, p.d.Title} {
-		if g.GetValue() != "" {
-			s = strings.ReplaceAll(s, g.Value, " ")
-		}
-	}
-	for _, i := range p.d.Items {
-		s = strings.ReplaceAll(s, i.Title, " ")
-	}
-	known := map[string]bool{}
-	for _, x := range p.d.People {
-		for _, w := range strings.Fields(plain(x.Name)) {
-			known[w] = true
-		}
-	}
-	return dropWords(s, func(w string) bool {
-		n, ok := number(w)
-		return known[plain(w)] || ok && n > 0 && n == uint64(p.d.Present)
-	})
-}
 
-// dropWords removes the words that the draft contains. A partially removed name no longer counts as a name.
-func dropWords(s string, has func(string) bool) string {
-	var kept []string
-	for _, w := range strings.Fields(s) {
-		if has(strings.Trim(w, " .,;:()[]\"“”")) || has(strings.Trim(w, " ,;:()[]\"“”")) {
-			w = "·"
+	words := strings.Fields(text)
+	for i, word := range words {
+		parts := foldedWords(word)
+		isListed := len(parts) > 0 && len(b.roster.byWord[parts[len(parts)-1]]) > 0
+		if isListed || b.draft.Present > 0 && cellAt(parts, 0) == strconv.Itoa(int(b.draft.Present)) {
+			words[i] = "·"
 		}
-		kept = append(kept, w)
 	}
-	return strings.Join(kept, " ")
+
+	return strings.Join(words, " ")
 }

@@ -6,9 +6,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"time"
 
@@ -71,16 +73,31 @@ func Read(ctx context.Context, request *apiv1.ReadDocumentRequest) (*apiv1.ReadD
 		return nil, refusal
 	}
 
-	var exitErr *exec.ExitError
-	if errors.As(err, &exitErr) { // the process exceeded its time or its memory
-		return nil, decider.Refuse("draft/broken")
-	}
 	if err != nil {
-		return nil, err
+		return nil, explainFailure(err, ctx.Err(), stderr.String())
 	}
 
 	response := &apiv1.ReadDocumentResponse{}
 	return response, proto.Unmarshal(stdout.Bytes(), response)
+}
+
+// explainFailure returns the refusal for a process that ended without a response. It names the limit that the process
+// exceeded, because such a document need not be damaged.
+func explainFailure(runErr, contextErr error, stderr string) error {
+	var exitErr *exec.ExitError
+
+	switch {
+	case errors.Is(contextErr, context.DeadlineExceeded):
+		return decider.Refuse("draft/too-slow", "seconds", strconv.Itoa(int(readTimeout.Seconds())))
+	case contextErr != nil:
+		return contextErr
+	case !errors.As(runErr, &exitErr):
+		return fmt.Errorf("run the document reader: %w", runErr)
+	case strings.Contains(stderr, "out of memory"), strings.Contains(stderr, "cannot allocate memory"):
+		return decider.Refuse("draft/too-complex", "megabytes", strconv.Itoa(readMemory>>20))
+	}
+
+	return decider.Refuse("draft/broken")
 }
 
 // RunChild limits the memory of this process, reads one request from stdin and writes the response to stdout.

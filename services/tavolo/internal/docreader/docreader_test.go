@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"testing"
 
 	"tavolo/pkg/decider"
@@ -49,5 +50,17 @@ func TestReadDocument_UsesSeparateProcess(t *testing.T) {
 	cancel()
 	if _, err := Read(canceled, &apiv1.ReadDocumentRequest{Text: "Verbale"}); err == nil {
 		t.Error("Read with a canceled context succeeded, want an error")
+	}
+}
+
+func TestExplainFailure_NamesTheLimit(t *testing.T) {
+	for want, err := range map[string]error{
+		"draft/too-slow":    explainFailure(&exec.ExitError{}, context.DeadlineExceeded, ""),
+		"draft/too-complex": explainFailure(&exec.ExitError{}, nil, "fatal error: runtime: out of memory"),
+		"draft/broken":      explainFailure(&exec.ExitError{}, nil, "panic: index out of range"),
+	} {
+		if got := decider.CodeOf(err); got != want {
+			t.Errorf("code = %q, want %q", got, want)
+		}
 	}
 }

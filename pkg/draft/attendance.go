@@ -1,0 +1,177 @@
+package draft
+
+import (
+	"slices"
+	"strings"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// roster indexes the people of a draft by name.
+type roster struct {
+	draft  *apiv1.ReadDocumentResponse
+	byName map[string]int
+	byWord map[string][]int
+}
+
+func newRoster(draft *apiv1.ReadDocumentResponse) *roster {
+	return &roster{draft: draft, byName: map[string]int{}, byWord: map[string][]int{}}
+}
+
+// add appends a person and returns their index. Similar names stay separate entries. Only the very same name in an
+// earlier list, which is one that ended before listStart, returns the earlier entry.
+func (r *roster) add(person *apiv1.GuessedPerson, listStart int) int {
+	key := foldedKey(person.Name)
+	if earlier, ok := r.byName[key]; ok && earlier < listStart {
+		return earlier
+	}
+
+	index := len(r.draft.People)
+	r.draft.People, r.byName[key] = append(r.draft.People, person), index
+	for _, word := range slices.Compact(slices.Sorted(slices.Values(strings.Fields(key)))) {
+		r.byWord[word] = append(r.byWord[word], index)
+	}
+
+	return index
+}
+
+// find returns the only person whom a name in the text can mean, such as a surname. It prefers a whole name.
+func (r *roster) find(name string) (index int, ok bool) {
+	words := foldedWords(name)
+
+	var rarest []int
+	for _, word := range words {
+		if people := r.byWord[word]; len(word) > 1 && (rarest == nil || len(people) < len(rarest)) {
+			rarest = people
+		}
+	}
+
+	var whole, partial []int
+	for _, candidate := range rarest {
+		full := foldedWords(r.draft.People[candidate].Name)
+		switch {
+		case !containsName(full, words):
+		case len(full) == len(words):
+			whole = append(whole, candidate)
+		default:
+			partial = append(partial, candidate)
+		}
+	}
+
+	if len(whole) == 0 {
+		whole = partial
+	}
+	if len(whole) != 1 {
+		return 0, false
+	}
+	return whole[0], true
+}
+
+// containsName reports whether a full name has every word or initial of a shorter one.
+func containsName(full, short []string) bool {
+	for _, word := range short {
+		matches := func(other string) bool { return other == word || len(word) == 1 && strings.HasPrefix(other, word) }
+		if !slices.ContainsFunc(full, matches) {
+			return false
+		}
+	}
+	return true
+}
+
+// countVoters returns the known number of people who could vote.
+func countVoters(draft *apiv1.ReadDocumentResponse) uint64 {
+	var named uint64
+	for _, person := range draft.People {
+		if !person.Absent || person.ByProxy {
+			named++
+		}
+	}
+	return max(named, uint64(draft.Present))
+}
+
+// readList adds the people of an attendance list. If two lists disagree about a person, the first one holds and the
+// second is suggested.
+func (b *builder) readList(list *section) {
+	start := len(b.draft.People)
+
+	for _, entry := range list.sentences {
+		for _, person := range parseEntries(entry.text) {
+			person.Line = uint32(entry.line)
+			person.ByProxy = person.ByProxy || list.presence == byProxy
+			person.Absent = person.Absent || person.ByProxy || list.presence == absent
+
+			if listed := b.draft.People[b.roster.add(person, start)]; listed.Absent != person.Absent {
+				b.suggest(entry)
+			} else if listed != person {
+				listed.ByProxy = listed.ByProxy || person.ByProxy
+			}
+		}
+	}
+}
+
+// parseEntries reads a line of an attendance list, in which an empty checkbox marks an absence.
+func parseEntries(text string) (people []*apiv1.GuessedPerson) {
+	options := parseOptions(text)
+	if options == nil {
+		return parsePeople(text)
+	}
+
+	for _, option := range options {
+		for _, person := range parsePeople(option.text) {
+			person.Absent = person.Absent || !option.ticked
+			people = append(people, person)
+		}
+	}
+
+	return people
+}
+
+// isCheckedList reports whether a line has only full names with checkboxes. Such a list needs no label.
+func isCheckedList(text string) bool {
+	options := parseOptions(text)
+	return options != nil && !slices.ContainsFunc(options, func(o option) bool { return !isNameList(o.text, true) })
+}
+
+// officeStatements match a statement that a person holds an office in this meeting. A title alone, as in "ha scritto
+// il presidente Valli", is none.
+var officeStatements = []struct {
+	words  pattern
+	office eventv1.Office
+}{
+	{
+		lazy(`(?i)(?:\bpresiede(?:va)?(?: l'assemblea| la (?:seduta|riunione))?|\bassume la presidenza|\bchaired by` +
+			`|^(?:presidente|chair\pL*)\s*:)\s*(.+)|^(?:il|la) presidente,? (.+?),? (?:dichiara aperta|apre)`),
+		eventv1.Office_OFFICE_CHAIR,
+	},
+	{
+		lazy(`(?i)(?:\bverbalizza\b|\bfunge(?:re)? da segretari[oa]|\bredige il verbale|\bminutes(?: taken)? by` +
+			`|^(?:segretari[oa]|verbalizzante|secretary)\s*:)\s*(.+)`),
+		eventv1.Office_OFFICE_SECRETARY,
+	},
+	{
+		lazy(`(?i)(?:^(?:facilita|conduce|modera)\b|^(?:facilitat|moderat)\pL+\s*:)\s*(.+)`),
+		eventv1.Office_OFFICE_FACILITATOR,
+	},
+	{lazy(`(?i)(?:^coordina\b|^coordinat\pL+\s*:)\s*(.+)`), eventv1.Office_OFFICE_COORDINATOR},
+}
+
+// readOffices gives offices to people of the attendance lists. It adds no person.
+func (b *builder) readOffices(opening []sentence) {
+	for _, s := range opening {
+		for _, statement := range officeStatements {
+			match := statement.words().FindStringSubmatch(s.text)
+			if match == nil {
+				continue
+			}
+
+			index, ok := b.roster.find(leadingName(strings.Join(match[1:], "")))
+			if !ok {
+				continue
+			}
+			if person := b.draft.People[index]; !person.Absent && !slices.Contains(person.Offices, statement.office) {
+				person.Offices = append(person.Offices, statement.office)
+			}
+		}
+	}
+}

@@ -1,0 +1,76 @@
+package draft
+
+import (
+	"strings"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// builder collects the values and the suggestions of a draft.
+type builder struct {
+	draft  *apiv1.ReadDocumentResponse
+	roster *roster
+
+	// settled has the sentences that a value or a suggestion already covers.
+	settled map[sentence]bool
+}
+
+func newBuilder() *builder {
+	draft := &apiv1.ReadDocumentResponse{}
+	return &builder{draft: draft, roster: newRoster(draft), settled: map[sentence]bool{}}
+}
+
+// suggest offers a sentence to the person, once.
+func (b *builder) suggest(s sentence) {
+	if !b.settled[s] && strings.TrimSpace(s.text) != "" {
+		b.settled[s] = true
+		b.draft.Unused = append(b.draft.Unused, &apiv1.UnusedText{Line: uint32(s.line), Words: s.text})
+	}
+}
+
+// readOutline builds the draft of a text. It reads the people before the decisions, because votes refer to people and
+// an attendance list can stand at the end.
+func readOutline(doc outline, day string, inferredCells bool) *apiv1.ReadDocumentResponse {
+	b := newBuilder()
+	for _, title := range doc.items {
+		b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title.text, Line: uint32(title.line)})
+	}
+
+	opening := openingSentences(doc)
+	b.readDetails(opening, doc)
+
+	var tableItems []*apiv1.GuessedItem
+	for _, part := range doc.sections {
+		switch part.kind {
+		case sectionAttendance:
+			b.readList(part)
+		case sectionTable:
+			tableItems = append(tableItems, b.readTable(part.rows, part.presence, day, inferredCells)...)
+		}
+	}
+	b.readOffices(opening)
+
+	b.readDecisions(doc, newBody(opening))
+	b.draft.Items = append(b.draft.Items, tableItems...)
+
+	b.suggestRemainder(doc)
+	return b.draft
+}
+
+// maxOpening is the number of sentences in which the details of a meeting are expected.
+const maxOpening = 40
+
+// openingSentences returns the sentences before the first item, with the labels of the lists among them.
+func openingSentences(doc outline) (opening []sentence) {
+	for _, part := range doc.sections {
+		switch {
+		case part.item != noItem || part.kind == sectionAnnex:
+		case part.kind == sectionAttendance:
+			opening = append(opening, part.label)
+		default:
+			opening = append(opening, part.sentences...)
+		}
+	}
+
+	return opening[:min(len(opening), maxOpening)]
+}

@@ -1,0 +1,168 @@
+package draft_test
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"tavolo/pkg/draft"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+const opening = "Verbale del comitato del 9 giugno 2026\n"
+
+func readText(t *testing.T, text string) *apiv1.ReadDocumentResponse {
+	t.Helper()
+
+	parsed, err := draft.Text(text)
+	if err != nil {
+		t.Fatalf("Text(%q): %v", text, err)
+	}
+	return parsed
+}
+
+// results returns the totals and outcomes of the decisions in a discussion, or "suggested" if it has only suggestions.
+func results(t *testing.T, discussion string) string {
+	t.Helper()
+	parsed := readText(t, opening+"\n1. Sala\n"+discussion)
+
+	var all []string
+	for _, item := range parsed.Items {
+		for _, decision := range item.Decisions {
+			result := strings.ToLower(strings.TrimPrefix(decision.Outcome.String(), "OUTCOME_"))
+			if tally := decision.Tally; tally != nil {
+				result = fmt.Sprintf("%d-%d-%d %s", tally.For, tally.Against, tally.Abstain, result)
+			}
+			all = append(all, result)
+		}
+	}
+
+	if len(all) == 0 && len(parsed.Unused) > 0 {
+		return "suggested"
+	}
+	return strings.Join(all, "; ")
+}
+
+func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
+	t.Parallel()
+
+	for discussion, want := range map[string]string{
+		"Si vota la tenda.\nFavorevoli: 3\nContrari: 8\nAstenuti: 2":               "3-8-2 unspecified",
+		"In favour: 2\nAgainst: 6\nAbstained: 1\nThe motion was lost.":             "2-6-1 rejected",
+		"The motion to sell the van failed, 4 in favor, 5 opposed.":                "4-5-0 rejected",
+		"Presenti 9 favorevoli 5 contrari 3 astenuti 1":                            "5-3-1 unspecified",
+		"La tenda è approvata con 6 voti favorevoli.":                              "adopted",
+		"La tenda è approvata con due astenuti.":                                   "adopted",
+		"Tenda: 5 favorevoli, 1 contrario.\nSedie: 2 favorevoli, 4 contrari.":      "5-1-0 unspecified; 2-4-0 unspecified",
+		"La tenda è approvata con 5 favorevoli e 1 contrario.\nÈ eletta Ada Riva.": "5-1-0 adopted; adopted",
+	} {
+		if got := results(t, discussion); got != want {
+			t.Errorf("%q: got %q, want %q", discussion, got, want)
+		}
+	}
+}
+
+func TestOutcome_NeedsTheMeetingAsSubject(t *testing.T) {
+	t.Parallel()
+
+	for discussion, want := range map[string]string{
+		"Il comitato, sentita la cuoca, approva il menù.":                     "adopted",
+		"Si è stabilito di chiudere alle sei.":                                "adopted",
+		"Si decide di rinviare la scelta.":                                    "no_decision",
+		"Il Consiglio regionale approva la legge.":                            "suggested",
+		"La Giunta ha approvato il piano con 6 favorevoli e 2 contrari.":      "suggested",
+		"Il piano è stato approvato dalla Regione.":                           "suggested",
+		"Il conto sarà approvato a luglio.":                                   "suggested",
+		"Il conto non può essere approvato.":                                  "suggested",
+		"Se il comitato approva, si parte.":                                   "suggested",
+		"Ada ricorda che il menù è approvato.":                                "suggested",
+		"Nella scorsa seduta si è deciso di chiudere.":                        "suggested",
+		"Si decide di respingere la richiesta.":                               "suggested",
+		"Si rimanda all'allegato.":                                            "suggested",
+		"Art. 4 Il cassiere è eletto ogni anno.":                              "suggested",
+		"Il presente verbale viene letto, approvato e sottoscritto.":          "suggested",
+		"The repairs were carried out quickly.":                               "suggested",
+		"Dopo un giro di pareri la spunta il giallo, con buona pace di tutti": "suggested",
+	} {
+		if got := results(t, discussion); got != want {
+			t.Errorf("%q: got %q, want %q", discussion, got, want)
+		}
+	}
+}
+
+func TestPeople_ComeOnlyFromAttendanceLists(t *testing.T) {
+	t.Parallel()
+	const oneAway = "- Ugo Bassi\n- Pia Conti, away\n"
+
+	for text, want := range map[string]string{
+		"Presenti: Ugo Bassi\n\nApologies\nName\tTown\nPia Conti\tLodi":          oneAway,
+		"Presenti\tAssenti\nUgo Bassi\tPia Conti":                                oneAway,
+		"Presenti: Ugo Bassi; assenti: Pia Conti.":                               oneAway,
+		"\n1. Sala\nSe ne parla.\n\nPresenti\n- Ugo Bassi\nAssenti\n- Pia Conti": oneAway,
+		"Presenti: Anna Rita Serra, Rita Serra, Medici Ivo":                      "- Anna Rita Serra\n- Rita Serra\n- Medici Ivo\n",
+		"Presenti: Ugo Bassi\nHa telefonato il presidente Leo Dini.":             "- Ugo Bassi\n",
+		"Presenti: Ugo Bassi\n\n1. Gita\nAlla gita partecipano: Leo Dini":        "- Ugo Bassi\n",
+	} {
+		if got := told(&apiv1.ReadDocumentResponse{People: readText(t, opening+text).People}); got != want {
+			t.Errorf("%q: got\n%swant\n%s", text, got, want)
+		}
+	}
+}
+
+func TestDay_IsThatOfTheMeeting(t *testing.T) {
+	t.Parallel()
+
+	for text, want := range map[string]string{
+		"Circolo Aurora\nProt. 8 del 30/06/2026\nRiunione del 9 giugno 2026": "2026-06-09",
+		"Lodi, 30 giugno 2026\nIl 9 giugno 2026 si è riunito il circolo.":    "2026-06-09",
+		"Circolo Aurora\nLodi, 30 giugno 2026":                               "",
+		"Minutes of the meeting of 03/04/2026":                               "",
+	} {
+		if got := readText(t, text).Day.GetValue(); got != want {
+			t.Errorf("%q: got day %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestPDF_KeepsTextOrMarksItsLoss(t *testing.T) {
+	t.Parallel()
+	line := func(y int, text string) string { return fmt.Sprintf("BT /F1 11 Tf 72 %d Td (%s) Tj ET\n", y, text) }
+	const image = "BI /W 4 /H 1 /BPC 8 /CS /G ID (\x80<\xff\nEI\n"
+
+	plain := pageOf(line(700, "uno") + line(686, "due"))
+	form := "<< /Subtype /Form /Length 45 >>\nstream\n" + fmt.Sprintf("%-45s", line(686, "due")) + "\nendstream"
+	for name, c := range map[string]struct {
+		file []byte
+		want string
+	}{
+		"inline image":        {pageOf(line(700, "uno") + image + line(686, "due")), "uno\ndue"},
+		"form object":         {pageOf(line(700, "uno")+"/X1 Do", form), "uno\ndue"},
+		"version 2.0":         {bytes.Replace(plain, []byte("1.4"), []byte("2.0"), 1), "uno\ndue"},
+		"bytes after the end": {append(bytes.Clone(plain), make([]byte, 300)...), "uno\ndue"},
+		"page breaks off":     {pageOf(line(700, "uno") + "BI ID \x80\x80"), "uno\n\n\ufffd\n"},
+	} {
+		if parsed, err := draft.Read("x.pdf", c.file); err != nil || parsed.Text != c.want {
+			t.Errorf("%s: got %q, %v; want %q", name, parsed.GetText(), err, c.want)
+		}
+	}
+}
+
+func TestLongListsAreReadWhole(t *testing.T) {
+	t.Parallel()
+	const count = 3_000
+
+	names := make([]string, count)
+	for i := range names {
+		names[i] = fmt.Sprintf("Ada R%c%c%c", 'a'+i%26, 'a'+i/26%26, 'a'+i/676)
+	}
+
+	for form, text := range map[string]string{
+		"table": "Nome\tPresente\n" + strings.Join(names, "\tsì\n") + "\tsì",
+		"list":  opening + "Presenti: " + strings.Join(names, ", "),
+	} {
+		if got := len(readText(t, text).People); got != count {
+			t.Errorf("%s: got %d people, want %d", form, got, count)
+		}
+	}
+}

@@ -1,0 +1,233 @@
+package draft
+
+import (
+	"slices"
+	"strings"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// The details of a meeting: its title, day, hours, place and number of people.
+
+const (
+	maxMeetingTitle = 120 // characters
+	maxPlace        = 200
+
+	clock    = `(\d{1,2})(?:[:.,]([0-5]\d))?(?:\s*([ap]\.?m\b))?`
+	placeEnd = `(?:\s+(?:si (?:è|sono|svolge|riunisce)|alle|dalle|con|per|in data|ha luogo|ore|sono)\b|[,.;]|$)`
+)
+
+var (
+	meetingWord = lazy(`(?i)verbale|riunion|incontro|seduta|assemblea|adunanza|presenze|minutes|meeting|\bnotes\b`)
+	minutesOf   = lazy(`(?i)^verbale (?:di|del|dell'|della|degli)\b`)
+	convening   = lazy(`(?i)\bsi (?:è|sono) (?:riunit|tenut|svolt)|\bsi (?:riunisc|tiene|svolge)|\bheld\b|\baddì` +
+		`|^\W*(?:data|date|giorno)\s*:|^(?:il giorno|l'anno|oggi)\b|seconda convocazione`)
+	// otherOccasion matches words that tie the day or hour after them to another document or meeting.
+	otherOccasion = lazy(`(?i)\b(?:prot|protocollo|avviso|lettera|nota|delibera\pL*|decreto|legge|precedente|scors[oa]` +
+		`|prossim[oa]|entro|approva\pL+|previous|last|next|approved|ref|issued|printed)\b`)
+	firstCall  = lazy(`(?i)\bprima\s+convocazione\b`)
+	secondCall = lazy(`(?i)\bseconda\s+convocazione\b`)
+
+	startHour = lazy(`(?i)(?:\b(?:alle|dalle|ore|inizi\w*|apert\w*|at|from|time)|(?:19|20)\d\d,)[:\s]+` +
+		`(?:ore\s+|h\.?\s*)?` + clock + `\b`)
+	hourRange = lazy(`(?i)\b(?:dalle|ore|from|h\.?)\s+(?:ore\s+)?` + clock +
+		`\s*(?:alle|-|–|to|until)\s*(?:ore\s+)?` + clock)
+	hourWords = lazy(`(?i)\b(?:ore|alle|dalle|inizi\w*)\b|\d\s*[ap]\.?m\b|\d:\d\d`)
+	endLabel  = lazy(`(?i)\bfine\s*:\s*` + clock)
+	closing   = lazy(`(?i)\b(?:seduta|riunione|assemblea|incontro|meeting)\s+(?:(?:è|viene|si|was|is)\s+)?` +
+		`(?:tolta|sciolt|termin|chiu[ds]|conclu[ds]|scioglie|ended|closed|adjourned)` +
+		`|\b(?:chiu[ds]|conclud|sciolt|scioglie|toglie)\pL+ (?:la|l')\s?(?:seduta|riunione|assemblea|incontro)`)
+
+	placeName = lazy(`(?i)^\W*(?:luogo|sede|dove|place|venue|location)\s*:\s*(.+)$` +
+		`|\bheld\b[^.]*?\bat\s+(the\s+\pL.+?)(?:\s+(?:on|with|from)\b|[,.;]|$)` +
+		`|\bnella\s+(sala\s+.+?)` + placeEnd + `|\b(?:presso|nella sede di|nei locali del?l?a?)\s+(.+?)` + placeEnd)
+	remotePlace = lazy(`(?i)\b(in videoconferenza|online|da remoto|su zoom|su meet|via zoom|by video)\b`)
+	placeLabel  = lazy(`(?i)^\W*(?:luogo|sede|dove|place|venue|location|presso)\b`)
+
+	headCount = lazy(`(?i)\b(?:presenti|partecipa\pL*|attended by|present)\b(?: di persona)?(?: [oe] per delega)?` +
+		`\s*:?\s*(?:n\.?|circa|in)?\s*([\pL\d]+)(?:\s+(?:persone|soci|partecipanti|componenti|genitori|familiari` +
+		`|associati|iscritti|people|members)\b|\s*[.,;]|\s*$)`)
+)
+
+func newGuess(value string, source sentence) *apiv1.Guess {
+	return &apiv1.Guess{Value: value, Line: uint32(source.line)}
+}
+
+func (b *builder) readDetails(opening []sentence, doc outline) {
+	b.readTitle(opening)
+
+	opening = dropFirstCall(opening)
+	b.readDay(opening, isEnglish(doc))
+
+	for _, s := range opening {
+		b.readHeadCount(s.text)
+		if other := otherOccasion().FindStringIndex(s.text); other != nil {
+			s.text = s.text[:other[0]]
+		}
+		b.readHours(s)
+		b.readPlace(s)
+	}
+
+	for _, part := range doc.sections {
+		for _, s := range part.sentences {
+			if part.kind != sectionAnnex && b.draft.Until == nil && closing().MatchString(s.text) {
+				b.draft.Until = findHour(startHour, s)
+			}
+		}
+	}
+}
+
+// readTitle takes the first line, or a later line that names the minutes if the first is a letterhead.
+func (b *builder) readTitle(opening []sentence) {
+	const letterhead = 8 // lines at most
+
+	for i, s := range opening[:min(len(opening), letterhead)] {
+		isWholeLine := (i+1 == len(opening) || opening[i+1].line != s.line) && (i == 0 || opening[i-1].line != s.line)
+		if _, isLabel := parseLabel(s.text, false); isLabel || !isWholeLine || len(s.text) > maxMeetingTitle {
+			continue
+		}
+
+		isFirst := i == 0 && !isResult(s.text)
+		if isFirst || minutesOf().MatchString(s.text) && !meetingWord().MatchString(b.draft.Title.GetValue()) {
+			b.draft.Title = newGuess(s.text, s)
+		}
+	}
+}
+
+// dropFirstCall removes the first call of a meeting that has a second one, because only the second call decides.
+func dropFirstCall(opening []sentence) (remaining []sentence) {
+	second := slices.IndexFunc(opening, func(s sentence) bool { return secondCall().MatchString(s.text) })
+
+	for i, s := range opening {
+		if i <= second && firstCall().MatchString(s.text) {
+			if i < second {
+				continue
+			}
+			if after := s.text[secondCall().FindStringIndex(s.text)[0]:]; dayIn(after) != "" {
+				s.text = after
+			}
+		}
+		remaining = append(remaining, s)
+	}
+
+	return remaining
+}
+
+// daySupport is how closely a sentence ties its date to the meeting.
+type daySupport int
+
+const (
+	dayUnsupported daySupport = iota
+	dayAlone                  // a line with only a date
+	dayInTitle                // "Riunione del 14 aprile 2026"
+	dayConvened               // "Il 14 aprile 2026 si è riunito il gruppo"
+)
+
+// readDay takes the date with the best support. It takes none if two such dates differ.
+func (b *builder) readDay(opening []sentence, english bool) {
+	best := dayUnsupported
+
+	for i, s := range opening {
+		found, ok := findDate(s.text)
+		if !ok || otherOccasion().MatchString(s.text[:found.start]) {
+			continue
+		}
+
+		support := dayUnsupported
+		switch before := s.text[:found.start]; {
+		case convening().MatchString(s.text):
+			support = dayConvened
+		case meetingWord().MatchString(s.text), i == 0 && b.draft.Title != nil && !strings.HasSuffix(before, ", "):
+			support = dayInTitle
+		case len(foldedWords(before)) == 0, weekday().MatchString(before):
+			support = dayAlone
+		}
+
+		isAmbiguous := english && found.swappable // 03/04/2026 is in March or in April
+		switch {
+		case support > best && !isAmbiguous:
+			best, b.draft.Day = support, newGuess(found.day, s)
+		case support > best, support == best && b.draft.Day.GetValue() != found.day:
+			best, b.draft.Day = support, nil
+		}
+	}
+}
+
+// isEnglish compares the most frequent words of both languages.
+func isEnglish(doc outline) bool {
+	english, italian := newWordSet("the of and to was minutes meeting"), newWordSet("il la di del della e verbale")
+
+	balance := 0
+	for _, part := range doc.sections {
+		for _, s := range part.sentences[:min(len(part.sentences), maxOpening)] {
+			for _, word := range foldedWords(s.text) {
+				if english[word] {
+					balance++
+				} else if italian[word] {
+					balance--
+				}
+			}
+		}
+	}
+
+	return balance > 0
+}
+
+func (b *builder) readHours(s sentence) {
+	if b.draft.Until == nil {
+		b.draft.Until = findHour(endLabel, s)
+	}
+	if b.draft.From != nil || closing().MatchString(s.text) {
+		return
+	}
+
+	// Hours in brackets say when a person came or left.
+	s.text = brackets().ReplaceAllString(s.text, "")
+	if match := hourRange().FindStringSubmatch(s.text); match != nil {
+		from, until := formatTime(match[1], match[2], match[3]), formatTime(match[4], match[5], match[6])
+		if from != "" && until > from && (match[3] == "") == (match[6] == "") {
+			b.draft.From, b.draft.Until = newGuess(from, s), newGuess(until, s)
+			return
+		}
+	}
+
+	if from := findHour(startHour, s); from.GetValue() >= "06:00" && hourWords().MatchString(s.text) {
+		b.draft.From = from
+	}
+}
+
+// findHour returns the hour that a pattern with one clock matches, or nil.
+func findHour(hour pattern, s sentence) *apiv1.Guess {
+	match := hour().FindStringSubmatch(s.text)
+	if match == nil || formatTime(match[1], match[2], match[3]) == "" {
+		return nil
+	}
+	return newGuess(formatTime(match[1], match[2], match[3]), s)
+}
+
+// readPlace reads the place from a label, or from a sentence that also has the day or the hour of the meeting.
+func (b *builder) readPlace(s sentence) {
+	isDated := uint32(s.line) == b.draft.Day.GetLine() || uint32(s.line) == b.draft.From.GetLine()
+	if b.draft.Place != nil || !isDated && !placeLabel().MatchString(s.text) && !convening().MatchString(s.text) {
+		return
+	}
+
+	if match := placeName().FindStringSubmatch(s.text); match != nil {
+		if place := strings.Trim(strings.Join(match[1:], ""), " .,;"); len(place) <= maxPlace {
+			b.draft.Place = newGuess(place, s)
+		}
+	} else if place := remotePlace().FindString(s.text); place != "" {
+		b.draft.Place = newGuess(strings.ToLower(place), s)
+	}
+}
+
+func (b *builder) readHeadCount(text string) {
+	match := headCount().FindStringSubmatch(text)
+	if match == nil || b.draft.Present > 0 {
+		return
+	}
+
+	if count, ok := parseNumber(match[1]); ok && count > 1 {
+		b.draft.Present = uint32(count)
+	}
+}

@@ -1,0 +1,134 @@
+package draft
+
+import (
+	"strings"
+	"unicode"
+	"unicode/utf16"
+
+	"github.com/ledongthuc/pdf"
+)
+
+// pdfFont has the properties of a font that text extraction needs.
+type pdfFont struct {
+	name       string
+	codeLength int            // bytes of a character
+	texts      map[int]string // from the font's own map to Unicode
+	encoding   pdf.TextEncoding
+
+	widths       map[int]float64 // in thousandths of the font size
+	defaultWidth float64
+}
+
+// maxCode is the highest code of a character.
+const maxCode = 1<<16 - 1
+
+func newPDFFont(value pdf.Value) *pdfFont {
+	const averageWidth = 500 // for the standard fonts, which state no widths
+
+	font := &pdfFont{codeLength: 1, texts: map[int]string{}, widths: map[int]float64{}, defaultWidth: averageWidth}
+	_, font.name, _ = strings.Cut(value.Key("BaseFont").Name(), "+")
+	if unicodeMap := value.Key("ToUnicode"); unicodeMap.Kind() == pdf.Stream {
+		font.readUnicodeMap(readStream(unicodeMap))
+	}
+
+	if value.Key("Subtype").Name() == "Type0" {
+		font.codeLength = 2
+		font.readCompositeWidths(value.Key("DescendantFonts").Index(0))
+		return font
+	}
+
+	font.encoding = (&pdf.Font{V: value}).Encoder()
+	first, widths, scale := int(value.Key("FirstChar").Int64()), value.Key("Widths"), 1.0
+	if glyphSpace := value.Key("FontMatrix"); glyphSpace.Len() > 0 {
+		scale = 1000 * glyphSpace.Index(0).Float64()
+	}
+	for i := range widths.Len() {
+		font.widths[first+i] = scale * widths.Index(i).Float64()
+	}
+
+	return font
+}
+
+// readCompositeWidths reads entries of the forms "first [w w w]" and "first last w".
+func (f *pdfFont) readCompositeWidths(descendant pdf.Value) {
+	f.defaultWidth = 1000
+	if stated := descendant.Key("DW"); !stated.IsNull() {
+		f.defaultWidth = stated.Float64()
+	}
+
+	entries := descendant.Key("W")
+	for i := 0; i+1 < entries.Len(); i += 2 {
+		first, next := int(entries.Index(i).Int64()), entries.Index(i+1)
+		if next.Kind() == pdf.Array {
+			for k := range next.Len() {
+				f.widths[first+k] = next.Index(k).Float64()
+			}
+			continue
+		}
+
+		for code := max(first, 0); code <= min(int(next.Int64()), maxCode); code++ {
+			f.widths[code] = entries.Index(i + 2).Float64()
+		}
+		i++
+	}
+}
+
+// readUnicodeMap reads a ToUnicode map (ISO 32000, 9.10.3), which the library ignores if the font has an encoding.
+func (f *pdfFont) readUnicodeMap(stream []byte) {
+	for operator, operands := range operations(stream) {
+		for ; operator == "endbfchar" && len(operands) >= 2; operands = operands[2:] {
+			f.texts[parseCode(operands[0].text)] = decodeUTF16(operands[1].text, 0)
+		}
+
+		for ; operator == "endbfrange" && len(operands) >= 3; operands = operands[3:] {
+			first, last, target := parseCode(operands[0].text), parseCode(operands[1].text), operands[2]
+			for offset := 0; first+offset <= last; offset++ {
+				if target.isString {
+					f.texts[first+offset] = decodeUTF16(target.text, offset)
+				} else if offset < len(target.array) {
+					f.texts[first+offset] = decodeUTF16(target.array[offset].text, 0)
+				}
+			}
+		}
+	}
+}
+
+func parseCode(raw string) (code int) {
+	for _, b := range []byte(raw) {
+		code = (code<<8 | int(b)) & maxCode
+	}
+	return code
+}
+
+// decodeUTF16 decodes big-endian text, with an offset added to its last character.
+func decodeUTF16(raw string, offset int) string {
+	var units []uint16
+	for ; len(raw) > 0; raw = raw[min(2, len(raw)):] {
+		units = append(units, uint16(parseCode(raw[:min(2, len(raw))])))
+	}
+
+	if len(units) > 0 {
+		units[len(units)-1] += uint16(offset)
+	}
+	return string(utf16.Decode(units))
+}
+
+// decode returns the text and the width of one character.
+func (f *pdfFont) decode(raw string) (text string, width float64) {
+	code := parseCode(raw)
+
+	text, ok := f.texts[code]
+	if !ok && f.encoding != nil {
+		text, ok = f.encoding.Decode(raw), true
+	}
+	if text != "" && strings.TrimSpace(text) == "" {
+		text = " "
+	} else if !ok || strings.ContainsFunc(text, unicode.IsControl) {
+		text = unreadable
+	}
+
+	if width, ok = f.widths[code]; !ok {
+		width = f.defaultWidth
+	}
+	return toUnicode(f.name, strings.ToValidUTF8(text, unreadable)), width
+}

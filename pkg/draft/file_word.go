@@ -1,0 +1,145 @@
+package draft
+
+import (
+	"archive/zip"
+	"encoding/xml"
+	"strconv"
+	"strings"
+)
+
+// wordReader is the state of reading WordprocessingML (.docx).
+type wordReader struct {
+	writer
+	inList bool // the paragraph has a bullet or a number
+
+	// The properties of the current cell.
+	startsMerge, continuesMerge bool
+	columns                     int
+
+	// The element name and the state of the checkbox whose properties are being read.
+	checkbox string
+	ticked   bool
+}
+
+// wordMargins matches the parts with footnotes, headers and footers.
+var wordMargins = lazy(`^word/(?:footnotes|endnotes|header\d*|footer\d*)\.xml$`)
+
+// openWord reads the body of a document, and after it the text of its margins.
+func openWord(archive *zip.Reader, body *zip.File) (*document, error) {
+	r := &wordReader{columns: 1}
+	r.mergedText = map[int]string{}
+	inText := func(within []string) bool { return cellAt(within, len(within)-1) == "t" }
+
+	if err := walk(body, &r.writer, r.start, r.end, inText); err != nil {
+		return nil, err
+	}
+
+	for _, part := range archive.File {
+		if !wordMargins().MatchString(part.Name) {
+			continue
+		}
+
+		r.lines = append(r.lines, "")
+		if err := walk(part, &r.writer, r.start, r.end, inText); err != nil {
+			return nil, err
+		}
+	}
+
+	return &document{lines: r.lines}, nil
+}
+
+func (r *wordReader) start(element xml.StartElement) {
+	value := attribute(element, "val")
+
+	switch name := element.Name.Local; name {
+	case "p":
+		r.inList = false
+	case "numPr":
+		r.inList = true
+	case "r":
+		r.font = ""
+	case "rFonts":
+		r.font = attribute(element, "ascii")
+	case "t":
+		if r.inList && r.tableDepth == 0 && r.line.Len() == 0 {
+			r.write("- ") // the document does not contain the number itself
+		}
+	case "tab":
+		if r.tableDepth > 0 || strings.TrimSpace(r.line.String()) != "" {
+			r.write(" ")
+		}
+	case "br", "cr":
+		r.writer.end()
+	case "noBreakHyphen":
+		r.write("-")
+	case "sym":
+		code, err := strconv.ParseUint(attribute(element, "char"), 16, 32)
+		if sign, ok := dingbat(attribute(element, "font"), rune(code)); ok && err == nil && r.muted == 0 {
+			r.write(string(sign) + " ")
+		}
+	case "tbl", "tr", "tc", "vMerge", "gridSpan":
+		r.startTablePart(name, value)
+	case "checkBox", "checkbox", "default", "checked", "sdtContent":
+		r.startCheckboxPart(name, value)
+	}
+}
+
+func (r *wordReader) startTablePart(name, value string) {
+	switch name {
+	case "tbl":
+		if r.tableDepth == 0 {
+			r.mergedText = map[int]string{}
+		}
+	case "tr":
+		if r.tableDepth++; r.tableDepth == 1 {
+			r.cellStart, r.cellColumn = r.line.Len(), 0
+		}
+	case "tc":
+		if r.tableDepth == 1 {
+			r.startsMerge, r.continuesMerge, r.columns = false, false, 1
+		}
+	case "vMerge":
+		r.startsMerge, r.continuesMerge = value == "restart", value != "restart"
+	case "gridSpan":
+		if columns, err := strconv.Atoi(value); err == nil {
+			r.columns = min(max(columns, 1), maxColumns)
+		}
+	}
+}
+
+func (r *wordReader) startCheckboxPart(name, value string) {
+	switch name {
+	case "checkBox", "checkbox": // in a form, or in a content control
+		r.checkbox, r.ticked = name, false
+	case "default", "checked":
+		r.ticked = value != "0" && value != "false" && value != "off"
+	case "sdtContent":
+		if r.checkbox == "checkbox" || r.muted > 0 {
+			r.muted++
+		}
+		if r.checkbox == "checkbox" {
+			r.box(r.ticked)
+			r.checkbox = ""
+		}
+	}
+}
+
+func (r *wordReader) end(name string) {
+	switch name {
+	case "p":
+		r.writer.end()
+	case "checkBox":
+		r.box(r.ticked)
+		r.checkbox = ""
+	case "sdtContent":
+		r.muted = max(0, r.muted-1)
+	case "tc":
+		if r.tableDepth == 1 {
+			r.cell(r.columns, r.startsMerge, r.continuesMerge)
+		}
+	case "tr":
+		if r.tableDepth--; r.tableDepth == 0 {
+			r.row()
+		}
+	}
+}

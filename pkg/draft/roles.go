@@ -1,0 +1,78 @@
+package draft
+
+import (
+	"slices"
+	"strings"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Constituencies and offices, read from the words that describe a person and never from a name.
+
+// constituencyWords maps words for a person's function to constituencies. The first match counts.
+var constituencyWords = []struct {
+	words pattern
+	code  string
+}{
+	{lazy(`(?i)\b(?:esp|utenti? espert[oi]|supporto tra pari|facilitatori? sociali?|peer)\b`), "psw"},
+	{lazy(`(?i)\bass\.|\b(?:associazion\w*|coop\w*|volontari\w*|onlus|odv|aps|association)\b`), "association"},
+	{lazy(`(?i)\b(?:utent[ei]|usagers?|ospit[ei]|service users?|users?)\b`), "user"},
+	{
+		lazy(`(?i)\b(?:familiar[ei]|famigli[ae]|genitor[ei]|mamma|madre|padre|sorella|fratello|carers?|relatives?` +
+			`|family)\b`),
+		"family",
+	},
+	{lazy(`(?i)\b(?:direttor[ei]|direttric[ei]|direzione|primario|director)\b`), "director"},
+	{
+		lazy(`(?i)\b(?:comune|regione|provincia|assessor[ei]|sindac[oa]|municip\w*|ministero|prefettura` +
+			`|istituzion[ei]|council(?:lor)?)\b`),
+		"institution",
+	},
+	{lazy(`(?i)\b(?:ricercator[ei]|ricercatric[ei]|universit\w+|researchers?)\b`), "researcher"},
+	{
+		lazy(`(?i)\b(?:operator[ei]|operatric[ei]|op\.|infermier\w*|medic[oi]|psichiatr\w*|psicolog\w*|educat\w*` +
+			`|assistent[ei] social[ei]|oss|terapist\w*|tecnic[oi]|professionist[ai]|dsm|csm|ulss|asl|ausl|nurse|staff` +
+			`|professionals?)\b`),
+		"professional",
+	},
+	{lazy(`(?i)\b(?:cittadin[oiae]|citizens?)\b`), "citizen"},
+}
+
+// constituencyIn returns the constituency that a description refers to, or "".
+func constituencyIn(description string) string {
+	for _, candidate := range constituencyWords {
+		if candidate.words().MatchString(description) {
+			return candidate.code
+		}
+	}
+	return ""
+}
+
+// officeTitles match offices in the meeting, and not others such as "presidente dell'associazione".
+var officeTitles = map[eventv1.Office]pattern{
+	eventv1.Office_OFFICE_CHAIR: officeTitle(
+		`(?:presidente|chair(?:man|woman|person)?)(?: della (?:seduta|riunione)| dell'assemblea)?`),
+	eventv1.Office_OFFICE_SECRETARY: officeTitle(
+		`segretari[oa](?: verbalizzante)?|verbalizzante|secretary|minute[- ]taker`),
+	eventv1.Office_OFFICE_FACILITATOR: officeTitle(`facilitat(?:ore|rice)|moderat(?:ore|rice)|facilitator`),
+	eventv1.Office_OFFICE_COORDINATOR: officeTitle(`coordinat(?:ore|rice)|coordinator`),
+}
+
+func officeTitle(titles string) pattern {
+	return lazy(`(?i)^\W*(?:(?:il|la|the) )?(?:` + titles + `)\W*$`)
+}
+
+// officesIn returns the offices that a description lists.
+func officesIn(description string) (offices []eventv1.Office) {
+	isSeparator := func(r rune) bool { return strings.ContainsRune(",;/", r) }
+
+	for _, part := range strings.FieldsFunc(conjunction().ReplaceAllString(description, ","), isSeparator) {
+		for office, title := range officeTitles {
+			if title().MatchString(part) && !slices.Contains(offices, office) {
+				offices = append(offices, office)
+			}
+		}
+	}
+
+	return offices
+}

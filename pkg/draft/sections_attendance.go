@@ -1,0 +1,243 @@
+package draft
+
+import (
+	"slices"
+	"strings"
+)
+
+// presence is what a label says about the people in its list.
+type presence int
+
+const (
+	unstated presence = iota
+	present
+	absent
+	byProxy
+)
+
+var (
+	presentWords = newWordSet("presenti presente presenze presenza partecipanti partecipano partecipa partecipato",
+		"intervenuti proprio persona present attendees attendance attended attending participants person",
+		"riuniscono riuniti riunite")
+	absentWords = newWordSet("assenti assente assenze giustificati giustificato giustificata scusati apologies absent",
+		"absence regrets excused")
+	proxyWords = newWordSet("delega deleghe proxy proxies")
+
+	// labelFillers are the other words that a label can have without being about another occasion.
+	labelFillers = newWordSet(articleList, prepositionList, "sono è erano c risultano risulta hanno si anche inoltre",
+		"altresì e o seguenti signori signore sigg sig ri soci associati membri componenti consiglieri invitati ospiti",
+		"elenco lista foglio riunione seduta incontro assemblea collegamento remoto videoconferenza online tramite",
+		"rappresentati ingiustificati ingiustificato non not also were was are members people others guests meeting",
+		"received board committee directors councillors staff list and")
+)
+
+// label is a text that introduces a list of people.
+type label struct {
+	presence presence
+	rest     string // the text after it
+}
+
+// parseLabel reads the label at the start of a sentence. In the opening of a document, any clause that ends in
+// "sono presenti i signori:" is a label. Elsewhere a label has no other subject, because "alla gita partecipano:" is
+// not about the meeting.
+func parseLabel(text string, inOpening bool) (label, bool) {
+	p := newPhrase(text)
+	isLabelWord := func(word string) bool {
+		return labelFillers[word] || presentWords[word] || absentWords[word] || proxyWords[word]
+	}
+
+	// The label ends at its colon, or where the first name or number starts.
+	end := 0
+	for end < len(p.words) && (isLabelWord(p.at(end)) || isSign(p.at(end)) && p.at(end) != ":") {
+		end++
+	}
+	words := p.words[:end]
+
+	if p.at(end) != ":" && end < len(p.words) {
+		for end > 0 && !presentWords[p.at(end-1)] && !absentWords[p.at(end-1)] && startsUpper(text[p.spans[end-1][0]:]) {
+			end-- // the start of a name: "Di Maio"
+		}
+
+		colon := slices.Index(p.words, ":")
+		switch {
+		case inOpening && colon > 0 && labelPresence(lastClause(p.words[:colon])) != unstated:
+			end, words = colon, lastClause(p.words[:colon])
+		case inOpening && convenedList().MatchString(text):
+			return label{present, text[convenedList().FindStringIndex(text)[1]:]}, true
+		case !inOpening || !isNameList(text[p.spans[end][0]:], false):
+			return label{}, false
+		}
+	}
+
+	found := label{presence: labelPresence(words)}
+	if end < len(p.words) {
+		found.rest = strings.TrimLeft(text[p.spans[end][0]:], ": ")
+	}
+
+	return found, found.presence != unstated
+}
+
+// convenedList matches the words before a list without a colon.
+var convenedList = lazy(`(?i)\b(?:si riuniscono|si sono riunit[ie]|sono presenti) (?:i|le) sig(?:nor[ie]|g\.(?:re)?) `)
+
+// maxLabelWords is how far before its colon the key word of a label can stand.
+const maxLabelWords = 10
+
+func lastClause(words []string) []string { return words[max(0, len(words)-maxLabelWords):] }
+
+// labelPresence returns what the words of a label state. A label for both the present and the absent states nothing.
+func labelPresence(words []string) presence {
+	p := phrase{words: words}
+	isPresent, isAbsent := presentWords.anyIn(words) || p.has("c erano"), absentWords.anyIn(words)
+	if p.has("persona", "person", "proprio") && !p.has("di persona", "in person", "in proprio", "presenti") {
+		isPresent = false
+	}
+
+	switch {
+	case isPresent && isAbsent:
+		return unstated
+	case proxyWords.anyIn(words) && !p.has("o per delega", "e per delega", "or by proxy"):
+		return byProxy
+	case isAbsent, isPresent && p.has("non", "not"):
+		return absent
+	case isPresent:
+		return present
+	}
+
+	return unstated
+}
+
+// takeAttendance takes the attendance lists that start in a block, wherever the block stands.
+func (o *outliner) takeAttendance(first block) bool {
+	inOpening := o.item == noItem
+	if inOpening && isCheckedList(first.text) {
+		o.addList(present, sentence{first.line, first.text}, sentence{first.line, first.text})
+		return true
+	}
+
+	sentences := splitAtLabels(first.sentences())
+	labels := make([]label, len(sentences))
+	for i, s := range sentences {
+		labels[i], _ = parseLabel(s.text, inOpening)
+	}
+	if !slices.ContainsFunc(labels, func(l label) bool { return l.presence != unstated }) {
+		return false
+	}
+
+	for i, s := range sentences {
+		if labels[i].presence == unstated {
+			o.addText(s)
+			continue
+		}
+		o.addList(labels[i].presence, s, sentence{s.line, labels[i].rest})
+	}
+
+	if last := labels[len(labels)-1]; last.presence != unstated {
+		o.continueList(last)
+	}
+
+	return true
+}
+
+// innerLabel matches a second label within a sentence: "Presenti: Ada Riva; assenti: Carla Neri".
+var innerLabel = lazy(`(?i)(?:[;,.(–-]|\se|\sand)?\s+((?:sono |risultano )?` +
+	`(?:assent[ei](?: (?:in)?giustificat\pL)?|absent|apologies|per delega)\s*:|(?:sono |risultano )?assenti\s)`)
+
+func splitAtLabels(sentences []sentence) (parts []sentence) {
+	for _, s := range sentences {
+		start := 0
+		for _, match := range innerLabel().FindAllStringSubmatchIndex(s.text, -1) {
+			if before := s.text[start:match[0]]; strings.Contains(before, ":") {
+				parts, start = append(parts, sentence{s.line, before}), match[2]
+			}
+		}
+		parts = append(parts, sentence{s.line, s.text[start:]})
+	}
+	return parts
+}
+
+func (o *outliner) addList(of presence, label sentence, entries ...sentence) {
+	o.sections = append(o.sections, &section{
+		kind: sectionAttendance, item: o.item, presence: of, label: label, sentences: entries,
+	})
+}
+
+// continueList takes the table or the lines of names below a label. The list ends at an empty line, or where the form
+// of its lines changes.
+func (o *outliner) continueList(above label) {
+	if above.rest == "" && len(o.blocks) > 0 && o.blocks[0].kind == blockRow {
+		o.takeTable(above.presence)
+		return
+	}
+
+	list := o.sections[len(o.sections)-1]
+	previous := block{text: above.rest}
+	for isFirst := above.rest == ""; len(o.blocks) > 0; isFirst = false {
+		next := o.blocks[0]
+		if _, isLabel := parseLabel(next.text, false); isLabel || !continuesList(previous, next, isFirst) {
+			return
+		}
+
+		previous = o.take()
+		list.sentences = append(list.sentences, sentence{next.line, next.text})
+	}
+}
+
+func continuesList(previous, next block, isFirst bool) bool {
+	if next.kind == blockHeading || next.kind == blockItem || next.kind == blockRow ||
+		agendaLabel().MatchString(next.text) {
+		return false
+	}
+	if isFirst {
+		return isNameList(next.text, next.kind == blockParagraph) || isCheckedList(next.text)
+	}
+
+	sameForm := next.kind == previous.kind && (next.number == 0 || next.number == previous.number+1)
+	if next.afterGap || !sameForm || len(next.sentences()) > 1 {
+		return false
+	}
+
+	// After a line of several names, a line of one name can as well be a heading.
+	if len(parsePeople(previous.text)) > 1 && len(parsePeople(next.text)) == 1 && next.kind == blockParagraph {
+		isOpen := strings.HasSuffix(previous.text, ",") || strings.HasSuffix(previous.text, ";")
+		return isOpen || strings.ContainsAny(next.text, ":(") && isNameList(next.text, true)
+	}
+
+	return isNameList(next.text, next.kind == blockParagraph) || isCheckedList(next.text)
+}
+
+// listsByColumn reads a table whose columns are lists of names under labels: "Presenti | Assenti". It returns nil for
+// other tables.
+func listsByColumn(rows []block) (lists []*section) {
+	for column, heading := range rows[0].cells {
+		found, ok := parseLabel(heading, false)
+		if heading == "" && !slices.ContainsFunc(rows, func(row block) bool { return cellAt(row.cells, column) != "" }) {
+			continue
+		}
+		if !ok {
+			return nil
+		}
+
+		line := rows[0].line
+		list := &section{kind: sectionAttendance, item: noItem, presence: found.presence, label: sentence{line, heading}}
+		list.sentences = []sentence{{line, found.rest}}
+		for _, row := range rows[1:] {
+			list.sentences = append(list.sentences, sentence{row.line, cellAt(row.cells, column)})
+		}
+		lists = append(lists, list)
+	}
+
+	if len(lists) < 2 {
+		return nil
+	}
+	return lists
+}
+
+// rowAsEntry converts a row to an entry of a list. The cells after the first one describe the person.
+func rowAsEntry(cells []string) string {
+	cells = slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return cell == "" || isNumber(cell) })
+	if len(cells) < 2 {
+		return cellAt(cells, 0)
+	}
+	return cells[0] + " (" + strings.Join(cells[1:], ", ") + ")"
+}

@@ -1,0 +1,207 @@
+package draft
+
+import (
+	"slices"
+	"strings"
+)
+
+// Lengths of titles in characters.
+const (
+	maxTitle        = 400 // the limit of the form
+	maxHeading      = 140 // a longer first sentence is discussion
+	maxPlainHeading = 80  // of a heading without any mark
+	derivedTitle    = 70  // of a title that is made from a sentence
+)
+
+var (
+	agendaLabel = lazy(`(?i)^\W*(?:(?:l'|con il seguente |punti all')?ordine del giorno|o\.?\s?d\.?\s?g\.?|agenda` +
+		`|argomenti|punti in discussione)(?:\s*:|\W*$)|ordine del giorno\s*:?\s*$|seguente ordine del giorno\s*:`)
+	agendaPart   = lazy(`(?i)^\W*(?:in|per la)\s+(?:via|parte|sede)\s+(?:stra)?ordinaria\W*$`)
+	inlineNumber = lazy(`(?:^|[\s;,.])\(?\d{1,2}[.)]\s+`)
+	ordinalItem  = lazy(`(?i)^\W*(?:(?:sul|al|il|quanto al|si passa al|on the)\s+)?(\pL+)\s+(?:punto|item)`)
+	annexHeading = lazy(`(?i)^(?:art(?:icolo|icle|\.)?\s*\d+\b` +
+		`|(?:allegato|annex|appendix)(?:\s+\w{1,2})?\s*(?:$|[:.–-]))`)
+
+	ordinals = [][]string{
+		strings.Fields("primo secondo terzo quarto quinto sesto settimo ottavo nono decimo"),
+		strings.Fields("first second third fourth fifth sixth seventh eighth ninth tenth"),
+	}
+)
+
+// takeAgenda takes the list of items that a block announces.
+func (o *outliner) takeAgenda(first block) bool {
+	span := agendaLabel().FindStringIndex(first.text)
+	if span == nil || len(o.items) > 0 {
+		return false
+	}
+
+	if span[0] > 0 {
+		o.addText(block{line: first.line, text: first.text[:span[1]]}.sentences()...)
+	}
+
+	titles := inlineNumber().Split(first.text[span[1]:], -1)
+	o.addText(block{line: first.line, text: titles[0]}.sentences()...)
+	for _, title := range titles[1:] {
+		o.addItem(sentence{first.line, title})
+	}
+
+	var previous *block
+	for len(titles) == 1 && len(o.blocks) > 0 {
+		next := o.blocks[0]
+		if agendaPart().MatchString(next.text) {
+			o.take()
+			previous = nil
+			continue
+		}
+		if !continuesAgenda(previous, next) {
+			break
+		}
+
+		previous = new(o.take())
+		o.addItem(sentence{next.line, next.text})
+	}
+
+	if o.hasAgenda = len(o.items) > 0; o.hasAgenda {
+		o.kind = sectionDiscussion
+	}
+	return true
+}
+
+// continuesAgenda reports whether a block is the next title of an agenda. previous is nil at its start.
+func continuesAgenda(previous *block, next block) bool {
+	_, isLabel := parseLabel(next.text, false)
+	if next.kind == blockHeading || next.kind == blockRow || next.text == "" || isLabel || isResult(next.text) {
+		return false
+	}
+	if next.kind == blockParagraph && (len(next.text) > maxHeading || len(next.sentences()) > 1) {
+		return false
+	}
+
+	switch {
+	case previous == nil:
+		return true
+	case next.kind != previous.kind:
+		return false
+	case next.number > 0:
+		return next.number > previous.number
+	}
+	return !next.afterGap
+}
+
+// takeHeading takes a block that starts an item or an annex.
+func (o *outliner) takeHeading(next block) bool {
+	if annexHeading().MatchString(next.text) && next.number == 0 {
+		o.kind = sectionAnnex
+		return false
+	}
+
+	if item, rest := o.findListedItem(next); item != noItem {
+		o.kind, o.item = sectionDiscussion, item
+		o.addText(block{line: next.line, text: rest}.sentences()...)
+		return true
+	}
+
+	sentences := next.sentences()
+	if !o.startsItem(next) || len(sentences) == 0 {
+		return false
+	}
+
+	first := sentences[0]
+	title, rest, hasColon := strings.Cut(first.text, ": ")
+	switch {
+	case hasColon && len(title) <= maxHeading && !isResult(title) && !isDecisionLabel(title):
+		sentences[0].text = rest
+	case len(first.text) > maxHeading || isResult(first.text):
+		title = shorten(first.text, derivedTitle)
+	default:
+		title, sentences = first.text, sentences[1:]
+	}
+
+	o.lastNumber = next.number
+	o.beginItem(sentence{next.line, title})
+	o.addText(sentences...)
+	return true
+}
+
+// startsItem reports whether a block has the form of the heading of a new item.
+func (o *outliner) startsItem(next block) bool {
+	switch {
+	case len(o.sections) == 0 && len(o.items) == 0 && next.number == 0: // the title of the document
+		return false
+	case o.kind == sectionAnnex: // its clauses have numbers too
+		isNext := next.number == o.lastNumber+1 && !strings.HasSuffix(next.text, ".")
+		return next.kind == blockItem || isNext && len(next.text) <= maxPlainHeading
+	case next.kind == blockHeading:
+		return len(o.items) > 0 || dayIn(next.text) == ""
+	case o.hasAgenda:
+		return false
+	case next.number > 0:
+		return true
+	}
+
+	// A short separate line above a paragraph is its heading, unless the details of the meeting are still to come.
+	isSeparate := next.kind == blockParagraph && next.afterGap && !next.beforeGap && len(next.text) <= maxPlainHeading
+	if !isSeparate || strings.ContainsAny(next.text, ":.,;?!") || isResult(next.text) || dayIn(next.text) != "" {
+		return false
+	}
+	return len(o.items) > 0 || !o.openingContinues()
+}
+
+// openingContinues reports whether the next paragraph names the meeting or its people.
+func (o *outliner) openingContinues() bool {
+	if slices.ContainsFunc(o.sections, func(s *section) bool { return s.kind == sectionAttendance }) {
+		return false
+	}
+
+	for _, next := range o.blocks {
+		if next.afterGap {
+			break
+		}
+		if _, isLabel := parseLabel(next.text, true); isLabel || meetingWord().MatchString(next.text) {
+			return true
+		}
+	}
+
+	return false
+}
+
+// findListedItem returns the item of the agenda that a block takes up, and the text after the heading.
+func (o *outliner) findListedItem(next block) (item int, rest string) {
+	if !o.hasAgenda {
+		return noItem, ""
+	}
+
+	if item, ok := o.byTitle[foldedKey(next.text)]; ok {
+		return item, ""
+	}
+	if end := strings.IndexAny(next.text, ".:–"); end > 0 {
+		if item, ok := o.byTitle[foldedKey(next.text[:end])]; ok {
+			return item, strings.TrimLeft(next.text[end:], ".:– ")
+		}
+	}
+
+	number := next.number
+	if match := ordinalItem().FindStringSubmatch(next.text); match != nil {
+		for _, words := range ordinals {
+			number = max(number, slices.Index(words, strings.ToLower(match[1]))+1)
+		}
+	}
+
+	// A lower number, or one in an annex, belongs to an inner list.
+	isInner := next.kind == blockNumbered && (number <= o.item || o.kind == sectionAnnex)
+	if number < 1 || number > len(o.items) || isInner {
+		return noItem, ""
+	}
+	return number - 1, next.text
+}
+
+func (o *outliner) addItem(title sentence) {
+	title.text = shorten(strings.Trim(title.text, " ;,.:"), maxTitle)
+	o.byTitle[foldedKey(title.text)] = len(o.items)
+	o.items = append(o.items, title)
+}
+
+func (o *outliner) beginItem(title sentence) {
+	o.addItem(title)
+	o.kind, o.item = sectionDiscussion, len(o.items)-1
+}

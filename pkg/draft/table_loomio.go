@@ -1,0 +1,68 @@
+package draft
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// readLoomioPoll reads a table that Loomio exported, from the row "poll": the poll's details, its options, and a row
+// for each vote. Votes for one of several options are not ballots for or against, so such polls only give the question
+// and the result. It returns nil for other tables.
+func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
+	if len(rows) < start+3 {
+		return nil
+	}
+
+	details := map[string]string{}
+	for i, key := range rows[start+1] {
+		details[strings.ToLower(key)] = cellAt(rows[start+2], i)
+	}
+	title, line := details["title"], uint32(start+3)
+	if title == "" {
+		return nil
+	}
+
+	decision := &apiv1.GuessedDecision{Words: title, Line: line}
+	draft := &apiv1.ReadDocumentResponse{
+		Title: &apiv1.Guess{Value: title, Line: line},
+		Items: []*apiv1.GuessedItem{{Title: title, Line: line, Decisions: []*apiv1.GuessedDecision{decision}}},
+	}
+	if day := cmp.Or(dayIn(details["closed_at"]), dayIn(details["created_at"])); day != "" {
+		draft.Day = &apiv1.Guess{Value: day, Line: line}
+	}
+
+	votes := slices.IndexFunc(rows, func(row []string) bool { return strings.EqualFold(cellAt(row, 0), "votes") })
+	for i := votes + 2; votes >= 0 && i < len(rows); i++ {
+		name, choices := parseLoomioVote(rows[votes+1], rows[i])
+		if name == "" {
+			continue
+		}
+
+		if len(choices) == 1 {
+			ballot := &apiv1.GuessedBallot{Person: uint32(len(draft.People)), Choice: choices[0]}
+			decision.How, decision.Ballots = apiv1.HowDecided_HOW_DECIDED_NAMED, append(decision.Ballots, ballot)
+		}
+		draft.People = append(draft.People, &apiv1.GuessedPerson{Name: name, Line: uint32(i + 1)})
+	}
+
+	if result := details["outcome_statement"]; result != "" && len(decision.Ballots) == 0 {
+		decision.Words += ": " + result
+	}
+	return draft
+}
+
+func parseLoomioVote(head, row []string) (name string, choices []eventv1.Choice) {
+	for i, key := range head {
+		cell := cellAt(row, i)
+		if strings.EqualFold(key, "voter_name") {
+			name = cell
+		} else if choice, ok := parseBallot(key); ok && cell != "" && cell != "0" {
+			choices = append(choices, choice)
+		}
+	}
+	return name, choices
+}

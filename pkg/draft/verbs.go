@@ -1,0 +1,132 @@
+package draft
+
+import (
+	"strings"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// The vocabulary of decisions. A word here decides nothing by itself: statements.go checks who its subject is.
+
+const (
+	adopted   = eventv1.Outcome_OUTCOME_ADOPTED
+	rejected  = eventv1.Outcome_OUTCOME_REJECTED
+	postponed = eventv1.Outcome_OUTCOME_NO_DECISION
+)
+
+// verbClass says what else a verb needs to state a decision.
+type verbClass int
+
+const (
+	verdictVerb verbClass = iota // judges a proposal: "approva"
+	choiceVerb                   // needs what was chosen: "decide di"
+	commonVerb                   // has everyday meanings, so it needs a vote or a proposal: "passed"
+)
+
+type verbForm int
+
+const (
+	finite verbForm = iota
+	participle
+	infinitive
+	englishPast // also the participle
+)
+
+type verb struct {
+	class   verbClass
+	form    verbForm
+	outcome eventv1.Outcome
+}
+
+var verbs = func() map[string]verb {
+	all := map[string]verb{}
+	add := func(class verbClass, outcome eventv1.Outcome, form verbForm, stems string, endings ...string) {
+		for _, stem := range strings.Fields(stems) {
+			for _, ending := range endings {
+				all[stem+ending] = verb{class, form, outcome}
+			}
+		}
+	}
+
+	for _, group := range []struct {
+		class   verbClass
+		outcome eventv1.Outcome
+		// Stems of Italian verbs in -are, and of the present and the participle of the others.
+		regular, present, participle, english string
+	}{
+		{verdictVerb, adopted, "approv ratific", "elegg rielegg", "elett rielett", "approved ratified"},
+		{verdictVerb, rejected, "bocci rigett", "resping", "respint", "rejected defeated"},
+		{verdictVerb, postponed, "rinvi rimand", "", "", "deferred postponed"},
+		{
+			choiceVerb, adopted, "deliber concord", "decid stabilisc convien scegli dispon", "decis stabilit convenut scelt",
+			"agreed decided resolved",
+		},
+		{commonVerb, adopted, "accett adott nomin pass", "accogli", "accolt", "carried passed adopted accepted elected"},
+		{commonVerb, rejected, "", "", "", "failed lost"},
+	} {
+		add(group.class, group.outcome, finite, group.regular, "a", "ano")
+		add(group.class, group.outcome, participle, group.regular, "ato", "ata", "ati", "ate")
+		add(group.class, group.outcome, infinitive, group.regular, "are")
+		add(group.class, group.outcome, finite, group.present, "e", "ono")
+		add(group.class, group.outcome, infinitive, group.present, "ere")
+		add(group.class, group.outcome, participle, group.participle, "o", "a", "i", "e")
+		add(group.class, group.outcome, englishPast, group.english, "")
+	}
+
+	add(verdictVerb, adopted, infinitive, "approve", "")
+	add(verdictVerb, rejected, infinitive, "reject refuse", "")
+	add(verdictVerb, postponed, infinitive, "defer postpone soprassedere", "")
+	add(commonVerb, adopted, finite, "passes carries", "")
+	add(commonVerb, rejected, finite, "fails", "")
+	return all
+}()
+
+// auxiliary is what an auxiliary verb says about voice and time.
+type auxiliary int
+
+const (
+	auxPassive auxiliary = 1 << iota
+	auxPast
+	auxUnreal // future, possible, required, or before the meeting
+)
+
+var auxiliaries = func() map[string]auxiliary {
+	all := map[string]auxiliary{}
+	for kind, words := range map[auxiliary]string{
+		auxPassive:           "è sono viene vengono risulta risultano is are",
+		auxPassive | auxPast: "stato stata stati state was were been",
+		auxPast:              "ha hanno abbiamo has have did",
+		auxUnreal: "sarà saranno verrà verranno sarebbe sia siano venga vengano fosse era erano aveva avevano fu " +
+			"essere va vanno può deve be being had will would should could may must",
+	} {
+		for _, word := range strings.Fields(words) {
+			all[word] = kind
+		}
+	}
+	return all
+}()
+
+var (
+	// verbModifiers can stand between a subject and its verb.
+	verbModifiers = newWordSet("si non not lo la li le ne quindi dunque pertanto poi infine inoltre così anche",
+		"all unanimità unanimemente unanime unanimously then therefore also further duly")
+
+	// bodyNouns name a group that can decide. Those in anyMeeting mean the meeting in every document.
+	anyMeeting = newWordSet("assemblea gruppo presenti partecipanti soci tutti meeting group members we everyone all")
+	bodyNouns  = newWordSet("assemblea gruppo presenti partecipanti soci tutti meeting group members we everyone all",
+		"consiglio direttivo comitato consulta conferenza collegio commissione giunta tavolo coordinamento cda",
+		"board committee council forum panel")
+
+	proposalNouns = newWordSet("proposta proposte mozione emendamento verbale punto",
+		"motion proposal amendment resolution minutes it")
+
+	conditionWords = newWordSet("se qualora purché affinché finché if unless whether until once")
+	relativeWords  = newWordSet("che cui quando perché come dove that which who when because as")
+	negativeWords  = newWordSet("non not no né mai nessuno nessuna nessun never nobody neither quasi almost")
+	agentWords     = newWordSet("da dal dallo dalla dall dai dagli dalle by")
+	earlierWords   = newWordSet("scorso scorsa scorsi precedente precedenza già ieri fa last previous previously",
+		"already earlier ago")
+	laterWords = newWordSet("prossimo prossima prossime successivo successiva data decisione punto next")
+
+	decisionLabels = newWordSet("decisione deciso decision resolved resolution agreed")
+)

@@ -1,0 +1,231 @@
+package draft
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+const (
+	choiceFor     = eventv1.Choice_CHOICE_FOR
+	choiceAgainst = eventv1.Choice_CHOICE_AGAINST
+	choiceAbstain = eventv1.Choice_CHOICE_ABSTAIN
+)
+
+var (
+	forWords     = newWordSet("favorevole favorevoli favore favour favor ayes yeas")
+	againstWords = newWordSet("contrario contraria contrari contrarie contro against opposed opposing nays noes")
+	abstainWords = newWordSet("astenuto astenuta astenuti astenute astensione astensioni astiene astengono",
+		"abstention abstentions abstained abstaining abstain")
+
+	// Words that can stand between a number and the choice after it, and between a choice and the number after it.
+	beforeChoice = newWordSet("voto voti vote votes voted voting persone soci people members a in si")
+	afterChoice  = newWordSet(": = ( - – n nr . ° voto voti votes")
+)
+
+// votes is what a text states about one vote. A choice without an entry in counts is unknown.
+type votes struct {
+	counts map[eventv1.Choice]uint64
+	names  map[eventv1.Choice][]int // indexes of people
+	// unclear is set if the text has two numbers for one choice, or a voter who is in no attendance list.
+	unclear bool
+}
+
+func (v votes) isEmpty() bool { return len(v.counts) == 0 && len(v.names) == 0 && !v.unclear }
+
+func (v votes) states(choice eventv1.Choice) bool {
+	_, counted := v.counts[choice]
+	return counted || len(v.names[choice]) > 0
+}
+
+// overlaps reports whether both texts state the same choice, and so are about different votes.
+func (v votes) overlaps(other votes) bool {
+	return slices.ContainsFunc([]eventv1.Choice{choiceFor, choiceAgainst, choiceAbstain}, func(c eventv1.Choice) bool {
+		return v.states(c) && other.states(c)
+	})
+}
+
+// isVote reports whether the text has the votes in favour and those of another choice. Less can be an opinion.
+func (v votes) isVote() bool {
+	return v.states(choiceFor) && (v.states(choiceAgainst) || v.states(choiceAbstain))
+}
+
+func (v *votes) merge(other votes) {
+	maps.Copy(v.counts, other.counts)
+	maps.Copy(v.names, other.names)
+	v.unclear = v.unclear || other.unclear
+}
+
+// tally returns the totals, or nil if the votes for or against are unknown. Totals that account for all voters leave
+// none for the other choices.
+func (v votes) tally(voters uint64, unanimous bool) *eventv1.Tally {
+	count := func(choice eventv1.Choice) uint64 {
+		if n, ok := v.counts[choice]; ok {
+			return n
+		}
+		return uint64(len(v.names[choice]))
+	}
+
+	tally := &eventv1.Tally{For: count(choiceFor), Against: count(choiceAgainst), Abstain: count(choiceAbstain)}
+	isComplete := v.states(choiceAgainst) || unanimous || voters > 0 && tally.For+tally.Abstain == voters
+	if v.unclear || !v.states(choiceFor) || !isComplete {
+		return nil
+	}
+
+	return tally
+}
+
+// mention is a word for a choice, with the indexes of the numbers beside it, or -1.
+type mention struct {
+	choice        eventv1.Choice
+	index         int
+	before, after int
+}
+
+// parseVotes reads the totals and the named voters of a sentence.
+func parseVotes(p phrase, people *roster) votes {
+	found := votes{counts: map[eventv1.Choice]uint64{}, names: map[eventv1.Choice][]int{}}
+	mentions := findMentions(p)
+
+	// A sentence puts its numbers either before or after their words. The order that explains more words wins, and
+	// only numbers that it leaves over are read the other way.
+	balance := 0
+	for _, m := range mentions {
+		if m.before >= 0 {
+			balance++
+		}
+		if m.after >= 0 {
+			balance--
+		}
+	}
+	numbersFirst := balance > 0 || balance == 0 && len(mentions) > 0 && p.at(mentions[0].index+1) != ":"
+	found.unclear = balance == 0 && len(mentions) > 1 && !slices.ContainsFunc(mentions, func(m mention) bool {
+		return m.before < 0 || m.after < 0 || p.at(m.index+1) == ":"
+	})
+
+	taken, counted := map[int]bool{-1: true}, map[int]bool{}
+	for _, takesBefore := range []bool{numbersFirst, !numbersFirst} {
+		for _, m := range mentions {
+			number := m.after
+			if takesBefore {
+				number = m.before
+			}
+			if taken[number] || counted[m.index] {
+				continue
+			}
+
+			count, _ := parseNumber(p.at(number))
+			if earlier, ok := found.counts[m.choice]; ok && earlier != count {
+				found.unclear = true
+			}
+			found.counts[m.choice], taken[number], counted[m.index] = count, true, true
+		}
+	}
+
+	for i, m := range mentions {
+		end := len(p.text)
+		if i+1 < len(mentions) {
+			end = p.spans[mentions[i+1].index][0]
+		}
+		if !counted[m.index] && people != nil {
+			found.readVoters(m.choice, p.text[p.spans[m.index][1]:end], people)
+		}
+	}
+
+	return found
+}
+
+func findMentions(p phrase) (mentions []mention) {
+	// "For", "sì" and "no" are choices only in pairs.
+	hasAgainst := againstWords.anyIn(p.words)
+	hasYes := slices.ContainsFunc(p.words, func(word string) bool { return word == "sì" || word == "yes" })
+
+	for i, word := range p.words {
+		m := mention{index: i, before: numberBeside(p, i, -1, beforeChoice), after: numberBeside(p, i, 1, afterChoice)}
+		if before := p.at(m.before - 1); m.after >= 0 && (before == "presenti" || before == "votanti") {
+			m.before = -1
+		}
+		hasNumber := m.before >= 0 || m.after >= 0
+
+		switch {
+		case p.at(i-1) == "parere": // an opinion
+			continue
+		case forWords[word], word == "for" && hasAgainst && hasNumber, (word == "sì" || word == "yes") && hasNumber:
+			m.choice = choiceFor
+		case againstWords[word], word == "no" && hasYes && hasNumber && !abstainWords[p.at(i+1)]:
+			m.choice = choiceAgainst
+		case abstainWords[word]:
+			m.choice = choiceAbstain
+		default:
+			continue
+		}
+
+		if m.after >= 0 && (articles[p.at(m.after)] || p.at(m.after) == "no") { // "contro una proposta"
+			m.after = -1
+		}
+		mentions = append(mentions, m)
+	}
+
+	return mentions
+}
+
+// numberBeside returns the index of the number next to a word in one direction, or -1.
+func numberBeside(p phrase, index, step int, skipped wordSet) int {
+	index += step
+	for skipped[p.at(index)] {
+		index += step
+	}
+
+	// The number can be repeated in words: "12 (dodici) voti".
+	if step < 0 && p.at(index) == ")" && p.at(index-2) == "(" {
+		index--
+	}
+	if !isNumber(p.at(index)) {
+		return -1
+	}
+	return index
+}
+
+// readVoters reads the names that follow a choice: "contrari: Ada Riva, Bruno Sasso".
+func (v *votes) readVoters(choice eventv1.Choice, list string, people *roster) {
+	list = strings.TrimLeft(list, " :(")
+	for _, word := range []string{"di ", "sono ", "è ", "by "} {
+		list = strings.TrimPrefix(list, word)
+	}
+	if leadingName(list) == "" {
+		return
+	}
+
+	for _, entry := range splitEntries(strings.TrimRight(list, " .)")) {
+		name := leadingName(entry)
+		if index, ok := people.find(name); ok {
+			v.names[choice] = append(v.names[choice], index)
+		} else if name != "" && !voteFillers[strings.ToLower(name)] {
+			v.unclear = true
+		}
+	}
+}
+
+// voteFillers are the words of a sentence that has a vote or its result, but not its subject.
+var voteFillers = newWordSet(articleList, prepositionList, "voto voti vota votano votato votazione votanti presenti",
+	"esito risultato n nr e ed si sì no yes and vote votes voted voting result ok tutti tutte accordo sono genitori",
+	"esprime parere assemblea maggioranza alzata mano palese all everyone by majority")
+
+// hasSubject reports whether a sentence says what was decided, and not only how.
+func hasSubject(p phrase) bool {
+	namesVoters := len(findMentions(p)) > 0
+
+	for i, word := range p.words {
+		_, isVerb := verbs[word]
+		isChoice := forWords[word] || againstWords[word] || abstainWords[word]
+		isName := namesVoters && i > 0 && startsUpper(p.text[p.spans[i][0]:])
+		isGrammar := voteFillers[word] || verbModifiers[word] || auxiliaries[word] != 0 || proposalNouns[word]
+
+		if !isVerb && !isChoice && !isName && !isGrammar && !isSign(word) && !isNumber(word) && !bodyNouns[word] {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,99 @@
+package draft
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// wordSet is a class of words, in lower case.
+type wordSet map[string]bool
+
+func newWordSet(lists ...string) wordSet {
+	set := wordSet{}
+	for _, word := range strings.Fields(strings.Join(lists, " ")) {
+		set[word] = true
+	}
+	return set
+}
+
+// anyIn reports whether one of the words is in the set.
+func (s wordSet) anyIn(words []string) bool {
+	return slices.ContainsFunc(words, func(word string) bool { return s[word] })
+}
+
+// Classes of words that several stages need.
+const (
+	articleList     = "il lo la l i gli le un una uno the a an"
+	prepositionList = "di d del dello della dell dei degli delle a ad al allo alla all ai agli alle da dal dalla dall " +
+		"dai in nel nella nell con per su sul sulla sull of at by for from on to with"
+)
+
+var articles, prepositions = newWordSet(articleList), newWordSet(prepositionList)
+
+// tokenPattern matches a word, a number with its inner separators ("14/3", "12,5%"), or a single sign.
+var tokenPattern = lazy(`\b[eE]'|\pL+|\d+(?:[.,/:]\d+)*(?:\s?%)?|[^\s']`)
+
+// phrase is a text as words, numbers and signs in lower case. An apostrophe ends a word.
+type phrase struct {
+	text  string
+	words []string
+	spans [][]int // of each word in text
+}
+
+func newPhrase(text string) phrase {
+	p := phrase{text: text, spans: tokenPattern().FindAllStringIndex(text, -1)}
+	for _, span := range p.spans {
+		word := strings.ToLower(text[span[0]:span[1]])
+		if word == "e'" {
+			word = "è"
+		}
+		p.words = append(p.words, word)
+	}
+	return p
+}
+
+// at returns the word at an index, or "" outside the phrase.
+func (p phrase) at(i int) string { return cellAt(p.words, i) }
+
+// has reports whether the phrase contains one of the sequences of words.
+func (p phrase) has(sequences ...string) bool {
+	joined := " " + strings.Join(p.words, " ") + " "
+	return slices.ContainsFunc(sequences, func(words string) bool { return strings.Contains(joined, " "+words+" ") })
+}
+
+// isSign reports whether a token is punctuation, or the "" outside a phrase.
+func isSign(word string) bool {
+	return !strings.ContainsFunc(word, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+}
+
+// foldedWords returns the words of a text in lower case and without accents, for comparisons.
+func foldedWords(text string) []string {
+	text = strings.Map(func(r rune) rune {
+		if unicode.Is(unicode.Mn, r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFD.String(text))
+
+	return strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+func foldedKey(text string) string { return strings.Join(foldedWords(text), " ") }
+
+// shorten cuts a text after its last whole word within a number of characters.
+func shorten(text string, limit int) string {
+	runes := []rune(text)
+	if len(runes) <= limit {
+		return text
+	}
+
+	head := string(runes[:limit-2])
+	if space := strings.LastIndexByte(head, ' '); space > 0 {
+		head = head[:space]
+	}
+
+	return strings.TrimRight(head, ",;:") + " …"
+}
