@@ -144,3 +144,10 @@ test("A vote by proxy counts without attendance", () => {
   const d = decision({ ...m, people: [...m.people, away] });
   assert.deepEqual([d.tally, d.present_count], [{ for: 3, against: 0 }, 1]);
 });
+
+test("Two entries never become one member", () => {
+  const anna = { participant: "x7", name: "Anna Rita Serra" },
+    known = (...names: string[]) => read({ people: names.map((name) => ({ name })) }, [anna]).people.map((p) => p.known);
+  assert.deepEqual(known("Rita Serra", "Serra Anna Rita"), ["", "x7"]);
+  assert.deepEqual(known("Rita Serra", "A. Serra"), ["", ""]);
+});

@@ -1,12 +1,13 @@
 // Fills the form from existing minutes, given as text or as a file. The server reads them and stores nothing.
 import { useState } from "preact/hooks";
-import { ask } from "../api";
+import { ask, refusalOf } from "../api";
 import type { ReadDocumentResponseJson } from "../gen/tavolo/api/v1/draft_pb";
 import { Button, Field, Refused, useSending } from "../parts/form";
 import { own } from "../typed";
 import { day, t } from "../words";
 
 const most = 8 << 20; // bytes; the same limit as in pkg/draft
+const megabytes = (bytes: number): number => Math.ceil(bytes / 2 ** 20);
 
 // Brought is the text or file that was read, with the chosen sheet and day. It exists only in the memory of this
 // page.
@@ -43,8 +44,11 @@ export function Bring({
     const input = e.currentTarget as HTMLInputElement,
       file = input.files?.[0];
     input.value = "";
-    if (file)
-      void sending.send(async () => put({ name: file.name, file: file.size > most ? "" : await inBase64(file) }));
+    if (!file) return;
+    void sending.send(async () => {
+      if (file.size > most) throw refusalOf("draft/too-large", { found: megabytes(file.size), most: megabytes(most) });
+      return put({ name: file.name, file: await inBase64(file) });
+    });
   };
   return (
     <>

@@ -53,7 +53,7 @@ export function Preview({ m }: { m: Meeting }) {
 export function told(m: Meeting, d: Decided): string {
   const n = (v: string) => Object.values(d.ballots).filter((b) => b === v).length,
     named = { for: n("for"), against: n("against"), abstain: n("abstain") };
-  const counted = { for: Number(d.tally.for), against: Number(d.tally.against), abstain: Number(d.tally.abstain) };
+  const counted = { for: d.tally.for || "?", against: d.tally.against || "?", abstain: d.tally.abstain || "–" };
   return [
     d.how === "agreed" && t("web/past-how-agreed"),
     d.how === "all" && t("web/past-how-all"),

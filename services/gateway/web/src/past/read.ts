@@ -37,16 +37,34 @@ const outcomes: Record<string, Decided["outcome"]> = {
   OUTCOME_NO_DECISION: "no_decision",
 };
 
-// read takes a name that fits exactly one member for that member.
+// matchMembers returns for each written name the only member whom it can mean. A whole name comes before a longer one,
+// and two entries never become one member.
+function matchMembers(names: string[], members: ParticipantViewJson[]): (ParticipantViewJson | undefined)[] {
+  const nameOf = (m: ParticipantViewJson) => m.name || m.ref || "";
+  const matches = names.map((name) => {
+    const all = members.filter((m) => same(nameOf(m), name)),
+      whole = all.filter((m) => same(name, nameOf(m))),
+      best = whole.length > 0 ? whole : all;
+    return { one: best.length === 1 ? best[0] : undefined, isWhole: whole.length > 0 };
+  });
+  return matches.map(({ one, isWhole }) => {
+    const rivals = one ? matches.filter((other) => other.one === one && (other.isWhole || !isWhole)) : [];
+    return rivals.length === 1 ? one : undefined;
+  });
+}
+
+// read converts a draft into the form, with the members whom its names mean.
 export function read(d: ReadDocumentResponseJson, members: ParticipantViewJson[]): Meeting {
   const lines: Record<string, number> = {};
   const of = (key: string, g: GuessJson | undefined): string => {
     if (g?.value) lines[key] = g.line ?? 0;
     return g?.value ?? "";
   };
-  const people = (d.people ?? []).map((p): Person => {
-    const [one, other] = members.filter((m) => same(m.name || m.ref || "", p.name ?? "")),
-      base = one && !other ? member(one) : person(p.name ?? "", p.constituency ?? "");
+  const names = (d.people ?? []).map((p) => p.name ?? ""),
+    matched = matchMembers(names, members);
+  const people = (d.people ?? []).map((p, i): Person => {
+    const one = matched[i],
+      base = one ? member(one) : person(p.name ?? "", p.constituency ?? "");
     const line = p.line ?? 0;
     lines[p.byProxy ? "proxy" : p.absent ? "away" : "here"] ??= line;
     if (base.known && plain(base.name).length > plain(p.name ?? "").length) lines[`known:${base.known}`] = line;
@@ -118,9 +136,9 @@ function decisionOf(x: GuessedDecisionJson, people: Person[]): Decided {
     outcome: outcomes[String(x.outcome)] ?? "",
     ...(t && {
       tally: {
-        for: n(t.for) === "0" ? "" : n(t.for), // old minutes often count only the votes against
+        for: n(t.for),
         against: n(t.against),
-        abstain: n(t.abstain),
+        abstain: n(t.abstain) === "0" ? "" : n(t.abstain), // the draft also has 0 where the minutes are silent
       },
     }),
     ballots: Object.fromEntries(
