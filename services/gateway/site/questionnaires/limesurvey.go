@@ -212,7 +212,8 @@ func markPublished(view *apiv1.QuestionView) {
 	}
 }
 
-// limeSurveyAnswers returns the file of answers. Responses that were never submitted come last, and a column marks them.
+// limeSurveyAnswers returns the file of answers. Responses that were never submitted come last, and a column marks
+// them.
 func limeSurveyAnswers(survey *limesurvey.Survey) (*export.Table, error) {
 	all := *survey
 	all.Rows, all.Unsubmitted = slices.Concat(survey.Rows, survey.Unsubmitted), nil
