@@ -319,7 +319,8 @@ var refusals = []refusal{
 		"nothing-written", "items[4].sources[0].questions[2].text", "text: \" \"",
 	},
 	{
-		"too many questions", "        questions:\n", "        questions:\n" + strings.Repeat("          - {text: x}\n", 58),
+		"too many questions", "        questions:\n",
+		"        questions:\n" + strings.Repeat("          - {text: x}\n", 498),
 		"list-too-long", "items[4].sources[0].questions", "questions:",
 	},
 	// YAML.
