@@ -76,7 +76,12 @@ func printCodes(r *site.Request) error {
 	return showCodesWith(r, http.StatusOK, "", codes)
 }
 
-func askForCode(r *site.Request) error { return show(r, http.StatusOK, codePage(r.Locale(), "", "")) }
+func askForCode(r *site.Request) error {
+	if site.RedirectChangedLink(r.Writer, r.Request) {
+		return nil
+	}
+	return show(r, http.StatusOK, codePage(r.Locale(), "", ""))
+}
 
 // answerWithCode accepts a code, and then the answers.
 func answerWithCode(r *site.Request) error {
