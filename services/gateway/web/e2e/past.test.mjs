@@ -166,6 +166,13 @@ test("three past meetings in ten minutes, and the roles in them rest on how the 
   await again.getByRole("button", { name: "Leggi il testo" }).click();
   await again.getByText("Qui i voti e le parole non vanno d'accordo").waitFor();
   await again.getByText("Hanno mandato le scuse 16 persone.").first().waitFor();
+  // Two taps make any sentence a decision, and one removes it.
+  await again.getByRole("button", { name: "Hanno mandato le scuse 16 persone." }).click();
+  await photograph(again, "past-sentence");
+  await again.locator("#past-line-3").getByRole("button", { name: "È stato deciso qualcosa" }).click();
+  await becomes(() => again.locator(".past-decision").count(), 2);
+  await again.locator(".past-decision").first().getByRole("button").last().click();
+  await becomes(() => again.locator(".past-decision").count(), 1);
   await again.getByLabel("Approvata").check();
   await again.getByText("Il verbale dice: Approvata. I voti dicono: Respinta.").waitFor();
   await photograph(again, "past-disputed");

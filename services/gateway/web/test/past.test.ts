@@ -6,6 +6,7 @@ import { looked, unseen } from "../src/past/asked";
 import { type Decided, type Meeting, blank, decided, fileOf, member, person, point } from "../src/past/meeting";
 import { recorded, ruleOn } from "../src/past/outcome";
 import { read } from "../src/past/read";
+import { withSentence } from "../src/past/sentence";
 
 const sole = { participant: "x2", ref: "Associazione Sole", name: "Bruno Sasso" },
   monti = { participant: "x3", ref: "p3", name: "Bruno Monti" };
@@ -147,7 +148,20 @@ test("A vote by proxy counts without attendance", () => {
 
 test("Two entries never become one member", () => {
   const anna = { participant: "x7", name: "Anna Rita Serra" },
-    known = (...names: string[]) => read({ people: names.map((name) => ({ name })) }, [anna]).people.map((p) => p.known);
+    known = (...names: string[]) =>
+      read({ people: names.map((name) => ({ name })) }, [anna]).people.map((p) => p.known);
   assert.deepEqual(known("Rita Serra", "Serra Anna Rita"), ["", "x7"]);
   assert.deepEqual(known("Rita Serra", "A. Serra"), ["", ""]);
+});
+
+test("A chosen sentence joins the item above it", () => {
+  const m = meeting({}, { points: [2, 8].map((line) => ({ ...point("Gita"), line })) }),
+    sentence = { line: 5, words: "Vince il lago, 5 sì e 2 no." },
+    parsed = meeting({ how: "counted", tally: { for: "5", against: "2", abstain: "" } });
+  const [first, second] = withSentence(m, sentence, "decision", parsed).points;
+  assert.deepEqual(
+    first?.decisions.map((d) => [d.words, d.tally.for, d.line]),
+    [[sentence.words, "5", 5]],
+  );
+  assert.deepEqual(second?.decisions, []);
 });

@@ -74,7 +74,8 @@ export const minor = (m: Meeting): number => together.filter((key) => key in m.l
 export const unseen = (m: Meeting): number =>
   minor(m) +
   asked(m, ["day", ...aboutPeople(m)]).length +
-  ["unused", "sheet", "days"].filter((key) => key in m.lines).length +
+  ["sheet", "days"].filter((key) => key in m.lines).length +
+  Number("unused" in m.lines && m.unused.length > 0) +
   m.points.flatMap((p) => p.decisions).filter((d) => d.line > 0).length;
 
 // looked confirms the guesses that change no outcome and no role.

@@ -1,11 +1,48 @@
 // The document beside the form. Each line links to the fields that were filled from it; unused lines are listed
-// first.
-import { Button } from "../parts/form";
+// first. Two taps make any sentence a decision, an item or a list of people.
+import { useRef, useState } from "preact/hooks";
+import { Refusal } from "../api";
+import { announce } from "../parts/announce";
+import { Button, Notice, Refused, useSending } from "../parts/form";
 import { Section } from "../parts/screen";
 import { own } from "../typed";
-import { t } from "../words";
+import { type Key, t } from "../words";
 import { ToLine, toPlace } from "./guess";
 import type { Meeting } from "./meeting";
+import { type Sentence, type Use, labelled, sentencesOf, withSentence } from "./sentence";
+
+const uses: [Use, Key][] = [
+  ["decision", "web/past-decide"],
+  ["item", "web/past-point-first"],
+  ["present", "web/past-use-present"],
+  ["absent", "web/past-use-absent"],
+];
+
+// A sentence is a button that looks like text. The style is here because every screen loads the style sheet.
+const asText = { background: "none", border: 0, color: "inherit", minHeight: 44, textAlign: "left", width: "100%" };
+
+function Choosable({ words, take }: { words: string; take: (use: Use) => Promise<void> }) {
+  const [open, setOpen] = useState(false),
+    sending = useSending();
+  const choose = (use: Use) => void sending.send(() => take(use).then(() => setOpen(false)));
+  return (
+    <>
+      <button type="button" style={asText} aria-expanded={open} onClick={() => setOpen(!open)}>
+        {words}
+      </button>
+      {open && (
+        <p class="chips">
+          {uses.map(([use, says]) => (
+            <Button key={use} look="small" busy={sending.busy} onClick={() => choose(use)}>
+              {t(says)}
+            </Button>
+          ))}
+        </p>
+      )}
+      <Refused sending={sending} />
+    </>
+  );
+}
 
 // fieldsOf returns the ids and labels of the fields that were filled from each line.
 function fieldsOf(m: Meeting): Map<number, [id: string, label: string][]> {
@@ -28,11 +65,32 @@ function fieldsOf(m: Meeting): Map<number, [id: string, label: string][]> {
   return fields;
 }
 
-export function Paper({ m, seen }: { m: Meeting; seen: () => void }) {
-  const fields = fieldsOf(m);
+export function Paper({
+  m,
+  seen,
+  parse,
+  put,
+}: {
+  m: Meeting;
+  seen: () => void;
+  // Has the server read a text.
+  parse: (text: string) => Promise<Meeting>;
+  put: (now: Meeting) => void;
+}) {
+  const fields = fieldsOf(m),
+    latest = useRef(m); // the person can go on typing while the server reads
+  latest.current = m;
+  const take = (sentence: Sentence) => async (use: Use) => {
+    const parsed = use === "item" ? m : await parse(labelled(sentence, use)),
+      now = withSentence(latest.current, sentence, use, parsed);
+    if (now === latest.current) throw new Refusal({ key: "web/past-no-names" });
+    put(now);
+    announce({ key: "web/past-found" });
+  };
   return (
     <div class="paper">
       <Section id="past-paper" title={t("web/past-paper")}>
+        {m.text.includes("\ufffd") && <Notice>{t("web/past-text-missing")}</Notice>}
         {m.unused.length > 0 && (
           <div class={m.lines.unused === undefined ? "" : "notice care"}>
             <p id="past-unused" tabIndex={-1}>
@@ -52,11 +110,14 @@ export function Paper({ m, seen }: { m: Meeting; seen: () => void }) {
             )}
           </div>
         )}
+        <p class="hint">{t("web/past-choose")}</p>
         <ol class="lines">
           {m.text.split("\n").map((l, i) =>
             l.trim() ? (
               <li key={i} id={`past-line-${i + 1}`} value={i + 1} tabIndex={-1}>
-                {l.replaceAll("\t", " · ")}{" "}
+                {sentencesOf(l).map((words, k) => (
+                  <Choosable key={k} words={words} take={take({ line: i + 1, words })} />
+                ))}
                 {(fields.get(i + 1) ?? []).map(([id, label]) => (
                   <Button key={id} look="small" onClick={() => toPlace(id)}>
                     {label}

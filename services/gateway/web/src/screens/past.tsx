@@ -257,7 +257,20 @@ function Writing({ workspace, view, refresh }: { workspace: string; view: Initia
             </Notice>
           )}
         </Form>
-        {m.text && <Loaded file={documents}>{({ Paper }) => <Paper m={m} seen={() => seen("unused")} />}</Loaded>}
+        {m.text && (
+          <Loaded file={documents}>
+            {({ Paper, read }) => (
+              <Paper
+                m={m}
+                seen={() => seen("unused")}
+                parse={async (text) =>
+                  read(await ask("MinutesService/ReadDocument", { workspace, initiative: id, text }), members)
+                }
+                put={put}
+              />
+            )}
+          </Loaded>
+        )}
       </div>
       <p class="buttons">
         <Button
