@@ -61,8 +61,8 @@ func (c Conn) Query(statement string, args ...any) Query { return Query{c, state
 
 // Scan reads the first row. It fails if there is none.
 func (q Query) Scan(columns ...any) error {
-	row := q.conn.db.QueryRowContext(q.conn.ctx, q.statement, q.args...)
-	return wrapWithStatement(q.statement, row.Scan(columns...))
+	err := q.conn.db.QueryRowContext(q.conn.ctx, q.statement, q.args...).Scan(columns...)
+	return wrapWithStatement(q.statement, err)
 }
 
 // Find reads the first row, if there is one.

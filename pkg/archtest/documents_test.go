@@ -17,7 +17,7 @@ var (
 	// quotedName matches an identifier in backquotes that has a capital letter, such as `Ledger.Handle`.
 	quotedName = regexp.MustCompile("`((?:\\w+\\.)*\\w*[A-Z]\\w*[a-z]\\w*(?:\\.\\w+)*)(?:\\(\\))?`")
 	// localLink matches pictures and links that lead to local files.
-	localLink = regexp.MustCompile(`\]\(([^):#]+)\)|src="([^":]+)"`)
+	localLink = regexp.MustCompile(`\]\(([^):#"]+)\)|src="([^":]+)"`)
 	word      = regexp.MustCompile(`\w+`)
 )
 
