@@ -37,6 +37,8 @@ type Audience struct {
 	// Evaluates shows roles, reasons and figures, with participants as numbers:
 	// no names, no words, no single votes (evaluators.go).
 	Evaluates bool
+	// OnlyReads marks a reader who takes no part. They do not get the roles of people who refuse research.
+	OnlyReads bool
 }
 
 // Authenticated reports whether the caller is authenticated.
@@ -89,7 +91,10 @@ func (c Caller) AdministersWorkspace(workspace string) bool {
 
 // Audience returns what the caller may see of an initiative.
 func (c Caller) Audience(target InitiativeRef) Audience {
-	return Audience{c.Facilitates(target), c.Evaluates(target)}
+	return Audience{
+		Facilitates: c.Facilitates(target), Evaluates: c.Evaluates(target),
+		OnlyReads: c.GrantIn(target) < apiv1.Grant_GRANT_TAKE_PART,
+	}
 }
 
 // Actor returns the caller as the ledger records it.

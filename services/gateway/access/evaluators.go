@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -233,37 +234,42 @@ func limitStrength(strength *apiv1.Strength, aboutPerson bool) {
 	}
 }
 
-// RestrictRoles restricts an evaluator's request for roles. A request about one person is widened to all persons,
-// because whether a result exists must not depend on the person; RedactRoles then selects that person.
+// RestrictRoles limits readers who take no part to the roles released for research. Except for facilitators, a request
+// about one person is widened to all persons, because whether a result exists must not depend on the person;
+// RedactRoles then selects that person.
 func RestrictRoles(reader *Reader, req *apiv1.ListRolesRequest) {
-	req.ForResearch = true
-	if req.Who != "" && !role.IsGroup(req.Who) {
+	req.ForResearch = req.ForResearch || reader.OnlyReads || reader.Evaluates
+	if !reader.Facilitates && req.Who != "" && !role.IsGroup(req.Who) {
 		reader.onlyPerson, req.Who = req.Who, ""
 	}
 }
 
 // RestrictSession makes an evaluator's request include the electorates, which decide which counts are disclosed.
-func RestrictSession(_ *Reader, req *apiv1.GetSessionRequest) { req.WithoutLists = false }
-
-// RestrictFigures restricts an evaluator's request for figures.
-func RestrictFigures(_ *Reader, req *apiv1.GetFiguresRequest) {
-	req.Period = evaluatorPeriod(req.Period)
+func RestrictSession(reader *Reader, req *apiv1.GetSessionRequest) {
+	req.WithoutLists = req.WithoutLists && !reader.Evaluates
 }
 
-// RestrictTrends restricts an evaluator's request for trends.
-func RestrictTrends(_ *Reader, req *apiv1.ListTrendsRequest) {
-	req.Period = evaluatorPeriod(req.Period)
+// RestrictFigures withholds the figures from which a ballot or a side could follow, except from facilitators.
+func RestrictFigures(reader *Reader, req *apiv1.GetFiguresRequest) {
+	req.Period = reader.restrictPeriod(req.Period)
 }
 
-func evaluatorPeriod(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
-	if period == nil {
-		period = &apiv1.EvidencePeriod{}
+// RestrictTrends is like RestrictFigures, for trends.
+func RestrictTrends(reader *Reader, req *apiv1.ListTrendsRequest) {
+	req.Period = reader.restrictPeriod(req.Period)
+}
+
+func (r Reader) restrictPeriod(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
+	if r.Facilitates {
+		return period
 	}
+
+	period = cmp.Or(period, &apiv1.EvidencePeriod{})
 	period.ForEvaluators = true
 	return period
 }
 
-// keepPerson keeps the roles of one person, given by participant id or by persona.
+// keepPerson keeps the roles of one person, given by participant id or by what the reader sees of them.
 func keepPerson(list *apiv1.ListRolesResponse, person string) {
 	for _, decision := range list.Decisions {
 		decision.Roles = slices.DeleteFunc(decision.Roles, func(j *apiv1.Judgement) bool {

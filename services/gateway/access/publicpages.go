@@ -8,6 +8,7 @@ import (
 	"tavolo/pkg/export"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
 // Thresholds returns how many conditions of a count are thresholds; they come first.
@@ -51,4 +52,12 @@ func groupSize(electors []*eventv1.Elector, group string) (size int) {
 	}
 
 	return size
+}
+
+// RedactPublicEntry removes the flags that reveal a side from an entry of a public feed. Members read it too, and they
+// know who proposed the item.
+func RedactPublicEntry(entry *feedv1.Entry) {
+	for _, role := range entry.GetRoles() {
+		role.Flags = slices.DeleteFunc(role.Flags, func(flag string) bool { return slices.Contains(sideFlagsOfGroup, flag) })
+	}
 }

@@ -19,14 +19,6 @@ import (
 // members read how many people sit for each side. If a person does not want their name shown, others
 // read the short id. Redacted words never reach the gateway, because the views do not decrypt them.
 
-// Reader is the person, or the audience of a live document, for whom a response is redacted.
-type Reader struct {
-	Audience
-	caller      Caller
-	participant string // the reader's participant id, or ""
-	onlyPerson  string // the person whose roles an evaluator requested, or ""
-}
-
 // RedactWorkspaces removes the workspaces and initiatives that the reader may not read.
 func (r Reader) RedactWorkspaces(list *apiv1.ListWorkspacesResponse) {
 	list.Workspaces = slices.DeleteFunc(list.Workspaces, func(w *apiv1.WorkspaceView) bool {
@@ -134,7 +126,7 @@ func (r Reader) RedactRoles(list *apiv1.ListRolesResponse) {
 		r.redactDecisionRoles(decision)
 	}
 
-	if r.onlyPerson != "" {
+	if r.onlyPerson != "" { // after the redaction, so that the short id of another person selects nothing
 		keepPerson(list, r.onlyPerson)
 	}
 }
@@ -146,8 +138,10 @@ func (r Reader) RedactRoleLedger(ledger *apiv1.ListRoleLedgerResponse) {
 	}
 }
 
-// RedactFindings removes for evaluators how many people objected.
+// RedactFindings removes what reveals a side, and for evaluators how many people objected.
 func (r Reader) RedactFindings(list *apiv1.ListFindingsResponse) {
+	r.redactFindingsOfSides(list)
+
 	for _, finding := range list.Findings {
 		if r.Evaluates && finding.Code == string(evidence.ObjectionDismissed) {
 			finding.People = 0
@@ -169,11 +163,6 @@ func EvaluatesAll(caller Caller, survey *apiv1.QuestionnaireView) bool {
 		department := InitiativeRef{Workspace: recipient.Department}
 		return recipient.Department != "" && caller.GrantIn(department) < apiv1.Grant_GRANT_READ
 	})
-}
-
-// maySee reports whether the reader may see what a participant stated about themselves.
-func (r Reader) maySee(participant string) bool {
-	return r.Facilitates || r.participant != "" && participant == r.participant
 }
 
 func (r Reader) redactPeople(participants []*apiv1.ParticipantView) {
@@ -307,12 +296,15 @@ func (r Reader) RedactWhy(why *apiv1.WhyResponse) {
 		}
 	}
 
+	r.redactStrength(why)
 	r.redactJudgement(why.Judgement)
+	if !r.Facilitates && role.IsGroup(why.Judgement.GetWho()) {
+		redactGroupProof(why)
+	}
 }
 
-// redactJudgement removes from a role what reveals a person's side. The flag dual_capacity says that a user also works
-// for the department. Where sides vote separately, people of the same side have the same power. A short id from
-// minutes often begins with the side.
+// redactJudgement removes from a role what reveals a person's side. Where sides vote separately, people of the same
+// side have the same power. A short id from minutes often begins with the side.
 func (r Reader) redactJudgement(judgement *apiv1.Judgement) {
 	if judgement == nil {
 		return
@@ -321,13 +313,15 @@ func (r Reader) redactJudgement(judgement *apiv1.Judgement) {
 		removeBallotTraces(judgement)
 	}
 
-	if judgement.GetParticipant() != "" && !r.maySee(judgement.Participant) {
-		judgement.Flags = slices.DeleteFunc(judgement.Flags, func(flag string) bool { return flag == "dual_capacity" })
+	if judgement.Participant == "" {
+		r.redactGroupRole(judgement)
+	} else if !r.maySee(judgement.Participant) {
 		judgement.Who, judgement.Power, judgement.Shapley, judgement.Pivotal = judgement.Participant, "", "", ""
 		if r.Evaluates {
 			judgement.Who, judgement.Reason = persona(judgement.Number), disclosedReason(judgement.Reason)
 			return
 		}
+		removeFlags(judgement, sideFlagsOfPerson...)
 	}
 
 	judgement.Number = 0

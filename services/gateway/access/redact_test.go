@@ -1,6 +1,7 @@
 package access
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -130,6 +131,55 @@ func TestEvidencedRoles_AreForEvaluatorsOfAllDepartments(t *testing.T) {
 		reader.RedactQuestionnaires(&apiv1.ListQuestionnairesResponse{Questionnaires: []*apiv1.QuestionnaireView{survey}})
 		if got := len(survey.Roles); got != want {
 			t.Errorf("evaluator of %q reads %d counts, want %d", departments, got, want)
+		}
+	}
+}
+
+// The commits, flags and figures of a group must not point to the ballots and words of its members.
+func TestRedactWhy_GroupPointsToNoMember(t *testing.T) {
+	t.Parallel()
+
+	explain := func(who, participant string) *apiv1.WhyResponse {
+		why := &apiv1.WhyResponse{
+			Judgement: &apiv1.Judgement{
+				Who: who, Participant: participant, Flags: []string{"agenda_others", "outvoted", "overridden"},
+			},
+			Strength: &apiv1.Strength{Prevent: "1/2", Seconds: 40, SecondsAll: 90, Margin: 1},
+		}
+		for i, event := range []string{"voting_opened", "ballot_cast", "act_recorded", "voting_closed", "act_recorded"} {
+			why.Proof = append(why.Proof, &apiv1.Proof{Sequence: uint64(i + 1), Events: []string{event}})
+			why.Judgement.Evidence = append(why.Judgement.Evidence, uint64(i+1))
+		}
+		return why
+	}
+
+	group, want := explain("users:strict", ""), explain("users:strict", "")
+	want.Judgement.Flags, want.Judgement.PivotalWithheld = []string{"overridden"}, true
+	want.Judgement.Evidence, want.Proof = []uint64{1, 4, 5}, slices.Delete(want.Proof, 1, 3)
+	want.Strength = &apiv1.Strength{Prevent: "1/2"}
+	if member.RedactWhy(group); !proto.Equal(group, want) {
+		t.Errorf("a member reads about a group %v, want %v", group, want)
+	}
+
+	own, whole := explain("u1", "me"), explain("users:strict", "")
+	if member.RedactWhy(own); !proto.Equal(own, explain("u1", "me")) {
+		t.Errorf("a member reads about their own role %v, want everything", own)
+	}
+	if facilitator.RedactWhy(whole); !proto.Equal(whole, explain("users:strict", "")) {
+		t.Errorf("a facilitator reads about a group %v, want everything", whole)
+	}
+}
+
+// Live documents have only an audience, so the audience must carry the restriction.
+func TestRestrictRoles_ReadersGetOnlyRolesForResearch(t *testing.T) {
+	t.Parallel()
+
+	group := InitiativeRef{Workspace: "dsm", Initiative: "orari"}
+	for grant, want := range map[apiv1.Grant]bool{apiv1.Grant_GRANT_READ: true, apiv1.Grant_GRANT_TAKE_PART: false} {
+		caller := Caller{Memberships: []*apiv1.Membership{{Workspace: "dsm", Initiative: "orari", Grant: grant}}}
+		request := &apiv1.ListRolesRequest{}
+		if RestrictRoles(&Reader{Audience: caller.Audience(group)}, request); request.ForResearch != want {
+			t.Errorf("with %v: ForResearch = %v, want %v", grant, request.ForResearch, want)
 		}
 	}
 }

@@ -178,6 +178,9 @@ func (fl *Files) publicEntries(
 	}
 
 	page.Subscription = strings.TrimSuffix("public/"+workspace, "/")
+	for _, numbered := range page.Entries {
+		access.RedactPublicEntry(numbered.Entry)
+	}
 
 	return page, nil
 }

@@ -34,7 +34,7 @@ type steps struct {
 
 	// prepare completes the request with what a client may not choose, or refuses it.
 	prepare func(api *API, ctx context.Context, req *access.Request) error
-	// restrict limits the request of an evaluator.
+	// restrict limits a request to what its reader may get, also for a live document.
 	restrict func(reader *access.Reader, message proto.Message)
 	// send produces the response. It is nil for commands, which the ledger answers with a receipt.
 	send func(api *API, ctx context.Context, message proto.Message) (proto.Message, error)
@@ -190,7 +190,7 @@ func (q Query[Req, Resp]) prepared(prepare preparation[Req]) Query[Req, Resp] {
 	return q
 }
 
-// restricted sets the step that limits the request of an evaluator.
+// restricted sets the step that limits a request to what its reader may get.
 func (q Query[Req, Resp]) restricted(restrict func(*access.Reader, Req)) Query[Req, Resp] {
 	q.row.restrict = func(reader *access.Reader, message proto.Message) { restrict(reader, message.(Req)) }
 	return q

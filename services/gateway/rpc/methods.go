@@ -31,19 +31,18 @@ var (
 	GetBallotPapers = view(query.GetBallotPapers, coveredByGrant, noSpeaker)
 	Power           = view(query.Power, coveredByGrant).sentBy((*API).queryPower)
 
-	ListRoles = view(query.ListRoles, access.Reader.RedactRoles).
-			prepared((*API).requireResearchConsent).restricted(access.RestrictRoles)
-	Why = view(query.Why, access.Reader.RedactWhy, logEvaluator(access.LogDecision)).
-		prepared((*API).requirePersonsDisclosed)
+	ListRoles      = view(query.ListRoles, access.Reader.RedactRoles).restricted(access.RestrictRoles)
+	Why            = view(query.Why, access.Reader.RedactWhy, logEvaluator(access.LogDecision)).prepared((*API).checkWhy)
 	SummariseRoles = view(query.SummariseRoles, coveredByGrant)
 	ListRoleLedger = view(query.ListRoleLedger, access.Reader.RedactRoleLedger)
-	ListFindings   = view(query.ListFindings, access.Reader.RedactFindings, logEvaluator(access.LogFindings))
-	ListEvents     = view(query.ListEvents, access.Reader.RedactEvents)
-	ListRevisions  = view(query.ListRevisions, coveredByGrant)
+	ListFindings   = view(query.ListFindings, access.Reader.RedactFindings, logEvaluator(access.LogFindings)).
+			restricted(access.RestrictFindings)
+	ListEvents    = view(query.ListEvents, access.Reader.RedactEvents)
+	ListRevisions = view(query.ListRevisions, coveredByGrant)
 
 	GetTable3     = view(query.GetTable3, coveredByGrant, forFiguresToken)
-	GetFigures    = view(query.GetFigures, coveredByGrant, forFiguresToken).restricted(access.RestrictFigures)
-	ListTrends    = view(query.ListTrends, coveredByGrant, forFiguresToken).restricted(access.RestrictTrends)
+	GetFigures    = view(query.GetFigures, access.Reader.RedactFigures, forFiguresToken).restricted(access.RestrictFigures)
+	ListTrends    = view(query.ListTrends, access.Reader.RedactTrends, forFiguresToken).restricted(access.RestrictTrends)
 	ListShares    = view(query.ListShares, coveredByGrant, forFiguresToken)
 	CompareShares = view(query.CompareShares, coveredByGrant, forFiguresToken)
 	CompareRoles  = view(query.CompareRoles, coveredByGrant, forFiguresToken)

@@ -89,7 +89,7 @@ func (api *API) sendCommand(
 func (api *API) sendAndRedact(
 	ctx context.Context, method *Method, reader access.Reader, message proto.Message, complete func(proto.Message),
 ) (proto.Message, error) {
-	if reader.Evaluates && method.restrict != nil {
+	if method.restrict != nil {
 		method.restrict(&reader, message)
 	}
 

@@ -13,16 +13,12 @@ import (
 
 // Steps that the rows of single queries add to the pipeline, and queries that several handlers need.
 
-// requireResearchConsent limits the roles to those released for research, unless the caller takes part in the group.
-func (*API) requireResearchConsent(_ context.Context, req *access.Request, roles *apiv1.ListRolesRequest) error {
-	if req.Caller.GrantIn(req.Target()) < apiv1.Grant_GRANT_TAKE_PART {
-		roles.ForResearch = true
+// checkWhy refuses to explain the role of a person if the response would reveal a side or an objection.
+func (api *API) checkWhy(ctx context.Context, req *access.Request, why *apiv1.WhyRequest) error {
+	if err := api.Guard.RequirePersonsDisclosed(ctx, req, why); err != nil {
+		return err
 	}
-	return nil
-}
-
-func (api *API) requirePersonsDisclosed(ctx context.Context, req *access.Request, why *apiv1.WhyRequest) error {
-	return api.Guard.RequirePersonsDisclosed(ctx, req, why)
+	return api.Guard.RequireOwnShortID(ctx, req, why)
 }
 
 // setRespondent makes a list of questionnaires say which ones wait for the caller, and for no other person.

@@ -88,7 +88,7 @@ func resolveParty(
 	}
 
 	for i, member := range group.Members {
-		if name == shortIDs[i] || name == member.Participant {
+		if name == member.Participant || name != "" && name == shortIDs[i] {
 			return member.Participant, shortIDs[i], nil
 		}
 	}

@@ -1,0 +1,170 @@
+package access
+
+import (
+	"context"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/internal/call/query"
+	"tavolo/pkg/bus"
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/evidence"
+	"tavolo/pkg/domain/role"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+)
+
+// Members know by name who proposed, spoke and voted. So whatever is counted or listed by side, and depends on what
+// single people did, tells them who sits for that side (docs/rules/promises.md). Facilitators know the sides anyway.
+
+// knowsNamesOnly reports whether the reader knows what each person did, but must not learn for whom they sit.
+func (r Reader) knowsNamesOnly() bool {
+	return !r.Facilitates && !r.Evaluates
+}
+
+// Flags that reveal a side. In a rule that counts sides separately, a person's power and quorum are those of their side.
+var (
+	sideFlagsOfPerson = []string{"dual_capacity", "weak", "power_by_participation", "quorum_critical"}
+	sideFlagsOfGroup  = []string{"agenda_others", "recused"}
+)
+
+func removeFlags(judgement *apiv1.Judgement, flags ...string) {
+	judgement.Flags = slices.DeleteFunc(judgement.Flags, func(flag string) bool { return slices.Contains(flags, flag) })
+}
+
+// redactGroupRole removes from the role of a group what points to its members. The evidence lists their ballots and
+// contributions. Evaluators lose it too, because an evaluator can also be a member.
+func (r Reader) redactGroupRole(judgement *apiv1.Judgement) {
+	if r.Facilitates {
+		return
+	}
+
+	judgement.Evidence = nil
+	if r.knowsNamesOnly() {
+		removeBallotTraces(judgement)
+		removeFlags(judgement, sideFlagsOfGroup...)
+	}
+}
+
+// decisionEvents are the events that concern a whole decision, and so prove the role of every group alike.
+var decisionEvents = []string{
+	"standing_rule_set", "charter_written", "voting_opened", "sources_consulted", "sources_stated", "tally_reported",
+	"consensus_claimed", "voting_closed", "lot_drawn", "decision_corrected", "ballot_corrected", "minutes_contested",
+}
+
+// redactGroupProof keeps the commits about the whole decision, and the acts that followed its close. Acts before the
+// close are objections of single people.
+func redactGroupProof(why *apiv1.WhyResponse) {
+	var proofs []*apiv1.Proof
+	closed := false
+	for _, proof := range why.Proof {
+		has := func(event string) bool { return slices.Contains(proof.Events, event) }
+		closed = closed || has("voting_closed")
+		if slices.ContainsFunc(decisionEvents, has) || closed && has("act_recorded") {
+			proof.Ballots = nil
+			proofs = append(proofs, proof)
+			why.Judgement.Evidence = append(why.Judgement.Evidence, proof.Sequence)
+		}
+	}
+
+	why.Proof = proofs
+}
+
+// redactStrength keeps of a group only the power, which follows from the rule, and of another person only what they did.
+func (r Reader) redactStrength(why *apiv1.WhyResponse) {
+	strength, participant := why.Strength, why.Judgement.GetParticipant()
+	switch {
+	case strength == nil || !r.knowsNamesOnly() || r.maySee(participant):
+	case participant == "":
+		why.Strength = &apiv1.Strength{Prevent: strength.Prevent, Initiate: strength.Initiate}
+	default:
+		strength.Prevent, strength.Initiate, strength.Margin = "", "", 0
+	}
+}
+
+// groupFindings are the findings that repeat the role of a group, if they name one.
+var groupFindings = []evidence.Code{
+	evidence.TokenVote, evidence.Overridden, evidence.UnverifiedConsensus, evidence.ObjectionDismissed,
+	evidence.ProxyOutside, evidence.EntitledAbsent,
+}
+
+// redactFindingsOfSides removes the commits of findings that select people by their side. Members get such a finding
+// only if it repeats the role of a group.
+func (r Reader) redactFindingsOfSides(list *apiv1.ListFindingsResponse) {
+	if r.Facilitates {
+		return
+	}
+
+	list.Findings = slices.DeleteFunc(list.Findings, func(finding *apiv1.FindingView) bool {
+		if finding.People == 0 && len(finding.Groups) == 0 {
+			return false
+		}
+
+		finding.Evidence = nil
+		if !r.knowsNamesOnly() {
+			return false
+		}
+
+		finding.People = 0
+		return len(finding.Groups) == 0 || !slices.Contains(groupFindings, evidence.Code(finding.Code))
+	})
+}
+
+// RestrictFindings makes a member request single findings, because their counts cannot be redacted.
+func RestrictFindings(reader *Reader, req *apiv1.ListFindingsRequest) {
+	req.Counted = req.Counted && !reader.knowsNamesOnly()
+}
+
+// RedactFigures leaves members the figures about the rule and the implementation. All others count what users proposed
+// and said, and a short period would single out one of them.
+func (r Reader) RedactFigures(figures *apiv1.GetFiguresResponse) {
+	if !r.knowsNamesOnly() {
+		return
+	}
+
+	kept := &apiv1.GetFiguresResponse{
+		AsOf: figures.AsOf, KnownAt: figures.KnownAt, BallotsWithheld: true, Gini: figures.Gini,
+		MedianPower: figures.MedianPower, WithPower: figures.WithPower, WithoutPower: figures.WithoutPower,
+		Implemented: figures.Implemented, Overdue: figures.Overdue, ImplementationRefused: figures.ImplementationRefused,
+		MedianDelay: figures.MedianDelay, WithDate: figures.WithDate, DueLater: figures.DueLater,
+	}
+	proto.Reset(figures)
+	proto.Merge(figures, kept)
+}
+
+// RedactTrends is like RedactFigures, for each month or quarter.
+func (r Reader) RedactTrends(trends *apiv1.ListTrendsResponse) {
+	if !r.knowsNamesOnly() {
+		return
+	}
+
+	for _, series := range trends.Series {
+		for _, point := range series.Points {
+			point.ConditionalSuccess, point.Answered, point.Turns, point.Agenda = nil, nil, nil, nil
+			point.DaysToAdmission, point.Admitted = 0, 0
+		}
+	}
+}
+
+// hidesShortID reports whether a role is another person's, and the reader requested it by a short id. Short ids often
+// begin with the side, so a response would tell whose it is.
+func (r Reader) hidesShortID(requested string, judgement *apiv1.Judgement) bool {
+	participant := judgement.GetParticipant()
+	return requested != "" && participant != "" && requested != participant && !r.maySee(participant)
+}
+
+// RequireOwnShortID refuses to explain the role of another person who is named by a short id, unless the caller
+// facilitates. Refusal: role/not-judged, as for an unknown id.
+func (g *Guard) RequireOwnShortID(ctx context.Context, req *Request, why *apiv1.WhyRequest) error {
+	reader := req.Reader()
+	if role.IsGroup(why.Who) || reader.maySee(why.Who) {
+		return nil
+	}
+
+	response, err := bus.Call(ctx, g.Conn, query.Why, why)
+	if err == nil && reader.hidesShortID(why.Who, response.Judgement) {
+		return decider.Refuse("role/not-judged")
+	}
+
+	return err
+}
