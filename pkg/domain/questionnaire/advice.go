@@ -56,7 +56,7 @@ func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 		return source
 	}
 
-	for _, r := range s.Closing.GetResults() { // the largest number of a constituency in any question
+	for _, r := range s.Results() { // the largest number of a constituency in any question
 		for _, c := range r.Constituencies {
 			var count *eventv1.ConstituencyCount
 			source.AnsweredBy, count = findOrAddCount(source.AnsweredBy, c.Constituency)

@@ -186,7 +186,7 @@ func (s *State) Release(drawn *commandv1.DrawnAnswers) (results []*eventv1.Quest
 		results = append(results, result)
 	}
 
-	return results
+	return s.protectFollowUps(results, drawn.Answered)
 }
 
 // release returns the total of a question.

@@ -112,7 +112,7 @@ func (q *Question) releaseTotalFrom(totals []*eventv1.QuestionResult) *eventv1.Q
 // Total returns the total of a question of a closed questionnaire as ReleaseTotal does, also if answers have names.
 func (s *State) Total(q *Question) *eventv1.QuestionResult {
 	if !s.Named() {
-		return q.releaseTotalFrom(s.Closing.GetResults())
+		return q.releaseTotalFrom(s.Results())
 	}
 
 	var answers []*commandv1.SecretAnswer

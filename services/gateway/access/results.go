@@ -30,6 +30,8 @@ func restrictResult(questionnaire *apiv1.QuestionnaireView) {
 		switch {
 		case questionnaire.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED: // counts change when a respondent withdraws
 			withholdResult(question, eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED)
+		case !onlyOrganisations && revealsHiddenCount(question, questionnaire.Questions):
+			withholdResult(question, eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW)
 		case question.Answered == 0: // constituencies instead of the total, or no result
 			protectConstituencies(question, threshold)
 		case int(question.Answered) < threshold:
@@ -39,6 +41,20 @@ func restrictResult(questionnaire *apiv1.QuestionnaireView) {
 			protectTotal(question, threshold)
 		}
 	}
+}
+
+// revealsHiddenCount reports whether a question follows an option whose count the evaluator does not get. The number of
+// its answers would tell it. The earlier question is already restricted.
+func revealsHiddenCount(question *apiv1.QuestionView, questions []*apiv1.QuestionView) bool {
+	i := slices.IndexFunc(questions, func(q *apiv1.QuestionView) bool { return q.Code == question.AskedIf })
+	if question.AskedIf == "" || i < 0 || question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED {
+		return false
+	}
+
+	earlier := questions[i]
+	return earlier.Answered == 0 || slices.ContainsFunc(earlier.Options, func(o *apiv1.OptionResult) bool {
+		return o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED && slices.Contains(question.AnyOf, o.Code)
+	})
 }
 
 func withholdResult(question *apiv1.QuestionView, telling eventv1.AnswerTelling) {

@@ -88,3 +88,22 @@ func TestEvaluatorsReadNoTextsOrAnswersWithNames(t *testing.T) {
 		}
 	}
 }
+
+// Eleven of twelve said yes. Evaluators do not get that count, so they must not get the eleven answers that follow it.
+func TestRestrictResult_FollowUpRevealsNoHiddenCount(t *testing.T) {
+	t.Parallel()
+
+	const one, counts = eventv1.QuestionKind_QUESTION_KIND_ONE, eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
+	followUp := &apiv1.QuestionView{Code: "q2", Kind: one, Telling: counts, Answered: 11, AskedIf: "q1", AnyOf: []string{"1"}}
+	restrictResult(&apiv1.QuestionnaireView{
+		Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS,
+		Questions: []*apiv1.QuestionView{{
+			Code: "q1", Kind: one, Telling: counts, Answered: 12,
+			Options: []*apiv1.OptionResult{{Code: "1", People: 11}, {Code: "2", People: 1}},
+		}, followUp},
+	})
+
+	if followUp.Answered != 0 {
+		t.Errorf("an evaluator reads that %d people answered the follow-up, want no number", followUp.Answered)
+	}
+}

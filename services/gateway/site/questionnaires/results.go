@@ -102,6 +102,8 @@ func questionResult(group doc.People, view *apiv1.QuestionnaireView, question *a
 	case question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE:
 	case view.ForEvaluators && view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
 	case question.Answered == 0 && len(question.Constituencies) > 0: // constituencies instead of the total
+	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW && question.AskedIf != "":
+		result.Summary = group.Say("page/ask-too-few-follow-up")
 	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:
 		result.Summary = group.Say("page/ask-too-few")
 	case question.Answered == 0:

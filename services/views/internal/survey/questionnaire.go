@@ -39,8 +39,9 @@ func questionnaireView(
 		view.Phase = apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
 	}
 
+	results := state.Results()
 	for _, question := range state.Questions {
-		view.Questions = append(view.Questions, questionView(question, state, decrypt, now))
+		view.Questions = append(view.Questions, questionView(question, state, results, decrypt, now))
 	}
 
 	if reply := state.Reply; reply != nil {
@@ -73,7 +74,8 @@ func recipientViews(
 }
 
 func questionView(
-	question questionnaire.Question, state *questionnaire.State, decrypt present.Decrypt, now time.Time,
+	question questionnaire.Question, state *questionnaire.State, results []*eventv1.QuestionResult,
+	decrypt present.Decrypt, now time.Time,
 ) *apiv1.QuestionView {
 	view := &apiv1.QuestionView{
 		Code: question.Code, Kind: question.Kind, Text: decrypt(question.Text),
@@ -89,7 +91,7 @@ func questionView(
 	case state.Named():
 		addNamedAnswers(view, state, decrypt)
 	default:
-		addReleasedResults(view, state, decrypt)
+		addReleasedResults(view, state, results, decrypt)
 	}
 
 	view.Themes = Themes(state.Themes[question.Code], decrypt)
@@ -125,8 +127,10 @@ func addNamedAnswers(view *apiv1.QuestionView, state *questionnaire.State, decry
 }
 
 // addReleasedResults adds the results of an anonymous questionnaire that were released at its close.
-func addReleasedResults(view *apiv1.QuestionView, state *questionnaire.State, decrypt present.Decrypt) {
-	for _, result := range state.Closing.GetResults() {
+func addReleasedResults(
+	view *apiv1.QuestionView, state *questionnaire.State, results []*eventv1.QuestionResult, decrypt present.Decrypt,
+) {
+	for _, result := range results {
 		if result.Question != view.Code {
 			continue
 		}
@@ -134,7 +138,7 @@ func addReleasedResults(view *apiv1.QuestionView, state *questionnaire.State, de
 		view.Telling, view.Answered, view.Constituencies = result.Telling, result.Answered, result.Constituencies
 		view.Median, view.LowerQuartile, view.UpperQuartile = result.Median, result.LowerQuartile, result.UpperQuartile
 		for i, sealed := range state.Texts[view.Code] {
-			if text := decrypt(sealed); text != "" {
+			if text := decrypt(sealed); text != "" && len(result.Texts) > 0 {
 				view.Texts, view.TextNumbers = append(view.Texts, text), append(view.TextNumbers, uint32(i+1))
 			}
 		}
