@@ -3,6 +3,7 @@ package questionnaire
 import (
 	"bytes"
 	"encoding/csv"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -163,8 +164,8 @@ func (s *State) NamesConstituency(code string) bool {
 		slices.ContainsFunc(asked, func(c *eventv1.ConstituencyCount) bool { return c.Constituency == code })
 }
 
-// rowsFile writes whole answers as CSV, sorted by content. It names the constituency only if at least five people of
-// each were asked, and the evidenced role only if at least three departments of each answered.
+// rowsFile writes whole answers as CSV, sorted by content. It names the constituency only as ProtectRows allows, and
+// the evidenced role only if at least three departments of each answered.
 func (s *State) rowsFile(rows []Row) string {
 	withConstituency := !slices.ContainsFunc(rows, func(r Row) bool { return !s.NamesConstituency(r.Constituency) })
 	withRoles := canShowRoles(rows)
@@ -186,16 +187,76 @@ func (s *State) rowsFile(rows []Row) string {
 		}
 		lines = append(lines, line)
 	}
-	slices.SortFunc(lines, slices.Compare)
 
 	heading := startLine(constituencyColumn, evidencedColumn)
 	for _, c := range columns {
 		heading = append(heading, c.Name())
 	}
 
+	return writeRows(heading, lines)
+}
+
+// ProtectRows returns a file of whole answers without its constituencies, unless each has at least five rows, and in
+// none all or all but one give the same answer to a question. Earlier versions recorded files that need this.
+func ProtectRows(file string) (string, error) {
+	records, err := csv.NewReader(strings.NewReader(file)).ReadAll()
+	if err != nil {
+		return "", fmt.Errorf("parse whole answers: %w", err)
+	}
+	if len(records) == 0 || records[0][0] != constituencyColumn {
+		return file, nil
+	}
+
+	return writeRows(records[0], records[1:]), nil
+}
+
+// writeRows writes lines as CSV, without constituencies that expose their people. It sorts them afterwards, because
+// their order would reveal the omitted column.
+func writeRows(heading []string, lines [][]string) string {
+	if len(heading) > 0 && heading[0] == constituencyColumn && exposesConstituency(heading, lines) {
+		heading = heading[1:]
+		for i := range lines {
+			lines[i] = lines[i][1:]
+		}
+	}
+	slices.SortFunc(lines, slices.Compare)
+
 	var file bytes.Buffer
 	_ = csv.NewWriter(&file).WriteAll(slices.Insert(lines, 0, heading)) // a buffer accepts every write
 	return file.String()
+}
+
+// exposesConstituency applies the rule of releaseConstituencies to lines that begin with the constituency.
+func exposesConstituency(heading []string, lines [][]string) bool {
+	type question struct{ constituency, column string }
+	rows, values := map[string]int{}, map[question]map[string]int{}
+	for _, line := range lines {
+		rows[line[0]]++
+		for i, value := range line {
+			isMissing := value == strconv.Itoa(NotAsked) || value == strconv.Itoa(NotAnswered)
+			if i == 0 || heading[i] == evidencedColumn || isMissing {
+				continue
+			}
+
+			key := question{line[0], heading[i]}
+			if values[key] == nil {
+				values[key] = map[string]int{}
+			}
+			values[key][value]++
+		}
+	}
+
+	for key, counts := range values {
+		people := rows[key.constituency]
+		for value, same := range counts {
+			rarelyChosen := value == "0" && strings.Contains(key.column, "_") && people >= manyAnswers
+			if same >= people-1 && !rarelyChosen {
+				return true
+			}
+		}
+	}
+
+	return slices.ContainsFunc(lines, func(line []string) bool { return rows[line[0]] < fewestToRelease })
 }
 
 // Unit is an organisation that was asked.

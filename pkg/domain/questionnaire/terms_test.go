@@ -332,12 +332,15 @@ func TestDraw_WholeAnswers(t *testing.T) {
 		}},
 	}
 
-	submissions := byConstituency(map[string]int{"user": 3, "psw": 2}, 1)
+	submissions := byConstituency(map[string]int{"user": 5, "psw": 5}, 2)
 	for i := range submissions {
 		submissions[i].Answers = append(submissions[i].Answers, &commandv1.SecretAnswer{Question: "q4", Words: "zz"})
 	}
 
-	want := "constituency,q1,q2_1,q2_0,q3\npsw,1,-8,-8,-7\npsw,2,-7,-7,-7\nuser,1,-8,-8,-7\nuser,1,-8,-8,-7\nuser,2,-7,-7,-7\n"
+	want := "constituency,q1,q2_1,q2_0,q3\n"
+	for _, side := range []string{"psw", "user"} {
+		want += strings.Repeat(side+",1,-8,-8,-7\n", 3) + strings.Repeat(side+",2,-7,-7,-7\n", 2)
+	}
 	if got := q.Draw(submissions, everyone).Rows.GetClear(); got != want {
 		t.Errorf("file of whole answers:\n%s\nwant:\n%s", got, want)
 	}

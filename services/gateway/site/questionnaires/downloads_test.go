@@ -42,6 +42,10 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 		"the evaluator": Evaluator, "the facilitator": facilitator, "a participant": Ada, "another evaluator": OtherEvaluator,
 		"a visitor": Anonymous,
 	}
+	inDepartment := func(grant apiv1.Grant) *apiv1.Membership { return &apiv1.Membership{Workspace: "dsm", Grant: grant} }
+	readers["the department's facilitator"] = server.SignIn("of-dora", inDepartment(apiv1.Grant_GRANT_FACILITATE))
+	readers["an evaluator in the group"] = server.SignIn("of-eva",
+		inDepartment(apiv1.Grant_GRANT_READ), Member(apiv1.Grant_GRANT_TAKE_PART, "p-eva"))
 
 	check := func(allowed, content string) {
 		t.Helper()
@@ -66,6 +70,7 @@ func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 	server.Mu.Lock()
 	questionnaire.Anonymity = eventv1.Anonymity_ANONYMITY_NAMED
 	server.Mu.Unlock()
+	delete(readers, "the department's facilitator") // who facilitates this group too
 	Return(server, query.GetInitiative, &apiv1.InitiativeView{
 		Participants: []*apiv1.ParticipantView{{Participant: "p-ada", Name: "Ada"}},
 	})

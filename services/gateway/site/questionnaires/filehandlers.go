@@ -181,7 +181,7 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 			return nil, nil, err
 		}
 	} else {
-		if err := site.RequireEvaluator(r); err != nil {
+		if err := requireRowsReader(r); err != nil {
 			return nil, nil, err
 		}
 		if rows, err = rpc.QuestionnaireRows.Unredacted(r.Context(), r.API, request); err != nil {
@@ -196,4 +196,17 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 	}
 
 	return view, table, err
+}
+
+// requireRowsReader refuses everyone but an evaluator of the department who does not belong to the group. Respondents
+// were told so. People who know the group would recognise a row, whatever their grant.
+func requireRowsReader(r *site.Request) error {
+	if err := site.RequireEvaluator(r); err != nil {
+		return err
+	}
+	if !r.Caller().Evaluates(groupInPath(r)) {
+		return access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
+	}
+
+	return nil
 }

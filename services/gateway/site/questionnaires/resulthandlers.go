@@ -64,7 +64,7 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form refuse
 	if closed {
 		readsAnswers := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && facilitates(r)
 		if view.HasRows {
-			readsAnswers = site.RequireEvaluator(r) == nil
+			readsAnswers = requireRowsReader(r) == nil
 		}
 		page.Files = downloadLinks(r.Locale(), r.Workspace(), view, readsAnswers)
 		page.Links = append(page.Links, themeLinks(r.Locale(), r.Workspace(), view)...)

@@ -213,8 +213,12 @@ func getRows(
 		return nil, decider.Refuse("questionnaire/no-rows")
 	}
 
-	resp := &apiv1.QuestionnaireRows{}
-	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		resp.Rows = decrypt(fold.Questionnaire.Rows)
-	})
+	var rows string
+	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) { rows = decrypt(fold.Questionnaire.Rows) })
+	if err != nil {
+		return nil, err
+	}
+
+	rows, err = questionnaire.ProtectRows(rows)
+	return &apiv1.QuestionnaireRows{Rows: rows}, err
 }
