@@ -343,7 +343,7 @@ func TestWritePopolo_HidesSmallTallies(t *testing.T) {
 	departments := map[string]string{"dsm": "DSM Esempio"}
 	err := export.WritePopolo(&out, &export.Published{Departments: departments, Votes: []export.Vote{
 		vote(4, nil),
-		vote(1, map[string]disclosure.Tally{"user": {For: 4, Against: 1}, "professional": {For: 2, Against: 4}}),
+		vote(1, map[string]disclosure.Tally{"user": {For: 4, Against: 2}, "professional": {For: 2, Against: 4}}),
 		vote(2, map[string]disclosure.Tally{"user": {For: 2, Against: 1}, "professional": {For: 2, Against: 4}}),
 		vote(3, map[string]disclosure.Tally{"user": {For: 5}, "professional": {For: 6}}),
 	}})

@@ -314,11 +314,9 @@ func TestSmallCellsFollowTheThresholdOfTheDepartment(t *testing.T) {
 	}
 
 	hidden := cells{"voters": 22, "voters professional": 7, "for": 14, "against": 8, "abstain": 0}
-	counts := cells{
+	counts := cells{ // no totals by side, because two of the three users chose the same
 		"voters": 22, "voters family": 12, "voters professional": 7, "voters user": 3, "for": 14, "against": 8,
-		"abstain":    0,
-		"family for": 8, "family against": 4, "family abstain": 0, "user for": 2, "user against": 1, "user abstain": 0,
-		"professional for": 4, "professional against": 3, "professional abstain": 0,
+		"abstain": 0,
 	}
 
 	// 3 users and 7 professionals are below 10, and their sum may be known.

@@ -407,7 +407,7 @@ func matchingTables(p *disclosure.Table) [][]int {
 func TestTallies_ShowsAllConstituenciesOrNone(t *testing.T) {
 	t.Parallel()
 
-	fine := disclosure.Tally{For: 4, Against: 1}
+	fine := disclosure.Tally{For: 3, Against: 2}
 	for _, c := range []struct {
 		name string
 		by   map[string]disclosure.Tally
@@ -417,6 +417,7 @@ func TestTallies_ShowsAllConstituenciesOrNone(t *testing.T) {
 		{"one of four", map[string]disclosure.Tally{"user": {For: 3, Against: 1}, "professional": {For: 3, Against: 4}}, false},
 		{"one unanimous", map[string]disclosure.Tally{"user": {For: 5}, "professional": {For: 3, Against: 4}}, false},
 		{"one abstained as one", map[string]disclosure.Tally{"user": {Abstain: 5}, "professional": {For: 3, Against: 4}}, false},
+		{"one almost unanimous", map[string]disclosure.Tally{"user": {For: 4, Against: 1}, "professional": fine}, false},
 		{"none", nil, false},
 	} {
 		if got := disclosure.Tallies(c.by, disclosure.People); got != c.want {

@@ -1,8 +1,8 @@
 package disclosure
 
-// This file decides which counts of one vote an evaluator may read (figures.md, "What evaluators read"). The rule
-// differs from Figures, which is for the public: evaluators know who took part, so that only the choices are secret
-// from them. The absence of a count must not reveal what the count would have revealed.
+// This file decides which counts of one vote an evaluator may read (figures.md, "What evaluators read"). Evaluators
+// know who took part, so the absence of a count must not reveal what the count would have revealed. Figures, for the
+// public, shows a part of these counts.
 
 // Counts are the counts of one vote that an evaluator may read.
 type Counts struct {
@@ -16,11 +16,7 @@ type Counts struct {
 // did, its absence would reveal each choice.
 func (v Vote) ForEvaluators(threshold int) Counts {
 	total := !v.Weighted && v.All.voters() >= threshold && !v.All.almostUnanimous()
-	sides := total && len(v.Parts) > 0
-	for _, t := range v.Parts {
-		sides = sides && t.voters() >= threshold && !t.almostUnanimous()
-	}
-	return Counts{total, sides}
+	return Counts{total, total && Tallies(v.Parts, threshold)}
 }
 
 // almostUnanimous reports whether all voters, or all but one, chose the same.

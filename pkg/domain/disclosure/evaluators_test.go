@@ -3,45 +3,36 @@ package disclosure_test
 import (
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"tavolo/pkg/domain/disclosure"
 )
 
-// An evaluator knows who took part and for which constituency, reads the counts, and knows which ones are withheld.
-// Within a constituency all participants look alike. So a choice is revealed if all votes that look the same have
-// only that choice in a constituency.
-func TestCountsForEvaluatorsRevealNoBallot(t *testing.T) {
+// An evaluator knows who took part and for which constituency, reads their own counts and the public ones, and knows
+// which are withheld. Within a constituency all participants look alike. So a choice is revealed if all votes that look
+// the same have only that choice in a constituency.
+func TestCountsRevealNoBallot(t *testing.T) {
 	t.Parallel()
 
-	rapid.Check(t, func(t *rapid.T) {
-		users, professionals := rapid.IntRange(0, 7).Draw(t, "users"), rapid.IntRange(2, 8).Draw(t, "professionals")
-		possible := [2][]disclosure.Tally{allTallies(users), allTallies(professionals)}
-		vote := [2]disclosure.Tally{
-			rapid.SampledFrom(possible[0]).Draw(t, "of users"), rapid.SampledFrom(possible[1]).Draw(t, "of professionals"),
-		}
-		view := viewOfEvaluator(vote)
-		var lookalikes [2]disclosure.Tally // number of votes that look the same and have each choice, by constituency
+	for users := range 8 {
+		for professionals := 2; professionals <= 8; professionals++ {
+			lookalikes := map[evaluatorView][2]disclosure.Tally{} // the sums of the votes with this view, by constituency
+			for _, u := range allTallies(users) {
+				for _, p := range allTallies(professionals) {
+					view := viewOfEvaluator([2]disclosure.Tally{u, p})
+					lookalikes[view] = [2]disclosure.Tally{addTallies(lookalikes[view][0], u), addTallies(lookalikes[view][1], p)}
+				}
+			}
 
-		for _, u := range possible[0] {
-			for _, p := range possible[1] {
-				if viewOfEvaluator([2]disclosure.Tally{u, p}) == view {
-					for side, tally := range []disclosure.Tally{u, p} {
-						lookalikes[side].For += min(tally.For, 1)
-						lookalikes[side].Against += min(tally.Against, 1)
-						lookalikes[side].Abstain += min(tally.Abstain, 1)
-					}
+			for view, sums := range lookalikes {
+				if users > 0 && sums[0].Unanimous() || sums[1].Unanimous() {
+					t.Errorf("%d users, %d professionals: %+v reveals the choice of a side, want none", users, professionals, view)
 				}
 			}
 		}
+	}
+}
 
-		for side, size := range []int{users, professionals} {
-			c := lookalikes[side]
-			if size > 0 && min(c.For, 1)+min(c.Against, 1)+min(c.Abstain, 1) < 2 {
-				t.Fatalf("%+v: the choice of side %d is known", vote, side)
-			}
-		}
-	})
+func addTallies(a, b disclosure.Tally) disclosure.Tally {
+	return disclosure.Tally{For: a.For + b.For, Against: a.Against + b.Against, Abstain: a.Abstain + b.Abstain}
 }
 
 // allTallies returns all ways in which so many people can vote.
@@ -59,14 +50,17 @@ type evaluatorView struct {
 	adopted    bool
 	counts     disclosure.Counts
 	all, users disclosure.Tally
+
+	publicAll, publicUsers disclosure.Tally
 }
 
 func viewOfEvaluator(sides [2]disclosure.Tally) (view evaluatorView) {
-	v := disclosure.Vote{Parts: map[string]disclosure.Tally{}}
+	v := disclosure.Vote{Voters: map[string]int{}, Parts: map[string]disclosure.Tally{}}
 	for i, t := range sides {
-		v.All.For, v.All.Against, v.All.Abstain = v.All.For+t.For, v.All.Against+t.Against, v.All.Abstain+t.Abstain
+		v.All = addTallies(v.All, t)
 		if t != (disclosure.Tally{}) {
-			v.Parts[[]string{"user", "professional"}[i]] = t
+			side := []string{"user", "professional"}[i]
+			v.Parts[side], v.Voters[side] = t, t.For+t.Against+t.Abstain
 		}
 	}
 
@@ -76,6 +70,10 @@ func viewOfEvaluator(sides [2]disclosure.Tally) (view evaluatorView) {
 	}
 	if view.counts.Sides {
 		view.users = sides[0]
+	}
+
+	if public := v.Figures(disclosure.People); public.Tally != nil {
+		view.publicAll, view.publicUsers = *public.Tally, public.Parts["user"]
 	}
 
 	return view

@@ -12,11 +12,11 @@ func (t Tally) Unanimous() bool {
 }
 
 // Tallies reports whether the tallies by constituency of one vote may be shown: each constituency has at least
-// threshold voters and none is unanimous. Either all are shown or none, because the total is public: a single missing
-// tally would be the difference.
+// threshold voters, and in none all or all but one chose the same. Either all are shown or none, because the total is
+// public: a single missing tally would be the difference.
 func Tallies(byConstituency map[string]Tally, threshold int) bool {
 	for _, t := range byConstituency {
-		if t.voters() < threshold || t.Unanimous() {
+		if t.voters() < threshold || t.almostUnanimous() {
 			return false
 		}
 	}

@@ -93,9 +93,9 @@ func (v Vote) publishable(threshold, voters int) (p publishable) {
 	voted := v.All.voters()
 	fewAbsent := func(code string) bool { return isSmall(v.Voters[code] - v.Parts[code].voters()) }
 
-	p.tally = !v.Weighted && voted >= threshold && !v.All.Unanimous()
-	p.parts = p.tally && Tallies(v.Parts, threshold) &&
-		!slices.ContainsFunc(slices.Collect(maps.Keys(v.Voters)), fewAbsent)
+	counts := v.ForEvaluators(threshold) // evaluators read what is public too, and know who voted
+	p.tally = counts.Total
+	p.parts = counts.Sides && !slices.ContainsFunc(slices.Collect(maps.Keys(v.Voters)), fewAbsent)
 	p.sizes = !p.tally || !isSmall(voters-voted) // otherwise the number of absent voters would follow
 	return p
 }

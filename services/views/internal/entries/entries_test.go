@@ -150,6 +150,7 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 	t.Parallel()
 
 	against, abstain, absent := eventv1.Choice_CHOICE_AGAINST, eventv1.Choice_CHOICE_ABSTAIN, eventv1.Choice_CHOICE_UNSPECIFIED
+	twoAgainst := map[string]eventv1.Choice{"zz-user-1": against, "zz-user-2": against}
 	for _, c := range []struct {
 		name    string
 		sizes   map[string]int
@@ -159,30 +160,31 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 		power   bool   // whether the power of the users is published
 	}{
 		{"two large groups", map[string]int{"professional": 6, "user": 7}, map[string]eventv1.Choice{
-			"zz-user-1": against, "zz-professional-1": against, "zz-professional-2": abstain,
+			"zz-user-1": against, "zz-user-2": against, "zz-professional-1": against, "zz-professional-2": abstain,
 		}, nil,
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:10 against:2 abstain:1} tally_by_constituency:{key:"professional" value:{for:4 against:1 abstain:1}} tally_by_constituency:{key:"user" value:{for:6 against:1}}`,
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:9 against:3 abstain:1} tally_by_constituency:{key:"professional" value:{for:4 against:1 abstain:1}} tally_by_constituency:{key:"user" value:{for:5 against:2}}`,
 			true},
 		{"a unanimous group", map[string]int{
 			"professional": 6, "user": 7,
-		}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
-			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:12 against:1}`,
+		}, twoAgainst, nil,
+			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7} tally:{for:11 against:2}`,
 			true},
 		{
 			"a small group and one beside it", map[string]int{"professional": 6, "user": 3},
-			map[string]eventv1.Choice{"zz-user-1": against}, nil, `voters:9 tally:{for:8 against:1}`, false,
+			twoAgainst, nil, `voters:9 tally:{for:7 against:2}`, false,
 		},
 		{"one person", map[string]int{
 			"director": 1, "professional": 6, "user": 7,
-		}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
-			`voters:14 voters_by_constituency:{key:"user" value:7} tally:{for:13 against:1}`, true},
+		}, twoAgainst, nil,
+			`voters:14 voters_by_constituency:{key:"user" value:7} tally:{for:12 against:2}`, true},
 		{
 			"all of one mind", map[string]int{"professional": 6, "user": 7}, nil, nil,
 			`voters:13 voters_by_constituency:{key:"professional" value:6} voters_by_constituency:{key:"user" value:7}`, true,
 		},
 		{
 			"one stayed away", map[string]int{"professional": 6, "user": 7},
-			map[string]eventv1.Choice{"zz-user-1": absent, "zz-user-2": against}, nil, `tally:{for:11 against:1}`, false,
+			map[string]eventv1.Choice{"zz-user-1": absent, "zz-user-2": against, "zz-user-3": against}, nil,
+			`tally:{for:10 against:2}`, false,
 		},
 		{
 			"four people", map[string]int{"professional": 2, "user": 2}, map[string]eventv1.Choice{"zz-user-1": against}, nil,
