@@ -132,7 +132,7 @@ func (g *Guard) Authenticate(r *http.Request, visit *RequestContext) (err error)
 
 	visit.Token = visit.UnverifiedToken
 
-	if visit.Caller, err = g.cachedCaller(r.Context(), visit.Token, g.causedByPerson(r)); err != nil {
+	if visit.Caller, err = g.cachedCaller(r, visit.Token); err != nil {
 		return err
 	}
 	if g.Identified != nil {
@@ -167,15 +167,15 @@ func (g *Guard) CallerForToken(ctx context.Context, token string) (Caller, error
 	return caller, err
 }
 
-// cachedCaller returns the caller of a device token. active reports that a person is active on the device.
-func (g *Guard) cachedCaller(ctx context.Context, token string, active bool) (Caller, error) {
+// cachedCaller returns the caller of a device token.
+func (g *Guard) cachedCaller(r *http.Request, token string) (Caller, error) {
 	hash, now := sha256.Sum256([]byte(token)), time.Now()
-	caller, cached, changes := g.callers.get(hash, now)
+	caller, cached, changes := g.callers.get(hash, now.Add(-maxCallerAge(r.URL.Path)))
 	if cached {
 		return caller, nil
 	}
 
-	caller, personal, err := g.identify(ctx, hash[:], active)
+	caller, personal, err := g.identify(r.Context(), hash[:], g.causedByPerson(r))
 	if err == nil && personal {
 		g.callers.put(hash, caller, now, changes)
 	}

@@ -4,11 +4,13 @@ import (
 	"crypto/sha256"
 	"sync"
 	"time"
+
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
 // callerCache remembers who is signed in on personal devices, so that most requests need no request to the people
 // service. The service announces every change of a sign-in or a permission, and the gateway then forgets all callers.
-// Without that announcement a changed sign-in is noticed after callerTTL.
+// Because an announcement can be lost, an entry serves only requests that follow it closely.
 type callerCache struct {
 	mu      sync.RWMutex
 	byToken map[[sha256.Size]byte]cachedCaller // by the hash of the device's token
@@ -17,21 +19,34 @@ type callerCache struct {
 
 type cachedCaller struct {
 	caller Caller
-	until  time.Time
+	readAt time.Time
 }
 
 const (
-	callerTTL = time.Minute
+	// callerTTL is long enough for the requests of one page.
+	callerTTL = time.Second
+	// ballotCallerTTL applies to ballots, which a whole room sends at once. Their response reveals nothing, and the
+	// ledger checks the right to vote against the electorate.
+	ballotCallerTTL = time.Minute
 	// maxCachedCallers limits the memory of the cache to about 10 MB.
 	maxCachedCallers = 10_000
 )
 
-// get returns the caller of a token, and the number of changes so far, which put needs.
-func (c *callerCache) get(token [sha256.Size]byte, now time.Time) (caller Caller, fresh bool, changes uint64) {
+// maxCallerAge returns for how long a cached caller may send the request with this path.
+func maxCallerAge(path string) time.Duration {
+	switch path {
+	case apiv1connect.DecisionServiceCastBallotsProcedure, apiv1connect.DecisionServiceCastSecretBallotProcedure:
+		return ballotCallerTTL
+	}
+	return callerTTL
+}
+
+// get returns the caller of a token, whether it was read after since, and the number of changes so far, which put needs.
+func (c *callerCache) get(token [sha256.Size]byte, since time.Time) (caller Caller, fresh bool, changes uint64) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	cached := c.byToken[token]
-	return cached.caller, now.Before(cached.until), c.changes
+	return cached.caller, cached.readAt.After(since), c.changes
 }
 
 // put caches a caller, unless a sign-in or permission changed since the number of changes was read.
@@ -46,7 +61,7 @@ func (c *callerCache) put(token [sha256.Size]byte, caller Caller, now time.Time,
 		c.byToken = map[[sha256.Size]byte]cachedCaller{}
 	}
 
-	c.byToken[token] = cachedCaller{caller, now.Add(callerTTL)}
+	c.byToken[token] = cachedCaller{caller, now}
 }
 
 // ForgetCallers makes the next request of each device ask the people service again.

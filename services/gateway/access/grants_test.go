@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protojson"
 
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
+	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -137,25 +139,43 @@ func TestSignOutTakesEffectAtOnce(t *testing.T) {
 	giuliasSocket.Expect("patch", SessionTopic, "6", SessionPatch("due", 6))
 }
 
-// The gateway caches who uses a personal device until the people service announces a change. It never caches the
-// caller of a shared device, which signs people out by itself.
+// For ballots, the gateway caches who uses a personal device until the people service announces a change. It never
+// caches the caller of a shared device, which signs people out by itself.
 func TestCallersOfPersonalDevicesAreCached(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	get := func(device string) Response { return server.Get("/v1/workspaces", "Cookie", "tavolo-device="+device) }
+	browsers := map[string][]string{}
+	isSignedIn := func(device string) bool {
+		response := server.Post(apiv1connect.DecisionServiceCastBallotsProcedure, `{}`, browsers[device]...)
+		return response.Status != http.StatusUnauthorized
+	}
 	for _, name := range []string{"personal", "shared"} {
-		server.SignIn(name, Member(TakePart, "me"))
+		browsers[name] = server.SignIn(name, Member(TakePart, "me"))
 		server.ChangeDevice(name, func(device *peoplev1.IdentifyResponse) { device.Personal = name == "personal" })
-		get(name).WantOK()
+		isSignedIn(name)
 		server.RemoveDevice(name)
 	}
 
-	get("personal").WantOK()
-	get("shared").WantStatus(http.StatusUnauthorized)
+	if personal, shared := isSignedIn("personal"), isSignedIn("shared"); !personal || shared {
+		t.Errorf("cached: personal device %v, shared device %v; want true, false", personal, shared)
+	}
 
 	server.SignOut("another")
-	Eventually(t, "the sign-out takes effect", func() bool { return get("personal").Status == http.StatusUnauthorized })
+	Eventually(t, "the sign-out takes effect", func() bool { return !isSignedIn("personal") })
+}
+
+func TestWithdrawnRightEndsWithoutAnnouncement(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t)
+	browser := server.SignIn("ada", Member(TakePart, "me"))
+	server.ChangeDevice("ada", func(device *peoplev1.IdentifyResponse) { device.Personal = true })
+	server.Get("/v1/workspaces", browser...).WantOK()
+
+	server.ChangeDevice("ada", func(device *peoplev1.IdentifyResponse) { device.Memberships = nil })
+	time.Sleep(time.Second) // the limit that SECURITY.md states
+	server.Get("/v1/workspaces", browser...).WantStatus(http.StatusForbidden)
 }
 
 func TestConsentsAreShownToWhoFacilitatesAndToOneself(t *testing.T) {

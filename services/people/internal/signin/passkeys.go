@@ -259,12 +259,7 @@ func (p passkeys) signIn(
 	}
 
 	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Said.Shared}
-	resp, otherDevices, err := signInAs(p.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_PASSKEY)
-	if len(otherDevices) > 0 || resp.GetTokenIsNew() {
-		tx.Announce(append(otherDevices, resp.Device)...)
-	}
-
-	return resp, err
+	return signInAndAnnounce(p.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_PASSKEY)
 }
 
 // create stores a new passkey.
