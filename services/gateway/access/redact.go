@@ -40,6 +40,7 @@ func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
 	}
 
 	r.redactPeople(view.Participants)
+	r.sortSides(view.Sides)
 }
 
 // RedactSession redacts the seats, the floor, the speaking times and the agenda with its decisions.
@@ -54,6 +55,7 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 	}
 
 	r.redactPeople(view.Seats)
+	r.sortSides(view.Sides)
 	r.redactFloor(view.Floor)
 	view.Talk = r.Talk(view)
 
@@ -248,6 +250,7 @@ func (r Reader) redactVoters(decision *apiv1.DecisionView) {
 		removeClaims(decision)
 	}
 
+	r.sortSides(decision.Sides)
 	r.redactElectors(slices.Concat(decision.Electors, decision.PlannedElectors))
 	for _, quorum := range decision.QuorumsNow {
 		// The number falls when a person leaves, which reveals their side.

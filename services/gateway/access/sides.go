@@ -3,6 +3,7 @@ package access
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -167,4 +168,12 @@ func (g *Guard) RequireOwnShortID(ctx context.Context, req *Request, why *apiv1.
 	}
 
 	return err
+}
+
+// sortSides sorts the sizes of sides by their code. The views list them in the order of the people, which reveals the
+// side of the first person.
+func (r Reader) sortSides(sides []*apiv1.SideView) {
+	if !r.Facilitates {
+		slices.SortFunc(sides, func(a, b *apiv1.SideView) int { return strings.Compare(a.Constituency, b.Constituency) })
+	}
 }

@@ -33,6 +33,8 @@ func (b Builder) Electorate() []doc.Block {
 		}
 	}
 
+	slices.Sort(codes) // the order of the voters would reveal the side of the first
+
 	figures := b.figures()
 	anyWithheld := false
 	formatCount := func(count int, disclosed bool) string {
