@@ -14,6 +14,7 @@ import (
 	"tavolo/pkg/bus"
 	"tavolo/pkg/datadir"
 	"tavolo/pkg/domain/territory"
+	"tavolo/services/gateway"
 	"tavolo/services/people"
 )
 
@@ -83,6 +84,8 @@ type Options struct {
 	RetryImmediately   bool          // retries webhooks without the usual backoff
 	NewsInterval       time.Duration // how often the people service looks for news to send
 	CheckpointInterval time.Duration // how often the record is signed and the manifest written
+
+	Limits *gateway.Limits // nil: the usual limits of requests
 }
 
 func (o Options) runs(service string) bool { return slices.Contains(o.Services, service) }

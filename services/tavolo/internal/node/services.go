@@ -275,7 +275,7 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 		Conn: nc, Version: o.Version, Logger: o.Logger, MaxPages: o.MaxPages, BlindVotes: o.BlindVotes,
 		Listen: o.Listen, PublicURL: o.PublicURL, TrustedProxies: o.Proxies, TLSCert: o.TLSCert, TLSKey: o.TLSKey,
 		Web: web.Handler(), Style: web.Style(), Client: web.Script(), Sentence: catalogue.Sentence,
-		Import: importer.Importer{Conn: nc}.ImportUpload, Read: docreader.Read,
+		Import: importer.Importer{Conn: nc}.ImportUpload, Read: docreader.Read, Limits: o.Limits,
 	}
 
 	if gatewayOptions.OperatorToken, err = OperatorToken(o.Dir); err != nil {

@@ -1,0 +1,252 @@
+package main
+
+import (
+	"net/http"
+	"os/exec"
+	"slices"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway"
+	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/apiclient"
+	"tavolo/services/tavolo/internal/node"
+)
+
+// The ids in the meeting of the exchange test.
+const (
+	exchangeWorkspace, exchangeGroup, exchangeSession = "riunione-0", "casa", "casa:dopo"
+	exchangeItem                                      = "casa:proposta"
+)
+
+var (
+	exchangeDecisions      = []string{"casa:dopo:palese", "casa:dopo:lati", "casa:dopo:segreto"}
+	exchangeQuestionnaires = []string{"casa:totali", "casa:intere"}
+)
+
+// preparedGroup is the data folder of a stopped server with a group, and a client for each kind of reader. Its
+// copies have the same pseudonyms, keys and cookies.
+type preparedGroup struct {
+	options node.Options
+	people  []string
+	readers map[string]*http.Client
+}
+
+func prepareGroup(t *testing.T) *preparedGroup {
+	t.Helper()
+
+	now, limits := time.Now().UTC().Truncate(time.Second), gateway.DefaultLimits
+	limits.Edge.DeviceBurst, limits.Edge.DeviceQueryBurst, limits.Edge.Burst = 1e6, 1e6, 1e6
+	options := node.Options{Clock: func() time.Time { return now }, Limits: &limits, CheckpointInterval: time.Hour}
+	meeting := startMeeting(t, options, bench.MeetingSize{People: 9, Items: 1})
+	operator := meeting.operator()
+
+	inDepartment := func(grant apiv1.Grant) *http.Client {
+		invitation := mustCallAs[apiv1.InvitationMade](operator,
+			&apiv1.InviteRequest{Workspace: exchangeWorkspace, Grant: grant})
+		device := meeting.browser()
+		device.enter(invitation.Secret, "Ivo")
+		return device.client
+	}
+	withToken := func(token string) *http.Client { return &http.Client{Transport: apiclient.Bearer(token)} }
+	program := func(right apiv1.TokenRight, initiative string) *http.Client {
+		return withToken(mustCallAs[apiv1.CreateTokenResponse](operator, &apiv1.CreateTokenRequest{
+			Workspace: exchangeWorkspace, Initiative: initiative, Name: "Programma", Right: right,
+			ExpiresAt: timestamppb.New(now.AddDate(0, 1, 0)),
+		}).Secret)
+	}
+
+	readers := map[string]*http.Client{"public": {}, "operator": operator.client}
+	readers["facilitator"] = meeting.enter("GRANT_FACILITATE", "Gino").client
+	readers["observer"] = meeting.enter("GRANT_READ", "Olga").client
+	readers["member"] = meeting.enter("GRANT_TAKE_PART", "Ada").client
+	readers["stand-in and companion"] = meeting.enter("GRANT_TAKE_PART", "Bruno").client // the last of the people
+	readers["evaluator"] = inDepartment(apiv1.Grant_GRANT_READ)
+	readers["administrator"] = inDepartment(apiv1.Grant_GRANT_ADMINISTER)
+	readers["figures token"] = program(apiv1.TokenRight_TOKEN_RIGHT_FIGURES, "")
+	readers["feeds token"] = program(apiv1.TokenRight_TOKEN_RIGHT_FEEDS, "")
+	readers["minutes token"] = program(apiv1.TokenRight_TOKEN_RIGHT_MINUTES, exchangeGroup)
+
+	meeting.record(
+		&commandv1.SetPublication{Workspace: exchangeWorkspace, Initiative: exchangeGroup, Public: true},
+		&commandv1.CloseSession{Workspace: exchangeWorkspace, Session: meeting.room.Session},
+	)
+	readers["association"] = withToken(meeting.subscribe(`{}`).Token)
+	meeting.stop()
+
+	return &preparedGroup{options: meeting.options, people: meeting.room.People, readers: readers}
+}
+
+// exchangeServer is a server that held the meeting with one assignment of the secrets.
+type exchangeServer struct {
+	*meetingServer
+	group *preparedGroup
+}
+
+func (g *preparedGroup) holdMeeting(t *testing.T, secrets secrets) *exchangeServer {
+	t.Helper()
+
+	options := g.options
+	options.Dir = t.TempDir()
+	if output, err := exec.Command("cp", "-a", g.options.Dir+"/.", options.Dir).CombinedOutput(); err != nil { // with modes
+		t.Fatalf("copy the data folder: %v: %s", err, output)
+	}
+
+	server := &nodeServer{t: t, options: options, room: &bench.Room{Workspace: exchangeWorkspace}}
+	server.start()
+	t.Cleanup(server.stop)
+
+	srv := &exchangeServer{&meetingServer{nodeServer: server}, g}
+	srv.discuss(secrets.sides)
+	srv.vote(secrets)
+	srv.answer(secrets.answers)
+
+	// The feeds and the views follow the log at their own pace.
+	mustCallAs[apiv1.InitiativeView](srv.operator(), &apiv1.GetInitiativeRequest{
+		Workspace: exchangeWorkspace, Initiative: exchangeGroup, AtLeastSequence: srv.lastSequence(),
+	})
+	srv.awaitEntries(srv.subscribe(`{}`).Token, len(exchangeDecisions))
+
+	return srv
+}
+
+func (srv *exchangeServer) as(participant string, command proto.Message) {
+	srv.t.Helper()
+	srv.recordAs(&eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}, command)
+}
+
+func (srv *exchangeServer) asFacilitator(commands ...proto.Message) {
+	srv.t.Helper()
+	for _, command := range commands {
+		srv.recordAs(&eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}, command)
+	}
+}
+
+// discuss declares the sides and opens the meeting. The first person proposes an item, speaks about it, and chooses a
+// companion.
+func (srv *exchangeServer) discuss(sides []string) {
+	srv.t.Helper()
+
+	const workspace = exchangeWorkspace
+	people := srv.group.people
+	var seats []*eventv1.ParticipantSeated
+	for i, person := range people {
+		seats = append(seats, &eventv1.ParticipantSeated{Participant: person})
+		srv.as(person, &commandv1.DeclareCapacity{
+			Workspace: workspace, Initiative: exchangeGroup, Participant: person, Constituency: sides[i],
+		})
+	}
+
+	srv.asFacilitator(
+		&commandv1.PrepareSession{
+			Workspace: workspace, Session: exchangeSession, Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
+			Title: clearText("Incontro"),
+		},
+		&commandv1.OpenSession{Workspace: workspace, Session: exchangeSession},
+		&commandv1.SeatParticipants{Workspace: workspace, Session: exchangeSession, Seats: seats},
+	)
+
+	speaker, helper := people[firstPerson], people[len(people)-1]
+	srv.as(speaker, &commandv1.ChooseTutor{
+		Workspace: workspace, Initiative: exchangeGroup, Participant: speaker, Tutor: helper,
+	})
+	srv.as(speaker, &commandv1.ProposeItem{
+		Workspace: workspace, Item: exchangeItem, Title: clearText("Il sabato"), ProposedBy: speaker,
+	})
+	srv.asFacilitator(
+		&commandv1.AdmitItem{Workspace: workspace, Item: exchangeItem, Reason: clearText("Riguarda tutti.")},
+		&commandv1.SetAgenda{Workspace: workspace, Session: exchangeSession, Items: []string{exchangeItem}},
+		&commandv1.HandOverLead{Workspace: workspace, Session: exchangeSession, Participant: helper},
+		&commandv1.RecordContributions{
+			Workspace: workspace, Item: exchangeItem, Session: exchangeSession, Contributions: []*commandv1.Contribution{{
+				By: speaker, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL, Seconds: 95, Text: clearText("Apriamo."),
+			}},
+		},
+	)
+}
+
+// vote holds an open vote, one that counts the sides separately, and a secret one. In the second the two people vote
+// alike, because the group reads its totals by side.
+func (srv *exchangeServer) vote(secrets secrets) {
+	srv.t.Helper()
+
+	majority := &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
+	bySide := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: []*eventv1.ConstituencyRule{
+		{Of: []string{"user"}, Threshold: majority, Base: eventv1.Base_BASE_CAST},
+		{Of: []string{"professional"}, Threshold: majority, Base: eventv1.Base_BASE_CAST},
+	}}
+	alike := slices.Clone(secrets.openBallots)
+	alike[firstPerson], alike[secondPerson] = eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_FOR
+
+	simple := &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
+	srv.holdVote(exchangeDecisions[0], &eventv1.Charter{Rule: simple}, secrets.openBallots)
+	srv.holdVote(exchangeDecisions[1], &eventv1.Charter{Rule: bySide}, alike)
+	srv.holdVote(exchangeDecisions[2], &eventv1.Charter{Rule: simple, Boxed: true}, secrets.secretBallots)
+}
+
+func (srv *exchangeServer) holdVote(id string, charter *eventv1.Charter, choices []eventv1.Choice) {
+	srv.t.Helper()
+
+	const workspace = exchangeWorkspace
+	charter.Electorate = &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
+	srv.asFacilitator(
+		&commandv1.PoseDecision{Workspace: workspace, Decision: id, Item: exchangeItem, Question: clearText("Apriamo?")},
+		&commandv1.WriteCharter{Workspace: workspace, Decision: id, Charter: charter},
+		&commandv1.OpenVoting{Workspace: workspace, Decision: id},
+	)
+
+	for i, voter := range srv.group.people {
+		if charter.Boxed {
+			srv.as(voter, &commandv1.CastSecretBallot{
+				Workspace: workspace, Decision: id, Participant: voter, Choice: choices[i],
+			})
+			continue
+		}
+		srv.as(voter, &commandv1.CastBallots{
+			Workspace: workspace, Decision: id, Ballots: []*eventv1.BallotCast{{Participant: voter, Choice: choices[i]}},
+		})
+	}
+
+	srv.asFacilitator(&commandv1.CloseVoting{Workspace: workspace, Decision: id})
+}
+
+// answer holds a questionnaire with totals only and one with whole answers. Each has a follow-up question.
+func (srv *exchangeServer) answer(answers []string) {
+	srv.t.Helper()
+
+	const one = eventv1.QuestionKind_QUESTION_KIND_ONE
+	for n, anonymity := range []eventv1.Anonymity{
+		eventv1.Anonymity_ANONYMITY_TOTALS, eventv1.Anonymity_ANONYMITY_ANONYMOUS,
+	} {
+		id := exchangeQuestionnaires[n]
+		options := func() []*commandv1.NewOption {
+			return []*commandv1.NewOption{{Title: clearText("Sì")}, {Title: clearText("No")}}
+		}
+		srv.asFacilitator(&commandv1.OpenQuestionnaire{
+			Workspace: exchangeWorkspace, Questionnaire: id, Title: clearText("Il sabato"), Anonymity: anonymity,
+			Respondents: eventv1.Respondents_RESPONDENTS_GROUP, ClosesAt: timestamppb.New(srv.options.Clock().Add(time.Hour)),
+			Questions: []*commandv1.NewQuestion{
+				{Kind: one, Text: clearText("Vieni?"), Options: options()},
+				{Kind: one, Text: clearText("Di mattina?"), Options: options(), AskedIf: 1, AnyOf: []uint32{1}},
+			},
+		})
+
+		for i, respondent := range srv.group.people {
+			given := []*commandv1.SecretAnswer{{Question: "q1", Options: []string{answers[i]}}}
+			if answers[i] == "1" {
+				given = append(given, &commandv1.SecretAnswer{Question: "q2", Options: []string{"2"}})
+			}
+			srv.as("", &commandv1.SubmitSecretAnswers{
+				Workspace: exchangeWorkspace, Questionnaire: id, Respondent: respondent, Answers: given,
+			})
+		}
+
+		srv.asFacilitator(&commandv1.CloseQuestionnaire{Workspace: exchangeWorkspace, Questionnaire: id})
+	}
+}
