@@ -35,7 +35,8 @@ func Count(decision *apiv1.DecisionView) disclosure.Vote {
 	voters, tally := Voters(decision), decision.Tally
 	vote := disclosure.Vote{
 		Voters: map[string]int{}, Parts: countByConstituency(decision, voters),
-		All: disclosure.Tally{For: int(tally.GetFor()), Against: int(tally.GetAgainst()), Abstain: int(tally.GetAbstain())},
+		SimpleMajority: disclosure.IsSimpleMajority(decision.GetCharter().GetRule()),
+		All:            disclosure.Tally{For: int(tally.GetFor()), Against: int(tally.GetAgainst()), Abstain: int(tally.GetAbstain())},
 	}
 	for _, voter := range voters {
 		vote.Voters[voter.Constituency]++

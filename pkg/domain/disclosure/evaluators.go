@@ -2,7 +2,7 @@ package disclosure
 
 // This file decides which counts of one vote an evaluator may read (figures.md, "What evaluators read"). Evaluators
 // know who took part, so the absence of a count must not reveal what the count would have revealed. Figures, for the
-// public, shows a part of these counts.
+// public, starts from these counts.
 
 // Counts are the counts of one vote that an evaluator may read.
 type Counts struct {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"tavolo/pkg/domain/disclosure"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // An evaluator knows who took part and for which constituency, reads their own counts and the public ones, and knows
@@ -55,7 +56,7 @@ type evaluatorView struct {
 }
 
 func viewOfEvaluator(sides [2]disclosure.Tally) (view evaluatorView) {
-	v := disclosure.Vote{Voters: map[string]int{}, Parts: map[string]disclosure.Tally{}}
+	v := disclosure.Vote{Voters: map[string]int{}, Parts: map[string]disclosure.Tally{}, SimpleMajority: true}
 	for i, t := range sides {
 		v.All = addTallies(v.All, t)
 		if t != (disclosure.Tally{}) {
@@ -97,6 +98,22 @@ func TestTallyOpen(t *testing.T) {
 	} {
 		if got := c.tally.Open(c.group); got != c.want {
 			t.Errorf("%+v.Open(%d) = %v, want %v", c.tally, c.group, got, c.want)
+		}
+	}
+}
+
+func TestOneAbstentionIsPublicOnlyUnderSimpleMajority(t *testing.T) {
+	t.Parallel()
+
+	for method, want := range map[eventv1.Method]bool{
+		eventv1.Method_METHOD_MAJORITY: true, eventv1.Method_METHOD_UNANIMITY: false,
+	} {
+		vote := disclosure.Vote{
+			Voters: map[string]int{"user": 7}, All: disclosure.Tally{For: 6, Abstain: 1},
+			SimpleMajority: disclosure.IsSimpleMajority(&eventv1.Rule{Method: method}),
+		}
+		if got := vote.FiguresUnder(disclosure.Thresholds{disclosure.People}).Tally != nil; got != want {
+			t.Errorf("%v: 6 for and 1 abstention is public: %v, want %v", method, got, want)
 		}
 	}
 }

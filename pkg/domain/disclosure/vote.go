@@ -3,6 +3,8 @@ package disclosure
 import (
 	"maps"
 	"slices"
+
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // This file decides which counts of one vote may leave a workspace. Feeds, pages and files must all use it: if two of
@@ -15,6 +17,8 @@ type Vote struct {
 	// Weighted: some ballot has a weight above one. A sum of weights is not a number of people, and can reveal whose
 	// weights are in it.
 	Weighted bool
+	// SimpleMajority is the result of IsSimpleMajority for the rule of the vote.
+	SimpleMajority bool
 	// All has the ballots of all voters. Parts has those of each constituency with a voter, and is nil if they are
 	// not known.
 	All   Tally
@@ -94,8 +98,26 @@ func (v Vote) publishable(threshold, voters int) (p publishable) {
 	fewAbsent := func(code string) bool { return isSmall(v.Voters[code] - v.Parts[code].voters()) }
 
 	counts := v.ForEvaluators(threshold) // evaluators read what is public too, and know who voted
-	p.tally = counts.Total
+	p.tally = counts.Total || !v.Weighted && voted >= threshold && v.onlyOneAbstained()
 	p.parts = counts.Sides && !slices.ContainsFunc(slices.Collect(maps.Keys(v.Voters)), fewAbsent)
 	p.sizes = !p.tally || !isSmall(voters-voted) // otherwise the number of absent voters would follow
 	return p
+}
+
+// onlyOneAbstained reports whether a simple majority ended with one abstention and all other ballots alike. Such totals
+// can be published: 7 to 0 and 6 to 1 both stay hidden and have the same outcome, so neither can be told from the gap.
+// Under a stricter rule 6 to 1 may fail, and the outcome would reveal 7 to 0.
+func (v Vote) onlyOneAbstained() bool {
+	const fewestVoters = 4 // among fewer, a single ballot against could change the outcome
+	return v.SimpleMajority && v.All.voters() >= fewestVoters && v.All.Abstain == 1 && min(v.All.For, v.All.Against) == 0
+}
+
+// IsSimpleMajority reports whether more ballots for than against decide, with no other condition on the choices.
+func IsSimpleMajority(rule *eventv1.Rule) bool {
+	moreThanHalf := rule.GetThreshold().GetOf() == nil || rule.GetThreshold().GetMajority()
+	ofCastBallots := rule.GetBase() == eventv1.Base_BASE_UNSPECIFIED || rule.GetBase() == eventv1.Base_BASE_CAST
+	conditions := len(rule.GetVeto()) + len(rule.GetRequiresFor()) + len(rule.GetConstituencies()) +
+		int(rule.GetMinMembersFor())
+
+	return rule.GetMethod() == eventv1.Method_METHOD_MAJORITY && moreThanHalf && ofCastBallots && conditions == 0
 }

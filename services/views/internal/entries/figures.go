@@ -26,7 +26,7 @@ type figures struct {
 // countFigures counts a vote and leaves out figures that reveal something about fewer people than the threshold.
 func countFigures(vote *decision.State) *figures {
 	f := &figures{threshold: vote.SmallCells.Current(), allSizes: map[string]int{}}
-	counts := disclosure.Vote{Voters: f.allSizes}
+	counts := disclosure.Vote{Voters: f.allSizes, SimpleMajority: disclosure.IsSimpleMajority(vote.Charter.GetRule())}
 	for _, voter := range vote.Poll().Voters {
 		f.allSizes[voter.Constituency]++
 		counts.Weighted = counts.Weighted || voter.Weight != 1
