@@ -11,7 +11,6 @@ import (
 
 	"tavolo/internal/call/query"
 	apiv1 "tavolo/proto/tavolo/api/v1"
-	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	api "tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
@@ -147,7 +146,7 @@ func TestCallersOfPersonalDevicesAreCached(t *testing.T) {
 	server := Start(t)
 	browsers := map[string][]string{}
 	isSignedIn := func(device string) bool {
-		response := server.Post(apiv1connect.DecisionServiceCastBallotsProcedure, `{}`, browsers[device]...)
+		response := server.Post(api.DecisionServiceCastBallotsProcedure, `{}`, browsers[device]...)
 		return response.Status != http.StatusUnauthorized
 	}
 	for _, name := range []string{"personal", "shared"} {
