@@ -129,7 +129,8 @@ test("By keyboard alone an evaluator gets from the figure to the events that pro
   const question = await page.evaluate(() => document.getElementById(document.activeElement.getAttribute("aria-describedby")).textContent);
   await page.keyboard.press("Enter"); // two
   await page.locator("code", { hasText: "charter_written" }).first().waitFor();
-  await page.locator("code", { hasText: "ballot_cast" }).first().waitFor();
+  await page.locator("code", { hasText: "voting_closed" }).first().waitFor();
+  assert.equal(await page.locator("code", { hasText: "ballot_cast" }).count(), 0, "the proof of a group lists no single ballot");
   await becomes(() => page.evaluate(() => document.activeElement?.getAttribute("aria-expanded")), "true", "the focus stays where it was");
   await page.getByRole("link", { name: question }).click(); // three: the decision itself
   await page.getByRole("heading", { level: 1, name: question }).waitFor();
