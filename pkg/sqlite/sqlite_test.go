@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/sqlite"
@@ -332,23 +333,32 @@ func TestCheckpoint_RemovesDeletedContent(t *testing.T) {
 			}
 		}
 
-		if err := db.Checkpoint(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		mustCheckpoint(t, db)
 		if !inFiles(t, folder, planted) {
 			t.Fatal("before the deletion: the planted bytes are in no file, want them in one")
 		}
 
 		exec(t, db, `DELETE FROM part WHERE k = ?`, planted)
 		if c.checkpoint {
-			if err := db.Checkpoint(t.Context()); err != nil {
-				t.Fatal(err)
-			}
+			mustCheckpoint(t, db)
 		}
 
 		if got := inFiles(t, folder, planted[8:40]); got != c.found {
 			t.Errorf("%+v, checkpoint %v: deleted bytes found: %v, want %v", c.opt, c.checkpoint, got, c.found)
 		}
+	}
+}
+
+// mustCheckpoint repeats a checkpoint while the one that runs in the background after many writes blocks it.
+func mustCheckpoint(t *testing.T, db *sqlite.DB) {
+	t.Helper()
+
+	deadline := time.Now().Add(time.Minute)
+	for err := db.Checkpoint(t.Context()); err != nil; err = db.Checkpoint(t.Context()) {
+		if decider.CodeOf(err) != "sqlite/checkpoint-busy" || time.Now().After(deadline) {
+			t.Fatalf("Checkpoint = %v, want nil", err)
+		}
+		time.Sleep(time.Millisecond)
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -92,7 +91,7 @@ func explainFailure(runErr, contextErr error, stderr string) error {
 	case contextErr != nil:
 		return contextErr
 	case !errors.As(runErr, &exitErr):
-		return fmt.Errorf("run the document reader: %w", runErr)
+		return runErr // the process did not start
 	case strings.Contains(stderr, "out of memory"), strings.Contains(stderr, "cannot allocate memory"):
 		return decider.Refuse("draft/too-complex", "megabytes", strconv.Itoa(readMemory>>20))
 	}
