@@ -1,6 +1,8 @@
 package signin_test
 
 import (
+	"crypto/ecdsa"
+	"crypto/x509"
 	"errors"
 	"testing"
 	"time"
@@ -32,8 +34,22 @@ type keyHolder struct {
 	key           virtualwebauthn.Credential
 }
 
+// newCredential returns a key whose coordinates begin with no zero byte. The virtual authenticator drops such a byte,
+// unlike real ones, and the server would rightly refuse 1 key in 128.
+func newCredential(s *Server) virtualwebauthn.Credential {
+	for {
+		credential := virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2)
+		private := OK(x509.ParsePKCS8PrivateKey(credential.Key.Data))(s.T).(*ecdsa.PrivateKey)
+
+		point := OK(private.PublicKey.Bytes())(s.T) // one byte for the format, then x and y of 32 bytes each
+		if x, y := point[1:33], point[33:]; x[0] != 0 && y[0] != 0 {
+			return credential
+		}
+	}
+}
+
 func newKeyHolder(s *Server, token string) keyHolder {
-	key := virtualwebauthn.NewCredential(virtualwebauthn.KeyTypeEC2)
+	key := newCredential(s)
 	h := keyHolder{s, s.Identify(token), virtualwebauthn.NewAuthenticator(), key}
 	h.authenticator.Options.UserHandle = []byte(h.person.Account)
 	h.authenticator.AddCredential(key)
