@@ -127,8 +127,8 @@ tasks:
           new=$(mktemp -d)
           trap 'rm -rf "$new"' EXIT
           {{.BUF}} generate -o "$new"
-          cd "$new/proto" && find . -name '*.go' | while read -r f; do
-            cmp -s "$f" "{{.ROOT_DIR}}/proto/$f" || { echo "proto/$f is not what the contract says: run task gen"; exit 1; }
+          cd "$new" && find . -name '*.go' | while read -r f; do
+            cmp -s "$f" "{{.ROOT_DIR}}/$f" || { echo "$f is not what the contract says: run task gen"; exit 1; }
           done
           {{.BUF}} build "{{.ROOT_DIR}}" -o "$new/api.binpb" && cmp -s "$new/api.binpb" "{{.ROOT_DIR}}/pkg/apidoc/api.binpb" || { echo "pkg/apidoc/api.binpb is old: run task gen"; exit 1; }
 

@@ -6,3 +6,6 @@ plugins:
   - local: [go, tool, protoc-gen-connect-go]
     out: proto
     opt: [paths=source_relative, simple]
+  - local: [go, run, ./deploy/protoc-gen-queries]
+    out: internal/call/query
+    strategy: all

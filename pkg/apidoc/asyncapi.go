@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
@@ -198,16 +197,4 @@ func (a *asyncDocument) addRequest(name, address string, input, output protorefl
 
 // Question returns the NATS subject on which a read-only API method is queried, for example query.list_roles for
 // ListRoles.
-func Question(m protoreflect.MethodDescriptor) string {
-	var subject strings.Builder
-	subject.WriteString(query.Service.Prefix + ".")
-
-	for i, r := range string(m.Name()) {
-		if unicode.IsUpper(r) && i > 0 {
-			subject.WriteByte('_')
-		}
-		subject.WriteRune(unicode.ToLower(r))
-	}
-
-	return subject.String()
-}
+func Question(m protoreflect.MethodDescriptor) string { return query.Subject(string(m.Name())) }

@@ -55,7 +55,7 @@ const HeaderSequence = "Tavolo-Sequence"
 // has a placeholder that is not a field of the request.
 func (api *API) Alias(alias apidoc.Alias) (http.Handler, error) {
 	i := slices.IndexFunc(api.Methods, func(m *Method) bool { return string(m.Descriptor.FullName()) == alias.Method })
-	if i < 0 || api.Methods[i].querySubject == "" {
+	if i < 0 || !api.Methods[i].isQuery {
 		return nil, fmt.Errorf("gateway: register route %s: method %s is not a query", alias.Path, alias.Method)
 	}
 

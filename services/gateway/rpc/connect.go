@@ -77,7 +77,7 @@ func (api *API) serveConnect(
 
 	response := connect.NewResponse(&envelope{Message: message})
 	setCommandID(response.Header(), id)
-	if method.querySubject != "" {
+	if method.isQuery {
 		api.SetFreshness(response.Header(), req.Target().Workspace)
 	}
 	if reqCtx.Cookie != nil {

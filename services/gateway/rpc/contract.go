@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
-	"tavolo/pkg/apidoc"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	"tavolo/services/gateway/access"
 )
@@ -74,14 +73,11 @@ func bind(descriptor protoreflect.MethodDescriptor, config *methodConfig) (*Meth
 		return nil, err
 	}
 
-	isQuery := config.querySubject != ""
 	switch {
 	case config.response.Descriptor().FullName() != descriptor.Output().FullName():
 		return nil, fmt.Errorf("the response must be a %s as in the method table", config.response.Descriptor().FullName())
-	case isCommand && method.ReadOnly(), isQuery && !method.ReadOnly():
+	case isCommand && method.ReadOnly(), config.isQuery && !method.ReadOnly():
 		return nil, errors.New("idempotency_level must be NO_SIDE_EFFECTS for queries, but not for commands")
-	case isQuery && config.querySubject != apidoc.Question(descriptor):
-		return nil, fmt.Errorf("the query's NATS subject must be %s", apidoc.Question(descriptor))
 	}
 
 	return &Method{Method: method, steps: config.steps, commandField: field}, nil

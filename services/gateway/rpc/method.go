@@ -27,8 +27,8 @@ type Method struct {
 // steps describes how the request pipeline processes an API method after authorization. A nil hook is skipped.
 type steps struct {
 	request, response protoreflect.MessageType
-	// querySubject is the NATS subject on which the views answer the query, or "" if the method is not a query.
-	querySubject string
+	// isQuery marks a method that the views service answers.
+	isQuery bool
 	// largeBody marks a request that carries a file.
 	largeBody bool
 	// logging says when the call is written to the access log.
@@ -125,7 +125,7 @@ func view[Req, Resp proto.Message](
 ) Query[Req, Resp] {
 	base := methodConfig{
 		Rules: access.Rules{LogEvaluator: access.LogFigures},
-		steps: steps{querySubject: method.Subject, redact: untypedRedaction(redact)},
+		steps: steps{isQuery: true, redact: untypedRedaction(redact)},
 	}
 	query := Query[Req, Resp]{declare[Req, Resp](base, options), internal(method)}
 
