@@ -18,7 +18,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway"
 	"tavolo/services/tavolo/bench"
 	"tavolo/services/tavolo/internal/node"
 )
@@ -37,9 +36,7 @@ type askingGroup struct {
 }
 
 func startAsking(t *testing.T) *askingGroup {
-	limits := gateway.DefaultLimits
-	limits.Edge.DeviceBurst, limits.Edge.DeviceQueryBurst, limits.Edge.Burst = 1e6, 1e6, 1e6
-	meeting := startMeeting(t, node.Options{Limits: &limits}, bench.MeetingSize{People: 5, Items: 1})
+	meeting := startMeeting(t, node.Options{Limits: withoutRateLimits()}, bench.MeetingSize{People: 5, Items: 1})
 
 	return &askingGroup{
 		meeting, meeting.enter("GRANT_FACILITATE", "Gino"), meeting.enter("GRANT_TAKE_PART", "Ada"),

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
+	"tavolo/services/gateway"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/tavolo/internal/apiclient"
 )
@@ -36,6 +37,13 @@ func procedure(request proto.Message) string {
 		}
 	}
 	panic(fmt.Sprintf("no method of the API takes a %T", request))
+}
+
+// withoutRateLimits returns limits under which a test may send requests as fast as it can.
+func withoutRateLimits() *gateway.Limits {
+	limits := gateway.DefaultLimits
+	limits.Edge.DeviceBurst, limits.Edge.DeviceQueryBurst, limits.Edge.Burst = 1e6, 1e6, 1e6
+	return &limits
 }
 
 // newPhone returns a client that stores cookies and has connections of its own.

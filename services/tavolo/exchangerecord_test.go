@@ -13,7 +13,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	"tavolo/services/gateway"
 	"tavolo/services/tavolo/bench"
 	"tavolo/services/tavolo/internal/apiclient"
 	"tavolo/services/tavolo/internal/node"
@@ -41,11 +40,10 @@ type preparedGroup struct {
 func prepareGroup(t *testing.T) *preparedGroup {
 	t.Helper()
 
-	now, limits := time.Now().UTC().Truncate(time.Second), gateway.DefaultLimits
-	limits.Edge.DeviceBurst, limits.Edge.DeviceQueryBurst, limits.Edge.Burst = 1e6, 1e6, 1e6
+	now := time.Now().UTC().Truncate(time.Second)
 	notices, mailServer := openInbox(t)
 	options := node.Options{
-		Clock: func() time.Time { return now }, Limits: &limits, CheckpointInterval: time.Hour,
+		Clock: func() time.Time { return now }, Limits: withoutRateLimits(), CheckpointInterval: time.Hour,
 		Mail: mailServer, NewsInterval: 50 * time.Millisecond,
 	}
 	meeting := startMeeting(t, options, bench.MeetingSize{People: 9, Items: 1})

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,7 +29,7 @@ func TestEvaluatorsCannotReconstructBallots(t *testing.T) {
 	t.Parallel()
 
 	now := time.Now().UTC().Truncate(time.Second)
-	server := startServer(t, node.Options{Clock: func() time.Time { return now }})
+	server := startServer(t, node.Options{Clock: func() time.Time { return now }, Limits: withoutRateLimits()})
 
 	attempt := &reconstruction{nodeServer: server, departments: []string{"dsm-uno", "dsm-due", "dsm-tre"}}
 	for n, votes := range [][]string{
@@ -165,8 +164,8 @@ func (rc *reconstruction) enter() {
 	rc.commonNames = strings.NewReplacer(ids...)
 }
 
-// requests returns the requests of an evaluator about a department, by method. Every method that a grant to read
-// allows must be there, or the test fails.
+// requests returns the requests of an evaluator about a department, by method. A method that is not listed here gets
+// the requests that requestsFor derives from the contract.
 func (rc *reconstruction) requests(department string) map[string][]proto.Message {
 	decisions := []string{"maggioranza", "lati", "scelta", "quasi-tutti", "consenso", "parere"}
 
@@ -191,17 +190,6 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 
 	ledger := &apiv1.ListRoleLedgerRequest{Workspace: department}
 	add(
-		&apiv1.ListWorkspacesRequest{},
-		&apiv1.GetRetentionRequest{Workspace: department},
-		&apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo", WithoutLists: true},
-		&apiv1.GetSessionRequest{Workspace: department, Session: reconstructedSession},
-		&apiv1.GetSessionRequest{Workspace: department, Session: reconstructedSession, WithoutLists: true},
-		&apiv1.ExportMinutesRequest{Workspace: department, Session: reconstructedSession},
-		&apiv1.GetHomeRequest{},
-		&apiv1.GetHomeChangeRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.ListProposalsRequest{Workspace: department, Session: reconstructedSession},
-		&apiv1.ListVoteRulesRequest{Workspace: department, Session: reconstructedSession},
 		&apiv1.ListRolesRequest{Workspace: department},
 		&apiv1.SummariseRolesRequest{Decisions: &apiv1.ListRolesRequest{Workspace: department}},
 		&apiv1.PowerRequest{
@@ -212,18 +200,6 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 			First: &apiv1.TableShare{N: 1, Of: 2}, Second: &apiv1.TableShare{N: 1, Of: 3},
 		}}},
 		&apiv1.CompareRolesRequest{First: ledger, Second: ledger},
-		&apiv1.ListQuestionnairesRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.ListInfluenceRequest{Workspace: department},
-		&apiv1.ListSharesRequest{Workspace: department},
-		&apiv1.ListEventsRequest{Workspace: department},
-		&apiv1.GetTitlesRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.GetGroupRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.ListGroupDecisionsRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.ListGroupMeetingsRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.ListGroupItemsRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.ListGroupTasksRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.ListGroupDocumentsRequest{Workspace: department, Initiative: "gruppo"},
-		&apiv1.ListUnloggedDecisionsRequest{Workspace: department, Initiative: "gruppo"},
 		&apiv1.SearchGroupRequest{Workspace: department, Initiative: "gruppo", Words: "punto"},
 		&apiv1.ListRevisionsRequest{Workspace: department, Since: day(6)},
 		ledger,
@@ -268,6 +244,15 @@ func (rc *reconstruction) requests(department string) map[string][]proto.Message
 		})
 	}
 
+	parameters := map[string][]string{
+		"workspace": {department}, "initiative": {"gruppo"}, "session": {reconstructedSession},
+	}
+	for _, method := range apiMethods() {
+		if method.ReadOnly() && byProcedure[method.Procedure] == nil {
+			byProcedure[method.Procedure] = requestsFor(method.Descriptor.Input(), parameters)
+		}
+	}
+
 	return byProcedure
 }
 
@@ -276,24 +261,13 @@ func (rc *reconstruction) people(department string) (sources []string) {
 	rc.t.Helper()
 	var group apiv1.InitiativeView
 	request := &apiv1.GetInitiativeRequest{Workspace: department, Initiative: "gruppo"}
-	expectCode(rc.t, "the evaluator reads the group", rc.callWithRetry(request, &group), "")
+	expectCode(rc.t, "the evaluator reads the group", rc.evaluator.call(request, &group), "")
 
 	for _, p := range group.Participants {
 		sources = append(sources, p.Participant)
 	}
 
 	return sources
-}
-
-// callWithRetry retries while the server limits the rate of this device.
-func (rc *reconstruction) callWithRetry(request, response proto.Message) (refusal string) {
-	rc.t.Helper()
-	for {
-		if refusal = rc.evaluator.call(request, response); refusal != "gateway/too-fast" {
-			return refusal
-		}
-		time.Sleep(pollPause)
-	}
 }
 
 // read returns everything that an evaluator can read about a department, by source.
@@ -355,8 +329,8 @@ func (rc *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedur
 		return
 	}
 
-	requests, known := byProcedure[name]
-	if !known || len(requests) == 0 {
+	requests := byProcedure[name]
+	if len(requests) == 0 {
 		rc.t.Errorf("%s: evaluators may call it, and the test has no question for it", name)
 	}
 
@@ -365,9 +339,9 @@ func (rc *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedur
 		rc.t.Fatal(err)
 	}
 
-	for n, byProcedure := range requests {
+	for n, request := range requests {
 		got := response.New().Interface()
-		text := rc.callWithRetry(byProcedure, got)
+		text := rc.evaluator.call(request, got)
 		if text == "" {
 			text = protojson.MarshalOptions{Multiline: true}.Format(got)
 		}
@@ -378,10 +352,6 @@ func (rc *reconstruction) callMethod(m protoreflect.MethodDescriptor, byProcedur
 func (rc *reconstruction) page(path string) string {
 	rc.t.Helper()
 	body, _, status := rc.evaluator.page(path, nil)
-	for status == http.StatusTooManyRequests {
-		time.Sleep(pollPause)
-		body, _, status = rc.evaluator.page(path, nil)
-	}
 	return fmt.Sprint(status, " ", body)
 }
 

@@ -1,7 +1,6 @@
 package views
 
 import (
-	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -14,7 +13,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
-	feedv1 "tavolo/proto/tavolo/feed/v1"
 	"tavolo/services/views/internal/viewstest"
 )
 
@@ -59,63 +57,35 @@ func TestOtherQueriesDoNotRevealTutors(t *testing.T) {
 	viewstest.Equal(t, "responses after the choice of a tutor", allResponses(t, server, electors), before)
 }
 
-// allResponses sends all queries except for a few, and returns the responses without their log position. A query
-// missing here fails the test.
+// allResponses sends all queries except for a few, and returns the responses without their log position.
 func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.Elector) map[string]proto.Message {
 	server.CatchUp("dsm")
 	period := &apiv1.EvidencePeriod{Departments: []string{"dsm"}, AsOf: timestamppb.New(server.Now.AddDate(1, 0, 0))}
 	ledger := &apiv1.ListRoleLedgerRequest{Period: period}
-	requests := map[string]proto.Message{
-		query.ListRoles.Subject:      &apiv1.ListRolesRequest{Workspace: "dsm"},
+
+	// These queries need more than requestAboutMeeting fills in.
+	specialRequests := map[string]proto.Message{
 		query.SummariseRoles.Subject: &apiv1.SummariseRolesRequest{Decisions: &apiv1.ListRolesRequest{Workspace: "dsm"}},
 		query.Why.Subject:            &apiv1.WhyRequest{Workspace: "dsm", Decision: viewstest.D1, Who: "u1"},
 		query.Power.Subject:          &apiv1.PowerRequest{Rule: viewstest.Majority(), Electors: electors},
-		query.ListWorkspaces.Subject: &apiv1.ListWorkspacesRequest{},
-		query.GetInitiative.Subject:  &apiv1.GetInitiativeRequest{Workspace: "dsm", Initiative: "csm"},
-		query.GetSession.Subject:     &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1"},
-		query.GetDecision.Subject:    &apiv1.GetDecisionRequest{Workspace: "dsm", Decision: viewstest.D1},
-		query.ListContributions.Subject: &apiv1.ListContributionsRequest{
-			Workspace: "dsm", Item: "csm:i1", Session: "csm:s1",
-		},
-		query.GetOwnBallots.Subject: &apiv1.GetOwnBallotsRequest{Workspace: "dsm", Session: "csm:s1", Participant: "u1"},
-		query.ExportMinutes.Subject: &apiv1.ExportMinutesRequest{Workspace: "dsm", Session: "csm:s1"},
 		// a third person
 		query.PersonalRecord.Subject: &apiv1.OfOneRequest{Workspace: "dsm", Initiative: "csm", Participant: "u2"},
-		query.GetRetention.Subject:   &apiv1.GetRetentionRequest{Workspace: "dsm"},
 		query.Recorded.Subject:       &apiv1.RecordedRequest{Workspace: "dsm", Initiative: "csm", Session: "s1"},
-		query.Dates.Subject:          &apiv1.DatesRequest{Workspace: "dsm", Session: "csm:s1"},
-		query.LedSessions.Subject:    &apiv1.LeadsRequest{Workspace: "dsm", Initiative: "csm", Participant: "u1"},
-		query.Progress.Subject:       &apiv1.StandingRequest{},
-		query.FeedEntries.Subject:    &feedv1.FeedEntriesRequest{Workspace: "dsm"},
 		query.ListRoleLedger.Subject: &apiv1.ListRoleLedgerRequest{
 			Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
 		},
-		query.GetTable3.Subject:       &apiv1.GetTable3Request{Period: period},
-		query.ListFindings.Subject:    &apiv1.ListFindingsRequest{Period: period},
-		query.GetFigures.Subject:      &apiv1.GetFiguresRequest{Period: period},
-		query.ListTrends.Subject:      &apiv1.ListTrendsRequest{Period: period},
-		query.ListHeadlines.Subject:   &apiv1.ListHeadlinesRequest{Period: period},
-		query.PublicDecisions.Subject: &apiv1.PublicDecisionsRequest{Workspace: "dsm"},
-		query.ListShares.Subject:      &apiv1.ListSharesRequest{Period: period},
-		query.CompareShares.Subject:   &apiv1.CompareSharesRequest{Pairs: []*apiv1.SharePair{{}}},
-		query.CompareRoles.Subject:    &apiv1.CompareRolesRequest{First: ledger, Second: ledger},
-		query.ListEvents.Subject:      &apiv1.ListEventsRequest{Workspace: "dsm"},
+		query.ListEvents.Subject:    &apiv1.ListEventsRequest{Workspace: "dsm"},
+		query.CompareShares.Subject: &apiv1.CompareSharesRequest{Pairs: []*apiv1.SharePair{{}}},
+		query.CompareRoles.Subject:  &apiv1.CompareRolesRequest{First: ledger, Second: ledger},
 		query.ListRevisions.Subject: &apiv1.ListRevisionsRequest{
 			Workspace: "dsm", Since: timestamppb.New(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)),
 		},
-		query.ListQuestionnaires.Subject: &apiv1.ListQuestionnairesRequest{Workspace: "dsm", Initiative: "csm"},
-		query.ListWorkingGroups.Subject:  &apiv1.ListWorkingGroupsRequest{Workspace: "dsm", Session: "csm:s1"},
-		query.ListJointDocuments.Subject: &apiv1.ListJointDocumentsRequest{Workspace: "dsm", Initiative: "csm"},
 		query.GetHome.Subject: &apiv1.GetHomeRequest{Memberships: []*apiv1.Membership{
 			{Workspace: "dsm", Initiative: "csm", Participant: "u2", Grant: apiv1.Grant_GRANT_TAKE_PART},
 		}},
-		query.GetHomeChange.Subject: &apiv1.GetHomeChangeRequest{Workspace: "dsm", Initiative: "csm"},
 		query.ListProposals.Subject: &apiv1.ListProposalsRequest{Workspace: "dsm", Session: "csm:g1"},
-		query.ListVoteRules.Subject: &apiv1.ListVoteRulesRequest{Workspace: "dsm", Session: "csm:s1"},
-		query.GetSignals.Subject:    &apiv1.GetSignalsRequest{Workspace: "dsm", Initiative: "csm", Participant: "u1"},
+		query.SearchGroup.Subject:   &apiv1.SearchGroupRequest{Workspace: "dsm", Initiative: "csm", Words: "quando"},
 	}
-
-	maps.Copy(requests, groupListRequests())
 
 	// These respond with file keys, a seed or key ids, or need a retention period, an open questionnaire, a period of
 	// influence, a blind vote, a mark, a contribution or a published meeting.
@@ -131,11 +101,13 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 		if slices.Contains(skipped, method.Subject) {
 			continue
 		}
-		if requests[method.Subject] == nil {
-			t.Fatalf("%s has no request here; add one to show that it does not reveal tutors", method.Subject)
+
+		request, isSpecial := specialRequests[method.Subject]
+		if !isSpecial {
+			request = requestAboutMeeting(method.Request, period)
 		}
 
-		resp, err := server.Send(method, requests[method.Subject])
+		resp, err := server.Send(method, request)
 		if err != nil || proto.Size(resp) == 0 {
 			t.Fatalf("%s: got %d bytes and error %v, want a response", method.Subject, proto.Size(resp), err)
 		}
@@ -146,19 +118,25 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 	return responses
 }
 
-func groupListRequests() map[string]proto.Message {
-	return map[string]proto.Message{
-		query.GetTitles.Subject:             &apiv1.GetTitlesRequest{Workspace: "dsm", Decision: viewstest.D1},
-		query.GetGroup.Subject:              &apiv1.GetGroupRequest{Workspace: "dsm", Initiative: "csm"},
-		query.GetDecisionOrigin.Subject:     &apiv1.GetDecisionOriginRequest{Workspace: "dsm", Decision: viewstest.D1},
-		query.ListGroupDecisions.Subject:    &apiv1.ListGroupDecisionsRequest{Workspace: "dsm", Initiative: "csm"},
-		query.ListGroupMeetings.Subject:     &apiv1.ListGroupMeetingsRequest{Workspace: "dsm", Initiative: "csm"},
-		query.ListGroupItems.Subject:        &apiv1.ListGroupItemsRequest{Workspace: "dsm", Initiative: "csm"},
-		query.ListGroupTasks.Subject:        &apiv1.ListGroupTasksRequest{Workspace: "dsm", Initiative: "csm"},
-		query.ListGroupDocuments.Subject:    &apiv1.ListGroupDocumentsRequest{Workspace: "dsm", Initiative: "csm"},
-		query.ListUnloggedDecisions.Subject: &apiv1.ListUnloggedDecisionsRequest{Workspace: "dsm", Initiative: "csm"},
-		query.SearchGroup.Subject:           &apiv1.SearchGroupRequest{Workspace: "dsm", Initiative: "csm", Words: "quando"},
+// requestAboutMeeting returns a request of the given type, with each field set that names a part of the test's meeting.
+// A request that takes a period of evaluation gets only that period.
+func requestAboutMeeting(requestType protoreflect.MessageType, period *apiv1.EvidencePeriod) proto.Message {
+	request, fields := requestType.New(), requestType.Descriptor().Fields()
+	if field := fields.ByName("period"); field != nil && field.Message() == period.ProtoReflect().Descriptor() {
+		request.Set(field, protoreflect.ValueOfMessage(period.ProtoReflect()))
+		return request.Interface()
 	}
+
+	for name, id := range map[protoreflect.Name]string{
+		"workspace": "dsm", "initiative": "csm", "session": "csm:s1", "item": "csm:i1", "decision": viewstest.D1,
+		"participant": "u1",
+	} {
+		if field := fields.ByName(name); field != nil {
+			request.Set(field, protoreflect.ValueOfString(id))
+		}
+	}
+
+	return request.Interface()
 }
 
 // clearPosition removes the position and the time of reading from a response.

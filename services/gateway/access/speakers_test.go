@@ -3,6 +3,7 @@ package access_test
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -28,13 +29,11 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // The fields with which a request names its subject.
 const (
-	inGroup         = `"workspace":"dsm","initiative":"orari"`
-	inSession       = `"workspace":"dsm","session":"orari:s"`
-	inItem          = `"workspace":"dsm","item":"orari:i"`
-	inSessionItem   = inSession + `,"item":"orari:i"`
-	inDecision      = `"workspace":"dsm","decision":"orari:s:d"`
-	inQuestionnaire = `"workspace":"dsm","questionnaire":"orari:q"`
-	inDocument      = `"workspace":"dsm","jointdocument":"orari:t"`
+	inGroup       = `"workspace":"dsm","initiative":"orari"`
+	inSession     = `"workspace":"dsm","session":"orari:s"`
+	inItem        = `"workspace":"dsm","item":"orari:i"`
+	inSessionItem = inSession + `,"item":"orari:i"`
+	inDecision    = `"workspace":"dsm","decision":"orari:s:d"`
 )
 
 const forOneself, notPermitted = "gateway/for-oneself", "gateway/not-permitted"
@@ -45,54 +44,74 @@ func post(server *Server, procedure, fields string, browser []string) Response {
 	return server.Post(procedure, "{"+fields+"}", browser...)
 }
 
-// speakerCommands has the fields of commands for GRANT_TAKE_PART, with %s for the speaker.
-var speakerCommands = map[string]string{
-	api.InitiativeServiceDeclareCapacityProcedure: inGroup + `,"participant":"%s"`,
+// commandsWithDetails has the fields of the participants' commands for which speakerCommands cannot derive them from
+// the contract, with %s for the speaker.
+var commandsWithDetails = map[string]string{
 	api.InitiativeServiceNameParticipantProcedure: inGroup + `,"participant":"%s","name":{"clear":"A"}`,
-	api.InitiativeServiceTakeTaskProcedure:        inGroup + `,"participant":"%s","text":{"clear":"T"}`,
-	api.InitiativeServiceEndMembershipProcedure:   inGroup + `,"participant":"%s"`,
-
-	api.InitiativeServiceReportUnloggedDecisionProcedure: inGroup + `,"by":"%s","text":{"clear":"T"}`,
 	api.InitiativeServiceStateConsentsProcedure: inGroup +
 		`,"participant":"me","consents":[{"participant":"%s","consent":"research"}]`,
 
-	api.SessionServiceSeatParticipantsProcedure:   inSession + `,"seats":[{"participant":"me"},{"participant":"%s"}]`,
-	api.SessionServiceUnseatParticipantProcedure:  inSession + `,"participant":"%s"`,
-	api.SessionServiceApproveMinutesProcedure:     inSession + `,"participant":"%s"`,
-	api.SessionServiceAnswerCircleProcedure:       inSession + `,"participant":"%s","passed":true`,
-	api.SessionServiceChooseWorkingGroupProcedure: inSession + `,"participant":"%s"`,
+	api.SessionServiceSeatParticipantsProcedure: inSession + `,"seats":[{"participant":"me"},{"participant":"%s"}]`,
 
-	api.ItemServiceProposeItemProcedure:          inItem + `,"title":{"clear":"T"},"proposedBy":"%s"`,
-	api.ItemServiceRecordContributionsProcedure:  inSessionItem + `,"contributions":[{"by":"%s","enteredBy":"forged"}]`,
-	api.HeadlineServiceMarkItemProcedure:         inItem + `,"participant":"%s","important":true`,
-	api.ItemServiceRaiseHandProcedure:            inSessionItem + `,"participant":"%s"`,
-	api.ItemServiceLowerHandProcedure:            inSessionItem + `,"participant":"%s"`,
-	api.ItemServiceReturnFloorProcedure:          inSessionItem + `,"participant":"%s","enteredBy":"forged"`,
-	api.ItemServiceWordContributionProcedure:     inSessionItem + `,"number":1,"by":"%s","enteredBy":"forged"`,
-	api.ItemServiceWithdrawContributionProcedure: inSessionItem + `,"number":1,"by":"%s"`,
+	api.ItemServiceRecordContributionsProcedure: inSessionItem + `,"contributions":[{"by":"%s","enteredBy":"forged"}]`,
+	api.ItemServiceReturnFloorProcedure:         inSessionItem + `,"participant":"%s","enteredBy":"forged"`,
+	api.ItemServiceWordContributionProcedure:    inSessionItem + `,"number":1,"by":"%s","enteredBy":"forged"`,
 	api.ItemServiceLinkAttachmentProcedure: inItem +
 		`,"title":{"clear":"T"},"url":{"clear":"https://a.example"},"by":"%s"`,
 
-	api.DecisionServiceCastSecretBallotProcedure:  inDecision + `,"participant":"%s","choice":"CHOICE_FOR"`,
-	api.DecisionServiceTakeBallotPaperProcedure:   inDecision + `,"participant":"%s"`,
-	api.DecisionServiceGiveProxyProcedure:         inDecision + `,"participant":"%s","to":"else"`,
-	api.DecisionServiceTakeBackProxyProcedure:     inDecision + `,"participant":"%s"`,
-	api.DecisionServiceAnswerBallotClaimProcedure: inDecision + `,"by":"%s","claimedBy":"else"`,
-	api.DecisionServiceGiveAdviceProcedure:        inDecision + `,"advice":[{"participant":"%s"}]`,
-	api.DecisionServiceRecordActProcedure:         inDecision + `,"act":{"kind":"ACT_KIND_IMPLEMENTED","by":"%s"}`,
-	api.DecisionServiceContestMinutesProcedure:    inDecision + `,"by":"%s","text":{"clear":"No"}`,
+	api.DecisionServiceCastSecretBallotProcedure: inDecision + `,"participant":"%s","choice":"CHOICE_FOR"`,
+	api.DecisionServiceGiveAdviceProcedure:       inDecision + `,"advice":[{"participant":"%s"}]`,
+	api.DecisionServiceRecordActProcedure:        inDecision + `,"act":{"kind":"ACT_KIND_IMPLEMENTED","by":"%s"}`,
 	api.DecisionServiceCastBallotsProcedure: inDecision +
 		`,"ballots":[{"participant":"%s","choice":"CHOICE_FOR","enteredBy":"forged"}]`,
+}
 
-	api.QuestionnaireServiceSubmitAnswersProcedure:       inQuestionnaire + `,"respondent":"%s"`,
-	api.QuestionnaireServiceSubmitSecretAnswersProcedure: inQuestionnaire + `,"respondent":"%s"`,
-	api.QuestionnaireServiceSubmitInfluenceProcedure:     inSession + `,"participant":"%s","role":"PERCEIVED_ROLE_NONE"`,
+// speakerCommands returns the JSON fields of each command for GRANT_TAKE_PART that names a speaker, by procedure, with
+// %s for the speaker. It finds the speaker's field in the contract, so it also finds one that the method table omits.
+func speakerCommands(t *testing.T) map[string]string {
+	t.Helper()
 
-	api.JointDocumentServiceWritePassageProcedure:     inDocument + `,"by":"%s"`,
-	api.JointDocumentServiceMovePassageProcedure:      inDocument + `,"by":"%s"`,
-	api.JointDocumentServiceRemovePassageProcedure:    inDocument + `,"by":"%s"`,
-	api.JointDocumentServiceTablePassageProcedure:     inDocument + `,"by":"%s"`,
-	api.JointDocumentServiceStateEndorsementProcedure: inDocument + `,"by":"%s"`,
+	methods, err := rpc.Methods()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	commands := maps.Clone(commandsWithDetails)
+	for _, method := range methods {
+		isExempt := slices.Contains(testedElsewhere, method.Procedure) || slices.Contains(withoutSpeaker, method.Procedure)
+		if method.Grant != TakePart || isExempt || commands[method.Procedure] != "" {
+			continue
+		}
+
+		fields, hasSpeaker := subjectAndSpeaker(method.Descriptor.Input())
+		if !hasSpeaker {
+			t.Fatalf("participants may call %s, want it in commandsWithDetails or withoutSpeaker", method.Procedure)
+		}
+		commands[method.Procedure] = fields
+	}
+
+	return commands
+}
+
+// subjectAndSpeaker returns the JSON fields with which a request names its subject and its speaker (as %s).
+func subjectAndSpeaker(request protoreflect.MessageDescriptor) (fields string, hasSpeaker bool) {
+	subjectIDs := map[protoreflect.Name]string{
+		"workspace": "dsm", "initiative": "orari", "session": "orari:s", "item": "orari:i", "decision": "orari:s:d",
+		"questionnaire": "orari:q", "jointdocument": "orari:t",
+	}
+	for name, id := range subjectIDs {
+		if request.Fields().ByName(name) != nil {
+			fields += fmt.Sprintf("%q:%q,", name, id)
+		}
+	}
+
+	for _, name := range []protoreflect.Name{"by", "participant", "proposed_by", "respondent"} {
+		if request.Fields().ByName(name) != nil {
+			return fields + `"` + string(name) + `":"%s"`, true
+		}
+	}
+
+	return "", false
 }
 
 // personalCommands are those of speakerCommands that not even a facilitator sends for another person, with the refusal.
@@ -110,22 +129,16 @@ var personalCommands = map[string]string{
 	api.JointDocumentServiceStateEndorsementProcedure:    forOneself,
 }
 
-func TestEveryMethodWithASpeakerIsTested(t *testing.T) {
-	t.Parallel()
-
-	methods, err := rpc.Methods()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	testedElsewhere := []string{
+// TestParticipantsSpeakOnlyForThemselves skips these methods for GRANT_TAKE_PART.
+var (
+	testedElsewhere = []string{
 		api.SessionServiceCallTutorProcedure, api.SessionServiceAskToLeadProcedure, api.SessionServiceAgreeToLeadProcedure,
 		api.InitiativeServiceGetTutoringProcedure, api.InitiativeServiceChooseTutorProcedure,
 		api.EvidenceServiceGetSignalsProcedure, api.DecisionServiceGetOwnBallotsProcedure,
 		api.HeadlineServiceGetOwnMarkProcedure,
 		api.DecisionServiceAnswerSettlementProcedure, api.DecisionServiceWithdrawDisputeProcedure,
 	}
-	withoutSpeaker := []string{
+	withoutSpeaker = []string{
 		api.QuestionnaireServiceGetMeetingInfluenceProcedure, api.JointDocumentServiceListJointDocumentsProcedure,
 		api.SessionServiceListWorkingGroupsProcedure, api.SessionServicePauseSessionProcedure,
 		api.SessionServiceAskClarityProcedure, api.SessionServiceWriteNoteProcedure,
@@ -133,13 +146,7 @@ func TestEveryMethodWithASpeakerIsTested(t *testing.T) {
 		api.InitiativeServiceEndTaskProcedure, api.DecisionServiceGetBallotPapersProcedure,
 		api.DecisionServiceAnswerConfirmationProcedure, api.SessionServiceListProposalsProcedure,
 	}
-	for _, method := range methods {
-		exempt := slices.Contains(testedElsewhere, method.Procedure) || slices.Contains(withoutSpeaker, method.Procedure)
-		if method.Grant == TakePart && !exempt && speakerCommands[method.Procedure] == "" {
-			t.Errorf("participants may call %s, want it in speakerCommands", method.Procedure)
-		}
-	}
-}
+)
 
 // Facilitators may enter what others said, and the record shows who typed it.
 func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
@@ -156,7 +163,7 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 	byAnna := &eventv1.Actor{Participant: "me", Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 	byGiulia := &eventv1.Actor{Participant: "giulia", Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 
-	for procedure, fields := range speakerCommands {
+	for procedure, fields := range speakerCommands(t) {
 		refusal := cmp.Or(personalCommands[procedure], forOneself)
 		for _, test := range []struct {
 			browser       []string
@@ -234,7 +241,7 @@ func TestPresentSecretaryMayWriteForOthers(t *testing.T) {
 			{Participant: "other", Present: true, Offices: secretary},
 			{Participant: "me", Present: test.present, Offices: test.offices},
 		}})
-		post(server, test.procedure, fmt.Sprintf(speakerCommands[test.procedure], "other"), anna).
+		post(server, test.procedure, fmt.Sprintf(speakerCommands(t)[test.procedure], "other"), anna).
 			For(fmt.Sprint(test.offices, " present ", test.present)).WantCode(test.code)
 	}
 
