@@ -467,8 +467,8 @@ func TestEveryRecordCodeHasAText(t *testing.T) {
 	}
 }
 
-// recordCodes returns the codes that are not refusals: those of the events' enumerations, the role rules, and
-// the lists below.
+// recordCodes returns the codes that are not refusals: those of the events and their enumerations, the role rules,
+// and the lists below.
 func recordCodes(s *source) []string {
 	labelCodes := []string{"catalogue/missing"}
 	add := func(area string, codes ...string) {
@@ -519,30 +519,12 @@ func recordCodes(s *source) []string {
 	add("rules", "intro")
 	add("cli", "no-decisions", "stated-otherwise", "known-at")
 	add("evidence", "citation")
-	add(
-		"event", "act_recorded", "advice_given", "agenda_set", "attachment_linked", "attachment_removed",
-		"ballot_cast", "capacity_declared", "capacity_noted", "charter_written", "circle_answered", "circle_begun",
-		"clarity_asked", "clarity_given", "consensus_claimed", "consent_stated",
-		"contribution_forgotten", "contribution_hidden", "contribution_recorded", "contribution_withdrawn",
-		"contribution_worded", "contributions_corrected", "current_item_set", "decision_corrected",
-		"decision_posed", "decision_struck", "dispute_settled", "elector_joined", "floor_given", "floor_returned",
-		"hand_lowered", "hand_raised", "initiative_described", "initiative_opened", "item_admitted", "item_described",
-		"item_proposed", "item_refused", "item_withdrawn", "lead_agreed", "lead_asked", "lead_given",
-		"lot_drawn", "minutes_approved", "minutes_contested", "note_written", "opening_taken_back", "participant_enrolled",
-		"participant_forgotten", "participant_left", "participant_seated", "person_confirmed",
-		"presence_noted", "proposal_amended", "proxy_given", "proxy_taken_back", "publication_set", "round_begun",
-		"session_called_off", "session_closed", "session_corrected", "session_described", "session_opened", "session_paused",
-		"session_prepared", "session_reopened", "session_resumed", "settlement_declined",
-		"settlement_proposed", "standing_rule_applied", "standing_rule_set", "tally_reported",
-		"temperature_taken", "tutor_called", "unlogged_decision_reported", "vote_begun", "voting_cancelled", "voting_closed",
-		"voting_opened", "voting_resumed", "voting_stopped", "writing_begun", "writing_ended",
-	)
 
-	add("event", "answers_submitted", "answers_withdrawn", "questionnaire_cancelled",
-		"questionnaire_closed", "questionnaire_created",
-		"questionnaire_opened", "questions_set", "reply_published")
-	add("event", "delegation_set", "endorsement_stated", "joint_document_created", "passage_removed", "passage_tabled",
-		"passage_written", "version_published", "working_groups_assigned")
+	events := (*eventv1.Event)(nil).ProtoReflect().Descriptor().Oneofs().ByName("fact").Fields()
+	for i := range events.Len() {
+		add("event", string(events.Get(i).Name()))
+	}
+
 	slices.Sort(labelCodes)
 
 	return slices.Compact(labelCodes)
