@@ -57,23 +57,30 @@ type leaseWatch struct {
 	// takeoverAfter later.
 	latestWriteStart time.Time
 	lastReadFailed   bool // the previous read failed
+	// hadOutage is true if any read has failed since the candidate first read this version.
+	hadOutage bool
 	// renewals is the number of renewals seen from the process that holds the lease.
 	renewals int
 }
+
+// noteFailedRead records that the lease could not be read, for example during a JetStream election.
+func (w *leaseWatch) noteFailedRead() { w.lastReadFailed, w.hadOutage = true, true }
 
 // observe records one read of the lease, which took from start to end, and reports whether the lease has expired.
 // leaderSilent is true if the leader has also stopped sending replication messages.
 func (w *leaseWatch) observe(lease leaseState, seq uint64, start, end time.Time, leaderSilent bool) (expired bool) {
 	if previous := *w; w.firstSeenAt.IsZero() || seq != w.seq {
 		w.leaseState, w.seq, w.firstSeenAt, w.latestWriteStart, w.renewals = lease, seq, end, end, 0
+		w.hadOutage = false
 		if lease.ProcessID == previous.ProcessID {
 			w.renewals = previous.renewals + 1
 		}
 
-		// A failed leader's last renewal often becomes readable only after a JetStream election. Backdate it, using the
-		// leader's uptime in the last two renewals, so that the election does not delay the takeover.
+		// A failed leader's last renewal often becomes readable only after a JetStream election, and not always at the
+		// first read. Backdate it, using the leader's uptime in the last two renewals, so that the election does not
+		// delay the takeover.
 		isNextRenewal := lease.ProcessID == previous.ProcessID && seq == previous.seq+1
-		if w.lastReadFailed && leaderSilent && isNextRenewal && previous.LeaderUptime != 0 {
+		if previous.hadOutage && leaderSilent && isNextRenewal && previous.LeaderUptime != 0 {
 			betweenRenewals := lease.LeaderUptime - previous.LeaderUptime
 			w.latestWriteStart = previous.firstSeenAt.Add(min(betweenRenewals, end.Sub(previous.firstSeenAt)))
 		}
@@ -103,11 +110,11 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 		current, seq, err := c.read(ctx, lease)
 		if err != nil {
 			c.Logger.Debug("standby: failed to read the lease", "error", err)
-			watch.lastReadFailed = true
+			watch.noteFailedRead()
 			continue
 		}
 
-		expired := watch.observe(current, seq, readStart, time.Now(), watch.lastReadFailed && c.Silent())
+		expired := watch.observe(current, seq, readStart, time.Now(), watch.hadOutage && c.Silent())
 		isOwnClaim := current.ProcessID == processID // an earlier claim succeeded, but its response was lost
 		isFree := expired || current.Released || isOwnClaim
 		ledByOther := current.Leader != "" && current.Leader != c.ID
