@@ -43,13 +43,13 @@ type Act struct {
 	Actor *eventv1.Actor
 }
 
-// recordAct decides the command that records an act on a decision, such as an objection, a reversal or the
-// implementation.
-func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll) (proto.Message, error) {
+// recordAct handles the RecordAct command, which records a step ("act") related to a decision, such as an objection, a
+// reversal or the implementation.
+func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
 	act := &eventv1.ActRecorded{}
 	proto.Merge(act, c.Act)
 	act.Reason = c.Reason.GetSealed()
-	if err := checkEnrolled(roll, act.By, act.Owner, act.Objector); err != nil {
+	if err := checkEnrolled(roster, act.By, act.Owner, act.Objector); err != nil {
 		return nil, err
 	}
 
@@ -61,11 +61,11 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll
 			return nil, decider.Refuse("decision/act-without-objector")
 		}
 	case eventv1.ActKind_ACT_KIND_REVERSED:
-		if act.By == "" && !act.ByElectorate {
+		if act.By == "" && !act.ByElectorate { // a reversal comes from a named person or from the voters
 			return nil, decider.Refuse("decision/act-without-author")
 		}
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
-		if err := checkDue(act.Due, s.OpenedAt); err != nil {
+		if err := checkDueDate(act.Due, s.OpenedAt); err != nil {
 			return nil, err
 		}
 	}
@@ -84,20 +84,33 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roll Roll
 	}
 
 	// Only a voter can object, because an objection blocks the decision. Others can speak on the item or give advice.
-	if act.Kind == objectionRaised && isParticipantOrFacilitator(actor) && !hasVote(s.electorByID(act.Objector)) {
+	if act.Kind == objectionRaised && isParticipantOrFacilitator(actor) && !isEligibleVoter(s.electorByID(act.Objector)) {
 		return nil, decider.Refuse("decision/objection-without-vote", "participant", act.Objector)
 	}
 
 	return act, nil
 }
 
+// foldAct appends a step, such as an objection or the implementation, to the decision's acts.
+func (s *State) foldAct(e *eventv1.ActRecorded, at time.Time, f decider.Fact) {
+	encryptedReason := f.Words("reason", e.Reason).By(reasonAuthor(e))
+	isAfterClose := s.Phase == Closed
+	s.Acts = append(s.Acts, Act{
+		ActRecorded: e, At: at, Words: encryptedReason, Seq: f.Seq, Actor: f.Actor,
+		Number: len(s.Acts), Round: s.ConsentRound, Late: isAfterClose,
+	})
+}
+
 // overridesOthersObjection reports whether act a would cancel another person's objection during an open vote. It
 // protects only objections that were cast as a ballot while signed in. The group can still dismiss such an objection,
 // or amend the text and ask everyone again.
 func (s *State) overridesOthersObjection(a *eventv1.ActRecorded, actorID string) bool {
-	// An objection is integrated when the proposal is changed to address it.
-	isSettlement := a.Kind == objectionWithdrawn || a.Kind == objectionIntegrated
-	return s.Phase == Open && isSettlement && s.Ballots[a.Objector].Signed && !s.mayCastFor(actorID, a.Objector)
+	cancelsObjection := a.Kind == objectionWithdrawn || a.Kind == objectionIntegrated // integrated: marked as addressed
+	if s.Phase != Open || !cancelsObjection {
+		return false
+	}
+	castWhileSignedIn := s.Ballots[a.Objector].Signed
+	return castWhileSignedIn && !s.mayCastFor(actorID, a.Objector)
 }
 
 // checkActPhase returns an error if it is too early for this kind of act. A deferral is always allowed, an objection
@@ -107,7 +120,7 @@ func (s *State) checkActPhase(kind eventv1.ActKind) error {
 	case eventv1.ActKind_ACT_KIND_DEFERRED:
 		return nil
 	case objectionRaised, objectionIntegrated, objectionWithdrawn, objectionDismissed:
-		if s.Phase == Posed {
+		if s.isBeforeVoting() {
 			return decider.Refuse("decision/not-open")
 		}
 	default:
@@ -122,20 +135,20 @@ func (s *State) checkActPhase(kind eventv1.ActKind) error {
 // checkMayRecordAct returns an error if an ordinary participant may not record the act. Participants may raise and
 // withdraw objections for themselves and for members whose proxy they hold. They may also report on an implementation
 // for which they are responsible.
-func (s *State) checkMayRecordAct(a *eventv1.ActRecorded, actorID string) error {
+func (s *State) checkMayRecordAct(act *eventv1.ActRecorded, actorID string) error {
 	mayRecord := false
-	switch a.Kind {
+	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
-		owner, _ := s.Implementation()
-		mayRecord = owner == actorID
+		implementer, _ := s.Implementation()
+		mayRecord = implementer == actorID
 	case objectionRaised, objectionWithdrawn:
-		mayRecord = s.mayCastFor(actorID, a.Objector)
+		mayRecord = s.mayCastFor(actorID, act.Objector)
 	}
 
 	if !mayRecord || actorID == "" {
 		return decider.Refuse("decision/not-yours-to-record")
 	}
-	if a.Kind == objectionRaised && a.Reason == nil {
+	if act.Kind == objectionRaised && act.Reason == nil {
 		return decider.Refuse("decision/objection-without-reason")
 	}
 
@@ -146,10 +159,10 @@ func (s *State) checkMayRecordAct(a *eventv1.ActRecorded, actorID string) error 
 // (the terms of the vote), unless a later act changed them.
 func (s *State) Implementation() (owner, due string) {
 	owner, due = s.Charter.GetImplementer(), s.Charter.GetDue()
-	for _, a := range s.Acts {
-		if a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
-			due = a.Due
-			owner = cmp.Or(a.Owner, owner)
+	for _, act := range s.Acts {
+		if act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
+			due = act.Due
+			owner = cmp.Or(act.Owner, owner)
 		}
 	}
 
@@ -184,9 +197,13 @@ func (s *State) Choice(participant string) eventv1.Choice {
 		return choice
 	}
 
-	for _, a := range s.Acts {
-		inTime := !a.Late && (s.ClosedAt.IsZero() || !a.At.After(s.ClosedAt)) // the act precedes the close
-		if settlesObjection(a.Kind) && a.Objector == participant && inTime && !s.Superseded(a) {
+	for _, act := range s.Acts {
+		if !settlesObjection(act.Kind) || act.Objector != participant {
+			continue
+		}
+		datedAfterClose := !s.ClosedAt.IsZero() && act.At.After(s.ClosedAt)
+		isAfterClose := act.Late || datedAfterClose
+		if !isAfterClose && !s.Superseded(act) { // superseded: the participant has voted again since
 			return eventv1.Choice_CHOICE_ABSTAIN
 		}
 	}
@@ -202,23 +219,23 @@ func ByObjection(r *eventv1.Rule) bool {
 // usesConsentRule reports whether the decision is taken by consent or consensus, so that one objection blocks it.
 func (s *State) usesConsentRule() bool { return ByObjection(s.Charter.GetRule()) }
 
-// Superseded reports whether the objector voted again after act a, so that the act no longer applies. It returns false
-// unless a raises or settles an objection.
-func (s *State) Superseded(a Act) bool {
-	ballot, hasBallot := s.Ballots[a.Objector]
-	if !IsObjection(a.Kind) || !hasBallot || ballot.precedes(a) {
+// Superseded reports whether an act that raised or settled an objection no longer applies, because the objector cast a
+// new ballot afterwards. It returns false for other kinds of acts.
+func (s *State) Superseded(act Act) bool {
+	ballot, hasBallot := s.Ballots[act.Objector]
+	if !IsObjection(act.Kind) || !hasBallot || ballot.precedes(act) {
 		return false
 	}
 
 	switch {
-	case a.Round < s.ConsentRound: // the act belongs to an earlier round of asking for consent
+	case act.Round < s.ConsentRound: // the act belongs to an earlier round of asking for consent
 		return true
-	case a.Kind == objectionRaised: // an objection stays on record for the rest of its round
+	case act.Kind == objectionRaised: // an objection stays on record for the rest of its round
 		return false
-	case a.Kind == objectionDismissed:
-		// A dismissal affects how the objector's influence (role) is rated, so only a new objection replaces it.
+	case act.Kind == objectionDismissed:
+		// A dismissal is used to rate the objector's influence, so it stays unless the objector objects again.
 		return ballot.Choice == eventv1.Choice_CHOICE_AGAINST
-	default:
+	default: // the objection was withdrawn or addressed
 		return true
 	}
 }
@@ -230,25 +247,25 @@ func (b Ballot) precedes(a Act) bool { return b.Acts <= a.Number }
 // Final returns the outcome recorded at the close of the vote. If the question was postponed, it returns
 // OUTCOME_NO_DECISION instead.
 func (s *State) Final() eventv1.Outcome {
-	if s.Phase == Closed && s.isDeferred() {
+	if s.Phase == Closed && s.isPostponed() {
 		return eventv1.Outcome_OUTCOME_NO_DECISION
 	}
 	return s.Outcome
 }
 
-// isDeferred reports whether an act has postponed the question.
-func (s *State) isDeferred() bool {
+// isPostponed reports whether an act has postponed the question.
+func (s *State) isPostponed() bool {
 	return slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
 }
 
-// checkDue returns an error if the due date cannot be parsed, or if it has already passed at the given time. A date in
-// the past most likely has a mistyped year.
-func checkDue(due string, at time.Time) error {
-	end, err := DueEnd(due)
+// checkDueDate returns an error if the due date cannot be parsed, or if it has already passed at the given time. A date
+// in the past most likely has a mistyped year.
+func checkDueDate(due string, at time.Time) error {
+	deadline, err := DueEnd(due)
 	switch {
 	case err != nil:
 		return decider.Refuse("decision/due-date-missing")
-	case !end.After(at):
+	case !deadline.After(at):
 		return decider.Refuse("decision/due-date-past")
 	}
 
@@ -264,9 +281,8 @@ func DueEnd(due string) (time.Time, error) {
 	return time.Parse(time.RFC3339, due)
 }
 
-// reasonAuthor returns the participant whose privacy consent is needed to publish the reason for an act. This is the
-// objector if the act raises or withdraws an objection. Other acts are official and need no consent, so it returns ""
-// for them.
+// reasonAuthor returns the participant who must consent before the reason for an act is published. For raising or
+// withdrawing an objection, this is the objector. Other acts are official and need no consent, so the result is "".
 func reasonAuthor(a *eventv1.ActRecorded) string {
 	if a.Kind == objectionRaised || a.Kind == objectionWithdrawn {
 		return a.Objector

@@ -32,19 +32,16 @@ type Ballot struct {
 	EnteredBy string
 	// Seq is the log sequence of the commit that recorded the ballot.
 	Seq uint64
-	// Acts is the length of State.Acts when the ballot was cast. It orders the ballot relative to acts such as the
-	// withdrawal of an objection.
+	// Acts is the number of acts (such as objections) that the decision had when the ballot was cast. It is used to
+	// tell whether the ballot came before or after a given act.
 	Acts int
 	// Origin says how the ballot was entered, for example by the voter or by another person.
 	Origin eventv1.BallotOrigin
-	// Signed is true if the voter or their proxy holder cast the ballot while signed in. No one else can replace such a
-	// ballot.
+	// Signed is true if the voter or their proxy holder cast the ballot while signed in. Others cannot replace it.
 	Signed bool
-	// As is the participant id under which the ballot was originally cast. It is set only if that id was later merged
-	// into another id.
+	// As is the duplicate participant id under which the ballot was cast, if that id was later merged into another.
 	As string
-	// Refuted is true if another person entered a ballot for the voter, and the voter then personally voted
-	// differently.
+	// Refuted is true if the voter personally contradicted a ballot that another person had entered for them.
 	Refuted bool
 }
 
@@ -62,46 +59,50 @@ const (
 // isInPerson reports whether a ballot with this origin was cast or confirmed by the voter personally.
 func isInPerson(o eventv1.BallotOrigin) bool { return o == originOwn || o == originConfirmed }
 
-// ballotOrigin returns how a ballot was cast: by the voter, by proxy, entered by another person, or confirmed by the
-// voter after such an entry. signed is true if the voter or their proxy holder sent it.
-func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (origin eventv1.BallotOrigin, signed bool) {
-	actorID := actor.GetParticipant()
-	isImportOrService := !isParticipantOrFacilitator(actor)
-	switch {
-	case isImportOrService && b.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED:
-		return b.Origin, false // trust the origin that the minutes give
-	case isImportOrService && (b.EnteredBy == "" || b.EnteredBy == b.Participant):
-		return eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED, false // nothing shows how it was cast
-	case isImportOrService || actorID == "":
+// ballotOrigin classifies a ballot by who sent it: the voter, their proxy holder, or someone who entered it for them.
+// signedIn is true if the voter or the proxy holder sent it from their own account.
+func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (origin eventv1.BallotOrigin, signedIn bool) {
+	if !isParticipantOrFacilitator(actor) { // an import of minutes, or a service
+		switch {
+		case b.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED:
+			return b.Origin, false // trust the origin that the minutes give
+		case b.EnteredBy == "" || b.EnteredBy == b.Participant:
+			return eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED, false // nothing shows how it was cast
+		}
 		return originEntered, false
-	case actorID == b.Participant:
+	}
+
+	switch actorID := actor.GetParticipant(); actorID {
+	case "":
+		return originEntered, false
+	case b.Participant:
+		// A voter who repeats the ballot that another person entered for them confirms that ballot.
 		previousBallot, hasPrevious := s.Ballots[actorID]
-		// Repeating a ballot that another person entered confirms that ballot.
-		wasEntered := hasPrevious && (!previousBallot.Signed || previousBallot.Origin == originConfirmed)
-		if wasEntered && previousBallot.Same(ballotContent(b)) {
+		wasEnteredByOther := !previousBallot.Signed || previousBallot.Origin == originConfirmed
+		if hasPrevious && wasEnteredByOther && previousBallot.Same(ballotContent(b)) {
 			return originConfirmed, true
 		}
 		return originOwn, true
-	case s.electorByID(b.Participant).GetProxy().GetTo() == actorID:
+	case s.proxyHolderOf(b.Participant):
 		return originProxy, true
 	}
 
 	return originEntered, false
 }
 
-// castBallots decides the command that casts one or more ballots in an open, non-secret vote. One invalid ballot
-// refuses the whole command.
+// castBallots handles the CastBallots command, which casts one or more ballots in a running, non-secret vote. If any
+// ballot is invalid, the whole command is refused.
 func castBallots(
-	s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roll Roll, at *timestamppb.Timestamp,
+	s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roster Roll, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
-	roundErr := s.checkRound(c.ConsentRound)
+	wrongRoundErr := s.checkRound(c.ConsentRound)
 	switch {
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case s.Reworded: // the text was amended, so a new round must begin first
 		return nil, decider.Refuse("decision/amended-since-asked")
-	case roundErr != nil:
-		return nil, roundErr
+	case wrongRoundErr != nil:
+		return nil, wrongRoundErr
 	case s.Charter.GetSecret():
 		return nil, decider.Refuse("decision/ballots-are-secret")
 	case s.isPastDeadline(at.AsTime()):
@@ -120,11 +121,11 @@ func castBallots(
 		if err := s.checkMayCast(ballot.Participant, origin, actor); err != nil {
 			return nil, err
 		}
-		if err := checkEnrolled(roll, ballot.EnteredBy); err != nil {
+		if err := checkEnrolled(roster, ballot.EnteredBy); err != nil {
 			return nil, err
 		}
 
-		if isParticipantOrFacilitator(actor) { // the fold derives the origin from the commit's actor
+		if isParticipantOrFacilitator(actor) { // do not store the origin: foldBallot derives it from the actor
 			ballot.Origin = eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED
 			if origin == originEntered { // entered on the voter's behalf
 				ballot.EnteredBy = cmp.Or(ballot.EnteredBy, actor.Participant)
@@ -150,10 +151,11 @@ func (s *State) checkMayCast(voter string, origin eventv1.BallotOrigin, actor *e
 	}
 
 	previousBallot := s.Ballots[voter]
+	// A ballot cast while signed in can be replaced only by the voter in person, or a proxy vote by another proxy vote.
 	bothByProxy := origin == originProxy && previousBallot.Origin == originProxy
+	mayReplace := !previousBallot.Signed || isInPerson(origin) || bothByProxy
 	switch {
-	case previousBallot.Signed && !isInPerson(origin) && !bothByProxy:
-		// Only the voter may replace a ballot cast while signed in, except that a proxy vote may replace a proxy vote.
+	case !mayReplace:
 		return decider.Refuse("decision/own-ballot", "participant", voter)
 	case isOrdinaryParticipant(actor) && !s.mayCastFor(actor.Participant, voter):
 		return decider.Refuse("decision/not-your-ballot")
@@ -203,10 +205,12 @@ const maxPreallocatedBallots = 32
 
 // foldBallot stores a ballot in place of the voter's previous one.
 func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
-	origin, signed := s.ballotOrigin(b, f.Actor)
-	beforeCorrection, wasSigned := s.signedBeforeCorrection[b.Participant]
-	if wasSigned && beforeCorrection.Same(ballotContent(b)) && !signed {
-		origin, signed = beforeCorrection.Origin, true // a correction repeats this ballot unchanged, so it keeps its origin
+	origin, signedIn := s.ballotOrigin(b, f.Actor)
+
+	// A correction of the decision casts all ballots again. An unchanged ballot keeps its signed-in status and origin.
+	originalBallot, wasSignedIn := s.signedBeforeCorrection[b.Participant]
+	if wasSignedIn && !signedIn && originalBallot.Same(ballotContent(b)) {
+		origin, signedIn = originalBallot.Origin, true
 	}
 
 	s.clearSetAsideBallot(b.Participant)
@@ -215,7 +219,7 @@ func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
 	contradictsEntered := replacedBallot.Origin == originEntered && origin == originOwn
 	s.setBallot(b.Participant, Ballot{
 		Choice: b.Choice, Selection: b.Selection, EnteredBy: b.EnteredBy, Seq: f.Seq, Acts: len(s.Acts),
-		Origin: origin, Signed: signed, Refuted: replacedBallot.Refuted || contradictsEntered,
+		Origin: origin, Signed: signedIn, Refuted: replacedBallot.Refuted || contradictsEntered,
 	})
 }
 
@@ -227,15 +231,14 @@ func (s *State) setBallot(participant string, b Ballot) {
 	s.Ballots[participant] = b
 }
 
-// signedBallots returns, by voter, the ballots that the voter or their proxy holder cast while signed in. It returns
-// nil if there are none.
-func (s *State) signedBallots() map[string]Ballot {
-	signed := maps.Clone(s.Ballots)
-	maps.DeleteFunc(signed, func(_ string, b Ballot) bool { return !b.Signed })
-	if len(signed) == 0 {
+// signedInBallots returns, by voter, the ballots that signed-in voters or proxy holders cast, or nil if there are none.
+func (s *State) signedInBallots() map[string]Ballot {
+	signedInBallots := maps.Clone(s.Ballots)
+	maps.DeleteFunc(signedInBallots, func(_ string, b Ballot) bool { return !b.Signed })
+	if len(signedInBallots) == 0 {
 		return nil
 	}
-	return signed
+	return signedInBallots
 }
 
 // checkProtectedBallots returns an error if a correction of the decision changes or removes a protected ballot.
@@ -249,10 +252,11 @@ func (s *State) checkProtectedBallots(corrected *State) error {
 		ballot, hasBallot := s.Ballots[elector.Participant]
 		advice := s.Advice[elector.Participant]
 		isChanged := !ballot.Same(corrected.Ballots[elector.Participant])
+		isChangedOrReopened := isChanged || corrected.Phase != Closed
 		switch {
 		case ballot.Signed && isChanged: // Signed: cast while signed in
 			return decider.Refuse("decision/own-ballot", "participant", elector.Participant)
-		case wasCountedInTavolo && hasBallot && (isChanged || corrected.Phase != Closed):
+		case wasCountedInTavolo && hasBallot && isChangedOrReopened:
 			return decider.Refuse("decision/counted-ballot", "participant", elector.Participant)
 		case advice.Signed && !advice.Same(corrected.Advice[elector.Participant]):
 			return decider.Refuse("decision/own-advice", "participant", elector.Participant)

@@ -38,12 +38,11 @@ type TakenPaper struct {
 // Only such a vote has a key for signing tokens (PaperKey).
 func (s *State) Blind() bool { return s.Box.GetPaperKey() != nil }
 
-// checkBlind returns an error if a vote cannot use anonymous voting tokens ("blind" voting). It must be a secret vote
-// in Tavolo. Its rule must not count constituencies separately, because an anonymous ballot does not show the voter's
-// constituency.
+// checkBlind returns an error if a vote cannot use anonymous tokens ("blind" voting). It must be a secret vote in
+// Tavolo. Its rule must not count constituencies separately, because a token does not show the voter's constituency.
 func checkBlind(c *eventv1.Charter, r *eventv1.Rule) error {
 	switch {
-	case !c.GetBoxed(): // not a secret vote in Tavolo
+	case !requiresSecretBallotBox(c):
 		return decider.Refuse("decision/no-box")
 	case len(r.GetConstituencies()) > 0, len(r.GetRequires()) > 0: // both need a count per constituency
 		return decider.Refuse("decision/blind-counts-sides")
@@ -51,8 +50,9 @@ func checkBlind(c *eventv1.Charter, r *eventv1.Rule) error {
 	return nil
 }
 
-// takeBallotPaper decides a voter's request for a ballot paper, the anonymous voting token of a blind vote. Each voter
-// gets only one paper. Repeating the same request succeeds without an event.
+// takeBallotPaper handles the TakeBallotPaper command: a voter asks for an anonymous voting token (a "paper") in a
+// secret vote. c.Blinded is the token, blinded for an RSA signature. Each voter gets only one token. Repeating the same
+// request succeeds without an event.
 func takeBallotPaper(
 	s *State, c *commandv1.TakeBallotPaper, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -61,15 +61,18 @@ func takeBallotPaper(
 	}
 
 	actorID := actor.GetParticipant()
-	modulus := s.Box.PaperKey.Modulus
-	switch {
-	case !isParticipantOrFacilitator(actor) || !s.mayCastFor(actorID, c.Participant):
+	if !isParticipantOrFacilitator(actor) || !s.mayCastFor(actorID, c.Participant) {
 		return nil, decider.Refuse("decision/not-your-ballot")
-	case s.MaySign(c.Blinded) && s.HasPaper(c.Participant): // a retry
+	}
+
+	modulus := s.Box.PaperKey.Modulus
+	isKnownRequest, hasToken := s.MaySign(c.Blinded), s.HasPaper(c.Participant)
+	switch {
+	case isKnownRequest && hasToken: // a retry
 		return nil, nil
-	case s.MaySign(c.Blinded): // a copy of another voter's request
+	case isKnownRequest: // a copy of another voter's request
 		return nil, decider.Refuse("decision/paper-malformed")
-	case s.HasPaper(c.Participant):
+	case hasToken:
 		return nil, decider.Refuse("decision/paper-taken")
 	case s.Unlocked, len(s.Papers) >= MostBallotPapers: // voting has begun, or no tokens are left
 		return nil, decider.Refuse("decision/papers-over")
@@ -77,12 +80,13 @@ func takeBallotPaper(
 		return nil, decider.Refuse("decision/paper-malformed")
 	}
 
-	if err := s.checkMayVote(c.Participant, actorID == c.Participant); err != nil {
+	inPerson := actorID == c.Participant
+	if err := s.checkMayVote(c.Participant, inPerson); err != nil {
 		return nil, err
 	}
 
 	var events []*eventv1.Event
-	if actorID == c.Participant {
+	if inPerson {
 		events = s.inPersonEvents(actorID, at)
 	}
 
@@ -115,8 +119,8 @@ func (s *State) MaySign(blinded []byte) bool {
 	return slices.ContainsFunc(s.Papers, func(p TakenPaper) bool { return bytes.Equal(p.RequestHash, hash[:]) })
 }
 
-// HasPaper reports whether a ballot paper (the anonymous voting token of a blind vote) was issued for the participant,
-// or for another participant who was merged with them.
+// HasPaper reports whether an anonymous voting token (a "paper") was issued for the participant. A token issued under a
+// merged duplicate id of the same person counts too.
 func (s *State) HasPaper(participant string) bool {
 	person := s.CanonicalID(participant)
 	return slices.ContainsFunc(s.Papers, func(p TakenPaper) bool { return s.CanonicalID(p.Participant) == person })
@@ -130,7 +134,7 @@ func (s *State) WithoutPaper() (people []string) {
 	}
 
 	for _, e := range s.Electors {
-		if s.checkElector(e, true) == nil && !s.HasPaper(e.Participant) {
+		if s.canVoteInPerson(e) && !s.HasPaper(e.Participant) {
 			people = append(people, e.Participant)
 		}
 	}
@@ -138,20 +142,23 @@ func (s *State) WithoutPaper() (people []string) {
 	return people
 }
 
-// unlockBox decides the command that stops issuing anonymous voting tokens ("papers") and starts accepting ballots. To
-// keep the ballots anonymous, at least FewestInSecret different people must hold a token. A proxy holder with several
-// tokens counts as one person.
+// unlockBox handles the UnlockBox command, which stops issuing anonymous voting tokens ("papers") and starts accepting
+// ballots. To keep the ballots anonymous, at least FewestInSecret different people must hold a token. A proxy holder
+// with several tokens counts as one person.
 func unlockBox(s *State, at time.Time) (proto.Message, error) {
-	if err := s.checkBlindOpen(at); err != nil || s.Unlocked {
+	if err := s.checkBlindOpen(at); err != nil {
 		return nil, err
+	}
+	if s.Unlocked {
+		return nil, nil
 	}
 	if err := s.checkOneTokenPerPerson(); err != nil {
 		return nil, err
 	}
 
 	tokenHolders := map[string]bool{}
-	for _, p := range s.Papers {
-		tokenHolders[s.CanonicalID(p.By)] = true
+	for _, token := range s.Papers {
+		tokenHolders[s.CanonicalID(token.By)] = true
 	}
 
 	if len(tokenHolders) < FewestInSecret {
@@ -162,12 +169,12 @@ func unlockBox(s *State, at time.Time) (proto.Message, error) {
 	return &eventv1.BoxUnlocked{}, nil
 }
 
-// checkOneTokenPerPerson returns an error if two participants who each obtained an anonymous voting token were merged
-// into one person. That person could vote twice, and the second ballot could not be identified and discarded.
+// checkOneTokenPerPerson returns an error if a person obtained anonymous voting tokens under two ids that were later
+// merged. That person could vote twice, and the second ballot could not be identified and discarded.
 func (s *State) checkOneTokenPerPerson() error {
 	hasToken := map[string]bool{}
-	for _, p := range s.Papers {
-		person := s.CanonicalID(p.Participant)
+	for _, token := range s.Papers {
+		person := s.CanonicalID(token.Participant)
 		if hasToken[person] {
 			return decider.Refuse("decision/two-papers", "participant", person)
 		}
@@ -185,11 +192,12 @@ func (s *State) CheckPaperBallot(
 	if err := s.checkBlindOpen(now); err != nil {
 		return nil, err
 	}
-	if !s.Unlocked {
+	if !s.Unlocked { // tokens are still being issued
 		return nil, decider.Refuse("decision/box-locked")
 	}
 
-	err := s.checkChoice("", choice, &selection)
+	const anonymousVoter = ""
+	err := s.checkChoice(anonymousVoter, choice, &selection)
 	return selection, err
 }
 
@@ -205,48 +213,49 @@ func (s *State) checkIdentifiedBallot(participant string) error {
 	return nil
 }
 
-// checkBlindClose returns an error if a blind vote (a secret vote with anonymous tokens) cannot be closed yet. Until
-// the vote is unlocked no one can cast a ballot, so only its deadline or the end of the meeting may close it.
-// Afterwards it can be closed unless a person holds two tokens.
+// checkBlindClose returns an error if a blind vote (a secret vote with anonymous tokens) cannot be closed yet. Such a
+// vote first issues its tokens, and is then "unlocked" to accept ballots.
 func (s *State) checkBlindClose(actor *eventv1.Actor) error {
-	switch {
-	case s.Unlocked:
+	if s.Unlocked {
 		return s.checkOneTokenPerPerson()
-	// Stopped means that the meeting has ended. The clerk is the timer service, which closes a vote at its deadline.
-	case s.Blind() && !s.Stopped && actor.GetCapacity() != eventv1.Capacity_CAPACITY_CLERK:
+	}
+
+	// No one could vote yet, so only the end of the meeting (Stopped) or the deadline may close the vote.
+	mayCloseEarly := s.Stopped || isTimerService(actor)
+	if s.Blind() && !mayCloseEarly {
 		return decider.Refuse("decision/close-locked")
 	}
 	return nil
 }
 
-// separateBlindBallots adds the ballots that were cast with anonymous tokens ("papers") to input, the data to be
-// counted. It returns the other ballots. Everyone who obtained a token is listed as having taken part, because no one
-// knows who used theirs.
-func (s *State) separateBlindBallots(input *commandv1.Drawn, ballots []SecretBallot) (identified []SecretBallot) {
+// separateBlindBallots splits the ballots of a secret vote. Ballots that were cast with an anonymous token ("paper")
+// are added to toCount. Ballots that carry a voter id are returned.
+func (s *State) separateBlindBallots(toCount *commandv1.Drawn, ballots []SecretBallot) (identified []SecretBallot) {
 	for _, ballot := range ballots {
 		switch {
-		case ballot.Paper != nil: // cast with an anonymous token
-			input.Ballots = append(input.Ballots,
-				&commandv1.DrawnBallot{Choice: ballot.Choice, Selection: ballot.Selection})
-			input.Receipts, input.Papers = append(input.Receipts, ballot.Receipt), append(input.Papers, ballot.Paper)
-		case !s.HasPaper(ballot.Participant): // skips a voter who was later merged with the holder of a token
+		case ballot.Paper != nil:
+			content := &commandv1.DrawnBallot{Choice: ballot.Choice, Selection: ballot.Selection}
+			toCount.Ballots = append(toCount.Ballots, content)
+			toCount.Receipts = append(toCount.Receipts, ballot.Receipt)
+			toCount.Papers = append(toCount.Papers, ballot.Paper)
+		case !s.HasPaper(ballot.Participant): // a person who also has a token under a merged id must not vote twice
 			identified = append(identified, ballot)
 		}
 	}
 
-	for _, paper := range s.Papers {
-		if person := s.CanonicalID(paper.Participant); !slices.Contains(input.TookPart, person) {
-			input.TookPart = append(input.TookPart, person)
+	// No one knows which tokens were used, so everyone who obtained a token is listed as having taken part.
+	for _, token := range s.Papers {
+		if person := s.CanonicalID(token.Participant); !slices.Contains(toCount.TookPart, person) {
+			toCount.TookPart = append(toCount.TookPart, person)
 		}
 	}
 
-	slices.SortFunc(input.Papers, func(a, b *eventv1.BallotPaper) int { return bytes.Compare(a.Serial, b.Serial) })
+	slices.SortFunc(toCount.Papers, func(a, b *eventv1.BallotPaper) int { return bytes.Compare(a.Serial, b.Serial) })
 	return identified
 }
 
 // foldPaperTaken records that an anonymous voting token was issued for a voter in a blind vote.
 func (s *State) foldPaperTaken(e *eventv1.BallotPaperTaken, f decider.Fact) {
-	// Clip makes append copy the slice, which cloned states share.
-	paper := TakenPaper{Participant: e.Participant, By: f.Actor.GetParticipant(), RequestHash: e.RequestHash}
-	s.Papers = append(slices.Clip(s.Papers), paper)
+	token := TakenPaper{Participant: e.Participant, By: f.Actor.GetParticipant(), RequestHash: e.RequestHash}
+	s.Papers = append(slices.Clip(s.Papers), token) // Clip forces a copy, because cloned states share the slice
 }

@@ -12,62 +12,68 @@ import (
 type Calculation struct {
 	// Of lists the constituencies whose votes the threshold counts. It is empty if the threshold counts all voters.
 	Of []string
-	// Votes is the weight of the set of voters, Needed is the weight that reaches the threshold, and All is the total
-	// weight to which the threshold refers.
+	// Votes is the voting weight of the set of voters. Needed is the weight that reaches the threshold. All is the
+	// total weight of which the threshold is a share.
 	Votes, Needed, All uint64
-	// People is the smallest number of other voters, all from one constituency, who are certain to reach Needed on
-	// their own. It is 0 if no constituency can do so.
+	// People is how many other voters from a single constituency are always enough to reach the threshold on their own.
+	// It is 0 if no constituency has enough voters.
 	People int
 	// Constituency is the code of the constituency to which People refers.
 	Constituency string
-	// Have is the least weight that so many voters of that constituency have together.
+	// Have is the smallest voting weight that any People voters from Constituency have together.
 	Have uint64
 }
 
-// Calculations compares the weight of a set of voters with each threshold of the rule. party holds their indexes in
-// p.Voters. If one person decides alone, only that person's vote counts. It returns nil for a multi-option vote.
-func (p *Poll) Calculations(party []int) (calculations []Calculation) {
+// Calculations compares the voting weight of a set of voters with each threshold of the rule. subset holds the voters'
+// indexes in p.Voters. It returns nil for a multi-option vote.
+func (p *Poll) Calculations(subset []int) (calculations []Calculation) {
 	method := p.rule.GetMethod()
-	switch {
-	case p.rule == nil || AmongOptions(method):
-		return nil
-	case method == eventv1.Method_METHOD_SOLE && slices.Contains(party, p.soleDecider):
-		return []Calculation{{Votes: 1, Needed: 1, All: 1}}
-	case method == eventv1.Method_METHOD_SOLE && p.soleDecider >= 0:
-		return []Calculation{{Needed: 1, All: 1, People: 1, Constituency: p.Voters[p.soleDecider].Constituency, Have: 1}}
-	case method == eventv1.Method_METHOD_SOLE:
+	if p.rule == nil || AmongOptions(method) {
 		return nil
 	}
 
-	for _, c := range p.conditions {
-		calculations = append(calculations, p.calculate(c, party))
+	if method == eventv1.Method_METHOD_SOLE { // one person decides alone, so there is only one vote
+		switch {
+		case slices.Contains(subset, p.soleDeciderIndex):
+			return []Calculation{{Votes: 1, Needed: 1, All: 1}}
+		case p.soleDeciderIndex >= 0: // one person outside the subset has that vote
+			constituency := p.Voters[p.soleDeciderIndex].Constituency
+			return []Calculation{{Needed: 1, All: 1, People: 1, Constituency: constituency, Have: 1}}
+		}
+		return nil
+	}
+
+	for _, threshold := range p.thresholds {
+		calculations = append(calculations, p.calculate(threshold, subset))
 	}
 
 	return calculations
 }
 
-// calculate compares the weight of a set of voters with the threshold c. party holds their indexes in p.Voters. It also
-// finds the constituency that needs the fewest other voters to reach the threshold.
-func (p *Poll) calculate(c condition, party []int) Calculation {
-	calculation := Calculation{Of: c.constituencies}
-	otherWeights := map[string][]uint64{} // weights of the voters present outside the party, by constituency
+// calculate compares the voting weight of some voters with one threshold. subset holds their indexes in p.Voters.
+func (p *Poll) calculate(threshold pollThreshold, subset []int) Calculation {
+	calculation := Calculation{Of: threshold.constituencies}
+	otherWeights := map[string][]uint64{} // weights of the voters present outside the subset, by constituency
 	for i, voter := range p.Voters {
-		isInBase := voter.Here || c.base == eventv1.Base_BASE_MEMBERS
-		if !c.covers[i] || !isInBase {
+		isCounted := voter.Here || threshold.base == eventv1.Base_BASE_MEMBERS
+		if !threshold.countsVoter[i] || !isCounted {
 			continue
 		}
 		calculation.All += voter.Weight
-		if slices.Contains(party, i) {
+		if slices.Contains(subset, i) {
 			calculation.Votes += voter.Weight
 		} else if voter.Here {
 			otherWeights[voter.Constituency] = append(otherWeights[voter.Constituency], voter.Weight)
 		}
 	}
 
-	calculation.Needed = c.needed(calculation.All)
+	calculation.Needed = threshold.neededWeight(calculation.All)
+
+	// Find the constituency that reaches the threshold with the fewest other voters.
 	for _, code := range slices.Sorted(maps.Keys(otherWeights)) {
 		voterCount, weight := enoughVoters(otherWeights[code], calculation.Needed)
-		if voterCount > 0 && (calculation.People == 0 || voterCount < calculation.People) {
+		isFewestSoFar := calculation.People == 0 || voterCount < calculation.People
+		if voterCount > 0 && isFewestSoFar {
 			calculation.People, calculation.Constituency, calculation.Have = voterCount, code, weight
 		}
 	}

@@ -17,97 +17,116 @@ import (
 // This file validates charters. A charter holds the terms of a vote: its rule, who may vote, whether it is secret, and
 // who ratifies and implements the result.
 
-// writeCharter decides the command that sets the terms of a vote (its charter), together with the planned electorate
+// writeCharter handles the WriteCharter command, which sets the terms of a vote (its charter), the planned electorate
 // and the options. The terms can change only until voting opens.
 func writeCharter(
-	s *State, c *commandv1.WriteCharter, actor *eventv1.Actor, roll Roll, at time.Time,
+	s *State, c *commandv1.WriteCharter, actor *eventv1.Actor, roster Roll, at time.Time,
 ) (proto.Message, error) {
-	if s.Phase != Posed {
+	if !s.isBeforeVoting() {
 		return nil, decider.Refuse("decision/charter-frozen")
 	}
 
-	charter := proto.CloneOf(c.Charter)
-	if charter != nil {
-		charter.StandingRule = false                     // only the fold of StandingRuleApplied sets this
-		charter.Secret = charter.Secret || charter.Boxed // a vote with a ballot box is always secret
-	}
-
-	if charter.GetRule() != nil {
-		charter.Rule.Options = 0 // checkOptions sets this below
-	}
-
+	charter := normalizedCharter(c.Charter)
 	err := cmp.Or(
-		checkRule(charter.GetRule()), checkOptions(charter, c.Options, isImport(actor)), checkSecret(charter),
-		checkEnrolled(roll, charter.GetPrecommittedBy(), charter.GetImplementer()), checkConfirmer(charter, roll),
+		checkRule(charter.GetRule()),
+		checkOptions(charter, c.Options, isImport(actor)),
+		checkSecret(charter),
+		checkEnrolled(roster, charter.GetPrecommittedBy(), charter.GetImplementer()),
+		checkConfirmer(charter, roster),
 	)
 	if err != nil {
 		return nil, err
 	}
 	if due := charter.GetDue(); due != "" {
-		if err := checkDue(due, at); err != nil {
+		if err := checkDueDate(due, at); err != nil {
 			return nil, err
 		}
 	}
 
-	requestedElectors := withoutUnusableProxies(s.keepSelfEnteredProxies(charter, c.Electors, actor), &Room{})
+	plannedElectors, err := s.planElectorate(charter, c.Electors, actor, roster, at)
+	if err != nil {
+		return nil, err
+	}
+	if c.Ratifier != nil && !NeedsConfirmation(charter) { // Ratifier names the authority that confirms the decision
+		return nil, decider.Refuse("decision/ratifier-without-ratification")
+	}
+
+	event := &eventv1.CharterWritten{Charter: charter, Electors: plannedElectors, Ratifier: c.Ratifier.GetSealed()}
+	for _, option := range c.Options {
+		event.Options = append(event.Options, &eventv1.Option{Id: option.Id, Title: option.Title.GetSealed()})
+	}
+	if charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT { // a random draw breaks ties: store its encrypted seed and hash
+		event.Lot, event.LotHash = c.Lot.GetSealed(), c.LotHash
+	}
+
+	return event, nil
+}
+
+// normalizedCharter returns a copy of the submitted terms of a vote, with the fields reset that a client must not set.
+func normalizedCharter(submitted *eventv1.Charter) *eventv1.Charter {
+	charter := proto.CloneOf(submitted)
+	if charter != nil {
+		charter.StandingRule = false                     // set later, if the group's default rule is applied
+		charter.Secret = charter.Secret || charter.Boxed // a vote with a ballot box is always secret
+	}
+	if charter.GetRule() != nil {
+		charter.Rule.Options = 0 // checkOptions fills in the number of options
+	}
+	return charter
+}
+
+// planElectorate validates the electors that were submitted with the terms of a vote (charter). It returns them as the
+// provisional electorate, which applies until voting opens.
+func (s *State) planElectorate(
+	charter *eventv1.Charter, submitted []*eventv1.Elector, actor *eventv1.Actor, roster Roll, at time.Time,
+) ([]*eventv1.Elector, error) {
+	candidates := s.keepSelfEnteredProxies(charter, submitted, actor)
+	unknownAttendance := &Room{}
+	candidates = withoutUnusableProxies(candidates, unknownAttendance)
+
 	const beforeVote = true
-	plannedElectors, err := validatedElectors(charter, requestedElectors, nil, roll, beforeVote)
+	electors, err := validatedElectors(charter, candidates, nil, roster, beforeVote) // nil: no unnamed voters yet
 	if err != nil {
 		return nil, err
 	}
 
-	if err := s.stampProxies(plannedElectors, actor, at); err != nil {
-		return nil, err
-	}
-	if c.Ratifier != nil && !NeedsConfirmation(charter) { // the authority that must confirm the decision
-		return nil, decider.Refuse("decision/ratifier-without-ratification")
-	}
-
-	charterWritten := &eventv1.CharterWritten{
-		Charter: charter, Electors: plannedElectors, Ratifier: c.Ratifier.GetSealed(),
-	}
-	for _, o := range c.Options {
-		charterWritten.Options = append(charterWritten.Options, &eventv1.Option{Id: o.Id, Title: o.Title.GetSealed()})
-	}
-
-	if charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT {
-		charterWritten.Lot, charterWritten.LotHash = c.Lot.GetSealed(), c.LotHash
-	}
-
-	return charterWritten, nil
+	return electors, s.recordProxyAuthors(electors, actor, at)
 }
 
-// foldCharter replaces the terms of the vote, the planned electorate and the options with those of the event.
+// foldCharter replaces the terms of the vote (the charter), the planned electorate and the options with those of the
+// event. It keeps the event's texts encrypted, as decider.Words.
 func (s *State) foldCharter(e *eventv1.CharterWritten, f decider.Fact) {
-	s.Charter, s.CharterSeq, s.Planned = e.Charter, f.Seq, e.Electors
-	s.Stated, s.StandingSince, s.RuleRecordedAt = s.Charter, nil, f.RecordedAt
+	s.Charter, s.CharterSeq, s.RuleRecordedAt = e.Charter, f.Seq, f.RecordedAt
+	s.Stated, s.StandingSince = e.Charter, nil // the charter as written; no default rule has been applied to it
+	s.Planned = e.Electors
 
 	s.Options = nil
-	s.Lot = Lot{Hash: e.LotHash}
-	s.Ratifier = decider.Words{}
 	for _, option := range e.Options {
-		s.Options = append(s.Options, Option{option.Id, f.Words("title", option.Title)})
+		s.Options = append(s.Options, Option{ID: option.Id, Title: f.Words("title", option.Title)})
 	}
+
+	s.Lot = Lot{Hash: e.LotHash} // the random draw that breaks a tie
 	if e.Lot != nil {
 		s.Lot.Seed = f.Words("lot", e.Lot)
 	}
+
+	s.Ratifier = decider.Words{}
 	if e.Ratifier != nil {
 		s.Ratifier = f.Words("ratifier", e.Ratifier)
 	}
 
-	if !s.usesConsentRule() {
+	if !s.usesConsentRule() { // only a decision by consent has rounds
 		s.Round = eventv1.Round_ROUND_UNSPECIFIED
 	}
 }
 
-// validatedElectors validates the requested electorate, which may be empty, and returns a copy with each elector's
-// constituency set. unnamed holds the anonymous voters of imported minutes, who count when checking that the rule can
-// be met.
+// validatedElectors validates the requested electorate against the terms of the vote (c). It returns a copy with each
+// elector's constituency filled in. unnamed holds the anonymous voters of imported minutes, who also count as voters.
 //
-// It runs when the charter is written (beforeVote) and again when voting opens, so that unusable terms are refused
-// early.
+// It runs twice, so that unusable terms are refused early: when the terms are written (beforeVote is true), and when
+// voting opens.
 func validatedElectors(
-	c *eventv1.Charter, requested, unnamed []*eventv1.Elector, roll Roll, beforeVote bool,
+	c *eventv1.Charter, requested, unnamed []*eventv1.Elector, roster Roll, beforeVote bool,
 ) ([]*eventv1.Elector, error) {
 	if len(requested) == 0 {
 		return nil, nil
@@ -117,12 +136,13 @@ func validatedElectors(
 	for i, e := range requested {
 		electors[i] = proto.CloneOf(e)
 	}
-	if err := checkElectors(electors, roll); err != nil {
+	if err := checkElectors(electors, roster); err != nil {
 		return nil, err
 	}
 
-	if !beforeVote || !admitsArrivals(c) { // before the vote, people who arrive later may still make the rule achievable
-		if err := checkFulfillable(c.GetRule(), slices.Concat(electors, unnamed)); err != nil {
+	mayStillGrow := beforeVote && admitsLatecomers(c) // people who arrive later may still make the rule achievable
+	if !mayStillGrow {
+		if err := checkRuleAchievable(c.GetRule(), slices.Concat(electors, unnamed)); err != nil {
 			return nil, err
 		}
 	}
@@ -137,9 +157,11 @@ func Binding(s eventv1.Standing) bool {
 		s == eventv1.Standing_STANDING_VETO || s == eventv1.Standing_STANDING_DELEGATED
 }
 
-// hasVote reports whether e is an elector who is entitled to vote and has not recused themselves. It returns false for
-// nil.
-func hasVote(e *eventv1.Elector) bool { return e != nil && Binding(e.Standing) && !e.Recused }
+// hasVotingRight reports whether elector e may vote, object or veto, rather than only advise or listen.
+func hasVotingRight(e *eventv1.Elector) bool { return Binding(e.GetStanding()) }
+
+// isEligibleVoter reports whether e is not nil, has the right to vote, and has not recused themselves.
+func isEligibleVoter(e *eventv1.Elector) bool { return e != nil && hasVotingRight(e) && !e.Recused }
 
 // checkRule returns an error if a voting rule is incomplete or inconsistent, regardless of who votes. It accepts nil.
 func checkRule(r *eventv1.Rule) error {
@@ -147,16 +169,16 @@ func checkRule(r *eventv1.Rule) error {
 		return nil
 	}
 
-	isSole := r.Method == eventv1.Method_METHOD_SOLE
+	hasSoleDecider := r.Method == eventv1.Method_METHOD_SOLE // one person, r.Holder, decides alone
 	byConstituency := r.Method == eventv1.Method_METHOD_CONSTITUENCIES
 	switch {
 	case r.Method == eventv1.Method_METHOD_UNSPECIFIED:
 		return decider.Refuse("decision/rule-without-method")
-	case isSole && r.Holder == "":
+	case hasSoleDecider && r.Holder == "":
 		return decider.Refuse("decision/sole-without-holder")
 	case byConstituency && len(r.Constituencies) == 0:
 		return decider.Refuse("decision/no-constituency-named")
-	case !isSole && r.Holder != "":
+	case !hasSoleDecider && r.Holder != "":
 		return decider.Refuse("decision/holder-only-with-sole")
 	case !byConstituency && len(r.Constituencies) > 0:
 		return decider.Refuse("decision/constituencies-only-with-their-method")
@@ -165,11 +187,11 @@ func checkRule(r *eventv1.Rule) error {
 	}
 
 	thresholds := []*eventv1.Threshold{r.Threshold}
-	for _, c := range r.Constituencies {
-		if len(c.Of) == 0 || slices.Contains(c.Of, "") {
+	for _, constituencyRule := range r.Constituencies {
+		if codes := constituencyRule.Of; len(codes) == 0 || slices.Contains(codes, "") {
 			return decider.Refuse("decision/no-constituency-named")
 		}
-		thresholds = append(thresholds, c.Threshold)
+		thresholds = append(thresholds, constituencyRule.Threshold)
 	}
 
 	for _, t := range thresholds {
@@ -179,13 +201,16 @@ func checkRule(r *eventv1.Rule) error {
 	}
 
 	return cmp.Or(
-		checkFraction(r.GetQuorum().GetFraction()), checkFraction(r.MinSupport), checkSecondCall(r), checkOptionRule(r),
+		checkFraction(r.GetQuorum().GetFraction()),
+		checkFraction(r.MinSupport),
+		checkSecondCall(r),
+		checkOptionRule(r),
 	)
 }
 
 // checkThreshold returns an error if a threshold needs zero votes or has an invalid fraction.
 func checkThreshold(t *eventv1.Threshold) error {
-	if v, ok := t.GetOf().(*eventv1.Threshold_Votes); ok && v.Votes == 0 {
+	if fixedCount, ok := t.GetOf().(*eventv1.Threshold_Votes); ok && fixedCount.Votes == 0 {
 		return decider.Refuse("decision/threshold-zero")
 	}
 	return checkFraction(t.GetFraction())
@@ -200,7 +225,7 @@ func checkFraction(f *eventv1.Fraction) error {
 	return nil
 }
 
-// checkSecret returns an error if a charter asks for a secret vote with a rule that cannot be applied in secret.
+// checkSecret returns an error if the terms of a vote (c) ask for secrecy but its rule cannot be applied in secret.
 func checkSecret(c *eventv1.Charter) error {
 	rule := c.GetRule()
 	if !c.GetSecret() || rule == nil {
@@ -219,8 +244,8 @@ func needsIndividualVotes(r *eventv1.Rule) bool {
 	return len(r.GetVeto()) > 0 || len(r.GetRequiresFor()) > 0 || r.GetMethod() == eventv1.Method_METHOD_SOLE
 }
 
-// checkSecretElectors returns an error if the outcome of a secret vote could not be determined from its totals alone. A
-// veto prevents this. So do weighted ballots under a rule that needs a minimum number of people in favour.
+// checkSecretElectors returns an error if a secret vote could not be decided from its totals alone. That happens if an
+// elector has a veto, or if ballots are weighted and the rule needs a minimum number of people in favour.
 func checkSecretElectors(c *eventv1.Charter, electors []*eventv1.Elector) error {
 	if !c.GetSecret() || c.Rule == nil {
 		return nil
@@ -239,43 +264,46 @@ func checkSecretElectors(c *eventv1.Charter, electors []*eventv1.Elector) error 
 	return nil
 }
 
-// checkFulfillable returns an error if the electorate could never adopt a proposal under the rule, for example because
-// it is smaller than the quorum. Absent electors count as potential voters; recused ones do not.
-func checkFulfillable(r *eventv1.Rule, electors []*eventv1.Elector) error {
-	if r == nil {
+// checkRuleAchievable returns an error if the electorate could never adopt a proposal under the rule, for example
+// because it is smaller than the quorum. Absent electors count as potential voters; recused ones do not.
+func checkRuleAchievable(rule *eventv1.Rule, electors []*eventv1.Elector) error {
+	if rule == nil {
 		return nil
 	}
 
-	poll := NewPoll(r, electors)
+	poll := NewPoll(rule, electors)
 	if len(poll.Voters) == 0 {
 		return decider.Refuse("decision/nobody-votes")
 	}
 
-	for _, id := range slices.Concat(r.Veto, r.RequiresFor, nonEmpty(r.Chair), nonEmpty(r.Holder)) {
-		if poll.Index(id) < 0 {
+	namedPeople := slices.Concat(rule.Veto, rule.RequiresFor, sliceIfNotEmpty(rule.Chair), sliceIfNotEmpty(rule.Holder))
+	for _, id := range namedPeople {
+		if poll.Index(id) < 0 { // not a voter
 			return decider.Refuse("decision/named-without-vote", "participant", id)
 		}
 	}
-	if int(r.MinMembersFor) > len(poll.Voters) {
-		return refuseOutOfReach(uint64(r.MinMembersFor), uint64(len(poll.Voters)))
+	if int(rule.MinMembersFor) > len(poll.Voters) {
+		return refuseOutOfReach(uint64(rule.MinMembersFor), uint64(len(poll.Voters)))
 	}
 
-	for _, c := range poll.conditions {
+	for _, threshold := range poll.thresholds {
 		switch {
-		case c.members == 0:
-			return decider.Refuse("decision/constituency-without-voters", "constituency", strings.Join(c.constituencies, "+"))
-		case c.kind == atLeastVotes && c.num > c.memberWeight:
-			return refuseOutOfReach(c.num, c.memberWeight)
-		case c.minPresent > c.members:
-			return refuseOutOfReach(uint64(c.minPresent), uint64(c.members))
+		case threshold.voterCount == 0:
+			codes := strings.Join(threshold.constituencies, "+")
+			return decider.Refuse("decision/constituency-without-voters", "constituency", codes)
+		case threshold.kind == atLeastVotes && threshold.minWeight > threshold.totalWeight:
+			return refuseOutOfReach(threshold.minWeight, threshold.totalWeight)
+		case threshold.minPresent > threshold.voterCount:
+			return refuseOutOfReach(uint64(threshold.minPresent), uint64(threshold.voterCount))
 		}
 	}
 
-	if err := cmp.Or(poll.checkQuorum(r.Quorum), poll.checkQuorum(r.SecondCall.GetQuorum())); err != nil {
+	repeatVoteQuorum := rule.SecondCall.GetQuorum()
+	if err := cmp.Or(poll.checkQuorum(rule.Quorum), poll.checkQuorum(repeatVoteQuorum)); err != nil {
 		return err
 	}
-	if AmongOptions(r.Method) {
-		return checkOptionVoters(r, electors)
+	if AmongOptions(rule.Method) {
+		return checkOptionVoters(rule, electors)
 	}
 
 	return nil
@@ -312,15 +340,15 @@ func (p *Poll) checkQuorum(q *eventv1.Quorum) error {
 }
 
 // checkElectors returns an error if an electorate is inconsistent, for example because it lists a participant twice. It
-// modifies the electors: it fills in their constituencies from the group's roll, and sets a missing weight to 1.
-func checkElectors(electors []*eventv1.Elector, roll Roll) error {
+// modifies the electors: it fills in their constituencies from the group's roster, and sets a missing weight to 1.
+func checkElectors(electors []*eventv1.Elector, roster Roll) error {
 	electorsByID := map[string]*eventv1.Elector{}
 	for _, elector := range electors {
 		if _, duplicate := electorsByID[elector.Participant]; duplicate {
 			return decider.Refuse("decision/elector-twice", "participant", elector.Participant)
 		}
 
-		capacity, enrolled := roll(elector.Participant)
+		capacity, enrolled := roster(elector.Participant)
 		if !enrolled {
 			return decider.Refuse("decision/not-enrolled", "participant", elector.Participant)
 		}
@@ -336,11 +364,11 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 	}
 
 	for _, elector := range electors {
-		if elector.Mandate != "" && !Binding(elector.Standing) {
+		if elector.Mandate != "" && !hasVotingRight(elector) { // a mandate is an instruction on how to vote
 			return decider.Refuse("decision/mandate-without-vote", "participant", elector.Participant)
 		}
 		if elector.Proxy != nil {
-			if err := checkProxy(elector, electorsByID[elector.Proxy.To], roll); err != nil {
+			if err := checkProxy(elector, electorsByID[elector.Proxy.To], roster); err != nil {
 				return err
 			}
 		}
@@ -352,10 +380,10 @@ func checkElectors(electors []*eventv1.Elector, roll Roll) error {
 // checkProxy returns an error if the proxy that elector e gave could not be used. Otherwise it stores the proxy
 // holder's constituency in e.Proxy. holder is nil if the proxy holder is not in the electorate; such a holder is
 // assumed to be present.
-func checkProxy(e, holder *eventv1.Elector, roll Roll) error {
-	capacity, holderEnrolled := roll(e.Proxy.To)
+func checkProxy(e, holder *eventv1.Elector, roster Roll) error {
+	holderCapacity, holderEnrolled := roster(e.Proxy.To)
 	switch {
-	case !Binding(e.Standing):
+	case !hasVotingRight(e):
 		return decider.Refuse("decision/proxy-without-vote", "participant", e.Participant)
 	case e.Proxy.To == e.Participant:
 		return decider.Refuse("decision/proxy-to-oneself", "participant", e.Participant)
@@ -367,26 +395,25 @@ func checkProxy(e, holder *eventv1.Elector, roll Roll) error {
 		return decider.Refuse("decision/proxy-chain", "participant", e.Participant)
 	}
 
-	e.Proxy.Constituency = capacity.Constituency
+	e.Proxy.Constituency = holderCapacity.Constituency
 	return nil
 }
 
 // maxWeight is the largest weight of one voter. It keeps the total weight of an electorate from overflowing.
 const maxWeight = 1 << 32
 
-// nonEmpty returns a slice containing s, or nil if s is empty.
-func nonEmpty(s string) []string {
+// sliceIfNotEmpty returns a slice containing s, or nil if s is empty.
+func sliceIfNotEmpty(s string) []string {
 	if s == "" {
 		return nil
 	}
 	return []string{s}
 }
 
-// CheckRule returns an error if a voting rule is inconsistent, or if the electorate could never adopt a proposal under
-// it.
+// CheckRule returns an error if a voting rule is inconsistent, or if the electors could never satisfy it.
 func CheckRule(r *eventv1.Rule, electors []*eventv1.Elector) error {
 	if err := checkRule(r); err != nil {
 		return err
 	}
-	return checkFulfillable(r, electors)
+	return checkRuleAchievable(r, electors)
 }

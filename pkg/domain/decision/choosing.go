@@ -41,10 +41,13 @@ var optionMethods = map[eventv1.Method]options.Method{
 // as in imported minutes without a rule, it assumes approval voting.
 func OptionsRule(r *eventv1.Rule, optionCount int) options.Rule {
 	rule := options.Rule{
-		Method: cmp.Or(optionMethods[r.GetMethod()], options.Approval), Options: optionCount,
-		// Places is the number of winners, and DotsOnOne the most dots that a voter may give to one option.
-		Places: int(r.GetPlaces()), Dots: int(r.GetDots()), DotsOnOne: int(r.GetMost()),
-		RunOff: r.GetCounting() == eventv1.Counting_COUNTING_IRV, Consent: r.GetRequires(),
+		Method:    cmp.Or(optionMethods[r.GetMethod()], options.Approval),
+		Options:   optionCount,
+		Places:    int(r.GetPlaces()), // the number of winners
+		Dots:      int(r.GetDots()),   // the points that each voter distributes in dot voting
+		DotsOnOne: int(r.GetMost()),   // the most points for one option
+		RunOff:    r.GetCounting() == eventv1.Counting_COUNTING_IRV,
+		Consent:   r.GetRequires(), // the constituencies whose approval an option needs
 	}
 	if f := r.GetMinSupport(); f != nil {
 		rule.MinSupport = options.Fraction{Num: int64(f.Numerator), Of: int64(f.Denominator)}
@@ -53,8 +56,8 @@ func OptionsRule(r *eventv1.Rule, optionCount int) options.Rule {
 	return rule
 }
 
-// checkOptions returns an error if the offered options are invalid or do not suit the charter's rule. It also stores
-// the number of options in the rule.
+// checkOptions returns an error if the offered options are invalid or do not suit the terms of the vote (c). It also
+// stores the number of options in c's rule.
 func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool) error {
 	rule := c.GetRule()
 	if len(offered) == 0 {
@@ -65,20 +68,21 @@ func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool
 	}
 
 	usedIDs := map[string]bool{"": true, NoneOfThese: true} // reserved ids
-	for _, o := range offered {
-		if usedIDs[o.Id] {
-			return decider.Refuse("decision/option-id", "option", o.Id)
+	for _, option := range offered {
+		if usedIDs[option.Id] {
+			return decider.Refuse("decision/option-id", "option", option.Id)
 		}
-		if o.Title == nil {
-			return decider.Refuse("decision/option-without-title", "option", o.Id)
+		if option.Title == nil {
+			return decider.Refuse("decision/option-without-title", "option", option.Id)
 		}
-		usedIDs[o.Id] = true
+		usedIDs[option.Id] = true
 	}
 
+	isSecretOutsideTavolo := c.GetSecret() && !requiresSecretBallotBox(c)
 	switch {
 	case rule != nil && !AmongOptions(rule.Method):
 		return decider.Refuse("decision/options-need-their-method")
-	case c.GetSecret() && !c.GetBoxed() && !imported: // only Tavolo's ballot box can keep a live choice secret
+	case isSecretOutsideTavolo && !imported: // only Tavolo's ballot box can keep a live choice secret
 		return decider.Refuse("decision/options-in-the-open")
 	case rule != nil:
 		rule.Options = uint32(len(offered))
@@ -87,29 +91,31 @@ func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool
 	return OptionsRule(rule, len(offered)).Validate() // let package options check its limits
 }
 
-// checkOptionRule returns an error if a rule for a choice among options has settings that apply only to yes/no votes,
-// or the reverse.
+// checkOptionRule returns an error if a rule mixes settings for yes/no votes with settings for a choice among options.
 func checkOptionRule(r *eventv1.Rule) error {
+	hasCountingMethod := r.Counting != eventv1.Counting_COUNTING_UNSPECIFIED
 	if !AmongOptions(r.Method) {
-		// Most is the limit of dots per option, Places is the number of winners, and Requires lists the constituencies
-		// whose approval an option needs.
-		hasOptionSetting := r.Options+r.Dots+r.Most+r.Places > 0 || len(r.Requires) > 0 || r.MinSupport != nil ||
-			r.Counting != 0
+		hasOptionLimits := r.Options+r.Dots+r.Most+r.Places > 0 // numbers of options, dots, dots per option and winners
+		hasSupportRequirement := len(r.Requires) > 0 || r.MinSupport != nil
+		hasOptionSetting := hasOptionLimits || hasSupportRequirement || hasCountingMethod
 		if hasOptionSetting || r.Tie == eventv1.Tie_TIE_RUNOFF {
 			return decider.Refuse("decision/only-among-options")
 		}
 		return nil
 	}
 
-	hasYesNoSetting := r.Threshold != nil || r.Base != 0 || len(r.Veto)+len(r.RequiresFor)+len(r.Constituencies) > 0 ||
-		r.MinMembersFor > 0 || r.Chair != "" || r.Holder != ""
-	if hasYesNoSetting || r.Tie == eventv1.Tie_TIE_CHAIR || r.Tie == eventv1.Tie_TIE_STATUS_QUO {
+	hasThreshold := r.Threshold != nil || r.Base != eventv1.Base_BASE_UNSPECIFIED ||
+		len(r.Constituencies) > 0 || r.MinMembersFor > 0
+	namesPeople := len(r.Veto) > 0 || len(r.RequiresFor) > 0 || r.Chair != "" || r.Holder != ""
+	hasYesNoTieBreak := r.Tie == eventv1.Tie_TIE_CHAIR || r.Tie == eventv1.Tie_TIE_STATUS_QUO
+	if hasThreshold || namesPeople || hasYesNoTieBreak {
 		return decider.Refuse("decision/not-among-options")
 	}
 
 	// Only a ranked vote has a counting method, and only STV (single transferable vote) can elect several winners.
 	supportsWinnerCount := r.Counting == eventv1.Counting_COUNTING_STV || r.Places <= 1
-	if r.Counting != 0 && (r.Method != eventv1.Method_METHOD_RANKED || !supportsWinnerCount) {
+	isCountingValid := r.Method == eventv1.Method_METHOD_RANKED && supportsWinnerCount
+	if hasCountingMethod && !isCountingValid {
 		return decider.Refuse("decision/counting")
 	}
 
@@ -143,12 +149,13 @@ func (s *State) checkSelection(selection *eventv1.Selection) (*eventv1.Selection
 		return nil, decider.Refuse("decision/nothing-to-select")
 	}
 
-	numberByOption := map[string]uint32{}
+	numberByOption := map[string]uint32{} // the rank, the number of dots, or 1 for a tick
 	for _, mark := range selection.GetMarks() {
 		if mark.Option != NoneOfThese && s.optionIndex(mark.Option) < 0 {
 			return nil, decider.Refuse("decision/option-unknown", "option", mark.Option)
 		}
-		isInRange := 1 <= mark.Number && mark.Number <= options.Most+1 // NoneOfThese takes a rank too
+		const maxRank = options.Most + 1 // the maximum number of options, plus NoneOfThese
+		isInRange := 1 <= mark.Number && mark.Number <= maxRank
 		if _, isRepeated := numberByOption[mark.Option]; isRepeated || !isInRange {
 			return nil, decider.Refuse("decision/mark", "option", mark.Option)
 		}
@@ -156,7 +163,7 @@ func (s *State) checkSelection(selection *eventv1.Selection) (*eventv1.Selection
 	}
 
 	rule := OptionsRule(s.Charter.GetRule(), len(s.Options)) // the rule in the form of package options
-	noneMark := numberByOption[NoneOfThese]
+	noneOfTheseNumber := numberByOption[NoneOfThese]
 	switch {
 	case len(numberByOption) == 0:
 		return nil, decider.Refuse("decision/nothing-selected")
@@ -166,7 +173,8 @@ func (s *State) checkSelection(selection *eventv1.Selection) (*eventv1.Selection
 		for id, rank := range numberByOption {
 			numberByOption[id] = uint32(slices.Index(ranks, rank) + 1)
 		}
-	case noneMark > 1, noneMark == 1 && len(numberByOption) > 1: // outside a ranking, NoneOfThese is the only mark
+	// Outside a ranking, NoneOfThese must be a single tick and the only mark.
+	case noneOfTheseNumber > 1, noneOfTheseNumber == 1 && len(numberByOption) > 1:
 		return nil, decider.Refuse("decision/none-and-another")
 	}
 
@@ -208,18 +216,19 @@ func (s *State) OptionIDs() []string {
 }
 
 // OptionBallots returns the rule and the cast ballots of a choice among options, in the form that package options
-// counts. voters[i] is the index in p.Voters of the voter who cast ballots[i].
-func (s *State) OptionBallots(p *Poll) (r options.Rule, ballots []options.Ballot, voters []int) {
-	r = OptionsRule(s.Charter.GetRule(), len(s.Options))
-	for i, v := range p.Voters {
-		if b, hasBallot := s.Ballots[v.Participant]; hasBallot {
-			ballot := s.countableBallot(b.Selection, r.Method)
-			ballot.Weight, ballot.Side = int64(v.Weight), v.Constituency
-			ballots, voters = append(ballots, ballot), append(voters, i)
+// counts. ballots[i] was cast by p.Voters[voterIndexes[i]].
+func (s *State) OptionBallots(p *Poll) (rule options.Rule, ballots []options.Ballot, voterIndexes []int) {
+	rule = OptionsRule(s.Charter.GetRule(), len(s.Options))
+	for i, voter := range p.Voters {
+		if castBallot, hasBallot := s.Ballots[voter.Participant]; hasBallot {
+			ballot := s.countableBallot(castBallot.Selection, rule.Method)
+			ballot.Weight, ballot.Side = int64(voter.Weight), voter.Constituency
+			ballots = append(ballots, ballot)
+			voterIndexes = append(voterIndexes, i)
 		}
 	}
 
-	return r, ballots, voters
+	return rule, ballots, voterIndexes
 }
 
 // OptionResult returns the scores and winners of a multi-option vote. It returns nil for a yes/no question. For a
@@ -228,8 +237,8 @@ func (s *State) OptionResult() *options.Result {
 	if len(s.Options) == 0 || s.secretOptionResult != nil {
 		return s.secretOptionResult
 	}
-	r, ballots, _ := s.OptionBallots(s.Poll())
-	return options.Count(r, ballots)
+	rule, ballots, _ := s.OptionBallots(s.Poll())
+	return options.Count(rule, ballots)
 }
 
 // AdviceResult counts the non-binding advice on a choice among options as if it were a vote, with one ballot per
@@ -239,7 +248,8 @@ func (s *State) AdviceResult(isIncluded func(participant string) bool) *options.
 	rule.Consent = nil // the rule's required approval by particular constituencies does not apply to advice
 	var ballots []options.Ballot
 	for _, e := range s.Electors {
-		if advice, gaveAdvice := s.Advice[e.Participant]; gaveAdvice && advice.Selection != nil && isIncluded(e.Participant) {
+		advice, gaveAdvice := s.Advice[e.Participant]
+		if gaveAdvice && advice.Selection != nil && isIncluded(e.Participant) {
 			ballots = append(ballots, s.countableBallot(advice.Selection, rule.Method))
 		}
 	}
@@ -259,16 +269,13 @@ func (s *State) OptionIDsAt(indexes []int) []string {
 // optionOutcome computes the outcome of a multi-option vote. If imported minutes give no rule, an option is adopted
 // only if it was chosen unanimously.
 func (s *State) optionOutcome(p *Poll) Result {
-	result := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Among: &Among{}}
-	count := s.OptionResult() // the scores and winners of the options
+	result := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Among: &Among{}} // Among: winning and tied options
+	count := s.OptionResult()
 	rule := s.Charter.GetRule()
 	switch {
 	case rule == nil:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
-		// The only winner has a mark on every ballot, and no other option has any.
-		isUnanimous := count.Adopted() && len(count.Winners) == 1 &&
-			count.Scores[count.Winners[0]] == count.Cast && sumScores(count.Scores) == count.Cast
-		if isUnanimous && s.isImported {
+		if hasUnanimousWinner(count) && s.isImported {
 			result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 			result.Among.Winners = s.OptionIDsAt(count.Winners)
 		}
@@ -279,8 +286,8 @@ func (s *State) optionOutcome(p *Poll) Result {
 	case len(count.Tied) > 0:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
 		result.Among.Tied = s.OptionIDsAt(count.Tied)
-		// Record the clear winners of a secret vote now. The draw by lot fills only the remaining places, and by then
-		// the secret ballots can no longer be counted again.
+		// If a random draw will break the tie of a secret vote, record the options that won outright. The draw fills
+		// only the remaining places, and cannot recount secret ballots to find the others.
 		if s.hasSecretBallotBox() && rule.Tie == eventv1.Tie_TIE_LOT {
 			result.Among.Winners = s.OptionIDsAt(count.Winners)
 		}
@@ -294,11 +301,19 @@ func (s *State) optionOutcome(p *Poll) Result {
 	return result
 }
 
-func sumScores(scores []int64) (sum int64) {
-	for _, n := range scores {
-		sum += n
+// hasUnanimousWinner reports whether every ballot marks the same single option and no other.
+func hasUnanimousWinner(count *options.Result) bool {
+	if !count.Adopted() || len(count.Winners) != 1 {
+		return false
 	}
-	return sum
+
+	var totalScore int64
+	for _, score := range count.Scores {
+		totalScore += score
+	}
+
+	winnerScore := count.Scores[count.Winners[0]]
+	return winnerScore == count.Cast && totalScore == count.Cast
 }
 
 // Same reports whether two ballots have the same choice and selection.

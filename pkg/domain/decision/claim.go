@@ -18,8 +18,7 @@ import (
 //
 //	ContestMinutes with a ballot ──► disputed ──AnswerBallotClaim──► enough agree: BallotCorrected, DisputeSettled
 
-// Claim is a voter's request to correct their ballot after the close. Choice and Selection are what the voter says they
-// voted.
+// Claim is a voter's request to correct their ballot after the close. Choice and Selection hold the claimed vote.
 type Claim struct {
 	Choice    eventv1.Choice
 	Selection *eventv1.Selection
@@ -43,8 +42,8 @@ type CorrectedBallot struct {
 	Seq uint64
 }
 
-// Recount is the result that a closed vote would have if one voter's ballot were corrected as they claim. It also says
-// who must confirm the correction.
+// Recount is the result that a closed vote would have if one voter's ballot were corrected at their request. It also
+// says who must confirm the correction.
 type Recount struct {
 	Result Result
 	// Changes is true if the outcome or the winning options would differ from the recorded ones.
@@ -55,9 +54,8 @@ type Recount struct {
 	Needed int
 }
 
-// checkClaim validates the part of a dispute in which a voter asks to correct their ballot, and returns it normalized.
-// It returns nil if the dispute has no such claim. The vote must not be secret, and the voter must have a counted
-// ballot that differs from the claimed one.
+// checkClaim validates a voter's claim that their ballot was recorded wrongly, and returns the claimed ballot in
+// normalized form. It returns nil if the dispute c contains no such claim.
 func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*eventv1.BallotClaim, error) {
 	if c.Ballot == nil {
 		return nil, nil
@@ -82,13 +80,14 @@ func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*
 		return nil, decider.Refuse("decision/claim-says-the-same", "participant", c.By)
 	}
 
-	return claim, s.checkOutcomeMayChange(s.Recount(c.By, &Claim{Choice: claim.Choice, Selection: claim.Selection}))
+	recount := s.Recount(c.By, &Claim{Choice: claim.Choice, Selection: claim.Selection})
+	return claim, s.checkOutcomeMayChange(recount)
 }
 
 // checkOutcomeMayChange returns an error if correcting a ballot would change an outcome that is final. An outcome is
 // final once people have acted on it. A correction must also not undo a random draw, or cause a tie that needs one.
-func (s *State) checkOutcomeMayChange(r Recount) error {
-	if !r.Changes { // the outcome stays the same
+func (s *State) checkOutcomeMayChange(recount Recount) error {
+	if !recount.Changes { // the outcome stays the same
 		return nil
 	}
 
@@ -96,17 +95,16 @@ func (s *State) checkOutcomeMayChange(r Recount) error {
 		return decider.Refuse("decision/outcome-acted-on")
 	}
 
-	needsLot := s.Charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT &&
-		r.Result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
-	if needsLot || s.Lot.Seq > 0 { // Seq is set once a lot was drawn
+	needsDraw := s.Charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT &&
+		recount.Result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
+	if needsDraw || s.wasDecidedByDraw() {
 		return decider.Refuse("decision/outcome-by-lot")
 	}
 
 	return nil
 }
 
-// reliesOnOutcome reports whether the act builds on the outcome of a closed vote, for example by implementing or
-// reversing it.
+// reliesOnOutcome reports whether the act builds on the outcome of a closed vote, as an implementation does.
 func reliesOnOutcome(a Act) bool {
 	switch a.Kind {
 	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT, eventv1.ActKind_ACT_KIND_REVERSED,
@@ -116,19 +114,21 @@ func reliesOnOutcome(a Act) bool {
 	return false
 }
 
-// Recount counts a closed vote again with the claimed ballot in place of the voter's recorded one, and determines who
-// must agree to the claim. A claim that changes the outcome needs a majority of the other voters. Any other claim needs
-// only one person who voted or was present.
+// Recount counts a closed vote again, using the ballot that the voter claims to have cast. It also determines who must
+// confirm the claim. A claim that changes the outcome needs a majority of the other voters. Any other claim needs only
+// one person who voted or was present.
 func (s *State) Recount(voter string, claim *Claim) Recount {
 	result := s.resultWith(voter, claim)
-	optionsDiffer := result.Among != nil &&
-		(!slices.Equal(result.Among.Winners, s.Winners) || !slices.Equal(result.Among.Tied, s.Tied))
-	changesOutcome := result.Outcome != s.Outcome || optionsDiffer
+	changesOutcome := result.Outcome != s.Outcome
+	if optionResult := result.Among; optionResult != nil {
+		sameOptions := slices.Equal(optionResult.Winners, s.Winners) && slices.Equal(optionResult.Tied, s.Tied)
+		changesOutcome = changesOutcome || !sameOptions
+	}
 
 	var otherVoters, witnesses []string
 	for _, elector := range s.Electors {
 		if elector.Participant == voter || elector.Participant == claim.WrittenBy {
-			continue
+			continue // whoever made or entered the claim cannot confirm it
 		}
 		_, hasBallot := s.Ballots[elector.Participant]
 		if hasBallot {
@@ -145,8 +145,7 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 	return Recount{Result: result, Changes: changesOutcome, Asked: witnesses, Needed: 1}
 }
 
-// resultWith returns the result that the vote would have had if the voter had cast the ballot that they claim. If this
-// gives the same tie that a random draw has already broken, the draw's result applies.
+// resultWith returns the result that the closed vote would have had with the ballot that the voter claims to have cast.
 func (s *State) resultWith(voter string, claim *Claim) Result {
 	withClaim := s.Clone()
 	// Ignore the acts that were recorded after the close.
@@ -156,13 +155,16 @@ func (s *State) resultWith(voter string, claim *Claim) Result {
 	withClaim.Ballots[voter] = ballot
 
 	result := withClaim.outcome(s.StatedOutcome)
+	if !s.wasDecidedByDraw() {
+		return result
+	}
+
+	// A random draw broke the original tie. Its result stands if the recount gives the same tie.
+	isYesNoVote := result.Among == nil
 	switch {
-	case s.Lot.Seq == 0: // no lot was drawn
-	// A yes/no vote that is still tied.
-	case result.Among == nil && result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED:
+	case isYesNoVote && result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED:
 		result.Outcome, result.Reason = s.Outcome, s.OutcomeReason
-	// A choice among options that still has the same tie.
-	case result.Among != nil && sameWinnersAndTies(s.OptionResult(), withClaim.OptionResult()):
+	case !isYesNoVote && sameWinnersAndTies(s.OptionResult(), withClaim.OptionResult()):
 		result.Outcome, result.Reason, result.Among = s.Outcome, s.OutcomeReason, &Among{Winners: s.Winners}
 	}
 
@@ -189,8 +191,8 @@ func (s *State) openClaimIndex(voter string) int {
 	return -1
 }
 
-// answerBallotClaim decides the command by which a participant confirms or rejects a voter's request to correct their
-// ballot. When enough people have confirmed, it also emits the events that correct the ballot and end the dispute.
+// answerBallotClaim handles the AnswerBallotClaim command: a participant confirms or rejects a voter's claim that their
+// ballot was recorded wrongly. Once enough people have confirmed, the ballot is corrected and the dispute ends.
 func answerBallotClaim(
 	s *State, c *commandv1.AnswerBallotClaim, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -202,11 +204,12 @@ func answerBallotClaim(
 
 	claim := s.Disputes[i].Claim
 	recount := s.Recount(c.ClaimedBy, claim)
-	// A facilitator may answer if the outcome would stay the same and they neither made nor entered the claim.
-	mayAnswerAsFacilitator := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR && !recount.Changes &&
-		actorID != c.ClaimedBy && actorID != claim.WrittenBy
+	isFacilitator := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR
+	madeOrEnteredClaim := actorID == c.ClaimedBy || actorID == claim.WrittenBy
+	mayAnswerAsFacilitator := isFacilitator && !madeOrEnteredClaim && !recount.Changes // only if the outcome stays
 	mayAnswer := slices.Contains(recount.Asked, actorID) || mayAnswerAsFacilitator
-	if actorID == "" || actorID != c.By || !mayAnswer {
+	answersInOwnName := actorID != "" && actorID == c.By
+	if !answersInOwnName || !mayAnswer {
 		return nil, decider.Refuse("decision/claim-not-yours-to-answer")
 	}
 	if err := s.checkOutcomeMayChange(recount); err != nil {
@@ -223,7 +226,7 @@ func answerBallotClaim(
 
 	proxyHolder := "" // if the ballot was cast by proxy, the proxy holder must also agree
 	if s.Ballots[c.ClaimedBy].Origin == originProxy {
-		proxyHolder = s.electorByID(c.ClaimedBy).GetProxy().GetTo()
+		proxyHolder = s.proxyHolderOf(c.ClaimedBy)
 	}
 	awaitsProxyHolder := proxyHolder != "" && !slices.Contains(confirmedBy, proxyHolder)
 	if len(confirmedBy) < recount.Needed || awaitsProxyHolder {
@@ -231,14 +234,14 @@ func answerBallotClaim(
 	}
 
 	newCount := recount.Result.closedEvent(s.StatedOutcome)
-	events = append(events,
-		eventv1.NewEvent(timestamppb.New(s.ClosedAt), &eventv1.BallotCorrected{
-			Participant: c.ClaimedBy, Choice: claim.Choice, Selection: claim.Selection,
-			Count: newCount, Agreed: confirmedBy, CorrectedAt: at,
-		}),
-		eventv1.NewEvent(at, &eventv1.DisputeSettled{
-			By: c.ClaimedBy, ContestedBy: c.ClaimedBy, End: eventv1.DisputeEnd_DISPUTE_END_AGREED,
-		}))
+	ballotCorrected := eventv1.NewEvent(timestamppb.New(s.ClosedAt), &eventv1.BallotCorrected{ // dated at the close
+		Participant: c.ClaimedBy, Choice: claim.Choice, Selection: claim.Selection,
+		Count: newCount, Agreed: confirmedBy, CorrectedAt: at,
+	})
+	disputeSettled := eventv1.NewEvent(at, &eventv1.DisputeSettled{
+		By: c.ClaimedBy, ContestedBy: c.ClaimedBy, End: eventv1.DisputeEnd_DISPUTE_END_AGREED,
+	})
+	events = append(events, ballotCorrected, disputeSettled)
 
 	if newCount.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && s.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
 		events = append(events, s.implementationDueEvents(at)...)
@@ -247,8 +250,7 @@ func answerBallotClaim(
 	return events, nil
 }
 
-// withAnswer returns a copy of the claim with e's confirmation or rejection added. It replaces any earlier answer by
-// the same person.
+// withAnswer returns a copy of the claim with e's confirmation or rejection in place of that person's earlier answer.
 func (c *Claim) withAnswer(e *eventv1.BallotClaimAnswered) *Claim {
 	isAnswerer := func(id string) bool { return id == e.By }
 	claim := *c
@@ -270,7 +272,7 @@ func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact)
 	oldBallot := s.Ballots[e.Participant]
 	newBallot := oldBallot
 	newBallot.Choice, newBallot.Selection, newBallot.Seq = e.Choice, e.Selection, f.Seq
-	newBallot.Signed, newBallot.EnteredBy = true, ""
+	newBallot.Signed, newBallot.EnteredBy = true, "" // it now counts as cast by the signed-in voter
 	if oldBallot.Origin == originEntered {
 		newBallot.Origin = originConfirmed
 	}

@@ -21,8 +21,7 @@ const (
 	CommonUsers    = "users"    // only service users vote
 )
 
-// CommonRule is a preset voting rule that a facilitator can choose, evaluated for the people who are in the meeting
-// now.
+// CommonRule is a preset voting rule that a facilitator can choose, evaluated for the people now in the meeting.
 type CommonRule struct {
 	// Code identifies the preset, for example CommonSimple.
 	Code string
@@ -33,15 +32,15 @@ type CommonRule struct {
 	Rule *eventv1.Rule
 	// Electors is the electorate that the vote would have if it opened now.
 	Electors []*eventv1.Elector
-	// Obstacle is the reason why the vote could not open, and SecretObstacle the reason why it could not be secret.
-	// Each is nil if there is no such reason.
+	// Obstacle says why a vote under this rule could not open, and SecretObstacle says why it could not be secret. Each
+	// is nil if nothing prevents it.
 	Obstacle, SecretObstacle error
 }
 
 // CommonRules returns the voting rules that a facilitator can choose from. The group's default rule comes first, if
 // there is one, followed by the presets that differ from it. Each preset takes over the quorum of the default rule.
 func CommonRules(room Room, now time.Time) (rules []CommonRule) {
-	defaultRule := room.standingRule(now)
+	defaultRule := room.defaultRuleAt(now)
 	groupRule := &eventv1.Rule{}
 	electorate := &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
 	if defaultRule != nil {
@@ -49,13 +48,15 @@ func CommonRules(room Room, now time.Time) (rules []CommonRule) {
 		if groupRule.Quorum != nil { // the quorum refers to all members, not only to those present
 			electorate.Rule = eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
 		}
-		rules = append(rules, tryRule(CommonStanding, &eventv1.Charter{Electorate: electorate}, groupRule, room))
+		charterWithoutRule := &eventv1.Charter{Electorate: electorate}
+		rules = append(rules, tryRule(CommonStanding, charterWithoutRule, groupRule, room))
 	}
 
 	addPreset := func(code string, rule *eventv1.Rule, electorate *eventv1.Electorate) {
-		rule.Quorum, rule.SecondCall = groupRule.Quorum, groupRule.SecondCall
-		if code == CommonUsers || !proto.Equal(rule, groupRule) { // CommonUsers differs by its electorate
-			rules = append(rules, tryRule(code, &eventv1.Charter{Rule: rule, Electorate: electorate}, rule, room))
+		rule.Quorum, rule.SecondCall = groupRule.Quorum, groupRule.SecondCall // SecondCall: the quorum for a repeat vote
+		if code == CommonUsers || !proto.Equal(rule, groupRule) {             // CommonUsers differs by its electorate
+			charter := &eventv1.Charter{Rule: rule, Electorate: electorate}
+			rules = append(rules, tryRule(code, charter, rule, room))
 		}
 	}
 	addPreset(CommonSimple, simpleMajority(), electorate)
@@ -68,19 +69,19 @@ func CommonRules(room Room, now time.Time) (rules []CommonRule) {
 	return rules
 }
 
-// tryRule simulates opening a vote under the rule. It builds the electorate and runs the checks of a real opening, and
-// returns any errors in the result.
+// tryRule simulates opening a vote under the rule with the people in the meeting (room). It runs the checks of a real
+// opening, and returns their errors in the Obstacle fields of the result.
 func tryRule(code string, charter *eventv1.Charter, rule *eventv1.Rule, room Room) CommonRule {
 	draft := &State{Charter: &eventv1.Charter{Rule: rule, Electorate: charter.Electorate}}
 	electors := draft.openingElectorate(nil, room)
-
 	rule = withVotingChair(rule, room.Chair, electors)
 
-	secretCharter := &eventv1.Charter{Rule: rule, Secret: true, Boxed: true}
-	return CommonRule{
-		Code: code, Charter: charter, Rule: rule, Electors: electors, Obstacle: checkFulfillable(rule, electors),
-		SecretObstacle: cmp.Or(checkSecret(secretCharter), checkBallotBoxElectors(secretCharter, rule, electors)),
-	}
+	preset := CommonRule{Code: code, Charter: charter, Rule: rule, Electors: electors}
+	preset.Obstacle = checkRuleAchievable(rule, electors)
+
+	secretCharter := &eventv1.Charter{Rule: rule, Secret: true, Boxed: true} // the same vote with a secret ballot box
+	preset.SecretObstacle = cmp.Or(checkSecret(secretCharter), checkBallotBoxElectors(secretCharter, rule, electors))
+	return preset
 }
 
 // majorityThreshold returns the threshold "more than half".
@@ -96,20 +97,18 @@ func simpleMajority() *eventv1.Rule {
 	}
 }
 
-// doubleMajority returns a rule that needs both a majority of the service users and a majority of all other voters. The
-// second part lists the constituencies of all members, also absent ones, so that the votes of latecomers count. The
-// list is sorted, because the order of the members would reveal who belongs to which constituency.
+// doubleMajority returns a rule that needs both a majority of the service users and a majority of all other voters.
 func doubleMajority(room Room) *eventv1.Rule {
 	var otherConstituencies []string
-	for _, member := range room.Members {
+	for _, member := range room.Members { // also absent members, so that the votes of latecomers count
 		if capacity, _ := room.Roll(member); capacity.Constituency != "" && capacity.Constituency != "user" {
 			otherConstituencies = append(otherConstituencies, capacity.Constituency)
 		}
 	}
 	if len(otherConstituencies) == 0 {
-		otherConstituencies = []string{"professional"} // so that checkFulfillable reports a constituency without voters
+		otherConstituencies = []string{"professional"} // so that checkRuleAchievable reports a constituency without voters
 	}
-	slices.Sort(otherConstituencies)
+	slices.Sort(otherConstituencies) // the order of the members would reveal who belongs to which constituency
 
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Tie: eventv1.Tie_TIE_STATUS_QUO}
 	for _, constituencies := range [][]string{{"user"}, slices.Compact(otherConstituencies)} {

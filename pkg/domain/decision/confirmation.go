@@ -19,8 +19,7 @@ import (
 // (docs/rules/decision-rules.md, "The management's last word"): who must answer, by when, and the answer itself.
 
 const (
-	// DefaultConfirmDays is the number of days that the management has to confirm a decision, if a new charter sets
-	// none.
+	// DefaultConfirmDays is how many days the management has to confirm a decision, if a new charter sets no limit.
 	DefaultConfirmDays = 30
 	// maxConfirmDays is the largest number of days that a charter may give the management to confirm a decision.
 	maxConfirmDays = 365
@@ -32,8 +31,7 @@ type Request struct {
 	Confirmer string
 	// Due is the last day for the answer (see DueEnd), or empty.
 	Due string
-	// LinkHash is the SHA-256 hash of the secret in the link through which an outsider can answer. It is nil if no link
-	// was created.
+	// LinkHash is the SHA-256 hash of the secret in the link that lets an outsider answer, or nil without a link.
 	LinkHash []byte
 }
 
@@ -44,22 +42,23 @@ type Confirmation struct {
 	Answer *Act
 }
 
-// Confirmation returns the request that the management confirm this decision, with the answer if there is one. It
-// returns nil unless the decision was adopted and its charter requires a confirmation.
+// Confirmation returns the request for the management to confirm this decision, with the answer if there is one. It
+// returns nil unless the decision was adopted and its terms (the charter) require a confirmation.
 func (s *State) Confirmation() *Confirmation {
 	if s.Phase != Closed || s.Final() != eventv1.Outcome_OUTCOME_ADOPTED || !NeedsConfirmation(s.Charter) {
 		return nil
 	}
 
-	// A confirmer who was named after the vote overrides the charter's. A time limit in the charter always sets the due
-	// date.
+	// Facilitators can edit the request after the vote. Their choice of who answers takes precedence over the charter,
+	// but the charter's time limit takes precedence over their due date.
 	confirmation := Confirmation{Request: s.requestOverrides}
 	confirmation.Confirmer = cmp.Or(confirmation.Confirmer, s.Charter.Confirmer)
 	if days := int(s.Charter.ConfirmWithinDays); days > 0 {
 		confirmation.Due = s.ClosedAt.UTC().AddDate(0, 0, days).Format(time.DateOnly)
 	}
 
-	if i := slices.IndexFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT }); i >= 0 {
+	isManagementAnswer := func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT }
+	if i := slices.IndexFunc(s.Acts, isManagementAnswer); i >= 0 {
 		confirmation.Answer = &s.Acts[i]
 	}
 
@@ -73,8 +72,7 @@ func NeedsConfirmation(c *eventv1.Charter) bool {
 		c.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT
 }
 
-// OpensLink reports whether the secret from a confirmation link matches the stored SHA-256 hash. An empty secret never
-// matches.
+// OpensLink reports whether the secret from a confirmation link is non-empty and matches the stored SHA-256 hash.
 func OpensLink(secret string, hash []byte) bool {
 	sum := sha256.Sum256([]byte(secret))
 	return secret != "" && bytes.Equal(sum[:], hash)
@@ -83,16 +81,17 @@ func OpensLink(secret string, hash []byte) bool {
 // checkConfirmer validates the charter's settings for a confirmation by the management. The confirming person and the
 // time limit may be set only if a confirmation is required. The person must be enrolled, and the limit must not exceed
 // maxConfirmDays.
-func checkConfirmer(c *eventv1.Charter, roll Roll) error {
+func checkConfirmer(c *eventv1.Charter, roster Roll) error {
 	days := c.GetConfirmWithinDays()
+	hasConfirmationSettings := c.GetConfirmer() != "" || days > 0
 	switch {
-	case !NeedsConfirmation(c) && (c.GetConfirmer() != "" || days > 0):
+	case hasConfirmationSettings && !NeedsConfirmation(c):
 		return decider.Refuse("decision/ratifier-without-ratification")
 	case days > maxConfirmDays:
 		return decider.Refuse("decision/confirm-days", "found", strconv.Itoa(int(days)), "most", strconv.Itoa(maxConfirmDays))
 	}
 
-	return checkEnrolled(roll, c.GetConfirmer())
+	return checkEnrolled(roster, c.GetConfirmer())
 }
 
 // awaitedConfirmation returns the pending request that the management confirm this decision. It returns an error if the
@@ -109,12 +108,15 @@ func (s *State) awaitedConfirmation() (*Confirmation, error) {
 	return confirmation, nil
 }
 
-// requestConfirmation decides the command that edits a pending request for the management to confirm a decision. It can
-// set who answers, the link for answering, and the deadline. An existing deadline cannot be changed, because that could
-// hide a late answer.
+// requestConfirmation handles the RequestConfirmation command, which edits a pending request for the management to
+// confirm a decision. It can set who answers, the link for answering, and the deadline. An existing deadline cannot be
+// changed, because that could hide a late answer.
 func requestConfirmation(s *State, c *commandv1.RequestConfirmation, room Room, at time.Time) (proto.Message, error) {
 	request, err := s.awaitedConfirmation()
-	if err := cmp.Or(err, checkEnrolled(room.Roll, c.Confirmer), room.checkMember(c.Confirmer)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(checkEnrolled(room.Roll, c.Confirmer), room.checkMember(c.Confirmer)); err != nil {
 		return nil, err
 	}
 
@@ -122,14 +124,14 @@ func requestConfirmation(s *State, c *commandv1.RequestConfirmation, room Room, 
 	case len(c.LinkHash) != 0 && len(c.LinkHash) != sha256.Size:
 		return nil, decider.Refuse("command/malformed")
 	case c.Confirmer == "" && c.Due == "" && len(c.LinkHash) == 0:
-		return nil, nil
+		return nil, nil // nothing to change
 	case c.Due != "" && request.Due != "":
 		return nil, decider.Refuse("decision/answer-day-fixed")
 	case c.Due != "":
 		if _, err := time.Parse(time.DateOnly, c.Due); err != nil {
 			return nil, decider.Refuse("decision/due-date-missing")
 		}
-		if err := checkDue(c.Due, at); err != nil {
+		if err := checkDueDate(c.Due, at); err != nil {
 			return nil, err
 		}
 	}
@@ -146,8 +148,8 @@ func (s *State) foldConfirmationRequest(e *eventv1.ConfirmationRequested) {
 	}
 }
 
-// answerConfirmation decides the command by which the management confirms or refuses an adopted decision. The answer is
-// recorded as the decision's final act, and is accepted even after the deadline.
+// answerConfirmation handles the AnswerConfirmation command: the management confirms or refuses an adopted decision.
+// The answer is recorded as the decision's final act, and is accepted even after the deadline.
 func answerConfirmation(
 	s *State, c *commandv1.AnswerConfirmation, actor *eventv1.Actor, room Room,
 ) (proto.Message, error) {
@@ -158,18 +160,18 @@ func answerConfirmation(
 
 	confirmerID := request.Confirmer
 	isConfirmer := confirmerID != "" && room.canonicalID(confirmerID) == actor.GetParticipant()
-	mayAnswer := isConfirmer || !isOrdinaryParticipant(actor)
-	if c.Link != "" { // an outsider answers through the secret link
+	mayAnswer := isConfirmer || !isOrdinaryParticipant(actor) // for example, a facilitator may record the answer
+	if c.Link != "" {                                         // an outsider answers through the secret link
 		mayAnswer = OpensLink(c.Link, request.LinkHash)
 	}
 
 	switch {
 	case !mayAnswer:
 		return nil, decider.Refuse("decision/not-yours-to-confirm")
-	case !c.Confirmed && c.Reason.GetSealed() == nil:
+	case !c.Confirmed && !hasText(c.Reason):
 		return nil, decider.Refuse("decision/refusal-without-reason")
 	case isConfirmer:
-		confirmerID = actor.Participant
+		confirmerID = actor.Participant // their current id, in case of a merge
 	case c.Link != "":
 		confirmerID = "" // the person who used the link is unknown
 	}
@@ -183,16 +185,16 @@ func answerConfirmation(
 // participant without an id.
 func (a Act) ByLink() bool { return isOrdinaryParticipant(a.Actor) && a.Actor.Participant == "" }
 
-// InPerson reports whether the act was recorded by the participant who performed it, not by another person on their
-// behalf.
+// InPerson reports whether the participant who performed the act also recorded it personally.
 func (a Act) InPerson() bool { return a.By != "" && a.By == a.Actor.GetParticipant() }
 
 // noteMissedDeadline returns a DeadlineMissed event if the implementation of the decision is overdue. It returns nil if
 // it is not overdue, or if this deadline is already recorded as missed.
 func noteMissedDeadline(s *State, at time.Time) proto.Message {
-	summary := s.Summary().At(at) // summary.Until is the due date
-	if summary.Status != StatusOverdue || summary.Until == s.missedDeadline {
+	summary := s.Summary().At(at)
+	dueDate := summary.Until
+	if summary.Status != StatusOverdue || dueDate == s.missedDeadline {
 		return nil
 	}
-	return &eventv1.DeadlineMissed{Due: summary.Until}
+	return &eventv1.DeadlineMissed{Due: dueDate}
 }

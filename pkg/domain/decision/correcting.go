@@ -13,11 +13,12 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// strike decides the command that withdraws a decision from the minutes. Once voting has opened, a reason is required.
-// A decision with an open dispute cannot be struck, because that would end the dispute without its author's agreement.
+// strike handles the StrikeDecision command, which withdraws a decision from the minutes. Once voting has opened, a
+// reason is required. A disputed decision cannot be withdrawn, because that would end the dispute without its author's
+// agreement.
 func strike(s *State, c *commandv1.StrikeDecision) (proto.Message, error) {
 	switch {
-	case c.Reason.GetSealed() == nil && s.Phase != Posed:
+	case !hasText(c.Reason) && !s.isBeforeVoting():
 		return nil, decider.Refuse("decision/reason-missing")
 	case len(s.Disputes) > 0:
 		return nil, decider.Refuse("decision/contested")
@@ -25,9 +26,9 @@ func strike(s *State, c *commandv1.StrikeDecision) (proto.Message, error) {
 	return &eventv1.DecisionStruck{Reason: c.Reason.GetSealed()}, nil
 }
 
-// correct decides the command that replaces a wrongly recorded decision. It emits DecisionCorrected, which resets the
-// state, followed by the events of the command's steps, which are decided one by one starting from an empty state. All
-// events go into one commit.
+// correct handles the CorrectDecision command, which replaces a wrongly recorded decision. The command lists steps,
+// which are ordinary commands that record the decision again from an empty state. The result is DecisionCorrected
+// followed by the events of all steps, in one commit.
 func correct(
 	s *State, c *commandv1.CorrectDecision, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp, now time.Time,
 ) ([]*eventv1.Event, error) {
@@ -47,12 +48,14 @@ func correct(
 		if !isCorrectionStep(step) {
 			return nil, decider.Refuse("decision/not-its-command")
 		}
+		// Sources are the questionnaires and focus groups before the vote. A live vote must keep the recorded ones.
 		if s.heldInTavolo && step.GetOpenVoting().GetSources() != nil {
 			return nil, decider.Refuse("decision/sources-fixed")
 		}
 
+		// A step has no actor of its own, but unnamed voters are accepted only if the actor is an import.
 		if len(step.GetOpenVoting().GetUnnamed()) > 0 && isImport(actor) {
-			step = proto.CloneOf(step) // only imports may have unnamed voters, and a step has no actor of its own
+			step = proto.CloneOf(step)
 			step.Actor = actor
 		}
 
@@ -95,18 +98,22 @@ func isCorrectionStep(step *commandv1.Command) bool {
 func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 	old := *s
 	*s = State{
-		Corrections: old.Corrections + 1, FirstSeq: old.FirstSeq, Removed: old.Removed, heldInTavolo: old.heldInTavolo,
-		signedBeforeCorrection: old.signedBallots(), secretClose: old.secretClose, CorrectedBallots: old.CorrectedBallots,
-		CorrectedBecause: old.CorrectedBecause, Settled: old.Settled, PaperCodes: old.PaperCodes, Sources: old.Sources,
-		Rewrites: old.Rewrites, Corrected: old.Corrected, pendingRewrite: old.beginRewrite(f), Inquiries: old.Inquiries,
-		requestOverrides: old.requestOverrides, missedDeadline: old.missedDeadline, RemovedMembers: old.RemovedMembers,
+		// This correction and the earlier ones.
+		Corrections: old.Corrections + 1, pendingCorrection: old.beginCorrection(f), CorrectedBecause: old.CorrectedBecause,
+		Rewrites: old.Rewrites, Corrected: old.Corrected, CorrectedBallots: old.CorrectedBallots,
+		// What a correction must not change.
+		signedBeforeCorrection: old.signedInBallots(), secretClosingEvent: old.secretClosingEvent,
+		// History that the following events do not record again.
+		FirstSeq: old.FirstSeq, Removed: old.Removed, RemovedMembers: old.RemovedMembers, Settled: old.Settled,
+		PaperCodes: old.PaperCodes, Sources: old.Sources, Inquiries: old.Inquiries, heldInTavolo: old.heldInTavolo,
+		requestOverrides: old.requestOverrides, missedDeadline: old.missedDeadline,
 	}
 
 	if e.Reason != nil {
 		reason := f.Words("reason", e.Reason)
 		s.CorrectedBecause = append(slices.Clone(old.CorrectedBecause), reason)
-		if s.pendingRewrite != nil {
-			s.pendingRewrite.Because = reason
+		if s.pendingCorrection != nil {
+			s.pendingCorrection.Because = reason
 		}
 	}
 	if e.KeepsDisputes {

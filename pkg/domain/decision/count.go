@@ -13,18 +13,18 @@ import (
 
 // Count explains how a vote was counted.
 type Count struct {
-	// Needed is the number of voters that the overall quorum requires, or 0 if there is no quorum. Present is the
-	// number who attended. For a quorum by weight, both are weights. They are taken from the opening or from the close,
-	// whichever had the smaller surplus over the quorum.
+	// Needed is the attendance that the overall quorum requires, or 0 if there is no quorum. Present is the actual
+	// attendance. Both count voters, or voting weight if the quorum is by weight. They come from the opening or from
+	// the close of the vote, whichever had the smaller surplus over the quorum.
 	Needed, Present int
-	// Quorums lists the quorums of individual constituencies. Those in the rule's quorum come first, sorted by code,
-	// followed by the minimum attendances of the rule's thresholds.
+	// Quorums lists the minimum attendances of individual constituencies (stakeholder groups). Those from the rule's
+	// quorum come first, sorted by code. Those from the rule's thresholds follow.
 	Quorums []QuorumCount
 	// Quorate is true if every quorum was met.
 	Quorate bool
-	// Conditions lists the thresholds that had to be reached, in the order of the rule, with the threshold over all
-	// voters last. If the rule sets them, two conditions that count people instead of weights follow: the minimum
-	// number of voters in favour, and the named people who must vote in favour.
+	// Conditions lists the thresholds that had to be reached, in the order of the rule. A threshold over all voters
+	// follows those of the constituencies. Two optional head counts come last: the minimum number of voters in favour,
+	// and the named people whose approval is required.
 	Conditions []ConditionCount
 	// Tie is true if no threshold failed and at least one was tied. The outcome's reason says how the tie was resolved.
 	Tie bool
@@ -46,7 +46,7 @@ type ConditionCount struct {
 	Of []string
 	// For, Against and Abstain are the total weights of the ballots with each choice.
 	For, Against, Abstain uint64
-	// Base is the weight that the threshold refers to; Needed is the part of it that must be in favour.
+	// Base is the voting weight of which the threshold is a share. Needed is the weight that must be in favour.
 	Base, Needed uint64
 	// Passed is true if the votes reach the threshold.
 	Passed bool
@@ -64,14 +64,16 @@ func (s *State) Count() *Count {
 	if s.Secret != nil { // only the totals are known
 		count = poll.CountOfTotals(s.Secret)
 	} else {
-		count = poll.Count(func(i int) eventv1.Choice { return s.Choice(poll.Voters[i].Participant) })
+		choiceOf := func(i int) eventv1.Choice { return s.Choice(poll.Voters[i].Participant) }
+		count = poll.Count(choiceOf)
 	}
 
-	if s.Opened != nil { // in a secret vote, omit the conditions that would reveal unpublished totals
+	if secretResult := s.Opened; secretResult != nil { // omit the conditions that would reveal unpublished totals
 		totalsPublished := s.TotalsPublished()
 		count.Conditions = slices.DeleteFunc(count.Conditions, func(condition ConditionCount) bool {
-			isUnpublishedConstituency := len(condition.Of) > 0 && s.Opened.ByConstituency == nil
-			return !totalsPublished || isUnpublishedConstituency
+			isPerConstituency := len(condition.Of) > 0
+			revealsSubtotal := isPerConstituency && secretResult.ByConstituency == nil
+			return !totalsPublished || revealsSubtotal
 		})
 		count.Tie = count.Tie && totalsPublished
 	}
@@ -80,102 +82,106 @@ func (s *State) Count() *Count {
 	return count
 }
 
-// applyOpeningQuorum lowers the attendance figures of c, which come from the close of the vote, if attendance was worse
-// at the opening. A quorum must be met at both moments. The required number can change too, because voters may have
-// joined in between.
+// applyOpeningQuorum replaces c's attendance figures, which come from the close of the vote, wherever attendance was
+// worse at the opening. A quorum must be met at both moments.
 func (c *Count) applyOpeningQuorum(opening *Poll) {
-	present, needed := opening.attendance(nil), opening.quorumNeeded()
-	if present-needed < c.Present-c.Needed {
+	// Compare surpluses, because the required number can change when voters join during the vote.
+	present, needed := opening.attendance(), opening.quorumNeeded()
+	surplusAtOpening, surplusAtClose := present-needed, c.Present-c.Needed
+	if surplusAtOpening < surplusAtClose {
 		c.Present, c.Needed = present, needed
 	}
 
 	c.Quorate = c.Present >= c.Needed
-	for i, q := range opening.quorums() {
-		c.Quorums[i].Present = min(c.Quorums[i].Present, q.Present)
-		c.Quorate = c.Quorate && c.Quorums[i].Present >= q.Needed
+	for i, atOpening := range opening.constituencyQuorums() { // the quorums of individual constituencies
+		c.Quorums[i].Present = min(c.Quorums[i].Present, atOpening.Present)
+		c.Quorate = c.Quorate && c.Quorums[i].Present >= atOpening.Needed
 	}
 }
 
-// Count returns the quorums and thresholds of a non-secret vote, with the numbers that were reached. choice(i) is the
+// Count returns the quorums and thresholds of a non-secret vote, with the numbers that were reached. choiceOf(i) is the
 // ballot of Voters[i], or CHOICE_UNSPECIFIED if they cast none.
-func (p *Poll) Count(choice func(i int) eventv1.Choice) *Count {
+func (p *Poll) Count(choiceOf func(i int) eventv1.Choice) *Count {
 	nonVoterWeight := uint64(0)
-	abstainByCondition := make([]uint64, len(p.conditions))
+	abstainByThreshold := make([]uint64, len(p.thresholds))
 	for i, v := range p.Voters {
-		switch choice(i) {
+		switch choiceOf(i) {
 		case eventv1.Choice_CHOICE_UNSPECIFIED:
 			if v.Here {
 				nonVoterWeight += v.Weight
 			}
 		case eventv1.Choice_CHOICE_ABSTAIN:
-			p.addToConditions(abstainByCondition, i, v.Weight)
+			p.addToThresholds(abstainByThreshold, i, v.Weight)
 		}
 	}
 
-	return p.explain(p.sum(choice), abstainByCondition, nonVoterWeight)
+	return p.explainCount(p.sumBallots(choiceOf), abstainByThreshold, nonVoterWeight)
 }
 
-// CountOfTotals is like Count for a vote of which only the totals are known, such as a secret vote.
-func (p *Poll) CountOfTotals(t *eventv1.TallyReported) *Count {
-	totals := p.sumTotals(t)
+// CountOfTotals returns the quorums and thresholds of a vote, with the numbers that were reached. It is for votes where
+// only the totals are known, such as secret votes.
+func (p *Poll) CountOfTotals(reported *eventv1.TallyReported) *Count {
+	totals := p.convertReportedTotals(reported)
 	nonVoterWeight := uint64(0)
 	for _, v := range p.Voters {
-		if v.Here && !slices.Contains(t.GetTookPart(), v.Participant) {
+		if v.Here && !slices.Contains(reported.GetTookPart(), v.Participant) {
 			nonVoterWeight += v.Weight
 		}
 	}
 
-	abstainByCondition := make([]uint64, len(p.conditions))
-	for k, c := range p.conditions {
-		if c.constituencies == nil {
-			abstainByCondition[k] = totals.total.Abstain
+	abstainByThreshold := make([]uint64, len(p.thresholds))
+	for k, threshold := range p.thresholds {
+		if threshold.constituencies == nil { // the threshold counts all voters
+			abstainByThreshold[k] = totals.tally.Abstain
 		}
-		for _, code := range c.constituencies {
-			abstainByCondition[k] += t.GetByConstituency()[code].GetAbstain()
+		for _, code := range threshold.constituencies {
+			abstainByThreshold[k] += reported.GetByConstituency()[code].GetAbstain()
 		}
 	}
 
-	return p.explain(totals, abstainByCondition, nonVoterWeight)
+	return p.explainCount(totals, abstainByThreshold, nonVoterWeight)
 }
 
-// explain builds a Count from the summed ballots. abstainByCondition is the abstaining weight for each of p.conditions,
-// and nonVoterWeight is the weight of the voters who were present but cast no ballot.
-func (p *Poll) explain(totals *runningCount, abstainByCondition []uint64, nonVoterWeight uint64) *Count {
-	count := &Count{Needed: p.quorumNeeded(), Present: p.attendance(nil), Quorums: p.quorums(), Quorate: p.quorate}
+// explainCount compares the vote totals with each quorum and threshold of the rule. abstentions holds the abstaining
+// weight for each threshold. nonVoterWeight is the weight of the voters who were present but cast no ballot.
+func (p *Poll) explainCount(totals *voteTotals, abstentions []uint64, nonVoterWeight uint64) *Count {
+	count := &Count{Needed: p.quorumNeeded(), Present: p.attendance(), Quorate: p.quorate}
+	count.Quorums = p.constituencyQuorums()
 	anyTied, anyFailed := false, false
-	for k := range p.conditions {
-		c := &p.conditions[k]
-		conditionCount := ConditionCount{
-			Of: c.constituencies, For: totals.yes[k], Against: totals.no[k], Abstain: abstainByCondition[k],
-		}
+	for k, threshold := range p.thresholds {
+		weightFor, weightAgainst := totals.weightFor[k], totals.weightAgainst[k]
+		row := ConditionCount{Of: threshold.constituencies, For: weightFor, Against: weightAgainst, Abstain: abstentions[k]}
 		switch p.rule.GetMethod() {
 		case eventv1.Method_METHOD_SOLE:
-			conditionCount = soleDeciderCount(totals.soleDecider)
+			row = soleDeciderCount(totals.soleDeciderChoice)
 		case eventv1.Method_METHOD_CONSENT, eventv1.Method_METHOD_CONSENSUS:
-			conditionCount.Base = totals.total.For + totals.total.Against + totals.total.Abstain + nonVoterWeight
-			conditionCount.Passed = totals.ballotCount > 0 && totals.no[k] == 0 && totals.presentNonVoters == 0
+			row.Base = totals.tally.For + totals.tally.Against + totals.tally.Abstain + nonVoterWeight
+			everyoneAnswered := totals.ballotCount > 0 && totals.presentNonVoters == 0
+			row.Passed = everyoneAnswered && weightAgainst == 0
 		default:
-			conditionCount.Base = c.baseWeight(totals.yes[k], totals.no[k])
-			conditionCount.Needed = c.needed(conditionCount.Base)
-			verdict := c.judge(totals.yes[k], totals.no[k])
-			conditionCount.Passed = verdict == passed
+			row.Base = threshold.baseWeight(weightFor, weightAgainst)
+			row.Needed = threshold.neededWeight(row.Base)
+			verdict := threshold.evaluate(weightFor, weightAgainst)
+			row.Passed = verdict == passed
 			anyTied = anyTied || verdict == tied
 			anyFailed = anyFailed || verdict == failed
 		}
 
-		count.Conditions = append(count.Conditions, conditionCount)
+		count.Conditions = append(count.Conditions, row)
 	}
-
 	count.Tie = anyTied && !anyFailed
-	if n := uint64(p.rule.GetMinMembersFor()); n > 0 {
+
+	// These two requirements count people instead of weights.
+	addHeadCount := func(inFavour, needed, outOf int) {
 		count.Conditions = append(count.Conditions, ConditionCount{
-			For: uint64(totals.votersInFavour), Base: uint64(len(p.Voters)), Needed: n, Passed: totals.votersInFavour >= int(n),
+			For: uint64(inFavour), Base: uint64(outOf), Needed: uint64(needed), Passed: inFavour >= needed,
 		})
 	}
-	if n := uint64(p.requiredVoters); n > 0 {
-		count.Conditions = append(count.Conditions, ConditionCount{
-			For: uint64(totals.requiredInFavour), Base: n, Needed: n, Passed: totals.requiredInFavour >= int(n),
-		})
+	if minInFavour := int(p.rule.GetMinMembersFor()); minInFavour > 0 {
+		addHeadCount(totals.votersInFavour, minInFavour, len(p.Voters))
+	}
+	if p.requiredVoterCount > 0 { // named people whose approval is required
+		addHeadCount(totals.requiredInFavour, p.requiredVoterCount, p.requiredVoterCount)
 	}
 
 	return count
@@ -191,40 +197,40 @@ func soleDeciderCount(deciderChoice eventv1.Choice) ConditionCount {
 	}
 }
 
-// needed returns the smallest weight in favour that passes the threshold. base is the weight of which the threshold is
-// a share, such as that of all votes cast.
-func (c *condition) needed(base uint64) uint64 {
-	switch c.kind {
+// neededWeight returns the smallest weight in favour that passes the threshold. base is the weight of which the
+// threshold is a share, such as that of all votes cast.
+func (t *pollThreshold) neededWeight(base uint64) uint64 {
+	switch t.kind {
 	case atLeastVotes:
-		return c.num
+		return t.minWeight
 	case atLeastShare:
-		return uint64(shareOf(c.num, base, c.den))
+		return uint64(shareOf(t.numerator, base, t.denominator))
 	case allInFavour:
 		return max(base, 1)
-	default:
+	default: // moreThanHalf
 		return base/2 + 1
 	}
 }
 
-// quorums returns the quorums that apply to individual constituencies, each with the number of voters present.
-func (p *Poll) quorums() []QuorumCount {
-	var quorumCounts []QuorumCount
+// constituencyQuorums returns the quorums of individual constituencies, each with the number of voters present.
+func (p *Poll) constituencyQuorums() []QuorumCount {
+	var quorums []QuorumCount
 	neededByConstituency := p.rule.GetQuorum().GetConstituencies()
 	for _, code := range slices.Sorted(maps.Keys(neededByConstituency)) {
 		present := p.countPresent(func(i int) bool { return p.Voters[i].Constituency == code })
 		needed := int(neededByConstituency[code])
-		quorumCounts = append(quorumCounts, QuorumCount{Constituency: code, Needed: needed, Present: present})
+		quorums = append(quorums, QuorumCount{Constituency: code, Needed: needed, Present: present})
 	}
 
-	for k := range p.conditions {
-		if c := &p.conditions[k]; c.minPresent > 0 {
-			present := p.countPresent(func(i int) bool { return c.covers[i] })
-			codes := strings.Join(c.constituencies, "+")
-			quorumCounts = append(quorumCounts, QuorumCount{Constituency: codes, Needed: c.minPresent, Present: present})
+	for k := range p.thresholds {
+		if threshold := &p.thresholds[k]; threshold.minPresent > 0 {
+			present := p.countPresent(func(i int) bool { return threshold.countsVoter[i] })
+			codes := strings.Join(threshold.constituencies, "+")
+			quorums = append(quorums, QuorumCount{Constituency: codes, Needed: threshold.minPresent, Present: present})
 		}
 	}
 
-	return quorumCounts
+	return quorums
 }
 
 // QuorumsNow returns the quorums of a vote that has not closed yet, each with the number of voters currently present.
@@ -235,23 +241,23 @@ func (s *State) QuorumsNow() []QuorumCount {
 	switch {
 	case s.Charter.GetRule() == nil:
 		return nil
-	case s.Phase == Posed:
+	case s.isBeforeVoting():
 		electors = s.Planned
 	case s.Phase != Open:
 		return nil
 	}
 
-	poll := NewPoll(s.Charter.Rule, s.withUnnamed(electors))
-	quorumCounts := poll.quorums()
+	poll := NewPoll(s.Charter.Rule, s.withUnnamedVoters(electors))
+	quorumCounts := poll.constituencyQuorums()
 	if needed := poll.quorumNeeded(); needed > 0 {
-		quorumCounts = append([]QuorumCount{{Needed: needed, Present: poll.attendance(nil)}}, quorumCounts...)
+		overallQuorum := QuorumCount{Needed: needed, Present: poll.attendance()}
+		quorumCounts = append([]QuorumCount{overallQuorum}, quorumCounts...)
 	}
 
 	return quorumCounts
 }
 
-// countPresent returns the number of voters present for whom isIncluded(i) is true, where i indexes p.Voters. It
-// ignores weights.
+// countPresent counts the present voters for whom isIncluded(i) is true, ignoring weights. i indexes p.Voters.
 func (p *Poll) countPresent(isIncluded func(i int) bool) (n int) {
 	for i, v := range p.Voters {
 		if v.Here && isIncluded(i) {
@@ -261,10 +267,9 @@ func (p *Poll) countPresent(isIncluded func(i int) bool) (n int) {
 	return n
 }
 
-// attendance returns the number of voters present, or their total weight if the quorum is by weight. If isExcluded is
-// not nil, voter i is skipped when isExcluded(i) is true.
-func (p *Poll) attendance(isExcluded func(i int) bool) int {
-	return p.countOrWeight(func(i int) bool { return p.Voters[i].Here && (isExcluded == nil || !isExcluded(i)) })
+// attendance returns the number of voters present, or their total weight if the quorum is by weight.
+func (p *Poll) attendance() int {
+	return p.countOrWeight(func(i int) bool { return p.Voters[i].Here })
 }
 
 // countOrWeight returns the number of voters for whom isIncluded(i) is true, where i indexes p.Voters. If the rule's
@@ -285,14 +290,15 @@ func (p *Poll) countOrWeight(isIncluded func(i int) bool) (n int) {
 	return n
 }
 
-// quorumNeeded returns the number of voters that the overall quorum requires, or the required weight if the quorum is
-// by weight.
+// quorumNeeded returns how many voters the overall quorum requires, or how much weight if the quorum is by weight.
 func (p *Poll) quorumNeeded() int {
 	quorum := p.rule.GetQuorum()
 	needed := int(quorum.GetCount())
 	if fraction := quorum.GetFraction(); fraction != nil {
-		if total := p.countOrWeight(func(int) bool { return true }); total > 0 {
-			needed = max(needed, int(shareOf(uint64(fraction.Numerator), uint64(total), uint64(fraction.Denominator))))
+		everyVoter := func(int) bool { return true }
+		if total := p.countOrWeight(everyVoter); total > 0 {
+			neededByShare := shareOf(uint64(fraction.Numerator), uint64(total), uint64(fraction.Denominator))
+			needed = max(needed, int(neededByShare))
 		}
 	}
 

@@ -16,10 +16,6 @@
 //   - The room is the current attendance of the meeting and the membership of the group; a seat is one attendee.
 //   - The box stores the encrypted ballots of a secret vote, outside the event log.
 //
-// Files: charter.go (charter), voting.go (vote), rounds.go (consent rounds), acts.go (acts), count.go (explanation
-// of a count), meeting.go (end of the meeting), dispute.go (disputes about the minutes),
-// confirmation.go (the management's last word), summary.go (current wording and state).
-//
 // Invariants: the charter is frozen once voting opens (INV-11). Each participant has one ballot, the last one cast
 // (INV-08), and none is accepted after the close (INV-09). The frozen charter, the electorate and the ballots
 // determine exactly one outcome (INV-10, INV-13). DecisionCorrected voids a wrong record, and the events after it
@@ -67,30 +63,28 @@ type State struct {
 	PosedAt time.Time
 	// PosedSeq is the log sequence of the commit that last posed the question.
 	PosedSeq uint64
-	// FirstSeq is the log sequence of the commit that first posed the question. Unlike PosedSeq, it survives
-	// corrections.
+	// FirstSeq is the log sequence of the commit that first posed the question. Corrections do not change it.
 	FirstSeq uint64
 	// Charter holds the terms of the vote that are in force, including the group's default rule if that was applied.
 	Charter *eventv1.Charter
 	// CharterSeq is the log sequence of the commit that wrote the terms of the vote (Charter).
 	CharterSeq uint64
-	// Stated is the charter (the terms of the vote) as its author wrote it. Unlike Charter, it never includes the
-	// group's default rule.
+	// Stated is the charter (the terms of the vote) as its author wrote it. It differs from the field Charter only
+	// after the group's default rule was filled in there.
 	Stated *eventv1.Charter
 	// StandingSince is the start date of the group's default voting rule, if this decision uses that rule. It is nil
 	// otherwise, and if the rule has no start date.
 	StandingSince *timestamppb.Timestamp
-	// RuleRecordedAt is when the rule was written to the event log. For imported minutes, this is later than the
-	// meeting.
+	// RuleRecordedAt is when the rule was written to the event log. For imported minutes, that is after the meeting.
 	RuleRecordedAt time.Time
-	// Rewrites lists the corrections of the closed decision that changed its voting rule or its votes, oldest first.
+	// Rewrites lists the corrections after the close that changed the voting rule or the votes, oldest first.
 	Rewrites []Rewrite
-	// Corrected lists all corrections after the close, oldest first. Rewrites is a subset of it.
+	// Corrected lists all corrections of the decision after its vote closed, oldest first.
 	Corrected []Rewrite
 	// Inquiries lists the questions that evaluators asked about this decision, oldest first.
 	Inquiries []Inquiry
-	// pendingRewrite is the correction in progress. It is set from DecisionCorrected until the vote closes again.
-	pendingRewrite *Rewrite
+	// pendingCorrection is the correction in progress. It is set from DecisionCorrected until the vote closes again.
+	pendingCorrection *Rewrite
 	// Options lists the alternatives to choose from. It is empty for a yes/no question.
 	Options []Option
 	// Winners holds the ids of the adopted options, and Tied the ids of the options in an unresolved tie.
@@ -99,7 +93,7 @@ type State struct {
 	Lot Lot
 	// Ratifier is the name of the authority that must confirm the decision, if any.
 	Ratifier decider.Words
-	// Planned is the electorate that was written with the charter and is shown before voting opens.
+	// Planned is the provisional list of voters that is shown before voting opens.
 	Planned []*eventv1.Elector
 	// Proposal is the latest amended text. It is empty if the question was never amended.
 	Proposal decider.Words
@@ -109,26 +103,23 @@ type State struct {
 	Round eventv1.Round
 	// ConsentRound is the number of times that everyone was asked for consent. It is 0 before voting opens.
 	ConsentRound int
-	// Reworded is true if the text was amended after everyone was last asked for consent. Everyone must then be asked
-	// again.
+	// Reworded is true if the text was amended since the last request for consent, so everyone must be asked again.
 	Reworded bool
 	// Electors is the current electorate. It is empty before voting opens.
 	Electors []*eventv1.Elector
 	// AtOpening is the electorate as it was when voting opened, including who was present then.
 	AtOpening []*eventv1.Elector
-	// Joined lists, in the order of the events, the electors who joined after voting opened or declared their
-	// constituency only then.
+	// Joined lists the changes to the electorate during the vote, oldest first: people who joined, and people who
+	// declared their constituency (stakeholder group).
 	Joined []Joined
-	// Merged lists the participants who turned out to be duplicates of another participant while voting was open. See
-	// merged.go.
+	// Merged lists the duplicate participant ids that were merged into another id during the vote. See merged.go.
 	Merged   []Merged
 	OpenedAt time.Time
 	// SmallCells holds the privacy thresholds that applied at the opening. Smaller counts of people are not published.
 	SmallCells disclosure.Thresholds
 	// OpenedSeq is the log sequence of the commit that opened the vote.
 	OpenedSeq uint64
-	// ShortAtOpening is true if the quorum was not met when voting opened. A quorum must be met both at the opening and
-	// at the close.
+	// ShortAtOpening is true if the quorum was missed when voting opened. It must be met then and at the close.
 	ShortAtOpening bool
 	// ClosesAt is the deadline for ballots. It is zero if the vote has none.
 	ClosesAt time.Time
@@ -136,8 +127,8 @@ type State struct {
 	Ballots map[string]Ballot
 	// Advice holds the non-binding advice of the electors who were only consulted, by participant id.
 	Advice map[string]Ballot
-	// Secret holds the totals of a vote whose individual ballots are unknown. This is a secret vote or, despite the
-	// name, an open vote for which imported minutes give only totals.
+	// Secret holds the vote totals if the individual ballots are unknown. Despite its name, it is set not only for
+	// secret votes but also for imported minutes that give only totals.
 	Secret *eventv1.TallyReported
 	// SecretSeq is the log sequence of the commit that reported the totals in Secret.
 	SecretSeq uint64
@@ -151,11 +142,9 @@ type State struct {
 	PaperCodes []PaperCode
 	// Papers lists the anonymous voting tokens that were issued in a blind vote, oldest first. See blind.go.
 	Papers []TakenPaper
-	// Unlocked is true once a blind vote (a secret vote with anonymous tokens) has stopped issuing tokens and accepts
-	// ballots.
+	// Unlocked is true once a secret vote with anonymous tokens has stopped issuing tokens and accepts ballots.
 	Unlocked bool
-	// Sources lists the questionnaires and focus groups on the decision's agenda item that had closed when voting
-	// opened.
+	// Sources lists the questionnaires and focus groups on this agenda item that had closed when voting opened.
 	Sources []*eventv1.ConsultedSource
 	// StatedOutcome is the outcome according to imported minutes, if they give one.
 	StatedOutcome eventv1.Outcome
@@ -191,8 +180,7 @@ type State struct {
 	CorrectedBallots []CorrectedBallot
 	// CorrectedBecause lists the reasons that were given for corrections of the decision, oldest first.
 	CorrectedBecause []decider.Words
-	// Repeats is the full id of the earlier decision whose question this decision asks again. It is empty for a new
-	// question.
+	// Repeats is the full id of an earlier decision whose question is asked again here, or empty for a new question.
 	Repeats string
 	// Stopped is true if the meeting ended while the vote was open. No more ballots are accepted.
 	Stopped bool
@@ -204,11 +192,9 @@ type State struct {
 	CancelledBecause decider.Words
 	// KeyLost is true if a secret vote was cancelled because the key that decrypts its ballots was lost.
 	KeyLost bool
-	// Removed lists earlier votes that had this decision's id and were withdrawn from the minutes after they had
-	// opened, oldest first.
+	// Removed lists the earlier votes under this decision id that were withdrawn from the minutes, oldest first.
 	Removed []Removal
-	// RemovedMembers lists the people whom a facilitator or an administrator removed from the group shortly before
-	// voting opened.
+	// RemovedMembers lists the people who were expelled from the group shortly before voting opened.
 	RemovedMembers []string
 	// MinutesSeq is the log sequence of the last commit that changed what the minutes say about the decision.
 	MinutesSeq uint64
@@ -216,23 +202,20 @@ type State struct {
 	// sessionSeqAtOpening is the log sequence of the session's last commit when voting opened. It is 0 if the
 	// electorate was not built from the session's attendance.
 	sessionSeqAtOpening uint64
-	// presenceSeq holds, for each participant who arrived or left after the opening, the log sequence of the last such
-	// change that this decision has recorded.
+	// presenceSeq maps a participant id to the log sequence of their last arrival or departure during the vote.
 	presenceSeq map[string]uint64
 	// departed is true for each participant who left during the vote, according to the session or to imported minutes.
 	departed map[string]bool
 	// tracksPresence is true once the session or imported minutes have recorded any arrival or departure.
 	tracksPresence bool
-	// electorIndex maps participant ids to indexes in Electors. It may lack up to maxUnindexed electors at the end.
+	// electorIndex maps participant ids to indexes in Electors. It may lack up to maxUnindexed new electors.
 	electorIndex Places
-	// room holds the meeting's current attendance and the group's membership. It is nil unless State.WithRoom has set
-	// it.
+	// room holds the meeting's attendance and the group's membership. It is set only on copies made by withEvents.
 	room *Room
-	// questionReplaced is true if the text was amended during a decision by consent, so that Proposal is shown instead
-	// of Question.
+	// questionReplaced is true if a decision by consent was amended, so that Proposal is shown instead of Question.
 	questionReplaced bool
-	// requestOverrides holds what facilitators set after the vote in the request that the management confirm the
-	// decision: who answers, the due date and the link.
+	// requestOverrides holds the changes that facilitators made to the request for the management's confirmation: who
+	// answers, the due date and the link.
 	requestOverrides Request
 	// missedDeadline is the due date in the last DeadlineMissed event, so that each deadline is reported only once.
 	missedDeadline string
@@ -240,8 +223,7 @@ type State struct {
 	isImported bool
 	// unnamedElectors has a placeholder elector for each voter whom imported minutes count but do not name.
 	unnamedElectors []*eventv1.Elector
-	// hasRevokedProxy is true for each member who revoked their proxy without voting. A facilitator cannot enter a new
-	// proxy for them.
+	// hasRevokedProxy marks members who revoked their proxy without voting. Facilitators cannot enter another.
 	hasRevokedProxy map[string]bool
 	// heldInTavolo is true if the vote was held live in Tavolo rather than imported. It survives corrections.
 	heldInTavolo bool
@@ -249,8 +231,8 @@ type State struct {
 	signedBeforeCorrection map[string]Ballot
 	// secretOptionResult is the result of a secret choice among options, which cannot be recounted from Ballots.
 	secretOptionResult *options.Result
-	// secretClose is the event that closed a secret vote. It survives corrections, which must not change the result.
-	secretClose *eventv1.VotingClosed
+	// secretClosingEvent is the event that closed a secret vote. Corrections keep it, and must not change its result.
+	secretClosingEvent *eventv1.VotingClosed
 }
 
 // Removal records that a vote was opened and later withdrawn from the minutes. It is kept only for reporting.
@@ -273,34 +255,42 @@ func (s *State) Clone() *State {
 	return &clone
 }
 
-// Capacity is the function in which a participant takes part in a group: their constituency (stakeholder group), and
-// whether the department employs them.
+// isBeforeVoting reports whether the question has been posed but voting has not opened yet.
+func (s *State) isBeforeVoting() bool { return s.Phase == Posed }
+
+// exists reports whether the question has been posed and was not withdrawn from the minutes afterwards.
+func (s *State) exists() bool { return s.Phase != Unknown && s.Phase != Struck }
+
+// hasText reports whether a command's free-text field was filled in. Such texts arrive encrypted ("sealed").
+func hasText(t *commandv1.Text) bool { return t.GetSealed() != nil }
+
+// Capacity describes a participant's position in a group: their constituency (stakeholder group), and whether the
+// department employs them.
 type Capacity struct {
 	Constituency         string
 	EmployedByDepartment bool
-	// SpeaksFor lists the codes of the constituencies that an organisation represents, sorted and separated by spaces.
-	// It is empty for a person, or if they are unknown.
+	// SpeaksFor is set if the participant is an organisation. It lists the codes of the constituencies (stakeholder
+	// groups) that the organisation represents, sorted and separated by spaces. It is empty if they are unknown.
 	SpeaksFor string
 }
 
 // Sides returns the codes of the constituencies (stakeholder groups) that an organisation represents.
 func (c Capacity) Sides() []string { return strings.Fields(c.SpeaksFor) }
 
-// copyTo copies the capacity into the corresponding fields of an elector.
+// copyTo copies the participant's constituency, employment and represented groups into an elector.
 func (c Capacity) copyTo(e *eventv1.Elector) {
 	e.Constituency, e.EmployedByDepartment, e.SpeaksFor = c.Constituency, c.EmployedByDepartment, c.Sides()
 }
 
-// Roll looks a participant up in the group's list of enrolled participants. It returns their capacity, and false if
-// they are not enrolled.
+// Roll looks up a participant's constituency and employment in the group's roster. It returns false if not enrolled.
 type Roll func(participant string) (Capacity, bool)
 
 // Decide returns the events that a command produces, or refuses the command. It does not modify s. The events are dated
 // now, unless the command has its own occurred_at.
 //
 // Deprecated: use DecideIn.
-func Decide(s *State, cmd *commandv1.Command, roll Roll, now time.Time) ([]*eventv1.Event, error) {
-	return DecideIn(s, cmd, Room{Roll: roll}, now)
+func Decide(s *State, cmd *commandv1.Command, roster Roll, now time.Time) ([]*eventv1.Event, error) {
+	return DecideIn(s, cmd, Room{Roll: roster}, now)
 }
 
 // DecideIn returns the events that a command produces, or refuses the command. It does not modify s. room is the
@@ -308,12 +298,13 @@ func Decide(s *State, cmd *commandv1.Command, roll Roll, now time.Time) ([]*even
 // that the decision has not recorded yet.
 func DecideIn(s *State, cmd *commandv1.Command, room Room, now time.Time) ([]*eventv1.Event, error) {
 	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
-	if s.Phase != Open || !isLive(cmd.Actor) {
+	if s.Phase != Open || !isLive(cmd.Actor) { // not a live vote
 		return decide(s, cmd, room, at, now)
 	}
 
 	attendanceChanges := s.attendanceEvents(room, at)
-	events, err := decide(s.withEvents(attendanceChanges, room), cmd, room, at, now)
+	updated := s.withEvents(attendanceChanges, room)
+	events, err := decide(updated, cmd, room, at, now)
 	if err != nil || len(events) == 0 {
 		return nil, err
 	}
@@ -334,10 +325,10 @@ func decide(
 		return correct(s, c.CorrectDecision, cmd.Actor, room, at, now)
 	}
 
-	if s.Phase == Unknown || s.Phase == Struck {
+	if !s.exists() {
 		return nil, decider.Refuse("decision/unknown")
 	}
-	if s.Stopped && affectsOutcome(cmd) {
+	if s.Stopped && affectsOutcome(cmd) { // the meeting ended during the vote
 		return nil, decider.Refuse("decision/meeting-over")
 	}
 
@@ -363,7 +354,7 @@ func decide(
 	return decideVote(s, cmd, room, at)
 }
 
-// decideVote decides the commands for a decision that is posed, open or closed.
+// decideVote dispatches a command to its handler. The decision must exist and must not be cancelled.
 func decideVote(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	emit := decider.Emitter(at)
 	switch c := cmd.Of.(type) {
@@ -424,46 +415,50 @@ func decideVote(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Tim
 	return nil, decider.Refuse("decision/not-its-command")
 }
 
-// pose decides the command that creates a decision with its question. With c.Reword, it instead replaces the question
-// of an existing decision, which is allowed until voting opens.
+// pose handles the PoseDecision command, which creates a decision with its question. If c.Reword is set, it replaces
+// the question of an existing decision instead. Rewording is allowed until voting opens.
 func pose(s *State, c *commandv1.PoseDecision) (proto.Message, error) {
-	exists := s.Phase != Unknown && s.Phase != Struck
-	question := c.Question.GetSealed()
+	encryptedQuestion := c.Question.GetSealed()
+	if !c.Reword {
+		if s.exists() {
+			return nil, decider.Refuse("decision/already-posed", "decision", c.Decision)
+		}
+		return &eventv1.DecisionPosed{Item: c.Item, Question: encryptedQuestion, Repeats: c.Repeats}, nil
+	}
+
 	switch {
-	case !c.Reword && exists:
-		return nil, decider.Refuse("decision/already-posed", "decision", c.Decision)
-	case !c.Reword:
-		return &eventv1.DecisionPosed{Item: c.Item, Question: question, Repeats: c.Repeats}, nil
-	case !exists:
+	case !s.exists():
 		return nil, decider.Refuse("decision/unknown")
-	case s.Phase != Posed:
+	case !s.isBeforeVoting():
 		return nil, decider.Refuse("decision/text-frozen")
-	case question == nil:
+	case encryptedQuestion == nil:
 		return nil, decider.Refuse("decision/question-missing")
 	}
 
-	return &eventv1.DecisionPosed{Item: s.Item, Question: question, Repeats: s.Repeats}, nil
+	return &eventv1.DecisionPosed{Item: s.Item, Question: encryptedQuestion, Repeats: s.Repeats}, nil
 }
 
-// removalsAfterStrike returns s.Removed with the current vote appended, for an event f that withdraws ("strikes") the
-// decision from the minutes. Nothing is appended if voting never opened. A re-import of the minutes is not recorded
-// either, unless people had voted while signed in.
-func (s *State) removalsAfterStrike(at time.Time, f decider.Fact) []Removal {
-	isReimportOnly := isImport(f.Actor) && s.signedBallots() == nil
-	if s.OpenedSeq == 0 || isReimportOnly {
-		return s.Removed
+// foldWithdrawal resets a decision that was withdrawn ("struck") from the minutes. If voting had opened, the vote is
+// added to s.Removed for reporting.
+func (s *State) foldWithdrawal(at time.Time, f decider.Fact) {
+	removedVotes := s.Removed
+	// Importing the minutes again also withdraws the decision. That is reported only if people voted while signed in.
+	isPlainReimport := isImport(f.Actor) && s.signedInBallots() == nil
+	if votingHadOpened := s.OpenedSeq != 0; votingHadOpened && !isPlainReimport {
+		removal := Removal{At: at, Item: s.Item, OpenedSeq: s.OpenedSeq, Seq: f.Seq}
+		removedVotes = append(slices.Clone(removedVotes), removal)
 	}
-	return append(slices.Clone(s.Removed), Removal{At: at, Item: s.Item, OpenedSeq: s.OpenedSeq, Seq: f.Seq})
+
+	*s = State{Phase: Struck, Corrections: s.Corrections, FirstSeq: s.FirstSeq, Removed: removedVotes}
 }
 
-// checkEnrolled returns an error for the first of the participants who is not enrolled in the group. It skips empty
-// ids.
-func checkEnrolled(roll Roll, participants ...string) error {
+// checkEnrolled returns an error for the first participant who is not enrolled in the group. It skips empty ids.
+func checkEnrolled(roster Roll, participants ...string) error {
 	for _, participant := range participants {
 		if participant == "" {
 			continue
 		}
-		if _, enrolled := roll(participant); !enrolled {
+		if _, enrolled := roster(participant); !enrolled {
 			return decider.Refuse("decision/not-enrolled", "participant", participant)
 		}
 	}
@@ -516,7 +511,7 @@ func evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_AdviceGiven:
 		s.foldAdvice(e.AdviceGiven, f)
 	case *eventv1.Event_TallyReported:
-		s.Secret, s.SecretSeq = e.TallyReported, f.Seq
+		s.Secret, s.SecretSeq = e.TallyReported, f.Seq // Secret holds any reported totals
 	case *eventv1.Event_ConsensusClaimed:
 		s.Claimed, s.ClaimedSeq = e.ConsensusClaimed.Outcome, f.Seq
 	case *eventv1.Event_VotingClosed:
@@ -540,11 +535,7 @@ func evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_VotingCancelled:
 		s.foldCancellation(e.VotingCancelled, f)
 	case *eventv1.Event_ActRecorded:
-		reason := f.Words("reason", e.ActRecorded.Reason).By(reasonAuthor(e.ActRecorded))
-		s.Acts = append(s.Acts, Act{
-			ActRecorded: e.ActRecorded, At: at, Words: reason, Seq: f.Seq, Actor: f.Actor,
-			Number: len(s.Acts), Round: s.ConsentRound, Late: s.Phase == Closed,
-		})
+		s.foldAct(e.ActRecorded, at, f)
 	case *eventv1.Event_ConfirmationRequested:
 		s.foldConfirmationRequest(e.ConfirmationRequested)
 	case *eventv1.Event_DeadlineMissed:
@@ -552,7 +543,7 @@ func evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_DecisionCorrected:
 		s.foldCorrection(e.DecisionCorrected, f)
 	case *eventv1.Event_DecisionStruck:
-		*s = State{Phase: Struck, Corrections: s.Corrections, FirstSeq: s.FirstSeq, Removed: s.removalsAfterStrike(at, f)}
+		s.foldWithdrawal(at, f)
 	case *eventv1.Event_MinutesContested, *eventv1.Event_SettlementProposed, *eventv1.Event_SettlementDeclined,
 		*eventv1.Event_DisputeSettled, *eventv1.Event_BallotClaimAnswered:
 		s.foldDispute(f)
@@ -571,23 +562,26 @@ func requiresAttendance(r *eventv1.Rule) bool {
 
 // pollAtOpening returns a Poll for the vote's rule and for the electorate as it was when voting opened.
 func (s *State) pollAtOpening() *Poll {
-	return NewPoll(s.Charter.GetRule(), s.withUnnamed(s.AtOpening))
+	return NewPoll(s.Charter.GetRule(), s.withUnnamedVoters(s.AtOpening))
 }
 
 // updateOpeningQuorum recomputes s.ShortAtOpening, which is true if too few voters were present when voting opened.
 func (s *State) updateOpeningQuorum() {
-	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.pollAtOpening().Quorate(nil)
+	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.pollAtOpening().hasEnoughPresent()
 }
 
-// Poll returns a Poll for the vote's rule and its current electorate. If too few voters were present at the opening,
-// the poll's quorum counts as missed. Voters who left after voting still count as present for the thresholds.
+// Poll returns the Poll that counts this vote, built from its rule and its current electorate.
 func (s *State) Poll() *Poll {
-	poll := NewPoll(s.Charter.GetRule(), s.withUnnamed(s.Electors))
-	poll.quorate = poll.quorate && !s.ShortAtOpening
-	for i, v := range poll.Voters {
-		_, voted := s.Ballots[v.Participant]
-		if (voted || s.votedSecretly(v.Participant)) && !v.Here && s.departed[v.Participant] {
-			poll.addDepartedVoter(i)
+	poll := NewPoll(s.Charter.GetRule(), s.withUnnamedVoters(s.Electors))
+	if s.ShortAtOpening { // the quorum must also have been met when voting opened
+		poll.quorate = false
+	}
+
+	for i, voter := range poll.Voters {
+		_, votedOpenly := s.Ballots[voter.Participant]
+		hasVoted := votedOpenly || s.votedSecretly(voter.Participant)
+		if hasVoted && !voter.Here && s.departed[voter.Participant] {
+			poll.addDepartedVoter(i) // a voter who left after voting still counts as present for the thresholds
 		}
 	}
 
@@ -604,20 +598,20 @@ func ID(initiative, session, decision string) string {
 // Split splits a full decision id "a:b:c" into the initiative id "a", the session id "a:b" and the local decision id
 // "c". If id has fewer than three parts, it is returned as the decision id.
 func Split(id string) (initiative, session, decision string) {
-	i := strings.IndexByte(id, ':')
-	j := strings.LastIndexByte(id, ':')
-	if i < 0 || j <= i {
+	firstColon := strings.IndexByte(id, ':')
+	lastColon := strings.LastIndexByte(id, ':')
+	if firstColon < 0 || lastColon <= firstColon {
 		return "", "", id
 	}
-	return id[:i], id[:j], id[j+1:]
+	return id[:firstColon], id[:lastColon], id[lastColon+1:]
 }
 
 // ElectorOf returns the participant's entry in the electorate, which includes their right to vote, weight and presence.
 // It returns nil if they are not in the electorate.
 func (s *State) ElectorOf(participant string) *eventv1.Elector { return s.electorByID(participant) }
 
-// electorByID returns the participant's entry in the electorate, or nil. It also finds the placeholders of voters whom
-// imported minutes do not name.
+// electorByID returns the participant's entry in the electorate, or nil. The id may also be the placeholder for an
+// unnamed voter in imported minutes.
 func (s *State) electorByID(participant string) *eventv1.Elector {
 	if i := s.indexOfElector(participant); i >= 0 {
 		return s.Electors[i]

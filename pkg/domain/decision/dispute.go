@@ -54,8 +54,7 @@ type Dispute struct {
 	Earlier []Settlement
 	// Claim is set if the dispute asks to correct its author's ballot, and nil otherwise. See claim.go.
 	Claim *Claim
-	// isImported is true if the dispute comes from imported minutes. Only such a dispute may also be ended by an
-	// import.
+	// isImported is true if the dispute comes from imported minutes. An import may end only such disputes.
 	isImported bool
 }
 
@@ -75,7 +74,8 @@ func (d *Dispute) propose(by string, text decider.Words, at time.Time, seq uint6
 	d.ProposedBy, d.Proposal, d.ProposedAt, d.ProposedSeq = by, text, at, seq
 }
 
-// archiveProposal appends the currently proposed settlement, if any, to d.Earlier, and clears the reply to it.
+// archiveProposal adds the currently proposed settlement, if any, to the history of proposals (d.Earlier). It also
+// clears the reply to that proposal.
 func (d *Dispute) archiveProposal() {
 	if !d.ProposedAt.IsZero() {
 		d.Earlier = append(slices.Clone(d.Earlier), Settlement{
@@ -100,13 +100,13 @@ func (s *State) disputeIndex(authorID string) int {
 	return slices.IndexFunc(s.Disputes, func(d Dispute) bool { return authorID == "" || d.By == authorID })
 }
 
-// contestMinutes decides the command by which a participant disputes the minutes of a closed decision. Each participant
-// can have one open dispute per decision.
-func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor, roll Roll) (proto.Message, error) {
+// contestMinutes handles the ContestMinutes command: a participant disputes the minutes of a closed decision. Each
+// participant can have one open dispute per decision.
+func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
 	if s.Phase != Closed {
 		return nil, decider.Refuse("decision/not-closed")
 	}
-	if _, enrolled := roll(c.By); !enrolled {
+	if _, enrolled := roster(c.By); !enrolled {
 		return nil, decider.Refuse("decision/not-enrolled", "participant", c.By)
 	}
 	if s.disputeIndex(c.By) >= 0 {
@@ -121,27 +121,27 @@ func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor,
 	return &eventv1.MinutesContested{By: c.By, Text: c.Text.GetSealed(), Ballot: claim}, nil
 }
 
-// settleDispute decides the command that proposes or accepts the settlement of a dispute about the minutes. Only the
-// dispute's author can end it: as agreed if a settlement was proposed, and as withdrawn otherwise. Anyone else only
-// proposes a settlement.
-func settleDispute(s *State, c *commandv1.SettleDispute, actor *eventv1.Actor, roll Roll) (proto.Message, error) {
+// settleDispute handles the SettleDispute command for a dispute about the minutes. If the dispute's author sends the
+// command, the dispute ends. If anyone else sends it, it only proposes a settlement.
+func settleDispute(s *State, c *commandv1.SettleDispute, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
 	actorID := actor.GetParticipant()
-	i := s.disputeIndex(c.ContestedBy)
+	i := s.disputeIndex(c.ContestedBy) // ContestedBy is the dispute's author
 	if ownIndex := s.disputeIndex(actorID); c.ContestedBy == "" && ownIndex >= 0 {
 		i = ownIndex // if the command names no dispute, prefer the actor's own
 	}
 	if i < 0 {
 		return nil, decider.Refuse("decision/not-contested")
 	}
-	if err := checkEnrolled(roll, c.By); err != nil {
+	if err := checkEnrolled(roster, c.By); err != nil {
 		return nil, err
 	}
 
 	dispute := s.Disputes[i]
+	isAuthor := actorID != "" && actorID == dispute.By
 	switch {
-	case actorID == "" || dispute.By != actorID:
+	case !isAuthor:
 		return &eventv1.SettlementProposed{By: c.By, Text: c.Text.GetSealed(), ContestedBy: dispute.By}, nil
-	case dispute.ProposedAt.IsZero(): // no settlement was proposed
+	case dispute.ProposedAt.IsZero(): // no settlement was proposed, so the author withdraws the dispute
 		return endOwnDispute(actorID, c.Text, eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK), nil
 	}
 
@@ -153,7 +153,7 @@ func endOwnDispute(authorID string, text *commandv1.Text, end eventv1.DisputeEnd
 	return &eventv1.DisputeSettled{By: authorID, Text: text.GetSealed(), ContestedBy: authorID, End: end}
 }
 
-// answerSettlement decides the command by which the author of a dispute accepts or declines the proposed settlement.
+// answerSettlement handles the AnswerSettlement command: a dispute's author accepts or declines a proposed settlement.
 func answerSettlement(s *State, c *commandv1.AnswerSettlement, actor *eventv1.Actor) (proto.Message, error) {
 	dispute, err := s.ownDispute(c.By, actor)
 	switch {
@@ -168,7 +168,7 @@ func answerSettlement(s *State, c *commandv1.AnswerSettlement, actor *eventv1.Ac
 	return endOwnDispute(c.By, c.Text, eventv1.DisputeEnd_DISPUTE_END_AGREED), nil
 }
 
-// withdrawDispute decides the command by which the author of a dispute withdraws it.
+// withdrawDispute handles the WithdrawDispute command: the author of a dispute withdraws it.
 func withdrawDispute(s *State, c *commandv1.WithdrawDispute, actor *eventv1.Actor) (proto.Message, error) {
 	if _, err := s.ownDispute(c.By, actor); err != nil {
 		return nil, err
@@ -176,25 +176,24 @@ func withdrawDispute(s *State, c *commandv1.WithdrawDispute, actor *eventv1.Acto
 	return endOwnDispute(c.By, c.Text, eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK), nil
 }
 
-// lapseDispute decides the command that ends a dispute because its author did not answer the proposed settlement in
-// time. Normally the clerk (the timer service) sends it. An import of minutes may send it for a dispute that was
-// imported too.
+// lapseDispute handles the LapseDispute command, which ends a dispute because its author did not answer the proposed
+// settlement in time. Normally the timer service sends it. An import of minutes may send it for an imported dispute.
 func lapseDispute(s *State, c *commandv1.LapseDispute, actor *eventv1.Actor, now time.Time) (proto.Message, error) {
 	i := s.disputeIndex(c.ContestedBy)
 	if i < 0 || s.Disputes[i].LapsesAt().IsZero() {
-		return nil, nil // already answered or over when the timer fired
+		return nil, nil // the dispute had ended, or the author had answered, when the timer fired
 	}
 
-	clerkReportsExpiry := actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK && !now.Before(s.Disputes[i].LapsesAt())
-	if !clerkReportsExpiry && !s.importMayEndDispute(c.ContestedBy, actor) {
+	dispute := s.Disputes[i]
+	hasTimedOut := isTimerService(actor) && !now.Before(dispute.LapsesAt())
+	if !hasTimedOut && !s.importMayEndDispute(c.ContestedBy, actor) {
 		return nil, decider.Refuse("decision/answer-awaited")
 	}
 
-	return &eventv1.DisputeSettled{ContestedBy: s.Disputes[i].By, End: eventv1.DisputeEnd_DISPUTE_END_LAPSED}, nil
+	return &eventv1.DisputeSettled{ContestedBy: dispute.By, End: eventv1.DisputeEnd_DISPUTE_END_LAPSED}, nil
 }
 
-// IsLatestSettlementProposal reports whether the commit with log sequence seq is the latest settlement proposal for any
-// open dispute.
+// IsLatestSettlementProposal reports whether commit number seq holds the latest settlement proposal of an open dispute.
 func (s *State) IsLatestSettlementProposal(seq uint64) bool {
 	return seq != 0 && slices.ContainsFunc(s.Disputes, func(d Dispute) bool { return d.ProposedSeq == seq })
 }
@@ -203,16 +202,17 @@ func (s *State) IsLatestSettlementProposal(seq uint64) bool {
 // authorID. An import may end only disputes that were imported too, never one that a person raised in Tavolo.
 func (s *State) importMayEndDispute(authorID string, actor *eventv1.Actor) bool {
 	i := s.disputeIndex(authorID)
-	return authorID != "" && i >= 0 && s.Disputes[i].isImported && isImport(actor)
+	hasDispute := authorID != "" && i >= 0
+	return hasDispute && s.Disputes[i].isImported && isImport(actor)
 }
 
 // ownDispute returns the open dispute that authorID raised. It returns an error unless the actor is that participant,
 // or an import that may end the dispute.
 func (s *State) ownDispute(authorID string, actor *eventv1.Actor) (Dispute, error) {
 	i := s.disputeIndex(authorID)
-	isOwn := authorID != "" && authorID == actor.GetParticipant()
+	isAuthor := authorID != "" && authorID == actor.GetParticipant()
 	switch {
-	case !isOwn && !s.importMayEndDispute(authorID, actor):
+	case !isAuthor && !s.importMayEndDispute(authorID, actor):
 		return Dispute{}, decider.Refuse("decision/not-your-dispute")
 	case i < 0:
 		return Dispute{}, decider.Refuse("decision/not-contested")
@@ -230,9 +230,9 @@ func (s *State) foldDispute(f decider.Fact) {
 		authorID := e.MinutesContested.By
 		text := f.Words("text", e.MinutesContested.Text).By(authorID)
 		dispute := Dispute{By: authorID, Text: text, Since: at, Seq: f.Seq, isImported: isImport(f.Actor)}
-		if claimed := e.MinutesContested.Ballot; claimed != nil {
-			dispute.Claim = &Claim{Choice: claimed.Choice, Selection: claimed.Selection}
-			if actorID := f.Actor.GetParticipant(); actorID != authorID {
+		if claimedBallot := e.MinutesContested.Ballot; claimedBallot != nil { // the author disputes their own ballot
+			dispute.Claim = &Claim{Choice: claimedBallot.Choice, Selection: claimedBallot.Selection}
+			if actorID := f.Actor.GetParticipant(); actorID != authorID { // entered on the author's behalf
 				dispute.Claim.WrittenBy = actorID
 			}
 		}
@@ -260,32 +260,30 @@ func (s *State) foldDispute(f decider.Fact) {
 	s.setDisputes(openDisputes)
 }
 
-// withSettlement returns a copy of the dispute, marked as ended by the event e. If the dispute ended by agreement or by
-// timeout, the last proposal becomes the settlement and e's text is the reply to it. Otherwise e's text is the
-// settlement.
+// withSettlement returns a copy of the dispute, marked as ended by the event e.
 func (d Dispute) withSettlement(e *eventv1.DisputeSettled, f decider.Fact) Dispute {
 	d.At, d.End = f.Event.OccurredAt.AsTime(), e.End
 	text := f.Words("text", e.Text)
 
-	if d.Declined {
-		d.archiveProposal() // the earlier reply does not refer to the final settlement
-		if e.End != eventv1.DisputeEnd_DISPUTE_END_AGREED {
+	if d.Declined { // the dispute's author had declined the last proposed settlement
+		d.archiveProposal()
+		if e.End != eventv1.DisputeEnd_DISPUTE_END_AGREED { // and did not accept it after all, so clear it
 			d.ProposedBy, d.Proposal, d.ProposedAt, d.ProposedSeq = "", decider.Words{}, time.Time{}, 0
 		}
 	}
 
 	switch e.End {
 	case eventv1.DisputeEnd_DISPUTE_END_AGREED, eventv1.DisputeEnd_DISPUTE_END_LAPSED:
-		d.SettledBy, d.How, d.Answer = d.ProposedBy, d.Proposal, text // How is the text of the settlement
-	default:
+		// The last proposal becomes the text of the settlement (How), and the event's text is the reply to it.
+		d.SettledBy, d.How, d.Answer = d.ProposedBy, d.Proposal, text
+	default: // the event's text is the settlement
 		d.SettledBy, d.How = e.By, text
 	}
 
 	return d
 }
 
-// setDisputes replaces the open disputes, and updates Disputed, DisputedSeq, DisputedBy and Dispute from the oldest
-// one.
+// setDisputes replaces the open disputes, and updates the fields of the state that describe the oldest of them.
 func (s *State) setDisputes(openDisputes []Dispute) {
 	var oldest Dispute
 	s.Disputes, s.Disputed = nil, len(openDisputes) > 0

@@ -27,16 +27,15 @@ import (
 type Room struct {
 	// Roll looks up a participant's constituency and employment in the group.
 	Roll Roll
-	// Members lists the current members of the group, in order of enrolment. Former lists the people whose membership
-	// has ended.
+	// Members lists the group's current members, in order of enrolment. Former lists those whose membership ended.
 	Members []string
 	Former  []FormerMember
 	// Seats lists the people who came to the session, in order of arrival. It omits expected people who never came.
 	Seats []Attendance
 	// Merged maps each duplicate participant id of a person to that person's first participant id.
 	Merged map[string]string
-	// Split lists the participants who were merged with another participant and then separated again. The value is the
-	// log sequence of the commit that separated them.
+	// Split holds the participants whose mistaken merge with another participant was undone. It maps each participant
+	// id to the log sequence of the commit that undid the merge.
 	Split map[string]uint64
 	// Places maps participant ids to indexes in Seats. If it is nil, Seats is searched linearly.
 	Places Places
@@ -46,8 +45,7 @@ type Room struct {
 	// Over is true if the session has ended. No more people can arrive, and voters need not be present to take part in
 	// a vote that is still open.
 	Over bool
-	// StandingRule returns the group's default voting rule at a given time, or nil if it had none. It may itself be
-	// nil.
+	// StandingRule returns the group's default voting rule at a given time, or nil. The function itself may be nil.
 	StandingRule func(at time.Time) *StandingRule
 	// Chair is the participant who chairs the session, or empty.
 	Chair string
@@ -75,20 +73,23 @@ type Joined struct {
 	Was *eventv1.Elector
 }
 
-// isPresent reports whether the participant is at the meeting now. A person who is present under a merged duplicate id
-// counts too.
+// isAttendanceKnown reports whether r includes the attendance of a meeting.
+func (r *Room) isAttendanceKnown() bool { return r.AsOf != 0 }
+
+// isPresent reports whether the participant is at the meeting now, under their own id or a merged duplicate id.
 func (r *Room) isPresent(participant string) bool {
+	attendees, attendeeIndexByID := r.Seats, r.Places
 	isPresentDuplicate := func(a Attendance) bool { return a.Here && r.Merged[a.Participant] == participant }
-	if len(r.Merged) > 0 && slices.ContainsFunc(r.Seats, isPresentDuplicate) {
+	if len(r.Merged) > 0 && slices.ContainsFunc(attendees, isPresentDuplicate) {
 		return true
 	}
 
-	if r.Places != nil { // use the index of Seats, if there is one
-		i, hasArrived := r.Places[participant]
-		return hasArrived && r.Seats[i].Here
+	if attendeeIndexByID != nil {
+		i, hasArrived := attendeeIndexByID[participant]
+		return hasArrived && attendees[i].Here
 	}
 
-	return slices.ContainsFunc(r.Seats, func(a Attendance) bool { return a.Participant == participant && a.Here })
+	return slices.ContainsFunc(attendees, func(a Attendance) bool { return a.Participant == participant && a.Here })
 }
 
 // canonicalID returns the participant into whom this participant was merged, or the same id if there was no merge.
@@ -102,22 +103,23 @@ func (r *Room) isPresentOrMeetingOver(participant string) bool {
 	return r != nil && (r.Over || r.isPresent(participant))
 }
 
-// admitsArrivals reports whether, under this charter, people who arrive while voting is open join the electorate.
-func admitsArrivals(c *eventv1.Charter) bool {
+// admitsLatecomers reports whether people who arrive during the vote join the electorate. They do if the terms of the
+// vote (c) open it to everyone present or to the whole group.
+func admitsLatecomers(c *eventv1.Charter) bool {
 	rule := c.GetElectorate().GetRule()
 	return rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE || rule == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
 }
 
-// electorFor builds the electorate entry for a participant. It copies their entry in the planned electorate or, if they
+// newElector builds the electorate entry for a participant. It copies their entry in the planned electorate or, if they
 // have none, uses the charter's defaults. It returns nil if the participant is not enrolled or the plan excludes them.
-func (s *State) electorFor(participant string, present bool, roll Roll) *eventv1.Elector {
-	capacity, enrolled := roll(participant)
+func (s *State) newElector(participant string, present bool, roster Roll) *eventv1.Elector {
+	capacity, enrolled := roster(participant)
 	if !enrolled {
 		return nil
 	}
 
 	elector := &eventv1.Elector{
-		Participant: participant, Standing: defaultStanding(s.Charter, capacity.Constituency), Weight: 1,
+		Participant: participant, Standing: defaultVotingRight(s.Charter, capacity.Constituency), Weight: 1,
 	}
 	if plannedEntry := findElector(s.Planned, participant); plannedEntry != nil {
 		elector = proto.CloneOf(plannedEntry)
@@ -139,33 +141,34 @@ func isExcluded(e *eventv1.Elector) bool {
 	return e.Standing == eventv1.Standing_STANDING_UNSPECIFIED || e.Standing == eventv1.Standing_STANDING_NONE
 }
 
-// defaultStanding returns the right ("standing") that members of a constituency have in a vote unless they are listed
-// individually. It can be the right to vote, to object, or only to be informed.
-func defaultStanding(c *eventv1.Charter, constituency string) eventv1.Standing {
+// defaultVotingRight returns the right that the members of a constituency (stakeholder group) have in a vote by
+// default: to vote, to object, or only to be informed. c holds the terms of the vote.
+func defaultVotingRight(c *eventv1.Charter, constituency string) eventv1.Standing {
 	electorate := c.GetElectorate()
+	votingConstituencies := electorate.GetConstituencies() // empty means all
 	switch {
-	case len(electorate.GetConstituencies()) > 0 && !slices.Contains(electorate.GetConstituencies(), constituency):
+	case len(votingConstituencies) > 0 && !slices.Contains(votingConstituencies, constituency):
 		return eventv1.Standing_STANDING_INFORMED
 	case electorate.GetStanding() != eventv1.Standing_STANDING_UNSPECIFIED:
 		return electorate.Standing
-	case ByObjection(c.GetRule()):
+	case ByObjection(c.GetRule()): // decided by consent or consensus
 		return eventv1.Standing_STANDING_CONSENT
 	}
 
 	return eventv1.Standing_STANDING_BINDING_VOTE
 }
 
-// expectedElectorate returns the electorate that follows from the current attendance: the listed electors with their
-// presence updated, followed by everyone else whom the charter's electorate rule admits. Former members and merged
-// duplicates are left out.
+// expectedElectorate returns the electorate that follows from the meeting's current attendance (room). The listed
+// electors come first, with their presence updated. Everyone else whom the vote admits is appended. Former members and
+// duplicate ids are left out.
 func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*eventv1.Elector {
 	listed = room.withoutFormer(mergeElectors(listed, room))
-	if room.AsOf == 0 || !admitsArrivals(s.Charter) { // AsOf is 0 if the attendance is unknown
+	if !room.isAttendanceKnown() || !admitsLatecomers(s.Charter) {
 		return listed
 	}
 
 	var electorate []*eventv1.Elector
-	isHandled := map[string]bool{}
+	seen := map[string]bool{}
 	for _, e := range listed {
 		elector := proto.CloneOf(e)
 		elector.Present = room.isPresent(e.Participant)
@@ -173,22 +176,22 @@ func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*even
 			elector.Proxy = nil
 		}
 		electorate = append(electorate, elector)
-		isHandled[e.Participant] = true
+		seen[e.Participant] = true
 	}
 
 	addElector := func(participant string) {
-		if isHandled[participant] || room.isFormer(participant) {
+		if seen[participant] || room.isFormer(participant) {
 			return
 		}
-		isHandled[participant] = true
-		if elector := s.electorFor(participant, room.isPresent(participant), room.Roll); elector != nil {
+		seen[participant] = true
+		if elector := s.newElector(participant, room.isPresent(participant), room.Roll); elector != nil {
 			electorate = append(electorate, elector)
 		}
 	}
 
-	for _, seat := range room.Seats {
-		if seat.Here {
-			addElector(room.canonicalID(seat.Participant))
+	for _, attendee := range room.Seats {
+		if attendee.Here {
+			addElector(room.canonicalID(attendee.Participant))
 		}
 	}
 
@@ -201,11 +204,13 @@ func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*even
 	return electorate
 }
 
-// openingElectorate returns the electorate with which the vote would open now. It is the expected electorate without
-// the excluded people. If only those present may vote, it also omits absent people who gave no proxy.
+// openingElectorate returns the electorate with which the vote would open now, given the meeting's attendance (room).
+// It omits people who are excluded from the vote. If only those present may vote, it also omits absent people who gave
+// no proxy.
 func (s *State) openingElectorate(listed []*eventv1.Elector, room Room) []*eventv1.Elector {
-	electorate := withoutUnusableProxies(s.expectedElectorate(listed, room), &room)
-	if room.AsOf == 0 || !admitsArrivals(s.Charter) { // AsOf is 0 if the attendance is unknown
+	electorate := s.expectedElectorate(listed, room)
+	electorate = withoutUnusableProxies(electorate, &room)
+	if !room.isAttendanceKnown() || !admitsLatecomers(s.Charter) {
 		return electorate
 	}
 
@@ -216,8 +221,8 @@ func (s *State) openingElectorate(listed []*eventv1.Elector, room Room) []*event
 	})
 }
 
-// attendanceEvents returns the events that bring the electorate up to date with the session: merges of duplicate
-// participants, departures, returns, and new arrivals. It ignores arrivals and departures after the vote's deadline.
+// attendanceEvents returns the events that bring the electorate up to date with the meeting (room): merges of duplicate
+// participants, departures, returns, and new arrivals.
 func (s *State) attendanceEvents(room Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
 	if events = s.mergeEvents(room, at); len(events) > 0 {
 		s = s.withEvents(events, room)
@@ -226,17 +231,17 @@ func (s *State) attendanceEvents(room Room, at *timestamppb.Timestamp) (events [
 	openingSeq := s.attendanceSeqAtOpening()
 	hasEvent := map[string]bool{}
 	for i := range room.Seats {
-		seat := &room.Seats[i]
-		if seat.Seq <= openingSeq || s.isPastDeadline(seat.At) {
+		attendee := &room.Seats[i]
+		if attendee.Seq <= openingSeq || s.isPastDeadline(attendee.At) { // last came or left outside the voting period
 			continue
 		}
 
-		participant := room.canonicalID(seat.Participant)
-		if hasEvent[participant] || seat.Seq <= s.attendanceSeq(participant) {
+		participant := room.canonicalID(attendee.Participant)
+		if hasEvent[participant] || attendee.Seq <= s.attendanceSeq(participant) { // already recorded
 			continue
 		}
-		if fact := s.attendanceFact(participant, seat, &room); fact != nil {
-			events = append(events, eventv1.NewEvent(at, fact))
+		if change := s.attendanceChange(participant, attendee, &room); change != nil {
+			events = append(events, eventv1.NewEvent(at, change))
 			hasEvent[participant] = true
 		}
 	}
@@ -244,31 +249,32 @@ func (s *State) attendanceEvents(room Room, at *timestamppb.Timestamp) (events [
 	return append(events, s.splitEvents(room, hasEvent, at)...)
 }
 
-// attendanceFact returns the event that records a participant's arrival or departure in this vote: PresenceNoted for an
-// existing elector, or ElectorJoined for a newcomer whom the charter admits. It returns nil if nothing needs to change.
-func (s *State) attendanceFact(participant string, attendance *Attendance, room *Room) proto.Message {
+// attendanceChange returns the event that records a participant's arrival or departure in this vote: PresenceNoted for
+// an existing elector, or ElectorJoined for an admitted newcomer. It returns nil if nothing needs to change.
+func (s *State) attendanceChange(participant string, attendance *Attendance, room *Room) proto.Message {
 	isPresent := attendance.Here
 	if len(room.Merged) > 0 { // the person may still be present under a merged duplicate id
 		isPresent = room.isPresent(participant)
 	}
 
-	switch existing := s.electorByID(participant); {
-	case existing != nil && existing.Present != isPresent:
+	switch elector := s.electorByID(participant); {
+	case elector != nil && elector.Present != isPresent:
 		return &eventv1.PresenceNoted{Participant: participant, Present: isPresent, RoomAsOf: attendance.Seq}
-	case existing == nil && admitsArrivals(s.Charter):
-		if elector := s.electorFor(participant, isPresent, room.Roll); elector != nil {
-			return &eventv1.ElectorJoined{Elector: elector, RoomAsOf: attendance.Seq}
+	case elector == nil && admitsLatecomers(s.Charter):
+		if newcomer := s.newElector(participant, isPresent, room.Roll); newcomer != nil {
+			return &eventv1.ElectorJoined{Elector: newcomer, RoomAsOf: attendance.Seq}
 		}
 	}
 
 	return nil
 }
 
-// splitEvents returns the events that add a member back to the electorate after a mistaken merge with another
-// participant was undone. It applies only to votes of the whole group, and to merges undone since the opening. It skips
-// the participants in hasEvent.
+// splitEvents returns an ElectorJoined event for each member who was mistakenly merged with another participant and was
+// separated ("split") again during the vote. It applies only to votes of the whole group. It skips the participants in
+// hasEvent, whose attendance already produced an event.
 func (s *State) splitEvents(room Room, hasEvent map[string]bool, at *timestamppb.Timestamp) (events []*eventv1.Event) {
-	if len(room.Split) == 0 || s.Charter.GetElectorate().GetRule() != eventv1.ElectorateRule_ELECTORATE_RULE_GROUP {
+	wholeGroupVotes := s.Charter.GetElectorate().GetRule() == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
+	if len(room.Split) == 0 || !wholeGroupVotes {
 		return nil
 	}
 
@@ -277,7 +283,7 @@ func (s *State) splitEvents(room Room, hasEvent map[string]bool, at *timestamppb
 		if !splitSinceOpening || hasEvent[participant] || s.electorByID(participant) != nil {
 			continue
 		}
-		if elector := s.electorFor(participant, room.isPresent(participant), room.Roll); elector != nil {
+		if elector := s.newElector(participant, room.isPresent(participant), room.Roll); elector != nil {
 			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorJoined{Elector: elector}))
 		}
 	}
@@ -285,8 +291,7 @@ func (s *State) splitEvents(room Room, hasEvent map[string]bool, at *timestamppb
 	return events
 }
 
-// attendanceSeq returns the log sequence up to which this decision has recorded the participant's arrivals and
-// departures.
+// attendanceSeq returns the log sequence up to which this vote has recorded the participant's arrivals and departures.
 func (s *State) attendanceSeq(participant string) uint64 {
 	if seq, noted := s.presenceSeq[participant]; noted {
 		return seq
@@ -294,28 +299,29 @@ func (s *State) attendanceSeq(participant string) uint64 {
 	return s.attendanceSeqAtOpening()
 }
 
-// attendanceSeqAtOpening returns the log sequence up to which arrivals and departures were already reflected in the
-// electorate when voting opened.
+// attendanceSeqAtOpening returns the log sequence at which the attendance was read to open the vote. The opening
+// electorate already reflects all earlier arrivals and departures.
 func (s *State) attendanceSeqAtOpening() uint64 { return cmp.Or(s.sessionSeqAtOpening, s.OpenedSeq) }
 
 // WithRoom returns the decision updated with the current attendance and membership, which room holds. It does not
 // modify s. Before voting opens, it recomputes the planned electorate. During the vote, it applies new arrivals and
 // departures.
 func (s *State) WithRoom(room Room) *State {
-	planDependsOnRoom := admitsArrivals(s.Charter) || len(room.Merged) > 0 || len(room.Former) > 0
+	planDependsOnRoom := admitsLatecomers(s.Charter) || len(room.Merged) > 0 || len(room.Former) > 0
 	switch {
-	case s.Phase == Posed && planDependsOnRoom:
+	case s.isBeforeVoting() && planDependsOnRoom:
 		updated := s.Clone()
 		updated.Planned = s.expectedElectorate(s.Planned, room)
 		return updated
 	case s.Phase == Open:
-		return s.withEvents(s.attendanceEvents(room, nil), room)
+		attendanceChanges := s.attendanceEvents(room, nil) // no timestamp, because these events are not stored
+		return s.withEvents(attendanceChanges, room)
 	}
 
 	return s
 }
 
-// withEvents returns a copy of the state with its room set and the events folded in.
+// withEvents returns a copy of the state with the events folded in. The copy keeps room, the meeting's attendance.
 func (s *State) withEvents(events []*eventv1.Event, room Room) *State {
 	updated := new(*s) // a shallow copy is enough as long as nothing is folded
 	if len(events) > 0 {
@@ -344,7 +350,7 @@ func (s *State) Arrived() []string {
 
 	var arrived []string
 	for _, e := range s.Electors {
-		if e.Present && !presentAtOpening[e.Participant] && hasVote(e) {
+		if e.Present && !presentAtOpening[e.Participant] && isEligibleVoter(e) {
 			arrived = append(arrived, e.Participant)
 		}
 	}
@@ -352,27 +358,27 @@ func (s *State) Arrived() []string {
 	return arrived
 }
 
-// Moved reports whether an elector arrived after voting opened (late), and whether they left before the close (left).
-// Both are false if the elector gave a proxy. They are also false for old votes whose attendance was entered by hand.
-func (s *State) Moved(participant string) (late, left bool) {
+// Moved reports whether an elector arrived after voting opened, and whether they left before it closed. Both results
+// are false if the elector gave a proxy, and for old votes whose attendance was entered by hand.
+func (s *State) Moved(participant string) (arrivedLate, leftEarly bool) {
 	elector := s.electorByID(participant)
 	presenceKnown := s.Charter.GetElectorate() != nil || s.tracksPresence
 	if elector == nil || elector.Proxy != nil || !presenceKnown {
 		return false, false
 	}
 
-	presentAtOpening := slices.ContainsFunc(s.AtOpening, func(o *eventv1.Elector) bool {
-		return o.Participant == participant && isRepresented(s.AtOpening, o)
+	presentAtOpening := slices.ContainsFunc(s.AtOpening, func(e *eventv1.Elector) bool {
+		return e.Participant == participant && isRepresented(s.AtOpening, e)
 	})
 	_, voted := s.Ballots[participant]
 	joinedLater := slices.ContainsFunc(s.Joined, func(j Joined) bool {
-		return j.Participant == participant && j.Was == nil // newly joined, rather than updated
+		return j.Participant == participant && j.Was == nil // a newcomer has no previous entry (Was)
 	})
 	attended := elector.Present || voted || joinedLater
 
-	late = !presentAtOpening && attended
-	left = !elector.Present && (presentAtOpening || attended)
-	return late, left
+	arrivedLate = !presentAtOpening && attended
+	leftEarly = !elector.Present && (presentAtOpening || attended)
+	return arrivedLate, leftEarly
 }
 
 // NoteCapacity returns the event that records the constituency (stakeholder group) that a participant declares during
@@ -387,18 +393,17 @@ func (s *State) NoteCapacity(participant string, capacity Capacity) *eventv1.Cap
 
 	isUnchanged := elector.Constituency == capacity.Constituency &&
 		elector.EmployedByDepartment == capacity.EmployedByDepartment
-	// In a blind vote, obtaining a voting token (paper) counts as having voted.
 	_, votedOpenly := s.Ballots[participant]
-	voted := votedOpenly || s.HasPaper(participant) || slices.Contains(s.Secret.GetTookPart(), participant)
+	hasToken := s.HasPaper(participant) // obtaining an anonymous voting token counts as having voted
+	voted := votedOpenly || hasToken || slices.Contains(s.Secret.GetTookPart(), participant)
 	if isUnchanged || voted {
 		return nil
 	}
 
 	votingRight := elector.Standing
-	// The default right to vote can depend on the constituency. A right that was set for this person individually
-	// stays.
-	if admitsArrivals(s.Charter) && votingRight == defaultStanding(s.Charter, elector.Constituency) {
-		votingRight = defaultStanding(s.Charter, capacity.Constituency)
+	// A default voting right follows the new constituency. A right that was set for this person individually stays.
+	if admitsLatecomers(s.Charter) && votingRight == defaultVotingRight(s.Charter, elector.Constituency) {
+		votingRight = defaultVotingRight(s.Charter, capacity.Constituency)
 	}
 
 	return &eventv1.CapacityNoted{
@@ -410,8 +415,8 @@ func (s *State) NoteCapacity(participant string, capacity Capacity) *eventv1.Cap
 // joinedWithoutCapacity reports whether the elector had declared nothing about themselves when they joined the vote: no
 // constituency, no employment and no represented groups.
 func (s *State) joinedWithoutCapacity(e *eventv1.Elector) bool {
-	e = cmp.Or(s.entryBeforeDeclaring(e.Participant), e)
-	return e.Constituency == "" && !e.EmployedByDepartment && len(e.SpeaksFor) == 0
+	originalEntry := cmp.Or(s.entryBeforeDeclaring(e.Participant), e)
+	return originalEntry.Constituency == "" && !originalEntry.EmployedByDepartment && len(originalEntry.SpeaksFor) == 0
 }
 
 // entryBeforeDeclaring returns an elector's entry from before they declared their constituency during the vote. It
@@ -425,8 +430,7 @@ func (s *State) entryBeforeDeclaring(participant string) *eventv1.Elector {
 	return nil
 }
 
-// foldCapacity updates an elector who declared their constituency during the vote, and keeps their original entry in
-// s.Joined.
+// foldCapacity updates an elector who declared their constituency during the vote. s.Joined keeps their old entry.
 func (s *State) foldCapacity(e *eventv1.CapacityNoted, f decider.Fact) {
 	i := s.indexOfElector(e.Participant)
 	if i < 0 {
@@ -436,10 +440,10 @@ func (s *State) foldCapacity(e *eventv1.CapacityNoted, f decider.Fact) {
 	originalEntry := s.Electors[i]
 	elector := proto.CloneOf(originalEntry)
 	elector.Constituency, elector.EmployedByDepartment = e.Constituency, e.EmployedByDepartment
-	elector.Standing = e.Standing
+	elector.Standing = e.Standing // the right to vote, which can depend on the constituency
 	s.Electors[i] = elector
 
-	if s.entryBeforeDeclaring(e.Participant) == nil {
+	if s.entryBeforeDeclaring(e.Participant) == nil { // their first declaration
 		s.Joined = append(s.Joined, Joined{Participant: e.Participant, Seq: f.Seq, Was: originalEntry})
 	}
 }
@@ -452,7 +456,7 @@ func (s *State) foldPresence(participant string, present bool, sessionSeq uint64
 	}
 
 	s.presenceSeq[participant] = cmp.Or(sessionSeq, f.Seq)
-	// Earlier versions had presence entered by hand, so only the session and imported minutes prove a departure.
+	// Earlier versions of Tavolo had presence entered by hand. Only the session or imported minutes prove a departure.
 	isReliable := sessionSeq != 0 || isImport(f.Actor)
 	s.departed[participant] = !present && isReliable
 	s.tracksPresence = s.tracksPresence || isReliable
@@ -468,7 +472,7 @@ func (s *State) foldPresence(participant string, present bool, sessionSeq uint64
 func (s *State) foldArrival(e *eventv1.ElectorJoined, f decider.Fact) {
 	if s.electorByID(e.Elector.GetParticipant()) == nil {
 		s.Electors = append(s.Electors, proto.CloneOf(e.Elector))
-		if len(s.Electors)-len(s.electorIndex) > maxUnindexed {
+		if unindexedCount := len(s.Electors) - len(s.electorIndex); unindexedCount > maxUnindexed {
 			s.electorIndex = indexElectors(s.Electors)
 		}
 		s.Joined = append(s.Joined, Joined{Participant: e.Elector.GetParticipant(), Seq: f.Seq})

@@ -20,34 +20,35 @@ var allChoices = []eventv1.Choice{
 // abstaining, with every other ballot unchanged (ex-post power, Napel and Widgren 2002). Mixed ballots need not be
 // tried, because they achieve nothing more in a yes/no vote.
 //
-// choice(i) is the actual ballot of Voters[i], and voters holds indexes into Voters.
-func (p *Poll) Pivotal(choice func(i int) eventv1.Choice, voters []int) bool {
-	sums := p.sum(choice)
-	return p.pivotalFrom(sums, p.applyRule(sums).Outcome, choice, voters)
+// choiceOf(i) is the actual ballot of Voters[i], and voters holds indexes into Voters.
+func (p *Poll) Pivotal(choiceOf func(i int) eventv1.Choice, voters []int) bool {
+	totals := p.sumBallots(choiceOf)
+	actualOutcome := p.applyRule(totals).Outcome
+	return p.pivotalFrom(totals, actualOutcome, choiceOf, voters)
 }
 
-// pivotalFrom reports whether the given voters could have changed the actual outcome by all voting the same way. sums
-// must be the sums of all ballots. It is modified temporarily and restored before the function returns.
+// pivotalFrom reports whether the given voters could have changed the actual outcome by all voting the same way. totals
+// must include all actual ballots. The function modifies totals temporarily, and restores it before returning.
 func (p *Poll) pivotalFrom(
-	sums *runningCount, actual eventv1.Outcome, choice func(i int) eventv1.Choice, voters []int,
+	totals *voteTotals, actualOutcome eventv1.Outcome, choiceOf func(i int) eventv1.Choice, voters []int,
 ) (pivotal bool) {
 	for _, alternative := range allChoices {
 		for _, i := range voters {
-			p.replaceBallot(sums, i, choice(i), alternative)
+			p.replaceBallot(totals, i, choiceOf(i), alternative)
 		}
-		pivotal = pivotal || p.applyRule(sums).Outcome != actual
+		pivotal = pivotal || p.applyRule(totals).Outcome != actualOutcome
 		for _, i := range voters {
-			p.replaceBallot(sums, i, alternative, choice(i))
+			p.replaceBallot(totals, i, alternative, choiceOf(i))
 		}
 	}
 
 	return pivotal
 }
 
-// replaceBallot updates sums as if the voter had chosen to instead of from.
-func (p *Poll) replaceBallot(sums *runningCount, voter int, from, to eventv1.Choice) {
-	p.add(sums, voter, from, -1)
-	p.add(sums, voter, to, +1)
+// replaceBallot updates the vote totals as if the voter had cast newChoice instead of oldChoice.
+func (p *Poll) replaceBallot(totals *voteTotals, voter int, oldChoice, newChoice eventv1.Choice) {
+	p.applyBallot(totals, voter, oldChoice, -1)
+	p.applyBallot(totals, voter, newChoice, +1)
 }
 
 // voterClass holds all properties of a voter that affect the count. Voters of the same class are interchangeable.
@@ -64,24 +65,25 @@ func (p *Poll) classify(i int, ballot eventv1.Choice) voterClass {
 	v := p.Voters[i]
 	return voterClass{
 		constituency: v.Constituency, weight: v.Weight, ballot: ballot, isPresent: v.Here,
-		hasVeto: p.veto[i], isRequired: p.required[i], isChair: i == p.chair, isSoleDecider: i == p.soleDecider,
+		hasVeto: p.hasVeto[i], isRequired: p.isRequired[i],
+		isChair: i == p.chairIndex, isSoleDecider: i == p.soleDeciderIndex,
 	}
 }
 
 // PivotalEach reports, for each voter, whether that voter alone could have changed the outcome. It evaluates only one
 // voter of each class of interchangeable voters, so that large electorates stay cheap.
-func (p *Poll) PivotalEach(choice func(i int) eventv1.Choice) []bool {
-	sums := p.sum(choice)
-	actual := p.applyRule(sums).Outcome
+func (p *Poll) PivotalEach(choiceOf func(i int) eventv1.Choice) []bool {
+	totals := p.sumBallots(choiceOf)
+	actualOutcome := p.applyRule(totals).Outcome
 	pivotalByClass := map[voterClass]bool{}
 	pivotal := make([]bool, len(p.Voters))
 
 	for i := range p.Voters {
-		key := p.classify(i, choice(i))
-		isPivotal, cached := pivotalByClass[key]
+		class := p.classify(i, choiceOf(i))
+		isPivotal, cached := pivotalByClass[class]
 		if !cached {
-			isPivotal = p.pivotalFrom(sums, actual, choice, []int{i})
-			pivotalByClass[key] = isPivotal
+			isPivotal = p.pivotalFrom(totals, actualOutcome, choiceOf, []int{i})
+			pivotalByClass[class] = isPivotal
 		}
 		pivotal[i] = isPivotal
 	}
@@ -91,14 +93,14 @@ func (p *Poll) PivotalEach(choice func(i int) eventv1.Choice) []bool {
 
 // PivotalOfTotals reports whether some constituencies could have changed the outcome by all voting the same way. It is
 // the counterpart of Pivotal for a vote where only the totals are known.
-func (p *Poll) PivotalOfTotals(t *eventv1.TallyReported, codes []string) bool {
-	actual := p.OutcomeOfTotals(t).Outcome
+func (p *Poll) PivotalOfTotals(reported *eventv1.TallyReported, constituencies []string) bool {
+	actualOutcome := p.OutcomeOfTotals(reported).Outcome
 	for _, alternative := range allChoices {
 		hypothetical := &eventv1.TallyReported{
-			Total: proto.CloneOf(t.Total), ByConstituency: map[string]*eventv1.Tally{}, TookPart: t.TookPart,
+			Total: proto.CloneOf(reported.Total), ByConstituency: map[string]*eventv1.Tally{}, TookPart: reported.TookPart,
 		}
-		for code, subtotal := range t.ByConstituency {
-			if !slices.Contains(codes, code) {
+		for code, subtotal := range reported.ByConstituency {
+			if !slices.Contains(constituencies, code) {
 				hypothetical.ByConstituency[code] = subtotal
 				continue
 			}
@@ -110,7 +112,7 @@ func (p *Poll) PivotalOfTotals(t *eventv1.TallyReported, codes []string) bool {
 			hypothetical.Total.Abstain += unanimous.Abstain - subtotal.Abstain
 		}
 
-		if p.OutcomeOfTotals(hypothetical).Outcome != actual {
+		if p.OutcomeOfTotals(hypothetical).Outcome != actualOutcome {
 			return true
 		}
 	}
@@ -133,21 +135,25 @@ func unanimousTally(choice eventv1.Choice, weight uint64) *eventv1.Tally {
 // people, or three of 40.
 const maxMarginTries = 1 << 16
 
-// Margin returns the smallest number of these voters' ballots that would have changed the outcome, with every other
-// ballot unchanged. It returns 0 if they could not have changed it, or if the search exceeds maxMarginTries.
+// Margin returns how many of the given voters would have had to vote differently to change the outcome, with all other
+// ballots unchanged. It returns 0 if these voters could not have changed it, or if the search exceeds maxMarginTries.
 //
-// Each search changes the ballots to one and the same choice: for, against or abstain. To keep the search small,
-// interchangeable voters are grouped, and only the number of changed ballots in each group is varied.
-func (p *Poll) Margin(choice func(i int) eventv1.Choice, voters []int) int {
-	search := marginSearch{poll: p, sums: p.sum(choice), choice: choice}
-	search.outcomeBefore = p.applyRule(search.sums).Outcome
+// The changed ballots all switch to the same choice: for, against or abstain. choiceOf(i) is the actual ballot of
+// Voters[i].
+func (p *Poll) Margin(choiceOf func(i int) eventv1.Choice, voters []int) int {
+	search := marginSearch{poll: p, totals: p.sumBallots(choiceOf), choiceOf: choiceOf}
+	search.outcomeBefore = p.applyRule(search.totals).Outcome
 	margin := 0
 	for _, newChoice := range allChoices {
 		search.newChoice, search.tries = newChoice, 0
 		search.groupVoters(voters)
-		for n := 1; n <= search.changeable && (margin == 0 || n < margin); n++ {
-			if search.canChangeOutcome(0, n) {
-				margin = n
+		for ballotsToChange := 1; ballotsToChange <= search.changeable; ballotsToChange++ {
+			if margin > 0 && ballotsToChange >= margin {
+				break // no better than the margin found so far
+			}
+			const firstGroup = 0
+			if search.canChangeOutcome(firstGroup, ballotsToChange) {
+				margin = ballotsToChange
 			}
 			if search.tries > maxMarginTries {
 				return 0
@@ -158,16 +164,15 @@ func (p *Poll) Margin(choice func(i int) eventv1.Choice, voters []int) int {
 	return margin
 }
 
-// marginSearch is the state of Poll.Margin's search for the fewest ballots that change the outcome when set to
-// newChoice.
+// marginSearch is the state of a search for the fewest ballots that change the outcome when switched to newChoice.
 type marginSearch struct {
 	poll          *Poll
-	sums          *runningCount
+	totals        *voteTotals
 	outcomeBefore eventv1.Outcome
-	choice        func(i int) eventv1.Choice
+	choiceOf      func(i int) eventv1.Choice
 	newChoice     eventv1.Choice
-	// groups holds the voters whose ballot differs from newChoice, grouped so that the voters in a group are
-	// interchangeable. Abstaining voters come last in each group.
+	// groups holds the voters whose ballot differs from newChoice. The voters in one group are interchangeable, so the
+	// search varies only how many of them change. Abstaining voters come last in each group.
 	groups [][]int
 	// changeable is the total number of voters in groups.
 	changeable int
@@ -179,75 +184,82 @@ type marginSearch struct {
 // voters who cast no ballot or already chose m.newChoice.
 func (m *marginSearch) groupVoters(voters []int) {
 	m.groups, m.changeable = nil, 0
-	groupIndex := map[voterClass]int{}
+	groupIndexByClass := map[voterClass]int{}
 	for _, i := range voters {
-		if c := m.choice(i); c == m.newChoice || c == eventv1.Choice_CHOICE_UNSPECIFIED {
+		actualChoice := m.choiceOf(i)
+		if actualChoice == m.newChoice || actualChoice == eventv1.Choice_CHOICE_UNSPECIFIED {
 			continue
 		}
 
-		ballot := eventv1.Choice_CHOICE_UNSPECIFIED
-		if m.poll.isNonMonotone() { // under such a rule, only voters with the same ballot are interchangeable
-			ballot = m.choice(i)
+		// A voter's actual ballot normally does not affect the grouping. Under a non-monotone rule, it does.
+		groupingChoice := eventv1.Choice_CHOICE_UNSPECIFIED
+		if m.poll.isNonMonotone() {
+			groupingChoice = actualChoice
 		}
 
-		key := m.poll.classify(i, ballot)
-		if _, ok := groupIndex[key]; !ok {
-			groupIndex[key] = len(m.groups)
+		class := m.poll.classify(i, groupingChoice)
+		index, hasGroup := groupIndexByClass[class]
+		if !hasGroup {
+			index = len(m.groups)
+			groupIndexByClass[class] = index
 			m.groups = append(m.groups, nil)
 		}
 
-		m.groups[groupIndex[key]] = append(m.groups[groupIndex[key]], i)
+		m.groups[index] = append(m.groups[index], i)
 		m.changeable++
 	}
 
-	for _, g := range m.groups {
-		slices.SortStableFunc(g, func(i, j int) int { return abstentionRank(m.choice(i)) - abstentionRank(m.choice(j)) })
+	abstentionsLast := func(i, j int) int { return abstentionRank(m.choiceOf(i)) - abstentionRank(m.choiceOf(j)) }
+	for _, group := range m.groups {
+		slices.SortStableFunc(group, abstentionsLast)
 	}
 }
 
-// isNonMonotone reports whether, under the poll's rule, a smaller change of a ballot (for example to an abstention) can
-// give an outcome that a larger change (to the opposite choice) cannot. This happens in three cases:
+// isNonMonotone reports whether switching a ballot to an abstention can give an outcome that switching it to the
+// opposite choice cannot. The poll's rule allows this in three cases:
 //   - A tie defers the decision. That is an outcome of its own, and a larger change can jump over it.
 //   - The chair breaks ties, and the threshold refers to those present or to all members. An abstention can then
 //     prevent adoption, while a ballot against causes a tie that the chair breaks.
 //   - One person decides alone and has not decided. Lifting a veto then changes the outcome, but withdrawing a vote in
 //     favour does not.
 func (p *Poll) isNonMonotone() bool {
-	countsNonVoters := func(c condition) bool {
+	countsNonVoters := func(c pollThreshold) bool {
 		return c.base == eventv1.Base_BASE_PRESENT || c.base == eventv1.Base_BASE_MEMBERS
 	}
 	tie := p.rule.GetTie()
 	defersTie := tie == eventv1.Tie_TIE_DEFER || tie == eventv1.Tie_TIE_LOT
-	chairBreaksTie := tie == eventv1.Tie_TIE_CHAIR && slices.ContainsFunc(p.conditions, countsNonVoters)
-	return p.rule.GetMethod() == eventv1.Method_METHOD_SOLE || defersTie || chairBreaksTie
+	chairBreaksTie := tie == eventv1.Tie_TIE_CHAIR && slices.ContainsFunc(p.thresholds, countsNonVoters)
+	hasSoleDecider := p.rule.GetMethod() == eventv1.Method_METHOD_SOLE
+	return defersTie || chairBreaksTie || hasSoleDecider
 }
 
 // abstentionRank returns 1 for an abstention and 0 otherwise. It is used to sort abstentions last, because changing an
 // abstention moves the count less than changing an opposite ballot.
 func abstentionRank(c eventv1.Choice) int { return int(oneIf(c == eventv1.Choice_CHOICE_ABSTAIN)) }
 
-// canChangeOutcome reports whether setting exactly n of the ballots in m.groups[g:] to m.newChoice can change the
-// outcome.
-func (m *marginSearch) canChangeOutcome(g, n int) bool {
+// canChangeOutcome reports whether switching exactly n ballots to m.newChoice can change the outcome. It takes the
+// ballots from the voters in m.groups[groupIndex:].
+func (m *marginSearch) canChangeOutcome(groupIndex, n int) bool {
 	m.tries++
 	if n == 0 {
-		return m.poll.applyRule(m.sums).Outcome != m.outcomeBefore
+		return m.poll.applyRule(m.totals).Outcome != m.outcomeBefore
 	}
-	if g == len(m.groups) || m.tries > maxMarginTries {
+	if groupIndex == len(m.groups) || m.tries > maxMarginTries {
 		return false
 	}
 
 	// Change none of this group's ballots, then one, two and so on; the later groups supply the rest.
-	group, changedCount := m.groups[g], 0
-	changesOutcome := m.canChangeOutcome(g+1, n)
+	group, changedCount := m.groups[groupIndex], 0
+	changesOutcome := m.canChangeOutcome(groupIndex+1, n)
 	for !changesOutcome && changedCount < min(n, len(group)) {
-		m.poll.replaceBallot(m.sums, group[changedCount], m.choice(group[changedCount]), m.newChoice)
+		voter := group[changedCount]
+		m.poll.replaceBallot(m.totals, voter, m.choiceOf(voter), m.newChoice)
 		changedCount++
-		changesOutcome = m.canChangeOutcome(g+1, n-changedCount)
+		changesOutcome = m.canChangeOutcome(groupIndex+1, n-changedCount)
 	}
 
-	for _, i := range group[:changedCount] {
-		m.poll.replaceBallot(m.sums, i, m.newChoice, m.choice(i))
+	for _, i := range group[:changedCount] { // restore the actual ballots
+		m.poll.replaceBallot(m.totals, i, m.newChoice, m.choiceOf(i))
 	}
 
 	return changesOutcome

@@ -10,8 +10,7 @@ import (
 
 // This file keeps former members out of new votes (docs/rules/ownership.md, section 9).
 
-// recentRemovalPeriod is how long the expulsion of a member counts as recent. Each vote that opens in this period
-// records the expulsion.
+// recentRemovalPeriod is for how long after a member's expulsion each newly opened vote records that expulsion.
 const recentRemovalPeriod = 7 * 24 * time.Hour
 
 // FormerMember is a participant whose membership has ended.
@@ -45,8 +44,7 @@ func (r *Room) withoutFormer(electors []*eventv1.Elector) []*eventv1.Elector {
 	return slices.DeleteFunc(slices.Clone(electors), func(e *eventv1.Elector) bool { return r.isFormer(e.Participant) })
 }
 
-// recentlyRemoved returns the former members whom another person removed from the group in the recentRemovalPeriod
-// before at.
+// recentlyRemoved returns the members who were expelled at most recentRemovalPeriod before the given time.
 func (r *Room) recentlyRemoved(at time.Time) (participants []string) {
 	for _, member := range r.Former {
 		if !member.LeftVoluntarily && at.Sub(member.EndedAt) <= recentRemovalPeriod {

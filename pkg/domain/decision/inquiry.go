@@ -14,23 +14,21 @@ import (
 // This file handles inquiries: questions that evaluators ask about how a decision was recorded. Neither an inquiry nor
 // its answer changes anyone's role in the decision.
 
-// MaxInquiries is the maximum number of inquiries about one decision. It keeps an evaluator from flooding the event
-// log.
+// MaxInquiries limits the questions that evaluators can ask about one decision, so that they cannot flood the log.
 const MaxInquiries = 20
 
-// Inquiry is an evaluator's question about a decision, with the department's answer. AnsweredAt is zero until it is
-// answered.
+// Inquiry is an evaluator's question about a decision, with the department's answer. AnsweredAt is zero if unanswered.
 type Inquiry struct {
 	Text, Answer        decider.Words
 	AskedAt, AnsweredAt time.Time
 }
 
-// makeInquiry decides the command by which an evaluator asks a question about a closed decision.
+// makeInquiry handles the MakeInquiry command: an evaluator asks a question about a closed decision.
 func makeInquiry(s *State, c *commandv1.MakeInquiry) (proto.Message, error) {
 	switch {
 	case s.Phase != Closed:
 		return nil, decider.Refuse("decision/not-closed")
-	case c.Text.GetSealed() == nil:
+	case !hasText(c.Text):
 		return nil, decider.Refuse("decision/inquiry-empty")
 	case len(s.Inquiries) >= MaxInquiries:
 		return nil, decider.Refuse("decision/inquiries-full")
@@ -39,21 +37,21 @@ func makeInquiry(s *State, c *commandv1.MakeInquiry) (proto.Message, error) {
 	return &eventv1.InquiryMade{Number: uint32(len(s.Inquiries) + 1), Text: c.Text.GetSealed()}, nil
 }
 
-// answerInquiry decides the command that answers an evaluator's question. Questions are numbered from 1.
+// answerInquiry handles the AnswerInquiry command, which answers an evaluator's question. c.Number counts from 1.
 func answerInquiry(s *State, c *commandv1.AnswerInquiry) (proto.Message, error) {
 	switch {
 	case c.Number == 0 || int(c.Number) > len(s.Inquiries):
 		return nil, decider.Refuse("decision/no-inquiry")
 	case s.Phase != Closed: // a correction has reopened the decision
 		return nil, decider.Refuse("decision/not-closed")
-	case c.Text.GetSealed() == nil:
+	case !hasText(c.Text):
 		return nil, decider.Refuse("decision/inquiry-empty")
 	}
 
 	return &eventv1.InquiryAnswered{Number: c.Number, Text: c.Text.GetSealed()}, nil
 }
 
-// foldInquiry folds InquiryMade and InquiryAnswered.
+// foldInquiry records an evaluator's question about the decision (InquiryMade) or its answer (InquiryAnswered).
 func (s *State) foldInquiry(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	if e := f.Event.GetInquiryMade(); e != nil {
@@ -62,9 +60,10 @@ func (s *State) foldInquiry(f decider.Fact) {
 	}
 
 	e := f.Event.GetInquiryAnswered()
-	if n := int(e.Number); n >= 1 && n <= len(s.Inquiries) {
-		s.Inquiries = slices.Clone(s.Inquiries)
-		s.Inquiries[n-1].Answer, s.Inquiries[n-1].AnsweredAt = f.Words("text", e.Text), at
+	i := int(e.Number) - 1 // inquiries are numbered from 1
+	if 0 <= i && i < len(s.Inquiries) {
+		s.Inquiries = slices.Clone(s.Inquiries) // cloned states share the slice
+		s.Inquiries[i].Answer, s.Inquiries[i].AnsweredAt = f.Words("text", e.Text), at
 	}
 }
 

@@ -40,35 +40,39 @@ var yesAndNo = []string{"for", "against"}
 
 // AwaitsLot reports whether the vote closed with a tie that must still be broken by a random draw.
 func (s *State) AwaitsLot() bool {
-	// A choice among options must still have tied options. A yes/no vote has no options.
-	return s.Phase == Closed && (len(s.Tied) > 0 || len(s.Options) == 0) &&
-		s.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED &&
-		s.Charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT
+	closedInTie := s.Phase == Closed && s.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
+	hasCandidates := len(s.Tied) > 0 || len(s.Options) == 0 // tied options, or else yes and no
+	return closedInTie && hasCandidates && s.Charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT
 }
 
-// drawLot decides the command that breaks a tie by a random draw, either between yes and no or among the tied options.
-// If no draw is pending it returns no events, because several instances of the clerk service may send the command.
+// wasDecidedByDraw reports whether a random draw ("lot") has broken a tie in this vote.
+func (s *State) wasDecidedByDraw() bool { return s.Lot.Seq > 0 }
+
+// drawLot handles the DrawLot command, which breaks a tie by a random draw. If no draw is pending it returns no events,
+// because several instances of the timer service may send the command.
 func drawLot(s *State, c *commandv1.DrawLot, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if !s.AwaitsLot() {
 		return nil, nil
 	}
 
-	if len(s.Options) == 0 {
-		drawnWinners, err := s.drawWinners(c, yesAndNo, 1)
+	if len(s.Options) == 0 { // a yes/no vote
+		const winnersToDraw = 1
+		drawnWinners, err := s.drawWinners(c, yesAndNo, winnersToDraw)
 		if err != nil {
 			return nil, err
 		}
-		return s.closeByLot(&eventv1.LotDrawn{Seed: c.Seed, Winners: drawnWinners}, at), nil
+		return s.closeByDraw(&eventv1.LotDrawn{Seed: c.Seed, Winners: drawnWinners}, at), nil
 	}
 
-	count := s.OptionResult()
-	winnersToDraw := max(1, int(s.Charter.Rule.Places)) - len(count.Winners)
+	outrightWinners := s.OptionIDsAt(s.OptionResult().Winners)
+	winnersNeeded := max(1, int(s.Charter.Rule.Places))
+	winnersToDraw := winnersNeeded - len(outrightWinners)
 	drawnWinners, err := s.drawWinners(c, s.Tied, winnersToDraw)
 	if err != nil {
 		return nil, err
 	}
 
-	lot := &eventv1.LotDrawn{Seed: c.Seed, Winners: append(s.OptionIDsAt(count.Winners), drawnWinners...)}
+	lot := &eventv1.LotDrawn{Seed: c.Seed, Winners: append(outrightWinners, drawnWinners...)}
 	return append(decider.Events(at, lot), s.implementationDueEvents(at)...), nil
 }
 
@@ -76,28 +80,31 @@ func drawLot(s *State, c *commandv1.DrawLot, at *timestamppb.Timestamp) ([]*even
 // the hash that was published before the vote. Imported minutes may instead list options that were drawn by hand.
 func (s *State) drawWinners(c *commandv1.DrawLot, tied []string, winnerCount int) ([]string, error) {
 	winnerCount = min(winnerCount, len(tied))
-	drawnByHand := s.isImported && len(c.Drawn) > 0
-	notTied := func(id string) bool { return !slices.Contains(tied, id) }
-	switch {
-	case drawnByHand && (len(c.Drawn) != winnerCount || slices.ContainsFunc(c.Drawn, notTied)):
-		return nil, decider.Refuse("decision/lot-among-others")
-	case drawnByHand:
+	if drawnByHand := s.isImported && len(c.Drawn) > 0; drawnByHand {
+		notTied := func(id string) bool { return !slices.Contains(tied, id) }
+		if len(c.Drawn) != winnerCount || slices.ContainsFunc(c.Drawn, notTied) {
+			return nil, decider.Refuse("decision/lot-among-others")
+		}
 		return slices.Clone(c.Drawn), nil
-	// The seed is missing or wrong.
-	case c.Seed == "", !s.isImported && !bytes.Equal(options.SeedHash(c.Seed), s.Lot.Hash):
+	}
+
+	isSeedTrusted := s.isImported || bytes.Equal(options.SeedHash(c.Seed), s.Lot.Hash)
+	if c.Seed == "" || !isSeedTrusted {
 		return nil, decider.Refuse("decision/lot-seed")
 	}
 
-	return options.LotOrder(c.Seed, tied)[:winnerCount], nil
+	shuffled := options.LotOrder(c.Seed, tied)
+	return shuffled[:winnerCount], nil
 }
 
-// closeByLot returns the events for a tied yes/no vote that a random draw has decided. The outcome is recorded as a
-// second VotingClosed event, which overrides the first. A separate LotDrawn event is avoided, because earlier versions
-// would read it as an adoption.
-func (s *State) closeByLot(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []*eventv1.Event {
+// closeByDraw returns the events for a tied yes/no vote that a random draw ("lot") has decided. It records the outcome
+// as a second VotingClosed event, which overrides the first. It emits no LotDrawn event, because earlier versions of
+// Tavolo read every such event as an adoption.
+func (s *State) closeByDraw(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []*eventv1.Event {
 	votingClosed := &eventv1.VotingClosed{
 		Outcome: eventv1.Outcome_OUTCOME_REJECTED, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
-		Tally: s.Tally, Stated: s.StatedOutcome, Box: s.Opened, Lot: lot,
+		Lot:   lot,
+		Tally: s.Tally, Stated: s.StatedOutcome, Box: s.Opened, // unchanged from the first close
 	}
 
 	var dueDateEvents []*eventv1.Event
@@ -106,7 +113,8 @@ func (s *State) closeByLot(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []*
 		dueDateEvents = s.implementationDueEvents(at)
 	}
 
-	return append(decider.Events(timestamppb.New(s.ClosedAt), votingClosed), dueDateEvents...)
+	originalCloseTime := timestamppb.New(s.ClosedAt)
+	return append(decider.Events(originalCloseTime, votingClosed), dueDateEvents...)
 }
 
 // foldClosedByLot stores the outcome of the random draw that broke a tie in a yes/no vote. The draw is recorded as a
@@ -114,8 +122,8 @@ func (s *State) closeByLot(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []*
 func (s *State) foldClosedByLot(e *eventv1.VotingClosed, seq uint64) {
 	s.Lot.Shown, s.Lot.Among, s.Lot.Seq = e.Lot.Seed, yesAndNo, seq // reveal the seed and the candidates
 	s.Outcome, s.OutcomeReason = e.Outcome, e.Reason
-	if s.secretClose != nil { // corrections must also preserve the result of the lot
-		s.secretClose = e
+	if s.secretClosingEvent != nil { // corrections must also preserve the result of the lot
+		s.secretClosingEvent = e
 	}
 }
 
@@ -130,13 +138,13 @@ func (s *State) implementationDueEvents(at *timestamppb.Timestamp) []*eventv1.Ev
 	})
 }
 
-// foldLot folds the random draw among tied options, which adopts the drawn options.
+// foldLot records the random draw ("lot") that broke a tie among options, and adopts the winning options.
 func (s *State) foldLot(e *eventv1.LotDrawn, seq uint64) {
 	s.Lot.Shown, s.Lot.Among, s.Lot.Seq = e.Seed, s.Tied, seq // reveal the seed and the candidates
 	s.Outcome, s.OutcomeReason = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT
 	s.Winners, s.Tied = e.Winners, nil
-	if s.secretClose != nil { // corrections must also preserve the result of the lot
-		s.secretClose = proto.CloneOf(s.secretClose)
-		s.secretClose.Outcome, s.secretClose.Winners = s.Outcome, s.Winners
+	if s.secretClosingEvent != nil { // corrections must also preserve the result of the lot
+		s.secretClosingEvent = proto.CloneOf(s.secretClosingEvent)
+		s.secretClosingEvent.Outcome, s.secretClosingEvent.Winners = s.Outcome, s.Winners
 	}
 }

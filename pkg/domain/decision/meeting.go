@@ -35,7 +35,8 @@ func CheckMeetingNotEnded(s *State, meeting Meeting, cmd *commandv1.Command) err
 		*commandv1.Command_NotePresence:
 		isTooLate = s.Phase == Open // these commands need the meeting, even if the vote has its own deadline
 	default:
-		isTooLate = s.Phase == Open && s.ClosesAt.IsZero() && affectsOutcome(cmd)
+		hasOwnDeadline := !s.ClosesAt.IsZero()
+		isTooLate = s.Phase == Open && !hasOwnDeadline && affectsOutcome(cmd)
 	}
 
 	if isTooLate {
@@ -69,8 +70,7 @@ func (s *State) Stop() proto.Message {
 	return &eventv1.VotingStopped{}
 }
 
-// Resume returns the event that resumes a suspended vote because its meeting was reopened. It returns nil if the vote
-// is not suspended.
+// Resume returns the event that resumes a suspended vote when its meeting is reopened, or nil if it is not suspended.
 func (s *State) Resume() proto.Message {
 	if s.Phase != Open || !s.Stopped {
 		return nil
@@ -78,20 +78,20 @@ func (s *State) Resume() proto.Message {
 	return &eventv1.VotingResumed{}
 }
 
-// cancelVoting decides the command that cancels an open vote. Once a result was counted, reported or declared, the vote
-// can only be corrected. A reason is required, unless the key of a secret vote was lost.
+// cancelVoting handles the CancelVoting command, which cancels an open vote. A vote whose result is known cannot be
+// cancelled, only corrected. A reason is required, unless the decryption key of a secret vote was lost.
 func cancelVoting(s *State, c *commandv1.CancelVoting, keyLost bool) (proto.Message, error) {
+	hasReportedTotals := s.Secret != nil
 	switch {
 	case s.Phase == Cancelled:
 		return nil, nil // cancelling twice is valid
-	// s.Secret holds reported totals.
-	case s.Phase == Closed, s.Secret != nil, s.hasDeclaredConsensus():
+	case s.Phase == Closed, hasReportedTotals, s.hasDeclaredConsensus():
 		return nil, decider.Refuse("decision/result-known")
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case keyLost && s.hasSecretBallotBox():
 		return &eventv1.VotingCancelled{KeyLost: true}, nil
-	case c.Reason.GetSealed() == nil:
+	case !hasText(c.Reason):
 		return nil, decider.Refuse("decision/reason-missing")
 	}
 

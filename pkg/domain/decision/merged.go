@@ -19,13 +19,12 @@ import (
 //	ElectorMerged  removes the second participant; one of two ballots counts, and the person can choose the other
 //	ElectorSplit   restores electors and ballots, except for ballots cast since the merge
 
-// Merged records that two participant ids in a vote turned out to be one person. It keeps the state that is needed to
-// undo the merge.
+// Merged records that two participant ids in a vote are one person, with the state that is needed to undo the merge.
 type Merged struct {
 	// Participant is the duplicate id, and Into is the id that remains.
 	Participant, Into string
-	// Other is the ballot that was not counted because the two ids had voted differently. It is nil if there was no
-	// such conflict, or if the person has voted again since.
+	// Other is the ballot that was set aside because the person had voted differently under the two ids. It is nil if
+	// there was no such conflict, or if the person has voted again since.
 	Other *Ballot
 
 	// duplicate and remaining are the states of the two participants before the merge.
@@ -44,18 +43,17 @@ type voterState struct {
 	ballot, advice Ballot
 	// voted and advised are true if the participant has cast a ballot and given advice, respectively.
 	voted, advised bool
-	// presenceSeq is the log sequence of the participant's last recorded arrival or departure, if hasPresenceSeq is
-	// true.
+	// presenceSeq is the log sequence of the participant's last arrival or departure, if hasPresenceSeq is true.
 	presenceSeq    uint64
 	hasPresenceSeq bool
 	// joined holds the participant's entries in State.Joined, which lists changes to the electorate during the vote.
 	joined []Joined
-	// objectorActs and authoredActs are the indexes in State.Acts where the participant is the objector or the author.
+	// objectorActs and authoredActs hold indexes into State.Acts: the acts about this participant's objections, and the
+	// acts that this participant performed.
 	objectorActs, authoredActs []int
 }
 
-// mergeTarget returns the participant into whom the given participant was merged during this vote, or "" if there was
-// no such merge.
+// mergeTarget returns the id into which a duplicate participant id was merged during this vote, or "" if there is none.
 func (s *State) mergeTarget(participant string) string {
 	for _, m := range s.Merged {
 		if m.Participant == participant {
@@ -71,53 +69,52 @@ func (s *State) CanonicalID(participant string) string {
 	return cmp.Or(s.mergeTarget(participant), participant)
 }
 
-// mergeEvents returns the events that copy the group's merges of duplicate participants (room.Merged) into this vote.
-// ElectorSplit events for undone merges come first, followed by ElectorMerged events for new merges.
+// mergeEvents returns the events that bring this vote up to date with the group's merges of duplicate participants.
+// room.Merged maps each duplicate id to the id that remains.
 func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
 	hasMerges := len(room.Merged) > 0 || len(s.Merged) > 0
-	if room.AsOf == 0 || !hasMerges { // without attendance data, the group's merges are unknown too
+	if !room.isAttendanceKnown() || !hasMerges { // without attendance data, the group's merges are unknown too
 		return nil
 	}
 
 	isUndone := func(m Merged) bool { return room.Merged[m.Participant] != m.Into }
 	if i := slices.IndexFunc(s.Merged, isUndone); i >= 0 {
-		// Undo this merge and all later ones, newest first, because each merge saved the state that the earlier ones
-		// produced. The recursive call repeats the later merges that are still valid.
+		// Merges build on each other, so undo this one and all later ones, newest first.
 		for _, m := range slices.Backward(s.Merged[i:]) {
 			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorSplit{Participant: m.Participant}))
 		}
-		return append(events, s.withEvents(events, room).mergeEvents(room, at)...)
+		// Then apply the merges that are still valid again.
+		afterUndo := s.withEvents(events, room)
+		return append(events, afterUndo.mergeEvents(room, at)...)
 	}
 
-	var candidates []string
-	for _, e := range s.Electors {
-		candidates = append(candidates, e.Participant)
+	var participantIDs []string
+	for _, elector := range s.Electors {
+		participantIDs = append(participantIDs, elector.Participant)
 	}
-	for _, seat := range room.Seats {
-		candidates = append(candidates, seat.Participant)
+	for _, attendee := range room.Seats {
+		participantIDs = append(participantIDs, attendee.Participant)
 	}
 
 	updated := s
 	seen := map[string]bool{}
-	for _, participant := range candidates {
+	for _, participant := range participantIDs {
 		mergedInto := room.Merged[participant]
 		if mergedInto == "" || seen[participant] || updated.mergeTarget(participant) != "" {
-			continue
+			continue // not a duplicate, or already merged in this vote
 		}
 		seen[participant] = true
-		mergeEvent := eventv1.NewEvent(at, &eventv1.ElectorMerged{
-			Participant: participant, Into: mergedInto, Elector: updated.mergedElector(participant, mergedInto, room),
-		})
-		events = append(events, mergeEvent)
-		updated = updated.withEvents([]*eventv1.Event{mergeEvent}, room)
+		entry := updated.mergedElector(participant, mergedInto, room)
+		event := eventv1.NewEvent(at, &eventv1.ElectorMerged{Participant: participant, Into: mergedInto, Elector: entry})
+		events = append(events, event)
+		updated = updated.withEvents([]*eventv1.Event{event}, room)
 	}
 
 	return events
 }
 
-// mergedElector returns a person's electorate entry after their duplicate id is merged into their remaining id. It is
-// based on the entry of the remaining id, or on that of the duplicate if there is none. The person is present if either
-// id was.
+// mergedElector returns the single electorate entry for a person who had two participant ids, after the duplicate id is
+// merged into the remaining id. The person is present if either id was present.
 func (s *State) mergedElector(duplicate, remaining string, room Room) *eventv1.Elector {
 	duplicateEntry, remainingEntry := s.electorByID(duplicate), s.electorByID(remaining)
 	if duplicateEntry == nil {
@@ -125,7 +122,7 @@ func (s *State) mergedElector(duplicate, remaining string, room Room) *eventv1.E
 	}
 
 	combinedEntry := proto.CloneOf(cmp.Or(remainingEntry, duplicateEntry))
-	if remainingEntry == nil {
+	if remainingEntry == nil { // only the duplicate was an elector, so its entry passes to the remaining id
 		combinedEntry.Participant = remaining
 		if capacity, enrolled := room.Roll(remaining); enrolled && capacity.Constituency != "" {
 			capacity.copyTo(combinedEntry)
@@ -133,17 +130,18 @@ func (s *State) mergedElector(duplicate, remaining string, room Room) *eventv1.E
 	}
 
 	combinedEntry.Present = combinedEntry.Present || duplicateEntry.Present
-	// Drop the proxy if the person attended as the duplicate, or would now hold their own proxy.
-	if duplicateEntry.Present || combinedEntry.Proxy.GetTo() == duplicate || combinedEntry.Proxy.GetTo() == remaining {
+	proxyHolder := combinedEntry.Proxy.GetTo()
+	holdsOwnProxy := proxyHolder == duplicate || proxyHolder == remaining
+	if duplicateEntry.Present || holdsOwnProxy {
 		combinedEntry.Proxy = nil
 	}
 
 	return combinedEntry
 }
 
-// mergeElectors returns the electors with each duplicate participant id replaced by the id into which it was merged
-// (room.Merged). The duplicate's entry is dropped if the other id is listed too. Proxies held by a duplicate pass to
-// the other id.
+// mergeElectors returns the electors with each duplicate participant id replaced by the person's remaining id.
+// room.Merged maps duplicate ids to remaining ids. A person who is listed under both ids keeps only the entry of the
+// remaining id.
 func mergeElectors(electors []*eventv1.Elector, room Room) []*eventv1.Elector {
 	if len(room.Merged) == 0 {
 		return electors
@@ -154,26 +152,27 @@ func mergeElectors(electors []*eventv1.Elector, room Room) []*eventv1.Elector {
 		isListed[elector.Participant] = true
 	}
 
-	var result []*eventv1.Elector
+	var mergedElectors []*eventv1.Elector
 	for _, elector := range electors {
-		mergedInto := room.Merged[elector.Participant]
-		if mergedInto != "" && isListed[mergedInto] {
+		remainingID := room.Merged[elector.Participant]
+		if remainingID != "" && isListed[remainingID] {
 			continue
 		}
 
-		if mergedInto != "" {
+		if remainingID != "" {
 			elector = proto.CloneOf(elector)
-			elector.Participant, isListed[mergedInto] = mergedInto, true
+			elector.Participant = remainingID
+			isListed[remainingID] = true
 		}
-		if mergedHolder := room.Merged[elector.Proxy.GetTo()]; mergedHolder != "" {
+		if newHolderID := room.Merged[elector.Proxy.GetTo()]; newHolderID != "" { // a duplicate holds the proxy
 			elector = proto.CloneOf(elector)
-			elector.Proxy.To = mergedHolder
+			elector.Proxy.To = newHolderID
 		}
 
-		result = append(result, elector)
+		mergedElectors = append(mergedElectors, elector)
 	}
 
-	return result
+	return mergedElectors
 }
 
 // collectVoterState returns a snapshot of everything that the vote stores about the participant.
@@ -183,17 +182,17 @@ func (s *State) collectVoterState(participant string) (voter voterState) {
 	voter.advice, voter.advised = s.Advice[participant]
 	voter.presenceSeq, voter.hasPresenceSeq = s.presenceSeq[participant]
 
-	for _, j := range s.Joined {
-		if j.Participant == participant {
-			voter.joined = append(voter.joined, j)
+	for _, entry := range s.Joined {
+		if entry.Participant == participant {
+			voter.joined = append(voter.joined, entry)
 		}
 	}
 
-	for i, a := range s.Acts {
-		if a.Objector == participant {
+	for i, act := range s.Acts {
+		if act.Objector == participant {
 			voter.objectorActs = append(voter.objectorActs, i)
 		}
-		if a.By == participant {
+		if act.By == participant {
 			voter.authoredActs = append(voter.authoredActs, i)
 		}
 	}
@@ -201,18 +200,19 @@ func (s *State) collectVoterState(participant string) (voter voterState) {
 	return voter
 }
 
-// foldMerge merges a duplicate participant id into the person's remaining id. It combines their electorate entries,
-// proxies, acts, ballots and advice. Their previous state is saved in s.Merged, so that the merge can be undone.
+// foldMerge merges a duplicate participant id into the person's remaining id. It combines the electorate entries,
+// proxies, acts, ballots and advice of the two ids. It saves their previous state, so that the merge can be undone.
 func (s *State) foldMerge(e *eventv1.ElectorMerged) {
+	duplicateID, remainingID := e.Participant, e.Into
 	merge := Merged{
-		Participant: e.Participant, Into: e.Into, electorsAtOpening: s.AtOpening,
-		duplicate: s.collectVoterState(e.Participant), remaining: s.collectVoterState(e.Into),
+		Participant: duplicateID, Into: remainingID, electorsAtOpening: s.AtOpening,
+		duplicate: s.collectVoterState(duplicateID), remaining: s.collectVoterState(remainingID),
 	}
 
 	// The merged elector takes the position of the remaining id, or of the duplicate if only the duplicate is listed.
-	replacedID := e.Into
+	replacedID := remainingID
 	if merge.remaining.elector == nil {
-		replacedID = e.Participant
+		replacedID = duplicateID
 	}
 
 	var electors []*eventv1.Elector
@@ -220,31 +220,32 @@ func (s *State) foldMerge(e *eventv1.ElectorMerged) {
 		switch {
 		case elector.Participant == replacedID && e.Elector != nil && !slices.Contains(electors, e.Elector):
 			electors = append(electors, e.Elector)
-		case elector.Participant == e.Into, elector.Participant == e.Participant: // replaced by the merged elector
-		case elector.Proxy.GetTo() == e.Participant:
+		case elector.Participant == remainingID, elector.Participant == duplicateID: // drop the old entry
+		case elector.Proxy.GetTo() == duplicateID:
 			merge.proxyGivers = append(merge.proxyGivers, elector.Participant)
 			elector = proto.CloneOf(elector)
-			elector.Proxy.To = e.Into
+			elector.Proxy.To = remainingID
 			electors = append(electors, elector)
 		default:
 			electors = append(electors, elector)
 		}
 	}
 
-	s.setElectors(electors, mergeElectors(s.AtOpening, Room{Merged: map[string]string{e.Participant: e.Into}}))
-	s.Joined = slices.DeleteFunc(slices.Clone(s.Joined), func(j Joined) bool { return j.Participant == e.Participant })
-	s.renameInActs(merge.duplicate, e.Into)
+	onlyThisMerge := Room{Merged: map[string]string{duplicateID: remainingID}}
+	s.setElectors(electors, mergeElectors(s.AtOpening, onlyThisMerge))
+	s.Joined = slices.DeleteFunc(slices.Clone(s.Joined), func(j Joined) bool { return j.Participant == duplicateID })
+	s.renameInActs(merge.duplicate, remainingID)
 
-	ballot, uncountedBallot := s.ballotAfterMerge(merge.remaining, merge.duplicate)
-	merge.Other = uncountedBallot
-	s.setOrDeleteBallot(e.Into, ballot, merge.remaining.voted || merge.duplicate.voted)
-	delete(s.Ballots, e.Participant)
+	countedBallot, setAsideBallot := s.ballotAfterMerge(merge.remaining, merge.duplicate)
+	merge.Other = setAsideBallot
+	s.setOrDeleteBallot(remainingID, countedBallot, merge.remaining.voted || merge.duplicate.voted)
+	delete(s.Ballots, duplicateID)
 
 	if merge.duplicate.advised {
 		if !merge.remaining.advised {
-			s.Advice[e.Into] = merge.duplicate.advice
+			s.Advice[remainingID] = merge.duplicate.advice
 		}
-		delete(s.Advice, e.Participant)
+		delete(s.Advice, duplicateID)
 	}
 
 	s.Merged = append(slices.Clone(s.Merged), merge)
@@ -262,10 +263,12 @@ func (s *State) ballotAfterMerge(remaining, duplicate voterState) (counted Ballo
 	duplicateObjects := s.usesConsentRule() && duplicateBallot.Choice == eventv1.Choice_CHOICE_AGAINST
 
 	switch {
-	case !duplicate.voted, remaining.voted && remainingBallot.Same(duplicateBallot):
+	case !duplicate.voted:
 		return remainingBallot, nil
 	case !remaining.voted:
 		return duplicateBallot, nil
+	case remainingBallot.Same(duplicateBallot):
+		return remainingBallot, nil
 	case duplicateBallot.Signed && !remainingBallot.Signed:
 		return duplicateBallot, &remainingBallot
 	case duplicateBallot.Signed == remainingBallot.Signed && duplicateObjects:
@@ -284,15 +287,15 @@ func (s *State) setOrDeleteBallot(participant string, b Ballot, voted bool) {
 	}
 }
 
-// setElectors replaces the current electorate and the electorate at the opening, and recomputes whether the quorum was
-// met at the opening.
+// setElectors replaces the current and the opening electorate, and recomputes whether the opening quorum was met.
 func (s *State) setElectors(current, atOpening []*eventv1.Elector) {
 	s.Electors, s.AtOpening = current, atOpening
 	s.electorIndex = indexElectors(s.Electors)
 	s.updateOpeningQuorum()
 }
 
-// renameInActs replaces the voter's id with newID in the acts of which the voter is the objector or the author.
+// renameInActs replaces the voter's participant id with newID in the decision's recorded acts (such as objections),
+// wherever the voter is the objector or the author.
 func (s *State) renameInActs(voter voterState, newID string) {
 	if len(voter.objectorActs)+len(voter.authoredActs) == 0 {
 		return
@@ -315,10 +318,10 @@ func (s *State) renameInActs(voter voterState, newID string) {
 	}
 }
 
-// foldSplit undoes the merge of a duplicate participant. Both participants get back their electorate entries, ballots
-// and advice, except that a ballot cast since the merge stays.
-func (s *State) foldSplit(participant string) {
-	i := slices.IndexFunc(s.Merged, func(m Merged) bool { return m.Participant == participant })
+// foldSplit undoes the merge of a duplicate participant id into another id (merge.Into). Both ids get back their
+// electorate entries, ballots and advice. A ballot that was cast since the merge stays.
+func (s *State) foldSplit(duplicateID string) {
+	i := slices.IndexFunc(s.Merged, func(m Merged) bool { return m.Participant == duplicateID })
 	if i < 0 {
 		return
 	}
@@ -328,44 +331,47 @@ func (s *State) foldSplit(participant string) {
 
 	s.setElectors(merge.splitElectors(s.Electors), merge.electorsAtOpening)
 	s.Joined = append(slices.Clone(s.Joined), merge.duplicate.joined...)
-	s.renameInActs(merge.duplicate, participant)
+	s.renameInActs(merge.duplicate, duplicateID)
 
 	ballotAtMerge, _ := s.ballotAfterMerge(merge.remaining, merge.duplicate)
 	if s.Ballots[merge.Into].Seq == ballotAtMerge.Seq { // no ballot was cast since the merge
 		s.setOrDeleteBallot(merge.Into, merge.remaining.ballot, merge.remaining.voted)
 	}
 
-	s.setOrDeleteBallot(participant, merge.duplicate.ballot, merge.duplicate.voted)
+	s.setOrDeleteBallot(duplicateID, merge.duplicate.ballot, merge.duplicate.voted)
 	if merge.duplicate.advised {
-		if !merge.remaining.advised && s.Advice[merge.Into].Seq == merge.duplicate.advice.Seq {
+		hasInheritedAdvice := !merge.remaining.advised && s.Advice[merge.Into].Seq == merge.duplicate.advice.Seq
+		if hasInheritedAdvice {
 			delete(s.Advice, merge.Into)
 		}
-		s.Advice[participant] = merge.duplicate.advice
+		s.Advice[duplicateID] = merge.duplicate.advice
 	}
 
 	if merge.duplicate.hasPresenceSeq {
 		s.presenceSeq = maps.Clone(s.presenceSeq)
-		s.presenceSeq[participant] = merge.duplicate.presenceSeq
+		s.presenceSeq[duplicateID] = merge.duplicate.presenceSeq
 	}
 }
 
 // splitElectors returns the electorate with the merge of two participants undone. The participant who remained after
 // the merge keeps their current presence. The duplicate is added again and gets back the proxies that they held.
 func (m Merged) splitElectors(current []*eventv1.Elector) (electors []*eventv1.Elector) {
+	duplicateID, remainingID := m.Participant, m.Into
 	for _, elector := range current {
 		switch {
-		case elector.Participant == m.Into && m.remaining.elector == nil:
+		case elector.Participant == remainingID && m.remaining.elector == nil:
 			continue // only the merge had put them in the electorate
-		case elector.Participant == m.Into:
+		case elector.Participant == remainingID:
 			restored := proto.CloneOf(m.remaining.elector)
-			restored.Present, restored.Proxy = elector.Present, cmp.Or(elector.Proxy, restored.Proxy)
+			restored.Present = elector.Present
+			restored.Proxy = cmp.Or(elector.Proxy, restored.Proxy)
 			if restored.Present {
 				restored.Proxy = nil
 			}
 			elector = restored
-		case slices.Contains(m.proxyGivers, elector.Participant) && elector.Proxy.GetTo() == m.Into:
+		case slices.Contains(m.proxyGivers, elector.Participant) && elector.Proxy.GetTo() == remainingID:
 			elector = proto.CloneOf(elector)
-			elector.Proxy.To = m.Participant
+			elector.Proxy.To = duplicateID
 		}
 		electors = append(electors, elector)
 	}
@@ -397,19 +403,19 @@ func (s *State) oneBallotPerPerson(ballots []SecretBallot) []SecretBallot {
 		return ballots
 	}
 
-	voted := map[string]bool{}
+	hasVoted := map[string]bool{}
 	for _, ballot := range ballots {
-		voted[ballot.Participant] = true
+		hasVoted[ballot.Participant] = true
 	}
 
 	var countedBallots []SecretBallot
 	for _, ballot := range ballots {
-		if mergedInto := s.mergeTarget(ballot.Participant); mergedInto != "" {
-			if voted[mergedInto] {
+		if remainingID := s.mergeTarget(ballot.Participant); remainingID != "" {
+			if hasVoted[remainingID] {
 				continue
 			}
-			ballot.Participant = mergedInto
-			voted[mergedInto] = true
+			ballot.Participant = remainingID
+			hasVoted[remainingID] = true
 		}
 		countedBallots = append(countedBallots, ballot)
 	}
@@ -417,8 +423,8 @@ func (s *State) oneBallotPerPerson(ballots []SecretBallot) []SecretBallot {
 	return countedBallots
 }
 
-// OtherBallot returns the ballot that was set aside when a duplicate participant with a different ballot was merged
-// into this participant. ok is false if there is none.
+// OtherBallot returns the participant's uncounted ballot. A ballot goes uncounted when a person voted differently under
+// two ids and the ids were then merged. ok is false if there is no such ballot.
 func (s *State) OtherBallot(participant string) (b Ballot, ok bool) {
 	for _, m := range s.Merged {
 		if m.Into == participant && m.Other != nil {
@@ -428,12 +434,12 @@ func (s *State) OtherBallot(participant string) (b Ballot, ok bool) {
 	return Ballot{}, false
 }
 
-// clearSetAsideBallot discards the ballot that was set aside when a duplicate was merged into this participant. It is
-// called when the participant casts a new ballot.
+// clearSetAsideBallot discards the participant's uncounted second ballot, which is left over from merging their two
+// ids. It is called when the participant casts a new ballot.
 func (s *State) clearSetAsideBallot(participant string) {
 	for i := range s.Merged {
-		if s.Merged[i].Into == participant && s.Merged[i].Other != nil {
-			s.Merged = slices.Clone(s.Merged)
+		if s.Merged[i].Into == participant && s.Merged[i].Other != nil { // Other is the set-aside ballot
+			s.Merged = slices.Clone(s.Merged) // cloned states share the slice
 			s.Merged[i].Other = nil
 		}
 	}

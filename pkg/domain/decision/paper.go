@@ -15,8 +15,7 @@ import (
 // (docs/rules/secret.md). The facilitator who hands out a code could use it, so the event log records who gave a code
 // to whom. The ballots service stores the codes themselves, and asks this package which code is currently valid.
 
-// PaperCode records that a participant was given a printed one-time code for a secret vote. It does not contain the
-// code.
+// PaperCode records that a participant was given a printed one-time code for a secret vote. It omits the code itself.
 type PaperCode struct {
 	Participant, GivenBy string
 	At                   time.Time
@@ -26,15 +25,15 @@ type PaperCode struct {
 	Ended bool
 }
 
-// givePaperCodes decides the command that issues printed one-time voting codes to participants of a secret vote, before
-// or during the vote.
+// givePaperCodes handles the GivePaperCodes command, which issues printed one-time voting codes to participants of a
+// secret vote, before or during the vote.
 func givePaperCodes(
-	s *State, c *commandv1.GivePaperCodes, roll Roll, at *timestamppb.Timestamp,
+	s *State, c *commandv1.GivePaperCodes, roster Roll, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
 	switch {
-	case !s.Charter.GetBoxed(): // not a secret vote in Tavolo
+	case !requiresSecretBallotBox(s.Charter):
 		return nil, decider.Refuse("decision/no-box")
-	case s.Phase != Posed && s.Phase != Open:
+	case !s.isBeforeVoting() && s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case len(c.Participants) == 0:
 		return nil, decider.Refuse("decision/no-ballot")
@@ -44,16 +43,16 @@ func givePaperCodes(
 		if slices.Contains(c.Participants[:i], participant) {
 			return nil, decider.Refuse("decision/elector-twice", "participant", participant)
 		}
-		if err := checkEnrolled(roll, participant); err != nil {
+		if err := checkEnrolled(roster, participant); err != nil {
 			return nil, err
 		}
 
 		elector := s.electorByID(participant)
 		switch {
-		case s.Phase == Posed: // the electorate is not final yet
+		case s.isBeforeVoting(): // the electorate is not final yet
 		case elector == nil:
 			return nil, decider.Refuse("decision/not-in-electorate", "participant", participant)
-		case !hasVote(elector):
+		case !isEligibleVoter(elector):
 			return nil, decider.Refuse("decision/no-vote", "participant", participant)
 		}
 
@@ -63,28 +62,30 @@ func givePaperCodes(
 	return events, nil
 }
 
-// takeBackPaperCodes decides the command that revokes printed voting codes. It skips participants who have no valid
-// code.
+// takeBackPaperCodes handles the TakeBackPaperCodes command, which revokes printed voting codes. It skips participants
+// who have no valid code.
 func takeBackPaperCodes(s *State, c *commandv1.TakeBackPaperCodes, at *timestamppb.Timestamp) []*eventv1.Event {
 	var events []*eventv1.Event
 	for i, participant := range c.Participants {
-		if s.PaperCodeOf(participant) > 0 && !slices.Contains(c.Participants[:i], participant) {
+		hasValidCode := s.PaperCodeOf(participant) > 0
+		isRepeated := slices.Contains(c.Participants[:i], participant)
+		if hasValidCode && !isRepeated {
 			events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeTakenBack{Participant: participant}))
 		}
 	}
 	return events
 }
 
-// PaperCodeOf returns the log sequence of the commit that issued the participant's currently valid printed voting code,
-// or 0 if they have none.
+// PaperCodeOf identifies the participant's valid printed voting code by the log sequence of the commit that issued it.
+// It returns 0 if the participant has no valid code.
 func (s *State) PaperCodeOf(participant string) uint64 {
-	if s.Phase != Posed && s.Phase != Open {
+	if !s.isBeforeVoting() && s.Phase != Open {
 		return 0
 	}
 
-	for _, c := range slices.Backward(s.PaperCodes) {
-		if c.Participant == participant && !c.Ended {
-			return c.Seq
+	for _, code := range slices.Backward(s.PaperCodes) {
+		if code.Participant == participant && !code.Ended {
+			return code.Seq
 		}
 	}
 

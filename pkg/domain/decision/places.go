@@ -33,13 +33,13 @@ func (s *State) indexOfElector(participant string) int {
 		return i
 	}
 
-	// Search only the electors added since the indexing, provided that the last indexed one is still in place.
-	start := len(s.electorIndex)
-	isIndexCurrent := start == 0 ||
-		(start <= len(s.Electors) && s.electorIndex[s.Electors[start-1].Participant] == start-1)
-	// The index is stale, so search the whole list.
-	if indexed || !isIndexCurrent {
-		start = 0
+	// If the map is up to date, only the electors appended since it was built need to be searched. The map counts as
+	// up to date if it had no wrong entry for the participant and its last elector is still in place.
+	start := 0
+	if last := len(s.electorIndex) - 1; !indexed && 0 <= last && last < len(s.Electors) {
+		if s.electorIndex[s.Electors[last].Participant] == last {
+			start = last + 1
+		}
 	}
 
 	for i := start; i < len(s.Electors); i++ {

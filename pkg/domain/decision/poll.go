@@ -11,22 +11,20 @@ import (
 // Poll is a voting rule applied to an electorate. It computes the outcome of any set of ballots, and how much power
 // each voter had over it. All arithmetic uses whole numbers; see docs/rules/decision-rules.md.
 type Poll struct {
-	// Voters lists the electors who are entitled to vote and have not recused themselves, in the order of the
-	// electorate.
+	// Voters lists the electors who may vote and have not recused themselves, in the order of the electorate.
 	Voters []Voter
 	rule   *eventv1.Rule
-	// conditions lists the thresholds that must all be reached. Methods without a numeric threshold, such as unanimity
-	// and consent, have exactly one condition.
-	conditions []condition
-	// veto and required are indexed like Voters. They mark the voters who have a veto, and those who must vote in
-	// favour.
-	veto, required []bool
-	// requiredVoters is the number of people who must vote in favour. If one of them is not in Voters, no proposal can
-	// pass.
-	requiredVoters int
-	// chair is the index in Voters of the person who breaks ties, and soleDecider that of the person who decides alone.
-	// Each is -1 if there is no such voter.
-	chair, soleDecider int
+	// thresholds lists the thresholds that must all be reached. Methods without a number, such as unanimity and
+	// consent, have exactly one entry.
+	thresholds []pollThreshold
+	// hasVeto and isRequired are indexed like Voters. hasVeto marks the voters who can block the proposal. isRequired
+	// marks the voters whose approval the proposal needs.
+	hasVeto, isRequired []bool
+	// requiredVoterCount is the number of named people whose approval the rule requires. If one of them is not in Voters,
+	// no proposal can pass.
+	requiredVoterCount int
+	// chairIndex (who breaks ties) and soleDeciderIndex (who decides alone) are indexes in Voters, or -1 for nobody.
+	chairIndex, soleDeciderIndex int
 	// indexByID maps participant ids to indexes in Voters.
 	indexByID map[string]int
 	// quorate is true if the quorum is met.
@@ -49,33 +47,34 @@ type Voter struct {
 type thresholdKind int
 
 const (
-	moreThanHalf thresholdKind = iota // more than half of the base must be in favour
-	atLeastVotes                      // at least the weight condition.num must be in favour
-	atLeastShare                      // at least condition.num/condition.den of the base must be in favour
-	allInFavour                       // the whole base weight must be in favour, as under unanimity or consent
+	moreThanHalf thresholdKind = iota // more than half of the counted weight must be in favour
+	atLeastVotes                      // a fixed voting weight must be in favour
+	atLeastShare                      // a fraction of the counted weight, such as 2/3, must be in favour
+	allInFavour                       // all of the counted weight must be in favour, as under unanimity or consent
 )
 
-// condition is one threshold of a rule, applied to all voters or to those of some constituencies.
-type condition struct {
+// pollThreshold is one threshold of a voting rule, applied to all voters or to the voters of some constituencies.
+type pollThreshold struct {
 	// constituencies lists the constituencies whose votes are counted, without duplicates. It is nil for all voters.
 	constituencies []string
-	// covers is indexed like Poll.Voters, and marks the voters whose votes are counted.
-	covers []bool
-	kind   thresholdKind
-	// num and den are the numerator and denominator of the required share. For atLeastVotes, num is the required
-	// weight.
-	num, den uint64
+	// countsVoter is indexed like Poll.Voters, and marks the voters whose votes are counted.
+	countsVoter []bool
+	kind        thresholdKind
+	// minWeight is the voting weight that must be in favour, if kind is atLeastVotes.
+	minWeight uint64
+	// numerator/denominator is the share that must be in favour, if kind is atLeastShare.
+	numerator, denominator uint64
 	// base says what the threshold refers to: the votes cast, the voters present, or all voters.
 	base eventv1.Base
-	// members and memberWeight are the number and the total weight of the covered voters.
-	members      int
-	memberWeight uint64
-	// presentWeight is the total weight of the covered voters who are present.
+	// voterCount and totalWeight are the number and the total weight of the voters whom this threshold counts.
+	voterCount  int
+	totalWeight uint64
+	// presentWeight is the total weight of the voters whom this threshold counts and who are present.
 	presentWeight uint64
-	// partial is true if memberWeight includes voters whom Poll.RestrictedTo left out of the poll. The remaining votes
-	// then cannot split the base into two halves, so no tie is possible.
-	partial bool
-	// minPresent is the number of covered voters who must be present, or 0.
+	// hasOmittedVoters is true if Poll.RestrictedTo removed voters from the poll but kept their weight in totalWeight.
+	// The remaining voters then cannot tie, because they cannot cast half of that weight on each side.
+	hasOmittedVoters bool
+	// minPresent is how many of the threshold's voters must be present, or 0 for no minimum.
 	minPresent int
 }
 
@@ -84,7 +83,7 @@ type condition struct {
 func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 	p := &Poll{rule: r, indexByID: make(map[string]int, len(electors)), Voters: make([]Voter, 0, len(electors))}
 	for _, elector := range electors {
-		if !hasVote(elector) {
+		if !isEligibleVoter(elector) {
 			continue
 		}
 		p.indexByID[elector.Participant] = len(p.Voters)
@@ -94,31 +93,32 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 		})
 
 		hasVeto := elector.Standing == eventv1.Standing_STANDING_VETO || slices.Contains(r.GetVeto(), elector.Participant)
-		p.veto = append(p.veto, hasVeto)
-		p.required = append(p.required, slices.Contains(r.GetRequiresFor(), elector.Participant))
+		p.hasVeto = append(p.hasVeto, hasVeto)
+		p.isRequired = append(p.isRequired, slices.Contains(r.GetRequiresFor(), elector.Participant))
 	}
 
-	p.chair, p.soleDecider = p.Index(r.GetChair()), p.Index(r.GetHolder())
-	p.requiredVoters = len(distinct(r.GetRequiresFor()))
+	p.chairIndex, p.soleDeciderIndex = p.Index(r.GetChair()), p.Index(r.GetHolder()) // the holder decides alone
+	p.requiredVoterCount = len(distinct(r.GetRequiresFor()))
 
+	const noMinAttendance = 0
 	switch r.GetMethod() {
 	case eventv1.Method_METHOD_CONSTITUENCIES:
 		for _, c := range r.Constituencies {
-			p.addCondition(c.Threshold, c.Base, int(c.MinPresent), c.Of...)
+			p.addThreshold(c.Threshold, c.Base, int(c.MinPresent), c.Of...)
 		}
 		if r.Threshold != nil { // a threshold over everyone, in addition to those of the constituencies
-			p.addCondition(r.Threshold, r.Base, 0)
+			p.addThreshold(r.Threshold, r.Base, noMinAttendance)
 		}
 	case eventv1.Method_METHOD_MAJORITY:
-		p.addCondition(r.Threshold, r.Base, 0)
+		p.addThreshold(r.Threshold, r.Base, noMinAttendance)
 	case eventv1.Method_METHOD_ONE, eventv1.Method_METHOD_APPROVAL, eventv1.Method_METHOD_DOTS,
-		eventv1.Method_METHOD_RANKED: // counted in choosing.go
-	default:
-		p.addCondition(nil, r.GetBase(), 0) // unanimity, consent, consensus, a sole decider, or no rule
-		p.conditions[0].kind = allInFavour
+		eventv1.Method_METHOD_RANKED: // a choice among options has no thresholds; see choosing.go
+	default: // unanimity, consent, consensus, a sole decider, or no rule
+		p.addThreshold(nil, r.GetBase(), noMinAttendance)
+		p.thresholds[0].kind = allInFavour
 	}
 
-	p.quorate = p.Quorate(nil)
+	p.quorate = p.hasEnoughPresent()
 	return p
 }
 
@@ -142,34 +142,36 @@ func (s *State) HolderThere(e *eventv1.Elector) bool {
 	return proxyHolder == nil || proxyHolder.Present
 }
 
-// addCondition adds a threshold over the voters of the given constituencies, or over all voters if none is given. A nil
-// threshold means more than half.
-func (p *Poll) addCondition(t *eventv1.Threshold, base eventv1.Base, minPresent int, constituencies ...string) {
-	c := condition{
-		constituencies: distinct(constituencies), covers: make([]bool, len(p.Voters)),
+// addThreshold adds a threshold that counts the voters of the given constituencies, or all voters if none is given. A
+// nil setting means more than half. base says what the threshold is a share of; the default is the votes cast.
+func (p *Poll) addThreshold(setting *eventv1.Threshold, base eventv1.Base, minPresent int, constituencies ...string) {
+	threshold := pollThreshold{
+		constituencies: distinct(constituencies), countsVoter: make([]bool, len(p.Voters)),
 		base: cmp.Or(base, eventv1.Base_BASE_CAST), minPresent: minPresent,
 	}
 
-	switch threshold := t.GetOf().(type) {
+	switch required := setting.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
-		c.kind, c.num = atLeastVotes, threshold.Votes
+		threshold.kind, threshold.minWeight = atLeastVotes, required.Votes
 	case *eventv1.Threshold_Fraction:
-		c.kind, c.num, c.den = atLeastShare, uint64(threshold.Fraction.Numerator), uint64(threshold.Fraction.Denominator)
+		threshold.kind = atLeastShare
+		threshold.numerator = uint64(required.Fraction.Numerator)
+		threshold.denominator = uint64(required.Fraction.Denominator)
 	}
 
 	for i, voter := range p.Voters {
 		if len(constituencies) > 0 && !slices.Contains(constituencies, voter.Constituency) {
 			continue
 		}
-		c.covers[i] = true
-		c.members++
-		c.memberWeight += voter.Weight
+		threshold.countsVoter[i] = true
+		threshold.voterCount++
+		threshold.totalWeight += voter.Weight
 		if voter.Here {
-			c.presentWeight += voter.Weight
+			threshold.presentWeight += voter.Weight
 		}
 	}
 
-	p.conditions = append(p.conditions, c)
+	p.thresholds = append(p.thresholds, threshold)
 }
 
 // addDepartedVoter counts voter i as present for the thresholds, although they left after voting. Otherwise their
@@ -180,9 +182,9 @@ func (p *Poll) addDepartedVoter(i int) {
 	}
 
 	p.votedAndLeft[i] = true
-	for k := range p.conditions {
-		if p.conditions[k].covers[i] {
-			p.conditions[k].presentWeight += p.Voters[i].Weight
+	for k := range p.thresholds {
+		if p.thresholds[k].countsVoter[i] {
+			p.thresholds[k].presentWeight += p.Voters[i].Weight
 		}
 	}
 }
@@ -212,15 +214,18 @@ func (p *Poll) countVoters(constituency string) int {
 // a share of the votes cast or of the voters present. It is also true if a voter has a veto, because a veto takes
 // effect only if its holder votes.
 func (p *Poll) DependsOnTurnout() bool {
-	for _, c := range p.conditions {
-		isUnanimityOfCast := p.rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY && c.base == eventv1.Base_BASE_CAST
-		isShareOfTurnout := (c.kind == moreThanHalf || c.kind == atLeastShare) && c.base != eventv1.Base_BASE_MEMBERS
-		if isUnanimityOfCast || isShareOfTurnout {
+	isUnanimity := p.rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY
+	for _, threshold := range p.thresholds {
+		if isUnanimity && threshold.base == eventv1.Base_BASE_CAST {
+			return true
+		}
+		isShare := threshold.kind == moreThanHalf || threshold.kind == atLeastShare
+		if isShare && threshold.base != eventv1.Base_BASE_MEMBERS {
 			return true
 		}
 	}
 
-	return slices.Contains(p.veto, true)
+	return slices.Contains(p.hasVeto, true)
 }
 
 // Result is the outcome of a set of ballots under the rule.
@@ -232,16 +237,15 @@ type Result struct {
 	Among *Among
 }
 
-// closedEvent returns the VotingClosed event for this result. stated is the outcome according to imported minutes, if
-// any.
-func (r Result) closedEvent(stated eventv1.Outcome) *eventv1.VotingClosed {
-	closed := &eventv1.VotingClosed{Outcome: r.Outcome, Reason: r.Reason, Stated: stated}
-	if r.Among != nil {
-		closed.Winners, closed.Tied = r.Among.Winners, r.Among.Tied
+// closedEvent returns the VotingClosed event for this result. importedOutcome comes from imported minutes, if any.
+func (r Result) closedEvent(importedOutcome eventv1.Outcome) *eventv1.VotingClosed {
+	event := &eventv1.VotingClosed{Outcome: r.Outcome, Reason: r.Reason, Stated: importedOutcome}
+	if r.Among != nil { // a choice among options
+		event.Winners, event.Tied = r.Among.Winners, r.Among.Tied
 	} else {
-		closed.Tally = r.Tally.message()
+		event.Tally = r.Tally.message()
 	}
-	return closed
+	return event
 }
 
 // Among is the result of a vote among several options. Winners lists the ids of the adopted options in the order in
@@ -256,149 +260,154 @@ func (t Tally) message() *eventv1.Tally {
 	return &eventv1.Tally{For: t.For, Against: t.Against, Abstain: t.Abstain}
 }
 
-// runningCount holds the sums of a set of ballots. They are enough to determine the outcome, and can be updated cheaply
-// when one ballot changes.
-type runningCount struct {
-	yes, no []uint64 // weight for and against, indexed like Poll.conditions
-	// total holds the totals of all ballots.
-	total              Tally
-	votersInFavour     int            // number of voters in favour, regardless of their weight
-	vetoes             int            // number of veto holders who voted against
-	requiredInFavour   int            // number of required voters who voted in favour
-	ballotCount        int            // number of voters who cast a ballot
-	presentNonVoters   int            // number of voters who are present and cast no ballot
-	chair, soleDecider eventv1.Choice // ballots of the person who breaks ties and of the person who decides alone
+// voteTotals holds the totals of a set of ballots. They are enough to determine the outcome, and can be updated
+// cheaply when one ballot changes.
+type voteTotals struct {
+	weightFor, weightAgainst []uint64 // voting weight for and against, for each of the poll's thresholds
+	// tally holds the totals of all ballots.
+	tally                          Tally
+	votersInFavour                 int            // number of voters in favour, regardless of their weight
+	vetoes                         int            // number of veto holders who voted against
+	requiredInFavour               int            // number of voters whose approval is required and who gave it
+	ballotCount                    int            // number of voters who cast a ballot
+	presentNonVoters               int            // number of voters who are present and cast no ballot
+	chairChoice, soleDeciderChoice eventv1.Choice // how the tie-breaking chair and the sole decider voted
 }
 
-// emptyCount returns the sums for a vote in which no ballot has been cast yet.
-func (p *Poll) emptyCount() *runningCount {
-	n := len(p.conditions)
-	weights := make([]uint64, 2*n)
-	sums := &runningCount{yes: weights[:n], no: weights[n:]}
+// emptyVoteTotals returns the vote totals before any ballot is cast.
+func (p *Poll) emptyVoteTotals() *voteTotals {
+	thresholdCount := len(p.thresholds)
+	buffer := make([]uint64, 2*thresholdCount) // one allocation for both slices
+	totals := &voteTotals{weightFor: buffer[:thresholdCount], weightAgainst: buffer[thresholdCount:]}
 	for _, v := range p.Voters {
 		if v.Here {
-			sums.presentNonVoters++
+			totals.presentNonVoters++
 		}
 	}
 
-	return sums
+	return totals
 }
 
-// add updates sums with the ballot of voter i. sign is +1 to add the ballot and -1 to remove it.
-func (p *Poll) add(sums *runningCount, i int, choice eventv1.Choice, sign int) {
+// applyBallot updates the vote totals with the ballot of voter i. sign is +1 to add the ballot and -1 to remove it.
+func (p *Poll) applyBallot(totals *voteTotals, i int, choice eventv1.Choice, sign int) {
 	if choice == eventv1.Choice_CHOICE_UNSPECIFIED {
 		return
 	}
 
-	weight := uint64(sign) * p.Voters[i].Weight // two's complement: adding the negative weight subtracts
+	weightDelta := uint64(sign) * p.Voters[i].Weight // two's complement: adding the negative weight subtracts
 	switch choice {
 	case eventv1.Choice_CHOICE_FOR:
-		sums.total.For += weight
-		p.addToConditions(sums.yes, i, weight)
-		sums.votersInFavour += sign
-		if p.required[i] {
-			sums.requiredInFavour += sign
+		totals.tally.For += weightDelta
+		p.addToThresholds(totals.weightFor, i, weightDelta)
+		totals.votersInFavour += sign
+		if p.isRequired[i] {
+			totals.requiredInFavour += sign
 		}
 	case eventv1.Choice_CHOICE_AGAINST:
-		sums.total.Against += weight
-		p.addToConditions(sums.no, i, weight)
-		if p.veto[i] {
-			sums.vetoes += sign
+		totals.tally.Against += weightDelta
+		p.addToThresholds(totals.weightAgainst, i, weightDelta)
+		if p.hasVeto[i] {
+			totals.vetoes += sign
 		}
 	default:
-		sums.total.Abstain += weight
+		totals.tally.Abstain += weightDelta
 	}
 
-	sums.ballotCount += sign
+	totals.ballotCount += sign
 	if p.Voters[i].Here {
-		sums.presentNonVoters -= sign
+		totals.presentNonVoters -= sign
 	}
 
 	resultingChoice := choice
 	if sign < 0 {
 		resultingChoice = eventv1.Choice_CHOICE_UNSPECIFIED
 	}
-	if i == p.chair {
-		sums.chair = resultingChoice
+	if i == p.chairIndex {
+		totals.chairChoice = resultingChoice
 	}
-	if i == p.soleDecider {
-		sums.soleDecider = resultingChoice
+	if i == p.soleDeciderIndex {
+		totals.soleDeciderChoice = resultingChoice
 	}
 }
 
-// addToConditions adds weight to sums[k] for each condition k that counts the votes of voter i.
-func (p *Poll) addToConditions(sums []uint64, i int, weight uint64) {
-	for k := range p.conditions {
-		if p.conditions[k].covers[i] {
-			sums[k] += weight
+// addToThresholds adds weight to the entry of each threshold that counts the votes of voter i.
+func (p *Poll) addToThresholds(weightByThreshold []uint64, i int, weight uint64) {
+	for k := range p.thresholds {
+		if p.thresholds[k].countsVoter[i] {
+			weightByThreshold[k] += weight
 		}
 	}
 }
 
-// Outcome returns the result of a non-secret vote. choice(i) is the ballot of Voters[i], or CHOICE_UNSPECIFIED if they
-// cast none.
-func (p *Poll) Outcome(choice func(i int) eventv1.Choice) Result { return p.applyRule(p.sum(choice)) }
+// Outcome returns the result of a non-secret vote. choiceOf(i) is the ballot of Voters[i], or CHOICE_UNSPECIFIED if
+// they cast none.
+func (p *Poll) Outcome(choiceOf func(i int) eventv1.Choice) Result {
+	return p.applyRule(p.sumBallots(choiceOf))
+}
 
-// sum adds up the ballots of all voters. choice(i) is the ballot of Voters[i].
-func (p *Poll) sum(choice func(i int) eventv1.Choice) *runningCount {
-	sums := p.emptyCount()
+// sumBallots adds up the ballots of all voters. choiceOf(i) is the ballot of Voters[i].
+func (p *Poll) sumBallots(choiceOf func(i int) eventv1.Choice) *voteTotals {
+	totals := p.emptyVoteTotals()
 	for i := range p.Voters {
-		p.add(sums, i, choice(i), +1)
+		p.applyBallot(totals, i, choiceOf(i), +1)
 	}
-	return sums
+	return totals
 }
 
 // OutcomeOfTotals returns the result of a vote of which only the totals are known, such as a secret vote. If the rule
 // counts constituencies separately, t must include the totals of each of them.
-func (p *Poll) OutcomeOfTotals(t *eventv1.TallyReported) Result { return p.applyRule(p.sumTotals(t)) }
-
-// sumTotals converts reported totals to the sums from which the outcome is determined.
-func (p *Poll) sumTotals(t *eventv1.TallyReported) *runningCount {
-	sums := p.emptyCount()
-	sums.total = Tally{For: t.GetTotal().GetFor(), Against: t.GetTotal().GetAgainst(), Abstain: t.GetTotal().GetAbstain()}
-	for k, c := range p.conditions {
-		if c.constituencies == nil {
-			sums.yes[k], sums.no[k] = sums.total.For, sums.total.Against
-			continue
-		}
-		for _, code := range c.constituencies {
-			sums.yes[k] += t.GetByConstituency()[code].GetFor()
-			sums.no[k] += t.GetByConstituency()[code].GetAgainst()
-		}
-	}
-
-	for _, id := range t.GetTookPart() {
-		if i := p.Index(id); i >= 0 && p.Voters[i].Here {
-			sums.presentNonVoters--
-		}
-	}
-
-	// The weight in favour equals the number of people in favour only if every ballot has weight 1. That is why a
-	// secret vote cannot combine min_members_for with other weights.
-	sums.votersInFavour, sums.ballotCount = int(sums.total.For), len(t.GetTookPart())
-	if sums.ballotCount == 0 { // imported minutes may give the totals without listing who voted
-		sums.ballotCount = int(min(tallyWeight(t.GetTotal()), uint64(len(p.Voters))))
-		sums.presentNonVoters = max(0, sums.presentNonVoters-sums.ballotCount)
-	}
-
-	return sums
+func (p *Poll) OutcomeOfTotals(t *eventv1.TallyReported) Result {
+	return p.applyRule(p.convertReportedTotals(t))
 }
 
-// applyRule determines the outcome from the summed ballots. It checks the quorum first, then vetoes, and then the
-// rule's method.
-func (p *Poll) applyRule(sums *runningCount) Result {
-	result := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Tally: sums.total}
+// convertReportedTotals converts the totals of a vote without individual ballots to the form that applyRule needs.
+func (p *Poll) convertReportedTotals(reported *eventv1.TallyReported) *voteTotals {
+	totals := p.emptyVoteTotals()
+	tally := reported.GetTotal()
+	totals.tally = Tally{For: tally.GetFor(), Against: tally.GetAgainst(), Abstain: tally.GetAbstain()}
+	for k, threshold := range p.thresholds {
+		if threshold.constituencies == nil { // the threshold counts all voters
+			totals.weightFor[k], totals.weightAgainst[k] = totals.tally.For, totals.tally.Against
+			continue
+		}
+		for _, code := range threshold.constituencies {
+			subtotal := reported.GetByConstituency()[code]
+			totals.weightFor[k] += subtotal.GetFor()
+			totals.weightAgainst[k] += subtotal.GetAgainst()
+		}
+	}
+
+	for _, id := range reported.GetTookPart() {
+		if i := p.Index(id); i >= 0 && p.Voters[i].Here {
+			totals.presentNonVoters--
+		}
+	}
+
+	// This assumes ballots of weight 1. A secret vote that needs a minimum number of people in favour allows no others.
+	totals.votersInFavour = int(totals.tally.For)
+	totals.ballotCount = len(reported.GetTookPart())
+	if totals.ballotCount == 0 { // imported minutes may give the totals without listing who voted
+		totals.ballotCount = int(min(tallyWeight(tally), uint64(len(p.Voters))))
+		totals.presentNonVoters = max(0, totals.presentNonVoters-totals.ballotCount)
+	}
+
+	return totals
+}
+
+// applyRule determines the outcome from the vote totals. It checks the quorum, then vetoes, then the rule's method.
+func (p *Poll) applyRule(totals *voteTotals) Result {
+	result := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Tally: totals.tally}
 	switch {
 	case p.rule == nil:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
 	case !p.quorate:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
-	case sums.ballotCount == 0:
+	case totals.ballotCount == 0:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
-	case sums.vetoes > 0:
+	case totals.vetoes > 0:
 		result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_VETO
 	case p.rule.Method == eventv1.Method_METHOD_SOLE:
-		switch sums.soleDecider {
+		switch totals.soleDeciderChoice {
 		case eventv1.Choice_CHOICE_FOR:
 			result.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
 		case eventv1.Choice_CHOICE_AGAINST:
@@ -406,20 +415,20 @@ func (p *Poll) applyRule(sums *runningCount) Result {
 		default:
 			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 		}
-	case ByObjection(p.rule):
+	case ByObjection(p.rule): // consent or consensus
 		switch {
-		case sums.no[0] > 0: // any objection blocks; a consent rule has only one condition
+		case totals.weightAgainst[0] > 0: // any objection blocks; a consent rule has only one threshold
 			result.Outcome = eventv1.Outcome_OUTCOME_REJECTED
-		case sums.presentNonVoters > 0: // silence is not consent: every voter present must answer
+		case totals.presentNonVoters > 0: // silence is not consent: every voter present must answer
 			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 		default:
 			result.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
 		}
 	default:
-		result.Outcome, result.Reason = p.applyThresholds(sums)
+		result.Outcome, result.Reason = p.applyThresholds(totals)
 	}
 
-	if result.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && p.lacksRequiredVotes(sums) {
+	if result.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && p.lacksRequiredVotes(totals) {
 		result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 	}
 
@@ -428,20 +437,20 @@ func (p *Poll) applyRule(sums *runningCount) Result {
 
 // lacksRequiredVotes reports whether the votes in favour miss one of the rule's two extra requirements: a minimum
 // number of people, or the approval of named people.
-func (p *Poll) lacksRequiredVotes(sums *runningCount) bool {
-	return sums.votersInFavour < int(p.rule.MinMembersFor) || sums.requiredInFavour < p.requiredVoters
+func (p *Poll) lacksRequiredVotes(totals *voteTotals) bool {
+	return totals.votersInFavour < int(p.rule.MinMembersFor) || totals.requiredInFavour < p.requiredVoterCount
 }
 
 // applyThresholds returns the outcome under a rule with numeric thresholds. The proposal is rejected if any threshold
 // fails. If none fails but one is tied, the rule's tie-breaking setting decides.
-func (p *Poll) applyThresholds(sums *runningCount) (eventv1.Outcome, eventv1.OutcomeReason) {
-	if p.lacksRequiredVotes(sums) { // rejected in any case, so a tie must not defer it
+func (p *Poll) applyThresholds(totals *voteTotals) (eventv1.Outcome, eventv1.OutcomeReason) {
+	if p.lacksRequiredVotes(totals) { // rejected in any case, so a tie must not defer it
 		return eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 	}
 
 	anyTied := false
-	for k := range p.conditions {
-		switch p.conditions[k].judge(sums.yes[k], sums.no[k]) {
+	for k := range p.thresholds {
+		switch p.thresholds[k].evaluate(totals.weightFor[k], totals.weightAgainst[k]) {
 		case failed:
 			return eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 		case tied:
@@ -454,9 +463,9 @@ func (p *Poll) applyThresholds(sums *runningCount) (eventv1.Outcome, eventv1.Out
 		return eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
 	case p.rule.Tie == eventv1.Tie_TIE_DEFER, p.rule.Tie == eventv1.Tie_TIE_LOT: // the lot is drawn after the close
 		return eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
-	case p.rule.Tie == eventv1.Tie_TIE_CHAIR && sums.chair == eventv1.Choice_CHOICE_FOR:
+	case p.rule.Tie == eventv1.Tie_TIE_CHAIR && totals.chairChoice == eventv1.Choice_CHOICE_FOR:
 		return eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_TIE_CHAIR
-	case p.rule.Tie == eventv1.Tie_TIE_CHAIR && sums.chair == eventv1.Choice_CHOICE_AGAINST:
+	case p.rule.Tie == eventv1.Tie_TIE_CHAIR && totals.chairChoice == eventv1.Choice_CHOICE_AGAINST:
 		return eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_TIE_CHAIR
 	default:
 		return eventv1.Outcome_OUTCOME_REJECTED, eventv1.OutcomeReason_OUTCOME_REASON_TIE_STATUS_QUO
@@ -468,46 +477,45 @@ type verdict int
 
 const (
 	failed verdict = iota // the votes in favour miss the threshold
-	tied                  // the votes for and against are each exactly half of the base
+	tied                  // the votes for and against are each exactly half of the counted weight
 	passed                // the votes in favour reach the threshold
 )
 
-// judge reports whether the weights for (yes) and against (no) pass, fail or tie the threshold. A tie occurs only under
-// "more than half", when each side has exactly half of the base weight.
-func (c *condition) judge(yes, no uint64) verdict {
-	base := c.baseWeight(yes, no)
+// evaluate compares the voting weights for and against with the threshold. A tie is possible only under "more than
+// half", when each side has exactly half of the counted weight.
+func (t *pollThreshold) evaluate(weightFor, weightAgainst uint64) verdict {
+	countedWeight := t.baseWeight(weightFor, weightAgainst)
 	isReached := false
-	switch c.kind {
+	switch t.kind {
 	case atLeastVotes:
-		isReached = yes >= c.num
-	case atLeastShare:
-		isReached = yes > 0 && productAtLeast(c.den, yes, c.num, base)
+		isReached = weightFor >= t.minWeight
+	case atLeastShare: // weightFor/countedWeight >= numerator/denominator
+		isReached = weightFor > 0 && productAtLeast(t.denominator, weightFor, t.numerator, countedWeight)
 	case allInFavour:
-		isReached = yes > 0 && yes == base
-	default:
-		if yes == no && 2*yes == base {
+		isReached = weightFor > 0 && weightFor == countedWeight
+	default: // moreThanHalf
+		if weightFor == weightAgainst && 2*weightFor == countedWeight {
 			return tied
 		}
-		isReached = 2*yes > base
+		isReached = 2*weightFor > countedWeight
 	}
 
 	if isReached {
 		return passed
 	}
-
 	return failed
 }
 
-// baseWeight returns the weight to which the threshold refers: that of the votes cast (yes + no), of the voters
-// present, or of all voters. Abstentions therefore work against a proposal only with the last two.
-func (c *condition) baseWeight(yes, no uint64) uint64 {
-	switch c.base {
+// baseWeight returns the voting weight of which the threshold is a share: that of the voters present, of all voters, or
+// of the votes for and against. In the first two cases, abstentions work against a proposal.
+func (t *pollThreshold) baseWeight(weightFor, weightAgainst uint64) uint64 {
+	switch t.base {
 	case eventv1.Base_BASE_PRESENT:
-		return c.presentWeight
+		return t.presentWeight
 	case eventv1.Base_BASE_MEMBERS:
-		return c.memberWeight
+		return t.totalWeight
 	default:
-		return yes + no
+		return weightFor + weightAgainst
 	}
 }
 
@@ -518,23 +526,29 @@ func productAtLeast(a, b, c, d uint64) bool {
 	return leftHigh > rightHigh || (leftHigh == rightHigh && leftLow >= rightLow)
 }
 
+// hasEnoughPresent reports whether enough voters are present for every quorum of the rule.
+func (p *Poll) hasEnoughPresent() bool { return p.Quorate(nil) }
+
 // Quorate reports whether enough voters are present for every quorum of the rule. If isExcluded is not nil, voter i is
 // treated as absent when isExcluded(i) is true.
 func (p *Poll) Quorate(isExcluded func(i int) bool) bool {
 	isCounted := func(i int) bool { return isExcluded == nil || !isExcluded(i) }
-	for k := range p.conditions {
-		c := &p.conditions[k]
-		if c.minPresent > 0 && p.countPresent(func(i int) bool { return c.covers[i] && isCounted(i) }) < c.minPresent {
+	for k := range p.thresholds {
+		threshold := &p.thresholds[k]
+		countsForThreshold := func(i int) bool { return threshold.countsVoter[i] && isCounted(i) }
+		if threshold.minPresent > 0 && p.countPresent(countsForThreshold) < threshold.minPresent {
 			return false
 		}
 	}
 
 	quorum := p.rule.GetQuorum()
-	for code, needed := range quorum.GetConstituencies() {
-		if p.countPresent(func(i int) bool { return p.Voters[i].Constituency == code && isCounted(i) }) < int(needed) {
+	for code, minPresent := range quorum.GetConstituencies() {
+		countsForConstituency := func(i int) bool { return p.Voters[i].Constituency == code && isCounted(i) }
+		if p.countPresent(countsForConstituency) < int(minPresent) {
 			return false
 		}
 	}
 
-	return quorum == nil || p.attendance(isExcluded) >= p.quorumNeeded()
+	countsAsPresent := func(i int) bool { return p.Voters[i].Here && isCounted(i) }
+	return quorum == nil || p.countOrWeight(countsAsPresent) >= p.quorumNeeded()
 }

@@ -23,33 +23,36 @@ func hasSelfEnteredProxy(e *eventv1.Elector) bool {
 	return e.Proxy != nil && e.Proxy.EnteredBy == e.Participant
 }
 
-// stampProxies records on each elector's proxy who entered it and when. It modifies electors. It returns an error for a
-// proxy that the member has revoked, or that its own holder entered.
-func (s *State) stampProxies(electors []*eventv1.Elector, actor *eventv1.Actor, at time.Time) error {
+// proxyHolderOf returns the participant who holds the voter's proxy, or "".
+func (s *State) proxyHolderOf(voter string) string { return s.electorByID(voter).GetProxy().GetTo() }
+
+// recordProxyAuthors sets EnteredBy and EnteredAt on each elector's proxy. It returns an error if a member has revoked
+// their proxy, or if the holder of a proxy entered it themselves.
+func (s *State) recordProxyAuthors(electors []*eventv1.Elector, actor *eventv1.Actor, at time.Time) error {
 	if !isLive(actor) { // imported minutes describe the past
 		return nil
 	}
 
-	plannedProxies := map[string]*eventv1.Proxy{}
+	plannedProxyByVoter := map[string]*eventv1.Proxy{}
 	for _, elector := range s.Planned {
-		plannedProxies[elector.Participant] = elector.Proxy
+		plannedProxyByVoter[elector.Participant] = elector.Proxy
 	}
 
 	for _, elector := range electors {
-		if elector.Proxy == nil {
+		proxy := elector.Proxy
+		if proxy == nil {
 			continue
 		}
 		if s.hasRevokedProxy[elector.Participant] {
 			return decider.Refuse("decision/proxy-ended", "participant", elector.Participant)
 		}
 
-		elector.Proxy.EnteredBy, elector.Proxy.EnteredAt = actor.GetParticipant(), timestamppb.New(at)
-		if plannedProxy := plannedProxies[elector.Participant]; plannedProxy.GetTo() == elector.Proxy.To {
-			// A proxy that was already planned keeps its stamp, which is empty in events from earlier versions.
-			elector.Proxy.EnteredBy, elector.Proxy.EnteredAt = plannedProxy.EnteredBy, plannedProxy.EnteredAt
+		proxy.EnteredBy, proxy.EnteredAt = actor.GetParticipant(), timestamppb.New(at)
+		if plannedProxy := plannedProxyByVoter[elector.Participant]; plannedProxy.GetTo() == proxy.To {
+			// An unchanged proxy keeps its original author and time. Both are empty in events from earlier versions.
+			proxy.EnteredBy, proxy.EnteredAt = plannedProxy.EnteredBy, plannedProxy.EnteredAt
 		}
-		// Nobody may enter a proxy that they would hold themselves.
-		if recorder := cmp.Or(elector.Proxy.EnteredBy, actor.GetParticipant()); recorder == elector.Proxy.To {
+		if author := cmp.Or(proxy.EnteredBy, actor.GetParticipant()); author == proxy.To {
 			return decider.Refuse("decision/proxy-to-recorder", "participant", elector.Participant)
 		}
 	}
@@ -57,11 +60,11 @@ func (s *State) stampProxies(electors []*eventv1.Elector, actor *eventv1.Actor, 
 	return nil
 }
 
-// keepSelfEnteredProxies protects the proxies that members appointed personally, so that a facilitator cannot drop or
-// change them. It returns electors, the list that the facilitator submitted, with those proxies copied back from the
-// planned electorate.
+// keepSelfEnteredProxies keeps a facilitator from dropping or changing a proxy that a member appointed personally.
+// electors is the list that the facilitator submitted. The result is that list, with such proxies restored from the
+// previously planned electorate.
 func (s *State) keepSelfEnteredProxies(
-	c *eventv1.Charter, electors []*eventv1.Elector, actor *eventv1.Actor,
+	charter *eventv1.Charter, electors []*eventv1.Elector, actor *eventv1.Actor,
 ) []*eventv1.Elector {
 	if !isLive(actor) {
 		return electors
@@ -73,16 +76,16 @@ func (s *State) keepSelfEnteredProxies(
 		}
 
 		submittedEntry := findElector(electors, plannedEntry.Participant)
-		if submittedEntry == nil && !admitsArrivals(c) {
+		if submittedEntry == nil && !admitsLatecomers(charter) {
 			continue // the member is no longer in the electorate
 		}
 
 		elector := proto.CloneOf(cmp.Or(submittedEntry, plannedEntry))
 		elector.Proxy = proto.CloneOf(plannedEntry.Proxy)
 		if submittedEntry == nil {
-			elector.Standing = defaultStanding(c, plannedEntry.Constituency)
+			elector.Standing = defaultVotingRight(charter, plannedEntry.Constituency)
 		}
-		if !elector.Present && Binding(elector.Standing) { // only an absent voter can have a proxy
+		if !elector.Present && hasVotingRight(elector) { // only an absent voter can have a proxy
 			electors = withElector(electors, elector)
 		}
 	}
@@ -90,21 +93,21 @@ func (s *State) keepSelfEnteredProxies(
 	return electors
 }
 
-// withoutUnusableProxies returns the electors without the proxies whose holder is absent or has given a proxy too. It
-// removes only proxies that members entered personally. A facilitator cannot edit those, so they would otherwise keep
-// the vote from opening.
+// withoutUnusableProxies removes a proxy from the electors if its holder is absent or has given a proxy too. It removes
+// only proxies that members entered personally: a facilitator cannot edit those, so they would block the vote.
 func withoutUnusableProxies(electors []*eventv1.Elector, room *Room) []*eventv1.Elector {
 	for _, elector := range electors {
 		if !hasSelfEnteredProxy(elector) {
 			continue
 		}
-		// The delegate is the person who was given the proxy. They count as absent only if the attendance is known,
-		// that is, if room.AsOf is not 0.
-		isDelegateUnavailable := room.AsOf != 0 && !room.isPresent(elector.Proxy.To)
-		if delegate := findElector(electors, elector.Proxy.To); delegate != nil {
-			isDelegateUnavailable = !delegate.Present || delegate.Proxy != nil
+
+		var isHolderUnavailable bool
+		if holder := findElector(electors, elector.Proxy.To); holder != nil {
+			isHolderUnavailable = !holder.Present || holder.Proxy != nil
+		} else { // the holder is not an elector, so consult the meeting's attendance
+			isHolderUnavailable = room.isAttendanceKnown() && !room.isPresent(elector.Proxy.To)
 		}
-		if isDelegateUnavailable {
+		if isHolderUnavailable {
 			electors = withoutProxy(electors, elector.Participant)
 		}
 	}
@@ -112,7 +115,7 @@ func withoutUnusableProxies(electors []*eventv1.Elector, room *Room) []*eventv1.
 	return electors
 }
 
-// giveProxy decides the command by which an absent member lets another person vote for them. It is allowed before the
+// giveProxy handles the GiveProxy command: an absent member lets another person vote for them. It is allowed before the
 // vote and while it is open.
 func giveProxy(
 	s *State, c *commandv1.GiveProxy, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
@@ -122,27 +125,28 @@ func giveProxy(
 		return nil, err
 	}
 
-	if s.Phase == Posed {
+	if s.isBeforeVoting() {
 		electors = s.expectedElectorate(electors, room)
 	}
 
 	elector := proto.CloneOf(findElector(electors, c.Participant))
-	if elector == nil && s.Phase == Posed && admitsArrivals(s.Charter) {
-		elector = s.electorFor(c.Participant, room.isPresent(c.Participant), room.Roll)
+	if elector == nil && s.isBeforeVoting() && admitsLatecomers(s.Charter) { // not listed yet, but entitled to join
+		elector = s.newElector(c.Participant, room.isPresent(c.Participant), room.Roll)
 	}
 
 	proxyHolder := findElector(electors, c.To)
 	isHolderPresent := room.isPresent(c.To)
-	if room.AsOf == 0 { // attendance is unknown
+	if !room.isAttendanceKnown() { // rely on the electorate instead
 		isHolderPresent = proxyHolder == nil || proxyHolder.Present
 	}
 
 	ballot := s.Ballots[c.Participant]
-	capacity, enrolled := room.Roll(c.To)
+	holderCapacity, isHolderEnrolled := room.Roll(c.To)
+	hadProxy := elector.GetProxy() != nil || s.hasRevokedProxy[c.Participant]
 	switch {
 	case elector == nil:
 		return nil, decider.Refuse("decision/not-in-electorate", "participant", c.Participant)
-	case !Binding(elector.Standing):
+	case !hasVotingRight(elector):
 		return nil, decider.Refuse("decision/no-vote", "participant", c.Participant)
 	case elector.Recused:
 		return nil, decider.Refuse("decision/recused", "participant", c.Participant)
@@ -150,14 +154,13 @@ func giveProxy(
 		return nil, decider.Refuse("decision/proxy-while-here")
 	case ballot.Signed && ballot.Origin != originProxy: // the member has already voted in person
 		return nil, decider.Refuse("decision/own-ballot", "participant", c.Participant)
-	case s.HasPaper(c.Participant):
+	case s.HasPaper(c.Participant): // an anonymous voting token was already issued for the member
 		return nil, decider.Refuse("decision/paper-taken")
-	case s.hasSecretBallotBox() && (elector.Proxy != nil || s.hasRevokedProxy[c.Participant]):
-		// An earlier proxy holder may already have cast a secret ballot.
+	case s.hasSecretBallotBox() && hadProxy: // the earlier proxy holder may already have cast a secret ballot
 		return nil, decider.Refuse("decision/proxy-ended", "participant", c.Participant)
 	case c.To == c.Participant:
 		return nil, decider.Refuse("decision/proxy-to-oneself", "participant", c.Participant)
-	case !enrolled:
+	case !isHolderEnrolled:
 		return nil, decider.Refuse("decision/not-enrolled", "participant", c.To)
 	case !isHolderPresent:
 		return nil, decider.Refuse("decision/proxy-to-absent", "participant", c.Participant)
@@ -166,11 +169,12 @@ func giveProxy(
 	}
 
 	if hasSelfEnteredProxy(elector) && elector.Proxy.To == c.To && elector.Proxy.Instructed == c.Instructed {
-		return nil, nil
+		return nil, nil // the same proxy is already in place
 	}
 
 	elector.Proxy = &eventv1.Proxy{
-		To: c.To, Instructed: c.Instructed, Constituency: capacity.Constituency, EnteredBy: c.Participant, EnteredAt: at,
+		To: c.To, Instructed: c.Instructed, Constituency: holderCapacity.Constituency,
+		EnteredBy: c.Participant, EnteredAt: at,
 	}
 
 	return &eventv1.ProxyGiven{Elector: elector}, nil
@@ -179,10 +183,10 @@ func giveProxy(
 // foldProxy stores the elector with their new proxy. If the previous proxy holder was a different person and already
 // cast a ballot for the elector, that ballot is removed.
 func (s *State) foldProxy(e *eventv1.Elector) {
-	if s.Phase == Posed {
+	if s.isBeforeVoting() {
 		s.Planned = withElector(s.Planned, e)
 	} else {
-		holderChanged := s.electorByID(e.Participant).GetProxy().GetTo() != e.Proxy.GetTo()
+		holderChanged := s.proxyHolderOf(e.Participant) != e.Proxy.GetTo()
 		if s.Ballots[e.Participant].Origin == originProxy && holderChanged {
 			delete(s.Ballots, e.Participant)
 		}
@@ -190,17 +194,18 @@ func (s *State) foldProxy(e *eventv1.Elector) {
 	}
 
 	if s.hasRevokedProxy[e.Participant] {
-		s.hasRevokedProxy = maps.Clone(s.hasRevokedProxy)
+		s.hasRevokedProxy = maps.Clone(s.hasRevokedProxy) // cloned states share the map
 		delete(s.hasRevokedProxy, e.Participant)
 	}
 }
 
-// electorsForProxy returns the electorate to which a change of proxy applies: the planned one before the vote, and the
-// current one during it. It returns an error if the vote is over, or if the actor is not the participant.
+// electorsForProxy returns the electorate in which the participant can give or revoke a proxy: the planned electorate
+// before the vote, and the current one during the vote. It returns an error if the vote is over, or if the actor is not
+// the participant.
 func (s *State) electorsForProxy(participant string, actor *eventv1.Actor, at time.Time) ([]*eventv1.Elector, error) {
 	electors := s.Electors
 	switch {
-	case s.Phase == Posed:
+	case s.isBeforeVoting():
 		electors = s.Planned
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
@@ -215,15 +220,19 @@ func (s *State) electorsForProxy(participant string, actor *eventv1.Actor, at ti
 	return electors, nil
 }
 
-// takeBackProxy decides the command by which a member revokes their proxy, before the vote or while it is open. It
-// returns no event if the member has no proxy.
+// takeBackProxy handles the TakeBackProxy command: a member revokes their proxy, before the vote or while it is open.
+// It returns no event if the member has no proxy.
 func takeBackProxy(s *State, c *commandv1.TakeBackProxy, actor *eventv1.Actor, at time.Time) (proto.Message, error) {
 	electors, err := s.electorsForProxy(c.Participant, actor, at)
-	hasProxy := func(e *eventv1.Elector) bool { return e.Participant == c.Participant && e.Proxy != nil }
-	if err != nil || !slices.ContainsFunc(electors, hasProxy) {
+	if err != nil {
 		return nil, err
 	}
-	if s.HasPaper(c.Participant) { // the proxy holder has a voting token, so their ballot cannot be traced and removed
+
+	hasProxy := func(e *eventv1.Elector) bool { return e.Participant == c.Participant && e.Proxy != nil }
+	if !slices.ContainsFunc(electors, hasProxy) {
+		return nil, nil
+	}
+	if s.HasPaper(c.Participant) { // the proxy holder has an anonymous token, whose ballot cannot be removed
 		return nil, decider.Refuse("decision/paper-taken")
 	}
 
@@ -233,18 +242,19 @@ func takeBackProxy(s *State, c *commandv1.TakeBackProxy, actor *eventv1.Actor, a
 // foldProxyRevocation removes a member's proxy. If the member revoked it by voting in person, they are marked as
 // present. Otherwise the ballot cast for them is discarded, and no facilitator may enter a new proxy for them.
 func (s *State) foldProxyRevocation(e *eventv1.ProxyTakenBack, f decider.Fact) {
-	if s.Phase == Posed {
+	if s.isBeforeVoting() {
 		s.Planned = withoutProxy(s.Planned, e.Participant)
 	} else {
 		s.Electors = withoutProxy(s.Electors, e.Participant)
 	}
 
 	if !e.WithoutVote { // revoked by voting in person
-		s.foldPresence(e.Participant, true, 0, f) // 0, because no session commit reports this presence
+		const present, noSessionSeq = true, 0
+		s.foldPresence(e.Participant, present, noSessionSeq, f)
 		return
 	}
 
-	s.hasRevokedProxy = maps.Clone(s.hasRevokedProxy)
+	s.hasRevokedProxy = maps.Clone(s.hasRevokedProxy) // cloned states share the map
 	if s.hasRevokedProxy == nil {
 		s.hasRevokedProxy = map[string]bool{}
 	}

@@ -15,9 +15,8 @@ import (
 // This file keeps the earlier states of a closed decision whose rule or votes were later replaced. docs/rules/roles.md
 // says which of the rules then determines people's roles.
 
-// SettledAfter is the grace period for correcting the voting rule of an imported decision, counted from when the rule
-// was first recorded. A later correction can lower the influence (role) attributed to participants, but cannot raise
-// it.
+// SettledAfter is how long the voting rule of an imported decision can be corrected freely after it was first recorded.
+// A later correction can only lower the influence that is attributed to participants.
 const SettledAfter = 48 * time.Hour
 
 // Rewrite is one correction of a closed decision, such as a replacement of its rule or its votes.
@@ -34,35 +33,35 @@ type Rewrite struct {
 	Because decider.Words
 }
 
-// beginRewrite starts the correction of a closed decision by the event f. It returns a Rewrite with a snapshot of the
-// current state. If the decision is not closed, it returns the correction that is already pending, or nil.
-func (s *State) beginRewrite(f decider.Fact) *Rewrite {
+// beginCorrection starts the correction of a closed decision by the event f. It returns a Rewrite with a snapshot of
+// the current state. If the decision is not closed, it returns the correction that is already pending, or nil.
+func (s *State) beginCorrection(f decider.Fact) *Rewrite {
 	if s.Phase != Closed {
-		return s.pendingRewrite
+		return s.pendingCorrection
 	}
 	snapshot := *s
-	snapshot.Rewrites, snapshot.Corrected, snapshot.pendingRewrite = nil, nil, nil
+	snapshot.Rewrites, snapshot.Corrected, snapshot.pendingCorrection = nil, nil, nil // omit earlier corrections
 	return &Rewrite{Was: &snapshot, At: f.RecordedAt, Seq: f.Seq, Actor: f.Actor}
 }
 
-// endRewrite finishes the pending correction of a decision, if any, once the vote is closed again. Every correction is
-// appended to s.Corrected. One that changed the rule or a vote is also appended to s.Rewrites.
-func (s *State) endRewrite() {
-	rewrite := s.pendingRewrite
-	s.pendingRewrite = nil
-	if rewrite == nil {
+// finishCorrection records the pending correction of the decision, if any. It is called when the corrected vote is
+// closed again. s.Corrected lists every correction, and s.Rewrites only those that changed the rule or the votes.
+func (s *State) finishCorrection() {
+	correction := s.pendingCorrection
+	s.pendingCorrection = nil
+	if correction == nil {
 		return
 	}
 
-	s.Corrected = append(slices.Clip(s.Corrected), *rewrite)
-	if ruleChanged, votesChanged := rewrite.Changed(s); ruleChanged || votesChanged {
-		s.Rewrites = append(slices.Clip(s.Rewrites), *rewrite)
+	s.Corrected = append(slices.Clip(s.Corrected), *correction)
+	if ruleChanged, votesChanged := correction.Changed(s); ruleChanged || votesChanged {
+		s.Rewrites = append(slices.Clip(s.Rewrites), *correction)
 	}
 }
 
 // Changed reports which parts of a decision this correction replaced: the voting rule, the votes, or both. next is the
 // state after the correction, and r.Was the state before it.
-func (r *Rewrite) Changed(next *State) (rule, votes bool) {
+func (r *Rewrite) Changed(next *State) (ruleChanged, votesChanged bool) {
 	return !sameTerms(r.Was.Charter, next.Charter), !r.Was.sameVotes(next)
 }
 
@@ -70,32 +69,37 @@ func (r *Rewrite) Changed(next *State) (rule, votes bool) {
 // whether an authority may overrule the vote on its merits, and whether an authority promised to accept the result.
 func sameTerms(a, b *eventv1.Charter) bool {
 	const onMerits = eventv1.Ratification_RATIFICATION_MERIT
-	sameRatification := (a.GetRatification() == onMerits) == (b.GetRatification() == onMerits)
-	samePromise := (a.GetPrecommittedBy() == "") == (b.GetPrecommittedBy() == "")
-	return sameRatification && samePromise && proto.Equal(a.GetRule(), b.GetRule())
+	canOverrule := func(c *eventv1.Charter) bool { return c.GetRatification() == onMerits }
+	hasPromise := func(c *eventv1.Charter) bool { return c.GetPrecommittedBy() != "" }
+	return canOverrule(a) == canOverrule(b) && hasPromise(a) == hasPromise(b) && proto.Equal(a.GetRule(), b.GetRule())
 }
 
 // sameVotes reports whether two states of a decision have the same ballots, declared consensus and reported totals.
 func (s *State) sameVotes(other *State) bool {
-	return maps.EqualFunc(s.Ballots, other.Ballots, Ballot.Same) && s.Claimed == other.Claimed &&
-		proto.Equal(s.Secret, other.Secret)
+	sameBallots := maps.EqualFunc(s.Ballots, other.Ballots, Ballot.Same)
+	sameConsensus := s.Claimed == other.Claimed
+	sameTotals := proto.Equal(s.Secret, other.Secret)
+	return sameBallots && sameConsensus && sameTotals
 }
 
-// SettledCharter reports whether the voting rule was replaced after the period allowed for corrections. If so, it
-// returns the charter from before that replacement.
+// SettledCharter reports whether a correction replaced the voting rule too late. If so, it returns the terms of the
+// vote (the charter) from before that correction.
 //
-// For a live vote, the period ends at the close, even if the vote had no rule. An imported vote can get its first rule
-// at any time, and the period ends SettledAfter later.
+// For a live vote, any correction after the close is too late, even if the vote had no rule. An imported vote can get
+// its first rule at any time, and that rule can then be corrected for the duration SettledAfter.
 func (s *State) SettledCharter() (charter *eventv1.Charter, late bool) {
 	var firstRuleAt time.Time
-	for _, rewrite := range s.Rewrites {
-		replacedCharter := rewrite.Was.Charter
-		if firstRuleAt.IsZero() && replacedCharter.GetRule() != nil {
-			firstRuleAt = rewrite.Was.RuleRecordedAt
+	for _, correction := range s.Rewrites {
+		oldCharter := correction.Was.Charter
+		hadRule := oldCharter.GetRule() != nil
+		if hadRule && firstRuleAt.IsZero() {
+			firstRuleAt = correction.Was.RuleRecordedAt
 		}
-		inTime := !s.heldInTavolo && (replacedCharter.GetRule() == nil || rewrite.At.Sub(firstRuleAt) <= SettledAfter)
-		if !inTime && !sameTerms(replacedCharter, s.Charter) {
-			return replacedCharter, true
+
+		isAfterGracePeriod := hadRule && correction.At.Sub(firstRuleAt) > SettledAfter
+		isTooLate := s.heldInTavolo || isAfterGracePeriod
+		if isTooLate && !sameTerms(oldCharter, s.Charter) {
+			return oldCharter, true
 		}
 	}
 
@@ -106,22 +110,24 @@ func (s *State) SettledCharter() (charter *eventv1.Charter, late bool) {
 // that rule is for the wrong kind of question (yes/no or multi-option).
 func (s *State) RecountedUnder(charter *eventv1.Charter) *State {
 	rule := charter.GetRule()
-	if rule != nil && AmongOptions(rule.Method) != (len(s.Options) > 0) {
+	hasOptions := len(s.Options) > 0
+	if rule != nil && AmongOptions(rule.Method) != hasOptions {
 		return nil
 	}
 
 	recounted := s.Clone()
-	recounted.Rewrites = nil
+	recounted.Rewrites = nil // the history of corrections
 	recounted.Charter = cmp.Or(proto.CloneOf(s.Charter), &eventv1.Charter{})
 	recounted.Charter.Rule, recounted.Charter.Ratification = rule, charter.GetRatification()
 	recounted.Charter.PrecommittedBy = charter.GetPrecommittedBy() // who promised to accept the result
 	recounted.updateOpeningQuorum()
 
-	isSecret := recounted.Secret != nil || recounted.Box != nil
-	if !isSecret || len(recounted.Options) == 0 { // a secret choice among options cannot be counted again
-		recounted.setResult(recounted.outcome(recounted.StatedOutcome))
+	isSecret := s.Secret != nil || s.hasSecretBallotBox()
+	if isSecret && hasOptions { // the ballots of a secret choice among options are not available for a recount
+		return recounted
 	}
 
+	recounted.setResult(recounted.outcome(recounted.StatedOutcome))
 	return recounted
 }
 

@@ -24,7 +24,7 @@ import (
 // Amendment is one change of the proposal.
 type Amendment struct {
 	Text decider.Words
-	// TakesUp is the number of the contribution to the discussion that the amendment adopts, or 0.
+	// TakesUp is the number of the discussion contribution on which the amendment is based, or 0.
 	TakesUp uint32
 	// Objector is the participant whose objection the amendment addresses, if any.
 	Objector string
@@ -35,9 +35,9 @@ type Amendment struct {
 	Round int
 }
 
-// beginRound decides the command that starts a step ("round") of a decision by consent, such as clarifying, amending or
-// asking for consent. Asking for consent needs an open vote. During the vote, the only other allowed step is amending
-// the text after an objection.
+// beginRound handles the BeginRound command, which starts a step ("round") of a decision by consent, such as
+// clarifying, amending or asking for consent. Before the vote, any step except asking for consent is allowed. During
+// the vote, the group can ask for consent again, or amend the text after an objection.
 func beginRound(s *State, c *commandv1.BeginRound, at time.Time) (proto.Message, error) {
 	if !s.usesConsentRule() {
 		return nil, decider.Refuse("decision/rounds-only-by-consent")
@@ -50,7 +50,7 @@ func beginRound(s *State, c *commandv1.BeginRound, at time.Time) (proto.Message,
 	switch {
 	case s.Phase == Closed:
 		return nil, decider.Refuse("decision/not-open")
-	case s.Phase == Posed && asksForConsent:
+	case s.isBeforeVoting() && asksForConsent:
 		return nil, decider.Refuse("decision/open-voting-first")
 	case s.Phase == Open && asksForConsent:
 		if err := s.checkNewRound(at); err != nil {
@@ -58,20 +58,20 @@ func beginRound(s *State, c *commandv1.BeginRound, at time.Time) (proto.Message,
 		}
 	case s.Phase == Open && c.Round != eventv1.Round_ROUND_AMEND:
 		return nil, decider.Refuse("decision/everyone-is-asked")
-	case s.Phase == Open && !s.anyObjection():
+	case s.Phase == Open && !s.hasObjectionInRound():
 		return nil, decider.Refuse("decision/nobody-objects")
 	}
 
 	return &eventv1.RoundBegun{Round: c.Round}, nil
 }
 
-// checkNewRound returns an error if everyone cannot be asked for consent again, because an objection is still open or
-// the deadline has passed. After an amendment a new round is always allowed, because the vote cannot close without one.
+// checkNewRound returns an error if the voters cannot be asked for consent again, because an objection is still open or
+// the deadline has passed.
 func (s *State) checkNewRound(at time.Time) error {
-	if s.Reworded { // the text was amended
+	if s.Reworded { // the text was amended, and the vote cannot close without a new round
 		return nil
 	}
-	if len(s.Objectors()) > 0 || s.Secret.GetTotal().GetAgainst() > 0 { // s.Secret holds reported totals
+	if len(s.Objectors()) > 0 || s.hasReportedVotesAgainst() {
 		return decider.Refuse("decision/objections-unanswered")
 	}
 	if s.isPastDeadline(at) {
@@ -81,35 +81,35 @@ func (s *State) checkNewRound(at time.Time) error {
 	return nil
 }
 
-// amendProposal decides the command that changes the text of the proposal. During a vote, this is allowed only under
-// consent or consensus and after an objection. If the amendment addresses an open objection, that objection is recorded
-// as integrated.
+// amendProposal handles the AmendProposal command, which changes the text of the proposal. During a vote, this is
+// allowed only under consent or consensus, and only after an objection.
 func amendProposal(
-	s *State, c *commandv1.AmendProposal, roll Roll, at *timestamppb.Timestamp,
+	s *State, c *commandv1.AmendProposal, roster Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
 	switch {
 	case s.Phase == Closed, s.Phase == Open && !s.usesConsentRule():
 		return nil, decider.Refuse("decision/text-frozen")
-	case s.Phase == Open && !s.anyObjection():
+	case s.Phase == Open && !s.hasObjectionInRound():
 		return nil, decider.Refuse("decision/nobody-objects")
-	case c.Text.GetSealed() == nil:
+	case !hasText(c.Text):
 		return nil, decider.Refuse("decision/text-missing")
 	}
 
-	if err := checkEnrolled(roll, c.Objector); err != nil {
+	if err := checkEnrolled(roster, c.Objector); err != nil {
 		return nil, err
 	}
 
 	amended := &eventv1.ProposalAmended{Text: c.Text.GetSealed(), TakesUp: c.TakesUp, Objector: c.Objector}
-	if slices.Contains(s.Objectors(), c.Objector) {
-		return decider.Events(at, amended, &eventv1.ActRecorded{Kind: objectionIntegrated, Objector: c.Objector}), nil
+	if slices.Contains(s.Objectors(), c.Objector) { // the amendment addresses an open objection, and so settles it
+		objectionSettled := &eventv1.ActRecorded{Kind: objectionIntegrated, Objector: c.Objector}
+		return decider.Events(at, amended, objectionSettled), nil
 	}
 
 	return decider.Events(at, amended), nil
 }
 
-// Objectors returns the voters who have an open objection in a running vote by consent or consensus, in the order of
-// the electorate. An objection is either an unsettled ballot against, or an act that raised it.
+// Objectors returns the voters who currently object to the proposal, in the order of the electorate. It returns nil
+// unless a vote by consent or consensus is running.
 func (s *State) Objectors() []string {
 	if s.Phase != Open || !s.usesConsentRule() {
 		return nil
@@ -125,30 +125,34 @@ func (s *State) Objectors() []string {
 	return objectors
 }
 
-// objectsWithoutBallot reports whether the participant has an open objection that was recorded as an act rather than
-// cast as a ballot. A later ballot by the objector replaces such an objection.
+// objectsWithoutBallot reports whether the participant has an open objection that was recorded separately, as an act,
+// rather than cast as a ballot.
 func (s *State) objectsWithoutBallot(objector string) bool {
-	for _, a := range slices.Backward(s.Acts) {
-		if IsObjection(a.Kind) && a.Objector == objector && a.Round == s.ConsentRound {
+	for _, act := range slices.Backward(s.Acts) { // only the objector's latest act in this round matters
+		if IsObjection(act.Kind) && act.Objector == objector && act.Round == s.ConsentRound {
 			ballot, hasBallot := s.Ballots[objector]
-			// Only the objector's latest act in this round matters.
-			return a.Kind == objectionRaised && (!hasBallot || ballot.precedes(a))
+			votedSince := hasBallot && !ballot.precedes(act) // a later ballot replaces the objection
+			return act.Kind == objectionRaised && !votedSince
 		}
 	}
 	return false
 }
 
-// anyObjection reports whether a voter objected since the last consent round began.
-func (s *State) anyObjection() bool {
+// hasObjectionInRound reports whether a voter objected since the last consent round began.
+func (s *State) hasObjectionInRound() bool {
 	for _, v := range s.Poll().Voters {
 		if s.Ballots[v.Participant].Choice == eventv1.Choice_CHOICE_AGAINST {
 			return true
 		}
 	}
-	// An objection can also appear in reported totals (s.Secret), or be recorded as an act instead of a ballot.
-	return s.Secret.GetTotal().GetAgainst() > 0 ||
-		slices.ContainsFunc(s.Acts, func(a Act) bool { return IsObjection(a.Kind) && a.Round == s.ConsentRound })
+
+	// An objection can also be recorded separately, as an act, rather than cast as a ballot.
+	isObjectionInThisRound := func(a Act) bool { return IsObjection(a.Kind) && a.Round == s.ConsentRound }
+	return s.hasReportedVotesAgainst() || slices.ContainsFunc(s.Acts, isObjectionInThisRound)
 }
+
+// hasReportedVotesAgainst reports whether the vote has reported totals (s.Secret) that include votes against.
+func (s *State) hasReportedVotesAgainst() bool { return s.Secret.GetTotal().GetAgainst() > 0 }
 
 // checkRound returns an error if a response was meant for another consent round than the current one. This happens when
 // a phone was offline and sends the response after the text has changed. Round 0 means unspecified and is accepted.
@@ -168,9 +172,10 @@ func (s *State) foldRound(r eventv1.Round, at time.Time) {
 	}
 
 	s.ConsentRound++
-	s.Reworded = false
-	s.Ballots, s.Secret, s.SecretSeq = nil, nil, 0
-	s.Claimed, s.ClaimedSeq = eventv1.Outcome_OUTCOME_UNSPECIFIED, 0
+	s.Reworded = false // the new round is about the amended text
+	s.Ballots = nil
+	s.Secret, s.SecretSeq = nil, 0                                   // the reported totals
+	s.Claimed, s.ClaimedSeq = eventv1.Outcome_OUTCOME_UNSPECIFIED, 0 // the declared consensus
 	s.clearMergedBallots()
 
 	if s.isPastDeadline(at) {
@@ -187,7 +192,9 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 	})
 	s.Reworded = s.Phase == Open // everyone must be asked again
 	// In a decision by consent, the amended text is from now on shown in place of the question.
-	s.questionReplaced = s.questionReplaced || s.Reworded || s.Round != eventv1.Round_ROUND_UNSPECIFIED
+	if s.Phase == Open || s.Round != eventv1.Round_ROUND_UNSPECIFIED {
+		s.questionReplaced = true
+	}
 }
 
 // Again describes the previous round of a decision by consent, to explain why everyone is being asked again.
@@ -196,7 +203,7 @@ type Again struct {
 	Before decider.Words
 	// Changed is true if the text was amended during the previous round.
 	Changed bool
-	// Objections holds the last objection of each objector in the previous round, without the withdrawn ones.
+	// Objections holds each objector's last objection in the previous round. Withdrawn objections are left out.
 	Objections []Act
 }
 
@@ -208,23 +215,25 @@ func (s *State) AskedAgain() *Again {
 		return nil
 	}
 
-	reason := &Again{Before: s.Question}
-	for _, a := range s.Amendments {
-		if a.Round < previousRound {
-			reason.Before = a.Text
+	recap := &Again{Before: s.Question}
+	for _, amendment := range s.Amendments {
+		if amendment.Round < previousRound {
+			recap.Before = amendment.Text
 		}
-		reason.Changed = reason.Changed || a.Round == previousRound
+		recap.Changed = recap.Changed || amendment.Round == previousRound
 	}
 
-	for _, a := range s.Acts {
-		if a.Round != previousRound || (a.Kind != objectionRaised && a.Kind != objectionWithdrawn) {
+	for _, act := range s.Acts {
+		raisesOrWithdraws := act.Kind == objectionRaised || act.Kind == objectionWithdrawn
+		if act.Round != previousRound || !raisesOrWithdraws {
 			continue
 		}
-		reason.Objections = slices.DeleteFunc(reason.Objections, func(b Act) bool { return b.Objector == a.Objector })
-		if a.Kind == objectionRaised {
-			reason.Objections = append(reason.Objections, a)
+		// Each act replaces the same person's earlier objection.
+		recap.Objections = slices.DeleteFunc(recap.Objections, func(a Act) bool { return a.Objector == act.Objector })
+		if act.Kind == objectionRaised {
+			recap.Objections = append(recap.Objections, act)
 		}
 	}
 
-	return reason
+	return recap
 }

@@ -28,53 +28,51 @@ const SecondCall = 2
 // OnSecondCall reports whether this vote repeats an earlier vote that missed its quorum.
 func (s *State) OnSecondCall() bool { return s.Charter.GetRule().GetCall() == SecondCall }
 
-// SecondCharter returns the charter for repeating this vote after it missed its quorum: the same charter with the
-// rule's lower quorum. The implementer and the due date are taken from wanted, because they may have changed. It
-// returns an error if the rule allows no second call, or if the waiting time has not passed.
-func (s *State) SecondCharter(wanted *eventv1.Charter, now time.Time) (*eventv1.Charter, error) {
-	rule := s.Charter.GetRule()
-	secondCall := rule.GetSecondCall()
+// SecondCharter returns the terms (charter) for repeating this vote after it missed its quorum. They are the same terms
+// with the lower quorum that the rule sets for such a "second call". The implementer and the due date come from
+// requested, because they may have changed. It returns an error if no repeat is allowed, or if it is too early.
+func (s *State) SecondCharter(requested *eventv1.Charter, now time.Time) (*eventv1.Charter, error) {
+	repeatSettings := s.Charter.GetRule().GetSecondCall()
 	missedQuorum := s.Phase == Closed && s.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
-	if secondCall == nil || !missedQuorum || s.isDeferred() {
+	if repeatSettings == nil || !missedQuorum || s.isPostponed() {
 		return nil, decider.Refuse("decision/no-second-call")
 	}
 
-	earliest := s.OpenedAt.Add(time.Duration(secondCall.AfterMinutes) * time.Minute)
-	if now.Before(earliest) {
-		minutes := int((earliest.Sub(now) + time.Minute - 1) / time.Minute) // rounded up
-		return nil, decider.Refuse("decision/second-call-early", "minutes", strconv.Itoa(minutes))
+	earliestRepeat := s.OpenedAt.Add(time.Duration(repeatSettings.AfterMinutes) * time.Minute)
+	if now.Before(earliestRepeat) {
+		minutesLeft := int((earliestRepeat.Sub(now) + time.Minute - 1) / time.Minute) // rounded up
+		return nil, decider.Refuse("decision/second-call-early", "minutes", strconv.Itoa(minutesLeft))
 	}
 
 	charter := proto.CloneOf(s.Charter)
-	charter.Rule.Quorum = proto.CloneOf(secondCall.Quorum)
-	charter.Rule.SecondCall = nil
-	charter.Rule.Call = SecondCall
-	charter.Implementer, charter.Due = wanted.GetImplementer(), wanted.GetDue()
+	charter.Rule.Quorum = proto.CloneOf(repeatSettings.Quorum)
+	charter.Rule.Call = SecondCall // marks the new vote as a repeat
+	charter.Rule.SecondCall = nil  // a repeat cannot be repeated
+	charter.Implementer, charter.Due = requested.GetImplementer(), requested.GetDue()
 
 	return charter, nil
 }
 
-// SameVoters reports whether electors has the same voters, with the same rights and weights, as this vote had at its
-// opening. A repeat of the vote requires this, because a facilitator could otherwise choose the voters after seeing who
-// stayed away.
+// SameVoters reports whether electors lists the same voters, with the same rights and weights, as this vote had when it
+// opened. A repeat vote must keep the voters, so that a facilitator cannot pick them after seeing who stayed away.
 func (s *State) SameVoters(electors []*eventv1.Elector) bool {
-	type vote struct {
-		participant string
-		standing    eventv1.Standing
+	type voter struct {
+		id          string
+		votingRight eventv1.Standing
 		weight      uint64
 	}
 
-	sortedVotes := func(list []*eventv1.Elector) (votes []vote) {
-		for _, e := range list {
-			if hasVote(e) {
-				votes = append(votes, vote{e.Participant, e.Standing, max(e.Weight, 1)})
+	sortedVoters := func(electorate []*eventv1.Elector) (voters []voter) {
+		for _, e := range electorate {
+			if isEligibleVoter(e) {
+				voters = append(voters, voter{id: e.Participant, votingRight: e.Standing, weight: max(e.Weight, 1)})
 			}
 		}
-		slices.SortFunc(votes, func(a, b vote) int { return cmp.Compare(a.participant, b.participant) })
-		return votes
+		slices.SortFunc(voters, func(a, b voter) int { return cmp.Compare(a.id, b.id) })
+		return voters
 	}
 
-	return slices.Equal(sortedVotes(s.AtOpening), sortedVotes(electors))
+	return slices.Equal(sortedVoters(s.AtOpening), sortedVoters(electors))
 }
 
 // SameOptions reports whether offered has the same option ids as this decision, in the same order.
@@ -85,10 +83,11 @@ func (s *State) SameOptions(offered []*commandv1.Option) bool {
 // checkSecondCall validates the rule's settings for repeating a vote that missed its quorum (a "second call"). The
 // repeat must have a lower quorum, and cannot itself be repeated.
 func checkSecondCall(r *eventv1.Rule) error {
-	if r.Call != 0 && (r.Call != SecondCall || r.SecondCall != nil) { // Call is set only in a repeated vote
+	isRepeat, allowsRepeat := r.Call != 0, r.SecondCall != nil
+	if isRepeat && (r.Call != SecondCall || allowsRepeat) {
 		return decider.Refuse("decision/no-third-call")
 	}
-	if r.SecondCall == nil {
+	if !allowsRepeat {
 		return nil
 	}
 	if err := checkFraction(r.SecondCall.Quorum.GetFraction()); err != nil {
@@ -101,31 +100,43 @@ func checkSecondCall(r *eventv1.Rule) error {
 	return nil
 }
 
-// LowerQuorum reports whether the quorum of a repeated vote (second) is more lenient than the original quorum (first).
-// The two must differ, and no part of second may be stricter. A head count cannot be compared with a share before the
-// electorate is known, so either may replace the other.
-func LowerQuorum(second, first *eventv1.Quorum) bool {
-	if first == nil || proto.Equal(second, first) || (second != nil && second.ByWeight != first.ByWeight) {
+// LowerQuorum reports whether the quorum of a repeat vote is more lenient than the original quorum. The two must
+// differ, and no part of the repeat's quorum may be stricter. A nil quorum requires no attendance.
+func LowerQuorum(repeat, original *eventv1.Quorum) bool {
+	if original == nil || proto.Equal(repeat, original) {
 		return false
 	}
-	if second.GetCount() > first.Count && first.Fraction == nil { // needs more voters
+	if repeat == nil {
+		return true
+	}
+	if repeat.ByWeight != original.ByWeight || needsMoreAttendance(repeat, original) {
 		return false
 	}
 
-	if share, firstShare := second.GetFraction(), first.Fraction; share != nil {
-		isHigherShare := firstShare != nil &&
-			uint64(share.Numerator)*uint64(firstShare.Denominator) > uint64(firstShare.Numerator)*uint64(share.Denominator)
-		addsRequirement := firstShare == nil && first.Count == 0
-		if isHigherShare || addsRequirement {
-			return false
-		}
-	}
-
-	for code, n := range second.GetConstituencies() { // the minimum attendance of each constituency
-		if n > first.Constituencies[code] {
+	for code, minPresent := range repeat.Constituencies {
+		if minPresent > original.Constituencies[code] {
 			return false
 		}
 	}
 
 	return true
+}
+
+// needsMoreAttendance reports whether quorum a is certain to have a higher head count or a higher share than quorum b.
+// A count (5 people) cannot be compared with a share (1/3) before the electorate is known, so neither counts as higher.
+func needsMoreAttendance(a, b *eventv1.Quorum) bool {
+	if a.Count > b.Count && b.Fraction == nil {
+		return true
+	}
+	if a.Fraction == nil {
+		return false
+	}
+	if b.Fraction == nil {
+		return b.Count == 0 // a requires a share, and b requires nothing
+	}
+
+	// Compare the two shares by cross-multiplying.
+	scaledA := uint64(a.Fraction.Numerator) * uint64(b.Fraction.Denominator)
+	scaledB := uint64(b.Fraction.Numerator) * uint64(a.Fraction.Denominator)
+	return scaledA > scaledB
 }

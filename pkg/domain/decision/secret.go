@@ -23,11 +23,10 @@ import (
 // For totals counted elsewhere (ReportTally) see voting.go.
 
 const (
-	// FewestInSecret is the minimum number of voters in a secret vote. With fewer, individual votes could be guessed
-	// from the outcome.
+	// FewestInSecret is the minimum number of voters in a secret vote. With fewer, the outcome could reveal votes.
 	FewestInSecret = 5
-	// minBallotsForExactTotals is the number of ballots from which the totals of a secret vote are always published.
-	// With fewer, a nearly unanimous result is published only as "a large majority".
+	// minBallotsForExactTotals is the number of ballots that a secret vote needs for its totals to be always published.
+	// With fewer ballots, a nearly unanimous result is published only as "a large majority".
 	minBallotsForExactTotals = 10
 )
 
@@ -35,11 +34,14 @@ const (
 // that Tavolo counts itself.
 func (s *State) hasSecretBallotBox() bool { return s.Box != nil }
 
+// requiresSecretBallotBox reports whether the terms of a vote (c) ask for a secret vote that Tavolo counts itself.
+func requiresSecretBallotBox(c *eventv1.Charter) bool { return c.GetBoxed() }
+
 // checkBallotBoxRule returns an error if the rule of a secret vote would reveal how individuals voted. Unanimity,
 // consent and a chair's casting vote are such rules. The check applies only if Tavolo collects the ballots.
 func checkBallotBoxRule(c *eventv1.Charter) error {
 	rule := c.GetRule()
-	if !c.GetBoxed() || rule == nil { // Boxed: a secret vote whose ballots Tavolo collects
+	if !requiresSecretBallotBox(c) || rule == nil {
 		return nil
 	}
 
@@ -58,20 +60,20 @@ func checkBallotBoxRule(c *eventv1.Charter) error {
 // checkBallotBoxElectors returns an error if a secret vote in Tavolo could reveal individual votes with this rule and
 // electorate. All weights must be 1, and no threshold may require every vote. The electorate, and each constituency
 // that is counted separately, must have at least FewestInSecret voters.
-func checkBallotBoxElectors(c *eventv1.Charter, r *eventv1.Rule, electors []*eventv1.Elector) error {
-	if !c.GetBoxed() { // not a secret vote in Tavolo
+func checkBallotBoxElectors(charter *eventv1.Charter, rule *eventv1.Rule, electors []*eventv1.Elector) error {
+	if !requiresSecretBallotBox(charter) {
 		return nil
 	}
-	if r == nil {
+	if rule == nil {
 		return decider.Refuse("decision/secret-without-rule")
 	}
 
 	// The rule may be the group's default rule, which was not checked when the charter was written.
-	if err := checkBallotBoxRule(&eventv1.Charter{Rule: r, Secret: true, Boxed: true}); err != nil {
+	if err := checkBallotBoxRule(&eventv1.Charter{Rule: rule, Secret: true, Boxed: true}); err != nil {
 		return err
 	}
 
-	poll := NewPoll(r, electors)
+	poll := NewPoll(rule, electors)
 	if len(poll.Voters) < FewestInSecret {
 		return decider.Refuse("decision/secret-too-few",
 			"there_are", strconv.Itoa(len(poll.Voters)), "needs", strconv.Itoa(FewestInSecret))
@@ -80,31 +82,29 @@ func checkBallotBoxElectors(c *eventv1.Charter, r *eventv1.Rule, electors []*eve
 		return decider.Refuse("decision/secret-weights")
 	}
 
-	for _, code := range r.Requires { // constituencies whose approval an option needs
-		if voters := poll.countVoters(code); voters < FewestInSecret {
-			return refuseSmallConstituency(code, voters)
+	for _, code := range rule.Requires { // constituencies whose approval an option needs
+		if voterCount := poll.countVoters(code); voterCount < FewestInSecret {
+			return refuseSmallConstituency(code, voterCount)
 		}
 	}
 
-	for k := range poll.conditions {
-		c := &poll.conditions[k]
-		if c.constituencies != nil && c.members < FewestInSecret {
-			return refuseSmallConstituency(c.constituencies[0], c.members)
+	for _, threshold := range poll.thresholds {
+		if threshold.constituencies != nil && threshold.voterCount < FewestInSecret {
+			return refuseSmallConstituency(threshold.constituencies[0], threshold.voterCount)
 		}
-		if c.needed(c.memberWeight) >= c.memberWeight {
+		if needsEveryVote := threshold.neededWeight(threshold.totalWeight) >= threshold.totalWeight; needsEveryVote {
 			return decider.Refuse("decision/secret-needs-everyone")
 		}
 	}
 
-	if int(r.MinMembersFor) >= len(poll.Voters) {
+	if int(rule.MinMembersFor) >= len(poll.Voters) {
 		return decider.Refuse("decision/secret-needs-everyone")
 	}
 
 	return nil
 }
 
-// refuseSmallConstituency returns the error for a constituency that has too few voters to be counted separately in
-// secret.
+// refuseSmallConstituency returns the error for a constituency that is too small to be counted separately in secret.
 func refuseSmallConstituency(code string, voters int) error {
 	return decider.Refuse("decision/secret-small-side",
 		"constituency", code, "there_are", strconv.Itoa(voters), "needs", strconv.Itoa(FewestInSecret))
@@ -133,7 +133,8 @@ func castSecretBallot(s *State, c *commandv1.CastSecretBallot, actor *eventv1.Ac
 		return err
 	}
 
-	return s.checkMayVote(c.Participant, actor.Participant == c.Participant)
+	inPerson := actor.Participant == c.Participant
+	return s.checkMayVote(c.Participant, inPerson)
 }
 
 // SecretBallot is a decrypted ballot of a secret vote, as read from the ballot box.
@@ -145,8 +146,7 @@ type SecretBallot struct {
 	InPerson bool
 	// Receipt is published at the close, so that the voter can check that the ballot was counted.
 	Receipt []byte
-	// Paper is the anonymous voting token of a ballot in a blind vote. If it is set, Participant does not identify a
-	// person.
+	// Paper is the ballot's anonymous voting token, if any. If it is set, Participant does not identify a person.
 	Paper *eventv1.BallotPaper
 }
 
@@ -164,11 +164,11 @@ func (s *State) SelectionKept(selection *eventv1.Selection) (*eventv1.Selection,
 // without a vote, and those cast under a proxy that was later revoked.
 func (s *State) AnonymizeBallots(ballots []SecretBallot) *commandv1.Drawn {
 	anonymized := &commandv1.Drawn{Box: s.Box.GetId()}
-	identifiedBallots := s.oneBallotPerPerson(s.separateBlindBallots(anonymized, ballots))
-	for _, b := range identifiedBallots {
+	identifiedBallots := s.separateBlindBallots(anonymized, ballots) // adds ballots without a voter id to anonymized
+	for _, b := range s.oneBallotPerPerson(identifiedBallots) {
 		elector := s.electorByID(b.Participant)
 		isByRevokedProxy := !b.InPerson && s.hasRevokedProxy[b.Participant]
-		if !hasVote(elector) || isByRevokedProxy {
+		if !isEligibleVoter(elector) || isByRevokedProxy {
 			continue
 		}
 		anonymized.Ballots = append(anonymized.Ballots, &commandv1.DrawnBallot{
@@ -196,21 +196,22 @@ func (s *State) AnonymizeBallots(ballots []SecretBallot) *commandv1.Drawn {
 	return anonymized
 }
 
-// countSecretBallots counts the anonymized ballots of a secret vote. disclosed says what can be published without
-// revealing individual votes: the totals, only "a large majority", or only the outcome.
+// countSecretBallots counts the anonymized ballots of a secret vote. published holds what can be made public without
+// revealing individual votes; its field Telling is the level of detail.
 //
-// presenceEvents mark the people who voted in person as present. The count relies on them, so the caller must record
-// them before the close.
+// presenceEvents mark the people who voted in person as present. The count relies on these events, so the caller must
+// record them before the close.
 func (s *State) countSecretBallots(
 	anonymized *commandv1.Drawn, at *timestamppb.Timestamp,
-) (presenceEvents []*eventv1.Event, result Result, disclosed *eventv1.BoxOpened) {
+) (presenceEvents []*eventv1.Event, result Result, published *eventv1.BoxOpened) {
 	withBallots := s.Clone()
-	disclosed = &eventv1.BoxOpened{
+	published = &eventv1.BoxOpened{
 		Receipts: anonymized.Receipts, Papers: anonymized.Papers, Telling: eventv1.Telling_TELLING_OUTCOME,
 	}
-	if len(anonymized.Ballots) >= FewestInSecret { // enough ballots to publish who voted
-		disclosed.TookPart = anonymized.TookPart
-		for _, participant := range anonymized.CameForward {
+	hasEnoughBallots := len(anonymized.Ballots) >= FewestInSecret
+	if hasEnoughBallots { // publish who voted
+		published.TookPart = anonymized.TookPart
+		for _, participant := range anonymized.CameForward { // voted in person although marked absent or represented
 			presenceEvents = append(presenceEvents, s.inPersonEvents(participant, at)...)
 		}
 		for _, e := range presenceEvents {
@@ -218,41 +219,42 @@ func (s *State) countSecretBallots(
 		}
 	}
 
-	withBallots.Secret = tallyBallots(anonymized.Ballots) // the totals
-	withBallots.Secret.TookPart = disclosed.TookPart
+	totals := tallyBallots(anonymized.Ballots)
+	totals.TookPart = published.TookPart
+	withBallots.Secret = totals
 	if len(s.Options) > 0 {
 		withBallots.secretOptionResult = s.countOptions(anonymized.Ballots)
 	}
 
 	result = withBallots.outcome(eventv1.Outcome_OUTCOME_UNSPECIFIED)
-	if len(anonymized.Ballots) < FewestInSecret {
+	if !hasEnoughBallots {
 		if result.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION {
-			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED // a tie would reveal the number of votes for
+			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED // the reason "tie" would reveal the totals
 		}
-		return presenceEvents, result, disclosed
+		return presenceEvents, result, published
 	}
 
-	largestBloc, matchesResult := withBallots.largestAgreement(anonymized.Ballots, result)
+	maxSupport, matchesResult := withBallots.largestAgreement(anonymized.Ballots, result)
 	switch {
-	case !nearlyUnanimous(largestBloc, len(anonymized.Ballots)):
-		disclosed.Telling = eventv1.Telling_TELLING_TOTALS
-		disclosed.Options = s.optionTotals(withBallots.secretOptionResult)
+	case !nearlyUnanimous(maxSupport, len(anonymized.Ballots)):
+		published.Telling = eventv1.Telling_TELLING_TOTALS
+		published.Options = s.optionTotals(withBallots.secretOptionResult)
 		// Totals per constituency are published only if the rule counts constituencies separately. Otherwise their
 		// presence or absence would itself reveal how a constituency voted.
 		countsConstituencies := s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_CONSTITUENCIES
-		if countsConstituencies && canPublishSubtotals(withBallots.Secret.ByConstituency) {
-			disclosed.ByConstituency = withBallots.Secret.ByConstituency
+		if countsConstituencies && canPublishSubtotals(totals.ByConstituency) {
+			published.ByConstituency = totals.ByConstituency
 		}
 	case matchesResult:
-		disclosed.Telling = eventv1.Telling_TELLING_LARGE_MAJORITY
+		published.Telling = eventv1.Telling_TELLING_LARGE_MAJORITY
 	}
 
-	return presenceEvents, result, disclosed
+	return presenceEvents, result, published
 }
 
-// nearlyUnanimous reports whether all ballots of a small secret vote, or all but one, agree. Such a result is published
-// as "a large majority" instead of as totals. Including "all but one" keeps that phrase from revealing that everyone
-// agreed.
+// nearlyUnanimous reports whether a secret vote is small and at most one ballot dissents. Such a result is published as
+// "a large majority" instead of as totals. The phrase covers one dissenter too, so that it never proves that everyone
+// voted the same way.
 func nearlyUnanimous(agreeing, total int) bool {
 	return total < minBallotsForExactTotals && agreeing >= total-1
 }
@@ -263,9 +265,9 @@ func (s *State) largestAgreement(ballots []*commandv1.DrawnBallot, r Result) (ma
 	adopted, rejected := r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED, r.Outcome == eventv1.Outcome_OUTCOME_REJECTED
 	if len(s.Options) == 0 {
 		totals := s.Secret.Total
-		// The outcome must be backed by more than half of all ballots.
-		matchesResult = (adopted && totals.For > totals.Against+totals.Abstain) ||
-			(rejected && totals.Against > totals.For+totals.Abstain)
+		adoptedByMajority := adopted && totals.For > totals.Against+totals.Abstain
+		rejectedByMajority := rejected && totals.Against > totals.For+totals.Abstain
+		matchesResult = adoptedByMajority || rejectedByMajority
 		return int(max(totals.For, totals.Against, totals.Abstain)), matchesResult
 	}
 
@@ -273,7 +275,7 @@ func (s *State) largestAgreement(ballots []*commandv1.DrawnBallot, r Result) (ma
 	supportByOption := map[string]int{}
 	for _, b := range ballots {
 		for _, mark := range b.Selection.GetMarks() {
-			if !isRankedVote || mark.Number == 1 {
+			if !isRankedVote || mark.Number == 1 { // Number is the rank
 				supportByOption[mark.Option]++
 			}
 		}
@@ -315,13 +317,14 @@ func tallyBallots(ballots []*commandv1.DrawnBallot) *eventv1.TallyReported {
 	return totals
 }
 
-// canPublishSubtotals reports whether the totals per constituency of a secret vote can be published. There must be at
-// least two constituencies, and each must have enough ballots and not be nearly unanimous. If one fails, none is
-// published, because its totals could be computed from the others.
+// canPublishSubtotals reports whether a secret vote may publish its totals per constituency. There must be at least two
+// constituencies, and each must have enough ballots and not be nearly unanimous. It is all or nothing, because a
+// withheld subtotal could be computed from the others.
 func canPublishSubtotals(tallyByConstituency map[string]*eventv1.Tally) bool {
 	for _, t := range tallyByConstituency {
-		total, largestBloc := tallyWeight(t), max(t.For, t.Against, t.Abstain)
-		if total < FewestInSecret || largestBloc == total || nearlyUnanimous(int(largestBloc), int(total)) {
+		ballotCount, maxSupport := tallyWeight(t), max(t.For, t.Against, t.Abstain)
+		isUnanimous := maxSupport == ballotCount
+		if ballotCount < FewestInSecret || isUnanimous || nearlyUnanimous(int(maxSupport), int(ballotCount)) {
 			return false
 		}
 	}
@@ -331,52 +334,54 @@ func canPublishSubtotals(tallyByConstituency map[string]*eventv1.Tally) bool {
 // countOptions counts the anonymized ballots of a secret choice among options.
 func (s *State) countOptions(ballots []*commandv1.DrawnBallot) *options.Result {
 	rule := OptionsRule(s.Charter.GetRule(), len(s.Options)) // the rule in the form of package options
-	var countable []options.Ballot
+	var optionBallots []options.Ballot
 	for _, b := range ballots {
 		ballot := s.countableBallot(b.Selection, rule.Method)
 		ballot.Side = b.Constituency
-		countable = append(countable, ballot)
+		optionBallots = append(optionBallots, ballot)
 	}
 
-	return options.Count(rule, countable)
+	return options.Count(rule, optionBallots)
 }
 
-// optionTotals returns the number of votes to publish for each option, including NoneOfThese. It returns nil if count
-// is nil.
-func (s *State) optionTotals(count *options.Result) (figures []*eventv1.OptionFigure) {
-	if count == nil {
+// optionTotals returns the number of votes to publish for each option, including NoneOfThese, or nil for a nil result.
+func (s *State) optionTotals(result *options.Result) (votesPerOption []*eventv1.OptionFigure) {
+	if result == nil {
 		return nil
 	}
 	for i, id := range append(s.OptionIDs(), NoneOfThese) {
-		figures = append(figures, &eventv1.OptionFigure{Option: id, Votes: count.Figure(i)})
+		votesPerOption = append(votesPerOption, &eventv1.OptionFigure{Option: id, Votes: result.Figure(i)})
 	}
-	return figures
+	return votesPerOption
 }
 
-// foldSecretResult stores what was published about a secret vote at its close (e.Box). Totals that were withheld to
-// protect the voters are in neither the event nor the state.
+// foldSecretResult stores what was published about a secret vote at its close. Totals that were withheld to protect the
+// voters are in neither the event nor the state.
 func (s *State) foldSecretResult(e *eventv1.VotingClosed, f decider.Fact) {
-	s.Opened, s.secretClose = e.Box, e
-	if len(e.Box.TookPart) > 0 {
-		s.Secret = &eventv1.TallyReported{Total: e.Tally, ByConstituency: e.Box.ByConstituency, TookPart: e.Box.TookPart}
-		s.SecretSeq = f.Seq
+	published := e.Box
+	s.Opened, s.secretClosingEvent = published, e
+	if len(published.TookPart) > 0 { // empty if there were too few ballots to publish who voted
+		totals := &eventv1.TallyReported{Total: e.Tally, ByConstituency: published.ByConstituency}
+		totals.TookPart = published.TookPart
+		s.Secret, s.SecretSeq = totals, f.Seq
 	}
 	if len(s.Options) > 0 {
-		s.secretOptionResult = s.resultFromOptionTotals(e.Box.Options, e, len(e.Box.Receipts))
+		ballotCount := len(published.Receipts)
+		s.secretOptionResult = s.resultFromOptionTotals(published.Options, e, ballotCount)
 	}
 }
 
 // resultFromOptionTotals rebuilds the result of a secret multi-option vote from the published number of votes per
 // option. The ballots themselves are not available.
 func (s *State) resultFromOptionTotals(
-	figures []*eventv1.OptionFigure, e *eventv1.VotingClosed, ballotCount int,
+	votesPerOption []*eventv1.OptionFigure, e *eventv1.VotingClosed, ballotCount int,
 ) *options.Result {
 	result := &options.Result{Scores: make([]int64, len(s.Options)), Cast: int64(ballotCount)}
-	for _, option := range figures {
-		if i := s.optionIndex(option.Option); i >= 0 {
-			result.Scores[i] = int64(option.Votes)
-		} else {
-			result.NoneScore = int64(option.Votes)
+	for _, entry := range votesPerOption {
+		if i := s.optionIndex(entry.Option); i >= 0 {
+			result.Scores[i] = int64(entry.Votes)
+		} else { // the option "none of these"
+			result.NoneScore = int64(entry.Votes)
 		}
 	}
 
@@ -392,8 +397,9 @@ func (s *State) resultFromOptionTotals(
 	return result
 }
 
-// importedOptionResult returns the result of a secret multi-option vote as the imported minutes report it in c.Stated
-// and c.Winners. The result is only checked for consistency, because there are no ballots to count.
+// importedOptionResult returns the result of a secret multi-option vote from imported minutes. It takes the outcome
+// (c.Stated) and the winners from the command and only checks that they are consistent, because there are no ballots to
+// count.
 func (s *State) importedOptionResult(c *commandv1.CloseVoting) (Result, error) {
 	result := Result{
 		Outcome: c.Stated, Reason: eventv1.OutcomeReason_OUTCOME_REASON_STATED, Among: &Among{Winners: c.Winners},
@@ -407,8 +413,8 @@ func (s *State) importedOptionResult(c *commandv1.CloseVoting) (Result, error) {
 	if c.Stated == eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 	}
-	// An adopted result needs winners, and any other result must have none.
-	if (result.Outcome == eventv1.Outcome_OUTCOME_ADOPTED) != (len(c.Winners) > 0) {
+	isAdopted, hasWinners := result.Outcome == eventv1.Outcome_OUTCOME_ADOPTED, len(c.Winners) > 0
+	if isAdopted != hasWinners {
 		return result, decider.Refuse("decision/winners-and-outcome")
 	}
 
@@ -416,26 +422,27 @@ func (s *State) importedOptionResult(c *commandv1.CloseVoting) (Result, error) {
 }
 
 // TotalsPublished reports whether the totals of the vote are published. It is false only for a secret vote whose totals
-// would reveal individual votes. s.Opened holds what was published about a secret vote, and is nil for other votes.
+// would reveal individual votes.
 func (s *State) TotalsPublished() bool {
-	return s.Opened == nil || s.Opened.Telling == eventv1.Telling_TELLING_TOTALS
+	secretResult := s.Opened // nil unless Tavolo has counted a secret vote
+	return secretResult == nil || secretResult.Telling == eventv1.Telling_TELLING_TOTALS
 }
 
 // checkSecretResultKept returns an error if a correction would change the result of a secret vote, because no ballots
 // remain to verify a new result. corrected is the state after the correction. While a secret vote is open, every
 // correction is refused.
 func (s *State) checkSecretResultKept(corrected *State) error {
-	originalClose := s.secretClose
+	originalResult := s.secretClosingEvent
 	if s.Phase == Open && s.hasSecretBallotBox() {
 		return decider.Refuse("decision/secret-open")
 	}
-	if originalClose == nil {
+	if originalResult == nil { // not a closed secret vote
 		return nil
 	}
 
-	isSameResult := corrected.Outcome == originalClose.Outcome && slices.Equal(corrected.Winners, originalClose.Winners)
-	if originalClose.Tally != nil {
-		isSameResult = isSameResult && proto.Equal(corrected.Tally, originalClose.Tally)
+	isSameResult := corrected.Outcome == originalResult.Outcome && slices.Equal(corrected.Winners, originalResult.Winners)
+	if originalResult.Tally != nil {
+		isSameResult = isSameResult && proto.Equal(corrected.Tally, originalResult.Tally)
 	}
 	if !isSameResult {
 		return decider.Refuse("decision/secret-as-counted")
@@ -448,14 +455,13 @@ func (s *State) checkSecretResultKept(corrected *State) error {
 // same agenda item. That risk exists if the two electorates differ by only a few voters (fewer than FewestInSecret).
 func (s *State) Comparable(earlier *State) bool {
 	closedAfterThisOpened := s.OpenedSeq > 0 && earlier.ClosedSeq > s.OpenedSeq
-	// Boxed marks a secret vote in Tavolo, and Opened is set once such a vote has been counted.
-	bothSecret := s.Charter.GetBoxed() && earlier.Opened != nil
+	bothSecret := requiresSecretBallotBox(s.Charter) && earlier.Opened != nil // Opened is the result of a secret vote
 	if !bothSecret || earlier.Item != s.Item || closedAfterThisOpened {
 		return false
 	}
 
 	electors := s.Electors
-	if s.Phase == Posed {
+	if s.isBeforeVoting() {
 		electors = s.Planned
 	}
 
@@ -474,15 +480,14 @@ func (s *State) Comparable(earlier *State) bool {
 func voterSet(electors []*eventv1.Elector) map[string]bool {
 	voters := map[string]bool{}
 	for _, e := range electors {
-		if hasVote(e) {
+		if isEligibleVoter(e) {
 			voters[e.Participant] = true
 		}
 	}
 	return voters
 }
 
-// votedSecretly reports whether the participant is on the published list of those who cast a ballot in a secret vote
-// held in Tavolo.
+// votedSecretly reports whether a secret vote held in Tavolo lists the participant among those who cast a ballot.
 func (s *State) votedSecretly(participant string) bool {
 	return s.hasSecretBallotBox() && slices.Contains(s.Secret.GetTookPart(), participant)
 }

@@ -14,22 +14,25 @@ func SourceID(source *eventv1.ConsultedSource) string {
 	return cmp.Or(source.GetQuestionnaire(), source.GetSession())
 }
 
-// AskedIn returns, for each constituency, a lower bound on the number of people whom a questionnaire or focus group
-// asked. The bound is the larger of two recorded numbers: people asked and people who answered. More people can answer
-// than were recorded as asked, because members may join later and minutes may omit who was asked.
+// AskedIn returns, for each constituency, how many people a questionnaire or focus group asked at least. It takes the
+// larger of two recorded numbers: people asked and people who answered. The second can be larger, because members may
+// join later and minutes may omit who was asked.
 func AskedIn(source *eventv1.ConsultedSource) (counts []*eventv1.ConstituencyCount) {
-	for _, count := range slices.Concat(source.Asked, source.AnsweredBy) {
-		i := slices.IndexFunc(counts, func(a *eventv1.ConstituencyCount) bool { return a.Constituency == count.Constituency })
-		switch {
-		case i < 0:
-			counts = append(counts, proto.CloneOf(count))
-		case IsComplete(source):
-			// Employment is known for everyone, so take the maximum separately for employees and for the others.
-			notEmployed := max(counts[i].People-counts[i].Employed, count.People-count.Employed)
-			counts[i].Employed = max(counts[i].Employed, count.Employed)
-			counts[i].People = notEmployed + counts[i].Employed
-		default:
-			counts[i].People = max(counts[i].People, count.People)
+	for _, recorded := range slices.Concat(source.Asked, source.AnsweredBy) {
+		sameConstituency := func(c *eventv1.ConstituencyCount) bool { return c.Constituency == recorded.Constituency }
+		i := slices.IndexFunc(counts, sameConstituency)
+		if i < 0 {
+			counts = append(counts, proto.CloneOf(recorded))
+			continue
+		}
+
+		largest := counts[i]
+		if IsComplete(source) { // everyone's employment is known, so compare employees and the others separately
+			nonEmployees := max(largest.People-largest.Employed, recorded.People-recorded.Employed)
+			largest.Employed = max(largest.Employed, recorded.Employed)
+			largest.People = nonEmployees + largest.Employed
+		} else {
+			largest.People = max(largest.People, recorded.People)
 		}
 	}
 

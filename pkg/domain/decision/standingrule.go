@@ -36,44 +36,47 @@ func CheckStandingRule(r *eventv1.Rule) error {
 		return decider.Refuse("decision/options-missing") // options belong to a single decision
 	}
 	if r.Call != 0 {
-		return decider.Refuse("decision/no-second-call") // only a single decision can be the repeat of another
+		return decider.Refuse("decision/no-second-call") // Call marks one particular vote as a repeat
 	}
 	if r.Tie == eventv1.Tie_TIE_LOT {
 		return decider.Refuse("decision/lot-in-usual-rule") // a random draw needs a new seed for each vote
 	}
 
-	return checkRule(withVotingChair(r, "", nil)) // each meeting has its own chair
+	ruleWithoutChair := withVotingChair(r, "", nil) // no chair and no electors, because each meeting has its own
+	return checkRule(ruleWithoutChair)
 }
 
-// withVotingChair returns a copy of the rule with chair filled in as the person who breaks ties, if the rule gives the
-// chair a casting vote. If chair has no vote among the electors, the copy postpones a tied decision instead.
+// withVotingChair returns a copy of the rule that names the meeting's chair as the tie-breaker, if the rule lets the
+// chair break ties. If the chair is not a voter, a tie postpones the decision instead.
 func withVotingChair(r *eventv1.Rule, chair string, electors []*eventv1.Elector) *eventv1.Rule {
 	r = proto.CloneOf(r)
-	switch {
-	case r.GetTie() != eventv1.Tie_TIE_CHAIR:
-	case hasVote(findElector(electors, chair)):
-		r.Chair = chair
-	default:
-		r.Tie = eventv1.Tie_TIE_DEFER
+	if r.GetTie() != eventv1.Tie_TIE_CHAIR {
+		return r
 	}
 
+	if isEligibleVoter(findElector(electors, chair)) {
+		r.Chair = chair
+	} else {
+		r.Tie = eventv1.Tie_TIE_DEFER
+	}
 	return r
 }
 
-// standingRuleEvent returns the event that applies the group's standing (default) rule to the decision. It returns nil
-// if the decision has its own rule or the group has none. It returns an error if the standing rule cannot be used with
-// this charter and electorate.
-func (s *State) standingRuleEvent(
+// newDefaultRuleEvent returns the event that applies the group's default ("standing") voting rule to the decision. It
+// returns nil if the decision has its own rule or the group has no default. It returns an error if the default rule
+// does not work with this vote's terms and electorate.
+func (s *State) newDefaultRuleEvent(
 	defaultRule *StandingRule, electors []*eventv1.Elector, chair string,
 ) (*eventv1.StandingRuleApplied, error) {
-	// A standing rule applies only to yes/no questions.
-	if s.Stated.GetRule() != nil || defaultRule == nil || len(s.Options) > 0 {
+	writtenCharter := s.Stated
+	if writtenCharter.GetRule() != nil || defaultRule == nil || len(s.Options) > 0 { // only for yes/no questions
 		return nil, nil
 	}
 
-	charter := cmp.Or(proto.CloneOf(s.Stated), &eventv1.Charter{})
+	charter := cmp.Or(proto.CloneOf(writtenCharter), &eventv1.Charter{})
 	charter.Rule = withVotingChair(defaultRule.Rule, chair, electors)
-	err := cmp.Or(checkSecret(charter), checkFulfillable(charter.Rule, electors), checkSecretElectors(charter, electors))
+	err := cmp.Or(checkSecret(charter), checkRuleAchievable(charter.Rule, electors),
+		checkSecretElectors(charter, electors))
 	if err != nil {
 		return nil, err
 	}
@@ -90,25 +93,27 @@ func (s *State) standingRuleEvent(
 // decision. It uses the default rule that was in force on the day of the vote. It returns nil if the decision has its
 // own rule or nothing would change.
 func (s *State) DefaultRuleEvent(room Room) *eventv1.StandingRuleApplied {
-	if !s.isImported || s.Phase != Closed || s.Stated.GetRule() != nil { // Stated is the charter as written
+	hasOwnRule := s.Stated.GetRule() != nil
+	if !s.isImported || s.Phase != Closed || hasOwnRule {
 		return nil
 	}
 
-	event, _ := s.standingRuleEvent(room.standingRule(s.OpenedAt), s.withUnnamed(s.Electors), room.Chair)
+	defaultRule := room.defaultRuleAt(s.OpenedAt)
+	event, _ := s.newDefaultRuleEvent(defaultRule, s.withUnnamedVoters(s.Electors), room.Chair) // nil if unusable
 	switch {
 	case event == nil && s.Charter.GetRule() == nil:
 		return nil
 	case event == nil: // an event without a rule removes the one applied earlier
 		return &eventv1.StandingRuleApplied{}
-	case proto.Equal(event.Rule, s.Charter.GetRule()) && proto.Equal(event.Since, s.StandingSince):
+	case proto.Equal(event.Rule, s.Charter.GetRule()) && proto.Equal(event.Since, s.StandingSince): // already applied
 		return nil
 	}
 
 	return event
 }
 
-// standingRule returns the group's default voting rule at the given time, or nil.
-func (r *Room) standingRule(at time.Time) *StandingRule {
+// defaultRuleAt returns the group's default voting rule at the given time, or nil.
+func (r *Room) defaultRuleAt(at time.Time) *StandingRule {
 	if r.StandingRule == nil {
 		return nil
 	}
@@ -119,8 +124,8 @@ func (r *Room) standingRule(at time.Time) *StandingRule {
 // removes the default rule again. A closed vote is recounted, and the change is recorded as a correction.
 func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact) {
 	if s.Phase == Closed {
-		s.pendingRewrite = s.beginRewrite(f)
-		defer s.endRewrite()
+		s.pendingCorrection = s.beginCorrection(f)
+		defer s.finishCorrection()
 	}
 
 	s.RuleRecordedAt = f.RecordedAt
@@ -129,12 +134,13 @@ func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact)
 	} else {
 		s.Charter = &eventv1.Charter{}
 		proto.Merge(s.Charter, s.Stated)
-		s.Charter.Rule, s.Charter.StandingRule, s.StandingSince = e.Rule, true, e.Since
+		s.Charter.Rule, s.Charter.StandingRule = e.Rule, true
+		s.StandingSince = e.Since
 	}
 
 	s.CharterSeq = f.Seq
 	if s.Phase == Closed {
-		s.ShortAtOpening = !s.pollAtOpening().Quorate(nil)
+		s.ShortAtOpening = !s.pollAtOpening().hasEnoughPresent() // whether the quorum was missed at the opening
 		s.setResult(s.outcome(s.StatedOutcome))
 	}
 }

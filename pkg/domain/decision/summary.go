@@ -53,8 +53,7 @@ const (
 
 // Summary is the short description of a decision's state that all lists, pages and feeds show.
 type Summary struct {
-	// Amendment is the amended text to show instead of the question. It holds no text if the original question still
-	// applies.
+	// Amendment is the amended text to show instead of the question. It is empty if the original question applies.
 	Amendment decider.Words
 	Status    Status
 	// DecidedAt is when the vote closed.
@@ -85,7 +84,8 @@ func (s *State) Summary() Summary {
 	case StatusAwaitingManagement:
 		summary.WaitsFor, summary.Until = NextStepConfirmation, s.Confirmation().Due
 	case StatusAdopted, StatusInProgress:
-		if owner, due := s.Implementation(); owner != "" || due != "" || summary.Status == StatusInProgress {
+		owner, due := s.Implementation()
+		if isAssigned := owner != "" || due != ""; isAssigned || summary.Status == StatusInProgress {
 			summary.WaitsFor, summary.Until = NextStepImplementation, due
 		}
 	}
@@ -96,8 +96,9 @@ func (s *State) Summary() Summary {
 // At returns the summary as of the time now. It sets Late if the deadline s.Until has passed, unless that is the
 // deadline for voting. If the implementation is late, it also sets the status to StatusOverdue.
 func (s Summary) At(now time.Time) Summary {
-	end, err := DueEnd(s.Until)
-	s.Late = err == nil && !now.Before(end) && s.WaitsFor != NextStepVoting
+	deadline, err := DueEnd(s.Until) // fails if there is no deadline
+	isPastDeadline := err == nil && !now.Before(deadline)
+	s.Late = isPastDeadline && s.WaitsFor != NextStepVoting
 	if s.Late && s.WaitsFor == NextStepImplementation {
 		s.Status = StatusOverdue
 	}
@@ -107,11 +108,11 @@ func (s Summary) At(now time.Time) Summary {
 // status returns the decision's overall status. It never returns StatusOverdue, which depends on the current time.
 func (s *State) status() Status {
 	switch {
-	case s.Phase == Struck, s.Phase == Unknown:
-		return StatusStruck
+	case !s.exists():
+		return StatusStruck // withdrawn from the minutes
 	case s.Phase == Open:
 		return StatusVoting
-	case s.Phase == Posed && !s.isDeferred():
+	case s.isBeforeVoting() && !s.isPostponed():
 		return StatusPreparing
 	case s.Final() == eventv1.Outcome_OUTCOME_REJECTED:
 		return StatusRejected
@@ -125,25 +126,25 @@ func (s *State) status() Status {
 // adoptedStatus returns the status of a decision that the group adopted, based on the acts that followed the vote, such
 // as a confirmation, a reversal or the implementation.
 func (s *State) adoptedStatus() Status {
-	var replaced, everConfirmed, lastFinalActOverrules bool
+	var reversedByVoters, everConfirmed, lastAnswerOverrules bool
 	hasAct := map[eventv1.ActKind]bool{}
 	for _, act := range s.Acts {
 		hasAct[act.Kind] = true
 		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_REVERSED:
-			replaced = replaced || act.ByElectorate // the voters themselves reversed the decision
+			reversedByVoters = reversedByVoters || act.ByElectorate
 		case eventv1.ActKind_ACT_KIND_FINAL_ACT: // the management confirmed or overruled the outcome
 			everConfirmed = everConfirmed || act.SameAsOutcome
-			lastFinalActOverrules = !act.SameAsOutcome
+			lastAnswerOverrules = !act.SameAsOutcome
 		}
 	}
 
 	switch {
-	case replaced:
+	case reversedByVoters:
 		return StatusReplaced
-	case lastFinalActOverrules && !everConfirmed && NeedsConfirmation(s.Charter):
+	case lastAnswerOverrules && !everConfirmed && NeedsConfirmation(s.Charter):
 		return StatusRefused
-	case lastFinalActOverrules, hasAct[eventv1.ActKind_ACT_KIND_REVERSED]:
+	case lastAnswerOverrules, hasAct[eventv1.ActKind_ACT_KIND_REVERSED]:
 		return StatusReversed
 	case hasAct[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED]:
 		return StatusNotDone

@@ -21,14 +21,15 @@ const MaxUnnamed = 10_000
 // with it, and the placeholder ids are never stored.
 const unnamedPrefix = "~"
 
-// Unnamed returns a placeholder elector for each voter whom imported minutes count but do not name. count maps
-// constituency codes to numbers of people, and must have passed CheckUnnamed.
-func Unnamed(count map[string]uint32) []*eventv1.Elector {
+// Unnamed returns a placeholder elector for each voter whom imported minutes count but do not name.
+// peopleByConstituency must have passed CheckUnnamed.
+func Unnamed(peopleByConstituency map[string]uint32) []*eventv1.Elector {
 	var electors []*eventv1.Elector
-	for _, code := range slices.Sorted(maps.Keys(count)) {
-		for n := range count[code] {
+	for _, code := range slices.Sorted(maps.Keys(peopleByConstituency)) {
+		for n := range peopleByConstituency[code] {
+			placeholderID := unnamedPrefix + code + unnamedPrefix + strconv.Itoa(int(n)) // for example "~user~0"
 			electors = append(electors, &eventv1.Elector{
-				Participant: unnamedPrefix + code + unnamedPrefix + strconv.Itoa(int(n)), Constituency: code,
+				Participant: placeholderID, Constituency: code,
 				Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
 			})
 		}
@@ -57,20 +58,20 @@ func CheckUnnamed(count map[string]uint32) error {
 
 // Unnamed returns, by constituency code, the number of voters whom imported minutes count but do not name.
 func (s *State) Unnamed() map[string]uint32 {
-	var count map[string]uint32
+	var peopleByConstituency map[string]uint32
 	for _, e := range s.unnamedElectors {
-		if count == nil {
-			count = map[string]uint32{}
+		if peopleByConstituency == nil {
+			peopleByConstituency = map[string]uint32{}
 		}
-		count[e.Constituency]++
+		peopleByConstituency[e.Constituency]++
 	}
 
-	return count
+	return peopleByConstituency
 }
 
-// withUnnamed returns the named electors, followed by a placeholder for each anonymous voter. Imported minutes can give
-// a number of voters without their names.
-func (s *State) withUnnamed(named []*eventv1.Elector) []*eventv1.Elector {
+// withUnnamedVoters returns the named electors, followed by a placeholder for each anonymous voter. Imported minutes
+// can give a number of voters without their names.
+func (s *State) withUnnamedVoters(named []*eventv1.Elector) []*eventv1.Elector {
 	if len(s.unnamedElectors) == 0 {
 		return named
 	}
@@ -79,23 +80,28 @@ func (s *State) withUnnamed(named []*eventv1.Elector) []*eventv1.Elector {
 
 // OnlyTotals reports whether only the totals or the outcome of the vote are known, and not who took part.
 func (s *State) OnlyTotals() bool {
+	if secretResult := s.Opened; secretResult != nil { // a secret vote that Tavolo has counted
+		hasBallots := len(secretResult.Receipts) > 0
+		return hasBallots && len(secretResult.TookPart) == 0
+	}
+
+	reportedTotals := s.Secret
 	switch {
-	case s.Opened != nil: // a secret vote that Tavolo has counted
-		return len(s.Opened.TookPart) == 0 && len(s.Opened.Receipts) > 0
-	case len(s.Ballots) > 0, len(s.Secret.GetTookPart()) > 0, s.hasDeclaredConsensus():
+	case len(s.Ballots) > 0, len(reportedTotals.GetTookPart()) > 0, s.hasDeclaredConsensus():
 		return false
-	case s.Secret != nil: // reported totals
-		return tallyWeight(s.Secret.Total) > 0
+	case reportedTotals != nil:
+		return tallyWeight(reportedTotals.Total) > 0
 	}
 
 	return s.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED // imported minutes give only the outcome
 }
 
-// MustHaveVoted returns a lower bound on the weight that some voters cast, in a vote where only the totals are known.
-// The bound assumes that all weight that was present but not cast belongs to these voters. voters holds indexes into
-// p.Voters.
+// MustHaveVoted returns the least voting weight that a subset of the voters must have cast, in a vote where only the
+// totals are known. For example, if 8 of the 10 people present voted, a subset of 5 cast at least 3 votes. voters holds
+// the subset's indexes in p.Voters.
 func (s *State) MustHaveVoted(p *Poll, voters []int) uint64 {
-	if s.Secret == nil { // no totals were recorded
+	reportedTotals := s.Secret
+	if reportedTotals == nil {
 		return 0
 	}
 
@@ -109,9 +115,9 @@ func (s *State) MustHaveVoted(p *Poll, voters []int) uint64 {
 	}
 
 	totalPresent, presentByConstituency := p.presentWeight()
-	minFromTotal := minVotedWeight(subsetWeight, totalPresent, tallyWeight(s.Secret.Total))
+	minFromTotal := minVotedWeight(subsetWeight, totalPresent, tallyWeight(reportedTotals.Total))
 	var minFromSubtotals uint64
-	for code, tally := range s.Secret.ByConstituency {
+	for code, tally := range reportedTotals.ByConstituency {
 		minFromSubtotals += minVotedWeight(subsetByConstituency[code], presentByConstituency[code], tallyWeight(tally))
 	}
 
@@ -133,8 +139,8 @@ func (p *Poll) presentWeight() (total uint64, byConstituency map[string]uint64) 
 // minVotedWeight returns the least weight that a subset of the voters must have cast. subset is their weight, total is
 // the weight of all voters, and voted is the weight that all voters cast.
 func minVotedWeight(subset, total, voted uint64) uint64 {
-	missing := total - min(voted, total)
-	return subset - min(subset, missing)
+	uncastWeight := total - min(voted, total)
+	return subset - min(subset, uncastWeight)
 }
 
 // tallyWeight returns the total weight of the votes for, against and abstaining.
@@ -142,9 +148,9 @@ func tallyWeight(t *eventv1.Tally) uint64 { return t.GetFor() + t.GetAgainst() +
 
 // withUnknownAbstentions marks the abstentions of a tally as unknown if the reported totals (s.Secret) omitted them.
 // Otherwise it returns the tally unchanged.
-func (s *State) withUnknownAbstentions(counted *eventv1.Tally) *eventv1.Tally {
-	if counted == nil || !s.Secret.GetTotal().GetAbstainUnknown() {
-		return counted
+func (s *State) withUnknownAbstentions(tally *eventv1.Tally) *eventv1.Tally {
+	if tally == nil || !s.Secret.GetTotal().GetAbstainUnknown() {
+		return tally
 	}
-	return &eventv1.Tally{For: counted.For, Against: counted.Against, AbstainUnknown: true}
+	return &eventv1.Tally{For: tally.For, Against: tally.Against, AbstainUnknown: true}
 }

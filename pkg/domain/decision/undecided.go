@@ -15,25 +15,25 @@ func (s *State) NoDecisionReason() string {
 	if s.Phase != Closed || s.Final() != eventv1.Outcome_OUTCOME_NO_DECISION {
 		return ""
 	}
-	if s.isDeferred() {
+	if s.isPostponed() {
 		return "put_off"
 	}
 
 	switch s.OutcomeReason {
 	case eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED:
-		return "unsaid"
+		return "unsaid" // no reason was recorded
 	case eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM:
-		if c := s.Count(); c != nil && c.Present >= c.Needed {
-			return "no_quorum_of" // the overall quorum was met, so that of a constituency was missed
+		if count := s.Count(); count != nil && count.Present >= count.Needed {
+			return "no_quorum_of" // the overall quorum was met, but a constituency missed its own
 		}
 	case eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED:
 		if s.AwaitsLot() {
-			return "lot_awaited"
+			return "lot_awaited" // a random draw will break the tie
 		}
 	case eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED:
 		switch {
 		case s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_SOLE:
-			return "holder_silent"
+			return "holder_silent" // the person who decides alone voted neither for nor against
 		case s.ballotCount() == 0:
 			return "nobody_voted"
 		}
@@ -44,11 +44,11 @@ func (s *State) NoDecisionReason() string {
 
 // ballotCount returns how many ballots are known to have been cast.
 func (s *State) ballotCount() int {
-	if s.Opened != nil { // a counted secret vote publishes one receipt per ballot
-		return len(s.Opened.Receipts)
+	if secretResult := s.Opened; secretResult != nil {
+		return len(secretResult.Receipts) // one receipt per ballot
 	}
-	if s.Secret != nil { // only the totals are known
-		return max(len(s.Secret.TookPart), int(tallyWeight(s.Secret.Total)))
+	if reportedTotals := s.Secret; reportedTotals != nil {
+		return max(len(reportedTotals.TookPart), int(tallyWeight(reportedTotals.Total)))
 	}
 	return len(s.Ballots)
 }

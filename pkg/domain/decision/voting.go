@@ -16,20 +16,25 @@ import (
 
 // This file handles a vote from its opening to its close: the electorate, advice, reported totals and the outcome.
 
-// openVoting decides the command that opens a vote, which freezes the charter and the electorate. The electorate is the
-// one in the command or, if that is empty, the planned one. If the charter has no rule, the group's default rule is
-// applied. box is the ballot box that was prepared for a secret vote, or nil.
+// openVoting handles the OpenVoting command, which starts the vote and freezes its terms (the charter) and its
+// electorate. box is the ballot box that was prepared for a secret vote, or nil.
 func openVoting(
 	s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
-	if s.Phase != Posed {
+	if !s.isBeforeVoting() {
 		return nil, decider.Refuse("decision/already-opened")
 	}
-	if err := checkDue(s.Charter.GetDue(), at.AsTime()); s.Charter.GetDue() != "" && err != nil {
-		return nil, err // the date may have passed since the charter was written
+	if due := s.Charter.GetDue(); due != "" { // the date may have passed since the charter was written
+		if err := checkDueDate(due, at.AsTime()); err != nil {
+			return nil, err
+		}
 	}
 
-	votingOpened := &eventv1.VotingOpened{ClosesAt: c.ClosesAt, LotHash: s.Lot.Hash, SmallCells: room.SmallCells.Numbers()}
+	votingOpened := &eventv1.VotingOpened{
+		ClosesAt:   c.ClosesAt,
+		LotHash:    s.Lot.Hash,                // commits to the seed of a tie-breaking draw
+		SmallCells: room.SmallCells.Numbers(), // the group's privacy thresholds
+	}
 	if isImport(actor) { // only imported minutes can have unnamed voters
 		if err := CheckUnnamed(c.Unnamed); err != nil {
 			return nil, err
@@ -37,10 +42,9 @@ func openVoting(
 		votingOpened.Unnamed = c.Unnamed
 	}
 	if isLive(actor) {
-		// Members who were expelled shortly before the vote.
-		votingOpened.Removed = room.recentlyRemoved(at.AsTime())
-		if admitsArrivals(s.Charter) {
-			votingOpened.RoomAsOf = room.AsOf
+		votingOpened.Removed = room.recentlyRemoved(at.AsTime()) // members who were expelled shortly before
+		if admitsLatecomers(s.Charter) {
+			votingOpened.RoomAsOf = room.AsOf // the log sequence at which the attendance was read
 		}
 	}
 
@@ -51,33 +55,37 @@ func openVoting(
 	}
 
 	votingOpened.Electors = electors
-	rule, facts := s.Charter.GetRule(), []proto.Message{votingOpened}
-	if defaultRuleEvent != nil {
-		rule, facts = defaultRuleEvent.Rule, []proto.Message{defaultRuleEvent, votingOpened}
+	rule, payloads := s.Charter.GetRule(), []proto.Message{votingOpened}
+	if defaultRuleEvent != nil { // the charter has no rule, so the group's default rule applies
+		rule, payloads = defaultRuleEvent.Rule, []proto.Message{defaultRuleEvent, votingOpened}
 	}
 
-	if err := checkBlind(s.Charter, rule); c.Blind && err != nil {
-		return nil, err
+	if c.Blind { // the ballots will carry anonymous tokens instead of voter ids
+		if err := checkBlind(s.Charter, rule); err != nil {
+			return nil, err
+		}
 	}
-	if s.Charter.GetBoxed() { // a secret vote in Tavolo
+	if requiresSecretBallotBox(s.Charter) {
 		if err := checkBallotBoxElectors(s.Charter, rule, votingOpened.Electors); err != nil {
 			return nil, err
 		}
-		if box == nil || c.Blind != (box.PaperKey != nil) { // only a blind vote has a key for signing tokens
+		hasTokenKey := box.GetPaperKey() != nil
+		if box == nil || hasTokenKey != c.Blind { // only a blind vote has a key for signing tokens
 			return nil, decider.Refuse("decision/box-missing")
 		}
 		votingOpened.Box = box
 	}
 
-	if c.Sources != nil && !isLive(actor) { // a live vote gets its consultations from its agenda item instead
-		facts = append(facts, c.Sources)
+	// Sources are the questionnaires and focus groups before the vote. A live vote gets them from its agenda item.
+	if c.Sources != nil && !isLive(actor) {
+		payloads = append(payloads, c.Sources)
 	}
 
-	return decider.Events(at, facts...), nil
+	return decider.Events(at, payloads...), nil
 }
 
-// prepareOpening returns the validated electorate with which the vote opens. If the decision has no rule of its own, it
-// also returns the event that applies the group's default rule. That event is nil if the default rule cannot be used.
+// prepareOpening returns the validated electorate with which the vote opens. If the decision has no voting rule of its
+// own and the group's default rule is usable, it also returns the event that applies the default rule.
 func (s *State) prepareOpening(
 	listed, unnamed []*eventv1.Elector, actor *eventv1.Actor, room Room, at time.Time,
 ) ([]*eventv1.Elector, *eventv1.StandingRuleApplied, error) {
@@ -86,72 +94,79 @@ func (s *State) prepareOpening(
 		return nil, nil, err
 	}
 
-	followsAttendance := isLive(actor) && admitsArrivals(s.Charter)
-	defaultRuleEvent, err := s.standingRuleEvent(room.standingRule(at), slices.Concat(electors, unnamed), room.Chair)
-	if err != nil && followsAttendance { // otherwise the vote opens without a rule
+	followsAttendance := isLive(actor) && admitsLatecomers(s.Charter)
+	defaultRule := room.defaultRuleAt(at)
+	defaultRuleEvent, err := s.newDefaultRuleEvent(defaultRule, slices.Concat(electors, unnamed), room.Chair)
+	if err != nil && followsAttendance { // any other vote ignores the error and opens without a rule
 		return nil, nil, err
 	}
 
-	// The electors' default rights depend on the rule, which was not yet known when the electorate was built.
-	if defaultRuleEvent != nil && followsAttendance && len(listed)+len(s.Planned) == 0 {
+	// The electors' default voting rights depend on the rule, which was not yet known when the electorate was built.
+	hasElectorList := len(listed) > 0 || len(s.Planned) > 0
+	if defaultRuleEvent != nil && followsAttendance && !hasElectorList {
 		charter := &eventv1.Charter{Rule: defaultRuleEvent.Rule, Electorate: s.Charter.Electorate}
 		for _, elector := range electors {
-			elector.Standing = defaultStanding(charter, elector.Constituency)
+			elector.Standing = defaultVotingRight(charter, elector.Constituency)
 		}
 	}
 
 	return electors, defaultRuleEvent, nil
 }
 
-// Prospective returns the rule and the electorate that a vote under the charter would have if it opened now. The
-// charter's electorate must be "everyone present" or "the whole group". The rule is nil if neither the charter nor the
-// group has one.
+// Prospective previews a vote: it returns the rule and the electorate that would apply if voting opened now under the
+// given terms (charter). The charter's electorate must be "everyone present" or "the whole group". The rule is nil if
+// the charter has none and the group has no default rule.
 func Prospective(charter *eventv1.Charter, room Room, at time.Time) (*eventv1.Rule, []*eventv1.Elector, error) {
-	if !admitsArrivals(charter) {
+	if !admitsLatecomers(charter) {
 		return nil, nil, decider.Refuse("command/malformed")
 	}
 
 	draft := &State{Phase: Posed, Charter: charter, Stated: charter}
 	facilitator := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	electors, defaultRuleEvent, err := draft.prepareOpening(nil, nil, facilitator, room, at)
+	var listed, unnamed []*eventv1.Elector // none: the electorate comes from the meeting's attendance and membership
+	electors, defaultRuleEvent, err := draft.prepareOpening(listed, unnamed, facilitator, room, at)
 
 	return cmp.Or(defaultRuleEvent.GetRule(), charter.Rule), electors, err
 }
 
-// electorsToFreeze returns the validated electorate with which the vote opens. It starts from listed or, if that is
-// empty, from the planned electorate. In a live meeting it adjusts the electorate to the current attendance and
-// membership. The electorate of imported minutes is not adjusted.
+// electorsToFreeze returns the validated electorate with which the vote opens. It starts from the requested electors,
+// or from the planned ones if none are requested. For a live vote, it adjusts the list to the meeting's current
+// attendance and membership (room).
 func (s *State) electorsToFreeze(
-	listed, unnamed []*eventv1.Elector, actor *eventv1.Actor, room Room, at time.Time,
+	requested, unnamed []*eventv1.Elector, actor *eventv1.Actor, room Room, at time.Time,
 ) ([]*eventv1.Elector, error) {
-	if len(listed) == 0 {
-		listed = s.Planned
+	if len(requested) == 0 {
+		requested = s.Planned
 	}
 
-	listed = mergeElectors(s.keepSelfEnteredProxies(s.Charter, listed, actor), room)
-	if isLive(actor) && admitsArrivals(s.Charter) {
-		listed = s.openingElectorate(listed, room)
+	candidates := s.keepSelfEnteredProxies(s.Charter, requested, actor)
+	candidates = mergeElectors(candidates, room)
+	if isLive(actor) && admitsLatecomers(s.Charter) {
+		candidates = s.openingElectorate(candidates, room)
 	} else if isLive(actor) {
-		listed = withoutUnusableProxies(room.withoutFormer(listed), &room)
+		candidates = withoutUnusableProxies(room.withoutFormer(candidates), &room)
 	}
-	if len(listed) == 0 {
-		return nil, checkFulfillable(s.Charter.GetRule(), unnamed)
+	if len(candidates) == 0 { // imported minutes may have only unnamed voters
+		return nil, checkRuleAchievable(s.Charter.GetRule(), unnamed)
 	}
 
 	const beforeVote = false
-	electors, err := validatedElectors(s.Charter, listed, unnamed, room.Roll, beforeVote)
+	electors, err := validatedElectors(s.Charter, candidates, unnamed, room.Roll, beforeVote)
 	if err != nil {
 		return nil, err
 	}
 
-	return electors, s.stampProxies(electors, actor, at)
+	return electors, s.recordProxyAuthors(electors, actor, at)
 }
 
 // foldOpening marks the vote as open, stores its electorate, and notes whether the quorum is met at this moment.
 func (s *State) foldOpening(e *eventv1.VotingOpened, f decider.Fact) {
 	s.Phase, s.OpenedAt, s.OpenedSeq = Open, f.Event.OccurredAt.AsTime(), f.Seq
-	s.sessionSeqAtOpening, s.Box, s.SmallCells = e.RoomAsOf, e.Box, disclosure.ThresholdsOf(e.SmallCells)
-	s.isImported, s.heldInTavolo = isImport(f.Actor), s.heldInTavolo || isLive(f.Actor)
+	s.sessionSeqAtOpening = e.RoomAsOf
+	s.Box = e.Box                                        // the ballot box of a secret vote, or nil
+	s.SmallCells = disclosure.ThresholdsOf(e.SmallCells) // the privacy thresholds
+	s.isImported = isImport(f.Actor)
+	s.heldInTavolo = s.heldInTavolo || isLive(f.Actor)
 	if len(e.Removed) > 0 { // a correction reopens the vote without this list, so keep the old one
 		s.RemovedMembers = e.Removed
 	}
@@ -165,14 +180,13 @@ func (s *State) foldOpening(e *eventv1.VotingOpened, f decider.Fact) {
 	// Clone the slice: presence changes replace its elements, and the logged event must not change.
 	s.Electors, s.AtOpening, s.unnamedElectors = slices.Clone(e.Electors), e.Electors, Unnamed(e.Unnamed)
 	s.electorIndex = indexElectors(s.Electors)
-	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.Poll().Quorate(nil) // quorum missed
+	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.Poll().hasEnoughPresent() // quorum missed
 }
 
 // isPastDeadline reports whether the vote has a deadline and t is after it.
 func (s *State) isPastDeadline(t time.Time) bool { return !s.ClosesAt.IsZero() && t.After(s.ClosesAt) }
 
-// isLive reports whether the actor is a person or service using Tavolo, as opposed to an import of minutes or an
-// unspecified actor.
+// isLive reports whether the actor is a person or service using Tavolo, not an import of minutes or an unknown actor.
 func isLive(actor *eventv1.Actor) bool {
 	return actor.GetCapacity() != eventv1.Capacity_CAPACITY_UNSPECIFIED && !isImport(actor)
 }
@@ -180,6 +194,11 @@ func isLive(actor *eventv1.Actor) bool {
 // isImport reports whether the actor is an import of minutes.
 func isImport(actor *eventv1.Actor) bool {
 	return actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
+}
+
+// isTimerService reports whether the actor is the clerk, the service that sends commands when deadlines expire.
+func isTimerService(actor *eventv1.Actor) bool {
+	return actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK
 }
 
 // isParticipantOrFacilitator reports whether the actor is a person in the group, as opposed to an import or a service.
@@ -192,16 +211,16 @@ func isOrdinaryParticipant(actor *eventv1.Actor) bool {
 	return actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT
 }
 
-// notePresence decides the command that manually marks a participant as present or absent in an open vote. A newcomer
-// is added to the electorate if the charter admits arrivals.
-func notePresence(s *State, c *commandv1.NotePresence, roll Roll) (proto.Message, error) {
+// notePresence handles the NotePresence command, which manually marks a participant as present or absent in an open
+// vote. A newcomer is added to the electorate if the terms of the vote (the charter) admit latecomers.
+func notePresence(s *State, c *commandv1.NotePresence, roster Roll) (proto.Message, error) {
 	switch {
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case s.electorByID(c.Participant) != nil:
 		return &eventv1.PresenceNoted{Participant: c.Participant, Present: c.Present}, nil
-	case c.Present && admitsArrivals(s.Charter):
-		if elector := s.electorFor(c.Participant, true, roll); elector != nil {
+	case c.Present && admitsLatecomers(s.Charter):
+		if elector := s.newElector(c.Participant, c.Present, roster); elector != nil {
 			return &eventv1.ElectorJoined{Elector: elector}, nil
 		}
 	}
@@ -218,42 +237,56 @@ func (s *State) checkMayVote(participant string, inPerson bool) error {
 	return decider.Refuse("decision/not-in-electorate", "participant", participant)
 }
 
-// checkElector returns an error if no ballot can be cast for elector e now. The elector must have a vote and, as a
-// rule, be present or have a proxy holder who is present. inPerson is true if the elector casts the ballot personally.
+// checkElector returns an error if no ballot can be cast for elector e now. Normally the elector or their proxy holder
+// must be present. inPerson is true if the elector casts the ballot personally.
 func (s *State) checkElector(e *eventv1.Elector, inPerson bool) error {
 	participant := e.Participant
+	hasProxy := e.Proxy != nil
 	switch {
-	case !Binding(e.Standing):
+	case !hasVotingRight(e):
 		return decider.Refuse("decision/no-vote", "participant", participant)
 	case e.Recused:
 		return decider.Refuse("decision/recused", "participant", participant)
-	// A voter who is marked absent may vote in person if that revokes their proxy, if they have arrived since, or if
-	// the meeting is over.
-	case inPerson && (e.Proxy != nil || s.room.isPresentOrMeetingOver(participant)):
+	case e.Present:
 		return nil
-	case !e.Present && e.Proxy == nil:
+	case inPerson && hasProxy: // voting in person revokes the proxy
+		return nil
+	case inPerson && s.room.isPresentOrMeetingOver(participant): // just arrived, or votes remotely after the meeting
+		return nil
+	case !hasProxy:
 		return decider.Refuse("decision/absent", "participant", participant)
-	case !e.Present && !s.HolderThere(e):
+	case !s.HolderThere(e):
 		return decider.Refuse("decision/proxy-holder-left", "participant", participant)
 	}
 
 	return nil
 }
 
+// canVoteInPerson reports whether elector e is eligible to cast a ballot personally now.
+func (s *State) canVoteInPerson(e *eventv1.Elector) bool {
+	const inPerson = true
+	return s.checkElector(e, inPerson) == nil
+}
+
 // mayCastFor reports whether participant is the voter or holds the voter's proxy.
 func (s *State) mayCastFor(participant, voter string) bool {
-	return participant != "" && (participant == voter || s.electorByID(voter).GetProxy().GetTo() == participant)
+	if participant == "" {
+		return false
+	}
+	return participant == voter || participant == s.proxyHolderOf(voter)
 }
 
 // MayVote reports whether the vote accepts a ballot of this participant now.
 func (s *State) MayVote(participant string, now time.Time) bool {
-	return s.acceptsBallots() && !s.isPastDeadline(now) && s.checkMayVote(participant, true) == nil
+	const inPerson = true
+	return s.acceptsBallots() && !s.isPastDeadline(now) && s.checkMayVote(participant, inPerson) == nil
 }
 
 // acceptsBallots reports whether the vote currently accepts ballots, ignoring its deadline.
 func (s *State) acceptsBallots() bool {
 	countedElsewhere := s.Charter.GetSecret() && !s.hasSecretBallotBox() // a secret vote outside Tavolo
-	return s.Phase == Open && !s.Stopped && !s.Reworded && !countedElsewhere
+	isSuspended := s.Stopped || s.Reworded                               // meeting ended, or text was amended
+	return s.Phase == Open && !isSuspended && !countedElsewhere
 }
 
 // Awaited returns the voters who can cast a ballot but have not yet done so, in the order of the electorate. It ignores
@@ -265,7 +298,7 @@ func (s *State) Awaited() []string {
 
 	var awaited []string
 	for _, e := range s.Electors {
-		if _, hasBallot := s.Ballots[e.Participant]; !hasBallot && s.checkElector(e, true) == nil {
+		if _, hasBallot := s.Ballots[e.Participant]; !hasBallot && s.canVoteInPerson(e) {
 			awaited = append(awaited, e.Participant)
 		}
 	}
@@ -273,8 +306,7 @@ func (s *State) Awaited() []string {
 	return awaited
 }
 
-// giveAdvice decides the command that records the non-binding advice of electors who are consulted but have no vote.
-// Advice that a person gave while signed in can be replaced only by that person.
+// giveAdvice handles the GiveAdvice command, which records the opinions of electors who are consulted but cannot vote.
 func giveAdvice(
 	s *State, c *commandv1.GiveAdvice, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
@@ -299,7 +331,8 @@ func giveAdvice(
 		if err := s.checkChoice(advice.Participant, advice.Advice, &advice.Selection); err != nil {
 			return nil, err
 		}
-		if s.Advice[advice.Participant].Signed && actor.GetParticipant() != advice.Participant {
+		gaveWhileSignedIn := s.Advice[advice.Participant].Signed
+		if gaveWhileSignedIn && actor.GetParticipant() != advice.Participant { // only its author may replace such advice
 			return nil, decider.Refuse("decision/own-advice", "participant", advice.Participant)
 		}
 
@@ -321,8 +354,8 @@ func (s *State) foldAdvice(e *eventv1.AdviceGiven, f decider.Fact) {
 // hasDeclaredConsensus reports whether an outcome was declared to be the group's consensus, without ballots.
 func (s *State) hasDeclaredConsensus() bool { return s.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED }
 
-// claimConsensus decides the command that declares the outcome of a yes/no question to be the group's consensus,
-// without ballots.
+// claimConsensus handles the ClaimConsensus command, which declares the outcome of a yes/no question to be the group's
+// consensus, without ballots.
 func claimConsensus(s *State, c *commandv1.ClaimConsensus) (proto.Message, error) {
 	switch {
 	case s.Phase != Open:
@@ -338,8 +371,10 @@ func claimConsensus(s *State, c *commandv1.ClaimConsensus) (proto.Message, error
 	return &eventv1.ConsensusClaimed{Outcome: c.Outcome}, nil
 }
 
-// reportTally decides the command that records the totals of a vote whose ballots were counted outside Tavolo.
+// reportTally handles the ReportTally command, which records the totals of a vote that was counted outside Tavolo.
 func reportTally(s *State, c *commandv1.ReportTally) (proto.Message, error) {
+	isSecret := s.Charter.GetSecret()
+	isImportWithoutBallots := s.isImported && len(s.Ballots) == 0 // the only non-secret vote that may have just totals
 	switch {
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
@@ -347,10 +382,9 @@ func reportTally(s *State, c *commandv1.ReportTally) (proto.Message, error) {
 		return nil, decider.Refuse("decision/counted-here")
 	case len(s.Options) > 0 && !s.isImportedSecretVote():
 		return nil, decider.Refuse("decision/options-need-ballots")
-	// An open vote may have totals only if it comes from imported minutes that list no ballots.
-	case !s.Charter.GetSecret() && (!s.isImported || len(s.Ballots) > 0):
+	case !isSecret && !isImportWithoutBallots:
 		return nil, decider.Refuse("decision/ballots-are-open")
-	case !s.Charter.GetSecret() && needsIndividualVotes(s.Charter.GetRule()):
+	case !isSecret && needsIndividualVotes(s.Charter.GetRule()):
 		return nil, decider.Refuse("decision/totals-need-no-names")
 	case s.Secret != nil: // totals were already reported
 		return nil, decider.Refuse("decision/already-counted")
@@ -365,13 +399,14 @@ func reportTally(s *State, c *commandv1.ReportTally) (proto.Message, error) {
 // isImportedSecretVote reports whether this is a secret vote from imported minutes. Tavolo never had its ballots.
 func (s *State) isImportedSecretVote() bool { return s.isImported && s.Charter.GetSecret() }
 
-// checkTally validates totals that were counted outside Tavolo. They must not exceed the weight of the people who took
-// part, and must include consistent subtotals for each constituency that the rule counts separately.
+// checkTally validates vote totals that were counted outside Tavolo. The totals must not exceed the voting weight of
+// the people who took part. Each constituency that the rule counts separately needs a subtotal.
 func (s *State) checkTally(tally *eventv1.TallyReported) error {
 	totalWeight, weightByConstituency := uint64(0), map[string]uint64{}
 	seen := map[string]bool{}
 	for _, id := range tally.TookPart {
-		if err := s.checkMayVote(id, false); err != nil {
+		const inPerson = false
+		if err := s.checkMayVote(id, inPerson); err != nil {
 			return err
 		}
 		if seen[id] {
@@ -396,8 +431,8 @@ func (s *State) checkTally(tally *eventv1.TallyReported) error {
 		}
 	}
 
-	for _, rule := range s.Charter.GetRule().GetConstituencies() {
-		for _, code := range rule.Of {
+	for _, constituencyRule := range s.Charter.GetRule().GetConstituencies() {
+		for _, code := range constituencyRule.Of { // the constituencies that need a subtotal
 			if tally.ByConstituency[code] == nil && weightByConstituency[code] > 0 {
 				return decider.Refuse("decision/tally-of-constituency-missing", "constituency", code)
 			}
@@ -425,10 +460,12 @@ func subtotalsMatchTotal(t *eventv1.TallyReported, weightByConstituency map[stri
 
 	sum := Tally{}
 	for _, subtotal := range t.ByConstituency {
-		sum = Tally{sum.For + subtotal.For, sum.Against + subtotal.Against, sum.Abstain + subtotal.Abstain}
+		sum.For += subtotal.For
+		sum.Against += subtotal.Against
+		sum.Abstain += subtotal.Abstain
 	}
 
-	total := Tally{t.Total.For, t.Total.Against, t.Total.Abstain}
+	total := Tally{For: t.Total.For, Against: t.Total.Against, Abstain: t.Total.Abstain}
 	if hasAllSubtotals {
 		return sum == total
 	}
@@ -441,15 +478,15 @@ func fitsWeight(t *eventv1.Tally, weight uint64) bool {
 	return t.For <= weight && t.Against <= weight-t.For && t.Abstain <= weight-t.For-t.Against
 }
 
-// closeVoting decides the command that closes a vote and records its result. For a secret vote held in Tavolo,
-// secretBallots holds the anonymized ballots. If the proposal is adopted, it also records the due date of the
-// implementation.
+// closeVoting handles the CloseVoting command, which ends a vote and records its result. For a secret vote held in
+// Tavolo, secretBallots holds the anonymized ballots. If the proposal is adopted, closeVoting also records the due date
+// of the implementation.
 func closeVoting(
 	s *State, c *commandv1.CloseVoting, secretBallots *commandv1.Drawn, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
 	switch {
 	case s.Phase == Closed:
-		return nil, nil // closing twice is valid: the clerk and the facilitator may both close the vote
+		return nil, nil // closing twice is valid: the deadline timer and the facilitator may both close the vote
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case s.Reworded: // the text was amended, so everyone must vote again first
@@ -459,7 +496,10 @@ func closeVoting(
 	// A secret vote cannot be counted without its ballots. On the error decision/box-closed, package bus resends the
 	// command through the ballots service, which attaches them.
 	if s.hasSecretBallotBox() && secretBallots.GetBox() != s.Box.Id {
-		return nil, cmp.Or[error](s.checkBlindClose(actor), decider.Refuse("decision/box-closed"))
+		if err := s.checkBlindClose(actor); err != nil {
+			return nil, err
+		}
+		return nil, decider.Refuse("decision/box-closed")
 	}
 
 	importedOutcome := eventv1.Outcome_OUTCOME_UNSPECIFIED
@@ -483,11 +523,10 @@ func closeVoting(
 	}
 
 	votingClosed := result.closedEvent(importedOutcome)
-	// The clerk is the timer service.
-	votingClosed.ByDeadline = actor.GetCapacity() == eventv1.Capacity_CAPACITY_CLERK
+	votingClosed.ByDeadline = isTimerService(actor)
 	votingClosed.Box = secretDisclosure
 
-	// Omit the totals of a secret vote if they would reveal individual votes.
+	// Telling says how much of a secret result may be published. Omit totals that would reveal individual votes.
 	if secretDisclosure != nil && secretDisclosure.Telling != eventv1.Telling_TELLING_TOTALS {
 		votingClosed.Tally = nil
 	}
@@ -500,10 +539,9 @@ func closeVoting(
 	return events, nil
 }
 
-// foldClose stores the result of the vote. If the event has a Lot, it is a second close that records the random draw
-// after a tie.
+// foldClose stores the result of the vote.
 func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
-	if e.Lot != nil {
+	if e.Lot != nil { // a second VotingClosed event, which records the random draw after a tie
 		s.foldClosedByLot(e, f.Seq)
 		return
 	}
@@ -513,39 +551,43 @@ func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
 	s.StatedOutcome, s.Winners, s.Tied = e.Stated, e.Winners, e.Tied
 	if e.Box != nil { // a secret vote in Tavolo
 		s.foldSecretResult(e, f)
-	} else if len(s.Options) > 0 && s.Charter.GetSecret() {
-		s.secretOptionResult = s.resultFromOptionTotals(s.Secret.GetOptions(), e, len(s.Secret.GetTookPart()))
+	} else if len(s.Options) > 0 && s.Charter.GetSecret() { // a secret vote that was counted elsewhere
+		reportedTotals := s.Secret
+		ballotCount := len(reportedTotals.GetTookPart())
+		s.secretOptionResult = s.resultFromOptionTotals(reportedTotals.GetOptions(), e, ballotCount)
 	}
 
-	s.endRewrite()
+	s.finishCorrection()
 }
 
-// outcome returns the result of the vote. Normally this is the result of counting the ballots.
-//
-// Imported minutes may lack the rule or the ballots. In that case importedOutcome, the outcome written in the minutes,
-// is used. If they have neither a rule nor an outcome, a declared consensus decides, or else an unopposed vote.
+// outcome returns the result of the vote. Normally this is the result of counting the ballots. Imported minutes may
+// lack the rule or the ballots; then importedOutcome, the outcome written in the minutes, is used.
 func (s *State) outcome(importedOutcome eventv1.Outcome) Result {
 	result := s.count()
-	if s.isDeferred() {
+	if s.isPostponed() {
 		return result
 	}
 
+	totals := s.Secret // set if only the totals of the vote are known
 	noRule := s.Charter.GetRule() == nil
-	noBallots := result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED && len(s.Ballots) == 0 &&
-		s.Secret == nil
-	// The minutes list who voted, but not how.
-	choicesUnknown := s.isImported && len(s.Secret.GetTookPart()) > 0 && tallyWeight(s.Secret.Total) == 0
-
-	switch {
-	case importedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED && (noRule || noBallots || choicesUnknown):
+	isUnanswered := result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
+	noBallots := isUnanswered && len(s.Ballots) == 0 && totals == nil
+	onlyVotersKnown := s.isImported && len(totals.GetTookPart()) > 0 && tallyWeight(totals.Total) == 0
+	isUncountable := noRule || noBallots || onlyVotersKnown
+	if isUncountable && importedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		result.Outcome, result.Reason = importedOutcome, eventv1.OutcomeReason_OUTCOME_REASON_STATED
-	case !noRule || !s.isImported: // keep the counted result
-	case s.hasDeclaredConsensus():
-		result.Outcome, result.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
-	case result.Tally.For > 0 && result.Tally.Against == 0:
-		result.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
-	case result.Tally.Against > 0 && result.Tally.For == 0:
-		result.Outcome = eventv1.Outcome_OUTCOME_REJECTED
+		return result
+	}
+
+	if s.isImported && noRule { // the minutes give no outcome either, so a consensus or an unopposed vote decides
+		switch {
+		case s.hasDeclaredConsensus():
+			result.Outcome, result.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
+		case result.Tally.For > 0 && result.Tally.Against == 0:
+			result.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
+		case result.Tally.Against > 0 && result.Tally.For == 0:
+			result.Outcome = eventv1.Outcome_OUTCOME_REJECTED
+		}
 	}
 
 	return result
@@ -561,7 +603,8 @@ func (s *State) count() Result {
 	case s.Secret != nil: // only the totals are known
 		result = poll.OutcomeOfTotals(s.Secret)
 	default:
-		result = poll.Outcome(func(i int) eventv1.Choice { return s.Choice(poll.Voters[i].Participant) })
+		choiceOf := func(i int) eventv1.Choice { return s.Choice(poll.Voters[i].Participant) }
+		result = poll.Outcome(choiceOf)
 		// A declared consensus decides if the ballots do not, provided that there is a rule and its quorum is met.
 		useDeclaredConsensus := s.hasDeclaredConsensus() && s.Charter.GetRule() != nil && poll.quorate
 		if useDeclaredConsensus && result.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION {
@@ -569,9 +612,9 @@ func (s *State) count() Result {
 		}
 	}
 
-	if s.isDeferred() {
+	if s.isPostponed() {
 		result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
-		if result.Among != nil {
+		if result.Among != nil { // clear the winning and tied options
 			result.Among = &Among{}
 		}
 	}
