@@ -34,17 +34,17 @@ var (
 // one of the organisations, facilitators also get the forms that change its delegates.
 func organisationsPage(loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, selectedID string) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, nil, group.GetInitiative().GetTitle())
-	id := group.GetInitiative().GetId()
-	pagePath := doc.InitiativeAddress(viewer.Workspace, id, "/organisations")
+	groupID := group.GetInitiative().GetId()
+	pagePath := doc.InitiativeAddress(viewer.Workspace, groupID, "/organisations")
 	builder.page.Kind = builder.Say("page/text-bodies")
-	builder.addLink("page/ask-to-group", doc.InitiativeAddress(viewer.Workspace, id, ""))
-	builder.addLink("page/texts", doc.InitiativeAddress(viewer.Workspace, id, "/texts"))
+	builder.addLink("page/ask-to-group", doc.InitiativeAddress(viewer.Workspace, groupID, ""))
+	builder.addLink("page/texts", doc.InitiativeAddress(viewer.Workspace, groupID, "/texts"))
 	builder.page.Notes = []string{builder.Say("page/text-bodies-what")}
 
 	var lines []doc.Line
 	for _, participant := range group.GetParticipants() {
-		isOrganisation := participant.Body != "" || participant.Delegation != nil
-		if !isOrganisation || participant.Forgotten {
+		isOrganisation := participant.Body != "" || participant.Delegation != nil // Body is the kind of organisation
+		if !isOrganisation || participant.Forgotten {                             // Forgotten means that its data was erased
 			continue
 		}
 
@@ -53,27 +53,27 @@ func organisationsPage(loc doc.Locale, viewer forms.Reader, group *apiv1.Initiat
 			name = doc.Piece{Text: name.Text, Href: pagePath + "?of=" + url.QueryEscape(participant.Participant)}
 		}
 
-		delegates := cmp.Or(builder.Names(participant.GetDelegation().GetDelegates()), builder.Say("page/text-no-delegate"))
-
+		delegateIDs := participant.GetDelegation().GetDelegates()
+		delegatesText := cmp.Or(builder.Names(delegateIDs), builder.Say("page/text-no-delegate"))
 		if delegateLimit := participant.GetDelegation().GetSeats(); delegateLimit > 0 {
-			delegateCount := doc.Itoa(len(participant.Delegation.Delegates))
-			delegates += " (" + builder.Say("page/text-seats-taken", "n", delegateCount, "seats", delegateLimit) + ")"
+			seatsTaken := builder.Say("page/text-seats-taken", "n", doc.Itoa(len(delegateIDs)), "seats", delegateLimit)
+			delegatesText += " (" + seatsTaken + ")"
 		}
 
-		lines = append(lines, doc.Line{name, {Text: ": " + delegates}})
+		lines = append(lines, doc.Line{name, {Text: ": " + delegatesText}})
 		if viewer.Facilitates && participant.Participant == selectedID {
-			builder.offerDelegates(participant)
+			builder.addDelegateForms(participant)
 		}
 	}
 
 	builder.addBlocks(builder.BulletsOr(lines, "page/text-no-bodies"))
-	if viewer.Facilitates { // with few delegates, the counts would show others who is a service user
+	if viewer.Facilitates { // hidden from others, because small counts could reveal who is a service user
 		builder.addDelegateBalance()
 	}
 
 	builder.addWorkingGroupLinks()
 	if viewer.Facilitates && selectedID == "" {
-		builder.offer(actAddOrganisation, "", "")
+		builder.addForm(actAddOrganisation, "", "")
 	}
 
 	return builder.build()
@@ -103,7 +103,7 @@ func (b *pageBuilder) addDelegateBalance() {
 
 		for _, delegate := range delegates {
 			switch constituencyByID[delegate] {
-			case role.User, role.Family, role.PSW:
+			case role.User, role.Family, role.PSW: // PSW: peer support worker
 				experts++
 			case "professional", "director":
 				professionals++
@@ -118,13 +118,15 @@ func (b *pageBuilder) addDelegateBalance() {
 		return
 	}
 
-	ratio := b.Decimal(math.Round(100*float64(experts)/float64(professionals)) / 100)
+	ratio := b.Decimal(math.Round(100*float64(experts)/float64(professionals)) / 100) // two decimal places
 	blocks := []doc.Block{b.Paragraph(
 		"page/text-experts-count", "experts", experts, "professionals", professionals, "ratio", ratio,
 	)}
 
-	if missing, changes := initiative.MissingExperts(experts, professionals, expertsPerProfessional); missing > 0 {
-		blocks = append(blocks, b.Paragraph("page/text-experts-missing", "n", missing, "seats", changes))
+	// The group reaches the target ratio by adding experts, or by replacing some professionals with experts.
+	toAdd, toReplace := initiative.MissingExperts(experts, professionals, expertsPerProfessional)
+	if toAdd > 0 {
+		blocks = append(blocks, b.Paragraph("page/text-experts-missing", "n", toAdd, "seats", toReplace))
 	}
 
 	blocks = append(blocks, b.Note("page/text-experts-what"))
@@ -135,9 +137,10 @@ func (b *pageBuilder) addDelegateBalance() {
 func (b *pageBuilder) addWorkingGroupLinks() {
 	var lines []doc.Line
 	for _, session := range b.group.GetSessions() {
-		notOver := session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED ||
+		isPlannedOrOpen := session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED ||
 			session.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
-		if notOver && session.GetPartOf() == "" {
+		isPlenary := session.GetPartOf() == "" // a working group is part of another session
+		if isPlannedOrOpen && isPlenary {
 			lines = append(lines, doc.Line{{
 				Text: session.Title, Href: "/w/" + b.viewer.Workspace + "/s/" + session.Id + "/groups",
 			}})
@@ -147,9 +150,9 @@ func (b *pageBuilder) addWorkingGroupLinks() {
 	b.addBlocks(b.OptionalList("groups", "page/groups", lines)...)
 }
 
-// offerDelegates adds the forms that add or remove an organisation's delegates and set their maximum number. People who
-// are already delegates cannot be added.
-func (b *pageBuilder) offerDelegates(organisation *apiv1.ParticipantView) {
+// addDelegateForms adds the forms that add a delegate to an organisation, remove a delegate, and limit the number of
+// delegates. A person who is already a delegate of any organisation cannot be added.
+func (b *pageBuilder) addDelegateForms(organisation *apiv1.ParticipantView) {
 	isDelegate, organisationName := map[string]bool{}, b.Name(organisation.Participant)
 	for _, participant := range b.group.GetParticipants() {
 		for _, delegate := range participant.GetDelegation().GetDelegates() {
@@ -159,7 +162,7 @@ func (b *pageBuilder) offerDelegates(organisation *apiv1.ParticipantView) {
 
 	candidates := &forms.ChoiceField{Label: b.Say("page/text-person")}
 	for _, participant := range doc.Members(b.group.GetParticipants()) {
-		isPerson := participant.Body == "" && participant.Delegation == nil
+		isPerson := participant.Body == "" && participant.Delegation == nil // only organisations have these fields
 		if isPerson && !isDelegate[participant.Participant] {
 			candidates.Options = append(candidates.Options, forms.Option{
 				Value: organisation.Participant + " " + participant.Participant, Text: b.Name(participant.Participant),
@@ -168,7 +171,7 @@ func (b *pageBuilder) offerDelegates(organisation *apiv1.ParticipantView) {
 	}
 
 	if len(candidates.Options) > 0 {
-		b.offer(actAddDelegate, organisation.Participant, "", "who", organisationName).Choice = candidates
+		b.addForm(actAddDelegate, organisation.Participant, "", "who", organisationName).Choice = candidates
 	}
 
 	limitText := ""
@@ -176,10 +179,9 @@ func (b *pageBuilder) offerDelegates(organisation *apiv1.ParticipantView) {
 		limitText = doc.Itoa(limit)
 	}
 
-	b.offer(actSetDelegateLimit, organisation.Participant, limitText, "who", organisationName)
+	b.addForm(actSetDelegateLimit, organisation.Participant, limitText, "who", organisationName)
 	for _, delegate := range organisation.GetDelegation().GetDelegates() {
-		b.offer(
-			actRemoveDelegate, organisation.Participant+" "+delegate, "", "who", organisationName, "person", b.Name(delegate),
-		)
+		subject := organisation.Participant + " " + delegate
+		b.addForm(actRemoveDelegate, subject, "", "who", organisationName, "person", b.Name(delegate))
 	}
 }

@@ -66,9 +66,12 @@ func documentPath(workspace, id string, version uint32) string {
 	return (&url.URL{Path: path}).EscapedPath()
 }
 
+// draftPath returns the URL path of a joint document's draft.
+func draftPath(workspace, id string) string { return documentPath(workspace, id, 0) }
+
 // passagePath returns the URL path of one passage of a joint document's draft.
 func passagePath(workspace, id string, passage uint32) string {
-	return documentPath(workspace, id, 0) + "/passages/" + doc.Itoa(passage)
+	return draftPath(workspace, id) + "/passages/" + doc.Itoa(passage)
 }
 
 // pageBuilder assembles a page about a group's joint documents, organisations or working groups. document is nil on
@@ -99,17 +102,29 @@ func (b *pageBuilder) addBlocks(blocks ...doc.Block) {
 	b.page.Blocks = append(b.page.Blocks, blocks...)
 }
 
-// offer adds the form for the action act to the page and returns it. subject identifies what the action applies to,
-// value prefills the input, and pairs are the placeholder arguments for the form's texts.
-func (b *pageBuilder) offer(act, subject, value string, pairs ...any) *forms.Form {
+// addForm adds the form for the action act to the page and returns the form. subject identifies what the action applies
+// to, value prefills the input, and pairs are the placeholder arguments for the form's texts.
+func (b *pageBuilder) addForm(act, subject, value string, pairs ...any) *forms.Form {
 	return b.page.Offer(b.Locale, b.viewer, act, subject, "", value, pairs...)
 }
 
+// boldParagraph returns a paragraph with the translated text for key, in bold.
+func (b *pageBuilder) boldParagraph(key string, pairs ...any) doc.Block {
+	return doc.Paragraph(doc.Strong(b.Say(key, pairs...)))
+}
+
+// viewerIsParticipant reports whether the viewer is a participant of the group.
+func (b *pageBuilder) viewerIsParticipant() bool { return b.viewer.Me != "" }
+
+// sectionHeadingLevel is the heading level of a page's sections. Level 1 is the page's title.
+const sectionHeadingLevel = 2
+
 // build finishes the page by adding a link back to the group and assigning the heading levels.
 func (b *pageBuilder) build() forms.Page {
-	back := b.Link("page/ask-to-group", doc.InitiativeAddress(b.viewer.Workspace, b.group.GetInitiative().GetId(), ""))
-	b.page.After = append(b.page.After, doc.Block{Link: &back})
-	doc.SetLevels(b.page.Blocks, 2)
+	groupPath := doc.InitiativeAddress(b.viewer.Workspace, b.group.GetInitiative().GetId(), "")
+	backLink := b.Link("page/ask-to-group", groupPath)
+	b.page.After = append(b.page.After, doc.Block{Link: &backLink})
+	doc.SetLevels(b.page.Blocks, sectionHeadingLevel)
 	return b.page
 }
 
@@ -118,9 +133,9 @@ func listPage(
 	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, documents []*apiv1.JointDocumentView,
 ) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, nil, group.GetInitiative().GetTitle())
-	id := group.GetInitiative().GetId()
+	groupID := group.GetInitiative().GetId()
 	builder.page.Kind = builder.Say("page/texts")
-	builder.addLink("page/text-bodies", doc.InitiativeAddress(viewer.Workspace, id, "/organisations"))
+	builder.addLink("page/text-bodies", doc.InitiativeAddress(viewer.Workspace, groupID, "/organisations"))
 	builder.page.Notes = []string{builder.Say("page/texts-what")}
 
 	var lines []doc.Line
@@ -132,24 +147,22 @@ func listPage(
 		if latestVersion == 0 {
 			line = line.Add(builder.Say("page/text-draft"))
 		} else {
-			line = line.Add(
-				builder.Say("page/text-version", "n", latestVersion) + ", " +
-					builder.endorsementCount(document.Versions[latestVersion-1]),
-			)
+			endorsements := builder.endorsementSummary(document.Versions[latestVersion-1])
+			line = line.Add(builder.Say("page/text-version", "n", latestVersion) + ", " + endorsements)
 		}
 		lines = append(lines, line)
 	}
 
 	builder.addBlocks(builder.BulletsOr(lines, "page/texts-none"))
 	if viewer.Facilitates {
-		builder.offer(actCreateDocument, "", "")
+		builder.addForm(actCreateDocument, "", "")
 	}
 
 	return builder.build()
 }
 
-// endorsementCount returns a phrase that says how many organisations endorse a version.
-func (b *pageBuilder) endorsementCount(version *apiv1.VersionView) string {
+// endorsementSummary returns a phrase that says how many organisations endorse a version.
+func (b *pageBuilder) endorsementSummary(version *apiv1.VersionView) string {
 	count := 0
 	for _, e := range version.Endorsements {
 		if e.Endorsement == eventv1.Endorsement_ENDORSEMENT_YES {
@@ -175,26 +188,31 @@ func draftPage(
 
 	canPublish := len(document.Passages) > 0
 	for i, passage := range document.Passages {
-		canPublish = canPublish && !passage.Disputed && len(passage.Texts) == 1
+		hasConflictingTexts := len(passage.Texts) != 1 // concurrent edits leave several texts
+		if passage.Disputed || hasConflictingTexts {
+			canPublish = false
+		}
 		editLink := doc.Piece{
 			Text: builder.Say("page/text-change", "n", i+1),
 			Href: passagePath(viewer.Workspace, document.Id, passage.Passage),
 		}
-		builder.addPassage(i, passage, append(builder.draftPassage(passage), doc.Block{Link: &editLink}))
+		builder.addPassage(i, passage, append(builder.draftPassageBlocks(passage), doc.Block{Link: &editLink}))
 	}
 
 	builder.addRemovedPassages()
 
-	if viewer.Me != "" {
-		builder.offer(actAddPassage, "", "")
-	}
-	if viewer.Me != "" && len(undecidedPassages(document)) > 0 {
-		builder.offer(actPutOnAgenda, "", "")
+	if builder.viewerIsParticipant() {
+		builder.addForm(actAddPassage, "", "")
+		if len(undecidedPassages(document)) > 0 {
+			builder.addForm(actPutOnAgenda, "", "")
+		}
 	}
 
 	switch {
 	case viewer.Facilitates && canPublish:
-		builder.offer(actPublishText, doc.Itoa(document.Change), "", "n", latestVersion+1).Choice = builder.dissentChoice()
+		latestChange := doc.Itoa(document.Change) // identifies the state of the draft that the facilitator saw
+		publishForm := builder.addForm(actPublishText, latestChange, "", "n", latestVersion+1)
+		publishForm.Choice = builder.dissentChoice()
 	case viewer.Facilitates && len(document.Passages) > 0:
 		builder.addBlocks(builder.Notice("page/text-not-ready"))
 	}
@@ -213,18 +231,17 @@ func (b *pageBuilder) addRemovedPassages() {
 	}
 
 	if len(lines) > 0 {
-		b.addBlocks(
-			doc.Block{Fold: &doc.Fold{Title: b.Say("page/text-removed-list"), Blocks: []doc.Block{doc.Bullets(lines)}}},
-		)
+		collapsedList := &doc.Fold{Title: b.Say("page/text-removed-list"), Blocks: []doc.Block{doc.Bullets(lines)}}
+		b.addBlocks(doc.Block{Fold: collapsedList})
 	}
 }
 
 // excerpt returns the first words of a passage.
 func excerpt(passage *apiv1.PassageView) string {
-	const mostWords = 8
+	const maxWords = 8
 	words := strings.Fields(passage.Texts[0].Text)
-	if len(words) > mostWords {
-		words = append(words[:mostWords], "…")
+	if len(words) > maxWords {
+		words = append(words[:maxWords], "…")
 	}
 	return strings.Join(words, " ")
 }
@@ -237,7 +254,7 @@ func (b *pageBuilder) positionChoice(index int) *forms.ChoiceField {
 		choice.Options = append(choice.Options, forms.Option{Value: "0", Text: b.Say("page/text-move-first")})
 	}
 	for i, passage := range b.document.Passages {
-		if i != index && i != index-1 {
+		if i != index && i != index-1 { // moving it after itself or after its predecessor would change nothing
 			choice.Options = append(choice.Options, forms.Option{
 				Value: doc.Itoa(passage.Passage), Text: b.Say("page/text-move-after", "n", i+1, "text", excerpt(passage)),
 			})
@@ -251,13 +268,15 @@ func (b *pageBuilder) positionChoice(index int) *forms.ChoiceField {
 // nil if there are none.
 func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
 	// Each option's value is the draft's latest change number, followed by the numbers of the passages to keep.
-	change := doc.Itoa(b.document.Change)
-	options, keepAllValue := []forms.Option{{Value: change, Text: b.Say("page/text-leave-out")}}, change
+	latestChange := doc.Itoa(b.document.Change)
+	options := []forms.Option{{Value: latestChange, Text: b.Say("page/text-leave-out")}}
+	keepAllValue := latestChange
+	isWrittenByGroup := b.document.Source == "" // not imported from another source
 	for i, passage := range b.document.Passages {
-		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED && b.document.Source == "" {
-			number := " " + doc.Itoa(passage.Passage)
-			options = append(options, forms.Option{Value: change + number, Text: b.Say("page/text-keep", "n", i+1)})
-			keepAllValue += number
+		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED && isWrittenByGroup {
+			passageSuffix := " " + doc.Itoa(passage.Passage)
+			options = append(options, forms.Option{Value: latestChange + passageSuffix, Text: b.Say("page/text-keep", "n", i+1)})
+			keepAllValue += passageSuffix
 		}
 	}
 
@@ -273,39 +292,38 @@ func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
 
 // undecidedPassages returns the numbers of the passages that can be put on a meeting's agenda. Such a passage is not
 // decided, has no conflicting edits, and is not on an agenda already.
-func undecidedPassages(document *apiv1.JointDocumentView) (passages []uint32) {
+func undecidedPassages(document *apiv1.JointDocumentView) (numbers []uint32) {
 	isOnAgenda := func(item *apiv1.PassageItem) bool { return !item.Withdrawn }
 	for _, passage := range document.Passages {
-		isUndecided := passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN && passage.Decision == "" &&
-			len(passage.Texts) == 1
-		if isUndecided && !slices.ContainsFunc(passage.Items, isOnAgenda) {
-			passages = append(passages, passage.Passage)
+		isUndecided := passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN && passage.Decision == ""
+		hasSingleText := len(passage.Texts) == 1
+		if isUndecided && hasSingleText && !slices.ContainsFunc(passage.Items, isOnAgenda) {
+			numbers = append(numbers, passage.Passage)
 		}
 	}
 
-	return passages
+	return numbers
 }
 
 // addDocumentLinks adds links to the list of joint documents, to this document's draft and other versions, and to its
 // Word download.
 func (b *pageBuilder) addDocumentLinks() {
-	initiative, _, _ := strings.Cut(b.document.Id, ":")
-	b.addLink("page/texts", doc.InitiativeAddress(b.viewer.Workspace, initiative, "/texts"))
+	groupID, _, _ := strings.Cut(b.document.Id, ":")
+	b.addLink("page/texts", doc.InitiativeAddress(b.viewer.Workspace, groupID, "/texts"))
 
 	if b.document.Version > 0 {
-		b.addLink("page/text-draft", documentPath(b.viewer.Workspace, b.document.Id, 0))
+		b.addLink("page/text-draft", draftPath(b.viewer.Workspace, b.document.Id))
 	}
 
 	for _, version := range slices.Backward(b.document.Versions) {
 		if version.Version != b.document.Version {
-			b.addLink(
-				"page/text-version", documentPath(b.viewer.Workspace, b.document.Id, version.Version), "n", version.Version,
-			)
+			versionPath := documentPath(b.viewer.Workspace, b.document.Id, version.Version)
+			b.addLink("page/text-version", versionPath, "n", version.Version)
 		}
 	}
 
-	file := (&url.URL{Path: "/v1/workspaces/" + b.viewer.Workspace + "/jointdocuments/" + b.document.Id}).EscapedPath()
-	b.addLink("page/text-word", file+"/text.docx?version="+doc.Itoa(b.document.Version))
+	downloadURL := url.URL{Path: "/v1/workspaces/" + b.viewer.Workspace + "/jointdocuments/" + b.document.Id}
+	b.addLink("page/text-word", downloadURL.EscapedPath()+"/text.docx?version="+doc.Itoa(b.document.Version))
 }
 
 // addPassage adds a section for the passage at index. Its HTML anchor is based on the passage's permanent number, so
@@ -338,12 +356,11 @@ func (b *pageBuilder) textParagraph(text *apiv1.PassageText) doc.Block {
 	return doc.Paragraph(doc.OwnWords(text.Text))
 }
 
-// statusParagraph renders a passage's status, such as adopted or rejected, with the source or a link to the decision
-// that gave it that status.
+// statusParagraph renders a passage's status, such as adopted or rejected, followed by where that status comes from.
 func (b *pageBuilder) statusParagraph(passage *apiv1.PassageView) doc.Block {
 	line := doc.Line{{Text: b.Label(passage.Status), Strong: true}}
 	switch {
-	case passage.StatedIn != "": // where the document's original source gives the status
+	case passage.StatedIn != "": // an imported document: StatedIn cites the place in the source that gives the status
 		line = line.Add(" – ", doc.OwnWords(passage.StatedIn)...)
 	case passage.Decision != "":
 		line = line.Add(" – ", b.Link("page/text-decision", doc.DecisionAddress(b.viewer.Workspace, passage.Decision)))
@@ -352,82 +369,88 @@ func (b *pageBuilder) statusParagraph(passage *apiv1.PassageView) doc.Block {
 	return doc.Paragraph(line)
 }
 
-// draftPassage renders a passage of the draft: its text, its status, and any open objections to it.
-func (b *pageBuilder) draftPassage(passage *apiv1.PassageView) []doc.Block {
+// draftPassageBlocks renders a passage of the draft: its text, its status, and any open objections to it.
+func (b *pageBuilder) draftPassageBlocks(passage *apiv1.PassageView) []doc.Block {
 	blocks := append(b.textBlocks(passage.Texts), b.statusParagraph(passage))
 	for _, item := range passage.Items {
-		isOpenObjection := item.Disputes && !item.Withdrawn && passage.Disputed
-		if !isOpenObjection {
-			continue
+		if isOpenObjection(passage, item) {
+			line := doc.Line{{Text: b.Say("page/text-disputed", "who", b.Name(item.By)) + " "}}
+			line = append(line, b.Quote(item.By, item.Objection)...)
+			blocks = append(blocks, doc.Paragraph(line))
 		}
-		line := doc.Line{{Text: b.Say("page/text-disputed", "who", b.Name(item.By)) + " "}}
-		blocks = append(blocks, doc.Paragraph(append(line, b.Quote(item.By, item.Objection)...)))
 	}
 
 	return blocks
 }
 
+// isOpenObjection reports whether an agenda item objects to a passage, and is neither withdrawn nor decided.
+func isOpenObjection(passage *apiv1.PassageView, item *apiv1.PassageItem) bool {
+	return item.Disputes && !item.Withdrawn && passage.Disputed // Disputed is false once the group has decided
+}
+
 // passagePage builds the page for one passage of a draft, with the forms that edit, dispute, move or remove it.
 func passagePage(
-	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, passage uint32,
+	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, number uint32,
 ) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, document, document.Title)
-	builder.addLink("page/text-back", documentPath(viewer.Workspace, document.Id, 0)+"#p"+doc.Itoa(passage))
-	builder.addLink("page/text-history", passagePath(viewer.Workspace, document.Id, passage)+"/history")
+	builder.addLink("page/text-back", draftPath(viewer.Workspace, document.Id)+"#p"+doc.Itoa(number))
+	builder.addLink("page/text-history", passagePath(viewer.Workspace, document.Id, number)+"/history")
 
-	index := slices.IndexFunc(document.Passages, func(p *apiv1.PassageView) bool { return p.Passage == passage })
+	index := slices.IndexFunc(document.Passages, func(p *apiv1.PassageView) bool { return p.Passage == number })
 	if index < 0 {
 		builder.page.Notes = []string{builder.Say("page/text-gone")}
 		return builder.build()
 	}
 
-	view := document.Passages[index]
-	builder.addPassage(index, view, builder.draftPassage(view))
+	passage := document.Passages[index]
+	builder.addPassage(index, passage, builder.draftPassageBlocks(passage))
 
-	if viewer.Me == "" {
+	if !builder.viewerIsParticipant() {
 		return builder.build()
 	}
 
-	seenTexts := formatTextNumbers(view)
-	if viewer.Problem != "" && viewer.Last.Act == actWritePassage { // the retry must refer to the texts first seen
-		seenTexts = viewer.Last.Subject
+	// The forms submit the revisions that the viewer saw, so that concurrent edits are detected.
+	seenRevisions := formatRevisionNumbers(passage)
+	isRetryOfEdit := viewer.Problem != "" && viewer.Last.Act == actWritePassage
+	if isRetryOfEdit { // keep the revisions that the first attempt was based on
+		seenRevisions = viewer.Last.Subject
 	}
 
-	builder.offer(actWritePassage, seenTexts, view.Texts[len(view.Texts)-1].Text)
+	lastText := passage.Texts[len(passage.Texts)-1].Text
+	builder.addForm(actWritePassage, seenRevisions, lastText)
 
 	// A viewer who already has an open objection to the passage can withdraw it. Anyone else can raise one.
-	ownDispute := slices.IndexFunc(view.Items, func(i *apiv1.PassageItem) bool {
-		return i.By == viewer.Me && i.Disputes && !i.Withdrawn && view.Disputed
+	objectionIndex := slices.IndexFunc(passage.Items, func(item *apiv1.PassageItem) bool {
+		return item.By == viewer.Me && isOpenObjection(passage, item)
 	})
-
-	if ownDispute >= 0 {
-		builder.offer(actEndDispute, view.Items[ownDispute].Item, "")
+	if objectionIndex >= 0 {
+		builder.addForm(actEndDispute, passage.Items[objectionIndex].Item, "")
 	} else {
-		builder.offer(actDispute, doc.Itoa(index+1), "")
+		builder.addForm(actDispute, doc.Itoa(index+1), "")
 	}
 
-	builder.offer(actInsertPassage, "", "")
+	builder.addForm(actInsertPassage, "", "")
 	if len(document.Passages) > 1 {
-		builder.offer(actMovePassage, "", "").Choice = builder.positionChoice(index)
+		builder.addForm(actMovePassage, "", "").Choice = builder.positionChoice(index)
 	}
-	builder.offer(actRemovePassage, seenTexts, "")
+	builder.addForm(actRemovePassage, seenRevisions, "")
 
 	return builder.build()
 }
 
-// formatTextNumbers returns the revision numbers of a passage's current texts, separated by spaces. Forms submit them,
-// so that the ledger service can detect concurrent edits.
-func formatTextNumbers(p *apiv1.PassageView) string {
+// formatRevisionNumbers returns the revision numbers of a passage's current texts, separated by spaces. Forms submit
+// the numbers, so that the server can detect concurrent edits.
+func formatRevisionNumbers(passage *apiv1.PassageView) string {
 	var numbers []string
-	for _, text := range p.Texts {
+	for _, text := range passage.Texts {
 		numbers = append(numbers, doc.Itoa(text.Number))
 	}
 	return strings.Join(numbers, " ")
 }
 
-// parseTextNumbers parses a space-separated list of numbers from a form field. Malformed entries are skipped.
-func parseTextNumbers(subject string) (numbers []uint32) {
-	for _, field := range strings.Fields(subject) {
+// parseNumbers parses a space-separated list of numbers from a form field. Malformed entries are skipped.
+func parseNumbers(list string) (numbers []uint32) {
+	for _, field := range strings.Fields(list) {
 		if number, err := strconv.ParseUint(field, 10, 32); err == nil {
 			numbers = append(numbers, uint32(number))
 		}

@@ -7,8 +7,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// exportDocument builds a joint document's draft or version for download as a DOCX or ODT file. Such files get passed
-// on outside the group, so it contains the names of organisations, but no names of people and no objections.
+// exportDocument builds a joint document's draft or version for download as a DOCX or ODT file. The file may be passed
+// on outside the group, so it names organisations but no people, and it omits objections.
 func exportDocument(loc doc.Locale, group *apiv1.InitiativeView, document *apiv1.JointDocumentView) doc.Document {
 	builder := newPageBuilder(loc, forms.Reader{}, group, document, document.Title)
 	builder.addBlocks(doc.Paragraph(doc.OwnWords(group.GetInitiative().GetTitle())))
@@ -18,27 +18,28 @@ func exportDocument(loc doc.Locale, group *apiv1.InitiativeView, document *apiv1
 
 	for i, passage := range document.Passages {
 		blocks := append(builder.textBlocks(passage.Texts), doc.Note(builder.Label(passage.Status)))
-		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED {
+		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED { // label it as a dissenting view
 			blocks = append(blocks, builder.Notice("page/text-dissent"))
 		}
 		builder.addPassage(i, passage, blocks)
 	}
 
-	name := builder.Say("page/text-draft")
+	versionName := builder.Say("page/text-draft")
 	if document.Version > 0 {
 		version := document.Versions[document.Version-1]
-		name = builder.Say("page/text-version-of", "n", document.Version, "day", builder.Date(version.At))
+		versionName = builder.Say("page/text-version-of", "n", document.Version, "day", builder.Date(version.At))
 
-		blocks := []doc.Block{doc.Paragraph(doc.Plain(builder.endorsementCount(version)))}
+		blocks := []doc.Block{doc.Paragraph(doc.Plain(builder.endorsementSummary(version)))}
 		for _, answer := range version.Endorsements {
-			blocks = append(blocks, doc.Paragraph(doc.Strong(builder.Name(answer.Organisation)).Add(
-				": "+builder.Label(answer.Endorsement)+", "+builder.Date(answer.At))))
+			organisation := doc.Strong(builder.Name(answer.Organisation))
+			answerAndDate := builder.Label(answer.Endorsement) + ", " + builder.Date(answer.At)
+			blocks = append(blocks, doc.Paragraph(organisation.Add(": "+answerAndDate)))
 		}
 		builder.addBlocks(builder.Section("endorsements", "page/text-endorsements", blocks...))
 	}
-	doc.SetLevels(builder.page.Blocks, 2)
+	doc.SetLevels(builder.page.Blocks, sectionHeadingLevel)
 
 	return doc.Document{
-		Kind: builder.page.Kind + " – " + name, Title: doc.OwnWords(document.Title), Blocks: builder.page.Blocks,
+		Kind: builder.page.Kind + " – " + versionName, Title: doc.OwnWords(document.Title), Blocks: builder.page.Blocks,
 	}
 }

@@ -32,29 +32,30 @@ var (
 // reports. reportItem is the id of the agenda item under which reports are recorded; if it is empty, no report can be
 // entered.
 func workingGroupsPage(
-	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, plenary *apiv1.SessionSummary,
+	loc doc.Locale, viewer forms.Reader, initiative *apiv1.InitiativeView, plenary *apiv1.SessionSummary,
 	groups []*apiv1.WorkingGroupView, reportItem string,
 ) forms.Page {
-	builder := newPageBuilder(loc, viewer, group, nil, plenary.GetTitle())
+	builder := newPageBuilder(loc, viewer, initiative, nil, plenary.GetTitle())
 	builder.page.Kind = builder.Say("page/groups")
 	builder.addLink("page/groups-plenary", "/w/"+viewer.Workspace+"/s/"+plenary.GetId())
 	builder.page.Notes = []string{builder.Say("page/groups-what")}
-	isOver := plenary.GetClosedAt() != nil || plenary.GetCalledOffAt() != nil
-	choice := &forms.ChoiceField{Label: builder.Say("page/groups-group")}
+	plenaryIsOver := plenary.GetClosedAt() != nil || plenary.GetCalledOffAt() != nil
+	joinableGroups := &forms.ChoiceField{Label: builder.Say("page/groups-group")}
 
 	for i, group := range groups {
 		blocks := []doc.Block{builder.Paragraph(
 			"page/groups-people", "n", len(group.Participants), "who", builder.Names(group.Participants),
 		)}
-		if slices.Contains(group.Participants, viewer.Me) && viewer.Me != "" {
-			blocks = append([]doc.Block{doc.Paragraph(doc.Strong(builder.Say("page/groups-yours")))}, blocks...)
+		isViewersGroup := builder.viewerIsParticipant() && slices.Contains(group.Participants, viewer.Me)
+		if isViewersGroup {
+			blocks = slices.Insert(blocks, 0, builder.boldParagraph("page/groups-yours"))
 		} else {
-			choice.Options = append(choice.Options, forms.Option{Value: group.Session.Id, Text: group.Session.Title})
+			joinableGroups.Options = append(joinableGroups.Options, forms.Option{Value: group.Session.Id, Text: group.Session.Title})
 		}
 
-		address := "/w/" + viewer.Workspace + "/s/" + group.Session.Id
+		groupPath := "/w/" + viewer.Workspace + "/s/" + group.Session.Id
 		if group.Speaker == "" {
-			blocks = append(blocks, doc.Paragraph(doc.Line{builder.Link("page/groups-speaker-none", address+"/lead")}))
+			blocks = append(blocks, doc.Paragraph(doc.Line{builder.Link("page/groups-speaker-none", groupPath+"/lead")}))
 		} else {
 			blocks = append(blocks, builder.Paragraph("page/groups-speaker", "who", builder.Name(group.Speaker)))
 		}
@@ -63,30 +64,31 @@ func workingGroupsPage(
 			blocks = append(blocks, doc.Paragraph(doc.OwnWords(group.Report)))
 		}
 
-		title := doc.Line{{Text: group.Session.Title, Href: address}}
+		title := doc.Line{{Text: group.Session.Title, Href: groupPath}}
 		builder.addBlocks(doc.NewSection("g"+doc.Itoa(i+1), title, blocks...))
 
-		if viewer.Me != "" && group.Speaker == viewer.Me && reportItem != "" && !isOver {
-			builder.offer(actReport, group.Session.Id, group.Report, "group", group.Session.Title)
+		viewerIsSpeaker := builder.viewerIsParticipant() && group.Speaker == viewer.Me
+		if viewerIsSpeaker && reportItem != "" && !plenaryIsOver {
+			builder.addForm(actReport, group.Session.Id, group.Report, "group", group.Session.Title)
 		}
 	}
 
 	if len(groups) == 0 {
 		builder.addBlocks(builder.Empty("page/groups-none"))
 	}
-	if isOver {
+	if plenaryIsOver {
 		return builder.build()
 	}
 
-	if viewer.Me != "" && len(choice.Options) > 0 {
-		builder.offer(actChooseGroup, "", "").Choice = choice
+	if builder.viewerIsParticipant() && len(joinableGroups.Options) > 0 {
+		builder.addForm(actChooseGroup, "", "").Choice = joinableGroups
 	}
 
 	if viewer.Facilitates {
 		if len(groups) > 0 {
-			builder.offer(actAssignGroups, "", "")
+			builder.addForm(actAssignGroups, "", "")
 		}
-		builder.offer(actAddGroup, "", "")
+		builder.addForm(actAddGroup, "", "")
 	}
 
 	return builder.build()

@@ -19,15 +19,19 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// loadGroup loads an initiative with its participants. id is the initiative's id, or the full id of something in it.
+// These are the first letters of the ids of new joint documents, agenda items and sessions (meetings).
+const documentIDPrefix, itemIDPrefix, sessionIDPrefix = "t", "i", "s"
+
+// loadGroup loads a group (an "initiative" in the API) with its participants. id is the group's id, or the full id of
+// an object in the group, such as a meeting.
 func loadGroup(r *site.Request, id string) (*apiv1.InitiativeView, error) {
 	request := site.RecentRequest(r.Workspace(), id)
 	request.AtLeastSequence = r.MinSequence()
 	return rpc.GetInitiative.Call(r.Context(), r.API, request)
 }
 
-// loadDocument loads the joint document in the URL and its group. request may select a published version or a passage's
-// history; its other fields are filled in here.
+// loadDocument returns the joint document that the URL names, and the group that writes it. It loads the draft, unless
+// the caller has set request.Version. It sets the workspace, document id and minimum sequence of request itself.
 func loadDocument(
 	r *site.Request, request *apiv1.ListJointDocumentsRequest,
 ) (*apiv1.JointDocumentView, *apiv1.InitiativeView, error) {
@@ -56,17 +60,22 @@ func newID(siblingID, prefix string, form forms.Submitted) string {
 	return initiative + ":" + site.NewID(prefix, commandID)
 }
 
-// loadListFormPage returns the page that lists a group's joint documents, and the handler of the form that creates one.
-func loadListFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, error) {
-	initiative := r.PathValue("initiative")
+// loadListFormPage returns the page that lists a group's joint documents. The page has one form, which creates a new
+// document.
+func loadListFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+	groupID := r.PathValue("initiative")
 	list, err := rpc.ListJointDocuments.Call(r.Context(), r.API, &apiv1.ListJointDocumentsRequest{
-		Workspace: r.Workspace(), Initiative: initiative, AtLeastSequence: r.MinSequence(),
+		Workspace: r.Workspace(), Initiative: groupID, AtLeastSequence: r.MinSequence(),
 	})
 	if err != nil {
 		return site.FormPage{}, err
 	}
 
-	group, err := loadGroup(r, initiative)
+	group, err := loadGroup(r, groupID)
+	if err != nil {
+		return site.FormPage{}, err
+	}
+
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page { return listPage(r.Locale(), viewer, group, list.Documents) },
 		Command: func(form forms.Submitted) proto.Message {
@@ -74,18 +83,18 @@ func loadListFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, erro
 				return nil
 			}
 			return &commandv1.CreateJointDocument{
-				Workspace: viewer.Workspace, Jointdocument: newID(initiative, "t", form),
+				Workspace: caller.Workspace, Jointdocument: newID(groupID, documentIDPrefix, form),
 				Title: rpc.ClearText(typed.Line(form.Text)),
 			}
 		},
-	}, err
+	}, nil
 }
 
-// proposeItem sends the two commands that propose an agenda item about a joint document and attach a link to it. path
-// is the URL path of the text to discuss.
-func proposeItem(r *site.Request, viewer forms.Reader, item, title, path string, send site.SendCommand) error {
+// proposeItem proposes an agenda item about a joint document, and then attaches a link to the item. path is the link's
+// target: the URL path of the text to discuss.
+func proposeItem(r *site.Request, caller forms.Reader, itemID, title, path string, send site.SendCommand) error {
 	err := send(&commandv1.ProposeItem{
-		Workspace: viewer.Workspace, Item: item, Title: rpc.ClearText(title), ProposedBy: viewer.Me,
+		Workspace: caller.Workspace, Item: itemID, Title: rpc.ClearText(title), ProposedBy: caller.Me,
 		Purpose: eventv1.ItemPurpose_ITEM_PURPOSE_DECIDE,
 	})
 	if err != nil {
@@ -93,24 +102,24 @@ func proposeItem(r *site.Request, viewer forms.Reader, item, title, path string,
 	}
 
 	return send(&commandv1.LinkAttachment{
-		Workspace: viewer.Workspace, Item: item, Title: rpc.ClearText(title), Url: rpc.ClearText(r.Visit().Base + path),
-		By: viewer.Me,
+		Workspace: caller.Workspace, Item: itemID, Title: rpc.ClearText(title), Url: rpc.ClearText(r.Visit().Base + path),
+		By: caller.Me,
 	})
 }
 
-// loadDraftFormPage returns the page of a joint document's draft, and the handlers of its forms, which add a passage,
-// put the draft on the agenda, or publish a version.
-func loadDraftFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, error) {
+// loadDraftFormPage returns the page of a joint document's draft. Its forms add a passage, put the undecided passages
+// on the agenda, or publish a version.
+func loadDraftFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
 	draft, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{})
 	if err != nil {
 		return site.FormPage{}, err
 	}
 
-	workspace, undecided := viewer.Workspace, undecidedPassages(draft)
-	// To "table" a passage is to put it on the agenda. The prefix "i" marks the id of an agenda item.
+	workspace, undecided := caller.Workspace, undecidedPassages(draft)
 	agendaCommand := func(form forms.Submitted, passage uint32) proto.Message {
-		return &commandv1.TablePassage{
-			Workspace: workspace, Jointdocument: draft.Id, Passage: passage, Item: newID(draft.Id, "i", form), By: viewer.Me,
+		return &commandv1.TablePassage{ // to "table" a passage is to put it on the agenda
+			Workspace: workspace, Jointdocument: draft.Id, Passage: passage, Item: newID(draft.Id, itemIDPrefix, form),
+			By: caller.Me,
 		}
 	}
 
@@ -121,19 +130,22 @@ func loadDraftFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, err
 				return nil
 			}
 
-			err := proposeItem(r, viewer, newID(draft.Id, "i", form), draft.Title, documentPath(workspace, draft.Id, 0), send)
+			itemID := newID(draft.Id, itemIDPrefix, form)
+			if err := proposeItem(r, caller, itemID, draft.Title, draftPath(workspace, draft.Id), send); err != nil {
+				return err
+			}
 			for _, passage := range undecided[1:] { // Command below handles the first passage
-				if err == nil {
-					err = send(agendaCommand(form, passage))
+				if err := send(agendaCommand(form, passage)); err != nil {
+					return err
 				}
 			}
-			return err
+			return nil
 		},
 		Command: func(form forms.Submitted) proto.Message {
 			switch {
 			case form.Act == actAddPassage:
 				return &commandv1.WritePassage{
-					Workspace: workspace, Jointdocument: draft.Id, Text: rpc.ClearText(form.Text), By: viewer.Me,
+					Workspace: workspace, Jointdocument: draft.Id, Text: rpc.ClearText(form.Text), By: caller.Me,
 				}
 			case form.Act == actPutOnAgenda && len(undecided) > 0:
 				return agendaCommand(form, undecided[0])
@@ -143,7 +155,7 @@ func loadDraftFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, err
 				changeText, dissent, _ := strings.Cut(form.Subject, " ")
 				change, _ := strconv.ParseUint(changeText, 10, 32)
 				return &commandv1.PublishVersion{
-					Workspace: workspace, Jointdocument: draft.Id, Change: uint32(change), Dissent: parseTextNumbers(dissent),
+					Workspace: workspace, Jointdocument: draft.Id, Change: uint32(change), Dissent: parseNumbers(dissent),
 				}
 			}
 			return nil
@@ -151,18 +163,17 @@ func loadDraftFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, err
 	}, nil
 }
 
-// loadPassageFormPage returns the page of one passage of a draft, and the handlers of its forms, which edit, dispute,
-// move or remove the passage.
-func loadPassageFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, error) {
+// loadPassageFormPage returns the page of one passage of a draft. Its forms edit, dispute, move or remove the passage.
+func loadPassageFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
 	draft, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{})
 	if err != nil {
 		return site.FormPage{}, err
 	}
 
-	number, address := passageInPath(r), documentPath(viewer.Workspace, draft.Id, 0)
+	number, draftURL := passageInPath(r), draftPath(caller.Workspace, draft.Id)
 
 	return site.FormPage{
-		Next: address,
+		Next: draftURL,
 		Page: func(viewer forms.Reader) forms.Page { return passagePage(r.Locale(), viewer, group, draft, number) },
 		Check: func(form forms.Submitted) string { // saving an unchanged text would reopen a decided passage
 			unchanged := slices.ContainsFunc(draft.Passages, func(passage *apiv1.PassageView) bool {
@@ -177,37 +188,42 @@ func loadPassageFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, e
 			if form.Act != actDispute {
 				return nil
 			}
-			title := draft.Title + ": " + strings.ToLower(r.Say("page/text-passage", "n", form.Subject))
-			return proposeItem(r, viewer, newID(draft.Id, "i", form), title, address+"#p"+r.PathValue("passage"), send)
+			// A dispute needs an agenda item, on which the group will discuss the passage.
+			passageName := r.Say("page/text-passage", "n", form.Subject) // the subject is the passage's position
+			title := draft.Title + ": " + strings.ToLower(passageName)
+			passageURL := draftURL + "#p" + r.PathValue("passage")
+			return proposeItem(r, caller, newID(draft.Id, itemIDPrefix, form), title, passageURL, send)
 		},
-		Command: func(form forms.Submitted) proto.Message { return passageCommand(viewer, draft.Id, number, form) },
+		Command: func(form forms.Submitted) proto.Message { return passageCommand(caller, draft.Id, number, form) },
 	}, nil
 }
 
-// passageCommand converts a form from passagePage into its command. It returns nil for an unknown action.
-func passageCommand(viewer forms.Reader, id string, passage uint32, form forms.Submitted) proto.Message {
-	workspace, text := viewer.Workspace, rpc.ClearText(form.Text)
+// passageCommand converts a form from passagePage into its command. id identifies the joint document. The meaning of
+// form.Subject depends on the action: the revisions that the user saw, the passage to move after, or an agenda item. It
+// returns nil for an unknown action.
+func passageCommand(caller forms.Reader, id string, passage uint32, form forms.Submitted) proto.Message {
+	workspace, text := caller.Workspace, rpc.ClearText(form.Text)
 
 	switch form.Act {
 	case actWritePassage:
 		return &commandv1.WritePassage{
-			Workspace: workspace, Jointdocument: id, Text: text, By: viewer.Me, Passage: passage,
-			Replaces: parseTextNumbers(form.Subject),
+			Workspace: workspace, Jointdocument: id, Text: text, By: caller.Me, Passage: passage,
+			Replaces: parseNumbers(form.Subject),
 		}
 	case actInsertPassage:
-		return &commandv1.WritePassage{Workspace: workspace, Jointdocument: id, Text: text, By: viewer.Me, After: passage}
+		return &commandv1.WritePassage{Workspace: workspace, Jointdocument: id, Text: text, By: caller.Me, After: passage}
 	case actMovePassage:
 		after, _ := strconv.ParseUint(form.Subject, 10, 32)
 		return &commandv1.MovePassage{
-			Workspace: workspace, Jointdocument: id, Passage: passage, After: uint32(after), By: viewer.Me,
+			Workspace: workspace, Jointdocument: id, Passage: passage, After: uint32(after), By: caller.Me,
 		}
 	case actRemovePassage:
 		return &commandv1.RemovePassage{
-			Workspace: workspace, Jointdocument: id, Passage: passage, Texts: parseTextNumbers(form.Subject), By: viewer.Me,
+			Workspace: workspace, Jointdocument: id, Passage: passage, Texts: parseNumbers(form.Subject), By: caller.Me,
 		}
 	case actDispute:
-		return &commandv1.TablePassage{
-			Workspace: workspace, Jointdocument: id, Passage: passage, Item: newID(id, "i", form), By: viewer.Me,
+		return &commandv1.TablePassage{ // puts the passage on the agenda
+			Workspace: workspace, Jointdocument: id, Passage: passage, Item: newID(id, itemIDPrefix, form), By: caller.Me,
 			Objection: text,
 		}
 	case actEndDispute:
@@ -217,9 +233,8 @@ func passageCommand(viewer forms.Reader, id string, passage uint32, form forms.S
 	return nil
 }
 
-// loadHistoryFormPage returns the page with a passage's revision history, and the handler of the form that restores a
-// revision.
-func loadHistoryFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, error) {
+// loadHistoryFormPage returns the page with a passage's revision history. Its form restores an earlier revision.
+func loadHistoryFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
 	number := passageInPath(r)
 	draft, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{HistoryOf: number})
 	if err != nil {
@@ -230,20 +245,24 @@ func loadHistoryFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, e
 	}
 
 	return site.FormPage{
-		Next: documentPath(viewer.Workspace, draft.Id, 0),
+		Next: draftPath(caller.Workspace, draft.Id),
 		Page: func(viewer forms.Reader) forms.Page { return historyPage(r.Locale(), viewer, group, draft, number) },
 		Command: func(form forms.Submitted) proto.Message {
-			numbers := parseTextNumbers(form.Subject)
+			revisionNumbers := parseNumbers(form.Subject)
+			if form.Act != actRestore || len(revisionNumbers) == 0 {
+				return nil
+			}
+			toRestore, toReplace := revisionNumbers[0], revisionNumbers[1:]
 			i := slices.IndexFunc(draft.History, func(revision *apiv1.PassageRevision) bool {
-				return len(numbers) > 0 && revision.Text.GetNumber() == numbers[0]
+				return revision.Text.GetNumber() == toRestore
 			})
-			if form.Act != actRestore || i < 0 {
+			if i < 0 {
 				return nil
 			}
 
 			return &commandv1.WritePassage{
-				Workspace: viewer.Workspace, Jointdocument: draft.Id, Passage: number, By: viewer.Me,
-				Text: rpc.ClearText(draft.History[i].Text.Text), Replaces: numbers[1:],
+				Workspace: caller.Workspace, Jointdocument: draft.Id, Passage: number, By: caller.Me,
+				Text: rpc.ClearText(draft.History[i].Text.Text), Replaces: toReplace,
 			}
 		},
 	}, nil
@@ -262,24 +281,24 @@ func downloadAs(extension string) site.Handler {
 			return err
 		}
 
-		name := document.Id
+		fileName := document.Id
 		if version > 0 {
-			name += "-" + doc.Itoa(version)
+			fileName += "-" + doc.Itoa(version)
 		}
 
-		return r.DownloadDocument(name, extension, exportDocument(r.Locale(), group, document))
+		return r.DownloadDocument(fileName, extension, exportDocument(r.Locale(), group, document))
 	}
 }
 
-// endorsements maps each form action on a published version to the organisation's answer that it records.
-var endorsements = map[string]eventv1.Endorsement{
+// endorsementsByAction maps a form action to the answer that it records for an organisation: yes, no or withdrawn.
+var endorsementsByAction = map[string]eventv1.Endorsement{
 	actEndorse: eventv1.Endorsement_ENDORSEMENT_YES, actNotEndorse: eventv1.Endorsement_ENDORSEMENT_NO,
 	actWithdrawEndorsement: eventv1.Endorsement_ENDORSEMENT_WITHDRAWN,
 }
 
-// loadVersionFormPage returns the page of a published version, and the handler of the forms with which delegates
-// endorse it for their organisation. With ?since=N the page shows the changes since version N.
-func loadVersionFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, error) {
+// loadVersionFormPage returns the page of a published version of a joint document. Delegates use its forms to endorse
+// the version for their organisation. With ?since=N the page shows the changes since version N.
+func loadVersionFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
 	version, err := strconv.ParseUint(r.PathValue("version"), 10, 32)
 	if err != nil || version == 0 {
 		return site.FormPage{}, decider.Refuse("jointdocument/version-unknown")
@@ -287,29 +306,37 @@ func loadVersionFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, e
 	since, _ := strconv.ParseUint(r.URL.Query().Get("since"), 10, 32)
 
 	document, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{Version: uint32(version), Since: uint32(since)})
+	if err != nil {
+		return site.FormPage{}, err
+	}
+
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page {
 			return versionPage(r.Locale(), viewer, group, document, r.Visit().Base, uint32(since))
 		},
 		Command: func(form forms.Submitted) proto.Message {
-			endorsement, ok := endorsements[form.Act]
+			endorsement, ok := endorsementsByAction[form.Act]
 			if !ok {
 				return nil
 			}
 			return &commandv1.StateEndorsement{
-				Workspace: viewer.Workspace, Jointdocument: document.Id, Version: document.Version, Organisation: form.Subject,
-				Endorsement: endorsement, By: viewer.Me,
+				Workspace: caller.Workspace, Jointdocument: document.Id, Version: document.Version, Organisation: form.Subject,
+				Endorsement: endorsement, By: caller.Me,
 			}
 		},
-	}, err
+	}, nil
 }
 
-// loadOrganisationFormPage returns the page that lists a group's organisations, and the handlers of the forms that add
-// an organisation or change its delegates.
-func loadOrganisationFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, error) {
-	initiative := r.PathValue("initiative")
-	group, err := loadGroup(r, initiative)
-	delegation := &commandv1.SetDelegation{Workspace: viewer.Workspace, Initiative: initiative}
+// loadOrganisationFormPage returns the page that lists a group's organisations. Its forms add an organisation or change
+// an organisation's delegates.
+func loadOrganisationFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+	groupID := r.PathValue("initiative")
+	group, err := loadGroup(r, groupID)
+	if err != nil {
+		return site.FormPage{}, err
+	}
+	// Command returns this message. For a new organisation, Before fills in the id before the message is sent.
+	delegation := &commandv1.SetDelegation{Workspace: caller.Workspace, Initiative: groupID}
 
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page {
@@ -327,12 +354,13 @@ func loadOrganisationFormPage(r *site.Request, viewer forms.Reader) (site.FormPa
 				return nil
 			}
 
+			// An organisation is enrolled like a participant. Body is the kind of organisation.
 			name := typed.Line(form.Text)
 			enrolment := &commandv1.Enrolment{
 				Ref: rpc.ClearText(name), Name: rpc.ClearText(name), Constituency: "association", Body: "association",
 			}
 			err := send(&commandv1.EnrolParticipants{
-				Workspace: viewer.Workspace, Initiative: initiative, Enrolments: []*commandv1.Enrolment{enrolment},
+				Workspace: caller.Workspace, Initiative: groupID, Enrolments: []*commandv1.Enrolment{enrolment},
 			})
 			delegation.Organisation = enrolment.Participant // send has filled in the new id
 
@@ -341,11 +369,11 @@ func loadOrganisationFormPage(r *site.Request, viewer forms.Reader) (site.FormPa
 		Command: func(form forms.Submitted) proto.Message {
 			return changeDelegation(r.Locale(), delegation, group, form)
 		},
-	}, err
+	}, nil
 }
 
-// changeDelegation applies a submitted form to an organisation's delegates or to their maximum number. It stores the
-// result in command and returns command, or nil for an unknown action.
+// changeDelegation fills in command from a form that adds a delegate to an organisation, removes a delegate, or limits
+// the number of delegates. It returns command, or nil for an unknown action.
 func changeDelegation(
 	loc doc.Locale, command *commandv1.SetDelegation, group *apiv1.InitiativeView, form forms.Submitted,
 ) proto.Message {
@@ -353,19 +381,20 @@ func changeDelegation(
 		return command
 	}
 
-	organisation, person, _ := strings.Cut(form.Subject, " ")
-	command.Organisation = organisation
+	organisationID, personID, _ := strings.Cut(form.Subject, " ")
+	command.Organisation = organisationID
 	for _, participant := range group.Participants {
-		if current := participant.GetDelegation(); participant.Participant == organisation {
+		if participant.Participant == organisationID { // start from the current limit (Seats) and delegates
+			current := participant.GetDelegation()
 			command.Seats, command.Delegates = current.GetSeats(), slices.Clone(current.GetDelegates())
 		}
 	}
 
 	switch form.Act {
 	case actAddDelegate:
-		command.Delegates = append(command.Delegates, person)
+		command.Delegates = append(command.Delegates, personID)
 	case actRemoveDelegate:
-		command.Delegates = slices.DeleteFunc(command.Delegates, func(delegate string) bool { return delegate == person })
+		command.Delegates = slices.DeleteFunc(command.Delegates, func(delegate string) bool { return delegate == personID })
 	case actSetDelegateLimit:
 		command.Seats, _ = loc.ParseNumber(form.Text) // an empty field removes the limit
 	default:
@@ -375,23 +404,25 @@ func changeDelegation(
 	return command
 }
 
-// loadGroupFormPage returns the page of a plenary meeting's working groups, and the handlers of its forms. Facilitators
-// add groups and distribute the participants among them, participants choose a group, and each group's speaker enters
-// its report.
-func loadGroupFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, error) {
+// loadWorkingGroupsFormPage returns the page of a plenary meeting's working groups. With its forms, facilitators add
+// working groups and distribute the participants, participants choose a working group, and speakers enter reports.
+func loadWorkingGroupsFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
 	plenary, err := site.LoadSession(r)
 	if err != nil {
 		return site.FormPage{}, err
 	}
-	workspace, id := viewer.Workspace, plenary.Session.Id
+	workspace, plenaryID := caller.Workspace, plenary.Session.Id
 
-	group, err := loadGroup(r, id)
+	initiative, err := loadGroup(r, plenaryID)
 	if err != nil {
 		return site.FormPage{}, err
 	}
 	list, err := rpc.ListWorkingGroups.Call(r.Context(), r.API, &apiv1.ListWorkingGroupsRequest{
-		Workspace: workspace, Session: id, AtLeastSequence: r.MinSequence(),
+		Workspace: workspace, Session: plenaryID, AtLeastSequence: r.MinSequence(),
 	})
+	if err != nil {
+		return site.FormPage{}, err
+	}
 
 	// The groups' reports are recorded under the current agenda item, or else the first.
 	reportItem := plenary.CurrentItem
@@ -401,33 +432,36 @@ func loadGroupFormPage(r *site.Request, viewer forms.Reader) (site.FormPage, err
 
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page {
-			return workingGroupsPage(r.Locale(), viewer, group, plenary.Session, list.Groups, reportItem)
+			return workingGroupsPage(r.Locale(), viewer, initiative, plenary.Session, list.Groups, reportItem)
 		},
 		Command: func(form forms.Submitted) proto.Message {
 			switch form.Act {
 			case actAddGroup:
 				return &commandv1.PrepareSession{
-					Workspace: workspace, Session: newID(id, "s", form), PartOf: id, Title: rpc.ClearText(typed.Line(form.Text)),
-					Kind: eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, StartsAt: plenary.Session.StartsAt,
+					Workspace: workspace, Session: newID(plenaryID, sessionIDPrefix, form), PartOf: plenaryID,
+					Title: rpc.ClearText(typed.Line(form.Text)), Kind: eventv1.SessionKind_SESSION_KIND_WORKING_GROUP,
+					StartsAt: plenary.Session.StartsAt,
 				}
 			case actAssignGroups:
-				assignment := &commandv1.AssignWorkingGroups{Workspace: workspace, Session: id}
+				assignment := &commandv1.AssignWorkingGroups{Workspace: workspace, Session: plenaryID}
 				for _, workingGroup := range list.Groups {
 					assignment.Groups = append(assignment.Groups, workingGroup.Session.Id)
 				}
 				return assignment
 			case actChooseGroup:
-				return &commandv1.ChooseWorkingGroup{Workspace: workspace, Session: id, Participant: viewer.Me, Group: form.Subject}
+				return &commandv1.ChooseWorkingGroup{
+					Workspace: workspace, Session: plenaryID, Participant: caller.Me, Group: form.Subject,
+				}
 			case actReport:
 				report := &commandv1.Contribution{
-					By: viewer.Me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT, Text: rpc.ClearText(form.Text),
+					By: caller.Me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT, Text: rpc.ClearText(form.Text),
 					ReportsOn: form.Subject,
 				}
 				return &commandv1.RecordContributions{
-					Workspace: workspace, Item: reportItem, Session: id, Contributions: []*commandv1.Contribution{report},
+					Workspace: workspace, Item: reportItem, Session: plenaryID, Contributions: []*commandv1.Contribution{report},
 				}
 			}
 			return nil
 		},
-	}, err
+	}, nil
 }

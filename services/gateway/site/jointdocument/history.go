@@ -24,9 +24,9 @@ func historyPage(
 	builder := newPageBuilder(loc, viewer, group, document, document.Title)
 	builder.page.Kind = builder.Say("page/text-history")
 	builder.page.Notes = []string{builder.Say("page/text-history-what")}
-	builder.addLink("page/text-back", documentPath(viewer.Workspace, document.Id, 0)+"#p"+doc.Itoa(passage))
+	builder.addLink("page/text-back", draftPath(viewer.Workspace, document.Id)+"#p"+doc.Itoa(passage))
 
-	currentPassage := &apiv1.PassageView{}
+	currentPassage := &apiv1.PassageView{} // stays empty if the passage was removed
 	if i := slices.IndexFunc(document.Passages, func(p *apiv1.PassageView) bool { return p.Passage == passage }); i >= 0 {
 		currentPassage = document.Passages[i]
 	}
@@ -36,44 +36,45 @@ func historyPage(
 		textsByNumber[revision.Text.Number] = revision.Text.Text
 	}
 
-	restore := &forms.ChoiceField{Label: builder.Say("page/text-restore-which")}
+	restoreField := &forms.ChoiceField{Label: builder.Say("page/text-restore-which")}
 	for i, revision := range slices.Backward(document.History) {
 		text := revision.Text
-		name := builder.Say("page/text-revision", "n", i+1, "when", builder.Moment(revision.WrittenAt))
+		revisionName := builder.Say("page/text-revision", "n", i+1, "when", builder.Moment(revision.WrittenAt))
 		isCurrent := slices.ContainsFunc(currentPassage.Texts, func(t *apiv1.PassageText) bool {
 			return t.Number == text.Number
 		})
 		blocks := builder.revisionBlocks(revision, textsByNumber[revision.Replaces], isCurrent)
-		builder.addBlocks(doc.NewSection("t"+doc.Itoa(text.Number), doc.Plain(name), blocks...))
+		builder.addBlocks(doc.NewSection("t"+doc.Itoa(text.Number), doc.Plain(revisionName), blocks...))
 
-		changesNothing := len(currentPassage.Texts) == 1 && currentPassage.Texts[0].Text == text.Text
-		if text.Text != "" && !changesNothing {
+		isErased := text.Text == ""
+		equalsCurrentText := len(currentPassage.Texts) == 1 && currentPassage.Texts[0].Text == text.Text
+		if !isErased && !equalsCurrentText {
 			// The revision to restore, followed by the current texts that it replaces.
-			subject := strings.TrimSpace(doc.Itoa(text.Number) + " " + formatTextNumbers(currentPassage))
-			restore.Options = append(restore.Options, forms.Option{Value: subject, Text: name})
+			subject := strings.TrimSpace(doc.Itoa(text.Number) + " " + formatRevisionNumbers(currentPassage))
+			restoreField.Options = append(restoreField.Options, forms.Option{Value: subject, Text: revisionName})
 		}
 	}
 
-	if viewer.Me != "" && len(restore.Options) > 0 {
-		builder.offer(actRestore, "", "").Choice = restore
+	if builder.viewerIsParticipant() && len(restoreField.Options) > 0 {
+		builder.addForm(actRestore, "", "").Choice = restoreField
 	}
 
 	return builder.build()
 }
 
-// revisionBlocks renders one revision of a passage, with its differences from previousText marked unless that is empty.
-// It also notes whether the revision is the current one or was removed.
+// revisionBlocks renders one revision of a passage. If previousText is not empty, the differences from it are marked. A
+// last line says if the revision is the current one or was removed.
 func (b *pageBuilder) revisionBlocks(revision *apiv1.PassageRevision, previousText string, isCurrent bool) []doc.Block {
 	blocks := b.textBlocks([]*apiv1.PassageText{revision.Text})
 	if previousText != "" && revision.Text.Text != "" {
-		blocks[0] = doc.Paragraph(markChanges(previousText, revision.Text.Text))
+		blocks[0] = doc.Paragraph(markChanges(previousText, revision.Text.Text)) // replaces the plain text
 	}
 
 	switch {
 	case isCurrent:
-		blocks = append(blocks, doc.Paragraph(doc.Strong(b.Say("page/text-current"))))
+		blocks = append(blocks, b.boldParagraph("page/text-current"))
 	case revision.RemovedAt != nil:
-		blocks = append(blocks, doc.Paragraph(doc.Strong(b.Say("page/text-removed-at", "when", b.Moment(revision.RemovedAt)))))
+		blocks = append(blocks, b.boldParagraph("page/text-removed-at", "when", b.Moment(revision.RemovedAt)))
 	}
 
 	return blocks

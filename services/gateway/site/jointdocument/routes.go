@@ -19,5 +19,5 @@ var Routes = []site.Route{
 	{Path: filePath + "odt", Kind: site.File, Get: downloadAs("odt")},
 	site.FormPageRoute("/w/{workspace}/t/{jointdocument}/{version}", loadVersionFormPage),
 	site.FormPageRoute("/w/{workspace}/i/{initiative}/organisations", loadOrganisationFormPage),
-	site.FormPageRoute("/w/{workspace}/s/{session}/groups", loadGroupFormPage),
+	site.FormPageRoute("/w/{workspace}/s/{session}/groups", loadWorkingGroupsFormPage),
 }

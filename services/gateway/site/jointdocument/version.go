@@ -9,8 +9,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// changeTexts maps each way in which a passage can differ from an earlier version to the catalogue key of its label.
-var changeTexts = map[apiv1.PassageChange]string{
+// changeLabelKeys maps a kind of change to a passage, such as "new" or "removed", to the translation key of its label.
+var changeLabelKeys = map[apiv1.PassageChange]string{
 	apiv1.PassageChange_PASSAGE_CHANGE_SAME:    "page/text-same",
 	apiv1.PassageChange_PASSAGE_CHANGE_CHANGED: "page/text-changed",
 	apiv1.PassageChange_PASSAGE_CHANGE_NEW:     "page/text-new",
@@ -43,14 +43,14 @@ func versionPage(
 		builder.page.Notes = append(builder.page.Notes, builder.Say("page/text-compared", "n", comparedVersion))
 	}
 
-	index := 0
+	index := 0 // the position in this version, which does not count removed passages
 	for _, passage := range document.Passages {
 		var blocks []doc.Block
-		if key := changeTexts[passage.Change]; key != "" {
-			blocks = append(blocks, doc.Paragraph(doc.Strong(builder.Say(key))))
+		if key := changeLabelKeys[passage.Change]; key != "" {
+			blocks = append(blocks, builder.boldParagraph(key))
 		}
 
-		if passage.Before != nil {
+		if passage.Before != nil { // its text in the compared version
 			blocks = append(blocks, builder.Paragraph("page/text-before"), builder.textParagraph(passage.Before))
 			if len(passage.Texts) > 0 {
 				blocks = append(blocks, builder.Paragraph("page/text-now"))
@@ -72,10 +72,11 @@ func versionPage(
 	}
 
 	builder.addEndorsements(version, version.Version == latestVersion)
-	builder.addBlocks(builder.Section("cite", "page/text-cite", doc.Paragraph(doc.Line{
+	citation := doc.Line{
 		{Text: document.Title, Verbatim: true}, {Text: ", " + versionName + ". "},
 		{Text: baseURL + pagePath, Href: pagePath},
-	})))
+	}
+	builder.addBlocks(builder.Section("cite", "page/text-cite", doc.Paragraph(citation)))
 
 	return builder.build()
 }
@@ -87,13 +88,13 @@ func (b *pageBuilder) addEndorsements(version *apiv1.VersionView, isLatest bool)
 	for _, endorsement := range version.Endorsements {
 		answersByOrganisation[endorsement.Organisation] = endorsement.Endorsement
 		answer := b.Label(endorsement.Endorsement) + ", " + b.Date(endorsement.At)
-		if endorsement.By != "" && endorsement.By != endorsement.Organisation {
+		if endorsement.By != "" && endorsement.By != endorsement.Organisation { // a delegate answered
 			answer = b.Say("page/text-endorsed-by", "says", answer, "who", b.Name(endorsement.By))
 		}
 		lines = append(lines, doc.Line{{Text: b.Name(endorsement.Organisation), Strong: true}, {Text: ": " + answer}})
 	}
 
-	blocks := []doc.Block{doc.Paragraph(doc.Plain(b.endorsementCount(version)))}
+	blocks := []doc.Block{doc.Paragraph(doc.Plain(b.endorsementSummary(version)))}
 	if len(lines) > 0 {
 		blocks = append(blocks, doc.Bullets(lines))
 	}
@@ -101,7 +102,8 @@ func (b *pageBuilder) addEndorsements(version *apiv1.VersionView, isLatest bool)
 	var unanswered []string
 	for _, participant := range b.group.GetParticipants() {
 		_, answered := answersByOrganisation[participant.Participant]
-		if participant.Body != "" && !participant.Forgotten && !answered {
+		isOrganisation, isErased := participant.Body != "", participant.Forgotten
+		if isOrganisation && !isErased && !answered {
 			unanswered = append(unanswered, participant.Participant)
 		}
 	}
@@ -111,16 +113,17 @@ func (b *pageBuilder) addEndorsements(version *apiv1.VersionView, isLatest bool)
 	}
 
 	b.addBlocks(b.Section("endorsements", "page/text-endorsements", blocks...))
-	b.offerEndorsements(answersByOrganisation, isLatest)
+	b.addEndorsementForms(answersByOrganisation, isLatest)
 }
 
-// offerEndorsements adds the forms with which the viewer endorses a version on behalf of an organisation, declines to,
-// or withdraws an earlier answer. Only the latest version accepts new answers.
-func (b *pageBuilder) offerEndorsements(answersByOrganisation map[string]eventv1.Endorsement, isLatest bool) {
+// addEndorsementForms adds forms for each organisation that the viewer represents. An organisation that has answered
+// can withdraw its answer. Otherwise it can endorse or decline the version, but only if that is the latest version.
+func (b *pageBuilder) addEndorsementForms(answersByOrganisation map[string]eventv1.Endorsement, isLatest bool) {
 	for _, participant := range b.group.GetParticipants() {
-		isDelegate := slices.Contains(participant.GetDelegation().GetDelegates(), b.viewer.Me)
-		isOrganisation := participant.Participant == b.viewer.Me && participant.Body != "" // signed in as itself
-		mayAnswer := b.viewer.Me != "" && (isDelegate || isOrganisation)
+		isOrganisation := participant.Body != ""
+		viewerIsDelegate := slices.Contains(participant.GetDelegation().GetDelegates(), b.viewer.Me)
+		viewerIsOrganisation := isOrganisation && participant.Participant == b.viewer.Me
+		mayAnswer := b.viewerIsParticipant() && (viewerIsDelegate || viewerIsOrganisation)
 		if !mayAnswer {
 			continue
 		}
@@ -128,11 +131,11 @@ func (b *pageBuilder) offerEndorsements(answersByOrganisation map[string]eventv1
 		organisationName := b.Name(participant.Participant)
 		switch answersByOrganisation[participant.Participant] {
 		case eventv1.Endorsement_ENDORSEMENT_YES, eventv1.Endorsement_ENDORSEMENT_NO:
-			b.offer(actWithdrawEndorsement, participant.Participant, "", "who", organisationName)
+			b.addForm(actWithdrawEndorsement, participant.Participant, "", "who", organisationName)
 		default:
 			if isLatest {
-				b.offer(actEndorse, participant.Participant, "", "who", organisationName)
-				b.offer(actNotEndorse, participant.Participant, "", "who", organisationName)
+				b.addForm(actEndorse, participant.Participant, "", "who", organisationName)
+				b.addForm(actNotEndorse, participant.Participant, "", "who", organisationName)
 			}
 		}
 	}
