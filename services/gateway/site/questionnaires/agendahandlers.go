@@ -17,6 +17,9 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
+// resultIDPrefix is the first letter of the ids of agenda items and decisions that are created from a result.
+const resultIDPrefix = "r"
+
 // proposeFromResult handles the form that turns a questionnaire's result into an agenda item, with the questionnaire
 // linked as its source. The item's title is the text of the chosen question, or the questionnaire's title if none was
 // chosen.
@@ -37,22 +40,23 @@ func proposeFromResult(r *site.Request) error {
 		}
 	}
 
-	id, valid := forms.CommandID(form.Get("command"), view.Id, "item "+form.Get("question"))
+	submissionID, valid := forms.CommandID(form.Get("command"), view.Id, "item "+form.Get("question"))
 	if !valid {
-		return showProblemOnResultPage(r, rejectedForm{})(http.StatusUnprocessableEntity, r.Say("page/stale"))
+		showProblem := showProblemOnResultPage(r, rejectedForm{})
+		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
 	workspace, initiative := r.Workspace(), groupInPath(r).Initiative
-	item := initiative + ":" + site.NewID("r", id)
-	return sendInOrder(r, form.Get("command"), id, doc.InitiativeAddress(workspace, initiative, ""),
+	item := initiative + ":" + site.NewID(resultIDPrefix, submissionID)
+	return sendInOrder(r, form.Get("command"), submissionID, doc.InitiativeAddress(workspace, initiative, ""),
 		&commandv1.ProposeItem{Workspace: workspace, Item: item, Title: rpc.ClearText(title)},
 		&commandv1.LinkSource{Workspace: workspace, Item: item, Questionnaire: view.Id},
 	)
 }
 
-// voteOnStatements handles the form that asks the group to adopt some of the statements rated in a questionnaire,
-// because a rating alone decides nothing. It adds an agenda item to the meeting in progress, makes it the current item,
-// and prepares a decision by consent on the selected statements. The facilitator then opens the vote in the meeting.
+// voteOnStatements handles the form that puts statements from a questionnaire to a vote, because rating a statement
+// does not adopt it. It adds an agenda item to the meeting in progress, makes it the current item, and prepares a
+// decision by consent on the selected statements. The facilitator opens the vote later, in the meeting.
 func voteOnStatements(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {
@@ -63,61 +67,64 @@ func voteOnStatements(r *site.Request) error {
 		return err
 	}
 
+	selectedCodes := form["keep"]
 	var statements []string
 	for _, question := range view.Questions {
-		if slices.Contains(form["keep"], question.Code) {
+		if slices.Contains(selectedCodes, question.Code) {
 			statements = append(statements, "• "+question.Text)
 		}
 	}
 
-	workspace, session := r.Workspace(), currentSession(group, view.Session)
-	id, valid := forms.CommandID(form.Get("command"), view.Id, strings.Join(form["keep"], " "))
-	switch showProblem := showProblemOnResultPage(r, rejectedForm{}); {
+	workspace, sessionID := r.Workspace(), currentSession(group, view.Session)
+	submissionID, valid := forms.CommandID(form.Get("command"), view.Id, strings.Join(selectedCodes, " "))
+	showProblem := showProblemOnResultPage(r, rejectedForm{})
+	switch {
 	case len(statements) == 0:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/keep-none"))
-	case !valid || session == "":
+	case !valid || sessionID == "":
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	request := &apiv1.GetSessionRequest{Workspace: workspace, Session: session, WithoutLists: true}
-	meeting, err := rpc.GetSession.Call(r.Context(), r.API, request)
+	request := &apiv1.GetSessionRequest{Workspace: workspace, Session: sessionID, WithoutLists: true}
+	session, err := rpc.GetSession.Call(r.Context(), r.API, request)
 	if err != nil {
 		return err
 	}
 
-	item, decision := groupInPath(r).Initiative+":"+site.NewID("r", id), session+":"+site.NewID("r", id)
+	localID := site.NewID(resultIDPrefix, submissionID)
+	item, decision := groupInPath(r).Initiative+":"+localID, sessionID+":"+localID
 	var agenda []string
-	for _, existingItem := range meeting.Items {
-		if existingItem.Id != item {
+	for _, existingItem := range session.Items {
+		if existingItem.Id != item { // after a retry, the new item may already be on the agenda
 			agenda = append(agenda, existingItem.Id)
 		}
 	}
 
-	return sendInOrder(r, form.Get("command"), id, doc.SessionAddress(workspace, session),
+	return sendInOrder(r, form.Get("command"), submissionID, doc.SessionAddress(workspace, sessionID),
 		&commandv1.ProposeItem{Workspace: workspace, Item: item, Title: rpc.ClearText(view.Title)},
 		&commandv1.LinkSource{Workspace: workspace, Item: item, Questionnaire: view.Id},
-		&commandv1.SetAgenda{Workspace: workspace, Session: session, Items: append(agenda, item)},
-		&commandv1.SetCurrentItem{Workspace: workspace, Session: session, Item: item},
-		&commandv1.PoseDecision{
+		&commandv1.SetAgenda{Workspace: workspace, Session: sessionID, Items: append(agenda, item)},
+		&commandv1.SetCurrentItem{Workspace: workspace, Session: sessionID, Item: item},
+		&commandv1.PoseDecision{ // creates the decision
 			Workspace: workspace, Decision: decision, Item: item, Question: rpc.ClearText(r.Say("page/keep-question")),
 		},
 		&commandv1.AmendProposal{
 			Workspace: workspace, Decision: decision, Text: rpc.ClearText(strings.Join(statements, "\n")),
 		},
-		&commandv1.WriteCharter{Workspace: workspace, Decision: decision, Charter: &eventv1.Charter{
+		&commandv1.WriteCharter{Workspace: workspace, Decision: decision, Charter: &eventv1.Charter{ // the voting rules
 			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT},
-			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
+			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}, // those present vote
 		}},
 	)
 }
 
 // sendInOrder sends the commands one after another and then redirects to nextURL. If a command is rejected, it stops
-// and shows the questionnaire's page with the error.
-func sendInOrder(r *site.Request, formID, id, nextURL string, commands ...proto.Message) error {
+// and shows the questionnaire's page with the error. formID and submissionID identify the form and its input.
+func sendInOrder(r *site.Request, formID, submissionID, nextURL string, commands ...proto.Message) error {
 	for i, command := range commands {
 		// The command id is deterministic, so resubmitting the form repeats no command.
-		stepID, _ := forms.CommandID(formID, strconv.Itoa(i), id)
-		if _, err := r.API.Command(r.Context(), command, stepID); err != nil {
+		commandID, _ := forms.CommandID(formID, strconv.Itoa(i), submissionID)
+		if _, err := r.API.Command(r.Context(), command, commandID); err != nil {
 			return r.Explain(err, http.StatusConflict, showProblemOnResultPage(r, rejectedForm{}))
 		}
 	}

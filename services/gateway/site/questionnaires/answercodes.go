@@ -3,6 +3,7 @@ package questionnaires
 import (
 	"html/template"
 
+	"tavolo/pkg/domain/questionnaire"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -31,21 +32,25 @@ type Printout struct {
 type PrintedQuestion struct {
 	Text    string
 	Options []string
-	// Lines has one element for each blank line to print. Only its length matters.
-	Lines []int
+	// BlankLines has one element for each blank line to print. Only its length matters.
+	BlankLines []int
 }
 
 // offersCodes reports whether printed access codes can be issued for a questionnaire. Codes are not needed if anyone
-// with the link may answer. In a named questionnaire, only recipients outside the group can use them.
+// with the link may answer. If the answers carry names, only recipients outside the group can use a code.
 func offersCodes(view *apiv1.QuestionnaireView) bool {
-	// Recipients outside the group come last, and their ids start with "#".
-	hasOutsideRecipients := len(view.Recipients) > 0 && view.Recipients[len(view.Recipients)-1].Respondent[0] == '#'
-	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	return view.Respondents != eventv1.Respondents_RESPONDENTS_LINK && (!isNamed || hasOutsideRecipients)
+	if view.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
+		return false
+	}
+	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+		return true
+	}
+	last := len(view.Recipients) - 1 // recipients outside the group are listed last
+	return last >= 0 && questionnaire.IsOutside(view.Recipients[last].Respondent)
 }
 
-// answerCodesPage builds the page on which a facilitator selects the respondents who get a printed access code. If
-// codes, which is keyed by respondent id, contains newly issued codes, the page includes their sheets.
+// answerCodesPage builds the page on which a facilitator selects the respondents who get a printed access code. codes
+// contains any newly issued codes, by respondent id. The page includes a printable sheet for each new code.
 func answerCodesPage(
 	loc doc.Locale, workspace string, view *apiv1.QuestionnaireView, participants []*apiv1.ParticipantView,
 	codes map[string]string,
@@ -54,8 +59,9 @@ func answerCodesPage(
 	page.Links = []doc.Link{{Text: loc.Say("page/ask-back-to"), Href: doc.QuestionnaireAddress(workspace, view.Id)}}
 	people := doc.NewGroupPeople(loc, participants)
 
-	add := func(respondent, name string, preselected bool) {
-		option := forms.Option{Value: respondent, Text: name, Chosen: preselected && len(codes) == 0}
+	hasNewCodes := len(codes) > 0
+	addRespondent := func(respondent, name string, preselected bool) {
+		option := forms.Option{Value: respondent, Text: name, Chosen: preselected && !hasNewCodes}
 		page.Sheet.People = append(page.Sheet.People, option)
 		if code := codes[respondent]; code != "" {
 			page.Sheet.Printouts = append(page.Sheet.Printouts, Printout{
@@ -65,20 +71,20 @@ func answerCodesPage(
 	}
 
 	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	if len(view.Recipients) == 0 {
+	if len(view.Recipients) == 0 { // without a list of recipients, any member can get a code
 		for _, member := range doc.Members(participants) {
-			add(member.Participant, people.Name(member.Participant), false)
+			addRespondent(member.Participant, people.Name(member.Participant), false)
 		}
 	}
 
 	for _, recipient := range view.Recipients {
 		switch {
 		case recipient.Organisation != "":
-			add(recipient.Respondent, recipient.Organisation, !recipient.HasCode)
-		case recipient.Respondent[0] == '#': // a person outside the group, identified as "#1", "#2" and so on
-			add(recipient.Respondent, loc.Say("page/ask-person", "n", recipient.Respondent[1:]), !recipient.HasCode)
-		case !isNamed: // a group member, who must sign in to answer by name
-			add(recipient.Respondent, people.Name(recipient.Respondent), false)
+			addRespondent(recipient.Respondent, recipient.Organisation, !recipient.HasCode)
+		case questionnaire.IsOutside(recipient.Respondent): // a person outside the group, with the id "#1", "#2" and so on
+			addRespondent(recipient.Respondent, loc.Say("page/ask-person", "n", recipient.Respondent[1:]), !recipient.HasCode)
+		case !isNamed: // a group member; a named questionnaire would require them to sign in instead
+			addRespondent(recipient.Respondent, people.Name(recipient.Respondent), false)
 		}
 	}
 
@@ -99,9 +105,9 @@ func printedQuestions(loc doc.Locale, view *apiv1.QuestionnaireView) (questions 
 
 		switch question.Kind {
 		case eventv1.QuestionKind_QUESTION_KIND_TEXT:
-			printed.Lines = make([]int, writingLines)
+			printed.BlankLines = make([]int, writingLines)
 		case eventv1.QuestionKind_QUESTION_KIND_NUMBER:
-			printed.Lines = make([]int, 1)
+			printed.BlankLines = make([]int, 1)
 		}
 
 		questions = append(questions, printed)

@@ -33,7 +33,7 @@ func showQuestions(r *site.Request) error {
 	view := person.view
 	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
 		discardUnsent(r)
-		if person.isNamed() { // the group's page applies the reader's rights to the names
+		if person.isNamed() { // the result contains names, so use the page that checks who may see them
 			return r.Redirect(doc.QuestionnaireAddress(person.workspace, view.Id))
 		}
 		page := resultPage(r.Locale(), view, nil)
@@ -44,7 +44,7 @@ func showQuestions(r *site.Request) error {
 		return show(r, http.StatusOK, page)
 	}
 
-	if unsent := person.loadUnsent(r); unsent != nil {
+	if unsent := person.unsentFromCookies(r); unsent != nil {
 		return person.showUnsent(r, unsent)
 	}
 
@@ -53,7 +53,7 @@ func showQuestions(r *site.Request) error {
 		return err
 	}
 	if person.isNamed() {
-		// Trust the server: they may have answered or withdrawn on another device.
+		// The cookie may be out of date, because the person can answer or withdraw on another device.
 		person.hasSubmitted = len(submittedAnswers) > 0
 	}
 	if person.hasSubmitted {
@@ -71,7 +71,8 @@ func showQuestions(r *site.Request) error {
 		return show(r, http.StatusForbidden, page)
 	}
 
-	if !r.URL.Query().Has("question") { // give question 1 its own URL, so that "back" never reaches the entry URL
+	// Give question 1 its own URL. The browser's back button then returns to that question, not to the start page.
+	if !r.URL.Query().Has("question") {
 		query := r.URL.Query()
 		query.Set("question", "1")
 		return r.Redirect(r.URL.EscapedPath() + "?" + query.Encode())
@@ -80,12 +81,12 @@ func showQuestions(r *site.Request) error {
 	return show(r, http.StatusOK, person.questionPage(r, &unsentAnswers{}))
 }
 
-// showUnsent continues a questionnaire for which the cookies hold unsubmitted answers. It normally shows the question
-// given in the URL.
+// showUnsent resumes a questionnaire with the unsubmitted answers from the cookies. It normally shows the question
+// whose number is in the URL.
 func (p *respondent) showUnsent(r *site.Request, unsent *unsentAnswers) error {
 	number, err := strconv.Atoi(r.URL.Query().Get("question"))
 	if err == nil && time.Since(unsent.SavedAt) < idleTimeout {
-		// number is one-based, so this finds that question, or the nearest earlier one if it does not apply.
+		// The requested question has the index number-1. If it does not apply, this finds an earlier one that does.
 		if index := previousQuestion(p.view, number, unsent.Answers); index != unsent.Index {
 			unsent.Index, unsent.Problem, unsent.Notes = index, "", nil
 		}
@@ -136,29 +137,30 @@ func (p *respondent) saveAndRedirect(r *site.Request, unsent *unsentAnswers) err
 // thanksPage builds the confirmation page that a respondent sees after submitting or withdrawing their answers.
 func (p *respondent) thanksPage(r *site.Request, answers url.Values) Page {
 	loc := r.Locale()
-	status := loc.Say("page/ask-thanks")
+	statusNote := loc.Say("page/ask-thanks")
 	if !p.hasSubmitted {
-		status = loc.Say("page/ask-withdrawn")
+		statusNote = loc.Say("page/ask-withdrawn")
 	}
 	nextStepKey := "page/ask-later"
 	if p.isNamed() { // named answers are visible before the questionnaire closes
 		nextStepKey = "page/ask-change-until"
 	}
 	page := Page{
-		Kind: loc.Say("page/ask"), Title: p.view.Title, Thanks: true, Code: p.code,
-		Notes:            []string{status, loc.Say(nextStepKey, "when", loc.Moment(p.view.ClosesAt))},
+		Kind: loc.Say("page/ask"), Title: p.view.Title, IsThanksPage: true, Code: p.code,
+		Notes:            []string{statusNote, loc.Say(nextStepKey, "when", loc.Moment(p.view.ClosesAt))},
 		OffersNextPerson: p.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK,
 	}
 
-	if !p.isNamed() && p.hasSubmitted && len(p.view.Questions) > 1 {
+	if !p.isNamed() && p.hasSubmitted && len(p.view.Questions) > 1 { // changing one answer means giving all again
 		page.Notes = append(page.Notes, loc.Say("page/ask-change-all"))
 	}
 	if p.isNamed() && p.hasSubmitted {
-		if _, page.Missing = firstMissing(p.view, answers); page.Missing > 0 {
+		_, page.UnansweredCount = firstUnanswered(p.view, answers)
+		if page.UnansweredCount > 0 {
 			page.Notes = append(page.Notes, loc.Say("page/ask-stopped"))
 		}
 	}
-	if p.isParticipant || p.code != "" {
+	if p.canUseOtherDevice() {
 		page.WarnOfRestore(loc, p.view)
 	}
 	if p.isParticipant {
@@ -183,35 +185,38 @@ func (p *respondent) questionPage(r *site.Request, unsent *unsentAnswers) Page {
 	if p.view.Repeats != "" {
 		page.EarlierResults = p.loadEarlierResult(r, p.view.Questions[index].Text)
 	}
-	canUseOtherDevice := p.isParticipant || p.code != "" // identified by account or access code, not by a cookie
-	if index == 0 && canUseOtherDevice {
+	isFirstQuestion := index == 0
+	if isFirstQuestion && p.canUseOtherDevice() {
 		page.WarnOfRestore(r.Locale(), p.view)
 	}
 
-	// The server cannot look up anonymous answers, so a participant or a code holder may already have answered on
-	// another device. Warn that new answers replace the old ones.
-	mayHaveAnswered := p.hasSubmitted || (index == 0 && !p.isNamed() && canUseOtherDevice)
-	if mayHaveAnswered && len(p.view.Questions) > 1 {
+	// Warn that new answers replace earlier ones. The server cannot look up anonymous answers, so it cannot rule out
+	// that the respondent has answered on another device.
+	mayHaveAnsweredElsewhere := !p.isNamed() && p.canUseOtherDevice()
+	needsWarning := p.hasSubmitted || (isFirstQuestion && mayHaveAnsweredElsewhere)
+	if needsWarning && len(p.view.Questions) > 1 {
 		page.Notes = append(page.Notes, r.Say("page/ask-replaces"))
 	}
 
 	return page
 }
 
-// loadEarlierResult returns the result of a question in the earlier questionnaire that this one repeats. It matches the
-// question by its text, because the facilitator may have added or reordered questions. It returns nil on any error,
+// loadEarlierResult returns the result that a question had the previous time that the questionnaire was run. It finds
+// the question by its text, because the facilitator may have added or reordered questions. It returns nil on any error,
 // because the result is only a hint.
-func (p *respondent) loadEarlierResult(r *site.Request, text string) []QuestionResult {
+func (p *respondent) loadEarlierResult(r *site.Request, questionText string) []QuestionResult {
 	request := &apiv1.ListQuestionnairesRequest{Workspace: p.workspace, Questionnaire: p.view.Repeats}
 	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, request)
 	if err != nil || len(list.Questionnaires) == 0 {
 		return nil
 	}
 
-	results := resultPage(r.Locale(), withoutNames(list.Questionnaires[0]), nil).Results
-	results = slices.DeleteFunc(results, func(result QuestionResult) bool { return result.Text != text })
+	earlier := withoutNames(list.Questionnaires[0])
+	results := resultPage(r.Locale(), earlier, nil).Results
+	results = slices.DeleteFunc(results, func(result QuestionResult) bool { return result.Text != questionText })
+	// Drop the options that nobody chose, to save space on phones. A Total of 0 means that the count is suppressed.
 	hasNoVotes := func(option OptionCount) bool { return option.People == 0 && option.Total > 0 }
-	for i := range results { // drop the options that nobody chose, to save space on phones
+	for i := range results {
 		results[i].Options = slices.DeleteFunc(results[i].Options, hasNoVotes)
 	}
 
@@ -239,7 +244,7 @@ func (p *respondent) handleButton(r *site.Request, form url.Values) error {
 		return decider.Refuse("questionnaire/not-open")
 	}
 
-	unsent, err := p.readUnsent(r, form)
+	unsent, err := p.unsentFromForm(r, form)
 	if err != nil {
 		return err
 	}
@@ -253,13 +258,14 @@ func (p *respondent) handleButton(r *site.Request, form url.Values) error {
 		}
 		unsent = &unsentAnswers{Answers: submittedAnswers}
 		if button == "continue" {
-			unsent.Index, _ = firstMissing(p.view, submittedAnswers)
+			unsent.Index, _ = firstUnanswered(p.view, submittedAnswers)
 		}
 		return p.saveAndRedirect(r, unsent)
 	case "resume": // continue with the answers saved in the cookies
-		return p.saveAndRedirect(r, cmp.Or(p.loadUnsent(r), unsent))
+		return p.saveAndRedirect(r, cmp.Or(p.unsentFromCookies(r), unsent))
 	case "other": // another person wants to answer on this device
-		p.deviceID, p.hasSubmitted, p.isGuest = access.NewSecret(access.SecretBytes), false, true
+		p.deviceID = access.NewSecret(access.SecretBytes)
+		p.hasSubmitted, p.isGuest = false, true
 		p.setDeviceCookie(r)
 		fallthrough
 	case "restart":
@@ -280,7 +286,7 @@ func (p *respondent) handleButton(r *site.Request, form url.Values) error {
 		return p.submit(r, form, unsent)
 	default:
 		if lacksAnswer(question, answers) {
-			return p.showProblem(r, unsent, &answerProblem{unsent.Index, r.Say("page/ask-lacks")})
+			return p.showProblem(r, unsent, &answerProblem{index: unsent.Index, message: r.Say("page/ask-lacks")})
 		}
 	}
 
@@ -295,21 +301,23 @@ func (p *respondent) handleButton(r *site.Request, form url.Values) error {
 	return p.submit(r, form, unsent)
 }
 
-// readUnsent returns the answers in a submitted question form. Answers that were hidden from the page (see
-// unsentAnswers.Concealed) are restored from the cookies, unless the respondent has answered those questions again.
-func (p *respondent) readUnsent(r *site.Request, form url.Values) (*unsentAnswers, error) {
+// unsentFromForm returns the answers in a submitted question form. The form lacks the answers that were hidden for
+// privacy (see unsentAnswers.Concealed). These come from the cookies, unless the respondent has answered again.
+func (p *respondent) unsentFromForm(r *site.Request, form url.Values) (*unsentAnswers, error) {
 	index, _ := strconv.Atoi(form.Get("at"))
 	if index < 0 || index >= len(p.view.Questions) {
 		return nil, decider.Refuse("questionnaire/answer-malformed")
 	}
 
-	unsent, fromCookies := &unsentAnswers{Answers: url.Values{}, Index: index}, cmp.Or(p.loadUnsent(r), &unsentAnswers{})
+	unsent := &unsentAnswers{Answers: url.Values{}, Index: index}
+	fromCookies := cmp.Or(p.unsentFromCookies(r), &unsentAnswers{})
 	for _, question := range p.view.Questions {
 		switch code := question.Code; {
 		case !isBlank(form[code]):
 			unsent.Answers[code] = form[code]
 		case slices.Contains(fromCookies.Concealed, code):
-			unsent.Answers[code], unsent.Concealed = fromCookies.Answers[code], append(unsent.Concealed, code)
+			unsent.Answers[code] = fromCookies.Answers[code]
+			unsent.Concealed = append(unsent.Concealed, code)
 		}
 	}
 
@@ -322,25 +330,25 @@ func (p *respondent) showProblem(r *site.Request, unsent *unsentAnswers, problem
 	return p.saveAndRedirect(r, unsent)
 }
 
-// submit validates the unsent answers and sends them, or withdraws the earlier answers if that button was pressed. It
-// then takes the respondent to the thank-you page. form supplies the button and the command id.
+// submit validates and sends the unsent answers, and then shows the thank-you page. If the form's button is "withdraw",
+// it sends no answers, which withdraws the earlier ones.
 func (p *respondent) submit(r *site.Request, form url.Values, unsent *unsentAnswers) error {
 	answers, problem := validateAnswers(r.Locale(), p.view, unsent.Answers, len(p.view.Questions))
 	button := form.Get("do")
-	id, valid := forms.CommandID(form.Get("command"), p.id, button+"\n"+unsent.Answers.Encode())
+	commandID, valid := forms.CommandID(form.Get("command"), p.id, button+"\n"+unsent.Answers.Encode())
 	switch {
 	case problem != nil:
 		return p.showProblem(r, unsent, problem)
 	case len(answers) == 0 && button != "withdraw":
-		return p.showProblem(r, unsent, &answerProblem{0, r.Say("page/ask-lacks-all")})
+		return p.showProblem(r, unsent, &answerProblem{index: 0, message: r.Say("page/ask-lacks-all")})
 	case !valid:
-		return p.showProblem(r, unsent, &answerProblem{unsent.Index, r.Say("page/stale")})
+		return p.showProblem(r, unsent, &answerProblem{index: unsent.Index, message: r.Say("page/stale")})
 	}
 
-	_, missing := firstMissing(p.view, unsent.Answers)
-	// The button "stop" saves the answers so far, to continue later.
-	receipt, err := p.send(r, answers, button == "stop" && missing > 0, id)
-	if err != nil && button == "withdraw" {
+	_, unansweredCount := firstUnanswered(p.view, unsent.Answers)
+	continuesLater := button == "stop" && unansweredCount > 0
+	receipt, err := p.send(r, answers, continuesLater, commandID)
+	if err != nil && button == "withdraw" { // there is no question page to return to
 		return err
 	}
 	if err != nil {
@@ -349,7 +357,7 @@ func (p *respondent) submit(r *site.Request, form url.Values, unsent *unsentAnsw
 
 	discardUnsent(r)
 	p.hasSubmitted = button != "withdraw"
-	if p.code != "" { // the code was just discarded, so a redirect would ask for it again
+	if p.code != "" { // discardUnsent also forgot the access code, so a redirect would ask for it again
 		return show(r, http.StatusOK, p.thanksPage(r, unsent.Answers))
 	}
 

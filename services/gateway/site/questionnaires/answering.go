@@ -40,15 +40,15 @@ func questionPage(loc doc.Locale, view *apiv1.QuestionnaireView, index int, answ
 func questionForm(loc doc.Locale, view *apiv1.QuestionnaireView, index int, answers url.Values) *QuestionForm {
 	question := view.Questions[index]
 	form := &QuestionForm{
-		Index: index, Last: nextQuestion(view, index, answers) == len(view.Questions),
-		Code: question.Code, Text: question.Text, Typed: answers.Get(question.Code),
-		MaxLength: questionnaire.MostCharacters,
-		Position:  loc.Say("page/ask-place", "n", index+1, "all", len(view.Questions)),
-		Remarks:   correctionNotes(loc, question),
-		FreeText:  question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT,
-		Several:   question.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
-		Number:    question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER,
-		Note:      question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE,
+		Index: index, IsLast: nextQuestion(view, index, answers) == len(view.Questions),
+		Code: question.Code, Text: question.Text, EnteredText: answers.Get(question.Code),
+		MaxLength:     questionnaire.MostCharacters,
+		Position:      loc.Say("page/ask-place", "n", index+1, "all", len(view.Questions)),
+		Remarks:       correctionNotes(loc, question),
+		IsFreeText:    question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT,
+		AllowsSeveral: question.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
+		IsNumber:      question.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER,
+		IsNote:        question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE,
 		// Only named answers can be saved halfway. Anonymous answers cannot be read back to continue them.
 		CanPause: view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && len(view.Questions) > 1,
 	}
@@ -56,9 +56,10 @@ func questionForm(loc doc.Locale, view *apiv1.QuestionnaireView, index int, answ
 	if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
 		form.AgreementRule = loc.Say("page/ask-limits")
 	}
-	for _, o := range question.Options {
+	for _, option := range question.Options {
 		form.Options = append(form.Options, forms.Option{
-			Value: o.Code, Text: OptionText(loc, question.Kind, o), Chosen: slices.Contains(answers[question.Code], o.Code),
+			Value: option.Code, Text: OptionText(loc, question.Kind, option),
+			Chosen: slices.Contains(answers[question.Code], option.Code),
 		})
 	}
 
@@ -75,7 +76,8 @@ func (p *Page) conceal(loc doc.Locale, codes []string) {
 		return
 	}
 
-	p.Question.Typed, p.Question.Remarks = "", append(p.Question.Remarks, loc.Say("page/ask-concealed"))
+	p.Question.EnteredText = ""
+	p.Question.Remarks = append(p.Question.Remarks, loc.Say("page/ask-concealed"))
 	for i := range p.Question.Options {
 		p.Question.Options[i].Chosen = false
 	}
@@ -85,7 +87,8 @@ func (p *Page) conceal(loc doc.Locale, codes []string) {
 // them.
 func introduction(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) {
 	if view.Sender != "" {
-		notes = append(notes, loc.Say("page/ask-from", "name", typed.Own(view.Sender)))
+		sender := typed.Own(view.Sender) // isolates right-to-left text from the sentence around it
+		notes = append(notes, loc.Say("page/ask-from", "name", sender))
 	}
 	if view.Purpose != "" {
 		notes = append(notes, view.Purpose)
@@ -97,16 +100,15 @@ func introduction(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string
 }
 
 // privacyNotes returns the notes that tell a respondent who will be able to read their answer to the question at index.
-// For organisations it also says if their answers will be compared with their recorded decisions.
 func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (notes []string) {
 	switch {
 	case view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
 		notes = append(notes, loc.Say("page/ask-with-name"))
-	case view.Questions[index].Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT: // readers see more than totals
+	case view.Questions[index].Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT: // the text itself is shown
 		notes = append(notes, loc.Say("page/ask-text-without-name"))
 	default:
 		notes = append(notes, loc.Say("page/ask-without-name"))
-		if !asksOrganisations(view) { // small counts of organisations are not suppressed
+		if !asksOrganisations(view) { // results of fewer than disclosure.People people are hidden, but not of organisations
 			notes = append(notes, loc.Say("page/ask-hidden-result", "fewest", disclosure.People))
 		}
 	}
@@ -116,9 +118,10 @@ func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (not
 		notes = append(notes, loc.Say("page/ask-rows-read"))
 	}
 
+	// A department's answer about the role of service users is compared with the role that its records show.
 	if index == 0 && asksOrganisations(view) && roleQuestion(view) != nil {
 		notes = append(notes, loc.Say("page/ask-compares"))
-		if view.EvidencedRoles {
+		if view.EvidencedRoles { // the role from the records is stored with the answers
 			notes = append(notes, loc.Say("page/ask-adds-role"))
 		}
 	}
@@ -127,11 +130,10 @@ func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (not
 }
 
 // WarnOfRestore adds a note that asks respondents not to answer twice, if the anonymous answers were restored from a
-// backup (view.BoxReplacedAt is set). Respondents who use a link do not need the note, because their device still
-// identifies them.
+// backup. Callers skip it for respondents who use a link, because their device's cookie still identifies them.
 func (p *Page) WarnOfRestore(loc doc.Locale, view *apiv1.QuestionnaireView) {
-	if view.BoxReplacedAt != nil {
-		p.Notes = append(p.Notes, loc.Say("page/ask-restored", "when", loc.Moment(view.BoxReplacedAt)))
+	if restoredAt := view.BoxReplacedAt; restoredAt != nil {
+		p.Notes = append(p.Notes, loc.Say("page/ask-restored", "when", loc.Moment(restoredAt)))
 	}
 }
 
@@ -158,8 +160,8 @@ func greeting(loc doc.Locale, view *apiv1.QuestionnaireView, answers url.Values,
 	if organisation != "" {
 		notes = append(notes, loc.Say("page/ask-answer-for", "name", organisation))
 	}
-	if _, missing := firstMissing(view, answers); len(answers) > 0 && missing > 0 {
-		notes = append(notes, loc.Say("page/ask-continues", "n", missing))
+	if _, unansweredCount := firstUnanswered(view, answers); len(answers) > 0 && unansweredCount > 0 {
+		notes = append(notes, loc.Say("page/ask-continues", "n", unansweredCount))
 	}
 	return notes
 }
@@ -174,7 +176,7 @@ func notAskedPage(loc doc.Locale, view *apiv1.QuestionnaireView) Page {
 	return Page{Kind: loc.Say("page/ask"), Title: view.Title, Notes: []string{loc.Say(key)}}
 }
 
-// codePage builds the page that asks for a code.
+// codePage builds the page on which a respondent enters their printed access code. problem is an error message or "".
 func codePage(loc doc.Locale, code, problem string) Page {
 	return Page{
 		Kind: loc.Say("page/ask"), Title: loc.Say("page/ask-with-a-code"), AsksCode: true, Code: code, Problem: problem,
@@ -183,24 +185,20 @@ func codePage(loc doc.Locale, code, problem string) Page {
 
 // QuestionForm is the template data for the input form of one question.
 type QuestionForm struct {
-	// Index is the question's zero-based position. Last is true if no further question follows, so that the button
-	// submits the answers.
-	Index int
-	Last  bool
-	// Code and Text are the question's id and wording. Position is a label such as "2 of 5", and Typed is the text or
-	// number entered so far.
-	Code, Text, Position, Typed string
-	// FreeText is true if the answer is a text. Several is true if more than one option may be chosen.
-	FreeText, Several bool
-	// Number is true if the answer is a whole number. Note is true if the question is only a text to read, with no
-	// answer.
-	Number, Note bool
-	MaxLength    int
-	// Remarks are notes on the question, for example that its wording was corrected or that an earlier answer is
-	// hidden.
+	// Index is the question's zero-based position. IsLast is true if no question follows, so that the button submits.
+	Index  int
+	IsLast bool
+	// Code and Text are the question's id and wording. Position is a label such as "2 of 5", and EnteredText is the
+	// text or number entered so far.
+	Code, Text, Position, EnteredText string
+	// IsFreeText is true if the answer is a text. AllowsSeveral is true if more than one option may be chosen.
+	IsFreeText, AllowsSeveral bool
+	// IsNumber is true if the answer is a whole number. IsNote is true for a text to read, which takes no answer.
+	IsNumber, IsNote bool
+	MaxLength        int
+	// Remarks are notes on the question, for example that its wording was corrected.
 	Remarks []string
-	// AgreementRule is a sentence, shown with a rating scale, that says how many people must agree for the group to
-	// agree.
+	// AgreementRule is shown with a rating scale. It says how many people must agree for the group to agree.
 	AgreementRule string
 	Options       []forms.Option
 	// CanPause offers to send the answers so far and to continue later.

@@ -26,7 +26,8 @@ func askedQuestions(view *apiv1.QuestionnaireView, answers url.Values) (indexes 
 	chosenByQuestion := map[string][]string{}
 	for i, question := range domainQuestions(view) {
 		if question.IsAsked(chosenByQuestion) {
-			indexes, chosenByQuestion[question.Code] = append(indexes, i), answers[question.Code]
+			indexes = append(indexes, i)
+			chosenByQuestion[question.Code] = answers[question.Code]
 		}
 	}
 	return indexes
@@ -54,23 +55,23 @@ func previousQuestion(view *apiv1.QuestionnaireView, index int, answers url.Valu
 	return 0
 }
 
-// firstMissing returns the index of the first applicable question that has no answer, and the number of such questions.
-// It returns 0, 0 if all are answered.
-func firstMissing(view *apiv1.QuestionnaireView, answers url.Values) (index, missing int) {
+// firstUnanswered returns the index of the first unanswered question, and the number of unanswered questions. It
+// ignores questions whose condition is not met. It returns 0, 0 if all questions are answered.
+func firstUnanswered(view *apiv1.QuestionnaireView, answers url.Values) (index, count int) {
 	for _, i := range askedQuestions(view, answers) {
 		if !lacksAnswer(view.Questions[i], answers) {
 			continue
 		}
-		if missing == 0 {
+		if count == 0 {
 			index = i
 		}
-		missing++
+		count++
 	}
 
-	return index, missing
+	return index, count
 }
 
-// lacksAnswer reports whether a question is still unanswered. A note, which takes no answer, never is.
+// lacksAnswer reports whether a question still needs an answer. It is false for a note, which is only a text to read.
 func lacksAnswer(question *apiv1.QuestionView, answers url.Values) bool {
 	return question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE && isBlank(answers[question.Code])
 }
@@ -96,8 +97,9 @@ func validateAnswers(
 		}
 
 		answer := parseAnswer(loc, &questions[i], values)
-		if !questions[i].Accepts(answer.Options, answer.Words != "", answer.Number) {
-			return nil, &answerProblem{i, invalidAnswerMessage(loc, questions[i].Kind, values)}
+		hasText := answer.Words != ""
+		if !questions[i].Accepts(answer.Options, hasText, answer.Number) {
+			return nil, &answerProblem{index: i, message: invalidAnswerMessage(loc, questions[i].Kind, values)}
 		}
 
 		answers = append(answers, answer)
@@ -109,7 +111,7 @@ func validateAnswers(
 
 		var refusal *decider.Refusal
 		if errors.As(questionnaire.CheckTexts(answersToMeasure), &refusal) {
-			return nil, &answerProblem{i, catalogue.Sentence(refusal.Code, string(loc), refusal.Args)}
+			return nil, &answerProblem{index: i, message: catalogue.Sentence(refusal.Code, string(loc), refusal.Args)}
 		}
 	}
 
@@ -127,7 +129,8 @@ func parseAnswer(loc doc.Locale, question *questionnaire.Question, values []stri
 		}
 	case eventv1.QuestionKind_QUESTION_KIND_TEXT:
 		// Browsers count a line break as one character for maxlength, but submit it as two.
-		answer.Words = strings.TrimSpace(typed.Text(strings.ReplaceAll(values[0], "\r\n", "\n")))
+		text := strings.ReplaceAll(values[0], "\r\n", "\n")
+		answer.Words = strings.TrimSpace(typed.Text(text))
 	default:
 		answer.Options = values
 	}
@@ -141,7 +144,7 @@ func invalidAnswerMessage(loc doc.Locale, kind eventv1.QuestionKind, values []st
 	switch {
 	case kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER:
 		return loc.Say("page/ask-lacks-number")
-	case slices.Contains(values, questionnaire.NoneOfThese):
+	case slices.Contains(values, questionnaire.NoneOfThese): // "none of these" cannot be combined with other options
 		return loc.Say("page/ask-none-alone")
 	}
 	return loc.Say("page/ask-lacks")

@@ -31,18 +31,19 @@ func showCodesWith(r *site.Request, status int, problem string, codes map[string
 		return err
 	}
 
-	address := strings.TrimRight(r.Visit().Base, "/") + r.Locale().InLanguage("/rispondi", "/answer")
+	entryURL := strings.TrimRight(r.Visit().Base, "/") + r.Locale().InLanguage("/rispondi", "/answer")
 	page := answerCodesPage(r.Locale(), r.Workspace(), view, group.Participants, codes)
 	page.Problem = problem
 	page.LinkToGroup(r)
-	page.Sheet.Address = strings.TrimPrefix(address, "https://")
+	page.Sheet.Address = strings.TrimPrefix(entryURL, "https://")
 
 	if len(codes) > 0 {
-		picture, err := rpc.DrawQR(address)
+		svg, err := rpc.DrawQR(entryURL)
 		if err != nil {
 			return fmt.Errorf("draw QR code: %w", err)
 		}
-		page.Sheet.QR = template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(picture)))
+		encoded := base64.StdEncoding.EncodeToString([]byte(svg))
+		page.Sheet.QR = template.URL("data:image/svg+xml;base64," + encoded)
 	}
 
 	return show(r, status, page)
@@ -62,7 +63,7 @@ func printCodes(r *site.Request) error {
 
 	showProblem := func(status int, problem string) error { return showCodesWith(r, status, problem, nil) }
 	respondents := form["who"]
-	id, valid := forms.CommandID(form.Get("command"), "codes", strings.Join(respondents, "\n"))
+	commandID, valid := forms.CommandID(form.Get("command"), "codes", strings.Join(respondents, "\n"))
 	switch {
 	case len(respondents) == 0:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/codes-nobody"))
@@ -70,7 +71,7 @@ func printCodes(r *site.Request) error {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	codes, err := giveCodes(r, view.Id, id, respondents)
+	codes, err := giveCodes(r, view.Id, commandID, respondents)
 	if err == nil {
 		err = replaceSentCodes(r, view.Id, codes)
 	}
@@ -81,10 +82,10 @@ func printCodes(r *site.Request) error {
 	return showCodesWith(r, http.StatusOK, "", codes)
 }
 
-// askForCode serves the page that asks for a questionnaire's access code. If the URL refers to a question and a code
-// was entered on this device recently, it continues with that question instead.
+// askForCode serves the page that asks for a questionnaire's access code. If the respondent has recently entered a code
+// on this device and the URL names a question, it shows that question instead.
 func askForCode(r *site.Request) error {
-	if site.RedirectChangedLink(r.Writer, r.Request) {
+	if site.RedirectChangedLink(r.Writer, r.Request) { // repairs a link that a mail program has mangled
 		return nil
 	}
 
@@ -94,7 +95,8 @@ func askForCode(r *site.Request) error {
 			return err
 		}
 		if err == nil && person.view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
-			if unsent := person.loadUnsent(r); unsent != nil && time.Since(unsent.SavedAt) < idleTimeout {
+			unsent := person.unsentFromCookies(r)
+			if unsent != nil && time.Since(unsent.SavedAt) < idleTimeout {
 				return person.showUnsent(r, unsent)
 			}
 		}
@@ -123,17 +125,17 @@ func answerWithCode(r *site.Request) error {
 	if person.view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
 		return show(r, http.StatusOK, resultPage(r.Locale(), withoutNames(person.view), nil))
 	}
-	if form.Get("do") != "" {
+	if form.Get("do") != "" { // a button on a question page was pressed
 		return person.handleButton(r, form)
 	}
 
-	unsent := person.loadUnsent(r)
+	unsent := person.unsentFromCookies(r)
 	if unsent == nil {
 		unsent = &unsentAnswers{}
 		if unsent.Answers, err = person.loadAnswers(r, 0); err != nil {
 			return err
 		}
-		unsent.Index, _ = firstMissing(person.view, unsent.Answers)
+		unsent.Index, _ = firstUnanswered(person.view, unsent.Answers)
 	}
 	if !person.isNamed() { // hide earlier answers, because the facilitator also knows the code
 		unsent.conceal()
@@ -150,8 +152,9 @@ func loadRespondentOfCode(r *site.Request, code string) (*respondent, error) {
 	if err != nil {
 		return nil, err
 	}
-	// holder.Decision is the id of a questionnaire, which has one colon, or of a vote, which has two.
-	if strings.Count(holder.Decision, ":") != 1 {
+	// Despite its name, holder.Decision is the id of a questionnaire (with one colon) or of a vote (with two).
+	isForQuestionnaire := strings.Count(holder.Decision, ":") == 1
+	if !isForQuestionnaire {
 		return nil, decider.Refuse("ballots/code-for-a-vote")
 	}
 

@@ -34,13 +34,14 @@ func (c condition) fields() (question, options string) {
 	return doc.Itoa(c.question), strings.Join(c.options, "\n")
 }
 
-// existingCondition returns the condition under which a question of an existing questionnaire is asked, in the format
-// of the editing form.
+// existingCondition returns a question's display condition as the editing form needs it: the number of the earlier
+// question that it depends on, and the texts of the options that lead to it.
 func existingCondition(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView) (c condition) {
 	for i, parent := range view.Questions {
-		for _, o := range parent.Options {
-			if parent.Code == question.AskedIf && slices.Contains(question.AnyOf, o.Code) {
-				c.question, c.options = i+1, append(c.options, OptionText(loc, parent.Kind, o))
+		for _, option := range parent.Options {
+			if parent.Code == question.AskedIf && slices.Contains(question.AnyOf, option.Code) {
+				c.question = i + 1
+				c.options = append(c.options, OptionText(loc, parent.Kind, option))
 			}
 		}
 	}
@@ -50,29 +51,31 @@ func existingCondition(loc doc.Locale, view *apiv1.QuestionnaireView, question *
 // setCondition parses the condition of the form's question at index, and stores it in question. It returns an error
 // message if the condition is invalid.
 //
-// earlier contains the questions parsed so far. Blank questions are dropped, so finalNumbers maps a question's number
-// in the form to its number in earlier.
+// parsedQuestions contains the questions before this one, without the blank ones. finalNumbers maps a question's
+// one-based number in the form to its number in parsedQuestions.
 func setCondition(
-	loc doc.Locale, form url.Values, index int, question *commandv1.NewQuestion, earlier []*commandv1.NewQuestion,
+	loc doc.Locale, form url.Values, index int, question *commandv1.NewQuestion, parsedQuestions []*commandv1.NewQuestion,
 	finalNumbers map[uint32]uint32,
 ) (problem string) {
-	typedNumber := strings.TrimSpace(valueAt(form, "if-question", index))
-	wordings := nonEmptyLines(valueAt(form, "if-options", index))
-	if typedNumber == "" && len(wordings) == 0 {
+	parentInput := strings.TrimSpace(valueAt(form, "if-question", index))
+	optionTexts := nonEmptyLines(valueAt(form, "if-options", index))
+	if parentInput == "" && len(optionTexts) == 0 {
 		return ""
 	}
 
-	parent, _ := loc.ParseNumber(typedNumber)
-	if question.AskedIf = finalNumbers[parent]; question.AskedIf == 0 || len(wordings) == 0 {
+	parentNumber, _ := loc.ParseNumber(parentInput)
+	question.AskedIf = finalNumbers[parentNumber] // 0 if there is no such earlier question
+	if question.AskedIf == 0 || len(optionTexts) == 0 {
 		return loc.Say("page/ask-if-incomplete", "n", index+1)
 	}
 
-	for _, wording := range wordings {
-		options := findOptionsByText(earlier[question.AskedIf-1], wording)
-		if len(options) == 0 {
-			return loc.Say("page/ask-if-unknown", "n", index+1, "parent", parent, "what", typed.Own(wording))
+	for _, optionText := range optionTexts {
+		optionNumbers := findOptionsByText(parsedQuestions[question.AskedIf-1], optionText)
+		if len(optionNumbers) == 0 {
+			isolated := typed.Own(optionText) // right-to-left text must not reorder the message
+			return loc.Say("page/ask-if-unknown", "n", index+1, "parent", parentNumber, "what", isolated)
 		}
-		question.AnyOf = append(question.AnyOf, options...)
+		question.AnyOf = append(question.AnyOf, optionNumbers...)
 	}
 
 	slices.Sort(question.AnyOf)
@@ -92,10 +95,11 @@ func findOptionsByText(question *commandv1.NewQuestion, wording string) (numbers
 		return numbers
 	}
 
-	// An outline without explicit options has only the built-in options of this kind of question.
-	for _, builtIn := range questionnaire.Outline(0, question.Kind, 0).Options {
+	emptyQuestion := questionnaire.Outline(0, question.Kind, 0) // has only the built-in options of this kind
+	for _, builtIn := range emptyQuestion.Options {
 		for _, language := range catalogue.Languages() {
-			if sameName(OptionText(doc.Locale(language), question.Kind, &apiv1.OptionResult{Code: builtIn.Code}), wording) {
+			label := OptionText(doc.Locale(language), question.Kind, &apiv1.OptionResult{Code: builtIn.Code})
+			if sameName(label, wording) {
 				number, _ := strconv.Atoi(builtIn.Code) // all codes of options are numbers
 				return []uint32{uint32(number)}
 			}

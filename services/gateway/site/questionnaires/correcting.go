@@ -15,15 +15,15 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// actCorrect is the form action that corrects the text of a question or an option. Its subject is the question's code,
-// followed by a space and the option's code for an option.
+// actCorrect is the form action that corrects the text of a question or an option. The form's subject is "QUESTION" or
+// "QUESTION OPTION", where both parts are codes.
 var actCorrect = forms.DeclareAct("wording-correct", forms.ActTexts{
 	Title: "page/ask-correct", TextLabel: "page/ask-correct-text", Button: "page/ask-correct-send",
 	IfEmpty: "page/lacks-text",
 })
 
-// loadCorrectionFormPage returns the page and the form handler with which a facilitator corrects the text of a question
-// or an option. The parameter ?of= selects which.
+// loadCorrectionFormPage returns the page on which a facilitator corrects the text of a question or an option. The
+// query parameter "of" identifies the question or option.
 func loadCorrectionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, error) {
 	view, _, err := loadAsFacilitator(r, r.MinSequence(), &commandv1.CorrectWording{})
 	if err != nil {
@@ -47,7 +47,7 @@ func loadCorrectionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, err
 			}
 
 			question, option, _ := strings.Cut(form.Subject, " ")
-			if option != "" {
+			if option != "" { // an option's text must be a single line
 				form.Text = typed.Line(form.Text)
 			}
 			return &commandv1.CorrectWording{
@@ -58,8 +58,8 @@ func loadCorrectionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, err
 	}, nil
 }
 
-// correctionPage builds the form that corrects the text of the question or option that subject identifies (see
-// actCorrect). If subject identifies none, the page lists all questions and options to choose from.
+// correctionPage builds the page for correcting a questionnaire's wording. If subject identifies a question or option
+// (see actCorrect), the page has a form with that text. Otherwise it lists all questions and options to choose from.
 func correctionPage(loc doc.Locale, reader forms.Reader, view *apiv1.QuestionnaireView, subject string) forms.Page {
 	questionnairePath := doc.QuestionnaireAddress(reader.Workspace, view.Id)
 	initiative, _, _ := strings.Cut(view.Id, ":")
@@ -68,8 +68,8 @@ func correctionPage(loc doc.Locale, reader forms.Reader, view *apiv1.Questionnai
 		Links: doc.Line{loc.Link("page/ask-back-to", questionnairePath)},
 		Notes: []string{loc.Say("page/ask-correct-means")},
 	}
-	back := loc.Link("page/ask-to-group", doc.InitiativeAddress(reader.Workspace, initiative, ""))
-	page.After = []doc.Block{{Link: &back}}
+	backLink := loc.Link("page/ask-to-group", doc.InitiativeAddress(reader.Workspace, initiative, ""))
+	page.After = []doc.Block{{Link: &backLink}}
 
 	if wording := currentWording(view, subject); wording != "" {
 		page.Offer(loc, reader, actCorrect, subject, "", wording)
@@ -78,17 +78,17 @@ func correctionPage(loc doc.Locale, reader forms.Reader, view *apiv1.Questionnai
 
 	page.Notes = append(page.Notes, loc.Say("page/ask-correct-which"))
 	for i, question := range view.Questions {
-		address := questionnairePath + "/correct?of=" + question.Code
-		lines := []doc.Line{{{Text: question.Text, Href: address}}}
+		correctionURL := questionnairePath + "/correct?of=" + question.Code
+		lines := []doc.Line{{{Text: question.Text, Href: correctionURL}}}
 		for _, option := range question.Options {
-			if option.Title != "" {
-				lines = append(lines, doc.Line{{Text: option.Title, Href: address + "+" + option.Code}})
+			if option.Title != "" { // built-in options have no text to correct
+				lines = append(lines, doc.Line{{Text: option.Title, Href: correctionURL + "+" + option.Code}})
 			}
 		}
 		title := doc.Plain(loc.Say("page/ask-number", "n", i+1))
 		page.Blocks = append(page.Blocks, doc.NewSection(question.Code, title, doc.Bullets(lines)))
 	}
-	doc.SetLevels(page.Blocks, 2)
+	doc.SetLevels(page.Blocks, 2) // heading level 1 is the page's title
 
 	return page
 }
@@ -96,18 +96,18 @@ func correctionPage(loc doc.Locale, reader forms.Reader, view *apiv1.Questionnai
 // currentWording returns the current text of a question or an option, or "" if it does not exist. subject is the
 // question's code, optionally followed by a space and the option's code.
 func currentWording(view *apiv1.QuestionnaireView, subject string) string {
-	code, option, _ := strings.Cut(subject, " ")
-	i := slices.IndexFunc(view.Questions, func(question *apiv1.QuestionView) bool { return question.Code == code })
+	questionCode, optionCode, _ := strings.Cut(subject, " ")
+	i := slices.IndexFunc(view.Questions, func(question *apiv1.QuestionView) bool { return question.Code == questionCode })
 	if i < 0 {
 		return ""
 	}
-	if option == "" {
+	if optionCode == "" {
 		return view.Questions[i].Text
 	}
 
-	for _, o := range view.Questions[i].Options {
-		if o.Code == option {
-			return o.Title
+	for _, option := range view.Questions[i].Options {
+		if option.Code == optionCode {
+			return option.Title
 		}
 	}
 

@@ -29,8 +29,8 @@ type formFeedback struct {
 // These are the names under which a formFeedback is stored in a draft, next to the form's own fields.
 const fieldStatus, fieldProblem, fieldWarning, fieldNote = "status", "problem", "warning", "note"
 
-// callDrafts sends a request about the caller's questionnaire drafts, in the group from the URL, to the people service.
-// It returns no drafts for a caller without an account, such as a program.
+// callDrafts sends a request to the people service, which stores each account's questionnaire drafts. It fills in the
+// caller's account and the group from the URL. A caller without an account, such as a program, has no drafts.
 func callDrafts(r *site.Request, request *peoplev1.QuestionnaireDraftsRequest) ([]*peoplev1.QuestionnaireDraft, error) {
 	request.Account, request.Workspace, request.Initiative = r.Visit().Account, r.Workspace(), r.PathValue("initiative")
 	if request.Account == "" {
@@ -47,11 +47,12 @@ func saveAndShow(r *site.Request, group *apiv1.InitiativeView, form url.Values, 
 	form.Set("draft", cmp.Or(form.Get("draft"), site.NewFormID()))
 	form.Set(fieldStatus, strconv.Itoa(cmp.Or(feedback.status, http.StatusOK)))
 	form[fieldProblem], form[fieldWarning], form[fieldNote] = feedback.problems, feedback.warnings, feedback.notes
-	if r.Visit().Account == "" {
+	if r.Visit().Account == "" { // drafts are stored per account
 		return showForm(r, group, form)
 	}
 
-	title := typed.Line(cmp.Or(form.Get("title"), form.Get("text"), r.Say("page/ask-new")))
+	firstQuestion := form.Get("text")
+	title := typed.Line(cmp.Or(form.Get("title"), firstQuestion, r.Say("page/ask-new")))
 	draft := &peoplev1.QuestionnaireDraft{Id: form.Get("draft"), Title: title, Form: form.Encode()}
 	_, err := callDrafts(r, &peoplev1.QuestionnaireDraftsRequest{
 		Action: &peoplev1.QuestionnaireDraftsRequest_Save{Save: draft},
@@ -61,27 +62,27 @@ func saveAndShow(r *site.Request, group *apiv1.InitiativeView, form url.Values, 
 		return showForm(r, group, form)
 	}
 
-	address := draftAddress(r, draft.Id)
-	if form.Get("do") == "language" {
-		address += "&lang=" + string(r.Locale())
+	draftURL := draftAddress(r, draft.Id)
+	if form.Get("do") == "language" { // the button that switches the language was pressed
+		draftURL += "&lang=" + string(r.Locale())
 	}
 	if feedback.anchor != "" {
-		address += "#" + feedback.anchor
+		draftURL += "#" + feedback.anchor
 	}
 
-	return r.Redirect(address)
+	return r.Redirect(draftURL)
 }
 
 // showForm renders the form for a new questionnaire. form contains the field values, and may also contain messages and
 // an HTTP status that saveAndShow stored with the draft.
 func showForm(r *site.Request, group *apiv1.InitiativeView, form url.Values) error {
-	page := newPage(r.Locale(), group, form)
+	page := newQuestionnairePage(r.Locale(), group, form)
 	page.Problems, page.Notes, page.New.Warnings = form[fieldProblem], form[fieldNote], form[fieldWarning]
 	page.New.Draft = cmp.Or(form.Get("draft"), site.NewFormID())
 	if form.Get("do") == "preview" {
 		page.New.Preview = previewQuestions(r.Locale(), group, form)
 	}
-	if !form.Has("draft") {
+	if !form.Has("draft") { // a fresh form also links to the saved drafts
 		page.Drafts = loadDraftLinks(r)
 	}
 	page.LinkToGroup(r)
@@ -113,7 +114,8 @@ func deleteDraft(r *site.Request, id string) error {
 func loadDraftLinks(r *site.Request) (links []doc.Link) {
 	drafts, _ := callDrafts(r, &peoplev1.QuestionnaireDraftsRequest{})
 	for _, draft := range drafts {
-		text := r.Say("page/ask-draft-link", "title", typed.Own(draft.Title), "when", r.Locale().Moment(draft.SavedAt))
+		title := typed.Own(draft.Title) // isolates right-to-left text from the sentence around it
+		text := r.Say("page/ask-draft-link", "title", title, "when", r.Locale().Moment(draft.SavedAt))
 		links = append(links, doc.Link{Text: text, Href: draftAddress(r, draft.Id)})
 	}
 	return links

@@ -43,21 +43,26 @@ func importLimeSurvey(r *site.Request) error {
 		return err
 	}
 
-	survey, err := limesurvey.Read(file)
-	if err == nil && form.Get("do") == "files" {
-		var archive []byte
-		if archive, err = limeSurveyFiles(r.Locale(), survey, time.Now()); err == nil {
-			return r.Download("limesurvey", "zip", "application/zip", archive)
-		}
-	}
-	if err != nil {
+	showError := func(err error) error {
 		problem := r.Replies.SentenceFor(r.Refusal(err), string(r.Locale()))
 		return showForm(r, group, url.Values{
 			fieldStatus: {strconv.Itoa(http.StatusUnprocessableEntity)}, fieldProblem: {problem},
 		})
 	}
 
-	return saveAndShow(r, group, importedForm(survey), formFeedback{notes: importNotes(r.Locale(), survey)})
+	survey, err := limesurvey.Read(file)
+	if err != nil {
+		return showError(err)
+	}
+	if form.Get("do") != "files" {
+		return saveAndShow(r, group, importedForm(survey), formFeedback{notes: importNotes(r.Locale(), survey)})
+	}
+
+	archive, err := limeSurveyFiles(r.Locale(), survey, time.Now())
+	if err != nil {
+		return showError(err)
+	}
+	return r.Download("limesurvey", "zip", "application/zip", archive)
 }
 
 // tableFormats contains the file formats in which a questionnaire's data can be downloaded, keyed by file extension.
@@ -73,7 +78,8 @@ var tableFormats = map[string]struct {
 		"application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
 		func(w io.Writer, table *export.Table, language string, created time.Time) error {
 			workbook := &export.Document{Name: "answers", Title: table.Labels, Tables: []export.Table{*table}, At: created}
-			return export.WriteXLSX(w, workbook, language, true)
+			const useLabels = true
+			return export.WriteXLSX(w, workbook, language, useLabels)
 		},
 	},
 }
@@ -91,28 +97,29 @@ func downloadFile(name, extension string) site.Handler {
 		var file bytes.Buffer
 		format, language := tableFormats[extension], r.Locale().InLanguage(export.Italian, export.English)
 		if err := format.write(&file, table, language, view.ClosesAt.AsTime()); err != nil {
-			return fmt.Errorf("write %s.%s: %w", name, extension, err)
+			return fmt.Errorf("write data file %s.%s: %w", name, extension, err)
 		}
 
 		return r.Download(name, extension, format.contentType, file.Bytes())
 	}
 }
 
-// addRestoreWarning adds a warning column to a data file if the anonymous answers were restored from a backup
-// (view.BoxReplacedAt is set). CSV and SPSS files have no other place for a note. Files without answers are left
-// unchanged.
+// addRestoreWarning adds a warning column to a data file if the anonymous answers were restored from a backup. The
+// warning is a column because CSV and SPSS files have no other place for a note.
 func addRestoreWarning(loc doc.Locale, table *export.Table, view *apiv1.QuestionnaireView) {
-	if view.BoxReplacedAt == nil || table.Name == "codebook" || table.Name == "questions" {
+	restoredAt := view.BoxReplacedAt
+	hasNoAnswers := table.Name == "codebook" || table.Name == "questions"
+	if restoredAt == nil || hasNoAnswers {
 		return
 	}
 
-	note := loc.Say("page/ask-restored-result", "when", loc.Moment(view.BoxReplacedAt))
+	note := loc.Say("page/ask-restored-result", "when", loc.Moment(restoredAt))
 	column := export.Column{Name: "restore_note", Labels: export.LabelsFor("column/restore_note")}
 	addColumn(table, column, func(int) any { return note })
 }
 
-// loadTable loads a closed questionnaire and builds the data file with the given name. Anyone who may read the result
-// may download these files, except for the individual answers.
+// loadTable loads a closed questionnaire and builds its data file with the given name. Anyone who may read the result
+// may download the files. The exception is the file of individual answers, for which loadAnswersTable checks access.
 func loadTable(r *site.Request, name string) (*apiv1.QuestionnaireView, *export.Table, error) {
 	build := tableBuilders[name]
 	if build == nil { // the individual answers, which need their own authorization
@@ -142,7 +149,7 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 	}
 	view := list.Questionnaires[0]
 
-	var rows *apiv1.QuestionnaireRows
+	var anonymousRows *apiv1.QuestionnaireRows
 	var group *apiv1.InitiativeView
 	if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
 		if !facilitates(r) || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
@@ -155,29 +162,33 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 		if err := requireResponseAccess(r); err != nil {
 			return nil, nil, err
 		}
-		if rows, err = rpc.QuestionnaireRows.Unredacted(r.Context(), r.API, request); err != nil {
+		if anonymousRows, err = rpc.QuestionnaireRows.Unredacted(r.Context(), r.API, request); err != nil {
 			return nil, nil, err
 		}
 		r.API.LogRead(r.Context(), request)
 	}
 
-	table, err := answersTable(view, rows.GetRows(), doc.NewGroupPeople(r.Locale(), group.GetParticipants()))
-	// The roles from the departments' recorded decisions are only for callers who have access to all those departments.
-	if err == nil && !access.EvaluatesAll(r.Caller(), view) {
+	people := doc.NewGroupPeople(r.Locale(), group.GetParticipants())
+	table, err := answersTable(view, anonymousRows.GetRows(), people)
+	if err != nil {
+		return nil, nil, err
+	}
+	// One column is derived from the responding departments' own records. It requires read access to all of them.
+	if !access.EvaluatesAll(r.Caller(), view) {
 		removeEvidencedRoles(table)
 	}
 
-	return view, table, err
+	return view, table, nil
 }
 
-// requireResponseAccess checks that the caller may read individual anonymous responses. As respondents are promised,
-// only an evaluator of the department who is not a member of the group may. Anyone who knows the group could recognize
-// a respondent from their answers.
+// requireResponseAccess returns an error unless the caller may read individual anonymous responses. The caller must be
+// an evaluator of the department and must not belong to the group. Respondents are promised this, because someone who
+// knows the group could recognize them from their answers.
 func requireResponseAccess(r *site.Request) error {
 	if err := site.RequireEvaluator(r); err != nil {
 		return err
 	}
-	if !r.Caller().Evaluates(groupInPath(r)) {
+	if !r.Caller().Evaluates(groupInPath(r)) { // Evaluates is false for a member of the group
 		return access.NotPermitted(apiv1connect.QuestionnaireServiceListQuestionnairesProcedure)
 	}
 

@@ -37,16 +37,16 @@ func hasAddresses(list []questionnaire.Listed) bool {
 	return slices.ContainsFunc(list, func(listed questionnaire.Listed) bool { return listed.Address != "" })
 }
 
-// newOrganisations converts a parsed list of organisations for use in a command. An organisation is linked to the
-// department on this server that has the same name, if the caller can see one.
+// newOrganisations converts a parsed list of organisations for use in a command. If the caller can see a department (a
+// workspace on this server) with the same name as an organisation, the organisation is linked to that department.
 func newOrganisations(r *site.Request, list []questionnaire.Listed) (organisations []*commandv1.NewOrganisation) {
-	// Ignore an error. The survey works without the links, which only enable the comparison with recorded roles.
+	// An error is ignored. The links only serve to compare the answers with the departments' records.
 	departments, _ := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
 
 	for _, entry := range list {
 		organisations = append(organisations, &commandv1.NewOrganisation{
 			Name: rpc.ClearText(entry.Name), Region: entry.Region, Residents: entry.Residents,
-			WithoutTerritory: entry.WithoutTerritory, Department: matchWorkspace(entry.Name, departments.GetWorkspaces()),
+			WithoutTerritory: entry.WithoutTerritory, Department: findDepartmentID(entry.Name, departments.GetWorkspaces()),
 		})
 	}
 
@@ -54,16 +54,16 @@ func newOrganisations(r *site.Request, list []questionnaire.Listed) (organisatio
 }
 
 // loadInvitations returns the delivery state of the email invitations to a questionnaire.
-func loadInvitations(r *site.Request, id string) (*peoplev1.InviteOrganisationsResponse, error) {
-	request := &peoplev1.InviteOrganisationsRequest{Workspace: r.Workspace(), Questionnaire: id}
+func loadInvitations(r *site.Request, questionnaireID string) (*peoplev1.InviteOrganisationsResponse, error) {
+	request := &peoplev1.InviteOrganisationsRequest{Workspace: r.Workspace(), Questionnaire: questionnaireID}
 	return rpc.CallPeople(r.Context(), r.API, peoplecall.InviteOrganisations, request)
 }
 
 // storeAddresses sends organisations' email addresses and access codes to the people service, which then mails the
 // invitations and reminders.
-func storeAddresses(r *site.Request, id string, addresses []*peoplev1.OrganisationAddress) error {
+func storeAddresses(r *site.Request, questionnaireID string, addresses []*peoplev1.OrganisationAddress) error {
 	_, err := rpc.CallPeople(r.Context(), r.API, peoplecall.InviteOrganisations, &peoplev1.InviteOrganisationsRequest{
-		Workspace: r.Workspace(), Questionnaire: id, Language: string(r.Locale()), Addresses: addresses,
+		Workspace: r.Workspace(), Questionnaire: questionnaireID, Language: string(r.Locale()), Addresses: addresses,
 	})
 	return err
 }
@@ -78,7 +78,7 @@ func invite(
 	}
 
 	invitations, err := loadInvitations(r, questionnaireID)
-	if err != nil || !invitations.Mail {
+	if err != nil || !invitations.Mail { // Mail is false if the server cannot send email
 		return err
 	}
 	// minSequence makes the query wait until newly added organisations are visible.
@@ -97,14 +97,13 @@ func invite(
 			continue
 		}
 
-		alreadyInvited := slices.ContainsFunc(invitations.Organisations, func(mail *peoplev1.OrganisationMail) bool {
-			return mail.Respondent == recipient.Respondent && mail.Address == list[i].Address
+		email := list[i].Address
+		alreadyInvited := slices.ContainsFunc(invitations.Organisations, func(invitation *peoplev1.OrganisationMail) bool {
+			return invitation.Respondent == recipient.Respondent && invitation.Address == email
 		})
 		if !alreadyInvited {
 			respondents = append(respondents, recipient.Respondent)
-			addresses = append(addresses, &peoplev1.OrganisationAddress{
-				Respondent: recipient.Respondent, Address: list[i].Address,
-			})
+			addresses = append(addresses, &peoplev1.OrganisationAddress{Respondent: recipient.Respondent, Address: email})
 		}
 	}
 	if len(addresses) == 0 {
@@ -122,19 +121,20 @@ func invite(
 	return storeAddresses(r, questionnaireID, addresses)
 }
 
-// replaceSentCodes updates the access codes that future reminder emails contain. It must be called after new codes are
-// printed, because that invalidates the codes that were mailed earlier.
-func replaceSentCodes(r *site.Request, id string, codes map[string]string) error {
-	invitations, err := loadInvitations(r, id)
+// replaceSentCodes puts newly printed access codes into future reminder emails. codes is keyed by respondent id. It
+// must be called after printing, because a new code invalidates the code that was mailed earlier.
+func replaceSentCodes(r *site.Request, questionnaireID string, codes map[string]string) error {
+	invitations, err := loadInvitations(r, questionnaireID)
 	if err != nil {
 		return err
 	}
 
 	var addresses []*peoplev1.OrganisationAddress
-	for _, mail := range invitations.Organisations {
-		if code := codes[mail.Respondent]; code != "" && mail.Address != "" && !mail.Wrong {
+	for _, invitation := range invitations.Organisations {
+		isDeliverable := invitation.Address != "" && !invitation.Wrong // Wrong means that the address does not exist
+		if code := codes[invitation.Respondent]; code != "" && isDeliverable {
 			addresses = append(addresses, &peoplev1.OrganisationAddress{
-				Respondent: mail.Respondent, Address: mail.Address, Code: code,
+				Respondent: invitation.Respondent, Address: invitation.Address, Code: code,
 			})
 		}
 	}
@@ -142,15 +142,15 @@ func replaceSentCodes(r *site.Request, id string, codes map[string]string) error
 		return nil
 	}
 
-	return storeAddresses(r, id, addresses)
+	return storeAddresses(r, questionnaireID, addresses)
 }
 
 // giveCodes issues access codes for the given respondents of a questionnaire, and returns them by respondent id. A
 // retry with the same commandID returns the same codes.
-func giveCodes(r *site.Request, id, commandID string, respondents []string) (map[string]string, error) {
-	command := r.NewCommand(commandID, r.Caller().Actor(r.InitiativeOf(id)))
+func giveCodes(r *site.Request, questionnaireID, commandID string, respondents []string) (map[string]string, error) {
+	command := r.NewCommand(commandID, r.Caller().Actor(r.InitiativeOf(questionnaireID)))
 	command.Of = &commandv1.Command_GiveAnswerCodes{GiveAnswerCodes: &commandv1.GiveAnswerCodes{
-		Workspace: r.Workspace(), Questionnaire: id, Respondents: respondents,
+		Workspace: r.Workspace(), Questionnaire: questionnaireID, Respondents: respondents,
 	}}
 	return site.GiveCodes(r, command, respondents)
 }

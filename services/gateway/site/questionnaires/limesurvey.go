@@ -47,7 +47,7 @@ func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, now time.Time) (
 
 	var file bytes.Buffer
 	archive := zip.NewWriter(&file)
-	create := func(name string) (io.Writer, error) {
+	addFile := func(name string) (io.Writer, error) {
 		return archive.CreateHeader(&zip.FileHeader{Name: name, Method: zip.Deflate, Modified: now})
 	}
 
@@ -62,33 +62,34 @@ func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, now time.Time) (
 		}
 
 		for _, extension := range fileExtensions {
-			w, err := create(name + "." + extension)
+			w, err := addFile(name + "." + extension)
 			if err == nil {
 				err = tableFormats[extension].write(w, tables[name], language, now)
 			}
 			if err != nil {
-				return nil, fmt.Errorf("write %s.%s: %w", name, extension, err)
+				return nil, fmt.Errorf("add %s.%s to the ZIP archive: %w", name, extension, err)
 			}
 		}
 	}
 
-	notes := [][2]string{{loc.Say("page/ask-import-missing"), unsupportedQuestionsNote(loc, survey)}}
+	type textFile struct{ title, text string }
+	notes := []textFile{{title: loc.Say("page/ask-import-missing"), text: unsupportedQuestionsNote(loc, survey)}}
 	if count := len(survey.Unsubmitted); count > 0 {
-		notes = append(notes, [2]string{loc.Say("page/ask-import-notes"), loc.Say("page/ask-import-unsubmitted", "n", count)})
+		text := loc.Say("page/ask-import-unsubmitted", "n", count)
+		notes = append(notes, textFile{title: loc.Say("page/ask-import-notes"), text: text})
 	}
 
 	for _, note := range notes {
-		name, text := note[0]+".txt", note[1]
-		if text == "" {
+		if note.text == "" {
 			continue
 		}
 
-		w, err := create(name)
+		w, err := addFile(note.title + ".txt")
 		if err == nil {
-			_, err = io.WriteString(w, text)
+			_, err = io.WriteString(w, note.text)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("write %s: %w", name, err)
+			return nil, fmt.Errorf("add %s.txt to the ZIP archive: %w", note.title, err)
 		}
 	}
 
@@ -108,12 +109,12 @@ func unsupportedQuestionsNote(loc doc.Locale, survey *limesurvey.Survey) (text s
 	return text
 }
 
-// limeSurveyView converts a LimeSurvey survey into a closed QuestionnaireView and one row of answers per response,
-// which are the inputs for Tavolo's data files.
+// limeSurveyView converts a LimeSurvey survey into the inputs for Tavolo's data files: a closed QuestionnaireView, and
+// one row of answers per response. The questions get the codes q1, q2 and so on, and the options 1, 2 and so on.
 func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionnaire.Row) {
 	questionnaireView := &apiv1.QuestionnaireView{
-		Title: survey.Title, Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, // makes the tables count "not asked"
-		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED,
+		Title: survey.Title, Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED,
+		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, // only then do the tables count who was not asked a question
 	}
 
 	rows := make([]questionnaire.Row, len(survey.Rows))
@@ -122,32 +123,32 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 	}
 
 	for index, question := range survey.Questions {
-		view := &apiv1.QuestionView{
-			Code: "q" + doc.Itoa(index+1), Kind: limeKinds[question.Kind], Text: cmp.Or(question.Text, question.Code),
-			Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS,
+		questionView := &apiv1.QuestionView{
+			Code: "q" + doc.Itoa(index+1), Kind: kindByLimeKind[question.Kind], Text: cmp.Or(question.Text, question.Code),
+			Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, // the exact counts may be shown
 		}
-		codes := optionCodes(survey, &question)
+		limeCodes := optionCodes(survey, &question)
 
-		for i, code := range codes {
+		for i, code := range limeCodes {
 			title := code
 			if i < len(question.Options) {
 				title = cmp.Or(question.Options[i].Text, code)
 			}
-			view.Options = append(view.Options, &apiv1.OptionResult{Code: doc.Itoa(i + 1), Title: title})
+			questionView.Options = append(questionView.Options, &apiv1.OptionResult{Code: doc.Itoa(i + 1), Title: title})
 		}
 
 		for i, answers := range survey.Rows {
 			answer, wasShown := answers[question.Code]
-			rows[i].Shown[view.Code] = wasShown
+			rows[i].Shown[questionView.Code] = wasShown
 
 			if answer.Empty() {
 				continue
 			}
 
-			view.Answered++
+			questionView.Answered++
 			converted := questionnaire.Given{}
 			for _, code := range answer.Options {
-				option := view.Options[slices.Index(codes, code)]
+				option := questionView.Options[slices.Index(limeCodes, code)]
 				option.People++
 				converted.Options = append(converted.Options, option.Code)
 			}
@@ -156,12 +157,12 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 				converted.Number = new(uint32) // a placeholder; responsesTable fills in the real number
 			}
 
-			rows[i].Answers[view.Code] = converted
+			rows[i].Answers[questionView.Code] = converted
 		}
 
-		addLimeCondition(view, survey, &question)
-		linkToPublishedSurvey(view)
-		questionnaireView.Questions = append(questionnaireView.Questions, view)
+		addLimeCondition(questionView, survey, &question)
+		linkToPublishedSurvey(questionView)
+		questionnaireView.Questions = append(questionnaireView.Questions, questionView)
 	}
 
 	return questionnaireView, rows
@@ -170,8 +171,8 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 // optionCodes returns the codes of a LimeSurvey question's options. It appends any codes that occur only in responses,
 // because their option was deleted later.
 func optionCodes(survey *limesurvey.Survey, question *limesurvey.Question) (codes []string) {
-	for _, o := range question.Options {
-		codes = append(codes, o.Code)
+	for _, option := range question.Options {
+		codes = append(codes, option.Code)
 	}
 
 	for _, answers := range slices.Concat(survey.Rows, survey.Unsubmitted) {
@@ -188,24 +189,26 @@ func optionCodes(survey *limesurvey.Survey, question *limesurvey.Question) (code
 // addLimeCondition copies a LimeSurvey question's display condition to view, translated to Tavolo's question and option
 // codes.
 func addLimeCondition(view *apiv1.QuestionView, survey *limesurvey.Survey, question *limesurvey.Question) {
-	parent := slices.IndexFunc(survey.Questions, func(q limesurvey.Question) bool {
-		return question.AskedIf != "" && q.Code == question.AskedIf
-	})
-	if parent < 0 {
+	if question.AskedIf == "" { // the question is always asked
+		return
+	}
+	parentIndex := slices.IndexFunc(survey.Questions, func(q limesurvey.Question) bool { return q.Code == question.AskedIf })
+	if parentIndex < 0 {
 		return
 	}
 
-	view.AskedIf = "q" + doc.Itoa(parent+1)
-	for i, o := range survey.Questions[parent].Options {
-		if slices.Contains(question.AnyOf, o.Code) {
+	view.AskedIf = "q" + doc.Itoa(parentIndex+1)
+	for i, option := range survey.Questions[parentIndex].Options {
+		if slices.Contains(question.AnyOf, option.Code) {
 			view.AnyOf = append(view.AnyOf, doc.Itoa(i+1))
 		}
 	}
 }
 
-// linkToPublishedSurvey sets the SameAs fields of a question and its options if the published national survey of 2025
-// has a question with the same text.
+// linkToPublishedSurvey looks for a question with the same text in the published national survey of 2025. If there is
+// one, it stores the codes from that survey in the SameAs fields of view and its options.
 func linkToPublishedSurvey(view *apiv1.QuestionView) {
+	// matchPublishedQuestion takes a NewQuestion, so convert the view and copy the result back.
 	candidate := &commandv1.NewQuestion{Text: rpc.ClearText(view.Text)}
 	for _, option := range view.Options {
 		candidate.Options = append(candidate.Options, &commandv1.NewOption{Title: rpc.ClearText(option.Title)})
@@ -242,45 +245,49 @@ func limeSurveyAnswers(survey *limesurvey.Survey) (*export.Table, error) {
 // responsesTable returns an export table with one row for each response of a LimeSurvey survey.
 func responsesTable(survey *limesurvey.Survey) (*export.Table, error) {
 	view, rows := limeSurveyView(survey)
-	table, err := codedAnswersTable(view, nil, answerLines(domainQuestions(view), rows))
+	codedLines := answerLines(domainQuestions(view), rows)
+	table, err := codedAnswersTable(view, nil, codedLines)
 	if err != nil {
 		return nil, err
 	}
 
 	addTextColumns(table, view, func(row int, question *apiv1.QuestionView) string {
-		return survey.Rows[row][survey.Questions[slices.Index(view.Questions, question)].Code].Text
+		limeQuestion := survey.Questions[slices.Index(view.Questions, question)]
+		return survey.Rows[row][limeQuestion.Code].Text
 	})
 
-	// Fill in the numeric answers. A column stays an integer column only if all its answers are 32-bit integers.
-	for index, question := range survey.Questions {
-		column := slices.IndexFunc(table.Columns, func(c export.Column) bool { return c.Name == view.Questions[index].Code })
-		if question.Kind != limesurvey.Number || column < 0 {
-			continue
-		}
-
-		allIntegers := !slices.ContainsFunc(survey.Rows, func(r limesurvey.Row) bool {
-			number := r[question.Code].Number
-			return number != nil && (*number != math.Trunc(*number) || math.Abs(*number) > math.MaxInt32)
-		})
-
-		if !allIntegers {
-			table.Columns[column].Kind = export.Decimal
-		}
-
-		for i, r := range survey.Rows {
-			number := r[question.Code].Number
-			switch missingValueCode, _ := table.Rows[i][column].(int); {
-			case allIntegers && number != nil:
-				table.Rows[i][column] = int(*number)
-			case !allIntegers && number != nil:
-				table.Rows[i][column] = *number
-			case !allIntegers:
-				table.Rows[i][column] = float64(missingValueCode)
-			}
+	for i, question := range survey.Questions {
+		column := slices.IndexFunc(table.Columns, func(c export.Column) bool { return c.Name == view.Questions[i].Code })
+		if question.Kind == limesurvey.Number && column >= 0 {
+			fillNumberColumn(table, column, survey.Rows, question.Code)
 		}
 	}
 
 	return table, nil
+}
+
+// fillNumberColumn writes the answers to a numeric LimeSurvey question into a column of table, one row per response. If
+// any answer is not a 32-bit integer, the whole column becomes a decimal column.
+func fillNumberColumn(table *export.Table, column int, responses []limesurvey.Row, questionCode string) {
+	needsDecimals := slices.ContainsFunc(responses, func(response limesurvey.Row) bool {
+		number := response[questionCode].Number
+		return number != nil && (*number != math.Trunc(*number) || math.Abs(*number) > math.MaxInt32)
+	})
+	if needsDecimals {
+		table.Columns[column].Kind = export.Decimal
+	}
+
+	for i, response := range responses {
+		switch number := response[questionCode].Number; {
+		case number != nil && needsDecimals:
+			table.Rows[i][column] = *number
+		case number != nil:
+			table.Rows[i][column] = int(*number)
+		case needsDecimals: // the cell holds the integer code for "not asked" or "not answered"
+			missingValueCode, _ := table.Rows[i][column].(int)
+			table.Rows[i][column] = float64(missingValueCode)
+		}
+	}
 }
 
 // withoutEmpty returns the responses that answer at least one question.
@@ -298,10 +305,15 @@ func withoutEmpty(responses []limesurvey.Row) []limesurvey.Row {
 // commentFieldsLast moves LimeSurvey's extra text fields for "other" and for comments to the end of the questions, so
 // that they do not shift the numbering of the real questions.
 func commentFieldsLast(questions []limesurvey.Question) []limesurvey.Question {
-	return slices.Concat(
-		slices.DeleteFunc(slices.Clone(questions), func(q limesurvey.Question) bool { return q.Box }),
-		slices.DeleteFunc(slices.Clone(questions), func(q limesurvey.Question) bool { return !q.Box }),
-	)
+	var realQuestions, commentFields []limesurvey.Question
+	for _, question := range questions {
+		if question.Box { // an extra text box
+			commentFields = append(commentFields, question)
+		} else {
+			realQuestions = append(realQuestions, question)
+		}
+	}
+	return append(realQuestions, commentFields...)
 }
 
 // withoutEmptyResponses returns a copy of the survey without its empty responses. It fails if no response is left, or
@@ -313,17 +325,17 @@ func withoutEmptyResponses(survey *limesurvey.Survey) (*limesurvey.Survey, error
 	hasUnsupportedQuestions := slices.ContainsFunc(survey.Notes, func(note limesurvey.Note) bool {
 		return note.Reason == limesurvey.UnknownType
 	})
+	fileHasResponses := len(survey.Rows)+len(survey.Unsubmitted) > 0
 	switch {
-	// The file has responses, but they answer only questions of unsupported types.
-	case len(responses) == 0 && hasUnsupportedQuestions && len(survey.Rows)+len(survey.Unsubmitted) > 0:
+	case len(responses) == 0 && hasUnsupportedQuestions && fileHasResponses: // only unsupported questions were answered
 		return nil, decider.Refuse("limesurvey/other-kinds")
 	case len(responses) == 0:
 		return nil, decider.Refuse("limesurvey/no-answers")
 	}
 
 	for _, question := range filtered.Questions {
-		for _, r := range responses {
-			number := r[question.Code].Number
+		for _, response := range responses {
+			number := response[question.Code].Number
 			if number != nil && (*number == questionnaire.NotAsked || *number == questionnaire.NotAnswered) {
 				return nil, decider.Refuse("limesurvey/reserved-number", "question", question.Code, "found", doc.Itoa(int(*number)))
 			}

@@ -15,15 +15,16 @@ func showList(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	views, err := loadAll(r, r.MinSequence())
+	questionnaires, err := loadAll(r, r.MinSequence())
 	if err != nil {
 		return err
 	}
 
 	page := listPage(
-		r.Locale(), r.Workspace(), r.PathValue("initiative"), group.Initiative.GetTitle(), views, facilitates(r),
+		r.Locale(), r.Workspace(), r.PathValue("initiative"), group.Initiative.GetTitle(), questionnaires, facilitates(r),
 	)
-	if !r.Caller().Evaluates(groupInPath(r)) {
+	isOutsideEvaluator := r.Caller().Evaluates(groupInPath(r))
+	if !isOutsideEvaluator {
 		page.Links = append(page.Links, focusGroupThemeLinks(r.Locale(), r.Workspace(), group)...)
 	}
 	if facilitates(r) {
@@ -34,7 +35,8 @@ func showList(r *site.Request) error {
 	return show(r, http.StatusOK, page)
 }
 
-// linkFocusGroup handles the form that records a focus group as one of the sources that inform an agenda item.
+// linkFocusGroup handles the form that records a focus group as a source for an agenda item. It ignores a form whose
+// hidden command id is invalid.
 func linkFocusGroup(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {

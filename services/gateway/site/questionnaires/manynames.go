@@ -8,8 +8,8 @@ import (
 	"tavolo/services/gateway/site"
 )
 
-// maxNamedRespondents is the number of respondents up to which a result shows their names beside the answers. A larger
-// result links to the names instead, because they would bury the answers and each name must be decrypted.
+// maxNamedRespondents is the largest number of respondents whose names are shown next to their answers. With more
+// respondents the result page only links to the names, because they clutter the page and are costly to decrypt.
 const maxNamedRespondents = 200
 
 // countNamedRespondents returns how many different respondents appear beside the answers to a questionnaire.
@@ -26,7 +26,7 @@ func countNamedRespondents(view *apiv1.QuestionnaireView) int {
 	return len(slices.Compact(respondents))
 }
 
-// removeRespondents removes from a result who gave each answer. The answers themselves stay.
+// removeRespondents removes the respondents' ids from a questionnaire's result. Their answers stay.
 func removeRespondents(view *apiv1.QuestionnaireView) {
 	for _, question := range view.Questions {
 		question.Authors = nil
@@ -36,12 +36,14 @@ func removeRespondents(view *apiv1.QuestionnaireView) {
 	}
 }
 
-// loadGroupForResult returns the recent part of a questionnaire's group. If the result names no respondent, the group
-// lists no participant but the reader, so that the views need not decrypt the other names.
+// loadGroupForResult loads a questionnaire's group, with its recent history, for the result page. If the result names
+// no respondent, the caller is the only participant that is loaded, which avoids decrypting the other names.
 func loadGroupForResult(r *site.Request, view *apiv1.QuestionnaireView) (*apiv1.InitiativeView, error) {
 	request := groupRequest(r, view.Item)
 	if countNamedRespondents(view) == 0 {
-		request.People, request.WithoutNamesakes = []string{r.Caller().ParticipantIn(groupInPath(r))}, true
+		callerID := r.Caller().ParticipantIn(groupInPath(r))
+		request.People = []string{callerID}
+		request.WithoutNamesakes = true // looking for people with the same name would decrypt all names
 	}
 	return rpc.GetInitiative.Call(r.Context(), r.API, request)
 }

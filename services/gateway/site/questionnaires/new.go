@@ -27,23 +27,24 @@ var questionKinds = []eventv1.QuestionKind{
 	eventv1.QuestionKind_QUESTION_KIND_NUMBER, eventv1.QuestionKind_QUESTION_KIND_NOTE,
 }
 
-// openDays lists the durations, in days, that a facilitator can choose for a questionnaire.
-var openDays = []int{1, 3, 7, 14, 30, 45, 60, 120}
+// durationsInDays lists the durations that a facilitator can choose for a questionnaire.
+var durationsInDays = []int{1, 3, 7, 14, 30, 45, 60, 120}
 
-// newPage builds the page with the form for a new questionnaire, filled in from the given form values.
-func newPage(loc doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
+// newQuestionnairePage builds the page with the form for a new questionnaire, filled in from the given form values.
+func newQuestionnairePage(loc doc.Locale, group *apiv1.InitiativeView, form url.Values) Page {
 	inMeeting := currentSession(group, "") != ""
-	if form.Get("who") == "present" && !inMeeting {
+	if form.Get("who") == "present" && !inMeeting { // "those present" can be asked only during a meeting
 		form.Del("who")
 	}
 
-	usesAdvancedSettings := form.Get("rows") == "yes" || form.Get("breakdown") > "0" // "0" is the default
+	keepsResponses := form.Get("rows") == "yes"
+	splitsResults := form.Get("breakdown") > "0" // by stakeholder group; "" and "0" mean no split
 	draft := &NewQuestionnaire{
 		Title: form.Get("title"), Repeats: form.Get("repeats"), Session: form.Get("session"),
 		OutsiderCount: form.Get("people"),
 		Organisations: form.Get("organisations"), Questions: draftQuestions(loc, form),
 		Sender: form.Get("sender"), Purpose: form.Get("purpose"), ReplyTo: form.Get("reply-to"),
-		ListOpen: form.Get("who") == "listed", AdvancedOpen: usesAdvancedSettings,
+		ListOpen: form.Get("who") == "listed", AdvancedOpen: keepsResponses || splitsResults,
 	}
 	if !form.Has("sender") {
 		draft.Sender = group.GetInitiative().GetTitle()
@@ -86,7 +87,7 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
 		if i >= len(form["options"]) { // prefill a new question with the most common options
 			question.Options = loc.Say("page/ask-options-usual")
 		}
-		if form.Has("same") {
+		if form.Has("same") { // this field links imported questions to the 2025 national survey
 			question.NationalQuestions = publishedQuestionOptions(loc, valueAt(form, "same", i))
 		}
 
@@ -106,14 +107,18 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
 // addSettings adds the questionnaire's settings to the form: whether answers are named, who may answer, for how long,
 // and in how much detail results are released. inMeeting adds the choice to ask only the people at the current meeting.
 func (d *NewQuestionnaire) addSettings(loc doc.Locale, form url.Values, inMeeting bool) {
-	setting := func(name, key, defaultValue string, options ...forms.Option) FormSetting {
-		for i, option := range options {
-			options[i].Chosen = form.Get(name) == option.Value || !form.Has(name) && option.Value == defaultValue
+	newSetting := func(name, textKey, defaultValue string, options ...forms.Option) FormSetting {
+		chosenValue := defaultValue
+		if form.Has(name) {
+			chosenValue = form.Get(name)
 		}
-		return FormSetting{Name: name, Text: loc.Say(key), Options: options}
+		for i, option := range options {
+			options[i].Chosen = option.Value == chosenValue
+		}
+		return FormSetting{Name: name, Text: loc.Say(textKey), Options: options}
 	}
-	optionWithHint := func(value, text, key string) forms.Option {
-		return forms.Option{Value: value, Text: text, Hint: loc.Say(key)}
+	optionWithHint := func(value, text, textKey string) forms.Option {
+		return forms.Option{Value: value, Text: text, Hint: loc.Say(textKey)}
 	}
 
 	respondents := []forms.Option{{Value: "group", Text: loc.Label(eventv1.Respondents_RESPONDENTS_GROUP)}}
@@ -127,23 +132,23 @@ func (d *NewQuestionnaire) addSettings(loc doc.Locale, form url.Values, inMeetin
 		optionWithHint("link", loc.Label(eventv1.Respondents_RESPONDENTS_LINK), "page/ask-who-link-means"))
 
 	var durations []forms.Option
-	for _, days := range openDays {
+	for _, days := range durationsInDays {
 		durations = append(durations, forms.Option{Value: doc.Itoa(days), Text: loc.Say("page/ask-days-n", "n", days)})
 	}
 
 	d.Settings = []FormSetting{
-		setting("names", "page/ask-names", "no",
+		newSetting("names", "page/ask-names", "no",
 			optionWithHint("no", loc.Say("page/ask-names-no"), "page/ask-names-no-means"),
 			optionWithHint("yes", loc.Say("page/ask-names-yes"), "page/ask-names-yes-means")),
-		setting("who", "page/ask-who", "group", respondents...),
-		setting("days", "page/ask-days", "7", durations...),
+		newSetting("who", "page/ask-who", "group", respondents...),
+		newSetting("days", "page/ask-days", "7", durations...),
 	}
 	d.AdvancedSettings = []FormSetting{
-		setting("breakdown", "page/ask-breakdown", "0",
+		newSetting("breakdown", "page/ask-breakdown", "0",
 			forms.Option{Value: "0", Text: loc.Say("page/ask-breakdown-none")},
 			optionWithHint("1", loc.Say("page/ask-breakdown-first"), "page/ask-breakdown-first-means"),
 			optionWithHint("2", loc.Say("page/ask-breakdown-only"), "page/ask-breakdown-only-means")),
-		setting("rows", "page/ask-rows", "no",
+		newSetting("rows", "page/ask-rows", "no",
 			forms.Option{Value: "no", Text: loc.Say("page/ask-rows-no")},
 			optionWithHint("yes", loc.Say("page/ask-rows-yes"), "page/ask-rows-yes-means")),
 	}
@@ -154,19 +159,20 @@ func (d *NewQuestionnaire) addSettings(loc doc.Locale, form url.Values, inMeetin
 func closingTime(now time.Time, days int) *timestamppb.Timestamp {
 	year, month, day := now.In(doc.Rome).Date()
 	end := time.Date(year, month, day+days, 23, 59, 59, 0, doc.Rome)
-	// Rounding up to midnight must not push one of the offered durations over the maximum.
-	for days <= slices.Max(openDays) && end.Sub(now) > questionnaire.OpenFor {
+	// Rounding up to midnight can exceed the maximum duration. If the form offers this many days, close earlier.
+	const maxDuration = questionnaire.OpenFor
+	for days <= slices.Max(durationsInDays) && end.Sub(now) > maxDuration {
 		end = end.AddDate(0, 0, -1)
 	}
 	return timestamppb.New(end)
 }
 
-// currentSession returns the id of the group's meeting that is in progress, or "" if there is none. If several are in
-// progress, it picks preferred if that is among them, and otherwise the first.
-func currentSession(group *apiv1.InitiativeView, preferred string) (id string) {
-	for _, s := range group.GetSessions() {
-		if s.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && (id == "" || s.Id == preferred) {
-			id = s.Id
+// currentSession returns the id of the group's meeting that is in progress, or "" if there is none. If several meetings
+// are in progress, it picks the one with preferredID, or else the first.
+func currentSession(group *apiv1.InitiativeView, preferredID string) (id string) {
+	for _, session := range group.GetSessions() {
+		if session.Phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && (id == "" || session.Id == preferredID) {
+			id = session.Id
 		}
 	}
 	return id
@@ -201,16 +207,16 @@ func repeatForm(loc doc.Locale, view *apiv1.QuestionnaireView) url.Values {
 	switch view.Anonymity {
 	case eventv1.Anonymity_ANONYMITY_NAMED:
 		form.Set("names", "yes")
-	case eventv1.Anonymity_ANONYMITY_ANONYMOUS:
+	case eventv1.Anonymity_ANONYMITY_ANONYMOUS: // keeps individual responses, not only totals
 		form.Set("rows", "yes")
 	}
 
 	outsiderCount := 0
-	for _, r := range view.Recipients {
+	for _, recipient := range view.Recipients {
 		switch {
-		case !questionnaire.IsOutside(r.Respondent):
-			form.Add("recipient", r.Respondent)
-		case r.Organisation == "":
+		case !questionnaire.IsOutside(recipient.Respondent): // a member of the group
+			form.Add("recipient", recipient.Respondent)
+		case recipient.Organisation == "": // a person outside the group; organisations are not copied
 			outsiderCount++
 		}
 	}
@@ -220,13 +226,13 @@ func repeatForm(loc doc.Locale, view *apiv1.QuestionnaireView) url.Values {
 	}
 
 	hasPublishedQuestions := slices.ContainsFunc(view.Questions, func(question *apiv1.QuestionView) bool {
-		return question.SameAs != ""
+		return question.SameAs != "" // the code of the equivalent question in the 2025 national survey
 	})
 	for _, question := range view.Questions {
 		var options []string
-		for _, o := range question.Options {
-			if o.Title != "" {
-				options = append(options, o.Title)
+		for _, option := range question.Options {
+			if option.Title != "" { // built-in options have no title
+				options = append(options, option.Title)
 			}
 		}
 
@@ -258,44 +264,53 @@ func openingWarnings(
 	recentCount := 0
 	for _, view := range earlier {
 		cancelled := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
-		if !cancelled && view.OpenedAt.AsTime().After(now.AddDate(0, -1, 0)) &&
-			view.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
+		openedInLastMonth := view.OpenedAt.AsTime().After(now.AddDate(0, -1, 0))
+		isPublic := view.Respondents == eventv1.Respondents_RESPONDENTS_LINK // not addressed to the group
+		if openedInLastMonth && !cancelled && !isPublic {
 			recentCount++
 		}
 	}
 
 	if len(command.Questions) > manyQuestions {
-		minutes := (len(command.Questions) + questionsPerMinute - 1) / questionsPerMinute
+		minutes := (len(command.Questions) + questionsPerMinute - 1) / questionsPerMinute // rounded up
 		warnings = append(warnings, loc.Say("page/ask-burden", "n", len(command.Questions), "minutes", minutes))
 	}
 
 	if recentCount >= frequentAskingThreshold && command.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
 		warnings = append(warnings, loc.Say("page/ask-often", "n", recentCount))
 	}
-	// The remaining warnings apply only to anonymous questionnaires for the whole group.
-	if command.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED ||
-		command.Respondents != eventv1.Respondents_RESPONDENTS_GROUP {
-		return warnings
+
+	isAnonymous := command.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED
+	if isAnonymous && command.Respondents == eventv1.Respondents_RESPONDENTS_GROUP {
+		warnings = append(warnings, anonymityWarnings(loc, command, group)...)
 	}
+
+	return warnings
+}
+
+// anonymityWarnings returns the warnings for an anonymous questionnaire to a whole group. It warns if the group is so
+// small that free texts could reveal their authors, or if a stakeholder group is too small for a result of its own.
+func anonymityWarnings(
+	loc doc.Locale, command *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView,
+) (warnings []string) {
+	const minPeople = disclosure.People // by default, a published result covers at least this many people
 
 	members, membersByConstituency := doc.Members(group.GetParticipants()), map[string]int{}
 	for _, member := range members {
 		membersByConstituency[member.Constituency]++
 	}
 
-	hasFreeText := slices.ContainsFunc(command.Questions, func(view *commandv1.NewQuestion) bool {
-		return view.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
+	hasFreeText := slices.ContainsFunc(command.Questions, func(question *commandv1.NewQuestion) bool {
+		return question.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
 	})
-
-	// disclosure.People is the default minimum number of people whose answers are published together.
-	if hasFreeText && len(members) < 2*disclosure.People {
+	if hasFreeText && len(members) < 2*minPeople {
 		warnings = append(warnings, loc.Say("page/ask-recognized", "n", len(members)))
 	}
 
 	var smallConstituencies []string
-	for _, side := range group.GetSides() {
-		if membersByConstituency[side.Constituency] > 0 && membersByConstituency[side.Constituency] < disclosure.People {
-			smallConstituencies = append(smallConstituencies, loc.Constituency(side.Constituency))
+	for _, stakeholders := range group.GetSides() {
+		if size := membersByConstituency[stakeholders.Constituency]; size > 0 && size < minPeople {
+			smallConstituencies = append(smallConstituencies, loc.Constituency(stakeholders.Constituency))
 		}
 	}
 
@@ -356,12 +371,12 @@ type FormSetting struct {
 	Options    []forms.Option
 }
 
-// publishedQuestionOptions lists the questions of the published national survey of 2025 as form options, with chosen
-// preselected. The facilitator uses them to match an imported question whose wording differs.
-func publishedQuestionOptions(loc doc.Locale, chosen string) []forms.Option {
+// publishedQuestionOptions lists the questions of the published national survey of 2025 as form options, and preselects
+// chosenCode. A facilitator picks one to declare that an imported question is the same despite different wording.
+func publishedQuestionOptions(loc doc.Locale, chosenCode string) []forms.Option {
 	options := []forms.Option{{Text: loc.Say("page/ask-same-none")}}
 	for _, q := range survey2025.Questions() {
-		options = append(options, forms.Option{Value: q.Code, Text: loc.InLanguage(q.It, q.En), Chosen: q.Code == chosen})
+		options = append(options, forms.Option{Value: q.Code, Text: loc.InLanguage(q.It, q.En), Chosen: q.Code == chosenCode})
 	}
 	return options
 }

@@ -46,7 +46,7 @@ func parseQuestionnaire(
 		command.Recipients = &commandv1.NewRecipients{Participants: form["recipient"], People: outsiderCount}
 	}
 
-	if command.Respondents != eventv1.Respondents_RESPONDENTS_LINK {
+	if command.Respondents != eventv1.Respondents_RESPONDENTS_LINK { // visitors have no stakeholder group to split by
 		breakdown, _ := strconv.Atoi(form.Get("breakdown"))
 		command.Breakdown = eventv1.Breakdown(breakdown)
 	}
@@ -63,7 +63,8 @@ func parseQuestions(loc doc.Locale, form url.Values) (questions []*commandv1.New
 	finalNumbers := map[uint32]uint32{} // maps a question's number in the form to its number after blank ones are dropped
 	for i, text := range form["text"] {
 		text = typed.Text(text)
-		if strings.TrimSpace(text) == "" || i >= len(form["kind"]) || i >= len(form["options"]) {
+		lacksFields := i >= len(form["kind"]) || i >= len(form["options"])
+		if strings.TrimSpace(text) == "" || lacksFields {
 			continue
 		}
 
@@ -79,9 +80,11 @@ func parseQuestions(loc doc.Locale, form url.Values) (questions []*commandv1.New
 		if problem := setCondition(loc, form, i, question, questions, finalNumbers); problem != "" {
 			problems = append(problems, problem)
 		}
-		// The field "same" names the equivalent question of the 2025 national survey. The slice is empty if the form
-		// lacks it.
-		matchPublishedQuestion(question, form["same"][min(i, len(form["same"])):])
+		var publishedCodes []string // the field "same" can name the equivalent question of the 2025 national survey
+		if i < len(form["same"]) {
+			publishedCodes = form["same"][i : i+1]
+		}
+		matchPublishedQuestion(question, publishedCodes)
 
 		questions = append(questions, question)
 		finalNumbers[uint32(i+1)] = uint32(len(questions))

@@ -33,7 +33,7 @@ func showNewForm(r *site.Request) error {
 	}
 
 	form := r.URL.Query()
-	// Never take messages from the URL.
+	// Only a saved draft may supply a status or messages. Otherwise a crafted link could put text on the page.
 	for _, name := range []string{fieldStatus, fieldProblem, fieldWarning, fieldNote} {
 		form.Del(name)
 	}
@@ -95,13 +95,13 @@ func handleNewForm(r *site.Request) error {
 		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
 	}
 
-	if file != nil {
+	if file != nil { // an uploaded list of organisations means that only those listed may answer
 		form.Set("who", "listed")
 	}
-	var list []questionnaire.Listed
+	var organisations []questionnaire.Listed
 	var problems []string
 	if form.Get("who") == "listed" {
-		list, problems = parseOrganisationsForm(r.Locale(), form, file)
+		organisations, problems = parseOrganisationsForm(r.Locale(), form, file)
 	}
 
 	var feedback formFeedback
@@ -109,7 +109,7 @@ func handleNewForm(r *site.Request) error {
 	switch button, digits, _ := strings.Cut(form.Get("do"), "-"); button {
 	case "open":
 		if len(problems) == 0 {
-			return openQuestionnaire(r, group, form, list)
+			return openQuestionnaire(r, group, form, organisations)
 		}
 	case "discard":
 		if err := deleteDraft(r, form.Get("draft")); err != nil {
@@ -118,12 +118,15 @@ func handleNewForm(r *site.Request) error {
 		return r.Redirect(doc.InitiativeAddress(r.Workspace(), r.PathValue("initiative"), "/questions"))
 	case "up", "down":
 		number, _ := strconv.Atoi(digits)
-		target := map[string]int{"up": number - 1, "down": number + 1}[button]
-		if problem := swapQuestions(r.Locale(), form, min(number, target)); problem != "" {
+		newNumber := number + 1
+		if button == "up" {
+			newNumber = number - 1
+		}
+		if problem := swapQuestions(r.Locale(), form, min(number, newNumber)); problem != "" {
 			problems = append(problems, problem)
 		}
-		feedback.anchor = "question" + strconv.Itoa(target)
-	case "more":
+		feedback.anchor = "question" + strconv.Itoa(newNumber)
+	case "more": // scroll to the empty question that the form will add
 		feedback.anchor = "question" + strconv.Itoa(len(form["text"])+1)
 	case "preview":
 		_, conditionProblems := parseQuestions(r.Locale(), form)
@@ -140,7 +143,7 @@ func handleNewForm(r *site.Request) error {
 // openQuestionnaire opens the questionnaire that the form describes, and emails invitations to the organisations in
 // list. If the form is invalid, or has warnings that the facilitator has not seen yet, it shows the form again instead.
 func openQuestionnaire(r *site.Request, group *apiv1.InitiativeView, form url.Values, list []questionnaire.Listed) error {
-	id, valid := forms.CommandID(form.Get("command"), "ask", form.Encode())
+	commandID, valid := forms.CommandID(form.Get("command"), "ask", form.Encode())
 	command, problems := parseOpenCommand(r.Locale(), group, form)
 	if !valid {
 		problems = []string{r.Say("page/stale")}
@@ -149,7 +152,9 @@ func openQuestionnaire(r *site.Request, group *apiv1.InitiativeView, form url.Va
 		return saveAndShow(r, group, form, formFeedback{status: http.StatusUnprocessableEntity, problems: problems})
 	}
 
-	command.Workspace, command.Questionnaire = r.Workspace(), r.PathValue("initiative")+":"+site.NewID("q", id)
+	const questionnaireIDPrefix = "q"
+	command.Workspace = r.Workspace()
+	command.Questionnaire = r.PathValue("initiative") + ":" + site.NewID(questionnaireIDPrefix, commandID)
 	if len(list) > 0 {
 		command.Recipients.Organisations = newOrganisations(r, list)
 	}
@@ -164,9 +169,9 @@ func openQuestionnaire(r *site.Request, group *apiv1.InitiativeView, form url.Va
 		}
 	}
 
-	receipt, err := r.API.Command(r.Context(), command, id)
+	receipt, err := r.API.Command(r.Context(), command, commandID)
 	if err == nil {
-		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", id)
+		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", commandID)
 		err = invite(r, command.Questionnaire, receipt.GetSequence(), invitationsID, list)
 	}
 	if err != nil {
@@ -186,17 +191,20 @@ func parseOpenCommand(
 	loc doc.Locale, group *apiv1.InitiativeView, form url.Values,
 ) (command *commandv1.OpenQuestionnaire, problems []string) {
 	days, _ := strconv.Atoi(form.Get("days"))
-	outsiderCount, isNumber := loc.ParseNumber(cmp.Or(form.Get("people"), "0"))
+	outsiderCount, outsiderCountIsValid := loc.ParseNumber(cmp.Or(form.Get("people"), "0"))
 	questions, problems := parseQuestions(loc, form)
 	replyTo := typed.Line(form.Get("reply-to"))
 	takesAnswer := func(q *commandv1.NewQuestion) bool { return q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE }
 
-	switch address, err := mail.ParseAddress(replyTo); {
-	case !slices.Contains(openDays, days): // not one of the durations that the form offers
+	address, err := mail.ParseAddress(replyTo)
+	isPlainAddress := err == nil && address.Address == replyTo // "a@b.it", but not "Ann <a@b.it>"
+
+	switch {
+	case !slices.Contains(durationsInDays, days): // not one of the durations that the form offers
 		return nil, []string{loc.Say("page/stale")}
-	case !isNumber:
+	case !outsiderCountIsValid:
 		return nil, []string{loc.Say("page/ask-outside") + " " + loc.Say("page/ask-lacks-number")}
-	case replyTo != "" && (err != nil || address.Address != replyTo):
+	case replyTo != "" && !isPlainAddress:
 		return nil, []string{loc.Say("page/ask-reply-to-wrong")}
 	case !slices.ContainsFunc(questions, takesAnswer):
 		return nil, []string{loc.Say("page/ask-lacks-question")}
@@ -208,9 +216,9 @@ func parseOpenCommand(
 	return command, problems
 }
 
-// loadWarnings returns what the facilitator should know before the questionnaire opens.
+// loadWarnings returns the warnings to show to the facilitator before a questionnaire opens.
 func loadWarnings(
-	r *site.Request, command *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, list []questionnaire.Listed,
+	r *site.Request, command *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, organisations []questionnaire.Listed,
 ) ([]string, error) {
 	previousQuestionnaires, err := loadAll(r, 0)
 	if err != nil {
@@ -222,8 +230,8 @@ func loadWarnings(
 	}
 
 	warnings := openingWarnings(r.Locale(), command, group, previousQuestionnaires, time.Now())
-	warnings = append(warnings, sharedAddresses(r.Locale(), list)...)
-	if !invitations.Mail && hasAddresses(list) {
+	warnings = append(warnings, sharedAddressWarnings(r.Locale(), organisations)...)
+	if canSendMail := invitations.Mail; !canSendMail && hasAddresses(organisations) {
 		warnings = append(warnings, r.Say("page/mail-unavailable"))
 	}
 

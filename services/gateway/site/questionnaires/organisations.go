@@ -17,8 +17,8 @@ import (
 // maxProblems is the maximum number of invalid rows for which an error message is shown.
 const maxProblems = 20
 
-// listFaults maps each kind of error in a list of organisations to the catalogue key of its message.
-var listFaults = map[questionnaire.ListFault]string{
+// listErrorKeys maps each kind of error in a list of organisations to the translation key of its message.
+var listErrorKeys = map[questionnaire.ListFault]string{
 	questionnaire.NameMissing: "page/list-name", questionnaire.NameTwice: "page/list-twice",
 	questionnaire.WrongAddress: "page/list-address", questionnaire.WrongRegion: "page/list-region",
 	questionnaire.WrongResidents: "page/list-residents", questionnaire.WrongTerritory: "page/list-territory",
@@ -30,12 +30,13 @@ var listFaults = map[questionnaire.ListFault]string{
 // messages.
 func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed, messages []string) {
 	list, problems := questionnaire.ReadList(splitList(text))
-	for _, p := range problems[:min(len(problems), maxProblems)] {
-		messages = append(messages, loc.Say(listFaults[p.Fault], "row", p.Row+1, "name", p.Name, "found", p.Found))
+	for _, problem := range problems[:min(len(problems), maxProblems)] {
+		message := loc.Say(listErrorKeys[problem.Fault], "row", problem.Row+1, "name", problem.Name, "found", problem.Found)
+		messages = append(messages, message)
 	}
 
-	if more := len(problems) - maxProblems; more > 0 {
-		messages = append(messages, loc.Say("page/list-more", "n", more))
+	if hiddenCount := len(problems) - maxProblems; hiddenCount > 0 {
+		messages = append(messages, loc.Say("page/list-more", "n", hiddenCount))
 	}
 	if len(list) > questionnaire.MostRecipients {
 		messages = append(messages, loc.Say("page/list-long", "n", len(list), "most", questionnaire.MostRecipients))
@@ -47,42 +48,39 @@ func readOrganisations(loc doc.Locale, text string) (list []questionnaire.Listed
 	return list, nil
 }
 
-// sharedAddresses returns a warning for each email address that several organisations share. That is allowed, because
-// one person may answer for two organisations, but it is often a copy-and-paste mistake.
-func sharedAddresses(loc doc.Locale, list []questionnaire.Listed) (messages []string) {
+// sharedAddressWarnings returns a warning for each email address that several organisations share. Sharing is allowed,
+// because one person may answer for two organisations, but it is often a copy-and-paste mistake.
+func sharedAddressWarnings(loc doc.Locale, list []questionnaire.Listed) (warnings []string) {
 	namesByAddress := map[string][]string{}
-	for _, o := range list {
-		address := strings.ToLower(o.Address)
-		namesByAddress[address] = append(namesByAddress[address], o.Name)
+	for _, organisation := range list {
+		address := strings.ToLower(organisation.Address)
+		namesByAddress[address] = append(namesByAddress[address], organisation.Name)
 	}
 
 	for _, address := range slices.Sorted(maps.Keys(namesByAddress)) {
-		if address != "" && len(namesByAddress[address]) > 1 {
-			messages = append(
-				messages, loc.Say("page/list-same-address", "names", strings.Join(namesByAddress[address], ", ")),
-			)
+		if names := namesByAddress[address]; address != "" && len(names) > 1 {
+			warnings = append(warnings, loc.Say("page/list-same-address", "names", strings.Join(names, ", ")))
 		}
 	}
 
-	return messages
+	return warnings
 }
 
-// splitList splits pasted lines into cells. The separator is a tab if the text has one, and otherwise a semicolon. A
-// comma is the separator only if the text has neither but contains an email address, because names can contain commas.
+// splitList splits pasted lines into cells. The separator is a tab if the text has one, and otherwise a semicolon.
+// Names can contain commas, so a comma separates only in a text that has an email address but no tab or semicolon.
 func splitList(text string) (rows [][]string) {
 	separator := ';'
-	switch {
-	case strings.Contains(text, "\t"):
+	if strings.Contains(text, "\t") {
 		separator = '\t'
-	case strings.Contains(text, ";"):
-	case strings.Contains(text, "@"):
+	} else if !strings.Contains(text, ";") && strings.Contains(text, "@") {
 		separator = ','
 	}
 
 	for line := range strings.Lines(text) {
-		r := csv.NewReader(strings.NewReader(strings.TrimRight(line, "\r\n")))
-		r.Comma, r.LazyQuotes, r.FieldsPerRecord = separator, true, -1
-		cells, _ := r.Read() // an empty line has no cells
+		reader := csv.NewReader(strings.NewReader(strings.TrimRight(line, "\r\n")))
+		reader.Comma, reader.LazyQuotes = separator, true
+		reader.FieldsPerRecord = -1 // any number of cells
+		cells, _ := reader.Read()   // an empty line has no cells
 		rows = append(rows, cells)
 	}
 
@@ -105,20 +103,19 @@ func sameName(a, b string) bool {
 
 // asksOrganisations reports whether a questionnaire has a list of recipients that consists only of organisations.
 func asksOrganisations(view *apiv1.QuestionnaireView) bool {
-	return len(view.Recipients) > 0 && !slices.ContainsFunc(view.Recipients, func(r *apiv1.RecipientView) bool {
-		return r.Organisation == ""
-	})
+	isPerson := func(recipient *apiv1.RecipientView) bool { return recipient.Organisation == "" }
+	return len(view.Recipients) > 0 && !slices.ContainsFunc(view.Recipients, isPerson)
 }
 
-// matchWorkspace returns the id of the department that has the given name, or of the department that it was merged
-// into. It returns "" if no department or more than one has that name.
-func matchWorkspace(name string, departments []*apiv1.WorkspaceView) (id string) {
-	for _, d := range departments {
-		if sameName(d.Name, name) {
-			if id != "" {
+// findDepartmentID returns the id of the department that has the given name. If that department was merged into
+// another, it returns the other's id. It returns "" unless exactly one department has the name.
+func findDepartmentID(name string, departments []*apiv1.WorkspaceView) (id string) {
+	for _, department := range departments {
+		if sameName(department.Name, name) {
+			if id != "" { // the name is ambiguous
 				return ""
 			}
-			id = cmp.Or(d.MergedInto, d.Id)
+			id = cmp.Or(department.MergedInto, department.Id)
 		}
 	}
 

@@ -27,27 +27,27 @@ type Page struct {
 	Group *doc.Link
 	// OffersResume shows the buttons that continue with the unsent answers or start over.
 	OffersResume bool
-	// CanRemind shows the button that reminds the people who have not answered. Reminded says when the last reminder
-	// was sent.
-	CanRemind bool
-	Reminded  string
+	// CanRemind shows the button that reminds the people who have not answered. LastReminderNote says when the last
+	// reminder was sent.
+	CanRemind        bool
+	LastReminderNote string
 	// Question is the current question. OtherAnswers contains the answers to the other questions, as hidden fields.
 	Question     *QuestionForm
 	OtherAnswers []forms.Option
-	// Thanks marks the thank-you page, which offers to change or withdraw the answers. OffersNextPerson adds a button
-	// that lets another person answer on the same device.
-	Thanks, OffersNextPerson bool
-	Results                  []QuestionResult
+	// IsThanksPage shows the buttons that change or withdraw submitted answers. OffersNextPerson adds a button that
+	// lets another person answer on the same device.
+	IsThanksPage, OffersNextPerson bool
+	Results                        []QuestionResult
 	// Reply is the group's published response to the result, as paragraphs.
 	Reply []string
-	// Replies lists the choices in the form with which a facilitator publishes the group's response to the result.
-	// Typed is the text entered in that form.
-	Replies []forms.Option
-	Typed   string
-	// CanClose shows the forms that close or cancel the questionnaire. Days lists the durations offered for a new
+	// ReplyOptions lists the choices (yes, partly, no) for the group's response to the result. EnteredReply is the text
+	// that the facilitator has entered for that response.
+	ReplyOptions []forms.Option
+	EnteredReply string
+	// CanClose shows the forms that close or cancel the questionnaire. DurationsInDays lists the choices for a new
 	// closing date.
-	CanClose bool
-	Days     []int
+	CanClose        bool
+	DurationsInDays []int
 	// New is the form for a new questionnaire, or nil.
 	New *NewQuestionnaire
 	// Code is the printed access code that the respondent entered, or "". The forms include it as a hidden field.
@@ -60,13 +60,13 @@ type Page struct {
 	Sheet *CodeSheet
 	// SourceForm is the form that links a focus group to an agenda item, or nil.
 	SourceForm *SourceForm
-	// Progress shows the response rate of a survey of organisations. Roles compares the role of service users that each
-	// organisation declared with the role that its recorded decisions show.
+	// Progress shows the response rate of a survey of organisations. Roles compares their answers on the role of
+	// service users with their recorded decisions.
 	Progress *Progress
 	Roles    *RolesCompared
 	Files    []FileLinks
-	// Missing is the number of questions that the respondent has left unanswered.
-	Missing int
+	// UnansweredCount is the number of questions that the respondent has left unanswered.
+	UnansweredCount int
 	// StatementsToVote lists the rated statements that a facilitator can put to a vote in the current meeting.
 	StatementsToVote []forms.Option
 	// AgendaTopics lists the choices for proposing an agenda item: the whole questionnaire, or one of its questions.
@@ -79,7 +79,7 @@ var pageTemplate = doc.NewTemplate(templates, "page.html")
 func (p Page) Render(w io.Writer, frame doc.Frame) error {
 	head := doc.Titled(p.Kind, p.Title)
 	head.Script = p.AsksCode // the script reads an access code from the URL fragment
-	switch {
+	switch {                 // head.Unsent identifies the form whose input must survive a change of language
 	case p.Question != nil:
 		head.Unsent = &doc.UnsentForm{Action: frame.Here.EscapedPath(), OnEnter: "next"}
 	case p.New != nil:
@@ -89,22 +89,23 @@ func (p Page) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, pageTemplate, head, p)
 }
 
-// SourceForm is the form that links a focus group to an agenda item.
+// SourceForm holds the choices of the form that links a focus group (Sessions) to an agenda item (Items).
 type SourceForm struct{ Items, Sessions []forms.Option }
 
-// newSourceForm returns the form that links a finished focus group to an open agenda item. It returns nil if the group
-// lacks either.
+// newSourceForm returns the form that links a finished focus group to an open agenda item, as a source for that item.
+// It returns nil if the group has no finished focus group or no open agenda item.
 func newSourceForm(group *apiv1.InitiativeView) *SourceForm {
 	form := &SourceForm{}
-	for _, s := range group.GetSessions() {
-		if s.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP && s.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
-			form.Sessions = append(form.Sessions, forms.Option{Value: s.Id, Text: s.Title})
+	for _, session := range group.GetSessions() {
+		isFocusGroup := session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
+		if isFocusGroup && session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
+			form.Sessions = append(form.Sessions, forms.Option{Value: session.Id, Text: session.Title})
 		}
 	}
 
-	for _, i := range group.GetItems() {
-		if i.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || i.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
-			form.Items = append(form.Items, forms.Option{Value: i.Id, Text: i.Title})
+	for _, item := range group.GetItems() {
+		if item.Phase == apiv1.ItemPhase_ITEM_PHASE_PROPOSED || item.Phase == apiv1.ItemPhase_ITEM_PHASE_ADMITTED {
+			form.Items = append(form.Items, forms.Option{Value: item.Id, Text: item.Title})
 		}
 	}
 
@@ -119,13 +120,13 @@ func newSourceForm(group *apiv1.InitiativeView) *SourceForm {
 type ListEntry struct {
 	Title, Href string
 	Notes       []string
-	// Answer is the URL for answering the questionnaire, or "" if the reader cannot answer it now.
-	Answer string
+	// AnswerURL is the URL for answering the questionnaire, or "" if the reader cannot answer it now.
+	AnswerURL string
 }
 
 // listPage builds the list of a group's questionnaires.
 func listPage(
-	loc doc.Locale, workspace, initiative, title string, views []*apiv1.QuestionnaireView, isFacilitator bool,
+	loc doc.Locale, workspace, initiative, title string, questionnaires []*apiv1.QuestionnaireView, isFacilitator bool,
 ) Page {
 	groupPath := doc.InitiativeAddress(workspace, initiative, "")
 	page := Page{Kind: loc.Say("page/ask-list-kind"), Title: title, Notes: []string{loc.Say("page/ask-or-vote")}}
@@ -133,16 +134,16 @@ func listPage(
 	if isFacilitator {
 		page.Links = append(page.Links, doc.Link{Text: loc.Say("page/ask-new"), Href: groupPath + "/questions/new"})
 	}
-	if len(views) == 0 {
+	if len(questionnaires) == 0 {
 		page.Notes = append(page.Notes, loc.Say("page/ask-nothing"))
 	}
 
-	for _, view := range views {
+	for _, view := range questionnaires {
 		entry := ListEntry{
 			Title: view.Title, Href: doc.QuestionnaireAddress(workspace, view.Id), Notes: StateNotes(loc, view),
 		}
-		if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !view.ForEvaluators {
-			entry.Answer = answerAddress(workspace, view)
+		if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN && !view.ForEvaluators { // evaluators only read
+			entry.AnswerURL = answerAddress(workspace, view)
 		}
 		page.List = append(page.List, entry)
 	}
@@ -186,14 +187,15 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 		return []string{loc.Say("page/ask-cancelled"), view.CancelledBecause}
 	case apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN:
 		notes = append(notes, loc.Say("page/ask-until", "when", loc.Moment(view.ClosesAt)))
-		if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+		if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED { // anonymous answers are not counted until the close
 			return notes
 		}
 	default:
 		notes = append(notes, loc.Say("page/ask-closed", "when", loc.Moment(view.ClosesAt)))
 	}
 
-	if view.Asked >= max(view.Answered, 1) { // people who joined after the opening can answer too
+	// Asked is 0 if anyone with the link may answer. It can be below Answered, because new members can answer too.
+	if view.Asked > 0 && view.Asked >= view.Answered {
 		notes = append(notes, loc.Say("page/ask-answered-of", "n", view.Answered, "asked", view.Asked))
 	} else {
 		notes = append(notes, loc.Say("page/ask-answered", "n", view.Answered))

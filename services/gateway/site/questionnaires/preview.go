@@ -24,19 +24,20 @@ type PreviewQuestion struct {
 	Condition string
 }
 
-// previewQuestions returns the preview of a form, or nil if it has no questions.
+// previewQuestions returns a preview of the questionnaire that form describes, or nil if it has no questions.
 func previewQuestions(loc doc.Locale, group *apiv1.InitiativeView, form url.Values) *Preview {
 	questions, _ := parseQuestions(loc, form) // the form shows the problems
 	if len(questions) == 0 {
 		return nil
 	}
 
-	view := draftView(parseQuestionnaire(group, form, questions, 0))
+	const outsiderCount = 0 // the preview does not show recipients
+	view := draftView(parseQuestionnaire(group, form, questions, outsiderCount))
 	preview := &Preview{Title: view.Title, Notes: append(introduction(loc, view), privacyNotes(loc, view, 0)...)}
 	for i, question := range view.Questions {
 		entry := PreviewQuestion{QuestionForm: questionForm(loc, view, i, nil)}
-		if c := existingCondition(loc, view, question); c.question > 0 {
-			entry.Condition = loc.Say("page/ask-preview-if", "parent", c.question, "what", strings.Join(c.options, ", "))
+		if askedIf := existingCondition(loc, view, question); askedIf.question > 0 {
+			entry.Condition = loc.Say("page/ask-preview-if", "parent", askedIf.question, "what", strings.Join(askedIf.options, ", "))
 		}
 		preview.Questions = append(preview.Questions, entry)
 	}
@@ -52,7 +53,7 @@ func draftView(command *commandv1.OpenQuestionnaire) *apiv1.QuestionnaireView {
 	}
 
 	for i, draft := range command.Questions {
-		outline := questionnaire.Outline(i, draft.Kind, len(draft.Options))
+		outline := questionnaire.Outline(i, draft.Kind, len(draft.Options)) // assigns codes and adds built-in options
 		question := &apiv1.QuestionView{Code: outline.Code, Kind: draft.Kind, Text: draft.Text.GetClear()}
 		for j, option := range outline.Options {
 			question.Options = append(question.Options, &apiv1.OptionResult{Code: option.Code})
@@ -61,7 +62,7 @@ func draftView(command *commandv1.OpenQuestionnaire) *apiv1.QuestionnaireView {
 			}
 		}
 
-		if draft.AskedIf > 0 {
+		if draft.AskedIf > 0 { // the one-based number of the question that this one depends on
 			question.AskedIf = view.Questions[draft.AskedIf-1].Code
 		}
 		for _, option := range draft.AnyOf {

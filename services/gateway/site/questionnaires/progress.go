@@ -18,13 +18,11 @@ type Progress struct {
 	Waiting        []WaitingOrganisation
 	// Open reports whether organisations can still answer.
 	Open bool
-	// Reminders says on which days Tavolo emails reminders, or on which days a person should send them if there is no
-	// email.
-	Reminders string
-	// CanAdd shows the form that adds organisations and corrects their email addresses. List is the text entered in
-	// that form.
-	CanAdd bool
-	List   string
+	// ReminderNote says on which days reminders are due.
+	ReminderNote string
+	// CanAdd shows the form that adds organisations and corrects their email addresses. EnteredList is its input.
+	CanAdd      bool
+	EnteredList string
 }
 
 // ProgressLine is one row of the progress table: an area, the share of its organisations that answered, and the share
@@ -34,10 +32,10 @@ type ProgressLine struct{ Area, Answered, Covered string }
 // WaitingOrganisation is an organisation that has not answered a survey yet.
 type WaitingOrganisation struct {
 	Name string
-	// Mail describes the delivery state of the email invitation.
-	Mail string
-	// Wrong is true if the mail server reported that the organisation's address does not exist.
-	Wrong bool
+	// MailStatus describes the delivery state of the email invitation.
+	MailStatus string
+	// HasWrongAddress is true if the mail server reported that the organisation's address does not exist.
+	HasWrongAddress bool
 	// Begun is true if the organisation saved a partial response.
 	Begun bool
 }
@@ -52,9 +50,9 @@ func surveyProgress(
 	}
 
 	progress := &Progress{}
-	var units []questionnaire.Unit
+	var organisations []questionnaire.Unit
 	for _, recipient := range view.Recipients {
-		units = append(units, questionnaire.Unit{
+		organisations = append(organisations, questionnaire.Unit{
 			Area: recipient.Region, Answered: recipient.Answered, WithoutTerritory: recipient.WithoutTerritory,
 			Residents: uint64(recipient.Residents),
 		})
@@ -66,35 +64,36 @@ func surveyProgress(
 	progress.Open = view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	if !progress.Open && view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
 		// After an anonymous survey has closed, it is no longer known which organisations answered.
-		return &Progress{Areas: anonymousAreaProgress(loc, view, units)}
+		return &Progress{Areas: anonymousAreaProgress(loc, view, organisations)}
 	}
 
 	progress.Areas = areaLines(loc, func(includes func(area string) bool) questionnaire.Coverage {
-		return coverageInAreas(units, includes)
+		return coverageInAreas(organisations, includes)
 	})
 
 	var regions []string
-	for _, u := range units {
-		if u.Area != "" && !slices.Contains(regions, u.Area) {
-			regions = append(regions, u.Area)
+	for _, organisation := range organisations {
+		if organisation.Area != "" && !slices.Contains(regions, organisation.Area) {
+			regions = append(regions, organisation.Area)
 		}
 	}
 
 	slices.Sort(regions)
 	for _, region := range regions {
-		coverage := questionnaire.CoverageOf(units, func(u questionnaire.Unit) bool { return u.Area == region })
+		coverage := questionnaire.CoverageOf(organisations, func(o questionnaire.Unit) bool { return o.Area == region })
 		progress.Regions = appendProgress(loc, progress.Regions, region, coverage)
 	}
 
 	if progress.Open {
-		progress.Reminders = reminderNote(loc, view, len(invitations.GetOrganisations()) > 0)
+		invitedByMail := len(invitations.GetOrganisations()) > 0
+		progress.ReminderNote = reminderNote(loc, view, invitedByMail)
 	}
 
 	return progress
 }
 
-// reminderNote returns a sentence with the dates for reminders. If byMail is true it says that Tavolo sends them, and
-// otherwise that a person should.
+// reminderNote returns a sentence with the dates on which reminders are due, or "" if there are none. If byMail is
+// true, the sentence says that Tavolo emails the reminders. Otherwise it says that a person should send them.
 func reminderNote(loc doc.Locale, view *apiv1.QuestionnaireView, byMail bool) string {
 	var days []string
 	for _, day := range questionnaire.Reminders(view.OpenedAt.AsTime(), view.ClosesAt.AsTime()) {
@@ -113,30 +112,31 @@ func reminderNote(loc doc.Locale, view *apiv1.QuestionnaireView, byMail bool) st
 // waitingOrganisation builds the list entry for an organisation that has not answered. If the server sends email, the
 // entry includes the delivery state of the invitation.
 func waitingOrganisation(
-	loc doc.Locale, recipient *apiv1.RecipientView, mail *peoplev1.InviteOrganisationsResponse,
+	loc doc.Locale, recipient *apiv1.RecipientView, invitations *peoplev1.InviteOrganisationsResponse,
 ) WaitingOrganisation {
 	organisation := WaitingOrganisation{Name: recipient.Organisation, Begun: recipient.Begun}
-	if mail == nil || !mail.Mail {
+	if !invitations.GetMail() { // the server cannot send email, or the reader may not see the invitations
 		return organisation
 	}
 
-	i := slices.IndexFunc(mail.Organisations, func(o *peoplev1.OrganisationMail) bool {
+	i := slices.IndexFunc(invitations.Organisations, func(o *peoplev1.OrganisationMail) bool {
 		return o.Respondent == recipient.Respondent
 	})
 	if i < 0 {
-		organisation.Mail = loc.Say("page/mail-none")
+		organisation.MailStatus = loc.Say("page/mail-none")
 		return organisation
 	}
 
-	switch mail := mail.Organisations[i]; {
-	case mail.Wrong: // the address does not exist
-		organisation.Mail, organisation.Wrong = loc.Say("page/mail-wrong", "address", mail.Address), true
-	case mail.Address == "": // the organisation opted out of emails
-		organisation.Mail = loc.Say("page/mail-stopped")
-	case mail.Sent == 0:
-		organisation.Mail = loc.Say("page/mail-soon", "address", mail.Address)
+	switch invitation := invitations.Organisations[i]; {
+	case invitation.Wrong: // the address does not exist
+		organisation.MailStatus = loc.Say("page/mail-wrong", "address", invitation.Address)
+		organisation.HasWrongAddress = true
+	case invitation.Address == "": // the organisation opted out of emails
+		organisation.MailStatus = loc.Say("page/mail-stopped")
+	case invitation.Sent == 0:
+		organisation.MailStatus = loc.Say("page/mail-soon", "address", invitation.Address)
 	default:
-		organisation.Mail = loc.Say("page/mail-sent", "address", mail.Address)
+		organisation.MailStatus = loc.Say("page/mail-sent", "address", invitation.Address)
 	}
 
 	return organisation
@@ -145,18 +145,18 @@ func waitingOrganisation(
 // anonymousAreaProgress returns the response rates per geographic area of a closed anonymous survey. It uses the totals
 // that were recorded at closing, because it is no longer known which organisations answered.
 func anonymousAreaProgress(
-	loc doc.Locale, view *apiv1.QuestionnaireView, units []questionnaire.Unit,
+	loc doc.Locale, view *apiv1.QuestionnaireView, organisations []questionnaire.Unit,
 ) (lines []ProgressLine) {
 	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 		return nil
 	}
 	if len(view.Areas) == 0 && view.Answered > 0 { // older versions and restored backups have no totals per area
-		total := questionnaire.Coverage{Answered: int(view.Answered), Listed: len(units)}
+		total := questionnaire.Coverage{Answered: int(view.Answered), Listed: len(organisations)}
 		return appendProgress(loc, nil, loc.Say("page/ask-everywhere"), total)
 	}
 
 	return areaLines(loc, func(includes func(area string) bool) questionnaire.Coverage {
-		coverage := coverageInAreas(units, includes)
+		coverage := coverageInAreas(organisations, includes) // supplies the denominators; the loop adds those who answered
 		for _, turnout := range view.Areas {
 			if includes(turnout.Area) {
 				coverage.Answered += int(turnout.Answered)
@@ -167,34 +167,36 @@ func anonymousAreaProgress(
 	})
 }
 
-// areaLines returns the rows of the progress table: one for the whole country and one per macro area. coverage computes
-// the figures for the areas that its argument selects.
-func areaLines(loc doc.Locale, coverage func(includes func(area string) bool) questionnaire.Coverage) []ProgressLine {
-	lines := appendProgress(loc, nil, loc.Say("page/ask-everywhere"), coverage(func(string) bool { return true }))
+// areaLines returns the rows of the progress table: one for the whole country and one per macro area (a group of
+// regions). coverageOf takes a filter on area codes, and returns the response figures of the matching areas.
+func areaLines(loc doc.Locale, coverageOf func(includes func(area string) bool) questionnaire.Coverage) []ProgressLine {
+	nationwide := coverageOf(func(string) bool { return true })
+	lines := appendProgress(loc, nil, loc.Say("page/ask-everywhere"), nationwide)
 	for _, area := range questionnaire.Areas.Areas {
-		inArea := coverage(func(code string) bool { return code == area.Code })
+		inArea := coverageOf(func(code string) bool { return code == area.Code })
 		lines = appendProgress(loc, lines, loc.InLanguage(area.It, area.En), inArea)
 	}
 	return lines
 }
 
-// coverageInAreas computes the response figures of the organisations in the macro areas that includes selects.
-func coverageInAreas(units []questionnaire.Unit, includes func(area string) bool) questionnaire.Coverage {
-	return questionnaire.CoverageOf(units, func(u questionnaire.Unit) bool {
-		return includes(questionnaire.AreaCode(u.Area))
+// coverageInAreas returns the response figures of the organisations in some macro areas (groups of regions). includes
+// selects the areas by their code.
+func coverageInAreas(organisations []questionnaire.Unit, includes func(area string) bool) questionnaire.Coverage {
+	return questionnaire.CoverageOf(organisations, func(organisation questionnaire.Unit) bool {
+		return includes(questionnaire.AreaCode(organisation.Area))
 	})
 }
 
 // appendProgress appends a row with an area's response rate to the progress table. It skips an area without
 // organisations.
-func appendProgress(loc doc.Locale, lines []ProgressLine, title string, c questionnaire.Coverage) []ProgressLine {
-	if c.Listed == 0 {
+func appendProgress(loc doc.Locale, lines []ProgressLine, title string, coverage questionnaire.Coverage) []ProgressLine {
+	if coverage.Listed == 0 {
 		return lines
 	}
 
-	line := ProgressLine{Area: title, Answered: shareWithPercent(loc, c.Answered, c.Listed)}
-	if c.Residents > 0 {
-		line.Covered = shareWithPercent(loc, c.Covered, c.Residents)
+	line := ProgressLine{Area: title, Answered: shareWithPercent(loc, coverage.Answered, coverage.Listed)}
+	if coverage.Residents > 0 { // also show the share of residents whom the responding organisations serve
+		line.Covered = shareWithPercent(loc, coverage.Covered, coverage.Residents)
 	}
 	return append(lines, line)
 }
@@ -209,7 +211,10 @@ func shareWithPercent[T int | uint32 | uint64](loc doc.Locale, part, total T) st
 func groupThousands(loc doc.Locale, number uint64) string {
 	const minGrouped, groupSize = 10_000, 3
 	text, separator := doc.Itoa(number), loc.InLanguage(".", ",")
-	for index := len(text) - groupSize; number >= minGrouped && index > 0; index -= groupSize {
+	if number < minGrouped {
+		return text
+	}
+	for index := len(text) - groupSize; index > 0; index -= groupSize {
 		text = text[:index] + separator + text[index:]
 	}
 	return text

@@ -9,7 +9,8 @@ import (
 	"tavolo/services/gateway/site"
 )
 
-// groupInPath returns the initiative that the request's URL refers to, either directly or through a questionnaire id.
+// groupInPath returns the group (an "initiative" in the API) that the request's URL refers to. The URL contains the id
+// of the group, or of one of its questionnaires.
 func groupInPath(r *site.Request) access.InitiativeRef {
 	if initiative := r.PathValue("initiative"); initiative != "" {
 		return access.InitiativeRef{Workspace: r.Workspace(), Initiative: initiative}
@@ -20,21 +21,22 @@ func groupInPath(r *site.Request) access.InitiativeRef {
 // facilitates reports whether the caller facilitates the group in the path.
 func facilitates(r *site.Request) bool { return r.Caller().Facilitates(groupInPath(r)) }
 
-// loadGroup loads the group that the request's URL refers to, with only its recent history. including lists ids of
-// older agenda items to load as well.
-func loadGroup(r *site.Request, including ...string) (*apiv1.InitiativeView, error) {
-	return rpc.GetInitiative.Call(r.Context(), r.API, groupRequest(r, including...))
+// loadGroup loads the group that the request's URL refers to, with only its recent history. olderItemIDs lists older
+// agenda items to load as well.
+func loadGroup(r *site.Request, olderItemIDs ...string) (*apiv1.InitiativeView, error) {
+	return rpc.GetInitiative.Call(r.Context(), r.API, groupRequest(r, olderItemIDs...))
 }
 
 // groupRequest returns the request that loadGroup sends.
-func groupRequest(r *site.Request, including ...string) *apiv1.GetInitiativeRequest {
+func groupRequest(r *site.Request, olderItemIDs ...string) *apiv1.GetInitiativeRequest {
 	return &apiv1.GetInitiativeRequest{
 		Workspace: r.Workspace(), Initiative: groupInPath(r).Initiative, WithoutLists: true, Recent: true,
-		Including: including,
+		Including: olderItemIDs,
 	}
 }
 
-// loadByID returns a questionnaire as the caller may read it.
+// loadByID returns a questionnaire, without the parts that the caller may not see. The query waits until the read model
+// has reached the log position minSequence.
 func loadByID(r *site.Request, id string, minSequence uint64) (*apiv1.QuestionnaireView, error) {
 	list, err := rpc.ListQuestionnaires.Call(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
 		Workspace: r.Workspace(), Questionnaire: id, AtLeastSequence: minSequence,
@@ -45,7 +47,8 @@ func loadByID(r *site.Request, id string, minSequence uint64) (*apiv1.Questionna
 	return list.Questionnaires[0], nil
 }
 
-// Load returns the questionnaire in the path and its group, as the caller may read them.
+// Load returns the questionnaire that the URL names, and the group that it belongs to. Both omit the parts that the
+// caller may not see.
 func Load(r *site.Request, minSequence uint64) (*apiv1.QuestionnaireView, *apiv1.InitiativeView, error) {
 	view, err := loadByID(r, r.PathValue("questionnaire"), minSequence)
 	if err != nil {
@@ -56,8 +59,8 @@ func Load(r *site.Request, minSequence uint64) (*apiv1.QuestionnaireView, *apiv1
 	return view, group, err
 }
 
-// loadAsFacilitator loads the questionnaire in the URL and its group, for an action that only facilitators may take.
-// Other callers get an error that says command is not permitted.
+// loadAsFacilitator works like Load, but fails unless the caller facilitates the group. command is not sent; it only
+// names the refused action in the error.
 func loadAsFacilitator(
 	r *site.Request, minSequence uint64, command proto.Message,
 ) (*apiv1.QuestionnaireView, *apiv1.InitiativeView, error) {

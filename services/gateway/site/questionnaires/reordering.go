@@ -10,20 +10,22 @@ import (
 // questionFields lists the form fields that are repeated for each question in the form for a new questionnaire.
 var questionFields = []string{"text", "kind", "options", "if-question", "if-options", "same"}
 
-// swapQuestions swaps the question with the one-based number first and the question after it, and updates the
-// conditions that refer to them. If the second question depends on the first, it changes nothing and returns an error
-// message.
+// swapQuestions swaps two adjacent questions in the form, and updates the conditions that refer to them. first is the
+// one-based number of the upper question. If the lower question depends on the upper one, it changes nothing and
+// returns an error message.
 func swapQuestions(loc doc.Locale, form url.Values, first int) (problem string) {
 	second := first + 1
+	firstIndex, secondIndex := first-1, second-1
 	if first < 1 || second > len(form["text"]) {
 		return loc.Say("page/stale")
 	}
 
+	// parentOf returns the number of the question that the question at index depends on, or 0.
 	parentOf := func(index int) int {
 		parent, _ := loc.ParseNumber(strings.TrimSpace(valueAt(form, "if-question", index)))
 		return int(parent)
 	}
-	if parentOf(second-1) == first {
+	if parentOf(secondIndex) == first {
 		return loc.Say("page/ask-order-condition", "n", second, "parent", first)
 	}
 
@@ -36,8 +38,8 @@ func swapQuestions(loc doc.Locale, form url.Values, first int) (problem string) 
 		}
 	}
 	for _, name := range questionFields {
-		if values := form[name]; second <= len(values) {
-			values[first-1], values[second-1] = values[second-1], values[first-1]
+		if values := form[name]; secondIndex < len(values) {
+			values[firstIndex], values[secondIndex] = values[secondIndex], values[firstIndex]
 		}
 	}
 

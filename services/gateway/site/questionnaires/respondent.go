@@ -29,6 +29,8 @@ const (
 	respondentCookie = "tavolo-asked"
 	// guestMark is stored in the cookie if the respondent is not the person who is signed in on the device.
 	guestMark = "guest"
+	// These are the lengths of two MACs: a visitor's respondent id, and the cookie's proof of submitted answers.
+	pseudonymBytes, submittedMarkBytes = 16, 6
 )
 
 // respondent is the person who is answering a questionnaire in the current request.
@@ -54,9 +56,9 @@ type respondent struct {
 // visitor with the secret link. A wrong link and an unknown questionnaire give the same error, so that the response
 // does not reveal which questionnaires exist.
 func loadRespondent(r *site.Request, minSequence uint64) (*respondent, error) {
-	id, errInvalidLink := r.PathValue("questionnaire"), decider.Refuse("gateway/ask-link")
+	questionnaireID, errInvalidLink := r.PathValue("questionnaire"), decider.Refuse("gateway/ask-link")
 	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
-		Workspace: r.Workspace(), Questionnaire: id, AtLeastSequence: minSequence,
+		Workspace: r.Workspace(), Questionnaire: questionnaireID, AtLeastSequence: minSequence,
 	})
 	switch {
 	case err != nil && r.IsTemporary(err):
@@ -66,27 +68,28 @@ func loadRespondent(r *site.Request, minSequence uint64) (*respondent, error) {
 	}
 
 	person := &respondent{workspace: r.Workspace(), view: list.Questionnaires[0]}
-	cookieMark := person.readCookie(r)
-	// A guest is someone who answers on a device on which another person is signed in.
-	if group := r.InitiativeOf(id); r.Caller().GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART && !person.isGuest {
+	submittedMarkInCookie := person.readCookie(r)
+	group := r.InitiativeOf(questionnaireID)
+	mayTakePart := r.Caller().GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART
+	if mayTakePart && !person.isGuest { // a guest borrows the device of the person who is signed in
 		person.id = r.Caller().ParticipantIn(group)
 		person.isParticipant = person.id != ""
 	}
 
-	link, byLink := person.view.Link, person.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK
-	hasLink := link != "" && subtle.ConstantTimeCompare([]byte(link), []byte(r.PathValue("link"))) == 1
+	secret, requiresLink := person.view.Link, person.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK
+	hasValidLink := secret != "" && subtle.ConstantTimeCompare([]byte(secret), []byte(r.PathValue("link"))) == 1
 	switch {
-	case byLink && !hasLink:
+	case requiresLink && !hasValidLink:
 		return nil, errInvalidLink
-	case byLink && person.id == "": // a visitor gets a pseudonym that is tied to the device and this questionnaire
-		person.id = person.deviceMAC(person.workspace+"\n"+id, 16)
-	case !byLink && !r.Caller().Authenticated():
+	case requiresLink && person.id == "": // a visitor gets a pseudonym that is tied to the device and this questionnaire
+		person.id = person.deviceMAC(person.workspace+"\n"+questionnaireID, pseudonymBytes)
+	case !requiresLink && !r.Caller().Authenticated():
 		return nil, decider.Refuse("account/signed-out")
-	case !byLink && person.id == "":
+	case !requiresLink && person.id == "":
 		return nil, errInvalidLink
 	}
 
-	person.hasSubmitted = cookieMark != "" && cookieMark == person.submittedMark()
+	person.hasSubmitted = submittedMarkInCookie != "" && submittedMarkInCookie == person.submittedMark()
 	return person, nil
 }
 
@@ -99,17 +102,18 @@ func (p *respondent) deviceMAC(text string, length int) string {
 
 // submittedMark returns the value that is stored in the cookie once this respondent has submitted answers. It depends
 // on the respondent's id, so it does not match for another person on the same device.
-func (p *respondent) submittedMark() string { return p.deviceMAC("done\n"+p.id, 6) }
+func (p *respondent) submittedMark() string { return p.deviceMAC("done\n"+p.id, submittedMarkBytes) }
 
 // readCookie restores the respondent's device id from its cookie, or creates a new id and cookie. It returns the
 // cookie's proof that answers were submitted (see submittedMark), or "".
 func (p *respondent) readCookie(r *site.Request) string {
 	if cookie, err := r.Cookie(respondentCookie); err == nil {
-		// The value is "deviceID.guestMark.submittedMark".
 		parts := append(strings.Split(cookie.Value, "."), "", "") // pad, because the last two parts are optional
-		if len(parts[0]) >= access.SecretBytes {
-			p.deviceID, p.isGuest, p.acceptsCookies = parts[0], parts[1] == guestMark, true
-			return parts[2]
+		deviceID, guestPart, submittedPart := parts[0], parts[1], parts[2]
+		if len(deviceID) >= access.SecretBytes {
+			p.deviceID, p.isGuest = deviceID, guestPart == guestMark
+			p.acceptsCookies = true
+			return submittedPart
 		}
 	}
 
@@ -129,7 +133,7 @@ func (p *respondent) setDeviceCookie(r *site.Request) {
 		value += "." + p.submittedMark()
 	}
 
-	setCookie(r, respondentCookie, value, questionnaire.OpenFor)
+	setCookie(r, respondentCookie, value, questionnaire.OpenFor) // the longest time that a questionnaire can be open
 }
 
 // setCookie sets a cookie that is scoped to the pages of the current questionnaire, or to the current path if the URL
@@ -152,6 +156,9 @@ func setCookie(r *site.Request, name, value string, lifetime time.Duration) {
 
 // isNamed reports whether the answers are recorded with the respondent's name.
 func (p *respondent) isNamed() bool { return p.view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED }
+
+// canUseOtherDevice reports whether an account or an access code identifies the respondent, instead of a cookie.
+func (p *respondent) canUseOtherDevice() bool { return p.isParticipant || p.code != "" }
 
 // organisation returns the name of the organisation for which a respondent answers, or "".
 func (p *respondent) organisation() string {
@@ -191,25 +198,25 @@ func (p *respondent) loadAnswers(r *site.Request, minSequence uint64) (url.Value
 	return answerFields(response.GetAnswers()), err
 }
 
-// send submits the respondent's answers as the command with the given id. Participants go through the normal
-// authorization. Other respondents have no account, and were already authorized by their link or code. unfinished is
-// true if the respondent intends to continue later.
+// send submits the respondent's answers. unfinished is true if the respondent intends to continue later. A
+// participant's command goes through the normal authorization (API.Command). Other respondents have no account. Their
+// link or code has already authorized them, so their command is sent directly (API.Send).
 func (p *respondent) send(
-	r *site.Request, answers []*commandv1.SecretAnswer, unfinished bool, id string,
+	r *site.Request, answers []*commandv1.SecretAnswer, unfinished bool, commandID string,
 ) (*commandv1.Receipt, error) {
-	command := r.NewCommand(id, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
+	command := r.NewCommand(commandID, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
 
 	if !p.isNamed() {
 		anonymousAnswers := &commandv1.SubmitSecretAnswers{
 			Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id, Answers: answers,
 		}
 		if p.isParticipant {
-			return r.API.Command(r.Context(), anonymousAnswers, id)
+			return r.API.Command(r.Context(), anonymousAnswers, commandID)
 		}
 
 		command.Of = &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: anonymousAnswers}
 		if p.code != "" {
-			command.Box = &commandv1.BoxWork{Code: site.HashCode(p.code)} // for the ballots service to verify
+			command.Box = &commandv1.BoxWork{Code: site.HashCode(p.code)} // the service that stores the answers checks the code
 		}
 		return r.API.Send(r.Context(), p.workspace, command)
 	}
@@ -224,7 +231,7 @@ func (p *respondent) send(
 		})
 	}
 	if p.isParticipant {
-		return r.API.Command(r.Context(), namedAnswers, id)
+		return r.API.Command(r.Context(), namedAnswers, commandID)
 	}
 	if !questionnaire.IsOutside(p.id) { // a group member must sign in to give named answers; a code is not enough
 		return nil, decider.Refuse("questionnaire/not-asked")

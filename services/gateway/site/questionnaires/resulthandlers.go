@@ -35,8 +35,8 @@ func showResult(r *site.Request) error {
 	return showResultWith(r, http.StatusOK, r.MinSequence(), rejectedForm{})
 }
 
-// showProblemOnResultPage returns an error handler that shows the questionnaire's result page again, with the error
-// message and the input in form.
+// showProblemOnResultPage returns an error handler that shows the questionnaire's result page again. The page shows the
+// error message and keeps the input from form.
 func showProblemOnResultPage(r *site.Request, form rejectedForm) site.ShowProblem {
 	return func(status int, problem string) error {
 		form.problems = []string{problem}
@@ -46,14 +46,14 @@ func showProblemOnResultPage(r *site.Request, form rejectedForm) site.ShowProble
 
 // showResultWith renders a questionnaire's page for its group, with the results, downloads and forms that the caller
 // may use. form carries the errors and input of a rejected form, if there was one.
-func showResultWith(r *site.Request, status int, minSequence uint64, form rejectedForm) error {
+func showResultWith(r *site.Request, status int, minSequence uint64, rejected rejectedForm) error {
 	view, err := loadByID(r, r.PathValue("questionnaire"), minSequence)
 	if err != nil {
 		return err
 	}
 
 	hasManyNames := countNamedRespondents(view) > maxNamedRespondents && !asksOrganisations(view)
-	omitsNames := hasManyNames && !r.URL.Query().Has("all")
+	omitsNames := hasManyNames && !r.URL.Query().Has("all") // "?all" requests the names anyway
 	if omitsNames {
 		removeRespondents(view)
 	}
@@ -65,27 +65,27 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form reject
 
 	page := resultPage(r.Locale(), view, group.Participants)
 	if omitsNames {
-		withNames := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "?all"
-		page.Links = append(page.Links, doc.Link{Text: r.Say("page/ask-who-answered"), Href: withNames})
+		urlWithNames := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "?all"
+		page.Links = append(page.Links, doc.Link{Text: r.Say("page/ask-who-answered"), Href: urlWithNames})
 	}
-	page.Problems, page.Typed = form.problems, form.text
+	page.Problems, page.EnteredReply = rejected.problems, rejected.text
 	page.LinkToGroup(r)
 	if asksOrganisations(view) {
-		if err := page.addSurveyProgress(r, view, form.organisations); err != nil {
+		if err := page.addSurveyProgress(r, view, rejected.organisations); err != nil {
 			return err
 		}
 	}
 	for _, item := range group.Items {
 		if item.Id == view.Item {
-			page.Notes = append(page.Notes, r.Say("page/ask-for-item")+" "+typed.Own(item.Title))
+			itemTitle := typed.Own(item.Title) // isolates right-to-left text
+			page.Notes = append(page.Notes, r.Say("page/ask-for-item")+" "+itemTitle)
 		}
 	}
 
 	isClosed := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED
 	if isClosed {
 		mayDownloadAnswers := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && facilitates(r)
-		// The questionnaire is anonymous, but keeps individual responses for evaluators.
-		if view.HasRows {
+		if view.HasRows { // the questionnaire is anonymous, but keeps individual responses for evaluators
 			mayDownloadAnswers = requireResponseAccess(r) == nil
 		}
 		page.Files = downloadLinks(r.Locale(), r.Workspace(), view, mayDownloadAnswers)
@@ -100,7 +100,7 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form reject
 	case view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN:
 		page.addOpenActions(r, view)
 	case isClosed && facilitates(r):
-		page.Replies = replyOptions(r.Locale())
+		page.ReplyOptions = replyOptions(r.Locale())
 		page.OfferToFacilitator(view)
 		if currentSession(group, "") != "" {
 			page.StatementsToVote = statementsToVoteOn(view)
@@ -115,38 +115,38 @@ func showResultWith(r *site.Request, status int, minSequence uint64, form reject
 // addOpenActions adds the actions for an open questionnaire: the link for answering and, for facilitators, the controls
 // that close it, send a reminder, correct its text and print access codes.
 func (p *Page) addOpenActions(r *site.Request, view *apiv1.QuestionnaireView) {
-	address := answerAddress(r.Workspace(), view)
-	if view.Link != "" {
-		p.Notes = append(p.Notes, r.Say("page/ask-share"), r.Visit().Base+address)
+	answerURL := answerAddress(r.Workspace(), view)
+	if view.Link != "" { // anyone with this secret link may answer
+		p.Notes = append(p.Notes, r.Say("page/ask-share"), r.Visit().Base+answerURL)
 	}
-	if !asksOrganisations(view) && !view.ForEvaluators { // organisations answer with their codes
-		p.Links = slices.Insert(p.Links, 0, doc.Link{Text: r.Say("page/ask-answer"), Href: address})
+	if !asksOrganisations(view) && !view.ForEvaluators { // organisations use access codes, and evaluators only read
+		p.Links = slices.Insert(p.Links, 0, doc.Link{Text: r.Say("page/ask-answer"), Href: answerURL})
 	}
 	if !facilitates(r) {
 		return
 	}
 
-	p.CanClose, p.Days = true, openDays
+	p.CanClose, p.DurationsInDays = true, durationsInDays
 	p.CanRemind = view.Respondents != eventv1.Respondents_RESPONDENTS_LINK
 	if last := len(view.RemindedAt) - 1; last >= 0 {
-		p.Reminded = r.Say("page/ask-reminded", "when", r.Locale().Moment(view.RemindedAt[last]))
+		p.LastReminderNote = r.Say("page/ask-reminded", "when", r.Locale().Moment(view.RemindedAt[last]))
 		p.CanRemind = time.Since(view.RemindedAt[last].AsTime()) >= questionnaire.RemindAgainAfter
 	}
 
-	corrections := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/correct"
-	p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-correct"), Href: corrections})
+	correctionsURL := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/correct"
+	p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-correct"), Href: correctionsURL})
 	if offersCodes(view) {
-		codes := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/paper"
-		p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-paper"), Href: codes})
+		codesURL := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/paper"
+		p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-paper"), Href: codesURL})
 	}
 }
 
-// addSurveyProgress adds the response rates of a survey of organisations to the page. It also compares the role of
-// service users that departments declared with the role that their decisions show. Only facilitators see email
-// addresses. list prefills the form that adds organisations.
-func (p *Page) addSurveyProgress(r *site.Request, view *apiv1.QuestionnaireView, list string) (err error) {
+// addSurveyProgress adds the response rates of a survey of organisations to the page. It also adds a table that
+// compares the departments' answers on the role of service users with their recorded decisions. enteredList prefills
+// the form that adds organisations.
+func (p *Page) addSurveyProgress(r *site.Request, view *apiv1.QuestionnaireView, enteredList string) (err error) {
 	var invitations *peoplev1.InviteOrganisationsResponse
-	if facilitates(r) {
+	if facilitates(r) { // only facilitators may see email addresses
 		if invitations, err = loadInvitations(r, view.Id); err != nil {
 			return err
 		}
@@ -154,33 +154,34 @@ func (p *Page) addSurveyProgress(r *site.Request, view *apiv1.QuestionnaireView,
 
 	p.Progress = surveyProgress(r.Locale(), view, invitations)
 	p.Progress.CanAdd = facilitates(r) && p.Progress.Open
-	p.Progress.List = list
+	p.Progress.EnteredList = enteredList
 
 	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
-
 		p.Roles = compareAnonymousRoles(r.Locale(), view)
-	} else if evidenced := loadEvidencedRoles(r, view); len(evidenced) > 0 {
-		p.Roles = compareRoles(r.Locale(), view, evidenced)
+	} else if recordedRoles := loadEvidencedRoles(r, view); len(recordedRoles) > 0 {
+		p.Roles = compareRoles(r.Locale(), view, recordedRoles)
 	}
 
 	return nil
 }
 
-// loadEvidencedRoles returns, by department id, the role that service users had according to each responding
-// department's recorded decisions in the year before the survey closed. It omits departments whose query fails, for
-// example because the caller may not read them.
+// loadEvidencedRoles returns the role of service users in each responding department, by department id. The role is
+// derived from the department's recorded decisions in the year before the survey closed. A department is omitted if its
+// query fails, for example because the caller may not read it.
 func loadEvidencedRoles(r *site.Request, view *apiv1.QuestionnaireView) map[string]string {
 	roles := map[string]string{}
-	for _, workspace := range comparedDepartments(view) {
-		request := &apiv1.GetTable3Request{Workspace: workspace, Period: yearBefore(view.ClosesAt.AsTime())}
+	for _, departmentID := range comparedDepartments(view) {
+		// This query computes Table 3 of the 2025 national survey from the department's own records.
+		request := &apiv1.GetTable3Request{Workspace: departmentID, Period: yearBefore(view.ClosesAt.AsTime())}
 		table, err := rpc.GetTable3.Call(r.Context(), r.API, request)
 		if err != nil {
 			continue
 		}
 
 		for _, row := range table.Rows {
-			if row.Item == "role" && row.GetEvidenced().GetN() > 0 {
-				roles[workspace] = row.Option
+			hasEvidence := row.GetEvidenced().GetN() > 0
+			if row.Item == "role" && hasEvidence { // each row of this indicator is one possible role
+				roles[departmentID] = row.Option
 			}
 		}
 	}
@@ -202,13 +203,14 @@ func changeQuestionnaire(r *site.Request) error {
 
 	text := strings.TrimSpace(typed.Text(form.Get("text")))
 	showProblem := showProblemOnResultPage(r, rejectedForm{text: text})
-	id, valid := forms.CommandID(form.Get("command"), form.Get("do"), text+form.Get("days")+form.Get("which"))
+	input := text + form.Get("days") + form.Get("which")
+	commandID, valid := forms.CommandID(form.Get("command"), form.Get("do"), input)
 	command := changeCommand(r.Workspace(), r.PathValue("questionnaire"), form, rpc.ClearText(text))
 	if !valid || command == nil {
 		return showProblem(http.StatusConflict, r.Say("page/stale"))
 	}
 
-	receipt, err := r.API.Command(r.Context(), command, id)
+	receipt, err := r.API.Command(r.Context(), command, commandID)
 	if err != nil {
 		return r.Explain(err, http.StatusConflict, showProblem)
 	}
@@ -225,7 +227,7 @@ func changeCommand(workspace, id string, form url.Values, text *commandv1.Text) 
 		return &commandv1.RemindRespondents{Workspace: workspace, Questionnaire: id}
 	case "cancel":
 		return &commandv1.CancelQuestionnaire{Workspace: workspace, Questionnaire: id, Reason: text}
-	case "move":
+	case "move": // change the closing date
 		days, _ := strconv.Atoi(form.Get("days"))
 		return &commandv1.MoveClosingTime{Workspace: workspace, Questionnaire: id, ClosesAt: closingTime(time.Now(), days)}
 	case "delete":
@@ -257,15 +259,16 @@ func changeOrganisations(r *site.Request) error {
 	}
 
 	list, problems := parseOrganisationsForm(r.Locale(), form, file)
-	newEntries := slices.DeleteFunc(slices.Clone(list), func(entry questionnaire.Listed) bool {
+	isAlreadyRecipient := func(entry questionnaire.Listed) bool {
 		return slices.ContainsFunc(view.Recipients, func(recipient *apiv1.RecipientView) bool {
 			return sameName(recipient.Organisation, entry.Name)
 		})
-	})
+	}
+	newEntries := slices.DeleteFunc(slices.Clone(list), isAlreadyRecipient)
 
-	id, valid := forms.CommandID(form.Get("command"), "organisations", form.Get("organisations"))
+	commandID, valid := forms.CommandID(form.Get("command"), "organisations", form.Get("organisations"))
 	switch {
-	case len(problems) > 0:
+	case len(problems) > 0: // report only the errors from parsing
 	case len(list) == 0:
 		problems = []string{r.Say("page/list-empty")}
 	case !valid:
@@ -277,9 +280,9 @@ func changeOrganisations(r *site.Request) error {
 			}
 		}
 	}
-	formState := rejectedForm{problems: problems, organisations: form.Get("organisations")}
+	rejected := rejectedForm{problems: problems, organisations: form.Get("organisations")}
 	if len(problems) > 0 {
-		return showResultWith(r, http.StatusUnprocessableEntity, 0, formState)
+		return showResultWith(r, http.StatusUnprocessableEntity, 0, rejected)
 	}
 
 	var receipt *commandv1.Receipt
@@ -287,14 +290,14 @@ func changeOrganisations(r *site.Request) error {
 		receipt, err = r.API.Command(r.Context(), &commandv1.AddRecipients{
 			Workspace: r.Workspace(), Questionnaire: view.Id,
 			Recipients: &commandv1.NewRecipients{Organisations: newOrganisations(r, newEntries)},
-		}, id)
+		}, commandID)
 	}
 	if err == nil {
-		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", id)
+		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", commandID)
 		err = invite(r, view.Id, receipt.GetSequence(), invitationsID, list)
 	}
 	if err != nil {
-		return r.Explain(err, http.StatusConflict, showProblemOnResultPage(r, formState))
+		return r.Explain(err, http.StatusConflict, showProblemOnResultPage(r, rejected))
 	}
 
 	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), view.Id))

@@ -50,11 +50,11 @@ func statementsToVoteOn(view *apiv1.QuestionnaireView) (options []forms.Option) 
 // isAgreed reports whether the published result of a rating question shows that the group agrees with its statement.
 func isAgreed(question *apiv1.QuestionView) bool {
 	var counts []int
-	for i, o := range question.Options {
-		if o.AlmostAll { // agreed if almost everyone chose one of the top two points of the scale
+	for i, option := range question.Options {
+		if option.AlmostAll { // nearly everyone chose this point; the last two points of the scale mean agreement
 			return i >= len(question.Options)-2
 		}
-		counts = append(counts, int(o.People))
+		counts = append(counts, int(option.People))
 	}
 
 	return questionnaire.StatusOf(counts) == questionnaire.Agreed
@@ -69,10 +69,10 @@ func resultPage(loc doc.Locale, view *apiv1.QuestionnaireView, people []*apiv1.P
 
 	isOpen := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	isSurvey := asksOrganisations(view)
+	isOrganisationSurvey := asksOrganisations(view)
 
-	// While a questionnaire is open, results are shown only if individuals answer it by name.
-	hasNoResultsYet := isOpen && (!isNamed || isSurvey)
+	showsLiveResults := isNamed && !isOrganisationSurvey // only if individuals answer by name
+	hasNoResultsYet := isOpen && !showsLiveResults
 	if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED || hasNoResultsYet {
 		for _, question := range view.Questions {
 			page.Notes = append(page.Notes, correctionNotes(loc, question)...)
@@ -89,18 +89,19 @@ func resultPage(loc doc.Locale, view *apiv1.QuestionnaireView, people []*apiv1.P
 	}
 
 	// Evaluators do not get the named answers that the tables are computed from.
-	if isSurvey && !(view.ForEvaluators && isNamed) {
+	answersAreWithheld := view.ForEvaluators && isNamed
+	if isOrganisationSurvey && !answersAreWithheld {
 		addTables(loc, view, page.Results)
 		if isNamed {
-			completeShare := shareWithPercent(loc, completeRespondents(view), len(view.Recipients))
+			completeShare := shareWithPercent(loc, countCompleteResponses(view), len(view.Recipients))
 			page.Notes = append(page.Notes, loc.Say("page/ask-complete", "share", completeShare))
 		}
 	}
 
-	if r := view.Reply; r != nil {
-		page.Reply = []string{loc.Label(r.Reply), r.Text}
-		if r.Due != "" {
-			page.Reply = append(page.Reply, loc.Say("page/ask-reply-by", "day", loc.FormatDay(r.Due)))
+	if reply := view.Reply; reply != nil {
+		page.Reply = []string{loc.Label(reply.Reply), reply.Text}
+		if reply.Due != "" {
+			page.Reply = append(page.Reply, loc.Say("page/ask-reply-by", "day", loc.FormatDay(reply.Due)))
 		}
 	}
 
@@ -120,21 +121,25 @@ func questionResult(
 		result.Status = statementStatus(names.Locale, question)
 	}
 
+	takesNoAnswer := question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE
+	isHiddenFromEvaluator := view.ForEvaluators && view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	hasOnlyGroupResults := question.Answered == 0 && len(question.Constituencies) > 0 // by stakeholder group
+	if takesNoAnswer || isHiddenFromEvaluator || hasOnlyGroupResults {
+		return result
+	}
+
+	disclosure := question.Telling // how much of the result may be revealed
 	switch {
-	case question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE: // takes no answer
-	case view.ForEvaluators && view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED: // evaluators get no named answers
-	case question.Answered == 0 && len(question.Constituencies) > 0: // only per-constituency results exist
-	// Telling says how much of the result may be revealed.
-	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW && question.AskedIf != "":
+	case disclosure == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW && question.AskedIf != "": // a follow-up question
 		result.Summary = names.Say("page/ask-too-few-follow-up")
-	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:
+	case disclosure == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:
 		result.Summary = names.Say("page/ask-too-few")
 	case question.Answered == 0:
 		result.Summary = names.Say("page/ask-no-answers")
-	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL:
-		for _, o := range question.Options {
-			if o.AlmostAll {
-				result.Summary = names.Say("page/ask-almost", "what", OptionText(names.Locale, question.Kind, o))
+	case disclosure == eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL:
+		for _, option := range question.Options {
+			if option.AlmostAll {
+				result.Summary = names.Say("page/ask-almost", "what", OptionText(names.Locale, question.Kind, option))
 			}
 		}
 	default:
@@ -152,38 +157,38 @@ func (r *QuestionResult) addAnswers(names respondentNames, question *apiv1.Quest
 		r.Summary = names.Say("page/ask-answered", "n", question.Answered)
 	}
 
-	for _, o := range question.Options {
-		count := OptionCount{
-			Text: OptionText(names.Locale, question.Kind, o), People: o.People, Total: question.Answered,
-			Names: names.join(o.ChosenBy...),
-			Count: names.Say("page/ask-people", "n", o.People, "all", question.Answered),
+	for _, option := range question.Options {
+		row := OptionCount{
+			Text: OptionText(names.Locale, question.Kind, option), People: option.People, Total: question.Answered,
+			Names: names.join(option.ChosenBy...),
+			Count: names.Say("page/ask-people", "n", option.People, "all", question.Answered),
 		}
-		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
-			count.Count, count.Total = names.Label(o.Bound), 0
+		if option.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED { // for privacy, a vague bound replaces the count
+			row.Count, row.Total = names.Label(option.Bound), 0
 		}
-		r.Options = append(r.Options, count)
+		r.Options = append(r.Options, row)
 	}
 
 	r.Texts = slices.Clone(question.Texts)
 	for _, number := range question.Numbers {
 		r.Texts = append(r.Texts, doc.Itoa(number))
 	}
-	for i, author := range question.Authors {
+	for i, author := range question.Authors { // in the order of the texts or numbers; empty if anonymous
 		r.Texts[i] = names.join(author) + ": " + r.Texts[i]
 	}
 }
 
-// OfferToFacilitator adds two kinds of form to a closed questionnaire's result page. One proposes an agenda item about
-// the result, and the other deletes an anonymous free-text answer.
+// OfferToFacilitator adds the facilitator's choices to the result page of a closed questionnaire: the topics that can
+// become an agenda item, and the anonymous free-text answers that can be deleted.
 func (p *Page) OfferToFacilitator(view *apiv1.QuestionnaireView) {
 	p.AgendaTopics = []forms.Option{{Text: view.Title}}
 	for i, question := range view.Questions {
 		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE && question.Text != view.Title {
 			p.AgendaTopics = append(p.AgendaTopics, forms.Option{Value: question.Code, Text: question.Text})
 		}
-		for j, number := range question.TextNumbers {
-			text := forms.Option{Value: question.Code + "-" + doc.Itoa(number), Text: question.Texts[j]}
-			p.Results[i].Deletable = append(p.Results[i].Deletable, text)
+		for j, number := range question.TextNumbers { // the ids of the anonymous texts
+			deletable := forms.Option{Value: question.Code + "-" + doc.Itoa(number), Text: question.Texts[j]}
+			p.Results[i].Deletable = append(p.Results[i].Deletable, deletable)
 		}
 	}
 }
@@ -209,17 +214,20 @@ func numberResult(loc doc.Locale, question *apiv1.QuestionView) string {
 	return text
 }
 
-// constituencyResults formats a question's published results per constituency, one line each.
+// constituencyResults formats a question's published results with one line per constituency (stakeholder group), for
+// example "Relatives (12): Yes 7, No 5".
 func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []string) {
 	for _, result := range question.Constituencies {
 		var parts []string
-		for i, o := range result.Counts {
-			switch {
-			case i >= len(question.Options):
-			case o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED:
-				parts = append(parts, OptionText(loc, question.Kind, question.Options[i])+" ("+loc.Label(o.Bound)+")")
-			case o.People > 0:
-				parts = append(parts, OptionText(loc, question.Kind, question.Options[i])+" "+doc.Itoa(o.People))
+		for i, count := range result.Counts {
+			if i >= len(question.Options) {
+				break
+			}
+			label := OptionText(loc, question.Kind, question.Options[i])
+			if count.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED { // for privacy, a vague bound replaces the count
+				parts = append(parts, label+" ("+loc.Label(count.Bound)+")")
+			} else if count.People > 0 {
+				parts = append(parts, label+" "+doc.Itoa(count.People))
 			}
 		}
 
@@ -227,9 +235,8 @@ func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []
 			parts = append(parts, loc.Say("page/ask-median", "n", loc.Decimal(result.Median)))
 		}
 
-		lines = append(
-			lines, loc.Constituency(result.Constituency)+" ("+doc.Itoa(result.Answered)+"): "+strings.Join(parts, ", "),
-		)
+		heading := loc.Constituency(result.Constituency) + " (" + doc.Itoa(result.Answered) + ")"
+		lines = append(lines, heading+": "+strings.Join(parts, ", "))
 	}
 
 	return lines
@@ -241,22 +248,22 @@ func constituencyResults(loc doc.Locale, question *apiv1.QuestionView) (lines []
 func statementStatus(loc doc.Locale, question *apiv1.QuestionView) string {
 	var counts []int
 	for _, o := range question.Options {
-		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED || o.AlmostAll {
+		if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED || o.AlmostAll { // the exact count is suppressed
 			return ""
 		}
 		counts = append(counts, int(o.People))
 	}
 
-	var byConstituency [][]int
-	for _, c := range question.Constituencies {
-		var degrees []int
-		for _, o := range c.Counts {
+	var countsByConstituency [][]int
+	for _, constituency := range question.Constituencies {
+		var constituencyCounts []int
+		for _, o := range constituency.Counts {
 			if o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
 				return ""
 			}
-			degrees = append(degrees, int(o.People))
+			constituencyCounts = append(constituencyCounts, int(o.People))
 		}
-		byConstituency = append(byConstituency, degrees)
+		countsByConstituency = append(countsByConstituency, constituencyCounts)
 	}
 
 	text := ""
@@ -269,7 +276,7 @@ func statementStatus(loc doc.Locale, question *apiv1.QuestionView) string {
 		text = loc.Say("page/ask-undecided")
 	}
 
-	if questionnaire.ConstituenciesDiffer(byConstituency) {
+	if questionnaire.ConstituenciesDiffer(countsByConstituency) {
 		text = strings.TrimSpace(text + " " + loc.Say("page/ask-differ"))
 	}
 
@@ -294,10 +301,10 @@ func withoutNames(view *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
 	return view
 }
 
-// askedOmitsNewMembers reports whether the number of people asked (view.Asked) omits members who joined after the
-// questionnaire opened. That is so for a named questionnaire to the whole group, because only anonymous ones are
-// recounted at closing.
+// askedOmitsNewMembers reports whether view.Asked, the number of people asked, omits members who joined after the
+// questionnaire opened. Only anonymous questionnaires count the group's members again when they close.
 func askedOmitsNewMembers(view *apiv1.QuestionnaireView) bool {
-	return view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && view.Respondents == eventv1.Respondents_RESPONDENTS_GROUP &&
-		view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
+	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	asksWholeGroup := view.Respondents == eventv1.Respondents_RESPONDENTS_GROUP
+	return isNamed && asksWholeGroup && view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
 }

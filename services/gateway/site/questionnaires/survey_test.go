@@ -106,9 +106,9 @@ func TestSurvey_ProgressAndTables(t *testing.T) {
 	}}
 
 	progress = surveyProgress("it", view, mail)
-	doctest.Want(t, "the address is wrong", progress.Waiting[0].Wrong, true)
-	doctest.WantTexts(t, "invitation", progress.Waiting[0].Mail, "Indirizzo sbagliato: b@example.it")
-	doctest.WantTexts(t, "reminders", progress.Reminders, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025")
+	doctest.Want(t, "the address is wrong", progress.Waiting[0].HasWrongAddress, true)
+	doctest.WantTexts(t, "invitation", progress.Waiting[0].MailStatus, "Indirizzo sbagliato: b@example.it")
+	doctest.WantTexts(t, "reminders", progress.ReminderNote, "29 gennaio 2025, 12 febbraio 2025, 26 febbraio 2025")
 }
 
 // Of three departments, one answers everything, one skips a question, and one does not answer.
@@ -135,7 +135,7 @@ func TestSurvey_TablesBesideThePublishedOnes(t *testing.T) {
 	results := resultPage("it", view, nil).Results
 
 	role, several := results[0].Table, results[1].Table
-	doctest.Want(t, "the table has names", role.Named, true)
+	doctest.Want(t, "the table has names", role.ListsNames, true)
 	doctest.Want(t, "first row", role.Rows[0].Cells, []string{"1", "50,0", "4 su 61 (6,6 %)"})
 	doctest.Want(t, "cell without a published figure", role.Rows[1].Cells[2], "–")
 	doctest.Want(t, "longest bar", several.Rows[0].Text, "Nessuna di queste")

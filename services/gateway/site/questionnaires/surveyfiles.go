@@ -28,8 +28,8 @@ func domainQuestions(view *apiv1.QuestionnaireView) (questions []questionnaire.Q
 		converted := questionnaire.Question{
 			Code: question.Code, Kind: question.Kind, AskedIf: question.AskedIf, AnyOf: question.AnyOf,
 		}
-		for _, o := range question.Options {
-			converted.Options = append(converted.Options, questionnaire.Option{Code: o.Code})
+		for _, option := range question.Options {
+			converted.Options = append(converted.Options, questionnaire.Option{Code: option.Code})
 		}
 		questions = append(questions, converted)
 	}
@@ -37,38 +37,38 @@ func domainQuestions(view *apiv1.QuestionnaireView) (questions []questionnaire.Q
 	return questions
 }
 
-// namedRows regroups the results of a named questionnaire by respondent. It returns one row of answers per respondent,
-// and the respondents' ids in the same order.
+// namedRows regroups the results of a non-anonymous questionnaire by respondent. It returns one row of answers per
+// respondent, and the respondents' ids in the same order.
 func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondents []string) {
 	byRespondent := map[string]questionnaire.Row{}
-	updateAnswer := func(respondent, question string, update func(questionnaire.Given) questionnaire.Given) {
-		row, found := byRespondent[respondent]
-		if !found {
-			row = questionnaire.Row{Answers: map[string]questionnaire.Given{}}
-			byRespondent[respondent] = row
+	// answersOf returns a respondent's answers by question code. It adds a row for a new respondent.
+	answersOf := func(respondent string) map[string]questionnaire.Given {
+		if _, found := byRespondent[respondent]; !found {
+			byRespondent[respondent] = questionnaire.Row{Answers: map[string]questionnaire.Given{}}
 			respondents = append(respondents, respondent)
 		}
-		row.Answers[question] = update(row.Answers[question])
+		return byRespondent[respondent].Answers
 	}
 
 	for _, question := range view.Questions {
-		for _, o := range question.Options {
-			for _, respondent := range o.ChosenBy {
-				updateAnswer(respondent, question.Code, func(g questionnaire.Given) questionnaire.Given {
-					g.Options = append(g.Options, o.Code)
-					return g
-				})
+		for _, option := range question.Options {
+			for _, respondent := range option.ChosenBy {
+				answers := answersOf(respondent)
+				answer := answers[question.Code]
+				answer.Options = append(answer.Options, option.Code)
+				answers[question.Code] = answer
 			}
 		}
 
 		for i := range question.Numbers {
-			updateAnswer(question.Authors[i], question.Code, func(questionnaire.Given) questionnaire.Given {
-				return questionnaire.Given{Number: &question.Numbers[i]}
-			})
+			answersOf(question.Authors[i])[question.Code] = questionnaire.Given{Number: &question.Numbers[i]}
 		}
-		for i := range min(len(question.Texts), len(question.Authors)) { // texts without names have no authors
-			// A row does not hold the text itself, but its author still needs a row and an entry for the question.
-			updateAnswer(question.Authors[i], question.Code, func(g questionnaire.Given) questionnaire.Given { return g })
+		for i := range min(len(question.Texts), len(question.Authors)) { // anonymous texts have no authors
+			// A row does not store the text. An empty entry records that the question was answered.
+			answers := answersOf(question.Authors[i])
+			if _, found := answers[question.Code]; !found {
+				answers[question.Code] = questionnaire.Given{}
+			}
 		}
 	}
 
@@ -87,7 +87,8 @@ func answersTable(view *apiv1.QuestionnaireView, anonymousCSV string, people doc
 	}
 
 	answers, respondents := namedRows(view)
-	table, err := codedAnswersTable(view, nil, answerLines(domainQuestions(view), answers))
+	codedLines := answerLines(domainQuestions(view), answers)
+	table, err := codedAnswersTable(view, nil, codedLines)
 	if err != nil {
 		return nil, err
 	}
@@ -111,35 +112,38 @@ func answersTable(view *apiv1.QuestionnaireView, anonymousCSV string, people doc
 
 // anonymousAnswersTable converts the stored CSV of an anonymous questionnaire's individual responses into an export
 // table.
-func anonymousAnswersTable(view *apiv1.QuestionnaireView, rows string) (*export.Table, error) {
-	records, err := csv.NewReader(strings.NewReader(rows)).ReadAll()
+func anonymousAnswersTable(view *apiv1.QuestionnaireView, csvText string) (*export.Table, error) {
+	records, err := csv.NewReader(strings.NewReader(csvText)).ReadAll()
 	if err != nil {
-		return nil, fmt.Errorf("parse answers: %w", err)
+		return nil, fmt.Errorf("parse the CSV of anonymous answers: %w", err)
 	}
 	if len(records) == 0 { // only free-text questions, which the CSV never includes
 		return nil, decider.Refuse("questionnaire/no-rows")
 	}
 
-	var leading []export.Column
-	for _, name := range records[0][:len(records[0])-len(questionnaire.Columns(domainQuestions(view)))] {
+	// The columns before the answers describe the respondent: their stakeholder group, or their department's role.
+	header := records[0]
+	answerColumnCount := len(questionnaire.Columns(domainQuestions(view)))
+	var leadingColumns []export.Column
+	for _, name := range header[:len(header)-answerColumnCount] {
 		column := export.Column{Name: name, Labels: export.LabelsFor("column/constituency")}
 		if name == evidencedColumn {
 			column = evidencedRoleColumn()
 		}
-		leading = append(leading, column)
+		leadingColumns = append(leadingColumns, column)
 	}
 
-	return codedAnswersTable(view, leading, records[1:])
+	return codedAnswersTable(view, leadingColumns, records[1:])
 }
 
 // codedAnswersTable returns an export table of the answers to choice and numeric questions, with one row per element of
-// lines. Each line must start with the cells for the leading columns, which come before the answers.
+// lines. The table starts with leadingColumns, so each line must start with the cells for those columns.
 func codedAnswersTable(
-	view *apiv1.QuestionnaireView, leading []export.Column, lines [][]string,
+	view *apiv1.QuestionnaireView, leadingColumns []export.Column, lines [][]string,
 ) (*export.Table, error) {
-	table := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers"), Columns: leading}
-	for _, c := range questionnaire.Columns(domainQuestions(view)) {
-		table.Columns = append(table.Columns, answerColumn(view, c))
+	table := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers"), Columns: leadingColumns}
+	for _, column := range questionnaire.Columns(domainQuestions(view)) {
+		table.Columns = append(table.Columns, answerColumn(view, column))
 	}
 
 	for _, line := range lines {
@@ -153,10 +157,10 @@ func codedAnswersTable(
 	return table, table.Check()
 }
 
-// addTextColumns adds a column for each question that asks for a text. text returns what the respondent of a row wrote
-// for a question, or "".
+// addTextColumns adds a column for each free-text question. textAnswer returns the answer for a row and question, or
+// "".
 func addTextColumns(
-	table *export.Table, view *apiv1.QuestionnaireView, text func(row int, question *apiv1.QuestionView) string,
+	table *export.Table, view *apiv1.QuestionnaireView, textAnswer func(row int, question *apiv1.QuestionView) string,
 ) {
 	for _, question := range view.Questions {
 		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_TEXT {
@@ -166,8 +170,8 @@ func addTextColumns(
 		label := cmp.Or(question.Text, question.Code)
 		column := export.Column{Name: question.Code, Labels: export.Labels{It: label, En: label}}
 		addColumn(table, column, func(row int) any {
-			if written := text(row, question); written != "" {
-				return written
+			if answer := textAnswer(row, question); answer != "" {
+				return answer
 			}
 			return nil
 		})
@@ -188,9 +192,9 @@ func parseRow(columns []export.Column, cells []string) (row []any, err error) {
 		var value any = cell
 		if columns[i].Kind == export.Integer {
 			if value, err = strconv.Atoi(cell); err != nil {
-				return nil, fmt.Errorf("parse column %s: %w", columns[i].Name, err)
+				return nil, fmt.Errorf("parse the integer in column %s: %w", columns[i].Name, err)
 			}
-		} else if columns[i].Name == evidencedColumn && cell == "" {
+		} else if columns[i].Name == evidencedColumn && cell == "" { // no role is known for this department
 			value = nil
 		}
 		row = append(row, value)
@@ -201,10 +205,10 @@ func parseRow(columns []export.Column, cells []string) (row []any, err error) {
 
 // answerLines encodes each respondent's answers as a line of numeric codes, with one cell per answer column.
 func answerLines(questions []questionnaire.Question, answers []questionnaire.Row) (lines [][]string) {
-	for _, r := range answers {
+	for _, row := range answers {
 		var line []string
-		for _, c := range questionnaire.Columns(questions) {
-			line = append(line, strconv.Itoa(r.Value(questions, c)))
+		for _, column := range questionnaire.Columns(questions) {
+			line = append(line, strconv.Itoa(row.Value(questions, column)))
 		}
 		lines = append(lines, line)
 	}
@@ -212,8 +216,8 @@ func answerLines(questions []questionnaire.Question, answers []questionnaire.Row
 	return lines
 }
 
-// evidencedColumn is the name of the column with the role that service users had according to the responding
-// department's recorded decisions.
+// evidencedColumn is the name of a column in the file of answers. It holds the role of service users that the
+// responding department's recorded decisions show.
 const evidencedColumn = "evidenced_role"
 
 func evidencedRoleColumn() export.Column {
@@ -221,8 +225,8 @@ func evidencedRoleColumn() export.Column {
 	return export.Column{Name: evidencedColumn, Kind: export.Code, Values: doc.RoleValues(), Labels: labels}
 }
 
-// removeEvidencedRoles removes the evidencedColumn from a table of answers, for readers who lack access to some of the
-// departments. It then sorts the rows again, because their original order would reveal the removed values.
+// removeEvidencedRoles removes the column that is derived from the departments' own records (evidencedColumn), for
+// readers who may not see those records. It then sorts the rows, because their order would reveal the removed values.
 func removeEvidencedRoles(table *export.Table) {
 	index := slices.IndexFunc(table.Columns, func(c export.Column) bool { return c.Name == evidencedColumn })
 	if index < 0 {
@@ -246,22 +250,21 @@ func addRegions(table *export.Table, view *apiv1.QuestionnaireView, respondents 
 
 	table.Columns = append(table.Columns, column)
 	for i, respondent := range respondents {
-		var code any
-		for _, r := range view.Recipients {
-			if region, found := territory.Find(r.Region); r.Respondent == respondent && found {
-				code = region.Code
+		var regionCode any // nil gives an empty cell
+		for _, recipient := range view.Recipients {
+			if region, found := territory.Find(recipient.Region); found && recipient.Respondent == respondent {
+				regionCode = region.Code
 			}
 		}
-		table.Rows[i] = append(table.Rows[i], code)
+		table.Rows[i] = append(table.Rows[i], regionCode)
 	}
 }
 
 // answerColumn returns the definition of one answer column in a data file, with its name, type and value labels. The
 // codes for "not asked" and "not answered" get labels too.
 func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) export.Column {
-	question := view.Questions[slices.IndexFunc(view.Questions, func(question *apiv1.QuestionView) bool {
-		return question.Code == source.Question
-	})]
+	index := slices.IndexFunc(view.Questions, func(q *apiv1.QuestionView) bool { return q.Code == source.Question })
+	question := view.Questions[index]
 	column := export.Column{
 		Name: source.Name(), Labels: export.Labels{It: question.Text, En: question.Text}, Kind: export.Code, Numeric: true,
 	}
@@ -270,44 +273,44 @@ func answerColumn(view *apiv1.QuestionnaireView, source questionnaire.Column) ex
 		column.Kind = export.Integer
 	}
 
-	addLabel := func(code string, label func(loc doc.Locale) string) {
+	labelValue := func(code string, label func(loc doc.Locale) string) {
 		column.Values = append(column.Values, export.Value{Code: code, Labels: export.Labels{
 			It: label("it"), En: label("en"),
 		}})
 	}
 
-	addLabel(strconv.Itoa(questionnaire.NotAsked), func(loc doc.Locale) string { return loc.Say("page/ask-not-asked") })
-	addLabel(strconv.Itoa(questionnaire.NotAnswered), func(loc doc.Locale) string {
+	labelValue(strconv.Itoa(questionnaire.NotAsked), func(loc doc.Locale) string { return loc.Say("page/ask-not-asked") })
+	labelValue(strconv.Itoa(questionnaire.NotAnswered), func(loc doc.Locale) string {
 		return loc.Say("page/ask-not-answered")
 	})
 
-	for _, o := range question.Options {
-		if source.Option == "" {
-			addLabel(o.Code, func(loc doc.Locale) string { return OptionText(loc, question.Kind, o) })
-		} else if o.Code == source.Option {
-			column.It = question.Text + ": " + OptionText(doc.Locale("it"), question.Kind, o)
-			column.En = question.Text + ": " + OptionText(doc.Locale("en"), question.Kind, o)
+	// A multiple-choice question has one 0/1 column per option. Any other question has a single column.
+	isOptionColumn := source.Option != ""
+	for _, option := range question.Options {
+		if !isOptionColumn {
+			labelValue(option.Code, func(loc doc.Locale) string { return OptionText(loc, question.Kind, option) })
+		} else if option.Code == source.Option {
+			column.It = question.Text + ": " + OptionText(doc.Locale("it"), question.Kind, option)
+			column.En = question.Text + ": " + OptionText(doc.Locale("en"), question.Kind, option)
 		}
 	}
 
-	if source.Option != "" {
-		addLabel("0", func(loc doc.Locale) string { return loc.Say("page/ask-not-chosen") })
-		addLabel("1", func(loc doc.Locale) string { return loc.Say("page/ask-chosen") })
+	if isOptionColumn {
+		labelValue("0", func(loc doc.Locale) string { return loc.Say("page/ask-not-chosen") })
+		labelValue("1", func(loc doc.Locale) string { return loc.Say("page/ask-chosen") })
 	}
 
 	return column
 }
 
-// fileNames are the files of a closed questionnaire, and fileExtensions their formats.
 var (
-	// fileNames lists the data files that can be downloaded for a closed questionnaire, and fileExtensions lists their
-	// formats.
+	// fileNames lists the data files of a closed questionnaire, and fileExtensions lists their formats.
 	fileNames      = []string{"answers", "tables", "codebook", "questions", "texts"}
 	fileExtensions = []string{"csv", "sav", "xlsx"}
 )
 
-// surveyFileTexts maps the name of each data file to the catalogue key of its title.
-var surveyFileTexts = map[string]string{
+// fileTitleKeys maps the name of each data file to the translation key of its title.
+var fileTitleKeys = map[string]string{
 	"answers": "page/ask-file-answers", "tables": "page/ask-file-tables", "codebook": "page/ask-file-codebook",
 	"questions": "page/ask-file-questions", "texts": "page/ask-file-texts",
 }
@@ -325,12 +328,12 @@ func downloadLinks(
 ) (files []FileLinks) {
 	id, hasTexts := view.Id, len(textsFile(view).Rows) > 0
 	for _, name := range fileNames {
-		if name == "answers" && !includeAnswers || name == "texts" && !hasTexts {
+		if (name == "answers" && !includeAnswers) || (name == "texts" && !hasTexts) {
 			continue
 		}
-		file := FileLinks{Text: loc.Say(surveyFileTexts[name])}
+		file := FileLinks{Text: loc.Say(fileTitleKeys[name])}
 		for _, extension := range fileExtensions {
-			address := (&url.URL{Path: "/v1/workspaces/" + workspace + "/questionnaires/" + id + "/" + name + "." + extension})
+			address := url.URL{Path: "/v1/workspaces/" + workspace + "/questionnaires/" + id + "/" + name + "." + extension}
 			file.Links = append(file.Links, doc.Link{Text: "." + extension, Href: address.EscapedPath()})
 		}
 		files = append(files, file)
@@ -376,33 +379,36 @@ func tablesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export
 		if total == 0 {
 			return nil
 		}
-		return float64(questionnaire.TenthsOfPercent(part, total)) / 10 // Percent returns tenths
+		return float64(questionnaire.TenthsOfPercent(part, total)) / 10
 	}
 
 	tables := questionnaire.Tables(domainQuestions(view), rows)
 	for _, question := range view.Questions {
-		index := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == question.Code })
+		tableIndex := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == question.Code })
 		for _, option := range question.Options {
-			base, people := int(question.Answered), int(option.People)
-			var count, share any = people, percent(people, base)
-			var notAsked, notAnswered, lowest, highest, publishedCount, publishedBase any
+			answeredCount, chosenCount := int(question.Answered), int(option.People)
+			var count, share any = chosenCount, percent(chosenCount, answeredCount)
+			var notAsked, notAnswered, lowestShare, highestShare, publishedCount, publishedBase any
 
-			isSuppressed := question.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS || option.Bound != 0
+			// For privacy, the question may have no published counts, or this option only a bound instead of a count.
+			isSuppressed := question.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS ||
+				option.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
 			if isSuppressed {
 				count, share = export.Suppressed{}, export.Suppressed{}
-			} else if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && index >= 0 {
-				nonResponses := tables[index].NotAnswered
-				notAsked, notAnswered = tables[index].NotAsked, nonResponses
+			} else if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && tableIndex >= 0 {
+				nonResponses := tables[tableIndex].NotAnswered
+				notAsked, notAnswered = tables[tableIndex].NotAsked, nonResponses
 				// The share if none, or all, of the non-respondents had chosen the option.
-				lowest, highest = percent(people, base+nonResponses), percent(people+nonResponses, base+nonResponses)
+				lowestShare = percent(chosenCount, answeredCount+nonResponses)
+				highestShare = percent(chosenCount+nonResponses, answeredCount+nonResponses)
 			}
 			if published, ok := survey2025.Published(question.SameAs, option.SameAs); ok {
 				publishedCount, publishedBase = published.N, published.Base
 			}
 
 			table.Rows = append(table.Rows, []any{
-				question.Code, question.Text, OptionText(doc.Locale("it"), question.Kind, option), count, base, share,
-				notAsked, notAnswered, lowest, highest, publishedCount, publishedBase,
+				question.Code, question.Text, OptionText(doc.Locale("it"), question.Kind, option), count, answeredCount, share,
+				notAsked, notAnswered, lowestShare, highestShare, publishedCount, publishedBase,
 			})
 		}
 	}
@@ -416,11 +422,11 @@ func codebookFile(view *apiv1.QuestionnaireView) *export.Table {
 		{Name: "variable"}, {Name: "label"}, {Name: "value", Kind: export.Integer}, {Name: "value_label"},
 	})
 
-	for _, c := range questionnaire.Columns(domainQuestions(view)) {
-		column := answerColumn(view, c)
-		for _, v := range column.Values {
-			code, _ := strconv.Atoi(v.Code) // all codes of answers are numbers
-			table.Rows = append(table.Rows, []any{column.Name, column.It, code, v.It})
+	for _, source := range questionnaire.Columns(domainQuestions(view)) {
+		column := answerColumn(view, source)
+		for _, value := range column.Values {
+			code, _ := strconv.Atoi(value.Code)                                            // all codes of answers are numbers
+			table.Rows = append(table.Rows, []any{column.Name, column.It, code, value.It}) // the labels are in Italian
 		}
 	}
 
@@ -430,37 +436,37 @@ func codebookFile(view *apiv1.QuestionnaireView) *export.Table {
 // questionsFile returns a table of the questionnaire's questions, with one row per option. A question without options
 // gets a single row.
 func questionsFile(view *apiv1.QuestionnaireView) *export.Table {
-	kind := export.Column{Name: "kind", Kind: export.Code}
+	kindColumn := export.Column{Name: "kind", Kind: export.Code}
 
-	code := func(k eventv1.QuestionKind) string {
-		return strings.ToLower(strings.TrimPrefix(k.String(), "QUESTION_KIND_"))
+	kindCode := func(kind eventv1.QuestionKind) string {
+		return strings.ToLower(strings.TrimPrefix(kind.String(), "QUESTION_KIND_"))
 	}
 
-	for _, k := range questionKinds {
-		kind.Values = append(kind.Values, export.Value{Code: code(k), Labels: export.Labels{
-			It: doc.Locale("it").Label(k), En: doc.Locale("en").Label(k),
+	for _, kind := range questionKinds {
+		kindColumn.Values = append(kindColumn.Values, export.Value{Code: kindCode(kind), Labels: export.Labels{
+			It: doc.Locale("it").Label(kind), En: doc.Locale("en").Label(kind),
 		}})
 	}
 
 	table := export.NewTable("questions", []export.Column{
-		{Name: "question"}, kind, {Name: "text"}, {Name: "option"}, {Name: "option_text"},
+		{Name: "question"}, kindColumn, {Name: "text"}, {Name: "option"}, {Name: "option_text"},
 		{Name: "asked_if"}, {Name: "any_of"}, {Name: "same_as"},
 	})
 
 	for _, question := range view.Questions {
-		row := func(option, text string) {
+		addRow := func(option, text string) {
 			table.Rows = append(table.Rows, []any{
-				question.Code, code(question.Kind), question.Text, option, text, question.AskedIf,
+				question.Code, kindCode(question.Kind), question.Text, option, text, question.AskedIf,
 				strings.Join(question.AnyOf, " "), question.SameAs,
 			})
 		}
 
 		for _, o := range question.Options {
-			row(o.Code, OptionText(doc.Locale("it"), question.Kind, o))
+			addRow(o.Code, OptionText(doc.Locale("it"), question.Kind, o))
 		}
 
 		if len(question.Options) == 0 {
-			row("", "")
+			addRow("", "")
 		}
 	}
 

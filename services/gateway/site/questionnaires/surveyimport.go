@@ -16,8 +16,8 @@ import (
 // This file prefills the form for a new questionnaire from a LimeSurvey file, or with the questions of the published
 // national survey of 2025.
 
-// limeKinds maps LimeSurvey's question kinds to Tavolo's.
-var limeKinds = map[limesurvey.Kind]eventv1.QuestionKind{
+// kindByLimeKind maps LimeSurvey's question kinds to Tavolo's.
+var kindByLimeKind = map[limesurvey.Kind]eventv1.QuestionKind{
 	limesurvey.One: eventv1.QuestionKind_QUESTION_KIND_ONE, limesurvey.Several: eventv1.QuestionKind_QUESTION_KIND_SEVERAL,
 	limesurvey.Number: eventv1.QuestionKind_QUESTION_KIND_NUMBER, limesurvey.Text: eventv1.QuestionKind_QUESTION_KIND_TEXT,
 	limesurvey.Shown: eventv1.QuestionKind_QUESTION_KIND_NOTE,
@@ -29,8 +29,8 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 	form := url.Values{"title": {survey.Title}}
 	for _, question := range survey.Questions {
 		var options []string
-		for _, o := range question.Options {
-			options = append(options, cmp.Or(o.Text, o.Code))
+		for _, option := range question.Options {
+			options = append(options, cmp.Or(option.Text, option.Code))
 		}
 
 		publishedCode := ""
@@ -40,15 +40,19 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 
 		var askedIf condition
 		for i, parent := range survey.Questions {
-			for _, o := range parent.Options {
-				if question.AskedIf != "" && parent.Code == question.AskedIf && slices.Contains(question.AnyOf, o.Code) {
-					askedIf = condition{i + 1, append(askedIf.options, cmp.Or(o.Text, o.Code))}
+			if question.AskedIf == "" || parent.Code != question.AskedIf {
+				continue
+			}
+			for _, option := range parent.Options {
+				if slices.Contains(question.AnyOf, option.Code) {
+					askedIf.question = i + 1
+					askedIf.options = append(askedIf.options, cmp.Or(option.Text, option.Code))
 				}
 			}
 		}
 
-		addQuestion(form, cmp.Or(question.Text, question.Code), limeKinds[question.Kind], options, askedIf)
-		form.Add("same", publishedCode)
+		addQuestion(form, cmp.Or(question.Text, question.Code), kindByLimeKind[question.Kind], options, askedIf)
+		form.Add("same", publishedCode) // the equivalent question of the 2025 national survey, if any
 	}
 
 	return form
@@ -57,24 +61,25 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 // importNotes returns a note for each part of a LimeSurvey file that the import could not preserve, so that the
 // facilitator can review it.
 func importNotes(loc doc.Locale, survey *limesurvey.Survey) (notes []string) {
-	if responses := len(survey.Rows) + len(survey.Unsubmitted); responses > 0 {
-		notes = append(notes, loc.Say("page/ask-import-answers", "n", responses))
+	if responseCount := len(survey.Rows) + len(survey.Unsubmitted); responseCount > 0 {
+		notes = append(notes, loc.Say("page/ask-import-answers", "n", responseCount))
 	}
 
 	for _, note := range survey.Notes {
-		number := note.At // for a question that was dropped, use its position in the file
-		isItsQuestion := func(q limesurvey.Question) bool { return note.Question != "" && q.Source == note.Question }
-		if index := slices.IndexFunc(survey.Questions, isItsQuestion); index >= 0 {
+		// Refer to the question by its number in the new form or, if it was dropped, by its position in the file.
+		number := note.At
+		isAffected := func(q limesurvey.Question) bool { return note.Question != "" && q.Source == note.Question }
+		if index := slices.IndexFunc(survey.Questions, isAffected); index >= 0 {
 			number = index + 1
 		}
-		notes = append(notes, loc.Say(lossTexts[note.Reason], "n", number, "question", note.Question, "what", note.Detail))
+		notes = append(notes, loc.Say(lossMessageKeys[note.Reason], "n", number, "question", note.Question, "what", note.Detail))
 	}
 
 	return notes
 }
 
-// lossTexts maps each kind of loss in a LimeSurvey import to the catalogue key of its explanation.
-var lossTexts = map[limesurvey.Reason]string{
+// lossMessageKeys maps each LimeSurvey feature that an import can lose to the translation key of its explanation.
+var lossMessageKeys = map[limesurvey.Reason]string{
 	limesurvey.UnknownType:      "page/ask-import-type",
 	limesurvey.UnknownCondition: "page/ask-import-condition",
 	limesurvey.LostFilter:       "page/ask-import-filter",
@@ -94,8 +99,8 @@ func nationalSurveyForm(loc doc.Locale) url.Values {
 	form := url.Values{"title": {loc.Say("page/ask-2025")}, "names": {"yes"}, "who": {"listed"}, "days": {"45"}}
 	for _, question := range questions {
 		var options []string
-		for _, o := range question.Options {
-			options = append(options, loc.InLanguage(o.It, o.En))
+		for _, option := range question.Options {
+			options = append(options, loc.InLanguage(option.It, option.En))
 		}
 
 		kind := eventv1.QuestionKind_QUESTION_KIND_ONE
@@ -105,9 +110,10 @@ func nationalSurveyForm(loc doc.Locale) url.Values {
 
 		var askedIf condition
 		for i, parent := range questions {
-			for _, o := range parent.Options {
-				if parent.Code == question.AskedIf.Question && slices.Contains(question.AskedIf.AnyOf, o.Code) {
-					askedIf = condition{i + 1, append(askedIf.options, loc.InLanguage(o.It, o.En))}
+			for _, option := range parent.Options {
+				if parent.Code == question.AskedIf.Question && slices.Contains(question.AskedIf.AnyOf, option.Code) {
+					askedIf.question = i + 1
+					askedIf.options = append(askedIf.options, loc.InLanguage(option.It, option.En))
 				}
 			}
 		}
@@ -130,18 +136,18 @@ func matchPublishedQuestion(question *commandv1.NewQuestion, chosenCodes []strin
 		return
 	}
 
-	var texts []string
+	var optionTexts []string
 	for _, o := range question.Options {
-		texts = append(texts, o.Title.GetClear())
+		optionTexts = append(optionTexts, o.Title.GetClear())
 	}
 
-	codes := published.MatchOptions(texts)
-	if strings.Join(codes, "") == "" { // no option matches, so it is a different question
+	publishedOptionCodes := published.MatchOptions(optionTexts)
+	if strings.Join(publishedOptionCodes, "") == "" { // no option matches, so it is a different question
 		return
 	}
 
 	question.SameAs = published.Code
-	for i, code := range codes {
+	for i, code := range publishedOptionCodes {
 		question.Options[i].SameAs = code
 	}
 }

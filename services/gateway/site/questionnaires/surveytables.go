@@ -28,16 +28,16 @@ type SurveyTable struct {
 	Estimates []string
 	// EstimatesTitle is the heading above the Estimates.
 	EstimatesTitle string
-	// Named is true if the page lists which organisations chose each option.
-	Named bool
+	// ListsNames is true if the page lists which organisations chose each option.
+	ListsNames bool
 }
 
 // SurveyRow is the row for one answer option in a SurveyTable.
 type SurveyRow struct {
-	Text   string   // the first column
-	Tenths int      // length of the row's bar, in tenths of a percent
-	Cells  []string // the other columns
-	people int      // number of respondents who chose the option, for sorting
+	Text            string   // the first column
+	TenthsOfPercent int      // length of the row's bar, in tenths of a percent
+	Cells           []string // the other columns
+	people          int      // number of respondents who chose the option, for sorting
 }
 
 // addTables adds a frequency table to the result of each choice question in a survey of organisations.
@@ -46,31 +46,34 @@ func addTables(loc doc.Locale, view *apiv1.QuestionnaireView, results []Question
 	tables := questionnaire.Tables(domainQuestions(view), rows)
 	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
 	for i, question := range view.Questions {
-		if len(question.Options) == 0 || results[i].Options == nil {
+		if len(question.Options) == 0 || results[i].Options == nil { // not a choice question, or no counts to show
 			continue
 		}
 
-		base := int(question.Answered)
-		index := slices.IndexFunc(tables, func(table questionnaire.Table) bool { return table.Question == question.Code })
-		if isNamed && index >= 0 {
-			table := tables[index]
+		answeredCount := int(question.Answered)
+		tableIndex := slices.IndexFunc(tables, func(table questionnaire.Table) bool { return table.Question == question.Code })
+		if isNamed && tableIndex >= 0 {
+			table := tables[tableIndex]
 			results[i].Summary = loc.Say(
 				"page/ask-base", "n", table.Base, "unasked", table.NotAsked, "unanswered", table.NotAnswered,
 			)
 		}
 
-		results[i].Table = surveyTable(loc, view, question, base)
-		results[i].Table.Named = isNamed && base > 0
-		for j, o := range question.Options {
-			results[i].Options[j].Count = shareWithPercent(loc, int(o.People), base)
+		results[i].Table = surveyTable(loc, view, question, answeredCount)
+		results[i].Table.ListsNames = isNamed && answeredCount > 0
+		for j, option := range question.Options {
+			results[i].Options[j].Count = shareWithPercent(loc, int(option.People), answeredCount)
 		}
 	}
 }
 
-// completeRespondents returns how many recipients of a named survey answered every question that applied to them.
-func completeRespondents(view *apiv1.QuestionnaireView) (complete int) {
+// countCompleteResponses returns how many recipients of a non-anonymous survey answered every question that applied to
+// them.
+func countCompleteResponses(view *apiv1.QuestionnaireView) (count int) {
 	questions := domainQuestions(view)
-	choices, authors := make([]map[string][]string, len(questions)), make([]map[string]bool, len(questions))
+	// Both slices have one map per question, keyed by respondent id.
+	choices := make([]map[string][]string, len(questions))
+	authors := make([]map[string]bool, len(questions)) // who gave a text or a number
 	for i, question := range view.Questions {
 		choices[i], authors[i] = choicesByRespondent(question), map[string]bool{}
 		for _, author := range question.Authors {
@@ -85,17 +88,18 @@ func completeRespondents(view *apiv1.QuestionnaireView) (complete int) {
 				chosenByQuestion[question.Code] = codes
 			}
 			answered := len(chosenByQuestion[question.Code]) > 0 || authors[i][recipient.Respondent]
-			// Informational notes and questions whose condition is not met need no answer.
-			answeredAll = answeredAll && (answered || question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE ||
-				!questions[i].IsAsked(chosenByQuestion))
+			isNote := question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE // only a text to read
+			if !answered && !isNote && questions[i].IsAsked(chosenByQuestion) {
+				answeredAll = false
+			}
 		}
 
 		if answeredAll {
-			complete++
+			count++
 		}
 	}
 
-	return complete
+	return count
 }
 
 // choicesByRespondent returns the codes of the options that each respondent chose.
@@ -110,11 +114,13 @@ func choicesByRespondent(question *apiv1.QuestionView) map[string][]string {
 	return choices
 }
 
-// surveyTable builds the frequency table of one question. base is the number of respondents that the percentages refer
-// to.
-func surveyTable(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView, base int) *SurveyTable {
+// surveyTable builds the frequency table of one question. answeredCount is the denominator of the percentages.
+func surveyTable(
+	loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView, answeredCount int,
+) *SurveyTable {
 	table := &SurveyTable{Columns: []string{loc.Say("page/ask-option"), "n", "%"}}
-	if question.SameAs != "" {
+	isInNationalSurvey := question.SameAs != "" // if so, an extra column shows the figures published in 2025
+	if isInNationalSurvey {
 		table.Columns = append(table.Columns, loc.Say("page/ask-published"))
 	}
 
@@ -122,14 +128,14 @@ func surveyTable(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.
 	for _, option := range question.Options {
 		row := SurveyRow{
 			Text: OptionText(loc, question.Kind, option), people: int(option.People),
-			Tenths: questionnaire.TenthsOfPercent(int(option.People), base),
+			TenthsOfPercent: questionnaire.TenthsOfPercent(int(option.People), answeredCount),
 		}
-		row.Cells = []string{doc.Itoa(row.people), formatTenths(loc, row.Tenths)}
+		row.Cells = []string{doc.Itoa(row.people), formatTenths(loc, row.TenthsOfPercent)}
 
-		if question.SameAs != "" {
+		if isInNationalSurvey {
 			cell := "–"
-			if f, ok := survey2025.Published(question.SameAs, option.SameAs); ok {
-				cell = shareWithPercent(loc, f.N, f.Base)
+			if published, ok := survey2025.Published(question.SameAs, option.SameAs); ok {
+				cell = shareWithPercent(loc, published.N, published.Base)
 			}
 			row.Cells = append(row.Cells, cell)
 		}
@@ -149,28 +155,29 @@ func surveyTable(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.
 }
 
 // populationEstimate estimates which share of all invited organisations would choose an option, and formats the share
-// with its confidence interval. The estimate is stratified by macro area (a group of regions). It returns "" if no
-// estimate is possible or needed.
+// with its confidence interval. The estimate is stratified by macro area (a group of regions). choices contains the
+// chosen option codes by respondent id. It returns "" if no estimate is possible or needed.
 func populationEstimate(
 	loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView, option *apiv1.OptionResult,
 	choices map[string][]string,
 ) string {
-	// Skip anonymous surveys, and questions that everyone answered. Also skip conditional questions, because it is
-	// unknown how many non-respondents would have been asked them.
-	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED || question.AskedIf != "" ||
-		int(question.Answered) >= len(view.Recipients) {
+	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	isConditional := question.AskedIf != "" // it is unknown how many non-respondents would have been asked
+	everyoneAnswered := int(question.Answered) >= len(view.Recipients)
+	if !isNamed || isConditional || everyoneAnswered {
 		return ""
 	}
 
-	var areas []string
-	for _, a := range questionnaire.Areas.Areas {
-		areas = append(areas, a.Code)
+	var areaCodes []string
+	for _, area := range questionnaire.Areas.Areas {
+		areaCodes = append(areaCodes, area.Code)
 	}
 
-	areas = append(areas, "") // without a region
-	strata := make([]questionnaire.Stratum, len(areas))
+	areaCodes = append(areaCodes, "") // without a region
+	strata := make([]questionnaire.Stratum, len(areaCodes))
 	for _, recipient := range view.Recipients {
-		stratum := &strata[slices.Index(areas, questionnaire.AreaCode(recipient.Region))]
+		areaIndex := slices.Index(areaCodes, questionnaire.AreaCode(recipient.Region))
+		stratum := &strata[areaIndex]
 		stratum.Asked++
 		chosen := choices[recipient.Respondent]
 		if len(chosen) > 0 {
@@ -187,110 +194,113 @@ func populationEstimate(
 		return ""
 	}
 
-	percent := func(share float64) string { return formatTenths(loc, int(math.Floor(share*1000+0.5))) }
+	percent := func(fraction float64) string {
+		tenthsOfPercent := math.Floor(fraction*1000 + 0.5)
+		return formatTenths(loc, int(tenthsOfPercent))
+	}
 	return loc.Say("page/ask-estimated", "percent", percent(share), "low", percent(low), "high", percent(high))
 }
 
-// RolesCompared is a cross table for the responding departments that use this server. Its rows are the role of service
-// users that a department declared in the survey, and its columns are the role that the department's recorded decisions
-// show.
+// RolesCompared is a cross table of the role that service users have in the responding departments. The rows are the
+// roles that departments declared in the survey. The columns are the roles that the departments' decisions on this
+// server show.
 type RolesCompared struct {
 	Summary string
 	SurveyTable
 }
 
-// roleQuestion returns the questionnaire's question that repeats the 2025 national survey's question on the role of
-// service users, or nil if it has none.
+// roleQuestion returns the question about the role of service users, which was taken from the 2025 national survey. It
+// returns nil if the questionnaire has no such question.
 func roleQuestion(view *apiv1.QuestionnaireView) *apiv1.QuestionView {
 	for _, question := range view.Questions {
-		if question.SameAs == "role" {
+		if question.SameAs == "role" { // the code of the equivalent question in the national survey
 			return question
 		}
 	}
 	return nil
 }
 
-// comparedDepartments returns the ids of the departments on this server that answered a closed survey. It returns nil
-// unless the survey asks about the role of service users, which can be compared with their recorded decisions.
-func comparedDepartments(view *apiv1.QuestionnaireView) (workspaces []string) {
+// comparedDepartments returns the ids of the departments whose survey answers can be compared with their decisions on
+// this server. It returns nil unless the survey is closed and asks about the role of service users.
+func comparedDepartments(view *apiv1.QuestionnaireView) (ids []string) {
 	question := roleQuestion(view)
 	if question == nil || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 		return nil
 	}
 
-	for _, r := range view.Recipients {
-		if r.Department != "" && r.Answered {
-			workspaces = append(workspaces, r.Department)
+	for _, recipient := range view.Recipients {
+		if recipient.Department != "" && recipient.Answered {
+			ids = append(ids, recipient.Department)
 		}
 	}
 
-	return workspaces
+	return ids
 }
 
-// yearBefore returns the one-year period that ends at the given time. A query with this period waits until the views
-// service has caught up with the event log.
-func yearBefore(closed time.Time) *apiv1.EvidencePeriod {
+// yearBefore returns the one-year period that ends at the given time. CaughtUp makes a query for this period wait until
+// the read model has caught up with the event log.
+func yearBefore(end time.Time) *apiv1.EvidencePeriod {
 	return &apiv1.EvidencePeriod{
-		From: timestamppb.New(closed.AddDate(-1, 0, 0)), To: timestamppb.New(closed), CaughtUp: true,
+		From: timestamppb.New(end.AddDate(-1, 0, 0)), To: timestamppb.New(end), CaughtUp: true,
 	}
 }
 
-// compareAnonymousRoles builds the table that compares two views of service users' role in an anonymous survey: what
-// the departments declared, and what their recorded decisions show. It uses the counts that were stored when the survey
-// closed, and returns nil if there are none.
+// compareAnonymousRoles builds a cross table of service users' role for an anonymous survey. The rows are the roles
+// that departments declared, and the columns are the roles that their recorded decisions show. It uses the counts that
+// were stored when the survey closed, and returns nil if there are none.
 func compareAnonymousRoles(loc doc.Locale, view *apiv1.QuestionnaireView) *RolesCompared {
 	question := roleQuestion(view)
 	if question == nil || len(view.Roles) == 0 {
 		return nil
 	}
 
-	compared := &RolesCompared{Summary: loc.Say("page/ask-compared-without-names")}
-	compared.Columns = []string{loc.Say("page/ask-declared")}
+	table := &RolesCompared{Summary: loc.Say("page/ask-compared-without-names")}
+	table.Columns = []string{loc.Say("page/ask-declared")}
 
-	cellIndex := func(option, recordedRole string) int {
+	countIndex := func(option, recordedRole string) int {
 		return slices.IndexFunc(view.Roles, func(c *eventv1.RoleCount) bool {
 			return c.Option == option && c.Evidenced == recordedRole
 		})
 	}
 
 	for _, role := range doc.RoleOrder {
-		if cellIndex(question.Options[0].Code, role) >= 0 {
-			compared.Columns = append(compared.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
+		if countIndex(question.Options[0].Code, role) >= 0 { // the first row determines the columns
+			table.Columns = append(table.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
 		}
 	}
 
 	for _, o := range question.Options {
 		row := SurveyRow{Text: OptionText(loc, question.Kind, o)}
 		for _, role := range doc.RoleOrder {
-			if index := cellIndex(o.Code, role); index >= 0 {
+			if index := countIndex(o.Code, role); index >= 0 {
 				row.Cells = append(row.Cells, doc.Itoa(view.Roles[index].Departments))
 			}
 		}
-		compared.Rows = append(compared.Rows, row)
+		table.Rows = append(table.Rows, row)
 	}
 
-	return compared
+	return table
 }
 
-// compareRoles builds the comparison of declared and recorded roles for a named survey. recordedRoles contains the role
-// of service users in each department's recorded decisions, by department id. It returns nil if no department can be
-// compared.
+// compareRoles builds a cross table of service users' role for a non-anonymous survey. The rows are the roles that
+// departments declared. The columns are the roles that their recorded decisions show, which recordedRoles contains by
+// department id. It returns nil if no department can be compared.
 func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, recordedRoles map[string]string) *RolesCompared {
 	question, comparedCount := roleQuestion(view), 0
-	compared := &RolesCompared{}
-	compared.Columns = []string{loc.Say("page/ask-declared")}
+	table := &RolesCompared{}
+	table.Columns = []string{loc.Say("page/ask-declared")}
 	for _, role := range doc.RoleOrder {
-		compared.Columns = append(compared.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
+		table.Columns = append(table.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
 	}
 
 	choices := choicesByRespondent(question)
 	for _, option := range question.Options {
 		counts := make([]int, len(doc.RoleOrder))
-		for _, r := range view.Recipients {
-			role := recordedRoles[r.Department]
-			if index := slices.Index(doc.RoleOrder, role); r.Department != "" && index >= 0 &&
-				slices.Contains(choices[r.Respondent], option.Code) {
-				counts[index]++
+		for _, recipient := range view.Recipients {
+			column := slices.Index(doc.RoleOrder, recordedRoles[recipient.Department])
+			hasRecordedRole := recipient.Department != "" && column >= 0
+			if hasRecordedRole && slices.Contains(choices[recipient.Respondent], option.Code) {
+				counts[column]++
 				comparedCount++
 			}
 		}
@@ -300,13 +310,13 @@ func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, recordedRoles m
 			row.Cells = append(row.Cells, doc.Itoa(count))
 		}
 
-		compared.Rows = append(compared.Rows, row)
+		table.Rows = append(table.Rows, row)
 	}
 
 	if comparedCount == 0 {
 		return nil
 	}
 
-	compared.Summary = loc.Say("page/ask-compared", "n", comparedCount)
-	return compared
+	table.Summary = loc.Say("page/ask-compared", "n", comparedCount)
+	return table
 }

@@ -23,10 +23,11 @@ import (
 // could link these answers to a person.
 
 const (
-	// cookieBytes limits the value of one cookie. Two of them stay below the 8 kB that proxies accept in a header.
-	cookieBytes = 3500
-	// unsentBytes is the maximum size of the unsubmitted answers in the cookies, after decompression.
-	unsentBytes = 1 << 20
+	// maxCookieBytes limits the value of one cookie. Two such cookies stay below the 8 kB that proxies accept in a
+	// header.
+	maxCookieBytes = 3500
+	// maxUnsentBytes is the maximum size of the unsubmitted answers in the cookies, after decompression.
+	maxUnsentBytes = 1 << 20
 	// idleTimeout is the period of inactivity after which a different person may be using the device.
 	idleTimeout = 30 * time.Minute
 
@@ -61,8 +62,8 @@ func (u *unsentAnswers) conceal() {
 // unsentCipher returns the cipher that encrypts the respondent's unsubmitted answers in cookies. The key is derived
 // from the questionnaire and the respondent's identity, so that another respondent cannot decrypt them.
 func (p *respondent) unsentCipher() (cipher.AEAD, error) {
-	key := sha256.Sum256(fmt.Appendf(nil, "unsent\n%s\n%s\n%s\n%s\n%x",
-		p.workspace, p.view.Id, p.id, p.deviceID, site.HashCode(p.code)))
+	identity := fmt.Appendf(nil, "unsent\n%s\n%s\n%s\n%s\n%x", p.workspace, p.view.Id, p.id, p.deviceID, site.HashCode(p.code))
+	key := sha256.Sum256(identity)
 	block, err := aes.NewCipher(key[:])
 	if err != nil {
 		return nil, fmt.Errorf("create cipher for unsent answers: %w", err)
@@ -70,9 +71,9 @@ func (p *respondent) unsentCipher() (cipher.AEAD, error) {
 	return cipher.NewGCMWithRandomNonce(block)
 }
 
-// loadUnsent returns the unsent answers from the browser's cookies. It returns nil if the cookies are missing, damaged,
-// or belong to another respondent.
-func (p *respondent) loadUnsent(r *site.Request) *unsentAnswers {
+// unsentFromCookies returns the unsent answers from the browser's cookies. It returns nil if the cookies are missing,
+// damaged, or belong to another respondent.
+func (p *respondent) unsentFromCookies(r *site.Request) *unsentAnswers {
 	var encoded string
 	for _, name := range unsentCookies {
 		if cookie, err := r.Cookie(name); err == nil {
@@ -80,18 +81,19 @@ func (p *respondent) loadUnsent(r *site.Request) *unsentAnswers {
 		}
 	}
 
-	sealed, _ := base64.RawURLEncoding.DecodeString(encoded) // damaged data fails decryption below
+	encrypted, _ := base64.RawURLEncoding.DecodeString(encoded) // damaged data fails decryption below
 	aead, err := p.unsentCipher()
 	if err != nil {
 		return nil
 	}
-	packed, err := aead.Open(nil, nil, sealed, nil)
+	compressed, err := aead.Open(nil, nil, encrypted, nil)
 	if err != nil {
 		return nil
 	}
 
 	var unsent unsentAnswers
-	err = json.NewDecoder(io.LimitReader(flate.NewReader(bytes.NewReader(packed)), unsentBytes)).Decode(&unsent)
+	decompressor := flate.NewReader(bytes.NewReader(compressed))
+	err = json.NewDecoder(io.LimitReader(decompressor, maxUnsentBytes)).Decode(&unsent)
 	if err != nil || unsent.Index < 0 || unsent.Index >= len(p.view.Questions) {
 		return nil
 	}
@@ -104,32 +106,33 @@ func (p *respondent) loadUnsent(r *site.Request) *unsentAnswers {
 // characters.
 func (p *respondent) saveUnsent(r *site.Request, unsent *unsentAnswers) (bool, error) {
 	unsent.SavedAt = time.Now()
-	var packed bytes.Buffer
-	packer, err := flate.NewWriter(&packed, flate.DefaultCompression)
+	var compressed bytes.Buffer
+	compressor, err := flate.NewWriter(&compressed, flate.DefaultCompression)
 	if err == nil {
-		err = json.NewEncoder(packer).Encode(unsent)
+		err = json.NewEncoder(compressor).Encode(unsent)
 	}
 	if err == nil {
-		err = packer.Close()
+		err = compressor.Close()
 	}
 	if err != nil {
-		return false, fmt.Errorf("pack unsent answers: %w", err)
+		return false, fmt.Errorf("compress unsubmitted answers for a cookie: %w", err)
 	}
 
 	aead, err := p.unsentCipher()
 	if err != nil {
 		return false, err
 	}
-	encoded := base64.RawURLEncoding.EncodeToString(aead.Seal(nil, nil, packed.Bytes(), nil))
-	if len(encoded) > cookieBytes*len(unsentCookies) {
+	encrypted := aead.Seal(nil, nil, compressed.Bytes(), nil)
+	encoded := base64.RawURLEncoding.EncodeToString(encrypted)
+	if len(encoded) > maxCookieBytes*len(unsentCookies) {
 		return false, nil
 	}
 
-	untilClose := max(time.Until(p.view.ClosesAt.AsTime()), idleTimeout)
+	lifetime := max(time.Until(p.view.ClosesAt.AsTime()), idleTimeout)
 	for _, name := range unsentCookies {
-		part := encoded[:min(len(encoded), cookieBytes)]
+		part := encoded[:min(len(encoded), maxCookieBytes)]
 		encoded = encoded[len(part):]
-		setCookie(r, name, part, untilClose)
+		setCookie(r, name, part, lifetime)
 	}
 	if p.code != "" {
 		setCookie(r, codeCookie, base64.RawURLEncoding.EncodeToString([]byte(p.code)), idleTimeout)
@@ -138,13 +141,13 @@ func (p *respondent) saveUnsent(r *site.Request, unsent *unsentAnswers) (bool, e
 	return p.acceptsCookies, nil
 }
 
-// discardUnsent deletes the cookies with the unsubmitted answers. On the page for access codes, which has no
-// questionnaire in its URL, it also forgets the entered code.
+// discardUnsent deletes the cookies with the unsubmitted answers. On the page for access codes, it also forgets the
+// entered code.
 func discardUnsent(r *site.Request) {
 	for _, name := range unsentCookies {
 		setCookie(r, name, "", 0)
 	}
-	if r.PathValue("questionnaire") == "" {
+	if r.PathValue("questionnaire") == "" { // only the page for access codes has no questionnaire in its URL
 		forgetCode(r)
 	}
 }
@@ -153,7 +156,7 @@ func discardUnsent(r *site.Request) {
 // because its presence shows that the browser accepts cookies.
 func forgetCode(r *site.Request) { setCookie(r, codeCookie, noCode, 24*time.Hour) }
 
-// rememberedCode returns the code with which a person is answering on this device, or "".
+// rememberedCode returns the access code that was entered on this device, or "" if there is none.
 func rememberedCode(r *site.Request) string {
 	cookie, err := r.Cookie(codeCookie)
 	if err != nil {

@@ -14,30 +14,30 @@ import (
 
 // OptionText returns the label of an answer option. The points of a scale and "none of these" have built-in translated
 // labels.
-func OptionText(loc doc.Locale, kind eventv1.QuestionKind, o *apiv1.OptionResult) string {
+func OptionText(loc doc.Locale, kind eventv1.QuestionKind, option *apiv1.OptionResult) string {
 	switch {
 	case kind == eventv1.QuestionKind_QUESTION_KIND_SCALE:
-		return loc.ScaleDegree(o.Code)
-	case o.Code == questionnaire.NoneOfThese:
+		return loc.ScaleDegree(option.Code)
+	case option.Code == questionnaire.NoneOfThese:
 		return loc.Say("page/ask-none")
 	}
-	return o.Title
+	return option.Title
 }
 
 // correctionNotes returns a sentence for each correction that was made to the text of a question or its options after
 // the questionnaire opened.
 func correctionNotes(loc doc.Locale, question *apiv1.QuestionView) (notes []string) {
-	for _, c := range question.Corrections {
-		notes = append(notes, loc.Say("page/ask-corrected",
-			"when", loc.Moment(c.At), "before", typed.Own(c.Before), "after", typed.Own(c.After)))
+	for _, correction := range question.Corrections {
+		before, after := typed.Own(correction.Before), typed.Own(correction.After) // Own isolates right-to-left text
+		notes = append(notes, loc.Say("page/ask-corrected", "when", loc.Moment(correction.At), "before", before, "after", after))
 	}
 	return notes
 }
 
-// respondentNames has the names of the participants and organisations who can answer a questionnaire.
+// respondentNames looks up the names of the people and organisations who can answer a questionnaire.
 type respondentNames struct {
 	doc.People
-	organisations map[string]string // by respondent
+	organisations map[string]string // the organisations' names, by respondent id
 }
 
 func newRespondentNames(people doc.People, view *apiv1.QuestionnaireView) respondentNames {
@@ -45,14 +45,15 @@ func newRespondentNames(people doc.People, view *apiv1.QuestionnaireView) respon
 	for _, recipient := range view.Recipients {
 		organisations[recipient.Respondent] = recipient.Organisation
 	}
-	return respondentNames{people, organisations}
+	return respondentNames{People: people, organisations: organisations}
 }
 
 // join returns the comma-separated names of the people or organisations with the given respondent ids.
 func (n respondentNames) join(respondents ...string) string {
 	names := make([]string, len(respondents))
 	for i, respondent := range respondents {
-		if names[i] = n.organisations[respondent]; names[i] == "" {
+		names[i] = n.organisations[respondent]
+		if names[i] == "" { // the respondent is a person
 			names[i] = n.Name(respondent)
 		}
 	}
