@@ -7,45 +7,42 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// A bloc is a set of voters who count as one player when voting power is computed (rule 8). There are two kinds: the
-// holder of proxies without instructions together with the members who gave them, and people who share a recorded
-// mandate (an instruction from their organisation on how to vote).
-//
-// A bloc exists only if its members actually voted alike. A member who cast no ballot while other members did is not
-// part of the bloc, because under a majority of all members, not voting has the effect of a no.
+// A bloc counts as one player when voting power is computed (rule 8). A member who cast no ballot while other members
+// did is not part of the bloc, because under a majority of all members, not voting has the effect of a no.
 
-// blocs returns the sets of voters who voted as one, as indexes into the poll's voters. A bloc is either a proxy holder
-// with the people whose proxies have no instructions, or the voters who share a mandate. Mandates whose voters
-// disagreed are recorded in c.brokenMandates instead.
+// blocs returns the sets of voters who voted as one, as indexes into the poll's voters. There are two kinds of bloc:
+//   - a proxy holder, together with the voters who gave that holder a proxy without instructions;
+//   - voters who share a mandate (a voting instruction from their organisation).
 func (c *Case) blocs() [][]int {
 	if c.brokenMandates != nil { // already computed
 		return c.blocCache
 	}
 
 	c.brokenMandates = map[string]bool{}
-	proxyHolder := func(e *eventv1.Elector) string {
+	uninstructedProxyHolder := func(e *eventv1.Elector) string {
 		if e.Proxy.GetInstructed() {
 			return ""
 		}
 		return e.Proxy.GetTo()
 	}
 
-	for _, b := range c.groupVoters(proxyHolder) {
-		if holder := c.poll().Index(b.name); holder >= 0 && !slices.Contains(b.members, holder) {
-			b.members = append(b.members, holder)
+	for _, bloc := range c.groupVoters(uninstructedProxyHolder) {
+		holder := c.poll().Index(bloc.name) // negative if the holder has no vote
+		if holder >= 0 && !slices.Contains(bloc.members, holder) {
+			bloc.members = append(bloc.members, holder)
 		}
-		b.members = c.membersWithBallots(b.members)
-		if c.votedAlike(b.members) {
-			c.blocCache = append(c.blocCache, b.members)
+		bloc.members = c.membersWithBallots(bloc.members)
+		if c.votedAlike(bloc.members) {
+			c.blocCache = append(c.blocCache, bloc.members)
 		}
 	}
 
-	for _, b := range c.groupVoters((*eventv1.Elector).GetMandate) {
-		b.members = c.membersWithBallots(b.members)
-		if c.votedAlike(b.members) {
-			c.blocCache = append(c.blocCache, b.members)
+	for _, bloc := range c.groupVoters((*eventv1.Elector).GetMandate) {
+		bloc.members = c.membersWithBallots(bloc.members)
+		if c.votedAlike(bloc.members) {
+			c.blocCache = append(c.blocCache, bloc.members)
 		} else {
-			c.brokenMandates[b.name] = true
+			c.brokenMandates[bloc.name] = true
 		}
 	}
 
@@ -122,23 +119,25 @@ type voterKind struct {
 	bloc            int // identifies the voter's bloc; 0 for a voter who is in none
 }
 
-// voterKinds returns the kind of each voter of the poll.
+// voterKinds returns, for each voter of the poll, the properties that determine the voter's power. The result is
+// cached.
 func (c *Case) voterKinds() []voterKind {
 	if c.voterKindCache != nil {
 		return c.voterKindCache
 	}
 
+	// Contract merges each bloc of voters into one "player". Every other voter is a player alone.
 	playerCount, playerOf := c.poll().Contract(c.blocs()...)
-	votersByPlayer := make([]int, playerCount)
+	voterCountByPlayer := make([]int, playerCount)
 	for _, player := range playerOf {
-		votersByPlayer[player]++
+		voterCountByPlayer[player]++
 	}
 
 	chair := c.Decision.Charter.GetRule().GetChair()
 	for i, v := range c.poll().Voters {
 		kind := voterKind{constituency: v.Constituency, weight: v.Weight, isHere: v.Here, isChair: v.Participant == chair}
-		if votersByPlayer[playerOf[i]] > 1 {
-			kind.bloc = playerOf[i] + 1
+		if voterCountByPlayer[playerOf[i]] > 1 {
+			kind.bloc = playerOf[i] + 1 // 0 is reserved for "no bloc"
 		}
 		c.voterKindCache = append(c.voterKindCache, kind)
 	}

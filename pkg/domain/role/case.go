@@ -29,22 +29,23 @@ func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.Stat
 
 	c.resolveMergedIDs()
 	index := c.index()
-	// Imported minutes may count people by constituency without naming them.
-	unnamed := vote.Unnamed()
+	// Imported minutes may count people by constituency (stakeholder group) without naming them.
+	unnamedCounts := vote.Unnamed()
 	// An elector keeps the constituency that they had when voting opened. Other attendees get theirs from the
 	// attendance list.
 	if meeting != nil {
 		c.addAttendees(meeting.Seats)
-		unnamed = maxCounts(unnamed, meeting.Unnamed)
+		unnamedCounts = maxCounts(unnamedCounts, meeting.Unnamed)
 	}
 
-	for _, e := range vote.Electors {
-		if _, seated := index.participants[e.Participant]; !seated {
-			c.Participants = append(c.Participants, electorAsParticipant(e))
+	for _, elector := range vote.Electors {
+		if _, isAttendee := index.participants[elector.Participant]; !isAttendee {
+			c.Participants = append(c.Participants, electorAsParticipant(elector))
 		}
 	}
-	for _, e := range decision.Unnamed(unnamed) {
-		c.Participants = append(c.Participants, Participant{ID: e.Participant, Constituency: e.Constituency, Unnamed: true})
+	for _, placeholder := range decision.Unnamed(unnamedCounts) {
+		p := Participant{ID: placeholder.Participant, Constituency: placeholder.Constituency, Unnamed: true}
+		c.Participants = append(c.Participants, p)
 	}
 
 	index.indexParticipants(c.Participants)
@@ -55,16 +56,19 @@ func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.Stat
 func (c *Case) addAttendees(seats []session.Seat) {
 	c.Participants = make([]Participant, 0, max(len(seats), len(c.Decision.Electors)))
 	for _, seat := range seats {
-		person := c.Decision.CanonicalID(seat.Participant)
-		elector := c.findElector(person)
-		isSeatOfPerson := func(other session.Seat) bool { return other.Participant == person }
-		if person != seat.Participant && (elector != nil || slices.ContainsFunc(seats, isSeatOfPerson)) {
-			continue // a duplicate of a person who is added under their main id
+		// A person who joined twice has two ids, and is added only under the main id.
+		mainID := c.Decision.CanonicalID(seat.Participant)
+		elector := c.findElector(mainID)
+		if seat.Participant != mainID {
+			hasMainID := func(other session.Seat) bool { return other.Participant == mainID }
+			if elector != nil || slices.ContainsFunc(seats, hasMainID) {
+				continue
+			}
 		}
 
 		p := Participant{
-			ID: person, Constituency: seat.Constituency, EmployedByDepartment: seat.EmployedByDepartment,
-			SpeaksFor: seat.Sides(),
+			ID: mainID, Constituency: seat.Constituency, EmployedByDepartment: seat.EmployedByDepartment,
+			SpeaksFor: seat.Sides(), // the constituencies that an organisation represents
 		}
 		if elector != nil {
 			p = electorAsParticipant(elector)
@@ -72,7 +76,7 @@ func (c *Case) addAttendees(seats []session.Seat) {
 		p.Away = seat.Absent
 
 		// The nil entry tells NewCase that this person is already added.
-		c.index().participants[person] = nil
+		c.index().participants[mainID] = nil
 		c.Participants = append(c.Participants, p)
 	}
 }
@@ -94,24 +98,24 @@ func (c *Case) resolveMergedIDs() {
 	c.ProposedBy = c.Decision.CanonicalID(c.ProposedBy)
 	c.Contributions = slices.Clone(c.Contributions)
 	for i, contribution := range c.Contributions {
-		if person := c.Decision.CanonicalID(contribution.By); person != contribution.By {
+		if mainID := c.Decision.CanonicalID(contribution.By); mainID != contribution.By {
 			c.Contributions[i].ContributionRecorded = proto.CloneOf(contribution.ContributionRecorded)
-			c.Contributions[i].By = person
+			c.Contributions[i].By = mainID
 		}
 	}
 }
 
-// maxCounts returns the larger of the two counts for each constituency code. Callers merge the unnamed voters with the
-// unnamed attendees, which must not be added up, because the voters are among the attendees.
-func maxCounts(a, b map[string]uint32) map[string]uint32 {
-	if b == nil {
-		return a
+// maxCounts merges two head counts by constituency, and keeps the larger number for each. It does not add the numbers,
+// because the two counts overlap: the voters are also attendees.
+func maxCounts(voters, attendees map[string]uint32) map[string]uint32 {
+	if attendees == nil {
+		return voters
 	}
 
-	larger := maps.Clone(b)
-	for code, n := range a {
-		larger[code] = max(larger[code], n)
+	merged := maps.Clone(attendees)
+	for constituency, n := range voters {
+		merged[constituency] = max(merged[constituency], n)
 	}
 
-	return larger
+	return merged
 }

@@ -20,8 +20,8 @@ const (
 	// PowerEstimated means that power was estimated from 1,024 random combinations of the other voters' ballots. The
 	// standard error is at most 1.6 %.
 	PowerEstimated = "power_estimated"
-	// PivotalUniform means that the test for pivotality in a ranked vote was not exhaustive: it tried only some
-	// rankings, and gave all members of the party the same one.
+	// PivotalUniform means that Judgement.Pivotal is approximate. In a ranked vote, the test tries only some
+	// alternative rankings, and gives all members of the party the same ranking.
 	PivotalUniform = "pivotal_uniform"
 	// PowerLater means that the party's voting power was not computed, because that would have taken too long. In a
 	// large vote among options, a person's pivotality is missing too. To get the figures, judge again with
@@ -40,14 +40,16 @@ func (c *Case) optionsRule() options.Rule {
 	return decision.OptionsRule(c.Decision.Charter.GetRule(), len(c.Decision.Options))
 }
 
-// splitVoters divides the poll's voters for package options. side has the given voters and all members of their blocs.
-// others has the remaining voters, with one list for each bloc or independent voter. A voter i for whom includes(i) is
-// false is left out of both; a nil includes keeps everyone.
-func (c *Case) splitVoters(voters []int, includes func(i int) bool) (side []options.Voter, others [][]options.Voter) {
-	_, player := c.poll().Contract(c.blocs()...)
-	inSide, groupIndex := map[int]bool{}, map[int]int{}
+// splitVoters divides the poll's voters in two, as input for package options. examined has the given voters and
+// everyone who votes in a bloc with them. others has one list for each remaining bloc or independent voter. If includes
+// is not nil, it selects the voters to consider.
+func (c *Case) splitVoters(
+	voters []int, includes func(i int) bool,
+) (examined []options.Voter, others [][]options.Voter) {
+	_, playerOf := c.poll().Contract(c.blocs()...) // the voters of a bloc share one player number
+	isExaminedPlayer, groupByPlayer := map[int]bool{}, map[int]int{}
 	for _, i := range voters {
-		inSide[player[i]] = true
+		isExaminedPlayer[playerOf[i]] = true
 	}
 
 	for i, v := range c.poll().Voters {
@@ -56,14 +58,14 @@ func (c *Case) splitVoters(voters []int, includes func(i int) bool) (side []opti
 		}
 
 		voter := options.Voter{Weight: int64(v.Weight), Side: v.Constituency}
-		if inSide[player[i]] {
-			side = append(side, voter)
+		if isExaminedPlayer[playerOf[i]] {
+			examined = append(examined, voter)
 		} else {
-			others = addToGroup(others, groupIndex, player[i], voter)
+			others = addToGroup(others, groupByPlayer, playerOf[i], voter)
 		}
 	}
 
-	return side, others
+	return examined, others
 }
 
 // addToGroup appends the voters v to the group with the given key, or starts a new group at the end of groups. index
@@ -80,29 +82,30 @@ func addToGroup[K comparable](groups [][]options.Voter, index map[K]int, key K, 
 // powerAmongOptions returns the power of the given voters as a bloc, in a vote among several options. The result's
 // share is nil if the computation was postponed or is too expensive even to estimate.
 func (c *Case) powerAmongOptions(voters []int) optionPower {
-	side, others := c.splitVoters(voters, nil)
-	return c.powerAgainst(side, others)
+	examined, others := c.splitVoters(voters, nil)
+	return c.powerAgainst(examined, others)
 }
 
-// powerAmongConstituencies returns the power of the given voters in a vote among several options, if they and each
-// other constituency vote as blocs.
+// powerAmongConstituencies returns the joint power of the given voters in a vote among several options. It assumes that
+// all other voters of the same constituency (stakeholder group) vote alike.
 func (c *Case) powerAmongConstituencies(voters []int) optionPower {
-	side, others := c.splitVoters(voters, nil)
+	examined, others := c.splitVoters(voters, nil)
 	var constituencies [][]options.Voter
 	indexByCode := map[string]int{}
-	for _, group := range others {
-		constituencies = addToGroup(constituencies, indexByCode, group[0].Side, group...)
+	for _, bloc := range others {
+		code := bloc[0].Side // a bloc belongs to the constituency of its first voter
+		constituencies = addToGroup(constituencies, indexByCode, code, bloc...)
 	}
 
-	return c.powerAgainst(side, constituencies)
+	return c.powerAgainst(examined, constituencies)
 }
 
-// powerAgainst returns the power of the voters in side, given the other voters in blocs that vote alike. The result is
-// marked as postponed if the case has used up maxPowerSteps or was stopped.
-func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) optionPower {
+// powerAgainst returns the joint power of the examined voters in a vote among several options. Each element of others
+// is a bloc that votes alike. The result is marked as postponed if the case has used up maxPowerSteps or was stopped.
+func (c *Case) powerAgainst(examined []options.Voter, others [][]options.Voter) optionPower {
 	rule := c.optionsRule()
-	side, others = normalizeVoters(rule, side, others)
-	key := fmt.Sprint(rule, side, others)
+	examined, others = normalizeVoters(rule, examined, others)
+	key := fmt.Sprint(rule, examined, others)
 	if result, cached := c.powerCache[key]; cached {
 		return result
 	}
@@ -113,20 +116,20 @@ func (c *Case) powerAgainst(side []options.Voter, others [][]options.Voter) opti
 	default:
 	}
 
-	if c.powerSteps > maxPowerSteps && !c.AllPower {
+	if c.powerSteps > maxPowerSteps && !c.AllPower { // AllPower lifts the limit
 		return optionPower{postponed: true}
 	}
 
 	result := sharedPowers.getOrCompute(key, func() optionPower {
-		p, ok := options.PowerAmong(rule, side, others, options.Seeded(estimateSeed))
-		if !ok {
-			return optionPower{steps: p.Steps}
+		computed, ok := options.PowerAmong(rule, examined, others, options.Seeded(estimateSeed))
+		if !ok { // even an estimate would take too long
+			return optionPower{steps: computed.Steps}
 		}
-		return optionPower{share: p.Fraction(), estimated: p.Exact == nil, steps: p.Steps}
+		return optionPower{share: computed.Fraction(), estimated: computed.Exact == nil, steps: computed.Steps}
 	})
 
 	putLazily(&c.powerCache, key, result)
-	// Count the steps even for a result from the shared cache, so that a decision always gets the same figures.
+	// Count the steps even after a hit in sharedPowers, so that reaching the limit does not depend on that cache.
 	c.powerSteps += result.steps
 	return result
 }
@@ -135,29 +138,29 @@ const (
 	// maxPowerSteps limits the computation of voting power for one vote among several options to about a second,
 	// because responses wait for it. The unit is that of options.Power.Steps.
 	maxPowerSteps = 60_000_000
-	// maxHurriedSteps is the lower limit that applies to individual voters if Case.Hurried is set. It applies once to
-	// their power and once to their pivotality, and is enough for a vote with only a few different weights.
+	// maxHurriedSteps limits the work for individual voters if the caller cannot wait (Case.Hurried). Their power and
+	// their pivotality each get this many steps, which is enough for a vote with only a few different weights.
 	maxHurriedSteps = 10_000_000
 	// preparationStepsPerVoter is the cost of sorting and encoding the electorate before one computation of power.
 	preparationStepsPerVoter = 50
 )
 
-// partyPower returns the power of the party with the id who, in a vote among several options.
-func (c *Case) partyPower(who string) optionPower {
+// partyPower returns the power of a party in a vote among several options.
+func (c *Case) partyPower(partyID string) optionPower {
 	if c.partyPowers == nil {
 		c.partyPowers = map[string]optionPower{}
-		c.powerOrder = slices.Clone(c.Parties())
-		slices.SortStableFunc(c.powerOrder, groupsFirst)
+		c.pendingParties = slices.Clone(c.Parties())
+		slices.SortStableFunc(c.pendingParties, groupsFirst)
 	}
 
 	// Always compute the parties in the same order, groups first. The same parties then fit into the work limit,
 	// whichever party the caller asks for first.
 	for {
-		if p, computed := c.partyPowers[who]; computed || len(c.powerOrder) == 0 {
-			return p
+		if result, computed := c.partyPowers[partyID]; computed || len(c.pendingParties) == 0 {
+			return result
 		}
-		next := c.powerOrder[0]
-		c.powerOrder = c.powerOrder[1:]
+		next := c.pendingParties[0]
+		c.pendingParties = c.pendingParties[1:]
 		c.partyPowers[next.Who] = c.computePartyPower(next)
 	}
 }
@@ -165,7 +168,8 @@ func (c *Case) partyPower(who string) optionPower {
 // computePartyPower returns the power of a party in a vote among several options, or the zero value if the party has no
 // vote.
 func (c *Case) computePartyPower(party Party) optionPower {
-	voters := c.fillFacts(&partyFacts{}, party).powerVoters() // c.facts would overwrite facts that the caller still uses
+	facts := c.fillFacts(&partyFacts{}, party) // c.facts would reuse a buffer that the caller still reads
+	voters := facts.powerVoters()
 	switch {
 	case len(voters) == 0:
 		return optionPower{}
@@ -176,7 +180,7 @@ func (c *Case) computePartyPower(party Party) optionPower {
 	// The party is one person. Interchangeable voters share a cached result.
 	kind := c.voterKinds()[voters[0]]
 	kind.isHere, kind.isChair = false, false // power among options depends on neither
-	if len(c.optionsRule().Consent) == 0 {
+	if len(c.optionsRule().Consent) == 0 {   // no constituency has to consent, so membership does not matter
 		kind.constituency = ""
 	}
 	if cached, ok := c.powerByKind[kind]; ok {
@@ -189,7 +193,8 @@ func (c *Case) computePartyPower(party Party) optionPower {
 
 	stepsBefore := c.powerSteps
 	result := c.powerAmongOptions(voters)
-	c.personSteps += c.powerSteps - stepsBefore + preparationStepsPerVoter*len(c.poll().Voters)
+	preparationSteps := preparationStepsPerVoter * len(c.poll().Voters)
+	c.personSteps += c.powerSteps - stepsBefore + preparationSteps
 	putLazily(&c.powerByKind, kind, result)
 
 	return result
@@ -199,25 +204,26 @@ func (c *Case) computePartyPower(party Party) optionPower {
 // changed the result. That test recounts all ballots once for each alternative ballot of each voter.
 func (c *Case) pivotalityTakesLong() bool {
 	rule, ballots := c.optionsRule(), len(c.Decision.Ballots)
-	alternatives, stepsPerBallot := rule.Options+1, rule.Options+1
+	choices := rule.Options + 1 // the options and "none of these"
+	alternatives, stepsPerBallot := choices, choices
 	if rule.Method == options.Ranked {
-		alternatives *= 1 + max(1, rule.Places)
-		stepsPerBallot *= rule.Options + 1
+		alternatives *= 1 + max(1, rule.Places) // each also has variants that rank a winner last
+		stepsPerBallot *= choices               // options are compared in pairs
 	}
 
-	return ballots*alternatives*ballots*stepsPerBallot > maxHurriedSteps
+	recounts, stepsPerRecount := ballots*alternatives, ballots*stepsPerBallot
+	return recounts*stepsPerRecount > maxHurriedSteps
 }
 
-// normalizeVoters returns sorted copies of the voters, and clears their constituency unless the rule requires the
-// consent of a constituency. Neither change affects power, but interchangeable voters then have the same cache key and
-// get the same result, even if it is an estimate. Otherwise an assembly of three hundred would need three hundred
+// normalizeVoters returns copies of the voters in a canonical form that has the same voting power. Interchangeable
+// voters then share one cache key and get the same result. Otherwise, 300 equal voters would need 300 separate
 // estimates.
 func normalizeVoters(
-	rule options.Rule, side []options.Voter, others [][]options.Voter,
+	rule options.Rule, examined []options.Voter, others [][]options.Voter,
 ) ([]options.Voter, [][]options.Voter) {
 	normalize := func(group []options.Voter) []options.Voter {
 		group = slices.Clone(group)
-		if len(rule.Consent) == 0 {
+		if len(rule.Consent) == 0 { // no constituency has to consent, so a voter's constituency (Side) is irrelevant
 			for i := range group {
 				group[i].Side = ""
 			}
@@ -232,10 +238,10 @@ func normalizeVoters(
 	}
 
 	slices.SortFunc(others, func(a, b []options.Voter) int { return slices.CompareFunc(a, b, byWeight) })
-	return normalize(side), others
+	return normalize(examined), others
 }
 
-// byWeight orders voters by weight, and then by constituency.
+// byWeight orders voters by weight, and then by constituency (Side).
 func byWeight(a, b options.Voter) int {
 	return cmp.Or(cmp.Compare(a.Weight, b.Weight), cmp.Compare(a.Side, b.Side))
 }
@@ -293,9 +299,9 @@ func (m *powerCache) getOrCompute(key string, compute func() optionPower) option
 	return p
 }
 
-// strengthAmongOptions sets in j the party's voting power in a vote among several options, and whether its ballots were
-// pivotal. It adds flags if the power is postponed, estimated or weak.
-func (f *partyFacts) strengthAmongOptions(j *Judgement) {
+// addStrengthAmongOptions sets in j the party's voting power in a vote among several options, and whether its ballots
+// were pivotal (could have changed the result). It adds flags if the power is postponed, estimated or weak.
+func (f *partyFacts) addStrengthAmongOptions(j *Judgement) {
 	power := f.roleCase.partyPower(f.party.Who)
 	j.Power = power.share
 	if power.postponed {
@@ -316,27 +322,32 @@ func (f *partyFacts) strengthAmongOptions(j *Judgement) {
 	}
 
 	if f.roleCase.optionsRule().Method == options.Ranked {
-		f.addFlag(PivotalUniform)
+		f.addFlag(PivotalUniform) // the test below does not try every ranking
 	}
 	if f.roleCase.Hurried && !f.party.Group && f.roleCase.pivotalityTakesLong() {
-		return // computePartyPower has postponed this person's power too, so the judgement has the flag PowerLater
+		return // the caller cannot wait; this person's power was postponed too, so PowerLater is already set
 	}
+	j.Pivotal = pivotalIf(f.isPivotalAmongOptions())
+}
 
-	rule, ballots, voterIndexes := f.decision.OptionBallots(f.poll)
+// isPivotalAmongOptions reports whether different ballots from the party would have changed the result of a vote among
+// several options.
+func (f *partyFacts) isPivotalAmongOptions() bool {
+	rule, ballots, voterByBallot := f.decision.OptionBallots(f.poll)
 	// The quorum must have been met both at the opening and at the close.
 	quorate := f.poll.Quorate(nil) && !f.decision.ShortAtOpening
-	isActive := make([]bool, len(f.poll.Voters))
+	isPartyVoter := make([]bool, len(f.poll.Voters))
 	for _, i := range f.actualVoters {
-		isActive[i] = true
+		isPartyVoter[i] = true
 	}
-	isPartyBallot := func(ballot int) bool { return isActive[voterIndexes[ballot]] }
-	j.Pivotal = pivotalIf(quorate && options.Pivotal(rule, ballots, isPartyBallot))
+	isPartyBallot := func(ballot int) bool { return isPartyVoter[voterByBallot[ballot]] }
+	return quorate && options.Pivotal(rule, ballots, isPartyBallot)
 }
 
 // successAmongOptions returns "yes" if the party's ballots alone would have chosen the options that actually won, and
 // "no" if not. It returns "" if there was no decision, or if the party's own ballots are missing or tied.
 func (f *partyFacts) successAmongOptions() string {
-	partyWinners, known := f.ownWinners()
+	partyWinners, known := f.winnersByPartyBallots()
 	switch {
 	case !known || f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION:
 		return ""
@@ -347,43 +358,49 @@ func (f *partyFacts) successAmongOptions() string {
 	return "no"
 }
 
-// ownWinners returns the sorted ids of the options that would have won if only the party's ballots were counted. known
-// is false if the party cast no open ballots, or if its ballots are tied.
-func (f *partyFacts) ownWinners() (ids []string, known bool) {
+// winnersByPartyBallots returns the sorted ids of the options that would have won if only the party's ballots were
+// counted. known is false if the party cast no open ballots, or if its ballots are tied.
+func (f *partyFacts) winnersByPartyBallots() (ids []string, known bool) {
 	if len(f.actualVoters) == 0 {
 		return nil, false
 	}
 
-	rule, ballots, voterIndexes := f.decision.OptionBallots(f.poll)
-	rule.Consent = nil // other constituencies have no ballots in this count
+	rule, ballots, voterByBallot := f.decision.OptionBallots(f.poll)
+	rule.Consent = nil // require no consent from other groups, because their ballots are left out
 	var partyBallots []options.Ballot
 	for i, b := range ballots {
-		if slices.Contains(f.actualVoters, voterIndexes[i]) {
+		if slices.Contains(f.actualVoters, voterByBallot[i]) {
 			partyBallots = append(partyBallots, b)
 		}
 	}
 
 	partyResult := options.Count(rule, partyBallots)
-	return sorted(f.decision.OptionIDsAt(partyResult.Winners)), len(partyBallots) > 0 && len(partyResult.Tied) == 0
+	known = len(partyBallots) > 0 && len(partyResult.Tied) == 0
+	return sorted(f.decision.OptionIDsAt(partyResult.Winners)), known
 }
 
-// LostApart reports whether two parties preferred different options, judging by each party's own ballots. For two
-// parties that both lost, this tells whether they backed different losing options. It is false for a yes/no vote.
+// LostApart reports whether the ballots of two parties favoured different options. It is false for a yes/no vote.
+// Despite its name, it does not check that the parties lost; the caller does that.
 func (c *Case) LostApart(first, second Party) bool {
 	if !c.isMultiOption() {
 		return false
 	}
-	firstWinners, firstKnown := c.facts(first).ownWinners()
-	secondWinners, secondKnown := c.facts(second).ownWinners()
+	firstWinners, firstKnown := c.facts(first).winnersByPartyBallots()
+	secondWinners, secondKnown := c.facts(second).winnersByPartyBallots()
 	return firstKnown && secondKnown && !slices.Equal(firstWinners, secondWinners)
 }
 
 // adviceAmongOptionsAdopted reports whether the options that the party advised have won. It is false if the responsible
 // authority later decided otherwise.
 func (f *partyFacts) adviceAmongOptionsAdopted() bool {
-	advised := f.decision.AdviceResult(func(id string) bool { return slices.Contains(f.party.Members, id) })
-	return f.authorityAgrees() && advised.Cast > 0 && len(advised.Tied) == 0 &&
-		slices.Equal(sorted(f.decision.OptionIDsAt(advised.Winners)), sorted(f.decision.Winners))
+	isMember := func(id string) bool { return slices.Contains(f.party.Members, id) }
+	adviceTally := f.decision.AdviceResult(isMember)
+	hasClearAdvice := adviceTally.Cast > 0 && len(adviceTally.Tied) == 0
+	if !f.authorityAgrees() || !hasClearAdvice {
+		return false
+	}
+	advisedIDs := f.decision.OptionIDsAt(adviceTally.Winners)
+	return slices.Equal(sorted(advisedIDs), sorted(f.decision.Winners))
 }
 
 func sorted(ids []string) []string { return slices.Sorted(slices.Values(ids)) }

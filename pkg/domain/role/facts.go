@@ -36,25 +36,27 @@ func (c *Case) fillFacts(f *partyFacts, party Party) *partyFacts {
 		voters: f.voters[:0], actualVoters: f.actualVoters[:0], evidenceSeqs: f.evidenceSeqs[:0],
 	}
 
-	presenceSuffices := f.isUnverifiedConsensus() // without ballots, everyone present counts as having taken part
+	// A consensus that the minutes merely claim has no ballots, so everyone present counts as having taken part.
+	presenceSuffices := f.isUnverifiedConsensus()
 	for _, id := range party.Members {
 		if c.findElector(id).GetRecused() {
 			f.addFlag("recused")
 		}
 
-		i := f.poll.Index(id)
-		if i < 0 {
+		voter := f.poll.Index(id)
+		if voter < 0 { // no binding vote
 			continue
 		}
 
-		f.voters = append(f.voters, i)
-		if f.tookPart(id) || (presenceSuffices && f.poll.Voters[i].Here) {
-			f.actualVoters = append(f.actualVoters, i)
+		f.voters = append(f.voters, voter)
+		countsByPresence := presenceSuffices && f.poll.Voters[voter].Here
+		if f.tookPart(id) || countsByPresence {
+			f.actualVoters = append(f.actualVoters, voter)
 		}
 	}
 
 	if f.decision.OnlyTotals() {
-		f.inferParticipants()
+		f.inferActualVoters()
 	}
 
 	f.addEvidence(f.decision.OpenedSeq, f.decision.CharterSeq, f.decision.ClosedSeq)
@@ -62,12 +64,12 @@ func (c *Case) fillFacts(f *partyFacts, party Party) *partyFacts {
 	return f
 }
 
-// inferParticipants guesses who voted if only the totals were recorded. The totals may prove that the party cast at
-// least a certain weight. It then adds present voters to f.actualVoters until they have that weight.
-func (f *partyFacts) inferParticipants() {
-	f.addEvidence(f.decision.SecretSeq)
-	// For a group it does not matter which voters are picked. For a single person, the weight is above 0 only if the
-	// totals leave no room for their absence.
+// inferActualVoters fills f.actualVoters if only the totals of the vote were recorded. The totals may prove that the
+// party cast at least a certain weight. The party's present voters are then added until they reach that weight.
+func (f *partyFacts) inferActualVoters() {
+	f.addEvidence(f.decision.SecretSeq) // the commit that recorded the totals
+	// For a group it does not matter which voters are picked. For a single person, certainWeight is 0 unless the totals
+	// prove that the person voted.
 	certainWeight := f.decision.MustHaveVoted(f.poll, f.voters)
 	var countedWeight uint64
 	for _, i := range f.voters {
@@ -109,8 +111,9 @@ func (f *partyFacts) tookPart(participant string) bool {
 // isUnverifiedConsensus reports whether the minutes merely claim a consensus, without any recorded ballot or objection.
 func (f *partyFacts) isUnverifiedConsensus() bool {
 	hasVotes := len(f.decision.Ballots) > 0 || f.decision.Secret != nil
-	return f.decision.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED && !hasVotes &&
-		!slices.ContainsFunc(f.decision.Acts, func(a decision.Act) bool { return decision.IsObjection(a.Kind) })
+	isClaimed := f.decision.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED
+	isObjection := func(a decision.Act) bool { return decision.IsObjection(a.Kind) }
+	return isClaimed && !hasVotes && !slices.ContainsFunc(f.decision.Acts, isObjection)
 }
 
 // allErased reports whether the party has members, and the personal data of all of them was erased.
@@ -122,16 +125,19 @@ func (f *partyFacts) allErased() bool {
 // onlyOrganisationsVoted reports whether every voter is an organisation, and at least one of them may represent the
 // party. An organisation that does not say whom it represents may represent anyone.
 func (f *partyFacts) onlyOrganisationsVoted() bool {
-	mayRepresentUsers := false
+	mayRepresentParty := false
 	for _, v := range f.poll.Voters {
-		speaksFor := f.roleCase.findElector(v.Participant).GetSpeaksFor()
-		if v.Constituency != Association && len(speaksFor) == 0 {
+		representedGroups := f.roleCase.findElector(v.Participant).GetSpeaksFor()
+		isOrganisation := v.Constituency == Association || len(representedGroups) > 0
+		if !isOrganisation {
 			return false
 		}
-		mayRepresentUsers = mayRepresentUsers || len(speaksFor) == 0 || slices.ContainsFunc(speaksFor, f.party.represents)
+		if len(representedGroups) == 0 || slices.ContainsFunc(representedGroups, f.party.represents) {
+			mayRepresentParty = true
+		}
 	}
 
-	return mayRepresentUsers
+	return mayRepresentParty
 }
 
 // reasonWithoutVote implements rule 4. For a party in which no member has a binding vote, it returns the strongest way
@@ -143,23 +149,23 @@ func (f *partyFacts) reasonWithoutVote() Reason {
 
 	var gaveAdvice, informed, present bool
 	for _, id := range f.party.Members {
-		e := f.roleCase.findElector(id)
-		if f.gaveAdvice(id, e) {
+		elector := f.roleCase.findElector(id)
+		if f.gaveAdvice(id, elector) {
 			gaveAdvice = true
 		}
-		informed = informed || e.GetStanding() == eventv1.Standing_STANDING_INFORMED
-		present = present || e.GetPresent()
+		informed = informed || elector.GetStanding() == eventv1.Standing_STANDING_INFORMED
+		present = present || elector.GetPresent()
 	}
 
-	answered := f.answeredSources()
+	surveyAnswer := f.answeredSources() // in questionnaires and focus groups before the vote
 	switch {
 	case gaveAdvice && f.adviceAdopted():
 		return AdviceAdopted
-	case gaveAdvice, answered == answeredYes:
+	case gaveAdvice, surveyAnswer == answeredYes:
 		return AdviceGiven
 	case f.contributed():
 		return VoiceOnly
-	case answered == answeredUnknown:
+	case surveyAnswer == answeredUnknown:
 		return ParticipationUnknown
 	case informed:
 		return InformedOnly
@@ -170,33 +176,37 @@ func (f *partyFacts) reasonWithoutVote() Reason {
 	}
 }
 
-// gaveAdvice reports whether a participant was formally consulted and gave advice, either on an advisory ballot or in a
-// contribution to the discussion. e is their entry in the electorate, or nil. It also adds as evidence all their
-// contributions.
-func (f *partyFacts) gaveAdvice(participant string, e *eventv1.Elector) bool {
-	contributions := f.ownContributions(participant)
-	if !isAdviser(e) {
+// gaveAdvice reports whether a participant was formally consulted and gave advice, on an advisory ballot or in the
+// discussion. elector may be nil. As a side effect, it adds the participant's contributions to the evidence, even if it
+// returns false.
+func (f *partyFacts) gaveAdvice(participant string, elector *eventv1.Elector) bool {
+	contributions := f.citeContributionsBy(participant)
+	if !isAdviser(elector) {
 		return false
 	}
 
-	advice, onBallot := f.decision.Advice[participant]
-	f.addEvidence(advice.Seq)
-	return onBallot || slices.ContainsFunc(contributions, isAdvice)
+	ballot, hasBallot := f.decision.Advice[participant]
+	f.addEvidence(ballot.Seq)
+	return hasBallot || slices.ContainsFunc(contributions, isAdvice)
 }
 
 func isAdvice(c Contribution) bool {
 	return c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE
 }
 
-// adviceAdopted reports whether the final decision agrees with the majority of the party's advisory ballots. If the
-// party cast none for or against, it reports whether more than half of its written advice was answered with "accepted".
+// adviceAdopted reports whether the final decision followed the party's advice. The majority of the party's advisory
+// ballots decides. Without ballots for or against, more than half of the party's written advice must have received the
+// reply "accepted".
 func (f *partyFacts) adviceAdopted() bool {
 	if f.roleCase.isMultiOption() {
 		return f.adviceAmongOptionsAdopted()
 	}
 
-	// The proposal is finally adopted if it passed and the authority agreed, or if it failed and the authority did not.
-	adopted := (f.outcome == eventv1.Outcome_OUTCOME_ADOPTED) == f.authorityAgrees()
+	adopted := f.outcome == eventv1.Outcome_OUTCOME_ADOPTED
+	if !f.authorityAgrees() { // the responsible authority overturned the vote
+		adopted = !adopted
+	}
+
 	var yes, no, acceptedAdvice, writtenAdvice int
 	for _, id := range f.party.Members {
 		switch f.decision.Advice[id].Choice {
@@ -206,7 +216,7 @@ func (f *partyFacts) adviceAdopted() bool {
 			no++
 		}
 
-		for _, contribution := range f.ownContributions(id) {
+		for _, contribution := range f.citeContributionsBy(id) {
 			if !isAdvice(contribution) {
 				continue
 			}
@@ -223,8 +233,8 @@ func (f *partyFacts) adviceAdopted() bool {
 	return (yes > no && adopted) || (no > yes && !adopted)
 }
 
-// authorityAgrees reports whether the last final act (the formal decision of the responsible authority) is the same as
-// the outcome of the vote. It is true if there is no final act. It adds all final acts to the evidence.
+// authorityAgrees reports whether the responsible authority's latest formal decision (a "final act") matches the
+// outcome of the vote. It is true if there is no final act. It adds all final acts to the evidence.
 func (f *partyFacts) authorityAgrees() bool {
 	agrees := true
 	for _, a := range f.decision.Acts {
@@ -238,16 +248,16 @@ func (f *partyFacts) authorityAgrees() bool {
 
 // contributed reports whether any member of the party contributed to the discussion of the item.
 func (f *partyFacts) contributed() bool {
-	return slices.ContainsFunc(f.party.Members, func(id string) bool { return len(f.ownContributions(id)) > 0 })
+	return slices.ContainsFunc(f.party.Members, func(id string) bool { return len(f.citeContributionsBy(id)) > 0 })
 }
 
-// ownContributions returns a participant's contributions to the item up to the close of the vote, and adds them to the
-// evidence.
-func (f *partyFacts) ownContributions(participant string) []Contribution {
+// citeContributionsBy returns a participant's contributions to the agenda item up to the close of the vote, and adds
+// them to the evidence for the role.
+func (f *partyFacts) citeContributionsBy(participant string) []Contribution {
 	var contributions []Contribution
 	for _, c := range f.roleCase.Contributions {
 		if c.By == participant {
-			f.addEvidence(c.Seq, c.SortedSeq)
+			f.addEvidence(c.Seq, c.SortedSeq) // SortedSeq is the commit that reclassified the contribution, if any
 			contributions = append(contributions, c)
 		}
 	}
@@ -257,7 +267,12 @@ func (f *partyFacts) ownContributions(participant string) []Contribution {
 
 // allActualVoters reports whether at least one of the party's voters took part, and matches is true for all who did.
 func (f *partyFacts) allActualVoters(matches func(i int) bool) bool {
-	return len(f.actualVoters) > 0 && !slices.ContainsFunc(f.actualVoters, func(i int) bool { return !matches(i) })
+	for _, i := range f.actualVoters {
+		if !matches(i) {
+			return false
+		}
+	}
+	return len(f.actualVoters) > 0
 }
 
 // voterID returns the participant id of the poll's voter i.
@@ -272,17 +287,17 @@ func (f *partyFacts) hasVeto(i int) bool {
 		slices.Contains(f.decision.Charter.GetRule().GetVeto(), f.voterID(i))
 }
 
-// hasOutsideProxy reports whether voter i gave a proxy without instructions to a person who belongs to a different
-// constituency than the party.
+// hasOutsideProxy reports whether voter i let a proxy vote without instructions, and that proxy is from a constituency
+// (stakeholder group) outside the party.
 func (f *partyFacts) hasOutsideProxy(i int) bool {
-	p := f.elector(i).GetProxy()
-	if p == nil || p.Instructed {
+	proxy := f.elector(i).GetProxy()
+	if proxy == nil || proxy.Instructed {
 		return false
 	}
 
-	holderConstituency := p.Constituency // the holder may be outside the room and the electorate
-	if f.roleCase.participant(p.To) != nil {
-		holderConstituency = f.roleCase.constituency(p.To)
+	holderConstituency := proxy.Constituency // fallback for a holder who is not a participant
+	if f.roleCase.participant(proxy.To) != nil {
+		holderConstituency = f.roleCase.constituency(proxy.To)
 	}
 
 	return !f.party.includesConstituency(holderConstituency, f.poll.Voters[i].Constituency)
@@ -297,8 +312,7 @@ func (f *partyFacts) isPowerless() bool {
 	if f.roleCase.electorateVerdict(f.actualVoters) != power.Powerless {
 		return false
 	}
-	// If the votes needed depend on turnout, absences may leave the decision to the party. So it must also be powerless
-	// among the people who took part.
+	// The party is powerless if everyone votes. But if the votes needed depend on turnout, absences may give it power.
 	if !f.poll.DependsOnTurnout() || f.roleCase.isPowerlessAtActualTurnout(f.actualVoters) {
 		return true
 	}
@@ -307,7 +321,8 @@ func (f *partyFacts) isPowerless() bool {
 	return false
 }
 
-// citeMatchingActs adds every matching act to the evidence, and reports whether there was one.
+// citeMatchingActs adds the matching acts (recorded actions on the decision, such as an objection or a reversal) to the
+// evidence for the role. It reports whether any act matched.
 func (f *partyFacts) citeMatchingActs(matches func(a decision.Act) bool) bool {
 	found := false
 	for _, a := range f.decision.Acts {
@@ -320,30 +335,32 @@ func (f *partyFacts) citeMatchingActs(matches func(a decision.Act) bool) bool {
 	return found
 }
 
-// dismissesObjection reports whether act a dismissed an objection by a member of the party, although neither the rule
-// nor the electorate allowed that. An act that a later one superseded does not count.
+// dismissesObjection reports whether act a dismissed a party member's objection without the authority to do so. The
+// dismissal is ignored (superseded) if the objector voted again afterwards.
 func (f *partyFacts) dismissesObjection(a decision.Act) bool {
-	wasEmpowered := a.AllowedByRule || a.ByElectorate
-	return a.Kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED && !wasEmpowered &&
-		!f.decision.Superseded(a) && slices.Contains(f.party.Members, a.Objector)
+	isAuthorized := a.AllowedByRule || a.ByElectorate
+	if a.Kind != eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED || isAuthorized {
+		return false
+	}
+	return !f.decision.Superseded(a) && slices.Contains(f.party.Members, a.Objector)
 }
 
-// isActOfElectorate reports whether act a was made by the electorate itself, or by a voter who has enough power to
-// decide alone.
-func (f *partyFacts) isActOfElectorate(a decision.Act) bool {
-	if a.ByElectorate {
+// isActOfElectorate reports whether an act, such as a reversal of the decision, was made by the electorate itself or by
+// a voter who has enough power to decide alone.
+func (f *partyFacts) isActOfElectorate(act decision.Act) bool {
+	if act.ByElectorate {
 		return true
 	}
 
-	i := f.poll.Index(a.By)
-	if i < 0 {
+	voter := f.poll.Index(act.By)
+	if voter < 0 {
 		return false
 	}
 	if f.roleCase.isMultiOption() {
-		return f.roleCase.decidesAlone(i)
+		return f.roleCase.decidesAlone(voter)
 	}
 
-	return f.roleCase.isDictator(i)
+	return f.roleCase.isDictator(voter)
 }
 
 // replacesDecision reports whether an act reverses the decision or replaces it with another one.
@@ -352,20 +369,20 @@ func replacesDecision(a decision.Act) bool {
 	return a.Kind == eventv1.ActKind_ACT_KIND_REVERSED || isDifferentFinalAct
 }
 
-// isOwnAct reports whether the party consists only of the person who made act a. Such an act does not lower their role,
-// because people cannot override themselves.
-func (f *partyFacts) isOwnAct(a decision.Act) bool {
+// isActOfJudgedPerson reports whether the party is a single person, and that person made act a (for example a
+// reversal). People cannot override themselves, so their own act does not lower their role.
+func (f *partyFacts) isActOfJudgedPerson(a decision.Act) bool {
 	return len(f.party.Members) == 1 && a.By == f.party.Members[0]
 }
 
 // overrides reports whether an outside authority reversed or replaced the decision with act a. Acts by the electorate,
 // or by the judged person, do not count.
 func (f *partyFacts) overrides(a decision.Act) bool {
-	return replacesDecision(a) && !f.isActOfElectorate(a) && !f.isOwnAct(a)
+	return replacesDecision(a) && !f.isActOfElectorate(a) && !f.isActOfJudgedPerson(a)
 }
 
-// flagSuperseded adds the flag superseded_by_electorate if the electorate replaced its own decision with act a. It
-// reports whether that was the case.
+// flagSuperseded reports whether the electorate replaced its own decision with act a. If so, it adds the flag
+// superseded_by_electorate.
 func (f *partyFacts) flagSuperseded(a decision.Act) bool {
 	if !replacesDecision(a) || !f.isActOfElectorate(a) {
 		return false
@@ -378,20 +395,20 @@ func (f *partyFacts) flagSuperseded(a decision.Act) bool {
 // decision.
 func (f *partyFacts) refusesImplementation(a decision.Act) bool {
 	return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED && f.outcome == eventv1.Outcome_OUTCOME_ADOPTED &&
-		!f.isOwnAct(a)
+		!f.isActOfJudgedPerson(a)
 }
 
-// decisiveReason implements rule 13. It returns the reason for a decisive role: the strongest kind of voting right that
-// the party used.
+// decisiveReason implements rule 13. It returns the reason for a decisive role: the strongest kind of voting right
+// (standing) that the party used.
 func (f *partyFacts) decisiveReason() Reason {
-	hasStanding := func(s eventv1.Standing) bool {
+	usedRight := func(s eventv1.Standing) bool {
 		return slices.ContainsFunc(f.actualVoters, func(i int) bool { return f.elector(i).GetStanding() == s })
 	}
 
 	switch {
-	case hasStanding(eventv1.Standing_STANDING_DELEGATED):
+	case usedRight(eventv1.Standing_STANDING_DELEGATED):
 		return DelegatedPower
-	case hasStanding(eventv1.Standing_STANDING_CONSENT), decision.ByObjection(f.decision.Charter.GetRule()):
+	case usedRight(eventv1.Standing_STANDING_CONSENT), decision.ByObjection(f.decision.Charter.GetRule()):
 		return ByConsent
 	case slices.ContainsFunc(f.actualVoters, f.hasVeto):
 		return ByVeto
@@ -418,13 +435,13 @@ func (f *partyFacts) addEvidence(seqs ...uint64) {
 // citing returns an effect that adds the commit with this sequence to the evidence.
 func (f *partyFacts) citing(seq uint64) ruleEffect { return func() { f.addEvidence(seq) } }
 
-// citeActs returns an effect that adds all acts of one kind to the evidence.
-func (f *partyFacts) citeActs(kind eventv1.ActKind) ruleEffect {
+// citingActs returns an effect that adds all of the decision's acts of one kind to the evidence for the role.
+func (f *partyFacts) citingActs(kind eventv1.ActKind) ruleEffect {
 	return func() { f.citeMatchingActs(hasKind(kind)) }
 }
 
-// flag returns an effect that adds a flag to the judgement.
-func (f *partyFacts) flag(name string) ruleEffect { return func() { f.addFlag(name) } }
+// flagging returns an effect that adds a flag to the judgement.
+func (f *partyFacts) flagging(name string) ruleEffect { return func() { f.addFlag(name) } }
 
 // addFlag adds a flag to the judgement, unless it is already there.
 func (f *partyFacts) addFlag(name string) {

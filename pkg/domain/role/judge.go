@@ -35,8 +35,8 @@ type Case struct {
 	// Replies are all contributions to the item up to AsOf. They are searched for answers to advice, which often come
 	// after the close of the vote.
 	Replies []Contribution
-	// ProposedBy is the participant who proposed the item, empty if not recorded; ProposedSeq is the commit that
-	// proves it.
+	// ProposedBy is the id of the participant who proposed the agenda item, or "" if that was not recorded. ProposedSeq
+	// is the log sequence of the commit that recorded the proposal.
 	ProposedBy  string
 	ProposedSeq uint64
 	// Participants are the people on the session's attendance list, followed by the members of the electorate who are
@@ -48,12 +48,12 @@ type Case struct {
 	Erased map[string]bool
 	// DrawnByLot is true if a lot decided the outcome.
 	DrawnByLot bool
-	// Games caches the voting power in yes/no votes, and can be shared between cases. It may be nil.
+	// Games caches the voting power computed for yes/no votes, and can be shared between cases. It may be nil.
 	Games *power.Memo
-	// AllPower makes Judge compute the power of every party in a vote among several options, however long that takes.
+	// AllPower removes the work limit on computing voting power in a vote among several options.
 	AllPower bool
-	// Hurried makes Judge postpone figures that take long to compute, and flag them with PowerLater. It is for a caller
-	// that holds up other work, such as a projection. The roles are the same.
+	// Hurried makes Judge skip voting power that takes long to compute, and set the flag PowerLater instead. Callers
+	// that must not block, such as projections, set it. It does not affect the roles.
 	Hurried bool
 	// OnlyRoles makes Judge omit power and pivotality, and the flags that depend on them.
 	OnlyRoles bool
@@ -61,38 +61,37 @@ type Case struct {
 	Stop <-chan struct{}
 
 	// Everything below is a cache that is filled on first use.
-	indexCache *caseIndex
-	parties    []Party
-	pollCache  *decision.Poll
-	choices    []eventv1.Choice // by index of the voter in the poll
-	// blocCache holds the voter indexes of each bloc of voters who vote together.
-	blocCache            [][]int
+	indexCache           *caseIndex
+	parties              []Party
+	pollCache            *decision.Poll
+	choices              []eventv1.Choice // by index of the voter in the poll
+	blocCache            [][]int          // for each bloc of voters who vote together, their indexes in the poll
 	voterKindCache       []voterKind
 	playerWeightCache    []int64
-	brokenMandates       map[string]bool         // by name of the mandate
-	quorate              map[decision.Voter]bool // whether the quorum is met without one such voter
+	brokenMandates       map[string]bool         // names of shared voting instructions whose voters disagreed
+	quorateWithoutVoter  map[decision.Voter]bool // whether the quorum is still met without the voter in the key
 	reusedFacts          partyFacts              // overwritten for each party, to save allocations
 	originalCase         *Case                   // this case under its original voting rule; see UnderOriginalRule
 	isOriginalCaseCached bool
 
 	// Power in a yes/no vote.
-	gameCache, turnoutGameCache *yesNoGame
-	playerIndices               *powerResult[[]power.Index]
-	jointIndices                map[string]powerResult[power.Index] // by the encoded list of voters
-	powerlessAbstainers         map[voterKind]bool
+	gameCache, turnoutGameCache *yesNoGame                          // see electorateGame and newTurnoutGame
+	playerIndices               *powerResult[[]power.Index]         // the voting power of each player of gameCache
+	jointIndices                map[string]powerResult[power.Index] // the voting power of groups, by encoded voter list
+	powerlessAbstainers         map[voterKind]bool                  // results of isPowerlessAtActualTurnout
 	// pivotCache says for each voter whether a different ballot would have changed the outcome.
 	pivotCache []bool
 
 	// Power in a choice among options.
-	powerSteps          int // spent on figures so far
-	personSteps         int // spent on the figures of individual voters so far, including their preparation
+	powerSteps          int // work spent so far on computing voting power
+	personSteps         int // work spent so far on the power of individual voters, including preparation
 	powerlessSearches   int // number of calls of searchPowerless so far
 	maxPowerlessWeights map[powerlessKey]int64
-	soleDeciders        map[int]bool           // by index of the voter; see decidesAlone
+	soleDeciders        map[int]bool           // results of decidesAlone, by voter index
 	powerCache          map[string]optionPower // by the rule and the normalized voters
 	powerByKind         map[voterKind]optionPower
 	partyPowers         map[string]optionPower // by Party.Who
-	powerOrder          []Party                // the parties that are not in partyPowers yet
+	pendingParties      []Party                // queue of parties whose power is not computed yet
 }
 
 // caseIndex finds the people of a case by participant id. Without it, judging every party would take quadratic time.
@@ -114,7 +113,8 @@ func (c *Case) index() *caseIndex {
 	}
 
 	// Add placeholders for the voters whom imported minutes count but do not name.
-	for _, e := range decision.Unnamed(c.Decision.Unnamed()) {
+	unnamedCounts := c.Decision.Unnamed()
+	for _, e := range decision.Unnamed(unnamedCounts) {
 		index.electors[e.Participant] = e
 	}
 	for _, e := range slices.Backward(c.Decision.Electors) { // backwards, so that the first duplicate wins
@@ -122,9 +122,9 @@ func (c *Case) index() *caseIndex {
 	}
 
 	index.indexParticipants(c.Participants)
-	if secret := c.Decision.Secret.GetTookPart(); len(secret) > 0 {
-		index.secretVoters = make(map[string]bool, len(secret))
-		for _, id := range secret {
+	if secretVoterIDs := c.Decision.Secret.GetTookPart(); len(secretVoterIDs) > 0 {
+		index.secretVoters = make(map[string]bool, len(secretVoterIDs))
+		for _, id := range secretVoterIDs {
 			index.secretVoters[id] = true
 		}
 	}
@@ -166,7 +166,8 @@ func (p *Participant) representsOnly(constituencies []string) bool {
 	if len(p.SpeaksFor) == 0 {
 		return slices.Contains(constituencies, p.Constituency)
 	}
-	return !slices.ContainsFunc(p.SpeaksFor, func(code string) bool { return !slices.Contains(constituencies, code) })
+	isUnlisted := func(code string) bool { return !slices.Contains(constituencies, code) }
+	return !slices.ContainsFunc(p.SpeaksFor, isUnlisted)
 }
 
 // Party is the subject of a Judgement: one person, or a group of participants.
@@ -174,7 +175,8 @@ type Party struct {
 	// Who identifies the party. It is a participant's id, "users:strict", "users:broad" or "constituency:<code>".
 	Who     string
 	Members []string
-	// Sits lists the codes of the constituencies that a group consists of. It is empty for a person.
+	// Sits lists the constituencies (stakeholder groups) that make up a group, such as "user" and "family". It is empty
+	// if the party is one person.
 	Sits []string
 	// Users is true for the two groups of service users, users:strict and users:broad.
 	Users bool
@@ -187,12 +189,11 @@ type Party struct {
 // represents reports whether the party is a group whose constituencies (p.Sits) include the given one.
 func (p *Party) represents(constituency string) bool { return slices.Contains(p.Sits, constituency) }
 
-// includesConstituency reports whether the party represents constituency. If the party is one person, the caller must
-// pass that person's constituency as ownConstituency.
-func (p *Party) includesConstituency(constituency, ownConstituency string) bool {
-	// Only a group lists its constituencies in Sits.
-	if len(p.Sits) == 0 {
-		return constituency == ownConstituency
+// includesConstituency reports whether the party represents constituency. A group represents the constituencies in
+// p.Sits. A party of one person represents only personConstituency, which the caller supplies.
+func (p *Party) includesConstituency(constituency, personConstituency string) bool {
+	if len(p.Sits) == 0 { // one person
+		return constituency == personConstituency
 	}
 	return p.represents(constituency)
 }
@@ -210,8 +211,8 @@ type Judgement struct {
 	Prevent, Initiate *big.Rat
 	Pivotal           Pivotal
 	Flags             []string
-	// CanStop is true if the party has an effective vote, and a single objection or veto from it is enough to stop the
-	// proposal.
+	// CanStop is true if a single objection or veto from the party is enough to stop the proposal. It is false if that
+	// right existed only on paper, for example because nobody was asked for objections.
 	CanStop bool
 	// Evidence lists the sequences of the commits that prove the judgement, in ascending order.
 	Evidence []uint64
@@ -230,10 +231,10 @@ func (c *Case) Parties() []Party {
 // each constituency.
 func (c *Case) listParties() []Party {
 	parties := make([]Party, 0, len(c.Participants)+8) // the extra capacity is for the groups
-	ids := make([]string, len(c.Participants))         // one backing array for the members of all one-person parties
+	ids := make([]string, len(c.Participants))         // each one-person party slices its Members from this array
 	// Party.Sits lists a group's constituencies. The broad group adds families and peer support workers (PSW).
-	strict := Party{Who: StrictUsers, Sits: []string{User}, Users: true, Group: true}
-	broad := Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
+	strictUsers := Party{Who: StrictUsers, Sits: []string{User}, Users: true, Group: true}
+	broadUsers := Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
 	groupsByConstituency := map[string]*Party{}
 
 	for i := range c.Participants {
@@ -242,11 +243,11 @@ func (c *Case) listParties() []Party {
 		if !p.Unnamed {
 			parties = append(parties, Party{Who: p.ID, Members: ids[i : i+1 : i+1]})
 		}
-		if p.representsOnly(strict.Sits) && !p.EmployedByDepartment {
-			strict.Members = append(strict.Members, p.ID)
+		if p.representsOnly(strictUsers.Sits) && !p.EmployedByDepartment {
+			strictUsers.Members = append(strictUsers.Members, p.ID)
 		}
-		if p.representsOnly(broad.Sits) {
-			broad.Members = append(broad.Members, p.ID)
+		if p.representsOnly(broadUsers.Sits) {
+			broadUsers.Members = append(broadUsers.Members, p.ID)
 		}
 
 		code := cmp.Or(p.Constituency, "undeclared")
@@ -258,7 +259,7 @@ func (c *Case) listParties() []Party {
 		groupsByConstituency[code].Members = append(groupsByConstituency[code].Members, p.ID)
 	}
 
-	parties = append(parties, strict, broad)
+	parties = append(parties, strictUsers, broadUsers)
 	for _, code := range slices.Sorted(maps.Keys(groupsByConstituency)) {
 		parties = append(parties, *groupsByConstituency[code])
 	}
@@ -291,36 +292,36 @@ func (c *Case) judge(p Party) Judgement { return c.capByOriginalRule(p, c.judgeA
 
 // judgeAsRecorded judges a party by the first role rule that matches. It uses the voting rule as it is recorded now,
 // even if that rule replaced an earlier one.
-func (c *Case) judgeAsRecorded(p Party) Judgement {
-	f := c.facts(p)
-	judgement := Judgement{Who: p.Who}
+func (c *Case) judgeAsRecorded(party Party) Judgement {
+	facts := c.facts(party)
+	judgement := Judgement{Who: party.Who} // Who is the party's id
 	for i := range Rules {
-		r := &Rules[i]
-		if r.ID >= firstPostVoteRule && judgement.RoleAtDecision == "" {
+		rule := &Rules[i]
+		if rule.ID >= firstPostVoteRule && judgement.RoleAtDecision == "" {
 			judgement.RoleAtDecision = Decisive // no earlier rule matched, so the role was decisive at the close
 		}
-		if reason := r.fires(f); reason != "" {
-			judgement.Rule, judgement.Reason, judgement.Role = r.ID, reason, r.roleFor(reason)
+		if reason := rule.match(facts); reason != "" {
+			judgement.Rule, judgement.Reason, judgement.Role = rule.ID, reason, rule.roleFor(reason)
 			break
 		}
 	}
 
 	judgement.RoleAtDecision = cmp.Or(judgement.RoleAtDecision, judgement.Role)
-	if !c.OnlyRoles {
-		f.addStrength(&judgement)
+	if !c.OnlyRoles { // the caller wants voting power too
+		facts.addStrength(&judgement)
 	}
 
-	f.addGeneralFlags()
-	judgement.Flags = f.flags
-	if len(f.evidenceSeqs) > 0 {
-		slices.Sort(f.evidenceSeqs)
-		judgement.Evidence = slices.Clone(slices.Compact(f.evidenceSeqs))
+	facts.addGeneralFlags()
+	judgement.Flags = facts.flags
+	if len(facts.evidenceSeqs) > 0 {
+		slices.Sort(facts.evidenceSeqs)
+		judgement.Evidence = slices.Clone(slices.Compact(facts.evidenceSeqs))
 	}
 
 	return judgement
 }
 
-// addGeneralFlags adds the flags that can accompany any role, such as abstained and outvoted.
+// addGeneralFlags adds the flags that can accompany any role, such as "abstained" and "outvoted".
 func (f *partyFacts) addGeneralFlags() {
 	abstained := func(i int) bool { return f.decision.Ballots[f.voterID(i)].Choice == eventv1.Choice_CHOICE_ABSTAIN }
 	if f.allActualVoters(abstained) {
@@ -329,10 +330,10 @@ func (f *partyFacts) addGeneralFlags() {
 
 	for _, id := range f.party.Members {
 		if !f.party.Group && f.roleCase.participant(id).isEmployedRepresentative() {
-			f.addFlag("dual_capacity")
+			f.addFlag("dual_capacity") // both a representative and an employee
 		}
 		if e := f.roleCase.findElector(id); e.GetMandate() != "" && f.roleCase.mandateBroken(e.Mandate) {
-			f.addFlag("mandate_broken")
+			f.addFlag("mandate_broken") // voters with the same voting instruction cast different ballots
 		}
 	}
 
@@ -340,7 +341,7 @@ func (f *partyFacts) addGeneralFlags() {
 		f.addFlag("outvoted")
 	}
 	if f.roleCase.ProposedBy != "" && !slices.Contains(f.party.Members, f.roleCase.ProposedBy) {
-		f.addFlag("agenda_others")
+		f.addFlag("agenda_others") // someone outside the party proposed the item
 	}
 	if f.isQuorumCritical() {
 		f.addFlag("quorum_critical")
@@ -349,7 +350,8 @@ func (f *partyFacts) addGeneralFlags() {
 		f.addFlag("not_implemented")
 	}
 	// The group may have more members than are known, because someone declared no constituency.
-	if f.party.Group && !f.party.Undeclared && len(f.party.Members) > 0 && f.roleCase.hasUndeclaredPerson() {
+	isGroupWithKnownMembers := f.party.Group && !f.party.Undeclared && len(f.party.Members) > 0
+	if isGroupWithKnownMembers && f.roleCase.hasUndeclaredPerson() {
 		f.addFlag("capacity_incomplete")
 	}
 }
@@ -363,8 +365,10 @@ func (p *Participant) isEmployedRepresentative() bool {
 // isQuorumCritical reports whether a decision was reached, and the quorum would not have been met without the party's
 // voters.
 func (f *partyFacts) isQuorumCritical() bool {
-	decided := f.outcome != eventv1.Outcome_OUTCOME_NO_DECISION
-	return decided && len(f.voters) > 0 && !f.roleCase.quorateWithout(f.voters) && f.poll.Quorate(nil)
+	if f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION || len(f.voters) == 0 {
+		return false
+	}
+	return !f.roleCase.quorateWithout(f.voters) && f.poll.Quorate(nil) // nil excludes nobody
 }
 
 // isOutvoted reports whether the party lost: the weighted majority of its own ballots differs from the outcome.
@@ -397,20 +401,20 @@ func (f *partyFacts) isOverdue() bool {
 		return false
 	}
 
-	due := ""
-	for _, a := range f.decision.Acts {
-		switch a.Kind {
+	dueDate := ""
+	for _, act := range f.decision.Acts {
+		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
-			due = a.Due
-			f.addEvidence(a.Seq)
+			dueDate = act.Due
+			f.addEvidence(act.Seq)
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
 			eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
 			return false
 		}
 	}
 
-	end, err := decision.DueEnd(due) // fails if there is no due date
-	return err == nil && !f.roleCase.AsOf.Before(end)
+	deadline, err := decision.DueEnd(dueDate) // fails if there is no due date
+	return err == nil && !f.roleCase.AsOf.Before(deadline)
 }
 
 // poll returns the voters and the voting rule of the decision, and builds them on first use.
@@ -438,7 +442,7 @@ func (c *Case) votedYesOrNo(i int) bool {
 	voter := c.poll().Voters[i]
 	switch {
 	case c.Decision.OnlyTotals():
-		return voter.Here // any of them may have voted
+		return voter.Here // anyone who was present may have voted
 	case c.Decision.Secret != nil:
 		return c.tookPartInSecret(voter.Participant)
 	}
@@ -465,11 +469,11 @@ func (c *Case) quorateWithout(voters []int) bool {
 
 	v := c.poll().Voters[voters[0]]
 	key := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight}
-	if _, cached := c.quorate[key]; !cached {
-		putLazily(&c.quorate, key, compute())
+	if _, cached := c.quorateWithoutVoter[key]; !cached {
+		putLazily(&c.quorateWithoutVoter, key, compute())
 	}
 
-	return c.quorate[key]
+	return c.quorateWithoutVoter[key]
 }
 
 // putLazily stores a value in *m, and first creates the map if it is nil.
@@ -488,15 +492,17 @@ func (c *Case) constituency(id string) string {
 	return ""
 }
 
-// hasUndeclaredPerson reports whether someone who was present or had a vote declared no constituency, and so might
-// belong to any group. Employees of the department and organisations that say whom they represent do not count.
+// hasUndeclaredPerson reports whether a person of unknown constituency (stakeholder group) was present or had a vote.
+// Such a person might belong to any group. Department employees are ignored, and so are organisations that list whom
+// they represent.
 func (c *Case) hasUndeclaredPerson() bool {
 	return slices.ContainsFunc(c.Participants, func(p Participant) bool {
 		if p.Constituency != "" || p.EmployedByDepartment || len(p.SpeaksFor) > 0 {
 			return false
 		}
-		if e := c.findElector(p.ID); e != nil {
-			return e.Present || decision.Binding(e.Standing)
+		if elector := c.findElector(p.ID); elector != nil {
+			hasVote := decision.Binding(elector.Standing)
+			return elector.Present || hasVote
 		}
 		return !p.Away
 	})
@@ -514,8 +520,8 @@ func (c *Case) lastReply(contribution Contribution) eventv1.Reply {
 	return reply
 }
 
-// StrictUsers is the Party.Who of service users in the strict definition, which reports show first: participants who
-// represent service users and are not employed by the department.
+// StrictUsers is the id (Party.Who) of the group of service users in the narrow sense: participants who represent
+// service users and are not employed by the department. Reports show this group first.
 const StrictUsers = "users:strict"
 
 // IsStrictUsers reports whether who identifies service users in the strict definition (StrictUsers). Their role is the

@@ -25,7 +25,8 @@ type Weighted struct {
 
 // Summary is the result of Median: the median role over many decisions, and the counts behind it.
 type Summary struct {
-	// Role is the median. It is Other if too few decisions are included, or if at least half of their weight is Other.
+	// Role is the median. It is Other (undetermined) if too few decisions are included, or if decisions with the role
+	// Other have at least half of the total weight.
 	Role Role
 	// Best and Worst are the highest and the lowest role in any included decision. They are empty if every role is
 	// Other.
@@ -41,7 +42,7 @@ type Summary struct {
 // MostFrequent returns the most frequent role among the included decisions. If several roles are equally frequent, it
 // returns all of them, the highest first. The most frequent role can differ from the median.
 func (s *Summary) MostFrequent() (roles []Role) {
-	highestCount := 1
+	highestCount := 1 // not 0, so that an empty summary returns no role
 	for _, count := range s.Distribution {
 		highestCount = max(highestCount, count)
 	}
@@ -55,14 +56,12 @@ func (s *Summary) MostFrequent() (roles []Role) {
 	return roles
 }
 
-// Unknown reports whether this reason means that the record does not say who took part: the people were erased, or
-// declared no constituency. Excludes is true for these reasons too, and for decisions that are known to have no outcome
-// or no rule.
+// Unknown reports whether this reason means that the record does not say who took part: the people's data was erased,
+// or they did not declare their stakeholder group.
 func (r Reason) Unknown() bool { return r == Erased || r == CapacityUndeclared }
 
-// Excludes reports whether decisions with this reason are left out of all statistics: there was no outcome or no rule,
-// or the people were erased or declared no constituency. Decisions with any other reason are included, even if their
-// role is Other.
+// Excludes reports whether decisions with this reason are left out of all statistics. That is the case if there was no
+// outcome or no voting rule, or if the record does not say who took part.
 func (r Reason) Excludes() bool {
 	return r == Erased || r == NoRule || r == NoDecision || r == CapacityUndeclared
 }
@@ -70,13 +69,13 @@ func (r Reason) Excludes() bool {
 // rolesAscending lists the roles from lowest to highest.
 var rolesAscending = []Role{None, Consultative, Decisive}
 
-// Median returns the median role over decisions. A share of exactly one half counts for the higher role. If
-// minDecisions is 0, LeastIncluded applies.
+// Median returns the weighted median of a party's roles: the highest role that the party reached in at least half of
+// the decisions. The role is Other if there are fewer than minDecisions usable decisions; 0 means LeastIncluded.
 func Median(decisions []Weighted, minDecisions int) Summary {
 	minDecisions = cmp.Or(minDecisions, LeastIncluded)
 	summary := Summary{Role: Other, Distribution: map[Role]int{}, Excluded: map[Reason]int{}}
 	weightByRole := map[Role]*big.Int{None: {}, Consultative: {}, Decisive: {}, Other: {}}
-	total := new(big.Int)
+	totalWeight := new(big.Int)
 	for _, d := range decisions {
 		if d.Reason.Excludes() {
 			summary.Excluded[d.Reason]++
@@ -84,9 +83,9 @@ func Median(decisions []Weighted, minDecisions int) Summary {
 		}
 		summary.Included++
 		summary.Distribution[d.Role]++
-		w := new(big.Int).SetUint64(max(d.Weight, 1))
-		weightByRole[d.Role].Add(weightByRole[d.Role], w)
-		total.Add(total, w)
+		weight := new(big.Int).SetUint64(max(d.Weight, 1))
+		weightByRole[d.Role].Add(weightByRole[d.Role], weight)
+		totalWeight.Add(totalWeight, weight)
 	}
 
 	for _, r := range rolesAscending {
@@ -96,7 +95,7 @@ func Median(decisions []Weighted, minDecisions int) Summary {
 		}
 	}
 
-	reachesHalf := func(w *big.Int) bool { return new(big.Int).Lsh(w, 1).Cmp(total) >= 0 }
+	reachesHalf := func(weight *big.Int) bool { return new(big.Int).Add(weight, weight).Cmp(totalWeight) >= 0 }
 	consultativeOrHigher := new(big.Int).Add(weightByRole[Consultative], weightByRole[Decisive])
 	switch {
 	case summary.Included < max(minDecisions, 1), reachesHalf(weightByRole[Other]):

@@ -11,9 +11,9 @@ import (
 // This file implements rule 8 for decisions among several options: can a party change the result at all? One search
 // for the answer can take a tenth of a second or more, so the people of a case share a few searches.
 
-// powerlessAmongOptions reports whether the party cannot change the result of a vote among several options. Absent
-// voters may leave the choice to the party, so it must be powerless both in the whole electorate and among those who
-// voted.
+// powerlessAmongOptions reports whether the party cannot change the result of a vote among several options. The party
+// must be powerless both in the whole electorate and among the people who actually voted. If only other people's
+// absence gave it power, it gets the flag power_by_participation.
 func (f *partyFacts) powerlessAmongOptions() bool {
 	if !f.roleCase.isPowerlessAmongOptions(f.actualVoters, wholeElectorate) {
 		return false
@@ -26,53 +26,54 @@ func (f *partyFacts) powerlessAmongOptions() bool {
 	return false
 }
 
-// opponents says which voters are included when a party's power is tested: everyone who may vote, or only those who
+// voterScope says which voters are included when a party's power is tested: everyone who may vote, or only those who
 // did.
-type opponents int
+type voterScope int
 
 const (
-	wholeElectorate opponents = iota // everyone who may vote
-	actualTurnout                    // only those who cast a ballot
+	wholeElectorate voterScope = iota // everyone who may vote
+	actualTurnout                     // only those who cast a ballot
 )
 
-// powerlessKey is the cache key for a set of voters who differ only in weight, as far as their power is concerned.
+// powerlessKey is the key of Case.maxPowerlessWeights. Among voters with the same key, power depends only on weight.
 type powerlessKey struct {
-	opponents
+	scope        voterScope
 	constituency string // "" unless the rule requires the consent of a constituency
 }
 
 // isPowerlessAmongOptions reports whether the given voters together certainly cannot change the result of a vote among
 // several options, however the others vote.
-func (c *Case) isPowerlessAmongOptions(voters []int, against opponents) bool {
-	if len(voters) != 1 || !c.isCoveredByWeightLimit(voters[0], against) {
-		return c.searchPowerless(voters, against)
+func (c *Case) isPowerlessAmongOptions(voters []int, scope voterScope) bool {
+	if len(voters) != 1 || !c.isJudgedByWeight(voters[0], scope) {
+		return c.searchPowerless(voters, scope)
 	}
 
 	// For a single voter, it is enough to compare their weight with the largest powerless weight, which is cached.
-	key := c.powerlessKey(voters[0], against)
+	key := c.powerlessKey(voters[0], scope)
 	if _, cached := c.maxPowerlessWeights[key]; !cached {
 		putLazily(&c.maxPowerlessWeights, key, c.maxPowerlessWeight(key))
 	}
 	return c.playerWeights()[voters[0]] <= c.maxPowerlessWeights[key]
 }
 
-// isCoveredByWeightLimit reports whether the result of maxPowerlessWeight is valid for this voter, so that no separate
-// search is needed.
-func (c *Case) isCoveredByWeightLimit(voter int, against opponents) bool {
-	if against == actualTurnout && !c.hasCastBallot(voter) {
+// isJudgedByWeight reports whether the voter's weight is enough to tell if they are powerless (see maxPowerlessWeight).
+// Other voters need a search of their own.
+func (c *Case) isJudgedByWeight(voter int, scope voterScope) bool {
+	if scope == actualTurnout && !c.hasCastBallot(voter) {
 		return false
 	}
 	// A bloc may span several constituencies, which matters if the rule requires the consent of one.
-	return c.voterKinds()[voter].bloc == 0 || len(c.optionsRule().Consent) == 0
+	votesAlone := c.voterKinds()[voter].bloc == 0
+	return votesAlone || len(c.optionsRule().Consent) == 0
 }
 
 // powerlessKey returns the cache key for testing whether a voter is powerless. The voter's constituency matters only if
 // the rule requires the consent of a constituency.
-func (c *Case) powerlessKey(voter int, against opponents) powerlessKey {
+func (c *Case) powerlessKey(voter int, scope voterScope) powerlessKey {
 	if len(c.optionsRule().Consent) == 0 {
-		return powerlessKey{opponents: against}
+		return powerlessKey{scope: scope}
 	}
-	return powerlessKey{against, c.poll().Voters[voter].Constituency}
+	return powerlessKey{scope: scope, constituency: c.poll().Voters[voter].Constituency}
 }
 
 // maxPowerlessWeight returns the largest weight of a powerless voter among the voters who match key, or -1 if none is
@@ -80,7 +81,7 @@ func (c *Case) powerlessKey(voter int, against opponents) powerlessKey {
 func (c *Case) maxPowerlessWeight(key powerlessKey) int64 {
 	var voters []int // one for each weight, the lightest first
 	for i := range c.poll().Voters {
-		if c.isCoveredByWeightLimit(i, key.opponents) && c.powerlessKey(i, key.opponents) == key {
+		if c.isJudgedByWeight(i, key.scope) && c.powerlessKey(i, key.scope) == key {
 			voters = append(voters, i)
 		}
 	}
@@ -89,11 +90,12 @@ func (c *Case) maxPowerlessWeight(key powerlessKey) int64 {
 	slices.SortStableFunc(voters, func(a, b int) int { return cmp.Compare(weights[a], weights[b]) })
 	voters = slices.CompactFunc(voters, func(a, b int) bool { return weights[a] == weights[b] })
 
-	mayHavePower := func(n int) bool { return !c.searchPowerless(voters[n:n+1], key.opponents) }
-	if mayHavePower(0) { // the usual case
+	mayHavePower := func(n int) bool { return !c.searchPowerless([]int{voters[n]}, key.scope) }
+	if mayHavePower(0) { // usually even the lightest voter has power
 		return -1
 	}
 
+	// Find the voter just before the first one who may have power.
 	heaviestPowerless := sort.Search(len(voters)-1, func(n int) bool { return mayHavePower(n + 1) })
 	return weights[voters[heaviestPowerless]]
 }
@@ -105,7 +107,7 @@ func (c *Case) playerWeights() []int64 {
 		return c.playerWeightCache
 	}
 
-	playerCount, playerOf := c.poll().Contract(c.blocs()...)
+	playerCount, playerOf := c.poll().Contract(c.blocs()...) // the voters of a bloc share one player number
 	weightByPlayer := make([]int64, playerCount)
 	for i, v := range c.poll().Voters {
 		weightByPlayer[playerOf[i]] += int64(v.Weight)
@@ -117,16 +119,17 @@ func (c *Case) playerWeights() []int64 {
 	return c.playerWeightCache
 }
 
-// searchPowerless is isPowerlessAmongOptions without a cache. It returns false if the search exceeds its limit.
-func (c *Case) searchPowerless(voters []int, against opponents) bool {
+// searchPowerless reports whether the given voters together can never change the result of a vote among several
+// options. It uses no cache, and returns false if the search exceeds its work limit.
+func (c *Case) searchPowerless(voters []int, scope voterScope) bool {
 	var isIncluded func(i int) bool
-	if against == actualTurnout {
+	if scope == actualTurnout {
 		isIncluded = func(i int) bool { return c.hasCastBallot(i) || slices.Contains(voters, i) }
 	}
 
 	c.powerlessSearches++
-	side, others := c.splitVoters(voters, isIncluded)
-	isPowerless, err := options.PowerlessAmong(c.optionsRule(), side, others)
+	examined, others := c.splitVoters(voters, isIncluded)
+	isPowerless, err := options.PowerlessAmong(c.optionsRule(), examined, others)
 	return err == nil && isPowerless
 }
 
@@ -139,8 +142,9 @@ func (c *Case) hasCastBallot(voter int) bool {
 // decidesAlone reports whether voter i decides a choice among options alone: all others together can change nothing.
 func (c *Case) decidesAlone(i int) bool {
 	if _, cached := c.soleDeciders[i]; !cached {
-		side, others := c.splitVoters([]int{i}, nil)
-		arePowerless, err := options.PowerlessAmong(c.optionsRule(), slices.Concat(others...), [][]options.Voter{side})
+		voterBloc, otherBlocs := c.splitVoters([]int{i}, nil)
+		everyoneElse := slices.Concat(otherBlocs...)
+		arePowerless, err := options.PowerlessAmong(c.optionsRule(), everyoneElse, [][]options.Voter{voterBloc})
 		putLazily(&c.soleDeciders, i, err == nil && arePowerless)
 	}
 	return c.soleDeciders[i]

@@ -25,7 +25,8 @@ type Seat struct {
 	Voters int    // number of members with a vote
 	// Index is the power if all others vote independently.
 	Index power.Index
-	// AmongBlocs is the power if each other constituency votes as one; nil for a single voter.
+	// AmongBlocs is the party's power if each other constituency (stakeholder group) votes as a single bloc. It is nil
+	// if the party is one person.
 	AmongBlocs *power.Index
 	// AmongOptions is true for a choice among several options. Only Index.Banzhaf is then meaningful, because the other
 	// indices are about passing or stopping a proposal.
@@ -43,7 +44,8 @@ type Alternative struct {
 	Users Seat
 }
 
-// Prospect is the result of LookAhead: the power of each individual (Seats) and of each group under a rule.
+// Prospect is a preview of the voting power that a rule would give to each individual and each group. LookAhead
+// computes it before a vote.
 type Prospect struct {
 	// Seats holds the voting power of each individual.
 	Seats []Seat
@@ -54,8 +56,8 @@ type Prospect struct {
 	Alternatives []Alternative
 }
 
-// LookAhead computes the power that a rule would give to the members of an electorate. It returns an error if this
-// electorate could never fulfil the rule. An electorate without voters is valid if it has advisers.
+// LookAhead previews the voting power that a rule would give to each person and group of an electorate. It returns an
+// error if this electorate could never fulfil the rule. An electorate without voters is valid if it has advisers.
 func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, error) {
 	err := decision.CheckRule(rule, electors)
 	onlyAdvisers := decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, isAdviser)
@@ -66,27 +68,27 @@ func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, erro
 	c := caseBeforeVote(rule, electors)
 	prospect := &Prospect{}
 	parties := c.Parties()
-	if c.isMultiOption() { // groups first, because maxPowerSteps may not be enough for all parties
+	if c.isMultiOption() { // compute the groups first, because the work limit may not be enough for all parties
 		parties = slices.Clone(parties)
 		slices.SortStableFunc(parties, groupsFirst)
 	}
 
 	for _, party := range parties {
-		seat, ok, err := c.prospectivePower(party)
+		partyPower, ok, err := c.prospectivePower(party)
 		if err != nil {
 			return nil, err
 		}
-		if !ok {
+		if !ok { // the party neither votes nor advises, or its power is too expensive to compute
 			continue
 		}
 
 		if party.Group {
-			prospect.Groups = append(prospect.Groups, seat)
+			prospect.Groups = append(prospect.Groups, partyPower)
 		} else {
-			prospect.Seats = append(prospect.Seats, seat)
+			prospect.Seats = append(prospect.Seats, partyPower)
 		}
-		if party.Who == StrictUsers && !c.isMultiOption() {
-			prospect.Alternatives = alternatives(rule, electors, party)
+		if party.Who == StrictUsers && !c.isMultiOption() { // suggest yes/no rules that favour service users
+			prospect.Alternatives = betterRulesForUsers(rule, electors, party)
 		}
 	}
 
@@ -107,26 +109,26 @@ func isAdviser(e *eventv1.Elector) bool {
 	return e.GetStanding() == eventv1.Standing_STANDING_CONSULTED
 }
 
-// banzhafOnlyIndex returns an index in which only Banzhaf is meaningful. The other fields have placeholders, so that
-// its methods do not divide by zero.
+// banzhafOnlyIndex wraps a Banzhaf value in a power.Index. The other fields get placeholders, so that the methods of
+// Index do not divide by zero.
 func banzhafOnlyIndex(banzhaf *big.Rat) power.Index {
 	return power.Index{Swings: new(big.Int), Voters: 1, Winning: big.NewInt(1), Banzhaf: banzhaf}
 }
 
-// adviserSeat returns the power of a party that only advises, which is zero.
-func adviserSeat(party Party) Seat {
+// adviserPower returns the voting power of a party that only advises, which is zero.
+func adviserPower(party Party) Seat {
 	zeroPower := banzhafOnlyIndex(new(big.Rat))
 	zeroPower.Shapley = new(big.Rat)
-	seat := Seat{Who: party.Who, Index: zeroPower}
+	result := Seat{Who: party.Who, Index: zeroPower}
 	if party.Group {
-		seat.AmongBlocs = &zeroPower
+		result.AmongBlocs = &zeroPower
 	}
-	return seat
+	return result
 }
 
 // prospectivePower returns the voting power that a party (a person or a group) would have in the vote. ok is false if
 // no member votes or advises, or if the power is too expensive to compute.
-func (c *Case) prospectivePower(party Party) (seat Seat, ok bool, err error) {
+func (c *Case) prospectivePower(party Party) (result Seat, ok bool, err error) {
 	poll := c.poll()
 	var voters []int
 	for _, id := range party.Members {
@@ -140,22 +142,23 @@ func (c *Case) prospectivePower(party Party) (seat Seat, ok bool, err error) {
 			e := c.findElector(id)
 			return isAdviser(e) && !e.Recused
 		})
-		return adviserSeat(party), hasAdviser, nil
+		return adviserPower(party), hasAdviser, nil
 	}
 
 	if c.isMultiOption() {
-		seat = c.prospectiveOptionPower(party, voters)
-		return seat, seat.Index.Banzhaf != nil, nil // omit the party if an estimate would take too long
+		result = c.prospectiveOptionPower(party, voters)
+		return result, result.Index.Banzhaf != nil, nil // omit the party if an estimate would take too long
 	}
 
-	seat = Seat{Who: party.Who, Voters: len(voters)}
+	result = Seat{Who: party.Who, Voters: len(voters)}
 	if !party.Group {
-		seat.Index, err = c.personPower(voters[0])
-		return seat, true, err
+		result.Index, err = c.personPower(voters[0])
+		return result, true, err
 	}
 
-	if seat.Index, err = poll.Power(voters, c.blocs()); err != nil {
-		return seat, true, err
+	result.Index, err = poll.Power(voters, c.blocs())
+	if err != nil {
+		return result, true, err
 	}
 
 	// Compute the group's power again, assuming that each other constituency votes as a bloc.
@@ -167,41 +170,42 @@ func (c *Case) prospectivePower(party Party) (seat Seat, ok bool, err error) {
 	}
 
 	// The order of the blocs does not matter, because players are numbered in the order of the electorate.
-	amongBlocs, err := poll.Power(voters, slices.AppendSeq(slices.Clone(c.blocs()), maps.Values(othersByConstituency)))
-	seat.AmongBlocs = &amongBlocs
-	return seat, true, err
+	blocs := slices.AppendSeq(slices.Clone(c.blocs()), maps.Values(othersByConstituency))
+	amongBlocs, err := poll.Power(voters, blocs)
+	result.AmongBlocs = &amongBlocs
+	return result, true, err
 }
 
 // prospectiveOptionPower returns the power that a party would have in a vote among several options. voters are the
 // party's members with a vote. For a group, it also computes the power if each other constituency votes as a bloc.
 func (c *Case) prospectiveOptionPower(party Party, voters []int) Seat {
 	amongIndividuals := c.powerAmongOptions(voters)
-	seat := Seat{
+	result := Seat{
 		Who: party.Who, Voters: len(voters), AmongOptions: true,
 		Index: banzhafOnlyIndex(amongIndividuals.share), Estimated: amongIndividuals.estimated,
 	}
 	if !party.Group {
-		return seat
+		return result
 	}
 
 	if amongBlocs := c.powerAmongConstituencies(voters); amongBlocs.share != nil {
 		index := banzhafOnlyIndex(amongBlocs.share)
-		seat.AmongBlocs = &index
-		seat.Estimated = seat.Estimated || amongBlocs.estimated
+		result.AmongBlocs = &index
+		result.Estimated = result.Estimated || amongBlocs.estimated
 	}
 
-	return seat
+	return result
 }
 
-// alternatives returns the common rules that would give service users more power than the current rule, the best first.
-// It compares their power assuming that each other constituency votes as a bloc.
-func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) []Alternative {
+// betterRulesForUsers returns the common voting rules that would give service users more power than the current rule,
+// the best first. The comparison assumes that each other constituency votes as a bloc (Seat.AmongBlocs).
+func betterRulesForUsers(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) []Alternative {
 	currentPower, ok, err := caseBeforeVote(rule, electors).prospectivePower(users)
 	if !ok || err != nil {
 		return nil
 	}
 
-	if currentPower.Voters == 0 {
+	if currentPower.Voters == 0 { // service users only advise, so any better rule must give them a vote
 		electors = withVotesForAdvisers(rule, electors)
 	}
 
@@ -210,16 +214,19 @@ func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) 
 		if proto.Equal(candidate.Rule, rule) || decision.CheckRule(candidate.Rule, electors) != nil {
 			continue
 		}
-		seat, ok, err := caseBeforeVote(candidate.Rule, electors).prospectivePower(users)
-		if ok && err == nil && seat.AmongBlocs.Banzhaf.Cmp(currentPower.AmongBlocs.Banzhaf) > 0 {
-			candidate.Users = seat
+		newPower, ok, err := caseBeforeVote(candidate.Rule, electors).prospectivePower(users)
+		if !ok || err != nil {
+			continue
+		}
+		if newPower.AmongBlocs.Banzhaf.Cmp(currentPower.AmongBlocs.Banzhaf) > 0 {
+			candidate.Users = newPower
 			better = append(better, candidate)
 		}
 	}
 
-	slices.SortStableFunc(better, func(candidate, b Alternative) int {
-		return cmp.Or(b.Users.AmongBlocs.Banzhaf.Cmp(candidate.Users.AmongBlocs.Banzhaf),
-			b.Users.Index.Banzhaf.Cmp(candidate.Users.Index.Banzhaf))
+	slices.SortStableFunc(better, func(a, b Alternative) int {
+		return cmp.Or(b.Users.AmongBlocs.Banzhaf.Cmp(a.Users.AmongBlocs.Banzhaf),
+			b.Users.Index.Banzhaf.Cmp(a.Users.Index.Banzhaf))
 	})
 
 	return better
@@ -228,49 +235,51 @@ func alternatives(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) 
 // commonRules returns the usual voting rules that can be suggested as alternatives for this electorate. It leaves
 // Alternative.Users unset.
 func commonRules(electors []*eventv1.Elector) []Alternative {
-	const cast, byMajority = eventv1.Base_BASE_CAST, eventv1.Method_METHOD_MAJORITY
+	const ofVotesCast, byMajority = eventv1.Base_BASE_CAST, eventv1.Method_METHOD_MAJORITY
 	majority := &eventv1.Threshold{Of: &eventv1.Threshold_Majority{Majority: true}}
 	twoThirds := &eventv1.Threshold{
 		Of: &eventv1.Threshold_Fraction{Fraction: &eventv1.Fraction{Numerator: 2, Denominator: 3}},
 	}
-	users := &eventv1.ConstituencyRule{Of: []string{User}, Threshold: majority, Base: cast}
-	others := &eventv1.ConstituencyRule{Threshold: majority, Base: cast}
+	usersMajority := &eventv1.ConstituencyRule{Of: []string{User}, Threshold: majority, Base: ofVotesCast}
+	othersMajority := &eventv1.ConstituencyRule{Threshold: majority, Base: ofVotesCast}
 	for _, e := range electors {
-		if decision.Binding(e.Standing) && e.Constituency != User && !slices.Contains(others.Of, e.Constituency) {
-			others.Of = append(others.Of, e.Constituency)
+		hasVote := decision.Binding(e.Standing)
+		if hasVote && e.Constituency != User && !slices.Contains(othersMajority.Of, e.Constituency) {
+			othersMajority.Of = append(othersMajority.Of, e.Constituency)
 		}
 	}
 
-	byConstituency := func(parts ...*eventv1.ConstituencyRule) *eventv1.Rule {
-		return &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: parts}
+	byConstituency := func(requirements ...*eventv1.ConstituencyRule) *eventv1.Rule {
+		return &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: requirements}
 	}
-	usersVeto := byConstituency(users)
-	usersVeto.Threshold, usersVeto.Base = majority, cast
+	usersVeto := byConstituency(usersMajority) // needs a majority of service users and a majority of all voters
+	usersVeto.Threshold, usersVeto.Base = majority, ofVotesCast
 
 	rules := []Alternative{
-		{Kind: "users_decide", Rule: byConstituency(users)},
+		{Kind: "users_decide", Rule: byConstituency(usersMajority)},
 		{Kind: "users_veto", Rule: usersVeto},
 		{Kind: "consent", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}},
-		{Kind: "two_thirds", Rule: &eventv1.Rule{Method: byMajority, Threshold: twoThirds, Base: cast}},
-		{Kind: "simple_majority", Rule: &eventv1.Rule{Method: byMajority, Threshold: majority, Base: cast}},
+		{Kind: "two_thirds", Rule: &eventv1.Rule{Method: byMajority, Threshold: twoThirds, Base: ofVotesCast}},
+		{Kind: "simple_majority", Rule: &eventv1.Rule{Method: byMajority, Threshold: majority, Base: ofVotesCast}},
 	}
-	if len(others.Of) > 0 {
-		rules = append(rules, Alternative{Kind: "double_majority", Rule: byConstituency(users, others)})
+	if len(othersMajority.Of) > 0 {
+		rules = append(rules, Alternative{Kind: "double_majority", Rule: byConstituency(usersMajority, othersMajority)})
 	}
 
 	return rules
 }
 
-// withVotesForAdvisers returns a copy of electors in which service users who only advise have a binding vote. If the
-// current rule lets one person decide alone, all advisers get a vote, because they would under any other rule.
+// withVotesForAdvisers returns a copy of electors in which advising service users have a binding vote. If the current
+// rule lets one person decide alone, all advisers get a vote, because every other rule would let them vote.
 func withVotesForAdvisers(rule *eventv1.Rule, electors []*eventv1.Elector) []*eventv1.Elector {
-	voting := slices.Clone(electors)
-	for i, e := range voting {
-		if isAdviser(e) && (e.Constituency == User || rule.GetMethod() == eventv1.Method_METHOD_SOLE) {
-			voting[i] = proto.CloneOf(e)
-			voting[i].Standing = eventv1.Standing_STANDING_BINDING_VOTE
+	onePersonDecides := rule.GetMethod() == eventv1.Method_METHOD_SOLE
+	updated := slices.Clone(electors)
+	for i, e := range updated {
+		if isAdviser(e) && (e.Constituency == User || onePersonDecides) {
+			updated[i] = proto.CloneOf(e)
+			updated[i].Standing = eventv1.Standing_STANDING_BINDING_VOTE
 		}
 	}
 
-	return voting
+	return updated
 }

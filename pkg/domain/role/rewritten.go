@@ -10,8 +10,8 @@ import (
 // allowed for corrections.
 const RuleRewritten = "rule_rewritten"
 
-// roleRank orders the roles for capByOriginalRule. Other ranks above None, because changing None to Other would hide a
-// bad result from the statistics.
+// roleRank orders the roles from worst to best for capByOriginalRule. Other (undetermined) ranks above None, so that a
+// late change of the voting rule cannot hide the bad result None from the statistics by turning it into Other.
 var roleRank = map[Role]int{None: 0, Other: 1, Consultative: 2, Decisive: 3}
 
 // UnderOriginalRule returns this case under its original voting rule, if that rule was replaced after the time allowed
@@ -22,15 +22,17 @@ func (c *Case) UnderOriginalRule() *Case {
 	}
 
 	c.isOriginalCaseCached = true
-	charter, late := c.Decision.SettledCharter()
-	if !late {
+	originalCharter, replacedLate := c.Decision.SettledCharter()
+	if !replacedLate {
 		return nil
 	}
 
-	if d := c.Decision.RecountedUnder(charter); d != nil {
-		c.originalCase = c.withDecision(d)
-		c.originalCase.Games, c.originalCase.AllPower, c.originalCase.Hurried = c.Games, c.AllPower, c.Hurried
-		c.originalCase.isOriginalCaseCached = true
+	if recounted := c.Decision.RecountedUnder(originalCharter); recounted != nil {
+		original := c.withDecision(recounted)
+		// Compute voting power with the same cache and the same work limits as c.
+		original.Games, original.AllPower, original.Hurried = c.Games, c.AllPower, c.Hurried
+		original.isOriginalCaseCached = true // the copy has no earlier rule of its own
+		c.originalCase = original
 	}
 
 	return c.originalCase
@@ -47,20 +49,21 @@ func (c *Case) withDecision(d *decision.State) *Case {
 // capByOriginalRule prevents a late change of the voting rule from raising a role. If the rule was replaced after the
 // time allowed for corrections, it also judges the party under the original rule. It then returns the lower judgement,
 // with the flag RuleRewritten.
-func (c *Case) capByOriginalRule(p Party, j Judgement) Judgement {
+func (c *Case) capByOriginalRule(party Party, judgement Judgement) Judgement {
 	originalCase := c.UnderOriginalRule()
 	if originalCase == nil {
-		return j
+		return judgement
 	}
 
-	if original := originalCase.judgeAsRecorded(p); roleRank[original.Role] < roleRank[j.Role] {
-		evidence := slices.Concat(original.Evidence, j.Evidence)
+	original := originalCase.judgeAsRecorded(party)
+	if roleRank[original.Role] < roleRank[judgement.Role] {
+		evidence := slices.Concat(original.Evidence, judgement.Evidence)
 		original.Evidence = slices.Compact(slices.Sorted(slices.Values(evidence)))
-		j = original
+		judgement = original
 	}
 
-	j.Flags = append(slices.Clone(j.Flags), RuleRewritten)
-	return j
+	judgement.Flags = append(slices.Clone(judgement.Flags), RuleRewritten)
+	return judgement
 }
 
 // Calculations returns, for each threshold of the rule, how many votes the party had and how many were needed. It is

@@ -53,8 +53,8 @@ const Version = "roles/2"
 // the vote (see RuleRewritten).
 const FirstVersion = "roles/1"
 
-// Version returns the oldest version of the role rules that gives the same roles for this decision as the current
-// version. The versions differ only if the voting rule was replaced after the time allowed for corrections.
+// Version returns the oldest version of the role rules that gives the current roles for this decision. That is
+// FirstVersion, unless the voting rule was replaced after the time allowed for corrections.
 func (c *Case) Version() string {
 	if c.UnderOriginalRule() != nil {
 		return Version
@@ -83,9 +83,11 @@ const (
 	MinutesDisputed Reason = "minutes_disputed"
 	// DrawnByLot means that a random draw broke a tie, so that no person decided.
 	DrawnByLot Reason = "drawn_by_lot"
-	// CapacityUndeclared means that it is unknown who belongs to the party, because people did not declare their group.
+	// CapacityUndeclared means that the party's members are unknown, because people did not declare which stakeholder
+	// group they represent (their capacity).
 	CapacityUndeclared Reason = "capacity_undeclared"
-	// Unattributable means that only organisations with mixed membership voted, and the party was absent.
+	// Unattributable means that no service user attended, and all voters were organisations that may also represent
+	// other people. The votes therefore cannot be attributed to service users.
 	Unattributable Reason = "unattributable"
 	// Erased means that the data of all the party's members were erased.
 	Erased Reason = "erased"
@@ -109,7 +111,8 @@ const (
 	ProxyOutOfConstituency Reason = "proxy_out_of_constituency"
 	// TokenVote means that the party voted, but could never change the outcome under the voting rule.
 	TokenVote Reason = "token_vote"
-	// NeedsRatification means that an authority outside the electorate had the last word on the merits.
+	// NeedsRatification means that the vote was not final: an outside authority could still reject the result on its
+	// merits.
 	NeedsRatification Reason = "needs_ratification"
 	// ObjectionDismissed means that the party's objection was set aside by a person who was not entitled to do so.
 	ObjectionDismissed Reason = "objection_dismissed"
@@ -146,12 +149,12 @@ type Rule struct {
 	// ID is the rule's number, such as 8 for R8. Several rows can share a number. The special cases that are checked
 	// before R1 have 0.
 	ID int
-	// Says describes the rule's condition in one line, as in the package comment's table.
+	// Says is a one-line description of the rule's condition, such as "the outcome was drawn by lot".
 	Says string
-	// Gives lists the reasons that the rule can return, with their roles, in the order in which they are tried.
+	// Gives lists the rule's possible results (a reason and its role), in the order in which the rule tries them.
 	Gives []Given
-	// fires returns the reason for the party's role if the rule applies, and "" otherwise.
-	fires func(f *partyFacts) Reason
+	// match returns the reason for the party's role if the rule applies, and "" otherwise.
+	match func(f *partyFacts) Reason
 }
 
 // Given is one result that a role rule can give: a reason, and the role that goes with it.
@@ -172,8 +175,9 @@ var Rules = []Rule{
 	}},
 	{0, "nobody is known to be of S, somebody said nothing", gives(Other, CapacityUndeclared),
 		func(f *partyFacts) Reason {
-			mayBeHidden := f.party.Group && len(f.party.Members) == 0 && f.roleCase.hasUndeclaredPerson()
-			return reasonIf(f.party.Undeclared || mayBeHidden, CapacityUndeclared)
+			isEmptyGroup := f.party.Group && len(f.party.Members) == 0
+			mayHaveUnknownMembers := isEmptyGroup && f.roleCase.hasUndeclaredPerson()
+			return reasonIf(f.party.Undeclared || mayHaveUnknownMembers, CapacityUndeclared)
 		}},
 	{0, "only mixed organisations voted, S was not there", gives(Other, Unattributable), func(f *partyFacts) Reason {
 		return reasonIf(f.party.Users && len(f.party.Members) == 0 && f.onlyOrganisationsVoted(), Unattributable)
@@ -186,7 +190,7 @@ var Rules = []Rule{
 	}},
 	{3, "no quorum, tie deferred, item withdrawn or deferred", gives(Other, NoDecision), func(f *partyFacts) Reason {
 		return reasonIf(
-			f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION, NoDecision, f.citeActs(eventv1.ActKind_ACT_KIND_DEFERRED),
+			f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION, NoDecision, f.citingActs(eventv1.ActKind_ACT_KIND_DEFERRED),
 		)
 	}},
 	{4, "B is empty: what S was asked, gave, said, was told", slices.Concat(
@@ -209,7 +213,8 @@ var Rules = []Rule{
 	{6, "consensus claimed, no assent or call recorded", gives(Consultative, UnverifiedConsensus),
 		func(f *partyFacts) Reason {
 			return reasonIf(
-				f.isUnverifiedConsensus(), UnverifiedConsensus, f.citing(f.decision.ClaimedSeq), f.flag("consensus_unverified"),
+				f.isUnverifiedConsensus(), UnverifiedConsensus, f.citing(f.decision.ClaimedSeq),
+				f.flagging("consensus_unverified"),
 			)
 		}},
 	{7, "every vote of X was an uninstructed proxy outside", gives(Consultative, ProxyOutOfConstituency),
@@ -217,12 +222,12 @@ var Rules = []Rule{
 			return reasonIf(f.allActualVoters(f.hasOutsideProxy), ProxyOutOfConstituency)
 		}},
 	{8, "under this rule X can never change the outcome", gives(Consultative, TokenVote), func(f *partyFacts) Reason {
-		return reasonIf(f.isPowerless(), TokenVote, f.flag("zero_power"))
+		return reasonIf(f.isPowerless(), TokenVote, f.flagging("zero_power"))
 	}},
 	{9, "an authority outside decides on the merits", gives(Consultative, NeedsRatification), func(f *partyFacts) Reason {
 		return reasonIf(
 			f.decision.Charter.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT, NeedsRatification,
-			f.citeActs(eventv1.ActKind_ACT_KIND_FINAL_ACT),
+			f.citingActs(eventv1.ActKind_ACT_KIND_FINAL_ACT),
 		)
 	}},
 	{10, "S's objection was set aside by nobody empowered", gives(Consultative, ObjectionDismissed),
@@ -231,10 +236,11 @@ var Rules = []Rule{
 		}},
 	{11, "reversed or replaced by an authority outside", gives(Consultative, Overridden), func(f *partyFacts) Reason {
 		f.citeMatchingActs(f.flagSuperseded)
-		return reasonIf(f.citeMatchingActs(f.overrides), Overridden, f.flag("overridden"))
+		return reasonIf(f.citeMatchingActs(f.overrides), Overridden, f.flagging("overridden"))
 	}},
 	{12, "implementation formally refused", gives(Consultative, ImplementationRefused), func(f *partyFacts) Reason {
-		return reasonIf(f.citeMatchingActs(f.refusesImplementation), ImplementationRefused, f.flag("implementation_refused"))
+		wasRefused := f.citeMatchingActs(f.refusesImplementation)
+		return reasonIf(wasRefused, ImplementationRefused, f.flagging("implementation_refused"))
 	}},
 	{13, "else", gives(Decisive, DelegatedPower, ByConsent, ByVeto, Precommitted, ThroughDelegate, BindingVote),
 		(*partyFacts).decisiveReason},
@@ -244,11 +250,11 @@ var Rules = []Rule{
 // Judgement.RoleAtDecision ignores this rule and the following ones.
 const firstPostVoteRule = 11
 
-// gives returns one Given with the role r for each reason.
-func gives(r Role, reasons ...Reason) []Given {
+// gives pairs each of the reasons with the role, to build the list of a role rule's possible results (Rule.Gives).
+func gives(role Role, reasons ...Reason) []Given {
 	results := make([]Given, len(reasons))
 	for i, reason := range reasons {
-		results[i] = Given{r, reason}
+		results[i] = Given{role, reason}
 	}
 	return results
 }
@@ -256,23 +262,25 @@ func gives(r Role, reasons ...Reason) []Given {
 // ruleEffect records a flag or evidence when a rule applies.
 type ruleEffect func()
 
-// reasonIf runs the effects and returns the reason if the rule applies, and returns "" otherwise.
+// reasonIf returns "" if a role rule does not apply. Otherwise it runs the effects, which record flags and evidence,
+// and returns reason.
 func reasonIf(applies bool, reason Reason, effects ...ruleEffect) Reason {
 	if !applies {
 		return ""
 	}
-	for _, e := range effects {
-		e()
+	for _, effect := range effects {
+		effect()
 	}
 	return reason
 }
 
-// roleFor returns the role that goes with a reason. It panics if the rule's Gives does not list the reason.
+// roleFor returns the role that goes with a reason. It panics if the reason is not among the rule's possible results
+// (Gives).
 func (r *Rule) roleFor(reason Reason) Role {
-	for _, g := range r.Gives {
-		if g.Reason == reason {
-			return g.Role
+	for _, result := range r.Gives {
+		if result.Reason == reason {
+			return result.Role
 		}
 	}
-	panic("role: a rule returned a reason that is missing from its Rule.Gives: " + string(reason))
+	panic("role: cannot find the role for reason " + string(reason) + ": the rule does not list it in Rule.Gives")
 }

@@ -7,8 +7,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// answerStatus says whether a party answered a source: a questionnaire or a focus group that was held to prepare the
-// agenda item. A larger value means stronger evidence.
+// answerStatus says whether a party answered a questionnaire or focus group that was held to prepare the agenda item.
+// The values are ordered, so that max picks the strongest evidence of an answer.
 type answerStatus int
 
 const (
@@ -28,13 +28,14 @@ func (f *partyFacts) answeredSources() answerStatus {
 	return strongest
 }
 
-// answeredSource returns whether the party answered source, which is a questionnaire or a focus group. If the
-// respondents are anonymous, it infers the answer for a group from how many people were asked and how many answered.
+// answeredSource returns whether the party answered source, which is a questionnaire or a focus group. For anonymous
+// respondents, it infers a group's status from the numbers of people who were asked and who answered.
 func (f *partyFacts) answeredSource(source *eventv1.ConsultedSource) answerStatus {
-	if slices.ContainsFunc(f.party.Members, func(id string) bool { return slices.Contains(source.Respondents, id) }) {
+	isRespondent := func(id string) bool { return slices.Contains(source.Respondents, id) }
+	if slices.ContainsFunc(f.party.Members, isRespondent) {
 		return answeredYes
 	}
-	if !f.party.Group || f.party.Undeclared {
+	if !f.party.Group || f.party.Undeclared { // the anonymous numbers only describe declared groups
 		return answeredNo
 	}
 
@@ -57,8 +58,8 @@ func (f *partyFacts) answeredSource(source *eventv1.ConsultedSource) answerStatu
 	return answeredUnknown
 }
 
-// countInParty adds up the counts of the constituencies that belong to the party. For StrictUsers it subtracts the
-// people whom the department employs.
+// countInParty returns how many of the counted people belong to the party, given head counts by constituency. The party
+// StrictUsers (service users) excludes department employees, so they are subtracted.
 func (f *partyFacts) countInParty(counts []*eventv1.ConstituencyCount) (people uint32) {
 	for _, c := range counts {
 		if f.party.represents(c.Constituency) {
@@ -72,24 +73,26 @@ func (f *partyFacts) countInParty(counts []*eventv1.ConstituencyCount) (people u
 	return people
 }
 
-// certainlyAnswered reports whether a member of the party must have answered a questionnaire or focus group, judging by
-// its numbers of respondents per constituency.
+// certainlyAnswered reports whether the numbers of respondents per constituency prove that a member of the party
+// answered a questionnaire or focus group.
 func (f *partyFacts) certainlyAnswered(source *eventv1.ConsultedSource) bool {
-	return slices.ContainsFunc(source.AnsweredBy, func(c *eventv1.ConstituencyCount) bool {
-		if !f.party.represents(c.Constituency) {
+	return slices.ContainsFunc(source.AnsweredBy, func(respondents *eventv1.ConstituencyCount) bool {
+		if !f.party.represents(respondents.Constituency) {
 			return false
 		}
+		if f.party.Who != StrictUsers {
+			return respondents.People > 0
+		}
 
-		employed := c.Employed
-		if !decision.IsComplete(source) { // assume that every employee who was asked answered
+		// The party StrictUsers excludes department employees, so there must be more respondents than employees.
+		employees := respondents.Employed
+		if !decision.IsComplete(source) { // employment is not fully known: assume that all employees asked answered
 			for _, asked := range source.Asked {
-				if asked.Constituency == c.Constituency {
-					employed = asked.Employed
+				if asked.Constituency == respondents.Constituency {
+					employees = asked.Employed
 				}
 			}
 		}
-
-		// StrictUsers excludes employees, so there must be more respondents than employees.
-		return c.People > 0 && (f.party.Who != StrictUsers || c.People > employed)
+		return respondents.People > employees
 	})
 }

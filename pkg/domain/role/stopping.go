@@ -7,22 +7,22 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Weak is the flag of a vote that would change the result in fewer than 5 of 100 cases if everyone else voted at
-// random.
+// Weak is a flag in Judgement.Flags. It means that the party's vote would change the result in fewer than 5 of 100
+// cases if everyone else voted at random.
 const Weak = "weak"
 
 // CanStop is the translation key for the remark that a party can block the proposal alone. Observations returns it, but
 // it never occurs in Judgement.Flags.
 const CanStop = "can_stop"
 
-// Observations returns the translation keys of the remarks to show for a judgement's flags. stops says whether the
-// party can block the proposal alone. In that case CanStop replaces the flag Weak, because a veto seldom changes the
-// result but is not weak.
-func Observations(flags []string, stops bool) []string {
-	if !stops {
+// Observations returns the translation keys of the remarks to show for a judgement. Normally these are its flags. If
+// the party can block the proposal alone, Observations adds CanStop and removes Weak, because a veto is not weak even
+// if it seldom changes the result.
+func Observations(flags []string, canBlock bool) []string {
+	if !canBlock {
 		return flags
 	}
-	flags = slices.DeleteFunc(slices.Clone(flags), func(f string) bool { return f == Weak })
+	flags = slices.DeleteFunc(slices.Clone(flags), func(flag string) bool { return flag == Weak })
 	return append(flags, CanStop)
 }
 
@@ -30,6 +30,6 @@ func Observations(flags []string, stops bool) []string {
 // proposal.
 func (f *partyFacts) canBlockAlone() bool {
 	rule := f.decision.Charter.GetRule()
-	return decision.ByObjection(rule) || rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY ||
-		slices.ContainsFunc(f.voters, f.hasVeto)
+	anyoneCanBlock := decision.ByObjection(rule) || rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY
+	return anyoneCanBlock || slices.ContainsFunc(f.voters, f.hasVeto)
 }

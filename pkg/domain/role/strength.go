@@ -27,10 +27,11 @@ type Strength struct {
 	// Prevent and Initiate are Coleman's powers to prevent and to initiate action (Coleman 1971), in [0,1]; nil if
 	// power is undefined.
 	Prevent, Initiate *big.Rat
-	// Seconds is the party's speaking time on the item up to the close, SecondsAll everyone's; 0 if not measured.
+	// Seconds is the party's speaking time on the agenda item before the vote closed. SecondsAll is the speaking time
+	// of all participants. Both are 0 if no time was measured.
 	Seconds, SecondsAll int
-	// Voice is the party's share of speaking time divided by its share of the people present. 1 is proportional; 0
-	// means silent or not measured.
+	// Voice is the party's share of speaking time divided by its share of the people present. For example, it is 2 if a
+	// quarter of the people spoke for half of the time. It is 0 if the party was silent or no time was measured.
 	Voice float64
 	// AdviceGiven counts the party's advice and proposals on the item up to the close. AdviceAnswered counts those
 	// that another person answered within AnsweredWithin.
@@ -41,7 +42,8 @@ type Strength struct {
 	Success string
 }
 
-// Strength returns the figures of a party.
+// Strength returns the figures that show how much influence a party had in the decision, such as its ballots, speaking
+// time and voting power.
 func (c *Case) Strength(party Party) Strength {
 	f := c.facts(party)
 	var s Strength
@@ -60,7 +62,7 @@ func (c *Case) Strength(party Party) Strength {
 	hasYesNoRule := f.decision.Charter.GetRule() != nil && !c.isMultiOption()
 	if voters := f.powerVoters(); len(voters) > 0 && hasYesNoRule {
 		if index, err := c.jointPower(voters); err == nil {
-			s.Prevent, s.Initiate = index.Prevent(), index.Initiate()
+			s.Prevent, s.Initiate = index.Prevent(), index.Initiate() // the power to block, and to pass, a proposal
 		}
 	}
 
@@ -76,14 +78,17 @@ func (c *Case) Margin(party Party) int { return c.facts(party).margin() }
 // margin returns the fewest of the party's ballots that would have had to differ to change the outcome. It returns 0 if
 // the party could not change the outcome.
 func (f *partyFacts) margin() int {
-	if f.roleCase.isMultiOption() || f.decision.Secret != nil || f.poll.Outcome(f.roleCase.choice).Outcome != f.outcome {
-		return 0 // the outcome does not follow from open yes/no ballots
+	if f.roleCase.isMultiOption() || f.decision.Secret != nil {
+		return 0 // there are no open yes/no ballots
+	}
+	if recount := f.poll.Outcome(f.roleCase.choice); recount.Outcome != f.outcome {
+		return 0 // the recorded outcome does not follow from the ballots
 	}
 	return f.poll.Margin(f.roleCase.choice, f.actualVoters)
 }
 
-// powerVoters returns the voters whose joint power is reported for the party: its voters who took part or, if none did,
-// all its voters.
+// powerVoters returns the voters whose joint power is reported for the party. These are the members who actually voted.
+// If no member voted, they are all members with a vote.
 func (f *partyFacts) powerVoters() []int {
 	if len(f.actualVoters) > 0 {
 		return f.actualVoters
@@ -109,15 +114,16 @@ func (f *partyFacts) success() string {
 	}
 }
 
-// weightsBeforeDismissals is like ballotWeights, but still counts an objection as "against" after it was dismissed.
-// Otherwise a group could make its objectors look successful by dismissing their objections. An objection that was
-// withdrawn or integrated into the proposal does not count.
+// weightsBeforeDismissals returns the weight of the party's ballots for and against the proposal. Unlike ballotWeights,
+// it counts a dismissed objection as "against". Otherwise, dismissing an objection would hide that the objector lost.
 func (f *partyFacts) weightsBeforeDismissals() (yes, no uint64) {
 	yes, no = f.ballotWeights()
 	for _, i := range f.actualVoters {
 		id := f.voterID(i)
 		objected := f.decision.Ballots[id].Choice == eventv1.Choice_CHOICE_AGAINST
-		if objected && f.decision.Choice(id) == eventv1.Choice_CHOICE_ABSTAIN && f.objectionDismissed(id) {
+		// Choice turns every settled objection into an abstention. A withdrawn or integrated objection stays one.
+		countedAsAbstention := f.decision.Choice(id) == eventv1.Choice_CHOICE_ABSTAIN
+		if objected && countedAsAbstention && f.objectionDismissed(id) {
 			no += f.poll.Voters[i].Weight
 		}
 	}
@@ -125,8 +131,8 @@ func (f *partyFacts) weightsBeforeDismissals() (yes, no uint64) {
 	return yes, no
 }
 
-// objectionDismissed reports whether the participant's objection was dismissed, and was not withdrawn or integrated
-// afterwards. It ignores acts from before the objector voted again.
+// objectionDismissed reports whether the participant's objection was dismissed, and was not later withdrawn or
+// integrated into the proposal. If the objector voted again, earlier acts are superseded and do not count.
 func (f *partyFacts) objectionDismissed(objector string) bool {
 	dismissed := false
 	for _, a := range f.decision.Acts {
@@ -146,9 +152,9 @@ func (f *partyFacts) objectionDismissed(objector string) bool {
 
 // speakingTime returns the party's speaking time and the total speaking time, in seconds. ratio is the party's share of
 // the time divided by its share of the people present.
-func (f *partyFacts) speakingTime() (seconds, total int, ratio float64) {
+func (f *partyFacts) speakingTime() (seconds, totalSeconds int, ratio float64) {
 	for _, contribution := range f.roleCase.Contributions {
-		total += int(contribution.Seconds)
+		totalSeconds += int(contribution.Seconds)
 		if slices.Contains(f.party.Members, contribution.By) {
 			seconds += int(contribution.Seconds)
 		}
@@ -166,11 +172,11 @@ func (f *partyFacts) speakingTime() (seconds, total int, ratio float64) {
 		}
 	}
 
-	if total == 0 || membersPresent == 0 {
-		return seconds, total, 0
+	if totalSeconds == 0 || membersPresent == 0 {
+		return seconds, totalSeconds, 0
 	}
-
-	return seconds, total, float64(seconds) * float64(peoplePresent) / (float64(total) * float64(membersPresent))
+	ratio = float64(seconds) * float64(peoplePresent) / (float64(totalSeconds) * float64(membersPresent))
+	return seconds, totalSeconds, ratio
 }
 
 // countAdvice returns how many pieces of advice and proposals the party contributed, and how many of these another
@@ -183,9 +189,9 @@ func (f *partyFacts) countAdvice() (given, answered int) {
 		}
 
 		given++
-		isTimelyAnswer := func(r Contribution) bool {
-			return r.Session == advice.Session && r.Answers == advice.Number && r.By != advice.By &&
-				r.At.Sub(advice.At) <= AnsweredWithin
+		isTimelyAnswer := func(reply Contribution) bool {
+			refersToAdvice := reply.Session == advice.Session && reply.Answers == advice.Number
+			return refersToAdvice && reply.By != advice.By && reply.At.Sub(advice.At) <= AnsweredWithin
 		}
 		if slices.ContainsFunc(f.roleCase.Replies, isTimelyAnswer) {
 			answered++
@@ -212,7 +218,7 @@ func (f *partyFacts) addStrength(j *Judgement) {
 		return
 	}
 	if f.roleCase.isMultiOption() {
-		f.strengthAmongOptions(j)
+		f.addStrengthAmongOptions(j)
 		return
 	}
 
@@ -220,18 +226,25 @@ func (f *partyFacts) addStrength(j *Judgement) {
 	switch {
 	case err == nil:
 		f.addPower(j, index)
-	case f.roleCase.Hurried && isTooLarge(err):
+	case f.roleCase.Hurried && isTooLarge(err): // the caller cannot wait, so leave the power for a later run
 		f.addFlag(PowerLater)
 	}
 
-	// A right to block counts only if the party's vote was effective: either its role was decisive, or it had power and
-	// the consensus was not merely claimed.
-	hasPower := func() bool { return f.roleCase.electorateVerdict(f.powerVoters()) == power.HasPower }
-	wasAsked := j.Reason != UnverifiedConsensus
-	j.CanStop = f.canBlockAlone() && (j.RoleAtDecision == Decisive || wasAsked && hasPower())
+	j.CanStop = f.canBlockAlone() && f.hadEffectiveVote(j)
 	if len(f.actualVoters) > 0 {
 		j.Pivotal = f.pivotal()
 	}
+}
+
+// hadEffectiveVote reports whether the party's right to vote was real, and did not exist only on paper.
+func (f *partyFacts) hadEffectiveVote(j *Judgement) bool {
+	switch {
+	case j.RoleAtDecision == Decisive:
+		return true
+	case j.Reason == UnverifiedConsensus: // no record shows that the party was asked
+		return false
+	}
+	return f.roleCase.electorateVerdict(f.powerVoters()) == power.HasPower
 }
 
 // powerIndex returns the party's power in a yes/no vote. The party must have a vote.
@@ -242,7 +255,8 @@ func (f *partyFacts) powerIndex() (power.Index, error) {
 	return f.roleCase.personPower(f.voters[0])
 }
 
-// addPower copies the figures of index into j, and flags a weak vote.
+// addPower copies the voting power from index into j, and adds the flag Weak if it is low. A group gets Coleman's
+// indices (Prevent, Initiate), and a person gets the Shapley-Shubik index.
 func (f *partyFacts) addPower(j *Judgement, index power.Index) {
 	j.Power = index.Banzhaf
 	if f.party.Group {
@@ -263,8 +277,9 @@ func (f *partyFacts) pivotal() Pivotal {
 		return f.pivotalInSecretVote()
 	case len(f.decision.Ballots) == 0:
 		return ""
-	case len(f.actualVoters) == 1:
-		return pivotalIf(f.roleCase.pivotalEach()[f.actualVoters[0]])
+	case len(f.actualVoters) == 1: // the results for single voters are cached
+		isPivotalByVoter := f.roleCase.pivotalEach()
+		return pivotalIf(isPivotalByVoter[f.actualVoters[0]])
 	}
 	return pivotalIf(f.poll.Pivotal(f.roleCase.choice, f.actualVoters))
 }
@@ -276,52 +291,53 @@ func pivotalIf(pivotal bool) Pivotal {
 	return NotPivotal
 }
 
-// pivotalInSecretVote computes pivotality from the totals by constituency. It returns Suppressed unless these totals
-// may be published and the party's voters are exactly those of one or more whole constituencies, because any other
-// answer could reveal individual choices.
+// pivotalInSecretVote returns whether different ballots from the party would have changed the outcome of a secret vote.
+// It uses the totals by constituency (stakeholder group). It returns Suppressed if the answer could reveal individual
+// choices.
 func (f *partyFacts) pivotalInSecretVote() Pivotal {
 	if !f.party.Group || !f.roleCase.Publishable() {
 		return Suppressed
 	}
 
-	var codes []string
+	var constituencies []string
 	inParty := map[int]bool{}
 	for _, i := range f.voters {
 		inParty[i] = true
-		if code := f.poll.Voters[i].Constituency; !slices.Contains(codes, code) {
-			codes = append(codes, code)
+		if code := f.poll.Voters[i].Constituency; !slices.Contains(constituencies, code) {
+			constituencies = append(constituencies, code)
 		}
 	}
 
+	// The party must consist of whole constituencies, because only their totals are public.
 	for i, v := range f.poll.Voters {
-		if slices.Contains(codes, v.Constituency) && !inParty[i] {
+		if slices.Contains(constituencies, v.Constituency) && !inParty[i] {
 			return Suppressed
 		}
 	}
 
-	return pivotalIf(f.poll.PivotalOfTotals(f.decision.Secret, codes))
+	return pivotalIf(f.poll.PivotalOfTotals(f.decision.Secret, constituencies))
 }
 
-// smallestPublishable is the minimum number of voters that a constituency needs before its totals in a secret vote may
+// minVotersToPublish is the minimum number of voters that a constituency needs before its totals in a secret vote may
 // be published (docs/rules/figures.md).
-const smallestPublishable = 5
+const minVotersToPublish = 5
 
 // Publishable reports whether the totals by constituency of a secret vote may be shown without revealing individual
-// choices. Every constituency must have totals, at least smallestPublishable voters, and a vote that was not unanimous.
+// choices. Every constituency must have totals, at least minVotersToPublish voters, and a vote that was not unanimous.
 func (c *Case) Publishable() bool {
 	totals := c.Decision.Secret
 	if totals == nil || len(totals.ByConstituency) == 0 {
 		return false
 	}
 
-	votersByConstituency := map[string]int{}
+	voterCounts := map[string]int{}
 	for _, v := range c.poll().Voters {
-		votersByConstituency[v.Constituency]++
+		voterCounts[v.Constituency]++
 	}
 
-	for code, n := range votersByConstituency {
-		tally := totals.ByConstituency[code]
-		if n < smallestPublishable || tally == nil {
+	for constituency, voterCount := range voterCounts {
+		tally := totals.ByConstituency[constituency]
+		if voterCount < minVotersToPublish || tally == nil {
 			return false
 		}
 		isUnanimous := max(tally.For, tally.Against, tally.Abstain) == tally.For+tally.Against+tally.Abstain

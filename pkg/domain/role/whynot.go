@@ -26,8 +26,9 @@ type Obstacle struct {
 // once.
 const maxObstacles = 14
 
-// Obstacles lists the reasons that prevented a decisive role, in the order of the rules, and whether the role would
-// have been decisive without them. A decisive role has no obstacles. It does not change the case.
+// Obstacles explains why the party's role was not decisive. It removes one obstacle after another from a copy of the
+// case, and returns them in that order. decisiveWithout says whether the role became decisive in the end. For a role
+// that is already decisive, it returns nil and false.
 func (c *Case) Obstacles(party Party) (obstacles []Obstacle, decisiveWithout bool) {
 	trial := c.trialCopy()
 	for range maxObstacles {
@@ -37,19 +38,20 @@ func (c *Case) Obstacles(party Party) (obstacles []Obstacle, decisiveWithout boo
 		}
 
 		remedy := trial.removeObstacle(&j, &party)
-		if remedy == "" || slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Remedy == remedy }) {
+		alreadyTried := slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Remedy == remedy })
+		if remedy == "" || alreadyTried {
 			return obstacles, false
 		}
 
 		obstacles = append(obstacles, Obstacle{Rule: j.Rule, Reason: j.Reason, Remedy: remedy})
-		trial = trial.trialCopy()
+		trial = trial.trialCopy() // a new copy has no stale caches
 	}
 
 	return obstacles, false
 }
 
 // trialCopy returns a copy of the case that the caller may change, to see which role would result. Judging the copy
-// gives roles without their figures.
+// skips the computation of voting power.
 func (c *Case) trialCopy() *Case {
 	d := c.Decision.Clone()
 	d.Charter = proto.CloneOf(d.Charter)
@@ -59,67 +61,69 @@ func (c *Case) trialCopy() *Case {
 
 	trial := c.withDecision(d)
 	trial.Participants = slices.Clone(c.Participants)
-	trial.Games, trial.OnlyRoles = c.Games, true
+	trial.Games = c.Games // share the cache
+	trial.OnlyRoles = true
 	return trial
 }
 
-// removeObstacle undoes whatever kept the party from a decisive role in j, and returns a code that names the remedy. It
-// returns "" if the meeting could not have avoided the obstacle. It modifies c, which must come from trialCopy.
+// removeObstacle changes the case so that j.Reason no longer keeps the party from a decisive role. It returns a code
+// that names the change, or "" if the meeting could not have avoided the obstacle. c must come from trialCopy.
 func (c *Case) removeObstacle(j *Judgement, party *Party) string {
-	d := c.Decision
+	vote := c.Decision
 	switch j.Reason {
 	case MinutesDisputed:
-		d.Disputed = false
+		vote.Disputed = false
 		return "minutes_settled"
 	case NoRule:
-		d.Charter = cmp.Or(d.Charter, &eventv1.Charter{})
-		d.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
+		vote.Charter = cmp.Or(vote.Charter, &eventv1.Charter{})
+		vote.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}
 		if c.isMultiOption() {
-			d.Charter.Rule.Method = eventv1.Method_METHOD_APPROVAL
+			vote.Charter.Rule.Method = eventv1.Method_METHOD_APPROVAL
 		}
-		if d.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION {
-			d.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
+		if vote.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION {
+			vote.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
 		}
 
 		return "rule_recorded"
 	case NoDecision:
-		d.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
-		d.Acts = slices.DeleteFunc(d.Acts, hasKind(eventv1.ActKind_ACT_KIND_DEFERRED))
+		vote.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
+		vote.Acts = slices.DeleteFunc(vote.Acts, hasKind(eventv1.ActKind_ACT_KIND_DEFERRED))
 		return "decision_reached"
 	case UnverifiedConsensus:
-		d.Claimed = eventv1.Outcome_OUTCOME_UNSPECIFIED
+		vote.Claimed = eventv1.Outcome_OUTCOME_UNSPECIFIED
 		c.addBallots(party)
 		return "assent_recorded"
 	case ProxyOutOfConstituency:
 		for _, id := range party.Members {
-			if e := d.ElectorOf(id); e.GetProxy() != nil {
+			if e := vote.ElectorOf(id); e.GetProxy() != nil {
 				e.Proxy.Instructed = true
 			}
 		}
 		return "proxy_instructed"
-	case TokenVote:
+	case TokenVote: // the party's vote could never change the outcome
 		return c.setInclusiveRule()
 	case NeedsRatification:
-		d.Charter.Ratification = eventv1.Ratification_RATIFICATION_NONE
+		vote.Charter.Ratification = eventv1.Ratification_RATIFICATION_NONE
 		return "no_ratification_on_merits"
 	case ObjectionDismissed:
-		for i, a := range d.Acts {
+		for i, a := range vote.Acts {
 			// Keep the objection, because it shows that the party took part.
 			if a.Kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED {
-				d.Acts[i].ActRecorded = proto.CloneOf(a.ActRecorded)
-				d.Acts[i].ByElectorate = true
+				vote.Acts[i].ActRecorded = proto.CloneOf(a.ActRecorded)
+				vote.Acts[i].ByElectorate = true
 			}
 		}
 		return "objection_judged_by_group"
 	case Overridden:
-		d.Acts = slices.DeleteFunc(d.Acts, replacesDecision)
+		vote.Acts = slices.DeleteFunc(vote.Acts, replacesDecision)
 		return "not_reversed"
 	case ImplementationRefused:
-		d.Acts = slices.DeleteFunc(d.Acts, hasKind(eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED))
+		vote.Acts = slices.DeleteFunc(vote.Acts, hasKind(eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED))
 		return "not_refused"
 	}
 
-	const ruleWithoutVote, ruleTookNoPart = 4, 5 // both can give VoiceOnly, so check the rule's ID
+	// These two role rules share a reason (VoiceOnly), so only their IDs tell them apart.
+	const ruleWithoutVote, ruleTookNoPart = 4, 5
 	switch j.Rule {
 	case ruleWithoutVote:
 		return c.giveVotes(party)
@@ -136,32 +140,33 @@ func hasKind(kind eventv1.ActKind) func(decision.Act) bool {
 	return func(a decision.Act) bool { return a.Kind == kind }
 }
 
-// giveVotes gives every member of the party a binding vote and a ballot, and returns the code of that remedy. If the
-// party is a group without members, it first invents one member.
+// giveVotes changes a what-if copy of the case, so that every member of the party has a binding vote and a ballot. It
+// returns the code of that remedy.
 func (c *Case) giveVotes(party *Party) string {
-	// party.Sits lists the constituencies of a group.
+	// A group without members gets an invented member from the first of its constituencies (Sits).
 	if len(party.Members) == 0 && len(party.Sits) > 0 {
 		c.Participants = append(c.Participants, Participant{ID: party.Who, Constituency: party.Sits[0]})
 		party.Members = []string{party.Who}
 	}
 
-	d := c.Decision
+	vote := c.Decision
 	for _, id := range party.Members {
-		e := d.ElectorOf(id)
-		if e == nil {
-			e = &eventv1.Elector{Participant: id, Constituency: c.constituency(id)}
-			d.Electors = append(d.Electors, e)
+		elector := vote.ElectorOf(id)
+		if elector == nil {
+			elector = &eventv1.Elector{Participant: id, Constituency: c.constituency(id)}
+			vote.Electors = append(vote.Electors, elector)
 		}
-		e.Standing = eventv1.Standing_STANDING_BINDING_VOTE
-		e.Recused, e.Present = false, true
-		e.Weight = max(e.Weight, 1)
+		elector.Standing = eventv1.Standing_STANDING_BINDING_VOTE
+		elector.Recused, elector.Present = false, true
+		elector.Weight = max(elector.Weight, 1)
 	}
 
 	c.addBallots(party)
 	return "binding_vote"
 }
 
-// addBallots adds a ballot (see mandateBallot) for every member of the party who has a binding vote and did not use it.
+// addBallots changes a what-if copy of the case: it adds a ballot for every member of the party who could vote but did
+// not.
 func (c *Case) addBallots(party *Party) {
 	d := c.Decision
 	if d.Ballots == nil {
@@ -170,17 +175,20 @@ func (c *Case) addBallots(party *Party) {
 
 	for _, id := range party.Members {
 		_, voted := d.Ballots[id]
-		if e := d.ElectorOf(id); !voted && decision.Binding(e.GetStanding()) && !e.Recused {
-			d.Ballots[id] = c.mandateBallot(e)
+		elector := d.ElectorOf(id)
+		mayVote := decision.Binding(elector.GetStanding()) && !elector.GetRecused()
+		if mayVote && !voted {
+			d.Ballots[id] = c.plausibleBallot(elector)
 		}
 	}
 }
 
-// mandateBallot returns a plausible ballot for an elector who cast none: the ballot of another elector with the same
-// mandate, or else an abstention.
-func (c *Case) mandateBallot(e *eventv1.Elector) decision.Ballot {
+// plausibleBallot invents a ballot for an elector who cast none. It copies the ballot of another elector with the same
+// mandate (a shared voting instruction). Without such an elector, it returns an abstention.
+func (c *Case) plausibleBallot(e *eventv1.Elector) decision.Ballot {
 	for _, other := range c.Decision.Electors {
-		if b, voted := c.Decision.Ballots[other.Participant]; voted && e.Mandate != "" && other.Mandate == e.Mandate {
+		sharesMandate := e.Mandate != "" && other.Mandate == e.Mandate
+		if b, voted := c.Decision.Ballots[other.Participant]; voted && sharesMandate {
 			return decision.Ballot{Choice: b.Choice, Selection: b.Selection}
 		}
 	}
@@ -193,21 +201,22 @@ func (c *Case) mandateBallot(e *eventv1.Elector) decision.Ballot {
 }
 
 // setInclusiveRule replaces the voting rule with one under which every group has some power, and returns the code of
-// that remedy. For a yes/no vote, the new rule requires a majority in every constituency. For a choice among options it
-// is approval voting, under which the other voters can always produce a tie that one vote decides.
+// that remedy.
 func (c *Case) setInclusiveRule() string {
 	if c.isMultiOption() {
+		// In approval voting, the other voters can always produce a tie that a single vote decides.
 		c.Decision.Charter.Rule = &eventv1.Rule{
 			Method: eventv1.Method_METHOD_APPROVAL, Options: uint32(len(c.Decision.Options)),
 		}
 		return "another_rule"
 	}
 
+	// For a yes/no vote, require a majority in every constituency.
 	rule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES}
-	var codes []string
+	var seenConstituencies []string
 	for _, v := range c.poll().Voters {
-		if !slices.Contains(codes, v.Constituency) {
-			codes = append(codes, v.Constituency)
+		if !slices.Contains(seenConstituencies, v.Constituency) {
+			seenConstituencies = append(seenConstituencies, v.Constituency)
 			rule.Constituencies = append(rule.Constituencies, &eventv1.ConstituencyRule{Of: []string{v.Constituency}})
 		}
 	}

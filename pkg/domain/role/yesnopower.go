@@ -15,21 +15,25 @@ import (
 
 // Limits of work for one case, in the unit of power.MaxWork. 1<<24 takes about a tenth of a second.
 const (
-	// hurriedPeopleWork limits the work for the power of all individual voters together, if Case.Hurried is set.
+	// hurriedPeopleWork is the total work allowed for computing the voting power of individuals, if the caller cannot
+	// wait (Case.Hurried).
 	hurriedPeopleWork = 1 << 24
-	// hurriedGroupsWork limits the work for the power of all groups together, if Case.Hurried is set. Each group gets
-	// an equal share.
+	// hurriedGroupsWork is the total work allowed for computing the voting power of groups, if the caller cannot wait
+	// (Case.Hurried). Each group gets an equal share.
 	hurriedGroupsWork = 1 << 26
-	// verdictWork limits one search for powerless voters; most need a tiny part of it. It ignores Case.Hurried, so that
-	// the roles never depend on that setting. A case can spend it three times: on the whole electorate, on the people
-	// who voted yes or no, and on all abstainers together. countedVerdict handles the voters it leaves unproven.
+	// verdictWork is the work allowed for one search for powerless voters. Most searches need far less. The limit is
+	// the same for a Hurried case, so that the roles never depend on that setting.
+	//
+	// A case can spend this work three times: on the whole electorate, on the people who voted yes or no, and on all
+	// abstainers together.
 	verdictWork = 1 << 26
 )
 
-// yesNoGame is a poll converted to a game of package power, in which each bloc of voters is one player.
+// yesNoGame is a yes/no vote in the form that package power analyses. Each voter is a player, except that a bloc of
+// voters who vote alike is a single player.
 type yesNoGame struct {
 	power.Game
-	playerOf []int // by index of the voter in the poll
+	playerOf []int // maps a voter's index in the poll to the index of their player
 	maxWork  int   // limits the computation of verdicts
 
 	verdicts *powerResult[[]power.Verdict] // by player; nil until first use
@@ -41,7 +45,7 @@ type powerResult[T any] struct {
 	err   error
 }
 
-// memo returns c.Games, and creates it first if the caller has set none.
+// memo returns the cache of voting power (c.Games). It creates the cache if the caller has set none.
 func (c *Case) memo() *power.Memo {
 	if c.Games == nil {
 		c.Games = &power.Memo{}
@@ -49,7 +53,8 @@ func (c *Case) memo() *power.Memo {
 	return c.Games
 }
 
-// electorateGame returns the game of all voters of the case.
+// electorateGame returns the vote as a game of package power in which the whole electorate takes part. The result is
+// cached.
 func (c *Case) electorateGame() *yesNoGame {
 	if c.gameCache == nil {
 		c.gameCache = &yesNoGame{maxWork: verdictWork}
@@ -58,29 +63,29 @@ func (c *Case) electorateGame() *yesNoGame {
 	return c.gameCache
 }
 
-// personPower returns the power indices of one voter, or of the voter's bloc. The first call computes them for all
-// voters. If c.Hurried is set, a lower work limit applies, and a power/too-large error means that the figures are left
-// for later.
+// personPower returns the voting power of one voter, or of the bloc that the voter belongs to. The first call computes
+// and caches the power of all voters. It returns power/too-large if that exceeds the work limit, which is lower if
+// c.Hurried is set.
 func (c *Case) personPower(voter int) (power.Index, error) {
-	g := c.electorateGame()
+	game := c.electorateGame()
 	if c.playerIndices == nil {
 		maxWork := power.MaxWork
 		if c.Hurried {
 			maxWork = hurriedPeopleWork
 		}
 
-		indices, err := c.memo().AllWithin(g.Game, maxWork)
+		indices, err := c.memo().AllWithin(game.Game, maxWork)
 		c.playerIndices = &powerResult[[]power.Index]{indices, err}
 	}
 
 	if c.playerIndices.err != nil {
 		return power.Index{}, c.playerIndices.err
 	}
-	return c.playerIndices.value[g.playerOf[voter]], nil
+	return c.playerIndices.value[game.playerOf[voter]], nil
 }
 
-// jointPower returns the power of the given voters if they vote as a bloc, without the Shapley-Shubik index. If
-// c.Hurried is set, a lower work limit applies, and a power/too-large error means that the figure is left for later.
+// jointPower returns the voting power of the given voters if they all vote alike. It omits the Shapley-Shubik index. It
+// returns power/too-large if the computation exceeds the work limit, which is lower if c.Hurried is set.
 func (c *Case) jointPower(voters []int) (power.Index, error) {
 	var key []byte
 	for _, i := range voters {
@@ -95,7 +100,9 @@ func (c *Case) jointPower(voters []int) (power.Index, error) {
 		maxWork = hurriedGroupsWork / c.groupCount()
 	}
 
-	game, playerOf := c.poll().Game(append(slices.Clone(c.blocs()), voters)...)
+	// As an additional bloc, the voters become a single player of the game.
+	blocs := append(slices.Clone(c.blocs()), voters)
+	game, playerOf := c.poll().Game(blocs...)
 	index, err := c.memo().BanzhafWithin(game, playerOf[voters[0]], maxWork)
 	putLazily(&c.jointIndices, string(key), powerResult[power.Index]{index, err})
 
@@ -113,8 +120,8 @@ func (c *Case) groupCount() (groups int) {
 	return groups
 }
 
-// verdict returns whether the given voters together can ever change the result of g. That is the case exactly if at
-// least one of them can. If no coalition can win g, it returns Unknown and an error that matches decision.OutOfReach.
+// verdict returns whether the given voters together can ever change the result of g. They can if and only if at least
+// one of them can. If no coalition can win g, it returns Unknown and an error that matches decision.OutOfReach.
 func (c *Case) verdict(g *yesNoGame, voters []int) (power.Verdict, error) {
 	if g.verdicts == nil {
 		verdicts, err := c.memo().Verdicts(g.Game, g.maxWork)
@@ -124,18 +131,19 @@ func (c *Case) verdict(g *yesNoGame, voters []int) (power.Verdict, error) {
 		return power.Unknown, g.verdicts.err
 	}
 
-	var unproven []int // players
+	var undecidedPlayers []int // players for whom the quick search above found no answer
 	for _, i := range voters {
-		switch g.verdicts.value[g.playerOf[i]] {
+		player := g.playerOf[i]
+		switch g.verdicts.value[player] {
 		case power.HasPower:
 			return power.HasPower, nil
 		case power.Unknown:
-			unproven = append(unproven, g.playerOf[i])
+			undecidedPlayers = append(undecidedPlayers, player)
 		}
 	}
 
-	for _, player := range unproven {
-		if verdict := c.countedVerdict(g, player); verdict != power.Powerless {
+	for _, player := range undecidedPlayers {
+		if verdict := c.verdictByFullCount(g, player); verdict != power.Powerless {
 			return verdict, nil
 		}
 	}
@@ -143,13 +151,12 @@ func (c *Case) verdict(g *yesNoGame, voters []int) (power.Verdict, error) {
 	return power.Powerless, nil
 }
 
-// countedVerdict decides by a full count whether a player of g has power. It is the last resort after the limited
-// search, so that a role never contradicts a power figure of exactly 0. It returns Unknown if the electorate is too
-// large for such figures, which usually takes about a second to find out.
-func (c *Case) countedVerdict(g *yesNoGame, player int) power.Verdict {
+// verdictByFullCount returns whether a player of g can ever change the result, by computing the player's exact power.
+// It is the slow fallback for the quick search, and ensures that a role never contradicts a displayed power of 0.
+func (c *Case) verdictByFullCount(g *yesNoGame, player int) power.Verdict {
 	electorate := c.electorateGame()
 	indices, err := c.memo().All(electorate.Game)
-	if err != nil {
+	if err != nil { // the electorate is too large for any power to be displayed; finding that out takes about a second
 		return power.Unknown
 	}
 	if g == electorate {
@@ -170,25 +177,27 @@ func (c *Case) electorateVerdict(voters []int) power.Verdict {
 	return verdict
 }
 
-// isPowerlessAtActualTurnout reports whether the given voters certainly cannot change the result, if only they and the
-// people who voted yes or no take part.
+// isPowerlessAtActualTurnout reports whether the given voters certainly cannot change the result at the actual turnout.
+// It ignores all other voters who abstained or did not vote.
 func (c *Case) isPowerlessAtActualTurnout(voters []int) bool {
 	abstainers := slices.DeleteFunc(slices.Clone(voters), c.votedYesOrNo)
 
-	// Everyone who voted yes or no shares one game. An abstainer needs a game that includes them, but interchangeable
-	// abstainers have the same answer.
-	if len(abstainers) == 0 {
+	if len(abstainers) == 0 { // one cached game serves everyone who voted yes or no
 		if c.turnoutGameCache == nil {
 			c.turnoutGameCache = c.newTurnoutGame(nil, verdictWork)
 		}
 		return c.isProvenPowerless(c.turnoutGameCache, voters)
 	}
 
-	compute := func() bool { return c.isProvenPowerless(c.newTurnoutGame(abstainers, c.abstainerWork()), voters) }
+	compute := func() bool {
+		gameWithAbstainers := c.newTurnoutGame(abstainers, c.abstainerWork())
+		return c.isProvenPowerless(gameWithAbstainers, voters)
+	}
 	if len(voters) > 1 {
 		return compute()
 	}
 
+	// Single abstainers of the same kind (weight, constituency, …) have the same answer.
 	kind := c.voterKinds()[voters[0]]
 	if _, cached := c.powerlessAbstainers[kind]; !cached {
 		putLazily(&c.powerlessAbstainers, kind, compute())
@@ -196,15 +205,16 @@ func (c *Case) isPowerlessAtActualTurnout(voters []int) bool {
 	return c.powerlessAbstainers[kind]
 }
 
-// isProvenPowerless reports whether some voters together certainly cannot change the result of g. That includes a game
-// that no coalition wins.
+// isProvenPowerless reports whether the given voters together certainly cannot change the result of g. It is also true
+// if the proposal cannot pass even when everyone votes yes (decision.OutOfReach).
 func (c *Case) isProvenPowerless(g *yesNoGame, voters []int) bool {
 	verdict, err := c.verdict(g, voters)
 	return verdict == power.Powerless || decision.OutOfReach(err)
 }
 
-// abstainerWork returns the work limit for testing whether one party that abstained is powerless. Every party that may
-// need this test gets an equal share of verdictWork, so that the order in which parties are judged does not matter.
+// abstainerWork returns the work limit for testing whether one party that abstained is powerless. It divides
+// verdictWork equally among all possible tests: one for each kind of abstainer, and one for each group. The order in
+// which parties are judged then does not matter.
 func (c *Case) abstainerWork() int {
 	abstainerKinds := map[voterKind]bool{}
 	for i, kind := range c.voterKinds() {
@@ -216,8 +226,7 @@ func (c *Case) abstainerWork() int {
 	return verdictWork / (len(abstainerKinds) + c.groupCount())
 }
 
-// newTurnoutGame returns the game among the people who voted yes or no, and the given abstainers. Its playerOf is
-// indexed like the full poll, and is valid only for these voters.
+// newTurnoutGame returns the voting game restricted to the people who voted yes or no, plus the given abstainers.
 func (c *Case) newTurnoutGame(abstainers []int, maxWork int) *yesNoGame {
 	isIncluded := make([]bool, len(c.poll().Voters))
 	for i := range isIncluded {
@@ -240,7 +249,7 @@ func (c *Case) newTurnoutGame(abstainers []int, maxWork int) *yesNoGame {
 	}
 
 	game, playerByTurnoutIndex := turnoutPoll.Game(turnoutBlocs...)
-	playerOf := make([]int, len(isIncluded))
+	playerOf := make([]int, len(isIncluded)) // indexed like the full poll; valid only for included voters
 	for i, included := range isIncluded {
 		if included {
 			playerOf[i] = playerByTurnoutIndex[turnoutIndex(i)]
