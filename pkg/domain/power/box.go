@@ -29,38 +29,36 @@ const maxPlayers = 10_000
 // playerClass is a set of players who have the same weight in every condition, and therefore the same power.
 type playerClass struct {
 	players       []int
-	shift         []uint64 // one player's weights packed like a key, plus a head count of 1 if Shapley is computed
+	packedWeights []uint64 // what one player adds to a polynomial's key: the weights and, for Shapley, 1 person
 	conditionMask uint64   // bit k is set if the players have weight in condition k
 }
 
 // playerGroup is a set of player classes that have a positive weight in exactly the same conditions, for example the
 // members of one constituency.
 type playerGroup struct {
-	classes []playerClass
-	// conditionMask has bit k set if the group's players have a positive weight in condition k.
-	conditionMask uint64
+	classes       []playerClass
+	conditionMask uint64      // bit k is set if the group's players have a positive weight in condition k
 	polynomial    *polynomial // cached result of setCounter.polynomialOf; never changed afterwards
 }
 
-// setCounter counts the sets of players that weigh at most bounds[k] in every condition k. These sets are called
-// "inside the box". Normally they are the players who vote no while the proposal still passes.
+// setCounter counts the sets of players whose total weight is at most bounds[k] in every condition k. Normally such a
+// set stands for players who can all vote no while the proposal still passes.
 type setCounter struct {
-	ring   ring
-	mode   countMode
-	voters int // the number of players
-	// countsLosing means that the counted sets are the losing coalitions instead.
+	ring        ring
+	mode        countMode
+	playerCount int // the number of players
+	// countsLosing is true if the counted sets are losing coalitions of yes voters. Otherwise they are the no voters
+	// that a winning coalition leaves out.
 	countsLosing bool
-	bounds       []uint64   // by condition
-	fields       []bitField // position of condition k in a key
+	bounds       []uint64   // the largest total weight that a counted set may have, by condition
+	fields       []bitField // where a key stores each condition's weight sum
 	groups       []*playerGroup
 }
 
 // bitField locates the bits that hold one condition's weight sum in the key of a polynomial's term.
 type bitField struct {
-	// word is the index of the key's word that contains the bits.
-	word int
-	// shift is the position of the lowest bit in that word.
-	shift int
+	word  int // index of the key's word that contains the bits
+	shift int // position of the field's lowest bit in its word
 	mask  uint64
 }
 
@@ -82,9 +80,13 @@ func newSetCounter(g Game, maxWork int, mode countMode) (*setCounter, error) {
 			len(g.Players), maxPlayers)
 	}
 
-	counter := &setCounter{mode: mode, voters: len(g.Players), countsLosing: g.Any}
-	if len(g.Quotas) == 1 && g.Quotas[0]-1 < g.total(0)-g.Quotas[0] {
-		counter.countsLosing = true // with one condition both ways to count are valid, so use the smaller bound
+	counter := &setCounter{mode: mode, playerCount: len(g.Players), countsLosing: g.Any}
+	if len(g.Quotas) == 1 {
+		// With one condition, either losing or winning coalitions can be counted. The smaller bound is cheaper.
+		maxYesInLoss, maxNoInWin := g.Quotas[0]-1, g.total(0)-g.Quotas[0]
+		if maxYesInLoss < maxNoInWin {
+			counter.countsLosing = true
+		}
 	}
 
 	weights := counter.reduceWeights(g)
@@ -96,35 +98,35 @@ func newSetCounter(g Game, maxWork int, mode countMode) (*setCounter, error) {
 
 	counter.layoutKeys()
 	counter.ring.maxWork = maxWork
-	counter.sortPlayers(weights)
+	counter.groupPlayers(weights)
 	return counter, nil
 }
 
-// reduceWeights sets sc.bounds, and returns the weights by player and condition. It uses the smallest numbers that give
-// the same game: weights are divided by their common factor, and capped at the bound plus 1.
+// reduceWeights sets sc.bounds, the largest weight that a counted set of players may have in each condition. It returns
+// the weights by player and condition, reduced to the smallest numbers that give the same game.
 func (sc *setCounter) reduceWeights(g Game) [][]uint64 {
 	weights := make([][]uint64, len(g.Players))
 	for i := range weights {
 		weights[i] = make([]uint64, 0, len(g.Quotas))
 	}
 
-	// All conditions with bound 0 mean "the set contains none of these players", so they share one column.
-	vetoColumn := -1
+	// A bound of 0 means "the set contains none of these players". All such conditions share one column of weights.
+	zeroBoundColumn := -1
 	for k, quota := range g.Quotas {
 		bound := g.total(k) - quota
 		if sc.countsLosing {
 			bound = quota - 1
 		}
 
-		factor := int64(0)
+		commonFactor := int64(0)
 		for _, p := range g.Players {
-			factor = gcd(factor, p.Weights[k])
+			commonFactor = gcd(commonFactor, p.Weights[k])
 		}
 
-		bound /= factor
+		bound /= commonFactor
 		column := len(sc.bounds)
-		if bound == 0 && vetoColumn >= 0 {
-			column = vetoColumn
+		if bound == 0 && zeroBoundColumn >= 0 {
+			column = zeroBoundColumn
 		} else {
 			sc.bounds = append(sc.bounds, uint64(bound))
 			for i := range weights {
@@ -133,11 +135,12 @@ func (sc *setCounter) reduceWeights(g Game) [][]uint64 {
 		}
 
 		if bound == 0 {
-			vetoColumn = column
+			zeroBoundColumn = column
 		}
 
 		for i, p := range g.Players {
-			weights[i][column] = max(weights[i][column], uint64(min(p.Weights[k]/factor, bound+1)))
+			reduced := min(p.Weights[k]/commonFactor, bound+1) // all weights above the bound have the same effect
+			weights[i][column] = max(weights[i][column], uint64(reduced))
 		}
 	}
 
@@ -152,10 +155,10 @@ func gcd(a, b int64) int64 {
 	return a
 }
 
-// layoutKeys assigns each condition a bit field in the packed keys of the polynomials, and initializes sc.ring. The
-// lowest bits of a key hold the number of people.
+// layoutKeys decides how a set of players is packed into a key, and initializes sc.ring for that layout. The lowest
+// bits of a key hold the number of players. One bit field for each condition follows, with the players' total weight.
 func (sc *setCounter) layoutKeys() {
-	usedBits, word := bits.Len(uint(sc.voters)), 0
+	usedBits, word := bits.Len(uint(sc.playerCount)), 0
 	sc.fields = make([]bitField, len(sc.bounds))
 	for k, bound := range sc.bounds {
 		// One extra bit is needed, because the sum of two keys can reach 2*bound+1.
@@ -164,38 +167,40 @@ func (sc *setCounter) layoutKeys() {
 			usedBits = 0
 			word++
 		}
-		sc.fields[k] = bitField{word: word, shift: usedBits, mask: (^uint64(0) >> (64 - width)) << usedBits}
+		ones := ^uint64(0) >> (64 - width)
+		sc.fields[k] = bitField{word: word, shift: usedBits, mask: ones << usedBits}
 		usedBits += width
 	}
 
 	r := &sc.ring
 	r.keyWords = word + 1
-	r.countWords = sc.voters/bits.UintSize + 1
-	r.sizeMask = 1<<bits.Len(uint(sc.voters)) - 1
+	r.countWords = sc.playerCount/bits.UintSize + 1 // a count can reach 2^playerCount
+	r.sizeMask = 1<<bits.Len(uint(sc.playerCount)) - 1
 	r.overflowBits, r.overflowBias = make([]uint64, r.keyWords), make([]uint64, r.keyWords)
 	r.shiftedKey = make([]uint64, r.keyWords)
 
-	for k, f := range sc.fields {
+	for k, field := range sc.fields {
 		// Adding the bias to a sum sets the field's top bit exactly if the sum exceeds its bound.
 		overflowBit := uint64(1) << bits.Len64(sc.bounds[k])
-		r.overflowBits[f.word] |= overflowBit << f.shift
-		r.overflowBias[f.word] |= (overflowBit - 1 - sc.bounds[k]) << f.shift
+		r.overflowBits[field.word] |= overflowBit << field.shift
+		r.overflowBias[field.word] |= (overflowBit - 1 - sc.bounds[k]) << field.shift
 	}
 }
 
-// sortPlayers fills sc.groups. Players with equal weights form a class, and classes that have weight in the same
+// groupPlayers fills sc.groups. Players with equal weights form a class, and classes that have weight in the same
 // conditions form a group. weights is indexed by player and then by condition.
-func (sc *setCounter) sortPlayers(weights [][]uint64) {
+func (sc *setCounter) groupPlayers(weights [][]uint64) {
 	classes := make([]playerClass, len(weights))
 	for i, playerWeights := range weights {
-		// Start with one class for each player. Its shift packs the player's weights into one key.
-		class := playerClass{players: []int{i}, shift: make([]uint64, sc.ring.keyWords)}
+		// Start with one class for each player.
+		class := playerClass{players: []int{i}, packedWeights: make([]uint64, sc.ring.keyWords)}
 		if sc.mode == withShapley {
-			class.shift[0] = 1 // one more person in the set
+			class.packedWeights[0] = 1 // the lowest bits count the people in a set
 		}
-		for condition, w := range playerWeights {
-			class.shift[sc.fields[condition].word] |= w << sc.fields[condition].shift
-			if w > 0 {
+		for condition, weight := range playerWeights {
+			field := sc.fields[condition]
+			class.packedWeights[field.word] |= weight << field.shift
+			if weight > 0 {
 				class.conditionMask |= 1 << condition
 			}
 		}
@@ -203,7 +208,7 @@ func (sc *setCounter) sortPlayers(weights [][]uint64) {
 	}
 
 	slices.SortFunc(classes, func(x, y playerClass) int {
-		return cmp.Or(cmp.Compare(x.conditionMask, y.conditionMask), slices.Compare(x.shift, y.shift),
+		return cmp.Or(cmp.Compare(x.conditionMask, y.conditionMask), slices.Compare(x.packedWeights, y.packedWeights),
 			cmp.Compare(x.players[0], y.players[0]))
 	})
 
@@ -211,20 +216,23 @@ func (sc *setCounter) sortPlayers(weights [][]uint64) {
 		if len(sc.groups) == 0 || sc.groups[len(sc.groups)-1].conditionMask != class.conditionMask {
 			sc.groups = append(sc.groups, &playerGroup{conditionMask: class.conditionMask})
 		}
-		g := sc.groups[len(sc.groups)-1]
-		if last := len(g.classes) - 1; last >= 0 && slices.Equal(g.classes[last].shift, class.shift) {
-			g.classes[last].players = append(g.classes[last].players, class.players...)
+		group := sc.groups[len(sc.groups)-1]
+		last := len(group.classes) - 1
+		if last >= 0 && slices.Equal(group.classes[last].packedWeights, class.packedWeights) {
+			group.classes[last].players = append(group.classes[last].players, class.players...)
 		} else {
-			g.classes = append(g.classes, class)
+			group.classes = append(group.classes, class)
 		}
 	}
 }
 
 // findPlayer returns the group and the class of a player, who must be in the game.
 func (sc *setCounter) findPlayer(player int) (*playerGroup, playerClass) {
-	for _, g := range sc.groups {
-		if i := slices.IndexFunc(g.classes, func(k playerClass) bool { return slices.Contains(k.players, player) }); i >= 0 {
-			return g, g.classes[i]
+	for _, group := range sc.groups {
+		for _, class := range group.classes {
+			if slices.Contains(class.players, player) {
+				return group, class
+			}
 		}
 	}
 	return nil, playerClass{}
@@ -235,25 +243,27 @@ func (sc *setCounter) findPlayer(player int) (*playerGroup, playerClass) {
 func (sc *setCounter) polynomialOf(g *playerGroup) polynomial {
 	if g.polynomial == nil {
 		firstClass := g.classes[0]
-		p := sc.ring.equalPlayers(firstClass.shift, len(firstClass.players))
+		p := sc.ring.equalPlayers(firstClass.packedWeights, len(firstClass.players))
 		p = sc.addPlayers(p, g.classes[1:])
 		g.polynomial = &p
 	}
 	return *g.polynomial
 }
 
-// addPlayers returns p extended by all players of classes, which it adds one by one. It reuses the memory of p.
+// addPlayers takes a polynomial p that counts sets of players, and extends it by all players of classes, one by one. It
+// reuses the memory of p.
 func (sc *setCounter) addPlayers(p polynomial, classes []playerClass) polynomial {
 	playersLeft := countPlayers(classes)
 	for _, class := range classes {
 		for range class.players {
-			sc.ring.expectWork(playersLeft * p.words()) // each player costs a pass over p, and p never shrinks
-			p = sc.ring.addPlayer(p, class.shift)
+			// Give up early if the work limit is out of reach: each player costs a pass over p, and p never shrinks.
+			sc.ring.expectWork(playersLeft * p.words())
+			p = sc.ring.addPlayer(p, class.packedWeights)
 			playersLeft--
 		}
 	}
 
-	sc.ring.spare = polynomial{}
+	sc.ring.spare = polynomial{} // release the scratch buffer
 	return p
 }
 
@@ -265,8 +275,8 @@ func countPlayers(classes []playerClass) (players int) {
 	return players
 }
 
-// sumOut returns p without the sums of some conditions in its keys; cells whose keys become equal are added up. Bit k
-// of conditions selects condition k.
+// sumOut removes the weight sums of some conditions from the keys of p, and adds up the terms whose keys become equal.
+// Bit k of conditions selects condition k.
 func (sc *setCounter) sumOut(p polynomial, conditions uint64) polynomial {
 	if conditions == 0 {
 		return p
@@ -283,51 +293,50 @@ func (sc *setCounter) sumOut(p polynomial, conditions uint64) polynomial {
 }
 
 // countOthers returns the polynomial that counts the sets of players outside the target group, or of all players if
-// target is nil. The result tracks weight sums only for the conditions of target.
+// target is nil. The result tracks weight sums only for the conditions in which target has weight.
 func (sc *setCounter) countOthers(target *playerGroup) polynomial {
-	remaining := slices.DeleteFunc(slices.Clone(sc.groups), func(g *playerGroup) bool { return g == target })
-	stayOpen := uint64(0)
+	remaining := slices.DeleteFunc(slices.Clone(sc.groups), func(group *playerGroup) bool { return group == target })
+	targetConditions := uint64(0)
 	if target != nil {
-		stayOpen = target.conditionMask
+		targetConditions = target.conditionMask
 	}
 
-	// Add one group at a time. openMask has the conditions whose sums p tracks; each is dropped as soon as no remaining
-	// group has weight in it.
+	// Add one group at a time. To keep p small, stop tracking a condition once no remaining group has weight in it.
 	p := sc.ring.emptySet()
-	var openMask uint64
+	var tracked uint64 // bit k is set while p tracks condition k
 	for len(remaining) > 0 && !sc.ring.exceeded {
-		next := sc.cheapestGroup(remaining, openMask, stayOpen)
-		g := remaining[next]
+		next := sc.cheapestGroup(remaining, tracked, targetConditions)
+		group := remaining[next]
 		remaining = slices.Delete(remaining, next, next+1)
 
-		neededLater := stayOpen | conditionsOfOthers(remaining, g)
-		p = sc.addGroup(p, g, g.conditionMask&^(openMask|neededLater))
-		openMask |= g.conditionMask
-		p = sc.sumOut(p, openMask&^neededLater)
-		openMask &= neededLater
+		neededLater := targetConditions | conditionsOfOthers(remaining, group)
+		exclusiveToGroup := group.conditionMask &^ (tracked | neededLater)
+		p = sc.addGroup(p, group, exclusiveToGroup)
+		tracked |= group.conditionMask
+		p = sc.sumOut(p, tracked&^neededLater)
+		tracked &= neededLater
 	}
 
 	return p
 }
 
-// conditionsOfOthers returns the bit mask of the conditions in which any of the groups has weight, ignoring the group
-// except.
-func conditionsOfOthers(groups []*playerGroup, except *playerGroup) (conditions uint64) {
+// conditionsOfOthers returns the union of the condition masks of all groups but one.
+func conditionsOfOthers(groups []*playerGroup, excluded *playerGroup) (conditions uint64) {
 	for _, g := range groups {
-		if g != except {
+		if g != excluded {
 			conditions |= g.conditionMask
 		}
 	}
 	return conditions
 }
 
-// addGroup returns the polynomial p extended by the players of g. It reuses the memory of p. ownConditions is a bit
-// mask of the conditions in which only g has weight; addGroup may drop their sums from the result.
-func (sc *setCounter) addGroup(p polynomial, g *playerGroup, ownConditions uint64) polynomial {
-	// Either multiply p by g's polynomial, or add g's players one by one. Each added player costs a pass over at least
-	// as many cells as either polynomial has. So multiplying is cheaper if the shorter polynomial has hardly more cells
-	// than g has players, as when all weights are equal.
-	groupPolynomial := sc.sumOut(sc.polynomialOf(g), ownConditions)
+// addGroup returns the polynomial p extended by the players of g. It reuses the memory of p. exclusiveConditions is a
+// bit mask of the conditions in which only g has weight; the result need not track their sums.
+func (sc *setCounter) addGroup(p polynomial, g *playerGroup, exclusiveConditions uint64) polynomial {
+	// There are two equivalent methods. Multiplying by g's polynomial costs one pass for each term of the shorter
+	// polynomial. Adding g's players one by one costs one pass for each player. Multiply if the shorter polynomial has
+	// few terms, as when all weights are equal.
+	groupPolynomial := sc.sumOut(sc.polynomialOf(g), exclusiveConditions)
 	if min(sc.ring.len(p), sc.ring.len(groupPolynomial)) <= 2*countPlayers(g.classes) {
 		return sc.ring.multiply(p, groupPolynomial)
 	}
@@ -336,21 +345,22 @@ func (sc *setCounter) addGroup(p polynomial, g *playerGroup, ownConditions uint6
 }
 
 // cheapestGroup returns the index of the group in remaining that keeps the polynomial smallest if it is added next.
-// openMask has the conditions whose weight sums the polynomial tracks now, and stayOpen those that it must track to the
-// end.
-func (sc *setCounter) cheapestGroup(remaining []*playerGroup, openMask, stayOpen uint64) int {
-	best, fewestCells := 0, 0.0
+// trackedNow is the bit mask of the conditions whose weight sums the polynomial tracks. trackedToEnd marks the
+// conditions that it must never drop.
+func (sc *setCounter) cheapestGroup(remaining []*playerGroup, trackedNow, trackedToEnd uint64) int {
+	best, fewestTerms := 0, 0.0
 	for i, g := range remaining {
-		stillOpen := (openMask | g.conditionMask) & (stayOpen | conditionsOfOthers(remaining, g))
-		maxCells := 1.0
+		neededLater := trackedToEnd | conditionsOfOthers(remaining, g)
+		trackedAfter := (trackedNow | g.conditionMask) & neededLater
+		maxTerms := 1.0 // one term for each combination of the tracked sums
 		for k, bound := range sc.bounds {
-			if stillOpen>>k&1 == 1 {
-				maxCells *= float64(bound) + 1
+			if trackedAfter>>k&1 == 1 {
+				maxTerms *= float64(bound) + 1
 			}
 		}
 
-		if i == 0 || maxCells < fewestCells {
-			best, fewestCells = i, maxCells
+		if i == 0 || maxTerms < fewestTerms {
+			best, fewestTerms = i, maxTerms
 		}
 	}
 
@@ -364,9 +374,9 @@ type countFactors struct {
 	rest polynomial // players who share no condition with the group; its keys have only the number of people
 }
 
-// factorsFor returns the generating function that counts all coalitions, as the product of two polynomials. The factor
-// base includes the players of g. The factor rest has only players who share no condition (a quota of the voting rule)
-// with g. computeIndex needs this split for the players of g.
+// factorsFor returns the polynomial that counts the sets of all players, split into two factors. The factor base
+// includes the players of g. The factor rest has only players who share no condition (a quota of the voting rule) with
+// g.
 func (sc *setCounter) factorsFor(g *playerGroup) countFactors {
 	others := sc.countOthers(g)
 	// If g shares no condition with another group, its polynomial can stay a separate factor.
@@ -374,7 +384,8 @@ func (sc *setCounter) factorsFor(g *playerGroup) countFactors {
 		return countFactors{base: sc.polynomialOf(g), rest: others}
 	}
 
-	return countFactors{base: sc.addGroup(others, g, 0), rest: sc.ring.emptySet()}
+	const dropNoConditions = 0
+	return countFactors{base: sc.addGroup(others, g, dropNoConditions), rest: sc.ring.emptySet()}
 }
 
 // computeIndex returns the power of one player of class. It counts the player's swings: the sets that stay within the
@@ -386,19 +397,22 @@ func (sc *setCounter) computeIndex(factors countFactors, class playerClass) (Ind
 		return Index{}, sc.tooLarge()
 	}
 
-	// Take the player out, keep the sets that the player would push over a bound, and total them by their size.
+	withoutPlayer := r.removePlayer(factors.base, class.packedWeights)
+	swings := r.overflowingCells(withoutPlayer, class.packedWeights)
+
+	// Total the swings by their number of people, and combine them with the sets of the unrelated players.
 	sizeOnlyMask := make([]uint64, r.keyWords)
 	sizeOnlyMask[0] = r.sizeMask
-	swings := r.project(r.overflowingCells(r.removePlayer(factors.base, class.shift), class.shift), sizeOnlyMask)
+	swings = r.project(swings, sizeOnlyMask)
 	swings = r.multiply(swings, factors.rest)
-	setsInside := new(big.Int).Mul(r.sum(factors.base), r.sum(factors.rest))
+	setsWithinBounds := new(big.Int).Mul(r.sum(factors.base), r.sum(factors.rest))
 
 	if r.exceeded {
 		return Index{}, sc.tooLarge()
 	}
 
-	index := Index{Swings: r.sum(swings), Voters: sc.voters, Winning: sc.winningCoalitions(setsInside)}
-	index.Banzhaf = new(big.Rat).SetFrac(index.Swings, new(big.Int).Lsh(big.NewInt(1), uint(sc.voters-1)))
+	index := Index{Swings: r.sum(swings), Voters: sc.playerCount, Winning: sc.winningCoalitions(setsWithinBounds)}
+	index.Banzhaf = new(big.Rat).SetFrac(index.Swings, powerOfTwo(sc.playerCount-1))
 	if sc.mode == withShapley {
 		index.Shapley = sc.shapley(swings)
 	}
@@ -412,40 +426,41 @@ func (sc *setCounter) winningCoalitions(setsWithinBounds *big.Int) *big.Int {
 	if !sc.countsLosing {
 		return setsWithinBounds
 	}
-	coalitions := new(big.Int).Lsh(big.NewInt(1), uint(sc.voters))
+	coalitions := powerOfTwo(sc.playerCount)
 	return coalitions.Sub(coalitions, setsWithinBounds)
 }
 
-// shapley returns the Shapley-Shubik index, given a player's swings by the number s of other players in them. Each
-// swing is weighted by s!(n-s-1)!/n!, the share of the orders of n players in which exactly those s come before the
-// player (Shapley & Shubik 1954). That weight is the same for s and n-1-s, so it does not matter whether the keys count
-// the yes voters or the no voters.
+// shapley returns a player's Shapley-Shubik index: the share of the n! orders of all players in which this player's
+// vote decides (Shapley & Shubik 1954). swings counts the coalitions in which the player decides, by their number s of
+// other players. Each such coalition stands for s!(n-1-s)! orders.
+//
+// That number is the same for s and n-1-s, so swings may count either the yes voters or the no voters.
 func (sc *setCounter) shapley(swings polynomial) *big.Rat {
-	n := int64(sc.voters)
-	weightSize := int64(-1) // the number of others for which weight is computed; -1 before the first cell
-	orders, weight, term := new(big.Int), new(big.Int), new(big.Int)
+	n := int64(sc.playerCount)
+	currentSize := int64(-1) // the s for which ordersPerSwing is valid; -1 before the first term
+	decidingOrders, ordersPerSwing, scratch := new(big.Int), new(big.Int), new(big.Int)
 	for i := range sc.ring.len(swings) {
 		s := int64(sc.ring.key(swings, i)[0])
-		if weightSize < 0 {
-			weightSize = s
-			weight.MulRange(1, s)
-			weight.Mul(weight, term.MulRange(1, n-1-s))
+		if currentSize < 0 {
+			currentSize = s
+			ordersPerSwing.MulRange(1, s)
+			ordersPerSwing.Mul(ordersPerSwing, scratch.MulRange(1, n-1-s))
 		}
 
-		for ; weightSize < s; weightSize++ {
-			weight.Mul(weight, term.SetInt64(weightSize+1))
-			weight.Quo(weight, term.SetInt64(n-1-weightSize))
+		for ; currentSize < s; currentSize++ { // s ascends, so update the factorials step by step
+			ordersPerSwing.Mul(ordersPerSwing, scratch.SetInt64(currentSize+1))
+			ordersPerSwing.Quo(ordersPerSwing, scratch.SetInt64(n-1-currentSize))
 		}
 
-		count := new(big.Int).SetBits(sc.ring.count(swings, i))
-		orders.Add(orders, term.Mul(count, weight))
+		swingCount := new(big.Int).SetBits(sc.ring.count(swings, i))
+		decidingOrders.Add(decidingOrders, scratch.Mul(swingCount, ordersPerSwing))
 	}
 
-	return new(big.Rat).SetFrac(orders, term.MulRange(1, n))
+	return new(big.Rat).SetFrac(decidingOrders, scratch.MulRange(1, n))
 }
 
 // tooLarge returns the error for a count that exceeded its limit of memory or work.
 func (sc *setCounter) tooLarge() error {
 	return refuse(CodeTooLarge, "an exact count over %d players and %d conditions needs more memory or time than is "+
-		"set aside; use smaller weights (a common unit) or fewer overlapping conditions", sc.voters, len(sc.bounds))
+		"set aside; use smaller weights (a common unit) or fewer overlapping conditions", sc.playerCount, len(sc.bounds))
 }

@@ -36,10 +36,10 @@ type polynomial struct {
 // buffers, and the work done so far.
 type ring struct {
 	keyWords, countWords       int        // machine words in the key and in the count of one cell
-	sizeMask                   uint64     // selects the number of people in word 0 of a key
-	overflowBits, overflowBias []uint64   // a sum exceeds its bound if (key+bias)&bits is not zero
-	spare                      polynomial // buffer that addPlayer swaps with its argument
-	shiftedKey                 []uint64   // the key that shiftKey computed last
+	sizeMask                   uint64     // the bits in a key's first word that hold the number of people
+	overflowBits, overflowBias []uint64   // (key+overflowBias)&overflowBits is nonzero if a sum exceeds its bound
+	spare                      polynomial // scratch buffer for the next result of addPlayer
+	shiftedKey                 []uint64   // output of the latest call to shiftKey
 	work, maxWork              int        // words computed so far, and their limit
 	exceeded                   bool       // maxWords or maxWork was exceeded, so all results are invalid
 }
@@ -91,29 +91,30 @@ func (r *ring) shiftKey(key, shift []uint64) bool {
 	return overflow == 0
 }
 
-// merge returns the polynomial a + x^shift * b, without the cells whose sums exceed their bounds. It reuses the memory
-// of dst.
+// merge returns the polynomial a + x^shift * b. It merges the sorted cells (terms) of both, like a merge sort, and
+// drops the cells whose weight sums exceed their bounds. It reuses the memory of dst.
 func (r *ring) merge(dst, a, b polynomial, shift []uint64) polynomial {
 	dst.keys, dst.counts = dst.keys[:0], dst.counts[:0]
 	i, j := 0, 0 // the next cells of a and b
 	lenA, lenB := r.len(a), r.len(b)
-	hasMoved := false // r.shiftedKey holds the shifted key of cell j
+	hasCellB := false // true while r.shiftedKey holds the shifted key of b's cell j
 	for !r.exceeded {
-		for !hasMoved && j < lenB {
-			hasMoved = r.shiftKey(r.key(b, j), shift)
-			if !hasMoved {
+		// Advance to the next cell of b that stays within the bounds.
+		for !hasCellB && j < lenB {
+			hasCellB = r.shiftKey(r.key(b, j), shift)
+			if !hasCellB {
 				j++
 			}
 		}
 
 		order := -1 // below 0: a's cell comes next; above 0: b's; 0: both have the same key
 		switch {
-		case i == lenA && !hasMoved:
+		case i == lenA && !hasCellB: // both inputs are used up
 			r.addWork(dst.words())
 			return dst
 		case i == lenA:
 			order = 1
-		case hasMoved:
+		case hasCellB:
 			order = slices.Compare(r.key(a, i), r.shiftedKey)
 		}
 
@@ -127,11 +128,12 @@ func (r *ring) merge(dst, a, b polynomial, shift []uint64) polynomial {
 		}
 
 		if order == 0 {
-			add(dst.counts[len(dst.counts)-r.countWords:], r.count(b, j))
+			lastCount := dst.counts[len(dst.counts)-r.countWords:]
+			add(lastCount, r.count(b, j))
 		}
 		if order >= 0 {
 			j++
-			hasMoved = false
+			hasCellB = false
 		}
 		r.exceeded = dst.words() > maxWords
 	}
@@ -139,27 +141,31 @@ func (r *ring) merge(dst, a, b polynomial, shift []uint64) polynomial {
 	return dst
 }
 
-// addPlayer returns p * (1 + x^shift), which counts the sets with one more player, who is either in a set or not. shift
-// holds that player's weights. It reuses the memory of p.
+// addPlayer extends p, which counts sets of players, by one more player whose packed weights are shift. Each set either
+// lacks or includes that player, so the result is p * (1 + x^shift). It reuses the memory of p.
 func (r *ring) addPlayer(p polynomial, shift []uint64) polynomial {
 	next := r.merge(r.spare, p, p, shift)
 	r.spare = p
 	return next
 }
 
-// equalPlayers returns the polynomial (1 + x^shift)^players, which counts the sets of players who all have the same
-// weights. It computes the counts directly as binomial coefficients.
+// equalPlayers returns the polynomial (1 + x^shift)^players. It counts the subsets of players who all have the same
+// packed weights, shift. The number of subsets of each size is a binomial coefficient.
 func (r *ring) equalPlayers(shift []uint64, players int) polynomial {
 	p := r.emptySet()
 	if slices.Equal(shift, p.keys) { // the shift is zero, so all 2^players sets have the key of the empty set
-		copy(p.counts, new(big.Int).Lsh(big.NewInt(1), uint(players)).Bits())
+		copy(p.counts, powerOfTwo(players).Bits())
 		return p
 	}
 
 	binomial, factor := big.NewInt(1), new(big.Int)
-	for j := 1; j <= players && !r.exceeded && r.shiftKey(p.keys[len(p.keys)-r.keyWords:], shift); j++ {
-		binomial.Mul(binomial, factor.SetInt64(int64(players-j+1)))
-		binomial.Quo(binomial, factor.SetInt64(int64(j)))
+	for size := 1; size <= players && !r.exceeded; size++ {
+		lastKey := p.keys[len(p.keys)-r.keyWords:]
+		if withinBounds := r.shiftKey(lastKey, shift); !withinBounds {
+			break
+		}
+		binomial.Mul(binomial, factor.SetInt64(int64(players-size+1)))
+		binomial.Quo(binomial, factor.SetInt64(int64(size)))
 		p.keys = append(p.keys, r.shiftedKey...)
 		p.counts = append(p.counts, make([]big.Word, r.countWords)...)
 		copy(p.counts[len(p.counts)-r.countWords:], binomial.Bits())
@@ -169,11 +175,11 @@ func (r *ring) equalPlayers(shift []uint64, players int) polynomial {
 	return p
 }
 
-// multiply returns a*b, without the cells whose sums exceed their bounds. It adds the product of each pair of cells to
-// the cell with the sum of their keys, which it finds in a hash table.
+// multiply returns the product of two polynomials, without the cells (terms) whose weight sums exceed their bounds.
 func (r *ring) multiply(a, b polynomial) polynomial {
-	var p polynomial
-	index := cellIndex{ring: r, slots: make([]int32, 1<<6)}
+	const initialSlots = 64
+	var result polynomial
+	index := cellIndex{ring: r, slots: make([]int32, initialSlots)}
 	products := r.len(a) * r.len(b)
 	r.addWork(products * r.countWords * (1 + r.countWords/8)) // multiplying long numbers is slower
 
@@ -182,13 +188,14 @@ func (r *ring) multiply(a, b polynomial) polynomial {
 			if r.exceeded {
 				return polynomial{}
 			}
-			if r.shiftKey(r.key(a, i), r.key(b, j)) {
-				addProduct(r.count(p, index.cellFor(&p)), r.count(a, i), r.count(b, j))
+			if withinBounds := r.shiftKey(r.key(a, i), r.key(b, j)); withinBounds {
+				cell := index.cellFor(&result) // the cell whose key is the sum of the two keys
+				addProduct(r.count(result, cell), r.count(a, i), r.count(b, j))
 			}
 		}
 	}
 
-	return r.project(p, r.allBits())
+	return r.project(result, r.allBits()) // with a full mask, this only sorts the cells
 }
 
 // allBits returns a mask for project with every bit of a key set.
@@ -197,12 +204,12 @@ func (r *ring) allBits() []uint64 { return slices.Repeat([]uint64{^uint64(0)}, r
 // cellIndex is a hash table from a key to the position of its cell (term) in a polynomial. It uses open addressing, and
 // is at most half full.
 type cellIndex struct {
-	ring *ring
-	// slots holds the position of a cell plus 1, or 0 for a free slot.
-	slots []int32
+	ring  *ring
+	slots []int32 // the position of a cell plus 1, or 0 for a free slot
 }
 
-// slot returns the slot of a key, or the free slot where it belongs.
+// slot returns the hash table slot that refers to the cell of p with this key. If p has no such cell, it returns the
+// free slot where the key belongs.
 func (t *cellIndex) slot(p polynomial, key []uint64) int {
 	hash := uint64(0)
 	for _, w := range key {
@@ -211,8 +218,12 @@ func (t *cellIndex) slot(p polynomial, key []uint64) int {
 
 	slotBits := bits.Len(uint(len(t.slots))) - 1 // the number of slots is a power of two
 	slot := int(hash >> (64 - slotBits))
-	for t.slots[slot] != 0 && !slices.Equal(t.ring.key(p, int(t.slots[slot]-1)), key) {
-		slot = (slot + 1) & (len(t.slots) - 1)
+	for t.slots[slot] != 0 {
+		cell := int(t.slots[slot] - 1)
+		if slices.Equal(t.ring.key(p, cell), key) {
+			break
+		}
+		slot = (slot + 1) & (len(t.slots) - 1) // linear probing
 	}
 
 	return slot
@@ -227,28 +238,29 @@ func (t *cellIndex) cellFor(p *polynomial) int {
 		return int(t.slots[slot] - 1)
 	}
 
-	n := r.len(*p)
+	newCell := r.len(*p)
 	p.keys = append(p.keys, r.shiftedKey...)
 	p.counts = append(p.counts, make([]big.Word, r.countWords)...)
-	t.slots[slot] = int32(n + 1)
+	t.slots[slot] = int32(newCell + 1) // 0 marks a free slot
 	r.exceeded = r.exceeded || p.words() > maxWords
 
-	if 2*(n+1) > len(t.slots) {
+	if 2*(newCell+1) > len(t.slots) { // more than half full: double the table and rehash
 		t.slots = make([]int32, 2*len(t.slots))
-		for i := range n + 1 {
+		for i := range newCell + 1 {
 			t.slots[t.slot(*p, r.key(*p, i))] = int32(i + 1)
 		}
 	}
 
-	return n
+	return newCell
 }
 
-// removePlayer returns p / (1 + x^shift), which counts the sets without one player whose weights are shift. A set
-// counted in p either lacks the player, or is such a set plus the player. So the result R satisfies R[t] = P[t] -
-// R[t-shift] for every key t within the bounds. Some cells of the result may have count 0.
+// removePlayer is the inverse of addPlayer. It returns p / (1 + x^shift), which counts the sets without one player
+// whose packed weights are shift. Some cells (terms) of the result may have count 0.
 func (r *ring) removePlayer(p polynomial, shift []uint64) polynomial {
 	r.addWork(p.words())
 	rest := polynomial{keys: p.keys, counts: slices.Clone(p.counts)}
+	// Each set in p lacks or includes the player, so rest[key] = p[key] - rest[key-shift]. The keys ascend, so j can
+	// trail i to find the cell at key-shift.
 	j := 0
 	for i := range r.len(p) {
 		for j < i {
@@ -281,7 +293,8 @@ func (r *ring) overflowingCells(p polynomial, shift []uint64) polynomial {
 	return result
 }
 
-// project returns p with every key masked by keep. Cells whose keys become equal are added up.
+// project returns the polynomial p with every key masked by keep. It sorts the cells (terms) by their new keys, and
+// adds up the cells whose keys have become equal.
 func (r *ring) project(p polynomial, keep []uint64) polynomial {
 	if r.exceeded {
 		return polynomial{}
@@ -296,7 +309,9 @@ func (r *ring) project(p polynomial, keep []uint64) polynomial {
 		for w := range keep {
 			masked.keys[i*r.keyWords+w] = p.keys[i*r.keyWords+w] & keep[w]
 		}
-		isSorted = isSorted && (i == 0 || slices.Compare(r.key(masked, i-1), r.key(masked, i)) <= 0)
+		if isSorted && i > 0 {
+			isSorted = slices.Compare(r.key(masked, i-1), r.key(masked, i)) <= 0
+		}
 	}
 
 	if !isSorted {
@@ -331,9 +346,9 @@ func (r *ring) sum(p polynomial) *big.Int {
 func add(a, b []big.Word) {
 	carry := uint(0)
 	for w := range a {
-		var s uint
-		s, carry = bits.Add(uint(a[w]), uint(b[w]), carry)
-		a[w] = big.Word(s)
+		var sum uint
+		sum, carry = bits.Add(uint(a[w]), uint(b[w]), carry)
+		a[w] = big.Word(sum)
 	}
 }
 
@@ -341,13 +356,14 @@ func add(a, b []big.Word) {
 func subtract(a, b []big.Word) {
 	borrow := uint(0)
 	for w := range a {
-		var d uint
-		d, borrow = bits.Sub(uint(a[w]), uint(b[w]), borrow)
-		a[w] = big.Word(d)
+		var difference uint
+		difference, borrow = bits.Sub(uint(a[w]), uint(b[w]), borrow)
+		a[w] = big.Word(difference)
 	}
 }
 
-// addProduct sets dst += a*b. The result must fit into dst.
+// addProduct sets dst += a*b by long multiplication. The numbers have their least significant word first. The result
+// must fit into dst.
 func addProduct(dst, a, b []big.Word) {
 	for i, x := range b {
 		if x == 0 {
@@ -356,9 +372,9 @@ func addProduct(dst, a, b []big.Word) {
 		carry := uint(0)
 		for j := 0; i+j < len(dst); j++ {
 			hi, lo := bits.Mul(uint(x), uint(a[j]))
-			s, c1 := bits.Add(lo, carry, 0)
-			s, c2 := bits.Add(s, uint(dst[i+j]), 0)
-			dst[i+j], carry = big.Word(s), hi+c1+c2
+			sum, carry1 := bits.Add(lo, carry, 0)
+			sum, carry2 := bits.Add(sum, uint(dst[i+j]), 0)
+			dst[i+j], carry = big.Word(sum), hi+carry1+carry2
 		}
 	}
 }

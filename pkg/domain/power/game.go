@@ -48,16 +48,16 @@ func (g Game) Validate() error {
 	for k, quota := range g.Quotas {
 		total := int64(0)
 		for i, p := range g.Players {
-			w := p.Weights[k]
-			if w < 0 {
-				return refuse(CodeNegativeWeight, "player %d weighs %d in condition %d; weights are 0 or more", i+1, w, k+1)
+			weight := p.Weights[k]
+			if weight < 0 {
+				return refuse(CodeNegativeWeight, "player %d weighs %d in condition %d; weights are 0 or more", i+1, weight, k+1)
 			}
-			if w > math.MaxInt64-total {
+			if weight > math.MaxInt64-total {
 				return refuse(CodeWeightsTooHeavy,
 					"the weights of condition %d sum beyond %d; divide weights and quota by a common factor",
 					k+1, int64(math.MaxInt64))
 			}
-			total += w
+			total += weight
 		}
 
 		if quota <= 0 {
@@ -92,10 +92,9 @@ func (g Game) total(k int) int64 {
 	return sum
 }
 
-// Merge contracts players into one whose weights are their sums: a bloc, or a group that is examined as if it voted
-// as one. The merged player takes the lowest position among its members, and the others keep their order. Merge
-// returns the new game and that position. g is not changed. Errors: those of [Game.Validate], power/no-players (no
-// members), power/no-such-player, power/repeated-player.
+// Merge returns a copy of g in which the given members are a single player, with the sums of their weights. It also
+// returns the index of that player, which is the lowest index among the members. The other players keep their order.
+// Errors: those of [Game.Validate], power/no-players (no members), power/no-such-player, power/repeated-player.
 //
 // Deprecated: Tavolo does not call it.
 func Merge(g Game, members []int) (Game, int, error) {
@@ -106,7 +105,7 @@ func Merge(g Game, members []int) (Game, int, error) {
 		return Game{}, 0, refuse(CodeNoPlayers, "a bloc needs at least one member")
 	}
 
-	sums := make([]int64, len(g.Quotas))
+	mergedWeights := make([]int64, len(g.Quotas))
 	isMember := make([]bool, len(g.Players))
 	for _, i := range members {
 		if err := g.checkPlayer(i); err != nil {
@@ -117,7 +116,7 @@ func Merge(g Game, members []int) (Game, int, error) {
 		}
 		isMember[i] = true
 		for k, w := range g.Players[i].Weights {
-			sums[k] += w
+			mergedWeights[k] += w
 		}
 	}
 
@@ -126,7 +125,7 @@ func Merge(g Game, members []int) (Game, int, error) {
 	for i, p := range g.Players {
 		switch {
 		case i == position:
-			merged.Players = append(merged.Players, Player{Weights: sums})
+			merged.Players = append(merged.Players, Player{Weights: mergedWeights})
 		case !isMember[i]:
 			merged.Players = append(merged.Players, Player{Weights: slices.Clone(p.Weights)})
 		}
@@ -135,23 +134,21 @@ func Merge(g Game, members []int) (Game, int, error) {
 	return merged, position, nil
 }
 
-// maxSplits limits how many ways to divide the players into two camps Improper examines. It is enough for every
-// division of 16 players, and for any number of players whose total weight is below maxSplits.
+// maxSplits limits the work of Game.Improper, which tries ways to split the players into two camps. The limit is enough
+// for any 16 players, and for any number of players whose total weight is below it.
 const maxSplits = 1 << 16
 
 // Improper reports whether two disjoint coalitions can both win, so that a proposal and its opposite could both pass.
 // It returns false for an invalid game.
 //
-// The answer is exact for a single condition and for Any games. If several conditions must all hold, Improper reports
-// whether each condition on its own is improper. That is exact if the conditions concern disjoint constituencies.
-// Otherwise false is certain, but true only means "possibly". True also means "possibly" in the rare case that a
-// condition's weight can be divided in more than maxSplits ways.
+// The answer false is always certain. The answer true means only "possibly" in two cases: if several conditions must
+// all hold and have players in common, or if a condition's weight can be divided in more than maxSplits ways.
 func (g Game) Improper() bool {
 	if g.Validate() != nil {
 		return false
 	}
 
-	if !g.Any {
+	if !g.Any { // a coalition needs all quotas, so both camps must be able to reach each quota
 		for k := range g.Quotas {
 			if !g.canSplit(k, k) {
 				return false
@@ -160,6 +157,7 @@ func (g Game) Improper() bool {
 		return true
 	}
 
+	// One quota is enough, and the two camps may reach different ones.
 	for k := range g.Quotas {
 		for l := k; l < len(g.Quotas); l++ {
 			if g.canSplit(k, l) {
@@ -175,7 +173,7 @@ func (g Game) Improper() bool {
 // condition k and the second camp that of condition l. It also returns true if it gives up after maxSplits divisions.
 func (g Game) canSplit(k, l int) bool {
 	quotaK, quotaL := g.Quotas[k], g.Quotas[l]
-	if k == l && quotaK > g.total(k)-quotaK {
+	if k == l && quotaK > g.total(k)-quotaK { // the quota is more than half of the total
 		return false
 	}
 
@@ -191,8 +189,8 @@ func (g Game) canSplit(k, l int) bool {
 		}
 
 		for first, second := range bestSecondByFirst {
-			record(first+min(p.Weights[k], quotaK-first), second)
-			record(first, second+min(p.Weights[l], quotaL-second))
+			record(first+min(p.Weights[k], quotaK-first), second)  // p joins the first camp
+			record(first, second+min(p.Weights[l], quotaL-second)) // p joins the second camp
 		}
 
 		if next[quotaK] == quotaL || len(next) > maxSplits {

@@ -7,7 +7,8 @@ import "slices"
 
 // withoutImpliedConditions returns an equivalent game without the conditions that obviously follow from other ones.
 func (g Game) withoutImpliedConditions() Game {
-	if g.Any || len(g.Quotas) > maxConditions { // the time below grows with the square of the conditions
+	// The checks below assume that all conditions must hold, and take quadratic time in the number of conditions.
+	if g.Any || len(g.Quotas) > maxConditions {
 		return g
 	}
 
@@ -20,8 +21,9 @@ func (g Game) withoutImpliedConditions() Game {
 	return g
 }
 
-// isImpliedByParts reports whether condition k follows from other conditions whose weights are parts of its own, and
-// whose quotas add up to its quota. For example, a majority in each constituency implies a majority of all voters.
+// isImpliedByParts reports whether condition k is redundant because other conditions cover separate parts of its
+// weights, and together require at least its quota. For example, a majority in each constituency implies a majority of
+// all voters.
 func (g Game) isImpliedByParts(k int) bool {
 	uncoveredWeights := g.conditionWeights(k)
 	uncoveredQuota := g.Quotas[k]
@@ -40,30 +42,34 @@ func (g Game) isImpliedByParts(k int) bool {
 	return uncoveredQuota <= 0
 }
 
-// isImpliedByHeadcount reports whether the other conditions need so many players that even the lightest players meet
-// condition k. For example, "at least two people" adds nothing to a majority that needs five people anyway.
+// isImpliedByHeadcount reports whether condition k is redundant because the other conditions require so many players
+// that any such coalition meets k. For example, "at least two people" adds nothing to a majority that needs five
+// people.
 func (g Game) isImpliedByHeadcount(k int) bool {
-	var largestNeed, sumOfNeeds int // the sum is over conditions that have no player in common
-	weightsInSum := make([]int64, len(g.Players))
-	for l, quota := range g.Quotas {
-		if l == k {
+	// Two lower bounds on the size of a winning coalition: the most players that one condition needs, and the sum over
+	// conditions that have no player in common.
+	var maxHeadcount, summedHeadcount int
+	summedWeights := make([]int64, len(g.Players))
+	for other, quota := range g.Quotas {
+		if other == k {
 			continue
 		}
 
-		heaviestFirst := g.sortedWeights(l)
+		heaviestFirst := g.sortedWeights(other)
 		slices.Reverse(heaviestFirst)
-		need := playersNeeded(heaviestFirst, quota)
-		largestNeed = max(largestNeed, need)
+		headcount := playersNeeded(heaviestFirst, quota)
+		maxHeadcount = max(maxHeadcount, headcount)
 
-		if weights := g.conditionWeights(l); areDisjoint(weights, weightsInSum) {
-			sumOfNeeds += need
+		if weights := g.conditionWeights(other); areDisjoint(weights, summedWeights) {
+			summedHeadcount += headcount
 			for i, weight := range weights {
-				weightsInSum[i] += weight
+				summedWeights[i] += weight
 			}
 		}
 	}
 
-	return max(largestNeed, sumOfNeeds) >= playersNeeded(g.sortedWeights(k), g.Quotas[k])
+	lightestFirst := g.sortedWeights(k)
+	return max(maxHeadcount, summedHeadcount) >= playersNeeded(lightestFirst, g.Quotas[k])
 }
 
 // areDisjoint reports whether no player has a positive weight in both lists.
@@ -76,7 +82,8 @@ func areDisjoint(a, b []int64) bool {
 	return true
 }
 
-// playersNeeded returns how many weights, taken in order, it takes to reach quota. Their total must reach it.
+// playersNeeded returns how many players from the start of weights are needed to reach quota. The sum of all weights
+// must be at least quota.
 func playersNeeded(weights []int64, quota int64) (players int) {
 	for ; quota > 0; players++ {
 		quota -= weights[players]

@@ -6,21 +6,20 @@ import (
 )
 
 const (
-	// memoBytes limits the estimated size of a Memo, which is enough for about 1,600 games of fifteen players. A Memo
+	// maxMemoBytes limits the estimated size of a Memo. It is enough for about 1,600 games of fifteen players. A Memo
 	// that grows beyond it is emptied.
-	memoBytes = 1 << 20
+	maxMemoBytes = 1 << 20
 	// indexBytes is the estimated size of one player's cached Index.
 	indexBytes = 40
 )
 
-// Memo caches the power of games, because a group that decides by one rule, with the same participants, has the same
-// game again and again. Callers must not change the results. A Memo is safe for concurrent use; a nil Memo caches
-// nothing.
+// Memo caches computed voting power. A body that keeps its voting rule and its members has the same Game in every
+// decision. Callers must not change the results. A Memo is safe for concurrent use; a nil Memo caches nothing.
 type Memo struct {
 	mu      sync.Mutex // guards the fields below
 	results map[memoKey]memoResult
 	bytes   int // estimated size of results
-	work    int // see Work
+	work    int // total cost of all computations so far, in the unit of MaxWork
 }
 
 // memoKey identifies a cached result. It includes the limit of work, so that a call with a low limit never gets the
@@ -48,7 +47,7 @@ type memoResult struct {
 	indices  []Index
 	verdicts []Verdict
 	err      error
-	work     int // that the computation took, in the unit of MaxWork
+	work     int // cost of the computation, in the unit of MaxWork
 }
 
 // All is the package function All, with cached results.
@@ -85,9 +84,9 @@ func (m *Memo) lookupPlayer(g Game, key memoKey, mode countMode) (Index, error) 
 	return result.indices[0], result.err
 }
 
-// Verdicts returns for each player whether they can ever change the result. It does about maxWork at most, and returns
-// Unknown for players whom it could not decide within that limit. That is rare, even in games that are too large for
-// All. Errors: those of [Game.Validate].
+// Verdicts returns for each player whether they can ever change the result. After about maxWork it gives up, and
+// returns Unknown for the remaining players. That is rare, even in games that are too large for All. Errors: those of
+// [Game.Validate].
 func (m *Memo) Verdicts(g Game, maxWork int) ([]Verdict, error) {
 	result := m.lookup(g, memoKey{method: methodVerdicts, maxWork: maxWork}, func() (r memoResult) {
 		if r.err = g.Validate(); r.err == nil {
@@ -133,7 +132,7 @@ func (m *Memo) lookup(g Game, key memoKey, compute func() memoResult) memoResult
 
 	size := len(key.game) + indexBytes*(1+len(result.indices)) + len(result.verdicts)
 	m.bytes += size
-	if m.results == nil || m.bytes > memoBytes {
+	if m.results == nil || m.bytes > maxMemoBytes { // first use, or full: start with an empty cache
 		m.results, m.bytes = map[memoKey]memoResult{}, size
 	}
 

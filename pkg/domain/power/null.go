@@ -21,13 +21,16 @@ const (
 	HasPower
 )
 
-// swingAttempts is the number of coalitions that findsSwing builds from each order of the players.
+// swingAttempts is how many times findsSwing restarts its greedy search for a coalition in which a player's vote
+// decides.
 const swingAttempts = 8
 
 const (
-	// maxListedSums limits the list of heaviestNullWeightByList. It is enough for sixteen heavy players.
+	// maxListedSums limits how many distinct coalition weights maxPowerlessWeightByList keeps. It is enough for all
+	// coalitions of sixteen players.
 	maxListedSums = 1 << 16
-	// workPerListedSum is the estimated cost of sorting that list, for each sum, in the unit of MaxWork.
+	// workPerListedSum is the estimated cost per element of sorting a list of coalition weights, in the unit of
+	// MaxWork.
 	workPerListedSum = 16
 )
 
@@ -56,7 +59,7 @@ func (g Game) wins(sums []int64) bool {
 		}
 	}
 
-	return quotasReached == len(g.Quotas) || g.Any && quotasReached > 0
+	return quotasReached == len(g.Quotas) || (g.Any && quotasReached > 0) // with Any, one quota is enough
 }
 
 // verdictSearch holds the state of findVerdicts.
@@ -66,10 +69,12 @@ type verdictSearch struct {
 	work     int       // done so far, in the unit of MaxWork
 }
 
-// findVerdicts returns the verdict on each player of a valid game, and the work that this took, which is about maxWork
-// at most. It tries three methods, the cheapest first. Each method examines the players who are still Unknown.
+// findVerdicts returns for each player of a valid game whether they can ever change the result. It also returns the
+// work done, which is at most about maxWork. It tries three methods, the cheapest first, on the players who are still
+// Unknown.
 func findVerdicts(g Game, maxWork int) (verdicts []Verdict, work int) {
 	s := &verdictSearch{game: g.withoutImpliedConditions(), verdicts: make([]Verdict, len(g.Players))}
+	// The first two methods get only a part of the work, so that some is left for the full count.
 	s.markLightPlayers(maxWork / 2)
 	s.searchSwings(s.work + maxWork/8)
 	s.countSwings(maxWork)
@@ -81,40 +86,42 @@ func findVerdicts(g Game, maxWork int) (verdicts []Verdict, work int) {
 // one condition, it marks all other players as HasPower. It skips conditions that would take s.work past maxWork.
 func (s *verdictSearch) markLightPlayers(maxWork int) {
 	g := s.game
-	heaviestNullWeights := make([]int64, len(g.Quotas)) // by condition; 0 for a skipped one
-	isComplete := true
+	maxPowerlessWeights := make([]int64, len(g.Quotas)) // by condition; 0 for a skipped one
+	noneSkipped := true
 	for k, quota := range g.Quotas {
 		wordsPerPlayer := quota/64 + 1 // one bit for each sum below the quota
-		if wordsPerPlayer > int64((maxWork-s.work)/len(g.Players)) {
-			weight, isFound := s.heaviestNullWeightByList(k, maxWork)
-			heaviestNullWeights[k], isComplete = weight, isComplete && isFound
+		workLeftPerPlayer := int64((maxWork - s.work) / len(g.Players))
+		if wordsPerPlayer > workLeftPerPlayer { // a bit set is too expensive, so try a list
+			weight, isFound := s.maxPowerlessWeightByList(k, maxWork)
+			maxPowerlessWeights[k] = weight
+			noneSkipped = noneSkipped && isFound
 			continue
 		}
 
 		s.work += int(wordsPerPlayer) * len(g.Players)
-		heaviestNullWeights[k] = g.heaviestNullWeight(k)
+		maxPowerlessWeights[k] = g.maxPowerlessWeight(k)
 	}
 
 	for i, p := range g.Players {
 		switch {
-		case fitsInto(p.Weights, heaviestNullWeights):
+		case fitsInto(p.Weights, maxPowerlessWeights):
 			s.verdicts[i] = Powerless
-		case len(g.Quotas) == 1 && isComplete:
+		case len(g.Quotas) == 1 && noneSkipped:
 			s.verdicts[i] = HasPower
 		}
 	}
 }
 
-// heaviestNullWeight returns the largest weight of a player who can never change whether condition k is met, or 0 if
+// maxPowerlessWeight returns the largest weight of a player who can never change whether condition k is met, or 0 if
 // there is no such player.
 //
-// The null players are always the lightest ones. They are null exactly if all of them together cannot lift any losing
-// coalition of the heavier players to the quota.
-func (g Game) heaviestNullWeight(k int) int64 {
+// It goes through the players, the heaviest first. The remaining players are powerless as soon as all of them together
+// cannot lift any losing coalition of the heavier players to the quota.
+func (g Game) maxPowerlessWeight(k int) int64 {
 	quota := g.Quotas[k]
 
 	// Bit s of losingSums is set if s is below the quota, and some of the players added so far weigh s together.
-	losingSums, shifted := big.NewInt(1), new(big.Int)
+	losingSums, sumsWithPlayer := big.NewInt(1), new(big.Int)
 	belowQuotaMask := new(big.Int).Lsh(big.NewInt(1), uint(quota))
 	belowQuotaMask.Sub(belowQuotaMask, big.NewInt(1))
 
@@ -125,7 +132,9 @@ func (g Game) heaviestNullWeight(k int) int64 {
 		}
 
 		if weight < quota {
-			losingSums.Or(losingSums, shifted.Lsh(losingSums, uint(weight))).And(losingSums, belowQuotaMask)
+			sumsWithPlayer.Lsh(losingSums, uint(weight))
+			losingSums.Or(losingSums, sumsWithPlayer)
+			losingSums.And(losingSums, belowQuotaMask)
 		}
 		remainingWeight -= weight
 	}
@@ -133,13 +142,15 @@ func (g Game) heaviestNullWeight(k int) int64 {
 	return 0
 }
 
-// heaviestNullWeightByList is like Game.heaviestNullWeight, but keeps the sums in a sorted list instead of a bit set.
-// That suits a few very heavy players. It gives up if the list gets too long or s.work would pass maxWork.
-func (s *verdictSearch) heaviestNullWeightByList(k, maxWork int) (weight int64, isFound bool) {
+// maxPowerlessWeightByList returns the largest weight of a player who can never change whether condition k is met, or 0
+// if there is none. Unlike Game.maxPowerlessWeight, it uses a list instead of a bit set, which suits a few very heavy
+// players. It gives up if the list gets too long or s.work would pass maxWork.
+func (s *verdictSearch) maxPowerlessWeightByList(k, maxWork int) (weight int64, isFound bool) {
 	quota, remainingWeight := s.game.Quotas[k], s.game.total(k)
-	losingSums := []int64{0}
+	losingSums := []int64{0} // ascending weights of the losing coalitions among the heavier players
 	for _, weight := range slices.Backward(s.game.sortedWeights(k)) {
-		if remainingWeight < quota-losingSums[len(losingSums)-1] {
+		smallestShortfall := quota - losingSums[len(losingSums)-1]
+		if remainingWeight < smallestShortfall { // all remaining players together cannot turn a loss into a win
 			return weight, true
 		}
 
@@ -200,9 +211,9 @@ func (s *verdictSearch) searchSwings(maxWork int) {
 	}
 }
 
-// findsSwing reports whether a greedy search finds a winning coalition that loses without player. All conditions of the
-// game must be required. The search starts from the coalition of all players, and goes through order, removing every
-// other player who is not needed to win. Each attempt starts at a different position of order.
+// findsSwing reports whether a greedy search finds a winning coalition that would lose without player. The game must
+// require all of its conditions. The search starts with all players, and removes each other player who is not needed to
+// win. It goes through order, from a different starting position in each attempt.
 func (s *verdictSearch) findsSwing(player int, order []int) bool {
 	g := s.game
 	surplus := make([]int64, len(g.Quotas)) // by condition: the weight of the coalition above the quota
@@ -215,7 +226,8 @@ func (s *verdictSearch) findsSwing(player int, order []int) bool {
 		start := attempt * len(order) / swingAttempts
 		for n := range order {
 			candidate := order[(start+n)%len(order)]
-			if weights := g.Players[candidate].Weights; candidate != player && fitsInto(weights, surplus) {
+			weights := g.Players[candidate].Weights
+			if candidate != player && fitsInto(weights, surplus) { // the coalition still wins without candidate
 				for k, weight := range weights {
 					surplus[k] -= weight
 				}
@@ -230,8 +242,8 @@ func (s *verdictSearch) findsSwing(player int, order []int) bool {
 	return false
 }
 
-// countSwings decides the remaining Unknown players by counting all their swings. It gives up if the count would take
-// s.work past maxWork.
+// countSwings decides the remaining Unknown players by counting all their swings (coalitions in which their vote
+// decides). It gives up if the count would take s.work past maxWork.
 func (s *verdictSearch) countSwings(maxWork int) {
 	if !slices.Contains(s.verdicts, Unknown) {
 		return
@@ -245,13 +257,13 @@ func (s *verdictSearch) countSwings(maxWork int) {
 
 	isUnknown := func(player int) bool { return s.verdicts[player] == Unknown }
 	hasUnknown := func(class playerClass) bool { return slices.ContainsFunc(class.players, isUnknown) }
-	for _, g := range counter.groups {
-		if !slices.ContainsFunc(g.classes, hasUnknown) {
+	for _, group := range counter.groups {
+		if !slices.ContainsFunc(group.classes, hasUnknown) {
 			continue
 		}
 
-		factors := counter.factorsFor(g)
-		for _, class := range g.classes {
+		factors := counter.factorsFor(group)
+		for _, class := range group.classes {
 			if !hasUnknown(class) {
 				continue
 			}
@@ -267,7 +279,7 @@ func (s *verdictSearch) countSwings(maxWork int) {
 	}
 }
 
-// Verdict converts the result of Null to a Verdict.
+// Verdict returns Powerless if the player can never change the result, and HasPower otherwise.
 func (index Index) Verdict() Verdict {
 	if index.Null() {
 		return Powerless

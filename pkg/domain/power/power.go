@@ -45,9 +45,9 @@ type Index struct {
 	// Swings is the number of coalitions of the other players that lose without this player and win with this player.
 	// There are 2^(Voters-1) such coalitions in all.
 	Swings *big.Int
-	// Voters is the number of players of the game, this one included; a bloc counts once.
+	// Voters is the number of players in the game, including the examined player. A bloc counts as one player.
 	Voters int
-	// Winning counts the winning coalitions of the whole game, out of 2^Voters; the same for every player of a game.
+	// Winning is the number of winning coalitions in the game, out of 2^Voters. It is the same for every player.
 	Winning *big.Int
 	// Banzhaf is the absolute Penrose-Banzhaf index, Swings / 2^(Voters-1), in [0,1]: the probability that the vote
 	// decides when all others toss fair coins (Penrose 1946, Banzhaf 1965).
@@ -68,9 +68,12 @@ func (index Index) Prevent() *big.Rat { return new(big.Rat).SetFrac(index.Swings
 // Initiate returns Coleman's power to initiate action, Swings / losing coalitions: the share of the losing coalitions
 // that would win if this player joined them. It is in [0,1] (Coleman 1971).
 func (index Index) Initiate() *big.Rat {
-	losing := new(big.Int).Lsh(big.NewInt(1), uint(index.Voters))
-	return new(big.Rat).SetFrac(index.Swings, losing.Sub(losing, index.Winning))
+	losing := new(big.Int).Sub(powerOfTwo(index.Voters), index.Winning)
+	return new(big.Rat).SetFrac(index.Swings, losing)
 }
+
+// powerOfTwo returns 2^n, the number of coalitions that n players can form.
+func powerOfTwo(n int) *big.Int { return new(big.Int).Lsh(big.NewInt(1), uint(n)) }
 
 // Of returns the power of one player, numbered as in g.Players. Errors: those of [Game.Validate],
 // power/no-such-player, power/too-large, power/too-many-conditions.
@@ -79,7 +82,7 @@ func Of(g Game, player int) (Index, error) {
 	return index, err
 }
 
-// countOne implements Of with a limit of work. It also returns the work that was done.
+// countOne computes the voting power of one player, and gives up after maxWork. It also returns the work that was done.
 func countOne(g Game, player, maxWork int, mode countMode) (index Index, work int, err error) {
 	if err := g.Validate(); err != nil {
 		return Index{}, 0, err
@@ -94,7 +97,8 @@ func countOne(g Game, player, maxWork int, mode countMode) (index Index, work in
 	}
 
 	group, class := counter.findPlayer(player)
-	index, err = counter.computeIndex(counter.factorsFor(group), class)
+	factors := counter.factorsFor(group)
+	index, err = counter.computeIndex(factors, class)
 	return index, counter.ring.work, err
 }
 
@@ -105,7 +109,8 @@ func All(g Game) ([]Index, error) {
 	return indices, err
 }
 
-// countAll implements All with a limit of work. It also returns the work that was done.
+// countAll computes the voting power of every player, and gives up after maxWork. It also returns the work that was
+// done. Players with equal weights form a class, and their power is computed only once.
 func countAll(g Game, maxWork int) (indices []Index, work int, err error) {
 	counter, err := newSetCounter(g, maxWork, withShapley)
 	if err != nil {
@@ -115,7 +120,8 @@ func countAll(g Game, maxWork int) (indices []Index, work int, err error) {
 	indices = make([]Index, len(g.Players))
 	for _, group := range counter.groups {
 		factors := counter.factorsFor(group)
-		counter.ring.expectWork(len(group.classes) * factors.base.words()) // computeIndex passes over base for each class
+		// Give up early if the loop below would exceed maxWork: it reads factors.base once for each class.
+		counter.ring.expectWork(len(group.classes) * factors.base.words())
 
 		for _, class := range group.classes {
 			index, err := counter.computeIndex(factors, class)
@@ -141,17 +147,18 @@ func Winning(g Game) (*big.Int, error) {
 		return nil, err
 	}
 
-	inside := counter.ring.sum(counter.countOthers(nil))
+	allPlayers := counter.countOthers(nil) // nil excludes no group
+	setsWithinBounds := counter.ring.sum(allPlayers)
 	if counter.ring.exceeded {
 		return nil, counter.tooLarge()
 	}
 
-	return counter.winningCoalitions(inside), nil
+	return counter.winningCoalitions(setsWithinBounds), nil
 }
 
-// Normalised returns the normalised Banzhaf index of each player: the player's swings divided by the total swings of
-// all players. For the result of [All], these shares sum to 1. They can compare players under one rule, but not
-// different rules, because a stricter rule does not lower them.
+// Normalised returns the normalised Banzhaf index of each player: the player's share of all swings (coalitions in which
+// one player's vote decides). For the result of [All], the shares sum to 1. Use them to compare players under one rule.
+// They cannot compare rules, because a stricter rule does not lower them.
 func Normalised(indices []Index) []*big.Rat {
 	totalSwings := new(big.Int)
 	for _, index := range indices {

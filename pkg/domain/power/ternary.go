@@ -33,26 +33,27 @@ func Ternary(
 	others := slices.Clone(counts)
 	others[voterType]--
 
-	voters := 0
-	distinct := 1.0
-	for t, c := range counts {
-		if c < 0 {
-			return nil, nil, refuse(CodeNegativeCount, "type %d has %d voters; counts are 0 or more", t, c)
+	otherVoters := 0
+	distinctProfiles := 1.0
+	for t, count := range counts {
+		if count < 0 {
+			return nil, nil, refuse(CodeNegativeCount, "type %d has %d voters; counts are 0 or more", t, count)
 		}
-		voters += others[t]
-		distinct *= (float64(others[t]) + 1) * (float64(others[t]) + 2) / 2
+		otherVoters += others[t]
+		distinctProfiles *= (float64(others[t]) + 1) * (float64(others[t]) + 2) / 2
 	}
 
-	if distinct > maxProfiles {
+	if distinctProfiles > maxProfiles {
 		return nil, nil, refuse(CodeTooLarge, "%.0f different profiles of yes, no and abstain, at most %d are "+
-			"counted; join the types the rule does not tell apart", distinct, maxProfiles)
+			"counted; join the types the rule does not tell apart", distinctProfiles, maxProfiles)
 	}
 
 	counter := ternaryCount{others: others, outcome: outcome, voterType: voterType, critical: new(big.Int),
 		yes: make([]int, len(counts)), no: make([]int, len(counts)), abstain: make([]int, len(counts))}
 	counter.count(0, big.NewInt(1))
 
-	return counter.critical, new(big.Int).Exp(big.NewInt(3), big.NewInt(int64(voters)), nil), nil
+	profiles = new(big.Int).Exp(big.NewInt(3), big.NewInt(int64(otherVoters)), nil)
+	return counter.critical, profiles, nil
 }
 
 // ternaryCount holds the state of the enumeration in Ternary. All slices are indexed by voter type.
@@ -67,9 +68,9 @@ type ternaryCount struct {
 	critical *big.Int
 }
 
-// count enumerates all ways to split the voters of type t and of all later types into yes, no and abstain. It adds the
-// profiles in which the examined voter decides to c.critical. ways is the number of profiles that have the counts
-// already chosen for the earlier types.
+// count recursively tries every split of the voters of type t, and of all later types, into yes, no and abstain. ways
+// is the number of ballot combinations that give the splits already chosen for the earlier types. If the examined voter
+// decides the outcome of a complete split, count adds ways to c.critical.
 func (c *ternaryCount) count(t int, ways *big.Int) {
 	if t == len(c.others) {
 		if c.decides() {
@@ -79,7 +80,8 @@ func (c *ternaryCount) count(t int, ways *big.Int) {
 	}
 
 	n := int64(c.others[t])
-	// The ways after choosing the yes voters, and after choosing the no voters too.
+	// withYes is ways * C(n, yes), and withNo is withYes * C(n-yes, no). Each loop updates its binomial coefficient
+	// with C(m, k+1) = C(m, k) * (m-k) / (k+1).
 	withYes, withNo, factor := new(big.Int).Set(ways), new(big.Int), new(big.Int)
 	for yes := int64(0); yes <= n; yes++ {
 		withNo.Set(withYes)
