@@ -40,7 +40,8 @@ func (a amount) compare(b amount) int {
 }
 
 func (a amount) plus(b amount) amount {
-	if sum := a.small + b.small; a.large == nil && b.large == nil && sum <= math.MaxInt64 {
+	bothSmall := a.large == nil && b.large == nil
+	if sum := a.small + b.small; bothSmall && sum <= math.MaxInt64 {
 		return amount{small: sum}
 	}
 	return amountOf(new(big.Int).Add(a.big(), b.big()))
@@ -56,7 +57,8 @@ func (a amount) minus(b amount) amount {
 
 func (a amount) times(b amount) amount {
 	high, low := bits.Mul64(a.small, b.small)
-	if a.large == nil && b.large == nil && high == 0 && low <= math.MaxInt64 {
+	productIsSmall := high == 0 && low <= math.MaxInt64
+	if a.large == nil && b.large == nil && productIsSmall {
 		return amount{small: low}
 	}
 	return amountOf(new(big.Int).Mul(a.big(), b.big()))

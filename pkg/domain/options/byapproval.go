@@ -18,8 +18,8 @@ import (
 // the total weight w. Elements can be negative in a term of inclusion and exclusion.
 type weightCounts []big.Int
 
-// withVoter returns the distribution s with one more voter, who either adds weight to the total or does not. sign is 1
-// or -1, and multiplies the ways in which the voter adds nothing; inclusion-exclusion needs -1.
+// withVoter returns the distribution s extended by one voter, who adds either weight or nothing to the total. If sign
+// is -1, the cases in which the voter adds nothing are subtracted instead of added, as inclusion-exclusion requires.
 func (s weightCounts) withVoter(weight int64, sign int) weightCounts {
 	next := make(weightCounts, len(s)+int(weight))
 	for i := range s {
@@ -62,12 +62,13 @@ func (s weightCounts) combine(other weightCounts) weightCounts {
 	return next
 }
 
-// onlyConsenting returns a copy of s that keeps only the cases in which a constituency consents to an option. It
-// consents if the approving weight plus added is at least half of total.
-func (s weightCounts) onlyConsenting(added, total int64) weightCounts {
+// onlyConsenting takes the distribution s of the weight that approves an option within one constituency. It returns a
+// copy that keeps only the cases in which the constituency consents: the approving weight plus extraWeight is at least
+// half of constituencyWeight.
+func (s weightCounts) onlyConsenting(extraWeight, constituencyWeight int64) weightCounts {
 	waysByWeight := make(weightCounts, len(s))
 	for i := range s {
-		if 2*(int64(i)+added) >= total {
+		if 2*(int64(i)+extraWeight) >= constituencyWeight {
 			waysByWeight[i].Set(&s[i])
 		}
 	}
@@ -80,28 +81,29 @@ type approvalCount struct {
 	choose [][]*big.Int // binomial coefficients
 	sum    big.Int      // ballot combinations found so far whose result the examined voters cannot change
 
-	passes, fails, othersCache weightCounts // buffers of addSelection
-	scratch                    [3]big.Int   // temporaries of addSelection
-	spare                      big.Int      // temporary of multiply
+	passes, fails, losersBelowCache weightCounts // buffers of addSplit
+	scratch                         [3]big.Int   // temporaries of addSplit
+	spare                           big.Int      // temporary of multiply
 }
 
-// optionMarks describes the approvals that any one option can get from the voters processed so far. Each weightCounts
-// says in how many ways each total weight can arise.
-type optionMarks struct {
+// approvalWeights describes the approvals that any one option can get from the voters processed so far. Each
+// weightCounts says in how many ways each total weight can arise.
+type approvalWeights struct {
 	freeVoters            int          // number of voters whose ballots are not forced to be empty
-	currentConstituency   weightCounts // from the constituency that is being handled, if it must consent
-	withoutSide, withSide weightCounts // from the other voters, if consent holds without or with the examined voters
-	unmarked              weightCounts // of the ballots forced to be empty, signed for inclusion-exclusion
+	currentConstituency   weightCounts // approvals within the current constituency, if its consent is required
+	withoutSide, withSide weightCounts // approvals, given consent without or with the examined voters' support
+	emptyBallots          weightCounts // weight of the ballots forced to be empty, signed for inclusion-exclusion
 }
 
-// countSettledApproval counts the combinations of the other voters' approval ballots whose result the examined voters
-// cannot change. It returns nil if that would take more than maxExactSteps steps.
-func (e *electorate) countSettledApproval() *big.Int {
+// countUnchangeableApproval counts the combinations of the other voters' approval ballots whose result the examined
+// voters cannot change. It returns nil if that would take more than maxExactSteps steps.
+func (e *electorate) countUnchangeableApproval() *big.Int {
+	// Estimate the cost first: the total weight, times the number of ways to split each class of equal voters in two.
 	steps := e.weight + e.sideWeight
 	largestBinomial := e.rule.Options
-	for _, k := range e.classes {
-		largestBinomial = max(largestBinomial, k.players)
-		steps *= int64(k.players) + 1
+	for _, class := range e.classes {
+		largestBinomial = max(largestBinomial, class.players)
+		steps *= int64(class.players) + 1
 		if steps > maxExactSteps {
 			return nil
 		}
@@ -109,54 +111,55 @@ func (e *electorate) countSettledApproval() *big.Int {
 
 	e.steps = int(steps) * approvalStepCost
 
-	a := &approvalCount{electorate: e, choose: binomials(largestBinomial)}
+	counter := &approvalCount{electorate: e, choose: binomials(largestBinomial)}
 	noVoters := func() weightCounts { return weightCounts{*big.NewInt(1)} }
-	marks := optionMarks{
-		currentConstituency: noVoters(), withoutSide: noVoters(), withSide: noVoters(), unmarked: noVoters(),
+	approvals := approvalWeights{
+		currentConstituency: noVoters(), withoutSide: noVoters(), withSide: noVoters(), emptyBallots: noVoters(),
 	}
-	a.countFrom(0, 0, marks, big.NewInt(1))
+	const firstClass, firstConstituency = 0, 0
+	counter.countFrom(firstClass, firstConstituency, approvals, big.NewInt(1))
 
-	return &a.sum
+	return &counter.sum
 }
 
-// countFrom recursively splits each player class from index i on into voters who mark freely and voters whose ballots
-// are forced to be empty. It passes every complete split to addSelection. marks describes the classes before i, and
-// ways is the number of ways to split them.
-func (a *approvalCount) countFrom(i, constituency int, marks optionMarks, ways *big.Int) {
+// countFrom enumerates the terms of an inclusion-exclusion sum. It recursively splits each class of equal voters, from
+// index i on, into voters who mark freely and voters whose ballots are forced to be empty. It passes every complete
+// split to addSplit. approvals describes the classes before i, and ways is the number of ways to split them.
+func (a *approvalCount) countFrom(i, constituency int, approvals approvalWeights, ways *big.Int) {
 	// If a constituency that must consent has no more classes, apply its condition and move on to the next one.
-	for ; constituency < len(a.sideConsentWeights) &&
-		(i == len(a.classes) || a.classes[i].constituency > constituency); constituency++ {
-		total := a.consentWeights[constituency]
-		marks.withoutSide = marks.withoutSide.combine(marks.currentConstituency.onlyConsenting(0, total))
-		sideWeight := a.sideConsentWeights[constituency]
-		marks.withSide = marks.withSide.combine(marks.currentConstituency.onlyConsenting(sideWeight, total))
-		marks.currentConstituency = weightCounts{*big.NewInt(1)}
+	for ; constituency < len(a.sideConsentWeights); constituency++ {
+		hasMoreClasses := i < len(a.classes) && a.classes[i].constituency <= constituency
+		if hasMoreClasses {
+			break
+		}
+		approvals.requireConsent(a.sideConsentWeights[constituency], a.consentWeights[constituency])
 	}
 
 	if i == len(a.classes) {
-		a.addSelection(marks, ways)
+		a.addSplit(approvals, ways)
 		return
 	}
 
+	// Element n of each list below is the distribution after adding n voters of the class.
 	class := a.classes[i]
-	unmarkedCounts := marks.unmarked.withVoters(class.weight, -1, class.players)
+	emptyBallots := approvals.emptyBallots.withVoters(class.weight, -1, class.players)
 	mustConsent := constituency < len(a.sideConsentWeights)
 
 	var inConstituency, withoutSide, withSide []weightCounts
 	if mustConsent {
-		inConstituency = marks.currentConstituency.withVoters(class.weight, 1, class.players)
+		inConstituency = approvals.currentConstituency.withVoters(class.weight, 1, class.players)
 	} else {
-		withoutSide = marks.withoutSide.withVoters(class.weight, 1, class.players)
-		withSide = withoutSide
+		withoutSide = approvals.withoutSide.withVoters(class.weight, 1, class.players)
+		withSide = withoutSide // the two differ only if some constituency must consent
 		if len(a.sideConsentWeights) > 0 {
-			withSide = marks.withSide.withVoters(class.weight, 1, class.players)
+			withSide = approvals.withSide.withVoters(class.weight, 1, class.players)
 		}
 	}
 
 	for free := 0; free <= class.players; free++ {
-		next := marks
+		next := approvals
 		next.freeVoters += free
-		next.unmarked = unmarkedCounts[class.players-free]
+		next.emptyBallots = emptyBallots[class.players-free]
 		if mustConsent {
 			next.currentConstituency = inConstituency[free]
 		} else {
@@ -166,88 +169,98 @@ func (a *approvalCount) countFrom(i, constituency int, marks optionMarks, ways *
 	}
 }
 
-// addSelection adds one inclusion-exclusion term to a.sum, the number of ballot combinations whose result the examined
-// voters (the side) cannot change. marks describes one split of the other voters into those who mark freely and those
-// whose ballots are forced to be empty. ways is the number of such splits.
-func (a *approvalCount) addSelection(marks optionMarks, ways *big.Int) {
+// requireConsent merges the approvals of the current constituency into the totals, and resets them for the next
+// constituency. It keeps only the cases in which at least half of constituencyWeight approves. sideWeight is the part
+// of that weight that belongs to the examined voters (the side).
+func (w *approvalWeights) requireConsent(sideWeight, constituencyWeight int64) {
+	w.withoutSide = w.withoutSide.combine(w.currentConstituency.onlyConsenting(0, constituencyWeight))
+	w.withSide = w.withSide.combine(w.currentConstituency.onlyConsenting(sideWeight, constituencyWeight))
+	w.currentConstituency = weightCounts{*big.NewInt(1)}
+}
+
+// addSplit adds one inclusion-exclusion term to a.sum, the number of ballot combinations whose result the examined
+// voters (the side) cannot change. approvals describes one split of the other voters into those who mark freely and
+// those whose ballots are forced to be empty. ways is the number of such splits.
+func (a *approvalCount) addSplit(approvals approvalWeights, ways *big.Int) {
 	options, places := a.rule.Options, a.rule.places()
 	sideWeight, required := int(a.sideWeight), int(a.requiredSupport)
-	profiles := new(big.Int).Lsh(big.NewInt(1), uint(marks.freeVoters))
-	weightLimit := len(marks.withSide) + sideWeight // more than any option can get
+	waysPerOption := new(big.Int).Lsh(big.NewInt(1), uint(approvals.freeVoters))
+	weightLimit := len(approvals.withSide) + sideWeight // more than any option can get
 
 	// passes[t] counts the ways in which an option has consent and at least the weight t, without the examined side's
 	// votes. fails[t] counts the ways in which it lacks consent or stays below t, even with these votes.
-	a.passes = marks.withoutSide.tailCounts(a.passes, 0, weightLimit)
-	a.fails = marks.withSide.tailCounts(a.fails, sideWeight, weightLimit)
+	a.passes = approvals.withoutSide.tailCounts(a.passes, 0, weightLimit)
+	a.fails = approvals.withSide.tailCounts(a.fails, sideWeight, weightLimit)
 	for t := range a.fails {
-		a.fails[t].Sub(profiles, &a.fails[t])
+		a.fails[t].Sub(waysPerOption, &a.fails[t])
 	}
 
-	a.othersCache = a.othersCache[:0]
-	var noneAtMost, noneAbove big.Int // ways in which "none of these" has at most noneWeight, and more
-	for i := range marks.unmarked {
-		noneAbove.Add(&noneAbove, &marks.unmarked[i])
+	a.losersBelowCache = a.losersBelowCache[:0]
+	var noneAtMost, noneAbove big.Int // ways in which "none of these" has at most emptyBallotPoints, and more
+	for i := range approvals.emptyBallots {
+		noneAbove.Add(&noneAbove, &approvals.emptyBallots[i])
 	}
 
-	sum, term, next := &a.scratch[0], &a.scratch[1], &a.scratch[2]
+	sum, term, factor := &a.scratch[0], &a.scratch[1], &a.scratch[2]
 	sum.SetInt64(0)
 
 	for noneWeight := 0; max(noneWeight+1, required) < weightLimit; noneWeight++ {
-		if noneWeight < len(marks.unmarked) {
-			noneAtMost.Add(&noneAtMost, &marks.unmarked[noneWeight])
-			noneAbove.Sub(&noneAbove, &marks.unmarked[noneWeight])
+		if noneWeight < len(approvals.emptyBallots) {
+			noneAtMost.Add(&noneAtMost, &approvals.emptyBallots[noneWeight])
+			noneAbove.Sub(&noneAbove, &approvals.emptyBallots[noneWeight])
 		}
 
 		// Case 1: every place is taken by a leading option, and the weakest of these has exactly t. All other options
 		// and "none of these" are too far behind to catch up.
 		t := noneWeight + sideWeight + 1
 		if t < weightLimit && t >= required && a.passes[t].Cmp(&a.passes[t+1]) != 0 {
-			term.Sub(a.power(term, &a.passes[t], places), a.power(next, &a.passes[t+1], places))
-			a.multiply(term, a.othersBelow(t), a.choose[options][places], &noneAtMost)
+			term.Sub(a.exp(term, &a.passes[t], places), a.exp(factor, &a.passes[t+1], places))
+			a.multiply(term, a.losersBelow(t), a.choose[options][places], &noneAtMost)
 			sum.Add(sum, term)
 		}
 
 		// Case 2: some places stay empty. Fewer options are safely ahead of "none of these", and the remaining options
 		// would not pass even with the examined side's support.
-		if noneWeight >= len(marks.unmarked) || marks.unmarked[noneWeight].Sign() == 0 {
+		if noneWeight >= len(approvals.emptyBallots) || approvals.emptyBallots[noneWeight].Sign() == 0 {
 			continue
 		}
 
-		leading := min(weightLimit, max(noneWeight+sideWeight+1, required))
-		behind := max(noneWeight+1, required)
+		minLeaderWeight := min(weightLimit, max(noneWeight+sideWeight+1, required))
+		passingWeight := max(noneWeight+1, required)
 		term.SetInt64(0)
 
 		for leaders := places - 1; leaders >= 0; leaders-- { // by Horner's rule
-			a.multiply(term, &a.passes[leading])
-			a.power(next, &a.fails[behind], places-1-leaders)
-			a.multiply(next, a.choose[options][leaders])
-			term.Add(term, next)
+			a.multiply(term, &a.passes[minLeaderWeight])
+			a.exp(factor, &a.fails[passingWeight], places-1-leaders)
+			a.multiply(factor, a.choose[options][leaders])
+			term.Add(term, factor)
 		}
 
-		a.multiply(term, &a.fails[behind], a.othersBelow(behind), &marks.unmarked[noneWeight])
+		a.multiply(term, &a.fails[passingWeight], a.losersBelow(passingWeight), &approvals.emptyBallots[noneWeight])
 		sum.Add(sum, term)
 	}
 
 	// Case 3: "none of these" has more than any option can get, so nothing passes.
-	sum.Add(sum, noneAbove.Lsh(&noneAbove, uint(marks.freeVoters*options)))
+	sum.Add(sum, noneAbove.Lsh(&noneAbove, uint(approvals.freeVoters*options)))
 	a.multiply(sum, ways)
 	a.sum.Add(&a.sum, sum)
 }
 
-// othersBelow returns the number of ways in which all losing options fail to reach the weight t. That is a.fails[t] to
-// the power of the number of options minus the number of places. It caches the results.
-func (a *approvalCount) othersBelow(t int) *big.Int {
-	for len(a.othersCache) <= t {
-		last := len(a.othersCache)
-		a.othersCache = slices.Grow(a.othersCache, 1)[:last+1] // reuses the memory of earlier big.Ints
-		a.othersCache[last].SetInt64(-1)                       // not computed yet
+// losersBelow returns the number of ways in which all losing options fail to reach the weight t. A single option fails
+// in a.fails[t] ways, and the options are independent. The results are cached.
+func (a *approvalCount) losersBelow(t int) *big.Int {
+	for len(a.losersBelowCache) <= t {
+		last := len(a.losersBelowCache)
+		a.losersBelowCache = slices.Grow(a.losersBelowCache, 1)[:last+1] // reuses the memory of earlier big.Ints
+		a.losersBelowCache[last].SetInt64(-1)                            // not computed yet
 	}
 
-	if a.othersCache[t].Sign() < 0 {
-		a.power(&a.othersCache[t], &a.fails[t], a.rule.Options-a.rule.places())
+	if a.losersBelowCache[t].Sign() < 0 {
+		losers := a.rule.Options - a.rule.places()
+		a.exp(&a.losersBelowCache[t], &a.fails[t], losers)
 	}
 
-	return &a.othersCache[t]
+	return &a.losersBelowCache[t]
 }
 
 // multiply multiplies x by all factors. It works in place, because a large electorate needs millions of such products.
@@ -258,8 +271,8 @@ func (a *approvalCount) multiply(x *big.Int, factors ...*big.Int) {
 	}
 }
 
-// power sets dst to x to the power of n, and returns dst. dst and x must be different variables.
-func (a *approvalCount) power(dst, x *big.Int, n int) *big.Int {
+// exp sets dst to x^n by repeated squaring, and returns dst. dst and x must be different variables.
+func (a *approvalCount) exp(dst, x *big.Int, n int) *big.Int {
 	dst.SetInt64(1)
 	for bit := bits.Len(uint(n)) - 1; bit >= 0; bit-- {
 		a.multiply(dst, dst)
@@ -270,9 +283,9 @@ func (a *approvalCount) power(dst, x *big.Int, n int) *big.Int {
 	return dst
 }
 
-// tailCounts returns the suffix sums of s, after adding the weight added to every total. Element t of the result is the
+// tailCounts returns the suffix sums of s, after adding extraWeight to every total. Element t of the result is the
 // number of ways to reach a total weight of at least t, for t up to weightLimit. It reuses the memory of dst.
-func (s weightCounts) tailCounts(dst weightCounts, added, weightLimit int) weightCounts {
+func (s weightCounts) tailCounts(dst weightCounts, extraWeight, weightLimit int) weightCounts {
 	if cap(dst) <= weightLimit {
 		dst = make(weightCounts, weightLimit+1)
 	}
@@ -282,7 +295,7 @@ func (s weightCounts) tailCounts(dst weightCounts, added, weightLimit int) weigh
 
 	for t := weightLimit - 1; t >= 0; t-- {
 		dst[t].Set(&dst[t+1])
-		if i := t - added; i >= 0 && i < len(s) {
+		if i := t - extraWeight; i >= 0 && i < len(s) {
 			dst[t].Add(&dst[t], &s[i])
 		}
 	}

@@ -12,25 +12,25 @@ import (
 // that was actually held (Pivotal).
 
 // extremeBallots returns the marks of the ballots that are most likely to change a result: the empty ballot, and for
-// each option the ballot that favours it most. In a ranked vote, that ballot ranks the option first and all others
-// second, and there are variants that rank one of the winners last. For ranked votes the list is a heuristic, because
-// some other ranking might have a greater effect.
+// each option the ballot that favours it most. For a ranked vote, it adds variants that rank one of the winners last.
+// The ranked list is only a heuristic, because some other ranking might have a greater effect.
 func (r Rule) extremeBallots(winners []int) (ballots [][]int) {
-	for i := range r.Options {
+	for favourite := range r.Options {
 		if r.Method != Ranked {
 			marks := make([]int, r.Options)
-			marks[i] = r.maxMark()
+			marks[favourite] = r.maxMark()
 			ballots = append(ballots, marks)
 			continue
 		}
 
-		marks := slices.Repeat([]int{2}, r.Options)
-		marks[i] = 1
+		const firstRank, middleRank, lastRank = 1, 2, 3
+		marks := slices.Repeat([]int{middleRank}, r.Options)
+		marks[favourite] = firstRank
 		ballots = append(ballots, marks)
-		for _, w := range winners {
-			if w != i {
+		for _, winner := range winners {
+			if winner != favourite {
 				winnerLast := slices.Clone(marks)
-				winnerLast[w] = 3
+				winnerLast[winner] = lastRank
 				ballots = append(ballots, winnerLast)
 			}
 		}
@@ -39,15 +39,17 @@ func (r Rule) extremeBallots(winners []int) (ballots [][]int) {
 	return append(ballots, make([]int, r.Options))
 }
 
-// Pivotal reports whether some voters could have changed the winners or the ties by all casting the same different
-// ballot. inSide(i) reports whether ballots[i] belongs to one of these voters.
-func Pivotal(r Rule, ballots []Ballot, inSide func(i int) bool) bool {
+// Pivotal reports whether the examined voters could have changed the winners or the ties by all switching to the same
+// other ballot. isExamined(i) reports whether ballots[i] belongs to one of these voters.
+func Pivotal(r Rule, ballots []Ballot, isExamined func(i int) bool) bool {
 	actual := r.outcome(ballots)
 	trialBallots := slices.Clone(ballots)
-	for _, marks := range r.extremeBallots(slices.Concat(actual.Winners, actual.Tied)) {
+	leaders := slices.Concat(actual.Winners, actual.Tied)
+	for _, marks := range r.extremeBallots(leaders) {
 		for i := range trialBallots {
-			if inSide(i) {
-				trialBallots[i].Marks, trialBallots[i].None = marks, 0
+			if isExamined(i) {
+				trialBallots[i].Marks = marks
+				trialBallots[i].None = 0 // leave "none of these" unranked
 			}
 		}
 		if !r.outcome(trialBallots).sameOutcome(actual) {
@@ -58,29 +60,27 @@ func Pivotal(r Rule, ballots []Ballot, inSide func(i int) bool) bool {
 	return false
 }
 
-// CountOneSide counts only the ballots of one side, by the same method.
+// CountOneSide counts only the ballots of one constituency (side), by the rule's method.
 //
 // Deprecated: Tavolo does not call it.
 func CountOneSide(r Rule, ballots []Ballot, side string) *Result {
-	var own []Ballot
+	var sideBallots []Ballot
 	for _, b := range ballots {
 		if b.Side == side {
-			own = append(own, b)
+			sideBallots = append(sideBallots, b)
 		}
 	}
 
 	r.Consent = nil // within one side no consent is required
-	return Count(r, own)
+	return Count(r, sideBallots)
 }
 
 // maxSplits limits how many partial distributions of the votes splitSearch examines.
 const maxSplits = 200_000
 
-// Powerless reports whether voters with a total weight of sideWeight can change nothing, whatever the others choose.
-// The result is exact, or refused with options/too-large.
-//
-// If voters can support several options, the others can make all options level, and then the lightest vote decides.
-// If each voter supports one option, heavy votes may be unable to come that close.
+// Powerless reports whether voters with a total weight of sideWeight can never change the result, whatever the others
+// choose. others has the weight of each other voter. The answer is exact; if it would take too long, Powerless returns
+// options/too-large.
 //
 // Deprecated: Tavolo does not call it.
 func Powerless(r Rule, sideWeight int64, others []int64) (bool, error) {
@@ -97,34 +97,42 @@ func Powerless(r Rule, sideWeight int64, others []int64) (bool, error) {
 // returns options/too-large.
 func PowerlessAmong(r Rule, side []Voter, others [][]Voter) (bool, error) {
 	sideWeight := totalWeight(side)
-	var weights []int64
+	var otherWeights []int64
 	for _, group := range others {
 		if weight := totalWeight(group); weight > 0 {
-			weights = append(weights, weight)
+			otherWeights = append(otherWeights, weight)
 		}
 	}
 
-	// Whether one ballot can support more than one option.
-	supportsSeveral := r.Options > 1 && (r.Method == Approval || r.Method == Ranked || (r.Method == Dots && r.Dots > 1))
+	allowsSeveralMarks := r.Method == Approval || r.Method == Ranked || (r.Method == Dots && r.Dots > 1)
+	canBackSeveralOptions := r.Options > 1 && allowsSeveralMarks
+	onlyRequirementsDecide := r.places() == r.Options && r.hasRequirements()
 	switch {
 	case sideWeight <= 0:
 		return true, nil
-	case len(weights) == 0:
+	case len(otherWeights) == 0:
 		return false, nil
-	// If there is a place for every option, the side cannot get power by breaking a tie, so an exact count is needed.
-	case (supportsSeveral || r.Method == Approval) && r.places() == r.Options && r.hasRequirements():
+	// If every option can win, there is no tie for the side to break, so only an exact count can tell.
+	case onlyRequirementsDecide && (canBackSeveralOptions || r.Method == Approval):
 		share, _ := r.exactShare(side, others)
 		if share == nil {
 			return false, decider.Refuse("options/too-large")
 		}
 		return share.Sign() == 0, nil
-	case supportsSeveral: // the others can produce a tie, which any vote breaks
+	case canBackSeveralOptions: // the others can produce a tie, which any vote breaks
 		return false, nil
 	}
 
+	return r.isPowerlessInSingleChoice(sideWeight, otherWeights)
+}
+
+// isPowerlessInSingleChoice reports whether voters with a total weight of sideWeight can never change the result, if
+// each ballot supports at most one option. weights has the other voters' weights, and is sorted in place. It returns
+// options/too-large if the search takes too long.
+func (r Rule) isPowerlessInSingleChoice(sideWeight int64, weights []int64) (bool, error) {
 	slices.SortFunc(weights, func(a, b int64) int { return cmp.Compare(b, a) })
-	// The others can always produce a result that is closer than their heaviest vote, so a side with that weight has
-	// power.
+	// The others can always split their votes so that the lead is at most their heaviest weight. A side with at least
+	// that weight therefore has power.
 	if r.Options > 1 && sideWeight >= weights[0] {
 		return false, nil
 	}
@@ -137,8 +145,10 @@ func PowerlessAmong(r Rule, side []Voter, others [][]Voter) (bool, error) {
 		search.remaining[i] = search.remaining[i+1] + weights[i]
 	}
 
-	search.requiredSupport = r.requiredSupport(search.remaining[0] + sideWeight)
-	decides := search.canDecide(0, make([]int64, r.Options), 0)
+	othersWeight := search.remaining[0]
+	search.requiredSupport = r.requiredSupport(othersWeight + sideWeight)
+	zeroScores := make([]int64, r.Options)
+	decides := search.canDecide(0, zeroScores, 0)
 	if !decides && len(search.visited) > maxSplits {
 		return false, decider.Refuse("options/too-large")
 	}
@@ -157,8 +167,8 @@ func totalWeight(group []Voter) (sum int64) {
 	return sum
 }
 
-// splitSearch searches for a way to distribute the other voters' votes among the options and "none of these" so that
-// the examined side decides the result.
+// splitSearch looks for a close result: a way to split the other voters' votes among the options and "none of these",
+// such that the examined voters (the side) decide the outcome.
 type splitSearch struct {
 	rule            Rule
 	sideWeight      int64
@@ -168,8 +178,8 @@ type splitSearch struct {
 	visited         map[string]bool
 }
 
-// canDecide reports whether the votes s.weights[i:] can be added to the interim scores so that the examined side
-// decides the result. scores is in descending order, because it does not matter which option has which score. After
+// canDecide reports whether the other voters from index i on can vote so that the examined voters (the side) decide the
+// result. scores has the options' scores so far in descending order, and noneScore the score of "none of these". After
 // maxSplits states it gives up and returns false.
 func (s *splitSearch) canDecide(i int, scores []int64, noneScore int64) bool {
 	firstScore, secondScore := scores[0], int64(0)
@@ -178,25 +188,25 @@ func (s *splitSearch) canDecide(i int, scores []int64, noneScore int64) bool {
 	}
 
 	// With one place and no minimum support, only the lead of the best option over its closest rival matters.
-	leadDecides := s.rule.places() == 1 && s.rule.MinSupport.Of == 0
-	if i == len(s.weights) && !leadDecides {
+	onlyLeadMatters := s.rule.places() == 1 && s.rule.MinSupport.Of == 0
+	if i == len(s.weights) && !onlyLeadMatters {
 		return !resultIsFixed(scores, noneScore, s.sideWeight, s.requiredSupport, s.rule.places())
 	}
 
 	if i == len(s.weights) {
-		// The side decides if it can erase the best option's lead by voting for its rival, and can also put that option
-		// ahead of "none of these" by voting for it.
-		return firstScore+s.sideWeight > noneScore && firstScore-max(secondScore, noneScore) <= s.sideWeight
+		canElectLeader := firstScore+s.sideWeight > noneScore
+		canEraseLead := firstScore-max(secondScore, noneScore) <= s.sideWeight
+		return canElectLeader && canEraseLead
 	}
 
 	// Prune the search if the remaining votes cannot make the result close enough.
 	leadTooLarge := firstScore-max(secondScore, noneScore)-s.remaining[i] > s.sideWeight
 	noneTooFarAhead := noneScore-firstScore-s.remaining[i] >= s.sideWeight
-	if leadDecides && (leadTooLarge || noneTooFarAhead) {
+	if onlyLeadMatters && (leadTooLarge || noneTooFarAhead) {
 		return false
 	}
 
-	key := make([]byte, 0, 8*(len(scores)+2))
+	key := make([]byte, 0, 8*(len(scores)+2)) // identifies the search state: i and all scores
 	key = binary.LittleEndian.AppendUint64(key, uint64(i))
 	key = binary.LittleEndian.AppendUint64(key, uint64(noneScore))
 	for _, n := range scores {
@@ -209,7 +219,7 @@ func (s *splitSearch) canDecide(i int, scores []int64, noneScore int64) bool {
 
 	s.visited[string(key)] = true
 	for k := len(scores) - 1; k >= 0; k-- { // trying the weakest option first finds a close result soonest
-		if k > 0 && scores[k-1] == scores[k] {
+		if k > 0 && scores[k-1] == scores[k] { // options with equal scores lead to the same state
 			continue
 		}
 		next := slices.Clone(scores)
@@ -220,5 +230,5 @@ func (s *splitSearch) canDecide(i int, scores []int64, noneScore int64) bool {
 		}
 	}
 
-	return s.canDecide(i+1, scores, noneScore+s.weights[i])
+	return s.canDecide(i+1, scores, noneScore+s.weights[i]) // voter i chooses "none of these"
 }

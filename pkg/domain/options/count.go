@@ -7,27 +7,27 @@ import (
 
 // This file counts the methods One, Approval and Dots, in which an option's score is the weighted sum of its marks.
 
-// noneWeight returns how many points an empty ballot gives to "none of these". It equals the most that a ballot can
-// give to one option.
-func (r Rule) noneWeight() int64 { return int64(r.maxMark()) }
+// emptyBallotPoints returns how many points an empty ballot gives to "none of these". It equals the most that a ballot
+// can give to one option.
+func (r Rule) emptyBallotPoints() int64 { return int64(r.maxMark()) }
 
 // countScores counts a vote with the method One, Approval or Dots, and sets the scores, winners and ties in result.
 // result.Cast must be set already.
 func (r Rule) countScores(ballots []Ballot, result *Result) {
 	result.Scores = make([]int64, r.Options)
-	support := make([]int64, r.Options)
+	support := make([]int64, r.Options) // total weight of the ballots that mark each option
 	for _, b := range ballots {
-		forNone := true
-		for i, m := range b.Marks {
-			if m > 0 {
-				result.Scores[i] += int64(m) * b.Weight
+		isEmpty := true
+		for i, mark := range b.Marks {
+			if mark > 0 {
+				result.Scores[i] += int64(mark) * b.Weight
 				support[i] += b.Weight
-				forNone = false
+				isEmpty = false
 			}
 		}
 
-		if forNone {
-			result.NoneScore += r.noneWeight() * b.Weight
+		if isEmpty {
+			result.NoneScore += r.emptyBallotPoints() * b.Weight
 		}
 	}
 
@@ -38,30 +38,36 @@ func (r Rule) countScores(ballots []Ballot, result *Result) {
 		}
 	}
 
-	slices.SortStableFunc(eligible, func(a, b int) int { return cmp.Compare(result.Scores[b], result.Scores[a]) })
-	places := r.places()
-	if len(eligible) <= places || result.Scores[eligible[places]] < result.Scores[eligible[places-1]] {
-		result.Order = eligible[:min(places, len(eligible))]
-		result.Winners = slices.Sorted(slices.Values(result.Order))
+	result.pickWinners(eligible, r.places())
+}
+
+// pickWinners makes the eligible options with the highest scores the winners. places is the maximum number of winners.
+// Options that tie for the last place go to r.Tied instead.
+func (r *Result) pickWinners(eligible []int, places int) {
+	slices.SortStableFunc(eligible, func(a, b int) int { return cmp.Compare(r.Scores[b], r.Scores[a]) })
+	lastPlaceIsTied := len(eligible) > places && r.Scores[eligible[places]] == r.Scores[eligible[places-1]]
+	if !lastPlaceIsTied {
+		r.Order = eligible[:min(places, len(eligible))]
+		r.Winners = slices.Sorted(slices.Values(r.Order))
 		return
 	}
 
-	lastScore := result.Scores[eligible[places-1]]
-	for _, i := range eligible { // there is a tie for the last place
+	tiedScore := r.Scores[eligible[places-1]]
+	for _, i := range eligible {
 		switch {
-		case result.Scores[i] > lastScore:
-			result.Winners = append(result.Winners, i)
-		case result.Scores[i] == lastScore:
-			result.Tied = append(result.Tied, i)
+		case r.Scores[i] > tiedScore:
+			r.Winners = append(r.Winners, i)
+		case r.Scores[i] == tiedScore:
+			r.Tied = append(r.Tied, i)
 		}
 	}
 
-	slices.Sort(result.Winners)
-	slices.Sort(result.Tied)
+	slices.Sort(r.Winners)
+	slices.Sort(r.Tied)
 }
 
-// hasConsent reports whether, in every constituency of r.Consent, at least half of the ballots by weight approve of the
-// option. A constituency without ballots does not block any option.
+// hasConsent reports whether every constituency (stakeholder group) in r.Consent consents to the option. A constituency
+// consents if at least half of its ballots, by weight, approve the option, or if it cast no ballots.
 func (r Rule) hasConsent(ballots []Ballot, option int) bool {
 	for _, constituency := range r.Consent {
 		approving, total := int64(0), int64(0)

@@ -13,7 +13,7 @@ func randomBelow(n uint64, random func() uint64) uint64 {
 	return hi
 }
 
-// randomFraction returns a random number in [0, 1).
+// randomFraction returns a random number in [0, 1). It uses the top 53 bits, which is the precision of a float64.
 func randomFraction(random func() uint64) float64 { return float64(random()>>11) / (1 << 53) }
 
 // ballotGenerator returns a function that overwrites the marks of a ballot with a random valid choice under this rule.
@@ -31,6 +31,7 @@ func (r Rule) ballotGenerator(random func() uint64) func(*Ballot) {
 		}
 	}
 
+	// A single choice has one extra outcome: the empty ballot.
 	return func(b *Ballot) {
 		clear(b.Marks)
 		if i := randomBelow(uint64(r.Options)+1, random); i < uint64(r.Options) {
@@ -39,78 +40,79 @@ func (r Rule) ballotGenerator(random func() uint64) func(*Ballot) {
 	}
 }
 
-// dotsGenerator implements ballotGenerator for the method Dots. It goes through the options, and picks each one's
-// number of dots with a probability proportional to the number of ways to complete the ballot. That makes all valid
-// ballots equally likely.
+// dotsGenerator returns a function that fills a ballot with a random distribution of dots (points) over the options.
+// All valid ballots are equally likely. To achieve that, it weights each possible number of dots on an option by the
+// number of ways to complete the ballot.
 func (r Rule) dotsGenerator(random func() uint64) func(*Ballot) {
 	ways := make([][]float64, r.Options+1) // ways[i][d]: the ways to put up to d dots on i options
 	ways[0] = slices.Repeat([]float64{1}, r.Dots+1)
 	for i := 1; i < len(ways); i++ {
 		ways[i] = make([]float64, r.Dots+1)
 		for dots := range ways[i] {
-			for m := 0; m <= min(r.DotsOnOne, dots); m++ {
-				ways[i][dots] += ways[i-1][dots-m]
+			for mark := 0; mark <= min(r.DotsOnOne, dots); mark++ {
+				ways[i][dots] += ways[i-1][dots-mark]
 			}
 		}
 	}
 
 	return func(b *Ballot) {
-		dots := r.Dots
+		dotsLeft := r.Dots
 		for i := range b.Marks {
-			remaining := len(b.Marks) - i
-			target := randomFraction(random) * ways[remaining][dots]
-			for m := 0; m <= min(r.DotsOnOne, dots); m++ {
-				b.Marks[i] = m
-				target -= ways[remaining-1][dots-m]
+			optionsLeft := len(b.Marks) - i
+			target := randomFraction(random) * ways[optionsLeft][dotsLeft]
+			for mark := 0; mark <= min(r.DotsOnOne, dotsLeft); mark++ {
+				b.Marks[i] = mark
+				target -= ways[optionsLeft-1][dotsLeft-mark]
 				if target < 0 {
 					break
 				}
 			}
-			dots -= b.Marks[i]
+			dotsLeft -= b.Marks[i]
 		}
 	}
 }
 
-// rankingGenerator implements ballotGenerator for the method Ranked. It draws a ranking of all options and "none of
-// these", in which several may share a rank.
+// rankingGenerator returns a function that fills a ballot with a random ranking of all options and "none of these".
+// Several options may share a rank. All such rankings are equally likely.
 func (r Rule) rankingGenerator(random func() uint64) func(*Ballot) {
-	n := r.Options + 1
-	orders := make([]float64, n+1)   // orders[i] is the number of such rankings of i options
+	n := r.Options + 1               // including "none of these"
+	rankings := make([]float64, n+1) // rankings[i] is the number of rankings of i options, with ties
 	choose := make([][]float64, n+1) // binomial coefficients
-	orders[0] = 1
+	rankings[0] = 1
 	for i := 1; i <= n; i++ {
 		choose[i] = slices.Repeat([]float64{1}, i+1)
-		for shared := 1; shared <= i; shared++ {
-			choose[i][shared] = choose[i][shared-1] * float64(i-shared+1) / float64(shared)
-			orders[i] += choose[i][shared] * orders[i-shared]
+		for tieSize := 1; tieSize <= i; tieSize++ {
+			choose[i][tieSize] = choose[i][tieSize-1] * float64(i-tieSize+1) / float64(tieSize)
+			rankings[i] += choose[i][tieSize] * rankings[i-tieSize]
 		}
 	}
 
-	unplaced := make([]int, n)
+	buffer := make([]int, n)
 	return func(b *Ballot) {
-		remaining := unplaced
-		for i := range remaining {
-			remaining[i] = i
+		unranked := buffer
+		for i := range unranked {
+			unranked[i] = i
 		}
 
-		for place := 1; len(remaining) > 0; place++ {
-			target := randomFraction(random) * orders[len(remaining)]
-			shared := 1 // number of options at this place
-			for ; shared < len(remaining); shared++ {
-				target -= choose[len(remaining)][shared] * orders[len(remaining)-shared]
+		for rank := 1; len(unranked) > 0; rank++ {
+			// Draw how many options share this rank, weighted by the number of ways to complete the ranking.
+			target := randomFraction(random) * rankings[len(unranked)]
+			tieSize := 1
+			for ; tieSize < len(unranked); tieSize++ {
+				target -= choose[len(unranked)][tieSize] * rankings[len(unranked)-tieSize]
 				if target < 0 {
 					break
 				}
 			}
 
-			for range shared {
-				k := randomBelow(uint64(len(remaining)), random)
-				if i := remaining[k]; i < r.Options {
-					b.Marks[i] = place
+			for range tieSize { // draw which options get the rank
+				k := randomBelow(uint64(len(unranked)), random)
+				if i := unranked[k]; i < r.Options {
+					b.Marks[i] = rank
 				} else {
-					b.None = place
+					b.None = rank
 				}
-				remaining = append(remaining[:k], remaining[k+1:]...)
+				unranked = append(unranked[:k], unranked[k+1:]...)
 			}
 		}
 	}

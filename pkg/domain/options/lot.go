@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// This file breaks a tie between options by lot. Each option gets the SHA-256 of "<seed> <option id>", and the smallest
-// hash wins. So anyone who knows the seed can verify the draw:
+// This file breaks a tie between options by lot. Anyone who knows the seed can verify the draw:
 //
 //	printf 'f3Zk0 sat' | sha256sum
 //
 // The hash of the seed is published before the vote, so that the seed cannot be chosen later for a desired result.
 
-// LotOrder returns the option ids in the order in which the lot with this seed draws them, the winner first.
+// LotOrder breaks a tie by a verifiable random draw. It sorts the option ids by the SHA-256 of "<seed> <id>". The first
+// id wins.
 func LotOrder(seed string, ids []string) []string {
 	hashes := map[string][]byte{}
 	for _, id := range ids {

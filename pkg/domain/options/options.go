@@ -37,7 +37,7 @@ const (
 	Fewest = 2
 )
 
-// Fraction is a required share, Num/Of. If Of is 0, there is no requirement.
+// Fraction is a required share with the numerator Num and the denominator Of. If Of is 0, there is no requirement.
 type Fraction struct{ Num, Of int64 }
 
 // Rule says how ballots are counted.
@@ -47,15 +47,16 @@ type Rule struct {
 	Options int
 	// Places is how many options can win. 0 means 1.
 	Places int
-	// Dots is how many dots a voter has, DotsOnOne how many of them may be on one option.
+	// Dots is the number of dots (points) that a voter can distribute. DotsOnOne is the most that one option may get
+	// from a voter.
 	Dots, DotsOnOne int
 	// RunOff counts a ranked vote for one place by removing the weakest option, round by round, instead of comparing
 	// the options in pairs (Schulze).
 	RunOff bool
 	// MinSupport is the share of the ballots cast that must support a winner.
 	MinSupport Fraction
-	// Consent lists the constituencies whose consent is required: an option cannot win if, in any of them, less than
-	// half of the ballots approve of it. It is allowed only with the method Approval.
+	// Consent lists the constituencies (stakeholder groups) whose consent is required. To win, an option needs the
+	// approval of at least half of the ballots in each of them. Consent is allowed only with the method Approval.
 	Consent []string
 }
 
@@ -108,10 +109,11 @@ func (r *Result) Elected() []int {
 	return r.Winners
 }
 
-// Figure returns the number to display beside an option in the result; the index after the last option stands for "none
-// of these". Normally that is the option's votes, approvals or dots. In a Schulze count it is the number of other
-// options that it beats head to head. In a count with rounds it is its votes in the last round that it reached, rounded
-// down.
+// Figure returns the number to display beside an option in the result. The index after the last option stands for "none
+// of these". The number depends on the method:
+//   - normally, the option's votes, approvals or dots;
+//   - in a Schulze count, the number of options that it beats head to head;
+//   - in a count with rounds, its votes in the last round that it reached, rounded down.
 func (r *Result) Figure(option int) (votes uint64) {
 	switch {
 	case r.Scores != nil && option == len(r.Scores):
@@ -149,16 +151,18 @@ func (r Rule) places() int { return max(1, r.Places) }
 
 // Validate returns a refusal with a code options/… if the rule is inconsistent or out of range.
 func (r Rule) Validate() error {
+	invalidDots := r.Dots < 1 || r.DotsOnOne < 1 || r.DotsOnOne > r.Dots
+	invalidSupport := r.MinSupport.Num < 0 || r.MinSupport.Of < 0 || r.MinSupport.Num > r.MinSupport.Of
 	switch {
 	case r.Options < Fewest || r.Options > Most:
 		return decider.Refuse("options/how-many", "fewest", itoa(Fewest), "most", itoa(Most), "found", itoa(r.Options))
 	case r.Method < One || r.Method > Ranked:
 		return decider.Refuse("options/no-method")
-	case r.places() >= r.Options+1 || r.Places < 0:
+	case r.places() > r.Options || r.Places < 0: // places is the number of winners
 		return decider.Refuse("options/places", "options", itoa(r.Options), "places", itoa(r.Places))
-	case r.Method == Dots && (r.Dots < 1 || r.DotsOnOne < 1 || r.DotsOnOne > r.Dots):
+	case r.Method == Dots && invalidDots:
 		return decider.Refuse("options/dots", "dots", itoa(r.Dots), "on_one", itoa(r.DotsOnOne))
-	case r.MinSupport.Of != 0 && (r.MinSupport.Num < 0 || r.MinSupport.Of < 0 || r.MinSupport.Num > r.MinSupport.Of):
+	case r.MinSupport.Of != 0 && invalidSupport: // a denominator of 0 means no minimum
 		return decider.Refuse("options/support")
 	case len(r.Consent) > 0 && r.Method != Approval:
 		return decider.Refuse("options/consent-by-approval")
@@ -173,22 +177,23 @@ func (r Rule) Check(b Ballot) error {
 		return decider.Refuse("options/ballot-length", "options", itoa(r.Options), "found", itoa(len(b.Marks)))
 	}
 
-	chosen, sum := 0, 0
-	for _, m := range b.Marks {
-		if m < 0 || m > r.maxMark() {
-			return decider.Refuse("options/ballot-mark", "found", itoa(m), "most", itoa(r.maxMark()))
+	markedOptions, markTotal := 0, 0
+	for _, mark := range b.Marks {
+		if mark < 0 || mark > r.maxMark() {
+			return decider.Refuse("options/ballot-mark", "found", itoa(mark), "most", itoa(r.maxMark()))
 		}
-		if m > 0 {
-			chosen++
+		if mark > 0 {
+			markedOptions++
 		}
-		sum += m
+		markTotal += mark
 	}
 
 	switch {
-	case r.Method == One && chosen > 1:
+	case r.Method == One && markedOptions > 1:
 		return decider.Refuse("options/ballot-one")
-	case r.Method == Dots && sum > r.Dots:
-		return decider.Refuse("options/ballot-dots", "dots", itoa(r.Dots), "found", itoa(sum))
+	case r.Method == Dots && markTotal > r.Dots:
+		return decider.Refuse("options/ballot-dots", "dots", itoa(r.Dots), "found", itoa(markTotal))
+	// b.None is the rank of "none of these", which only a ranked ballot can have.
 	case b.None < 0, b.None > r.Options+1, b.None > 0 && r.Method != Ranked:
 		return decider.Refuse("options/ballot-mark", "found", itoa(b.None), "most", itoa(r.maxMark()))
 	}
@@ -200,9 +205,9 @@ func (r Rule) Check(b Ballot) error {
 func (r Rule) maxMark() int {
 	switch r.Method {
 	case Dots:
-		return r.DotsOnOne
+		return r.DotsOnOne // the most dots allowed on one option
 	case Ranked:
-		return r.Options + 1
+		return r.Options + 1 // the last rank; "none of these" is ranked too
 	default:
 		return 1
 	}
@@ -239,8 +244,8 @@ func (r Rule) count(ballots []Ballot) (result *Result, rounds []roundTotals) {
 		}
 	case r.Method != Ranked:
 		r.countScores(ballots, result)
-	case r.places() == 1 && !r.RunOff:
-		r.schulze(ballots, result)
+	case r.places() == 1 && !r.RunOff: // a single winner, found by pairwise comparison
+		r.countSchulze(ballots, result)
 	default:
 		rounds = r.countInRounds(ballots, result)
 	}

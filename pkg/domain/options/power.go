@@ -20,7 +20,7 @@ import (
 type Power struct {
 	// Exact is the share as a fraction, or nil if it is estimated.
 	Exact *big.Rat
-	// Share is the same as a floating-point number. Error is the standard error of an estimate, 0 if exact.
+	// Share is the power as a floating-point number. Error is its standard error if it is an estimate, and 0 otherwise.
 	Share, Error float64
 	// Steps is the effort that the computation took. One step is about 20 ns. The number depends only on the rule and
 	// the voters, so callers can use it for deterministic limits.
@@ -41,55 +41,57 @@ type Voter struct {
 // most 1.6 %.
 const Tries = 1024
 
-// powerOfSamples is the number of random samples from which PowerOf estimates voting power. The standard error is then
-// below 0.8 %. It can exceed Tries because PowerOf is not called while a user waits.
+// powerOfSamples is the number of random samples from which the function PowerOf estimates voting power. The standard
+// error is then below 0.8 %. No user waits for PowerOf, so it can afford more samples than PowerAmong.
 const powerOfSamples = 4096
 
 // maxEstimateSteps limits the steps of one estimate of voting power, because a user may be waiting for it. For example,
 // a hundred people who rank twenty options exceed it.
 const maxEstimateSteps = 20_000_000
 
-// PowerOf returns the voting power of a bloc in an electorate in which everyone has the same weight. voters is the size
-// of the electorate, and side the size of the bloc. It ignores r.Consent, and uses random only if the power has to be
-// estimated.
-func PowerOf(r Rule, voters, side int, random func() uint64) Power {
+// PowerOf returns the voting power of a bloc of blocSize voters, among voterCount voters who all have the same weight.
+// It ignores r.Consent, and uses random only if the power has to be estimated.
+func PowerOf(r Rule, voterCount, blocSize int, random func() uint64) Power {
 	r.Consent = nil
-	voter := []Voter{{Weight: 1}}
-	sideVoters, others := slices.Repeat(voter, side), slices.Repeat([][]Voter{voter}, voters-side)
+	oneVoter := []Voter{{Weight: 1}}
+	bloc := slices.Repeat(oneVoter, blocSize)
+	others := slices.Repeat([][]Voter{oneVoter}, voterCount-blocSize) // each votes independently
 
-	if share, _ := r.exactShare(sideVoters, others); share != nil {
+	if share, _ := r.exactShare(bloc, others); share != nil {
 		return exactPower(share)
 	}
 
-	return r.estimate(powerOfSamples, sideVoters, others, random)
+	return r.estimate(powerOfSamples, bloc, others, random)
 }
 
 // PowerAmong returns the power of the voters in side if they vote as one. Each element of others is a group of voters
 // who vote alike. Unlike PowerOf, it supports different weights and r.Consent. ok is false if even an estimate would
 // take too long.
 func PowerAmong(r Rule, side []Voter, others [][]Voter, random func() uint64) (p Power, ok bool) {
-	share, steps := r.exactShare(side, others)
+	share, exactSteps := r.exactShare(side, others)
 	if share != nil {
 		p = exactPower(share)
-		p.Steps = steps
+		p.Steps = exactSteps
 		return p, true
 	}
 
-	voters := len(side)
+	voterCount := len(side)
 	for _, group := range others {
-		voters += len(group)
+		voterCount += len(group)
 	}
 
-	effort := Tries * (r.Options + 1) * (r.Options + 1) * voters
+	// Each of the Tries samples recounts all ballots once for each choice that side could make.
+	choices := r.Options + 1 // the options and "none of these"
+	estimateSteps := Tries * choices * choices * voterCount
 	if r.Method == Ranked {
-		effort *= r.Options + 1
+		estimateSteps *= choices // options are compared in pairs
 	}
-	if effort > maxEstimateSteps {
-		return Power{Steps: steps}, false
+	if estimateSteps > maxEstimateSteps {
+		return Power{Steps: exactSteps}, false
 	}
 
 	p = r.estimate(Tries, side, others, random)
-	p.Steps = steps + effort
+	p.Steps = exactSteps + estimateSteps
 	return p, true
 }
 
@@ -106,42 +108,45 @@ func exactPower(share *big.Rat) Power {
 	return Power{Exact: share, Share: f}
 }
 
-// estimate estimates the power of side from tries random combinations of the other voters' ballots.
-func (r Rule) estimate(tries int, side []Voter, others [][]Voter, random func() uint64) Power {
-	draw, sideChoices := r.ballotGenerator(random), r.extremeBallots(nil)
-	profile := make([]Ballot, len(others)) // one ballot for each group, drawn again for each try
-	for i := range profile {
-		profile[i].Marks = make([]int, r.Options)
+// estimate estimates the voting power of the voters in side. It draws random ballots for the other voters, and returns
+// the share of these samples in which side can change the result.
+func (r Rule) estimate(samples int, side []Voter, others [][]Voter, random func() uint64) Power {
+	randomize := r.ballotGenerator(random)
+	sideChoices := r.extremeBallots(nil)         // the ballots that are most likely to change a result
+	ballotByGroup := make([]Ballot, len(others)) // drawn again for each sample
+	for i := range ballotByGroup {
+		ballotByGroup[i].Marks = make([]int, r.Options)
 	}
 
-	changedProfiles := 0
+	changeableSamples := 0
 	var ballots []Ballot
-	for range tries {
+	for range samples {
 		ballots = ballots[:0]
 		for i, group := range others {
-			draw(&profile[i])
+			drawn := &ballotByGroup[i]
+			randomize(drawn)
 			for _, v := range group {
-				ballots = append(ballots, Ballot{Marks: profile[i].Marks, None: profile[i].None, Weight: v.Weight, Side: v.Side})
+				ballots = append(ballots, Ballot{Marks: drawn.Marks, None: drawn.None, Weight: v.Weight, Side: v.Side})
 			}
 		}
 
-		ballots = slices.Grow(ballots, len(side))
+		ballots = slices.Grow(ballots, len(side)) // so that canChange can append without allocating
 		if r.canChange(ballots, side, sideChoices) {
-			changedProfiles++
+			changeableSamples++
 		}
 	}
 
-	share := float64(changedProfiles) / float64(tries)
-	return Power{Share: share, Error: math.Sqrt(share * (1 - share) / float64(tries))}
+	share := float64(changeableSamples) / float64(samples)
+	return Power{Share: share, Error: math.Sqrt(share * (1 - share) / float64(samples))}
 }
 
-// canChange reports whether the voters in side can change the result, given the ballots of the others. It tries each
-// element of choices as the marks that all of side cast, and compares the results.
-func (r Rule) canChange(others []Ballot, side []Voter, choices [][]int) bool {
+// canChange reports whether the voters in bloc can change the result, given the ballots of the others. It lets the
+// whole bloc cast each of the choices in turn, and checks whether any two results differ.
+func (r Rule) canChange(others []Ballot, bloc []Voter, choices [][]int) bool {
 	var firstResult *Result
 	for _, marks := range choices {
 		ballots := others
-		for _, v := range side {
+		for _, v := range bloc {
 			ballots = append(ballots, Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
 		}
 		result := r.outcome(ballots)

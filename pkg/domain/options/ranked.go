@@ -9,7 +9,7 @@ import "slices"
 // rank returns the rank of an option on the ballot, where 1 is the best. The index after the last option stands for
 // "none of these".
 func (b Ballot) rank(option int) int {
-	rank := b.None
+	rank := b.None // the rank of "none of these"
 	if option < len(b.Marks) {
 		rank = b.Marks[option]
 	} else if rank == 0 && b.isEmpty() { // an empty ballot ranks "none of these" first
@@ -17,7 +17,7 @@ func (b Ballot) rank(option int) int {
 	}
 
 	if rank == 0 {
-		// Unranked options come after every valid rank.
+		// Unranked options come after the last valid rank, which is len(b.Marks)+1.
 		return len(b.Marks) + 2
 	}
 	return rank
@@ -31,7 +31,7 @@ func (b Ballot) isEmpty() bool {
 // addPreferences adds the ballot's weight to beats[i][j] for every pair in which the ballot ranks option i above option
 // j.
 func addPreferences(beats [][]int64, b Ballot) {
-	var ranks [Most + 1]int
+	var ranks [Most + 1]int // room for the maximum number of options, and "none of these"
 	for i := range beats {
 		ranks[i] = b.rank(i)
 	}
@@ -55,15 +55,17 @@ func newMatrix(n int) [][]int64 {
 	return rows
 }
 
-// schulze counts a ranked vote for one place by the Schulze method, and sets Beats, Winners and Tied in result.
-func (r Rule) schulze(ballots []Ballot, result *Result) {
+// countSchulze counts a ranked vote with a single winner by the Schulze method, and sets Beats, Winners and Tied in
+// result.
+func (r Rule) countSchulze(ballots []Ballot, result *Result) {
+	noneIndex := r.Options // "none of these" competes as an extra option
 	result.Beats = newMatrix(r.Options + 1)
 	for _, b := range ballots {
 		addPreferences(result.Beats, b)
 	}
 
 	winners := unbeaten(result.Beats)
-	if slices.Contains(winners, r.Options) {
+	if slices.Contains(winners, noneIndex) {
 		return // "none of these" wins or ties, so nothing is adopted
 	}
 
@@ -84,7 +86,7 @@ func (r Rule) schulze(ballots []Ballot, result *Result) {
 // rankedSupport returns the total weight of the ballots that rank an option above "none of these".
 func (r Rule) rankedSupport(ballots []Ballot, option int) (weight int64) {
 	for _, b := range ballots {
-		if b.rank(option) < b.rank(r.Options) {
+		if noneRank := b.rank(r.Options); b.rank(option) < noneRank {
 			weight += b.Weight
 		}
 	}
@@ -95,34 +97,34 @@ func (r Rule) rankedSupport(ballots []Ballot, option int) (weight int64) {
 // It finds the strongest chains with the Floyd-Warshall algorithm.
 func unbeaten(beats [][]int64) (winners []int) {
 	n := len(beats)
-	chain := newMatrix(n)
+	strength := newMatrix(n) // strength[i][j] is the weakest majority in the strongest chain from option i to option j
 	for i := range n {
 		for j := range n {
 			if beats[i][j] > beats[j][i] {
-				chain[i][j] = beats[i][j]
+				strength[i][j] = beats[i][j]
 			}
 		}
 	}
 
-	for k := range n {
+	for via := range n {
 		for i := range n {
-			if i == k {
+			if i == via {
 				continue
 			}
 			for j := range n {
-				if j != k && j != i {
-					chain[i][j] = max(chain[i][j], min(chain[i][k], chain[k][j]))
+				if j != via && j != i {
+					strength[i][j] = max(strength[i][j], min(strength[i][via], strength[via][j]))
 				}
 			}
 		}
 	}
 
 	for i := range n {
-		wins := true
+		isUnbeaten := true
 		for j := range n {
-			wins = wins && chain[i][j] >= chain[j][i]
+			isUnbeaten = isUnbeaten && strength[i][j] >= strength[j][i]
 		}
-		if wins {
+		if isUnbeaten {
 			winners = append(winners, i)
 		}
 	}

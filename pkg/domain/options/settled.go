@@ -18,15 +18,15 @@ import (
 // To pass, an option must be ahead of "none of these", and have the required support and consent. A tie is never
 // settled.
 
-// maxExactSteps limits one exact computation of voting power to about half a second, because a live meeting waits for
-// a dozen of them when a vote opens. Each constituency whose consent is required multiplies the steps by its number of
-// people.
+// maxExactSteps limits one exact computation of voting power to about half a second, because a live meeting waits for a
+// dozen such computations when a vote opens. The steps grow quickly if constituencies must consent: each multiplies
+// them by its number of people.
 const maxExactSteps = 2_000_000
 
-// These factors convert the steps of an exact count, for Approval and for One, to the unit of Power.Steps.
+// The cost of one step of an exact count, in the unit of Power.Steps, for an approval vote and a single-choice vote.
 const (
-	approvalStepCost = 15
-	oneStepCost      = 150
+	approvalStepCost     = 15
+	singleChoiceStepCost = 150
 )
 
 // player is one voter, or a bloc that votes alike, other than the voters whose power is being computed.
@@ -48,9 +48,9 @@ type electorate struct {
 	classes            []playerClass // the players, grouped by weight and constituency
 	players            int           // number of players
 	weight             int64         // total weight of the players
-	sideWeight         int64         // weight of the side whose power is counted
+	sideWeight         int64         // total weight of the voters whose power is computed
 	requiredSupport    int64         // weight that an option needs to win
-	sideConsentWeights []int64       // the examined side's weight in each constituency of Rule.Consent
+	sideConsentWeights []int64       // sideWeight, split by the constituencies in Rule.Consent
 	consentWeights     []int64       // total weight of each constituency of Rule.Consent
 	steps              int           // effort of the count so far, in the unit of Power.Steps
 }
@@ -71,29 +71,29 @@ func (r Rule) exactShare(side []Voter, others [][]Voter) (share *big.Rat, steps 
 		return new(big.Rat), 0
 	}
 
-	possibleBallots := big.NewInt(int64(r.Options) + 1)
+	possibleBallots := big.NewInt(int64(r.Options) + 1) // one of the options, or none
 	var unchangeable *big.Int
 	switch {
 	case r.Method == Approval:
-		possibleBallots.Lsh(big.NewInt(1), uint(r.Options))
-		unchangeable = e.countSettledApproval()
+		possibleBallots.Lsh(big.NewInt(1), uint(r.Options)) // any subset of the options
+		unchangeable = e.countUnchangeableApproval()
 	case len(e.classes) <= 1:
-		unchangeable = e.countSettledSingleChoice()
+		unchangeable = e.countUnchangeableEqualWeights()
 	default:
-		unchangeable = e.countSettledWeighted()
+		unchangeable = e.countUnchangeableWeighted()
 	}
 
-	if unchangeable == nil {
+	if unchangeable == nil { // the count gave up
 		return nil, e.steps
 	}
 
 	combinations := possibleBallots.Exp(possibleBallots, big.NewInt(int64(e.players)), nil)
-	return new(big.Rat).SetFrac(unchangeable.Sub(combinations, unchangeable), combinations), e.steps
+	changeable := new(big.Int).Sub(combinations, unchangeable)
+	return new(big.Rat).SetFrac(changeable, combinations), e.steps
 }
 
-// newElectorate sorts the other voters into classes with the same weight and constituency. ok is false if a group of
-// voters who vote alike spans several constituencies and one of them must consent, which the exact counts cannot
-// handle.
+// newElectorate prepares the exact computation of the power of the voters in side. Each element of others is a group
+// that votes alike, and becomes one player. Players with the same weight and constituency form a class.
 func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok bool) {
 	e = &electorate{
 		rule: r, sideConsentWeights: make([]int64, len(r.Consent)), consentWeights: make([]int64, len(r.Consent)),
@@ -103,7 +103,7 @@ func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok b
 		if i := slices.Index(r.Consent, v.Side); i >= 0 {
 			return i
 		}
-		return len(r.Consent)
+		return len(r.Consent) // shared by all constituencies whose consent is not required
 	}
 
 	for _, v := range side {
@@ -114,7 +114,7 @@ func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok b
 		}
 	}
 
-	playersByClass := map[player]int{}
+	countByPlayer := map[player]int{}
 	for _, group := range others {
 		p := player{constituency: -1} // -1 until the first voter with a weight
 		for _, v := range group {
@@ -122,7 +122,7 @@ func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok b
 				continue
 			}
 			if i := constituencyIndex(v); p.constituency >= 0 && i != p.constituency {
-				return e, false
+				return e, false // the exact counts cannot handle a group that spans constituencies
 			}
 			p.constituency = constituencyIndex(v)
 			p.weight += v.Weight
@@ -132,7 +132,7 @@ func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok b
 			continue
 		}
 
-		playersByClass[p]++
+		countByPlayer[p]++
 		e.players++
 		e.weight += p.weight
 		if p.constituency < len(e.consentWeights) {
@@ -140,7 +140,7 @@ func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok b
 		}
 	}
 
-	for p, n := range playersByClass {
+	for p, n := range countByPlayer {
 		e.classes = append(e.classes, playerClass{player: p, players: n})
 	}
 
@@ -157,28 +157,32 @@ func (r Rule) requiredSupport(cast int64) int64 {
 	if r.MinSupport.Of == 0 {
 		return 0
 	}
-	return (cast*r.MinSupport.Num + r.MinSupport.Of - 1) / r.MinSupport.Of
+	numerator, denominator := r.MinSupport.Num, r.MinSupport.Of
+	return (cast*numerator + denominator - 1) / denominator // rounded up
 }
 
-// resultIsFixed reports whether additional votes of sideWeight cannot change the result, given the other voters' scores
-// in descending order. It assumes that no consent is required.
-func resultIsFixed(scores []int64, noneScore, sideWeight, requiredSupport int64, places int) bool {
-	passesAnyway := func(score int64) bool { return score > noneScore+sideWeight && score >= requiredSupport }
+// resultIsFixed reports whether additional votes of extraWeight cannot change the result. scores has the options'
+// scores so far in descending order, and noneScore the score of "none of these". places is the maximum number of
+// winners. It assumes that no constituency's consent is required.
+func resultIsFixed(scores []int64, noneScore, extraWeight, requiredSupport int64, places int) bool {
+	passesAnyway := func(score int64) bool { return score > noneScore+extraWeight && score >= requiredSupport }
 	certainWinners := 0
 	for certainWinners < min(places, len(scores)) && passesAnyway(scores[certainWinners]) {
 		certainWinners++
 	}
 
-	// If all places are taken, the last winner's lead must be safe. If a place is free, the best remaining option must
-	// fail even with the additional votes.
-	switch {
-	case certainWinners == len(scores):
+	if certainWinners == len(scores) {
 		return true
-	case certainWinners == places:
-		return scores[certainWinners-1]-scores[certainWinners] > sideWeight
 	}
 
-	return scores[certainWinners]+sideWeight <= max(noneScore, requiredSupport-1)
+	runnerUpScore := scores[certainWinners]
+	if certainWinners == places { // all places are taken, so the last winner's lead must be safe
+		return scores[certainWinners-1]-runnerUpScore > extraWeight
+	}
+
+	// A place is free, so the runner-up must fail even with the additional votes.
+	highestFailingScore := max(noneScore, requiredSupport-1)
+	return runnerUpScore+extraWeight <= highestFailingScore
 }
 
 // binomials returns a table of the binomial coefficients choose[n][k] for n and k up to largest. Entries with k > n are

@@ -49,23 +49,24 @@ func (s optionSet) size() uint64 { return uint64(bits.OnesCount32(uint32(s))) }
 // if it is unranked.
 type ranking [Most + 1]uint8
 
-// ranking returns the ballot's ranking.
+// ranking returns the ballot's ranks as an array that can be a map key. An unranked option has 0.
 func (b Ballot) ranking() (ranks ranking) {
-	for i := range len(b.Marks) + 1 {
-		if rank := b.rank(i); rank <= len(b.Marks)+1 {
+	choices := len(b.Marks) + 1 // the options and "none of these"
+	for i := range choices {
+		if rank := b.rank(i); rank <= choices { // a larger value means unranked
 			ranks[i] = uint8(rank)
 		}
 	}
 	return ranks
 }
 
-// bestRanked returns the options in among that have the best rank. The result is empty if the ballot ranks none of
+// bestRanked returns the candidates that have the best (lowest) rank. The result is empty if the ballot ranks none of
 // them.
-func (o *ranking) bestRanked(among optionSet) (best optionSet) {
+func (r *ranking) bestRanked(candidates optionSet) (best optionSet) {
 	var bestRank uint8
-	for ; among != 0; among &= among - 1 { // visit each set bit
-		i := bits.TrailingZeros32(uint32(among))
-		switch rank := o[i]; {
+	for ; candidates != 0; candidates &= candidates - 1 { // visit each set bit
+		i := bits.TrailingZeros32(uint32(candidates))
+		switch rank := r[i]; {
 		case rank == 0: // unranked
 		case best == 0 || rank < bestRank:
 			best, bestRank = 1<<i, rank
@@ -80,35 +81,30 @@ func (o *ranking) bestRanked(among optionSet) (best optionSet) {
 // transferCount is the state of one branch of a count in rounds. Ballots with the same ranking may be combined into one
 // "pile"; piles has the ranking of each.
 type transferCount struct {
-	rule Rule
-	// piles has one ranking for each pile of identical ballots.
-	piles []ranking
+	rule  Rule
+	piles []ranking // one ranking for each pile of identical ballots
 	// votes has the votes that each pile currently gives to each option, at index pile*(Options+1) + option.
 	votes []amount
-	// oneVote is the value of one whole vote, and quota the votes needed for a place, both in the current unit of
-	// votes.
+	// oneVote is the integer that represents one whole vote; it grows when votes must be divided. quota is the number
+	// of votes that elects an option, on the same scale.
 	oneVote, quota amount
-	inCount        optionSet // neither elected nor eliminated yet
-	chosen         []int     // the options elected so far, in order
-	// rounds has the totals of each round so far.
-	rounds []roundTotals
+	continuing     optionSet     // the options that are neither elected nor eliminated yet
+	elected        []int         // the options elected so far, in order
+	rounds         []roundTotals // the totals of each round so far
 }
 
-// roundTotals is a Round before its conversion to fractions. votes is in the unit that was current in that round, in
-// which a whole vote is oneVote.
+// roundTotals has the votes of each option in one round, as scaled integers. Dividing them by oneVote gives the Round.
 type roundTotals struct {
-	votes []amount
-	// inCount holds the options that were neither elected nor eliminated yet.
-	inCount optionSet
-	// oneVote is the value of one whole vote in the unit of votes.
-	oneVote amount
+	votes      []amount
+	continuing optionSet // the options that were neither elected nor eliminated yet
+	oneVote    amount    // the integer that represents one whole vote in this round
 }
 
 // fractions converts the totals from their scaled integer unit to exact fractions of votes.
 func (t roundTotals) fractions() Round {
 	round := make(Round, len(t.votes))
 	for i, votes := range t.votes {
-		if t.inCount.has(i) {
+		if t.continuing.has(i) {
 			round[i] = new(big.Rat).SetFrac(votes.big(), t.oneVote.big())
 		}
 	}
@@ -118,11 +114,11 @@ func (t roundTotals) fractions() Round {
 // branchResults collects the results of a count in rounds. The count splits into branches when several options tie for
 // elimination.
 type branchResults struct {
-	branches  int                 // number of branches started so far
-	visited   map[optionSet]bool  // for one place only: the sets of remaining options that were already explored
-	chosen    map[optionSet][]int // each distinct set of elected options, with their order
-	rounds    []roundTotals       // of the first branch
-	undecided optionSet           // the options that were still open in branches cut off by maxBranches
+	branches       int                 // number of branches started so far
+	visited        map[optionSet]bool  // sets of continuing options already explored; single winner only
+	electionOrders map[optionSet][]int // for each distinct set of elected options, their order of election
+	rounds         []roundTotals       // of the first branch
+	undecided      optionSet           // the continuing options of branches cut off by maxBranches
 }
 
 // minBallotsToPile is the minimum number of ballots for which combining equal rankings into piles is faster than
@@ -132,68 +128,73 @@ const minBallotsToPile = 64
 // newTransferCount returns the state before the first round, with each ballot's vote given to its first preference.
 // cast is the total weight of the ballots.
 func newTransferCount(r Rule, ballots []Ballot, cast int64) *transferCount {
+	allOptions := optionSet(1<<(r.Options+1) - 1) // including "none of these"
+	droopQuota := cast/int64(r.places()+1) + 1
 	tc := &transferCount{
-		rule: r, piles: make([]ranking, 0, len(ballots)), inCount: 1<<(r.Options+1) - 1,
-		oneVote: amount{small: 1}, quota: amount{small: uint64(cast/int64(r.places()+1) + 1)},
+		rule: r, piles: make([]ranking, 0, len(ballots)), continuing: allOptions,
+		oneVote: amount{small: 1}, quota: amount{small: uint64(droopQuota)},
 	}
 
-	weights := make([]amount, 0, len(ballots))
+	// Combine ballots with the same ranking into one pile, if there are enough ballots for that to save time.
+	pileWeights := make([]amount, 0, len(ballots))
 	pileByRanking := map[ranking]int{} // index in tc.piles
 	for _, b := range ballots {
 		ranks := b.ranking()
 		if i, ok := pileByRanking[ranks]; ok {
-			weights[i].small += uint64(b.Weight)
+			pileWeights[i].small += uint64(b.Weight)
 			continue
 		}
 		if len(ballots) >= minBallotsToPile {
 			pileByRanking[ranks] = len(tc.piles)
 		}
-		tc.piles, weights = append(tc.piles, ranks), append(weights, amount{small: uint64(b.Weight)})
+		tc.piles = append(tc.piles, ranks)
+		pileWeights = append(pileWeights, amount{small: uint64(b.Weight)})
 	}
 
 	tc.votes = make([]amount, len(tc.piles)*(r.Options+1))
-	tc.distribute(weights, allVotes)
+	tc.distribute(pileWeights, allVotes)
 	return tc
 }
 
 // countInRounds counts a ranked vote in rounds (run-off or single transferable vote), and sets the winners and ties in
 // result. If ties split the count into several branches, it returns the rounds of the first branch.
 func (r Rule) countInRounds(ballots []Ballot, result *Result) []roundTotals {
-	results := &branchResults{visited: map[optionSet]bool{}, chosen: map[optionSet][]int{}}
-	newTransferCount(r, ballots, result.Cast).run(results)
-	r.combineBranches(results, ballots, result)
-	return results.rounds
+	branches := &branchResults{visited: map[optionSet]bool{}, electionOrders: map[optionSet][]int{}}
+	newTransferCount(r, ballots, result.Cast).run(branches)
+	r.combineBranches(branches, ballots, result)
+	return branches.rounds
 }
 
 // combineBranches sets the winners and ties in result from the branches of a count. Each branch is one way to break the
 // ties for elimination. An option wins if every branch elected it, and is tied if only some did.
-func (r Rule) combineBranches(results *branchResults, ballots []Ballot, result *Result) {
-	wins := make([]int, r.Options) // number of outcomes that choose each option
-	// If any branch elected nothing, there are no winners.
-	for _, chosen := range results.chosen {
-		if len(chosen) == 0 { // a tie with "none of these" counts as its win
+func (r Rule) combineBranches(branches *branchResults, ballots []Ballot, result *Result) {
+	winsByOption := make([]int, r.Options) // number of outcomes that choose each option
+
+	for _, elected := range branches.electionOrders {
+		if len(elected) == 0 { // "none of these" won this branch, which is enough to reject all options
 			return
 		}
-		for _, i := range chosen {
-			wins[i]++
+		for _, i := range elected {
+			winsByOption[i]++
 		}
 	}
 
 	for i := range r.Options {
-		isUndecided := results.undecided.has(i)
-		neverElected := wins[i] == 0 && !isUndecided
+		isUndecided := branches.undecided.has(i)
+		neverElected := winsByOption[i] == 0 && !isUndecided
+		alwaysElected := winsByOption[i] == len(branches.electionOrders) && branches.undecided == 0
 		switch {
 		case neverElected, !r.hasMinSupport(r.rankedSupport(ballots, i), result.Cast): // the option has lost
-		case wins[i] == len(results.chosen) && results.undecided == 0:
+		case alwaysElected:
 			result.Winners = append(result.Winners, i)
 		default:
 			result.Tied = append(result.Tied, i)
 		}
 	}
 
-	for _, chosen := range results.chosen {
-		if len(results.chosen) == 1 { // the order of election is known only if all branches agree
-			result.Order = chosen
+	for _, elected := range branches.electionOrders {
+		if len(branches.electionOrders) == 1 { // the order of election is known only if all branches agree
+			result.Order = elected
 		}
 	}
 }
@@ -202,40 +203,47 @@ func (r Rule) combineBranches(results *branchResults, ballots []Ballot, result *
 type fraction struct{ num, den amount }
 
 // allVotes is the fraction 1/1, with which all votes of an option are transferred.
-var allVotes = fraction{amount{small: 1}, amount{small: 1}}
+var allVotes = fraction{num: amount{small: 1}, den: amount{small: 1}}
 
-// distribute transfers votes to the next preferences. For each pile of equal ballots, it gives the fraction part of
-// values[pile] to the best-ranked options that are still in the count. Options with the same rank share it equally.
-func (tc *transferCount) distribute(values []amount, part fraction) {
+// distribute transfers votes to the next preferences. A pile is a set of ballots with the same ranking. The given part
+// of votesByPile[pile] goes to the pile's best-ranked continuing options, which share it equally.
+func (tc *transferCount) distribute(votesByPile []amount, part fraction) {
 	// First scale all amounts, so that every division below is exact.
-	commonDivisor := amount{small: 1} // divisible by each number of options that will share a value
-	for pile, value := range values {
-		if value.isZero() {
+	scale := amount{small: 1} // least common multiple of the numbers of recipients
+	for pile, pileVotes := range votesByPile {
+		if pileVotes.isZero() {
 			continue
 		}
-		if n := (amount{small: tc.piles[pile].bestRanked(tc.inCount).size()}); n.small > 1 {
-			commonDivisor = commonDivisor.times(n.dividedBy(commonDivisor.gcd(n)))
+		recipients := tc.piles[pile].bestRanked(tc.continuing)
+		if recipients.size() > 1 {
+			n := amount{small: recipients.size()}
+			scale = scale.times(n.dividedBy(scale.gcd(n)))
 		}
 	}
-	tc.scaleVotes(commonDivisor.times(part.den))
+	tc.scaleVotes(scale.times(part.den))
 
-	width := tc.rule.Options + 1
-	for pile, value := range values {
-		if value.isZero() {
+	for pile, pileVotes := range votesByPile {
+		if pileVotes.isZero() {
 			continue
 		}
 
-		next := tc.piles[pile].bestRanked(tc.inCount)
-		if next == 0 {
+		recipients := tc.piles[pile].bestRanked(tc.continuing)
+		if recipients == 0 {
 			continue // the ballot names no other option that is still open
 		}
 
-		share := value.times(part.num).times(commonDivisor.dividedBy(amount{small: next.size()}))
-		for ; next != 0; next &= next - 1 {
-			votes := &tc.votes[pile*width+bits.TrailingZeros32(uint32(next))]
+		scalePerRecipient := scale.dividedBy(amount{small: recipients.size()})
+		share := pileVotes.times(part.num).times(scalePerRecipient)
+		for ; recipients != 0; recipients &= recipients - 1 { // visit each set bit
+			votes := tc.votesOf(pile, bits.TrailingZeros32(uint32(recipients)))
 			*votes = votes.plus(share)
 		}
 	}
+}
+
+// votesOf returns a pointer to the votes that a pile of identical ballots currently gives to an option.
+func (tc *transferCount) votesOf(pile, option int) *amount {
+	return &tc.votes[pile*(tc.rule.Options+1)+option]
 }
 
 // scaleVotes multiplies all stored amounts, including the value of one vote, by factor. This lets a later division by
@@ -253,11 +261,11 @@ func (tc *transferCount) scaleVotes(factor amount) {
 	}
 }
 
-// totals returns the votes of each option.
+// totals returns the current votes of each option and of "none of these", summed over all piles of ballots.
 func (tc *transferCount) totals() []amount {
 	totals := make([]amount, tc.rule.Options+1)
-	for pile := range slices.Chunk(tc.votes, len(totals)) {
-		for i, votes := range pile {
+	for pileVotes := range slices.Chunk(tc.votes, len(totals)) {
+		for i, votes := range pileVotes {
 			if !votes.isZero() {
 				totals[i] = totals[i].plus(votes)
 			}
@@ -270,11 +278,11 @@ func (tc *transferCount) totals() []amount {
 // remove takes an elected or eliminated option out of the count. It transfers the given share of the option's votes to
 // the voters' next preferences.
 func (tc *transferCount) remove(option int, share fraction) {
-	tc.inCount &^= setOf(option)
+	tc.continuing &^= setOf(option)
 
 	votesByPile := make([]amount, len(tc.piles))
 	for pile := range votesByPile {
-		votes := &tc.votes[pile*(tc.rule.Options+1)+option]
+		votes := tc.votesOf(pile, option)
 		votesByPile[pile], *votes = *votes, amount{}
 	}
 
@@ -285,7 +293,7 @@ func (tc *transferCount) remove(option int, share fraction) {
 
 func (tc *transferCount) clone() *transferCount {
 	clone := *tc
-	clone.votes, clone.chosen, clone.rounds = slices.Clone(tc.votes), slices.Clone(tc.chosen), slices.Clone(tc.rounds)
+	clone.votes, clone.elected, clone.rounds = slices.Clone(tc.votes), slices.Clone(tc.elected), slices.Clone(tc.rounds)
 	return &clone
 }
 
@@ -294,22 +302,23 @@ func (tc *transferCount) clone() *transferCount {
 func (tc *transferCount) run(results *branchResults) {
 	for {
 		votes := tc.totals()
-		tc.rounds = append(tc.rounds, roundTotals{votes, tc.inCount, tc.oneVote})
+		tc.rounds = append(tc.rounds, roundTotals{votes: votes, continuing: tc.continuing, oneVote: tc.oneVote})
 		remaining := make([]int, 0, len(votes)) // most votes first; in a tie, "none of these" comes first
 		for i := range votes {
-			if tc.inCount.has(i) {
+			if tc.continuing.has(i) {
 				remaining = append(remaining, i)
 			}
 		}
 
 		slices.SortFunc(remaining, func(a, b int) int { return cmp.Or(votes[b].compare(votes[a]), cmp.Compare(b, a)) })
-		freePlaces := tc.rule.places() - len(tc.chosen)
+		freePlaces := tc.rule.places() - len(tc.elected)
+		allFit := len(remaining) <= freePlaces
 		switch {
 		case freePlaces == 0 || len(remaining) == 0:
 			tc.recordOutcome(results)
 			return
-		case len(remaining) <= freePlaces || votes[remaining[0]].compare(tc.quota) >= 0:
-			if tc.elect(votes, remaining, len(remaining) <= freePlaces) {
+		case allFit || votes[remaining[0]].compare(tc.quota) >= 0:
+			if ended := tc.elect(votes, remaining, allFit); ended {
 				tc.recordOutcome(results)
 				return
 			}
@@ -317,11 +326,11 @@ func (tc *transferCount) run(results *branchResults) {
 		}
 
 		// No option has reached the quota, so eliminate the weakest.
-		lowest := votes[remaining[len(remaining)-1]]
-		firstLowest := slices.IndexFunc(remaining, func(i int) bool { return votes[i].compare(lowest) == 0 })
-		weakest := slices.Clone(remaining[firstLowest:])
-		if lowest.isZero() { // nothing to transfer, so eliminate them all without recording a round
-			tc.inCount &^= setOf(weakest...)
+		fewestVotes := votes[remaining[len(remaining)-1]]
+		firstWeakest := slices.IndexFunc(remaining, func(i int) bool { return votes[i].compare(fewestVotes) == 0 })
+		weakest := slices.Clone(remaining[firstWeakest:])
+		if fewestVotes.isZero() { // nothing to transfer, so eliminate them all without recording a round
+			tc.continuing &^= setOf(weakest...)
 			tc.rounds = tc.rounds[:len(tc.rounds)-1]
 			continue
 		}
@@ -340,34 +349,35 @@ func (tc *transferCount) run(results *branchResults) {
 	}
 }
 
-// elect gives a place to every option that has reached the quota, and transfers their surplus. If allFit is true, there
-// are enough places for all remaining options, and it elects all that have votes. remaining is sorted by votes. elect
-// reports whether the count is over.
+// elect elects every option that has reached the quota, and transfers its surplus votes. If allFit is true, there are
+// enough places for all remaining options, so the quota does not apply. remaining must be sorted by votes, the most
+// first. elect reports whether the count is over.
 func (tc *transferCount) elect(votes []amount, remaining []int, allFit bool) (ended bool) {
 	var elected []int
 	for _, i := range remaining {
-		// An option without votes gets no place, even if one stays free.
-		if votes[i].isZero() || (!allFit && votes[i].compare(tc.quota) < 0) {
+		qualifies := allFit || votes[i].compare(tc.quota) >= 0
+		if !qualifies || votes[i].isZero() { // an option without votes gets no place, even if one stays free
 			break
 		}
-		if i == tc.rule.Options { // "none of these"
+		if i == tc.rule.Options { // once "none of these" wins a place, no further option is elected
 			ended = true
 			break
 		}
 		elected = append(elected, i)
 	}
 
-	tc.chosen = append(tc.chosen, elected...)
+	tc.elected = append(tc.elected, elected...)
 	if allFit || ended {
 		return true
 	}
 
-	tc.inCount &^= setOf(elected...) // their surplus goes only to options without a place
-	quota := tc.quota                // copied, because each transfer changes the unit of tc.quota
+	tc.continuing &^= setOf(elected...) // their surplus goes only to options without a place
+	quota := tc.quota                   // copied, because each transfer rescales tc.quota but not votes
 	for _, i := range elected {
 		surplus := votes[i].minus(quota)
-		common := surplus.gcd(votes[i])
-		tc.remove(i, fraction{surplus.dividedBy(common), votes[i].dividedBy(common)})
+		gcd := surplus.gcd(votes[i])
+		surplusShare := fraction{num: surplus.dividedBy(gcd), den: votes[i].dividedBy(gcd)}
+		tc.remove(i, surplusShare)
 	}
 
 	return false
@@ -376,17 +386,18 @@ func (tc *transferCount) elect(votes []amount, remaining []int, allFit bool) (en
 // fork handles a tie for elimination: for each of the weakest options, it finishes a copy of the count in which that
 // option is eliminated.
 func (tc *transferCount) fork(results *branchResults, weakest []int) {
+	// With a single winner, the rest of the count depends only on the continuing options, so explore each set once.
 	if tc.rule.places() == 1 {
-		if results.visited[tc.inCount] {
+		if results.visited[tc.continuing] {
 			return
 		}
-		results.visited[tc.inCount] = true
+		results.visited[tc.continuing] = true
 	}
 
 	for _, i := range weakest {
 		results.branches++
 		if results.branches > maxBranches {
-			results.undecided |= tc.inCount
+			results.undecided |= tc.continuing
 			return
 		}
 
@@ -398,9 +409,9 @@ func (tc *transferCount) fork(results *branchResults, weakest []int) {
 
 // recordOutcome adds the elected options of a finished branch to results.
 func (tc *transferCount) recordOutcome(results *branchResults) {
-	key := setOf(tc.chosen...)
-	if _, ok := results.chosen[key]; !ok { // branches that differ only in the order count once
-		results.chosen[key] = tc.chosen
+	key := setOf(tc.elected...)
+	if _, ok := results.electionOrders[key]; !ok { // branches that differ only in the order count once
+		results.electionOrders[key] = tc.elected
 	}
 	if results.rounds == nil {
 		results.rounds = tc.rounds
