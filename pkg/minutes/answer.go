@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -61,10 +62,11 @@ type AnswerRole struct {
 	Evidence []uint64 `json:"evidence"`           // event log sequence numbers that the role is based on
 }
 
-// AnswerOf converts a ListRoles response of the API to the published output format.
+// AnswerOf converts the API's ListRoles response to the audit result that the command line and the server publish.
 func AnswerOf(response *apiv1.ListRolesResponse) *Answer {
 	answer := &Answer{
-		Rules: response.Rules, AsOf: response.AsOf.AsTime().UTC().Truncate(time.Second), Decisions: []AnswerDecision{},
+		Rules: response.Rules, AsOf: response.AsOf.AsTime().UTC().Truncate(time.Second),
+		Decisions: []AnswerDecision{}, // never null in JSON
 	}
 	if response.KnownAt != nil {
 		knownAt := response.KnownAt.AsTime().UTC().Truncate(time.Second)
@@ -74,10 +76,10 @@ func AnswerOf(response *apiv1.ListRolesResponse) *Answer {
 	for _, d := range response.Decisions {
 		decision := AnswerDecision{
 			Department: d.Workspace, Initiative: d.Initiative, Session: d.Session, ID: d.Id,
-			Outcome: Outcome(Word(d.Outcome)), StatedOutcome: Outcome(Word(d.StatedOutcome)),
+			Outcome: fromProto[Outcome](d.Outcome), StatedOutcome: fromProto[Outcome](d.StatedOutcome),
 			ClosedAt: d.ClosedAt.AsTime().UTC(), Winners: d.Winners, Tied: d.Tied, Roles: []AnswerRole{},
 		}
-		decision.Roles = append(decision.Roles, convert(d.Roles, RoleOf)...)
+		decision.Roles = append(decision.Roles, mapSlice(d.Roles, RoleOf)...)
 		answer.Decisions = append(answer.Decisions, decision)
 	}
 
@@ -93,7 +95,7 @@ func RoleOf(judgement *apiv1.Judgement) AnswerRole {
 		CanStop: judgement.CanStop,
 	}
 
-	switch judgement.Pivotal {
+	switch judgement.Pivotal { // whether voting differently would have changed the outcome
 	case "true", "false":
 		role.Pivotal = judgement.Pivotal == "true"
 	case "": // omitted
@@ -104,7 +106,7 @@ func RoleOf(judgement *apiv1.Judgement) AnswerRole {
 	return role
 }
 
-// WriteJSON writes the answer as a single object.
+// WriteJSON writes the audit result as one indented JSON object.
 func (a *Answer) WriteJSON(w io.Writer) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
@@ -112,33 +114,38 @@ func (a *Answer) WriteJSON(w io.Writer) error {
 	return encoder.Encode(a)
 }
 
-// WriteCSV writes the answer as comma-separated UTF-8 text with one row for each role. The header uses the keys of the
-// JSON format.
+// WriteCSV writes the audit result as CSV, with one row for each person or group in each decision. The column names
+// follow the keys of the JSON format.
 func (a *Answer) WriteCSV(w io.Writer) error {
 	header := []string{
 		"department", "initiative", "session", "decision", "outcome", "closed_at", "who", "role", "rule", "reason",
 		"role_at_decision", "power", "shapley", "pivotal", "flags", "evidence", "as_of", "rules",
 	}
-	lastColumns := []string{a.AsOf.Format(time.RFC3339), a.Rules}
-	if a.KnownAt != nil { // known_at comes last, so that the other columns keep their positions
+	auditColumns := []string{a.AsOf.Format(time.RFC3339), a.Rules} // the same in every row
+	if a.KnownAt != nil {
+		// known_at comes last, so that the other columns keep their positions.
 		header = append(header, "known_at")
-		lastColumns = append(lastColumns, a.KnownAt.Format(time.RFC3339))
+		auditColumns = append(auditColumns, a.KnownAt.Format(time.RFC3339))
 	}
 
 	rows := [][]string{header}
 	for _, decision := range a.Decisions {
+		decisionColumns := []string{
+			decision.Department, decision.Initiative, decision.Session, decision.ID,
+			string(decision.Outcome), decision.ClosedAt.Format(time.RFC3339),
+		}
 		for _, role := range decision.Roles {
 			pivotal := ""
 			if role.Pivotal != nil {
 				pivotal = fmt.Sprint(role.Pivotal)
 			}
 
-			evidence := convert(role.Evidence, func(sequence uint64) string { return strconv.FormatUint(sequence, 10) })
-			rows = append(rows, append([]string{
-				decision.Department, decision.Initiative, decision.Session, decision.ID, string(decision.Outcome),
-				decision.ClosedAt.Format(time.RFC3339), role.Who, role.Role, strconv.Itoa(int(role.Rule)), role.Reason,
-				role.RoleAtDecision, role.Power, role.Shapley, pivotal, strings.Join(role.Flags, " "), strings.Join(evidence, " "),
-			}, lastColumns...))
+			evidence := mapSlice(role.Evidence, func(sequence uint64) string { return strconv.FormatUint(sequence, 10) })
+			roleColumns := []string{
+				role.Who, role.Role, strconv.Itoa(int(role.Rule)), role.Reason, role.RoleAtDecision,
+				role.Power, role.Shapley, pivotal, strings.Join(role.Flags, " "), strings.Join(evidence, " "),
+			}
+			rows = append(rows, slices.Concat(decisionColumns, roleColumns, auditColumns))
 		}
 	}
 

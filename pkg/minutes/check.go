@@ -27,16 +27,17 @@ func checkFile(r *reader, f *File) {
 	c.checkItems(root.get("items"), root.get("refused_items"))
 }
 
-// fillElectorates applies fillElectorate to every decision of the file.
+// fillElectorates completes the list of voters of every decision with the defaults of the format; see fillElectorate.
 func (c *checker) fillElectorates() {
 	if !c.participantsValid() {
 		return // the list of participants has problems, and the file is refused
 	}
 
 	for i := range c.file.Items {
-		for j, decisionNode := range decisionNodes(c.root().get("items").entry(i)) {
-			if j < len(c.file.Items[i].Decisions) {
-				c.fillElectorate(&c.file.Items[i].Decisions[j], decisionNode.get("electorate"))
+		decisions, itemNode := c.file.Items[i].Decisions, c.root().get("items").entry(i)
+		for j, decisionNode := range decisionNodes(itemNode) {
+			if j < len(decisions) {
+				c.fillElectorate(&decisions[j], decisionNode.get("electorate"))
 			}
 		}
 	}
@@ -52,7 +53,7 @@ func (c *checker) fillElectorate(d *Decision, electorateNode *node) {
 	for i := range d.Electorate {
 		elector := &d.Electorate[i]
 		participant := c.participants[elector.Participant]
-		voted := elector.Ballot != "" || elector.Cast || elector.hasChoice()
+		voted := elector.Ballot != "" || elector.Cast || elector.hasChoice() // on yes/no, in secret, or among options
 		absentFromSession := participant != nil && participant.Absent
 		hasPresentKey := electorateNode.entry(i).get("present") != nil
 		if absentFromSession && !hasPresentKey && !voted {
@@ -74,7 +75,7 @@ func (c *checker) fillElectorate(d *Decision, electorateNode *node) {
 		}
 	}
 
-	if d.PresentCount == nil {
+	if d.PresentCount == nil { // the attendees who are only counted, not named, become voters too
 		d.PresentCount = c.file.Session.PresentCount
 	}
 }
@@ -102,29 +103,30 @@ func isDecoded(n *node) bool { return n != nil && !n.hasError }
 // checkInitiative checks that an area is given only with the scope "area", and validates the group's default voting
 // rule.
 func (c *checker) checkInitiative(n *node) {
-	if isDecoded(n) && c.file.Initiative.Area != "" && c.file.Initiative.Scope != ScopeArea {
-		c.refuse(n.get("area"), "minutes/area-without-scope")
+	initiative := c.file.Initiative
+	if isDecoded(n) && initiative.Area != "" && initiative.Scope != ScopeArea {
+		c.report(n.get("area"), "minutes/area-without-scope")
 	}
-	if rule := n.get("standing_rule"); isDecoded(rule) {
-		c.checkStandingRule(c.file.Initiative.StandingRule.Rule, rule.get("rule"))
+	if defaultRuleNode := n.get("standing_rule"); isDecoded(defaultRuleNode) {
+		c.checkStandingRule(initiative.StandingRule.Rule, defaultRuleNode.get("rule"))
 	}
 }
 
 func (c *checker) checkSession(n *node) {
 	session := c.file.Session
 	if isDecoded(n) && !session.ClosedAt.IsZero() && session.ClosedAt.Before(session.OpenedAt) {
-		c.refuse(n.get("closed_at"), "minutes/closed-before-opened")
+		c.report(n.get("closed_at"), "minutes/closed-before-opened")
 	}
 }
 
 // idSet maps each id to the node where it first appeared. It is used to detect duplicates.
 type idSet map[string]*node
 
-// addOrRefuse adds id, which appears at node n, to the set. If the id is a duplicate, it reports a problem with the
+// addUnique adds id, which appears at node n, to the set. If the id is a duplicate, it reports a problem with the
 // given code instead. An empty id is ignored, because its node is missing or could not be decoded.
-func (ids idSet) addOrRefuse(c *checker, id string, n *node, code string) {
+func (ids idSet) addUnique(c *checker, id string, n *node, code string) {
 	if firstNode, isDuplicate := ids[id]; isDuplicate {
-		c.refuse(n, code, "id", shorten(id), "first_line", strconv.Itoa(firstNode.line))
+		c.report(n, code, "id", shorten(id), "first_line", strconv.Itoa(firstNode.line))
 		return
 	}
 	if id != "" {
@@ -138,14 +140,14 @@ func (c *checker) checkParticipants(n *node) {
 		return
 	}
 
-	ids := idSet{}
+	seenIDs := idSet{}
 	byID := make(map[string]*Participant, len(c.file.Participants))
 	for i := range c.file.Participants {
 		participant := &c.file.Participants[i]
 		if byID[participant.ID] == nil {
 			byID[participant.ID] = participant
 		}
-		ids.addOrRefuse(c, participant.ID, n.entry(i).get("id"), "minutes/duplicate-participant")
+		seenIDs.addUnique(c, participant.ID, n.entry(i).get("id"), "minutes/duplicate-participant")
 	}
 
 	if isDecoded(n) {
@@ -153,14 +155,13 @@ func (c *checker) checkParticipants(n *node) {
 	}
 }
 
-// checkParticipant reports a problem at n if id is not in the file's list of participants. It does nothing if n is nil,
-// which means that the file omits the key.
+// checkParticipant reports a problem at n if id is not in the file's list of participants.
 func (c *checker) checkParticipant(id string, n *node) {
-	if n == nil || id == "" || c.participants == nil {
+	if n == nil || id == "" || c.participants == nil { // the key is omitted, or the id or the list was invalid
 		return
 	}
 	if _, known := c.participants[id]; !known {
-		c.refuse(n, "minutes/unknown-participant", "id", shorten(id))
+		c.report(n, "minutes/unknown-participant", "id", shorten(id))
 	}
 }
 
@@ -181,7 +182,7 @@ func (c *checker) checkItems(itemsNode, refusedItemsNode *node) {
 	itemIDs, decisionIDs := idSet{}, idSet{}
 	for i := range c.file.Items {
 		item, itemNode := &c.file.Items[i], itemsNode.entry(i)
-		itemIDs.addOrRefuse(c, item.ID, itemNode.get("id"), "minutes/duplicate-item")
+		itemIDs.addUnique(c, item.ID, itemNode.get("id"), "minutes/duplicate-item")
 		c.checkItemAuthors(item, itemNode)
 		c.checkSources(item, itemNode)
 		c.checkContributions(item.Contributions, itemNode.get("contributions"))
@@ -190,16 +191,17 @@ func (c *checker) checkItems(itemsNode, refusedItemsNode *node) {
 			if j >= len(item.Decisions) {
 				break
 			}
-			decisionIDs.addOrRefuse(c, item.Decisions[j].ID, decisionNode.get("id"), "minutes/duplicate-decision")
+			decisionIDs.addUnique(c, item.Decisions[j].ID, decisionNode.get("id"), "minutes/duplicate-decision")
 			if isDecoded(decisionNode) {
 				c.checkDecision(&item.Decisions[j], decisionNode)
 			}
 		}
 	}
 
-	for i := range c.file.Refused { // an item cannot be both on the agenda and refused
+	// The rejected items share itemIDs, because an item cannot be both on the agenda and rejected.
+	for i := range c.file.Refused {
 		item, itemNode := &c.file.Refused[i], refusedItemsNode.entry(i)
-		itemIDs.addOrRefuse(c, item.ID, itemNode.get("id"), "minutes/duplicate-item")
+		itemIDs.addUnique(c, item.ID, itemNode.get("id"), "minutes/duplicate-item")
 		c.checkItemAuthors(item, itemNode)
 	}
 }
@@ -226,23 +228,23 @@ func decisionNodes(item *node) []*node {
 	return nil
 }
 
-// checkContributions checks that each contribution is by a participant, and that its key `answers` has the number of an
-// earlier contribution.
+// checkContributions checks that each contribution is by a participant. If a contribution responds to another (the key
+// `answers`), it must give the 1-based number of an earlier contribution.
 func (c *checker) checkContributions(contributions []Contribution, n *node) {
 	for i := range contributions {
 		contribution, entry := &contributions[i], n.entry(i)
 		c.checkParticipant(contribution.By, entry.get("by"))
 
 		ownNumber := int64(i) + 1
-		answeredNumber := formatInt(contribution.Answers)
+		target := formatInt(contribution.Answers)
 		answersNode := entry.get("answers")
 		switch {
 		case contribution.Answers > int64(len(contributions)):
-			c.refuse(answersNode, "minutes/answers-unknown", "number", answeredNumber, "last", strconv.Itoa(len(contributions)))
+			c.report(answersNode, "minutes/answers-unknown", "number", target, "last", strconv.Itoa(len(contributions)))
 		case contribution.Answers >= ownNumber:
-			c.refuse(answersNode, "minutes/answers-later", "number", answeredNumber, "own", formatInt(ownNumber))
+			c.report(answersNode, "minutes/answers-later", "number", target, "own", formatInt(ownNumber))
 		case answersNode == nil && contribution.Reply != "":
-			c.refuse(entry.get("reply"), "minutes/reply-without-answers")
+			c.report(entry.get("reply"), "minutes/reply-without-answers")
 		}
 	}
 }

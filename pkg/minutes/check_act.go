@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// This file validates acts, which are the steps that follow a decision, such as an objection or its implementation.
-
-// actKeys lists the required and the optional keys for each kind of act, in addition to commonActKeys.
+// actKeys lists the required and the optional keys for each kind of act (a step that follows a decision, such as an
+// objection), in addition to commonActKeys.
 var actKeys = map[ActKind]struct{ required, optional []string }{
 	ActFinalAct:                {required: []string{"by", "same_as_outcome"}},
 	ActDeferred:                {},
@@ -26,23 +25,27 @@ var actKeys = map[ActKind]struct{ required, optional []string }{
 // commonActKeys are the keys that every kind of act may have.
 var commonActKeys = []string{"kind", "by", "at", "reason"}
 
-// checkActs validates the keys, the people and the times of the acts that followed a decision.
+// checkActs validates the steps that followed a decision (acts), such as an objection or the implementation. It checks
+// their keys, the people whom they name, and their times.
 func (c *checker) checkActs(acts []Act, n *node) {
 	for i := range acts {
 		act, actNode := &acts[i], n.entry(i)
 		c.checkActKeys(act, actNode)
 		c.checkParticipant(act.Objector, actNode.get("objector"))
 		c.checkParticipant(act.Owner, actNode.get("owner"))
-		electorateMayAct := act.Kind == ActReversed || act.Kind == ActObjectionDismissed
-		if act.By != Electorate || !electorateMayAct {
+
+		// For two kinds of act, `by` may name all voters together (the reserved id Electorate) instead of a participant.
+		allowsAllVoters := act.Kind == ActReversed || act.Kind == ActObjectionDismissed
+		isByAllVoters := allowsAllVoters && act.By == Electorate
+		if !isByAllVoters {
 			c.checkParticipant(act.By, actNode.get("by"))
 		}
 		c.checkActTimes(act, actNode)
 	}
 }
 
-// checkActKeys reports the keys that the act's kind requires but are missing, and the keys that its kind does not
-// allow.
+// checkActKeys reports missing and unexpected keys in an act (a step that followed a decision). The required and
+// allowed keys depend on the kind of act.
 func (c *checker) checkActKeys(act *Act, n *node) {
 	keys := actKeys[act.Kind]
 	allowed := slices.Concat(commonActKeys, keys.required, keys.optional)
@@ -51,18 +54,18 @@ func (c *checker) checkActKeys(act *Act, n *node) {
 
 	for _, key := range keys.required {
 		if n.get(key) == nil {
-			c.refuseAt(n.line, n.column, joinPath(n.path(), key), "minutes/act-needs", "kind", string(act.Kind), "key", key)
+			c.reportMissingKey(n, key, "minutes/act-needs", "kind", string(act.Kind), "key", key)
 		}
 	}
 
-	for _, child := range n.list() {
+	for _, child := range n.childNodes() {
 		if !slices.Contains(allowed, child.key) {
-			c.refuse(child, "minutes/act-key", "kind", string(act.Kind), "key", child.key, "keys", strings.Join(allowed, ", "))
+			c.report(child, "minutes/act-key", "kind", string(act.Kind), "key", child.key, "keys", strings.Join(allowed, ", "))
 		}
 	}
 }
 
-// checkActTimes reports an act or a deadline that is dated before the session opened.
+// checkActTimes reports an act (a step that followed a decision) whose time or deadline lies before the session opened.
 func (c *checker) checkActTimes(act *Act, n *node) {
 	openedAt := c.file.Session.OpenedAt
 	if openedAt.IsZero() || !isDecoded(c.file.root.get("session")) {
@@ -74,9 +77,13 @@ func (c *checker) checkActTimes(act *Act, n *node) {
 		isBeforeSession = formatDay(act.At) < formatDay(openedAt)
 	}
 	if !act.At.IsZero() && isBeforeSession {
-		c.refuse(n.get("at"), "minutes/act-before-session", "kind", string(act.Kind))
+		c.report(n.get("at"), "minutes/act-before-session", "kind", string(act.Kind))
 	}
-	if act.Due != (Deadline{}) && !act.Due.End(openedAt.Location()).After(openedAt) {
-		c.refuse(n.get("due"), "minutes/due-before-session", "opened", openedAt.Format(time.DateOnly))
+
+	if act.Due == (Deadline{}) {
+		return
+	}
+	if dueAt := act.Due.End(openedAt.Location()); !dueAt.After(openedAt) {
+		c.report(n.get("due"), "minutes/due-before-session", "opened", openedAt.Format(time.DateOnly))
 	}
 }

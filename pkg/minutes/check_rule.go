@@ -18,8 +18,8 @@ var methodsByRuleKey = []struct {
 	{"holder", []Method{MethodSole}},
 	{"constituencies", []Method{MethodConstituencies}},
 	{"min_members_for", []Method{MethodMajority, MethodConstituencies, MethodUnanimity, MethodConsent, MethodConsensus}},
-	{"veto", proposalMethods},
-	{"requires_for", proposalMethods},
+	{"veto", yesNoMethods},
+	{"requires_for", yesNoMethods},
 	{"requires", []Method{MethodApproval}},
 	{"min_support", optionMethods},
 	{"dots", []Method{MethodDots}},
@@ -42,8 +42,7 @@ type voterSet struct {
 // voterCount is a number of voters and the total number of votes that they hold.
 type voterCount struct{ count, weight int64 }
 
-// countVoters returns the people who are entitled to vote in d, whether present or not. Each unnamed voter has one
-// vote.
+// countVoters returns the people who are entitled to vote in d, whether present or not.
 func (c *checker) countVoters(d *Decision) voterSet {
 	voters := voterSet{ids: map[string]bool{}}
 	if c.participants != nil {
@@ -52,7 +51,8 @@ func (c *checker) countVoters(d *Decision) voterSet {
 
 	for i := range d.Electorate {
 		elector := &d.Electorate[i]
-		if !elector.Standing.HasVote() || elector.Recused || voters.ids[elector.Participant] {
+		isDuplicate := voters.ids[elector.Participant]
+		if !elector.Standing.HasVote() || elector.Recused || isDuplicate {
 			continue
 		}
 
@@ -60,31 +60,31 @@ func (c *checker) countVoters(d *Decision) voterSet {
 		voters.count++
 		voters.weight += elector.Weight
 		if participant := c.participants[elector.Participant]; participant != nil {
-			voters.addTo(participant.Constituency, 1, elector.Weight)
+			voters.addToSubtotal(participant.Constituency, 1, elector.Weight)
 		}
 	}
 
-	if d.PresentCount != nil {
+	if d.PresentCount != nil { // voters who are counted but not named have one vote each
 		for code, people := range *d.PresentCount {
 			voters.count += people
 			voters.weight += people
-			voters.addTo(code, people, people)
+			voters.addToSubtotal(code, people, people)
 		}
 	}
 
 	return voters
 }
 
-// addTo adds voters to the subtotal of a constituency, if subtotals are kept.
-func (voters voterSet) addTo(constituency Constituency, count, weight int64) {
+// addToSubtotal adds voters to the subtotal of a constituency, if subtotals are kept.
+func (voters voterSet) addToSubtotal(constituency Constituency, count, weight int64) {
 	if voters.byConstituency != nil {
 		previous := voters.byConstituency[constituency]
 		voters.byConstituency[constituency] = voterCount{count: previous.count + count, weight: previous.weight + weight}
 	}
 }
 
-// total returns the sum of the voters of the given constituencies.
-func (voters voterSet) total(codes ...Constituency) (sum voterCount) {
+// totalOf returns the sum of the voters of the given constituencies.
+func (voters voterSet) totalOf(codes ...Constituency) (sum voterCount) {
 	for _, code := range codes {
 		sum.count += voters.byConstituency[code].count
 		sum.weight += voters.byConstituency[code].weight
@@ -95,7 +95,7 @@ func (voters voterSet) total(codes ...Constituency) (sum voterCount) {
 // checkRule validates the voting rule of a decision against the decision's voters.
 func (c *checker) checkRule(d *Decision, n *node) {
 	rule := d.Charter.Rule
-	if !c.checkRuleKeys(rule, n) {
+	if hasValidKeys := c.checkRuleKeys(rule, n); !hasValidKeys {
 		return
 	}
 
@@ -111,7 +111,7 @@ func (c *checker) checkRule(d *Decision, n *node) {
 
 	voters := c.countVoters(d)
 	if voters.count == 0 {
-		c.refuse(n, "minutes/rule-without-voters")
+		c.report(n, "minutes/rule-without-voters")
 		return
 	}
 
@@ -119,7 +119,8 @@ func (c *checker) checkRule(d *Decision, n *node) {
 	c.checkRuleSatisfiable(rule, voters, n)
 }
 
-// checkNamedVoters checks that everyone to whom the rule gives a special power, such as a veto, is entitled to vote.
+// checkNamedVoters checks that everyone to whom the rule gives a special power is entitled to vote. These are the sole
+// decider (Holder), the chair who breaks ties, people with a veto, and people whose vote in favour is required.
 func (c *checker) checkNamedVoters(rule *Rule, voters voterSet, n *node) {
 	c.checkVoter(voters, rule.Holder, n.get("holder"), "holder")
 	c.checkVoter(voters, rule.Chair, n.get("chair"), "chair")
@@ -136,13 +137,13 @@ func (c *checker) checkNamedVoters(rule *Rule, voters voterSet, n *node) {
 func (c *checker) checkRuleSatisfiable(rule *Rule, voters voterSet, n *node) {
 	c.checkThresholdReachable(rule.Threshold, voters.weight, n.get("threshold"))
 	if rule.MinMembersFor > voters.count {
-		c.refuseUnreachable(n.get("min_members_for"), "minutes/min-members-unreachable", rule.MinMembersFor, voters.count)
+		c.reportUnreachable(n.get("min_members_for"), "minutes/min-members-unreachable", rule.MinMembersFor, voters.count)
 	}
 
 	c.checkConstituencyRules(rule.Constituencies, voters, n.get("constituencies"))
-	for i, code := range rule.Requires {
-		if voters.byConstituency != nil && voters.total(code).count == 0 {
-			c.refuse(n.get("requires").entry(i), "minutes/constituency-without-voters")
+	for i, code := range rule.Requires { // the constituencies (stakeholder groups) whose support is required
+		if voters.byConstituency != nil && voters.totalOf(code).count == 0 {
+			c.report(n.get("requires").entry(i), "minutes/constituency-without-voters")
 		}
 	}
 
@@ -150,6 +151,7 @@ func (c *checker) checkRuleSatisfiable(rule *Rule, voters voterSet, n *node) {
 		c.checkQuorum(rule.Quorum, voters, n.get("quorum"))
 	}
 
+	// A "second call" repeats a vote that missed its quorum. It has a quorum of its own.
 	secondCallNode := n.get("second_call")
 	hasSecondCall := c.checkSecondCall(rule, secondCallNode)
 	if hasSecondCall && rule.SecondCall.Quorum != nil {
@@ -170,14 +172,14 @@ func (c *checker) checkRuleFitsTotals(d *Decision, n *node) {
 		return e.Weight > 1 && e.Standing.HasVote()
 	})
 	switch {
-	case rule.Method == MethodSole:
-		c.refuse(n.get("method"), "minutes/secret-rule", "key", "method: sole")
+	case rule.Method == MethodSole: // one person decides alone
+		c.report(n.get("method"), "minutes/secret-rule", "key", "method: sole")
 	case len(rule.Veto) > 0:
-		c.refuse(n.get("veto"), "minutes/secret-rule", "key", "veto")
-	case len(rule.RequiresFor) > 0:
-		c.refuse(n.get("requires_for"), "minutes/secret-rule", "key", "requires_for")
-	case rule.MinMembersFor > 0 && hasWeightedVotes:
-		c.refuse(n.get("min_members_for"), "minutes/secret-rule", "key", "min_members_for")
+		c.report(n.get("veto"), "minutes/secret-rule", "key", "veto")
+	case len(rule.RequiresFor) > 0: // specific people must vote in favour
+		c.report(n.get("requires_for"), "minutes/secret-rule", "key", "requires_for")
+	case rule.MinMembersFor > 0 && hasWeightedVotes: // a minimum number of people must vote in favour
+		c.report(n.get("min_members_for"), "minutes/secret-rule", "key", "min_members_for")
 	}
 }
 
@@ -185,35 +187,36 @@ func (c *checker) checkRuleFitsTotals(d *Decision, n *node) {
 // allow. It reports whether the keys are valid.
 func (c *checker) checkRuleKeys(rule *Rule, n *node) (ok bool) {
 	ok = true
-	refuse := func(at *node, code string, args ...string) {
-		c.refuse(at, code, args...)
+	fail := func(location *node, code string, args ...string) {
+		c.report(location, code, args...)
 		ok = false
 	}
 
-	for _, allowed := range methodsByRuleKey {
-		if keyNode := n.get(allowed.key); keyNode != nil && !slices.Contains(allowed.methods, rule.Method) {
-			refuse(keyNode, "minutes/rule-key", "key", allowed.key, "method", string(rule.Method))
+	for _, entry := range methodsByRuleKey {
+		if keyNode := n.get(entry.key); keyNode != nil && !slices.Contains(entry.methods, rule.Method) {
+			fail(keyNode, "minutes/rule-key", "key", entry.key, "method", string(rule.Method))
 		}
 	}
 	if ok && rule.Tie != "" && !slices.Contains(allowedTies(rule.Method), rule.Tie) {
-		refuse(n.get("tie"), "minutes/tie-of-method", "tie", string(rule.Tie), "method", string(rule.Method))
+		fail(n.get("tie"), "minutes/tie-of-method", "tie", string(rule.Tie), "method", string(rule.Method))
 	}
 
+	// Three methods require a setting: the points per voter (Dots), the sole decider (Holder), or per-group conditions.
 	switch {
 	case rule.Method == MethodDots && rule.Dots == 0:
-		refuse(n, "minutes/dots-missing")
+		fail(n, "minutes/dots-missing")
 	case rule.Method == MethodSole && rule.Holder == "":
-		refuse(n, "minutes/sole-without-holder")
+		fail(n, "minutes/sole-without-holder")
 	case rule.Method == MethodConstituencies && len(rule.Constituencies) == 0:
-		refuse(n, "minutes/no-constituency-rules")
+		fail(n, "minutes/no-constituency-rules")
 	}
 
 	switch {
-	case rule.Tie == TieChair && rule.Chair == "":
-		refuse(n.get("tie"), "minutes/tie-without-chair")
+	case rule.Tie == TieChair && rule.Chair == "": // the chair breaks ties, but the rule names no chair
+		fail(n.get("tie"), "minutes/tie-without-chair")
 	// Report a superfluous chair only if the rule has no other problem.
 	case ok && rule.Tie != TieChair && rule.Chair != "":
-		refuse(n.get("chair"), "minutes/chair-without-tie")
+		fail(n.get("chair"), "minutes/chair-without-tie")
 	}
 
 	return ok
@@ -224,16 +227,17 @@ func (c *checker) checkRuleKeys(rule *Rule, n *node) (ok bool) {
 func (c *checker) checkStandingRule(rule *Rule, n *node) {
 	for _, key := range []string{"chair", "holder", "veto", "requires_for"} {
 		if keyNode := n.get(key); keyNode != nil {
-			c.refuse(keyNode, "minutes/standing-rule-names", "key", key)
+			c.report(keyNode, "minutes/standing-rule-names", "key", key)
 			return
 		}
 	}
 
-	if rule.Method == MethodSole {
-		c.refuse(n.get("method"), "minutes/standing-rule-names", "key", "method: sole")
+	if rule.Method == MethodSole { // one named person would decide alone
+		c.report(n.get("method"), "minutes/standing-rule-names", "key", "method: sole")
 		return
 	}
 
+	// checkRuleKeys would demand the chair's name, so check a copy with the default tie-break.
 	withoutChair := *rule
 	if withoutChair.Tie == TieChair {
 		withoutChair.Tie = DefaultTie
@@ -244,84 +248,85 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 
 	for i := range rule.Constituencies {
 		if len(rule.Constituencies[i].Of) == 0 {
-			c.refuse(n.get("constituencies").entry(i).get("of"), "minutes/no-constituencies")
+			c.report(n.get("constituencies").entry(i).get("of"), "minutes/no-constituencies")
 		}
 	}
 
-	if q := rule.Quorum; q != nil {
-		c.checkQuorumKeys(q, n.get("quorum"))
+	if rule.Quorum != nil {
+		c.checkQuorumKeys(rule.Quorum, n.get("quorum"))
 	}
-	if rule.Call != "" {
-		c.refuse(n.get("call"), "minutes/third-call")
+	if rule.Call != "" { // marks one vote as a repeat, so it makes no sense in a default rule
+		c.report(n.get("call"), "minutes/third-call")
 	}
 
 	c.checkSecondCall(rule, n.get("second_call"))
 }
 
-// checkSecondCall reports whether the rule provides a valid second call (a repeat of a vote that missed its quorum). It
-// adds a problem if the vote is itself a second call, or if the second quorum is not lower than the first.
+// checkSecondCall reports whether the rule allows a "second call", which repeats a vote that missed its quorum. If the
+// settings for the second call are invalid, it adds a problem and returns false.
 func (c *checker) checkSecondCall(rule *Rule, n *node) bool {
 	switch {
 	case rule.SecondCall == nil:
 		return false
-	case rule.Call != "":
-		c.refuse(n, "minutes/third-call")
+	case rule.Call != "": // this vote is already a repeat, and cannot be repeated again
+		c.report(n, "minutes/third-call")
 		return false
 	case !isLowerQuorum(rule.SecondCall.Quorum, rule.Quorum):
-		c.refuse(n, "minutes/second-quorum")
+		c.report(n, "minutes/second-quorum")
 		return false
 	}
 
 	return true
 }
 
-// checkVoter reports a person who is named under a key of the rule but is not entitled to vote. It skips ids that are
-// not participants, because checkParticipant reports those.
+// checkVoter adds a problem if the voting rule names a person who is not entitled to vote. id is that person, and key
+// is the rule's key that names them, such as "veto".
 func (c *checker) checkVoter(voters voterSet, id string, n *node, key string) {
 	if n == nil || id == "" || voters.ids[id] {
 		return
 	}
 	if c.participants != nil && c.participants[id] == nil {
-		return
+		return // checkParticipant reports unknown ids
 	}
-	c.refuse(n, "minutes/rule-names-non-voter", "id", shorten(id), "key", key)
+	c.report(n, "minutes/rule-names-non-voter", "id", shorten(id), "key", key)
 }
 
 // checkThresholdReachable reports a threshold that requires more votes than all the voters hold together.
 func (c *checker) checkThresholdReachable(threshold Threshold, totalVotes int64, n *node) {
 	if n != nil && threshold.Kind == ThresholdVotes && threshold.Votes > totalVotes {
-		c.refuseUnreachable(n, "minutes/threshold-unreachable", threshold.Votes, totalVotes)
+		c.reportUnreachable(n, "minutes/threshold-unreachable", threshold.Votes, totalVotes)
 	}
 }
 
-// refuseUnreachable adds a problem about a number (wanted) that exceeds its highest possible value.
-func (c *checker) refuseUnreachable(n *node, code string, wanted, possible int64, args ...string) {
+// reportUnreachable adds a problem that says that the number wanted exceeds the highest possible number.
+func (c *checker) reportUnreachable(n *node, code string, wanted, possible int64, args ...string) {
 	args = append(args, "wanted", formatInt(wanted), "possible", formatInt(possible))
-	c.refuse(n, code, args...)
+	c.report(n, code, args...)
 }
 
-// checkConstituencyRules reports the per-constituency conditions of a rule that their voters could never meet.
+// checkConstituencyRules validates the conditions that a voting rule sets for individual constituencies (stakeholder
+// groups). It reports each condition that the voters of those constituencies could never meet.
 func (c *checker) checkConstituencyRules(rules []ConstituencyRule, voters voterSet, n *node) {
 	for i := range rules {
 		rule, ruleNode := &rules[i], n.entry(i)
 		if len(rule.Of) == 0 {
-			c.refuse(ruleNode.get("of"), "minutes/no-constituencies")
+			c.report(ruleNode.get("of"), "minutes/no-constituencies")
 			continue
 		}
 
-		if voters.byConstituency == nil {
+		if voters.byConstituency == nil { // unknown, because the list of participants is invalid
 			continue
 		}
 
-		ruleVoters := voters.total(rule.Of...)
+		ruleVoters := voters.totalOf(rule.Of...)
 		if ruleVoters.count == 0 {
-			c.refuse(ruleNode.get("of"), "minutes/constituency-without-voters")
+			c.report(ruleNode.get("of"), "minutes/constituency-without-voters")
 			continue
 		}
 
 		c.checkThresholdReachable(rule.Threshold, ruleVoters.weight, ruleNode.get("threshold"))
 		if rule.MinPresent > ruleVoters.count {
-			c.refuseUnreachable(ruleNode.get("min_present"), "minutes/min-present-unreachable",
+			c.reportUnreachable(ruleNode.get("min_present"), "minutes/min-present-unreachable",
 				rule.MinPresent, ruleVoters.count)
 		}
 	}
@@ -333,9 +338,9 @@ func (c *checker) checkQuorumKeys(quorum *Quorum, n *node) bool {
 	hasFraction := quorum.Fraction != Fraction{}
 	switch {
 	case !hasFraction && quorum.Count == 0 && len(quorum.Constituencies) == 0:
-		c.refuse(n, "minutes/quorum-empty")
+		c.report(n, "minutes/quorum-empty")
 	case hasFraction && quorum.Count > 0:
-		c.refuse(n.get("count"), "minutes/quorum-twice")
+		c.report(n.get("count"), "minutes/quorum-twice")
 	default:
 		return true
 	}
@@ -346,24 +351,24 @@ func (c *checker) checkQuorumKeys(quorum *Quorum, n *node) bool {
 // checkQuorum reports a quorum that is malformed, or that is higher than the number of voters overall or in a
 // constituency.
 func (c *checker) checkQuorum(quorum *Quorum, voters voterSet, n *node) {
-	possible := voters.count
-	if quorum.ByWeight {
-		possible = voters.weight
+	maxCount := voters.count
+	if quorum.ByWeight { // the quorum counts votes, not people
+		maxCount = voters.weight
 	}
 	hasValidKeys := c.checkQuorumKeys(quorum, n)
-	if hasValidKeys && quorum.Count > possible {
-		c.refuseUnreachable(n.get("count"), "minutes/quorum-unreachable", quorum.Count, possible)
+	if hasValidKeys && quorum.Count > maxCount {
+		c.reportUnreachable(n.get("count"), "minutes/quorum-unreachable", quorum.Count, maxCount)
 	}
-	if voters.byConstituency == nil {
+	if voters.byConstituency == nil { // unknown, because the list of participants is invalid
 		return
 	}
 
-	for _, entry := range n.get("constituencies").list() {
+	for _, entry := range n.get("constituencies").childNodes() {
 		code := Constituency(entry.key)
 		minPresent := quorum.Constituencies[code]
-		possible := voters.total(code).count
-		if minPresent > possible {
-			c.refuseUnreachable(entry, "minutes/quorum-constituency-unreachable", minPresent, possible,
+		maxPresent := voters.totalOf(code).count
+		if minPresent > maxPresent {
+			c.reportUnreachable(entry, "minutes/quorum-constituency-unreachable", minPresent, maxPresent,
 				"constituency", shorten(entry.key))
 		}
 	}

@@ -29,12 +29,12 @@ func (c *checker) checkSources(item *Item, n *node) {
 
 	c.checkLength(sourcesNode, len(item.Sources), maxSources)
 
-	sessionDecoded := isDecoded(c.root().get("session"))
+	hasSessionDates := isDecoded(c.root().get("session"))
 	for i := range item.Sources {
 		source, sourceNode := &item.Sources[i], sourcesNode.entry(i)
-		sourceIDs.addOrRefuse(c, source.ID, sourceNode.get("id"), "minutes/duplicate-source")
-		if sessionDecoded && source.ClosedOn > toDay(c.file.end()) {
-			c.refuse(sourceNode.get("closed_on"), "minutes/source-after-session")
+		sourceIDs.addUnique(c, source.ID, sourceNode.get("id"), "minutes/duplicate-source")
+		if hasSessionDates && source.ClosedOn > toDay(c.file.sessionEnd()) {
+			c.report(sourceNode.get("closed_on"), "minutes/source-after-session")
 		}
 		c.checkRespondents(source, sourceNode)
 		c.checkLength(sourceNode.get("questions"), len(source.Questions), maxQuestions)
@@ -43,12 +43,12 @@ func (c *checker) checkSources(item *Item, n *node) {
 		}
 	}
 
-	c.checkDecisionSources(item, n, sourceIDs, sessionDecoded)
+	c.checkDecisionSources(item, n, sourceIDs, hasSessionDates)
 }
 
-// checkDecisionSources checks the key `sources` of each of the item's decisions. It may list only questionnaires and
-// focus groups of that item, whose ids are sourceIDs. sessionDecoded is true if the session's dates are valid.
-func (c *checker) checkDecisionSources(item *Item, n *node, sourceIDs idSet, sessionDecoded bool) {
+// checkDecisionSources checks the key `sources` of each decision of an agenda item. The key lists the questionnaires
+// and focus groups that informed the decision. Each listed id must be in sourceIDs, the ids of the item's sources.
+func (c *checker) checkDecisionSources(item *Item, n *node, sourceIDs idSet, hasSessionDates bool) {
 	for j, decisionNode := range decisionNodes(n) {
 		if j >= len(item.Decisions) || !isDecoded(decisionNode) {
 			continue
@@ -57,7 +57,7 @@ func (c *checker) checkDecisionSources(item *Item, n *node, sourceIDs idSet, ses
 		if listedIDs := item.Decisions[j].Sources; listedIDs != nil {
 			for k, id := range *listedIDs {
 				if sourceIDs[id] == nil {
-					c.refuse(decisionNode.get("sources").entry(k), "minutes/unknown-source", "id", shorten(id))
+					c.report(decisionNode.get("sources").entry(k), "minutes/unknown-source", "id", shorten(id))
 				}
 			}
 			continue
@@ -66,9 +66,9 @@ func (c *checker) checkDecisionSources(item *Item, n *node, sourceIDs idSet, ses
 		// The key is omitted. It is required if a source closed during the session, because the dates then do not show
 		// whether the source preceded the vote.
 		for _, source := range item.Sources {
-			closedDuringSession := c.file.closedOnOrAfterSessionDay(source) && source.ClosedOn <= toDay(c.file.end())
-			if sessionDecoded && closedDuringSession {
-				c.refuse(decisionNode, "minutes/source-same-day", "id", shorten(source.ID))
+			closedDuringSession := c.file.closedOnOrAfterSessionDay(source) && source.ClosedOn <= toDay(c.file.sessionEnd())
+			if hasSessionDates && closedDuringSession {
+				c.report(decisionNode, "minutes/source-same-day", "id", shorten(source.ID))
 			}
 		}
 	}
@@ -77,15 +77,15 @@ func (c *checker) checkDecisionSources(item *Item, n *node, sourceIDs idSet, ses
 // checkLength adds a problem if a list has more than limit entries.
 func (c *checker) checkLength(list *node, length, limit int) {
 	if length > limit {
-		c.refuse(list, "minutes/list-too-long", "found", strconv.Itoa(length), "most", strconv.Itoa(limit))
+		c.report(list, "minutes/list-too-long", "found", strconv.Itoa(length), "most", strconv.Itoa(limit))
 	}
 }
 
-// checkAtMost adds a problem at n if a number of people exceeds limit, and reports whether the number is within the
-// limit. limitKey is the key of the file that sets the limit; the message quotes it.
+// checkAtMost reports whether a number of people is within limit, and adds a problem at n if it is not. limitKey names
+// the key that the limit comes from, for the message.
 func (c *checker) checkAtMost(n *node, people, limit int64, limitKey string) bool {
 	if people > limit {
-		c.refuse(n, "minutes/more-than-all", "found", formatInt(people), "most", formatInt(limit), "whole", limitKey)
+		c.report(n, "minutes/more-than-all", "found", formatInt(people), "most", formatInt(limit), "whole", limitKey)
 	}
 	return people <= limit
 }
@@ -94,37 +94,38 @@ func (c *checker) checkAtMost(n *node, people, limit int64, limitKey string) boo
 // overall and by constituency.
 func (c *checker) checkRespondents(source *Source, n *node) {
 	// The counts by constituency are either exact (`answered`) or lower bounds (`answered_at_least`), but not both.
-	respondents, respondentsNode := source.Answered.By, n.get("answered")
+	answered, countsNode := source.Answered.By, n.get("answered")
 	if source.AnsweredAtLeast != nil {
-		if respondents != nil {
-			c.refuse(n.get("answered_at_least"), "minutes/at-least-without-total")
+		if answered != nil {
+			c.report(n.get("answered_at_least"), "minutes/at-least-without-total")
 			return
 		}
-		respondents, respondentsNode = *source.AnsweredAtLeast, n.get("answered_at_least")
-		c.checkAtMost(respondentsNode, respondents.sum(), source.Answered.Total, "answered")
+		answered, countsNode = *source.AnsweredAtLeast, n.get("answered_at_least")
+		c.checkAtMost(countsNode, answered.sum(), source.Answered.Total, "answered")
 	}
 
 	// No more people can answer than were asked, overall or in any constituency.
-	totalIsValid := source.Asked != nil &&
-		c.checkAtMost(n.get("answered"), source.Answered.Total, source.Asked.sum(), "asked")
-	if totalIsValid {
-		for _, code := range slices.Sorted(maps.Keys(respondents)) {
-			if code != "" { // invitees of unknown constituency may have declared one when they answered
-				asked := source.Asked.count(code) + source.Asked.count("")
-				c.checkAtMost(respondentsNode.get(string(code)), respondents[code], asked, "asked."+string(code))
+	askedUnknown := source.Asked.count(unknownConstituency)
+	if source.Asked != nil && c.checkAtMost(n.get("answered"), source.Answered.Total, source.Asked.sum(), "asked") {
+		for _, code := range slices.Sorted(maps.Keys(answered)) {
+			if code == unknownConstituency {
+				continue
 			}
+			// Invitees of unknown constituency may have declared this one when they answered.
+			limit := source.Asked.count(code) + askedUnknown
+			c.checkAtMost(countsNode.get(string(code)), answered[code], limit, "asked."+string(code))
 		}
 	}
 
-	// The key "" counts the people whose constituency is unknown.
-	hasNoConstituencies := source.Asked.sum() == source.Asked.count("") && respondents.sum() == respondents[""]
+	hasNoConstituencies := source.Asked.sum() == askedUnknown && answered.sum() == answered[unknownConstituency]
 	if hasNoConstituencies && len(source.Respondents) == 0 {
-		c.warnAt(n.line, n.column, n.path(), "minutes/source-without-constituencies", "id", shorten(source.ID))
+		c.warn(n, "minutes/source-without-constituencies", "id", shorten(source.ID))
 	}
 
+	// Respondents who are listed by name require exact counts by constituency, and cannot outnumber the total.
 	c.checkParticipantList(source.Respondents, n.get("respondents"))
 	if len(source.Respondents) > 0 && !source.hasFullBreakdown() {
-		c.refuse(n.get("respondents"), "minutes/needs-constituencies", "key", "respondents")
+		c.report(n.get("respondents"), "minutes/needs-constituencies", "key", "respondents")
 	} else {
 		c.checkAtMost(n.get("respondents"), int64(len(source.Respondents)), source.Answered.Total, "answered")
 	}
@@ -134,22 +135,23 @@ func (c *checker) checkRespondents(source *Source, n *node) {
 	}
 }
 
-// checkEmployedUsers checks the numbers of a questionnaire's service users who are employed by the department. They
-// must not exceed the numbers of all service users.
+// checkEmployedUsers validates how many of a questionnaire's service users are also employees of the department. The
+// numbers asked and answering must not exceed those of all service users.
 func (c *checker) checkEmployedUsers(source *Source, n *node) {
 	employed := source.EmployedUsers
-	answeredUsers := source.Answered.By[ConstituencyUser]
-	if ok := c.checkAtMost(n.get("asked"), employed.Asked, source.Asked.count(ConstituencyUser), "asked.user"); !ok {
+	askedUsers, answeredUsers := source.Asked.count(ConstituencyUser), source.Answered.By[ConstituencyUser]
+	if ok := c.checkAtMost(n.get("asked"), employed.Asked, askedUsers, "asked.user"); !ok {
 		return
 	}
 
 	switch {
 	case employed.Answered == nil:
-		if employed.Asked > 0 && answeredUsers > 0 && source.hasFullBreakdown() {
-			c.refuse(n, "minutes/employed-answered-missing")
+		employedMayHaveAnswered := employed.Asked > 0 && answeredUsers > 0
+		if employedMayHaveAnswered && source.hasFullBreakdown() {
+			c.report(n, "minutes/employed-answered-missing")
 		}
-	case source.Answered.By == nil:
-		c.refuse(n.get("answered"), "minutes/needs-constituencies", "key", "employed_users.answered")
+	case source.Answered.By == nil: // the respondents are not broken down by constituency
+		c.report(n.get("answered"), "minutes/needs-constituencies", "key", "employed_users.answered")
 	default:
 		ok := c.checkAtMost(n.get("answered"), *employed.Answered, answeredUsers, "answered.user")
 		if ok && source.Asked != nil {
@@ -158,15 +160,11 @@ func (c *checker) checkEmployedUsers(source *Source, n *node) {
 	}
 }
 
-// checkQuestion checks that a question of a questionnaire has either options or ratings, and that its counts add up to
-// the number of its respondents.
+// checkQuestion checks that a question of a questionnaire is well-formed, and that its answer counts fit the number of
+// its respondents.
 func (c *checker) checkQuestion(source *Source, question *SourceQuestion, n *node) {
-	optionCount := len(question.Options)
-	badRatings := n.get("ratings") != nil && (len(question.Ratings) != ratingLevels || optionCount > 0)
-	badOptions := optionCount == 1 || optionCount > maxAnswerOptions || (question.Several && optionCount == 0)
-	badNoneOfThese := !question.Several && question.NoneOfThese != 0
-	if badRatings || badOptions || badNoneOfThese {
-		c.refuse(n, "minutes/question-form", "most", strconv.Itoa(maxAnswerOptions))
+	if !question.hasValidForm(n) {
+		c.report(n, "minutes/question-form", "most", strconv.Itoa(maxAnswerOptions))
 		return
 	}
 
@@ -176,28 +174,54 @@ func (c *checker) checkQuestion(source *Source, question *SourceQuestion, n *nod
 
 	respondents := question.respondentCount(source)
 	counts := question.counts()
-	countsSum, isExact := question.sum()
-	// With multiple choice, the counts may add up to more than the number of respondents, but not to fewer.
-	sumDiffers := countsSum < respondents || (!question.Several && countsSum > respondents)
+	countsSum, isExact := question.sumCounts()
+	isMultipleChoice := question.Several
+	sumFits := countsSum == respondents
+	if isMultipleChoice { // a respondent can be counted for several options
+		sumFits = countsSum >= respondents
+	}
+
 	switch {
 	case respondents > source.Answered.Total:
-		c.refuse(n, "minutes/counts-over-total", "found", formatInt(respondents), "most", formatInt(source.Answered.Total))
+		c.report(n, "minutes/counts-over-total", "found", formatInt(respondents), "most", formatInt(source.Answered.Total))
 	case !isExact && !question.isValidlyMasked(respondents):
-		c.refuse(n, "minutes/words-among-counts")
-	case question.Several && int64(slices.Max(counts)) > respondents:
+		c.report(n, "minutes/words-among-counts")
+	case isMultipleChoice && int64(slices.Max(counts)) > respondents: // one option has more votes than there are people
 		c.checkAtMost(n.get("options"), int64(slices.Max(counts)), respondents, "answered")
-	case isExact && len(counts) > 0 && sumDiffers:
-		c.refuse(n, "minutes/counts-differ", "found", formatInt(countsSum), "answered", formatInt(respondents))
-	case respondents > 0 && respondents < minAnswersForCounts:
-		c.warnAt(n.line, n.column, n.path(), "minutes/counts-not-recorded")
+	case isExact && len(counts) > 0 && !sumFits:
+		c.report(n, "minutes/counts-differ", "found", formatInt(countsSum), "answered", formatInt(respondents))
+	case respondents > 0 && respondents < minAnswersForCounts: // the import drops such small counts for privacy
+		c.warn(n, "minutes/counts-not-recorded")
 	}
 }
 
-// isValidlyMasked reports whether the question may use the placeholders FewOrNone and AlmostAll instead of exact
-// counts. They are allowed only for a small number of respondents. A single-choice question must also have exactly one
-// AlmostAll, and otherwise only FewOrNone or 0.
+// hasValidForm reports whether the question at node n is a valid rating scale, single choice, multiple choice or open
+// question.
+func (q *SourceQuestion) hasValidForm(n *node) bool {
+	optionCount, isMultipleChoice := len(q.Options), q.Several
+	isScale := n.get("ratings") != nil
+	switch {
+	case isScale && (len(q.Ratings) != ratingLevels || optionCount > 0):
+		return false
+	case optionCount == 1, optionCount > maxAnswerOptions:
+		return false
+	case isMultipleChoice:
+		return optionCount > 0
+	}
+	return q.NoneOfThese == 0 // only multiple choice has the answer "none of these"
+}
+
+// isValidlyMasked reports whether the question makes valid use of the privacy placeholders FewOrNone and AlmostAll,
+// which replace exact counts. They are allowed only for a small number of respondents.
 func (q *SourceQuestion) isValidlyMasked(respondents int64) bool {
+	if respondents < minAnswersForCounts || respondents >= minAnswersForExactCounts {
+		return false
+	}
+	if q.Several { // multiple choice allows any mix of placeholders and numbers
+		return true
+	}
+
+	// With single choice, exactly one count must be AlmostAll, and all others must be FewOrNone or 0.
 	largeCounts := slices.DeleteFunc(q.counts(), func(c Count) bool { return c == FewOrNone || c == 0 })
-	isSmallGroup := respondents >= minAnswersForCounts && respondents < minAnswersForExactCounts
-	return isSmallGroup && (q.Several || slices.Equal(largeCounts, []Count{AlmostAll}))
+	return slices.Equal(largeCounts, []Count{AlmostAll})
 }

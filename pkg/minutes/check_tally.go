@@ -2,42 +2,49 @@ package minutes
 
 import "slices"
 
-// This file validates the vote totals of a decision.
-
-// checkTallies validates the vote totals of a decision. The totals must not exceed the votes of the people marked with
-// `cast: true`. If no one is marked, they must not exceed the votes of all the voters present.
+// checkTallies checks that a decision has vote totals (a tally) only where the format allows them, and that it has them
+// where they are required. It then checks the numbers.
 func (c *checker) checkTallies(d *Decision, n *node) {
-	tally := n.get("tally")
-	subtotals := n.get("tally_by_constituency")
-	presentCount := n.get("present_count")
+	tallyNode := n.get("tally")
+	subtotalsNode := n.get("tally_by_constituency")
+	unnamedVotersNode := n.get("present_count")
 	hasBallots := d.hasBallots()
 	listsWhoVoted := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Cast })
-	maxVotes, maxByConstituency := c.possibleVotes(d, listsWhoVoted)
-	hasResult := tally != nil || d.StatedOutcome != ""
-	exceedsMax := tally != nil && d.Tally.Sum() > maxVotes
+	hasIndividualVotes := hasBallots || listsWhoVoted
+	hasResult := tallyNode != nil || d.StatedOutcome != ""
 
 	switch {
-	// Ballots in a secret vote, and `cast` in an open vote, are already reported by checkElector.
 	case hasBallots && d.isSecret(), listsWhoVoted && !d.isSecret():
-	case hasBallots && tally != nil:
-		c.refuse(tally, "minutes/tally-not-secret", "key", "tally")
-	case hasBallots && subtotals != nil:
-		c.refuse(subtotals, "minutes/tally-not-secret", "key", "tally_by_constituency")
+		// Invalid, but checkElector has already reported it.
+	case hasBallots && tallyNode != nil:
+		c.report(tallyNode, "minutes/tally-not-secret", "key", "tally")
+	case hasBallots && subtotalsNode != nil:
+		c.report(subtotalsNode, "minutes/tally-not-secret", "key", "tally_by_constituency")
 	// A count of unnamed voters needs totals or an outcome, and cannot be combined with individual votes.
-	case presentCount != nil && (hasBallots || listsWhoVoted || !hasResult):
-		c.refuse(presentCount, "minutes/count-without-totals")
-	case tally == nil && listsWhoVoted && subtotals == nil && d.StatedOutcome != "":
-		// Valid: for a small group, only the outcome of a secret vote is published.
-	case tally == nil && (subtotals != nil || listsWhoVoted):
-		c.refuse(n, "minutes/tally-missing")
-	case exceedsMax && !listsWhoVoted && !c.participantsValid():
-		// The maximum is unreliable, because the list of participants has problems. Those are already reported.
-	case exceedsMax && !listsWhoVoted:
-		c.refuseUnreachable(tally, "minutes/tally-beyond-voters", d.Tally.Sum(), maxVotes)
+	case unnamedVotersNode != nil && (hasIndividualVotes || !hasResult):
+		c.report(unnamedVotersNode, "minutes/count-without-totals")
+	case tallyNode != nil:
+		c.checkTallyNumbers(d, n, listsWhoVoted)
+	// The totals are missing. A secret vote may state just its outcome, because small groups publish no totals.
+	case subtotalsNode != nil, listsWhoVoted && d.StatedOutcome == "":
+		c.report(n, "minutes/tally-missing")
+	}
+}
+
+// checkTallyNumbers checks that the vote totals of d do not exceed the votes that could have been cast, and that the
+// subtotals by constituency fit them. listsWhoVoted is true if d marks the people who took part in a secret vote.
+func (c *checker) checkTallyNumbers(d *Decision, n *node, listsWhoVoted bool) {
+	maxVotes, maxByConstituency := c.possibleVotes(d, listsWhoVoted)
+	exceedsMax := d.Tally.Sum() > maxVotes
+	switch {
+	case exceedsMax && listsWhoVoted:
+		c.reportUnreachable(n.get("tally"), "minutes/tally-too-large", d.Tally.Sum(), maxVotes)
+	case exceedsMax && c.participantsValid():
+		c.reportUnreachable(n.get("tally"), "minutes/tally-beyond-voters", d.Tally.Sum(), maxVotes)
 	case exceedsMax:
-		c.refuseUnreachable(tally, "minutes/tally-too-large", d.Tally.Sum(), maxVotes)
-	case tally != nil && c.participants != nil:
-		if ok := c.checkConstituencyTallies(d, subtotals, maxByConstituency); ok {
+		// The maximum is unreliable, because the list of participants has problems. Those are already reported.
+	case c.participants != nil:
+		if ok := c.checkConstituencyTallies(d, n.get("tally_by_constituency"), maxByConstituency); ok {
 			c.checkRequiredTallies(d, n, maxByConstituency)
 		}
 	}
@@ -52,19 +59,20 @@ func (c *checker) possibleVotes(d *Decision, listsWhoVoted bool) (total int64, b
 		elector := &d.Electorate[i]
 		mayHaveVoted := elector.Cast
 		if !listsWhoVoted {
-			mayHaveVoted = elector.Standing.HasVote() && !elector.Recused && (elector.Present || elector.Proxy != nil)
+			isPresentOrRepresented := elector.Present || elector.Proxy != nil
+			mayHaveVoted = elector.Standing.HasVote() && !elector.Recused && isPresentOrRepresented
 		}
 		if !mayHaveVoted {
 			continue
 		}
 
 		total += elector.Weight
-		if p := c.participants[elector.Participant]; p != nil {
-			byConstituency[p.Constituency] += elector.Weight
+		if participant := c.participants[elector.Participant]; participant != nil {
+			byConstituency[participant.Constituency] += elector.Weight
 		}
 	}
 
-	if !listsWhoVoted && d.PresentCount != nil {
+	if !listsWhoVoted && d.PresentCount != nil { // voters who are counted but not named have one vote each
 		for code, people := range *d.PresentCount {
 			total += people
 			byConstituency[code] += people
@@ -74,17 +82,17 @@ func (c *checker) possibleVotes(d *Decision, listsWhoVoted bool) (total int64, b
 	return total, byConstituency
 }
 
-// checkRequiredTallies checks that the decision has a subtotal for each constituency that has its own condition in the
-// voting rule. Constituencies without possible votes need no subtotal.
+// checkRequiredTallies reports a missing vote subtotal. A constituency (stakeholder group) needs a subtotal if the
+// voting rule sets a condition for it, unless it could not cast any votes.
 func (c *checker) checkRequiredTallies(d *Decision, n *node, maxVotes map[Constituency]int64) {
 	if d.rule() == nil || d.Tally.Sum() == 0 {
 		return
 	}
 
-	for _, rule := range d.Charter.Rule.Constituencies {
-		for _, code := range rule.Of {
+	for _, condition := range d.Charter.Rule.Constituencies {
+		for _, code := range condition.Of {
 			if _, hasSubtotal := d.TallyByConstituency[code]; !hasSubtotal && maxVotes[code] > 0 {
-				c.refuseAt(n.line, n.column, joinPath(n.path(), "tally_by_constituency"), "minutes/tally-part-missing",
+				c.reportMissingKey(n, "tally_by_constituency", "minutes/tally-part-missing",
 					"constituency", shorten(string(code)))
 				return
 			}
@@ -101,14 +109,14 @@ func (c *checker) checkConstituencyTallies(d *Decision, n *node, maxVotes map[Co
 	}
 
 	var sum Tally
-	for _, subtotalNode := range n.list() {
+	for _, subtotalNode := range n.childNodes() {
 		code := Constituency(subtotalNode.key)
 		subtotal := d.TallyByConstituency[code]
 		sum.For += subtotal.For
 		sum.Against += subtotal.Against
 		sum.Abstain += subtotal.Abstain
 		if subtotal.Sum() > maxVotes[code] {
-			c.refuseUnreachable(subtotalNode, "minutes/tally-part-too-large", subtotal.Sum(), maxVotes[code],
+			c.reportUnreachable(subtotalNode, "minutes/tally-part-too-large", subtotal.Sum(), maxVotes[code],
 				"constituency", shorten(subtotalNode.key))
 			return false
 		}
@@ -122,17 +130,18 @@ func (c *checker) checkConstituencyTallies(d *Decision, n *node, maxVotes map[Co
 	}
 
 	comparisons := []struct {
-		word         Choice
-		parts, whole int64
+		choice             Choice
+		subtotalSum, total int64
 	}{
 		{ChoiceFor, sum.For, d.Tally.For},
 		{ChoiceAgainst, sum.Against, d.Tally.Against},
 		{ChoiceAbstain, sum.Abstain, d.Tally.Abstain},
 	}
-	for _, choice := range comparisons {
-		if choice.parts > choice.whole || (allHaveSubtotal && choice.parts != choice.whole) {
-			c.refuse(n, "minutes/tally-parts-differ", "choice", string(choice.word),
-				"parts", formatInt(choice.parts), "whole", formatInt(choice.whole))
+	for _, votes := range comparisons {
+		isTooLow := allHaveSubtotal && votes.subtotalSum < votes.total
+		if isTooLow || votes.subtotalSum > votes.total {
+			c.report(n, "minutes/tally-parts-differ", "choice", string(votes.choice),
+				"parts", formatInt(votes.subtotalSum), "whole", formatInt(votes.total))
 			return false
 		}
 	}

@@ -33,8 +33,8 @@ var decisionKeyTable = object[Decision]{
 	},
 }
 
-// constituencyMapField returns a field whose value is an object with constituency codes as keys. child is the key table
-// of the values, or nil if they are not objects.
+// constituencyMapField returns the field (the reader and writer of one key) for a map that is keyed by constituency
+// (stakeholder group). child describes the keys of the map's values, and is nil if the values are not objects.
 func constituencyMapField[T, V any](
 	key string, child keyTable, locate func(*T) *map[Constituency]V, read func(*reader, *node) V, write func(V) *node,
 ) field[T] {
@@ -42,17 +42,18 @@ func constituencyMapField[T, V any](
 		key: key, child: child,
 		read: func(r *reader, n *node, into *T) {
 			if n.kind != objectNode {
-				r.refuseType(n, "minutes/expects-object")
+				r.reportBadType(n, "minutes/expects-object")
 				return
 			}
 
 			values := map[Constituency]V{}
 			for _, entry := range n.children {
 				if entry.kind == nullNode {
-					r.refuseValue(entry, "minutes/nothing-written", "key", shorten(entry.key))
+					r.reportInvalid(entry, "minutes/nothing-written", "key", shorten(entry.key))
 					continue
 				}
-				if code := r.checkConstituency(entry, entry.key); code != "" && entry.kind != unreadableNode {
+				code := r.checkConstituency(entry, entry.key) // "" if invalid
+				if code != "" && entry.kind != unreadableNode {
 					values[Constituency(code)] = read(r, entry)
 				}
 			}
@@ -94,7 +95,7 @@ var ruleKeyTable = object[Rule]{
 			func(r *Rule) Threshold { return ruleDefaults(*r).Threshold }),
 		ruleEnumField("base", bases,
 			func(r *Rule) *Base { return &r.Base }, func(r *Rule) Base { return ruleDefaults(*r).Base }),
-		ruleEnumField("tie", ties,
+		ruleEnumField("tie", tieValues,
 			func(r *Rule) *Tie { return &r.Tie }, func(r *Rule) Tie { return ruleDefaults(*r).Tie }),
 		idField("chair", func(r *Rule) *string { return &r.Chair }),
 		idField("holder", func(r *Rule) *string { return &r.Holder }),
@@ -126,8 +127,8 @@ var ruleKeyTable = object[Rule]{
 	},
 }
 
-// ruleDefaults returns a Rule with the default Threshold, Base and Tie for the voting method of r. With
-// MethodConstituencies, there is a default Base only if r sets an overall threshold.
+// ruleDefaults returns the defaults for the voting method of r: the threshold, its denominator (Base) and the
+// tie-break. It leaves a field empty if the method has no default for it.
 func ruleDefaults(r Rule) Rule {
 	switch r.Method {
 	case MethodMajority:
@@ -135,13 +136,13 @@ func ruleDefaults(r Rule) Rule {
 	case MethodUnanimity:
 		return Rule{Base: DefaultBase}
 	case MethodConstituencies:
-		if r.Threshold.Kind == ThresholdUnstated {
+		if r.Threshold.Kind == ThresholdUnstated { // without an overall threshold, no denominator is needed
 			return Rule{Tie: DefaultTie}
 		}
 		return Rule{Base: DefaultBase, Tie: DefaultTie}
-	case MethodOne, MethodApproval, MethodDots, MethodRanked:
+	case MethodOne, MethodApproval, MethodDots, MethodRanked: // choices among several options
 		return Rule{Tie: TieDefer}
-	case MethodConsent, MethodConsensus, MethodSole:
+	case MethodConsent, MethodConsensus, MethodSole: // no defaults
 	}
 
 	return Rule{}
@@ -156,7 +157,7 @@ func fractionField[T any](key string, locate func(*T) *Fraction) field[T] {
 func readFraction(r *reader, n *node) Fraction {
 	f, ok := parseFraction(n.value)
 	if n.kind != textNode || !ok {
-		r.refuseType(n, "minutes/fraction")
+		r.reportBadType(n, "minutes/fraction")
 		return Fraction{}
 	}
 	return f
@@ -169,14 +170,14 @@ func thresholdField[T any](key string, locate func(*T) *Threshold, defaultValue 
 		key:  key,
 		read: func(r *reader, n *node, into *T) { *locate(into) = r.readThreshold(n) },
 		write: func(from *T) *node {
-			t := *locate(from)
+			threshold := *locate(from)
 			switch {
-			case t == defaultValue(from) || t.Kind == ThresholdUnstated:
+			case threshold == defaultValue(from) || threshold.Kind == ThresholdUnstated:
 				return nil
-			case t.Kind == ThresholdVotes:
-				return newNumberNode(t.Votes)
+			case threshold.Kind == ThresholdVotes:
+				return newNumberNode(threshold.Votes)
 			default:
-				return newTextNode(t.String())
+				return newTextNode(threshold.String())
 			}
 		},
 	}
@@ -195,18 +196,21 @@ func (r *reader) readThreshold(n *node) Threshold {
 	if n.kind == textNode && n.value == majorityWord {
 		return Majority
 	}
-	if f, ok := parseFraction(n.value); ok && n.kind == textNode {
-		return Threshold{Kind: ThresholdFraction, Fraction: f}
+	if fraction, ok := parseFraction(n.value); ok && n.kind == textNode {
+		return Threshold{Kind: ThresholdFraction, Fraction: fraction}
 	}
 
-	r.refuseType(n, "minutes/threshold")
+	r.reportBadType(n, "minutes/threshold")
 	return Threshold{}
 }
 
 // ruleEnumField is like enumField, but computes the default value from the other fields of the voting rule.
 func ruleEnumField[W ~string](key string, values []W, locate func(*Rule) *W, defaultValue func(*Rule) W) field[Rule] {
 	f := enumField(key, values, "", locate)
-	f.write = func(from *Rule) *node { return enumField(key, values, defaultValue(from), locate).write(from) }
+	f.write = func(from *Rule) *node {
+		withDefault := enumField(key, values, defaultValue(from), locate)
+		return withDefault.write(from)
+	}
 	return f
 }
 
@@ -252,10 +256,10 @@ var electorKeyTable = object[Elector]{
 		numberField("weight", 1, DefaultWeight, func(e *Elector) *int64 { return &e.Weight }),
 		idField("mandate", func(e *Elector) *string { return &e.Mandate }),
 		objectField("proxy", &proxyKeyTable, func(e *Elector) **Proxy { return &e.Proxy }),
-		enumField("ballot", choices, "", func(e *Elector) *Choice { return &e.Ballot }),
+		enumField("ballot", choiceValues, "", func(e *Elector) *Choice { return &e.Ballot }),
 		boolField("present", DefaultPresent, func(e *Elector) *bool { return &e.Present }),
 		boolField("recused", false, func(e *Elector) *bool { return &e.Recused }),
-		enumField("advice", choices, "", func(e *Elector) *Choice { return &e.Advice }),
+		enumField("advice", choiceValues, "", func(e *Elector) *Choice { return &e.Advice }),
 		boolField("cast", false, func(e *Elector) *bool { return &e.Cast }),
 		enumField("ballot_by", ballotByValues, "", func(e *Elector) *BallotBy { return &e.BallotBy }),
 		boolField("late", false, func(e *Elector) *bool { return &e.Late }),

@@ -56,16 +56,18 @@ var sessionKeyTable = object[Session]{
 		headCountField("present_count", func(s *Session) **HeadCount { return &s.PresentCount }),
 	},
 	afterRead: func(r *reader, n *node, s *Session) {
-		opened, closed := n.get("opened_at"), n.get("closed_at")
-		if !s.WholeDay || closed == nil || opened == nil || isDay(opened) == isDay(closed) {
-			return // both have a time of day, or neither has
+		// The opening and the closing must both have a time of day, or both lack it.
+		openedAt, closedAt := n.get("opened_at"), n.get("closed_at")
+		hasBothKeys := openedAt != nil && closedAt != nil
+		if !s.WholeDay || !hasBothKeys || isDay(openedAt) == isDay(closedAt) {
+			return
 		}
 
-		dayOnly := opened // the node that lacks a time of day
-		if isDay(closed) {
-			dayOnly = closed
+		dayOnly := openedAt // the node that lacks a time of day
+		if isDay(closedAt) {
+			dayOnly = closedAt
 		}
-		r.refuseValue(dayOnly, "minutes/time-of-day-missing", "key", dayOnly.key)
+		r.reportInvalid(dayOnly, "minutes/time-of-day-missing", "key", dayOnly.key)
 	},
 }
 
@@ -77,13 +79,16 @@ var participantKeyTable = object[Participant]{
 		textField("name", func(p *Participant) *string { return &p.Name }),
 		boolField("employed_by_department", false, func(p *Participant) *bool { return &p.EmployedByDepartment }),
 		codesField("appointed", offices, readOffice, func(p *Participant) *[]Office { return &p.Appointed }),
-		enumField("body", bodies, "", func(p *Participant) *Body { return &p.Body }),
+		enumField("body", bodyKinds, "", func(p *Participant) *Body { return &p.Body }),
 		codesField("speaks_for", nil, readConstituency, func(p *Participant) *[]Constituency { return &p.SpeaksFor }),
 		{
-			key:  "present",
-			read: func(r *reader, n *node, into *Participant) { into.Absent = !readBool(r, n) && n.kind == boolNode },
+			key: "present",
+			read: func(r *reader, n *node, into *Participant) {
+				isPresent := readBool(r, n)
+				into.Absent = !isPresent && n.kind == boolNode // an invalid value does not mean absent
+			},
 			write: func(from *Participant) *node {
-				if !from.Absent || from.Excused {
+				if !from.isAbsentUnexcused() {
 					return nil
 				}
 				return newBoolNode(false)
@@ -95,33 +100,33 @@ var participantKeyTable = object[Participant]{
 	},
 	afterRead: func(r *reader, n *node, p *Participant) {
 		if p.ID == Electorate {
-			r.refuseValue(n.get("id"), "minutes/reserved-id", "id", Electorate)
+			r.reportInvalid(n.get("id"), "minutes/reserved-id", "id", Electorate)
 		}
 
-		present := n.get("present")
-		if statedPresent := present != nil && !p.Absent; p.Excused && statedPresent {
-			r.refuseValue(n.get("excused"), "minutes/absent-and-there", "id", shorten(p.ID), "key", "excused")
+		isMarkedPresent := n.get("present") != nil && !p.Absent
+		if p.Excused && isMarkedPresent {
+			r.reportInvalid(n.get("excused"), "minutes/absent-and-there", "id", shorten(p.ID), "key", "excused")
 		} else if p.Excused {
 			p.Absent = true
 		}
 
 		for _, key := range []string{"from", "until"} {
 			if timeNode := n.get(key); timeNode != nil && p.Absent {
-				r.refuseValue(timeNode, "minutes/absent-and-there", "id", shorten(p.ID), "key", key)
+				r.reportInvalid(timeNode, "minutes/absent-and-there", "id", shorten(p.ID), "key", key)
 			}
 		}
 
 		if len(p.SpeaksFor) > 0 && p.Body == "" {
-			r.refuseValue(n.get("speaks_for"), "minutes/speaks-for-without-body", "id", shorten(p.ID))
+			r.reportInvalid(n.get("speaks_for"), "minutes/speaks-for-without-body", "id", shorten(p.ID))
 		}
 
 		slices.Sort(p.SpeaksFor)
 	},
 }
 
-var officeWords = toStrings(offices)
+var officeCodes = toStrings(offices)
 
-func readOffice(r *reader, n *node) string { return r.readEnum(n, officeWords) }
+func readOffice(r *reader, n *node) string { return r.readEnum(n, officeCodes) }
 
 // constituencyField returns a field for the code of a constituency (stakeholder group), such as "user".
 func constituencyField[T any](key string, locate func(*T) *Constituency) field[T] {
@@ -129,12 +134,12 @@ func constituencyField[T any](key string, locate func(*T) *Constituency) field[T
 	return valueField(key, "", locate, read, newTextNode)
 }
 
-var constituencyWords = toStrings(constituencies)
+var standardConstituencies = toStrings(constituencies)
 
 // readConstituency reads the value of n as a constituency code, such as "user". It returns "" if the code is invalid.
 func readConstituency(r *reader, n *node) string {
 	if n.kind != textNode {
-		r.refuseType(n, "minutes/constituency")
+		r.reportBadType(n, "minutes/constituency")
 		return ""
 	}
 	return r.checkConstituency(n, n.value)
@@ -143,16 +148,16 @@ func readConstituency(r *reader, n *node) string {
 // checkConstituency returns code if it is a valid constituency code. Otherwise it reports a problem and returns "".
 // Departments may define their own codes, so an unknown code is valid unless it looks like a misspelt standard code.
 func (r *reader) checkConstituency(n *node, code string) string {
-	if slices.Contains(constituencyWords, code) {
+	if slices.Contains(standardConstituencies, code) {
 		return code
 	}
 
-	suggestion := r.suggestWord(code, constituencyWords)
+	suggestion := r.suggestWord(code, standardConstituencies)
 	switch {
 	case suggestion != "":
-		r.refuseValue(n, "minutes/constituency", "near", suggestion)
+		r.reportInvalid(n, "minutes/constituency", "near", suggestion)
 	case !constituencyPattern.MatchString(code):
-		r.refuseValue(n, "minutes/constituency")
+		r.reportInvalid(n, "minutes/constituency")
 	default:
 		return code
 	}
@@ -178,7 +183,9 @@ var refusedItemKeyTable = object[Item]{name: "refused_item", fields: refusedItem
 func refusedItemFields() []field[Item] {
 	fields := slices.Clone(commonItemFields)
 	for i := range fields {
-		fields[i].required = fields[i].required || fields[i].key == "refused_because"
+		if fields[i].key == "refused_because" {
+			fields[i].required = true
+		}
 	}
 	return fields
 }
@@ -209,13 +216,13 @@ var itemKeyTable = object[Item]{
 				if len(from.Decisions) < 2 {
 					return nil
 				}
-				return newListNode(from.Decisions, false, decisionKeyTable.write)
+				return newListNode(from.Decisions, multiLine, decisionKeyTable.write)
 			},
 		},
 	}...),
 	afterRead: func(r *reader, n *node, _ *Item) {
 		if n.get("decision") != nil && n.get("decisions") != nil {
-			r.refuseValue(n.get("decisions"), "minutes/decision-and-decisions")
+			r.reportInvalid(n.get("decisions"), "minutes/decision-and-decisions")
 		}
 	},
 }
@@ -228,6 +235,6 @@ var contributionKeyTable = object[Contribution]{
 		numberField("seconds", 0, 0, func(c *Contribution) *int64 { return &c.Seconds }),
 		textField("text", func(c *Contribution) *string { return &c.Text }),
 		numberField("answers", 1, 0, func(c *Contribution) *int64 { return &c.Answers }),
-		enumField("reply", replies, "", func(c *Contribution) *Reply { return &c.Reply }),
+		enumField("reply", replyValues, "", func(c *Contribution) *Reply { return &c.Reply }),
 	},
 }

@@ -25,7 +25,7 @@ var sourceKeyTable = object[Source]{
 				if from.Answered.By == nil {
 					return newNumberNode(from.Answered.Total)
 				}
-				return from.Answered.By.node()
+				return from.Answered.By.toNode()
 			},
 		},
 		headCountField("answered_at_least", func(s *Source) **HeadCount { return &s.AnsweredAtLeast }),
@@ -56,7 +56,7 @@ var sourceQuestionKeyTable = object[SourceQuestion]{
 		{
 			key:   "ratings",
 			read:  func(r *reader, n *node, into *SourceQuestion) { into.Ratings = readList(r, n, readCount) },
-			write: func(from *SourceQuestion) *node { return newListNode(from.Ratings, true, countNode) },
+			write: func(from *SourceQuestion) *node { return newListNode(from.Ratings, oneLine, countNode) },
 		},
 	},
 }
@@ -72,7 +72,7 @@ var sourceOptionKeyTable = object[SourceOption]{
 var sourceReplyKeyTable = object[SourceReply]{
 	name: "source_reply", inline: true,
 	fields: []field[SourceReply]{
-		enumField("outcome", replies, "", func(r *SourceReply) *Reply { return &r.Outcome }).asRequired(),
+		enumField("outcome", replyValues, "", func(r *SourceReply) *Reply { return &r.Outcome }).asRequired(),
 		textField("text", func(r *SourceReply) *string { return &r.Text }),
 		dayField("due", func(r *SourceReply) *Day { return &r.Due }),
 		dayField("given_on", func(r *SourceReply) *Day { return &r.GivenOn }),
@@ -82,23 +82,23 @@ var sourceReplyKeyTable = object[SourceReply]{
 // decisionSourcesField reads and writes a decision's key `sources`, which lists the questionnaires and focus groups
 // that informed the decision. An empty list means none. If the key is omitted, all sources of the agenda item apply.
 var decisionSourcesField = func() field[Decision] {
-	ids := codesField("sources", nil, readID, func(list *[]string) *[]string { return list }).withEmptyList()
-	read := func(r *reader, n *node) (list []string) {
-		ids.read(r, n, &list)
-		return append([]string{}, list...)
+	idList := codesField("sources", nil, readID, func(ids *[]string) *[]string { return ids }).withEmptyList()
+	read := func(r *reader, n *node) (ids []string) {
+		idList.read(r, n, &ids)
+		return append([]string{}, ids...) // never nil
 	}
-	return optionalField(ids.key, func(d *Decision) **[]string { return &d.Sources }, read, ids.write)
+	return optionalField(idList.key, func(d *Decision) **[]string { return &d.Sources }, read, idList.write)
 }()
 
 // requiredTextField returns a field for a text that must be present and must not be blank.
 func requiredTextField[T any](key string, locate func(*T) *string) field[T] {
 	f := textField(key, locate).asRequired()
-	read := f.read
+	readText := f.read
 
 	f.read = func(r *reader, n *node, into *T) {
-		read(r, n, into)
+		readText(r, n, into)
 		if n.kind == textNode && strings.TrimSpace(n.value) == "" {
-			r.refuseValue(n, "minutes/nothing-written", "key", key)
+			r.reportInvalid(n, "minutes/nothing-written", "key", key)
 		}
 	}
 
@@ -116,20 +116,20 @@ func readCount(r *reader, n *node) Count {
 		return Count(r.readWholeNumber(n, 0))
 	}
 
-	for count, word := range countWords {
+	for placeholder, word := range countWords {
 		if n.kind == textNode && n.value == word {
-			return count
+			return placeholder
 		}
 	}
 
-	r.refuseType(n, "minutes/expects-count")
+	r.reportBadType(n, "minutes/expects-count")
 	return 0
 }
 
-// countNode returns the node for a number of respondents. Negative counts stand for masked numbers and are written as
-// words.
+// countNode returns the node for a number of respondents. A number that is masked for privacy is written as a word,
+// such as "almost_all".
 func countNode(c *Count) *node {
-	if *c < 0 {
+	if c.isMasked() {
 		return newTextNode(countWords[*c])
 	}
 	return newNumberNode(int64(*c))

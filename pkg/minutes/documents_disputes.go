@@ -35,19 +35,20 @@ type Dispute struct {
 	// declined.
 	EarlierProposals []Settlement `json:"earlier_proposals,omitempty"`
 
-	// ProposedBy is the id of the participant who made Proposal. It is empty if the operator made it, or if there is no
-	// proposal.
+	// ProposedBy is the id of the participant who made the latest proposal to settle the dispute. It is empty if the
+	// system's operator made that proposal, or if there is none.
 	ProposedBy string `json:"proposed_by,omitempty"`
 	// Proposal is the text of the latest proposal to settle the dispute.
 	Proposal   string    `json:"proposal,omitempty"`
 	ProposedAt time.Time `json:"proposed_at,omitzero"`
 	// Ended says how the dispute ended. It is empty while the dispute is open.
 	Ended DisputeEnd `json:"ended,omitempty"`
-	// Answer is what the participant who raised the dispute wrote in reply to Proposal, or when withdrawing the
-	// dispute.
+	// Answer is the disputing participant's reply to Proposal, or their comment on withdrawing the dispute.
 	Answer  string    `json:"answer,omitempty"`
 	EndedAt time.Time `json:"ended_at,omitzero"`
 }
+
+func (d Dispute) hasProposal() bool { return d.Proposal != "" || d.ProposedBy != "" }
 
 // Settlement is an earlier proposal to settle a dispute.
 type Settlement struct {
@@ -87,7 +88,7 @@ func readURL(r *reader, n *node) string {
 	address, err := url.Parse(n.value)
 	isWebAddress := err == nil && address.Host != "" && (address.Scheme == "http" || address.Scheme == "https")
 	if n.kind != textNode || !isWebAddress {
-		r.refuseType(n, "minutes/url")
+		r.reportBadType(n, "minutes/url")
 		return ""
 	}
 	return n.value
@@ -136,29 +137,28 @@ var settlementKeyTable = object[Settlement]{
 // maxConfirmDays is the longest deadline, in days, that can be set for ratifying a decision.
 const maxConfirmDays = 365
 
-// checkRatifier validates the keys that say who must ratify a decision and by when. They are allowed only if the
-// decision requires ratification.
+// checkRatifier validates the keys that say which authority ratifies a decision (Ratifier), who answers for that
+// authority (Confirmer), and by when. The keys are allowed only if the decision requires ratification.
 func (c *checker) checkRatifier(charter *Charter, n *node) {
 	c.checkParticipant(charter.Confirmer, n.get("confirmer"))
 
 	needsRatification := charter.Ratification != RatificationNone
 	switch {
 	case !needsRatification && charter.Ratifier != "":
-		c.refuse(n.get("ratifier"), "minutes/ratifier-without-ratification")
+		c.report(n.get("ratifier"), "minutes/ratifier-without-ratification")
 	case !needsRatification && charter.Confirmer != "":
-		c.refuse(n.get("confirmer"), "minutes/ratifier-without-ratification")
+		c.report(n.get("confirmer"), "minutes/ratifier-without-ratification")
 	case !needsRatification && charter.ConfirmWithinDays > 0:
-		c.refuse(n.get("confirm_within_days"), "minutes/ratifier-without-ratification")
+		c.report(n.get("confirm_within_days"), "minutes/ratifier-without-ratification")
 	case charter.ConfirmWithinDays > maxConfirmDays:
-		c.refuse(n.get("confirm_within_days"), "minutes/number-too-large",
+		c.report(n.get("confirm_within_days"), "minutes/number-too-large",
 			"found", formatInt(charter.ConfirmWithinDays), "most", formatInt(maxConfirmDays))
 	}
 }
 
-// checkDisputes validates the disputes about the minutes of a decision. A dispute that ended other than by withdrawal
-// must have a settlement proposal.
+// checkDisputes validates the complaints (disputes) that participants raised about the minutes of a decision.
 func (c *checker) checkDisputes(d *Decision, n *node) {
-	openDisputes := idSet{}
+	openDisputants := idSet{}
 	for i, dispute := range d.Disputes {
 		disputeNode := n.get("disputes").entry(i)
 		c.checkParticipant(dispute.By, disputeNode.get("by"))
@@ -168,13 +168,16 @@ func (c *checker) checkDisputes(d *Decision, n *node) {
 			c.checkParticipant(proposal.By, disputeNode.get("earlier_proposals").entry(j).get("by"))
 		}
 
-		if dispute.Ended == "" || dispute.Ended == DisputeDeclined { // a participant can have only one open dispute
-			openDisputes.addOrRefuse(c, dispute.By, disputeNode.get("by"), "minutes/duplicate-dispute")
+		isOpen := dispute.Ended == "" || dispute.Ended == DisputeDeclined // declining a proposal leaves the dispute open
+		if isOpen {
+			// A participant can have only one open dispute.
+			openDisputants.addUnique(c, dispute.By, disputeNode.get("by"), "minutes/duplicate-dispute")
 		}
-		hasProposal := dispute.Proposal != "" || dispute.ProposedBy != ""
+
+		// Every ending except withdrawal responds to a proposal to settle the dispute.
 		endNeedsProposal := dispute.Ended != "" && dispute.Ended != DisputeTakenBack
-		if endNeedsProposal && !hasProposal {
-			c.refuse(disputeNode.get("ended"), "minutes/nothing-proposed", "ended", string(dispute.Ended))
+		if endNeedsProposal && !dispute.hasProposal() {
+			c.report(disputeNode.get("ended"), "minutes/nothing-proposed", "ended", string(dispute.Ended))
 		}
 	}
 }

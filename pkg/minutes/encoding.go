@@ -18,9 +18,9 @@ import (
 // converted; checkIsText rejects it later.
 func (r *reader) decodeText(data []byte) []byte { return withoutFence(r.toUTF8(data)) }
 
-// markdownFence matches the first or last line of a Markdown code block, which remains when people copy text from a
+// fencePattern matches the first or last line of a Markdown code block, which remains when people copy text from a
 // page or a chat.
-var markdownFence = regexp.MustCompile("(?m)^[ \t]*(?:```+|~~~+)[A-Za-z]*[ \t]*\r?$")
+var fencePattern = regexp.MustCompile("(?m)^[ \t]*(?:```+|~~~+)[A-Za-z]*[ \t]*\r?$")
 
 // withoutFence replaces the opening and closing lines of a Markdown code block around data with spaces. The lines are
 // blanked instead of removed so that line numbers do not change.
@@ -30,17 +30,22 @@ func withoutFence(data []byte) []byte {
 		return data
 	}
 
-	fences := markdownFence.FindAllIndex(data, -1)
+	fences := fencePattern.FindAllIndex(data, -1)
 	if len(fences) == 0 {
 		return data
 	}
 
 	data = bytes.Clone(data)
-	blank := func(span []int) { copy(data[span[0]:span[1]], bytes.Repeat([]byte(" "), span[1]-span[0])) }
-	blank(fences[0])
+	fillWithSpaces := func(span []int) {
+		start, end := span[0], span[1]
+		copy(data[start:end], bytes.Repeat([]byte(" "), end-start))
+	}
+	fillWithSpaces(fences[0])
 
-	if last := fences[len(fences)-1]; len(bytes.TrimSpace(data[last[1]:])) == 0 {
-		blank(last)
+	lastFence := fences[len(fences)-1]
+	textAfterFence := bytes.TrimSpace(data[lastFence[1]:])
+	if len(textAfterFence) == 0 {
+		fillWithSpaces(lastFence)
 	}
 
 	return data
@@ -52,11 +57,12 @@ func (r *reader) toUTF8(data []byte) []byte {
 	case bytes.HasPrefix(data, byteOrderMark):
 		return data[len(byteOrderMark):]
 	case isUTF16(data):
-		order := unicode.LittleEndian
+		defaultOrder := unicode.LittleEndian // a byte-order mark overrides this
 		if data[0] == 0 {
-			order = unicode.BigEndian
+			defaultOrder = unicode.BigEndian
 		}
-		if text, _, err := transform.Bytes(unicode.UTF16(order, unicode.UseBOM).NewDecoder(), data); err == nil {
+		decoder := unicode.UTF16(defaultOrder, unicode.UseBOM).NewDecoder()
+		if text, _, err := transform.Bytes(decoder, data); err == nil {
 			return text
 		}
 	case !utf8.Valid(data) && isWindowsText(data):
@@ -89,21 +95,28 @@ func isWindowsText(data []byte) bool {
 		switch {
 		case c == 0x92, c == 0xab, c == 0xbb: // ’ « »
 			hasItalianCharacter = true
-		case c <= 0x80, c == 0x85, c >= 0x91 && c <= 0x97, c == 0x99, c >= 0xa0 && c < 0xc0:
-			// ASCII and the signs € … ‘ “ ” • – — ™ ° are possible, but prove nothing.
+		case c < utf8.RuneSelf, isWindowsSymbol(c): // possible, but no evidence of Italian text
 		case c >= 0xc0 && c != 0xc2 && c != 0xc3: // accented letters, except Â and Ã
 			if char, _ := utf8.DecodeRune(data[i:]); char != utf8.RuneError {
 				return false // a valid multi-byte character, so this is damaged UTF-8
 			}
 			hasItalianCharacter = true
 		default:
-			// Either 0xC2 or 0xC3, which usually lead a UTF-8 sequence, or a byte below 0xA0, where the code pages of DOS
-			// and old Macs put the Italian accented letters.
+			// The byte suggests another encoding. 0xC2 and 0xC3 usually start a UTF-8 sequence. The remaining bytes
+			// below 0xA0 are accented letters in the code pages of DOS and old Macs.
 			return false
 		}
 	}
 
 	return hasItalianCharacter
+}
+
+// isWindowsSymbol reports whether c is a common symbol or punctuation mark in Windows-1252.
+func isWindowsSymbol(c byte) bool {
+	isTypographic := c >= 0x91 && c <= 0x97              // ‘ ’ “ ” • – —
+	isLatin1Symbol := c >= 0xa0 && c < 0xc0              // for example ° and §
+	isOtherSymbol := c == 0x80 || c == 0x85 || c == 0x99 // € … ™
+	return isTypographic || isLatin1Symbol || isOtherSymbol
 }
 
 // Characters that word processors insert automatically, and that YAML treats as text.
@@ -115,9 +128,9 @@ const (
 
 var (
 	spaceReplacer = strings.NewReplacer("\u00a0", " ", "\u2007", " ", "\u202f", " ", "\u2009", " ")
-	// curlyQuoted matches a YAML value in typographic quotation marks. Group 1 is the delimiter before the value, group
-	// 2 or 3 is the quoted text, and group 4 is the delimiter after it.
-	curlyQuoted = regexp.MustCompile(
+	// curlyQuotedPattern matches a YAML value in typographic quotation marks. Group 1 is the delimiter before the
+	// value, group 2 or 3 is the quoted text, and group 4 is the delimiter after it.
+	curlyQuotedPattern = regexp.MustCompile(
 		`((?:^|[\[{:,-])[ ` + typographicSpaces + `]*)` +
 			`(?:[` + openingQuotes + `]([^` + closingQuotes + `\n]*)[` + closingQuotes + `]|‘(.*?)’)` +
 			`([ ` + typographicSpaces + `]*(?:[,}\]:\r\n]|$| #))`,
@@ -131,11 +144,11 @@ func straightenTypography(text []byte) []byte {
 	lines := strings.SplitAfter(string(text), "\n")
 	for i, line := range lines {
 		for range maxPasses {
-			next := curlyQuoted.ReplaceAllStringFunc(line, straightenQuotes)
-			if next == line {
+			straightened := curlyQuotedPattern.ReplaceAllStringFunc(line, straightenQuotes)
+			if straightened == line {
 				break
 			}
-			line = next
+			line = straightened
 		}
 
 		lines[i] = spaceReplacer.Replace(line)
@@ -144,11 +157,14 @@ func straightenTypography(text []byte) []byte {
 	return []byte(strings.Join(lines, ""))
 }
 
-// straightenQuotes rewrites a match of curlyQuoted as a double-quoted YAML string.
+// straightenQuotes rewrites a value in typographic quotation marks (a match of curlyQuotedPattern) as a double-quoted
+// YAML string. It keeps the delimiters around the value.
 func straightenQuotes(quoted string) string {
-	match := curlyQuoted.FindStringSubmatch(quoted)
-	before, value, after := match[1], match[2]+match[3], match[4]
-	return before + `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(value) + `"` + after
+	match := curlyQuotedPattern.FindStringSubmatch(quoted)
+	before, after := match[1], match[4]
+	value := match[2] + match[3] // in double or in single quotation marks; the other group is empty
+	escaped := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(value)
+	return before + `"` + escaped + `"` + after
 }
 
 var (
@@ -170,31 +186,41 @@ func findYAMLErrorCause(text []byte, lastLine int) (line int, code string) {
 		}
 	}
 
-	previousIndent := -1 // indentation of the previous key, or -1 if its value may continue on this line
+	if line := findOverindentedKey(lines); line > 0 {
+		return line, "minutes/yaml-indent"
+	}
+	return 0, ""
+}
+
+// findOverindentedKey returns the 1-based number of the first YAML line whose key is indented deeper than the previous
+// key, although the previous key already has a complete value. It returns 0 if there is no such line.
+func findOverindentedKey(lines []string) int {
+	const anyIndent = -1
+	maxIndent := anyIndent // the deepest indentation that the next key may have
 	for i, lineText := range lines {
 		match := keyLinePattern.FindStringSubmatch(strings.TrimRight(lineText, " "))
 		if match == nil {
 			if content := strings.TrimSpace(lineText); content != "" && !strings.HasPrefix(content, "#") {
-				previousIndent = -1
+				maxIndent = anyIndent
 			}
 			continue
 		}
 
 		indentation, value := match[1], match[3]
 		startsListEntry := strings.Contains(indentation, "-")
-		if previousIndent >= 0 && len(indentation) > previousIndent && !startsListEntry {
-			return i + 1, "minutes/yaml-indent"
+		if maxIndent != anyIndent && len(indentation) > maxIndent && !startsListEntry {
+			return i + 1
 		}
 
-		previousIndent = len(indentation)
+		maxIndent = len(indentation)
 		// An empty value, a block scalar, a comment, an anchor, a bracket or a quote can be followed by more indented
 		// lines.
 		if value == "" || strings.ContainsAny(value[:1], `|>#&[{"'`) {
-			previousIndent = -1
+			maxIndent = anyIndent
 		}
 	}
 
-	return 0, ""
+	return 0
 }
 
 // DecodeText converts the content of a text file to UTF-8, as Parse does. It recognizes a byte-order mark, UTF-16 and

@@ -11,10 +11,11 @@ import (
 
 // measureJSON returns the number of values in a JSON text and its nesting depth.
 func measureJSON(text []byte) (values, depth int) {
-	values, nesting := 1, 0 // each comma adds a value, and so does each bracket with content
+	values = 1 // the root; each comma adds a value, and so does the first child of each object or array
+	nesting := 0
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
-		case '"':
+		case '"': // skip the string, including escaped quotes
 			for i++; i < len(text) && text[i] != '"'; i++ {
 				if text[i] == '\\' {
 					i++
@@ -25,8 +26,10 @@ func measureJSON(text []byte) (values, depth int) {
 		case '[', '{':
 			nesting++
 			rest := bytes.TrimLeft(text[i+1:], " \t\r\n")
-			if isEmpty := len(rest) > 0 && (rest[0] == ']' || rest[0] == '}'); !isEmpty {
-				values, depth = values+1, max(depth, nesting+1)
+			isEmpty := len(rest) > 0 && (rest[0] == ']' || rest[0] == '}')
+			if !isEmpty {
+				values++
+				depth = max(depth, nesting+1) // the children are one level deeper
 			}
 		case ']', '}':
 			nesting--
@@ -68,7 +71,8 @@ func measureYAML(n *yaml.Node) (values, depth int) {
 			continue // a key
 		}
 		childValues, childDepth := measureYAML(child)
-		values, depth = values+childValues, max(depth, childDepth)
+		values += childValues
+		depth = max(depth, childDepth)
 	}
 
 	return values + 1, depth + 1

@@ -29,10 +29,10 @@ const Format = "tavolo-minutes/1"
 const (
 	DefaultWeight       int64 = 1                // a voter has one vote
 	DefaultPresent            = true             // people in an electorate were present
-	DefaultStanding           = StandingNone     // a listed person has no vote unless the file says so
-	DefaultRatification       = RatificationNone // no ratification is required
-	DefaultBase               = BaseCast         // for the methods majority and unanimity, and for each constituency
-	DefaultTie                = TieStatusQuo     // for the methods majority and constituencies: a tie rejects
+	DefaultStanding           = StandingNone     // a listed person has no voting rights unless the file gives them
+	DefaultRatification       = RatificationNone // a decision needs no approval from an outside authority
+	DefaultBase               = BaseCast         // a threshold is a share of the votes for and against
+	DefaultTie                = TieStatusQuo     // a tie rejects the proposal; see ruleDefaults for exceptions
 )
 
 // Limits of the reader. Files beyond them are refused.
@@ -60,17 +60,17 @@ type File struct {
 
 	// root is the syntax tree, which Place uses to find positions. It is nil if the File did not come from Parse.
 	root *node
-	// remarks are the warnings that Parse found; see Remarks.
-	remarks Problems
+	// warnings are the warnings that Parse found. They do not make the file invalid.
+	warnings Problems
 }
 
 // Remarks returns warnings about values in a valid file that may not say what the author meant. Examples are a title
 // that is cut short by a "#", and a UTC offset that Italy did not have on that day. There are at most MaxProblems
 // warnings.
-func (f *File) Remarks() Problems { return f.remarks }
+func (f *File) Remarks() Problems { return f.warnings }
 
-// MarshalJSON writes a File as minutes in JSON, including the defaults that Write omits. Required lists are written
-// even if they are empty.
+// MarshalJSON encodes f as a JSON minutes file. Unlike Write, it includes default values. The required lists are
+// written even if they are empty.
 func (f File) MarshalJSON() ([]byte, error) {
 	type plain File
 	if f.Participants == nil {
@@ -90,32 +90,34 @@ func (s Session) MarshalJSON() ([]byte, error) {
 		return json.Marshal(plain(s))
 	}
 
-	closed := ""
+	closingDay := ""
 	if !s.ClosedAt.IsZero() {
-		closed = formatDay(s.ClosedAt)
+		closingDay = formatDay(s.ClosedAt)
 	}
 
 	return json.Marshal(struct {
 		plain
 		OpenedAt string `json:"opened_at"`
 		ClosedAt string `json:"closed_at,omitempty"`
-	}{plain(s), formatDay(s.OpenedAt), closed})
+	}{plain: plain(s), OpenedAt: formatDay(s.OpenedAt), ClosedAt: closingDay})
 }
 
 // MarshalJSON writes the participant, adding `"present": false` for an unexcused absence.
 func (p Participant) MarshalJSON() ([]byte, error) {
 	type plain Participant
-	if !p.Absent || p.Excused {
+	if !p.isAbsentUnexcused() {
 		return json.Marshal(plain(p))
 	}
 
 	return json.Marshal(struct {
 		plain
 		Present bool `json:"present"`
-	}{plain(p), false})
+	}{plain: plain(p), Present: false})
 }
 
-// MarshalJSON writes the act. If only its date is known, At is written as a date.
+func (p Participant) isAbsentUnexcused() bool { return p.Absent && !p.Excused }
+
+// MarshalJSON writes the act (a step that followed a vote). If only its date is known, At is written as a date.
 func (a Act) MarshalJSON() ([]byte, error) {
 	type plain Act
 	if !a.WholeDay {
@@ -125,13 +127,13 @@ func (a Act) MarshalJSON() ([]byte, error) {
 	return json.Marshal(struct {
 		plain
 		At string `json:"at"`
-	}{plain(a), formatDay(a.At)})
+	}{plain: plain(a), At: formatDay(a.At)})
 }
 
-// MarshalJSON writes a single number if no constituency is known, and otherwise an object with a number for each
-// constituency.
+// MarshalJSON writes an object with the number of people in each constituency (stakeholder group). If nobody's
+// constituency is known, it writes just the total.
 func (h HeadCount) MarshalJSON() ([]byte, error) {
-	if total, found := h[""]; found && len(h) == 1 {
+	if total, found := h[unknownConstituency]; found && len(h) == 1 {
 		return json.Marshal(total)
 	}
 	return json.Marshal(h.withFileKeys())
@@ -140,11 +142,11 @@ func (h HeadCount) MarshalJSON() ([]byte, error) {
 // withFileKeys returns a copy of h with the keys that a minutes file uses. The empty key (unknown constituency) becomes
 // "undeclared".
 func (h HeadCount) withFileKeys() map[Constituency]int64 {
-	numbers := map[Constituency]int64{}
-	for code, n := range h {
-		numbers[cmp.Or(code, undeclaredKey)] = n
+	peopleByKey := map[Constituency]int64{}
+	for code, people := range h {
+		peopleByKey[cmp.Or(code, undeclaredKey)] = people
 	}
-	return numbers
+	return peopleByKey
 }
 
 // count returns the number of people in one constituency. h may be nil.
@@ -202,6 +204,9 @@ type Session struct {
 // is for people whose constituency is unknown.
 type HeadCount map[Constituency]int64
 
+// unknownConstituency is the key in a HeadCount for the people whose stakeholder group is not known.
+const unknownConstituency Constituency = ""
+
 // Participant is a person or an organisation that takes part in the initiative. ID is a short pseudonym such as "u1".
 type Participant struct {
 	ID string `json:"id"`
@@ -210,7 +215,7 @@ type Participant struct {
 	// Name is the real name. It is stored only in the key store, never in events or logs.
 	Name                 string `json:"name,omitempty"`
 	EmployedByDepartment bool   `json:"employed_by_department,omitempty"`
-	// Appointed lists the functions to which the participant was appointed in the session, such as chair or secretary.
+	// Appointed lists the offices that the participant held in the session, such as chair or secretary.
 	Appointed []Office `json:"appointed,omitempty"`
 	// Body is the kind of organisation, such as an association or a ward, if the participant is one. It is empty for a
 	// person.
@@ -259,7 +264,7 @@ type Contribution struct {
 	// Answers is the 1-based number of the earlier contribution to the same item that this one responds to, or 0 if
 	// there is none.
 	Answers int64 `json:"answers,omitempty"`
-	// Reply says whether the earlier contribution was accepted. It is valid only with Answers.
+	// Reply says whether this contribution accepts the earlier contribution that it responds to (see Answers).
 	Reply Reply `json:"reply,omitempty"`
 }
 
@@ -267,8 +272,8 @@ type Contribution struct {
 type Decision struct {
 	ID       string `json:"id"` // unique within the session
 	Question string `json:"question,omitempty"`
-	// Sources are the ids of the item's questionnaires and focus groups that closed before voting opened. Nil means all
-	// of them.
+	// Sources lists the ids of the questionnaires and focus groups that informed the decision, because they closed
+	// before voting opened. Nil means all those of the agenda item.
 	Sources *[]string `json:"sources,omitempty"`
 	// Options are the alternatives that people could choose; empty for a yes/no question.
 	Options []Option `json:"options,omitempty"`
@@ -290,15 +295,15 @@ type Decision struct {
 	// StatedOutcome is the outcome as written in the minutes, which can differ from the outcome computed from the
 	// votes.
 	StatedOutcome Outcome `json:"stated_outcome,omitempty"`
-	// Lot describes how a tie was broken by drawing lots. It is valid only if the rule has TieLot.
+	// Lot describes how a tie was broken by a random draw. It is valid only if the voting rule has TieLot.
 	Lot *Lot `json:"lot,omitempty"`
 	// Acts are the steps that followed the vote, such as an objection or the implementation.
 	Acts []Act `json:"acts,omitempty"`
-	// Disputes are the claims that the minutes of this decision are wrong, in the order in which they were raised. An
-	// import records them only together with a new decision, and never changes recorded disputes.
+	// Disputes are the complaints that the minutes of this decision are wrong, oldest first. An import records them
+	// only if the decision is new. It never changes recorded disputes.
 	Disputes []Dispute `json:"disputes,omitempty"`
-	// CorrectedBecause has the reasons for the corrections of this decision, oldest first. On import, reasons that are
-	// not yet in the event log become the reason for the correction that the import makes.
+	// CorrectedBecause lists why this decision was corrected, oldest reason first. If the file has reasons that are not
+	// yet in the event log, an import records them with its correction.
 	CorrectedBecause []string `json:"corrected_because,omitempty"`
 }
 
@@ -343,8 +348,8 @@ type Rule struct {
 	// MinMembersFor is the minimum number of people who must vote in favour, regardless of their weights. Zero means no
 	// minimum.
 	MinMembersFor int64 `json:"min_members_for,omitempty"`
-	// Requires lists constituencies whose support an option needs with MethodApproval. At least half of each
-	// constituency must approve the option.
+	// Requires lists the constituencies (stakeholder groups) that must support an option in approval voting. At least
+	// half of each listed constituency must approve the option.
 	Requires []Constituency `json:"requires,omitempty"`
 	// MinSupport is the share of the cast ballots that an option needs to win a choice among options. Zero means no
 	// minimum.
@@ -360,7 +365,8 @@ type Rule struct {
 	// SecondCall allows the vote to be repeated with a lower quorum if it misses its quorum. Nil means that it cannot
 	// be repeated.
 	SecondCall *SecondCall `json:"second_call,omitempty"`
-	// Call is CallSecond if this vote repeats a vote that missed its quorum. Otherwise it is empty.
+	// Call is CallSecond if this vote is the repeat ("second call") of a vote that missed its quorum. Otherwise it is
+	// empty.
 	Call Call `json:"call,omitempty"`
 }
 
@@ -396,7 +402,8 @@ type Quorum struct {
 // Elector is one person in the electorate of a decision, with that person's voting rights and ballot.
 type Elector struct {
 	Participant string `json:"participant"`
-	// Standing is the person's entitlement, for example a binding vote or being consulted. Empty means StandingNone.
+	// Standing is the person's voting rights, for example a binding vote or only being consulted. Empty means
+	// StandingNone.
 	Standing Standing `json:"standing,omitempty"`
 	// Weight is the number of votes that the person holds, from 1 to MaxNumber.
 	Weight int64 `json:"weight"`
@@ -441,8 +448,8 @@ type Tally struct {
 // Sum returns the sum of all votes.
 func (t Tally) Sum() int64 { return t.For + t.Against + t.Abstain }
 
-// Electorate is a reserved participant id that stands for all voters together. It appears in Act.By when they reverse a
-// decision or dismiss an objection.
+// Electorate is a reserved participant id that stands for all voters together. Act.By has this value if the voters
+// jointly reversed a decision or dismissed an objection.
 const Electorate = "electorate"
 
 // Act is a step that followed a decision, such as an objection, a ratification or the implementation. It may take place

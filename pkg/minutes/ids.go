@@ -15,8 +15,8 @@ import (
 // different ids, and the same list always gives the same ids. The empty text stays empty.
 func toIDs(texts []string) map[string]string {
 	idByText, usedIDs := map[string]string{"": ""}, map[string]bool{}
-	for _, text := range texts {
-		if validID(text) && text != Electorate {
+	for _, text := range texts { // valid ids first, so that no generated id takes their place
+		if validID(text) && text != Electorate { // "electorate" is a reserved id
 			idByText[text], usedIDs[text] = text, true
 		}
 	}
@@ -30,7 +30,8 @@ func toIDs(texts []string) map[string]string {
 		id := stem
 		for n := 2; usedIDs[id]; n++ {
 			suffix := "-" + strconv.Itoa(n)
-			id = stem[:min(len(stem), MaxIDLength-len(suffix))] + suffix
+			stemLength := min(len(stem), MaxIDLength-len(suffix))
+			id = stem[:stemLength] + suffix
 		}
 		idByText[text], usedIDs[id] = id, true
 	}
@@ -59,7 +60,7 @@ func transliterate(text string) string {
 	}
 
 	id := strings.Trim(builder.String(), "-_")
-	if id == "" || id == Electorate {
+	if id == "" || id == Electorate { // "electorate" is a reserved id
 		return fallbackID
 	}
 

@@ -18,7 +18,8 @@ type field[T any] struct {
 	key        string
 	required   bool
 	enumValues []string // allowed values of an enumeration
-	// child is the key table of the field's value, or of its elements. It is nil if they are not objects.
+	// child describes the keys of the nested object, if the field's value is an object or a list of objects. Otherwise
+	// it is nil.
 	child keyTable
 	read  func(r *reader, n *node, into *T)
 	write func(from *T) *node // returns nil if there is no value or only the default
@@ -31,7 +32,7 @@ type object[T any] struct {
 	inline     bool   // written on one line in YAML
 	defaults   T      // defaults of omitted keys
 	fields     []field[T]
-	beforeRead func(n *node)                     // converts an alternative notation; may be nil
+	beforeRead func(n *node)                     // rewrites an alternative notation in n; may be nil
 	afterRead  func(r *reader, n *node, into *T) // runs after all keys were read; may be nil
 }
 
@@ -48,14 +49,14 @@ func (o *object[T]) describe(visit func(object, key string, required bool, words
 }
 
 func (o *object[T]) keys() []string {
-	return convert(o.fields, func(f field[T]) string { return f.key })
+	return mapSlice(o.fields, func(f field[T]) string { return f.key })
 }
 
 // read decodes the object node n into a T, starting from the defaults. It reports unknown, empty and missing keys to r.
 func (o *object[T]) read(r *reader, n *node) T {
 	value := o.defaults
 	if n.kind != objectNode {
-		r.refuseType(n, "minutes/expects-object")
+		r.reportBadType(n, "minutes/expects-object")
 		return value
 	}
 
@@ -64,17 +65,17 @@ func (o *object[T]) read(r *reader, n *node) T {
 	}
 
 	for _, child := range n.children {
-		f := o.field(child.key)
+		f := o.findField(child.key)
 		switch {
 		case f == nil:
-			r.refuseUnknownKey(child, o.keys())
-		case child.kind == unreadableNode: // already refused
+			r.reportUnknownKey(child, o.keys())
+		case child.kind == unreadableNode: // already reported
 		case child.kind == nullNode:
 			args := []string{"key", f.key}
-			if child.cutAtComment { // the argument "comment" selects a message about "#"; see messageVariants
+			if child.cutAtComment { // the value starts with "#", so select the message about YAML comments
 				args = append(args, "comment", "")
 			}
-			r.refuseValue(child, "minutes/nothing-written", args...)
+			r.reportInvalid(child, "minutes/nothing-written", args...)
 		default:
 			f.read(r, child, &value)
 		}
@@ -82,7 +83,7 @@ func (o *object[T]) read(r *reader, n *node) T {
 
 	for _, f := range o.fields {
 		if f.required && n.get(f.key) == nil {
-			r.refuseAt(n.line, n.column, joinPath(n.path(), f.key), "minutes/missing-key", "key", f.key)
+			r.reportMissingKey(n, f.key, "minutes/missing-key", "key", f.key)
 			n.markError()
 		}
 	}
@@ -94,7 +95,7 @@ func (o *object[T]) read(r *reader, n *node) T {
 	return value
 }
 
-func (o *object[T]) field(key string) *field[T] {
+func (o *object[T]) findField(key string) *field[T] {
 	for i := range o.fields {
 		if o.fields[i].key == key {
 			return &o.fields[i]
@@ -116,16 +117,16 @@ func (o *object[T]) write(from *T) *node {
 	return n
 }
 
-// refuseValue reports a node that could not be decoded, and marks it so that later checks skip it.
-func (r *reader) refuseValue(n *node, code string, args ...string) {
-	r.refuse(n, code, args...)
+// reportInvalid reports a node that could not be decoded, and marks it so that later checks skip it.
+func (r *reader) reportInvalid(n *node, code string, args ...string) {
+	r.report(n, code, args...)
 	n.markError()
 }
 
-// refuseType reports a node of the wrong type, unless the YAML reader has already reported that node.
-func (r *reader) refuseType(n *node, code string) {
+// reportBadType reports a node of the wrong type, unless the YAML reader has already reported that node.
+func (r *reader) reportBadType(n *node, code string) {
 	if n.kind != unreadableNode {
-		r.refuseValue(n, code)
+		r.reportInvalid(n, code)
 	}
 }
 
@@ -151,8 +152,8 @@ func (f field[T]) withEmptyList() field[T] {
 // The functions below construct fields, one for each type of value. Their argument locate returns the address of the
 // field's value within a T.
 
-// valueField returns a field that stores a single value at the address that locate returns. The key is omitted on
-// writing if the value equals defaultValue.
+// valueField returns the field (the reader and writer of one key) for a single value. locate returns the address of the
+// value within a T. The key is not written if the value equals defaultValue.
 func valueField[T any, V comparable](
 	key string, defaultValue V, locate func(*T) *V, read func(*reader, *node) V, write func(V) *node,
 ) field[T] {
@@ -172,7 +173,8 @@ func valueField[T any, V comparable](
 func optionalField[T, V any](
 	key string, locate func(*T) **V, read func(*reader, *node) V, write func(*V) *node,
 ) field[T] {
-	return valueField(key, nil, locate, func(r *reader, n *node) *V { return new(read(r, n)) }, write)
+	readPointer := func(r *reader, n *node) *V { return new(read(r, n)) }
+	return valueField(key, nil, locate, readPointer, write)
 }
 
 // textField returns a field for a free text. locate returns the address of the value within a T.
@@ -185,14 +187,15 @@ func textField[T any](key string, locate func(*T) *string) field[T] {
 func textReader(key string) func(*reader, *node) string {
 	return func(r *reader, n *node) string {
 		if n.kind != textNode && n.kind != numberNode {
-			r.refuseType(n, "minutes/expects-text")
+			r.reportBadType(n, "minutes/expects-text")
 			return ""
 		}
-		if excess := typed.Over(n.value, typed.MaxText); excess > 0 {
-			r.refuse(n, "minutes/text-too-long", "key", key, "over", strconv.Itoa(excess), "most", strconv.Itoa(typed.MaxText))
+		if excessChars := typed.Over(n.value, typed.MaxText); excessChars > 0 {
+			r.report(n, "minutes/text-too-long",
+				"key", key, "over", strconv.Itoa(excessChars), "most", strconv.Itoa(typed.MaxText))
 		}
 		if n.cutAtComment {
-			r.warnAt(n.line, n.column, n.path(), "minutes/comment-in-text", "key", key)
+			r.warn(n, "minutes/comment-in-text", "key", key)
 		}
 		return n.value
 	}
@@ -204,7 +207,7 @@ func textsField[T any](key string, locate func(*T) *[]string) field[T] {
 		key:  key,
 		read: func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, textReader(key)) },
 		write: func(from *T) *node {
-			return newListNode(*locate(from), true, func(s *string) *node { return newTextNode(*s) })
+			return newListNode(*locate(from), oneLine, func(s *string) *node { return newTextNode(*s) })
 		},
 	}
 }
@@ -234,7 +237,7 @@ func idField[T any](key string, locate func(*T) *string) field[T] {
 func readID(r *reader, n *node) string {
 	isScalar := n.kind == textNode || n.kind == numberNode
 	if !isScalar || !validID(n.value) {
-		r.refuseType(n, "minutes/id")
+		r.reportBadType(n, "minutes/id")
 		return ""
 	}
 	return n.value
@@ -249,12 +252,12 @@ func enumField[T any, W ~string](key string, values []W, defaultValue W, locate 
 	return f
 }
 
-func toStrings[W ~string](words []W) []string {
-	plain := make([]string, len(words))
-	for i, w := range words {
-		plain[i] = string(w)
+func toStrings[W ~string](values []W) []string {
+	texts := make([]string, len(values))
+	for i, value := range values {
+		texts[i] = string(value)
 	}
-	return plain
+	return texts
 }
 
 // readEnum returns the value of n if it is one of the allowed words. Otherwise it reports a problem, suggesting a
@@ -269,7 +272,7 @@ func (r *reader) readEnum(n *node, allowed []string) string {
 		if suggestion := r.suggestWord(n.value, allowed); suggestion != "" {
 			args = append(args, "near", suggestion)
 		}
-		r.refuseValue(n, "minutes/unknown-word", args...)
+		r.reportInvalid(n, "minutes/unknown-word", args...)
 	}
 
 	return ""
@@ -291,19 +294,21 @@ func formatInt(v int64) string { return strconv.FormatInt(v, 10) }
 
 // readWholeNumber reads a decimal integer from minimum to MaxNumber. It reports any other value and returns 0.
 func (r *reader) readWholeNumber(n *node, minimum int64) int64 {
-	if n.kind != numberNode || strings.Trim(n.value, "+-0123456789") != "" {
-		r.refuseType(n, "minutes/expects-whole-number")
+	isDecimalInteger := n.kind == numberNode && strings.Trim(n.value, "+-0123456789") == ""
+	if !isDecimalInteger {
+		r.reportBadType(n, "minutes/expects-whole-number")
 		return 0
 	}
 
 	number, err := strconv.ParseInt(n.value, 10, 64)
-	underflows := err != nil && strings.HasPrefix(n.value, "-")
+	underflows := err != nil && strings.HasPrefix(n.value, "-") // below the range of int64
+	isBelowMinimum := err == nil && number < minimum
 	switch {
-	case underflows, err == nil && number < minimum:
-		r.refuseValue(n, "minutes/number-too-small",
+	case underflows, isBelowMinimum:
+		r.reportInvalid(n, "minutes/number-too-small",
 			"found", shortenNumber(n.value), "least", formatInt(minimum))
 	case err != nil || number > MaxNumber:
-		r.refuseValue(n, "minutes/number-too-large", "found", shortenNumber(n.value), "most", strconv.Itoa(MaxNumber))
+		r.reportInvalid(n, "minutes/number-too-large", "found", shortenNumber(n.value), "most", strconv.Itoa(MaxNumber))
 	default:
 		return number
 	}
@@ -326,42 +331,42 @@ func newBoolNode(v bool) *node { return &node{kind: boolNode, value: strconv.For
 // readBool reads a boolean. It reports any other value as a problem and returns false.
 func readBool(r *reader, n *node) bool {
 	if n.kind != boolNode {
-		r.refuseType(n, "minutes/expects-true-or-false")
+		r.reportBadType(n, "minutes/expects-true-or-false")
 		return false
 	}
 	return strings.EqualFold(n.value, "true")
 }
 
 // objectField returns a field for an optional nested object.
-func objectField[T, E any](key string, o *object[E], locate func(*T) **E) field[T] {
-	f := optionalField(key, locate, o.read, o.write)
-	f.child = o
+func objectField[T, E any](key string, table *object[E], locate func(*T) **E) field[T] {
+	f := optionalField(key, locate, table.read, table.write)
+	f.child = table
 	return f
 }
 
 // requiredObjectField returns a field for a nested object that must be present.
-func requiredObjectField[T, E any](key string, o *object[E], locate func(*T) *E) field[T] {
+func requiredObjectField[T, E any](key string, table *object[E], locate func(*T) *E) field[T] {
 	return field[T]{
-		key: key, child: o, required: true,
-		read:  func(r *reader, n *node, into *T) { *locate(into) = o.read(r, n) },
-		write: func(from *T) *node { return o.write(locate(from)) },
+		key: key, child: table, required: true,
+		read:  func(r *reader, n *node, into *T) { *locate(into) = table.read(r, n) },
+		write: func(from *T) *node { return table.write(locate(from)) },
 	}
 }
 
 // listField returns a field for a list of objects. An entry that cannot be decoded stays in the list, so that the
 // indexes of the slice match those of the file.
-func listField[T, E any](key string, o *object[E], locate func(*T) *[]E) field[T] {
+func listField[T, E any](key string, table *object[E], locate func(*T) *[]E) field[T] {
 	return field[T]{
-		key: key, child: o,
-		read:  func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, o.read) },
-		write: func(from *T) *node { return newListNode(*locate(from), false, o.write) },
+		key: key, child: table,
+		read:  func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, table.read) },
+		write: func(from *T) *node { return newListNode(*locate(from), multiLine, table.write) },
 	}
 }
 
 // readList decodes each entry of the list node n with read. If n is not a list, it reports a problem and returns nil.
 func readList[E any](r *reader, n *node, read func(*reader, *node) E) []E {
 	if n.kind != listNode {
-		r.refuseType(n, "minutes/expects-list")
+		r.reportBadType(n, "minutes/expects-list")
 		return nil
 	}
 
@@ -372,6 +377,9 @@ func readList[E any](r *reader, n *node, read func(*reader, *node) E) []E {
 
 	return list
 }
+
+// oneLine and multiLine are the two layouts of a written list, for the argument inline of newListNode.
+const oneLine, multiLine = true, false
 
 // newListNode encodes a slice as a list node. It returns nil for an empty slice, so that the key is omitted.
 func newListNode[E any](list []E, inline bool, write func(*E) *node) *node {
@@ -398,23 +406,24 @@ func newMapNode[K ~string, V any](values map[K]V, write func(V) *node) *node {
 	return n
 }
 
-// codesField returns a field for a list of ids, enumeration values or constituency codes. Reading reports duplicates.
+// codesField returns the field (the reader and writer of one key) for a list of ids or codes. Reading reports
+// duplicates. enumValues lists the allowed codes of an enumeration, and is nil otherwise.
 func codesField[T any, W ~string](
-	key string, words []W, read func(*reader, *node) string, locate func(*T) *[]W,
+	key string, enumValues []W, readCode func(*reader, *node) string, locate func(*T) *[]W,
 ) field[T] {
 	return field[T]{
-		key: key, enumValues: toStrings(words),
+		key: key, enumValues: toStrings(enumValues),
 		read: func(r *reader, n *node, into *T) {
-			list := readList(r, n, func(r *reader, entry *node) W { return W(read(r, entry)) })
-			seen := make(map[W]bool, len(list))
-			for i, w := range list {
-				if w != "" && seen[w] {
-					r.refuseValue(n.entry(i), "minutes/duplicate-entry", "id", shorten(string(w)))
+			codes := readList(r, n, func(r *reader, entry *node) W { return W(readCode(r, entry)) })
+			seen := make(map[W]bool, len(codes))
+			for i, code := range codes {
+				if code != "" && seen[code] {
+					r.reportInvalid(n.entry(i), "minutes/duplicate-entry", "id", shorten(string(code)))
 				}
-				seen[w] = true
+				seen[code] = true
 			}
-			*locate(into) = list
+			*locate(into) = codes
 		},
-		write: func(from *T) *node { return newListNode(*locate(from), true, newCodeNode) },
+		write: func(from *T) *node { return newListNode(*locate(from), oneLine, newCodeNode) },
 	}
 }

@@ -14,13 +14,13 @@ import (
 func readDateTime(r *reader, n *node) time.Time {
 	t, err := parseDateTime(n.value)
 	if n.kind != textNode || err != nil {
-		r.refuseType(n, "minutes/time")
+		r.reportBadType(n, "minutes/time")
 		return time.Time{}
 	}
 
 	if italianOffset, isMistaken := hasWrongItalianOffset(t); isMistaken {
-		r.warnAt(n.line, n.column, n.path(), "minutes/other-offset", "written", t.Format("-07:00"), "had", italianOffset,
-			"clock", t.In(italianTime()).Format("15:04"))
+		writtenOffset, italianClock := t.Format("-07:00"), t.In(italianTime()).Format("15:04")
+		r.warn(n, "minutes/other-offset", "written", writtenOffset, "had", italianOffset, "clock", italianClock)
 	}
 
 	return t
@@ -35,8 +35,8 @@ func dateTimeNode(t time.Time) *node {
 }
 
 // dateTimeField returns a field for a date with a time of day.
-func dateTimeField[T any](key string, fieldsOf func(*T) *time.Time) field[T] {
-	return valueField(key, time.Time{}, fieldsOf, readDateTime, dateTimeNode)
+func dateTimeField[T any](key string, locate func(*T) *time.Time) field[T] {
+	return valueField(key, time.Time{}, locate, readDateTime, dateTimeNode)
 }
 
 // isDay reports whether a node has a date without a time.
@@ -50,11 +50,11 @@ func noon(day time.Time) time.Time {
 
 // dayOrTimeField returns a field for a date with an optional time of day. If the time of day is omitted, reading
 // stores noon and sets wholeDay.
-func dayOrTimeField[T any](key string, fieldsOf func(*T) (timestamp *time.Time, wholeDay *bool)) field[T] {
+func dayOrTimeField[T any](key string, locate func(*T) (timestamp *time.Time, wholeDay *bool)) field[T] {
 	return field[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
-			timestamp, wholeDay := fieldsOf(into)
+			timestamp, wholeDay := locate(into)
 			if !isDay(n) {
 				*timestamp = readDateTime(r, n)
 				return
@@ -62,14 +62,14 @@ func dayOrTimeField[T any](key string, fieldsOf func(*T) (timestamp *time.Time, 
 
 			day, err := time.Parse(time.DateOnly, n.value)
 			if err != nil || day.Year() < minYear {
-				r.refuseType(n, "minutes/time")
+				r.reportBadType(n, "minutes/time")
 				return
 			}
 
 			*timestamp, *wholeDay = noon(day), true
 		},
 		write: func(from *T) *node {
-			timestamp, wholeDay := fieldsOf(from)
+			timestamp, wholeDay := locate(from)
 			if *wholeDay && !timestamp.IsZero() {
 				return newDateNode(formatDay(*timestamp))
 			}
@@ -82,8 +82,8 @@ func dayOrTimeField[T any](key string, fieldsOf func(*T) (timestamp *time.Time, 
 var timeOfDayPattern = regexp.MustCompile(`^([0-9]{1,2})[:.]([0-9]{2})$`)
 
 // timeOfDayField returns a field for a time that may be written without its date; see readTimeOfDay.
-func timeOfDayField[T any](key string, fieldsOf func(*T) *time.Time) field[T] {
-	return valueField(key, time.Time{}, fieldsOf, readTimeOfDay, dateTimeNode)
+func timeOfDayField[T any](key string, locate func(*T) *time.Time) field[T] {
+	return valueField(key, time.Time{}, locate, readTimeOfDay, dateTimeNode)
 }
 
 // readTimeOfDay reads either a full date and time, or a time such as "15:30" on the day when the session opened.
@@ -93,9 +93,10 @@ func readTimeOfDay(r *reader, n *node) time.Time {
 		return readDateTime(r, n)
 	}
 
-	t, err := parseDateTime(fmt.Sprintf("%sT%02s:%s", sessionDay(n), match[1], match[2]))
+	hour, minute := match[1], match[2]
+	t, err := parseDateTime(fmt.Sprintf("%sT%02s:%s", sessionDay(n), hour, minute))
 	if err != nil {
-		r.refuseType(n, "minutes/time")
+		r.reportBadType(n, "minutes/time")
 	}
 	return t
 }
@@ -103,16 +104,17 @@ func readTimeOfDay(r *reader, n *node) time.Time {
 // sessionDay returns the date on which the session opened, from the file that contains n. If that date is invalid, it
 // returns an arbitrary date, because the file will be rejected anyway.
 func sessionDay(n *node) string {
-	for n.parent != nil {
-		n = n.parent
+	root := n
+	for root.parent != nil {
+		root = root.parent
 	}
 
-	opened := n.get("session").get("opened_at")
-	if opened != nil {
-		if isDay(opened) {
-			return opened.value
+	openedAt := root.get("session").get("opened_at")
+	if openedAt != nil {
+		if isDay(openedAt) {
+			return openedAt.value
 		}
-		if t, err := parseDateTime(opened.value); err == nil {
+		if t, err := parseDateTime(openedAt.value); err == nil {
 			return t.Format(time.DateOnly)
 		}
 	}
@@ -121,8 +123,8 @@ func sessionDay(n *node) string {
 }
 
 // deadlineField returns a field for a deadline, which is a date with an optional time of day.
-func deadlineField[T any](key string, fieldsOf func(*T) *Deadline) field[T] {
-	return valueField(key, Deadline{}, fieldsOf, readDeadline, func(d Deadline) *node {
+func deadlineField[T any](key string, locate func(*T) *Deadline) field[T] {
+	return valueField(key, Deadline{}, locate, readDeadline, func(d Deadline) *node {
 		return newDateNode(d.String())
 	})
 }
@@ -131,7 +133,7 @@ func deadlineField[T any](key string, fieldsOf func(*T) *Deadline) field[T] {
 func readDeadline(r *reader, n *node) Deadline {
 	due, err := parseDeadline(n.value)
 	if n.kind != textNode || err != nil {
-		r.refuseType(n, "minutes/due")
+		r.reportBadType(n, "minutes/due")
 		return Deadline{}
 	}
 	return due
@@ -141,15 +143,15 @@ func readDeadline(r *reader, n *node) Deadline {
 const undeclaredKey = "undeclared"
 
 // headCountField returns a field for a number of people, written as one total or as a number for each constituency.
-func headCountField[T any](key string, fieldsOf func(*T) **HeadCount) field[T] {
-	return valueField(key, nil, fieldsOf, (*reader).readHeadCount, func(count *HeadCount) *node {
+func headCountField[T any](key string, locate func(*T) **HeadCount) field[T] {
+	return valueField(key, nil, locate, (*reader).readHeadCount, func(count *HeadCount) *node {
 		if len(*count) == 0 {
 			return nil
 		}
-		if total, found := (*count)[""]; found && len(*count) == 1 {
+		if total, found := (*count)[unknownConstituency]; found && len(*count) == 1 { // only a total is known
 			return newNumberNode(total)
 		}
-		return count.node()
+		return count.toNode()
 	})
 }
 
@@ -166,18 +168,18 @@ func (r *reader) readHeadCount(n *node) *HeadCount {
 	if n.kind == objectNode {
 		for _, entry := range n.children {
 			if entry.key == undeclaredKey {
-				add("", entry)
+				add(unknownConstituency, entry)
 			} else if code := r.checkConstituency(entry, entry.key); code != "" {
 				add(Constituency(code), entry)
 			}
 		}
 	} else {
-		add("", n)
+		add(unknownConstituency, n)
 	}
 
 	total := count.sum()
 	if total > MaxUnnamed {
-		r.refuseValue(n, "minutes/number-too-large", "found", formatInt(total), "most", formatInt(MaxUnnamed))
+		r.reportInvalid(n, "minutes/number-too-large", "found", formatInt(total), "most", formatInt(MaxUnnamed))
 		return nil
 	}
 	if total == 0 {
@@ -187,11 +189,11 @@ func (r *reader) readHeadCount(n *node) *HeadCount {
 	return &count
 }
 
-// node encodes h as an object with a number for each constituency.
-func (h HeadCount) node() *node {
+// toNode encodes h as an object with a number for each constituency.
+func (h HeadCount) toNode() *node {
 	n := newMapNode(h, newNumberNode)
 	for _, child := range n.children {
-		child.key = cmp.Or(child.key, undeclaredKey)
+		child.key = cmp.Or(child.key, undeclaredKey) // the empty key (unknown constituency) needs a name
 	}
 	return n
 }

@@ -33,7 +33,8 @@ type node struct {
 	line, column int    // 1-based position in the file of the node's key or list entry
 	// hasError is true if the node or one of its descendants could not be decoded.
 	hasError bool
-	// cutAtComment is true if the value is followed by a "#" that the author may have meant as text, not as a comment.
+	// cutAtComment is true if an unquoted YAML value is followed by a "#", as in "Room #3". YAML reads the rest of the
+	// line as a comment, although the author may have meant it as text.
 	cutAtComment bool
 	// unquoted is true for a text that is written without quotes in YAML.
 	unquoted bool
@@ -66,8 +67,8 @@ func (n *node) entry(index int) *node {
 	return n.children[index]
 }
 
-// list returns the entries of a list or the members of an object. It returns nil for a nil node.
-func (n *node) list() []*node {
+// childNodes returns the entries of a list or the members of an object. It returns nil for a nil node.
+func (n *node) childNodes() []*node {
 	if n == nil {
 		return nil
 	}
@@ -133,10 +134,10 @@ func (f *File) Place(path string) (line, column int) {
 
 // followPath returns the child of n that the first key or index of path selects, and the rest of the path. The child is
 // nil if it does not exist.
-func followPath(n *node, path string) (next *node, rest string) {
-	if inner, isIndex := strings.CutPrefix(path, "["); isIndex {
-		number, rest, _ := strings.Cut(inner, "]")
-		index, err := strconv.Atoi(number)
+func followPath(n *node, path string) (child *node, rest string) {
+	if afterBracket, isIndex := strings.CutPrefix(path, "["); isIndex {
+		indexText, rest, _ := strings.Cut(afterBracket, "]")
+		index, err := strconv.Atoi(indexText)
 		if err != nil {
 			return nil, ""
 		}
@@ -148,36 +149,35 @@ func followPath(n *node, path string) (next *node, rest string) {
 	}
 
 	path = strings.TrimPrefix(path, ".")
-	end := strings.IndexAny(path, ".[")
-	if end < 0 {
-		end = len(path)
+	keyEnd := strings.IndexAny(path, ".[")
+	if keyEnd < 0 {
+		keyEnd = len(path)
 	}
 
-	key, rest := path[:end], path[end:]
-	next = n.get(key)
+	key, rest := path[:keyEnd], path[keyEnd:]
+	child = n.get(key)
 	switch {
-	// The path and the file may differ in whether they use `decision` or the list `decisions`.
-	case next == nil && key == "decision":
-		next = n.get("decisions").entry(0)
-	case next == nil && key == "decisions":
-		next = n.get("decision")
+	// An item has either one `decision` or a list `decisions`. Accept either form in the path.
+	case child == nil && key == "decision":
+		child = n.get("decisions").entry(0)
+	case child == nil && key == "decisions":
+		child = n.get("decision")
 	}
 
-	return next, rest
+	return child, rest
 }
 
-// DecisionPath returns the path of Items[item].Decisions[decision] for use in messages. A file can have either the key
-// `decision` or the list `decisions`, and the path uses the same form as the parsed file. If f was not parsed, the path
-// uses `decision` for an item with exactly one decision.
-func (f *File) DecisionPath(item, decision int) string {
-	path := itemPath(item)
-	isSingle := f.root.get("items").entry(item).get("decision") != nil
-	if f.root == nil {
-		isSingle = item < len(f.Items) && len(f.Items[item].Decisions) == 1
+// DecisionPath returns the path of a decision for use in messages, such as "items[0].decisions[1]". If the item has the
+// single key `decision` instead of a list, the path is "items[0].decision".
+func (f *File) DecisionPath(itemIndex, decisionIndex int) string {
+	path := itemPath(itemIndex)
+	hasSingleKey := f.root.get("items").entry(itemIndex).get("decision") != nil
+	if f.root == nil { // f was not parsed, so use the form that Write would choose
+		hasSingleKey = itemIndex < len(f.Items) && len(f.Items[itemIndex].Decisions) == 1
 	}
-	if isSingle {
+	if hasSingleKey {
 		return path + ".decision"
 	}
 
-	return path + ".decisions[" + strconv.Itoa(decision) + "]"
+	return path + ".decisions[" + strconv.Itoa(decisionIndex) + "]"
 }

@@ -64,7 +64,8 @@ var optionKeyTable = object[Option]{
 	},
 }
 
-// readChoices reads a ballot that is written as one option id, a list of ids, or an object with the dots for each id.
+// readChoices reads a ballot on several options. It is written as one option id, a list of ids, or an object with the
+// number of dots (points) for each id. In the first two forms, each chosen option gets one dot.
 func readChoices(r *reader, n *node) Choices {
 	chosen := Choices{}
 	switch n.kind {
@@ -83,15 +84,16 @@ func readChoices(r *reader, n *node) Choices {
 	return chosen
 }
 
-// choicesNode encodes a ballot as a list of option ids. If an option has more than one dot, it encodes an object with
-// the dots for each id instead.
+// choicesNode encodes a ballot as a list of option ids. If any option has more than one dot (point), it encodes an
+// object with the dots for each id instead.
 func choicesNode(chosen *Choices) *node {
 	for _, dots := range *chosen {
 		if dots > 1 {
 			return newMapNode(*chosen, newNumberNode)
 		}
 	}
-	return newListNode(slices.Sorted(maps.Keys(*chosen)), true, newCodeNode)
+	optionIDs := slices.Sorted(maps.Keys(*chosen))
+	return newListNode(optionIDs, oneLine, newCodeNode)
 }
 
 // readRanking reads a ranked ballot. Each entry is an option id, or a list of ids of equal rank.
@@ -107,11 +109,12 @@ func readRanking(r *reader, n *node) Ranking {
 
 // rankingNode encodes a ranked ballot as a list of option ids, with a nested list for options of equal rank.
 func rankingNode(ranking *Ranking) *node {
-	return newListNode(*ranking, true, func(tiedIDs *[]string) *node {
-		if len(*tiedIDs) == 1 {
-			return newCodeNode(&(*tiedIDs)[0])
+	return newListNode(*ranking, oneLine, func(rank *[]string) *node {
+		optionIDs := *rank
+		if len(optionIDs) == 1 {
+			return newCodeNode(&optionIDs[0])
 		}
-		return newListNode(*tiedIDs, true, newCodeNode)
+		return newListNode(optionIDs, oneLine, newCodeNode)
 	})
 }
 
@@ -121,7 +124,7 @@ func distinctIDReader() func(*reader, *node) string {
 	return func(r *reader, n *node) string {
 		id := readID(r, n)
 		if id != "" && seen[id] {
-			r.refuseValue(n, "minutes/duplicate-entry", "id", shorten(id))
+			r.reportInvalid(n, "minutes/duplicate-entry", "id", shorten(id))
 		}
 		seen[id] = true
 		return id
@@ -132,7 +135,8 @@ func distinctIDReader() func(*reader, *node) string {
 // rewrites "dots: {dots: 5, most: 3}" in the rule node to "dots: 5, most: 3".
 func flattenMethod(rule *node) {
 	for i, child := range rule.children {
-		if child.kind == objectNode && (child.key == string(MethodDots) || child.key == string(MethodRanked)) {
+		isMethodName := child.key == string(MethodDots) || child.key == string(MethodRanked)
+		if isMethodName && child.kind == objectNode {
 			rule.children = slices.Replace(rule.children, i, i+1, child.children...)
 			return
 		}
@@ -142,9 +146,9 @@ func flattenMethod(rule *node) {
 // hasChoice reports whether the elector has a ballot for a decision among several options.
 func (e *Elector) hasChoice() bool { return e.Choices != nil || e.Ranking != nil }
 
-// marks returns the elector's ballot as a map from option id to the number of dots, or to the 1-based rank for a ranked
-// ballot.
-func (e *Elector) marks() map[string]int64 {
+// marksByOption returns the number that the elector's ballot gives to each option, by option id. The number is the
+// 1-based rank on a ranked ballot, and otherwise the dots (points) for the option.
+func (e *Elector) marksByOption() map[string]int64 {
 	marks := map[string]int64{}
 	if e.Choices != nil {
 		maps.Copy(marks, *e.Choices)
@@ -165,8 +169,9 @@ func (e *Elector) marks() map[string]int64 {
 // keys that apply only to options.
 func (c *checker) checkOptions(d *Decision, n *node) {
 	rule := d.rule()
-	if d.Lot != nil && (rule == nil || rule.Tie != TieLot) {
-		c.refuse(n.get("lot"), "minutes/lot-without-rule")
+	breaksTiesByLot := rule != nil && rule.Tie == TieLot
+	if d.Lot != nil && !breaksTiesByLot { // Lot is the result of a random draw
+		c.report(n.get("lot"), "minutes/lot-without-rule")
 	}
 	if len(d.Options) == 0 {
 		c.checkWithoutOptions(d, rule, n)
@@ -176,13 +181,13 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 	problemsBefore := len(c.problems)
 	optionIDs := c.checkOptionIDs(d.Options, n.get("options"))
 	if rule != nil && !rule.Method.AmongOptions() {
-		c.refuse(n.get("charter").get("rule").get("method"), "minutes/options-method", "method", string(rule.Method))
+		c.report(n.get("charter").get("rule").get("method"), "minutes/options-method", "method", string(rule.Method))
 		return
 	}
 
 	c.checkOptionResults(d, n)
 	if len(d.Options) < minOptions || len(d.Options) > maxOptions {
-		c.refuse(n.get("options"), "minutes/options-count", "found", strconv.Itoa(len(d.Options)))
+		c.report(n.get("options"), "minutes/options-count", "found", strconv.Itoa(len(d.Options)))
 	}
 	if len(c.problems) > problemsBefore {
 		return // further checks need valid options
@@ -191,7 +196,7 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 	if d.Lot != nil {
 		for _, id := range d.Lot.Drawn {
 			if optionIDs[id] == nil {
-				c.refuse(n.get("lot").get("drawn"), "minutes/unknown-option", "id", shorten(id))
+				c.report(n.get("lot").get("drawn"), "minutes/unknown-option", "id", shorten(id))
 			}
 		}
 	}
@@ -201,32 +206,32 @@ func (c *checker) checkOptions(d *Decision, n *node) {
 	}
 }
 
-// checkWithoutOptions validates a yes/no decision. A lot may draw only "for" or "against". The voting method and the
-// ballots must not be those of a choice among several options.
+// checkWithoutOptions validates a yes/no decision. Its voting method and its ballots must not be of the kinds that
+// choose among several options.
 func (c *checker) checkWithoutOptions(d *Decision, rule *Rule, n *node) {
-	if d.Lot != nil {
+	if d.Lot != nil { // a random draw broke a tie; it can only have drawn "for" or "against"
 		for _, id := range d.Lot.Drawn {
 			if id != string(ChoiceFor) && id != string(ChoiceAgainst) {
-				c.refuse(n.get("lot").get("drawn"), "minutes/lot-yes-or-no", "id", shorten(id))
+				c.report(n.get("lot").get("drawn"), "minutes/lot-yes-or-no", "id", shorten(id))
 			}
 		}
 	}
 
 	if rule != nil && rule.Method.AmongOptions() {
-		c.refuse(n.get("charter").get("rule").get("method"), "minutes/options-missing", "method", string(rule.Method))
+		c.report(n.get("charter").get("rule").get("method"), "minutes/options-missing", "method", string(rule.Method))
 		return
 	}
 
 	for i := range d.Electorate {
-		c.refuseKeys(n.get("electorate").entry(i), "minutes/choices-without-options", "choices", "ranking")
+		c.reportKeys(n.get("electorate").entry(i), "minutes/choices-without-options", "choices", "ranking")
 	}
 }
 
-// refuseKeys adds a problem with the given code for each of the keys that the object n has.
-func (c *checker) refuseKeys(n *node, code string, keys ...string) {
-	for _, key := range keys {
+// reportKeys adds a problem with the given code for each of forbiddenKeys that appears in the object n.
+func (c *checker) reportKeys(n *node, code string, forbiddenKeys ...string) {
+	for _, key := range forbiddenKeys {
 		if child := n.get(key); child != nil {
-			c.refuse(child, code, "key", key)
+			c.report(child, code, "key", key)
 		}
 	}
 }
@@ -237,45 +242,46 @@ func (c *checker) checkOptionIDs(options []Option, n *node) idSet {
 	for i, option := range options {
 		idNode := n.entry(i).get("id")
 		if option.ID == NoneOfThese {
-			c.refuse(idNode, "minutes/option-none")
+			c.report(idNode, "minutes/option-none")
 		}
-		ids.addOrRefuse(c, option.ID, idNode, "minutes/duplicate-option")
+		ids.addUnique(c, option.ID, idNode, "minutes/duplicate-option")
 	}
 
 	return ids
 }
 
-// checkOptionResults reports vote totals in a decision among options, because the result is computed from the ballots.
-// A secret vote has no ballots, so it gives the result of each option instead. It must have a winning option exactly if
-// its outcome is "adopted".
+// checkOptionResults checks how a decision among several options states its result. An open vote must not state any
+// totals, because they are computed from the ballots. A secret vote has no ballots, so it states the result of each
+// option.
 func (c *checker) checkOptionResults(d *Decision, n *node) {
-	const needBallots = "minutes/options-need-ballots"
-	c.refuseKeys(n, needBallots, "tally", "tally_by_constituency", "claimed_consensus", "present_count")
+	const problemCode = "minutes/options-need-ballots"
+	c.reportKeys(n, problemCode, "tally", "tally_by_constituency", "claimed_consensus", "present_count")
 
 	if !d.isSecret() {
 		for i := range d.Options {
-			c.refuseKeys(n.get("options").entry(i), needBallots, "votes", "place")
+			c.reportKeys(n.get("options").entry(i), problemCode, "votes", "place")
 		}
 		return
 	}
 
 	hasWinner := slices.ContainsFunc(d.Options, func(o Option) bool { return o.Place > 0 })
-	if d.StatedOutcome == "" || (d.StatedOutcome == OutcomeAdopted) != hasWinner {
-		c.refuse(n.get("charter").get("secret"), "minutes/options-in-secret")
+	isAdopted := d.StatedOutcome == OutcomeAdopted
+	if d.StatedOutcome == "" || isAdopted != hasWinner { // the outcome is required, and must agree with the options
+		c.report(n.get("charter").get("secret"), "minutes/options-in-secret")
 	}
 }
 
 // checkChoices validates one elector's ballot in a decision among options. The choice of a person who is only consulted
 // is advice, so it may appear even in a secret vote.
 func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *node, optionIDs idSet) {
-	c.refuseKeys(n, "minutes/ballot-among-options", "ballot", "advice")
+	c.reportKeys(n, "minutes/ballot-among-options", "ballot", "advice")
 	if !elector.hasChoice() {
 		return
 	}
 
 	isBindingVote := elector.Standing != StandingConsulted
 	if isBindingVote && d.isSecret() {
-		c.refuse(cmp.Or(n.get("choices"), n.get("ranking")), "minutes/ballot-secret", "id", shorten(elector.Participant))
+		c.report(cmp.Or(n.get("choices"), n.get("ranking")), "minutes/ballot-secret", "id", shorten(elector.Participant))
 		return
 	}
 
@@ -287,31 +293,44 @@ func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *nod
 		c.checkVote(elector, choiceNode)
 	}
 
-	dotsByOption := elector.marks()
-	var totalDots, mostDots int64
-	for _, id := range slices.Sorted(maps.Keys(dotsByOption)) {
-		totalDots, mostDots = totalDots+dotsByOption[id], max(mostDots, dotsByOption[id])
+	marksByOption := elector.marksByOption()
+	for _, id := range slices.Sorted(maps.Keys(marksByOption)) {
 		if optionIDs[id] == nil && id != NoneOfThese {
-			c.refuse(choiceNode, "minutes/unknown-option", "id", shorten(id))
+			c.report(choiceNode, "minutes/unknown-option", "id", shorten(id))
 			return
 		}
 	}
 
-	choseNone := dotsByOption[NoneOfThese] > 0
+	combinesNoneWithOption := marksByOption[NoneOfThese] > 0 && len(marksByOption) > 1
 	isRankedVote := rule != nil && rule.Method == MethodRanked
 	hasRanking := elector.Ranking != nil
 	switch {
 	// A ranked vote needs `ranking`, and every other vote needs `choices`.
 	case hasRanking != isRankedVote, hasRanking && elector.Choices != nil:
-		c.refuse(choiceNode, "minutes/choices-or-ranking", "key", key)
-	// The ballot is empty, or combines "none of these" with another option.
-	case len(dotsByOption) == 0, !isRankedVote && choseNone && len(dotsByOption) > 1:
-		c.refuse(choiceNode, "minutes/choices-none", "key", key)
-	case isRankedVote, rule == nil, rule.Method == MethodDots && rule.Dots == 0: // there is no limit to check
-	// The ballot has more marks (dots) than the voting method allows.
-	case rule.Method == MethodOne && totalDots > 1,
-		rule.Method == MethodApproval && totalDots > int64(len(dotsByOption)),
-		rule.Method == MethodDots && (totalDots > rule.Dots || mostDots > rule.Most):
-		c.refuse(choiceNode, "minutes/choices-too-many", "method", string(rule.Method))
+		c.report(choiceNode, "minutes/choices-or-ranking", "key", key)
+	// A ballot must not be empty. Only a ranking may list "none of these" beside other options.
+	case len(marksByOption) == 0, !isRankedVote && combinesNoneWithOption:
+		c.report(choiceNode, "minutes/choices-none", "key", key)
+	case rule != nil && hasTooManyDots(marksByOption, rule):
+		c.report(choiceNode, "minutes/choices-too-many", "method", string(rule.Method))
 	}
+}
+
+// hasTooManyDots reports whether a ballot gives the options more dots (points) than the voting method allows.
+func hasTooManyDots(dotsByOption map[string]int64, rule *Rule) bool {
+	var total, mostOnOneOption int64
+	for _, dots := range dotsByOption {
+		total += dots
+		mostOnOneOption = max(mostOnOneOption, dots)
+	}
+
+	switch {
+	case rule.Method == MethodOne: // one dot in all
+		return total > 1
+	case rule.Method == MethodApproval: // one dot for each chosen option
+		return total > int64(len(dotsByOption))
+	case rule.Method == MethodDots && rule.Dots != 0: // the rule sets both limits
+		return total > rule.Dots || mostOnOneOption > rule.Most
+	}
+	return false
 }

@@ -34,13 +34,13 @@ func (ps Problems) Error() string { return ps.Text("en") }
 
 // Text returns one line for each problem in "it" or "en".
 func (ps Problems) Text(lang string) string {
-	return strings.Join(convert(ps, func(p Problem) string { return p.Text(lang) }), "\n")
+	return strings.Join(mapSlice(ps, func(p Problem) string { return p.Text(lang) }), "\n")
 }
 
-// Error returns position, path and the English sentence on one line.
+// Error formats the problem as one line in English; see Text.
 func (p Problem) Error() string { return p.Text("en") }
 
-// Text returns position, path and sentence on one line in "it" or "en".
+// Text formats the problem as one line, `FILE:LINE:COLUMN PATH: sentence`. lang is "it" or "en".
 func (p Problem) Text(lang string) string {
 	position := fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column)
 	if p.Path != "" {
@@ -65,10 +65,11 @@ var sentenceKeys = sync.OnceValue(func() []string {
 
 // Sentence returns what is wrong and what to write instead, in Italian ("it") or English (any other value).
 func (p Problem) Sentence(lang string) string {
+	// Some arguments select a more specific message, such as "minutes/unknown-key~near", which suggests a similar key.
 	for _, arg := range messageVariants {
-		key := p.Code + variantSeparator + arg
-		if _, hasArg := p.Args[arg]; hasArg && slices.Contains(sentenceKeys(), key) {
-			return formatMessage(lang, key, p.Args)
+		variantKey := p.Code + variantSeparator + arg
+		if _, hasArg := p.Args[arg]; hasArg && slices.Contains(sentenceKeys(), variantKey) {
+			return formatMessage(lang, variantKey, p.Args)
 		}
 	}
 
@@ -88,8 +89,9 @@ func formatMessage(lang, key string, args map[string]string) string {
 		lang = catalogue.English
 	}
 
-	return placeholderPattern.ReplaceAllStringFunc(catalogue.Minutes.Template(lang, key), func(placeholder string) string {
-		name := strings.Trim(placeholder, "{.}")
+	template := catalogue.Minutes.Template(lang, key)
+	return placeholderPattern.ReplaceAllStringFunc(template, func(placeholder string) string {
+		name := strings.Trim(placeholder, "{.}") // {{.name}}
 		if value, ok := args[name]; ok {
 			return value
 		}
@@ -100,7 +102,7 @@ func formatMessage(lang, key string, args map[string]string) string {
 // Codes lists every code that a Problem can carry, sorted.
 func Codes() []string {
 	return slices.DeleteFunc(slices.Clone(sentenceKeys()), func(key string) bool {
-		return strings.Contains(key, variantSeparator)
+		return strings.Contains(key, variantSeparator) // a variant of another code's message
 	})
 }
 
@@ -135,41 +137,54 @@ const maxCollectedProblems = 1000
 
 // reader collects the problems of one file during reading and checking.
 type reader struct {
-	// file is the file name that appears in problems.
-	file     string
+	// fileName is the file name that appears in problems.
+	fileName string
 	problems Problems
-	// remarks are warnings, which do not make the file invalid.
-	remarks Problems
-	// yamlLines are the lines of a YAML file. They are kept only if it contains a "#", to detect values that a comment
-	// cuts short.
+	// warnings are warnings, which do not make the file invalid.
+	warnings Problems
+	// yamlLines are the lines of a YAML file that contains a "#", and nil for other files. They are used to detect
+	// values that are cut short by a comment.
 	yamlLines  [][]byte
 	valueCount int        // values read so far, see MaxValues
-	yaml       *yaml.Node // the YAML document, nil for JSON
+	yamlRoot   *yaml.Node // the root of the YAML document; nil for JSON
 }
 
-// refuse adds a problem with the given code at node n, which makes the file invalid. args are alternating names and
+// report adds a problem with the given code at node n, which makes the file invalid. args are alternating names and
 // values for the message. The values must be safe to log.
-func (r *reader) refuse(n *node, code string, args ...string) {
-	r.refuseAt(n.line, n.column, n.path(), code, args...)
+func (r *reader) report(n *node, code string, args ...string) {
+	r.reportAt(n.line, n.column, n.path(), code, args...)
 }
 
-// refuseAt adds a problem at the given position, unless maxCollectedProblems were already found.
-func (r *reader) refuseAt(line, column int, path, code string, args ...string) {
+// reportFile adds a problem that concerns the file as a whole. Its position is the start of the file.
+func (r *reader) reportFile(code string, args ...string) { r.reportAt(1, 1, "", code, args...) }
+
+// reportMissingKey adds a problem about a key that the object n lacks. Its position is that of the object.
+func (r *reader) reportMissingKey(n *node, key, code string, args ...string) {
+	r.reportAt(n.line, n.column, joinPath(n.path(), key), code, args...)
+}
+
+// warn adds a warning at node n. A warning does not prevent the import.
+func (r *reader) warn(n *node, code string, args ...string) {
+	r.warnAt(n.line, n.column, n.path(), code, args...)
+}
+
+// reportAt adds a problem at the given position, unless maxCollectedProblems were already found.
+func (r *reader) reportAt(line, column int, path, code string, args ...string) {
 	if len(r.problems) < maxCollectedProblems {
-		r.problems = append(r.problems, r.problem(line, column, path, code, args...))
+		r.problems = append(r.problems, r.newProblem(line, column, path, code, args...))
 	}
 }
 
-// warnAt adds a warning at the given position. A warning does not prevent the import.
+// warnAt adds a warning at the given position, unless there are already MaxProblems warnings.
 func (r *reader) warnAt(line, column int, path, code string, args ...string) {
-	if len(r.remarks) < MaxProblems {
-		r.remarks = append(r.remarks, r.problem(line, column, path, code, args...))
+	if len(r.warnings) < MaxProblems {
+		r.warnings = append(r.warnings, r.newProblem(line, column, path, code, args...))
 	}
 }
 
-// problem returns a Problem at the given position in r's file. args are alternating names and values for its message.
-func (r *reader) problem(line, column int, path, code string, args ...string) Problem {
-	p := Problem{Code: code, File: r.file, Path: path, Line: line, Column: column}
+// newProblem returns a Problem at the given position. args are alternating names and values for its message.
+func (r *reader) newProblem(line, column int, path, code string, args ...string) Problem {
+	p := Problem{Code: code, File: r.fileName, Path: path, Line: line, Column: column}
 	if len(args) > 0 {
 		p.Args = make(map[string]string, len(args)/2)
 		for i := 0; i+1 < len(args); i += 2 {

@@ -33,7 +33,8 @@ type Question struct {
 	Kind QuestionKind
 	Path string // path in the file
 	ID   string // id of the participant or of the session
-	// Was is the recorded value and Is is the value in the file: a person's name, or the date and title of a meeting.
+	// Was is the value in the event log, and Is is the conflicting value in the file. Each is a person's name, or the
+	// date and title of a meeting.
 	Was, Is string
 }
 
@@ -45,13 +46,15 @@ type Answers struct {
 	Replace    bool // the file replaces the recorded meeting with the same id
 }
 
-// Questions compares a file with the recorded state, and returns the conflicts that the author must resolve before the
-// import. It omits those that answers already resolves.
+// Questions returns the conflicts between a minutes file and the event log that the author must resolve before the
+// import. A conflict is a participant id that is recorded with another name, or a session id that is recorded for
+// another meeting. Conflicts that the author has already confirmed in answers are omitted.
 func Questions(f *File, recorded *Recorded, answers Answers) []Question {
 	var questions []Question
 	for i, participant := range f.Participants {
 		member, isMember := recorded.Members[participant.ID]
-		if isMember && !sameName(member.Name, participant.Name) && !slices.Contains(answers.SamePerson, participant.ID) {
+		nameDiffers := isMember && !sameName(member.Name, participant.Name)
+		if nameDiffers && !slices.Contains(answers.SamePerson, participant.ID) {
 			path := "participants[" + strconv.Itoa(i) + "]"
 			questions = append(questions, Question{
 				Kind: OtherPerson, Path: path, ID: participant.ID, Was: member.Name, Is: participant.Name,
@@ -78,9 +81,8 @@ func dayAndTitle(f *File) string {
 	return formatDay(f.Session.OpenedAt) + " «" + f.Session.Title + "»"
 }
 
-// sameMeeting reports whether two files describe the same meeting. They do if they have the same date or the same
-// title, because a correction is unlikely to change both. If a title is missing, they do if they share an agenda item
-// or both have none.
+// sameMeeting reports whether two files describe the same meeting. The same date or the same title is enough, because a
+// correction is unlikely to change both.
 func sameMeeting(a, b *File) bool {
 	if formatDay(a.Session.OpenedAt) == formatDay(b.Session.OpenedAt) {
 		return true
@@ -89,12 +91,13 @@ func sameMeeting(a, b *File) bool {
 		return normalizeName(a.Session.Title) == normalizeName(b.Session.Title)
 	}
 
+	// A title is missing, so compare the agendas. They must share an item, or both be empty.
 	if len(a.Items) == 0 && len(b.Items) == 0 {
 		return true
 	}
 
-	return slices.ContainsFunc(a.Items, func(x Item) bool {
-		return slices.ContainsFunc(b.Items, func(y Item) bool { return x.ID == y.ID })
+	return slices.ContainsFunc(a.Items, func(itemA Item) bool {
+		return slices.ContainsFunc(b.Items, func(itemB Item) bool { return itemA.ID == itemB.ID })
 	})
 }
 

@@ -21,9 +21,9 @@ var byteOrderMark = []byte("\xef\xbb\xbf")
 // MaxBytes without reading them.
 func Parse(name string, data []byte) (*File, error) {
 	const maxNameLength = 200
-	r := &reader{file: shortenTo(name, maxNameLength)}
+	r := &reader{fileName: shortenTo(name, maxNameLength)}
 	if len(data) > MaxBytes {
-		r.refuseAt(1, 1, "", "minutes/too-large", "limit", formatMiB(MaxBytes), "size", formatMiB(len(data)))
+		r.reportFile("minutes/too-large", "limit", formatMiB(MaxBytes), "size", formatMiB(len(data)))
 		return nil, r.err()
 	}
 
@@ -33,16 +33,19 @@ func Parse(name string, data []byte) (*File, error) {
 		return f, r.err()
 	}
 
-	// A word processor may have replaced quotation marks and spaces, so try again with plain ones. Return the result of
-	// the retry, unless neither attempt recognized a minutes file.
-	if straightened := straightenTypography(data); !bytes.Equal(straightened, data) {
-		retry := &reader{file: r.file, remarks: r.remarks}
-		if f, retryIsMinutes := retry.parse(straightened); retryIsMinutes || isMinutes {
-			return f, retry.err()
-		}
+	// The YAML was rejected. A word processor may have inserted curly quotes or special spaces, so retry without them.
+	straightened := straightenTypography(data)
+	if bytes.Equal(straightened, data) {
+		return nil, r.err()
 	}
 
-	return nil, r.err()
+	retry := &reader{fileName: r.fileName, warnings: r.warnings}
+	f, retryIsMinutes := retry.parse(straightened)
+	if !isMinutes && !retryIsMinutes { // not a minutes file at all, so report the original problems
+		return nil, r.err()
+	}
+
+	return f, retry.err()
 }
 
 func isJSON(data []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) }
@@ -63,7 +66,7 @@ func (r *reader) parse(text []byte) (f *File, isMinutes bool) {
 		return nil, true
 	}
 
-	file.remarks = r.remarks
+	file.warnings = r.warnings
 	return &file, true
 }
 
@@ -73,15 +76,17 @@ func (r *reader) readTree(data []byte) *node {
 		return nil
 	}
 
-	lineBreak := " " // replaces unusual line separators; in YAML, a real line break would end the value
+	// Replace unusual line separators, such as U+2028. YAML gets a space, because a line break would end the value.
+	replacement := " "
 	if isJSON(data) {
-		lineBreak = `\n`
+		replacement = `\n`
 	}
+	text := typed.BreakLines(string(data), replacement)
+	data = []byte(typed.Text(text)) // removes control characters
 
-	data = []byte(typed.Text(typed.BreakLines(string(data), lineBreak)))
 	switch {
 	case len(bytes.TrimLeft(data, " \t\r\n")) == 0:
-		r.refuseAt(1, 1, "", "minutes/empty")
+		r.reportFile("minutes/empty")
 		return nil
 	case isJSON(data):
 		return r.readJSON(data)
@@ -90,28 +95,28 @@ func (r *reader) readTree(data []byte) *node {
 	return r.readYAML(data)
 }
 
-// officeFiles lists the document formats that people most often select by mistake. A file matches if it starts with
-// prefix and contains content. The error message then mentions program.
+// officeFiles lists the document formats that people most often select by mistake. A file matches an entry if it starts
+// with prefix and contains content. program is the application that the error message names.
 var officeFiles = []struct{ prefix, content, program string }{
 	{"PK\x03\x04", "word/", "Word (.docx)"},
 	{"PK\x03\x04", "xl/", "Excel (.xlsx)"},
 	{"PK\x03\x04", "opendocument.text", "LibreOffice (.odt)"},
 	{"PK\x03\x04", "opendocument.spreadsheet", "LibreOffice (.ods)"},
-	{"PK\x03\x04", "", ""},
+	{"PK\x03\x04", "", ""}, // any other ZIP archive
 	{"%PDF", "", "Acrobat (PDF)"},
 	{"\xd0\xcf\x11\xe0", "", "Office (.doc, .xls)"},
 	{`{\rtf`, "", "Word (.rtf)"},
 }
 
-// checkIsText reports whether data is UTF-8 text without a NUL. If not, it adds a problem at the first invalid
-// character. Other control characters are accepted because authors cannot see them; package typed removes them later.
+// checkIsText reports whether data is UTF-8 text without a NUL. If not, it adds a problem. Other control characters are
+// accepted, because authors cannot see them; they are removed later.
 func (r *reader) checkIsText(data []byte) bool {
-	for _, office := range officeFiles {
-		if bytes.HasPrefix(data, []byte(office.prefix)) && bytes.Contains(data, []byte(office.content)) {
-			if office.program == "" {
-				r.refuseAt(1, 1, "", "minutes/not-text")
+	for _, format := range officeFiles {
+		if bytes.HasPrefix(data, []byte(format.prefix)) && bytes.Contains(data, []byte(format.content)) {
+			if format.program == "" {
+				r.reportFile("minutes/not-text")
 			} else {
-				r.refuseAt(1, 1, "", "minutes/not-text", "program", office.program)
+				r.reportFile("minutes/not-text", "program", format.program)
 			}
 			return false
 		}
@@ -121,10 +126,10 @@ func (r *reader) checkIsText(data []byte) bool {
 		char, size := utf8.DecodeRune(data[i:])
 		switch {
 		case char == utf8.RuneError && size <= 1:
-			r.refuseAfter(data[:i], "minutes/not-utf8")
+			r.reportAfter(data[:i], "minutes/not-utf8")
 			return false
 		case char == 0:
-			r.refuseAfter(data[:i], "minutes/control-character")
+			r.reportAfter(data[:i], "minutes/control-character")
 			return false
 		}
 		i += size
@@ -133,17 +138,17 @@ func (r *reader) checkIsText(data []byte) bool {
 	return true
 }
 
-// refuseAfter adds a problem at the position in the file that directly follows prefix.
-func (r *reader) refuseAfter(prefix []byte, code string, args ...string) {
-	var p position
-	p.advance(string(prefix))
-	r.refuseAt(p.line+1, p.column+1, "", code, args...)
+// reportAfter adds a problem at the position in the file that directly follows prefix.
+func (r *reader) reportAfter(prefix []byte, code string, args ...string) {
+	var pos position
+	pos.advance(string(prefix))
+	r.reportAt(pos.line+1, pos.column+1, "", code, args...)
 }
 
 // position is a 0-based line and column in a text. The column counts characters, not bytes.
 type position struct{ line, column int }
 
-// advance moves the position to the end of text. The text must not end in the middle of a "\r\n".
+// advance moves the position past text. The text must not end between the "\r" and the "\n" of a line break.
 func (p *position) advance(text string) {
 	for i := 0; i < len(text); i++ {
 		c := text[i]
@@ -158,17 +163,18 @@ func (p *position) advance(text string) {
 	}
 }
 
-// checkIsMinutes reports whether root has at least one top-level key of a minutes file and no other format version. If
-// not, it adds a problem.
+// checkIsMinutes reports whether root looks like a minutes file: it has at least one known top-level key, and it does
+// not declare a different format. If not, checkIsMinutes adds a problem.
 func (r *reader) checkIsMinutes(root *node) bool {
 	format := root.get("format")
-	hasKey := func(f field[File]) bool { return root.get(f.key) != nil }
+	isInRoot := func(f field[File]) bool { return root.get(f.key) != nil }
+	declaresOtherFormat := format != nil && (format.kind != textNode || format.value != Format)
 	switch {
-	case !slices.ContainsFunc(fileKeyTable.fields, hasKey):
-		r.refuse(root, "minutes/not-minutes")
+	case !slices.ContainsFunc(fileKeyTable.fields, isInRoot):
+		r.report(root, "minutes/not-minutes")
 		return false
-	case format != nil && (format.kind != textNode || format.value != Format):
-		r.refuse(format, "minutes/format")
+	case declaresOtherFormat:
+		r.report(format, "minutes/format")
 		return false
 	}
 

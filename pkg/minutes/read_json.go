@@ -32,29 +32,29 @@ func (r *reader) readJSON(data []byte) *node {
 	var syntaxErr *json.SyntaxError
 	if err := json.Unmarshal(data, &document); errors.As(err, &syntaxErr) {
 		// encoding/json reports excessive nesting as a syntax error.
-		validPrefix := data[:min(len(data), int(syntaxErr.Offset))]
-		if offset := findTooDeepBracket(MaxDepth, validPrefix); offset >= 0 {
-			_, levels := measureJSON(data)
-			r.refuseAfter(data[:offset], "minutes/too-deep", "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
+		scanned := data[:min(len(data), int(syntaxErr.Offset))]
+		if offset := findTooDeepBracket(MaxDepth, scanned); offset >= 0 {
+			_, depth := measureJSON(data)
+			r.reportAfter(data[:offset], "minutes/too-deep", "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(depth))
 			return nil
 		}
-		// Offset includes the invalid byte.
-		r.refuseAfter(data[:max(0, int(syntaxErr.Offset)-1)], "minutes/json-syntax")
+		invalidByte := max(0, int(syntaxErr.Offset)-1) // Offset points just past the invalid byte
+		r.reportAfter(data[:invalidByte], "minutes/json-syntax")
 		return nil
 	}
 
-	p := &jsonParser{r: r, text: string(data)}
-	p.skip(" \t\r\n")
+	parser := &jsonParser{r: r, text: string(data)}
+	parser.skip(" \t\r\n")
 	root := &node{line: 1, column: 1}
-	p.readValue(root, 1)
-	if p.overLimit {
+	parser.readValue(root, rootDepth)
+	if parser.overLimit {
 		return nil
 	}
 
 	return root
 }
 
-// consume moves past the next n bytes and updates the position.
+// consume returns the next n bytes and moves the parser past them.
 func (p *jsonParser) consume(n int) string {
 	token := p.text[p.offset : p.offset+n]
 	p.pos.advance(token)
@@ -79,13 +79,13 @@ func (p *jsonParser) readValue(n *node, depth int) {
 	p.r.valueCount++
 	if depth > MaxDepth || p.r.valueCount > MaxValues {
 		if !p.overLimit {
-			p.refuseOverLimit(depth)
+			p.reportOverLimit(depth)
 		}
 		p.overLimit = true
 		return
 	}
 
-	switch c := p.text[p.offset]; c {
+	switch p.text[p.offset] {
 	case '{':
 		n.kind = objectNode
 		p.readMembers(n, depth)
@@ -94,7 +94,7 @@ func (p *jsonParser) readValue(n *node, depth int) {
 		p.readEntries(n, depth)
 	case '"':
 		n.kind, n.value = textNode, p.readString(n)
-	case 't', 'f', 'n':
+	case 't', 'f', 'n': // true, false or null
 		n.kind = boolNode
 		n.value = p.consume(literalLength(p.text[p.offset:]))
 		if n.value == "null" {
@@ -105,43 +105,50 @@ func (p *jsonParser) readValue(n *node, depth int) {
 	}
 }
 
-// refuseOverLimit reports that the file exceeds MaxDepth or MaxValues. depth is the current nesting depth.
-func (p *jsonParser) refuseOverLimit(depth int) {
-	values, levels := measureJSON([]byte(p.text))
+// reportOverLimit reports that the file exceeds MaxDepth or MaxValues. depth is the current nesting depth.
+func (p *jsonParser) reportOverLimit(depth int) {
+	totalValues, totalDepth := measureJSON([]byte(p.text))
 	// If the depth is within its limit, the number of values must be the cause.
-	code, limit, size := "minutes/too-deep", MaxDepth, levels
+	code, limit, size := "minutes/too-deep", MaxDepth, totalDepth
 	if depth <= MaxDepth {
-		code, limit, size = "minutes/too-many-values", MaxValues, values
+		code, limit, size = "minutes/too-many-values", MaxValues, totalValues
 	}
-	p.r.refuseAt(p.pos.line+1, p.pos.column+1, "", code, "limit", strconv.Itoa(limit), "size", strconv.Itoa(size))
+	p.r.reportAt(p.pos.line+1, p.pos.column+1, "", code, "limit", strconv.Itoa(limit), "size", strconv.Itoa(size))
 }
 
 // readMembers parses a JSON object, including its braces, into the children of n. It reports and drops duplicate keys.
 func (p *jsonParser) readMembers(n *node, depth int) {
-	p.consume(1)
-	keys := keySet{}
-	for p.skip(jsonSeparators); p.text[p.offset] != '}' && !p.overLimit; p.skip(jsonSeparators) {
+	p.consume(len("{"))
+	seenKeys := keySet{}
+	for p.skipToNextChild('}') {
 		child := &node{parent: n, line: p.pos.line + 1, column: p.pos.column + 1}
 		child.key = p.readString(child)
 		p.skip(jsonSeparators)
 		p.readValue(child, depth+1)
-		if isNew := keys.add(p.r, child); isNew {
+		if isNew := seenKeys.add(p.r, child); isNew {
 			n.children = append(n.children, child)
 		}
 	}
 
-	p.consume(1)
+	p.consume(len("}"))
+}
+
+// skipToNextChild skips separators, and reports whether the current object or array has another child to read. It
+// returns false at closingBracket, and once the file has exceeded a limit.
+func (p *jsonParser) skipToNextChild(closingBracket byte) bool {
+	p.skip(jsonSeparators)
+	return p.text[p.offset] != closingBracket && !p.overLimit
 }
 
 // readEntries parses a JSON array, including its brackets, into the children of n.
 func (p *jsonParser) readEntries(n *node, depth int) {
-	p.consume(1)
-	for p.skip(jsonSeparators); p.text[p.offset] != ']' && !p.overLimit; p.skip(jsonSeparators) {
+	p.consume(len("["))
+	for p.skipToNextChild(']') {
 		child := &node{parent: n, index: len(n.children), line: p.pos.line + 1, column: p.pos.column + 1}
 		p.readValue(child, depth+1)
 		n.children = append(n.children, child)
 	}
-	p.consume(1)
+	p.consume(len("]"))
 }
 
 // literalLength returns the length in bytes of the JSON number, boolean or null at the start of text.
@@ -156,24 +163,24 @@ func literalLength(text string) int {
 // readString parses the next JSON string and removes escaped control characters. If the string has an unpaired
 // surrogate, it adds a problem at n.
 func (p *jsonParser) readString(n *node) string {
-	end := p.offset + 1
+	closingQuote := p.offset + 1
 	hasEscapes := false
-	for ; p.text[end] != '"'; end++ {
-		if p.text[end] == '\\' {
+	for ; p.text[closingQuote] != '"'; closingQuote++ {
+		if p.text[closingQuote] == '\\' {
 			hasEscapes = true
-			end++
+			closingQuote++ // skip the escaped character, which may be a quote
 		}
 	}
 
-	inner := p.consume(end + 1 - p.offset)
-	inner = inner[1 : len(inner)-1]
+	quoted := p.consume(closingQuote + 1 - p.offset)
+	inner := quoted[1 : len(quoted)-1]
 	if !hasEscapes {
 		return inner
 	}
 
 	text, isValid := unescape(inner)
 	if !isValid {
-		p.r.refuseAt(n.line, n.column, n.path(), "minutes/control-character")
+		p.r.report(n, "minutes/control-character")
 		n.markError()
 		return strings.ToValidUTF8(text, "?")
 	}
@@ -193,26 +200,26 @@ func unescape(s string) (text string, isValid bool) {
 		}
 
 		i++
-		if s[i] != 'u' {
-			builder.WriteByte(cmp.Or(escapedControls[s[i]], s[i]))
+		if escaped := s[i]; escaped != 'u' { // a control character such as \n, or a literal such as \"
+			builder.WriteByte(cmp.Or(escapedControls[escaped], escaped))
 			continue
 		}
 
-		c := parseHex4(s[i+1:])
-		i += 4
-		if utf16.IsSurrogate(c) {
-			second := rune(0)
-			if strings.HasPrefix(s[i+1:], `\u`) {
-				second = parseHex4(s[i+3:])
+		char := parseHex4(s[i+1:])
+		i += len("XXXX")
+		if utf16.IsSurrogate(char) { // the next escape must be the second half of the pair
+			secondHalf := rune(0)
+			if hexDigits, found := strings.CutPrefix(s[i+1:], `\u`); found {
+				secondHalf = parseHex4(hexDigits)
 			}
-			c = utf16.DecodeRune(c, second)
-			if c == utf8.RuneError {
+			char = utf16.DecodeRune(char, secondHalf)
+			if char == utf8.RuneError {
 				isValid = false
 			} else {
-				i += len(`\uXXXX`) // the second half of the pair
+				i += len(`\uXXXX`)
 			}
 		}
-		builder.WriteRune(c)
+		builder.WriteRune(char)
 	}
 
 	return builder.String(), isValid
@@ -231,26 +238,26 @@ const maxListedKeys = 16
 
 // keySet detects duplicate keys in an object. It keeps the first keys in a slice, so that small objects need no map.
 type keySet struct {
-	list  []*node
-	byKey map[string]*node
+	list  []*node          // the first maxListedKeys members
+	byKey map[string]*node // all further members
 }
 
 // add adds the key of n to the set and reports whether it is new. For a duplicate it adds a problem to r.
 func (k *keySet) add(r *reader, n *node) bool {
-	first := k.byKey[n.key]
+	original := k.byKey[n.key]
 	for _, earlier := range k.list {
 		if earlier.key == n.key {
-			first = earlier
+			original = earlier
 		}
 	}
 
-	if first != nil {
-		r.refuse(n, "minutes/duplicate-key", "key", shorten(n.key), "first_line", strconv.Itoa(first.line))
+	if original != nil {
+		r.report(n, "minutes/duplicate-key", "key", shorten(n.key), "first_line", strconv.Itoa(original.line))
 		n.markError()
 		return false
 	}
 
-	if len(k.list) < maxListedKeys {
+	if len(k.list) < maxListedKeys { // small objects need no map
 		k.list = append(k.list, n)
 		return true
 	}

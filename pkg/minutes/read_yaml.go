@@ -21,8 +21,8 @@ import (
 // problem and returns nil.
 func (r *reader) readYAML(data []byte) *node {
 	// Reject a huge file before the YAML library parses it. The estimate is about twice the real number of values.
-	if n := maxYAMLValues(data); n > 2*MaxValues {
-		r.refuseAt(1, 1, "", "minutes/too-many-values", "limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(n/2))
+	if estimate := maxYAMLValues(data); estimate > 2*MaxValues {
+		r.reportFile("minutes/too-many-values", "limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(estimate/2))
 		return nil
 	}
 
@@ -30,13 +30,14 @@ func (r *reader) readYAML(data []byte) *node {
 	documents, err := readDocuments(lines)
 	switch {
 	case err != nil:
-		r.refuseYAML(data, err, lines.linesRead)
+		r.reportYAMLError(data, err, lines.linesRead)
 		return nil
 	case len(documents) > 1:
-		r.refuseAt(documents[1].Line, documents[1].Column, "", "minutes/several-documents")
+		second := documents[1]
+		r.reportAt(second.Line, second.Column, "", "minutes/several-documents")
 		return nil
 	case len(documents) == 0 || len(documents[0].Content) != 1:
-		r.refuseAt(1, 1, "", "minutes/empty")
+		r.reportFile("minutes/empty")
 		return nil
 	}
 
@@ -46,13 +47,16 @@ func (r *reader) readYAML(data []byte) *node {
 	}
 
 	root := &node{line: 1, column: 1}
-	r.yaml = documents[0].Content[0]
-	if !r.convertYAML(r.yaml, root, 1) {
+	r.yamlRoot = documents[0].Content[0]
+	if withinLimits := r.convertYAML(r.yamlRoot, root, rootDepth); !withinLimits {
 		return nil
 	}
 
 	return root
 }
+
+// rootDepth is the nesting depth of the top-level value of a file.
+const rootDepth = 1
 
 // lineReader is an io.Reader that returns at most one line per call. After a YAML error, linesRead shows how far the
 // decoder got.
@@ -61,25 +65,26 @@ type lineReader struct {
 	linesRead int
 }
 
+// Read copies the next line into p, or as much of the line as fits.
 func (l *lineReader) Read(p []byte) (int, error) {
 	if len(l.rest) == 0 {
 		return 0, io.EOF
 	}
 
-	part := l.rest[:min(len(p), len(l.rest))]
-	if end := bytes.IndexByte(part, '\n'); end >= 0 {
-		part = part[:end+1]
+	chunk := l.rest[:min(len(p), len(l.rest))]
+	if newline := bytes.IndexByte(chunk, '\n'); newline >= 0 {
+		chunk = chunk[:newline+1]
 		l.linesRead++
 	}
 
-	l.rest = l.rest[len(part):]
-	return copy(p, part), nil
+	l.rest = l.rest[len(chunk):]
+	return copy(p, chunk), nil
 }
 
 var errYAMLPanic = errors.New("the YAML decoder panicked")
 
-// readDocuments reads the first two documents of a YAML text. The YAML reader panics on some malformed texts;
-// readDocuments returns an error then.
+// readDocuments parses at most two documents of a YAML text, which is enough to detect a file that has more than one.
+// If the YAML library panics on malformed text, readDocuments returns an error.
 func readDocuments(source io.Reader) (documents []*yaml.Node, err error) {
 	defer func() {
 		if recover() != nil {
@@ -110,7 +115,7 @@ func maxYAMLValues(data []byte) int {
 		case ',', '[', '{', ':', '?':
 			count++
 		case '-':
-			if i+1 == len(data) || data[i+1] <= ' ' {
+			if i+1 == len(data) || data[i+1] <= ' ' { // a dash before white space starts a list entry
 				count++
 			}
 		}
@@ -124,20 +129,20 @@ func maxYAMLValues(data []byte) int {
 func (r *reader) convertYAML(source *yaml.Node, n *node, depth int) bool {
 	r.valueCount++
 	if r.valueCount > MaxValues {
-		values, _ := measureYAML(r.yaml)
-		r.refuseAt(source.Line, source.Column, "", "minutes/too-many-values",
-			"limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(values))
+		totalValues, _ := measureYAML(r.yamlRoot)
+		r.reportAt(source.Line, source.Column, "", "minutes/too-many-values",
+			"limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(totalValues))
 		return false
 	}
 
 	if depth > MaxDepth {
-		_, levels := measureYAML(r.yaml)
-		r.refuseAt(source.Line, source.Column, "", "minutes/too-deep",
-			"limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
+		_, totalDepth := measureYAML(r.yamlRoot)
+		r.reportAt(source.Line, source.Column, "", "minutes/too-deep",
+			"limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(totalDepth))
 		return false
 	}
 
-	if refused := r.refuseReference(source, n); refused {
+	if wasRejected := r.reportReference(source, n); wasRejected {
 		n.kind = unreadableNode
 		n.markError()
 		return true
@@ -160,7 +165,8 @@ func (r *reader) convertYAML(source *yaml.Node, n *node, depth int) bool {
 	default:
 		n.kind = scalarKind(source)
 		n.value = typed.WithoutControls(source.Value)
-		n.cutAtComment = source.Style&quotedStyles == 0 && r.mayBeCutByComment(source)
+		isUnquoted := source.Style&quotedStyles == 0
+		n.cutAtComment = isUnquoted && r.mayBeCutByComment(source)
 	}
 
 	return true
@@ -175,36 +181,36 @@ func (r *reader) mayBeCutByComment(source *yaml.Node) bool {
 	}
 
 	line := r.yamlLines[source.Line-1]
-	if source.Value == "" { // the position of an empty value is that of its key, or after the colon
-		_, rest, _ := bytes.Cut(line, []byte(": "))
-		return bytes.HasPrefix(bytes.TrimLeft(rest, " "), []byte("#"))
+	if source.Value == "" { // the comment may have swallowed the whole value, as in "title: #3"
+		_, afterKey, _ := bytes.Cut(line, []byte(": "))
+		return bytes.HasPrefix(bytes.TrimLeft(afterKey, " "), []byte("#"))
 	}
 
-	_, rest, found := bytes.Cut(line, []byte(source.Value))
-	return found && bytes.HasPrefix(rest, []byte(" #"))
+	_, afterValue, found := bytes.Cut(line, []byte(source.Value))
+	return found && bytes.HasPrefix(afterValue, []byte(" #"))
 }
 
 // convertMembers copies the members of a YAML mapping into n, and reports invalid and duplicate keys. It returns false
 // if the file exceeds a limit.
 func (r *reader) convertMembers(source *yaml.Node, n *node, depth int) bool {
-	keys := keySet{}
+	seenKeys := keySet{}
 	n.children = make([]*node, 0, len(source.Content)/2)
 	for i := 0; i+1 < len(source.Content); i += 2 {
 		key, value := source.Content[i], source.Content[i+1]
 		child := &node{parent: n, key: key.Value, line: key.Line, column: key.Column}
 		if key.Kind == yaml.ScalarNode && key.Tag == "!!merge" {
-			r.refuse(child, "minutes/yaml-merge")
+			r.report(child, "minutes/yaml-merge")
 			n.markError()
 			continue
 		}
 
-		if refused := r.refuseReference(key, child); refused {
+		if wasRejected := r.reportReference(key, child); wasRejected {
 			n.markError()
 			continue
 		}
 
 		if key.Kind != yaml.ScalarNode || scalarKind(key) == nullNode {
-			r.refuseAt(key.Line, key.Column, n.path(), "minutes/key-not-text")
+			r.reportAt(key.Line, key.Column, n.path(), "minutes/key-not-text")
 			n.markError()
 			continue
 		}
@@ -212,7 +218,7 @@ func (r *reader) convertMembers(source *yaml.Node, n *node, depth int) bool {
 		if !r.convertYAML(value, child, depth+1) {
 			return false
 		}
-		if isNew := keys.add(r, child); isNew {
+		if isNew := seenKeys.add(r, child); isNew {
 			n.children = append(n.children, child)
 		}
 	}
@@ -220,13 +226,13 @@ func (r *reader) convertMembers(source *yaml.Node, n *node, depth int) bool {
 	return true
 }
 
-// refuseReference adds a problem at n if source has a YAML anchor, alias or tag. It reports whether it added one.
-func (r *reader) refuseReference(source *yaml.Node, n *node) bool {
+// reportReference adds a problem at n if source has a YAML anchor, alias or tag. It reports whether it added one.
+func (r *reader) reportReference(source *yaml.Node, n *node) bool {
 	switch {
 	case source.Kind == yaml.AliasNode || source.Anchor != "":
-		r.refuse(n, "minutes/yaml-reference")
+		r.report(n, "minutes/yaml-reference")
 	case source.Style&yaml.TaggedStyle != 0:
-		r.refuse(n, "minutes/yaml-tag")
+		r.report(n, "minutes/yaml-tag")
 	default:
 		return false
 	}
@@ -246,11 +252,11 @@ func scalarKind(source *yaml.Node) nodeKind {
 	if source.Style&quotedStyles != 0 {
 		return textNode
 	}
-	return plainKind(source.Value)
+	return unquotedKind(source.Value)
 }
 
-// plainKind returns the type of an unquoted YAML scalar.
-func plainKind(value string) nodeKind {
+// unquotedKind returns the type of an unquoted YAML scalar.
+func unquotedKind(value string) nodeKind {
 	switch value {
 	case "", "~", "null", "Null", "NULL":
 		return nullNode
@@ -258,8 +264,8 @@ func plainKind(value string) nodeKind {
 		return boolNode
 	}
 
-	c := value[0]
-	startsLikeNumber := (c >= '0' && c <= '9') || c == '-' || c == '+' || c == '.'
+	first := value[0]
+	startsLikeNumber := (first >= '0' && first <= '9') || first == '-' || first == '+' || first == '.'
 	if startsLikeNumber && yamlNumberPattern.MatchString(value) {
 		return numberNode
 	}
@@ -268,9 +274,9 @@ func plainKind(value string) nodeKind {
 }
 
 var (
-	yamlLine      = regexp.MustCompile(`line ([0-9]+): `)
-	unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
-	tabIndent     = regexp.MustCompile(`^ *\t`)
+	errorLinePattern     = regexp.MustCompile(`line ([0-9]+): `)
+	unknownAnchorPattern = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
+	tabIndentPattern     = regexp.MustCompile(`^ *\t`)
 )
 
 // yamlHints maps fragments of the YAML decoder's error messages to the problem codes of the most common mistakes.
@@ -284,34 +290,40 @@ var yamlHints = []struct{ message, code string }{
 // yamlErrorLine returns the 1-based line to report for an error message of the YAML decoder. linesRead is how many
 // lines the decoder had consumed when it failed.
 func yamlErrorLine(message string, linesRead int) int {
-	match := yamlLine.FindStringSubmatch(message)
+	match := errorLinePattern.FindStringSubmatch(message)
 	if match == nil {
 		return 1
 	}
 
 	line, _ := strconv.Atoi(match[1])
-	switch isParserError := strings.Contains(message, "did not find expected"); {
-	case !isParserError: // scanner errors give the correct line
-		return line
-	// The message points to the start of the enclosing list or object, so the last line read is closer to the mistake.
-	case line+1 < linesRead-1, strings.Contains(message, "'-' indicator"):
+	if isParserError := strings.Contains(message, "did not find expected"); !isParserError {
+		return line // errors from the decoder's scanner give the correct line
+	}
+	line++ // errors from its parser count lines from 0
+
+	// The parser may name the line where the enclosing list or object starts. The last line read is then more accurate.
+	decoderIsFarAhead := linesRead > line+1
+	isListError := strings.Contains(message, "'-' indicator")
+	if decoderIsFarAhead || isListError {
 		return linesRead
 	}
-	return line + 1 // parser errors count lines from 0
+	return line
 }
 
-// refuseYAML converts an error of the YAML decoder to a problem. It does not keep the decoder's message, which may
+// reportYAMLError converts an error of the YAML decoder to a problem. It does not keep the decoder's message, which may
 // quote private text from the file.
-func (r *reader) refuseYAML(data []byte, err error, linesRead int) {
-	if match := unknownAnchor.FindStringSubmatch(err.Error()); match != nil {
-		before, _, _ := bytes.Cut(data, []byte("*"+match[1]))
-		r.refuseAfter(before, "minutes/yaml-reference")
+func (r *reader) reportYAMLError(data []byte, err error, linesRead int) {
+	if match := unknownAnchorPattern.FindStringSubmatch(err.Error()); match != nil {
+		alias := "*" + match[1]
+		beforeAlias, _, _ := bytes.Cut(data, []byte(alias))
+		r.reportAfter(beforeAlias, "minutes/yaml-reference")
 		return
 	}
 
 	line := yamlErrorLine(err.Error(), linesRead)
+	// The real mistake may be on an earlier line than the one where the decoder failed.
 	if causeLine, code := findYAMLErrorCause(data, max(line, linesRead)); causeLine > 0 {
-		r.refuseAt(causeLine, 1, "", code)
+		r.reportAt(causeLine, 1, "", code)
 		return
 	}
 
@@ -323,15 +335,16 @@ func (r *reader) refuseYAML(data []byte, err error, linesRead int) {
 		}
 	}
 
-	if lines := bytes.SplitN(data, []byte("\n"), line+1); line <= len(lines) && tabIndent.Match(lines[line-1]) {
+	lines := bytes.SplitN(data, []byte("\n"), line+1)
+	if line <= len(lines) && tabIndentPattern.Match(lines[line-1]) {
 		code = "minutes/yaml-tab"
 	}
 
 	if code != "minutes/too-deep" {
-		r.refuseAt(line, 1, "", code)
+		r.reportAt(line, 1, "", code)
 		return
 	}
 
-	_, levels := measureJSON(data)
-	r.refuseAt(line, 1, "", code, "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(levels))
+	_, depth := measureJSON(data) // counts nested brackets, which YAML writes like JSON
+	r.reportAt(line, 1, "", code, "limit", strconv.Itoa(MaxDepth), "size", strconv.Itoa(depth))
 }

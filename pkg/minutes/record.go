@@ -37,8 +37,8 @@ type Record struct {
 	Sources map[string][]SourceRecord
 	// Decided lists the full ids of all decisions of the initiative, in any session.
 	Decided []string
-	// KnownAs maps a person's pseudonym to the short id (such as "u1") in the file that is being imported. It replaces
-	// recorded short ids that were erased.
+	// KnownAs maps a person's pseudonym to the short id (such as "u1") that the imported file uses for that person. It
+	// is used if the short id in the event log was erased.
 	KnownAs map[string]string
 }
 
@@ -58,8 +58,8 @@ type DecisionRecord struct {
 // erased.
 type Open func(decider.Words) string
 
-// Recorded returns what the event log already has about the session, with its texts decrypted. Steps compares the
-// result with a minutes file to find what to import.
+// Recorded returns what the event log already has about the session, with its texts decrypted. An import compares the
+// result with a minutes file to find what is new or changed.
 func (r *Record) Recorded(decrypt Open) *Recorded {
 	recorded := &Recorded{Members: map[string]Member{}, Items: map[string]Item{}, Frozen: map[string]map[string]Member{}}
 	if r.Workspace != nil && r.Workspace.Founded {
@@ -67,7 +67,7 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 		recorded.regionHistory = r.Workspace.Places
 	}
 
-	if r.Initiative == nil || !r.Initiative.Opened {
+	if r.Initiative == nil || !r.Initiative.Opened { // the working group is not recorded yet
 		return recorded
 	}
 
@@ -81,14 +81,14 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 		recorded.Members[shortIDs[member.Participant]] = Member{
 			Participant: member.Participant, Name: decrypt(member.Name), Constituency: Constituency(member.Constituency),
 			EmployedByDepartment: member.EmployedByDepartment,
-			Body:                 Body(member.Body), SpeaksFor: constituencyList(member.SpeaksFor),
+			Body:                 Body(member.Body), SpeaksFor: splitConstituencies(member.SpeaksFor),
 		}
 	}
 
 	if r.Session != nil && r.Session.Phase != session.Unknown {
 		const forComparison = true
-		neverRefused := func(string, string) bool { return false } // a comparison needs all names and texts
-		recorded.Session = r.buildFile(decrypt, forComparison, neverRefused)
+		omitNothing := func(string, string) bool { return false } // a comparison needs all names and texts
+		recorded.Session = r.buildFile(decrypt, forComparison, omitNothing)
 	}
 
 	for _, item := range r.Items {
@@ -106,19 +106,21 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 	return recorded
 }
 
-// addProtectedParts marks in recorded the parts of an agenda item that an import must not overwrite. These are
-// questionnaires from outside this session's import, and contributions whose text was removed or corrected in Tavolo.
+// addProtectedParts notes in recorded which parts of an agenda item an import must not overwrite. Protected are the
+// questionnaires that were not imported with this session, and the contribution texts that were removed or corrected in
+// Tavolo.
 func (r *Record) addProtectedParts(recorded *Recorded, item ItemRecord) {
-	id := localIDOf(item.ID)
-	for _, source := range r.fixedSources(item, recorded.Session) {
-		appendToMap(&recorded.FixedSources, id, source)
+	itemID := localIDOf(item.ID)
+	for _, sourceID := range r.protectedSourceIDs(item, recorded.Session) {
+		appendToMap(&recorded.FixedSources, itemID, sourceID)
 	}
 
-	for i, c := range item.ContributionsIn(r.fullSessionID()) {
-		if c.Withdrawn || c.Hidden || r.Initiative.Refuses(c.By, initiative.WordsInMinutes) {
-			appendToMap(&recorded.Unsaid, id, i)
-		} else if c.Corrections > 0 {
-			appendToMap(&recorded.Mended, id, i)
+	for i, contribution := range item.ContributionsIn(r.fullSessionID()) {
+		refusesQuoting := r.Initiative.Refuses(contribution.By, initiative.WordsInMinutes)
+		if contribution.Withdrawn || contribution.Hidden || refusesQuoting {
+			appendToMap(&recorded.Unsaid, itemID, i) // texts that are not available
+		} else if contribution.Corrections > 0 {
+			appendToMap(&recorded.Mended, itemID, i) // texts that were corrected
 		}
 	}
 }
@@ -131,22 +133,24 @@ func appendToMap[V any](lists *map[string][]V, key string, value V) {
 	(*lists)[key] = append((*lists)[key], value)
 }
 
-// addDecision stores what an import needs to know about a recorded decision. That is each voter's constituency at the
-// time of the vote (Frozen), whether the vote was held live in Tavolo (HeldHere), and whether it is unfinished.
+// addDecision stores what an import needs to know about a recorded decision: each voter's constituency at the time of
+// the vote, whether the vote was live, and whether it is unfinished.
 func (r *Recorded) addDecision(d DecisionRecord, shortIDs map[string]string) {
 	id := localIDOf(d.ID)
-	r.Frozen[id] = map[string]Member{}
+	votersByShortID := map[string]Member{}
 	for _, elector := range d.Electors {
-		r.Frozen[id][shortIDs[elector.Participant]] = Member{
+		votersByShortID[shortIDs[elector.Participant]] = Member{
 			Participant: elector.Participant, Constituency: Constituency(elector.Constituency),
 			EmployedByDepartment: elector.EmployedByDepartment, SpeaksFor: toConstituencies(elector.SpeaksFor),
 		}
 	}
+	r.Frozen[id] = votersByShortID
 
-	if d.HeldHere() {
+	if d.HeldHere() { // voted on live in Tavolo, not imported
 		r.HeldHere = append(r.HeldHere, id)
 	}
-	if d.Phase == decision.Posed || d.Phase == decision.Open || d.Phase == decision.Cancelled {
+	votingNotOpened := d.Phase == decision.Posed
+	if votingNotOpened || d.Phase == decision.Open || d.Phase == decision.Cancelled {
 		r.Unfinished = append(r.Unfinished, id)
 	}
 }
@@ -158,22 +162,25 @@ func localIDOf(id string) string { return id[strings.LastIndexByte(id, ':')+1:] 
 
 func (r *Record) exportInitiative(decrypt Open) Initiative {
 	return Initiative{
-		ID: r.InitiativeID, Title: decrypt(r.Initiative.Title), Scope: Scope(Word(r.Initiative.Scope)),
-		Area: Area(Word(r.Initiative.Area)), Stage: Stage(Word(r.Initiative.Stage)),
+		ID: r.InitiativeID, Title: decrypt(r.Initiative.Title), Scope: fromProto[Scope](r.Initiative.Scope),
+		Area: fromProto[Area](r.Initiative.Area), Stage: fromProto[Stage](r.Initiative.Stage),
 	}
 }
 
 // shortIDs maps each member's pseudonym to the short id, such as "u1", that stands for the member in a minutes file. If
 // the short id was erased, the pseudonym is used instead.
 func (r *Record) shortIDs(decrypt Open) map[string]string {
-	texts := make([]string, len(r.Initiative.Members))
-	for i, m := range r.Initiative.Members {
-		texts[i] = cmp.Or(decrypt(m.Ref), r.KnownAs[m.Participant], m.Participant)
+	rawIDs := make([]string, len(r.Initiative.Members))
+	for i, member := range r.Initiative.Members {
+		recordedID := decrypt(member.Ref) // "" if erased
+		idInImportedFile := r.KnownAs[member.Participant]
+		rawIDs[i] = cmp.Or(recordedID, idInImportedFile, member.Participant)
 	}
 
-	shortIDs, ids := map[string]string{"": ""}, toIDs(texts)
-	for i, m := range r.Initiative.Members {
-		shortIDs[m.Participant] = ids[texts[i]]
+	validIDs := toIDs(rawIDs) // the event log allows any text as an id, but a file does not
+	shortIDs := map[string]string{"": ""}
+	for i, member := range r.Initiative.Members {
+		shortIDs[member.Participant] = validIDs[rawIDs[i]]
 	}
 
 	return shortIDs
@@ -194,9 +201,12 @@ func (r *Record) File(decrypt Open) *File {
 }
 
 // isIncluded reports whether the decision belongs in a generated minutes file. An export has only closed decisions. A
-// file for comparison with an import has all decisions that were not struck from the record.
+// file that is built for comparison with an import has every decision that was not deleted (struck) from the minutes.
 func (d DecisionRecord) isIncluded(forComparison bool) bool {
-	return d.Phase == decision.Closed || (forComparison && d.Phase != decision.Struck)
+	if forComparison {
+		return d.Phase != decision.Struck
+	}
+	return d.Phase == decision.Closed
 }
 
 // seatsOfNonAttendees returns an attendance entry (seat) for each member whom the minutes mention but who is not on the
@@ -204,16 +214,18 @@ func (d DecisionRecord) isIncluded(forComparison bool) bool {
 // decision. The file must list them as participants.
 func (r *Record) seatsOfNonAttendees(forComparison bool) []session.Seat {
 	mentioned, disputants := r.mentionedPeople(forComparison)
-	for _, s := range r.attendeeSeats() {
-		delete(mentioned, s.Participant)
-		delete(disputants, s.Participant)
+	for _, attendee := range r.attendeeSeats() {
+		delete(mentioned, attendee.Participant)
+		delete(disputants, attendee.Participant)
 	}
 
 	var seats []session.Seat
-	for _, m := range r.Initiative.Members {
-		if mentioned[m.Participant] || disputants[m.Participant] { // a person who only disputed the minutes is absent
+	for _, member := range r.Initiative.Members {
+		isMentioned := mentioned[member.Participant]
+		if isMentioned || disputants[member.Participant] {
 			seats = append(seats, session.Seat{
-				Participant: m.Participant, Capacity: m.Capacity(), Absent: !mentioned[m.Participant],
+				Participant: member.Participant, Capacity: member.Capacity(),
+				Absent: !isMentioned, // a person who only disputed the minutes afterwards is listed as absent
 			})
 		}
 	}
@@ -225,13 +237,19 @@ func (r *Record) seatsOfNonAttendees(forComparison bool) []session.Seat {
 // and the people who disputed the minutes of a decision.
 func (r *Record) mentionedPeople(forComparison bool) (mentioned, disputants map[string]bool) {
 	mentioned, disputants = map[string]bool{}, map[string]bool{}
+	mention := func(pseudonyms ...string) {
+		for _, pseudonym := range pseudonyms {
+			mentioned[pseudonym] = true
+		}
+	}
+
 	for _, item := range r.Items {
 		if !slices.Contains(r.Session.Items, item.ID) {
 			continue
 		}
-		mentioned[item.ProposedBy] = true
-		for _, c := range item.ContributionsIn(r.fullSessionID()) {
-			mentioned[c.By] = true
+		mention(item.ProposedBy)
+		for _, contribution := range item.ContributionsIn(r.fullSessionID()) {
+			mention(contribution.By)
 		}
 	}
 
@@ -240,15 +258,14 @@ func (r *Record) mentionedPeople(forComparison bool) (mentioned, disputants map[
 			continue
 		}
 
-		mentioned[d.Charter.GetPrecommittedBy()], mentioned[d.Charter.GetImplementer()] = true, true
-		mentioned[d.Charter.GetConfirmer()] = true
-		for _, e := range slices.Concat(d.Electors, d.Planned) {
-			mentioned[e.Participant], mentioned[e.Proxy.GetTo()] = true, true
+		mention(d.Charter.GetPrecommittedBy(), d.Charter.GetImplementer(), d.Charter.GetConfirmer())
+		for _, elector := range slices.Concat(d.Electors, d.Planned) { // the actual and the planned voters
+			mention(elector.Participant, elector.Proxy.GetTo())
 		}
-		for _, a := range d.Acts {
-			mentioned[a.By], mentioned[a.Owner], mentioned[a.Objector] = true, true, true
+		for _, act := range d.Acts {
+			mention(act.By, act.Owner, act.Objector)
 		}
-		for _, dispute := range slices.Concat(d.Settled, d.Disputes) {
+		for _, dispute := range slices.Concat(d.Settled, d.Disputes) { // ended and open
 			disputants[dispute.By] = true
 		}
 	}
@@ -269,41 +286,43 @@ type consentRefused func(participant, consent string) bool
 // it then includes decisions that are not closed.
 func (r *Record) buildFile(decrypt Open, forComparison bool, refusesConsent consentRefused) *File {
 	shortIDs := r.shortIDs(decrypt)
-	seats := append(r.attendeeSeats(), r.seatsOfNonAttendees(forComparison)...)
+	attendance := append(r.attendeeSeats(), r.seatsOfNonAttendees(forComparison)...)
 	f := &File{
 		Format:     Format,
 		Department: Department{ID: r.WorkspaceID, Name: decrypt(r.Workspace.Name), Region: r.Workspace.Region},
 		Initiative: r.exportInitiative(decrypt),
 		Session: Session{
-			ID: r.SessionID, Title: decrypt(r.Session.Title), Kind: SessionKind(Word(r.Session.Kind)),
+			ID: r.SessionID, Title: decrypt(r.Session.Title), Kind: fromProto[SessionKind](r.Session.Kind),
 			OpenedAt: r.Session.OpenedAt, ClosedAt: r.Session.ClosedAt, WholeDay: r.Session.WholeDay,
 			Place: decrypt(r.Session.Place), PresentCount: exportHeadCount(r.Session.Unnamed),
 		},
-		Participants: r.exportParticipants(seats, shortIDs, decrypt, refusesConsent),
+		Participants: r.exportParticipants(attendance, shortIDs, decrypt, refusesConsent),
 	}
-	if f.Session.OpenedAt.IsZero() {
+	if f.Session.OpenedAt.IsZero() { // not opened yet, so use the planned start
 		f.Session.OpenedAt = r.Session.StartsAt
 	}
 
-	standingRule := r.commonStandingRule(forComparison)
-	if standingRule != nil && !forComparison {
-		f.Initiative.StandingRule = new(exportStandingRule(standingRule, decrypt))
+	defaultRule := r.commonStandingRule(forComparison)
+	if defaultRule != nil && !forComparison {
+		f.Initiative.StandingRule = new(exportStandingRule(defaultRule, decrypt))
 	}
 
-	for _, id := range r.Session.Items {
-		index := slices.IndexFunc(r.Items, func(item ItemRecord) bool { return item.ID == id })
+	for _, itemID := range r.Session.Items {
+		index := slices.IndexFunc(r.Items, func(item ItemRecord) bool { return item.ID == itemID })
 		if index < 0 {
 			continue
 		}
 
-		item := exportItem(r.Items[index], shortIDs, decrypt)
-		item.Contributions = exportContributions(r.Items[index].ContributionsIn(r.fullSessionID()), shortIDs, decrypt,
-			refusesConsent)
+		recordedItem := r.Items[index]
+		contributions := recordedItem.ContributionsIn(r.fullSessionID())
+		item := exportItem(recordedItem, shortIDs, decrypt)
+		item.Contributions = exportContributions(contributions, shortIDs, decrypt, refusesConsent)
 
-		decisions := r.decisionsOnItem(id, forComparison)
+		decisions := r.decisionsOnItem(itemID, forComparison)
 		for _, d := range decisions {
-			exported := exportDecision(d, shortIDs, decrypt, f.end())
-			if forComparison || standingRule != nil { // do not repeat the group's default rule in each decision
+			exported := exportDecision(d, shortIDs, decrypt, f.sessionEnd())
+			if forComparison || defaultRule != nil {
+				// Use the voting procedure as its author wrote it (Stated), so that the group's default rule is not repeated.
 				exported.Charter = exportCharter(d.Stated, shortIDs)
 			}
 			if exported.Charter != nil && exported.Charter.Ratification != RatificationNone {
@@ -313,7 +332,7 @@ func (r *Record) buildFile(decrypt Open, forComparison bool, refusesConsent cons
 		}
 
 		f.Items = append(f.Items, item)
-		r.addSources(f, r.Items[index], decisions, shortIDs, decrypt)
+		r.addSources(f, recordedItem, decisions, shortIDs, decrypt)
 	}
 
 	for _, item := range r.refusedItems() {
@@ -329,25 +348,27 @@ func (r *Record) buildFile(decrypt Open, forComparison bool, refusesConsent cons
 // exportParticipants converts attendance entries to the participants of a minutes file. It omits the names of people
 // who did not consent to be named.
 func (r *Record) exportParticipants(
-	seats []session.Seat, shortIDs map[string]string, decrypt Open, refusesConsent consentRefused,
+	attendance []session.Seat, shortIDs map[string]string, decrypt Open, refusesConsent consentRefused,
 ) (participants []Participant) {
-	names, bodies := map[string]decider.Words{}, map[string]Body{}
+	encryptedNames, organisationKinds := map[string]decider.Words{}, map[string]Body{} // by pseudonym
 	for _, member := range r.Initiative.Members {
-		names[member.Participant] = member.Name
-		bodies[member.Participant] = Body(member.Body)
+		encryptedNames[member.Participant] = member.Name
+		organisationKinds[member.Participant] = Body(member.Body)
 	}
 
-	for _, seat := range seats {
+	for _, attendee := range attendance {
 		participant := Participant{
-			ID: shortIDs[seat.Participant], Constituency: Constituency(seat.Constituency),
-			EmployedByDepartment: seat.EmployedByDepartment, Body: bodies[seat.Participant],
-			SpeaksFor: constituencyList(seat.SpeaksFor),
-			Absent:    seat.Absent, Excused: seat.Excused, From: seat.CameAt, Until: seat.LeftAt,
+			ID: shortIDs[attendee.Participant], Constituency: Constituency(attendee.Constituency),
+			EmployedByDepartment: attendee.EmployedByDepartment, Body: organisationKinds[attendee.Participant],
+			SpeaksFor: splitConstituencies(attendee.SpeaksFor),
+			Absent:    attendee.Absent, Excused: attendee.Excused, From: attendee.CameAt, Until: attendee.LeftAt,
 		}
-		if !refusesConsent(seat.Participant, initiative.NameInMinutes) {
-			participant.Name = decrypt(names[seat.Participant])
+		if !refusesConsent(attendee.Participant, initiative.NameInMinutes) {
+			participant.Name = decrypt(encryptedNames[attendee.Participant])
 		}
-		participant.Appointed = convert(seat.Offices, func(office eventv1.Office) Office { return Office(Word(office)) })
+		for _, office := range attendee.Offices {
+			participant.Appointed = append(participant.Appointed, fromProto[Office](office))
+		}
 
 		participants = append(participants, participant)
 	}
@@ -372,15 +393,17 @@ func (r *Record) decisionsOnItem(itemID string, forComparison bool) []DecisionRe
 func exportContributions(
 	recorded []item.Contribution, shortIDs map[string]string, decrypt Open, refusesConsent consentRefused,
 ) (contributions []Contribution) {
-	for i, c := range recorded {
-		contribution := Contribution{
-			By: shortIDs[c.By], Kind: ContributionKind(Word(c.Kind)), Seconds: int64(c.Seconds),
-			Answers: answeredNumber(recorded[:i], c), Reply: Reply(Word(c.Reply)),
+	for i, contribution := range recorded {
+		earlier := recorded[:i]
+		exported := Contribution{
+			By: shortIDs[contribution.By], Kind: fromProto[ContributionKind](contribution.Kind),
+			Seconds: int64(contribution.Seconds),
+			Answers: answeredNumber(earlier, contribution), Reply: fromProto[Reply](contribution.Reply),
 		}
-		if !refusesConsent(c.By, initiative.WordsInMinutes) {
-			contribution.Text = decrypt(c.Words)
+		if !refusesConsent(contribution.By, initiative.WordsInMinutes) {
+			exported.Text = decrypt(contribution.Words)
 		}
-		contributions = append(contributions, contribution)
+		contributions = append(contributions, exported)
 	}
 
 	return contributions
@@ -389,38 +412,38 @@ func exportContributions(
 // markVotersPresent marks a participant as present at the session if the participant was present for any of its votes.
 // A minutes file cannot express that a person was both absent and voting.
 func (f *File) markVotersPresent() {
-	present := map[string]bool{}
+	presentAtVote := map[string]bool{}
 	for _, item := range f.Items {
 		for _, d := range item.Decisions {
-			for _, e := range d.Electorate {
-				present[e.Participant] = present[e.Participant] || e.Present
+			for _, elector := range d.Electorate {
+				presentAtVote[elector.Participant] = presentAtVote[elector.Participant] || elector.Present
 			}
 		}
 	}
 
 	for i := range f.Participants {
-		if present[f.Participants[i].ID] {
+		if presentAtVote[f.Participants[i].ID] {
 			f.Participants[i].Absent, f.Participants[i].Excused = false, false
 		}
 	}
 }
 
-// answeredNumber returns the number of the earlier contribution that c responds to, or 0 if there is none. A minutes
-// file has the single key `answers` for three relations: answering, taking up and amending.
+// answeredNumber returns the value of the key `answers` for contribution c: the 1-based number of the earlier
+// contribution that c responds to, or 0 if there is none.
 func answeredNumber(earlier []item.Contribution, c item.Contribution) int64 {
 	if c.Answers != 0 {
 		return int64(c.Answers)
 	}
 
-	// Omit the relation if the target already has an explicit reply. Otherwise an import would treat c as the final
-	// answer and lose that reply.
-	number := cmp.Or(c.TakesUp, c.Amends)
-	isReply := func(previous item.Contribution) bool {
-		return previous.Answers == number && previous.Reply != eventv1.Reply_REPLY_UNSPECIFIED
+	// A file has no keys for adopting (TakesUp) or amending a contribution, so these are exported as answers too. The
+	// exception is a target that was already accepted or refused, because an import would let c override that reply.
+	target := cmp.Or(c.TakesUp, c.Amends)
+	repliesToTarget := func(previous item.Contribution) bool {
+		return previous.Answers == target && previous.Reply != eventv1.Reply_REPLY_UNSPECIFIED
 	}
-	if slices.ContainsFunc(earlier, isReply) {
+	if slices.ContainsFunc(earlier, repliesToTarget) {
 		return 0
 	}
 
-	return int64(number)
+	return int64(target)
 }

@@ -45,8 +45,8 @@ type Recorded struct {
 	Frozen map[string]map[string]Member
 	// StandingRules are the group's recorded default voting rules, each encoded as in a JSON minutes file.
 	StandingRules []json.RawMessage
-	// Decided lists the full ids of all decisions of the initiative. An import needs them when it adds a default voting
-	// rule, which may apply to them.
+	// Decided lists the full ids of all decisions of the initiative. An import needs the list when it adds a default
+	// voting rule, because that rule may apply to existing decisions.
 	Decided []string
 	// regionHistory lists the regions to which the department has belonged over time. It is nil if only the latest is
 	// known.
@@ -60,8 +60,8 @@ type Recorded struct {
 	// Mended lists the contributions whose text was corrected in Tavolo. It maps an item id to indexes of
 	// contributions. An import does not change these texts, because an older file would undo the correction.
 	Mended map[string][]int
-	// FixedSources lists the ids of the questionnaires and focus groups that this import must not change, by item id.
-	// They were run in Tavolo or imported with another session.
+	// FixedSources maps an item id to the ids of the questionnaires and focus groups that this import must not change,
+	// because they were run in Tavolo or imported with another session.
 	FixedSources map[string][]string
 	// HeldHere lists the local ids (such as "d1") of the decisions that were voted on live in Tavolo rather than
 	// imported.
@@ -78,7 +78,8 @@ type Member struct {
 	SpeaksFor            []Constituency `json:",omitempty"`
 }
 
-// matches reports whether the recorded member has the same constituency and affiliation as the participant of the file.
+// matches reports whether the recorded member represents the same stakeholders as the file's participant; see
+// sameAffiliation.
 func (m *Member) matches(participant Participant) bool {
 	return participant.sameAffiliation(Participant{
 		Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, Body: m.Body, SpeaksFor: m.SpeaksFor,
@@ -113,7 +114,7 @@ func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	f = normalize(f)
 	p := &importPlan{
 		file: f, recorded: recorded, pseudonyms: pseudonyms, openedAt: timestamppb.New(f.Session.OpenedAt),
-		closedAt: timestamppb.New(f.end()),
+		closedAt: timestamppb.New(f.sessionEnd()),
 	}
 
 	p.recordDepartment()
@@ -130,17 +131,17 @@ func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	return p.steps
 }
 
-// end returns the time at which the session closed, or the time at which it opened if the file gives no end. Imported
-// votes close at this time.
-func (f *File) end() time.Time {
+// sessionEnd returns the time at which the session closed, or the time at which it opened if the file gives no end.
+// Imported votes close at this time.
+func (f *File) sessionEnd() time.Time {
 	if f.Session.ClosedAt.IsZero() {
 		return f.Session.OpenedAt
 	}
 	return f.Session.ClosedAt
 }
 
-// normalize returns the file with all times in UTC, and with undated acts at the end of the session, so that equal
-// content compares as equal.
+// normalize returns a copy of f that can be compared with another file. All times are in UTC, and each undated act (a
+// step that followed a vote) gets the time at which the session ended.
 func normalize(f *File) *File {
 	clone := *f
 	clone.root = nil
@@ -157,7 +158,7 @@ func normalize(f *File) *File {
 	for i := range clone.Items {
 		decisions := slices.Clone(clone.Items[i].Decisions)
 		for j := range decisions {
-			decisions[j].Acts = normalizeActs(decisions[j].Acts, f.end())
+			decisions[j].Acts = normalizeActs(decisions[j].Acts, f.sessionEnd())
 		}
 		clone.Items[i].Decisions = decisions
 	}
@@ -165,23 +166,22 @@ func normalize(f *File) *File {
 	return &clone
 }
 
-// normalizeActs returns a copy of a decision's follow-up steps (acts) with times in UTC, in the order in which they
-// must be recorded. end is the time at which the vote closes. Acts before the close come first, and otherwise the
-// file's order is kept.
-func normalizeActs(acts []Act, end time.Time) []Act {
+// normalizeActs returns a copy of a decision's follow-up steps (acts) with times in UTC. It moves the acts that must be
+// recorded before the vote closes to the front, and otherwise keeps their order.
+func normalizeActs(acts []Act, voteClosesAt time.Time) []Act {
 	var beforeClose, afterClose []Act
 	for _, act := range acts {
 		// An act happens at the close if it has no date, or only the date of the close without a time.
-		isOnLastDay := act.WholeDay && formatDay(act.At) == formatDay(end)
+		isOnLastDay := act.WholeDay && formatDay(act.At) == formatDay(voteClosesAt)
 		if act.At.IsZero() || isOnLastDay {
-			act.At = end
+			act.At = voteClosesAt
 		}
 		act.At = act.At.UTC()
 		if !act.Due.WholeDay {
 			act.Due.At = act.Due.At.UTC()
 		}
 
-		if precedesClose(act, end) {
+		if precedesClose(act, voteClosesAt) {
 			beforeClose = append(beforeClose, act)
 		} else {
 			afterClose = append(afterClose, act)
@@ -191,8 +191,8 @@ func normalizeActs(acts []Act, end time.Time) []Act {
 	return append(beforeClose, afterClose...)
 }
 
-// precedesClose reports whether an act must be recorded before the vote closes. That applies to deferrals, and to
-// raising or resolving an objection, unless they happened after the session.
+// precedesClose reports whether an act (a step such as an objection) must be recorded before the vote closes. This is
+// true for deferrals and for all objection steps, unless they happened after sessionEnd.
 func precedesClose(act Act, sessionEnd time.Time) bool {
 	switch act.Kind {
 	case ActDeferred, ActObjectionRaised, ActObjectionIntegrated, ActObjectionWithdrawn, ActObjectionDismissed:
@@ -222,7 +222,7 @@ func (p *importPlan) itemID(localID string) string { return p.file.Initiative.ID
 func (p *importPlan) recordDepartment() {
 	inFile, recorded := p.file.Department, p.recorded.Department
 	if recorded == nil {
-		p.add("department", p.openedAt, &commandv1.FoundWorkspace{
+		p.add("department", p.openedAt, &commandv1.FoundWorkspace{ // creates the workspace
 			Workspace: inFile.ID, Name: plaintext(inFile.Name), Region: inFile.Region,
 		})
 		return
@@ -248,9 +248,9 @@ func (p *importPlan) recordDepartment() {
 func (p *importPlan) recordInitiative() {
 	inFile := p.file.Initiative
 	inFile.StandingRule = nil // recordStandingRule handles the default voting rule
-	scope := enumValue[eventv1.Scope](inFile.Scope)
-	area := enumValue[eventv1.Area](inFile.Area)
-	stage := enumValue[eventv1.Stage](inFile.Stage)
+	scope := toProto[eventv1.Scope](inFile.Scope)
+	area := toProto[eventv1.Area](inFile.Area)
+	stage := toProto[eventv1.Stage](inFile.Stage)
 
 	recorded := p.recorded.Initiative
 	switch {
@@ -275,12 +275,12 @@ func (p *importPlan) recordMembers() {
 		recordedAttendees = p.recorded.Session.participantsByID()
 	}
 
-	enrol := &commandv1.EnrolParticipants{Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID}
-	var changes []Step
+	enrolCommand := &commandv1.EnrolParticipants{Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID}
+	var updates []Step
 	for i, inFile := range p.file.Participants {
 		member, isEnrolled := p.recorded.Members[inFile.ID]
 		if !isEnrolled {
-			enrol.Enrolments = append(enrol.Enrolments, &commandv1.Enrolment{
+			enrolCommand.Enrolments = append(enrolCommand.Enrolments, &commandv1.Enrolment{
 				Participant: p.pseudonyms[inFile.ID], Ref: plaintext(inFile.ID), Name: plaintext(inFile.Name),
 				Constituency: string(inFile.Constituency), EmployedByDepartment: inFile.EmployedByDepartment,
 				Body: string(inFile.Body), SpeaksFor: toStrings(inFile.SpeaksFor),
@@ -289,30 +289,31 @@ func (p *importPlan) recordMembers() {
 		}
 
 		path := "participants[" + strconv.Itoa(i) + "]"
-		// The file changes nothing if it repeats what is recorded for this session. Importing an old file again
-		// therefore does not undo a later change.
+		// Do not update a member if the file only repeats what is recorded for this session. Otherwise, importing an
+		// old file again would undo a later change.
 		attendee, attended := recordedAttendees[inFile.ID]
-		unchanged := member.matches(inFile) || (attended && attendee.sameAffiliation(inFile))
-		if !unchanged {
-			changes = append(changes, newStep(path, p.openedAt, &commandv1.DeclareCapacity{
+		matchesSession := attended && attendee.sameAffiliation(inFile)
+		if !member.matches(inFile) && !matchesSession {
+			bodyKind := cmp.Or(string(inFile.Body), initiative.Person) // a kind of organisation, or else "person"
+			updates = append(updates, newStep(path, p.openedAt, &commandv1.DeclareCapacity{
 				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
 				Constituency: string(inFile.Constituency), EmployedByDepartment: inFile.EmployedByDepartment,
-				Body: cmp.Or(string(inFile.Body), initiative.Person), SpeaksFor: toStrings(inFile.SpeaksFor),
+				Body: bodyKind, SpeaksFor: toStrings(inFile.SpeaksFor),
 			}))
 		}
 
 		if inFile.Name != "" && inFile.Name != member.Name {
-			changes = append(changes, newStep(path, p.openedAt, &commandv1.NameParticipant{
+			updates = append(updates, newStep(path, p.openedAt, &commandv1.NameParticipant{
 				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
 				Name: plaintext(inFile.Name),
 			}))
 		}
 	}
 
-	if len(enrol.Enrolments) > 0 {
-		p.add("participants", p.openedAt, enrol)
+	if len(enrolCommand.Enrolments) > 0 {
+		p.add("participants", p.openedAt, enrolCommand)
 	}
-	p.steps = append(p.steps, changes...)
+	p.steps = append(p.steps, updates...)
 }
 
 func (f *File) participantsByID() map[string]Participant {
@@ -329,7 +330,7 @@ func (p *importPlan) recordNewSession() {
 	workspaceID, sessionID := p.workspaceID(), p.sessionID()
 	p.add("session", p.openedAt, &commandv1.PrepareSession{
 		Workspace: workspaceID, Session: sessionID, Title: plaintext(session.Title),
-		Kind: enumValue[eventv1.SessionKind](session.Kind), StartsAt: p.openedAt, Place: plaintext(session.Place),
+		Kind: toProto[eventv1.SessionKind](session.Kind), StartsAt: p.openedAt, Place: plaintext(session.Place),
 	})
 	p.add("session", p.openedAt, &commandv1.OpenSession{
 		Workspace: workspaceID, Session: sessionID, WholeDay: session.WholeDay, Unnamed: headCountMap(session.PresentCount),
@@ -341,24 +342,25 @@ func (p *importPlan) recordNewSession() {
 		})
 	}
 	if len(p.file.Items) > 0 {
-		p.add("items", p.openedAt, &commandv1.SetAgenda{Workspace: workspaceID, Session: sessionID, Items: p.agenda()})
+		p.add("items", p.openedAt, &commandv1.SetAgenda{Workspace: workspaceID, Session: sessionID, Items: p.agendaIDs()})
 	}
 
 	p.recordRejectedItems()
 	for i, item := range p.file.Items {
-		p.recordItem(item, itemPath(i))
-		p.recordSources(item, Item{}, itemPath(i)+".sources")
+		path := itemPath(i)
+		p.recordItem(item, path)
+		p.recordSources(item, Item{}, path+".sources") // the empty Item means that no questionnaires are recorded yet
 		if len(item.Contributions) > 0 {
-			p.add(itemPath(i)+".contributions", p.openedAt, &commandv1.RecordContributions{
+			p.add(path+".contributions", p.openedAt, &commandv1.RecordContributions{
 				Workspace: workspaceID, Item: p.itemID(item.ID), Session: sessionID,
-				Contributions: p.contributions(item.Contributions),
+				Contributions: p.contributionMessages(item.Contributions),
 			})
 		}
 
 		for j := range item.Decisions {
 			p.recordNewDecision(i, j)
 		}
-		p.rejectNewItem(item, itemPath(i))
+		p.rejectIfNeverAdmitted(item, path)
 	}
 
 	if !session.ClosedAt.IsZero() {
@@ -370,7 +372,7 @@ func (p *importPlan) recordNewSession() {
 // to the agenda. For an item that is already recorded, it updates only the title and the proposer.
 func (p *importPlan) proposeOrUpdateItem(item Item, path string) {
 	workspaceID, itemID, proposer := p.workspaceID(), p.itemID(item.ID), p.pseudonyms[item.ProposedBy]
-	describe := func(title string) {
+	addUpdate := func(title string) {
 		p.add(path, p.openedAt, &commandv1.DescribeItem{
 			Workspace: workspaceID, Item: itemID, Title: plaintext(title), ProposedBy: proposer,
 		})
@@ -378,7 +380,7 @@ func (p *importPlan) proposeOrUpdateItem(item Item, path string) {
 
 	if recorded, exists := p.recorded.Items[item.ID]; exists {
 		if item.Title != recorded.Title || item.ProposedBy != recorded.ProposedBy {
-			describe(item.Title)
+			addUpdate(item.Title)
 		}
 		return
 	}
@@ -388,11 +390,11 @@ func (p *importPlan) proposeOrUpdateItem(item Item, path string) {
 		Workspace: workspaceID, Item: itemID, Title: plaintext(titles[0]), ProposedBy: proposer,
 	})
 	for _, title := range titles[1:] {
-		describe(title)
+		addUpdate(title)
 	}
 
 	if item.AdmittedBecause != "" {
-		p.addItemRejection(item, path)
+		p.addRejectionIfAny(item, path) // only if the item was rejected before it was admitted
 		p.add(path+".admitted_because", p.openedAt, &commandv1.AdmitItem{
 			Workspace: workspaceID, Item: itemID, Reason: plaintext(item.AdmittedBecause),
 		})
@@ -401,26 +403,26 @@ func (p *importPlan) proposeOrUpdateItem(item Item, path string) {
 
 // attendance returns the session's attendance list, with one entry for each participant of the file.
 func (p *importPlan) attendance() []*eventv1.ParticipantSeated {
-	return convert(p.file.Participants, func(participant Participant) *eventv1.ParticipantSeated {
+	return mapSlice(p.file.Participants, func(participant Participant) *eventv1.ParticipantSeated {
 		return &eventv1.ParticipantSeated{
 			Participant: p.pseudonyms[participant.ID], Absent: participant.Absent, Excused: participant.Excused,
 			CameAt: optionalTimestamp(participant.From), LeftAt: optionalTimestamp(participant.Until),
-			Offices: convert(participant.Appointed, enumValue[eventv1.Office, Office]),
+			Offices: mapSlice(participant.Appointed, toProto[eventv1.Office, Office]),
 		}
 	})
 }
 
-// agenda returns the full ids of the file's agenda items, in order.
-func (p *importPlan) agenda() []string {
-	return convert(p.file.Items, func(item Item) string { return p.itemID(item.ID) })
+// agendaIDs returns the full ids of the file's agenda items, in order.
+func (p *importPlan) agendaIDs() []string {
+	return mapSlice(p.file.Items, func(item Item) string { return p.itemID(item.ID) })
 }
 
-// contributions converts the contributions of a minutes file to their form in a command.
-func (p *importPlan) contributions(inFile []Contribution) (messages []*commandv1.Contribution) {
-	for _, c := range inFile {
+// contributionMessages converts the contributions of a minutes file to their form in a command.
+func (p *importPlan) contributionMessages(contributions []Contribution) (messages []*commandv1.Contribution) {
+	for _, c := range contributions {
 		messages = append(messages, &commandv1.Contribution{
-			By: p.pseudonyms[c.By], Kind: enumValue[eventv1.ContributionKind](c.Kind), Seconds: uint32(c.Seconds),
-			Text: plaintext(c.Text), Answers: uint32(c.Answers), Reply: enumValue[eventv1.Reply](c.Reply),
+			By: p.pseudonyms[c.By], Kind: toProto[eventv1.ContributionKind](c.Kind), Seconds: uint32(c.Seconds),
+			Text: plaintext(c.Text), Answers: uint32(c.Answers), Reply: toProto[eventv1.Reply](c.Reply),
 		})
 	}
 

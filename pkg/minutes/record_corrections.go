@@ -33,31 +33,42 @@ func (p *importPlan) correctSession(recorded *File) {
 
 	p.recordRejectedItems()
 	for i, item := range p.file.Items {
-		p.recordItem(item, itemPath(i))
-		p.recordSources(item, unmatchedItems[item.ID], itemPath(i)+".sources")
-		p.correctContributions(item, unmatchedItems[item.ID], itemPath(i)+".contributions")
+		path, recordedItem := itemPath(i), unmatchedItems[item.ID]
+		p.recordItem(item, path)
+		p.recordSources(item, recordedItem, path+".sources")
+		p.correctContributions(item, recordedItem, path+".contributions")
 		delete(unmatchedItems, item.ID)
 
 		for j, d := range item.Decisions {
-			if recordedDecision, exists := unmatchedDecisions[d.ID]; exists {
-				p.correctDecision(i, j, recordedDecision)
+			if previous, exists := unmatchedDecisions[d.ID]; exists {
+				p.correctDecision(i, j, previous)
 				delete(unmatchedDecisions, d.ID)
 			} else {
 				p.recordNewDecision(i, j)
 			}
 		}
 
-		p.rejectNewItem(item, itemPath(i))
+		p.rejectIfNeverAdmitted(item, path)
 	}
 
+	p.deleteRemovedParts(recorded, unmatchedItems, unmatchedDecisions)
+}
+
+// deleteRemovedParts adds the commands that delete what the corrected minutes no longer contain: the questionnaires and
+// contributions of removedItems, and removedDecisions. Both maps are keyed by id.
+func (p *importPlan) deleteRemovedParts(
+	recorded *File, removedItems map[string]Item, removedDecisions map[string]recordedDecision,
+) {
 	for _, item := range recorded.Items { // not over the maps, so that the order is deterministic
-		if _, removed := unmatchedItems[item.ID]; removed {
-			p.recordSources(Item{ID: item.ID}, item, "items")
-			p.correctContributions(Item{ID: item.ID}, item, "items")
+		if _, isRemoved := removedItems[item.ID]; isRemoved {
+			emptyItem := Item{ID: item.ID}
+			p.recordSources(emptyItem, item, "items")
+			p.correctContributions(emptyItem, item, "items")
 		}
 
 		for _, d := range item.Decisions {
-			if _, removed := unmatchedDecisions[d.ID]; removed && !slices.Contains(p.recorded.Unfinished, d.ID) {
+			// Exports omit unfinished decisions, so their absence from a file does not delete them.
+			if _, isRemoved := removedDecisions[d.ID]; isRemoved && !slices.Contains(p.recorded.Unfinished, d.ID) {
 				p.add("items", p.openedAt, &commandv1.StrikeDecision{
 					Workspace: p.workspaceID(), Decision: p.decisionID(d.ID), Reason: plaintext("not in the corrected minutes"),
 				})
@@ -78,7 +89,7 @@ func (p *importPlan) correctSessionDetails(recorded *File) {
 
 	command := &commandv1.CorrectSession{
 		Workspace: p.workspaceID(), Session: p.sessionID(), Title: plaintext(session.Title),
-		Kind: enumValue[eventv1.SessionKind](session.Kind), OpenedAt: p.openedAt, Seats: p.attendance(), Items: p.agenda(),
+		Kind: toProto[eventv1.SessionKind](session.Kind), OpenedAt: p.openedAt, Seats: p.attendance(), Items: p.agendaIDs(),
 		WholeDay: session.WholeDay, Unnamed: headCountMap(session.PresentCount), Place: plaintext(session.Place),
 	}
 	if !session.ClosedAt.IsZero() {
@@ -91,11 +102,12 @@ func (p *importPlan) correctSessionDetails(recorded *File) {
 // correctContributions adds a CorrectContributions command if the item's contributions in the file differ from the
 // recorded contributions.
 func (p *importPlan) correctContributions(item, recorded Item, path string) {
+	// Texts that were corrected or removed in Tavolo keep their recorded value.
 	contributions, _ := p.recorded.withProtectedTexts(item, recorded.Contributions)
 	if !equalJSON(contributions, recorded.Contributions) {
 		p.add(path, p.openedAt, &commandv1.CorrectContributions{
 			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID(),
-			Contributions: p.contributions(contributions),
+			Contributions: p.contributionMessages(contributions),
 		})
 	}
 }
@@ -109,6 +121,7 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 	recordedReasonCount := min(len(recorded.CorrectedBecause), len(inFile.CorrectedBecause))
 	newReasons := inFile.CorrectedBecause[recordedReasonCount:]
 
+	// Exclude some fields from the comparison by giving them their recorded values.
 	inFile = withRecordedBallotBy(inFile, recorded.Decision)
 	inFile.Sources = recorded.Sources   // already compared by correctedSources
 	inFile.Disputes = recorded.Disputes // importing a file never changes recorded disputes
@@ -128,10 +141,9 @@ func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded reco
 // unchanged ballot. An import must not change who entered a ballot.
 func withRecordedBallotBy(d, recorded Decision) Decision {
 	d.Electorate = slices.Clone(d.Electorate)
-	for i, e := range d.Electorate {
-		index := slices.IndexFunc(recorded.Electorate, func(o Elector) bool {
-			return o.Participant == e.Participant && o.Ballot == e.Ballot && equalJSON(o.Choices, e.Choices) &&
-				equalJSON(o.Ranking, e.Ranking)
+	for i, elector := range d.Electorate {
+		index := slices.IndexFunc(recorded.Electorate, func(previous Elector) bool {
+			return previous.Participant == elector.Participant && sameBallot(previous, elector)
 		})
 		if index >= 0 {
 			d.Electorate[i].BallotBy = recorded.Electorate[index].BallotBy
@@ -141,9 +153,14 @@ func withRecordedBallotBy(d, recorded Decision) Decision {
 	return d
 }
 
-// withProtectedTexts returns the item's contributions as the file gives them, except for protected texts. A text is
-// protected if it was corrected, withdrawn or hidden in Tavolo, and then keeps its recorded value. ignored is the
-// number of texts in the file that were overridden.
+// sameBallot reports whether a and b have the same yes/no vote, chosen options and ranking.
+func sameBallot(a, b Elector) bool {
+	return a.Ballot == b.Ballot && equalJSON(a.Choices, b.Choices) && equalJSON(a.Ranking, b.Ranking)
+}
+
+// withProtectedTexts returns the contributions of the file's item, but keeps the recorded text of each contribution
+// that was removed (Unsaid) or corrected (Mended) in Tavolo. ignored is the number of texts in the file that this
+// overrides.
 func (r *Recorded) withProtectedTexts(item Item, recorded []Contribution) (contributions []Contribution, ignored int) {
 	contributions = slices.Clone(item.Contributions)
 	protectedIndexes := slices.Concat(r.Unsaid[item.ID], r.Mended[item.ID])
@@ -170,8 +187,8 @@ func CountIgnoredTexts(f *File, recorded *Recorded) (ignoredTexts int) {
 	for _, item := range f.Items {
 		for _, recordedItem := range recorded.Session.Items {
 			if recordedItem.ID == item.ID {
-				_, n := recorded.withProtectedTexts(item, recordedItem.Contributions)
-				ignoredTexts += n
+				_, ignoredInItem := recorded.withProtectedTexts(item, recordedItem.Contributions)
+				ignoredTexts += ignoredInItem
 			}
 		}
 	}
@@ -199,7 +216,8 @@ func equalJSON(a, b any) bool {
 // represented groups that were recorded when voting opened.
 func (p *importPlan) sameVoterAffiliations(d Decision) bool {
 	participants := p.file.participantsByID()
-	for id, atOpening := range p.recorded.Frozen[d.ID] {
+	votersAtOpening := p.recorded.Frozen[d.ID]
+	for id, atOpening := range votersAtOpening {
 		inFile := participants[id]
 		if inFile.Constituency != atOpening.Constituency || inFile.EmployedByDepartment != atOpening.EmployedByDepartment ||
 			!slices.Equal(inFile.SpeaksFor, atOpening.SpeaksFor) {

@@ -12,8 +12,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file converts one decision of a minutes file to commands.
-
 func (p *importPlan) decisionID(localID string) string { return p.sessionID() + ":" + localID }
 
 // decisionImport collects the commands that import one decision.
@@ -40,15 +38,18 @@ func (p *importPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
 		importPlan: p, decision: d, id: p.decisionID(d.ID), path: p.file.DecisionPath(itemIndex, decisionIndex),
 	}
 
-	plan.pose(item.ID)
+	plan.poseQuestion(item.ID)
 	plan.openVoting()
-	const arrives, leaves = true, false
-	plan.notePresence(p.openedAt, arrives, func(e Elector) bool { return e.Late })
+	const present, absent = true, false
+	arrivedLate := func(e Elector) bool { return e.Late }
+	leftEarly := func(e Elector) bool { return e.Left }
+	plan.notePresence(p.openedAt, present, arrivedLate)
 	plan.castBallots()
 	plan.reportResult()
-	plan.notePresence(p.closedAt, leaves, func(e Elector) bool { return e.Left })
+	plan.notePresence(p.closedAt, absent, leftEarly)
 
-	firstActAfterClose := slices.IndexFunc(d.Acts, func(act Act) bool { return !precedesClose(act, p.file.end()) })
+	// Some acts, such as objections, must be recorded before the vote closes. They come first in d.Acts.
+	firstActAfterClose := slices.IndexFunc(d.Acts, func(act Act) bool { return !precedesClose(act, p.file.sessionEnd()) })
 	if firstActAfterClose < 0 {
 		firstActAfterClose = len(d.Acts)
 	}
@@ -59,8 +60,9 @@ func (p *importPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
 	return plan.steps
 }
 
-// pose adds the commands that pose the question, set the voting procedure (charter) and amend the proposal.
-func (p *decisionImport) pose(itemID string) {
+// poseQuestion adds the commands that create the decision with its question, set its voting procedure (charter) and
+// amend the proposal.
+func (p *decisionImport) poseQuestion(itemID string) {
 	d := p.decision
 	p.add("", p.openedAt, &commandv1.PoseDecision{
 		Workspace: p.workspaceID(), Decision: p.id, Item: p.itemID(itemID), Question: plaintext(d.Question),
@@ -87,31 +89,31 @@ func (p *decisionImport) charterCommand() *commandv1.WriteCharter {
 		return command
 	}
 
-	command.Charter = p.charter(d.Charter)
+	command.Charter = p.charterMessage(d.Charter)
 	command.Ratifier = plaintext(d.Charter.Ratifier)
-	if d.Lot != nil && d.Lot.Seed != "" {
+	if d.Lot != nil && d.Lot.Seed != "" { // commit to the seed of the random tie-break before the vote
 		command.LotHash = options.SeedHash(d.Lot.Seed)
 	}
 
 	for _, elector := range d.Electorate {
 		if d.joinsLater(elector) {
-			command.Electors = append(command.Electors, p.elector(elector))
+			command.Electors = append(command.Electors, p.electorMessage(elector))
 		}
 	}
 
 	return command
 }
 
-// joinsLater reports whether e joins the electorate only after voting has opened. That happens to a late arrival when
-// the rule is that everyone present may vote.
+// joinsLater reports whether e becomes a voter only after voting has opened. This is the case if e arrived late and
+// everyone who is present may vote (ElectorateHere).
 func (d *Decision) joinsLater(e Elector) bool {
 	return e.Late && d.Charter != nil && d.Charter.Electorate == ElectorateHere
 }
 
-// elector converts an entry of the file's electorate to the message that events store, without the ballot.
-func (p *importPlan) elector(e Elector) *eventv1.Elector {
+// electorMessage converts an entry of the file's electorate to the message that events store, without the ballot.
+func (p *importPlan) electorMessage(e Elector) *eventv1.Elector {
 	message := &eventv1.Elector{
-		Participant: p.pseudonyms[e.Participant], Standing: enumValue[eventv1.Standing](e.Standing),
+		Participant: p.pseudonyms[e.Participant], Standing: toProto[eventv1.Standing](e.Standing),
 		Weight: uint64(e.Weight), Present: e.Present, Recused: e.Recused, Mandate: e.Mandate,
 	}
 	if e.Proxy != nil {
@@ -129,7 +131,7 @@ func (p *decisionImport) openVoting() {
 	for _, elector := range p.decision.Electorate {
 		if !p.decision.joinsLater(elector) {
 			elector.Present = elector.Present && !elector.Late
-			command.Electors = append(command.Electors, p.elector(elector))
+			command.Electors = append(command.Electors, p.electorMessage(elector))
 		}
 	}
 
@@ -154,20 +156,24 @@ func (p *decisionImport) castBallots() {
 	var ballots []*eventv1.BallotCast
 	for _, elector := range p.decision.Electorate {
 		pseudonym := p.pseudonyms[elector.Participant]
-		origin := enumValue[eventv1.BallotOrigin](elector.BallotBy)
+		origin := toProto[eventv1.BallotOrigin](elector.BallotBy)
 
 		if elector.Ballot != "" {
-			choice := enumValue[eventv1.Choice](elector.Ballot)
+			choice := toProto[eventv1.Choice](elector.Ballot)
 			ballots = append(ballots, &eventv1.BallotCast{Participant: pseudonym, Choice: choice, Origin: origin})
 		}
 		if elector.Advice != "" {
-			choice := enumValue[eventv1.Choice](elector.Advice)
+			choice := toProto[eventv1.Choice](elector.Advice)
 			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Advice: choice})
 		}
 
-		if selection := elector.selection(); selection != nil && elector.Standing == StandingConsulted {
+		selection := elector.selection() // a choice among several options
+		if selection == nil {
+			continue
+		}
+		if elector.Standing == StandingConsulted {
 			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Selection: selection})
-		} else if selection != nil {
+		} else {
 			ballots = append(ballots, &eventv1.BallotCast{Participant: pseudonym, Selection: selection, Origin: origin})
 		}
 	}
@@ -187,29 +193,29 @@ func (p *decisionImport) reportResult() {
 	report := &eventv1.TallyReported{Total: tallyMessage(d.Tally)}
 	report.Options, _ = secretResult(d.Options)
 	for _, elector := range d.Electorate {
-		if elector.Cast {
+		if elector.Cast { // took part in the secret vote
 			report.TookPart = append(report.TookPart, p.pseudonyms[elector.Participant])
 		}
 	}
 	report.ByConstituency = convertByConstituency[string](d.TallyByConstituency,
-		func(part Tally) *eventv1.Tally { return tallyMessage(&part) })
+		func(subtotal Tally) *eventv1.Tally { return tallyMessage(&subtotal) })
 
 	if d.Tally != nil || len(report.TookPart) > 0 {
 		p.add(".tally", p.closedAt, &commandv1.ReportTally{Workspace: p.workspaceID(), Decision: p.id, Tally: report})
 	}
 	if d.ClaimedConsensus {
 		p.add(".claimed_outcome", p.closedAt, &commandv1.ClaimConsensus{
-			Workspace: p.workspaceID(), Decision: p.id, Outcome: enumValue[eventv1.Outcome](d.ClaimedOutcome),
+			Workspace: p.workspaceID(), Decision: p.id, Outcome: toProto[eventv1.Outcome](d.ClaimedOutcome),
 		})
 	}
 }
 
-// closeVoting adds the command that closes the vote, followed by the draw of lots if there was one.
+// closeVoting adds the command that closes the vote. If a tie was broken by drawing lots, it also adds the draw.
 func (p *decisionImport) closeVoting() {
 	d := p.decision
 	_, winners := secretResult(d.Options)
 	p.add("", p.closedAt, &commandv1.CloseVoting{
-		Workspace: p.workspaceID(), Decision: p.id, Stated: enumValue[eventv1.Outcome](d.StatedOutcome), Winners: winners,
+		Workspace: p.workspaceID(), Decision: p.id, Stated: toProto[eventv1.Outcome](d.StatedOutcome), Winners: winners,
 	})
 
 	if d.Lot != nil {
@@ -219,26 +225,25 @@ func (p *decisionImport) closeVoting() {
 	}
 }
 
-// recordActs adds a RecordAct command for each act in Acts[start:end].
+// recordActs adds a RecordAct command for each follow-up step (such as an objection) in the decision's Acts[start:end].
 func (p *decisionImport) recordActs(start, end int) {
 	for i := start; i < end; i++ {
 		act := p.decision.Acts[i]
 		p.add(".acts["+strconv.Itoa(i)+"]", timestamppb.New(act.At), &commandv1.RecordAct{
-			Workspace: p.workspaceID(), Decision: p.id, Act: p.act(act), Reason: plaintext(act.Reason),
+			Workspace: p.workspaceID(), Decision: p.id, Act: p.actMessage(act), Reason: plaintext(act.Reason),
 		})
 	}
 }
 
-// act converts a step that followed a decision, such as an objection or a ratification, to the message that events
-// store.
-func (p *importPlan) act(act Act) *eventv1.ActRecorded {
+// actMessage converts a step that followed a decision, such as an objection or a ratification, to its event message.
+func (p *importPlan) actMessage(act Act) *eventv1.ActRecorded {
 	event := &eventv1.ActRecorded{
-		Kind: enumValue[eventv1.ActKind](act.Kind), Owner: p.pseudonyms[act.Owner], Due: act.Due.stringOrEmpty(),
+		Kind: toProto[eventv1.ActKind](act.Kind), Owner: p.pseudonyms[act.Owner], Due: act.Due.stringOrEmpty(),
 		Objector: p.pseudonyms[act.Objector], AllowedByRule: act.AllowedByRule, WholeDay: act.WholeDay,
 		SameAsOutcome: act.SameAsOutcome != nil && *act.SameAsOutcome,
 	}
 
-	if act.By == Electorate {
+	if act.By == Electorate { // the reserved id for all voters together
 		event.ByElectorate = true
 	} else {
 		event.By = p.pseudonyms[act.By]
@@ -261,7 +266,7 @@ type CharterOf struct {
 func Charters(f *File) []CharterOf {
 	p := &importPlan{file: f, recorded: &Recorded{}, pseudonyms: map[string]string{}}
 	participants := f.participantsByID()
-	for id := range participants {
+	for id := range participants { // keep the file's ids instead of replacing them with pseudonyms
 		p.pseudonyms[id] = id
 	}
 

@@ -15,22 +15,23 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 	exported := Decision{
 		ID: localIDOf(d.ID), Question: decrypt(d.Question), Options: exportOptions(d.State, decrypt),
 		Charter: exportCharter(d.Charter, shortIDs), Electorate: exportElectorate(d, shortIDs),
-		PresentCount: exportHeadCount(d.Unnamed()), StatedOutcome: Outcome(Word(d.StatedOutcome)),
+		PresentCount: exportHeadCount(d.Unnamed()), StatedOutcome: fromProto[Outcome](d.StatedOutcome),
 		Lot: exportLot(d.State), Disputes: exportDisputes(d, shortIDs, decrypt),
-		TallyByConstituency: convertByConstituency[Constituency](d.Secret.GetByConstituency(), exportTally),
 	}
 
-	if total := d.Secret.GetTotal(); total != nil && len(d.Options) == 0 {
+	reported := d.Secret // the totals of any vote whose individual ballots are unknown
+	exported.TallyByConstituency = convertByConstituency[Constituency](reported.GetByConstituency(), exportTally)
+	if total := reported.GetTotal(); total != nil && len(d.Options) == 0 {
 		exported.Tally = new(exportTally(total))
 	}
 
-	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED {
-		exported.ClaimedConsensus, exported.ClaimedOutcome = true, Outcome(Word(d.Claimed))
+	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED { // declared a consensus, without ballots
+		exported.ClaimedConsensus, exported.ClaimedOutcome = true, fromProto[Outcome](d.Claimed)
 	}
 	// The outcome of a secret vote cannot be recomputed from the file if the vote had options or its totals are withheld.
-	isCountedSecretVote := d.Opened != nil
+	isCountedSecretVote := d.Opened != nil // the ballot box was opened
 	if isCountedSecretVote && (len(d.Options) > 0 || !d.TotalsPublished()) {
-		exported.StatedOutcome = Outcome(Word(d.Outcome))
+		exported.StatedOutcome = fromProto[Outcome](d.Outcome)
 	}
 
 	for _, amendment := range d.Amendments {
@@ -60,29 +61,32 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 // minutes file.
 func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate []Elector) {
 	// A mandate (voting instruction) is recorded by its name, but the file needs a valid id.
-	mandateIDs := toIDs(convert(d.Electors, (*eventv1.Elector).GetMandate))
+	mandateIDs := toIDs(mapSlice(d.Electors, (*eventv1.Elector).GetMandate))
+	method := d.Charter.GetRule().GetMethod()
 	for _, recorded := range d.Electors {
 		ballot, advice := d.Ballots[recorded.Participant], d.Advice[recorded.Participant]
 		elector := Elector{
-			Participant: shortIDs[recorded.Participant], Standing: Standing(Word(recorded.Standing)),
+			Participant: shortIDs[recorded.Participant], Standing: fromProto[Standing](recorded.Standing),
 			Weight: int64(recorded.Weight), Mandate: mandateIDs[recorded.Mandate],
 			Present: recorded.Present, Recused: recorded.Recused,
 			Cast:   slices.Contains(d.Secret.GetTookPart(), recorded.Participant),
-			Ballot: Choice(Word(ballot.Choice)), Advice: Choice(Word(advice.Choice)),
+			Ballot: fromProto[Choice](ballot.Choice), Advice: fromProto[Choice](advice.Choice),
 		}
-		elector.Late, elector.Left = d.Moved(recorded.Participant)
+		elector.Late, elector.Left = d.Moved(recorded.Participant) // arrived or left during the vote
 
-		elector.setChoice(ballot.Selection, d.Charter.GetRule().GetMethod())
+		elector.setChoice(ballot.Selection, method)
 		hasBallot := elector.Ballot != "" || elector.hasChoice()
 		if hasBallot {
-			elector.BallotBy = BallotBy(Word(ballot.Origin))
+			elector.BallotBy = fromProto[BallotBy](ballot.Origin)
 		}
-		elector.setChoice(advice.Selection, d.Charter.GetRule().GetMethod())
+		elector.setChoice(advice.Selection, method) // advice uses the same keys, but is not a ballot
 
 		// Omit a proxy whose holder never attended. It had no effect, and Parse would reject it.
-		_, holderLeft := d.Moved(recorded.Proxy.GetTo())
-		if recorded.Proxy != nil && (hasBallot || d.HolderThere(recorded) || holderLeft) {
-			elector.Proxy = &Proxy{To: shortIDs[recorded.Proxy.To], Instructed: recorded.Proxy.Instructed}
+		if proxy := recorded.Proxy; proxy != nil {
+			_, holderLeft := d.Moved(proxy.To)
+			if hasBallot || d.HolderThere(recorded) || holderLeft {
+				elector.Proxy = &Proxy{To: shortIDs[proxy.To], Instructed: proxy.Instructed}
+			}
 		}
 
 		// Anyone who voted, arrived late or left early was present for part of the vote.
@@ -100,15 +104,15 @@ func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate 
 // exportAct converts a recorded act, such as an objection or a ratification, to its form in a minutes file.
 func exportAct(recorded decision.Act, shortIDs map[string]string, decrypt Open, sessionEnd time.Time) Act {
 	act := Act{
-		Kind: ActKind(Word(recorded.Kind)), By: shortIDs[recorded.By], Objector: shortIDs[recorded.Objector],
+		Kind: fromProto[ActKind](recorded.Kind), By: shortIDs[recorded.By], Objector: shortIDs[recorded.Objector],
 		AllowedByRule: recorded.AllowedByRule, Owner: shortIDs[recorded.Owner], At: exportActTime(recorded, sessionEnd),
 		WholeDay: recorded.WholeDay, Reason: decrypt(recorded.Words),
 	}
 
-	if recorded.ByElectorate {
+	if recorded.ByElectorate { // by all voters together
 		act.By = Electorate
 	}
-	if recorded.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
+	if recorded.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT { // the ratifying authority's decision
 		act.SameAsOutcome = new(recorded.SameAsOutcome)
 	}
 	if recorded.Due != "" {
@@ -118,7 +122,7 @@ func exportAct(recorded decision.Act, shortIDs map[string]string, decrypt Open, 
 	return act
 }
 
-// votedAsProxy reports whether a ballot was cast for any voter who had given a proxy to holder.
+// votedAsProxy reports whether holder is the proxy of a voter who has a ballot.
 func (d DecisionRecord) votedAsProxy(holder string) bool {
 	return slices.ContainsFunc(d.Electors, func(e *eventv1.Elector) bool {
 		_, hasBallot := d.Ballots[e.Participant]
@@ -126,19 +130,19 @@ func (d DecisionRecord) votedAsProxy(holder string) bool {
 	})
 }
 
-// exportActTime returns the time to export for a step that followed a vote (an act).
+// exportActTime returns the time to export for an act (a step such as an objection or a ratification).
 //
-// An import closes every vote at sessionEnd, and it matters whether an objection was resolved before or after the
-// close. The time of such a resolution is therefore moved, if necessary, to the correct side of sessionEnd.
+// Whether an objection was resolved before or after the vote closed affects the result. An import closes every vote at
+// sessionEnd, so the time of a resolution is moved to the matching side of sessionEnd if necessary.
 func exportActTime(act decision.Act, sessionEnd time.Time) time.Time {
 	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN,
 		eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		isAfterEnd := act.At.After(sessionEnd)
+		isAfterVote, isAfterSession := act.Late, act.At.After(sessionEnd)
 		switch {
-		case act.Late && !isAfterEnd: // resolved after the vote really closed
+		case isAfterVote && !isAfterSession:
 			return sessionEnd.Add(time.Second)
-		case !act.Late && isAfterEnd: // resolved before the vote really closed
+		case !isAfterVote && isAfterSession:
 			return sessionEnd
 		}
 	}
@@ -150,18 +154,18 @@ func exportTally(t *eventv1.Tally) Tally {
 	return Tally{For: int64(t.For), Against: int64(t.Against), Abstain: int64(t.Abstain), AbstainUnknown: t.AbstainUnknown}
 }
 
-func exportHeadCount(heads map[string]uint32) *HeadCount {
-	if len(heads) == 0 {
+func exportHeadCount(peopleByConstituency map[string]uint32) *HeadCount {
+	if len(peopleByConstituency) == 0 {
 		return nil
 	}
-	return new(HeadCount(convertCounts[Constituency, int64](heads)))
+	return new(HeadCount(convertCounts[Constituency, int64](peopleByConstituency)))
 }
 
-// constituencyList splits a space-separated list of constituency codes.
-func constituencyList(codes string) []Constituency { return toConstituencies(strings.Fields(codes)) }
+// splitConstituencies splits a space-separated list of constituency codes.
+func splitConstituencies(codes string) []Constituency { return toConstituencies(strings.Fields(codes)) }
 
 func toConstituencies(codes []string) []Constituency {
-	return convert(codes, func(code string) Constituency { return Constituency(code) })
+	return mapSlice(codes, func(code string) Constituency { return Constituency(code) })
 }
 
 // exportCharter converts the recorded voting procedure of a decision to its form in a minutes file. It returns nil if c
@@ -172,8 +176,8 @@ func exportCharter(c *eventv1.Charter, shortIDs map[string]string) *Charter {
 	}
 
 	return &Charter{
-		Rule: exportRule(c.Rule, shortIDs), Ratification: Ratification(Word(c.Ratification)), Secret: c.Secret,
-		PrecommittedBy: shortIDs[c.PrecommittedBy], Electorate: ElectorateRule(Word(c.GetElectorate().GetRule())),
+		Rule: exportRule(c.Rule, shortIDs), Ratification: fromProto[Ratification](c.Ratification), Secret: c.Secret,
+		PrecommittedBy: shortIDs[c.PrecommittedBy], Electorate: fromProto[ElectorateRule](c.GetElectorate().GetRule()),
 		Confirmer: shortIDs[c.Confirmer], ConfirmWithinDays: int64(c.ConfirmWithinDays),
 	}
 }
@@ -186,28 +190,29 @@ func exportRule(r *eventv1.Rule, shortIDs map[string]string) *Rule {
 	}
 
 	rule := &Rule{
-		Method: Method(Word(r.Method)), Threshold: exportThreshold(r.Threshold), Base: Base(Word(r.Base)),
-		Tie: Tie(Word(r.Tie)), Chair: shortIDs[r.Chair], Holder: shortIDs[r.Holder], MinMembersFor: int64(r.MinMembersFor),
-		Requires: toConstituencies(r.Requires), MinSupport: exportFraction(r.MinSupport),
-		Dots: int64(r.Dots), Most: int64(r.Most), Count: Counting(Word(r.Counting)), Places: int64(r.Places),
+		Method: fromProto[Method](r.Method), Threshold: exportThreshold(r.Threshold), Base: fromProto[Base](r.Base),
+		Tie: fromProto[Tie](r.Tie), Chair: shortIDs[r.Chair], Holder: shortIDs[r.Holder],
+		MinMembersFor: int64(r.MinMembersFor), Requires: toConstituencies(r.Requires),
+		MinSupport: exportFraction(r.MinSupport), Dots: int64(r.Dots), Most: int64(r.Most),
+		Count: fromProto[Counting](r.Counting), Places: int64(r.Places),
 		Veto: translateIDs(shortIDs, r.Veto), RequiresFor: translateIDs(shortIDs, r.RequiresFor),
 	}
 	if rule.Method.AmongOptions() && rule.Tie == "" {
-		rule.Tie = TieDefer
+		rule.Tie = TieDefer // the default that Parse fills in for a choice among options
 	}
 
-	for _, part := range r.Constituencies {
+	for _, condition := range r.Constituencies {
 		rule.Constituencies = append(rule.Constituencies, ConstituencyRule{
-			Of: toConstituencies(part.Of), Threshold: exportThreshold(part.Threshold), Base: Base(Word(part.Base)),
-			MinPresent: int64(part.MinPresent),
+			Of: toConstituencies(condition.Of), Threshold: exportThreshold(condition.Threshold),
+			Base: fromProto[Base](condition.Base), MinPresent: int64(condition.MinPresent),
 		})
 	}
 
 	rule.Quorum = exportQuorum(r.Quorum)
-	if second := r.SecondCall; second != nil {
-		rule.SecondCall = &SecondCall{Quorum: exportQuorum(second.Quorum), AfterMinutes: int64(second.AfterMinutes)}
+	if repeat := r.SecondCall; repeat != nil {
+		rule.SecondCall = &SecondCall{Quorum: exportQuorum(repeat.Quorum), AfterMinutes: int64(repeat.AfterMinutes)}
 	}
-	if r.Call == decision.SecondCall {
+	if r.Call == decision.SecondCall { // this vote repeats one that missed its quorum
 		rule.Call = CallSecond
 	}
 

@@ -19,7 +19,7 @@ func (e *Elector) selection() *eventv1.Selection {
 		return nil
 	}
 
-	selection, marks := &eventv1.Selection{}, e.marks()
+	selection, marks := &eventv1.Selection{}, e.marksByOption()
 	for _, id := range slices.Sorted(maps.Keys(marks)) {
 		selection.Marks = append(selection.Marks, &eventv1.Mark{Option: id, Number: uint32(marks[id])})
 	}
@@ -38,13 +38,14 @@ func (e *Elector) setChoice(selection *eventv1.Selection, method eventv1.Method)
 			for len(ranking) < int(mark.Number) {
 				ranking = append(ranking, nil)
 			}
-			ranking[mark.Number-1] = append(ranking[mark.Number-1], mark.Option)
+			rankIndex := mark.Number - 1
+			ranking[rankIndex] = append(ranking[rankIndex], mark.Option)
 		}
 		e.Ranking = &ranking
 	default:
 		choices := Choices{}
 		for _, mark := range selection.Marks {
-			choices[mark.Option] = int64(mark.Number)
+			choices[mark.Option] = int64(mark.Number) // the dots (points) for the option
 		}
 		e.Choices = &choices
 	}
@@ -53,20 +54,21 @@ func (e *Elector) setChoice(selection *eventv1.Selection, method eventv1.Method)
 // exportLot returns how a tie in d was broken by drawing lots: the revealed random seed if there is one, and otherwise
 // the winners of the draw. It returns nil if no lots were drawn.
 func exportLot(d *decision.State) *Lot {
+	revealedSeed, isYesNo := d.Lot.Shown, len(d.Options) == 0
 	switch {
-	case d.Lot.Seq == 0:
+	case d.Lot.Seq == 0: // no draw is in the event log
 		return nil
-	case d.Lot.Shown != "":
-		return &Lot{Seed: d.Lot.Shown}
-	case len(d.Options) == 0 && d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED:
+	case revealedSeed != "":
+		return &Lot{Seed: revealedSeed}
+	case isYesNo && d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED:
 		return &Lot{Drawn: []string{string(ChoiceFor)}}
-	case len(d.Options) == 0:
+	case isYesNo:
 		return &Lot{Drawn: []string{string(ChoiceAgainst)}}
 	}
 
 	lot := &Lot{}
 	for _, id := range d.Winners {
-		if slices.Contains(d.Lot.Among, id) {
+		if slices.Contains(d.Lot.Among, id) { // the winner was one of the tied options
 			lot.Drawn = append(lot.Drawn, id)
 		}
 	}
@@ -76,20 +78,20 @@ func exportLot(d *decision.State) *Lot {
 
 // exportOptions converts the options of a decision. For a closed secret vote it adds each option's votes and rank,
 // because the file has no ballots from which to compute them.
-func exportOptions(d *decision.State, decrypt Open) (converted []Option) {
+func exportOptions(d *decision.State, decrypt Open) (options []Option) {
 	isClosedSecretVote := d.Charter.GetSecret() && d.Phase == decision.Closed
-	for i, o := range d.Options {
-		option := Option{ID: o.ID, Title: decrypt(o.Title)}
+	for i, recorded := range d.Options {
+		option := Option{ID: recorded.ID, Title: decrypt(recorded.Title)}
 		if isClosedSecretVote {
-			option.Votes = int64(d.OptionResult().Figure(i))
+			option.Votes = int64(d.OptionResult().Figure(i))  // the score of option i
 			if d.Outcome == eventv1.Outcome_OUTCOME_ADOPTED { // otherwise no option has won yet
-				option.Place = int64(slices.Index(d.Winners, o.ID) + 1)
+				option.Place = int64(slices.Index(d.Winners, recorded.ID) + 1) // 0 if it is not a winner
 			}
 		}
-		converted = append(converted, option)
+		options = append(options, option)
 	}
 
-	return converted
+	return options
 }
 
 // secretResult returns the result of a secret vote as the file gives it: the votes for each option, and the ids of the
@@ -101,13 +103,15 @@ func secretResult(options []Option) (votes []*eventv1.OptionFigure, winners []st
 		}
 	}
 
-	winning := slices.DeleteFunc(slices.Clone(options), func(o Option) bool { return o.Place == 0 })
+	hasLost := func(o Option) bool { return o.Place == 0 } // Place is the 1-based rank among the winners
+	winning := slices.DeleteFunc(slices.Clone(options), hasLost)
 	slices.SortStableFunc(winning, func(a, b Option) int { return cmp.Compare(a.Place, b.Place) })
 
-	return votes, convert(winning, func(o Option) string { return o.ID })
+	return votes, mapSlice(winning, func(o Option) string { return o.ID })
 }
 
-// optionCommands returns the options for a charter command. An option without a title gets its id as title.
+// optionCommands converts the options of a decision to their form in a command. An option without a title gets its id
+// as title.
 func optionCommands(options []Option) (converted []*commandv1.Option) {
 	for _, o := range options {
 		converted = append(converted, &commandv1.Option{Id: o.ID, Title: plaintext(cmp.Or(o.Title, o.ID))})

@@ -18,28 +18,30 @@ import (
 // This file converts the sources (questionnaires and focus groups) of a minutes file to commands.
 // record_sources_export.go converts them back.
 
-// answerReplies maps the group's reply to a questionnaire, as a minutes file spells it, to the value that events store.
-var answerReplies = map[Reply]eventv1.AnswerReply{
+// storedReplies maps the group's reply to a questionnaire, as a minutes file spells it, to the value that events store.
+var storedReplies = map[Reply]eventv1.AnswerReply{
 	ReplyAccepted: eventv1.AnswerReply_ANSWER_REPLY_YES,
 	ReplyPartly:   eventv1.AnswerReply_ANSWER_REPLY_PARTLY,
 	ReplyRefused:  eventv1.AnswerReply_ANSWER_REPLY_NO,
 }
 
-// recordSources adds a StateSources command if the item's questionnaires and focus groups in the file differ from those
-// of the recorded item. It ignores the sources that were run in Tavolo or imported with another session.
+// recordSources adds a StateSources command if the file lists other questionnaires and focus groups (sources) for an
+// item than the event log does. item is the file's version and recorded is the event log's.
 func (p *importPlan) recordSources(item, recorded Item, path string) {
 	buildCommand := func(sources []Source) *commandv1.StateSources {
-		c := &commandv1.StateSources{Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID()}
-		for _, s := range sources {
-			if !slices.Contains(p.recorded.FixedSources[item.ID], s.ID) {
-				c.Sources = append(c.Sources, p.sourceCommand(&s))
+		command := &commandv1.StateSources{Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID()}
+		for _, source := range sources {
+			// Skip the sources that were run in Tavolo or imported with another session.
+			if !slices.Contains(p.recorded.FixedSources[item.ID], source.ID) {
+				command.Sources = append(command.Sources, p.sourceCommand(&source))
 			}
 		}
-		return c
+		return command
 	}
 
-	if c := buildCommand(item.Sources); !proto.Equal(c, buildCommand(recorded.Sources)) {
-		p.add(path, p.openedAt, c)
+	fromFile, fromLog := buildCommand(item.Sources), buildCommand(recorded.Sources)
+	if !proto.Equal(fromFile, fromLog) {
+		p.add(path, p.openedAt, fromFile)
 	}
 }
 
@@ -66,14 +68,11 @@ func (p *importPlan) correctedSources(
 	item *Item, d *Decision, recorded *eventv1.SourcesConsulted,
 ) *eventv1.SourcesConsulted {
 	inFile := p.sourcesForDecision(item, d)
-	addsSource := slices.ContainsFunc(inFile.GetSources(), func(s *eventv1.ConsultedSource) bool {
-		return !slices.ContainsFunc(recorded.GetSources(), func(old *eventv1.ConsultedSource) bool {
-			return sameSource(old, s)
-		})
-	})
+	isNew := func(source *eventv1.ConsultedSource) bool { return !containsSource(recorded.GetSources(), source) }
+	addsSource := slices.ContainsFunc(inFile.GetSources(), isNew)
 
-	// For a live vote, only an added source counts as a change, which the ledger service then rejects. Missing sources
-	// are ignored, because older versions of Tavolo exported files without sources.
+	// If the vote was held live in Tavolo, ignore sources that the file lacks, because older versions exported files
+	// without sources. An added source still counts as a change, which the ledger service then rejects.
 	wasLiveVote := slices.Contains(p.recorded.HeldHere, d.ID)
 	switch {
 	case proto.Equal(inFile, recorded), !addsSource && wasLiveVote:
@@ -88,8 +87,8 @@ func (p *importPlan) correctedSources(
 // withSources sets the consulted questionnaires and focus groups on the OpenVoting command among steps, and returns
 // steps.
 func withSources(steps []Step, sources *eventv1.SourcesConsulted) []Step {
-	for _, s := range steps {
-		if openVoting := s.Command.GetOpenVoting(); openVoting != nil {
+	for _, step := range steps {
+		if openVoting := step.Command.GetOpenVoting(); openVoting != nil {
 			openVoting.Sources = sources
 		}
 	}
@@ -100,28 +99,30 @@ func withSources(steps []Step, sources *eventv1.SourcesConsulted) []Step {
 // as the ledger service does, so that importing the same file again finds no difference.
 func (p *importPlan) sourceCommand(source *Source) *commandv1.NewSource {
 	command := &commandv1.NewSource{
-		People: p.sourceParticipation(source), Title: plaintext(source.Title), ClosedAt: source.ClosedOn.noon(),
+		People: p.sourceParticipation(source), Title: plaintext(source.Title), ClosedAt: source.ClosedOn.noonTimestamp(),
 	}
 	for i, inFile := range source.Questions {
 		question := &commandv1.NewQuestion{Kind: inFile.kind(), Text: plaintext(inFile.Text)}
-		for _, o := range inFile.Options {
-			question.Options = append(question.Options, &commandv1.NewOption{Title: plaintext(o.Title)})
+		for _, option := range inFile.Options {
+			question.Options = append(question.Options, &commandv1.NewOption{Title: plaintext(option.Title)})
 		}
 
-		total := inFile.maskedResult(i, inFile.respondentCount(source))
-		if total != nil {
-			command.Results = append(command.Results, total)
+		result := inFile.maskedResult(i, inFile.respondentCount(source))
+		if result != nil {
+			command.Results = append(command.Results, result)
 		} else if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
-			// A file marks a scale only by its counts. Without them, the question would be exported as free text.
+			// A file marks a rating scale only by its counts, so a scale without counts would be exported as free text.
+			// Record it as free text too, so that the import and the export agree.
 			question.Kind = eventv1.QuestionKind_QUESTION_KIND_TEXT
 		}
 
 		command.Questions = append(command.Questions, question)
 	}
 
-	if r := source.Reply; r != nil {
+	if reply := source.Reply; reply != nil {
 		command.Reply = &commandv1.NewReply{
-			Reply: answerReplies[r.Outcome], Text: plaintext(r.Text), Due: string(r.Due), At: r.GivenOn.noon(),
+			Reply: storedReplies[reply.Outcome], Text: plaintext(reply.Text),
+			Due: string(reply.Due), At: reply.GivenOn.noonTimestamp(),
 		}
 	}
 
@@ -134,27 +135,28 @@ func (p *importPlan) sourceParticipation(source *Source) *eventv1.ConsultedSourc
 	participation := &eventv1.ConsultedSource{
 		FromMinutes: true, Answered: uint32(source.Answered.Total), Complete: source.hasFullBreakdown(),
 	}
-	if id := p.file.Initiative.ID + ":" + source.ID; source.Kind == SourceFocusGroup {
-		participation.Session = id
+	fullID := p.file.Initiative.ID + ":" + source.ID
+	if source.Kind == SourceFocusGroup { // the event log treats a focus group as a session
+		participation.Session = fullID
 	} else {
-		participation.Questionnaire = id
+		participation.Questionnaire = fullID
 	}
 
-	var employedAsked, employedAnswered int64
-	if e := source.EmployedUsers; e != nil {
-		employedAsked = e.Asked
-		if e.Answered != nil && participation.Complete {
-			employedAnswered = *e.Answered
+	var employedAsked, employedAnswered int64 // service users who are also employees of the department
+	if employed := source.EmployedUsers; employed != nil {
+		employedAsked = employed.Asked
+		if employed.Answered != nil && participation.Complete {
+			employedAnswered = *employed.Answered
 		}
 	}
 
-	respondents := source.AnsweredAtLeast
-	if source.Answered.By != nil {
-		respondents = &source.Answered.By
+	answeredCounts := source.AnsweredAtLeast
+	if source.Answered.By != nil { // exact counts by constituency, instead of lower bounds
+		answeredCounts = &source.Answered.By
 	}
 
 	participation.Asked = constituencyCounts(source.Asked, employedAsked)
-	participation.AnsweredBy = constituencyCounts(respondents, employedAnswered)
+	participation.AnsweredBy = constituencyCounts(answeredCounts, employedAnswered)
 	participation.Respondents = translateIDs(p.pseudonyms, source.Respondents)
 
 	return participation
@@ -162,14 +164,14 @@ func (p *importPlan) sourceParticipation(source *Source) *eventv1.ConsultedSourc
 
 // constituencyCounts converts a head count to a list sorted by constituency. employedUsers is the number of the service
 // users whom the department employs.
-func constituencyCounts(count *HeadCount, employedUsers int64) (counts []*eventv1.ConstituencyCount) {
-	people := headCountMap(count)
+func constituencyCounts(headCount *HeadCount, employedUsers int64) (counts []*eventv1.ConstituencyCount) {
+	people := headCountMap(headCount)
 	for _, code := range slices.Sorted(maps.Keys(people)) {
-		c := &eventv1.ConstituencyCount{Constituency: code, People: people[code]}
+		entry := &eventv1.ConstituencyCount{Constituency: code, People: people[code]}
 		if Constituency(code) == ConstituencyUser {
-			c.Employed = uint32(employedUsers)
+			entry.Employed = uint32(employedUsers)
 		}
-		counts = append(counts, c)
+		counts = append(counts, entry)
 	}
 
 	return counts
@@ -192,22 +194,23 @@ func (q *SourceQuestion) kind() eventv1.QuestionKind {
 // maskedResult returns the question's answer counts, after masking those that could identify a respondent. It returns
 // nil if no counts may be published. index is the question's position in its questionnaire.
 func (q *SourceQuestion) maskedResult(index int, respondents int64) *eventv1.QuestionResult {
-	outline := questionnaire.Outline(index, q.kind(), len(q.Options))
+	question := questionnaire.Outline(index, q.kind(), len(q.Options)) // has the option codes, but no texts
 	result := &eventv1.QuestionResult{Answered: uint32(respondents)}
 	for i, count := range q.counts() {
-		c := &eventv1.OptionCount{Option: outline.Options[i].Code, People: uint32(max(count, 0))}
+		people := max(count, 0) // a count that is already masked is negative
+		optionCount := &eventv1.OptionCount{Option: question.Options[i].Code, People: uint32(people)}
 		if count == AlmostAll {
-			c.Bound = eventv1.CountBound_COUNT_BOUND_ALMOST_ALL
+			optionCount.Bound = eventv1.CountBound_COUNT_BOUND_ALMOST_ALL
 		}
-		result.Counts = append(result.Counts, c)
+		result.Counts = append(result.Counts, optionCount)
 	}
 
-	return outline.ReleaseTotal(result)
+	return question.ReleaseTotal(result) // applies the privacy rules
 }
 
-// noon returns 12:00 Italian time on the day, which events use when the time of day is unknown. It returns nil for an
-// empty Day.
-func (d Day) noon() *timestamppb.Timestamp {
+// noonTimestamp returns 12:00 Italian time on the day, which events use when the time of day is unknown. It returns nil
+// for an empty Day.
+func (d Day) noonTimestamp() *timestamppb.Timestamp {
 	day, err := time.Parse(time.DateOnly, string(d))
 	if err != nil {
 		return nil

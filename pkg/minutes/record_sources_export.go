@@ -26,9 +26,8 @@ type SourceRecord struct {
 	Result *questionnaire.State
 }
 
-// addSources exports the questionnaires and focus groups (sources) of the last item in f. It also lists in each of the
-// item's decisions which sources informed it. record and decisions are the recorded state of that item and its
-// decisions.
+// addSources adds the questionnaires and focus groups (sources) to the last agenda item in f, and lists in each of its
+// decisions the sources that informed that decision. record and decisions are the recorded state of that item.
 func (r *Record) addSources(
 	f *File, record ItemRecord, decisions []DecisionRecord, shortIDs map[string]string, decrypt Open,
 ) {
@@ -37,21 +36,23 @@ func (r *Record) addSources(
 
 	// Collect the sources from imported minutes too. List those that were imported with this session first.
 	allSources := slices.Clone(runInTavolo)
-	for _, s := range record.StatedSources(r.fullSessionID()) {
-		source := SourceRecord{People: s.People, Title: s.Result.Title, ClosedAt: s.Result.ClosesAt, Result: s.Result}
+	for _, imported := range record.StatedSources(r.fullSessionID()) {
+		result := imported.Result
+		source := SourceRecord{People: imported.People, Title: result.Title, ClosedAt: result.ClosesAt, Result: result}
 		allSources = append(allSources, source)
-		if s.In == r.fullSessionID() {
+		if imported.In == r.fullSessionID() {
 			list.add(source)
 		}
 	}
 
 	for i, d := range decisions {
-		list.item.Decisions[i].Sources = new(list.addDecisionSources(d.Sources, allSources))
+		sourceIDs := list.addDecisionSources(d.Sources, allSources)
+		list.item.Decisions[i].Sources = &sourceIDs
 	}
 
 	// Also list the sources that prepared the item without informing any of its decisions.
 	for _, source := range runInTavolo {
-		if !list.has(source) && f.closedBySessionEnd(source) {
+		if !containsSource(list.participation, source.People) && f.closedBySessionEnd(source) {
 			list.add(source)
 		}
 	}
@@ -69,12 +70,13 @@ type sourceList struct {
 	decrypt       Open
 }
 
-// add appends a source to the item. If the item already has a source with the same id, the new id gets a suffix such as
-// "-2".
+// add appends a questionnaire or focus group (source) to the exported agenda item. If its id is already in use there,
+// the id gets a suffix such as "-2".
 func (l *sourceList) add(record SourceRecord) {
 	source := l.file.exportSource(record, l.shortIDs, l.decrypt)
 
-	stem := source.ID[:min(len(source.ID), MaxIDLength-len("-1000"))]
+	const maxStemLength = MaxIDLength - len("-1000") // leaves room for the suffix
+	stem := source.ID[:min(len(source.ID), maxStemLength)]
 	isTaken := func(other Source) bool { return other.ID == source.ID }
 	for n := 2; slices.ContainsFunc(l.item.Sources, isTaken); n++ {
 		source.ID = stem + "-" + strconv.Itoa(n)
@@ -84,25 +86,24 @@ func (l *sourceList) add(record SourceRecord) {
 	l.participation = append(l.participation, record.People)
 }
 
-// has reports whether the list already contains the questionnaire or focus group.
-func (l *sourceList) has(record SourceRecord) bool {
-	return slices.ContainsFunc(l.participation, func(p *eventv1.ConsultedSource) bool {
-		return sameSource(p, record.People)
-	})
+// containsSource reports whether list has an entry for the same questionnaire or focus group as wanted.
+func containsSource(list []*eventv1.ConsultedSource, wanted *eventv1.ConsultedSource) bool {
+	return slices.ContainsFunc(list, func(entry *eventv1.ConsultedSource) bool { return sameSource(entry, wanted) })
 }
 
-// addDecisionSources returns the ids of the questionnaires and focus groups (sources) that informed a decision. It adds
-// any that are missing to the item.
+// addDecisionSources returns the file's ids for the questionnaires and focus groups (sources) that informed a decision.
+// It adds each source that the exported item does not list yet.
 //
-// atOpening has each source's respondents at the time voting opened, from which roles are computed. If they differ
-// between two votes, for example after a withdrawal, the item lists the source twice.
+// atOpening has each source's respondents at the time voting opened; roles are computed from them. A source is listed
+// twice if its respondents differed between two votes, for example because someone withdrew their answers.
 func (l *sourceList) addDecisionSources(atOpening []*eventv1.ConsultedSource, allSources []SourceRecord) []string {
 	ids := []string{} // not nil, so that the file says "sources: []"
-	for _, people := range atOpening {
-		index := slices.IndexFunc(l.participation, func(p *eventv1.ConsultedSource) bool { return proto.Equal(p, people) })
+	for _, participation := range atOpening {
+		isIdentical := func(listed *eventv1.ConsultedSource) bool { return proto.Equal(listed, participation) }
+		index := slices.IndexFunc(l.participation, isIdentical)
 		if index < 0 {
-			source := findSource(allSources, people)
-			source.People = people
+			source := findSource(allSources, participation)
+			source.People = participation
 			l.add(source)
 			index = len(l.participation) - 1
 		}
@@ -112,8 +113,8 @@ func (l *sourceList) addDecisionSources(atOpening []*eventv1.ConsultedSource, al
 	return ids
 }
 
-// omitDefaults shortens the exported file. By default, a decision uses all sources (questionnaires and focus groups) of
-// its agenda item, so a decision that lists them all needs no list.
+// omitDefaults removes a decision's list of sources (questionnaires and focus groups) if the list names every source of
+// the agenda item. That is the default, so the exported file does not need it.
 func (l *sourceList) omitDefaults() {
 	// Keep the lists if the dates alone do not show that every source closed before the votes.
 	if slices.ContainsFunc(l.item.Sources, l.file.closedOnOrAfterSessionDay) {
@@ -130,8 +131,8 @@ func (l *sourceList) omitDefaults() {
 // closedBySessionEnd reports whether a questionnaire or focus group closed by the end of the session. If the session
 // has no end time, any time on the day of the session qualifies.
 func (f *File) closedBySessionEnd(source SourceRecord) bool {
-	onDayOfOpenSession := f.Session.ClosedAt.IsZero() && formatDay(source.ClosedAt) == formatDay(f.end())
-	return onDayOfOpenSession || !source.ClosedAt.After(f.end())
+	onDayOfOpenSession := f.Session.ClosedAt.IsZero() && formatDay(source.ClosedAt) == formatDay(f.sessionEnd())
+	return onDayOfOpenSession || !source.ClosedAt.After(f.sessionEnd())
 }
 
 // sameSource reports whether a and b refer to the same questionnaire or focus group.
@@ -142,18 +143,18 @@ func sameSource(a, b *eventv1.ConsultedSource) bool {
 // findSource returns the entry of sources that refers to the same questionnaire or focus group as wanted, or the zero
 // value.
 func findSource(sources []SourceRecord, wanted *eventv1.ConsultedSource) SourceRecord {
-	for _, s := range sources {
-		if sameSource(s.People, wanted) {
-			return s
+	for _, source := range sources {
+		if sameSource(source.People, wanted) {
+			return source
 		}
 	}
 	return SourceRecord{}
 }
 
-// fixedSources returns the ids of the item's questionnaires and focus groups that an import of this session must not
-// change. These are all except the ones that were imported with this session. session is the recorded session as a
-// file, or nil.
-func (r *Record) fixedSources(record ItemRecord, session *File) (ids []string) {
+// protectedSourceIDs returns the ids of the item's questionnaires and focus groups that an import of this session must
+// not change. An import may change only those that were imported with the same session. session is the recorded session
+// as a file, or nil.
+func (r *Record) protectedSourceIDs(record ItemRecord, session *File) (ids []string) {
 	for _, link := range record.Sources {
 		ids = append(ids, localIDOf(link.Questionnaire+link.Session)) // only one of the two is set
 	}
@@ -163,9 +164,10 @@ func (r *Record) fixedSources(record ItemRecord, session *File) (ids []string) {
 	}
 
 	importedWithSession := map[string]bool{}
-	for _, s := range record.Stated { // the sources from imported minutes
-		if s.In == r.fullSessionID() {
-			importedWithSession[localIDOf(decision.SourceID(s.People))] = true
+	for _, imported := range record.Stated { // the sources from imported minutes
+		if imported.In == r.fullSessionID() {
+			fullID := decision.SourceID(imported.People)
+			importedWithSession[localIDOf(fullID)] = true
 		}
 	}
 

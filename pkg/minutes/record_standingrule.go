@@ -12,10 +12,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file converts standing rules (a group's default voting rules) between minutes files and the event log.
-
-// LacksStandingRule reports whether f has a default voting rule (standing rule) that is not recorded yet. Only then
-// must the caller load r.Decided before calling Steps.
+// LacksStandingRule reports whether f has a default voting rule (standing rule) that is not recorded yet. If so, the
+// caller must fill r.Decided before calling Steps; otherwise that list is not needed.
 func (r *Recorded) LacksStandingRule(f *File) bool {
 	inFile := f.Initiative.StandingRule
 	equalsFileRule := func(recorded json.RawMessage) bool { return equalJSON(recorded, *inFile) }
@@ -45,22 +43,22 @@ func (p *importPlan) recordStandingRule() {
 // defaultRule returns the group's default voting rule from the file. It returns nil if there is none, or if it took
 // effect after the session.
 func (p *importPlan) defaultRule() *eventv1.Rule {
-	s := p.file.Initiative.StandingRule
-	if s == nil || p.file.Session.OpenedAt.Before(s.Since.Begins()) {
+	standingRule := p.file.Initiative.StandingRule
+	if standingRule == nil || p.file.Session.OpenedAt.Before(standingRule.Since.Begins()) {
 		return nil
 	}
-	return p.ruleMessage(s.Rule)
+	return p.ruleMessage(standingRule.Rule)
 }
 
 // standingRules returns the group's recorded default voting rules, each encoded as in a JSON minutes file so that an
 // import can compare them.
 func (r *Record) standingRules(decrypt Open) (rules []json.RawMessage) {
-	for _, s := range r.Initiative.StandingRules {
-		if s.Rule == nil {
+	for _, standingRule := range r.Initiative.StandingRules {
+		if standingRule.Rule == nil {
 			continue
 		}
-		if text, err := json.Marshal(exportStandingRule(&s, decrypt)); err == nil {
-			rules = append(rules, text)
+		if encoded, err := json.Marshal(exportStandingRule(&standingRule, decrypt)); err == nil {
+			rules = append(rules, encoded)
 		}
 	}
 
@@ -69,28 +67,30 @@ func (r *Record) standingRules(decrypt Open) (rules []json.RawMessage) {
 
 // exportStandingRule converts a group's recorded default voting rule to its form in a minutes file.
 func exportStandingRule(s *initiative.StandingRule, decrypt Open) StandingRule {
-	rule := StandingRule{Source: decrypt(s.Source), Since: toDay(s.Since), Rule: exportRule(s.Rule, map[string]string{})}
+	noShortIDs := map[string]string{} // a default rule names no people
+	rule := StandingRule{Source: decrypt(s.Source), Since: toDay(s.Since), Rule: exportRule(s.Rule, noShortIDs)}
 	if rule.Source == "" {
 		rule.Source = "?" // the text was erased, but the key is required
 	}
 	return rule
 }
 
-// commonStandingRule returns the group's default voting rule (standing rule) to write into the file. That is the rule
-// that applied to the decisions without a rule of their own. It returns nil if there is none.
+// commonStandingRule returns the group's default voting rule (standing rule) to write into the file. It is the rule
+// that was applied to the session's decisions that have no rule of their own. It returns nil if there is no such rule.
 func (r *Record) commonStandingRule(forComparison bool) *initiative.StandingRule {
 	var common *initiative.StandingRule
 	for _, d := range r.Decisions {
-		if !d.isIncluded(forComparison) || d.Stated.GetRule() != nil {
-			continue // not in the file, or has its own rule
+		hasOwnRule := d.Stated.GetRule() != nil
+		if !d.isIncluded(forComparison) || hasOwnRule {
+			continue
 		}
-		if !d.Charter.GetStandingRule() {
+		if usesDefaultRule := d.Charter.GetStandingRule(); !usesDefaultRule {
 			// This decision had no rule at all, which a file with a default rule cannot express. The export then writes
 			// each decision's rule separately.
 			return nil
 		}
 
-		var since time.Time
+		var since time.Time // a default rule is identified by its start date
 		if d.StandingSince != nil {
 			since = d.StandingSince.AsTime()
 		}

@@ -22,10 +22,10 @@ func (p *importPlan) recordItem(item Item, path string) {
 	p.proposeOrUpdateItem(item, path)
 
 	for i, document := range item.Documents {
-		isLinked := slices.ContainsFunc(p.recorded.Items[item.ID].Documents, func(linked Document) bool {
-			return linked.URL == document.URL && linked.Title == document.Title
+		isAttached := slices.ContainsFunc(p.recorded.Items[item.ID].Documents, func(attached Document) bool {
+			return attached.URL == document.URL && attached.Title == document.Title
 		})
-		if !isLinked {
+		if !isAttached {
 			p.add(path+".documents["+strconv.Itoa(i)+"]", p.openedAt, &commandv1.LinkAttachment{
 				Workspace: p.workspaceID(), Item: p.itemID(item.ID), Title: plaintext(document.Title),
 				Url: plaintext(document.URL), By: p.pseudonyms[document.By],
@@ -41,13 +41,13 @@ func (p *importPlan) recordRejectedItems() {
 		if _, exists := p.recorded.Items[item.ID]; !exists {
 			path := "refused_items[" + strconv.Itoa(i) + "]"
 			p.recordItem(item, path)
-			p.rejectNewItem(item, path)
+			p.rejectIfNeverAdmitted(item, path)
 		}
 	}
 }
 
-// addItemRejection adds the command that rejects an item for the agenda, if the file gives a reason for that.
-func (p *importPlan) addItemRejection(item Item, path string) {
+// addRejectionIfAny adds the command that rejects an item for the agenda, if the file gives a reason for that.
+func (p *importPlan) addRejectionIfAny(item Item, path string) {
 	if item.RefusedBecause != "" {
 		p.add(path+".refused_because", p.openedAt, &commandv1.RefuseItem{
 			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Reason: plaintext(item.RefusedBecause),
@@ -55,11 +55,11 @@ func (p *importPlan) addItemRejection(item Item, path string) {
 	}
 }
 
-// rejectNewItem adds the rejection of a newly imported item, unless the item was later admitted to the agenda. Call it
-// after adding the item's contributions and decisions, because a rejected item accepts no more of them.
-func (p *importPlan) rejectNewItem(item Item, path string) {
+// rejectIfNeverAdmitted adds the command that rejects a newly imported item for the agenda, if the file says that it
+// was rejected and not admitted later. Call it last, because a rejected item accepts no contributions or decisions.
+func (p *importPlan) rejectIfNeverAdmitted(item Item, path string) {
 	if _, isRecorded := p.recorded.Items[item.ID]; !isRecorded && item.AdmittedBecause == "" {
-		p.addItemRejection(item, path)
+		p.addRejectionIfAny(item, path)
 	}
 }
 
@@ -72,7 +72,8 @@ func (p *importPlan) recordNewDecision(itemIndex, decisionIndex int) {
 	if len(d.CorrectedBecause) > 0 {
 		// The file has only the corrected version. Record just the question as the original, and the full decision as
 		// its correction.
-		p.steps = append(p.steps, steps[0])
+		poseQuestionStep := steps[0]
+		p.steps = append(p.steps, poseQuestionStep)
 		p.replaceDecision(itemIndex, decisionIndex, steps, d.CorrectedBecause)
 	} else {
 		p.steps = append(p.steps, steps...)
@@ -104,9 +105,8 @@ func exportItem(record ItemRecord, shortIDs map[string]string, decrypt Open) Ite
 		Documents: exportDocuments(record.State, shortIDs, decrypt), RefusedBecause: decrypt(record.RefusedBecause),
 	}
 
-	// Wordings are the item's earlier titles.
-	for _, w := range record.Wordings {
-		if title := decrypt(w.Title); title != "" {
+	for _, earlierVersion := range record.Wordings {
+		if title := decrypt(earlierVersion.Title); title != "" { // erased titles are empty
 			exported.EarlierTitles = append(exported.EarlierTitles, title)
 		}
 	}
@@ -123,7 +123,9 @@ func exportItem(record ItemRecord, shortIDs map[string]string, decrypt Open) Ite
 // the minutes of two sessions, or of none.
 func (r *Record) refusedItems() (items []ItemRecord) {
 	for _, item := range r.Items {
-		if !item.RefusedAt.IsZero() && !slices.Contains(r.Session.Items, item.ID) && r.isDuringSession(item.RefusedAt) {
+		wasRejected := !item.RefusedAt.IsZero()
+		isOnAgenda := slices.Contains(r.Session.Items, item.ID)
+		if wasRejected && !isOnAgenda && r.isDuringSession(item.RefusedAt) {
 			items = append(items, item)
 		}
 	}
@@ -133,17 +135,20 @@ func (r *Record) refusedItems() (items []ItemRecord) {
 // isDuringSession reports whether a time lies between the announcement of the session and its end. Without a recorded
 // end, the session lasts until the end of its day.
 func (r *Record) isDuringSession(t time.Time) bool {
-	s := r.Session
-	if t.Before(s.PreparedAt) {
+	session := r.Session
+	if announcedAt := session.PreparedAt; t.Before(announcedAt) {
 		return false
 	}
-	isOnDayOfOpenSession := s.ClosedAt.IsZero() && formatDay(t) == formatDay(s.OpenedAt)
-	return !t.After(laterTime(s.OpenedAt, s.ClosedAt)) || isOnDayOfOpenSession
+	if session.ClosedAt.IsZero() && formatDay(t) == formatDay(session.OpenedAt) {
+		return true
+	}
+	end := laterTime(session.OpenedAt, session.ClosedAt)
+	return !t.After(end)
 }
 
-// clearNonParticipants removes references to authors who are not in f.Participants. It covers documents, proposals to
-// settle a dispute, and rejected agenda items. These authors cannot simply be added to the participants, because they
-// would then count in the decisions.
+// clearNonParticipants clears each author id that is not in f.Participants. It covers the authors of documents, of
+// proposals to settle a dispute, and of rejected agenda items. Adding these people as participants is not an option,
+// because they would then count in the decisions.
 func (f *File) clearNonParticipants() {
 	isParticipant := map[string]bool{}
 	for _, p := range f.Participants {
@@ -178,8 +183,8 @@ func (f *File) clearNonParticipants() {
 
 // exportDocuments returns the links that are attached to an agenda item, except those that were erased.
 func exportDocuments(state *item.State, shortIDs map[string]string, decrypt Open) (documents []Document) {
-	for _, a := range state.Attachments {
-		document := Document{Title: decrypt(a.Title), URL: decrypt(a.URL), By: shortIDs[a.By]}
+	for _, attachment := range state.Attachments {
+		document := Document{Title: decrypt(attachment.Title), URL: decrypt(attachment.URL), By: shortIDs[attachment.By]}
 		if document.Title != "" && document.URL != "" { // erased texts are empty
 			documents = append(documents, document)
 		}
@@ -187,12 +192,13 @@ func exportDocuments(state *item.State, shortIDs map[string]string, decrypt Open
 	return documents
 }
 
-// recordDispute adds the commands that replay a dispute about the minutes of a newly imported decision: the dispute,
-// the proposals to settle it, and its end. A missing or too early time is moved forward to that of the preceding step.
+// recordDispute adds the commands that replay a complaint (dispute) about the minutes of a newly imported decision: the
+// complaint, the proposals to settle it, and its end.
 func (p *importPlan) recordDispute(dispute Dispute, decisionID, path string) {
 	workspaceID := p.workspaceID()
 	disputant := p.pseudonyms[dispute.By]
-	raisedAt := laterTime(dispute.At, p.file.end())
+	// If the time of a step is missing or too early, use the time of the preceding step.
+	raisedAt := laterTime(dispute.At, p.file.sessionEnd())
 	proposedAt := laterTime(dispute.ProposedAt, raisedAt)
 	endedAt := laterTime(dispute.EndedAt, proposedAt)
 
@@ -214,12 +220,14 @@ func (p *importPlan) recordDispute(dispute Dispute, decisionID, path string) {
 	})
 
 	for _, earlier := range dispute.EarlierProposals {
-		propose(laterTime(earlier.At, raisedAt), earlier.By, earlier.Text)
+		earlierAt := laterTime(earlier.At, raisedAt)
+		propose(earlierAt, earlier.By, earlier.Text)
 		if earlier.Declined {
-			reply(laterTime(earlier.At, raisedAt), false, earlier.Answer)
+			const agreed = false
+			reply(earlierAt, agreed, earlier.Answer)
 		}
 	}
-	if dispute.Proposal != "" || dispute.ProposedBy != "" {
+	if dispute.hasProposal() {
 		propose(proposedAt, dispute.ProposedBy, dispute.Proposal)
 	}
 
@@ -230,7 +238,7 @@ func (p *importPlan) recordDispute(dispute Dispute, decisionID, path string) {
 		add(endedAt, &commandv1.WithdrawDispute{
 			Workspace: workspaceID, Decision: decisionID, By: disputant, Text: plaintext(dispute.Answer),
 		})
-	case DisputeLapsed:
+	case DisputeLapsed: // the proposal got no answer in time
 		add(endedAt, &commandv1.LapseDispute{Workspace: workspaceID, Decision: decisionID, ContestedBy: disputant})
 	}
 }
@@ -242,13 +250,14 @@ func laterTime(a, b time.Time) time.Time {
 	return b
 }
 
-// exportDisputes returns the disputes about a decision in the order in which they were raised.
+// exportDisputes returns the ended and the open complaints (disputes) about the minutes of a decision, oldest first.
 func exportDisputes(d DecisionRecord, shortIDs map[string]string, decrypt Open) (disputes []Dispute) {
 	for _, recorded := range slices.Concat(d.Settled, d.Disputes) {
+		raisedAt, endedAt := recorded.Since, recorded.At
 		dispute := Dispute{
-			By: shortIDs[recorded.By], Text: decrypt(recorded.Text), At: recorded.Since,
+			By: shortIDs[recorded.By], Text: decrypt(recorded.Text), At: raisedAt,
 			ProposedBy: shortIDs[recorded.ProposedBy], Proposal: decrypt(recorded.Proposal), ProposedAt: recorded.ProposedAt,
-			Answer: decrypt(recorded.Answer), EndedAt: recorded.At,
+			Answer: decrypt(recorded.Answer), EndedAt: endedAt,
 		}
 		for _, earlier := range recorded.Earlier {
 			dispute.EarlierProposals = append(dispute.EarlierProposals, Settlement{
@@ -258,12 +267,12 @@ func exportDisputes(d DecisionRecord, shortIDs map[string]string, decrypt Open) 
 		}
 
 		switch {
-		case !recorded.At.IsZero(): // the dispute has ended
+		case !endedAt.IsZero():
 			dispute.Ended = disputeEnd(recorded)
 			if dispute.Ended == DisputeTakenBack {
-				dispute.Answer = decrypt(recorded.How) // the text that ended the dispute
+				dispute.Answer = decrypt(recorded.How) // the comment on the withdrawal
 			}
-		case recorded.Declined:
+		case recorded.Declined: // the latest proposal was declined, and the dispute is still open
 			dispute.Ended = DisputeDeclined
 		}
 
@@ -277,14 +286,14 @@ func exportDisputes(d DecisionRecord, shortIDs map[string]string, decrypt Open) 
 // disputeEnd returns how a dispute ended. Events written by older versions do not record that, so the default is
 // DisputeTakenBack (withdrawn).
 func disputeEnd(recorded decision.Dispute) DisputeEnd {
-	return cmp.Or(DisputeEnd(Word(recorded.End)), DisputeTakenBack)
+	return cmp.Or(fromProto[DisputeEnd](recorded.End), DisputeTakenBack)
 }
 
 // SetCorrectionReason sets reason on every CorrectDecision command in steps that has no reason yet.
 func SetCorrectionReason(steps []Step, reason string) {
-	for _, s := range steps {
-		if c := s.Command.GetCorrectDecision(); c != nil && c.Reason == nil {
-			c.Reason = plaintext(reason)
+	for _, step := range steps {
+		if correction := step.Command.GetCorrectDecision(); correction != nil && correction.Reason == nil {
+			correction.Reason = plaintext(reason)
 		}
 	}
 }

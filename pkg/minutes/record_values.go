@@ -12,15 +12,15 @@ import (
 
 // This file converts the charters, rules and enumerations of a minutes file to protobuf messages.
 
-// charter converts the voting procedure of a decision in a minutes file to the message that events store.
-func (p *importPlan) charter(charter *Charter) *eventv1.Charter {
+// charterMessage converts the voting procedure of a decision in a minutes file to the message that events store.
+func (p *importPlan) charterMessage(charter *Charter) *eventv1.Charter {
 	message := &eventv1.Charter{
-		Rule: p.ruleMessage(charter.Rule), Ratification: enumValue[eventv1.Ratification](charter.Ratification),
+		Rule: p.ruleMessage(charter.Rule), Ratification: toProto[eventv1.Ratification](charter.Ratification),
 		Secret: charter.Secret, PrecommittedBy: p.pseudonyms[charter.PrecommittedBy],
 		Confirmer: p.pseudonyms[charter.Confirmer], ConfirmWithinDays: uint32(charter.ConfirmWithinDays),
 	}
 	if charter.Electorate != "" {
-		message.Electorate = &eventv1.Electorate{Rule: enumValue[eventv1.ElectorateRule](charter.Electorate)}
+		message.Electorate = &eventv1.Electorate{Rule: toProto[eventv1.ElectorateRule](charter.Electorate)}
 	}
 	return message
 }
@@ -33,29 +33,29 @@ func (p *importPlan) ruleMessage(r *Rule) *eventv1.Rule {
 	}
 
 	message := &eventv1.Rule{
-		Method: enumValue[eventv1.Method](r.Method), Threshold: thresholdMessage(r.Threshold),
-		Base: enumValue[eventv1.Base](r.Base), Tie: enumValue[eventv1.Tie](r.Tie),
+		Method: toProto[eventv1.Method](r.Method), Threshold: thresholdMessage(r.Threshold),
+		Base: toProto[eventv1.Base](r.Base), Tie: toProto[eventv1.Tie](r.Tie),
 		MinMembersFor: uint32(r.MinMembersFor), Chair: p.pseudonyms[r.Chair], Holder: p.pseudonyms[r.Holder],
 		MinSupport: fractionMessage(r.MinSupport), Dots: uint32(r.Dots), Most: uint32(r.Most),
-		Counting: enumValue[eventv1.Counting](r.Count), Places: uint32(r.Places),
-		Requires: convert(r.Requires, func(code Constituency) string { return string(code) }),
+		Counting: toProto[eventv1.Counting](r.Count), Places: uint32(r.Places),
+		Requires: mapSlice(r.Requires, func(code Constituency) string { return string(code) }),
 		Veto:     translateIDs(p.pseudonyms, r.Veto), RequiresFor: translateIDs(p.pseudonyms, r.RequiresFor),
 	}
 
-	for _, part := range r.Constituencies {
+	for _, condition := range r.Constituencies {
 		message.Constituencies = append(message.Constituencies, &eventv1.ConstituencyRule{
-			Of: toStrings(part.Of), Threshold: thresholdMessage(part.Threshold),
-			Base: enumValue[eventv1.Base](part.Base), MinPresent: uint32(part.MinPresent),
+			Of: toStrings(condition.Of), Threshold: thresholdMessage(condition.Threshold),
+			Base: toProto[eventv1.Base](condition.Base), MinPresent: uint32(condition.MinPresent),
 		})
 	}
 
 	message.Quorum = quorumMessage(r.Quorum)
-	if second := r.SecondCall; second != nil {
+	if repeat := r.SecondCall; repeat != nil {
 		message.SecondCall = &eventv1.SecondCall{
-			Quorum: quorumMessage(second.Quorum), AfterMinutes: uint32(second.AfterMinutes),
+			Quorum: quorumMessage(repeat.Quorum), AfterMinutes: uint32(repeat.AfterMinutes),
 		}
 	}
-	if r.Call == CallSecond {
+	if r.Call == CallSecond { // this vote repeats one that missed its quorum
 		message.Call = decision.SecondCall
 	}
 
@@ -127,7 +127,7 @@ func tallyMessage(t *Tally) *eventv1.Tally {
 	}
 	return &eventv1.Tally{
 		For: uint64(t.For), Against: uint64(t.Against), Abstain: uint64(t.Abstain),
-		AbstainUnknown: t.AbstainUnknown && t.Abstain == 0,
+		AbstainUnknown: t.AbstainUnknown && t.Abstain == 0, // a stated number overrides the flag
 	}
 }
 
@@ -145,37 +145,46 @@ type protoEnum interface {
 	protoreflect.Enum
 }
 
-// enumValue returns the protobuf enum value for its spelling in a minutes file, for example STANDING_BINDING_VOTE for
+// toProto returns the protobuf enum value for its spelling in a minutes file, for example STANDING_BINDING_VOTE for
 // "binding_vote". It returns the unspecified value for an empty or unknown word.
-func enumValue[E protoEnum, W ~string](word W) E {
-	var e E
+func toProto[E protoEnum, W ~string](word W) E {
+	var unspecified E
 	if word == "" {
-		return e
+		return unspecified
 	}
 
-	values := e.Descriptor().Values()
-	prefix := strings.TrimSuffix(string(values.ByNumber(0).Name()), "UNSPECIFIED")
-	if v := values.ByName(protoreflect.Name(prefix + strings.ToUpper(string(word)))); v != nil {
-		return E(v.Number())
+	values := unspecified.Descriptor().Values()
+	name := enumPrefix(values) + strings.ToUpper(string(word))
+	if value := values.ByName(protoreflect.Name(name)); value != nil {
+		return E(value.Number())
 	}
 
-	return e
+	return unspecified
 }
+
+// enumPrefix returns the common prefix of an enum's value names, for example "STANDING_" for STANDING_UNSPECIFIED.
+func enumPrefix(values protoreflect.EnumValueDescriptors) string {
+	zeroValueName := string(values.ByNumber(0).Name())
+	return strings.TrimSuffix(zeroValueName, "UNSPECIFIED")
+}
+
+// fromProto converts a protobuf enum value to the file's enumeration type W; see Word.
+func fromProto[W ~string](e protoreflect.Enum) W { return W(Word(e)) }
 
 // Word returns the spelling of a protobuf enum value in a minutes file, for example "binding_vote" for
 // STANDING_BINDING_VOTE. It returns "" for the unspecified value.
 func Word(e protoreflect.Enum) string {
 	values := e.Descriptor().Values()
-	v := values.ByNumber(e.Number())
-	if v == nil || v.Number() == 0 {
+	value := values.ByNumber(e.Number())
+	if value == nil || value.Number() == 0 {
 		return ""
 	}
-	prefix := strings.TrimSuffix(string(values.ByNumber(0).Name()), "UNSPECIFIED")
-	return strings.ToLower(strings.TrimPrefix(string(v.Name()), prefix))
+	name := strings.TrimPrefix(string(value.Name()), enumPrefix(values))
+	return strings.ToLower(name)
 }
 
-// convert returns the result of conversion for each element, or nil if there are none.
-func convert[From, To any](list []From, conversion func(From) To) (converted []To) {
+// mapSlice returns the result of conversion for each element, or nil if there are none.
+func mapSlice[From, To any](list []From, conversion func(From) To) (converted []To) {
 	for _, element := range list {
 		converted = append(converted, conversion(element))
 	}
@@ -184,5 +193,5 @@ func convert[From, To any](list []From, conversion func(From) To) (converted []T
 
 // translateIDs looks up each id in translations, for example to convert short ids to pseudonyms.
 func translateIDs(translations map[string]string, ids []string) []string {
-	return convert(ids, func(id string) string { return translations[id] })
+	return mapSlice(ids, func(id string) string { return translations[id] })
 }

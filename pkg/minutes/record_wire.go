@@ -38,11 +38,11 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 	}
 
 	if r.Session != nil {
-		var b bytes.Buffer
-		if err := Write(&b, r.Session, "json"); err != nil {
+		var sessionJSON bytes.Buffer
+		if err := Write(&sessionJSON, r.Session, "json"); err != nil {
 			return nil, err
 		}
-		wire.Session = b.Bytes()
+		wire.Session = sessionJSON.Bytes()
 	}
 
 	return json.Marshal(wire)
@@ -52,7 +52,7 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 func (r *Recorded) UnmarshalJSON(data []byte) error {
 	var wire recordedWire
 	if err := json.Unmarshal(data, &wire); err != nil {
-		return fmt.Errorf("decode recorded session: %w", err)
+		return fmt.Errorf("decode the JSON of a recorded session: %w", err)
 	}
 
 	*r = Recorded{
@@ -66,13 +66,14 @@ func (r *Recorded) UnmarshalJSON(data []byte) error {
 		return nil
 	}
 
-	parser := &reader{file: "recorded"}
+	// The session is encoded as a minutes file.
+	parser := &reader{fileName: "recorded"}
 	root := parser.readTree(wire.Session)
 	if root == nil {
 		return parser.err()
 	}
 
-	f := fileKeyTable.read(parser, root)
-	r.Session = &f
+	session := fileKeyTable.read(parser, root)
+	r.Session = &session
 	return parser.err()
 }

@@ -13,7 +13,7 @@ type Source struct {
 	ClosedOn Day        `json:"closed_on,omitempty"` // "" = before the session
 	// Asked counts the people who received the questionnaire or attended the focus group. It is nil if that is unknown.
 	Asked *HeadCount `json:"asked,omitempty"`
-	// Answered counts the people who answered, or spoke in the focus group.
+	// Answered counts the people who answered the questionnaire or spoke in the focus group.
 	Answered Answered `json:"answered"`
 	// AnsweredAtLeast gives a lower bound on the respondents of each constituency. It is used when Answered has only a
 	// total.
@@ -65,7 +65,7 @@ type SourceQuestion struct {
 	Text string `json:"text"`
 	// Several is true for a multiple-choice question.
 	Several bool `json:"several,omitempty"`
-	// Answered is the number of people who answered this question. If it is 0, respondentCount derives the number.
+	// Answered is the number of people who answered this question, or 0 if the file omits that number.
 	Answered    int64          `json:"answered,omitempty"`
 	Options     []SourceOption `json:"options,omitempty"`
 	NoneOfThese Count          `json:"none_of_these,omitempty"` // people who chose no option; only with Several
@@ -82,7 +82,7 @@ type SourceOption struct {
 }
 
 // Count is a number of respondents. A negative value is a placeholder for a number that is masked because it could
-// identify them.
+// identify a respondent.
 type Count int64
 
 // The placeholders for masked counts.
@@ -96,11 +96,13 @@ var countWords = map[Count]string{FewOrNone: "few_or_none", AlmostAll: "almost_a
 
 // MarshalJSON writes a number, or the word for a masked count, such as "almost_all".
 func (c Count) MarshalJSON() ([]byte, error) {
-	if c < 0 {
+	if c.isMasked() {
 		return json.Marshal(countWords[c])
 	}
 	return json.Marshal(int64(c))
 }
+
+func (c Count) isMasked() bool { return c < 0 }
 
 // SourceReply is the group's reply to the respondents of a questionnaire, saying what it will do with their answers.
 type SourceReply struct {
@@ -112,57 +114,62 @@ type SourceReply struct {
 	GivenOn Day `json:"given_on,omitempty"` // "" = by the end of the session
 }
 
-// counts returns the counts of a question in the order of its options.
+// counts returns the question's answer counts in order: one for each point of its scale or for each option, and then,
+// for multiple choice, the count of "none of these".
 func (q *SourceQuestion) counts() []Count {
 	counts := slices.Clone(q.Ratings)
-	for _, o := range q.Options {
-		counts = append(counts, o.People)
+	for _, option := range q.Options {
+		counts = append(counts, option.People)
 	}
 
-	if q.Several {
+	if q.Several { // multiple choice
 		counts = append(counts, q.NoneOfThese)
 	}
 
 	return counts
 }
 
-// sum adds up the question's counts, skipping those that are masked. exact is false if any count is masked.
-func (q *SourceQuestion) sum() (people int64, exact bool) {
-	exact = true
-	for _, c := range q.counts() {
-		if c < 0 {
-			exact = false
+// sumCounts adds up the question's answer counts. It skips counts that are masked for privacy; isExact is then false.
+func (q *SourceQuestion) sumCounts() (sum int64, isExact bool) {
+	isExact = true
+	for _, count := range q.counts() {
+		if count.isMasked() {
+			isExact = false
 		} else {
-			people += int64(c)
+			sum += int64(count)
 		}
 	}
-	return people, exact
+	return sum, isExact
 }
 
 // respondentCount returns the number of people who answered the question, or 0 if the file has no counts for it. If the
 // file omits the number, it is derived from the counts of the options.
 func (q *SourceQuestion) respondentCount(source *Source) int64 {
-	people, exact := q.sum()
-	switch {
-	case q.Answered > 0:
+	if q.Answered > 0 {
 		return q.Answered
-	// Masked counts and multiple choices do not add up to a number of people, so use the questionnaire's total.
-	case !exact || (q.Several && people > 0):
-		return source.Answered.Total
 	}
 
-	return people
+	// The sum is not a number of people if some counts are masked for privacy, or if a person can choose several options.
+	sum, isExact := q.sumCounts()
+	hasMultipleChoiceCounts := q.Several && sum > 0
+	if !isExact || hasMultipleChoiceCounts {
+		return source.Answered.Total // all respondents of the questionnaire
+	}
+
+	return sum
 }
 
-// hasFullBreakdown reports whether the respondents can be fully broken down by constituency. Respondents without a
-// constituency (the key "") must not outnumber the people who were asked without one, because the excess could belong
-// to any constituency.
+// hasFullBreakdown reports whether the number of respondents is known for every constituency (stakeholder group).
 func (s *Source) hasFullBreakdown() bool {
-	return s.Answered.By != nil && (s.Asked == nil || s.Answered.By[""] <= s.Asked.count(""))
+	if s.Answered.By == nil { // only the total is known
+		return false
+	}
+	// If more respondents than invitees lack a constituency, the extra respondents could belong to any constituency.
+	return s.Asked == nil || s.Answered.By[unknownConstituency] <= s.Asked.count(unknownConstituency)
 }
 
-// sourcesFor returns the item's questionnaires and focus groups that informed d: those that d lists, or all if it has
-// no list.
+// sourcesFor returns the item's questionnaires and focus groups that informed decision d. If d does not list any ids
+// (Sources is nil), it returns all of them.
 func (item *Item) sourcesFor(d *Decision) []Source {
 	return slices.DeleteFunc(slices.Clone(item.Sources), func(s Source) bool {
 		return d.Sources != nil && !slices.Contains(*d.Sources, s.ID)
@@ -170,7 +177,7 @@ func (item *Item) sourcesFor(d *Decision) []Source {
 }
 
 // closedOnOrAfterSessionDay reports whether a questionnaire or focus group closed on or after the session's first day.
-// The dates then do not show whether it preceded a vote.
+// If so, the dates alone cannot tell whether it closed before a vote of that session.
 func (f *File) closedOnOrAfterSessionDay(s Source) bool {
 	return s.ClosedOn >= toDay(f.Session.OpenedAt)
 }
@@ -184,8 +191,8 @@ func (f *File) RemoveCapacities() {
 
 	for _, item := range f.Items {
 		for i := range item.Sources {
-			s := &item.Sources[i]
-			s.Answered.By, s.EmployedUsers, s.Respondents = nil, nil, nil
+			source := &item.Sources[i]
+			source.Answered.By, source.EmployedUsers, source.Respondents = nil, nil, nil
 		}
 	}
 }

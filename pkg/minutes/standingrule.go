@@ -2,8 +2,6 @@ package minutes
 
 import "time"
 
-// This file defines the key `standing_rule` of the initiative.
-
 // StandingRule is a group's default voting rule. From the day Since, it applies to every decision that has no rule of
 // its own.
 type StandingRule struct {
@@ -50,8 +48,9 @@ func dayField[T any](key string, locate func(*T) *Day) field[T] {
 
 // readDay reads a date without a time. It reports any other value, including a date before minYear, and returns "".
 func readDay(r *reader, n *node) Day {
-	if n.kind != textNode || Day(n.value).Begins().Year() < minYear {
-		r.refuseType(n, "minutes/day")
+	year := Day(n.value).Begins().Year() // 1 for a malformed date
+	if n.kind != textNode || year < minYear {
+		r.reportBadType(n, "minutes/day")
 		return ""
 	}
 	return Day(n.value)

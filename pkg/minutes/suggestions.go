@@ -2,8 +2,6 @@ package minutes
 
 import "strings"
 
-// Suggestions for misspelled words.
-
 // italianWords maps words that authors often write by mistake, mostly Italian, to the words that minutes files require.
 var italianWords = map[string]string{
 	"utente": "user", "utenti": "user", "familiare": "family", "familiari": "family", "famiglia": "family",
@@ -26,16 +24,19 @@ func (r *reader) suggestWord(input string, candidates []string) string {
 		return ""
 	}
 
-	plain := normalizeWord(input)
-	best, bestDistance := "", 0
-	for _, word := range candidates {
-		target := normalizeWord(word)
-		if plain == target || italianWords[strings.ToLower(input)] == word || plain == target+"s" {
-			return word
+	normalInput := normalizeWord(input)
+	translation := italianWords[strings.ToLower(input)]
+	best, bestTypos := "", 0
+	for _, candidate := range candidates {
+		normalCandidate := normalizeWord(candidate)
+		if normalInput == normalCandidate || translation == candidate || normalInput == normalCandidate+"s" {
+			return candidate
 		}
-		typos := editDistance(plain, target)
-		if typos <= allowedTypos(len(target)) && (best == "" || typos < bestDistance) {
-			best, bestDistance = word, typos
+
+		typos := editDistance(normalInput, normalCandidate)
+		isClosestSoFar := best == "" || typos < bestTypos
+		if isClosestSoFar && typos <= allowedTypos(len(normalCandidate)) {
+			best, bestTypos = candidate, typos
 		}
 	}
 
@@ -46,7 +47,8 @@ var separatorRemover = strings.NewReplacer("_", "", "-", "", " ", "")
 
 func normalizeWord(s string) string { return separatorRemover.Replace(strings.ToLower(s)) }
 
-// allowedTypos returns the allowed number of typing errors. Short words are too similar to each other to allow any.
+// allowedTypos returns how many typing errors are tolerated in a word of the given length. Short words get no
+// tolerance, because they are too similar to each other.
 func allowedTypos(length int) int {
 	switch {
 	case length <= 3:
@@ -60,6 +62,7 @@ func allowedTypos(length int) int {
 // editDistance returns the number of insertions, deletions, substitutions and swaps of adjacent letters between two
 // words (optimal string alignment).
 func editDistance(a, b string) int {
+	// Three rows of the distance matrix. In iteration i, row[j] is the distance between a[:i] and b[:j].
 	rowBeforeLast, lastRow, row := make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range lastRow {
 		lastRow[j] = j
@@ -68,12 +71,13 @@ func editDistance(a, b string) int {
 	for i := 1; i <= len(a); i++ {
 		row[0] = i
 		for j := 1; j <= len(b); j++ {
-			substitution := 1
+			substitutionCost := 1
 			if a[i-1] == b[j-1] {
-				substitution = 0
+				substitutionCost = 0
 			}
-			row[j] = min(lastRow[j]+1, row[j-1]+1, lastRow[j-1]+substitution)
-			if i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1] {
+			row[j] = min(lastRow[j]+1, row[j-1]+1, lastRow[j-1]+substitutionCost)
+			isSwap := i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]
+			if isSwap {
 				row[j] = min(row[j], rowBeforeLast[j-2]+1)
 			}
 		}
@@ -84,16 +88,16 @@ func editDistance(a, b string) int {
 	return lastRow[len(b)]
 }
 
-// refuseUnknownKey reports a key that is not among the valid keys of its object. The message suggests a similar key if
-// there is one, or else names the objects in which the key is valid, or else lists the valid keys.
-func (r *reader) refuseUnknownKey(n *node, keys []string) {
-	args := []string{"key", shorten(n.key), "keys", strings.Join(keys, ", ")}
-	if suggestion := r.suggestWord(n.key, keys); suggestion != "" {
+// reportUnknownKey reports that the key of n is not among validKeys. If possible, the message suggests a similar key or
+// names the objects in which the key is valid. Otherwise it lists the valid keys.
+func (r *reader) reportUnknownKey(n *node, validKeys []string) {
+	args := []string{"key", shorten(n.key), "keys", strings.Join(validKeys, ", ")}
+	if suggestion := r.suggestWord(n.key, validKeys); suggestion != "" {
 		args = append(args, "near", suggestion)
-	} else if owners := objectsByKey[n.key]; len(owners) > 0 && len(owners) <= maxObjectsInHint {
-		args = append(args, "belongs", strings.Join(owners, ", "))
+	} else if objects := objectsByKey[n.key]; len(objects) > 0 && len(objects) <= maxObjectsInHint {
+		args = append(args, "belongs", strings.Join(objects, ", "))
 	}
-	r.refuseValue(n, "minutes/unknown-key", args...)
+	r.reportInvalid(n, "minutes/unknown-key", args...)
 }
 
 // maxObjectsInHint limits the hint "this key belongs in …" to keys that are valid in at most this many kinds of object.
@@ -106,12 +110,12 @@ var objectsByKey = map[string][]string{}
 func init() {
 	seen := map[keyTable]bool{}
 	var walk func(keyTable)
-	walk = func(s keyTable) {
-		if seen[s] {
+	walk = func(table keyTable) {
+		if seen[table] {
 			return
 		}
-		seen[s] = true
-		s.describe(func(object, key string, _ bool, _ []string, child keyTable) {
+		seen[table] = true
+		table.describe(func(object, key string, _ bool, _ []string, child keyTable) {
 			objectsByKey[key] = append(objectsByKey[key], object)
 			if child != nil {
 				walk(child)

@@ -83,10 +83,10 @@ func (t Threshold) String() string {
 	return ""
 }
 
-// MarshalJSON writes votes as a number and the other forms as text.
+// MarshalJSON writes a threshold that is a number of votes as a JSON number, and any other threshold as a string.
 func (t Threshold) MarshalJSON() ([]byte, error) {
 	if t.Kind == ThresholdVotes {
-		return []byte(t.String()), nil
+		return []byte(t.String()), nil // without quotes
 	}
 	return json.Marshal(t.String())
 }
@@ -154,27 +154,29 @@ func parseDateTime(s string) (time.Time, error) {
 	day := match[1]
 	clock := strings.Replace(match[2], ".", ":", 1)
 	seconds := cmp.Or(match[3], ":00")
+	withoutOffset := day + "T" + clock + seconds
 	offsetText := strings.ToUpper(match[4])
 
 	if offsetText == "" {
-		t, err := time.ParseInLocation("2006-01-02T15:04:05.999999999", day+"T"+clock+seconds, italianTime())
+		t, err := time.ParseInLocation("2006-01-02T15:04:05.999999999", withoutOffset, italianTime())
 		if err != nil || t.Year() < minYear {
 			return time.Time{}, errInvalidDateTime
 		}
 		return withFixedOffset(t), nil
 	}
 
-	if len(offsetText) == len("+0100") {
+	if len(offsetText) == len("+0100") { // RFC 3339 requires the colon: +01:00
 		offsetText = offsetText[:3] + ":" + offsetText[3:]
 	}
 
-	t, err := time.Parse(time.RFC3339Nano, day+"T"+clock+seconds+offsetText)
+	t, err := time.Parse(time.RFC3339Nano, withoutOffset+offsetText)
 	if err != nil || t.Year() < minYear {
 		return time.Time{}, errInvalidDateTime
 	}
 
-	_, offset := t.Zone()
-	if d := time.Duration(offset) * time.Second; d > maxOffset || d < -maxOffset {
+	_, offsetSeconds := t.Zone()
+	offset := time.Duration(offsetSeconds) * time.Second
+	if offset.Abs() > maxOffset {
 		return time.Time{}, errInvalidDateTime
 	}
 	if offset == 0 {
@@ -195,11 +197,12 @@ func withFixedOffset(t time.Time) time.Time {
 // author copies a file from another season. It also returns Italy's real offset at t. Offsets other than +01:00 and
 // +02:00 are never reported.
 func hasWrongItalianOffset(t time.Time) (correctOffset string, isMistaken bool) {
-	const hour = 60 * 60
-	_, written := t.Zone()
-	_, actual := t.In(italianTime()).Zone()
-	isItalianOffset := written == hour || written == 2*hour
-	return t.In(italianTime()).Format("-07:00"), isItalianOffset && written != actual
+	const winterOffset, summerOffset = 1 * 60 * 60, 2 * 60 * 60 // in seconds
+	inItaly := t.In(italianTime())
+	_, writtenOffset := t.Zone()
+	_, actualOffset := inItaly.Zone()
+	looksItalian := writtenOffset == winterOffset || writtenOffset == summerOffset
+	return inItaly.Format("-07:00"), looksItalian && writtenOffset != actualOffset
 }
 
 func formatDateTime(t time.Time) string { return t.Format(time.RFC3339Nano) }

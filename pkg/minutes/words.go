@@ -89,7 +89,8 @@ const (
 	BodyOther       Body = "other"
 )
 
-var bodies = []Body{BodyAssociation, BodyWard, BodyService, BodyCooperative, BodyInstitution, BodyCommittee, BodyOther}
+var bodyKinds = []Body{BodyAssociation, BodyWard, BodyService, BodyCooperative, BodyInstitution,
+	BodyCommittee, BodyOther}
 
 // Office is a function, such as chair or secretary, to which a person was appointed. It does not affect votes.
 type Office string
@@ -130,7 +131,7 @@ const (
 	ReplyRefused  Reply = "refused"
 )
 
-var replies = []Reply{ReplyAccepted, ReplyPartly, ReplyRefused}
+var replyValues = []Reply{ReplyAccepted, ReplyPartly, ReplyRefused}
 
 // Method is the voting method of a decision.
 type Method string
@@ -150,12 +151,12 @@ const (
 )
 
 var (
-	// proposalMethods are the voting methods for yes/no questions.
-	proposalMethods = []Method{MethodMajority, MethodUnanimity, MethodConsent, MethodConsensus,
+	// yesNoMethods are the voting methods for yes/no questions.
+	yesNoMethods = []Method{MethodMajority, MethodUnanimity, MethodConsent, MethodConsensus,
 		MethodConstituencies, MethodSole}
 	// optionMethods are the voting methods for choosing among several options.
 	optionMethods = []Method{MethodOne, MethodApproval, MethodDots, MethodRanked}
-	methods       = slices.Concat(proposalMethods, optionMethods)
+	methods       = slices.Concat(yesNoMethods, optionMethods)
 )
 
 // AmongOptions reports whether the method chooses among several options, rather than between yes and no.
@@ -185,7 +186,7 @@ var countingMethods = []Counting{CountSchulze, CountIRV, CountSTV}
 type Base string
 
 const (
-	BaseCast    Base = "cast"    // votes for and against
+	BaseCast    Base = "cast"    // only the votes for and against count
 	BasePresent Base = "present" // votes of everyone present: abstaining has the effect of voting against
 	BaseMembers Base = "members" // all votes: staying away has the effect of voting against
 )
@@ -199,11 +200,11 @@ const (
 	TieStatusQuo Tie = "status_quo" // not adopted
 	TieChair     Tie = "chair"      // the chair has the casting vote
 	TieDefer     Tie = "defer"      // no decision
-	TieRunoff    Tie = "runoff"     // among options: another vote between the tied ones
-	TieLot       Tie = "lot"        // a lot between the tied options, or between yes and no
+	TieRunoff    Tie = "runoff"     // a second vote chooses among the tied options
+	TieLot       Tie = "lot"        // a random draw chooses among the tied options, or yes or no
 )
 
-var ties = []Tie{TieStatusQuo, TieChair, TieDefer, TieRunoff, TieLot}
+var tieValues = []Tie{TieStatusQuo, TieChair, TieDefer, TieRunoff, TieLot}
 
 // allowedTies returns the ways of resolving a tie that a voting method allows.
 func allowedTies(m Method) []Tie {
@@ -235,13 +236,13 @@ const (
 	StandingBindingVote Standing = "binding_vote" // has an ordinary vote
 	StandingConsent     Standing = "consent"      // can raise an objection
 	StandingVeto        Standing = "veto"         // can reject the proposal by voting against it
-	StandingDelegated   Standing = "delegated"    // votes in a body of service users that was given the decision
+	StandingDelegated   Standing = "delegated"    // votes in a group of service users to whom the decision was delegated
 )
 
 var standings = []Standing{StandingNone, StandingInformed, StandingConsulted, StandingBindingVote, StandingConsent,
 	StandingVeto, StandingDelegated}
 
-// HasVote reports whether a person with this entitlement may vote.
+// HasVote reports whether a person with these voting rights may cast a ballot.
 func (s Standing) HasVote() bool {
 	return s == StandingBindingVote || s == StandingConsent || s == StandingVeto || s == StandingDelegated
 }
@@ -250,7 +251,7 @@ func (s Standing) HasVote() bool {
 type ElectorateRule string
 
 const (
-	ElectorateHere   ElectorateRule = "here"   // everyone who is present before the close
+	ElectorateHere   ElectorateRule = "here"   // everyone who is present at some time before voting closes
 	ElectorateGroup  ElectorateRule = "group"  // every member of the group
 	ElectorateListed ElectorateRule = "listed" // the listed people
 )
@@ -278,7 +279,7 @@ const (
 	ChoiceAbstain Choice = "abstain"
 )
 
-var choices = []Choice{ChoiceFor, ChoiceAgainst, ChoiceAbstain}
+var choiceValues = []Choice{ChoiceFor, ChoiceAgainst, ChoiceAbstain}
 
 // Outcome is the result of a decision.
 type Outcome string
@@ -307,8 +308,8 @@ const (
 	ActObjectionIntegrated     ActKind = "objection_integrated" // the proposal was changed to resolve an objection
 	ActObjectionWithdrawn      ActKind = "objection_withdrawn"
 	ActObjectionDismissed      ActKind = "objection_dismissed" // an objection was set aside
-	ActReversed                ActKind = "reversed"
-	ActImplementationDue       ActKind = "implementation_due" // a deadline was set
+	ActReversed                ActKind = "reversed"            // the decision was overturned
+	ActImplementationDue       ActKind = "implementation_due"  // a deadline was set
 	ActImplemented             ActKind = "implemented"
 	ActImplementationRefused   ActKind = "implementation_refused"
 	ActImplementationExplained ActKind = "implementation_explained" // a delay was explained

@@ -26,22 +26,25 @@ func Write(w io.Writer, f *File, format string) error {
 		writeJSON(&text, root, 0)
 		text.WriteByte('\n')
 	default:
-		return fmt.Errorf("minutes: cannot write format %q: choose yaml or json", format)
+		return fmt.Errorf("write minutes: unknown format %q, want yaml or json", format)
 	}
 
 	_, err := w.Write(text.Bytes())
 	return err
 }
 
-const indent = "  "
+const indentUnit = "  "
 
 // brackets has the opening and closing characters of an object and of a list, indexed by nodeKind.
-var brackets = [...]string{objectNode: "{}", listNode: "[]"}
+var brackets = [...]struct{ opening, closing byte }{
+	objectNode: {opening: '{', closing: '}'},
+	listNode:   {opening: '[', closing: ']'},
+}
 
-func newLine(w *bytes.Buffer, depth int) {
+func writeNewLine(w *bytes.Buffer, depth int) {
 	w.WriteByte('\n')
 	for range depth {
-		w.WriteString(indent)
+		w.WriteString(indentUnit)
 	}
 }
 
@@ -56,7 +59,7 @@ func writeJSON(w *bytes.Buffer, n *node, depth int) {
 		return
 	}
 
-	w.WriteByte(brackets[n.kind][0])
+	w.WriteByte(brackets[n.kind].opening)
 	for i, child := range n.children {
 		if i > 0 {
 			w.WriteByte(',')
@@ -64,7 +67,7 @@ func writeJSON(w *bytes.Buffer, n *node, depth int) {
 
 		switch {
 		case !n.inline:
-			newLine(w, depth+1)
+			writeNewLine(w, depth+1)
 		case i > 0:
 			w.WriteByte(' ')
 		}
@@ -73,22 +76,22 @@ func writeJSON(w *bytes.Buffer, n *node, depth int) {
 			w.WriteString(quote(child.key) + ": ")
 		}
 
-		child.inline = child.inline || n.inline
+		child.inline = child.inline || n.inline // everything inside a one-line value stays on that line
 		writeJSON(w, child, depth+1)
 	}
 
 	if !n.inline && len(n.children) > 0 {
-		newLine(w, depth)
+		writeNewLine(w, depth)
 	}
 
-	w.WriteByte(brackets[n.kind][1])
+	w.WriteByte(brackets[n.kind].closing)
 }
 
-// writeYAML writes the members of an object or the entries of a list, each on a new line.
+// writeYAML writes the members of an object or the entries of a list in block style, one per line.
 func writeYAML(w *bytes.Buffer, n *node, depth int) {
 	for i, child := range n.children {
-		if i > 0 || n.kind == listNode {
-			w.WriteString(strings.Repeat(indent, depth))
+		if i > 0 || n.kind == listNode { // the caller has already indented the first key of an object
+			w.WriteString(strings.Repeat(indentUnit, depth))
 		}
 
 		if n.kind == objectNode {
@@ -100,7 +103,8 @@ func writeYAML(w *bytes.Buffer, n *node, depth int) {
 		switch {
 		case isSingleLine(child):
 			w.WriteByte(' ')
-			writeFlow(w, child, false)
+			const inFlow = false // the child is not nested in brackets
+			writeFlow(w, child, inFlow)
 			w.WriteByte('\n')
 		case n.kind == listNode: // the first key of the object follows the dash
 			w.WriteByte(' ')
@@ -109,7 +113,7 @@ func writeYAML(w *bytes.Buffer, n *node, depth int) {
 			w.WriteByte('\n')
 			writeYAML(w, child, depth+1)
 		default:
-			newLine(w, depth+1)
+			writeNewLine(w, depth+1)
 			writeYAML(w, child, depth+1)
 		}
 	}
@@ -131,7 +135,7 @@ func writeFlow(w *bytes.Buffer, n *node, inFlow bool) {
 		return
 	}
 
-	w.WriteByte(brackets[n.kind][0])
+	w.WriteByte(brackets[n.kind].opening)
 	for i, child := range n.children {
 		if i > 0 {
 			w.WriteString(", ")
@@ -139,10 +143,11 @@ func writeFlow(w *bytes.Buffer, n *node, inFlow bool) {
 		if n.kind == objectNode {
 			w.WriteString(child.key + ": ")
 		}
-		writeFlow(w, child, true)
+		const childInFlow = true
+		writeFlow(w, child, childInFlow)
 	}
 
-	w.WriteByte(brackets[n.kind][1])
+	w.WriteByte(brackets[n.kind].closing)
 }
 
 var (
@@ -157,7 +162,7 @@ var (
 // yamlText returns the value of n as a YAML scalar. It omits the quotes only if every YAML parser would still read a
 // string.
 func yamlText(n *node, inFlow bool) string {
-	hasFlowIndicator := inFlow && strings.Contains(n.value, "?")
+	hasFlowIndicator := inFlow && strings.Contains(n.value, "?") // "?" is special inside [...] and {...}
 	isPlain := unquotedTextPattern.MatchString(n.value) && !nonTextInOtherReaders.MatchString(n.value) && !hasFlowIndicator
 	if n.unquoted || isPlain {
 		return n.value
@@ -167,15 +172,15 @@ func yamlText(n *node, inFlow bool) string {
 
 // quote returns s in double quotes, with escapes that are valid in both JSON and YAML.
 func quote(s string) string {
-	var b bytes.Buffer
-	encoder := json.NewEncoder(&b)
+	var encoded bytes.Buffer
+	encoder := json.NewEncoder(&encoded)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(s); err != nil {
-		panic("minutes: encode text: " + err.Error())
+		panic("write minutes: encode a string as JSON: " + err.Error())
 	}
 
 	var escaped strings.Builder
-	for _, c := range strings.TrimSuffix(b.String(), "\n") {
+	for _, c := range strings.TrimSuffix(encoded.String(), "\n") {
 		if needsEscape(c) {
 			fmt.Fprintf(&escaped, `\u%04x`, c)
 		} else {
@@ -192,5 +197,7 @@ func needsEscape(c rune) bool {
 		return false // YAML has no surrogate pairs, so characters beyond the basic plane are written unescaped
 	}
 	isUnusualSpace := c != ' ' && unicode.IsSpace(c)
-	return typed.IsControl(c) || c == 0xfeff || c >= 0xfffe || isUnusualSpace || unicode.Is(unicode.Cf, c)
+	isInvisible := c == '\ufeff' || unicode.Is(unicode.Cf, c) // the byte-order mark and format characters
+	isNoncharacter := c >= 0xfffe
+	return typed.IsControl(c) || isUnusualSpace || isInvisible || isNoncharacter
 }
