@@ -12,20 +12,17 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file measures what happened afterwards: whether service users' advice was answered, whether it changed the
-// adopted texts, and whether adopted decisions were implemented.
-
 // AnswerWithin is the time within which a piece of advice or a proposal should get an answer.
 const AnswerWithin = role.AnsweredWithin
 
 // Responsiveness measures how often and how quickly service users' advice and proposals were answered.
 type Responsiveness struct {
-	// Answered is the share of the advice that another person answered within AnswerWithin. It excludes pending advice.
+	// Answered is the share of the advice that another person answered in time (AnswerWithin). Advice whose time limit
+	// has not passed counts only once it is answered.
 	Answered Share
 	// Pending counts the unanswered advice for which the time limit has not passed yet.
 	Pending int
-	// Adopted, Partly and Refused count the advice that was accepted, partly accepted and refused. An answer that says
-	// none of these is in none of the counts.
+	// Adopted, Partly and Refused count the advice by the verdict in its answer, if the answer had one.
 	Adopted, Partly, Refused int
 	// MedianDays is the median number of days until the answer. It is 0 if there are no answers.
 	MedianDays float64
@@ -47,7 +44,7 @@ type Advice struct {
 // at asOf. definition says who counts as a service user: Strict or Broad.
 func (r *Reading) Responsiveness(definition string, from, to, asOf time.Time) Responsiveness {
 	var result Responsiveness
-	var days []float64
+	var daysToAnswer []float64
 	for _, advice := range r.advice {
 		if !advice.byUser.under(definition) || !inPeriod(advice.At, from, to) {
 			continue
@@ -56,7 +53,7 @@ func (r *Reading) Responsiveness(definition string, from, to, asOf time.Time) Re
 		switch {
 		case advice.answered:
 			result.Answered.addCase(true)
-			days = append(days, advice.answerDelay.Hours()/24)
+			daysToAnswer = append(daysToAnswer, inDays(advice.answerDelay))
 			switch advice.reply {
 			case eventv1.Reply_REPLY_ACCEPTED:
 				result.Adopted++
@@ -73,9 +70,12 @@ func (r *Reading) Responsiveness(definition string, from, to, asOf time.Time) Re
 		}
 	}
 
-	result.MedianDays = median(days)
+	result.MedianDays = median(daysToAnswer)
 	return result
 }
+
+// inDays converts a duration to days.
+func inDays(d time.Duration) float64 { return d.Hours() / 24 }
 
 // expectsAnswer reports whether a contribution is a piece of advice or a proposal, to which the group owes an answer.
 func expectsAnswer(c item.Contribution) bool {
@@ -83,29 +83,27 @@ func expectsAnswer(c item.Contribution) bool {
 		c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
 }
 
-// timelyAnswer looks for answers that other people gave to a piece of advice within AnswerWithin. It returns the last
-// verdict among them (accepted, partly accepted or refused) and the delay until the first one. answered is false if
-// there is no such answer.
+// timelyAnswer reports whether another person answered a piece of advice within AnswerWithin. delay is the time until
+// the first such answer. reply is the latest verdict in these answers: accepted, partly accepted or refused.
 func timelyAnswer(
 	agendaItem *item.State, advice item.Contribution,
 ) (reply eventv1.Reply, delay time.Duration, answered bool) {
 	for _, contribution := range agendaItem.Contributions {
-		isAnswer := contribution.Session == advice.Session && contribution.Answers == advice.Number &&
-			contribution.By != advice.By
-		if !isAnswer || contribution.At.Sub(advice.At) > AnswerWithin {
+		refersToAdvice := contribution.Session == advice.Session && contribution.Answers == advice.Number
+		elapsed := contribution.At.Sub(advice.At)
+		if !refersToAdvice || contribution.By == advice.By || elapsed > AnswerWithin {
 			continue
 		}
 		if !answered {
-			delay, answered = contribution.At.Sub(advice.At), true
+			delay, answered = elapsed, true
 		}
-		reply = cmp.Or(contribution.Reply, reply)
+		reply = cmp.Or(contribution.Reply, reply) // an answer without a verdict keeps the earlier one
 	}
 
 	return reply, delay, answered
 }
 
-// isUser reports whether the participant is on the session's attendance list as a service user, under the given
-// definition. It returns false if s is nil.
+// isUser reports whether the participant is on the attendance list of s as a service user. s may be nil.
 func isUser(definition string, s *session.State, participant string) bool {
 	if s == nil {
 		return false
@@ -137,8 +135,7 @@ func median(values []float64) float64 {
 
 // Changes measures how often service users changed the text of an adopted decision.
 type Changes struct {
-	// Traced is the share of adopted decisions with an amendment that can be traced to a service user's contribution or
-	// objection.
+	// Traced is the share of adopted decisions amended in response to a service user's contribution or objection.
 	Traced Share
 	// Amended counts the adopted decisions whose text was changed at all.
 	Amended int
@@ -169,20 +166,22 @@ func (r *Reading) Changes(definition string, from, to time.Time) Changes {
 	return changes
 }
 
-// amendedForUser reports whether an amendment addresses a service user's objection, or adopts a contribution that a
-// service user made on the agenda item in this session.
+// amendedForUser reports whether an amendment responds to a service user. It must either address the user's objection,
+// or adopt what the user said about the agenda item in this session.
 func amendedForUser(
-	definition string, agendaItem *item.State, s *session.State, sessionID string, amendment decision.Amendment,
+	definition string, agendaItem *item.State, meeting *session.State, sessionID string, amendment decision.Amendment,
 ) bool {
-	if amendment.Objector != "" && isUser(definition, s, amendment.Objector) {
+	if amendment.Objector != "" && isUser(definition, meeting, amendment.Objector) {
 		return true
 	}
-	if amendment.TakesUp == 0 || agendaItem == nil { // TakesUp is the number of the adopted contribution
+
+	adoptedNumber := amendment.TakesUp // the number of the contribution that the amendment adopts, or 0
+	if adoptedNumber == 0 || agendaItem == nil {
 		return false
 	}
 
 	return slices.ContainsFunc(agendaItem.ContributionsIn(sessionID), func(c item.Contribution) bool {
-		return c.Number == amendment.TakesUp && isUser(definition, s, c.By)
+		return c.Number == adoptedNumber && isUser(definition, meeting, c.By)
 	})
 }
 
@@ -191,12 +190,11 @@ type Implementation struct {
 	// Done is the share of implemented decisions among those that are implemented, refused or past their due date.
 	Done Share
 	// Pending counts the decisions whose due date is still in the future.
-	Pending int
-	// Refused, Explained and Overdue list the full ids of the decisions whose implementation was formally refused, is
-	// late with an explanation, and is late without one.
-	Refused, Explained, Overdue []string
-	// MedianDelay is the median number of days by which implemented decisions missed their due date. An early
-	// implementation counts as 0.
+	Pending   int
+	Refused   []string // full ids of the decisions whose implementation was formally refused
+	Explained []string // full ids of the decisions that are late with an explanation
+	Overdue   []string // full ids of the decisions that are late without an explanation
+	// MedianDelay is the median number of days by which implemented decisions were late. Early ones count as 0.
 	MedianDelay float64
 	// WithDate is the number of implemented decisions that had a due date, on which MedianDelay is based.
 	WithDate int
@@ -217,7 +215,8 @@ func (r *Reading) Implementation(from, to, asOf time.Time) Implementation {
 		case progress.done:
 			result.Done.addCase(true)
 			if !progress.due.IsZero() {
-				delays = append(delays, max(progress.doneAt.Sub(progress.due).Hours()/24, 0))
+				daysLate := inDays(progress.doneAt.Sub(progress.due))
+				delays = append(delays, max(daysLate, 0))
 			}
 		case progress.refused:
 			result.Done.addCase(false)
@@ -225,7 +224,7 @@ func (r *Reading) Implementation(from, to, asOf time.Time) Implementation {
 		case progress.due.IsZero(): // without a due date, it is not counted
 		case asOf.Before(progress.due):
 			result.Pending++
-		case progress.explained:
+		case progress.explained: // late, but with an explanation
 			result.Done.addCase(false)
 			result.Explained = append(result.Explained, facts.id)
 		default:
@@ -246,16 +245,16 @@ type implementationFacts struct {
 	done, refused, explained bool
 }
 
-// implementationState derives the progress of a decision's implementation from its acts.
+// implementationState derives how far a decision has been implemented from the follow-up steps (acts) on it.
 func implementationState(d *decision.State) (progress implementationFacts) {
-	for _, a := range d.Acts {
-		switch a.Kind {
+	for _, act := range d.Acts {
+		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
-			if end, err := decision.DueEnd(a.Due); err == nil {
-				progress.due, progress.explained = end, false // a new due date makes an earlier explanation obsolete
+			if deadline, err := decision.DueEnd(act.Due); err == nil {
+				progress.due, progress.explained = deadline, false // a new due date makes an earlier explanation obsolete
 			}
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTED:
-			progress.done, progress.doneAt = true, a.At
+			progress.done, progress.doneAt = true, act.At
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED:
 			progress.refused = true
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:

@@ -21,26 +21,25 @@ type Aggregate struct {
 	// BestDecision and WorstDecision are the latest decisions with the best and with the worst role, in the form
 	// "workspace/id". They are empty if there is none.
 	BestDecision, WorstDecision string
-	// Decisions lists all decisions in the form "workspace/id", sorted. It includes those that are excluded from the
-	// median.
+	// Decisions lists all decisions as "workspace/id", sorted, including those excluded from the median.
 	Decisions []string
 	// Reasons counts the decisions that are included in the median, by the reason for their role.
 	Reasons map[role.Reason]int
-	// Unjudged is the number of departments that have too few decisions for a median role. Only OverDepartments sets
-	// it.
+	// Unjudged counts the departments with too few decisions for a median role. Only OverDepartments sets it.
 	Unjudged int
-	// TooFew is true if the role is Other only because fewer decisions are included than a median requires.
+	// TooFew is true if there are too few usable decisions for a median. The role is then Other.
 	TooFew bool
 }
 
-// Summarize computes the median role over many decisions, with the counts behind it. All lines must be about the same
-// person or group. The median needs at least minIncluded usable decisions; 0 selects the default, role.LeastIncluded.
+// Summarize computes the median role over many decisions, with the counts behind it. Each line gives the role in one
+// decision, and all lines must be about the same person or group. key labels the result. The median needs at least
+// minIncluded usable decisions; 0 selects the default.
 func Summarize(key string, lines []Line, minIncluded int) Aggregate {
 	weighted := make([]role.Weighted, len(lines))
 	ids := make([]string, len(lines))
 	reasons := map[role.Reason]int{}
 	for i, line := range lines {
-		if !line.Reason.Excludes() {
+		if isUsable := !line.Reason.Excludes(); isUsable {
 			reasons[line.Reason]++
 		}
 		weighted[i] = role.Weighted{Role: line.Role, Reason: line.Reason, Weight: line.Weight}
@@ -60,14 +59,16 @@ func Summarize(key string, lines []Line, minIncluded int) Aggregate {
 	}
 }
 
-// latestDecision returns the most recently closed decision in lines that has the wanted role and counts for the median.
-// The result has the form "workspace/id", or is empty.
+// latestDecision returns the most recently closed decision with the wanted role, as "workspace/id", or "" if there is
+// none. It skips decisions that are excluded from the median role.
 func latestDecision(lines []Line, wanted role.Role) string {
 	var latest *Line
 	for i := range lines {
 		line := &lines[i]
-		hasRole := wanted != "" && line.Role == wanted && !line.Reason.Excludes()
-		if hasRole && (latest == nil || line.ClosedAt.After(latest.ClosedAt)) {
+		if wanted == "" || line.Role != wanted || line.Reason.Excludes() {
+			continue
+		}
+		if latest == nil || line.ClosedAt.After(latest.ClosedAt) {
 			latest = line
 		}
 	}
@@ -105,8 +106,9 @@ const (
 	ByQuarter    Level = "quarter" // quarter of a year in UTC, by workspace
 )
 
-// SummarizeBy groups the lines by level and summarizes the roles in each group. The results are sorted by key. Each key
-// starts with the workspace, because ids are unique only within a workspace.
+// SummarizeBy groups the lines (roles in single decisions) at the given level, for example by session, and computes
+// each group's median role. The results are sorted by key. Each key starts with the workspace, because ids are unique
+// only within a workspace.
 func SummarizeBy(level Level, lines []Line, minIncluded int) []Aggregate {
 	linesByKey := map[string][]Line{}
 	for _, l := range lines {
@@ -122,7 +124,7 @@ func SummarizeBy(level Level, lines []Line, minIncluded int) []Aggregate {
 	return aggregates
 }
 
-// key returns the key of the group to which the line belongs at the given level.
+// key returns the key for grouping lines at the given level, for example "workspace/session" for BySession.
 func (l *Line) key(level Level) string {
 	switch level {
 	case ByDecision:
@@ -143,23 +145,26 @@ func (l *Line) key(level Level) string {
 // Quarter returns the calendar quarter of at in UTC, in the form "2026-Q1".
 func Quarter(at time.Time) string {
 	at = at.UTC()
-	return fmt.Sprintf("%d-Q%d", at.Year(), (at.Month()+2)/3)
+	quarterNumber := (at.Month()-time.January)/monthsPerQuarter + 1
+	return fmt.Sprintf("%d-Q%d", at.Year(), quarterNumber)
 }
 
 // OverDepartments computes the median of the departments' median roles, giving each department the same weight. It
-// skips the departments that have too few decisions, and returns their number as tooFew.
-func OverDepartments(key string, departments []Aggregate) (overall Aggregate, tooFew int) {
+// skips the departments that have too few decisions, and returns how many it skipped. key labels the result.
+func OverDepartments(key string, departments []Aggregate) (overall Aggregate, skipped int) {
 	var weighted []role.Weighted
 	for _, d := range departments {
 		if d.TooFew {
-			tooFew++
+			skipped++
 			continue
 		}
 		weighted = append(weighted, role.Weighted{Role: d.Role})
 		overall.Decisions = append(overall.Decisions, d.Decisions...)
 	}
 
-	overall.Key, overall.Summary = key, role.Median(weighted, 1)
-	overall.TooFew, overall.Unjudged = len(weighted) == 0, tooFew
-	return overall, tooFew
+	const minDepartments = 1
+	overall.Key, overall.Unjudged = key, skipped
+	overall.Summary = role.Median(weighted, minDepartments)
+	overall.TooFew = len(weighted) < minDepartments
+	return overall, skipped
 }

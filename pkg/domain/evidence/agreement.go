@@ -9,23 +9,18 @@ import (
 type Agreement struct {
 	// Cases is the number of cases, and Same the number on which both evaluators gave the same judgement.
 	Same, Cases int
-	// Kappa is Cohen's kappa (1960): 1 for full agreement, and 0 for no more agreement than by chance. It is valid only
-	// if Defined is true.
+	// Kappa is Cohen's kappa (1960), if Defined is true: 1 means full agreement, and 0 means chance level.
 	Kappa float64
 	Interval
-	// Defined is false without cases, or if one evaluator always gave the same judgement. Agreement then cannot be
-	// distinguished from chance.
+	// Defined is false if Kappa is meaningless: there are no cases, or one evaluator never varied their judgement.
 	Defined bool
 }
 
-// Agree computes the agreement of two evaluators. table[i][j] is the number of cases to which the first evaluator gave
-// judgement i and the second gave judgement j.
-//
-// The interval is the large-sample 95% confidence interval (Fleiss, Cohen and Everitt 1969). With full agreement that
-// interval would have zero width, which a small sample cannot justify. Its lower end is then computed from the lower
-// end of the Wilson interval for the share of agreeing cases.
+// Agree computes Cohen's kappa for two evaluators, with its 95% confidence interval. table[i][j] is the number of cases
+// to which the first evaluator gave judgement i and the second gave judgement j.
 func Agree(table [][]int) Agreement {
 	judgementCount := len(table)
+	// rows and columns first hold the table's totals, and then their shares of all cases.
 	rows, columns := make([]float64, judgementCount), make([]float64, judgementCount)
 	result := Agreement{Interval: Interval{-1, 1}}
 	for i, row := range table {
@@ -44,8 +39,7 @@ func Agree(table [][]int) Agreement {
 		chanceAgreement += rows[i] * columns[i]
 	}
 
-	// If an evaluator always gave the same judgement, kappa would be 0 with an interval of zero width, so leave it
-	// undefined.
+	// If an evaluator never varied, kappa would be 0 with an interval of zero width, so leave it undefined.
 	if result.Cases == 0 || slices.Max(rows) == 1 || slices.Max(columns) == 1 {
 		return result
 	}
@@ -54,11 +48,14 @@ func Agree(table [][]int) Agreement {
 	observedAgreement := float64(result.Same) / cases
 	result.Kappa = (observedAgreement - chanceAgreement) / (1 - chanceAgreement)
 	if result.Same == result.Cases {
+		// The usual interval would have zero width, which a small sample cannot justify. Compute the lower end from the
+		// Wilson interval of the observed agreement instead.
 		lowestAgreement := Share{result.Same, result.Cases}.Wilson().Low
 		result.Interval = Interval{Low: (lowestAgreement - chanceAgreement) / (1 - chanceAgreement), High: 1}
 		return result
 	}
 
+	// The large-sample variance of kappa, from Fleiss, Cohen and Everitt (1969).
 	diagonal, offDiagonal := 0.0, 0.0
 	for i, row := range table {
 		for j, n := range row {

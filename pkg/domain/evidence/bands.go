@@ -14,11 +14,10 @@ import (
 type Measure string
 
 const (
-	// VotesWon is the share of votes that service users won, among those in which most professionals wanted the
-	// opposite.
+	// VotesWon is the share of votes that service users won when most professionals wanted the opposite.
 	VotesWon Measure = "won"
-	// AllAbstained is the share of votes in which all service users abstained, among those in which they cast
-	// non-secret ballots.
+	// AllAbstained is the share of votes in which all service users abstained. Only votes in which they cast non-secret
+	// ballots are counted.
 	AllAbstained Measure = "abstained"
 )
 
@@ -43,8 +42,8 @@ type BallotSpan struct {
 	Band Band
 	// Share holds the exact numbers. It is zero if they are withheld.
 	Share Share
-	// decisions lists the votes that service users lost or, for AllAbstained, in which they all abstained. It is empty
-	// if the reader may not know them.
+	// decisions lists the ids of the votes to warn about: those that service users lost (for VotesWon), or in which
+	// they all abstained (for AllAbstained). It is empty if the reader may not know them.
 	decisions []string
 }
 
@@ -60,8 +59,7 @@ func wonBand(won Share) Band {
 	return BandMiddle
 }
 
-// abstainedBand returns BandHigh if there are enough votes and all service users abstained in at least half of them,
-// and BandLow otherwise.
+// abstainedBand returns BandHigh if all users abstained in at least half of minCases or more votes, else BandLow.
 func abstainedBand(abstained Share) Band {
 	if atLeastHalf(abstained) {
 		return BandHigh
@@ -72,8 +70,8 @@ func abstainedBand(abstained Share) Band {
 // ballotSpans returns two statistics for the time between from and to: how often service users won the votes in which
 // professionals disagreed, and how often they all abstained.
 //
-// If the reading was redacted for evaluators, the result starts with coarse bands (low, middle or high) for parts of
-// the period. withheld is then true if a vote is neither counted exactly nor covered by a band.
+// If r was redacted for evaluators, the result starts with coarse ratings (bands) for parts of the period. withheld
+// reports whether some redacted vote is not even covered by a band.
 func (r *Reading) ballotSpans(definition string, from, to time.Time) (spans []BallotSpan, withheld bool) {
 	spans = slices.Clone(r.bands.under(definition))
 	won, abstained := BallotSpan{Measure: VotesWon}, BallotSpan{Measure: AllAbstained}
@@ -87,21 +85,26 @@ func (r *Reading) ballotSpans(definition string, from, to time.Time) (spans []Ba
 		isCoveredByBand := slices.ContainsFunc(spans, func(s BallotSpan) bool {
 			return s.Measure == VotesWon && inPeriod(d.closedAt, s.From, s.To)
 		})
-		withheld = withheld || users.withheld && !isCoveredByBand
+		if users.withheld && !isCoveredByBand {
+			withheld = true
+		}
 
 		if users.opposedProfessionals {
 			usersWon := users.gotPreferredOutcome == "yes"
-			won.add(d.id, usersWon, !usersWon) // only the lost votes are listed by id
+			won.Share.addCase(usersWon)
+			if !usersWon && !r.redacted { // list the lost votes, except for evaluators
+				won.decisions = append(won.decisions, d.id)
+			}
 		}
 		if users.castOpenly && !r.redacted {
-			abstained.add(d.id, users.abstained, users.abstained)
+			abstained.Share.addCase(users.abstained)
+			if users.abstained {
+				abstained.decisions = append(abstained.decisions, d.id)
+			}
 		}
 	}
 
 	won.Band, abstained.Band = wonBand(won.Share), abstainedBand(abstained.Share)
-	if r.redacted { // evaluators must not learn which votes were lost
-		won.decisions = nil
-	}
 	for _, span := range []BallotSpan{won, abstained} {
 		if span.Share.Whole >= minCases {
 			spans = append(spans, span)
@@ -111,31 +114,22 @@ func (r *Reading) ballotSpans(definition string, from, to time.Time) (spans []Ba
 	return spans, withheld
 }
 
-// add counts one vote in the span's share. matches says whether the vote has the measured property, and isListed
-// whether its id is added to s.decisions.
-func (s *BallotSpan) add(decisionID string, matches, isListed bool) {
-	s.Share.addCase(matches)
-	if isListed {
-		s.decisions = append(s.decisions, decisionID)
-	}
-}
-
-// Bands returns the spans of one measure for which ForEvaluators replaced the exact numbers by a band.
+// Bands returns the time spans for which evaluators see a statistic (measure) only as low, middle or high. It is empty
+// unless r is the result of ForEvaluators.
 func (r *Reading) Bands(definition string, measure Measure) []BallotSpan {
 	return filter(r.bands.under(definition), func(s *BallotSpan) bool { return s.Measure == measure })
 }
 
-// quarterBallots counts the votes of one or more calendar quarters. Evaluators can compute its int fields from the
-// published totals, so using these fields to choose what to publish reveals nothing new.
+// quarterBallots counts the votes of one or more calendar quarters. The int fields decide what may be published. That
+// leaks nothing, because evaluators can compute these fields from the published totals.
 type quarterBallots struct {
 	// hiddenPreferenceVotes is the number of votes whose published totals do not reveal what most service users wanted.
 	hiddenPreferenceVotes int
-	// maxHiddenInQuarter is the largest number of such votes in a single quarter.
+	// maxHiddenInQuarter is the highest value of hiddenPreferenceVotes in any single quarter.
 	maxHiddenInQuarter int
 	// possibleAbstentions is the number of votes whose totals are consistent with all service users abstaining.
 	possibleAbstentions int
-	// won is the share of disputed votes that service users won. abstained is the share of votes in which they all
-	// abstained.
+	// The shares of disputed votes that service users won, and of votes in which they all abstained.
 	won, abstained Share
 }
 
@@ -147,19 +141,20 @@ func (q *quarterBallots) add(other quarterBallots) {
 	q.won, q.abstained = q.won.plus(other.won), q.abstained.plus(other.abstained)
 }
 
-// abstentionPrivacyMargin keeps the statement "service users abstained in at least n votes" from revealing which votes
-// those were. The published totals must leave at least this many more than n votes as candidates.
+// abstentionPrivacyMargin protects the secrecy of abstentions. "Service users abstained in at least n votes" is
+// published only if the totals leave n plus this many votes in which they might have.
 const abstentionPrivacyMargin = 2
 
-// bandRules says, for each statistic on ballots, when evaluators may see it as a band (low, middle or high). Given the
-// votes of a time span, the function band returns the band, or "" if there is none. isLongEnough is false if the span
-// has too few votes to keep the ballots secret.
+// bandRules has one entry for each statistic on ballots that evaluators see only as a band (low, middle or high). The
+// function band rates the votes of a time span, and returns "" if they are too few to rate. isLongEnough is false if
+// publishing the band could reveal ballots.
 var bandRules = []struct {
 	measure Measure
 	band    func(quarterBallots) (band Band, isLongEnough bool)
 }{
 	{VotesWon, func(q quarterBallots) (Band, bool) {
-		isLongEnough := q.hiddenPreferenceVotes-q.maxHiddenInQuarter >= LeastDivergent
+		hiddenOutsideFullestQuarter := q.hiddenPreferenceVotes - q.maxHiddenInQuarter
+		isLongEnough := hiddenOutsideFullestQuarter >= LeastDivergent
 		if q.won.Whole < LeastDivergent {
 			return "", isLongEnough
 		}
@@ -168,8 +163,8 @@ var bandRules = []struct {
 	{AllAbstained, func(q quarterBallots) (Band, bool) {
 		// BandHigh means that users abstained in at least half of the votes. If hardly more votes than that could
 		// have been such abstentions, the band would reveal which votes they were.
-		needed := (q.abstained.Whole + 1) / 2
-		wouldIdentifyVotes := q.possibleAbstentions >= needed && q.possibleAbstentions < needed+abstentionPrivacyMargin
+		half := (q.abstained.Whole + 1) / 2
+		wouldIdentifyVotes := q.possibleAbstentions >= half && q.possibleAbstentions < half+abstentionPrivacyMargin
 		return abstainedBand(q.abstained), q.abstained.Whole >= minCases && !wouldIdentifyVotes
 	}},
 }
@@ -182,32 +177,15 @@ var bandRules = []struct {
 func (r *Reading) publishableBands(
 	definition string, isExact func(quarter time.Time) bool, from, to, asOf time.Time,
 ) []BallotSpan {
-	ballotsByQuarter := map[time.Time]quarterBallots{}
-	for i := range r.decisions {
-		users, start := r.decisions[i].users.under(definition), quarterStart(r.decisions[i].closedAt)
-		quarter := ballotsByQuarter[start]
-		if users.preferenceHidden && !isExact(start) {
-			quarter.hiddenPreferenceVotes++
-			if users.opposedProfessionals {
-				quarter.won.addCase(users.gotPreferredOutcome == "yes")
-			}
-		}
-		if users.castOpenly {
-			quarter.abstained.addCase(users.abstained && users.mayAllHaveAbstained)
-		}
-		if users.mayAllHaveAbstained {
-			quarter.possibleAbstentions++
-		}
-		ballotsByQuarter[start] = quarter
-	}
+	ballotsByQuarter := r.countBallotsByQuarter(definition, isExact)
+	quarterStarts := slices.SortedFunc(maps.Keys(ballotsByQuarter), time.Time.Compare)
 
 	var spans []BallotSpan
-	quarterStarts := slices.SortedFunc(maps.Keys(ballotsByQuarter), time.Time.Compare)
 	for _, rule := range bandRules {
-		var spanStart time.Time
+		var spanStart time.Time // zero if no span is in progress
 		var sum quarterBallots
 		for _, start := range quarterStarts {
-			if spanStart.Year() != start.Year() { // a new year has begun, or the previous span is complete
+			if spanStart.Year() != start.Year() { // no span is in progress, or a new year has begun
 				spanStart, sum = start, quarterBallots{}
 			}
 			sum.add(ballotsByQuarter[start])
@@ -217,8 +195,9 @@ func (r *Reading) publishableBands(
 				continue
 			}
 
-			if end := start.AddDate(0, 3, 0); band != "" && liesWithin(spanStart, end, from, to, asOf) {
-				spans = append(spans, BallotSpan{Measure: rule.measure, From: spanStart, To: end, Band: band})
+			spanEnd := start.AddDate(0, monthsPerQuarter, 0)
+			if band != "" && liesWithin(spanStart, spanEnd, from, to, asOf) {
+				spans = append(spans, BallotSpan{Measure: rule.measure, From: spanStart, To: spanEnd, Band: band})
 			}
 			spanStart = time.Time{}
 		}
@@ -227,8 +206,39 @@ func (r *Reading) publishableBands(
 	return spans
 }
 
+// countBallotsByQuarter counts the service users' wins and abstentions, keyed by the start of the quarter. It skips the
+// wins of the quarters for which isExact is true, because those are published as exact numbers.
+func (r *Reading) countBallotsByQuarter(
+	definition string, isExact func(quarter time.Time) bool,
+) map[time.Time]quarterBallots {
+	ballotsByQuarter := map[time.Time]quarterBallots{}
+	for i := range r.decisions {
+		d := &r.decisions[i]
+		users, quarter := d.users.under(definition), quarterStart(d.closedAt)
+		counts := ballotsByQuarter[quarter]
+		if users.preferenceHidden && !isExact(quarter) { // evaluators cannot tell what the users wanted
+			counts.hiddenPreferenceVotes++
+			if users.opposedProfessionals {
+				counts.won.addCase(users.gotPreferredOutcome == "yes")
+			}
+		}
+		if users.castOpenly { // an abstention counts only if it fits what evaluators see of the vote
+			counts.abstained.addCase(users.abstained && users.mayAllHaveAbstained)
+		}
+		if users.mayAllHaveAbstained {
+			counts.possibleAbstentions++
+		}
+		ballotsByQuarter[quarter] = counts
+	}
+
+	return ballotsByQuarter
+}
+
 // liesWithin reports whether a time span lies within the period [from, to) and has ended by asOf. A zero to means that
 // the period has no end.
 func liesWithin(spanStart, spanEnd, from, to, asOf time.Time) bool {
-	return !spanStart.Before(from) && (to.IsZero() || !spanEnd.After(to)) && !spanEnd.After(asOf)
+	startsTooEarly := spanStart.Before(from)
+	endsTooLate := !to.IsZero() && spanEnd.After(to)
+	isUnfinished := spanEnd.After(asOf)
+	return !startsTooEarly && !endsTooLate && !isUnfinished
 }

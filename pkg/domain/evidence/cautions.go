@@ -53,18 +53,15 @@ var CautionCodes = []CautionCode{
 	FrequentFinding, Unanswered, NewUsers, NoDueDate, FewProposals, FewTurns,
 }
 
-// Caution is a warning about a pattern that the median role of service users does not show, with the numbers that
-// support it.
+// Caution is a warning about a pattern that the service users' median role hides, with the supporting numbers.
 type Caution struct {
 	Code CautionCode
-	// Subject is the code of the robustness check if Code is Fragile, and the code of the finding if Code is
-	// FrequentFinding.
+	// Subject is the code of the robustness check (for Fragile) or of the finding (for FrequentFinding).
 	Subject string
-	// Share is the share of the relevant cases that show the pattern. It is zero if the exact numbers are withheld for
-	// privacy.
+	// Share is the share of the relevant cases that show the pattern, or zero if withheld for privacy.
 	Share Share
-	// NonUserShare is the share of failed proposals among those of non-users. It is set only if Code is
-	// ProposalsFailed.
+	// NonUserShare is the failure rate of the proposals by people who are not service users, for comparison. It is set
+	// only if Code is ProposalsFailed.
 	NonUserShare Share
 	// Role is the median role that the robustness check gives, if Code is Fragile or NotInvited.
 	Role role.Role
@@ -100,11 +97,11 @@ func nearlyAll(s Share) bool { return 20*s.Part >= 19*s.Whole }
 // atLeastOne reports whether the numerator of s is not zero.
 func atLeastOne(s Share) bool { return s.Part > 0 }
 
-// threeOrMore reports whether the numerator of s is at least three, which is as many decisions as a median role needs.
+// threeOrMore reports whether the numerator of s is at least three (role.LeastIncluded).
 func threeOrMore(s Share) bool { return s.Part >= role.LeastIncluded }
 
-// significantShare returns a predicate that holds for a share that is large enough and also significantly higher than
-// baselineRate, the rate that is expected in a group without problems.
+// significantShare returns a test for a share. The share must pass isLargeEnough, and must be significantly higher than
+// baselineRate, the rate expected in a group without problems.
 func significantShare(isLargeEnough func(Share) bool, baselineRate float64) func(Share) bool {
 	return func(s Share) bool { return isLargeEnough(s) && s.exceeds(baselineRate) }
 }
@@ -127,11 +124,10 @@ var (
 type cautionPattern struct {
 	code CautionCode
 	// subject is the code of the finding that the caution is about, if any.
-	subject string
-	// appliesTo selects the votes to examine. matches reports whether an examined vote has the property.
-	appliesTo, matches func(*Vote) bool
-	// isEnough reports whether the resulting share raises the caution.
-	isEnough func(Share) bool
+	subject   string
+	appliesTo func(*Vote) bool // selects the votes to examine
+	matches   func(*Vote) bool // reports whether an examined vote has the property
+	isEnough  func(Share) bool // reports whether the share of matching votes raises the caution
 }
 
 // hasEffect returns a predicate that selects the votes whose Effect is one of the given values.
@@ -145,8 +141,7 @@ func isInForce(v *Vote) bool { return v.Effect != EffectNotAdopted }
 // wasAdopted reports whether the vote's decision is in force, or was until it was reversed.
 func wasAdopted(v *Vote) bool { return isInForce(v) || v.Traits.Has(WasReversed) }
 
-// usersCouldVote reports whether a service user was entitled to vote in v. It returns false for a vote that is left out
-// of the statistics on the median role.
+// usersCouldVote reports whether v counts towards the median role and a service user was entitled to vote in it.
 func usersCouldVote(v *Vote) bool { return v.IsInMedian() && v.Traits.Has(UsersCouldVote) }
 
 // isDeferred reports whether the vote ended without a decision.
@@ -170,8 +165,8 @@ var generalCautionPatterns = []cautionPattern{
 	{code: ScopeChanged, appliesTo: anyVote, matches: hasTrait(WasRelabelled), isEnough: atLeastOne},
 }
 
-// Cautions returns the warnings to show with the median role of service users in a period, in the order of
-// CautionCodes. checks must be the result of data.Checks.
+// Cautions returns the warnings to show next to the service users' median role in a period, the most serious first.
+// checks are the robustness checks that data.Checks returns.
 func Cautions(data PeriodData, checks []Check) []Caution {
 	medianRole := data.Roles().Median()
 	cautions := slices.Concat(
@@ -181,10 +176,12 @@ func Cautions(data PeriodData, checks []Check) []Caution {
 	)
 
 	for _, code := range procedureFindings {
-		cautions = append(cautions, data.checkPatterns(cautionPattern{
-			code: FrequentFinding, subject: string(code), appliesTo: anyVote, isEnough: isOftenFlawed,
-			matches: func(v *Vote) bool { return slices.Contains(v.Findings, code) },
-		})...)
+		hasFinding := func(v *Vote) bool { return slices.Contains(v.Findings, code) }
+		pattern := cautionPattern{
+			code: FrequentFinding, subject: string(code),
+			appliesTo: anyVote, matches: hasFinding, isEnough: isOftenFlawed,
+		}
+		cautions = append(cautions, data.checkPatterns(pattern)...)
 	}
 
 	slices.SortStableFunc(cautions, func(a, b Caution) int {
@@ -231,63 +228,68 @@ func (r PeriodData) decisionIDs(keep func(*Vote) bool) (ids []string) {
 	return ids
 }
 
-// rank returns the position of a role in the order None (0), Consultative (1), Decisive (2). It returns -1 for Other
-// and for the empty role.
+// rank orders the roles by strength: None is 0, Consultative 1 and Decisive 2. Other and "" are -1.
 func rank(r role.Role) int {
 	return slices.Index([]role.Role{role.None, role.Consultative, role.Decisive}, r)
 }
 
-// roleCautions returns the warning, if any, that follows from the service users' median role.
+// roleCautions returns at most one warning about the service users' median role. It warns if the role is low because
+// they were not invited, if they had no role, or if a decisive role hides decisions that one person took alone.
 func (r PeriodData) roleCautions(medianRole role.Role, checks []Check) []Caution {
 	always := func(Share) bool { return true }
-	roleWhenInvited := checks[slices.IndexFunc(checks, func(c Check) bool { return c.Code == OnlyInvited })].Roles.Median()
+	onlyInvitedIndex := slices.IndexFunc(checks, func(c Check) bool { return c.Code == OnlyInvited })
+	roleWhenInvited := checks[onlyInvitedIndex].Roles.Median()
+	isHigherWhenInvited := rank(roleWhenInvited) > rank(medianRole) && rank(roleWhenInvited) > rank(role.None)
 
 	switch {
-	case rank(roleWhenInvited) > max(rank(medianRole), rank(role.None)): // not being invited lowers their role
+	case isHigherWhenInvited:
 		notInvited := func(v *Vote) bool { return !isInvited(v) }
 		cautions := r.checkPatterns(cautionPattern{
 			code: NotInvited, appliesTo: (*Vote).IsInMedian, matches: notInvited, isEnough: always,
 		})
-		cautions[0].Role = roleWhenInvited
+		cautions[0].Role = roleWhenInvited // exists, because isEnough is always true
 		return cautions
 	case medianRole == role.None:
 		hadNoRole := func(v *Vote) bool { return v.Role == role.None }
 		return r.checkPatterns(cautionPattern{
 			code: NoRole, appliesTo: (*Vote).IsInMedian, matches: hadNoRole, isEnough: always,
 		})
-	case medianRole == role.Decisive: // the median can hide a minority of decisions that one person took
+	case medianRole == role.Decisive:
 		return r.decidedAloneCautions()
 	}
 
 	return nil
 }
 
-// decidedAloneCautions returns the warning DecidedAlone if at least a fifth of the decisions were taken by a single
-// person who is not a service user, and chance does not explain that.
+// decidedAloneCautions returns the warning DecidedAlone if too many decisions were taken by a single person who is not
+// a service user. Their share must be at least a fifth, and must be statistically significant.
 func (r PeriodData) decidedAloneCautions() []Caution {
-	var aloneWithoutFollowingAdvice Share
+	var aloneIgnoringAdvice Share // decided by one person, who did not adopt the users' advice
 	for i := range r.Votes {
 		if v := &r.Votes[i]; v.IsInMedian() {
-			aloneWithoutFollowingAdvice.addCase(v.Traits.Has(WasDecidedAlone) && v.Reason != role.AdviceAdopted)
+			aloneIgnoringAdvice.addCase(v.Traits.Has(WasDecidedAlone) && v.Reason != role.AdviceAdopted)
 		}
 	}
 
+	const baselineRate = 1.0 / 10 // expected in a group without problems
+	isTooMany := func(decidedAlone Share) bool {
+		isAtLeastAFifth := 5*decidedAlone.Part >= decidedAlone.Whole
+		isSignificant := threeOrMore(decidedAlone) && decidedAlone.exceeds(baselineRate)
+		// Ignoring advice is tested against a lower baseline, so fewer such decisions suffice.
+		isSignificant = isSignificant || isOftenBypassed(aloneIgnoringAdvice)
+		return isAtLeastAFifth && isSignificant
+	}
+
 	return r.checkPatterns(cautionPattern{
-		code: DecidedAlone, appliesTo: (*Vote).IsInMedian, matches: hasTrait(WasDecidedAlone),
-		isEnough: func(decidedAlone Share) bool {
-			isAtLeastAFifth := 5*decidedAlone.Part >= decidedAlone.Whole
-			isSignificant := threeOrMore(decidedAlone) && decidedAlone.exceeds(1.0/10)
-			// Decisions that did not follow the users' advice are tested against a lower baseline, so fewer suffice.
-			return isAtLeastAFifth && (isSignificant || isOftenBypassed(aloneWithoutFollowingAdvice))
-		},
+		code: DecidedAlone, appliesTo: (*Vote).IsInMedian, matches: hasTrait(WasDecidedAlone), isEnough: isTooMany,
 	})
 }
 
 // robustnessCautions returns a warning for each robustness check that contradicts the service users' median role. A
-// check recounts the roles in another way, for example once per meeting. It contradicts the median if at most a third
-// of its cases reach that role, and chance does not explain this.
+// check recounts the roles in another way, for example once per meeting. It contradicts the median if users had that
+// role or a higher one in at most a third of its cases, and chance does not explain this.
 func (r PeriodData) robustnessCautions(medianRole role.Role, checks []Check) (cautions []Caution) {
-	if rank(medianRole) <= rank(role.None) {
+	if rank(medianRole) <= rank(role.None) { // no check can give a lower role
 		return nil
 	}
 
@@ -295,7 +297,8 @@ func (r PeriodData) robustnessCautions(medianRole role.Role, checks []Check) (ca
 	for _, check := range checks {
 		checkShare, checkMedian := check.Roles.ShareAtLeast(medianRole), check.Roles.Median()
 		isAboveAThird := 3*checkShare.Part > checkShare.Whole
-		if checkMedian == "" || isAboveAThird || check.canBeChance(checkShare, overallShare) {
+		hasTooFewCases := checkMedian == ""
+		if hasTooFewCases || isAboveAThird || check.canBeChance(checkShare, overallShare) {
 			continue
 		}
 
@@ -313,11 +316,12 @@ func (r PeriodData) robustnessCautions(medianRole role.Role, checks []Check) (ca
 	return cautions
 }
 
-// canBeChance reports whether a robustness check's low result could be due to chance. Both shares count the cases that
-// reach the median role: checkShare among the check's cases, and overallShare among all decisions.
+// canBeChance reports whether a robustness check's low result could be due to chance. checkShare is the share of the
+// check's cases in which service users had at least their median role. overallShare is the same share among all
+// decisions.
 func (c Check) canBeChance(checkShare, overallShare Share) bool {
 	switch c.Code {
-	case OnlyMarked, PerItem: // not a random subset: users chose the items, or the check covers all decisions
+	case OnlyMarked, PerItem: // no random sample: OnlyMarked has the items that users chose, and PerItem has all items
 		return false
 	case PerMeeting:
 		return checkShare.Whole < minCases
@@ -326,8 +330,8 @@ func (c Check) canBeChance(checkShare, overallShare Share) bool {
 	return !checkShare.fallsShortOf(overallShare)
 }
 
-// includes reports whether the robustness check counts the vote. It is not valid for the checks OnlyMarked and
-// OnlyInvited.
+// includes reports whether the vote is among those that the robustness check c recounts. It must not be used for the
+// checks OnlyMarked and OnlyInvited, whose filters it does not apply.
 func (c Check) includes(v *Vote) bool {
 	switch c.Code {
 	case OnlyHeldLive:
@@ -336,7 +340,7 @@ func (c Check) includes(v *Vote) bool {
 		return v.Traits.Has(InPlanningGroup)
 	case LaterHalf:
 		return !v.ClosedAt.Before(c.since)
-	case WithoutGroup:
+	case WithoutGroup: // c.Initiative is the group to leave out
 		return v.Initiative != c.Initiative
 	}
 
@@ -351,15 +355,20 @@ func (r PeriodData) agendaCautions(medianRole role.Role) (cautions []Caution) {
 	isFailedItem := map[string]bool{}
 	for _, proposal := range r.Proposals {
 		proposedByUsers.addCase(proposal.ByUser)
-		switch {
-		case proposal.Result == ProposalStillOpen:
-		case !proposal.ByUser:
-			othersFailureRate.addCase(proposal.Result == ProposalFailed)
-		default:
-			userFailureRate.addCase(proposal.Result == ProposalFailed)
-			if proposal.Result == ProposalFailed {
-				failedItems, isFailedItem[proposal.Item] = append(failedItems, proposal.Item), true
-			}
+		if proposal.Result == ProposalStillOpen {
+			continue
+		}
+
+		hasFailed := proposal.Result == ProposalFailed
+		if !proposal.ByUser {
+			othersFailureRate.addCase(hasFailed)
+			continue
+		}
+
+		userFailureRate.addCase(hasFailed)
+		if hasFailed {
+			failedItems = append(failedItems, proposal.Item)
+			isFailedItem[proposal.Item] = true
 		}
 	}
 
@@ -371,8 +380,8 @@ func (r PeriodData) agendaCautions(medianRole role.Role) (cautions []Caution) {
 		})
 	}
 
-	// If the median role is None, the caution NoRole already covers this.
-	if othersDominateAgenda(proposedByUsers.complement()) && medianRole != role.None {
+	proposedByOthers := proposedByUsers.complement()
+	if othersDominateAgenda(proposedByOthers) && medianRole != role.None { // for None, the warning NoRole suffices
 		cautions = append(cautions, Caution{Code: FewProposals, Share: proposedByUsers})
 	}
 
@@ -382,22 +391,25 @@ func (r PeriodData) agendaCautions(medianRole role.Role) (cautions []Caution) {
 // failTooOften reports whether the service users' proposals fail unusually often. users and others are the failure
 // rates of the two groups. The users' rate must be at least two thirds, and significantly higher than the others'.
 func failTooOften(users, others Share) bool {
-	switch {
-	case users.Whole < minCases || 3*users.Part < 2*users.Whole:
+	isBelowTwoThirds := 3*users.Part < 2*users.Whole
+	if users.Whole < minCases || isBelowTwoThirds {
 		return false
-	case others.Whole < minCases || others.Part == others.Whole: // the others give no useful baseline, so use one half
+	}
+
+	// If the others made few proposals, or all of theirs failed, compare with one half instead.
+	if others.Whole < minCases || others.Part == others.Whole {
 		return users.exceeds(1.0 / 2)
 	}
 
-	// Test whether the users' success rate is significantly below that of all proposals.
-	return users.complement().fallsShortOf(users.plus(others).complement())
+	userSuccessRate, overallSuccessRate := users.complement(), users.plus(others).complement()
+	return userSuccessRate.fallsShortOf(overallSuccessRate)
 }
 
 // voiceCautions returns up to three warnings: service users rarely speak, rarely get answers to their advice, or rarely
 // return to a later meeting.
 func (r PeriodData) voiceCautions(medianRole role.Role) (cautions []Caution) {
-	// If the median role is None, the caution NoRole already covers this.
-	if othersDominateDiscussion(r.TurnShare.complement()) && medianRole != role.None {
+	turnsOfOthers := r.TurnShare.complement()
+	if othersDominateDiscussion(turnsOfOthers) && medianRole != role.None { // for None, the warning NoRole suffices
 		cautions = append(cautions, Caution{Code: FewTurns, Share: r.TurnShare})
 	}
 
@@ -409,39 +421,40 @@ func (r PeriodData) voiceCautions(medianRole role.Role) (cautions []Caution) {
 		cautions = append(cautions, Caution{Code: Unanswered, Share: unanswered, Items: slices.Compact(items)})
 	}
 
-	if isMostlyMissed(r.AllNewUsersShare) {
+	if isMostlyMissed(r.AllNewUsersShare) { // at most meetings, no service user had attended before
 		cautions = append(cautions, Caution{Code: NewUsers, Share: r.AllNewUsersShare})
 	}
 
 	return cautions
 }
 
-// ballotCautions returns the warning Outvoted if service users mostly lost the votes in which professionals disagreed,
-// and Abstained if they mostly abstained. r.Ballots rates both as low, middle or high (a band) for one or more time
-// spans. A warning needs the bad rating in more than half of the spans.
+// ballotCautions returns up to two warnings about the service users' ballots: Outvoted if they mostly lost the votes in
+// which professionals disagreed, and Abstained if they mostly abstained.
 func (r PeriodData) ballotCautions() (cautions []Caution) {
-	for _, kind := range []struct {
-		code    CautionCode
-		measure Measure
-		band    Band
-	}{{Outvoted, VotesWon, BandLow}, {Abstained, AllAbstained, BandHigh}} {
-		spans := filter(r.Ballots, func(s *BallotSpan) bool { return s.Measure == kind.measure })
-		spansInBand := filter(spans, func(s *BallotSpan) bool { return s.Band == kind.band })
-		if 2*len(spansInBand) <= len(spans) {
-			continue
-		}
-
-		caution := Caution{Code: kind.code}
-		if len(spans) == 1 { // the numbers of several spans are not combined
-			caution.Share, caution.Decisions = spans[0].Share, spans[0].decisions
-		}
-		if kind.code == Outvoted { // the span counts the votes won, but the warning shows the votes lost
-			caution.Share = caution.Share.complement()
-		}
+	if caution, isRaised := r.bandCaution(Outvoted, VotesWon, BandLow); isRaised {
+		caution.Share = caution.Share.complement() // show the votes lost instead of the votes won
 		cautions = append(cautions, caution)
 	}
-
+	if caution, isRaised := r.bandCaution(Abstained, AllAbstained, BandHigh); isRaised {
+		cautions = append(cautions, caution)
+	}
 	return cautions
+}
+
+// bandCaution returns a warning with the given code if a statistic on ballots (measure) is mostly bad. r.Ballots rates
+// the statistic as low, middle or high for one or more time spans. More than half of them must have the rating badBand.
+func (r PeriodData) bandCaution(code CautionCode, measure Measure, badBand Band) (caution Caution, isRaised bool) {
+	spans := filter(r.Ballots, func(s *BallotSpan) bool { return s.Measure == measure })
+	badSpans := filter(spans, func(s *BallotSpan) bool { return s.Band == badBand })
+	if 2*len(badSpans) <= len(spans) {
+		return Caution{}, false
+	}
+
+	caution.Code = code
+	if len(spans) == 1 { // the numbers of several spans are not combined
+		caution.Share, caution.Decisions = spans[0].Share, spans[0].decisions
+	}
+	return caution, true
 }
 
 // meetingCautions returns up to three warnings: most decisions come from one meeting, meetings look like copies of each
@@ -449,9 +462,11 @@ func (r PeriodData) ballotCautions() (cautions []Caution) {
 func (r PeriodData) meetingCautions() (cautions []Caution) {
 	rolesBySession := r.rolesBy(func(v *Vote) string { return v.Session })
 	decisionCount := r.Roles().Cases()
-	holdsMostDecisions := significantShare(moreThanHalf, 1/float64(max(len(rolesBySession), 2)))
-	for id, count := range rolesBySession { // the map order does not matter, because only one meeting can hold a majority
-		if share := (Share{count.Cases(), decisionCount}); share.Part > maxUsualVotesPerMeeting && holdsMostDecisions(share) {
+	evenShare := 1 / float64(max(len(rolesBySession), 2)) // of one meeting, if decisions were spread evenly; at most 1/2
+	holdsMostDecisions := significantShare(moreThanHalf, evenShare)
+	for id, roles := range rolesBySession { // the map order does not matter, because only one meeting can hold a majority
+		share := Share{roles.Cases(), decisionCount}
+		if share.Part > maxUsualVotesPerMeeting && holdsMostDecisions(share) {
 			decisions := r.decisionIDs(func(v *Vote) bool { return v.IsInMedian() && v.Session == id })
 			cautions = append(cautions, Caution{Code: OneMeeting, Share: share, Decisions: decisions})
 		}
@@ -463,21 +478,49 @@ func (r PeriodData) meetingCautions() (cautions []Caution) {
 		cautions = append(cautions, Caution{Code: SameMeeting, Share: share, Decisions: decisions})
 	}
 
-	if reported := (Share{r.UnrecordedDecisions, r.UnrecordedDecisions + len(r.Votes)}); isOftenBypassed(reported) {
-		cautions = append(cautions, Caution{Code: Unrecorded, Share: reported})
+	takenOutside := Share{Part: r.UnrecordedDecisions, Whole: r.UnrecordedDecisions + len(r.Votes)}
+	if isOftenBypassed(takenOutside) {
+		cautions = append(cautions, Caution{Code: Unrecorded, Share: takenOutside})
 	}
 
 	return cautions
 }
 
-// copiedMeetings returns the set of imported meetings that look like copies of another meeting, because their votes
-// have the same times, outcomes, roles and voting power. Working groups are exempt.
+// copiedMeetings returns the ids of the imported meetings that look like copies of another meeting, because their votes
+// have the same times, outcomes, roles and voting power.
 func (r PeriodData) copiedMeetings() map[string]bool {
-	// Only imported votes that count towards the median role are examined.
+	voteKeysBySession := r.simultaneousImportedVotes()
+	sessionsByFingerprint := map[string][]string{}
+	for session, voteKeys := range voteKeysBySession {
+		slices.Sort(voteKeys)
+		fingerprint := strings.Join(voteKeys, "\n")
+		sessionsByFingerprint[fingerprint] = append(sessionsByFingerprint[fingerprint], session)
+	}
+
+	copies := map[string]bool{}
+	for _, sessions := range sessionsByFingerprint {
+		// Two groups that meet at the same hour can have one or two equal votes by chance.
+		areTwoGroups := len(sessions) == 2 && initiativeOf(sessions[0]) != initiativeOf(sessions[1])
+		voteCount := len(voteKeysBySession[sessions[0]])
+		isCoincidence := areTwoGroups && voteCount < role.LeastIncluded
+		if len(sessions) == 1 || isCoincidence {
+			continue
+		}
+
+		for _, session := range sessions {
+			copies[session] = true
+		}
+	}
+
+	return copies
+}
+
+// simultaneousImportedVotes finds the few imported meetings that could be copies: each of their votes closed in the
+// same second as a vote of another meeting. It returns their votes by session id, encoded as comparable strings.
+func (r PeriodData) simultaneousImportedVotes() (voteKeysBySession map[string][]string) {
+	// Working groups are exempt, because they meet in parallel.
 	isCandidate := func(v *Vote) bool { return v.IsInMedian() && !v.HeldLive && !v.Traits.Has(InWorkingGroup) }
 
-	// Find the closing times that occur in more than one meeting. Only meetings whose votes all have such a time can be
-	// copies, and there are few of them.
 	firstSessionByTime, isSharedTime := map[int64]string{}, map[int64]bool{}
 	for i := range r.Votes {
 		if v := &r.Votes[i]; isCandidate(v) {
@@ -490,10 +533,11 @@ func (r PeriodData) copiedMeetings() map[string]bool {
 		}
 	}
 
-	voteKeysBySession, hasUniqueTime := map[string][]string{}, map[string]bool{}
+	voteKeysBySession = map[string][]string{}
+	hasUniqueTime := map[string]bool{} // by session id
 	for i := range r.Votes {
 		switch v := &r.Votes[i]; {
-		case !isCandidate(v):
+		case !isCandidate(v): // skip
 		case isSharedTime[v.ClosedAt.Unix()]:
 			voteKey := fmt.Sprint(v.ClosedAt.Unix(), wasAdopted(v), v.Reason, v.Power)
 			voteKeysBySession[v.Session] = append(voteKeysBySession[v.Session], voteKey)
@@ -502,28 +546,6 @@ func (r PeriodData) copiedMeetings() map[string]bool {
 		}
 	}
 
-	sessionsByFingerprint := map[string][]string{}
-	for session, voteKeys := range voteKeysBySession {
-		if !hasUniqueTime[session] {
-			slices.Sort(voteKeys)
-			fingerprint := strings.Join(voteKeys, "\n")
-			sessionsByFingerprint[fingerprint] = append(sessionsByFingerprint[fingerprint], session)
-		}
-	}
-
-	copies := map[string]bool{}
-	for sessions := range maps.Values(sessionsByFingerprint) {
-		// Two groups that meet at the same hour can have one or two equal votes by chance.
-		isCoincidence := len(sessions) == 2 && initiativeOf(sessions[0]) != initiativeOf(sessions[1]) &&
-			len(voteKeysBySession[sessions[0]]) < role.LeastIncluded
-		if len(sessions) == 1 || isCoincidence {
-			continue
-		}
-
-		for _, session := range sessions {
-			copies[session] = true
-		}
-	}
-
-	return copies
+	maps.DeleteFunc(voteKeysBySession, func(session string, _ []string) bool { return hasUniqueTime[session] })
+	return voteKeysBySession
 }

@@ -15,8 +15,10 @@ const significanceLevel = 0.025 - 1e-9
 func (s Share) exceeds(baselineRate float64) bool {
 	pValue := 0.0
 	for k := s.Part; k <= s.Whole; k++ {
-		pValue += math.Exp(logChoose(s.Whole, k) + float64(k)*math.Log(baselineRate) +
-			float64(s.Whole-k)*math.Log1p(-baselineRate))
+		// The binomial probability of exactly k matching cases, in logarithms to avoid overflow.
+		logProbability := logChoose(s.Whole, k) + float64(k)*math.Log(baselineRate) +
+			float64(s.Whole-k)*math.Log1p(-baselineRate)
+		pValue += math.Exp(logProbability)
 	}
 	return pValue < significanceLevel
 }
@@ -26,8 +28,10 @@ func (s Share) exceeds(baselineRate float64) bool {
 func (s Share) fallsShortOf(population Share) bool {
 	pValue, nonMatching := 0.0, population.Whole-population.Part
 	for k := max(0, s.Whole-nonMatching); k <= s.Part; k++ {
-		pValue += math.Exp(logChoose(population.Part, k) + logChoose(nonMatching, s.Whole-k) -
-			logChoose(population.Whole, s.Whole))
+		// The hypergeometric probability that a sample of s.Whole cases has exactly k matching ones.
+		logProbability := logChoose(population.Part, k) + logChoose(nonMatching, s.Whole-k) -
+			logChoose(population.Whole, s.Whole)
+		pValue += math.Exp(logProbability)
 	}
 	return pValue < significanceLevel
 }

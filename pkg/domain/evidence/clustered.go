@@ -10,12 +10,11 @@ const (
 	MethodPaired      = "paired"      // Newcombe's interval for the difference of two shares of the same cases
 )
 
-// Clustered adds up the shares of several departments, and returns the sum with its 95% confidence interval and the
-// method used.
+// Clustered adds up the shares of several departments. It returns the sum, its 95% confidence interval, and the name of
+// the method used.
 //
-// Decisions of one department resemble each other, so they are not independent cases. The Wilson interval is therefore
-// computed for an effective sample size that accounts for the design effect (ratio estimator; Kish 1965). A single
-// department gets the plain Wilson interval.
+// Decisions of one department resemble each other, so they are not independent cases. With several departments, the
+// interval is therefore computed for a smaller, effective sample size.
 func Clustered(departments []Share) (sum Share, interval Interval, method string) {
 	var nonEmpty []Share
 	for _, d := range departments {
@@ -29,41 +28,46 @@ func Clustered(departments []Share) (sum Share, interval Interval, method string
 		return sum, sum.Wilson(), MethodWilson
 	}
 
-	// The names follow the formula: n cases in k departments, with the overall share p.
-	n, k := float64(sum.Whole), float64(len(nonEmpty))
+	return sum, wilson(sum, effectiveSampleSize(sum, nonEmpty)), MethodDepartments
+}
+
+// effectiveSampleSize returns the number of independent cases that would be as informative as the given departments'
+// cases, which are clustered (ratio estimator; Kish 1965). sum is the total of at least two departments.
+func effectiveSampleSize(sum Share, departments []Share) float64 {
+	caseCount, departmentCount := float64(sum.Whole), float64(len(departments))
 	p := sum.fraction()
-	effectiveSize := k // used if p is 0 or 1: each department then counts as one case
-	if p > 0 && p < 1 {
-		squares := 0.0
-		for _, d := range nonEmpty {
-			squares += math.Pow(float64(d.Part)-p*float64(d.Whole), 2)
-		}
-		variance := k / (k - 1) * squares / (n * n)
-		effectiveSize = n
-		if variance > 0 {
-			effectiveSize = min(n, p*(1-p)/variance)
-		}
+	if p <= 0 || p >= 1 { // without any variation, each department counts as one case
+		return departmentCount
 	}
 
-	return sum, wilson(sum, effectiveSize), MethodDepartments
+	squaredDeviations := 0.0
+	for _, d := range departments {
+		squaredDeviations += math.Pow(float64(d.Part)-p*float64(d.Whole), 2)
+	}
+
+	variance := departmentCount / (departmentCount - 1) * squaredDeviations / (caseCount * caseCount)
+	if variance > 0 {
+		return min(caseCount, p*(1-p)/variance)
+	}
+	return caseCount
 }
 
 // IndependentDifference returns first minus second for two independent samples of decisions, with its 95% confidence
 // interval and the method used. Each sample has one share per department. ok is false if either sample is empty.
 func IndependentDifference(first, second []Share) (d Difference, method string, ok bool) {
-	a, aInterval, aMethod := Clustered(first)
-	b, bInterval, bMethod := Clustered(second)
+	firstSum, firstInterval, firstMethod := Clustered(first)
+	secondSum, secondInterval, secondMethod := Clustered(second)
 	method = MethodIndependent
-	if aMethod == MethodDepartments || bMethod == MethodDepartments {
+	if firstMethod == MethodDepartments || secondMethod == MethodDepartments {
 		method = MethodDepartments
 	}
 
-	d, ok = newcombeDifference(a, b, aInterval, bInterval)
+	d, ok = newcombeDifference(firstSum, secondSum, firstInterval, secondInterval)
 	return d, method, ok
 }
 
-// Pairs counts decisions that were judged in two ways, by whether a property holds under both judgements, only the
-// first, only the second, or neither.
+// Pairs is a 2x2 table for decisions that were each judged in two ways. It counts the decisions that have some property
+// under both judgements, only the first, only the second, or neither.
 type Pairs struct{ Both, First, Second, Neither int }
 
 // Shares returns the share of decisions that have the property under the first judgement, and under the second.
@@ -80,28 +84,35 @@ func (p Pairs) Difference() (d Difference, ok bool) {
 		return Difference{Interval: Interval{-1, 1}}, false
 	}
 
-	// The names follow the paper: n is the number of pairs, and phi is the correlation of the two judgements.
-	n := float64(first.Whole)
-	phi := 0.0
-	cross := float64(p.Both*p.Neither - p.First*p.Second)
-	margins := float64(first.Part) * (n - float64(first.Part)) * float64(second.Part) * (n - float64(second.Part))
-	if margins > 0 {
-		if cross > 0 {
-			cross = max(cross-n/2, 0)
-		}
-		phi = cross / math.Sqrt(margins)
-	}
+	phi := p.correlation()
+	combineMargins := func(u, v float64) float64 { return math.Sqrt(max(u*u-2*phi*u*v+v*v, 0)) }
 
 	x, y := first.fraction(), second.fraction()
-	a, b := first.Wilson(), second.Wilson()
-	width := func(u, v float64) float64 { return math.Sqrt(max(u*u-2*phi*u*v+v*v, 0)) }
-	below, above := width(x-a.Low, b.High-y), width(a.High-x, y-b.Low)
-	return Difference{By: x - y, Interval: Interval{Low: x - y - below, High: x - y + above}}, true
+	xInterval, yInterval := first.Wilson(), second.Wilson()
+	marginBelow := combineMargins(x-xInterval.Low, yInterval.High-y)
+	marginAbove := combineMargins(xInterval.High-x, y-yInterval.Low)
+	return Difference{By: x - y, Interval: Interval{Low: x - y - marginBelow, High: x - y + marginAbove}}, true
 }
 
-// PairedApart returns the difference between two shares of the same decisions, pooled over several departments. The
-// confidence interval is that of Pairs.Difference, widened if the difference varies between departments. It also
-// returns the two pooled shares and the method used.
+// correlation returns the phi coefficient of the 2x2 table p, with the continuity correction of Newcombe (1998).
+func (p Pairs) correlation() float64 {
+	first, second := p.Shares()
+	n, firstCount, secondCount := float64(first.Whole), float64(first.Part), float64(second.Part)
+	productOfTotals := firstCount * (n - firstCount) * secondCount * (n - secondCount)
+	if productOfTotals <= 0 { // one of the two judgements never varies
+		return 0
+	}
+
+	determinant := float64(p.Both*p.Neither - p.First*p.Second)
+	if determinant > 0 {
+		determinant = max(determinant-n/2, 0) // the continuity correction
+	}
+	return determinant / math.Sqrt(productOfTotals)
+}
+
+// PairedApart compares two shares of the same decisions, pooled over several departments. It returns their difference
+// with a 95% confidence interval, the two pooled shares, and the name of the method used. ok is false if there are no
+// decisions.
 func PairedApart(departments []Pairs) (difference Difference, first, second Share, method string, ok bool) {
 	var sum Pairs
 	var nonEmpty []Pairs
@@ -121,14 +132,16 @@ func PairedApart(departments []Pairs) (difference Difference, first, second Shar
 		return difference, first, second, MethodPaired, ok
 	}
 
-	n, k := float64(first.Whole), float64(len(nonEmpty)) // cases and departments, as in Clustered
-	squares := 0.0
+	// Widen the interval if the difference varies between departments.
+	caseCount, departmentCount := float64(first.Whole), float64(len(nonEmpty))
+	squaredDeviations := 0.0
 	for _, p := range nonEmpty {
 		share, _ := p.Shares()
-		squares += math.Pow(float64(p.First-p.Second)-difference.By*float64(share.Whole), 2)
+		observed, expected := float64(p.First-p.Second), difference.By*float64(share.Whole)
+		squaredDeviations += math.Pow(observed-expected, 2)
 	}
 
-	halfWidth := normalQuantile * math.Sqrt(k/(k-1)*squares) / n
+	halfWidth := normalQuantile * math.Sqrt(departmentCount/(departmentCount-1)*squaredDeviations) / caseCount
 	difference.Low = min(difference.Low, difference.By-halfWidth)
 	difference.High = max(difference.High, difference.By+halfWidth)
 	return difference, first, second, MethodPaired, true

@@ -16,8 +16,8 @@ import (
 // Each type has a single method that both encodes and decodes its fields, so the two directions cannot disagree. The
 // format is not stable: after a change, the stored parts must be rebuilt.
 
-// coder is a binary encoder or decoder. Each of its methods takes a pointer to a value, and either appends the value to
-// output or, if decoding is true, overwrites it with data read from input.
+// coder is a binary encoder or decoder. Each method takes a pointer to a value. When encoding, it appends the value to
+// output. When decoding, it overwrites the value with data from input.
 type coder struct {
 	decoding bool
 	output   []byte
@@ -33,8 +33,7 @@ func (p Part) Append(buffer []byte) []byte {
 	return c.output
 }
 
-// ReadPart decodes the output of Part.Append. Empty data gives the zero Part, and invalid data gives the error
-// evidence/part-unreadable.
+// ReadPart decodes the output of Part.Append. Empty data gives the zero Part, and invalid data an error.
 func ReadPart(data []byte) (Part, error) {
 	var p Part
 	if len(data) == 0 {
@@ -44,7 +43,7 @@ func ReadPart(data []byte) (Part, error) {
 	c := &coder{decoding: true, input: string(data)}
 	c.part(&p)
 
-	if c.invalid || c.input != "" {
+	if hasTrailingData := c.input != ""; c.invalid || hasTrailingData {
 		return Part{}, decider.Refuse("evidence/part-unreadable")
 	}
 
@@ -60,7 +59,7 @@ func (c *coder) part(p *Part) {
 	codeOptional(c, &p.initiative, (*coder).initiative)
 }
 
-// decision encodes or decodes the stored fields of decisionFacts. The other fields are computed by Assemble.
+// decision encodes or decodes the stored fields of decisionFacts. The other fields are derived after decoding.
 func (c *coder) decision(d *decisionFacts) {
 	c.text(&d.id)
 	c.text(&d.item)
@@ -76,7 +75,7 @@ func (c *coder) decision(d *decisionFacts) {
 	c.instant(&d.implementation.due)
 	c.instant(&d.implementation.doneAt)
 	c.instant(&d.confirmation.deadline)
-	codeNumber(c, &d.confirmation.seq)
+	codeNumber(c, &d.confirmation.lateAnswerSeq)
 
 	for n := range d.users {
 		c.userInfluence(&d.users[n])
@@ -97,6 +96,7 @@ func (c *coder) userInfluence(influence *userInfluence) {
 	c.text((*string)(&influence.reason))
 	codeNumber(c, &influence.traits)
 
+	// The float is coded as its bit pattern. When encoding, this round trip leaves it unchanged.
 	bits := math.Float64bits(influence.power)
 	codeNumber(c, &bits)
 	influence.power = math.Float64frombits(bits)
@@ -116,7 +116,7 @@ func (c *coder) finding(f *Finding) {
 	codeOptional(c, &f.Rewrite, (*coder).replacement)
 }
 
-// replacement encodes or decodes a Replacement. Its encrypted reason is stored as a protobuf message.
+// replacement encodes or decodes the description of a correction to a closed decision.
 func (c *coder) replacement(r *Replacement) {
 	c.instant(&r.RecordedAt)
 	c.text(&r.By)
@@ -125,6 +125,7 @@ func (c *coder) replacement(r *Replacement) {
 	c.text(&r.Because.Commit)
 	c.text(&r.Because.Field)
 
+	// Because.Sealed is the encrypted reason for the correction. It is stored in protobuf format, or as "" if nil.
 	encodedReason := ""
 	if r.Because.Sealed != nil {
 		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(r.Because.Sealed)
@@ -161,8 +162,7 @@ func (c *coder) session(s *sessionPart) {
 	}
 }
 
-// member encodes or decodes a participant id, and whether that person is a service user in the strict and the broad
-// sense.
+// member encodes or decodes a participant id with its two service user flags, strict and broad.
 func (c *coder) member(member *classifiedMember) {
 	c.text(&member.participant)
 	c.flags(&member.isUser[0], &member.isUser[1])
@@ -231,49 +231,52 @@ func codeNumber[T ~int | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, value *T
 		b := c.input[0]
 		c.input = c.input[1:]
 		decoded |= uint64(b&0x7f) << shift
-		if b < 0x80 {
+		if isLastByte := b < 0x80; isLastByte {
 			*value = T(decoded)
 			return
 		}
 	}
 
-	c.invalid, c.input = true, ""
+	c.abortDecoding() // the number is truncated or too long
 }
+
+// abortDecoding marks the input as invalid and discards the rest of it.
+func (c *coder) abortDecoding() { c.invalid, c.input = true, "" }
 
 // text encodes or decodes a string, prefixed by its length.
 func (c *coder) text(s *string) {
-	n := len(*s)
-	codeNumber(c, &n)
+	length := len(*s)
+	codeNumber(c, &length) // overwrites the length when decoding
 
 	if !c.decoding {
 		c.output = append(c.output, *s...)
 		return
 	}
 
-	if n < 0 || n > len(c.input) {
-		c.invalid, c.input = true, ""
+	if length < 0 || length > len(c.input) {
+		c.abortDecoding()
 		return
 	}
 
-	*s, c.input = c.input[:n], c.input[n:]
+	*s, c.input = c.input[:length], c.input[length:]
 }
 
-// instant encodes or decodes a time. It keeps nanoseconds, because a period can end between two events of the same
-// second.
+// instant encodes or decodes a time. It keeps nanoseconds, because a period can end in the middle of a second.
 func (c *coder) instant(t *time.Time) {
-	seconds, nanos := int64(0), 0
+	var seconds int64
+	var nanosPlusOne int // 0 stands for the zero time, which has no seconds in the encoding
 	if !t.IsZero() {
-		seconds, nanos = t.Unix(), t.Nanosecond()+1 // plus 1, because 0 encodes the zero time
+		seconds, nanosPlusOne = t.Unix(), t.Nanosecond()+1
 	}
 
-	codeNumber(c, &nanos)
-	if nanos == 0 {
+	codeNumber(c, &nanosPlusOne) // overwrites the variable when decoding
+	if nanosPlusOne == 0 {
 		return
 	}
 
 	codeNumber(c, &seconds)
 	if c.decoding {
-		*t = time.Unix(seconds, int64(nanos-1)).UTC()
+		*t = time.Unix(seconds, int64(nanosPlusOne-1)).UTC()
 	}
 }
 
@@ -286,7 +289,7 @@ func (c *coder) flags(flags ...*bool) {
 		}
 	}
 
-	codeNumber(c, &bits)
+	codeNumber(c, &bits) // overwrites bits when decoding; when encoding, the loop below changes nothing
 	for n, f := range flags {
 		*f = bits&(1<<n) != 0
 	}
@@ -294,15 +297,15 @@ func (c *coder) flags(flags ...*bool) {
 
 // codeList encodes or decodes a slice as its length followed by its elements.
 func codeList[T any](c *coder, list *[]T, codeElement func(*coder, *T)) {
-	n := len(*list)
-	codeNumber(c, &n)
+	length := len(*list)
+	codeNumber(c, &length) // overwrites the length when decoding
 
-	if c.decoding && n != 0 {
-		if n < 0 || n > len(c.input) {
-			c.invalid, c.input = true, ""
+	if c.decoding && length != 0 {
+		if length < 0 || length > len(c.input) { // each element takes at least one byte
+			c.abortDecoding()
 			return
 		}
-		*list = make([]T, n)
+		*list = make([]T, length)
 	}
 
 	for i := range *list {
@@ -313,7 +316,7 @@ func codeList[T any](c *coder, list *[]T, codeElement func(*coder, *T)) {
 // codeOptional encodes or decodes a pointer that may be nil, as a presence flag followed by the value.
 func codeOptional[T any](c *coder, p **T, codeElement func(*coder, *T)) {
 	present := *p != nil
-	c.flags(&present)
+	c.flags(&present) // overwrites present when decoding
 
 	if !present {
 		return

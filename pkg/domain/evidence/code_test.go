@@ -16,7 +16,7 @@ func fullPart() Part {
 	return Part{
 		decision: &decisionFacts{id: "n:s:d", item: "i", closedAt: at, openedSeq: 7, closedSeq: 9, outcome: 2, undecided: true,
 			amended: true, implementation: implementationFacts{due: at, doneAt: at.Add(time.Hour), explained: true},
-			confirmation: pendingConfirmation{deadline: at, seq: 12},
+			confirmation: pendingConfirmation{deadline: at, lateAnswerSeq: 12},
 			users: perDefinition[userInfluence]{
 				{gotPreferredOutcome: "yes", pivotal: "p", opposedProfessionals: true, power: 0.25, ballotsToFlip: -3},
 				{power: -1, amendedForUsers: true},

@@ -9,23 +9,27 @@ import (
 // (docs/rules/figures.md, "Declared").
 const minSurveyRespondents = 3
 
-// DeclaredKey identifies an answer option by the codes of its question (Item) and of the option in the national survey
-// of 2025.
+// DeclaredKey identifies an answer in the national survey of 2025 by its question code (Item) and option code.
 type DeclaredKey struct{ Item, Option string }
 
-// Declared returns the self-reported results of a survey of organisations, for the questions that it repeats from the
-// national survey of 2025. Each option's share is relative to the organisations that answered its question.
+// Declared returns the results of a survey of organisations, for comparison with the national survey of 2025. It covers
+// only the questions that both surveys share. An option's share is relative to the organisations that answered the
+// question.
 //
 // If include is not nil, only the organisations that it accepts are counted. An anonymous survey cannot be filtered, so
 // the result is then nil.
 func Declared(survey *questionnaire.State, include func(questionnaire.Recipient) bool) map[DeclaredKey]Share {
-	if !survey.OfOrganisations() || (include != nil && !survey.Named()) {
+	if !survey.OfOrganisations() {
+		return nil
+	}
+	if isAnonymous := !survey.Named(); isAnonymous && include != nil {
 		return nil
 	}
 
 	shares := map[DeclaredKey]Share{}
 	for i := range survey.Questions {
 		question := &survey.Questions[i]
+		// SameAs is the code of the corresponding question or option in the national survey.
 		if _, isFrom2025 := survey2025.Find(question.SameAs); !isFrom2025 {
 			continue
 		}
@@ -37,7 +41,8 @@ func Declared(survey *questionnaire.State, include func(questionnaire.Recipient)
 
 		for _, option := range question.Options {
 			if option.SameAs != "" {
-				shares[DeclaredKey{question.SameAs, option.SameAs}] = Share{countByOption[option.Code], answered}
+				key := DeclaredKey{Item: question.SameAs, Option: option.SameAs}
+				shares[key] = Share{countByOption[option.Code], answered}
 			}
 		}
 	}
@@ -48,46 +53,46 @@ func Declared(survey *questionnaire.State, include func(questionnaire.Recipient)
 // countSurveyAnswers returns the number of organisations that answered a survey question, and the number that chose
 // each option. include filters the organisations of a non-anonymous survey, and may be nil.
 func countSurveyAnswers(
-	survey *questionnaire.State, question string, include func(questionnaire.Recipient) bool,
-) (answered int, chosen map[string]int) {
-	chosen = map[string]int{}
-	if !survey.Named() {
-		for _, r := range survey.Closing.GetResults() {
-			if r.Question == question {
-				answered = int(r.Answered)
-				for _, c := range r.Counts {
-					chosen[c.Option] = int(c.People)
+	survey *questionnaire.State, questionCode string, include func(questionnaire.Recipient) bool,
+) (answered int, countByOption map[string]int) {
+	countByOption = map[string]int{}
+	if isAnonymous := !survey.Named(); isAnonymous { // only the totals from the closing event exist
+		for _, result := range survey.Closing.GetResults() {
+			if result.Question == questionCode {
+				answered = int(result.Answered)
+				for _, count := range result.Counts {
+					countByOption[count.Option] = int(count.People)
 				}
 			}
 		}
-		return answered, chosen
+		return answered, countByOption
 	}
 
-	for i, r := range survey.Outside {
-		if include != nil && !include(r) {
+	for i, organisation := range survey.Outside { // the recipients outside the group
+		if include != nil && !include(organisation) {
 			continue
 		}
 
-		for _, a := range survey.Answers[questionnaire.OutsideID(i)] {
-			if a.Question == question && len(a.Options) > 0 {
+		respondentID := questionnaire.OutsideID(i)
+		for _, answer := range survey.Answers[respondentID] {
+			if answer.Question == questionCode && len(answer.Options) > 0 {
 				answered++
-				for _, code := range a.Options {
-					chosen[code]++
+				for _, code := range answer.Options {
+					countByOption[code]++
 				}
 			}
 		}
 	}
 
-	return answered, chosen
+	return answered, countByOption
 }
 
-// Declare adds the self-reported survey results to the table: it copies each share to the Declared field of its row.
-// shares is the result of the function Declared.
+// Declare copies the shares from a survey of organisations to the Declared fields of the matching rows.
 func (t *Table) Declare(shares map[DeclaredKey]Share) {
 	for i := range t.Rows {
-		r := &t.Rows[i]
-		if s, ok := shares[DeclaredKey{r.Item, r.Option}]; ok {
-			r.Declared = &s
+		row := &t.Rows[i]
+		if share, ok := shares[DeclaredKey{row.Item, row.Option}]; ok {
+			row.Declared = &share
 		}
 	}
 }

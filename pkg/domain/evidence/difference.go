@@ -15,20 +15,20 @@ func (s Share) Minus(other Share) (d Difference, ok bool) {
 	return newcombeDifference(s, other, s.Wilson(), other.Wilson())
 }
 
-// newcombeDifference returns first minus second, with a confidence interval that is combined from a and b, the
-// intervals of the two shares. ok is false if either share has no cases.
-func newcombeDifference(first, second Share, a, b Interval) (d Difference, ok bool) {
+// newcombeDifference returns first minus second. It combines the confidence intervals of the two shares into one for
+// the difference, by Newcombe's method. ok is false if either share has no cases.
+func newcombeDifference(first, second Share, firstInterval, secondInterval Interval) (d Difference, ok bool) {
 	if first.Whole <= 0 || second.Whole <= 0 {
 		return Difference{Interval: Interval{-1, 1}}, false
 	}
 
 	p, q := first.fraction(), second.fraction()
-	below, above := math.Hypot(p-a.Low, b.High-q), math.Hypot(a.High-p, q-b.Low)
-	return Difference{p - q, Interval{p - q - below, p - q + above}}, true
+	marginBelow := math.Hypot(p-firstInterval.Low, secondInterval.High-q)
+	marginAbove := math.Hypot(firstInterval.High-p, q-secondInterval.Low)
+	return Difference{By: p - q, Interval: Interval{Low: p - q - marginBelow, High: p - q + marginAbove}}, true
 }
 
-// CanBeChance reports whether the difference is not statistically significant, that is, whether its interval contains
-// 0.
+// CanBeChance reports whether the difference is statistically insignificant: its interval contains 0.
 func (d Difference) CanBeChance() bool { return d.Low <= 0 && d.High >= 0 }
 
 // InPoints formats a difference of shares as percentage points with one decimal, rounding half away from zero.
@@ -37,7 +37,7 @@ func InPoints(difference float64) string {
 		if points := oneDecimal(-difference); points != "0.0" {
 			return "-" + points
 		}
-		return "0.0"
+		return "0.0" // never "-0.0"
 	}
 	return oneDecimal(difference)
 }

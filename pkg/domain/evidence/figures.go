@@ -10,16 +10,17 @@ import (
 // This file computes statistics on the influence of service users over many decisions. They are shown next to the roles
 // and never change them. The parameter definition says who counts as a service user: Strict or Broad.
 
-// LeastDivergent is the minimum number of disputed votes needed to report how often service users won. A vote is
-// disputed if users and professionals disagreed. With fewer, the share would mostly reflect chance.
+// LeastDivergent is the minimum number of disputed votes, in which service users and professionals disagreed. With
+// fewer, the users' success rate would mostly reflect chance, so it is not reported.
 const LeastDivergent = 5
 
 // Success measures how often the outcome of a vote was what most service users wanted.
 type Success struct {
-	// All is the share over all votes in which the service users had a majority preference. It includes votes in which
-	// everyone agreed, so it does not measure influence.
+	// All is the service users' success rate in all votes in which most of them wanted the same. It includes unanimous
+	// votes, so it does not measure influence.
 	All Share
-	// Divergent is the share over the votes in which most professionals wanted the opposite. It does measure influence.
+	// Divergent is the service users' success rate in the votes in which most professionals wanted the opposite. This
+	// rate measures their influence.
 	Divergent Share
 	// Interval is the 95% confidence interval of Divergent.
 	Interval Interval
@@ -31,12 +32,10 @@ type Success struct {
 	Withheld bool
 }
 
-// professionalsGroupID identifies the professionals as a stakeholder group. The service users' preferences are compared
-// with theirs.
+// professionalsGroupID is the id of the professionals as a stakeholder group, with which users are compared.
 const professionalsGroupID = "constituency:professional"
 
-// Success counts how often the outcome was what most service users wanted, in the non-secret votes that closed between
-// from and to.
+// Success counts how often most service users got the outcome they wanted, in the period's non-secret votes.
 func (r *Reading) Success(definition string, from, to time.Time) Success {
 	var success Success
 	for _, d := range r.decisions {
@@ -46,26 +45,36 @@ func (r *Reading) Success(definition string, from, to time.Time) Success {
 		}
 
 		success.Withheld = success.Withheld || influence.withheld
-		if influence.gotPreferredOutcome == "" {
+		if influence.gotPreferredOutcome == "" { // unknown
 			continue
 		}
 
-		success.All.addCase(influence.gotPreferredOutcome == "yes")
+		usersWon := influence.gotPreferredOutcome == "yes"
+		success.All.addCase(usersWon)
 		if influence.opposedProfessionals {
-			success.Divergent.addCase(influence.gotPreferredOutcome == "yes")
+			success.Divergent.addCase(usersWon)
 			success.Decisions = append(success.Decisions, d.id)
 		}
 	}
 
-	success.Interval, success.Enough = success.Divergent.Wilson(), success.Divergent.Whole >= LeastDivergent
+	success.setUncertainty()
 	return success
+}
+
+// setUncertainty derives the confidence interval from the votes in which service users and professionals disagreed
+// (Divergent), and records whether there are enough such votes to show the result.
+func (s *Success) setUncertainty() {
+	s.Interval = s.Divergent.Wilson()
+	s.Enough = s.Divergent.Whole >= LeastDivergent
 }
 
 // Join returns the combined figures of s and other, which come from different workspaces.
 func (s Success) Join(other Success) Success {
-	s.All, s.Divergent = s.All.plus(other.All), s.Divergent.plus(other.Divergent)
-	s.Decisions, s.Withheld = append(slices.Clone(s.Decisions), other.Decisions...), s.Withheld || other.Withheld
-	s.Interval, s.Enough = s.Divergent.Wilson(), s.Divergent.Whole >= LeastDivergent
+	s.All = s.All.plus(other.All)
+	s.Divergent = s.Divergent.plus(other.Divergent)
+	s.Decisions = append(slices.Clone(s.Decisions), other.Decisions...)
+	s.Withheld = s.Withheld || other.Withheld
+	s.setUncertainty()
 	return s
 }
 
@@ -74,23 +83,22 @@ type Voice struct {
 	// Seconds is the service users' share of the speaking time, in the sessions that measured it. Turns is their share
 	// of the contributions in all sessions.
 	Seconds, Turns Share
-	// Expected is the number of seconds that service users would have spoken if everyone in each session had spoken
-	// equally long.
+	// Expected is the service users' speaking time in seconds if all attendees had spoken equally long.
 	Expected float64
 	// Sessions is the number of sessions in which speaking time was measured.
 	Sessions int
-	// Gini is the Gini coefficient of the speaking times of all participants. It is 0 if all spoke equally long, and
-	// near 1 if only one person spoke.
+	// Gini is the Gini coefficient of all speaking times: 0 if all are equal, near 1 if only one person spoke.
 	Gini float64
 }
 
-// Ratio returns the service users' speaking time divided by the time expected from their number, so 1 means a
-// proportional share. ok is false if no time is expected.
+// Ratio compares the service users' speaking time with their proportional share: 1 means that they spoke as long as the
+// average attendee. ok is false if their proportional share is 0.
 func (v *Voice) Ratio() (ratio float64, ok bool) {
 	if v.Expected == 0 {
 		return 0, false
 	}
-	return float64(v.Seconds.Part) / v.Expected, true
+	userSeconds := float64(v.Seconds.Part)
+	return userSeconds / v.Expected, true
 }
 
 // Voice computes the service users' share of the discussion in the sessions that began between from and to.
@@ -103,13 +111,15 @@ func (r *Reading) Voice(definition string, from, to time.Time) Voice {
 		}
 
 		voice.Turns = voice.Turns.plus(Share{meeting.usersTurns.under(definition), meeting.turns})
-		if meeting.seconds == 0 {
+		if meeting.seconds == 0 { // speaking time was not measured
 			continue
 		}
 
 		voice.Sessions++
 		voice.Seconds = voice.Seconds.plus(Share{meeting.usersSeconds.under(definition), meeting.seconds})
-		voice.Expected += float64(meeting.seconds) * float64(meeting.users.under(definition)) / float64(meeting.listedPeople)
+		userCount := meeting.users.under(definition)
+		proportionalSeconds := float64(meeting.seconds) * float64(userCount) / float64(meeting.listedPeople)
+		voice.Expected += proportionalSeconds
 		speakingTimes = append(speakingTimes, meeting.speakingTimes...)
 	}
 
@@ -120,9 +130,10 @@ func (r *Reading) Voice(definition string, from, to time.Time) Voice {
 // gini returns the Gini coefficient of amounts, or 0 if their sum is 0. It sorts amounts in place.
 func gini(amounts []int) float64 {
 	slices.Sort(amounts)
-	weighted, sum := 0, 0
+	weightedSum, sum := 0, 0
 	for i, amount := range amounts {
-		weighted += (2*(i+1) - len(amounts) - 1) * amount
+		position := i + 1
+		weightedSum += (2*position - len(amounts) - 1) * amount // the standard formula for sorted values
 		sum += amount
 	}
 
@@ -130,12 +141,12 @@ func gini(amounts []int) float64 {
 		return 0
 	}
 
-	return float64(weighted) / (float64(len(amounts)) * float64(sum))
+	return float64(weightedSum) / (float64(len(amounts)) * float64(sum))
 }
 
 // Agenda measures how much service users influence which topics are discussed.
 type Agenda struct {
-	// Decided is the share of agenda items proposed by service users, among the decided items whose proposer is known.
+	// Decided is the share of items proposed by service users, among the decided items with a known proposer.
 	Decided Share
 	// Unattributed is the number of decided items whose proposer is unknown.
 	Unattributed int
@@ -147,7 +158,7 @@ type Agenda struct {
 	// DaysToAdmission is the median number of days from proposing an item to its admission, for the service users'
 	// items. DaysToAdmissionOthers is the same for the items of everyone else.
 	DaysToAdmission, DaysToAdmissionOthers float64
-	// Admitted and AdmittedOthers are the numbers of items on which these two medians are based.
+	// Admitted and AdmittedOthers count the service users' and the others' items that were admitted to the agenda.
 	Admitted, AdmittedOthers int
 }
 
@@ -157,7 +168,8 @@ func (r *Reading) Agenda(definition string, from, to time.Time) Agenda {
 	return AgendaOver([]*Reading{r}, definition, from, to)
 }
 
-// AgendaOver is like Reading.Agenda, but combines the agenda items of several readings.
+// AgendaOver computes statistics on the agenda items that were proposed between from and to, over several readings. It
+// compares the service users' items with everyone else's. definition says who counts as a service user.
 func AgendaOver(readings []*Reading, definition string, from, to time.Time) Agenda {
 	var agenda Agenda
 	var usersWaitDays, othersWaitDays []float64
@@ -187,7 +199,8 @@ func AgendaOver(readings []*Reading, definition string, from, to time.Time) Agen
 
 			refusedShare.addCase(item.refused)
 			if !item.admittedAt.IsZero() {
-				*waitingDays = append(*waitingDays, item.admittedAt.Sub(item.proposedAt).Hours()/24)
+				wait := item.admittedAt.Sub(item.proposedAt)
+				*waitingDays = append(*waitingDays, inDays(wait))
 			}
 			if byUser && item.refused {
 				agenda.RefusedItems = append(agenda.RefusedItems, item.id)
@@ -200,21 +213,18 @@ func AgendaOver(readings []*Reading, definition string, from, to time.Time) Agen
 	return agenda
 }
 
-// Reach measures the voting power of service users, both in theory under the rule and in practice given the actual
-// ballots.
+// Reach measures the voting power of service users: in theory under the rule, and with the actual ballots.
 type Reach struct {
-	// Pivotal is the share of decisions whose outcome the service users could have changed by voting differently, among
-	// those for which this is known.
+	// Pivotal is the share of decisions in which service users could have changed the outcome by voting differently.
+	// Decisions for which this is unknown are left out.
 	Pivotal Share
 	// MedianPower is the median voting power of the service users as a bloc, in [0,1].
-	MedianPower float64
-	// WithPower is the number of decisions for which that power is defined. WithoutPower is the number in which it is
-	// 0.
-	WithPower, WithoutPower int
-	// MedianMargin is the median number of service users' ballots that would have had to differ to change the outcome.
+	MedianPower  float64
+	WithPower    int // number of decisions in which the users' voting power is defined, even if it is 0
+	WithoutPower int // number of decisions in which the users' voting power is 0
+	// MedianMargin is the median number of service users who would have had to vote differently to change the outcome.
 	MedianMargin float64
-	// WithMargin is the number of decisions on which MedianMargin is based: those whose outcome users could have
-	// changed.
+	// WithMargin counts the decisions whose outcome service users could have changed. MedianMargin covers these.
 	WithMargin int
 }
 
@@ -228,10 +238,11 @@ func (r *Reading) Reach(definition string, from, to time.Time) Reach {
 		}
 
 		influence := d.users.under(definition)
-		if influence.pivotal == role.IsPivotal || influence.pivotal == role.NotPivotal {
-			reach.Pivotal.addCase(influence.pivotal == role.IsPivotal)
+		couldChangeOutcome := influence.pivotal == role.IsPivotal
+		if isKnown := couldChangeOutcome || influence.pivotal == role.NotPivotal; isKnown {
+			reach.Pivotal.addCase(couldChangeOutcome)
 		}
-		if influence.power >= 0 {
+		if influence.power >= 0 { // negative means undefined
 			powers = append(powers, influence.power)
 		}
 		if influence.power == 0 {
@@ -249,22 +260,14 @@ func (r *Reading) Reach(definition string, from, to time.Time) Reach {
 
 // Figures holds all statistics on the influence of service users in one workspace.
 type Figures struct {
-	// View is the definition of service users that the statistics use: Strict or Broad.
-	View string
-	// Reach holds the statistics on the users' voting power.
-	Reach Reach
-	// Success says how often the outcome was what most users wanted.
-	Success Success
-	// Voice is the users' share of the discussion.
-	Voice Voice
-	// Agenda holds the statistics on who proposed the agenda items.
-	Agenda Agenda
-	// Responsiveness says how the users' advice and proposals were answered.
-	Responsiveness Responsiveness
-	// Changes counts the decisions whose text was amended in response to a user.
-	Changes Changes
-	// Implementation says how many adopted decisions were carried out.
-	Implementation Implementation
+	View           string         // the definition of service users that the statistics use: Strict or Broad
+	Reach          Reach          // the users' voting power
+	Success        Success        // how often the outcome was what most users wanted
+	Voice          Voice          // the users' share of the discussion
+	Agenda         Agenda         // who proposed the agenda items
+	Responsiveness Responsiveness // how the users' advice and proposals were answered
+	Changes        Changes        // decisions whose text was amended in response to a user
+	Implementation Implementation // how many adopted decisions were carried out
 }
 
 // Figures computes all statistics on the influence of service users between from and to, as known at asOf.
@@ -281,5 +284,5 @@ func (r *Reading) Figures(definition string, from, to, asOf time.Time) Figures {
 	}
 }
 
-// UserView reports whether the group id who stands for service users, in either the Strict or the Broad definition.
+// UserView reports whether who is the id of the service users as a group, in the strict or the broad definition.
 func UserView(who string) bool { return who == Strict || who == Broad }

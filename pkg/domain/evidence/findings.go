@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"tavolo/pkg/domain/aggregate"
@@ -29,38 +28,32 @@ const (
 	Overridden Code = "overridden"
 	// UnverifiedConsensus means that the minutes claim a consensus, but record no one's assent.
 	UnverifiedConsensus Code = "unverified_consensus"
-	// ObjectionDismissed means that a service user's objection was dismissed by a person whom the rule does not
-	// authorize to do so.
+	// ObjectionDismissed means that someone dismissed a service user's objection without the authority to do so.
 	ObjectionDismissed Code = "objection_dismissed"
 	// AdviceUnanswered means that a service user's advice or proposal was not answered within AnswerWithin.
 	AdviceUnanswered Code = "advice_unanswered"
 	// EntitledAbsent means that service users were entitled to vote but did not take part.
 	EntitledAbsent Code = "entitled_absent"
-	// ProxyOutside means that service users' votes were cast by a proxy holder who had no instructions and belongs to
-	// another constituency.
+	// ProxyOutside means that a proxy from another stakeholder group voted for a service user without instructions.
 	ProxyOutside Code = "proxy_outside"
-	// NotCarriedOut means that the implementation of an adopted decision was formally refused, or is late without an
-	// explanation.
+	// NotCarriedOut means that a decision's implementation was formally refused, or is late without an explanation.
 	NotCarriedOut Code = "not_carried_out"
-	// RuleChanged means that the voting rule was replaced shortly (see Shortly) before voting opened.
+	// RuleChanged means that the voting rule was replaced in the 48 hours (Shortly) before voting opened.
 	RuleChanged Code = "rule_changed"
-	// PeopleAdded means that a voter joined the group, or changed constituency, shortly (see Shortly) before voting
-	// opened.
+	// PeopleAdded means that a voter joined the group or changed constituency in the 48 hours before voting opened.
 	PeopleAdded Code = "people_added"
 	// EnteredByStaff means that staff entered most of the service users' ballots, and the users did not confirm them.
 	EnteredByStaff Code = "entered_by_staff"
-	// ArrivalTipped means that people who arrived during the vote changed which constituency could adopt or block the
-	// proposal.
+	// ArrivalTipped means that people arrived during the vote, and a stakeholder group thereby gained or lost the power
+	// to adopt or block the proposal.
 	ArrivalTipped Code = "arrival_tipped"
 	// Rerun means that a later vote on an agenda item had a different outcome than the previous one.
 	Rerun Code = "rerun"
-	// VoteCancelled means that a vote was cancelled before its result was known, or was withdrawn from the minutes at
-	// any time.
+	// VoteCancelled means that a vote was cancelled before the count, or that it was later withdrawn from the minutes.
 	VoteCancelled Code = "vote_cancelled"
 	// VoteRepeated means that the question of an earlier vote was asked again, whatever the outcome.
 	VoteRepeated Code = "vote_repeated"
-	// OutcomeDiffers means that imported minutes give a different outcome than the one that follows from their rule and
-	// votes.
+	// OutcomeDiffers means that imported minutes state an outcome that does not follow from their own rule and votes.
 	OutcomeDiffers Code = "outcome_differs"
 	// Rewritten means that the rule or the votes of a decision were replaced after it closed.
 	Rewritten Code = "rewritten"
@@ -70,8 +63,7 @@ const (
 	UnloggedDecision Code = "unlogged_decision"
 	// ClosedEarly means that a vote was closed before its announced deadline.
 	ClosedEarly Code = "closed_early"
-	// ReplyMissing means that the group has not replied to the respondents of a questionnaire within AnswerWithin after
-	// it closed.
+	// ReplyMissing means that a questionnaire's respondents got no reply in time (AnswerWithin) after it closed.
 	ReplyMissing Code = "reply_missing"
 	// AnswerLate means that the management missed its deadline for confirming or refusing a decision.
 	AnswerLate Code = "answer_late"
@@ -89,8 +81,7 @@ var Codes = []Code{
 // Finding is a case that an auditor should look at, such as a vote whose rule was changed shortly before it opened.
 type Finding struct {
 	Code Code
-	// Decisions lists the full ids of the decisions concerned. It can be empty, for example for advice on an agenda
-	// item without decisions.
+	// Decisions lists the full ids of the decisions concerned. It can be empty, for example for unanswered advice.
 	Decisions []string
 	// Item is the full id of the agenda item concerned, or empty if there is none.
 	Item       string
@@ -103,14 +94,14 @@ type Finding struct {
 	At time.Time
 	// Evidence lists the log sequences of the commits that prove the finding, in ascending order.
 	Evidence []uint64
-	// Rewrite says who replaced the rule or the votes, when and why. It is nil unless Code is Rewritten.
+	// Rewrite describes how the voting rule or the ballots were replaced. It is nil unless Code is Rewritten.
 	Rewrite *Replacement
 	// Relabelling holds the group's scope before and after the change. It is nil unless Code is Relabelled.
 	Relabelling *Relabelling
 }
 
-// Findings returns the cases between from and to that an auditor should look at, as known at asOf. They are sorted by
-// code and then by time.
+// Findings returns the irregularities between from and to that an auditor should look at, as known at asOf. They are
+// sorted by code and then by time.
 func (r *Reading) Findings(from, to, asOf time.Time) []Finding {
 	var findings []Finding
 	for _, d := range r.decisions {
@@ -129,42 +120,53 @@ func (r *Reading) Findings(from, to, asOf time.Time) []Finding {
 		}
 	}
 
-	implementation := r.Implementation(from, to, asOf)
-	notCarriedOut := map[string]bool{}
-	for _, id := range slices.Concat(implementation.Refused, implementation.Overdue) {
-		notCarriedOut[id] = true
+	findings = append(findings, r.notCarriedOutFindings(from, to, asOf)...)
+
+	for i := range findings {
+		f := &findings[i]
+		sortedSeqs := slices.Sorted(slices.Values(f.Evidence))
+		f.Evidence = slices.Compact(sortedSeqs)
+		if f.Initiative == "" {
+			f.Initiative = initiativeOf(f.Item)
+		}
 	}
+
+	slices.SortStableFunc(findings, func(a, b Finding) int {
+		byDisplayOrder := cmp.Compare(slices.Index(Codes, a.Code), slices.Index(Codes, b.Code))
+		return cmp.Or(byDisplayOrder, a.At.Compare(b.At), slices.Compare(a.Decisions, b.Decisions),
+			cmp.Compare(a.Item, b.Item))
+	})
+
+	return findings
+}
+
+// notCarriedOutFindings returns a finding for each decision of the period whose implementation was refused, or is
+// overdue at asOf without an explanation.
+func (r *Reading) notCarriedOutFindings(from, to, asOf time.Time) (findings []Finding) {
+	implementation := r.Implementation(from, to, asOf)
+	isNotCarriedOut := map[string]bool{} // by decision id
+	for _, id := range slices.Concat(implementation.Refused, implementation.Overdue) {
+		isNotCarriedOut[id] = true
+	}
+
 	for _, d := range r.decisions {
-		if notCarriedOut[d.id] {
+		if isNotCarriedOut[d.id] {
 			findings = append(findings, Finding{
 				Code: NotCarriedOut, Decisions: []string{d.id}, Item: d.item, At: d.closedAt, Evidence: d.actSeqs,
 			})
 		}
 	}
 
-	for i := range findings {
-		findings[i].Evidence = slices.Compact(slices.Sorted(slices.Values(findings[i].Evidence)))
-		if findings[i].Initiative == "" {
-			findings[i].Initiative, _, _ = strings.Cut(findings[i].Item, ":")
-		}
-	}
-
-	slices.SortStableFunc(findings, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(slices.Index(Codes, a.Code), slices.Index(Codes, b.Code)),
-			a.At.Compare(b.At), slices.Compare(a.Decisions, b.Decisions), cmp.Compare(a.Item, b.Item))
-	})
-
 	return findings
 }
 
-// newFinding returns a finding about the closed decision d. evidence lists the log sequences of the commits that prove
-// it.
+// newFinding returns a finding about the closed decision d. evidence lists the log sequences that prove it.
 func newFinding(code Code, d *aggregate.Aggregate, evidence ...uint64) Finding {
 	vote := d.Decision
 	return Finding{Code: code, Decisions: []string{d.ID}, Item: vote.Item, At: vote.ClosedAt, Evidence: evidence}
 }
 
-// findingsByReason maps the reason for a service user's role to the finding that this reason causes.
+// findingsByReason maps each irregular reason for a service user's role to the finding that auditors see.
 var findingsByReason = map[role.Reason]Code{
 	role.TokenVote:              TokenVote,
 	role.Overridden:             Overridden,
@@ -173,28 +175,20 @@ var findingsByReason = map[role.Reason]Code{
 	role.ProxyOutOfConstituency: ProxyOutside,
 }
 
-// roleFindings returns the findings that follow from the roles of service users in one decision, for example that their
-// vote had no power. It merges all affected individuals and groups into one finding per code.
+// roleFindings returns the irregularities in the service users' roles in one decision, for example that their vote had
+// no power. judgements gives the role of each person and group. The result has at most one finding per code.
 func roleFindings(d *aggregate.Aggregate, c *role.Case, judgements []role.Judgement) []Finding {
 	findingsByCode := map[Code]*Finding{}
 	for _, judgement := range judgements {
 		isIndividualUser := slices.ContainsFunc(c.Participants, func(p role.Participant) bool {
 			return p.ID == judgement.Who && isUserInBroadSense(p.Constituency)
 		})
-		if !isIndividualUser && !UserView(judgement.Who) {
+		isUserGroup := UserView(judgement.Who)
+		if !isIndividualUser && !isUserGroup {
 			continue
 		}
 
-		codes := []Code{findingsByReason[judgement.Reason]} // "" if the reason is no irregularity
-		if slices.Contains(judgement.Flags, "entitled_absent") && judgement.Role != role.Other {
-			codes = append(codes, EntitledAbsent)
-		}
-
-		for _, code := range codes {
-			if code == "" {
-				continue
-			}
-
+		for _, code := range findingCodesOf(judgement) {
 			if findingsByCode[code] == nil {
 				finding := newFinding(code, d)
 				findingsByCode[code] = &finding
@@ -221,8 +215,21 @@ func roleFindings(d *aggregate.Aggregate, c *role.Case, judgements []role.Judgem
 	return findings
 }
 
-// lastMinuteChangeFindings returns findings if the voting rule was replaced, or voters were added to the group, shortly
-// before the vote opened.
+// findingCodesOf returns the kinds of irregularities that follow from a service user's role in a decision.
+func findingCodesOf(judgement role.Judgement) (codes []Code) {
+	if code, isIrregular := findingsByReason[judgement.Reason]; isIrregular {
+		codes = append(codes, code)
+	}
+
+	hasClearRole := judgement.Role != role.Other // none, consultative or decisive
+	if hasClearRole && slices.Contains(judgement.Flags, "entitled_absent") {
+		codes = append(codes, EntitledAbsent)
+	}
+
+	return codes
+}
+
+// lastMinuteChangeFindings reports a replaced voting rule and newly added voters shortly before a vote opened.
 func lastMinuteChangeFindings(d *aggregate.Aggregate, changes RecentChanges) (findings []Finding) {
 	if len(changes.Rule) > 0 {
 		evidence := append(slices.Clone(changes.Rule), d.Decision.OpenedSeq)
@@ -231,13 +238,14 @@ func lastMinuteChangeFindings(d *aggregate.Aggregate, changes RecentChanges) (fi
 
 	peopleAdded := newFinding(PeopleAdded, d)
 	for _, e := range d.Decision.Electors {
-		seq, isNew := changes.Came[e.Participant]
-		if !isNew || !decision.Binding(e.Standing) {
+		joinedSeq, isNewcomer := changes.Came[e.Participant]
+		mayVote := decision.Binding(e.Standing)
+		if !isNewcomer || !mayVote {
 			continue
 		}
 		peopleAdded.People++
-		peopleAdded.Evidence = append(peopleAdded.Evidence, seq, d.Decision.OpenedSeq)
-		peopleAdded.Groups = appendNew(peopleAdded.Groups, "constituency:"+cmp.Or(e.Constituency, "undeclared"))
+		peopleAdded.Evidence = append(peopleAdded.Evidence, joinedSeq, d.Decision.OpenedSeq)
+		peopleAdded.Groups = appendNew(peopleAdded.Groups, constituencyGroupID(e.Constituency))
 	}
 
 	if peopleAdded.People > 0 {
@@ -248,10 +256,15 @@ func lastMinuteChangeFindings(d *aggregate.Aggregate, changes RecentChanges) (fi
 	return findings
 }
 
+// constituencyGroupID returns the id by which findings name a stakeholder group, such as "constituency:family".
+func constituencyGroupID(constituency string) string {
+	return "constituency:" + cmp.Or(constituency, "undeclared")
+}
+
 // earlyCloseFindings returns a finding if the vote was closed before its announced deadline.
 func earlyCloseFindings(d *aggregate.Aggregate) []Finding {
-	vote := d.Decision
-	if vote.ClosesAt.IsZero() || !vote.ClosedAt.Before(vote.ClosesAt) {
+	vote, deadline := d.Decision, d.Decision.ClosesAt
+	if deadline.IsZero() || !vote.ClosedAt.Before(deadline) {
 		return nil
 	}
 	return []Finding{newFinding(ClosedEarly, d, vote.OpenedSeq, vote.ClosedSeq)}
@@ -260,12 +273,14 @@ func earlyCloseFindings(d *aggregate.Aggregate) []Finding {
 // isStaff reports whether a participant works for the mental health service. Service users, family members and peer
 // workers do not count as staff, even if the department employs them.
 func isStaff(p role.Participant) bool {
-	return p.Constituency == "professional" || p.Constituency == "director" ||
-		(p.EmployedByDepartment && !isUserInBroadSense(p.Constituency))
+	if p.Constituency == "professional" || p.Constituency == "director" {
+		return true
+	}
+	return p.EmployedByDepartment && !isUserInBroadSense(p.Constituency)
 }
 
-// ballotFindings returns a finding if staff entered more than half of the service users' ballots on their behalf.
-func ballotFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
+// staffEntryFindings returns a finding if staff entered more than half of the service users' ballots on their behalf.
+func staffEntryFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 	var participants map[string]role.Participant // built only if a ballot was entered by another person
 	isStaffID := func(id string) bool {
 		if participants == nil {
@@ -291,53 +306,61 @@ func ballotFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 		}
 	}
 
-	if 2*finding.People <= userBallots {
+	if mostEnteredByStaff := 2*finding.People > userBallots; !mostEnteredByStaff {
 		return nil
 	}
 
-	finding.Groups = []string{Broad}
+	finding.Groups = []string{Broad} // service users, including family members and peer workers
 	return []Finding{finding}
 }
 
-// arrivalFindings returns a finding if people who arrived during the vote, or declared their constituency during it,
-// changed whether some stakeholder group could adopt or block the proposal on its own.
+// electorsAtOpening rebuilds a vote's list of electors as it was when voting opened. It leaves out late arrivals, and
+// undoes later declarations of a constituency.
+func electorsAtOpening(vote *decision.State) (electors []*eventv1.Elector) {
+	for _, elector := range vote.Electors {
+		originalEntry, arrivedLate := elector, false
+		for _, change := range vote.Joined {
+			if change.Participant == elector.Participant {
+				originalEntry = change.Was // the entry before the change, or nil if there was none
+				arrivedLate = arrivedLate || originalEntry == nil
+			}
+		}
+		if !arrivedLate {
+			electors = append(electors, originalEntry)
+		}
+	}
+
+	return electors
+}
+
+// arrivalFindings returns a finding if late arrivals shifted the balance of power in a vote: a stakeholder group gained
+// or lost the power to adopt or block the proposal on its own. A person who declared their constituency during the vote
+// also counts as a late arrival.
 func arrivalFindings(d *aggregate.Aggregate) []Finding {
 	vote := d.Decision
 	if len(vote.Joined) == 0 || vote.Charter.GetRule() == nil {
 		return nil
 	}
 
-	// Rebuild the electorate as it was when voting opened. joined.Was is a person's entry at that time, or nil.
-	var originalElectors []*eventv1.Elector
-	for _, e := range vote.Electors {
-		originalEntry, arrived := e, false
-		for _, joined := range vote.Joined {
-			if joined.Participant == e.Participant {
-				originalEntry = joined.Was
-				arrived = arrived || joined.Was == nil
-			}
-		}
-		if !arrived {
-			originalElectors = append(originalElectors, originalEntry)
-		}
-	}
-
 	withArrivals := decision.NewPoll(vote.Charter.Rule, vote.Electors)
-	withoutArrivals := decision.NewPoll(vote.Charter.Rule, originalElectors)
-	membershipByGroup := map[string]func(decision.Voter) bool{
+	withoutArrivals := decision.NewPoll(vote.Charter.Rule, electorsAtOpening(vote))
+
+	// The groups to examine are the service users and each constituency.
+	memberTestByGroup := map[string]func(decision.Voter) bool{
 		Broad: func(v decision.Voter) bool { return isUserInBroadSense(v.Constituency) },
 	}
-	for _, v := range withArrivals.Voters {
-		group := "constituency:" + cmp.Or(v.Constituency, "undeclared")
-		membershipByGroup[group] = func(other decision.Voter) bool { return other.Constituency == v.Constituency }
+	for _, voter := range withArrivals.Voters {
+		group := constituencyGroupID(voter.Constituency)
+		memberTestByGroup[group] = func(v decision.Voter) bool { return v.Constituency == voter.Constituency }
 	}
 
 	finding := newFinding(ArrivalTipped, d)
-	for _, name := range slices.Sorted(maps.Keys(membershipByGroup)) {
-		canPass, canStop := withArrivals.Sways(membershipByGroup[name])
-		couldPass, couldStop := withoutArrivals.Sways(membershipByGroup[name])
-		if canPass != couldPass || canStop != couldStop {
-			finding.Groups = append(finding.Groups, name)
+	for _, group := range slices.Sorted(maps.Keys(memberTestByGroup)) {
+		isMember := memberTestByGroup[group]
+		canAdopt, canBlock := withArrivals.Sways(isMember)
+		couldAdopt, couldBlock := withoutArrivals.Sways(isMember)
+		if canAdopt != couldAdopt || canBlock != couldBlock {
+			finding.Groups = append(finding.Groups, group)
 		}
 	}
 
@@ -346,7 +369,7 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 	}
 
 	for _, joined := range vote.Joined {
-		if withArrivals.Index(joined.Participant) >= 0 {
+		if isVoter := withArrivals.Index(joined.Participant) >= 0; isVoter {
 			finding.People++
 			finding.Evidence = append(finding.Evidence, joined.Seq)
 		}
@@ -356,19 +379,20 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 	return []Finding{finding}
 }
 
-// rerunFinding returns a finding if the previous vote on the same agenda item had a different outcome than d. onItem
-// lists all votes on that item, and the previous one is the last that closed before d opened.
+// rerunFinding returns a finding if the vote d overturned the previous vote on the same agenda item. The previous vote
+// is the last of votesOnItem that closed with an outcome before d opened.
 //
-// Votes are ordered by the time at which they took place, because minutes can be imported in any order. Votes with
-// equal times are ordered by their position in the event log.
-func (d *decisionFacts) rerunFinding(onItem []*decisionFacts) (f Finding, ok bool) {
+// Votes are ordered by time, because minutes can be imported in any order. The position in the event log breaks ties.
+func (d *decisionFacts) rerunFinding(votesOnItem []*decisionFacts) (f Finding, ok bool) {
 	var previousVote *decisionFacts
-	for _, candidate := range onItem {
-		isEarlier := candidate != d && candidate.hasOutcome() &&
-			happenedBefore(candidate.closedAt, d.openedAt, candidate.closedSeq, d.openedSeq)
+	for _, candidate := range votesOnItem {
+		if candidate == d || !candidate.hasOutcome() {
+			continue
+		}
+		closedBeforeOpening := happenedBefore(candidate.closedAt, d.openedAt, candidate.closedSeq, d.openedSeq)
 		isLatestSoFar := previousVote == nil ||
 			happenedBefore(previousVote.closedAt, candidate.closedAt, previousVote.closedSeq, candidate.closedSeq)
-		if isEarlier && isLatestSoFar {
+		if closedBeforeOpening && isLatestSoFar {
 			previousVote = candidate
 		}
 	}
@@ -383,8 +407,7 @@ func (d *decisionFacts) rerunFinding(onItem []*decisionFacts) (f Finding, ok boo
 	}, true
 }
 
-// happenedBefore reports whether time a is before time b. If they are equal, it compares the log sequences seqA and
-// seqB.
+// happenedBefore reports whether time a is before time b. The log sequences seqA and seqB break a tie.
 func happenedBefore(a, b time.Time, seqA, seqB uint64) bool {
 	return a.Before(b) || (a.Equal(b) && seqA < seqB)
 }
@@ -394,8 +417,8 @@ func (d *decisionFacts) hasOutcome() bool {
 	return d.outcome == eventv1.Outcome_OUTCOME_ADOPTED || d.outcome == eventv1.Outcome_OUTCOME_REJECTED
 }
 
-// OfUndecided returns what a decision that is not closed contributes to the evaluation. It affects no statistic, but
-// each of its cancelled or withdrawn votes is a finding.
+// OfUndecided extracts the findings for auditors from a decision that is not closed: one for each of its cancelled or
+// withdrawn votes. Such a decision affects no statistic, so the returned Part holds nothing else.
 func OfUndecided(a *aggregate.Aggregate) Part {
 	initiativeKey, _ := a.InitiativeKey()
 	vote := a.Decision
@@ -413,22 +436,20 @@ func OfUndecided(a *aggregate.Aggregate) Part {
 	return Part{initiative: &initiativePart{id: initiativeKey.ID, findings: findings}}
 }
 
-// removedVoteFindings returns a finding for each earlier vote under the decision's id that was opened and then
-// withdrawn from the minutes.
+// removedVoteFindings returns a finding for each vote on the decision that was later withdrawn from the minutes.
 func removedVoteFindings(a *aggregate.Aggregate) (findings []Finding) {
 	initiativeKey, _ := a.InitiativeKey()
-	for _, r := range a.Decision.Removed {
+	for _, removal := range a.Decision.Removed {
 		findings = append(findings, Finding{
-			Code: VoteCancelled, Decisions: []string{a.ID}, Item: r.Item, Initiative: initiativeKey.ID,
-			At: r.At, Evidence: []uint64{r.OpenedSeq, r.Seq},
+			Code: VoteCancelled, Decisions: []string{a.ID}, Item: removal.Item, Initiative: initiativeKey.ID,
+			At: removal.At, Evidence: []uint64{removal.OpenedSeq, removal.Seq},
 		})
 	}
 	return findings
 }
 
-// reportFindings returns a finding for each decision that, according to a member of the initiative, was taken outside
-// Tavolo.
-func reportFindings(a *aggregate.Aggregate) (findings []Finding) {
+// unloggedDecisionFindings returns a finding for each report by a group member that a decision was taken outside Tavolo.
+func unloggedDecisionFindings(a *aggregate.Aggregate) (findings []Finding) {
 	for _, report := range a.Initiative.Unlogged {
 		findings = append(findings, Finding{
 			Code: UnloggedDecision, Initiative: a.ID, People: 1, At: report.At, Evidence: []uint64{report.Seq},
@@ -437,37 +458,49 @@ func reportFindings(a *aggregate.Aggregate) (findings []Finding) {
 	return findings
 }
 
-// OfQuestionnaire returns what a questionnaire contributes to the evaluation: the finding ReplyMissing if people
-// answered it and the group has not replied to them. Reading.Findings hides that finding until the time for a reply
-// (AnswerWithin) is up.
+// OfQuestionnaire checks whether the group still owes a reply to the people who answered a questionnaire. If so, it
+// returns a Part (an input to the audit report) with the finding ReplyMissing. The report shows the finding only after
+// the time for a reply (AnswerWithin) is up.
 func OfQuestionnaire(a *aggregate.Aggregate) Part {
 	q := a.Questionnaire
 	hasAnswers := len(q.Answers) > 0 || q.Closing.GetAnswered() > 0
-	stillCollecting := q.Phase == questionnaire.Open && !q.Named()
-	if q.Reply != nil || !hasAnswers || q.Phase == questionnaire.Cancelled || stillCollecting {
+	if !hasAnswers || q.Reply != nil || q.Phase == questionnaire.Cancelled {
+		return Part{}
+	}
+
+	// An anonymous questionnaire runs until a command closes it. Any other ends at its deadline, even in the phase Open.
+	if isAnonymous := !q.Named(); isAnonymous && q.Phase == questionnaire.Open {
 		return Part{}
 	}
 
 	initiativeKey, _ := a.InitiativeKey()
-	return Part{initiative: &initiativePart{id: initiativeKey.ID, findings: []Finding{{
+	finding := Finding{
 		Code: ReplyMissing, Initiative: initiativeKey.ID, Item: q.Item, At: q.ClosesAt, Evidence: []uint64{q.ClosedSeq},
-	}}}}
+	}
+	return Part{initiative: &initiativePart{id: initiativeKey.ID, findings: []Finding{finding}}}
 }
 
-// unansweredImportFindings checks the imported questionnaires of an agenda item. It reports ReplyMissing for each one
-// that people answered without getting a reply from the group. It returns nil if there is none.
+// unansweredImportFindings checks the questionnaires that were imported from minutes for the agenda item a. It returns
+// the finding ReplyMissing for each questionnaire whose respondents got no reply from the group, or nil if there is
+// none.
 func unansweredImportFindings(a *aggregate.Aggregate) *initiativePart {
 	initiativeKey, _ := a.InitiativeKey()
 	var findings []Finding
-	for _, imported := range a.Item.StatedSources("") {
-		hasReply := slices.ContainsFunc(a.Item.Stated, func(other questionnaire.Stated) bool {
-			return other.People.Questionnaire == imported.People.Questionnaire && other.Result.Reply != nil
+	for _, imported := range a.Item.StatedSources("") { // the latest version of each imported source
+		questionnaireID := imported.People.Questionnaire // empty for a focus group
+		if questionnaireID == "" || imported.People.Answered == 0 {
+			continue
+		}
+
+		// The minutes of several sessions can describe the same questionnaire, and any version can have the reply.
+		hasReply := slices.ContainsFunc(a.Item.Stated, func(version questionnaire.Stated) bool {
+			return version.People.Questionnaire == questionnaireID && version.Result.Reply != nil
 		})
-		if imported.People.Questionnaire != "" && imported.People.Answered > 0 && !hasReply {
+		if !hasReply {
+			closedAt := cmp.Or(imported.Result.ClosesAt, imported.At) // falls back to the time of the session
 			findings = append(findings, Finding{
 				Code: ReplyMissing, Initiative: initiativeKey.ID, Item: a.ID,
-				// Without a closing date, the time for a reply runs from the session.
-				At: cmp.Or(imported.Result.ClosesAt, imported.At), Evidence: []uint64{imported.Result.ClosedSeq},
+				At: closedAt, Evidence: []uint64{imported.Result.ClosedSeq},
 			})
 		}
 	}
@@ -483,12 +516,14 @@ func unansweredImportFindings(a *aggregate.Aggregate) *initiativePart {
 // agenda item in one session is merged into a single finding.
 func (r *Reading) adviceFindings(from, to, asOf time.Time) []Finding {
 	type discussionKey struct{ item, session string }
+	type adviserKey struct{ item, session, participant string }
 	var findings []Finding
 	findingIndexes := map[discussionKey]int{}
-	countedAdvisers := map[Advice]bool{}
+	countedAdvisers := map[adviserKey]bool{}
 	for _, advice := range r.advice {
 		isOverdue := !advice.answered && asOf.Sub(advice.At) > AnswerWithin
-		if !isOverdue || !advice.byUser.under(Broad) || !inPeriod(advice.At, from, to) {
+		isFromServiceUser := advice.byUser.under(Broad)
+		if !isOverdue || !isFromServiceUser || !inPeriod(advice.At, from, to) {
 			continue
 		}
 
@@ -502,7 +537,7 @@ func (r *Reading) adviceFindings(from, to, asOf time.Time) []Finding {
 
 		finding := &findings[findingIndexes[key]]
 		finding.Evidence = append(finding.Evidence, advice.Seq)
-		adviser := Advice{Item: advice.Item, Session: advice.Session, By: advice.By}
+		adviser := adviserKey{advice.Item, advice.Session, advice.By}
 		if !countedAdvisers[adviser] {
 			countedAdvisers[adviser] = true
 			finding.People++

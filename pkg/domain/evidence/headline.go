@@ -47,17 +47,18 @@ func (c RoleCount) Median() role.Role {
 	return c.medianWithoutMinimum()
 }
 
-// medianWithoutMinimum is like Median, but needs no minimum number of cases.
+// medianWithoutMinimum returns the median role, however few cases there are.
 func (c RoleCount) medianWithoutMinimum() role.Role {
 	tallies := c.Tallies()
 	if len(tallies) == 1 { // fast path: most agenda items have only one decision
 		return tallies[0].Role
 	}
-	return OverTallies("", tallies, 1).Role
+	const key, minIncluded = "", 1
+	return OverTallies(key, tallies, minIncluded).Role
 }
 
-// ShareAtLeast returns the share of cases in which service users had at least the role r. Any r other than Decisive is
-// treated as Consultative.
+// ShareAtLeast returns the share of cases in which service users had the role r or a stronger one. r should be Decisive
+// or Consultative; any other value is treated as Consultative.
 func (c RoleCount) ShareAtLeast(r role.Role) Share {
 	if r == role.Decisive {
 		return Share{c.Decisive, c.Cases()}
@@ -65,8 +66,7 @@ func (c RoleCount) ShareAtLeast(r role.Role) Share {
 	return Share{c.Decisive + c.Consultative, c.Cases()}
 }
 
-// countRoles counts the roles in the votes for which keep returns true. It skips votes that are excluded from the
-// median.
+// countRoles counts the service users' roles in the votes that pass keep and count towards the median role.
 func countRoles(votes []Vote, keep func(*Vote) bool) (count RoleCount) {
 	for i := range votes {
 		if v := &votes[i]; v.IsInMedian() && keep(v) {
@@ -83,9 +83,9 @@ func (r PeriodData) Roles() RoleCount { return countRoles(r.Votes, anyVote) }
 
 // Basis describes the amount of data on which a median role is based.
 type Basis struct {
-	// Decisions is the number of decisions in the median, and HeldLive the number of those that were held live in
-	// Tavolo. LeftOut is the number of decisions that are excluded from the median.
-	Decisions, HeldLive, LeftOut int
+	Decisions int // number of decisions that count towards the median role
+	HeldLive  int // how many of them were held live in Tavolo, not imported
+	LeftOut   int // number of decisions that are excluded from the median role
 	// Meetings and Groups are the numbers of meetings and groups that took the included decisions.
 	Meetings, Groups int
 	// Users is the number of distinct service users at these meetings. A person in several groups is counted once per
@@ -104,8 +104,7 @@ func (b Basis) Plus(other Basis) Basis {
 	}
 }
 
-// Basis returns the numbers of decisions, meetings, groups and service users on which the period's median role is
-// based.
+// Basis counts the decisions, meetings, groups and service users behind the period's median role.
 func (r PeriodData) Basis() (basis Basis) {
 	sessionIDs := map[string]bool{}
 	for i := range r.Votes {
@@ -123,21 +122,26 @@ func (r PeriodData) Basis() (basis Basis) {
 	}
 
 	userIDs, groupIDs := map[string]bool{}, map[string]bool{}
+	mostUsersAtOneMeeting := 0
 	for id := range sessionIDs {
 		groupIDs[initiativeOf(id)] = true
-		attendance, isListed := r.AttendanceBySession[id]
+		attendance, hasAttendance := r.AttendanceBySession[id]
 		for _, user := range attendance.Users {
 			userIDs[user] = true
 		}
-		basis.Users = max(basis.Users, len(attendance.Users)+attendance.Unnamed)
-		basis.UsersIncomplete = basis.UsersIncomplete || attendance.Incomplete || !isListed
+		mostUsersAtOneMeeting = max(mostUsersAtOneMeeting, len(attendance.Users)+attendance.Unnamed)
+		if attendance.Incomplete || !hasAttendance {
+			basis.UsersIncomplete = true
+		}
 	}
 
-	basis.Meetings, basis.Groups, basis.Users = len(sessionIDs), len(groupIDs), max(basis.Users, len(userIDs))
+	basis.Meetings, basis.Groups = len(sessionIDs), len(groupIDs)
+	// Unnamed users cannot be added up over meetings, because they may be the same people.
+	basis.Users = max(len(userIDs), mostUsersAtOneMeeting)
 	return basis
 }
 
-// BasisByGroup returns a separate Basis for each group, keyed by initiative id.
+// BasisByGroup counts the decisions, meetings and service users behind each group's median role, by group id.
 func (r PeriodData) BasisByGroup() map[string]Basis {
 	votesByGroup := map[string][]Vote{}
 	for _, v := range r.Votes {
@@ -163,7 +167,7 @@ const (
 	OnlyMarked   CheckCode = "important"     // counts only agenda items that a service user marked as important
 	OnlyPlanning CheckCode = "planning"      // counts only decisions on strategic planning
 	LaterHalf    CheckCode = "later_half"    // counts only the later half of the period's quarters
-	WithoutGroup CheckCode = "without_group" // omits the group without which the role is weakest
+	WithoutGroup CheckCode = "without_group" // leaves out the group that raises the role the most
 	OnlyInvited  CheckCode = "invited"       // counts only decisions to which service users were invited
 )
 
@@ -177,7 +181,8 @@ type Check struct {
 	Code CheckCode
 	// Roles counts the cases by the role that service users had, under this check's way of counting.
 	Roles RoleCount
-	// Withheld is true if the check OnlyMarked has too few decisions to be shown. Roles is then empty.
+	// Withheld is true if too few decisions are on items that users marked as important, so that the check OnlyMarked
+	// cannot be shown. Roles is then empty.
 	Withheld bool
 	// Initiative is the id of the group that the check WithoutGroup omits.
 	Initiative string
@@ -189,8 +194,9 @@ type Check struct {
 // the order of CheckCodes. The check LaterHalf needs decisions in several quarters, and WithoutGroup needs several
 // groups; otherwise they are omitted.
 func (r PeriodData) Checks() []Check {
-	importantOnly := Check{Code: OnlyMarked, Roles: countRoles(r.Votes, func(v *Vote) bool { return v.important })}
-	if importantOnly.Roles.Cases() < role.LeastIncluded {
+	isMarkedImportant := func(v *Vote) bool { return v.important }
+	importantOnly := Check{Code: OnlyMarked, Roles: countRoles(r.Votes, isMarkedImportant)}
+	if importantOnly.Roles.Cases() < role.LeastIncluded { // so few votes could reveal which items users marked
 		importantOnly = Check{Code: OnlyMarked, Withheld: true}
 	}
 
@@ -201,8 +207,8 @@ func (r PeriodData) Checks() []Check {
 		{Code: PerItem, Roles: r.countMediansBy(func(v *Vote) string { return v.Item })},
 		{Code: OnlyPlanning, Roles: countRoles(r.Votes, hasTrait(InPlanningGroup))},
 	}
-	if split, found := laterHalfStart(r); found {
-		laterHalf := Check{Code: LaterHalf, since: split}
+	if start, found := laterHalfStart(r); found {
+		laterHalf := Check{Code: LaterHalf, since: start}
 		laterHalf.Roles = countRoles(r.Votes, laterHalf.includes)
 		checks = append(checks, laterHalf)
 	}
@@ -221,8 +227,7 @@ func hasTrait(trait Traits) func(*Vote) bool {
 	return func(v *Vote) bool { return v.Traits.Has(trait) }
 }
 
-// rolesBy groups the votes by key and counts the service users' roles in each group. It skips votes that are excluded
-// from the median.
+// rolesBy counts the service users' roles for each key, in the votes that count towards the median role.
 func (r PeriodData) rolesBy(key func(*Vote) string) map[string]RoleCount {
 	counts := map[string]RoleCount{}
 	for i := range r.Votes {
@@ -243,9 +248,9 @@ func (r PeriodData) countMediansBy(key func(*Vote) string) (medians RoleCount) {
 	return medians
 }
 
-// leaveOneGroupOut recounts the roles with each group left out in turn, and returns the least favourable result. That
-// is the one with the smallest share of decisions that reach the overall median role. found is false if too few
-// decisions remain in every case.
+// leaveOneGroupOut tests whether the service users' median role depends on a single group. It recounts the roles
+// without each group in turn, and returns the recount in which users least often have the median role or a stronger
+// one. found is false if no recount has enough decisions.
 func (r PeriodData) leaveOneGroupOut() (weakest Check, found bool) {
 	total := r.Roles()
 	medianRole := total.Median()
@@ -261,7 +266,8 @@ func (r PeriodData) leaveOneGroupOut() (weakest Check, found bool) {
 			continue
 		}
 
-		if !found || remainingRoles.ShareAtLeast(medianRole).fraction() < weakest.Roles.ShareAtLeast(medianRole).fraction() {
+		share := remainingRoles.ShareAtLeast(medianRole).fraction()
+		if !found || share < weakest.Roles.ShareAtLeast(medianRole).fraction() {
 			weakest, found = Check{Code: WithoutGroup, Roles: remainingRoles, Initiative: id}, true
 		}
 	}
@@ -269,10 +275,10 @@ func (r PeriodData) leaveOneGroupOut() (weakest Check, found bool) {
 	return weakest, found
 }
 
-// Direction is the trend of the service users' role within a period. It compares the later half of the period's
-// quarters with the earlier half.
+// Direction is the trend of the service users' role from the earlier to the later half of a period's quarters.
 type Direction struct {
-	// Code is "better", "worse", "unclear" (not significant) or "too_few". For "too_few", the other fields are zero.
+	// Code is the trend: "better", "worse", "unclear" (not significant) or "too_few" (not enough decisions). For
+	// "too_few", the other fields are zero.
 	Code string
 	// Role is the role whose share is compared between the two halves.
 	Role role.Role
@@ -299,15 +305,16 @@ func laterHalfStart(departments ...PeriodData) (start time.Time, found bool) {
 	if len(quarters) < 2 {
 		return time.Time{}, false
 	}
-	return slices.SortedFunc(maps.Keys(quarters), time.Time.Compare)[len(quarters)/2], true
+	quarterStarts := slices.SortedFunc(maps.Keys(quarters), time.Time.Compare)
+	return quarterStarts[len(quarterStarts)/2], true
 }
 
-// DirectionOf reports whether the service users' role became stronger or weaker during the period. It compares the two
-// halves of the period by their share of decisions with a decisive role, or with a consultative role if none was
-// decisive. The confidence interval accounts for clustering by department.
+// DirectionOf returns the trend of the service users' role. It compares how often they had a decisive role in the
+// earlier and the later half of the period. If they never had one, it compares the consultative role instead. The
+// confidence interval accounts for clustering by department.
 func DirectionOf(departments ...PeriodData) Direction {
 	tooFew := Direction{Code: "too_few"}
-	split, found := laterHalfStart(departments...)
+	midpoint, found := laterHalfStart(departments...)
 	if !found {
 		return tooFew
 	}
@@ -317,8 +324,8 @@ func DirectionOf(departments ...PeriodData) Direction {
 		comparedRole = role.Decisive
 	}
 
-	direction := Direction{Role: comparedRole, LaterHalfStart: split}
-	isEarlier := func(v *Vote) bool { return v.ClosedAt.Before(split) }
+	direction := Direction{Role: comparedRole, LaterHalfStart: midpoint}
+	isEarlier := func(v *Vote) bool { return v.ClosedAt.Before(midpoint) }
 	isLater := func(v *Vote) bool { return !isEarlier(v) }
 	var earlierShares, laterShares []Share
 	for _, data := range departments {

@@ -16,14 +16,15 @@ type Interval struct{ Low, High float64 }
 // Wilson returns the 95% Wilson score interval of the share (Wilson 1927). It returns [0,1] if there are no cases.
 func (s Share) Wilson() Interval { return wilson(s, float64(s.Whole)) }
 
-// WilsonOf is like Wilson, with the finite population correction for observing n = s.Whole out of N = population cases.
-// The effective sample size is n(N-1)/(N-n). If the whole population was observed, the interval has zero width.
+// WilsonOf returns the 95% Wilson interval of a share that was sampled from a population of known size. It applies the
+// finite population correction, so the interval has zero width if the whole population was observed.
 func (s Share) WilsonOf(population int) Interval {
 	if s.Whole > 0 && s.Whole >= population {
 		return Interval{s.fraction(), s.fraction()}
 	}
 	n, N := float64(s.Whole), float64(population)
-	return wilson(s, n*(N-1)/(N-n))
+	effectiveSize := n * (N - 1) / (N - n)
+	return wilson(s, effectiveSize)
 }
 
 // wilson returns the 95% Wilson score interval of s for the effective sample size n.
@@ -43,8 +44,9 @@ func wilson(s Share, n float64) Interval {
 // WorstCase returns bounds for the share in a population of which only s.Whole cases were observed. low assumes that
 // none of the unobserved cases has the property, and high assumes that all of them do.
 func (s Share) WorstCase(population int) (low, high Share) {
-	unseen := max(population-s.Whole, 0)
-	return Share{s.Part, s.Whole + unseen}, Share{s.Part + unseen, s.Whole + unseen}
+	unobserved := max(population-s.Whole, 0)
+	total := s.Whole + unobserved
+	return Share{s.Part, total}, Share{s.Part + unobserved, total}
 }
 
 // Percent formats the two bounds as percentages with one decimal.
@@ -52,5 +54,6 @@ func (i Interval) Percent() (low, high string) { return oneDecimal(i.Low), oneDe
 
 // oneDecimal formats a share in [0,1] as a percentage with one decimal, rounding half up.
 func oneDecimal(share float64) string {
-	return Share{int(math.Floor(share*thousand + 0.5)), thousand}.Percent()
+	thousandths := int(math.Floor(share*thousand + 0.5))
+	return Share{thousandths, thousand}.Percent()
 }

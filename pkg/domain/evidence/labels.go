@@ -16,9 +16,9 @@ import (
 // Relabelling holds a group's scope before and after its scope or area was changed.
 type Relabelling struct{ Before, After eventv1.Scope }
 
-// ApplyLabels applies a group's history of labels, that is, of its declared scope and subject area. It records for each
-// decision whether it was about strategic planning, and when the scope changed afterwards. It modifies r, so call it
-// before r is shared.
+// ApplyLabels adds what follows from a group's labels, the history of its declared scope and subject area. It records
+// for each decision whether it was about strategic planning, and when the scope changed afterwards. It also adds audit
+// findings. It modifies r, so call it before r is shared.
 func (r *Reading) ApplyLabels(initiativeID string, labels initiative.Labels) {
 	var firstDecisionSeq uint64
 	for i := range r.decisions {
@@ -38,10 +38,15 @@ func (r *Reading) ApplyLabels(initiativeID string, labels initiative.Labels) {
 		}
 	}
 
+	if firstDecisionSeq == 0 { // the group has no decisions
+		return
+	}
+
 	// Report to auditors each change of scope or area after the group's first decision.
-	for n := 1; n < len(labels) && firstDecisionSeq > 0; n++ {
+	for n := 1; n < len(labels); n++ {
 		oldLabel, newLabel := labels[n-1], labels[n]
-		if newLabel.Seq > firstDecisionSeq && (oldLabel.Scope != newLabel.Scope || oldLabel.Area != newLabel.Area) {
+		differs := oldLabel.Scope != newLabel.Scope || oldLabel.Area != newLabel.Area
+		if differs && newLabel.Seq > firstDecisionSeq {
 			r.otherFindings = append(r.otherFindings, Finding{
 				Code: Relabelled, Initiative: initiativeID, At: newLabel.At, Evidence: []uint64{oldLabel.Seq, newLabel.Seq},
 				Relabelling: &Relabelling{Before: oldLabel.Scope, After: newLabel.Scope},
@@ -56,9 +61,8 @@ func initiativeOf(fullID string) string {
 	return id
 }
 
-// FilterBySequence filters the reading by position in the event log. It calls keep with the log sequence at which each
-// fact was first recorded, and returns the facts for which keep is true. Findings about a changed scope or area are
-// always kept.
+// FilterBySequence returns the facts whose position in the event log passes keep. The position is the log sequence at
+// which the fact was first recorded. Findings about a group's change of scope or area (Relabelled) are always kept.
 func (r *Reading) FilterBySequence(keep func(seq uint64) bool) *Reading {
 	return &Reading{
 		decisions: filter(r.decisions, func(d *decisionFacts) bool { return keep(d.firstSeq) }),
@@ -71,21 +75,25 @@ func (r *Reading) FilterBySequence(keep func(seq uint64) bool) *Reading {
 	}
 }
 
-// FilterByOrigin returns the facts about only one kind of decisions: those held live in Tavolo if heldLive is true, and
-// otherwise the imported ones. It keeps the sessions, agenda items and advice that belong to these decisions.
+// FilterByOrigin keeps only the decisions that were held live in Tavolo or, if heldLive is false, only the imported
+// ones. It also keeps their sessions, agenda items and advice, and the findings about their groups' changes of scope or
+// area.
 func (r *Reading) FilterByOrigin(heldLive bool) *Reading {
 	decisionsByInitiative, itemHasVote := map[string][]*decisionFacts{}, map[string]bool{}
 	for i := range r.decisions {
 		d := &r.decisions[i]
 		initiativeID := initiativeOf(d.id)
-		decisionsByInitiative[initiativeID], itemHasVote[d.item] = append(decisionsByInitiative[initiativeID], d), true
+		decisionsByInitiative[initiativeID] = append(decisionsByInitiative[initiativeID], d)
+		itemHasVote[d.item] = true
 	}
 
 	decisions := filter(r.decisions, func(d *decisionFacts) bool { return d.heldInTavolo == heldLive })
 	keptInitiatives, keptSessions, keptItems := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for i := range decisions {
 		d := &decisions[i]
-		keptInitiatives[initiativeOf(d.id)], keptSessions[d.sessionID()], keptItems[d.item] = true, true, true
+		keptInitiatives[initiativeOf(d.id)] = true
+		keptSessions[d.sessionID()] = true
+		keptItems[d.item] = true
 	}
 
 	keepsItem := func(item *itemFacts) bool {
@@ -93,8 +101,9 @@ func (r *Reading) FilterByOrigin(heldLive bool) *Reading {
 		if itemHasVote[item.id] || !keptInitiatives[initiativeID] {
 			return keptItems[item.id]
 		}
-		// An item without a vote, such as a refused one, follows its initiative's vote that is nearest in time.
-		return nearestVote(decisionsByInitiative[initiativeID], item.proposedAt).heldInTavolo == heldLive
+		// An item without a vote, such as a refused one, takes the origin of the group's vote that is nearest in time.
+		nearest := nearestVote(decisionsByInitiative[initiativeID], item.proposedAt)
+		return nearest.heldInTavolo == heldLive
 	}
 
 	return &Reading{

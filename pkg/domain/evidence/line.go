@@ -9,9 +9,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file defines the table of roles, which has one Line for each decision and each person or group, and the filters
-// that evaluators can apply to it.
-
 // Line is a row in the table of roles: the role of one person or group in one decision. It includes all properties by
 // which rows can be filtered and grouped.
 type Line struct {
@@ -42,9 +39,9 @@ type Line struct {
 
 // The two definitions of "service users". Comparing them shows how much the statistics depend on the definition.
 const (
-	// Strict defines service users as only those whom the department does not employ. The main statistics use it.
+	// Strict defines service users narrowly, without those whom the department employs. The main statistics use it.
 	Strict = "users:strict"
-	// Broad also counts family members, peer workers and employed users as service users.
+	// Broad is the wide definition of service users, which includes family members, peer workers and employed users.
 	Broad = "users:broad"
 )
 
@@ -52,7 +49,7 @@ const (
 type Filter struct {
 	Workspaces, Regions []string
 	Initiative, Session string
-	// Who selects a person or group; see Line.Who.
+	// Who selects the rows of one participant or stakeholder group, by its id.
 	Who   string
 	Scope eventv1.Scope
 	Area  eventv1.Area
@@ -64,7 +61,7 @@ type Filter struct {
 
 // Matches reports whether the filter selects a line.
 func (f *Filter) Matches(l *Line) bool {
-	switch {
+	switch { // each field of the filter that is set must match
 	case len(f.Workspaces) > 0 && !slices.Contains(f.Workspaces, l.Workspace),
 		len(f.Regions) > 0 && !slices.Contains(f.Regions, l.Region),
 		f.Initiative != "" && f.Initiative != l.Initiative,

@@ -15,19 +15,20 @@ import (
 // Missing returns the number of cases whose role is unknown. In a summary of decisions, these are the decisions with
 // unknown participants. In a summary of departments, they are the departments with too few decisions.
 func (a *Aggregate) Missing() int {
-	n := a.Unjudged
-	for reason, excluded := range a.Excluded {
-		if reason.Unknown() {
-			n += excluded
+	missing := a.Unjudged // departments with too few decisions
+	for reason, decisionCount := range a.Excluded {
+		if reason.Unknown() { // the record does not say who took part
+			missing += decisionCount
 		}
 	}
-	return n
+	return missing
 }
 
-// Possible returns bounds for the share of a role, assuming that none or all of the cases with missing data had that
-// role.
+// Possible returns the lowest and the highest share that the role r could have if no data were missing. They assume
+// that none, or all, of the cases with missing data had this role.
 func (a *Aggregate) Possible(r role.Role) Bounds {
-	low, high := a.Share(r).WorstCase(a.Included + a.Missing())
+	allCases := a.Included + a.Missing()
+	low, high := a.Share(r).WorstCase(allCases)
 	return Bounds{low, high}
 }
 
@@ -46,15 +47,19 @@ func (a *Aggregate) Span() (lowest, highest role.Role) {
 			}
 		}
 
-		return role.Median(weighted, 1).Role
+		const minIncluded = 1
+		return role.Median(weighted, minIncluded).Role
 	}
 
 	return medianIfMissing(role.None), medianIfMissing(role.Decisive)
 }
 
-// UserAttendanceUnknown reports whether a session's attendance list leaves it unknown if service users attended. That
-// is the case if the list is empty, or if someone on it neither declared a constituency nor represents one.
+// UserAttendanceUnknown reports whether service users may have attended a session without being recorded as such. That
+// is the case if the attendance list is empty, or if someone's constituency (stakeholder group) is unknown.
 func UserAttendanceUnknown(s *session.State) bool {
-	isUndeclared := func(seat session.Seat) bool { return seat.Constituency == "" && len(seat.Sides()) == 0 }
+	isUndeclared := func(attendee session.Seat) bool {
+		represented := attendee.Sides() // the constituencies for which an organisation speaks
+		return attendee.Constituency == "" && len(represented) == 0
+	}
 	return len(s.Seats) == 0 || slices.ContainsFunc(s.Seats, isUndeclared)
 }

@@ -17,8 +17,8 @@ import (
 // later by Assemble: who attended a session as a service user, what was decided on an agenda item, and which votes
 // repeat earlier ones.
 
-// Part holds the facts that one aggregate contributes to the evaluation: a decision, a session, an agenda item, its
-// discussion in one session, or an initiative. Assemble combines the parts. The zero value contributes nothing.
+// Part holds the facts that the statistics and audit findings need from one aggregate, such as a decision or a session.
+// Assemble combines many parts. The zero value holds no facts.
 type Part struct {
 	decision   *decisionFacts
 	session    *sessionPart
@@ -33,24 +33,23 @@ type decisionFacts struct {
 	closedAt, openedAt   time.Time
 	openedSeq, closedSeq uint64
 	outcome              eventv1.Outcome // the result of the count, even if the question was deferred later
-	adopted, undecided   bool            // the final outcome, which is undecided after a deferral
+	adopted, undecided   bool            // the final outcome; a deferred question is undecided
 	amended              bool            // the text of the proposal was changed
 	implementation       implementationFacts
 	confirmation         pendingConfirmation // set if the management's confirmation is missing or was late
 	users                perDefinition[userInfluence]
 	findings             []Finding
-	actSeqs              []uint64 // log sequences of the acts, such as objections and the implementation
+	actSeqs              []uint64 // log sequences of objections and follow-up steps, such as the implementation
 	firstSeq             uint64   // log sequence at which the question was first posed
 	heldInTavolo         bool     // the vote was held live in Tavolo, not imported
-	// isInForce is true if the decision was adopted and has not been refused, reversed or replaced. It is false while
-	// awaitsManagement is true, which means that the management must still confirm the decision.
+	// isInForce is true if the decision was adopted, needs no further confirmation, and has not been refused, reversed
+	// or replaced. awaitsManagement is true while the management must still confirm it.
 	isInForce, awaitsManagement bool
-	// kind is the kind of the decision's session. Assemble sets it.
-	kind eventv1.SessionKind
-	// isPlanning is true if the group's scope was strategic planning. Reading.ApplyLabels sets it.
-	isPlanning bool
-	// relabelledAt is when the group first changed its scope after the decision, or zero. Reading.ApplyLabels sets it.
-	relabelledAt time.Time
+
+	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
+	kind         eventv1.SessionKind // the kind of the decision's session
+	isPlanning   bool                // the group's scope was strategic planning
+	relabelledAt time.Time           // when the group first changed its scope after the decision, or zero
 }
 
 func (d *decisionFacts) sessionID() string {
@@ -58,8 +57,7 @@ func (d *decisionFacts) sessionID() string {
 	return id
 }
 
-// userInfluence describes the influence that service users had on one decision. There is one for the strict and one for
-// the broad definition of service users.
+// userInfluence describes the influence that service users had on one decision.
 type userInfluence struct {
 	// gotPreferredOutcome says whether the outcome was what most users wanted: "yes", "no", or "" if that is unknown.
 	gotPreferredOutcome string
@@ -69,30 +67,29 @@ type userInfluence struct {
 	pivotal role.Pivotal
 	// power is the users' voting power as a bloc, or -1 if it is undefined.
 	power float64
-	// ballotsToFlip is the number of users' ballots that would have had to differ to change the outcome, or 0 if none
-	// could.
+	// ballotsToFlip is the smallest number of users who could have changed the outcome by voting differently. It is 0
+	// if they could not have changed it.
 	ballotsToFlip int
 	// amendedForUsers is true if the text was amended in response to a user's contribution or objection.
 	amendedForUsers bool
-	// amendedForContribution is true if the text was amended in response to a user's contribution. It ignores
-	// objections.
+	// amendedForContribution is true if an amendment adopted a user's contribution. Objections do not count.
 	amendedForContribution bool
-	// totalsHidePreference is true if evaluators see the vote's totals, and these do not reveal what most users wanted.
+	// totalsHidePreference is true if evaluators see the vote's totals but cannot infer what most users wanted.
 	totalsHidePreference bool
 
 	role role.Role // empty if no role was derived for the users
 	// reason says why the users had this role.
-	reason role.Reason
-	traits Traits
-	// castOpenly is true if users cast non-secret ballots, and abstained is true if all of those are abstentions.
-	castOpenly, abstained bool
+	reason     role.Reason
+	traits     Traits
+	castOpenly bool // at least one service user cast a non-secret ballot
+	abstained  bool // service users cast non-secret ballots, and all of these were abstentions
 	// preferenceHidden is true if evaluators cannot tell which outcome most users wanted.
 	preferenceHidden bool
 	// mayAllHaveAbstained is true if evaluators cannot rule out that all users abstained.
 	mayAllHaveAbstained bool
 	// markedImportant is true if a user had marked the agenda item as important when voting opened. Assemble sets it.
 	markedImportant bool
-	// withheld is true if ForEvaluators has cleared gotPreferredOutcome, to keep the users' ballots secret.
+	// withheld is true if gotPreferredOutcome was cleared to keep the users' ballots secret from evaluators.
 	withheld bool
 }
 
@@ -117,11 +114,11 @@ type classifiedMember struct {
 
 // classifyMember classifies a participant under the strict and the broad definition of service users.
 func classifyMember(participant string, c decision.Capacity) classifiedMember {
-	return classifiedMember{participant, perDefinition[bool]{InView(Strict, c), InView(Broad, c)}}
+	isUser := perDefinition[bool]{InView(Strict, c), InView(Broad, c)}
+	return classifiedMember{participant, isUser}
 }
 
-// isUser reports, for the strict and the broad definition, whether the participant is on the session's attendance list
-// as a service user.
+// isUser reports whether the participant is listed as a service user, in the strict and the broad definition.
 func (s *sessionPart) isUser(participant string) perDefinition[bool] {
 	for i := range s.attendanceList {
 		if s.attendanceList[i].participant == participant {
@@ -135,12 +132,10 @@ func (s *sessionPart) isUser(participant string) perDefinition[bool] {
 type itemFacts struct {
 	id, proposer           string // proposer is empty if none is recorded
 	proposedAt, admittedAt time.Time
-	// refused is true if the item was not admitted to the agenda.
-	refused bool
-	waiting bool // the item is proposed, and not yet admitted, refused or withdrawn
-	// proposedSeq is the log sequence of the commit that proposed the item.
-	proposedSeq uint64
-	marks       []item.Mark // the participants' "important to me" marks
+	refused                bool        // the item was not admitted to the agenda
+	waiting                bool        // the item is proposed, and not yet admitted, refused or withdrawn
+	proposedSeq            uint64      // log sequence of the commit that proposed the item
+	marks                  []item.Mark // the participants' "important to me" marks
 
 	// Assemble sets the remaining fields.
 
@@ -151,7 +146,7 @@ type itemFacts struct {
 	// onAgenda is true if the item is on the agenda of any session.
 	onAgenda       bool
 	proposedByUser perDefinition[bool]
-	// sessionKinds is a bit set of the kinds of sessions that discussed or decided the item.
+	// sessionKinds has the bit 1<<kind set for each kind of session in which the item was discussed or decided.
 	sessionKinds uint64
 }
 
@@ -171,9 +166,8 @@ type speakerTotals struct {
 // adviceFacts is a piece of advice or a proposal, with the answer that it got within AnswerWithin.
 type adviceFacts struct {
 	Advice
-	answered bool
-	// reply says whether the advice was accepted, partly accepted or refused.
-	reply       eventv1.Reply
+	answered    bool
+	reply       eventv1.Reply // whether the advice was accepted, partly accepted or refused
 	answerDelay time.Duration
 	// Assemble sets the remaining fields.
 	byUser    perDefinition[bool]
@@ -188,17 +182,17 @@ type initiativePart struct {
 	findings []Finding
 }
 
-// OfInitiative extracts the facts that an initiative contributes to the evaluation: its members, and their reports of
-// decisions taken outside Tavolo.
+// OfInitiative extracts what the statistics and audit findings need from an initiative (a group): its members, and
+// their reports of decisions taken outside Tavolo.
 func OfInitiative(a *aggregate.Aggregate) Part {
-	part := &initiativePart{id: a.ID, findings: reportFindings(a)}
+	part := &initiativePart{id: a.ID, findings: unloggedDecisionFindings(a)}
 	for _, m := range a.Initiative.Members {
 		part.members = append(part.members, classifyMember(m.Participant, m.Capacity()))
 	}
 	return Part{initiative: part}
 }
 
-// OfSession extracts the facts that a session contributes to the evaluation, mainly its agenda and attendance.
+// OfSession extracts what the statistics need from a session, mainly its agenda and attendance.
 func OfSession(a *aggregate.Aggregate) Part {
 	part := &sessionPart{id: a.ID, openedAt: a.Session.OpenedAt, kind: a.Session.Kind}
 	part.openedSeq, part.agenda = a.Session.OpenedSeq, a.Session.Items
@@ -215,34 +209,36 @@ func OfSession(a *aggregate.Aggregate) Part {
 	return Part{session: part}
 }
 
-// attendanceOf returns the service users who attended a session. definition says who counts as a service user: Strict
-// or Broad.
+// attendanceOf returns the attendees of a session who are service users under definition, Strict or Broad.
 func attendanceOf(s *session.State, definition string) Attendance {
 	attendance := Attendance{Incomplete: UserAttendanceUnknown(s)}
-	for _, seat := range s.Seats {
-		if seat.MergedInto == "" && !seat.Absent && InView(definition, seat.Capacity) {
+	for _, seat := range s.Seats { // the attendance list
+		if seat.Attended() && InView(definition, seat.Capacity) {
 			attendance.Users = append(attendance.Users, seat.Participant)
 		}
 	}
 
-	for constituency, people := range s.Unnamed {
+	// Imported minutes can give a head count for each constituency instead of names.
+	for constituency, headCount := range s.Unnamed {
 		if InView(definition, decision.Capacity{Constituency: constituency}) {
-			attendance.Unnamed += int(people)
+			attendance.Unnamed += int(headCount)
 		}
 	}
 
-	attendance.Incomplete = attendance.Incomplete || attendance.Unnamed > 0 || s.Unnamed[""] > 0
+	hasUnknownConstituency := s.Unnamed[""] > 0
+	attendance.Incomplete = attendance.Incomplete || attendance.Unnamed > 0 || hasUnknownConstituency
 	return attendance
 }
 
-// OfItem extracts the facts that an agenda item contributes to the evaluation. Its contributions are extracted
-// separately by OfTalk.
+// OfItem extracts what the statistics and audit findings need from an agenda item, except for its discussion.
 func OfItem(a *aggregate.Aggregate) Part {
-	i := a.Item
-	return Part{initiative: unansweredImportFindings(a), item: &itemFacts{
-		id: a.ID, proposer: i.ProposedBy, proposedAt: i.ProposedAt, admittedAt: i.AdmittedAt,
-		refused: i.Phase == item.Refused, waiting: i.Phase == item.Proposed, proposedSeq: i.ProposedSeq, marks: i.Marks,
-	}}
+	state := a.Item
+	facts := &itemFacts{
+		id: a.ID, proposer: state.ProposedBy, proposedAt: state.ProposedAt, proposedSeq: state.ProposedSeq,
+		admittedAt: state.AdmittedAt, marks: state.Marks,
+		refused: state.Phase == item.Refused, waiting: state.Phase == item.Proposed,
+	}
+	return Part{item: facts, initiative: unansweredImportFindings(a)}
 }
 
 // OfTalk extracts the facts about the discussion of an agenda item in one session: each person's turns and speaking
@@ -254,8 +250,8 @@ func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
 			continue
 		}
 
-		speakerIndex := slices.IndexFunc(facts.speakers, func(v speakerTotals) bool {
-			return v.participant == contribution.By
+		speakerIndex := slices.IndexFunc(facts.speakers, func(speaker speakerTotals) bool {
+			return speaker.participant == contribution.By
 		})
 		if speakerIndex < 0 {
 			speakerIndex = len(facts.speakers)
@@ -279,21 +275,24 @@ func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
 	return Part{discussion: facts}
 }
 
-// OfDecision extracts the facts and findings that a closed decision contributes to the evaluation. s is the decision's
-// session, or nil. judgements is the result of role.Judge(c). before lists the changes to the rule and the membership
-// shortly before the vote.
+// OfDecision extracts what the statistics and audit findings need from the closed decision d. meeting may be nil.
+// judgements holds everyone's role, as returned by role.Judge(roleInput). changes lists the changes to the voting rule
+// and the membership shortly before the vote.
 func OfDecision(
-	d *aggregate.Aggregate, agendaItem *item.State, s *session.State,
-	c *role.Case, judgements []role.Judgement, before RecentChanges,
+	d *aggregate.Aggregate, agendaItem *item.State, meeting *session.State,
+	roleInput *role.Case, judgements []role.Judgement, changes RecentChanges,
 ) Part {
-	vote, final := d.Decision, d.Decision.Final()
+	vote, finalOutcome := d.Decision, d.Decision.Final()
 	facts := &decisionFacts{
-		id: d.ID, item: vote.Item, outcome: vote.Outcome,
+		id: d.ID, item: vote.Item, outcome: vote.Outcome, firstSeq: vote.FirstSeq,
 		openedAt: vote.OpenedAt, closedAt: vote.ClosedAt, openedSeq: vote.OpenedSeq, closedSeq: vote.ClosedSeq,
-		adopted: final == eventv1.Outcome_OUTCOME_ADOPTED, undecided: final == eventv1.Outcome_OUTCOME_NO_DECISION,
-		amended: len(vote.Amendments) > 0, implementation: implementationState(vote),
-		users: ballotInfluence(vote, c, judgements), confirmation: missingOrLateConfirmation(vote),
-		firstSeq: vote.FirstSeq, heldInTavolo: vote.HeldHere(),
+		adopted:        finalOutcome == eventv1.Outcome_OUTCOME_ADOPTED,
+		undecided:      finalOutcome == eventv1.Outcome_OUTCOME_NO_DECISION,
+		amended:        len(vote.Amendments) > 0,
+		implementation: implementationState(vote),
+		users:          ballotInfluence(vote, roleInput, judgements),
+		confirmation:   missingOrLateConfirmation(vote),
+		heldInTavolo:   vote.HeldHere(),
 	}
 
 	status := vote.Summary().Status
@@ -301,65 +300,70 @@ func OfDecision(
 	facts.awaitsManagement = status == decision.StatusAwaitingManagement
 	facts.isInForce = facts.adopted && !facts.awaitsManagement && !slices.Contains(overturnedStatuses, status)
 
-	for _, act := range vote.Acts {
+	for _, act := range vote.Acts { // objections and follow-up steps
 		facts.actSeqs = append(facts.actSeqs, act.Seq)
 	}
 
 	_, sessionID, _ := decision.Split(d.ID)
 	for n, definition := range userDefinitions {
-		influence := &facts.users[n]
 		for _, amendment := range vote.Amendments {
-			influence.amendedForUsers = influence.amendedForUsers ||
-				amendedForUser(definition, agendaItem, s, sessionID, amendment)
-			amendment.Objector = "" // changes only the loop's copy, to test again without the objection
-			influence.amendedForContribution = influence.amendedForContribution ||
-				amendedForUser(definition, agendaItem, s, sessionID, amendment)
+			if amendedForUser(definition, agendaItem, meeting, sessionID, amendment) {
+				facts.users[n].amendedForUsers = true
+			}
+			withoutObjection := amendment
+			withoutObjection.Objector = ""
+			if amendedForUser(definition, agendaItem, meeting, sessionID, withoutObjection) {
+				facts.users[n].amendedForContribution = true
+			}
 		}
 	}
 
-	facts.findings = slices.Concat(roleFindings(d, c, judgements), lastMinuteChangeFindings(d, before),
-		ballotFindings(d, c), arrivalFindings(d), earlyCloseFindings(d), removedVoteFindings(d), removalFindings(d),
-		rewriteFindings(d, agendaItem, s, c.AsOf, judgements))
-	if vote.Repeats != "" && !vote.OnSecondCall() { // a repeat after a missed quorum is provided for by the rule
+	facts.findings = slices.Concat(roleFindings(d, roleInput, judgements), lastMinuteChangeFindings(d, changes),
+		staffEntryFindings(d, roleInput), arrivalFindings(d), earlyCloseFindings(d), removedVoteFindings(d),
+		removedMemberFindings(d), rewriteFindings(d, agendaItem, meeting, roleInput.AsOf, judgements))
+	if vote.Repeats != "" && !vote.OnSecondCall() { // repeating a vote that missed its quorum is regular
 		repeatFinding := newFinding(VoteRepeated, d, vote.PosedSeq)
 		repeatFinding.Decisions = []string{vote.Repeats, d.ID}
 		facts.findings = append(facts.findings, repeatFinding)
 	}
-	if vote.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED && vote.StatedOutcome != vote.Outcome {
+	outcomeInMinutes := vote.StatedOutcome
+	if outcomeInMinutes != eventv1.Outcome_OUTCOME_UNSPECIFIED && outcomeInMinutes != vote.Outcome {
 		facts.findings = append(facts.findings, newFinding(OutcomeDiffers, d, vote.ClosedSeq))
 	}
 
 	return Part{decision: facts}
 }
 
-// ballotInfluence computes the influence that service users had on a vote through their ballots, for the strict and the
-// broad definition of service users.
-func ballotInfluence(vote *decision.State, c *role.Case, judgements []role.Judgement) (users perDefinition[userInfluence]) {
-	// For users and professionals, find out whether the outcome was what most of them wanted: "yes", "no" or ""
-	// (unknown).
-	successByGroup, partyByGroup := map[string]string{}, map[string]role.Party{}
-	for _, p := range c.Parties() {
-		if p.Who != professionalsGroupID && !UserView(p.Who) {
+// ballotInfluence computes how the service users' ballots influenced a vote, under both definitions of users.
+func ballotInfluence(
+	vote *decision.State, roleInput *role.Case, judgements []role.Judgement,
+) (users perDefinition[userInfluence]) {
+	// For users and professionals, find out whether most of them wanted the outcome: "yes", "no" or "" (unknown).
+	wonByGroup, partyByGroup := map[string]string{}, map[string]role.Party{}
+	for _, party := range roleInput.Parties() { // every person and stakeholder group
+		isUserGroup := UserView(party.Who)
+		if !isUserGroup && party.Who != professionalsGroupID {
 			continue
 		}
-		successByGroup[p.Who], partyByGroup[p.Who] = c.Success(p), p
-		if n := slices.Index(userDefinitions, p.Who); n >= 0 { // p is a group of service users
-			users[n].ballotsToFlip = c.Margin(p)
+		wonByGroup[party.Who], partyByGroup[party.Who] = roleInput.Success(party), party
+		if isUserGroup {
+			n := slices.Index(userDefinitions, party.Who)
+			users[n].ballotsToFlip = roleInput.Margin(party)
 		}
 	}
 
 	poll := vote.Poll()
-	for n, definition := range userDefinitions {
-		influence := &users[n]
-		influence.gotPreferredOutcome = successByGroup[definition]
-		influence.traits = voteTraits(vote, poll, partyByGroup[definition])
-		influence.setBallotFields(vote, poll, partyByGroup[definition])
-		if successByGroup[definition] != "" && successByGroup[professionalsGroupID] != "" {
-			bothLostForDifferentOptions := successByGroup[definition] == "no" &&
-				successByGroup[professionalsGroupID] == "no" &&
-				c.LostApart(partyByGroup[definition], partyByGroup[professionalsGroupID])
-			influence.opposedProfessionals = successByGroup[definition] != successByGroup[professionalsGroupID] ||
-				bothLostForDifferentOptions
+	for n, definition := range userDefinitions { // a definition is also the id of its group of users
+		influence, userParty := &users[n], partyByGroup[definition]
+		usersWon, professionalsWon := wonByGroup[definition], wonByGroup[professionalsGroupID]
+		influence.gotPreferredOutcome = usersWon
+		influence.traits = voteTraits(vote, poll, userParty)
+		influence.setBallotFields(vote, poll, userParty)
+
+		if usersWon == "no" && professionalsWon == "no" { // opposed only if they backed different losing options
+			influence.opposedProfessionals = roleInput.LostApart(userParty, partyByGroup[professionalsGroupID])
+		} else if usersWon != "" && professionalsWon != "" {
+			influence.opposedProfessionals = usersWon != professionalsWon
 		}
 
 		influence.power = -1 // undefined

@@ -30,8 +30,7 @@ const (
 
 // PublishedRow is one row of a table in the published national survey of 2025.
 type PublishedRow struct {
-	// Item is the stable code of the question, such as "role", "tools" or "areas". Question and Option are the texts as
-	// printed.
+	// Item is the question's stable code, such as "role" or "tools". Question and Option are the printed texts.
 	Item, Question, Option string
 	Share
 	// Printed is the percentage as it appears in the published article.
@@ -63,14 +62,17 @@ func Published(table int) ([]PublishedRow, error) {
 
 	var rows []PublishedRow
 	// Columns: table, item_id, item, option, n, denominator, printed_pct, recomputed_pct, agrees, note.
-	for _, r := range records[1:] {
-		part, errPart := strconv.Atoi(r[4])
-		whole, errWhole := strconv.Atoi(r[5])
+	for _, record := range records[1:] { // skip the header
+		questionCode, questionText, option := record[1], record[2], record[3]
+		count, denominator, printedPercent, note := record[4], record[5], record[6], record[9]
+		part, errPart := strconv.Atoi(count)
+		whole, errWhole := strconv.Atoi(denominator)
 		if err := errors.Join(errPart, errWhole); err != nil {
 			return nil, fmt.Errorf("parse counts of published table %d: %w", table, err)
 		}
 		rows = append(rows, PublishedRow{
-			Item: r[1], Question: r[2], Option: r[3], Share: Share{part, whole}, Printed: r[6], Note: r[9],
+			Item: questionCode, Question: questionText, Option: option,
+			Share: Share{part, whole}, Printed: printedPercent, Note: note,
 		})
 	}
 

@@ -13,8 +13,6 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file assembles a Reading from Parts (see part.go), without access to the folded aggregates.
-
 // Reading is a compact extract of the facts about one or more initiatives. Statistics, findings and trends for any
 // period are computed from it. Unlike the aggregates, it is small enough to cache.
 type Reading struct {
@@ -24,9 +22,9 @@ type Reading struct {
 	advice    []adviceFacts
 	// otherFindings holds the findings that do not belong to a closed decision, such as cancelled votes.
 	otherFindings []Finding
-	// redacted is true if ForEvaluators has removed the data that could reveal individual votes.
+	// redacted is true if the data that could reveal individual ballots have been removed (see ForEvaluators).
 	redacted bool
-	// bands holds the coarse statistics that ForEvaluators provides in place of the removed data.
+	// bands holds coarse ratings of the ballots (low, middle or high), which replace the redacted exact data.
 	bands perDefinition[[]BallotSpan]
 }
 
@@ -34,11 +32,11 @@ type Reading struct {
 type perDefinition[T any] [2]T
 
 // under returns the value under the given definition of service users, Strict or Broad.
-func (b perDefinition[T]) under(definition string) T {
+func (values perDefinition[T]) under(definition string) T {
 	if definition == Broad {
-		return b[1]
+		return values[1]
 	}
-	return b[0]
+	return values[0]
 }
 
 // userDefinitions lists the two definitions of service users, in the order in which perDefinition stores their values.
@@ -59,9 +57,9 @@ type sessionFacts struct {
 	usersSeconds, usersTurns perDefinition[int] // speaking time and number of contributions of the service users
 }
 
-// Reading extracts the facts for the evaluation from all aggregates of the record. timeline must be built from the same
-// events as the record. If it is nil, changes to the voting rule or the membership shortly before a vote are not
-// detected.
+// Reading extracts from all aggregates of the record the facts that the statistics and audit findings need. timeline
+// must be built from the same events as the record. If timeline is nil, changes to the voting rule or the membership
+// shortly before a vote are not detected.
 func (r *Record) Reading(timeline *Timeline) *Reading {
 	var parts []Part
 	for _, a := range r.Initiatives {
@@ -74,7 +72,7 @@ func (r *Record) Reading(timeline *Timeline) *Reading {
 
 	for _, i := range r.Items {
 		parts = append(parts, OfItem(i))
-		for sessionID := range i.Item.SaidSeq {
+		for sessionID := range i.Item.SaidSeq { // each session that discussed the item
 			parts = append(parts, OfTalk(i, sessionID))
 		}
 	}
@@ -91,7 +89,8 @@ func (r *Record) Reading(timeline *Timeline) *Reading {
 		_, sessionID, _ := decision.Split(d.ID)
 		roleInput := r.Case(d)
 		agendaItem, changes := r.Item(d.Decision.Item), timeline.changesBefore(d)
-		parts = append(parts, OfDecision(d, agendaItem, r.Session(sessionID), roleInput, role.Judge(roleInput), changes))
+		judgements := role.Judge(roleInput)
+		parts = append(parts, OfDecision(d, agendaItem, r.Session(sessionID), roleInput, judgements, changes))
 	}
 
 	reading := Assemble(parts)
@@ -102,8 +101,8 @@ func (r *Record) Reading(timeline *Timeline) *Reading {
 	return reading
 }
 
-// Assemble combines the parts of one or more initiatives into a Reading, and derives the facts that span several
-// aggregates. The parts may be in any order.
+// Assemble combines the facts of single aggregates (parts, in any order) into a Reading, from which statistics are
+// computed. It also derives the facts that span several aggregates, such as whether an agenda item was decided.
 func Assemble(parts []Part) *Reading {
 	reading := &Reading{}
 	isUserByMember := map[scopedID]perDefinition[bool]{}
@@ -118,7 +117,7 @@ func Assemble(parts []Part) *Reading {
 			sessionsByID[part.session.id] = part.session
 		case part.item != nil:
 			reading.items = append(reading.items, *part.item)
-			if part.initiative != nil {
+			if part.initiative != nil { // findings about the item's imported questionnaires
 				reading.otherFindings = append(reading.otherFindings, part.initiative.findings...)
 			}
 		case part.discussion != nil:
@@ -143,8 +142,9 @@ func Assemble(parts []Part) *Reading {
 	reading.connectDecisions(sessionsByID, discussions)
 
 	for i := range reading.items {
-		initiativeID, _, _ := strings.Cut(reading.items[i].id, ":")
-		reading.items[i].proposedByUser = isUserByMember[scopedID{initiativeID, reading.items[i].proposer}]
+		agendaItem := &reading.items[i]
+		proposer := scopedID{initiativeOf(agendaItem.id), agendaItem.proposer}
+		agendaItem.proposedByUser = isUserByMember[proposer]
 	}
 
 	reading.flagImportantDecisions(isUserByMember)
@@ -152,9 +152,9 @@ func Assemble(parts []Part) *Reading {
 	return reading
 }
 
-// flagImportantDecisions flags each decision whose agenda item a service user had marked as important when voting
-// opened. In a group with only one service user it flags nothing, because the statistics would reveal that person's
-// marks.
+// flagImportantDecisions sets markedImportant on a decision if, when voting opened, a service user had marked its
+// agenda item as "important to me". It skips groups with only one service user, because the statistics would reveal
+// that person's marks.
 func (r *Reading) flagImportantDecisions(isUserByMember map[scopedID]perDefinition[bool]) {
 	marksByItem := map[string][]item.Mark{}
 	for i := range r.items {
@@ -163,10 +163,10 @@ func (r *Reading) flagImportantDecisions(isUserByMember map[scopedID]perDefiniti
 		}
 	}
 
-	for definition := range userDefinitions {
+	for definitionIndex := range userDefinitions {
 		userCountByGroup := map[string]int{}
 		for member, isUser := range isUserByMember {
-			if isUser[definition] {
+			if isUser[definitionIndex] {
 				userCountByGroup[member.scope]++
 			}
 		}
@@ -175,9 +175,10 @@ func (r *Reading) flagImportantDecisions(isUserByMember map[scopedID]perDefiniti
 			d := &r.decisions[i]
 			group := initiativeOf(d.id)
 			isActiveUserMark := func(m item.Mark) bool {
-				return isUserByMember[scopedID{group, m.By}][definition] && m.Covers(d.openedAt)
+				isByUser := isUserByMember[scopedID{group, m.By}][definitionIndex]
+				return isByUser && m.Covers(d.openedAt)
 			}
-			d.users[definition].markedImportant = userCountByGroup[group] > 1 &&
+			d.users[definitionIndex].markedImportant = userCountByGroup[group] > 1 &&
 				slices.ContainsFunc(marksByItem[d.item], isActiveUserMark)
 		}
 	}
@@ -193,7 +194,7 @@ type scopedID struct {
 // item was decided. It also adds a finding for each vote that overturned the previous vote on its item.
 func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions []*discussion) {
 	decisionsByItem := map[string][]*decisionFacts{}
-	decisionIDs := map[scopedID][]string{} // by session and item
+	decisionIDsByDiscussion := map[scopedID][]string{} // keyed by session id and item id
 	itemsByID := map[string]*itemFacts{}
 	for i := range r.items {
 		itemsByID[r.items[i].id] = &r.items[i]
@@ -209,26 +210,22 @@ func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions
 
 	for i := range r.decisions {
 		d := &r.decisions[i]
-		_, sessionID, _ := decision.Split(d.id)
+		sessionID := d.sessionID()
 		if meeting := sessions[sessionID]; meeting != nil {
 			d.kind = meeting.kind
 		}
 		decisionsByItem[d.item] = append(decisionsByItem[d.item], d)
 		key := scopedID{sessionID, d.item}
-		decisionIDs[key] = append(decisionIDs[key], d.id)
+		decisionIDsByDiscussion[key] = append(decisionIDsByDiscussion[key], d.id)
 		if item := itemsByID[d.item]; item != nil {
-			item.decided = item.decided || !d.undecided
-			item.passed = item.passed || d.isInForce
-			wasRejectedOrOverturned := !d.isInForce && !d.undecided && !d.awaitsManagement
-			item.failed = item.failed || wasRejectedOrOverturned
-			item.sessionKinds |= 1 << d.kind
+			item.addDecision(d)
 		}
 	}
 
 	for i := range r.decisions {
 		d := &r.decisions[i]
 		if f, ok := d.rerunFinding(decisionsByItem[d.item]); ok {
-			d.findings = append(slices.Clip(d.findings), f)
+			d.findings = append(slices.Clip(d.findings), f) // Clip, because the array is shared with the caller's Part
 		}
 	}
 
@@ -236,7 +233,7 @@ func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions
 		meeting := sessions[itemDiscussion.session]
 		for _, advice := range itemDiscussion.advice {
 			advice.Item, advice.Session = itemDiscussion.item, itemDiscussion.session
-			advice.decisions = decisionIDs[scopedID{itemDiscussion.session, itemDiscussion.item}]
+			advice.decisions = decisionIDsByDiscussion[scopedID{advice.Session, advice.Item}]
 			if meeting != nil {
 				advice.kind, advice.byUser = meeting.kind, meeting.isUser(advice.By)
 			}
@@ -249,8 +246,22 @@ func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions
 	}
 }
 
-// addSpeakingTime fills r.sessions with the sessions that have begun and have attendees, and adds up the turns and
-// speaking times in each.
+// addDecision updates the agenda item with the result of one decision on it.
+func (i *itemFacts) addDecision(d *decisionFacts) {
+	i.decided = i.decided || !d.undecided
+
+	switch {
+	case d.isInForce:
+		i.passed = true
+	case d.undecided, d.awaitsManagement: // the result is still open
+	default: // rejected, or overturned later
+		i.failed = true
+	}
+
+	i.sessionKinds |= 1 << d.kind // add the kind to the bit set
+}
+
+// addSpeakingTime fills r.sessions with the turns and speaking times of each session that began with attendees.
 func (r *Reading) addSpeakingTime(sessions map[string]*sessionPart, discussions []*discussion) {
 	sessionIndexes := map[string]int{} // index in r.sessions, by session id
 	secondsByPerson := map[scopedID]int{}
@@ -265,7 +276,7 @@ func (r *Reading) addSpeakingTime(sessions map[string]*sessionPart, discussions 
 			listedPeople: len(meeting.attendanceList), attendance: meeting.attendance,
 		}
 		for _, attendee := range meeting.attendanceList {
-			secondsByPerson[scopedID{id, attendee.participant}] = 0
+			secondsByPerson[scopedID{id, attendee.participant}] = 0 // people who never speak must be counted too
 			for n := range userDefinitions {
 				if attendee.isUser[n] {
 					facts.users[n]++
@@ -278,27 +289,29 @@ func (r *Reading) addSpeakingTime(sessions map[string]*sessionPart, discussions 
 	}
 
 	for _, itemDiscussion := range discussions {
-		n, hasBegun := sessionIndexes[itemDiscussion.session]
-		if !hasBegun {
+		sessionIndex, isIncluded := sessionIndexes[itemDiscussion.session]
+		if !isIncluded {
 			continue
 		}
 
-		facts := &r.sessions[n]
+		facts := &r.sessions[sessionIndex]
 		for _, speaker := range itemDiscussion.speakers {
 			facts.turns += speaker.turns
 			facts.seconds += speaker.seconds
 			secondsByPerson[scopedID{itemDiscussion.session, speaker.participant}] += speaker.seconds
-			for definition, isUser := range sessions[itemDiscussion.session].isUser(speaker.participant) {
-				if isUser {
-					facts.usersTurns[definition] += speaker.turns
-					facts.usersSeconds[definition] += speaker.seconds
+			isUser := sessions[itemDiscussion.session].isUser(speaker.participant)
+			for n := range userDefinitions {
+				if isUser[n] {
+					facts.usersTurns[n] += speaker.turns
+					facts.usersSeconds[n] += speaker.seconds
 				}
 			}
 		}
 	}
 
 	for person, seconds := range secondsByPerson {
-		facts := &r.sessions[sessionIndexes[person.scope]]
+		sessionID := person.scope
+		facts := &r.sessions[sessionIndexes[sessionID]]
 		facts.speakingTimes = append(facts.speakingTimes, seconds)
 	}
 
@@ -321,14 +334,17 @@ func (r *Reading) FilterBySessionKind(kind eventv1.SessionKind) *Reading {
 		sessionsByGroup[group] = append(sessionsByGroup[group], &r.sessions[i])
 	}
 
-	// An item that reached no session, such as a refused one, takes the kind of its group's nearest session. Otherwise
-	// every kind of session would appear to refuse nothing.
 	hasKind := func(item *itemFacts) bool {
-		sessions := sessionsByGroup[initiativeOf(item.id)]
-		if item.sessionKinds != 0 || len(sessions) == 0 {
+		if item.sessionKinds != 0 { // a bit set of the kinds of sessions that dealt with the item
 			return item.sessionKinds&(1<<kind) != 0
 		}
 
+		// The item reached no session, for example because it was refused. It takes the kind of its group's session
+		// that is nearest in time. Otherwise refused items would be missing from the statistics of every kind.
+		sessions := sessionsByGroup[initiativeOf(item.id)]
+		if len(sessions) == 0 {
+			return false
+		}
 		nearest := slices.MinFunc(sessions, func(a, b *sessionFacts) int {
 			return cmp.Compare(a.openedAt.Sub(item.proposedAt).Abs(), b.openedAt.Sub(item.proposedAt).Abs())
 		})
@@ -365,8 +381,8 @@ func Join(readings ...*Reading) *Reading {
 	return joined
 }
 
-// JoinDepartments combines the readings of several departments. Unlike Join, it does not sort the facts, because ids
-// are unique only within a department.
+// JoinDepartments concatenates the facts of several departments into one reading. It does not sort them by id, because
+// ids are unique only within a department.
 func JoinDepartments(readings ...*Reading) *Reading {
 	return &Reading{
 		decisions:     concat(readings, func(r *Reading) []decisionFacts { return r.decisions }),
@@ -377,18 +393,17 @@ func JoinDepartments(readings ...*Reading) *Reading {
 	}
 }
 
-// concat returns the concatenation of the slices that list selects from each reading.
-func concat[T any](readings []*Reading, list func(*Reading) []T) []T {
+// concat calls factsOf on each reading and concatenates the results.
+func concat[T any](readings []*Reading, factsOf func(*Reading) []T) []T {
 	lists := make([][]T, len(readings))
 	for i, r := range readings {
-		lists[i] = list(r)
+		lists[i] = factsOf(r)
 	}
 	return slices.Concat(lists...)
 }
 
-// sortedBy returns the facts stably sorted by id. It sorts small keys and then copies each fact once, because the facts
-// are large structs.
-func sortedBy[T any](facts []T, id func(*T) string) []T {
+// sortedBy returns the facts stably sorted by id. The facts are large, so it sorts keys and copies each fact once.
+func sortedBy[T any](facts []T, idOf func(*T) string) []T {
 	type sortKey struct {
 		id    string
 		index int
@@ -397,8 +412,10 @@ func sortedBy[T any](facts []T, id func(*T) string) []T {
 	keys := make([]sortKey, len(facts))
 	isSorted := true
 	for n := range facts {
-		keys[n] = sortKey{id(&facts[n]), n}
-		isSorted = isSorted && (n == 0 || keys[n-1].id <= keys[n].id)
+		keys[n] = sortKey{idOf(&facts[n]), n}
+		if n > 0 && keys[n-1].id > keys[n].id {
+			isSorted = false
+		}
 	}
 
 	if isSorted {

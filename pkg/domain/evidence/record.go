@@ -21,25 +21,23 @@ type Record struct {
 	Initiatives       []*aggregate.Aggregate
 	Sessions          []*aggregate.Aggregate
 	Items             []*aggregate.Aggregate
-	// Decisions are the closed decisions.
-	Decisions []*aggregate.Aggregate
-	// Undecided are the decisions that are not closed: posed, open, cancelled or struck.
-	Undecided      []*aggregate.Aggregate
-	Questionnaires []*aggregate.Aggregate
-	byKey          map[aggregate.Key]*aggregate.Aggregate
+	Decisions         []*aggregate.Aggregate // the closed decisions
+	Undecided         []*aggregate.Aggregate // the decisions that are not closed: not yet open, open, cancelled or struck
+	Questionnaires    []*aggregate.Aggregate
+	byKey             map[aggregate.Key]*aggregate.Aggregate
 }
 
 // NewRecord groups the aggregates of a workspace by kind and sorts them by id. The aggregates must contain only events
 // up to asOf, and are not modified.
-func NewRecord(workspace string, asOf time.Time, folds []*aggregate.Aggregate) *Record {
+func NewRecord(workspace string, asOf time.Time, aggregates []*aggregate.Aggregate) *Record {
 	r := &Record{Workspace: workspace, AsOf: asOf, byKey: map[aggregate.Key]*aggregate.Aggregate{}}
 	byID := func(a, b *aggregate.Aggregate) int { return cmp.Compare(a.ID, b.ID) }
-	for _, a := range slices.SortedFunc(slices.Values(folds), byID) {
+	for _, a := range slices.SortedFunc(slices.Values(aggregates), byID) {
 		r.byKey[a.Key] = a
 		switch a.Kind {
 		case aggregate.Workspace:
 			r.Region = a.Workspace.Region
-		case aggregate.Initiative:
+		case aggregate.Initiative: // a group that meets and decides
 			r.Initiatives = append(r.Initiatives, a)
 		case aggregate.Session:
 			r.Sessions = append(r.Sessions, a)
@@ -75,13 +73,13 @@ func (r *Record) Session(id string) *session.State {
 	return nil
 }
 
-// Case returns the input from which package role derives people's roles in the closed decision d.
+// Case collects the vote, agenda item and session from which package role derives the roles in the decision d.
 func (r *Record) Case(d *aggregate.Aggregate) *role.Case {
 	_, sessionID, _ := decision.Split(d.ID)
 	return role.NewCase(d.Decision, r.Item(d.Decision.Item), r.Session(sessionID), r.AsOf)
 }
 
-// Lines returns the role of every person and group in every closed decision.
+// Lines returns the table of roles, which has one row for each person or stakeholder group in each closed decision.
 func (r *Record) Lines() []Line {
 	var lines []Line
 	for _, d := range r.Decisions {
@@ -98,16 +96,16 @@ func (r *Record) Lines() []Line {
 	return lines
 }
 
-// lineTemplate returns a row of the table of roles that describes only the decision: its ids, its group's scope and so
-// on. The caller adds the person and their role.
+// lineTemplate returns a row of the table of roles for the decision d. The caller adds the person and their role.
 func (r *Record) lineTemplate(d *aggregate.Aggregate) Line {
 	initiativeID, sessionID, _ := decision.Split(d.ID)
 	line := Line{
 		Workspace: r.Workspace, Region: r.Region, Initiative: initiativeID, Session: sessionID, Decision: d.ID,
 		ClosedAt: d.Decision.ClosedAt,
 	}
-	if a := r.byKey[aggregate.Key{Kind: aggregate.Initiative, ID: initiativeID}]; a != nil {
-		label := a.Initiative.Labels.At(d.Decision.FirstSeq)
+	if group := r.byKey[aggregate.Key{Kind: aggregate.Initiative, ID: initiativeID}]; group != nil {
+		// Use the labels that the group had when the decision was first recorded.
+		label := group.Initiative.Labels.At(d.Decision.FirstSeq)
 		line.Scope, line.Area, line.Stage = label.Scope, label.Area, label.Stage
 	}
 	if s := r.Session(sessionID); s != nil {
@@ -121,64 +119,72 @@ func (r *Record) lineTemplate(d *aggregate.Aggregate) Line {
 // between from (inclusive) and to (exclusive). definition says who counts as a service user: Strict or Broad.
 func (r *Record) Department(definition string, from, to time.Time) Department {
 	planningFilter := Filter{Who: definition, Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, From: from, To: to}
-	department := Department{Workspace: r.Workspace, Region: r.Region, Planning: Tallies(planningFilter.Choose(r.Lines()))}
+	planningRoles := Tallies(planningFilter.Choose(r.Lines()))
+	department := Department{Workspace: r.Workspace, Region: r.Region, Planning: planningRoles}
 	for _, meeting := range r.Sessions {
-		if !inPeriod(meeting.Session.OpenedAt, from, to) {
-			continue
-		}
-
-		department.Met = true
-		department.Tools = department.Tools || meeting.Session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
-		hasUsers := slices.ContainsFunc(meeting.Session.Seats, func(seat session.Seat) bool {
-			return InView(definition, seat.Capacity)
-		})
-		if !hasUsers && UserAttendanceUnknown(meeting.Session) {
-			// Service users may have attended without being recorded as such.
-			department.Unsaid = true
-		}
-
-		initiativeKey, _ := meeting.InitiativeKey()
-		if group := r.byKey[initiativeKey]; group != nil && hasUsers {
-			department.Engages = true
-			if area := group.Initiative.Labels.At(meeting.Session.OpenedSeq).Area; area != 0 {
-				department.Areas = appendNew(department.Areas, area)
-			}
+		if inPeriod(meeting.Session.OpenedAt, from, to) {
+			r.addMeetingTo(&department, meeting, definition)
 		}
 	}
 
 	slices.Sort(department.Areas)
 
-	// Like a focus group, a questionnaire that users answered before a decision counts as a tool for involving them.
+	// A questionnaire that users answered before a decision counts as one of the survey's "tools" for involving them.
 	requiredAudience := AskedStrict
 	if definition == Broad {
 		requiredAudience = AskedBroad
 	}
 
-	department.Tools = department.Tools || slices.ContainsFunc(r.Decisions, func(d *aggregate.Aggregate) bool {
+	consultedUsers := func(d *aggregate.Aggregate) bool {
 		return inPeriod(d.Decision.ClosedAt, from, to) && AskedUsers(d.Decision) >= requiredAudience
-	})
+	}
+	department.Tools = department.Tools || slices.ContainsFunc(r.Decisions, consultedUsers)
 
 	return department
 }
 
-// AskedBroad and AskedStrict say which kind of service users a questionnaire reached; see AskedUsers. AskedStrict means
-// service users whom the department does not employ. AskedBroad means only family members, peer workers or employed
-// users.
-const AskedBroad, AskedStrict = 1, 2
+// addMeetingTo updates a department's answers to the national survey with one meeting that it held.
+func (r *Record) addMeetingTo(department *Department, meeting *aggregate.Aggregate, definition string) {
+	department.Met = true
+	if meeting.Session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
+		department.Tools = true // a focus group is a tool for involving service users
+	}
+
+	isServiceUser := func(attendee session.Seat) bool { return InView(definition, attendee.Capacity) }
+	hasUsers := slices.ContainsFunc(meeting.Session.Seats, isServiceUser)
+	if !hasUsers && UserAttendanceUnknown(meeting.Session) {
+		department.Unsaid = true // service users may have attended without being recorded as such
+	}
+
+	initiativeKey, _ := meeting.InitiativeKey()
+	if group := r.byKey[initiativeKey]; group != nil && hasUsers {
+		department.Engages = true
+		labelAtMeeting := group.Initiative.Labels.At(meeting.Session.OpenedSeq)
+		if labelAtMeeting.Area != eventv1.Area_AREA_UNSPECIFIED {
+			department.Areas = appendNew(department.Areas, labelAtMeeting.Area)
+		}
+	}
+}
+
+// The kinds of service users that a questionnaire can reach, as returned by AskedUsers.
+const (
+	AskedBroad  = 1 // only family members, peer workers, or users whom the department employs
+	AskedStrict = 2 // at least one service user whom the department does not employ
+)
 
 // AskedUsers returns which kind of service users were consulted by questionnaire before the vote on d opened:
 // AskedStrict, AskedBroad, or 0 for none.
 func AskedUsers(d *decision.State) (audience int) {
 	for _, source := range d.Sources {
-		// A focus group from imported minutes counts under both definitions, as one held in Tavolo does.
-		if source.FromMinutes && source.Session != "" {
+		isImportedFocusGroup := source.FromMinutes && source.Session != ""
+		if isImportedFocusGroup { // counts under both definitions of service users, like a focus group held in Tavolo
 			return AskedStrict
 		}
 
-		for _, asked := range decision.AskedIn(source) {
+		for _, asked := range decision.AskedIn(source) { // head counts by stakeholder group
 			switch {
-			case source.Questionnaire == "" || asked.People == 0:
-			case asked.Constituency == role.User && asked.People > asked.Employed:
+			case source.Questionnaire == "" || asked.People == 0: // not a questionnaire, or nobody was asked
+			case asked.Constituency == role.User && asked.People > asked.Employed: // some users are not employees
 				audience = AskedStrict
 			case isUserInBroadSense(asked.Constituency):
 				audience = max(audience, AskedBroad)
@@ -192,17 +198,22 @@ func AskedUsers(d *decision.State) (audience int) {
 // inPeriod reports whether instant is in the period [from, to). A zero from or to leaves that side unbounded. A zero
 // instant is in no period.
 func inPeriod(instant, from, to time.Time) bool {
-	return !instant.IsZero() && (from.IsZero() || !instant.Before(from)) && (to.IsZero() || instant.Before(to))
+	isTooEarly := !from.IsZero() && instant.Before(from)
+	isTooLate := !to.IsZero() && !instant.Before(to)
+	return !instant.IsZero() && !isTooEarly && !isTooLate
 }
 
 // InView reports whether a person or organisation counts as a service user under the given definition, Strict or Broad.
-// c holds their constituency and employment.
+// c holds their constituency (stakeholder group) and whether the department employs them.
 func InView(definition string, c decision.Capacity) bool {
-	// An organisation counts if all constituencies that it represents do.
+	// An organisation counts if every constituency that it represents counts.
 	if represented := c.Sides(); len(represented) > 0 {
-		return !slices.ContainsFunc(represented, func(code string) bool {
-			return !InView(definition, decision.Capacity{Constituency: code, EmployedByDepartment: c.EmployedByDepartment})
-		})
+		for _, code := range represented {
+			if !InView(definition, decision.Capacity{Constituency: code, EmployedByDepartment: c.EmployedByDepartment}) {
+				return false
+			}
+		}
+		return true
 	}
 
 	if definition == Broad {
@@ -212,19 +223,19 @@ func InView(definition string, c decision.Capacity) bool {
 	return c.Constituency == role.User && !c.EmployedByDepartment
 }
 
-// isUserInBroadSense reports whether a constituency counts as service users in the broad sense: users, family members
-// and peer support workers.
+// isUserInBroadSense reports whether a stakeholder group is that of users, family members or peer support workers.
 func isUserInBroadSense(constituency string) bool {
 	return constituency == role.User || constituency == role.Family || constituency == role.PSW
 }
 
-// Findings returns the cases between from and to that an auditor should look at. The timeline must have been folded
-// from the same events as the record.
+// Findings returns the irregularities between from and to that an auditor should look at. The timeline must have been
+// built from the same events as the record.
 func (r *Record) Findings(timeline *Timeline, from, to time.Time) []Finding {
 	return r.Reading(timeline).Findings(from, to, r.AsOf)
 }
 
 // Figures computes all statistics on the influence of service users between from and to.
 func (r *Record) Figures(definition string, from, to time.Time) Figures {
-	return r.Reading(nil).Figures(definition, from, to, r.AsOf)
+	facts := r.Reading(nil) // no statistic needs the history of rule and membership changes
+	return facts.Figures(definition, from, to, r.AsOf)
 }

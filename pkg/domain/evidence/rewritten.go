@@ -17,10 +17,9 @@ import (
 type Replacement struct {
 	// RecordedAt is when the correction was written to the event log, regardless of the date of the meeting.
 	RecordedAt time.Time
-	// By is the participant who made the correction. It is empty if an operator or an import made it without naming
-	// one.
+	// By is the participant who made the correction. It can be empty if an operator or an import made it.
 	By string
-	// Capacity is the function in which that actor made the correction, such as facilitator or import.
+	// Capacity says in what function the correction was made, for example as facilitator or by an import.
 	Capacity eventv1.Capacity
 	// Because is the reason that was given. It is empty if there is none.
 	Because decider.Words
@@ -40,25 +39,26 @@ type RoleChange struct {
 // rewriteFindings returns a finding for each correction that replaced the rule or the votes of a closed decision. Each
 // finding includes the role of service users before and after the correction. judgements holds the current roles.
 func rewriteFindings(
-	d *aggregate.Aggregate, agendaItem *item.State, s *session.State, asOf time.Time, judgements []role.Judgement,
+	d *aggregate.Aggregate, agendaItem *item.State, meeting *session.State, asOf time.Time, judgements []role.Judgement,
 ) (findings []Finding) {
-	judgeUsers := func(vote *decision.State) (judged []role.Judgement) {
-		c := role.NewCase(vote, agendaItem, s, asOf)
-		c.OnlyRoles = true // skip the slow power computations, which the finding does not need
-		for _, who := range userDefinitions {
-			if judgement, hasRole := role.JudgeOf(c, who); hasRole {
-				judged = append(judged, judgement)
+	userRolesIn := func(vote *decision.State) (roles []role.Judgement) {
+		roleInput := role.NewCase(vote, agendaItem, meeting, asOf)
+		roleInput.OnlyRoles = true // skip the slow power computations, which the finding does not need
+		for _, definition := range userDefinitions {
+			if judgement, hasRole := role.JudgeOf(roleInput, definition); hasRole {
+				roles = append(roles, judgement)
 			}
 		}
-		return judged
+		return roles
 	}
 
-	for n, rewrite := range d.Decision.Rewrites {
-		rolesBefore := judgeUsers(rewrite.Was)
-		stateAfter, rolesAfter := d.Decision, judgements
-		if n+1 < len(d.Decision.Rewrites) {
-			stateAfter = d.Decision.Rewrites[n+1].Was
-			rolesAfter = judgeUsers(stateAfter)
+	rewrites := d.Decision.Rewrites // oldest first; each holds the state before it in Was
+	for n, rewrite := range rewrites {
+		rolesBefore := userRolesIn(rewrite.Was)
+		stateAfter, rolesAfter := d.Decision, judgements // the last correction led to the current state
+		if n+1 < len(rewrites) {
+			stateAfter = rewrites[n+1].Was
+			rolesAfter = userRolesIn(stateAfter)
 		}
 
 		replacement := &Replacement{
@@ -66,9 +66,9 @@ func rewriteFindings(
 			By: rewrite.Actor.GetParticipant(), Capacity: rewrite.Actor.GetCapacity(),
 		}
 		replacement.Rule, replacement.Votes = rewrite.Changed(stateAfter)
-		for _, who := range userDefinitions {
-			change := RoleChange{Who: who, Before: roleIn(rolesBefore, who), After: roleIn(rolesAfter, who)}
-			replacement.Roles = append(replacement.Roles, change)
+		for _, definition := range userDefinitions {
+			before, after := roleIn(rolesBefore, definition), roleIn(rolesAfter, definition)
+			replacement.Roles = append(replacement.Roles, RoleChange{Who: definition, Before: before, After: after})
 		}
 
 		f := newFinding(Rewritten, d, rewrite.Was.ClosedSeq, rewrite.Seq)
@@ -79,7 +79,7 @@ func rewriteFindings(
 	return findings
 }
 
-// roleIn returns the role that judgements assign to the person or group who, or role.Other if they have no entry.
+// roleIn returns the role of the person or group with the id who, or role.Other if judgements has no such entry.
 func roleIn(judgements []role.Judgement, who string) role.Role {
 	if n := slices.IndexFunc(judgements, func(j role.Judgement) bool { return j.Who == who }); n >= 0 {
 		return judgements[n].Role

@@ -9,8 +9,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// PeriodData holds the data of one period from which the median role of service users and the cautions about it are
-// computed. It applies one definition of service users, Strict or Broad.
+// PeriodData holds the votes, proposals and attendance of one period. The service users' median role and the warnings
+// about it are computed from these data. All fields use the same definition of service users, Strict or Broad.
 type PeriodData struct {
 	Votes     []Vote
 	Proposals []Proposal
@@ -35,49 +35,36 @@ type Vote struct {
 	Decision, Item, Session, Initiative string // full ids
 	ClosedAt                            time.Time
 	Role                                role.Role
-	// Reason says why service users had Role.
-	Reason role.Reason
-	// Power is the service users' voting power as a bloc. It is negative if it is undefined.
-	Power float64
-	// HeldLive is true if the vote was held live in Tavolo rather than imported.
-	HeldLive bool
-	// Effect says whether the decision was implemented.
-	Effect Effect
-	// Traits is a bit set of the vote's notable properties, such as WasVetoed.
-	Traits Traits
+	Reason                              role.Reason // why service users had this role
+	Power                               float64     // the service users' voting power as a bloc; negative if it is undefined
+	HeldLive                            bool        // the vote was held live in Tavolo rather than imported
+	Effect                              Effect      // whether the decision was implemented
+	Traits                              Traits      // a bit set of the vote's notable properties, such as WasVetoed
 	// Findings lists the procedural irregularities of the vote, such as a rule that was changed just before it.
 	Findings []Code
-	// important is true if a service user had marked the agenda item as important. It is unexported because it may be
-	// published only in totals.
+	// important is true if a service user had marked the agenda item as "important to me". It is unexported because the
+	// marks are private: only their totals may be published.
 	important bool
 }
 
-// IsInMedian reports whether the vote counts towards the median role. For example, a vote without a rule or without a
-// result does not.
+// IsInMedian reports whether the vote counts towards the median role. For example, a vote without a result does not.
 func (v *Vote) IsInMedian() bool { return !v.Reason.Excludes() }
 
 // Effect says whether the result of a vote was implemented. Its values are part of the API and must not change.
 type Effect string
 
 const (
-	// EffectNotAdopted means that no decision is in force: it was not adopted, was overturned, or still needs
-	// confirmation.
-	EffectNotAdopted Effect = "not_adopted"
-	// EffectUndated means that the decision has neither a due date nor a reported result.
-	EffectUndated Effect = "no_due_date"
-	// EffectDueLater means that the due date is still in the future.
-	EffectDueLater Effect = "due_later"
-	// EffectDone means that the decision was implemented.
-	EffectDone Effect = "done"
-	// EffectNotDone means that the implementation was refused or is overdue.
-	EffectNotDone Effect = "not_done"
+	EffectNotAdopted Effect = "not_adopted" // no decision is in force: not adopted, overturned, or still unconfirmed
+	EffectUndated    Effect = "no_due_date" // the decision has neither a due date nor a reported result
+	EffectDueLater   Effect = "due_later"   // the due date is still in the future
+	EffectDone       Effect = "done"        // the decision was implemented
+	EffectNotDone    Effect = "not_done"    // the implementation was refused or is overdue
 )
 
 // Proposal is a proposed agenda item whose proposer is known.
 type Proposal struct {
-	Item string // full id
-	// ByUser is true if the proposer is a service user.
-	ByUser bool
+	Item   string // full id
+	ByUser bool   // the proposer is a service user
 	Result ProposalResult
 }
 
@@ -110,8 +97,9 @@ var procedureFindings = []Code{
 	PeopleRemoved,
 }
 
-// PeriodData collects the data behind the median role of service users and the warnings about it. It covers the time
-// between from and to, as known at asOf. definition says who counts as a service user: Strict or Broad.
+// PeriodData collects the votes, proposals and attendance between from and to, as known at asOf. The service users'
+// median role and the warnings about it are computed from them. definition says who counts as a service user: Strict or
+// Broad.
 func (r *Reading) PeriodData(definition string, from, to, asOf time.Time) PeriodData {
 	data := PeriodData{
 		Votes:               make([]Vote, 0, len(r.decisions)),
@@ -122,8 +110,10 @@ func (r *Reading) PeriodData(definition string, from, to, asOf time.Time) Period
 	data.AllNewUsersShare = r.allNewcomersShare(definition, from, to)
 
 	for i := range r.decisions {
-		if d := &r.decisions[i]; d.users.under(definition).role != "" && inPeriod(d.closedAt, from, to) {
-			data.Votes = append(data.Votes, d.row(definition, asOf))
+		d := &r.decisions[i]
+		hasRoleForUsers := d.users.under(definition).role != ""
+		if hasRoleForUsers && inPeriod(d.closedAt, from, to) {
+			data.Votes = append(data.Votes, d.asVote(definition, asOf))
 		}
 	}
 
@@ -138,7 +128,8 @@ func (r *Reading) PeriodData(definition string, from, to, asOf time.Time) Period
 		s := &r.sessions[i]
 		data.AttendanceBySession[s.id] = s.attendance.under(definition)
 		if inPeriod(s.openedAt, from, to) {
-			data.TurnShare = data.TurnShare.plus(Share{s.usersTurns.under(definition), s.turns})
+			userTurns := Share{Part: s.usersTurns.under(definition), Whole: s.turns}
+			data.TurnShare = data.TurnShare.plus(userTurns)
 		}
 	}
 
@@ -151,8 +142,7 @@ func (r *Reading) PeriodData(definition string, from, to, asOf time.Time) Period
 	return data
 }
 
-// oneOffKinds lists the kinds of meetings that have different attendees each time, so that no one is expected to
-// return.
+// oneOffKinds lists the kinds of meetings that have new attendees each time, so no one is expected to return.
 var oneOffKinds = []eventv1.SessionKind{
 	eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP, eventv1.SessionKind_SESSION_KIND_ASSEMBLY,
 	eventv1.SessionKind_SESSION_KIND_PUBLIC_EVENT,
@@ -164,7 +154,8 @@ func (r *Reading) allNewcomersShare(definition string, from, to time.Time) (shar
 	var meetings []*sessionFacts
 	for i := range r.sessions {
 		meeting := &r.sessions[i]
-		if len(meeting.attendance.under(definition).Users) > 0 && !slices.Contains(oneOffKinds, meeting.kind) {
+		hasNamedUsers := len(meeting.attendance.under(definition).Users) > 0
+		if hasNamedUsers && !slices.Contains(oneOffKinds, meeting.kind) {
 			meetings = append(meetings, meeting)
 		}
 	}
@@ -178,9 +169,8 @@ func (r *Reading) allNewcomersShare(definition string, from, to time.Time) (shar
 		for _, user := range meeting.attendance.under(definition).Users {
 			if hasAttended[user] {
 				allAreNewcomers = false
-			} else {
-				hasAttended[user] = true
 			}
+			hasAttended[user] = true
 		}
 
 		if groupHasMet[group] && inPeriod(meeting.openedAt, from, to) {
@@ -192,8 +182,8 @@ func (r *Reading) allNewcomersShare(definition string, from, to time.Time) (shar
 	return share
 }
 
-// row converts the decision to a Vote, for one definition of service users and as known at asOf.
-func (d *decisionFacts) row(definition string, asOf time.Time) Vote {
+// asVote converts the decision to a Vote as known at asOf, under one definition of service users.
+func (d *decisionFacts) asVote(definition string, asOf time.Time) Vote {
 	users := d.users.under(definition)
 	vote := Vote{
 		Decision: d.id, Item: d.item, Session: d.sessionID(), Initiative: initiativeOf(d.id), ClosedAt: d.closedAt,
@@ -203,7 +193,8 @@ func (d *decisionFacts) row(definition string, asOf time.Time) Vote {
 
 	vote.Traits.setIf(d.isPlanning, InPlanningGroup)
 	vote.Traits.setIf(d.kind == eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, InWorkingGroup)
-	vote.Traits.setIf(!d.relabelledAt.IsZero() && !d.relabelledAt.After(asOf), WasRelabelled)
+	groupChangedScope := !d.relabelledAt.IsZero() && !d.relabelledAt.After(asOf)
+	vote.Traits.setIf(groupChangedScope, WasRelabelled)
 
 	for i := range d.findings {
 		if code := d.findings[i].Code; slices.Contains(procedureFindings, code) {
@@ -218,7 +209,7 @@ func (d *decisionFacts) row(definition string, asOf time.Time) Vote {
 func (d *decisionFacts) effect(asOf time.Time) Effect {
 	progress := d.implementation
 	switch {
-	case !d.isInForce:
+	case !d.isInForce: // rejected, overturned or still unconfirmed
 		return EffectNotAdopted
 	case progress.done:
 		return EffectDone
@@ -233,10 +224,10 @@ func (d *decisionFacts) effect(asOf time.Time) Effect {
 	return EffectNotDone
 }
 
-// result returns whether the proposed agenda item had passed or failed by asOf. An item that was ignored for too long
-// counts as failed.
+// result returns whether the proposed agenda item had passed or failed by asOf. A long-ignored item has failed.
 func (i *itemFacts) result(asOf time.Time) ProposalResult {
-	reachedNoSession := i.sessionKinds == 0 && !i.onAgenda
+	wasDiscussedOrVotedOn := i.sessionKinds != 0
+	reachedNoSession := !wasDiscussedOrVotedOn && !i.onAgenda
 	isIgnored := i.waiting && reachedNoSession && asOf.Sub(i.proposedAt) > maxProposalWait
 	switch {
 	case i.passed:

@@ -11,11 +11,10 @@ import (
 )
 
 // SampleDecisions returns a reproducible random sample of n decision ids. The selection depends only on the seed and
-// the ids, through the SHA-256 hash of "seed id", so other programs can repeat it.
+// the ids, so other programs can repeat it.
 //
-// Each group (the part of an id before the first colon) is represented proportionally, give or take one. For that, the
-// ids are sorted by group and hash, and picked at equal steps from an offset that depends on the seed (systematic
-// sampling). The result is sorted by hash, so that its order reveals nothing about the decisions.
+// Each group (the part of an id before the first colon) is represented proportionally, give or take one. The result is
+// sorted by hash, so that its order reveals nothing about the decisions.
 func SampleDecisions(decisions []string, seed string, n int) []string {
 	type ticket struct {
 		id, group string
@@ -24,20 +23,22 @@ func SampleDecisions(decisions []string, seed string, n int) []string {
 
 	var tickets []ticket
 	for _, id := range decisions {
-		group, _, _ := strings.Cut(id, ":")
-		tickets = append(tickets, ticket{id, group, sha256.Sum256([]byte(seed + " " + id))})
+		hash := sha256.Sum256([]byte(seed + " " + id))
+		tickets = append(tickets, ticket{id: id, group: initiativeOf(id), hash: hash})
 	}
 
 	byHash := func(a, b ticket) int { return bytes.Compare(a.hash[:], b.hash[:]) }
 	slices.SortFunc(tickets, func(a, b ticket) int { return cmp.Or(strings.Compare(a.group, b.group), byHash(a, b)) })
 
+	// Systematic sampling: pick at equal steps from the sorted list, starting at an offset that depends on the seed.
 	if n < len(tickets) {
 		seedHash := sha256.Sum256([]byte(seed))
-		offset := float64(binary.BigEndian.Uint64(seedHash[:])) / math.MaxUint64
+		offset := float64(binary.BigEndian.Uint64(seedHash[:])) / math.MaxUint64 // a fraction of one step
 		step := float64(len(tickets)) / float64(n)
 		sample := make([]ticket, 0, n)
 		for i := range n {
-			sample = append(sample, tickets[min(int((float64(i)+offset)*step), len(tickets)-1)])
+			position := int((float64(i) + offset) * step)
+			sample = append(sample, tickets[min(position, len(tickets)-1)])
 		}
 		tickets = sample
 	}

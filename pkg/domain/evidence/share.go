@@ -32,16 +32,17 @@ func (s Share) Thousandths() (n int, ok bool) {
 	if s.Whole <= 0 {
 		return 0, false
 	}
+	// This is thousand*Part/Whole + 1/2, in integer arithmetic.
 	return (2*thousand*s.Part + s.Whole) / (2 * s.Whole), true
 }
 
 // Percent formats the share as a percentage with one decimal, such as "34.4". It returns "" if there are no cases.
 func (s Share) Percent() string {
-	n, ok := s.Thousandths()
+	thousandths, ok := s.Thousandths()
 	if !ok {
 		return ""
 	}
-	return fmt.Sprintf("%d.%d", n/10, n%10)
+	return fmt.Sprintf("%d.%d", thousandths/10, thousandths%10)
 }
 
 // addCase counts one more case in Whole, and also in Part if it matches.

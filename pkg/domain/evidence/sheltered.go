@@ -14,50 +14,41 @@ import (
 // Evaluators can query any period and group, and could isolate a single vote by comparing two responses. These
 // statistics therefore cover whole calendar quarters of a department, or are omitted.
 
-// minVotesForExactSuccess is the number of votes that a quarter needs before evaluators see exactly how often service
-// users won. Votes whose totals already reveal what the users wanted are not counted.
+// minVotesForExactSuccess protects the secrecy of ballots: evaluators see exactly how often service users won only in
+// quarters with at least this many votes. A vote does not count if its totals already reveal what the users wanted.
 const minVotesForExactSuccess = 5
 
-// ForEvaluators returns a copy of the reading without the data that could reveal how individuals voted.
+// ForEvaluators returns a copy of r without the data that could reveal how individuals voted.
 //
-// Whether service users won a vote is kept only in calendar quarters (UTC) that lie between from and to and have ended
-// by asOf. Such a quarter also needs minVotesForExactSuccess votes, of which the users won some and lost some;
-// otherwise the result of each vote would be known. The other quarters get only coarse bands.
+// The copy says whether service users won a vote only for some calendar quarters (UTC). The quarter must lie between
+// from and to, must have ended by asOf, and must have minVotesForExactSuccess votes. The users must also have won some
+// votes and lost some, or else each result would be known. Other quarters get at most a coarse band: low, middle or
+// high.
 //
-// Whether users could have changed an outcome, and by how many ballots, is always removed, because together with the
-// totals it shows which vote was close.
+// The copy never says whether users could have changed an outcome, or by how many ballots. Together with the totals,
+// that would show which vote was close.
 func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	redacted := *r
 	redacted.decisions, redacted.redacted = slices.Clone(r.decisions), true
 
-	// Count, by quarter, the votes whose totals do not show what the users wanted, and how many of those they won.
-	type count struct{ contested, won int }
-	countsByQuarter := map[time.Time]perDefinition[count]{}
-	for _, d := range redacted.decisions {
-		quarter := countsByQuarter[quarterStart(d.closedAt)]
-		for definitionIndex, influence := range d.users {
-			if influence.totalsHidePreference && influence.gotPreferredOutcome != "" {
-				quarter[definitionIndex].contested++
-				if influence.gotPreferredOutcome == "yes" {
-					quarter[definitionIndex].won++
-				}
-			}
+	for n, definition := range userDefinitions {
+		winsByQuarter := r.hiddenWinsByQuarter(definition)
+		mayShowExactly := func(quarter time.Time) bool {
+			wins := winsByQuarter[quarter]
+			wonSomeAndLostSome := wins.Part > 0 && wins.Part < wins.Whole
+			return wins.Whole >= minVotesForExactSuccess && wonSomeAndLostSome
 		}
-		countsByQuarter[quarterStart(d.closedAt)] = quarter
-	}
-
-	for definitionIndex, definition := range userDefinitions {
-		mayShowExactly := func(start time.Time) bool {
-			quarter := countsByQuarter[start][definitionIndex]
-			return quarter.contested >= minVotesForExactSuccess && quarter.won > 0 && quarter.won < quarter.contested
-		}
-		redacted.bands[definitionIndex] = r.publishableBands(definition, mayShowExactly, from, to, asOf)
+		redacted.bands[n] = r.publishableBands(definition, mayShowExactly, from, to, asOf)
 
 		for i := range redacted.decisions {
-			influence, start := &redacted.decisions[i].users[definitionIndex], quarterStart(redacted.decisions[i].closedAt)
+			d := &redacted.decisions[i]
+			influence := &d.users[n]
 			influence.pivotal, influence.ballotsToFlip, influence.abstained = "", 0, false
 			influence.amendedForUsers = influence.amendedForContribution // ignore objections, because they reveal a ballot
-			if !mayShowExactly(start) || !liesWithin(start, start.AddDate(0, 3, 0), from, to, asOf) {
+
+			quarter := quarterStart(d.closedAt)
+			quarterEnd := quarter.AddDate(0, monthsPerQuarter, 0)
+			if !mayShowExactly(quarter) || !liesWithin(quarter, quarterEnd, from, to, asOf) {
 				influence.gotPreferredOutcome, influence.opposedProfessionals = "", false
 				influence.withheld = influence.traits.Has(UsersCouldVote)
 			}
@@ -67,14 +58,35 @@ func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	return &redacted
 }
 
+// hiddenWinsByQuarter returns the share of votes that service users won, keyed by the start of the quarter. It counts
+// only the votes whose published totals do not reveal what the users wanted.
+func (r *Reading) hiddenWinsByQuarter(definition string) map[time.Time]Share {
+	winsByQuarter := map[time.Time]Share{}
+	for i := range r.decisions {
+		d := &r.decisions[i]
+		influence := d.users.under(definition)
+		if influence.totalsHidePreference && influence.gotPreferredOutcome != "" {
+			quarter := quarterStart(d.closedAt)
+			wins := winsByQuarter[quarter]
+			wins.addCase(influence.gotPreferredOutcome == "yes")
+			winsByQuarter[quarter] = wins
+		}
+	}
+
+	return winsByQuarter
+}
+
+const monthsPerQuarter = 3
+
 // quarterStart returns the start of the calendar quarter (UTC) that contains at.
 func quarterStart(at time.Time) time.Time {
 	at = at.UTC()
-	return time.Date(at.Year(), (at.Month()-1)/3*3+1, 1, 0, 0, 0, 0, time.UTC)
+	firstMonth := at.Month() - (at.Month()-time.January)%monthsPerQuarter
+	return time.Date(at.Year(), firstMonth, 1, 0, 0, 0, 0, time.UTC)
 }
 
-// setBallotFields records in u whether the service users voted and whether they all abstained. Evaluators see at most
-// the totals of a vote, so it also records whether those totals give the users' ballots away.
+// setBallotFields records in u whether the service users voted, and whether they all abstained. It also records what an
+// evaluator could infer about their ballots from the vote's totals.
 func (u *userInfluence) setBallotFields(state *decision.State, poll *decision.Poll, users role.Party) {
 	var vote disclosure.Vote
 	userBallots, userAbstentions := 0, 0
@@ -100,16 +112,22 @@ func (u *userInfluence) setBallotFields(state *decision.State, poll *decision.Po
 		}
 	}
 
-	totalsAreVisible := vote.ForEvaluators(state.SmallCells.Current()).Total
-	u.castOpenly, u.abstained = userBallots > 0, userBallots > 0 && userAbstentions == userBallots
+	u.castOpenly = userBallots > 0
+	u.abstained = u.castOpenly && userAbstentions == userBallots
+
+	privacyThreshold := state.SmallCells.Current()
+	totalsAreVisible := vote.ForEvaluators(privacyThreshold).Total
 
 	// The users' preference stays hidden if the totals fit either preference, or if the ballots have different weights.
 	u.totalsHidePreference = totalsAreVisible && vote.All.HidesPreference(userBallots)
-	u.preferenceHidden = u.totalsHidePreference || u.castOpenly && vote.Weighted
+	hiddenByWeights := u.castOpenly && vote.Weighted
+	u.preferenceHidden = u.totalsHidePreference || hiddenByWeights
 
-	// If the totals of an unweighted vote are hidden, at most one voter disagreed with the rest. All users can then
-	// have abstained only if there was a single user.
-	fitsVisibleTotals := totalsAreVisible && vote.All.Abstain >= userBallots
-	fitsHiddenTotals := !totalsAreVisible && (vote.Weighted || userBallots == 1)
-	u.mayAllHaveAbstained = u.castOpenly && (fitsVisibleTotals || fitsHiddenTotals)
+	if totalsAreVisible {
+		u.mayAllHaveAbstained = u.castOpenly && vote.All.Abstain >= userBallots
+	} else {
+		// Hidden totals of an unweighted vote are taken to mean that at most one voter dissented. All users can then
+		// have abstained only if there was a single user.
+		u.mayAllHaveAbstained = u.castOpenly && (vote.Weighted || userBallots == 1)
+	}
 }

@@ -21,18 +21,18 @@ type SignalCode string
 
 // The kinds of signals, in display order.
 const (
-	// LittleVoice means that the person spoke very little in each of their last LittleVoiceRunning sessions with
-	// measured speaking time.
+	// LittleVoice means that the person spoke very little in several sessions in a row (LittleVoiceRunning), up to
+	// their latest. Only sessions with measured speaking time count.
 	LittleVoice SignalCode = "little_voice"
 	// OnlyExpert means that the person was the only service user, family member or peer worker at a session.
 	OnlyExpert SignalCode = "only_expert"
 	// OwnAdviceUnanswered means that the person's advice or proposal was not answered within AnswerWithin.
 	OwnAdviceUnanswered SignalCode = "advice_unanswered"
-	// InvitedLess means that the person was invited to at least InvitedLessBy fewer sessions than the median of the
-	// others in their constituency.
+	// InvitedLess means that the person was invited to clearly fewer sessions (InvitedLessBy) than the median member of
+	// their stakeholder group.
 	InvitedLess SignalCode = "invited_less"
-	// VotesMissed means that the person cast no ballot in at least the last VotesMissedRunning non-secret votes in
-	// which they could vote.
+	// VotesMissed means that the person missed several votes in a row (VotesMissedRunning), up to the latest. Only
+	// non-secret votes in which they could vote count.
 	VotesMissed SignalCode = "votes_missed"
 )
 
@@ -41,13 +41,11 @@ var SignalCodes = []SignalCode{LittleVoice, OnlyExpert, OwnAdviceUnanswered, Inv
 
 // The thresholds at which signals are raised.
 const (
-	// LittleVoiceRunning is the number of sessions in a row in which a person must have spoken little to get the signal
-	// LittleVoice.
+	// LittleVoiceRunning is how many sessions in a row a person must speak little to get the signal LittleVoice.
 	LittleVoiceRunning = 3
 	// LittleVoiceBelow defines speaking little: less than this fraction of the average speaking time per attendee.
 	LittleVoiceBelow = 0.5
-	// InvitedLessBy is how many fewer invitations than their peers a person must have had to get the signal
-	// InvitedLess.
+	// InvitedLessBy is how many invitations a person must be below their peers' median to get the signal InvitedLess.
 	InvitedLessBy = 2
 	// VotesMissedRunning is the number of votes in a row that a person must have missed to get the signal VotesMissed.
 	VotesMissedRunning = 3
@@ -60,7 +58,7 @@ type Signal struct {
 	Sessions, Items []string
 	// Count is the number of the person's missed votes, unanswered contributions or invitations, depending on Code.
 	Count int
-	// Against is the value with which Count is compared: for InvitedLess, the median number of the peers' invitations.
+	// Against is the peers' median number of invitations, to compare with Count. It is set only for InvitedLess.
 	Against int
 }
 
@@ -72,7 +70,8 @@ func (r *Record) Signals(participant string) []Signal {
 		r.littleSpeakingSignal(participant, attendedMeetings), soleServiceUserSignal(participant, attendedMeetings),
 		r.unansweredAdviceSignal(participant), r.fewerInvitationsSignal(participant), r.missedVotesSignal(participant),
 	}
-	return filter(candidates, func(s *Signal) bool { return s.Count > 0 || len(s.Sessions) > 0 })
+	isRaised := func(s *Signal) bool { return s.Count > 0 || len(s.Sessions) > 0 }
+	return filter(candidates, isRaised)
 }
 
 // attendedSessions returns the sessions that the participant attended, oldest first.
@@ -94,8 +93,8 @@ func (r *Record) attendedSessions(participant string) (attended []*aggregate.Agg
 // sessions with measured speaking time. Otherwise it returns the zero Signal. attended must be sorted oldest first.
 func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.Aggregate) Signal {
 	ownSeconds, totalSeconds := map[string]int{}, map[string]int{}
-	for _, i := range r.Items {
-		for _, c := range i.Item.Contributions {
+	for _, agendaItem := range r.Items {
+		for _, c := range agendaItem.Item.Contributions {
 			totalSeconds[c.Session] += int(c.Seconds)
 			if c.By == participant {
 				ownSeconds[c.Session] += int(c.Seconds)
@@ -105,7 +104,10 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 
 	signal := Signal{Code: LittleVoice}
 	for _, meeting := range slices.Backward(attended) {
-		if totalSeconds[meeting.ID] == 0 || len(signal.Sessions) == LittleVoiceRunning {
+		if len(signal.Sessions) == LittleVoiceRunning { // enough sessions in a row
+			break
+		}
+		if totalSeconds[meeting.ID] == 0 { // speaking time was not measured
 			continue
 		}
 
@@ -116,7 +118,9 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 			}
 		}
 
-		if float64(ownSeconds[meeting.ID]*attendeeCount) >= LittleVoiceBelow*float64(totalSeconds[meeting.ID]) {
+		// Speaking little means less than the fraction LittleVoiceBelow of the average time per attendee.
+		spokeEnough := float64(ownSeconds[meeting.ID]*attendeeCount) >= LittleVoiceBelow*float64(totalSeconds[meeting.ID])
+		if spokeEnough {
 			return Signal{}
 		}
 
@@ -136,18 +140,18 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 func soleServiceUserSignal(participant string, attended []*aggregate.Aggregate) Signal {
 	signal := Signal{Code: OnlyExpert}
 	for _, meeting := range attended {
-		isPresent, withOtherUsers := false, false
+		attendedAsUser, withOtherUsers := false, false
 		for _, attendee := range meeting.Session.Seats {
-			switch {
-			case attendee.Absent || !InView(Broad, attendee.Capacity):
-			case attendee.Participant == participant:
-				isPresent = true
-			default:
+			isPresentUser := !attendee.Absent && InView(Broad, attendee.Capacity)
+			if isPresentUser && attendee.Participant == participant {
+				attendedAsUser = true
+			} else if isPresentUser {
 				withOtherUsers = true
 			}
 		}
 
-		if isPresent && !withOtherUsers && len(meeting.Session.Seats) > 1 {
+		othersWereListed := len(meeting.Session.Seats) > 1
+		if attendedAsUser && !withOtherUsers && othersWereListed {
 			signal.Sessions = append(signal.Sessions, meeting.ID)
 		}
 	}
@@ -155,19 +159,19 @@ func soleServiceUserSignal(participant string, attended []*aggregate.Aggregate) 
 	return signal
 }
 
-// unansweredAdviceSignal returns the signal OwnAdviceUnanswered, listing the participant's advice and proposals that
-// got no answer in time.
+// unansweredAdviceSignal lists the participant's advice and proposals that got no answer in time.
 func (r *Record) unansweredAdviceSignal(participant string) Signal {
 	signal := Signal{Code: OwnAdviceUnanswered}
-	for _, i := range r.Items {
-		for _, contribution := range i.Item.Contributions {
-			if contribution.By != participant || !expectsAnswer(contribution) || r.AsOf.Sub(contribution.At) <= AnswerWithin {
+	for _, agendaItem := range r.Items {
+		for _, contribution := range agendaItem.Item.Contributions {
+			isOwnAdvice := contribution.By == participant && expectsAnswer(contribution)
+			if !isOwnAdvice || r.AsOf.Sub(contribution.At) <= AnswerWithin { // a recent one can still be answered
 				continue
 			}
-			if _, _, answered := timelyAnswer(i.Item, contribution); !answered {
+			if _, _, answered := timelyAnswer(agendaItem.Item, contribution); !answered {
 				signal.Count++
 				signal.Sessions = appendNew(signal.Sessions, contribution.Session)
-				signal.Items = appendNew(signal.Items, i.ID)
+				signal.Items = appendNew(signal.Items, agendaItem.ID)
 			}
 		}
 	}
@@ -181,16 +185,18 @@ func (r *Record) unansweredAdviceSignal(participant string) Signal {
 func (r *Record) missedVotesSignal(participant string) Signal {
 	signal := Signal{Code: VotesMissed}
 	votes := slices.Clone(r.Decisions)
-	slices.SortStableFunc(votes, func(a, b *aggregate.Aggregate) int {
+	slices.SortStableFunc(votes, func(a, b *aggregate.Aggregate) int { // newest first
 		return b.Decision.ClosedAt.Compare(a.Decision.ClosedAt)
 	})
 
 	for _, vote := range votes {
-		hadVote := slices.ContainsFunc(vote.Decision.Electors, func(e *eventv1.Elector) bool {
-			return e.Participant == participant && decision.Binding(e.Standing) && !e.Recused && e.Proxy == nil
+		couldVoteInPerson := slices.ContainsFunc(vote.Decision.Electors, func(e *eventv1.Elector) bool {
+			mayVote := decision.Binding(e.Standing) && !e.Recused
+			return e.Participant == participant && mayVote && e.Proxy == nil
 		})
-		isSecret := vote.Decision.Secret != nil || vote.Decision.Charter.GetSecret() || vote.Decision.Charter.GetBoxed()
-		if !hadVote || isSecret {
+		hasOnlyTotals := vote.Decision.Secret != nil
+		isSecret := vote.Decision.Charter.GetSecret() || vote.Decision.Charter.GetBoxed() // Boxed: encrypted ballots
+		if !couldVoteInPerson || hasOnlyTotals || isSecret {
 			continue
 		}
 		if _, voted := vote.Decision.Ballots[participant]; voted {
@@ -198,7 +204,7 @@ func (r *Record) missedVotesSignal(participant string) Signal {
 		}
 
 		signal.Count++
-		sessionID := vote.ID[:strings.LastIndexByte(vote.ID, ':')]
+		sessionID := vote.ID[:strings.LastIndexByte(vote.ID, ':')] // the id has the form "initiative:session:decision"
 		signal.Sessions = appendNew(signal.Sessions, sessionID)
 	}
 
@@ -222,18 +228,7 @@ func appendNew[T comparable](list []T, element T) []T {
 // peers in the same constituency. Otherwise it returns the zero Signal. A person counts as invited if they are on the
 // attendance list. Sessions before the participant's first one are ignored.
 func (r *Record) fewerInvitationsSignal(participant string) Signal {
-	var firstSessionAt time.Time
-	constituency := ""
-	for _, meeting := range r.Sessions {
-		for _, invitee := range meeting.Session.Seats {
-			isEarliest := !meeting.Session.OpenedAt.IsZero() &&
-				(firstSessionAt.IsZero() || meeting.Session.OpenedAt.Before(firstSessionAt))
-			if invitee.Participant == participant && isEarliest {
-				firstSessionAt, constituency = meeting.Session.OpenedAt, invitee.Constituency
-			}
-		}
-	}
-
+	firstSessionAt, constituency := r.firstInvitation(participant)
 	if firstSessionAt.IsZero() || constituency == "" {
 		return Signal{}
 	}
@@ -257,9 +252,28 @@ func (r *Record) fewerInvitationsSignal(participant string) Signal {
 		}
 	}
 
-	signal := Signal{Code: InvitedLess, Count: invitations[participant], Against: int(median(peerInvitations))}
-	if signal.Against-signal.Count < InvitedLessBy {
+	ownInvitations, peerMedian := invitations[participant], int(median(peerInvitations))
+	if peerMedian-ownInvitations < InvitedLessBy {
 		return Signal{}
 	}
-	return signal
+	return Signal{Code: InvitedLess, Count: ownInvitations, Against: peerMedian}
+}
+
+// firstInvitation finds the earliest session that has begun and has the participant on its attendance list. It returns
+// the session's start, or zero, and the participant's constituency (stakeholder group) at that session.
+func (r *Record) firstInvitation(participant string) (firstSessionAt time.Time, constituency string) {
+	for _, meeting := range r.Sessions {
+		openedAt := meeting.Session.OpenedAt
+		if openedAt.IsZero() {
+			continue
+		}
+		for _, invitee := range meeting.Session.Seats {
+			isEarliest := firstSessionAt.IsZero() || openedAt.Before(firstSessionAt)
+			if invitee.Participant == participant && isEarliest {
+				firstSessionAt, constituency = openedAt, invitee.Constituency
+			}
+		}
+	}
+
+	return firstSessionAt, constituency
 }

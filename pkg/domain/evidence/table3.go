@@ -23,17 +23,18 @@ import (
 // Department holds the facts from which one department's answers to the national survey's questions are derived.
 type Department struct {
 	Workspace, Region string
-	// Met is true if the department held a session in the period. If it held none, its answers about tools and
-	// engagement are missing rather than "no".
+	// Met is true if the department held a meeting in the period. Without one, its answers on involving service users
+	// count as missing rather than "no".
 	Met bool
-	// Unsaid is true if it is unknown whether service users attended some session, for example because an attendee
-	// declared no constituency.
+	// Unsaid is true if service users may have attended a session without being recorded as such, for example because
+	// an attendee declared no stakeholder group.
 	Unsaid bool
 	// Planning counts the decisions on strategic planning by the role that service users had.
 	Planning []Tally
-	// Tools is true if the department used a structured tool of participation: a focus group, or a questionnaire for
-	// service users. Engages is true if service users took part in any session.
-	Tools, Engages bool
+	// Tools is true if the department involved service users through a focus group or a questionnaire.
+	Tools bool
+	// Engages is true if service users took part in any session.
+	Engages bool
 	// Areas lists the subject areas of the groups in whose sessions service users took part.
 	Areas []eventv1.Area
 	// Answers holds the ready-made answers of a department whose data are on another server. If it is nil, the answers
@@ -61,18 +62,22 @@ type Answers struct {
 // answers derives the department's answers to the national survey's questions. planning summarizes the service users'
 // roles in its decisions on strategic planning.
 func (d Department) answers(planning Aggregate) *Answers {
-	answers := &Answers{Silent: !d.Met && planning.Total() == 0}
+	heldMeetings, decisionCount := d.Met, planning.Total()
+	answers := &Answers{Silent: !heldMeetings && decisionCount == 0}
 
-	// A department that held sessions but took no planning decisions gets the role Other. Its answer is not missing.
-	hasKnownDecisions := planning.Total() > planning.Missing()
-	metWithoutDeciding := d.Met && planning.Total() == 0
+	// A department that held meetings but took no planning decisions gets the role Other. Its answer is not missing.
+	hasKnownDecisions := decisionCount > planning.Missing()
+	metWithoutDeciding := heldMeetings && decisionCount == 0
 	if hasKnownDecisions || metWithoutDeciding {
 		answers.Role, answers.TooFew = string(planning.Role), planning.TooFew
 	}
-	if d.Met || d.Tools {
+	if heldMeetings || d.Tools { // Tools: it used focus groups or questionnaires
 		answers.Tools = yesNo(d.Tools)
 	}
-	if d.Engages || (d.Met && !d.Unsaid) { // "no" requires a session, and certainty that no service user attended
+
+	// The answer "no" to "do you engage service users?" requires a meeting, and certainty about who attended.
+	isAttendanceKnown := heldMeetings && !d.Unsaid
+	if d.Engages || isAttendanceKnown {
 		answers.Engages = yesNo(d.Engages)
 	}
 
@@ -97,26 +102,26 @@ type Row struct {
 	// Evidenced is the share of departments with this answer according to their event logs, among those with data for
 	// the question. It is nil if event logs cannot answer the question.
 	Evidenced *Share
-	// Sampled is the confidence interval of Evidenced if the departments are a sample from an unlimited population.
+	// Sampled is the confidence interval of the share Evidenced, as a sample from an unlimited population.
 	Sampled Interval
-	// Finite is the confidence interval of Evidenced for a population of known size. It is nil if the size is unknown.
-	// That is always so for the question on areas, which applies only to departments that engage service users.
+	// Finite is the confidence interval of the share Evidenced, corrected for a finite population of departments. It is
+	// nil if the population's size is unknown, as it always is for the question on subject areas.
 	Finite *Interval
-	// Worst bounds the share in the population, assuming that none or all of the unobserved departments gave this
-	// answer. It is nil if Finite is nil.
+	// Worst holds the lowest and the highest possible share among all departments: none or all of the unobserved
+	// departments may have this answer. It is nil if the number of all departments is unknown.
 	Worst *Bounds
 	// Missing is the number of departments whose event log has no data for the question.
 	Missing int
-	// Possible bounds Evidenced, assuming that none or all of the Missing departments gave this answer. It is nil if
-	// Evidenced is nil.
+	// Possible holds the lowest and the highest possible share among the selected departments: none or all of those
+	// without data may have this answer. It is nil if Evidenced is nil.
 	Possible *Bounds
 	// Declared is the share of departments that gave this answer in a survey held in Tavolo, or nil.
 	Declared *Share
 	// Published is the corresponding row of the national survey of 2025, or nil.
 	Published *PublishedRow
-	// FromSurvey is Evidenced minus the published share, or nil if either is missing. The two samples are treated as
-	// independent, because the survey does not name its departments. If they overlap, the interval is too wide rather
-	// than too narrow.
+	// FromSurvey is the share in the event logs minus the share in the published survey, or nil if either is missing.
+	// Its interval treats the two samples as independent, because the survey does not name its departments. Any overlap
+	// makes the interval too wide, not too narrow.
 	FromSurvey *Difference
 	// Departments lists the sorted workspace ids of the departments with this answer.
 	Departments []string
@@ -130,8 +135,7 @@ type Table struct {
 	Rows []Row
 	// Roles holds the median role of each department that is counted in the table, sorted by workspace.
 	Roles []Aggregate
-	// Silent is the number of inactive departments: those with no session and no decision on strategic planning in the
-	// period.
+	// Silent counts the departments with no session and no decision on strategic planning in the period.
 	Silent int
 	// TooFew counts the departments whose role is Other because they have too few decisions.
 	TooFew int
@@ -159,9 +163,9 @@ var areaCodes = map[eventv1.Area]string{
 	eventv1.Area_AREA_NEW_SERVICES: "new_services", eventv1.Area_AREA_STAFF_TRAINING: "staff_training",
 }
 
-// Table3 recomputes Table 3 of the national survey of 2025 for the given departments. population is the number of all
-// departments that they represent, or 0 to omit the estimates for the population. minIncluded is the number of
-// decisions that a median role needs, or 0 for the default.
+// Table3 recomputes Table 3 of the national survey of 2025 from the given departments' data. population is the number
+// of departments in the whole territory; 0 omits the estimates for that territory. minIncluded is the minimum number of
+// decisions for a median role; 0 selects the default.
 func Table3(departments []Department, population, minIncluded int) (*Table, error) {
 	publishedRows, err := Published(3)
 	if err != nil {
@@ -173,27 +177,29 @@ func Table3(departments []Department, population, minIncluded int) (*Table, erro
 
 	for _, option := range table3Answers {
 		row := Row{Item: option.questionCode, Option: option.answerCode}
-		isRow := func(p PublishedRow) bool { return p.Item == option.questionCode && p.Option == option.printedText }
-		if i := slices.IndexFunc(publishedRows, isRow); i >= 0 {
+		isSameRow := func(p PublishedRow) bool { return p.Item == option.questionCode && p.Option == option.printedText }
+		if i := slices.IndexFunc(publishedRows, isSameRow); i >= 0 {
 			row.Published = &publishedRows[i]
 		}
 
-		row.Departments = workspacesByAnswer[option.questionCode+"/"+option.answerCode]
+		row.Departments = workspacesByAnswer[answerKey{option.questionCode, option.answerCode}]
 		slices.Sort(row.Departments)
 
-		n := len(row.Departments)
+		share := Share{Part: len(row.Departments), Whole: answeredByQuestion[option.questionCode]}
 		switch option.questionCode {
 		case "extent": // event logs cannot answer this question
-		case "areas": // asked only of departments that engage service users, so the population is unknown
-			row.setEvidence(Share{n, answeredByQuestion["areas"]}, 0, len(departments)-answeredByQuestion["engages"])
+		case "areas": // asked only of departments that engage service users
+			const unknownPopulation = 0
+			missing := len(departments) - answeredByQuestion["engages"]
+			row.setEvidence(share, unknownPopulation, missing)
 		default:
-			answered := answeredByQuestion[option.questionCode]
-			row.setEvidence(Share{n, answered}, population, len(departments)-answered)
+			missing := len(departments) - share.Whole
+			row.setEvidence(share, population, missing)
 		}
 
 		if row.Evidenced != nil && row.Published != nil {
-			if d, ok := row.Evidenced.Minus(row.Published.Share); ok {
-				row.FromSurvey = &d
+			if difference, ok := row.Evidenced.Minus(row.Published.Share); ok {
+				row.FromSurvey = &difference
 			}
 		}
 
@@ -203,13 +209,15 @@ func Table3(departments []Department, population, minIncluded int) (*Table, erro
 	return table, nil
 }
 
+// answerKey identifies an answer in Table 3 by the codes of its question and its option.
+type answerKey struct{ question, option string }
+
 // collectAnswers determines each department's answers to the survey's questions, and fills in t.Roles, t.Silent and
-// t.TooFew. It returns the workspaces that gave each answer, keyed by "question/option", and the number of departments
-// that answered each question.
-func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[string][]string, map[string]int) {
-	workspacesByAnswer, answeredByQuestion := map[string][]string{}, map[string]int{}
+// t.TooFew. It returns the workspaces that gave each answer, and the number of departments that answered each question.
+func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[answerKey][]string, map[string]int) {
+	workspacesByAnswer, answeredByQuestion := map[answerKey][]string{}, map[string]int{}
 	for _, department := range departments {
-		answers := department.Answers
+		answers := department.Answers // set only if the department's data are on another server
 		if answers == nil {
 			planning := OverTallies(department.Workspace, department.Planning, minIncluded)
 			t.Roles = append(t.Roles, planning)
@@ -227,13 +235,15 @@ func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[s
 		for question, option := range optionByQuestion {
 			if option != "" {
 				answeredByQuestion[question]++
-				workspacesByAnswer[question+"/"+option] = append(workspacesByAnswer[question+"/"+option], department.Workspace)
+				key := answerKey{question, option}
+				workspacesByAnswer[key] = append(workspacesByAnswer[key], department.Workspace)
 			}
 		}
-		if answers.Engages == yesNo(true) {
+		if answers.Engages == "yes" { // only departments that engage service users are asked in which areas
 			answeredByQuestion["areas"]++
 			for _, area := range answers.Areas {
-				workspacesByAnswer["areas/"+area] = append(workspacesByAnswer["areas/"+area], department.Workspace)
+				key := answerKey{"areas", area}
+				workspacesByAnswer[key] = append(workspacesByAnswer[key], department.Workspace)
 			}
 		}
 	}
@@ -242,18 +252,21 @@ func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[s
 	return workspacesByAnswer, answeredByQuestion
 }
 
-// setEvidence sets the share that follows from the event logs, with its intervals and bounds. population is the number
-// of all departments to which the question applies, or 0 if that is unknown. missing is the number of departments
-// without data.
+// setEvidence stores the share of departments whose event logs give this row's answer, together with its uncertainty.
+// missing is the number of departments without data. population is the number of all departments to which the question
+// applies, or 0 if that is unknown.
 func (r *Row) setEvidence(share Share, population, missing int) {
-	r.Evidenced, r.Sampled = &share, share.Wilson()
-	r.Missing = missing
-	lowest, highest := share.WorstCase(share.Whole + missing)
-	r.Possible = &Bounds{lowest, highest}
-	if population > 0 {
-		finite := share.WilsonOf(population)
-		low, high := share.WorstCase(population)
-		r.Finite, r.Worst = &finite, &Bounds{low, high}
+	r.Evidenced, r.Missing = &share, missing
+	r.Sampled = share.Wilson() // the 95% confidence interval
+
+	// None or all of the departments without data may have this answer.
+	low, high := share.WorstCase(share.Whole + missing)
+	r.Possible = &Bounds{low, high}
+
+	if population > 0 { // the same interval and bounds for the whole population
+		interval := share.WilsonOf(population)
+		low, high = share.WorstCase(population)
+		r.Finite, r.Worst = &interval, &Bounds{low, high}
 	}
 }
 

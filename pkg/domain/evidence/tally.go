@@ -7,48 +7,44 @@ import (
 	"tavolo/pkg/domain/role"
 )
 
-// This file computes median roles from counts, because a median needs only the number of decisions for each role and
-// reason.
-
 // Tally counts the decisions that have the same role for the same reason.
 type Tally struct {
 	Role   role.Role
 	Reason role.Reason
-	// N is the number of decisions.
-	N int
+	N      int // number of decisions
 }
 
-// Tallies counts the lines of one person or group by role and reason. The result is sorted by role and then by reason.
+// Tallies counts how often each combination of role and reason occurs in lines. All lines must be about the same person
+// or group. The result is sorted by role and then by reason.
 func Tallies(lines []Line) []Tally {
 	var tallies []Tally
 	for _, l := range lines {
-		tallies = append(tallies, Tally{l.Role, l.Reason, 1})
+		tallies = append(tallies, Tally{Role: l.Role, Reason: l.Reason, N: 1})
 	}
 	return MergeTallies(tallies)
 }
 
-// MergeTallies merges the tallies that have the same role and reason by summing their counts. The result is sorted by
-// role, then by reason.
+// MergeTallies adds up the tallies that have the same role and reason. The result is sorted by role, then reason.
 func MergeTallies(tallies []Tally) []Tally {
-	counts := map[Tally]int{}
+	counts := map[Tally]int{} // N is 0 in the keys
 	for _, t := range tallies {
 		counts[Tally{Role: t.Role, Reason: t.Reason}] += t.N
 	}
 
-	var sums []Tally
-	for t, n := range counts {
-		t.N = n
-		sums = append(sums, t)
+	var merged []Tally
+	for key, count := range counts {
+		merged = append(merged, Tally{Role: key.Role, Reason: key.Reason, N: count})
 	}
 
-	slices.SortFunc(sums, func(a, b Tally) int {
+	slices.SortFunc(merged, func(a, b Tally) int {
 		return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.Reason, b.Reason))
 	})
-	return sums
+	return merged
 }
 
-// OverTallies computes the median role from counts of equally weighted decisions. It is like Summarize, except that the
-// result lists no decision ids.
+// OverTallies computes the median role from the numbers of decisions with each role. key only labels the result, which
+// lists no decision ids. With fewer than minIncluded usable decisions, the role is Other; 0 selects the default
+// minimum.
 func OverTallies(key string, tallies []Tally, minIncluded int) Aggregate {
 	if minIncluded <= 0 {
 		minIncluded = role.LeastIncluded
@@ -61,7 +57,7 @@ func OverTallies(key string, tallies []Tally, minIncluded int) Aggregate {
 	for _, t := range tallies {
 		switch {
 		case t.N <= 0:
-		case t.Reason.Excludes():
+		case t.Reason.Excludes(): // unusable for the median, for example because the vote had no rule
 			result.Excluded[t.Reason] += t.N
 		default:
 			result.Reasons[t.Reason] += t.N
@@ -71,7 +67,8 @@ func OverTallies(key string, tallies []Tally, minIncluded int) Aggregate {
 		}
 	}
 
-	summary := role.Median(weighted, 1) // minIncluded is checked below, because each entry stands for many decisions
+	// Median's own minimum counts entries, not decisions, so pass 1 and check minIncluded below.
+	summary := role.Median(weighted, 1)
 	result.Role, result.Best, result.Worst = summary.Role, summary.Best, summary.Worst
 	result.TooFew = result.Included < minIncluded
 	if result.TooFew {

@@ -10,8 +10,8 @@ import (
 type ThemeComparison struct {
 	// Themes lists the names of all themes that either person used.
 	Themes []string
-	// Alike maps each index in Themes to the index of the first theme that means the same. A theme without an earlier
-	// synonym maps to itself.
+	// Alike merges synonyms: Alike[i] is the index of the first theme that means the same as Themes[i]. It is i if
+	// there is no earlier synonym.
 	Alike []int
 	// Texts lists the texts to which at least one of the two people assigned a theme.
 	Texts []ThemedText
@@ -30,14 +30,14 @@ type ThemedText struct {
 func (t ThemedText) Differs() bool { return t.One != t.Other }
 
 // CompareThemes compares the themes that two people assigned to the same texts. first and second map text ids to theme
-// names. Names that differ only in case count as the same theme. So do the pairs of theme indexes in synonyms, on which
-// the two people agreed afterwards.
+// names, whose case is ignored. synonyms lists pairs of theme indexes that the two people later agreed to treat as one
+// theme.
 func CompareThemes(textIDs []string, first, second map[string]string, synonyms [][2]int) ThemeComparison {
 	var comparison ThemeComparison
 	indexByName := map[string]int{}
 	themeIndex := func(name string) int {
 		if name == "" {
-			return -1
+			return -1 // no theme
 		}
 		key := strings.ToLower(name)
 		n, ok := indexByName[key]
@@ -45,7 +45,7 @@ func CompareThemes(textIDs []string, first, second map[string]string, synonyms [
 			n = len(comparison.Themes)
 			indexByName[key] = n
 			comparison.Themes = append(comparison.Themes, name)
-			comparison.Alike = append(comparison.Alike, n)
+			comparison.Alike = append(comparison.Alike, n) // not yet merged with a synonym
 		}
 		return n
 	}
@@ -57,18 +57,11 @@ func CompareThemes(textIDs []string, first, second map[string]string, synonyms [
 		}
 	}
 
-	for _, pair := range synonyms { // merge each pair into the theme with the lower index
-		if min(pair[0], pair[1]) < 0 || max(pair[0], pair[1]) >= len(comparison.Themes) {
-			continue
-		}
-		a, b := comparison.Alike[pair[0]], comparison.Alike[pair[1]]
-		for i, n := range comparison.Alike {
-			if n == max(a, b) {
-				comparison.Alike[i] = min(a, b)
-			}
-		}
+	for _, pair := range synonyms {
+		comparison.mergeSynonyms(pair[0], pair[1])
 	}
 
+	// table[i][j] counts the texts that got theme i from one person and theme j from the other.
 	table := make([][]int, len(comparison.Themes))
 	for i := range table {
 		table[i] = make([]int, len(comparison.Themes))
@@ -94,25 +87,40 @@ func CompareThemes(textIDs []string, first, second map[string]string, synonyms [
 	return comparison
 }
 
+// mergeSynonyms makes the themes with the indexes a and b count as one theme, under the lower index. It ignores indexes
+// that are out of range.
+func (c *ThemeComparison) mergeSynonyms(a, b int) {
+	if min(a, b) < 0 || max(a, b) >= len(c.Themes) {
+		return
+	}
+
+	// Alike maps each theme to the theme into which it has been merged so far.
+	kept, replaced := min(c.Alike[a], c.Alike[b]), max(c.Alike[a], c.Alike[b])
+	for i := range c.Alike {
+		if c.Alike[i] == replaced {
+			c.Alike[i] = kept
+		}
+	}
+}
+
 // ThemeCount is a theme with its number of texts.
 type ThemeCount struct {
 	Theme string
-	// Texts is the number of texts that have the theme.
-	Texts int
+	Texts int // number of texts that have the theme
 }
 
-// Count returns the number of texts for each final theme, the most frequent first. For the texts on which the two
-// people differed, discussed gives the index of the theme that they settled on. Such a text is not counted if it has no
-// entry or the entry -1.
-func (c ThemeComparison) Count(discussed map[string]int) (counts []ThemeCount) {
+// Count returns the number of texts for each theme, the most frequent first. If the two people gave a text different
+// themes, settledThemes must map its id to the index of the theme that they agreed on. Without an entry, or with -1,
+// that text is not counted.
+func (c ThemeComparison) Count(settledThemes map[string]int) (counts []ThemeCount) {
 	textsPerTheme := make([]int, len(c.Themes))
 	for _, t := range c.Texts {
-		n, ok := t.One, true
+		themeIndex, isSettled := t.One, true
 		if t.Differs() {
-			n, ok = discussed[t.ID]
+			themeIndex, isSettled = settledThemes[t.ID]
 		}
-		if ok && n >= 0 && n < len(textsPerTheme) {
-			textsPerTheme[n]++
+		if isSettled && themeIndex >= 0 && themeIndex < len(textsPerTheme) {
+			textsPerTheme[themeIndex]++
 		}
 	}
 

@@ -14,16 +14,12 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file detects changes to the voting rule or the membership shortly before a vote. It keeps its own history,
-// because the folded aggregates hold only the current state.
-
-// RecentChanges lists the changes to the voting rule and to the group's membership in the 48 hours (Shortly) before a
-// vote opened.
+// RecentChanges lists the changes to the voting rule and the membership in the 48 hours before a vote opened.
 type RecentChanges struct {
-	// Rule has two log sequences for each change of the voting rule: those of the old and of the new rule.
+	// Rule holds two log sequences for each change of the voting rule: those of the old and of the new rule.
 	Rule []uint64
-	// Came maps the id of each newcomer to the log sequence at which they joined or changed constituency. It is empty
-	// before a group's first vote, because founding members are not newcomers.
+	// Came lists the newcomers: it maps a participant id to the log sequence at which the person joined or changed
+	// constituency. Founding members, who joined before the group's first vote, are not newcomers.
 	Came map[string]uint64
 }
 
@@ -32,21 +28,20 @@ type Charters struct{ versions []charterVersion }
 
 // charterVersion is one version of a decision's voting rule.
 type charterVersion struct {
-	// at is when this version was written.
-	at   time.Time
+	at   time.Time // when this version was written
 	rule *eventv1.Rule
-	// seq is the log sequence of the commit that wrote this version.
-	seq uint64
+	seq  uint64 // log sequence of the commit that wrote this version
 }
 
-// Note updates the history with one event of the decision.
+// Note updates the history of the voting rule with one event of the decision. seq is the event's log sequence.
 func (c *Charters) Note(seq uint64, event *eventv1.Event) {
 	switch e := event.Fact.(type) {
 	case *eventv1.Event_CharterWritten:
 		c.versions = append(c.versions, charterVersion{
 			at: event.OccurredAt.AsTime(), rule: e.CharterWritten.Charter.GetRule(), seq: seq,
 		})
-	case *eventv1.Event_DecisionCorrected: // a correction repairs the minutes and does not count as a change of the rule
+	case *eventv1.Event_DecisionCorrected:
+		// Forget the history, so that correcting a mistake in the minutes does not look like a change of the rule.
 		c.versions = nil
 	}
 }
@@ -57,7 +52,8 @@ func (c *Charters) Changed(openedAt time.Time) []uint64 {
 	var seqs []uint64
 	for i := 1; i < len(c.versions); i++ {
 		before, after := c.versions[i-1], c.versions[i]
-		if before.rule != nil && !proto.Equal(before.rule, after.rule) && isShortlyBeforeVote(after.at, openedAt) {
+		wasReplaced := before.rule != nil && !proto.Equal(before.rule, after.rule)
+		if wasReplaced && isShortlyBeforeVote(after.at, openedAt) {
 			seqs = append(seqs, before.seq, after.seq)
 		}
 	}
@@ -70,8 +66,8 @@ type MembershipChange struct {
 	Participant string
 	At          time.Time
 	Seq         uint64 // log sequence of the commit
-	// For is a fingerprint of whom the person speaks for: their constituency and employment. It is empty if these are
-	// unknown.
+	// For encodes the person's constituency and employment as one string, so that changes can be detected by
+	// comparison. It is empty if these are unknown.
 	For string
 }
 
@@ -85,8 +81,10 @@ type constituencyEvent interface {
 
 // newMembershipChange builds a membership change from an event that states a participant's constituency and employment.
 func newMembershipChange(seq uint64, event *eventv1.Event, e constituencyEvent) MembershipChange {
-	attributes := []string{cmp.Or(e.GetConstituency(), "undeclared"), strconv.FormatBool(e.GetEmployedByDepartment())}
-	fingerprint := strings.Join(append(attributes, e.GetSpeaksFor()...), " ")
+	constituency := cmp.Or(e.GetConstituency(), "undeclared")
+	isEmployed := strconv.FormatBool(e.GetEmployedByDepartment())
+	attributes := append([]string{constituency, isEmployed}, e.GetSpeaksFor()...) // SpeaksFor: groups represented
+	fingerprint := strings.Join(attributes, " ")
 	return MembershipChange{Participant: e.GetParticipant(), At: event.OccurredAt.AsTime(), Seq: seq, For: fingerprint}
 }
 
@@ -103,8 +101,7 @@ func MembershipChangeOfSeating(seq uint64, event *eventv1.Event) (MembershipChan
 	return newMembershipChange(seq, event, seated), true
 }
 
-// MembershipChangeOf returns the membership change that an event records: an enrolment or a change of constituency. It
-// returns false for any other event.
+// MembershipChangeOf returns the enrolment or change of constituency in an event, or false for any other event.
 func MembershipChangeOf(seq uint64, event *eventv1.Event) (MembershipChange, bool) {
 	switch e := event.Fact.(type) {
 	case *eventv1.Event_ParticipantEnrolled:
@@ -128,17 +125,19 @@ func Newcomers(history []MembershipChange, openedAt, firstVote time.Time) map[st
 	slices.SortStableFunc(history, compareMembershipChanges)
 
 	for _, change := range history {
-		if change.For != "" && constituencyByPerson[change.Participant] == change.For {
-			continue // repeats what is already known
+		constituency := change.For // includes the person's employment
+		if constituency != "" && constituencyByPerson[change.Participant] == constituency {
+			continue // nothing changed
 		}
 
-		constituencyByPerson[change.Participant] = change.For
+		constituencyByPerson[change.Participant] = constituency
 		if !isShortlyBeforeVote(change.At, openedAt) {
 			continue
 		}
 
-		delete(newcomers, change.Participant)
-		if !firstVote.IsZero() && firstVote.Before(change.At) {
+		if isFoundingMember := firstVote.IsZero() || !firstVote.Before(change.At); isFoundingMember {
+			delete(newcomers, change.Participant)
+		} else {
 			newcomers[change.Participant] = change.Seq
 		}
 	}
@@ -151,8 +150,7 @@ func compareMembershipChanges(a, b MembershipChange) int {
 	return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Seq, b.Seq))
 }
 
-// Timeline records the history of voting rules and memberships in one workspace, which the folded aggregates do not
-// keep.
+// Timeline keeps the history of a workspace's voting rules and memberships. Aggregates hold only the current state.
 type Timeline struct {
 	ruleHistories       map[string]*Charters             // by decision id
 	changesByInitiative map[string][]MembershipChange    // membership changes, by initiative id
@@ -168,45 +166,52 @@ func (t *Timeline) Note(key aggregate.Key, fact decider.Fact) {
 	}
 
 	initiativeKey, _ := key.InitiativeKey()
-	change, isChange := MembershipChangeOf(fact.Seq, fact.Event)
-	if !isChange {
-		// Being on an attendance list counts as a membership change only if it shows a new constituency.
-		change, isChange = MembershipChangeOfSeating(fact.Seq, fact.Event)
-		isChange = isChange && t.knownConstituency(initiativeKey.ID, change) != change.For
-	}
-
-	if isChange {
-		person := [2]string{initiativeKey.ID, change.Participant}
-		t.changesByInitiative[initiativeKey.ID] = append(t.changesByInitiative[initiativeKey.ID], change)
-		t.changesByPerson[person] = append(t.changesByPerson[person], change)
-	}
-
+	t.noteMembership(initiativeKey.ID, fact)
 	if key.Kind != aggregate.Decision {
 		return
 	}
+
 	if t.ruleHistories[key.ID] == nil {
 		t.ruleHistories[key.ID] = &Charters{}
 	}
-
 	t.ruleHistories[key.ID].Note(fact.Seq, fact.Event)
 
-	at := fact.Event.OccurredAt.AsTime()
-	firstVote := t.firstVoteTimes[initiativeKey.ID]
-	if fact.Event.GetVotingOpened() != nil && (firstVote.IsZero() || at.Before(firstVote)) {
-		t.firstVoteTimes[initiativeKey.ID] = at
+	occurredAt, firstVoteAt := fact.Event.OccurredAt.AsTime(), t.firstVoteTimes[initiativeKey.ID]
+	isEarliest := firstVoteAt.IsZero() || occurredAt.Before(firstVoteAt)
+	if fact.Event.GetVotingOpened() != nil && isEarliest {
+		t.firstVoteTimes[initiativeKey.ID] = occurredAt
 	}
 }
 
-// knownConstituency returns the constituency that a participant was already known to have at the time of the membership
-// change e. The result is encoded like MembershipChange.For, and is "" if none was known.
-func (t *Timeline) knownConstituency(initiative string, e MembershipChange) string {
-	var last MembershipChange
-	for _, entry := range t.changesByPerson[[2]string{initiative, e.Participant}] {
-		if !entry.At.After(e.At) && compareMembershipChanges(last, entry) <= 0 {
-			last = entry
+// noteMembership records the event if it shows that a person joined the initiative or changed constituency.
+func (t *Timeline) noteMembership(initiativeID string, fact decider.Fact) {
+	change, isChange := MembershipChangeOf(fact.Seq, fact.Event)
+	if !isChange {
+		// An entry on an attendance list counts only if it shows a new constituency (change.For).
+		var isAttendance bool
+		change, isAttendance = MembershipChangeOfSeating(fact.Seq, fact.Event)
+		if !isAttendance || t.knownConstituency(initiativeID, change) == change.For {
+			return
 		}
 	}
-	return last.For
+
+	person := [2]string{initiativeID, change.Participant}
+	t.changesByInitiative[initiativeID] = append(t.changesByInitiative[initiativeID], change)
+	t.changesByPerson[person] = append(t.changesByPerson[person], change)
+}
+
+// knownConstituency returns the constituency that a participant already had when change happened, or "" if none is
+// known. The result is encoded like MembershipChange.For.
+func (t *Timeline) knownConstituency(initiativeID string, change MembershipChange) string {
+	var latest MembershipChange
+	person := [2]string{initiativeID, change.Participant}
+	for _, entry := range t.changesByPerson[person] {
+		isLatestSoFar := compareMembershipChanges(latest, entry) <= 0
+		if isLatestSoFar && !entry.At.After(change.At) {
+			latest = entry
+		}
+	}
+	return latest.For
 }
 
 // changesBefore returns the changes to the voting rule and to the group's membership that were made shortly before the
@@ -221,8 +226,8 @@ func (t *Timeline) changesBefore(d *aggregate.Aggregate) (changes RecentChanges)
 		changes.Rule = ruleHistory.Changed(d.Decision.OpenedAt)
 	}
 
-	changes.Came = Newcomers(t.changesByInitiative[initiativeKey.ID], d.Decision.OpenedAt,
-		t.firstVoteTimes[initiativeKey.ID])
+	membershipHistory, firstVoteAt := t.changesByInitiative[initiativeKey.ID], t.firstVoteTimes[initiativeKey.ID]
+	changes.Came = Newcomers(membershipHistory, d.Decision.OpenedAt, firstVoteAt)
 	return changes
 }
 

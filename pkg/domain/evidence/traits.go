@@ -22,7 +22,7 @@ const (
 	UsersCouldVote
 	// HasFewUsers means that only one voter, or at most tokenPercent percent of the voters, were service users.
 	HasFewUsers
-	// HasLowWeightVotes means that the service users' average voting weight was less than four fifths of the others'.
+	// HasLowWeightVotes means that a service user's ballot weighed, on average, less than 80% of another voter's.
 	HasLowWeightVotes
 	// WasVetoed means that a person other than a service user vetoed the proposal, or that the management refused it.
 	WasVetoed
@@ -30,11 +30,10 @@ const (
 	WasReversed
 	// WasDecidedAlone means that a single person, who is not a service user, took the decision.
 	WasDecidedAlone
-	// HasTotalsOnly means that the vote was imported late (see maxImportDelay) and has only totals, without individual
-	// ballots. A secret vote that lists who voted is exempt.
+	// HasTotalsOnly means that the vote was imported late (see maxImportDelay) and without individual ballots. It is
+	// not set for a secret vote that lists who voted.
 	HasTotalsOnly
-	// WasRelabelled means that the group changed its declared scope (strategic planning or a single subject area) after
-	// the vote.
+	// WasRelabelled means that the group later changed its scope (strategic planning or a single subject area).
 	WasRelabelled
 )
 
@@ -64,38 +63,39 @@ func (t *Traits) setIf(condition bool, trait Traits) {
 }
 
 const (
-	// tokenPercent is the largest share of the voters, in percent, that counts as a merely symbolic ("token") minority
-	// (Kanter 1977).
+	// tokenPercent is the largest percentage of the voters that is a merely symbolic ("token") minority (Kanter 1977).
 	tokenPercent = 15
 	// maxImportDelay is how long after a meeting its minutes can be imported without counting as late.
 	maxImportDelay = 30 * 24 * time.Hour
 )
 
-// voteTraits returns the traits of a vote that can be derived from the decision itself, without its group or session.
-// users lists the participants who count as service users.
+// voteTraits returns the notable properties (traits) of a vote, such as having been vetoed. It covers only those that
+// the decision itself shows, without its group or session. users lists the service users.
 func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (traits Traits) {
-	var ofUsers, ofOthers struct{ voters, weight uint64 }
+	var userTotals, otherTotals struct{ voters, weight uint64 }
 	for _, voter := range poll.Voters {
-		totals := &ofOthers
+		totals := &otherTotals
 		if slices.Contains(users.Members, voter.Participant) {
-			totals = &ofUsers
+			totals = &userTotals
 		}
 		totals.voters++
 		totals.weight += voter.Weight
 	}
 
-	if ofUsers.voters > 0 {
+	if userTotals.voters > 0 {
 		traits |= UsersCouldVote
 
-		isTokenShare := 100*ofUsers.voters <= tokenPercent*(ofUsers.voters+ofOthers.voters)
-		traits.setIf(ofOthers.voters > 0 && (ofUsers.voters == 1 || isTokenShare), HasFewUsers)
+		isTokenShare := 100*userTotals.voters <= tokenPercent*(userTotals.voters+otherTotals.voters)
+		isTinyMinority := userTotals.voters == 1 || isTokenShare
+		traits.setIf(otherTotals.voters > 0 && isTinyMinority, HasFewUsers)
 
 		// The users' average weight is below 4/5 of the others', cross-multiplied to stay in integers.
-		traits.setIf(5*ofUsers.weight*ofOthers.voters < 4*ofOthers.weight*ofUsers.voters, HasLowWeightVotes)
+		weighsLess := 5*userTotals.weight*otherTotals.voters < 4*otherTotals.weight*userTotals.voters
+		traits.setIf(weighsLess, HasLowWeightVotes)
 	}
 
 	soleDecider := vote.Charter.GetRule().GetHolder()
-	onlyVoterIsNonUser := ofUsers.voters == 0 && ofOthers.voters == 1
+	onlyVoterIsNonUser := userTotals.voters == 0 && otherTotals.voters == 1
 	soleDeciderIsNonUser := soleDecider != "" && !slices.Contains(users.Members, soleDecider)
 	traits.setIf(onlyVoterIsNonUser || soleDeciderIsNonUser, WasDecidedAlone)
 
@@ -103,9 +103,11 @@ func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (tr
 	traits.setIf(status == decision.StatusRefused || vetoedByOthers(vote, users), WasVetoed)
 	traits.setIf(status == decision.StatusReversed || status == decision.StatusReplaced, WasReversed)
 
-	isLate := !vote.HeldHere() && vote.RuleRecordedAt.Sub(vote.ClosedAt) > maxImportDelay
-	namesSecretVoters := vote.Charter.GetSecret() && len(vote.Secret.GetTookPart()) > 0
-	traits.setIf(isLate && len(vote.Ballots) == 0 && !namesSecretVoters, HasTotalsOnly)
+	isImported := !vote.HeldHere()
+	wasImportedLate := isImported && vote.RuleRecordedAt.Sub(vote.ClosedAt) > maxImportDelay
+	listsSecretVoters := vote.Charter.GetSecret() && len(vote.Secret.GetTookPart()) > 0
+	hasVoterDetails := len(vote.Ballots) > 0 || listsSecretVoters
+	traits.setIf(wasImportedLate && !hasVoterDetails, HasTotalsOnly)
 
 	return traits
 }
@@ -117,6 +119,7 @@ func vetoedByOthers(vote *decision.State, users role.Party) bool {
 		return false
 	}
 
+	// A right of veto comes from the voting rule or from the elector's own entitlement.
 	vetoHolders := slices.Clone(vote.Charter.GetRule().GetVeto())
 	for _, elector := range vote.Electors {
 		if elector.Standing == eventv1.Standing_STANDING_VETO {

@@ -14,25 +14,25 @@ type Point struct {
 	From, To time.Time
 }
 
-// Points returns the calendar months, or the quarters if quarters is true, that cover the time from from to to. It
-// returns nil if from is zero or after to.
-func Points(from, to time.Time, quarters bool) []Point {
+// Points returns the points of a time series: the calendar months that cover the period [from, to], or its quarters if
+// byQuarter is true. It returns nil if from is zero or after to.
+func Points(from, to time.Time, byQuarter bool) []Point {
 	if from.IsZero() || to.Before(from) {
 		return nil
 	}
 
 	from = from.UTC()
 	start := time.Date(from.Year(), from.Month(), 1, 0, 0, 0, 0, time.UTC)
-	months := 1
-	if quarters {
-		start, months = quarterStart(from), 3
+	monthsPerPoint := 1
+	if byQuarter {
+		start, monthsPerPoint = quarterStart(from), monthsPerQuarter
 	}
 
 	var points []Point
 	for !start.After(to) {
-		point := Point{From: start, To: start.AddDate(0, months, 0)}
+		point := Point{From: start, To: start.AddDate(0, monthsPerPoint, 0)}
 		point.Key = fmt.Sprintf("%d-%02d", start.Year(), int(start.Month()))
-		if quarters {
+		if byQuarter {
 			point.Key = Quarter(start)
 		}
 		points = append(points, point)
@@ -42,8 +42,7 @@ func Points(from, to time.Time, quarters bool) []Point {
 	return points
 }
 
-// Span returns the times of the earliest and the latest decision, session or agenda item in the readings. Both are zero
-// if there are none.
+// Span returns the times of the earliest and the latest decision, session or agenda item, or zero times if none.
 func Span(readings []*Reading) (first, last time.Time) {
 	extend := func(at time.Time) {
 		if at.IsZero() {
@@ -72,8 +71,8 @@ func Span(readings []*Reading) (first, last time.Time) {
 	return first, last
 }
 
-// SplitByPeriod splits the readings by time into one reading for each month or quarter in points. This way the
-// statistics for one month need not scan the whole year. Facts outside all points are dropped. The points must be
+// SplitByPeriod regroups the facts of the readings by time, into one reading for each month or quarter in points. The
+// statistics for one month then need not scan the whole year. Facts outside all points are dropped. The points must be
 // sorted and must not overlap.
 func SplitByPeriod(readings []*Reading, points []Point) []*Reading {
 	readingByPoint := make([]*Reading, len(points))
@@ -84,7 +83,7 @@ func SplitByPeriod(readings []*Reading, points []Point) []*Reading {
 	readingAt := func(at time.Time) *Reading {
 		i := sort.Search(len(points), func(i int) bool { return at.Before(points[i].To) })
 		if at.IsZero() || i == len(points) || at.Before(points[i].From) {
-			return &Reading{} // discarded
+			return &Reading{} // outside all points: the fact goes to a throwaway reading
 		}
 		return readingByPoint[i]
 	}
