@@ -21,14 +21,12 @@ import (
 type Question struct {
 	Code string `json:"id"`
 	// Kind is "one" (a single choice), "scale" (a single choice among ordered options) or "several".
-	Kind string `json:"kind"`
-	// It is the Italian wording.
-	It string `json:"it"`
-	// En is the English wording.
-	En      string `json:"en"`
+	Kind    string `json:"kind"`
+	It      string `json:"it"` // the Italian wording
+	En      string `json:"en"` // the English wording
 	Options []Option
-	// AskedIf is the question's condition, if any: it is asked only after one of the options AnyOf was chosen in the
-	// earlier Question.
+	// AskedIf makes the question conditional: it is asked only if the earlier question AskedIf.Question was answered
+	// with one of the options in AskedIf.AnyOf. It is zero for an unconditional question.
 	AskedIf struct {
 		Question string
 		AnyOf    []string `json:"any_of"`
@@ -38,10 +36,8 @@ type Question struct {
 // Option is a possible answer to a question, with its Italian and English wording.
 type Option struct {
 	Code string `json:"code"`
-	// It is the Italian wording.
-	It string `json:"it"`
-	// En is the English wording.
-	En string `json:"en"`
+	It   string `json:"it"` // the Italian wording
+	En   string `json:"en"` // the English wording
 }
 
 // Figure is a published result: N out of Base departments chose an option.
@@ -83,7 +79,7 @@ func readEmbedded(name string) []byte {
 // must panics if err is not nil. It is used only for embedded files, where an error means a broken build.
 func must(err error) {
 	if err != nil {
-		panic("survey2025: " + err.Error())
+		panic("survey2025: load the embedded survey data: " + err.Error())
 	}
 }
 
@@ -99,8 +95,7 @@ func Find(code string) (Question, bool) {
 	return questions[i], true
 }
 
-// Published returns the survey's published result for an answer option. It returns false if no result was published for
-// that option.
+// Published returns the survey's published result for an answer option, and whether there is one.
 func Published(question, option string) (Figure, bool) {
 	f, ok := figures[figureKey{question, option}]
 	return f, ok
@@ -109,24 +104,31 @@ func Published(question, option string) (Figure, bool) {
 // Match returns the survey's question whose Italian or English wording equals text, ignoring case, spaces and
 // punctuation. It returns false if there is none.
 func Match(text string) (Question, bool) {
-	want := normalise(text)
 	for _, q := range questions {
-		if want != "" && (normalise(q.It) == want || normalise(q.En) == want) {
+		if matchesWording(text, q.It, q.En) {
 			return q, true
 		}
 	}
 	return Question{}, false
 }
 
-// MatchOptions returns, for each of the given option texts, the code of q's option with the same wording, or "". If the
-// two lists have the same length and no wording matches an option at another position, all options are matched by
-// position instead.
+// matchesWording reports whether text equals the Italian or the English wording, ignoring case, spaces and punctuation.
+func matchesWording(text, italian, english string) bool {
+	want := normalise(text)
+	matches := normalise(italian) == want || normalise(english) == want
+	return matches && want != ""
+}
+
+// MatchOptions maps option texts to the codes of q's options with the same wording. A text without a match gets "".
+//
+// If both lists have the same length, and every match is at the same position in both, the lists are taken to be the
+// same. Each text then gets the code at its position, even if its wording differs.
 func (q *Question) MatchOptions(options []string) []string {
 	codes := make([]string, len(options))
 	matchByPosition := len(options) == len(q.Options)
 	for i, text := range options {
 		for j, o := range q.Options {
-			if want := normalise(text); want != "" && (normalise(o.It) == want || normalise(o.En) == want) {
+			if matchesWording(text, o.It, o.En) {
 				codes[i] = o.Code
 				matchByPosition = matchByPosition && i == j
 			}
@@ -149,6 +151,6 @@ func normalise(text string) string {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '<' || r == '>' {
 			return unicode.ToLower(r)
 		}
-		return -1
+		return -1 // drop the character
 	}, text)
 }
