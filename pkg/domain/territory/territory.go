@@ -29,10 +29,8 @@ import (
 type Region struct {
 	// Code is the national statistical office's code: 01 to 20 for the regions, and 21 and 22 for the two provinces.
 	Code string `json:"code"`
-	// It is the Italian name.
-	It string `json:"it"`
-	// En is the English name.
-	En string `json:"en"`
+	It   string `json:"it"` // the Italian name
+	En   string `json:"en"` // the English name
 	// Also lists other spellings of the name.
 	Also []string `json:"also,omitempty"`
 	// Within is the code of the region that contains a province. It is empty for a region.
@@ -42,10 +40,8 @@ type Region struct {
 // Area is a group of regions within a Partition.
 type Area struct {
 	Code string `json:"code"`
-	// It is the Italian name.
-	It string `json:"it"`
-	// En is the English name.
-	En string `json:"en"`
+	It   string `json:"it"` // the Italian name
+	En   string `json:"en"` // the English name
 	// Regions lists the codes of the area's regions. A province that is not listed belongs to the area of its region.
 	Regions []string `json:"regions"`
 }
@@ -59,12 +55,10 @@ type Partition struct {
 	Areas   []Area `json:"areas"`
 }
 
-// The built-in partitions.
+// The names of the built-in partitions.
 const (
-	// Macro5 is the name of the partition of Italy into five areas.
-	Macro5 = "macro5"
-	// Macro3 is the name of the partition of Italy into three areas.
-	Macro3 = "macro3"
+	Macro5 = "macro5" // divides Italy into five areas
+	Macro3 = "macro3" // divides Italy into three areas
 )
 
 //go:embed lists/*.json
@@ -98,15 +92,14 @@ func readEmbedded(name string) []byte {
 
 func must(err error) {
 	if err != nil {
-		panic("territory: " + err.Error())
+		panic("territory: load the embedded lists of regions and areas: " + err.Error())
 	}
 }
 
 // Regions returns all regions and autonomous provinces.
 func Regions() []Region { return slices.Clone(regions) }
 
-// Find returns the region with the given name or code, and whether there is one. It ignores case, spaces and
-// punctuation.
+// Find returns the region with the given name or code, if there is one. It ignores case, spaces and punctuation.
 func Find(name string) (Region, bool) {
 	want := normalise(name)
 	if want == "" {
@@ -123,8 +116,7 @@ func Find(name string) (Region, bool) {
 	return Region{}, false
 }
 
-// normalise returns the name of a region in lower case, without spaces, punctuation and a leading "regione", for
-// comparison.
+// normalise lowercases the name of a region, and removes spaces, punctuation and a leading "regione".
 func normalise(name string) string {
 	name = strings.TrimPrefix(strings.ToLower(strings.TrimSpace(name)), "regione ")
 	return strings.Map(func(r rune) rune {
@@ -138,8 +130,7 @@ func normalise(name string) string {
 // Partitions lists all divisions of Italy into areas that a server offers.
 type Partitions []*Partition
 
-// PartitionsWith returns the built-in partitions followed by the extra ones. It returns an error if two have the same
-// name.
+// PartitionsWith returns the built-in partitions followed by the extra ones. A duplicate name is an error.
 func PartitionsWith(extra ...*Partition) (Partitions, error) {
 	partitions := slices.Clone(builtIn)
 	for _, p := range extra {
@@ -152,9 +143,9 @@ func PartitionsWith(extra ...*Partition) (Partitions, error) {
 	return partitions, nil
 }
 
-// Named returns the partition with this name. ok is false if there is none.
-func (ps Partitions) Named(list string) (p *Partition, ok bool) {
-	if i := slices.IndexFunc(ps, func(p *Partition) bool { return p.List == list }); i >= 0 {
+// Named returns the partition with the given name, such as "macro5". ok is false if there is none.
+func (ps Partitions) Named(name string) (p *Partition, ok bool) {
+	if i := slices.IndexFunc(ps, func(p *Partition) bool { return p.List == name }); i >= 0 {
 		return ps[i], true
 	}
 	return nil, false
@@ -163,7 +154,8 @@ func (ps Partitions) Named(list string) (p *Partition, ok bool) {
 // codePattern matches valid names of partitions and codes of areas, which appear in URLs.
 var codePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,30}$`)
 
-// Parse parses and validates a partition in JSON. Each region, given by code or by name, must be in exactly one area.
+// Parse decodes and validates the JSON for a partition, which divides the Italian regions into areas. Each region,
+// given by code or by name, must be in exactly one area.
 func Parse(data []byte) (*Partition, error) {
 	for i, line := range bytes.Split(data, []byte("\n")) {
 		if !utf8.Valid(line) {
@@ -177,8 +169,8 @@ func Parse(data []byte) (*Partition, error) {
 	if err := decoder.Decode(partition); err != nil {
 		return nil, parseError(err, data)
 	}
-	if !codePattern.MatchString(partition.List) || partition.List == "region" { // "region" is reserved in URLs
-		return nil, decider.Refuse("territory/list-name", "list", partition.List)
+	if name := partition.List; !codePattern.MatchString(name) || name == "region" { // "region" is reserved in URLs
+		return nil, decider.Refuse("territory/list-name", "list", name)
 	}
 	if partition.Version < 1 {
 		return nil, decider.Refuse("territory/no-version")
@@ -191,12 +183,13 @@ func Parse(data []byte) (*Partition, error) {
 	return partition, nil
 }
 
-// resolveRegions replaces the names of regions by their codes, and checks that each region is in exactly one area.
+// resolveRegions replaces region names by codes, and checks that each region is in exactly one valid area.
 func (p *Partition) resolveRegions() error {
 	isAssigned := map[string]bool{}
 	for i, area := range p.Areas {
 		isValidCode := codePattern.MatchString(area.Code) && area.Code != "unknown" // "unknown" is reserved in URLs
-		if !isValidCode || area.It == "" || area.En == "" {
+		hasBothNames := area.It != "" && area.En != ""                              // Italian and English
+		if !isValidCode || !hasBothNames {
 			return decider.Refuse("territory/area-incomplete", "number", strconv.Itoa(i+1))
 		}
 
@@ -218,10 +211,10 @@ func (p *Partition) resolveRegions() error {
 	}
 
 	for _, region := range regions {
-		if !isAssigned[region.Code] && !isAssigned[region.Within] && !allProvincesAssigned(region.Code, isAssigned) {
+		if !region.isCoveredBy(isAssigned) {
 			return decider.Refuse("territory/region-missing", "region", region.Code)
 		}
-		if isAssigned[region.Code] && isAssigned[region.Within] {
+		if isAssigned[region.Code] && isAssigned[region.Within] { // a province, and also the region that contains it
 			return decider.Refuse("territory/region-twice", "region", region.Code)
 		}
 	}
@@ -231,7 +224,9 @@ func (p *Partition) resolveRegions() error {
 
 // lineAt returns the number of the line that contains the byte at offset, counted from 1 and formatted as a string.
 func lineAt(data []byte, offset int64) string {
-	return strconv.Itoa(1 + bytes.Count(data[:min(max(offset, 0), int64(len(data)))], []byte("\n")))
+	offset = min(max(offset, 0), int64(len(data)))
+	newlinesBefore := bytes.Count(data[:offset], []byte("\n"))
+	return strconv.Itoa(newlinesBefore + 1)
 }
 
 // unknownKeyPattern extracts the field name from encoding/json's error for an unknown field, which has no error type.
@@ -242,10 +237,10 @@ var unknownKeyPattern = regexp.MustCompile(`^json: unknown field "(.*)"$`)
 func parseError(err error, data []byte) error {
 	var syntaxErr *json.SyntaxError
 	var typeErr *json.UnmarshalTypeError
-	match := unknownKeyPattern.FindStringSubmatch(err.Error())
-	switch {
-	case match != nil:
-		return decider.Refuse("territory/unknown-key", "key", match[1])
+	unknownKeyMatch := unknownKeyPattern.FindStringSubmatch(err.Error())
+	switch { // an Offset from encoding/json points just past the mistake, hence the -1
+	case unknownKeyMatch != nil:
+		return decider.Refuse("territory/unknown-key", "key", unknownKeyMatch[1])
 	case errors.As(err, &typeErr) && typeErr.Field != "":
 		return decider.Refuse("territory/wrong-kind", "line", lineAt(data, typeErr.Offset-1), "key", typeErr.Field)
 	case errors.As(err, &syntaxErr):
@@ -257,13 +252,17 @@ func parseError(err error, data []byte) error {
 	return decider.Refuse("territory/unreadable")
 }
 
-// allProvincesAssigned reports whether a region consists of autonomous provinces that are all in isAssigned. The region
-// itself then need not be assigned to an area.
-func allProvincesAssigned(region string, isAssigned map[string]bool) bool {
+// isCoveredBy reports whether a set of region codes includes the territory of r, directly or indirectly. An autonomous
+// province is covered by the region that contains it, and a region is covered by all of its autonomous provinces.
+func (r Region) isCoveredBy(isListed map[string]bool) bool {
+	if isListed[r.Code] || isListed[r.Within] {
+		return true
+	}
+
 	provinceCount := 0
-	for _, r := range regions {
-		if r.Within == region {
-			if !isAssigned[r.Code] {
+	for _, province := range regions {
+		if province.Within == r.Code {
+			if !isListed[province.Code] {
 				return false
 			}
 			provinceCount++
@@ -276,18 +275,18 @@ func allProvincesAssigned(region string, isAssigned map[string]bool) bool {
 // Of returns the area that contains a region, given by name or code. It returns false if the region is unknown, or if
 // its provinces are in different areas.
 func (p *Partition) Of(name string) (Area, bool) {
-	r, ok := Find(name)
+	region, ok := Find(name)
 	if !ok {
 		return Area{}, false
 	}
 
-	for _, a := range p.Areas {
+	for _, area := range p.Areas {
 		isListed := map[string]bool{}
-		for _, code := range a.Regions {
+		for _, code := range area.Regions {
 			isListed[code] = true
 		}
-		if isListed[r.Code] || isListed[r.Within] || allProvincesAssigned(r.Code, isListed) {
-			return a, true
+		if region.isCoveredBy(isListed) {
+			return area, true
 		}
 	}
 
