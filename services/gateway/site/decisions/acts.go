@@ -47,75 +47,91 @@ var (
 	actDenyMiscount = forms.DeclareAct("claim-wrong", forms.ActTexts{Title: "page/do-deny", Button: "page/do-deny-yes"})
 )
 
+// changeForm holds the arguments of forms.Reader.Form for one form that changes or disputes a decision.
+type changeForm struct {
+	action, subject, quote, initialText string
+	placeholders                        []any // alternating names and values for the title and the button
+}
+
 // changePage builds the page for changing or disputing a decision. It has a form for each action that the reader may
 // take in the decision's current phase.
 func changePage(
 	loc doc.Locale, reader forms.Reader, decision *apiv1.DecisionView, group *apiv1.InitiativeView,
 ) forms.Page {
-	people := doc.NewGroupPeople(loc, group.GetParticipants())
+	builder := Builder{People: doc.NewGroupPeople(loc, group.GetParticipants()), Decision: decision}
 	page := forms.Page{
 		Kind: loc.Say("page/change-decision"), Title: feedv1.Wording(decision), Problem: reader.Problem,
 		Links: doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(reader.Workspace, decision.Id))},
 	}
-
-	offer := func(act, subject, quote, value string, pairs ...any) {
-		page.Offer(loc, reader, act, subject, quote, value, pairs...)
+	offer := func(form changeForm) {
+		page.Offer(loc, reader, form.action, form.subject, form.quote, form.initialText, form.placeholders...)
 	}
 
-	switch decision.Phase {
-	case apiv1.DecisionPhase_DECISION_PHASE_POSED:
-		if reader.Leads {
-			offer(actReword, "", "", decision.Question)
-			offer(actDiscardQuestion, "", "", "")
-		}
-	case apiv1.DecisionPhase_DECISION_PHASE_OPEN:
-		if reader.Leads {
-			offer(actCancelVote, "", "", "")
+	if reader.Leads { // the reader leads the meeting
+		switch decision.Phase {
+		case apiv1.DecisionPhase_DECISION_PHASE_POSED: // voting has not opened yet
+			offer(changeForm{action: actReword, initialText: decision.Question})
+			offer(changeForm{action: actDiscardQuestion})
+		case apiv1.DecisionPhase_DECISION_PHASE_OPEN:
+			offer(changeForm{action: actCancelVote})
 		}
 	}
 
 	hasOwnDispute := false
 	for _, dispute := range decision.OpenDisputes {
-		text := doc.PlainText(people.Quote(dispute.By, dispute.Text))
-		switch {
-		case reader.Me != "" && dispute.By == reader.Me:
-			hasOwnDispute = true
-			if dispute.ProposedAt != nil && !dispute.Declined {
-				offer(actAcceptSettlement, "", doc.PlainText(people.Quote(dispute.ProposedBy, dispute.Proposal)), "")
-				offer(actDeclineSettlement, "", "", "")
-			}
-			offer(actWithdrawDispute, "", text, "")
-		case reader.Facilitates:
-			offer(actProposeSettlement, dispute.By, text, "", "who", people.Name(dispute.By))
-		}
-
-		if mayAnswerMiscountClaim(reader, dispute) {
-			builder := Builder{People: people, Decision: decision}
-			pairs := []any{
-				"who", people.Name(dispute.By), "choice", builder.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection),
-			}
-			offer(actConfirmMiscount, dispute.By, builder.miscountClaimText(dispute), "", pairs...)
-			offer(actDenyMiscount, dispute.By, "", "", pairs...)
-		}
+		hasOwnDispute = hasOwnDispute || dispute.By == reader.Me
+		builder.offerDisputeForms(offer, reader, dispute)
 	}
 
-	// After the vote, the reader can claim that their ballot was miscounted, with one form for each other choice. They
-	// can also dispute the minutes.
-	if reader.Me != "" && !hasOwnDispute && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		for _, ballot := range decision.Ballots {
-			for _, value := range choiceValues {
-				if ballot.Participant == reader.Me && ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED &&
-					ballot.Choice != choiceByFormValue[value] {
-					claimedName := choiceName(loc, decision, choiceByFormValue[value])
-					countedName := choiceName(loc, decision, ballot.Choice)
-					offer(actClaimMiscount, value, "", "", "choice", claimedName, "counted", countedName)
-				}
-			}
-		}
-		offer(actDisputeMinutes, "", "", "")
+	isParticipant := reader.Me != ""
+	if isParticipant && !hasOwnDispute && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+		builder.offerMiscountClaims(offer, reader.Me)
+		offer(changeForm{action: actDisputeMinutes})
 	}
 
 	return page.NoteIfEmpty(loc)
+}
+
+// offerDisputeForms calls offer with each form that the reader may use to respond to an open dispute about the minutes.
+func (b Builder) offerDisputeForms(offer func(changeForm), reader forms.Reader, dispute *apiv1.OpenDisputeView) {
+	complaint := doc.PlainText(b.Quote(dispute.By, dispute.Text))
+	placeholders := []any{"who", b.Name(dispute.By)}
+	switch {
+	case reader.Me != "" && dispute.By == reader.Me: // the reader raised the dispute
+		if dispute.ProposedAt != nil && !dispute.Declined { // a proposed settlement awaits an answer
+			settlement := doc.PlainText(b.Quote(dispute.ProposedBy, dispute.Proposal))
+			offer(changeForm{action: actAcceptSettlement, quote: settlement})
+			offer(changeForm{action: actDeclineSettlement})
+		}
+		offer(changeForm{action: actWithdrawDispute, quote: complaint})
+	case reader.Facilitates:
+		offer(changeForm{action: actProposeSettlement, subject: dispute.By, quote: complaint, placeholders: placeholders})
+	}
+
+	if mayAnswerMiscountClaim(reader, dispute) {
+		claim := b.miscountClaimText(dispute)
+		placeholders = append(placeholders, "choice", b.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection))
+		offer(changeForm{action: actConfirmMiscount, subject: dispute.By, quote: claim, placeholders: placeholders})
+		offer(changeForm{action: actDenyMiscount, subject: dispute.By, placeholders: placeholders})
+	}
+}
+
+// offerMiscountClaims calls offer with the forms in which a voter can claim that their yes/no ballot was miscounted.
+// There is one form for each choice other than the counted choice.
+func (b Builder) offerMiscountClaims(offer func(changeForm), voterID string) {
+	for _, ballot := range b.Decision.Ballots {
+		if ballot.Participant != voterID || ballot.Choice == eventv1.Choice_CHOICE_UNSPECIFIED {
+			continue
+		}
+		for _, formValue := range choiceValues {
+			if claimed := choiceByFormValue[formValue]; claimed != ballot.Choice {
+				offer(changeForm{action: actClaimMiscount, subject: formValue, placeholders: []any{
+					"choice", choiceName(b.Locale, b.Decision, claimed),
+					"counted", choiceName(b.Locale, b.Decision, ballot.Choice),
+				}})
+			}
+		}
+	}
 }
 
 // mayAnswerMiscountClaim reports whether the reader may confirm or deny another voter's claim of a miscounted ballot.
@@ -126,5 +142,8 @@ func mayAnswerMiscountClaim(reader forms.Reader, dispute *apiv1.OpenDisputeView)
 	if claim == nil || reader.Me == "" || dispute.By == reader.Me {
 		return false
 	}
-	return slices.Contains(claim.Asked, reader.Me) || (reader.Facilitates && !claim.ChangesOutcome)
+	if slices.Contains(claim.Asked, reader.Me) {
+		return true
+	}
+	return reader.Facilitates && !claim.ChangesOutcome
 }

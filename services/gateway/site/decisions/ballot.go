@@ -14,26 +14,25 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file builds the voting page. It has one ballot form for the reader, and one for each person who gave
-// the reader a proxy. A vote is shown as recorded only after the ledger has stored it.
+// A vote is shown as recorded only after the event log has stored it.
 
 // BallotPage is the template data for the page on which a participant votes.
 type BallotPage struct {
 	Question, Proposal string
-	// Terms summarizes the voting rule and who makes the final decision. Removals is a warning if people were removed
-	// from the group shortly before the vote.
-	Terms, Removals string
-	// DecisionAddress is the address of the decision's page.
-	DecisionAddress string
+	// RuleSummary describes the voting rule and who makes the final decision.
+	RuleSummary string
+	// RemovedMembersWarning is set if people were removed from the group shortly before the vote.
+	RemovedMembersWarning string
+	DecisionAddress       string
 	// Problem is the error message for the submitted ballot, or "".
 	Problem string
 	// Deadline is a sentence that says when voting ends, or that it was stopped or cancelled.
 	Deadline string
-	// Changes explains why there is a new round of voting and what changed in the proposal.
-	Changes []doc.Line
-	// Repeat links to the vote that replaces a cancelled one.
-	Repeat      doc.Line
-	BallotForms []BallotForm
+	// NewRoundNotes explain why there is a new round of voting and what changed in the proposal.
+	NewRoundNotes []doc.Line
+	// ReplacementLink is set if this vote was cancelled. It leads to the vote that replaces it.
+	ReplacementLink doc.Line
+	BallotForms     []BallotForm
 }
 
 var ballotTemplate = doc.NewTemplate(templates, "slip.html", "ballot.html")
@@ -60,12 +59,11 @@ type BallotForm struct {
 	Status string
 	// Notes explain how to fill in the ballot, and who will be able to see the vote.
 	Notes []string
-	// Command is the id of this form; see forms.CommandID.
+	// Command is a hidden UUID from which the command id is derived, so that a repeated submission counts once.
 	Command string
-	// Consent is true if the group decides by consent. The choices are then labelled consent, objection and stand
-	// aside.
+	// Consent is true if the proposal passes unless someone objects. The choices then have different labels.
 	Consent bool
-	// Round is the number of the consent round that this ballot belongs to.
+	// Round numbers the rounds of a decision by consent, in which everyone is asked again after an objection.
 	Round   uint32
 	Choices []Choice
 	// Options is used instead of Choices if the decision is among several options. MultipleChoice is true if the voter
@@ -92,9 +90,8 @@ type BallotInput struct {
 	Initiative *apiv1.InitiativeView
 	// Me is the reader's participant id.
 	Me string
-	// Own lists the ballots that the reader may cast or has cast in the decision's meeting, including those cast by
-	// proxy.
-	Own []*apiv1.OwnBallot
+	// OwnBallots lists the reader's ballots in this meeting, cast or not, including proxy ballots.
+	OwnBallots []*apiv1.OwnBallot
 	// Problem is the error message for the submitted ballot, or "".
 	Problem string
 	// NewCommandID returns a new command id for a form.
@@ -106,8 +103,8 @@ type BallotInput struct {
 	Now *timestamppb.Timestamp
 }
 
-// choiceValues lists the form values of a yes/no ballot, in display order. They must never be put in a URL, because
-// they reveal a vote.
+// choiceValues lists the form values of a yes/no ballot in display order. They reveal a vote, so never put them in a
+// URL.
 var choiceValues = []string{"for", "against", "abstain"}
 
 // choiceByFormValue maps each value of the form field "choice" to its vote.
@@ -115,49 +112,49 @@ var choiceByFormValue = map[string]eventv1.Choice{
 	"for": eventv1.Choice_CHOICE_FOR, "against": eventv1.Choice_CHOICE_AGAINST, "abstain": eventv1.Choice_CHOICE_ABSTAIN,
 }
 
-// ballotPage builds the voting page, with a form for each ballot that the reader may cast in the decision.
+// ballotPage builds the voting page. It has a form for the reader's own ballot, and one for each proxy ballot.
 func ballotPage(loc doc.Locale, input BallotInput) BallotPage {
 	decision := input.Decision
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
+	builder := Builder{People: people, Decision: decision}
 
-	ballot := BallotPage{
+	page := BallotPage{
 		Question: feedv1.Wording(decision), Proposal: decision.Proposal,
 		DecisionAddress: doc.DecisionAddress(input.Workspace, decision.Id), Problem: input.Problem,
+		RuleSummary: builder.RuleAndFinalDecider(), RemovedMembersWarning: builder.Removals(),
 	}
-	if ballot.Proposal == ballot.Question {
-		ballot.Proposal = ""
+	if page.Proposal == page.Question { // do not show the same text twice
+		page.Proposal = ""
 	}
-
-	builder := Builder{People: people, Decision: decision}
-	ballot.Terms, ballot.Removals = builder.Terms(), builder.Removals()
-	for _, block := range builder.newRoundNotes() {
-		ballot.Changes = append(ballot.Changes, block.Para.Line)
+	for _, note := range builder.newRoundNotes() {
+		page.NewRoundNotes = append(page.NewRoundNotes, note.Para.Line)
 	}
 
-	for _, ownBallot := range input.Own {
+	for _, ownBallot := range input.OwnBallots {
 		if ownBallot.Decision == decision.Id {
 			form := newBallotForm(people, input, ownBallot)
-			form.Index = len(ballot.BallotForms)
-			ballot.BallotForms = append(ballot.BallotForms, form)
+			form.Index = len(page.BallotForms)
+			page.BallotForms = append(page.BallotForms, form)
 		}
 	}
 
 	switch {
 	case decision.Stopped:
-		ballot.Deadline = loc.Say("page/stopped")
+		page.Deadline = loc.Say("page/stopped")
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
-		ballot.Deadline, ballot.Repeat = cancellationText(loc, decision), replacementVoteLink(loc, input.Workspace, input.ReplacementID)
+		page.Deadline = cancellationText(loc, decision)
+		page.ReplacementLink = replacementVoteLink(loc, input.Workspace, input.ReplacementID)
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && decision.ClosesAt != nil:
-		ballot.Deadline = loc.Say("page/ballot-until", "when", loc.Moment(decision.ClosesAt))
+		page.Deadline = loc.Say("page/ballot-until", "when", loc.Moment(decision.ClosesAt))
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
-		ballot.Deadline = loc.Say("page/ballot-until-close")
+		page.Deadline = loc.Say("page/ballot-until-close")
 	}
 
-	return ballot
+	return page
 }
 
-// newBallotForm builds the form for one ballot of the reader, which is either their own or one that they cast by proxy.
-// If the ballot cannot be cast now, the form shows only its status.
+// newBallotForm builds the form with which the reader casts their own ballot or a proxy ballot. If the ballot cannot be
+// cast now, the form shows only its status.
 func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBallot) BallotForm {
 	decision := input.Decision
 	form := BallotForm{Participant: ownBallot.Participant}
@@ -170,14 +167,15 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 		titleKey, buttonKey = "page/proxy-ballot", "page/change-vote-for"
 	case byProxy:
 		titleKey, buttonKey = "page/proxy-ballot", "page/vote-for"
-	case ownBallot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED:
+	case ownBallot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED: // someone else entered the reader's vote
 		buttonKey = "page/confirm-vote"
 		form.Status += " " + people.Say("page/entered-for-you", "who", people.Name(ownBallot.EnteredBy))
 	case hasVoted(ownBallot):
 		buttonKey = "page/change-vote"
 	}
-	form.Title = people.Say(titleKey, "who", people.Name(ownBallot.Participant))
-	form.Button = people.Say(buttonKey, "who", people.Name(ownBallot.Participant))
+	voterName := people.Name(ownBallot.Participant)
+	form.Title = people.Say(titleKey, "who", voterName)
+	form.Button = people.Say(buttonKey, "who", voterName)
 
 	if !form.Open {
 		return form
@@ -186,23 +184,20 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 	form.Notes = ballotHints(people.Locale, decision)
 
 	if len(decision.Options) > 0 {
-		form.Options = shuffle(
-			ballotOptions(people.Locale, decision, ownBallot.Selection), decision.Id+" "+ownBallot.Participant,
-		)
+		seed := decision.Id + " " + ownBallot.Participant // each voter gets their own stable order
+		form.Options = shuffle(ballotOptions(people.Locale, decision, ownBallot.Selection), seed)
 		form.MultipleChoice = decision.Charter.GetRule().GetMethod() != eventv1.Method_METHOD_ONE
 		return form
 	}
 
 	form.Consent, form.Round = usesConsentRule(decision), decision.ConsentRound
 	for _, value := range choiceValues {
-		choice := Choice{
-			Value: value, Text: choiceName(people.Locale, decision, choiceByFormValue[value]),
-			Chosen: ownBallot.Choice == choiceByFormValue[value],
-		}
+		vote := choiceByFormValue[value]
+		radio := Choice{Value: value, Text: choiceName(people.Locale, decision, vote), Chosen: ownBallot.Choice == vote}
 		if form.Consent {
-			choice.Hint = people.Say("page/means-" + value)
+			radio.Hint = people.Say("page/means-" + value)
 		}
-		form.Choices = append(form.Choices, choice)
+		form.Choices = append(form.Choices, radio)
 	}
 
 	return form
@@ -212,22 +207,24 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 // ballot can be cast on this page now.
 func ballotStatus(loc doc.Locale, decision *apiv1.DecisionView, ownBallot *apiv1.OwnBallot) (status string, canVote bool) {
 	// In a blind vote, voters first collect anonymous ballot papers, and vote after the ballot box is unlocked.
-	blind := decision.GetBox().GetBlind()
+	blindVote := decision.GetBox().GetBlind()
+	isBoxLocked := blindVote != nil && !blindVote.Unlocked
+	mayCastNow := ownBallot.Open
 
 	switch {
 	case ownBallot.PaperTaken: // the server cannot know whether the anonymous paper was cast
 		return loc.Say("page/paper-taken"), false
-	case decision.Reworded: // the recorded ballot is about the earlier text
+	case decision.Reworded: // the proposal's text changed, so voting pauses until the next round
 		return loc.Say("page/reworded"), false
-	case ownBallot.Open && blind != nil && !blind.Unlocked:
+	case mayCastNow && isBoxLocked:
 		return loc.Say("page/box-locked"), false
-	case ownBallot.Receipt != "": // a secret ballot is never shown
-		return loc.Say("page/in-box"), ownBallot.Open
+	case ownBallot.Receipt != "": // a secret ballot was cast; its choice is never shown
+		return loc.Say("page/in-box"), mayCastNow
 	case ownBallot.Selection != nil:
-		return loc.Say("page/recorded-is", "choice", selectionText(loc, decision, ownBallot.Selection)), ownBallot.Open
+		return loc.Say("page/recorded-is", "choice", selectionText(loc, decision, ownBallot.Selection)), mayCastNow
 	case hasVoted(ownBallot):
-		return loc.Say("page/recorded-is", "choice", choiceName(loc, decision, ownBallot.Choice)), ownBallot.Open
-	case ownBallot.Open:
+		return loc.Say("page/recorded-is", "choice", choiceName(loc, decision, ownBallot.Choice)), mayCastNow
+	case mayCastNow:
 		return loc.Say("page/not-cast-yet"), true
 	case decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED: // the read model drops cancelled ballots
 		return loc.Say("page/cancelled"), false
@@ -239,42 +236,41 @@ func ballotStatus(loc doc.Locale, decision *apiv1.DecisionView, ownBallot *apiv1
 }
 
 // ballotHints returns the hints on a ballot form: how to mark the options, and who will be able to see the vote.
-func ballotHints(loc doc.Locale, decision *apiv1.DecisionView) (notes []string) {
-	rule := decision.Charter.GetRule()
-	switch {
-	case len(decision.Options) == 0:
-	case rule.GetMethod() == eventv1.Method_METHOD_APPROVAL:
-		notes = append(notes, loc.Say("page/mark-all"))
-	case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
-		notes = append(notes, loc.Say("page/mark-dots", "n", rule.Dots, "most", rule.Most))
-	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
-		notes = append(notes, loc.Say("page/mark-order"))
+func ballotHints(loc doc.Locale, decision *apiv1.DecisionView) (hints []string) {
+	if len(decision.Options) > 0 {
+		switch rule := decision.Charter.GetRule(); rule.GetMethod() {
+		case eventv1.Method_METHOD_APPROVAL:
+			hints = append(hints, loc.Say("page/mark-all"))
+		case eventv1.Method_METHOD_DOTS: // each voter distributes Dots points, with a limit of Most per option
+			hints = append(hints, loc.Say("page/mark-dots", "n", rule.Dots, "most", rule.Most))
+		case eventv1.Method_METHOD_RANKED:
+			hints = append(hints, loc.Say("page/mark-order"))
+		}
 	}
 
 	switch {
 	case decision.Charter.GetBoxed(): // a secret vote with encrypted ballots
-		notes = append(notes, loc.Say("page/who-reads-secret-ballot"), loc.Say("page/secret-limit"))
+		hints = append(hints, loc.Say("page/who-reads-secret-ballot"), loc.Say("page/secret-limit"))
 	case usesConsentRule(decision):
-		notes = append(notes, loc.Say("page/objection-who-sees"))
+		hints = append(hints, loc.Say("page/objection-who-sees"))
 	default:
-		notes = append(notes, loc.Say("page/who-reads-open-ballot"))
+		hints = append(hints, loc.Say("page/who-reads-open-ballot"))
 	}
 	// Warn that an earlier vote had almost the same voters, so comparing the results could expose a ballot.
 	if len(decision.Comparable) > 0 {
-		notes = append(notes, loc.Say("page/comparable"))
+		hints = append(hints, loc.Say("page/comparable"))
 	}
 
-	return notes
+	return hints
 }
 
-// hasVoted reports whether a vote is recorded for the ballot: a choice, a selection of options, or the receipt of a
-// secret vote.
-func hasVoted(own *apiv1.OwnBallot) bool {
-	return own.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || own.Selection != nil || own.Receipt != ""
+// hasVoted reports whether the ballot has a recorded vote: a choice, selected options, or a secret vote's receipt.
+func hasVoted(ballot *apiv1.OwnBallot) bool {
+	return ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil || ballot.Receipt != ""
 }
 
-// SubmittedBallot contains the fields of a submitted ballot form. Consent is the consent round, or "" for other voting
-// methods.
+// SubmittedBallot contains the raw fields of a submitted ballot form. Command is the form's hidden UUID. Consent is the
+// round number of a decision by consent, or "" for other voting methods.
 type SubmittedBallot struct{ Command, Participant, Choice, Consent string }
 
 // parseConsentRound parses the round number in a ballot form's field "consent". It returns 0 if the field has no
@@ -290,86 +286,90 @@ func parseConsentRound(field string) uint32 {
 // ballotRetryPage builds the page for resubmitting a ballot after a temporary error. It uses only the submitted form,
 // because other services may be down. It keeps the command id, so that the vote cannot count twice. ok is false if the
 // form is invalid.
-func ballotRetryPage(loc doc.Locale, workspace, decision string, sent SubmittedBallot) (page BallotPage, ok bool) {
+func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent SubmittedBallot) (page BallotPage, ok bool) {
 	_, isValidChoice := choiceByFormValue[sent.Choice]
-	if _, valid := forms.CommandID(sent.Command, sent.Participant, sent.Choice); !isValidChoice || !valid {
-		return page, false
+	_, isValidCommand := forms.CommandID(sent.Command, sent.Participant, sent.Choice)
+	if !isValidChoice || !isValidCommand {
+		return BallotPage{}, false
 	}
 
-	view := &apiv1.DecisionView{Id: decision}
-	if sent.Consent != "" {
-		view.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
+	// The labels and hints depend on the voting method, so make a stub decision from what the form reveals.
+	stub := &apiv1.DecisionView{Id: decisionID}
+	usesConsent := sent.Consent != ""
+	if usesConsent {
+		stub.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
 	}
 
 	form := BallotForm{
 		Participant: sent.Participant, Open: true, Title: loc.Say("page/not-sent-choice"), Command: sent.Command,
-		Consent: sent.Consent != "", Round: parseConsentRound(sent.Consent), Button: loc.Say("page/send-again"),
-		Notes: ballotHints(loc, view),
+		Consent: usesConsent, Round: parseConsentRound(sent.Consent), Button: loc.Say("page/send-again"),
+		Notes: ballotHints(loc, stub),
 	}
-
 	for _, value := range choiceValues {
 		form.Choices = append(form.Choices, Choice{
-			Value: value, Text: choiceName(loc, view, choiceByFormValue[value]), Chosen: value == sent.Choice,
+			Value: value, Text: choiceName(loc, stub, choiceByFormValue[value]), Chosen: value == sent.Choice,
 		})
 	}
 
 	return BallotPage{
-		Question: loc.Say("page/not-sent"), DecisionAddress: doc.DecisionAddress(workspace, decision),
+		Question: loc.Say("page/not-sent"), DecisionAddress: doc.DecisionAddress(workspace, decisionID),
 		Problem: loc.Say("page/not-sent-what"), BallotForms: []BallotForm{form},
 	}, true
 }
 
-// recordedBallotsPage builds the page that a voter sees after voting, which shows what the ledger has recorded for each
-// of their ballots.
+// recordedBallotsPage builds the page that a voter sees after voting. It shows what is recorded for each of their
+// ballots.
 func recordedBallotsPage(loc doc.Locale, input BallotInput) doc.Document {
 	decision := input.Decision
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
-	document := doc.Document{Kind: loc.Say("page/ballot-page"), Title: loc.Plain("page/recorded"), Renews: true}
-	facts := []doc.Fact{loc.FactWords("page/question", feedv1.Wording(decision))}
+	page := doc.Document{Kind: loc.Say("page/ballot-page"), Title: loc.Plain("page/recorded")}
+	page.Renews = true // reload when the voter returns to the tab
 
-	if decision.Proposal != "" && decision.Proposal != feedv1.Wording(decision) {
+	question := feedv1.Wording(decision)
+	facts := []doc.Fact{loc.FactWords("page/question", question)}
+	if decision.Proposal != "" && decision.Proposal != question {
 		facts = append(facts, loc.FactWords("page/proposal", decision.Proposal))
 	}
 
-	decisionPath := "/w/" + input.Workspace + "/d/" + decision.Id
+	basePath := decisionPath(input.Workspace, decision.Id)
+	decisionLink := loc.Link("page/to-decision", basePath+"/page")
 	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
-		document.Title = doc.Plain(cancellationText(loc, decision))
-		document.Blocks = []doc.Block{doc.Facts(facts...)}
-		document.Actions = append(
-			replacementVoteLink(loc, input.Workspace, input.ReplacementID), loc.Link("page/to-decision", decisionPath+"/page"),
-		)
-		return document
+		page.Title = doc.Plain(cancellationText(loc, decision))
+		page.Blocks = []doc.Block{doc.Facts(facts...)}
+		page.Actions = append(replacementVoteLink(loc, input.Workspace, input.ReplacementID), decisionLink)
+		return page
 	}
 
 	canVote, hasRecordedBallot := false, false
-	for _, ownBallot := range input.Own {
+	for _, ownBallot := range input.OwnBallots {
 		if ownBallot.Decision == decision.Id {
+			// Build a ballot form only to reuse its title and status, so it needs no command id.
 			formInput := BallotInput{Decision: decision, Me: input.Me, NewCommandID: func() string { return "" }}
-			form := newBallotForm(people, formInput, ownBallot) // only for its title and status
+			form := newBallotForm(people, formInput, ownBallot)
 			facts = append(facts, doc.Fact{Name: form.Title, Values: doc.OptionalLine(doc.Plain(form.Status))})
 			canVote = canVote || ownBallot.Open
 			hasRecordedBallot = hasRecordedBallot || hasVoted(ownBallot)
 		}
 	}
 
-	document.Add(doc.Facts(facts...))
-	if !hasRecordedBallot { // the reader opened the address without voting
-		document.Title = loc.Plain("page/nothing-recorded")
+	page.Add(doc.Facts(facts...))
+	if !hasRecordedBallot { // the reader opened this URL without voting
+		page.Title = loc.Plain("page/nothing-recorded")
 	}
 
 	if input.Now != nil {
-		document.Add(loc.Note("page/recorded-now", "time", doc.FormatClock(input.Now)))
-		document.Actions = append(document.Actions, loc.Link("page/look-again", decisionPath+"/ballot/recorded"))
+		page.Add(loc.Note("page/recorded-now", "time", doc.FormatClock(input.Now)))
+		page.Actions = append(page.Actions, loc.Link("page/look-again", basePath+"/ballot/recorded"))
 	}
 
 	switch {
 	case canVote && hasRecordedBallot:
-		document.Add(loc.Paragraph("page/may-change"))
-		document.Actions = append(document.Actions, loc.Link("page/change-vote", decisionPath+"/ballot"))
+		page.Add(loc.Paragraph("page/may-change"))
+		page.Actions = append(page.Actions, loc.Link("page/change-vote", basePath+"/ballot"))
 	case canVote:
-		document.Actions = append(document.Actions, loc.Link("page/vote", decisionPath+"/ballot"))
+		page.Actions = append(page.Actions, loc.Link("page/vote", basePath+"/ballot"))
 	}
 
-	document.Actions = append(document.Actions, loc.Link("page/to-decision", decisionPath+"/page"))
-	return document
+	page.Actions = append(page.Actions, decisionLink)
+	return page
 }

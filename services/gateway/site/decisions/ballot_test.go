@@ -14,7 +14,7 @@ func ballotInput(decision *apiv1.DecisionView, own ...*apiv1.OwnBallot) BallotIn
 	for _, ownBallot := range own {
 		ownBallot.Decision = decision.Id
 	}
-	return BallotInput{Workspace: "w", Decision: decision, Me: "a", Own: own,
+	return BallotInput{Workspace: "w", Decision: decision, Me: "a", OwnBallots: own,
 		NewCommandID: func() string { return "01980000-0000-7000-8000-000000000000" },
 		Initiative: &apiv1.InitiativeView{Participants: []*apiv1.ParticipantView{
 			{Participant: "a", Ref: "u1", Name: "Ada"}, {Participant: "b", Ref: "u2", Name: "Bruno"},

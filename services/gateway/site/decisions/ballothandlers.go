@@ -19,28 +19,28 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// loadBallotInput loads the decision in the URL and the caller's ballots in it, for the voting page.
+// loadBallotInput loads the data for the voting page: the decision that the URL names, and the caller's ballots.
 func loadBallotInput(r *site.Request) (input BallotInput, err error) {
-	id := r.PathValue("decision")
-	input = BallotInput{
-		Workspace: r.Workspace(), Me: r.Caller().ParticipantIn(r.InitiativeOf(id)), NewCommandID: site.NewFormID,
-	}
+	decisionID := r.PathValue("decision")
+	participantID := r.Caller().ParticipantIn(r.InitiativeOf(decisionID))
+	input = BallotInput{Workspace: r.Workspace(), Me: participantID, NewCommandID: site.NewFormID}
 	if input.Decision, input.Initiative, err = loadDecision(r); err != nil {
 		return input, err
 	}
-	if input.Me == "" { // only participants have ballots
+	if participantID == "" { // only participants have ballots
 		return input, nil
 	}
 
-	ownBallots, err := rpc.GetOwnBallots.Call(r.Context(), r.API, &apiv1.GetOwnBallotsRequest{
-		Workspace: r.Workspace(), Session: doc.SessionOf(id), Participant: input.Me, AtLeastSequence: r.MinSequence(),
+	response, err := rpc.GetOwnBallots.Call(r.Context(), r.API, &apiv1.GetOwnBallotsRequest{
+		Workspace: r.Workspace(), Session: doc.SessionOf(decisionID), Participant: participantID,
+		AtLeastSequence: r.MinSequence(),
 	})
 	if err != nil {
 		return input, err
 	}
 
-	input.Own = ownBallots.Ballots
-	input.ReplacementID, err = findReplacementVote(r, input.Decision, input.Own)
+	input.OwnBallots = response.Ballots
+	input.ReplacementID, err = findReplacementVote(r, input.Decision, input.OwnBallots)
 	return input, err
 }
 
@@ -63,27 +63,26 @@ func showRecordedBallots(r *site.Request) error {
 	return r.Show(http.StatusOK, recordedBallotsPage(r.Locale(), input))
 }
 
-// parseBallot reads the voter's choice or selected options from a ballot form. encoded is a canonical text of that
-// vote, from which the command id is derived. The result ok is false if the voter chose nothing.
-func parseBallot(decision *apiv1.DecisionView, form url.Values) (ballot *eventv1.BallotCast, encoded string, ok bool) {
+// parseBallot reads the voter's choice or selected options from a ballot form. It also returns the vote as a canonical
+// text, from which the caller derives the command id. The result ok is false if the voter chose nothing.
+func parseBallot(decision *apiv1.DecisionView, form url.Values) (ballot *eventv1.BallotCast, voteText string, ok bool) {
 	ballot = &eventv1.BallotCast{Participant: form.Get("participant")}
 	if len(decision.Options) > 0 {
-		ballot.Selection, encoded = parseSelection(decision, form)
-		return ballot, encoded, ballot.Selection != nil
+		ballot.Selection, voteText = parseSelection(decision, form)
+		return ballot, voteText, ballot.Selection != nil
 	}
 
 	ballot.Choice, ok = choiceByFormValue[form.Get("choice")]
 	return ballot, form.Get("choice"), ok
 }
 
-// castBallot handles a submitted ballot form. It records the vote and redirects to the page that shows the recorded
-// ballot.
+// castBallot handles a submitted ballot form. It records the vote and redirects to the page that confirms it.
 func castBallot(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {
 		return err
 	}
-	r.PostForm = form // showBallotError reads it
+	r.PostForm = form // kept for showBallotError, which runs if this handler fails
 
 	input, err := loadBallotInput(r)
 	if err != nil {
@@ -95,15 +94,15 @@ func castBallot(r *site.Request) error {
 	}
 
 	decision := input.Decision
-	ballot, encoded, hasChosen := parseBallot(decision, form)
-	id, valid := forms.CommandID(form.Get("command"), ballot.Participant, encoded)
-	mayCast := slices.ContainsFunc(input.Own, func(own *apiv1.OwnBallot) bool {
+	ballot, voteText, hasChosen := parseBallot(decision, form)
+	commandID, isValidForm := forms.CommandID(form.Get("command"), ballot.Participant, voteText)
+	mayCast := slices.ContainsFunc(input.OwnBallots, func(own *apiv1.OwnBallot) bool {
 		return own.Decision == decision.Id && own.Participant == ballot.Participant
 	})
 	switch {
 	case !hasChosen:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/choose"))
-	case !valid || !mayCast:
+	case !isValidForm || !mayCast:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
@@ -115,14 +114,14 @@ func castBallot(r *site.Request) error {
 		command = secretBallotCommand(input, ballot.Participant, ballot)
 	}
 
-	receipt, err := r.API.Command(r.Context(), command, id)
-	if err != nil {
-		return r.Explain(err, http.StatusConflict, func(status int, problem string) error {
-			if decider.CodeOf(err) == "decision/not-open" { // the vote closed in the meantime
+	receipt, castErr := r.API.Command(r.Context(), command, commandID)
+	if castErr != nil {
+		return r.Explain(castErr, http.StatusConflict, func(status int, problem string) error {
+			if decider.CodeOf(castErr) == "decision/not-open" { // the vote closed in the meantime
 				problem = r.Say("page/late")
 			}
-			if current, err := loadBallotInput(r); err == nil { // reload, because the decision may have changed
-				input = current
+			if reloaded, err := loadBallotInput(r); err == nil { // the decision may have changed
+				input = reloaded
 			}
 			return showProblem(status, problem)
 		})
@@ -144,18 +143,20 @@ func secretBallotCommand(input BallotInput, voter string, ballot *eventv1.Ballot
 func showBallotError(r *site.Request, err error) {
 	if refusal := r.Refusal(err); reply.IsTemporary(refusal.Code) {
 		form := r.PostForm
-		if form == nil {
-			form, _ = r.ReadForm(site.SmallForm) // an unreadable form is not from this page
+		if form == nil { // the request failed before the form was read
+			form, _ = r.ReadForm(site.SmallForm) // an unreadable form gets the plain error page below
 		}
 
-		page, ok := ballotRetryPage(r.Locale(), r.Workspace(), r.PathValue("decision"), SubmittedBallot{
+		submitted := SubmittedBallot{
 			Command: form.Get("command"), Participant: form.Get("participant"), Choice: form.Get("choice"),
 			Consent: form.Get("consent"),
-		})
-		if ok && r.OfferRetry(refusal, page) == nil {
-			return
+		}
+		if retryPage, ok := ballotRetryPage(r.Locale(), r.Workspace(), r.PathValue("decision"), submitted); ok {
+			if writeErr := r.OfferRetry(refusal, retryPage); writeErr == nil {
+				return
+			}
 		}
 	}
 
-	r.RefuseAsPage(err)
+	r.RefuseAsPage(err) // the plain error page
 }

@@ -11,9 +11,6 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file renders a decision's charter (the rules that were fixed before the vote) and the follow-up actions that
-// were recorded after the vote.
-
 // Charter renders the rules that were fixed before the vote, such as the voting method, the threshold, the quorum and
 // who must ratify the result.
 func (b Builder) Charter() doc.Block {
@@ -22,61 +19,62 @@ func (b Builder) Charter() doc.Block {
 		return b.Empty("page/no-rule")
 	}
 
-	ballots := b.Say("page/ballots-open")
+	ballotSecrecy := b.Say("page/ballots-open")
 	if charter.Secret {
-		ballots = b.Say("page/ballots-secret")
+		ballotSecrecy = b.Say("page/ballots-secret")
 	}
 
-	var codes []string
-	if !b.Anonymous {
-		codes = describePaperCodes(b.People, b.Decision)
+	var printedCodeNotes []string
+	if !b.Anonymous { // the notes name the voters who got a printed voting code
+		printedCodeNotes = describePaperCodes(b.People, b.Decision)
 	}
 
-	comparableNote := ""
-	if len(b.Decision.Comparable) > 0 {
-		comparableNote = b.Say("page/comparable")
+	secrecyWarning := ""
+	if len(b.Decision.Comparable) > 0 { // comparing the result with a similar earlier vote could expose a ballot
+		secrecyWarning = b.Say("page/comparable")
 	}
 
-	ratification := cmp.Or(b.Label(charter.Ratification), b.Say("ratification/none"))
+	ratificationKind := cmp.Or(b.Label(charter.Ratification), b.Say("ratification/none"))
+	usualRuleSource := b.quoteWithoutAuthor(b.Decision.GetStandingRule().GetSource())
 
-	return doc.Facts(
+	return doc.Facts( // omits the facts that have no value
 		b.Fact("page/method", b.Label(rule.Method)),
-		b.FactLines("page/options", b.options()),
+		b.FactLines("page/options", b.optionTitles()),
 		b.FactLines("page/conditions", b.optionConditions(rule)),
-		b.FactLines("page/standing-rule", doc.OptionalLine(b.Quote("", b.Decision.GetStandingRule().GetSource()))),
+		b.FactLines("page/standing-rule", doc.OptionalLine(usualRuleSource)),
 		b.Fact("page/who-votes", b.Label(charter.GetElectorate().GetRule())),
-		b.Fact("page/holder", b.optionalName(rule.Holder)),
-		b.FactLines("page/threshold", b.thresholds(rule)),
+		b.Fact("page/holder", b.optionalName(rule.Holder)), // who decides alone
+		b.FactLines("page/threshold", b.thresholdLines(rule)),
 		b.FactLines("page/conditions", b.extraConditions(rule)),
 		b.FactLines("page/quorum", b.requiredQuorum(rule)),
 		b.Fact("page/tie", b.tieRuleText(rule)),
-		b.FactLines("page/ratification", []doc.Line{b.ratification(ratification)}),
-		b.Fact("page/precommitted", b.optionalName(charter.PrecommittedBy)),
-		b.Fact("page/ballots", ballots),
-		b.Fact("page/comparable-name", comparableNote),
-		b.FactLines("page/codes", plainLines(codes)),
-		b.Fact("page/role-promised", b.Label(charter.RolePromised)),
-		b.Fact("page/role-asked", b.Label(charter.RoleAsked)),
+		b.FactLines("page/ratification", []doc.Line{b.ratificationLine(ratificationKind)}),
+		b.Fact("page/precommitted", b.optionalName(charter.PrecommittedBy)), // who promised to follow the result
+		b.Fact("page/ballots", ballotSecrecy),
+		b.Fact("page/comparable-name", secrecyWarning),
+		b.FactLines("page/codes", plainLines(printedCodeNotes)),
+		b.Fact("page/role-promised", b.Label(charter.RolePromised)), // to service users
+		b.Fact("page/role-asked", b.Label(charter.RoleAsked)),       // by service users
 		b.Fact("page/implementer", b.optionalName(charter.Implementer)),
 		b.Fact("page/due", b.FormatDay(charter.Due)),
 	)
 }
 
-// ratification formats the kind of ratification that a decision needs, followed by who ratifies it. On public pages
-// Quote returns nil, so the ratifier is omitted, because the text may be a person's name.
-func (b Builder) ratification(kind string) doc.Line {
-	if ratifier := b.Quote("", b.Decision.Ratifier); ratifier != nil {
+// ratificationLine formats the kind of ratification that a decision needs, followed by who ratifies it. Public pages
+// omit the ratifier, because that free text may be a person's name.
+func (b Builder) ratificationLine(kind string) doc.Line {
+	if ratifier := b.quoteWithoutAuthor(b.Decision.Ratifier); ratifier != nil { // nil on public pages
 		return append(doc.Plain(kind+": "), ratifier...)
 	}
 	return doc.Plain(kind)
 }
 
 // optionalName returns the name of a participant, or "" for no participant.
-func (b Builder) optionalName(id string) string {
-	if id == "" {
+func (b Builder) optionalName(participantID string) string {
+	if participantID == "" {
 		return ""
 	}
-	return b.Name(id)
+	return b.Name(participantID)
 }
 
 // usesThreshold reports whether the rule compares the number of votes with a threshold. The other methods require
@@ -85,16 +83,18 @@ func usesThreshold(rule *eventv1.Rule) bool {
 	return rule.Method == eventv1.Method_METHOD_MAJORITY || rule.Method == eventv1.Method_METHOD_CONSTITUENCIES
 }
 
-// thresholds describes the majorities that a rule requires: one line per constituency that votes separately, and one
-// for the overall threshold if there is one.
-func (b Builder) thresholds(rule *eventv1.Rule) (lines []doc.Line) {
-	for _, part := range rule.Constituencies {
-		threshold := ruletext.Threshold(string(b.Locale), part.Threshold, part.Base)
-		lines = append(lines, doc.Plain(b.Constituencies(part.Of)+": "+threshold))
+// thresholdLines describes the majorities that a voting rule requires. There is one line for each bloc of stakeholder
+// groups that votes separately, and one line for the overall threshold if the rule has one.
+func (b Builder) thresholdLines(rule *eventv1.Rule) (lines []doc.Line) {
+	for _, bloc := range rule.Constituencies {
+		groupNames := b.Constituencies(bloc.Of)
+		thresholdText := ruletext.Threshold(string(b.Locale), bloc.Threshold, bloc.Base)
+		lines = append(lines, doc.Plain(groupNames+": "+thresholdText))
 	}
 
-	byConstituency := rule.Method == eventv1.Method_METHOD_CONSTITUENCIES
-	if rule.Method == eventv1.Method_METHOD_MAJORITY || (byConstituency && rule.Threshold != nil) {
+	isPlainMajority := rule.Method == eventv1.Method_METHOD_MAJORITY
+	hasBlocsAndOverallThreshold := rule.Method == eventv1.Method_METHOD_CONSTITUENCIES && rule.Threshold != nil
+	if isPlainMajority || hasBlocsAndOverallThreshold {
 		lines = append(lines, doc.Plain(ruletext.Threshold(string(b.Locale), rule.Threshold, rule.Base)))
 	}
 
@@ -104,24 +104,25 @@ func (b Builder) thresholds(rule *eventv1.Rule) (lines []doc.Line) {
 // extraConditions describes a rule's requirements other than its threshold: vetoes, people whose support is required,
 // and a minimum number of supporters.
 func (b Builder) extraConditions(rule *eventv1.Rule) []doc.Line {
-	return plainLines(ruletext.Conditions(
-		string(b.Locale), b.Names(rule.Veto), b.Names(rule.RequiresFor), rule.MinMembersFor,
-	))
+	vetoHolders, requiredSupporters := b.Names(rule.Veto), b.Names(rule.RequiresFor)
+	return plainLines(ruletext.Conditions(string(b.Locale), vetoHolders, requiredSupporters, rule.MinMembersFor))
 }
 
 // requiredQuorum describes the quorum that a rule requires. Some rules allow a "second call", which repeats the vote
 // after a missed quorum. The quorum of the second call is then described too.
 func (b Builder) requiredQuorum(rule *eventv1.Rule) (lines []doc.Line) {
-	if rule.Call == decision.SecondCall {
+	if rule.Call == decision.SecondCall { // this vote is itself the repeat
 		lines = append(lines, doc.Plain(b.Say("outcome_reason/second_call")+"."))
 	}
 
 	lines = append(lines, b.quorumLines(rule.Quorum)...)
-	if len(lines) == 0 || rule.SecondCall == nil {
-		return b.addRequiredAttendance(rule, lines)
+	describesSecondCall := len(lines) > 0 && rule.SecondCall != nil
+	lines = b.addRequiredAttendance(rule, lines)
+	if !describesSecondCall {
+		return lines
 	}
 
-	lines = append(b.addRequiredAttendance(rule, lines), b.Plain("page/second-call"))
+	lines = append(lines, b.Plain("page/second-call"))
 	if delayMinutes := rule.SecondCall.AfterMinutes; delayMinutes > 0 {
 		lines = append(lines, b.Plain("page/second-call-after", "n", delayMinutes))
 	}
@@ -148,9 +149,10 @@ func plainLines(sentences []string) (lines []doc.Line) {
 // addRequiredAttendance appends a line for each stakeholder group that has a minimum attendance. If the result would be
 // empty, it returns a sentence saying that no quorum applies.
 func (b Builder) addRequiredAttendance(rule *eventv1.Rule, lines []doc.Line) []doc.Line {
-	for _, part := range rule.Constituencies {
-		if part.MinPresent > 0 && len(part.Of) > 0 {
-			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), b.Constituency(part.Of[0]), part.MinPresent)))
+	for _, bloc := range rule.Constituencies {
+		if groupCodes := bloc.Of; bloc.MinPresent > 0 && len(groupCodes) > 0 {
+			firstGroupName := b.Constituency(groupCodes[0])
+			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), firstGroupName, bloc.MinPresent)))
 		}
 	}
 
@@ -158,36 +160,36 @@ func (b Builder) addRequiredAttendance(rule *eventv1.Rule, lines []doc.Line) []d
 		return lines
 	}
 	if b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		return []doc.Line{b.Plain("page/quorum-none")}
+		return []doc.Line{b.Plain("page/quorum-none")} // in the past tense
 	}
 
 	return []doc.Line{b.Plain("page/quorum-none-now")}
 }
 
-// tieRuleText describes how the rule breaks a tie. It returns "" for voting methods that cannot have a tie.
+// tieRuleText describes how the rule breaks a tie. It returns "" for voting methods without a threshold.
 func (b Builder) tieRuleText(rule *eventv1.Rule) string {
 	if !usesThreshold(rule) {
 		return ""
 	}
 
-	tie := cmp.Or(rule.Tie, eventv1.Tie_TIE_STATUS_QUO)
-	text := b.Label(tie)
-	if tie == eventv1.Tie_TIE_CHAIR && rule.Chair != "" && !b.Anonymous {
+	tieBreak := cmp.Or(rule.Tie, eventv1.Tie_TIE_STATUS_QUO)
+	text := b.Label(tieBreak)
+	hasNamedChair := tieBreak == eventv1.Tie_TIE_CHAIR && rule.Chair != ""
+	if hasNamedChair && !b.Anonymous {
 		text += " (" + b.Name(rule.Chair) + ")"
 	}
 
 	return text
 }
 
-// Acts lists the follow-up actions that were recorded for the decision, such as objections, ratification and
-// implementation, in chronological order.
+// Acts lists the decision's follow-up actions, such as objections, ratification and implementation, oldest first.
 func (b Builder) Acts() []doc.Block {
 	var items []doc.Line
-	for _, a := range b.Decision.Acts {
-		if b.Anonymous && slices.Contains(objectionKinds, a.Act.GetKind()) {
-			continue
+	for _, followUp := range b.Decision.Acts {
+		if b.Anonymous && slices.Contains(objectionKinds, followUp.Act.GetKind()) {
+			continue // an objection reveals a person's vote, so public pages omit it
 		}
-		items = append(items, b.followUpLine(a))
+		items = append(items, b.followUpLine(followUp))
 	}
 	return []doc.Block{b.BulletsOr(items, "page/no-acts")}
 }
@@ -213,65 +215,67 @@ func (b Builder) followUpLine(view *apiv1.ActView) doc.Line {
 // followUpDetails describes who took a follow-up action on the decision, with what effect and why. Each sentence starts
 // with a space, so that the result can be appended to a line.
 func (b Builder) followUpDetails(view *apiv1.ActView) (line doc.Line) {
-	act := view.Act
+	action := view.Act
 	addSentence := func(text string) { line = line.Add(" " + text) }
 	if !b.Anonymous {
-		if act.GetBy() != "" {
-			addSentence(b.Say("page/act-by", "who", b.Name(act.By)))
+		if action.GetBy() != "" {
+			addSentence(b.Say("page/act-by", "who", b.Name(action.By)))
 		}
-		if act.GetObjector() != "" {
-			addSentence(b.Say("page/act-objector", "who", b.Name(act.Objector)))
+		if action.GetObjector() != "" {
+			addSentence(b.Say("page/act-objector", "who", b.Name(action.Objector)))
 		}
-		if act.GetOwner() != "" {
-			addSentence(b.Say("page/act-owner", "who", b.Name(act.Owner)))
+		if action.GetOwner() != "" { // the person who must implement the decision
+			addSentence(b.Say("page/act-owner", "who", b.Name(action.Owner)))
 		}
 	}
 
-	if act.GetByElectorate() {
+	if action.GetByElectorate() { // the original voters took the action together
 		addSentence(b.Say("page/by-electorate"))
 	}
 
-	kind := act.GetKind()
-	switch {
-	case kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && act.SameAsOutcome:
-		addSentence(b.Say("page/act-same"))
-	case kind == eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		addSentence(b.Say("page/act-other"))
-	case kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED && act.AllowedByRule:
-		addSentence(b.Say("page/act-allowed"))
-	case kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		addSentence(b.Say("page/act-not-allowed"))
+	switch action.GetKind() {
+	case eventv1.ActKind_ACT_KIND_FINAL_ACT: // an authority's formal ruling, which may differ from the vote
+		if action.SameAsOutcome {
+			addSentence(b.Say("page/act-same"))
+		} else {
+			addSentence(b.Say("page/act-other"))
+		}
+	case eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
+		if action.AllowedByRule {
+			addSentence(b.Say("page/act-allowed"))
+		} else {
+			addSentence(b.Say("page/act-not-allowed"))
+		}
 	}
 
-	if act.GetDue() != "" {
-		addSentence(b.Say("page/act-due", "day", b.FormatDay(act.Due)))
+	if action.GetDue() != "" {
+		addSentence(b.Say("page/act-due", "day", b.FormatDay(action.Due)))
 	}
 
-	author := act.GetBy()
-	if act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
-		author = act.GetObjector() // a proxy holder or a facilitator may have entered it
+	reasonAuthor := action.GetBy()
+	if action.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
+		reasonAuthor = action.GetObjector() // By may be a proxy holder or facilitator who only entered the objection
 	}
-	if quotedReason := b.Quote(author, view.Reason); quotedReason != nil {
+	if quotedReason := b.Quote(reasonAuthor, view.Reason); quotedReason != nil {
 		line = line.Add(" "+b.Say("page/because")+" ", quotedReason...)
 	}
 
 	return line
 }
 
-// describePaperCodes returns a sentence for each printed voting code that was issued for the decision: who received it,
-// from whom and when.
+// describePaperCodes returns a sentence for each printed voting code of the decision: who got it, from whom and when.
 func describePaperCodes(people doc.People, decision *apiv1.DecisionView) (descriptions []string) {
 	for _, code := range decision.PaperCodes {
-		key, issuer := "page/code-given", people.Name(code.GivenBy)
+		recipient, issuer := people.Name(code.Participant), people.Name(code.GivenBy)
 		if code.GivenBy == "" {
 			issuer = people.Say("page/code-by-operator")
 		}
-		if code.Ended {
-			key = "page/code-ended"
+		textKey := "page/code-given"
+		if code.Ended { // the code is no longer valid
+			textKey = "page/code-ended"
 		}
-		descriptions = append(
-			descriptions, people.Say(key, "who", people.Name(code.Participant), "by", issuer, "when", people.Moment(code.At)),
-		)
+		issuedAt := people.Moment(code.At)
+		descriptions = append(descriptions, people.Say(textKey, "who", recipient, "by", issuer, "when", issuedAt))
 	}
 
 	return descriptions

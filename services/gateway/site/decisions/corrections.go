@@ -9,8 +9,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file renders the corrections that were made to a decision after its vote, and evaluators' questions about the
-// decision with their answers. Public pages show neither, because the texts may contain names.
+// Public pages show neither corrections nor evaluators' questions, because their texts may contain names.
 
 // correctionsSection returns a section that lists each later correction of the decision, with its author, its reason,
 // and the old and new values. It returns nil on public pages.
@@ -20,20 +19,22 @@ func (b Builder) correctionsSection() (blocks []doc.Block) {
 	}
 
 	for _, correction := range b.Decision.RecordCorrections {
-		author := b.Say("page/correction-operator")
+		var author string
 		switch {
 		case correction.By != "":
 			author = b.Name(correction.By)
-		case correction.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
+		case correction.Capacity == eventv1.Capacity_CAPACITY_IMPORT: // made by importing minutes
 			author = b.Say("page/correction-import")
+		default:
+			author = b.Say("page/correction-operator")
+		}
+
+		reason := b.Quote(correction.By, correction.Reason)
+		if reason == nil {
+			reason = b.Plain("page/inquiry-gone") // "The text was erased."
 		}
 
 		line := doc.Plain(b.Say("page/correction-when", "when", b.Moment(correction.RecordedAt), "by", author) + " ")
-		reason := b.Quote(correction.By, correction.Reason)
-		if reason == nil {
-			reason = b.Plain("page/inquiry-gone")
-		}
-
 		if correction.WithoutReason {
 			line = line.Add(b.Say("page/correction-no-reason"))
 		} else {
@@ -52,45 +53,52 @@ func (b Builder) correctionsSection() (blocks []doc.Block) {
 // correctedFieldsTable returns a table with the old and new value of each field that a correction changed.
 func (b Builder) correctedFieldsTable(c *apiv1.CorrectionView) *doc.Table {
 	table := b.Table("page/correction-what", "page/correction-field", "page/correction-before", "page/correction-after")
-	addRow := func(key string, changed bool, format func(string) doc.Line, before, after string) {
+	addRow := func(labelKey string, format func(string) doc.Line, before, after string) {
 		cell := func(text string) doc.Line {
 			if text == "" {
 				return doc.Plain("–")
 			}
 			return format(text)
 		}
-		if changed {
-			table.AddRow(b.Plain(key), cell(before), cell(after))
-		}
+		table.AddRow(b.Plain(labelKey), cell(before), cell(after))
 	}
 
-	addRow("page/correction-question", c.QuestionBefore != c.QuestionAfter, doc.OwnWords,
-		c.QuestionBefore, c.QuestionAfter)
-	addRow("page/outcome", c.OutcomeBefore != c.OutcomeAfter, doc.Plain, b.Label(c.OutcomeBefore), b.Label(c.OutcomeAfter))
-	addRow("page/votes", c.TallyBefore != nil || c.TallyAfter != nil, doc.Plain,
-		b.tallyText(c.TallyBefore), b.tallyText(c.TallyAfter))
-	addRow("page/charter", c.RuleChanged, doc.Plain, b.ruleText(c.RuleBefore), b.ruleText(c.RuleAfter))
-	addRow("page/ratification", c.RatificationBefore != c.RatificationAfter, doc.Plain,
-		b.Label(c.RatificationBefore), b.Label(c.RatificationAfter))
-	addRow("page/precommitted", c.PrecommittedBefore != c.PrecommittedAfter, doc.Plain,
-		b.optionalName(c.PrecommittedBefore), b.optionalName(c.PrecommittedAfter))
+	if c.QuestionBefore != c.QuestionAfter {
+		addRow("page/correction-question", doc.OwnWords, c.QuestionBefore, c.QuestionAfter)
+	}
+	if c.OutcomeBefore != c.OutcomeAfter {
+		addRow("page/outcome", doc.Plain, b.Label(c.OutcomeBefore), b.Label(c.OutcomeAfter))
+	}
+	if c.TallyBefore != nil || c.TallyAfter != nil {
+		addRow("page/votes", doc.Plain, b.tallyText(c.TallyBefore), b.tallyText(c.TallyAfter))
+	}
+	if c.RuleChanged {
+		addRow("page/charter", doc.Plain, b.ruleText(c.RuleBefore), b.ruleText(c.RuleAfter))
+	}
+	if c.RatificationBefore != c.RatificationAfter {
+		addRow("page/ratification", doc.Plain, b.Label(c.RatificationBefore), b.Label(c.RatificationAfter))
+	}
+	if c.PrecommittedBefore != c.PrecommittedAfter { // the person who promised to follow the result
+		addRow("page/precommitted", doc.Plain, b.optionalName(c.PrecommittedBefore), b.optionalName(c.PrecommittedAfter))
+	}
 
 	return table
 }
 
-// ruleText describes a rule in one paragraph.
+// ruleText describes a voting rule in one paragraph of plain text.
 func (b Builder) ruleText(rule *eventv1.Rule) string {
 	if rule == nil {
 		return ""
 	}
 
 	sentences := []string{b.Label(rule.Method)}
-	if rule.Holder != "" {
-		sentences = append(sentences, b.Name(rule.Holder))
+	if soleDeciderID := rule.Holder; soleDeciderID != "" {
+		sentences = append(sentences, b.Name(soleDeciderID))
 	}
 
-	for _, l := range slices.Concat(b.thresholds(rule), b.extraConditions(rule), b.quorumLines(rule.Quorum)) {
-		for _, piece := range l {
+	requirements := slices.Concat(b.thresholdLines(rule), b.extraConditions(rule), b.quorumLines(rule.Quorum))
+	for _, line := range requirements {
+		for _, piece := range line {
 			sentences = append(sentences, strings.TrimSuffix(piece.Text, "."))
 		}
 	}
@@ -98,30 +106,29 @@ func (b Builder) ruleText(rule *eventv1.Rule) string {
 	return strings.Join(sentences, ". ")
 }
 
-// inquiries returns a section with evaluators' questions about the decision and the group's answers. It returns nil on
-// public pages.
-func (b Builder) inquiries() []doc.Block {
+// inquiriesSection lists evaluators' questions about the decision and the group's answers. It returns nil on public
+// pages.
+func (b Builder) inquiriesSection() (blocks []doc.Block) {
 	if b.Anonymous || len(b.Decision.Inquiries) == 0 {
 		return nil
 	}
 
-	var blocks []doc.Block
-
 	labelledText := func(label, text string) doc.Block {
 		line := doc.Plain(label + ": ")
-		if text == "" {
+		if text == "" { // the text was erased
 			return doc.Paragraph(line.Add(b.Say("page/inquiry-gone")))
 		}
 		return doc.Paragraph(append(line, doc.OwnWords(text)...))
 	}
 
 	for _, inquiry := range b.Decision.Inquiries {
-		blocks = append(blocks, labelledText(b.Say("page/inquiry-asked", "day", b.Date(inquiry.AskedAt)), inquiry.Text))
+		questionLabel := b.Say("page/inquiry-asked", "day", b.Date(inquiry.AskedAt))
+		blocks = append(blocks, labelledText(questionLabel, inquiry.Text))
 		if inquiry.AnsweredAt == nil {
 			blocks = append(blocks, b.Note("page/inquiry-waits"))
 		} else {
-			label := b.Say("page/inquiry-answer", "day", b.Date(inquiry.AnsweredAt))
-			blocks = append(blocks, labelledText(label, inquiry.Answer))
+			answerLabel := b.Say("page/inquiry-answer", "day", b.Date(inquiry.AnsweredAt))
+			blocks = append(blocks, labelledText(answerLabel, inquiry.Answer))
 		}
 	}
 

@@ -15,30 +15,23 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file builds the page of a decision, which shows its state, its text, its timeline and the participants' roles.
-// The voting rule, the votes and the evidence follow in collapsed sections. The meeting's minutes reuse the same
-// sections.
-
 // Input is the data for the page of a decision.
 type Input struct {
-	// Workspace is the id of the department.
 	Workspace string
 	Decision  *apiv1.DecisionView
-	// Initiative contains the title and the participants.
+	// Initiative is the working group that takes the decision, with its title and participants.
 	Initiative *apiv1.InitiativeView
 	// Origin says who proposed the agenda item and in which meeting it was discussed.
 	Origin *apiv1.DecisionOrigin
-	// Roles lists the role that each person and stakeholder group had in the decision. Rules is the version of the
-	// rules that computed them.
-	Roles []*apiv1.Judgement
-	Rules string
+	// Roles lists the role that each person and stakeholder group had in the decision.
+	Roles            []*apiv1.Judgement
+	RoleRulesVersion string
 	// Me is the reader's participant id, or "" if the reader is not a participant.
 	Me string
 	// Public is true if anyone may read the page. It then contains no names of people.
 	Public bool
-	// CanAct is true if the reader may take part in the group. Leads is true if the reader leads the decision's
-	// meeting.
-	CanAct, Leads bool
+	// MayTakePart is true if the reader may take part in the group. Leads is true if the reader leads the meeting.
+	MayTakePart, Leads bool
 	// ReplacementID is the id of the open vote that replaces this one if it was cancelled. It is empty unless the
 	// reader may vote in the replacement.
 	ReplacementID string
@@ -46,14 +39,12 @@ type Input struct {
 
 // Page is the page of a decision.
 type Page struct {
-	Status      *doc.Status
-	Title, Lead string
-	// Top contains the blocks above the timeline: warnings, the full proposal, and the management's reason for a
-	// rejection.
-	Top []doc.Block
-	// Main links to the reader's main action, such as voting. NoScriptHref replaces its URL in browsers without
-	// JavaScript, and may be empty.
-	Main         doc.Link
+	Status              *doc.Status
+	Title, StateSummary string
+	// Notices appear above the timeline: warnings, the full proposal, and the management's reason for a rejection.
+	Notices []doc.Block
+	// MainAction is the primary button, such as "Vote". NoScriptHref, if set, is its URL in browsers without JavaScript.
+	MainAction   doc.Link
 	NoScriptHref string
 	// Steps is the decision's timeline.
 	Steps []timelineStep
@@ -72,7 +63,7 @@ type sidePanelRole struct {
 
 var pageTemplate = doc.NewTemplate(templates, "decision.html")
 
-// Render writes the page.
+// Render writes the page as HTML.
 func (p Page) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, pageTemplate, doc.Head{Title: p.Title}, p)
 }
@@ -81,19 +72,23 @@ func (p Page) Render(w io.Writer, frame doc.Frame) error {
 func Decision(loc doc.Locale, input Input) Page {
 	b := newBuilder(loc, input)
 	page := Page{
-		Status: loc.Status(feedv1.State(b.Decision)), Title: b.title(), Lead: b.stateSummary(), Top: b.topNotices(),
-		Steps: b.timeline(input.Origin), Roles: b.sidePanelRoles(input.Me), Details: b.detailSections(input),
+		Status: loc.Status(feedv1.State(b.Decision)), Title: b.title(), StateSummary: b.stateSummary(),
+		Notices: b.topNotices(), Steps: b.timeline(input.Origin), Roles: b.sidePanelRoles(input.Me),
+		Details: b.detailSections(input),
 	}
 	if !input.Public {
-		page.addActions(loc, input)
+		page.setMainAction(loc, input)
+		page.addLinks(loc, input)
 	}
 
-	doc.SetLevels(page.Top, 2)
+	doc.SetLevels(page.Notices, 2) // sections start at <h2>
 	return page
 }
 
-// newBuilder returns the Builder for a decision's page. For a public page it hides all names, and keeps only the roles
-// that may be published.
+// decisionPath returns the URL path that all pages of a decision begin with.
+func decisionPath(workspace, decisionID string) string { return "/w/" + workspace + "/d/" + decisionID }
+
+// newBuilder returns the Builder for a decision's page. For a public page it hides names and unpublishable roles.
 func newBuilder(loc doc.Locale, input Input) Builder {
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
 	people.Anonymous = input.Public
@@ -108,7 +103,8 @@ func newBuilder(loc doc.Locale, input Input) Builder {
 
 // title returns the decision's text, or the word "Decision" if the text is empty.
 func (b Builder) title() string {
-	return cmp.Or(typed.Own(feedv1.Wording(b.Decision)), b.Say("page/decision"))
+	wording := typed.Own(feedv1.Wording(b.Decision)) // Own isolates right-to-left text
+	return cmp.Or(wording, b.Say("page/decision"))
 }
 
 // stateExplanationKeys maps each state of a decision to the catalogue key of the sentence that explains it.
@@ -122,21 +118,22 @@ var stateExplanationKeys = map[decision.Status]string{
 	decision.StatusNotDone: "page/means-not-done", decision.StatusStruck: "page/struck",
 }
 
-// stateSummary explains the decision's current state in a sentence. If the next step has a deadline, a second sentence
-// gives it.
+// stateSummary explains the decision's current state in a sentence, followed by the next step's deadline, if any.
 func (b Builder) stateSummary() string {
-	key, summary := stateExplanationKeys[decision.Status(feedv1.State(b.Decision))], b.Decision.Summary
-	if key == "" || b.Decision.Stopped || b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
-		return b.State()
+	key := stateExplanationKeys[decision.Status(feedv1.State(b.Decision))]
+	wasInterrupted := b.Decision.Stopped || b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED
+	if key == "" || wasInterrupted {
+		return b.State() // describes the phase of the vote instead
 	}
 
-	switch sentence, day := b.Say(key), b.FormatDay(summary.GetUntil()); {
-	case day == "":
-		return sentence
-	case summary.Late:
-		return sentence + " " + b.Say("page/deadline-was", "day", day)
+	explanation, deadline := b.Say(key), b.FormatDay(b.Decision.Summary.GetUntil())
+	switch {
+	case deadline == "":
+		return explanation
+	case b.Decision.Summary.Late:
+		return explanation + " " + b.Say("page/deadline-was", "day", deadline)
 	default:
-		return sentence + " " + b.Say("page/deadline-is", "day", day)
+		return explanation + " " + b.Say("page/deadline-is", "day", deadline)
 	}
 }
 
@@ -144,27 +141,31 @@ func (b Builder) stateSummary() string {
 // rejection, warnings about disputes and corrections, and the full proposal.
 func (b Builder) topNotices() (blocks []doc.Block) {
 	view := b.Decision
-	if slices.ContainsFunc(view.Options, func(o *apiv1.OptionView) bool { return o.Place > 0 }) {
-		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: b.Labelled("page/chosen", b.Result()...), Class: "lead"}})
+	if slices.ContainsFunc(view.Options, isWinner) {
+		winners := b.Labelled("page/chosen", b.Result()...)
+		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: winners, Class: "lead"}})
 	}
 
-	if reason := b.Quote("", view.Confirmation.GetReason()); reason != nil && !view.Confirmation.Confirmed {
-		line := append(doc.Strong(b.Say("page/refusal-reason")+" "), reason...)
+	managementReason := b.quoteWithoutAuthor(view.Confirmation.GetReason())
+	if managementReason != nil && !view.Confirmation.Confirmed {
+		line := append(doc.Strong(b.Say("page/refusal-reason")+" "), managementReason...)
 		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: line, Class: "panel stop"}})
 	}
 
 	blocks = append(blocks, b.DisputeWarnings()...)
-	if removals := b.Removals(); removals != "" && !b.Anonymous {
-		blocks = append(blocks, doc.Notice(removals))
+	if b.Anonymous { // a public page says only that it omits individuals
+		return append(blocks, b.Note("page/public-what"))
 	}
-	if len(view.RecordCorrections) > 0 && !b.Anonymous {
+
+	if removedMembersWarning := b.Removals(); removedMembersWarning != "" {
+		blocks = append(blocks, doc.Notice(removedMembersWarning))
+	}
+	if len(view.RecordCorrections) > 0 {
 		blocks = append(blocks, b.Notice("page/corrected-see-below"))
 	}
 
 	switch {
-	case b.Anonymous:
-		return append(blocks, b.Note("page/public-what"))
-	case view.Proposal != "" && view.Proposal != feedv1.Wording(view):
+	case view.Proposal != "" && view.Proposal != feedv1.Wording(view): // the page's title is not the full proposal
 		return append(blocks, b.Proposal("proposal"))
 	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
 		return append(blocks, b.newRoundNotes()...)
@@ -173,17 +174,26 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 	return blocks
 }
 
+// quoteWithoutAuthor returns a user-written text for display, without checking any author's consent. It returns nil if
+// the text is empty or the page is public.
+func (b Builder) quoteWithoutAuthor(text string) doc.Line { return b.Quote("", text) }
+
 // sidePanelRoles returns up to two roles for the side panel: the reader's own role, and the role of service users as a
 // group. readerID is the reader's participant id.
 func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
-	add := func(key string, matches func(*apiv1.Judgement) bool) {
+	addFirstMatch := func(labelKey string, matches func(*apiv1.Judgement) bool) {
 		if i := slices.IndexFunc(b.Roles, matches); i >= 0 {
-			roles = append(roles, sidePanelRole{b.Say(key), b.RoleName(b.Roles[i].Role), doc.Plain(b.reason(b.Roles[i]))})
+			judgement := b.Roles[i]
+			roles = append(roles, sidePanelRole{
+				Label: b.Say(labelKey), Role: b.RoleName(judgement.Role), Reason: doc.Plain(b.roleReason(judgement)),
+			})
 		}
 	}
 
-	add("page/your-role", func(j *apiv1.Judgement) bool { return readerID != "" && j.Participant == readerID })
-	add("page/group-users-role", func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict })
+	isReader := func(j *apiv1.Judgement) bool { return readerID != "" && j.Participant == readerID }
+	isServiceUsers := func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict }
+	addFirstMatch("page/your-role", isReader)
+	addFirstMatch("page/group-users-role", isServiceUsers)
 
 	return roles
 }
@@ -191,23 +201,25 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 // detailSections returns the collapsible sections below a decision's timeline: votes, roles, sources and corrections,
 // evaluators' questions, and technical ids. Empty sections are omitted.
 func (b Builder) detailSections(input Input) (folds []doc.Fold) {
-	add := func(key string, blocks ...doc.Block) {
+	addFold := func(titleKey string, blocks ...doc.Block) {
 		if len(blocks) > 0 {
-			doc.SetLevels(blocks, 3)
-			folds = append(folds, doc.Fold{Title: b.Say(key), Blocks: blocks})
+			doc.SetLevels(blocks, 3) // sections start at <h3>
+			folds = append(folds, doc.Fold{Title: b.Say(titleKey), Blocks: blocks})
 		}
 	}
 
-	add("page/details-votes", b.Section("outcome", "page/outcome", b.Outcome()...),
-		b.Section("charter", "page/charter", b.Charter()), b.Section("electorate", "page/electorate", b.Electorate()...))
+	addFold("page/details-votes",
+		b.Section("outcome", "page/outcome", b.Outcome()...),
+		b.Section("charter", "page/charter", b.Charter()), // the voting rules
+		b.Section("electorate", "page/electorate", b.Electorate()...))
 	if len(b.Roles) > 0 {
-		add("page/details-roles", b.GroupRoles("")...)
+		addFold("page/details-roles", b.GroupRoles("")...) // without a row for the reader
 	}
-	add("page/details-record", slices.Concat(
-		b.overviewWithMinutesLink(input), b.sources(input.Workspace), b.objections(), b.correctionsSection(),
+	addFold("page/details-record", slices.Concat(
+		b.overviewWithMinutesLink(input), b.sourcesSection(input.Workspace), b.objectionsSection(), b.correctionsSection(),
 	)...)
-	add("page/details-inquiries", b.inquiries()...)
-	add("page/details-codes", b.technicalIDs(input))
+	addFold("page/details-inquiries", b.inquiriesSection()...)
+	addFold("page/details-codes", b.technicalIDs(input))
 
 	return folds
 }
@@ -215,29 +227,31 @@ func (b Builder) detailSections(input Input) (folds []doc.Fold) {
 // Overview returns a list with the decision's group, meeting and phase. A public page shows the meeting's date but not
 // its title, because a title may contain a person's name.
 func (b Builder) Overview(input Input) doc.Block {
-	session := input.Origin.GetSession()
-	for _, listed := range input.Initiative.GetSessions() {
-		if listed.Id == doc.SessionOf(b.Decision.Id) {
-			session = listed
+	// Prefer the meeting in which the vote took place. Otherwise use the meeting that discussed the agenda item.
+	meeting := input.Origin.GetSession()
+	for _, candidate := range input.Initiative.GetSessions() {
+		if candidate.Id == doc.SessionOf(b.Decision.Id) {
+			meeting = candidate
 		}
 	}
 
-	var meeting doc.Line
-	if session != nil {
-		meeting = doc.Plain(b.Date(doc.SessionStart(session)))
-		if !input.Public && session.Title != "" {
-			meeting = doc.OwnWords(session.Title).Add(" – ", meeting...)
+	var meetingLine doc.Line
+	if meeting != nil {
+		meetingLine = doc.Plain(b.Date(doc.SessionStart(meeting)))
+		if !input.Public && meeting.Title != "" {
+			meetingLine = doc.OwnWords(meeting.Title).Add(" – ", meetingLine...)
 		}
 	}
 
+	groupTitle := input.Initiative.GetInitiative().GetTitle()
 	return doc.Facts(
-		b.FactWords("page/frame-group", input.Initiative.GetInitiative().GetTitle()),
-		b.FactLines("page/session", doc.OptionalLine(meeting)), b.Fact("page/state", b.State()),
+		b.FactWords("page/frame-group", groupTitle),
+		b.FactLines("page/session", doc.OptionalLine(meetingLine)),
+		b.Fact("page/state", b.State()),
 	)
 }
 
-// overviewWithMinutesLink returns the decision's Overview, followed by a link to the meeting's minutes unless the page
-// is public.
+// overviewWithMinutesLink returns the decision's Overview and, unless the page is public, a link to the minutes.
 func (b Builder) overviewWithMinutesLink(input Input) []doc.Block {
 	blocks := []doc.Block{b.Overview(input)}
 	if !input.Public {
@@ -248,13 +262,13 @@ func (b Builder) overviewWithMinutesLink(input Input) []doc.Block {
 	return blocks
 }
 
-// objections returns a section that lists when each objection was raised and how it was handled. The timeline shows
-// only the resulting changes to the proposal. Public pages have no such section.
-func (b Builder) objections() []doc.Block {
+// objectionsSection lists when each objection to the proposal was raised and how it was handled. It returns nil on
+// public pages.
+func (b Builder) objectionsSection() []doc.Block {
 	var lines []doc.Line
-	for _, act := range b.Decision.Acts {
-		if !b.Anonymous && slices.Contains(objectionKinds, act.Act.GetKind()) {
-			lines = append(lines, b.followUpLine(act))
+	for _, followUp := range b.Decision.Acts {
+		if !b.Anonymous && slices.Contains(objectionKinds, followUp.Act.GetKind()) {
+			lines = append(lines, b.followUpLine(followUp))
 		}
 	}
 	return b.OptionalList("objections", "page/details-objections", lines)
@@ -262,66 +276,81 @@ func (b Builder) objections() []doc.Block {
 
 // technicalIDs lists the decision's id and the codes of its state and roles, as they appear in exports and the API.
 func (b Builder) technicalIDs(input Input) doc.Block {
-	var roles []doc.Line
-	for _, j := range rolesInDisplayOrder(b.Roles) {
-		if j.Participant == "" {
-			roles = append(roles, doc.Plain(strings.Join([]string{j.Who, j.Role, "R" + doc.Itoa(j.Rule), j.Reason}, " · ")))
+	var groupRoleLines []doc.Line
+	for _, judgement := range rolesInDisplayOrder(b.Roles) {
+		if judgement.Participant == "" { // a stakeholder group, not a person
+			ruleID := "R" + doc.Itoa(judgement.Rule)
+			codes := []string{judgement.Who, judgement.Role, ruleID, judgement.Reason}
+			groupRoleLines = append(groupRoleLines, doc.Plain(strings.Join(codes, " · ")))
 		}
 	}
 
 	return doc.Facts(
 		b.Fact("page/code-id", b.Decision.Id), b.Fact("page/state", feedv1.State(b.Decision)),
-		b.Fact("page/code-rules", input.Rules), b.FactLines("page/code-roles", roles),
+		b.Fact("page/code-rules", input.RoleRulesVersion), b.FactLines("page/code-roles", groupRoleLines),
 	)
 }
 
-// addActions sets the page's primary button and secondary links. They depend on the decision's state and the reader's
-// permissions.
-func (p *Page) addActions(loc doc.Locale, input Input) {
+// setMainAction sets the page's primary button, which depends on the decision's state and the reader's permissions.
+func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	view := input.Decision
-	address, state := "/w/"+input.Workspace+"/d/"+view.Id, decision.Status(feedv1.State(view))
-	link := func(key, path string) doc.Link { return doc.Link{Text: loc.Say(key), Href: address + path} }
-	isClosed := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
-	isImplementer := input.Me != "" && implementer(view) == input.Me
+	basePath := decisionPath(input.Workspace, view.Id)
+	isParticipant := input.Me != ""
+	acceptsBallots := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !view.Stopped
 	awaitsManagement := view.Summary.GetWaitsFor() == decision.NextStepConfirmation
+	managementRefused := decision.Status(feedv1.State(view)) == decision.StatusRefused
+	replacementLink := replacementVoteLink(loc, input.Workspace, input.ReplacementID)
+
+	switch {
+	case len(replacementLink) > 0: // this vote was cancelled, and another one is open
+		p.MainAction = doc.Link{Text: replacementLink[0].Text, Href: replacementLink[0].Href}
+	case acceptsBallots && isParticipant:
+		p.MainAction = doc.Link{Text: loc.Say("page/to-ballot"), Href: basePath + "/live"}
+		p.NoScriptHref = basePath + "/ballot"
+	case awaitsManagement && isParticipant && view.Confirmation.GetConfirmer() == input.Me:
+		p.MainAction = doc.Link{Text: loc.Say("page/to-confirm"), Href: basePath + "/confirm"}
+	case managementRefused && input.MayTakePart: // offer to put the topic on the agenda again
+		groupID, _, _ := decision.Split(view.Id)
+		newItemAddress := doc.InitiativeAddress(input.Workspace, groupID, "/items/new")
+		p.MainAction = doc.Link{Text: loc.Say("page/to-reopen"), Href: newItemAddress}
+	}
+}
+
+// addLinks adds the page's secondary links, which depend on the decision's state and the reader's permissions.
+func (p *Page) addLinks(loc doc.Locale, input Input) {
+	view := input.Decision
+	basePath := decisionPath(input.Workspace, view.Id)
 	if len(p.Roles) > 0 {
-		p.RolesExplanationHref = address + "/why"
+		p.RolesExplanationHref = basePath + "/why"
 	}
 
-	switch repeat := replacementVoteLink(loc, input.Workspace, input.ReplacementID); {
-	case len(repeat) > 0:
-		p.Main = doc.Link{Text: repeat[0].Text, Href: repeat[0].Href}
-	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !view.Stopped && input.Me != "":
-		p.Main, p.NoScriptHref = link("page/to-ballot", "/live"), address+"/ballot"
-	case awaitsManagement && input.Me != "" && view.Confirmation.GetConfirmer() == input.Me:
-		p.Main = link("page/to-confirm", "/confirm")
-	case state == decision.StatusRefused && input.CanAct:
-		initiative, _, _ := decision.Split(view.Id)
-		p.Main = doc.Link{Text: loc.Say("page/to-reopen"), Href: doc.InitiativeAddress(input.Workspace, initiative, "/items/new")}
-	}
-
-	for _, offer := range []struct {
-		applies   bool
-		key, path string
-	}{
-		{input.Leads && !isClosed && state != decision.StatusStruck, "page/to-lead-vote", "/live"},
-		{input.Leads && awaitsManagement, "page/to-request", "/request"},
-		{isClosed && (input.Leads || isImplementer), "page/to-follow-up", "/live"},
-		{isClosed && input.Leads && slices.ContainsFunc(view.Inquiries, isUnanswered), "page/to-answer-inquiry", "/live#inquiries"},
-		{isClosed && !input.CanAct, "page/to-inquire", "/live#inquiries"},
-		{isClosed && input.CanAct, "page/to-report-mistake", "/change"},
-		{!isClosed && input.Leads, "page/to-change", "/change"},
-	} {
-		if offer.applies {
-			p.Links = append(p.Links, link(offer.key, offer.path))
+	addIf := func(applies bool, textKey, subpath string) {
+		if applies {
+			p.Links = append(p.Links, doc.Link{Text: loc.Say(textKey), Href: basePath + subpath})
 		}
 	}
+	leadsMeeting := input.Leads
+	isClosed := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+	isStruckFromMinutes := decision.Status(feedv1.State(view)) == decision.StatusStruck
+	isImplementer := input.Me != "" && implementer(view) == input.Me
+	awaitsManagement := view.Summary.GetWaitsFor() == decision.NextStepConfirmation
+
+	addIf(leadsMeeting && !isClosed && !isStruckFromMinutes, "page/to-lead-vote", "/live")
+	addIf(leadsMeeting && awaitsManagement, "page/to-request", "/request")
+	if !isClosed {
+		addIf(leadsMeeting, "page/to-change", "/change")
+		return
+	}
+	addIf(leadsMeeting || isImplementer, "page/to-follow-up", "/live")
+	addIf(leadsMeeting && slices.ContainsFunc(view.Inquiries, isUnanswered), "page/to-answer-inquiry", "/live#inquiries")
+	addIf(!input.MayTakePart, "page/to-inquire", "/live#inquiries")
+	addIf(input.MayTakePart, "page/to-report-mistake", "/change")
 }
 
 func isUnanswered(inquiry *apiv1.InquiryView) bool { return inquiry.AnsweredAt == nil }
 
-// Builder renders the sections about one decision, for the decision's own page and for the meeting's minutes. For a
-// public page, the embedded field Anonymous is true.
+// Builder renders the sections about one decision, for the decision's own page and for the meeting's minutes. Its
+// embedded field Anonymous is true for a public page, which must not identify anyone.
 type Builder struct {
 	doc.People
 	Decision *apiv1.DecisionView
@@ -330,7 +359,8 @@ type Builder struct {
 }
 
 // Proposal returns the section with the proposal, and what changed in it since the last round.
-func (b Builder) Proposal(id string) doc.Block {
-	blocks := append([]doc.Block{doc.Paragraph(doc.OwnWords(b.Decision.Proposal))}, b.newRoundNotes()...)
-	return b.Section(id, "page/proposal", blocks...)
+func (b Builder) Proposal(sectionID string) doc.Block {
+	blocks := []doc.Block{doc.Paragraph(doc.OwnWords(b.Decision.Proposal))}
+	blocks = append(blocks, b.newRoundNotes()...)
+	return b.Section(sectionID, "page/proposal", blocks...)
 }

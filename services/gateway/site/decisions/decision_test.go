@@ -27,7 +27,7 @@ func recordedDecision(t *testing.T) Input {
 func pageText(t *testing.T, page Page) string {
 	t.Helper()
 
-	document := doc.Document{Title: doc.Plain(page.Title), Blocks: append([]doc.Block{doc.Note(page.Lead)}, page.Top...)}
+	document := doc.Document{Title: doc.Plain(page.Title), Blocks: append([]doc.Block{doc.Note(page.StateSummary)}, page.Notices...)}
 	for _, step := range page.Steps {
 		document.Add(doc.Bullets(append([]doc.Line{doc.Plain(step.Title)}, step.Details...)))
 	}

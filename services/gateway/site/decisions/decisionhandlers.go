@@ -21,11 +21,11 @@ import (
 // showDecision serves the page of a decision. If the caller may not read the decision, or asks for ?public, it serves
 // the public version without names, provided that the group is public.
 func showDecision(r *site.Request) error {
-	input, err := loadForMember(r)
-	if err != nil || r.URL.Query().Has("public") {
+	input, memberErr := loadForMember(r)
+	if memberErr != nil || r.URL.Query().Has("public") {
 		publicInput, publicErr := loadForPublic(r)
 		if publicErr != nil {
-			return cmp.Or(err, publicErr)
+			return cmp.Or(memberErr, publicErr)
 		}
 		input = publicInput
 	}
@@ -37,8 +37,9 @@ func showDecision(r *site.Request) error {
 // redirects to the explanation of their role. Signed-out visitors are redirected to sign in, unless the decision is
 // public.
 func showDecisionByShortURL(r *site.Request) error {
-	if who := r.URL.Query().Get("why"); who != "" && r.Caller().Authenticated() {
-		return r.Redirect(r.URL.EscapedPath() + "/why?" + url.Values{"who": {who}}.Encode())
+	if subject := r.URL.Query().Get("why"); subject != "" && r.Caller().Authenticated() {
+		query := url.Values{"who": {subject}}
+		return r.Redirect(r.URL.EscapedPath() + "/why?" + query.Encode())
 	}
 
 	err := showDecision(r)
@@ -58,42 +59,44 @@ type pageQueries struct {
 }
 
 func newPageQueries(r *site.Request) pageQueries {
-	workspace, id := r.Workspace(), r.PathValue("decision")
+	workspace, decisionID := r.Workspace(), r.PathValue("decision")
 	return pageQueries{
-		&apiv1.GetGroupRequest{Workspace: workspace, Initiative: r.InitiativeOf(id).Initiative},
-		&apiv1.GetDecisionRequest{Workspace: workspace, Decision: id, AtLeastSequence: r.MinSequence()},
-		&apiv1.GetDecisionOriginRequest{Workspace: workspace, Decision: id},
-		&apiv1.ListRolesRequest{Workspace: workspace, Session: doc.SessionOf(id), Decision: id},
+		group:    &apiv1.GetGroupRequest{Workspace: workspace, Initiative: r.InitiativeOf(decisionID).Initiative},
+		decision: &apiv1.GetDecisionRequest{Workspace: workspace, Decision: decisionID, AtLeastSequence: r.MinSequence()},
+		origin:   &apiv1.GetDecisionOriginRequest{Workspace: workspace, Decision: decisionID},
+		roles:    &apiv1.ListRolesRequest{Workspace: workspace, Session: doc.SessionOf(decisionID), Decision: decisionID},
 	}
 }
 
-// loadForMember loads the data for the page of the decision in the URL. It fails if the caller may not read the
-// decision.
+// loadForMember loads the data for a decision's page with the caller's permissions. It fails if the caller may not read
+// the decision.
 func loadForMember(r *site.Request) (input Input, err error) {
-	ctx, requests := r.Context(), newPageQueries(r)
-	if input.Decision, err = rpc.GetDecision.Call(ctx, r.API, requests.decision); err != nil {
+	ctx, queries := r.Context(), newPageQueries(r)
+	if input.Decision, err = rpc.GetDecision.Call(ctx, r.API, queries.decision); err != nil {
 		return input, err
 	}
 
 	reader, readerErr := site.LoadReader(r)
-	group, groupErr := rpc.GetGroup.Call(ctx, r.API, requests.group)
-	origin, originErr := rpc.GetDecisionOrigin.Call(ctx, r.API, requests.origin)
-	roles, rolesErr := rpc.ListRoles.Call(ctx, r.API, requests.roles)
+	group, groupErr := rpc.GetGroup.Call(ctx, r.API, queries.group)
+	origin, originErr := rpc.GetDecisionOrigin.Call(ctx, r.API, queries.origin)
+	roles, rolesErr := rpc.ListRoles.Call(ctx, r.API, queries.roles)
 	if err := cmp.Or(readerErr, groupErr, originErr, rolesErr); err != nil {
 		return input, err
 	}
 
-	target := r.InitiativeOf(requests.group.Initiative)
+	groupRef := r.InitiativeOf(queries.group.Initiative)
 	input.Workspace, input.Initiative, input.Origin = r.Workspace(), group.Group, origin
-	input.Roles, input.Rules = rolesOfFirstDecision(roles), roles.Rules
-	input.Me, input.Leads = r.Caller().ParticipantIn(target), reader.Leads
-	input.CanAct = r.Caller().GrantIn(target) >= apiv1.Grant_GRANT_TAKE_PART
+	input.Roles, input.RoleRulesVersion = rolesOfFirstDecision(roles), roles.Rules
+	input.Me, input.Leads = r.Caller().ParticipantIn(groupRef), reader.Leads
+	input.MayTakePart = r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART
 
 	if reader.Me == "" || input.Decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		return input, nil
 	}
+
+	// The vote was cancelled, so look for a replacement in which this participant can vote.
 	ownBallots, err := rpc.GetOwnBallots.Call(ctx, r.API, &apiv1.GetOwnBallotsRequest{
-		Workspace: r.Workspace(), Session: requests.roles.Session, Participant: input.Me,
+		Workspace: r.Workspace(), Session: queries.roles.Session, Participant: input.Me,
 	})
 	if err != nil {
 		return input, err
@@ -103,11 +106,11 @@ func loadForMember(r *site.Request) (input Input, err error) {
 	return input, err
 }
 
-// loadForPublic loads the decision in the URL for its public page, without authorization. It returns a not-found error
-// unless the decision's group is public.
+// loadForPublic loads the data for a decision's public page, without checking the caller's permissions. It returns a
+// not-found error unless the decision's group is public.
 func loadForPublic(r *site.Request) (Input, error) {
-	ctx, requests := r.Context(), newPageQueries(r)
-	group, err := rpc.GetGroup.Unredacted(ctx, r.API, requests.group)
+	ctx, queries := r.Context(), newPageQueries(r)
+	group, err := rpc.GetGroup.Unredacted(ctx, r.API, queries.group)
 	if err != nil {
 		return Input{}, err
 	}
@@ -115,13 +118,14 @@ func loadForPublic(r *site.Request) (Input, error) {
 		return Input{}, decider.Refuse("gateway/not-found")
 	}
 
-	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, requests.decision)
-	origin, originErr := rpc.GetDecisionOrigin.Unredacted(ctx, r.API, requests.origin)
-	roles, rolesErr := rpc.ListRoles.Unredacted(ctx, r.API, requests.roles)
+	// The data is unredacted. Input.Public makes the page hide names and small counts.
+	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, queries.decision)
+	origin, originErr := rpc.GetDecisionOrigin.Unredacted(ctx, r.API, queries.origin)
+	roles, rolesErr := rpc.ListRoles.Unredacted(ctx, r.API, queries.roles)
 
 	return Input{
 		Workspace: r.Workspace(), Public: true, Initiative: group.Group, Decision: decision, Origin: origin,
-		Roles: rolesOfFirstDecision(roles), Rules: roles.GetRules(),
+		Roles: rolesOfFirstDecision(roles), RoleRulesVersion: roles.GetRules(),
 	}, cmp.Or(decisionErr, originErr, rolesErr)
 }
 
@@ -133,24 +137,24 @@ func rolesOfFirstDecision(list *apiv1.ListRolesResponse) []*apiv1.Judgement {
 	return list.Decisions[0].Roles
 }
 
-// findReplacementVote returns the id of the open vote that replaces a cancelled vote. It returns "" if there is none,
-// or if none of the reader's ballots is for that vote.
-func findReplacementVote(r *site.Request, cancelled *apiv1.DecisionView, ballots []*apiv1.OwnBallot) (string, error) {
-	if cancelled.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
+// findReplacementVote returns the id of the vote that repeats a cancelled vote. It returns "" if the decision was not
+// cancelled, or if the reader has no open ballot in such a vote.
+func findReplacementVote(r *site.Request, decision *apiv1.DecisionView, ownBallots []*apiv1.OwnBallot) (string, error) {
+	if decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
 		return "", nil
 	}
 
-	request := &apiv1.GetSessionRequest{Workspace: r.Workspace(), Session: doc.SessionOf(cancelled.Id)}
+	request := &apiv1.GetSessionRequest{Workspace: r.Workspace(), Session: doc.SessionOf(decision.Id)}
 	session, err := rpc.GetSession.Call(r.Context(), r.API, request)
 	if err != nil {
 		return "", err
 	}
 
 	for _, item := range session.Items {
-		for _, vote := range item.Decisions {
-			canVote := func(ballot *apiv1.OwnBallot) bool { return ballot.Decision == vote.Id && ballot.Open }
-			if vote.Repeats == cancelled.Id && slices.ContainsFunc(ballots, canVote) {
-				return vote.Id, nil
+		for _, candidate := range item.Decisions {
+			isOpenBallot := func(ballot *apiv1.OwnBallot) bool { return ballot.Decision == candidate.Id && ballot.Open }
+			if candidate.Repeats == decision.Id && slices.ContainsFunc(ownBallots, isOpenBallot) {
+				return candidate.Id, nil
 			}
 		}
 	}
@@ -158,26 +162,27 @@ func findReplacementVote(r *site.Request, cancelled *apiv1.DecisionView, ballots
 	return "", nil
 }
 
-// loadDecision returns the decision in the path and its initiative, as the caller may read them.
+// loadDecision loads the decision that the URL names, with the caller's permissions. It also returns the initiative
+// (working group) that the decision belongs to.
 func loadDecision(r *site.Request) (*apiv1.DecisionView, *apiv1.InitiativeView, error) {
-	id := r.PathValue("decision")
+	decisionID := r.PathValue("decision")
 	decision, err := rpc.GetDecision.Call(r.Context(), r.API, &apiv1.GetDecisionRequest{
-		Workspace: r.Workspace(), Decision: id, AtLeastSequence: r.MinSequence(),
+		Workspace: r.Workspace(), Decision: decisionID, AtLeastSequence: r.MinSequence(),
 	})
 	if err != nil {
 		return nil, nil, err
 	}
 
-	group, err := site.LoadInitiative(r, id)
-	return decision, group, err
+	initiative, err := site.LoadInitiative(r, decisionID)
+	return decision, initiative, err
 }
 
-// loadChangeFormPage returns the page and the form handler for changing or disputing the decision in the URL (see
-// changePage).
+// loadChangeFormPage loads the page for changing or disputing a decision. The result has one function that builds the
+// page, and one that converts a submitted form into a command.
 func loadChangeFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
 	decision, group, err := loadDecision(r)
 	return site.FormPage{
-		Page:    func(reader forms.Reader) forms.Page { return changePage(r.Locale(), reader, decision, group) },
+		Page:    func(viewer forms.Reader) forms.Page { return changePage(r.Locale(), viewer, decision, group) },
 		Command: func(form forms.Submitted) proto.Message { return changeCommand(reader, decision, form) },
 	}, err
 }

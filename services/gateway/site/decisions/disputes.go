@@ -6,17 +6,18 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// DisputeWarnings returns the notices about disputes and corrections for the top of the page.
+// DisputeWarnings returns the notices for the top of a decision's page: open disputes about its minutes, corrected
+// ballots, ended disputes, and the number of corrections. Public pages omit the disputes' texts, which mention people.
 func (b Builder) DisputeWarnings() (blocks []doc.Block) {
-	if b.Decision.Contested {
+	if b.Decision.Contested { // a dispute is open
 		openDisputes := b.Decision.OpenDisputes
-		if len(openDisputes) == 0 && b.Decision.ContestedBy != "" {
+		if len(openDisputes) == 0 && b.Decision.ContestedBy != "" { // fall back to the fields for the oldest dispute
 			openDisputes = []*apiv1.OpenDisputeView{{By: b.Decision.ContestedBy, Text: b.Decision.Contest}}
 		}
 
 		warning := b.Plain("page/contested")
-		for _, dispute := range openDisputes {
-			if !b.Anonymous { // the texts are about persons
+		if !b.Anonymous {
+			for _, dispute := range openDisputes {
 				warning = warning.Add(" ", b.disputeLine(dispute)...)
 			}
 		}
@@ -25,22 +26,9 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 	}
 
 	blocks = append(blocks, b.ballotCorrectionNotices()...)
-	for _, dispute := range b.Decision.Disputes {
-		if b.Anonymous {
-			break // the texts are about persons
-		}
-
-		line := b.attributedQuote("page/was-contested", dispute.By, dispute.Text)
-		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK {
-			line = line.Add(" "+b.Say("page/was-settled")+" ", b.Quote(dispute.SettledBy, dispute.How)...)
-		}
-		if ending := b.Label(dispute.End); ending != "" {
-			line = line.Add(" (" + ending + ")")
-		}
-
-		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: line, Class: "note"}})
+	if !b.Anonymous {
+		blocks = append(blocks, b.endedDisputeNotes()...)
 	}
-
 	if b.Decision.Corrections > 0 {
 		blocks = append(blocks, b.Note("page/corrected", "n", b.Decision.Corrections))
 	}
@@ -48,30 +36,46 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 	return blocks
 }
 
-// attributedQuote returns the catalogue text for key with the author's name filled in, followed by a quotation of the
-// author's words.
-func (b Builder) attributedQuote(key, author, words string) doc.Line {
-	return append(doc.Plain(b.Say(key, "who", b.Name(author))+" "), b.Quote(author, words)...)
+// endedDisputeNotes describes each past dispute about the decision's minutes: the complaint, and how the dispute ended.
+func (b Builder) endedDisputeNotes() (notes []doc.Block) {
+	for _, dispute := range b.Decision.Disputes {
+		line := b.attributedQuote("page/was-contested", dispute.By, dispute.Text)
+		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK { // a withdrawn dispute has no settlement
+			settlement := b.Quote(dispute.SettledBy, dispute.How)
+			line = line.Add(" "+b.Say("page/was-settled")+" ", settlement...)
+		}
+		if ending := b.Label(dispute.End); ending != "" {
+			line = line.Add(" (" + ending + ")")
+		}
+		notes = append(notes, doc.Block{Para: &doc.Para{Line: line, Class: "note"}})
+	}
+	return notes
+}
+
+// attributedQuote returns a quotation with an introduction such as "Anna contested the minutes:". introKey is the
+// translation key of the introduction.
+func (b Builder) attributedQuote(introKey, authorID, text string) doc.Line {
+	intro := b.Say(introKey, "who", b.Name(authorID))
+	return append(doc.Plain(intro+" "), b.Quote(authorID, text)...)
 }
 
 // disputeLine describes an open dispute about the minutes: who raised it and why, and any proposed settlement with the
 // response to it.
 func (b Builder) disputeLine(dispute *apiv1.OpenDisputeView) doc.Line {
 	line := b.attributedQuote("page/contested-by", dispute.By, dispute.Text)
-	if dispute.Ballot != nil {
+	if dispute.Ballot != nil { // a claim of a miscounted ballot has a different introduction
 		line = append(doc.Plain(b.miscountClaimText(dispute)+" "), b.Quote(dispute.By, dispute.Text)...)
 	}
-	if dispute.ProposedAt == nil {
+	if dispute.ProposedAt == nil { // nobody has proposed a settlement
 		return line
 	}
 
 	line = line.Add(" "+b.Say("page/dispute-proposed")+" ", b.Quote(dispute.ProposedBy, dispute.Proposal)...)
 	switch {
 	case dispute.Declined:
-		line = line.Add(
-			" "+b.Say("page/dispute-declined", "who", b.Name(dispute.By))+" ", b.Quote(dispute.By, dispute.Answer)...,
-		)
-	case dispute.LapsesAt != nil:
+		intro := b.Say("page/dispute-declined", "who", b.Name(dispute.By))
+		line = line.Add(" "+intro+" ", b.Quote(dispute.By, dispute.Answer)...)
+	case dispute.LapsesAt != nil: // without a response, the dispute ends on this date
 		line = line.Add(" " + b.Say("page/dispute-lapses", "day", b.Date(dispute.LapsesAt)))
 	}
 

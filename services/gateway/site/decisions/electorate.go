@@ -13,28 +13,33 @@ import (
 // Electorate renders a table with the number of voters in each stakeholder group. Group members also get the list of
 // voters. Public pages hide counts that are too small to publish.
 func (b Builder) Electorate() []doc.Block {
-	voters := export.Voters(b.Decision)
 	if len(export.Electors(b.Decision)) == 0 {
 		return []doc.Block{b.Empty("page/no-electorate")}
 	}
 
+	voters := export.Voters(b.Decision) // the electors without advisers and recused people
 	table := b.Table("page/electorate-caption", "page/constituency", "page/with-vote")
-	if !b.Anonymous {
-		for _, side := range MergeSmall(b.Decision.Sides) {
-			table.AddRow(doc.Plain(b.Constituencies(side.Codes)), doc.Number(side.People))
-		}
-		table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(len(voters))))
-		return []doc.Block{{Table: table}, {Table: b.electorTable()}}
+	if b.Anonymous {
+		return b.fillPublicElectorate(table, voters)
 	}
 
-	var codes []string
-	for _, elector := range voters {
-		if !slices.Contains(codes, elector.Constituency) {
-			codes = append(codes, elector.Constituency)
+	for _, row := range MergeSmall(b.Decision.Sides) { // Sides has each stakeholder group's number of voters
+		table.AddRow(doc.Plain(b.Constituencies(row.Codes)), doc.Number(row.People))
+	}
+	table.AddRow(doc.Strong(b.Say("page/total")), doc.Strong(doc.Itoa(len(voters))))
+	return []doc.Block{{Table: table}, {Table: b.electorTable()}}
+}
+
+// fillPublicElectorate fills table with the number of voters in each stakeholder group, for a public page. It returns
+// the table, followed by an explanation if any count is too small to publish.
+func (b Builder) fillPublicElectorate(table *doc.Table, voters []*eventv1.Elector) []doc.Block {
+	var groupCodes []string
+	for _, voter := range voters {
+		if !slices.Contains(groupCodes, voter.Constituency) {
+			groupCodes = append(groupCodes, voter.Constituency)
 		}
 	}
-
-	slices.Sort(codes) // the original order would reveal the first voter's stakeholder group
+	slices.Sort(groupCodes) // the original order would reveal the first voter's stakeholder group
 
 	visibleCounts := b.visibleCounts()
 	anyWithheld := false
@@ -46,7 +51,7 @@ func (b Builder) Electorate() []doc.Block {
 		return doc.Itoa(count)
 	}
 
-	for _, code := range codes {
+	for _, code := range groupCodes {
 		size, disclosed := visibleCounts.Sizes[code]
 		table.AddRow(doc.Plain(b.Constituency(code)), doc.Plain(formatCount(size, disclosed)))
 	}
@@ -61,12 +66,11 @@ func (b Builder) Electorate() []doc.Block {
 	return blocks
 }
 
-// electorTable lists the electors, with their votes once the vote is closed. The ballots of a cancelled vote are void,
-// and the table does not say who cast one.
+// electorTable lists each member of the electorate with their right to vote and their ballot.
 func (b Builder) electorTable() *doc.Table {
 	table := b.Table("page/electors-caption", "page/who", "page/standing", "page/ballot")
 	if b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED {
-		table.Columns = table.Columns[:2]
+		table.Columns = table.Columns[:2] // drop the ballot column, because cancelled ballots are void
 	}
 
 	for _, elector := range export.Electors(b.Decision) {
@@ -101,31 +105,34 @@ func (b Builder) votingRightText(elector *eventv1.Elector) string {
 // says only that the person voted.
 func (b Builder) electorBallotText(elector *eventv1.Elector) string {
 	for _, advice := range b.Decision.Advice {
-		if advice.Participant == elector.Participant {
-			if advice.Selection != nil {
-				return b.Say("page/advice", "choice", selectionText(b.Locale, b.Decision, advice.Selection))
-			}
-			if advice.Advice == eventv1.Choice_CHOICE_UNSPECIFIED { // the choice was redacted for this reader
-				return b.Say("page/advice-given")
-			}
+		switch {
+		case advice.Participant != elector.Participant:
+			continue
+		case advice.Selection != nil:
+			return b.Say("page/advice", "choice", selectionText(b.Locale, b.Decision, advice.Selection))
+		case advice.Advice == eventv1.Choice_CHOICE_UNSPECIFIED: // the choice was redacted for this reader
+			return b.Say("page/advice-given")
+		default:
 			return b.Say("page/advice", "choice", b.Label(advice.Advice))
 		}
 	}
 
 	for _, ballot := range b.Decision.Ballots {
-		text := b.ballotText(ballot.Choice, ballot.Selection)
-		switch {
-		case ballot.Participant != elector.Participant:
+		if ballot.Participant != elector.Participant {
 			continue
-		case b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN,
-			ballot.Selection == nil && ballot.Choice == eventv1.Choice_CHOICE_UNSPECIFIED:
+		}
+
+		choiceText := b.ballotText(ballot.Choice, ballot.Selection)
+		isRedacted := ballot.Selection == nil && ballot.Choice == eventv1.Choice_CHOICE_UNSPECIFIED
+		switch {
+		case b.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN || isRedacted:
 			return b.Say("page/has-voted")
 		case ballot.EnteredBy != "":
-			return text + ". " + b.Say("page/entered-by", "who", b.Name(ballot.EnteredBy))
-		case ballot.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED:
-			return text + ". " + b.Label(ballot.Origin) + "."
+			return choiceText + ". " + b.Say("page/entered-by", "who", b.Name(ballot.EnteredBy))
+		case ballot.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED: // say how the ballot was recorded
+			return choiceText + ". " + b.Label(ballot.Origin) + "."
 		default:
-			return text
+			return choiceText
 		}
 	}
 
@@ -136,49 +143,48 @@ func (b Builder) electorBallotText(elector *eventv1.Elector) string {
 	return b.Say("page/no-ballot")
 }
 
-// A person's side (stakeholder group) is health data, and minutes get printed and passed on. So pages show how many
-// people each side has, but not who they are. A side of one or two people is merged with another side, because
-// participants know who attended and could identify them.
+// A person's stakeholder group (such as service user) is health data, and minutes get printed and passed on. So pages
+// show the size of each group, but not its members. Very small groups are merged, because participants know who
+// attended.
 
-// maxIdentifyingSize is the size up to which a stakeholder group is so small that its head count could identify its
-// members.
+// maxIdentifyingSize is the largest head count that could still identify the members of a stakeholder group.
 const maxIdentifyingSize = 2
 
-// side is a row in the table of voters: one stakeholder group, or several small ones combined, with its head count.
-type side struct {
+// headCountRow is a row in the table of voters: the codes of one or more stakeholder groups, and their head count.
+type headCountRow struct {
 	Codes  []string
 	People uint32
 }
 
 // MergeSmall merges stakeholder groups that are so small that their members could be identified. It returns the rows
 // for the table of voters.
-func MergeSmall(views []*apiv1.SideView) (sides []side) {
-	combinedSmall := side{}
-	for _, s := range views {
-		if s.People <= maxIdentifyingSize {
-			combinedSmall.Codes = append(combinedSmall.Codes, s.Constituency)
-			combinedSmall.People += s.People
+func MergeSmall(groups []*apiv1.SideView) (rows []headCountRow) {
+	var merged headCountRow
+	for _, group := range groups {
+		if group.People <= maxIdentifyingSize {
+			merged.Codes = append(merged.Codes, group.Constituency)
+			merged.People += group.People
 		} else {
-			sides = append(sides, side{Codes: []string{s.Constituency}, People: s.People})
+			rows = append(rows, headCountRow{Codes: []string{group.Constituency}, People: group.People})
 		}
 	}
 
-	if len(combinedSmall.Codes) == 0 {
-		return sides
+	if len(merged.Codes) == 0 {
+		return rows
 	}
 
-	// If the merged entry is still too small, or has only one group, add it to the smallest other entry.
-	if (combinedSmall.People <= maxIdentifyingSize || len(combinedSmall.Codes) == 1) && len(sides) > 0 {
-		smallestIndex := 0
-		for i := range sides {
-			if sides[i].People < sides[smallestIndex].People {
-				smallestIndex = i
+	isStillIdentifying := merged.People <= maxIdentifyingSize || len(merged.Codes) == 1
+	if isStillIdentifying && len(rows) > 0 { // add the merged groups to the smallest other row
+		smallest := &rows[0]
+		for i := range rows {
+			if rows[i].People < smallest.People {
+				smallest = &rows[i]
 			}
 		}
-		sides[smallestIndex].Codes = append(sides[smallestIndex].Codes, combinedSmall.Codes...)
-		sides[smallestIndex].People += combinedSmall.People
-		return sides
+		smallest.Codes = append(smallest.Codes, merged.Codes...)
+		smallest.People += merged.People
+		return rows
 	}
 
-	return append(sides, combinedSmall)
+	return append(rows, merged)
 }

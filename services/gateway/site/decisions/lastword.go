@@ -11,23 +11,23 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file describes who has the last word on a decision: the group itself, one person, or the department's
-// management, which then has to confirm the result.
-
-// Terms returns one line that summarizes the voting rule and says who makes the final decision. It returns "" if the
-// decision has no rule yet.
-func (b Builder) Terms() string {
-	charter, rule := b.Decision.Charter, b.Decision.Charter.GetRule()
+// RuleAndFinalDecider returns one line that summarizes the voting rule and says who makes the final decision. It
+// returns "" if the decision has no rule yet.
+func (b Builder) RuleAndFinalDecider() string {
+	charter := b.Decision.Charter // the rules that were fixed before the vote
+	rule := charter.GetRule()
 	if rule == nil {
 		return ""
 	}
 
-	finalDecider := b.Say("page/opened-group")
+	var finalDecider string
 	switch {
 	case decision.NeedsConfirmation(charter):
-		finalDecider = b.management(charter.Confirmer)
-	case rule.Method == eventv1.Method_METHOD_SOLE:
+		finalDecider = b.managementLabel(charter.Confirmer)
+	case rule.Method == eventv1.Method_METHOD_SOLE: // one person, the Holder, decides alone
 		finalDecider = b.Name(rule.Holder)
+	default:
+		finalDecider = b.Say("page/opened-group") // "the group"
 	}
 
 	return b.ruleSummary(rule) + ". " + b.Say("page/last-word", "who", finalDecider)
@@ -37,31 +37,34 @@ func (b Builder) Terms() string {
 // must each agree.
 func (b Builder) ruleSummary(rule *eventv1.Rule) string {
 	if rule.Method == eventv1.Method_METHOD_CONSTITUENCIES {
-		var sides []string
-		for _, side := range rule.Constituencies {
-			sides = append(sides, b.Constituencies(side.Of))
+		var mustAgree []string
+		for _, bloc := range rule.Constituencies { // a bloc is one or more stakeholder groups that vote together
+			mustAgree = append(mustAgree, b.Constituencies(bloc.Of))
 		}
-		if rule.Threshold != nil {
-			sides = append(sides, b.Say("page/all-together"))
+		if rule.Threshold != nil { // there is an overall threshold too
+			mustAgree = append(mustAgree, b.Say("page/all-together"))
 		}
-		return b.Say("page/needs-sides", "who", strings.Join(sides, "; "))
+		return b.Say("page/needs-sides", "who", strings.Join(mustAgree, "; "))
 	}
 
 	if share := rule.Threshold.GetFraction(); share != nil {
-		return b.Label(rule.Method) + " (" + doc.Itoa(share.Numerator) + "/" + doc.Itoa(share.Denominator) + ")"
+		return b.Label(rule.Method) + " (" + fractionText(share) + ")"
 	}
 	return b.Label(rule.Method)
 }
 
-// management returns a label for the managers who must confirm the decision: their title from the decision's rules, or
-// just "the management". If confirmerID is set, that participant's name follows in brackets. Public pages always get
-// the generic label.
-func (b Builder) management(confirmerID string) string {
+func fractionText(f *eventv1.Fraction) string {
+	return doc.Itoa(f.Numerator) + "/" + doc.Itoa(f.Denominator)
+}
+
+// managementLabel names the managers who must confirm the decision. It uses their title from the decision's rules, or
+// else "the management", and adds the confirmer's name if confirmerID is set. Public pages get only "the management".
+func (b Builder) managementLabel(confirmerID string) string {
 	if b.Anonymous {
 		return b.Say("page/management")
 	}
 
-	title := cmp.Or(typed.Own(b.Decision.Ratifier), b.Say("page/management"))
+	title := cmp.Or(typed.Own(b.Decision.Ratifier), b.Say("page/management")) // Own isolates right-to-left text
 	if confirmerID == "" {
 		return title
 	}
@@ -69,8 +72,7 @@ func (b Builder) management(confirmerID string) string {
 	return title + " (" + b.Name(confirmerID) + ")"
 }
 
-// Removals returns a warning about the number of people who were removed from the group shortly before the vote. It
-// returns "" if nobody was removed.
+// Removals returns a warning of how many people were removed from the group shortly before the vote, or "" if none.
 func (b Builder) Removals() string {
 	if len(b.Decision.Removed) == 0 {
 		return ""
@@ -78,8 +80,7 @@ func (b Builder) Removals() string {
 	return b.Say("page/removed-before", "n", len(b.Decision.Removed))
 }
 
-// Totals formats the vote totals from the decision's summary. It returns "" if the summary has no votes in favour,
-// which is also the case when the totals were redacted.
+// Totals formats the vote totals. It returns "" if there are no votes in favour, or if the totals were redacted.
 func (b Builder) Totals() string {
 	if tally := b.Decision.Summary.GetTally(); tally.GetFor() > 0 {
 		return b.tallyText(tally)
@@ -98,28 +99,28 @@ var answerOriginKeys = map[apiv1.AnswerOrigin]string{
 // returns nil if no answer is pending or recorded.
 func (b Builder) LastWord() []doc.Block {
 	confirmation, summary := b.Decision.Confirmation, b.Decision.Summary
-	managementName, due := b.management(confirmation.GetConfirmer()), b.FormatDay(confirmation.GetDue())
 
-	if summary.GetWaitsFor() == decision.NextStepConfirmation {
-		sentences := []string{b.Say("page/answer-awaited", "who", managementName)}
+	if summary.GetWaitsFor() == decision.NextStepConfirmation { // the management has not answered yet
+		text := b.Say("page/answer-awaited", "who", b.managementLabel(confirmation.GetConfirmer()))
+		dueDate := b.FormatDay(confirmation.GetDue())
 		if summary.Late {
-			sentences = append(sentences, b.Say("page/answer-overdue", "day", due))
-		} else if due != "" {
-			sentences = append(sentences, b.Say("page/answer-until", "day", due))
+			text += " " + b.Say("page/answer-overdue", "day", dueDate)
+		} else if dueDate != "" {
+			text += " " + b.Say("page/answer-until", "day", dueDate)
 		}
-		return []doc.Block{doc.Notice(strings.Join(sentences, " "))}
+		return []doc.Block{doc.Notice(text)}
 	}
 	if confirmation.GetAnsweredAt() == nil {
 		return nil
 	}
 
-	key := "page/answer-refused"
+	verdictKey := "page/answer-refused"
 	if confirmation.Confirmed {
-		key = "page/answer-confirmed"
+		verdictKey = "page/answer-confirmed"
 	}
 
-	blocks := []doc.Block{b.Notice(key, "day", b.Date(confirmation.AnsweredAt))}
-	if reason := b.Quote("", confirmation.Reason); reason != nil {
+	blocks := []doc.Block{b.Notice(verdictKey, "day", b.Date(confirmation.AnsweredAt))}
+	if reason := b.quoteWithoutAuthor(confirmation.Reason); reason != nil {
 		blocks = append(blocks, doc.Paragraph(b.Labelled("page/because", reason...)))
 	}
 
@@ -130,8 +131,11 @@ func (b Builder) LastWord() []doc.Block {
 // adds the missed deadline.
 func (b Builder) managementAnswerNote() string {
 	confirmation := b.Decision.Confirmation
-	note := b.Say(answerOriginKeys[confirmation.Origin], "who", b.management(confirmation.Confirmer))
-	if end, err := decision.DueEnd(confirmation.Due); err == nil && !confirmation.AnsweredAt.AsTime().Before(end) {
+	note := b.Say(answerOriginKeys[confirmation.Origin], "who", b.managementLabel(confirmation.Confirmer))
+
+	deadline, err := decision.DueEnd(confirmation.Due)
+	wasLate := err == nil && !confirmation.AnsweredAt.AsTime().Before(deadline)
+	if wasLate {
 		note += " " + b.Say("page/answer-overdue", "day", b.FormatDay(confirmation.Due))
 	}
 

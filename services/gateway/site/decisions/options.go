@@ -14,8 +14,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file handles decisions among several options: the ballot form, the text form of a voter's selection, and the
-// result. Only group members see the votes per option; public pages show only which options won.
+// This file handles votes among several options. Only group members see the votes per option; public pages show only
+// which options won.
 
 // noneOfThese is the id of the option "none of these", which every vote among several options includes.
 const noneOfThese = "none"
@@ -23,8 +23,7 @@ const noneOfThese = "none"
 // BallotOption is one option on the ballot form of a decision among several options.
 type BallotOption struct {
 	ID, Text string
-	// Marks lists the ranks or numbers of points that the voter can give the option. It is empty if the option can only
-	// be ticked.
+	// Marks lists the ranks or points that the voter can give the option. It is empty if the option is only ticked.
 	Marks []Mark
 	// Chosen reports that the recorded ballot selects the option.
 	Chosen bool
@@ -47,72 +46,77 @@ func optionTitle(loc doc.Locale, option *apiv1.OptionView) string {
 // selectionText formats the options that a voter selected as a comma-separated list, with their ranks or points if the
 // voting method has them. A ranking is sorted by rank.
 func selectionText(loc doc.Locale, decision *apiv1.DecisionView, selection *eventv1.Selection) string {
-	method := decision.Charter.GetRule().GetMethod()
-
-	title := func(id string) string {
-		for _, o := range decision.Options {
-			if o.Id == id {
-				return optionTitle(loc, o)
+	titleOf := func(optionID string) string {
+		for _, option := range decision.Options {
+			if option.Id == optionID {
+				return optionTitle(loc, option)
 			}
 		}
-		return id
+		return optionID
 	}
 
-	marks := slices.Clone(selection.GetMarks())
+	method := decision.Charter.GetRule().GetMethod()
+	marks := slices.Clone(selection.GetMarks()) // a mark is a selected option with its rank or points
 	if method == eventv1.Method_METHOD_RANKED {
 		slices.SortStableFunc(marks, func(a, b *eventv1.Mark) int { return cmp.Compare(a.Number, b.Number) })
 	}
 
 	var parts []string
 	for _, mark := range marks {
+		title := titleOf(mark.Option)
 		switch method {
 		case eventv1.Method_METHOD_RANKED:
-			parts = append(parts, loc.Say("page/placed", "n", mark.Number, "what", title(mark.Option)))
+			parts = append(parts, loc.Say("page/placed", "n", mark.Number, "what", title)) // "1. Title"
 		case eventv1.Method_METHOD_DOTS:
-			parts = append(parts, loc.Say("page/dotted", "n", mark.Number, "what", title(mark.Option)))
+			parts = append(parts, loc.Say("page/dotted", "n", mark.Number, "what", title)) // "Title: 3"
 		default:
-			parts = append(parts, title(mark.Option))
+			parts = append(parts, title)
 		}
 	}
 
 	return strings.Join(parts, ", ")
 }
 
-// ballotOptions returns the options for a ballot form, with the voter's recorded selection preselected. recorded may be
-// nil.
+// ballotOptions returns the options for a ballot form. The voter's recorded selection, if not nil, is preselected.
 func ballotOptions(loc doc.Locale, decision *apiv1.DecisionView, recorded *eventv1.Selection) (options []BallotOption) {
 	rule := decision.Charter.GetRule()
 	for _, option := range decision.Options {
 		ballotOption := BallotOption{ID: option.Id, Text: optionTitle(loc, option)}
-		number := uint32(0)
-		for _, m := range recorded.GetMarks() {
-			if m.Option == option.Id {
-				ballotOption.Chosen, number = true, m.Number
+		var recordedNumber uint32 // the rank or the points that the voter gave this option
+		for _, mark := range recorded.GetMarks() {
+			if mark.Option == option.Id {
+				ballotOption.Chosen, recordedNumber = true, mark.Number
 			}
 		}
 
-		highestMark := uint32(0)
-		switch {
-		case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
-			highestMark = uint32(len(decision.Options))
-		case rule.GetMethod() == eventv1.Method_METHOD_DOTS && option.Id == noneOfThese:
-			continue // in dot voting, "none" means giving no dots, and an empty ballot is rejected as a mistake
-		case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
-			highestMark = rule.Most
-		}
-
-		for i := uint32(0); highestMark > 0 && i <= highestMark; i++ {
-			mark := Mark{Value: doc.Itoa(i), Text: doc.Itoa(i), Chosen: i == number}
-			if i == 0 {
-				mark.Text = "–"
+		switch rule.GetMethod() {
+		case eventv1.Method_METHOD_RANKED:
+			lastRank := uint32(len(decision.Options))
+			ballotOption.Marks = numberDropDown(lastRank, recordedNumber)
+		case eventv1.Method_METHOD_DOTS:
+			if option.Id == noneOfThese {
+				continue // "none" would mean giving no points, and an empty ballot is rejected as a mistake
 			}
-			ballotOption.Marks = append(ballotOption.Marks, mark)
+			maxPointsPerOption := rule.Most
+			ballotOption.Marks = numberDropDown(maxPointsPerOption, recordedNumber)
 		}
 
 		options = append(options, ballotOption)
 	}
 
 	return options
+}
+
+// numberDropDown returns the entries of a drop-down list from 0 (shown as a dash) to highest, or nil if highest is 0.
+func numberDropDown(highest, selected uint32) (entries []Mark) {
+	if highest == 0 {
+		return nil
+	}
+	for number := uint32(0); number <= highest; number++ {
+		entries = append(entries, Mark{Value: doc.Itoa(number), Text: doc.Itoa(number), Chosen: number == selected})
+	}
+	entries[0].Text = "–"
+	return entries
 }
 
 // shuffle sorts a ballot's options into a pseudorandom order, so that no option benefits from always being first. The
@@ -130,10 +134,11 @@ func shuffle(options []BallotOption, seed string) []BallotOption {
 	return options
 }
 
-// parseSelection reads the selected options from a ballot form, and returns nil if there are none. encoded is a
-// canonical text of the selection, from which the command id is derived.
-func parseSelection(decision *apiv1.DecisionView, form url.Values) (selection *eventv1.Selection, encoded string) {
+// parseSelection reads the selected options from a ballot form, and returns nil if there are none. It also returns the
+// selection as a canonical text, from which the caller derives the command id.
+func parseSelection(decision *apiv1.DecisionView, form url.Values) (selection *eventv1.Selection, voteText string) {
 	for _, option := range decision.Options {
+		// number is the option's rank or points, or 1 for a ticked box. A missing field parses as 0.
 		number, _ := strconv.ParseUint(form.Get("mark-"+option.Id), 10, 16)
 		if slices.Contains(form["option"], option.Id) {
 			number = 1
@@ -146,16 +151,36 @@ func parseSelection(decision *apiv1.DecisionView, form url.Values) (selection *e
 		}
 
 		selection.Marks = append(selection.Marks, &eventv1.Mark{Option: option.Id, Number: uint32(number)})
-		encoded += option.Id + "=" + strconv.FormatUint(number, 10) + " "
+		voteText += option.Id + "=" + strconv.FormatUint(number, 10) + " "
 	}
 
-	return selection, encoded
+	return selection, voteText
 }
 
 // Result formats the result of the vote. For a decision among options it lists the winners, with their votes if those
 // may be shown. For a yes/no proposal it gives the outcome.
-func (b Builder) Result() (line doc.Line) {
-	winners := slices.DeleteFunc(sortByPlace(b.Decision.Options), func(o *apiv1.OptionView) bool { return o.Place == 0 })
+func (b Builder) Result() doc.Line {
+	// WithLaterState appends what has happened since the vote, such as "in progress".
+	switch {
+	case slices.ContainsFunc(b.Decision.Options, isWinner):
+		return b.WithLaterState(b.winnersLine(), b.Decision)
+	case len(b.Decision.Options) > 0 && b.Decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
+		return doc.Strong(b.Say("page/chosen-nothing"))
+	case b.LaterState(b.Decision) != "": // distinguish the vote's result from what happened afterwards
+		return b.WithLaterState(doc.Strong(b.Say("page/group-said-yes")), b.Decision)
+	}
+
+	return doc.Strong(b.DecisionState(b.Decision))
+}
+
+// isWinner reports whether the option won the vote. Only winners have a place, counted from 1.
+func isWinner(option *apiv1.OptionView) bool { return option.Place > 0 }
+
+// winnersLine lists the winning options in order, as in "A (7 votes) and B (5 votes)". It omits hidden counts.
+func (b Builder) winnersLine() (line doc.Line) {
+	winners := slices.DeleteFunc(slices.Clone(b.Decision.Options), func(o *apiv1.OptionView) bool { return !isWinner(o) })
+	slices.SortStableFunc(winners, func(x, y *apiv1.OptionView) int { return cmp.Compare(x.Place, y.Place) })
+
 	for i, option := range winners {
 		switch {
 		case i > 0 && i == len(winners)-1:
@@ -170,7 +195,7 @@ func (b Builder) Result() (line doc.Line) {
 		}
 
 		switch b.Decision.Charter.GetRule().GetMethod() {
-		case eventv1.Method_METHOD_RANKED: // pairwise comparisons yield no single number
+		case eventv1.Method_METHOD_RANKED: // a ranking has no single number of votes
 		case eventv1.Method_METHOD_DOTS:
 			line = line.Add(" (" + b.Say("page/with-dots", "n", option.Votes) + ")")
 		default:
@@ -178,34 +203,23 @@ func (b Builder) Result() (line doc.Line) {
 		}
 	}
 
-	switch {
-	case len(winners) > 0:
-		return b.WithLaterState(line, b.Decision)
-	case len(b.Decision.Options) > 0 && b.Decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
-		return doc.Strong(b.Say("page/chosen-nothing"))
-	}
-
-	if b.LaterState(b.Decision) != "" { // distinguish the vote's result from what happened afterwards
-		return b.WithLaterState(doc.Strong(b.Say("page/group-said-yes")), b.Decision)
-	}
-
-	return doc.Strong(b.DecisionState(b.Decision))
+	return line
 }
 
-// TiedOptions lists the options that tied and so left the vote undecided. It returns nil if there was no such tie.
+// TiedOptions lists the options whose tie left the vote undecided, or returns nil if there was no such tie.
 func (b Builder) TiedOptions() doc.Line {
-	var tied []string
-	for _, o := range b.Decision.Options {
-		if o.Tied {
-			tied = append(tied, optionTitle(b.Locale, o))
+	var tiedTitles []string
+	for _, option := range b.Decision.Options {
+		if option.Tied {
+			tiedTitles = append(tiedTitles, optionTitle(b.Locale, option))
 		}
 	}
 
-	if len(tied) == 0 {
+	if len(tiedTitles) == 0 {
 		return nil
 	}
 
-	return b.Labelled("page/level", doc.OwnWords(b.List(tied))...)
+	return b.Labelled("page/level", doc.OwnWords(b.List(tiedTitles))...) // "These are tied: A and B"
 }
 
 // hiddenCountsReason returns a sentence that explains why the vote counts are hidden, or "" if they may be shown.
@@ -214,15 +228,14 @@ func (b Builder) hiddenCountsReason() string {
 	if b.Decision.CountsWithheld {
 		return b.Say("page/counts-withheld")
 	}
-	// Telling is how much of a secret vote's count is published.
-	if disclosure := b.Decision.GetBox().GetTelling(); disclosure != eventv1.Telling_TELLING_TOTALS {
-		return b.Label(disclosure)
+	// Box exists only for a secret vote, and its Telling is how much of the count is published.
+	if disclosureLevel := b.Decision.GetBox().GetTelling(); disclosureLevel != eventv1.Telling_TELLING_TOTALS {
+		return b.Label(disclosureLevel) // "" if the level is unspecified, as in an open vote
 	}
 	return ""
 }
 
-// optionResults renders the result of a vote among several options: any tie, any random tie-break, and a table of each
-// option's votes.
+// optionResults renders the result of a vote among options: any tie or random tie-break, and a table of the votes.
 func (b Builder) optionResults() (blocks []doc.Block) {
 	if tiedOptions := b.TiedOptions(); tiedOptions != nil {
 		blocks = append(blocks, doc.Paragraph(tiedOptions))
@@ -233,24 +246,13 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 		return blocks
 	}
 
-	rule := b.Decision.Charter.GetRule()
-	inRounds := rule.GetPlaces() > 1 || rule.GetCounting() == eventv1.Counting_COUNTING_IRV ||
-		rule.GetCounting() == eventv1.Counting_COUNTING_STV
-	headingKey := "page/option-votes"
-	switch {
-	case rule.GetMethod() == eventv1.Method_METHOD_DOTS:
-		headingKey = "page/option-dots"
-	case rule.GetMethod() == eventv1.Method_METHOD_RANKED && inRounds:
-		headingKey = "page/option-rounds"
-	case rule.GetMethod() == eventv1.Method_METHOD_RANKED:
-		headingKey = "page/option-order"
-	}
-
+	// Some participants only advise. Their non-binding votes are counted in a separate column.
 	hasVotes := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
 	hasAdvice := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
+	hasOnlyAdvice := hasAdvice && !hasVotes
 	table := b.Table("page/options-caption", "page/option")
-	if hasVotes || !hasAdvice { // omit the votes column only if the group gave just advice
-		table.Columns = append(table.Columns, b.Say(headingKey))
+	if !hasOnlyAdvice {
+		table.Columns = append(table.Columns, b.Say(votesHeadingKey(b.Decision.Charter.GetRule())))
 	}
 	if hasAdvice {
 		table.Columns = append(table.Columns, b.Say("page/option-advised"))
@@ -258,12 +260,12 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 
 	for _, option := range b.Decision.Options {
 		title := doc.OwnWords(optionTitle(b.Locale, option))
-		if option.Place > 0 {
+		if isWinner(option) {
 			title = title.Add(" – " + b.Say("page/option-won"))
 		}
 
 		row := []doc.Line{title}
-		if hasVotes || !hasAdvice {
+		if !hasOnlyAdvice {
 			row = append(row, doc.Number(option.Votes))
 		}
 		if hasAdvice {
@@ -276,48 +278,57 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 	return append(blocks, doc.Block{Table: table})
 }
 
-// lotExplanation describes how a tie was broken by lot, including the random seed, so that readers can verify the draw.
-// It returns nil if no lot was drawn.
+// votesHeadingKey returns the translation key for the heading of the votes column, which depends on the voting method.
+func votesHeadingKey(rule *eventv1.Rule) string {
+	switch rule.GetMethod() {
+	case eventv1.Method_METHOD_DOTS:
+		return "page/option-dots"
+	case eventv1.Method_METHOD_RANKED:
+		transfersVotes := rule.Counting == eventv1.Counting_COUNTING_IRV || rule.Counting == eventv1.Counting_COUNTING_STV
+		if hasSeveralWinners := rule.Places > 1; hasSeveralWinners || transfersVotes { // counted in rounds
+			return "page/option-rounds"
+		}
+		return "page/option-order"
+	}
+	return "page/option-votes"
+}
+
+// lotExplanation describes how a random draw broke a tie. It includes the random seed, so that readers can verify the
+// draw. It returns nil if there was no draw.
 func (b Builder) lotExplanation() (blocks []doc.Block) {
-	lot := b.Decision.Lot
-	if len(lot.GetAmong()) == 0 {
+	draw := b.Decision.Lot
+	tiedIDs := draw.GetAmong()
+	if len(tiedIDs) == 0 {
 		return nil
 	}
 
-	seedKey := "page/lot-seed"
-	if len(b.Decision.Options) == 0 {
+	seedTextKey := "page/lot-seed"
+	if len(b.Decision.Options) == 0 { // a yes/no vote
 		blocks = append(blocks, b.Paragraph("page/lot-yes-no"))
-		seedKey = "page/lot-seed-yes-no"
+		seedTextKey = "page/lot-seed-yes-no"
 	} else {
-		var tied []string
-		for _, o := range b.Decision.Options {
-			if slices.Contains(lot.Among, o.Id) {
-				tied = append(tied, optionTitle(b.Locale, o))
+		var tiedTitles []string
+		for _, option := range b.Decision.Options {
+			if slices.Contains(tiedIDs, option.Id) {
+				tiedTitles = append(tiedTitles, optionTitle(b.Locale, option))
 			}
 		}
-		blocks = append(blocks, doc.Paragraph(b.Labelled("page/lot-among", doc.OwnWords(b.List(tied))...)))
+		tiedList := doc.OwnWords(b.List(tiedTitles))
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/lot-among", tiedList...)))
 	}
 
-	if lot.Seed != "" {
-		blocks = append(blocks, b.Paragraph(seedKey, "seed", lot.Seed, "hash", lot.Hash))
+	if draw.Seed != "" {
+		blocks = append(blocks, b.Paragraph(seedTextKey, "seed", draw.Seed, "hash", draw.Hash))
 	}
 
 	return blocks
 }
 
-// sortByPlace returns the options sorted by their place in the result. Options that did not win have place 0 and come
-// first.
-func sortByPlace(options []*apiv1.OptionView) []*apiv1.OptionView {
-	return slices.SortedStableFunc(slices.Values(options), func(a, b *apiv1.OptionView) int {
-		return cmp.Compare(a.Place, b.Place)
-	})
-}
-
-// options lists the options of the decision.
-func (b Builder) options() (lines []doc.Line) {
-	for _, o := range b.Decision.Options {
-		if o.Id != noneOfThese {
-			lines = append(lines, doc.OwnWords(optionTitle(b.Locale, o)))
+// optionTitles returns the titles of the decision's options, except "none of these".
+func (b Builder) optionTitles() (lines []doc.Line) {
+	for _, option := range b.Decision.Options {
+		if option.Id != noneOfThese {
+			lines = append(lines, doc.OwnWords(optionTitle(b.Locale, option)))
 		}
 	}
 	return lines
@@ -326,25 +337,23 @@ func (b Builder) options() (lines []doc.Line) {
 // optionConditions describes the parameters of a rule for choosing among options, such as the minimum support, the dots
 // per voter and the number of winners.
 func (b Builder) optionConditions(rule *eventv1.Rule) (lines []doc.Line) {
-	if len(rule.Requires) > 0 {
-		lines = append(lines, b.Plain("page/requires-side", "who", b.Constituencies(rule.Requires)))
+	if groupsThatMustApprove := rule.Requires; len(groupsThatMustApprove) > 0 {
+		lines = append(lines, b.Plain("page/requires-side", "who", b.Constituencies(groupsThatMustApprove)))
 	}
-
-	if f := rule.MinSupport; f != nil {
-		lines = append(lines, b.Plain("page/min-support", "share", doc.Itoa(f.Numerator)+"/"+doc.Itoa(f.Denominator)))
+	if share := rule.MinSupport; share != nil {
+		lines = append(lines, b.Plain("page/min-support", "share", fractionText(share)))
 	}
-	if rule.Dots > 0 {
-		lines = append(lines, b.Plain("page/dots", "n", rule.Dots, "most", rule.Most))
+	if dotsPerVoter, maxPerOption := rule.Dots, rule.Most; dotsPerVoter > 0 {
+		lines = append(lines, b.Plain("page/dots", "n", dotsPerVoter, "most", maxPerOption))
 	}
-	if rule.Places > 1 {
-		lines = append(lines, b.Plain("page/places", "n", rule.Places))
+	if winnerCount := rule.Places; winnerCount > 1 {
+		lines = append(lines, b.Plain("page/places", "n", winnerCount))
 	}
-	if hash := b.Decision.GetLot().GetHash(); hash != "" {
-		lines = append(lines, b.Plain("page/lot-hash", "hash", hash))
+	if seedHash := b.Decision.GetLot().GetHash(); seedHash != "" { // a random draw breaks ties
+		lines = append(lines, b.Plain("page/lot-hash", "hash", seedHash))
 	}
-
-	if text := b.Label(rule.Counting); text != "" {
-		lines = append(lines, doc.Plain(text+"."))
+	if countingMethod := b.Label(rule.Counting); countingMethod != "" {
+		lines = append(lines, doc.Plain(countingMethod+"."))
 	}
 
 	return lines

@@ -20,38 +20,46 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 		return []doc.Block{b.Empty("page/no-outcome-yet")}
 	}
 
-	line := b.Result()
-	if b.LaterState(decision) != "" && len(decision.Options) == 0 { // the state is shown above this section
-		line = doc.Strong(b.Say("page/group-said-yes"))
+	isYesNo := len(decision.Options) == 0
+	headline := b.Result()
+	if isYesNo && b.LaterState(decision) != "" { // omit a later state such as "in progress", which is shown above
+		headline = doc.Strong(b.Say("page/group-said-yes"))
 	}
-	if slices.ContainsFunc(decision.Options, func(o *apiv1.OptionView) bool { return o.Place > 0 }) {
-		line = append(doc.Plain(b.Say("page/chosen")+" "), line...)
+	if slices.ContainsFunc(decision.Options, isWinner) {
+		headline = b.Labelled("page/chosen", headline...)
 	}
 	if reason := b.OutcomeReason(); reason != "" {
-		line = line.Add(". " + reason + ".")
+		headline = headline.Add(". " + reason + ".")
 	}
 
-	blocks = append(blocks, doc.Block{Para: &doc.Para{Line: line, Class: "outcome"}})
-	if len(decision.Options) > 0 {
-		blocks = append(blocks, b.optionResults()...)
-	} else {
+	blocks = append(blocks, doc.Block{Para: &doc.Para{Line: headline, Class: "outcome"}})
+	if isYesNo {
 		blocks = append(blocks, b.lotExplanation()...)
+	} else {
+		blocks = append(blocks, b.optionResults()...)
 	}
 
-	if text := b.hiddenCountsReason(); text != "" {
-		blocks = append(blocks, doc.Paragraph(doc.Plain(text+".")))
+	if reason := b.hiddenCountsReason(); reason != "" {
+		blocks = append(blocks, doc.Paragraph(doc.Plain(reason+".")))
+	}
+	if countDetails := doc.Facts(b.countFacts()...); len(countDetails.Facts) > 0 {
+		blocks = append(blocks, countDetails)
 	}
 
-	var facts []doc.Fact
-	if tally := decision.Tally; tally.GetFor()+tally.GetAgainst()+tally.GetAbstain() > 0 {
-		text := b.tallyText(tally)
+	return blocks
+}
+
+// countFacts describes how a closed vote was counted: the totals, the quorum, the thresholds and any tie.
+func (b Builder) countFacts() (facts []doc.Fact) {
+	if tally := b.Decision.Tally; tally.GetFor()+tally.GetAgainst()+tally.GetAbstain() > 0 {
+		totals := b.tallyText(tally)
 		if b.visibleCounts().Tally == nil {
-			text = b.Say("page/few")
+			totals = b.Say("page/few") // hidden, because there are too few people
 		}
-		facts = append(facts, b.Fact("page/votes", text))
+		facts = append(facts, b.Fact("page/votes", totals))
 	}
 
-	if count := decision.Count; count != nil {
+	if count := b.Decision.Count; count != nil {
 		facts = append(facts, b.FactLines("page/quorum", b.quorumResults(count)))
 		facts = append(facts, b.FactLines("page/thresholds", b.thresholdResults(count)))
 		if count.Tie {
@@ -59,11 +67,7 @@ func (b Builder) Outcome() (blocks []doc.Block) {
 		}
 	}
 
-	if summary := doc.Facts(facts...); len(summary.Facts) > 0 {
-		blocks = append(blocks, summary)
-	}
-
-	return blocks
+	return facts
 }
 
 // quorumResults describes each quorum of the vote and whether it was met. Public pages omit attendance figures that
@@ -76,27 +80,27 @@ func (b Builder) quorumResults(count *apiv1.CountView) (lines []doc.Line) {
 		return " " + b.Say("page/quorum-missed")
 	}
 
-	if count.QuorumNeeded > 0 {
-		key := "page/quorum-was"
+	if count.QuorumNeeded > 0 { // the overall quorum
+		textKey := "page/quorum-was"
 		byWeight := b.Decision.Charter.GetRule().GetQuorum().GetByWeight()
 		if byWeight {
-			key = "page/quorum-weight-was"
+			textKey = "page/quorum-weight-was"
 		}
-		text := b.Say(key, "there", count.QuorumPresent, "needed", count.QuorumNeeded)
+		text := b.Say(textKey, "there", count.QuorumPresent, "needed", count.QuorumNeeded)
 
-		// On a public page, weights could reveal who was absent.
-		if (byWeight && b.Anonymous) || !b.mayShowAttendance(count.QuorumPresent, b.visibleCounts().Voters) {
-			text = b.Say("page/few")
+		weightsCouldRevealAbsentees := byWeight && b.Anonymous
+		if weightsCouldRevealAbsentees || !b.mayShowAttendance(count.QuorumPresent, b.visibleCounts().Voters) {
+			text = b.Say("page/few") // says that the figures are hidden
 		}
 
 		lines = append(lines, doc.Plain(text+verdictText(count.QuorumPresent, count.QuorumNeeded)))
 	}
 
-	for _, quorum := range count.Quorums {
-		constituencyName := b.Constituency(quorum.Constituency)
-		text := b.Say("page/quorum-was-of", "who", constituencyName, "there", quorum.Present, "needed", quorum.Needed)
+	for _, quorum := range count.Quorums { // the quorums of single stakeholder groups
+		groupName := b.Constituency(quorum.Constituency)
+		text := b.Say("page/quorum-was-of", "who", groupName, "there", quorum.Present, "needed", quorum.Needed)
 		if !b.mayShowAttendance(quorum.Present, b.combinedHeadCount(quorum.Constituency)) {
-			text = b.Say("page/quorum-of", "who", constituencyName, "needed", quorum.Needed)
+			text = b.Say("page/quorum-of", "who", groupName, "needed", quorum.Needed)
 		}
 		lines = append(lines, doc.Plain(text+verdictText(quorum.Present, quorum.Needed)))
 	}
@@ -117,21 +121,22 @@ func (b Builder) thresholdResults(count *apiv1.CountView) (lines []doc.Line) {
 			verdict = b.Say("page/threshold-met")
 		}
 
-		text := ""
-		if len(condition.Of) > 0 {
-			text = b.Constituencies(condition.Of) + ": "
+		groupPrefix := ""
+		if len(condition.Of) > 0 { // the condition counts only these stakeholder groups
+			groupPrefix = b.Constituencies(condition.Of) + ": "
 		}
 
-		countsText := b.Say("page/few")
+		var countsText string
 		switch {
-		case !b.mayShowConditionCounts(index, condition): // keep the placeholder
-		case decision.ByObjection(b.Decision.Charter.GetRule()) && index == 0:
+		case !b.mayShowConditionCounts(index, condition):
+			countsText = b.Say("page/few") // says that the figures are hidden
+		case usesConsentRule(b.Decision) && index == 0: // the first condition of consent is that nobody objects
 			didNotVote := condition.Base - condition.For - condition.Against - condition.Abstain
 			countsText = b.Say("page/consent-was", "for", condition.For, "against", condition.Against, "silent", didNotVote)
 		default:
 			countsText = b.Say("page/threshold-was", "for", condition.For, "base", condition.Base, "needed", condition.Needed)
 		}
-		lines = append(lines, doc.Plain(text+countsText+" "+verdict))
+		lines = append(lines, doc.Plain(groupPrefix+countsText+" "+verdict))
 	}
 
 	return lines
@@ -147,28 +152,29 @@ func lacksStakeholderAgreement(view *apiv1.DecisionView) bool {
 // OutcomeReason explains an outcome that the totals do not make obvious, such as a tie-break or a missed quorum. It
 // returns "" if there is nothing to explain.
 func (b Builder) OutcomeReason() string {
-	loc, view := b.Locale, b.Decision
-	reason := loc.Label(view.OutcomeReason)
-	if view.Undecided != "" {
-		reason = loc.Say("outcome_reason/" + view.Undecided)
+	view := b.Decision
+	reason := b.Label(view.OutcomeReason)
+	if view.Undecided != "" { // a more specific code for why nothing was decided
+		reason = b.Say("outcome_reason/" + view.Undecided)
 	}
 	// Public pages omit this reason. It would reveal that a majority was in favour, even if the totals are hidden.
 	if reason == "" && !b.Anonymous && lacksStakeholderAgreement(view) {
-		reason = loc.Say("page/side-missing")
-	}
-	// A second call is a repeat of the vote after a missed quorum. It is mentioned only once it has closed.
-	if view.Charter.GetRule().GetCall() != decision.SecondCall || view.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		return reason
-	}
-	if reason != "" {
-		reason = ". " + reason
+		reason = b.Say("page/side-missing")
 	}
 
-	return loc.Say("outcome_reason/second_call") + reason
+	isSecondCall := view.Charter.GetRule().GetCall() == decision.SecondCall // a repeat after a missed quorum
+	if isSecondCall && view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+		secondCallNote := b.Say("outcome_reason/second_call")
+		if reason == "" {
+			return secondCallNote
+		}
+		return secondCallNote + ". " + reason
+	}
+
+	return reason
 }
 
-// State returns a sentence about the phase of the vote, such as open, closed or cancelled. It includes the closing time
-// if that is known.
+// State returns a sentence about the vote's phase, such as open or closed, with the closing time if it is known.
 func (b Builder) State() string {
 	decision := b.Decision
 	switch {

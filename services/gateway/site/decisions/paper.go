@@ -19,11 +19,11 @@ import (
 // filling in the ballot, and the receipt.
 type CodeVotingPage struct {
 	Kind, Title, Problem string
-	// Code is the code that the voter typed. It is passed in the form and never in a URL. Vote contains the workspace
-	// id and the decision id, separated by a space.
-	Code, Vote string
-	// BallotForm is the ballot form, which is set once a valid code was entered. Proposal and Deadline describe the
-	// vote.
+	// Code is the code that the voter typed. It is passed in the form and never in a URL.
+	Code string
+	// WorkspaceAndDecision contains both ids, separated by a space.
+	WorkspaceAndDecision string
+	// BallotForm is set once a valid code was entered. Proposal and Deadline describe the vote.
 	BallotForm         *BallotForm
 	Proposal, Deadline string
 	// Receipt is set after the ballot was cast.
@@ -44,17 +44,20 @@ func codeEntryPage(loc doc.Locale, code, problem string) CodeVotingPage {
 
 // codeBallotPage builds the ballot page for a voter who has entered a valid printed code.
 func codeBallotPage(loc doc.Locale, code string, input BallotInput) CodeVotingPage {
+	// Build the ordinary voting page with one open ballot for the code's holder, and reuse its parts.
 	decision := input.Decision
-	input.Own = []*apiv1.OwnBallot{{Decision: decision.Id, Participant: input.Me, Open: true}}
-	ballot := ballotPage(loc, input)
-	form := ballot.BallotForms[0]
-	voter := doc.NewGroupPeople(loc, input.Initiative.GetParticipants()).Name(input.Me)
-	form.Title = loc.Say("page/paper-slip", "who", voter)
-	form.Status = loc.Say("page/paper-alone")
+	input.OwnBallots = []*apiv1.OwnBallot{{Decision: decision.Id, Participant: input.Me, Open: true}}
+	ordinaryPage := ballotPage(loc, input)
+
+	form := ordinaryPage.BallotForms[0]
+	voterName := doc.NewGroupPeople(loc, input.Initiative.GetParticipants()).Name(input.Me)
+	form.Title = loc.Say("page/paper-slip", "who", voterName)
+	form.Status = loc.Say("page/paper-alone") // a reminder to hide the screen from others
 
 	return CodeVotingPage{
 		Kind: loc.Say("page/ballot-page"), Title: feedv1.Wording(decision), Problem: input.Problem, Code: code,
-		Vote: input.Workspace + " " + decision.Id, BallotForm: &form, Proposal: ballot.Proposal, Deadline: ballot.Deadline,
+		WorkspaceAndDecision: input.Workspace + " " + decision.Id, BallotForm: &form,
+		Proposal: ordinaryPage.Proposal, Deadline: ordinaryPage.Deadline,
 	}
 }
 
@@ -63,8 +66,7 @@ func receiptPage(loc doc.Locale, receipt string) CodeVotingPage {
 	return CodeVotingPage{Kind: loc.Say("page/ballot-page"), Title: loc.Say("page/paper-done"), Receipt: formatReceipt(receipt)}
 }
 
-// formatReceipt formats a receipt for comparison by eye: its first sixteen
-// characters in groups of four. The client uses the same format.
+// formatReceipt returns a ballot receipt's first 16 characters in groups of four, as the web client does.
 func formatReceipt(receipt string) string { return doc.GroupByFour(receipt[:min(16, len(receipt))]) }
 
 // CodesPage is the template data for the page on which a meeting's leader issues and prints voting codes.
@@ -72,8 +74,7 @@ type CodesPage struct {
 	Title, Problem string
 	Links          doc.Line
 	Command        string
-	// CanIssue reports that codes can be created. People lists who can
-	// get a code, and IssuedCodeNotes describes the codes issued so far.
+	// CanIssue is true if the reader may create codes now.
 	CanIssue        bool
 	People          []CodeRecipient
 	IssuedCodeNotes []string
@@ -115,54 +116,58 @@ type CodesInput struct {
 func codesPage(loc doc.Locale, input CodesInput) CodesPage {
 	decision := input.Decision
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
-	decisionPath := "/w/" + input.Workspace + "/d/" + decision.Id
-	codes := CodesPage{
+	page := CodesPage{
 		Title: feedv1.Wording(decision), Problem: input.Problem,
-		Links:   doc.Line{loc.Link("page/to-decision", decisionPath+"/page")},
-		Command: input.NewCommandID(), Address: input.Address,
+		Links:   doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(input.Workspace, decision.Id))},
+		Command: input.NewCommandID(), Address: input.Address, IssuedCodeNotes: describePaperCodes(people, decision),
 	}
 
-	hasCode := map[string]bool{}
+	hasEncryptedBallots := decision.Charter.GetBoxed() // codes exist only for such secret votes
+	isBeforeVoting := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED
+	isDuringVoting := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !decision.Stopped
+	if input.Leads && hasEncryptedBallots {
+		page.CanIssue = isBeforeVoting || isDuringVoting
+	}
+
+	hasValidCode := map[string]bool{} // by participant id
 	for _, paperCode := range decision.PaperCodes {
 		if !paperCode.Ended {
-			hasCode[paperCode.Participant] = true
+			hasValidCode[paperCode.Participant] = true
 		}
 	}
 
-	codes.IssuedCodeNotes = describePaperCodes(people, decision)
-
-	acceptsBallots := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !decision.Stopped
-	// Codes exist only for secret votes with encrypted ballots ("boxed"), and are issued before or during voting.
-	codes.CanIssue = input.Leads && decision.Charter.GetBoxed() &&
-		(acceptsBallots || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED)
 	for _, participantID := range codeRecipients(input) {
-		codes.People = append(codes.People, CodeRecipient{
-			Participant: participantID, Name: people.Name(participantID), HasCode: hasCode[participantID],
+		name := people.Name(participantID)
+		page.People = append(page.People, CodeRecipient{
+			Participant: participantID, Name: name, HasCode: hasValidCode[participantID],
 		})
 		if code := input.NewCodes[participantID]; code != "" {
-			codes.NewCodes = append(codes.NewCodes, PrintedCode{Name: people.Name(participantID), Code: doc.GroupByFour(code)})
+			page.NewCodes = append(page.NewCodes, PrintedCode{Name: name, Code: doc.GroupByFour(code)})
 		}
 	}
 
-	return codes
+	return page
 }
 
 // codeRecipients returns the ids of the participants who can get a printed voting code: those with a binding vote. If
 // the electorate is not known yet, it returns all members except organisations.
-func codeRecipients(input CodesInput) (recipients []string) {
+func codeRecipients(input CodesInput) (recipientIDs []string) {
 	electors := input.Decision.Electors
-	if input.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED {
+	if input.Decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED { // voting has not opened yet
 		electors = input.Decision.PlannedElectors
 	}
 
 	for _, member := range input.Initiative.GetParticipants() {
-		isVotingMember := func(e *eventv1.Elector) bool {
+		isEligible := slices.ContainsFunc(electors, func(e *eventv1.Elector) bool {
 			return e.Participant == member.Participant && decision.Binding(e.Standing) && !e.Recused
+		})
+		if len(electors) == 0 {
+			isEligible = member.Body == "" // Body is set for organisations
 		}
-		if (member.Body == "" && len(electors) == 0) || slices.ContainsFunc(electors, isVotingMember) {
-			recipients = append(recipients, member.Participant)
+		if isEligible {
+			recipientIDs = append(recipientIDs, member.Participant)
 		}
 	}
 
-	return recipients
+	return recipientIDs
 }

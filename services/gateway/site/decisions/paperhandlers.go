@@ -25,8 +25,9 @@ func loadCodesInput(r *site.Request) (input CodesInput, err error) {
 		return input, err
 	}
 
-	server := strings.TrimPrefix(strings.TrimRight(r.Visit().Base, "/"), "https://")
-	input.Address = server + r.Locale().InLanguage("/voto", "/vote")
+	serverURL := strings.TrimRight(r.Visit().Base, "/")
+	votingPath := r.Locale().InLanguage("/voto", "/vote")
+	input.Address = strings.TrimPrefix(serverURL, "https://") + votingPath // short enough to read aloud
 	input.Decision, input.Initiative, err = loadDecision(r)
 
 	return input, err
@@ -41,10 +42,9 @@ func showCodes(r *site.Request) error {
 	return r.Show(http.StatusOK, codesPage(r.Locale(), input))
 }
 
-// issueOrRevokeCodes handles the form that issues or revokes printed voting codes. New codes appear only in this
-// response.
+// issueOrRevokeCodes handles the form that issues or revokes printed voting codes. New codes are shown only once.
 func issueOrRevokeCodes(r *site.Request) error {
-	form, err := r.ReadForm(site.TextForm) // the larger limit, because the form can list a whole assembly
+	form, err := r.ReadForm(site.TextForm) // the larger size limit, because the form can list many voters
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func issueOrRevokeCodes(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	if !input.Leads {
+	if !input.Leads { // only the meeting's leader may manage codes
 		return site.NotPermitted(&commandv1.GivePaperCodes{})
 	}
 
@@ -61,19 +61,22 @@ func issueOrRevokeCodes(r *site.Request) error {
 		return r.Show(status, codesPage(r.Locale(), input))
 	}
 
-	act, voters := form.Get("do"), slices.Sorted(slices.Values(form["who"]))
-	id, valid := forms.CommandID(form.Get("command"), act, strings.Join(voters, "\n"))
+	action := form.Get("do")
+	isKnownAction := action == "give" || action == "take-back"
+	voterIDs := slices.Sorted(slices.Values(form["who"]))
+	commandID, isValidForm := forms.CommandID(form.Get("command"), action, strings.Join(voterIDs, "\n"))
 	switch {
-	case len(voters) == 0:
+	case len(voterIDs) == 0:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/codes-nobody"))
-	case !valid || (act != "give" && act != "take-back"):
+	case !isValidForm || !isKnownAction:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	command := r.NewCommand(id, r.Caller().Actor(r.InitiativeOf(input.Decision.Id)))
-	if act == "take-back" {
+	actor := r.Caller().Actor(r.InitiativeOf(input.Decision.Id))
+	command := r.NewCommand(commandID, actor)
+	if action == "take-back" {
 		command.Of = &commandv1.Command_TakeBackPaperCodes{TakeBackPaperCodes: &commandv1.TakeBackPaperCodes{
-			Workspace: input.Workspace, Decision: input.Decision.Id, Participants: voters,
+			Workspace: input.Workspace, Decision: input.Decision.Id, Participants: voterIDs,
 		}}
 		receipt, err := r.API.Send(r.Context(), input.Workspace, command)
 		if err != nil {
@@ -83,9 +86,9 @@ func issueOrRevokeCodes(r *site.Request) error {
 	}
 
 	command.Of = &commandv1.Command_GivePaperCodes{GivePaperCodes: &commandv1.GivePaperCodes{
-		Workspace: input.Workspace, Decision: input.Decision.Id, Participants: voters,
+		Workspace: input.Workspace, Decision: input.Decision.Id, Participants: voterIDs,
 	}}
-	codes, err := site.GiveCodes(r, command, voters)
+	codes, err := site.GiveCodes(r, command, voterIDs)
 	if err != nil {
 		return r.Explain(err, http.StatusUnprocessableEntity, showProblem)
 	}
@@ -94,46 +97,48 @@ func issueOrRevokeCodes(r *site.Request) error {
 	return r.Show(http.StatusOK, codesPage(r.Locale(), input))
 }
 
-// loadBallotOfCode loads the vote and the voter that a printed code belongs to, and reports whether the code was
-// already used. The code alone authorizes this, whoever is signed in on the device.
+// loadBallotOfCode loads the vote and the voter that a printed voting code belongs to. It also reports whether the code
+// was already used. The code is the only authorization; it does not matter who is signed in on the device.
 func loadBallotOfCode(r *site.Request, code string) (input BallotInput, isUsed bool, err error) {
-	holder, err := site.LookUpCode(r, code)
+	issuedCode, err := site.LookUpCode(r, code)
 	if err != nil {
 		return input, false, err
 	}
-	input = BallotInput{Workspace: holder.Workspace, Me: holder.Participant, NewCommandID: site.NewFormID}
+	input = BallotInput{Workspace: issuedCode.Workspace, Me: issuedCode.Participant, NewCommandID: site.NewFormID}
 
-	request := &apiv1.GetDecisionRequest{Workspace: holder.Workspace, Decision: holder.Decision}
+	request := &apiv1.GetDecisionRequest{Workspace: issuedCode.Workspace, Decision: issuedCode.Decision}
 	if input.Decision, err = rpc.GetDecision.Unredacted(r.Context(), r.API, request); err != nil {
 		return input, false, err
 	}
 
-	input.Initiative, err = site.LoadWholeInitiative(r, holder.Workspace, holder.Decision)
-	return input, holder.Used, err
+	input.Initiative, err = site.LoadWholeInitiative(r, issuedCode.Workspace, issuedCode.Decision)
+	return input, issuedCode.Used, err
 }
 
+// showCodeEntry serves the empty form in which a voter types their printed voting code.
 func showCodeEntry(r *site.Request) error {
 	return r.Show(http.StatusOK, codeEntryPage(r.Locale(), "", ""))
 }
 
-// voteWithCode handles both forms of voting with a printed code. The first submits only the code, and gets the ballot
-// in response. The second submits the code with the vote, and gets the receipt.
+// voteWithCode handles the two steps of voting with a printed code. In step 1 the voter submits only the code and gets
+// the ballot. In step 2 the voter submits the code with the vote and gets a receipt.
 func voteWithCode(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {
 		return err
 	}
 
-	code := typed.Line(form.Get("code"))
-	isCasting := form.Get("command") != "" // the first form has only the code, the second also the ballot
-	input, isUsed, err := loadBallotOfCode(r, code)
-	if isCasting && decider.CodeOf(err) == "ballots/code-unknown" {
+	code := typed.Line(form.Get("code"))   // trims it and removes control characters
+	isCasting := form.Get("command") != "" // only the form of step 2 has a command id
+	input, isUsed, loadErr := loadBallotOfCode(r, code)
+	// Codes expire when voting closes. A voter who resubmits a counted ballot should still get the receipt.
+	if isCasting && decider.CodeOf(loadErr) == "ballots/code-unknown" {
 		if receipt := receiptOfResubmission(r, form, code); receipt != "" {
 			return r.Show(http.StatusOK, receiptPage(r.Locale(), receipt))
 		}
 	}
 
-	askAgain := func(err error) error {
+	showCodeFormWithError := func(err error) error {
 		return r.Explain(err, site.StatusOfRefusal, func(status int, problem string) error {
 			return r.Show(status, codeEntryPage(r.Locale(), code, problem))
 		})
@@ -144,29 +149,29 @@ func voteWithCode(r *site.Request) error {
 	}
 
 	switch {
-	case err != nil:
-		return askAgain(err)
+	case loadErr != nil:
+		return showCodeFormWithError(loadErr)
 	case !isCasting && isUsed:
-		return askAgain(decider.Refuse("ballots/code-used"))
+		return showCodeFormWithError(decider.Refuse("ballots/code-used"))
 	case !isCasting:
 		return showBallotForm(http.StatusOK, "")
 	}
 
 	ballot, _, hasChosen := parseBallot(input.Decision, form)
-	id, valid := paperCommandID(form, code)
+	commandID, isValidForm := paperCommandID(form, code)
 	switch {
 	case !hasChosen:
 		return showBallotForm(http.StatusUnprocessableEntity, r.Say("page/choose"))
-	case !valid:
+	case !isValidForm:
 		return showBallotForm(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	receipt, err := castWithCode(r, id, code, secretBallotCommand(input, input.Me, ballot))
+	receipt, err := castWithCode(r, commandID, code, secretBallotCommand(input, input.Me, ballot))
 	switch decider.CodeOf(err) {
-	case "decision/own-ballot":
-		return askAgain(decider.Refuse("ballots/voted-otherwise"))
+	case "decision/own-ballot": // the voter has already voted without the code
+		return showCodeFormWithError(decider.Refuse("ballots/voted-otherwise"))
 	case "ballots/code-used", "ballots/code-unknown", "decision/not-open", "decision/too-late", "decision/cancelled":
-		return askAgain(err)
+		return showCodeFormWithError(err)
 	}
 	if err != nil {
 		return r.Explain(err, site.StatusOfRefusal, showBallotForm)
@@ -179,39 +184,40 @@ func voteWithCode(r *site.Request) error {
 // Resubmitting the same vote gives the same id, so it is idempotent. A different vote gives a different id and is
 // rejected, because the code has been used.
 func paperCommandID(form url.Values, code string) (string, bool) {
-	marks := url.Values{}
+	voteFields := url.Values{}
 	for name, values := range form {
 		if name == "choice" || name == "option" || strings.HasPrefix(name, "mark-") {
-			marks[name] = values
+			voteFields[name] = values
 		}
 	}
-	return forms.CommandID(form.Get("command"), hex.EncodeToString(site.HashCode(code)), marks.Encode())
+	codeHash := hex.EncodeToString(site.HashCode(code))
+	return forms.CommandID(form.Get("command"), codeHash, voteFields.Encode())
 }
 
-// castWithCode sends a secret ballot, authorized by a printed code, to the ballots service. It returns the voter's
-// receipt.
-func castWithCode(r *site.Request, id, code string, ballot *commandv1.CastSecretBallot) (string, error) {
-	command := r.NewCommand(id, &eventv1.Actor{
-		Participant: ballot.Participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT,
-	})
-	command.Box = &commandv1.BoxWork{Code: site.HashCode(code)}
+// castWithCode sends a secret ballot, authorized by a printed code, to the ballots service, and returns the receipt.
+func castWithCode(r *site.Request, commandID, code string, ballot *commandv1.CastSecretBallot) (string, error) {
+	voter := &eventv1.Actor{Participant: ballot.Participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	command := r.NewCommand(commandID, voter)
+	command.Box = &commandv1.BoxWork{Code: site.HashCode(code)} // extra data for the secret ballot box
 	command.Of = &commandv1.Command_CastSecretBallot{CastSecretBallot: ballot}
 
-	receipt, err := bus.Call(r.Context(), r.Conn, ballotcall.Execute, command)
-	return receipt.GetBallot(), err
+	response, err := bus.Call(r.Context(), r.Conn, ballotcall.Execute, command)
+	ballotReceipt := response.GetBallot()
+	return ballotReceipt, err
 }
 
 // receiptOfResubmission returns the receipt of a ballot that was already counted, or "" if it was not. It is used when
 // a form is resubmitted after voting closed, and its code has therefore expired.
 func receiptOfResubmission(r *site.Request, form url.Values, code string) string {
-	id, valid := paperCommandID(form, code)
-	if !valid {
+	commandID, isValidForm := paperCommandID(form, code)
+	if !isValidForm {
 		return ""
 	}
 
-	workspace, decision, _ := strings.Cut(form.Get("of"), " ")
-	// Repeating the command id returns the original receipt, so the command needs no vote.
-	receipt, err := castWithCode(r, id, code, &commandv1.CastSecretBallot{Workspace: workspace, Decision: decision})
+	workspace, decisionID, _ := strings.Cut(form.Get("of"), " ") // this hidden field identifies the vote
+	// Repeating the command id returns the original receipt, so the ballot can be empty.
+	emptyBallot := &commandv1.CastSecretBallot{Workspace: workspace, Decision: decisionID}
+	receipt, err := castWithCode(r, commandID, code, emptyBallot)
 	if err != nil {
 		return ""
 	}

@@ -20,13 +20,14 @@ func (b Builder) visibleCounts() disclosure.Figures {
 	}
 
 	count := export.Count(b.Decision)
-	voters := 0
-	for _, size := range count.Voters {
-		voters += size
+	votersByGroup, totalVoters := count.Voters, 0
+	for _, size := range votersByGroup {
+		totalVoters += size
 	}
 
 	return disclosure.Figures{
-		Voters: &voters, Sizes: count.Voters, Tally: &count.All, Parts: map[string]disclosure.Tally{},
+		Voters: &totalVoters, Sizes: votersByGroup, Tally: &count.All,
+		Parts: map[string]disclosure.Tally{}, // the tallies per group; nil would mean that they are withheld
 	}
 }
 
@@ -43,40 +44,45 @@ func (b Builder) mayShowConditionCounts(index int, condition *apiv1.ConditionVie
 	}
 
 	visibleCounts := b.visibleCounts()
-	size, hasTally := visibleCounts.Voters, visibleCounts.Tally != nil
-	if len(condition.Of) > 0 {
-		sum := 0
-		for _, code := range condition.Of {
-			sum += visibleCounts.Sizes[code]
+	voterCount, isTallyPublic := visibleCounts.Voters, visibleCounts.Tally != nil
+	if groupCodes := condition.Of; len(groupCodes) > 0 { // the condition counts only these stakeholder groups
+		votersInGroups := 0
+		for _, code := range groupCodes {
+			votersInGroups += visibleCounts.Sizes[code]
 		}
-		size, hasTally = &sum, visibleCounts.Parts != nil
+		voterCount, isTallyPublic = &votersInGroups, visibleCounts.Parts != nil // Parts has the tallies per group
 	}
 
+	// The list has the vote thresholds first, then the minimum number of supporters if the rule has one. Any further
+	// conditions require the support of named individuals, and are never public.
 	rule := b.Decision.Charter.GetRule()
-	// The list has the vote thresholds first, then the minimum number of supporters if the rule has one.
 	thresholdCount := access.Thresholds(rule)
-	// Any further conditions require the support of named individuals, and are never public.
-	isAboutIndividuals := index > thresholdCount || (index == thresholdCount && rule.GetMinMembersFor() == 0)
-	switch {
-	case !hasTally || isAboutIndividuals:
+	isThreshold := index < thresholdCount
+	isMinSupporters := index == thresholdCount && rule.GetMinMembersFor() > 0
+	isAboutIndividuals := !isThreshold && !isMinSupporters
+	if !isTallyPublic || isAboutIndividuals {
 		return false
-	// The base is just the votes cast, which are public already.
-	case uint64(condition.Base) == condition.For+condition.Against && index < thresholdCount:
+	}
+
+	// Base is the total that the threshold is a share of. If it equals the votes cast, it is public already.
+	if isThreshold && uint64(condition.Base) == condition.For+condition.Against {
 		return true
 	}
-
 	// Readers could subtract the base from the number of voters, so the difference must be publishable too.
-	return size != nil && !b.isTooSmallToPublish(*size-int(condition.Base))
+	return voterCount != nil && !b.isTooSmallToPublish(*voterCount-int(condition.Base))
 }
 
 // mayShowAttendance reports whether the page may show how many members of a group were present. On a public page
-// neither the number present nor the number absent may be small. size is the size of the group, or nil if that is
-// itself withheld.
-func (b Builder) mayShowAttendance(present uint32, size *int) bool {
+// neither the number present nor the number absent may be small. groupSize is nil if it is withheld.
+func (b Builder) mayShowAttendance(present uint32, groupSize *int) bool {
 	if !b.Anonymous {
 		return true
 	}
-	return size != nil && !b.isTooSmallToPublish(int(present)) && !b.isTooSmallToPublish(*size-int(present))
+	if groupSize == nil {
+		return false
+	}
+	absent := *groupSize - int(present)
+	return !b.isTooSmallToPublish(int(present)) && !b.isTooSmallToPublish(absent)
 }
 
 // combinedHeadCount adds up the voters of several stakeholder groups, given as codes joined by "+", such as

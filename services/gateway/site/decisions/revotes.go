@@ -7,23 +7,21 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file builds the notices for cases in which the record may differ from what voters remember: a new round started
-// with a changed text, a ballot was corrected after the count, or the vote was cancelled.
-
-// newRoundNotes explains why there is a new round of voting, and what changed in the text.
+// newRoundNotes explains why everyone is asked to vote again: who objected in the previous round, and what changed in
+// the proposal. It returns nil in the first round and on public pages.
 func (b Builder) newRoundNotes() (blocks []doc.Block) {
-	round := b.Decision.AskedAgain
-	if round == nil || b.Anonymous {
+	newRound := b.Decision.AskedAgain
+	if newRound == nil || b.Anonymous {
 		return nil
 	}
 
-	title := "page/again-same"
-	if round.Before != "" {
-		title = "page/again-changed"
+	noticeKey := "page/again-same"
+	if newRound.Before != "" { // the previous text, which is set only if the text changed
+		noticeKey = "page/again-changed"
 	}
 
-	blocks = append(blocks, b.Notice(title))
-	for _, objection := range round.Objections {
+	blocks = append(blocks, b.Notice(noticeKey))
+	for _, objection := range newRound.Objections {
 		line := b.Plain("page/again-because", "who", b.Name(objection.By))
 		if quotedReason := b.Quote(objection.By, objection.Reason); quotedReason != nil {
 			line = line.Add(" ", quotedReason...)
@@ -31,11 +29,11 @@ func (b Builder) newRoundNotes() (blocks []doc.Block) {
 		blocks = append(blocks, doc.Paragraph(line))
 	}
 
-	if round.Removed != "" {
-		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-before", doc.OwnWords(round.Removed)...)))
+	if newRound.Removed != "" {
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-before", doc.OwnWords(newRound.Removed)...)))
 	}
-	if round.Added != "" {
-		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-now", doc.OwnWords(round.Added)...)))
+	if newRound.Added != "" {
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-now", doc.OwnWords(newRound.Added)...)))
 	}
 
 	return blocks
@@ -44,21 +42,23 @@ func (b Builder) newRoundNotes() (blocks []doc.Block) {
 // ballotCorrectionNotices describes each ballot that was corrected after the count, with the result before and after
 // the correction. A public page says only that there was a correction.
 func (b Builder) ballotCorrectionNotices() (blocks []doc.Block) {
-	for _, ballot := range b.Decision.CorrectedBallots {
+	for _, correction := range b.Decision.CorrectedBallots {
+		headline := b.Say("page/ballot-corrected", "day", b.Date(correction.At))
 		if b.Anonymous {
-			blocks = append(blocks, b.Note("page/ballot-corrected", "day", b.Date(ballot.At)))
+			blocks = append(blocks, doc.Note(headline))
 			continue
 		}
 
-		text := b.Say("page/ballot-corrected", "day", b.Date(ballot.At)) + " " + b.Say("page/ballot-corrected-what",
-			"who", b.Name(ballot.Participant),
-			"choice", b.ballotText(ballot.Choice, ballot.Selection),
-			"counted", b.ballotText(ballot.Counted, ballot.CountedSelection))
-		resultBefore := b.resultText(ballot.OutcomeBefore, ballot.TallyBefore, ballot.WinnersBefore)
-		blocks = append(blocks, doc.Notice(text),
-			b.Paragraph("page/ballot-corrected-now", "what", b.resultText(ballot.Outcome, ballot.Tally, ballot.Winners)),
+		details := b.Say("page/ballot-corrected-what",
+			"who", b.Name(correction.Participant),
+			"choice", b.ballotText(correction.Choice, correction.Selection),
+			"counted", b.ballotText(correction.Counted, correction.CountedSelection))
+		resultNow := b.resultText(correction.Outcome, correction.Tally, correction.Winners)
+		resultBefore := b.resultText(correction.OutcomeBefore, correction.TallyBefore, correction.WinnersBefore)
+		blocks = append(blocks, doc.Notice(headline+" "+details),
+			b.Paragraph("page/ballot-corrected-now", "what", resultNow),
 			b.Paragraph("page/ballot-corrected-before", "what", resultBefore),
-			b.Note("page/ballot-corrected-agreed", "who", b.Names(ballot.Agreed)))
+			b.Note("page/ballot-corrected-agreed", "who", b.Names(correction.Agreed)))
 	}
 
 	return blocks
@@ -73,14 +73,14 @@ func (b Builder) ballotText(choice eventv1.Choice, selection *eventv1.Selection)
 }
 
 // resultText formats the result of a count: the outcome, the winning options if any, and the vote totals.
-func (b Builder) resultText(outcome eventv1.Outcome, tally *eventv1.Tally, winners []string) string {
+func (b Builder) resultText(outcome eventv1.Outcome, tally *eventv1.Tally, winnerIDs []string) string {
 	text := b.Label(outcome)
-	if len(winners) > 0 {
-		marks := &eventv1.Selection{}
-		for i, id := range winners {
-			marks.Marks = append(marks.Marks, &eventv1.Mark{Option: id, Number: uint32(i + 1)})
+	if len(winnerIDs) > 0 {
+		ranking := &eventv1.Selection{} // lets selectionText format the winners like a ballot
+		for i, optionID := range winnerIDs {
+			ranking.Marks = append(ranking.Marks, &eventv1.Mark{Option: optionID, Number: uint32(i + 1)})
 		}
-		text += ": " + selectionText(b.Locale, b.Decision, marks)
+		text += ": " + selectionText(b.Locale, b.Decision, ranking)
 	}
 
 	if tally != nil {
@@ -90,34 +90,31 @@ func (b Builder) resultText(outcome eventv1.Outcome, tally *eventv1.Tally, winne
 	return text
 }
 
-// miscountClaimText describes a voter's claim that their ballot was recorded wrongly: what they say they voted, and
-// what was counted.
+// miscountClaimText describes a voter's claim of a miscounted ballot: what they say they voted, and what was counted.
 func (b Builder) miscountClaimText(dispute *apiv1.OpenDisputeView) string {
-	return b.Say(
-		"page/claim-says", "who", b.Name(dispute.By), "choice", b.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection),
-		"counted", b.ballotText(dispute.Ballot.Counted, dispute.Ballot.CountedSelection),
-	)
+	claimedVote := b.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection)
+	countedVote := b.ballotText(dispute.Ballot.Counted, dispute.Ballot.CountedSelection)
+	return b.Say("page/claim-says", "who", b.Name(dispute.By), "choice", claimedVote, "counted", countedVote)
 }
 
-// replacementVoteLink returns a link to the ballot of the vote that replaces a cancelled vote, or nil if replacementID
-// is empty.
+// replacementVoteLink links to the ballot of the vote that replaces a cancelled vote. It returns nil for an empty id.
 func replacementVoteLink(loc doc.Locale, workspace, replacementID string) doc.Line {
 	if replacementID == "" {
 		return nil
 	}
-	return doc.Line{loc.Link("page/vote-again", "/w/"+workspace+"/d/"+replacementID+"/ballot")}
+	return doc.Line{loc.Link("page/vote-again", decisionPath(workspace, replacementID)+"/ballot")}
 }
 
-// choiceName returns the label of a yes/no choice. In a decision by consent, the labels are consent, objection and
-// stand aside.
+// choiceName returns the label of a yes/no choice. Decisions by consent use "consent", "objection" and "stand aside".
 func choiceName(loc doc.Locale, view *apiv1.DecisionView, choice eventv1.Choice) string {
-	if usesConsentRule(view) {
-		return loc.Say(map[eventv1.Choice]string{
-			eventv1.Choice_CHOICE_FOR: "page/consent", eventv1.Choice_CHOICE_AGAINST: "page/objection",
-			eventv1.Choice_CHOICE_ABSTAIN: "page/stand-aside",
-		}[choice])
+	if !usesConsentRule(view) {
+		return loc.Label(choice)
 	}
-	return loc.Label(choice)
+	consentLabelKeys := map[eventv1.Choice]string{
+		eventv1.Choice_CHOICE_FOR: "page/consent", eventv1.Choice_CHOICE_AGAINST: "page/objection",
+		eventv1.Choice_CHOICE_ABSTAIN: "page/stand-aside",
+	}
+	return loc.Say(consentLabelKeys[choice])
 }
 
 // usesConsentRule reports whether the decision is taken by consent, where a proposal passes unless someone objects.

@@ -32,7 +32,7 @@ func TestCancelledVoteExplainsWhyAndLinksRepeat(t *testing.T) {
 		doctest.WantTexts(t, "the ballot", ballot.Deadline, "Voto annullato: Domanda sbagliata.")
 		doctest.WantTexts(t, "the page of what is recorded", recorded, "Voto annullato: Domanda sbagliata.")
 		doctest.WantNoTexts(t, "the page of what is recorded", recorded, "Il voto è registrato")
-		doctest.Want(t, "the ballot links to the repeated vote", len(ballot.Repeat) > 0, replacementID != "")
+		doctest.Want(t, "the ballot links to the repeated vote", len(ballot.ReplacementLink) > 0, replacementID != "")
 
 		page := doctest.HTML(t, "it", Decision("it", Input{
 			Workspace: "w", Decision: decision, Initiative: input.Initiative, Me: "a", ReplacementID: replacementID,
@@ -70,7 +70,7 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 	doctest.Want(t, "round in the field yes", parseConsentRound("yes"), 0)
 
 	text := ""
-	for _, piece := range slices.Concat(ballotPage("it", input).Changes...) {
+	for _, piece := range slices.Concat(ballotPage("it", input).NewRoundNotes...) {
 		text += piece.Text
 	}
 
@@ -80,7 +80,7 @@ func TestRepeatedQuestionExplainsTheChange(t *testing.T) {
 	), explanation...)
 
 	// The text changes once more, and the next round has not begun.
-	decision.Reworded, input.Own[0].Choice = true, eventv1.Choice_CHOICE_FOR
+	decision.Reworded, input.OwnBallots[0].Choice = true, eventv1.Choice_CHOICE_FOR
 	form := ballotPage("it", input).BallotForms[0]
 	doctest.Want(t, "a ballot about the earlier text is open", form.Open, false)
 	doctest.Want(t, "its status", form.Status, "Il testo è cambiato. Tra poco si chiede di nuovo a tutti.")

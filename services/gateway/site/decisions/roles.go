@@ -10,16 +10,17 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// GroupRoles returns a table with each stakeholder group's role in the decision, and the reason. If readerID is not
-// empty, the table also includes that participant's role.
+// GroupRoles returns a table with the role (such as decisive or consultative) that each stakeholder group had in the
+// decision, and the reason. If readerID is not empty, the table also includes that participant's role.
 func (b Builder) GroupRoles(readerID string) []doc.Block {
 	var rows [][]doc.Line
 	for _, judgement := range rolesInDisplayOrder(b.Roles) {
-		switch {
-		case judgement.Participant == "":
+		switch judgement.Participant {
+		case "": // the role of a stakeholder group
 			rows = append(rows, b.roleRow(doc.Plain(b.Subject(judgement)), judgement))
-		case judgement.Participant == readerID && readerID != "":
-			rows = append(rows, b.roleRow(doc.Strong(b.Say("page/me", "who", b.Name(readerID))), judgement))
+		case readerID:
+			readerLabel := doc.Strong(b.Say("page/me", "who", b.Name(readerID)))
+			rows = append(rows, b.roleRow(readerLabel, judgement))
 		}
 	}
 
@@ -27,15 +28,17 @@ func (b Builder) GroupRoles(readerID string) []doc.Block {
 		return []doc.Block{b.Empty("page/no-roles-yet")}
 	}
 
-	return []doc.Block{b.Note("page/users-what"), b.roleTable(b.Say("page/roles-caption"), rows)}
+	serviceUsersNote := b.Note("page/users-what")
+	return []doc.Block{serviceUsersNote, b.roleTable(b.Say("page/roles-caption"), rows)}
 }
 
-// PersonRoles returns the role of each person, with reasons.
+// PersonRoles returns a table with each individual's role in the decision and the reason, or nil if there are none.
 func (b Builder) PersonRoles() []doc.Block {
 	var rows [][]doc.Line
 	for _, judgement := range rolesInDisplayOrder(b.Roles) {
-		if judgement.Participant != "" && !b.hadLeftGroup(judgement) {
-			rows = append(rows, b.roleRow(doc.Plain(b.Subject(judgement)), judgement))
+		if judgement.Participant != "" && !b.isFormerMemberWithoutRole(judgement) {
+			personName := doc.Plain(b.Subject(judgement))
+			rows = append(rows, b.roleRow(personName, judgement))
 		}
 	}
 
@@ -46,11 +49,14 @@ func (b Builder) PersonRoles() []doc.Block {
 	return []doc.Block{b.roleTable(b.Say("page/person-roles-caption"), rows)}
 }
 
-// hadLeftGroup reports whether a person had no role in the decision and had left the group before voting opened. Lists
-// of roles omit such people, because "no role" would wrongly suggest that the group had excluded them.
-func (b Builder) hadLeftGroup(judgement *apiv1.Judgement) bool {
-	end := b.ByID[judgement.Participant].GetMembershipEnd()
-	return end != nil && role.Role(judgement.Role) == role.None && end.At.AsTime().Before(b.Decision.OpenedAt.AsTime())
+// isFormerMemberWithoutRole reports whether a person had no role in the decision and had left the group before voting
+// opened. Lists of roles omit such people, because "no role" would wrongly suggest that the group had excluded them.
+func (b Builder) isFormerMemberWithoutRole(judgement *apiv1.Judgement) bool {
+	membershipEnd := b.ByID[judgement.Participant].GetMembershipEnd()
+	if membershipEnd == nil || role.Role(judgement.Role) != role.None {
+		return false
+	}
+	return membershipEnd.At.AsTime().Before(b.Decision.OpenedAt.AsTime())
 }
 
 func (b Builder) roleTable(caption string, rows [][]doc.Line) doc.Block {
@@ -62,41 +68,41 @@ func (b Builder) roleRow(who doc.Line, judgement *apiv1.Judgement) []doc.Line {
 	return []doc.Line{who, b.RoleName(judgement.Role), doc.Plain(b.detailedRoleReason(judgement))}
 }
 
-// reason returns a sentence that explains a person's or stakeholder group's role in the decision, for example why it
-// was decisive.
-func (b Builder) reason(judgement *apiv1.Judgement) string {
-	reason := b.Say("reason/" + judgement.Reason)
+// roleReason returns a sentence that explains why a person or stakeholder group had their role in the decision.
+func (b Builder) roleReason(judgement *apiv1.Judgement) string {
+	text := b.Say("reason/" + judgement.Reason)
 	if judgement.Reason == "no_decision" && b.Decision.GetUndecided() != "" {
-		reason += " " + b.OutcomeReason() + "."
+		text += " " + b.OutcomeReason() + "." // why nothing was decided, such as a missed quorum
 	}
-	return reason
+	return text
 }
 
 // detailedRoleReason explains a role, and adds a sentence for each noteworthy circumstance. If later events changed the
 // role, it also gives the role at the time of the vote.
 func (b Builder) detailedRoleReason(judgement *apiv1.Judgement) string {
-	reason := b.reason(judgement)
-	for _, f := range role.Observations(judgement.Flags, judgement.CanStop) {
-		reason += " " + b.Say("flag/"+f)
+	text := b.roleReason(judgement)
+	for _, circumstance := range role.Observations(judgement.Flags, judgement.CanStop) {
+		text += " " + b.Say("flag/"+circumstance)
 	}
 
 	if judgement.RoleAtDecision != "" && judgement.RoleAtDecision != judgement.Role {
-		reason += " " + b.Say("why/at-decision", "role", strings.ToLower(b.Say("role/"+judgement.RoleAtDecision)))
+		earlierRoleName := strings.ToLower(b.Say("role/" + judgement.RoleAtDecision))
+		text += " " + b.Say("why/at-decision", "role", earlierRoleName)
 	}
 
-	return reason
+	return text
 }
 
-// rolesInDisplayOrder returns the roles in display order: service users by the strict and then by the broad definition,
-// then the other constituencies, then individuals.
+// rolesInDisplayOrder returns a sorted copy of a decision's roles: service users first, then the other stakeholder
+// groups, then individuals.
 func rolesInDisplayOrder(judgements []*apiv1.Judgement) []*apiv1.Judgement {
 	rank := func(j *apiv1.Judgement) int {
 		switch {
-		case j.Who == evidence.Strict:
+		case j.Who == evidence.Strict: // service users whom the department does not employ
 			return 0
-		case j.Who == evidence.Broad:
+		case j.Who == evidence.Broad: // all service users, their families and peer support workers
 			return 1
-		case j.Participant == "":
+		case j.Participant == "": // another stakeholder group
 			return 2
 		}
 		return 3

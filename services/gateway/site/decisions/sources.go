@@ -10,17 +10,17 @@ import (
 // title is a link if href is not empty. A focus group is labelled as such, and a source without a title is shown by its
 // kind.
 func SourceName(loc doc.Locale, source *apiv1.ItemSource, href string) doc.Line {
-	kind := loc.Say("page/ask")
+	kindName := loc.Say("page/ask") // "Questionnaire"
 	if source.FocusGroup {
-		kind = loc.Label(eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP)
+		kindName = loc.Label(eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP)
 	}
 
 	title := doc.Piece{Text: source.Title, Verbatim: true, Href: href}
 	switch {
 	case source.Title == "":
-		return doc.Line{{Text: kind, Href: href}}
+		return doc.Line{{Text: kindName, Href: href}}
 	case source.FocusGroup:
-		return doc.Line{{Text: kind + ", "}, title}
+		return doc.Line{{Text: kindName + ", "}, title}
 	}
 
 	return doc.Line{title}
@@ -32,35 +32,37 @@ func RespondentCount(loc doc.Locale, source *apiv1.ItemSource, answered, invited
 	switch {
 	case source.FocusGroup:
 		return loc.Say("page/ask-spoke", "n", answered)
-	case invitedCount >= max(answered, 1):
+	case invitedCount > 0 && invitedCount >= answered: // for example, "3 of 5"
 		return loc.Say("page/ask-answered-of", "n", answered, "asked", invitedCount)
 	}
 	return loc.Say("page/ask-answered", "n", answered)
 }
 
-// SourceAddress returns the URL of a source: the questionnaire's page, or the minutes of the meeting in which it was
-// recorded. It returns "" if the ids were redacted because the reader may not open the source.
+// SourceAddress returns the URL of a questionnaire or focus group that informed an agenda item. For a focus group this
+// is the meeting's minutes. It returns "" if the ids were redacted because the reader may not open the source.
 func SourceAddress(workspace string, source *apiv1.ItemSource) string {
 	switch {
 	case source.Questionnaire != "":
 		return doc.QuestionnaireAddress(workspace, source.Questionnaire)
-	case source.Session == "":
-		return ""
+	case source.Session != "":
+		return doc.SessionAddress(workspace, source.Session) + "/minutes"
 	}
-	return doc.SessionAddress(workspace, source.Session) + "/minutes"
+	return ""
 }
 
-// sources returns a section with the questionnaires and focus groups that were consulted for the decision, or nil if
+// sourcesSection lists the questionnaires and focus groups that were consulted for the decision, or returns nil if
 // there are none. A public page shows only their kinds, because a title may contain a person's name.
-func (b Builder) sources(workspace string) []doc.Block {
+func (b Builder) sourcesSection(workspace string) []doc.Block {
 	var lines []doc.Line
 	for _, source := range b.Decision.Sources {
 		if b.Anonymous {
-			lines = append(lines, SourceName(b.Locale, &apiv1.ItemSource{FocusGroup: source.FocusGroup}, ""))
+			untitled := &apiv1.ItemSource{FocusGroup: source.FocusGroup}
+			lines = append(lines, SourceName(b.Locale, untitled, ""))
 			continue
 		}
-		name := SourceName(b.Locale, source, SourceAddress(workspace, source))
-		lines = append(lines, name.Add(" – "+RespondentCount(b.Locale, source, source.Answered, source.Asked)))
+		link := SourceName(b.Locale, source, SourceAddress(workspace, source))
+		respondents := RespondentCount(b.Locale, source, source.Answered, source.Asked)
+		lines = append(lines, link.Add(" – "+respondents))
 	}
 
 	if len(lines) == 0 {

@@ -1,7 +1,6 @@
 package decisions
 
 import (
-	"cmp"
 	"slices"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -28,27 +27,28 @@ func newStep(title string, details ...doc.Line) timelineStep {
 	return timelineStep{Title: title, Details: slices.DeleteFunc(details, isEmpty), Icon: "check"}
 }
 
-// timeline returns the history of the decision, from its proposal to its current state. The current step is highlighted
-// according to the decision's state. While the management's answer is pending, a future step for the implementation may
-// follow.
+// timeline returns the history of the decision, from its proposal to its current state, which is highlighted. While the
+// management's answer is pending, a future step for the implementation may follow.
 func (b Builder) timeline(origin *apiv1.DecisionOrigin) []timelineStep {
 	steps := slices.Concat(b.originSteps(origin), b.amendmentSteps(), []timelineStep{b.voteStep()}, b.followUpSteps())
-	if awaited, isWaiting := b.pendingStep(); isWaiting {
-		steps = append(steps, awaited)
+	if pending, ok := b.pendingStep(); ok {
+		steps = append(steps, pending)
 	}
 
 	state := feedv1.State(b.Decision)
-	if status := b.Status(state); status != nil {
-		if state == string(decision.StatusStruck) {
-			steps = append(steps, newStep(status.Text))
+	if badge := b.Status(state); badge != nil {
+		if state == string(decision.StatusStruck) { // removal from the minutes has no step yet
+			steps = append(steps, newStep(badge.Text))
 		}
 		currentStep := &steps[len(steps)-1]
-		currentStep.Class, currentStep.Icon, currentStep.Current = "now "+status.Tone, status.Icon, true
+		currentStep.Current = true
+		currentStep.Class, currentStep.Icon = "now "+badge.Tone, badge.Icon
 	}
 
 	charter := b.Decision.Charter
-	if b.Decision.Summary.GetWaitsFor() == decision.NextStepConfirmation &&
-		cmp.Or(charter.GetImplementer(), charter.GetDue()) != "" {
+	awaitsManagement := b.Decision.Summary.GetWaitsFor() == decision.NextStepConfirmation
+	hasImplementationPlan := charter.GetImplementer() != "" || charter.GetDue() != ""
+	if awaitsManagement && hasImplementationPlan {
 		futureStep := newStep(b.Say("page/step-then"), b.ownerAndDeadline(charter.Implementer, charter.Due))
 		futureStep.Class, futureStep.Icon = "later", ""
 		steps = append(steps, futureStep)
@@ -64,9 +64,10 @@ func (b Builder) originSteps(origin *apiv1.DecisionOrigin) (steps []timelineStep
 	}
 
 	if origin.GetSpeakers() > 0 {
-		detail := b.Date(doc.SessionStart(origin.Session))
-		if !b.Anonymous {
-			detail = b.Say("page/step-speakers", "n", origin.Speakers, "day", detail)
+		meetingDate := b.Date(doc.SessionStart(origin.Session))
+		detail := meetingDate
+		if !b.Anonymous { // public pages omit the number of speakers
+			detail = b.Say("page/step-speakers", "n", origin.Speakers, "day", meetingDate)
 		}
 		steps = append(steps, newStep(b.Say("page/step-discussed"), doc.Plain(detail)))
 	}
@@ -75,130 +76,145 @@ func (b Builder) originSteps(origin *apiv1.DecisionOrigin) (steps []timelineStep
 }
 
 // dateAndAuthor formats a date and the author's name. Public pages get only the date.
-func (b Builder) dateAndAuthor(at *timestamppb.Timestamp, author string) doc.Line {
-	if author == "" || b.Anonymous {
+func (b Builder) dateAndAuthor(at *timestamppb.Timestamp, authorID string) doc.Line {
+	if authorID == "" || b.Anonymous {
 		return doc.Plain(b.Date(at))
 	}
-	return b.Plain("page/step-by", "day", b.Date(at), "who", b.Name(author))
+	return b.Plain("page/step-by", "day", b.Date(at), "who", b.Name(authorID))
 }
 
 // amendmentSteps returns a timeline step for each change to the proposal's text. A public page gets at most one step
 // and no texts, because the number of changes would reveal the number of objections.
 func (b Builder) amendmentSteps() (steps []timelineStep) {
+	wasAmended := b.Decision.Summary.GetAmended()
 	if b.Anonymous {
-		if b.Decision.Summary.GetAmended() {
+		if wasAmended {
 			return []timelineStep{newStep(b.Say("page/step-changed"))}
 		}
 		return nil
 	}
 
 	previousText := ""
-	if b.Decision.Summary.GetAmended() {
+	if wasAmended {
 		previousText = b.Decision.Question
 	}
 
 	for i, amendment := range b.Decision.Amendments {
-		if i == 0 && amendment.Objector == "" && (previousText == "" || previousText == amendment.Text) {
-			previousText = amendment.Text
-			continue // the initial text of the proposal is not a change
-		}
-
 		var previousTextLine doc.Line
-		if previousText != "" && previousText != amendment.Text {
+		replacesText := previousText != "" && previousText != amendment.Text
+		if replacesText {
 			previousTextLine = b.Labelled("page/step-before", doc.OwnWords(previousText)...)
 		}
 		previousText = amendment.Text
 
-		if amendment.Objector == "" {
-			steps = append(steps, newStep(b.Say("page/step-changed"), doc.Plain(b.Date(amendment.At)), previousTextLine))
-		} else {
+		switch {
+		case amendment.Objector != "": // the change resolves an objection
 			steps = append(steps, newStep(b.Say("page/step-objection"), b.objectionBehind(amendment), previousTextLine))
+		case i == 0 && !replacesText: // the initial text of the proposal is not a change, so it gets no step
+		default:
+			steps = append(steps, newStep(b.Say("page/step-changed"), doc.Plain(b.Date(amendment.At)), previousTextLine))
 		}
 	}
 
 	return steps
 }
 
-// objectionBehind quotes the objection that led to an amendment, which is the objector's latest objection up to that
-// amendment. It returns nil if there is none.
+// objectionBehind quotes the objection that an amendment resolves, or returns nil if there is none. If the objector
+// objected several times, it quotes the last objection up to the amendment.
 func (b Builder) objectionBehind(amendment *apiv1.AmendmentView) (quotation doc.Line) {
-	for _, view := range b.Decision.Acts {
-		isRaised := view.Act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED
-		if isRaised && view.Act.Objector == amendment.Objector && view.Sequence <= amendment.Sequence {
-			quotation = b.Quote(amendment.Objector, view.Reason)
+	for _, followUp := range b.Decision.Acts {
+		isObjection := followUp.Act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED
+		if isObjection && followUp.Act.Objector == amendment.Objector && followUp.Sequence <= amendment.Sequence {
+			quotation = b.Quote(amendment.Objector, followUp.Reason)
 		}
 	}
 	return quotation
 }
 
-// voteStep returns the timeline step for the vote itself. For a closed vote it includes the totals, if they may be
-// shown.
+// voteStep returns the timeline step for the vote itself, with the totals of a closed vote if they may be shown.
 func (b Builder) voteStep() timelineStep {
 	view := b.Decision
 	switch {
 	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CANCELLED:
 		return newStep(b.Say("page/step-cancelled"), doc.Plain(b.Date(view.CancelledAt)))
 	case view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN:
-		return newStep(b.Say("page/step-voting"), doc.Plain(b.State()), doc.Plain(b.Terms()))
-	case view.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED:
-		return newStep(b.Say("page/step-posed"), doc.Plain(b.Terms()))
+		return newStep(b.Say("page/step-voting"), doc.Plain(b.State()), doc.Plain(b.RuleAndFinalDecider()))
+	case view.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED: // the question was only put forward
+		return newStep(b.Say("page/step-posed"), doc.Plain(b.RuleAndFinalDecider()))
 	}
 
 	title, tally := b.Say("page/step-closed"), view.Tally
-	hasVotes := tally.GetFor()+tally.GetAgainst() > 0 && len(view.Options) == 0
-	if hasVotes && b.visibleCounts().Tally != nil {
-		title = b.Say("page/step-voted", "for", tally.For, "against", tally.Against)
+	hasYesNoVotes := tally.GetFor()+tally.GetAgainst() > 0 && len(view.Options) == 0
+	if hasYesNoVotes && b.visibleCounts().Tally != nil {
+		titleKey := "page/step-voted"
 		if usesConsentRule(view) {
-			title = b.Say("page/step-consented", "for", tally.For, "against", tally.Against)
+			titleKey = "page/step-consented"
 		}
+		title = b.Say(titleKey, "for", tally.For, "against", tally.Against)
 	}
 
+	// If one threshold applied to all voters, say how many votes were needed. Consent has no such number.
 	detail := b.Date(view.ClosedAt) + "."
 	conditions := view.Count.GetConditions()
-	hasSingleThreshold := len(conditions) == 1 && len(conditions[0].Of) == 0
-	if hasVotes && hasSingleThreshold && !b.Anonymous && !usesConsentRule(view) {
+	hasSingleThreshold := len(conditions) == 1 && len(conditions[0].Of) == 0 && !usesConsentRule(view)
+	if hasYesNoVotes && hasSingleThreshold && !b.Anonymous {
 		detail += " " + b.Say("page/step-needed", "n", conditions[0].Needed)
 	}
 
 	return newStep(title, doc.Plain(detail), doc.Plain(b.OutcomeReason()))
 }
 
-// followUpSteps returns a timeline step for each action after the vote, such as the management's answer. It skips
-// objections, and leaves a pending implementation to pendingStep.
+// followUpSteps returns a timeline step for each action after the vote, such as a ratification, except objections.
 func (b Builder) followUpSteps() (steps []timelineStep) {
-	for i, view := range b.Decision.Acts {
-		kind := view.Act.GetKind()
-		isPendingImplementation := kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE && i == len(b.Decision.Acts)-1 &&
-			b.Decision.Summary.GetWaitsFor() == decision.NextStepImplementation && view.Reason == ""
-		if isPendingImplementation || slices.Contains(objectionKinds, kind) {
+	awaitsImplementation := b.Decision.Summary.GetWaitsFor() == decision.NextStepImplementation
+	for i, followUp := range b.Decision.Acts {
+		kind := followUp.Act.GetKind()
+		isFinalAssignment := kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE && i == len(b.Decision.Acts)-1
+		switch {
+		case slices.Contains(objectionKinds, kind):
 			continue
+		case isFinalAssignment && awaitsImplementation && followUp.Reason == "":
+			continue // the timeline's pending step already says who must implement the decision, and by when
+		case b.isManagementAnswer(followUp):
+			steps = append(steps, b.managementAnswerStep(followUp.At))
+		default:
+			details := doc.Plain(b.Date(followUp.At)+".").Add("", b.followUpDetails(followUp)...)
+			steps = append(steps, newStep(b.Label(kind), details))
 		}
-
-		title, details := b.Label(kind), []doc.Line{doc.Plain(b.Date(view.At)+".").Add("", b.followUpDetails(view)...)}
-		confirmation := b.Decision.Confirmation
-		// The action has no link to the management's answer, so match the two by time and verdict.
-		isManagementAnswer := kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && confirmation.GetAnsweredAt() != nil &&
-			confirmation.AnsweredAt.AsTime().Equal(view.At.AsTime()) && confirmation.Confirmed == view.Act.SameAsOutcome
-		if isManagementAnswer {
-			title, details = b.Say("outcome/refused"), []doc.Line{doc.Plain(b.Date(view.At) + ". " + b.managementAnswerNote())}
-			if confirmation.Confirmed {
-				title, details = b.Say("page/step-confirmed"), append(details, b.Quote("", confirmation.Reason))
-			}
-		}
-		steps = append(steps, newStep(title, details...))
 	}
 
 	return steps
 }
 
+// isManagementAnswer reports whether a follow-up action records the management's confirmation or refusal of the
+// decision. The action has no link to that answer, so the two are matched by time and verdict.
+func (b Builder) isManagementAnswer(followUp *apiv1.ActView) bool {
+	answer := b.Decision.Confirmation
+	if followUp.Act.GetKind() != eventv1.ActKind_ACT_KIND_FINAL_ACT || answer.GetAnsweredAt() == nil {
+		return false
+	}
+	return answer.AnsweredAt.AsTime().Equal(followUp.At.AsTime()) && answer.Confirmed == followUp.Act.SameAsOutcome
+}
+
+// managementAnswerStep returns the timeline step for the management's confirmation or refusal of the decision.
+func (b Builder) managementAnswerStep(answeredAt *timestamppb.Timestamp) timelineStep {
+	answer := b.Decision.Confirmation
+	whenAndHow := doc.Plain(b.Date(answeredAt) + ". " + b.managementAnswerNote())
+	if !answer.Confirmed { // the reason for a refusal is shown at the top of the page
+		return newStep(b.Say("outcome/refused"), whenAndHow)
+	}
+	return newStep(b.Say("page/step-confirmed"), whenAndHow, b.quoteWithoutAuthor(answer.Reason))
+}
+
 // pendingStep returns the timeline step that a closed decision is waiting for: the management's answer or the
-// implementation. The result waits is false if nothing is pending.
-func (b Builder) pendingStep() (awaited timelineStep, waits bool) {
+// implementation. The result ok is false if nothing is pending.
+func (b Builder) pendingStep() (step timelineStep, ok bool) {
 	summary := b.Decision.Summary
 	switch summary.GetWaitsFor() {
 	case decision.NextStepConfirmation:
-		whoAnswers := b.Say("page/step-answers", "who", b.management(b.Decision.Confirmation.GetConfirmer()))
-		return newStep(b.Say("page/step-management"), b.ownerAndDeadline("", summary.Until), doc.Plain(whoAnswers)), true
+		deadline := b.ownerAndDeadline("", summary.Until)
+		whoAnswers := b.Say("page/step-answers", "who", b.managementLabel(b.Decision.Confirmation.GetConfirmer()))
+		return newStep(b.Say("page/step-management"), deadline, doc.Plain(whoAnswers)), true
 	case decision.NextStepImplementation:
 		return newStep(b.Say("page/step-implementation"), b.ownerAndDeadline(implementer(b.Decision), summary.Until)), true
 	}
@@ -208,9 +224,9 @@ func (b Builder) pendingStep() (awaited timelineStep, waits bool) {
 
 // ownerAndDeadline says who is responsible for a step and when it is due. Either part is omitted if it is empty, and
 // public pages omit the owner.
-func (b Builder) ownerAndDeadline(owner, due string) (line doc.Line) {
-	if owner != "" && !b.Anonymous {
-		line = b.Plain("page/act-owner", "who", b.Name(owner)).Add(" ")
+func (b Builder) ownerAndDeadline(ownerID, due string) (line doc.Line) {
+	if ownerID != "" && !b.Anonymous {
+		line = b.Plain("page/act-owner", "who", b.Name(ownerID)).Add(" ")
 	}
 	if due != "" {
 		line = line.Add(b.Say("page/act-due", "day", b.FormatDay(due)))
@@ -221,11 +237,11 @@ func (b Builder) ownerAndDeadline(owner, due string) (line doc.Line) {
 // implementer returns the id of the participant who is responsible for implementing the decision, or "". The latest
 // assignment overrides the person named before the vote.
 func implementer(view *apiv1.DecisionView) string {
-	owner := view.Charter.GetImplementer()
-	for _, act := range view.Acts {
-		if act.Act.GetKind() == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE {
-			owner = act.Act.Owner
+	implementerID := view.Charter.GetImplementer()
+	for _, followUp := range view.Acts {
+		if followUp.Act.GetKind() == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE { // an assignment
+			implementerID = followUp.Act.Owner
 		}
 	}
-	return owner
+	return implementerID
 }
