@@ -28,8 +28,12 @@ func FullID(roles *apiv1.DecisionRoles) string {
 	return roles.Initiative + ":" + roles.Session + ":" + roles.Id
 }
 
-// SessionOf returns the full id of a decision's session: csm-orari:2026-03-05 for csm-orari:2026-03-05:apertura.
-func SessionOf(decision string) string { return decision[:max(0, strings.LastIndex(decision, ":"))] }
+// SessionOf returns the id of the meeting in which a decision was taken. For example, the decision
+// "group:2026-03-05:hours" belongs to the meeting "group:2026-03-05". It returns "" if the id has no colon.
+func SessionOf(decisionID string) string {
+	lastColon := strings.LastIndex(decisionID, ":")
+	return decisionID[:max(0, lastColon)]
+}
 
 // DocumentAddress returns the address of a document's content.
 func DocumentAddress(workspace, session string, number uint32) string {

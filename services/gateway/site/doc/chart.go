@@ -29,29 +29,29 @@ type Part struct {
 	// Style selects a style in pages.css and a texture in doc.html: decisive, consultative, none or other.
 	Style string
 	Value int
-	// From and Width are the position in a bar of width 1000; NewBar sets them.
+	// From and Width are the segment's left edge and width in a bar that is 1000 units wide. NewBar sets them.
 	From, Width int
 }
 
 // NewBar returns a stacked bar whose segments are sized in proportion to their values. Segments with the value 0 are
 // dropped. The widths always add up to the full bar, despite rounding.
 func NewBar(name string, parts ...Part) Bar {
-	sum := 0
-	for _, p := range parts {
-		sum += p.Value
+	total := 0
+	for _, part := range parts {
+		total += part.Value
 	}
 
 	bar := Bar{Name: name}
-	position, cumulated := 0, 0
-	for _, p := range parts {
-		if p.Value == 0 {
+	leftEdge, runningTotal := 0, 0
+	for _, part := range parts {
+		if part.Value == 0 {
 			continue
 		}
-		cumulated += p.Value
-		p.From = position
-		p.Width = barWidth*cumulated/sum - position
-		position += p.Width
-		bar.Parts = append(bar.Parts, p)
+		runningTotal += part.Value
+		rightEdge := barWidth * runningTotal / total
+		part.From, part.Width = leftEdge, rightEdge-leftEdge
+		bar.Parts = append(bar.Parts, part)
+		leftEdge = rightEdge
 	}
 
 	return bar
@@ -79,23 +79,28 @@ var chartStyles = map[string]struct {
 	"other": {color.NRGBA{0x5b, 0x6f, 0x82, 0xff}, func(_, y int) bool { return y%10 < 7 }},
 }
 
-// drawBar returns a PNG image of parts side by side, width pixels wide.
-func drawBar(width int, parts ...Part) []byte {
+// drawBar returns a PNG image of a stacked bar that is width pixels wide. Each segment has a colour and a white texture.
+func drawBar(width int, segments ...Part) []byte {
 	picture := image.NewPaletted(image.Rect(0, 0, width, barHeight), color.Palette{color.White})
-	for _, p := range parts {
-		style := chartStyles[p.Style]
+	for _, segment := range segments {
+		style := chartStyles[segment.Style]
 		colourIndex := uint8(len(picture.Palette))
 		picture.Palette = append(picture.Palette, style.colour)
-		for x := p.From; x < min(p.From+p.Width, width); x++ {
+		if style.isWhite == nil { // an unknown style leaves the segment white
+			continue
+		}
+
+		rightEdge := min(segment.From+segment.Width, width)
+		for x := segment.From; x < rightEdge; x++ {
 			for y := range barHeight {
-				if style.isWhite != nil && !style.isWhite(x, y) {
+				if !style.isWhite(x, y) {
 					picture.SetColorIndex(x, y, colourIndex)
 				}
 			}
 		}
 	}
 
-	var b bytes.Buffer
-	_ = png.Encode(&b, picture) // writing to a buffer cannot fail
-	return b.Bytes()
+	var encoded bytes.Buffer
+	_ = png.Encode(&encoded, picture) // writing to a buffer cannot fail
+	return encoded.Bytes()
 }

@@ -29,11 +29,12 @@ var badgeStyles = map[string][2]string{
 
 // Status returns the badge for a decision's state, or nil if the state is unknown.
 func (l Locale) Status(state string) *Status {
-	look, known := badgeStyles[state]
-	if !known {
+	style, isKnown := badgeStyles[state]
+	if !isKnown {
 		return nil
 	}
-	return &Status{Text: l.Say("outcome/" + state), Tone: look[0], Icon: look[1]}
+	tone, icon := style[0], style[1]
+	return &Status{Text: l.Say("outcome/" + state), Tone: tone, Icon: icon}
 }
 
 // Row is one entry of a list, which usually links to a page. The template "rows" renders a slice of them.
@@ -58,62 +59,65 @@ func (l Locale) Leaf(instant *timestamppb.Timestamp) *Leaf {
 	if instant == nil {
 		return nil
 	}
-	day := instant.AsTime().In(Rome)
-	monthName := l.Say("page/month-" + strconv.Itoa(int(day.Month())))
-	return &Leaf{Day: strconv.Itoa(day.Day()), Month: monthName[:3]}
+	localTime := instant.AsTime().In(Rome)
+	shortMonth := l.monthName(localTime.Month())[:3]
+	return &Leaf{Day: strconv.Itoa(localTime.Day()), Month: shortMonth}
 }
 
-// ShortDate formats an instant's date in the Italian time zone with a three-letter month, as in "5 mar 2026". It
-// returns "" for nil.
+// ShortDate formats an instant's date in the Italian time zone, as in "5 mar 2026". It returns "" for nil.
 func (l Locale) ShortDate(instant *timestamppb.Timestamp) string {
-	date := l.Leaf(instant)
-	if date == nil {
+	dayAndMonth := l.Leaf(instant)
+	if dayAndMonth == nil {
 		return ""
 	}
-	return date.Day + " " + date.Month + " " + strconv.Itoa(instant.AsTime().In(Rome).Year())
+	year := instant.AsTime().In(Rome).Year()
+	return dayAndMonth.Day + " " + dayAndMonth.Month + " " + strconv.Itoa(year)
 }
 
 // Pager contains the pagination links of a list. The template "pager" renders it.
 type Pager struct {
 	Number, Pages uint32
-	// Links contains the first page, the last page and the pages near the current one. An entry without Href marks a
-	// gap.
+	// Links has the first page, the last page and the pages near the current one. An entry without Href is a gap.
 	Links          []TabLink
 	Previous, Next string
 }
 
-// PageAddress returns the URL of the page with the given number in the paginated list at the URL here.
-func PageAddress(here *url.URL, number uint32) string {
-	query := here.Query()
-	query.Del("at") // the event log sequence that the current page had to wait for
+// PageAddress returns the URL of another page of the paginated list at listURL. It keeps the list's filters.
+func PageAddress(listURL *url.URL, pageNumber uint32) string {
+	query := listURL.Query()
+	query.Del("at") // only the current request had to wait for this event log sequence
 	query.Del("lang")
-	query.Set("page", Itoa(number))
+	query.Set("page", Itoa(pageNumber))
 
-	return here.EscapedPath() + "?" + query.Encode()
+	return listURL.EscapedPath() + "?" + query.Encode()
 }
 
-// NewPager returns the pagination links for the list at the URL here, or nil if the list has only one page.
-func NewPager(here *url.URL, extent *apiv1.ListExtent) *Pager {
+// NewPager returns the pagination links for the list at listURL, or nil if the list has only one page. It links to the
+// first page, the last page and the pages near the current page.
+func NewPager(listURL *url.URL, extent *apiv1.ListExtent) *Pager {
 	if extent.GetPages() < 2 {
 		return nil
 	}
 
-	const maxDistance = 2
-	pager := &Pager{Number: extent.Number, Pages: extent.Pages}
-	for number := uint32(1); number <= extent.Pages; number++ {
-		switch distance := max(number, extent.Number) - min(number, extent.Number); {
-		case number == 1 || number == extent.Pages || distance <= maxDistance:
-			pager.Links = append(pager.Links, TabLink{Link{Itoa(number), PageAddress(here, number)}, distance == 0})
-		case distance == maxDistance+1:
+	const linksOnEachSide = 2
+	currentPage, lastPage := extent.Number, extent.Pages
+	pager := &Pager{Number: currentPage, Pages: lastPage}
+	for page := uint32(1); page <= lastPage; page++ {
+		distance := max(page, currentPage) - min(page, currentPage)
+		switch {
+		case page == 1 || page == lastPage || distance <= linksOnEachSide:
+			link := Link{Text: Itoa(page), Href: PageAddress(listURL, page)}
+			pager.Links = append(pager.Links, TabLink{Link: link, Current: page == currentPage})
+		case distance == linksOnEachSide+1:
 			pager.Links = append(pager.Links, TabLink{}) // marks a gap in the page numbers
 		}
 	}
 
-	if extent.Number > 1 {
-		pager.Previous = PageAddress(here, extent.Number-1)
+	if currentPage > 1 {
+		pager.Previous = PageAddress(listURL, currentPage-1)
 	}
-	if extent.Number < extent.Pages {
-		pager.Next = PageAddress(here, extent.Number+1)
+	if currentPage < lastPage {
+		pager.Next = PageAddress(listURL, currentPage+1)
 	}
 
 	return pager

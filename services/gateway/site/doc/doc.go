@@ -17,8 +17,7 @@ type Piece struct {
 	Text string
 	// Strong emphasizes the text.
 	Strong bool
-	// Role is set to a role code if the text is the name of that role. Web pages then show the role's icon before the
-	// text.
+	// Role is a code such as "decisive" if the text names a role in a decision. Web pages then show the role's icon.
 	Role string
 	// Verbatim marks text that a user wrote. It keeps its line breaks and is never translated.
 	Verbatim bool
@@ -68,9 +67,8 @@ type Code struct {
 	// ID is unique in the document.
 	ID   string
 	Text string
-	// Copy is the label of the copy button.
-	Copy string
-	// Copied is its label after copying.
+	// Copy and Copied are the labels of the copy button before and after copying.
+	Copy   string
 	Copied string
 }
 
@@ -87,8 +85,7 @@ type Section struct {
 // Para is a paragraph.
 type Para struct {
 	Line
-	// Class selects the style: "" (normal), "note" (small print), "notice" (highlighted), "empty" (a placeholder) or
-	// "outcome".
+	// Class is the CSS class, such as "note" (small print), "notice" (highlighted) or "empty" (a placeholder).
 	Class string
 }
 
@@ -120,8 +117,7 @@ type Document struct {
 	Kind   string
 	Title  Line
 	Blocks []Block
-	// Crumb, if set, replaces the title in the breadcrumbs. It is for pages whose title equals that of their parent
-	// page.
+	// Crumb, if set, replaces the title in the breadcrumbs, for example if the parent page has the same title.
 	Crumb string
 	// Actions are links next to the title, for example to downloads and forms. They are not printed.
 	Actions Line
@@ -187,28 +183,29 @@ func SetLevels(blocks []Block, level int) {
 	}
 }
 
-// From returns a copy of the document in which relative links are prefixed with base, the server's URL. This makes the
-// links work in a downloaded file.
-func (d Document) From(base string) Document {
-	d.Blocks = absoluteLinks(base, d.Blocks)
+// From returns a copy of the document in which relative links are prefixed with serverURL, so that they work in a
+// downloaded file.
+func (d Document) From(serverURL string) Document {
+	d.Blocks = absoluteLinks(serverURL, d.Blocks)
 	return d
 }
 
-// absoluteLinks returns a copy of blocks in which every link that begins with "/" is prefixed with base.
-func absoluteLinks(base string, blocks []Block) []Block {
-	absolute := func(line Line) Line {
+// absoluteLinks returns a copy of blocks in which every link that begins with "/" is prefixed with serverURL. Nested
+// values are copied before they are changed, so the original blocks stay intact.
+func absoluteLinks(serverURL string, blocks []Block) []Block {
+	withAbsoluteLinks := func(line Line) Line {
 		line = slices.Clone(line)
 		for i := range line {
 			if strings.HasPrefix(line[i].Href, "/") {
-				line[i].Href = base + line[i].Href
+				line[i].Href = serverURL + line[i].Href
 			}
 		}
 		return line
 	}
 
-	absoluteAll := func(lines []Line) (absoluteLines []Line) {
+	allWithAbsoluteLinks := func(lines []Line) (absoluteLines []Line) {
 		for _, line := range lines {
-			absoluteLines = append(absoluteLines, absolute(line))
+			absoluteLines = append(absoluteLines, withAbsoluteLinks(line))
 		}
 		return absoluteLines
 	}
@@ -219,48 +216,47 @@ func absoluteLinks(base string, blocks []Block) []Block {
 		switch {
 		case block.Section != nil:
 			section := *block.Section
-			section.Blocks = absoluteLinks(base, section.Blocks)
+			section.Blocks = absoluteLinks(serverURL, section.Blocks)
 			block.Section = &section
 		case block.Fold != nil:
 			fold := *block.Fold
-			fold.Blocks = absoluteLinks(base, fold.Blocks)
+			fold.Blocks = absoluteLinks(serverURL, fold.Blocks)
 			block.Fold = &fold
 		case block.Para != nil:
 			paragraph := *block.Para
-			paragraph.Line = absolute(paragraph.Line)
+			paragraph.Line = withAbsoluteLinks(paragraph.Line)
 			block.Para = &paragraph
 		case block.List != nil:
 			list := *block.List
-			list.Items = absoluteAll(list.Items)
+			list.Items = allWithAbsoluteLinks(list.Items)
 			block.List = &list
 		case block.Table != nil:
 			table := *block.Table
 			table.Rows = slices.Clone(table.Rows)
 			for n := range table.Rows {
-				table.Rows[n] = absoluteAll(table.Rows[n])
+				table.Rows[n] = allWithAbsoluteLinks(table.Rows[n])
 			}
 			block.Table = &table
 		}
 
 		block.Facts = slices.Clone(block.Facts)
 		for n := range block.Facts {
-			block.Facts[n].Values = absoluteAll(block.Facts[n].Values)
+			block.Facts[n].Values = allWithAbsoluteLinks(block.Facts[n].Values)
 		}
 	}
 
 	return blocks
 }
 
-// OptionalLine wraps l in a slice for use as the values of a Fact. It returns nil if l is empty, so that Facts omits
-// the fact.
-func OptionalLine(l Line) []Line {
-	if len(l) == 0 || l[0].Text == "" {
+// OptionalLine returns line as the only value of a Fact. It returns nil for an empty line, so that the fact is omitted.
+func OptionalLine(line Line) []Line {
+	if len(line) == 0 || line[0].Text == "" {
 		return nil
 	}
-	return []Line{l}
+	return []Line{line}
 }
 
-// Picture is an image. Web pages display it; files contain only its name.
+// Picture is an image. Only web pages display it; downloaded files omit it.
 type Picture struct {
 	Src, Alt string
 	// Drawn is a generated image as a data URL. If it is set, it is used instead of Src.

@@ -23,14 +23,14 @@ type docx struct {
 	// Links and Pictures are the file's hyperlinks and images, in the order of their relationship ids.
 	Links    []string
 	Pictures [][]byte
-	// NumberedLists contains the numbering id of each numbered list. The ids start at bulletList+1.
+	// NumberedLists contains the Word numbering id of each numbered list. The ids follow bulletNumberingID.
 	NumberedLists []int
-	// runProperties is extra XML for every text run. It is set while a table with a reduced font size is being written.
-	runProperties string
+	// fontSizeXML is added to every text run while a table with a reduced font size is being written.
+	fontSizeXML string
 }
 
-// bulletList is the Word numbering id that all bulleted lists share.
-const bulletList = 1
+// bulletNumberingID is the Word numbering id that all bulleted lists share.
+const bulletNumberingID = 1
 
 // DOCX writes a document as a Word file.
 func DOCX(w io.Writer, loc Locale, document Document) error {
@@ -41,7 +41,7 @@ func DOCX(w io.Writer, loc Locale, document Document) error {
 	return docxFormat.write(w, file, file.Pictures)
 }
 
-// paragraph writes a paragraph. extraProperties is XML for its element pPr.
+// paragraph writes a Word paragraph. extraProperties is XML to add to the paragraph's properties (w:pPr).
 func (f *docx) paragraph(style string, line Line, extraProperties string) {
 	f.Body.WriteString(`<w:p><w:pPr>`)
 	if style != "" {
@@ -64,9 +64,9 @@ func (f *docx) line(line Line) {
 		if isLink {
 			f.Links = append(f.Links, piece.Href)
 			fmt.Fprintf(f.Body, `<w:hyperlink r:id="link%d">`, len(f.Links))
-			properties += `<w:color w:val="004D99"/>` + f.runProperties + `<w:u w:val="single"/>`
+			properties += `<w:color w:val="004D99"/>` + f.fontSizeXML + `<w:u w:val="single"/>` // blue, underlined
 		} else {
-			properties += f.runProperties
+			properties += f.fontSizeXML
 		}
 
 		for i, text := range splitLines(piece.isolated()) {
@@ -87,10 +87,10 @@ func (f *docx) line(line Line) {
 func (f *docx) blocks(blocks []Block) {
 	for _, block := range blocks {
 		switch {
-		case block.Section != nil:
+		case block.Section != nil: // Level starts at 2, as in HTML, but Word's heading styles start at 1
 			f.paragraph("Heading"+strconv.Itoa(block.Section.Level-1), block.Section.Title, "")
 			f.blocks(block.Section.Blocks)
-		case block.Fold != nil:
+		case block.Fold != nil: // a collapsible section starts a new page
 			f.paragraph("Subtitle", Plain(block.Fold.Title), `<w:pageBreakBefore/>`)
 			f.blocks(block.Fold.Blocks)
 		case block.Para != nil && block.Para.Class == "notice":
@@ -98,13 +98,14 @@ func (f *docx) blocks(blocks []Block) {
 		case block.Para != nil:
 			f.paragraph("", block.Para.Line, "")
 		case block.List != nil:
-			number := bulletList
-			if block.List.Numbered {
-				number = bulletList + 1 + len(f.NumberedLists)
-				f.NumberedLists = append(f.NumberedLists, number)
+			numberingID := bulletNumberingID
+			if block.List.Numbered { // each numbered list needs its own id, so that it restarts at 1
+				numberingID = bulletNumberingID + 1 + len(f.NumberedLists)
+				f.NumberedLists = append(f.NumberedLists, numberingID)
 			}
+			listXML := fmt.Sprintf(`<w:numPr><w:ilvl w:val="0"/><w:numId w:val="%d"/></w:numPr>`, numberingID)
 			for _, line := range block.List.Items {
-				f.paragraph("", line, fmt.Sprintf(`<w:numPr><w:ilvl w:val="0"/><w:numId w:val="%d"/></w:numPr>`, number))
+				f.paragraph("", line, listXML)
 			}
 		case block.Table != nil:
 			f.table(block.Table)
@@ -120,46 +121,46 @@ func (f *docx) blocks(blocks []Block) {
 	}
 }
 
-// emuPerPixel is the size of one picture pixel in Word's unit, the EMU (914,400 per inch). The value makes a chart's
-// bar 12 cm wide.
+// emuPerPixel is a picture pixel's size in Word's unit, the EMU (914,400 per inch). It makes a bar 12 cm wide.
 const emuPerPixel = 4320
 
 // picture writes an inline picture with an alternative text.
-func (f *docx) picture(width int, description string, parts ...Part) {
-	f.Pictures = append(f.Pictures, drawBar(width, parts...))
-	_ = docxFormat.templates().ExecuteTemplate(f.Body, "picture", map[string]any{ // a strings.Builder accepts everything
+func (f *docx) picture(width int, altText string, segments ...Part) {
+	f.Pictures = append(f.Pictures, drawBar(width, segments...))
+	data := map[string]any{
 		"Number": len(f.Pictures), "Width": width * emuPerPixel, "Height": barHeight * emuPerPixel,
-		"Description": description,
-	})
+		"Description": altText,
+	}
+	_ = docxFormat.templates().ExecuteTemplate(f.Body, "picture", data) // writing to a strings.Builder cannot fail
 }
 
 // chart writes each bar of a chart as a labelled image, followed by the legend.
 func (f *docx) chart(chart *Chart) {
 	for _, bar := range chart.Bars {
-		var description []string
-		for _, part := range bar.Parts {
-			description = append(description, part.Name+" "+strconv.Itoa(part.Value))
+		var altTexts []string
+		for _, segment := range bar.Parts {
+			altTexts = append(altTexts, segment.Name+" "+strconv.Itoa(segment.Value))
 		}
 		f.Body.WriteString(`<w:p><w:pPr><w:keepNext/><w:spacing w:after="40"/></w:pPr>`)
-		f.picture(barWidth, strings.Join(description, ", "), bar.Parts...)
+		f.picture(barWidth, strings.Join(altTexts, ", "), bar.Parts...)
 		if bar.Name != "" {
 			f.line(Plain("  " + bar.Name))
 		}
 		f.Body.WriteString(`</w:p>`)
 	}
 
+	const swatchWidth = barHeight // each legend entry has a square colour sample
 	f.Body.WriteString(`<w:p><w:pPr/>`)
-	for _, part := range chart.Key {
-		part.From, part.Width = 0, barHeight
-		f.picture(barHeight, part.Name, part)
-		f.line(Plain(" " + part.Name + "   "))
+	for _, legendEntry := range chart.Key {
+		legendEntry.From, legendEntry.Width = 0, swatchWidth
+		f.picture(swatchWidth, legendEntry.Name, legendEntry)
+		f.line(Plain(" " + legendEntry.Name + "   "))
 	}
 
 	f.Body.WriteString(`</w:p>`)
 }
 
-// table writes a table with borders and a repeating header row. It reduces the font size if words would otherwise be
-// split.
+// table writes a table with borders and a repeating header row. It shrinks the font if words would be split.
 func (f *docx) table(table *Table) {
 	if table.Caption != "" {
 		f.paragraph("Caption", Plain(table.Caption), "")
@@ -177,9 +178,9 @@ func (f *docx) table(table *Table) {
 	for _, width := range widths {
 		fmt.Fprintf(f.Body, `<w:gridCol w:w="%d"/>`, width)
 	}
-	if fontSize < bodySize {
-		f.runProperties = fmt.Sprintf(`<w:sz w:val="%d"/>`, fontSize)
-		defer func() { f.runProperties = "" }()
+	if fontSize < bodyFontSize {
+		f.fontSizeXML = fmt.Sprintf(`<w:sz w:val="%d"/>`, fontSize)
+		defer func() { f.fontSizeXML = "" }()
 	}
 
 	f.Body.WriteString(`</w:tblGrid>`)

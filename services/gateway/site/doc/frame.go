@@ -26,12 +26,16 @@ type Reader struct {
 
 // NewReader returns the Reader for the account that is signed in on a device. me may be nil.
 func NewReader(me *apiv1.MeView) Reader {
+	isErasureScheduled := me.GetForgottenAt() != nil
+	signedInOnNewDevice := len(me.GetNewDevices()) > 0
+	wasMergedWithParticipant := len(me.GetMergedSeats()) > 0
+	devicePeople := me.GetPeople() // everyone who is signed in, if the device is shared
+
 	reader := Reader{
-		SignedIn: me.GetAccount() != "", Name: me.GetName(), Shared: len(me.GetPeople()) > 0,
-		// The notices are a scheduled erasure, a sign-in on a new device, and a merge with another participant.
-		HasNotice: me.GetForgottenAt() != nil || len(me.GetNewDevices()) > 0 || len(me.GetMergedSeats()) > 0,
+		SignedIn: me.GetAccount() != "", Name: me.GetName(), Shared: len(devicePeople) > 0,
+		HasNotice: isErasureScheduled || signedInOnNewDevice || wasMergedWithParticipant,
 	}
-	for _, person := range me.GetPeople() {
+	for _, person := range devicePeople {
 		if person.Account != me.Account {
 			reader.Others = append(reader.Others, person)
 		}
@@ -78,14 +82,14 @@ var tabs = []struct {
 	{DocumentsTab, "page/tab-documents"}, {PeopleTab, "page/tab-people"},
 }
 
-// GroupTrail returns the navigation tabs and breadcrumbs for one of a group's pages. current is the tab that the page
-// belongs to.
+// GroupTrail returns the navigation tabs and breadcrumbs for a group's page that belongs to the tab current.
 func (l Locale) GroupTrail(group Link, current Tab) Trail {
 	trail := Trail{Group: group, Crumbs: []Link{group}}
 	for _, tab := range tabs {
 		link := Link{Text: l.Say(tab.key), Href: group.Href + string(tab.Tab)}
-		trail.Tabs = append(trail.Tabs, TabLink{link, tab.Tab == current})
-		if tab.Tab == current && current != StartTab {
+		isCurrent := tab.Tab == current
+		trail.Tabs = append(trail.Tabs, TabLink{Link: link, Current: isCurrent})
+		if isCurrent && current != StartTab { // the group's own breadcrumb already links to the start tab
 			trail.Crumbs = append(trail.Crumbs, link)
 		}
 	}
@@ -93,8 +97,8 @@ func (l Locale) GroupTrail(group Link, current Tab) Trail {
 	return trail
 }
 
-// SignInAddress returns the URL of the sign-in page. If the current page belongs to a department, the user is sent back
-// to it after signing in.
+// SignInAddress returns the URL of the sign-in page. If the current page belongs to a workspace (its path starts with
+// /w/), the user returns to that page after signing in.
 func (f Frame) SignInAddress() string {
 	if !strings.HasPrefix(f.Here.Path, "/w/") {
 		return "/enter" // no return URL, because other paths may contain a secret

@@ -31,33 +31,31 @@ type Frame struct {
 	Lang Locale
 	// Here is the address of the page with its parameters, for links to other languages.
 	Here *url.URL
-	// Style and FrameStyle are the URLs of the two style sheets, which are shared with the web client. Either may be
-	// empty.
+	// Style and FrameStyle are the URLs of the two style sheets shared with the web client. Either may be empty.
 	Style, FrameStyle string
-	// Person is the id of the account that the page is rendered for, or "" if the device is signed out. Forms include
-	// it as a hidden field.
+	// Person is the id of the signed-in account, or "". Forms include it as a hidden field.
 	Person string
 	Reader Reader
 	Trail  Trail
 }
 
-// HasCode reports whether blocks contain a Code block at any depth. Its copy button needs JavaScript.
+// HasCode reports whether blocks contain a copyable text (a Code block) at any depth. Its copy button needs JavaScript.
 func HasCode(blocks []Block) bool {
-	return slices.ContainsFunc(blocks, func(b Block) bool {
-		return b.Code != nil || (b.Section != nil && HasCode(b.Section.Blocks)) || (b.Fold != nil && HasCode(b.Fold.Blocks))
+	return slices.ContainsFunc(blocks, func(block Block) bool {
+		inSection := block.Section != nil && HasCode(block.Section.Blocks)
+		inFold := block.Fold != nil && HasCode(block.Fold.Blocks)
+		return block.Code != nil || inSection || inFold
 	})
 }
 
 // Head is the data about a page that the frame puts into the HTML head.
 type Head struct {
 	Title string
-	// Crumb, Feed and Renews are copied from the Document fields: the breadcrumb label, the URL of a related feed, and
-	// whether the page reloads when the user returns to it.
+	// Crumb is the breadcrumb label, Feed is a related feed's URL, and Renews reloads the page when the user returns.
 	Crumb  string
 	Feed   string
 	Renews bool
-	// Script includes pages.js, which is needed to copy text, read a code from the URL fragment, use a passkey, or
-	// reload the page.
+	// Script loads pages.js, which copies text, reads a code from the URL fragment, uses passkeys and reloads the page.
 	Script bool
 	// Unsent describes a form whose input must survive a change of language, or is nil.
 	Unsent *UnsentForm
@@ -69,8 +67,7 @@ type Head struct {
 type UnsentForm struct {
 	// Action is the address to which the form is sent.
 	Action string
-	// OnEnter is the action (the value of "do") that pressing Enter in a field submits. If it is empty, Enter does
-	// nothing.
+	// OnEnter is the value of the field "do" to submit when the user presses Enter. If it is "", Enter does nothing.
 	OnEnter string
 }
 
@@ -92,14 +89,14 @@ func NewTemplate(files fs.FS, names ...string) Template {
 	byLanguage := Template{}
 	for _, lang := range catalogue.Languages() {
 		functions := template.FuncMap{
-			"say":  Locale(lang).Say,
-			"easy": Locale(lang).Easy().Say,
+			"say":  Locale(lang).Say,        // translates a key
+			"easy": Locale(lang).Easy().Say, // translates a key into easy-to-read language
 			"next": func(i int) int { return i + 1 },
 		}
 
 		byLanguage[lang] = sync.OnceValue(func() *template.Template {
 			base := template.Must(template.New("frame.html").Funcs(functions).ParseFS(baseTemplates, "*.html"))
-			return template.Must(base.ParseFS(files, names...)) // the last definition of "main" wins
+			return template.Must(base.ParseFS(files, names...)) // overrides the base's definition of "main"
 		})
 	}
 
@@ -108,25 +105,24 @@ func NewTemplate(files fs.FS, names ...string) Template {
 
 // Write renders a page inside the common layout, with the template for the frame's language. It falls back to Italian.
 func (f Frame) Write(w io.Writer, byLanguage Template, head Head, page Page) error {
-	parsed := byLanguage[string(f.Lang)]
-	if parsed == nil {
-		parsed = byLanguage[catalogue.Italian]
+	loadTemplate := byLanguage[string(f.Lang)]
+	if loadTemplate == nil {
+		loadTemplate = byLanguage[catalogue.Italian]
 	}
 
-	return parsed().Execute(w, struct {
+	return loadTemplate().Execute(w, struct {
 		Frame
 		Head
 		Page Page
-	}{f, head, page})
+	}{Frame: f, Head: head, Page: page})
 }
 
 var docTemplate = NewTemplate(baseTemplates, "doc.html")
 
-// Render writes the document as a page.
+// Render writes the document as a web page.
 func (d Document) Render(w io.Writer, frame Frame) error {
-	head := Head{
-		Title: PlainText(d.Title), Crumb: d.Crumb, Feed: d.Feed, Renews: d.Renews, Script: d.Renews || HasCode(d.Blocks),
-	}
+	head := Head{Title: PlainText(d.Title), Crumb: d.Crumb, Feed: d.Feed, Renews: d.Renews}
+	head.Script = d.Renews || HasCode(d.Blocks) // automatic reloading and copy buttons need JavaScript
 	return frame.Write(w, docTemplate, head, d)
 }
 
@@ -152,14 +148,10 @@ func (f Frame) Languages() (languages []languageLink) {
 
 // PlainText returns the text of a line without its formatting and links. Text that a user wrote is isolated, so that
 // right-to-left script cannot reorder the words around it.
-func PlainText(l Line) string {
+func PlainText(line Line) string {
 	var text strings.Builder
-	for _, p := range l {
-		if p.Verbatim {
-			p.Text = typed.Own(p.Text)
-		}
-		text.WriteString(p.Text)
+	for _, piece := range line {
+		text.WriteString(piece.isolated())
 	}
-
 	return text.String()
 }

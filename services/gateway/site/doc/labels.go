@@ -32,13 +32,15 @@ func (l Locale) DecisionState(decision feedv1.Summarized) string {
 // LaterState returns the name of a decision's current state if something happened after the vote, such as "in progress"
 // or "refused". It returns "" if the state is still just the outcome of the vote.
 func (l Locale) LaterState(decision feedv1.Summarized) string {
-	if _, outcome := catalogue.Coded(decision.GetOutcome()); outcome == "" || outcome == feedv1.State(decision) {
+	_, outcomeCode := catalogue.Coded(decision.GetOutcome()) // such as "adopted"; "" if there is no outcome
+	if outcomeCode == "" || outcomeCode == feedv1.State(decision) {
 		return ""
 	}
 	return l.DecisionState(decision)
 }
 
-// WithLaterState appends to the result of a vote what has happened to the decision since, such as "in progress".
+// WithLaterState appends the decision's current state to the result of its vote, as in "Option A – in progress". It
+// returns result unchanged if nothing has happened since the vote.
 func (l Locale) WithLaterState(result Line, decision feedv1.Summarized) Line {
 	if state := l.LaterState(decision); state != "" {
 		return result.Add(" – " + state)
@@ -49,12 +51,14 @@ func (l Locale) WithLaterState(result Line, decision feedv1.Summarized) Line {
 // ListedOutcome formats a decision's result for use in a list. For a choice among options it names the winning or tied
 // options. Otherwise it gives the decision's state, such as "adopted".
 func (l Locale) ListedOutcome(decision listedDecision) Line {
-	titleLine := func(ids, names []string) Line { return OwnWords(l.List(apiv1.Titles(ids, names))) }
+	listOptions := func(ids, titles []string) Line { return OwnWords(l.List(apiv1.Titles(ids, titles))) }
 	switch {
 	case len(decision.GetWinners()) > 0:
-		return l.WithLaterState(titleLine(decision.GetWinners(), decision.GetWinnerTitles()), decision)
-	case len(decision.GetTied()) > 0: // "page/level" is the label for a tie
-		return l.Labelled("page/level", titleLine(decision.GetTied(), decision.GetTiedTitles())...)
+		winners := listOptions(decision.GetWinners(), decision.GetWinnerTitles())
+		return l.WithLaterState(winners, decision) // appends a state such as "in progress"
+	case len(decision.GetTied()) > 0:
+		tiedOptions := listOptions(decision.GetTied(), decision.GetTiedTitles())
+		return l.Labelled("page/level", tiedOptions...) // "These are tied: A and B"
 	case decision.GetOptions() > 0 && decision.GetOutcome() == eventv1.Outcome_OUTCOME_REJECTED:
 		return l.Plain("page/chosen-nothing")
 	}
@@ -91,12 +95,12 @@ func (v enumValue) Number() protoreflect.EnumNumber         { return v.number }
 // RoleOrder lists the roles that a person or group can have in a decision, in the order used by charts and tables.
 var RoleOrder = []string{"decisive", "consultative", "none", "other"}
 
-// EnumLabel is Label for a value that was read by reflection.
+// EnumLabel returns the translated name of a protobuf enum value that was read by reflection.
 func (l Locale) EnumLabel(enum protoreflect.EnumDescriptor, number protoreflect.EnumNumber) string {
-	return l.Label(enumValue{enum, number})
+	return l.Label(enumValue{descriptor: enum, number: number})
 }
 
-// Constituencies lists the names of constituencies.
+// Constituencies returns the translated names of the stakeholder groups with the given codes, as in "A, B and C".
 func (l Locale) Constituencies(codes []string) string {
 	var names []string
 	for _, code := range codes {
@@ -105,8 +109,8 @@ func (l Locale) Constituencies(codes []string) string {
 	return l.List(names)
 }
 
-// Users returns the display name of the group "service users", in its broad or its strict definition. Any value other
-// than evidence.Broad selects the strict one.
+// Users returns the display name of the stakeholder group "service users". The definition evidence.Broad includes
+// families and peer support workers. Any other value selects the strict definition.
 func (l Locale) Users(definition string) string {
 	if definition == evidence.Broad {
 		return l.Say("page/users-broad")
@@ -123,14 +127,14 @@ func (l Locale) MissingWords(reason apiv1.WordsGone) string {
 	return ""
 }
 
-// scaleDegrees maps the codes of a five-point agreement scale to the catalogue keys of their labels.
-var scaleDegrees = map[string]string{
+// agreementLabelKeys maps the codes of a five-point agreement scale to the catalogue keys of their labels.
+var agreementLabelKeys = map[string]string{
 	"1": "page/ask-degree-1", "2": "page/ask-degree-2", "3": "page/ask-degree-3",
 	"4": "page/ask-degree-4", "5": "page/ask-degree-5",
 }
 
 // ScaleDegree returns the label of a point on the agreement scale, given its code "1" to "5".
-func (l Locale) ScaleDegree(code string) string { return l.Say(scaleDegrees[code]) }
+func (l Locale) ScaleDegree(code string) string { return l.Say(agreementLabelKeys[code]) }
 
 // RoleValues returns the role codes with their labels, as the allowed values of a column in an export file.
 func RoleValues() (values []export.Value) {
@@ -147,32 +151,33 @@ func (l Locale) RoleName(code string) Line {
 
 // RoleMeanings returns the help text that explains the four roles that a person or group can have in a decision.
 func (l Locale) RoleMeanings() []Block {
-	meaning := func(role, key string) Line { return l.RoleName(role).Add(": " + l.Say(key)) }
-	return []Block{l.Paragraph("page/help-roles-what"), Bullets([]Line{
+	meaning := func(role, helpKey string) Line { return l.RoleName(role).Add(": " + l.Say(helpKey)) }
+	meanings := []Line{
 		meaning("decisive", "page/help-decisive"), meaning("consultative", "page/help-consultative"),
 		meaning("none", "page/help-none"), meaning("other", "page/help-other"),
-	})}
+	}
+	return []Block{l.Paragraph("page/help-roles-what"), Bullets(meanings)}
 }
 
 // Label returns the translated name of a protobuf enum value, or "" for the unspecified value.
-func (l Locale) Label(e protoreflect.Enum) string {
-	prefix, code := catalogue.Coded(e)
+func (l Locale) Label(value protoreflect.Enum) string {
+	keyPrefix, code := catalogue.Coded(value) // for example, ACT_KIND_IMPLEMENTED gives "act_kind" and "implemented"
 	if code == "" {
 		return ""
 	}
 
-	switch prefix { // these two enums have shorter prefixes in the translation catalogue
+	switch keyPrefix { // these two enums have shorter prefixes in the translation catalogue
 	case "act_kind":
-		prefix = "act"
+		keyPrefix = "act"
 	case "contribution_kind":
-		prefix = "kind"
+		keyPrefix = "kind"
 	}
 
-	return l.Say(prefix + "/" + code)
+	return l.Say(keyPrefix + "/" + code)
 }
 
-// Constituency returns the translated name of a constituency. For a custom constituency, which has no translation, it
-// returns the code.
+// Constituency returns the translated name of a stakeholder group. A custom group has no translation, so its code is
+// used.
 func (l Locale) Constituency(code string) string {
 	switch {
 	case code == "":

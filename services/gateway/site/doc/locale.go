@@ -39,10 +39,7 @@ func (l Locale) Easy() Locale {
 	return l
 }
 
-// The following methods build parts of a document from translated texts. Their key and pairs parameters are those of
-// Say.
-
-// Plain returns the translated text for key as an unformatted line.
+// Plain returns the translated text for key as an unformatted line. pairs are as in Say.
 func (l Locale) Plain(key string, pairs ...any) Line { return Plain(l.Say(key, pairs...)) }
 
 // Lines returns the translated text for each key as an unformatted line.
@@ -72,8 +69,7 @@ func (l Locale) Empty(key string) Block {
 	return Block{Para: &Para{Line: l.Plain(key), Class: "empty"}}
 }
 
-// BulletsOr returns a bulleted list of the items. If there are none, it returns a placeholder with the translated text
-// for emptyKey.
+// BulletsOr returns a bulleted list of the items, or the translated placeholder for emptyKey if there are none.
 func (l Locale) BulletsOr(items []Line, emptyKey string) Block {
 	if len(items) == 0 {
 		return l.Empty(emptyKey)
@@ -81,12 +77,12 @@ func (l Locale) BulletsOr(items []Line, emptyKey string) Block {
 	return Bullets(items)
 }
 
-// OptionalList returns a section with a list, or nothing if it has no items.
-func (l Locale) OptionalList(id, key string, items []Line) []Block {
+// OptionalList returns a section with a bulleted list and the translated heading for titleKey, or nil without items.
+func (l Locale) OptionalList(sectionID, titleKey string, items []Line) []Block {
 	if len(items) == 0 {
 		return nil
 	}
-	return []Block{l.Section(id, key, Bullets(items))}
+	return []Block{l.Section(sectionID, titleKey, Bullets(items))}
 }
 
 // Labelled returns the translated text for key, followed by a space and the given pieces.
@@ -94,9 +90,10 @@ func (l Locale) Labelled(key string, more ...Piece) Line {
 	return append(Plain(l.Say(key)+" "), more...)
 }
 
-// FactWords is like Fact, for a value that a user wrote, which is shown verbatim.
-func (l Locale) FactWords(key, words string) Fact {
-	return l.FactLines(key, OptionalLine(OwnWords(words)))
+// FactWords returns a description list entry with the translated label for key and a user-written value, which is shown
+// verbatim. The entry is omitted from the list if the value is empty.
+func (l Locale) FactWords(key, userText string) Fact {
+	return l.FactLines(key, OptionalLine(OwnWords(userText)))
 }
 
 // Section returns a section whose heading is the translated text for key.
@@ -122,7 +119,7 @@ func (l Locale) Table(captionKey string, columnKeys ...string) *Table {
 	return table
 }
 
-// Copyable returns a text with a button that copies it.
+// Copyable returns a text with a button that copies it. id must be unique in the document.
 func (l Locale) Copyable(id, text string) Block {
 	return Block{Code: &Code{ID: id, Text: text, Copy: l.Say("page/copy"), Copied: l.Say("page/copied")}}
 }

@@ -22,14 +22,14 @@ func Markdown(w io.Writer, d Document) error {
 	return err
 }
 
-// markdownBlocks writes the blocks of a document as Markdown. Charts, pictures and standalone links are omitted.
+// markdownBlocks writes blocks as Markdown. It omits charts, pictures, copyable texts and standalone links.
 func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 	for _, block := range blocks {
 		switch {
 		case block.Section != nil:
 			fmt.Fprintf(buffer, "\n%s %s\n", strings.Repeat("#", block.Section.Level), markdownHeading(block.Section.Title))
 			markdownBlocks(buffer, block.Section.Blocks)
-		case block.Fold != nil:
+		case block.Fold != nil: // a collapsible section
 			fmt.Fprintf(buffer, "\n---\n\n*%s*\n", escapeMarkdown(block.Fold.Title))
 			markdownBlocks(buffer, block.Fold.Blocks)
 		case block.Para != nil && block.Para.Class == "notice":
@@ -38,25 +38,26 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 			fmt.Fprintf(buffer, "\n%s\n", multiline(block.Para.Line, ""))
 		case block.List != nil:
 			buffer.WriteByte('\n')
-			for i, l := range block.List.Items {
+			for i, item := range block.List.Items {
 				marker := "-"
 				if block.List.Numbered {
 					marker = fmt.Sprintf("%d.", i+1)
 				}
-				fmt.Fprintf(buffer, "%s %s\n", marker, multiline(l, strings.Repeat(" ", len(marker)+1)))
+				indent := strings.Repeat(" ", len(marker)+1)
+				fmt.Fprintf(buffer, "%s %s\n", marker, multiline(item, indent))
 			}
 		case block.Table != nil:
 			markdownTable(buffer, block.Table)
-		case len(block.Facts) > 0:
+		case len(block.Facts) > 0: // labelled values
 			buffer.WriteByte('\n')
-			for _, f := range block.Facts {
-				if len(f.Values) == 1 {
-					fmt.Fprintf(buffer, "- **%s**: %s\n", escapeMarkdown(f.Name), multiline(f.Values[0], "  "))
+			for _, fact := range block.Facts {
+				if len(fact.Values) == 1 {
+					fmt.Fprintf(buffer, "- **%s**: %s\n", escapeMarkdown(fact.Name), multiline(fact.Values[0], "  "))
 					continue
 				}
-				fmt.Fprintf(buffer, "- **%s**:\n", escapeMarkdown(f.Name))
-				for _, l := range f.Values {
-					fmt.Fprintf(buffer, "  - %s\n", multiline(l, "    "))
+				fmt.Fprintf(buffer, "- **%s**:\n", escapeMarkdown(fact.Name))
+				for _, value := range fact.Values {
+					fmt.Fprintf(buffer, "  - %s\n", multiline(value, "    "))
 				}
 			}
 		}
@@ -64,14 +65,14 @@ func markdownBlocks(buffer *bytes.Buffer, blocks []Block) {
 }
 
 // markdownTable writes a table in GitHub's Markdown syntax, below its caption.
-func markdownTable(buffer *bytes.Buffer, t *Table) {
-	fmt.Fprintf(buffer, "\n%s\n\n|", escapeMarkdown(t.Caption))
-	for _, c := range t.Columns {
-		fmt.Fprintf(buffer, " %s |", oneLine(escapeMarkdown(c)))
+func markdownTable(buffer *bytes.Buffer, table *Table) {
+	fmt.Fprintf(buffer, "\n%s\n\n|", escapeMarkdown(table.Caption))
+	for _, heading := range table.Columns {
+		fmt.Fprintf(buffer, " %s |", oneLine(escapeMarkdown(heading)))
 	}
 
-	buffer.WriteString("\n|" + strings.Repeat(" --- |", len(t.Columns)) + "\n")
-	for _, row := range t.Rows {
+	buffer.WriteString("\n|" + strings.Repeat(" --- |", len(table.Columns)) + "\n")
+	for _, row := range table.Rows {
 		buffer.WriteByte('|')
 		for _, cell := range row {
 			fmt.Fprintf(buffer, " %s |", oneLine(markdownLine(cell)))
@@ -80,35 +81,37 @@ func markdownTable(buffer *bytes.Buffer, t *Table) {
 	}
 }
 
-// markdownHeading formats a line as the text of a Markdown heading. It unescapes a leading "1." again, because that
-// cannot start a list inside a heading.
-func markdownHeading(l Line) string {
-	return escapedNumber.ReplaceAllString(oneLine(markdownLine(l)), "$1$2")
+// markdownHeading formats a line as the text of a Markdown heading. It turns a leading `1\.` back into "1.", because a
+// number cannot start a list inside a heading and so needs no escape.
+func markdownHeading(line Line) string {
+	escaped := oneLine(markdownLine(line))
+	return escapedNumberPattern.ReplaceAllString(escaped, "$1$2")
 }
 
-// escapedNumber matches a leading list number whose punctuation was escaped, as in `1\.`.
-var escapedNumber = regexp.MustCompile(`^([0-9]+)\\([.)])`)
+// escapedNumberPattern matches a leading list number whose punctuation was escaped, as in `1\.`.
+var escapedNumberPattern = regexp.MustCompile(`^([0-9]+)\\([.)])`)
 
 // multiline converts a line to Markdown and keeps its line breaks. Each continuation line starts with linePrefix, so
 // that it stays inside its list item or quote.
-func multiline(l Line, linePrefix string) string {
-	return strings.ReplaceAll(markdownLine(l), "\n", "\\\n"+linePrefix)
+func multiline(line Line, linePrefix string) string {
+	const hardLineBreak = "\\\n"
+	return strings.ReplaceAll(markdownLine(line), "\n", hardLineBreak+linePrefix)
 }
 
 // oneLine replaces line breaks with spaces, because Markdown tables and headings cannot reliably contain them.
 func oneLine(text string) string { return strings.ReplaceAll(text, "\n", " ") }
 
 // markdownLine converts a line to escaped Markdown. Line breaks are left in place for multiline or oneLine to handle.
-func markdownLine(l Line) string {
+func markdownLine(line Line) string {
 	var text strings.Builder
-	for _, p := range l {
+	for _, piece := range line {
 		switch {
-		case p.Strong && strings.TrimSpace(p.Text) != "":
-			text.WriteString("**" + escapeMarkdown(p.Text) + "**")
-		case p.Verbatim:
-			text.WriteString(typed.Own(escapeMarkdown(p.Text))) // isolates right-to-left text that a user wrote
+		case piece.Strong && strings.TrimSpace(piece.Text) != "":
+			text.WriteString("**" + escapeMarkdown(piece.Text) + "**")
+		case piece.Verbatim:
+			text.WriteString(typed.Own(escapeMarkdown(piece.Text))) // isolates right-to-left text that a user wrote
 		default:
-			text.WriteString(escapeMarkdown(p.Text))
+			text.WriteString(escapeMarkdown(piece.Text))
 		}
 	}
 
@@ -122,31 +125,36 @@ var (
 	// urlPattern matches a URL without its trailing punctuation. URLs are wrapped in <>, because Markdown would
 	// otherwise end the link at the first escaped character.
 	urlPattern = regexp.MustCompile(`https?://[^\s<>\\]*[^\s<>\\.,;:!?)'"»”’\]]`)
-	// numbering matches a number that would start a list.
-	numbering = regexp.MustCompile(`^( *[0-9]{1,9})([.)])`)
+	// listNumberPattern matches a leading number such as "1." that would start a Markdown list.
+	listNumberPattern = regexp.MustCompile(`^( *[0-9]{1,9})([.)])`)
 )
 
 // escapeMarkdown escapes text so that Markdown shows it literally. It drops blank lines, and turns URLs into autolinks.
 func escapeMarkdown(text string) string {
 	var builder strings.Builder
-	for i, line := range strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' }) {
+	lines := strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
+	for i, line := range lines {
 		if i > 0 {
-			if line = strings.TrimLeft(line, " \t"); line == "" {
+			line = strings.TrimLeft(line, " \t")
+			if line == "" {
 				continue
 			}
 			builder.WriteByte('\n')
 		}
 
-		if m := numbering.FindStringSubmatch(line); m != nil { // "1." would start a list
-			builder.WriteString(m[1] + "\\" + m[2])
-			line = line[len(m[0]):]
+		if match := listNumberPattern.FindStringSubmatch(line); match != nil { // "1." would start a list
+			listMarker, digits, punctuation := match[0], match[1], match[2]
+			builder.WriteString(digits + `\` + punctuation)
+			line = line[len(listMarker):]
 		}
 
-		offset := 0
+		offset := 0 // how much of line has been written
 		for _, bounds := range urlPattern.FindAllStringIndex(line, -1) {
-			writeEscaped(&builder, line[offset:bounds[0]], offset == 0)
-			builder.WriteString("<" + strings.ReplaceAll(line[bounds[0]:bounds[1]], "|", "%7C") + ">")
-			offset = bounds[1]
+			urlStart, urlEnd := bounds[0], bounds[1]
+			writeEscaped(&builder, line[offset:urlStart], offset == 0)
+			address := strings.ReplaceAll(line[urlStart:urlEnd], "|", "%7C") // a "|" would end a table cell
+			builder.WriteString("<" + address + ">")
+			offset = urlEnd
 		}
 
 		writeEscaped(&builder, line[offset:], offset == 0)
@@ -158,11 +166,13 @@ func escapeMarkdown(text string) string {
 // writeEscaped writes text to b with a backslash before each character that has a meaning in Markdown.
 func writeEscaped(b *strings.Builder, text string, atLineStart bool) {
 	for _, r := range text {
-		// At the start of a line these characters could begin a list, or turn the previous line into a heading.
-		if strings.ContainsRune(markdownSpecialChars, r) || (atLineStart && strings.ContainsRune("-+=", r)) {
+		couldStartListOrUnderline := atLineStart && strings.ContainsRune("-+=", r)
+		if couldStartListOrUnderline || strings.ContainsRune(markdownSpecialChars, r) {
 			b.WriteByte('\\')
 		}
-		atLineStart = atLineStart && r == ' '
 		b.WriteRune(r)
+		if r != ' ' { // leading spaces still count as the start of the line
+			atLineStart = false
+		}
 	}
 }

@@ -23,11 +23,11 @@ func (l Locale) Decimal(number float64) string {
 }
 
 // Decimals replaces the point in a formatted number by the decimal separator of the language.
-func (l Locale) Decimals(number string) string {
+func (l Locale) Decimals(formatted string) string {
 	if l == "en" {
-		return number
+		return formatted
 	}
-	return strings.ReplaceAll(number, ".", ",")
+	return strings.ReplaceAll(formatted, ".", ",")
 }
 
 // Hundredths formats a number with two decimals.

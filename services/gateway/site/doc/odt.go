@@ -70,13 +70,13 @@ func (f *odt) blocks(blocks []Block) {
 	for _, block := range blocks {
 		switch {
 		case block.Section != nil:
-			level := block.Section.Level - 1
+			level := block.Section.Level - 1 // Level starts at 2, as in HTML. "_20_" encodes a space.
 			fmt.Fprintf(f.Body, `<text:h text:style-name="Heading_20_%d" text:outline-level="%d">`, level, level)
 			f.line(block.Section.Title)
 			f.Body.WriteString(`</text:h>`)
 			f.blocks(block.Section.Blocks)
 		case block.Fold != nil:
-			f.paragraph("Rest", Plain(block.Fold.Title)) // this style starts a new page
+			f.paragraph("Rest", Plain(block.Fold.Title)) // a collapsible section; its style starts a new page
 			f.blocks(block.Fold.Blocks)
 		case block.Para != nil && block.Para.Class == "notice":
 			f.paragraph("Notice", block.Para.Line)
@@ -114,9 +114,8 @@ func (f *odt) table(table *Table) {
 		f.paragraph("Caption", Plain(table.Caption))
 	}
 
-	fmt.Fprintf(
-		f.Body, `<table:table><table:table-column table:number-columns-repeated="%d"/>`, max(1, len(table.Columns)),
-	)
+	columnCount := max(1, len(table.Columns))
+	fmt.Fprintf(f.Body, `<table:table><table:table-column table:number-columns-repeated="%d"/>`, columnCount)
 
 	writeRow := func(cells []Line) {
 		f.Body.WriteString(`<table:table-row>`)

@@ -30,48 +30,52 @@ type OfficeFormat struct {
 // Line breaks and indentation are stripped from source, so each line must begin with a tag, a template action or an
 // attribute.
 func NewOfficeFormat(source string, entries ...string) OfficeFormat {
-	return OfficeFormat{entries: entries, templates: sync.OnceValue(func() *template.Template {
-		joined := regexp.MustCompile(`\s*\n\s*([<{])`).ReplaceAllString(source, "$1")
-		joined = regexp.MustCompile(`\s*\n\s*`).ReplaceAllString(joined, " ")
+	parseTemplates := func() *template.Template {
+		// Remove the line breaks before tags and template actions. The other line breaks separate attributes.
+		compact := regexp.MustCompile(`\s*\n\s*([<{])`).ReplaceAllString(source, "$1")
+		compact = regexp.MustCompile(`\s*\n\s*`).ReplaceAllString(compact, " ")
 
 		return template.Must(template.New("").Funcs(template.FuncMap{
 			"escape":        escapeXML,
 			"next":          func(i int) int { return i + 1 },
 			"numbers":       func(numbers ...int) []int { return numbers },
 			"odfNamespaces": func() string { return odfNamespaces },
-		}).Parse(joined))
-	})}
+		}).Parse(compact))
+	}
+	return OfficeFormat{entries: entries, templates: sync.OnceValue(parseTemplates)}
 }
 
 // Write writes a file with the data for its templates.
 func (f OfficeFormat) Write(w io.Writer, data any) error { return f.write(w, data, nil) }
 
-// write writes the ZIP archive: the entries, followed by the pictures of a Word file.
+// write writes the file as a ZIP archive. It renders each entry's template with data, and then adds the pictures, which
+// only Word files have.
 func (f OfficeFormat) write(w io.Writer, data any, pictures [][]byte) error {
 	archive := zip.NewWriter(w)
-	add := func(name string, method uint16, content []byte) error {
-		entry, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: method})
-		if err == nil {
-			_, err = entry.Write(content)
+	addEntry := func(name string, compression uint16, content []byte) error {
+		entry, err := archive.CreateHeader(&zip.FileHeader{Name: name, Method: compression})
+		if err != nil {
+			return err
 		}
+		_, err = entry.Write(content)
 		return err
 	}
 
 	for _, name := range f.entries {
-		content, method := bytes.NewBufferString(xmlDeclaration), zip.Deflate
-		if name == "mimetype" { // programs expect the type of an OpenDocument file at a fixed offset
-			content, method = &bytes.Buffer{}, zip.Store
+		content, compression := bytes.NewBufferString(xmlDeclaration), zip.Deflate
+		if name == "mimetype" { // plain and uncompressed, because programs read an OpenDocument type at a fixed offset
+			content, compression = &bytes.Buffer{}, zip.Store
 		}
 		if err := f.templates().ExecuteTemplate(content, name, data); err != nil {
 			return err
 		}
-		if err := add(name, method, content.Bytes()); err != nil {
+		if err := addEntry(name, compression, content.Bytes()); err != nil {
 			return err
 		}
 	}
 
 	for i, picture := range pictures {
-		if err := add("word/media/picture"+Itoa(i+1)+".png", zip.Deflate, picture); err != nil {
+		if err := addEntry("word/media/picture"+Itoa(i+1)+".png", zip.Deflate, picture); err != nil {
 			return err
 		}
 	}

@@ -21,21 +21,20 @@ type People struct {
 	ByID map[string]*apiv1.ParticipantView
 	// Anonymous omits all names, aliases and quotes, because the page is public.
 	Anonymous bool
-	// withinGroup is true for pages that only group members read, which excludes the minutes. Such pages also name
-	// people who have not yet been asked for their consent.
+	// withinGroup is true if only group members read the page. Unlike the minutes, such a page also names people who
+	// have not yet been asked for their consent.
 	withinGroup bool
 	// Unnamed shows every participant under an alias, because the group chose minutes without names.
 	Unnamed bool
 }
 
-// NewPeople returns a People that names and quotes the participants in a document that may leave the group, such as the
-// minutes.
+// NewPeople returns the People for a document that may be read outside the group, such as the minutes.
 func NewPeople(loc Locale, participants []*apiv1.ParticipantView) People {
-	p := People{Locale: loc, ByID: map[string]*apiv1.ParticipantView{}}
-	for _, v := range participants {
-		p.ByID[v.Participant] = v
+	people := People{Locale: loc, ByID: map[string]*apiv1.ParticipantView{}}
+	for _, participant := range participants {
+		people.ByID[participant.Participant] = participant
 	}
-	return p
+	return people
 }
 
 // NewGroupPeople is like NewPeople, for a page that only the group reads.
@@ -50,19 +49,21 @@ func NewGroupPeople(loc Locale, participants []*apiv1.ParticipantView) People {
 func (p People) Name(id string) string {
 	participant := p.ByID[id]
 	switch {
-	case !p.Anonymous && participant.GetForgotten(): // the person's data was erased
+	case p.Anonymous || participant == nil:
+		return p.Say("page/somebody")
+	case participant.Forgotten: // the person's data was erased
 		return p.Say("page/forgotten")
-	case p.Anonymous || participant == nil || (participant.Name == "" && participant.Ref == ""):
+	case participant.Name == "" && participant.Ref == "": // there is no short id (Ref) to make an alias from
 		return p.Say("page/somebody")
 	case participant.Name == "" || p.Unnamed || p.refusedConsent(participant, initiative.NameInMinutes):
 		return p.Alias(participant)
 	}
 
-	if participant.Namesake > 0 { // number people with the same name, as the web client does
-		return typed.Own(participant.Name) + " (" + Itoa(participant.Namesake) + ")"
+	name := typed.Own(participant.Name) // isolates right-to-left text
+	if participant.Namesake > 0 {       // number people with the same name, as the web client does
+		name += " (" + Itoa(participant.Namesake) + ")"
 	}
-
-	return typed.Own(participant.Name)
+	return name
 }
 
 // generatedShortID matches the short participant ids that Tavolo generates. People who joined by invitation get "t" and
@@ -73,19 +74,22 @@ var generatedShortID = regexp.MustCompile(`^(?:t(\d+)|p-([0-9a-f]{4})[0-9a-f]{6}
 // Alias returns the label for a participant whose name is not shown, such as "Participant 10". The label is derived
 // from the participant's short id (Ref).
 func (p People) Alias(participant *apiv1.ParticipantView) string {
-	id := typed.Own(participant.Ref) // isolates right-to-left text
-	switch match := generatedShortID.FindStringSubmatch(id); {
-	// Use the id itself if it is an evaluator's pseudonym ("persona 7"), or an imported id in the minutes.
-	case match == nil && (!p.withinGroup || strings.Contains(id, " ")):
-		return id
-	case match != nil && match[1] != "": // a generated id such as "t10"
-		id = match[1]
-	case match != nil: // a generated id with random hex digits
-		number, _ := strconv.ParseUint(match[2], 16, 16) // the pattern admits only such digits
-		id = Itoa(number)
+	shortID := typed.Own(participant.Ref) // isolates right-to-left text
+	match := generatedShortID.FindStringSubmatch(shortID)
+	if match == nil { // the id was imported, or is a pseudonym shown to evaluators, such as "persona 7"
+		isPseudonym := strings.Contains(shortID, " ")
+		if isPseudonym || !p.withinGroup { // minutes show an imported id unchanged
+			return shortID
+		}
+		return p.Say("page/participant-n", "n", shortID)
 	}
 
-	return p.Say("page/participant-n", "n", id)
+	decimalDigits, hexDigits := match[1], match[2] // from an id such as "t10" or "p-1a2b…"; one is empty
+	if decimalDigits != "" {
+		return p.Say("page/participant-n", "n", decimalDigits)
+	}
+	number, _ := strconv.ParseUint(hexDigits, 16, 16) // the pattern guarantees four hex digits
+	return p.Say("page/participant-n", "n", number)
 }
 
 // Names lists the names of participants.
@@ -97,8 +101,7 @@ func (p People) Names(ids []string) string {
 	return p.List(names)
 }
 
-// Members returns the current members among participants. It omits people who left, were erased, or were merged into
-// another participant.
+// Members returns the participants who have not left, been erased, or been merged into another participant.
 func Members(participants []*apiv1.ParticipantView) []*apiv1.ParticipantView {
 	return slices.DeleteFunc(slices.Clone(participants), func(participant *apiv1.ParticipantView) bool {
 		return participant.Forgotten || participant.MergedInto != "" || participant.MembershipEnd != nil
@@ -108,34 +111,37 @@ func Members(participants []*apiv1.ParticipantView) []*apiv1.ParticipantView {
 // Quote returns a text that the participant authorID wrote, or a placeholder if the author refused to be quoted. It
 // returns nil if the text is empty or the page is public.
 func (p People) Quote(authorID, text string) Line {
-	switch {
-	case text == "" || p.Anonymous:
+	if text == "" || p.Anonymous {
 		return nil
-	case p.ByID[authorID] != nil && p.refusedConsent(p.ByID[authorID], initiative.WordsInMinutes):
+	}
+	if author := p.ByID[authorID]; author != nil && p.refusedConsent(author, initiative.WordsInMinutes) {
 		return p.Plain("page/words-withheld")
 	}
 	return OwnWords(text)
 }
 
-// refusedConsent reports whether a participant has withheld the consent with this code.
-func (p People) refusedConsent(participant *apiv1.ParticipantView, code string) bool {
+// refusedConsent reports whether a participant has refused a consent, such as being named in the minutes. A consent that
+// was not asked for yet also counts as refused, except on pages that only the group reads.
+func (p People) refusedConsent(participant *apiv1.ParticipantView, consentCode string) bool {
 	return slices.ContainsFunc(participant.Consents, func(c *eventv1.ConsentStated) bool {
-		// "Not asked yet" counts as a refusal, except on pages that only the group reads.
-		ignoreUnasked := p.withinGroup && c.Unasked
-		return c.Consent == code && !c.Given && !ignoreUnasked
+		if p.withinGroup && c.Unasked {
+			return false
+		}
+		return c.Consent == consentCode && !c.Given
 	})
 }
 
-// Subject returns the display name of the person or stakeholder group whose role a judgement describes.
+// Subject returns the display name of the person or stakeholder group that a judgement is about. A judgement states the
+// role that someone had in a decision.
 func (p People) Subject(judgement *apiv1.Judgement) string {
-	constituency, isGroup := strings.CutPrefix(judgement.Who, "constituency:")
+	groupCode, isGroup := strings.CutPrefix(judgement.Who, "constituency:")
 	switch {
 	case judgement.Participant != "":
 		return p.Name(judgement.Participant)
 	case judgement.Who == evidence.Strict, judgement.Who == evidence.Broad: // the two definitions of service users
 		return p.Users(judgement.Who)
 	case isGroup:
-		return p.Constituency(constituency)
+		return p.Constituency(groupCode)
 	}
 
 	return judgement.Who

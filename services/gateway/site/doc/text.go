@@ -10,12 +10,13 @@ import (
 	"tavolo/pkg/typed"
 )
 
-// Text writes a document for a terminal, without its links and charts.
-func Text(w io.Writer, d Document) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n%s\n", textLine(d.Title), typed.Line(d.Kind))
-	textBlocks(&b, d.Blocks)
-	_, err := io.WriteString(w, b.String())
+// Text writes a document as plain text for a terminal, without its links and charts.
+func Text(w io.Writer, document Document) error {
+	var text strings.Builder
+	kind := typed.Line(document.Kind) // removes line breaks and control characters
+	fmt.Fprintf(&text, "%s\n%s\n", textLine(document.Title), kind)
+	textBlocks(&text, document.Blocks)
+	_, err := io.WriteString(w, text.String())
 	return err
 }
 
@@ -46,20 +47,21 @@ func textBlocks(text *strings.Builder, blocks []Block) {
 }
 
 // textTable writes a table as plain text with aligned columns.
-func textTable(b *strings.Builder, t *Table) {
-	fmt.Fprintf(b, "%s\n", typed.Line(t.Caption))
-	columns := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintf(columns, "  %s\n", strings.Join(t.Columns, "\t"))
+func textTable(text *strings.Builder, table *Table) {
+	const columnGap = 2
+	fmt.Fprintf(text, "%s\n", typed.Line(table.Caption))
+	aligner := tabwriter.NewWriter(text, 0, 0, columnGap, ' ', 0)
+	_, _ = fmt.Fprintf(aligner, "  %s\n", strings.Join(table.Columns, "\t"))
 
-	for _, row := range t.Rows {
+	for _, row := range table.Rows {
 		var cells []string
 		for _, cell := range row {
 			cells = append(cells, cmp.Or(textLine(cell), "–"))
 		}
-		_, _ = fmt.Fprintf(columns, "  %s\n", strings.Join(cells, "\t"))
+		_, _ = fmt.Fprintf(aligner, "  %s\n", strings.Join(cells, "\t"))
 	}
 
-	_ = columns.Flush() // a strings.Builder accepts everything
+	_ = aligner.Flush() // writing to a strings.Builder cannot fail
 }
 
 // textLine returns the text of l on a single line. Control characters are removed, so that user input cannot send

@@ -13,15 +13,17 @@ import (
 var Rome = func() *time.Location {
 	location, err := time.LoadLocation("Europe/Rome")
 	if err != nil {
-		panic("site: " + err.Error()) // the time zones are embedded
+		panic("doc: load the time zone Europe/Rome: " + err.Error()) // the time zones are embedded
 	}
 	return location
 }()
 
-// Day formats a date in full.
+// Day formats a date with the month's full name, as in "5 March 2026".
 func (l Locale) Day(t time.Time) string {
-	return strconv.Itoa(t.Day()) + " " + l.Say("page/month-"+strconv.Itoa(int(t.Month()))) + " " + strconv.Itoa(t.Year())
+	return strconv.Itoa(t.Day()) + " " + l.monthName(t.Month()) + " " + strconv.Itoa(t.Year())
 }
+
+func (l Locale) monthName(month time.Month) string { return l.Say("page/month-" + Itoa(int(month))) }
 
 // Date formats an instant's date in the Italian time zone. It returns "" for nil.
 func (l Locale) Date(instant *timestamppb.Timestamp) string {
@@ -53,14 +55,14 @@ func FormatClock(instant *timestamppb.Timestamp) string {
 }
 
 // FormatDay formats a date (yyyy-mm-dd) or an instant (RFC 3339), and returns other texts unchanged.
-func (l Locale) FormatDay(s string) string {
-	if t, err := time.Parse(time.DateOnly, s); err == nil {
+func (l Locale) FormatDay(text string) string {
+	if t, err := time.Parse(time.DateOnly, text); err == nil {
 		return l.Day(t)
 	}
-	if t, err := time.Parse(time.RFC3339, s); err == nil {
+	if t, err := time.Parse(time.RFC3339, text); err == nil {
 		return l.Moment(timestamppb.New(t))
 	}
-	return s
+	return text
 }
 
 // DayRange describes the period between two days (yyyy-mm-dd), each of which may be "" for an open end.
