@@ -8,7 +8,6 @@ import (
 	"embed"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -23,7 +22,7 @@ type Page struct {
 	Kind, Title string
 	// Links appear beside the title.
 	Links doc.Line
-	// Notes contains explanations.
+	// Notes are explanatory paragraphs above the forms.
 	Notes []string
 	// Problem is the error message for the submitted form, or "".
 	Problem string
@@ -48,14 +47,14 @@ func (p Page) Render(w io.Writer, frame doc.Frame) error {
 
 // Form is an HTML form for one action that the reader may perform.
 type Form struct {
-	// Title is the form's heading, Quote is the text that the action refers to, and Button is the label of the submit
-	// button.
+	// Title is the heading, Quote is the text that the action refers to, and Button labels the submit button.
 	Title, Quote, Explanation, Button string
 	// Time and Text are the fields to fill in; nil if there is none.
 	Time, Text *Field
 	// Choice lets the reader select the action's Subject from a list. It is nil if the subject is fixed.
 	Choice *ChoiceField
-	// File lets the reader choose a file of the types in Accepts. Such a form is sent as multipart to Action.
+	// File is an upload field, and Accepts lists its allowed file types. A form with a file is posted to the URL
+	// Action.
 	File            *Field
 	Accepts, Action string
 	// Details are optional fields after the text.
@@ -141,10 +140,11 @@ func DeclareAct(name string, texts ActTexts) string {
 // Missing returns an error message if a required field of the form is empty or invalid, and "" otherwise.
 func (f Submitted) Missing(loc doc.Locale) string {
 	texts := actTexts[f.Act]
-	if _, ok := f.Instant(); texts.TimeLabel != "" && !ok {
+	requiresTime, requiresText := texts.TimeLabel != "", texts.IfEmpty != ""
+	if _, isValidTime := f.Instant(); requiresTime && !isValidTime {
 		return loc.Say("page/lacks-when")
 	}
-	if texts.IfEmpty != "" && f.Text == "" {
+	if requiresText && f.Text == "" {
 		return loc.Say(texts.IfEmpty)
 	}
 
@@ -158,8 +158,7 @@ type Reader struct {
 	Me string
 	// Facilitates is true if the reader facilitates the group. Leads is true if the reader may lead the page's meeting.
 	Facilitates, Leads bool
-	// AdministersData reports that the reader administers the department's data, and may
-	// redact words and documents that identify a person.
+	// AdministersData is true if the reader may redact texts and documents that identify a person.
 	AdministersData bool
 	// Problem is the error message if the submitted form was rejected, and Last contains that form's input.
 	Problem string
@@ -168,40 +167,40 @@ type Reader struct {
 	NewCommandID func() string
 }
 
-// Form builds the form for the action act, which must have been registered with DeclareAct. subject identifies what the
-// action applies to, and quote is a text to show with the form. value prefills the input fields, and pairs are the
-// placeholder arguments for the title and button.
-func (r Reader) Form(loc doc.Locale, act, subject, quote, value string, pairs ...any) Form {
-	texts := actTexts[act]
+// Form builds the form for an action that was registered with DeclareAct. subject identifies what the action applies
+// to, and quote is a text to show with the form. pairs are the placeholder names and values for the title and button.
+func (r Reader) Form(loc doc.Locale, action, subject, quote, initialValue string, pairs ...any) Form {
+	textKeys := actTexts[action]
 	form := Form{
-		Title: loc.Say(texts.Title, pairs...), Quote: quote, Button: loc.Say(texts.Button, pairs...), Act: act,
-		Subject: subject,
-		Command: r.NewCommandID(),
+		Title: loc.Say(textKeys.Title, pairs...), Quote: quote, Button: loc.Say(textKeys.Button, pairs...),
+		Act: action, Subject: subject, Command: r.NewCommandID(),
 	}
-	if texts.Explanation != "" {
-		form.Explanation = loc.Say(texts.Explanation)
-	}
-
-	// If this same form was just rejected, restore the submitted input.
-	wasRefused := r.Problem != "" && r.Last.Act == act && r.Last.Subject == subject
-	if wasRefused && r.Last.Command != "" {
-		form.Command = r.Last.Command
+	if textKeys.Explanation != "" {
+		form.Explanation = loc.Say(textKeys.Explanation)
 	}
 
-	if texts.TimeLabel != "" {
-		form.Time = &Field{Label: loc.Say(texts.TimeLabel), Value: value, Required: true}
-		if wasRefused {
-			form.Time.Value = r.Last.Time
+	// If this same form was just submitted and rejected, restore the submitted input.
+	submitted := r.Last
+	wasRejected := r.Problem != "" && submitted.Act == action && submitted.Subject == subject
+	if wasRejected && submitted.Command != "" {
+		form.Command = submitted.Command
+	}
+
+	if textKeys.TimeLabel != "" {
+		form.Time = &Field{Label: loc.Say(textKeys.TimeLabel), Value: initialValue, Required: true}
+		if wasRejected {
+			form.Time.Value = submitted.Time
 		}
 	}
 
-	if texts.TextLabel != "" {
-		form.Text = &Field{Label: loc.Say(texts.TextLabel), Value: value, Required: texts.IfEmpty != ""}
-		if texts.TextHint != "" {
-			form.Text.Hint = loc.Say(texts.TextHint)
+	if textKeys.TextLabel != "" {
+		isRequired := textKeys.IfEmpty != "" // only a required field has an error message for empty input
+		form.Text = &Field{Label: loc.Say(textKeys.TextLabel), Value: initialValue, Required: isRequired}
+		if textKeys.TextHint != "" {
+			form.Text.Hint = loc.Say(textKeys.TextHint)
 		}
-		if wasRefused {
-			form.Text.Value = r.Last.Text
+		if wasRejected {
+			form.Text.Value = submitted.Text
 		}
 	}
 
@@ -211,18 +210,21 @@ func (r Reader) Form(loc doc.Locale, act, subject, quote, value string, pairs ..
 // Unsent builds the page for retrying a form that failed with a temporary error. It keeps the input and the command id,
 // so that resubmitting cannot run the command twice. It uses only the submitted form, because the other services may be
 // down. The result ok is false if the form is invalid.
-func Unsent(loc doc.Locale, backAddress string, sent Submitted) (page Page, ok bool) {
-	if _, valid := sent.ID(); !valid || actTexts[sent.Act].Title == "" {
-		return page, false
+func Unsent(loc doc.Locale, backAddress string, submitted Submitted) (page Page, ok bool) {
+	_, hasValidID := submitted.ID()
+	isKnownAction := actTexts[submitted.Act].Title != ""
+	if !hasValidID || !isKnownAction {
+		return Page{}, false
 	}
 
-	// Any non-empty Problem makes Reader.Form restore the last input.
-	reader := Reader{Problem: "again", Last: sent, NewCommandID: func() string { return sent.Command }}
-	form := reader.Form(loc, sent.Act, sent.Subject, "", "")
+	// Any non-empty Problem makes Reader.Form restore the input in Last.
+	reader := Reader{Problem: "again", Last: submitted, NewCommandID: func() string { return submitted.Command }}
+	const noQuote, noInitialValue = "", ""
+	form := reader.Form(loc, submitted.Act, submitted.Subject, noQuote, noInitialValue)
 	form.Button = loc.Say("page/send-again")
 	// Keep a submitted time even if this action's form has no visible field for it.
-	if form.Time == nil && sent.Time != "" {
-		form.Details = []Detail{{Name: "when", Type: "hidden", Field: Field{Value: sent.Time}}}
+	if form.Time == nil && submitted.Time != "" {
+		form.Details = []Detail{{Name: "when", Type: "hidden", Field: Field{Value: submitted.Time}}}
 	}
 
 	return Page{
@@ -246,7 +248,7 @@ func (p *Page) Offer(loc doc.Locale, reader Reader, act, subject, quote, value s
 	return &p.Forms[len(p.Forms)-1]
 }
 
-// Option is an option of a form, or a hidden field.
+// Option is one choice in a drop-down list or a group of buttons, or a hidden field.
 type Option struct {
 	Name, Value, Text, Hint string
 	Chosen                  bool
@@ -260,14 +262,17 @@ func CommandID(formID, subject, input string) (id string, ok bool) {
 	if err != nil || parsed.Version() != 7 || parsed.String() != formID {
 		return "", false
 	}
-	sum := sha256.Sum256([]byte(strings.Join([]string{formID, subject, input}, "\n")))
-	copy(parsed[9:], sum[:7]) // keeps time, version and variant, so that ids sort by time
+
+	// Replace the UUID's last 7 bytes with a hash. The first 9 hold its time, version and variant, so ids sort by time.
+	inputHash := sha256.Sum256([]byte(formID + "\n" + subject + "\n" + input))
+	copy(parsed[9:], inputHash[:7])
 	return parsed.String(), true
 }
 
 // LastDay parses the form's date field, and returns the last second of that day in the Italian time zone. It also
 // reports whether the date is valid.
 func (f Submitted) LastDay() (*timestamppb.Timestamp, bool) {
-	day, err := time.ParseInLocation(time.DateOnly, f.Time, doc.Rome)
-	return timestamppb.New(day.AddDate(0, 0, 1).Add(-time.Second)), err == nil
+	dayStart, err := time.ParseInLocation(time.DateOnly, f.Time, doc.Rome)
+	lastSecond := dayStart.AddDate(0, 0, 1).Add(-time.Second)
+	return timestamppb.New(lastSecond), err == nil
 }

@@ -17,10 +17,10 @@ const (
 	ParameterForm    = "form"
 	ChangeOfLanguage = "language"
 
-	// fieldMarker is the name of the hidden field at the start of each form with text fields. Its value is the form's
-	// number, followed by "name:checksum" for each text field. The checksum is that of the field's initial text, so
-	// that edits can be detected.
-	fieldMarker = "_form"
+	// markerFieldName is the name of the hidden field at the start of each form with text fields. Its value is the
+	// form's number, followed by "name:checksum" for each text field. The checksum of the initial text reveals later
+	// edits.
+	markerFieldName = "_form"
 )
 
 // Input contains the fields that a browser submitted, split up by the form that they belong to.
@@ -28,35 +28,37 @@ type Input struct {
 	// Values are the fields of the form whose button was pressed.
 	Values url.Values
 
-	submittedForm string // the value of ParameterForm; "" if the forms were not joined
-	forms         []sentForm
+	submittedFormNumber string // the value of ParameterForm; "" if the forms were not joined
+	forms               []sentForm
 }
 
 // sentForm contains the submitted values of one of a page's forms with text fields.
 type sentForm struct {
-	number string   // the form's position among the page's forms with text fields
-	fields []string // the text fields, each as "name:checksum of its initial text"
-	values url.Values
+	number         string   // the form's position among the page's forms with text fields
+	fieldChecksums []string // the text fields, each as "name:checksum of its initial text"
+	values         url.Values
 }
 
 // NewInput returns an empty Input for a form that was posted to the given URL.
 func NewInput(address *url.URL) *Input {
-	return &Input{Values: url.Values{}, submittedForm: address.Query().Get(ParameterForm)}
+	return &Input{Values: url.Values{}, submittedFormNumber: address.Query().Get(ParameterForm)}
 }
 
-// Add adds a submitted field. Fields must be added in the order in which the browser sent them. Add reports whether the
-// field belongs to the form whose button was pressed.
+// Add records a submitted field. One submission may contain the fields of several forms, so fields must be added in the
+// order in which the browser sent them. Add reports whether the field belongs to the form whose button was pressed.
 func (in *Input) Add(name, value string) bool {
-	if name == fieldMarker { // this hidden field starts the next form
-		number, fields, _ := strings.Cut(value, " ")
-		in.forms = append(in.forms, sentForm{number: number, fields: strings.Fields(fields), values: url.Values{}})
+	if name == markerFieldName { // this hidden field starts the next form
+		formNumber, checksums, _ := strings.Cut(value, " ")
+		nextForm := sentForm{number: formNumber, fieldChecksums: strings.Fields(checksums), values: url.Values{}}
+		in.forms = append(in.forms, nextForm)
 		return false
 	}
 
 	if len(in.forms) > 0 {
-		form := in.forms[len(in.forms)-1]
-		form.values.Add(name, value)
-		if in.submittedForm != "" && in.submittedForm != form.number {
+		currentForm := in.forms[len(in.forms)-1]
+		currentForm.values.Add(name, value)
+		pressedButtonOfOtherForm := in.submittedFormNumber != "" && in.submittedFormNumber != currentForm.number
+		if pressedButtonOfOtherForm {
 			return false
 		}
 	}
@@ -86,15 +88,14 @@ type typedField struct {
 	changed bool
 }
 
-// typedFields returns the form's text fields in page order, each with its submitted text and whether the user changed
-// it.
+// typedFields returns the form's text fields in page order, with each submitted text and whether the user edited it.
 func (f sentForm) typedFields() (fields []typedField) {
-	countByName := map[string]int{}
-	for _, field := range f.fields {
-		name, initialChecksum, _ := strings.Cut(field, ":")
+	countByName := map[string]int{} // several fields may share a name; the nth field gets the nth value
+	for _, nameAndChecksum := range f.fieldChecksums {
+		name, initialChecksum, _ := strings.Cut(nameAndChecksum, ":")
 		var text string
-		if i := countByName[name]; i < len(f.values[name]) {
-			text = unixLines(f.values[name][i])
+		if n := countByName[name]; n < len(f.values[name]) {
+			text = unixLines(f.values[name][n])
 		}
 		countByName[name]++
 		fields = append(fields, typedField{name: name, text: text, changed: checksum(text) != initialChecksum})
@@ -103,8 +104,7 @@ func (f sentForm) typedFields() (fields []typedField) {
 	return fields
 }
 
-// checksum returns a short hash of text, which is used to detect whether the user edited a field. It returns "" for an
-// empty text.
+// checksum returns a short hash of text, or "" for an empty text. It reveals whether the user edited a field.
 func checksum(text string) string {
 	if text == "" {
 		return ""

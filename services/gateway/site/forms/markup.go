@@ -11,10 +11,10 @@ import (
 // markup is a tokenized HTML page whose forms can be modified. Unmodified tokens are written back byte for byte.
 type markup struct {
 	tokens []*token
-	// body is the <body> tag, and title is the first </h1> tag. Either may be nil.
-	body, title *token
-	// languages are the links to the page in each language.
-	languages []element
+	// bodyStart is the <body> tag, and titleEnd is the first </h1> tag. Either may be nil.
+	bodyStart, titleEnd *token
+	// languageLinks are the links to the page in each language.
+	languageLinks []element
 	// forms lists the page's forms with method="post".
 	forms []*markupForm
 }
@@ -22,8 +22,8 @@ type markup struct {
 // token is an HTML tag or a run of text.
 type token struct {
 	html.Token
-	// raw is the token's HTML source, and after is extra HTML to insert right after it.
-	raw, after string
+	// raw is the token's HTML source. htmlAfter is extra HTML to insert right after the token.
+	raw, htmlAfter string
 }
 
 // element is a start tag with its end tag.
@@ -33,8 +33,8 @@ type element struct{ start, end *token }
 type markupForm struct {
 	*token
 	controls []*control
-	// sections lists the <details> elements that enclose the form.
-	sections []*token
+	// enclosingDetails lists the <details> elements around the form.
+	enclosingDetails []*token
 }
 
 // control is a field or a button.
@@ -49,41 +49,46 @@ type control struct {
 // parseMarkup tokenizes an HTML page, and records its POST forms with their controls and its language links.
 func parseMarkup(page []byte) *markup {
 	m := &markup{}
-	var form *markupForm
+	var openForm *markupForm
 	var lastControl *control
 	var openDetails []*token
+	var previousTag string
 
 	for tokenizer := html.NewTokenizer(bytes.NewReader(page)); tokenizer.Next() != html.ErrorToken; {
 		t := &token{raw: string(tokenizer.Raw())} // copy first, because Token modifies the buffer
 		t.Token = tokenizer.Token()
 		m.tokens = append(m.tokens, t)
 
-		switch tag := t.tag(); {
+		tag := t.tag() // such as "a" or "/a"
+		switch {
 		case tag == "body":
-			m.body = t
-		case tag == "/h1" && m.title == nil:
-			m.title = t
-		case tag == "a" && t.has("hreflang"):
-			m.languages = append(m.languages, element{start: t})
-		case tag == "/a" && len(m.languages) > 0 && m.languages[len(m.languages)-1].end == nil:
-			m.languages[len(m.languages)-1].end = t
+			m.bodyStart = t
+		case tag == "/h1" && m.titleEnd == nil:
+			m.titleEnd = t
+		case tag == "a" && t.hasAttr("hreflang"):
+			m.languageLinks = append(m.languageLinks, element{start: t})
+		case tag == "/a" && len(m.languageLinks) > 0:
+			if lastLink := &m.languageLinks[len(m.languageLinks)-1]; lastLink.end == nil {
+				lastLink.end = t
+			}
 		case tag == "details":
-			openDetails = append(slices.Clip(openDetails), t)
+			openDetails = append(slices.Clip(openDetails), t) // Clip forces a copy, because earlier forms share the slice
 		case tag == "/details" && len(openDetails) > 0:
 			openDetails = openDetails[:len(openDetails)-1]
-		case tag == "form" && t.get("method") == "post":
-			form = &markupForm{token: t, sections: openDetails}
-			m.forms = append(m.forms, form)
+		case tag == "form" && t.attr("method") == "post":
+			openForm = &markupForm{token: t, enclosingDetails: openDetails}
+			m.forms = append(m.forms, openForm)
 		case tag == "/form":
-			form, lastControl = nil, nil
-		case form != nil && slices.Contains([]string{"input", "textarea", "select", "button"}, tag):
+			openForm, lastControl = nil, nil
+		case openForm != nil && slices.Contains([]string{"input", "textarea", "select", "button"}, tag):
 			lastControl = &control{token: t}
-			form.controls = append(form.controls, lastControl)
+			openForm.controls = append(openForm.controls, lastControl)
 		case lastControl != nil && tag == "option":
 			lastControl.options = append(lastControl.options, t)
-		case lastControl != nil && t.Type == html.TextToken && m.tokens[len(m.tokens)-2].tag() == "textarea":
+		case lastControl != nil && t.Type == html.TextToken && previousTag == "textarea":
 			lastControl.content = t
 		}
+		previousTag = tag
 	}
 
 	return m
@@ -94,12 +99,12 @@ func (m *markup) bytes() []byte {
 	var page bytes.Buffer
 	for _, t := range m.tokens {
 		page.WriteString(t.raw)
-		page.WriteString(t.after)
+		page.WriteString(t.htmlAfter)
 	}
 	return page.Bytes()
 }
 
-// tag returns the name of a tag, with a slash before that of an end tag, or "" for other tokens.
+// tag returns "p" for the start tag <p>, "/p" for the end tag </p>, and "" for other kinds of token.
 func (t *token) tag() string {
 	switch t.Type {
 	case html.StartTagToken:
@@ -110,56 +115,61 @@ func (t *token) tag() string {
 	return ""
 }
 
-func (t *token) index(key string) int {
+func (t *token) attrIndex(key string) int {
 	return slices.IndexFunc(t.Attr, func(a html.Attribute) bool { return a.Key == key })
 }
 
-func (t *token) has(key string) bool { return t.index(key) >= 0 }
+func (t *token) hasAttr(key string) bool { return t.attrIndex(key) >= 0 }
 
-func (t *token) get(key string) string {
-	if i := t.index(key); i >= 0 {
+func (t *token) attr(key string) string {
+	if i := t.attrIndex(key); i >= 0 {
 		return t.Attr[i].Val
 	}
 	return ""
 }
 
-// set sets an attribute of a start tag, replacing any existing value.
-func (t *token) set(key, value string) {
-	t.remove(key)
+// setAttr sets an attribute of a start tag, replacing any existing value. It also updates the tag's HTML source.
+func (t *token) setAttr(key, value string) {
+	t.removeAttr(key)
 	t.Attr = append(t.Attr, html.Attribute{Key: key, Val: value})
 	t.raw = strings.TrimSuffix(t.raw, ">") + " " + key + `="` + html.EscapeString(value) + `">`
 }
 
-func (t *token) remove(key string) {
-	if i := t.index(key); i >= 0 {
+// removeAttr deletes an attribute of a start tag, and regenerates the tag's HTML source.
+func (t *token) removeAttr(key string) {
+	if i := t.attrIndex(key); i >= 0 {
 		t.Attr = slices.Delete(t.Attr, i, i+1)
 		t.raw = t.String()
 	}
 }
 
-// toggle adds or removes an attribute without a value.
-func (t *token) toggle(key string, on bool) {
-	switch {
-	case !on:
-		t.remove(key)
-	case !t.has(key):
-		t.set(key, "")
+// toggleAttr adds or removes a boolean attribute, such as "checked".
+func (t *token) toggleAttr(key string, on bool) {
+	if !on {
+		t.removeAttr(key)
+	} else if !t.hasAttr(key) {
+		t.setAttr(key, "")
 	}
 }
 
-func (c *control) isHidden() bool { return c.get("type") == "hidden" }
+func (c *control) isHidden() bool { return c.attr("type") == "hidden" }
 
-func (c *control) isChoice() bool { return c.get("type") == "radio" || c.get("type") == "checkbox" }
+func (c *control) isRadioOrCheckbox() bool {
+	return c.attr("type") == "radio" || c.attr("type") == "checkbox"
+}
 
 // isSubmit reports whether the control is a <button> that submits its form.
-func (c *control) isSubmit() bool { return c.Data == "button" && c.get("type") != "button" }
+func (c *control) isSubmit() bool { return c.tag() == "button" && c.attr("type") != "button" }
 
 // isText reports whether the control is a named field that users type text into. Password fields are excluded, because
 // their content must never be sent back to the browser.
 func (c *control) isText() bool {
+	if !c.hasAttr("name") {
+		return false
+	}
 	nonTextTypes := []string{"hidden", "radio", "checkbox", "file", "password", "submit"}
-	isTextInput := c.Data == "input" && !slices.Contains(nonTextTypes, c.get("type"))
-	return c.has("name") && (c.Data == "textarea" || isTextInput)
+	isTextInput := c.tag() == "input" && !slices.Contains(nonTextTypes, c.attr("type"))
+	return isTextInput || c.tag() == "textarea"
 }
 
 // text returns what a text field or a hidden field contains.
@@ -167,20 +177,21 @@ func (c *control) text() string {
 	if c.content != nil {
 		return strings.TrimPrefix(c.content.Data, "\n") // browsers ignore a leading newline in a textarea
 	}
-	return unixLines(c.get("value"))
+	return unixLines(c.attr("value"))
 }
 
 // setText replaces the content of an <input> or a <textarea>.
 func (c *control) setText(text string) {
-	if c.Data == "input" {
-		c.set("value", text)
+	if c.tag() == "input" {
+		c.setAttr("value", text)
 		return
 	}
 
+	// For a <textarea>, drop the old content and insert the new text after the start tag.
 	if c.content != nil {
 		c.content.raw = ""
 	}
-	c.after = "\n" + html.EscapeString(text) // browsers ignore a leading newline in a textarea
+	c.htmlAfter = "\n" + html.EscapeString(text) // browsers ignore a leading newline in a textarea
 }
 
 func (f *markupForm) textFields() []*control {

@@ -26,7 +26,7 @@ import (
 const (
 	// unsentFormID is the HTML id of a form that preserves its own input across a language switch (see doc.UnsentForm).
 	unsentFormID = "unsent"
-	// defaultJoinedFormID is the default HTML id of the single form into which joinForms combines a page's forms.
+	// defaultJoinedFormID is the HTML id of the form that combines a page's forms, unless it has an id already.
 	defaultJoinedFormID = "typed"
 )
 
@@ -42,71 +42,71 @@ type Protection struct {
 // Protect rewrites the forms of a rendered HTML page, so that pressing Enter does not submit them and typed text
 // survives errors and language switches. It also restores p.Unsaved into the matching fields.
 func Protect(page []byte, p Protection) []byte {
-	var sent []sentForm
+	var unsavedForms []sentForm
 	if p.Unsaved != nil {
-		sent = p.Unsaved.forms
+		unsavedForms = p.Unsaved.forms
 	}
-	if len(sent) == 0 && !bytes.Contains(page, []byte(`method="post"`)) {
+	if len(unsavedForms) == 0 && !bytes.Contains(page, []byte(`method="post"`)) {
 		return page
 	}
 
-	m := parseMarkup(page)
+	parsed := parseMarkup(page)
+	unsavedIndexByForm := parsed.matchSentForms(unsavedForms)
 	// If typed text no longer has a form on this page, show it in a panel below the title.
-	matches := m.matchSentForms(sent)
-	if orphaned := m.orphanedTexts(sent, matches); len(orphaned) > 0 && m.title != nil {
-		m.title.after = copyPanel(p.Lang, orphaned)
-		m = parseMarkup(m.bytes())
-		matches = m.matchSentForms(sent)
+	if orphaned := parsed.orphanedTexts(unsavedForms, unsavedIndexByForm); len(orphaned) > 0 && parsed.titleEnd != nil {
+		parsed.titleEnd.htmlAfter = copyPanel(p.Lang, orphaned)
+		parsed = parseMarkup(parsed.bytes()) // parse again, because the panel is a new form
+		unsavedIndexByForm = parsed.matchSentForms(unsavedForms)
 	}
 
-	textForms := slices.DeleteFunc(slices.Clone(m.forms), func(f *markupForm) bool { return len(f.textFields()) == 0 })
-	// Combine the forms with text fields, so that every submission carries all typed text.
-	var joined []*markupForm
-	if m.body != nil && !slices.ContainsFunc(m.forms, (*markupForm).keepsOwnInput) {
-		joined = textForms
+	// The forms with text fields will be joined into one, so that every submission carries all typed text.
+	textForms := slices.DeleteFunc(slices.Clone(parsed.forms), func(f *markupForm) bool { return len(f.textFields()) == 0 })
+	var formsToJoin []*markupForm
+	if parsed.bodyStart != nil && !slices.ContainsFunc(parsed.forms, (*markupForm).keepsOwnInput) {
+		formsToJoin = textForms
 	}
 
-	for _, form := range m.forms {
-		// A form without an action posts to the current URL. Remove the previous submission's parameter from it.
-		if !form.has("action") && p.Address.Query().Has(ParameterForm) {
-			form.set("action", withParameters(p.Address, ParameterForm, ""))
+	for _, form := range parsed.forms {
+		// A form without an action posts to the current URL. Remove the previous submission's parameter from that URL.
+		if !form.hasAttr("action") && p.Address.Query().Has(ParameterForm) {
+			form.setAttr("action", withParameters(p.Address, ParameterForm, ""))
 		}
-		// Disable the Enter key in the remaining forms.
-		if !slices.Contains(joined, form) && !form.keepsOwnInput() && form.reactsToEnter() {
-			form.after = defaultButton(form, "")
+		isEnterHandledElsewhere := slices.Contains(formsToJoin, form) || form.keepsOwnInput()
+		if !isEnterHandledElsewhere && form.reactsToEnter() {
+			form.htmlAfter = hiddenEnterButton(form, "")
 		}
 	}
 
 	var joinedFormID string
-	if len(joined) > 0 {
-		joinedFormID = m.joinForms(joined, p)
+	if len(formsToJoin) > 0 {
+		joinedFormID = parsed.joinForms(formsToJoin, p)
 	}
-	for number, form := range textForms {
-		form.addMarker(number, sent, joinedFormID)
-		if input, ok := matches[form]; ok && !form.keepsOwnInput() {
-			form.restoreInput(sent[input])
+	for formNumber, form := range textForms {
+		form.addMarker(formNumber, unsavedForms, joinedFormID)
+		if i, ok := unsavedIndexByForm[form]; ok && !form.keepsOwnInput() {
+			form.restoreInput(unsavedForms[i])
 		}
 	}
 
-	return m.bytes()
+	return parsed.bytes()
 }
 
 // keepsOwnInput reports whether the form preserves its own input across a language switch (see doc.UnsentForm).
-func (f *markupForm) keepsOwnInput() bool { return f.get("id") == unsentFormID }
+func (f *markupForm) keepsOwnInput() bool { return f.attr("id") == unsentFormID }
 
 // reactsToEnter reports whether the form has a field in which pressing Enter would submit the form.
 func (f *markupForm) reactsToEnter() bool {
 	return slices.ContainsFunc(f.controls, func(c *control) bool {
-		return c.Data == "select" || (c.Data == "input" && !c.isHidden())
+		isVisibleInput := c.tag() == "input" && !c.isHidden()
+		return isVisibleInput || c.tag() == "select"
 	})
 }
 
-// defaultButton returns the HTML of a hidden submit button that intercepts the Enter key, because Enter presses a
-// form's first button. The button is disabled, so Enter does nothing. It stays enabled if a field opts in with the
-// attribute enterkeyhint.
-func defaultButton(form *markupForm, id string) string {
-	button := `<button` + formAttribute(id)
-	if !slices.ContainsFunc(form.controls, func(c *control) bool { return c.has("enterkeyhint") }) {
+// hiddenEnterButton returns the HTML of a hidden submit button that intercepts the Enter key, because Enter presses a
+// form's first button. The button is disabled, so Enter does nothing, unless a field has the attribute enterkeyhint.
+func hiddenEnterButton(form *markupForm, formID string) string {
+	button := `<button` + formAttribute(formID)
+	if !slices.ContainsFunc(form.controls, func(c *control) bool { return c.hasAttr("enterkeyhint") }) {
 		button += " disabled"
 	}
 	return button + " hidden></button>"
@@ -125,45 +125,47 @@ func formAttribute(id string) string {
 func (m *markup) joinForms(forms []*markupForm, p Protection) string {
 	const urlEncoded = "application/x-www-form-urlencoded"
 	firstForm := forms[0]
-	id := cmp.Or(firstForm.get("id"), defaultJoinedFormID)
-	if !firstForm.has("id") {
-		firstForm.set("id", id)
+	formID := cmp.Or(firstForm.attr("id"), defaultJoinedFormID)
+	if !firstForm.hasAttr("id") {
+		firstForm.setAttr("id", formID)
 	}
 
-	for _, link := range m.languages {
-		address := withParameters(p.Page, "lang", link.start.get("hreflang"), ParameterForm, ChangeOfLanguage)
-		link.start.Data, link.end.raw = "button", "</button>"
-		link.start.remove("href")
-		link.start.remove("hreflang")
-		link.start.set("form", id)
-		link.start.set("formaction", address)
-		link.start.set("formenctype", urlEncoded)
-		link.start.set("formnovalidate", "")
+	for _, link := range m.languageLinks {
+		address := withParameters(p.Page, "lang", link.start.attr("hreflang"), ParameterForm, ChangeOfLanguage)
+		link.start.Data, link.end.raw = "button", "</button>" // <a> becomes <button>
+		link.start.removeAttr("href")
+		link.start.removeAttr("hreflang")
+		link.start.setAttr("form", formID)
+		link.start.setAttr("formaction", address)
+		link.start.setAttr("formenctype", urlEncoded)
+		link.start.setAttr("formnovalidate", "")
 	}
 
 	if len(forms) == 1 {
-		m.body.after = defaultButton(firstForm, id)
-		return id
+		m.bodyStart.htmlAfter = hiddenEnterButton(firstForm, formID)
+		return formID
 	}
 
-	m.body.after = defaultButton(&markupForm{}, id)
-	firstForm.set("novalidate", "") // a required field of one form must not hold up the others
-	for number, form := range forms {
+	// With several forms, Enter is always disabled: an empty form has no field that could enable it.
+	m.bodyStart.htmlAfter = hiddenEnterButton(&markupForm{}, formID)
+	firstForm.setAttr("novalidate", "") // a required field of one form must not block the others
+	for formNumber, form := range forms {
 		for _, c := range form.controls {
-			c.set("form", id)
+			c.setAttr("form", formID)
 			if !c.isSubmit() {
 				continue
 			}
 
 			// Each button keeps the target of its original form, and tells the server which form that was.
-			if action, err := p.Address.Parse(cmp.Or(c.get("formaction"), form.get("action"))); err == nil {
-				c.set("formaction", withParameters(action, ParameterForm, strconv.Itoa(number)))
+			target := cmp.Or(c.attr("formaction"), form.attr("action"))
+			if targetURL, err := p.Address.Parse(target); err == nil {
+				c.setAttr("formaction", withParameters(targetURL, ParameterForm, strconv.Itoa(formNumber)))
 			}
-			c.set("formenctype", cmp.Or(form.get("enctype"), urlEncoded))
+			c.setAttr("formenctype", cmp.Or(form.attr("enctype"), urlEncoded))
 		}
 	}
 
-	return id
+	return formID
 }
 
 // withParameters returns the path and query of address with some query parameters replaced. pairs contains alternating
@@ -171,8 +173,10 @@ func (m *markup) joinForms(forms []*markupForm, p Protection) string {
 func withParameters(address *url.URL, pairs ...string) string {
 	query := address.Query()
 	for pair := range slices.Chunk(pairs, 2) {
-		if query.Set(pair[0], pair[1]); pair[1] == "" {
-			query.Del(pair[0])
+		if name, value := pair[0], pair[1]; value == "" {
+			query.Del(name)
+		} else {
+			query.Set(name, value)
 		}
 	}
 	return (&url.URL{Path: address.Path, RawQuery: query.Encode()}).String()
@@ -180,111 +184,124 @@ func withParameters(address *url.URL, pairs ...string) string {
 
 // addMarker inserts a hidden field at the start of the form, with the form's number and a checksum of each text field.
 // The checksums let the server detect which fields the user edited.
-func (f *markupForm) addMarker(number int, sent []sentForm, joinedFormID string) {
-	typedTexts := map[string]bool{}
-	for _, form := range sent {
+func (f *markupForm) addMarker(formNumber int, unsavedForms []sentForm, joinedFormID string) {
+	isUnsavedText := map[string]bool{}
+	for _, form := range unsavedForms {
 		for _, field := range form.typedFields() {
 			if field.changed {
-				typedTexts[strings.TrimSpace(field.text)] = true
+				isUnsavedText[strings.TrimSpace(field.text)] = true
 			}
 		}
 	}
 
-	marker := []string{strconv.Itoa(number)}
+	markerParts := []string{strconv.Itoa(formNumber)}
 	for _, field := range f.textFields() {
-		initial := field.text()
+		initialText := field.text()
 		// If the field was prefilled with text that the user typed earlier, that text must still count as an edit.
-		if typedTexts[strings.TrimSpace(initial)] {
-			initial = ""
+		if isUnsavedText[strings.TrimSpace(initialText)] {
+			initialText = ""
 		}
-		marker = append(marker, field.get("name")+":"+checksum(initial))
+		markerParts = append(markerParts, field.attr("name")+":"+checksum(initialText))
 	}
 
-	value := html.EscapeString(strings.Join(marker, " "))
-	f.after += `<input type="hidden" name="` + fieldMarker + `" value="` + value + `"` + formAttribute(joinedFormID) + `>`
+	value := html.EscapeString(strings.Join(markerParts, " "))
+	f.htmlAfter += `<input type="hidden" name="` + markerFieldName + `" value="` + value + `"` +
+		formAttribute(joinedFormID) + `>`
 }
 
-// matchSentForms pairs the submitted forms with the forms on the newly rendered page. It returns, for each form on the
-// page that has a match, the index of that match in sent.
-func (m *markup) matchSentForms(sent []sentForm) map[*markupForm]int {
-	matches := map[*markupForm]int{}
-	for i, input := range sent {
-		typed := input.typedFields()
+// matchSentForms pairs the submitted forms with the forms on the newly rendered page. The result maps a form on the page
+// to its index in sentForms. Forms without a match have no entry.
+func (m *markup) matchSentForms(sentForms []sentForm) map[*markupForm]int {
+	sentIndexByForm := map[*markupForm]int{}
+	for i, sent := range sentForms {
+		sentFields := sent.typedFields()
 		for _, form := range m.forms {
-			if _, taken := matches[form]; !taken && form.isSameFormAs(input, typed) {
-				matches[form] = i
+			if _, isMatched := sentIndexByForm[form]; !isMatched && form.isSameFormAs(sent, sentFields) {
+				sentIndexByForm[form] = i
 				break
 			}
 		}
 	}
 
-	return matches
+	return sentIndexByForm
 }
 
-// isSameFormAs reports whether f is a new rendering of the submitted form. It is if it has the same text fields, and
-// its hidden fields have the same values.
-func (f *markupForm) isSameFormAs(sent sentForm, typed []typedField) bool {
-	hiddenValueDiffers := func(c *control) bool {
-		name := c.get("name")
-		// The command id and the account id can differ between renderings.
-		identifiesForm := c.isHidden() && name != "command" && name != "person"
-		return identifiesForm && !slices.ContainsFunc(sent.values[name], func(v string) bool {
-			return unixLines(v) == c.text()
-		})
+// isSameFormAs reports whether f is a new rendering of a submitted form. The two forms must have the same text fields
+// (at least one), and the same values in their hidden fields.
+func (f *markupForm) isSameFormAs(sent sentForm, sentTextFields []typedField) bool {
+	if len(sentTextFields) == 0 {
+		return false
 	}
-	sameName := func(c *control, field typedField) bool { return c.get("name") == field.name }
 
-	return len(typed) > 0 && !slices.ContainsFunc(f.controls, hiddenValueDiffers) &&
-		slices.EqualFunc(f.textFields(), typed, sameName)
+	for _, c := range f.controls {
+		name := c.attr("name")
+		// The command id and the account id ("person") can differ between renderings.
+		if !c.isHidden() || name == "command" || name == "person" {
+			continue
+		}
+		isSameValue := func(sentValue string) bool { return unixLines(sentValue) == c.text() }
+		if !slices.ContainsFunc(sent.values[name], isSameValue) {
+			return false
+		}
+	}
+
+	hasSameName := func(c *control, field typedField) bool { return c.attr("name") == field.name }
+	return slices.EqualFunc(f.textFields(), sentTextFields, hasSameName)
 }
 
 // restoreInput fills the form with the texts and choices that were submitted. If a text was typed, it also expands the
 // <details> elements around the form, so that the text is visible.
 func (f *markupForm) restoreInput(sent sentForm) {
-	fields := f.textFields()
-	for i, typed := range sent.typedFields() {
-		if !typed.changed {
+	pageFields := f.textFields() // in the same order as the submitted fields
+	for i, sentField := range sent.typedFields() {
+		if !sentField.changed {
 			continue
 		}
-		if fields[i].text() != typed.text {
-			fields[i].setText(typed.text)
+		if pageFields[i].text() != sentField.text {
+			pageFields[i].setText(sentField.text)
 		}
-		for _, section := range f.sections {
-			section.toggle("open", true)
+		for _, details := range f.enclosingDetails {
+			details.toggleAttr("open", true)
 		}
 	}
 
-	selectsSeen := map[string]int{} // the number of <select> elements so far, by name
+	// Several <select> elements may share a name. The nth element gets the nth submitted value.
+	selectCountByName := map[string]int{}
 	for _, c := range f.controls {
-		name := c.get("name")
-		if c.isChoice() {
-			c.toggle("checked", slices.Contains(sent.values[name], c.get("value")))
+		name := c.attr("name")
+		sentValues := sent.values[name]
+		if c.isRadioOrCheckbox() {
+			c.toggleAttr("checked", slices.Contains(sentValues, c.attr("value")))
 		}
-		if i := selectsSeen[name]; c.Data == "select" && i < len(sent.values[name]) {
+		if n := selectCountByName[name]; c.tag() == "select" && n < len(sentValues) {
 			for _, option := range c.options {
-				option.toggle("selected", option.get("value") == sent.values[name][i])
+				option.toggleAttr("selected", option.attr("value") == sentValues[n])
 			}
-			selectsSeen[name]++
+			selectCountByName[name]++
 		}
 	}
 }
 
-// orphanedTexts returns the texts that the user typed and that would be lost, because the newly rendered page has no
-// matching form and does not show them elsewhere.
-func (m *markup) orphanedTexts(sent []sentForm, matches map[*markupForm]int) (texts []string) {
-	isOnPage, isMatched := map[string]bool{"": true}, map[int]bool{}
+// orphanedTexts returns the typed texts that would be lost, because the newly rendered page no longer has their form.
+// It skips texts that another field on the page shows.
+func (m *markup) orphanedTexts(sentForms []sentForm, sentIndexByForm map[*markupForm]int) (texts []string) {
+	isTextOnPage := map[string]bool{"": true} // an empty text cannot be lost
+	hasFormOnPage := map[int]bool{}           // by index in sentForms
 	for _, form := range m.forms {
-		if input, ok := matches[form]; ok {
-			isMatched[input] = true
+		if i, ok := sentIndexByForm[form]; ok {
+			hasFormOnPage[i] = true
 		}
 		for _, c := range form.controls {
-			isOnPage[strings.TrimSpace(c.text())] = true
+			isTextOnPage[strings.TrimSpace(c.text())] = true
 		}
 	}
 
-	for i, form := range sent {
-		for _, field := range form.typedFields() {
-			if !isMatched[i] && field.changed && !isOnPage[strings.TrimSpace(field.text)] {
+	for i, sent := range sentForms {
+		if hasFormOnPage[i] {
+			continue
+		}
+		for _, field := range sent.typedFields() {
+			if field.changed && !isTextOnPage[strings.TrimSpace(field.text)] {
 				texts = append(texts, field.text)
 			}
 		}
