@@ -43,7 +43,7 @@ import (
 const (
 	// readyTimeout limits how long the embedded server may take to open its port after it has recovered its streams.
 	readyTimeout  = 10 * time.Second
-	reconnectWait = 200 * time.Millisecond
+	reconnectWait = 200 * time.Millisecond // pause between a client's attempts to reconnect
 )
 
 // Options configure the embedded server. Every write is always synced; no option turns that off.
@@ -70,8 +70,8 @@ type Server struct {
 	nats        *server.Server
 	storeLock   *os.File
 	passwords   map[string]string // by service name
-	writeErrors chan error
-	requiresTLS bool // outside connections must use TLS
+	writeErrors chan error        // receives the first failed disk write
+	requiresTLS bool              // connections from other processes must use TLS
 
 	mu    sync.Mutex // guards conns
 	conns []*nats.Conn
@@ -93,6 +93,7 @@ func Start(options Options) (*Server, error) {
 
 	s := &Server{storeLock: lock, passwords: map[string]string{}, writeErrors: make(chan error, 1)}
 
+	// Repair what a crash or a failed disk write may have left in the store, before the server opens it.
 	dir := options.StoreDir
 	err = errors.Join(natsfiles.WriteMissingChecksums(dir), natsfiles.DropDamaged(dir), natsfiles.RepeatLastWrites(dir))
 	if err == nil {
@@ -107,12 +108,12 @@ func Start(options Options) (*Server, error) {
 }
 
 // start generates a password for each service, and then creates and starts the NATS server.
-func (s *Server) start(o Options) error {
+func (s *Server) start(options Options) error {
 	for _, service := range Services() {
 		s.passwords[service] = rand.Text()
 	}
 
-	if o.Readers != "" {
+	if options.Readers != "" { // external feed readers need a key that signs their credentials
 		seed, err := NewIssuer()
 		if err != nil {
 			return err
@@ -120,21 +121,23 @@ func (s *Server) start(o Options) error {
 		s.passwords[Issuer] = seed
 	}
 
-	opts, err := s.serverOptions(o)
+	natsOptions, err := s.serverOptions(options)
 	if err != nil {
 		return err
 	}
 
-	if s.nats, err = server.NewServer(opts); err != nil {
+	if s.nats, err = server.NewServer(natsOptions); err != nil {
 		return fmt.Errorf("bus: create embedded server: %w", err)
 	}
 
-	fatal := make(chan error, 1)
-	s.nats.SetLoggerV2(&serverLog{writeErrors: s.writeErrors, startErrors: fatal}, false, false, false)
+	startErrors := make(chan error, 1)
+	logger := &serverLog{writeErrors: s.writeErrors, startErrors: startErrors}
+	const debug, trace, systemTrace = false, false, false
+	s.nats.SetLoggerV2(logger, debug, trace, systemTrace)
 	s.nats.Start() // returns when the streams are recovered
 
 	select {
-	case err := <-fatal:
+	case err := <-startErrors:
 		return fmt.Errorf("%w: the embedded server did not start: %w", decider.Refuse("bus/not-started"), err)
 	default:
 	}
@@ -146,46 +149,49 @@ func (s *Server) start(o Options) error {
 	return nil
 }
 
-// serverOptions returns the options of the embedded server. They are parsed from the same configuration text that an
-// external server gets, with the listen addresses from o.
-func (s *Server) serverOptions(o Options) (opts *server.Options, err error) {
+// serverOptions returns the options of the embedded NATS server. It parses the same configuration text that an external
+// server gets, and adds the store directory and the listen address.
+func (s *Server) serverOptions(options Options) (natsOptions *server.Options, err error) {
+	acceptsFeedReaders := options.Readers != ""
+	inProcessOnly := acceptsFeedReaders // the port is then open to outsiders, so services must not sign in through it
+
 	var config bytes.Buffer
-	if err := writeConfig(&config, s.passwords, Services(), o.Readers != ""); err != nil {
+	if err := writeConfig(&config, s.passwords, Services(), inProcessOnly); err != nil {
 		return nil, err
 	}
 
-	opts = &server.Options{}
-	if err := opts.ProcessConfigString(config.String()); err != nil {
+	natsOptions = &server.Options{}
+	if err := natsOptions.ProcessConfigString(config.String()); err != nil {
 		return nil, fmt.Errorf("bus: parse generated configuration: %w", err)
 	}
 
-	opts.ServerName, opts.StoreDir = "tavolo", o.StoreDir
-	opts.NoSigs = true // the program handles signals itself
+	natsOptions.ServerName, natsOptions.StoreDir = "tavolo", options.StoreDir
+	natsOptions.NoSigs = true // the program handles signals itself
 
 	// By default the server sends its first ping after 2 s, even before sign-in has finished. The Go client
 	// mistakes that ping for a rejection.
-	opts.DisableShortFirstPing = true
-	opts.DontListen = o.Listen == "" && o.Readers == ""
+	natsOptions.DisableShortFirstPing = true
+	natsOptions.DontListen = options.Listen == "" && !acceptsFeedReaders
 	// On a busy machine the services of this process may need longer to sign in than the default allows.
-	if opts.DontListen {
-		opts.AuthTimeout = connectTimeout.Seconds()
+	if natsOptions.DontListen {
+		natsOptions.AuthTimeout = connectTimeout.Seconds()
 	}
 
 	switch {
-	case o.Readers != "":
-		opts.Host, opts.Port, opts.TLSConfig, err = readersListen(o)
-		s.requiresTLS = opts.TLSConfig != nil
-		opts.TLS, opts.TLSTimeout = s.requiresTLS, authTimeoutSeconds
-	case o.Listen != "":
-		opts.Host, opts.Port, err = splitListen(o.Listen)
+	case acceptsFeedReaders:
+		natsOptions.Host, natsOptions.Port, natsOptions.TLSConfig, err = feedReadersAddress(options)
+		s.requiresTLS = natsOptions.TLSConfig != nil
+		natsOptions.TLS, natsOptions.TLSTimeout = s.requiresTLS, authTimeoutSeconds
+	case options.Listen != "":
+		natsOptions.Host, natsOptions.Port, err = parseListenAddress(options.Listen)
 	}
 
-	return opts, err
+	return natsOptions, err
 }
 
-// splitListen parses a host:port address for the NATS server. Port 0 becomes server.RANDOM_PORT.
-func splitListen(listen string) (host string, port int, err error) {
-	host, portText, err := net.SplitHostPort(listen)
+// parseListenAddress parses a host:port address for the NATS server. Port 0 becomes server.RANDOM_PORT.
+func parseListenAddress(address string) (host string, port int, err error) {
+	host, portText, err := net.SplitHostPort(address)
 	if err == nil {
 		port, err = strconv.Atoi(portText)
 	}
@@ -233,7 +239,8 @@ func (s *Server) URL() string {
 }
 
 // Password returns the password that a service has in this run, so that it can be passed to a child process. For the
-// name Issuer it returns the issuer's NKey seed. For an unknown name it returns "".
+// name Issuer, it returns the private key that signs the credentials of feed readers. For an unknown name it returns
+// "".
 func (s *Server) Password(service string) string { return s.passwords[service] }
 
 // Broken returns a channel that receives the error of the first failed disk write. The program should then report the

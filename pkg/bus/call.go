@@ -27,17 +27,16 @@ type Endpoint struct {
 }
 
 // Handle returns an Endpoint that decodes the method's request, calls handle and encodes the response. If the request
-// cannot be decoded, the caller gets the service's Unreadable code instead of the decoder's error, which could quote
-// private data.
+// cannot be decoded, the caller gets only an error code, because the decoder's own error could quote private data.
 func Handle[Req, Resp proto.Message](
 	method call.Method[Req, Resp], handle func(context.Context, Req) (Resp, error),
 ) Endpoint {
-	unreadable := decider.Refuse(method.Service.Unreadable)
+	errUndecodable := decider.Refuse(method.Service.Unreadable) // each service has its own code for this error
 
-	return Endpoint{Method: method.Description, Handler: func(ctx context.Context, data []byte) ([]byte, error) {
+	handler := func(ctx context.Context, data []byte) ([]byte, error) {
 		request := method.Request.New().Interface().(Req)
 		if err := proto.Unmarshal(data, request); err != nil {
-			return nil, unreadable
+			return nil, errUndecodable
 		}
 
 		response, err := handle(ctx, request)
@@ -46,7 +45,9 @@ func Handle[Req, Resp proto.Message](
 		}
 
 		return proto.Marshal(response)
-	}}
+	}
+
+	return Endpoint{Method: method.Description, Handler: handler}
 }
 
 // ServeEndpoints is like Serve, but takes endpoints created by Handle. It fails if two endpoints have the same subject.
@@ -55,7 +56,7 @@ func ServeEndpoints(nc *nats.Conn, name, version string, endpoints ...Endpoint) 
 	for _, endpoint := range endpoints {
 		subject := endpoint.Method.Subject
 		if handlers[subject] != nil {
-			return nil, fmt.Errorf("bus: serve %s: %s has two handlers", name, subject)
+			return nil, fmt.Errorf("bus: start service %s: subject %s has two handlers", name, subject)
 		}
 		handlers[subject] = endpoint.Handler
 	}

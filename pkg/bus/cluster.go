@@ -30,7 +30,7 @@ const (
 // ClusterServer is one of the servers of a cluster.
 type ClusterServer struct {
 	Name, Host string
-	Port       int // for services; the other servers use Port+2000
+	Port       int // the port for clients; the cluster's other servers connect to Port+2000
 }
 
 // Address returns the host:port on which services connect to the server.
@@ -50,11 +50,12 @@ func (s ClusterServer) RouteAddress() string {
 func WriteClusterConfig(
 	w io.Writer, passwords map[string]string, servers []ClusterServer, ownIndex int, folder string,
 ) error {
+	otherServers := slices.Concat(servers[:ownIndex], servers[ownIndex+1:])
 	data := struct {
 		Own    ClusterServer
 		Others []ClusterServer
 		Folder string
-	}{Own: servers[ownIndex], Others: slices.Concat(servers[:ownIndex], servers[ownIndex+1:]), Folder: folder}
+	}{Own: servers[ownIndex], Others: otherServers, Folder: folder}
 
 	if err := clusterTemplate.Execute(w, data); err != nil {
 		return err
@@ -84,7 +85,7 @@ type Certificate struct{ Cert, Key []byte }
 
 // NewCertificates creates a certificate authority. It returns the authority's certificate and, for each host, a
 // certificate signed by it. The authority's key is discarded.
-func NewCertificates(hosts []string) (authority []byte, certificates []Certificate, err error) {
+func NewCertificates(hosts []string) (authorityPEM []byte, hostCertificates []Certificate, err error) {
 	now := time.Now()
 	root := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "tavolo cluster"}, NotBefore: now.Add(-time.Hour),
@@ -103,7 +104,7 @@ func NewCertificates(hosts []string) (authority []byte, certificates []Certifica
 
 	for i, host := range hosts {
 		leaf := &x509.Certificate{
-			SerialNumber: big.NewInt(int64(i) + 2), // the authority has number 1
+			SerialNumber: big.NewInt(int64(i) + 2), // the authority has serial number 1
 			Subject:      pkix.Name{CommonName: host}, NotBefore: root.NotBefore, NotAfter: root.NotAfter,
 			KeyUsage:    x509.KeyUsageDigitalSignature,
 			ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
@@ -130,11 +131,11 @@ func NewCertificates(hosts []string) (authority []byte, certificates []Certifica
 			return nil, nil, fmt.Errorf("bus: encode key of %s: %w", host, err)
 		}
 
-		certificates = append(certificates, Certificate{
+		hostCertificates = append(hostCertificates, Certificate{
 			Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: leafDER}),
 			Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: leafKeyDER}),
 		})
 	}
 
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: rootDER}), certificates, nil
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: rootDER}), hostCertificates, nil
 }

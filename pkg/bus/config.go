@@ -22,12 +22,12 @@ const (
 	AnswerWithin = 2 * time.Minute
 	// maxFileStore is the server's limit for the size of its files, in bytes: 1 PiB.
 	maxFileStore = 1 << 50
-	// minPasswordBytes is the length of the shortest password accepted for a configuration, in bytes.
+	// minPasswordBytes is the minimum length of a service's password.
 	minPasswordBytes = 16
 )
 
-// responseTimeout is the value of AnswerWithin that goes into the configuration. It is a variable so that tests can
-// shorten it.
+// responseTimeout is how long the generated NATS configuration lets a service take to respond. It is a variable so that
+// tests can shorten it.
 var responseTimeout = AnswerWithin
 
 // WriteConfig writes the accounts, users and JetStream settings for an external NATS server or cluster. The operator
@@ -40,19 +40,24 @@ var responseTimeout = AnswerWithin
 func WriteConfig(w io.Writer, passwords map[string]string) error {
 	// Password files from earlier versions of Tavolo lack these users. Omit each of them that has no password.
 	optionalUsers := []string{Ballots, Box, Standby, Keeper, TimersKeeper, BoxKeeper}
-	isOmitted := func(s string) bool { return slices.Contains(optionalUsers, s) && passwords[s] == "" }
-	return writeConfig(w, passwords, slices.DeleteFunc(Services(), isOmitted), false)
+	isOmitted := func(user string) bool { return slices.Contains(optionalUsers, user) && passwords[user] == "" }
+	users := slices.DeleteFunc(Services(), isOmitted)
+
+	const inProcessOnly = false
+	return writeConfig(w, passwords, users, inProcessOnly)
 }
 
-// WriteReadersConfig writes the configuration of a separate NATS server for external feed readers. Only the feeds
-// service connects to it, as the user Herald. This isolates external clients and the Issuer seed from the main server,
-// which stores the event log.
+// WriteReadersConfig writes the configuration of a separate NATS server for external feed readers. The only service on
+// that server is the feeds service, whose user is called Herald. A separate server keeps external clients, and the key
+// that signs their credentials, away from the main server, which stores the event log.
 func WriteReadersConfig(w io.Writer, passwords map[string]string) error {
 	if passwords[Issuer] == "" {
 		return fmt.Errorf("%w: the passwords lack the issuer seed, which signs the credentials of feed readers",
 			decider.Refuse("bus/password", "service", Issuer))
 	}
-	return writeConfig(w, passwords, []string{Herald}, false)
+
+	const inProcessOnly = false
+	return writeConfig(w, passwords, []string{Herald}, inProcessOnly)
 }
 
 // writeConfig writes a NATS configuration with a user for each of the given services. If inProcessOnly is true, these
@@ -72,12 +77,14 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 		Grant
 	}
 	data := struct {
-		Log, Services, Readers, Box, Sys, ServerState, Kick, LogAPI string
-		Issuer, Herald                                              string
-		MaxPayload, MaxReaders, AuthTimeout, MaxFileStore           int
-		Users                                                       map[string][]user
-		Names                                                       []string
-		Exports                                                     []subjectExport
+		Log, Services, Readers, Box, Sys                  string // names of the NATS accounts
+		ServerState, Kick, LogAPI                         string // subjects
+		Issuer                                            string // public key that verifies feed readers' credentials, or ""
+		Herald                                            string // the user that authorizes feed readers
+		MaxPayload, MaxReaders, AuthTimeout, MaxFileStore int
+		Users                                             map[string][]user // by account
+		Names                                             []string          // of all users
+		Exports                                           []subjectExport   // from the event log's account
 	}{
 		Log: logAccount, Services: servicesAccount, Readers: readersAccount, Box: boxAccount, Sys: systemAccount,
 		ServerState: serverStateSubject, Kick: kickSubject, LogAPI: LogAPI, Herald: Herald,
@@ -87,15 +94,15 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 
 	if seed := passwords[Issuer]; seed != "" {
 		var err error
-		if data.Issuer, err = publicIssuer(seed); err != nil {
+		if data.Issuer, err = issuerPublicKey(seed); err != nil {
 			return err
 		}
 	}
 
 	for _, service := range services {
 		grant := grants[service]
-		data.Users[grant.account] = append(data.Users[grant.account],
-			user{Name: service, Password: passwords[service], InProcessOnly: inProcessOnly, Grant: grant})
+		serviceUser := user{Name: service, Password: passwords[service], InProcessOnly: inProcessOnly, Grant: grant}
+		data.Users[grant.account] = append(data.Users[grant.account], serviceUser)
 	}
 
 	return configTemplate.Execute(w, data)

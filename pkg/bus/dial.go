@@ -20,18 +20,17 @@ const (
 	// MinServer is the oldest supported version of nats-server. Older versions can permanently store half of an atomic
 	// batch, and some have known vulnerabilities in authentication and authorization (advisories of 2026).
 	MinServer = "2.14.6"
-	// stateTimeout limits how long CheckServer waits for the servers of the cluster to respond.
+	// stateTimeout limits how long CheckServer waits for the servers to report their version and settings.
 	stateTimeout = 2 * time.Second
-	// offlineAfter is how long a cluster's leader must not have heard from a server for that server to count as
-	// offline.
+	// offlineAfter is how long a server may stay silent towards the cluster's leader before it counts as offline.
 	offlineAfter = 5 * time.Second
 	// connectTimeout limits one attempt to connect, including sign-in.
 	connectTimeout = 10 * time.Second
-	// nextServerTimeout replaces connectTimeout when there are other servers to try.
+	// nextServerTimeout is the shorter limit for one attempt to connect when there are other servers to try.
 	nextServerTimeout = 3 * time.Second
-	// A service pings its server every pingInterval, and reconnects after unansweredPings pings without a response.
-	pingInterval    = time.Second
-	unansweredPings = 3
+	// A service pings its server every pingInterval, and reconnects after maxUnansweredPings pings without a response.
+	pingInterval       = time.Second
+	maxUnansweredPings = 3
 )
 
 // Dial connects to an external NATS server as the given service. url may be a comma-separated list of servers.
@@ -39,27 +38,27 @@ func Dial(url, service, password string) (*nats.Conn, error) {
 	return DialCluster(url, service, password, "")
 }
 
-// DialCluster is like Dial, but verifies the servers' certificates against ca (PEM). If ca is empty, it uses the
-// system's root certificates.
+// DialCluster is like Dial, but verifies the servers' certificates against the certificate authority in caPEM. If caPEM
+// is empty, it uses the system's root certificates.
 //
 // Given a list of servers, it connects to the first that responds, and never to a server outside the list. It switches
 // to another server after 4 seconds without a response.
-func DialCluster(url, service, password, ca string) (*nats.Conn, error) {
-	if _, ok := grants[service]; !ok {
+func DialCluster(url, service, password, caPEM string) (*nats.Conn, error) {
+	if _, isKnownService := grants[service]; !isKnownService {
 		return nil, decider.Refuse("bus/no-such-service", "service", service)
 	}
 
 	options := append(connectOptions(service, password),
-		nats.PingInterval(pingInterval), nats.MaxPingsOutstanding(unansweredPings))
-	if ca != "" {
+		nats.PingInterval(pingInterval), nats.MaxPingsOutstanding(maxUnansweredPings))
+	if caPEM != "" {
 		rootCAs := x509.NewCertPool()
-		if !rootCAs.AppendCertsFromPEM([]byte(ca)) {
+		if !rootCAs.AppendCertsFromPEM([]byte(caPEM)) {
 			return nil, decider.Refuse("bus/authority-damaged")
 		}
 		options = append(options, nats.Secure(&tls.Config{RootCAs: rootCAs, MinVersion: tls.VersionTLS12}))
 	}
 
-	if strings.Contains(url, ",") {
+	if hasSeveralServers := strings.Contains(url, ","); hasSeveralServers {
 		options = append(options, nats.DontRandomize(), nats.IgnoreDiscoveredServers(), nats.Timeout(nextServerTimeout))
 	}
 
@@ -116,28 +115,29 @@ func CheckServer(nc *nats.Conn) error {
 	}
 
 	deadline := time.Now().Add(stateTimeout)
-	servers, offline := 1, 0 // until a response reports the size of the cluster
-	for responses := 0; responses < servers-offline; responses++ {
+	// Expect a response from each server that is online. Assume a single server until a response says otherwise.
+	serverCount, offlineCount := 1, 0
+	for responses := 0; responses < serverCount-offlineCount; responses++ {
 		response, err := sub.NextMsg(time.Until(deadline))
 		if err != nil {
 			return fmt.Errorf("%w: only %d of %d servers reported whether they sync each write; "+
-				"start them from the configuration that tavolo writes", decider.Refuse("bus/sync-unknown"), responses, servers)
+				"start them from the configuration that tavolo writes",
+				decider.Refuse("bus/sync-unknown"), responses, serverCount)
 		}
 
-		clusterSize, reportedOffline, err := checkState(response.Data)
+		clusterSize, reportedOffline, err := checkServerState(response.Data)
 		if err != nil {
 			return err
 		}
-		servers, offline = max(servers, clusterSize), max(offline, reportedOffline)
+		serverCount, offlineCount = max(serverCount, clusterSize), max(offlineCount, reportedOffline)
 	}
 
 	return nil
 }
 
-// checkState validates the version and the sync setting in one server's response to serverStateSubject. It returns the
-// size of the server's cluster, which is 0 for a single server, and the number of offline servers, which only the
-// cluster's leader reports.
-func checkState(response []byte) (servers, offline int, err error) {
+// checkServerState decodes one server's report of its JetStream state. It fails if the server is too old or does not
+// sync every write. clusterSize is 0 for a single server. Only the cluster's leader reports offlineCount.
+func checkServerState(response []byte) (clusterSize, offlineCount int, err error) {
 	var state struct {
 		Server struct {
 			Version string `json:"ver"`
@@ -163,11 +163,11 @@ func checkState(response []byte) (servers, offline int, err error) {
 
 	for _, replica := range state.Data.Meta.Replicas {
 		if replica.unreachable() {
-			offline++
+			offlineCount++
 		}
 	}
 
-	return state.Data.Meta.Size, offline, nil
+	return state.Data.Meta.Size, offlineCount, nil
 }
 
 func errServerTooOld(version string) error {
@@ -178,13 +178,13 @@ func errServerTooOld(version string) error {
 // versionAtLeast reports whether version is oldest or newer. Versions have the form 2.14.0 or 2.14.0-rc.1; for any
 // other form the result is false.
 func versionAtLeast(version, oldest string) bool {
-	got, ok := parseVersion(version)
+	actual, ok := parseVersion(version)
 	if !ok {
 		return false
 	}
 
 	minimum, _ := parseVersion(oldest)
-	if order := slices.Compare(got[:], minimum[:]); order != 0 {
+	if order := slices.Compare(actual[:], minimum[:]); order != 0 {
 		return order > 0
 	}
 
@@ -193,15 +193,15 @@ func versionAtLeast(version, oldest string) bool {
 
 // parseVersion returns the major, minor and patch numbers of a version such as 2.14.0-rc.1.
 func parseVersion(version string) (numbers [3]int, ok bool) {
-	version, _, _ = strings.Cut(version, "-")
+	version, _, _ = strings.Cut(version, "-") // drops a suffix such as -rc.1
 	parts := strings.Split(version, ".")
 	if len(parts) != len(numbers) {
 		return numbers, false
 	}
 
-	for i, p := range parts {
+	for i, part := range parts {
 		var err error
-		if numbers[i], err = strconv.Atoi(p); err != nil {
+		if numbers[i], err = strconv.Atoi(part); err != nil {
 			return numbers, false
 		}
 	}

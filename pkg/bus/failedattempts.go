@@ -16,7 +16,7 @@ import (
 const (
 	// An IP address may fail to log in failureBurst times in a row, and after that once every failureInterval.
 	failureBurst, failureInterval = 20, 10 * time.Second
-	// maxTrackedAddresses limits the number of tracked addresses.
+	// maxTrackedAddresses limits the number of IP addresses whose failed logins are counted, to bound memory.
 	maxTrackedAddresses = 4096
 )
 
@@ -36,7 +36,7 @@ func (f *failedAttempts) countFailure(host string, now time.Time) (respond bool)
 	limiter := f.limiters[prefix]
 	if limiter == nil {
 		if f.limiters == nil || len(f.limiters) >= maxTrackedAddresses {
-			f.evict(now)
+			f.makeSpace(now)
 		}
 		limiter = rate.NewLimiter(rate.Every(failureInterval), failureBurst)
 		f.limiters[prefix] = limiter
@@ -45,9 +45,9 @@ func (f *failedAttempts) countFailure(host string, now time.Time) (respond bool)
 	return limiter.AllowN(now, 1)
 }
 
-// evict makes space in f.limiters. It removes the limiters that have fully recovered, because they equal new ones. If
-// the map is still full, it drops all limiters to bound memory.
-func (f *failedAttempts) evict(now time.Time) {
+// makeSpace ensures that f.limiters exists and is not full. It removes the limiters that have regained all their
+// tokens, because new limiters would behave the same. If the map is still full, it drops all limiters to bound memory.
+func (f *failedAttempts) makeSpace(now time.Time) {
 	for prefix, limiter := range f.limiters {
 		if limiter.TokensAt(now) >= failureBurst {
 			delete(f.limiters, prefix)
@@ -67,11 +67,12 @@ func rateLimitKey(host string) netip.Prefix {
 		return netip.Prefix{}
 	}
 
-	bits := 64
-	if ip = ip.Unmap().WithZone(""); ip.Is4() {
-		bits = 32
+	ip = ip.Unmap().WithZone("")
+	prefixBits := 64
+	if ip.Is4() {
+		prefixBits = 32
 	}
 
-	prefix, _ := ip.Prefix(bits) // fails only for an invalid address
+	prefix, _ := ip.Prefix(prefixBits) // fails only for an invalid address
 	return prefix
 }

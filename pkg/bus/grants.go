@@ -31,16 +31,16 @@ import (
 const (
 	Gateway  = "gateway"  // authenticates people and serves their browsers
 	Ledger   = "ledger"   // executes commands; the only writer of the log
-	People   = "people"   // encrypts and decrypts names and texts
+	People   = "people"   // the service that encrypts and decrypts people's names and texts
 	Views    = "views"    // projects the event log and answers queries
-	Clerk    = "clerk"    // manages deadlines
-	Feeds    = "feeds"    // publishes decisions to associations
+	Clerk    = "clerk"    // the service that sends commands when deadlines expire
+	Feeds    = "feeds"    // publishes decisions to external subscribers, such as associations
 	Ballots  = "ballots"  // stores and counts secret ballots
 	Box      = "box"      // the ballots service's connection to the stream of encrypted ballots
 	Reader   = "reader"   // the views service's connection for reading the event log
 	Herald   = "herald"   // the feeds service's connection for serving external readers
 	Operator = "operator" // the command line on the server's machine
-	Standby  = "standby"  // reads and writes the lease that elects the leading machine
+	Standby  = "standby"  // the connection for leader election between machines, through a lease
 
 	// The Keeper users may change the replica count of streams: Keeper for the event logs, TimersKeeper for the timers,
 	// and BoxKeeper for the encrypted ballots and the lease. Only `tavolo nats-config --replicas` uses them.
@@ -59,27 +59,27 @@ const (
 	logAccount      = natsfiles.LogAccount
 	servicesAccount = natsfiles.ServicesAccount
 	readersAccount  = "READERS"
-	// boxAccount stores the encrypted ballots (the ballot box). It is a separate account because any user of an account
-	// can trick the server into overwriting that account's messages; see the top of this file.
+	// boxAccount is the NATS account that stores the encrypted ballots (the ballot box). It is separate because any
+	// user of an account can choose a reply subject that makes the server overwrite that account's messages.
 	boxAccount    = "BOX"
 	systemAccount = "SYS"
 )
 
-// serverStateSubject is the system request for each server's JetStream state, which includes whether it syncs every
-// write.
+// serverStateSubject is the NATS system subject that asks every server for its JetStream state. The state includes
+// whether the server syncs every write.
 const serverStateSubject = "$SYS.REQ.SERVER.PING.JSZ"
 
 // Grant holds the NATS permissions of one user.
 type Grant struct {
-	account string
+	account string // the NATS account that the user belongs to
 	// Publish and Subscribe list the allowed subjects, with wildcards.
 	Publish, Subscribe []string
 	// Answers allows the user to reply once to each request that it receives, until the timeout AnswerWithin.
 	Answers bool
 }
 
-// readLogSubjects are the JetStream API subjects that are needed to read the event log. They can change consumers, but
-// not the log.
+// readLogSubjects are the JetStream API subjects that are needed to read the event log. They allow creating and
+// deleting consumers, but not changing the log.
 var readLogSubjects = []string{
 	LogAPI + ".STREAM.NAMES",
 	LogAPI + ".STREAM.LIST",
@@ -268,14 +268,14 @@ var logExports = []subjectExport{
 // Services returns the names of all users of the bus, sorted.
 func Services() []string { return slices.Sorted(maps.Keys(grants)) }
 
-// serviceByUser maps the NATS user name of each service to the declaration of its methods.
+// serviceByUser maps the NATS user name of each service to the description of the RPC methods that the service offers.
 var serviceByUser = map[string]*call.Service{
 	Ledger: ledgercall.Service, Views: query.Service, People: peoplecall.Service, Feeds: feedcall.Service,
 	Ballots: ballotcall.Service,
 }
 
-// serviceForSubject returns the name of the service that handles a subject, for use in error messages. For an unknown
-// subject it returns the first token.
+// serviceForSubject returns the name of the service that handles a subject. It returns "log" for the JetStream API of
+// the event log, and the subject's first token for an unknown subject.
 func serviceForSubject(subject string) string {
 	for name, service := range serviceByUser {
 		if service.Owns(subject) {
@@ -295,6 +295,7 @@ func serviceForSubject(subject string) string {
 // the responses to other services.
 func inboxPrefix(service string) string { return "_INBOX_" + service }
 
+// inbox returns the wildcard subject that matches all reply subjects of a service.
 func inbox(service string) string { return inboxPrefix(service) + ".>" }
 
 // discoverySubjects returns the PING, INFO and STATS subjects to which the NATS micro framework subscribes for a

@@ -8,14 +8,13 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// Guard registers a leadership check for the services that are later served on nc, so that they stop responding once a
-// standby machine may have taken over. check is called before each request is handled, and again before the response is
-// sent. If the first call fails, the client gets CodeUnavailable. If the second fails, it gets CodeTimeout, because the
-// request may have taken effect.
+// Guard registers a leadership check for the services that are later served on nc. check must fail if a standby machine
+// may have taken over. It is called before and after each request is handled. If it fails before, the client gets
+// CodeUnavailable. If it fails after, the client gets CodeTimeout, because the request may have taken effect.
 func Guard(nc *nats.Conn, check func() error) { leadershipChecks.Store(nc, check) }
 
-// leadershipChecks maps a *nats.Conn to the func() error that fails when this machine is no longer the leader; see
-// Guard.
+// leadershipChecks holds the checks that Guard has registered. A key is a *nats.Conn. A value is a func() error that
+// fails when this machine is no longer the leader.
 var leadershipChecks sync.Map
 
 // leadershipCheckFor returns the check that Guard registered for nc, or nil if there is none.
@@ -38,7 +37,7 @@ func (s *dispatcher) runIfLeader(handle func() ([]byte, error)) ([]byte, error) 
 
 	data, err := handle()
 	if checkErr := s.checkLeadership(); checkErr != nil {
-		return nil, decider.Refuse(CodeTimeout, "service", s.name)
+		return nil, decider.Refuse(CodeTimeout, "service", s.name) // this code says that the request may have run
 	}
 
 	return data, err

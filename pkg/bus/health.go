@@ -19,14 +19,14 @@ type clusterState struct {
 
 // replicaState is the cluster leader's view of one server.
 type replicaState struct {
-	Current bool          `json:"current"`
+	Current bool          `json:"current"` // the server has caught up with the leader
 	Offline bool          `json:"offline"`
 	Active  time.Duration `json:"active"` // time since the cluster's leader last heard from the server
 }
 
 func (s replicaState) unreachable() bool { return s.Offline || s.Active > offlineAfter }
 
-func (s replicaState) lagging() bool { return s.unreachable() || !s.Current }
+func (s replicaState) unreachableOrBehind() bool { return s.unreachable() || !s.Current }
 
 var errClusterDegraded = errors.New("bus: a server of the cluster is unreachable or behind")
 
@@ -41,7 +41,7 @@ func ClusterComplete(ctx context.Context, nc *nats.Conn) bool {
 	retryAlways := func(error) bool { return true }
 	_, err := repeat(ctx, leaderResendInterval, retryAlways, func(ctx context.Context) (struct{}, error) {
 		state, err := queryClusterLeader(ctx, nc)
-		if err == nil && slices.ContainsFunc(state.Replicas, replicaState.lagging) {
+		if err == nil && slices.ContainsFunc(state.Replicas, replicaState.unreachableOrBehind) {
 			err = errClusterDegraded
 		}
 		return struct{}{}, err
@@ -64,7 +64,7 @@ func queryClusterLeader(ctx context.Context, nc *nats.Conn) (clusterState, error
 	}
 
 	for {
-		m, err := sub.NextMsgWithContext(ctx)
+		msg, err := sub.NextMsgWithContext(ctx)
 		if err != nil {
 			return clusterState{}, err
 		}
@@ -75,8 +75,11 @@ func queryClusterLeader(ctx context.Context, nc *nats.Conn) (clusterState, error
 				Meta clusterState `json:"meta_cluster"`
 			}
 		}
-		if err := json.Unmarshal(m.Data, &response); err != nil || response.Data.Meta.Leader == response.Server.Name {
+		if err := json.Unmarshal(msg.Data, &response); err != nil {
 			return response.Data.Meta, err
+		}
+		if isFromLeader := response.Data.Meta.Leader == response.Server.Name; isFromLeader {
+			return response.Data.Meta, nil
 		}
 	}
 }

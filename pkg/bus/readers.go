@@ -46,15 +46,15 @@ const (
 	Asks = requestPrefix + "*"
 	// authCalloutSubject carries the server's authorization requests; kickSubject asks a server to close a connection.
 	authCalloutSubject, kickSubject = "$SYS.REQ.USER.AUTH", "$SYS.REQ.SERVER.*.KICK"
-	// maxReaders limits the readers connected at once, across all servers.
+	// maxReaders limits the number of external feed readers that are connected at once, across all servers.
 	maxReaders = 2000
-	// maxReaderSubscriptions and maxReaderPayload (in bytes) are the limits of each reader's connection. They are low
-	// because a reader needs only its own subject and sends only a number.
+	// maxReaderSubscriptions and maxReaderPayload (in bytes) limit each feed reader's connection. They are low because
+	// a reader subscribes only to its own subject and sends only its position in the feed.
 	maxReaderSubscriptions, maxReaderPayload = 16, 1024
-	// connectionLifetime is how long a reader can stay connected before it must be authorized again. It also ends the
-	// connections from before a restart of the feeds service, which Dismiss cannot close.
+	// connectionLifetime is how long a feed reader can stay connected before it must be authorized again. This limit
+	// also ends connections that the feeds service has forgotten in a restart.
 	connectionLifetime = 24 * time.Hour
-	// maxTrackedConnections is the number of a reader's most recent connections that Dismiss can close.
+	// maxTrackedConnections is how many of a feed reader's latest connections are remembered, to close them later.
 	maxTrackedConnections = 100
 	// authTimeoutSeconds is how long the server waits for the authorization of a new connection.
 	authTimeoutSeconds = 5
@@ -64,44 +64,45 @@ const (
 
 // NewIssuer generates the NKey seed (private key) with which the credentials of feed readers are signed.
 func NewIssuer() (seed string, err error) {
-	pair, err := nkeys.CreateAccount()
+	keyPair, err := nkeys.CreateAccount()
 	if err != nil {
 		return "", fmt.Errorf("bus: generate signing key for feed readers: %w", err)
 	}
-	encodedSeed, err := pair.Seed()
+	encodedSeed, err := keyPair.Seed()
 	return string(encodedSeed), err
 }
 
-// publicIssuer returns the public key for an NKey account seed. It fails with the code bus/password if the seed is
+// issuerPublicKey returns the public key for an NKey account seed. It fails with the code bus/password if the seed is
 // invalid.
-func publicIssuer(seed string) (string, error) {
-	pair, err := nkeys.FromSeed([]byte(seed))
+func issuerPublicKey(seed string) (string, error) {
+	keyPair, err := nkeys.FromSeed([]byte(seed))
 	if err != nil {
 		return "", fmt.Errorf("%w: the issuer key is not a valid NKey seed", decider.Refuse("bus/password", "service", Issuer))
 	}
 
-	public, err := pair.PublicKey()
-	if err != nil || !nkeys.IsValidPublicAccountKey(public) {
-		return "", fmt.Errorf("%w: the issuer key is not an NKey seed of the type account",
+	publicKey, err := keyPair.PublicKey()
+	if err != nil || !nkeys.IsValidPublicAccountKey(publicKey) {
+		return "", fmt.Errorf("%w: the issuer key must be the NKey seed of an account, but has another type",
 			decider.Refuse("bus/password", "service", Issuer))
 	}
 
-	return public, nil
+	return publicKey, nil
 }
 
 // ReaderOf returns the id of the feed reader that sent a request, given the request's subject.
 func ReaderOf(subject string) string { return strings.TrimPrefix(subject, requestPrefix) }
 
-// TellSubject returns the subject for the response to a feed reader's request: replySubject, or a default if that is
-// empty. ok is false if replySubject is outside the reader's own namespace, so that a reader cannot direct responses to
-// another reader.
+// TellSubject returns the subject on which to answer a feed reader's request. That is replySubject, or
+// feed.<readerID>.entries if replySubject is empty. ok is false unless the subject is below feed.<readerID> and has no
+// wildcard or space, so that a reader cannot direct responses to another reader.
 func TellSubject(readerID, replySubject string) (subject string, ok bool) {
 	if replySubject == "" {
 		return feedPrefix + readerID + ".entries", true
 	}
-	rest, hasPrefix := strings.CutPrefix(replySubject, feedPrefix+readerID+".")
-	hasWildcardOrSpace := strings.ContainsAny(rest, "*> \t\r\n")
-	return replySubject, hasPrefix && rest != "" && !hasWildcardOrSpace
+	suffix, isInOwnNamespace := strings.CutPrefix(replySubject, feedPrefix+readerID+".")
+	hasWildcardOrSpace := strings.ContainsAny(suffix, "*> \t\r\n")
+	isValidSuffix := suffix != "" && !hasWildcardOrSpace
+	return replySubject, isInOwnNamespace && isValidSuffix
 }
 
 // Newcomer is a login attempt by an external feed reader.
@@ -118,17 +119,17 @@ type Newcomer struct {
 type Admission struct {
 	// ID is the reader's id, which becomes part of the subjects that it may use.
 	ID string
-	// Until is when the server closes the connection.
+	// Until is when the authorization expires. The server then closes the connection.
 	Until time.Time
 }
 
 // Door authorizes the NATS connections of external feed readers (auth callout), and can close them later.
 type Door struct {
-	nc       *nats.Conn
-	key      nkeys.KeyPair
-	admit    func(context.Context, Newcomer) (Admission, error)
-	sub      *nats.Subscription
-	failures failedAttempts
+	nc           *nats.Conn
+	signingKey   nkeys.KeyPair
+	admit        func(context.Context, Newcomer) (Admission, error) // decides on a login attempt
+	authRequests *nats.Subscription
+	failedLogins failedAttempts
 
 	mu          sync.Mutex
 	connections map[string][]readerConnection // authorized connections, by reader id
@@ -141,23 +142,24 @@ type readerConnection struct {
 	expiresAt time.Time
 }
 
-// OpenDoor starts authorizing the connections of external feed readers, until Close. nc must be connected as the user
-// Herald, and seed is the signing key from NewIssuer.
+// OpenDoor starts authorizing the connections of external feed readers, until Close. nc must be connected as Herald,
+// the NATS user that serves those readers. seed is the signing key from NewIssuer.
 //
 // admit is called for each login attempt and must return quickly. If it fails, the client sees only the generic
 // authorization error of NATS.
 func OpenDoor(nc *nats.Conn, seed string, admit func(context.Context, Newcomer) (Admission, error)) (*Door, error) {
-	if _, err := publicIssuer(seed); err != nil {
+	if _, err := issuerPublicKey(seed); err != nil { // validates the seed
 		return nil, err
 	}
 
-	key, err := nkeys.FromSeed([]byte(seed))
+	signingKey, err := nkeys.FromSeed([]byte(seed))
 	if err != nil {
 		return nil, fmt.Errorf("bus: parse signing key for feed readers: %w", err)
 	}
 
-	d := &Door{nc: nc, key: key, admit: admit, connections: map[string][]readerConnection{}}
-	if d.sub, err = nc.QueueSubscribe(authCalloutSubject, Herald, d.authorize); err != nil {
+	d := &Door{nc: nc, signingKey: signingKey, admit: admit, connections: map[string][]readerConnection{}}
+	const queueGroup = Herald
+	if d.authRequests, err = nc.QueueSubscribe(authCalloutSubject, queueGroup, d.authorize); err != nil {
 		return nil, fmt.Errorf("bus: subscribe to authorization requests: %w", err)
 	}
 
@@ -165,12 +167,12 @@ func OpenDoor(nc *nats.Conn, seed string, admit func(context.Context, Newcomer) 
 }
 
 // Close stops admitting readers. Existing connections stay open.
-func (d *Door) Close() { _ = d.sub.Unsubscribe() } // fails only when the connection is already closed
+func (d *Door) Close() { _ = d.authRequests.Unsubscribe() } // fails only when the connection is already closed
 
 // authorize answers one authorization request of the NATS server, with a signed user JWT or with an error. It does not
 // answer a client that has failed too often.
-func (d *Door) authorize(m *nats.Msg) {
-	request, err := jwt.DecodeAuthorizationRequestClaims(string(m.Data))
+func (d *Door) authorize(msg *nats.Msg) {
+	request, err := jwt.DecodeAuthorizationRequestClaims(string(msg.Data))
 	if err != nil {
 		slog.Warn("bus: failed to decode authorization request", "error", err)
 		return
@@ -180,17 +182,18 @@ func (d *Door) authorize(m *nats.Msg) {
 	response.Audience = request.Server.ID
 	if response.Jwt, err = d.issueUserJWT(request); err != nil {
 		response.Jwt, response.Error = "", "refused"
-		if code := decider.CodeOf(err); code != "" {
-			if respond := d.failures.countFailure(request.ClientInformation.Host, time.Now()); !respond {
+		if code := decider.CodeOf(err); code != "" { // the login was rejected; an internal failure has no code
+			isWithinRateLimit := d.failedLogins.countFailure(request.ClientInformation.Host, time.Now())
+			if !isWithinRateLimit {
 				return // the server closes the connection after authTimeoutSeconds
 			}
 			response.Error = code
 		}
 	}
 
-	token, err := response.Encode(d.key)
+	signedResponse, err := response.Encode(d.signingKey)
 	if err == nil {
-		err = m.Respond([]byte(token))
+		err = msg.Respond([]byte(signedResponse))
 	}
 	if err != nil {
 		slog.Error("bus: failed to respond to authorization request", "error", err)
@@ -204,10 +207,9 @@ func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, er
 	defer cancel()
 
 	client := request.ClientInformation
-	login := Newcomer{
-		Token: cmp.Or(request.ConnectOptions.Token, request.ConnectOptions.Password),
-		Host:  client.Host, InClear: request.TLS == nil && !isLoopback(client.Host),
-	}
+	credential := cmp.Or(request.ConnectOptions.Token, request.ConnectOptions.Password)
+	crossedNetworkWithoutTLS := request.TLS == nil && !isLoopback(client.Host)
+	login := Newcomer{Token: credential, Host: client.Host, InClear: crossedNetworkWithoutTLS}
 	admission, err := d.admit(ctx, login)
 	if err != nil {
 		return "", err
@@ -219,39 +221,41 @@ func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, er
 		expiresAt = admission.Until
 	}
 
-	user := jwt.NewUserClaims(request.UserNkey)
-	user.Name, user.Audience, user.Expires = admission.ID, readersAccount, expiresAt.Unix()
-	user.Permissions.Pub.Allow = jwt.StringList{requestPrefix + admission.ID}
-	user.Permissions.Sub.Allow = jwt.StringList{feedPrefix + admission.ID + ".>"}
-	user.Limits.Subs, user.Limits.Payload = maxReaderSubscriptions, maxReaderPayload
-	user.AllowedConnectionTypes = jwt.StringList{jwt.ConnectionTypeStandard}
+	claims := jwt.NewUserClaims(request.UserNkey)
+	claims.Name, claims.Audience, claims.Expires = admission.ID, readersAccount, expiresAt.Unix()
+	claims.Permissions.Pub.Allow = jwt.StringList{requestPrefix + admission.ID}
+	claims.Permissions.Sub.Allow = jwt.StringList{feedPrefix + admission.ID + ".>"}
+	claims.Limits.Subs, claims.Limits.Payload = maxReaderSubscriptions, maxReaderPayload
+	claims.AllowedConnectionTypes = jwt.StringList{jwt.ConnectionTypeStandard}
 
-	token, err := user.Encode(d.key)
+	userJWT, err := claims.Encode(d.signingKey)
 	if err == nil {
 		connection := readerConnection{serverID: request.Server.ID, clientID: client.ID, expiresAt: expiresAt}
 		d.trackConnection(admission.ID, connection, now)
 	}
 
-	return token, err
+	return userJWT, err
 }
 
 // trackConnection remembers a reader's new connection for Dismiss, and forgets the reader's expired and oldest
 // connections.
-func (d *Door) trackConnection(id string, connection readerConnection, now time.Time) {
+func (d *Door) trackConnection(readerID string, connection readerConnection, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	expired := func(tracked readerConnection) bool { return tracked.expiresAt.Before(now) }
-	connections := slices.DeleteFunc(append(d.connections[id], connection), expired)
-	d.connections[id] = connections[max(0, len(connections)-maxTrackedConnections):]
+	isExpired := func(tracked readerConnection) bool { return tracked.expiresAt.Before(now) }
+	connections := append(d.connections[readerID], connection)
+	connections = slices.DeleteFunc(connections, isExpired)
+	excess := max(0, len(connections)-maxTrackedConnections)
+	d.connections[readerID] = connections[excess:]
 }
 
-// Dismiss closes the connections of the reader with the given id that this Door authorized. Connections from before a
-// restart of the feeds service stay open until connectionLifetime ends, but receive nothing.
-func (d *Door) Dismiss(ctx context.Context, id string) error {
+// Dismiss closes the connections of a feed reader that this Door authorized. Connections from before a restart of the
+// feeds service stay open until connectionLifetime ends, but receive nothing.
+func (d *Door) Dismiss(ctx context.Context, readerID string) error {
 	d.mu.Lock()
-	connections := d.connections[id]
-	delete(d.connections, id)
+	connections := d.connections[readerID]
+	delete(d.connections, readerID)
 	d.mu.Unlock()
 
 	ctx, cancel := context.WithTimeout(ctx, dismissTimeout)
@@ -259,12 +263,13 @@ func (d *Door) Dismiss(ctx context.Context, id string) error {
 
 	var kickErrs error
 	for _, connection := range connections {
-		data, err := json.Marshal(map[string]uint64{"cid": connection.clientID})
+		kickRequest, err := json.Marshal(map[string]uint64{"cid": connection.clientID})
 		if err != nil {
 			return err
 		}
+		subject := strings.Replace(kickSubject, "*", connection.serverID, 1)
 		// If the connection is already closed, the response says so and err is nil.
-		_, err = d.nc.RequestWithContext(ctx, strings.Replace(kickSubject, "*", connection.serverID, 1), data)
+		_, err = d.nc.RequestWithContext(ctx, subject, kickRequest)
 		kickErrs = errors.Join(kickErrs, err)
 	}
 
@@ -276,23 +281,23 @@ func isLoopback(host string) bool {
 	return ip != nil && ip.IsLoopback()
 }
 
-// readersListen returns the listen address and the TLS configuration for external feed readers. The configuration is
-// nil for a loopback address without a certificate.
+// feedReadersAddress returns the listen address and the TLS configuration for external feed readers. The configuration
+// is nil for a loopback address without a certificate.
 //
 // It fails with the code bus/listen for an invalid address, bus/readers-in-clear for a non-loopback address without a
 // certificate, and bus/certificate if the certificate cannot be loaded.
-func readersListen(o Options) (host string, port int, config *tls.Config, err error) {
-	if o.Listen != "" {
+func feedReadersAddress(options Options) (host string, port int, config *tls.Config, err error) {
+	if options.Listen != "" {
 		return "", 0, nil, fmt.Errorf("%w: the embedded NATS server has one port, so set only one of Listen and Readers",
 			decider.Refuse("bus/listen"))
 	}
-	if host, port, err = splitListen(o.Readers); err != nil {
+	if host, port, err = parseListenAddress(options.Readers); err != nil {
 		return "", 0, nil, err
 	}
 
-	if o.ReadersCert == "" && o.ReadersKey == "" {
+	if options.ReadersCert == "" && options.ReadersKey == "" {
 		if host != "localhost" && !isLoopback(host) {
-			return "", 0, nil, decider.Refuse("bus/readers-in-clear", "address", o.Readers)
+			return "", 0, nil, decider.Refuse("bus/readers-in-clear", "address", options.Readers)
 		}
 		if host == "localhost" { // regardless of how this machine resolves the name
 			host = "127.0.0.1"
@@ -300,10 +305,10 @@ func readersListen(o Options) (host string, port int, config *tls.Config, err er
 		return host, port, nil, nil
 	}
 
-	pair, err := tls.LoadX509KeyPair(o.ReadersCert, o.ReadersKey)
+	certificate, err := tls.LoadX509KeyPair(options.ReadersCert, options.ReadersKey)
 	if err != nil {
-		return "", 0, nil, fmt.Errorf("%w: %w", decider.Refuse("bus/certificate"), err)
+		return "", 0, nil, fmt.Errorf("%w: load TLS certificate and key: %w", decider.Refuse("bus/certificate"), err)
 	}
 
-	return host, port, &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{pair}}, nil
+	return host, port, &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{certificate}}, nil
 }

@@ -16,13 +16,14 @@ import (
 type route int
 
 const (
-	// toLedger is the route of most commands.
+	// toLedger sends a command only to the ledger, the service that writes the event log. Most commands take this
+	// route.
 	toLedger route = iota
 	// toBallotBox sends secret ballots and anonymous answers to the ballots service. The ledger never sees them.
 	toBallotBox
-	// toLedgerUnlessSecret tries the ledger first, and the ballots service if the ledger answers that the vote or
-	// questionnaire is secret. Clients therefore need not know which votes are secret, and open votes work without the
-	// ballots service.
+	// toLedgerUnlessSecret sends a command to the ledger first. If the ledger answers that the vote or questionnaire is
+	// secret, the command goes to the ballots service. So clients need not know which votes are secret, and open votes
+	// work without the ballots service.
 	toLedgerUnlessSecret
 )
 
@@ -32,7 +33,7 @@ var boxRequiredCodes = []string{"decision/box-missing", "decision/box-closed"}
 
 // commandRoute returns whether a command goes to the ledger or to the ballots service.
 func commandRoute(cmd *commandv1.Command) route {
-	switch cmd.GetOf().(type) {
+	switch cmd.GetOf().(type) { // the protobuf oneof with the command's payload
 	case *commandv1.Command_CastSecretBallot, *commandv1.Command_TakeBallotPaper,
 		*commandv1.Command_SubmitSecretAnswers, *commandv1.Command_SubmitInfluence:
 		return toBallotBox
@@ -45,8 +46,9 @@ func commandRoute(cmd *commandv1.Command) route {
 	}
 }
 
-// Record sends a command to the ledger and returns its receipt. A command that involves the encrypted ballots of a
-// secret vote, or the anonymous answers to a questionnaire, is sent to the ballots service instead.
+// Record has a command executed and returns its receipt. Most commands go to the ledger, the service that writes the
+// event log. Commands that involve secret ballots or anonymous answers go to the ballots service, which keeps that data
+// out of the log.
 func Record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	route := commandRoute(cmd)
 	if route == toBallotBox {
@@ -55,7 +57,8 @@ func Record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1
 
 	batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}}
 	receipt, err := Call(ctx, nc, ledgercall.Commands(workspace), batch)
-	if route == toLedgerUnlessSecret && slices.Contains(boxRequiredCodes, decider.CodeOf(err)) {
+	needsBallotBox := slices.Contains(boxRequiredCodes, decider.CodeOf(err))
+	if route == toLedgerUnlessSecret && needsBallotBox {
 		return Call(ctx, nc, ballotcall.Execute, cmd)
 	}
 

@@ -21,19 +21,19 @@ import (
 // The first ballot never waits.
 
 const (
-	// maxGroupSize limits the ballots in one request. A ballot larger than maxBallotBytes gets a request of its own.
-	maxGroupSize, maxBallotBytes = 256, 4 << 10
-	// minVotersToWait is the number of concurrent voters above which it pays to delay a request until all their ballots
-	// are queued. The event log then stores them as one atomic batch, whose cost hardly depends on its size.
+	// maxBatchBallots limits the ballots in one request. A ballot larger than maxBallotBytes gets a request of its own.
+	maxBatchBallots, maxBallotBytes = 256, 4 << 10
+	// minVotersToWait is the number of concurrent voters from which a request is delayed to collect all their ballots.
+	// The delay pays off because the event log stores them as one atomic batch, whose cost hardly depends on its size.
 	minVotersToWait = 16
 	// arrivalTimeout ends the wait for more ballots if no ballot arrives for that long.
 	arrivalTimeout = 3 * time.Millisecond
-	// maxGroupWait is the longest total wait for more ballots.
-	maxGroupWait = 20 * time.Millisecond
-	// arrivalPoll is how often the queue is checked during that wait.
-	arrivalPoll = 500 * time.Microsecond
-	// stalledAfter is how long the next batch waits for the response to the previous one. After that it is sent anyway,
-	// because it may reach a healthy instance of the ledger.
+	// maxBatchWait is the longest total wait for more ballots before a batch is sent.
+	maxBatchWait = 20 * time.Millisecond
+	// arrivalPollInterval is how often the queue is checked while waiting for more ballots.
+	arrivalPollInterval = 500 * time.Microsecond
+	// stalledAfter is how long a batch of ballots waits for the ledger's response to the previous batch. The batch is
+	// then sent anyway, because it may reach a healthy instance of the ledger.
 	stalledAfter = 100 * time.Millisecond
 	// codeBatchUnsupported is the error code with which an older version of the ledger rejects a request with several
 	// ballots.
@@ -44,7 +44,7 @@ const (
 // concurrent use.
 type Recorder struct {
 	nc           *nats.Conn
-	stalledAfter time.Duration
+	stalledAfter time.Duration // how long a batch waits for the response to the previous batch
 
 	mu sync.Mutex // guards queues
 	// queues has the unsent ballots of each vote. A vote has an entry, even an empty one, as long as its sendAll
@@ -52,6 +52,7 @@ type Recorder struct {
 	queues map[voteKey][]*queuedBallot
 }
 
+// voteKey identifies a vote by its workspace and the id of the decision that is voted on.
 type voteKey struct{ workspace, decision string }
 
 // queuedBallot is a ballot command that waits to be sent, with the result for its caller.
@@ -69,14 +70,16 @@ func NewRecorder(nc *nats.Conn) *Recorder {
 	return &Recorder{nc: nc, stalledAfter: stalledAfter, queues: map[voteKey][]*queuedBallot{}}
 }
 
-// Record records a command like the package-level Record, but may send ballots of one vote in a single request.
+// Record has a command executed and returns its receipt, like the package-level function Record. If the command casts a
+// ballot, Record may batch it with concurrent ballots of the same vote.
 func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	if !canShareRequest(cmd) {
 		return Record(ctx, r.nc, workspace, cmd)
 	}
 
+	vote := voteKey{workspace: workspace, decision: cmd.GetCastBallots().Decision}
 	ballot := &queuedBallot{ctx: ctx, cmd: cmd, done: make(chan struct{})}
-	r.enqueue(voteKey{workspace, cmd.GetCastBallots().Decision}, ballot)
+	r.enqueue(vote, ballot)
 
 	select {
 	case <-ballot.done:
@@ -84,7 +87,7 @@ func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.
 		return nil, requestError(ledgercall.Ballots(workspace).Subject, ctx.Err())
 	}
 
-	if decider.CodeOf(ballot.err) == codeBatchUnsupported {
+	if decider.CodeOf(ballot.err) == codeBatchUnsupported { // an older ledger rejected the batch: send the ballot alone
 		return Record(ctx, r.nc, workspace, cmd)
 	}
 
@@ -106,8 +109,8 @@ func (r *Recorder) enqueue(vote voteKey, ballot *queuedBallot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	waiting, hasSender := r.queues[vote]
-	r.queues[vote] = append(waiting, ballot)
+	queue, hasSender := r.queues[vote]
+	r.queues[vote] = append(queue, ballot)
 	if !hasSender {
 		go r.sendAll(vote)
 	}
@@ -116,12 +119,12 @@ func (r *Recorder) enqueue(vote voteKey, ballot *queuedBallot) {
 // sendAll sends the queued ballots of a vote in batches until the queue is empty. If many people are voting, it pauses
 // between batches so that more ballots can queue.
 func (r *Recorder) sendAll(vote voteKey) {
-	voters := 0 // estimated number of people who are voting right now
-	for group := r.takeGroup(vote); group != nil; group = r.takeGroup(vote) {
+	estimatedVoters := 0 // how many people are voting right now
+	for batch := r.takeBatch(vote); batch != nil; batch = r.takeBatch(vote) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			r.sendGroup(vote.workspace, group)
+			r.sendBatch(vote.workspace, batch)
 		}()
 
 		select {
@@ -130,80 +133,84 @@ func (r *Recorder) sendAll(vote voteKey) {
 		}
 
 		// The estimate rises at once, but decays by at most an eighth per batch.
-		voters = max(len(group)+r.countWaiting(vote), voters-voters/8)
-		if voters >= minVotersToWait {
-			r.waitForVoters(vote, min(voters, maxGroupSize))
+		observedVoters := len(batch) + r.countQueued(vote)
+		decayedEstimate := estimatedVoters - estimatedVoters/8
+		estimatedVoters = max(observedVoters, decayedEstimate)
+		if estimatedVoters >= minVotersToWait {
+			r.waitForBallots(vote, min(estimatedVoters, maxBatchBallots))
 		}
 	}
 }
 
-// waitForVoters blocks until the vote's queue has the given number of ballots, ballots stop arriving, or maxGroupWait
-// has passed.
-func (r *Recorder) waitForVoters(vote voteKey, voters int) {
-	waiting := r.countWaiting(vote)
+// waitForBallots blocks until the vote's queue has wantCount ballots, ballots stop arriving, or maxBatchWait has
+// passed.
+func (r *Recorder) waitForBallots(vote voteKey, wantCount int) {
+	queuedCount := r.countQueued(vote)
 	start := time.Now()
 	lastArrival := start
-	for waiting < voters && time.Since(lastArrival) < arrivalTimeout && time.Since(start) < maxGroupWait {
-		time.Sleep(arrivalPoll)
-		if n := r.countWaiting(vote); n > waiting {
-			waiting = n
+	for queuedCount < wantCount && time.Since(lastArrival) < arrivalTimeout && time.Since(start) < maxBatchWait {
+		time.Sleep(arrivalPollInterval)
+		if newCount := r.countQueued(vote); newCount > queuedCount {
+			queuedCount = newCount
 			lastArrival = time.Now()
 		}
 	}
 }
 
-func (r *Recorder) countWaiting(vote voteKey) int {
+func (r *Recorder) countQueued(vote voteKey) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.queues[vote])
 }
 
-// takeGroup removes and returns up to maxGroupSize ballots from the queue of a vote. If the queue is empty, it deletes
-// the queue and returns nil.
-func (r *Recorder) takeGroup(vote voteKey) []*queuedBallot {
+// takeBatch removes and returns up to maxBatchBallots ballots from the queue of a vote. If the queue is empty, it
+// deletes the queue and returns nil.
+func (r *Recorder) takeBatch(vote voteKey) []*queuedBallot {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	waiting := r.queues[vote]
-	n := min(len(waiting), maxGroupSize)
-	if n == 0 {
+	queue := r.queues[vote]
+	size := min(len(queue), maxBatchBallots)
+	if size == 0 {
 		delete(r.queues, vote)
 		return nil
 	}
 
-	r.queues[vote] = waiting[n:]
-	return waiting[:n]
+	r.queues[vote] = queue[size:]
+	return queue[:size]
 }
 
-// sendGroup sends a batch of ballots to the ledger in one request, and passes each result to its caller. It skips
-// ballots whose context has ended.
-func (r *Recorder) sendGroup(workspace string, group []*queuedBallot) {
-	var sent []*queuedBallot
-	batch := &commandv1.CommandBatch{}
-	for _, ballot := range group {
+// sendBatch sends ballots to the ledger in one request, and passes each ballot's result to the goroutine that waits for
+// it. It skips ballots whose context has ended.
+func (r *Recorder) sendBatch(workspace string, batch []*queuedBallot) {
+	var active []*queuedBallot
+	request := &commandv1.CommandBatch{}
+	for _, ballot := range batch {
 		if ballot.ctx.Err() == nil {
-			sent = append(sent, ballot)
-			batch.Ballots = append(batch.Ballots, ballot.cmd)
+			active = append(active, ballot)
+			request.Ballots = append(request.Ballots, ballot.cmd)
 		}
 	}
 
-	switch len(sent) {
+	switch len(active) {
 	case 0:
 		return
-	case 1:
-		sent[0].receipt, sent[0].err = Record(sent[0].ctx, r.nc, workspace, sent[0].cmd)
-		close(sent[0].done)
+	case 1: // a single ballot is sent as an ordinary command
+		ballot := active[0]
+		ballot.receipt, ballot.err = Record(ballot.ctx, r.nc, workspace, ballot.cmd)
+		close(ballot.done)
 		return
 	}
 
 	// Detach the context, so that one caller's cancellation does not fail the other ballots. RequestTimeout still
 	// applies.
-	response, err := Call(context.WithoutCancel(sent[0].ctx), r.nc, ledgercall.Ballots(workspace), batch)
-	if err == nil && len(response.Results) != len(sent) {
+	ctx := context.WithoutCancel(active[0].ctx)
+	response, err := Call(ctx, r.nc, ledgercall.Ballots(workspace), request)
+	if err == nil && len(response.Results) != len(active) {
 		err = decider.Refuse(CodeInternal, "service", Ledger)
 	}
 
-	for i, ballot := range sent {
+	for i, ballot := range active {
 		ballot.err = err
 		if err == nil {
 			ballot.receipt, ballot.err = unpackResult(response.Results[i])
@@ -212,6 +219,7 @@ func (r *Recorder) sendGroup(workspace string, group []*queuedBallot) {
 	}
 }
 
+// unpackResult returns the receipt of a recorded ballot, or the error with which the ledger rejected the ballot.
 func unpackResult(result *commandv1.BallotResult) (*commandv1.Receipt, error) {
 	if result.Receipt == nil {
 		return nil, &decider.Refusal{Code: result.Code, Args: result.Args}

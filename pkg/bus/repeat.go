@@ -15,8 +15,9 @@ const (
 	// disconnected instance of a service keeps receiving requests until the server drops it, and a second attempt can
 	// reach another instance.
 	resendInterval = 3 * time.Second
-	// shortResendInterval replaces resendInterval for the people and ballots services in a cluster. Their requests are
-	// quick, and their standby can take over before the server has dropped the former leader.
+	// shortResendInterval is the resend interval for the people and ballots services in a cluster. It is short because
+	// these services answer quickly, and because a standby instance can take over before NATS notices that the old
+	// instance is gone.
 	shortResendInterval = time.Second
 	// retryPause is the pause before retrying a request that reached no service or no stream leader.
 	retryPause = 100 * time.Millisecond
@@ -29,29 +30,31 @@ func isRepeatable(subject string) bool {
 	if service == nil {
 		return false
 	}
-	if service.Traits&call.Repeatable != 0 {
+	if service.Traits&call.Repeatable != 0 { // declared for all methods of the service
 		return true
 	}
 
 	method, _ := service.Find(subject)
-
 	return method.Has(call.Repeatable)
 }
 
 // requestRepeatedly sends an idempotent request, and resends it periodically until a response arrives. In a cluster it
 // also retries while the service is unavailable, because another machine is probably about to take over.
-func requestRepeatedly(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, error) {
+func requestRepeatedly(ctx context.Context, nc *nats.Conn, msg *nats.Msg) (*nats.Msg, error) {
 	isTransient := func(err error) bool {
 		return decider.CodeOf(err) == CodeUnavailable && InCluster(nc) && !nc.IsClosed()
 	}
 
 	resendAfter := resendInterval
-	if service := serviceForSubject(m.Subject); (service == People || service == Ballots) && InCluster(nc) {
+	service := serviceForSubject(msg.Subject)
+	failsOverQuickly := service == People || service == Ballots
+	if failsOverQuickly && InCluster(nc) {
 		resendAfter = shortResendInterval
 	}
 
 	return repeat(ctx, resendAfter, isTransient, func(ctx context.Context) (*nats.Msg, error) {
-		return requestOnce(ctx, nc, &nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data}) // the client sets Reply
+		msgCopy := &nats.Msg{Subject: msg.Subject, Header: msg.Header, Data: msg.Data} // attempts can overlap
+		return requestOnce(ctx, nc, msgCopy)
 	})
 }
 
@@ -71,7 +74,8 @@ func repeat[T any](
 		value T
 		err   error
 	}
-	results, returned := make(chan result), make(chan struct{})
+	results := make(chan result)
+	returned := make(chan struct{}) // releases the attempts that finish after repeat has returned
 	defer close(returned)
 
 	runAttempt := func() {
@@ -83,34 +87,34 @@ func repeat[T any](
 	}
 
 	go runAttempt()
-	nextAttempt := time.NewTimer(resendAfter)
-	defer nextAttempt.Stop()
+	resendTimer := time.NewTimer(resendAfter)
+	defer resendTimer.Stop()
 
-	var last result
-	running := 1
-	ctxDone := ctx.Done() // nil once ctx has ended
-	for running > 0 || ctxDone != nil {
+	var lastResult result
+	runningAttempts := 1
+	ctxDone := ctx.Done() // set to nil once ctx has ended; the loop then only waits for the running attempts
+	for runningAttempts > 0 || ctxDone != nil {
 		select {
-		case last = <-results:
-			if last.err == nil || !isTransient(last.err) {
-				return last.value, last.err
+		case lastResult = <-results:
+			if lastResult.err == nil || !isTransient(lastResult.err) {
+				return lastResult.value, lastResult.err
 			}
-			running--
-			nextAttempt.Reset(retryPause)
-		case <-nextAttempt.C:
+			runningAttempts--
+			resendTimer.Reset(retryPause)
+		case <-resendTimer.C:
 			// Do not start an attempt just before the deadline. It would time out, and the caller could no longer be
 			// sure that the request was not executed.
 			deadline, hasDeadline := ctx.Deadline()
 			hasTimeLeft := !hasDeadline || time.Until(deadline) > retryPause
 			if ctx.Err() == nil && hasTimeLeft {
-				running++
+				runningAttempts++
 				go runAttempt()
-				nextAttempt.Reset(resendAfter)
+				resendTimer.Reset(resendAfter)
 			}
 		case <-ctxDone:
 			ctxDone = nil
 		}
 	}
 
-	return last.value, last.err
+	return lastResult.value, lastResult.err
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// Replicas is the name of the entry in the secrets file that holds the number of servers that store each stream.
+// Replicas is a key in the secrets file. Its value is the number of servers that store each stream.
 const Replicas = "replicas"
 
-// RaiseReplicas increases the replica count of all streams to at least replicas, and returns the number of event logs.
-// The streams are in three NATS accounts, each with its own admin user (a Keeper). dial must connect as the user that
-// it is given.
+// RaiseReplicas increases the replica count of all streams to at least replicas. It returns the number of streams under
+// log.>, which are the event logs and the stream of the write probe. The streams are in three NATS accounts, each with
+// its own admin user (a Keeper). dial must connect as the admin user that it is given.
 func RaiseReplicas(
 	ctx context.Context, dial func(adminUser string) (*nats.Conn, error), replicas int,
 ) (logs int, err error) {
@@ -28,13 +28,14 @@ func RaiseReplicas(
 		return 0, err
 	}
 
-	return raise(Keeper, func(js jetstream.JetStream) (streams []string, err error) {
+	listLogs := func(js jetstream.JetStream) (streams []string, err error) {
 		names := js.StreamNames(ctx, jetstream.WithStreamListSubject("log.>"))
 		for name := range names.Name() {
 			streams = append(streams, name)
 		}
 		return streams, names.Err()
-	})
+	}
+	return raise(Keeper, listLogs)
 }
 
 // streamLister returns the names of the streams in one NATS account.
@@ -44,10 +45,10 @@ func fixedList(names ...string) streamLister {
 	return func(jetstream.JetStream) ([]string, error) { return names, nil }
 }
 
-// raiseStreams connects as adminUser, and increases the replica count of each stream that list returns. It returns the
-// number of those streams.
+// raiseStreams connects as adminUser, and increases the replica count of each stream that listStreams returns. It
+// returns the number of those streams.
 func raiseStreams(
-	ctx context.Context, dial func(string) (*nats.Conn, error), adminUser string, list streamLister, replicas int,
+	ctx context.Context, dial func(string) (*nats.Conn, error), adminUser string, listStreams streamLister, replicas int,
 ) (int, error) {
 	nc, err := dial(adminUser)
 	if err != nil {
@@ -59,7 +60,7 @@ func raiseStreams(
 	if err != nil {
 		return 0, fmt.Errorf("bus: open JetStream: %w", err)
 	}
-	names, err := list(js)
+	names, err := listStreams(js)
 	if err != nil {
 		return 0, fmt.Errorf("bus: list streams: %w", err)
 	}
@@ -75,23 +76,23 @@ func raiseStreams(
 
 // raiseStream increases the replica count of one stream to replicas, unless it is already that high or the stream does
 // not exist.
-func raiseStream(ctx context.Context, js jetstream.JetStream, stream string, replicas int) error {
-	s, err := js.Stream(ctx, stream)
+func raiseStream(ctx context.Context, js jetstream.JetStream, name string, replicas int) error {
+	stream, err := js.Stream(ctx, name)
 	if errors.Is(err, jetstream.ErrStreamNotFound) { // its service has not started yet and will create it
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("bus: look up stream %s: %w", stream, err)
+		return fmt.Errorf("bus: look up stream %s: %w", name, err)
 	}
 
-	config := s.CachedInfo().Config
+	config := stream.CachedInfo().Config
 	if config.Replicas >= replicas {
 		return nil
 	}
 
 	config.Replicas = replicas
 	if _, err := js.UpdateStream(ctx, config); err != nil {
-		return fmt.Errorf("bus: raise the replicas of stream %s to %d: %w", stream, replicas, err)
+		return fmt.Errorf("bus: raise the replicas of stream %s to %d: %w", name, replicas, err)
 	}
 
 	return nil

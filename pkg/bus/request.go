@@ -29,8 +29,8 @@ const (
 	// headerTimeout carries the caller's remaining timeout in milliseconds, so that the service can stop working when
 	// the caller gives up.
 	headerTimeout = "Tavolo-Timeout"
-	// headerKnownSequence carries the event log sequence at which the caller cached the response; see
-	// WithKnownSequence.
+	// headerKnownSequence carries the event log sequence of the response that the caller has cached, so that the
+	// service can omit unchanged parts.
 	headerKnownSequence = "Tavolo-Known"
 	// HeaderCalm is the NATS header that marks a change notification as not urgent, so that subscribers may debounce
 	// it. It is set for frequent events such as ballots and raised hands.
@@ -102,7 +102,8 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 
 	msg := nats.NewMsg(subject)
 	msg.Data = data
-	msg.Header.Set(headerTimeout, strconv.FormatInt(max(1, timeout.Milliseconds()), 10))
+	timeoutMillis := max(1, timeout.Milliseconds()) // the service would ignore 0
+	msg.Header.Set(headerTimeout, strconv.FormatInt(timeoutMillis, 10))
 
 	if id := Correlation(ctx); id != "" {
 		msg.Header.Set(headerCorrelation, id)
@@ -122,7 +123,7 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 	}
 
 	if err := proto.Unmarshal(response.Data, resp); err != nil {
-		return fmt.Errorf("%w: decode the response to %s as %s",
+		return fmt.Errorf("%w: the response on subject %s is not a valid %s message",
 			decider.Refuse(CodeInternal, "service", serviceForSubject(subject)),
 			subject, resp.ProtoReflect().Descriptor().Name())
 	}
@@ -132,16 +133,17 @@ func Request(ctx context.Context, nc *nats.Conn, subject string, req, resp proto
 
 // requestOnce sends a request once and returns the response. If the service rejected the request or the bus failed, the
 // error contains a *decider.Refusal.
-func requestOnce(ctx context.Context, nc *nats.Conn, m *nats.Msg) (*nats.Msg, error) {
-	response, err := nc.RequestMsgWithContext(ctx, m)
+func requestOnce(ctx context.Context, nc *nats.Conn, msg *nats.Msg) (*nats.Msg, error) {
+	response, err := nc.RequestMsgWithContext(ctx, msg)
 	if errors.Is(err, nats.ErrMaxPayload) {
 		const kiB = 1 << 10
-		sizeKiB := (m.Size() + kiB - 1) / kiB // rounded up
-		return nil, fmt.Errorf("%w: %w", decider.Refuse(CodeTooLarge, "service", serviceForSubject(m.Subject),
-			"size", strconv.Itoa(sizeKiB), "most", strconv.Itoa(MaxPayload/kiB)), err)
+		sizeKiB := (msg.Size() + kiB - 1) / kiB // rounded up
+		tooLarge := decider.Refuse(CodeTooLarge, "service", serviceForSubject(msg.Subject),
+			"size", strconv.Itoa(sizeKiB), "most", strconv.Itoa(MaxPayload/kiB))
+		return nil, fmt.Errorf("%w: send request: %w", tooLarge, err)
 	}
 	if err != nil {
-		return nil, requestError(m.Subject, err)
+		return nil, requestError(msg.Subject, err)
 	}
 	if code := response.Header.Get(micro.ErrorCodeHeader); code != "" {
 		return nil, readRefusal(code, response.Header)
@@ -159,28 +161,29 @@ func requestError(subject string, err error) error {
 		code = CodeUnavailable // nothing was sent
 	}
 
-	return fmt.Errorf("%w: %w", decider.Refuse(code, "service", serviceForSubject(subject)), err)
+	refusal := decider.Refuse(code, "service", serviceForSubject(subject))
+	return fmt.Errorf("%w: the request got no response: %w", refusal, err)
 }
 
-// writeRefusal encodes a refusal's code and arguments in the headers of a response. The micro framework also requires a
-// description, for which it uses the code again.
-func writeRefusal(h nats.Header, r *decider.Refusal) {
-	h.Set(micro.ErrorCodeHeader, r.Code)
-	h.Set(micro.ErrorHeader, r.Code)
-	if len(r.Args) > 0 {
-		args, _ := json.Marshal(r.Args) // a map of strings always marshals
-		h.Set(headerArgs, string(args))
+// writeRefusal stores a refusal (an error code with arguments) in the headers of a response. The NATS micro framework
+// also requires an error description, so the code is repeated there.
+func writeRefusal(header nats.Header, refusal *decider.Refusal) {
+	header.Set(micro.ErrorCodeHeader, refusal.Code)
+	header.Set(micro.ErrorHeader, refusal.Code)
+	if len(refusal.Args) > 0 {
+		args, _ := json.Marshal(refusal.Args) // a map of strings always marshals
+		header.Set(headerArgs, string(args))
 	}
 }
 
-// readRefusal decodes the headers that writeRefusal wrote. If the arguments are not valid JSON, it returns only the
-// code.
-func readRefusal(code string, h nats.Header) *decider.Refusal {
-	r := &decider.Refusal{Code: code}
-	if args := h.Get(headerArgs); args != "" {
-		if json.Unmarshal([]byte(args), &r.Args) != nil {
-			r.Args = nil
+// readRefusal rebuilds a refusal (an error code with arguments) from the headers of a response. If the arguments are
+// not valid JSON, the refusal has only the code.
+func readRefusal(code string, header nats.Header) *decider.Refusal {
+	refusal := &decider.Refusal{Code: code}
+	if argsJSON := header.Get(headerArgs); argsJSON != "" {
+		if err := json.Unmarshal([]byte(argsJSON), &refusal.Args); err != nil {
+			refusal.Args = nil
 		}
 	}
-	return r
+	return refusal
 }

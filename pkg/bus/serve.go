@@ -83,23 +83,23 @@ func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (s
 		nc: nc, name: name, semaphore: make(chan struct{}, Concurrency), checkLeadership: leadershipCheckFor(nc),
 	}
 	if s.micro, err = micro.AddService(nc, micro.Config{Name: name, Version: version, QueueGroup: name}); err != nil {
-		return nil, fmt.Errorf("bus: serve %s: %w", name, err)
+		return nil, fmt.Errorf("bus: register service %s: %w", name, err)
 	}
 
 	for _, subject := range slices.Sorted(maps.Keys(endpoints)) {
 		handler := endpoints[subject]
-		start := micro.HandlerFunc(func(request micro.Request) { s.startRequest(request, handler) })
-		err := s.micro.AddEndpoint(endpointName(subject), start,
+		onRequest := micro.HandlerFunc(func(request micro.Request) { s.startRequest(request, handler) })
+		err := s.micro.AddEndpoint(endpointName(subject), onRequest,
 			micro.WithEndpointSubject(subject), micro.WithEndpointPendingLimits(maxPendingMessages, maxPendingBytes))
 		if err != nil {
 			_ = s.micro.Stop()
-			return nil, fmt.Errorf("bus: serve %s on %s: %w", name, subject, err)
+			return nil, fmt.Errorf("bus: subscribe service %s to subject %s: %w", name, subject, err)
 		}
 	}
 
 	if err := nc.Flush(); err != nil { // returns when the server has registered the subscriptions
 		_ = s.micro.Stop()
-		return nil, fmt.Errorf("bus: serve %s: %w", name, err)
+		return nil, fmt.Errorf("bus: confirm the subscriptions of service %s: %w", name, err)
 	}
 
 	return s.stop, nil
@@ -113,7 +113,7 @@ func endpointName(subject string) string {
 // dispatcher runs the requests of one service concurrently and sends their responses.
 type dispatcher struct {
 	nc              *nats.Conn
-	name            string
+	name            string // of the service
 	micro           micro.Service
 	semaphore       chan struct{} // holds one token for each running request
 	checkLeadership func() error  // the check registered with Guard, or nil
@@ -123,28 +123,30 @@ type dispatcher struct {
 	running  sync.WaitGroup
 }
 
-// startRequest handles a request in a new goroutine. It blocks while Concurrency requests are running, which keeps the
-// endpoint's further requests in the framework's queue.
-func (s *dispatcher) startRequest(r micro.Request, handler Handler) {
-	if !isInbox(r.Reply()) {
-		slog.Warn("bus: dropped a request whose reply subject is not an inbox", "service", s.name, "subject", r.Subject())
+// startRequest handles a request in a new goroutine. It blocks while the maximum number of requests is running, so that
+// further requests wait in the queue of the NATS micro framework.
+func (s *dispatcher) startRequest(request micro.Request, handler Handler) {
+	if !isInbox(request.Reply()) { // the caller could otherwise make this service publish on a forbidden subject
+		slog.Warn("bus: dropped a request whose reply subject is not an inbox",
+			"service", s.name, "subject", request.Subject())
 		return
 	}
 
 	s.semaphore <- struct{}{}
-	if !s.registerRequest() {
+	if !s.registerRequest() { // the service is stopping
 		<-s.semaphore
-		s.respond(r, nil, decider.Refuse(CodeUnavailable, "service", s.name))
+		s.respond(request, nil, decider.Refuse(CodeUnavailable, "service", s.name))
 		return
 	}
 
 	go func() {
 		defer s.releaseRequest()
-		data, err := s.handle(parseMetadata(r), r.Data(), handler)
-		s.respond(r, data, err)
+		response, err := s.handle(parseMetadata(request), request.Data(), handler)
+		s.respond(request, response, err)
 	}()
 }
 
+// releaseRequest counts a request as finished, which lets the next request start.
 func (s *dispatcher) releaseRequest() {
 	<-s.semaphore
 	s.running.Done()
@@ -172,11 +174,14 @@ type metadata struct {
 // RequestTimeout.
 func parseMetadata(r micro.Request) metadata {
 	meta := metadata{subject: r.Subject(), correlation: r.Headers().Get(headerCorrelation), timeout: RequestTimeout}
-	if known := r.Headers().Get(headerKnownSequence); known != "" {
-		meta.knownSequence, _ = strconv.ParseUint(known, 10, 64) // 0 if it is not a number
+	if cachedSeq := r.Headers().Get(headerKnownSequence); cachedSeq != "" { // the caller has a cached response
+		meta.knownSequence, _ = strconv.ParseUint(cachedSeq, 10, 64) // 0 if it is not a number
 	}
-	if ms, err := strconv.ParseInt(r.Headers().Get(headerTimeout), 10, 32); err == nil && ms > 0 {
-		meta.timeout = min(time.Duration(ms)*time.Millisecond, AnswerWithin)
+
+	timeoutMillis, err := strconv.ParseInt(r.Headers().Get(headerTimeout), 10, 32)
+	if err == nil && timeoutMillis > 0 {
+		const maxTimeout = AnswerWithin // the NATS server drops later responses
+		meta.timeout = min(time.Duration(timeoutMillis)*time.Millisecond, maxTimeout)
 	}
 
 	return meta
@@ -203,28 +208,29 @@ func (c requestContext) Value(key any) any {
 	return c.Context.Value(key)
 }
 
-// handle runs handler with the caller's timeout. It logs panics and unexpected errors, and replaces them with
-// CodeInternal or CodeTimeout, so the returned error is always nil or a refusal.
-func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (data []byte, err error) {
+// handle runs handler with the caller's timeout. The returned error is nil or a *decider.Refusal, an error with a code
+// that the caller may see. handle replaces panics and other errors with CodeInternal or CodeTimeout, and logs those
+// that are unexpected.
+func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (response []byte, err error) {
 	timeoutCtx, cancel := context.WithTimeout(context.Background(), meta.timeout)
 	defer cancel()
 
 	ctx := requestContext{timeoutCtx, meta}
 	defer func() {
-		if p := recover(); p != nil {
+		if panicValue := recover(); panicValue != nil {
 			// The panic's text may quote the request, so the log contains only its type and the stack.
 			slog.Error("bus: handler panicked", "service", s.name, "subject", meta.subject, "correlation", meta.correlation,
-				"panic", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))
-			data, err = nil, decider.Refuse(CodeInternal, "service", s.name)
+				"panic", fmt.Sprintf("%T", panicValue), "stack", string(debug.Stack()))
+			response, err = nil, decider.Refuse(CodeInternal, "service", s.name)
 		}
 	}()
 
-	data, err = s.runIfLeader(func() ([]byte, error) { return handler(ctx, request) })
+	response, err = s.runIfLeader(func() ([]byte, error) { return handler(ctx, request) })
 
 	var refusal *decider.Refusal
 	switch {
 	case err == nil || errors.As(err, &refusal):
-		return data, err
+		return response, err
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, decider.Refuse(CodeTimeout, "service", s.name)
 	case timeoutCtx.Err() != nil: // the timeout can surface as another error, such as a closed transaction
@@ -238,26 +244,26 @@ func (s *dispatcher) handle(meta metadata, request []byte, handler Handler) (dat
 	}
 }
 
-// respond publishes data, or the refusal in err, as the response to r. It does not use r.Respond, which must not be
-// called after the framework's callback has returned.
-func (s *dispatcher) respond(r micro.Request, data []byte, err error) {
-	m := nats.NewMsg(r.Reply())
-	m.Data = data
+// respond publishes the response to a request: the error code if err contains a *decider.Refusal, and otherwise data.
+// It does not use request.Respond, which must not be called after the framework's callback has returned.
+func (s *dispatcher) respond(request micro.Request, data []byte, err error) {
+	response := nats.NewMsg(request.Reply())
+	response.Data = data
 
 	if refusal, ok := errors.AsType[*decider.Refusal](err); ok {
-		m.Data = nil
-		writeRefusal(m.Header, refusal)
+		response.Data = nil
+		writeRefusal(response.Header, refusal)
 	}
 
-	err = s.nc.PublishMsg(m)
-	if errors.Is(err, nats.ErrMaxPayload) {
-		m.Data = nil
-		writeRefusal(m.Header, decider.Refuse(CodeInternal, "service", s.name))
-		err = s.nc.PublishMsg(m)
+	err = s.nc.PublishMsg(response)
+	if errors.Is(err, nats.ErrMaxPayload) { // the data is too large, so send an error instead
+		response.Data = nil
+		writeRefusal(response.Header, decider.Refuse(CodeInternal, "service", s.name))
+		err = s.nc.PublishMsg(response)
 	}
 
 	if err != nil {
-		slog.Error("bus: failed to send response", "service", s.name, "subject", r.Subject(), "error", err)
+		slog.Error("bus: failed to send response", "service", s.name, "subject", request.Subject(), "error", err)
 	}
 }
 
@@ -275,14 +281,14 @@ func (s *dispatcher) stop() {
 	_ = s.nc.Flush() // waits until the server has the last responses; fails only on a closed connection
 }
 
-// isInbox reports whether a reply subject is the inbox of a known service. It also accepts the prefix "_R_.", which the
-// server substitutes for the inbox when a request crosses accounts.
+// isInbox reports whether a reply subject is the inbox of a known service, that is _INBOX_<service>.<id>. It also
+// accepts the prefix "_R_.", which the server substitutes for the inbox when a request crosses NATS accounts.
 func isInbox(reply string) bool {
 	if strings.HasPrefix(reply, "_R_.") {
 		return true
 	}
-	rest, hasInboxPrefix := strings.CutPrefix(reply, inboxPrefix(""))
-	service, _, hasToken := strings.Cut(rest, ".")
-	_, isUser := grants[service]
-	return hasInboxPrefix && hasToken && isUser
+	serviceAndID, hasInboxPrefix := strings.CutPrefix(reply, inboxPrefix(""))
+	service, _, hasID := strings.Cut(serviceAndID, ".")
+	_, isKnownService := grants[service] // every service has an entry in this table of permissions
+	return hasInboxPrefix && hasID && isKnownService
 }

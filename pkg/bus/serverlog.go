@@ -15,12 +15,12 @@ type serverLog struct {
 }
 
 const (
-	// plaintextWarning is the start of a server warning that is not logged. It does not apply, because the passwords
-	// are random, valid for one run, and never leave the process.
+	// plaintextWarning is the start of a NATS server warning that Tavolo suppresses. Plaintext passwords are harmless
+	// here, because they are random, valid for one run, and never leave the process.
 	plaintextWarning = "Plaintext passwords detected"
 	// diskWriteErrorText appears in every log line with which nats-server 2.15 reports a failed disk write. The first
-	// letter is omitted to match both "Critical" and "critical". The server does not respond to the publisher in that
-	// case, so the log line is the only sign.
+	// letter is omitted to match both "Critical" and "critical". The log line is the only sign of the failure, because
+	// the server sends the publisher no response.
 	diskWriteErrorText = "ritical write error"
 	// jetStreamDisabledText appears in the log lines with which the server reports that it has stopped storing
 	// messages.
@@ -39,14 +39,14 @@ func (l *serverLog) Warnf(format string, args ...any) {
 		sendFirst(l.writeErrors, line)
 	}
 	if !strings.HasPrefix(format, plaintextWarning) {
-		slog.Warn("nats-server", "line", line)
+		slog.Warn("bus: warning from the embedded NATS server", "line", line)
 	}
 }
 
 // Errorf logs an error of the NATS server. If it is about a failed disk write, it also sends it to l.writeErrors.
 func (l *serverLog) Errorf(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
-	slog.Error("nats-server", "line", line)
+	slog.Error("bus: error from the embedded NATS server", "line", line)
 	if strings.Contains(line, diskWriteErrorText) {
 		sendFirst(l.writeErrors, line)
 	}
@@ -54,7 +54,7 @@ func (l *serverLog) Errorf(format string, args ...any) {
 
 func (l *serverLog) Fatalf(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
-	slog.Error("nats-server", "line", line)
+	slog.Error("bus: fatal error from the embedded NATS server", "line", line)
 	sendFirst(l.startErrors, line)
 }
 

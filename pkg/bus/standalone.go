@@ -18,23 +18,26 @@ func RunServer(ctx context.Context, configFile, storeDir string) error {
 	if err != nil {
 		return fmt.Errorf("bus: read configuration: %w", err)
 	}
-	opts.StoreDir, opts.NoSigs, opts.Logtime = storeDir, true, true
+	opts.StoreDir = storeDir
+	opts.NoSigs = true // the program handles signals itself
+	opts.Logtime = true
 
-	lock, err := natsfiles.Lock(storeDir, false)
+	const allowInMemoryFS = false
+	lock, err := natsfiles.Lock(storeDir, allowInMemoryFS)
 	if err != nil {
 		return err
 	}
 	defer filelock.Release(lock)
 
-	standalone, err := server.NewServer(opts)
+	natsServer, err := server.NewServer(opts)
 	if err != nil {
-		return fmt.Errorf("%w: %w", decider.Refuse("bus/not-started"), err)
+		return fmt.Errorf("%w: create NATS server: %w", decider.Refuse("bus/not-started"), err)
 	}
-	standalone.ConfigureLogger()
-	standalone.Start()
+	natsServer.ConfigureLogger()
+	natsServer.Start()
 
-	stop := context.AfterFunc(ctx, standalone.Shutdown)
+	stop := context.AfterFunc(ctx, natsServer.Shutdown)
 	defer stop()
-	standalone.WaitForShutdown()
+	natsServer.WaitForShutdown()
 	return nil
 }
