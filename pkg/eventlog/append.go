@@ -18,23 +18,23 @@ import (
 
 // This file appends a commit. If the server does not clearly acknowledge the commit, the code reads the log to find out
 // whether it was stored. The server checks that the last message on the aggregate's subject has the expected sequence
-// (`after`). This optimistic concurrency check, called the guard here, also makes retries safe, because the server
+// (`after`). This optimistic concurrency check also makes retries safe, because the server
 // cannot store the same commit twice.
 
 // Error codes of the server that Append interprets.
 const (
-	errWrongLast          = 10071 // the aggregate's last commit is not the expected one
-	errWrongLastInProcess = 10164 // cluster: another commit of the aggregate is in progress
-	errDuplicateInProcess = 10158 // cluster: a commit with this id is in progress
-	errBatchDuplicate     = 10201 // a batch contains a commit id that the server remembers
-	errTooManyRequests    = 10167 // the stream's queue is full; nothing was stored
-	errTooManyBatches     = 10210 // too many batches are in progress; nothing was stored
-	errBatchIncomplete    = 10176 // a message of a batch was lost; nothing was stored
-	errNotLeader          = 10009 // cluster: an election is in progress
-	errNotAvailable       = 10008 // cluster: JetStream is unavailable during an election
-	errNoResources        = 10023 // the server's storage limit is reached
-	errAccountFull        = 10002 // the account's storage limit is reached
-	errStorageFull        = 10047 // the storage limit does not allow a new stream
+	errCodeWrongLastSeq        = 10071 // the aggregate's last commit is not the expected one
+	errCodeAggregateBusy       = 10164 // cluster: another commit of the aggregate is in progress
+	errCodeDuplicateInProgress = 10158 // cluster: a commit with this id is in progress
+	errCodeBatchDuplicate      = 10201 // a batch contains a commit id that the server has recently stored
+	errCodeQueueFull           = 10167 // the stream's queue is full; nothing was stored
+	errCodeTooManyBatches      = 10210 // too many batches are in progress; nothing was stored
+	errCodeBatchIncomplete     = 10176 // a message of a batch was lost; nothing was stored
+	errCodeNotLeader           = 10009 // cluster: an election is in progress
+	errCodeNotAvailable        = 10008 // cluster: JetStream is unavailable during an election
+	errCodeServerFull          = 10023 // the server's storage limit is reached
+	errCodeAccountFull         = 10002 // the account's storage limit is reached
+	errCodeNoSpaceForStream    = 10047 // the storage limit does not allow a new stream
 )
 
 // encodedCommit is a validated commit that is ready to be published.
@@ -47,10 +47,10 @@ type encodedCommit struct {
 	expectedLastSeq uint64
 }
 
-// prepareCommit validates and encodes a commit for publishing. after is the expected sequence of the aggregate's last
-// commit.
-func (l *Log) prepareCommit(workspace string, commit *eventv1.Commit, after uint64) (*encodedCommit, error) {
-	if !isValidName(workspace, maxWorkspaceLength, "") {
+// prepareCommit validates and encodes a commit for publishing. expectedLastSeq is the sequence that the aggregate's
+// last commit must have.
+func (l *Log) prepareCommit(workspace string, commit *eventv1.Commit, expectedLastSeq uint64) (*encodedCommit, error) {
+	if !isValidWorkspace(workspace) {
 		return nil, malformedError("workspace")
 	}
 
@@ -59,17 +59,21 @@ func (l *Log) prepareCommit(workspace string, commit *eventv1.Commit, after uint
 		return nil, err
 	}
 
+	subject := aggregateSubject(workspace, commit.GetAggregate(), commit.GetAggregateId())
 	return &encodedCommit{
-		workspace: workspace, subject: aggregateSubject(workspace, commit.GetAggregate(), commit.GetAggregateId()),
-		id: commit.GetId(), eventTypes: eventTypes(commit), data: data, expectedLastSeq: after,
+		workspace: workspace, subject: subject,
+		id: commit.GetId(), eventTypes: eventTypes(commit), data: data, expectedLastSeq: expectedLastSeq,
 	}, nil
 }
 
-// checkFirstVersion returns an error unless the commit has version 1 exactly when it starts a new aggregate, which is
-// when after is 0.
-func checkFirstVersion(commit *eventv1.Commit, after uint64) error {
-	if isNewAggregate := after == 0; isNewAggregate != (commit.GetVersion() == 1) {
-		return fmt.Errorf("%w: only the first commit of an aggregate has version 1", malformedError("version"))
+// checkFirstVersion checks that a commit that starts a new aggregate has version 1, and that any other commit does not.
+// lastSeq is the sequence of the aggregate's last commit, or 0 for a new aggregate.
+func checkFirstVersion(commit *eventv1.Commit, lastSeq uint64) error {
+	isNewAggregate := lastSeq == 0
+	isVersionOne := commit.GetVersion() == 1
+	if isNewAggregate != isVersionOne {
+		return fmt.Errorf("%w: an aggregate's first commit must have version 1, and later commits must not",
+			malformedError("version"))
 	}
 	return nil
 }
@@ -139,91 +143,103 @@ func (l *Log) retryUntilCertain(
 
 // appendRetry is the state of the attempts to append one commit.
 type appendRetry struct {
-	log            *Log
-	commit         *encodedCommit
-	deadline       time.Time
-	pause          time.Duration
-	mayBeStored    bool // a message was sent and not acknowledged
-	serverResponds bool // the server answered the last read of the log
+	log               *Log
+	commit            *encodedCommit
+	deadline          time.Time     // no attempt starts after this time
+	pause             time.Duration // before the next attempt
+	mayBeStored       bool          // a message was sent and not acknowledged
+	lastReadSucceeded bool          // the server answered the last read of the log
 }
 
-// errDuplicate is returned with the sequence of a stored commit that has the same id. The server compares only ids.
-var errDuplicate = errors.New("eventlog: duplicate commit id")
+// errDuplicateID means that the server already has a commit with the same id. That commit's sequence is returned with
+// the error. The contents may differ, because the server compares only ids.
+var errDuplicateID = errors.New("eventlog: duplicate commit id")
 
 // errNotSent means that a commit was never sent to the server, so it is certainly not stored.
-var errNotSent = errors.New("eventlog: not sent")
+var errNotSent = errors.New("eventlog: the commit was not sent")
 
-// attemptResult is the result of one attempt to append. Unless it is final, err is the reason to retry.
+// attemptResult is the result of one attempt to append a commit. If isFinal is false, err is the reason to retry.
 type attemptResult struct {
 	seq     uint64
 	err     error
 	isFinal bool
 }
 
-func succeedAt(seq uint64) attemptResult { return attemptResult{seq: seq, isFinal: true} }
-func failWith(err error) attemptResult   { return attemptResult{err: err, isFinal: true} }
-func retryFor(err error) attemptResult   { return attemptResult{err: err} }
+func storedAtSeq(seq uint64) attemptResult     { return attemptResult{seq: seq, isFinal: true} }
+func finalFailure(err error) attemptResult     { return attemptResult{err: err, isFinal: true} }
+func retryableFailure(err error) attemptResult { return attemptResult{err: err} }
 
 // classifyResult decides whether an attempt to append succeeded, failed permanently, or should be retried. It reads the
 // log if the error alone does not tell.
 func (r *appendRetry) classifyResult(ctx context.Context, seq uint64, err error) attemptResult {
 	if err == nil {
-		return succeedAt(seq)
+		return storedAtSeq(seq)
 	}
 
 	var apiErr *jetstream.APIError
 	switch {
-	case errors.Is(err, errDuplicate):
+	case errors.Is(err, errDuplicateID):
 		return r.resolveDuplicate(ctx, seq)
 	case errors.As(err, &apiErr):
 		switch int(apiErr.ErrorCode) {
-		case errWrongLast, errBatchDuplicate:
-			return r.checkIfStored(ctx, err, true)
-		case errWrongLastInProcess, errDuplicateInProcess:
-			return r.checkIfStored(ctx, err, false)
-		case errTooManyRequests, errTooManyBatches, errBatchIncomplete, errNotLeader, errNotAvailable:
-			return retryFor(err)
-		case errNoResources, errAccountFull, errStorageFull:
-			return failWith(storageFullError(err))
+		case errCodeWrongLastSeq, errCodeBatchDuplicate:
+			return r.checkIfStored(ctx, err, conflictIfAbsent)
+		case errCodeAggregateBusy, errCodeDuplicateInProgress:
+			return r.checkIfStored(ctx, err, retryIfAbsent)
+		case errCodeQueueFull, errCodeTooManyBatches, errCodeBatchIncomplete, errCodeNotLeader, errCodeNotAvailable:
+			return retryableFailure(err)
+		case errCodeServerFull, errCodeAccountFull, errCodeNoSpaceForStream:
+			return finalFailure(storageFullError(err))
 		}
 
-		return failWith(storageError(err, "nats-"+strconv.Itoa(int(apiErr.ErrorCode))))
+		return finalFailure(storageError(err, "nats-"+strconv.Itoa(int(apiErr.ErrorCode))))
 	case errors.Is(err, jetstream.ErrNoStreamResponse), errors.Is(err, nats.ErrNoResponders):
 		return r.resolveNoStream(ctx, err)
 	case errors.Is(err, errNotSent):
-		return retryFor(err)
+		return retryableFailure(err)
 	default: // no acknowledgement: the commit may be stored
 		r.mayBeStored = true
-		return r.checkIfStored(ctx, err, false)
+		return r.checkIfStored(ctx, err, retryIfAbsent)
 	}
 }
 
-// checkIfStored reads the log to find out whether an unacknowledged or rejected commit was stored after all. If the
-// aggregate has no newer message, the result is a retry, or a conflict if conflictIfAbsent is set.
-func (r *appendRetry) checkIfStored(ctx context.Context, cause error, conflictIfAbsent bool) attemptResult {
+// absencePolicy says how checkIfStored treats a commit that turns out not to be in the log.
+type absencePolicy int
+
+const (
+	retryIfAbsent    absencePolicy = iota // send the commit again
+	conflictIfAbsent                      // fail with CodeConflict
+)
+
+// checkIfStored reads the log to find out whether an unacknowledged or rejected commit was stored after all. cause is
+// the error of the attempt. If the aggregate has no new message, policy decides between a retry and a conflict.
+func (r *appendRetry) checkIfStored(ctx context.Context, cause error, policy absencePolicy) attemptResult {
 	if ctx.Err() != nil {
-		return retryFor(cause)
+		return retryableFailure(cause)
 	}
 
+	// If the commit was stored, it directly follows the aggregate's last known commit.
 	next, err := r.log.nextAggregateMessage(ctx, r.commit)
-	r.serverResponds = err == nil
+	r.lastReadSucceeded = err == nil
 	switch {
-	case err != nil, next == nil && !conflictIfAbsent:
-		return retryFor(cause)
-	case next == nil, next.id() != r.commit.id: // the commit could only be the aggregate's next message
-		return failWith(r.commit.conflictError())
+	case err != nil:
+		return retryableFailure(cause)
+	case next == nil && policy == retryIfAbsent:
+		return retryableFailure(cause)
+	case next == nil || next.id() != r.commit.id: // the aggregate is not in the state that the commit expects
+		return finalFailure(r.commit.conflictError())
 	}
 
 	return r.acceptIfEqual(next)
 }
 
-// resolveDuplicate handles the server's report that the message at seq has the same commit id. It reads that message to
-// see whether it is the same commit.
+// resolveDuplicate handles the server's report that the message at seq already has the id of r.commit. It reads that
+// message. The append succeeds if the contents are equal too, and is retried if the message cannot be read.
 func (r *appendRetry) resolveDuplicate(ctx context.Context, seq uint64) attemptResult {
 	stored, err := r.log.messageAt(ctx, r.commit.workspace, seq)
-	r.serverResponds = err == nil
+	r.lastReadSucceeded = err == nil
 	if err != nil || stored == nil {
-		return retryFor(errDuplicate)
+		return retryableFailure(errDuplicateID)
 	}
 	return r.acceptIfEqual(stored)
 }
@@ -232,13 +248,13 @@ func (r *appendRetry) resolveDuplicate(ctx context.Context, seq uint64) attemptR
 // Otherwise the commit id was reused, and the append fails.
 func (r *appendRetry) acceptIfEqual(stored *storedMessage) attemptResult {
 	if stored.equals(r.commit) {
-		return succeedAt(stored.Seq)
+		return storedAtSeq(stored.Seq)
 	}
-	return failWith(idReusedError(stored.Seq))
+	return finalFailure(idReusedError(stored.Seq))
 }
 
 func idReusedError(seq uint64) error {
-	return fmt.Errorf("%w: another commit has this command's id; load the aggregate again",
+	return fmt.Errorf("%w: the log already has a different commit with this id; load the aggregate again",
 		decider.Refuse(CodeIDReused, "sequence", strconv.FormatUint(seq, 10)))
 }
 
@@ -246,14 +262,16 @@ func idReusedError(seq uint64) error {
 // asks for a retry.
 func (r *appendRetry) resolveNoStream(ctx context.Context, cause error) attemptResult {
 	if _, err := r.log.Last(ctx, r.commit.workspace); decider.CodeOf(err) == CodeNoWorkspace {
-		return failWith(err)
+		return finalFailure(err)
 	}
-	return retryFor(cause)
+	return retryableFailure(cause)
 }
 
-// wait pauses before the next attempt. It returns false when no time is left.
+// wait pauses before the next attempt, and doubles the pause up to a limit. It returns false if no attempt should
+// follow, because the deadline would pass, the connection is closed or ctx has ended.
 func (r *appendRetry) wait(ctx context.Context) bool {
-	if time.Now().Add(r.pause).After(r.deadline) || r.log.nc.IsClosed() {
+	nextAttemptAt := time.Now().Add(r.pause)
+	if nextAttemptAt.After(r.deadline) || r.log.nc.IsClosed() {
 		return false
 	}
 
@@ -276,16 +294,16 @@ func (r *appendRetry) wait(ctx context.Context) bool {
 func (r *appendRetry) giveUp(ctx context.Context, err error) error {
 	apiErr, _ := errors.AsType[*jetstream.APIError](err)
 	switch {
-	case r.mayBeStored && r.serverResponds:
+	case r.mayBeStored && r.lastReadSucceeded: // the server answers reads but not writes, so its disk is failing
 		return storageError(err, "no-acknowledgement")
 	case r.mayBeStored:
 		return fmt.Errorf("%w: the commit may or may not be stored; it is safe to append it again: %w",
 			decider.Refuse(CodeUnknownOutcome, "workspace", r.commit.workspace), err)
 	case ctx.Err() != nil:
 		return ctx.Err() // nothing was sent, or the server rejected every attempt
-	case apiErr != nil && apiErr.ErrorCode == errWrongLastInProcess:
+	case apiErr != nil && apiErr.ErrorCode == errCodeAggregateBusy: // another commit of the aggregate is in progress
 		return r.commit.conflictError()
-	case apiErr != nil && apiErr.ErrorCode == errBatchIncomplete:
+	case apiErr != nil && apiErr.ErrorCode == errCodeBatchIncomplete: // the server lost a message of an atomic batch
 		return storageError(err, "batch-not-staged")
 	default:
 		return fmt.Errorf("%w: nothing was stored; try again later: %w",

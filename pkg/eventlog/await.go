@@ -16,9 +16,9 @@ const (
 	// electionTimeout is the longest that AwaitStreams waits. It allows for two JetStream elections, which take 4 to 9
 	// seconds each.
 	electionTimeout = 20 * time.Second
-	// streamTimeout limits one request to a stream that may have no leader.
-	streamTimeout = 300 * time.Millisecond
-	streamPause   = 50 * time.Millisecond // pause before retrying a request to such a stream
+	// streamRequestTimeout limits one request to a stream that may have no leader.
+	streamRequestTimeout = 300 * time.Millisecond
+	streamRetryPause     = 50 * time.Millisecond // pause before asking an unresponsive stream again
 )
 
 // AwaitStreams waits until all event logs and the given other streams respond, or until electionTimeout passes. Call it
@@ -38,9 +38,7 @@ func AwaitStreams(ctx context.Context, logConn *nats.Conn, connByStream map[stri
 			continue
 		}
 		if js, err := jetstream.New(nc); err == nil {
-			wg.Go(func() {
-				retryUntilAnswered(ctx, func(ctx context.Context) error { _, err := js.Stream(ctx, stream); return err })
-			})
+			wg.Go(func() { awaitStream(ctx, js, stream) })
 		}
 	}
 
@@ -48,12 +46,30 @@ func AwaitStreams(ctx context.Context, logConn *nats.Conn, connByStream map[stri
 		return
 	}
 	if log, err := New(logConn); err == nil {
-		wg.Go(func() {
-			var workspaces []string
-			retryUntilAnswered(ctx, func(ctx context.Context) (err error) { workspaces, err = log.Workspaces(ctx); return err })
-			for _, ws := range workspaces {
-				retryUntilAnswered(ctx, func(ctx context.Context) error { _, err := log.Last(ctx, ws); return err })
-			}
+		wg.Go(func() { log.awaitAllLogs(ctx) })
+	}
+}
+
+// awaitStream waits until the named stream responds or ctx ends.
+func awaitStream(ctx context.Context, js jetstream.JetStream, name string) {
+	retryUntilAnswered(ctx, func(ctx context.Context) error {
+		_, err := js.Stream(ctx, name)
+		return err
+	})
+}
+
+// awaitAllLogs waits until the event log of every workspace responds or ctx ends.
+func (l *Log) awaitAllLogs(ctx context.Context) {
+	var workspaces []string
+	retryUntilAnswered(ctx, func(ctx context.Context) (err error) {
+		workspaces, err = l.Workspaces(ctx)
+		return err
+	})
+
+	for _, workspace := range workspaces {
+		retryUntilAnswered(ctx, func(ctx context.Context) error {
+			_, err := l.Last(ctx, workspace)
+			return err
 		})
 	}
 }
@@ -61,14 +77,15 @@ func AwaitStreams(ctx context.Context, logConn *nats.Conn, connByStream map[stri
 // retryUntilAnswered repeats a request until its stream responds or ctx ends.
 func retryUntilAnswered(ctx context.Context, request func(context.Context) error) {
 	for ctx.Err() == nil {
-		requestCtx, cancel := context.WithTimeout(ctx, streamTimeout)
+		requestCtx, cancel := context.WithTimeout(ctx, streamRequestTimeout)
 		err := request(requestCtx)
 		cancel()
 
-		// A missing or damaged stream has also responded. The service that uses it will create it or report the damage.
+		// "Not found" and "the log has a gap" (CodeHole) are answers too. The service that uses the stream will create
+		// it or report the gap.
 		if err == nil || errors.Is(err, jetstream.ErrStreamNotFound) || decider.CodeOf(err) == CodeHole {
 			return
 		}
-		time.Sleep(streamPause)
+		time.Sleep(streamRetryPause)
 	}
 }

@@ -21,22 +21,22 @@ import (
 // is on disk, so after a crash the server completes it at the next start.
 
 const (
-	// largeBatch is the number of commits above which a batch gets a longer timeout.
-	largeBatch = 128
+	// largeBatchCommits is the number of commits above which a batch gets a longer timeout.
+	largeBatchCommits = 128
 
 	headerBatchID     = "Nats-Batch-Id"
 	headerBatchSeq    = "Nats-Batch-Sequence"
 	headerBatchCommit = "Nats-Batch-Commit"
-	// stageBytes is the number of bytes of a batch that are sent before waiting for the server to stage them. The
-	// server drops messages once its staging queue holds 128 MiB.
-	stageBytes = 4 << 20
+	// maxUnstagedBytes is how many bytes of an atomic batch are sent before waiting for the server to stage them (write
+	// them to temporary storage). The server drops messages once 128 MiB are waiting to be staged.
+	maxUnstagedBytes = 4 << 20
 )
 
 // Pending is a commit that is waiting to be appended.
 type Pending struct {
 	Commit *eventv1.Commit
-	// After is the sequence of the aggregate's last commit, or 0 for a new aggregate; see Append. AppendAll uses it
-	// only for the first commit of each aggregate.
+	// After is the sequence of the last commit of the same aggregate that the caller has seen, or 0 for a new
+	// aggregate. AppendAll uses it only for the first commit of each aggregate.
 	After uint64
 }
 
@@ -48,40 +48,40 @@ type batchItem struct {
 	checksLastSeq bool
 }
 
-// AppendAll appends many commits in order, as an import needs. Up to 1,000 commits form one atomic batch, which is
-// stored completely or not at all. More commits are split into several batches; if one fails, the earlier batches
-// remain. last is the sequence of the last commit that was stored, or 0 if none was.
+// AppendAll appends many commits in order, for example for an import. Up to 1,000 commits form one atomic batch, which
+// is stored completely or not at all. More commits are split into several batches; if one fails, the earlier batches
+// remain. lastSeq is the sequence of the last commit that was stored, or 0 if none was.
 //
 // The commits of each aggregate must have consecutive versions (CodeVersionGap), and all ids must be distinct
-// (CodeMalformed). The other errors are those of Append, and repeating a call is equally safe.
-func (l *Log) AppendAll(ctx context.Context, workspace string, batch []Pending) (last uint64, err error) {
-	items, err := l.prepareAll(workspace, batch)
+// (CodeMalformed). The other errors are those of Append. As with Append, it is safe to repeat a call.
+func (l *Log) AppendAll(ctx context.Context, workspace string, commits []Pending) (lastSeq uint64, err error) {
+	items, err := l.prepareBatchItems(workspace, commits)
 	if err != nil {
 		return 0, err
 	}
 
 	lastSeqBySubject := map[string]uint64{} // from the batches already stored
 	for len(items) > 0 {
-		size := min(len(items), maxBatchCommits)
-		seq, err := l.appendBatch(ctx, items[:size], lastSeqBySubject)
+		batch := items[:min(len(items), maxBatchCommits)]
+		batchLastSeq, err := l.appendBatch(ctx, batch, lastSeqBySubject)
 		if err != nil {
-			return last, err
+			return lastSeq, err
 		}
 
-		last = seq
-		for i, item := range items[:size] {
-			lastSeqBySubject[item.subject] = seqInBatch(i, size, last)
+		lastSeq = batchLastSeq
+		for i, item := range batch {
+			lastSeqBySubject[item.subject] = seqInBatch(i, len(batch), lastSeq)
 		}
 
-		items = items[size:]
+		items = items[len(batch):]
 	}
 
-	return last, nil
+	return lastSeq, nil
 }
 
 // seqInBatch returns the sequence of the commit at index i of a batch, given the batch's size and the sequence of its
 // last commit.
-func seqInBatch(i, size int, last uint64) uint64 { return last - uint64(size-1-i) }
+func seqInBatch(i, batchSize int, lastSeq uint64) uint64 { return lastSeq - uint64(batchSize-1-i) }
 
 // AppendEach appends consecutive commits of one aggregate, and returns the sequences of those that were stored. It
 // sends them one by one or as an atomic batch, whichever has been faster on this disk. It stops at the first failure,
@@ -95,58 +95,60 @@ func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pendin
 
 	writer := l.writer(workspace)
 	count := len(commits)
-	useBatch := count > 1 && count >= writer.latencies.batchThreshold() && count <= maxBatchCommits
-	if useBatch {
-		last, err := l.AppendAll(ctx, workspace, commits)
+	batchIsFaster := count > 1 && count >= writer.latencies.batchThreshold()
+	if batchIsFaster && count <= maxBatchCommits {
+		lastSeq, err := l.AppendAll(ctx, workspace, commits)
 		if err != nil {
 			return nil, err
 		}
 		for i := range commits {
-			storedSeqs = append(storedSeqs, seqInBatch(i, count, last))
+			storedSeqs = append(storedSeqs, seqInBatch(i, count, lastSeq))
 		}
 		return storedSeqs, nil
 	}
 
-	after := commits[0].After
-	for _, commit := range commits {
+	previousSeq := commits[0].After // the sequence of the aggregate's last commit
+	for _, pending := range commits {
 		start := time.Now()
-		if after, err = l.Append(ctx, workspace, commit.Commit, after); err != nil {
+		seq, err := l.Append(ctx, workspace, pending.Commit, previousSeq)
+		if err != nil {
 			return storedSeqs, err
 		}
-		writer.latencies.addSingle(time.Since(start))
-		storedSeqs = append(storedSeqs, after)
+		writer.latencies.recordSingle(time.Since(start))
+		storedSeqs = append(storedSeqs, seq)
+		previousSeq = seq
 	}
 
 	return storedSeqs, nil
 }
 
-// prepareAll validates and encodes the commits of a batch. It checks that their ids are distinct, and that the versions
-// of each aggregate are consecutive.
-func (l *Log) prepareAll(workspace string, batch []Pending) ([]batchItem, error) {
+// prepareBatchItems validates and encodes the commits of a batch. It checks that their ids are distinct, and that the
+// versions of each aggregate are consecutive.
+func (l *Log) prepareBatchItems(workspace string, batch []Pending) ([]batchItem, error) {
 	items := make([]batchItem, len(batch))
 	versionBySubject := map[string]uint64{}
 	seenIDs := map[string]bool{}
-	for i, entry := range batch {
-		encoded, err := l.prepareCommit(workspace, entry.Commit, entry.After)
+	for i, pending := range batch {
+		encoded, err := l.prepareCommit(workspace, pending.Commit, pending.After)
 		if err != nil {
 			return nil, batchError(i, batch, err)
 		}
 
-		previousVersion, seen := versionBySubject[encoded.subject]
+		previousVersion, hasSeenAggregate := versionBySubject[encoded.subject]
 		switch {
-		case seen && entry.Commit.GetVersion() != previousVersion+1:
-			return nil, batchError(i, batch, versionGapError(entry.Commit, previousVersion+1))
+		case hasSeenAggregate && pending.Commit.GetVersion() != previousVersion+1:
+			return nil, batchError(i, batch, versionGapError(pending.Commit, previousVersion+1))
 		case seenIDs[encoded.id]:
 			return nil, batchError(i, batch, fmt.Errorf("%w: duplicate id in the batch", malformedError("id")))
-		case !seen:
-			if err := checkFirstVersion(entry.Commit, entry.After); err != nil {
+		case !hasSeenAggregate:
+			if err := checkFirstVersion(pending.Commit, pending.After); err != nil {
 				return nil, batchError(i, batch, err)
 			}
 		}
 
-		versionBySubject[encoded.subject] = entry.Commit.GetVersion()
+		versionBySubject[encoded.subject] = pending.Commit.GetVersion()
 		seenIDs[encoded.id] = true
-		items[i] = batchItem{encodedCommit: encoded, checksLastSeq: !seen}
+		items[i] = batchItem{encodedCommit: encoded, checksLastSeq: !hasSeenAggregate}
 	}
 
 	return items, nil
@@ -155,11 +157,12 @@ func (l *Log) prepareAll(workspace string, batch []Pending) ([]batchItem, error)
 var errPartialBatch = errors.New("eventlog: the batch is only partly stored")
 
 func batchError(i int, batch []Pending, err error) error {
-	return fmt.Errorf("commit %d of %d: %w", i+1, len(batch), err)
+	return fmt.Errorf("validate commit %d of %d in the batch: %w", i+1, len(batch), err)
 }
 
-// appendBatch stores up to maxBatchCommits commits atomically, with retries, and returns the sequence of the last.
-// lastSeqBySubject has each aggregate's last sequence from earlier batches of the same call, and may be nil.
+// appendBatch stores up to maxBatchCommits commits atomically, with retries, and returns the sequence of the last
+// commit. If the caller has already stored other batches, lastSeqBySubject has the last sequence of each aggregate in
+// them; otherwise it may be nil.
 func (l *Log) appendBatch(
 	ctx context.Context, items []batchItem, lastSeqBySubject map[string]uint64,
 ) (lastSeq uint64, err error) {
@@ -167,13 +170,13 @@ func (l *Log) appendBatch(
 
 	first := items[0].encodedCommit
 	acknowledged := false // the server has acknowledged the whole batch
-	send := func(ctx context.Context) (uint64, error) {
-		if len(items) == 1 {
-			return l.writer(first.workspace).append(ctx, first) // a batch of one takes ten times as long as a message
+	send := func(ctx context.Context) (firstSeq uint64, err error) {
+		if len(items) == 1 { // a plain message is ten times as fast as an atomic batch with one commit
+			return l.writer(first.workspace).append(ctx, first)
 		}
 
 		timeout := ackTimeout
-		if len(items) > largeBatch {
+		if len(items) > largeBatchCommits {
 			timeout = timeout * 5 / 2
 		}
 
@@ -181,71 +184,78 @@ func (l *Log) appendBatch(
 		defer cancel()
 
 		start := time.Now()
-		seq, err := l.publishBatch(ctx, items)
+		ackedSeq, err := l.publishBatch(ctx, items)
 		acknowledged = err == nil
 		if acknowledged {
-			l.writer(first.workspace).latencies.addBatch(time.Since(start))
+			l.writer(first.workspace).latencies.recordBatch(time.Since(start))
 		}
 
-		return seqInBatch(0, len(items), seq), err
+		return seqInBatch(0, len(items), ackedSeq), err
 	}
 
-	// It is enough to check the first commit, because the server stores the whole batch with consecutive sequences or
-	// nothing.
-	seq, err := l.retryUntilCertain(ctx, first, send)
+	// The retries look only for the first commit in the log, because the server stores the whole batch with consecutive
+	// sequences or nothing.
+	firstSeq, err := l.retryUntilCertain(ctx, first, send)
 	if err != nil {
-		return 0, l.findConflict(ctx, items, err)
+		return 0, l.identifyConflict(ctx, items, err)
 	}
 
-	lastSeq = seq + uint64(len(items)-1)
-	if acknowledged {
-		return lastSeq, nil
+	if !acknowledged {
+		if err := l.verifyBatchEnd(ctx, items, firstSeq); err != nil {
+			return 0, err
+		}
 	}
 
-	// The first commit was found in the log, but an earlier call with a different batch may have stored it. Check the
-	// last commit too.
-	lastStored, err := l.messageAt(ctx, first.workspace, lastSeq)
+	return firstSeq + uint64(len(items)-1), nil
+}
+
+// verifyBatchEnd checks that the last commit of an unacknowledged batch is in the log. The caller has found the batch's
+// first commit at firstSeq, but an earlier call could have stored that commit as part of a different batch.
+func (l *Log) verifyBatchEnd(ctx context.Context, items []batchItem, firstSeq uint64) error {
+	lastIndex := len(items) - 1
+	lastStored, err := l.messageAt(ctx, items[0].workspace, firstSeq+uint64(lastIndex))
 	if err != nil {
-		return 0, err
+		return err
 	}
 	if lastStored == nil {
-		// The disk failed in the middle of the batch. The server completes it from the staged copy at its next
-		// start, and stores nothing before that.
-		return 0, storageError(errPartialBatch, "batch-in-part")
+		// The disk failed in the middle of the batch. The server stores nothing more until it restarts, and then
+		// completes the batch from its temporary copy.
+		return storageError(errPartialBatch, "batch-in-part")
 	}
-	if !lastStored.equals(items[len(items)-1].encodedCommit) {
-		return 0, idReusedError(seq)
+	if !lastStored.equals(items[lastIndex].encodedCommit) {
+		return idReusedError(firstSeq)
 	}
 
-	return lastSeq, nil
+	return nil
 }
 
 // setLastSeqChecks enables the optimistic concurrency check on the first commit of each aggregate in a batch. If an
 // earlier batch wrote to the aggregate, the check expects the sequence from lastSeqBySubject.
 func setLastSeqChecks(items []batchItem, lastSeqBySubject map[string]uint64) {
-	seen := map[string]bool{}
+	seenSubjects := map[string]bool{}
 	for i := range items {
 		item := &items[i]
-		item.checksLastSeq = !seen[item.subject]
+		item.checksLastSeq = !seenSubjects[item.subject]
 		if seq, ok := lastSeqBySubject[item.subject]; ok && item.checksLastSeq {
 			item.expectedLastSeq = seq
 		}
-		seen[item.subject] = true
+		seenSubjects[item.subject] = true
 	}
 }
 
-// findConflict improves a CodeConflict error of a batch by finding the aggregate that caused it, which the server does
-// not report. It returns other errors unchanged.
-func (l *Log) findConflict(ctx context.Context, items []batchItem, err error) error {
+// identifyConflict turns a batch's CodeConflict error into one that names the conflicting aggregate, which the server
+// does not report. If err has another code, or no such aggregate is found, it returns err.
+func (l *Log) identifyConflict(ctx context.Context, items []batchItem, err error) error {
 	if decider.CodeOf(err) != CodeConflict {
 		return err
 	}
 
 	for _, item := range items {
-		if !item.checksLastSeq {
+		if !item.checksLastSeq { // only an item with a concurrency check can conflict
 			continue
 		}
-		if newer, readErr := l.nextAggregateMessage(ctx, item.encodedCommit); readErr == nil && newer != nil {
+		newerMessage, readErr := l.nextAggregateMessage(ctx, item.encodedCommit)
+		if readErr == nil && newerMessage != nil {
 			return item.conflictError()
 		}
 	}
@@ -262,12 +272,12 @@ type batchAck struct {
 
 // publishBatch sends one atomic batch and returns the sequence of its last message. A *jetstream.APIError means
 // that nothing was stored.
-func (l *Log) publishBatch(ctx context.Context, items []batchItem) (last uint64, err error) {
-	id := nuid.Next()
+func (l *Log) publishBatch(ctx context.Context, items []batchItem) (lastSeq uint64, err error) {
+	batchID := nuid.Next()
 	unstagedBytes := 0
 	for i, item := range items {
 		msg := item.message(item.checksLastSeq)
-		msg.Header.Set(headerBatchID, id)
+		msg.Header.Set(headerBatchID, batchID)
 		msg.Header.Set(headerBatchSeq, strconv.Itoa(i+1))
 
 		if i == len(items)-1 {
@@ -276,40 +286,43 @@ func (l *Log) publishBatch(ctx context.Context, items []batchItem) (last uint64,
 		}
 
 		unstagedBytes += len(msg.Data)
-		if unstagedBytes < stageBytes {
+		if unstagedBytes < maxUnstagedBytes {
 			err = l.nc.PublishMsg(msg)
-		} else {
+		} else { // let the server catch up, so that it drops no messages
 			unstagedBytes = 0
-			err = l.stage(ctx, msg)
+			err = l.sendAndAwaitStaging(ctx, msg)
 		}
 		if err != nil {
-			// The server never stores a batch without its last message.
-			return 0, fmt.Errorf("%w: %w", errNotSent, err)
+			// The whole batch counts as not sent, because the server never stores it without its last message.
+			return 0, fmt.Errorf("%w: publish a message of the batch: %w", errNotSent, err)
 		}
 	}
 
-	return 0, errNotSent
+	return 0, errNotSent // items is empty
 }
 
-// stage sends a message of a batch, and waits until the server has written it and all earlier messages of the batch to
-// disk.
-func (l *Log) stage(ctx context.Context, msg *nats.Msg) error {
+// sendAndAwaitStaging sends a message of an atomic batch. It waits until the server has staged the batch so far, that
+// is, written it to temporary storage on disk.
+func (l *Log) sendAndAwaitStaging(ctx context.Context, msg *nats.Msg) error {
 	response, err := l.nc.RequestMsgWithContext(ctx, msg)
-	if err != nil || len(response.Data) == 0 { // an empty response confirms the staging
+	if err != nil {
 		return err
 	}
+	if len(response.Data) == 0 { // an empty response confirms the staging
+		return nil
+	}
 
-	_, err = decodeBatchAck(response.Data)
+	_, err = decodeBatchAck(response.Data) // extracts the server's error
 	return err
 }
 
-// commitBatch sends the last message of a batch of the given size, which makes the server store the batch. It returns
-// the sequence of that message.
-func (l *Log) commitBatch(ctx context.Context, msg *nats.Msg, size int) (last uint64, err error) {
+// commitBatch sends the last message of an atomic batch, which makes the server store the whole batch. It returns the
+// sequence of that message.
+func (l *Log) commitBatch(ctx context.Context, msg *nats.Msg, batchSize int) (lastSeq uint64, err error) {
 	response, err := l.nc.RequestMsgWithContext(ctx, msg)
 	if err != nil {
 		if errors.Is(err, nats.ErrConnectionClosed) || errors.Is(err, nats.ErrReconnectBufExceeded) {
-			err = fmt.Errorf("%w: %w", errNotSent, err)
+			err = fmt.Errorf("%w: publish the last message of the batch: %w", errNotSent, err)
 		}
 		return 0, err
 	}
@@ -318,8 +331,8 @@ func (l *Log) commitBatch(ctx context.Context, msg *nats.Msg, size int) (last ui
 	if err != nil {
 		return 0, err
 	}
-	if ack.Count != size || ack.Seq < uint64(size) {
-		return 0, fmt.Errorf("eventlog: the server acknowledged %d of %d messages in the batch", ack.Count, size)
+	if ack.Count != batchSize || ack.Seq < uint64(batchSize) { // sequences start at 1, so n messages end at n or later
+		return 0, fmt.Errorf("eventlog: the server acknowledged %d of %d messages in the batch", ack.Count, batchSize)
 	}
 
 	return ack.Seq, nil

@@ -25,11 +25,11 @@ func encode(commit *eventv1.Commit) ([]byte, error) {
 	switch {
 	case commit == nil:
 		return nil, malformedError("commit")
-	case !isValidName(commit.GetId(), maxIDLength, ""):
+	case !isValidID(commit.GetId()):
 		return nil, malformedError("id")
-	case !isValidName(commit.GetAggregate(), maxIDLength, ""):
+	case !isValidID(commit.GetAggregate()):
 		return nil, malformedError("aggregate")
-	case !isValidName(commit.GetAggregateId(), maxIDLength, ":"):
+	case !isValidAggregateID(commit.GetAggregateId()):
 		return nil, malformedError("aggregate_id")
 	case commit.GetVersion() == 0:
 		return nil, malformedError("version")
@@ -37,10 +37,10 @@ func encode(commit *eventv1.Commit) ([]byte, error) {
 
 	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(commit)
 	if err != nil { // a string is not valid UTF-8
-		return nil, fmt.Errorf("%w: %w", malformedError("commit"), err)
+		return nil, fmt.Errorf("%w: encode commit: %w", malformedError("commit"), err)
 	}
 	if reason := findUnknown(commit, data); reason != "" {
-		return nil, fmt.Errorf("%w: %s", malformedError("events"), reason)
+		return nil, fmt.Errorf("%w: readers could not decode this commit: %s", malformedError("events"), reason)
 	}
 	if len(data) > MaxCommit {
 		return nil, decider.Refuse(CodeTooLarge, "bytes", strconv.Itoa(len(data)), "most", strconv.Itoa(MaxCommit))
@@ -62,9 +62,10 @@ func Decode(subject string, data []byte) (*eventv1.Commit, error) {
 		return nil, unknownEventError(reason)
 	}
 
-	rest, isLog := strings.CutPrefix(subject, "log.")
-	_, aggregate, _ := strings.Cut(rest, ".") // after the workspace
-	if !isLog || aggregate != commit.GetAggregate()+"."+commit.GetAggregateId() {
+	// The subject must be log.<workspace>.<aggregate>.<id>.
+	afterPrefix, hasLogPrefix := strings.CutPrefix(subject, "log.")
+	_, aggregateAndID, _ := strings.Cut(afterPrefix, ".")
+	if !hasLogPrefix || aggregateAndID != commit.GetAggregate()+"."+commit.GetAggregateId() {
 		return nil, unknownEventError("a commit whose aggregate does not match its subject")
 	}
 
@@ -79,7 +80,7 @@ func findUnknown(commit *eventv1.Commit, data []byte) string {
 	}
 
 	for _, event := range commit.GetEvents() {
-		if event.GetFact() == nil {
+		if event.GetFact() == nil { // Fact is the protobuf oneof with the event's payload
 			return "an event of an unknown type"
 		}
 	}
@@ -90,9 +91,10 @@ func findUnknown(commit *eventv1.Commit, data []byte) string {
 // eventTypes returns the distinct type names of a commit's events, separated by commas.
 func eventTypes(commit *eventv1.Commit) string {
 	var names []string
-	fact := (&eventv1.Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact")
+	payloadOneof := (&eventv1.Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact")
 	for _, event := range commit.GetEvents() {
-		name := string(event.ProtoReflect().WhichOneof(fact).Message().Name())
+		payloadField := event.ProtoReflect().WhichOneof(payloadOneof)
+		name := string(payloadField.Message().Name())
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -101,13 +103,18 @@ func eventTypes(commit *eventv1.Commit) string {
 	return strings.Join(names, ",")
 }
 
+func isValidWorkspace(name string) bool { return isValidName(name, maxWorkspaceLength, "-_") }
+func isValidID(id string) bool          { return isValidName(id, maxIDLength, "-_") }
+func isValidAggregateID(id string) bool { return isValidName(id, maxIDLength, "-_:") }
+
 // isValidName reports whether s can be used in a NATS subject and a stream name. It must have 1 to maxLength
-// characters, which are ASCII letters, digits, "-", "_" or those in extra.
-func isValidName(s string, maxLength int, extra string) bool {
-	return s != "" && len(s) <= maxLength && !strings.ContainsFunc(s, func(r rune) bool {
-		alphanumeric := ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') || ('0' <= r && r <= '9')
-		return !alphanumeric && r != '-' && r != '_' && !strings.ContainsRune(extra, r)
-	})
+// characters, which are ASCII letters, digits or those in punctuation.
+func isValidName(s string, maxLength int, punctuation string) bool {
+	isForbidden := func(r rune) bool {
+		isAlphanumeric := ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') || ('0' <= r && r <= '9')
+		return !isAlphanumeric && !strings.ContainsRune(punctuation, r)
+	}
+	return s != "" && len(s) <= maxLength && !strings.ContainsFunc(s, isForbidden)
 }
 
 func malformedError(field string) *decider.Refusal {

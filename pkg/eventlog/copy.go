@@ -23,8 +23,8 @@ var responseHeaders = []string{
 	jetstream.LastSequenceHeader, "Nats-Num-Pending", "Nats-UpTo-Sequence",
 }
 
-// Copy backs up the event logs of all workspaces from a running server, with read access only. It encodes them as the
-// files of a JetStream store, and calls put with the relative path and the content of each file. It returns the
+// Copy backs up the event logs of all workspaces from a running server, and needs only read access. It encodes the logs
+// as the files of a JetStream store, and calls put with the relative path and the content of each file. It returns the
 // sequence of the last copied commit of each workspace.
 func (l *Log) Copy(
 	ctx context.Context, put func(path string, content []byte) error,
@@ -43,7 +43,8 @@ func (l *Log) Copy(
 		}
 
 		messages := l.messages(ctx, workspace, lastSeqs[workspace])
-		if copiedUpTo[workspace], err = natsfiles.EncodeLog(Stream(workspace), streamConfig, messages, put); err != nil {
+		copiedUpTo[workspace], err = natsfiles.EncodeLog(Stream(workspace), streamConfig, messages, put)
+		if err != nil {
 			return nil, fmt.Errorf("eventlog: copy workspace %s: %w", workspace, err)
 		}
 	}
@@ -64,33 +65,34 @@ func (l *Log) encodeStreamConfig(ctx context.Context, workspace string) ([]byte,
 	return json.Marshal(config)
 }
 
-// messages iterates over the raw messages of a workspace's log, from sequence 1 to last.
-func (l *Log) messages(ctx context.Context, workspace string, last uint64) iter.Seq2[natsfiles.Message, error] {
+// messages iterates over the raw messages of a workspace's log, from sequence 1 to lastSeq.
+func (l *Log) messages(ctx context.Context, workspace string, lastSeq uint64) iter.Seq2[natsfiles.Message, error] {
 	return func(yield func(natsfiles.Message, error) bool) {
-		err := l.readMessages(ctx, workspace, 1, last, func(seq uint64, msg *nats.Msg) error {
-			storedAt, err := time.Parse(time.RFC3339Nano, lastValue(msg.Header, jetstream.TimeStampHeaer))
+		err := l.readMessages(ctx, workspace, 1, lastSeq, func(seq uint64, msg *nats.Msg) error {
+			storedAt, err := time.Parse(time.RFC3339Nano, lastHeaderValue(msg.Header, jetstream.TimeStampHeaer))
 			if err != nil {
 				return unknownEventError("a message without a timestamp")
 			}
 
 			stored := natsfiles.Message{
-				Seq: seq, Time: storedAt, Subject: lastValue(msg.Header, jetstream.SubjectHeader),
-				Header: storedHeader(msg.Header), Data: msg.Data,
+				Seq: seq, Time: storedAt, Subject: lastHeaderValue(msg.Header, jetstream.SubjectHeader),
+				Header: encodeStoredHeaders(msg.Header), Data: msg.Data,
 			}
 			if !yield(stored, nil) {
-				return errStop
+				return errStopIteration
 			}
 			return nil
 		})
-		if err != nil && !errors.Is(err, errStop) {
+		if err != nil && !errors.Is(err, errStopIteration) {
 			yield(natsfiles.Message{}, err)
 		}
 	}
 }
 
-// storedHeader encodes a message's headers in the NATS wire format, without those that the server added when it
-// returned the message. It sorts them, so that every backup has the same bytes.
-func storedHeader(header nats.Header) []byte {
+// encodeStoredHeaders encodes a message's headers in the NATS wire format. It omits the headers that the server adds
+// when it returns a message, because they are not stored. It sorts the headers, so that every backup has the same
+// bytes.
+func encodeStoredHeaders(header nats.Header) []byte {
 	var text bytes.Buffer
 	for _, name := range slices.Sorted(maps.Keys(header)) {
 		if slices.Contains(responseHeaders, name) {

@@ -42,31 +42,32 @@ import (
 
 const (
 	// CodeConflict means that another commit of the aggregate was stored first. Reload the aggregate and decide again.
-	// Its arguments are workspace and aggregate (type and id).
+	// The error's arguments are "workspace" and "aggregate" (type and id).
 	CodeConflict = "eventlog/conflict"
 	// CodeIDReused means that the log already has a different commit with the same id, so nothing was appended. The
-	// argument sequence says where that commit is.
+	// error's argument "sequence" says where that commit is.
 	CodeIDReused = "eventlog/id-reused"
-	// CodeMalformed means that the commit, or a name in it, is invalid. The argument field says which part.
+	// CodeMalformed means that the commit, or a name in it, is invalid. The error's argument "field" says which part.
 	CodeMalformed = "eventlog/malformed"
-	// CodeTooLarge means that the commit exceeds MaxCommit. The arguments bytes and most give its size and the limit.
+	// CodeTooLarge means that the commit exceeds MaxCommit. The error's arguments are "bytes" (the commit's size) and
+	// "most" (the limit).
 	CodeTooLarge = "eventlog/too-large"
-	// CodeNoWorkspace means that the workspace, given in the argument workspace, has no log.
+	// CodeNoWorkspace means that a workspace has no log. The error's argument "workspace" names it.
 	CodeNoWorkspace = "eventlog/no-workspace"
-	// CodeDrift means that a workspace's stream exists with settings that differ from the required ones. Its arguments
-	// are workspace and settings.
+	// CodeDrift means that a workspace's stream exists, but with other settings than Tavolo requires. The error's
+	// arguments are "workspace" and "settings" (the names of those that differ).
 	CodeDrift = "eventlog/drift"
-	// CodeHole means that a commit is missing from the log. Its arguments are workspace, and the sequences expected and
-	// found. found is 0 if no commit follows the gap.
+	// CodeHole means that a commit is missing from the log. The error's arguments are "workspace", "expected" (the
+	// missing sequence) and "found" (the next sequence that exists, or 0 if there is none).
 	CodeHole = "eventlog/hole"
-	// CodeVersionGap means that the versions of an aggregate's commits are not consecutive from 1. Its arguments are
-	// aggregate, id, expected and found.
+	// CodeVersionGap means that the versions of an aggregate's commits are not consecutive from 1. The error's
+	// arguments are "aggregate", "id", and the versions "expected" and "found".
 	CodeVersionGap = "eventlog/version-gap"
-	// CodeUnknownEvent means that a message is not a commit that this version of Tavolo fully understands. The argument
-	// why has the details.
+	// CodeUnknownEvent means that a message is not a commit that this version of Tavolo fully understands. The error's
+	// argument "why" has the details.
 	CodeUnknownEvent = "eventlog/unknown-event"
-	// CodeStorage means that the NATS server responds but fails to store messages. Whether the commit is on its disk is
-	// unknown until it restarts. The argument reason has the details.
+	// CodeStorage means that the NATS server responds but fails to store messages. Whether the commit is on disk is
+	// unknown until the server restarts. The error's argument "reason" has the details.
 	CodeStorage = "eventlog/storage"
 	// CodeNoRoom means that the NATS server has reached its storage limit, so nothing was appended. Reading still
 	// works, and appending resumes once there is space.
@@ -82,8 +83,8 @@ const (
 	// MaxCommit is the size limit of a commit in bytes. A commit records only one command, so even an import stays
 	// below it.
 	MaxCommit = 1 << 20
-	// maxWorkspaceLength and maxIDLength limit the names in a subject, in bytes. An aggregate's id consists of up to
-	// three ids of a minutes file (64 bytes each), joined by colons.
+	// maxWorkspaceLength and maxIDLength limit the names in a NATS subject, in bytes. maxIDLength allows for an
+	// aggregate id that joins three 64-byte ids with colons, as imported meeting minutes need.
 	maxWorkspaceLength = 64
 	maxIDLength        = 256
 	// dedupWindow is how long the server remembers commit ids. It only speeds up retries; correctness does not
@@ -142,7 +143,7 @@ func Replicated(n int) Option { return func(l *Log) { l.replicas = n } }
 // New returns a Log that uses a connection of the bus. Only the ledger's connection may Create and Append.
 func New(nc *nats.Conn, options ...Option) (*Log, error) {
 	js, err := jetstream.NewWithAPIPrefix(nc, bus.LogAPI,
-		jetstream.WithPublishAsyncTimeout(ackTimeout), jetstream.WithPublishAsyncMaxPending(maxPending))
+		jetstream.WithPublishAsyncTimeout(ackTimeout), jetstream.WithPublishAsyncMaxPending(maxUnackedMessages))
 	if err != nil {
 		return nil, fmt.Errorf("eventlog: open JetStream: %w", err)
 	}
@@ -161,8 +162,8 @@ func Stream(workspace string) string { return streamPrefix + workspace }
 
 const streamPrefix = "LOG_"
 
-// streamConfig returns the required settings of a log's stream. It lists every field, because Create compares them one
-// by one.
+// streamConfig returns the required settings of a log's stream. It spells out defaults such as -1 (unlimited), because
+// Create compares each setting with the value that the server reports.
 func (l *Log) streamConfig(workspace string) jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name:                 Stream(workspace),
@@ -191,7 +192,7 @@ func (l *Log) streamConfig(workspace string) jetstream.StreamConfig {
 // If its settings differ, Create fails with CodeDrift and leaves them unchanged, because only the operator may change
 // them. The ledger calls Create for every workspace at startup to verify the settings.
 func (l *Log) Create(ctx context.Context, workspace string) error {
-	if !isValidName(workspace, maxWorkspaceLength, "") {
+	if !isValidWorkspace(workspace) {
 		return malformedError("workspace")
 	}
 
@@ -215,15 +216,15 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 // differingSettings returns the sorted JSON names of the settings in which two stream configurations differ. It ignores
 // the server's own metadata, and the number of replicas, which the operator may change.
 func differingSettings(want, got jetstream.StreamConfig) []string {
-	got.Metadata = map[string]string{}
+
 	got.Replicas = want.Replicas
 	wantSettings, gotSettings := settingsByName(want), settingsByName(got)
 
 	allSettings := maps.Clone(wantSettings)
 	maps.Copy(allSettings, gotSettings)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(allSettings)), func(name string) bool {
-		return bytes.Equal(wantSettings[name], gotSettings[name])
-	})
+	names := slices.Sorted(maps.Keys(allSettings))
+	isUnchanged := func(name string) bool { return bytes.Equal(wantSettings[name], gotSettings[name]) }
+	return slices.DeleteFunc(names, isUnchanged)
 }
 
 // settingsByName returns the JSON value of each setting of a stream configuration, except its metadata.
@@ -254,7 +255,7 @@ func (l *Log) SingleCopy(ctx context.Context) (bool, error) {
 	}
 
 	if err := lister.Err(); err != nil {
-		return false, l.translateError("", err)
+		return false, l.translateError(noWorkspace, err)
 	}
 
 	return hasSingleCopy, nil
@@ -272,7 +273,7 @@ func (l *Log) Workspaces(ctx context.Context) ([]string, error) {
 		return names, lister.Err()
 	})
 	if err != nil {
-		return nil, l.translateError("", err)
+		return nil, l.translateError(noWorkspace, err)
 	}
 
 	slices.Sort(names)
@@ -291,14 +292,14 @@ func (l *Log) Lasts(ctx context.Context) (map[string]uint64, error) {
 	}
 
 	if err := lister.Err(); err != nil {
-		return nil, l.translateError("", err)
+		return nil, l.translateError(noWorkspace, err)
 	}
 
 	return lastSeqs, nil
 }
 
 // LastsByName returns the sequence of the last commit of each workspace. Unlike Lasts, it looks up each stream by name,
-// so it also works for the ledger, which may not list the streams with their state.
+// so it also works for the ledger service, whose NATS user has no permission to list streams with their state.
 func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 	workspaces, err := l.Workspaces(ctx)
 	if err != nil {
@@ -317,21 +318,23 @@ func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 	return lastSeqs, nil
 }
 
-// Recorded returns the timestamp of a workspace's last commit, or the zero time if the workspace has no commits.
+// Recorded returns when a workspace's last commit was recorded, or the zero time if the workspace has no commits.
 func (l *Log) Recorded(ctx context.Context, workspace string) (recordedAt time.Time, err error) {
-	seq, err := l.Last(ctx, workspace)
-	if decider.CodeOf(err) == CodeNoWorkspace || (err == nil && seq == 0) {
+	lastSeq, err := l.Last(ctx, workspace)
+	switch {
+	case decider.CodeOf(err) == CodeNoWorkspace:
+		return time.Time{}, nil
+	case err != nil:
+		return time.Time{}, err
+	case lastSeq == 0:
 		return time.Time{}, nil
 	}
-	if err != nil {
-		return time.Time{}, err
-	}
 
-	for recorded, err := range l.Read(ctx, workspace, seq, seq) {
+	for last, err := range l.Read(ctx, workspace, lastSeq, lastSeq) { // yields one commit
 		if err != nil {
 			return time.Time{}, err
 		}
-		recordedAt = recorded.Commit.GetRecordedAt().AsTime()
+		recordedAt = last.Commit.GetRecordedAt().AsTime()
 	}
 
 	return recordedAt, nil
@@ -340,7 +343,7 @@ func (l *Log) Recorded(ctx context.Context, workspace string) (recordedAt time.T
 // Last returns the sequence of the last commit of a workspace, or 0 if the log is empty. It fails with CodeHole if the
 // stream's message count shows that commits are missing. Only Read detects every gap.
 func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
-	if !isValidName(workspace, maxWorkspaceLength, "") {
+	if !isValidWorkspace(workspace) {
 		return 0, malformedError("workspace")
 	}
 
@@ -353,7 +356,7 @@ func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
 	if state.FirstSeq > 1 {
 		return 0, gapError(workspace, 1, state.FirstSeq)
 	}
-	if state.Msgs != state.LastSeq {
+	if state.Msgs != state.LastSeq { // without a gap, the sequences are 1 to Msgs
 		return 0, gapError(workspace, state.Msgs, state.LastSeq)
 	}
 
@@ -367,13 +370,19 @@ func (l *Log) stream(ctx context.Context, workspace string) (jetstream.Stream, e
 		if err != nil {
 			return nil, err
 		}
-		// During an election every server responds, with a state that may lack the last commits.
-		if info := stream.CachedInfo(); info.Config.Replicas > 1 && info.Cluster != nil && info.Cluster.Leader == "" {
-			return nil, &jetstream.APIError{Code: 503, ErrorCode: errNotAvailable, Description: "the stream has no leader"}
+
+		info := stream.CachedInfo()
+		isReplicated := info.Config.Replicas > 1 && info.Cluster != nil
+		if isReplicated && info.Cluster.Leader == "" {
+			// During an election, the answer may lack the last commits. This error makes AwaitLeader retry.
+			return nil, &jetstream.APIError{Code: 503, ErrorCode: errCodeNotAvailable, Description: "stream has no leader"}
 		}
 		return stream, nil
 	})
 }
+
+// noWorkspace is the workspace to pass to translateError for a request that concerns no particular workspace.
+const noWorkspace = ""
 
 // translateError converts an error of the NATS client to an error with one of this package's codes, if one applies.
 func (l *Log) translateError(workspace string, err error) error {
@@ -387,13 +396,13 @@ func (l *Log) translateError(workspace string, err error) error {
 		return storageError(err, "nats-"+strconv.Itoa(int(apiErr.ErrorCode)))
 	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, jetstream.ErrJetStreamNotEnabled),
 		errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, nats.ErrReconnectBufExceeded):
-		return fmt.Errorf("%w: %w", decider.Refuse(CodeUnavailable, "workspace", workspace), err)
+		return fmt.Errorf("%w: JetStream is unreachable: %w", decider.Refuse(CodeUnavailable, "workspace", workspace), err)
 	default:
 		return fmt.Errorf("eventlog: JetStream request for workspace %q: %w", workspace, err)
 	}
 }
 
-var storageFullCodes = []jetstream.ErrorCode{errNoResources, errAccountFull, errStorageFull}
+var storageFullCodes = []jetstream.ErrorCode{errCodeServerFull, errCodeAccountFull, errCodeNoSpaceForStream}
 
 func storageFullError(err error) error {
 	return fmt.Errorf("%w: the NATS server has reached its storage limit; free disk space, or raise max_file_store: %w",

@@ -11,7 +11,7 @@ const (
 	DefaultBatchThreshold = defaultBatchThreshold
 	MinBatchThreshold     = minBatchThreshold
 	MaxBatchCommits       = maxBatchCommits
-	StageBytes            = stageBytes
+	StageBytes            = maxUnstagedBytes
 	MaxReadBytes          = maxReadBytes
 )
 

@@ -24,21 +24,22 @@ const (
 	// defaultBatchThreshold is the smallest number of commits to send as an atomic batch, until the real latencies have
 	// been measured. It assumes 2.4 ms for a batch and 0.17 ms for a single message (DESIGN.md).
 	defaultBatchThreshold = 15
-	// minBatchThreshold and maxBatchThreshold clamp the measured batch threshold. A batch needs three syncs, so it
-	// cannot be faster below the minimum. The maximum ensures that one slow batch does not disable batching forever.
+	// minBatchThreshold and maxBatchThreshold clamp the number of commits from which an atomic batch is used instead of
+	// single messages. A batch needs three disk syncs, so it is never faster for fewer than 4 commits. The maximum
+	// keeps one slow measurement from disabling batches forever.
 	minBatchThreshold, maxBatchThreshold = 4, 32
 	// meanWindow smooths the running mean of a latency: each new measurement has the weight 1/meanWindow.
 	meanWindow = 8
-	// groupWaitDivisor limits the pause between two batches to 1/groupWaitDivisor of a batch's latency. The pause lets
-	// the callers of one batch join the next batch.
+	// groupWaitDivisor sets the longest pause between two batches: the latency of a batch divided by this number.
+	// During the pause, the callers of the previous batch can queue their next appends.
 	groupWaitDivisor = 8
 	// maxBatchCommits is the server's limit of messages in a batch.
 	maxBatchCommits = 1000
 	// maxBatchBytes limits the size of a batch, and thereby its memory and its duration on a slow disk.
 	maxBatchBytes = 8 << 20
-	// maxPending is the maximum number of unacknowledged single messages on one connection. It allows a small group for
-	// each of hundreds of workspaces.
-	maxPending = 4096
+	// maxUnackedMessages is the maximum number of unacknowledged single messages on one connection. It is enough for
+	// hundreds of workspaces to send a few messages each.
+	maxUnackedMessages = 4096
 )
 
 // writer queues the concurrent appends to one workspace and sends them in groups.
@@ -59,13 +60,13 @@ type appendLatencies struct {
 	batch, single time.Duration
 }
 
-func (c *appendLatencies) addBatch(duration time.Duration) {
+func (c *appendLatencies) recordBatch(duration time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.batch = updateMean(c.batch, duration)
 }
 
-func (c *appendLatencies) addSingle(duration time.Duration) {
+func (c *appendLatencies) recordSingle(duration time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.single = updateMean(c.single, duration)
@@ -113,14 +114,14 @@ func (l *Log) writer(workspace string) *writer {
 // once; otherwise it queues the commit for the next group.
 func (w *writer) append(ctx context.Context, commit *encodedCommit) (uint64, error) {
 	if err := ctx.Err(); err != nil {
-		return 0, fmt.Errorf("%w: %w", errNotSent, err)
+		return 0, fmt.Errorf("%w: the context had already ended: %w", errNotSent, err)
 	}
 
 	w.mu.Lock()
 	if !w.sending {
 		w.sending = true
 		w.mu.Unlock()
-		defer w.finishSingle()
+		defer w.finishDirectSend()
 
 		future, err := w.publish(commit)
 		if err != nil {
@@ -139,16 +140,16 @@ func (w *writer) append(ctx context.Context, commit *encodedCommit) (uint64, err
 	case <-ctx.Done():
 	}
 
-	if w.dequeue(queued) {
-		return 0, fmt.Errorf("%w: %w", errNotSent, ctx.Err())
+	if wasStillQueued := w.dequeue(queued); wasStillQueued {
+		return 0, fmt.Errorf("%w: the context ended while the commit was queued: %w", errNotSent, ctx.Err())
 	}
 
-	return 0, ctx.Err()
+	return 0, ctx.Err() // the commit is being sent, so it may still be stored
 }
 
-// finishSingle is called after an append that was sent directly from the caller's goroutine. It starts a goroutine for
-// the appends that have queued in the meantime, or marks the writer as idle if there are none.
-func (w *writer) finishSingle() {
+// finishDirectSend is called after an append was sent without queueing. If other appends have queued in the meantime,
+// it starts a goroutine to send them. Otherwise it marks the writer as idle.
+func (w *writer) finishDirectSend() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.sending = len(w.queue) > 0
@@ -175,19 +176,19 @@ func (w *writer) dequeue(queued *queuedAppend) bool {
 func (w *writer) sendGroups() {
 	lastGroupSize := 0
 	for {
-		threshold := w.latencies.batchThreshold()
-		if lastGroupSize >= threshold {
+		minBatchSize := w.latencies.batchThreshold() // from this size on, an atomic batch is faster than single messages
+		if lastGroupSize >= minBatchSize {           // the load is high, so let the queue fill up again
 			w.waitForCallers(lastGroupSize)
 		}
 
-		group := w.nextGroup(threshold)
+		group := w.nextGroup(minBatchSize)
 		if len(group) == 0 {
 			return
 		}
 
-		sentAsBatch := len(group) >= threshold && w.sendBatch(group)
+		sentAsBatch := len(group) >= minBatchSize && w.sendBatch(group)
 		if !sentAsBatch {
-			w.sendSingly(group)
+			w.sendIndividually(group)
 		}
 
 		lastGroupSize = len(group)
@@ -196,11 +197,12 @@ func (w *writer) sendGroups() {
 
 // batchThreshold returns the smallest number of commits for which one atomic batch is faster than single messages,
 // given the latency of each. It returns a default if either latency is 0 (unknown).
-func batchThreshold(batch, single time.Duration) int {
-	if batch == 0 || single == 0 {
+func batchThreshold(batchLatency, singleLatency time.Duration) int {
+	if batchLatency == 0 || singleLatency == 0 {
 		return defaultBatchThreshold
 	}
-	return min(max(int(batch/single), minBatchThreshold), maxBatchThreshold)
+	breakEven := int(batchLatency / singleLatency)
+	return min(max(breakEven, minBatchThreshold), maxBatchThreshold)
 }
 
 // updateMean returns the exponential moving average after a new measurement. A mean of 0 means that this is the first
@@ -212,41 +214,43 @@ func updateMean(mean, newest time.Duration) time.Duration {
 	return mean + (newest-mean)/meanWindow
 }
 
-// waitForCallers briefly yields the processor, so that the callers of the previous batch can queue their next appends.
-// It returns when lastGroupSize appends are queued, or after a fraction of a batch's latency.
+// waitForCallers pauses between two batches, so that the goroutines whose commits were just stored can queue their next
+// commits. It returns when lastGroupSize appends are queued, or after a fraction of a batch's latency.
 func (w *writer) waitForCallers(lastGroupSize int) {
-	deadline := time.Now().Add(w.latencies.batchLatency() / groupWaitDivisor)
+	maxWait := w.latencies.batchLatency() / groupWaitDivisor
+	deadline := time.Now().Add(maxWait)
 	for time.Now().Before(deadline) {
 		w.mu.Lock()
-		waiting := len(w.queue)
+		queueLength := len(w.queue)
 		w.mu.Unlock()
-		if waiting >= lastGroupSize {
+		if queueLength >= lastGroupSize {
 			return
 		}
 		runtime.Gosched()
 	}
 }
 
-// nextGroup removes and returns the next group of appends from the queue. A queue shorter than threshold is taken
-// whole. A longer queue gives one atomic batch: as many appends as fit, with at most one for each aggregate and commit
-// id. If the queue is empty, nextGroup marks the writer as idle.
-func (w *writer) nextGroup(threshold int) (group []*queuedAppend) {
+// nextGroup removes the next group of appends from the queue and returns it. If fewer than minBatchSize appends are
+// queued, the group is the whole queue. Otherwise the group must be a valid atomic batch: it has a limited size, and no
+// aggregate or commit id occurs twice. If the queue is empty, nextGroup marks the writer as idle.
+func (w *writer) nextGroup(minBatchSize int) (group []*queuedAppend) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	if len(w.queue) < threshold {
+	if len(w.queue) < minBatchSize {
 		group, w.queue = w.queue, nil
 		w.sending = len(group) > 0
 		return group
 	}
 
-	var rest []*queuedAppend
+	var stillQueued []*queuedAppend
 	var groupBytes int
-	inGroup := map[string]bool{} // the subjects and commit ids in the group
+	inGroup := map[string]bool{} // the keys are aggregate subjects and commit ids
 	for _, queued := range w.queue {
 		isFull := len(group) == maxBatchCommits || groupBytes+len(queued.data) > maxBatchBytes
-		if isFull || inGroup[queued.subject] || inGroup[queued.id] {
-			rest = append(rest, queued)
+		isRepeat := inGroup[queued.subject] || inGroup[queued.id]
+		if isFull || isRepeat {
+			stillQueued = append(stillQueued, queued)
 			continue
 		}
 		inGroup[queued.subject], inGroup[queued.id] = true, true
@@ -254,11 +258,13 @@ func (w *writer) nextGroup(threshold int) (group []*queuedAppend) {
 		group = append(group, queued)
 	}
 
-	w.queue = rest
+	w.queue = stillQueued
 	return group
 }
 
-// sendBatch sends a group as one atomic batch. It returns false if the server rejected the batch and stored nothing.
+// sendBatch sends a group of appends as one atomic batch, and passes the result, even an error, to each waiting caller.
+// The exception is a batch that the server rejects: nothing was stored then, so sendBatch returns false and leaves the
+// callers waiting for a resend.
 func (w *writer) sendBatch(group []*queuedAppend) bool {
 	items := make([]batchItem, len(group))
 	for i, queued := range group {
@@ -269,25 +275,25 @@ func (w *writer) sendBatch(group []*queuedAppend) bool {
 	defer cancel()
 
 	start := time.Now()
-	last, err := w.log.publishBatch(ctx, items)
+	lastSeq, err := w.log.publishBatch(ctx, items)
 
 	if _, rejected := errors.AsType[*jetstream.APIError](err); rejected {
 		return false
 	}
 	if err == nil {
-		w.latencies.addBatch(time.Since(start))
+		w.latencies.recordBatch(time.Since(start))
 	}
 
 	for i, queued := range group {
-		queued.done <- appendResult{seq: seqInBatch(i, len(group), last), err: err}
+		queued.done <- appendResult{seq: seqInBatch(i, len(group), lastSeq), err: err}
 	}
 
 	return true
 }
 
-// sendSingly publishes each append of a group as its own message, without waiting in between. It then passes each
-// result to its caller.
-func (w *writer) sendSingly(group []*queuedAppend) {
+// sendIndividually publishes each append of a group as its own message, without waiting in between. It then awaits the
+// acknowledgements, and passes each result to the goroutine that waits for it.
+func (w *writer) sendIndividually(group []*queuedAppend) {
 	futures := make([]jetstream.PubAckFuture, len(group))
 	start := time.Now()
 	for i, queued := range group {
@@ -301,7 +307,7 @@ func (w *writer) sendSingly(group []*queuedAppend) {
 
 	storedCount := 0
 	for i, future := range futures {
-		if future == nil {
+		if future == nil { // publishing failed, and the caller already has the error
 			continue
 		}
 		seq, err := awaitAck(context.Background(), future)
@@ -311,28 +317,31 @@ func (w *writer) sendSingly(group []*queuedAppend) {
 		}
 	}
 
-	if storedCount == len(group) { // a rejected message costs no sync and would distort the mean
-		w.latencies.addSingle(time.Since(start) / time.Duration(storedCount))
+	if storedCount == len(group) { // a rejected message needs no disk sync, and would distort the measured latency
+		w.latencies.recordSingle(time.Since(start) / time.Duration(storedCount))
 	}
 }
 
 // publish sends one commit with its concurrency check, without waiting for the acknowledgement.
 func (w *writer) publish(commit *encodedCommit) (jetstream.PubAckFuture, error) {
+	const checkLastSeq = true
+	msg := commit.message(checkLastSeq)
+
 	// retryUntilCertain does the retries, so the library must not retry.
-	future, err := w.log.js.PublishMsgAsync(commit.message(true), jetstream.WithRetryAttempts(0))
+	future, err := w.log.js.PublishMsgAsync(msg, jetstream.WithRetryAttempts(0))
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errNotSent, err)
+		return nil, fmt.Errorf("%w: publish to JetStream: %w", errNotSent, err)
 	}
 	return future, nil
 }
 
-// awaitAck waits for the server's acknowledgement of a message. Unless ctx ends first, the wait lasts at most
-// ackTimeout.
+// awaitAck waits for the server's acknowledgement of a message, and returns the message's sequence. The future itself
+// fails after ackTimeout, so ctx needs no deadline.
 func awaitAck(ctx context.Context, future jetstream.PubAckFuture) (uint64, error) {
 	select {
 	case ack := <-future.Ok():
 		if ack.Duplicate {
-			return ack.Sequence, errDuplicate
+			return ack.Sequence, errDuplicateID
 		}
 		return ack.Sequence, nil
 	case err := <-future.Err():

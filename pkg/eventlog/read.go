@@ -20,66 +20,84 @@ import (
 // Reading with the server's batched direct get (NATS ADR-31): one request returns many messages and needs no consumer.
 
 const (
-	// maxReadCommits and maxReadBytes limit one response. It is large enough that decoding takes much longer than the
-	// round trip.
+	// maxReadCommits and maxReadBytes limit one response to a read. They are so high that decoding a response takes
+	// much longer than the round trip.
 	maxReadCommits = 1000
 	maxReadBytes   = 4 << 20
-	// maxEmptyReadsSingle is the number of empty responses from a single server after which a reader reports an
-	// expected commit as missing.
+	// maxEmptyReadsSingle is the number of empty responses from a single server after which a reader reports a gap.
 	maxEmptyReadsSingle = 5
-	// maxEmptyReadsCluster replaces maxEmptyReadsSingle in a cluster, where the response may come from a replica that
-	// needs a few seconds to catch up.
+	// maxEmptyReadsCluster is how many times a cluster may return nothing for an expected commit before the reader
+	// reports a gap. The response may come from a replica that needs a few seconds to catch up.
 	maxEmptyReadsCluster = 9
 	// maxLeaderReads limits how many commits LoadLatest reads from the leader, with one request each.
 	maxLeaderReads = 256
-	// errNoMessage is JetStream's error code for a message that does not exist.
-	errNoMessage = 10037
+	// errCodeNoMessage is JetStream's error code for a message that does not exist.
+	errCodeNoMessage = 10037
 )
 
-// Load returns the commits of one aggregate with a sequence greater than after, oldest first. A caller that caches the
-// aggregate's state passes the sequence of the last commit in that state; 0 loads all commits. An aggregate without
+// Load returns the commits of one aggregate with a sequence greater than afterSeq, oldest first. A caller that caches
+// the aggregate's state passes the sequence of the last commit in that state; 0 loads all commits. An aggregate without
 // commits is not an error.
 //
-// Load fails with CodeVersionGap if the versions are not consecutive, CodeHole if the commit at after no longer exists,
-// CodeUnknownEvent if a commit cannot be decoded, and CodeNoWorkspace if the workspace has no log. In a cluster, a
-// lagging replica may omit the latest commits. A decision based on such a state gets CodeConflict from Append.
-func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, after uint64) ([]Recorded, error) {
+// Load fails with CodeVersionGap if the versions are not consecutive, CodeHole if the commit at afterSeq no longer
+// exists, CodeUnknownEvent if a commit cannot be decoded, and CodeNoWorkspace if the workspace has no log. In a
+// cluster, a lagging replica may omit the latest commits. A decision based on such a state gets CodeConflict from
+// Append.
+func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, afterSeq uint64) ([]Recorded, error) {
 	switch {
-	case !isValidName(workspace, maxWorkspaceLength, ""):
+	case !isValidWorkspace(workspace):
 		return nil, malformedError("workspace")
-	case !isValidName(aggregate, maxIDLength, ""):
+	case !isValidID(aggregate):
 		return nil, malformedError("aggregate")
-	case !isValidName(id, maxIDLength, ":"):
+	case !isValidAggregateID(id):
 		return nil, malformedError("aggregate_id")
 	}
 
-	return l.load(ctx, workspace, aggregateSubject(workspace, aggregate, id), after, 0)
+	subject := aggregateSubject(workspace, aggregate, id)
+	for retries := 0; ; retries++ {
+		loaded, foundAny, err := l.loadOnce(ctx, workspace, subject, afterSeq)
+		if err != nil {
+			return nil, err
+		}
+		if afterSeq == 0 || foundAny {
+			return loaded, nil
+		}
+
+		// The commit at afterSeq is missing. In a cluster the replica may only be lagging, so retry with backoff.
+		if l.nc.ConnectedClusterName() == "" || retries >= maxEmptyReadsCluster {
+			return nil, gapError(workspace, afterSeq, 0)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(minBackoff << retries):
+		}
+	}
 }
 
 // LoadLatest is like Load, but in a cluster it also asks the stream's leader for commits that a replica may not have
 // yet. Writers use it so that they do not decide on stale state. The caller must check that the versions of the result
 // are consecutive.
-func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, after uint64) ([]Recorded, error) {
-	loaded, err := l.Load(ctx, workspace, aggregate, id, after)
+func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, afterSeq uint64) ([]Recorded, error) {
+	loaded, err := l.Load(ctx, workspace, aggregate, id, afterSeq)
 	if err != nil || !bus.InCluster(l.nc) {
 		return loaded, err
 	}
 
+	subject := aggregateSubject(workspace, aggregate, id)
 	for range maxLeaderReads {
 		if len(loaded) > 0 {
-			after = loaded[len(loaded)-1].Seq
+			afterSeq = loaded[len(loaded)-1].Seq
 		}
 
-		subject := aggregateSubject(workspace, aggregate, id)
-		cursor := &encodedCommit{workspace: workspace, subject: subject, expectedLastSeq: after}
-		msg, err := l.nextAggregateMessage(ctx, cursor)
+		msg, err := l.nextMessageOnSubject(ctx, workspace, subject, afterSeq) // asks the leader
 		if err != nil || msg == nil {
 			return loaded, err
 		}
 
 		commit, err := Decode(msg.Subject, msg.Data)
 		if err != nil {
-			return nil, withSequence(msg.Seq, err)
+			return nil, decodeError(msg.Seq, err)
 		}
 
 		loaded = append(loaded, Recorded{Seq: msg.Seq, Commit: commit, Data: msg.Data})
@@ -88,26 +106,26 @@ func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, a
 	return loaded, nil
 }
 
-// load implements Load. It reads from the commit at after, to verify that this commit still exists. If the commit is
-// missing in a cluster, load retries with backoff, because the replica may be lagging. attempts is the number of
-// retries so far.
-func (l *Log) load(ctx context.Context, workspace, subject string, after uint64, attempts int) ([]Recorded, error) {
-	var loaded []Recorded
+// loadOnce returns the commits of one aggregate that follow the sequence afterSeq, and checks that their versions are
+// consecutive. It starts reading at afterSeq itself, to verify that the caller's last known commit still exists.
+// foundAny is false if the server returned no commit at all.
+func (l *Log) loadOnce(
+	ctx context.Context, workspace, subject string, afterSeq uint64,
+) (loaded []Recorded, foundAny bool, err error) {
 	lastVersion := uint64(0)
-	request := directGetRequest{Seq: max(1, after), Subject: subject, Batch: maxReadCommits, MaxBytes: maxReadBytes}
+	request := directGetRequest{Seq: max(1, afterSeq), Subject: subject, Batch: maxReadCommits, MaxBytes: maxReadBytes}
 	for more := true; more; {
-		var err error
 		more, err = l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
 			recorded, err := decodeRecorded(seq, msg)
 			if err != nil {
 				return err
 			}
 
-			isCursor := request.Seq == after
+			expectsKnownCommit := request.Seq == afterSeq // true only for the first message
 			switch {
-			case isCursor && seq != after:
-				return gapError(workspace, after, seq)
-			case isCursor: // the caller already has this commit
+			case expectsKnownCommit && seq != afterSeq:
+				return gapError(workspace, afterSeq, seq)
+			case expectsKnownCommit: // the caller already has this commit
 			case recorded.Commit.GetVersion() != lastVersion+1:
 				return versionGapError(recorded.Commit, lastVersion+1)
 			default:
@@ -119,72 +137,64 @@ func (l *Log) load(ctx context.Context, workspace, subject string, after uint64,
 			return nil
 		})
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 	}
 
-	if cursorFound := after == 0 || lastVersion > 0; cursorFound {
-		return loaded, nil
-	}
-	if l.nc.ConnectedClusterName() == "" || attempts >= maxEmptyReadsCluster {
-		return nil, gapError(workspace, after, 0)
-	}
-
-	select {
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	case <-time.After(minBackoff << attempts):
-		return l.load(ctx, workspace, subject, after, attempts+1)
-	}
+	return loaded, lastVersion > 0, nil
 }
 
-// Read iterates over the commits of a workspace with sequences from `from` to upTo, inclusive. A from of 0 means 1. An
-// upTo of 0 means the last commit that exists when Read starts.
+// Read iterates over the commits of a workspace with sequences from fromSeq to toSeq, inclusive. If fromSeq is 0, it
+// starts at the first commit. If toSeq is 0, it ends at the last commit that exists when Read starts.
 //
 // It stops with CodeHole at the first gap, and with CodeUnknownEvent at the first commit that it cannot decode. It also
-// reports CodeHole if the log ends before from-1 or before upTo, because the log must then have lost commits.
-func (l *Log) Read(ctx context.Context, workspace string, from, upTo uint64) iter.Seq2[Recorded, error] {
+// reports CodeHole if the log ends before fromSeq-1 or before toSeq, because the log must then have lost commits.
+func (l *Log) Read(ctx context.Context, workspace string, fromSeq, toSeq uint64) iter.Seq2[Recorded, error] {
 	return func(yield func(Recorded, error) bool) {
-		last, err := l.Last(ctx, workspace)
+		logLastSeq, err := l.Last(ctx, workspace)
 		if err != nil {
 			yield(Recorded{}, err)
 			return
 		}
 
-		next := max(1, from)
-		if upTo == 0 {
-			upTo = last
+		firstSeq := max(1, fromSeq)
+		if toSeq == 0 {
+			toSeq = logLastSeq
 		}
-		if next-1 > last || upTo > last {
-			yield(Recorded{}, gapError(workspace, max(next-1, upTo), 0))
+		if requiredSeq := max(firstSeq-1, toSeq); requiredSeq > logLastSeq {
+			yield(Recorded{}, gapError(workspace, requiredSeq, 0))
 			return
 		}
 
-		err = l.readMessages(ctx, workspace, next, upTo, func(seq uint64, msg *nats.Msg) error {
+		err = l.readMessages(ctx, workspace, firstSeq, toSeq, func(seq uint64, msg *nats.Msg) error {
 			recorded, err := decodeRecorded(seq, msg)
-			if err == nil && !yield(recorded, nil) {
-				return errStop
+			if err != nil {
+				return err
 			}
-			return err
+			if !yield(recorded, nil) {
+				return errStopIteration
+			}
+			return nil
 		})
-		if err != nil && !errors.Is(err, errStop) {
+		if err != nil && !errors.Is(err, errStopIteration) {
 			yield(Recorded{}, err)
 		}
 	}
 }
 
-// After returns up to limit commits that directly follow the sequence after. It sends a single request that any replica
-// can answer, so the latest commits may be missing. It fails with CodeHole at a gap, and with CodeUnknownEvent at a
-// commit that it cannot decode.
-func (l *Log) After(ctx context.Context, workspace string, after uint64, limit int) (commits []Recorded, err error) {
-	if !isValidName(workspace, maxWorkspaceLength, "") {
+// After returns up to limit commits of a workspace, starting at the sequence afterSeq+1. It sends a single request that
+// any replica can answer, so the latest commits may be missing. It fails with CodeHole at a gap, and with
+// CodeUnknownEvent at a commit that it cannot decode.
+func (l *Log) After(ctx context.Context, workspace string, afterSeq uint64, limit int) ([]Recorded, error) {
+	if !isValidWorkspace(workspace) {
 		return nil, malformedError("workspace")
 	}
 
-	request := directGetRequest{Seq: after + 1, Batch: limit, MaxBytes: maxReadBytes}
-	_, err = l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
-		if next := request.Seq + uint64(len(commits)); seq != next {
-			return gapError(workspace, next, seq)
+	var commits []Recorded
+	request := directGetRequest{Seq: afterSeq + 1, Batch: limit, MaxBytes: maxReadBytes}
+	_, err := l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
+		if expectedSeq := request.Seq + uint64(len(commits)); seq != expectedSeq {
+			return gapError(workspace, expectedSeq, seq)
 		}
 		recorded, err := decodeRecorded(seq, msg)
 		commits = append(commits, recorded)
@@ -197,21 +207,21 @@ func (l *Log) After(ctx context.Context, workspace string, after uint64, limit i
 	return commits, nil
 }
 
-// errStop means that the caller ended the iteration.
-var errStop = errors.New("eventlog: the caller stopped the iteration")
+// errStopIteration means that the caller ended the iteration.
+var errStopIteration = errors.New("eventlog: the caller stopped the iteration")
 
 func decodeRecorded(seq uint64, msg *nats.Msg) (Recorded, error) {
-	commit, err := Decode(lastValue(msg.Header, jetstream.SubjectHeader), msg.Data)
+	commit, err := Decode(lastHeaderValue(msg.Header, jetstream.SubjectHeader), msg.Data)
 	if err != nil {
-		return Recorded{}, withSequence(seq, err)
+		return Recorded{}, decodeError(seq, err)
 	}
 	return Recorded{Seq: seq, Commit: commit, Data: msg.Data}, nil
 }
 
-// readMessages calls handle for each message with a sequence from next to upTo, in order. It fails with CodeHole at the
-// first gap. If the server returns no messages, it retries a few times before it reports a gap.
+// readMessages calls handle for each message with a sequence from fromSeq to toSeq, in order. It fails with CodeHole at
+// the first gap. If the server returns no messages, it retries a few times before it reports a gap.
 func (l *Log) readMessages(
-	ctx context.Context, workspace string, next, upTo uint64, handle func(seq uint64, msg *nats.Msg) error,
+	ctx context.Context, workspace string, fromSeq, toSeq uint64, handle func(seq uint64, msg *nats.Msg) error,
 ) error {
 	pause := minBackoff
 	maxEmptyReads := maxEmptyReadsSingle
@@ -219,27 +229,29 @@ func (l *Log) readMessages(
 		maxEmptyReads = maxEmptyReadsCluster
 	}
 
-	for emptyReads := 0; next <= upTo; {
-		request := directGetRequest{Seq: next, Batch: int(min(maxReadCommits, upTo-next+1)), MaxBytes: maxReadBytes}
+	emptyReads := 0 // in a row
+	for nextSeq := fromSeq; nextSeq <= toSeq; {
+		remaining := toSeq - nextSeq + 1
+		request := directGetRequest{Seq: nextSeq, Batch: int(min(maxReadCommits, remaining)), MaxBytes: maxReadBytes}
 		_, err := l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
-			if seq != next {
-				return gapError(workspace, next, seq)
+			if seq != nextSeq {
+				return gapError(workspace, nextSeq, seq)
 			}
-			next++
+			nextSeq++
 			return handle(seq, msg)
 		})
 		if err != nil {
 			return err
 		}
 
-		if next > request.Seq {
+		if gotMessages := nextSeq > request.Seq; gotMessages {
 			emptyReads = 0
 			continue
 		}
 
 		emptyReads++
 		if emptyReads == maxEmptyReads {
-			return gapError(workspace, next, 0)
+			return gapError(workspace, nextSeq, 0)
 		}
 
 		select {
@@ -281,14 +293,10 @@ func (l *Log) directGet(
 	}
 	defer func() { _ = responses.Unsubscribe() }() // discards messages that are still on their way
 
-	for ; ; msg, err = responses.NextMsgWithContext(ctx) {
-		if err != nil {
-			return false, l.readError(ctx, workspace, err)
-		}
-
+	for {
 		switch status := msg.Header.Get("Status"); status {
-		case "":
-			seq, err := strconv.ParseUint(lastValue(msg.Header, jetstream.SequenceHeader), 10, 64)
+		case "": // a message of the stream
+			seq, err := strconv.ParseUint(lastHeaderValue(msg.Header, jetstream.SequenceHeader), 10, 64)
 			if err != nil {
 				return false, unknownEventError("a message without a sequence number")
 			}
@@ -302,6 +310,10 @@ func (l *Log) directGet(
 		default:
 			return false, fmt.Errorf("eventlog: direct get failed with status %s %s", status, msg.Header.Get("Description"))
 		}
+
+		if msg, err = responses.NextMsgWithContext(ctx); err != nil {
+			return false, l.readError(ctx, workspace, err)
+		}
 	}
 }
 
@@ -309,7 +321,7 @@ func (l *Log) directGet(
 // rest arrive, which the caller must unsubscribe. In a cluster, it resends the request if no server responds in time.
 func (l *Log) beginRead(ctx context.Context, workspace string, payload []byte) (*nats.Subscription, *nats.Msg, error) {
 	subject := bus.LogAPI + ".DIRECT.GET." + Stream(workspace)
-	for wait := firstReadWait; ; wait *= 2 {
+	for attemptTimeout := firstReadWait; ; attemptTimeout *= 2 {
 		responses, err := l.nc.SubscribeSync(l.nc.NewRespInbox())
 		if err != nil {
 			return nil, nil, l.translateError(workspace, err)
@@ -322,17 +334,18 @@ func (l *Log) beginRead(ctx context.Context, workspace string, payload []byte) (
 
 		attemptCtx, cancel := ctx, func() {}
 		if bus.InCluster(l.nc) {
-			attemptCtx, cancel = context.WithTimeout(ctx, wait)
+			attemptCtx, cancel = context.WithTimeout(ctx, attemptTimeout)
 		}
 
-		first, err := responses.NextMsgWithContext(attemptCtx)
+		firstMsg, err := responses.NextMsgWithContext(attemptCtx)
 		cancel()
 		if err == nil {
-			return responses, first, nil
+			return responses, firstMsg, nil
 		}
 
 		_ = responses.Unsubscribe()
-		if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
+		shouldResend := ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded) // only this attempt timed out
+		if !shouldResend {
 			return nil, nil, l.readError(ctx, workspace, err)
 		}
 	}
@@ -350,18 +363,18 @@ func (l *Log) readError(ctx context.Context, workspace string, err error) error 
 	}
 
 	if errors.Is(context.Cause(ctx), errReadTimeout) {
-		err = errReadTimeout
+		err = errReadTimeout // ctx ended because of this package's own timeout
 	}
 	if ctx.Err() != nil && err != errReadTimeout {
 		return err // the caller's context ended
 	}
 
-	return fmt.Errorf("%w: %w", decider.Refuse(CodeUnavailable, "workspace", workspace), err)
+	return fmt.Errorf("%w: read the event log: %w", decider.Refuse(CodeUnavailable, "workspace", workspace), err)
 }
 
-// lastValue returns the last value of a header. The server appends its own after any header of the same name that
-// was stored with the message.
-func lastValue(header nats.Header, name string) string {
+// lastHeaderValue returns the last value of a header. If the stored message has a header with the same name as one that
+// the server adds, the last value is the server's.
+func lastHeaderValue(header nats.Header, name string) string {
 	values := header.Values(name)
 	if len(values) == 0 {
 		return ""
@@ -369,7 +382,7 @@ func lastValue(header nats.Header, name string) string {
 	return values[len(values)-1]
 }
 
-func withSequence(seq uint64, err error) error { return fmt.Errorf("sequence %d: %w", seq, err) }
+func decodeError(seq uint64, err error) error { return fmt.Errorf("decode commit %d: %w", seq, err) }
 
 // storedMessage is a message as the log's leader returns it.
 type storedMessage struct {
@@ -395,8 +408,15 @@ func (s *storedMessage) equals(commit *encodedCommit) bool {
 // nextAggregateMessage returns the first stored message of the commit's aggregate after commit.expectedLastSeq, or nil
 // if there is none. It asks the stream's leader, which has every acknowledged commit.
 func (l *Log) nextAggregateMessage(ctx context.Context, commit *encodedCommit) (*storedMessage, error) {
-	request := map[string]any{"seq": commit.expectedLastSeq + 1, "next_by_subj": commit.subject}
-	return l.getMessage(ctx, commit.workspace, request)
+	return l.nextMessageOnSubject(ctx, commit.workspace, commit.subject, commit.expectedLastSeq)
+}
+
+// nextMessageOnSubject asks the stream's leader for the first message on subject with a sequence above afterSeq. It
+// returns nil if there is none.
+func (l *Log) nextMessageOnSubject(
+	ctx context.Context, workspace, subject string, afterSeq uint64,
+) (*storedMessage, error) {
+	return l.getMessage(ctx, workspace, map[string]any{"seq": afterSeq + 1, "next_by_subj": subject})
 }
 
 // messageAt returns the stored message with the given sequence, or nil if there is none. It asks the stream's leader.
@@ -428,7 +448,7 @@ func (l *Log) getMessage(ctx context.Context, workspace string, request any) (*s
 		if err := json.Unmarshal(reply.Data, &response); err != nil {
 			return nil, err
 		}
-		if response.Error != nil && response.Error.ErrorCode != errNoMessage {
+		if response.Error != nil && response.Error.ErrorCode != errCodeNoMessage {
 			return nil, response.Error
 		}
 

@@ -17,18 +17,19 @@ import (
 // This file restores a backup by appending its commits to a running server, as the ledger would. JetStream's own
 // restore is unsuitable, because it needs permissions that no user has and cannot resume after an interruption.
 
-// CodeOtherRecord means that a backup cannot be restored because the server has a different history: neither is a
-// prefix of the other.
+// CodeOtherRecord means that a backup cannot be restored because its event log has diverged from the server's log:
+// neither log is a prefix of the other.
 const CodeOtherRecord = "eventlog/other-record"
 
 // restoreBatchCommits is how many commits a restore appends at once.
 const restoreBatchCommits = 500
 
-// Restore appends the commits of source that l lacks, with the same bytes and sequences. It is safe to repeat after an
-// interruption. It keeps the commits that only l has, and returns their number.
+// Restore copies into l the commits that it lacks from source, a backup. They keep their bytes and sequences. It is
+// safe to repeat Restore after an interruption. Commits that l has beyond the end of the backup stay, and extraCommits
+// is their number.
 //
-// l must use the ledger's connection, and no other writer may be running. If the two logs have different histories,
-// Restore fails with CodeOtherRecord before it appends anything.
+// l must use the ledger's connection, and no other writer may be running. If the two logs have diverged, Restore fails
+// with CodeOtherRecord before it appends anything.
 func (l *Log) Restore(ctx context.Context, source *Log) (extraCommits uint64, err error) {
 	sourceLastSeqs, err := source.LastsByName(ctx)
 	if err != nil {
@@ -40,15 +41,15 @@ func (l *Log) Restore(ctx context.Context, source *Log) (extraCommits uint64, er
 	}
 
 	var sharedCommits uint64 // commits that the log and the source have
-	for workspace, last := range targetLastSeqs {
-		commonSeq := min(last, sourceLastSeqs[workspace])
-		if err := l.checkSameCommit(ctx, source, workspace, commonSeq); err != nil {
+	for workspace, targetLastSeq := range targetLastSeqs {
+		lastSharedSeq := min(targetLastSeq, sourceLastSeqs[workspace])
+		if err := l.checkSameCommit(ctx, source, workspace, lastSharedSeq); err != nil {
 			return 0, err
 		}
-		sharedCommits += commonSeq
-		extraCommits += last - commonSeq
+		sharedCommits += lastSharedSeq
+		extraCommits += targetLastSeq - lastSharedSeq
 	}
-	if sharedCommits == 0 && extraCommits > 0 { // l has data of an unrelated installation
+	if sharedCommits == 0 && extraCommits > 0 { // the logs have nothing in common: l belongs to another installation
 		return 0, decider.Refuse(CodeOtherRecord)
 	}
 
@@ -65,17 +66,17 @@ func (l *Log) Restore(ctx context.Context, source *Log) (extraCommits uint64, er
 	return extraCommits, nil
 }
 
-// checkSameCommit returns CodeOtherRecord unless l and source have the same commit at seq. Commit ids are unique, so a
-// match implies that the earlier commits match too.
+// checkSameCommit checks that l and source have the same commit at seq. If they differ, the logs have diverged, and it
+// returns CodeOtherRecord. Commit ids are unique, so a match implies that the earlier commits match too.
 func (l *Log) checkSameCommit(ctx context.Context, source *Log, workspace string, seq uint64) error {
 	if seq == 0 {
 		return nil
 	}
 
-	var commits [2][]byte
+	var commitBytes [2][]byte
 	for i, log := range []*Log{l, source} {
 		err := log.readMessages(ctx, workspace, seq, seq, func(_ uint64, msg *nats.Msg) error {
-			commits[i] = msg.Data
+			commitBytes[i] = msg.Data
 			return nil
 		})
 		if err != nil {
@@ -83,14 +84,14 @@ func (l *Log) checkSameCommit(ctx context.Context, source *Log, workspace string
 		}
 	}
 
-	if !bytes.Equal(commits[0], commits[1]) {
+	if !bytes.Equal(commitBytes[0], commitBytes[1]) {
 		return decider.Refuse(CodeOtherRecord)
 	}
 	return nil
 }
 
-// restoreWorkspace appends the commits of one workspace of source with sequences from targetLastSeq+1 to sourceLastSeq.
-// It reads source from the start, to learn each aggregate's previous sequence.
+// restoreWorkspace copies one workspace's commits from source to l, from the sequence targetLastSeq+1 to sourceLastSeq.
+// It reads source from the start, because appending a commit requires the sequence of its aggregate's previous commit.
 func (l *Log) restoreWorkspace(
 	ctx context.Context, source *Log, workspace string, targetLastSeq, sourceLastSeq uint64,
 ) error {
@@ -103,7 +104,7 @@ func (l *Log) restoreWorkspace(
 
 	return source.readMessages(ctx, workspace, 1, sourceLastSeq, func(seq uint64, msg *nats.Msg) error {
 		commit := &encodedCommit{
-			workspace: workspace, subject: lastValue(msg.Header, jetstream.SubjectHeader),
+			workspace: workspace, subject: lastHeaderValue(msg.Header, jetstream.SubjectHeader),
 			id: msg.Header.Get(jetstream.MsgIDHeader), eventTypes: Types(msg.Header), data: msg.Data,
 		}
 		commit.expectedLastSeq = lastSeqBySubject[commit.subject]
@@ -119,13 +120,13 @@ func (l *Log) restoreWorkspace(
 		if seq > targetLastSeq {
 			batch = append(batch, batchItem{encodedCommit: commit})
 		}
-		if len(batch) < restoreBatchCommits && seq < sourceLastSeq {
+		if len(batch) < restoreBatchCommits && seq < sourceLastSeq { // keep collecting
 			return nil
 		}
 
 		storedSeq, err := l.appendBatch(ctx, batch, nil)
-		if err == nil && storedSeq != seq { // a ledger is appending concurrently
-			err = decider.Refuse(CodeOtherRecord) // the two histories now differ
+		if err == nil && storedSeq != seq { // another writer has appended meanwhile, so the logs have diverged
+			err = decider.Refuse(CodeOtherRecord)
 		}
 		batch = nil
 		return err

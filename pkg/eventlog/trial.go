@@ -24,19 +24,19 @@ const (
 // Try checks that the event log's disk accepts writes, by storing a test message that replaces the previous one. It
 // fails with CodeStorage or CodeUnavailable.
 func (l *Log) Try(ctx context.Context) error {
-	send := func() error {
+	sendProbe := func() error {
 		_, err := l.js.PublishMsg(ctx, nats.NewMsg(probeSubject), jetstream.WithRetryAttempts(0))
 		return err
 	}
 
-	err := send()
+	err := sendProbe()
 	if errors.Is(err, jetstream.ErrNoStreamResponse) || errors.Is(err, nats.ErrNoResponders) { // no probe stream yet
 		_, err = l.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: probeStream, Subjects: []string{probeSubject}, Storage: jetstream.FileStorage, Replicas: l.replicas,
 			MaxMsgs: 1, Discard: jetstream.DiscardOld,
 		})
 		if err == nil {
-			err = send()
+			err = sendProbe()
 		}
 	}
 
@@ -47,7 +47,8 @@ func (l *Log) Try(ctx context.Context) error {
 		return storageError(err, "no-acknowledgement")
 	}
 
-	if err = l.translateError("", err); decider.CodeOf(err) == "" {
+	err = l.translateError(noWorkspace, err)
+	if decider.CodeOf(err) == "" { // an unexpected error, after which the state of the disk is unknown
 		return storageError(err, "not-tried")
 	}
 	return err

@@ -18,11 +18,11 @@ type messageSchema struct {
 
 // fieldSchema describes the valid encodings of one protobuf field.
 type fieldSchema struct {
-	wireType   protowire.Type
-	packed     bool           // a repeated field that may be encoded in packed form
-	message    *messageSchema // for a message field, else nil
-	enumValues map[int32]bool // for an enumeration, else nil
-	enumName   string
+	wireType    protowire.Type
+	mayBePacked bool           // a repeated scalar field, whose values may be encoded as one byte string
+	message     *messageSchema // for a message field, else nil
+	enumValues  map[int32]bool // for an enumeration, else nil
+	enumName    string
 }
 
 // maxFieldNumber is the upper bound on protobuf field numbers, which index a slice. The field numbers of events are in
@@ -43,40 +43,42 @@ func buildMessageSchema(
 		return existing
 	}
 
-	result := &messageSchema{name: string(descriptor.Name())}
-	cache[descriptor.FullName()] = result
+	schema := &messageSchema{name: string(descriptor.Name())}
+	cache[descriptor.FullName()] = schema
 
 	for i := range descriptor.Fields().Len() {
 		field := descriptor.Fields().Get(i)
 		if field.Number() >= maxFieldNumber {
 			panic("eventlog: the field number of " + string(field.FullName()) + " is too large")
 		}
-		for len(result.fields) <= int(field.Number()) {
-			result.fields = append(result.fields, nil)
+		for len(schema.fields) <= int(field.Number()) { // grow the slice, which is indexed by field number
+			schema.fields = append(schema.fields, nil)
 		}
-		result.fields[field.Number()] = buildFieldSchema(field, cache)
+		schema.fields[field.Number()] = buildFieldSchema(field, cache)
 	}
 
-	return result
+	return schema
 }
 
 // buildFieldSchema returns the schema of one protobuf field, including the schema of its message type or its enum
 // values.
 func buildFieldSchema(field protoreflect.FieldDescriptor, cache map[protoreflect.FullName]*messageSchema) *fieldSchema {
-	result := &fieldSchema{wireType: wireType(field.Kind())}
-	result.packed = field.IsList() && result.wireType != protowire.BytesType
+	schema := &fieldSchema{wireType: wireType(field.Kind())}
+	schema.mayBePacked = field.IsList() && schema.wireType != protowire.BytesType
 	if field.Message() != nil {
-		result.message = buildMessageSchema(field.Message(), cache)
+		schema.message = buildMessageSchema(field.Message(), cache)
 	}
 
-	if field.Enum() != nil {
-		result.enumValues, result.enumName = map[int32]bool{}, string(field.Enum().Name())
-		for i := range field.Enum().Values().Len() {
-			result.enumValues[int32(field.Enum().Values().Get(i).Number())] = true
+	if enum := field.Enum(); enum != nil {
+		schema.enumName = string(enum.Name())
+		schema.enumValues = map[int32]bool{}
+		for i := range enum.Values().Len() {
+			number := enum.Values().Get(i).Number()
+			schema.enumValues[int32(number)] = true
 		}
 	}
 
-	return result
+	return schema
 }
 
 func wireType(kind protoreflect.Kind) protowire.Type {
@@ -98,12 +100,12 @@ func wireType(kind protoreflect.Kind) protowire.Type {
 // or enum value, or "" if there is none.
 func (s *messageSchema) findUnknown(data []byte) string {
 	for len(data) > 0 {
-		number, wire, n := protowire.ConsumeTag(data)
-		if n < 0 {
+		number, wire, tagLength := protowire.ConsumeTag(data)
+		if tagLength < 0 {
 			return "not a message"
 		}
 
-		data = data[n:]
+		data = data[tagLength:]
 		var field *fieldSchema
 		if int(number) < len(s.fields) {
 			field = s.fields[number]
@@ -111,37 +113,39 @@ func (s *messageSchema) findUnknown(data []byte) string {
 		if field == nil || !field.acceptsWireType(wire) {
 			return "an unknown field in " + s.name
 		}
-		if n = protowire.ConsumeFieldValue(number, wire, data); n < 0 {
+
+		valueLength := protowire.ConsumeFieldValue(number, wire, data)
+		if valueLength < 0 {
 			return "not a message"
 		}
 
 		if field.message != nil || field.enumValues != nil {
-			if reason := field.findUnknown(wire, data[:n]); reason != "" {
+			if reason := field.findUnknown(wire, data[:valueLength]); reason != "" {
 				return reason
 			}
 		}
 
-		data = data[n:]
+		data = data[valueLength:]
 	}
 
 	return ""
 }
 
 func (f *fieldSchema) acceptsWireType(wire protowire.Type) bool {
-	return wire == f.wireType || (f.packed && wire == protowire.BytesType)
+	return wire == f.wireType || (f.mayBePacked && wire == protowire.BytesType)
 }
 
 // findUnknown scans the encoded value of a message field or an enum field. It returns a description of the first
 // unknown field or enum value, or "" if there is none.
 func (f *fieldSchema) findUnknown(wire protowire.Type, value []byte) string {
 	if wire == protowire.BytesType {
-		value, _ = protowire.ConsumeBytes(value)
+		value, _ = protowire.ConsumeBytes(value) // strips the length prefix
 	}
 	if f.message != nil {
 		return f.message.findUnknown(value)
 	}
 
-	for len(value) > 0 {
+	for len(value) > 0 { // an enum field: one number, or several if it is packed
 		number, n := protowire.ConsumeVarint(value)
 		if n < 0 || !f.enumValues[int32(number)] {
 			return "an unknown value of " + f.enumName
