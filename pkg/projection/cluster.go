@@ -17,27 +17,27 @@ import (
 const (
 	// consumerIdleWait is how long the follower waits for its consumer before it also reads the log directly.
 	consumerIdleWait = time.Second
-	// directReadInterval replaces consumerIdleWait while direct reads find commits that the consumer has not delivered.
+	// directReadInterval is the pause between direct reads of the log while the consumer fails to deliver new commits.
 	directReadInterval = 50 * time.Millisecond
-	// clusterHeartbeat is the consumer's heartbeat in a cluster. The client replaces a consumer after two missed
-	// heartbeats, that is after 30 s, when a disconnected cluster leader has stepped down. Any earlier, that leader
-	// would accept the request, and need seconds to undo it after reconnecting.
+	// clusterHeartbeat is the consumer's heartbeat interval in a cluster. The client replaces the consumer after two
+	// missed heartbeats (30 s). By then a disconnected cluster leader has stepped down. With a shorter interval, that
+	// leader would still accept the new consumer, and need seconds to undo it after reconnecting.
 	clusterHeartbeat = 15 * time.Second
-	// staleLeaderWait is the pause before asking again when a cluster reports a log that is shorter than the view's
-	// position. A former leader that reconnects reports its old state until it learns of the election.
+	// staleLeaderWait is the pause before asking again when a cluster reports fewer commits than the view has applied.
+	// The answer may come from a former leader that has not yet learned of the election.
 	staleLeaderWait = 3 * time.Second
 )
 
-// clusterOptions returns the additional consumer options for a NATS cluster, or nil for a single server.
-func (f *follower) clusterOptions() []jetstream.PullConsumeOpt {
+// clusterConsumeOptions returns the additional consumer options for a NATS cluster, or nil for a single server.
+func (f *follower) clusterConsumeOptions() []jetstream.PullConsumeOpt {
 	if !bus.InCluster(f.js.Conn()) {
 		return nil
 	}
 	return []jetstream.PullConsumeOpt{jetstream.PullHeartbeat(clusterHeartbeat)}
 }
 
-// nextBatch waits for the next commits from the consumer. In a cluster, it also polls the log directly while the
-// consumer delivers nothing.
+// nextBatch waits for the next commits from the JetStream consumer. In a cluster, the consumer's server may have
+// failed, so nextBatch also polls the log directly while the consumer delivers nothing.
 func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 	if !bus.InCluster(f.js.Conn()) {
 		return f.intake.take(ctx)
@@ -51,15 +51,16 @@ func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 
 		consumerCtx, cancel := context.WithTimeout(ctx, wait)
 		commits, err := f.intake.take(consumerCtx)
-		timedOut := err != nil && err == consumerCtx.Err() && ctx.Err() == nil
+		isContextErr := err != nil && err == consumerCtx.Err()
+		consumerIsSilent := isContextErr && ctx.Err() == nil // only consumerCtx has expired
 		cancel()
-		if !timedOut {
+		if !consumerIsSilent {
 			f.readsDirectly = false
 			return commits, err
 		}
 
 		readCtx, cancel := context.WithTimeout(ctx, consumerIdleWait)
-		// The error is ignored: the next consumer reports a damaged log.
+		// Ignore errors of the direct read. If the log is damaged, a consumer will report that later.
 		commits, _ = f.log.After(readCtx, f.workspace, f.progress.sequence(), f.view.Batch)
 		cancel()
 		if len(commits) > 0 {
@@ -69,12 +70,13 @@ func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 	}
 }
 
-// lastLogSequence returns the last sequence of the workspace's log. If a cluster reports a sequence below the view's
-// position, the response may come from a stale leader, so it waits and asks once more.
-func (f *follower) lastLogSequence(ctx context.Context, position uint64) (uint64, error) {
-	last, err := f.log.Last(ctx, f.workspace)
-	if err != nil || last >= position || !bus.InCluster(f.js.Conn()) {
-		return last, err
+// lastLogSequence returns the last sequence of the workspace's log. appliedSeq is the last commit that the view has
+// applied. If a cluster reports a lower sequence, the response may come from a stale leader, so lastLogSequence waits
+// and asks once more.
+func (f *follower) lastLogSequence(ctx context.Context, appliedSeq uint64) (uint64, error) {
+	lastSeq, err := f.log.Last(ctx, f.workspace)
+	if err != nil || lastSeq >= appliedSeq || !bus.InCluster(f.js.Conn()) {
+		return lastSeq, err
 	}
 
 	sleep(ctx, staleLeaderWait)

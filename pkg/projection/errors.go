@@ -13,20 +13,20 @@ import (
 // The error codes for why a view stops or waits in a workspace. A view can also report eventlog.CodeUnknownEvent,
 // eventlog.CodeHole (if the stream's message count shows a gap), and any code that its Apply returns.
 const (
-	// CodeHole means that a commit is missing from the log, which must be restored from a backup. Its arguments are
-	// workspace, and the sequences expected and found.
+	// CodeHole means that a commit is missing from the log, so the log must be restored from a backup. The error's
+	// arguments are "workspace", and the sequences "expected" and "found".
 	CodeHole = "projection/hole"
-	// CodeRewritten means that the log was restored or replaced: it ends before the view's position, or has a different
-	// commit there. Find out which log is correct, then rebuild the view. Its arguments are workspace and seq.
+	// CodeRewritten means that the log was restored or replaced: it no longer contains the last commit that the view
+	// applied. Find out which log is correct, then rebuild the view. The error's arguments are "workspace" and "seq".
 	CodeRewritten = "projection/rewritten"
-	// CodePoisoned means that Apply failed or panicked on a commit. The details are logged. Its arguments are workspace
-	// and seq.
+	// CodePoisoned means that Apply failed or panicked on a commit. The details are logged. The error's arguments are
+	// "workspace" and "seq".
 	CodePoisoned = "projection/poisoned"
 	// CodeNotStored means that the database transaction failed, for example because the disk is full. The view retries
 	// until it succeeds.
 	CodeNotStored = "projection/not-stored"
 	// CodePositionMoved means that another process has changed the view's position in the same database. Only one
-	// process may maintain a view. Its arguments are workspace, expected and found.
+	// process may maintain a view. The error's arguments are "workspace", and the positions "expected" and "found".
 	CodePositionMoved = "projection/position-moved"
 	// CodeDisconnected means that the NATS connection was closed permanently. The tables remain correct up to the
 	// view's position.
@@ -37,14 +37,14 @@ const (
 const (
 	// CodeNotFollowed means that Follow has not been called for the workspace, or has not succeeded yet.
 	CodeNotFollowed = "projection/not-followed"
-	// CodeNotYet means that the view did not reach the requested sequence in time. The caller may retry. Its arguments
-	// are workspace, seq and position.
+	// CodeNotYet means that the view did not reach the requested sequence in time. The caller may retry. The error's
+	// arguments are "workspace", "seq" (requested) and "position" (reached).
 	CodeNotYet = "projection/not-yet"
-	// CodeStopped means that the view stopped before the requested sequence, and needs the operator's attention. Its
-	// arguments are workspace, position, and why, which is the code that stopped the view.
+	// CodeStopped means that the view stopped before the requested sequence, and needs the operator's attention. The
+	// error's arguments are "workspace", "position" and "why" (the code that stopped the view).
 	CodeStopped = "projection/stopped"
-	// CodeNotEmpty means that a rebuild was given a database that already has the view's data for the workspace. Its
-	// arguments are view and workspace.
+	// CodeNotEmpty means that a rebuild was given a database that already has the view's data for the workspace. The
+	// error's arguments are "view" and "workspace".
 	CodeNotEmpty = "projection/not-empty"
 	// CodeView means that the View lacks a Name or an Apply.
 	CodeView = "projection/view"
@@ -53,7 +53,7 @@ const (
 func formatUint(n uint64) string { return strconv.FormatUint(n, 10) }
 
 func unavailableError(ws string, err error) error {
-	return fmt.Errorf("%w: %w", decider.Refuse(eventlog.CodeUnavailable, "workspace", ws), err)
+	return fmt.Errorf("%w: start the log consumer: %w", decider.Refuse(eventlog.CodeUnavailable, "workspace", ws), err)
 }
 
 func stoppedError(ws string, state followerState) error {
@@ -75,9 +75,9 @@ func poisonedError(ws string, seq uint64, err error) error {
 		decider.Refuse(CodePoisoned, "workspace", ws, "seq", formatUint(seq)), err)
 }
 
-// panicError converts a recovered panic value to an error that is safe to log. Panic values and the arguments in a
-// stack trace may contain text that users wrote, so the error has only the value's type and the calling lines. The
-// message of a runtime.Error is safe, and is included.
+// panicError converts a recovered panic value to an error that is safe to log. A panic value, or the arguments in a
+// stack trace, may contain text that users wrote. So the error has only the value's type, and the function names and
+// line numbers of the stack. The message of a runtime.Error is safe, and is included.
 func panicError(value any) error {
 	description := fmt.Sprintf("%T", value)
 	if runtimeErr, ok := value.(runtime.Error); ok {
@@ -92,7 +92,7 @@ func panicError(value any) error {
 	for more := true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if strings.HasSuffix(frame.Function, "projection.tables.apply") {
+		if strings.HasSuffix(frame.Function, "projection.tables.apply") { // this calls View.Apply; omit the outer frames
 			break
 		}
 		if !strings.HasPrefix(frame.Function, "runtime.") {

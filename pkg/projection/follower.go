@@ -27,19 +27,19 @@ const (
 	maxBackoff = time.Second
 	// burstSize is the number of commits in one batch that indicates a burst of activity, such as a vote.
 	burstSize = 4
-	// burstWait is how long the follower collects further commits during a burst. Larger batches save work, because a
-	// transaction with its announcement costs as much as applying ten ballots, and more in a large vote.
+	// burstWait is how long the follower collects further commits during a burst. Larger batches save work, because
+	// each transaction and its change notification cost as much as applying ten ballots, and more in a large vote.
 	burstWait = 40 * time.Millisecond
-	// burstPoll is how often the follower checks during burstWait whether a query is waiting for a commit.
-	burstPoll = time.Millisecond
-	// longLogBatches is the number of consecutive full batches after which the database gets a larger cache; see
-	// adjustCache.
-	longLogBatches = 4
+	// burstPollInterval is how often the follower checks during burstWait whether a query is waiting for a commit.
+	burstPollInterval = time.Millisecond
+	// backlogBatches is the number of full batches in a row that indicates a long backlog. The database then gets a
+	// larger cache.
+	backlogBatches = 4
 	// consumerDeleteTimeout limits how long deleting the server's consumer may take. If that fails, the server drops the
 	// consumer after consumerIdleTimeout.
 	consumerDeleteTimeout = 2 * time.Second
-	// consumerIdleTimeout is the time after which the server drops an unused consumer. It must exceed the interval
-	// between a reader's requests (30 s).
+	// consumerIdleTimeout is the time after which the server drops an unused consumer. It must exceed 30 s, the
+	// interval at which an idle client renews its pull request.
 	consumerIdleTimeout = 2 * time.Minute
 )
 
@@ -55,40 +55,41 @@ type follower struct {
 	progress  progress
 
 	// After Follow has started run, only that goroutine uses these fields.
-	intake        *intake
-	consumer      jetstream.Consumer
-	consumeCtx    jetstream.ConsumeContext
-	fullBatches   int  // number of full batches in a row
-	readsDirectly bool // the last batch came from a direct read, not from the consumer
+	intake            *intake // buffers the commits that the consumer delivers
+	consumer          jetstream.Consumer
+	consumeCtx        jetstream.ConsumeContext
+	fullBatchesInARow int  // how many of the latest batches had View.Batch commits
+	readsDirectly     bool // the last batch came from a direct read, not from the consumer
 }
 
-// startReading creates a new intake buffer, and a JetStream consumer that fills it starting at the view's stored
-// position. If the log has a gap or is shorter than that position, the error is delivered through the intake, not
-// returned.
+// startReading creates a JetStream consumer that starts at the view's stored position, and a buffer (the intake) for
+// its commits. If the log has a gap or ends before that position, startReading returns nil and puts the error into the
+// intake, so that the view stops at its next read.
 func (f *follower) startReading(ctx context.Context) error {
-	seq, commitID, err := f.tables.position(ctx, f.workspace)
+	appliedSeq, appliedCommitID, err := f.tables.position(ctx, f.workspace)
 	if err != nil {
 		return err
 	}
 
-	f.progress.advance(seq)
-	intake := newIntake(f.workspace, f.view.Batch, seq, commitID)
+	f.progress.advance(appliedSeq)
+	intake := newIntake(f.workspace, f.view.Batch, appliedSeq, appliedCommitID)
 	f.intake, f.consumer, f.consumeCtx = intake, nil, nil
 
-	lastSeq, err := f.lastLogSequence(ctx, seq)
+	lastSeq, err := f.lastLogSequence(ctx, appliedSeq)
 	switch {
 	case decider.CodeOf(err) == eventlog.CodeHole: // the stream's message count shows a gap
 		intake.fail(err)
 		return nil
 	case err != nil:
 		return err
-	case lastSeq < seq:
+	case lastSeq < appliedSeq: // the log was replaced by a shorter one
 		intake.fail(rewrittenError(f.workspace, lastSeq))
 		return nil
 	}
 
 	f.consumer, err = f.js.OrderedConsumer(ctx, eventlog.Stream(f.workspace), jetstream.OrderedConsumerConfig{
-		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: max(1, seq),
+		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
+		OptStartSeq:       max(1, appliedSeq), // the intake verifies the last applied commit again
 		InactiveThreshold: consumerIdleTimeout,
 	})
 	if err != nil {
@@ -96,7 +97,7 @@ func (f *follower) startReading(ctx context.Context) error {
 	}
 
 	onError := func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(intake, err) }
-	options := append(f.clusterOptions(),
+	options := append(f.clusterConsumeOptions(),
 		jetstream.PullMaxMessagesWithBytesLimit(prefetchMessages, prefetchBytes), jetstream.ConsumeErrHandler(onError))
 	f.consumeCtx, err = f.consumer.Consume(intake.receive, options...)
 	if err != nil {
@@ -106,8 +107,9 @@ func (f *follower) startReading(ctx context.Context) error {
 	return nil
 }
 
-// handleConsumerError fails the intake if the NATS connection was closed. It only logs other errors, because the
-// consumer recovers from them by itself.
+// handleConsumerError handles an error of the JetStream consumer. If the NATS connection was closed, it ends the commit
+// buffer (intake) with an error, which stops the view. It only logs other errors, because the consumer recovers from
+// them by itself.
 func (f *follower) handleConsumerError(intake *intake, err error) {
 	if errors.Is(err, jetstream.ErrConnectionClosed) {
 		intake.fail(fmt.Errorf("%w: the NATS connection was closed",
@@ -135,59 +137,72 @@ func (f *follower) run(ctx context.Context) {
 // error.
 func (f *follower) applyNextBatch(ctx context.Context) error {
 	batch, err := f.nextBatch(ctx)
-	f.adjustCache(len(batch) == f.view.Batch)
-	if errors.Is(err, errInterrupted) {
+	batchIsFull := len(batch) == f.view.Batch
+	f.adjustCache(batchIsFull)
+	if errors.Is(err, errConsumerReplaced) {
 		return f.restartReading(ctx)
 	}
 	if err != nil {
 		return err
 	}
 
-	appliedTogether := false
-	if len(batch) != 1 {
-		appliedTogether = f.apply(ctx, batch) == nil
+	if err := f.applyTogetherOrSingly(ctx, batch); err != nil {
+		return err
 	}
 
-	// Apply a single commit, or the commits of a failed batch, one at a time. The view then keeps every commit before
-	// the one that fails.
-	if !appliedTogether {
-		for i := range batch {
-			if err := f.applyUntilStored(ctx, batch[i:i+1]); err != nil {
-				return err
-			}
-		}
-	}
-
-	if len(batch) >= burstSize {
+	if len(batch) >= burstSize { // commits are arriving quickly, so let the next batch grow
 		f.waitForMoreCommits(ctx)
 	}
 
 	return nil
 }
 
-// adjustCache enlarges the database's cache after longLogBatches full batches in a row, which indicate a long backlog.
+// applyTogetherOrSingly first tries to apply all commits in one transaction. If that fails, it applies them one at a
+// time, so that the view keeps every commit before the faulty commit.
+func (f *follower) applyTogetherOrSingly(ctx context.Context, batch []eventlog.Recorded) error {
+	if len(batch) > 1 {
+		if err := f.apply(ctx, batch); err == nil {
+			return nil
+		}
+	}
+
+	for i := range batch {
+		if err := f.applyUntilStored(ctx, batch[i:i+1]); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// adjustCache enlarges the database's cache after backlogBatches full batches in a row, which indicate a long backlog.
 // It shrinks the cache again at the first batch that is not full. For short logs, a larger cache does not pay off.
 func (f *follower) adjustCache(batchIsFull bool) {
 	if !batchIsFull {
-		if f.fullBatches >= longLogBatches {
-			f.tables.db.Fill(false)
+		if f.fullBatchesInARow >= backlogBatches {
+			f.tables.db.Fill(false) // returns to the normal cache
 		}
-		f.fullBatches = 0
+		f.fullBatchesInARow = 0
 		return
 	}
 
-	f.fullBatches++
-	if f.fullBatches == longLogBatches {
+	f.fullBatchesInARow++
+	if f.fullBatchesInARow == backlogBatches {
 		f.tables.db.Fill(true) // switches to the large cache for bulk writes
 	}
 }
 
-// waitForMoreCommits lets commits accumulate in the intake for up to burstWait. It returns early if a batch is full, or
-// if a caller of Wait needs a commit.
+// waitForMoreCommits lets commits accumulate in the buffer for up to burstWait, so that they share one transaction.
 func (f *follower) waitForMoreCommits(ctx context.Context) {
 	deadline := time.Now().Add(burstWait)
-	for ctx.Err() == nil && time.Now().Before(deadline) && !f.intake.fullOrEnded() && !f.progress.hasWaiters() {
-		time.Sleep(burstPoll)
+	for ctx.Err() == nil && time.Now().Before(deadline) {
+		if f.intake.fullOrEnded() {
+			return
+		}
+		if f.progress.hasWaiters() { // a caller of Runner.Wait needs a commit now
+			return
+		}
+		time.Sleep(burstPollInterval)
 	}
 }
 
@@ -234,8 +249,8 @@ func sleep(ctx context.Context, duration time.Duration) {
 	}
 }
 
-// stopReading ends the intake and deletes the JetStream consumer. It waits at most consumerDeleteTimeout for the
-// deletion.
+// stopReading ends the commit buffer (intake) and deletes the JetStream consumer. It waits at most
+// consumerDeleteTimeout for the deletion.
 func (f *follower) stopReading() {
 	f.intake.fail(context.Canceled) // unblocks a delivery that waits for space
 	consumeCtx, consumer := f.consumeCtx, f.consumer
@@ -264,10 +279,11 @@ func (f *follower) stopReading() {
 	}
 }
 
-// apply applies a batch in one transaction, and then calls View.After. It skips the commits that the view already has.
+// apply applies a batch in one transaction, and then calls the callback View.After. It skips the commits that the view
+// already has.
 func (f *follower) apply(ctx context.Context, batch []eventlog.Recorded) (err error) {
-	position := f.progress.sequence()
-	for len(batch) > 0 && batch[0].Seq <= position {
+	appliedSeq := f.progress.sequence()
+	for len(batch) > 0 && batch[0].Seq <= appliedSeq {
 		batch = batch[1:]
 	}
 	if len(batch) == 0 {
@@ -275,33 +291,35 @@ func (f *follower) apply(ctx context.Context, batch []eventlog.Recorded) (err er
 	}
 
 	defer func() {
-		if value := recover(); value != nil { // outside View.Apply, for example in View.Undone
-			err = poisonedError(f.workspace, batch[0].Seq, panicError(value))
+		if panicValue := recover(); panicValue != nil { // for example, from the view's rollback callback
+			err = poisonedError(f.workspace, batch[0].Seq, panicError(panicValue))
 		}
 	}()
-	if err := f.tables.advance(ctx, f.workspace, batch); err != nil {
+	if err := f.tables.applyAndAdvance(ctx, f.workspace, batch); err != nil {
 		return err
 	}
 
 	lastSeq := batch[len(batch)-1].Seq
 	if hadWaiters := f.progress.advance(lastSeq); hadWaiters {
-		runtime.Gosched() // lets the callers of Wait continue before View.After runs
+		runtime.Gosched() // lets the goroutines that waited for this commit run before the callback
 	}
-	f.callAfter(lastSeq)
+	f.runAfterCallback(lastSeq)
 
 	return nil
 }
 
-// callAfter calls View.After. It only logs a panic in that callback, because the rows are already stored.
-func (f *follower) callAfter(upTo uint64) {
+// runAfterCallback tells the view, through its optional After callback, that the commits up to lastSeq are stored. A
+// panic in the callback is only logged, because the rows are already stored.
+func (f *follower) runAfterCallback(lastSeq uint64) {
 	if f.view.After == nil {
 		return
 	}
 
 	defer func() {
-		if v := recover(); v != nil {
-			f.logger.Error("projection: the view's After callback panicked", "up_to", upTo, "error", panicError(v))
+		if panicValue := recover(); panicValue != nil {
+			f.logger.Error("projection: the view's After callback panicked",
+				"up_to", lastSeq, "error", panicError(panicValue))
 		}
 	}()
-	f.view.After(f.workspace, upTo)
+	f.view.After(f.workspace, lastSeq)
 }

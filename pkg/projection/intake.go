@@ -25,10 +25,10 @@ const (
 	fillWait = 5 * time.Millisecond
 )
 
-// errInterrupted means that the NATS client has replaced the consumer, for example after a reconnect. The follower must
-// then restart at the view's position and verify the commit there. The server may have come back with an older log that
-// reuses sequences, and messages of the two consumers can arrive out of order (DESIGN.md).
-var errInterrupted = errors.New("projection: the NATS client replaced the log consumer")
+// errConsumerReplaced means that the NATS client has replaced the consumer, for example after a reconnect. The follower
+// must then restart at the view's position and verify the commit there. The server may have come back with an older log
+// that reuses sequences, and messages of the two consumers can arrive out of order (DESIGN.md).
+var errConsumerReplaced = errors.New("projection: the NATS client replaced the log consumer")
 
 // intake is the buffer between a workspace's JetStream consumer and its follower. It decodes the messages and collects
 // them into batches.
@@ -38,11 +38,11 @@ type intake struct {
 
 	mu           sync.Mutex // guards the fields below
 	consumerName string     // name of the consumer that delivers the messages, "" before the first one
-	nextSeq      uint64     // the expected sequence
+	nextSeq      uint64     // the sequence that the next message must have
 	expectedID   string     // id that the commit at nextSeq must have, "" to accept any
 	commits      []eventlog.Recorded
-	bytes        int   // total encoded size of commits
-	morePending  bool  // the server has more messages after the last of commits
+	commitBytes  int   // total encoded size of commits
+	morePending  bool  // the server has further messages that are not buffered yet
 	endErr       error // why no further commits follow; set once
 
 	batchTaken  chan struct{} // signals that a batch was taken
@@ -50,12 +50,14 @@ type intake struct {
 	ended       chan struct{} // closed when endErr is set
 }
 
-// newIntake returns an intake for a view whose last applied commit has the given sequence and id. The first message
-// must be that same commit. This check costs one message, and detects a log that was replaced, or truncated and
-// extended again.
-func newIntake(ws string, batchSize int, seq uint64, commitID string) *intake {
-	return &intake{workspace: ws, batchSize: batchSize, nextSeq: max(1, seq), expectedID: commitID,
-		batchTaken: make(chan struct{}, 1), commitAdded: make(chan struct{}, 1), ended: make(chan struct{})}
+// newIntake returns a commit buffer for a view that has applied the log up to appliedSeq. The buffer's first message
+// must be that last applied commit again, with the id appliedID. This check detects a log that was replaced, or
+// truncated and extended again.
+func newIntake(workspace string, batchSize int, appliedSeq uint64, appliedID string) *intake {
+	return &intake{
+		workspace: workspace, batchSize: batchSize, nextSeq: max(1, appliedSeq), expectedID: appliedID,
+		batchTaken: make(chan struct{}, 1), commitAdded: make(chan struct{}, 1), ended: make(chan struct{}),
+	}
 }
 
 // receive is the consumer's callback. It adds one message to the buffer, and blocks while the buffer holds a full
@@ -102,7 +104,8 @@ func (in *intake) endLocked(err error) {
 func (in *intake) add(msg jetstream.Msg) error {
 	meta, err := msg.Metadata()
 	if err != nil {
-		return fmt.Errorf("%w: %w", decider.Refuse(eventlog.CodeUnknownEvent, "why", "no JetStream metadata"), err)
+		notACommit := decider.Refuse(eventlog.CodeUnknownEvent, "why", "no JetStream metadata")
+		return fmt.Errorf("%w: read the sequence of a delivered message: %w", notACommit, err)
 	}
 
 	if in.consumerName == "" {
@@ -112,7 +115,7 @@ func (in *intake) add(msg jetstream.Msg) error {
 	seq := meta.Sequence.Stream
 	switch {
 	case meta.Consumer != in.consumerName:
-		return errInterrupted
+		return errConsumerReplaced
 	case seq != in.nextSeq:
 		return gapError(in.workspace, in.nextSeq, seq)
 	}
@@ -132,13 +135,15 @@ func (in *intake) add(msg jetstream.Msg) error {
 	}
 
 	in.commits = append(in.commits, eventlog.Recorded{Seq: seq, Commit: commit, Data: msg.Data()})
-	in.bytes += len(msg.Data())
+	in.commitBytes += len(msg.Data())
 	in.morePending = meta.NumPending > 0
 
 	return nil
 }
 
-func (in *intake) full() bool { return len(in.commits) >= in.batchSize || in.bytes >= maxBatchBytes }
+func (in *intake) full() bool {
+	return len(in.commits) >= in.batchSize || in.commitBytes >= maxBatchBytes
+}
 
 // fullOrEnded reports whether waiting for more commits is pointless: the batch is full, or none will follow.
 func (in *intake) fullOrEnded() bool {
@@ -151,15 +156,15 @@ func (in *intake) fullOrEnded() bool {
 // messages, it first waits up to fillWait for them. It returns an error if ctx ends, or if the intake has ended and is
 // empty.
 func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
-	var fillTimeout <-chan time.Time
-	fillWaitOver := false
+	var fillTimeout <-chan time.Time // nil until there is a partial batch to fill
+	fillTimedOut := false
 	for {
-		batch, shouldWait, err := in.tryTake(fillWaitOver)
+		batch, shouldWaitToFill, err := in.tryTake(fillTimedOut)
 		if batch != nil || err != nil {
 			return batch, err
 		}
 
-		if shouldWait && fillTimeout == nil {
+		if shouldWaitToFill && fillTimeout == nil {
 			timer := time.NewTimer(fillWait)
 			defer timer.Stop()
 			fillTimeout = timer.C
@@ -169,27 +174,31 @@ func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 		case <-in.commitAdded:
 		case <-in.ended:
 		case <-fillTimeout:
-			fillWaitOver = true
+			fillTimedOut = true
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
 	}
 }
 
-// tryTake removes and returns the buffered commits without blocking. If more commits are about to arrive and the batch
-// has space for them, it returns shouldWait instead. fillWaitOver forces it to return a partial batch.
-func (in *intake) tryTake(fillWaitOver bool) (batch []eventlog.Recorded, shouldWait bool, err error) {
+// tryTake removes and returns the buffered commits without blocking. If more commits are about to arrive and would fit
+// into the batch, it returns no commits and sets shouldWait, unless acceptPartial is true. If the buffer is empty and
+// has ended, it returns the reason as err.
+func (in *intake) tryTake(acceptPartial bool) (batch []eventlog.Recorded, shouldWait bool, err error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 
-	switch {
-	case len(in.commits) == 0:
+	if len(in.commits) == 0 {
 		return nil, false, in.endErr
-	case in.morePending && !fillWaitOver && in.endErr == nil && !in.full():
+	}
+
+	moreAreComing := in.morePending && in.endErr == nil
+	if moreAreComing && !in.full() && !acceptPartial {
 		return nil, true, nil
 	}
 
-	batch, in.commits, in.bytes = in.commits, nil, 0
+	batch = in.commits
+	in.commits, in.commitBytes = nil, 0
 	signal(in.batchTaken)
 
 	return batch, false, nil

@@ -47,6 +47,7 @@ func (p *progress) current() followerState {
 
 func (p *progress) sequence() uint64 { return p.current().seq }
 
+// advance records that the view has applied the commits up to seq, and clears any error.
 func (p *progress) advance(seq uint64) (hadWaiters bool) { return p.set(followerState{seq: seq}) }
 
 func (p *progress) setRetrying(err error) { p.set(followerState{seq: p.sequence(), blockedBy: err}) }

@@ -36,7 +36,7 @@ import (
 
 const (
 	// defaultBatchSize is the default number of commits in a transaction. Larger batches would save little time.
-	// Batches of 500 make a rebuild 10% slower, because they rewrite frequently changed pages four times as often.
+	// Smaller batches rewrite the same database pages more often: with 500 commits, a rebuild is 10% slower.
 	defaultBatchSize = 2000
 	// followTimeout limits the time that Follow waits for the NATS server.
 	followTimeout = 10 * time.Second
@@ -57,8 +57,9 @@ type View struct {
 	// Stop cancels ctx and waits for Apply, so a long Apply should check ctx. Prefer tx.Exec to tx.ExecContext, which
 	// takes 2 µs more.
 	Apply func(ctx context.Context, tx *sql.Tx, workspace string, batch []eventlog.Recorded) error
-	// Undone, if not nil, is called when a transaction is rolled back after Apply. Apply will get the same commits
-	// again, so the view must discard any in-memory state that it derived from them.
+	// Undone, if not nil, is called when a transaction is rolled back because of the database or a cancelled context.
+	// Apply will get the same commits again, so the view must discard any in-memory state that it derived from them. If
+	// Apply itself rejects a commit or panics, Undone is not called.
 	Undone func()
 	// After, if not nil, is called after each transaction has committed, with the sequence of its last commit. The
 	// calls are in order, but a crash can lose one, so treat them as hints. After should return quickly, because it
@@ -128,19 +129,19 @@ func Start(
 	return r, nil
 }
 
-// Follow starts projecting the log of the workspace ws. It does nothing if the workspace is already followed, even if
-// its view has stopped.
+// Follow starts projecting the log of a workspace. It does nothing if the workspace is already followed, even if its
+// view has stopped.
 //
 // It fails with eventlog.CodeNoWorkspace or eventlog.CodeUnavailable, after which the caller may retry, or with
 // CodeStopped after Stop. If the log is damaged or was replaced, Follow succeeds and Position reports the problem.
-func (r *Runner) Follow(ws string) error {
+func (r *Runner) Follow(workspace string) error {
 	r.followMu.Lock()
 	defer r.followMu.Unlock()
 
 	if r.ctx.Err() != nil {
-		return decider.Refuse(CodeStopped, "workspace", ws)
+		return decider.Refuse(CodeStopped, "workspace", workspace)
 	}
-	if f, _ := r.follower(ws); f != nil {
+	if f, _ := r.follower(workspace); f != nil {
 		return nil
 	}
 
@@ -148,20 +149,21 @@ func (r *Runner) Follow(ws string) error {
 	defer cancel()
 
 	f := &follower{
-		workspace: ws, view: r.view, tables: r.tables, log: r.log, js: r.js, logger: r.logger.With("workspace", ws),
+		workspace: workspace, view: r.view, tables: r.tables, log: r.log, js: r.js,
+		logger: r.logger.With("workspace", workspace),
 	}
 	if err := f.startReading(ctx); err != nil {
 		return err
 	}
 	r.running.Go(func() { f.run(r.ctx) })
 	if r.ctx.Err() != nil { // Stop was called meanwhile
-		return decider.Refuse(CodeStopped, "workspace", ws)
+		return decider.Refuse(CodeStopped, "workspace", workspace)
 	}
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	r.followers[ws] = f
+	r.followers[workspace] = f
 	close(r.followerAdded)
 	r.followerAdded = make(chan struct{})
 
@@ -192,33 +194,35 @@ func (r *Runner) Position(ws string) (seq uint64, errorCode string) {
 //
 // It fails with CodeNotYet, wrapping ctx.Err(), if ctx ends first. It fails with CodeStopped if the view stopped before
 // seq or Stop was called.
-func (r *Runner) Wait(ctx context.Context, ws string, seq uint64) error {
+func (r *Runner) Wait(ctx context.Context, workspace string, seq uint64) error {
 	for {
 		var state followerState
-		f, changed := r.follower(ws)
+		f, changed := r.follower(workspace) // while f is nil, changed signals a new follower
 		if f != nil {
 			state, changed = f.progress.watch()
 			switch {
 			case state.seq >= seq:
 				return nil
 			case state.stopped:
-				return stoppedError(ws, state)
+				return stoppedError(workspace, state)
 			}
 		}
 
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			notYet := decider.Refuse(CodeNotYet, "workspace", ws, "seq", formatUint(seq), "position", formatUint(state.seq))
-			return fmt.Errorf("%w: %w", notYet, ctx.Err())
-		case <-r.ctx.Done():
-			return stoppedError(ws, state)
+			notYet := decider.Refuse(CodeNotYet, "workspace", workspace,
+				"seq", formatUint(seq), "position", formatUint(state.seq))
+			return fmt.Errorf("%w: stopped waiting for the view to catch up: %w", notYet, ctx.Err())
+		case <-r.ctx.Done(): // the Runner was stopped
+			return stoppedError(workspace, state)
 		}
 	}
 }
 
-// Stop ends all work and waits for it. It rolls back a running transaction, whose commits come again after the
-// next Start. It may be called more than once. The database and the connection belong to the caller and stay open.
+// Stop stops following all workspaces, and waits up to stopTimeout for the goroutines to exit. A running transaction is
+// rolled back, and its commits are applied after the next Start. Stop may be called more than once. The database and
+// the connection belong to the caller and stay open.
 func (r *Runner) Stop() {
 	r.cancel()
 	r.followMu.Lock() // waits for a running Follow

@@ -12,13 +12,13 @@ import (
 	"tavolo/pkg/sqlite"
 )
 
-// Rebuild replays a workspace's log into a database that has the view's tables but no data of that workspace; otherwise
-// it fails with CodeNotEmpty. It returns when the tables contain at least every commit that existed at the start. The
-// database can then be passed to Start. Rebuild does not call View.After.
+// Rebuild replays a workspace's log into db. The database must have the view's tables but no data of that workspace;
+// otherwise Rebuild fails with CodeNotEmpty. Rebuild returns once it has applied every commit that existed at the
+// start. The database can then be passed to Start. Rebuild does not call View.After.
 //
-// If a commit cannot be applied, even temporarily as with a full disk, Rebuild returns the error, and the tables
-// contain the commits before it. Rebuild uses a Runner, which is twice as fast as eventlog.Log.Read and treats commits
-// exactly like live ones.
+// Rebuild does not retry: if a commit cannot be applied, even for a temporary reason such as a full disk, it returns
+// the error. The tables then contain the earlier commits. Rebuild uses a Runner, which is twice as fast as
+// eventlog.Log.Read and treats commits exactly like live ones.
 func Rebuild(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws string, db *sqlite.DB, view View) error {
 	view.After = nil
 	runner, err := Start(ctx, nc, log, db, view, slog.New(slog.DiscardHandler))
@@ -39,9 +39,9 @@ func Rebuild(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws string, d
 		return err
 	}
 
-	f, _ := runner.follower(ws)
+	follower, _ := runner.follower(ws)
 	for {
-		state, changed := f.progress.watch()
+		state, changed := follower.progress.watch()
 		if state.seq >= lastSeq {
 			return nil
 		}
@@ -57,9 +57,9 @@ func Rebuild(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws string, d
 	}
 }
 
-// RebuildTo replays a workspace's log up to and including the sequence upTo, to show the view as it was at that
-// commit. The database must have the view's tables but no data of that workspace (CodeNotEmpty). Nothing follows
-// the log afterwards.
+// RebuildTo replays a workspace's log up to and including the sequence upTo, to show the view as it was at that commit.
+// upTo must be positive. The database must have the view's tables but no data of that workspace; otherwise RebuildTo
+// fails with CodeNotEmpty. The view is not kept up to date afterwards.
 func RebuildTo(ctx context.Context, log *eventlog.Log, ws string, db *sqlite.DB, view View, upTo uint64) error {
 	view, err := view.withDefaults()
 	if err != nil {
@@ -81,8 +81,9 @@ func RebuildTo(ctx context.Context, log *eventlog.Log, ws string, db *sqlite.DB,
 		}
 
 		batch = append(batch, recorded)
-		if len(batch) == view.Batch || recorded.Seq == upTo {
-			if err := tables.advance(ctx, ws, batch); err != nil {
+		batchIsFull := len(batch) == view.Batch
+		if batchIsFull || recorded.Seq == upTo {
+			if err := tables.applyAndAdvance(ctx, ws, batch); err != nil {
 				return err
 			}
 			batch = batch[:0]
@@ -94,8 +95,8 @@ func RebuildTo(ctx context.Context, log *eventlog.Log, ws string, db *sqlite.DB,
 
 // requireEmpty returns CodeNotEmpty if the view has already applied commits of the workspace.
 func (t tables) requireEmpty(ctx context.Context, ws string) error {
-	seq, _, err := t.position(ctx, ws)
-	if err != nil || seq == 0 {
+	appliedSeq, _, err := t.position(ctx, ws)
+	if err != nil || appliedSeq == 0 {
 		return err
 	}
 	return fmt.Errorf("%w: the database already has data of this view; rebuild into an empty database",

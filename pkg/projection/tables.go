@@ -16,9 +16,9 @@ import (
 // position to the batch's last commit, and then calls Apply. If the stored position is not the commit just before the
 // batch, it applies nothing. This is the last safeguard against skipped or repeated commits.
 
-// positionTable is the SQL that creates the table in which each view stores its position in each workspace's log. The
-// id of the commit at that position reveals if the log was replaced.
-const positionTable = `CREATE TABLE IF NOT EXISTS projection_position (
+// createPositionTableSQL creates the table that stores how far each view has applied each workspace's log. It also
+// stores the id of the last applied commit, which reveals if the log was replaced.
+const createPositionTableSQL = `CREATE TABLE IF NOT EXISTS projection_position (
 	view      TEXT NOT NULL,
 	workspace TEXT NOT NULL,
 	seq       INTEGER NOT NULL, -- sequence of the last commit in the view's tables
@@ -35,7 +35,7 @@ type tables struct {
 // prepareTables creates the table of positions if it is missing.
 func prepareTables(ctx context.Context, db *sqlite.DB, view View) (tables, error) {
 	err := db.Write(ctx, func(tx *sql.Tx) error {
-		_, err := tx.ExecContext(ctx, positionTable)
+		_, err := tx.ExecContext(ctx, createPositionTableSQL)
 		return err
 	})
 	if err != nil {
@@ -55,11 +55,11 @@ func (t tables) position(ctx context.Context, ws string) (seq uint64, commitID s
 	return seq, commitID, nil
 }
 
-// advance applies a batch and stores the new position, in one transaction.
+// applyAndAdvance applies a batch and stores the new position, in one transaction.
 //
 // CodeNotStored means that the database failed and a retry may succeed. Any other code means that the batch cannot be
 // applied: CodeHole, CodePositionMoved, CodePoisoned or a code from Apply. The error is meaningless if ctx has ended.
-func (t tables) advance(ctx context.Context, ws string, batch []eventlog.Recorded) error {
+func (t tables) applyAndAdvance(ctx context.Context, ws string, batch []eventlog.Recorded) error {
 	var batchErr error // set if the batch caused the failure, not the database
 
 	// database/sql starts an extra goroutine for a transaction with a cancellable context, which delays every
@@ -69,16 +69,20 @@ func (t tables) advance(ctx context.Context, ws string, batch []eventlog.Recorde
 		if err == nil {
 			err = t.apply(ctx, tx, ws, batch)
 		}
+		// Errors caused by the batch have a code. A disk error inside Apply gets a code too, so exclude it.
 		if decider.CodeOf(err) != "" && !sqlite.DiskRefused(err) {
 			batchErr = err
 		}
 		return cmp.Or(err, ctx.Err())
 	})
-	if err == nil || batchErr != nil {
+	if batchErr != nil {
 		return batchErr
 	}
+	if err == nil {
+		return nil
+	}
 
-	if t.view.Undone != nil {
+	if t.view.Undone != nil { // tells the view about the rollback, so that it drops its in-memory state
 		t.view.Undone()
 	}
 
@@ -88,7 +92,8 @@ func (t tables) advance(ctx context.Context, ws string, batch []eventlog.Recorde
 // movePosition sets the view's stored position to the last commit of batch. It fails with CodePositionMoved unless the
 // position was at the commit just before the batch.
 func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
-	previousSeq, last := batch[0].Seq-1, batch[len(batch)-1]
+	previousSeq := batch[0].Seq - 1
+	last := batch[len(batch)-1]
 	if expected := previousSeq + uint64(len(batch)); last.Seq != expected {
 		return gapError(ws, expected, last.Seq)
 	}
@@ -105,10 +110,16 @@ func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) e
 	if err != nil {
 		return fmt.Errorf("update the view's log position: %w", err)
 	}
-	if changedRows, err := result.RowsAffected(); err != nil || changedRows == 1 {
+
+	changedRows, err := result.RowsAffected()
+	if err != nil {
 		return err
 	}
+	if changedRows == 1 {
+		return nil
+	}
 
+	// The stored position was not previousSeq. Read it for the error message.
 	var storedSeq uint64
 	const query = `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`
 	if err := tx.QueryRow(query, t.view.Name, ws).Scan(&storedSeq); err != nil && !errors.Is(err, sql.ErrNoRows) {
@@ -120,7 +131,8 @@ func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) e
 			"expected", formatUint(previousSeq), "found", formatUint(storedSeq)))
 }
 
-// apply calls the view's Apply. It converts a panic into an error, so that a bad commit cannot crash the program.
+// apply calls the view's Apply. It reports a panic, or an error without a code, as CodePoisoned, so that a bad commit
+// stops the view instead of crashing the program.
 func (t tables) apply(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
