@@ -51,14 +51,15 @@ func WriteIfMissing(path string, content []byte) error {
 	}
 	defer pending.Cleanup()
 
-	_, err = pending.Write(content)
-	if err := errors.Join(err, pending.Sync()); err != nil {
+	_, writeErr := pending.Write(content)
+	if err := errors.Join(writeErr, pending.Sync()); err != nil {
 		return fmt.Errorf("write %s: %w", filepath.Base(path), err)
 	}
 
-	// Use a hard link, because unlike a rename it never replaces an existing file. Fall back to a rename on file
-	// systems without hard links.
-	if err := os.Link(pending.Name(), path); err != nil && !errors.Is(err, fs.ErrExist) {
+	// Use a hard link, because unlike a rename it never replaces an existing file.
+	linkErr := os.Link(pending.Name(), path)
+	if linkErr != nil && !errors.Is(linkErr, fs.ErrExist) {
+		// The file system may not support hard links, so fall back to a rename.
 		if err := pending.CloseAtomicallyReplace(); err != nil {
 			return fmt.Errorf("create %s: %w", filepath.Base(path), err)
 		}
@@ -78,19 +79,20 @@ func newPendingFile(path string) (*renameio.PendingFile, error) {
 	return pending, nil
 }
 
-// IsTemporary reports whether name could be a temporary file of this package, such as a crash leaves behind.
+// IsTemporary reports whether name could be a temporary file of this package, for example one left behind by a crash.
+// The names of these files start with a dot.
 func IsTemporary(name string) bool { return strings.HasPrefix(name, ".") }
 
 // SyncDir flushes directories to disk. Call it after creating, renaming or removing a file, to make that change
 // durable.
-func SyncDir(folders ...string) error {
-	for _, name := range folders {
-		folder, err := os.Open(name)
+func SyncDir(paths ...string) error {
+	for _, path := range paths {
+		dir, err := os.Open(path)
 		if err == nil {
-			err = errors.Join(folder.Sync(), folder.Close())
+			err = errors.Join(dir.Sync(), dir.Close())
 		}
 		if err != nil {
-			return fmt.Errorf("sync folder: %w", err)
+			return fmt.Errorf("flush directory to disk: %w", err)
 		}
 	}
 

@@ -11,8 +11,8 @@ import (
 // ErrInUse is returned by Acquire if the file is already locked.
 var ErrInUse = errors.New("the file is locked by another process")
 
-// Acquire opens or creates the file at path and locks it, without waiting. The lock ends with Release, or with the
-// process.
+// Acquire opens or creates the file at path and locks it. It does not wait: if the file is already locked, it returns
+// ErrInUse. The lock lasts until Release is called or the process exits.
 func Acquire(path string) (*os.File, error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {

@@ -21,15 +21,14 @@ const (
 	KeyWorkspace  = "workspace"
 	KeySequence   = "sequence"    // the commit's sequence; parse it with the function Number
 	KeyEventTypes = "event_types" // comma-separated names of the commit's event types
-	keyDelay      = "delay"       // set by Postpone
+	keyDelay      = "delay"       // the redelivery delay that Postpone requested, in nanoseconds
 )
 
 const (
-	// prefetch is the number of commits that the server may send in advance. It is low because a commit can be up to 1
-	// MiB.
-	prefetch = 100
-	// consumerIdleTimeout is the time after which the server deletes an unused consumer. It must exceed the 30 s
-	// between a reader's requests.
+	// prefetchCommits is how many commits the server may send in advance. It is low because each can be 1 MiB.
+	prefetchCommits = 100
+	// consumerIdleTimeout is the time after which the server deletes an unused consumer. It must exceed 30 s, the
+	// interval at which an idle client renews its pull request.
 	consumerIdleTimeout = 2 * time.Minute
 	// ackTimeout is how long the server has to confirm an acknowledgement.
 	ackTimeout = 5 * time.Second
@@ -39,13 +38,14 @@ const (
 	maxRedeliveryDelay   = 30 * time.Second
 )
 
-// ErrPostponed is wrapped by the errors of Postpone. It does not indicate a failure.
+// ErrPostponed means that a handler called Postpone to get its message again later. It does not indicate a failure.
 var ErrPostponed = errors.New("postponed")
 
 // Postpone asks for a message from ConsumeQueue to be delivered again after delay, which is capped at 30 s. The handler
 // must return the resulting error.
 func Postpone(msg *message.Message, delay time.Duration) error {
-	SetNumber(msg, keyDelay, uint64(min(delay, maxRedeliveryDelay)))
+	cappedDelay := min(delay, maxRedeliveryDelay)
+	SetNumber(msg, keyDelay, uint64(cappedDelay))
 	return fmt.Errorf("%w by %s", ErrPostponed, delay)
 }
 
@@ -58,22 +58,22 @@ func (s *Subscriber) ConsumeQueue(ctx context.Context, queue jetstream.Consumer)
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("fetch message: %w", err)
+		return fmt.Errorf("fetch message from work queue: %w", err)
 	}
 
 	msg := message.NewMessage(queued.Subject(), queued.Data())
 	msg.Metadata.Set(KeySubject, queued.Subject())
 
 	switch {
-	case s.Deliver(ctx, msg):
+	case s.Deliver(ctx, msg): // the handler succeeded
 		ackCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), ackTimeout)
 		defer cancel()
 		err = queued.DoubleAck(ackCtx)
 	case ctx.Err() != nil: // stopping: release the message for the next process at once
 		err = queued.Nak()
-	case Number(msg, keyDelay) > 0:
+	case Number(msg, keyDelay) > 0: // the handler called Postpone
 		err = queued.NakWithDelay(time.Duration(Number(msg, keyDelay)))
-	default:
+	default: // the handler failed
 		var deliveries uint64
 		if meta, err := queued.Metadata(); err == nil {
 			deliveries = meta.NumDelivered
@@ -81,7 +81,7 @@ func (s *Subscriber) ConsumeQueue(ctx context.Context, queue jetstream.Consumer)
 		err = queued.NakWithDelay(redeliveryDelay(deliveries))
 	}
 	if err != nil {
-		return fmt.Errorf("acknowledge %s: %w", queued.Subject(), err)
+		return fmt.Errorf("send ack or nak for queued message %s: %w", queued.Subject(), err)
 	}
 
 	return nil
@@ -96,51 +96,53 @@ func redeliveryDelay(deliveries uint64) time.Duration {
 	return min(delay, maxRedeliveryDelay)
 }
 
-// FollowLog delivers the commits of a workspace to the handler in order, starting at the sequence from. It skips the
-// commits for which wanted returns false. It runs until ctx ends, the log has a gap (eventlog.CodeHole), the consumer
-// is lost, or the handler fails. next is the sequence at which to resume.
+// FollowLog delivers the commits of a workspace to the handler in order, starting at fromSeq. It skips the commits for
+// which isWanted returns false. It runs until ctx ends, the log has a gap (eventlog.CodeHole), the consumer is lost, or
+// the handler fails. nextSeq is the sequence at which to resume.
 func (s *Subscriber) FollowLog(
-	ctx context.Context, logAPI jetstream.JetStream, ws string, from uint64,
-	wanted func(seq uint64, subject, eventTypes string) bool,
-) (next uint64, err error) {
-	consumer, err := logAPI.OrderedConsumer(ctx, eventlog.Stream(ws), jetstream.OrderedConsumerConfig{
-		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: from, InactiveThreshold: consumerIdleTimeout,
-		MaxResetAttempts: 1, // otherwise nats.go retries forever while it holds a lock that Stop needs
+	ctx context.Context, logAPI jetstream.JetStream, workspace string, fromSeq uint64,
+	isWanted func(seq uint64, subject, eventTypes string) bool,
+) (nextSeq uint64, err error) {
+	consumer, err := logAPI.OrderedConsumer(ctx, eventlog.Stream(workspace), jetstream.OrderedConsumerConfig{
+		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: fromSeq,
+		InactiveThreshold: consumerIdleTimeout,
+		MaxResetAttempts:  1, // otherwise nats.go retries forever while it holds a lock that Stop needs
 	})
 	if err != nil {
-		return from, fmt.Errorf("create consumer: %w", err)
+		return fromSeq, fmt.Errorf("create consumer of the event log: %w", err)
 	}
 
-	commits, err := consumer.Messages(jetstream.PullMaxMessages(prefetch))
+	commits, err := consumer.Messages(jetstream.PullMaxMessages(prefetchCommits))
 	if err != nil {
-		return from, fmt.Errorf("start consumer: %w", err)
+		return fromSeq, fmt.Errorf("start consumer of the event log: %w", err)
 	}
 	defer commits.Stop()
 
-	for next = from; ; next++ {
-		commit, err := receiveCommit(ctx, commits, ws, next)
+	for nextSeq = fromSeq; ; nextSeq++ {
+		commit, err := receiveCommit(ctx, commits, workspace, nextSeq)
 		if err != nil {
-			return next, err
+			return nextSeq, err
 		}
 
 		eventTypes := eventlog.Types(commit.Headers())
-		if !wanted(next, commit.Subject(), eventTypes) {
+		if !isWanted(nextSeq, commit.Subject(), eventTypes) {
 			continue
 		}
 
-		msg := message.NewMessage(fmt.Sprint(ws, "/", next), commit.Data())
-		msg.Metadata = message.Metadata{KeySubject: commit.Subject(), KeyWorkspace: ws, KeyEventTypes: eventTypes}
-		SetNumber(msg, KeySequence, next)
+		messageID := fmt.Sprint(workspace, "/", nextSeq)
+		msg := message.NewMessage(messageID, commit.Data())
+		msg.Metadata = message.Metadata{KeySubject: commit.Subject(), KeyWorkspace: workspace, KeyEventTypes: eventTypes}
+		SetNumber(msg, KeySequence, nextSeq)
 		if !s.Deliver(ctx, msg) {
-			return next, fmt.Errorf("handler failed at commit %s", msg.UUID)
+			return nextSeq, fmt.Errorf("handler failed at commit %s", msg.UUID)
 		}
 	}
 }
 
-// receiveCommit waits for the next commit from the consumer. It fails with eventlog.CodeHole unless that commit has the
-// sequence seq.
+// receiveCommit waits for the next commit from the consumer. If that commit's sequence is not expectedSeq, the log has
+// a gap, and receiveCommit fails with eventlog.CodeHole.
 func receiveCommit(
-	ctx context.Context, commits jetstream.MessagesContext, ws string, seq uint64,
+	ctx context.Context, commits jetstream.MessagesContext, workspace string, expectedSeq uint64,
 ) (jetstream.Msg, error) {
 	commit, err := commits.Next(jetstream.NextContext(ctx))
 	if err != nil {
@@ -151,9 +153,10 @@ func receiveCommit(
 	if err != nil {
 		return nil, fmt.Errorf("read sequence of commit: %w", err)
 	}
-	if found := meta.Sequence.Stream; found != seq {
+	if foundSeq := meta.Sequence.Stream; foundSeq != expectedSeq {
 		return nil, fmt.Errorf("%w: a commit is missing from the event log; restore the log from a backup",
-			decider.Refuse(eventlog.CodeHole, "workspace", ws, "expected", fmt.Sprint(seq), "found", fmt.Sprint(found)))
+			decider.Refuse(eventlog.CodeHole, "workspace", workspace,
+				"expected", fmt.Sprint(expectedSeq), "found", fmt.Sprint(foundSeq)))
 	}
 
 	return commit, nil

@@ -19,7 +19,8 @@ type Logger struct {
 
 // write logs a Watermill message with only those fields that cannot contain personal data.
 func (l Logger) write(level slog.Level, text string, fields watermill.LogFields, attrs ...slog.Attr) {
-	for _, name := range []string{"handler_name", "topic", "message_uuid", "count"} {
+	safeFields := []string{"handler_name", "topic", "message_uuid", "count"}
+	for _, name := range safeFields {
 		if value, ok := fields[name]; ok {
 			attrs = append(attrs, slog.Any(name, value))
 		}
@@ -27,8 +28,8 @@ func (l Logger) write(level slog.Level, text string, fields watermill.LogFields,
 	l.Output.LogAttrs(context.Background(), level, l.Service+": watermill: "+text, attrs...)
 }
 
-// Error implements watermill.LoggerAdapter. It logs a postponed message only at debug level, and a panic without its
-// value.
+// Error implements watermill.LoggerAdapter. A message that its handler postponed is not a failure, so Error logs it at
+// debug level. For a panic, Error omits the panic value, which may contain personal data.
 func (l Logger) Error(text string, err error, fields watermill.LogFields) {
 	var panicErr middleware.RecoveredPanicError
 	switch {

@@ -28,7 +28,8 @@ type Handler struct {
 func StartRouter(log Logger, handlers ...Handler) (stop func()) {
 	router := message.NewDefaultRouter(log)
 	for _, handler := range handlers {
-		router.AddConsumerHandler(handler.Name, handler.Name, handler.Subscriber, handler.Handle).
+		topic := handler.Name // only for the logs: Subscriber ignores the topic
+		router.AddConsumerHandler(handler.Name, topic, handler.Subscriber, handler.Handle).
 			AddMiddleware(handler.Middleware, middleware.Recoverer)
 	}
 

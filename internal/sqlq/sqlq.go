@@ -29,7 +29,10 @@ func Read(ctx context.Context, db *sqlite.DB) Conn { return Conn{ctx: ctx, db: d
 
 // Write runs fn in a write transaction, which is rolled back if fn fails or ctx ends.
 func Write(ctx context.Context, db *sqlite.DB, fn func(tx Conn) error) error {
-	return db.Write(ctx, func(tx *sql.Tx) error { return fn(Conn{ctx: context.Background(), db: tx}) })
+	return db.Write(ctx, func(tx *sql.Tx) error {
+		// The statements need no context of their own, because the transaction already ends with ctx.
+		return fn(Conn{ctx: context.Background(), db: tx})
+	})
 }
 
 // Exec runs a statement.
@@ -45,8 +48,8 @@ func (c Conn) Change(statement string, args ...any) (bool, error) {
 		return false, wrapWithStatement(statement, err)
 	}
 
-	count, err := result.RowsAffected()
-	return count > 0, wrapWithStatement(statement, err)
+	changedRows, err := result.RowsAffected()
+	return changedRows > 0, wrapWithStatement(statement, err)
 }
 
 // Query is a statement that returns rows. It runs when one of its methods is called.
@@ -133,13 +136,15 @@ func (q Query) Strings() ([]string, error) {
 // Values runs the query and returns a T for each row. scan fills the T from the row.
 func Values[T any](q Query, scan func(row *sql.Rows, value *T) error) (values []T, err error) {
 	err = q.Each(func(row *sql.Rows) error {
-		values = append(values, *new(T))
+		var zero T
+		values = append(values, zero)
 		return scan(row, &values[len(values)-1])
 	})
 	return values, err
 }
 
-// Messages is like Values, but returns pointers, for types that must not be copied such as protobuf messages.
+// Messages runs the query and returns a pointer to a new T for each row. scan fills the T from the row. Use it instead
+// of Values for types that must not be copied, such as protobuf messages.
 func Messages[T any](q Query, scan func(row *sql.Rows, message *T) error) ([]*T, error) {
 	return Values(q, func(row *sql.Rows, message **T) error {
 		*message = new(T)
@@ -167,16 +172,15 @@ func Timestamp(seconds int64) *timestamppb.Timestamp {
 	return &timestamppb.Timestamp{Seconds: seconds}
 }
 
-// Repeat returns count copies of placeholder separated by commas, for use in an SQL list. count must be positive.
+// Repeat returns count copies of placeholder for an SQL list: Repeat("?", 3) is "?, ?, ?". count must be positive.
 func Repeat(placeholder string, count int) string {
 	return placeholder + strings.Repeat(", "+placeholder, count-1)
 }
 
-// wrapWithStatement adds the first 80 characters of a statement to its error. It returns nil and sql.ErrNoRows
-// unchanged.
+// wrapWithStatement adds the first 80 characters of a statement to err, unless err is nil or sql.ErrNoRows.
 func wrapWithStatement(statement string, err error) error {
 	if err == nil || err == sql.ErrNoRows {
 		return err
 	}
-	return fmt.Errorf("run %.80q: %w", statement, err)
+	return fmt.Errorf("run SQL statement %.80q: %w", statement, err)
 }

@@ -16,8 +16,8 @@ const (
 	maxTries   = 100
 )
 
-// Reserve returns an unused port of 127.0.0.1 that no other test receives until this test ends. For each offset, the
-// port that lies that far above it is reserved too.
+// Reserve returns an unused port of 127.0.0.1 that no other test receives until this test ends. It also reserves
+// port+offset for each of the offsets.
 func Reserve(t testing.TB, offsets ...int) int {
 	t.Helper()
 
@@ -42,8 +42,8 @@ func Address(t testing.TB) string {
 	return loopbackAddress(Reserve(t))
 }
 
-// tryReserve reports whether the TCP port is unused. It keeps the UDP port with the same number open until the test
-// ends, which tells tests in all processes that the number is taken.
+// tryReserve reserves a TCP port for this test, and reports whether the port was free. The reservation is an open UDP
+// socket with the same port number: tests in all processes see it, and the TCP port stays available.
 func tryReserve(t testing.TB, port int) bool {
 	reservation, err := net.ListenPacket("udp", loopbackAddress(port))
 	if err != nil {
@@ -51,7 +51,8 @@ func tryReserve(t testing.TB, port int) bool {
 	}
 	t.Cleanup(func() { _ = reservation.Close() })
 
-	// No child process may start now, because its copy of the listener would occupy the port for a moment.
+	// Check that the TCP port is free by listening briefly. Block forks meanwhile, because a child process would
+	// inherit the listener and occupy the port for a moment.
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 
