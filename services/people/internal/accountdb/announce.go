@@ -9,13 +9,13 @@ import (
 	"tavolo/internal/call/announce"
 )
 
-// countInterval is how often the number of announcements is published. If the announcement of a revoked permission is
-// lost, a gateway keeps honouring that permission for at most this long.
+// countInterval is how often the number of access-change announcements is published, so that gateways can detect a lost
+// announcement. A gateway therefore honours a revoked permission for at most this long.
 const countInterval = time.Second
 
 // announcements counts the messages that told the gateways about a changed sign-in or permission.
 type announcements struct {
-	mu    sync.Mutex // held while publishing, so that a count never overtakes its announcements
+	mu    sync.Mutex // held while publishing, so that the count is published after the messages that it counts
 	count uint64
 }
 

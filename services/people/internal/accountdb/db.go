@@ -33,8 +33,8 @@ import (
 const (
 	// fileName is the name of the SQLite database that holds the accounts.
 	fileName = "accounts.db"
-	// noDevice is a device id that matches no device. An access change that is announced for it only clears the
-	// gateways' sign-in caches.
+	// noDevice is a device id that matches no device. Announcing an access change for this id makes the gateways clear
+	// their sign-in caches without restarting any connection.
 	noDevice = "none"
 )
 
@@ -75,7 +75,8 @@ func Open(dir string, mirror sqlite.Mirror, env Env) (*DB, error) {
 
 	db := &DB{Env: env, file: sqliteDB}
 	db.Uses = &DeviceUses{db: db}
-	db.announcements.count = rand.Uint64() // a random start lets the gateways detect a restart
+	// The gateways watch this counter of access changes. A random initial value lets them detect a restart.
+	db.announcements.count = rand.Uint64()
 	if err := db.prepare(context.Background()); err != nil {
 		return nil, errors.Join(err, sqliteDB.Close())
 	}
@@ -104,7 +105,8 @@ func ReadDeviceTokens(ctx context.Context, dir string) (map[string]bool, error) 
 	return tokens, errors.Join(err, db.Close())
 }
 
-// prepare checks that the KEK can decrypt the database, creates missing tables and deletes expired devices.
+// prepare checks that the key-encryption keys can decrypt the database. It then creates missing tables and deletes
+// expired devices.
 func (db *DB) prepare(ctx context.Context) error {
 	if err := db.checkEpochs(ctx); err != nil {
 		return err

@@ -11,8 +11,8 @@ import (
 const (
 	// maxDeviceAge is the maximum lifetime of a device's session and its cookie.
 	maxDeviceAge = 365 * 24 * time.Hour
-	// maxPersonalDeviceIdle is how long an unused personal device stays signed in. It outlasts a summer break, because
-	// signing in again is hard.
+	// maxPersonalDeviceIdle is how long an unused personal device stays signed in. It is longer than a summer break,
+	// because signing in again is hard.
 	maxPersonalDeviceIdle = 90 * 24 * time.Hour
 	// maxSharedDeviceIdle is how long an unused shared device stays signed in. It only covers the time between two
 	// monthly meetings, because other people can pick the device up.
@@ -30,8 +30,8 @@ type Device struct {
 
 // Client describes the browser that signs in.
 type Client struct {
-	// NewToken is the hash of the token for a new device, and Kind describes that device. Both are used only if the
-	// browser is not registered as a device yet.
+	// NewToken is the hash of the token for a new device. Kind is the type of that device, such as "phone". Both are
+	// used only if the browser is not registered as a device yet.
 	NewToken []byte
 	Kind     string
 	// Shared is set if the person says that others use the device too.
@@ -60,11 +60,13 @@ func (c Conn) SignedInDevices(account string) ([]string, error) {
 func (c Conn) CreateDevice(client Client) (string, error) {
 	id := NewID()
 	now := c.db.Now().Unix()
+	// "since" is the time of creation, and "seen" is the time of the last use.
 	return id, c.Exec(`INSERT INTO device (id, token, kind, shared, since, seen) VALUES (?, ?, ?, ?, ?, ?)`,
 		id, client.NewToken, client.Kind, client.Shared, now, now)
 }
 
-// SignIn signs an account in on a device, and creates the device if there is none.
+// SignIn signs an account in on a device, and returns the device's id. If device.ID is empty, it first creates a device
+// from client, and isNew is true.
 func (c Conn) SignIn(device Device, client Client, account string) (id string, isNew bool, err error) {
 	id = device.ID
 	isNew = id == ""
@@ -74,6 +76,7 @@ func (c Conn) SignIn(device Device, client Client, account string) (id string, i
 		}
 	}
 
+	// A shared device stays shared, and its last use ("seen") never moves back.
 	err = c.Exec(`UPDATE device SET account = ?, shared = max(shared, ?), seen = max(seen, ?) WHERE id = ?`,
 		account, client.Shared, c.db.Now().Unix(), id)
 	if err != nil {
@@ -85,8 +88,10 @@ func (c Conn) SignIn(device Device, client Client, account string) (id string, i
 }
 
 // LimitedRights is an SQL condition that matches devices with limited rights. A device has limited rights after a
-// facilitator recovered an account on it, until the person approves the device (column "known") or LimitedRightsFor has
-// passed. The two parameters are RETURNED_CONFIRMED and the Unix time LimitedRightsFor ago.
+// facilitator recovered an account on it (table "returned"). The limit ends when the person approves the device (column
+// "known"), or after LimitedRightsFor.
+//
+// Pass two parameters: RETURNED_CONFIRMED, and the current Unix time minus LimitedRightsFor.
 const LimitedRights = `EXISTS (SELECT 1 FROM returned
 	WHERE returned.device = device.id AND returned.account = device.account AND how = ? AND NOT known AND created > ?)`
 
@@ -97,7 +102,8 @@ func (c Conn) HasLimitedRights(device, account string) (bool, error) {
 		device, account, apiv1.Returned_RETURNED_CONFIRMED, c.db.Ago(LimitedRightsFor)).Exists()
 }
 
-// RequireFullRights returns the error account/device-new if HasLimitedRights is true for the device and account.
+// RequireFullRights fails with account/device-new if the account has only limited rights on the device, because a
+// facilitator recently recovered the account there.
 func (c Conn) RequireFullRights(device, account string) error {
 	limited, err := c.HasLimitedRights(device, account)
 	if limited {

@@ -42,7 +42,7 @@ const (
 // EncryptedColumn describes a database column whose values were produced by DB.Encrypt.
 type EncryptedColumn struct {
 	Table, Name string
-	// owner and field are SQL expressions that give, for each row, the arguments that were passed to DB.Encrypt.
+	// owner and field are SQL expressions. For each row, they yield the owner and field arguments of DB.Encrypt.
 	owner, field string
 }
 
@@ -69,38 +69,43 @@ func quote(field string) string { return "'" + field + "'" }
 // An encrypted value consists of a header and the ciphertext. The header holds the version (epoch) of the
 // key-encryption key, in big-endian order, followed by the wrapped data key.
 const (
-	epochBytes  = 4
-	headerBytes = epochBytes + 12 + 32 + 16 // the wrapped key has a nonce, the key itself and an authentication tag
+	epochBytes      = 4
+	wrappedKeyBytes = 12 + 32 + 16 // nonce, key and authentication tag
+	headerBytes     = epochBytes + wrappedKeyBytes
 )
 
 // Encrypt encrypts text with a new key. The result contains that key, wrapped with the key-encryption key (KEK). owner
 // is the id of the account or row that the text belongs to.
 func (db *DB) Encrypt(owner, field, text string) ([]byte, error) {
 	key := vault.NewKey()
-	sealed, err := vault.Seal(key, vault.Place{Commit: owner, Field: field}, text)
+	associatedData := vault.Place{Commit: owner, Field: field} // binds the ciphertext to its row and column
+	ciphertext, err := vault.Seal(key, associatedData, text)
 	if err != nil {
 		return nil, err
 	}
 
 	header := db.encodedEpoch()
-	header = append(header, db.Keys.KEK.Wrap(vault.Owner{Subject: owner, Record: field}, key.ID(), key)...)
+	wrappedKey := db.Keys.KEK.Wrap(vault.Owner{Subject: owner, Record: field}, key.ID(), key)
+	header = append(header, wrappedKey...)
 
-	return proto.MarshalOptions{}.MarshalAppend(header, sealed)
+	return proto.MarshalOptions{}.MarshalAppend(header, ciphertext)
 }
 
 // Decrypt decrypts a value that Encrypt produced for the same owner and field. It fails with vault/does-not-open.
 func (db *DB) Decrypt(owner, field string, value []byte) (string, error) {
-	wrapped, sealed, err := splitValue(value)
+	wrappedKey, ciphertext, err := splitValue(value)
 	if err != nil {
 		return "", err
 	}
 
-	key, err := db.Keys.KEK.Unwrap(vault.Owner{Subject: owner, Record: field}, vault.KeyID(sealed.KeyId), wrapped)
+	keyOwner := vault.Owner{Subject: owner, Record: field}
+	key, err := db.Keys.KEK.Unwrap(keyOwner, vault.KeyID(ciphertext.KeyId), wrappedKey)
 	if err != nil {
 		return "", err
 	}
 
-	return vault.Open(key, vault.Place{Commit: owner, Field: field}, sealed)
+	associatedData := vault.Place{Commit: owner, Field: field}
+	return vault.Open(key, associatedData, ciphertext)
 }
 
 // DecryptName decrypts the name of an account. On failure it logs an error and returns an empty name, so that the
@@ -114,13 +119,13 @@ func (db *DB) DecryptName(account string, value []byte) string {
 }
 
 // splitValue splits a result of DB.Encrypt into the wrapped key and the ciphertext.
-func splitValue(value []byte) (wrappedKey []byte, sealed *eventv1.Sealed, err error) {
-	sealed = &eventv1.Sealed{}
-	if len(value) < headerBytes || proto.Unmarshal(value[headerBytes:], sealed) != nil ||
-		len(sealed.KeyId) != len(vault.KeyID{}) {
+func splitValue(value []byte) (wrappedKey []byte, ciphertext *eventv1.Sealed, err error) {
+	ciphertext = &eventv1.Sealed{}
+	isParsed := len(value) >= headerBytes && proto.Unmarshal(value[headerBytes:], ciphertext) == nil
+	if !isParsed || len(ciphertext.KeyId) != len(vault.KeyID{}) {
 		return nil, nil, decider.Refuse("vault/does-not-open")
 	}
-	return value[epochBytes:headerBytes], sealed, nil
+	return value[epochBytes:headerBytes], ciphertext, nil
 }
 
 // Rewrap re-encrypts all wrapped keys in the database with the current key-encryption key (KEK), in one transaction.
@@ -130,7 +135,7 @@ func (db *DB) Rewrap(ctx context.Context) (lost int, err error) {
 		for _, column := range EncryptedColumns {
 			lostInColumn, err := db.rewrapColumn(tx, column)
 			if err != nil {
-				return fmt.Errorf("rewrap %s.%s: %w", column.Table, column.Name, err)
+				return fmt.Errorf("re-encrypt the keys in column %s.%s: %w", column.Table, column.Name, err)
 			}
 			lost += lostInColumn
 		}
@@ -140,14 +145,15 @@ func (db *DB) Rewrap(ctx context.Context) (lost int, err error) {
 	return lost, err
 }
 
-// rewrapColumn rewraps the keys in one column that are still wrapped with an earlier KEK. lost is the number of keys
-// that it could not decrypt.
+// rewrapColumn re-encrypts the wrapped keys in one column with the current key-encryption key (KEK). lost is the number
+// of keys that it could not decrypt.
 func (db *DB) rewrapColumn(tx Conn, column EncryptedColumn) (lost int, err error) {
 	type encryptedValue struct {
 		owner, field string
 		value        []byte
 	}
 
+	// The first four bytes of a value hold the version (epoch) of the KEK that wraps its key.
 	selectOutdated := fmt.Sprintf(`SELECT %s, %s, %s FROM %s WHERE length(%[3]s) > ? AND substr(%[3]s, 1, 4) <> ?`,
 		column.owner, column.field, column.Name, column.Table)
 	outdated, err := sqlq.Values(tx.Query(selectOutdated, headerBytes, db.encodedEpoch()),
@@ -158,9 +164,12 @@ func (db *DB) rewrapColumn(tx Conn, column EncryptedColumn) (lost int, err error
 
 	update := fmt.Sprintf(`UPDATE %s SET %s = ? WHERE %s = ? AND %[2]s = ?`, column.Table, column.Name, column.owner)
 	for _, old := range outdated {
-		if value, err := db.rewrapValue(old.owner, old.field, old.value); err != nil {
+		newValue, err := db.rewrapValue(old.owner, old.field, old.value)
+		if err != nil {
 			lost++
-		} else if err := tx.Exec(update, value, old.owner, old.value); err != nil {
+			continue
+		}
+		if err := tx.Exec(update, newValue, old.owner, old.value); err != nil {
 			return lost, err
 		}
 	}
@@ -174,34 +183,36 @@ func (db *DB) encodedEpoch() []byte { return binary.BigEndian.AppendUint32(nil, 
 // rewrapValue returns a copy of an encrypted value in which the key is wrapped with the current KEK. The ciphertext is
 // unchanged.
 func (db *DB) rewrapValue(owner, field string, value []byte) ([]byte, error) {
-	oldWrapped, sealed, err := splitValue(value)
+	oldWrappedKey, ciphertext, err := splitValue(value)
 	if err != nil {
 		return nil, err
 	}
 
 	epoch := db.encodedEpoch()
-	wrapped, err := db.Keys.KEK.Rewrap(vault.Owner{Subject: owner, Record: field}, vault.KeyID(sealed.KeyId), oldWrapped)
+	keyOwner := vault.Owner{Subject: owner, Record: field}
+	wrappedKey, err := db.Keys.KEK.Rewrap(keyOwner, vault.KeyID(ciphertext.KeyId), oldWrappedKey)
 	if err != nil {
 		return nil, err
 	}
-	if wrapped == nil { // only the epoch in the header was out of date
-		wrapped = oldWrapped
+	if wrappedKey == nil { // the key already uses the current KEK; only the header's epoch was out of date
+		wrappedKey = oldWrappedKey
 	}
 
-	return slices.Concat(epoch, wrapped, value[headerBytes:]), nil
+	return slices.Concat(epoch, wrappedKey, value[headerBytes:]), nil
 }
 
 // checkEpochs verifies that the key file has every KEK version (epoch) that account names were encrypted with. It fails
 // with people/kek-expired if a needed KEK was destroyed, and with people/kek-wrong if the database is newer than the
 // key file.
 func (db *DB) checkEpochs(ctx context.Context) error {
+	// Each encrypted name starts with its four-byte epoch.
 	return db.Read(ctx).Query(`SELECT DISTINCT substr(name, 1, 4) FROM account`).Each(func(row *sql.Rows) error {
-		var header []byte
-		if err := row.Scan(&header); err != nil || len(header) != epochBytes {
+		var encodedEpoch []byte
+		if err := row.Scan(&encodedEpoch); err != nil || len(encodedEpoch) != epochBytes {
 			return err
 		}
 
-		epoch := binary.BigEndian.Uint32(header)
+		epoch := binary.BigEndian.Uint32(encodedEpoch)
 		switch {
 		case db.Keys.KEK.Has(epoch):
 			return nil

@@ -11,22 +11,22 @@ import (
 // CreateAccount creates an account and returns its id.
 func (c Conn) CreateAccount(name string) (string, error) {
 	id := NewID()
-	sealed, err := c.db.Encrypt(id, FieldName, name)
+	encryptedName, err := c.db.Encrypt(id, FieldName, name)
 	if err != nil {
 		return "", err
 	}
 
 	return id, c.Exec(`INSERT INTO account (id, name, administers, created) VALUES (?, ?, 0, ?)`,
-		id, sealed, c.db.Now().Unix())
+		id, encryptedName, c.db.Now().Unix())
 }
 
 // AccountName returns the name of an existing account.
 func (c Conn) AccountName(account string) (string, error) {
-	var sealed []byte
-	if err := c.Query(`SELECT name FROM account WHERE id = ?`, account).Scan(&sealed); err != nil {
+	var encryptedName []byte
+	if err := c.Query(`SELECT name FROM account WHERE id = ?`, account).Scan(&encryptedName); err != nil {
 		return "", fmt.Errorf("read account: %w", err)
 	}
-	return c.db.DecryptName(account, sealed), nil
+	return c.db.DecryptName(account, encryptedName), nil
 }
 
 // AdministersAll reports whether an account administers every workspace.
@@ -62,7 +62,7 @@ type Membership struct {
 func (m Membership) Blocked() bool { return m.Exists && m.Grant == apiv1.Grant_GRANT_UNSPECIFIED }
 
 // Membership returns an account's membership in an initiative, or in the whole workspace if initiative is empty. If
-// there is none, the result's Exists field is false.
+// there is none, the result's Exists field is false. The columns "may" and "owed" hold Grant and Pending.
 func (c Conn) Membership(account, workspace, initiative string) (m Membership, err error) {
 	m = Membership{Account: account, Workspace: workspace, Initiative: initiative}
 	m.Exists, err = c.Query(`SELECT participant, may, owed FROM membership
@@ -79,25 +79,27 @@ func (c Conn) SaveMembership(m Membership) error {
 		m.Account, m.Workspace, m.Initiative, m.Participant, m.Grant, m.Pending, c.db.Now().Unix())
 }
 
-// SetGrantExpiry sets when the membership's permission expires, in Unix seconds. 0 means never.
-func (c Conn) SetGrantExpiry(m Membership, ends int64) error {
+// SetGrantExpiry stores when the membership's permission expires (table "right_term"). expiresAt is in Unix seconds; 0
+// means never.
+func (c Conn) SetGrantExpiry(m Membership, expiresAt int64) error {
 	return c.Exec(`INSERT INTO right_term (account, workspace, initiative, ends, used) VALUES (?, ?, ?, ?, '')
-		ON CONFLICT DO UPDATE SET ends = excluded.ends`, m.Account, m.Workspace, m.Initiative, ends)
+		ON CONFLICT DO UPDATE SET ends = excluded.ends`, m.Account, m.Workspace, m.Initiative, expiresAt)
 }
 
 // ActiveMemberships returns the memberships of an account, except those in which it is blocked.
 //
-// A person who joined twice has two participants, which can be merged. If the account holds the later one, Participant
-// is the earlier participant and Second is the account's own.
+// A person who joined twice has two participant ids, which can be merged. For the account that joined later,
+// Participant is then the original id (column "first"), and Second is the account's own id.
 func (c Conn) ActiveMemberships(account string) ([]*apiv1.Membership, error) {
 	if account == "" {
 		return nil, nil
 	}
 
-	// The column "may" is the permission level, where 0 means blocked. "known" marks a merge that the person has
-	// confirmed.
+	// "may" is the permission level, where 0 means blocked. A merge counts as unconfirmed until the person confirms it
+	// ("known") or LimitedRightsFor has passed.
 	query := c.Query(`SELECT workspace, initiative, coalesce(first, participant), may,
-			CASE WHEN first IS NULL THEN '' ELSE participant END, coalesce(NOT known AND merged.created > ?, 0), ends
+			CASE WHEN first IS NULL THEN '' ELSE participant END AS second_participant,
+			coalesce(NOT known AND merged.created > ?, 0) AS is_unconfirmed, ends
 		FROM membership LEFT JOIN merged USING (workspace, initiative, participant)
 		LEFT JOIN right_term USING (account, workspace, initiative)
 		WHERE account = ? AND may > 0 ORDER BY workspace, initiative`, c.db.Ago(LimitedRightsFor), account)
@@ -108,8 +110,8 @@ func (c Conn) ActiveMemberships(account string) ([]*apiv1.Membership, error) {
 	})
 }
 
-// FormerMemberships returns the memberships in which the account was a participant and is now blocked (permission level
-// "may" is 0). For a merged participant, it returns the participant that it was merged into ("first").
+// FormerMemberships returns the memberships in which the account was a participant and is now blocked (its permission
+// level, "may", is 0). If the person joined twice and was merged, Participant is the original id (column "first").
 func (c Conn) FormerMemberships(account string) ([]*apiv1.Membership, error) {
 	query := c.Query(`SELECT workspace, initiative, coalesce(first, participant)
 		FROM membership LEFT JOIN merged USING (workspace, initiative, participant)

@@ -30,7 +30,7 @@ func (u *DeviceUses) Record(device string, usedAt int64) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	if u.unwritten == nil {
+	if u.unwritten == nil { // the first entry of a batch schedules the write
 		u.unwritten = map[string]int64{}
 		time.AfterFunc(flushDelay, func() {
 			if err := u.Flush(context.Background()); err != nil {
@@ -45,22 +45,22 @@ func (u *DeviceUses) Record(device string, usedAt int64) {
 // Flush writes the buffered last-use times to the database.
 func (u *DeviceUses) Flush(ctx context.Context) error {
 	u.mu.Lock()
-	uses := u.unwritten
+	lastUseByDevice := u.unwritten
 	u.unwritten = nil
 	u.mu.Unlock()
 
-	if len(uses) == 0 {
+	if len(lastUseByDevice) == 0 {
 		return nil
 	}
 
-	return u.Write(ctx, uses)
+	return u.Write(ctx, lastUseByDevice)
 }
 
 // Write stores last-use times, keyed by device id, without buffering them. It does not notify the gateways, because no
 // sign-in changes.
-func (u *DeviceUses) Write(ctx context.Context, uses map[string]int64) error {
+func (u *DeviceUses) Write(ctx context.Context, lastUseByDevice map[string]int64) error {
 	return u.db.Write(ctx, func(tx Conn) error {
-		for device, usedAt := range uses {
+		for device, usedAt := range lastUseByDevice {
 			if err := tx.Exec(`UPDATE device SET seen = ?1 WHERE id = ?2 AND seen < ?1`, usedAt, device); err != nil {
 				return err
 			}
