@@ -9,7 +9,7 @@ import (
 	"tavolo/services/people/internal/accountdb"
 )
 
-// ViewPart is a function with which another package fills in its fields of me, a person's view of their own account.
+// ViewPart is a callback that lets another package fill in some fields of me, a person's view of their own account.
 // me.Account is empty if no one is signed in on the device.
 type ViewPart func(db accountdb.Conn, device string, me *apiv1.MeView) error
 

@@ -41,25 +41,26 @@ func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*
 
 	now := d.db.Now()
 	isShared := !resp.Personal
-	lastUse = max(lastUse, d.db.Uses.Unwritten(resp.Device))
+	lastUse = max(lastUse, d.db.Uses.Unwritten(resp.Device)) // a later use may still be buffered
 	if accountdb.DeviceExpired(isShared, created, lastUse, now) {
 		return &peoplev1.IdentifyResponse{}, d.db.DeleteExpiredDevices(ctx)
 	}
-	if isShared && resp.Account != "" && now.Sub(time.Unix(lastUse, 0)) > sharedIdleTimeout {
+	isIdle := now.Sub(time.Unix(lastUse, 0)) > sharedIdleTimeout
+	if isShared && resp.Account != "" && isIdle {
 		if err := d.signOutIdlePerson(ctx, resp.Device, lastUse); err != nil {
 			return nil, err
 		}
 		resp.Account, resp.Administers, resp.LetIn = "", false, false
 	}
 
-	// On a personal device, any request counts as a use, and the time is rounded down to the hour. On a shared device,
-	// only a request that changes something counts, and the time is rounded down to the minute.
-	hour, minute := now.Truncate(time.Hour).Unix(), now.Truncate(time.Minute).Unix()
+	// Record the use, if it is later than the stored one.
+	thisHour, thisMinute := now.Truncate(time.Hour).Unix(), now.Truncate(time.Minute).Unix()
+	isUserAction := req.Acts // false for a page that refreshes itself
 	switch {
-	case !isShared && hour > lastUse:
-		d.db.Uses.Record(resp.Device, hour)
-	case isShared && req.Acts && minute > lastUse:
-		if err := d.db.Uses.Write(ctx, map[string]int64{resp.Device: minute}); err != nil {
+	case !isShared && thisHour > lastUse:
+		d.db.Uses.Record(resp.Device, thisHour)
+	case isShared && isUserAction && thisMinute > lastUse: // the idle timeout needs minutes
+		if err := d.db.Uses.Write(ctx, map[string]int64{resp.Device: thisMinute}); err != nil {
 			return nil, err
 		}
 	}
@@ -103,8 +104,9 @@ func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*pe
 		if err != nil {
 			return err
 		}
-		if req.Device != req.Here { // Here is the device that sent the request
-			if err := tx.RequireFullRights(req.Here, req.Account); err != nil {
+		requestingDevice := req.Here
+		if req.Device != requestingDevice { // a device with limited rights may sign out only itself
+			if err := tx.RequireFullRights(requestingDevice, req.Account); err != nil {
 				return err
 			}
 		}
@@ -127,7 +129,7 @@ func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*pe
 		tx.Announce(req.Device)
 
 		// Gone tells the gateway that the requesting device itself was deleted.
-		return tx.Query(`SELECT NOT EXISTS (SELECT 1 FROM device WHERE id = ?)`, req.Here).Scan(&resp.Gone)
+		return tx.Query(`SELECT NOT EXISTS (SELECT 1 FROM device WHERE id = ?)`, requestingDevice).Scan(&resp.Gone)
 	})
 }
 

@@ -30,8 +30,8 @@ type acceptance struct {
 	resp       *peoplev1.EnterResponse
 }
 
-// enter accepts an invitation. A signed-in person joins with the existing account. On a shared device, a request with a
-// name creates another account, which is then signed in.
+// enter accepts an invitation and signs the device in. A person who is already signed in joins with their existing
+// account. On a shared device, a request that contains a name creates a new account for that name.
 //
 // It fails with account/invitation-unknown, account/invitation-ended, account/name-missing, account/name-too-long,
 // account/name-known or account/shut-out.
@@ -40,22 +40,22 @@ func (s enrolments) enter(ctx context.Context, req *peoplev1.EnterRequest) (*peo
 		return nil, valid.ErrMalformed
 	}
 
-	e := &acceptance{
+	attempt := &acceptance{
 		ctx: ctx, enrolments: s, form: req.Entry, resp: &peoplev1.EnterResponse{},
 		client: accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Entry.Shared},
 	}
 
-	return e.resp, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
-		e.tx = tx
-		if e.invitation, err = FindInvitation(s.db, tx.Conn, req.Invitation); err != nil {
+	return attempt.resp, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
+		attempt.tx = tx
+		if attempt.invitation, err = FindInvitation(s.db, tx.Conn, req.Invitation); err != nil {
 			return err
 		}
-		if e.device, err = tx.DeviceByToken(req.Token); err != nil {
+		if attempt.device, err = tx.DeviceByToken(req.Token); err != nil {
 			return err
 		}
 
-		err = e.run(s.db.Now())
-		tx.Announce(e.resp.Device)
+		err = attempt.run(s.db.Now())
+		tx.Announce(attempt.resp.Device)
 		return err
 	})
 }
@@ -66,26 +66,27 @@ func (e *acceptance) run(now time.Time) error {
 	// Store only a hash of the request id, because anyone who knows the id could sign in by retrying the request.
 	idHash := sha256.Sum256([]byte(e.form.Id))
 
-	var invitation, account, device string
-	var created int64
+	var invitationID, account, deviceID string
+	var firstAttemptAt int64
+	// The table "entry" has a row for each request that succeeded.
 	isRetry, err := e.tx.Query(`SELECT invitation, account, device, created FROM entry WHERE id = ?`, idHash[:]).
-		Find(&invitation, &account, &device, &created)
+		Find(&invitationID, &account, &deviceID, &firstAttemptAt)
 
 	switch {
 	case err != nil:
 		return err
 	case !isRetry:
 		return e.acceptFirstTime(idHash[:], now)
-	case invitation != e.invitation.id || e.invitation.revoked || now.Sub(time.Unix(created, 0)) > retryWindow:
+	case invitationID != e.invitation.id, e.invitation.revoked, now.Sub(time.Unix(firstAttemptAt, 0)) > retryWindow:
 		return decider.Refuse("account/invitation-ended")
 	default:
-		return e.handleRetry(account, device)
+		return e.handleRetry(account, deviceID)
 	}
 }
 
 // acceptFirstTime accepts the invitation: it creates the account if needed, grants the membership and signs the device
-// in. It stores idHash so that a retry can be recognized.
-func (e *acceptance) acceptFirstTime(idHash []byte, now time.Time) error {
+// in. It stores requestIDHash in the table "entry", so that a retry can be recognized.
+func (e *acceptance) acceptFirstTime(requestIDHash []byte, now time.Time) error {
 	if err := e.invitation.CheckValid(now); err != nil {
 		return err
 	}
@@ -96,7 +97,7 @@ func (e *acceptance) acceptFirstTime(idHash []byte, now time.Time) error {
 	}
 
 	isNewMember := true
-	if e.invitation.isForFirstFacilitator() {
+	if e.invitation.isForFirstAccount() { // the installation's first account administers every workspace
 		err = e.tx.Exec(`UPDATE account SET administers = 1 WHERE id = ?`, account)
 	} else {
 		isNewMember, err = e.addMembership(account)
@@ -104,7 +105,7 @@ func (e *acceptance) acceptFirstTime(idHash []byte, now time.Time) error {
 	if err != nil {
 		return err
 	}
-	if isNewMember {
+	if isNewMember { // existing members do not use the invitation up
 		if err := e.tx.Exec(`UPDATE invitation SET used = used + 1 WHERE id = ?`, e.invitation.id); err != nil {
 			return err
 		}
@@ -115,20 +116,20 @@ func (e *acceptance) acceptFirstTime(idHash []byte, now time.Time) error {
 	}
 
 	return e.tx.Exec(`INSERT INTO entry (id, invitation, account, device, created) VALUES (?, ?, ?, ?, ?)`,
-		idHash, e.invitation.id, account, e.resp.Device, now.Unix())
+		requestIDHash, e.invitation.id, account, e.resp.Device, now.Unix())
 }
 
 // handleRetry handles a retry of a request that already succeeded, for example after a lost response. account and
 // firstDeviceID are the results of the first attempt. The client is signed in to that account again, and may correct
 // enrolment data that is not in the event log yet.
 func (e *acceptance) handleRetry(account, firstDeviceID string) error {
-	if !e.invitation.isForFirstFacilitator() {
-		if _, err := e.addMembership(account); err != nil {
+	if !e.invitation.isForFirstAccount() {
+		if _, err := e.addMembership(account); err != nil { // applies the corrections
 			return err
 		}
 	}
 
-	if e.device.Account == account {
+	if e.device.Account == account { // already signed in
 		e.resp.Device = e.device.ID
 		return nil
 	}
@@ -137,7 +138,7 @@ func (e *acceptance) handleRetry(account, firstDeviceID string) error {
 	if err != nil {
 		return err
 	}
-	if firstDevice.Account != account { // signed out or switched meanwhile
+	if firstDevice.Account != account { // the person has since left that device, so create a new device
 		e.resp.Device, e.resp.TokenIsNew, err = e.tx.SignIn(accountdb.Device{}, e.client, account)
 		return err
 	}
@@ -178,8 +179,8 @@ func (e *acceptance) addMembership(account string) (isNew bool, err error) {
 		return false, err
 	}
 
-	takesPart := max(member.Grant, e.invitation.grant) >= apiv1.Grant_GRANT_TAKE_PART
-	if member.Initiative != "" && takesPart {
+	mayTakePart := max(member.Grant, e.invitation.grant) >= apiv1.Grant_GRANT_TAKE_PART
+	if member.Initiative != "" && mayTakePart {
 		if err := e.enrolments.makeParticipant(e.ctx, e.tx, &member, e.form); err != nil {
 			return false, err
 		}
@@ -191,8 +192,8 @@ func (e *acceptance) addMembership(account string) (isNew bool, err error) {
 	return !member.Exists, e.addExtraWorkspaces(account)
 }
 
-// addExtraWorkspaces grants membership in the additional workspaces of an invitation that covers several. It skips
-// the workspaces in which the person is blocked.
+// addExtraWorkspaces makes the account a member of each additional workspace that the invitation covers. It skips the
+// workspaces in which the person is blocked.
 func (e *acceptance) addExtraWorkspaces(account string) error {
 	workspaces, err := e.invitation.extraWorkspaces(e.tx.Conn)
 	if err != nil {
@@ -220,8 +221,11 @@ func (e *acceptance) addExtraWorkspaces(account string) error {
 func (e *acceptance) raiseGrant(member accountdb.Membership) error {
 	current := expiringGrant{grant: member.Grant}
 	member.Grant = max(member.Grant, e.invitation.grant)
-	if err := e.tx.SaveMembership(member); err != nil || member.Initiative != "" {
+	if err := e.tx.SaveMembership(member); err != nil {
 		return err
+	}
+	if member.Initiative != "" { // only workspace-wide permissions expire
+		return nil
 	}
 
 	_, err := e.tx.Query(`SELECT ends FROM right_term WHERE account = ? AND workspace = ? AND initiative = ''`,
@@ -231,8 +235,8 @@ func (e *acceptance) raiseGrant(member accountdb.Membership) error {
 	}
 
 	offered := expiringGrant{grant: e.invitation.grant, expiresAt: e.invitation.grantExpires}
-	if ends := expiryAfterInvitation(current, offered); ends != current.expiresAt {
-		return e.tx.SetGrantExpiry(member, ends)
+	if expiresAt := expiryAfterInvitation(current, offered); expiresAt != current.expiresAt {
+		return e.tx.SetGrantExpiry(member, expiresAt)
 	}
 
 	return nil

@@ -21,8 +21,8 @@ const (
 	// maxExtraWorkspaces limits the additional workspaces that one invitation can cover. It is higher than the number
 	// of mental health departments in Italy.
 	maxExtraWorkspaces = 500
-	// firstLinkLifetime is how long the invitation link for the first account of a new installation is valid.
-	firstLinkLifetime = 24 * time.Hour
+	// setupLinkLifetime is how long the invitation link for the first account of a new installation is valid.
+	setupLinkLifetime = 24 * time.Hour
 	// maxCodeLifetime limits how long an invitation's short code is valid. The link may be valid for longer.
 	maxCodeLifetime = 24 * time.Hour
 	// maxInvitationHours is the maximum validity of an invitation: sixty days.
@@ -48,20 +48,23 @@ type Invitation struct {
 	revoked              bool
 }
 
-// FindInvitation looks an invitation up by its link secret or its short code. It also returns invitations that are no
-// longer valid, but does not find an expired code. It fails with account/invitation-unknown.
-func FindInvitation(db *accountdb.DB, conn accountdb.Conn, req *peoplev1.LookRequest) (i Invitation, err error) {
+// FindInvitation looks an invitation up by its link secret or its short code. It does not check that the invitation is
+// still valid, except that an expired short code is not found. It fails with account/invitation-unknown.
+func FindInvitation(db *accountdb.DB, conn accountdb.Conn, req *peoplev1.LookRequest) (Invitation, error) {
 	where, args := `secret = ?`, []any{req.GetSecret()}
-	if req.GetCode() {
+	if req.GetCode() { // req.Secret holds a short code
 		where, args = `code = ? AND code_expires > ?`, []any{hashCode(db, req.Secret), db.Now().Unix()}
 	}
 
-	err = conn.Query(`SELECT id, workspace, initiative, session, may, expires, uses, used, revoked, coalesce(ends, 0)
-		FROM invitation LEFT JOIN invitation_term ON invitation = id WHERE `+where, args...).
-		ScanOr(decider.Refuse("account/invitation-unknown"), &i.id, &i.Workspace, &i.Initiative, &i.session, &i.grant,
-			&i.expires, &i.maxUses, &i.uses, &i.revoked, &i.grantExpires)
+	query := conn.Query(`SELECT id, workspace, initiative, session, may,
+			expires, uses AS max_uses, used, revoked, coalesce(ends, 0) AS grant_expires
+		FROM invitation LEFT JOIN invitation_term ON invitation = id WHERE `+where, args...)
+	var invitation Invitation
+	err := query.ScanOr(decider.Refuse("account/invitation-unknown"),
+		&invitation.id, &invitation.Workspace, &invitation.Initiative, &invitation.session, &invitation.grant,
+		&invitation.expires, &invitation.maxUses, &invitation.uses, &invitation.revoked, &invitation.grantExpires)
 
-	return i, err
+	return invitation, err
 }
 
 // hashCode returns the keyed hash under which an invitation's short code is stored.
@@ -78,21 +81,22 @@ func (i Invitation) CheckValid(now time.Time) error {
 	return nil
 }
 
-// isForFirstFacilitator reports whether the invitation is for the first facilitator, who administers every workspace.
-func (i Invitation) isForFirstFacilitator() bool { return i.Workspace == "" }
+// isForFirstAccount reports whether the invitation is for the first account of a new installation. That account
+// administers every workspace, so its invitation names no workspace.
+func (i Invitation) isForFirstAccount() bool { return i.Workspace == "" }
 
 // extraWorkspaces returns the workspaces that the invitation covers in addition to i.Workspace.
 func (i Invitation) extraWorkspaces(conn accountdb.Conn) ([]string, error) {
 	return conn.Query(`SELECT workspace FROM invitation_place WHERE invitation = ? ORDER BY workspace`, i.id).Strings()
 }
 
-// insert stores the invitation. secret and code are the hashes of its link secret and its short code. extraWorkspaces
-// are the workspaces that it covers in addition to i.Workspace.
-func (i Invitation) insert(tx *accountdb.Tx, secret, code []byte, extraWorkspaces []string) error {
+// insert stores the invitation with the hashes of its link secret and its short code. extraWorkspaces are the
+// workspaces that it covers in addition to i.Workspace. The column "may" holds the granted permission.
+func (i Invitation) insert(tx *accountdb.Tx, secretHash, codeHash []byte, extraWorkspaces []string) error {
 	err := tx.Exec(`INSERT INTO invitation
 		(id, secret, code, code_expires, workspace, initiative, session, may, expires, uses, used, revoked)
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`,
-		i.id, secret, code, i.codeExpires, i.Workspace, i.Initiative, i.session, i.grant, i.expires, i.maxUses)
+		i.id, secretHash, codeHash, i.codeExpires, i.Workspace, i.Initiative, i.session, i.grant, i.expires, i.maxUses)
 	if err != nil {
 		return err
 	}
@@ -113,8 +117,8 @@ func (i Invitation) insert(tx *accountdb.Tx, secret, code []byte, extraWorkspace
 	return tx.Exec(`INSERT INTO invitation_term (invitation, ends) VALUES (?, ?)`, i.id, i.grantExpires)
 }
 
-// RevokeUsedInvitations revokes the invitations that a member has accepted, if their permission (column "may") is
-// higher than newGrant. Otherwise a demoted member could accept them again.
+// RevokeUsedInvitations prevents a demoted member from regaining a permission through an old invitation. It revokes the
+// invitations that the member has accepted (table "entry") and that grant ("may") more than newGrant.
 func RevokeUsedInvitations(tx *accountdb.Tx, member accountdb.Membership, newGrant apiv1.Grant) error {
 	return tx.Exec(`UPDATE invitation SET revoked = 1, code = NULL
 		WHERE may > ?4 AND `+whereInvitedTo+` AND id IN (SELECT invitation FROM entry WHERE account = ?3)`,
@@ -133,7 +137,8 @@ func (h invitations) createFirst(ctx context.Context, req *peoplev1.FirstRequest
 
 	resp := &peoplev1.FirstResponse{}
 	return resp, h.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		if err := tx.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&resp.Needed); err != nil || !resp.Needed {
+		err := tx.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&resp.Needed)
+		if err != nil || !resp.Needed {
 			return err
 		}
 		// Only invitations for the first account have no workspace.
@@ -141,9 +146,9 @@ func (h invitations) createFirst(ctx context.Context, req *peoplev1.FirstRequest
 			return err
 		}
 
-		expires := h.db.Now().Add(firstLinkLifetime).Unix()
+		expires := h.db.Now().Add(setupLinkLifetime).Unix()
 		invitation := Invitation{id: accountdb.NewID(), grant: apiv1.Grant_GRANT_ADMINISTER, expires: expires, maxUses: 1}
-		return invitation.insert(tx, req.Secret, nil, nil)
+		return invitation.insert(tx, req.Secret, nil, nil) // no short code, no additional workspaces
 	})
 }
 
@@ -155,7 +160,7 @@ func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*
 	}
 
 	now := h.db.Now()
-	code := hashCode(h.db, req.Code)
+	codeHash := hashCode(h.db, req.Code)
 	invitation, err := newInvitation(req.Invitation, now)
 	if err != nil {
 		return nil, err
@@ -169,31 +174,33 @@ func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*
 			return err
 		}
 
-		err = tx.Query(`SELECT 1 FROM invitation WHERE code = ?`, code).
+		err = tx.Query(`SELECT 1 FROM invitation WHERE code = ?`, codeHash).
 			RequireNoRow(decider.Refuse("account/code-taken"))
 		if err != nil {
 			return err
 		}
 
-		return invitation.insert(tx, req.Secret, code, req.Invitation.Also)
+		extraWorkspaces := req.Invitation.Also
+		return invitation.insert(tx, req.Secret, codeHash, extraWorkspaces)
 	})
 }
 
 // newInvitation validates the form and builds an invitation from it. The invitation expires no later than the
 // permission that it grants.
 func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error) {
+	extraWorkspaces := form.GetAlso()
+	isInvalidID := func(id string) bool { return !valid.ID(id) }
 	switch {
 	case form.GetGrant() == apiv1.Grant_GRANT_UNSPECIFIED:
 		return Invitation{}, valid.ErrMalformed
 	case form.Hours < 1 || form.Hours > maxInvitationHours:
 		return Invitation{}, decider.Refuse("account/hours-out-of-range", "found", strconv.Itoa(int(form.Hours)))
-	// form.Also lists the additional workspaces that the invitation covers.
-	case !valid.ID(form.Workspace), slices.ContainsFunc(form.Also, func(id string) bool { return !valid.ID(id) }):
+	case isInvalidID(form.Workspace), slices.ContainsFunc(extraWorkspaces, isInvalidID):
 		return Invitation{}, valid.Malformed("workspace", 0)
-	case form.Initiative != "" && (len(form.Also) > 0 || form.RightEndsAt != nil):
+	case form.Initiative != "" && (len(extraWorkspaces) > 0 || form.RightEndsAt != nil):
 		// Only a workspace-wide invitation may have additional workspaces or an expiring permission.
 		return Invitation{}, valid.ErrMalformed
-	case len(form.Also) > maxExtraWorkspaces:
+	case len(extraWorkspaces) > maxExtraWorkspaces:
 		return Invitation{}, valid.ErrMalformed
 	}
 
@@ -206,11 +213,11 @@ func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error)
 	if grantExpires > 0 {
 		expires = min(expires, grantExpires)
 	}
+	codeExpires := min(expires, now.Add(maxCodeLifetime).Unix())
 
 	return Invitation{
 		id: accountdb.NewID(), Workspace: form.Workspace, Initiative: form.Initiative, session: form.Session,
-		grant: form.Grant, maxUses: form.Uses, grantExpires: grantExpires,
-		expires: expires, codeExpires: min(expires, now.Add(maxCodeLifetime).Unix()),
+		grant: form.Grant, maxUses: form.Uses, grantExpires: grantExpires, expires: expires, codeExpires: codeExpires,
 	}, nil
 }
 
@@ -236,6 +243,7 @@ func (h invitations) view(ctx context.Context, req *peoplev1.LookRequest) (*peop
 func (h invitations) list(
 	ctx context.Context, req *apiv1.ListInvitationsRequest,
 ) (*apiv1.ListInvitationsResponse, error) {
+	// "may" is the granted permission. "used" counts the acceptances, and "uses" is their limit (0 means unlimited).
 	query := h.db.Read(ctx).Query(`SELECT id, session, may, expires, used, uses FROM invitation
 		WHERE `+whereInvitedTo+` AND NOT revoked AND expires > ?3 AND (uses = 0 OR used < uses) ORDER BY id DESC`,
 		req.Workspace, req.Initiative, h.db.Now().Unix())
@@ -246,7 +254,7 @@ func (h invitations) list(
 	return &apiv1.ListInvitationsResponse{Invitations: validInvitations}, err
 }
 
-// revoke ends an invitation. Repeating it changes nothing.
+// revoke revokes an invitation and returns the remaining valid invitations. Revoking it again changes nothing.
 func (h invitations) revoke(
 	ctx context.Context, req *apiv1.RevokeInvitationRequest,
 ) (*apiv1.ListInvitationsResponse, error) {

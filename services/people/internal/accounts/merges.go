@@ -25,20 +25,21 @@ import (
 // merges handles the requests about merged participants, that is, two participants who are the same person.
 type merges struct{ db *accountdb.DB }
 
-// replace overwrites the stored participant merges of an initiative with the merges in the request, which come from the
-// event log. It notifies the gateways about the devices of the affected participants.
+// replace overwrites an initiative's stored merges with those in the request, which come from the event log. A merge
+// states that two participants are the same person. replace tells the gateways to refresh the affected people's
+// devices.
 func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*peoplev1.SetMergedResponse, error) {
 	if !valid.ID(req.Workspace) || !valid.ID(req.Initiative) {
 		return nil, valid.ErrMalformed
 	}
 
 	return &peoplev1.SetMergedResponse{}, m.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		changed, err := m.store(tx, req)
+		affectedParticipants, err := m.store(tx, req)
 		if err != nil {
 			return err
 		}
 
-		for participant := range changed {
+		for participant := range affectedParticipants {
 			devices, err := tx.Query(`SELECT id FROM device JOIN membership USING (account)
 				WHERE workspace = ? AND initiative = ? AND participant = ?`,
 				req.Workspace, req.Initiative, participant).Strings()
@@ -52,28 +53,29 @@ func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*p
 	})
 }
 
-// store makes the table "merged" match the request, and returns the set of participants whose merge changed. req.Merged
-// maps each duplicate participant to the original participant that it was merged into.
-func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (changed map[string]bool, err error) {
-	storedOriginals := map[string]string{}
+// store makes the table "merged" match req.Merged, which maps each duplicate participant to the original participant
+// (column "first") of the same person. It returns the set of participants whose merge changed.
+func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (affected map[string]bool, err error) {
+	storedOriginalByDuplicate := map[string]string{}
 	err = tx.Query(`SELECT participant, first FROM merged WHERE workspace = ? AND initiative = ?`,
 		req.Workspace, req.Initiative).Each(func(row *sql.Rows) error {
 		var duplicate, original string
 		err := row.Scan(&duplicate, &original)
-		storedOriginals[duplicate] = original
+		storedOriginalByDuplicate[duplicate] = original
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	changed = map[string]bool{}
-	for duplicate, original := range storedOriginals {
+	// Delete the merges that the request no longer contains.
+	affected = map[string]bool{}
+	for duplicate, original := range storedOriginalByDuplicate {
 		if req.Merged[duplicate] == original {
 			continue
 		}
 
-		changed[duplicate], changed[original] = true, true
+		affected[duplicate], affected[original] = true, true
 		err := tx.Exec(`DELETE FROM merged WHERE workspace = ? AND initiative = ? AND participant = ?`,
 			req.Workspace, req.Initiative, duplicate)
 		if err != nil {
@@ -81,13 +83,14 @@ func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (changed
 		}
 	}
 
+	// Add the new merges, and confirm the verified ones.
 	for duplicate, original := range req.Merged {
 		isVerified := slices.Contains(req.Proved, duplicate) // the person entered the recovery words
-		if storedOriginals[duplicate] == original && !isVerified {
+		if storedOriginalByDuplicate[duplicate] == original && !isVerified {
 			continue
 		}
 
-		changed[duplicate], changed[original] = true, true
+		affected[duplicate], affected[original] = true, true
 
 		// The column "known" says that the merge is confirmed. It is set at once if the merge was verified, or if the
 		// original participant has no account that could confirm it.
@@ -101,11 +104,11 @@ func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (changed
 		}
 	}
 
-	return changed, nil
+	return affected, nil
 }
 
-// confirm records that a person recognizes a duplicate participant (req.Seat) as themselves. The request must come from
-// the account of the participant that the duplicate was merged into.
+// confirm confirms a merge: a person who joined twice states that the duplicate participant (req.Seat) is indeed them.
+// The request must come from the account of the original participant.
 //
 // It fails with account/person-unknown if the participants are not merged, and with account/device-new if the
 // requesting device (req.Here) has limited rights.
@@ -115,7 +118,7 @@ func (m merges) confirm(ctx context.Context, req *peoplev1.KnowSeatRequest) (*pe
 			return err
 		}
 
-		// "first" is the participant that the duplicate was merged into, and "known" marks the merge as confirmed.
+		// "first" is the original participant, and "known" marks the merge as confirmed.
 		err := tx.Query(`UPDATE merged SET known = 1 WHERE workspace = ?1 AND initiative = ?2 AND participant = ?3
 			AND first IN (SELECT participant FROM membership WHERE account = ?4 AND workspace = ?1 AND initiative = ?2)
 			RETURNING 1`, req.Seat.GetWorkspace(), req.Seat.GetInitiative(), req.Seat.GetParticipant(), req.Account).
@@ -128,31 +131,32 @@ func (m merges) confirm(ctx context.Context, req *peoplev1.KnowSeatRequest) (*pe
 	})
 }
 
-// listUnconfirmed returns the unconfirmed merges that involve one of the account's participants. Each result describes
-// the other participant of the merge.
-func (m merges) listUnconfirmed(read accountdb.Conn, account string) ([]*apiv1.MergedSeat, error) {
-	// In the table "merged", "participant" is the duplicate, "first" is the participant that it was merged into, and
-	// "known" marks a confirmed merge.
-	query := read.Query(`
+// listUnconfirmed returns the account's unconfirmed merges. A merge states that two participants are the same person.
+// One of the two belongs to the account, and each result describes the other participant.
+func (m merges) listUnconfirmed(conn accountdb.Conn, account string) ([]*apiv1.MergedSeat, error) {
+	// In the table "merged", "participant" is the duplicate, "first" is the original, and "known" means confirmed. The
+	// two halves of the UNION cover the account being the original and being the duplicate.
+	query := conn.Query(`
 		SELECT pair.workspace, pair.initiative, pair.other, pair.is_first, coalesce(account.id, ''), account.name FROM (
-			SELECT s.workspace, s.initiative, s.participant AS other, 0 AS is_first
-			FROM merged AS s JOIN membership AS m USING (workspace, initiative)
-			WHERE m.account = ?1 AND m.participant = s.first AND NOT known
+			SELECT merged.workspace, merged.initiative, merged.participant AS other, 0 AS is_first
+			FROM merged JOIN membership AS own USING (workspace, initiative)
+			WHERE own.account = ?1 AND own.participant = merged.first AND NOT known
 			UNION ALL
-			SELECT s.workspace, s.initiative, s.first, 1
-			FROM merged AS s JOIN membership AS m USING (workspace, initiative)
-			WHERE m.account = ?1 AND m.participant = s.participant AND NOT known
+			SELECT merged.workspace, merged.initiative, merged.first, 1
+			FROM merged JOIN membership AS own USING (workspace, initiative)
+			WHERE own.account = ?1 AND own.participant = merged.participant AND NOT known
 		) AS pair
 		LEFT JOIN membership AS theirs
 			ON theirs.workspace = pair.workspace AND theirs.initiative = pair.initiative AND theirs.participant = pair.other
 		LEFT JOIN account ON account.id = theirs.account ORDER BY pair.workspace, pair.initiative, pair.other`, account)
 
-	return sqlq.Messages(query, func(row *sql.Rows, seat *apiv1.MergedSeat) error {
-		var owner string
-		var name []byte
-		err := row.Scan(&seat.Workspace, &seat.Initiative, &seat.Participant, &seat.First, &owner, &name)
-		if err == nil && owner != "" {
-			seat.Name = m.db.DecryptName(owner, name)
+	return sqlq.Messages(query, func(row *sql.Rows, other *apiv1.MergedSeat) error {
+		var otherAccount string
+		var encryptedName []byte
+		err := row.Scan(&other.Workspace, &other.Initiative, &other.Participant, &other.First,
+			&otherAccount, &encryptedName)
+		if err == nil && otherAccount != "" {
+			other.Name = m.db.DecryptName(otherAccount, encryptedName)
 		}
 		return err
 	})

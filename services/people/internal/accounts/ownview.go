@@ -21,53 +21,53 @@ type accountView struct {
 // get returns the account view for the person who is signed in on a device. The response's Owed field lists the
 // person's enrolments and name changes that are not in the event log yet.
 func (v accountView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev1.MeResponse, error) {
-	read := v.db.Read(ctx)
+	conn := v.db.Read(ctx)
 	me := &apiv1.MeView{}
 	resp := &peoplev1.MeResponse{Me: me}
 
 	// me.Empty means that the installation has no accounts yet.
-	err := read.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&me.Empty)
+	err := conn.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&me.Empty)
 	if err != nil {
 		return nil, err
 	}
 
-	if v.loginLabel != "" {
-		linked, err := read.Query(`SELECT 1 FROM login JOIN device USING (account) WHERE id = ?`, req.Device).Exists()
+	if v.loginLabel != "" { // single sign-on is configured
+		linked, err := conn.Query(`SELECT 1 FROM login JOIN device USING (account) WHERE id = ?`, req.Device).Exists()
 		if err != nil {
 			return nil, err
 		}
 		me.Login = &apiv1.LoginView{Label: v.loginLabel, Linked: linked}
 	}
 
-	found, err := read.Query(`SELECT coalesce(account, ''), shared, coalesce(administers, 0)
+	deviceFound, err := conn.Query(`SELECT coalesce(account, ''), shared, coalesce(administers, 0)
 		FROM device LEFT JOIN account ON account.id = account WHERE device.id = ?`, req.Device).
 		Find(&me.Account, &me.Shared, &me.Administers)
-	if err != nil || !found {
+	if err != nil || !deviceFound {
 		return resp, err
 	}
 
-	if err := v.addNames(read, req.Device, me); err != nil {
+	if err := v.addNames(conn, req.Device, me); err != nil {
 		return nil, err
 	}
-	if _, err := read.Query(`SELECT code FROM language WHERE account = ?`, me.Account).Find(&me.Language); err != nil {
+	if _, err := conn.Query(`SELECT code FROM language WHERE account = ?`, me.Account).Find(&me.Language); err != nil {
 		return nil, err
 	}
-	if me.Memberships, err = read.ActiveMemberships(me.Account); err != nil {
+	if me.Memberships, err = conn.ActiveMemberships(me.Account); err != nil {
 		return nil, err
 	}
-	if me.FormerMemberships, err = read.FormerMemberships(me.Account); err != nil {
+	if me.FormerMemberships, err = conn.FormerMemberships(me.Account); err != nil {
 		return nil, err
 	}
-	if me.MergedSeats, err = (merges{v.db}).listUnconfirmed(read, me.Account); err != nil {
+	if me.MergedSeats, err = (merges{v.db}).listUnconfirmed(conn, me.Account); err != nil {
 		return nil, err
 	}
 	for _, addPart := range v.parts {
-		if err := addPart(read, req.Device, me); err != nil {
+		if err := addPart(conn, req.Device, me); err != nil {
 			return nil, err
 		}
 	}
 
-	resp.Owed, err = enrolments{v.db}.listPending(read, me.Account)
+	resp.Owed, err = enrolments{v.db}.listPending(conn, me.Account)
 	return resp, err
 }
 
@@ -80,19 +80,19 @@ func (v accountView) setLanguage(
 		`INSERT OR REPLACE INTO language (account, code) SELECT id, ? FROM account WHERE id = ?`, req.Language, req.Account)
 }
 
-// addNames adds the person's name, and on a shared device the names of all who use it.
-func (v accountView) addNames(read accountdb.Conn, device string, me *apiv1.MeView) error {
-	query := read.Query(`SELECT account.id, name FROM device_person JOIN account ON account.id = account
+// addNames sets the signed-in person's name in me. On a shared device, it also lists everyone who uses the device.
+func (v accountView) addNames(conn accountdb.Conn, device string, me *apiv1.MeView) error {
+	query := conn.Query(`SELECT account.id, name FROM device_person JOIN account ON account.id = account
 		WHERE device = ? ORDER BY account.id`, device)
 
 	return query.Each(func(row *sql.Rows) error {
 		var account string
-		var sealed []byte
-		if err := row.Scan(&account, &sealed); err != nil {
+		var encryptedName []byte
+		if err := row.Scan(&account, &encryptedName); err != nil {
 			return err
 		}
 
-		name := v.db.DecryptName(account, sealed)
+		name := v.db.DecryptName(account, encryptedName)
 		if account == me.Account {
 			me.Name = name
 		}

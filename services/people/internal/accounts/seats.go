@@ -36,8 +36,8 @@ type enrolmentForm interface {
 	GetConsentsVersion() uint32
 }
 
-// join enrols an existing account as a participant of an initiative. If the account is already a participant, join only
-// updates the enrolment data that is not in the event log yet.
+// join enrols an existing account as a participant of an initiative. If the account is already a participant, join can
+// only correct an enrolment that is still waiting to be written to the event log.
 func (s enrolments) join(ctx context.Context, req *peoplev1.BecomeRequest) (*peoplev1.BecomeResponse, error) {
 	form := req.GetSeat()
 	if !valid.UUID(req.Account) || !valid.ID(form.GetWorkspace()) || !valid.ID(form.GetInitiative()) {
@@ -67,24 +67,24 @@ func (s enrolments) join(ctx context.Context, req *peoplev1.BecomeRequest) (*peo
 
 // checkNotBlocked returns the error account/shut-out if the person is blocked in the initiative or in the whole
 // workspace. This prevents an old invitation from undoing a block.
-func checkNotBlocked(tx *accountdb.Tx, member accountdb.Membership, grant apiv1.Grant) error {
+func checkNotBlocked(tx *accountdb.Tx, member accountdb.Membership, offeredGrant apiv1.Grant) error {
 	workspaceMember, err := tx.Membership(member.Account, member.Workspace, "")
 	if err != nil {
 		return err
 	}
 
-	// If the person already has this permission in the initiative, it was granted after the workspace-wide block, and
-	// overrides it.
-	blockedByWorkspace := workspaceMember.Blocked() && member.Grant < grant
+	// A person who was blocked in the workspace may since have been readmitted to this initiative. The block then does
+	// not apply to a permission that they already have there.
+	blockedByWorkspace := workspaceMember.Blocked() && member.Grant < offeredGrant
 	if member.Blocked() || blockedByWorkspace {
 		return decider.Refuse("account/shut-out")
 	}
 	return nil
 }
 
-// makeParticipant gives member a pseudonym and the next free short id. It stores the form as a pending enrolment
-// (peoplev1.Owed), which the gateway later records in the event log. If member is already a participant, it only
-// updates an enrolment that is still pending.
+// makeParticipant gives member a pseudonym and the next free short id, such as "t12". It stores the form as a pending
+// enrolment (peoplev1.Owed), which the gateway later records in the event log. If member is already a participant, it
+// only updates an enrolment that is still pending.
 func (s enrolments) makeParticipant(
 	ctx context.Context, tx *accountdb.Tx, member *accountdb.Membership, form enrolmentForm,
 ) (err error) {
@@ -96,8 +96,11 @@ func (s enrolments) makeParticipant(
 
 	if member.Participant != "" {
 		earlier, err := s.readPending(*member)
-		if err != nil || earlier.Ref == "" { // no short id (Ref) means that no enrolment is pending
+		if err != nil {
 			return err
+		}
+		if earlier.Ref == "" { // only a pending enrolment has a short id (Ref), so there is nothing to update
+			return nil
 		}
 		pending.Id, pending.Ref, pending.Name = earlier.Id, earlier.Ref, earlier.Name
 		return s.setPending(member, pending)
@@ -122,26 +125,26 @@ func (s enrolments) rename(ctx context.Context, req *peoplev1.RenameRequest) (*p
 	if err != nil {
 		return nil, err
 	}
-	sealed, err := s.db.Encrypt(req.Account, accountdb.FieldName, name)
+	encryptedName, err := s.db.Encrypt(req.Account, accountdb.FieldName, name)
 	if err != nil {
 		return nil, err
 	}
 
 	return &peoplev1.RenameResponse{}, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		if err := tx.Exec(`UPDATE account SET name = ? WHERE id = ?`, sealed, req.Account); err != nil {
+		if err := tx.Exec(`UPDATE account SET name = ? WHERE id = ?`, encryptedName, req.Account); err != nil {
 			return err
 		}
 
 		query := tx.Query(`SELECT account, workspace, initiative, participant, may, owed FROM membership
 			WHERE account = ? AND participant <> ''`, req.Account)
-		members, err := sqlq.Values(query, func(row *sql.Rows, m *accountdb.Membership) error {
+		memberships, err := sqlq.Values(query, func(row *sql.Rows, m *accountdb.Membership) error {
 			return row.Scan(&m.Account, &m.Workspace, &m.Initiative, &m.Participant, &m.Grant, &m.Pending)
 		})
 		if err != nil {
 			return err
 		}
 
-		for _, member := range members {
+		for _, member := range memberships {
 			if err := s.queueNameChange(tx, member, name); err != nil {
 				return err
 			}
@@ -158,7 +161,8 @@ func (s enrolments) queueNameChange(tx *accountdb.Tx, member accountdb.Membershi
 	if err != nil {
 		return err
 	}
-	// Without a short id (Ref), no enrolment is pending, so the new name needs a command with a new id.
+	// Only a pending enrolment has a short id (Ref); the new name is simply added to it. Otherwise start with empty
+	// data, so that the name change gets a new command id.
 	if pending.Ref == "" {
 		pending = &peoplev1.Owed{}
 	}
@@ -171,8 +175,8 @@ func (s enrolments) queueNameChange(tx *accountdb.Tx, member accountdb.Membershi
 	return tx.SaveMembership(member)
 }
 
-// confirmRecorded deletes a membership's pending enrolment or name change (req.Owed), after the ledger has recorded it.
-// If newer pending data has replaced it in the meantime, the newer data stays.
+// confirmRecorded is called after a pending enrolment or name change (req.Owed) was written to the event log. It
+// deletes the pending data from the membership, unless newer pending data has replaced it in the meantime.
 func (s enrolments) confirmRecorded(ctx context.Context, req *peoplev1.PaidRequest) (*peoplev1.PaidResponse, error) {
 	recorded := req.GetOwed()
 	return &peoplev1.PaidResponse{}, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
@@ -191,8 +195,8 @@ func (s enrolments) confirmRecorded(ctx context.Context, req *peoplev1.PaidReque
 	})
 }
 
-// setPending stores in member the enrolment or name change that still has to be recorded in the event log. The data
-// contains a name, so it is encrypted. The caller saves member.
+// setPending sets member.Pending to an enrolment or name change that is waiting to be written to the event log. The
+// data contains a name, so it is encrypted. The caller saves member.
 func (s enrolments) setPending(member *accountdb.Membership, pending *peoplev1.Owed) error {
 	pending.Account, pending.Participant = member.Account, member.Participant
 	pending.Workspace, pending.Initiative = member.Workspace, member.Initiative
@@ -200,12 +204,12 @@ func (s enrolments) setPending(member *accountdb.Membership, pending *peoplev1.O
 		pending.Id = accountdb.NewID()
 	}
 
-	text, err := protojson.Marshal(pending)
+	pendingJSON, err := protojson.Marshal(pending)
 	if err != nil {
 		return fmt.Errorf("encode pending enrolment: %w", err)
 	}
 
-	member.Pending, err = s.db.Encrypt(member.Account, accountdb.FieldPendingEnrolment, string(text))
+	member.Pending, err = s.db.Encrypt(member.Account, accountdb.FieldPendingEnrolment, string(pendingJSON))
 	return err
 }
 
@@ -217,18 +221,18 @@ func (s enrolments) readPending(member accountdb.Membership) (*peoplev1.Owed, er
 		return pending, nil
 	}
 
-	text, err := s.db.Decrypt(member.Account, accountdb.FieldPendingEnrolment, member.Pending)
+	pendingJSON, err := s.db.Decrypt(member.Account, accountdb.FieldPendingEnrolment, member.Pending)
 	if err != nil {
 		return nil, err
 	}
 
-	return pending, protojson.Unmarshal([]byte(text), pending)
+	return pending, protojson.Unmarshal([]byte(pendingJSON), pending)
 }
 
 // listPending returns the account's enrolments and name changes that are not in the event log yet. They are stored in
 // the column "owed".
-func (s enrolments) listPending(read accountdb.Conn, account string) ([]*peoplev1.Owed, error) {
-	query := read.Query(`SELECT owed FROM membership WHERE account = ? AND owed IS NOT NULL
+func (s enrolments) listPending(conn accountdb.Conn, account string) ([]*peoplev1.Owed, error) {
+	query := conn.Query(`SELECT owed FROM membership WHERE account = ? AND owed IS NOT NULL
 		ORDER BY workspace, initiative`, account)
 
 	return sqlq.Values(query, func(row *sql.Rows, pending **peoplev1.Owed) (err error) {
