@@ -9,13 +9,13 @@ import (
 )
 
 const (
-	// minClockJump is the smallest gap between two checks that is treated as a jump of the system clock. It is longer
-	// than a summer break during which the machine is switched off.
+	// minClockJump is how far the system clock must advance between two checks to count as a jump. It is longer than a
+	// summer break, during which the machine may be switched off.
 	minClockJump = 60 * 24 * time.Hour
-	// jumpPause is how long erasures pause after a jump.
-	jumpPause = 7 * 24 * time.Hour
-	// storeInterval is how often the time of the last check is written to the database.
-	storeInterval = time.Hour
+	// pauseAfterClockJump is how long erasures pause after the system clock jumped far ahead.
+	pauseAfterClockJump = 7 * 24 * time.Hour
+	// lastCheckWriteInterval is how often the time of the last clock check is written to the database.
+	lastCheckWriteInterval = time.Hour
 )
 
 // ClockCheck detects jumps of the system clock. If the clock jumps far ahead, all retention periods seem to have ended,
@@ -46,24 +46,24 @@ func (c *ClockCheck) Paused(ctx context.Context, now time.Time) (bool, error) {
 	defer c.mu.Unlock()
 
 	pausedUntil := c.pausedUntil
-	elapsed := now.Sub(c.lastCheck)
+	sinceLastCheck := now.Sub(c.lastCheck)
 	switch {
 	case c.lastCheck.IsZero(): // the first check only stores the time
-	case elapsed.Abs() < storeInterval: // checked recently, so avoid a write
+	case sinceLastCheck.Abs() < lastCheckWriteInterval: // checked recently, so avoid a write
 		return now.Before(pausedUntil), nil
-	case elapsed < 0: // the clock was set back
+	case sinceLastCheck < 0: // the clock was set back
 		pausedUntil = time.Time{}
-	case elapsed > minClockJump:
-		pausedUntil = now.Add(jumpPause)
+	case sinceLastCheck > minClockJump:
+		pausedUntil = now.Add(pauseAfterClockJump)
 		c.db.Log.Warn(
 			"people: the clock jumped far ahead, so erasures are paused; if it is wrong, correct it before the pause ends",
-			"days", int(elapsed/(24*time.Hour)), "until", pausedUntil.UTC().Format(time.DateOnly))
+			"days", int(sinceLastCheck/(24*time.Hour)), "until", pausedUntil.UTC().Format(time.DateOnly))
 	}
 
 	// The table has a single row. "seen" is the time of the last check, and "held" is the end of the pause.
 	err := c.db.Exec(ctx, `INSERT INTO calendar (one, seen, held) VALUES (1, ?, ?)
 		ON CONFLICT (one) DO UPDATE SET seen = excluded.seen, held = excluded.held`,
-		now.Unix(), max(pausedUntil.Unix(), 0))
+		now.Unix(), max(pausedUntil.Unix(), 0)) // the zero time is stored as 0
 	if err != nil {
 		return false, err
 	}

@@ -35,16 +35,16 @@ type Eraser struct {
 	db *accountdb.DB
 }
 
-// Open returns an Eraser. It first repeats every erasure that the list or the event log contains, in case an older
-// backup was restored. If readErasures is nil, the event log is not consulted. Call Open before the service handles
-// requests.
-func Open(ctx context.Context, db *accountdb.DB, list *List, readErasures LogReader) (*Eraser, error) {
+// Open returns an Eraser. A restored backup may have brought erased people back, so Open first repeats every erasure
+// that is in erasedPeople or in the event log. If readErasures is nil, the event log is not consulted. Call Open before
+// the service handles requests.
+func Open(ctx context.Context, db *accountdb.DB, erasedPeople *List, readErasures LogReader) (*Eraser, error) {
 	clock, err := readClockCheck(ctx, db)
 	if err != nil {
 		return nil, err
 	}
 
-	eraser := &Eraser{List: list, Clock: clock, db: db}
+	eraser := &Eraser{List: erasedPeople, Clock: clock, db: db}
 	if readErasures != nil {
 		if err := eraser.addErasuresFromLog(ctx, readErasures); err != nil {
 			return nil, err
@@ -82,7 +82,8 @@ type erasurePlan struct {
 	due int64
 	// begun is set once the erasure has started and can no longer be cancelled.
 	begun bool
-	// repeated is set if the erasure was completed before and runs again, in case an older backup was restored.
+	// repeated is set if the erasure was completed before. It runs again because a restored backup may have brought the
+	// person's data back.
 	repeated bool
 }
 
@@ -111,63 +112,65 @@ func planForParticipant(conn accountdb.Conn, workspace, initiative, participant 
 
 // insert stores a planned erasure under a new id, and notifies the gateways so that the person's devices show it at
 // once. reason is nil if the person requested the erasure.
-func (e *Eraser) insert(tx *accountdb.Tx, p erasurePlan, reason *peoplev1.Leaving) error {
-	p.id = accountdb.NewID()
+func (e *Eraser) insert(tx *accountdb.Tx, plan erasurePlan, reason *peoplev1.Leaving) error {
+	plan.id = accountdb.NewID()
 	if reason != nil {
-		text, err := protojson.Marshal(reason)
+		reasonJSON, err := protojson.Marshal(reason)
 		if err != nil {
 			return err
 		}
-		if p.reason, err = e.db.Encrypt(p.id, accountdb.FieldErasureReason, string(text)); err != nil {
+		if plan.reason, err = e.db.Encrypt(plan.id, accountdb.FieldErasureReason, string(reasonJSON)); err != nil {
 			return err
 		}
 	}
 
+	// The table "leaving" holds the scheduled erasures. The zeros mean "not begun" and "not repeated".
 	err := tx.Exec(`INSERT INTO leaving (`+planColumns+`, asked) VALUES (?, ?, ?, ?, ?, ?, ?, 0, 0, ?)`,
-		p.id, p.account, p.workspace, p.initiative, p.participant, p.reason, p.due, e.db.Now().Unix())
+		plan.id, plan.account, plan.workspace, plan.initiative, plan.participant,
+		plan.reason, plan.due, e.db.Now().Unix())
 	if err != nil {
 		return err
 	}
 
-	return tx.AnnounceAccount(p.account)
+	return tx.AnnounceAccount(plan.account)
 }
 
 // decryptReason returns who requested an erasure and why. The result is empty if the person requested their own
 // erasure, or if decryption fails.
-func (e *Eraser) decryptReason(p erasurePlan) *peoplev1.Leaving {
+func (e *Eraser) decryptReason(plan erasurePlan) *peoplev1.Leaving {
 	reason := &peoplev1.Leaving{}
-	if p.reason == nil {
+	if plan.reason == nil {
 		return reason
 	}
 
-	text, err := e.db.Decrypt(p.id, accountdb.FieldErasureReason, p.reason)
-	if err != nil || protojson.Unmarshal([]byte(text), reason) != nil {
+	reasonJSON, err := e.db.Decrypt(plan.id, accountdb.FieldErasureReason, plan.reason)
+	if err != nil || protojson.Unmarshal([]byte(reasonJSON), reason) != nil {
 		e.db.Log.Error("people: failed to decrypt the reason for an erasure; accounts.db or the key file may be damaged",
-			"erasure", p.id)
+			"erasure", plan.id)
 	}
 
 	return reason
 }
 
-// mergedAccounts returns account and every other account of the same person. Two accounts belong to the same person if
-// confirmed merges link their participants, directly or through further accounts.
+// mergedAccounts returns account and every other account of the same person. A person who joined a group twice has two
+// accounts, which a confirmed merge links. mergedAccounts follows these links transitively.
 func mergedAccounts(conn accountdb.Conn, account string) ([]string, error) {
 	accounts := []string{account}
 	for i := 0; i < len(accounts); i++ { // accounts grows in the loop
 		// Each row of "merged" links two participants, "participant" and "first". "known" marks the merge as confirmed.
-		others, err := conn.Query(`SELECT DISTINCT theirs.account FROM membership AS own
-			JOIN merged AS s ON s.known AND s.workspace = own.workspace AND s.initiative = own.initiative
-				AND own.participant IN (s.participant, s.first)
-			JOIN membership AS theirs ON theirs.workspace = s.workspace AND theirs.initiative = s.initiative
-				AND theirs.participant IN (s.participant, s.first)
+		linkedAccounts, err := conn.Query(`SELECT DISTINCT theirs.account FROM membership AS own
+			JOIN merged AS pair ON pair.known AND pair.workspace = own.workspace AND pair.initiative = own.initiative
+				AND own.participant IN (pair.participant, pair.first)
+			JOIN membership AS theirs ON theirs.workspace = pair.workspace AND theirs.initiative = pair.initiative
+				AND theirs.participant IN (pair.participant, pair.first)
 			WHERE own.account = ?`, accounts[i]).Strings()
 		if err != nil {
 			return nil, err
 		}
 
-		for _, other := range others {
-			if !slices.Contains(accounts, other) {
-				accounts = append(accounts, other)
+		for _, linked := range linkedAccounts {
+			if !slices.Contains(accounts, linked) {
+				accounts = append(accounts, linked)
 			}
 		}
 	}
@@ -186,7 +189,7 @@ func (p erasurePlan) accountsAndSeats(conn accountdb.Conn) (accounts []string, s
 		return nil, nil, err
 	}
 
-	addSeat := func(row *sql.Rows) error {
+	addSeatIfNew := func(row *sql.Rows) error {
 		seat := &peoplev1.Seat{}
 		err := row.Scan(&seat.Workspace, &seat.Initiative, &seat.Participant)
 		if !slices.ContainsFunc(seats, func(other *peoplev1.Seat) bool { return proto.Equal(other, seat) }) {
@@ -198,18 +201,18 @@ func (p erasurePlan) accountsAndSeats(conn accountdb.Conn) (accounts []string, s
 	for _, account := range accounts {
 		err := conn.Query(`SELECT workspace, initiative, participant FROM membership
 			WHERE account = ? AND participant <> '' AND ? IN ('', workspace) ORDER BY workspace, initiative`,
-			account, p.workspace).Each(addSeat)
+			account, p.workspace).Each(addSeatIfNew)
 		if err != nil {
 			return nil, nil, err
 		}
 	}
 
-	// Also add the duplicate participants whose merge into one of these seats is confirmed ("known"). The query above
-	// misses those that have no account.
+	// A person who joined twice has a duplicate seat, which may have no account. Add the duplicates whose merge into
+	// one of the seats ("first") is confirmed ("known").
 	for _, seat := range slices.Clone(seats) {
 		err := conn.Query(`SELECT workspace, initiative, participant FROM merged
 			WHERE known AND workspace = ? AND initiative = ? AND first = ?`,
-			seat.Workspace, seat.Initiative, seat.Participant).Each(addSeat)
+			seat.Workspace, seat.Initiative, seat.Participant).Each(addSeatIfNew)
 		if err != nil {
 			return nil, nil, err
 		}

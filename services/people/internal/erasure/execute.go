@@ -7,8 +7,8 @@ import (
 	"tavolo/services/people/internal/accountdb"
 )
 
-// begin starts the erasures that are due, and returns the people concerned. It blocks them first, so that they cannot
-// add data while their data is being erased.
+// begin starts the erasures that are due, and returns the people to erase. It first blocks these people, so that they
+// cannot add data during the erasure.
 func (e *Eraser) begin(ctx context.Context, _ *peoplev1.LeavingRequest) (*peoplev1.LeavingResponse, error) {
 	now := e.db.Now()
 	if paused, err := e.Clock.Paused(ctx, now); err != nil || paused {
@@ -24,13 +24,13 @@ func (e *Eraser) begin(ctx context.Context, _ *peoplev1.LeavingRequest) (*people
 	return e.beginPlans(ctx, plans)
 }
 
-// beginPlans marks the erasures as started, blocks the affected people, and returns them for the clerk to erase. It
-// skips erasures that were cancelled after the caller read them.
+// beginPlans marks the erasures as started and blocks the affected people. It returns these people, so that the clerk
+// service can record their erasure in the event log. It skips erasures that were cancelled after the caller read them.
 func (e *Eraser) beginPlans(ctx context.Context, plans []erasurePlan) (*peoplev1.LeavingResponse, error) {
 	resp := &peoplev1.LeavingResponse{}
 	return resp, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		for _, p := range plans {
-			stillPlanned, err := tx.Change(`UPDATE leaving SET begun = 1 WHERE id = ?`, p.id)
+		for _, plan := range plans {
+			stillPlanned, err := tx.Change(`UPDATE leaving SET begun = 1 WHERE id = ?`, plan.id)
 			if err != nil {
 				return err
 			}
@@ -38,19 +38,20 @@ func (e *Eraser) beginPlans(ctx context.Context, plans []erasurePlan) (*peoplev1
 				continue
 			}
 
-			accounts, seats, err := p.accountsAndSeats(tx.Conn)
+			accounts, seats, err := plan.accountsAndSeats(tx.Conn)
 			if err != nil {
 				return err
 			}
 			for _, account := range accounts {
-				if err := lockOut(tx, account, p.workspace); err != nil {
+				if err := lockOut(tx, account, plan.workspace); err != nil {
 					return err
 				}
 			}
 
-			reason := e.decryptReason(p)
+			reason := e.decryptReason(plan)
 			resp.People = append(resp.People, &peoplev1.Leaving{
-				Id: p.id, Seats: seats, Again: p.repeated, Reason: reason.Reason, Actor: reason.Actor, Unused: reason.Unused,
+				Id: plan.id, Seats: seats, Again: plan.repeated, Reason: reason.Reason, Actor: reason.Actor,
+				Unused: reason.Unused, // the reason is inactivity
 			})
 		}
 
@@ -61,7 +62,7 @@ func (e *Eraser) beginPlans(ctx context.Context, plans []erasurePlan) (*peoplev1
 // lockOut blocks an account in one workspace. If workspace is empty, it blocks the account in all workspaces and signs
 // it out of all devices.
 func lockOut(tx *accountdb.Tx, account, workspace string) error {
-	if account == "" {
+	if account == "" { // a participant without an account
 		return nil
 	}
 	if err := tx.AnnounceAccount(account); err != nil {
@@ -82,6 +83,7 @@ func lockOut(tx *accountdb.Tx, account, workspace string) error {
 func signOutEverywhere(tx *accountdb.Tx, account string) error {
 	for _, statement := range []string{
 		`UPDATE device SET account = NULL WHERE account = ?`,
+		// Delete the devices that no other person uses.
 		`DELETE FROM device WHERE id IN (SELECT device FROM device_person WHERE account = ?)
 			AND (SELECT count(*) FROM device_person WHERE device = id) = 1`,
 		`DELETE FROM device_person WHERE account = ?`,
@@ -102,25 +104,26 @@ func (e *Eraser) complete(ctx context.Context, req *peoplev1.ForgetRequest) (*pe
 		return &peoplev1.ForgetResponse{}, err
 	}
 
-	p := plans[0]
-	accounts, seats, err := p.accountsAndSeats(e.db.Read(ctx))
+	plan := plans[0]
+	accounts, seats, err := plan.accountsAndSeats(e.db.Read(ctx))
 	if err != nil {
 		return nil, err
 	}
 
-	if !p.repeated { // a repeated erasure is already in the list
-		if err := e.addToList(p, accounts, seats); err != nil {
+	if !plan.repeated { // a repeated erasure is already in the list
+		if err := e.addToList(plan, accounts, seats); err != nil {
 			return nil, err
 		}
 	}
 
-	return &peoplev1.ForgetResponse{}, e.destroy(ctx, seats, func(tx *accountdb.Tx) error {
+	deleteRows := func(tx *accountdb.Tx) error {
 		for _, account := range accounts {
-			if err := deleteAccount(tx, account, p.workspace); err != nil {
+			if err := deleteAccount(tx, account, plan.workspace); err != nil {
 				return err
 			}
 		}
 
+		// Delete the person's merges. A merge links a duplicate participant to the original one ("first").
 		for _, seat := range seats {
 			err := tx.Exec(`DELETE FROM merged WHERE workspace = ? AND initiative = ? AND ? IN (participant, first)`,
 				seat.Workspace, seat.Initiative, seat.Participant)
@@ -129,9 +132,11 @@ func (e *Eraser) complete(ctx context.Context, req *peoplev1.ForgetRequest) (*pe
 			}
 		}
 
-		// Finally, remove the erasure from the schedule.
-		return tx.Exec(`DELETE FROM leaving WHERE id = ?`, p.id)
-	})
+		// Finally, remove the erasure from the schedule (table "leaving").
+		return tx.Exec(`DELETE FROM leaving WHERE id = ?`, plan.id)
+	}
+
+	return &peoplev1.ForgetResponse{}, e.destroy(ctx, seats, deleteRows)
 }
 
 // addToList appends one line per account to the permanent list of erased people.
@@ -156,8 +161,9 @@ func (e *Eraser) destroy(ctx context.Context, seats []*peoplev1.Seat, deleteRows
 	return e.db.Rewrite(ctx)
 }
 
-// deleteAccount deletes an account's memberships in one workspace, or in all if workspace is empty. If the account has
-// no other access, it also deletes the account with all its data.
+// deleteAccount deletes an account's memberships in one workspace, with their expiry dates (table "right_term"). If the
+// account has no access elsewhere, it also deletes the account with all its data. An empty workspace stands for all
+// workspaces, so the account is then always deleted.
 func deleteAccount(tx *accountdb.Tx, account, workspace string) error {
 	if account == "" {
 		return nil
@@ -172,22 +178,31 @@ func deleteAccount(tx *accountdb.Tx, account, workspace string) error {
 
 	hasOtherAccess, err := tx.Query(`SELECT 1 FROM membership WHERE account = ?1
 		UNION ALL SELECT 1 FROM account WHERE id = ?1 AND administers`, account).Exists()
-	if err != nil || (workspace != "" && hasOtherAccess) {
+	if err != nil {
 		return err
 	}
+	if workspace != "" && hasOtherAccess {
+		return nil
+	}
 
+	return deleteAccountData(tx, account)
+}
+
+// deleteAccountData signs an account out of all devices, and deletes the account and the rows that refer to it.
+func deleteAccountData(tx *accountdb.Tx, account string) error {
 	if err := signOutEverywhere(tx, account); err != nil {
 		return err
 	}
 
-	// Delete the sent notices ("tiding") of the account's notification channels ("way"), and then every other row that
-	// refers to the account. accountdb/later.sql describes the tables.
+	// The table "way" holds the notification channels, and "tiding" holds their notices.
 	if err := tx.Exec(`DELETE FROM tiding WHERE way IN (SELECT id FROM way WHERE account = ?)`, account); err != nil {
 		return err
 	}
 	for _, table := range []string{
-		"way", "opened", "coded", "coding", "way_back", "icon", "login", "login_attempt", "passkey", "passkey_confirmed",
-		"language", "returned", "entry", "used",
+		"way",
+		"opened", "coded", "coding", // an evaluator's access log and classifications
+		"way_back", "icon", "login", "login_attempt", "passkey", "passkey_confirmed", // sign-in methods
+		"language", "returned", "entry", "used", // language, recovered devices, accepted invitations, last use
 	} {
 		if err := tx.Exec(`DELETE FROM `+table+` WHERE account = ?`, account); err != nil {
 			return err
@@ -197,9 +212,9 @@ func deleteAccount(tx *accountdb.Tx, account, workspace string) error {
 	return tx.Exec(`DELETE FROM account WHERE id = ?`, account)
 }
 
-// repeatListed repeats every erasure in the list of erased people, in case an older backup was restored. It deletes the
-// people's data in this service. It also schedules each erasure again (table "leaving"), so that the clerk repeats it
-// in the event log if needed.
+// repeatListed repeats every erasure in the list of erased people, because a restored backup may have brought these
+// people back. It deletes their data in this service. It also schedules each erasure again (table "leaving"), so that
+// the clerk service can repeat it in the event log.
 func (e *Eraser) repeatListed(ctx context.Context) error {
 	entries := e.List.snapshot()
 	if len(entries) == 0 {
@@ -217,7 +232,7 @@ func (e *Eraser) repeatListed(ctx context.Context) error {
 				return err
 			}
 
-			// The erasure may have been under way when the backup was made.
+			// Remove the original erasure from the schedule. It may have been in progress when the backup was made.
 			err := tx.Exec(`DELETE FROM leaving WHERE account <> '' AND account = ? AND workspace = ?`,
 				entry.Account, entry.Workspace)
 			if err != nil {
@@ -226,16 +241,20 @@ func (e *Eraser) repeatListed(ctx context.Context) error {
 		}
 
 		for _, seat := range seats {
-			// Insert a plan that has no reason, is due at once, and is marked as begun and repeated.
-			err := tx.Exec(`INSERT INTO leaving (`+planColumns+`, asked) SELECT ?1, '', ?2, ?3, ?4, NULL, 0, 1, 1, 0
-				WHERE NOT EXISTS (SELECT 1 FROM leaving
-					WHERE account = '' AND workspace = ?2 AND initiative = ?3 AND participant = ?4)`,
-				accountdb.NewID(), seat.Workspace, seat.Initiative, seat.Participant)
-			if err != nil {
+			if err := scheduleRepeat(tx, seat); err != nil {
 				return err
 			}
 		}
 
 		return nil
 	})
+}
+
+// scheduleRepeat schedules a participant's erasure again, unless the schedule (table "leaving") already has it. The new
+// row has no reason (NULL), is due at once (0), and is marked as begun and repeated (1, 1).
+func scheduleRepeat(tx *accountdb.Tx, seat *peoplev1.Seat) error {
+	return tx.Exec(`INSERT INTO leaving (`+planColumns+`, asked) SELECT ?1, '', ?2, ?3, ?4, NULL, 0, 1, 1, 0
+		WHERE NOT EXISTS (SELECT 1 FROM leaving
+			WHERE account = '' AND workspace = ?2 AND initiative = ?3 AND participant = ?4)`,
+		accountdb.NewID(), seat.Workspace, seat.Initiative, seat.Participant)
 }

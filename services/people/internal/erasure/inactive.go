@@ -44,12 +44,12 @@ func (e *Eraser) scheduleInactive(ctx context.Context, req *peoplev1.UnusedReque
 			return err
 		}
 
-		for _, p := range existingPlans {
-			delete(inactiveByPerson, p.personKey()) // already planned
+		for _, plan := range existingPlans {
+			delete(inactiveByPerson, plan.personKey()) // already planned
 		}
-		for _, p := range inactiveByPerson {
-			p.due = e.db.Now().Add(inactiveGracePeriod).Unix()
-			if err := e.insert(tx, p, &peoplev1.Leaving{Reason: req.Reason, Unused: true}); err != nil {
+		for _, plan := range inactiveByPerson {
+			plan.due = e.db.Now().Add(inactiveGracePeriod).Unix()
+			if err := e.insert(tx, plan, &peoplev1.Leaving{Reason: req.Reason, Unused: true}); err != nil {
 				return err
 			}
 			resp.Told++
@@ -59,19 +59,22 @@ func (e *Eraser) scheduleInactive(ctx context.Context, req *peoplev1.UnusedReque
 	})
 }
 
-// cancelForActive cancels the erasures for inactivity of people who have become active again. inactive holds the people
-// who are still inactive, by personKey. Erasures that have started are not cancelled.
+// cancelForActive cancels an erasure if it was scheduled because of inactivity and the person is active again. inactive
+// holds the people who are still inactive, by personKey. Erasures that have started are not cancelled.
 func (e *Eraser) cancelForActive(tx *accountdb.Tx, plans []erasurePlan, inactive map[string]erasurePlan) error {
-	for _, p := range plans {
-		_, stillInactive := inactive[p.personKey()]
-		if stillInactive || p.begun || !e.decryptReason(p).Unused { // Unused means that the reason is inactivity
+	for _, plan := range plans {
+		_, stillInactive := inactive[plan.personKey()]
+		if stillInactive || plan.begun {
+			continue
+		}
+		if isForInactivity := e.decryptReason(plan).Unused; !isForInactivity {
 			continue
 		}
 
-		if err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, p.id); err != nil {
+		if err := tx.Exec(`DELETE FROM leaving WHERE id = ?`, plan.id); err != nil {
 			return err
 		}
-		if err := tx.AnnounceAccount(p.account); err != nil {
+		if err := tx.AnnounceAccount(plan.account); err != nil {
 			return err
 		}
 	}
@@ -92,7 +95,7 @@ func participantKey(initiative, participant string) string { return initiative +
 // participants without recent activity in the event log. findInactive omits those who have used their account since
 // req.Since.
 func findInactive(tx *accountdb.Tx, req *peoplev1.UnusedRequest) (map[string]erasurePlan, error) {
-	if req.Since == nil {
+	if req.Since == nil { // the workspace does not erase inactive people
 		return nil, nil
 	}
 
@@ -101,29 +104,29 @@ func findInactive(tx *accountdb.Tx, req *peoplev1.UnusedRequest) (map[string]era
 		idleParticipants[participantKey(seat.Initiative, seat.Participant)] = true
 	}
 
-	plans := map[string]erasurePlan{}
+	plansByPerson := map[string]erasurePlan{}
 	for _, seat := range req.Seats {
-		p, err := planForParticipant(tx.Conn, req.Workspace, seat.Initiative, seat.Participant)
+		plan, err := planForParticipant(tx.Conn, req.Workspace, seat.Initiative, seat.Participant)
 		if err != nil {
 			return nil, err
 		}
 
-		active, err := p.isActive(tx, idleParticipants, req.Since.AsTime())
+		active, err := plan.isActive(tx, idleParticipants, req.Since.AsTime())
 		if err != nil {
 			return nil, err
 		}
 		if !active {
-			plans[p.personKey()] = p
+			plansByPerson[plan.personKey()] = plan
 		}
 	}
 
-	return plans, nil
+	return plansByPerson, nil
 }
 
-// isActive reports whether the person is still active, and so must not be erased. A person is active if any of these
-// holds:
+// isActive reports whether the person is still active, and so must not be erased. idleParticipants is the set of
+// participants without recent activity in the event log. A person is active in any of these cases:
 //   - they joined or used a device after since;
-//   - one of their participants is not in idleParticipants;
+//   - they are a participant who is not in idleParticipants, in any initiative;
 //   - they are an administrator, because without administrators no one could grant access.
 func (p erasurePlan) isActive(tx *accountdb.Tx, idleParticipants map[string]bool, since time.Time) (bool, error) {
 	if p.account == "" {
@@ -153,15 +156,15 @@ func (p erasurePlan) isActive(tx *accountdb.Tx, idleParticipants map[string]bool
 	}), nil
 }
 
-// DueForInactivity returns when an account is scheduled to be erased because of inactivity. The map has one date for
-// each scheduled erasure, keyed by the erasure's id.
+// DueForInactivity returns the due dates of the erasures that are scheduled for an account because of inactivity. The
+// map is keyed by erasure id.
 func (e *Eraser) DueForInactivity(ctx context.Context, account string) (map[string]time.Time, error) {
 	plans, err := readPlans(e.db.Read(ctx), `account = ? AND NOT begun`, account)
 
 	dueByErasure := map[string]time.Time{}
-	for _, p := range plans {
-		if e.decryptReason(p).Unused { // the reason is inactivity
-			dueByErasure[p.id] = time.Unix(p.due, 0)
+	for _, plan := range plans {
+		if e.decryptReason(plan).Unused { // the reason is inactivity
+			dueByErasure[plan.id] = time.Unix(plan.due, 0)
 		}
 	}
 

@@ -41,7 +41,7 @@ type List struct {
 type listEntry struct {
 	Account   string     `json:"account,omitempty"`
 	Workspace string     `json:"workspace,omitempty"` // empty means all workspaces
-	Seats     [][]string `json:"seats,omitempty"`     // workspace, initiative, pseudonym
+	Seats     [][]string `json:"seats,omitempty"`     // a triple for each participant: workspace, initiative, pseudonym
 }
 
 // seats returns the erased participants of the entry as API messages.
@@ -69,14 +69,13 @@ func OpenList(dir, copyPath string, mirror sqlite.Mirror) (*List, error) {
 	}
 
 	for _, path := range list.paths {
-		missing := slices.DeleteFunc(slices.Clone(list.lines), func(line string) bool {
-			return slices.Contains(linesByPath[path], line)
-		})
-		// The copy is always opened, to check at the start that it is writable.
-		if len(missing) == 0 && path != copyPath {
+		isInFile := func(line string) bool { return slices.Contains(linesByPath[path], line) }
+		missingLines := slices.DeleteFunc(slices.Clone(list.lines), isInFile)
+		// Open the second copy even if it lacks nothing, to find out at startup whether it is writable.
+		if len(missingLines) == 0 && path != copyPath {
 			continue
 		}
-		if err := appendLines(path, missing...); err != nil {
+		if err := appendLines(path, missingLines...); err != nil {
 			return nil, err
 		}
 	}
@@ -85,7 +84,7 @@ func OpenList(dir, copyPath string, mirror sqlite.Mirror) (*List, error) {
 }
 
 // load adds the erasures in one file to the list, and returns the file's lines. It ignores an incomplete last line,
-// which a power failure can leave; that erasure runs again and rewrites the line.
+// which a power failure can leave. The interrupted erasure will run again and rewrite that line.
 func (l *List) load(path string) (lines []string, err error) {
 	content, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -101,7 +100,8 @@ func (l *List) load(path string) (lines []string, err error) {
 
 		var entry listEntry
 		err := json.Unmarshal([]byte(line), &entry)
-		if err != nil || slices.ContainsFunc(entry.Seats, func(ids []string) bool { return len(ids) != 3 }) {
+		isMalformedSeat := func(ids []string) bool { return len(ids) != 3 } // workspace, initiative, pseudonym
+		if err != nil || slices.ContainsFunc(entry.Seats, isMalformedSeat) {
 			return nil, decider.Refuse("people/forgotten-damaged", "file", path)
 		}
 		l.lines, l.entries = append(l.lines, line), append(l.entries, entry)
@@ -121,8 +121,9 @@ func appendLines(path string, lines ...string) error {
 	}
 
 	content, err := io.ReadAll(file)
-	if end := len(completeLines(content)); err == nil && end < len(content) {
-		err = file.Truncate(int64(end))
+	completeLength := len(completeLines(content))
+	if err == nil && completeLength < len(content) {
+		err = file.Truncate(int64(completeLength))
 	}
 	if err == nil && len(lines) > 0 {
 		_, err = file.WriteString(strings.Join(lines, "\n") + "\n")
@@ -185,7 +186,7 @@ func (l *List) add(account, workspace string, seats []*peoplev1.Seat) error {
 			return err
 		}
 	}
-	if l.mirror != nil {
+	if l.mirror != nil { // copy the main file to the standby machine
 		if err := l.mirror.File(l.paths[0]); err != nil {
 			return err
 		}

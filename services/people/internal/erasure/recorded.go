@@ -14,36 +14,36 @@ import (
 // LogReader reads the event log, and returns the erased participants of an initiative.
 type LogReader func(ctx context.Context, workspace, initiative string) (participants []string, err error)
 
-// addErasuresFromLog copies missing erasures from the event log to the list of erased people. Erasures are missing if
-// the list is older than the log, for example on a standby that took over without a complete copy.
+// addErasuresFromLog copies missing erasures from the event log to the list of erased people. The list can be older
+// than the log, for example on a standby machine that took over before it had a complete copy.
 func (e *Eraser) addErasuresFromLog(ctx context.Context, readErasures LogReader) error {
-	seats, err := e.unlistedErasures(ctx, readErasures)
-	if err != nil || len(seats) == 0 {
+	unlisted, err := e.unlistedErasures(ctx, readErasures)
+	if err != nil || len(unlisted) == 0 {
 		return err
 	}
 
-	// An erasure in progress is recorded in the event log before it is added to the list. Skip such erasures, because
-	// the clerk will complete them.
+	// An erasure in progress is in the event log but not yet in the list. Skip it, because the normal procedure will
+	// add it.
 	conn := e.db.Read(ctx)
-	inProgress, err := begunParticipants(conn)
+	participantsInProgress, err := participantsBeingErased(conn)
 	if err != nil {
 		return err
 	}
 
-	for _, seat := range seats {
-		if slices.Contains(inProgress, seat.Participant) || e.List.Has(seat.Workspace, seat.Participant) {
+	for _, seat := range unlisted {
+		if slices.Contains(participantsInProgress, seat.Participant) || e.List.Has(seat.Workspace, seat.Participant) {
 			continue
 		}
 
-		p, err := planForParticipant(conn, seat.Workspace, seat.Initiative, seat.Participant)
+		plan, err := planForParticipant(conn, seat.Workspace, seat.Initiative, seat.Participant)
 		if err != nil {
 			return err
 		}
-		accounts, personSeats, err := p.accountsAndSeats(conn)
+		accounts, personSeats, err := plan.accountsAndSeats(conn)
 		if err != nil {
 			return err
 		}
-		if err := e.addToList(p, accounts, personSeats); err != nil {
+		if err := e.addToList(plan, accounts, personSeats); err != nil {
 			return err
 		}
 
@@ -58,23 +58,24 @@ func (e *Eraser) addErasuresFromLog(ctx context.Context, readErasures LogReader)
 // checks every initiative in which at least one participant has an account.
 func (e *Eraser) unlistedErasures(ctx context.Context, readErasures LogReader) (seats []*peoplev1.Seat, err error) {
 	query := e.db.Read(ctx).Query(`SELECT DISTINCT workspace, initiative FROM membership WHERE participant <> ''`)
-	groups, err := sqlq.Messages(query, func(row *sql.Rows, group *peoplev1.Seat) error {
-		return row.Scan(&group.Workspace, &group.Initiative)
+	type initiativeID struct{ workspace, initiative string }
+	initiatives, err := sqlq.Values(query, func(row *sql.Rows, id *initiativeID) error {
+		return row.Scan(&id.workspace, &id.initiative)
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	for _, group := range groups {
-		participants, err := readErasures(ctx, group.Workspace, group.Initiative)
+	for _, id := range initiatives {
+		erasedParticipants, err := readErasures(ctx, id.workspace, id.initiative)
 		if err != nil {
 			return nil, fmt.Errorf("read erasures from the event log: %w", err)
 		}
 
-		for _, participant := range participants {
-			if !e.List.Has(group.Workspace, participant) {
-				seats = append(seats,
-					&peoplev1.Seat{Workspace: group.Workspace, Initiative: group.Initiative, Participant: participant})
+		for _, participant := range erasedParticipants {
+			if !e.List.Has(id.workspace, participant) {
+				seat := &peoplev1.Seat{Workspace: id.workspace, Initiative: id.initiative, Participant: participant}
+				seats = append(seats, seat)
 			}
 		}
 	}
@@ -82,15 +83,15 @@ func (e *Eraser) unlistedErasures(ctx context.Context, readErasures LogReader) (
 	return seats, nil
 }
 
-// begunParticipants returns the participants whose erasure has begun and is not complete.
-func begunParticipants(conn accountdb.Conn) (participants []string, err error) {
+// participantsBeingErased returns the participants whose erasure has begun and is not complete.
+func participantsBeingErased(conn accountdb.Conn) (participants []string, err error) {
 	plans, err := readPlans(conn, `begun`)
 	if err != nil {
 		return nil, err
 	}
 
-	for _, p := range plans {
-		_, seats, err := p.accountsAndSeats(conn)
+	for _, plan := range plans {
+		_, seats, err := plan.accountsAndSeats(conn)
 		if err != nil {
 			return nil, err
 		}

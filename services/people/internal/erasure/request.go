@@ -41,40 +41,40 @@ func (e *Eraser) request(ctx context.Context, req *peoplev1.AskToForgetRequest) 
 	}
 
 	err = e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		p, err := requestedPlan(tx, req)
+		plan, err := requestedPlan(tx, req)
 		if err != nil {
 			return err
 		}
 
-		existing, err := readPlans(tx.Conn, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
-			p.account, p.workspace, p.initiative, p.participant)
+		existingPlans, err := readPlans(tx.Conn, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
+			plan.account, plan.workspace, plan.initiative, plan.participant)
 		if err != nil {
 			return err
 		}
-		if len(existing) > 0 {
-			due = min(due, existing[0].due)
-			return tx.Exec(`UPDATE leaving SET due = ? WHERE id = ?`, due, existing[0].id)
+		if len(existingPlans) > 0 { // already scheduled (table "leaving"), so keep the earlier due date
+			due = min(due, existingPlans[0].due)
+			return tx.Exec(`UPDATE leaving SET due = ? WHERE id = ?`, due, existingPlans[0].id)
 		}
 
-		p.due = due
-		return e.insert(tx, p, reason)
+		plan.due = due
+		return e.insert(tx, plan, reason)
 	})
 
 	return &peoplev1.AskToForgetResponse{DueAt: sqlq.Timestamp(due)}, err
 }
 
-// reasonFromRequest validates a request to erase another person, and returns who made it and why. It returns nil if
-// people request their own erasure, which needs no reason.
+// reasonFromRequest validates a request to erase another person. It returns the requester and the reason in a Leaving
+// message. It returns nil if people request their own erasure, which needs no reason.
 func reasonFromRequest(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error) {
 	reason := typed.Text(req.Reason)
-	excess := typed.Over(reason, maxReasonCharacters)
+	excessCharacters := typed.Over(reason, maxReasonCharacters)
 	switch {
 	case req.Account != "": // the person's own request
 		return nil, nil
 	case reason == "":
 		return nil, decider.Refuse("account/reason-missing")
-	case excess > 0:
-		return nil, decider.Refuse("account/reason-too-long", "over", strconv.Itoa(excess))
+	case excessCharacters > 0:
+		return nil, decider.Refuse("account/reason-too-long", "over", strconv.Itoa(excessCharacters))
 	case !valid.ID(req.Workspace) || !valid.ID(req.Initiative) || !valid.UUID(req.Participant):
 		return nil, decider.Refuse("account/person-unknown")
 	}
@@ -84,40 +84,41 @@ func reasonFromRequest(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, err
 
 // requestedPlan returns the unsaved erasure plan for a request. It fails if the requesting device (req.Here) has
 // limited rights.
-func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (p erasurePlan, err error) {
-	if req.Account == "" {
-		p, err = planForParticipant(tx.Conn, req.Workspace, req.Initiative, req.Participant)
+func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan erasurePlan, err error) {
+	if req.Account == "" { // the request is about another person
+		plan, err = planForParticipant(tx.Conn, req.Workspace, req.Initiative, req.Participant)
 	} else {
-		p = erasurePlan{account: req.Account}
+		plan = erasurePlan{account: req.Account}
 		err = tx.RequireFullRights(req.Here, req.Account)
 	}
-	if err != nil || req.AtOnce {
-		return p, err
+	isFromOperator := req.AtOnce // only the operator may ask for an immediate erasure
+	if err != nil || isFromOperator {
+		return plan, err
 	}
 
-	// The administrator of the whole installation can be erased only by the operator, who alone may set req.AtOnce.
-	accounts, err := mergedAccounts(tx.Conn, p.account)
+	// No one else may erase the administrator of the whole installation.
+	accounts, err := mergedAccounts(tx.Conn, plan.account)
 	if err != nil {
-		return p, err
+		return plan, err
 	}
 	for _, account := range accounts {
 		administersAll, err := tx.AdministersAll(account)
 		if err != nil {
-			return p, err
+			return plan, err
 		}
 		if administersAll {
-			return p, decider.Refuse("account/runs-everything")
+			return plan, decider.Refuse("account/runs-everything")
 		}
 	}
 
-	return p, nil
+	return plan, nil
 }
 
 // cancel cancels the scheduled erasures of an account, by deleting them from the table "leaving". It fails with
 // account/forgetting-begun if an erasure has already started.
 func (e *Eraser) cancel(ctx context.Context, req *peoplev1.StayRequest) (*peoplev1.StayResponse, error) {
 	errTooLate := decider.Refuse("account/forgetting-begun")
-	if req.Account == "" {
+	if req.Account == "" { // an erasure that has begun signs the person out
 		return nil, errTooLate
 	}
 
@@ -133,8 +134,8 @@ func (e *Eraser) cancel(ctx context.Context, req *peoplev1.StayRequest) (*people
 	})
 }
 
-// AddToView adds the person's next scheduled erasure to me, their view of their own account. It sets the due date, the
-// reason, and whether the cause is inactivity (ForgottenUnused).
+// AddToView adds the person's earliest scheduled erasure to me, the view of their own account. The view calls an
+// erasure "forgotten". ForgottenUnused means that the reason is inactivity.
 func (e *Eraser) AddToView(read accountdb.Conn, _ string, me *apiv1.MeView) error {
 	if me.Account == "" {
 		return nil
@@ -145,9 +146,9 @@ func (e *Eraser) AddToView(read accountdb.Conn, _ string, me *apiv1.MeView) erro
 		return err
 	}
 
-	next := slices.MinFunc(plans, func(a, b erasurePlan) int { return cmp.Compare(a.due, b.due) })
-	reason := e.decryptReason(next)
-	me.ForgottenAt = sqlq.Timestamp(next.due)
+	earliest := slices.MinFunc(plans, func(a, b erasurePlan) int { return cmp.Compare(a.due, b.due) })
+	reason := e.decryptReason(earliest)
+	me.ForgottenAt = sqlq.Timestamp(earliest.due)
 	me.ForgottenBecause = reason.Reason
 	me.ForgottenUnused = reason.Unused
 
