@@ -17,8 +17,8 @@ const (
 	// accessRetention is how long entries of the access log are kept. Two years let people ask about the previous
 	// year's evaluation.
 	accessRetention = 2 * 366 * 24 * time.Hour
-	// maxListedAccesses limits the access log entries in a response: per evaluator, and for all administrators
-	// together.
+	// maxListedAccesses limits the access log entries in a response. The limit applies to each evaluator separately,
+	// but to all administrators together.
 	maxListedAccesses = 500
 )
 
@@ -26,15 +26,9 @@ const (
 // they do not belong to, so the log lets each group see who read its pages.
 type accessLog struct{ db *accountdb.DB }
 
-// record records the pages that a person opened today.
+// record adds the pages that a person opened today to the access log.
 func (l accessLog) record(ctx context.Context, req *peoplev1.OpenedRequest) (*peoplev1.OpenedResponse, error) {
-	isInvalid := func(page *peoplev1.Opened) bool {
-		// page.About is the id of what the page shows. The longest is a decision's id, which has three parts.
-		const maxAboutBytes = 3 * valid.MaxIDBytes
-		return !valid.ID(page.Workspace) || !valid.ID(page.Kind) ||
-			len(page.Initiative) > valid.MaxIDBytes || len(page.About) > maxAboutBytes
-	}
-	if !valid.UUID(req.Account) || len(req.Opened) > valid.MaxItems || slices.ContainsFunc(req.Opened, isInvalid) {
+	if !valid.UUID(req.Account) || len(req.Opened) > valid.MaxItems || slices.ContainsFunc(req.Opened, isInvalidPage) {
 		return nil, valid.ErrMalformed
 	}
 
@@ -49,13 +43,22 @@ func (l accessLog) record(ctx context.Context, req *peoplev1.OpenedRequest) (*pe
 	})
 }
 
+// isInvalidPage reports whether an access log entry lacks a required id, or has an id that is too long.
+func isInvalidPage(page *peoplev1.Opened) bool {
+	// page.About is the id of what the page shows. The longest is a decision's id, which has three parts.
+	const maxAboutBytes = 3 * valid.MaxIDBytes
+	hasRequiredIDs := valid.ID(page.Workspace) && valid.ID(page.Kind)
+	return !hasRequiredIDs || len(page.Initiative) > valid.MaxIDBytes || len(page.About) > maxAboutBytes
+}
+
 // recordPage logs that an account opened a page, at most once per day, and deletes expired log entries. An
 // administrator's access (page.Administers) goes to the table "looked", and an evaluator's to the table "opened".
 func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now time.Time) error {
-	today, oldestDay := now.Format(time.DateOnly), now.Add(-accessRetention).Format(time.DateOnly)
+	today := now.Format(time.DateOnly)
+	oldestRetainedDay := now.Add(-accessRetention).Format(time.DateOnly)
 
 	if page.Administers {
-		if err := tx.Exec(`DELETE FROM looked WHERE day < ?`, oldestDay); err != nil {
+		if err := tx.Exec(`DELETE FROM looked WHERE day < ?`, oldestRetainedDay); err != nil {
 			return err
 		}
 		return tx.Exec(`INSERT INTO looked (workspace, account, day, initiative, kind, about, at)
@@ -63,34 +66,34 @@ func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now ti
 			page.Workspace, account, today, page.Initiative, page.Kind, page.About, now.Unix())
 	}
 
-	isNew, err := tx.Change(`INSERT INTO opened (workspace, account, day, initiative, kind, about)
+	isFirstVisitToday, err := tx.Change(`INSERT INTO opened (workspace, account, day, initiative, kind, about)
 		VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
 		page.Workspace, account, today, page.Initiative, page.Kind, page.About)
-	if err != nil || !isNew {
+	if err != nil || !isFirstVisitToday {
 		return err
 	}
 
 	return tx.Exec(`DELETE FROM opened WHERE workspace = ? AND account = ? AND day < ?`,
-		page.Workspace, account, oldestDay)
+		page.Workspace, account, oldestRetainedDay)
 }
 
-// listEvaluators returns the people who have or had read-only access to the whole workspace, with the pages that they
-// opened.
+// listEvaluators returns the current and former evaluators of a workspace, with the pages that they opened. An
+// evaluator is a person with read-only access to the whole workspace.
 func (l accessLog) listEvaluators(
 	ctx context.Context, req *peoplev1.EvaluatorsRequest,
 ) (*peoplev1.EvaluatorsResponse, error) {
 	var accounts []string
-	// "may" is the permission level, and "opened" is the log of opened pages. evaluator.Reads is set if the person
-	// still has access.
+	// Select those who have the read permission (column "may") or appear in the access log (table "opened").
+	// evaluator.Reads is set if the person still has access.
 	query := l.db.Read(ctx).Query(`SELECT id, name, coalesce(may, 0) > 0
 		FROM account LEFT JOIN membership ON account = id AND workspace = ?1 AND initiative = ''
 		WHERE NOT administers AND (may = ?2 OR EXISTS (SELECT 1 FROM opened WHERE workspace = ?1 AND opened.account = id))
 		ORDER BY id`, req.Workspace, apiv1.Grant_GRANT_READ)
 	evaluators, err := sqlq.Messages(query, func(row *sql.Rows, evaluator *peoplev1.Evaluator) error {
 		var account string
-		var name []byte
-		err := row.Scan(&account, &name, &evaluator.Reads)
-		evaluator.Name = l.db.DecryptName(account, name)
+		var encryptedName []byte
+		err := row.Scan(&account, &encryptedName, &evaluator.Reads)
+		evaluator.Name = l.db.DecryptName(account, encryptedName)
 		accounts = append(accounts, account)
 		return err
 	})
@@ -99,18 +102,22 @@ func (l accessLog) listEvaluators(
 	}
 
 	for i, account := range accounts {
-		query := l.db.Read(ctx).Query(`SELECT workspace, day, initiative, kind, about FROM opened
-			WHERE workspace = ? AND account = ? ORDER BY day DESC, initiative, kind, about LIMIT ?`,
-			req.Workspace, account, maxListedAccesses)
-		evaluators[i].Opened, err = sqlq.Messages(query, func(row *sql.Rows, page *peoplev1.Opened) error {
-			return row.Scan(&page.Workspace, &page.Day, &page.Initiative, &page.Kind, &page.About)
-		})
-		if err != nil {
+		if evaluators[i].Opened, err = l.openedPages(ctx, req.Workspace, account); err != nil {
 			return nil, err
 		}
 	}
 
 	return &peoplev1.EvaluatorsResponse{Evaluators: evaluators}, nil
+}
+
+// openedPages returns the pages that an evaluator opened in a workspace, latest day first.
+func (l accessLog) openedPages(ctx context.Context, workspace, account string) ([]*peoplev1.Opened, error) {
+	query := l.db.Read(ctx).Query(`SELECT workspace, day, initiative, kind, about FROM opened
+		WHERE workspace = ? AND account = ? ORDER BY day DESC, initiative, kind, about LIMIT ?`,
+		workspace, account, maxListedAccesses)
+	return sqlq.Messages(query, func(row *sql.Rows, page *peoplev1.Opened) error {
+		return row.Scan(&page.Workspace, &page.Day, &page.Initiative, &page.Kind, &page.About)
+	})
 }
 
 // listAdministratorAccesses returns the pages that administrators opened (table "looked"), newest first. If the request
@@ -133,11 +140,12 @@ func (l accessLog) listAdministratorAccesses(
 	namesByAccount := map[string]string{}
 	accesses, err := sqlq.Messages(query, func(row *sql.Rows, access *peoplev1.Looked) error {
 		var account string
-		var name []byte // nil if the administrator's account was erased
+		var encryptedName []byte // nil if the administrator's account was erased
 		page := &peoplev1.Opened{Workspace: req.Workspace, Administers: true}
-		err := row.Scan(&account, &name, &page.Day, &page.Initiative, &page.Kind, &page.About, sqlq.Time(&page.At))
-		if name != nil && namesByAccount[account] == "" {
-			namesByAccount[account] = l.db.DecryptName(account, name)
+		err := row.Scan(&account, &encryptedName,
+			&page.Day, &page.Initiative, &page.Kind, &page.About, sqlq.Time(&page.At))
+		if encryptedName != nil && namesByAccount[account] == "" {
+			namesByAccount[account] = l.db.DecryptName(account, encryptedName)
 		}
 
 		access.Opened, access.Name = page, namesByAccount[account]

@@ -22,18 +22,20 @@ import (
 const (
 	// maxReasonCharacters limits the reason that an evaluator gives for a classification to about a paragraph.
 	maxReasonCharacters = 2000
-	// maxSampleBytes is the maximum length of the name of a sample (a set of decisions or texts to classify).
-	maxSampleBytes = 500
+	// maxSampleNameBytes is the maximum length of the name of a sample (a set of decisions or texts to classify).
+	maxSampleNameBytes = 500
 	// maxSamples is the maximum number of samples that one evaluator can classify in one workspace.
 	maxSamples = 100
 	// maxSampleDecisions is the maximum number of classified decisions or texts in one sample.
 	maxSampleDecisions = 500
-	// roleSkipped is stored in place of a role when the evaluator skips an item. It needs no reason.
-	roleSkipped = "left_out"
+	// roleOfSkippedItem is stored as the classification of a decision or text that the evaluator skipped. The evaluator
+	// need not give a reason for skipping.
+	roleOfSkippedItem = "left_out"
 )
 
-// allowedRoles lists the roles that an evaluator can say service users had in a decision.
-var allowedRoles = []string{"none", "consultative", "decisive", "other", roleSkipped}
+// allowedRoles lists the evaluator's possible answers to the question "what role did service users have in this
+// decision?".
+var allowedRoles = []string{"none", "consultative", "decisive", "other", roleOfSkippedItem}
 
 // whereEvaluatorAndSample is an SQL condition for one evaluator's rows of one sample.
 const whereEvaluatorAndSample = `account = ? AND workspace = ? AND sample = ?`
@@ -58,25 +60,26 @@ func Endpoints(db *accountdb.DB) []bus.Endpoint {
 // not in the event log.
 type classifications struct{ db *accountdb.DB }
 
-// classifyRoles stores an evaluator's classification of one decision, if the request has one, and returns all of their
-// classifications in the sample. Once the evaluator has finished the sample, the response also contains the
-// classifications of the other evaluators who finished it.
+// classifyRoles lets an evaluator classify a sample of decisions by the role that service users had in each decision.
+// It stores the classification in req.Put, if there is one, and returns the evaluator's classifications so far. Once
+// the evaluator has finished the sample, it also returns those of the other evaluators who have finished.
 //
 // It fails with coding/finished for a change after finishing, and with coding/reason-missing, coding/reason-too-long or
 // coding/too-many.
 func (c classifications) classifyRoles(
 	ctx context.Context, req *peoplev1.CodingRequest,
 ) (*peoplev1.CodingResponse, error) {
-	if !valid.UUID(req.Account) || !valid.ID(req.Workspace) || req.Sample == "" || len(req.Sample) > maxSampleBytes {
+	isValidSampleName := req.Sample != "" && len(req.Sample) <= maxSampleNameBytes
+	if !valid.UUID(req.Account) || !valid.ID(req.Workspace) || !isValidSampleName {
 		return nil, valid.ErrMalformed
 	}
 	if err := c.store(ctx, req, checkRole); err != nil {
 		return nil, err
 	}
 
-	ownCoding, err := c.read(ctx, req.Account, req)
-	resp := &peoplev1.CodingResponse{Own: ownCoding}
-	if err != nil || ownCoding.FinishedAt == nil {
+	ownClassifications, err := c.read(ctx, req.Account, req)
+	resp := &peoplev1.CodingResponse{Own: ownClassifications}
+	if err != nil || ownClassifications.FinishedAt == nil {
 		return resp, err
 	}
 
@@ -90,50 +93,51 @@ func (c classifications) classifyRoles(
 	return resp, err
 }
 
-// checkRole validates an evaluator's classification of a decision, and trims the reason in place.
-func checkRole(coded *peoplev1.Coded) error {
-	coded.Reason = strings.TrimSpace(typed.Text(coded.Reason))
+// checkRole validates an evaluator's classification of the role that service users had in a decision. It trims the
+// evaluator's reason in place.
+func checkRole(classification *peoplev1.Coded) error {
+	classification.Reason = strings.TrimSpace(typed.Text(classification.Reason))
 
-	excess := typed.Over(coded.Reason, maxReasonCharacters)
+	excessCharacters := typed.Over(classification.Reason, maxReasonCharacters)
 	switch {
-	case !valid.ID(coded.Decision) || !slices.Contains(allowedRoles, coded.Role):
+	case !valid.ID(classification.Decision) || !slices.Contains(allowedRoles, classification.Role):
 		return valid.ErrMalformed
-	case coded.Reason == "" && coded.Role != roleSkipped:
+	case classification.Reason == "" && classification.Role != roleOfSkippedItem:
 		return decider.Refuse("coding/reason-missing")
-	case excess > 0:
-		return decider.Refuse("coding/reason-too-long", "over", strconv.Itoa(excess))
+	case excessCharacters > 0:
+		return decider.Refuse("coding/reason-too-long", "over", strconv.Itoa(excessCharacters))
 	}
 
 	return nil
 }
 
-// store validates and saves one classification (req.Put), if the request has one. It then marks the sample as finished
-// if req.Finish is set.
+// store validates and saves an evaluator's classification of one item (req.Put), if the request has one. If req.Finish
+// is set, it then marks the evaluator's work on the whole sample of items as finished.
 func (c classifications) store(
-	ctx context.Context, req *peoplev1.CodingRequest, check func(*peoplev1.Coded) error,
+	ctx context.Context, req *peoplev1.CodingRequest, validate func(*peoplev1.Coded) error,
 ) error {
 	if req.Put == nil && !req.Finish {
 		return nil
 	}
 	if req.Put != nil {
-		if err := check(req.Put); err != nil {
+		if err := validate(req.Put); err != nil {
 			return err
 		}
 	}
 
 	return c.db.Write(ctx, func(tx accountdb.Conn) error {
-		finished, err := c.startSample(tx, req)
+		alreadyFinished, err := c.startSample(tx, req)
 		switch {
 		case err != nil:
 			return err
-		case finished && req.Put != nil:
+		case alreadyFinished && req.Put != nil:
 			return decider.Refuse("coding/finished")
-		case finished:
+		case alreadyFinished:
 			return nil // finishing again changes nothing
 		}
 
 		if req.Put != nil {
-			if err := c.storeDecision(tx, req); err != nil {
+			if err := c.storeClassification(tx, req); err != nil {
 				return err
 			}
 		}
@@ -146,8 +150,8 @@ func (c classifications) store(
 	})
 }
 
-// startSample creates the evaluator's row for a sample if it is missing, and reports whether the evaluator has already
-// finished the sample.
+// startSample records that an evaluator has started to classify a sample of items, unless the table "coding" already
+// has that row. It reports whether the evaluator has already finished the sample.
 func (c classifications) startSample(tx accountdb.Conn, req *peoplev1.CodingRequest) (finished bool, err error) {
 	found, err := tx.Query(`SELECT finished > 0 FROM coding WHERE `+whereEvaluatorAndSample,
 		req.Account, req.Workspace, req.Sample).Find(&finished)
@@ -165,15 +169,16 @@ func (c classifications) startSample(tx accountdb.Conn, req *peoplev1.CodingRequ
 		req.Account, req.Workspace, req.Sample, c.db.Now().Unix())
 }
 
-// storeDecision inserts or replaces the classification in req.Put, with its reason encrypted.
-func (c classifications) storeDecision(tx accountdb.Conn, req *peoplev1.CodingRequest) error {
+// storeClassification inserts or replaces an evaluator's classification of one decision (req.Put) in the table "coded".
+// It fails if the sample already has maxSampleDecisions other decisions.
+func (c classifications) storeClassification(tx accountdb.Conn, req *peoplev1.CodingRequest) error {
 	err := tx.Query(`SELECT count(*) FROM coded WHERE `+whereEvaluatorAndSample+` AND decision <> ?`,
 		req.Account, req.Workspace, req.Sample, req.Put.Decision).RequireBelow(maxSampleDecisions, valid.ErrMalformed)
 	if err != nil {
 		return err
 	}
 
-	reason, err := c.db.Encrypt(req.Account, accountdb.FieldCodingReason, req.Put.Reason)
+	encryptedReason, err := c.db.Encrypt(req.Account, accountdb.FieldCodingReason, req.Put.Reason)
 	if err != nil {
 		return err
 	}
@@ -181,7 +186,7 @@ func (c classifications) storeDecision(tx accountdb.Conn, req *peoplev1.CodingRe
 	return tx.Exec(`INSERT INTO coded (account, workspace, sample, decision, role, reason, at)
 		VALUES (?, ?, ?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET role = excluded.role, reason = excluded.reason, at = excluded.at`,
-		req.Account, req.Workspace, req.Sample, req.Put.Decision, req.Put.Role, reason, c.db.Now().Unix())
+		req.Account, req.Workspace, req.Sample, req.Put.Decision, req.Put.Role, encryptedReason, c.db.Now().Unix())
 }
 
 // finishedEvaluators returns the accounts that have finished classifying the request's sample, earliest first.
@@ -190,26 +195,26 @@ func (c classifications) finishedEvaluators(ctx context.Context, req *peoplev1.C
 		ORDER BY finished, account`, req.Workspace, req.Sample).Strings()
 }
 
-// read returns an account's classifications of the request's sample. They are empty if the person has not started it.
-// The table "coding" has a row per sample, and "coded" a row per classified decision.
+// read returns an evaluator's classifications of the request's sample. The result is empty if the evaluator has not
+// started the sample. The table "coding" has a row per sample, and "coded" a row per classified decision.
 func (c classifications) read(
 	ctx context.Context, account string, req *peoplev1.CodingRequest,
 ) (*peoplev1.Coding, error) {
 	coding := &peoplev1.Coding{Sample: req.Sample}
-	key := []any{account, req.Workspace, req.Sample}
-	found, err := c.db.Read(ctx).Query(`SELECT finished, created FROM coding WHERE `+whereEvaluatorAndSample, key...).
+	rowKey := []any{account, req.Workspace, req.Sample}
+	found, err := c.db.Read(ctx).Query(`SELECT finished, created FROM coding WHERE `+whereEvaluatorAndSample, rowKey...).
 		Find(sqlq.Time(&coding.FinishedAt), sqlq.Time(&coding.BegunAt))
 	if err != nil || !found {
 		return coding, err
 	}
 
 	query := c.db.Read(ctx).Query(
-		`SELECT decision, role, reason, at FROM coded WHERE `+whereEvaluatorAndSample+` ORDER BY decision`, key...)
-	coding.Coded, err = sqlq.Messages(query, func(row *sql.Rows, coded *peoplev1.Coded) error {
-		var reason []byte
-		err := row.Scan(&coded.Decision, &coded.Role, &reason, sqlq.Time(&coded.At))
+		`SELECT decision, role, reason, at FROM coded WHERE `+whereEvaluatorAndSample+` ORDER BY decision`, rowKey...)
+	coding.Coded, err = sqlq.Messages(query, func(row *sql.Rows, classification *peoplev1.Coded) error {
+		var encryptedReason []byte
+		err := row.Scan(&classification.Decision, &classification.Role, &encryptedReason, sqlq.Time(&classification.At))
 		if err == nil {
-			coded.Reason, err = c.db.Decrypt(account, accountdb.FieldCodingReason, reason)
+			classification.Reason, err = c.db.Decrypt(account, accountdb.FieldCodingReason, encryptedReason)
 		}
 		return err
 	})
@@ -231,15 +236,16 @@ func (c classifications) readAll(
 	return results, nil
 }
 
-// list returns the samples of decisions that an evaluator has started to classify, newest first. Each has the number of
-// decisions classified so far. Samples of texts (themesPrefix) are omitted.
+// list returns the samples of decisions that an evaluator has started to classify, newest first. Each sample's Done
+// field is the number of decisions classified so far (rows of the table "coded"). Samples of texts, whose names start
+// with themesPrefix, are omitted.
 func (c classifications) list(ctx context.Context, req *peoplev1.CodingsRequest) (*peoplev1.CodingsResponse, error) {
 	query := c.db.Read(ctx).Query(`SELECT sample, finished, created, (SELECT count(*) FROM coded
 			WHERE coded.account = coding.account AND coded.workspace = coding.workspace AND coded.sample = coding.sample)
 		FROM coding WHERE account = ? AND workspace = ? AND sample NOT LIKE ? ORDER BY created DESC, sample`,
 		req.Account, req.Workspace, themesPrefix+"%")
-	samples, err := sqlq.Messages(query, func(row *sql.Rows, coding *peoplev1.Coding) error {
-		return row.Scan(&coding.Sample, sqlq.Time(&coding.FinishedAt), sqlq.Time(&coding.BegunAt), &coding.Done)
+	samples, err := sqlq.Messages(query, func(row *sql.Rows, sample *peoplev1.Coding) error {
+		return row.Scan(&sample.Sample, sqlq.Time(&sample.FinishedAt), sqlq.Time(&sample.BegunAt), &sample.Done)
 	})
 
 	return &peoplev1.CodingsResponse{Codings: samples}, err

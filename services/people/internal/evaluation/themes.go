@@ -16,12 +16,12 @@ import (
 // the list of themes on which they then agree goes into the event log.
 
 const (
-	// themesPrefix is the prefix of the stored name of a sample of texts. It distinguishes such samples from samples of
-	// decisions, which share the same table.
+	// themesPrefix starts the stored name of each sample of texts. Samples of decisions are stored in the same table,
+	// and have no prefix.
 	themesPrefix = "themes:"
-	// roleThemed is a placeholder for the role field of a text that was given a theme, because texts have no role. The
-	// theme itself is stored in the reason field.
-	roleThemed = "theme"
+	// roleOfThemedText is the value of the role field for a text that was given a theme. It is only a placeholder:
+	// themes share a table with classified decisions, and the theme itself is stored in the reason field.
+	roleOfThemedText = "theme"
 	// maxThemeCharacters is the maximum length of a theme: a few words.
 	maxThemeCharacters = 80
 	// evaluatorsPerSample is the number of people who assign themes to the same texts.
@@ -47,13 +47,14 @@ func (c classifications) assignThemes(
 	}
 
 	if req.Put != nil || req.Finish {
-		if len(finishedAccounts) == evaluatorsPerSample && !slices.Contains(finishedAccounts, req.Account) {
+		bothFinished := len(finishedAccounts) == evaluatorsPerSample
+		if bothFinished && !slices.Contains(finishedAccounts, req.Account) { // a third evaluator
 			return nil, decider.Refuse("themes/done")
 		}
 		if err := c.store(ctx, req, checkTheme); err != nil {
 			return nil, err
 		}
-		if finishedAccounts, err = c.firstFinishers(ctx, req); err != nil {
+		if finishedAccounts, err = c.firstFinishers(ctx, req); err != nil { // the evaluator may have just finished
 			return nil, err
 		}
 	}
@@ -67,8 +68,7 @@ func (c classifications) assignThemes(
 	return resp, err
 }
 
-// firstFinishers returns the first two accounts that finished assigning themes to a sample, or fewer if fewer have
-// finished.
+// firstFinishers returns the accounts that finished assigning themes to a sample: at most the two earliest.
 func (c classifications) firstFinishers(ctx context.Context, req *peoplev1.CodingRequest) ([]string, error) {
 	finished, err := c.finishedEvaluators(ctx, req)
 	return finished[:min(len(finished), evaluatorsPerSample)], err
@@ -79,15 +79,15 @@ func (c classifications) firstFinishers(ctx context.Context, req *peoplev1.Codin
 func checkTheme(coded *peoplev1.Coded) error {
 	coded.Reason = typed.Line(coded.Reason)
 
-	excess := typed.Over(coded.Reason, maxThemeCharacters)
-	isKnownCode := coded.Role == roleThemed || coded.Role == roleSkipped
+	excessCharacters := typed.Over(coded.Reason, maxThemeCharacters)
+	isThemedOrSkipped := coded.Role == roleOfThemedText || coded.Role == roleOfSkippedItem
 	switch {
-	case !valid.ID(coded.Decision) || !isKnownCode:
+	case !valid.ID(coded.Decision) || !isThemedOrSkipped:
 		return valid.ErrMalformed
-	case coded.Reason == "" && coded.Role == roleThemed:
+	case coded.Reason == "" && coded.Role == roleOfThemedText:
 		return decider.Refuse("themes/missing")
-	case excess > 0:
-		return decider.Refuse("themes/too-long", "over", strconv.Itoa(excess))
+	case excessCharacters > 0:
+		return decider.Refuse("themes/too-long", "over", strconv.Itoa(excessCharacters))
 	}
 
 	return nil
