@@ -39,16 +39,16 @@ const (
 // CrashPoint is a test hook. It is called between the steps of a KEK rotation, and tests kill the process there.
 var CrashPoint = func(step string) {}
 
-// createKEK durably writes a new random KEK to dir. created becomes the file's modification time; the zero time means
-// now.
-func createKEK(dir string, epoch uint32, created time.Time) error {
+// createKEK durably writes a new random key-encryption key (KEK) to dir. epoch is its version number. modTime becomes
+// the file's modification time; the zero time means now.
+func createKEK(dir string, epoch uint32, modTime time.Time) error {
 	path := filepath.Join(dir, KEKFile)
-	_ = os.Remove(path + ".new") // an unused KEK that a crash of an earlier version may have left
+	_ = os.Remove(path + ".new") // older program versions could leave this temporary file after a crash
 
 	return atomicfile.WriteFunc(path, func(file *os.File) error {
 		secret := vault.NewKey()
 		_, err := fmt.Fprintf(file, "tavolo-kek %d %x\n", epoch, secret[:])
-		return errors.Join(err, os.Chtimes(file.Name(), created, created))
+		return errors.Join(err, os.Chtimes(file.Name(), modTime, modTime))
 	})
 }
 
@@ -60,15 +60,16 @@ func ReadKEK(dir string) (*vault.KEK, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, err := listRetiredKEKs(dir)
+	retiredFiles, err := listRetiredKEKs(dir)
 	if err != nil {
 		return nil, err
 	}
 
 	var retired []*vault.KEK
-	for _, file := range files {
+	for _, file := range retiredFiles {
 		epoch, secret, err := readKEKFile(file.path)
-		if decider.CodeOf(err) == "people/kek-damaged" { // overwritten for deletion, but a crash left the file
+		// Files are overwritten before they are deleted, so a crash in between leaves a damaged file.
+		if decider.CodeOf(err) == "people/kek-damaged" {
 			continue
 		}
 		if err != nil {
@@ -82,7 +83,8 @@ func ReadKEK(dir string) (*vault.KEK, error) {
 	return vault.NewKEK(currentEpoch, currentSecret, retired...), nil
 }
 
-// readKEKFile checks the permissions of one KEK file and parses it.
+// readKEKFile checks the permissions of a key-encryption key (KEK) file, and returns the KEK's version (epoch) and
+// secret.
 func readKEKFile(path string) (epoch uint32, secret vault.Key, err error) {
 	name := filepath.Base(path)
 	info, err := os.Stat(path)
@@ -90,24 +92,25 @@ func readKEKFile(path string) (epoch uint32, secret vault.Key, err error) {
 	case errors.Is(err, fs.ErrNotExist):
 		return 0, secret, decider.Refuse("people/kek-missing", "file", name)
 	case err != nil:
-		return 0, secret, fmt.Errorf("read KEK: %w", err)
-	case info.Mode().Perm()&0o077 != 0:
+		return 0, secret, fmt.Errorf("check key-encryption key file: %w", err)
+	case info.Mode().Perm()&0o077 != 0: // other system users have access
 		return 0, secret, decider.Refuse("people/key-file-open", "file", name)
 	}
 
 	content, err := os.ReadFile(path)
 	if err != nil {
-		return 0, secret, fmt.Errorf("read KEK: %w", err)
+		return 0, secret, fmt.Errorf("read key-encryption key file: %w", err)
 	}
 
-	var digits string
-	_, scanErr := fmt.Sscanf(string(content), "tavolo-kek %d %s\n", &epoch, &digits)
-	raw, hexErr := hex.DecodeString(digits)
-	if scanErr != nil || hexErr != nil || len(raw) != len(secret) || epoch == 0 {
+	var secretHex string
+	_, scanErr := fmt.Sscanf(string(content), "tavolo-kek %d %s\n", &epoch, &secretHex)
+	secretBytes, hexErr := hex.DecodeString(secretHex)
+	isParsed := scanErr == nil && hexErr == nil
+	if !isParsed || len(secretBytes) != len(secret) || epoch == 0 {
 		return 0, secret, decider.Refuse("people/kek-damaged", "file", name)
 	}
 
-	return epoch, vault.Key(raw), nil
+	return epoch, vault.Key(secretBytes), nil
 }
 
 // retiredKEK describes the file of a KEK that has been replaced.
@@ -120,9 +123,10 @@ type retiredKEK struct {
 func listRetiredKEKs(dir string) (files []retiredKEK, err error) {
 	paths, err := filepath.Glob(filepath.Join(dir, KEKFile+"-*"))
 	for _, path := range paths {
-		day, _, _ := strings.Cut(strings.TrimPrefix(filepath.Base(path), KEKFile+"-"), ".") // ignore a suffix such as .new
+		afterPrefix := strings.TrimPrefix(filepath.Base(path), KEKFile+"-")
+		day, _, _ := strings.Cut(afterPrefix, ".") // ignore a suffix such as .new
 		if lastUse, err := time.Parse(time.DateOnly, day); err == nil {
-			files = append(files, retiredKEK{path, lastUse})
+			files = append(files, retiredKEK{path: path, lastUse: lastUse})
 		}
 	}
 
@@ -133,20 +137,20 @@ func listRetiredKEKs(dir string) (files []retiredKEK, err error) {
 func (s *Store) RotateKEKIfDue(now time.Time) (rotated bool, err error) {
 	info, err := os.Stat(filepath.Join(s.dir, KEKFile))
 	if err != nil {
-		return false, fmt.Errorf("check age of KEK: %w", err)
+		return false, fmt.Errorf("check age of key-encryption key: %w", err)
 	}
-	files, err := listRetiredKEKs(s.dir)
+	retiredFiles, err := listRetiredKEKs(s.dir)
 	if err != nil {
 		return false, err
 	}
 
-	// The KEK file's modification time is always the time of the first start. The dates of rotations are therefore
-	// taken from the names of the retired files.
+	// The KEK file keeps the modification time of the first start, even after a rotation. Each retired file has the
+	// date of its rotation (lastUse) in its name.
 	isThisMonth := func(t time.Time) bool { return t.Year() == now.Year() && t.Month() == now.Month() }
 	isDue := !isThisMonth(info.ModTime().UTC())
-	for _, file := range files {
+	for _, file := range retiredFiles {
 		epoch, _, err := readKEKFile(file.path)
-		// A retired file with the current KEK means that a crash interrupted the rotation.
+		// If a retired file holds the current KEK, a crash interrupted that rotation, so it does not count.
 		isCrashLeftover := err == nil && epoch == s.KEK.Epoch()
 		if isCrashLeftover {
 			if err := s.destroyFile(file.path); err != nil {
@@ -163,23 +167,24 @@ func (s *Store) RotateKEKIfDue(now time.Time) (rotated bool, err error) {
 	return true, s.rotateKEK(now, info.ModTime())
 }
 
-// rotateKEK retires the current KEK and creates a new one. Both files are on disk, and copied to the standby machine,
-// before the new KEK wraps any key.
-func (s *Store) rotateKEK(now, fileTime time.Time) error {
+// rotateKEK retires the current key-encryption key (KEK) and creates a new one, whose file gets modTime. Both files are
+// on disk, and copied to the standby machine, before the new KEK wraps any key.
+func (s *Store) rotateKEK(now, modTime time.Time) error {
 	path := filepath.Join(s.dir, KEKFile)
-	if err := os.Chmod(path, 0o600); err != nil { // an operator may have removed the permission to write
-		return fmt.Errorf("retire KEK: %w", err)
+	if err := os.Chmod(path, 0o600); err != nil { // an operator may have made the file read-only
+		return fmt.Errorf("make key-encryption key file writable: %w", err)
 	}
 
 	// Retire the file with a hard link instead of a copy. After a copy, replacing the original would free disk blocks
 	// that still contain the secret.
 	retiredPath := path + "-" + now.Format(time.DateOnly)
-	if err := errors.Join(os.Link(path, retiredPath), atomicfile.SyncDir(s.dir), s.mirrorFile(retiredPath)); err != nil {
-		return fmt.Errorf("retire KEK: %w", err)
+	err := errors.Join(os.Link(path, retiredPath), atomicfile.SyncDir(s.dir), s.mirrorFile(retiredPath))
+	if err != nil {
+		return fmt.Errorf("retire key-encryption key: %w", err)
 	}
-	CrashPoint("retired")
+	CrashPoint("retired") // a test hook that simulates a crash between two steps
 
-	if err := createKEK(s.dir, s.KEK.Epoch()+1, fileTime); err != nil {
+	if err := createKEK(s.dir, s.KEK.Epoch()+1, modTime); err != nil {
 		return err
 	}
 	CrashPoint("made")
@@ -191,7 +196,7 @@ func (s *Store) rotateKEK(now, fileTime time.Time) error {
 	return s.reloadKEK()
 }
 
-// DestroyExpiredKEKs destroys the KEKs that were retired more than 35 days ago.
+// DestroyExpiredKEKs destroys the key-encryption keys that were retired more than 35 days ago.
 func (s *Store) DestroyExpiredKEKs(now time.Time) error {
 	files, err := listRetiredKEKs(s.dir)
 	if err != nil {
@@ -199,7 +204,8 @@ func (s *Store) DestroyExpiredKEKs(now time.Time) error {
 	}
 
 	for _, file := range files {
-		if now.Sub(file.lastUse).Abs() <= retiredKEKRetention { // Abs also expires a file that a wrong clock dated far ahead
+		// With Abs, a file also expires if a wrong clock gave it a date far in the future.
+		if now.Sub(file.lastUse).Abs() <= retiredKEKRetention {
 			continue
 		}
 		if err := s.destroyFile(file.path); err != nil {
@@ -214,7 +220,7 @@ func (s *Store) DestroyExpiredKEKs(now time.Time) error {
 func (s *Store) reloadKEK() error {
 	next, err := ReadKEK(s.dir)
 	if err == nil {
-		s.KEK.Become(next)
+		s.KEK.Become(next) // atomically replaces the keys
 	}
 	return err
 }
@@ -230,7 +236,7 @@ func (s *Store) mirrorFile(path string) error {
 // destroyFile overwrites and deletes the file of a retired key-encryption key, here and on the standby machine.
 func (s *Store) destroyFile(path string) error {
 	if err := erase.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("destroy retired KEK: %w", err)
+		return fmt.Errorf("destroy retired key-encryption key: %w", err)
 	}
 	return errors.Join(atomicfile.SyncDir(s.dir), s.mirrorFile(path))
 }

@@ -16,15 +16,16 @@ import (
 // pseudonyms returns the pseudonym for each short id (a participant's id as people type it, such as t4), in the same
 // order. It creates the pseudonyms that do not exist yet.
 func (s *Store) pseudonyms(ctx context.Context, workspace, initiative string, shortIDs []string) ([]string, error) {
-	// A UUIDv7 reveals its creation time. Shuffle, so that the order of pseudonyms does not reveal the short ids.
-	shuffled := slices.Compact(slices.Sorted(slices.Values(shortIDs)))
+	// A pseudonym is a UUIDv7, which sorts by creation time. Create them in random order, so that sorting them does not
+	// reveal which short id each belongs to.
+	shuffled := slices.Compact(slices.Sorted(slices.Values(shortIDs))) // without duplicates
 	rand.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
 
-	byShortID := map[string]string{}
+	pseudonymByShortID := map[string]string{}
 	err := sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
 		table := pseudonymTable{tx: tx, indexKey: s.indexKey, workspace: workspace, initiative: initiative}
 		for _, shortID := range shuffled {
-			if byShortID[shortID], _, err = table.findOrCreate(shortID); err != nil {
+			if pseudonymByShortID[shortID], _, err = table.findOrCreate(shortID); err != nil {
 				return err
 			}
 		}
@@ -33,7 +34,7 @@ func (s *Store) pseudonyms(ctx context.Context, workspace, initiative string, sh
 
 	pseudonyms := make([]string, len(shortIDs))
 	for i, shortID := range shortIDs {
-		pseudonyms[i] = byShortID[shortID]
+		pseudonyms[i] = pseudonymByShortID[shortID]
 	}
 
 	return pseudonyms, err
@@ -70,14 +71,15 @@ type pseudonymTable struct {
 // findOrCreate returns the pseudonym for a participant's short id, such as "t4". It creates the pseudonym if there is
 // none.
 func (t pseudonymTable) findOrCreate(shortID string) (pseudonym string, isNew bool, err error) {
-	index := vault.BlindIndex(t.indexKey, t.workspace, t.initiative, shortID)
+	shortIDHash := vault.BlindIndex(t.indexKey, t.workspace, t.initiative, shortID)
 	found, err := t.tx.Query(`SELECT pseudonym FROM participant
-		WHERE workspace = ? AND initiative = ? AND blind_index = ?`, t.workspace, t.initiative, index).Find(&pseudonym)
+		WHERE workspace = ? AND initiative = ? AND blind_index = ?`, t.workspace, t.initiative, shortIDHash).
+		Find(&pseudonym)
 	if err != nil || found {
 		return pseudonym, false, err
 	}
 
 	pseudonym = uuid.Must(uuid.NewV7()).String()
 	return pseudonym, true, t.tx.Exec(`INSERT INTO participant (workspace, initiative, blind_index, pseudonym, created)
-		VALUES (?, ?, ?, ?, ?)`, t.workspace, t.initiative, index, pseudonym, time.Now().Unix())
+		VALUES (?, ?, ?, ?, ?)`, t.workspace, t.initiative, shortIDHash, pseudonym, time.Now().Unix())
 }

@@ -14,19 +14,20 @@ const maxRewrapBatch = 5_000
 // Rewrap re-encrypts all stored keys with the current key-encryption key (KEK), in one transaction. lost is the number
 // of keys that none of the known KEKs could decrypt.
 func (s *Store) Rewrap(ctx context.Context) (lost int, err error) {
-	epoch := s.KEK.Epoch()
-	hasOutdatedKeys, err := sqlq.Read(ctx, s.db).Query(`SELECT 1 FROM key WHERE wrapped_dek IS NOT NULL AND kek_epoch <> ?1
-		UNION ALL SELECT 1 FROM index_key WHERE kek_epoch <> ?1`, epoch).Exists()
+	currentEpoch := s.KEK.Epoch()
+	hasOutdatedKeys, err := sqlq.Read(ctx, s.db).Query(`
+		SELECT 1 FROM key WHERE wrapped_dek IS NOT NULL AND kek_epoch <> ?1
+		UNION ALL SELECT 1 FROM index_key WHERE kek_epoch <> ?1`, currentEpoch).Exists()
 	if err != nil || !hasOutdatedKeys {
 		return 0, err
 	}
 
 	rewrappedCount := 0
 	err = sqlq.Write(ctx, s.db, func(tx sqlq.Conn) (err error) {
-		if err := s.rewrapIndexKey(tx, epoch); err != nil {
+		if err := s.rewrapIndexKey(tx, currentEpoch); err != nil {
 			return err
 		}
-		rewrappedCount, lost, err = s.rewrapTextKeys(tx, epoch)
+		rewrappedCount, lost, err = s.rewrapTextKeys(tx, currentEpoch)
 		return err
 	})
 	if err != nil || rewrappedCount == 0 {
@@ -44,7 +45,7 @@ func (s *Store) rewrapIndexKey(tx sqlq.Conn, epoch uint32) error {
 		return err
 	}
 
-	wrapped, err := s.KEK.Rewrap(indexOwner, vault.KeyID(id), wrapped)
+	wrapped, err := s.KEK.Rewrap(indexKeyOwner, vault.KeyID(id), wrapped)
 	if err != nil || wrapped == nil { // nil means that the key is already wrapped with the current KEK
 		return err
 	}
@@ -60,6 +61,7 @@ func (s *Store) rewrapTextKeys(tx sqlq.Conn, epoch uint32) (rewrapped, lost int,
 		rowID int64
 	}
 
+	// Read the keys in batches. Skip destroyed keys (NULL) and rows with a malformed id.
 	var lastRowID int64
 	for {
 		query := tx.Query(`SELECT rowid, key_id, workspace, subject, record, wrapped_dek FROM key
@@ -79,7 +81,7 @@ func (s *Store) rewrapTextKeys(tx sqlq.Conn, epoch uint32) (rewrapped, lost int,
 				lost++
 				continue
 			}
-			if wrapped == nil { // only the epoch in the row was out of date
+			if wrapped == nil { // the key already uses the current KEK; only the row's epoch was out of date
 				wrapped = key.wrapped
 			}
 

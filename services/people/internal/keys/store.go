@@ -65,9 +65,9 @@ const (
 // bytes.
 const destroyKeysWhere = `UPDATE key SET wrapped_dek = NULL, destroyed_at = ? WHERE wrapped_dek IS NOT NULL AND `
 
-// indexOwner is the associated data (AEAD) with which the index key is wrapped. It differs from that of every text key,
-// so that the two kinds of key cannot be swapped.
-var indexOwner = vault.Owner{Record: "blind index"}
+// indexKeyOwner is the associated data (AEAD) with which the index key is wrapped. Text keys use other associated data,
+// so the two kinds of key cannot be swapped.
+var indexKeyOwner = vault.Owner{Record: "blind index"}
 
 // Store is the open key store. It is safe for concurrent use.
 type Store struct {
@@ -97,8 +97,8 @@ type storedKey struct {
 	wrapped []byte // nil if destroyed
 }
 
-// Open opens or creates the store in dir. It creates keys.db before the KEK, so a KEK without keys.db always means
-// that keys.db was lost.
+// Open opens or creates the key store in dir. It fails with people/keys-missing if the file of the key-encryption key
+// (KEK) exists but keys.db does not. keys.db is always created first, so it must have been lost.
 func Open(dir string, mirror sqlite.Mirror) (*Store, error) {
 	if fileMissing(filepath.Join(dir, keysFile)) && !fileMissing(filepath.Join(dir, KEKFile)) {
 		return nil, decider.Refuse("people/keys-missing", "file", keysFile)
@@ -124,10 +124,11 @@ func fileMissing(path string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-// unlock loads the KEK and the index key, and creates both at the first start. It runs in a write transaction, so that
-// two processes that start at the same time create only one KEK.
+// unlock loads the key-encryption key (KEK) and the index key, which is the key for hashing short ids. At the first
+// start it creates both. It runs in a write transaction, so that two processes that start at the same time create only
+// one KEK.
 func (s *Store) unlock(tx sqlq.Conn) error {
-	hasKeys, err := tx.Query(`SELECT 1 FROM key`).Exists()
+	hasTextKeys, err := tx.Query(`SELECT 1 FROM key`).Exists()
 	if err != nil {
 		return err
 	}
@@ -139,7 +140,7 @@ func (s *Store) unlock(tx sqlq.Conn) error {
 		return err
 	}
 
-	isFirstStart := !hasIndexKey && !hasKeys
+	isFirstStart := !hasIndexKey && !hasTextKeys
 	if isFirstStart && fileMissing(filepath.Join(s.dir, KEKFile)) {
 		if err := createKEK(s.dir, firstEpoch, time.Time{}); err != nil {
 			return err
@@ -151,15 +152,18 @@ func (s *Store) unlock(tx sqlq.Conn) error {
 
 	if isFirstStart {
 		s.indexKey = vault.NewKey()
-		id := s.indexKey.ID()
+		newID := s.indexKey.ID()
+		wrapped = s.KEK.Wrap(indexKeyOwner, newID, s.indexKey)
 		return tx.Exec(`INSERT INTO index_key (only, key_id, wrapped, kek_epoch) VALUES (1, ?, ?, ?)`,
-			id[:], s.KEK.Wrap(indexOwner, id, s.indexKey), s.KEK.Epoch())
+			newID[:], wrapped, s.KEK.Epoch())
 	}
 
-	if hasIndexKey && epoch < s.KEK.Epoch() && !s.KEK.Has(epoch) { // the index key's KEK was already destroyed
+	// epoch is the version of the KEK that wraps the index key.
+	isKEKDestroyed := epoch < s.KEK.Epoch() && !s.KEK.Has(epoch)
+	if hasIndexKey && isKEKDestroyed {
 		return decider.Refuse("people/kek-expired", "file", keysFile)
 	}
-	if s.indexKey, err = s.unwrap(storedKey{id: id, owner: indexOwner, wrapped: wrapped}); err != nil {
+	if s.indexKey, err = s.unwrap(storedKey{id: id, owner: indexKeyOwner, wrapped: wrapped}); err != nil {
 		return decider.Refuse("people/kek-wrong", "file", KEKFile)
 	}
 
@@ -188,8 +192,8 @@ func (s *Store) HasEncryptedTexts(ctx context.Context) (bool, error) {
 // LacksKeys reports whether any of the key ids is unknown to the store. A destroyed key keeps its row, so it counts as
 // known.
 func (s *Store) LacksKeys(ctx context.Context, ids [][]byte) (bool, error) {
-	stored, err := s.find(ctx, ids)
-	isMissing := func(id []byte) bool { return stored[string(id)].id == nil }
+	storedByID, err := s.find(ctx, ids)
+	isMissing := func(id []byte) bool { return storedByID[string(id)].id == nil }
 	return slices.ContainsFunc(ids, isMissing), err
 }
 
@@ -205,7 +209,8 @@ func (s *Store) add(ctx context.Context, keys []newKey) error {
 		return nil
 	}
 
-	// Sorted by id, each index page is written only once. That saves a fifth of the writes at 200,000 keys.
+	// Insert in id order, so that SQLite writes each index page only once. At 200,000 keys this saves a fifth of the
+	// writes.
 	slices.SortFunc(keys, func(a, b newKey) int { return bytes.Compare(a.id[:], b.id[:]) })
 	now := time.Now().Unix()
 
@@ -218,7 +223,9 @@ func (s *Store) add(ctx context.Context, keys []newKey) error {
 		defer insert.Close()
 
 		for _, k := range keys {
-			epoch := s.KEK.Epoch() // read before Wrap, so that a concurrent rotation leaves the row marked as outdated
+			// Read the KEK's version before Wrap. If the KEK rotates in between, the row looks outdated and is
+			// rewrapped later.
+			epoch := s.KEK.Epoch()
 			wrapped := s.KEK.Wrap(k.owner, k.id, k.key)
 			_, err := insert.Exec(k.id[:], k.owner.Workspace, k.owner.Subject, k.owner.Record, wrapped, epoch, now)
 			if err != nil {
@@ -233,7 +240,7 @@ func (s *Store) add(ctx context.Context, keys []newKey) error {
 // find returns the stored keys with the given ids, keyed by id, and omits unknown ids. Keys are never cached, so that
 // destroying a key takes effect at once.
 func (s *Store) find(ctx context.Context, ids [][]byte) (map[string]storedKey, error) {
-	stored := make(map[string]storedKey, len(ids))
+	storedByID := make(map[string]storedKey, len(ids))
 	for batch := range slices.Chunk(ids, maxLookupBatch) {
 		args := make([]any, len(batch))
 		for i, id := range batch {
@@ -245,7 +252,7 @@ func (s *Store) find(ctx context.Context, ids [][]byte) (map[string]storedKey, e
 		err := query.Each(func(row *sql.Rows) error {
 			var key storedKey
 			err := row.Scan(&key.id, &key.owner.Workspace, &key.owner.Subject, &key.owner.Record, &key.wrapped)
-			stored[string(key.id)] = key
+			storedByID[string(key.id)] = key
 			return err
 		})
 		if err != nil {
@@ -253,7 +260,7 @@ func (s *Store) find(ctx context.Context, ids [][]byte) (map[string]storedKey, e
 		}
 	}
 
-	return stored, nil
+	return storedByID, nil
 }
 
 // unwrap decrypts a stored key with the KEK. It fails with vault/does-not-open.
@@ -264,9 +271,9 @@ func (s *Store) unwrap(key storedKey) (vault.Key, error) {
 	return s.KEK.Unwrap(key.owner, vault.KeyID(key.id), key.wrapped)
 }
 
-// destroy overwrites the given keys and empties the write-ahead log, which would still contain them. Unknown ids are
-// ignored. Each row stays, without its key, because a missing row would suggest that the store is older than the event
-// log (see LacksKeys).
+// destroy overwrites the given keys, and then empties SQLite's write-ahead log, which would still contain them. Unknown
+// ids are ignored. The rows stay without their keys, because LacksKeys treats a missing row as a sign that the store is
+// older than the event log.
 func (s *Store) destroy(ctx context.Context, ids [][]byte) error {
 	if len(ids) == 0 {
 		return nil
@@ -291,7 +298,7 @@ func (s *Store) destroy(ctx context.Context, ids [][]byte) error {
 // DestroyParticipantKeys destroys all keys that belong to the given participants. This includes the keys of their names
 // and texts, and unused keys from retried requests that never reached the event log.
 func (s *Store) DestroyParticipantKeys(ctx context.Context, seats []*peoplev1.Seat) error {
-	// Skip empty pseudonyms, because they would match the keys of the group's own texts.
+	// Skip empty pseudonyms, because they would match the keys of all texts that belong to no person.
 	seats = slices.DeleteFunc(slices.Clone(seats), func(seat *peoplev1.Seat) bool { return seat.Participant == "" })
 
 	destroyedAny := false
@@ -317,5 +324,5 @@ func (s *Store) DestroyParticipantKeys(ctx context.Context, seats []*peoplev1.Se
 		return err
 	}
 
-	return s.db.Rewrite(ctx)
+	return s.db.Rewrite(ctx) // SQLite may have left copies of the keys in the file
 }

@@ -42,37 +42,37 @@ func Endpoints(store *Store, log *slog.Logger, isErased func(workspace, particip
 
 // seal encrypts each text in req.Words with its own new key. When it returns, either all keys are on disk or none is.
 //
-// A retried request creates new keys, at a cost of about 0.3 kB per text. The first keys cannot be reused, because the
-// retry may contain a different text, and a destroyed key must never come back.
+// A retried request creates new keys, at a cost of about 0.3 kB per text. It cannot reuse the keys of the first
+// attempt, because it may contain different texts, and because a destroyed key must never come back.
 func (t texts) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
 	if err := validateSealRequest(req); err != nil {
 		return nil, err
 	}
 
 	resp := &peoplev1.SealResponse{Sealed: make([]*eventv1.Sealed, len(req.Words))}
-	var keys []newKey
-	erasedBySubject := map[string]bool{}
+	var keysToStore []newKey
+	isErasedByAuthor := map[string]bool{}
 	for i, text := range req.Words {
 		key := vault.NewKey()
-		aeadContext := vault.Place{Workspace: req.Workspace, Commit: text.Commit, Field: text.Field}
-		sealed, err := vault.Seal(key, aeadContext, text.Text)
+		associatedData := vault.Place{Workspace: req.Workspace, Commit: text.Commit, Field: text.Field}
+		sealed, err := vault.Seal(key, associatedData, text.Text)
 		if err != nil {
 			return nil, err
 		}
 		resp.Sealed[i] = sealed
 
-		if _, cached := erasedBySubject[text.Subject]; !cached {
-			erasedBySubject[text.Subject] = t.isErased(req.Workspace, text.Subject)
+		if _, cached := isErasedByAuthor[text.Subject]; !cached {
+			isErasedByAuthor[text.Subject] = t.isErased(req.Workspace, text.Subject)
 		}
 		// Discard the key if the text belongs to an erased person (Subject), so that it can never be read. Imported
 		// minutes can contain such texts; the ledger rejects them later.
-		if erasedBySubject[text.Subject] {
+		if isErasedByAuthor[text.Subject] {
 			continue
 		}
 
 		record := text.Commit + "/" + strconv.Itoa(i)
 		owner := vault.Owner{Workspace: req.Workspace, Subject: text.Subject, Record: record}
-		keys = append(keys, newKey{id: vault.KeyID(sealed.KeyId), key: key, owner: owner})
+		keysToStore = append(keysToStore, newKey{id: vault.KeyID(sealed.KeyId), key: key, owner: owner})
 	}
 
 	if size := proto.Size(resp); size > bus.MaxPayload {
@@ -80,7 +80,7 @@ func (t texts) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.S
 			"bytes", strconv.Itoa(size), "limit", strconv.Itoa(bus.MaxPayload))
 	}
 
-	return resp, t.store.add(ctx, keys)
+	return resp, t.store.add(ctx, keysToStore)
 }
 
 // validateSealRequest validates a request to encrypt texts (req.Words). Its errors give the position of the invalid
@@ -91,21 +91,21 @@ func validateSealRequest(req *peoplev1.SealRequest) error {
 	}
 
 	for i, text := range req.Words {
-		number := i + 1
+		position := i + 1
 		switch {
 		case !valid.UUID(text.GetCommit()):
-			return valid.Malformed("commit", number)
-		case text.Subject != "" && !valid.UUID(text.Subject): // stored unencrypted, so it must be a pseudonym
-			return valid.Malformed("subject", number)
+			return valid.Malformed("commit", position)
+		case text.Subject != "" && !valid.UUID(text.Subject): // the author's id is not encrypted: allow only pseudonyms
+			return valid.Malformed("subject", position)
 		case !valid.ID(text.Field):
-			return valid.Malformed("field", number)
-		case text.Text == "": // in a response, an empty text means that it cannot be decrypted
-			return decider.Refuse("people/text-empty", "number", strconv.Itoa(number))
+			return valid.Malformed("field", position)
+		case text.Text == "": // not allowed, because decryption returns an empty text to signal a failure
+			return decider.Refuse("people/text-empty", "number", strconv.Itoa(position))
 		}
 
-		if excess := typed.Over(text.Text, typed.MaxText); excess > 0 {
-			return decider.Refuse("people/text-too-long",
-				"over", strconv.Itoa(excess), "number", strconv.Itoa(number), "limit", strconv.Itoa(typed.MaxText))
+		if excessCharacters := typed.Over(text.Text, typed.MaxText); excessCharacters > 0 {
+			return decider.Refuse("people/text-too-long", "over", strconv.Itoa(excessCharacters),
+				"number", strconv.Itoa(position), "limit", strconv.Itoa(typed.MaxText))
 		}
 	}
 
@@ -113,49 +113,51 @@ func validateSealRequest(req *peoplev1.SealRequest) error {
 }
 
 // open decrypts the texts in req.Words. Each result has the plain text, or has Gone set if its key was destroyed or is
-// unknown. If the key exists but decryption fails, the result is empty.
+// unknown.
 //
-// Such a failure is only logged, because otherwise one damaged commit would hide a whole workspace. It means that the
-// ciphertext was modified, moved to another field, or written by a newer version.
+// If the key exists but decryption fails, the ciphertext was modified, moved to another field, or written by a newer
+// version. That result is empty and the failure is only logged, so that one damaged text does not make a whole
+// workspace unreadable.
 func (t texts) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.OpenResponse, error) {
 	if err := checkBatch(req.Workspace, len(req.Words)); err != nil {
 		return nil, err
 	}
 
-	ids := make([][]byte, len(req.Words))
+	keyIDs := make([][]byte, len(req.Words))
 	for i, text := range req.Words {
-		ids[i] = text.GetSealed().GetKeyId()
+		keyIDs[i] = text.GetSealed().GetKeyId()
 	}
-	stored, err := t.store.find(ctx, ids)
+	storedByID, err := t.store.find(ctx, keyIDs)
 	if err != nil {
 		return nil, err
 	}
 
 	resp := &peoplev1.OpenResponse{Words: make([]*peoplev1.OpenedWords, len(req.Words))}
-	var failedIDs []string
+	var failedKeyIDs []string
 	for i, text := range req.Words {
-		row := stored[string(ids[i])]
-		isWellFormedID := len(ids[i]) == len(vault.KeyID{})
-		opened := &peoplev1.OpenedWords{Gone: isWellFormedID && row.wrapped == nil}
-		resp.Words[i] = opened
-		if opened.Gone {
+		keyRow := storedByID[string(keyIDs[i])]
+		isWellFormedID := len(keyIDs[i]) == len(vault.KeyID{})
+		result := &peoplev1.OpenedWords{Gone: isWellFormedID && keyRow.wrapped == nil}
+		resp.Words[i] = result
+		if result.Gone {
 			continue
 		}
 
-		key, err := t.store.unwrap(row)
+		key, err := t.store.unwrap(keyRow)
 		if err == nil {
-			aeadContext := vault.Place{Workspace: req.Workspace, Commit: text.GetCommit(), Field: text.GetField()}
-			opened.Text, err = vault.Open(key, aeadContext, text.GetSealed())
+			associatedData := vault.Place{Workspace: req.Workspace, Commit: text.GetCommit(), Field: text.GetField()}
+			result.Text, err = vault.Open(key, associatedData, text.GetSealed())
 		}
 		if err != nil {
-			failedIDs = append(failedIDs, hex.EncodeToString(ids[i]))
+			failedKeyIDs = append(failedKeyIDs, hex.EncodeToString(keyIDs[i]))
 		}
 	}
 
-	if len(failedIDs) > 0 {
+	if len(failedKeyIDs) > 0 {
+		loggedIDs := failedKeyIDs[:min(len(failedKeyIDs), maxLoggedKeys)]
 		t.log.ErrorContext(ctx, "people: failed to decrypt texts: the event log or the key store is damaged, "+
 			"or a newer version encrypted them; compare with a backup", "correlation", bus.Correlation(ctx),
-			"texts", len(failedIDs), "keys", strings.Join(failedIDs[:min(len(failedIDs), maxLoggedKeys)], " "))
+			"texts", len(failedKeyIDs), "keys", strings.Join(loggedIDs, " "))
 	}
 
 	return resp, nil
@@ -169,8 +171,9 @@ func (t texts) destroy(ctx context.Context, req *peoplev1.DestroyRequest) (*peop
 	return &peoplev1.DestroyResponse{}, t.store.destroy(ctx, req.Keys)
 }
 
-// enrol returns the pseudonym for each short id (a participant's id as people type it), and durably creates the missing
-// ones. Within an initiative, a short id always maps to the same pseudonym. Short ids are compared byte by byte.
+// enrol returns the pseudonym for each short id in req.Refs, and durably creates the missing pseudonyms. A short id is
+// a participant's id as people type it, such as "t4". Within an initiative, a short id always maps to the same
+// pseudonym. Short ids are compared byte by byte.
 func (t texts) enrol(ctx context.Context, req *peoplev1.EnrolRequest) (*peoplev1.EnrolResponse, error) {
 	if err := checkBatch(req.Workspace, len(req.Refs)); err != nil {
 		return nil, err
@@ -178,14 +181,14 @@ func (t texts) enrol(ctx context.Context, req *peoplev1.EnrolRequest) (*peoplev1
 	if !valid.ID(req.Initiative) {
 		return nil, valid.Malformed("initiative", 0)
 	}
-	for i, ref := range req.Refs {
-		if !valid.ID(ref) {
+	for i, shortID := range req.Refs {
+		if !valid.ID(shortID) {
 			return nil, valid.Malformed("ref", i+1)
 		}
 	}
 
-	participants, err := t.store.pseudonyms(ctx, req.Workspace, req.Initiative, req.Refs)
-	return &peoplev1.EnrolResponse{Participants: participants}, err
+	pseudonyms, err := t.store.pseudonyms(ctx, req.Workspace, req.Initiative, req.Refs)
+	return &peoplev1.EnrolResponse{Participants: pseudonyms}, err
 }
 
 // checkBatch checks the workspace of a request and the number of its texts or short ids.
