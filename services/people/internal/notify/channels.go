@@ -26,22 +26,23 @@ const (
 	// confirmationsPerHour and confirmationBurst limit how often a person can request confirmation e-mails, because the
 	// person could enter other people's addresses.
 	confirmationsPerHour, confirmationBurst = 2, 5
-	// maxMailBytes is the maximum length of an address (RFC 5321, section 4.5.3.1.3).
-	maxMailBytes = 254
+	// maxMailAddressBytes is the maximum length of an e-mail address (RFC 5321, section 4.5.3.1.3).
+	maxMailAddressBytes = 254
 )
 
 // channel is a destination for a person's notifications: an e-mail address or a browser's push subscription. It is a
 // row of the table "way".
 type channel struct {
 	id, account, address, language string
-	// browser is true for a push subscription and false for an e-mail address.
-	browser                     bool
+	// isBrowser is true for a push subscription and false for an e-mail address.
+	isBrowser                   bool
 	confirmationSent, confirmed bool
-	// backlogSkipped is set once the notices that predate the channel have been marked as sent.
+	// backlogSkipped is set after the channel's first check for notices. That check marks the existing notices as sent,
+	// so that a new subscriber gets no old news.
 	backlogSkipped bool
-	// lastMessage is when the last message was sent to the channel, in Unix seconds.
-	lastMessage int64
-	created     *timestamppb.Timestamp
+	// lastMessageAt is when the last message was sent to the channel, in Unix seconds.
+	lastMessageAt int64
+	created       *timestamppb.Timestamp
 	// decryptErr is set if the address could not be decrypted, because its key was destroyed or modified.
 	decryptErr error
 }
@@ -49,14 +50,15 @@ type channel struct {
 // readChannels returns the notification channels (table "way") that match an SQL condition, with their addresses
 // decrypted.
 func readChannels(db *accountdb.DB, conn accountdb.Conn, where string, args ...any) ([]channel, error) {
-	query := conn.Query(`SELECT id, account, browser, address, language, asked, confirmed > 0, primed, told, created
+	query := conn.Query(`SELECT id, account, browser, address, language,
+			asked AS confirmation_sent, confirmed > 0, primed AS backlog_skipped, told AS last_message_at, created
 		FROM way WHERE `+where+` ORDER BY account, id`, args...)
 
 	return sqlq.Values(query, func(row *sql.Rows, c *channel) error {
-		var address []byte
-		err := row.Scan(&c.id, &c.account, &c.browser, &address, &c.language, &c.confirmationSent, &c.confirmed,
-			&c.backlogSkipped, &c.lastMessage, sqlq.Time(&c.created))
-		c.address, c.decryptErr = db.Decrypt(c.account, accountdb.FieldChannel, address)
+		var encryptedAddress []byte
+		err := row.Scan(&c.id, &c.account, &c.isBrowser, &encryptedAddress, &c.language,
+			&c.confirmationSent, &c.confirmed, &c.backlogSkipped, &c.lastMessageAt, sqlq.Time(&c.created))
+		c.address, c.decryptErr = db.Decrypt(c.account, accountdb.FieldChannel, encryptedAddress)
 		return err
 	})
 }
@@ -103,9 +105,15 @@ func (c *channels) update(ctx context.Context, req *peoplev1.NewsRequest) (*apiv
 		if err := c.add(ctx, req.Account, req.Ask); err != nil {
 			return nil, err
 		}
-		c.news.Wake.send()
+		c.news.Wake.send() // run the sending job now, for example for the confirmation e-mail
 	}
 
+	return c.list(ctx, req)
+}
+
+// list returns a person's notification channels (called "ways" in the API), and says which kinds of channel the
+// installation supports.
+func (c *channels) list(ctx context.Context, req *peoplev1.NewsRequest) (*apiv1.NewsView, error) {
 	view := &apiv1.NewsView{Mail: c.news.mail != nil}
 	if c.news.push != nil {
 		view.PushKey = c.news.push.publicKey
@@ -115,7 +123,7 @@ func (c *channels) update(ctx context.Context, req *peoplev1.NewsRequest) (*apiv
 	for _, channel := range storedChannels {
 		channelView := &apiv1.NewsWay{Id: channel.id, Waits: !channel.confirmed, Since: channel.created}
 		switch {
-		case channel.browser: // has no address to show
+		case channel.isBrowser: // has no address to show
 		case channel.decryptErr != nil:
 			return nil, channel.decryptErr
 		case req.Whole: // unmasked, for the export of the person's own data
@@ -129,7 +137,8 @@ func (c *channels) update(ctx context.Context, req *peoplev1.NewsRequest) (*apiv
 	return view, err
 }
 
-// maskAddress masks an address so that its owner recognizes it, and others who see the screen learn little.
+// maskAddress shortens an e-mail address to the form "a…@example.it". The owner can recognize it, but others who see
+// the screen learn little.
 func maskAddress(address string) string {
 	name, host, _ := strings.Cut(address, "@")
 	return fmt.Sprintf("%.1s…@%s", name, host)
@@ -142,7 +151,7 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 	if err != nil {
 		return err
 	}
-	sealed, err := c.db.Encrypt(account, accountdb.FieldChannel, address)
+	encryptedAddress, err := c.db.Encrypt(account, accountdb.FieldChannel, address)
 	if err != nil {
 		return err
 	}
@@ -154,13 +163,14 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 		if err != nil {
 			return err
 		}
-		if isBrowser && form.Renews != "" {
-			return renewSubscription(tx, storedChannels, form.Renews, sealed)
+		if isBrowser && form.Renews != "" { // Renews identifies the subscription to replace
+			return renewSubscription(tx, storedChannels, form.Renews, encryptedAddress)
 		}
 
 		var duplicateIDs []string
 		for _, other := range storedChannels {
-			if other.address == address || (isBrowser && sameBrowser(other.address, address)) {
+			isSameBrowser := isBrowser && sameBrowser(other.address, address)
+			if other.address == address || isSameBrowser {
 				duplicateIDs = append(duplicateIDs, other.id)
 			}
 		}
@@ -174,13 +184,14 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 			return tx.Exec(`INSERT INTO way
 				(id, account, browser, address, language, asked, confirmed, primed, told, failures, created)
 				VALUES (?1, ?2, ?3, ?4, ?5, 0, CASE WHEN ?3 THEN ?6 ELSE 0 END, 0, 0, 0, ?6)`,
-				accountdb.NewID(), account, isBrowser, sealed, language, c.db.Now().Unix())
+				accountdb.NewID(), account, isBrowser, encryptedAddress, language, c.db.Now().Unix())
 		}
 
-		for _, id := range duplicateIDs { // clearing "asked" sends an unconfirmed address its confirmation link again
+		// For an unconfirmed address, clear the flag "asked", so that the confirmation e-mail is sent again.
+		for _, id := range duplicateIDs {
 			c.news.deliveries.clearFailures(id)
 			err := tx.Exec(`UPDATE way SET address = ?, language = ?, asked = CASE confirmed WHEN 0 THEN 0 ELSE asked END
-				WHERE id = ?`, sealed, language, id)
+				WHERE id = ?`, encryptedAddress, language, id)
 			if err != nil {
 				return err
 			}
@@ -193,16 +204,17 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 // checkAddress validates the destination in the form, and returns it as an e-mail address or an encoded push
 // subscription. An e-mail address also counts against the account's limit of confirmation e-mails.
 func (c *channels) checkAddress(account string, form *apiv1.AskForNewsRequest) (string, error) {
-	if !c.news.canSend(form.Browser != nil) {
+	isBrowser := form.Browser != nil
+	if !c.news.canSend(isBrowser) {
 		return "", decider.Refuse("account/news-unavailable")
 	}
-	if form.Browser != nil {
+	if isBrowser {
 		return encodeSubscription(form.Browser, c.loopback)
 	}
 
 	address := strings.TrimSpace(form.Mail)
 	domain := address[strings.LastIndex(address, "@")+1:]
-	isValidDomain := strings.Contains(domain, ".") || c.loopback
+	isValidDomain := strings.Contains(domain, ".") || c.loopback // tests may use "localhost"
 	if !isMailAddress(address) || !isValidDomain {
 		return "", decider.Refuse("account/mail-malformed")
 	}
@@ -216,7 +228,7 @@ func (c *channels) checkAddress(account string, form *apiv1.AskForNewsRequest) (
 // isMailAddress reports whether text is a single e-mail address without a display name.
 func isMailAddress(text string) bool {
 	parsed, err := mail.ParseAddress(text)
-	return err == nil && parsed.Address == text && len(text) <= maxMailBytes
+	return err == nil && parsed.Address == text && len(text) <= maxMailAddressBytes
 }
 
 // allowConfirmation reports whether the account may request another confirmation e-mail now, and counts the request.
@@ -233,20 +245,21 @@ func (c *channels) allowConfirmation(account string) bool {
 // followLink handles a click on the confirm or unsubscribe link in an e-mail. The response says whether the channel (a
 // row of the table "way") still exists and whether it is confirmed.
 func (c *channels) followLink(
-	ctx context.Context, id string, req *peoplev1.NewsLinkRequest,
+	ctx context.Context, channelID string, req *peoplev1.NewsLinkRequest,
 ) (resp *peoplev1.NewsLinkResponse, err error) {
 	switch {
 	case req.Stop:
-		err = deleteChannels(ctx, c.db, `id = ?`, id)
+		err = deleteChannels(ctx, c.db, `id = ?`, channelID)
 	case req.Confirm:
-		err = c.db.Exec(ctx, `UPDATE way SET confirmed = ? WHERE id = ? AND confirmed = 0`, c.db.Now().Unix(), id)
-		c.news.Wake.send()
+		now := c.db.Now().Unix()
+		err = c.db.Exec(ctx, `UPDATE way SET confirmed = ? WHERE id = ? AND confirmed = 0`, now, channelID)
+		c.news.Wake.send() // run the sending job now
 	}
 	if err != nil {
 		return nil, err
 	}
 
 	resp = &peoplev1.NewsLinkResponse{}
-	resp.Known, err = c.db.Read(ctx).Query(`SELECT confirmed > 0 FROM way WHERE id = ?`, id).Find(&resp.Confirmed)
+	resp.Known, err = c.db.Read(ctx).Query(`SELECT confirmed > 0 FROM way WHERE id = ?`, channelID).Find(&resp.Confirmed)
 	return resp, err
 }

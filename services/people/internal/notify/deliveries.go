@@ -56,11 +56,11 @@ type deliveryLog struct {
 
 	mu         sync.Mutex // guards the fields below
 	mail, push Deliveries
-	failed     map[string]failedRecipient // by channel id
+	failedByID map[string]failedRecipient // by channel id
 }
 
 func newDeliveryLog(interval time.Duration) *deliveryLog {
-	return &deliveryLog{interval: interval, failed: map[string]failedRecipient{}}
+	return &deliveryLog{interval: interval, failedByID: map[string]failedRecipient{}}
 }
 
 // statusByMedium returns the status of push notifications if browser is true, and of e-mail otherwise. The caller must
@@ -79,51 +79,52 @@ func (d *deliveryLog) record(to channel, result outcome, err error) {
 	defer d.mu.Unlock()
 
 	now := time.Now()
-	if result != retryLater {
-		d.statusByMedium(to.browser).Sent = now
-		delete(d.failed, to.id)
+	if result != retryLater { // the server works, even if it does not know the recipient
+		d.statusByMedium(to.isBrowser).Sent = now
+		delete(d.failedByID, to.id)
 		return
 	}
 
-	attempts := d.failed[to.id].attempts
-	doublings := min(attempts, maxBackoffIntervals) // so that the shift cannot overflow
-	pause := d.interval * time.Duration(min(1<<doublings, maxBackoffIntervals))
-	recipient := failedRecipient{isBrowser: to.browser, attempts: attempts + 1, nextAttempt: now.Add(pause)}
-	if refusal, ok := errors.AsType[rejectionError](err); ok && refusal.permanent {
-		recipient.rejectionCodes = refusal.codes
+	earlierFailures := d.failedByID[to.id].attempts
+	doublings := min(earlierFailures, maxBackoffIntervals) // capped so that the shift cannot overflow
+	intervalsToWait := min(1<<doublings, maxBackoffIntervals)
+	pause := d.interval * time.Duration(intervalsToWait)
+	recipient := failedRecipient{isBrowser: to.isBrowser, attempts: earlierFailures + 1, nextAttempt: now.Add(pause)}
+	if rejection, ok := errors.AsType[rejectionError](err); ok && rejection.permanent {
+		recipient.rejectionCodes = rejection.codes
 	}
 
-	d.statusByMedium(to.browser).Failed = now
-	d.failed[to.id] = recipient
+	d.statusByMedium(to.isBrowser).Failed = now
+	d.failedByID[to.id] = recipient
 }
 
 // mayTry reports whether the backoff after a channel's last failed delivery has ended.
 func (d *deliveryLog) mayTry(id string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return !time.Now().Before(d.failed[id].nextAttempt)
+	return !time.Now().Before(d.failedByID[id].nextAttempt)
 }
 
 // clearFailures forgets a channel's failed attempts, so that it can be tried again at once.
 func (d *deliveryLog) clearFailures(id string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	delete(d.failed, id)
+	delete(d.failedByID, id)
 }
 
-// retainFailures forgets the recorded failures of every channel that is not in channels.
+// retainFailures keeps the recorded failures of the given channels, and forgets all others.
 func (d *deliveryLog) retainFailures(channels []channel) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	retained := map[string]failedRecipient{}
 	for _, c := range channels {
-		if recipient, failed := d.failed[c.id]; failed {
+		if recipient, failed := d.failedByID[c.id]; failed {
 			retained[c.id] = recipient
 		}
 	}
 
-	d.failed = retained
+	d.failedByID = retained
 }
 
 func (d *deliveryLog) mailStatus() Deliveries { return d.status(false) }
@@ -135,7 +136,7 @@ func (d *deliveryLog) status(browser bool) Deliveries {
 	defer d.mu.Unlock()
 
 	status := *d.statusByMedium(browser)
-	for _, recipient := range d.failed {
+	for _, recipient := range d.failedByID {
 		if recipient.isBrowser == browser {
 			// Any recipient's codes will do. Taking the maximum makes the choice deterministic.
 			status.RejectionCodes = max(status.RejectionCodes, recipient.rejectionCodes)

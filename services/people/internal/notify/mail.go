@@ -47,7 +47,8 @@ type smtpServer struct {
 // IsValid reports whether m.Server and m.From are well-formed.
 func (m *Mail) IsValid() bool {
 	server, ok := m.parseServer()
-	isValidSender := strings.Contains(strings.Trim(m.From, "@"), "@") && !strings.ContainsAny(m.From, " <>\r\n")
+	hasInnerAt := strings.Contains(strings.Trim(m.From, "@"), "@")
+	isValidSender := hasInnerAt && !strings.ContainsAny(m.From, " <>\r\n")
 	return ok && server.host != "" && isValidSender
 }
 
@@ -58,15 +59,17 @@ func (m *Mail) parseServer() (server smtpServer, ok bool) {
 		return server, false
 	}
 	isSMTP := u.Scheme == "smtp" || u.Scheme == "smtps"
-	if !isSMTP || u.User != nil || strings.Trim(u.Path, "/") != "" {
+	hasPath := strings.Trim(u.Path, "/") != ""
+	if !isSMTP || u.User != nil || hasPath {
 		return server, false
 	}
 
-	server = smtpServer{host: u.Hostname(), port: 587, implicitTLS: u.Scheme == "smtps"}
+	const startTLSPort, implicitTLSPort = 587, 465
+	server = smtpServer{host: u.Hostname(), port: startTLSPort, implicitTLS: u.Scheme == "smtps"}
 	if u.Port() != "" {
 		server.port, err = strconv.Atoi(u.Port())
 	} else if server.implicitTLS {
-		server.port = 465
+		server.port = implicitTLSPort
 	}
 
 	return server, err == nil
@@ -128,9 +131,10 @@ func (m *Mail) newMessageWithoutBody(to string, content message) (*gomail.Msg, e
 		from.Name = typed.Line(content.sender) + " via Tavolo"
 	}
 	if isMailAddress(content.replyTo) {
-		_ = email.ReplyTo(content.replyTo) // on failure, the body still contains the address
+		_ = email.ReplyTo(content.replyTo) // an error is harmless, because the body also names this address
 	}
-	if email.From(from.String()) != nil || email.To(to) != nil { // not wrapped, because these errors contain the address
+	if email.From(from.String()) != nil || email.To(to) != nil {
+		// Do not wrap the library's error, because it contains the address and would be logged.
 		return nil, errors.New("people: invalid sender or recipient e-mail address")
 	}
 
@@ -138,8 +142,8 @@ func (m *Mail) newMessageWithoutBody(to string, content message) (*gomail.Msg, e
 	email.SetDate()
 	email.SetMessageIDWithValue(uuid.NewString() + "@" + m.domain())
 	email.SetGenHeader("Auto-Submitted", "auto-generated")
-	if content.stopURL != "" { // RFC 8058: one-click unsubscribe
-		email.SetGenHeader(gomail.HeaderListUnsubscribe, "<"+content.stopURL+">")
+	if content.unsubscribeURL != "" { // RFC 8058: one-click unsubscribe
+		email.SetGenHeader(gomail.HeaderListUnsubscribe, "<"+content.unsubscribeURL+">")
 		email.SetGenHeader(gomail.HeaderListUnsubscribePost, "List-Unsubscribe=One-Click")
 	}
 
@@ -158,13 +162,13 @@ func (m *Mail) send(ctx context.Context, to string, content message, markSent fu
 		return recipientUnknown, err
 	}
 
-	var textSent bool
+	var bodySent bool
 	var markErr error
 	email.SetBodyWriter(gomail.TypeTextPlain, func(w io.Writer) (int64, error) {
 		if markErr = markSent(); markErr != nil {
 			return 0, markErr
 		}
-		textSent = true
+		bodySent = true
 		n, err := io.WriteString(w, content.text)
 		return int64(n), err
 	})
@@ -179,7 +183,8 @@ func (m *Mail) send(ctx context.Context, to string, content message, markSent fu
 
 	err = client.SendWithSMTPClient(session, email)
 	if sendErr, ok := errors.AsType[*gomail.SendError](err); ok && sendErr.Reason == gomail.ErrWriteContent {
-		// Drop the connection, because the library's QUIT would make the server deliver the message without a body.
+		// Writing the body failed. Drop the connection without QUIT, because the server would otherwise deliver the
+		// message without a body.
 		_ = session.Close()
 	} else {
 		_ = client.CloseWithSMTPClient(session) // the outcome is already known, so an error here does not matter
@@ -188,7 +193,7 @@ func (m *Mail) send(ctx context.Context, to string, content message, markSent fu
 		return retryLater, fmt.Errorf("people: mark e-mail as sent: %w", markErr)
 	}
 
-	return classifyMailError(err, textSent)
+	return classifyMailError(err, bodySent)
 }
 
 // Notify sends a plain e-mail without recording it, for example an alert to the operator.

@@ -37,47 +37,49 @@ type message struct {
 	title, text string
 	// lockScreenText is the body of a browser notification.
 	lockScreenText string
-	// page is the path of the linked page, below the public address.
+	// page is the URL path that a browser notification opens.
 	page string
-	// stopURL is the unsubscribe link. It is empty in messages that precede a subscription, such as the confirmation
-	// e-mail.
-	stopURL string
+	// unsubscribeURL is the unsubscribe link. It is empty in messages that precede a subscription, such as the
+	// confirmation e-mail.
+	unsubscribeURL string
 	// sender is the display name in the From header, and replyTo is the Reply-To address. Both can be empty.
 	sender, replyTo string
 }
 
 // messageBuilder builds e-mails and browser notifications, including their links to this installation.
 type messageBuilder struct {
-	// base is the installation's public URL, without a final slash.
-	base string
+	// publicURL is the installation's public URL, without a final slash.
+	publicURL string
 	// keys computes the MACs of the tokens in confirm and unsubscribe links.
 	keys *keys.Store
 }
 
-// token returns the secret part of a confirm or unsubscribe link. It consists of the id of a channel or an organisation
-// and a MAC of that id, so tokens need not be stored.
+// token returns the secret part of a confirm or unsubscribe link. id identifies a notification channel or an
+// organisation. The token consists of the id and a MAC of the id, so tokens need not be stored.
 func (l messageBuilder) token(id string) string {
-	raw, err := uuid.Parse(id)
+	idBytes, err := uuid.Parse(id)
 	if err != nil {
 		return ""
 	}
-	return base64.RawURLEncoding.EncodeToString(append(raw[:], l.keys.Hash("news", id)[:tokenMACBytes]...))
+	mac := l.keys.Hash("news", id)[:tokenMACBytes]
+	return base64.RawURLEncoding.EncodeToString(append(idBytes[:], mac...))
 }
 
 // parseToken returns the id in a token, and whether its MAC is correct.
 func (l messageBuilder) parseToken(token string) (id string, ok bool) {
+	const idBytes = len(uuid.UUID{})
 	raw, err := base64.RawURLEncoding.DecodeString(token)
-	if err != nil || len(raw) != len(uuid.UUID{})+tokenMACBytes {
+	if err != nil || len(raw) != idBytes+tokenMACBytes {
 		return "", false
 	}
 
-	id = uuid.UUID(raw[:len(uuid.UUID{})]).String()
+	id = uuid.UUID(raw[:idBytes]).String()
 	return id, hmac.Equal([]byte(l.token(id)), []byte(token))
 }
 
 // channelURL returns the URL of the page on which a recipient confirms or unsubscribes. id identifies a channel or an
 // organisation.
-func (l messageBuilder) channelURL(id string) string { return l.base + "/news/" + l.token(id) }
+func (l messageBuilder) channelURL(id string) string { return l.publicURL + "/news/" + l.token(id) }
 
 // confirmationMessage builds the e-mail that asks a person to confirm a new address.
 func (l messageBuilder) confirmationMessage(to channel) message {
@@ -100,25 +102,26 @@ func (l messageBuilder) newsMessage(to channel, notices []notice) message {
 			when = n.obsoleteAt
 		}
 
-		sentence := translate("news/"+n.kind, "day", formatDay(to.language, when), "time", when.In(rome).Format("15:04"))
+		sentence := translate("news/"+n.kind, "day", formatDay(to.language, when), "time", formatTime(when))
 		lines = append(lines, "- "+sentence)
 		for _, page := range n.pages {
-			lines = append(lines, "  "+l.base+page)
+			lines = append(lines, "  "+l.publicURL+page)
 		}
 	}
 
-	page := "/"
+	pushPage := "/"
 	if len(notices) == 1 && len(notices[0].pages) > 0 {
-		page = notices[0].pages[0]
+		pushPage = notices[0].pages[0]
 	}
 
 	count := strconv.Itoa(len(notices))
-	stopURL := l.channelURL(to.id)
+	unsubscribeURL := l.channelURL(to.id)
 	return message{
-		title: translate("news/title"), lockScreenText: translate("news/short", "n", count), page: page, stopURL: stopURL,
+		title: translate("news/title"), lockScreenText: translate("news/short", "n", count),
+		page: pushPage, unsubscribeURL: unsubscribeURL,
 		text: paragraphs(
 			translate("news/hello"), translate("news/new", "n", count), strings.Join(lines, "\n"),
-			translate("news/open"), l.base+"/", translate("news/stop"), stopURL+"?lang="+to.language,
+			translate("news/open"), l.publicURL+"/", translate("news/stop"), unsubscribeURL+"?lang="+to.language,
 		),
 	}
 }
@@ -129,19 +132,19 @@ func (l messageBuilder) surveyMessage(
 	to organisation, recipient *apiv1.RecipientView, survey *apiv1.QuestionnaireView,
 ) message {
 	translate := translator(to.language)
-	kind := "survey/invitation"
+	kindKey := "survey/invitation"
 	if to.sentCount > 0 {
-		kind = "survey/reminder"
+		kindKey = "survey/reminder"
 	}
-	requestKey := kind
+	requestKey := kindKey
 	if recipient.Begun { // the organisation has started to answer
 		requestKey = "survey/unfinished"
 	}
 
 	// The form has an Italian and an English URL.
-	formURL := l.base + "/rispondi"
+	formURL := l.publicURL + "/rispondi"
 	if to.language == catalogue.English {
-		formURL = l.base + "/answer"
+		formURL = l.publicURL + "/answer"
 	}
 
 	// Anonymous answers cannot be read back, so only a named questionnaire can be continued later.
@@ -150,29 +153,31 @@ func (l messageBuilder) surveyMessage(
 		continuationKey = "survey/later"
 	}
 
-	var sender, contact string
+	var senderLine, contactLine string
 	if survey.Sender != "" {
-		sender = translate("survey/sender", "name", survey.Sender)
+		senderLine = translate("survey/sender", "name", survey.Sender)
 	}
 	if survey.ReplyTo != "" {
-		contact = translate("survey/contact", "address", survey.ReplyTo)
+		contactLine = translate("survey/contact", "address", survey.ReplyTo)
 	}
 
-	stopURL, closes := l.channelURL(to.id), survey.ClosesAt.AsTime()
-	text := []string{
-		translate("survey/hello", "name", recipient.Organisation), sender, survey.Purpose,
-		translate(requestKey, "title", survey.Title,
-			"day", formatDay(to.language, closes), "time", closes.In(rome).Format("15:04")),
-		// The fragment never reaches the server, so no access log contains the code.
-		formURL + "?lang=" + to.language + "#" + to.code,
-		translate("survey/code", "address", strings.TrimPrefix(formURL, "https://"), "code", groupByFour(to.code)),
-		translate(continuationKey), contact, translate("survey/stop"), stopURL + "?lang=" + to.language,
+	unsubscribeURL, closes := l.channelURL(to.id), survey.ClosesAt.AsTime()
+	request := translate(requestKey,
+		"title", survey.Title, "day", formatDay(to.language, closes), "time", formatTime(closes))
+	// The access code is in the URL fragment, which never reaches the server, so no access log contains it.
+	directLink := formURL + "?lang=" + to.language + "#" + to.code
+	howToTypeCode := translate("survey/code",
+		"address", strings.TrimPrefix(formURL, "https://"), "code", groupByFour(to.code))
+	body := []string{
+		translate("survey/hello", "name", recipient.Organisation), senderLine, survey.Purpose,
+		request, directLink, howToTypeCode,
+		translate(continuationKey), contactLine, translate("survey/stop"), unsubscribeURL + "?lang=" + to.language,
 	}
+	body = slices.DeleteFunc(body, func(paragraph string) bool { return paragraph == "" })
 
 	return message{
-		title: translate(kind+"-title", "title", survey.Title), stopURL: stopURL,
-		sender: survey.Sender, replyTo: survey.ReplyTo,
-		text: paragraphs(slices.DeleteFunc(text, func(paragraph string) bool { return paragraph == "" })...),
+		title: translate(kindKey+"-title", "title", survey.Title), unsubscribeURL: unsubscribeURL,
+		sender: survey.Sender, replyTo: survey.ReplyTo, text: paragraphs(body...),
 	}
 }
 
@@ -191,6 +196,9 @@ func formatDay(language string, t time.Time) string {
 	weekday, month := strconv.Itoa(int(local.Weekday())), strconv.Itoa(int(local.Month()))
 	return translate("news/day-"+weekday) + " " + strconv.Itoa(local.Day()) + " " + translate("news/month-"+month)
 }
+
+// formatTime formats t as hours and minutes, in the Italian time zone.
+func formatTime(t time.Time) string { return t.In(rome).Format("15:04") }
 
 func paragraphs(texts ...string) string { return strings.Join(texts, "\n\n") + "\n\n" }
 

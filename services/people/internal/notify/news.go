@@ -15,8 +15,9 @@ const (
 	minMessageInterval = 6 * time.Hour
 	// unconfirmedLifetime is the age at which an unconfirmed address is deleted.
 	unconfirmedLifetime = 3 * 24 * time.Hour
-	// maxFailures is the number of consecutive "unknown recipient" replies after which an e-mail address is deleted.
-	maxFailures = 5
+	// maxUnknownRecipientReplies is the number of consecutive "unknown recipient" replies after which an e-mail address
+	// is deleted.
+	maxUnknownRecipientReplies = 5
 )
 
 // News sends members notices about their groups, by e-mail or as browser notifications.
@@ -30,7 +31,7 @@ type News struct {
 	mail *Mail
 	// push is nil if browser notifications are disabled.
 	push       *pusher
-	links      messageBuilder
+	messages   messageBuilder
 	deliveries *deliveryLog
 }
 
@@ -66,7 +67,7 @@ func (n *News) Send(ctx context.Context) error {
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case !n.canSend(to.browser) || !n.deliveries.mayTry(to.id):
+		case !n.canSend(to.isBrowser) || !n.deliveries.mayTry(to.id):
 			continue
 		case to.confirmed:
 			sendErrs = errors.Join(sendErrs, n.sendNews(ctx, to, source))
@@ -80,7 +81,7 @@ func (n *News) Send(ctx context.Context) error {
 
 // sendConfirmation e-mails the link with which a person confirms a new address.
 func (n *News) sendConfirmation(ctx context.Context, to channel) error {
-	return n.deliver(ctx, to, n.links.confirmationMessage(to), func(tx accountdb.Conn, isSent bool) error {
+	return n.deliver(ctx, to, n.messages.confirmationMessage(to), func(tx accountdb.Conn, isSent bool) error {
 		// The column "asked" stores channel.confirmationSent.
 		return tx.Exec(`UPDATE way SET asked = ? WHERE id = ?`, isSent, to.id)
 	})
@@ -91,7 +92,7 @@ func (n *News) sendConfirmation(ctx context.Context, to channel) error {
 func (n *News) sendNews(ctx context.Context, to channel, source *noticeSource) error {
 	currentByKey, err := source.currentNotices(ctx, to.account)
 	if err != nil {
-		return err // syncNotices would delete the notices that could not be read
+		return err // do not continue with a partial list, because syncNotices would delete the missing notices
 	}
 	unsentKeys, err := n.syncNotices(ctx, to, currentByKey, source.now)
 	if err != nil {
@@ -103,19 +104,20 @@ func (n *News) sendNews(ctx context.Context, to channel, source *noticeSource) e
 	}
 
 	var notices []notice
-	isDue := source.now.Sub(time.Unix(to.lastMessage, 0)) >= minMessageInterval
+	isDue := source.now.Sub(time.Unix(to.lastMessageAt, 0)) >= minMessageInterval
 	for _, key := range unsentKeys {
-		if !currentByKey[key].suppressed {
-			notices = append(notices, currentByKey[key])
+		unsent := currentByKey[key]
+		if !unsent.suppressed { // a suppressed notice is marked as sent, but is left out of the message
+			notices = append(notices, unsent)
 		}
-		isDue = isDue || currentByKey[key].isUrgent(source.now)
+		isDue = isDue || unsent.isUrgent(source.now)
 	}
 	if !isDue {
 		return nil
 	}
 
-	// "told" is the time of sending, or 0 if unsent. It is stored for each notice ("tiding") and for the channel
-	// ("way").
+	// setSent stores the time of sending (column "told"; 0 means unsent) for each notice (table "tiding") and for the
+	// channel (table "way").
 	setSent := func(tx accountdb.Conn, isSent bool) error {
 		var sentAt int64
 		if isSent {
@@ -126,24 +128,25 @@ func (n *News) sendNews(ctx context.Context, to channel, source *noticeSource) e
 				return err
 			}
 		}
-		return tx.Exec(`UPDATE way SET told = ? WHERE id = ?`, max(sentAt, to.lastMessage), to.id)
+		return tx.Exec(`UPDATE way SET told = ? WHERE id = ?`, max(sentAt, to.lastMessageAt), to.id)
 	}
 
 	if len(notices) == 0 { // all are suppressed
 		return n.db.Write(ctx, func(tx accountdb.Conn) error { return setSent(tx, true) })
 	}
 
-	return n.deliver(ctx, to, n.links.newsMessage(to, sortAndDeduplicate(notices)), setSent)
+	content := n.messages.newsMessage(to, sortAndDeduplicate(notices))
+	return n.deliver(ctx, to, content, setSent)
 }
 
 // syncNotices makes the stored notices of a channel match the current ones, and returns the keys of the unsent notices.
 // For a new channel, it marks all notices except reminders as sent, so that the person gets no backlog.
 func (n *News) syncNotices(
-	ctx context.Context, to channel, current map[string]notice, now time.Time,
+	ctx context.Context, to channel, currentByKey map[string]notice, now time.Time,
 ) (unsentKeys []string, err error) {
 	err = n.db.Write(ctx, func(tx accountdb.Conn) error {
 		// The table "tiding" has a row for each notice and channel ("way"). "told" is when the notice was sent, or 0.
-		for key, notice := range current {
+		for key, notice := range currentByKey {
 			var sentAt int64
 			if !to.backlogSkipped && !notice.isReminder() {
 				sentAt = now.Unix()
@@ -155,24 +158,26 @@ func (n *News) syncNotices(
 			}
 		}
 
-		keys, err := tx.Query(`SELECT key FROM tiding WHERE way = ? AND told = 0`, to.id).Strings()
+		// Collect the unsent notices, and delete those that no longer apply.
+		storedUnsentKeys, err := tx.Query(`SELECT key FROM tiding WHERE way = ? AND told = 0`, to.id).Strings()
 		if err != nil {
 			return err
 		}
-		for _, key := range keys {
-			if _, isCurrent := current[key]; isCurrent {
+		for _, key := range storedUnsentKeys {
+			if _, isCurrent := currentByKey[key]; isCurrent {
 				unsentKeys = append(unsentKeys, key)
 			} else if err := tx.Exec(`DELETE FROM tiding WHERE way = ? AND key = ?`, to.id, key); err != nil {
 				return err
 			}
 		}
 
+		// Delete the notices that became obsolete ("until") more than a day ago.
 		err = tx.Exec(`DELETE FROM tiding WHERE way = ? AND until < ?`, to.id, now.Add(-reminderLead).Unix())
 		if err != nil {
 			return err
 		}
 
-		// "primed" stores channel.backlogSkipped.
+		// Record that the channel is no longer new ("primed").
 		return tx.Exec(`UPDATE way SET primed = 1 WHERE id = ? AND primed = 0`, to.id)
 	})
 
@@ -191,7 +196,7 @@ func (n *News) deliver(
 	}
 
 	send := n.mail.send
-	if to.browser {
+	if to.isBrowser {
 		send = n.push.send
 	}
 	result, err := send(ctx, to.address, content, func() error { return storeSent(true) })
@@ -211,8 +216,10 @@ func (n *News) deliver(
 		if err := n.db.Exec(ctx, `UPDATE way SET failures = failures + 1 WHERE id = ?`, to.id); err != nil {
 			return err
 		}
-		return errors.Join(storeSent(false), deleteChannels(ctx, n.db, `id = ? AND failures >= ?`, to.id, maxFailures))
-	default:
+		unmarkErr := storeSent(false)
+		deleteErr := deleteChannels(ctx, n.db, `id = ? AND failures >= ?`, to.id, maxUnknownRecipientReplies)
+		return errors.Join(unmarkErr, deleteErr)
+	default: // retryLater
 		return errors.Join(err, storeSent(false))
 	}
 }

@@ -31,8 +31,8 @@ type notice struct {
 	// pages are the URL paths that the notice links to. They are relative to the workspace until withFullPaths is
 	// called.
 	pages []string
-	// suppressed marks a notice that is stored as sent without being sent. It is set for people who have already voted
-	// or answered in secret. Omitting their notice instead would reveal in the database who has.
+	// suppressed marks a notice that is stored as sent but never delivered, because the person has already voted or
+	// answered in secret. If the notice were not stored at all, its absence would reveal who has taken part.
 	suppressed bool
 	// manual is set for a reminder that a facilitator triggered by hand. Such a reminder is sent at once.
 	manual bool
@@ -98,12 +98,12 @@ func (n notice) key() string {
 	return n.kind + " " + n.subjectID + " " + strconv.FormatInt(n.when.Unix(), 10)
 }
 
-// isUrgent reports whether a notice must be sent without waiting for minMessageInterval. That is the case for a
-// facilitator's manual reminder, and for most notices whose event is less than reminderLead away.
+// isUrgent reports whether a notice must be sent without waiting for minMessageInterval. A facilitator's manual
+// reminder is always urgent. Most other notices are urgent if their event is past, or at most reminderLead ahead.
 func (n notice) isUrgent(now time.Time) bool {
 	neverUrgent := []string{minutesReady, proposalAnswered, proposalDecided, adviceAnswered, questionnaireOpen}
-	isNear := n.when.Sub(now) <= reminderLead
-	return n.manual || (isNear && !slices.Contains(neverUrgent, n.kind))
+	isSoonOrPast := n.when.Sub(now) <= reminderLead
+	return n.manual || (isSoonOrPast && !slices.Contains(neverUrgent, n.kind))
 }
 
 // isProxyOrConfirmation reports whether the notice is about a proxy vote, or about the management's confirmation of a
@@ -120,17 +120,18 @@ func (n notice) isReminder() bool {
 	return slices.Contains([]string{meetingSoon, voteEndsSoon, agendaReady, taskDue}, n.kind)
 }
 
-// withFullPaths returns the notice with the workspace's path prefixed to its pages. It drops the pages if their ids
-// contain words, which could reveal the topic in an e-mail. The message then links to the start page.
+// withFullPaths returns the notice with the workspace's path prefixed to its pages. If the ids in the paths contain
+// words, an e-mail with these links could reveal the topic. The pages are then dropped, and the message links to the
+// start page.
 func (n notice) withFullPaths(workspace string) notice {
-	pages := n.pages
+	relativePages := n.pages
 	n.pages = nil
 	idParts := append(strings.Split(n.subjectID, ":"), workspace)
 	if idMayRevealTopic := slices.ContainsFunc(idParts, aggregate.MayTell); idMayRevealTopic {
 		return n
 	}
 
-	for _, page := range pages {
+	for _, page := range relativePages {
 		n.pages = append(n.pages, "/w/"+workspace+"/"+page)
 	}
 
@@ -140,26 +141,27 @@ func (n notice) withFullPaths(workspace string) notice {
 // proposalNotices returns notices about recent reactions to what a participant proposed or advised: answers, replies in
 // a discussion, and closed votes on the participant's proposals.
 func proposalNotices(initiative *apiv1.InitiativeView, participant string, now time.Time) (notices []notice) {
-	isProposerByItem := map[string]bool{}
+	isOwnProposalByItem := map[string]bool{}
 	for _, item := range initiative.GetItems() {
-		isProposerByItem[item.Id] = item.ProposedBy == participant
-		if isProposerByItem[item.Id] && item.AnsweredAt != nil {
+		isOwnProposalByItem[item.Id] = item.ProposedBy == participant
+		if isOwnProposalByItem[item.Id] && item.AnsweredAt != nil {
 			answeredAt := item.AnsweredAt.AsTime()
 			notices = append(notices, recentNotice(proposalAnswered, item.Id, answeredAt, groupPage(initiative)))
 		}
 		if repliedAt := lastReply(item, participant); !repliedAt.IsZero() {
-			notices = append(notices,
-				recentNotice(adviceAnswered, item.Id, repliedAt, meetingPageAt(initiative, repliedAt)))
+			page := meetingPageAt(initiative, repliedAt)
+			notices = append(notices, recentNotice(adviceAnswered, item.Id, repliedAt, page))
 		}
 	}
 
 	for _, vote := range initiative.GetDecisions() {
-		if isProposerByItem[vote.Item] && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+		if isOwnProposalByItem[vote.Item] && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
 			notices = append(notices, recentNotice(proposalDecided, vote.Id, vote.ClosedAt.AsTime(), decisionPage(vote.Id)))
 		}
 	}
 
-	return slices.DeleteFunc(notices, func(n notice) bool { return !now.Before(n.obsoleteAt) })
+	isObsolete := func(n notice) bool { return !now.Before(n.obsoleteAt) }
+	return slices.DeleteFunc(notices, isObsolete)
 }
 
 // lastReply returns when someone last replied to the participant's advice or proposal in the discussion of an agenda
@@ -195,10 +197,12 @@ func taskNotices(initiative *apiv1.InitiativeView, participant string, now time.
 			continue
 		}
 
-		if deadline := lastDay.AddDate(0, 0, 1); deadline.After(now) && deadline.Sub(now) <= taskReminderLead {
+		deadline := lastDay.AddDate(0, 0, 1) // the end of the last day
+		if deadline.After(now) && deadline.Sub(now) <= taskReminderLead {
+			taskID := initiative.GetInitiative().GetId() + ":t" + strconv.Itoa(int(task.Number))
 			notices = append(notices, notice{
-				kind: taskDue, subjectID: initiative.GetInitiative().GetId() + ":t" + strconv.Itoa(int(task.Number)),
-				when: lastDay, obsoleteAt: deadline, pages: []string{groupPage(initiative)},
+				kind: taskDue, subjectID: taskID, when: lastDay, obsoleteAt: deadline,
+				pages: []string{groupPage(initiative)},
 			})
 		}
 	}
@@ -219,7 +223,7 @@ func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []
 	for _, session := range initiative.GetSessions() {
 		startsAt := session.StartsAt.AsTime()
 		isInFuture := session.StartsAt != nil && startsAt.After(now)
-		add := func(kind string, morePages ...string) {
+		addNotice := func(kind string, morePages ...string) {
 			pages := append([]string{meetingPage(session.Id)}, morePages...)
 			notices = append(notices, upcomingNotice(kind, session.Id, startsAt, pages...))
 		}
@@ -227,21 +231,22 @@ func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []
 		switch {
 		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && isInFuture:
 			if len(session.MovedFrom) > 0 {
-				add(meetingMoved)
+				addNotice(meetingMoved)
 			} else if session.DateFound { // the meeting had no date until now
-				add(meetingDateSet)
+				addNotice(meetingDateSet)
 			}
 
 			if timeUntilStart := startsAt.Sub(now); timeUntilStart <= reminderLead {
-				add(meetingSoon)
+				addNotice(meetingSoon)
 			} else if timeUntilStart <= agendaLead {
-				add(agendaReady, lastMinutesPages...)
+				addNotice(agendaReady, lastMinutesPages...)
 			}
 		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && isInFuture:
-			add(meetingCalledOff)
+			addNotice(meetingCalledOff)
 		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED:
-			hasTime := !session.WholeDay && session.ClosedAt != nil // imported minutes have only a date
-			if closedAt := session.ClosedAt.AsTime(); hasTime && now.Sub(closedAt) < recentNewsLifetime {
+			hasClosingTime := !session.WholeDay && session.ClosedAt != nil // imported minutes have only a date
+			closedAt := session.ClosedAt.AsTime()
+			if hasClosingTime && now.Sub(closedAt) < recentNewsLifetime {
 				notices = append(notices, recentNotice(minutesReady, session.Id, closedAt, minutesPage(session.Id)))
 			}
 		}
@@ -255,16 +260,17 @@ func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []
 func deletionNotices(retention *apiv1.RetentionView, now time.Time) (notices []notice) {
 	for _, rule := range retention.GetRules() {
 		if begins := rule.BeginsAt.AsTime(); rule.BeginsAt != nil && begins.After(now) {
-			subjectID := "k" + strconv.Itoa(int(rule.Data)) // "k" and the kind of data
-			notices = append(notices, upcomingNotice(dataDeletionDue, subjectID, begins, "data"))
+			const page = "data"
+			dataKindID := "k" + strconv.Itoa(int(rule.Data)) // for example, "k2"
+			notices = append(notices, upcomingNotice(dataDeletionDue, dataKindID, begins, page))
 		}
 	}
 	return notices
 }
 
-// voteNotices returns reminders of the votes that end soon and in which the participant has not voted. ownBallots must
-// return the participant's ballots in a session. It is needed for secret votes, where the event log does not show who
-// has voted.
+// voteNotices returns reminders of the votes that end soon and in which the participant has not voted. For a secret
+// vote, the event log does not show who has voted, so voteNotices calls ownBallots to get the participant's ballots in
+// a session.
 func voteNotices(
 	initiative *apiv1.InitiativeView, participant string, now time.Time,
 	ownBallots func(session string) (*apiv1.GetOwnBallotsResponse, error),
@@ -272,7 +278,8 @@ func voteNotices(
 	for _, vote := range initiative.GetDecisions() {
 		ends := vote.ClosesAt.AsTime()
 		endsSoon := vote.ClosesAt != nil && ends.After(now) && ends.Sub(now) <= reminderLead
-		if vote.Phase != apiv1.DecisionPhase_DECISION_PHASE_OPEN || vote.Stopped || !endsSoon {
+		acceptsBallots := vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !vote.Stopped
+		if !acceptsBallots || !endsSoon {
 			continue
 		}
 
@@ -280,11 +287,12 @@ func voteNotices(
 		if slices.Contains(vote.Awaited, participant) { // Awaited lists those who have not voted yet
 			notices = append(notices, reminder)
 		}
-		if len(vote.Awaited) > 0 { // the vote is not secret
+		if len(vote.Awaited) > 0 { // a secret vote has no such list, so this vote needs no further check
 			continue
 		}
 
-		session := vote.Id[:max(0, strings.LastIndex(vote.Id, ":"))] // a vote's id begins with its session's id
+		lastColon := max(0, strings.LastIndex(vote.Id, ":"))
+		session := vote.Id[:lastColon] // a vote's id is "<session id>:<suffix>"
 		ballots, err := ownBallots(session)
 		if err != nil {
 			return nil, err
@@ -294,10 +302,12 @@ func voteNotices(
 		}
 
 		for _, ballot := range ballots.GetBallots() {
-			castOpenly := ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil
-			isOwnInVote := ballot.Decision == vote.Id && ballot.Participant == participant
-			if isOwnInVote && ballot.Open && !castOpenly {
-				// The person has voted if there is a receipt, or if they took their ballot paper in a blind vote.
+			isOwnBallot := ballot.Decision == vote.Id && ballot.Participant == participant
+			mayBeCast := ballot.Open
+			hasVisibleChoice := ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil
+			if isOwnBallot && mayBeCast && !hasVisibleChoice {
+				// Do not deliver the reminder if the person has voted in secret. They then have a receipt, or have
+				// taken their anonymous ballot paper.
 				reminder.suppressed = ballot.Receipt != "" || ballot.PaperTaken
 				notices = append(notices, reminder)
 			}
@@ -313,14 +323,15 @@ func voteNotices(
 func questionnaireNotices(questionnaires []*apiv1.AwaitedAnswers, now time.Time) (notices []notice) {
 	for _, awaited := range questionnaires {
 		opened, closes := awaited.OpenedAt.AsTime(), awaited.ClosesAt.AsTime()
-		requestedReminders := asTimes(awaited.RemindedAt)
-		noticeTimes := append([]time.Time{opened}, questionnaire.AllReminders(opened, closes, requestedReminders)...)
+		manualReminders := asTimes(awaited.RemindedAt)
+		reminders := questionnaire.AllReminders(opened, closes, manualReminders)
+		noticeTimes := append([]time.Time{opened}, reminders...)
 		for _, when := range noticeTimes {
 			if !when.After(now) {
 				notices = append(notices, notice{
 					kind: questionnaireOpen, subjectID: awaited.Questionnaire, when: when, obsoleteAt: closes,
 					pages: []string{"q/" + awaited.Questionnaire}, suppressed: awaited.Answered,
-					manual: slices.ContainsFunc(requestedReminders, when.Equal),
+					manual: slices.ContainsFunc(manualReminders, when.Equal),
 				})
 			}
 		}
@@ -349,11 +360,11 @@ func proxyNotices(initiative *apiv1.InitiativeView, participant string) (notices
 	return notices
 }
 
-// sortAndDeduplicate sorts notices by time, and keeps only the earliest notice about each meeting or vote. A vote may
-// keep one more notice, about a proxy or the management's confirmation.
+// sortAndDeduplicate sorts notices by time, and keeps only the earliest notice about each meeting or vote. Notices
+// about a proxy or about the management's confirmation are deduplicated separately, so a vote can keep two notices.
 func sortAndDeduplicate(notices []notice) (distinct []notice) {
-	byTime := func(a, b notice) int { return cmp.Or(a.when.Compare(b.when), cmp.Compare(b.kind, a.kind)) }
-	for _, next := range slices.SortedFunc(slices.Values(notices), byTime) {
+	byTimeThenKind := func(a, b notice) int { return cmp.Or(a.when.Compare(b.when), cmp.Compare(b.kind, a.kind)) }
+	for _, next := range slices.SortedFunc(slices.Values(notices), byTimeThenKind) {
 		isDuplicate := func(earlier notice) bool {
 			return earlier.subjectID == next.subjectID && earlier.isProxyOrConfirmation() == next.isProxyOrConfirmation()
 		}

@@ -41,7 +41,7 @@ func wantNotices(t *testing.T, notices []notice, want ...string) {
 // wantMessage checks the linked page and parts of the Italian text of a message, and returns the text.
 func wantMessage(t *testing.T, notices []notice, page string, parts ...string) string {
 	t.Helper()
-	got := messageBuilder{base: baseURL}.newsMessage(channel{id: "w", language: "it"}, notices)
+	got := messageBuilder{publicURL: baseURL}.newsMessage(channel{id: "w", language: "it"}, notices)
 	if got.page != page {
 		t.Errorf("page of the message = %s, want %s", got.page, page)
 	}

@@ -52,11 +52,14 @@ type Notifier struct {
 
 // Open returns a Notifier. It also creates the signing key for browser notifications if the key is missing.
 func Open(ctx context.Context, db *accountdb.DB, eraser *erasure.Eraser, o Options) (*Notifier, error) {
-	links := messageBuilder{base: o.PublicURL, keys: db.Keys}
+	messages := messageBuilder{publicURL: o.PublicURL, keys: db.Keys}
 	news := &News{
-		Wake: make(Signal, 1), db: db, eraser: eraser, mail: o.Mail, links: links, deliveries: newDeliveryLog(o.Interval),
+		Wake: make(Signal, 1), db: db, eraser: eraser, mail: o.Mail, messages: messages,
+		deliveries: newDeliveryLog(o.Interval),
 	}
-	surveys := &Surveys{Wake: make(Signal, 1), db: db, mail: o.Mail, links: links, deliveries: newDeliveryLog(o.Interval)}
+	surveys := &Surveys{
+		Wake: make(Signal, 1), db: db, mail: o.Mail, messages: messages, deliveries: newDeliveryLog(o.Interval),
+	}
 
 	if strings.HasPrefix(o.PublicURL, "https://") || o.Loopback { // browsers offer notifications only on https pages
 		var err error
@@ -88,17 +91,18 @@ func (n *Notifier) Endpoints() []bus.Endpoint {
 // followLink handles a confirm or unsubscribe link from an e-mail to a person or an organisation. It returns the
 // resulting state of the subscription, which is empty for an invalid token.
 func (n *Notifier) followLink(ctx context.Context, req *peoplev1.NewsLinkRequest) (*peoplev1.NewsLinkResponse, error) {
-	id, ok := n.News.links.parseToken(req.Token)
+	recipientID, ok := n.News.messages.parseToken(req.Token)
 	if !ok {
 		return &peoplev1.NewsLinkResponse{}, nil
 	}
 
-	resp, err := n.channels.followLink(ctx, id, req)
+	resp, err := n.channels.followLink(ctx, recipientID, req)
 	if err != nil || resp.Known { // the id belongs to a member's channel
 		return resp, err
 	}
 
-	subscribed, err := n.Surveys.followLink(ctx, id, req.Stop)
+	// The id may belong to an organisation, which needs no separate confirmation.
+	subscribed, err := n.Surveys.followLink(ctx, recipientID, req.Stop)
 	return &peoplev1.NewsLinkResponse{Known: subscribed, Confirmed: subscribed}, err
 }
 
@@ -108,7 +112,7 @@ func (n *Notifier) MailStatus() Deliveries {
 	return Deliveries{
 		Sent:           slices.MaxFunc([]time.Time{news.Sent, surveys.Sent}, time.Time.Compare),
 		Failed:         slices.MaxFunc([]time.Time{news.Failed, surveys.Failed}, time.Time.Compare),
-		RejectionCodes: max(news.RejectionCodes, surveys.RejectionCodes),
+		RejectionCodes: max(news.RejectionCodes, surveys.RejectionCodes), // any non-empty string will do
 	}
 }
 

@@ -26,9 +26,9 @@ import (
 const (
 	// authSecretBytes is the length of a browser's authentication secret.
 	authSecretBytes = 16
-	// pushTTL is how long, in seconds, a push service keeps a message for an offline browser. After a day, urgent
-	// notices are obsolete.
-	pushTTL = 24 * 60 * 60
+	// pushTTLSeconds is how long a push service keeps a message for an offline browser. After a day, urgent notices are
+	// obsolete.
+	pushTTLSeconds = 24 * 60 * 60
 	// pushRecordSize is the size to which every message is padded. The standard allows 4,096 bytes, but Firefox on
 	// Android is reported to refuse that much.
 	pushRecordSize = 2048
@@ -46,29 +46,30 @@ type pusher struct {
 func openPusher(ctx context.Context, db *accountdb.DB, o Options) (*pusher, error) {
 	client := outside.NewClient(o.Loopback, decider.Refuse("account/browser-malformed"))
 	p := &pusher{contact: o.PublicURL, client: outside.WithProxy(client, o.Proxy)}
-	if !strings.HasPrefix(p.contact, "https:") {
+	if !strings.HasPrefix(p.contact, "https:") { // the contact must be an https URL
 		p.contact = "https://localhost"
 	}
 
+	const noOwner = "" // the key belongs to the installation, not to an account
 	return p, db.Write(ctx, func(tx accountdb.Conn) error {
-		var sealed []byte
-		found, err := tx.Query(`SELECT public, private FROM push_key`).Find(&p.publicKey, &sealed)
+		var encryptedKey []byte
+		found, err := tx.Query(`SELECT public, private FROM push_key`).Find(&p.publicKey, &encryptedKey)
 		if err != nil {
 			return err
 		}
 		if found {
-			p.privateKey, err = db.Decrypt("", accountdb.FieldPushKey, sealed)
+			p.privateKey, err = db.Decrypt(noOwner, accountdb.FieldPushKey, encryptedKey)
 			return err
 		}
 
 		if p.privateKey, p.publicKey, err = webpush.GenerateVAPIDKeys(); err != nil {
 			return fmt.Errorf("create push key: %w", err)
 		}
-		if sealed, err = db.Encrypt("", accountdb.FieldPushKey, p.privateKey); err != nil {
+		if encryptedKey, err = db.Encrypt(noOwner, accountdb.FieldPushKey, p.privateKey); err != nil {
 			return err
 		}
 
-		return tx.Exec(`INSERT INTO push_key (only, public, private) VALUES (1, ?, ?)`, p.publicKey, sealed)
+		return tx.Exec(`INSERT INTO push_key (only, public, private) VALUES (1, ?, ?)`, p.publicKey, encryptedKey)
 	})
 }
 
@@ -82,7 +83,7 @@ type subscription struct {
 // encodeSubscription validates a browser's push subscription and encodes it as JSON. It fails with
 // account/browser-malformed if the endpoint is malformed or in a private network, or if the keys are invalid.
 func encodeSubscription(browser *apiv1.PushBrowser, loopback bool) (string, error) {
-	isMalformed, isInternal := outside.Check(browser.Endpoint, loopback)
+	isMalformed, isPrivateAddress := outside.Check(browser.Endpoint, loopback)
 	secret, secretErr := base64.RawURLEncoding.DecodeString(strings.TrimRight(browser.Auth, "="))
 	publicKey, keyErr := base64.RawURLEncoding.DecodeString(strings.TrimRight(browser.P256Dh, "="))
 	if keyErr == nil {
@@ -91,15 +92,15 @@ func encodeSubscription(browser *apiv1.PushBrowser, loopback bool) (string, erro
 
 	hasValidKeys := keyErr == nil && secretErr == nil && len(secret) == authSecretBytes
 	hasValidWorker := browser.Worker == "" || valid.UUID(browser.Worker)
-	if isMalformed || isInternal || !hasValidKeys || !hasValidWorker {
+	if isMalformed || isPrivateAddress || !hasValidKeys || !hasValidWorker {
 		return "", decider.Refuse("account/browser-malformed")
 	}
 
 	keys := webpush.Keys{Auth: browser.Auth, P256dh: browser.P256Dh}
-	text, err := json.Marshal(subscription{
+	encoded, err := json.Marshal(subscription{
 		Subscription: webpush.Subscription{Endpoint: browser.Endpoint, Keys: keys}, Worker: browser.Worker,
 	})
-	return string(text), err
+	return string(encoded), err
 }
 
 // decodeSubscription parses a result of encodeSubscription. ok is false for any other text, such as an e-mail address.
@@ -115,9 +116,9 @@ func sameBrowser(first, second string) bool {
 	return okA && okB && a.Endpoint == b.Endpoint
 }
 
-// renewSubscription updates the channel of a browser that has renewed its push subscription. It finds the channel by
-// its old endpoint or its service worker's id. If no channel matches, it does nothing, because the person may have
-// unsubscribed.
+// renewSubscription stores a browser's new push subscription in its existing notification channel (table "way"). It
+// finds the channel by the old endpoint or by the service worker's id. If no channel matches, it does nothing, because
+// the person may have unsubscribed.
 func renewSubscription(
 	tx accountdb.Conn, channels []channel, oldEndpointOrWorker string, encryptedAddress []byte,
 ) error {
@@ -145,28 +146,31 @@ func (c markingClient) Do(r *http.Request) (*http.Response, error) {
 }
 
 // send sends a push notification to an encoded subscription. It calls markSent just before the HTTP request.
-func (p *pusher) send(ctx context.Context, address string, m message, markSent func() error) (outcome, error) {
+func (p *pusher) send(ctx context.Context, address string, content message, markSent func() error) (outcome, error) {
 	to, ok := decodeSubscription(address)
 	if !ok {
 		return channelGone, nil
 	}
-	payload, err := json.Marshal(map[string]string{"title": m.title, "body": m.lockScreenText, "page": m.page})
+	fields := map[string]string{"title": content.title, "body": content.lockScreenText, "page": content.page}
+	payload, err := json.Marshal(fields)
 	if err != nil {
 		return retryLater, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, outside.Within)
+	const timeout, maxResponseBytes = outside.Within, outside.AnswerMost
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	resp, err := webpush.SendNotificationWithContext(ctx, payload, &to.Subscription, &webpush.Options{
-		HTTPClient: markingClient{p.client, markSent}, Subscriber: p.contact, TTL: pushTTL, RecordSize: pushRecordSize,
+		HTTPClient: markingClient{client: p.client, markSent: markSent},
+		Subscriber: p.contact, TTL: pushTTLSeconds, RecordSize: pushRecordSize,
 		Urgency: webpush.UrgencyNormal, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,
 	})
 	if err != nil {
 		return classifyPushError(err)
 	}
 
-	_, _ = io.CopyN(io.Discard, resp.Body, outside.AnswerMost) // drain the body, so that the connection can be reused
+	_, _ = io.CopyN(io.Discard, resp.Body, maxResponseBytes) // drain the body, so that the connection can be reused
 	_ = resp.Body.Close()
 
 	status := resp.StatusCode
@@ -185,13 +189,13 @@ func (p *pusher) send(ctx context.Context, address string, m message, markSent f
 // contains the browser's endpoint, which must not be logged.
 func classifyPushError(err error) (outcome, error) {
 	netErr, isNetErr := errors.AsType[*net.OpError](err)
-	isAddressRefused := decider.CodeOf(err) != ""
+	isAddressRefused := decider.CodeOf(err) != "" // our HTTP client refuses private addresses with an error code
 	switch {
 	case isNetErr && netErr.Op == "proxyconnect": // safe to wrap, because it names only the proxy
 		return retryLater, fmt.Errorf("people: failed to connect to a push service: %w", netErr)
-	case isNetErr && netErr.Op == "dial", isAddressRefused:
+	case isAddressRefused, isNetErr && netErr.Op == "dial":
 		return retryLater, errors.New("people: failed to connect to a push service")
-	default:
+	default: // the request may have arrived
 		return sentOrUnknown, errors.New("people: no response from a push service")
 	}
 }

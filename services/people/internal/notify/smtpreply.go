@@ -22,9 +22,9 @@ var smtpReplyPattern = regexp.MustCompile(`: ([45]\d\d)(?:[ -]"?(\d\.\d{1,3}\.\d
 // badRecipientCodes lists the enhanced codes for an address that does not exist or accepts no mail.
 var badRecipientCodes = []string{"5.1.1", "5.1.2", "5.1.3", "5.1.4", "5.1.5", "5.1.6", "5.1.10"}
 
-// classifyMailError maps the result of sending an e-mail to an outcome, and to an error that is safe to log. textSent
+// classifyMailError maps the result of sending an e-mail to an outcome, and to an error that is safe to log. bodySent
 // is set if the whole body was sent.
-func classifyMailError(err error, textSent bool) (outcome, error) {
+func classifyMailError(err error, bodySent bool) (outcome, error) {
 	if err == nil {
 		return sentOrUnknown, nil
 	}
@@ -41,18 +41,18 @@ func classifyMailError(err error, textSent bool) (outcome, error) {
 	}
 
 	codes := strings.TrimSpace(strconv.Itoa(code) + " " + enhancedCode)
-	refusal := rejectionError{server: "the mail server", codes: codes, permanent: code >= 500}
-	// A plain 550 does not prove that the address is bad, because Exim also sends it when it refuses to relay.
-	isBadRecipient := failedStep != gomail.ErrSMTPMailFrom && refusal.permanent &&
-		slices.Contains(badRecipientCodes, enhancedCode)
+	rejection := rejectionError{server: "the mail server", codes: codes, permanent: code >= 500}
+	isSenderRejected := failedStep == gomail.ErrSMTPMailFrom
+	// Require an enhanced code, because the Exim server also sends a plain 550 when it refuses to relay.
+	isBadRecipient := !isSenderRejected && rejection.permanent && slices.Contains(badRecipientCodes, enhancedCode)
 	switch {
-	case textSent && failedStep == gomail.ErrSMTPReset: // the server had accepted the message
+	case bodySent && failedStep == gomail.ErrSMTPReset: // the message was accepted; only the final RSET failed
 		return sentOrUnknown, nil
-	case textSent && code == 0: // no reply: the server may have accepted the message
-		return sentOrUnknown, refusal
+	case bodySent && code == 0: // no reply: the server may have accepted the message
+		return sentOrUnknown, rejection
 	case isBadRecipient:
-		return recipientUnknown, refusal
+		return recipientUnknown, rejection
 	default:
-		return retryLater, refusal
+		return retryLater, rejection
 	}
 }

@@ -28,8 +28,8 @@ func newNoticeSource(db *accountdb.DB, eraser *erasure.Eraser) *noticeSource {
 	}
 }
 
-// currentNotices returns all notices that apply to an account now, sent or not. The map keys are their keys in the
-// database.
+// currentNotices returns all notices that apply to an account now, whether or not they were sent. The map is keyed by
+// each notice's key in the database.
 func (s *noticeSource) currentNotices(ctx context.Context, account string) (map[string]notice, error) {
 	memberships, err := s.db.Read(ctx).ActiveMemberships(account)
 	if err != nil {
@@ -39,21 +39,21 @@ func (s *noticeSource) currentNotices(ctx context.Context, account string) (map[
 	if err != nil {
 		return nil, err
 	}
-	erasures, err := s.eraser.DueForInactivity(ctx, account)
+	erasureDueByID, err := s.eraser.DueForInactivity(ctx, account)
 	if err != nil {
 		return nil, err
 	}
 
 	noticesByKey := map[string]notice{}
-	for id, due := range erasures {
+	for erasureID, due := range erasureDueByID {
 		if due.After(s.now) {
-			n := upcomingNotice(accountDeletionDue, id, due)
+			n := upcomingNotice(accountDeletionDue, erasureID, due)
 			noticesByKey[n.key()] = n
 		}
 	}
 
 	for _, member := range slices.Concat(memberships, formerMemberships) {
-		if member.Initiative == "" || member.Participant == "" {
+		if member.Initiative == "" || member.Participant == "" { // only participants of an initiative get notices
 			continue
 		}
 
@@ -90,7 +90,7 @@ func (s *noticeSource) participantNotices(ctx context.Context, member *apiv1.Mem
 		}
 		s.initiatives[initiativeKey] = initiative
 	}
-	if member.Grant == apiv1.Grant_GRANT_UNSPECIFIED { // a former member is only told that the membership ended
+	if member.Grant == apiv1.Grant_GRANT_UNSPECIFIED { // a former member: tell them only that the membership ended
 		return membershipNotices(initiative, member.Participant, s.now), nil
 	}
 
@@ -103,7 +103,7 @@ func (s *noticeSource) participantNotices(ctx context.Context, member *apiv1.Mem
 		return nil, err
 	}
 
-	awaited, err := callViews(ctx, s.db, query.AwaitedAnswers, &apiv1.AwaitedAnswersRequest{
+	awaitedAnswers, err := callViews(ctx, s.db, query.AwaitedAnswers, &apiv1.AwaitedAnswersRequest{
 		Workspace: member.Workspace, Initiative: member.Initiative, Participant: member.Participant,
 	})
 	if err != nil {
@@ -113,7 +113,7 @@ func (s *noticeSource) participantNotices(ctx context.Context, member *apiv1.Mem
 	return slices.Concat(
 		deletionNotices(s.retentions[member.Workspace], s.now),
 		meetingNotices(initiative, s.now),
-		questionnaireNotices(awaited.Questionnaires, s.now),
+		questionnaireNotices(awaitedAnswers.Questionnaires, s.now),
 		voteReminders,
 		proxyNotices(initiative, member.Participant),
 		proposalNotices(initiative, member.Participant, s.now),

@@ -38,7 +38,7 @@ type Surveys struct {
 
 	db         *accountdb.DB
 	mail       *Mail // nil if e-mail is disabled
-	links      messageBuilder
+	messages   messageBuilder
 	deliveries *deliveryLog
 }
 
@@ -65,14 +65,15 @@ func (s *Surveys) readOrganisations(ctx context.Context, where string, args ...a
 		FROM organisation WHERE `+where+` ORDER BY workspace, questionnaire, id`, args...)
 
 	return sqlq.Values(query, func(row *sql.Rows, o *organisation) error {
-		var address, code []byte
-		err := row.Scan(&o.id, &o.workspace, &o.questionnaire, &o.respondent, &address, &code, &o.language,
-			&o.sentCount, &o.sentAt, &o.addressUnknown)
-		if err == nil && address != nil {
-			o.address, err = s.db.Decrypt(o.questionnaire, accountdb.FieldOrganisationAddress+o.respondent, address)
+		var encryptedAddress, encryptedCode []byte
+		err := row.Scan(&o.id, &o.workspace, &o.questionnaire, &o.respondent, &encryptedAddress, &encryptedCode,
+			&o.language, &o.sentCount, &o.sentAt, &o.addressUnknown)
+		if err == nil && encryptedAddress != nil {
+			field := accountdb.FieldOrganisationAddress + o.respondent
+			o.address, err = s.db.Decrypt(o.questionnaire, field, encryptedAddress)
 		}
 		if err == nil {
-			o.code, err = s.db.Decrypt(o.questionnaire, accountdb.FieldOrganisationCode+o.respondent, code)
+			o.code, err = s.db.Decrypt(o.questionnaire, accountdb.FieldOrganisationCode+o.respondent, encryptedCode)
 		}
 		return err
 	})
@@ -91,7 +92,7 @@ func (s *Surveys) invite(
 		if err := s.storeAddresses(ctx, req); err != nil {
 			return nil, err
 		}
-		s.Wake.send()
+		s.Wake.send() // run the sending job now
 	}
 
 	resp := &peoplev1.InviteOrganisationsResponse{Mail: s.mail != nil}
@@ -136,7 +137,8 @@ func (s *Surveys) storeAddresses(ctx context.Context, req *peoplev1.InviteOrgani
 func (s *Surveys) storeAddress(
 	tx accountdb.Conn, req *peoplev1.InviteOrganisationsRequest, entry *peoplev1.OrganisationAddress,
 ) error {
-	if !isMailAddress(entry.Address) || entry.Code == "" || !questionnaire.IsOutside(entry.Respondent) {
+	isOutsideGroup := questionnaire.IsOutside(entry.Respondent)
+	if !isMailAddress(entry.Address) || entry.Code == "" || !isOutsideGroup {
 		return decider.Refuse("account/mail-malformed")
 	}
 
@@ -185,7 +187,7 @@ func (s *Surveys) Send(ctx context.Context) error {
 	for _, o := range organisations {
 		id := surveyID{o.workspace, o.questionnaire}
 		bySurvey[id] = append(bySurvey[id], o)
-		channels = append(channels, channel{id: o.id})
+		channels = append(channels, channel{id: o.id}) // the delivery log tracks an organisation as a channel
 	}
 	s.deliveries.retainFailures(channels)
 
@@ -200,7 +202,7 @@ func (s *Surveys) Send(ctx context.Context) error {
 }
 
 // sendSurvey sends the due invitations and reminders to organisations, which must all belong to one questionnaire. If
-// the questionnaire was cancelled or closed long ago, it deletes their addresses instead.
+// the questionnaire was cancelled, or closed more than addressRetention ago, it deletes their addresses instead.
 func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, now time.Time) error {
 	req := &apiv1.ListQuestionnairesRequest{
 		Workspace: organisations[0].workspace, Questionnaire: organisations[0].questionnaire,
@@ -225,17 +227,20 @@ func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, 
 	}
 
 	due := dueMessages(survey, now)
-	recipients := map[string]*apiv1.RecipientView{}
+	recipientsByID := map[string]*apiv1.RecipientView{}
 	for _, recipient := range survey.Recipients {
-		recipients[recipient.Respondent] = recipient
+		recipientsByID[recipient.Respondent] = recipient
 	}
 
 	var sendErrs error
 	for _, to := range organisations {
-		recipient := recipients[to.respondent]
+		recipient := recipientsByID[to.respondent]
 		canAnswer := recipient.GetHasCode() && !recipient.Answered
-		if canAnswer && to.needsMessage(due, now) && s.deliveries.mayTry(to.id) && ctx.Err() == nil {
-			content := s.links.surveyMessage(to, recipient, survey)
+		if !canAnswer || !to.needsMessage(due, now) {
+			continue
+		}
+		if s.deliveries.mayTry(to.id) && ctx.Err() == nil {
+			content := s.messages.surveyMessage(to, recipient, survey)
 			sendErrs = errors.Join(sendErrs, s.deliver(ctx, to, content, due.count, now))
 		}
 	}
@@ -256,18 +261,19 @@ type messagesDue struct {
 
 // dueMessages returns which e-mails of a questionnaire have become due by now.
 func dueMessages(survey *apiv1.QuestionnaireView, now time.Time) messagesDue {
-	opened, closes, requested := survey.OpenedAt.AsTime(), survey.ClosesAt.AsTime(), asTimes(survey.RemindedAt)
+	opened, closes := survey.OpenedAt.AsTime(), survey.ClosesAt.AsTime()
+	manualReminders := asTimes(survey.RemindedAt)
 	isShort := closes.Sub(opened) <= questionnaire.ReminderInterval
 
 	due := messagesDue{count: 1} // the invitation
-	for _, reminder := range questionnaire.AllReminders(opened, closes, requested) {
+	for _, reminder := range questionnaire.AllReminders(opened, closes, manualReminders) {
 		if reminder.After(now) {
 			break
 		}
 		due.count++
 		due.lastReminder = reminder
 		// A reminder is urgent if it is the only one of a short questionnaire, or if a facilitator requested it.
-		if isShort || slices.ContainsFunc(requested, reminder.Equal) {
+		if isShort || slices.ContainsFunc(manualReminders, reminder.Equal) {
 			due.lastUrgentReminder = reminder
 		}
 	}
@@ -285,17 +291,21 @@ func (o organisation) needsMessage(due messagesDue, now time.Time) bool {
 	}
 
 	// An ordinary reminder waits until minReminderInterval after the previous e-mail.
-	return o.sentAt < due.lastReminder.Unix() && now.Sub(time.Unix(o.sentAt, 0)) >= minReminderInterval
+	hasUnsentReminder := o.sentAt < due.lastReminder.Unix()
+	return hasUnsentReminder && now.Sub(time.Unix(o.sentAt, 0)) >= minReminderInterval
 }
 
-// deliver sends one e-mail to an organisation. That e-mail stands for all dueCount e-mails that have become due so far.
-func (s *Surveys) deliver(ctx context.Context, to organisation, m message, dueCount int, now time.Time) error {
+// deliver sends an invitation or a reminder to an organisation, and stores the result. dueCount is the number of
+// e-mails that have become due so far. They all count as sent, so that missed reminders are not sent later.
+func (s *Surveys) deliver(ctx context.Context, to organisation, content message, dueCount int, now time.Time) error {
 	storeState := func(sent int, sentAt int64, addressUnknown bool) error {
 		return s.db.Exec(context.WithoutCancel(ctx),
 			`UPDATE organisation SET sent = ?, sent_at = ?, wrong = ? WHERE id = ?`, sent, sentAt, addressUnknown, to.id)
 	}
+	markSent := func() error { return storeState(dueCount, now.Unix(), false) }
+	restoreState := func(addressUnknown bool) error { return storeState(to.sentCount, to.sentAt, addressUnknown) }
 
-	result, err := s.mail.send(ctx, to.address, m, func() error { return storeState(dueCount, now.Unix(), false) })
+	result, err := s.mail.send(ctx, to.address, content, markSent)
 	s.deliveries.record(channel{id: to.id}, result, err)
 
 	switch result {
@@ -308,8 +318,8 @@ func (s *Surveys) deliver(ctx context.Context, to organisation, m message, dueCo
 	case recipientUnknown:
 		s.db.Log.Warn("people: the mail server rejected the recipient of a questionnaire invitation",
 			"questionnaire", to.questionnaire)
-		return storeState(to.sentCount, to.sentAt, true)
-	default:
-		return errors.Join(err, storeState(to.sentCount, to.sentAt, false))
+		return restoreState(true)
+	default: // retryLater
+		return errors.Join(err, restoreState(false))
 	}
 }
