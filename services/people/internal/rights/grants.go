@@ -26,17 +26,17 @@ type grants struct {
 // blocked people, so that an administrator can unblock them. The response's Returning field lists the pending account
 // recovery requests.
 func (g grants) list(ctx context.Context, req *apiv1.ListGrantsRequest) (*apiv1.ListGrantsResponse, error) {
-	// Each account is listed with its highest permission (the column "may"): in the initiative, in the workspace, or as
-	// administrator of the whole installation.
+	// Each account is listed with its highest permission (the column "may") in the initiative or the workspace.
+	// "administers" is 1 for the installation's administrator, who thus gets GRANT_ADMINISTER.
 	query := g.db.Read(ctx).Query(`
 		SELECT id, name, coalesce(max(participant), ''), max(coalesce(max(may), 0), administers * ?)
 		FROM account LEFT JOIN membership ON account = id AND workspace = ? AND initiative IN ('', ?)
 		WHERE administers OR workspace IS NOT NULL GROUP BY id ORDER BY id`,
 		apiv1.Grant_GRANT_ADMINISTER, req.Workspace, req.Initiative)
 	people, err := sqlq.Messages(query, func(row *sql.Rows, person *apiv1.GrantLine) error {
-		var name []byte
-		err := row.Scan(&person.Account, &name, &person.Participant, &person.Grant)
-		person.Name = g.db.DecryptName(person.Account, name)
+		var encryptedName []byte
+		err := row.Scan(&person.Account, &encryptedName, &person.Participant, &person.Grant)
+		person.Name = g.db.DecryptName(person.Account, encryptedName)
 		return err
 	})
 	if err != nil {
@@ -44,18 +44,20 @@ func (g grants) list(ctx context.Context, req *apiv1.ListGrantsRequest) (*apiv1.
 	}
 
 	resp := &apiv1.ListGrantsResponse{Grants: people}
-	requests, err := g.recovery.ListRequests(ctx,
+	recoveries, err := g.recovery.ListRequests(ctx,
 		&peoplev1.ReturnsRequest{Workspace: req.Workspace, Initiative: req.Initiative})
-	for _, r := range requests.GetReturns() {
-		resp.Returning = append(resp.Returning, &apiv1.Returning{ReturnId: r.Id, Name: r.Name, At: r.At})
+	for _, request := range recoveries.GetReturns() {
+		recovery := &apiv1.Returning{ReturnId: request.Id, Name: request.Name, At: request.At}
+		resp.Returning = append(resp.Returning, recovery)
 	}
 
 	return resp, err
 }
 
-// set changes a person's permission in an initiative, or in the whole workspace if the request names no initiative. If
-// the person has a higher workspace-wide permission, set lowers that too. Because this affects other initiatives, the
-// caller must have at least that workspace-wide permission.
+// set changes a person's permission in an initiative, or in the whole workspace if the request names no initiative.
+//
+// If the person has a higher workspace-wide permission, set lowers that permission too. This affects other initiatives,
+// so the caller's own workspace-wide permission must be at least as high as the person's.
 //
 // It fails with account/person-unknown, account/last-administrator, or account/grant-beyond-own if a permission exceeds
 // the caller's.
@@ -107,7 +109,7 @@ func setGrant(tx *accountdb.Tx, req *peoplev1.SetGrantRequest) error {
 	}
 
 	// Blocking a person also deletes the expiry dates of their permissions.
-	if change.Grant == apiv1.Grant_GRANT_UNSPECIFIED {
+	if isBlock := change.Grant == apiv1.Grant_GRANT_UNSPECIFIED; isBlock {
 		err := tx.Exec(`DELETE FROM right_term WHERE account = ? AND workspace = ? AND initiative IN ('', ?)`,
 			change.Account, change.Workspace, change.Initiative)
 		if err != nil {

@@ -45,23 +45,23 @@ func EndExpired(ctx context.Context, db *accountdb.DB) error {
 // expiredMemberships returns the workspace-wide memberships that have expired by now (Unix seconds) and must be
 // revoked.
 func expiredMemberships(conn accountdb.Conn, now int64) (expired []accountdb.Membership, err error) {
-	// Read all permissions ("may") of each workspace in which one has expired, because grantsToRevoke must know the
-	// other administrators. The table right_term holds the expiry dates.
+	// Find the workspaces that have an expired permission (table "right_term"). Read all of their permissions ("may"),
+	// not only the expired ones, because grantsToRevoke must not remove the last administrator.
 	query := conn.Query(`SELECT workspace, account, may, coalesce(ends, 0), coalesce(used, '')
 		FROM membership LEFT JOIN right_term USING (account, workspace, initiative)
 		WHERE initiative = '' AND may > 0
 			AND workspace IN (SELECT workspace FROM right_term WHERE ends > 0 AND ends <= ?)`, now)
 
-	byWorkspace := map[string][]expiringGrant{}
+	grantsByWorkspace := map[string][]expiringGrant{}
 	err = query.Each(func(row *sql.Rows) error {
 		var workspace string
 		var g expiringGrant
 		err := row.Scan(&workspace, &g.account, &g.grant, &g.expiresAt, &g.lastUse)
-		byWorkspace[workspace] = append(byWorkspace[workspace], g)
+		grantsByWorkspace[workspace] = append(grantsByWorkspace[workspace], g)
 		return err
 	})
 
-	for workspace, grants := range byWorkspace {
+	for workspace, grants := range grantsByWorkspace {
 		for _, g := range grantsToRevoke(grants, now) {
 			expired = append(expired, accountdb.Membership{Account: g.account, Workspace: workspace})
 		}
@@ -70,9 +70,9 @@ func expiredMemberships(conn accountdb.Conn, now int64) (expired []accountdb.Mem
 	return expired, err
 }
 
-// grantsToRevoke returns the permissions of one workspace that have expired by now. If that would leave the workspace
-// without an administrator, it spares the administrator whose permission expired last. A tie goes to the one who used
-// the permission most recently.
+// grantsToRevoke returns the permissions of one workspace that have expired by now. If all administrators' permissions
+// have expired, it omits the permission that expired last, so that the workspace keeps an administrator. In a tie, it
+// omits the permission that was used most recently.
 func grantsToRevoke(grants []expiringGrant, now int64) (expired []expiringGrant) {
 	hasExpired := func(g expiringGrant) bool { return g.expiresAt > 0 && g.expiresAt <= now }
 

@@ -55,7 +55,8 @@ func (r rights) list(ctx context.Context, req *apiv1.ListRightsRequest) (*apiv1.
 	}
 
 	// The subquery "held" lists the installation's administrators, and then the members whose permission level ("may")
-	// is high enough. The table right_term adds the expiry and the last use.
+	// is high enough: any level for the whole workspace (initiative ''), and at least facilitator for an initiative.
+	// The table right_term adds the expiry and the last use.
 	query := r.db.Read(ctx).Query(`SELECT id, name, held.initiative, held.may, administers, ends, coalesce(used, '') FROM (
 			SELECT id AS account, '' AS initiative, ?2 AS may FROM account WHERE administers
 			UNION ALL
@@ -65,24 +66,28 @@ func (r rights) list(ctx context.Context, req *apiv1.ListRightsRequest) (*apiv1.
 		LEFT JOIN right_term AS t ON t.account = id AND t.workspace = ?1 AND t.initiative = held.initiative
 		ORDER BY held.initiative, held.may DESC, id`,
 		req.Workspace, apiv1.Grant_GRANT_ADMINISTER, apiv1.Grant_GRANT_FACILITATE)
-	views, err := sqlq.Messages(query, func(row *sql.Rows, v *apiv1.RightView) error {
-		var name []byte
-		err := row.Scan(&v.Account, &name, &v.Initiative, &v.Grant, &v.Everywhere, sqlq.Time(&v.EndsAt), &v.UsedOn)
-		v.Name = r.db.DecryptName(v.Account, name)
+	views, err := sqlq.Messages(query, func(row *sql.Rows, view *apiv1.RightView) error {
+		var encryptedName []byte
+		err := row.Scan(&view.Account, &encryptedName, &view.Initiative, &view.Grant, &view.Everywhere,
+			sqlq.Time(&view.EndsAt), &view.UsedOn)
+		view.Name = r.db.DecryptName(view.Account, encryptedName)
 		return err
 	})
 
 	return &apiv1.ListRightsResponse{Rights: views}, err
 }
 
-// withdraw revokes a workspace-wide or facilitator permission at once. It is idempotent. Unlike a block, it lets the
-// person accept a new invitation later. It fails with account/last-administrator.
+// withdraw revokes a workspace-wide or facilitator permission at once. It is idempotent. The person is not blocked, and
+// may accept a new invitation later. It fails with account/last-administrator.
 func (r rights) withdraw(ctx context.Context, req *apiv1.WithdrawRightRequest) (*apiv1.ListRightsResponse, error) {
 	err := r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		member, err := changeableMembership(tx, req.Account, req.Workspace, req.Initiative)
-		isParticipantOnly := req.Initiative != "" && member.Grant < apiv1.Grant_GRANT_FACILITATE
-		if err != nil || !member.Exists || member.Blocked() || isParticipantOnly {
+		if err != nil {
 			return err
+		}
+		isOrdinaryGroupMember := req.Initiative != "" && member.Grant < apiv1.Grant_GRANT_FACILITATE
+		if !member.Exists || member.Blocked() || isOrdinaryGroupMember {
+			return nil // nothing to revoke
 		}
 		if req.Initiative == "" {
 			if err := requireAnotherAdministrator(tx, member); err != nil {
@@ -107,8 +112,8 @@ func (r rights) withdraw(ctx context.Context, req *apiv1.WithdrawRightRequest) (
 // renew sets a new expiry for a workspace-wide permission. It fails with account/last-day if the expiry is missing or
 // invalid, and with account/person-unknown or account/last-administrator.
 func (r rights) renew(ctx context.Context, req *apiv1.RenewRightRequest) (*apiv1.ListRightsResponse, error) {
-	ends, err := valid.GrantExpiry(req.EndsAt, r.db.Now())
-	if err != nil || ends == 0 {
+	expiresAt, err := valid.GrantExpiry(req.EndsAt, r.db.Now())
+	if err != nil || expiresAt == 0 {
 		return nil, decider.Refuse("account/last-day")
 	}
 
@@ -121,7 +126,7 @@ func (r rights) renew(ctx context.Context, req *apiv1.RenewRightRequest) (*apiv1
 			return decider.Refuse("account/person-unknown")
 		}
 
-		if err := tx.SetGrantExpiry(member, ends); err != nil {
+		if err := tx.SetGrantExpiry(member, expiresAt); err != nil {
 			return err
 		}
 
@@ -134,9 +139,9 @@ func (r rights) renew(ctx context.Context, req *apiv1.RenewRightRequest) (*apiv1
 	return r.list(ctx, &apiv1.ListRightsRequest{Workspace: req.Workspace})
 }
 
-// recordUse stores today as the last day on which a person used a permission. It stores nothing unless the person is
-// the installation's administrator or has a permission there ("may" > 0). The date is deleted together with the
-// permission or the account.
+// recordUse stores today as the last day on which a person used a permission (table "right_term"). The person must be
+// the installation's administrator, or have a permission ("may" > 0) in the request's workspace and initiative;
+// otherwise nothing is stored. The date is deleted together with the permission or the account.
 func (r rights) recordUse(ctx context.Context, req *peoplev1.RightUsedRequest) (*peoplev1.RightUsedResponse, error) {
 	return &peoplev1.RightUsedResponse{}, r.db.Exec(ctx, `
 		INSERT INTO right_term (account, workspace, initiative, ends, used)
@@ -149,11 +154,11 @@ func (r rights) recordUse(ctx context.Context, req *peoplev1.RightUsedRequest) (
 // changeableMembership returns a membership that the caller is about to change. It fails with
 // account/last-administrator for the administrator of the whole installation, whose permissions cannot be reduced.
 func changeableMembership(tx *accountdb.Tx, account, workspace, initiative string) (accountdb.Membership, error) {
-	administers, err := tx.AdministersAll(account)
+	administersAll, err := tx.AdministersAll(account)
 	if err != nil {
 		return accountdb.Membership{}, err
 	}
-	if administers {
+	if administersAll {
 		return accountdb.Membership{}, errLastAdministrator
 	}
 	return tx.Membership(account, workspace, initiative)
@@ -179,12 +184,12 @@ func remainingGrant(member accountdb.Membership) apiv1.Grant {
 	return apiv1.Grant_GRANT_UNSPECIFIED
 }
 
-// revokeElevatedGrant revokes a member's elevated permission. A participant is demoted to taking part, and any other
-// membership is deleted.
+// revokeElevatedGrant revokes a workspace-wide or facilitator permission, and deletes its expiry (table "right_term").
+// A participant is demoted to an ordinary participant. Any other member loses the membership.
 func revokeElevatedGrant(tx *accountdb.Tx, member accountdb.Membership) error {
 	const where = ` WHERE account = ? AND workspace = ? AND initiative = ?`
-	key := []any{member.Account, member.Workspace, member.Initiative}
-	if err := tx.Exec(`DELETE FROM right_term`+where, key...); err != nil {
+	membershipKey := []any{member.Account, member.Workspace, member.Initiative}
+	if err := tx.Exec(`DELETE FROM right_term`+where, membershipKey...); err != nil {
 		return err
 	}
 	if err := tx.AnnounceAccount(member.Account); err != nil {
@@ -193,7 +198,7 @@ func revokeElevatedGrant(tx *accountdb.Tx, member accountdb.Membership) error {
 
 	member.Grant = remainingGrant(member)
 	if member.Grant == apiv1.Grant_GRANT_UNSPECIFIED {
-		return tx.Exec(`DELETE FROM membership`+where, key...)
+		return tx.Exec(`DELETE FROM membership`+where, membershipKey...)
 	}
 
 	return tx.SaveMembership(member)

@@ -35,7 +35,7 @@ func (t tokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*api
 	if err != nil {
 		return nil, err
 	}
-	sealedName, err := t.db.Encrypt(token.Id, accountdb.FieldTokenName, token.Name)
+	encryptedName, err := t.db.Encrypt(token.Id, accountdb.FieldTokenName, token.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func (t tokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*api
 		}
 
 		return tx.Exec(`INSERT INTO token (id, secret, name, may, workspace, initiative, created, expires, used, withdrawn)
-			VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`, token.Id, req.Secret, sealedName, token.Right, token.Workspace,
+			VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, 0)`, token.Id, req.Secret, encryptedName, token.Right, token.Workspace,
 			token.Initiative, now.Unix(), token.ExpiresAt.AsTime().Unix())
 	})
 }
@@ -56,7 +56,8 @@ func (t tokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*api
 // newToken validates a request for an API token, and returns the token's description with a new id.
 func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, error) {
 	form := req.Token
-	isKnownRight := form.GetRight() != 0 && apiv1.TokenRight_name[int32(form.Right)] != ""
+	isKnownRight := form.GetRight() != apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED &&
+		apiv1.TokenRight_name[int32(form.Right)] != ""
 	if !valid.Hash(req.Secret) || !valid.ID(form.GetWorkspace()) || !isKnownRight {
 		return nil, valid.ErrMalformed
 	}
@@ -69,12 +70,16 @@ func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, 
 		return nil, err
 	}
 
-	if lifetime := form.ExpiresAt.AsTime().Sub(now); form.ExpiresAt == nil || lifetime <= 0 || lifetime > maxTokenAge {
+	lifetime := form.ExpiresAt.AsTime().Sub(now)
+	if form.ExpiresAt == nil || lifetime <= 0 || lifetime > maxTokenAge {
 		return nil, decider.Refuse("token/last-day")
 	}
 	// A token for importing minutes is limited to one initiative. All other tokens cover the whole workspace.
-	needsGroup := form.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES
-	if (needsGroup && !valid.ID(form.Initiative)) || (!needsGroup && form.Initiative != "") {
+	hasValidScope := form.Initiative == ""
+	if form.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
+		hasValidScope = valid.ID(form.Initiative)
+	}
+	if !hasValidScope {
 		return nil, decider.Refuse("token/group-missing")
 	}
 
@@ -90,24 +95,25 @@ func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, 
 // It fails with account/token-unknown, token/withdrawn or token/expired.
 func (t tokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequest) (*apiv1.TokenView, error) {
 	token := &apiv1.TokenView{}
-	var expires, lastUse, withdrawn int64
+	var expiresAt, lastUse, withdrawnAt int64
 	err := t.db.Read(ctx).Query(
 		`SELECT id, may, workspace, initiative, expires, used, withdrawn FROM token WHERE secret = ?`, req.Secret,
 	).ScanOr(decider.Refuse("account/token-unknown"),
-		&token.Id, &token.Right, &token.Workspace, &token.Initiative, &expires, &lastUse, &withdrawn)
+		&token.Id, &token.Right, &token.Workspace, &token.Initiative, &expiresAt, &lastUse, &withdrawnAt)
+	if err != nil {
+		return nil, err
+	}
 
 	now := t.db.Now()
 	switch {
-	case err != nil:
-		return nil, err
-	case withdrawn > 0:
+	case withdrawnAt > 0:
 		return nil, decider.Refuse("token/withdrawn")
-	case expires <= now.Unix():
+	case expiresAt <= now.Unix():
 		return nil, decider.Refuse("token/expired")
 	}
 
-	if hour := now.Truncate(time.Hour).Unix(); lastUse < hour {
-		err := t.db.Exec(ctx, `UPDATE token SET used = ?1 WHERE id = ?2 AND used < ?1`, hour, token.Id)
+	if thisHour := now.Truncate(time.Hour).Unix(); lastUse < thisHour {
+		err := t.db.Exec(ctx, `UPDATE token SET used = ?1 WHERE id = ?2 AND used < ?1`, thisHour, token.Id)
 		if err != nil { // the request must succeed even if the disk is full
 			t.db.Log.Warn("people: failed to store the last use of a token", "error", err)
 		}
@@ -116,16 +122,16 @@ func (t tokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequest
 	return token, nil
 }
 
-// list lists the tokens of a workspace, the latest first.
+// list returns the API tokens of a workspace, newest first. The column "may" holds a token's permission.
 func (t tokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*apiv1.ListTokensResponse, error) {
 	query := t.db.Read(ctx).Query(`SELECT id, name, may, workspace, initiative, created, expires, used, withdrawn
 		FROM token WHERE workspace = ? ORDER BY id DESC`, req.Workspace)
 	views, err := sqlq.Messages(query, func(row *sql.Rows, token *apiv1.TokenView) error {
-		var name []byte
-		err := row.Scan(&token.Id, &name, &token.Right, &token.Workspace, &token.Initiative,
+		var encryptedName []byte
+		err := row.Scan(&token.Id, &encryptedName, &token.Right, &token.Workspace, &token.Initiative,
 			sqlq.Time(&token.CreatedAt), sqlq.Time(&token.ExpiresAt), sqlq.Time(&token.UsedAt), sqlq.Time(&token.WithdrawnAt))
 		if err == nil {
-			token.Name, err = t.db.Decrypt(token.Id, accountdb.FieldTokenName, name)
+			token.Name, err = t.db.Decrypt(token.Id, accountdb.FieldTokenName, encryptedName)
 		}
 		return err
 	})
@@ -133,7 +139,8 @@ func (t tokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*apiv1.
 	return &apiv1.ListTokensResponse{Tokens: views}, err
 }
 
-// withdraw withdraws a token. Withdrawing it again changes nothing.
+// withdraw revokes an API token and returns the workspace's tokens. Revoking it again keeps the time of the first
+// revocation.
 func (t tokens) withdraw(ctx context.Context, req *apiv1.WithdrawTokenRequest) (*apiv1.ListTokensResponse, error) {
 	err := t.db.Write(ctx, func(tx accountdb.Conn) error {
 		return tx.Query(`UPDATE token SET withdrawn = CASE withdrawn WHEN 0 THEN ? ELSE withdrawn END
