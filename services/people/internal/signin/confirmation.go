@@ -18,16 +18,16 @@ import (
 )
 
 const (
-	// requestLifetime is how long a recovery request waits for a facilitator's confirmation. It covers a meeting and
-	// some hours before and after.
-	requestLifetime = 12 * time.Hour
-	// maxRequests is the maximum number of pending recovery requests in one initiative.
-	maxRequests = 20
+	// recoveryRequestLifetime is how long a recovery request waits for a facilitator's confirmation. It covers a
+	// meeting and some hours before and after.
+	recoveryRequestLifetime = 12 * time.Hour
+	// maxRecoveryRequests is the maximum number of pending account recovery requests in one initiative.
+	maxRecoveryRequests = 20
 )
 
-// request stores an account recovery request, in which a person who lost access asks a facilitator to confirm who they
-// are. The person must present a valid invitation to the group, as proof of being in contact with it. The invitation is
-// not used up.
+// request stores an account recovery request: a person who lost access asks a facilitator to confirm who they are. The
+// person must present a valid invitation to the group, to prove that they are in contact with the group. This does not
+// count as a use of the invitation.
 //
 // It fails with account/back-nowhere if the invitation is not for an initiative, and with account/back-full if too many
 // requests are pending.
@@ -54,8 +54,9 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 		if err != nil {
 			return err
 		}
-		resp.Device, resp.TokenIsNew = device.ID, device.ID == ""
-		if resp.TokenIsNew {
+		resp.Device = device.ID
+		if device.ID == "" { // the browser is not registered yet
+			resp.TokenIsNew = true
 			if resp.Device, err = tx.CreateDevice(accountdb.Client{NewToken: req.NewToken, Kind: req.Kind}); err != nil {
 				return err
 			}
@@ -72,19 +73,20 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 }
 
 // storeRequest stores a device's recovery request in the table asked_back, replacing any earlier one. It deletes
-// expired requests first, and fails if the initiative already has maxRequests pending requests.
+// expired requests first, and fails if the initiative already has maxRecoveryRequests pending requests.
 func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation, device, name string) error {
-	if err := tx.Exec(`DELETE FROM asked_back WHERE created < ?`, r.db.Ago(requestLifetime)); err != nil {
+	if err := tx.Exec(`DELETE FROM asked_back WHERE created < ?`, r.db.Ago(recoveryRequestLifetime)); err != nil {
 		return err
 	}
 	err := tx.Query(`SELECT count(*) FROM asked_back
 		WHERE workspace = ? AND initiative = ? AND NOT refused AND device <> ?`,
-		invitation.Workspace, invitation.Initiative, device).RequireBelow(maxRequests, decider.Refuse("account/back-full"))
+		invitation.Workspace, invitation.Initiative, device).
+		RequireBelow(maxRecoveryRequests, decider.Refuse("account/back-full"))
 	if err != nil {
 		return err
 	}
 
-	sealed, err := r.db.Encrypt(device, accountdb.FieldClaimedName, name)
+	encryptedName, err := r.db.Encrypt(device, accountdb.FieldClaimedName, name)
 	if err != nil {
 		return err
 	}
@@ -92,7 +94,7 @@ func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation,
 	return tx.Exec(`INSERT INTO asked_back (device, workspace, initiative, name, refused, created)
 		VALUES (?, ?, ?, ?, 0, ?) ON CONFLICT DO UPDATE SET workspace = excluded.workspace,
 			initiative = excluded.initiative, name = excluded.name, refused = 0, created = excluded.created`,
-		device, invitation.Workspace, invitation.Initiative, sealed, r.db.Now().Unix())
+		device, invitation.Workspace, invitation.Initiative, encryptedName, r.db.Now().Unix())
 }
 
 // ListRequests returns the pending recovery requests of an initiative, oldest first. Each comes from a person who is
@@ -100,22 +102,21 @@ func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation,
 func (r Recovery) ListRequests(ctx context.Context, req *peoplev1.ReturnsRequest) (*peoplev1.ReturnsResponse, error) {
 	query := r.db.Read(ctx).Query(`SELECT device, name, created FROM asked_back
 		WHERE workspace = ? AND initiative = ? AND NOT refused AND created >= ? ORDER BY created, device`,
-		req.Workspace, req.Initiative, r.db.Ago(requestLifetime))
+		req.Workspace, req.Initiative, r.db.Ago(recoveryRequestLifetime))
 	requests, err := sqlq.Messages(query, func(row *sql.Rows, request *peoplev1.Return) (err error) {
-		var sealed []byte
-		if err := row.Scan(&request.Id, &sealed, sqlq.Time(&request.At)); err != nil {
+		var encryptedName []byte
+		if err := row.Scan(&request.Id, &encryptedName, sqlq.Time(&request.At)); err != nil {
 			return err
 		}
-		request.Name, err = r.db.Decrypt(request.Id, accountdb.FieldClaimedName, sealed)
+		request.Name, err = r.db.Decrypt(request.Id, accountdb.FieldClaimedName, encryptedName)
 		return err
 	})
 
 	return &peoplev1.ReturnsResponse{Returns: requests}, err
 }
 
-// confirm handles a facilitator's answer (req.Said) to an account recovery request. If the answer names a participant,
-// the requesting device is signed in as that participant. Otherwise the request is marked as refused. req.OnlyLook asks
-// for a dry run.
+// confirm handles a facilitator's answer to an account recovery request. If the answer names a participant, the
+// requesting device is signed in as that participant. Otherwise the request is marked as refused.
 //
 // It fails with account/back-unknown if the request no longer exists, and with account/back-beyond-own if the
 // facilitator's permissions are too low.
@@ -125,37 +126,37 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 		return nil, valid.ErrMalformed
 	}
 
+	facilitator, requestingDevice, isDryRun := req.By, answer.ReturnId, req.OnlyLook
 	resp := &peoplev1.ConfirmResponse{}
 	err := r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		// The table asked_back holds the recovery requests. A request's id (ReturnId) is the id of the requesting
-		// device.
-		var claimedName []byte
+		// The table asked_back holds the recovery requests, one for each requesting device.
+		var encryptedName []byte
 		err := tx.Query(`SELECT name FROM asked_back WHERE device = ? AND workspace = ? AND initiative = ? AND NOT refused`,
-			answer.ReturnId, answer.Workspace, answer.Initiative).
-			ScanOr(decider.Refuse("account/back-unknown"), &claimedName)
+			requestingDevice, answer.Workspace, answer.Initiative).
+			ScanOr(decider.Refuse("account/back-unknown"), &encryptedName)
 		if err != nil {
 			return err
 		}
 
-		account, err := checkMayConfirm(tx, req.By, answer)
-		if err != nil || req.OnlyLook {
+		account, err := checkMayConfirm(tx, facilitator, answer)
+		if err != nil || isDryRun {
 			return err
 		}
 
 		if answer.Participant == "" { // the facilitator does not know the person
-			tx.Announce(answer.ReturnId)
-			return tx.Exec(`UPDATE asked_back SET refused = 1 WHERE device = ?`, answer.ReturnId)
+			tx.Announce(requestingDevice)
+			return tx.Exec(`UPDATE asked_back SET refused = 1 WHERE device = ?`, requestingDevice)
 		}
 		if account == "" { // a participant who was enrolled by others and never signed in
-			if account, err = r.createAccount(tx, answer, claimedName); err != nil {
+			if account, err = r.createAccount(tx, answer, encryptedName); err != nil {
 				return err
 			}
 		}
 
-		resp.LeftBehind, err = r.signInRequester(tx, answer.ReturnId, account)
+		resp.LeftBehind, err = r.signInRequester(tx, requestingDevice, account)
 		return err
 	})
-	if err == nil && !req.OnlyLook {
+	if err == nil && !isDryRun {
 		r.announceRequests(answer.Workspace, answer.Initiative)
 	}
 
@@ -163,8 +164,7 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 }
 
 // checkMayConfirm returns an error unless the facilitator may approve a recovery request for the participant named in
-// answer. It returns that participant's account, or "" if there is none. An empty facilitator stands for the operator,
-// who may approve any request.
+// answer. It returns that participant's account, or "" if there is none.
 //
 // The facilitator must have at least the account's permissions, in every group of the account. Otherwise a facilitator
 // could give a friend access to a more privileged account.
@@ -173,14 +173,15 @@ func checkMayConfirm(tx *accountdb.Tx, facilitator string, answer *apiv1.Confirm
 		return "", nil
 	}
 	account, err := tx.ParticipantAccount(answer.Workspace, answer.Initiative, answer.Participant)
-	if err != nil || account == "" || facilitator == "" {
+	isOperator := facilitator == "" // the operator has no account, and may approve any request
+	if err != nil || account == "" || isOperator {
 		return account, err
 	}
 
-	if administers, err := tx.AdministersAll(facilitator); err != nil || administers {
+	if facilitatorIsAdmin, err := tx.AdministersAll(facilitator); err != nil || facilitatorIsAdmin {
 		return account, err
 	}
-	if administers, err := tx.AdministersAll(account); err != nil || administers {
+	if personIsAdmin, err := tx.AdministersAll(account); err != nil || personIsAdmin {
 		return "", errors.Join(err, decider.Refuse("account/back-beyond-own"))
 	}
 
@@ -193,24 +194,28 @@ func checkMayConfirm(tx *accountdb.Tx, facilitator string, answer *apiv1.Confirm
 		return "", err
 	}
 
-	for _, member := range personMemberships {
-		requiredGrant := member.Grant
-		isOtherGroup := member.Workspace != answer.Workspace || member.Initiative != answer.Initiative
-		// A temporary meeting leader may confirm people of their own group. Other groups need a real facilitator.
-		if isOtherGroup {
+	for _, personMembership := range personMemberships {
+		requiredGrant := personMembership.Grant
+		workspace, initiative := personMembership.Workspace, personMembership.Initiative
+		// In the request's own group, an ordinary member who leads the meeting may approve. In the person's other
+		// groups, the approver needs the facilitator permission.
+		if workspace != answer.Workspace || initiative != answer.Initiative {
 			requiredGrant = max(requiredGrant, apiv1.Grant_GRANT_FACILITATE)
 		}
-
-		isSufficient := func(m *apiv1.Membership) bool {
-			coversGroup := m.Workspace == member.Workspace && (m.Initiative == "" || m.Initiative == member.Initiative)
-			return coversGroup && m.Grant >= requiredGrant
-		}
-		if !slices.ContainsFunc(facilitatorMemberships, isSufficient) {
+		if !hasGrant(facilitatorMemberships, workspace, initiative, requiredGrant) {
 			return "", decider.Refuse("account/back-beyond-own")
 		}
 	}
 
 	return account, nil
+}
+
+// hasGrant reports whether one of the memberships gives at least the permission minGrant in an initiative.
+func hasGrant(memberships []*apiv1.Membership, workspace, initiative string, minGrant apiv1.Grant) bool {
+	return slices.ContainsFunc(memberships, func(m *apiv1.Membership) bool {
+		coversInitiative := m.Initiative == "" || m.Initiative == initiative // "" means the whole workspace
+		return m.Workspace == workspace && coversInitiative && m.Grant >= minGrant
+	})
 }
 
 // createAccount creates an account for a participant who has none yet. encryptedName is the name that the person gave
@@ -250,8 +255,7 @@ func (r Recovery) signInRequester(
 	return resp.LeftBehind, tx.Exec(`DELETE FROM asked_back WHERE device = ?`, deviceID)
 }
 
-// announceRequests tells the clients that show an initiative to reload it, because its account recovery requests have
-// changed.
+// announceRequests tells clients to reload an initiative, because its account recovery requests have changed.
 func (r Recovery) announceRequests(workspace, initiative string) {
 	if err := r.db.Bus.Publish(announce.Changed(workspace, initiative), nil); err != nil {
 		r.db.Log.Warn("people: failed to notify clients of an account recovery request", "error", err)

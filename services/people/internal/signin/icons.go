@@ -48,7 +48,7 @@ func (r Recovery) createIconSecret(
 		if err := tx.Exec(`DELETE FROM icon WHERE NOT used AND created < ?`, r.db.Ago(unusedIconLifetime)); err != nil {
 			return err
 		}
-		// Keep only the device's newest unused secrets, leaving room for one more.
+		// Keep only the device's newest unused secrets, leaving room for one more. "LIMIT -1" means no limit.
 		err = tx.Exec(`DELETE FROM icon WHERE secret IN (
 			SELECT secret FROM icon WHERE device = ? AND NOT used ORDER BY created DESC LIMIT -1 OFFSET ?)`,
 			req.Device, maxUnusedIcons-1)
@@ -74,18 +74,19 @@ func (r Recovery) signInByIcon(
 		if err != nil {
 			return err
 		}
-		if device.Account != "" {
+		if device.Account != "" { // already signed in
 			resp = &peoplev1.ComeBackResponse{Device: device.ID}
 			tx.Announce(device.ID)
 			return nil
 		}
 
-		var account, iconDevice string
+		// A secret is valid only while its owner is still signed in on the personal device that it belongs to.
+		var account, iconDeviceID string
 		var wasUsed bool
 		found, err := tx.Query(`SELECT icon.account, device, used
 			FROM icon JOIN device ON device.id = device AND device.account = icon.account
 			WHERE secret = ? AND NOT shared AND (used OR icon.created >= ?)`, req.Secret, r.db.Ago(unusedIconLifetime)).
-			Find(&account, &iconDevice, &wasUsed)
+			Find(&account, &iconDeviceID, &wasUsed)
 		if err != nil {
 			return err
 		}
@@ -94,10 +95,10 @@ func (r Recovery) signInByIcon(
 		}
 
 		if wasUsed { // the icon already has a device, but iOS deleted its cookie, so give that device a new token
-			resp = &peoplev1.ComeBackResponse{Device: iconDevice, TokenIsNew: true}
-			tx.Announce(iconDevice)
+			resp = &peoplev1.ComeBackResponse{Device: iconDeviceID, TokenIsNew: true}
+			tx.Announce(iconDeviceID)
 			return tx.Exec(`UPDATE device SET token = ?, seen = max(seen, ?) WHERE id = ?`,
-				req.NewToken, r.db.Now().Unix(), iconDevice)
+				req.NewToken, r.db.Now().Unix(), iconDeviceID)
 		}
 
 		client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind}
@@ -105,6 +106,7 @@ func (r Recovery) signInByIcon(
 			return err
 		}
 
+		// After its first use, the secret belongs to the icon's own device instead of the browser that created it.
 		return tx.Exec(`UPDATE icon SET used = 1, device = ? WHERE secret = ?`, resp.Device, req.Secret)
 	})
 

@@ -55,8 +55,8 @@ type Login struct {
 	Issuer, Label string
 	// Client and Secret are Tavolo's OAuth client id and client secret.
 	Client, Secret string
-	// Internal lists the private-network addresses at which the provider may be contacted. Any other address must be
-	// public.
+	// Internal lists the private-network addresses at which the provider may be contacted. Connections to all other
+	// private addresses are refused.
 	Internal []netip.AddrPort
 }
 
@@ -78,6 +78,7 @@ func LoginEndpoints(db *accountdb.DB, provider *Login, publicURL string, loopbac
 	}
 	if provider != nil {
 		errNotPublic := errors.New("the OpenID provider's address is not a public IP address")
+		// The client refuses to connect to private addresses, except those in provider.Internal.
 		client := outside.NewClient(loopback, errNotPublic, provider.Internal...)
 		l.client = outside.WithProxy(client, proxy)
 	}
@@ -130,7 +131,7 @@ func (l logins) failUnavailable(err error) error {
 // req.Account, or signs a person in if req.Account is empty. It fails like withProvider, or with account/device-new if
 // the requesting device (req.Here) has limited rights.
 func (l logins) begin(ctx context.Context, req *peoplev1.AskLoginRequest) (*apiv1.AskLoginResponse, error) {
-	if !valid.Hash(req.Browser) {
+	if !valid.Hash(req.Browser) { // the hash of a cookie that ties the flow to one browser
 		return nil, valid.ErrMalformed
 	}
 	if err := l.db.Read(ctx).RequireFullRights(req.Here, req.Account); err != nil {
@@ -175,19 +176,21 @@ func (l logins) finish(ctx context.Context, req *peoplev1.UseLoginRequest) (*peo
 		return nil, valid.ErrMalformed
 	}
 
-	var nonce, verifier, account string
+	// Fetch the stored attempt and delete it, so that it cannot be replayed.
+	var nonce, verifier, accountToLink string
 	var expires int64
 	err = l.db.Write(ctx, func(tx accountdb.Conn) error {
 		return tx.Query(`DELETE FROM login_attempt WHERE state = ? AND browser = ? AND expires >= ?
 			RETURNING nonce, verifier, account, expires`, params.Get("state"), req.Browser, l.db.Now().Unix()).
-			ScanOr(decider.Refuse("account/login-expired"), &nonce, &verifier, &account, &expires)
+			ScanOr(decider.Refuse("account/login-expired"), &nonce, &verifier, &accountToLink, &expires)
 	})
+	if err != nil {
+		return nil, err
+	}
 
 	errorCode := params.Get("error")
 	switch {
-	case err != nil:
-		return nil, err
-	case account != "" && account != req.Account:
+	case accountToLink != "" && accountToLink != req.Account:
 		return nil, decider.Refuse("account/login-expired")
 	case errorCode == "server_error" || errorCode == "temporarily_unavailable":
 		return nil, l.failUnavailable(errors.New(errorCode))
@@ -201,9 +204,9 @@ func (l logins) finish(ctx context.Context, req *peoplev1.UseLoginRequest) (*peo
 		return nil, err
 	}
 
-	if account != "" {
+	if accountToLink != "" {
 		// The person stays signed in on the requesting device (req.Here).
-		return &peoplev1.ComeBackResponse{Device: req.Here}, l.link(ctx, account, subjectHash)
+		return &peoplev1.ComeBackResponse{Device: req.Here}, l.link(ctx, accountToLink, subjectHash)
 	}
 
 	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind}
@@ -246,8 +249,9 @@ func (l logins) exchangeCode(
 	return subjectHash, err
 }
 
-// checkAuthTime rejects an ID token if the person signed in at the provider before begunAt, that is, in an earlier
-// session. Sending prompt=login is not enough, because anyone at the browser can remove it from the URL.
+// checkAuthTime rejects an ID token if the person signed in at the provider before this flow began (begunAt), because
+// that session may be someone else's. Sending prompt=login is not enough, because anyone at the browser can remove it
+// from the URL.
 func (l logins) checkAuthTime(token *oidc.IDToken, begunAt time.Time) error {
 	var claims struct {
 		AuthTime float64 `json:"auth_time"`
@@ -255,7 +259,8 @@ func (l logins) checkAuthTime(token *oidc.IDToken, begunAt time.Time) error {
 	if err := token.Claims(&claims); err != nil || claims.AuthTime == 0 {
 		return l.failUnavailable(errors.New("the OpenID provider's ID token has no auth_time claim"))
 	}
-	if time.Unix(int64(claims.AuthTime), 0).Before(begunAt.Add(-clockTolerance)) {
+	signedInAt := time.Unix(int64(claims.AuthTime), 0)
+	if signedInAt.Before(begunAt.Add(-clockTolerance)) {
 		return decider.Refuse("account/login-expired")
 	}
 

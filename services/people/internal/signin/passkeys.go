@@ -33,7 +33,7 @@ import (
 const (
 	// maxPasskeys is the maximum number of passkeys of a person.
 	maxPasskeys = 20
-	// challengeLifetime is how long a person has to use a passkey.
+	// challengeLifetime is how long a person has to answer a passkey challenge.
 	challengeLifetime = 5 * time.Minute
 	// recentPasskeyWindow is how long a device may perform sensitive actions after a passkey was used on it. It limits
 	// what an attacker can do with a stolen cookie.
@@ -78,11 +78,11 @@ func readPasskeyOwner(conn accountdb.Conn, account string) (owner passkeyOwner, 
 
 	query := conn.Query(`SELECT credential FROM passkey WHERE account = ? ORDER BY created`, account)
 	owner.passkeys, err = sqlq.Values(query, func(row *sql.Rows, credential *webauthn.Credential) error {
-		var stored []byte
-		if err := row.Scan(&stored); err != nil {
+		var credentialJSON []byte
+		if err := row.Scan(&credentialJSON); err != nil {
 			return err
 		}
-		return json.Unmarshal(stored, credential)
+		return json.Unmarshal(credentialJSON, credential)
 	})
 
 	return owner, err
@@ -128,7 +128,7 @@ func (p passkeys) begin(ctx context.Context, req *peoplev1.AskPasskeyRequest) (*
 // newChallenge returns the WebAuthn options for the browser, and the session data with which the server will verify the
 // response. req.Use says whether a passkey is to be created, used as confirmation, or used to sign in.
 func (p passkeys) newChallenge(
-	read accountdb.Conn, req *peoplev1.AskPasskeyRequest,
+	conn accountdb.Conn, req *peoplev1.AskPasskeyRequest,
 ) (options any, session *webauthn.SessionData, err error) {
 	party, err := relyingParty(req.Origin)
 	if err != nil {
@@ -143,21 +143,21 @@ func (p passkeys) newChallenge(
 	if req.Account == "" {
 		return nil, nil, decider.Refuse("account/signed-out")
 	}
-	owner, err := readPasskeyOwner(read, req.Account)
+	owner, err := readPasskeyOwner(conn, req.Account)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	switch req.Use {
 	case apiv1.PasskeyUse_PASSKEY_USE_CREATE:
-		if err := p.checkMayAdd(read, req.Here, owner); err != nil { // req.Here is the requesting device
+		if err := p.checkMayAdd(conn, req.Here, owner); err != nil { // req.Here is the requesting device
 			return nil, nil, err
 		}
-		return party.BeginRegistration(owner,
-			webauthn.WithAuthenticatorSelection(protocol.AuthenticatorSelection{
-				ResidentKey: protocol.ResidentKeyRequirementRequired, UserVerification: protocol.VerificationRequired,
-			}),
-			webauthn.WithExclusions(webauthn.Credentials(owner.passkeys).CredentialDescriptors()))
+		requirements := webauthn.WithAuthenticatorSelection(protocol.AuthenticatorSelection{
+			ResidentKey: protocol.ResidentKeyRequirementRequired, UserVerification: protocol.VerificationRequired,
+		})
+		excludeExisting := webauthn.WithExclusions(webauthn.Credentials(owner.passkeys).CredentialDescriptors())
+		return party.BeginRegistration(owner, requirements, excludeExisting)
 	case apiv1.PasskeyUse_PASSKEY_USE_CONFIRM:
 		if len(owner.passkeys) == 0 {
 			return nil, nil, decider.Refuse("account/passkey-missing")
@@ -171,8 +171,11 @@ func (p passkeys) newChallenge(
 // checkMayAdd returns an error if the owner may not add a passkey on this device. An owner who already has a passkey
 // must have used it on the device recently, because otherwise a stolen cookie would be enough to add one.
 func (p passkeys) checkMayAdd(conn accountdb.Conn, device string, owner passkeyOwner) error {
-	if err := conn.RequireFullRights(device, owner.account); err != nil || len(owner.passkeys) == 0 {
+	if err := conn.RequireFullRights(device, owner.account); err != nil {
 		return err
+	}
+	if len(owner.passkeys) == 0 {
+		return nil
 	}
 	if len(owner.passkeys) >= maxPasskeys {
 		return decider.Refuse("account/too-many-passkeys")
@@ -233,31 +236,36 @@ func (p passkeys) finish(ctx context.Context, req *peoplev1.UsePasskeyRequest) (
 	return resp, err
 }
 
-// takeChallenge returns the challenge to which a request responds, and deletes it, so that it works only once.
-func (p passkeys) takeChallenge(tx *accountdb.Tx, req *peoplev1.UsePasskeyRequest) (c answeredChallenge, err error) {
-	if c.relyingParty, err = relyingParty(req.Origin); err != nil {
-		return c, err
+// takeChallenge returns the stored WebAuthn challenge that the browser has answered. It deletes the challenge, so that
+// the answer cannot be replayed.
+func (p passkeys) takeChallenge(
+	tx *accountdb.Tx, req *peoplev1.UsePasskeyRequest,
+) (challenge answeredChallenge, err error) {
+	if challenge.relyingParty, err = relyingParty(req.Origin); err != nil {
+		return challenge, err
 	}
 
-	c.response = []byte(req.Said.GetCredential()) // req.Said is the form that the browser sent
+	// Extract the challenge string from the browser's response (req.Said), where it is nested JSON.
+	challenge.response = []byte(req.Said.GetCredential())
 	var credential struct {
 		Response struct{ ClientDataJSON protocol.URLEncodedBase64 }
 	}
 	var clientData protocol.CollectedClientData
-	if json.Unmarshal(c.response, &credential) != nil ||
+	if json.Unmarshal(challenge.response, &credential) != nil ||
 		json.Unmarshal(credential.Response.ClientDataJSON, &clientData) != nil {
-		return c, errWrongPasskey
+		return challenge, errWrongPasskey
 	}
 
-	var session []byte
+	var sessionJSON []byte
 	err = tx.Query(`DELETE FROM passkey_challenge WHERE challenge = ? AND expires >= ? AND account IN ('', ?)
 		RETURNING purpose, account, session`, clientData.Challenge, p.db.Now().Unix(), req.Account).
-		ScanOr(errWrongPasskey, &c.purpose, &c.account, &session)
-	if err == nil {
-		err = json.Unmarshal(session, &c.session)
+		ScanOr(errWrongPasskey, &challenge.purpose, &challenge.account, &sessionJSON)
+	if err != nil {
+		return challenge, err
 	}
 
-	return c, err
+	err = json.Unmarshal(sessionJSON, &challenge.session)
+	return challenge, err
 }
 
 // signIn signs the account in on the requesting device, after its passkey was verified. req.Said is the form that the
@@ -275,7 +283,7 @@ func (p passkeys) signIn(
 }
 
 // create verifies the browser's registration response and stores the new passkey. req.Here is the requesting device.
-func (p passkeys) create(tx *accountdb.Tx, c answeredChallenge, req *peoplev1.UsePasskeyRequest) error {
+func (p passkeys) create(tx *accountdb.Tx, challenge answeredChallenge, req *peoplev1.UsePasskeyRequest) error {
 	owner, err := readPasskeyOwner(tx.Conn, req.Account)
 	if err != nil {
 		return err
@@ -284,33 +292,33 @@ func (p passkeys) create(tx *accountdb.Tx, c answeredChallenge, req *peoplev1.Us
 		return err
 	}
 
-	parsed, err := protocol.ParseCredentialCreationResponseBytes(c.response)
+	registration, err := protocol.ParseCredentialCreationResponseBytes(challenge.response)
 	if err != nil {
 		return p.logAndRefuse(err)
 	}
-	credential, err := c.relyingParty.CreateCredential(owner, c.session, parsed)
+	credential, err := challenge.relyingParty.CreateCredential(owner, challenge.session, registration)
 	if err != nil {
 		return p.logAndRefuse(err)
 	}
 
-	stored, err := json.Marshal(credential)
+	credentialJSON, err := json.Marshal(credential)
 	if err != nil {
 		return err
 	}
 
 	return tx.Exec(`INSERT INTO passkey (id, account, credential, kind, created, used) VALUES (?1, ?2, ?3, ?4, ?5, ?5)`,
-		credential.ID, req.Account, stored, req.Kind, p.db.Now().Unix())
+		credential.ID, req.Account, credentialJSON, req.Kind, p.db.Now().Unix())
 }
 
 // verify checks the browser's signed response to a challenge, and returns the account that owns the passkey. It stores
 // the passkey's new signature counter.
-func (p passkeys) verify(tx *accountdb.Tx, c answeredChallenge) (account string, err error) {
-	parsed, err := protocol.ParseCredentialRequestResponseBytes(c.response)
+func (p passkeys) verify(tx *accountdb.Tx, challenge answeredChallenge) (account string, err error) {
+	assertion, err := protocol.ParseCredentialRequestResponseBytes(challenge.response)
 	if err != nil {
 		return "", p.logAndRefuse(err)
 	}
 
-	err = tx.Query(`SELECT account FROM passkey WHERE id = ?`, parsed.RawID).ScanOr(errWrongPasskey, &account)
+	err = tx.Query(`SELECT account FROM passkey WHERE id = ?`, assertion.RawID).ScanOr(errWrongPasskey, &account)
 	if err != nil {
 		return "", err
 	}
@@ -320,11 +328,11 @@ func (p passkeys) verify(tx *accountdb.Tx, c answeredChallenge) (account string,
 	}
 
 	var credential *webauthn.Credential
-	if len(c.session.UserID) > 0 { // the challenge was for a signed-in person
-		credential, err = c.relyingParty.ValidateLogin(owner, c.session, parsed)
+	if len(challenge.session.UserID) > 0 { // the challenge was for a signed-in person
+		credential, err = challenge.relyingParty.ValidateLogin(owner, challenge.session, assertion)
 	} else {
 		findOwner := func(_, _ []byte) (webauthn.User, error) { return owner, nil }
-		_, credential, err = c.relyingParty.ValidatePasskeyLogin(findOwner, c.session, parsed)
+		_, credential, err = challenge.relyingParty.ValidatePasskeyLogin(findOwner, challenge.session, assertion)
 	}
 	if err != nil {
 		return "", p.logAndRefuse(err)
@@ -333,13 +341,13 @@ func (p passkeys) verify(tx *accountdb.Tx, c answeredChallenge) (account string,
 		return "", p.logAndRefuse(errors.New("the passkey's signature counter did not increase; it may be cloned"))
 	}
 
-	stored, err := json.Marshal(credential) // with the new counter
+	credentialJSON, err := json.Marshal(credential) // with the new counter
 	if err != nil {
 		return "", err
 	}
 
 	return account, tx.Exec(`UPDATE passkey SET credential = ?, used = ? WHERE id = ?`,
-		stored, p.db.Now().Unix(), parsed.RawID)
+		credentialJSON, p.db.Now().Unix(), assertion.RawID)
 }
 
 // logAndRefuse logs why the WebAuthn library rejected a passkey, and returns errWrongPasskey. The library's errors
@@ -349,7 +357,8 @@ func (p passkeys) logAndRefuse(err error) error {
 	return errWrongPasskey
 }
 
-// list lists the passkeys of a person, and which of the given workspaces require one.
+// list returns a person's passkeys. It also reports, for each workspace in the request, whether that workspace requires
+// a passkey.
 func (p passkeys) list(ctx context.Context, req *peoplev1.PasskeysRequest) (*apiv1.ListPasskeysResponse, error) {
 	query := p.db.Read(ctx).Query(
 		`SELECT id, kind, created, used FROM passkey WHERE account = ? ORDER BY created, id`, req.Account)
@@ -399,10 +408,11 @@ func (p passkeys) remove(ctx context.Context, req *peoplev1.RemovePasskeyRequest
 	return p.list(ctx, &peoplev1.PasskeysRequest{Account: req.Account})
 }
 
-// requireIfNeeded guards a sensitive action. If the action needs a passkey, the person must recently have used one on
-// the requesting device (req.Here). It fails with account/passkey-needed or account/passkey-missing.
+// requireIfNeeded guards a sensitive action. If a passkey is needed, the person must recently have used one on the
+// requesting device (req.Here). It fails with account/passkey-needed or account/passkey-missing.
 //
-// If req.Required is not nil, it also stores whether the workspace requires passkeys from now on.
+// If req.Required is not nil, the action is to turn the workspace's passkey requirement on or off, and requireIfNeeded
+// also stores the new setting.
 func (p passkeys) requireIfNeeded(
 	ctx context.Context, req *peoplev1.CheckPasskeyRequest,
 ) (*peoplev1.CheckPasskeyResponse, error) {
@@ -417,8 +427,10 @@ func (p passkeys) requireIfNeeded(
 
 	// Changing the requirement always needs a passkey, so that administrators cannot lock themselves out.
 	changesRequirement := req.Required != nil
-	needsPasskey := requiredByWorkspace || changesRequirement || (hasPasskey && !req.OnlyIfRequired)
-	if needsPasskey && req.Account != "" { // the operator has no account
+	// A person who owns a passkey must use it, unless the caller asks to apply only the workspace's requirement.
+	requiredOfOwner := hasPasskey && !req.OnlyIfRequired
+	needsPasskey := requiredByWorkspace || changesRequirement || requiredOfOwner
+	if needsPasskey && req.Account != "" { // the operator has no account, and is exempt
 		if !hasPasskey {
 			return nil, decider.Refuse("account/passkey-missing")
 		}

@@ -68,12 +68,12 @@ func (r Recovery) setRecoveryWords(
 		return nil, valid.ErrMalformed
 	}
 
-	hash := r.hashRecoveryWords(req.Secret)
+	wordsHash := r.hashRecoveryWords(req.Secret)
 	return &peoplev1.KeepWayBackResponse{}, r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		if err := tx.RequireFullRights(req.Here, req.Account); err != nil {
 			return err
 		}
-		err := tx.Query(`SELECT 1 FROM way_back WHERE secret = ? AND account <> ?`, hash, req.Account).
+		err := tx.Query(`SELECT 1 FROM way_back WHERE secret = ? AND account <> ?`, wordsHash, req.Account).
 			RequireNoRow(decider.Refuse("account/code-taken"))
 		if err != nil {
 			return err
@@ -81,7 +81,7 @@ func (r Recovery) setRecoveryWords(
 
 		return tx.Exec(`INSERT INTO way_back (account, secret, created) VALUES (?, ?, ?)
 			ON CONFLICT (account) DO UPDATE SET secret = excluded.secret, created = excluded.created`,
-			req.Account, hash, r.db.Now().Unix())
+			req.Account, wordsHash, r.db.Now().Unix())
 	})
 }
 
@@ -106,6 +106,7 @@ func (r Recovery) approveDevice(ctx context.Context, req *peoplev1.KnowRequest) 
 		if err := tx.RequireFullRights(req.Here, req.Account); err != nil {
 			return err
 		}
+		// The table "returned" holds sign-ins on new devices, and "known" marks the approved ones.
 		return tx.Query(`UPDATE returned SET known = 1 WHERE device = ? AND account = ? RETURNING 1`,
 			req.Device, req.Account).RequireRow(decider.Refuse("account/device-unknown"))
 	})
@@ -115,10 +116,10 @@ func (r Recovery) approveDevice(ctx context.Context, req *peoplev1.KnowRequest) 
 //   - AskedBack, the device's pending recovery request;
 //   - HasWayBack, whether the account has recovery words;
 //   - NewDevices, the devices that the person has not approved yet.
-func (r Recovery) AddToView(read accountdb.Conn, device string, me *apiv1.MeView) error {
+func (r Recovery) AddToView(conn accountdb.Conn, device string, me *apiv1.MeView) error {
 	request := &apiv1.AskedBack{}
-	found, err := read.Query(`SELECT workspace, initiative, refused FROM asked_back WHERE device = ? AND created >= ?`,
-		device, r.db.Ago(requestLifetime)).Find(&request.Workspace, &request.Initiative, &request.Refused)
+	found, err := conn.Query(`SELECT workspace, initiative, refused FROM asked_back WHERE device = ? AND created >= ?`,
+		device, r.db.Ago(recoveryRequestLifetime)).Find(&request.Workspace, &request.Initiative, &request.Refused)
 	if found {
 		me.AskedBack = request
 	}
@@ -126,25 +127,29 @@ func (r Recovery) AddToView(read accountdb.Conn, device string, me *apiv1.MeView
 		return err
 	}
 
-	hasLimitedRights, err := read.HasLimitedRights(device, me.Account)
+	hasLimitedRights, err := conn.HasLimitedRights(device, me.Account)
 	if err != nil || hasLimitedRights {
-		me.HasWayBack = true // hides the offer to set recovery words, which this device may not do
+		// This device may not set recovery words. Claim that they exist, so that the page does not offer to set them.
+		me.HasWayBack = true
 		return err
 	}
-	if me.HasWayBack, err = read.Query(`SELECT 1 FROM way_back WHERE account = ?`, me.Account).Exists(); err != nil {
+	if me.HasWayBack, err = conn.Query(`SELECT 1 FROM way_back WHERE account = ?`, me.Account).Exists(); err != nil {
 		return err
 	}
 
-	// The table "returned" holds sign-ins on new devices, and "known" marks the approved ones. A device is asked to
-	// approve only devices that signed in after it.
-	query := read.Query(`SELECT device.id, kind, shared, returned.created, how
+	me.NewDevices, err = devicesToApprove(conn, me.Account, device)
+	return err
+}
+
+// devicesToApprove returns the account's devices that the person has not approved yet, and that signed in later than
+// approvingDevice. The table "returned" holds sign-ins on new devices, and "known" marks the approved ones.
+func devicesToApprove(conn accountdb.Conn, account, approvingDevice string) ([]*apiv1.Device, error) {
+	query := conn.Query(`SELECT device.id, kind, shared, returned.created, how
 		FROM returned JOIN device ON device.id = device JOIN device_person USING (device, account)
 		WHERE returned.account = ?1 AND NOT known AND device <> ?2 AND NOT EXISTS (SELECT 1 FROM returned AS own
 			WHERE own.device = ?2 AND own.account = returned.account AND own.created >= returned.created)
-		ORDER BY returned.created`, me.Account, device)
-	me.NewDevices, err = sqlq.Messages(query, func(row *sql.Rows, d *apiv1.Device) error {
+		ORDER BY returned.created`, account, approvingDevice)
+	return sqlq.Messages(query, func(row *sql.Rows, d *apiv1.Device) error {
 		return row.Scan(&d.Id, &d.Kind, &d.Shared, sqlq.Time(&d.Since), &d.Returned)
 	})
-
-	return err
 }

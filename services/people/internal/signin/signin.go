@@ -15,7 +15,7 @@ import (
 // person's devices.
 //
 // If another account was signed in on a personal device, signInAs assumes that both accounts belong to the same person.
-// It removes the other account from the device, and returns that account's memberships in LeftBehind.
+// It removes the previous account from the device, and returns that account's memberships in LeftBehind.
 func signInAs(
 	db *accountdb.DB, tx *accountdb.Tx, device accountdb.Device, client accountdb.Client, account string,
 	method apiv1.Returned,
@@ -31,7 +31,8 @@ func signInAs(
 		return resp, nil
 	}
 
-	if isPersonal := !device.Shared && !client.Shared; isPersonal && device.Account != "" {
+	isPersonal := !device.Shared && !client.Shared
+	if isPersonal && device.Account != "" {
 		if resp.LeftBehind, err = tx.ActiveMemberships(device.Account); err != nil {
 			return nil, err
 		}
@@ -46,7 +47,8 @@ func signInAs(
 	}
 	tx.Announce(resp.Device)
 
-	// The person must approve the new device on one of their other devices. If there is none, it is approved at once.
+	// Record the sign-in in the table "returned". The person must approve the new device ("known") on one of their
+	// other devices. If they have no other device, it is approved at once.
 	approved := len(otherDevices) == 0
 	return resp, tx.Exec(`INSERT INTO returned (device, account, how, known, created) VALUES (?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET how = excluded.how, known = excluded.known, created = excluded.created`,
@@ -60,17 +62,17 @@ type secretLookup struct {
 	method     apiv1.Returned // the sign-in method to record for the device
 }
 
-// signIn finds an account by the hash of its secret, and signs it in on the device that has token. If no device has the
-// token, it creates a new device.
+// signIn finds the account that secretHash belongs to, and signs it in on the device that has deviceToken. If there is
+// no such device, it creates a new device.
 func (l secretLookup) signIn(
-	ctx context.Context, db *accountdb.DB, hash, token []byte, client accountdb.Client,
+	ctx context.Context, db *accountdb.DB, secretHash, deviceToken []byte, client accountdb.Client,
 ) (resp *peoplev1.ComeBackResponse, err error) {
 	err = db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		var account string
-		if err := tx.Query(l.query, hash).ScanOr(l.errUnknown, &account); err != nil {
+		if err := tx.Query(l.query, secretHash).ScanOr(l.errUnknown, &account); err != nil {
 			return err
 		}
-		device, err := tx.DeviceByToken(token)
+		device, err := tx.DeviceByToken(deviceToken)
 		if err != nil {
 			return err
 		}
