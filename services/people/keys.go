@@ -8,8 +8,8 @@ import (
 	"tavolo/services/people/internal/keys"
 )
 
-// HasEncryptedTexts reports whether the store in dir has ever encrypted a text. If so, an event log must exist too.
-// Call it before Start.
+// HasEncryptedTexts reports whether the key store in dir has ever encrypted a text. Encrypted texts are written to the
+// event log, so true means that an event log must exist. Call it before Start.
 func HasEncryptedTexts(dir string) (bool, error) { return keys.HasEncryptedTexts(dir) }
 
 // DeviceTokens returns the token hashes of all devices in the store in dir. Call it before Start.
@@ -32,8 +32,8 @@ func (s *Service) LacksKeys(ctx context.Context, ids [][]byte) (bool, error) {
 	return s.keys.LacksKeys(ctx, ids)
 }
 
-// KEK returns the key-encryption keys of the running service, for use by other key stores in this process. Those stores
-// must rewrap their keys in the callback that is passed to RotateKEK.
+// KEK returns the key-encryption keys of the running service, so that other key stores in this process can share them.
+// When the KEK is rotated, those stores must re-encrypt their keys (see RotateKEK).
 func (s *Service) KEK() *vault.KEK { return s.keys.KEK }
 
 // RotateKEK rotates the key-encryption key (KEK) once a month, and rewraps all keys with the current KEK. It then
@@ -42,8 +42,8 @@ func (s *Service) KEK() *vault.KEK { return s.keys.KEK }
 // Call RotateKEK regularly. After an error, nothing is destroyed and the next call continues the work.
 func (s *Service) RotateKEK(ctx context.Context, rewrapOthers func(context.Context) error) error {
 	now := s.db.Now().UTC()
-	// After a clock jump, retired KEKs could wrongly appear to have expired.
-	if paused, err := s.eraser.Clock.Paused(ctx, now); err != nil || paused {
+	// Do nothing after the system clock jumped ahead, because retired KEKs could wrongly appear to have expired.
+	if clockJumped, err := s.eraser.Clock.Paused(ctx, now); err != nil || clockJumped {
 		return err
 	}
 
@@ -55,13 +55,13 @@ func (s *Service) RotateKEK(ctx context.Context, rewrapOthers func(context.Conte
 		s.db.Log.Info("people: rotated the key encryption key (monthly)", "epoch", s.keys.KEK.Epoch())
 	}
 
-	lostTextKeys, err := s.keys.Rewrap(ctx)
+	damagedTextKeys, err := s.keys.Rewrap(ctx)
 	if err != nil {
 		return err
 	}
-	keys.CrashPoint("keys")
+	keys.CrashPoint("keys") // a test hook that simulates a crash between two steps
 
-	lostAccountKeys, err := s.db.Rewrap(ctx)
+	damagedAccountKeys, err := s.db.Rewrap(ctx)
 	if err != nil {
 		return err
 	}
@@ -70,8 +70,9 @@ func (s *Service) RotateKEK(ctx context.Context, rewrapOthers func(context.Conte
 	if err := rewrapOthers(ctx); err != nil {
 		return err
 	}
-	if lost := lostTextKeys + lostAccountKeys; rotated && lost > 0 {
-		s.db.Log.Error("people: key rotation skipped damaged keys; compare the keys folder with a backup", "keys", lost)
+	if damagedKeys := damagedTextKeys + damagedAccountKeys; rotated && damagedKeys > 0 { // log once per rotation
+		s.db.Log.Error("people: key rotation skipped damaged keys; compare the keys folder with a backup",
+			"keys", damagedKeys)
 	}
 
 	return s.keys.DestroyExpiredKEKs(now)

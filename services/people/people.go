@@ -115,37 +115,37 @@ type Service struct {
 // It fails if other system users can read the keys (people/key-file-open, sqlite/open-to-others). It also fails if part
 // of the store is missing (people/kek-missing, people/keys-missing), or if the key-encryption key does not match the
 // store (people/kek-wrong, people/kek-damaged, people/kek-expired), because every text would then appear to be erased.
-func Start(o Options) (_ *Service, err error) {
-	o.Logger = cmp.Or(o.Logger, slog.Default())
-	o.NewsInterval = cmp.Or(o.NewsInterval, defaultInterval)
-	o.PublicURL = strings.TrimRight(o.PublicURL, "/")
-	if o.Now == nil {
-		o.Now = time.Now
+func Start(options Options) (_ *Service, err error) {
+	options.Logger = cmp.Or(options.Logger, slog.Default())
+	options.NewsInterval = cmp.Or(options.NewsInterval, defaultInterval)
+	options.PublicURL = strings.TrimRight(options.PublicURL, "/")
+	if options.Now == nil {
+		options.Now = time.Now
 	}
 
-	s := &Service{}
-	if s.keys, err = keys.Open(o.Dir, o.Mirror); err != nil {
+	service := &Service{}
+	if service.keys, err = keys.Open(options.Dir, options.Mirror); err != nil {
 		return nil, err
 	}
-	env := accountdb.Env{Keys: s.keys, Bus: o.Conn, Log: o.Logger, Now: o.Now}
-	if s.db, err = accountdb.Open(o.Dir, o.Mirror, env); err != nil {
-		return nil, errors.Join(err, s.keys.Close())
+	env := accountdb.Env{Keys: service.keys, Bus: options.Conn, Log: options.Logger, Now: options.Now}
+	if service.db, err = accountdb.Open(options.Dir, options.Mirror, env); err != nil {
+		return nil, errors.Join(err, service.keys.Close())
 	}
-	if err := s.serve(context.Background(), o); err != nil {
-		return nil, errors.Join(err, s.db.Close(), s.keys.Close())
+	if err := service.serve(context.Background(), options); err != nil {
+		return nil, errors.Join(err, service.db.Close(), service.keys.Close())
 	}
 
-	s.startJobs(o.NewsInterval)
-	return s, nil
+	service.startJobs(options.NewsInterval)
+	return service, nil
 }
 
-// serve opens the eraser and the notifier, and starts handling requests.
+// serve sets up the erasure and notification features, and starts handling requests on the bus.
 func (s *Service) serve(ctx context.Context, o Options) error {
-	list, err := erasure.OpenList(o.Dir, o.ErasureListCopy, o.Mirror)
+	erasedPeople, err := erasure.OpenList(o.Dir, o.ErasureListCopy, o.Mirror)
 	if err != nil {
 		return err
 	}
-	if s.eraser, err = erasure.Open(ctx, s.db, list, o.RecordedErasures); err != nil {
+	if s.eraser, err = erasure.Open(ctx, s.db, erasedPeople, o.RecordedErasures); err != nil {
 		return err
 	}
 
@@ -156,7 +156,8 @@ func (s *Service) serve(ctx context.Context, o Options) error {
 		return err
 	}
 
-	s.stopServing, err = bus.ServeEndpoints(o.Conn, bus.People, "1.0.0", s.endpoints(o)...)
+	const serviceVersion = "1.0.0"
+	s.stopServing, err = bus.ServeEndpoints(o.Conn, bus.People, serviceVersion, s.endpoints(o)...)
 	return err
 }
 
@@ -167,9 +168,10 @@ func (s *Service) endpoints(o Options) []bus.Endpoint {
 	if o.Login != nil {
 		loginLabel = o.Login.Label
 	}
+	isErased := s.eraser.List.Has
 
 	return logSecurityEvents(o.Logger, slices.Concat(
-		keys.Endpoints(s.keys, o.Logger, s.eraser.List.Has),
+		keys.Endpoints(s.keys, o.Logger, isErased),
 		accounts.Endpoints(s.db, loginLabel, recovery.AddToView, s.eraser.AddToView),
 		recovery.Endpoints(),
 		signin.PasskeyEndpoints(s.db),
@@ -182,7 +184,8 @@ func (s *Service) endpoints(o Options) []bus.Endpoint {
 	))
 }
 
-// startJobs starts the background jobs. Each runs at once, at every interval, and when it is woken.
+// startJobs starts the background jobs. Each job runs at once, and then again after every interval. A job that has a
+// wake channel also runs when that channel is signalled.
 func (s *Service) startJobs(interval time.Duration) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var jobs sync.WaitGroup

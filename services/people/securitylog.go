@@ -12,9 +12,9 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// securityEvents lists the NATS subjects of the requests that are written to the application log. These are sign-ins,
+// securitySubjects lists the NATS subjects of the requests that are written to the application log. These are sign-ins,
 // sign-outs, and changes of secrets and permissions, whether they succeed or fail.
-var securityEvents = []string{
+var securitySubjects = []string{
 	peoplecall.Enter.Subject, peoplecall.SignOut.Subject, peoplecall.Invite.Subject, peoplecall.RevokeInvitation.Subject,
 	peoplecall.Recover.Subject, peoplecall.RequestRecovery.Subject, peoplecall.ConfirmRecovery.Subject,
 	peoplecall.SetRecoveryWords.Subject, peoplecall.MakeIcon.Subject,
@@ -24,16 +24,17 @@ var securityEvents = []string{
 	peoplecall.StoreToken.Subject, peoplecall.WithdrawToken.Subject,
 }
 
-// logSecurityEvents wraps the handlers of securityEvents so that they log each request. A log entry has the correlation
-// id but does not identify the person, because membership of a group is health data. People can see their own sign-ins
-// on their account page.
+// logSecurityEvents wraps the handlers of securitySubjects so that they log each request. A log entry has the
+// correlation id but does not identify the person, because membership of a mental health group is health data.
+//
+// People can see their own sign-ins on their account page.
 func logSecurityEvents(log *slog.Logger, endpoints []bus.Endpoint) []bus.Endpoint {
 	for i, endpoint := range endpoints {
-		if !slices.Contains(securityEvents, endpoint.Method.Subject) {
+		if !slices.Contains(securitySubjects, endpoint.Method.Subject) {
 			continue
 		}
 
-		_, event, _ := strings.Cut(endpoint.Method.Subject, ".")
+		_, operation, _ := strings.Cut(endpoint.Method.Subject, ".") // drop the service's name
 		endpoints[i].Handler = func(ctx context.Context, request []byte) ([]byte, error) {
 			response, err := endpoint.Handler(ctx, request)
 			result := "done"
@@ -42,7 +43,7 @@ func logSecurityEvents(log *slog.Logger, endpoints []bus.Endpoint) []bus.Endpoin
 			}
 
 			log.InfoContext(ctx, "people: security event",
-				"event", event, "result", result, "correlation", bus.Correlation(ctx))
+				"event", operation, "result", result, "correlation", bus.Correlation(ctx))
 			return response, err
 		}
 	}

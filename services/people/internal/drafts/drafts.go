@@ -19,8 +19,8 @@ import (
 // draftLifetime is how long a draft is kept after it was last saved.
 const draftLifetime = 120 * 24 * time.Hour
 
-// whereAccountAndGroup selects the drafts of an account in a workspace and an initiative.
-const whereAccountAndGroup = `account = ? AND workspace = ? AND initiative = ?`
+// whereAccountAndInitiative is an SQL condition for one account's drafts in one initiative.
+const whereAccountAndInitiative = `account = ? AND workspace = ? AND initiative = ?`
 
 // Store saves, reads and deletes questionnaire drafts in accounts.db.
 type Store struct{ DB *accountdb.DB }
@@ -39,8 +39,8 @@ func (s Store) Expire(ctx context.Context) error {
 func (s Store) handle(
 	ctx context.Context, req *peoplev1.QuestionnaireDraftsRequest,
 ) (*peoplev1.QuestionnaireDraftsResponse, error) {
-	readsAll := req.Workspace == "" && req.Action == nil
-	hasValidScope := readsAll || (valid.ID(req.Workspace) && valid.ID(req.Initiative))
+	readsAllWorkspaces := req.Workspace == "" && req.Action == nil
+	hasValidScope := readsAllWorkspaces || (valid.ID(req.Workspace) && valid.ID(req.Initiative))
 	if !valid.UUID(req.Account) || !hasValidScope {
 		return nil, valid.ErrMalformed
 	}
@@ -51,7 +51,7 @@ func (s Store) handle(
 	case *peoplev1.QuestionnaireDraftsRequest_Save:
 		err = s.save(ctx, req, action.Save)
 	case *peoplev1.QuestionnaireDraftsRequest_Delete:
-		err = s.DB.Exec(ctx, `DELETE FROM questionnaire_draft WHERE `+whereAccountAndGroup+` AND id = ?`,
+		err = s.DB.Exec(ctx, `DELETE FROM questionnaire_draft WHERE `+whereAccountAndInitiative+` AND id = ?`,
 			req.Account, req.Workspace, req.Initiative, action.Delete)
 	default:
 		resp.Drafts, err = s.read(ctx, req)
@@ -68,44 +68,44 @@ func (s Store) save(
 		return valid.ErrMalformed
 	}
 
-	title, err := s.DB.Encrypt(req.Account, accountdb.FieldDraftTitle, draft.Title)
+	encryptedTitle, err := s.DB.Encrypt(req.Account, accountdb.FieldDraftTitle, draft.Title)
 	if err != nil {
 		return err
 	}
-	form, err := s.DB.Encrypt(req.Account, accountdb.FieldDraftForm, draft.Form)
+	encryptedForm, err := s.DB.Encrypt(req.Account, accountdb.FieldDraftForm, draft.Form)
 	if err != nil {
 		return err
 	}
 
 	return s.DB.Exec(ctx, `INSERT OR REPLACE INTO questionnaire_draft
 		(account, workspace, initiative, id, title, form, saved) VALUES (?, ?, ?, ?, ?, ?, ?)`,
-		req.Account, req.Workspace, req.Initiative, draft.Id, title, form, s.DB.Now().Unix())
+		req.Account, req.Workspace, req.Initiative, draft.Id, encryptedTitle, encryptedForm, s.DB.Now().Unix())
 }
 
-// read returns questionnaire drafts of the requesting account. What it returns depends on the request:
-//   - with a draft id, that draft and its content (Form);
-//   - with only an initiative, that initiative's drafts without content;
-//   - without a workspace, all drafts with content.
+// read returns questionnaire drafts of the requesting account. The request selects them:
+//   - if it names a draft, read returns that draft with its content (Form);
+//   - if it names only an initiative, read returns that initiative's drafts without content;
+//   - if it names no workspace, read returns all drafts with content.
 func (s Store) read(
 	ctx context.Context, req *peoplev1.QuestionnaireDraftsRequest,
 ) ([]*peoplev1.QuestionnaireDraft, error) {
-	id := req.GetRead()
+	draftID := req.GetRead() // empty if the request names no draft
 	query := s.DB.Read(ctx).Query(`SELECT id, title, iif(id = ?, form, NULL), saved FROM questionnaire_draft
-		WHERE `+whereAccountAndGroup+` AND ? IN ('', id) ORDER BY saved DESC, id DESC`,
-		id, req.Account, req.Workspace, req.Initiative, id)
+		WHERE `+whereAccountAndInitiative+` AND ? IN ('', id) ORDER BY saved DESC, id DESC`,
+		draftID, req.Account, req.Workspace, req.Initiative, draftID)
 	if req.Workspace == "" {
 		query = s.DB.Read(ctx).Query(`SELECT id, title, form, saved FROM questionnaire_draft
 			WHERE account = ? ORDER BY saved DESC, id DESC`, req.Account)
 	}
 
 	return sqlq.Messages(query, func(row *sql.Rows, draft *peoplev1.QuestionnaireDraft) error {
-		var title, form []byte
-		err := row.Scan(&draft.Id, &title, &form, sqlq.Time(&draft.SavedAt))
+		var encryptedTitle, encryptedForm []byte
+		err := row.Scan(&draft.Id, &encryptedTitle, &encryptedForm, sqlq.Time(&draft.SavedAt))
 		if err == nil {
-			draft.Title, err = s.DB.Decrypt(req.Account, accountdb.FieldDraftTitle, title)
+			draft.Title, err = s.DB.Decrypt(req.Account, accountdb.FieldDraftTitle, encryptedTitle)
 		}
-		if err == nil && form != nil {
-			draft.Form, err = s.DB.Decrypt(req.Account, accountdb.FieldDraftForm, form)
+		if err == nil && encryptedForm != nil {
+			draft.Form, err = s.DB.Decrypt(req.Account, accountdb.FieldDraftForm, encryptedForm)
 		}
 		return err
 	})

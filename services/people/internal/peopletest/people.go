@@ -74,13 +74,15 @@ func (s *Server) JoinFirst() Person {
 	return s.Join("first", "Giulia")
 }
 
-// Invite creates an invitation to the test workspace "dsm" that is valid for a week. Its short code is "code " +
-// secret.
-func (s *Server) Invite(secret string, grant apiv1.Grant, initiative string, uses uint32) *peoplev1.InviteResponse {
+// Invite creates an invitation to the test workspace "dsm" that is valid for a week. The invitation's short code is the
+// word "code", a space and the secret. maxUses 0 means unlimited.
+func (s *Server) Invite(secret string, grant apiv1.Grant, initiative string, maxUses uint32) *peoplev1.InviteResponse {
 	s.T.Helper()
 	return Must(s, peoplecall.Invite, &peoplev1.InviteRequest{
 		Secret: Hash(secret), Code: Hash("code " + secret),
-		Invitation: &apiv1.InviteRequest{Workspace: "dsm", Initiative: initiative, Grant: grant, Hours: 168, Uses: uses},
+		Invitation: &apiv1.InviteRequest{
+			Workspace: "dsm", Initiative: initiative, Grant: grant, Hours: 7 * 24, Uses: maxUses,
+		},
 	})
 }
 

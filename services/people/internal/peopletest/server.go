@@ -166,7 +166,8 @@ func (s *Server) WantAnnounced(device string) {
 	s.T.Helper()
 	for {
 		msg := OK(s.accessChanges.NextMsg(5 * time.Second))(s.T)
-		if got := announce.ParseAccessChanged(msg.Subject); got != "none" && msg.Subject != announce.AccessCount {
+		got := announce.ParseAccessChanged(msg.Subject)
+		if got != "none" && msg.Subject != announce.AccessCount {
 			WantEqual(s.T, "announced device", got, device)
 			WantLen(s.T, "content of the announcement", msg.Data, 0)
 			return
@@ -175,15 +176,15 @@ func (s *Server) WantAnnounced(device string) {
 }
 
 // OpenDB opens a second connection to one of the service's database files. The caller closes it.
-func (s *Server) OpenDB(name string) *sqlite.DB {
+func (s *Server) OpenDB(dbFile string) *sqlite.DB {
 	s.T.Helper()
-	return OK(sqlite.Open(filepath.Join(s.Dir, name), sqlite.Options{Durable: true, SecureDelete: true}))(s.T)
+	return OK(sqlite.Open(filepath.Join(s.Dir, dbFile), sqlite.Options{Durable: true, SecureDelete: true}))(s.T)
 }
 
 // Exec runs a statement in one of the service's databases, and reports whether it changed a row.
-func (s *Server) Exec(name, statement string, args ...any) (changed bool) {
+func (s *Server) Exec(dbFile, statement string, args ...any) (changed bool) {
 	s.T.Helper()
-	db := s.OpenDB(name)
+	db := s.OpenDB(dbFile)
 	err := sqlq.Write(s.T.Context(), db, func(tx sqlq.Conn) (err error) {
 		changed, err = tx.Change(statement, args...)
 		return err
@@ -197,7 +198,9 @@ func (s *Server) Files() map[string]string {
 	s.T.Helper()
 	files := map[string]string{}
 	for _, entry := range OK(os.ReadDir(s.Dir))(s.T) {
-		files[entry.Name()] = string(OK(os.ReadFile(filepath.Join(s.Dir, entry.Name())))(s.T))
+		content, err := os.ReadFile(filepath.Join(s.Dir, entry.Name()))
+		NoError(s.T, err)
+		files[entry.Name()] = string(content)
 	}
 	if len(files) < 2 {
 		s.T.Fatalf("the service's folder has %d files, want at least the keys and their KEK", len(files))

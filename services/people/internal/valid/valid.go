@@ -48,27 +48,29 @@ func UUID(s string) bool { return len(s) == 36 && uuid.Validate(s) == nil && s =
 // Hash reports whether b has the length of a SHA-256.
 func Hash(b []byte) bool { return len(b) == sha256.Size }
 
-// Name normalizes a name to one line. It fails with account/name-missing or account/name-too-long.
+// Name normalizes the name of a person or an API token to one trimmed line. It fails with account/name-missing or
+// account/name-too-long.
 func Name(name string) (string, error) {
 	line := typed.Line(name)
 	if line == "" || !utf8.ValidString(name) {
 		return "", decider.Refuse("account/name-missing")
 	}
-	if excess := typed.Over(line, maxNameCharacters); excess > 0 {
-		return "", decider.Refuse("account/name-too-long", "over", strconv.Itoa(excess))
+	if excessCharacters := typed.Over(line, maxNameCharacters); excessCharacters > 0 {
+		return "", decider.Refuse("account/name-too-long", "over", strconv.Itoa(excessCharacters))
 	}
 
 	return line, nil
 }
 
-// GrantExpiry validates the expiry of a permission and returns it in Unix seconds, or 0 if end is nil. It fails with
-// account/last-day if end is in the past or more than two years ahead.
-func GrantExpiry(end *timestamppb.Timestamp, now time.Time) (int64, error) {
-	if end == nil {
+// GrantExpiry validates the expiry of a permission and returns it in Unix seconds, or 0 if expiresAt is nil. It fails
+// with account/last-day if expiresAt is in the past or more than two years ahead.
+func GrantExpiry(expiresAt *timestamppb.Timestamp, now time.Time) (int64, error) {
+	if expiresAt == nil {
 		return 0, nil
 	}
-	if remaining := end.AsTime().Sub(now); end.CheckValid() != nil || remaining <= 0 || remaining > maxGrantLifetime {
+	lifetime := expiresAt.AsTime().Sub(now)
+	if expiresAt.CheckValid() != nil || lifetime <= 0 || lifetime > maxGrantLifetime {
 		return 0, decider.Refuse("account/last-day")
 	}
-	return end.AsTime().Unix(), nil
+	return expiresAt.AsTime().Unix(), nil
 }
