@@ -59,8 +59,7 @@ type Key struct {
 	ID string
 }
 
-// Aggregate is the state that results from folding the commits of one aggregate. Only the state field that matches its
-// Kind is non-nil.
+// Aggregate is the state folded from the commits of one aggregate. Only the state field for its Kind is non-nil.
 type Aggregate struct {
 	Key
 	// Version is the number of commits. Seq is the log sequence of the last one, or 0 if there is none.
@@ -75,20 +74,21 @@ type Aggregate struct {
 	// seqByCommitID holds the log sequence of every folded commit, so that the ledger can recognize a repeated command.
 	// It is nil in aggregates created by ToRead.
 	seqByCommitID map[string]uint64
-	cache         *roomCache
+	// cache holds the member or attendance lists that RoomOf derives from the state. It is never nil.
+	cache *roomCache
 }
 
-// roomCache caches the values that RoomOf derives from an initiative or a session, because every ballot needs them. It
-// is filled on first use and replaced after each event.
+// roomCache caches a group's member lists or a meeting's attendance list, because every ballot needs them. RoomOf fills
+// the cache on first use, and each new event replaces it with an empty one.
 type roomCache struct {
 	once sync.Once
-	// The current and former members. Set only for an initiative.
-	members []string
-	former  []decision.FormerMember
-	// The attendance list, its index by participant, and the chairperson. Set only for a session.
-	seats []decision.Attendance
-	// places maps a participant id to its index in seats.
-	places decision.Places
+	// votingMembers holds the ids of the members who may vote. It and formerMembers are set only for an initiative.
+	votingMembers []string
+	formerMembers []decision.FormerMember
+	// attendance lists the people who came to the meeting. It and the fields below are set only for a session.
+	attendance []decision.Attendance
+	// indexByParticipant maps a participant id to its index in attendance.
+	indexByParticipant decision.Places
 	// chair is the participant id of the chairperson, if any.
 	chair string
 }
@@ -162,13 +162,13 @@ func (a *Aggregate) Apply(seq uint64, commit *eventv1.Commit) error {
 	}
 
 	for _, e := range commit.Events {
-		if e.GetFact() == nil {
+		if e.GetFact() == nil { // an unknown event type decodes without a payload
 			return decider.Refuse("eventlog/unknown-event", "aggregate", string(a.Kind), "id", a.ID)
 		}
 	}
 
-	for _, f := range decider.FactsOf(seq, commit) {
-		a.Evolve(f)
+	for _, fact := range decider.FactsOf(seq, commit) {
+		a.Evolve(fact)
 	}
 
 	a.Version, a.Seq = commit.Version, seq
@@ -179,7 +179,8 @@ func (a *Aggregate) Apply(seq uint64, commit *eventv1.Commit) error {
 	return nil
 }
 
-// Evolve folds one event.
+// Evolve folds one event into the aggregate's state. An event of an initiative or a session also empties the cache of
+// lists that are derived from that state.
 func (a *Aggregate) Evolve(f decider.Fact) {
 	switch a.Kind {
 	case Workspace:
@@ -201,11 +202,11 @@ func (a *Aggregate) Evolve(f decider.Fact) {
 	}
 }
 
-// WithRoom returns a decision aggregate updated with the current attendance and membership of its meeting, which room
-// holds. It does not modify a. See decision.State.WithRoom.
+// WithRoom returns the decision aggregate a, brought up to date with room: the current attendance of its meeting and
+// membership of its group. It does not modify a. See decision.State.WithRoom.
 func (a *Aggregate) WithRoom(room decision.Room) *Aggregate {
 	updated := a.Decision.WithRoom(room)
-	if updated == a.Decision {
+	if updated == a.Decision { // nothing changed
 		return a
 	}
 	clone := *a
@@ -257,8 +258,9 @@ func (k Key) checkWithin(other Key) error {
 		return err
 	}
 
-	got, _ := k.InitiativeKey()
-	if want, _ := other.InitiativeKey(); got != want {
+	ownInitiative, _ := k.InitiativeKey()
+	otherInitiative, _ := other.InitiativeKey()
+	if ownInitiative != otherInitiative {
 		return decider.Refuse("id/of-another-initiative", "kind", string(k.Kind))
 	}
 
@@ -267,18 +269,17 @@ func (k Key) checkWithin(other Key) error {
 
 // sessionKey returns the key of the session to which the decision with key k belongs.
 func (k Key) sessionKey() Key {
-	_, id, _ := decision.Split(k.ID)
-	return Key{Session, id}
+	_, sessionID, _ := decision.Split(k.ID)
+	return Key{Session, sessionID}
 }
 
-// InitiativeKey returns the key of the initiative (the group) to which an aggregate belongs. ok is false for a
-// workspace.
+// InitiativeKey returns the key of the initiative (group) that an aggregate belongs to. ok is false for a workspace.
 func (k Key) InitiativeKey() (key Key, ok bool) {
 	if k.Kind == Workspace {
 		return Key{}, false
 	}
-	id, _, _ := strings.Cut(k.ID, ":")
-	return Key{Initiative, id}, true
+	initiativeID, _, _ := strings.Cut(k.ID, ":") // every other id begins with the initiative's id
+	return Key{Initiative, initiativeID}, true
 }
 
 // TargetOf returns the workspace and the aggregate that a command addresses. It refuses malformed ids.
@@ -287,7 +288,8 @@ func (k Key) InitiativeKey() (key Key, ok bool) {
 // command without such a field addresses the workspace itself.
 func TargetOf(cmd *commandv1.Command) (workspaceID string, key Key, err error) {
 	envelope := cmd.ProtoReflect()
-	payloadField := envelope.WhichOneof(envelope.Descriptor().Oneofs().ByName("of"))
+	payloadOneof := envelope.Descriptor().Oneofs().ByName("of") // has one field for each type of command
+	payloadField := envelope.WhichOneof(payloadOneof)
 	if payloadField == nil {
 		return "", Key{}, decider.Refuse("command/empty")
 	}
@@ -300,8 +302,11 @@ func TargetOf(cmd *commandv1.Command) (workspaceID string, key Key, err error) {
 	}
 
 	key = Key{Workspace, workspaceID}
-	if id := fields.ByNumber(2); id != nil && idPartsByKind[Kind(id.Name())] > 0 {
-		key = Key{Kind(id.Name()), payload.Get(id).String()}
+	if idField := fields.ByNumber(2); idField != nil {
+		kind := Kind(idField.Name())
+		if _, isKnownKind := idPartsByKind[kind]; isKnownKind {
+			key = Key{Kind: kind, ID: payload.Get(idField).String()}
+		}
 	}
 
 	return workspaceID, key, key.check()
@@ -320,7 +325,7 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 		return workspace.Decide(a.Workspace, cmd, now)
 	}
 
-	department, err := loadWorkspace(cmd, load)
+	workspaceState, err := loadWorkspace(cmd, load)
 	if err != nil {
 		return nil, err
 	}
@@ -339,7 +344,7 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 
 	switch a.Kind {
 	case Session:
-		return decideSession(a, cmd, department, group.Initiative, load, now)
+		return decideSession(a, cmd, workspaceState, group.Initiative, load, now)
 	case Questionnaire:
 		respondents, err := questionnaireGroup(a, cmd, group.Initiative, load, now)
 		if err != nil {
@@ -353,44 +358,47 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 		}
 		return jointdocument.Decide(a.JointDocument, cmd, writers, now)
 	case Item:
-		return item.Decide(a.Item, withRecordedParticipant(a.Item, cmd, group.Initiative), group.Initiative.Roll, now)
+		cmd = withPreMergeID(a.Item, cmd, group.Initiative) // in case the participant was merged with a duplicate
+		return item.Decide(a.Item, cmd, group.Initiative.Roll, now)
 	default:
-		return decideDecision(a, cmd, department, group, load, now)
+		return decideDecision(a, cmd, workspaceState, group, load, now)
 	}
 }
 
-// loadWorkspace returns the state of the workspace that a command addresses. It returns an error if the workspace has
-// not been created.
+// loadWorkspace returns the state of the workspace that a command addresses, or an error if it does not exist.
 func loadWorkspace(cmd *commandv1.Command, load Load) (*workspace.State, error) {
-	id, _, err := TargetOf(cmd)
+	workspaceID, _, err := TargetOf(cmd)
 	if err != nil {
 		return nil, err
 	}
 
-	department, err := load(Key{Workspace, id})
+	loaded, err := load(Key{Workspace, workspaceID})
 	if err != nil {
 		return nil, err
 	}
-	if !department.Workspace.Founded {
-		return nil, decider.Refuse("workspace/unknown", "workspace", id)
+	if !loaded.Workspace.Founded {
+		return nil, decider.Refuse("workspace/unknown", "workspace", workspaceID)
 	}
 
-	return department.Workspace, nil
+	return loaded.Workspace, nil
 }
 
 // checkInInitiative runs the checks that apply to every command within an initiative (a group). The initiative must
-// exist and the command's references must be valid. The command must not contain text by a participant whose data were
-// erased.
+// exist, and the command's references must be valid.
 func checkInInitiative(a *Aggregate, cmd *commandv1.Command, group *Aggregate, load Load) error {
 	if !group.Initiative.Opened {
 		return decider.Refuse("initiative/unknown", "initiative", group.ID)
 	}
-	if err := (referenceChecker{a, group.Initiative, load}).check(cmd); err != nil {
+
+	references := referenceChecker{target: a, group: group.Initiative, load: load}
+	if err := references.check(cmd); err != nil {
 		return err
 	}
 	if err := cmp.Or(checkImportedSources(group, cmd), checkNoFormerAttendee(cmd, group.Initiative)); err != nil {
 		return err
 	}
+
+	// Refuse new text by a participant whose data were erased ("forgotten").
 	if group.Initiative.AnyForgotten() && hasTextBy(cmd.ProtoReflect(), group.Initiative.IsErased) {
 		return decider.Refuse("initiative/forgotten")
 	}
@@ -398,18 +406,20 @@ func checkInInitiative(a *Aggregate, cmd *commandv1.Command, group *Aggregate, l
 	return nil
 }
 
-// decideSession decides the session commands that depend on other aggregates, and leaves the rest to package session.
+// decideSession returns the events that a command causes in a meeting. It handles the commands that need other
+// aggregates, and passes the rest to package session.
 func decideSession(
-	a *Aggregate, cmd *commandv1.Command, department *workspace.State, group *initiative.State, load Load, now time.Time,
+	a *Aggregate, cmd *commandv1.Command, workspaceState *workspace.State, group *initiative.State, load Load,
+	now time.Time,
 ) ([]*eventv1.Event, error) {
 	switch c := cmd.Of.(type) {
-	case *commandv1.Command_SubmitInfluence:
-		return nil, checkInfluenceSurvey(a, c.SubmitInfluence, department, load, now)
+	case *commandv1.Command_SubmitInfluence: // survey answers are only validated here, and cause no event
+		return nil, checkInfluenceSurvey(a, c.SubmitInfluence, workspaceState, load, now)
 	case *commandv1.Command_AdoptMinutes:
 		return adoptMinutes(a, c.AdoptMinutes, load, now)
 	case *commandv1.Command_ApproveMinutes:
 		return approveMinutes(a, cmd, group, load, now)
-	case *commandv1.Command_AssignWorkingGroups:
+	case *commandv1.Command_AssignWorkingGroups: // fill in the attendees, on a copy of the command
 		cmd = proto.CloneOf(cmd)
 		cmd.GetAssignWorkingGroups().People = peopleToAssign(a.Session, group)
 	}
@@ -417,17 +427,14 @@ func decideSession(
 	return session.Decide(a.Session, cmd, group.Roll, now)
 }
 
-// decideDecision decides a command for a decision, using the current attendance of the decision's session. When a live
-// vote on an agenda item opens, it adds an event that records who was consulted in the item's questionnaires and focus
-// groups.
+// decideDecision returns the events that a command causes in a vote, given the current attendance of its meeting.
 func decideDecision(
-	a *Aggregate, cmd *commandv1.Command, department *workspace.State, group *Aggregate, load Load, now time.Time,
+	a *Aggregate, cmd *commandv1.Command, workspaceState *workspace.State, group *Aggregate, load Load, now time.Time,
 ) ([]*eventv1.Event, error) {
 	meeting, err := load(a.sessionKey())
 	if err != nil {
 		return nil, err
 	}
-	// Refuse the commands that are too late once the meeting has ended.
 	if err := decision.CheckMeetingNotEnded(a.Decision, meeting.Session.Meeting(), cmd); err != nil {
 		return nil, err
 	}
@@ -436,15 +443,20 @@ func decideDecision(
 		return nil, err
 	}
 
-	room := RoomOf(group, meeting)
-	// The privacy thresholds for small counts.
-	room.SmallCells = department.ThresholdsSince(group.Initiative.BegunSeq)
+	room := RoomOf(group, meeting) // the membership and the attendance
+	// Counts below these privacy thresholds are not published.
+	room.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
 	events, err := decision.DecideIn(a.Decision, cmd, room, now)
-	opensLiveVoteOnItem := cmd.GetOpenVoting() != nil && a.Decision.Item != "" && !isImport(cmd)
-	if err != nil || len(events) == 0 || !opensLiveVoteOnItem {
+	if err != nil || len(events) == 0 {
 		return events, err
 	}
 
+	opensLiveVoteOnItem := cmd.GetOpenVoting() != nil && a.Decision.Item != "" && !isImport(cmd)
+	if !opensLiveVoteOnItem {
+		return events, nil
+	}
+
+	// Also record who was consulted before the vote, in the agenda item's questionnaires and focus groups.
 	agendaItem, err := load(Key{Item, a.Decision.Item})
 	if err != nil {
 		return nil, err
@@ -463,34 +475,38 @@ func isImport(cmd *commandv1.Command) bool {
 	return cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
 }
 
-// RoomOf returns the data about a meeting and its group that are needed to decide commands on the meeting's decisions,
-// such as the membership and the attendance.
+// RoomOf collects what a vote needs to know about its group and its meeting, such as the membership and the attendance.
 func RoomOf(group, meeting *Aggregate) decision.Room {
 	group.cache.once.Do(func() { group.cache.fillMembers(group.Initiative) })
-	meeting.cache.once.Do(func() { meeting.cache.fillSeats(meeting.Session) })
+	meeting.cache.once.Do(func() { meeting.cache.fillAttendance(meeting.Session) })
 
 	return decision.Room{
-		Roll: group.Initiative.Roll, Members: group.cache.members, StandingRule: group.Initiative.StandingRuleAt,
-		Merged: group.Initiative.Merged(), Split: group.Initiative.Split(), Former: group.cache.former,
-		Seats: meeting.cache.seats, Places: meeting.cache.places, Chair: meeting.cache.chair,
+		// The members, and the group's default voting rule.
+		Roll: group.Initiative.Roll, Members: group.cache.votingMembers, Former: group.cache.formerMembers,
+		StandingRule: group.Initiative.StandingRuleAt,
+		// The merges of duplicate participants, and the merges that were undone.
+		Merged: group.Initiative.Merged(), Split: group.Initiative.Split(),
+		// The meeting.
+		Seats: meeting.cache.attendance, Places: meeting.cache.indexByParticipant, Chair: meeting.cache.chair,
 		AsOf: meeting.Seq, Over: meeting.Session.Phase == session.Closed,
 	}
 }
 
 // fillMembers caches the group's voting members and its former members.
-func (c *roomCache) fillMembers(s *initiative.State) { c.members, c.former = s.Voters(), s.Former() }
+func (c *roomCache) fillMembers(s *initiative.State) {
+	c.votingMembers, c.formerMembers = s.Voters(), s.Former()
+}
 
-// fillSeats caches the session's attendance list, its index by participant, and the first attendee who holds the office
-// of chair.
-func (c *roomCache) fillSeats(s *session.State) {
-	c.seats, c.places = s.Attendance(), decision.Places{}
-	for i, seat := range c.seats {
-		c.places[seat.Participant] = i
+// fillAttendance caches the session's attendance list, its index by participant, and the chairperson.
+func (c *roomCache) fillAttendance(s *session.State) {
+	c.attendance, c.indexByParticipant = s.Attendance(), decision.Places{}
+	for i, seat := range c.attendance {
+		c.indexByParticipant[seat.Participant] = i
 	}
 
 	for _, seat := range s.Seats {
 		if seat.Attended() && slices.Contains(seat.Offices, eventv1.Office_OFFICE_CHAIR) {
-			c.chair = cmp.Or(c.chair, seat.Participant)
+			c.chair = cmp.Or(c.chair, seat.Participant) // keep the first of several chairpersons
 		}
 	}
 }
@@ -503,19 +519,19 @@ func wellFormed(m protoreflect.Message) bool {
 	}
 
 	ok := true
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+	m.Range(func(field protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
-		case f.IsList():
+		case field.IsList():
 			for i := range v.List().Len() {
-				ok = ok && wellFormedValue(f, v.List().Get(i))
+				ok = ok && wellFormedValue(field, v.List().Get(i))
 			}
-		case f.IsMap():
+		case field.IsMap():
 			v.Map().Range(func(_ protoreflect.MapKey, value protoreflect.Value) bool {
-				ok = ok && wellFormedValue(f.MapValue(), value)
+				ok = ok && wellFormedValue(field.MapValue(), value)
 				return ok
 			})
 		default:
-			ok = wellFormedValue(f, v)
+			ok = wellFormedValue(field, v)
 		}
 
 		return ok

@@ -10,14 +10,14 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// questionnaireGroup returns the people whom a questionnaire can ask. If the questionnaire is for the people present at
-// a meeting, it loads that meeting for its attendance.
+// questionnaireGroup returns the people whom the questionnaire a can ask. If the questionnaire is for the people
+// present at a meeting, the function loads that meeting's attendance.
 func questionnaireGroup(
 	a *Aggregate, cmd *commandv1.Command, members *initiative.State, load Load, now time.Time,
 ) (questionnaire.Group, error) {
 	sessionID, openedAt := a.Questionnaire.Session, a.Questionnaire.OpenedAt
-	if c := cmd.GetOpenQuestionnaire(); c.GetRespondents() == eventv1.Respondents_RESPONDENTS_PRESENT {
-		sessionID, openedAt = c.Session, now
+	if opening := cmd.GetOpenQuestionnaire(); opening.GetRespondents() == eventv1.Respondents_RESPONDENTS_PRESENT {
+		sessionID, openedAt = opening.Session, now // the questionnaire is new, so its state is still empty
 	}
 	if sessionID == "" {
 		return GroupOf(members, nil, openedAt), nil
@@ -34,9 +34,9 @@ func questionnaireGroup(
 // GroupOf returns the people whom a questionnaire can ask. meeting is nil unless the questionnaire is for the people at
 // a meeting. People who left the meeting before openedAt do not count as present.
 func GroupOf(members *initiative.State, meeting *session.State, openedAt time.Time) questionnaire.Group {
+	isActiveMember := activeMemberCheck(members)
 	group := questionnaire.Group{
-		Members: members.ActiveMembers(), Person: members.CanonicalID, Roll: members.Roll,
-		Takes: activeMemberCheck(members),
+		Members: members.ActiveMembers(), Person: members.CanonicalID, Roll: members.Roll, Takes: isActiveMember,
 	}
 	if meeting == nil {
 		return group
@@ -44,7 +44,7 @@ func GroupOf(members *initiative.State, meeting *session.State, openedAt time.Ti
 
 	for _, seat := range meeting.Seats {
 		leftEarlier := seat.Left && !seat.MovedAt.After(openedAt) // MovedAt is the time of the departure
-		if seat.Attended() && !leftEarlier && group.Takes(seat.Participant) {
+		if seat.Attended() && !leftEarlier && isActiveMember(seat.Participant) {
 			group.Present = append(group.Present, seat.Participant)
 		}
 	}
@@ -52,8 +52,7 @@ func GroupOf(members *initiative.State, meeting *session.State, openedAt time.Ti
 	return group
 }
 
-// activeMemberCheck returns a function that reports whether a participant is a current member of the group whose data
-// were not erased.
+// activeMemberCheck returns a predicate that is true for the group's current members whose data were not erased.
 func activeMemberCheck(members *initiative.State) func(participant string) bool {
 	return func(participant string) bool {
 		_, enrolled := members.Roll(participant)
@@ -61,13 +60,15 @@ func activeMemberCheck(members *initiative.State) func(participant string) bool 
 	}
 }
 
-// checkDepartments returns an error if a recipient organisation refers to a department by a malformed workspace id.
+// checkDepartments validates the organisations to which a questionnaire is sent. An organisation's Department is
+// optional, but must be a well-formed workspace id if it is set.
 func checkDepartments(recipients *commandv1.NewRecipients) error {
 	for _, organisation := range recipients.GetOrganisations() {
 		if organisation.Department == "" {
 			continue
 		}
-		if err := (Key{Workspace, organisation.Department}).check(); err != nil {
+		workspaceKey := Key{Workspace, organisation.Department}
+		if err := workspaceKey.check(); err != nil {
 			return err
 		}
 	}

@@ -15,7 +15,8 @@ import (
 // (docs/rules/ownership.md). It refuses them if their item is not on the meeting's agenda, if the meeting has already
 // reached the item, or if the meeting is over.
 func (r referenceChecker) checkAdvanceContributions(c *commandv1.RecordContributions) error {
-	if !slices.ContainsFunc(c.Contributions, (*commandv1.Contribution).GetBeforehand) {
+	anyWrittenInAdvance := slices.ContainsFunc(c.Contributions, (*commandv1.Contribution).GetBeforehand)
+	if !anyWrittenInAdvance {
 		return nil
 	}
 
@@ -29,19 +30,19 @@ func (r referenceChecker) checkAdvanceContributions(c *commandv1.RecordContribut
 	switch {
 	case !slices.Contains(meeting.Session.Items, c.Item):
 		return decider.Refuse("session/not-on-the-agenda", "item", c.Item)
-	case itemReached, !isPendingOrOpen:
+	case itemReached || !isPendingOrOpen:
 		return decider.Refuse("item/too-late-beforehand")
 	}
 
 	return nil
 }
 
-// absentAuthorEvents returns events that add people to a session's attendance list as absent. They are the unlisted
-// people who wrote on the vote's agenda item in advance, for this or another meeting.
+// absentAuthorEvents finds the people who wrote about the vote's agenda item in advance (for any meeting) but are not
+// on the attendance list of the vote's meeting. It returns events that list them as absent.
 //
-// These authors must be listed so that their influence on the vote (their role) is computed and their constituency is
+// These authors must be listed, so that their influence on the vote is computed and their stakeholder group is
 // recorded.
-func absentAuthorEvents(vote *Aggregate, load Load) (seats []proto.Message, err error) {
+func absentAuthorEvents(vote *Aggregate, load Load) (events []proto.Message, err error) {
 	if vote.Decision.Item == "" {
 		return nil, nil
 	}
@@ -61,22 +62,23 @@ func absentAuthorEvents(vote *Aggregate, load Load) (seats []proto.Message, err 
 	}
 
 	group := groupAggregate.Initiative
-	hasSeat := map[string]bool{}
+	isListed := map[string]bool{}
 	for _, seat := range meeting.Session.Seats {
-		hasSeat[group.CanonicalID(seat.Participant)] = true
+		isListed[group.CanonicalID(seat.Participant)] = true
 	}
 
 	for _, contribution := range agendaItem.Item.Contributions {
-		person := group.CanonicalID(contribution.By)
-		if capacity, enrolled := group.Roll(person); enrolled && contribution.Beforehand && !hasSeat[person] {
-			hasSeat[person] = true
-			seats = append(seats, &eventv1.ParticipantSeated{
-				Participant: person, Absent: true,
-				Constituency: capacity.Constituency, EmployedByDepartment: capacity.EmployedByDepartment,
-				SpeaksFor: capacity.Sides(),
+		author := group.CanonicalID(contribution.By)
+		profile, enrolled := group.Roll(author)
+		if enrolled && contribution.Beforehand && !isListed[author] {
+			isListed[author] = true
+			events = append(events, &eventv1.ParticipantSeated{
+				Participant: author, Absent: true,
+				Constituency: profile.Constituency, EmployedByDepartment: profile.EmployedByDepartment,
+				SpeaksFor: profile.Sides(), // the stakeholder groups that an organisation represents
 			})
 		}
 	}
 
-	return seats, nil
+	return events, nil
 }

@@ -35,8 +35,8 @@ type SideEffect struct {
 	Events []*eventv1.Event
 }
 
-// SideEffects returns the side effects of a command on other aggregates, given the events that the command caused in
-// its own aggregate a. It modifies nothing. load must return the states from before the command.
+// SideEffects returns the events that a command causes in other aggregates. events are the events that it caused in its
+// own aggregate a. load must return the states from before the command. SideEffects modifies nothing.
 //
 // Imported commands that open votes or close sessions have no side effects, because a minutes file has its own command
 // for each change.
@@ -54,15 +54,16 @@ func SideEffects(
 	case *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats:
 		return mergeInSessions(a, cmd, events, load, at)
 	case *commandv1.Command_EndMembership:
-		return leaveSessions(a.Key, c.EndMembership, events[0].GetMembershipEnded(), load, at)
+		ended := events[0].GetMembershipEnded() // the command's only event
+		return leaveSessions(a.Key, c.EndMembership, ended, load, at)
 	case *commandv1.Command_DeclareCapacity:
-		return noteCapacity(a.Key, c.DeclareCapacity, load, at)
+		return capacitySideEffects(a.Key, c.DeclareCapacity, load, at)
 	case *commandv1.Command_OpenQuestionnaire:
 		return linkSource(Key{Item, c.OpenQuestionnaire.Item}, a.ID, load, at)
 	case *commandv1.Command_OpenVoting:
-		seats, err := absentAuthorEvents(a, load)
-		facts := append(seats, &eventv1.VoteBegun{Decision: a.ID})
-		return []SideEffect{{a.sessionKey(), decider.Events(at, facts...)}}, err
+		sessionFacts, err := absentAuthorEvents(a, load)
+		sessionFacts = append(sessionFacts, &eventv1.VoteBegun{Decision: a.ID})
+		return []SideEffect{{Key: a.sessionKey(), Events: decider.Events(at, sessionFacts...)}}, err
 	case *commandv1.Command_CloseSession, *commandv1.Command_CallOffSession:
 		return changeVotes(a, (*decision.State).Stop, load, at)
 	case *commandv1.Command_ReopenSession:
@@ -98,9 +99,9 @@ func voteKeys(meeting *Aggregate) (keys []Key) {
 	return keys
 }
 
-// noteCapacity returns the side effects of a participant declaring their stakeholder group ("capacity") during a
-// meeting. They are events that record the declaration in the session and in its open votes.
-func noteCapacity(
+// capacitySideEffects returns the events that record a participant's stakeholder group and employment ("capacity") in a
+// meeting and its open votes, when the participant declares them during that meeting.
+func capacitySideEffects(
 	groupKey Key, c *commandv1.DeclareCapacity, load Load, at *timestamppb.Timestamp,
 ) ([]SideEffect, error) {
 	meeting, err := loadWithin(groupKey, Key{Session, c.Session}, load)
@@ -109,35 +110,36 @@ func noteCapacity(
 	}
 
 	capacity := decision.Capacity{Constituency: c.Constituency, EmployedByDepartment: c.EmployedByDepartment}
-	changes, err := changeVotes(meeting, func(vote *decision.State) proto.Message {
+	recordInVote := func(vote *decision.State) proto.Message {
 		if fact := vote.NoteCapacity(c.Participant, capacity); fact != nil {
 			return fact
 		}
 		return nil // an untyped nil, because a nil pointer would make the interface non-nil
-	}, load, at)
+	}
+	changes, err := changeVotes(meeting, recordInVote, load, at)
 	if err != nil {
 		return nil, err
 	}
 
 	if fact := meeting.Session.NoteCapacity(c.Participant, capacity); fact != nil {
-		changes = slices.Insert(changes, 0, SideEffect{meeting.Key, decider.Events(at, fact)})
+		meetingChange := SideEffect{Key: meeting.Key, Events: decider.Events(at, fact)}
+		changes = slices.Insert(changes, 0, meetingChange)
 	}
 
 	return changes, nil
 }
 
-// applyStandingRule returns the side effects that apply a group's standing rule (its default voting rule) to closed
-// decisions from imported minutes. Each event is dated at the opening of its decision, because the group already used
-// the rule then. The commit itself has today's date.
+// applyStandingRule returns the side effects that apply a group's new default voting rule ("standing rule") to past
+// decisions from imported minutes. events are the events that set the rule.
 func applyStandingRule(
-	a *Aggregate, c *commandv1.SetStandingRule, events []*eventv1.Event, load Load,
+	group *Aggregate, c *commandv1.SetStandingRule, events []*eventv1.Event, load Load,
 ) (changes []SideEffect, err error) {
-	group := a.Clone()
+	groupWithRule := group.Clone()
 	for _, e := range events {
-		group.Evolve(decider.Fact{Event: e})
+		groupWithRule.Evolve(decider.Fact{Event: e})
 	}
 
-	for _, key := range keysWithin(a.Key, Decision, c.Decisions) {
+	for _, key := range keysWithin(group.Key, Decision, c.Decisions) {
 		vote, err := load(key)
 		if err != nil {
 			return nil, err
@@ -150,25 +152,27 @@ func applyStandingRule(
 		if err != nil {
 			return nil, err
 		}
-		if fact := vote.Decision.DefaultRuleEvent(RoomOf(group, meeting)); fact != nil {
-			changes = append(changes, SideEffect{key, decider.Events(timestamppb.New(vote.Decision.OpenedAt), fact)})
+		if fact := vote.Decision.DefaultRuleEvent(RoomOf(groupWithRule, meeting)); fact != nil {
+			// Backdate the event, because the group already used the rule then. The commit keeps today's date.
+			openedAt := timestamppb.New(vote.Decision.OpenedAt)
+			changes = append(changes, SideEffect{Key: key, Events: decider.Events(openedAt, fact)})
 		}
 	}
 
 	return changes, nil
 }
 
-// InvolvesOtherAggregates reports whether a command involves aggregates other than its own. Such a command either
-// changes them, or needs them to stay unchanged while it is decided.
+// InvolvesOtherAggregates reports whether a command changes aggregates other than its own, or needs them to stay
+// unchanged while it is handled.
 func InvolvesOtherAggregates(cmd *commandv1.Command) bool {
 	switch cmd.Of.(type) {
 	case *commandv1.Command_SetStandingRule, *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats,
 		*commandv1.Command_EndMembership:
 		return true
 	case *commandv1.Command_DeclareCapacity:
-		return cmd.GetDeclareCapacity().Session != ""
+		return cmd.GetDeclareCapacity().Session != "" // declared during a meeting
 	case *commandv1.Command_OpenQuestionnaire:
-		return cmd.GetOpenQuestionnaire().Item != ""
+		return cmd.GetOpenQuestionnaire().Item != "" // linked to an agenda item
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting,
 		*commandv1.Command_CloseSession, *commandv1.Command_ReopenSession, *commandv1.Command_CallOffSession:
 		return !isImport(cmd) // imported minutes have a separate command for each change
@@ -180,23 +184,23 @@ func InvolvesOtherAggregates(cmd *commandv1.Command) bool {
 // RelatedKeys returns the keys of the other aggregates that a command changes or depends on, so that the ledger can
 // lock them. load may return outdated states, so the locks only make conflicts rarer. Consistency comes from the
 // sequence checks when the events are appended.
-func RelatedKeys(key Key, cmd *commandv1.Command, load Load) ([]Key, error) {
+func RelatedKeys(target Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 	if !InvolvesOtherAggregates(cmd) {
 		return nil, nil
 	}
 
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats:
-		return keysOfMerge(key, cmd, load)
+		return keysOfMerge(target, cmd, load)
 	case *commandv1.Command_EndMembership:
-		return keysWithin(key, Session, c.EndMembership.Sessions), nil
+		return keysWithin(target, Session, c.EndMembership.Sessions), nil
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting:
-		return []Key{key.sessionKey()}, nil
+		return []Key{target.sessionKey()}, nil
 	case *commandv1.Command_OpenQuestionnaire:
 		itemKey := Key{Item, c.OpenQuestionnaire.Item}
 		return []Key{itemKey}, itemKey.check()
 	case *commandv1.Command_DeclareCapacity:
-		meeting, err := loadWithin(key, Key{Session, c.DeclareCapacity.Session}, load)
+		meeting, err := loadWithin(target, Key{Session, c.DeclareCapacity.Session}, load)
 		if err != nil {
 			return nil, err
 		}
@@ -211,7 +215,7 @@ func RelatedKeys(key Key, cmd *commandv1.Command, load Load) ([]Key, error) {
 		}
 		return keys, nil
 	case *commandv1.Command_CloseSession, *commandv1.Command_ReopenSession, *commandv1.Command_CallOffSession:
-		meeting, err := load(key)
+		meeting, err := load(target)
 		if err != nil {
 			return nil, err
 		}

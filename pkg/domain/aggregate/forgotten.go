@@ -11,8 +11,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file determines who owns each encrypted text in the event log, so that a person's texts can be erased together
-// with the person.
+// This file determines who owns each encrypted text in the event log, so that erasing a person erases their texts.
 
 // textOwnership says how to find the person who owns the text in an encrypted field of an event.
 type textOwnership string
@@ -66,60 +65,62 @@ var ownerByField = map[protoreflect.FullName]textOwnership{
 	"DisputeSettled.text": fieldBy, "SettlementProposed.text": fieldBy, "SettlementDeclined.text": fieldBy,
 }
 
-// TextKeyIDs returns the encryption key ids of all texts that a participant owns in one aggregate. A proposer owns the
-// titles of an agenda item unless the group has admitted the item. commits must be all commits of the aggregate, in
-// order.
+// TextKeyIDs returns the ids of the keys that encrypt a participant's own texts in one aggregate. commits must be all
+// commits of the aggregate, in order.
 func TextKeyIDs(participant string, commits []*eventv1.Commit) (keyIDs [][]byte) {
-	speakerByContribution := map[contributionRef]string{}
+	speakerByContribution := map[contributionKey]string{}
 	var proposer string
 	var itemAdmitted bool
-	var titleKeyIDs [][]byte
+	var proposedTitleKeyIDs [][]byte
 
 	for _, commit := range commits {
 		for _, event := range commit.Events {
-			switch f := event.Fact.(type) {
+			switch fact := event.Fact.(type) {
 			case *eventv1.Event_ContributionRecorded:
-				contribution := f.ContributionRecorded
-				speakerByContribution[contributionRef{contribution.Session, contribution.Number}] = contribution.By
+				contribution := fact.ContributionRecorded
+				speakerByContribution[contributionKey{contribution.Session, contribution.Number}] = contribution.By
 			case *eventv1.Event_ContributionsCorrected:
-				for _, contribution := range f.ContributionsCorrected.Contributions {
-					speakerByContribution[contributionRef{f.ContributionsCorrected.Session, contribution.Number}] = contribution.By
+				corrected := fact.ContributionsCorrected
+				for _, contribution := range corrected.Contributions {
+					speakerByContribution[contributionKey{corrected.Session, contribution.Number}] = contribution.By
 				}
 			case *eventv1.Event_ItemProposed:
-				proposer = f.ItemProposed.ProposedBy
+				proposer = fact.ItemProposed.ProposedBy
 			case *eventv1.Event_ItemAdmitted:
 				itemAdmitted = true
 			}
 
-			eachSealedText(event.ProtoReflect(), func(textOwner textOwnership, holder protoreflect.Message, keyID []byte) {
-				if textOwner == byProposer && proposer == participant {
-					titleKeyIDs = append(titleKeyIDs, keyID)
+			eachSealedText(event.ProtoReflect(), func(ownership textOwnership, parent protoreflect.Message, keyID []byte) {
+				if ownership == byProposer && proposer == participant {
+					proposedTitleKeyIDs = append(proposedTitleKeyIDs, keyID)
 				}
-				if participant != "" && textOwner.author(event, holder, commit.Actor, speakerByContribution) == participant {
+				owner := ownership.ownerID(event, parent, commit.Actor, speakerByContribution)
+				if owner != "" && owner == participant {
 					keyIDs = append(keyIDs, keyID)
 				}
 			})
 		}
 	}
 
+	// An agenda item's titles belong to its proposer until the group admits the item to an agenda.
 	if !itemAdmitted {
-		keyIDs = append(keyIDs, titleKeyIDs...)
+		keyIDs = append(keyIDs, proposedTitleKeyIDs...)
 	}
 
 	return keyIDs
 }
 
-// contributionRef identifies a contribution to an agenda item: contributions are numbered within each session.
-type contributionRef struct {
+// contributionKey identifies one of the contributions to an agenda item. They are numbered within each session.
+type contributionKey struct {
 	session string
 	// number is the contribution's number on its agenda item in that session.
 	number uint32
 }
 
-// author returns the id of the participant who owns an encrypted text, or "" if the text belongs to the group or is an
-// agenda item's title. holder is the message within event that contains the text.
-func (o textOwnership) author(
-	event *eventv1.Event, holder protoreflect.Message, actor *eventv1.Actor, speakers map[contributionRef]string,
+// ownerID returns the id of the participant who owns an encrypted text in event. parent is the nested message that
+// contains the text. It returns "" for the group's texts and for titles of agenda items.
+func (o textOwnership) ownerID(
+	event *eventv1.Event, parent protoreflect.Message, actor *eventv1.Actor, speakers map[contributionKey]string,
 ) string {
 	switch o {
 	case byGroup, byProposer:
@@ -127,8 +128,8 @@ func (o textOwnership) author(
 	case byActor:
 		return actor.GetParticipant()
 	case bySpeaker:
-		worded := event.GetContributionWorded() // the event that edits a contribution
-		return speakers[contributionRef{worded.GetSession(), worded.GetNumber()}]
+		edit := event.GetContributionWorded()
+		return speakers[contributionKey{edit.GetSession(), edit.GetNumber()}]
 	case byObjector:
 		act := event.GetActRecorded()
 		if act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
@@ -137,7 +138,8 @@ func (o textOwnership) author(
 		return cmp.Or(act.GetBy(), actor.GetParticipant())
 	}
 
-	return cmp.Or(stringField(holder, string(o)), actor.GetParticipant()) // fieldBy or fieldParticipant
+	ownerField := string(o) // the remaining values, "by" and "participant", are field names
+	return cmp.Or(stringField(parent, ownerField), actor.GetParticipant())
 }
 
 // stringField returns the value of the string field of m with the given name. The field must exist.
@@ -145,20 +147,19 @@ func stringField(m protoreflect.Message, name string) string {
 	return m.Get(m.Descriptor().Fields().ByName(protoreflect.Name(name))).String()
 }
 
-// children yields each message that is directly nested in m, together with its field. It includes the elements of lists
-// and skips maps.
+// children yields each message that is directly nested in m, with its field. It includes list elements but skips maps.
 func children(m protoreflect.Message) iter.Seq2[protoreflect.FieldDescriptor, protoreflect.Message] {
 	return func(yield func(protoreflect.FieldDescriptor, protoreflect.Message) bool) {
-		m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+		m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 			switch {
-			case f.Message() == nil || f.IsMap():
-				return true
-			case !f.IsList():
-				return yield(f, v.Message())
+			case field.Message() == nil || field.IsMap():
+				return true // skip the field
+			case !field.IsList():
+				return yield(field, value.Message())
 			}
 
-			for i := range v.List().Len() {
-				if !yield(f, v.List().Get(i).Message()) {
+			for i := range value.List().Len() {
+				if !yield(field, value.List().Get(i).Message()) {
 					return false
 				}
 			}
@@ -169,14 +170,14 @@ func children(m protoreflect.Message) iter.Seq2[protoreflect.FieldDescriptor, pr
 
 // eachSealedText calls visit for every encrypted text in m, at any depth. It passes the text's ownership, the message
 // that contains the text, and the id of its encryption key.
-func eachSealedText(m protoreflect.Message, visit func(owner textOwnership, holder protoreflect.Message, key []byte)) {
-	for f, child := range children(m) {
-		sealed, isText := sealedText(f, child)
+func eachSealedText(m protoreflect.Message, visit func(_ textOwnership, parent protoreflect.Message, keyID []byte)) {
+	for field, child := range children(m) {
+		sealed, isText := sealedText(field, child)
 		if !isText {
 			eachSealedText(child, visit)
 		} else if len(sealed.KeyId) > 0 {
-			field := protoreflect.FullName(m.Descriptor().Name() + "." + f.Name())
-			visit(ownerByField[field], m, sealed.KeyId)
+			qualifiedName := protoreflect.FullName(m.Descriptor().Name() + "." + field.Name()) // "Message.field"
+			visit(ownerByField[qualifiedName], m, sealed.KeyId)
 		}
 	}
 }
@@ -187,12 +188,12 @@ func sealedText(f protoreflect.FieldDescriptor, value protoreflect.Message) (*ev
 	return sealed, ok && !f.IsList()
 }
 
-// hasTextBy reports whether the command m contains, at any depth, a text whose author satisfies matches. The proto
-// option words_of of each text field names the field that holds the author.
+// hasTextBy reports whether the command m contains, at any depth, a text whose author satisfies matches.
 func hasTextBy(m protoreflect.Message, matches func(participant string) bool) bool {
-	for f, child := range children(m) {
-		if _, isText := child.Interface().(*commandv1.Text); isText && !f.IsList() {
-			authorField, _ := proto.GetExtension(f.Options(), commandv1.E_WordsOf).(string)
+	for field, child := range children(m) {
+		if _, isText := child.Interface().(*commandv1.Text); isText && !field.IsList() {
+			// The proto option words_of names the sibling field that holds the id of the text's author.
+			authorField, _ := proto.GetExtension(field.Options(), commandv1.E_WordsOf).(string)
 			if authorField != "" && matches(stringField(m, authorField)) {
 				return true
 			}

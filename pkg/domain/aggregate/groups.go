@@ -11,9 +11,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// peopleToAssign returns the participants who are currently present, sorted by constituency (stakeholder group) and
-// then by organisation. Assigning them to working groups in this order gives each working group a mix of both.
-func peopleToAssign(s *session.State, group *initiative.State) (people []string) {
+// peopleToAssign returns the participants who are currently present, sorted by stakeholder group (constituency) and
+// then by organisation. Assigning them to working groups in this order makes each working group mixed.
+func peopleToAssign(meeting *session.State, group *initiative.State) (people []string) {
 	organisationByDelegate := map[string]string{}
 	for organisation, delegation := range group.Delegations {
 		for _, delegate := range delegation.Delegates {
@@ -21,17 +21,17 @@ func peopleToAssign(s *session.State, group *initiative.State) (people []string)
 		}
 	}
 
-	seats := slices.Clone(s.Seats)
-	slices.SortStableFunc(seats, func(a, b session.Seat) int {
+	attendanceList := slices.Clone(meeting.Seats)
+	slices.SortStableFunc(attendanceList, func(a, b session.Seat) int {
 		return cmp.Or(
 			cmp.Compare(a.Constituency, b.Constituency),
 			cmp.Compare(organisationByDelegate[a.Participant], organisationByDelegate[b.Participant]),
 		)
 	})
 
-	for _, seat := range seats {
-		if seat.Attended() && !seat.Left {
-			people = append(people, seat.Participant)
+	for _, attendee := range attendanceList {
+		if attendee.Attended() && !attendee.Left {
+			people = append(people, attendee.Participant)
 		}
 	}
 
@@ -39,7 +39,7 @@ func peopleToAssign(s *session.State, group *initiative.State) (people []string)
 }
 
 // requireWorkingGroup loads the session with the given id. It returns an error unless that session is a working group
-// (a breakout session) of the plenary session.
+// (a breakout session) of the plenary session plenaryID.
 func (r referenceChecker) requireWorkingGroup(plenaryID, id string) (*session.State, error) {
 	breakoutSession, err := loadWithin(r.target.Key, Key{Session, id}, r.load)
 	if err != nil {
@@ -51,7 +51,7 @@ func (r referenceChecker) requireWorkingGroup(plenaryID, id string) (*session.St
 	return breakoutSession.Session, nil
 }
 
-// checkWorkingGroups returns an error unless each id is a working group of the target session.
+// checkWorkingGroups returns an error unless each id is a breakout session of the session that the command addresses.
 func (r referenceChecker) checkWorkingGroups(ids ...string) error {
 	for _, id := range ids {
 		if _, err := r.requireWorkingGroup(r.target.ID, id); err != nil {
@@ -61,15 +61,15 @@ func (r referenceChecker) checkWorkingGroups(ids ...string) error {
 	return nil
 }
 
-// checkContributions validates a command that records contributions. The session must exist, and only the elected
-// speaker of a working group may report on that group.
+// checkContributions validates a command that records contributions to a discussion. The session must exist. A
+// contribution that reports on a working group must come from that group's spokesperson.
 func (r referenceChecker) checkContributions(c *commandv1.RecordContributions) error {
 	if err := cmp.Or(r.requireExists(Session, c.Session), r.checkAdvanceContributions(c)); err != nil {
 		return err
 	}
 
 	for _, contribution := range c.Contributions {
-		if contribution.ReportsOn == "" {
+		if contribution.ReportsOn == "" { // not about a working group
 			continue
 		}
 

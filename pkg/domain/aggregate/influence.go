@@ -15,18 +15,21 @@ import (
 // checkInfluenceSurvey validates a participant's answers to the survey on perceived influence that follows a meeting.
 // The department must have an open survey period, and the answers must pass influence.Check.
 func checkInfluenceSurvey(
-	meeting *Aggregate, c *commandv1.SubmitInfluence, department *workspace.State, load Load, now time.Time,
+	meeting *Aggregate, c *commandv1.SubmitInfluence, workspaceState *workspace.State, load Load, now time.Time,
 ) error {
-	decisions, err := ClosedDecisions(meeting, load)
+	closedDecisions, err := ClosedDecisions(meeting, load)
 	if err != nil {
 		return err
 	}
 
-	if period := department.Influence(); period == nil || !now.Before(period.ClosesAt) {
+	surveyPeriod := workspaceState.Influence()
+	isSurveyOpen := surveyPeriod != nil && now.Before(surveyPeriod.ClosesAt)
+	if !isSurveyOpen {
 		return decider.Refuse("influence/not-asked-now")
 	}
 
-	return influence.Check(c, meeting.Session, len(decisions) > 0, now)
+	hadDecisions := len(closedDecisions) > 0
+	return influence.Check(c, meeting.Session, hadDecisions, now)
 }
 
 // ClosedDecisions returns the decisions of a meeting whose voting has closed.
@@ -63,9 +66,9 @@ func EvidencedRole(meeting *Aggregate, load Load, now time.Time) (role.Role, err
 			itemState = agendaItem.Item
 		}
 
-		voteCase := role.NewCase(vote.Decision, itemState, meeting.Session, now)
+		evidence := role.NewCase(vote.Decision, itemState, meeting.Session, now)
 		// StrictUsers selects the service users whom the department does not employ.
-		if judgement, ok := role.JudgeOf(voteCase, role.StrictUsers); ok {
+		if judgement, ok := role.JudgeOf(evidence, role.StrictUsers); ok {
 			roles = append(roles, judgement.Role)
 		}
 	}

@@ -8,17 +8,18 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// loadDocumentGroup returns the data from other aggregates that a command for a joint document needs. This is always
-// the initiative's membership. To publish a version, it also loads the agenda items that discuss the document's
-// passages and the decisions that the command lists.
+// loadDocumentGroup collects the data from other aggregates that a command for a jointly written document needs. Every
+// command needs the group's membership. PublishVersion also needs the related agenda items and decisions.
 func loadDocumentGroup(
 	a *Aggregate, cmd *commandv1.Command, members *initiative.State, load Load,
 ) (jointdocument.Group, error) {
 	isItemWithdrawn := map[string]bool{}
 	group := jointdocument.Group{
-		Takes: activeMemberCheck(members), Organisation: members.IsOrganisation, Represents: members.Represents,
-		Withdrawn: func(item string) bool { return isItemWithdrawn[item] },
-		Decisions: map[string]*decision.State{},
+		Takes:        activeMemberCheck(members), // whose commands are accepted
+		Organisation: members.IsOrganisation,
+		Represents:   members.Represents,
+		Withdrawn:    func(item string) bool { return isItemWithdrawn[item] },
+		Decisions:    map[string]*decision.State{},
 	}
 
 	publish := cmd.GetPublishVersion()
@@ -27,12 +28,12 @@ func loadDocumentGroup(
 	}
 
 	for _, passage := range a.JointDocument.Passages {
-		for _, tabled := range passage.Tabled { // the agenda items that discuss the passage
-			agendaItem, err := load(Key{Item, tabled.Item})
+		for _, discussion := range passage.Tabled { // the agenda items that discuss the passage
+			agendaItem, err := load(Key{Item, discussion.Item})
 			if err != nil {
 				return group, err
 			}
-			isItemWithdrawn[tabled.Item] = agendaItem.Item.Phase == item.Withdrawn
+			isItemWithdrawn[discussion.Item] = agendaItem.Item.Phase == item.Withdrawn
 		}
 	}
 

@@ -31,43 +31,46 @@ func (a *Aggregate) Title() decider.Words {
 	}
 }
 
-// OfOne extracts the part of an event that concerns one participant, for the export of their personal data. involved is
-// false if the participant neither caused the event nor appears in it.
+// OfOne extracts the part of an event that concerns one participant, for the export of their personal data. ownKeys
+// holds the ids of the keys that encrypt the participant's texts, and others the ids of the other members.
 //
-// fact is a copy of the event's payload, without encrypted texts and without data about the people in others. texts
-// lists the encrypted texts that belong to the group or to the participant. ownKeys holds the key ids of the
-// participant's texts.
+// fact is a copy of the event's payload, without encrypted texts and without data about other people. texts lists the
+// encrypted texts that belong to the group or to the participant. involved is false if the participant neither caused
+// the event nor appears in it.
 func OfOne(
-	participant string, c *eventv1.Commit, e *eventv1.Event, ownKeys [][]byte, others map[string]bool,
+	participant string, commit *eventv1.Commit, e *eventv1.Event, ownKeys [][]byte, others map[string]bool,
 ) (fact proto.Message, texts []decider.Words, involved bool) {
 	event := proto.Clone(e).ProtoReflect()
-	factField := event.WhichOneof(event.Descriptor().Oneofs().ByName("fact"))
-	if factField == nil {
+	payloadOneof := event.Descriptor().Oneofs().ByName("fact")
+	payloadField := event.WhichOneof(payloadOneof)
+	if payloadField == nil {
 		return nil, nil, false
 	}
-	if c.Actor.GetParticipant() != participant && !mentions(event, participant) {
+	if commit.Actor.GetParticipant() != participant && !mentions(event, participant) {
 		return nil, nil, false
 	}
 
-	body := event.Mutable(factField).Message()
-	removeOtherPeople(body, participant, others)
+	payload := event.Mutable(payloadField).Message()
+	removeOtherPeople(payload, participant, others)
 
-	eachSealedText(body, func(textOwner textOwnership, holder protoreflect.Message, key []byte) {
-		isOwn := slices.ContainsFunc(ownKeys, func(k []byte) bool { return bytes.Equal(k, key) })
-		if textOwner != byGroup && !isOwn {
-			return
+	eachSealedText(payload, func(ownership textOwnership, parent protoreflect.Message, keyID []byte) {
+		isOwn := slices.ContainsFunc(ownKeys, func(k []byte) bool { return bytes.Equal(k, keyID) })
+		if ownership != byGroup && !isOwn {
+			return // another person's text
 		}
 
-		for f, child := range children(holder) {
-			sealed, isText := sealedText(f, child)
-			if isText && bytes.Equal(sealed.KeyId, key) && unexportableFields[f.Name()] == "" {
-				texts = append(texts, decider.Words{Commit: c.Id, Field: string(f.Name()), Sealed: sealed})
+		// Find the field that holds this text, because decryption needs the field's name.
+		for field, child := range children(parent) {
+			sealed, isText := sealedText(field, child)
+			isExportable := unexportableFields[field.Name()] == ""
+			if isText && bytes.Equal(sealed.KeyId, keyID) && isExportable {
+				texts = append(texts, decider.Words{Commit: commit.Id, Field: string(field.Name()), Sealed: sealed})
 			}
 		}
 	})
 
-	removeSealed(body)
-	return body.Interface(), texts, true
+	removeSealed(payload)
+	return payload.Interface(), texts, true
 }
 
 // mentions reports whether a string field of m, at any depth, equals the participant's id.
@@ -86,20 +89,20 @@ var unexportableFields = map[protoreflect.Name]string{
 
 // containsValue reports whether any string field of m, at any depth, satisfies matches. It ignores maps.
 func containsValue(m protoreflect.Message, matches func(string) bool) (found bool) {
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+	m.Range(func(field protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
-		case f.IsMap():
-		case f.IsList():
+		case field.IsMap():
+		case field.IsList():
 			for i := range v.List().Len() {
-				if f.Message() != nil {
+				if field.Message() != nil {
 					found = found || containsValue(v.List().Get(i).Message(), matches)
-				} else if f.Kind() == protoreflect.StringKind {
+				} else if field.Kind() == protoreflect.StringKind {
 					found = found || matches(v.List().Get(i).String())
 				}
 			}
-		case f.Message() != nil:
+		case field.Message() != nil:
 			found = containsValue(v.Message(), matches)
-		case f.Kind() == protoreflect.StringKind:
+		case field.Kind() == protoreflect.StringKind:
 			found = matches(v.String())
 		}
 
@@ -109,40 +112,43 @@ func containsValue(m protoreflect.Message, matches func(string) bool) (found boo
 	return found
 }
 
-// removeOtherPeople removes the data about the people in others from m, at any depth. It drops the list entries that
-// are only about them, and clears the fields that hold their ids.
+// removeOtherPeople removes the data about the people in others from m, at any depth. It clears the fields that hold
+// their ids, and drops the list entries that mention them but not participant.
 func removeOtherPeople(m protoreflect.Message, participant string, others map[string]bool) {
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+	m.Range(func(field protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
-		case f.IsMap():
-		case f.IsList():
-			removeOtherEntries(f, m.Mutable(f).List(), participant, others)
-		case f.Message() != nil:
-			removeOtherPeople(m.Mutable(f).Message(), participant, others)
-		case f.Kind() == protoreflect.StringKind && others[v.String()]:
-			m.Clear(f)
+		case field.IsMap():
+		case field.IsList():
+			removeOtherEntries(field, m.Mutable(field).List(), participant, others)
+		case field.Message() != nil:
+			removeOtherPeople(m.Mutable(field).Message(), participant, others)
+		case field.Kind() == protoreflect.StringKind && others[v.String()]:
+			m.Clear(field)
 		}
 		return true
 	})
 }
 
-// removeOtherEntries filters the list in field f in place. It drops the entries that mention a person in others, unless
-// they also mention participant, and applies removeOtherPeople to the remaining messages.
+// removeOtherEntries removes other people's data from a list of ids or messages, in place. field describes the list,
+// and others holds the ids of everyone except participant.
 func removeOtherEntries(
-	f protoreflect.FieldDescriptor, list protoreflect.List, participant string, others map[string]bool,
+	field protoreflect.FieldDescriptor, list protoreflect.List, participant string, others map[string]bool,
 ) {
 	isOther := func(value string) bool { return others[value] }
 	keptCount := 0
 	for i := range list.Len() {
 		entry := list.Get(i)
-		switch {
-		case f.Kind() == protoreflect.StringKind && isOther(entry.String()):
+		if field.Kind() == protoreflect.StringKind && isOther(entry.String()) {
 			continue
-		case f.Message() != nil && containsValue(entry.Message(), isOther) && !mentions(entry.Message(), participant):
-			continue
-		case f.Message() != nil:
+		}
+		if field.Message() != nil {
+			isOnlyAboutOthers := containsValue(entry.Message(), isOther) && !mentions(entry.Message(), participant)
+			if isOnlyAboutOthers {
+				continue
+			}
 			removeOtherPeople(entry.Message(), participant, others)
 		}
+
 		list.Set(keptCount, entry)
 		keptCount++
 	}
@@ -156,9 +162,9 @@ func removeSealed(m protoreflect.Message) {
 		m.Clear(keysField)
 	}
 
-	for f, child := range children(m) {
-		if _, isText := sealedText(f, child); isText {
-			m.Clear(f)
+	for field, child := range children(m) {
+		if _, isText := sealedText(field, child); isText {
+			m.Clear(field)
 		} else {
 			removeSealed(child)
 		}

@@ -39,8 +39,8 @@ func keysWithin(relatedKey Key, kind Kind, ids []string) (keys []Key) {
 type referenceChecker struct {
 	// target is the aggregate that the command addresses.
 	target *Aggregate
-	// members is the state of the target's initiative (its group), which lists the members.
-	members *initiative.State
+	// group is the state of the target's initiative, which lists the members.
+	group *initiative.State
 	// load loads the other aggregates that the command refers to.
 	load Load
 }
@@ -76,7 +76,8 @@ func (r referenceChecker) checkSessionCommand(cmd *commandv1.Command) error {
 			return r.checkAgenda(c.SetCurrentItem.Item)
 		}
 	case *commandv1.Command_CallTutor:
-		if r.members.Tutor(c.CallTutor.Participant) == "" { // the participant has chosen no support person
+		// A participant can ask for their tutor (support person) only if they have chosen one.
+		if r.group.Tutor(c.CallTutor.Participant) == "" {
 			return decider.Refuse("initiative/nobody-beside")
 		}
 	}
@@ -93,15 +94,14 @@ func (r referenceChecker) checkConsultationCommand(cmd *commandv1.Command) error
 		return checkDepartments(c.AddRecipients.Recipients)
 	case *commandv1.Command_WritePassage:
 		return r.requireExistsIfSet(Item, c.WritePassage.Item)
-	case *commandv1.Command_TablePassage:
+	case *commandv1.Command_TablePassage: // puts a passage of the document up for discussion as an agenda item
 		return r.requireExists(Item, c.TablePassage.Item)
 	}
 
 	return nil
 }
 
-// checkItemCommand validates the references in a command for an agenda item. Most of these commands name a session,
-// which must exist.
+// checkItemCommand validates the references in a command for an agenda item. Usually the reference is to a session.
 func (r referenceChecker) checkItemCommand(cmd *commandv1.Command) error {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_LinkSource:
@@ -137,10 +137,10 @@ func (r referenceChecker) checkItemCommand(cmd *commandv1.Command) error {
 func (r referenceChecker) checkDecisionCommand(cmd *commandv1.Command) error {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_PoseDecision:
-		return r.checkPosed(c.PoseDecision)
-	case *commandv1.Command_AmendProposal:
+		return r.checkNewDecision(c.PoseDecision)
+	case *commandv1.Command_AmendProposal: // TakesUp is the number of the contribution that the amendment adopts
 		return r.checkAdoptedContribution(c.AmendProposal.TakesUp)
-	case *commandv1.Command_CorrectDecision:
+	case *commandv1.Command_CorrectDecision: // its steps are the commands that rebuild the decision
 		for _, step := range c.CorrectDecision.Steps {
 			if pose := step.GetPoseDecision(); pose != nil {
 				return r.requireExists(Item, pose.Item)
@@ -151,16 +151,17 @@ func (r referenceChecker) checkDecisionCommand(cmd *commandv1.Command) error {
 	return nil
 }
 
-// loadExisting loads a session, questionnaire or agenda item of the target's initiative. It returns an error if the
-// aggregate has no commits.
+// loadExisting loads a session, questionnaire or agenda item of the target's initiative, and fails if there is none.
 func (r referenceChecker) loadExisting(kind Kind, id string) (*Aggregate, error) {
 	referenced, err := loadWithin(r.target.Key, Key{kind, id}, r.load)
-	switch {
-	case err != nil || referenced.Version > 0:
+	if err != nil || referenced.Version > 0 { // Version counts the commits
 		return referenced, err
-	case kind == Session:
+	}
+
+	switch kind {
+	case Session:
 		return nil, decider.Refuse("session/unknown", "session", id)
-	case kind == Questionnaire:
+	case Questionnaire:
 		return nil, decider.Refuse("questionnaire/unknown")
 	}
 	return nil, decider.Refuse("item/unknown", "item", id)
@@ -191,7 +192,8 @@ func (r referenceChecker) requireOpenSession(id string) error {
 // because an item can be put on an agenda before it is proposed.
 func (r referenceChecker) checkAgenda(items ...string) error {
 	for _, id := range items {
-		if err := (Key{Item, id}).checkWithin(r.target.Key); err != nil {
+		itemKey := Key{Item, id}
+		if err := itemKey.checkWithin(r.target.Key); err != nil {
 			return err
 		}
 	}
@@ -216,48 +218,52 @@ func (r referenceChecker) checkQuestionnaire(c *commandv1.OpenQuestionnaire) err
 	return r.requireExistsIfSet(Item, c.Item)
 }
 
-// checkPosed validates the references of a new decision: its session and its agenda item must exist. If it repeats an
-// earlier decision, that decision must be closed or cancelled and belong to the same agenda item.
-func (r referenceChecker) checkPosed(c *commandv1.PoseDecision) error {
+// checkNewDecision validates the references of a new decision: its session and its agenda item must exist. If it
+// repeats an earlier decision, that decision must be closed or cancelled and belong to the same agenda item.
+func (r referenceChecker) checkNewDecision(c *commandv1.PoseDecision) error {
 	if c.Reword {
 		return nil // rewording changes only the question of an existing decision
 	}
 	if err := r.requireExists(Session, r.target.sessionKey().ID); err != nil {
 		return err
 	}
-	if err := r.requireExists(Item, c.Item); err != nil || c.Repeats == "" {
+	if err := r.requireExists(Item, c.Item); err != nil {
 		return err
 	}
+	if c.Repeats == "" {
+		return nil
+	}
 
-	key := Key{Decision, c.Repeats}
-	if key.checkWithin(r.target.Key) != nil {
+	earlierKey := Key{Decision, c.Repeats}
+	if earlierKey.checkWithin(r.target.Key) != nil {
 		return decider.Refuse("decision/repeats-nothing")
 	}
 
-	repeatedDecision, err := r.load(key)
+	earlier, err := r.load(earlierKey)
 	if err != nil {
 		return err
 	}
 
-	isOver := repeatedDecision.Decision.Phase == decision.Cancelled || repeatedDecision.Decision.Phase == decision.Closed
-	if !isOver || repeatedDecision.Decision.Item != c.Item {
+	hasEnded := earlier.Decision.Phase == decision.Cancelled || earlier.Decision.Phase == decision.Closed
+	if !hasEnded || earlier.Decision.Item != c.Item {
 		return decider.Refuse("decision/repeats-nothing")
 	}
 
 	return nil
 }
 
-// checkContributionEdit validates a command that sets the text of a contribution. After the first approval of the
-// minutes, only the speaker may change an existing text. A person who types on the speaker's behalf may not.
+// checkContributionEdit validates a command that edits a contribution to a discussion. Once anyone has approved the
+// meeting's minutes, only the speaker (c.By) may replace an existing text. A typist (c.EnteredBy) may not.
 func (r referenceChecker) checkContributionEdit(c *commandv1.WordContribution) error {
 	meeting, err := r.loadExisting(Session, c.Session)
 	if err != nil {
 		return err
 	}
 
-	typedForSpeaker := c.EnteredBy != "" && c.EnteredBy != c.By && c.Text.GetSealed() != nil
+	byTypist := c.EnteredBy != "" && c.EnteredBy != c.By
+	setsText := c.Text.GetSealed() != nil
 	hasApproval := len(meeting.Session.Approvals) > 0 || meeting.Session.MinutesApproved()
-	if !typedForSpeaker || !hasApproval {
+	if !byTypist || !setsText || !hasApproval {
 		return nil
 	}
 
@@ -270,9 +276,8 @@ func (r referenceChecker) checkContributionEdit(c *commandv1.WordContribution) e
 	return nil
 }
 
-// checkAdoptedContribution validates an amendment that claims to adopt the contribution with the given number. The
-// contribution must have been made on the decision's agenda item, in the decision's session. Number 0 means no
-// contribution.
+// checkAdoptedContribution validates an amendment that adopts the idea of a contribution to the discussion. That
+// contribution must belong to the decision's agenda item and session. The number 0 means no contribution.
 func (r referenceChecker) checkAdoptedContribution(number uint32) error {
 	if number == 0 || r.target.Decision.Item == "" {
 		return nil

@@ -12,33 +12,35 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// applySecondCall validates the commands for a second call, which repeats a vote that missed its quorum. For
-// WriteCharter, it returns a copy of the command whose charter (the terms of the vote) is derived from the first vote.
-// For OpenVoting, it checks that the voters are the same.
-//
-// All other commands are returned unchanged, and so are imported commands, because imported minutes supply their own
-// charter.
+// applySecondCall validates the commands for a "second call": a vote that repeats a vote that missed its quorum. For
+// WriteCharter, it returns a copy of the command with the voting terms (charter) derived from the first vote. For
+// OpenVoting, it checks that the voters are the same. It returns other commands unchanged.
 func applySecondCall(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) (*commandv1.Command, error) {
 	writeCharter, openVoting := cmd.GetWriteCharter(), cmd.GetOpenVoting()
-	writesSecondCall := writeCharter.GetCharter().GetRule().GetCall() != 0
+	writesSecondCall := writeCharter.GetCharter().GetRule().GetCall() != 0 // 0 is an ordinary vote
 	opensSecondCall := openVoting != nil && a.Decision.OnSecondCall()
-	if isImport(cmd) || a.Decision.Phase != decision.Posed || !(writesSecondCall || opensSecondCall) {
+	if !writesSecondCall && !opensSecondCall {
 		return cmd, nil
 	}
 
-	firstCall, err := loadFirstCall(a, load)
+	isAwaitingVote := a.Decision.Phase == decision.Posed
+	if isImport(cmd) || !isAwaitingVote { // imported minutes supply their own terms
+		return cmd, nil
+	}
+
+	firstVote, err := loadFirstCall(a, load)
 	if err != nil {
 		return nil, err
 	}
 	if opensSecondCall {
-		return cmd, checkSameVoters(firstCall, a.Decision, openVoting.Electors)
+		return cmd, checkSameVoters(firstVote, a.Decision, openVoting.Electors)
 	}
 
-	charter, err := firstCall.SecondCharter(writeCharter.Charter, now)
+	charter, err := firstVote.SecondCharter(writeCharter.Charter, now)
 	if err != nil {
 		return nil, err
 	}
-	if !firstCall.SameOptions(writeCharter.Options) {
+	if !firstVote.SameOptions(writeCharter.Options) {
 		return nil, decider.Refuse("decision/second-call-differs")
 	}
 
@@ -47,17 +49,15 @@ func applySecondCall(a *Aggregate, cmd *commandv1.Command, load Load, now time.T
 	return cmd, nil
 }
 
-// checkSameVoters returns an error if a repeated vote (secondCall) lists different voters than the vote that missed its
-// quorum (firstCall). The check is skipped if the electorate is "everyone present" or "the whole group", because the
-// facilitator does not choose those voters.
+// checkSameVoters returns an error if a repeated vote (secondCall) lists other voters than the original (firstCall).
 func checkSameVoters(firstCall, secondCall *decision.State, electors []*eventv1.Elector) error {
 	switch secondCall.Charter.GetElectorate().GetRule() {
 	case eventv1.ElectorateRule_ELECTORATE_RULE_HERE, eventv1.ElectorateRule_ELECTORATE_RULE_GROUP:
-		return nil
+		return nil // everyone present or the whole group votes, so the facilitator does not choose the voters
 	}
 
 	if len(electors) == 0 {
-		electors = secondCall.Planned
+		electors = secondCall.Planned // the voters who were listed before voting opened
 	}
 	if !firstCall.SameVoters(electors) {
 		return decider.Refuse("decision/second-call-differs")
@@ -66,10 +66,11 @@ func checkSameVoters(firstCall, secondCall *decision.State, electors []*eventv1.
 	return nil
 }
 
-// loadFirstCall returns the original vote that decision a repeats after a missed quorum. It returns an error if that
-// vote has already been repeated, because a facilitator could otherwise repeat it until the result suits them.
-func loadFirstCall(a *Aggregate, load Load) (*decision.State, error) {
-	firstKey := Key{Decision, a.Decision.Repeats}
+// loadFirstCall loads the original vote that missed its quorum, given the vote that repeats it (its "second call"). It
+// returns an error if the original has already been repeated, because a facilitator could otherwise repeat it until the
+// result suits them.
+func loadFirstCall(secondCall *Aggregate, load Load) (*decision.State, error) {
+	firstKey := Key{Decision, secondCall.Decision.Repeats}
 	if firstKey.ID == "" {
 		return nil, decider.Refuse("decision/no-second-call")
 	}
@@ -79,7 +80,9 @@ func loadFirstCall(a *Aggregate, load Load) (*decision.State, error) {
 		return nil, err
 	}
 
-	for _, key := range slices.Compact([]Key{firstCall.sessionKey(), a.sessionKey()}) {
+	// Look for another repeat in the meetings of both votes, which may be the same meeting.
+	sessionKeys := slices.Compact([]Key{firstCall.sessionKey(), secondCall.sessionKey()})
+	for _, key := range sessionKeys {
 		meeting, err := load(key)
 		if err != nil {
 			return nil, err
@@ -91,8 +94,8 @@ func loadFirstCall(a *Aggregate, load Load) (*decision.State, error) {
 				return nil, err
 			}
 			wasOpened := vote.Decision.Phase == decision.Open || vote.Decision.Phase == decision.Closed
-			isOtherSecondCall := id != a.ID && vote.Decision.Repeats == firstKey.ID && vote.Decision.OnSecondCall()
-			if wasOpened && isOtherSecondCall {
+			isAnotherRepeat := id != secondCall.ID && vote.Decision.Repeats == firstKey.ID && vote.Decision.OnSecondCall()
+			if wasOpened && isAnotherRepeat {
 				return nil, decider.Refuse("decision/no-third-call")
 			}
 		}

@@ -19,8 +19,7 @@ import (
 // This file handles the sources of an agenda item: the questionnaires and focus groups in which people were consulted
 // before the item was discussed (docs/rules/asking.md).
 
-// ClosedSource is a finished questionnaire or focus group that prepared an agenda item. It was held in Tavolo, not
-// imported from minutes.
+// ClosedSource is a finished questionnaire or focus group that was held in Tavolo to prepare an agenda item.
 type ClosedSource struct {
 	*Aggregate
 	// People says who was asked and who answered. For a questionnaire that is open to anyone with its link, only the
@@ -46,10 +45,11 @@ func ClosedSources(
 
 		switch {
 		case key.Kind == Questionnaire && source.Questionnaire.HasEnded(now):
-			source.Aggregate = source.OncePerPerson(group)
+			source.Aggregate = source.OncePerPerson(group) // merged duplicates count as one respondent
 			source.ClosedAt = source.Questionnaire.ClosesAt
-			source.People = source.Questionnaire.Consulted(GroupOf(group, nil, now))
-			if source.People == nil {
+			members := GroupOf(group, nil, now) // nil: not limited to one meeting's attendees
+			source.People = source.Questionnaire.Consulted(members)
+			if source.People == nil { // anyone with the link could answer, so only the total is known
 				source.People = &eventv1.ConsultedSource{Answered: source.Questionnaire.Closing.GetAnswered()}
 			}
 		case key.Kind == Session && source.Session.Phase == session.Closed:
@@ -58,7 +58,7 @@ func ClosedSources(
 				return nil, err
 			}
 		default:
-			continue
+			continue // not closed
 		}
 
 		source.People.Questionnaire, source.People.Session = link.Questionnaire, link.Session
@@ -84,7 +84,8 @@ func consultedSources(
 		consulted.Sources = append(consulted.Sources, source.People)
 	}
 
-	for _, source := range agendaItem.StatedSources("") {
+	importedSources := agendaItem.StatedSources("") // "": prefer no session's version
+	for _, source := range importedSources {
 		consulted.Sources = append(consulted.Sources, source.People)
 	}
 
@@ -109,20 +110,20 @@ func focusGroupSource(meeting *Aggregate, load Load) (*eventv1.ConsultedSource, 
 		}
 	}
 
-	source := &eventv1.ConsultedSource{}
-	for _, seat := range meeting.Session.Seats {
-		if !seat.Attended() {
+	summary := &eventv1.ConsultedSource{}
+	for _, attendee := range meeting.Session.Seats {
+		if !attendee.Attended() {
 			continue
 		}
-		source.Asked = questionnaire.AddPerson(source.Asked, seat.Capacity)
-		if hasSpoken[seat.Participant] {
-			source.Answered++
-			source.Respondents = append(source.Respondents, seat.Participant)
-			source.AnsweredBy = questionnaire.AddPerson(source.AnsweredBy, seat.Capacity)
+		summary.Asked = questionnaire.AddPerson(summary.Asked, attendee.Capacity) // counts by stakeholder group
+		if hasSpoken[attendee.Participant] {
+			summary.Answered++
+			summary.Respondents = append(summary.Respondents, attendee.Participant)
+			summary.AnsweredBy = questionnaire.AddPerson(summary.AnsweredBy, attendee.Capacity)
 		}
 	}
 
-	return source, nil
+	return summary, nil
 }
 
 // checkSource validates a command that links a questionnaire or a focus group to an agenda item. The linked aggregate
@@ -136,27 +137,36 @@ func (r referenceChecker) checkSource(c *commandv1.LinkSource) error {
 	}
 
 	meeting, err := r.loadExisting(Session, c.Session)
-	if err == nil && meeting.Session.Kind != eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
+	if err != nil {
+		return err
+	}
+	if meeting.Session.Kind != eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
 		return decider.Refuse("item/source-kind")
 	}
 
-	return err
+	return nil
 }
 
-// linkSource returns the side effect that links a questionnaire to an agenda item. It returns nil if they are already
-// linked.
+// linkSource returns the side effect that links a questionnaire to an agenda item, or nil if the link already exists.
 func linkSource(itemKey Key, questionnaireID string, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
 	agendaItem, err := load(itemKey)
-	isLinked := func(s *eventv1.SourceLinked) bool { return s.Questionnaire == questionnaireID }
-	if err != nil || slices.ContainsFunc(agendaItem.Item.Sources, isLinked) {
+	if err != nil {
 		return nil, err
 	}
-	return []SideEffect{{itemKey, decider.Events(at, &eventv1.SourceLinked{Questionnaire: questionnaireID})}}, nil
+
+	isSameQuestionnaire := func(s *eventv1.SourceLinked) bool { return s.Questionnaire == questionnaireID }
+	if slices.ContainsFunc(agendaItem.Item.Sources, isSameQuestionnaire) {
+		return nil, nil
+	}
+
+	link := &eventv1.SourceLinked{Questionnaire: questionnaireID}
+	return []SideEffect{{Key: itemKey, Events: decider.Events(at, link)}}, nil
 }
 
 // checkImportedSources validates the questionnaires and focus groups ("sources") that a command from imported minutes
 // describes. Their ids and codes are stored unencrypted in the event log, so they must not contain free text.
 func checkImportedSources(group *Aggregate, cmd *commandv1.Command) error {
+	// Two commands carry sources: OpenVoting and StateSources. A correction can contain them as steps.
 	sources := cmd.GetOpenVoting().GetSources().GetSources()
 	for _, source := range cmd.GetStateSources().GetSources() {
 		sources = append(sources, source.People)
@@ -168,15 +178,15 @@ func checkImportedSources(group *Aggregate, cmd *commandv1.Command) error {
 		}
 	}
 
-	if len(sources) > questionnaire.MostSources {
+	if len(sources) > questionnaire.MostSources { // the maximum for one agenda item
 		return decider.Refuse("command/malformed")
 	}
 
 	for i, source := range sources {
-		duplicate := slices.ContainsFunc(sources[:i], func(earlier *eventv1.ConsultedSource) bool {
+		isDuplicate := slices.ContainsFunc(sources[:i], func(earlier *eventv1.ConsultedSource) bool {
 			return decision.SourceID(earlier) == decision.SourceID(source)
 		})
-		if duplicate || !isValidImportedSource(group, source) {
+		if isDuplicate || !isValidImportedSource(group, source) {
 			return decider.Refuse("command/malformed")
 		}
 	}
@@ -188,20 +198,21 @@ func checkImportedSources(group *Aggregate, cmd *commandv1.Command) error {
 // be marked as imported and have exactly one well-formed id in the group. Its counts must be plausible and its
 // respondents enrolled.
 func isValidImportedSource(group *Aggregate, source *eventv1.ConsultedSource) bool {
-	if (Key{Questionnaire, decision.SourceID(source)}).checkWithin(group.Key) != nil {
+	sourceKey := Key{Questionnaire, decision.SourceID(source)} // a focus group's id has the same form
+	hasBothIDs := source.Questionnaire != "" && source.Session != ""
+	if sourceKey.checkWithin(group.Key) != nil || hasBothIDs || !source.FromMinutes {
 		return false
 	}
 
 	isMalformed := func(c *eventv1.ConstituencyCount) bool {
-		return !initiative.IsConstituency(c.Constituency) || c.Employed > c.People || c.People > decision.MaxUnnamed
+		isImplausible := c.Employed > c.People || c.People > decision.MaxUnnamed
+		return !initiative.IsConstituency(c.Constituency) || isImplausible
 	}
 	isUnknown := func(participant string) bool {
 		_, enrolled := group.Initiative.Roll(participant)
 		return !enrolled
 	}
 
-	hasBothIDs := source.Questionnaire != "" && source.Session != ""
-	return source.FromMinutes && !hasBothIDs &&
-		!slices.ContainsFunc(slices.Concat(source.Asked, source.AnsweredBy), isMalformed) &&
-		!slices.ContainsFunc(source.Respondents, isUnknown)
+	counts := slices.Concat(source.Asked, source.AnsweredBy) // people per stakeholder group
+	return !slices.ContainsFunc(counts, isMalformed) && !slices.ContainsFunc(source.Respondents, isUnknown)
 }
