@@ -29,14 +29,15 @@ const maxSimilarNames = 50
 
 // spelling groups the personal names that have the same normalized words in the same order.
 type spelling struct {
-	words []string
-	names []int // indexes of the names with this spelling, at most maxSimilarNames+1
-	alike []int // indexes of similar names that have another spelling
+	words          []string
+	nameIndexes    []int // the input names with this spelling, at most maxSimilarNames+1
+	similarIndexes []int // the input names that are similar but have another spelling
 }
 
-// AlikeAmong finds personal names that may belong to the same person, such as "Anna R." and "Anna Rossi". For each name
-// it returns the indexes of the first maxSimilarNames similar names.
+// AlikeAmong finds personal names that may belong to the same person, such as "Anna R." and "Anna Rossi". Element i of
+// the result holds the indexes of the names that are similar to names[i], at most maxSimilarNames of them.
 func AlikeAmong(names []string) [][]int {
+	// Group equal names, so that each spelling is compared only once.
 	var distinctSpellings []*spelling
 	spellingOfName := make([]*spelling, len(names)) // nil for a name without words
 	spellingsByText := map[string]*spelling{}
@@ -47,26 +48,29 @@ func AlikeAmong(names []string) [][]int {
 		}
 
 		text := strings.Join(words, " ")
-		if spellingsByText[text] == nil {
-			spellingsByText[text] = &spelling{words: words}
-			distinctSpellings = append(distinctSpellings, spellingsByText[text])
+		s := spellingsByText[text]
+		if s == nil {
+			s = &spelling{words: words}
+			spellingsByText[text] = s
+			distinctSpellings = append(distinctSpellings, s)
 		}
 
-		spellingOfName[i] = spellingsByText[text]
-		if len(spellingOfName[i].names) <= maxSimilarNames {
-			spellingOfName[i].names = append(spellingOfName[i].names, i)
+		spellingOfName[i] = s
+		if len(s.nameIndexes) <= maxSimilarNames { // one extra, because a name is not listed as similar to itself
+			s.nameIndexes = append(s.nameIndexes, i)
 		}
 	}
 
-	linkAlike(distinctSpellings)
+	linkSimilarSpellings(distinctSpellings)
 
 	alike := make([][]int, len(names))
 	for i, s := range spellingOfName {
-		if s == nil || len(s.names)+len(s.alike) == 1 { // only the name itself
+		if s == nil || len(s.nameIndexes)+len(s.similarIndexes) == 1 { // only the name itself
 			continue
 		}
 
-		similarNames := slices.DeleteFunc(slices.Concat(s.names, s.alike), func(j int) bool { return j == i })
+		similarNames := slices.Concat(s.nameIndexes, s.similarIndexes)
+		similarNames = slices.DeleteFunc(similarNames, func(j int) bool { return j == i })
 		slices.Sort(similarNames)
 		alike[i] = similarNames[:min(len(similarNames), maxSimilarNames)]
 	}
@@ -74,27 +78,29 @@ func AlikeAmong(names []string) [][]int {
 	return alike
 }
 
-// linkAlike fills in the field alike of each spelling. To avoid comparing all pairs, it compares two spellings only if
-// they have the same initials, and either have the same words or one of them abbreviates a word.
-func linkAlike(spellings []*spelling) {
+// linkSimilarSpellings finds the spellings of names that may belong to one person, and adds them to each other's
+// similarIndexes. To avoid comparing all pairs, it compares a spelling only with earlier spellings that can match.
+func linkSimilarSpellings(spellings []*spelling) {
 	byInitials, abbreviatedByInitials := map[string][]*spelling{}, map[string][]*spelling{}
-	byWords := map[string][]*spelling{}
+	unabbreviatedByWords := map[string][]*spelling{}
 	for _, s := range spellings {
 		initials, isAbbreviated := sortedInitials(s.words)
-		words := strings.Join(slices.Sorted(slices.Values(s.words)), " ")
+		sortedWords := strings.Join(slices.Sorted(slices.Values(s.words)), " ")
 
-		candidates := byInitials[initials]
-		if isAbbreviated {
+		var candidates []*spelling
+		if isAbbreviated { // "anna r" can match any name with the same initials
+			candidates = byInitials[initials]
 			abbreviatedByInitials[initials] = append(abbreviatedByInitials[initials], s)
-		} else {
-			candidates = slices.Concat(abbreviatedByInitials[initials], byWords[words])
-			byWords[words] = append(byWords[words], s)
+		} else { // "anna rossi" can match only an abbreviation, or the same words in another order
+			candidates = slices.Concat(abbreviatedByInitials[initials], unabbreviatedByWords[sortedWords])
+			unabbreviatedByWords[sortedWords] = append(unabbreviatedByWords[sortedWords], s)
 		}
 		byInitials[initials] = append(byInitials[initials], s)
 
 		for _, other := range candidates {
 			if areAlike(s.words, other.words) {
-				s.alike, other.alike = append(s.alike, other.names...), append(other.alike, s.names...)
+				s.similarIndexes = append(s.similarIndexes, other.nameIndexes...)
+				other.similarIndexes = append(other.similarIndexes, s.nameIndexes...)
 			}
 		}
 	}
@@ -103,40 +109,41 @@ func linkAlike(spellings []*spelling) {
 // sortedInitials returns the first letters of the words, sorted and joined, and whether any word is a single letter.
 func sortedInitials(words []string) (key string, isAbbreviated bool) {
 	var initials []string
-	for _, w := range words {
-		first, size := utf8.DecodeRuneInString(w)
-		if unicode.IsDigit(first) { // a number cannot be abbreviated, so keep all of it
-			initials = append(initials, w+" ")
+	for _, word := range words {
+		initial, initialBytes := utf8.DecodeRuneInString(word)
+		if unicode.IsDigit(initial) { // a number cannot be abbreviated, so keep all of it
+			initials = append(initials, word+" ")
 			continue
 		}
-		initials = append(initials, string(first))
-		isAbbreviated = isAbbreviated || size == len(w)
+		initials = append(initials, string(initial))
+		isAbbreviated = isAbbreviated || initialBytes == len(word)
 	}
 
 	slices.Sort(initials)
 	return strings.Join(initials, ""), isAbbreviated
 }
 
-// areAlike reports whether two names, given as normalized words, may belong to the same person. They must either have
-// the same words in any order, or match word by word with some words shortened to an initial. In the second case at
-// least one whole word must be equal.
+// areAlike reports whether two names, given as normalized words, may belong to the same person. That is so if they have
+// the same words in any order ("anna rossi", "rossi anna"). It is also so if they share a whole word and differ only by
+// initials ("anna r", "anna rossi").
 func areAlike(x, y []string) bool {
 	if len(x) != len(y) || len(x) == 0 {
 		return false
 	}
 
-	sharesWord := false
+	sharesWholeWord := false
 	for i := range x {
 		switch {
 		case x[i] == y[i]:
-			sharesWord = sharesWord || len([]rune(x[i])) > 1
+			sharesWholeWord = sharesWholeWord || len([]rune(x[i])) > 1
 		case isInitial(x[i], y[i]), isInitial(y[i], x[i]):
-		default:
+			continue
+		default: // a mismatch, unless the words are only in another order
 			return sameWords(x, y)
 		}
 	}
 
-	return sharesWord || sameWords(x, y)
+	return sharesWholeWord || sameWords(x, y)
 }
 
 // isInitial reports whether letter is a single character with which word starts.
@@ -147,7 +154,7 @@ func isInitial(letter, word string) bool {
 // nameWords returns the words of a name in lower case, without accents.
 func nameWords(name string) []string {
 	plain := strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Mn, r) {
+		if unicode.Is(unicode.Mn, r) { // drop the accents, which NFD has separated from their letters
 			return -1
 		}
 		return unicode.ToLower(r)

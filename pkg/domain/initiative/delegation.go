@@ -17,10 +17,14 @@ type Delegation struct {
 	Delegates []string
 }
 
-// IsOrganisation reports whether a participant is an organisation.
+// IsOrganisation reports whether a participant is an organisation whose data were not erased.
 func (s *State) IsOrganisation(participant string) bool {
 	i, ok := s.indexByID[participant]
-	return ok && s.Members[i].Body != "" && !s.Members[i].Forgotten // Body is the kind of organisation
+	if !ok {
+		return false
+	}
+	organisationKind, isErased := s.Members[i].Body, s.Members[i].Forgotten
+	return organisationKind != "" && !isErased
 }
 
 // Represents reports whether a participant may act for an organisation: they are one of its delegates and still a
@@ -29,13 +33,13 @@ func (s *State) Represents(participant, organisation string) bool {
 	if participant == organisation {
 		return s.IsOrganisation(organisation)
 	}
-	isParticipant := func(delegate string) bool { return s.CanonicalID(delegate) == s.CanonicalID(participant) }
-	isMember := s.checkMember(participant) == nil && !s.IsFormer(participant)
-	return isMember && slices.ContainsFunc(s.Delegations[organisation].Delegates, isParticipant)
+	isSamePerson := func(delegate string) bool { return s.CanonicalID(delegate) == s.CanonicalID(participant) }
+	isCurrentMember := s.checkMember(participant) == nil && !s.IsFormer(participant)
+	return isCurrentMember && slices.ContainsFunc(s.Delegations[organisation].Delegates, isSamePerson)
 }
 
-// setDelegation decides the command that sets an organisation's delegates. A person can be a delegate of only one
-// organisation.
+// setDelegation handles the SetDelegation command, which sets an organisation's delegates. A person can be a delegate
+// of only one organisation.
 func (s *State) setDelegation(c *commandv1.SetDelegation) (proto.Message, error) {
 	if !s.IsOrganisation(c.Organisation) {
 		return nil, decider.Refuse("initiative/not-organisation")
@@ -45,7 +49,8 @@ func (s *State) setDelegation(c *commandv1.SetDelegation) (proto.Message, error)
 		if err := s.checkMember(delegate); err != nil {
 			return nil, err
 		}
-		if s.IsOrganisation(delegate) || slices.Contains(c.Delegates[:i], delegate) {
+		isListedTwice := slices.Contains(c.Delegates[:i], delegate)
+		if s.IsOrganisation(delegate) || isListedTwice {
 			return nil, decider.Refuse("initiative/delegate-malformed")
 		}
 
@@ -58,7 +63,7 @@ func (s *State) setDelegation(c *commandv1.SetDelegation) (proto.Message, error)
 
 	current, exists := s.Delegations[c.Organisation]
 	if exists && current.Seats == c.Seats && slices.Equal(current.Delegates, c.Delegates) {
-		return nil, nil
+		return nil, nil // nothing changes
 	}
 
 	return &eventv1.DelegationSet{Organisation: c.Organisation, Seats: c.Seats, Delegates: c.Delegates}, nil
@@ -69,14 +74,16 @@ func (s *State) evolveDelegation(e *eventv1.DelegationSet) {
 	if s.Delegations == nil {
 		s.Delegations = map[string]Delegation{}
 	}
-	s.Delegations[e.Organisation] = Delegation{e.Seats, e.Delegates}
+	s.Delegations[e.Organisation] = Delegation{Seats: e.Seats, Delegates: e.Delegates}
 }
 
-// MissingExperts returns how far a group is from its target number of experts by experience (service users, family
-// members, peer workers) per professional. missing is the number of experts to add. replacements is the alternative:
-// the number of professionals to replace with experts.
+// MissingExperts says how a group can reach its target ratio of experts by experience (service users, family members,
+// peer workers) to professionals. The group can either add `missing` experts, or replace `replacements` of its
+// professionals with experts.
 func MissingExperts(experts, professionals, expertsPerProfessional int) (missing, replacements int) {
 	missing = max(0, expertsPerProfessional*professionals-experts)
 	gainPerReplacement := expertsPerProfessional + 1 // one more expert, and one professional fewer to match
-	return missing, (missing + gainPerReplacement - 1) / gainPerReplacement
+
+	replacements = (missing + gainPerReplacement - 1) / gainPerReplacement // rounded up
+	return missing, replacements
 }

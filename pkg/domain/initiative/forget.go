@@ -19,9 +19,8 @@ import (
 // An erased participant can no longer act and takes no part in later decisions. The initiative refuses new data for the
 // id, so that neither an import nor another person can attach a name to it again. A person who returns gets a new id.
 
-// forget decides the command that erases a participant, and returns the event that lists the encryption keys to
-// destroy. Keys that were already destroyed are left out, so the clerk service can repeat the command until it returns
-// no event.
+// forget handles the ForgetParticipant command, which erases a participant. The event lists the encryption keys that
+// are not destroyed yet, so a background job can repeat the command until it returns no event.
 func (s *State) forget(c *commandv1.ForgetParticipant) (proto.Message, error) {
 	i, ok := s.indexByID[c.Participant]
 	if !ok {
@@ -30,7 +29,8 @@ func (s *State) forget(c *commandv1.ForgetParticipant) (proto.Message, error) {
 
 	member := s.Members[i]
 	var keyIDs [][]byte
-	for _, keyID := range slices.Concat(decider.Keys(member.Ref.Sealed, member.Name.Sealed), c.Keys) {
+	identityKeyIDs := decider.Keys(member.Ref.Sealed, member.Name.Sealed) // Ref is the member's external reference
+	for _, keyID := range slices.Concat(identityKeyIDs, c.Keys) {
 		isDuplicate := slices.ContainsFunc(keyIDs, func(k []byte) bool { return bytes.Equal(k, keyID) })
 		if !isDuplicate && !member.destroyedKeys[string(keyID)] {
 			keyIDs = append(keyIDs, keyID)
@@ -46,7 +46,7 @@ func (s *State) forget(c *commandv1.ForgetParticipant) (proto.Message, error) {
 	}, nil
 }
 
-// evolveForgotten marks a member as erased. It also ends their tutor relations and drops their open tasks.
+// evolveForgotten marks a member as erased, ends their relations as a tutor or tutee, and drops their open tasks.
 func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact) {
 	i, ok := s.indexByID[e.Participant]
 	if !ok {
@@ -54,7 +54,7 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	}
 
 	member := &s.Members[i]
-	if !member.Forgotten {
+	if !member.Forgotten { // a repeated erasure keeps the first reason
 		member.ForgottenBecause = f.Words("reason", e.Reason)
 	}
 
@@ -71,8 +71,9 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	s.endTutoring(e.Participant)
 
 	s.Tasks = slices.Clone(s.Tasks)
-	for n := range s.Tasks {
-		if task := &s.Tasks[n]; task.Participant == e.Participant && task.Open() {
+	for i := range s.Tasks {
+		task := &s.Tasks[i]
+		if task.Participant == e.Participant && task.Open() {
 			task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_DROPPED, f.Event.OccurredAt.AsTime()
 		}
 	}
@@ -94,15 +95,17 @@ func (s *State) IsErased(participant string) bool {
 func (s *State) ActiveMembers() (members []string) {
 	for _, member := range s.Members {
 		_, hasDelegation := s.Delegations[member.Participant]
-		if !hasDelegation && !member.Forgotten && !member.Ending.Ended() && s.mergedInto[member.Participant] == "" {
+		isDuplicate := s.mergedInto[member.Participant] != ""
+		isCurrent := !member.Forgotten && !member.Ending.Ended()
+		if isCurrent && !isDuplicate && !hasDelegation {
 			members = append(members, member.Participant)
 		}
 	}
 	return members
 }
 
-// Voters returns the active members (see ActiveMembers) who may vote when the whole group votes, even if they are
-// absent. Organisations are left out, because they may have joined only to endorse a text. They get a vote only by
+// Voters returns the people who may vote when the whole group votes: its active members, present or not. It omits
+// organisations, because an organisation may have joined only to endorse a text. An organisation gets a vote only by
 // attending the meeting.
 func (s *State) Voters() []string { return slices.DeleteFunc(s.ActiveMembers(), s.IsOrganisation) }
 

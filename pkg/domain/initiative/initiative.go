@@ -37,8 +37,7 @@ import (
 type State struct {
 	// Opened is true once the initiative has been created.
 	Opened bool
-	// BegunSeq is the log sequence of the commit that created the initiative. It is 0 while that commit is not appended
-	// yet.
+	// BegunSeq is the log sequence of the commit that created the initiative. It is 0 until that commit is stored.
 	BegunSeq uint64
 	Title    decider.Words
 	Scope    eventv1.Scope
@@ -47,9 +46,10 @@ type State struct {
 	// DescribedSeq is the log sequence of the last commit that changed the title, scope, area or stage. It is 0 if they
 	// never changed.
 	DescribedSeq uint64
-	// Labels is the history of Scope, Area and Stage.
+	// Labels is the history of the group's classification: its Scope, Area and Stage.
 	Labels Labels
-	// PublicPlaces is true if the locations of a public group's meetings are public too.
+	// PublicPlaces is true if the locations of the group's meetings may be published. It applies only to a public
+	// group.
 	PublicPlaces bool
 	// Public is true if anyone may read the group's decisions, without names.
 	Public bool
@@ -68,13 +68,15 @@ type State struct {
 	// tutors maps each member to the tutor (support person) whom they chose. It is kept outside Members, so that a list
 	// of members cannot reveal it.
 	tutors map[string]string
-	// mergedInto maps each duplicate participant to the participant into whom it was directly merged. See merge.go.
+	// mergedInto maps each duplicate participant id to the id into which it was directly merged. See merge.go.
 	mergedInto map[string]string
-	// canonicalIDs maps each duplicate participant to the person's first participant, following chains of merges.
+	// canonicalIDs maps each duplicate participant id to the id that the person keeps, at the end of any chain of
+	// merges.
 	canonicalIDs map[string]string
 	// differentPeople holds the pairs of participants who were confirmed to be two different people.
 	differentPeople map[participantPair]bool
-	// splitSeqs maps each participant whose merge was undone to the log sequence of that commit.
+	// splitSeqs records the merges of duplicate participants that were undone. It maps the participant id to the log
+	// sequence of the commit that undid the merge.
 	splitSeqs map[string]uint64
 	// Delegations holds the delegates of each organisation, by the organisation's participant id.
 	Delegations map[string]Delegation
@@ -145,18 +147,20 @@ const (
 	Research = "research"
 )
 
-// Refuses reports whether the member has withheld the privacy consent with this code. Being marked as not yet asked, or
-// having been erased, counts as withholding it. If nothing is recorded about the consent, as for people from imported
-// minutes, it does not count as withheld.
+// Refuses reports whether the member withholds the privacy consent with this code: they refused it, are marked as not
+// yet asked, or were erased. It is false if no answer is recorded, as for people from imported minutes.
 func (m *Member) Refuses(code string) bool {
 	i := m.consentIndex(code)
-	return m.Forgotten || (i >= 0 && !m.Consents[i].Given)
+	isWithheld := i >= 0 && !m.Consents[i].Given
+	return m.Forgotten || isWithheld
 }
 
-// SaysNo reports whether the member explicitly refused a consent, or was erased.
+// SaysNo reports whether the member was asked for the privacy consent with this code and refused it. It is also true if
+// the member's data were erased.
 func (m *Member) SaysNo(code string) bool {
 	i := m.consentIndex(code)
-	return m.Forgotten || (i >= 0 && !m.Consents[i].Given && !m.Consents[i].Unasked)
+	answeredNo := i >= 0 && !m.Consents[i].Given && !m.Consents[i].Unasked
+	return m.Forgotten || answeredNo
 }
 
 // Gives reports whether the member explicitly gave the privacy consent with this code. It returns false once the
@@ -212,8 +216,8 @@ func (s *State) ChosenBy(tutor string) (members []string) {
 	return members
 }
 
-// Roll returns a participant's constituency and employment, and false if they were never enrolled. It has the signature
-// of decision.Roll.
+// Roll looks up a participant in the member list and returns their constituency (stakeholder group) and employment. It
+// returns false if they were never enrolled. It has the signature of decision.Roll.
 func (s *State) Roll(participant string) (decision.Capacity, bool) {
 	i, ok := s.indexByID[participant]
 	if !ok {
@@ -222,19 +226,20 @@ func (s *State) Roll(participant string) (decision.Capacity, bool) {
 	return s.Members[i].Capacity(), true
 }
 
-// Capacity returns the member's constituency and employment, and the constituencies that an organisation represents.
+// Capacity returns the member's constituency (stakeholder group) and employment. For an organisation, the result also
+// has the constituencies that it represents.
 func (m *Member) Capacity() decision.Capacity {
 	return decision.Capacity{
 		Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, SpeaksFor: m.SpeaksFor,
 	}
 }
 
-// validCode matches the codes that a department can define for its own constituencies and consents.
-var validCode = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
+// codePattern matches the codes that a department can define for its own stakeholder groups and privacy consents.
+var codePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
-// IsConstituency reports whether code is a well-formed constituency code. It accepts the empty code, which means
-// undeclared.
-func IsConstituency(code string) bool { return code == "" || validCode.MatchString(code) }
+// IsConstituency reports whether code is a well-formed code for a constituency (stakeholder group). It accepts the
+// empty code, which means undeclared.
+func IsConstituency(code string) bool { return code == "" || codePattern.MatchString(code) }
 
 // checkConstituency returns an error if code is not a well-formed code for a constituency (stakeholder group).
 func checkConstituency(code string) error {
@@ -279,7 +284,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 		return emit(s.chooseTutor(c.ChooseTutor))
 	case *commandv1.Command_SetDelegation:
 		return emit(s.setDelegation(c.SetDelegation))
-	case *commandv1.Command_ConfirmPerson: // always recorded, because each confirmation is for a new device
+	case *commandv1.Command_ConfirmPerson: // confirms who uses a new device, so a repetition is recorded too
 		participant := c.ConfirmPerson.Participant
 		return emit(&eventv1.PersonConfirmed{Participant: participant}, s.checkMember(participant))
 	case *commandv1.Command_MergeSeats:
@@ -302,7 +307,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 	return nil, decider.Refuse("initiative/not-its-command")
 }
 
-// open decides the command that creates the group.
+// open handles the OpenInitiative command, which creates the group.
 func (s *State) open(c *commandv1.OpenInitiative) (proto.Message, error) {
 	if s.Opened {
 		return nil, decider.Refuse("initiative/already-open", "initiative", c.Initiative)
@@ -318,8 +323,8 @@ func describe(c *commandv1.DescribeInitiative) proto.Message {
 // setPublication returns the event that changes whether the group's decisions are public and whether its minutes show
 // names. It returns nil if nothing changes.
 func (s *State) setPublication(c *commandv1.SetPublication) proto.Message {
-	// Nil keeps the setting.
-	if c.MinutesWithoutNames != nil && *c.MinutesWithoutNames != s.MinutesWithoutNames {
+	changesNameSetting := c.MinutesWithoutNames != nil && *c.MinutesWithoutNames != s.MinutesWithoutNames
+	if changesNameSetting {
 		return &eventv1.PublicationSet{Public: c.Public, MinutesWithoutNames: c.MinutesWithoutNames}
 	}
 	if c.Public != s.Public {
@@ -328,15 +333,16 @@ func (s *State) setPublication(c *commandv1.SetPublication) proto.Message {
 	return nil
 }
 
-// declareCapacity decides the command that sets a member's constituency (stakeholder group) and employment. For an
-// organisation, it can also set the kind of organisation and the constituencies that it represents.
+// declareCapacity handles the DeclareCapacity command, which sets a member's constituency (stakeholder group) and
+// employment. For an organisation, it can also set the kind of organisation and the constituencies that it represents.
 func (s *State) declareCapacity(c *commandv1.DeclareCapacity) (proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), checkConstituency(c.Constituency)); err != nil {
 		return nil, err
 	}
 
 	member := s.Members[s.indexByID[c.Participant]]
-	organisationKind, represented, err := checkOrganisation(cmp.Or(c.Body, member.Body), c.SpeaksFor)
+	requestedKind := cmp.Or(c.Body, member.Body) // Body is the kind of organisation
+	organisationKind, represented, err := normalizeOrganisation(requestedKind, c.SpeaksFor)
 	if err != nil {
 		return nil, err
 	}
@@ -352,13 +358,14 @@ func (s *State) declareCapacity(c *commandv1.DeclareCapacity) (proto.Message, er
 	}, nil
 }
 
-// renameParticipant decides the command that replaces a member's name. The event lists the key of the previous name, so
-// that it is destroyed.
+// renameParticipant handles the NameParticipant command, which replaces a member's name. The event lists the encryption
+// key of the old name, so that the key is destroyed.
 func (s *State) renameParticipant(c *commandv1.NameParticipant) (proto.Message, error) {
 	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err
 	}
-	keys := decider.Keys(s.Members[s.indexByID[c.Participant]].Name.Sealed)
+	oldName := s.Members[s.indexByID[c.Participant]].Name
+	keys := decider.Keys(oldName.Sealed)
 	return &eventv1.ParticipantNamed{Participant: c.Participant, Name: c.Name.GetSealed(), DestroyedKeys: keys}, nil
 }
 
@@ -373,8 +380,8 @@ func (s *State) checkMember(participant string) error {
 	return nil
 }
 
-// enrol decides the command that adds people or organisations to the group. One invalid entry refuses the whole
-// command.
+// enrol handles the EnrolParticipants command, which adds people or organisations to the group. If one entry is
+// invalid, the whole command is refused.
 func (s *State) enrol(c *commandv1.EnrolParticipants, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if len(c.Enrolments) == 0 {
 		return nil, decider.Refuse("initiative/nobody-named")
@@ -394,8 +401,11 @@ func (s *State) enrol(c *commandv1.EnrolParticipants, at *timestamppb.Timestamp)
 		}
 
 		seen[enrolment.Participant] = true
-		organisationKind, represented, err := checkOrganisation(enrolment.Body, enrolment.SpeaksFor)
-		if err := cmp.Or(checkConstituency(enrolment.Constituency), err); err != nil {
+		if err := checkConstituency(enrolment.Constituency); err != nil {
+			return nil, err
+		}
+		organisationKind, represented, err := normalizeOrganisation(enrolment.Body, enrolment.SpeaksFor)
+		if err != nil {
 			return nil, err
 		}
 
@@ -412,22 +422,22 @@ func (s *State) enrol(c *commandv1.EnrolParticipants, at *timestamppb.Timestamp)
 // Bodies lists the kinds of organisations that can be members of a group. These values are stored in the event log.
 var Bodies = []string{"association", "ward", "service", "cooperative", "institution", "committee", "other"}
 
-// Person is a special value for a member's kind of organisation in a command. It says that the member is a person after
-// all.
+// Person is the value that a command gives as the kind of organisation to turn a member who was recorded as an
+// organisation into a person.
 const Person = "person"
 
-// checkOrganisation validates the kind of an organisation and the constituencies that it represents, and returns both
-// normalized. It returns empty values if the member is a person.
-func checkOrganisation(requestedKind string, speaksFor []string) (kind string, represented []string, err error) {
+// normalizeOrganisation validates an organisation's kind and the codes of the stakeholder groups that it speaks for. It
+// returns the kind, and the codes sorted and without duplicates. For a person, both results are empty.
+func normalizeOrganisation(requestedKind string, speaksFor []string) (kind string, represented []string, err error) {
 	if requestedKind == "" || requestedKind == Person {
 		return "", nil, nil
 	}
-	if !slices.Contains(Bodies, requestedKind) {
+	if !slices.Contains(Bodies, requestedKind) { // Bodies lists the valid kinds
 		return "", nil, decider.Refuse("initiative/body-unknown")
 	}
 
 	for _, code := range speaksFor {
-		if !validCode.MatchString(code) {
+		if !codePattern.MatchString(code) {
 			return "", nil, decider.Refuse("initiative/constituency-malformed")
 		}
 	}
@@ -435,8 +445,8 @@ func checkOrganisation(requestedKind string, speaksFor []string) (kind string, r
 	return requestedKind, slices.Compact(slices.Sorted(slices.Values(speaksFor))), nil
 }
 
-// recordConsents decides the command that records a member's answers to privacy consents: given, refused or not yet
-// asked. It emits an event only for answers that change. "Not yet asked" never replaces an existing answer.
+// recordConsents handles the StateConsents command, which records a member's answers to privacy consents: given,
+// refused or not yet asked. It emits an event only for the answers that change.
 func (s *State) recordConsents(
 	c *commandv1.StateConsents, actor *eventv1.Actor, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -447,14 +457,16 @@ func (s *State) recordConsents(
 		return nil, decider.Refuse("initiative/no-consent-named")
 	}
 
-	updated := Member{Consents: slices.Clone(s.Members[s.indexByID[c.Participant]].Consents)}
+	member := s.Members[s.indexByID[c.Participant]]
+	updated := Member{Consents: slices.Clone(member.Consents)} // a scratch copy that collects the answers
 	var events []*eventv1.Event
 	for _, answer := range c.Consents {
-		if !validCode.MatchString(answer.Consent) || (answer.Given && answer.Unasked) {
+		isContradictory := answer.Given && answer.Unasked
+		if !codePattern.MatchString(answer.Consent) || isContradictory {
 			return nil, decider.Refuse("initiative/consent-malformed")
 		}
 		if answer.Unasked && updated.consentIndex(answer.Consent) >= 0 {
-			continue
+			continue // "not yet asked" never replaces an existing answer
 		}
 
 		// A facilitator may enter answers for a person without a device. But only the person may reverse a refusal, or
@@ -462,8 +474,8 @@ func (s *State) recordConsents(
 		enteredByFacilitator := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR &&
 			actor.Participant != c.Participant
 		needsOwnAnswer := updated.SaysNo(answer.Consent) || answer.Consent == CapacityBesideName
-		isNewConsent := answer.Given && !updated.Gives(answer.Consent)
-		if enteredByFacilitator && isNewConsent && needsOwnAnswer {
+		isNewlyGiven := answer.Given && !updated.Gives(answer.Consent)
+		if enteredByFacilitator && isNewlyGiven && needsOwnAnswer {
 			return nil, decider.Refuse("initiative/consent-of-another")
 		}
 
@@ -479,9 +491,9 @@ func (s *State) recordConsents(
 	return events, nil
 }
 
-// reportUnlogged decides the command by which a member reports a decision that was taken outside Tavolo. Two reports of
-// the same decision are not recognized as duplicates.
-func (s *State) reportUnlogged(c *commandv1.ReportUnloggedDecision, at time.Time) (proto.Message, error) {
+// reportUnlogged handles the ReportUnloggedDecision command: a member reports a decision that was taken outside Tavolo.
+// Two reports of the same decision are not recognized as duplicates.
+func (s *State) reportUnlogged(c *commandv1.ReportUnloggedDecision, reportedAt time.Time) (proto.Message, error) {
 	if err := s.checkMember(c.By); err != nil {
 		return nil, err
 	}
@@ -490,11 +502,11 @@ func (s *State) reportUnlogged(c *commandv1.ReportUnloggedDecision, at time.Time
 	}
 
 	if c.TakenOn != "" {
-		day, err := time.Parse(time.DateOnly, c.TakenOn)
+		decisionDate, err := time.Parse(time.DateOnly, c.TakenOn)
 		if err != nil {
 			return nil, decider.Refuse("initiative/report-day")
 		}
-		if day.After(at.Add(maxTimeZoneOffset)) {
+		if decisionDate.After(reportedAt.Add(maxTimeZoneOffset)) { // in the future in every time zone
 			return nil, decider.Refuse("initiative/report-ahead")
 		}
 	}
@@ -502,31 +514,30 @@ func (s *State) reportUnlogged(c *commandv1.ReportUnloggedDecision, at time.Time
 	return &eventv1.UnloggedDecisionReported{By: c.By, Text: c.Text.GetSealed(), TakenOn: c.TakenOn}, nil
 }
 
-// maxTimeZoneOffset is the largest offset of any time zone from UTC. A reporter's "today" can be that far ahead of the
-// server's.
+// maxTimeZoneOffset is the largest offset of any time zone from UTC. A user's date can be that far ahead.
 const maxTimeZoneOffset = 14 * time.Hour
 
-// chooseTutor decides the command by which a member chooses a tutor (support person), or removes theirs with an empty
-// c.Tutor. Repeating the choice causes no event. The gateway has already checked that the member sent the command.
+// chooseTutor handles the ChooseTutor command: a member chooses another member as their tutor (support person). An
+// empty c.Tutor removes the current tutor. The gateway has already checked that the member sent the command.
 func (s *State) chooseTutor(c *commandv1.ChooseTutor) (proto.Message, error) {
 	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err
 	}
 
+	tutorIsCurrentMember := s.checkMember(c.Tutor) == nil && !s.IsFormer(c.Tutor)
 	switch {
 	case c.Tutor == c.Participant:
 		return nil, decider.Refuse("initiative/tutor-oneself")
 	case c.Tutor == s.tutors[c.Participant]:
-		return nil, nil
-	case c.Tutor != "" && (s.checkMember(c.Tutor) != nil || s.IsFormer(c.Tutor)):
+		return nil, nil // nothing changes
+	case c.Tutor != "" && !tutorIsCurrentMember:
 		return nil, decider.Refuse("initiative/tutor-unknown")
 	}
 
 	return &eventv1.TutorChosen{Participant: c.Participant, Tutor: c.Tutor}, nil
 }
 
-// setConsent stores the member's answer to one privacy consent, and reports whether it differs from the previous
-// answer.
+// setConsent stores the member's answer to one privacy consent, and reports whether the answer changed.
 func (m *Member) setConsent(c Consent) bool {
 	i := m.consentIndex(c.Code)
 	if i < 0 {
@@ -568,9 +579,10 @@ func Evolve(s *State, f decider.Fact) {
 			s.Members[i].Name = f.Words("name", e.ParticipantNamed.Name)
 		}
 	case *eventv1.Event_ConsentStated:
-		c := e.ConsentStated
-		if i, ok := s.indexByID[c.Participant]; ok {
-			s.Members[i].setConsent(Consent{Code: c.Consent, Version: c.Version, Given: c.Given, Unasked: c.Unasked})
+		answer := e.ConsentStated
+		if i, ok := s.indexByID[answer.Participant]; ok {
+			consent := Consent{Code: answer.Consent, Version: answer.Version, Given: answer.Given, Unasked: answer.Unasked}
+			s.Members[i].setConsent(consent)
 		}
 	case *eventv1.Event_UnloggedDecisionReported:
 		report := e.UnloggedDecisionReported

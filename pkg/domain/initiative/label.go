@@ -26,8 +26,8 @@ type Label struct {
 // not the events' times, because imported minutes can be dated far in the past.
 type Labels []Label
 
-// At returns the label that applied at the log sequence seq. For a sequence before the first label, it returns the
-// first label.
+// At returns the group's classification (label) that applied at the log sequence seq. For a sequence before the first
+// label, it returns the first label.
 func (l Labels) At(seq uint64) (label Label) {
 	for i, candidate := range l {
 		if i == 0 || candidate.Seq <= seq {
@@ -40,7 +40,8 @@ func (l Labels) At(seq uint64) (label Label) {
 // appendLabelIfChanged appends the current scope, area and stage to s.Labels if they have changed.
 func (s *State) appendLabelIfChanged(f decider.Fact) {
 	last := s.Labels.At(f.Seq)
-	if len(s.Labels) > 0 && last.Scope == s.Scope && last.Area == s.Area && last.Stage == s.Stage {
+	isUnchanged := last.Scope == s.Scope && last.Area == s.Area && last.Stage == s.Stage
+	if len(s.Labels) > 0 && isUnchanged {
 		return
 	}
 
@@ -48,8 +49,7 @@ func (s *State) appendLabelIfChanged(f decider.Fact) {
 	s.Labels = append(slices.Clip(s.Labels), label) // Clip forces a copy, because clones of the state share the slice
 }
 
-// setLocationsPublic returns the event that makes the locations of the group's meetings public or private. It returns
-// nil if nothing changes.
+// setLocationsPublic returns the event that makes the meeting locations public or private, or nil if nothing changes.
 func (s *State) setLocationsPublic(c *commandv1.PublishPlaces) proto.Message {
 	if c.Public == s.PublicPlaces {
 		return nil

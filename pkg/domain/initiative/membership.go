@@ -35,7 +35,9 @@ func (s *State) IsFormer(participant string) bool {
 // Former returns the people whose membership has ended, in order of enrolment.
 func (s *State) Former() (former []decision.FormerMember) {
 	for i := range s.Members {
-		if member := &s.Members[i]; member.Ending.Ended() && s.mergedInto[member.Participant] == "" {
+		member := &s.Members[i]
+		isDuplicate := s.mergedInto[member.Participant] != ""
+		if member.Ending.Ended() && !isDuplicate {
 			leftVoluntarily := member.Ending.How == eventv1.MembershipEnd_MEMBERSHIP_END_LEFT
 			former = append(former, decision.FormerMember{
 				Participant: member.Participant, EndedAt: member.Ending.At, LeftVoluntarily: leftVoluntarily,
@@ -45,16 +47,19 @@ func (s *State) Former() (former []decision.FormerMember) {
 	return former
 }
 
-// endMembership decides the command by which a member leaves, loses access, or is removed by a facilitator. A removal
-// needs a reason. It returns no event if the membership has already ended.
+// endMembership handles the EndMembership command: a member leaves, loses access, or is removed by a facilitator. A
+// removal needs a reason. It returns no event if the membership has already ended.
 func (s *State) endMembership(c *commandv1.EndMembership, actor *eventv1.Actor) (proto.Message, error) {
-	if err := s.checkMember(c.Participant); err != nil || s.IsFormer(c.Participant) {
+	if err := s.checkMember(c.Participant); err != nil {
 		return nil, err
+	}
+	if s.IsFormer(c.Participant) {
+		return nil, nil
 	}
 
 	ended := &eventv1.MembershipEnded{Participant: s.CanonicalID(c.Participant)}
 	switch {
-	case s.CanonicalID(actor.GetParticipant()) == ended.Participant:
+	case s.CanonicalID(actor.GetParticipant()) == ended.Participant: // the member sent the command
 		ended.End = eventv1.MembershipEnd_MEMBERSHIP_END_LEFT
 	case c.AccessWithdrawn:
 		ended.End = eventv1.MembershipEnd_MEMBERSHIP_END_ACCESS_WITHDRAWN
@@ -67,8 +72,8 @@ func (s *State) endMembership(c *commandv1.EndMembership, actor *eventv1.Actor) 
 	return ended, nil
 }
 
-// resumeMembership decides the command that lets a former member rejoin the group. It returns no event for a current
-// member.
+// resumeMembership handles the ResumeMembership command, which lets a former member rejoin the group. It returns no
+// event for a current member.
 func (s *State) resumeMembership(c *commandv1.ResumeMembership) (proto.Message, error) {
 	if err := s.checkMember(c.Participant); err != nil || !s.IsFormer(c.Participant) {
 		return nil, err
@@ -76,20 +81,21 @@ func (s *State) resumeMembership(c *commandv1.ResumeMembership) (proto.Message, 
 	return &eventv1.MembershipResumed{Participant: s.CanonicalID(c.Participant)}, nil
 }
 
-// evolveMembershipEnded marks a membership as ended. It also ends the person's tutor relations and unassigns their open
-// tasks.
+// evolveMembershipEnded marks a membership as ended. It also ends the person's relations as a tutor (support person) or
+// tutee, and unassigns their open tasks.
 func (s *State) evolveMembershipEnded(e *eventv1.MembershipEnded, f decider.Fact) {
 	i, ok := s.indexByID[e.Participant]
 	if !ok {
 		return
 	}
 
-	s.Members[i].Ending = Ending{How: e.End, At: f.Event.OccurredAt.AsTime(), Reason: f.Words("reason", e.Reason)}
+	at := f.Event.OccurredAt.AsTime()
+	s.Members[i].Ending = Ending{How: e.End, At: at, Reason: f.Words("reason", e.Reason)}
 	s.endTutoring(e.Participant)
 	for _, task := range s.Tasks {
 		if s.CanonicalID(task.Participant) == e.Participant && task.Open() {
 			givenBack := &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK}
-			s.evolveTaskEnded(givenBack, f.Event.OccurredAt.AsTime())
+			s.evolveTaskEnded(givenBack, at)
 		}
 	}
 }

@@ -37,19 +37,18 @@ func (s *State) CanonicalID(participant string) string {
 	return cmp.Or(s.canonicalIDs[participant], participant)
 }
 
-// Merged returns a map from each duplicate participant id to the id into which it was merged. The caller must not
-// modify it.
+// Merged maps each duplicate participant id to the id that the person keeps. The caller must not modify the map.
 func (s *State) Merged() map[string]string { return s.canonicalIDs }
 
-// Split returns a map from each participant whose merge was undone to the log sequence of that commit. The caller must
-// not modify it.
+// Split returns the merges of duplicate participants that were undone. The map goes from the participant id to the log
+// sequence of the commit that undid the merge. The caller must not modify it.
 func (s *State) Split() map[string]uint64 { return s.splitSeqs }
 
 // TwoPeople reports whether the participants a and b were confirmed to be two different people.
 func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.orderedPair(a, b)] }
 
-// mergeParticipants decides the command that declares two participants to be the same person. The one who was enrolled
-// later is merged into the other. Organisations cannot be merged.
+// mergeParticipants handles the MergeSeats command, which declares two participants to be the same person. The one who
+// was enrolled later is merged into the other. Organisations cannot be merged.
 func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.With)); err != nil {
 		return nil, err
@@ -58,34 +57,35 @@ func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error
 		return nil, decider.Refuse("initiative/merge-oneself")
 	}
 
-	participants := s.orderedPair(s.CanonicalID(c.Participant), s.CanonicalID(c.With))
+	pair := s.orderedPair(s.CanonicalID(c.Participant), s.CanonicalID(c.With))
+	earlier, later := s.Members[s.indexByID[pair.first]], s.Members[s.indexByID[pair.second]]
 	switch {
-	case participants.first == participants.second:
+	case pair.first == pair.second:
 		return nil, nil // already merged
-	// Only an organisation has a Body.
-	case s.Members[s.indexByID[participants.first]].Body != "" || s.Members[s.indexByID[participants.second]].Body != "":
+	case earlier.Body != "" || later.Body != "": // only an organisation has a Body
 		return nil, decider.Refuse("initiative/merge-body")
 	}
 
-	return &eventv1.SeatsMerged{Participant: participants.second, Into: participants.first}, nil
+	return &eventv1.SeatsMerged{Participant: pair.second, Into: pair.first}, nil
 }
 
-// splitParticipants decides the command that declares two participants to be different people, which undoes their merge
-// if there was one.
+// splitParticipants handles the SplitSeats command, which declares two participants to be different people. If they
+// were merged as duplicates, this undoes the merge.
 func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.From)); err != nil {
 		return nil, err
 	}
 
-	participants := s.orderedPair(c.Participant, c.From)
+	pair := s.orderedPair(c.Participant, c.From)
+	areMerged := s.CanonicalID(pair.first) == s.CanonicalID(pair.second)
 	switch {
 	case c.Participant == c.From:
 		return nil, decider.Refuse("initiative/merge-oneself")
-	case s.CanonicalID(participants.first) != s.CanonicalID(participants.second) && s.differentPeople[participants]:
+	case !areMerged && s.differentPeople[pair]:
 		return nil, nil // already recorded
 	}
 
-	return &eventv1.SeatsSplit{Participant: participants.second, From: participants.first}, nil
+	return &eventv1.SeatsSplit{Participant: pair.second, From: pair.first}, nil
 }
 
 // evolveMerged records that two participants are the same person.
@@ -96,23 +96,24 @@ func (s *State) evolveMerged(e *eventv1.SeatsMerged) {
 	})
 }
 
-// evolveSplit undoes the merge of two participants, and records that they are different people. That record silences
-// the warning about similar names. It is skipped if an ordinary participant undid the merge, so that the facilitator
-// still sees the warning.
+// evolveSplit undoes the merge of two participants who were mistaken for the same person.
 func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 	s.editMerges(func() {
 		if s.mergedInto[e.Participant] != "" {
 			s.splitSeqs[e.Participant] = f.Seq
 		}
 		delete(s.mergedInto, e.Participant)
+
+		// Facilitators are warned about similar names, unless the pair is in differentPeople. An ordinary participant
+		// must not be able to silence that warning.
 		if f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_PARTICIPANT {
 			s.differentPeople[s.orderedPair(e.Participant, e.From)] = true
 		}
 	})
 }
 
-// editMerges replaces the maps of merges with copies, because other goroutines may be reading the previous state. It
-// then runs edit and rebuilds s.canonicalIDs.
+// editMerges runs edit, which changes the maps that record merged participants, and then rebuilds s.canonicalIDs. It
+// first replaces the maps with copies, because other goroutines may be reading the previous state.
 func (s *State) editMerges(edit func()) {
 	s.mergedInto, s.splitSeqs = maps.Clone(s.mergedInto), maps.Clone(s.splitSeqs)
 	s.differentPeople = maps.Clone(s.differentPeople)

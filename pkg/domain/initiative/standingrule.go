@@ -30,21 +30,21 @@ type StandingRule struct {
 
 // StandingRuleAt returns the group's default voting rule at the given time, or nil if it had none.
 func (s *State) StandingRuleAt(at time.Time) *decision.StandingRule {
-	for _, r := range slices.Backward(s.StandingRules) {
-		if at.Before(r.Since) {
+	for _, entry := range slices.Backward(s.StandingRules) { // newest first
+		if at.Before(entry.Since) {
 			continue
 		}
-		if r.Rule == nil {
+		if entry.Rule == nil { // the group abolished its default rule
 			return nil
 		}
-		return &decision.StandingRule{Rule: r.Rule, Since: r.Since}
+		return &decision.StandingRule{Rule: entry.Rule, Since: entry.Since}
 	}
 
 	return nil
 }
 
-// StandingRuleSince returns the group's default voting rule whose start date is exactly since, or nil. Decisions use
-// this date to identify the default rule that applied to them.
+// StandingRuleSince returns the group's default voting rule whose start date is exactly since, or nil. A decision
+// refers to its default rule by that start date.
 func (s *State) StandingRuleSince(since time.Time) *StandingRule {
 	i := slices.IndexFunc(s.StandingRules, func(r StandingRule) bool { return r.Since.Equal(since) })
 	if i < 0 {
@@ -53,19 +53,21 @@ func (s *State) StandingRuleSince(since time.Time) *StandingRule {
 	return &s.StandingRules[i]
 }
 
-// setStandingRule decides the command that sets the group's default voting rule. The rule must be consistent and have a
-// source. It must not name individual people, because it also applies to meetings that they do not attend.
+// setStandingRule handles the SetStandingRule command, which sets the group's default voting rule. The rule must be
+// consistent and cite a source, such as a statute.
 func setStandingRule(c *commandv1.SetStandingRule) (proto.Message, error) {
 	rule := c.Rule // nil removes the default rule
-	namesPeople := rule.GetMethod() == eventv1.Method_METHOD_SOLE || rule.GetHolder() != "" || rule.GetChair() != "" ||
-		len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0
-	if namesPeople {
+
+	// The rule must not name individual people, because it also applies to meetings that they do not attend.
+	hasSoleDecider := rule.GetMethod() == eventv1.Method_METHOD_SOLE || rule.GetHolder() != ""
+	namesBlockingVoters := len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0
+	if hasSoleDecider || namesBlockingVoters || rule.GetChair() != "" {
 		return nil, decider.Refuse("initiative/standing-rule-names-people")
 	}
 	if err := decision.CheckStandingRule(rule); err != nil {
 		return nil, err
 	}
-	if c.Rule != nil && c.Source.GetSealed() == nil {
+	if rule != nil && c.Source.GetSealed() == nil {
 		return nil, decider.Refuse("initiative/standing-rule-without-source")
 	}
 
@@ -83,6 +85,7 @@ func (s *State) evolveStandingRule(e *eventv1.StandingRuleSet, f decider.Fact) {
 	}
 
 	sameDate := func(old StandingRule) bool { return old.Since.Equal(rule.Since) }
-	s.StandingRules = append(slices.DeleteFunc(slices.Clone(s.StandingRules), sameDate), rule)
+	otherRules := slices.DeleteFunc(slices.Clone(s.StandingRules), sameDate)
+	s.StandingRules = append(otherRules, rule)
 	slices.SortFunc(s.StandingRules, func(a, b StandingRule) int { return a.Since.Compare(b.Since) })
 }

@@ -36,8 +36,7 @@ type Task struct {
 // Open reports whether the task is still to be done.
 func (t *Task) Open() bool { return t.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED }
 
-// maxOpenTasks is the maximum number of open tasks in an initiative. It is about ten times what a group can keep track
-// of.
+// maxOpenTasks limits the open tasks of a group. It is about ten times what a group can keep track of.
 const maxOpenTasks = 200
 
 // editableTask returns the task with the given number. It returns an error if there is none, or if the actor is an
@@ -49,23 +48,26 @@ func (s *State) editableTask(number uint32, actor *eventv1.Actor) (*Task, error)
 
 	task := &s.Tasks[number-1]
 	byParticipant := actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT
-	if byParticipant && task.Participant != "" && s.CanonicalID(task.Participant) != actor.Participant {
+	isAssigned := task.Participant != ""
+	if byParticipant && isAssigned && s.CanonicalID(task.Participant) != actor.Participant {
 		return nil, decider.Refuse("initiative/task-of-another")
 	}
 
 	return task, nil
 }
 
-// saveTask decides the command that creates a task (if c.Number is 0) or changes an existing one. Changing an ended
-// task reopens it.
+// saveTask handles the TakeTask command, which creates a task (if c.Number is 0) or changes an existing one. Changing
+// an ended task reopens it.
 func (s *State) saveTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Message, error) {
 	if c.Participant != "" {
 		if err := s.checkMember(c.Participant); err != nil {
 			return nil, err
 		}
 	}
-	if _, err := time.Parse(time.DateOnly, c.Due); c.Due != "" && err != nil {
-		return nil, decider.Refuse("initiative/task-day")
+	if c.Due != "" {
+		if _, err := time.Parse(time.DateOnly, c.Due); err != nil {
+			return nil, decider.Refuse("initiative/task-day")
+		}
 	}
 
 	fact := &eventv1.TaskTaken{
@@ -85,7 +87,8 @@ func (s *State) saveTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Mes
 	}
 	sameAssignment := task.Participant == fact.Participant && task.Due == fact.Due
 	sameOrigin := task.Session == fact.Session && task.Item == fact.Item
-	if task.Open() && fact.Text == nil && sameAssignment && sameOrigin {
+	isUnchanged := fact.Text == nil && sameAssignment && sameOrigin // a nil Text keeps the old text
+	if task.Open() && isUnchanged {
 		return nil, nil
 	}
 
@@ -112,16 +115,21 @@ func (s *State) addTask(fact *eventv1.TaskTaken) (proto.Message, error) {
 	return fact, nil
 }
 
-// endTask decides the command that marks a task as done, drops it, or gives it back to the group.
+// endTask handles the EndTask command, which marks a task as done, drops it, or gives it back to the group.
 func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Message, error) {
 	task, err := s.editableTask(c.Number, actor)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
+	}
+
+	isUnassigned := task.Open() && task.Participant == ""
+	switch {
 	case c.End == eventv1.TaskEnd_TASK_END_UNSPECIFIED:
 		return nil, decider.Refuse("initiative/task-end")
-	case c.End == task.End, c.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK && task.Open() && task.Participant == "":
-		return nil, nil // already ended in this way, or already unassigned
+	case c.End == task.End:
+		return nil, nil // already ended in this way
+	case c.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK && isUnassigned:
+		return nil, nil
 	}
 
 	return &eventv1.TaskEnded{Number: c.Number, End: c.End}, nil
@@ -129,7 +137,7 @@ func (s *State) endTask(c *commandv1.EndTask, actor *eventv1.Actor) (proto.Messa
 
 // evolveTaskTaken creates a task, or updates and reopens an existing one.
 func (s *State) evolveTaskTaken(e *eventv1.TaskTaken, f decider.Fact) {
-	i := int(e.Number) - 1
+	i := int(e.Number) - 1 // tasks are numbered from 1
 	if i >= len(s.Tasks) {
 		i = len(s.Tasks)
 		s.Tasks = append(s.Tasks, Task{Number: e.Number, TakenAt: f.Event.OccurredAt.AsTime()})
@@ -151,7 +159,8 @@ func (s *State) evolveTaskEnded(e *eventv1.TaskEnded, at time.Time) {
 
 	task := &s.Tasks[e.Number-1]
 	if e.End == eventv1.TaskEnd_TASK_END_GIVEN_BACK {
-		task.Participant, task.End, task.EndedAt = "", eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
+		task.Participant = ""
+		task.End, task.EndedAt = eventv1.TaskEnd_TASK_END_UNSPECIFIED, time.Time{}
 		return
 	}
 
