@@ -27,8 +27,8 @@ type Contribution struct {
 	Words decider.Words
 	// Seq is the log sequence of the commit that recorded the contribution.
 	Seq uint64
-	// SortedAt is the latest time at which the contribution was reclassified, or zero. Changes can be recorded out of
-	// order, so it need not belong to the commit SortedSeq.
+	// SortedAt is the latest time at which the contribution's kind was changed, or zero. Changes can be recorded out of
+	// order, so this time may come from an earlier commit than SortedSeq.
 	SortedAt time.Time
 	// SortedSeq is the log sequence of the last commit that reclassified the contribution, for example from statement
 	// to advice. It is 0 if the kind never changed.
@@ -58,7 +58,7 @@ func (s *State) ContributionsIn(session string) []Contribution {
 	return contributions
 }
 
-// recordContributions decides the command that adds one or more contributions to the item's discussion in a session.
+// recordContributions handles the command that adds contributions to the agenda item's discussion in a session.
 func (s *State) recordContributions(
 	c *commandv1.RecordContributions, roll decision.Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -69,7 +69,7 @@ func (s *State) recordContributions(
 		return nil, decider.Refuse("item/nothing-said")
 	}
 
-	sessionContributions := s.recordedIn(c.Session)
+	sessionContributions := s.contributionEventsIn(c.Session)
 	var events []*eventv1.Event
 	for _, contribution := range c.Contributions {
 		event, err := nextContribution(contribution, c.Session, sessionContributions, roll)
@@ -83,8 +83,8 @@ func (s *State) recordContributions(
 	return events, nil
 }
 
-// correctContributions decides the command that replaces all of the item's contributions in one session, for example
-// when minutes are imported again. The event lists the keys of the old texts, so that they are destroyed.
+// correctContributions handles the command that replaces all of the item's contributions in one session, for example
+// when minutes are imported again. The event lists the old texts' encryption keys, so that they are destroyed.
 func (s *State) correctContributions(
 	c *commandv1.CorrectContributions, actor *eventv1.Actor, roll decision.Roll,
 ) (proto.Message, error) {
@@ -99,7 +99,8 @@ func (s *State) correctContributions(
 			return nil, err
 		}
 		if existing := s.findExisting(replacement); existing != nil {
-			replacement.Beforehand = existing.Beforehand // minutes files do not have this field
+			// Keep the flag "written in advance", because minutes files do not record it.
+			replacement.Beforehand = existing.Beforehand
 			if existing.Withdrawn {
 				replacement.Text = nil // importing a file does not restore a withdrawn text
 			}
@@ -122,8 +123,8 @@ func (s *State) requireDiscussable() error {
 	return nil
 }
 
-// recordedIn is like ContributionsIn, but returns only the event of each contribution.
-func (s *State) recordedIn(session string) []*eventv1.ContributionRecorded {
+// contributionEventsIn returns the ContributionRecorded event of each contribution to the item in a session, in order.
+func (s *State) contributionEventsIn(session string) []*eventv1.ContributionRecorded {
 	var recorded []*eventv1.ContributionRecorded
 	for _, c := range s.ContributionsIn(session) {
 		recorded = append(recorded, c.ContributionRecorded)
@@ -131,8 +132,9 @@ func (s *State) recordedIn(session string) []*eventv1.ContributionRecorded {
 	return recorded
 }
 
-// nextContribution validates a new contribution and returns its event. earlier lists the session's existing
-// contributions on the item; the new one gets the next number and may refer only to those.
+// nextContribution validates a new contribution to a discussion and returns its event. earlier lists the session's
+// existing contributions on the agenda item. Contributions are numbered from 1, and refer to earlier ones by number; 0
+// means no reference.
 func nextContribution(
 	c *commandv1.Contribution, session string, earlier []*eventv1.ContributionRecorded, roll decision.Roll,
 ) (*eventv1.ContributionRecorded, error) {
@@ -141,6 +143,7 @@ func nextContribution(
 	}
 
 	number := len(earlier) + 1
+	repliesTo, adopts, amends := int(c.Answers), int(c.TakesUp), int(c.Amends)
 	switch {
 	case c.By == "":
 		return nil, decider.Refuse("item/nobody-said-it")
@@ -148,16 +151,16 @@ func nextContribution(
 		return nil, decider.Refuse("item/contribution-without-kind")
 	case c.Beforehand && c.Text == nil: // a contribution made in advance must be written
 		return nil, decider.Refuse("item/nothing-said")
-	case int(c.Answers) >= number: // Answers is the contribution that it replies to
-		return nil, decider.Refuse("item/answers-nothing", "answers", strconv.Itoa(int(c.Answers)))
-	case c.Reply != eventv1.Reply_REPLY_UNSPECIFIED && c.Answers == 0:
+	case repliesTo >= number:
+		return nil, decider.Refuse("item/answers-nothing", "answers", strconv.Itoa(repliesTo))
+	case c.Reply != eventv1.Reply_REPLY_UNSPECIFIED && repliesTo == 0:
 		return nil, decider.Refuse("item/reply-without-answer")
-	case int(c.TakesUp) >= number: // TakesUp is the contribution that it incorporates
-		return nil, decider.Refuse("item/takes-up-nothing", "number", strconv.Itoa(int(c.TakesUp)))
-	case c.Amends != 0 && c.Kind != kindProposal:
+	case adopts >= number:
+		return nil, decider.Refuse("item/takes-up-nothing", "number", strconv.Itoa(adopts))
+	case amends != 0 && c.Kind != kindProposal: // an amendment must itself be a proposal
 		return nil, decider.Refuse("item/amends-without-proposal")
-	case c.Amends != 0 && (int(c.Amends) >= number || earlier[c.Amends-1].Kind != kindProposal):
-		return nil, decider.Refuse("item/amends-nothing", "number", strconv.Itoa(int(c.Amends)))
+	case amends != 0 && (amends >= number || earlier[amends-1].Kind != kindProposal): // no such earlier proposal
+		return nil, decider.Refuse("item/amends-nothing", "number", strconv.Itoa(amends))
 	}
 
 	return &eventv1.ContributionRecorded{
@@ -190,20 +193,21 @@ func (s *State) evolveContributions(f decider.Fact) {
 		contributions := slices.Clone(s.Contributions)
 		contributions = slices.DeleteFunc(contributions, func(c Contribution) bool { return c.Session == session })
 		for _, c := range e.ContributionsCorrected.Contributions {
-			contributions = append(contributions, newContribution(c, at, f).withHistoryOf(s.findExisting(c)))
+			replaced := s.findExisting(c)
+			contributions = append(contributions, newContribution(c, at, f).withHistoryOf(replaced))
 		}
 		s.Contributions = contributions
-	case *eventv1.Event_ContributionWorded:
+	case *eventv1.Event_ContributionWorded: // the text or the kind was edited
 		session = e.ContributionWorded.Session
 		i := s.contributionIndex(session, e.ContributionWorded.Number)
 		if i < 0 {
 			return
 		}
-		s.Contributions[i] = reworded(s.Contributions[i], e.ContributionWorded, at, f)
+		s.Contributions[i] = applyEdit(s.Contributions[i], e.ContributionWorded, at, f)
 	case *eventv1.Event_ContributionWithdrawn:
 		session = e.ContributionWithdrawn.Session
 		s.changeContribution(session, e.ContributionWithdrawn.Number, (*Contribution).removeText)
-	case *eventv1.Event_ContributionForgotten:
+	case *eventv1.Event_ContributionForgotten: // erased at the request of a person whom the text mentions
 		session = e.ContributionForgotten.Session
 		s.changeContribution(session, e.ContributionForgotten.Number, func(c *Contribution) {
 			c.removeText()
@@ -228,32 +232,33 @@ func (s *State) evolveContributions(f decider.Fact) {
 
 // newContribution builds the state of a contribution from the event that recorded it.
 func newContribution(c *eventv1.ContributionRecorded, at time.Time, f decider.Fact) Contribution {
-	return Contribution{
-		ContributionRecorded: c, At: at, Words: f.Words("text", c.Text).By(c.By), Seq: f.Seq,
-		OwnHand: c.Text != nil && recordedBySpeaker(f, c.By),
-	}
+	text := f.Words("text", c.Text).By(c.By) // the encrypted text, with the speaker as its author
+	typedBySpeaker := c.Text != nil && recordedBySpeaker(f, c.By)
+	return Contribution{ContributionRecorded: c, At: at, Words: text, Seq: f.Seq, OwnHand: typedBySpeaker}
 }
 
-// reworded returns the contribution c after an edit of its text or its kind. It clones c's embedded event before
-// changing it, because clones of the state share that event.
-func reworded(c Contribution, edit *eventv1.ContributionWorded, at time.Time, f decider.Fact) Contribution {
-	recorded := proto.CloneOf(c.ContributionRecorded)
+// applyEdit returns the contribution c after an edit of its text or its kind.
+func applyEdit(c Contribution, edit *eventv1.ContributionWorded, at time.Time, f decider.Fact) Contribution {
+	recorded := proto.CloneOf(c.ContributionRecorded) // clones of the state share the embedded event
 	if edit.Kind != recorded.Kind {
-		recorded.Kind, c.SortedSeq = edit.Kind, f.Seq // SortedSeq and SortedAt track changes of the kind
+		recorded.Kind = edit.Kind
+		c.SortedSeq = f.Seq // SortedSeq and SortedAt say when the kind last changed
 		if at.After(c.SortedAt) {
 			c.SortedAt = at
 		}
 	}
 
 	if edit.Text != nil {
-		if recorded.Text != nil || c.Withdrawn {
+		hadText := recorded.Text != nil || c.Withdrawn
+		if hadText {
 			c.Corrections++
 			c.CorrectedAt = at
 		}
 		recorded.Text, recorded.EnteredBy = edit.Text, edit.EnteredBy
 		c.Words = f.Words("text", edit.Text).By(recorded.By)
-		c.OwnHand = recordedBySpeaker(f, recorded.By) // the speaker typed the text
-		c.Withdrawn, c.Hidden, c.Forgotten, c.Reason = false, false, false, decider.Words{}
+		c.OwnHand = recordedBySpeaker(f, recorded.By)            // the speaker typed the text
+		c.Withdrawn, c.Hidden, c.Forgotten = false, false, false // these applied only to the old text
+		c.Reason = decider.Words{}
 	}
 
 	c.ContributionRecorded = recorded

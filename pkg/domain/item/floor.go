@@ -51,16 +51,19 @@ func (s *State) floorIndex(session string) int {
 	return slices.IndexFunc(s.floors, func(f Floor) bool { return f.Session == session })
 }
 
-// raiseHand decides the command that adds a participant to the waiting list of speakers. It returns no event if they
-// are already waiting or speaking.
+// raiseHand handles the RaiseHand command, which adds a participant to the waiting list of speakers. It returns no
+// event if they are already waiting or speaking.
 func (s *State) raiseHand(c *commandv1.RaiseHand, roll decision.Roll) (proto.Message, error) {
-	if err := s.checkSpeaker(c.Participant, roll); err != nil || s.Floor(c.Session).Has(c.Participant) {
+	if err := s.checkSpeaker(c.Participant, roll); err != nil {
 		return nil, err
+	}
+	if s.Floor(c.Session).Has(c.Participant) {
+		return nil, nil
 	}
 	return &eventv1.HandRaised{Session: c.Session, Participant: c.Participant}, nil
 }
 
-// lowerHand decides the command that removes a participant from the waiting list of speakers.
+// lowerHand handles the LowerHand command, which removes a participant from the waiting list of speakers.
 func (s *State) lowerHand(c *commandv1.LowerHand) (proto.Message, error) {
 	if !slices.Contains(s.Floor(c.Session).Hands, c.Participant) {
 		return nil, nil
@@ -68,14 +71,18 @@ func (s *State) lowerHand(c *commandv1.LowerHand) (proto.Message, error) {
 	return &eventv1.HandLowered{Session: c.Session, Participant: c.Participant}, nil
 }
 
-// giveFloor decides the command that starts a participant's turn to speak. It returns an error while another person is
-// speaking.
+// giveFloor handles the GiveFloor command, which starts a participant's turn to speak. It returns an error while
+// another person is speaking.
 func (s *State) giveFloor(c *commandv1.GiveFloor, roll decision.Roll) (proto.Message, error) {
-	speaker := s.Floor(c.Session).Speaking
-	if err := s.checkSpeaker(c.Participant, roll); err != nil || speaker == c.Participant {
+	if err := s.checkSpeaker(c.Participant, roll); err != nil {
 		return nil, err
 	}
-	if speaker != "" {
+
+	currentSpeaker := s.Floor(c.Session).Speaking
+	if currentSpeaker == c.Participant {
+		return nil, nil
+	}
+	if currentSpeaker != "" {
 		return nil, decider.Refuse("item/floor-taken")
 	}
 	return &eventv1.FloorGiven{Session: c.Session, Participant: c.Participant}, nil
@@ -95,11 +102,8 @@ func (s *State) checkSpeaker(participant string, roll decision.Roll) error {
 // maxTurn is the maximum duration of a speaking turn. A longer turn means that the facilitator forgot to end it.
 const maxTurn = 4 * time.Hour
 
-// returnFloor decides the command that ends a speaking turn. It also emits the contribution that records the turn, so
-// that no turn is lost or counted twice.
-//
-// The speaker and the facilitator may both send the command. The second command does not end another turn, but if it
-// carries a text, that text becomes a separate contribution.
+// returnFloor handles the ReturnFloor command, which ends a speaking turn. It also emits the contribution that records
+// the turn, so that no turn is lost or counted twice.
 func (s *State) returnFloor(
 	c *commandv1.ReturnFloor, roll decision.Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -108,7 +112,9 @@ func (s *State) returnFloor(
 		return nil, decider.Refuse("item/not-speaking", "participant", "")
 	}
 	if floor.Speaking != c.Participant {
-		return decider.Emitter(at)(s.textAfterTurn(c, roll))
+		// The turn has already ended, for example because both the speaker and the facilitator sent the command.
+		emit := decider.Emitter(at)
+		return emit(s.textAfterTurn(c, roll))
 	}
 
 	turnEnded := &eventv1.FloorReturned{Session: c.Session, Participant: c.Participant}
@@ -121,7 +127,8 @@ func (s *State) returnFloor(
 		return nil, decider.Refuse("item/turn-too-long", "found", foundMinutes, "most", limitMinutes)
 	}
 
-	seconds := cmp.Or(c.Seconds, turnSeconds(at.AsTime().Sub(floor.Since)))
+	measuredSeconds := turnSeconds(at.AsTime().Sub(floor.Since))
+	seconds := cmp.Or(c.Seconds, measuredSeconds)
 	contribution, err := s.turnContribution(c, seconds, roll)
 	if err != nil {
 		return nil, err
@@ -134,13 +141,14 @@ func (s *State) returnFloor(
 // textAfterTurn handles a speaker's text that arrives after their turn has ended. It records the text as a contribution
 // with no speaking time. It returns nil if there is no text, or if the turn was given by mistake.
 func (s *State) textAfterTurn(c *commandv1.ReturnFloor, roll decision.Roll) (proto.Message, error) {
-	if c.Text == nil || c.Mistaken { // Mistaken: the turn was given by mistake
+	if c.Text == nil || c.Mistaken {
 		return nil, nil
 	}
 	if err := s.requireDiscussable(); err != nil {
 		return nil, err
 	}
-	return s.turnContribution(c, 0, roll)
+	const speakingSeconds = 0
+	return s.turnContribution(c, speakingSeconds, roll)
 }
 
 // turnContribution returns the contribution that records a speaking turn of the given length.
@@ -149,13 +157,15 @@ func (s *State) turnContribution(
 ) (*eventv1.ContributionRecorded, error) {
 	kind := cmp.Or(c.Kind, eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT)
 	turn := &commandv1.Contribution{By: c.Participant, Kind: kind, Seconds: seconds, Text: c.Text, EnteredBy: c.EnteredBy}
-	return nextContribution(turn, c.Session, s.recordedIn(c.Session), roll)
+	earlier := s.contributionEventsIn(c.Session)
+	return nextContribution(turn, c.Session, earlier, roll)
 }
 
 // turnSeconds returns the duration of a speaking turn in whole seconds, capped at maxTurn. The result is at least 1,
 // because 0 means "not measured".
 func turnSeconds(turn time.Duration) uint32 {
-	return uint32(min(max(turn, time.Second), maxTurn).Round(time.Second) / time.Second)
+	clamped := min(max(turn, time.Second), maxTurn)
+	return uint32(clamped.Round(time.Second) / time.Second)
 }
 
 // evolveFloor folds the events about raised hands and speaking turns. It ignores other events.

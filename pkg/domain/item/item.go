@@ -48,11 +48,11 @@ type State struct {
 	ProposedAt time.Time
 	// AdmittedAt is when the item was first admitted to an agenda, or zero.
 	AdmittedAt time.Time
-	// ProposedSeq is the log sequence of the last commit that set ProposedBy.
+	// ProposedSeq is the log sequence of the last commit that set the item's proposer (ProposedBy).
 	ProposedSeq uint64
 	// Minutes is the estimated duration of the discussion in minutes, or 0 if there is no estimate.
 	Minutes uint32
-	// Purpose is the announced purpose of the discussion.
+	// Purpose is the announced purpose of the discussion, for example to inform or to decide.
 	Purpose eventv1.ItemPurpose
 	// Wordings lists the item's earlier titles, oldest first.
 	Wordings []Wording
@@ -73,9 +73,10 @@ type State struct {
 	Contributions        []Contribution
 	// Marks lists the periods in which participants marked the item as "important to me", oldest first.
 	Marks []Mark
-	// SaidSeq holds, by session id, the log sequence of the last commit that changed the contributions in that session.
+	// SaidSeq says when the item's contributions last changed. It maps each session id to the log sequence of that
+	// commit.
 	SaidSeq map[string]uint64
-	// floors holds the current speaker and the waiting list for this item, for each session that has either.
+	// floors holds the item's current speaker and waiting list, by session. A session with neither has no entry.
 	floors []Floor
 }
 
@@ -110,7 +111,7 @@ func (s *State) Clone() *State {
 	return &clone
 }
 
-// Decide returns the events that a command causes, or refuses the command.
+// Decide returns the events that a command causes in an agenda item, or refuses the command. roll looks up members.
 func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time) ([]*eventv1.Event, error) {
 	if s.Phase == Unknown && cmd.GetProposeItem() == nil {
 		return nil, decider.Refuse("item/unknown")
@@ -168,7 +169,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	return nil, decider.Refuse("item/not-its-command")
 }
 
-// propose decides the command that creates an agenda item.
+// propose handles the ProposeItem command, which creates an agenda item.
 func (s *State) propose(c *commandv1.ProposeItem, roll decision.Roll) (proto.Message, error) {
 	if s.Phase != Unknown {
 		return nil, decider.Refuse("item/already-proposed", "item", c.Item)
@@ -182,7 +183,7 @@ func (s *State) propose(c *commandv1.ProposeItem, roll decision.Roll) (proto.Mes
 	}, nil
 }
 
-// describe decides the command that changes an agenda item's title, proposer, estimated duration or purpose.
+// describe handles the DescribeItem command, which changes an agenda item's title, proposer, duration or purpose.
 func describe(c *commandv1.DescribeItem, roll decision.Roll) (proto.Message, error) {
 	if err := cmp.Or(checkEnrolled(roll, c.ProposedBy), checkDuration(c.Minutes)); err != nil {
 		return nil, err
@@ -192,7 +193,7 @@ func describe(c *commandv1.DescribeItem, roll decision.Roll) (proto.Message, err
 	}, nil
 }
 
-// admit decides the command that accepts a proposed or refused item for the agenda. It needs a reason.
+// admit handles the AdmitItem command, which accepts an item for the agenda, even after a refusal. It needs a reason.
 func (s *State) admit(c *commandv1.AdmitItem) (proto.Message, error) {
 	switch {
 	case s.Phase != Proposed && s.Phase != Refused:
@@ -203,7 +204,7 @@ func (s *State) admit(c *commandv1.AdmitItem) (proto.Message, error) {
 	return &eventv1.ItemAdmitted{Reason: c.Reason.GetSealed()}, nil
 }
 
-// refuse decides the command that rejects a proposed agenda item. It needs a reason.
+// refuse handles the RefuseItem command, which rejects a proposed agenda item. The command must give a reason.
 func (s *State) refuse(c *commandv1.RefuseItem) (proto.Message, error) {
 	switch {
 	case s.Phase != Proposed:
@@ -214,7 +215,7 @@ func (s *State) refuse(c *commandv1.RefuseItem) (proto.Message, error) {
 	return &eventv1.ItemRefused{Reason: c.Reason.GetSealed()}, nil
 }
 
-// withdraw decides the command that withdraws a proposed or admitted agenda item.
+// withdraw handles the WithdrawItem command, which withdraws a proposed or admitted agenda item.
 func (s *State) withdraw() (proto.Message, error) {
 	if s.Phase != Proposed && s.Phase != Admitted {
 		return nil, decider.Refuse("item/not-proposed")
@@ -222,7 +223,7 @@ func (s *State) withdraw() (proto.Message, error) {
 	return &eventv1.ItemWithdrawn{}, nil
 }
 
-// linkAttachment decides the command that adds a link to an external document.
+// linkAttachment handles the LinkAttachment command, which adds a link to an external document.
 func (s *State) linkAttachment(c *commandv1.LinkAttachment, roll decision.Roll) (proto.Message, error) {
 	if err := checkEnrolled(roll, c.By); err != nil {
 		return nil, err
@@ -273,7 +274,8 @@ func Evolve(s *State, f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_ItemProposed:
 		proposed := e.ItemProposed
-		s.Phase, s.ProposedAt, s.ProposedSeq, s.ProposedBy = Proposed, at, f.Seq, proposed.ProposedBy
+		s.Phase = Proposed
+		s.ProposedAt, s.ProposedSeq, s.ProposedBy = at, f.Seq, proposed.ProposedBy
 		s.Title, s.Minutes, s.Purpose = f.Words("title", proposed.Title), proposed.Minutes, proposed.Purpose
 	case *eventv1.Event_ItemAdmitted:
 		s.Phase, s.Reason = Admitted, f.Words("reason", e.ItemAdmitted.Reason)
@@ -283,13 +285,13 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ItemRefused:
 		s.Phase, s.Reason = Refused, f.Words("reason", e.ItemRefused.Reason)
 		s.RefusedAt, s.RefusedBecause = at, s.Reason
-		s.floors = nil
+		s.floors = nil // no one speaks or waits to speak any more
 	case *eventv1.Event_ItemWithdrawn:
 		s.Phase = Withdrawn
 		s.floors = nil
 	case *eventv1.Event_ItemDescribed:
 		described := e.ItemDescribed
-		s.Wordings = append(s.Wordings, Wording{s.Title, at})
+		s.Wordings = append(s.Wordings, Wording{Title: s.Title, Until: at}) // keep the previous title
 		s.ProposedSeq, s.ProposedBy = f.Seq, described.ProposedBy
 		s.Title, s.Minutes, s.Purpose = f.Words("title", described.Title), described.Minutes, described.Purpose
 	case *eventv1.Event_AttachmentLinked:

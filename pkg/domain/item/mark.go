@@ -23,7 +23,9 @@ type Mark struct {
 
 // Covers reports whether the "important to me" mark was in place at the given time.
 func (m Mark) Covers(instant time.Time) bool {
-	return !m.From.After(instant) && (m.Until.IsZero() || m.Until.After(instant))
+	wasSet := !m.From.After(instant)
+	notYetRemoved := m.Until.IsZero() || m.Until.After(instant)
+	return wasSet && notYetRemoved
 }
 
 // MarkedBy reports whether the participant currently has the item marked as "important to me".
@@ -34,8 +36,8 @@ func (s *State) markIndex(participant string) int {
 	return slices.IndexFunc(s.Marks, func(m Mark) bool { return m.By == participant && m.Until.IsZero() })
 }
 
-// mark decides the command that sets or removes a participant's "important to me" mark. Repeating the command causes no
-// event.
+// mark handles the MarkItem command, which sets or removes a participant's "important to me" mark. Repeating the
+// command causes no event.
 func (s *State) mark(c *commandv1.MarkItem, roll decision.Roll) (proto.Message, error) {
 	if _, enrolled := roll(c.Participant); !enrolled {
 		return nil, decider.Refuse("item/not-enrolled", "participant", c.Participant)

@@ -12,8 +12,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// linkSource decides the command that links a questionnaire or a focus group to the item. It returns no event if they
-// are already linked.
+// linkSource handles the LinkSource command, which links a questionnaire or a focus group to the agenda item. It
+// returns no event if the link already exists.
 func (s *State) linkSource(c *commandv1.LinkSource) (proto.Message, error) {
 	link := &eventv1.SourceLinked{Questionnaire: c.Questionnaire, Session: c.Session}
 	if slices.ContainsFunc(s.Sources, func(other *eventv1.SourceLinked) bool { return proto.Equal(other, link) }) {
@@ -22,12 +22,12 @@ func (s *State) linkSource(c *commandv1.LinkSource) (proto.Message, error) {
 	return link, nil
 }
 
-// importSources decides the command that imports, from a session's minutes, the questionnaires and focus groups that
-// were held outside Tavolo to prepare the item.
+// importSources handles the StateSources command. The command lists the questionnaires and focus groups ("sources")
+// that prepared the agenda item outside Tavolo, according to a meeting's imported minutes.
 func importSources(c *commandv1.StateSources) (*eventv1.SourcesStated, error) {
 	fact := &eventv1.SourcesStated{Session: c.Session}
 	for _, source := range c.Sources {
-		imported, err := questionnaire.NewStated(source)
+		imported, err := questionnaire.NewStated(source) // validates and converts the source
 		if err != nil {
 			return nil, err
 		}
@@ -38,18 +38,19 @@ func importSources(c *commandv1.StateSources) (*eventv1.SourcesStated, error) {
 }
 
 // evolveImportedSources replaces the questionnaires and focus groups that were imported from one session's minutes.
-// s.Stated holds the imported ones of all sessions.
+// Those from other sessions stay in s.Stated.
 func (s *State) evolveImportedSources(f decider.Fact) {
-	session := f.Event.GetSourcesStated().Session
-	fromOtherSessions := slices.DeleteFunc(slices.Clone(s.Stated), func(old questionnaire.Stated) bool {
-		return old.In == session
-	})
-	s.Stated = append(fromOtherSessions, questionnaire.FoldStated(f)...)
+	sessionID := f.Event.GetSourcesStated().Session
+	isFromSession := func(source questionnaire.Stated) bool { return source.In == sessionID }
+	fromOtherSessions := slices.DeleteFunc(slices.Clone(s.Stated), isFromSession)
+	newSources := questionnaire.FoldStated(f)
+	s.Stated = append(fromOtherSessions, newSources...)
 }
 
 // StatedSources returns the item's questionnaires and focus groups that were imported from minutes, without duplicates.
-// If several sessions list the same one, the given session's version wins, or else the latest version.
-func (s *State) StatedSources(session string) (sources []questionnaire.Stated) {
+// If the minutes of several sessions describe the same source, the version from preferredSession wins, or else the
+// latest version.
+func (s *State) StatedSources(preferredSession string) (sources []questionnaire.Stated) {
 	for _, candidate := range s.Stated {
 		i := slices.IndexFunc(sources, func(other questionnaire.Stated) bool {
 			return decision.SourceID(other.People) == decision.SourceID(candidate.People)
@@ -57,9 +58,9 @@ func (s *State) StatedSources(session string) (sources []questionnaire.Stated) {
 		switch {
 		case i < 0:
 			sources = append(sources, candidate)
-		case candidate.In == session:
+		case candidate.In == preferredSession: // In is the session whose minutes describe the source
 			sources[i] = candidate
-		case sources[i].In != session && !candidate.At.Before(sources[i].At):
+		case sources[i].In != preferredSession && !candidate.At.Before(sources[i].At):
 			sources[i] = candidate
 		}
 	}

@@ -9,8 +9,7 @@ import "slices"
 //	2. of these, those who have spoken least themselves;
 //	3. of these, the person who raised a hand first.
 
-// Heard is the total speaking time of one constituency (stakeholder group), and the number of its members who are
-// present.
+// Heard holds the total speaking time and the head count of one constituency (stakeholder group) in a meeting.
 type Heard struct {
 	// Seconds is the total speaking time of the constituency's members.
 	Seconds uint64
@@ -28,8 +27,7 @@ type Spoken struct {
 	Heard map[string]Heard
 }
 
-// Because is a code that says why a person is suggested as the next speaker. Its values are part of the API and must
-// not change.
+// Because is a code for the reason why a person is suggested as the next speaker. The API fixes its values.
 type Because string
 
 const (
@@ -41,7 +39,7 @@ const (
 
 // SuggestSpeaker returns the participant who should speak next, and the reason. hands lists the people who are waiting,
 // in the order in which they raised their hands. It returns empty values if hands is empty.
-func SuggestSpeaker(hands []string, spoken Spoken) (participant string, because Because) {
+func SuggestSpeaker(hands []string, spoken Spoken) (participant string, reason Because) {
 	switch len(hands) {
 	case 0:
 		return "", ""
@@ -49,17 +47,20 @@ func SuggestSpeaker(hands []string, spoken Spoken) (participant string, because 
 		return hands[0], OnlyHand
 	}
 
-	groupTime := func(p string) Heard { return spoken.Heard[spoken.Perspective[p]] }
-	candidates := minimalElements(hands, func(a, b string) bool { return groupTime(a).less(groupTime(b)) })
-	quietest := minimalElements(candidates, func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] })
+	// Prefer the stakeholder group ("perspective") with the least speaking time, then the person with the least.
+	groupTime := func(person string) Heard { return spoken.Heard[spoken.Perspective[person]] }
+	groupSpokeLess := func(a, b string) bool { return groupTime(a).less(groupTime(b)) }
+	personSpokeLess := func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] }
+	fromQuietestGroups := minimalElements(hands, groupSpokeLess)
+	quietestPeople := minimalElements(fromQuietestGroups, personSpokeLess)
 
 	switch { // the reason is the first step that narrowed the choice
-	case len(candidates) < len(hands):
-		return quietest[0], PerspectiveHeardLess
-	case len(quietest) < len(candidates):
-		return quietest[0], PersonHeardLess
+	case len(fromQuietestGroups) < len(hands):
+		return quietestPeople[0], PerspectiveHeardLess
+	case len(quietestPeople) < len(fromQuietestGroups):
+		return quietestPeople[0], PersonHeardLess
 	}
-	return quietest[0], FirstToAsk
+	return quietestPeople[0], FirstToAsk
 }
 
 // less reports whether h has less speaking time per person than other. It cross-multiplies to avoid fractions. A
@@ -68,7 +69,7 @@ func (h Heard) less(other Heard) bool {
 	return h.Seconds*uint64(max(other.People, 1)) < other.Seconds*uint64(max(h.People, 1))
 }
 
-// minimalElements returns the elements that no other element is less than, in their original order.
+// minimalElements returns the smallest elements according to less, including all ties, in their original order.
 func minimalElements(elements []string, less func(a, b string) bool) []string {
 	var minimal []string
 	for _, element := range elements {

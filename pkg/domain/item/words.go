@@ -21,11 +21,14 @@ import (
 // An event that replaces or withdraws a text lists the text's encryption keys, which are then destroyed. The event log
 // still shows that there was an earlier text, but not its content.
 
-// editContribution decides the command that sets the text of a contribution or changes its kind. A proposal must stay a
-// proposal if it amends another proposal or is amended by one.
+// editContribution handles the WordContribution command, which sets the text of a contribution or changes its kind.
+// c.By is the speaker, and c.EnteredBy the person who typed the text.
 func (s *State) editContribution(c *commandv1.WordContribution, roll decision.Roll) (proto.Message, error) {
 	contribution, err := s.contributionBy(c.Session, c.Number, c.By)
-	if err := cmp.Or(err, checkEnrolled(roll, c.EnteredBy)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := checkEnrolled(roll, c.EnteredBy); err != nil {
 		return nil, err
 	}
 
@@ -34,9 +37,13 @@ func (s *State) editContribution(c *commandv1.WordContribution, roll decision.Ro
 	isAmended := slices.ContainsFunc(s.ContributionsIn(c.Session), func(other Contribution) bool {
 		return other.Amends == c.Number
 	})
-	mustStayProposal := isAmended || contribution.Amends != 0
+	mustStayProposal := isAmended || contribution.Amends != 0 // only proposals can amend or be amended
+
+	// A person typing for the speaker may not restore a withdrawn text, or replace a text that someone else typed.
 	byTypist := c.EnteredBy != "" && c.EnteredBy != contribution.By
-	typedByOther := contribution.Text != nil && contribution.EnteredBy != c.EnteredBy
+	wasTypedByOther := contribution.Text != nil && contribution.EnteredBy != c.EnteredBy
+	onlySpeakerMayEdit := contribution.Withdrawn || wasTypedByOther
+
 	switch {
 	case kind != kindProposal && mustStayProposal:
 		return nil, decider.Refuse("item/amends-without-proposal")
@@ -44,8 +51,7 @@ func (s *State) editContribution(c *commandv1.WordContribution, roll decision.Ro
 		return nil, decider.Refuse("item/nothing-said")
 	case text == nil && kind == contribution.Kind:
 		return nil, nil // the contribution has this kind already
-	// A person typing for the speaker may not restore a withdrawn text, or replace a text that someone else typed.
-	case text != nil && byTypist && (contribution.Withdrawn || typedByOther):
+	case text != nil && byTypist && onlySpeakerMayEdit:
 		return nil, decider.Refuse("item/words-of-speaker", "number", strconv.Itoa(int(c.Number)))
 	}
 
@@ -59,8 +65,8 @@ func (s *State) editContribution(c *commandv1.WordContribution, roll decision.Ro
 	return fact, nil
 }
 
-// withdrawContribution decides the command by which a speaker withdraws the text of their contribution, which destroys
-// it. It returns no event if there is no text.
+// withdrawContribution handles the WithdrawContribution command: a speaker has the text of their own contribution
+// destroyed. It returns no event if the contribution has no text.
 func (s *State) withdrawContribution(c *commandv1.WithdrawContribution) (proto.Message, error) {
 	contribution, err := s.contributionBy(c.Session, c.Number, c.By)
 	if err != nil || contribution.Text == nil {
@@ -70,17 +76,18 @@ func (s *State) withdrawContribution(c *commandv1.WithdrawContribution) (proto.M
 	return &eventv1.ContributionWithdrawn{Session: c.Session, Number: c.Number, DestroyedKeys: keys}, nil
 }
 
-// hideContribution decides the command that hides the text of a contribution, or shows it again. Hiding needs a reason.
+// hideContribution handles the command that hides the text of a contribution or shows it again. Hiding needs a reason.
 func (s *State) hideContribution(c *commandv1.HideContribution) (proto.Message, error) {
+	hide := !c.Show
 	contribution, err := s.contribution(c.Session, c.Number)
 	switch {
 	case err != nil:
 		return nil, err
-	case contribution.Hidden == !c.Show:
+	case contribution.Hidden == hide:
 		return nil, nil // already in the requested state
 	case contribution.Text == nil:
 		return nil, decider.Refuse("item/no-words-to-hide", "number", strconv.Itoa(int(c.Number)))
-	case !c.Show && c.Reason.GetSealed() == nil:
+	case hide && c.Reason.GetSealed() == nil:
 		return nil, decider.Refuse("item/reason-missing")
 	}
 
@@ -89,8 +96,8 @@ func (s *State) hideContribution(c *commandv1.HideContribution) (proto.Message, 
 	}, nil
 }
 
-// forgetContribution decides the command that destroys the text of a contribution at the request of another person whom
-// it mentions. It also works on a hidden text.
+// forgetContribution handles the ForgetContribution command, which destroys the text of a contribution, even a hidden
+// text. A person whom the text mentions can request this. It returns no event if the contribution has no text.
 func (s *State) forgetContribution(c *commandv1.ForgetContribution) (proto.Message, error) {
 	contribution, err := s.contribution(c.Session, c.Number)
 	if err != nil || contribution.Text == nil {
@@ -112,14 +119,16 @@ func (s *State) contribution(session string, number uint32) (*Contribution, erro
 	return nil, decider.Refuse("item/no-such-contribution", "number", strconv.Itoa(int(number)))
 }
 
-// contributionBy returns the contribution with the given number. It returns an error if there is none, or if speakerID
-// is not its speaker.
+// contributionBy returns the contribution with the given number, or an error if it is missing or by another speaker.
 func (s *State) contributionBy(session string, number uint32, speakerID string) (*Contribution, error) {
 	contribution, err := s.contribution(session, number)
-	if err == nil && contribution.By != speakerID {
+	if err != nil {
+		return nil, err
+	}
+	if contribution.By != speakerID {
 		return nil, decider.Refuse("item/not-their-words", "number", strconv.Itoa(int(number)))
 	}
-	return contribution, err
+	return contribution, nil
 }
 
 // checkReplaceable returns an error if the actor may not replace all of the item's contributions in a session. An
@@ -132,11 +141,12 @@ func (s *State) checkReplaceable(session string, actor *eventv1.Actor) error {
 		case eventv1.Capacity_CAPACITY_OPERATOR:
 			replaceable = true
 		case eventv1.Capacity_CAPACITY_PARTICIPANT, eventv1.Capacity_CAPACITY_FACILITATOR:
-			isOwn := actor.Participant != "" &&
-				(contribution.By == actor.Participant || contribution.EnteredBy == actor.Participant)
+			spokeOrTyped := contribution.By == actor.Participant || contribution.EnteredBy == actor.Participant
+			isOwn := actor.Participant != "" && spokeOrTyped
 			replaceable = contribution.Text == nil || isOwn
-		default:
-			replaceable = !contribution.OwnHand // OwnHand: the speaker typed the text
+		default: // for example an import
+			typedBySpeaker := contribution.OwnHand
+			replaceable = !typedBySpeaker
 		}
 		if !replaceable {
 			return decider.Refuse("item/words-of-speaker", "number", strconv.Itoa(int(contribution.Number)))
@@ -170,17 +180,18 @@ func (c Contribution) withHistoryOf(previous *Contribution) Contribution {
 		return c
 	}
 	c.Corrections, c.CorrectedAt = previous.Corrections, previous.CorrectedAt
-	// A new text ends a withdrawal or an erasure, and only an existing text can stay hidden.
+
 	hasText := c.Text != nil
-	c.Withdrawn, c.Forgotten = previous.Withdrawn && !hasText, previous.Forgotten && !hasText
-	c.Hidden = previous.Hidden && hasText
+	c.Withdrawn = previous.Withdrawn && !hasText // a new text ends a withdrawal
+	c.Forgotten = previous.Forgotten && !hasText // a new text ends an erasure
+	c.Hidden = previous.Hidden && hasText        // only a text can be hidden
 	c.Words.Hidden, c.Reason = previous.Hidden, previous.Reason
 	return c
 }
 
 // removeText clears the contribution's text and marks it as withdrawn. The speaker and the duration are kept.
 func (c *Contribution) removeText() {
-	recorded := proto.CloneOf(c.ContributionRecorded)
+	recorded := proto.CloneOf(c.ContributionRecorded) // clones of the state share the embedded event
 	recorded.Text, recorded.EnteredBy = nil, ""
 	*c = Contribution{
 		ContributionRecorded: recorded, At: c.At, Seq: c.Seq, SortedAt: c.SortedAt, SortedSeq: c.SortedSeq,
